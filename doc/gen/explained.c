@@ -1,5 +1,5 @@
 /*
- * Events (sys/event.def) and causes (record/cause.def) as mdoc.
+ * Events (sys/log.def) and causes (record/cause.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 
@@ -40,7 +40,7 @@ print_events(void)
 	puts(".Bl -tag -width Ds");
 #define EVENT(code, id, level, from, text, meaning, action)                    \
 	print_row(id, lower(#level), text, meaning, action);
-#include "sys/event.def"
+#include "sys/log.def"
 #undef EVENT
 	puts(".El");
 }

@@ -13,8 +13,8 @@ src_libcmd_a_SOURCES = \
 	src/cmd/events.c \
 	src/cmd/past_line.c \
 	src/cmd/past_line.h \
-	src/cmd/exchange.c \
-	src/cmd/exchange.h \
+	src/cmd/dns_exchange.c \
+	src/cmd/dns_exchange.h \
 	src/cmd/explain.c \
 	src/cmd/export.c \
 	src/cmd/follower.c \
@@ -23,8 +23,8 @@ src_libcmd_a_SOURCES = \
 	src/cmd/group.c \
 	src/cmd/history.c \
 	src/cmd/history.h \
-	src/cmd/holdings.c \
-	src/cmd/holdings.h \
+	src/cmd/holdings_fetch.c \
+	src/cmd/holdings_fetch.h \
 	src/cmd/import.c \
 	src/cmd/import_carriers.c \
 	src/cmd/import_carriers.h \
@@ -38,8 +38,8 @@ src_libcmd_a_SOURCES = \
 	src/cmd/key.c \
 	src/cmd/number_view.c \
 	src/cmd/number_view.h \
-	src/cmd/offline.c \
-	src/cmd/offline.h \
+	src/cmd/ns_option.c \
+	src/cmd/ns_option.h \
 	src/cmd/order.c \
 	src/cmd/order.h \
 	src/cmd/pins.c \
@@ -54,7 +54,7 @@ src_libcmd_a_SOURCES = \
 	src/cmd/show.c \
 	src/cmd/show_at.c \
 	src/cmd/show_at.h \
-	src/cmd/status.c \
+	src/cmd/daemon.c \
 	src/cmd/terminal.c \
 	src/cmd/terminal.h \
 	src/cmd/tool.c \

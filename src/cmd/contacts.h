@@ -8,7 +8,7 @@
 
 #include "base/bytes.h"
 #include "cmd/tool.h"
-#include "control/message.h"
+#include "control/json_message.h"
 
 /*
  * Add what the registry knows:

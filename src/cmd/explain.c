@@ -1,6 +1,6 @@
 /*
  * `explain`: what the ids in the log and in refusals mean. They come from the
- * tables of events (sys/event.def) and causes (record/cause.def); no registrar
+ * tables of events (sys/log.def) and causes (record/cause.def); no registrar
  * is asked.
  */
 #include "cmd/terminal.h"
@@ -32,7 +32,7 @@ struct topic {
 static const struct topic topics[] = {
 #define EVENT(code, id, level, from, text, meaning, action)                    \
 	{ id, LOG_LEVEL_##level, 0, text, meaning, action },
-#include "sys/event.def"
+#include "sys/log.def"
 #undef EVENT
 #define CAUSE(code, id, rcode, text, meaning, action)                          \
 	{ id, (enum log_level)NOT_AN_EVENT, rcode, text, meaning, action },

@@ -3,7 +3,7 @@
  * With --server it writes what a carrier's key may transfer: the numbers and
  * blocks of its OCN.
  */
-#include "cmd/holdings.h"
+#include "cmd/holdings_fetch.h"
 #include "cmd/progress.h"
 #include "cmd/remote.h"
 #include "cmd/tool.h"

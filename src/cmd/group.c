@@ -1,7 +1,7 @@
 /*
  * `invite`, `join`, `peers`, `remove`, `recover`: the members of the group.
  */
-#include "cmd/offline.h"
+#include "cmd/ns_option.h"
 #include "cmd/progress.h"
 #include "cmd/tool.h"
 
@@ -366,7 +366,7 @@ run_join(const struct tool *tool)
 	if (invitation_parse(&options.invitation, invitation, &reason) != OK)
 		return tool_usage(tool, "--invitation: %s", reason.text);
 	if (server != NULL) {
-		int code = offline_parse_ns(tool, server,
+		int code = ns_option_parse(tool, server,
 		    &options.invitation.zone, &ns);
 		if (code != EXIT_DONE)
 			return code;

@@ -5,7 +5,7 @@
 #include "cmd/import_remote.h"
 
 #include "base/check.h"
-#include "cmd/holdings.h"
+#include "cmd/holdings_fetch.h"
 #include "cmd/importer.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"

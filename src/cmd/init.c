@@ -1,7 +1,7 @@
 /*
  * `init`: begins a registry. Runs while e164d does not.
  */
-#include "cmd/offline.h"
+#include "cmd/ns_option.h"
 #include "cmd/tool.h"
 
 #include "base/check.h"
@@ -89,7 +89,7 @@ run_init(const struct tool *tool)
 	if (wrong != EXIT_DONE)
 		return wrong;
 	for (size_t i = 0; i < options.n_ns; i++) {
-		int code = offline_parse_ns(tool, names[i], &options.zone,
+		int code = ns_option_parse(tool, names[i], &options.zone,
 		    &options.ns[i]);
 		if (code != EXIT_DONE)
 			return code;

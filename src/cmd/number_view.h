@@ -9,7 +9,7 @@
 #include "base/bytes.h"
 #include "base/date.h"
 #include "cmd/terminal.h"
-#include "control/message.h"
+#include "control/json_message.h"
 #include "dns/name.h"
 #include "e164/tn.h"
 #include "enum/naptr.h"

@@ -7,7 +7,7 @@
 #define CMD_PAST_LINE_H
 
 #include "base/bytes.h"
-#include "control/message.h"
+#include "control/json_message.h"
 
 #include <stdbool.h>
 #include <stddef.h>

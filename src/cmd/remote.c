@@ -4,7 +4,7 @@
 #include "cmd/remote.h"
 
 #include "base/check.h"
-#include "cmd/exchange.h"
+#include "cmd/dns_exchange.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "sec/key_file.h"

@@ -7,7 +7,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "cmd/tool.h"
-#include "control/message.h"
+#include "control/json_message.h"
 #include "e164/tn.h"
 
 #include <stdint.h>

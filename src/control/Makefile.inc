@@ -23,8 +23,8 @@ src_libcontrol_a_SOURCES = \
 	src/control/key_calls.h \
 	src/control/long_reply.c \
 	src/control/long_reply.h \
-	src/control/message.c \
-	src/control/message.h \
+	src/control/json_message.c \
+	src/control/json_message.h \
 	src/control/number_search.c \
 	src/control/number_search.h \
 	src/control/offer.c \

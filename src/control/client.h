@@ -9,7 +9,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "control/frame.h"
-#include "control/message.h"
+#include "control/json_message.h"
 #include "record/node.h"
 
 struct client;

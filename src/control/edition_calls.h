@@ -13,7 +13,7 @@
 #ifndef CONTROL_EDITION_CALLS_H
 #define CONTROL_EDITION_CALLS_H
 
-#include "control/message.h"
+#include "control/json_message.h"
 
 struct session;
 

@@ -9,7 +9,7 @@
 
 #include "control/control.h"
 #include "control/frame.h"
-#include "control/message.h"
+#include "control/json_message.h"
 
 #include <pthread.h>
 #include <stdbool.h>

@@ -6,7 +6,7 @@
 #define CONTROL_NUMBER_SEARCH_H
 
 #include "base/reason.h"
-#include "control/message.h"
+#include "control/json_message.h"
 #include "image/image.h"
 #include "judge/free_numbers.h"
 

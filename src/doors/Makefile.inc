@@ -3,8 +3,8 @@ src_libdoors_a_SOURCES = \
 	src/doors/changeset_cache.c \
 	src/doors/changeset_cache.h \
 	src/doors/deferred.h \
-	src/doors/history.c \
-	src/doors/history.h \
+	src/doors/changeset_source.c \
+	src/doors/changeset_source.h \
 	src/doors/notifier.c \
 	src/doors/notifier.h \
 	src/doors/pin_queue.c \

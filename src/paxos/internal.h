@@ -71,7 +71,7 @@ bool quorum_is_with_us(const struct paxos *px);
 /* May this registrar be elected: a sound voter that has met a majority? */
 bool registrar_may_lead(const struct paxos *px);
 
-/* --- clock.c */
+/* --- group_time.c */
 
 /* Is our clock far off the median of the voters' clocks? */
 bool clock_is_wrong(const struct step *step);

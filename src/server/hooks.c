@@ -29,7 +29,7 @@ on_applied(void *arg, uint64_t slot, uint32_t serial, struct blob value)
 {
 	struct server *server = arg;
 
-	changeset_cache_put(server->history.cache, slot, serial, value);
+	changeset_cache_put(server->changesets.cache, slot, serial, value);
 	past_thread_note(server->past_thread, slot);
 }
 
@@ -156,7 +156,7 @@ hooks_open(struct server *server, struct reason *reason)
 	};
 
 	enum status status = engine_open(&server->engine, &config, reason);
-	server->history.engine = server->engine;
+	server->changesets.engine = server->engine;
 	if (status == OK)
 		publish_set(server->publish, engine_version(server->engine),
 		    engine_keyring(server->engine));

@@ -11,7 +11,7 @@
 #include "query/query_counters.h"
 #include "server/engine_thread.h"
 #include "server/group.h"
-#include "doors/history.h"
+#include "doors/changeset_source.h"
 #include "doors/notifier.h"
 #include "doors/pin_worker.h"
 #include "doors/publish.h"
@@ -48,8 +48,8 @@ struct server {
 	struct whois_door *pasts; /* history of numbers */
 	struct whois_door *frees; /* free numbers */
 	struct xfr_door *xfr;
-	struct history history;
-	struct xfr_source source; /* reads history */
+	struct changeset_source changesets;
+	struct xfr_source source; /* reads changesets */
 	struct notifier *notifier;
 	struct trim_thread *trim_thread;
 	struct past *past;

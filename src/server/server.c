@@ -174,7 +174,7 @@ start_transfers(struct server *server)
 	struct query_env *env = &server->query_env;
 
 	fill_query_env(server);
-	server->source = history_source(&server->history);
+	server->source = changeset_source_for_xfr(&server->changesets);
 	enum status status = xfr_door_start(&server->xfr, env, &server->access,
 	    &server->source, &server->settings->tcp);
 	if (status != OK)
@@ -268,7 +268,7 @@ stop_all(struct server *server)
 		engine_thread_destroy(server->writer);
 	if (server->engine != NULL)
 		engine_close(server->engine);
-	changeset_cache_destroy(server->history.cache);
+	changeset_cache_destroy(server->changesets.cache);
 	if (server->publish != NULL)
 		publish_destroy(server->publish);
 	reload_fini(&server->reload);
@@ -328,7 +328,7 @@ server_run(struct settings *settings, const char *config, bool *must_restart,
 
 	server.hasher = hasher_create(); /* forks: before threads and files */
 	server.publish = publish_create();
-	server.history.cache = changeset_cache_create();
+	server.changesets.cache = changeset_cache_create();
 	enum status status = start_all(&server, config, reason);
 	if (status == OK) {
 		log_ready(&server);

@@ -2,7 +2,7 @@ noinst_LIBRARIES += src/libsys.a
 src_libsys_a_SOURCES = \
 	src/sys/clock.c \
 	src/sys/clock.h \
-	src/sys/event.def \
+	src/sys/log.def \
 	src/sys/fd_shortage.c \
 	src/sys/fd_shortage.h \
 	src/sys/file.c \

@@ -29,7 +29,7 @@ static const struct {
 } rows[] = {
 #define EVENT(code, id, level, from, text, meaning, action)                    \
 	{ id, LOG_LEVEL_##level, FROM_##from, text },
-#include "sys/event.def"
+#include "sys/log.def"
 #undef EVENT
 };
 

@@ -1,6 +1,6 @@
 /*
  * The log: one line on stderr for each event that an operator should know of.
- * Every event is a row of sys/event.def; the caller gives the values of its
+ * Every event is a row of sys/log.def; the caller gives the values of its
  * fields. They may come from strangers: characters that would forge a line or
  * move a terminal's cursor are replaced. Secrets are never logged. Any thread
  * may call these functions, and none of them waits for the reader of the log.
@@ -29,7 +29,7 @@ enum log_format {
 
 enum log_id {
 #define EVENT(code, id, level, from, text, meaning, action) LOG_##code,
-#include "sys/event.def"
+#include "sys/log.def"
 #undef EVENT
 	LOG_IDS
 };

@@ -7,7 +7,7 @@
 #include "fuzz/fuzz.h"
 
 #include "control/frame.h"
-#include "control/message.h"
+#include "control/json_message.h"
 #include "record/request.h"
 
 #include <string.h>

@@ -310,7 +310,7 @@ UNIT_TESTS += \
 	tests/unit/control/test_door \
 	tests/unit/control/test_frame \
 	tests/unit/control/test_number_search \
-	tests/unit/control/test_message
+	tests/unit/control/test_json_message
 tests_unit_control_test_door_SOURCES = tests/unit/control/test_door.c \
 	tests/unit/control/fake_engine.c tests/unit/control/fake_engine.h
 
@@ -331,13 +331,13 @@ UNIT_TESTS += tests/unit/web/test_request
 UNIT_TESTS += \
 	tests/unit/cmd/test_bundle \
 	tests/unit/cmd/test_carrier \
-	tests/unit/cmd/test_exchange \
+	tests/unit/cmd/test_dns_exchange \
 	tests/unit/cmd/test_explain \
 	tests/unit/cmd/test_update_builder \
 	tests/unit/cmd/test_warning_limit
 tests_unit_cmd_test_carrier_SOURCES = tests/unit/cmd/test_carrier.c \
 	$(FAKE_SERVER)
-tests_unit_cmd_test_exchange_SOURCES = tests/unit/cmd/test_exchange.c \
+tests_unit_cmd_test_dns_exchange_SOURCES = tests/unit/cmd/test_dns_exchange.c \
 	$(FAKE_SERVER)
 
 check_PROGRAMS += $(UNIT_TESTS)

@@ -1,5 +1,5 @@
 /*
- * Ids of events (sys/event.def) and causes (record/cause.def), which `e164ctl
+ * Ids of events (sys/log.def) and causes (record/cause.def), which `e164ctl
  * explain` and the manual list together.
  */
 #include "unit/unit.h"
@@ -16,7 +16,7 @@ struct row {
 static const struct row rows[] = {
 #define EVENT(code, id, level, from, text, meaning, action)                    \
 	{ id, text, meaning, action },
-#include "sys/event.def"
+#include "sys/log.def"
 #undef EVENT
 #define CAUSE(code, id, rcode, text, meaning, action)                          \
 	{ id, text, meaning, action },

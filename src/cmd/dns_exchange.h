@@ -3,8 +3,8 @@
  * several messages, over TCP (RFC 7766) or TLS (RFC 7858). Knows nothing of
  * their contents.
  */
-#ifndef CMD_EXCHANGE_H
-#define CMD_EXCHANGE_H
+#ifndef CMD_DNS_EXCHANGE_H
+#define CMD_DNS_EXCHANGE_H
 
 #include "base/bytes.h"
 #include "base/hash.h"

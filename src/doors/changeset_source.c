@@ -1,7 +1,7 @@
 /*
  * Looks for past changesets and serials, first in memory, then on disk.
  */
-#include "doors/history.h"
+#include "doors/changeset_source.h"
 
 #include "engine/engine.h"
 #include "journal/journal.h"
@@ -13,21 +13,21 @@ enum { PAUSE_MS = 50 };
 static bool
 slot_of(void *arg, uint32_t serial, uint64_t *slot)
 {
-	const struct history *history = arg;
+	const struct changeset_source *from = arg;
 
-	return changeset_cache_slot_of(history->cache, serial, slot) ||
-	    store_slot_of_serial(engine_store(history->engine), serial, slot);
+	return changeset_cache_slot_of(from->cache, serial, slot) ||
+	    store_slot_of_serial(engine_store(from->engine), serial, slot);
 }
 
 static enum status
 changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 {
 	const struct timespec pause = { .tv_nsec = PAUSE_MS * 1000000 };
-	const struct history *history = arg;
+	const struct changeset_source *from = arg;
 
-	if (changeset_cache_read(history->cache, slot, arena, value))
+	if (changeset_cache_read(from->cache, slot, arena, value))
 		return OK;
-	enum status status = journal_read(engine_journal(history->engine), slot,
+	enum status status = journal_read(engine_journal(from->engine), slot,
 	    arena, value);
 	if (status == ERR_BUSY) /* no descriptor is free: the caller will ask
 	                         * again, and must not spin */
@@ -36,9 +36,9 @@ changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 }
 
 struct xfr_source
-history_source(struct history *history)
+changeset_source_for_xfr(struct changeset_source *from)
 {
 	return (struct xfr_source){
-		.arg = history, .slot_of = slot_of, .changeset = changeset
+		.arg = from, .slot_of = slot_of, .changeset = changeset
 	};
 }

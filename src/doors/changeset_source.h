@@ -3,20 +3,20 @@
  * journal. The slot of a serial comes from the cache, else from the index of
  * the store. Any thread may use the source.
  */
-#ifndef DOORS_HISTORY_H
-#define DOORS_HISTORY_H
+#ifndef DOORS_CHANGESET_SOURCE_H
+#define DOORS_CHANGESET_SOURCE_H
 
 #include "doors/changeset_cache.h"
 #include "xfr/xfr.h"
 
 struct engine;
 
-struct history {
+struct changeset_source {
 	struct changeset_cache *cache;
 	struct engine *engine;
 };
 
-/* Make a source that reads history, which must outlive it. */
-struct xfr_source history_source(struct history *history);
+/* Make a source that reads `from`, which must outlive it. */
+struct xfr_source changeset_source_for_xfr(struct changeset_source *from);
 
 #endif

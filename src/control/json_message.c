@@ -1,7 +1,7 @@
 /*
  * JSON objects by jansson. A struct message is a json_t under another name.
  */
-#include "control/message.h"
+#include "control/json_message.h"
 
 #include "base/check.h"
 #include "base/utf8.h"

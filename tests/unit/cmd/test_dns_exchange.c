@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "cmd/exchange.h"
+#include "cmd/dns_exchange.h"
 #include "fake_server.h"
 #include "sec/tls.h"
 #include "unit/temp_dir.h"

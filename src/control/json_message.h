@@ -2,8 +2,8 @@
  * JSON objects, for the control socket and for `e164ctl --json`. Hides jansson
  * from the rest of the program. Only one thread may use a message at a time.
  */
-#ifndef CONTROL_MESSAGE_H
-#define CONTROL_MESSAGE_H
+#ifndef CONTROL_JSON_MESSAGE_H
+#define CONTROL_JSON_MESSAGE_H
 
 #include "base/bytes.h"
 #include "base/reason.h"

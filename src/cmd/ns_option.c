@@ -1,13 +1,13 @@
 /*
  * Name server options.
  */
-#include "cmd/offline.h"
+#include "cmd/ns_option.h"
 
 #include <stdio.h>
 #include <string.h>
 
 int
-offline_parse_ns(const struct tool *tool, const char *text,
+ns_option_parse(const struct tool *tool, const char *text,
     const struct dname *zone, struct init_ns *out)
 {
 	char address[256];

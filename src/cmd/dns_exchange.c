@@ -1,7 +1,7 @@
 /*
  * Exchanges messages over TCP and TLS. Each query has a connection of its own.
  */
-#include "cmd/exchange.h"
+#include "cmd/dns_exchange.h"
 
 #include "base/check.h"
 #include "sec/sec.h"

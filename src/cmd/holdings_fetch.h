@@ -2,8 +2,8 @@
  * The numbers and blocks of a carrier, transferred from a registrar with the
  * carrier's key (AXFR of <ocn>._ocn, doc/update.md).
  */
-#ifndef CMD_HOLDINGS_H
-#define CMD_HOLDINGS_H
+#ifndef CMD_HOLDINGS_FETCH_H
+#define CMD_HOLDINGS_FETCH_H
 
 #include "cmd/remote.h"
 #include "record/node.h"

@@ -1,8 +1,8 @@
 /*
  * Shared by the commands that create a state directory: init and join.
  */
-#ifndef CMD_OFFLINE_H
-#define CMD_OFFLINE_H
+#ifndef CMD_NS_OPTION_H
+#define CMD_NS_OPTION_H
 
 #include "base/reason.h"
 #include "base/status.h"
@@ -15,7 +15,7 @@
  * @param zone the zone that relative names belong to.
  * @return EXIT_DONE; EXIT_USAGE after printing an error.
  */
-int offline_parse_ns(const struct tool *tool, const char *text,
+int ns_option_parse(const struct tool *tool, const char *text,
     const struct dname *zone, struct init_ns *out);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * Puts the records of a transfer together to names.
  */
-#include "cmd/holdings.h"
+#include "cmd/holdings_fetch.h"
 
 #include "base/check.h"
 #include "dns/rcode.h"

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "control/message.h"
+#include "control/json_message.h"
 
 #include <stdlib.h>
 
