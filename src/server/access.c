@@ -117,6 +117,8 @@ access_walk(void *arg, struct blob top,
 		return ERR_BUSY;
 	enum status status = store_wait_briefly(store, image_slot(version));
 	publish_unpin(server->publish, version);
+	if (store_has_failed(store, reason))
+		return ERR_IO;
 	if (status != OK) {
 		reason_set(reason,
 		    "the disk of the registrar is full: its last changes can "

@@ -234,7 +234,7 @@ copy_send(const struct copy_source *source, copy_put_fn *put, void *arg,
 		return status;
 	status = store_wait_briefly(source->store, source->slot);
 	if (status != OK) {
-		reason_set(reason, "the disk is full");
+		reason_set(reason, "the disk is full or has failed");
 		return status;
 	}
 	if (source->wanted.names == PULL_ALL_NAMES)

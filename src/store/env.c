@@ -50,19 +50,30 @@ on_error(const DB_ENV *env, const char *prefix, const char *text)
 	pthread_mutex_unlock(&store->error_lock);
 }
 
+/* Whether an error comes from the disk itself. A new start would not help. */
+static bool
+is_disk_error(int error)
+{
+	return error == EIO || error == EROFS || error == ENOSPC ||
+	    error == EDQUOT;
+}
+
 /* Berkeley DB reports a failure that no call can return. */
 static void
 on_event(DB_ENV *env, uint32_t event, void *info)
 {
 	struct store *store = env->app_private;
 
-	(void)info;
 	if (!store->is_open)
 		return;
 	if (event == DB_EVENT_PANIC)
-		env_fatal(store, DB_RUNRECOVERY, "go on");
+		env_fail(store,
+		    info != NULL && is_disk_error(*(int *)info) ?
+			*(int *)info :
+			DB_RUNRECOVERY,
+		    "go on");
 	if (event == DB_EVENT_WRITE_FAILED)
-		env_fatal(store, EIO, "write");
+		env_fail(store, EIO, "write");
 }
 
 static enum status
@@ -94,6 +105,8 @@ env_status(struct store *store, int error, const char *doing,
 	char words[ERROR_CAP];
 	enum status status = status_of(error);
 
+	if (store_has_failed(store, reason))
+		return ERR_IO;
 	if (status == OK)
 		return OK;
 	pthread_mutex_lock(&store->error_lock);
@@ -108,7 +121,7 @@ env_status(struct store *store, int error, const char *doing,
 }
 
 void
-env_fatal(struct store *store, int error, const char *doing)
+env_fail(struct store *store, int error, const char *doing)
 {
 	struct reason reason = { "" };
 
@@ -117,8 +130,32 @@ env_fatal(struct store *store, int error, const char *doing)
 		directory_mark_broken(store);
 	if (status == OK)
 		reason_set(&reason, "store: cannot %s", doing);
-	store->config.fatal(store->config.arg, reason.text);
-	never("fatal returned");
+	if (!store->has_failed &&
+	    !(store->outlives_disk && is_disk_error(error))) {
+		store->config.fatal(store->config.arg, reason.text);
+		never("fatal returned");
+	}
+	pthread_mutex_lock(&store->lock);
+	if (!store->has_failed)
+		store->failure = reason;
+	store->has_failed = true;
+	pthread_cond_broadcast(&store->changed);
+	pthread_mutex_unlock(&store->lock);
+}
+
+void
+store_outlive_disk(struct store *store)
+{
+	store->outlives_disk = true;
+}
+
+bool
+store_has_failed(const struct store *store, struct reason *reason)
+{
+	if (!store->has_failed)
+		return false;
+	reason_set(reason, "%s", store->failure.text);
+	return true;
 }
 
 static int

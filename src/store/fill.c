@@ -59,7 +59,7 @@ put_all(struct store_fill *fill)
 		error = txn->commit(txn, 0);
 	pthread_rwlock_unlock(&store->pages);
 	if (error != 0)
-		env_fatal(store, error, "write a copy");
+		env_fail(store, error, "write a copy");
 }
 
 struct store_fill *
@@ -118,7 +118,7 @@ store_fill_end(struct store_fill *fill, const struct store_position *position)
 	slot->position = *position;
 	int error = writer_write(store, slot);
 	if (error != 0)
-		env_fatal(store, error, "write a copy");
+		env_fail(store, error, "write a copy");
 	batch_destroy(slot);
 	pthread_mutex_lock(&store->lock);
 	store->submitted = *position;
@@ -134,7 +134,7 @@ store_fill_finish(struct store *store)
 	store_wait(store, store->submitted.slot);
 	int error = store->env->txn_checkpoint(store->env, 0, 0, DB_FORCE);
 	if (error != 0)
-		env_fatal(store, error, "write a copy");
+		env_fail(store, error, "write a copy");
 	if (directory_unmark_broken(store, &reason) != OK)
 		store->config.fatal(store->config.arg, reason.text);
 }

@@ -19,6 +19,7 @@
 
 #include <db.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -122,6 +123,10 @@ struct store {
 	bool is_writer_started;
 	bool is_keeper_started;
 
+	atomic_bool outlives_disk; /* since store_outlive_disk */
+	atomic_bool has_failed;    /* set under `lock`, and for good */
+	struct reason failure;     /* does not change after has_failed */
+
 	pthread_mutex_t error_lock;
 	char error[ERROR_CAP]; /* first message of Berkeley DB; "": none */
 };
@@ -182,12 +187,14 @@ MUST_CHECK enum status env_open(struct store *store, struct reason *reason);
 int env_close(struct store *store);
 
 /* Translate an error of Berkeley DB. @param doing what failed, "read a name".
- * @return its meaning, with reason. */
+ * @return its meaning, with reason. ERR_IO once the store has failed, also for
+ * error 0: the files may lack pages then. */
 enum status env_status(struct store *store, int error, const char *doing,
     struct reason *reason);
 
-/* End the process, because a write failed. Parameters as env_status. */
-void env_fatal(struct store *store, int error, const char *doing);
+/* A write has failed. End the process, or only set has_failed, as
+ * store_outlive_disk says. Parameters as env_status. Not under `lock`. */
+void env_fail(struct store *store, int error, const char *doing);
 
 /* --- write_batch.c */
 

@@ -41,7 +41,7 @@ run(void *arg)
 	unsigned n_quiet = 0; /* rounds */
 
 	(void)setpriority(PRIO_PROCESS, 0, KEEPER_NICE);
-	while (rest(store, &slot)) {
+	while (rest(store, &slot) && !store->has_failed) {
 		int n_written = 0;
 		int error = env->memp_trickle(env, TRICKLE_PERCENT, &n_written);
 		n_quiet = slot == slot_before ? n_quiet + 1 : 0;
@@ -55,7 +55,7 @@ run(void *arg)
 			    is_now ? 0 : CHECKPOINT_KB,
 			    is_now ? 0 : CHECKPOINT_MIN, 0);
 		if (error != 0)
-			env_fatal(store, error, "make a checkpoint");
+			env_fail(store, error, "make a checkpoint");
 	}
 	return NULL;
 }

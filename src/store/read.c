@@ -91,8 +91,7 @@ store_read_begin(struct store_reader **out, struct store *store)
 		*out = reader;
 		return OK;
 	}
-	pthread_rwlock_unlock(&store->pages);
-	free(reader);
+	store_read_end(reader);
 	return status;
 }
 
@@ -120,7 +119,8 @@ store_read(struct store_reader *reader, struct blob owner, struct arena *arena,
 void
 store_read_end(struct store_reader *reader)
 {
-	(void)reader->cursor->close(reader->cursor);
+	if (reader->cursor != NULL)
+		(void)reader->cursor->close(reader->cursor);
 	pthread_rwlock_unlock(&reader->store->pages);
 	free(reader);
 }

@@ -152,7 +152,8 @@ store_close(struct store *store)
 	if (!stop_threads(store))
 		return;
 	room_let_wait(false);
-	if (!room_is_enough(store)) {
+	store->outlives_disk = false;
+	if (store->has_failed || !room_is_enough(store)) {
 		directory_release(store);
 		return;
 	}
@@ -163,7 +164,7 @@ store_close(struct store *store)
 		error = env_close(store);
 	}
 	if (error != 0)
-		env_fatal(store, error, "close");
+		env_fail(store, error, "close");
 	if (store->is_whole)
 		directory_mark_closed(store);
 	store_destroy(store);
@@ -204,7 +205,7 @@ store_submit(struct store *store, const struct store_position *position,
 {
 	pthread_mutex_lock(&store->lock);
 	require(position->slot == store->submitted.slot + 1);
-	while (waiting_len(store) > store->config.lag_max)
+	while (waiting_len(store) > store->config.lag_max && !store->has_failed)
 		pthread_cond_wait(&store->changed, &store->lock);
 	for (size_t i = 0; i < n_parts; i++)
 		batch_add(store->filling, &parts[i], store->seed);
@@ -244,7 +245,8 @@ store_wait_briefly(struct store *store, uint64_t slot)
 		store->wanted_slot = slot;
 		pthread_cond_broadcast(&store->changed);
 	}
-	while (store->applied.slot < slot && !is_lacking) {
+	while (store->applied.slot < slot && !is_lacking &&
+	    !store->has_failed) {
 		const struct timespec until = span_end(LOOK_MS);
 		is_lacking = pthread_cond_timedwait(&store->changed,
 				 &store->lock, &until) != 0 &&
@@ -252,12 +254,14 @@ store_wait_briefly(struct store *store, uint64_t slot)
 	}
 	bool is_written = store->applied.slot >= slot;
 	pthread_mutex_unlock(&store->lock);
+	if (store->has_failed)
+		return ERR_IO;
 	return is_written ? OK : ERR_FULL;
 }
 
 void
 store_wait(struct store *store, uint64_t slot)
 {
-	while (store_wait_briefly(store, slot) != OK)
+	while (store_wait_briefly(store, slot) == ERR_FULL)
 		continue;
 }

@@ -10,7 +10,7 @@
  *
  * The engine thread calls store_submit; functions that any thread may call say
  * so. If the store's own thread cannot write, it ends the process through the
- * callback `fatal`.
+ * callback `fatal`; but see store_outlive_disk.
  */
 #ifndef STORE_STORE_H
 #define STORE_STORE_H
@@ -70,6 +70,17 @@ MUST_CHECK enum status store_open(struct store **out,
  * only the end of the process closes it; nothing is lost, but the next start
  * takes longer. */
 void store_close(struct store *store);
+
+/*
+ * From now on an error of the disk ends only the store, not the process. The
+ * store then writes nothing more, reads return ERR_IO, and the next store_open
+ * empties it. Call this when the registrar can answer queries without the
+ * store. Do not call store_fill_begin afterwards.
+ */
+void store_outlive_disk(struct store *store);
+
+/* Whether the disk has failed in that way, with reason. Any thread. */
+bool store_has_failed(const struct store *store, struct reason *reason);
 
 /* Declare the content wrong: the next store_open empties the store. */
 void store_reject(struct store *store);
@@ -187,11 +198,11 @@ bool store_is_whole(const struct store *store);
 size_t store_waiting(struct store *store);
 
 /* Wait until this slot is written, also if that takes until the disk has room.
- * Any thread. */
+ * A store that has failed ends the wait. Any thread. */
 void store_wait(struct store *store, uint64_t slot);
 
 /* The same for somebody who cannot wait that long. @return OK; ERR_FULL: the
- * disk has no room for it now. */
+ * disk has no room for it now; ERR_IO: the store has failed. */
 MUST_CHECK enum status store_wait_briefly(struct store *store, uint64_t slot);
 
 /* Find the first slot at or after a time. @return false: there is none. Any

@@ -162,7 +162,7 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 			set_room(walk, walk->room_len * 2);
 			continue;
 		}
-		walk->is_over = error == DB_NOTFOUND;
+		walk->is_over = error == DB_NOTFOUND && !store->has_failed;
 		if (!walk->is_over)
 			status = env_status(store, error, "read all names",
 			    reason);

@@ -3,7 +3,7 @@
  * transaction with its position. Each name is written once, with all its
  * changes. Most of the time goes into reading, checking and writing pages, so
  * the writer lets changes gather, and sorts them: then names share pages. An
- * error ends the process; the journal has everything.
+ * error ends the thread or the process; the journal has everything.
  */
 #include "store/internal.h"
 
@@ -35,10 +35,12 @@ write_name(struct store *store, DBC *cursor, struct pending_name *name,
 		return error;
 	bool existed = node.rrsets.len > 0;
 	uint64_t before = node_sum(name->owner, &node);
-	if (pending_apply(name, arena, &node) != OK)
-		env_fatal(store, 0,
+	if (pending_apply(name, arena, &node) != OK) {
+		env_fail(store, 0,
 		    "apply a chosen change: the records differ from those it "
 		    "was made for");
+		return EIO;
+	}
 	uint64_t more = node_sum(name->owner, &node) - before;
 	store->sum += more;
 	sum_note_change(store, name->owner, more);
@@ -189,7 +191,7 @@ void
 writer_pause(struct store *store, struct store_position *at)
 {
 	pthread_mutex_lock(&store->lock);
-	while (store->writing != NULL || store->is_due)
+	while ((store->writing != NULL || store->is_due) && !store->has_failed)
 		pthread_cond_wait(&store->changed, &store->lock);
 	store->n_pauses++;
 	*at = store->applied;
@@ -235,10 +237,12 @@ run(void *arg)
 	(void)setpriority(PRIO_PROCESS, 0, WRITER_NICE);
 	struct batch *batch = take_batch(store);
 
-	while (batch != NULL) {
+	while (batch != NULL && !store->has_failed) {
 		int error = writer_write(store, batch);
-		if (error != 0)
-			env_fatal(store, error, "write");
+		if (error != 0) {
+			env_fail(store, error, "write");
+			break;
+		}
 		pthread_mutex_lock(&store->lock);
 		store->writing = NULL;
 		store->applied = batch->position;

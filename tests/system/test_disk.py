@@ -3,12 +3,17 @@ was answered is lost, and with room again it goes on. A small tmpfs stands for
 the disk; mounting it needs root."""
 
 import csv
+import errno
+import glob
 import os
+import pathlib
 import subprocess
 import unittest
 
 import bed
+import fleet
 import numbers_bed as numbers
+import update_bed as ub
 import wire
 
 
@@ -156,3 +161,57 @@ class Full(unittest.TestCase):
         self.registrar.start()
         self.assertEqual(len(self.numbers()), 1000)
         self.registrar.stop()
+
+
+@bed.slow
+class Failing(unittest.TestCase):
+    """The disk answers with errors. The registrar takes no more changes, says
+    why, and serves the zone. After a restart nothing is missing."""
+
+    def allocate(self, digit):
+        made = ub.message(self.key)
+        owner = f"{digit}.0.0.0.5.5.5.1.0.2.1"
+        made.add(owner, 300, "TXT", '"ocn=1510"')
+        made.add(f"{owner}.w", 300, "TXT", '"assignee=Ann"')
+        return ub.send(self.registrar.address, made).rcode
+
+    def play(self, calls, error, pattern):
+        """These system calls fail at these files of the state."""
+        one = self.registrar = bed.Registrar()
+        one.init("--ns", "ns1=127.0.0.1")
+        one.start()
+        self.key = ub.authority(one)
+        bed.until("a change", lambda: self.allocate(1) == "NOERROR")
+        trace = bed.spawn(
+            [bed.tool("strace"), "-f", "-qq", "-e", f"trace={calls}", "-e",
+             f"inject={calls}:error={error}", "-p", str(one.child.pid),
+             *(f"-P{path}" for path in glob.glob(f"{one.state}/{pattern}"))],
+            os.devnull)
+        self.addCleanup(bed.stop, trace)
+        bed.until("strace has all threads", lambda: all(
+            "TracerPid:\t0" not in task.read_text() for task in
+            pathlib.Path(f"/proc/{one.child.pid}/task").glob("*/status")))
+        self.allocate(2)
+        one.ctl("export", expect=None)  # makes the store write at once
+        bed.until("the log says why", lambda: "not-written" in one.log_text(),
+                  child=one.child, log=one.log)
+        self.assertEqual(self.allocate(3), "SERVFAIL")
+        self.assertIn("ocn=1510", str(fleet.content(one.address, self.key)))
+        one.ctl("export", expect=None)  # must not hang
+        bed.until("status says why", lambda: os.strerror(getattr(errno, error))
+                  in one.ctl("status", expect=None).stdout)
+        bed.stop(trace)
+        one.stop()
+        one.start()
+        self.assertIn("Ann", one.ctl("show", "12015550001").stdout)
+        bed.until("a change", lambda: self.allocate(3) == "NOERROR")
+        one.stop()
+
+    def test_sync_of_the_journal(self):
+        self.play("fdatasync", "EIO", "journal/*")
+
+    def test_sync_of_the_store(self):
+        self.play("fdatasync", "EIO", "store/*")
+
+    def test_write_of_the_store(self):
+        self.play("write,pwrite64", "EROFS", "store/*")

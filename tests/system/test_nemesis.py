@@ -41,7 +41,6 @@ ENOUGH = 20    # changes, to say that something was done
 SMALL_DISK = "low-disk: 32M\nballast: 8M\ncache: 8M\n"
 
 
-@bed.slow
 class Client(threading.Thread):
     """Asks one thing after the other, now and then two registrars at once; the
     same bytes again, also elsewhere, when there is no clear answer, and later
@@ -457,15 +456,16 @@ class Nemesis(unittest.TestCase):
             self.assertEqual(ub.send(one.address, made).rcode, "NOERROR")
 
     def test_disk_fails(self):
-        """A sync fails once: the registrar ends at once, unanswered, and comes
-        back by its journal."""
+        """A sync fails once: the registrar writes nothing more, and comes back
+        by its journal after a restart."""
         def what():
             victim = self.random.choice((self.some(1)[0], self.leader()))
             trace = victim.trace_syncs("error=EIO:when=1")
-            bed.until("the registrar ends", lambda: not victim.is_alive())
+            bed.until("the registrar stops writing", lambda:
+                      "Input/output error" in victim.ctl(
+                          "status", "--json", expect=None).stdout)
             bed.stop(trace)
-            self.assertNotEqual(victim.child.returncode, 0)
-            self.assertIn("Input/output error", victim.log_text())
+            victim.kill()
             victim.start()
         self.trouble(what)
 
