@@ -2,19 +2,23 @@ noinst_LIBRARIES += src/libweb.a
 src_libweb_a_SOURCES = \
 	src/web/certificate.c \
 	src/web/certificate.h \
-	src/web/visitor.c \
-	src/web/visitor.h \
-	src/web/exchange.c \
-	src/web/exchange.h \
 	src/web/http1.c \
+	src/web/http1.h \
 	src/web/http2.c \
-	src/web/registrar.c \
-	src/web/registrar.h \
-	src/web/request.c \
-	src/web/request.h \
+	src/web/http2.h \
+	src/web/http_exchange.c \
+	src/web/http_exchange.h \
+	src/web/http_head.c \
+	src/web/http_head.h \
+	src/web/http_server.c \
+	src/web/http_server.h \
 	src/web/site.c \
 	src/web/site.def \
 	src/web/site.h \
+	src/web/upstream.c \
+	src/web/upstream.h \
+	src/web/visitor.c \
+	src/web/visitor.h \
 	src/web/web.h
 
 # The assembler puts the console's files into site.o.

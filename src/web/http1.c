@@ -3,10 +3,10 @@
  *
  *	HEAD -- head read --> BODY -- body read --> ANSWER -- sent --> HEAD
  */
-#include "web/visitor.h"
+#include "web/http1.h"
 
 #include "base/check.h"
-#include "web/exchange.h"
+#include "web/http_exchange.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,8 +17,8 @@ enum state { HEAD, BODY, ANSWER };
 struct http1 {
 	struct visitor *visitor;
 	enum state state;
-	struct exchange exchange; /* except in HEAD */
-	uint64_t left;            /* bytes of the body that have not come */
+	struct http_exchange exchange; /* except in HEAD */
+	uint64_t left; /* bytes of the body that have not come */
 	bool is_head_sent;
 	bool is_chunked;
 	bool is_last;    /* the connection ends with this answer */
@@ -62,7 +62,7 @@ reason_of(unsigned status)
 static void
 send_head(struct http1 *http1)
 {
-	const struct exchange *exchange = &http1->exchange;
+	const struct http_exchange *exchange = &http1->exchange;
 	struct evbuffer *output = bufferevent_get_output(http1->visitor->end);
 	bool has_body = exchange->status != 304;
 
@@ -89,7 +89,7 @@ send_head(struct http1 *http1)
 static void
 send_body(struct http1 *http1)
 {
-	struct exchange *exchange = &http1->exchange;
+	struct http_exchange *exchange = &http1->exchange;
 	struct evbuffer *output = bufferevent_get_output(http1->visitor->end);
 	size_t len = evbuffer_get_length(exchange->out);
 
@@ -133,7 +133,7 @@ static void
 on_answer(void *arg)
 {
 	struct http1 *http1 = arg;
-	struct exchange *exchange = &http1->exchange;
+	struct http_exchange *exchange = &http1->exchange;
 
 	http1->state = ANSWER; /* perhaps before the whole body has come */
 	if (!http1->is_head_sent)
@@ -144,9 +144,9 @@ on_answer(void *arg)
 }
 
 static void
-begin(struct http1 *http1, const struct request *request)
+begin(struct http1 *http1, const struct http_head *request)
 {
-	struct exchange *exchange = &http1->exchange;
+	struct http_exchange *exchange = &http1->exchange;
 
 	memset(exchange, 0, sizeof *exchange);
 	exchange->web = http1->visitor->web;
@@ -168,13 +168,13 @@ static bool
 read_head(struct http1 *http1, struct evbuffer *input)
 {
 	size_t len = evbuffer_get_length(input);
-	struct request request;
+	struct http_head request;
 
 	if (len == 0)
 		return false;
 	if (len > REQUEST_HEAD_MAX)
 		len = REQUEST_HEAD_MAX;
-	size_t used = request_read(&request,
+	size_t used = http_head_read(&request,
 	    (const char *)evbuffer_pullup(input, (ev_ssize_t)len), len);
 	if (used == 0) {
 		if (!http1->has_begun)
@@ -193,7 +193,7 @@ read_head(struct http1 *http1, struct evbuffer *input)
 bool
 http1_on_late(struct http1 *http1)
 {
-	const struct request request = { .status = 408,
+	const struct http_head request = { .status = 408,
 		.why = "The request took more than 10 s." };
 
 	if (http1->state != HEAD || !http1->has_begun)

@@ -3,10 +3,10 @@
  * nghttp2 may not be called to send from within its callbacks, so answers that
  * are ready there leave when the callback has returned.
  */
-#include "web/visitor.h"
+#include "web/http2.h"
 
 #include "base/check.h"
-#include "web/exchange.h"
+#include "web/http_exchange.h"
 
 #include <nghttp2/nghttp2.h>
 
@@ -24,7 +24,7 @@ struct stream {
 	struct http2 *http2;
 	LIST_ENTRY(stream) entry;
 	int32_t id;
-	struct exchange exchange;
+	struct http_exchange exchange;
 	bool has_begun;     /* the head of the request is complete */
 	bool has_ended;     /* all of the request has come */
 	bool is_submitted;  /* the answer has begun */
@@ -94,7 +94,7 @@ read_answer(nghttp2_session *session, int32_t id, uint8_t *data, size_t cap,
     uint32_t *flags, nghttp2_data_source *source, void *arg)
 {
 	struct stream *stream = source->ptr;
-	struct exchange *exchange = &stream->exchange;
+	struct http_exchange *exchange = &stream->exchange;
 
 	(void)session;
 	(void)id;
@@ -129,7 +129,7 @@ static void
 on_answer(void *arg)
 {
 	struct stream *stream = arg;
-	struct exchange *exchange = &stream->exchange;
+	struct http_exchange *exchange = &stream->exchange;
 	nghttp2_session *session = stream->http2->session;
 	nghttp2_nv headers[EXCHANGE_HEADERS_MAX + 2];
 	const nghttp2_data_provider body = { .source.ptr = stream,
@@ -201,7 +201,7 @@ on_header(nghttp2_session *session, const nghttp2_frame *frame,
 	(void)flags;
 	(void)arg;
 	if (stream != NULL && !stream->has_begun)
-		request_header(&stream->exchange.request, (const char *)name,
+		http_head_add(&stream->exchange.request, (const char *)name,
 		    name_len, (const char *)value, value_len);
 	return 0;
 }
@@ -220,7 +220,7 @@ on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
 	if (!stream->has_begun) {
 		stream->has_begun = true;
 		visitor_on_busy(http2->visitor);
-		request_end(&stream->exchange.request);
+		http_head_end(&stream->exchange.request);
 		exchange_begin(&stream->exchange);
 	}
 	if ((frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0) {
@@ -289,7 +289,7 @@ on_close(nghttp2_session *session, int32_t id, uint32_t code, void *arg)
 
 /* --- the connection */
 
-void
+bool
 http2_on_input(struct http2 *http2)
 {
 	struct visitor *visitor = http2->visitor;
@@ -300,12 +300,11 @@ http2_on_input(struct http2 *http2)
 	http2->is_working = true;
 	ssize_t used = nghttp2_session_mem_recv(http2->session, data, len);
 	http2->is_working = false;
-	if (used < 0) { /* it does not speak HTTP/2 */
-		visitor_close(visitor);
-		return;
-	}
+	if (used < 0)
+		return false;
 	evbuffer_drain(input, (size_t)used);
 	send_frames(http2);
+	return true;
 }
 
 void

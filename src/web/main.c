@@ -10,7 +10,7 @@
 #include "sys/file.h"
 #include "sys/log.h"
 #include "web/certificate.h"
-#include "web/visitor.h"
+#include "web/http_server.h"
 #include "web/site.h"
 
 #include <getopt.h>
@@ -218,7 +218,7 @@ begin_listening(struct program *program, struct reason *reason)
 
 	for (unsigned i = 0; i < program->n_listen; i++) {
 		struct listener *listener = &program->listeners[i];
-		listener->take = visitor_take;
+		listener->take = http_server_take;
 		listener->arg = &program->web;
 		listener->shortage.door = "web";
 		enum status status = listener_open(listener, program->web.base,
@@ -258,7 +258,7 @@ on_signal(int fd, short what, void *arg)
 	for (unsigned i = 0; i < program->n_listen; i++)
 		listener_close(&program->listeners[i]);
 	web->is_ending = true;
-	visitor_close_all(web, true);
+	http_server_close(web, true);
 	if (web->n_clients == 0)
 		event_base_loopbreak(web->base);
 	event_base_once(web->base, -1, EV_TIMEOUT, on_end_of_time, program,
@@ -284,7 +284,7 @@ run(struct program *program, struct reason *reason)
 			      program),
 		    NULL);
 	event_base_dispatch(web->base);
-	visitor_close_all(web, false);
+	http_server_close(web, false);
 	log_finish();
 	return OK;
 }

@@ -5,7 +5,7 @@
 #define WEB_WEB_H
 
 #include "net/net.h"
-#include "web/registrar.h"
+#include "web/upstream.h"
 
 #include <event2/event.h>
 #include <sys/queue.h>
@@ -27,7 +27,7 @@ struct ssl_ctx_st;
 
 struct web {
 	struct event_base *base;
-	struct registrar_line registrar;
+	struct upstream registrar;
 	const char *names[WEB_NAMES_MAX]; /* of this server, without port */
 	unsigned n_names;
 	bool is_behind_proxy;

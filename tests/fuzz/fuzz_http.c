@@ -4,19 +4,19 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "web/request.h"
+#include "web/http_head.h"
 
 #include <string.h>
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	static struct request request;
-	static struct request again;
+	static struct http_head request;
+	static struct http_head again;
 
 	if (len > REQUEST_HEAD_MAX)
 		return 0;
-	size_t used = request_read(&request, (const char *)data, len);
+	size_t used = http_head_read(&request, (const char *)data, len);
 	FUZZ_CHECK(used <= len);
 	if (used == 0)
 		return 0;
@@ -24,7 +24,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	if (request.status != 0)
 		return 0;
 	FUZZ_CHECK(request.target[0] == '/' && request.host[0] != '\0');
-	FUZZ_CHECK(request_read(&again, (const char *)data, used) == used);
+	FUZZ_CHECK(http_head_read(&again, (const char *)data, used) == used);
 	FUZZ_CHECK(memcmp(&request, &again, sizeof request) == 0);
 	return 0;
 }

@@ -325,7 +325,7 @@ UNIT_TESTS += \
 	tests/unit/doors/test_update_share
 
 # web
-UNIT_TESTS += tests/unit/web/test_request
+UNIT_TESTS += tests/unit/web/test_http_head
 
 # cmd
 UNIT_TESTS += \

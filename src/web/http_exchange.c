@@ -1,8 +1,8 @@
 /*
- * Routes of e164-web. See exchange.h. The statuses are part of the contract
+ * Routes of e164-web. See http_exchange.h. The statuses are part of the contract
  * with the console and with other clients of DNS over HTTPS (RFC 8484).
  */
-#include "web/exchange.h"
+#include "web/http_exchange.h"
 
 #include "base/check.h"
 #include "web/site.h"
@@ -33,7 +33,7 @@ static const char policy[] =
 /* --- answers */
 
 static void
-add_header(struct exchange *exchange, const char *name, const char *value)
+add_header(struct http_exchange *exchange, const char *name, const char *value)
 {
 	require(exchange->n_headers < EXCHANGE_HEADERS_MAX);
 	exchange->headers[exchange->n_headers++] = (struct web_header){ name,
@@ -42,7 +42,7 @@ add_header(struct exchange *exchange, const char *name, const char *value)
 
 /* Begin the answer. The caller adds the body to `out`, then calls ready. */
 static void
-begin_answer(struct exchange *exchange, unsigned status, const char *type)
+begin_answer(struct http_exchange *exchange, unsigned status, const char *type)
 {
 	ensure(exchange->status == 0);
 	event_del(&exchange->deadline);
@@ -55,7 +55,7 @@ begin_answer(struct exchange *exchange, unsigned status, const char *type)
 }
 
 static void
-ready(struct exchange *exchange, bool is_whole)
+ready(struct http_exchange *exchange, bool is_whole)
 {
 	exchange->is_whole = is_whole;
 	exchange->on_answer(exchange->arg);
@@ -63,7 +63,7 @@ ready(struct exchange *exchange, bool is_whole)
 
 /* Answer with a sentence for people. */
 static void
-refuse(struct exchange *exchange, unsigned status, const char *why)
+refuse(struct http_exchange *exchange, unsigned status, const char *why)
 {
 	if (exchange->status != 0)
 		return;
@@ -82,7 +82,7 @@ refuse(struct exchange *exchange, unsigned status, const char *why)
 /* Follow the messages of a stream, each behind its length, to see whether it
  * ends behind one: a registrar that was killed ends its connection, too. */
 static void
-follow(struct exchange *exchange, struct evbuffer *in)
+follow(struct http_exchange *exchange, struct evbuffer *in)
 {
 	size_t len = evbuffer_get_length(in);
 	struct evbuffer_ptr at;
@@ -111,12 +111,12 @@ follow(struct exchange *exchange, struct evbuffer *in)
 static void
 on_stream_data(void *arg, struct evbuffer *in)
 {
-	struct exchange *exchange = arg;
+	struct http_exchange *exchange = arg;
 
 	if (evbuffer_get_length(in) == 0)
 		return;
 	if (evbuffer_get_length(exchange->out) >= EXCHANGE_HELD_MAX) {
-		registrar_pause(exchange->call); /* until exchange_on_taken */
+		upstream_pause(exchange->call); /* until exchange_on_taken */
 		return;
 	}
 	follow(exchange, in);
@@ -130,13 +130,13 @@ on_stream_data(void *arg, struct evbuffer *in)
 
 /* A call has ended: say why, if there is no answer yet. */
 static bool
-is_answered(struct exchange *exchange, enum registrar_end how, size_t len)
+is_answered(struct http_exchange *exchange, enum upstream_end how, size_t len)
 {
-	registrar_close(exchange->call);
+	upstream_close(exchange->call);
 	exchange->call = NULL;
-	if (how == REGISTRAR_AWAY)
+	if (how == UPSTREAM_AWAY)
 		refuse(exchange, 503, "The registrar cannot be reached.");
-	else if (how == REGISTRAR_SILENT && len == 0)
+	else if (how == UPSTREAM_SILENT && len == 0)
 		refuse(exchange, 504, "The registrar does not answer.");
 	else if (len == 0)
 		refuse(exchange, 502,
@@ -147,9 +147,9 @@ is_answered(struct exchange *exchange, enum registrar_end how, size_t len)
 }
 
 static void
-on_stream_end(void *arg, struct evbuffer *in, enum registrar_end how)
+on_stream_end(void *arg, struct evbuffer *in, enum upstream_end how)
 {
-	struct exchange *exchange = arg;
+	struct http_exchange *exchange = arg;
 	size_t len = evbuffer_get_length(in);
 
 	follow(exchange, in);
@@ -160,7 +160,7 @@ on_stream_end(void *arg, struct evbuffer *in, enum registrar_end how)
 		begin_answer(exchange, 200, stream_type);
 		add_header(exchange, "cache-control", "no-store");
 	}
-	exchange->is_broken = how != REGISTRAR_DONE || exchange->left > 0 ||
+	exchange->is_broken = how != UPSTREAM_DONE || exchange->left > 0 ||
 	    exchange->has_half;
 	ready(exchange, true);
 }
@@ -169,12 +169,12 @@ on_stream_end(void *arg, struct evbuffer *in, enum registrar_end how)
 static void
 on_message_data(void *arg, struct evbuffer *in)
 {
-	struct exchange *exchange = arg;
+	struct http_exchange *exchange = arg;
 
 	evbuffer_add_buffer(exchange->out, in);
 	if (evbuffer_get_length(exchange->out) <= 2 + MESSAGE_MAX)
 		return;
-	registrar_close(exchange->call);
+	upstream_close(exchange->call);
 	exchange->call = NULL;
 	evbuffer_drain(exchange->out, SIZE_MAX);
 	refuse(exchange, 406,
@@ -182,9 +182,9 @@ on_message_data(void *arg, struct evbuffer *in)
 }
 
 static void
-on_message_end(void *arg, struct evbuffer *in, enum registrar_end how)
+on_message_end(void *arg, struct evbuffer *in, enum upstream_end how)
 {
-	struct exchange *exchange = arg;
+	struct http_exchange *exchange = arg;
 	uint8_t length[2] = { 0, 0 };
 
 	evbuffer_add_buffer(exchange->out, in);
@@ -209,9 +209,9 @@ on_message_end(void *arg, struct evbuffer *in, enum registrar_end how)
 /* --- requests for the registrar */
 
 static bool
-is_for_registrar(struct exchange *exchange, const char *type)
+is_for_registrar(struct http_exchange *exchange, const char *type)
 {
-	const struct request *request = &exchange->request;
+	const struct http_head *request = &exchange->request;
 
 	if (strcasecmp(request->type, type) == 0 && !request->is_encoded)
 		return true;
@@ -223,12 +223,12 @@ is_for_registrar(struct exchange *exchange, const char *type)
 }
 
 static void
-call(struct exchange *exchange, struct evbuffer *messages, bool is_stream)
+call(struct http_exchange *exchange, struct evbuffer *messages, bool is_stream)
 {
 	const struct web *web = exchange->web;
 
 	event_del(&exchange->deadline); /* the call has its own */
-	exchange->call = registrar_call(web->base, &web->registrar, messages,
+	exchange->call = upstream_call(web->base, &web->registrar, messages,
 	    is_stream ? on_stream_data : on_message_data,
 	    is_stream ? on_stream_end : on_message_end, exchange);
 	if (exchange->call == NULL)
@@ -237,7 +237,7 @@ call(struct exchange *exchange, struct evbuffer *messages, bool is_stream)
 
 /* Send one message, which is all that `message` has. */
 static void
-call_with_message(struct exchange *exchange, struct evbuffer *message)
+call_with_message(struct http_exchange *exchange, struct evbuffer *message)
 {
 	size_t len = evbuffer_get_length(message);
 	const uint8_t length[2] = { (uint8_t)(len >> 8), (uint8_t)len };
@@ -253,10 +253,10 @@ call_with_message(struct exchange *exchange, struct evbuffer *message)
 /* GET /dns-query?dns=... (RFC 8484 4.1). Proxies log and keep addresses, so
  * they are for queries only. */
 static void
-get_message(struct exchange *exchange)
+get_message(struct http_exchange *exchange)
 {
 	static const char name[] = "dns=";
-	const struct request *request = &exchange->request;
+	const struct http_head *request = &exchange->request;
 	const char *text = request->query_at == 0 ?
 	    "" :
 	    request->target + request->query_at;
@@ -280,7 +280,7 @@ get_message(struct exchange *exchange)
 }
 
 static void
-dns_query(struct exchange *exchange)
+dns_query(struct http_exchange *exchange)
 {
 	if (exchange->request.method != REQUEST_POST)
 		get_message(exchange);
@@ -311,7 +311,7 @@ is_row(struct evbuffer *body)
 }
 
 static void
-dns_stream(struct exchange *exchange)
+dns_stream(struct http_exchange *exchange)
 {
 	if (exchange->request.method != REQUEST_POST)
 		refuse(exchange, 405, "Only POST here.");
@@ -328,9 +328,9 @@ dns_stream(struct exchange *exchange)
 /* --- pages */
 
 static void
-page(struct exchange *exchange)
+page(struct http_exchange *exchange)
 {
-	const struct request *request = &exchange->request;
+	const struct http_head *request = &exchange->request;
 	struct site_file file;
 
 	if (request->method != REQUEST_GET && request->method != REQUEST_HEAD) {
@@ -361,7 +361,7 @@ page(struct exchange *exchange)
 
 /* Is the registrar there? Ask it for the SOA of the root, which it refuses. */
 static void
-health(struct exchange *exchange)
+health(struct http_exchange *exchange)
 {
 	static const uint8_t query[] = { 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0,
 		0, 6, 0, 1 };
@@ -375,7 +375,7 @@ health(struct exchange *exchange)
 
 static const struct {
 	const char *path;
-	void (*answer)(struct exchange *exchange);
+	void (*answer)(struct http_exchange *exchange);
 	size_t body_max;
 } routes[] = {
 	{ "/dns-query", dns_query, MESSAGE_MAX },
@@ -403,7 +403,7 @@ is_ours(const struct web *web, const char *host)
 
 /* Whether a page of ours sends this, or no page at all. */
 static bool
-is_own_page(const struct web *web, const struct request *request)
+is_own_page(const struct web *web, const struct http_head *request)
 {
 	const char *host = strstr(request->origin, "://");
 
@@ -416,10 +416,10 @@ is_own_page(const struct web *web, const struct request *request)
 }
 
 static bool
-may_ask(struct exchange *exchange)
+may_ask(struct http_exchange *exchange)
 {
 	const struct web *web = exchange->web;
-	const struct request *request = &exchange->request;
+	const struct http_head *request = &exchange->request;
 
 	if (!is_ours(web, request->host))
 		refuse(exchange, 421,
@@ -439,7 +439,7 @@ may_ask(struct exchange *exchange)
 static void
 on_deadline(int fd, short what, void *arg)
 {
-	struct exchange *exchange = arg;
+	struct http_exchange *exchange = arg;
 
 	(void)fd;
 	(void)what;
@@ -447,7 +447,7 @@ on_deadline(int fd, short what, void *arg)
 }
 
 void
-exchange_init(struct exchange *exchange)
+exchange_init(struct http_exchange *exchange)
 {
 	exchange->body = evbuffer_new();
 	exchange->out = evbuffer_new();
@@ -458,21 +458,21 @@ exchange_init(struct exchange *exchange)
 }
 
 void
-exchange_fini(struct exchange *exchange)
+exchange_fini(struct http_exchange *exchange)
 {
 	exchange->web->body_bytes -= exchange->n_body;
 	event_del(&exchange->deadline);
-	registrar_close(exchange->call);
+	upstream_close(exchange->call);
 	evbuffer_free(exchange->body);
 	evbuffer_free(exchange->out);
 	exchange->call = NULL;
 }
 
 void
-exchange_begin(struct exchange *exchange)
+exchange_begin(struct http_exchange *exchange)
 {
 	const struct timeval limit = { .tv_sec = WEB_REQUEST_S };
-	const struct request *request = &exchange->request;
+	const struct http_head *request = &exchange->request;
 
 	event_add(&exchange->deadline, &limit);
 	if (request->status != 0) {
@@ -494,7 +494,7 @@ exchange_begin(struct exchange *exchange)
 }
 
 void
-exchange_add_body(struct exchange *exchange, const void *data, size_t len)
+exchange_add_body(struct http_exchange *exchange, const void *data, size_t len)
 {
 	struct web *web = exchange->web;
 
@@ -514,16 +514,16 @@ exchange_add_body(struct exchange *exchange, const void *data, size_t len)
 }
 
 void
-exchange_end_body(struct exchange *exchange)
+exchange_end_body(struct http_exchange *exchange)
 {
 	if (exchange->status == 0)
 		routes[exchange->route].answer(exchange);
 }
 
 void
-exchange_on_taken(struct exchange *exchange)
+exchange_on_taken(struct http_exchange *exchange)
 {
 	if (exchange->call != NULL && exchange->status != 0 &&
 	    evbuffer_get_length(exchange->out) < EXCHANGE_HELD_MAX)
-		registrar_resume(exchange->call);
+		upstream_resume(exchange->call);
 }

@@ -4,8 +4,8 @@
  * answers all of them and closes, too. So e164-web sees the end of an answer
  * without a look into it. The thread that runs the loop.
  */
-#ifndef WEB_REGISTRAR_H
-#define WEB_REGISTRAR_H
+#ifndef WEB_UPSTREAM_H
+#define WEB_UPSTREAM_H
 
 #include "base/hash.h"
 #include "base/reason.h"
@@ -18,41 +18,41 @@
 #include <stdbool.h>
 
 /* How to reach the registrar. */
-struct registrar_line {
+struct upstream {
 	struct net_address address;
 	struct tls *tls; /* NULL: clear TCP, on loopback only */
 	struct hash key; /* that it has to show, with tls */
 };
 
-enum registrar_end {
-	REGISTRAR_DONE,   /* it has closed the connection */
-	REGISTRAR_AWAY,   /* it cannot be reached, or shows another key */
-	REGISTRAR_BROKEN, /* the connection broke */
-	REGISTRAR_SILENT, /* it does not answer */
+enum upstream_end {
+	UPSTREAM_DONE,   /* it has closed the connection */
+	UPSTREAM_AWAY,   /* it cannot be reached, or shows another key */
+	UPSTREAM_BROKEN, /* the connection broke */
+	UPSTREAM_SILENT, /* it does not answer */
 };
 
-struct registrar_call;
+struct upstream_call;
 
 /*
  * Send messages to the registrar.
  * @param messages each behind its length; emptied.
  * @param on_data called when `in` has more bytes of the answer; it takes them,
- * or leaves them there and calls registrar_pause.
+ * or leaves them there and calls upstream_pause.
  * @param on_end called once, at last. `in` has what was not taken. It must call
- * registrar_close.
+ * upstream_close.
  * @return NULL: no descriptor is free.
  */
-struct registrar_call *registrar_call(struct event_base *base,
-    const struct registrar_line *line, struct evbuffer *messages,
+struct upstream_call *upstream_call(struct event_base *base,
+    const struct upstream *line, struct evbuffer *messages,
     void (*on_data)(void *arg, struct evbuffer *in),
-    void (*on_end)(void *arg, struct evbuffer *in, enum registrar_end end),
+    void (*on_end)(void *arg, struct evbuffer *in, enum upstream_end end),
     void *arg);
 
 /* Read no more, because on_data leaves bytes; go on, and call it with them. */
-void registrar_pause(struct registrar_call *call);
-void registrar_resume(struct registrar_call *call);
+void upstream_pause(struct upstream_call *call);
+void upstream_resume(struct upstream_call *call);
 
 /* Close the connection, at any time. NULL is allowed. */
-void registrar_close(struct registrar_call *call);
+void upstream_close(struct upstream_call *call);
 
 #endif

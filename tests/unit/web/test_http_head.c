@@ -1,21 +1,21 @@
 /* Heads of HTTP requests: what is read, and what is refused because another
  * program could understand it in another way. */
-#include "web/request.h"
+#include "web/http_head.h"
 
 #include "unit/unit.h"
 
 #include <string.h>
 
-static struct request request;
+static struct http_head request;
 
 static size_t
 read_text(const char *text)
 {
-	return request_read(&request, text, strlen(text));
+	return http_head_read(&request, text, strlen(text));
 }
 
 static void
-request_read__usual_head__all_fields(void **state)
+http_head_read__usual_head__all_fields(void **state)
 {
 	static const char head[] =
 	    "POST /dns-query?x=1 HTTP/1.1\r\n"
@@ -42,19 +42,19 @@ request_read__usual_head__all_fields(void **state)
 
 /* A head that is cut off anywhere is waited for. */
 static void
-request_read__part_of_a_head__waits(void **state)
+http_head_read__part_of_a_head__waits(void **state)
 {
 	static const char head[] = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
 	(void)state;
 	for (size_t len = 0; len < sizeof head - 1; len++)
-		assert_int_equal(request_read(&request, head, len), 0);
+		assert_int_equal(http_head_read(&request, head, len), 0);
 	assert_int_equal(read_text(head), sizeof head - 1);
 }
 
 /* RFC 9112: request smuggling begins with these. */
 static void
-request_read__ambiguous__refused(void **state)
+http_head_read__ambiguous__refused(void **state)
 {
 	static const struct {
 		const char *head;
@@ -88,13 +88,14 @@ request_read__ambiguous__refused(void **state)
 }
 
 static void
-request_read__long_head__refused(void **state)
+http_head_read__long_head__refused(void **state)
 {
 	static char head[REQUEST_HEAD_MAX + 64] = "GET / HTTP/1.1\r\nA: ";
 
 	(void)state;
 	memset(head + strlen(head), 'a', REQUEST_HEAD_MAX - strlen(head));
-	assert_int_not_equal(request_read(&request, head, REQUEST_HEAD_MAX), 0);
+	assert_int_not_equal(http_head_read(&request, head, REQUEST_HEAD_MAX),
+	    0);
 	assert_int_equal(request.status, 431);
 }
 
@@ -102,10 +103,10 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(request_read__usual_head__all_fields),
-		cmocka_unit_test(request_read__part_of_a_head__waits),
-		cmocka_unit_test(request_read__ambiguous__refused),
-		cmocka_unit_test(request_read__long_head__refused),
+		cmocka_unit_test(http_head_read__usual_head__all_fields),
+		cmocka_unit_test(http_head_read__part_of_a_head__waits),
+		cmocka_unit_test(http_head_read__ambiguous__refused),
+		cmocka_unit_test(http_head_read__long_head__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -8,10 +8,10 @@
  *
  * The thread that runs the loop.
  */
-#ifndef WEB_EXCHANGE_H
-#define WEB_EXCHANGE_H
+#ifndef WEB_HTTP_EXCHANGE_H
+#define WEB_HTTP_EXCHANGE_H
 
-#include "web/request.h"
+#include "web/http_head.h"
 #include "web/web.h"
 
 #include <event2/buffer.h>
@@ -27,9 +27,9 @@ struct web_header {
 	const char *value;
 };
 
-struct exchange {
+struct http_exchange {
 	struct web *web;
-	struct request request;
+	struct http_head request;
 	struct evbuffer *body; /* of the request */
 	size_t body_max;       /* bytes that the request may have */
 	/* the answer */
@@ -44,7 +44,7 @@ struct exchange {
 	void *arg;
 	/* private */
 	struct event deadline;
-	struct registrar_call *call;
+	struct upstream_call *call;
 	unsigned route;
 	size_t n_body; /* bytes of the request's body that are held */
 	unsigned left; /* bytes that the current message of a stream lacks */
@@ -54,17 +54,18 @@ struct exchange {
 
 /* Prepare an exchange; free what it holds. The caller has set web, on_answer
  * and arg, and nothing else. */
-void exchange_init(struct exchange *exchange);
-void exchange_fini(struct exchange *exchange);
+void exchange_init(struct http_exchange *exchange);
+void exchange_fini(struct http_exchange *exchange);
 
 /* The head is complete. From now on the request has REQUEST_S seconds. */
-void exchange_begin(struct exchange *exchange);
+void exchange_begin(struct http_exchange *exchange);
 
 /* More of the request's body has come; then all of it. */
-void exchange_add_body(struct exchange *exchange, const void *data, size_t len);
-void exchange_end_body(struct exchange *exchange);
+void exchange_add_body(struct http_exchange *exchange, const void *data,
+    size_t len);
+void exchange_end_body(struct http_exchange *exchange);
 
 /* The client has read some of `out`. */
-void exchange_on_taken(struct exchange *exchange);
+void exchange_on_taken(struct http_exchange *exchange);
 
 #endif

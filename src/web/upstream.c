@@ -1,7 +1,7 @@
 /*
- * Calls to the registrar. See registrar.h.
+ * Calls to the registrar. See upstream.h.
  */
-#include "web/registrar.h"
+#include "web/upstream.h"
 
 #include "base/check.h"
 #include "sec/tls.h"
@@ -19,20 +19,20 @@ enum {
 	HELD_MAX = 64 * 1024, /* bytes of the answer that nobody has taken */
 };
 
-struct registrar_call {
-	const struct registrar_line *line;
+struct upstream_call {
+	const struct upstream *line;
 	struct bufferevent *end;
 	bool is_connected;
 	bool has_ended; /* our side is closed */
 	void (*on_data)(void *arg, struct evbuffer *in);
-	void (*on_end)(void *arg, struct evbuffer *in, enum registrar_end end);
+	void (*on_end)(void *arg, struct evbuffer *in, enum upstream_end end);
 	void *arg;
 };
 
 static void
 on_read(struct bufferevent *end, void *arg)
 {
-	struct registrar_call *call = arg;
+	struct upstream_call *call = arg;
 
 	call->on_data(call->arg, bufferevent_get_input(end));
 }
@@ -41,7 +41,7 @@ on_read(struct bufferevent *end, void *arg)
 static void
 on_written(struct bufferevent *end, void *arg)
 {
-	struct registrar_call *call = arg;
+	struct upstream_call *call = arg;
 
 	if (!call->is_connected || call->has_ended)
 		return;
@@ -53,7 +53,7 @@ on_written(struct bufferevent *end, void *arg)
 }
 
 static void
-on_connected(struct registrar_call *call)
+on_connected(struct upstream_call *call)
 {
 	const struct timeval answer = { .tv_sec = ANSWER_S };
 	struct ssl_st *ssl = call->line->tls == NULL ?
@@ -65,7 +65,7 @@ on_connected(struct registrar_call *call)
 	    (!tls_peer_key(ssl, &key) ||
 		memcmp(&key, &call->line->key, sizeof key) != 0)) {
 		call->on_end(call->arg, bufferevent_get_input(call->end),
-		    REGISTRAR_AWAY);
+		    UPSTREAM_AWAY);
 		return;
 	}
 	call->is_connected = true;
@@ -76,21 +76,21 @@ on_connected(struct registrar_call *call)
 static void
 on_event(struct bufferevent *end, short what, void *arg)
 {
-	struct registrar_call *call = arg;
+	struct upstream_call *call = arg;
 
 	if ((what & BEV_EVENT_CONNECTED) != 0) {
 		on_connected(call);
 		return;
 	}
-	enum registrar_end how = !call->is_connected ? REGISTRAR_AWAY :
-	    (what & BEV_EVENT_TIMEOUT) != 0          ? REGISTRAR_SILENT :
-	    (what & BEV_EVENT_EOF) != 0              ? REGISTRAR_DONE :
-						       REGISTRAR_BROKEN;
+	enum upstream_end how = !call->is_connected ? UPSTREAM_AWAY :
+	    (what & BEV_EVENT_TIMEOUT) != 0         ? UPSTREAM_SILENT :
+	    (what & BEV_EVENT_EOF) != 0             ? UPSTREAM_DONE :
+						      UPSTREAM_BROKEN;
 	call->on_end(call->arg, bufferevent_get_input(end), how);
 }
 
 static struct bufferevent *
-make_end(struct event_base *base, const struct registrar_line *line)
+make_end(struct event_base *base, const struct upstream *line)
 {
 	const int options = BEV_OPT_CLOSE_ON_FREE | BEV_OPT_DEFER_CALLBACKS;
 
@@ -102,18 +102,18 @@ make_end(struct event_base *base, const struct registrar_line *line)
 				 BUFFEREVENT_SSL_CONNECTING, options);
 }
 
-struct registrar_call *
-registrar_call(struct event_base *base, const struct registrar_line *line,
+struct upstream_call *
+upstream_call(struct event_base *base, const struct upstream *line,
     struct evbuffer *messages, void (*on_data)(void *arg, struct evbuffer *in),
-    void (*on_end)(void *arg, struct evbuffer *in, enum registrar_end end),
+    void (*on_end)(void *arg, struct evbuffer *in, enum upstream_end end),
     void *arg)
 {
 	const struct timeval connect = { .tv_sec = CONNECT_S };
-	struct registrar_call *call = calloc(1, sizeof *call);
+	struct upstream_call *call = calloc(1, sizeof *call);
 
 	if (call == NULL)
 		check_fail("memory", "a call", __FILE__, __LINE__);
-	*call = (struct registrar_call){
+	*call = (struct upstream_call){
 		.line = line, .on_data = on_data, .on_end = on_end, .arg = arg
 	};
 	call->end = make_end(base, line);
@@ -126,21 +126,21 @@ registrar_call(struct event_base *base, const struct registrar_line *line,
 	if (bufferevent_socket_connect(call->end,
 		(const struct sockaddr *)&line->address.storage,
 		(int)line->address.len) != 0) {
-		registrar_close(call);
+		upstream_close(call);
 		return NULL;
 	}
 	return call;
 }
 
 void
-registrar_pause(struct registrar_call *call)
+upstream_pause(struct upstream_call *call)
 {
 	/* libevent would call on_read again and again */
 	bufferevent_disable(call->end, EV_READ);
 }
 
 void
-registrar_resume(struct registrar_call *call)
+upstream_resume(struct upstream_call *call)
 {
 	bufferevent_enable(call->end, EV_READ);
 	bufferevent_trigger(call->end, EV_READ,
@@ -148,7 +148,7 @@ registrar_resume(struct registrar_call *call)
 }
 
 void
-registrar_close(struct registrar_call *call)
+upstream_close(struct upstream_call *call)
 {
 	if (call == NULL)
 		return;

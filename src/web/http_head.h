@@ -4,8 +4,8 @@
  * two programs could understand in different ways is refused. HTTP/2 heads
  * come from nghttp2, one header at a time. Any thread may call these functions.
  */
-#ifndef WEB_REQUEST_H
-#define WEB_REQUEST_H
+#ifndef WEB_HTTP_HEAD_H
+#define WEB_HTTP_HEAD_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -24,7 +24,7 @@ enum request_method {
 	REQUEST_OTHER,
 };
 
-struct request {
+struct http_head {
 	enum request_method method;
 	char target[REQUEST_TARGET_CAP]; /* the path; the query follows it */
 	size_t query_at;                 /* in target, behind "?"; 0: none */
@@ -51,16 +51,16 @@ struct request {
  * @return bytes of the whole head, and out is complete, or out->status says why
  * it is refused; 0: the head is not whole yet.
  */
-size_t request_read(struct request *out, const char *data, size_t len);
+size_t http_head_read(struct http_head *out, const char *data, size_t len);
 
 /*
  * Take one header of a request. A wrong one sets request->status.
  * @param name in lower case, or an HTTP/2 name such as ":path".
  */
-void request_header(struct request *request, const char *name, size_t name_len,
+void http_head_add(struct http_head *request, const char *name, size_t name_len,
     const char *value, size_t value_len);
 
 /* Check that nothing is missing, once all headers were taken. */
-void request_end(struct request *request);
+void http_head_end(struct http_head *request);
 
 #endif

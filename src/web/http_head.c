@@ -1,7 +1,7 @@
 /*
- * Reads heads of HTTP requests. See request.h.
+ * Reads heads of HTTP requests. See http_head.h.
  */
-#include "web/request.h"
+#include "web/http_head.h"
 
 #include <string.h>
 #include <strings.h>
@@ -9,7 +9,7 @@
 enum { LENGTH_DIGITS = 9 }; /* far above every limit, and below 2^32 */
 
 static void
-refuse(struct request *request, unsigned status, const char *why)
+refuse(struct http_head *request, unsigned status, const char *why)
 {
 	if (request->status != 0)
 		return; /* the first reason counts */
@@ -27,7 +27,7 @@ is(const char *name, size_t len, const char *wanted)
 
 /* Copy a value that may stand there only once. */
 static void
-take_single(struct request *request, char *out, size_t cap, const char *value,
+take_single(struct http_head *request, char *out, size_t cap, const char *value,
     size_t len)
 {
 	if (out[0] != '\0')
@@ -52,7 +52,7 @@ take_last(char *out, size_t cap, const char *value, size_t len)
 }
 
 static void
-take_method(struct request *request, const char *value, size_t len)
+take_method(struct http_head *request, const char *value, size_t len)
 {
 	request->method = is(value, len, "GET") ? REQUEST_GET :
 	    is(value, len, "HEAD")              ? REQUEST_HEAD :
@@ -61,7 +61,7 @@ take_method(struct request *request, const char *value, size_t len)
 }
 
 static void
-take_target(struct request *request, const char *value, size_t len)
+take_target(struct http_head *request, const char *value, size_t len)
 {
 	if (len == 0 || value[0] != '/') {
 		refuse(request, 400, "The target has to begin with /.");
@@ -84,7 +84,7 @@ take_target(struct request *request, const char *value, size_t len)
 }
 
 static void
-take_length(struct request *request, const char *value, size_t len)
+take_length(struct http_head *request, const char *value, size_t len)
 {
 	if (request->has_body_len || len == 0 || len > LENGTH_DIGITS) {
 		refuse(request, 400,
@@ -116,7 +116,7 @@ has_entry(const char *value, size_t len, const char *wanted)
 }
 
 void
-request_header(struct request *request, const char *name, size_t name_len,
+http_head_add(struct http_head *request, const char *name, size_t name_len,
     const char *value, size_t value_len)
 {
 	if (is(name, name_len, ":method")) {
@@ -164,7 +164,7 @@ request_header(struct request *request, const char *name, size_t name_len,
 }
 
 void
-request_end(struct request *request)
+http_head_end(struct http_head *request)
 {
 	if (request->target[0] == '\0')
 		refuse(request, 400, "The request has no target.");
@@ -193,7 +193,7 @@ is_token(const char *text, size_t len)
 
 /* "GET /path HTTP/1.1": exactly two spaces. */
 static void
-read_first_line(struct request *request, const char *line, size_t len)
+read_first_line(struct http_head *request, const char *line, size_t len)
 {
 	static const char version[] = " HTTP/1.";
 	const size_t version_len = sizeof version; /* and a digit */
@@ -214,7 +214,7 @@ read_first_line(struct request *request, const char *line, size_t len)
 }
 
 static void
-read_line(struct request *request, const char *line, size_t len)
+read_line(struct http_head *request, const char *line, size_t len)
 {
 	const char *colon = memchr(line, ':', len);
 
@@ -234,12 +234,12 @@ read_line(struct request *request, const char *line, size_t len)
 		if (((unsigned char)*c < ' ' && *c != '\t') || *c == 0x7f)
 			refuse(request, 400, "A header has a wrong byte.");
 	}
-	request_header(request, line, (size_t)(colon - line), value,
+	http_head_add(request, line, (size_t)(colon - line), value,
 	    (size_t)(end - value));
 }
 
 size_t
-request_read(struct request *out, const char *data, size_t len)
+http_head_read(struct http_head *out, const char *data, size_t len)
 {
 	size_t at = 0;
 
@@ -269,6 +269,6 @@ request_read(struct request *out, const char *data, size_t len)
 		else
 			read_line(out, line, line_len);
 	}
-	request_end(out);
+	http_head_end(out);
 	return at;
 }
