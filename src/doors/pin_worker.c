@@ -12,8 +12,8 @@
 #include "sec/sec.h"
 #include "sys/clock.h"
 #include "sys/span.h"
+#include "sys/worker.h"
 
-#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -32,11 +32,8 @@ struct pin_worker {
 	const struct group_secrets *secrets;
 	const struct settings *settings;
 	struct hasher *hasher;
-	pthread_t id;
-	pthread_mutex_t mutex;
-	pthread_cond_t wake;
-	struct pin_queue queue; /* under the mutex, like is_stopping */
-	bool is_stopping;
+	struct worker thread;
+	struct pin_queue queue; /* under the thread's mutex */
 };
 
 /* --- checking PINs */
@@ -249,11 +246,11 @@ begin_turn(struct pin_worker *worker)
 {
 	struct pin_job *job = NULL;
 
-	pthread_mutex_lock(&worker->mutex);
+	pthread_mutex_lock(&worker->thread.mutex);
 	while ((job = pin_queue_begin(&worker->queue)) == NULL &&
-	    !worker->is_stopping)
-		pthread_cond_wait(&worker->wake, &worker->mutex);
-	pthread_mutex_unlock(&worker->mutex);
+	    worker_wait(&worker->thread))
+		continue;
+	pthread_mutex_unlock(&worker->thread.mutex);
 	return job;
 }
 
@@ -261,10 +258,10 @@ begin_turn(struct pin_worker *worker)
 static bool
 end_turn(struct pin_worker *worker, void (*end)(struct pin_queue *queue))
 {
-	pthread_mutex_lock(&worker->mutex);
+	pthread_mutex_lock(&worker->thread.mutex);
 	end(&worker->queue);
 	bool is_empty = worker->queue.first == NULL;
-	pthread_mutex_unlock(&worker->mutex);
+	pthread_mutex_unlock(&worker->thread.mutex);
 	return is_empty;
 }
 
@@ -314,9 +311,7 @@ pin_worker_start(struct pin_worker **out, const struct engine_access *access,
 	worker->settings = settings;
 	worker->hasher = hasher;
 	pin_queue_init(&worker->queue);
-	pthread_mutex_init(&worker->mutex, NULL);
-	pthread_cond_init(&worker->wake, NULL);
-	if (pthread_create(&worker->id, NULL, worker_main, worker) != 0) {
+	if (worker_start(&worker->thread, worker_main, worker) != OK) {
 		free(worker);
 		return ERR_BUSY;
 	}
@@ -329,13 +324,7 @@ pin_worker_stop(struct pin_worker *worker)
 {
 	if (worker == NULL)
 		return;
-	pthread_mutex_lock(&worker->mutex);
-	worker->is_stopping = true;
-	pthread_cond_signal(&worker->wake);
-	pthread_mutex_unlock(&worker->mutex);
-	pthread_join(worker->id, NULL);
-	pthread_cond_destroy(&worker->wake);
-	pthread_mutex_destroy(&worker->mutex);
+	worker_stop(&worker->thread);
 	free(worker);
 }
 
@@ -343,13 +332,13 @@ static bool
 add_job(struct pin_worker *worker, struct pin_job *job)
 {
 	job->n_done = 0;
-	pthread_mutex_lock(&worker->mutex);
-	bool is_taken = !worker->is_stopping;
+	pthread_mutex_lock(&worker->thread.mutex);
+	bool is_taken = !worker->thread.is_stopping;
 	if (is_taken) {
 		pin_queue_add(&worker->queue, job);
-		pthread_cond_signal(&worker->wake);
+		pthread_cond_signal(&worker->thread.wake);
 	}
-	pthread_mutex_unlock(&worker->mutex);
+	pthread_mutex_unlock(&worker->thread.mutex);
 	return is_taken;
 }
 

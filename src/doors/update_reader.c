@@ -4,17 +4,14 @@
 #include "doors/update_reader.h"
 
 #include "base/check.h"
+#include "sys/worker.h"
 
-#include <pthread.h>
 #include <stddef.h>
 #include <stdlib.h>
 
 struct update_reader {
-	pthread_t id;
-	pthread_mutex_t mutex;
-	pthread_cond_t wake;
-	struct pin_queue queue; /* under the mutex, like is_stopping */
-	bool is_stopping;
+	struct worker worker;
+	struct pin_queue queue; /* under the worker's mutex */
 };
 
 /*
@@ -91,13 +88,13 @@ next_reading(struct update_reader *reader)
 {
 	struct pin_job *job;
 
-	pthread_mutex_lock(&reader->mutex);
+	pthread_mutex_lock(&reader->worker.mutex);
 	while ((job = pin_queue_begin(&reader->queue)) == NULL &&
-	    !reader->is_stopping)
-		pthread_cond_wait(&reader->wake, &reader->mutex);
+	    worker_wait(&reader->worker))
+		continue;
 	if (job != NULL)
 		pin_queue_finish(&reader->queue);
-	pthread_mutex_unlock(&reader->mutex);
+	pthread_mutex_unlock(&reader->worker.mutex);
 	return (struct update_reading *)job; /* its first member */
 }
 
@@ -122,9 +119,7 @@ update_reader_start(struct update_reader **out)
 	if (reader == NULL)
 		check_fail("memory", "reader of updates", __FILE__, __LINE__);
 	pin_queue_init(&reader->queue);
-	pthread_mutex_init(&reader->mutex, NULL);
-	pthread_cond_init(&reader->wake, NULL);
-	if (pthread_create(&reader->id, NULL, reader_main, reader) != 0) {
+	if (worker_start(&reader->worker, reader_main, reader) != OK) {
 		free(reader);
 		return ERR_BUSY;
 	}
@@ -137,21 +132,15 @@ update_reader_stop(struct update_reader *reader)
 {
 	if (reader == NULL)
 		return;
-	pthread_mutex_lock(&reader->mutex);
-	reader->is_stopping = true;
-	pthread_cond_signal(&reader->wake);
-	pthread_mutex_unlock(&reader->mutex);
-	pthread_join(reader->id, NULL);
-	pthread_cond_destroy(&reader->wake);
-	pthread_mutex_destroy(&reader->mutex);
+	worker_stop(&reader->worker);
 	free(reader);
 }
 
 void
 update_reader_take(struct update_reader *reader, struct update_reading *reading)
 {
-	pthread_mutex_lock(&reader->mutex);
+	pthread_mutex_lock(&reader->worker.mutex);
 	pin_queue_add(&reader->queue, &reading->pins);
-	pthread_cond_signal(&reader->wake);
-	pthread_mutex_unlock(&reader->mutex);
+	pthread_cond_signal(&reader->worker.wake);
+	pthread_mutex_unlock(&reader->worker.mutex);
 }

@@ -10,8 +10,8 @@
 #include "query/history.h"
 #include "query/whois.h"
 #include "sec/sec.h"
+#include "sys/worker.h"
 
-#include <pthread.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <sys/queue.h>
@@ -36,13 +36,10 @@ struct whois_door {
 	const struct query_env *env;
 	const struct engine_access *access;
 	unsigned jobs_max;
-	pthread_t id;
-	pthread_mutex_t mutex;
-	pthread_cond_t wake;
-	/* under the mutex: */
+	struct worker worker;
+	/* under the worker's mutex: */
 	STAILQ_HEAD(, job) queue;
 	unsigned n_jobs; /* unanswered */
-	bool is_stopping;
 };
 
 /* --- the whois thread */
@@ -82,13 +79,13 @@ source_exists(void *arg, struct blob owner, bool *out)
 static struct job *
 next_job(struct whois_door *door)
 {
-	pthread_mutex_lock(&door->mutex);
-	while (STAILQ_EMPTY(&door->queue) && !door->is_stopping)
-		pthread_cond_wait(&door->wake, &door->mutex);
+	pthread_mutex_lock(&door->worker.mutex);
+	while (STAILQ_EMPTY(&door->queue) && worker_wait(&door->worker))
+		continue;
 	struct job *job = STAILQ_FIRST(&door->queue);
 	if (job != NULL)
 		STAILQ_REMOVE_HEAD(&door->queue, entry);
-	pthread_mutex_unlock(&door->mutex);
+	pthread_mutex_unlock(&door->worker.mutex);
 	return job;
 }
 
@@ -159,9 +156,9 @@ job_destroy(struct job *job)
 {
 	struct whois_door *door = job->door;
 
-	pthread_mutex_lock(&door->mutex);
+	pthread_mutex_lock(&door->worker.mutex);
 	door->n_jobs--;
-	pthread_mutex_unlock(&door->mutex);
+	pthread_mutex_unlock(&door->worker.mutex);
 	arena_fini(&job->arena);
 	free(job);
 }
@@ -190,11 +187,11 @@ resume(struct deferred *deferred)
 static struct job *
 job_create(struct whois_door *door)
 {
-	pthread_mutex_lock(&door->mutex);
+	pthread_mutex_lock(&door->worker.mutex);
 	bool has_room = door->n_jobs < door->jobs_max;
 	if (has_room)
 		door->n_jobs++;
-	pthread_mutex_unlock(&door->mutex);
+	pthread_mutex_unlock(&door->worker.mutex);
 	if (!has_room)
 		return NULL;
 	struct job *job = calloc(1, sizeof *job);
@@ -228,10 +225,10 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 		job_destroy(job);
 		return false;
 	}
-	pthread_mutex_lock(&door->mutex);
+	pthread_mutex_lock(&door->worker.mutex);
 	STAILQ_INSERT_TAIL(&door->queue, job, entry);
-	pthread_cond_signal(&door->wake);
-	pthread_mutex_unlock(&door->mutex);
+	pthread_cond_signal(&door->worker.wake);
+	pthread_mutex_unlock(&door->worker.mutex);
 	return true;
 }
 
@@ -249,9 +246,7 @@ whois_door_start(struct whois_door **out, const struct query_env *env,
 	door->access = access;
 	door->jobs_max = jobs_max;
 	STAILQ_INIT(&door->queue);
-	pthread_mutex_init(&door->mutex, NULL);
-	pthread_cond_init(&door->wake, NULL);
-	if (pthread_create(&door->id, NULL, whois_thread, door) != 0) {
+	if (worker_start(&door->worker, whois_thread, door) != OK) {
 		free(door);
 		return ERR_BUSY;
 	}
@@ -264,13 +259,7 @@ whois_door_stop(struct whois_door *door)
 {
 	if (door == NULL)
 		return;
-	pthread_mutex_lock(&door->mutex);
+	worker_stop(&door->worker);
 	require(door->n_jobs == 0);
-	door->is_stopping = true;
-	pthread_cond_signal(&door->wake);
-	pthread_mutex_unlock(&door->mutex);
-	pthread_join(door->id, NULL);
-	pthread_cond_destroy(&door->wake);
-	pthread_mutex_destroy(&door->mutex);
 	free(door);
 }

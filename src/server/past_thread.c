@@ -7,12 +7,10 @@
 #include "base/check.h"
 #include "server/group.h"
 #include "sys/log.h"
-#include "sys/span.h"
+#include "sys/worker.h"
 
-#include <pthread.h>
 #include <stdlib.h>
 #include <sys/resource.h>
-#include <time.h>
 
 enum {
 	NICE = 10,
@@ -26,31 +24,21 @@ enum {
 struct past_thread {
 	struct past_thread_env env;
 	unsigned n_failed; /* fetches in a row */
-	pthread_t id;
-	pthread_mutex_t mutex;
-	pthread_cond_t wake;
-	/* under the mutex: */
+	struct worker worker;
+	/* under the worker's mutex: */
 	uint64_t applied_slot;
-	bool is_stopping;
 };
 
-/* Wait for a slot after `last`, or for some time. @param ms 0: for the slot.
+/* Wait until a slot after `last` is applied.
  * @return the last slot applied; 0: the thread is to stop. */
 static uint64_t
-wait_for(struct past_thread *thread, uint64_t last, unsigned ms)
+wait_for(struct past_thread *thread, uint64_t last)
 {
-	const struct timespec until = span_end(ms);
-	int error = 0;
-
-	pthread_mutex_lock(&thread->mutex);
-	while (!thread->is_stopping && error == 0 &&
-	    (ms > 0 || thread->applied_slot <= last))
-		error = ms == 0 ?
-		    pthread_cond_wait(&thread->wake, &thread->mutex) :
-		    pthread_cond_timedwait(&thread->wake, &thread->mutex,
-			&until);
-	uint64_t slot = thread->is_stopping ? 0 : thread->applied_slot;
-	pthread_mutex_unlock(&thread->mutex);
+	pthread_mutex_lock(&thread->worker.mutex);
+	while (thread->applied_slot <= last && worker_wait(&thread->worker))
+		continue;
+	uint64_t slot = thread->worker.is_stopping ? 0 : thread->applied_slot;
+	pthread_mutex_unlock(&thread->worker.mutex);
 	return slot;
 }
 
@@ -157,15 +145,15 @@ past_main(void *arg)
 
 	/* On Linux this sets the priority of the calling thread alone. */
 	(void)setpriority(PRIO_PROCESS, 0, NICE);
-	while ((applied = wait_for(thread, past_span(thread->env.past).last,
-		    0)) != 0) {
+	while ((applied = wait_for(thread, past_span(thread->env.past).last)) !=
+	    0) {
 		struct reason reason = { "" };
 		enum status status = add_slots(thread, applied, &reason);
 		if (status == ERR_NOT_FOUND)
 			status = fetch(thread, &reason);
 		if (status != OK && status != ERR_BUSY)
 			log_reason(LOG_PAST_LATE, reason.text);
-		(void)wait_for(thread, 0,
+		(void)worker_pause(&thread->worker,
 		    status == OK || status == ERR_BUSY ? GATHER_MS :
 							 RETRY_S * 1000);
 	}
@@ -183,9 +171,7 @@ past_thread_start(struct past_thread **out, const struct past_thread_env *env)
 		check_fail("memory", "past thread", __FILE__, __LINE__);
 	thread->env = *env;
 	thread->applied_slot = env->applied_slot;
-	pthread_mutex_init(&thread->mutex, NULL);
-	span_cond_init(&thread->wake);
-	if (pthread_create(&thread->id, NULL, past_main, thread) != 0) {
+	if (worker_start(&thread->worker, past_main, thread) != OK) {
 		free(thread);
 		return ERR_BUSY;
 	}
@@ -198,13 +184,7 @@ past_thread_stop(struct past_thread *thread)
 {
 	if (thread == NULL)
 		return;
-	pthread_mutex_lock(&thread->mutex);
-	thread->is_stopping = true;
-	pthread_cond_signal(&thread->wake);
-	pthread_mutex_unlock(&thread->mutex);
-	pthread_join(thread->id, NULL);
-	pthread_cond_destroy(&thread->wake);
-	pthread_mutex_destroy(&thread->mutex);
+	worker_stop(&thread->worker);
 	free(thread);
 }
 
@@ -213,8 +193,8 @@ past_thread_note(struct past_thread *thread, uint64_t slot)
 {
 	if (thread == NULL)
 		return;
-	pthread_mutex_lock(&thread->mutex);
+	pthread_mutex_lock(&thread->worker.mutex);
 	thread->applied_slot = slot;
-	pthread_cond_signal(&thread->wake);
-	pthread_mutex_unlock(&thread->mutex);
+	pthread_cond_signal(&thread->worker.wake);
+	pthread_mutex_unlock(&thread->worker.mutex);
 }

@@ -7,9 +7,8 @@
 #include "base/check.h"
 #include "engine/trim.h"
 #include "sys/log.h"
-#include "sys/span.h"
+#include "sys/worker.h"
 
-#include <pthread.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 
@@ -21,33 +20,15 @@ enum {
 
 struct trim_thread {
 	struct trim trim;
-	pthread_t id;
-	pthread_mutex_t mutex;
-	pthread_cond_t wake;
-	bool is_stopping;
+	struct worker worker;
 };
-
-/* Wait, or only look if seconds is 0. @return false if the thread is to stop.
- * */
-static bool
-pause_for(struct trim_thread *thread, unsigned seconds)
-{
-	const struct timespec until = span_end(seconds * 1000);
-	int error = 0;
-
-	pthread_mutex_lock(&thread->mutex);
-	while (!thread->is_stopping && error == 0 && seconds > 0)
-		error = pthread_cond_timedwait(&thread->wake, &thread->mutex,
-		    &until);
-	bool is_running = !thread->is_stopping;
-	pthread_mutex_unlock(&thread->mutex);
-	return is_running;
-}
 
 static bool
 must_end(void *arg)
 {
-	return !pause_for(arg, 0);
+	struct trim_thread *thread = arg;
+
+	return !worker_pause(&thread->worker, 0);
 }
 
 static void *
@@ -59,7 +40,7 @@ trim_main(void *arg)
 	/* On Linux this sets the priority of the calling thread alone. */
 	(void)setpriority(PRIO_PROCESS, 0, NICE);
 	engine_check_store(thread->trim.engine, must_end, thread);
-	while (pause_for(thread, pause_s)) {
+	while (worker_pause(&thread->worker, pause_s * 1000)) {
 		struct reason reason = { "" };
 		enum status status = trim_step(&thread->trim, &reason);
 		pause_s = status == OK ? 0 : IDLE_S;
@@ -88,9 +69,7 @@ trim_thread_start(struct trim_thread **out, struct engine *engine,
 		.must_end = must_end,
 		.arg = thread,
 	};
-	pthread_mutex_init(&thread->mutex, NULL);
-	span_cond_init(&thread->wake);
-	if (pthread_create(&thread->id, NULL, trim_main, thread) != 0) {
+	if (worker_start(&thread->worker, trim_main, thread) != OK) {
 		free(thread);
 		return ERR_BUSY;
 	}
@@ -103,12 +82,6 @@ trim_thread_stop(struct trim_thread *thread)
 {
 	if (thread == NULL)
 		return;
-	pthread_mutex_lock(&thread->mutex);
-	thread->is_stopping = true;
-	pthread_cond_signal(&thread->wake);
-	pthread_mutex_unlock(&thread->mutex);
-	pthread_join(thread->id, NULL);
-	pthread_cond_destroy(&thread->wake);
-	pthread_mutex_destroy(&thread->mutex);
+	worker_stop(&thread->worker);
 	free(thread);
 }

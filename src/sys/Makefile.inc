@@ -21,4 +21,6 @@ src_libsys_a_SOURCES = \
 	src/sys/tls.c \
 	src/sys/tls.h \
 	src/sys/wakeup.c \
-	src/sys/wakeup.h
+	src/sys/wakeup.h \
+	src/sys/worker.c \
+	src/sys/worker.h

@@ -197,7 +197,8 @@ UNIT_TESTS += \
 	tests/unit/sys/test_fd_shortage \
 	tests/unit/sys/test_file \
 	tests/unit/sys/test_log \
-	tests/unit/sys/test_parallel_sync
+	tests/unit/sys/test_parallel_sync \
+	tests/unit/sys/test_worker
 
 # journal
 UNIT_TESTS += \
