@@ -299,6 +299,25 @@ fill_bundle(struct importer *importer, struct bundle *bundle)
 	return true;
 }
 
+/* Ask the registry for what a full bundle still needs, and send it. */
+static void
+finish_bundle(struct importer *importer, struct bundle *bundle)
+{
+	bundle_close(bundle);
+	if (!bundle_next(bundle))
+		return;
+	enum status status = importer->is_dry ?
+	    importer_compare(importer, bundle) :
+	    OK;
+	if (status == OK && bundle->has_removals)
+		status = importer_complete_removals(importer, bundle);
+	if (status != OK) {
+		importer_fail(importer, status);
+		return;
+	}
+	importer_send(importer, bundle);
+}
+
 static void
 run_loop(struct importer *importer)
 {
@@ -320,7 +339,7 @@ run_loop(struct importer *importer)
 		if (has_more)
 			bundle_move_last(bundle, next);
 		bundle->end_bytes = at.bytes;
-		importer_send(importer, bundle);
+		finish_bundle(importer, bundle);
 		progress_show(&importer->progress, importer->n_durable,
 		    bundle->end_bytes, at.size);
 		bundle = next;

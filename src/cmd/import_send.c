@@ -231,18 +231,6 @@ send_current(struct importer *importer, struct bundle *bundle)
 void
 importer_send(struct importer *importer, struct bundle *bundle)
 {
-	bundle_close(bundle);
-	if (!bundle_next(bundle))
-		return;
-	enum status status = importer->is_dry ?
-	    importer_compare(importer, bundle) :
-	    OK;
-	if (status == OK && bundle->has_removals)
-		status = importer_complete_removals(importer, bundle);
-	if (status != OK) {
-		importer_fail(importer, status);
-		return;
-	}
 	bundle->is_in_flight = true;
 	importer->n_sent++;
 	send_current(importer, bundle);

@@ -143,7 +143,8 @@ void importer_make_carriers(struct importer *importer);
 bool importer_waits(struct importer *importer, unsigned n_tries,
     const struct answer *answer);
 
-/* Send a bundle. It is in flight until all its ranges have been answered. */
+/* Send the first range of a closed bundle. The bundle is in flight until all
+ * its ranges have been answered. */
 void importer_send(struct importer *importer, struct bundle *bundle);
 
 /* The current rows are too much for one request: divide them, or end an import

@@ -157,3 +157,27 @@ rrsets_check(struct blob rrsets)
 	}
 	return rrsets.len == 0 ? OK : ERR_MALFORMED;
 }
+
+struct blob
+rrsets_inherited(struct blob rrsets)
+{
+	struct blob rest = rrsets;
+	struct rrset rrset;
+
+	while (rrset_next(&rest, &rrset) && !rrset.is_inherited)
+		rrsets = rest;
+	return rrsets;
+}
+
+uint32_t
+rrset_served_ttl(struct blob rrsets, uint16_t type)
+{
+	uint32_t ttl = TTL_MAX;
+	struct rrset rrset;
+
+	while (rrset_next(&rrsets, &rrset)) {
+		if (rrset.type == type && rrset.ttl < ttl)
+			ttl = rrset.ttl;
+	}
+	return ttl;
+}
