@@ -51,36 +51,19 @@ visit_owner(void *arg, struct blob owner)
 }
 
 /* @param top whois_top or pin_top. */
-static struct private_names_walk
-walk_of(struct judgement *judgement, const struct draft_name *block,
-    struct blob top, private_names_visitor *visit)
-{
-	require(block->class.kind == NAME_BLOCK);
-	return (struct private_names_walk){ .judgement = judgement,
-		.visit = visit,
-		.at = block->change,
-		.top_len = top.len,
-		.prefix_len = block->owner.len - 2 };
-}
-
-enum status
-private_names_visit_whois(struct judgement *judgement, struct draft_name *block,
-    struct blob owner, private_names_visitor *visit)
-{
-	struct private_names_walk walk = walk_of(judgement, block, whois_top,
-	    visit);
-
-	return visit_owner(&walk, owner);
-}
-
 static enum status
 visit_below(struct judgement *judgement, struct draft_name *block,
     struct blob top, private_names_visitor *visit)
 {
 	const struct view *view = judgement->env->view;
-	struct private_names_walk walk = walk_of(judgement, block, top, visit);
+	struct private_names_walk walk = { .judgement = judgement,
+		.visit = visit,
+		.at = block->change,
+		.top_len = top.len,
+		.prefix_len = block->owner.len - 2 };
 	uint8_t owner[OWNER_MAX];
 
+	require(block->class.kind == NAME_BLOCK);
 	memcpy(owner, top.data, top.len);
 	memcpy(owner + top.len, block->owner.data, walk.prefix_len);
 	return view->walk_private(view->arg,

@@ -30,9 +30,4 @@ MUST_CHECK enum status private_names_each_whois(struct judgement *judgement,
 MUST_CHECK enum status private_names_each_pin(struct judgement *judgement,
     struct draft_name *block, private_names_visitor *visit);
 
-/* Visit the number of one name below w, if private_names_each_whois would. The
- * view need not have the name yet. */
-MUST_CHECK enum status private_names_visit_whois(struct judgement *judgement,
-    struct draft_name *block, struct blob owner, private_names_visitor *visit);
-
 #endif
