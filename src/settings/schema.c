@@ -24,6 +24,19 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 
 #define SIZE_OF(field) sizeof((struct settings *)0)->field
 
+/* The parser writes through offsets, so only this check finds a number whose
+ * field has the wrong type. */
+#define FITS(kind, field, wanted, type)                                        \
+	((kind) != (wanted) || SIZE_OF(field) == sizeof(type))
+#define OPTION(path, kind, field, ...)                                         \
+	_Static_assert(FITS(KIND_##kind, field, KIND_COUNT, unsigned) &&       \
+		FITS(KIND_##kind, field, KIND_SIZE, uint64_t) &&               \
+		FITS(KIND_##kind, field, KIND_TIME, uint32_t) &&               \
+		FITS(KIND_##kind, field, KIND_SWITCH, bool),                   \
+	    path ": the field needs the type that enum option_kind names");
+#include "settings/settings.def"
+#undef OPTION
+
 static const struct {
 	const char *expected;
 	size_t size; /* of the field; 0: a list */
