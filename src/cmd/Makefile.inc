@@ -62,6 +62,8 @@ src_libcmd_a_SOURCES = \
 	src/cmd/undo.c \
 	src/cmd/update_builder.c \
 	src/cmd/update_builder.h \
+	src/cmd/where.c \
+	src/cmd/where.h \
 	src/cmd/warning_limit.c \
 	src/cmd/warning_limit.h
 

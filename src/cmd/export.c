@@ -7,6 +7,7 @@
 #include "cmd/progress.h"
 #include "cmd/remote.h"
 #include "cmd/tool.h"
+#include "cmd/where.h"
 
 #include "base/check.h"
 #include "zonefile/csv.h"
@@ -31,6 +32,13 @@ struct exporter {
 	struct csv_writer csv;
 	struct progress progress;
 	uint64_t n_held; /* names of a carrier, so far */
+	struct selection selection;
+	struct where where;
+	char ocn_condition[sizeof "ocn=" + OCN_LEN];
+	/* With conditions, a number waits here for its whois data. */
+	struct owner waiting; /* len 0: none */
+	struct node waiting_node;
+	struct arena arena; /* holds its records */
 };
 
 static enum status
@@ -66,6 +74,49 @@ write_node(struct exporter *exporter, struct blob owner,
 		zone_write_node(&exporter->zone, owner, node);
 }
 
+/* Write the waiting number if it matches. @param whois its whois data.
+ * @return whether it matches. */
+static bool
+end_waiting(struct exporter *exporter, struct blob whois)
+{
+	const bool is_match = where_matches(&exporter->where,
+	    exporter->waiting_node.rrsets, whois);
+
+	if (is_match && exporter->waiting.len > 0)
+		write_node(exporter, owner_blob(&exporter->waiting),
+		    &exporter->waiting_node);
+	exporter->waiting.len = 0;
+	exporter->waiting_node = (struct node){ 0 };
+	arena_reset(&exporter->arena);
+	return is_match;
+}
+
+/* Write only numbers and blocks that match. The whois data of a number come
+ * right after its public records. */
+static void
+filter_node(struct exporter *exporter, struct blob owner,
+    const struct node *node)
+{
+	const struct name_class class = name_classify(owner);
+	const struct owner subject = numbers_owner(class.tn,
+	    class.kind == NAME_WHOIS_BLOCK);
+
+	if (class.scope != SCOPE_WHOIS ||
+	    !blob_equal(owner_blob(&subject), owner_blob(&exporter->waiting)))
+		(void)end_waiting(exporter, (struct blob){ .data = NULL });
+	if (class.scope == SCOPE_WHOIS) {
+		if (end_waiting(exporter, node->rrsets) && exporter->is_csv)
+			write_node(exporter, owner, node);
+	} else if ((class.kind == NAME_NUMBER || class.kind == NAME_BLOCK) &&
+	    node_explicit(node).len > 0) {
+		owner_set(&exporter->waiting, owner);
+		exporter->waiting_node = *node;
+		exporter->waiting_node.rrsets
+		    .data = arena_copy(&exporter->arena, node->rrsets.data,
+		    node->rrsets.len);
+	}
+}
+
 static enum status
 on_node(void *arg, struct blob owner, const struct node *node)
 {
@@ -73,7 +124,10 @@ on_node(void *arg, struct blob owner, const struct node *node)
 
 	if (!exporter->has_begun)
 		return ERR_MALFORMED;
-	write_node(exporter, owner, node);
+	if (exporter->where.n > 0)
+		filter_node(exporter, owner, node);
+	else
+		write_node(exporter, owner, node);
 	return ferror(stdout) != 0 ? ERR_IO : OK;
 }
 
@@ -91,6 +145,7 @@ end_export(struct exporter *exporter)
 {
 	if (!exporter->has_begun)
 		return OK;
+	(void)end_waiting(exporter, (struct blob){ .data = NULL });
 	if (!exporter->is_csv)
 		return zone_write_end(&exporter->zone);
 	enum status status = csv_write_end(&exporter->csv);
@@ -133,9 +188,14 @@ run_stream(const struct tool *tool, struct exporter *exporter)
 		.progress = on_progress };
 	struct reason reason = { "" };
 	struct message *call = message_create();
+	char prefix[TN_TEXT_MAX];
 
 	message_set_text(call, "verb", "export");
-	message_set_flag(call, "whois", exporter->is_csv);
+	message_set_flag(call, "whois",
+	    exporter->is_csv || exporter->where.n > 0);
+	if (tn_count(exporter->selection.prefix) > 0)
+		message_set_text(call, "prefix",
+		    tn_format(prefix, exporter->selection.prefix));
 	enum status status = tool_stream(tool, call, &sink, &reason);
 	message_destroy(call);
 	return finish(exporter, status, &reason);
@@ -163,37 +223,76 @@ run_remote_export(const struct tool *tool, struct exporter *exporter)
 	if (status == OK)
 		status = begin(exporter, &remote->zone, 0);
 	if (status == OK)
-		status = holdings_fetch(remote, on_held, exporter, &reason);
+		status = holdings_fetch(remote, exporter->selection, on_held,
+		    exporter, &reason);
 	remote_close(remote);
 	free(remote);
 	return finish(exporter, status, &reason);
 }
 
-int
-run_export(const struct tool *tool)
+/* @return EXIT_DONE, or EXIT_USAGE after printing an error. */
+static int
+read_arguments(const struct tool *tool, struct exporter *exporter)
 {
 	static const struct option long_options[] = {
 		{ "format", required_argument, NULL, 'f' },
+		{ "ocn", required_argument, NULL, 'o' },
+		{ "where", required_argument, NULL, 'w' },
 		{ NULL, 0, NULL, 0 },
 	};
-	struct exporter exporter = { .is_csv = false };
+	struct selection *selection = &exporter->selection;
+	struct reason reason;
 	int opt;
+	int n;
 
 	while ((opt = tool_option(tool, long_options)) != -1) {
+		const char *condition = optarg;
 		if (opt == '?')
 			return EXIT_USAGE;
-		exporter.is_csv = strcmp(optarg, "csv") == 0;
-		if (!exporter.is_csv && strcmp(optarg, "zone") != 0)
+		if (opt == 'f') {
+			exporter->is_csv = strcmp(optarg, "csv") == 0;
+			if (exporter->is_csv || strcmp(optarg, "zone") == 0)
+				continue;
 			return tool_usage(tool,
-			    "--format: expected csv or "
-			    "zone, found '%.100s'",
+			    "--format: expected csv or zone, found '%.100s'",
 			    optarg);
+		}
+		if (opt == 'o') {
+			if (!tool_ocn(tool, optarg, selection->holder))
+				return EXIT_USAGE;
+			snprintf(exporter->ocn_condition,
+			    sizeof exporter->ocn_condition, "ocn=%s",
+			    selection->holder);
+			condition = exporter->ocn_condition;
+		}
+		if (!where_add(&exporter->where, condition, &reason))
+			return tool_usage(tool, "--where: %s", reason.text);
 	}
-	if (!tool_is_over(tool))
-		return EXIT_USAGE;
+	if (exporter->where.needs_whois && tool->server != NULL)
+		return tool_usage(tool,
+		    "--where: with --server the list has no whois data");
+	char **rest = tool_rest(tool, &n);
+	if (n > 1)
+		return tool_usage(tool, "expected at most one prefix");
+	return n == 0 || tool_prefix(tool, rest[0], &selection->prefix) ?
+	    EXIT_DONE :
+	    EXIT_USAGE;
+}
+
+int
+run_export(const struct tool *tool)
+{
+	struct exporter exporter = { .is_csv = false };
+
+	int code = read_arguments(tool, &exporter);
+	if (code != EXIT_DONE)
+		return code;
 	(void)setvbuf(stdout, NULL, _IOFBF, OUTPUT_BYTES);
 	exporter.is_quiet = isatty(STDOUT_FILENO) == 1;
 	progress_start(&exporter.progress, "names");
-	return tool->server != NULL ? run_remote_export(tool, &exporter) :
+	arena_init(&exporter.arena);
+	code = tool->server != NULL ? run_remote_export(tool, &exporter) :
 				      run_stream(tool, &exporter);
+	arena_fini(&exporter.arena);
+	return code;
 }

@@ -70,20 +70,28 @@ on_record(void *arg, const struct dname *owner, const struct record *record)
 
 /* Transfer the OCN's name. */
 static enum status
-fetch(struct holdings *holdings, struct reason *reason)
+fetch(struct holdings *holdings, const struct selection *selection,
+    struct reason *reason)
 {
 	const struct remote *remote = holdings->remote;
+	const char *ocn = selection->holder[0] != '\0' ? selection->holder :
+							 remote->ocn;
+	char digits[TN_DIGITS_MAX + 1];
 	struct dname name;
 
-	if (remote->ocn[0] == '\0') {
+	if (ocn[0] == '\0') {
 		reason_set(reason,
-		    "this key belongs to no OCN, so it has no numbers; for all "
-		    "numbers, run e164ctl on the registrar with --config");
+		    "this key belongs to no OCN, so it has no numbers; name "
+		    "a carrier with --ocn, or for all numbers, run e164ctl on "
+		    "the registrar with --config");
 		return ERR_REFUSED;
 	}
-	const struct owner owner = carrier_owner(remote->ocn);
-	enum status status = owner_to_dname(&name, owner_blob(&owner),
-	    &remote->zone);
+	struct owner owner = carrier_owner(ocn);
+	const size_t len = tn_digits(digits, selection->prefix);
+	enum status status = len > 0 ? owner_push(&owner, digits, len) : OK;
+	if (status == OK)
+		status = owner_to_dname(&name, owner_blob(&owner),
+		    &remote->zone);
 	if (status == OK)
 		status = remote_fetch(remote, &name, NULL, on_record, holdings,
 		    &holdings->reply, reason);
@@ -102,8 +110,8 @@ fetch(struct holdings *holdings, struct reason *reason)
 }
 
 enum status
-holdings_fetch(const struct remote *remote, holdings_fn *take, void *arg,
-    struct reason *reason)
+holdings_fetch(const struct remote *remote, struct selection selection,
+    holdings_fn *take, void *arg, struct reason *reason)
 {
 	struct holdings *holdings = calloc(1, sizeof *holdings);
 
@@ -113,7 +121,7 @@ holdings_fetch(const struct remote *remote, holdings_fn *take, void *arg,
 	holdings->take = take;
 	holdings->arg = arg;
 	arena_init(&holdings->arena);
-	enum status status = fetch(holdings, reason);
+	enum status status = fetch(holdings, &selection, reason);
 	arena_fini(&holdings->arena);
 	free(holdings->records);
 	free(holdings);

@@ -6,6 +6,7 @@
 #define CMD_HOLDINGS_FETCH_H
 
 #include "cmd/remote.h"
+#include "image/numbers.h"
 #include "record/node.h"
 
 /* Takes a name with its records, which are valid until it returns. Any status
@@ -14,11 +15,13 @@ typedef enum status holdings_fn(void *arg, struct blob owner,
     const struct node *node);
 
 /*
- * Transfer all that the OCN of the key holds.
- * @return OK; ERR_REFUSED if the key has no OCN or the registrar refuses;
+ * Transfer numbers and blocks of a carrier.
+ * @param selection without a holder: those of the key's OCN.
+ * @return OK; ERR_REFUSED if there is no OCN or the registrar refuses;
  * ERR_MALFORMED; as remote_fetch; what `take` returned; with reason.
  */
 MUST_CHECK enum status holdings_fetch(const struct remote *remote,
-    holdings_fn *take, void *arg, struct reason *reason);
+    struct selection selection, holdings_fn *take, void *arg,
+    struct reason *reason);
 
 #endif

@@ -80,7 +80,8 @@ import_remote_open(struct import_remote **out, const struct tool *tool,
 	arena_init(&remote->arena);
 	enum status status = remote_open(&remote->remote, tool, reason);
 	if (status == OK)
-		status = holdings_fetch(&remote->remote, take_name, remote,
+		status = holdings_fetch(&remote->remote,
+		    (struct selection){ .holder = "" }, take_name, remote,
 		    reason);
 	if (remote->n > 0)
 		qsort(remote->held, remote->n, sizeof *remote->held,

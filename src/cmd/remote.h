@@ -26,8 +26,7 @@
 
 enum {
 	REMOTE_TIMEOUT_MS = 5000, /* for one answer */
-	/* for one message of a transfer: a registrar is silent while it passes
-	 * over millions of numbers of other carriers */
+	/* for one message of a transfer: it may have to wait for its turn */
 	REMOTE_TRANSFER_MS = 60000,
 	REMOTE_ERROR_MAX = 512, /* bytes of an explanation, with its NUL */
 };

@@ -4,6 +4,7 @@
 #include "cmd/tool.h"
 
 #include "base/arena.h"
+#include "record/attribute.h"
 #include "record/cause.h"
 #include "record/request.h"
 #include "sec/sec.h"
@@ -269,6 +270,19 @@ tool_prefix(const struct tool *tool, const char *text, struct tn *out)
 	(void)tool_usage(tool, "'%.40s' is not a prefix of 1 to 15 digits",
 	    text);
 	return false;
+}
+
+bool
+tool_ocn(const struct tool *tool, const char *text, char out[OCN_TEXT])
+{
+	if (!ocn_is_valid(blob_of_text(text))) {
+		(void)tool_usage(tool,
+		    "'%.40s' is not an OCN: four characters, 0-9 and A-Z",
+		    text);
+		return false;
+	}
+	memcpy(out, text, OCN_TEXT);
+	return true;
 }
 
 bool

@@ -11,6 +11,7 @@
 #include "control/client.h"
 #include "dns/name.h"
 #include "e164/tn.h"
+#include "record/scope.h"
 #include "settings/settings.h"
 
 #include <stdbool.h>
@@ -133,6 +134,9 @@ char **tool_rest(const struct tool *tool, int *n);
 /* Read the prefix of a pool; a '*' at its end is ignored. @return false after
  * printing an error. */
 bool tool_prefix(const struct tool *tool, const char *text, struct tn *out);
+
+/* Read an OCN. @return false after printing an error. */
+bool tool_ocn(const struct tool *tool, const char *text, char out[OCN_TEXT]);
 
 /*
  * Read the value of --since: a slot, or a time in UTC.

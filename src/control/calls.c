@@ -223,10 +223,29 @@ call_walk(struct session *session, const struct message *message)
 	reply_walk(session, &top);
 }
 
+/* Read the member "prefix", which may be missing. @return false after refusing
+ * the call. */
+static bool
+read_prefix(struct session *session, const struct message *message,
+    struct tn *out)
+{
+	const char *text = message_text(message, "prefix");
+
+	*out = (struct tn){ 0 };
+	if (text == NULL || tn_parse(out, text, strlen(text), NULL) == OK)
+		return true;
+	session_refuse(session, ERR_BAD_VALUE,
+	    "expected a prefix of 1 to 15 digits");
+	return false;
+}
+
 static void
 call_export(struct session *session, const struct message *message)
 {
-	reply_export(session, message_flag(message, "whois"));
+	struct tn prefix;
+
+	if (read_prefix(session, message, &prefix))
+		reply_export(session, prefix, message_flag(message, "whois"));
 }
 
 static void

@@ -10,6 +10,7 @@
 #include "control/number_search.h"
 #include "control/pin_list.h"
 #include "dns/rdata.h"
+#include "e164/e164_name.h"
 #include "record/attribute.h"
 #include "record/scope.h"
 #include "sys/clock.h"
@@ -274,15 +275,21 @@ reply_walk(struct session *session, const struct owner *top)
 }
 
 void
-reply_export(struct session *session, bool with_whois)
+reply_export(struct session *session, struct tn prefix, bool with_whois)
 {
 	const struct engine_access *access = session->control->access;
 	struct long_reply reply;
+	struct owner whois;
 
-	enum status status = begin(&reply, session, FROM_VERSION, true);
+	enum status status = begin(&reply, session, FROM_VERSION,
+	    tn_count(prefix) == 0);
+	reply.top.len = (uint8_t)e164_name_write(reply.top.bytes, prefix);
+	reply.at = reply.top;
+	owner_set(&whois, whois_top);
+	whois.len += (uint8_t)e164_name_write(whois.bytes + whois.len, prefix);
 	if (status == OK && with_whois)
-		status = access->walk(access->arg, whois_top, put_whois_name,
-		    &reply, &reply.reason);
+		status = access->walk(access->arg, owner_blob(&whois),
+		    put_whois_name, &reply, &reply.reason);
 	end(&reply, status == OK ? put_public_names(&reply, NULL) : status);
 }
 

@@ -18,8 +18,9 @@ struct session;
 /* Send the public names at and below top. */
 void reply_walk(struct session *session, const struct owner *top);
 
-/* Send all public names; if with_whois, each number with its whois data. */
-void reply_export(struct session *session, bool with_whois);
+/* Send all public names that begin with a prefix, which may be empty; if
+ * with_whois, each number with its whois data. */
+void reply_export(struct session *session, struct tn prefix, bool with_whois);
 
 /* Send the TSIG keys in force, without their secrets. */
 void reply_keys(struct session *session);

@@ -13,6 +13,8 @@ src_libimage_a_SOURCES = \
 	src/image/layout.h \
 	src/image/next.c \
 	src/image/node_data.c \
+	src/image/numbers.c \
+	src/image/numbers.h \
 	src/image/patch.c \
 	src/image/place.c \
 	src/image/place.h \

@@ -457,6 +457,26 @@ decimal_entry(const struct decimal *node, enum group group, unsigned i,
 	return true;
 }
 
+const uint32_t *
+decimal_entries(const struct decimal *node, enum group group,
+    uint16_t keys[GROUP_ENTRIES_MAX])
+{
+	const uint64_t *words = const_words(node, group);
+	unsigned count = node->count[group];
+
+	require(count > 0);
+	if (is_sparse(group, count)) {
+		memcpy(keys, words, count * sizeof *keys);
+		return (const uint32_t *)(words + sparse_keys_units(count));
+	}
+	for (unsigned w = 0; w < group_n_words(group); w++)
+		for (uint64_t rest = words[w]; rest != 0; rest &= rest - 1)
+			*keys++ = (uint16_t)(w * 64 +
+			    (unsigned)__builtin_ctzll(rest));
+	words += group < GROUP_FAR ? NEAR_WORDS : FAR_WORDS + RANK_WORDS;
+	return (const uint32_t *)words;
+}
+
 static bool
 group_is_sound(const struct decimal *node, enum group group)
 {

@@ -21,7 +21,7 @@
  *	                         references
  *
  * The rank of a key is the number of bits set before its own. 1,000 numbers
- * below one prefix take 32 + 160 + 4,000 bytes, and a few words tell whether
+ * below one prefix take 40 + 160 + 4,000 bytes, and a few words tell whether
  * anything exists below one or two digits.
  *
  * Any thread may read a node. The engine thread changes it while it belongs to
@@ -51,6 +51,7 @@ enum {
 	DECIMAL_LEVELS = 6, /* nodes on the longest path */
 	KEY_SELF = 110,     /* the node's own prefix, in WILDCARDS and TRIES */
 	SPARSE_MAX = 16,    /* more entries get a bitmap */
+	GROUP_ENTRIES_MAX = 1000,
 	NEAR_WORDS = 2,
 	FAR_WORDS = 16,
 	RANK_WORDS = FAR_WORDS * 2 / 8, /* words for the ranks */
@@ -64,9 +65,12 @@ struct decimal {
 	uint16_t end;             /* length of the node in words */
 	uint32_t cuts; /* delegations in its groups and tries, not in its
 		        * children */
+	/* A Bloom filter of the carriers that hold names in or below the node
+	 * (holdings_bits). The bits of a carrier that has left stay set. */
+	uint64_t holders;
 };
 
-_Static_assert(sizeof(struct decimal) == 32, "layout");
+_Static_assert(sizeof(struct decimal) == 40, "layout");
 
 /* Count bits. The compiler's own version is a call unless it knows the CPU. */
 static inline unsigned
@@ -190,6 +194,14 @@ MUST_CHECK enum status decimal_remove(struct region *region, uint32_t *ref,
  */
 bool decimal_entry(const struct decimal *node, enum group group, unsigned i,
     unsigned *key, uint32_t *value);
+
+/*
+ * Read all entries of a group that is not empty.
+ * @param keys out: node->count[group] of them, ascending.
+ * @return their references, in the node.
+ */
+const uint32_t *decimal_entries(const struct decimal *node, enum group group,
+    uint16_t keys[GROUP_ENTRIES_MAX]);
 
 /* Whether bitmaps, ranks and offsets agree with the counts. */
 bool decimal_is_sound(const struct decimal *node);

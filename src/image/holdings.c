@@ -2,6 +2,7 @@
 #include "image/holdings.h"
 
 #include "base/check.h"
+#include "base/mix.h"
 
 #include <string.h>
 
@@ -15,6 +16,18 @@ bucket_of(const char *ocn)
 }
 _Static_assert(HOLDING_BUCKETS == 1 << 8, "as bucket_of has it");
 _Static_assert(OCN_LEN == sizeof(uint32_t), "an OCN is one word");
+
+uint64_t
+holdings_bits(const char *ocn)
+{
+	uint64_t hash = mix_bytes(0,
+	    (struct blob){ (const uint8_t *)ocn, OCN_LEN });
+	uint64_t bits = 0;
+
+	for (int i = 0; i < 4; i++, hash /= 64)
+		bits |= (uint64_t)1 << hash % 64;
+	return bits;
+}
 
 uint32_t
 holdings_find(const struct holdings *holdings, const uint8_t *base,

@@ -42,6 +42,10 @@ struct holdings {
 	uint32_t buckets[HOLDING_BUCKETS];
 };
 
+/* The bits that stand for a carrier in a node's Bloom filter: up to four of 64.
+ * Any thread. */
+uint64_t holdings_bits(const char *ocn);
+
 /* The count of a carrier; 0: there is none. */
 uint32_t holdings_find(const struct holdings *holdings, const uint8_t *base,
     const char *ocn);

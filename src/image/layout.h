@@ -24,7 +24,7 @@
 #include <stdint.h>
 
 /* Raise this when the bytes of an image change their meaning. */
-enum { IMAGE_LAYOUT = 4 };
+enum { IMAGE_LAYOUT = 5 };
 
 struct image_version {
 	uint32_t self; /* reference to itself, which leads to the start of the
@@ -80,6 +80,20 @@ static inline uint8_t
 data_flags(uint32_t data)
 {
 	return (uint8_t)((data & REF_MARK) != 0 ? NODE_DERIVED : 0);
+}
+
+/* The OCN_LEN characters of the ocn= in the data; NULL if they have none, or
+ * are derived. */
+static inline const char *
+data_holder(const uint8_t *base, uint32_t data)
+{
+	const uint8_t *values = NULL;
+
+	if (data == 0 || (data & REF_MARK) != 0)
+		return NULL;
+	uint32_t ref = data_template(base, data, &values)->holding;
+	const struct holding *holding = ref_at(base, ref);
+	return ref == 0 ? NULL : holding->ocn;
 }
 
 /* Whether the data have NS or DNAME: DNS looks for names below elsewhere. */

@@ -69,6 +69,20 @@ path_own(struct path *path)
 	return OK;
 }
 
+/* Note in all nodes of the path that the holder of the data is below them. */
+static void
+path_add_holder(struct path *path, uint32_t data)
+{
+	const char *holder = data_holder((const uint8_t *)path->image, data);
+	const uint64_t bits = holder != NULL ? holdings_bits(holder) : 0;
+
+	for (unsigned i = 0; i <= path->level; i++) {
+		struct decimal *node = region_at(&path->image->region,
+		    path->ref[i]);
+		node->holders |= bits;
+	}
+}
+
 /* Remove nodes that have become empty, but not the root. */
 static enum status
 path_prune(struct path *path)
@@ -166,6 +180,7 @@ replace(struct image *image, const struct place *place, uint32_t before,
 		enum status status = path_own(&path);
 		if (status != OK)
 			return status;
+		path_add_holder(&path, after);
 		uint32_t cuts = counts_as_cut(image, place, after) ? 1 : 0;
 		cuts -= counts_as_cut(image, place, before) ? 1 : 0;
 		uint32_t own = path.ref[path.level];

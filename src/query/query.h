@@ -61,6 +61,7 @@ struct query_result {
 	/* There is no answer: start a transfer (xfr/xfr.h). */
 	bool wants_transfer;
 	char holder[OCN_TEXT];  /* only numbers of this OCN; "": the zone */
+	struct tn prefix;       /* only those that begin with it */
 	bool is_feed;           /* its events instead, or all events */
 	bool is_incremental;    /* IXFR */
 	uint32_t client_serial; /* of IXFR */

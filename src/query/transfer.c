@@ -52,22 +52,43 @@ transfer_is_feed(char ocn[OCN_TEXT], struct blob owner)
 	return ocn_is_valid(blob_of_text(ocn));
 }
 
+/* Whether an owner is <ocn>._ocn or <digits>.<ocn>._ocn. If so, set the holder
+ * and the prefix. */
+static bool
+read_list(struct query_result *result, struct blob owner)
+{
+	const size_t len = sizeof "_ocn" + 1 + OCN_LEN;
+
+	if (owner.len < len || memcmp(owner.data, "\4_ocn\4", 6) != 0)
+		return false;
+	const struct name_class class = name_classify((struct blob){
+	    owner.data, len });
+	if (class.kind != NAME_OCN)
+		return false;
+	memcpy(result->holder, class.ocn, sizeof class.ocn);
+	if (owner.len > len && owner.data[len] != owner.len - len - 1)
+		return false; /* more than one label */
+	for (size_t i = len + 1; i < owner.len; i++) {
+		const unsigned digit = (unsigned)owner.data[i] - '0';
+		if (digit > 9 || !tn_push(&result->prefix, digit))
+			return false;
+	}
+	return true;
+}
+
 /* Find what the client asks for: the zone, the numbers of an OCN, or events.
  * @return false: the name is none of these. */
 static bool
 read_subject(struct query_result *result, const struct dname *name,
-    uint16_t qtype, const struct dname *apex)
+    const struct dname *apex)
 {
 	struct owner owner;
 
 	if (owner_from_dname(&owner, name, apex) != OK)
 		return false;
-	struct name_class class = name_classify(owner_blob(&owner));
 	result->is_feed = transfer_is_feed(result->holder, owner_blob(&owner));
-	if (class.kind == NAME_OCN)
-		memcpy(result->holder, class.ocn, sizeof class.ocn);
-	return result->is_feed || class.kind == NAME_APEX ||
-	    (class.kind == NAME_OCN && qtype == TYPE_AXFR);
+	return result->is_feed || owner.len == 0 ||
+	    read_list(result, owner_blob(&owner));
 }
 
 /* Whether the key may have it: secondaries the zone, a carrier what is its own,
@@ -92,10 +113,11 @@ transfer_judge(const struct message *m, const struct dname *apex,
 	size_t at = MESSAGE_HEADER;
 
 	result->holder[0] = '\0';
+	result->prefix = (struct tn){ 0 };
 	result->is_feed = false;
 	bool is_ours = m->qclass == CLASS_IN &&
 	    dname_read(&name, m->bytes, m->len, &at) == OK &&
-	    read_subject(result, &name, m->qtype, apex);
+	    read_subject(result, &name, apex);
 	*error = EDNS_ERROR_PROHIBITED;
 	if (!is_allowed(key, result))
 		return RCODE_REFUSED;

@@ -14,5 +14,7 @@ src_libxfr_a_SOURCES = \
 	src/xfr/notify.h \
 	src/xfr/pack.c \
 	src/xfr/pack.h \
+	src/xfr/turnover.c \
+	src/xfr/turnover.h \
 	src/xfr/xfr.c \
 	src/xfr/xfr.h

@@ -5,66 +5,57 @@
 #include "xfr/axfr.h"
 
 #include "base/check.h"
-#include "judge/holder.h"
 #include "record/rrset.h"
-
-#include <string.h>
 
 void
 full_init(struct full *full, const struct image_version *version,
-    const struct zone_soa *soa, const char *holder, struct arena *arena)
+    const struct zone_soa *soa, const struct selection *selection,
+    struct arena *arena)
 {
 	struct qname apex = { .owner = { .data = NULL } };
 
 	*full = (struct full){ .version = version,
 		.soa = *soa,
 		.arena = arena,
-		.is_skipped = holder[0] != '\0' };
-	memcpy(full->holder, holder, sizeof full->holder);
-	ensure(image_find_glue(version, &apex, &full->node, &full->tn));
+		.is_list = selection->holder[0] != '\0' };
+	if (full->is_list)
+		numbers_begin(&full->walk, version, selection);
+	else
+		ensure(image_find_glue(version, &apex, &full->node, &full->tn));
 }
 
-/* Whether the current name has the holder's ocn=. Derived records do not count:
- * they repeat those of a block. */
-static bool
-is_held(struct full *full)
-{
-	struct node node;
-	struct blob ocn;
-
-	arena_reset(full->arena);
-	image_get(full->version, owner_blob(&full->owner), full->arena, &node);
-	return attribute_in(node_explicit(&node), ATTRIBUTE_OCN, &ocn) &&
-	    ocn.len == 4 && memcmp(ocn.data, full->holder, ocn.len) == 0;
-}
-
-/* Go to the next name. @return false: there is none. */
+/* Go to the next name. @return false: there is none, or the walk pauses. */
 static bool
 take_name(struct full *full)
 {
-	struct owner last = full->owner;
+	struct image_number number;
 
-	if (!image_next(full->version, owner_blob(&last), &full->owner,
-		&full->node, &full->tn))
+	if (!full->is_list) {
+		const struct owner last = full->owner;
+		return image_next(full->version, owner_blob(&last),
+		    &full->owner, &full->node, &full->tn);
+	}
+	enum numbers_result result = numbers_next(&full->walk, &number);
+	full->is_pausing = result == NUMBERS_PAUSE;
+	if (result != NUMBERS_FOUND)
 		return false;
-	full->cursor = 0;
-	full->is_skipped = full->holder[0] != '\0' && !is_held(full);
-	full->n_skipped += full->is_skipped;
+	full->owner = numbers_owner(number.tn, number.is_block);
+	full->node = number.node;
+	full->tn = number.is_block ? (struct tn){ 0 } : number.tn;
 	return true;
 }
 
-/* Go to the next RRset, except for the apex's SOA. @return false: there is
- * none, or FULL_SKIPPED_MAX names of other holders were skipped. */
+/* Go to the next RRset, except for the apex's SOA. @return as take_name. */
 static bool
 take_rrset(struct full *full)
 {
 	do {
-		while (full->is_skipped ||
+		while (full->node.ref == 0 ||
 		    !image_rrset_next(full->version, full->node, &full->cursor,
 			&full->rrset)) {
-			if (full->n_skipped == FULL_SKIPPED_MAX ||
-			    !take_name(full))
+			if (!take_name(full))
 				return false;
+			full->cursor = 0;
 		}
 	} while (full->owner.len == 0 && full->rrset.type == TYPE_SOA);
 	full->has_rrset = true;
@@ -105,7 +96,6 @@ full_fill(struct full *full, struct pack *pack)
 			return FILL_FAILED;
 		full->is_begun = true;
 	}
-	full->n_skipped = 0;
 	while (full->has_rrset || take_rrset(full)) {
 		bool is_written = full->rest.len == 0 &&
 		    pack_rrset(pack, owner_blob(&full->owner), &full->rrset,
@@ -117,7 +107,7 @@ full_fill(struct full *full, struct pack *pack)
 			return pack->n_records > 0 ? FILL_FULL : FILL_FAILED;
 		full->has_rrset = false;
 	}
-	if (full->n_skipped == FULL_SKIPPED_MAX)
+	if (full->is_pausing)
 		return FILL_LATER;
 	if (!pack_soa(pack, &full->soa, image_serial(full->version)))
 		return FILL_FULL;

@@ -9,26 +9,24 @@
 #define XFR_AXFR_H
 
 #include "base/arena.h"
-#include "image/image.h"
+#include "image/numbers.h"
 #include "record/scope.h"
 #include "xfr/pack.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { FULL_SKIPPED_MAX = 1000 }; /* names of other holders in one step */
-
 /* Position in the zone. */
 struct full {
 	const struct image_version *version; /* must live until FILL_DONE */
 	struct zone_soa soa;
-	struct arena *arena;   /* for the records of one name */
-	char holder[OCN_TEXT]; /* send only its names; "": all */
-	unsigned n_skipped;    /* names of other holders in this step */
-	bool is_skipped;       /* the current name is one of them */
+	struct arena *arena;      /* for the records of one name */
+	bool is_list;             /* of a carrier; else the whole zone */
+	struct numbers_walk walk; /* over that list */
+	bool is_pausing;          /* the walk has read enough for one step */
 	bool is_begun;
-	struct owner owner; /* the current name */
-	struct node_ref node;
+	struct owner owner;   /* the current name */
+	struct node_ref node; /* 0 before the first name of a list */
 	struct tn tn;
 	uint32_t cursor; /* in its RRsets */
 	bool has_rrset;  /* rrset is still to be sent */
@@ -37,10 +35,11 @@ struct full {
 	    rest; /* records of it that are still to be sent one by one */
 };
 
-/* Begin. @param version has an SOA. @param holder an OCN; "": the whole
+/* Begin. @param version has an SOA. @param selection no holder: the whole
  * zone. */
 void full_init(struct full *full, const struct image_version *version,
-    const struct zone_soa *soa, const char *holder, struct arena *arena);
+    const struct zone_soa *soa, const struct selection *selection,
+    struct arena *arena);
 
 /* Fill a message. @return FILL_LATER: it skipped many names, call it again;
  * FILL_FAILED: a record is longer than any message. */

@@ -122,6 +122,13 @@ changes_survey(struct changes *changes, uint64_t max)
 	return OK;
 }
 
+void
+changes_condensed(struct changes *changes)
+{
+	changes->slot = changes->range.to_slot;
+	changes->serial_read = changes->range.to_serial;
+}
+
 /* Write the added or the removed records, from changes->at on. @return false:
  * the message is full. */
 static bool
@@ -170,7 +177,11 @@ static enum status
 next_difference(struct changes *changes)
 {
 	if (changes->slot == changes->range.to_slot) {
-		changes->stage = STAGE_END;
+		/* a condensed difference is read already, but not sent */
+		changes->at = changes->difference.records;
+		changes->stage = changes->serial == changes->serial_read ?
+		    STAGE_END :
+		    STAGE_OLD;
 		return OK;
 	}
 	enum status status = read_difference(changes);

@@ -68,6 +68,10 @@ void changes_fini(struct changes *changes);
  */
 MUST_CHECK enum status changes_survey(struct changes *changes, uint64_t max);
 
+/* Instead of the survey: the caller has put the one difference of the whole
+ * range into changes->difference, with memory of changes->arena. */
+void changes_condensed(struct changes *changes);
+
 /* Fill a message. @return FILL_FAILED: a slot cannot be read any more. */
 enum fill changes_fill(struct changes *changes, struct pack *pack);
 

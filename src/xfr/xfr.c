@@ -10,6 +10,7 @@
 #include "record/soa.h"
 #include "xfr/ixfr.h"
 #include "xfr/axfr.h"
+#include "xfr/turnover.h"
 
 #include <string.h>
 
@@ -34,6 +35,7 @@ struct xfr {
 	size_t in_front; /* bytes of the question's name before the apex */
 	struct full full;
 	struct changes changes;
+	struct turnover turnover; /* makes the changes of a carrier's list */
 	struct feed feed;
 };
 
@@ -74,6 +76,10 @@ choose_kind(struct xfr *xfr, const struct xfr_config *config)
 	    range.from_slot >= range.to_slot)
 		return;
 	changes_init(&xfr->changes, config->source, &range, &xfr->soa);
+	xfr->turnover.source = config->source;
+	xfr->turnover.version = xfr->version;
+	xfr->turnover.from_slot = range.from_slot;
+	xfr->turnover.arena = &xfr->changes.arena;
 	xfr->kind = XFR_CHANGES;
 	xfr->phase = PHASE_SURVEY;
 }
@@ -107,8 +113,10 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 		    &xfr->soa, config->is_incremental ? &config->serial : NULL);
 		return xfr;
 	}
-	full_init(&xfr->full, xfr->version, &xfr->soa, config->holder,
-	    &xfr->arena);
+	struct selection *selection = &xfr->turnover.selection;
+	memcpy(selection->holder, config->holder, sizeof selection->holder);
+	selection->prefix = config->prefix;
+	full_init(&xfr->full, xfr->version, &xfr->soa, selection, &xfr->arena);
 	if (config->is_incremental)
 		choose_kind(xfr, config);
 	return xfr;
@@ -161,20 +169,24 @@ finish_message(struct xfr *xfr, uint64_t now_s)
 	return writer_len(&w);
 }
 
-/* Survey some changesets. If they cannot be sent, send the whole zone. */
+/* Survey some changesets. If they cannot be sent, send everything. */
 static void
 survey(struct xfr *xfr)
 {
-	enum status status = changes_survey(&xfr->changes,
-	    image_records(xfr->version));
+	const bool is_list = xfr->full.is_list;
+	enum status status = is_list ?
+	    turnover_step(&xfr->turnover, &xfr->changes.difference) :
+	    changes_survey(&xfr->changes, image_records(xfr->version));
 
 	if (status == ERR_BUSY)
 		return;
 	xfr->phase = PHASE_SEND;
-	if (status == OK)
-		return;
-	changes_fini(&xfr->changes);
-	xfr->kind = XFR_FULL;
+	if (status != OK) {
+		changes_fini(&xfr->changes);
+		xfr->kind = is_list ? XFR_HELD : XFR_FULL;
+	} else if (is_list) {
+		changes_condensed(&xfr->changes);
+	}
 }
 
 static enum fill

@@ -9,7 +9,8 @@
  * 	                           few, else as few as memory allows
  * 	all else                   the whole zone: never an error
  *
- * Carriers get the names that they hold, or their events (xfr/feed.h).
+ * Carriers get the names that they hold, one difference of that list
+ * (xfr/turnover.h), or their events (xfr/feed.h).
  */
 #ifndef XFR_XFR_H
 #define XFR_XFR_H
@@ -51,6 +52,7 @@ struct xfr_source {
 struct xfr_config {
 	const struct message *message; /* the query; not kept */
 	char holder[OCN_TEXT]; /* only its numbers; "": the whole zone */
+	struct tn prefix;      /* only those of them that begin with it */
 	/* Send the events of the holder, or of all; NULL: numbers. */
 	const struct feed_source *feed;
 	unsigned n_digits;                   /* of the apex (dns/name.h) */

@@ -28,6 +28,7 @@ EXTRA_DIST += \
 	tests/system/test_disk.py \
 	tests/system/test_edition.py \
 	tests/system/test_limits.py \
+	tests/system/test_lists.py \
 	tests/system/test_lost.py \
 	tests/system/test_manual.py \
 	tests/system/test_national.py \

@@ -5,6 +5,8 @@
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
+#include "image/numbers.h"
+#include "judge/holder.h"
 #include "sec/mac.h"
 #include "sec/sec.h"
 #include "unit/blob.h"
@@ -28,6 +30,7 @@ static enum xfr_kind kind;
 static bool has_edns;      /* queries do */
 static const char *secret; /* must not be in any message */
 static const char *holder; /* whose numbers; "" of all */
+static struct tn prefix;   /* with which they begin */
 static unsigned n_pauses;  /* steps of the last transfer without a message */
 
 static int
@@ -46,6 +49,7 @@ setup(void **state)
 	secret = "a secret that nobody has";
 	has_edns = false;
 	holder = "";
+	prefix = (struct tn){ 0 };
 	return 0;
 }
 
@@ -92,6 +96,7 @@ transfer(struct secondary *to, uint16_t type)
 	snprintf(config.holder, sizeof config.holder, "%s", holder);
 	assert_int_equal(message_parse(&m, p.bytes, p.len), OK);
 	m.edns.is_present = has_edns;
+	config.prefix = prefix;
 	config.message = &m;
 	config.tsig = (struct tsig_state){
 		.key = &key, .mac_len = 32, .mac_full_len = 32
@@ -200,8 +205,8 @@ put_numbers(unsigned n, size_t len)
 	}
 }
 
-/* The numbers of an OCN: all names with its ocn=. No step reads all names of
- * others. */
+/* The numbers of an OCN: all names with its ocn=. Nodes without any are not
+ * read, and no step reads all the others. */
 static void
 axfr__of_a_holder__its_numbers(void **state)
 {
@@ -209,14 +214,14 @@ axfr__of_a_holder__its_numbers(void **state)
 	struct kept *kept;
 
 	(void)state;
-	put_numbers(5000, 5);
+	put_numbers(NUMBERS_STEP + 1000, 5);
 	set_txt((struct blob){ (const uint8_t *)"\0019", 2 }, "ocn=1510");
 	set_txt((struct blob){ block, 4 }, "ocn=1510");
 	set_txt((struct blob){ (const uint8_t *)"\0018", 2 }, "ocn=5678");
 	set_txt((struct blob){ (const uint8_t *)"\0017", 2 }, "x-ocn=1510");
 	holder = "1510";
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	assert_in_range(n_pauses, 5, 6);
+	assert_int_equal(n_pauses, 0);
 	assert_int_equal(kind, XFR_HELD);
 	assert_int_equal(secondary.zone.n, 3); /* with the SOA */
 	kept = &secondary.zone.list[1];
@@ -224,6 +229,15 @@ axfr__of_a_holder__its_numbers(void **state)
 	holder = "9ABC";
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	assert_int_equal(secondary.zone.n, 1);
+	for (unsigned i = 0; i < 210; i++) { /* a block in each node */
+		const struct owner owner = numbers_owner(
+		    tn_of_nibbles(i / 100 << 8 | i / 10 % 10 << 4 | i % 10, 3),
+		    true);
+		set_txt(owner_blob(&owner), "ocn=9ABC");
+	}
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(n_pauses, 1);
+	assert_int_equal(secondary.zone.n, 1 + 210);
 }
 
 /* Many messages, each filled as far as names can be pointed to. */
@@ -593,6 +607,85 @@ ixfr__random_changes__same_content(void **state)
 	assert_in_range(n_full, 0, 12);
 }
 
+/* A number or block of any length goes to one of two carriers, or to none. */
+static void
+port_at_random(struct random *random)
+{
+	static const char *const ocns[] = { "ocn=1510", "ocn=5678", "x-a=1" };
+	static const uint64_t digits[] = { 0x120999000555123, 0x120000999909090,
+		0x129012345678909, 0x999999999999999 };
+	char buffers[2][256];
+	struct record records[2];
+	const struct tn tn = tn_of_nibbles(digits[random_below(random, 4)], 15);
+	const unsigned len = 1 + random_below(random, 15);
+	const struct owner owner = numbers_owner(tn_prefix(tn, len),
+	    random_below(random, 2) == 0);
+
+	records[0] = txt(buffers[0], ocns[random_below(random, 3)], 300);
+	records[1] = txt(buffers[1], "cnam=STAYS",
+	    300 + random_below(random, 2));
+	world_set(&world, owner_blob(&owner), records, random_below(random, 3));
+}
+
+/* Assert that the quick walk finds what a look at every name finds. */
+static void
+check_walk(void)
+{
+	const struct image_version *version = image_current(world.image);
+	struct owner at = { .len = 0 };
+	struct image_number number;
+	struct numbers_walk walk;
+	struct node node;
+	struct blob ocn;
+	uint8_t flags;
+
+	numbers_begin(&walk, version, &(struct selection){ "1510", prefix });
+	while (image_next_below(version, BLOB(""), owner_blob(&at), &at,
+	    &flags)) {
+		image_get(version, owner_blob(&at), &world.arena, &node);
+		if (!attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) ||
+		    !blob_equal(ocn, BLOB("1510")) ||
+		    !tn_is_prefix(prefix, name_classify(owner_blob(&at)).tn))
+			continue;
+		assert_int_equal(numbers_next(&walk, &number), NUMBERS_FOUND);
+		const struct owner found = numbers_owner(number.tn,
+		    number.is_block);
+		assert_true(blob_equal(owner_blob(&found), owner_blob(&at)));
+	}
+	assert_int_equal(numbers_next(&walk, &number), NUMBERS_END);
+}
+
+/* A carrier that follows its list by IXFR has what an AXFR gives, also the
+ * records that a port left as they were. */
+static void
+ixfr__of_a_holder__same_content(void **state)
+{
+	struct random random = random_make(8);
+
+	(void)state;
+	holder = "1510";
+	for (unsigned i = 0; i < 160; i++) {
+		if (i % 20 == 0) {
+			prefix = tn_prefix(tn_of_nibbles(0x1209990, 7), i / 20);
+			assert_int_equal(transfer(&secondary, TYPE_AXFR),
+			    XFR_LAST);
+		}
+		for (unsigned n = i % 10 == 0 ? 50 : 2; n > 0; n--) {
+			world_begin(&world);
+			for (unsigned k = 0; k < WORLD_PARTS; k++)
+				port_at_random(&random);
+			world_end(&world);
+		}
+		const bool is_trimmed = i % 50 == 1;
+		if (is_trimmed)
+			world.values[world.slot].len = 0;
+		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+		assert_int_equal(kind, is_trimmed ? XFR_HELD : XFR_CHANGES);
+		check_content();
+		check_walk();
+	}
+}
+
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int
@@ -616,6 +709,7 @@ main(void)
 		CASE(ixfr__history_trimmed_meanwhile__failed),
 		CASE(ixfr__history_busy__tried_again),
 		CASE(ixfr__soa_changes__both_right),
+		CASE(ixfr__of_a_holder__same_content),
 		CASE(ixfr__random_changes__same_content),
 	};
 

@@ -1,0 +1,99 @@
+"""Lists of a carrier's numbers, parts of an export, and reports."""
+
+import unittest
+
+import bed
+
+NUMBERS = """number,ocn,naptr_sip,cnam,assignee
+1201555*,1510,sip:\\1@first.test,,
+12015550001,1510,,ACME,Ann
+12015550002,5678,,ANVIL,Bob
+120155509*,5678,,,
+12015550901,1510,,,
+12015920001,1510,,BAKER,Ann
+12015920002,5678,,,
+13025550001,5678,,,
+"""
+
+
+class Lists(unittest.TestCase):
+    def setUp(self):
+        self.registrar = registrar = bed.Registrar()
+        self.addCleanup(registrar.kill)
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.start()
+        registrar.ctl("pool", "open", "1201", "--digits", "11")
+        registrar.ctl("pool", "open", "1201592", "--digits", "11")
+        self.keys = {"authority": f"{registrar.state}/authority.key"}
+        for ocn in ("1510", "5678"):
+            self.keys[ocn] = f"{registrar.directory}/{ocn}.key"
+            with open(self.keys[ocn], "w") as out:
+                out.write(registrar.ctl("key", "add", f"admin.{ocn}", "--role",
+                                        "carrier", "--ocn", ocn).stdout)
+        with open(f"{registrar.directory}/numbers.csv", "w") as out:
+            out.write(NUMBERS)
+        registrar.ctl("import", out.name)
+
+    def by(self, who, words, expect=0):
+        """What e164ctl prints with a key, or on the registrar if who is None."""
+        way = ["--config", self.registrar.config] if who is None else [
+            "-s", "{}@{}".format(*self.registrar.address), "-k", self.keys[who]]
+        return bed.run([bed.program("e164ctl"), *way, *words.split()],
+                       expect=expect).stdout
+
+    def transfer(self, question):
+        """The serial, and the sets of records between the SOAs."""
+        lines = bed.run([
+            bed.tool("dig"), "+noall", "+answer", "-k", self.keys["1510"],
+            f"@{self.registrar.address[0]}", "-p", str(self.registrar.port),
+            f"1510._ocn.{bed.ZONE}", question]).stdout.splitlines()
+        sets = []
+        for fields in map(str.split, lines[:-1]):
+            if fields[3] == "SOA":
+                sets.append(set())
+            else:
+                sets[-1].add(tuple(fields))
+        return lines[0].split()[6], sets
+
+    def test_ixfr_from_every_serial(self):
+        """The difference leads from each earlier list to the present one, with
+        inherited records, and with names that were derived before or after."""
+        lists = []
+        for who, words in (
+                ("1510", "set 12015550003 cnam=NEW"),
+                ("1510", "set 1201555* naptr_sip=sip:a@other.test --ttl 60"),
+                ("authority", "port 12015550001 --ocn 5678"),
+                ("authority", "port 12015550002 --ocn 1510"),
+                ("5678", "set 12015550001 cnam=THEIRS"),
+                ("1510", "set 120155500* cnam=INNER"),
+                ("1510", "release 12015550003"),
+                ("1510", "release 1201555* --force"),
+                ("1510", "restore 1201555*")):
+            lists.append(self.transfer("AXFR"))
+            self.by(who, words)
+            _, (now,) = self.transfer("AXFR")
+            for serial, (then,) in lists:
+                self.assertEqual(self.transfer(f"IXFR={serial}")[1],
+                                 [set(), then - now, now - then], words)
+
+    def test_export_chooses(self):
+        for who, words, expected in (
+                (None, "1201592", "12015920001 12015920002"),
+                (None, "12015920001", "12015920001"),
+                (None, "1201555 --ocn 5678", "12015550002 120155509*"),
+                (None, "--where cnam=A*", "12015550001 12015550002"),
+                (None, "--where cnam=A* --where assignee=A?n", "12015550001"),
+                (None, "1201592 --where assignee=", "12015920002"),
+                ("1510", "1201555", "1201555* 12015550001 12015550901"),
+                ("1510", "--where cnam=B*", "12015920001"),
+                ("authority", "13 --ocn 5678", "13025550001")):
+            rows = self.by(who, f"export --format csv {words}").splitlines()
+            self.assertEqual([row.split(",")[0] for row in rows[1:]],
+                             expected.split(), words)
+        self.assertIn("Bob", self.by(None, "export 12 --format csv --ocn 5678"))
+        zone = self.by(None, "export --where assignee=Bob")
+        self.assertIn("ANVIL", zone)
+        self.assertNotIn("Bob", zone)
+        self.by("1510", "export --ocn 5678", expect=1)
+        self.by("1510", "export --where assignee=Ann", expect=2)
+        self.by(None, "export --where colour=red", expect=2)
