@@ -5,6 +5,7 @@ state: /var/lib/e164d
 listen:
   # To serve other machines, use the addresses of this one and port 53.
   dns: [127.0.0.1@5300, "::1@5300"]
+  # proxy: 127.0.0.1@5310  # for e164-web, which names its clients there
   control: /run/e164d/control.sock
 
 # The settings below are optional. The values are the defaults, except for

@@ -3,6 +3,7 @@ src_libcmd_a_SOURCES = \
 	src/cmd/bundle.c \
 	src/cmd/bundle.h \
 	src/cmd/carrier.c \
+	src/cmd/carrier.h \
 	src/cmd/changes.c \
 	src/cmd/command.c \
 	src/cmd/command.h \
@@ -36,12 +37,15 @@ src_libcmd_a_SOURCES = \
 	src/cmd/importer.h \
 	src/cmd/init.c \
 	src/cmd/key.c \
+	src/cmd/my.c \
 	src/cmd/number_view.c \
 	src/cmd/number_view.h \
 	src/cmd/ns_option.c \
 	src/cmd/ns_option.h \
 	src/cmd/order.c \
 	src/cmd/order.h \
+	src/cmd/pin_file.c \
+	src/cmd/pin_file.h \
 	src/cmd/pins.c \
 	src/cmd/pool.c \
 	src/cmd/progress.c \

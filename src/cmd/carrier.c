@@ -2,7 +2,8 @@
  * `allocate`, `port`, `code`, `set`, `unset`, `release`: what a carrier does
  * with its key. Each is one DNS UPDATE (RFC 2136).
  */
-#include "cmd/order.h"
+#include "cmd/carrier.h"
+
 #include "cmd/remote.h"
 #include "cmd/tool.h"
 #include "cmd/update_builder.h"
@@ -12,6 +13,7 @@
 #include "base/fnv.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
+#include "registry/pin.h"
 #include "sec/sec.h"
 
 #include <stdio.h>
@@ -35,8 +37,9 @@ enum {
 struct job {
 	const struct tool *tool;
 	struct order order;
-	char code[CODE_LEN + 1]; /* the port code that was made, or "" */
-	char became[BECAME_MAX]; /* what a released name is now, or "" */
+	char code[CODE_LEN + 1];    /* the port code that was made, or "" */
+	char pin[PIN_USER_MIN + 1]; /* the same for a PIN */
+	char became[BECAME_MAX];    /* what a released name is now, or "" */
 	char resting[DATE_TEXT]; /* the day on which its rest is over, or "" */
 	unsigned n_inside;       /* names released before their block */
 	struct remote remote;
@@ -70,6 +73,7 @@ print_result(const struct job *job, const struct remote_reply *reply,
 	const char *would = job->order.is_dry ? "would be " : "";
 	const char *rcode = rcode_mnemonic(reply->rcode);
 	bool is_done = reply->rcode == RCODE_NOERROR;
+	bool has_pin = is_done && job->pin[0] != '\0' && !job->order.is_dry;
 
 	if (job->order.is_json) {
 		struct message *out = message_create();
@@ -80,16 +84,20 @@ print_result(const struct job *job, const struct remote_reply *reply,
 		message_set_text(out, "reason", reply->text);
 		if (is_done && job->code[0] != '\0')
 			message_set_text(out, "code", job->code);
+		if (has_pin)
+			message_set_text(out, "pin", job->pin);
 		if (job->resting[0] != '\0')
 			message_set_text(out, "resting", job->resting);
 		message_print(out, stdout);
 		message_destroy(out);
 	} else if (!is_done) {
 		remote_print_refusal(title, reply);
-	} else if (job->code[0] != '\0') {
+	} else if (has_pin && job->code[0] != '\0') {
+		printf("PIN %s\ncode %s\n", job->pin, job->code);
+	} else if (has_pin || job->code[0] != '\0') {
 		if (job->order.n_numbers > 1)
 			printf("%s ", title);
-		puts(job->code);
+		puts(has_pin ? job->pin : job->code);
 	} else if (job->became[0] != '\0') {
 		printf("%s %s", title, job->became);
 		if (job->n_inside > 0)
@@ -122,19 +130,11 @@ begin_update(struct job *job, struct update_builder *builder,
     struct reason *reason)
 {
 	const struct order *order = &job->order;
-	bool has_pin = order->pin_file != NULL || order->new_pin_file != NULL;
+	bool has_pin = order->pin_file != NULL || order->new_pin_file != NULL ||
+	    order->wants_pin;
 
-	if (has_pin && job->tool->tls == NULL &&
-	    !net_address_is_loopback(job->tool->server)) {
-		char text[NET_ADDRESS_TEXT];
-		net_address_format(text, sizeof text, job->tool->server);
-		reason_set(reason,
-		    "nothing was sent: without TLS everybody on the way to %s "
-		    "could read the PIN; use --tls and an address of the "
-		    "registrar's listen.tls, or run this on its machine",
-		    text);
+	if (has_pin && remote_check_private(job->tool, reason) != OK)
 		return ERR_REFUSED;
-	}
 	enum status status = job->is_open ?
 	    OK :
 	    remote_open(&job->remote, job->tool, reason);
@@ -235,8 +235,13 @@ send_update(struct job *job, const struct command_update *command)
 
 	enum status status = remote_ask(&job->remote, &job->update, &job->reply,
 	    &reason);
-	return status != OK ? tool_fail(status, &reason) :
-			      end_update(job, command);
+	int code = status != OK ? tool_fail(status, &reason) :
+				  end_update(job, command);
+	if (job->pin[0] != '\0' && !job->order.is_dry &&
+	    (status != OK || code == EXIT_NO_QUORUM))
+		fprintf(stderr, "if the change was made, the PIN is %s\n",
+		    job->pin);
+	return code;
 }
 
 /* Query the records of a name. @return EXIT_DONE, also if there are none; the
@@ -510,21 +515,42 @@ make_code(struct job *job)
 	job->order.code = job->code;
 }
 
-/* Run a command for each number of the command line, until one fails.
+/* Make a PIN of random digits. */
+static void
+make_pin(struct job *job)
+{
+	uint32_t random[PIN_USER_MIN];
+
+	do {
+		sec_random(random, sizeof random);
+		for (size_t i = 0; i < PIN_USER_MIN; i++)
+			job->pin[i] = (char)('0' + random[i] % 10);
+	} while (pin_is_popular(blob_of_text(job->pin)));
+	sec_wipe(random, sizeof random);
+	job->order.new_pin = job->pin;
+}
+
+/* Run a command for each number of the order, until one fails.
  * @param command NULL: unset. */
 static int
-run(const struct tool *tool, const struct command_update *command)
+run_order(const struct tool *tool, const struct order *order,
+    const struct command_update *command)
 {
 	struct job *job = calloc(1, sizeof *job);
 
 	if (job == NULL)
 		check_fail("memory", "carrier", __FILE__, __LINE__);
 	job->tool = tool;
-	int code = order_parse(tool, &job->order);
+	job->order = *order;
+	int code = EXIT_DONE;
 	for (int i = 0; i < job->order.n_numbers && code == EXIT_DONE; i++) {
 		order_select(&job->order, i);
-		if (command != NULL && command->build == builder_code)
+		if (command != NULL &&
+		    (command->build == builder_code ||
+			(command->build == builder_user && order->ocn != NULL)))
 			make_code(job);
+		if (order->wants_pin)
+			make_pin(job);
 		job->became[0] = '\0';
 		job->resting[0] = '\0';
 		job->n_inside = 0;
@@ -535,6 +561,24 @@ run(const struct tool *tool, const struct command_update *command)
 	sec_wipe(job, sizeof *job);
 	free(job);
 	return code;
+}
+
+static int
+run(const struct tool *tool, const struct command_update *command)
+{
+	struct order order;
+
+	int code = order_parse(tool, &order);
+	return code != EXIT_DONE ? code : run_order(tool, &order, command);
+}
+
+int
+run_user_order(const struct tool *tool, const struct order *order)
+{
+	static const struct command_update command = { builder_user, "changed",
+		RCODE_NXRRSET, USER_WRONG_PIN };
+
+	return run_order(tool, order, &command);
 }
 
 int

@@ -89,6 +89,8 @@ print_usage(const struct command *command)
 		[WAY_CONFIG] = "--config FILE ",
 		[WAY_KEY] = "--server ADDRESS@PORT --key FILE [--tls HASH] ",
 		[WAY_EITHER] = "--config FILE ",
+		[WAY_PUBLIC] = "--config FILE ",
+		[WAY_SERVER] = "--server ADDRESS@PORT [--tls HASH] ",
 		[WAY_NOTHING] = "",
 	};
 	const char *rest = command->arguments;

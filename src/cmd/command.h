@@ -15,6 +15,8 @@ enum command_way {
 	WAY_CONFIG, /* --config: runs on the registrar's machine */
 	WAY_KEY,    /* --server and --key: by DNS, from anywhere */
 	WAY_EITHER,
+	WAY_PUBLIC,  /* as WAY_EITHER, but --server needs no key */
+	WAY_SERVER,  /* --server and no key */
 	WAY_NOTHING, /* neither, so it works with a broken settings file, too */
 };
 

@@ -144,7 +144,8 @@ follower_take(struct follower *follower, struct blob txt)
 		return true;
 	}
 	snprintf(id, sizeof id, "%" PRIu64 "-%" PRIu64, slot, follower->k);
-	struct message *message = past_line_message(txt);
+	struct message *message = message_create();
+	past_line_fill(message, txt);
 	size_t len = 0;
 	message_set_text(message, "id", id);
 	if (follower->tool->server == NULL)

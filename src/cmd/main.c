@@ -65,7 +65,7 @@ run_remote(const struct globals *globals, const struct command *command,
 		.key = globals->key,
 		.tls = globals->tls != NULL ? &server_key : NULL };
 
-	if (command->way != WAY_KEY && command->way != WAY_EITHER) {
+	if (command->way == WAY_CONFIG || command->way == WAY_NOTHING) {
 		fprintf(stderr,
 		    "e164ctl: '%s' works only on the registrar's machine: use "
 		    "--config FILE instead of --server\n",
@@ -82,7 +82,15 @@ run_remote(const struct globals *globals, const struct command *command,
 		    command->verb);
 		return EXIT_USAGE;
 	}
-	if (globals->server == NULL || globals->key == NULL) {
+	if (command->way == WAY_SERVER &&
+	    (globals->server == NULL || globals->key != NULL)) {
+		fprintf(stderr,
+		    "e164ctl: '%s' needs --server ADDRESS@PORT, and no key\n",
+		    command->verb);
+		return EXIT_USAGE;
+	}
+	bool needs_key = command->way == WAY_KEY || command->way == WAY_EITHER;
+	if (globals->server == NULL || (needs_key && globals->key == NULL)) {
 		fputs("e164ctl: expected both --server ADDRESS@PORT and --key "
 		      "FILE before the command\n",
 		    stderr);
@@ -117,8 +125,9 @@ run_command(const struct globals *globals, int argc, char **argv)
 		command_explain(command);
 		return EXIT_DONE;
 	}
-	if (command->way == WAY_KEY || globals->server != NULL ||
-	    globals->key != NULL || globals->tls != NULL)
+	if (command->way == WAY_KEY || command->way == WAY_SERVER ||
+	    globals->server != NULL || globals->key != NULL ||
+	    globals->tls != NULL)
 		return run_remote(globals, command, words, argc, argv);
 	if (command->way == WAY_NOTHING)
 		return run_with(&where, command, words, argc, argv);

@@ -16,23 +16,27 @@ enum {
 	CODE_HOURS = 24, /* without --hours */
 };
 
+static const struct option long_options[] = {
+	{ "ocn", required_argument, NULL, 'o' },
+	{ "for", required_argument, NULL, 'o' },
+	{ "code", required_argument, NULL, 'c' },
+	{ "hours", required_argument, NULL, 'h' },
+	{ "pin-file", required_argument, NULL, 'p' },
+	{ "new-pin-file", required_argument, NULL, 'n' },
+	{ "new-pin", no_argument, NULL, 'N' },
+	{ "code-for", required_argument, NULL, 'o' },
+	{ "lock", no_argument, NULL, 'l' },
+	{ "ttl", required_argument, NULL, 't' },
+	{ "dry-run", no_argument, NULL, 'd' },
+	{ "force", no_argument, NULL, 'f' },
+	{ "all", no_argument, NULL, 'a' },
+	{ "json", no_argument, NULL, 'j' },
+	{ NULL, 0, NULL, 0 },
+};
+
 int
 order_parse(const struct tool *tool, struct order *out)
 {
-	static const struct option long_options[] = {
-		{ "ocn", required_argument, NULL, 'o' },
-		{ "for", required_argument, NULL, 'o' },
-		{ "code", required_argument, NULL, 'c' },
-		{ "hours", required_argument, NULL, 'h' },
-		{ "pin-file", required_argument, NULL, 'p' },
-		{ "new-pin-file", required_argument, NULL, 'n' },
-		{ "ttl", required_argument, NULL, 't' },
-		{ "dry-run", no_argument, NULL, 'd' },
-		{ "force", no_argument, NULL, 'f' },
-		{ "all", no_argument, NULL, 'a' },
-		{ "json", no_argument, NULL, 'j' },
-		{ NULL, 0, NULL, 0 },
-	};
 	struct reason reason = { "" };
 	uint64_t ttl = TTL;
 	uint64_t hours = CODE_HOURS;
@@ -52,6 +56,8 @@ order_parse(const struct tool *tool, struct order *out)
 		out->code = opt == 'c' ? optarg : out->code;
 		out->pin_file = opt == 'p' ? optarg : out->pin_file;
 		out->new_pin_file = opt == 'n' ? optarg : out->new_pin_file;
+		out->wants_pin = out->wants_pin || opt == 'N';
+		out->is_locking = out->is_locking || opt == 'l';
 		out->is_dry = out->is_dry || opt == 'd';
 		out->is_forced = out->is_forced || opt == 'f';
 		out->is_all = out->is_all || opt == 'a';
@@ -62,6 +68,9 @@ order_parse(const struct tool *tool, struct order *out)
 	if (out->pin_file != NULL && out->code != NULL)
 		return tool_usage(tool,
 		    "expected --pin-file or --code, not both");
+	if (out->wants_pin && out->new_pin_file != NULL)
+		return tool_usage(tool,
+		    "expected --new-pin or --new-pin-file, not both");
 	char **rest = tool_rest(tool, &n_rest);
 	if (n_rest < 1)
 		return tool_usage(tool,

@@ -1,6 +1,6 @@
 /*
  * An order: the arguments of `allocate`, `port`, `code`, `set`, `unset`,
- * `release`, `restore`, `lock` and `unlock`.
+ * `release`, `restore`, `lock`, `unlock` and `my`.
  */
 #ifndef CMD_ORDER_H
 #define CMD_ORDER_H
@@ -24,6 +24,9 @@ struct order {
 	const char *pin_file;     /* --pin-file or NULL */
 	const char *new_pin_file; /* --new-pin-file or NULL */
 	uint32_t ttl;             /* TTL of new records, in seconds */
+	const char *new_pin;      /* made for --new-pin */
+	bool wants_pin;           /* --new-pin */
+	bool is_locking;          /* --lock */
 	bool is_dry;
 	bool is_forced; /* --force */
 	bool is_all;    /* --all: lock=all instead of lock=port */

@@ -42,16 +42,14 @@ past_line_field(char *out, size_t cap, struct blob txt, const char *wanted)
 	return out;
 }
 
-struct message *
-past_line_message(struct blob txt)
+void
+past_line_fill(struct message *message, struct blob txt)
 {
-	struct message *message = message_create();
 	char name[STRING_CAP];
 	const char *value;
 
 	while (next_field(&txt, name, &value))
 		message_set_text(message, name, value);
-	return message;
 }
 
 /* Print the fields that everybody expects first, without their names. */
@@ -93,7 +91,8 @@ past_line_print(struct blob txt, bool is_json)
 		print_text(txt);
 		return;
 	}
-	struct message *message = past_line_message(txt);
+	struct message *message = message_create();
+	past_line_fill(message, txt);
 	size_t len = 0;
 	char *line = message_encode(message, &len);
 	puts(line);

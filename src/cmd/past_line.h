@@ -20,7 +20,7 @@ char *past_line_field(char *out, size_t cap, struct blob txt, const char *name);
  * all texts. */
 void past_line_print(struct blob txt, bool is_json);
 
-/* The JSON object. To be given to message_destroy. */
-struct message *past_line_message(struct blob txt);
+/* Add the fields to a JSON object. */
+void past_line_fill(struct message *message, struct blob txt);
 
 #endif

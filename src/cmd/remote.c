@@ -21,8 +21,6 @@
 
 enum {
 	KEY_TEXT_MAX = 4096, /* bytes of a key file */
-	EDE = 15,            /* option code, RFC 8914 2 */
-	OPT_LEN = 11,
 	TRIES = 3, /* times that an UPDATE is sent if its result is unknown */
 	PAUSE_MS = 100, /* between two of them */
 };
@@ -39,6 +37,7 @@ remote_begin(struct remote_message *m, enum dns_opcode opcode,
 	uint16_t id;
 
 	sec_random(&id, sizeof id);
+	m->pin.len = 0;
 	m->w = writer_make(m->bytes, sizeof m->bytes);
 	write_u16(&m->w, id);
 	write_u16(&m->w, (uint16_t)((unsigned)opcode << 11));
@@ -67,41 +66,20 @@ remote_add(struct remote_message *m, enum message_section section,
 
 /* ------------------------------------------------------------------ answers */
 
-/* Read the text of an extended error from the options of the OPT record. */
+/* Read the extended error (RFC 8914 2). */
 static void
-read_error_text(struct remote_reply *reply, struct blob options)
+read_error(struct remote_reply *reply)
 {
-	struct reader r = reader_make(options.data, options.len);
+	struct blob option = message_option(&reply->message, EDNS_OPTION_ERROR);
+	struct reason text = { "" }; /* replaces unprintable characters */
 
-	while (reader_left(&r) > 0) {
-		uint16_t code = read_u16(&r);
-		size_t len = read_u16(&r);
-		const uint8_t *data = reader_take(&r, len);
-		if (data == NULL || code != EDE || len < 2)
-			continue;
-		struct reason text; /* replaces unprintable characters */
-		reason_set(&text, "%.*s", (int)(len - 2),
-		    (const char *)data + 2);
-		snprintf(reply->text, sizeof reply->text, "%s", text.text);
+	reply->error = EDNS_ERROR_NONE;
+	if (option.len >= 2) {
+		reply->error = get_u16(option.data);
+		reason_set(&text, "%.*s", (int)(option.len - 2),
+		    (const char *)option.data + 2);
 	}
-}
-
-static void
-find_error_text(struct remote_reply *reply)
-{
-	const struct message *m = &reply->message;
-	size_t at = message_records(m);
-	struct message_rr rr;
-	unsigned n = (unsigned)m->counts[SECTION_ANSWER] +
-	    m->counts[SECTION_AUTHORITY] + m->counts[SECTION_ADDITIONAL];
-
-	reply->text[0] = '\0';
-	for (unsigned i = 0; i < n; i++) {
-		at = message_rr_at(m, at, &rr);
-		if (rr.type == TYPE_OPT)
-			read_error_text(reply,
-			    (struct blob){ m->bytes + rr.rdata, rr.rdlen });
-	}
+	snprintf(reply->text, sizeof reply->text, "%s", text.text);
 }
 
 /* Explain why the server refused our signature. */
@@ -146,6 +124,8 @@ check_signature(const struct remote *remote, struct remote_reply *reply,
 	uint64_t signed_s = reply->signed_s;
 	struct tsig tsig;
 
+	if (remote->key.mac == NULL)
+		return OK;
 	const char *rcode = rcode_mnemonic(m->flags & FLAG_RCODE);
 	if (m->tsig == 0) {
 		reason_set(reason, "%s answered %s without a signature",
@@ -189,7 +169,7 @@ read_reply(const struct remote *remote, struct remote_reply *reply, size_t len,
 	if (status != OK)
 		return status;
 	reply->rcode = reply->message.flags & FLAG_RCODE;
-	find_error_text(reply);
+	read_error(reply);
 	return OK;
 }
 
@@ -198,16 +178,23 @@ static enum status
 finish(const struct remote *remote, struct remote_message *m,
     struct remote_reply *reply, struct tsig_state *state, struct reason *reason)
 {
-	static const uint8_t opt[OPT_LEN] = { 0, 0, TYPE_OPT,
+	static const uint8_t opt[EDNS_LEN - 2] = { 0, 0, TYPE_OPT,
 		EDNS_UDP_SIZE >> 8, EDNS_UDP_SIZE & 0xff };
 
 	reply->signed_s = clock_wall_ms() / 1000;
 	reply->id = get_u16(m->bytes);
 	write_bytes(&m->w, opt, sizeof opt);
+	write_u16(&m->w, m->pin.len > 0 ? (uint16_t)(4 + m->pin.len) : 0);
+	if (m->pin.len > 0) {
+		write_u16(&m->w, EDNS_OPTION_PIN);
+		write_u16(&m->w, (uint16_t)m->pin.len);
+		write_bytes(&m->w, m->pin.data, m->pin.len);
+	}
 	put_u16(m->bytes + 10, 1);
 	if (!m->w.bad &&
-	    tsig_sign_request(&m->w, &env, &remote->key, state,
-		reply->signed_s) == OK)
+	    (remote->key.mac == NULL ||
+		tsig_sign_request(&m->w, &env, &remote->key, state,
+		    reply->signed_s) == OK))
 		return OK;
 	reason_set(reason, "that is too much for one DNS message");
 	return ERR_TOO_LONG;
@@ -245,7 +232,7 @@ remote_ask(const struct remote *remote, struct remote_message *m,
     struct remote_reply *reply, struct reason *reason)
 {
 	struct exchange_answer answer = { .bytes = reply->bytes };
-	struct tsig_state sent;
+	struct tsig_state sent = { .key = NULL };
 
 	enum status status = finish(remote, m, reply, &sent, reason);
 	if (status != OK)
@@ -256,7 +243,8 @@ remote_ask(const struct remote *remote, struct remote_message *m,
 		if (status == OK)
 			status = read_reply(remote, reply, answer.len, &state,
 			    false, reason);
-		if (n == TRIES || !is_unknown(status, reply))
+		if (n == TRIES || remote->key.mac == NULL ||
+		    !is_unknown(status, reply))
 			return status;
 		span_sleep(PAUSE_MS);
 	}
@@ -509,6 +497,22 @@ remote_identify(struct remote *out, struct reason *reason)
 }
 
 enum status
+remote_check_private(const struct tool *tool, struct reason *reason)
+{
+	char text[NET_ADDRESS_TEXT];
+
+	if (tool->tls != NULL || net_address_is_loopback(tool->server))
+		return OK;
+	net_address_format(text, sizeof text, tool->server);
+	reason_set(reason,
+	    "nothing was sent: without TLS everybody on the way to %s "
+	    "could read the PIN; use --tls and an address of the "
+	    "registrar's listen.tls, or run this on its machine",
+	    text);
+	return ERR_REFUSED;
+}
+
+enum status
 remote_open(struct remote *out, const struct tool *tool, struct reason *reason)
 {
 	memset(out, 0, sizeof *out);
@@ -518,7 +522,9 @@ remote_open(struct remote *out, const struct tool *tool, struct reason *reason)
 		out->server_key = *tool->tls;
 		tls_open_client(&out->tls);
 	}
-	enum status status = load_key(out, tool->key, reason);
+	enum status status = tool->key == NULL ?
+	    OK :
+	    load_key(out, tool->key, reason);
 	if (status != OK)
 		return status;
 	return remote_identify(out, reason);

@@ -4,7 +4,7 @@
  *
  * An UPDATE that gets no answer, or SERVFAIL, may have been applied. It is sent
  * again unchanged and then gets its first result, because the registrar keeps
- * receipts.
+ * receipts. Without a key nothing is signed, and nothing is sent again.
  */
 #ifndef CMD_REMOTE_H
 #define CMD_REMOTE_H
@@ -46,6 +46,7 @@ struct remote {
 /* A message that is being written, section after section. */
 struct remote_message {
 	struct writer w;
+	struct blob pin; /* goes with a query; len 0: none */
 	uint8_t bytes[MESSAGE_MAX];
 };
 
@@ -55,6 +56,7 @@ struct remote_reply {
 	uint16_t rcode;
 	/* of an extended error (RFC 8914), or "" */
 	char text[REMOTE_ERROR_MAX];
+	int error;         /* its code, or EDNS_ERROR_NONE */
 	uint16_t id;       /* id of the query */
 	uint64_t signed_s; /* when the query was signed */
 	uint8_t bytes[MESSAGE_MAX];
@@ -68,6 +70,11 @@ struct remote_reply {
  * Call remote_close in all cases.
  */
 MUST_CHECK enum status remote_open(struct remote *out, const struct tool *tool,
+    struct reason *reason);
+
+/* Check that nobody can read a PIN on its way to the registrar.
+ * @return OK; ERR_REFUSED with reason. */
+MUST_CHECK enum status remote_check_private(const struct tool *tool,
     struct reason *reason);
 
 /* Ask for zone, role and slot again. @return as remote_open. */

@@ -4,8 +4,8 @@
 #include "cmd/update_builder.h"
 
 #include "base/check.h"
+#include "cmd/pin_file.h"
 #include "dns/rdata.h"
-#include "registry/pin.h"
 #include "sec/sec.h"
 #include "zonefile/rdata_text.h"
 #include "zonefile/sip.h"
@@ -303,30 +303,6 @@ add_attribute(struct update_builder *builder, const char *word,
 
 /* ---------------------------------------------------------------------- PIN */
 
-/* Read the first line of a file or of standard input. */
-static enum status
-read_pin(char out[PIN_MAX + 2], const char *path, struct reason *reason)
-{
-	FILE *in = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
-
-	if (in == NULL) {
-		reason_set(reason, "%s: cannot read the file with the PIN",
-		    path);
-		return ERR_IO;
-	}
-	bool is_read = fgets(out, PIN_MAX + 2, in) != NULL;
-	if (in != stdin)
-		fclose(in);
-	if (is_read)
-		out[strcspn(out, "\r\n")] = '\0';
-	if (is_read && out[0] != '\0' && strlen(out) <= PIN_MAX)
-		return OK;
-	reason_set(reason,
-	    "%s: expected a PIN of %d to %d characters in the first line", path,
-	    PIN_MIN, PIN_MAX);
-	return ERR_IO;
-}
-
 /* Refuse blocks: only numbers have PINs and port codes. */
 static enum status
 check_number(const struct update_builder *builder, struct reason *reason)
@@ -344,18 +320,34 @@ static enum status
 add_pin(struct update_builder *builder, enum message_section section,
     const char *path, struct reason *reason)
 {
-	char pin[PIN_MAX + 2] = "";
+	char pin[PIN_TEXT] = "";
 	struct dname owner = name_of(builder, "_pin", "");
 
 	if (path == NULL)
 		return OK;
 	enum status status = check_number(builder, reason);
 	if (status == OK)
-		status = read_pin(pin, path, reason);
+		status = pin_file_read(pin, path, reason);
 	if (status == OK)
 		status = add_txt(builder, section, &owner, pin, reason);
 	sec_wipe(pin, sizeof pin);
 	return status;
+}
+
+/* Add the PIN of --new-pin or --new-pin-file, if there is one. */
+static enum status
+add_new_pin(struct update_builder *builder, struct reason *reason)
+{
+	const struct order *order = builder->order;
+	struct dname owner = name_of(builder, "_pin", "");
+
+	if (!order->wants_pin)
+		return add_pin(builder, SECTION_AUTHORITY, order->new_pin_file,
+		    reason);
+	enum status status = check_number(builder, reason);
+	return status != OK ?
+	    status :
+	    add_txt(builder, SECTION_AUTHORITY, &owner, order->new_pin, reason);
 }
 
 static enum status
@@ -393,9 +385,7 @@ add_attributes(struct update_builder *builder, struct reason *reason)
 		    sip != NULL         ? add_sip(builder, sip, reason) :
 					  add_attribute(builder, word, reason);
 	}
-	return status != OK ? status :
-			      add_pin(builder, SECTION_AUTHORITY,
-				  builder->order->new_pin_file, reason);
+	return status != OK ? status : add_new_pin(builder, reason);
 }
 
 enum status
@@ -433,8 +423,8 @@ builder_port(struct update_builder *builder, struct reason *reason)
 	return status != OK ? status : add_attributes(builder, reason);
 }
 
-enum status
-builder_code(struct update_builder *builder, struct reason *reason)
+static enum status
+add_new_code(struct update_builder *builder, struct reason *reason)
 {
 	const struct order *order = builder->order;
 	struct dname owner = name_of(builder, "_code", "");
@@ -445,12 +435,6 @@ builder_code(struct update_builder *builder, struct reason *reason)
 	uint8_t bytes[ATTRIBUTE_RDATA_MAX];
 	char text[ATTRIBUTE_RDATA_MAX];
 
-	if (order->ocn == NULL || order->n_words > 0) {
-		reason_set(reason,
-		    "expected one number, and --for with the OCN that will "
-		    "take it over");
-		return ERR_BAD_VALUE;
-	}
 	enum status status = check_number(builder, reason);
 	if (status == OK)
 		status = check_ocn(order->ocn, reason);
@@ -464,9 +448,21 @@ builder_code(struct update_builder *builder, struct reason *reason)
 }
 
 enum status
+builder_code(struct update_builder *builder, struct reason *reason)
+{
+	if (builder->order->ocn != NULL && builder->order->n_words == 0)
+		return add_new_code(builder, reason);
+	reason_set(reason,
+	    "expected one number, and --for with the OCN that will "
+	    "take it over");
+	return ERR_BAD_VALUE;
+}
+
+enum status
 builder_set(struct update_builder *builder, struct reason *reason)
 {
-	if (builder->order->n_words > 0 || builder->order->new_pin_file != NULL)
+	if (builder->order->n_words > 0 || builder->order->wants_pin ||
+	    builder->order->new_pin_file != NULL)
 		return add_attributes(builder, reason);
 	reason_set(reason, "expected attribute=value, such as cnam=ACME");
 	return ERR_BAD_VALUE;
@@ -514,6 +510,24 @@ builder_lock(struct update_builder *builder, struct reason *reason)
 
 	return status != OK ? status :
 			      add_status(builder, lock_text(builder), reason);
+}
+
+enum status
+builder_user(struct update_builder *builder, struct reason *reason)
+{
+	const struct order *order = builder->order;
+	struct dname owner = name_of(builder, "", "");
+
+	enum status status = add_pin(builder, SECTION_ANSWER, order->pin_file,
+	    reason);
+	if (status == OK)
+		status = add_attributes(builder, reason);
+	if (status == OK && order->ocn != NULL)
+		status = add_new_code(builder, reason);
+	if (status == OK && order->is_locking)
+		status = add_txt(builder, SECTION_AUTHORITY, &owner,
+		    lock_text(builder), reason);
+	return status;
 }
 
 /* Only a delete of its very text removes a lock (RFC 2136 2.5.4). */

@@ -5,8 +5,6 @@
 
 #include "dns/rdata.h"
 
-enum { OPTION_EXTENDED_ERROR = 15 }; /* RFC 8914 2 */
-
 enum status
 edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 {
@@ -40,7 +38,7 @@ edns_write(struct writer *w, const struct edns *query, uint16_t rcode,
 		return;
 	}
 	write_u16(w, (uint16_t)(EDNS_ERROR_LEN + text.len));
-	write_u16(w, OPTION_EXTENDED_ERROR);
+	write_u16(w, EDNS_OPTION_ERROR);
 	write_u16(w, (uint16_t)(2 + text.len));
 	write_u16(w, (uint16_t)error);
 	write_bytes(w, text.data, text.len);

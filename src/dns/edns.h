@@ -1,6 +1,6 @@
 /*
- * EDNS(0): the OPT pseudo record (RFC 6891) and extended errors (RFC 8914). We
- * use no options of a client; only their lengths are checked (6.1.2).
+ * EDNS(0): the OPT pseudo record (RFC 6891) and extended errors (RFC 8914). Of
+ * a client's options we use only the PIN, and ignore all others (6.1.2).
  *
  *	0  1  owner: the root
  *	1  2  TYPE 41
@@ -28,6 +28,8 @@ enum {
 	EDNS_UDP_SIZE = 1232, /* our own: never fragmented on the way */
 	EDNS_FLAG_DO = 0x8000,
 	EDNS_VERSION = 0,
+	EDNS_OPTION_ERROR = 15,  /* RFC 8914 2 */
+	EDNS_OPTION_PIN = 65164, /* local use, RFC 6891 9 */
 };
 
 /* Codes of extended errors that we send (RFC 8914 4). */
@@ -35,6 +37,7 @@ enum edns_error {
 	EDNS_ERROR_NONE = -1,
 	EDNS_ERROR_OTHER = 0,
 	EDNS_ERROR_NOT_READY = 14,
+	EDNS_ERROR_BLOCKED = 15,
 	EDNS_ERROR_PROHIBITED = 18,
 	EDNS_ERROR_NOT_AUTHORITATIVE = 20,
 	EDNS_ERROR_NOT_SUPPORTED = 21,

@@ -22,6 +22,10 @@ src_libdoors_a_SOURCES = \
 	src/doors/update_reader.h \
 	src/doors/update_share.c \
 	src/doors/update_share.h \
+	src/doors/user_queue.c \
+	src/doors/user_queue.h \
+	src/doors/user_worker.c \
+	src/doors/user_worker.h \
 	src/doors/whois_door.c \
 	src/doors/whois_door.h \
 	src/doors/xfr.def \

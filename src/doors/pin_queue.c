@@ -16,8 +16,11 @@ pin_queue_init(struct pin_queue *queue)
 static bool
 is_same_ocn(const struct pin_job *a, const struct pin_job *b)
 {
-	return strcmp(a->submission->request.actor.ocn,
-		   b->submission->request.actor.ocn) == 0;
+	const struct actor *x = &a->submission->request.actor;
+	const struct actor *y = &b->submission->request.actor;
+
+	/* neither users nor the authority have an OCN */
+	return x->role == y->role && strcmp(x->ocn, y->ocn) == 0;
 }
 
 static void

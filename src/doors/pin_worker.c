@@ -331,7 +331,6 @@ pin_worker_stop(struct pin_worker *worker)
 static bool
 add_job(struct pin_worker *worker, struct pin_job *job)
 {
-	job->n_done = 0;
 	pthread_mutex_lock(&worker->thread.mutex);
 	bool is_taken = !worker->thread.is_stopping;
 	if (is_taken) {
@@ -355,5 +354,6 @@ pin_worker_again(struct pin_worker *worker, struct pin_job *job)
 	if (job->rounds >= PIN_ROUNDS_MAX)
 		return false;
 	job->rounds++;
+	job->n_done = 0;
 	return add_job(worker, job);
 }

@@ -48,7 +48,8 @@ void pin_worker_stop(struct pin_worker *worker);
 
 /*
  * Check the PINs of a message, then submit its request.
- * @param job submission, pins and since_ms are set.
+ * @param job submission, pins and since_ms are set. n_done counts PINs that
+ * are checked already; at least one is left.
  * @return false if the worker is stopping; the job stays the caller's.
  */
 bool pin_worker_take(struct pin_worker *worker, struct pin_job *job);

@@ -7,6 +7,7 @@
  *	on_unsigned        refuse it, unless the user of a number shows a PIN
  *	on_verified        take room for it, and have it read
  *	on_read            a long message was read by another thread
+ *	on_user_checked    another thread has checked the PIN of a user
  *	submit_update      pass the request to the engine thread
  *	on_decided         the engine thread returns it
  *	resume             the query thread answers
@@ -26,6 +27,7 @@
 #include "doors/pin_worker.h"
 #include "doors/update_reader.h"
 #include "doors/update_share.h"
+#include "doors/user_worker.h"
 #include "sys/clock.h"
 #include "sys/log.h"
 #include "sys/log_limit.h"
@@ -55,6 +57,7 @@ struct update {
 	bool is_signed;                /* tsig and key are set */
 	struct tsig_state tsig;
 	struct tsig_key key;
+	struct user_job user; /* if it is not signed */
 };
 
 TAILQ_HEAD(update_list, update);
@@ -96,6 +99,7 @@ static size_t on_verified(struct update_door *door,
     const struct arrival *arrival, struct tsig_state *tsig,
     const struct keyring_key *key);
 static void on_read(struct deferred *deferred);
+static void on_user_checked(struct deferred *deferred);
 static void submit_update(struct update *update);
 static void on_decided(struct submission *submission);
 static void resume(struct deferred *deferred);
@@ -246,9 +250,12 @@ log_refused_update(const struct update *update, enum cause cause,
 {
 	char client[NET_ADDRESS_TEXT];
 
-	log_refused(update->door, update->is_signed ? &update->key.name : NULL,
-	    net_ticket_format(client, sizeof client, update->ticket), cause,
-	    text);
+	net_ticket_format(client, sizeof client, update->ticket);
+	if (update->is_signed)
+		log_refused(update->door, &update->key.name, client, cause,
+		    text);
+	else
+		log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, cause, text);
 }
 
 /* --- writing answers */
@@ -488,16 +495,66 @@ defer_answer(struct update *update, const struct net_origin *origin)
 static struct update_answer
 refuse(struct update_door *door, const struct update_refusal *refusal)
 {
-	counter_add(refusal->cause == CAUSE_NOT_DECIDED ?
-		&door->counters.undecided :
-		&door->counters.malformed,
-	    1);
+	if (refusal->cause == CAUSE_NOT_DECIDED)
+		counter_add(&door->counters.undecided, 1);
+	else if (refusal->cause == CAUSE_PIN_WRONG ||
+	    refusal->cause == CAUSE_PIN_LOCKED)
+		counter_add(&door->counters.unverified, 1);
+	else
+		counter_add(&door->counters.malformed, 1);
 	return (struct update_answer){ cause_rcode(refusal->cause),
 		refusal->cause, refusal->reason.text };
 }
 
 static const struct update_refusal no_room = { .cause = CAUSE_NOT_DECIDED,
 	.reason = { "too many changes at the same time: try again" } };
+
+/* The refusal for a user's PIN. NULL: there is none. */
+static const struct update_refusal *
+refusal_of(enum user_result result)
+{
+	static const struct update_refusal wrong = { .cause = CAUSE_PIN_WRONG,
+		.reason = { "the PIN or port code is wrong, or none is set" } };
+	static const struct update_refusal paused = { .cause = CAUSE_PIN_LOCKED,
+		.reason = {
+		    "too many wrong PINs from this address: try later" } };
+
+	if (result == USER_WRONG)
+		return &wrong;
+	if (result == USER_PAUSED)
+		return &paused;
+	return result == USER_BUSY ? &no_room : NULL;
+}
+
+static void
+post_user(struct user_job *job)
+{
+	net_post(job->arg);
+}
+
+/* Have the PIN of a user checked, and go on in on_user_checked. @return as
+ * read_now. */
+static const struct update_refusal *
+check_user(struct update *update, const struct net_origin *origin)
+{
+	struct user_worker *users = update->door->env->users;
+	const struct update_pin *pin = &update->reading.pins.pins->pins[0];
+	const struct client_key client = net_origin_client(origin);
+
+	enum user_result result = user_worker_ask(users, &client);
+	if (result != USER_WAITS)
+		return refusal_of(result);
+	if (!defer_answer(update, origin))
+		return &no_room;
+	update->deferred.resume = on_user_checked;
+	update->user = (struct user_job){ .client = client,
+		.number = pin->verdict->number,
+		.pin = pin->pin,
+		.done = post_user,
+		.arg = update->ticket };
+	user_worker_take(users, &update->user);
+	return NULL;
+}
 
 /* Read a message and submit its request. @return NULL: resume() answers; or why
  * it is refused. */
@@ -507,6 +564,8 @@ read_now(struct update *update, const struct net_origin *origin)
 	update_reading_run(&update->reading);
 	if (update->reading.refusal.cause != CAUSE_NONE)
 		return &update->reading.refusal;
+	if (!update->is_signed)
+		return check_user(update, origin);
 	if (!take_pin_room(update) || !defer_answer(update, origin))
 		return &no_room;
 	submit_update(update);
@@ -588,7 +647,7 @@ submit_update(struct update *update)
 	submission->outcome.reason.text[0] = '\0';
 	submission->done = on_decided;
 	submission->arg = update;
-	if (pins->pins == NULL) {
+	if (pins->pins == NULL || pins->n_done == pins->pins->n) {
 		door->env->submit(door->env->arg, submission);
 		return;
 	}
@@ -610,6 +669,7 @@ on_decided(struct submission *submission)
 	struct pin_job *pins = &update->reading.pins;
 
 	if (submission->status == ERR_STALE && pins->pins != NULL &&
+	    update->is_signed &&
 	    pin_worker_again(update->door->env->pins, pins))
 		return;
 	net_post(update->ticket);
@@ -668,7 +728,7 @@ send_answer(struct update *update, struct update_answer answer)
 	net_reply(update->ticket, door->out, len);
 }
 
-/* A long message was read: go on with it. */
+/* Another thread is done with a message: submit it, or refuse it. */
 static void
 on_read(struct deferred *deferred)
 {
@@ -691,6 +751,23 @@ on_read(struct deferred *deferred)
 	}
 	net_release(update->ticket);
 	update_destroy(update);
+}
+
+static void
+on_user_checked(struct deferred *deferred)
+{
+	struct update *update = (struct update *)deferred;
+	const struct update_refusal *refusal = refusal_of(update->user.result);
+	struct pin_job *pins = &update->reading.pins;
+
+	if (refusal != NULL) {
+		update->reading.refusal = *refusal;
+	} else {
+		pins->pins->pins[0].verdict->finding = PIN_IS_RIGHT;
+		pins->pins->pins[0].verdict->verifier = update->user.verifier;
+		pins->n_done = 1;
+	}
+	on_read(deferred);
 }
 
 static void

@@ -36,6 +36,7 @@ enum {
 
 struct pin_worker;
 struct update_reader;
+struct user_worker;
 
 /* Shared by the doors of all query threads; does not change. */
 struct update_env {
@@ -47,6 +48,7 @@ struct update_env {
 	void (*submit)(void *arg, struct submission *submission);
 	struct update_reader *reader; /* of long messages */
 	struct pin_worker *pins;      /* NULL: messages with PINs are refused */
+	struct user_worker *users;    /* set if pins is */
 };
 
 struct update_door;

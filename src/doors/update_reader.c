@@ -4,38 +4,78 @@
 #include "doors/update_reader.h"
 
 #include "base/check.h"
+#include "judge/user_rule.h"
+#include "registry/pin.h"
 #include "sys/worker.h"
 
 #include <stddef.h>
 #include <stdlib.h>
+
+enum { USER_SECRETS_MAX = 3 }; /* the PIN, a new one, and a port code */
 
 struct update_reader {
 	struct worker worker;
 	struct pin_queue queue; /* under the worker's mutex */
 };
 
-/*
- * Check that a message without a signature shows PINs, as the users of numbers
- * do. What cannot be right is refused here: strangers must not keep the group
- * busy with it.
- */
+/* Whether a request without a key has only lines that a user may send. */
+static bool
+is_for_users(const struct request *request, const struct update_pins *pins)
+{
+	struct blob number;
+
+	if (request->n_verdicts > 1 || pins->n > USER_SECRETS_MAX)
+		return false;
+	for (size_t i = 0; i < request->n_prereqs; i++) {
+		if (name_classify(request->prereqs[i].owner).kind !=
+		    NAME_DRY_RUN)
+			return false;
+	}
+	for (size_t i = 0; i < request->n_changes; i++) {
+		if (!user_rule_allows(&request->changes[i], &number) ||
+		    !blob_equal(number, request->verdicts[0].number))
+			return false;
+	}
+	return true;
+}
+
+/* Whether the user sets a PIN that would not work without a key. */
+static bool
+sets_short_pin(const struct update_pins *pins)
+{
+	for (size_t i = 1; i < pins->n; i++) {
+		if (pins->pins[i].pin.len < PIN_USER_MIN)
+			return true;
+	}
+	return false;
+}
+
+/* Check a message without a signature. If it cannot succeed, refuse it before
+ * its PIN costs a hash. */
 static enum status
 check_user(struct update_reading *reading)
 {
 	const struct request *request = &reading->pins.submission->request;
 	const struct update_pins *pins = reading->pins.pins;
 	struct update_refusal *refusal = &reading->refusal;
+	const char *text = NULL;
 
-	if (request->n_verdicts == 0)
+	if (request->n_verdicts == 0) {
 		refusal->cause = CAUSE_NOT_SIGNED;
-	for (size_t i = 0; i < request->n_verdicts; i++) {
-		const struct update_pin *pin = &pins->pins[i];
-		if (pin->class.kind != NAME_PIN || pin->pin.len == 0)
-			refusal->cause = CAUSE_PIN_WRONG;
-	}
-	if (refusal->cause == CAUSE_NONE)
+	} else if (!is_for_users(request, pins)) {
+		refusal->cause = CAUSE_NOT_AUTHORISED;
+		text = USER_RULE_TEXT;
+	} else if (sets_short_pin(pins)) {
+		refusal->cause = CAUSE_PIN_INVALID;
+		text = "a user's new PIN has 10 characters or more";
+	} else if (pins->pins[0].class.kind != NAME_PIN ||
+	    pins->pins[0].pin.len == 0) {
+		refusal->cause = CAUSE_PIN_WRONG;
+	} else {
 		return OK;
-	reason_set(&refusal->reason, "%s", cause_text(refusal->cause));
+	}
+	reason_set(&refusal->reason, "%s",
+	    text != NULL ? text : cause_text(refusal->cause));
 	return ERR_REFUSED;
 }
 

@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "doors/deferred.h"
+#include "doors/user_worker.h"
 #include "query/free.h"
 #include "query/history.h"
 #include "query/whois.h"
@@ -26,7 +27,10 @@ struct job {
 	struct owner owner;
 	struct past_reader reader;
 	struct arena arena; /* holds message and data */
-	struct blob message;
+	uint8_t *message;
+	size_t message_len;
+	bool is_signed;
+	struct user_job user; /* pin.len 0: the query has no PIN */
 	enum status status;
 	struct whois whois;
 	STAILQ_ENTRY(job) entry;
@@ -35,10 +39,10 @@ struct job {
 struct whois_door {
 	const struct query_env *env;
 	const struct engine_access *access;
-	unsigned jobs_max;
 	struct worker worker;
 	/* under the worker's mutex: */
-	STAILQ_HEAD(, job) queue;
+	STAILQ_HEAD(jobs, job) of_keys; /* these go first */
+	struct jobs of_others;
 	unsigned n_jobs; /* unanswered */
 };
 
@@ -80,11 +84,14 @@ static struct job *
 next_job(struct whois_door *door)
 {
 	pthread_mutex_lock(&door->worker.mutex);
-	while (STAILQ_EMPTY(&door->queue) && worker_wait(&door->worker))
+	while (STAILQ_EMPTY(&door->of_keys) && STAILQ_EMPTY(&door->of_others) &&
+	    worker_wait(&door->worker))
 		continue;
-	struct job *job = STAILQ_FIRST(&door->queue);
+	struct jobs *queue = STAILQ_EMPTY(&door->of_keys) ? &door->of_others :
+							    &door->of_keys;
+	struct job *job = STAILQ_FIRST(queue);
 	if (job != NULL)
-		STAILQ_REMOVE_HEAD(&door->queue, entry);
+		STAILQ_REMOVE_HEAD(queue, entry);
 	pthread_mutex_unlock(&door->worker.mutex);
 	return job;
 }
@@ -144,9 +151,50 @@ whois_thread(void *arg)
 		job->status = job->zone == QUERY_FREE ? find_free(job) :
 		    job->zone == QUERY_HISTORY        ? find_history(job) :
 							find_whois(job);
+		job->whois.is_for_user = job->user.result == USER_RIGHT;
+		/* with another PIN the data may be those of the next user */
+		if (job->whois.is_for_user &&
+		    !user_worker_is_current(job->asker.users, &job->user))
+			job->status = ERR_STALE;
 		net_post(job->ticket);
 	}
 	return NULL;
+}
+
+/* --- any thread */
+
+static void
+enqueue(struct job *job)
+{
+	struct whois_door *door = job->door;
+	struct jobs *queue = job->is_signed ? &door->of_keys : &door->of_others;
+
+	pthread_mutex_lock(&door->worker.mutex);
+	STAILQ_INSERT_TAIL(queue, job, entry);
+	pthread_cond_signal(&door->worker.wake);
+	pthread_mutex_unlock(&door->worker.mutex);
+}
+
+/* The answer for a PIN that is not right. @return ERR_BUSY: SERVFAIL. */
+static enum status
+refuse_user(struct whois *out, enum user_result result)
+{
+	*out = (struct whois){ .is_paused = result == USER_PAUSED };
+	return result == USER_BUSY ? ERR_BUSY : ERR_REFUSED;
+}
+
+static void
+on_user_checked(struct user_job *user)
+{
+	struct job *job = user->arg;
+
+	if (user->result == USER_RIGHT) {
+		enqueue(job);
+		return;
+	}
+	if (refuse_user(&job->whois, user->result) == ERR_BUSY)
+		job->status = ERR_BUSY;
+	net_post(job->ticket);
 }
 
 /* --- the query threads */
@@ -159,6 +207,7 @@ job_destroy(struct job *job)
 	pthread_mutex_lock(&door->worker.mutex);
 	door->n_jobs--;
 	pthread_mutex_unlock(&door->worker.mutex);
+	sec_wipe(job->message, job->message_len);
 	arena_fini(&job->arena);
 	free(job);
 }
@@ -176,7 +225,7 @@ resume(struct deferred *deferred)
 	if (job->status != OK)
 		view.version = NULL; /* makes the answer SERVFAIL */
 	size_t len = query_answer(job->door->env, &view, job->transport,
-	    job->message.data, job->message.len, out, cap, &result);
+	    job->message, job->message_len, out, cap, &result);
 	query_count(job->asker.counters, job->transport, &result, len);
 	if (len > 0)
 		net_reply(job->ticket, out, len);
@@ -185,10 +234,12 @@ resume(struct deferred *deferred)
 }
 
 static struct job *
-job_create(struct whois_door *door)
+job_create(struct whois_door *door, bool is_signed)
 {
+	unsigned jobs_max = is_signed ? WHOIS_JOBS_MAX : WHOIS_UNSIGNED_MAX;
+
 	pthread_mutex_lock(&door->worker.mutex);
-	bool has_room = door->n_jobs < door->jobs_max;
+	bool has_room = door->n_jobs < jobs_max;
 	if (has_room)
 		door->n_jobs++;
 	pthread_mutex_unlock(&door->worker.mutex);
@@ -199,44 +250,60 @@ job_create(struct whois_door *door)
 		check_fail("memory", "whois", __FILE__, __LINE__);
 	job->deferred.resume = resume;
 	job->door = door;
+	job->is_signed = is_signed;
 	arena_init(&job->arena);
 	return job;
 }
 
-bool
+enum status
 whois_door_take(struct whois_door *door, const struct whois_asker *asker,
     const struct net_origin *origin, struct blob in,
-    const struct query_result *wanted)
+    const struct query_result *wanted, struct whois *refusal)
 {
-	struct job *job = job_create(door);
+	const struct client_key client = net_origin_client(origin);
 
+	if (wanted->pin.len > 0) {
+		enum user_result result = net_origin_is_private(origin) ?
+		    user_worker_ask(asker->users, &client) :
+		    USER_WRONG;
+		if (result != USER_WAITS)
+			return refuse_user(refusal, result);
+	}
+	struct job *job = job_create(door, wanted->is_signed);
 	if (job == NULL)
-		return false;
+		return ERR_BUSY;
 	job->asker = *asker;
 	job->transport = net_origin_transport(origin) == NET_TCP ? QUERY_TCP :
 								   QUERY_UDP;
 	job->zone = wanted->whois_zone;
 	job->owner = wanted->whois_owner;
 	job->reader = wanted->reader;
-	job->message.data = arena_copy(&job->arena, in.data, in.len);
-	job->message.len = in.len;
+	job->message = arena_copy(&job->arena, in.data, in.len);
+	job->message_len = in.len;
 	job->ticket = net_defer(origin, &job->deferred);
 	if (job->ticket == NULL) {
 		job_destroy(job);
-		return false;
+		return ERR_BUSY;
 	}
-	pthread_mutex_lock(&door->worker.mutex);
-	STAILQ_INSERT_TAIL(&door->queue, job, entry);
-	pthread_cond_signal(&door->worker.wake);
-	pthread_mutex_unlock(&door->worker.mutex);
-	return true;
+	if (wanted->pin.len == 0) {
+		enqueue(job);
+		return OK;
+	}
+	job->user = (struct user_job){ .client = client,
+		.number = whois_subject(owner_blob(&job->owner)),
+		.pin = { job->message + (wanted->pin.data - in.data),
+		    wanted->pin.len },
+		.done = on_user_checked,
+		.arg = job };
+	user_worker_take(asker->users, &job->user);
+	return OK;
 }
 
 /* --- start and stop */
 
 enum status
 whois_door_start(struct whois_door **out, const struct query_env *env,
-    const struct engine_access *access, unsigned jobs_max)
+    const struct engine_access *access)
 {
 	struct whois_door *door = calloc(1, sizeof *door);
 
@@ -244,8 +311,8 @@ whois_door_start(struct whois_door **out, const struct query_env *env,
 		check_fail("memory", "whois", __FILE__, __LINE__);
 	door->env = env;
 	door->access = access;
-	door->jobs_max = jobs_max;
-	STAILQ_INIT(&door->queue);
+	STAILQ_INIT(&door->of_keys);
+	STAILQ_INIT(&door->of_others);
 	if (worker_start(&door->worker, whois_thread, door) != OK) {
 		free(door);
 		return ERR_BUSY;

@@ -4,7 +4,8 @@
  * query thread does not answer them itself: it passes the query to another
  * thread, and answers when the data come back. There is a door with a thread
  * for each of the three, so that none waits for the others. If too many queries
- * wait there, the answer is SERVFAIL.
+ * wait there, the answer is SERVFAIL. Signed queries go first. A query with a
+ * PIN enters only after doors/user_worker.h has found the PIN right.
  *
  *	query thread                               whois thread
  *	query_answer: wants_whois
@@ -24,25 +25,28 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Unanswered queries at most. */
-enum { WHOIS_JOBS_MAX = 1024, HISTORY_JOBS_MAX = 1024, FREE_JOBS_MAX = 256 };
+enum {
+	WHOIS_JOBS_MAX = 1024,    /* unanswered queries of a door */
+	WHOIS_UNSIGNED_MAX = 256, /* above so many it takes only signed ones */
+};
 
+struct user_worker;
 struct whois_door;
 
 /* The parts of the query thread that the answer needs; they must outlive it. */
 struct whois_asker {
 	const struct query_view *view; /* set while resume() runs */
 	struct query_counters *counters;
+	struct user_worker *users;
 };
 
 /*
  * Start the thread.
- * @param env, access must outlive it. @param jobs_max unanswered queries.
+ * @param env, access must outlive it.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status whois_door_start(struct whois_door **out,
-    const struct query_env *env, const struct engine_access *access,
-    unsigned jobs_max);
+    const struct query_env *env, const struct engine_access *access);
 
 /* Stop the thread. All queries must have been answered. NULL is allowed. */
 void whois_door_stop(struct whois_door *door);
@@ -51,10 +55,11 @@ void whois_door_stop(struct whois_door *door);
  * Answer a query later. Called by the query thread that has it.
  * @param in the query; copied.
  * @param wanted the result of query_answer.
- * @return false if too many queries are unanswered.
+ * @param refusal out, with ERR_REFUSED: the data for query_answer.
+ * @return OK; ERR_REFUSED; ERR_BUSY: too many queries are unanswered.
  */
-MUST_CHECK bool whois_door_take(struct whois_door *door,
+MUST_CHECK enum status whois_door_take(struct whois_door *door,
     const struct whois_asker *asker, const struct net_origin *origin,
-    struct blob in, const struct query_result *wanted);
+    struct blob in, const struct query_result *wanted, struct whois *refusal);
 
 #endif

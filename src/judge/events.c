@@ -11,7 +11,6 @@
 #include "registry/edition.h"
 #include "registry/key.h"
 #include "registry/pin.h"
-#include "registry/tries.h"
 
 #include <string.h>
 
@@ -345,8 +344,6 @@ events_wrong_pin(struct judgement *judgement, struct blob number,
 	uint8_t *digits = arena_alloc(judgement->arena, DIGITS_MAX);
 	struct holder holder;
 
-	if (tries != 1 && tries < TRIES_FREE)
-		return OK;
 	enum status status = holder_find_at(&holder, &judgement->draft, number,
 	    BEFORE);
 	if (status != OK)

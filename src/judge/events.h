@@ -13,8 +13,7 @@
 #include "judge/judgement.h"
 
 /*
- * Note a wrong PIN, if its holder should hear of it: the first one of an OCN,
- * and each that brings it a pause. This event stays although the request is
+ * Tell the holder of wrong PINs. This event stays although the request is
  * refused.
  * @param number its owner name. @param tries wrong ones in a row.
  * @return see judgement.h.

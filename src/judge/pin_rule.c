@@ -113,6 +113,10 @@ check_verdict(struct judgement *judgement, const struct pin_verdict *verdict)
 				      tries_rule_refuse(judgement, verdict);
 	if (!test.counts)
 		return tries_rule_refuse(judgement, verdict);
+	if (user_rule_is_user(judgement))
+		return test.is_good ?
+		    OK :
+		    tries_rule_outside(judgement, verdict, test.tries);
 	status = tries_rule_wait(judgement, verdict, test.tries);
 	if (status != OK)
 		return status;

@@ -9,22 +9,6 @@
 
 /* --- reading and writing the counts */
 
-/* Whether the client has no key: the user of a number. Its wrong PINs do not
- * count at other numbers, or one stranger could stop all users. */
-static bool
-is_user(const struct judgement *judgement)
-{
-	return judgement->request->actor.ocn[0] == '\0';
-}
-
-/* Whose wrong PINs are counted at a number: the OCN's, or those of all users.
- * No OCN has small letters. */
-static const char *
-guesser(const struct judgement *judgement)
-{
-	return is_user(judgement) ? "user" : judgement->request->actor.ocn;
-}
-
 /* The records of a name as the draft has them now. */
 static enum status
 records_now(struct blob *out, struct judgement *judgement,
@@ -188,7 +172,7 @@ tries_rule_wait(struct judgement *judgement, const struct pin_verdict *verdict,
 	enum status status = records_now(&records, judgement, tries);
 	if (status != OK)
 		return status;
-	tries_find(&record, records, guesser(judgement),
+	tries_find(&record, records, judgement->request->actor.ocn,
 	    judgement->env->now_ms);
 	uint64_t until_ms = tries_until_ms(&record);
 	bool must_wait = judgement->env->now_ms < until_ms;
@@ -196,8 +180,7 @@ tries_rule_wait(struct judgement *judgement, const struct pin_verdict *verdict,
 	if (verdict->finding == PIN_IS_CODE)
 		return must_wait ? tries_rule_refuse(judgement, verdict) : OK;
 	if (!must_wait)
-		return is_user(judgement) ? OK :
-					    wait_for_all(judgement, verdict);
+		return wait_for_all(judgement, verdict);
 	return judgement_refuse_name(judgement, 0, CAUSE_PIN_LOCKED,
 	    verdict->number, "%u wrong PINs; try again in %llu s",
 	    (unsigned)record.wrong, seconds_until(judgement, until_ms));
@@ -214,16 +197,17 @@ tries_rule_had_to_wait(bool *out, struct judgement *judgement,
 	struct owner owner;
 
 	*out = false;
-	if (judgement_overrules(judgement))
+	if (judgement->request->actor.role != ROLE_CARRIER)
 		return OK;
 	tries_owner(&owner, number);
 	enum status status = draft_get(&name, &judgement->draft,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	tries_find(&tries, name->before.rrsets, guesser(judgement), now_ms);
+	tries_find(&tries, name->before.rrsets, judgement->request->actor.ocn,
+	    now_ms);
 	*out = now_ms < tries_until_ms(&tries);
-	if (*out || is_user(judgement))
+	if (*out)
 		return OK;
 	status = guesses_name(&name, judgement);
 	if (status != OK)
@@ -240,7 +224,7 @@ tries_rule_right(struct judgement *judgement, struct draft_name *tries)
 {
 	struct tries_record none = { .wrong = 0 };
 
-	memcpy(none.ocn, guesser(judgement), sizeof none.ocn);
+	memcpy(none.ocn, judgement->request->actor.ocn, sizeof none.ocn);
 	return put_tries(judgement, tries, &none);
 }
 
@@ -277,20 +261,46 @@ tries_rule_wrong(struct judgement *judgement, const struct pin_verdict *verdict,
 	enum status status = records_now(&records, judgement, tries);
 	if (status != OK)
 		return status;
-	tries_find(&record, records, guesser(judgement),
+	tries_find(&record, records, judgement->request->actor.ocn,
 	    judgement->env->now_ms);
 	record.wrong += record.wrong < UINT32_MAX;
 	record.last_ms = judgement->env->now_ms;
 	status = put_tries(judgement, tries, &record);
 	if (status == OK)
 		status = keep(judgement, tries);
-	if (status == OK && verdict->finding != PIN_IS_CODE &&
-	    !is_user(judgement))
-		status = count_guess(judgement);
 	if (status == OK && verdict->finding != PIN_IS_CODE)
+		status = count_guess(judgement);
+	if (status == OK && verdict->finding != PIN_IS_CODE &&
+	    (record.wrong == 1 || record.wrong >= TRIES_FREE))
 		status = events_wrong_pin(judgement, verdict->number,
 		    record.wrong);
 	ensure(status != ERR_FULL); /* put_tries makes room */
+	return status == OK ? tries_rule_refuse(judgement, verdict) : status;
+}
+
+enum status
+tries_rule_outside(struct judgement *judgement,
+    const struct pin_verdict *verdict, struct draft_name *tries)
+{
+	uint64_t now_ms = judgement->env->now_ms;
+	struct tries_record record;
+	struct blob records;
+
+	enum status status = records_now(&records, judgement, tries);
+	if (status != OK)
+		return status;
+	/* no OCN has small letters */
+	tries_find(&record, records, "user", now_ms);
+	if (record.wrong > 0 && now_ms < record.last_ms + TRIES_REPORT_MS)
+		return tries_rule_refuse(judgement, verdict);
+	record.wrong = (uint32_t)judgement->request->n_verdicts;
+	record.last_ms = now_ms;
+	status = put_tries(judgement, tries, &record);
+	if (status == OK)
+		status = keep(judgement, tries);
+	if (status == OK)
+		status = events_wrong_pin(judgement, verdict->number,
+		    record.wrong);
 	return status == OK ? tries_rule_refuse(judgement, verdict) : status;
 }
 

@@ -34,6 +34,13 @@ MUST_CHECK enum status tries_rule_right(struct judgement *judgement,
 MUST_CHECK enum status tries_rule_wrong(struct judgement *judgement,
     const struct pin_verdict *verdict, struct draft_name *tries);
 
+/* Clients without a key gave wrong PINs, one for each verdict of the request.
+ * The holder hears of it once an hour. Nobody has to wait here: the doors count
+ * for each client (doors/user_queue.h).
+ * @return ERR_REFUSED; see judgement.h. */
+MUST_CHECK enum status tries_rule_outside(struct judgement *judgement,
+    const struct pin_verdict *verdict, struct draft_name *tries);
+
 /* The OCN takes over a number with its PIN. Such ports allow it some more wrong
  * PINs. @return see judgement.h. */
 MUST_CHECK enum status tries_rule_port(struct judgement *judgement);

@@ -25,6 +25,27 @@ is_attribute(const struct request_rr *rr, enum attribute_id id)
 	    attribute_is(rr->rdata, id, &value);
 }
 
+bool
+user_rule_allows(const struct request_rr *rr, struct blob *number)
+{
+	*number = rr->owner;
+	switch (name_classify(rr->owner).kind) {
+	case NAME_NUMBER:
+		return rr->rclass == CLASS_IN &&
+		    is_attribute(rr, ATTRIBUTE_LOCK);
+	case NAME_WHOIS_NUMBER:
+		number->data += whois_top.len;
+		number->len -= whois_top.len;
+		return is_attribute(rr, ATTRIBUTE_CONTACT);
+	case NAME_PIN:
+	case NAME_CODE:
+		*number = owner_parent(rr->owner);
+		return rr->rclass == CLASS_IN;
+	default:
+		return false;
+	}
+}
+
 enum status
 user_rule_permit(struct judgement *judgement)
 {
@@ -32,31 +53,11 @@ user_rule_permit(struct judgement *judgement)
 
 	for (size_t i = 0; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
-		struct blob number = rr->owner;
-		bool is_allowed = false;
-		switch (name_classify(rr->owner).kind) {
-		case NAME_NUMBER:
-			is_allowed = rr->rclass == CLASS_IN &&
-			    is_attribute(rr, ATTRIBUTE_LOCK);
-			break;
-		case NAME_WHOIS_NUMBER:
-			is_allowed = is_attribute(rr, ATTRIBUTE_CONTACT);
-			number.data += whois_top.len;
-			number.len -= whois_top.len;
-			break;
-		case NAME_PIN:
-		case NAME_CODE:
-			is_allowed = rr->rclass == CLASS_IN;
-			number = owner_parent(rr->owner);
-			break;
-		default:
-			break;
-		}
-		if (!is_allowed || !judgement_has_pin(judgement, number))
+		struct blob number;
+		if (!user_rule_allows(rr, &number) ||
+		    !judgement_has_pin(judgement, number))
 			return judgement_refuse_name(judgement, i,
-			    CAUSE_NOT_AUTHORISED, rr->owner,
-			    "a user with the PIN sets a new PIN, a port code, "
-			    "lock=port, and contact= below w");
+			    CAUSE_NOT_AUTHORISED, rr->owner, USER_RULE_TEXT);
 	}
 	return OK;
 }

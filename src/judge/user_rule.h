@@ -11,6 +11,15 @@
 
 #include "judge/judgement.h"
 
+#define USER_RULE_TEXT                                                         \
+	"a user shows the PIN of one number, and sets a new PIN, a port "      \
+	"code, "                                                               \
+	"lock=port, and contact= below w"
+
+/* Whether a user may make this change. Any thread may call it.
+ * @param number out: the number whose PIN the user has to show. */
+bool user_rule_allows(const struct request_rr *rr, struct blob *number);
+
 /* Whether a user asks, and has shown a PIN. */
 bool user_rule_is_user(const struct judgement *judgement);
 

@@ -18,6 +18,8 @@ src_libnet_a_SOURCES = \
 	src/net/net.h \
 	src/net/conns.c \
 	src/net/ports.c \
+	src/net/proxy.c \
+	src/net/proxy.h \
 	src/net/relay.c \
 	src/net/relay.h \
 	src/net/sockets.c \

@@ -107,6 +107,20 @@ client_key_of(const struct sockaddr_storage *address)
 	return key;
 }
 
+uint64_t
+client_key_prefix(const struct client_key *key, unsigned ipv4_len,
+    unsigned ipv6_len)
+{
+	bool is_ipv4 = key->bytes[NETWORK_LEN] == IPV4_MARK;
+	const uint8_t *bytes = key->bytes + (is_ipv4 ? NETWORK_LEN + 4 : 0);
+	uint64_t prefix = 1; /* keeps prefixes of different lengths apart */
+
+	require(ipv4_len <= 4 && ipv6_len > 4 && ipv6_len < NETWORK_LEN);
+	for (unsigned i = 0; i < (is_ipv4 ? ipv4_len : ipv6_len); i++)
+		prefix = prefix << 8 | bytes[i];
+	return prefix;
+}
+
 /* The slot at which the search for a key begins. */
 static size_t
 home_slot(const struct clients *clients, const struct client_key *key)

@@ -46,6 +46,11 @@ MUST_CHECK enum status clients_limit(struct clients *clients, unsigned max,
 /* The key of a client's address. */
 struct client_key client_key_of(const struct sockaddr_storage *address);
 
+/* A number, never 0, that stands for the first bytes of a client's address.
+ * @param ipv4_len 1 to 4. @param ipv6_len 5 to 7. */
+uint64_t client_key_prefix(const struct client_key *key, unsigned ipv4_len,
+    unsigned ipv6_len);
+
 /*
  * Remember a client as known. The memory is bounded, so another one may be
  * forgotten.

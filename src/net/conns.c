@@ -246,7 +246,7 @@ log_refused(const struct sockaddr_storage *client, enum status status)
 
 void
 conns_admit(struct thread *thread, int fd,
-    const struct sockaddr_storage *client, bool is_tls)
+    const struct sockaddr_storage *client, const struct net_client *relayed)
 {
 	struct client_key key = client_key_of(client);
 
@@ -257,8 +257,8 @@ conns_admit(struct thread *thread, int fd,
 		close(fd);
 		return;
 	}
-	struct conn *conn = tcp_open(&thread->tcp, fd, &key,
-	    is_tls ? client : NULL, thread->now_ms);
+	struct conn *conn = tcp_open(&thread->tcp, fd, &key, relayed,
+	    thread->now_ms);
 	if (conn == NULL) {
 		counter_add(&thread->counters.tcp.refused, 1);
 		return;

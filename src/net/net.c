@@ -14,6 +14,7 @@
 #include "net/thread.h"
 #include "sys/log.h"
 
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -35,9 +36,10 @@ struct net {
 	struct net_address addresses[NET_ADDRESSES_MAX];
 	unsigned n_threads;
 	struct thread **threads;
-	bool is_running;      /* all threads have started */
-	struct relay *relay;  /* DNS over TLS; NULL: none */
-	unsigned next_thread; /* gets the next TLS connection; the relay's */
+	bool is_running;     /* all threads have started */
+	struct relay *relay; /* DNS over TLS; NULL: none */
+	struct relay *proxy; /* NULL: none */
+	atomic_uint n_given; /* connections of both relays */
 };
 
 /* Fill in defaults, and lower the number of TCP clients if the process may not
@@ -137,16 +139,16 @@ out:
 	return status;
 }
 
-/* --- TLS */
+/* --- TLS and proxies */
 
 /* Share the relay's connections out among the query threads. */
 static void
-give_connection(void *arg, int fd, const struct net_address *client)
+give_connection(void *arg, int fd, const struct net_client *client)
 {
 	struct net *net = arg;
+	unsigned turn = atomic_fetch_add(&net->n_given, 1);
 
-	thread_give(net->threads[net->next_thread], fd, client);
-	net->next_thread = (net->next_thread + 1) % net->n_threads;
+	thread_give(net->threads[turn % net->n_threads], fd, client);
 }
 
 enum status
@@ -169,6 +171,19 @@ net_start_tls(struct net *net, const struct net_address *addresses, size_t n,
 		return ERR_FULL;
 	}
 	return relay_start(&net->relay, &config, reason);
+}
+
+enum status
+net_start_proxy(struct net *net, const struct net_address *address,
+    struct reason *reason)
+{
+	const struct relay_config config = { .addresses = address,
+		.n = 1,
+		.give = give_connection,
+		.arg = net };
+
+	require(net_address_is_loopback(address) && net->proxy == NULL);
+	return relay_start(&net->proxy, &config, reason);
 }
 
 void
@@ -377,6 +392,7 @@ net_stop(struct net *net)
 		return;
 	if (net->relay != NULL)
 		relay_end(net->relay);
+	relay_stop(net->proxy);
 	stop_threads(net);
 	relay_stop(net->relay);
 	for (unsigned i = 0; i < net->n_threads; i++)

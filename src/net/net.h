@@ -17,6 +17,7 @@
 #include <stdint.h>
 #include <sys/socket.h>
 
+struct client_key;
 struct tls;
 
 enum net_transport { NET_UDP, NET_TCP };
@@ -39,6 +40,12 @@ enum {
 struct net_address {
 	struct sockaddr_storage storage;
 	socklen_t len;
+};
+
+/* A client that the TLS relay or a proxy has passed on. */
+struct net_client {
+	struct net_address address;
+	bool is_tls;
 };
 
 /* --- messages and their answers */
@@ -88,8 +95,11 @@ struct net_service {
 enum net_transport net_origin_transport(const struct net_origin *origin);
 
 /* Whether nobody else can have read the message: it came over TLS, or between
- * two loopback addresses. Costs a system call. */
+ * two loopback addresses and not through a proxy. Costs a system call. */
 bool net_origin_is_private(const struct net_origin *origin);
+
+/* The client as limits count it (net/clients.h). */
+struct client_key net_origin_client(const struct net_origin *origin);
 
 /* The client has proved by a signature who it is: keep TCP places for its
  * address (net/clients.h). Only inside answer(). */
@@ -205,6 +215,15 @@ MUST_CHECK enum status net_start(struct net **out,
 MUST_CHECK enum status net_start_tls(struct net *net,
     const struct net_address *addresses, size_t n, const struct tls *tls,
     struct reason *reason);
+
+/*
+ * Serve DNS over TCP to a proxy, which names its client at the start of each
+ * connection (net/proxy.h). At most once, after net_start.
+ * @param address a loopback address: the proxy is believed.
+ * @return as net_start.
+ */
+MUST_CHECK enum status net_start_proxy(struct net *net,
+    const struct net_address *address, struct reason *reason);
 
 /* The address i of net_start_tls, with the port that is bound. */
 struct net_address net_bound_tls(const struct net *net, size_t i);

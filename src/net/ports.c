@@ -19,7 +19,7 @@ take_connection(void *arg, int fd, const struct net_address *client)
 	struct thread *thread = arg;
 
 	thread_wake(thread);
-	conns_admit(thread, fd, &client->storage, false);
+	conns_admit(thread, fd, &client->storage, NULL);
 }
 
 /*

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "net/guests.h"
 #include "net/listener.h"
+#include "net/proxy.h"
 #include "sys/wakeup.h"
 
 #include <event2/buffer.h>
@@ -39,7 +40,7 @@ struct tunnel {
 	struct net_address address; /* the client's */
 	struct event deadline;      /* for the handshake or for closing */
 	/* A client that has sent nothing costs no more than this struct. */
-	int fd;
+	int fd; /* -1: a query thread has it */
 	struct event first_bytes;
 	struct bufferevent *client; /* NULL: the client has sent nothing */
 	struct guest guest;
@@ -48,6 +49,8 @@ struct tunnel {
 	struct bufferevent *inner; /* NULL: the handshake is not complete */
 	bool is_client_ended;      /* the client sends no more */
 	bool is_inner_ended;       /* the query thread sends no more */
+	size_t header_len;
+	uint8_t header[]; /* of a proxy: PROXY_LEN_MAX bytes */
 };
 
 struct relay {
@@ -87,7 +90,8 @@ close_tunnel(struct tunnel *tunnel)
 		bufferevent_free(tunnel->client);
 	} else {
 		event_del(&tunnel->first_bytes);
-		close(tunnel->fd);
+		if (tunnel->fd >= 0)
+			close(tunnel->fd);
 	}
 	event_del(&tunnel->deadline);
 	LIST_REMOVE(tunnel, entry);
@@ -205,7 +209,8 @@ connect_inner(struct tunnel *tunnel)
 	bufferevent_set_timeouts(tunnel->client, NULL, &stall);
 	bufferevent_enable(tunnel->inner, EV_READ | EV_WRITE);
 	bufferevent_enable(tunnel->client, EV_READ | EV_WRITE);
-	config->give(config->arg, pair[1], &tunnel->address);
+	config->give(config->arg, pair[1],
+	    &(struct net_client){ tunnel->address, true });
 }
 
 static void
@@ -261,12 +266,44 @@ on_first_bytes(int fd, short what, void *arg)
 	    tunnel);
 }
 
+/* Read the header of a proxy, and no byte of the message behind it. */
+static void
+on_header(int fd, short what, void *arg)
+{
+	struct tunnel *tunnel = arg;
+	const struct relay_config *config = &tunnel->relay->config;
+	struct net_client client = { .address = tunnel->address };
+	struct blob header = { tunnel->header, tunnel->header_len };
+	size_t len;
+
+	(void)what;
+	while ((len = proxy_header_len(header)) > header.len) {
+		ssize_t n = recv(fd, tunnel->header + header.len,
+		    len - header.len, 0);
+		if (n < 0 && (errno == EAGAIN || errno == EINTR)) {
+			tunnel->header_len = header.len;
+			event_add(&tunnel->first_bytes, NULL);
+			return;
+		}
+		if (n <= 0)
+			break;
+		header.len += (size_t)n;
+	}
+	if (proxy_header_read(&client, header)) {
+		tunnel->fd = -1;
+		config->give(config->arg, fd, &client);
+	}
+	close_tunnel(tunnel);
+}
+
 static void
 take_client(void *arg, int fd, const struct net_address *address)
 {
 	struct relay *relay = arg;
 	const int one = 1;
-	struct tunnel *tunnel = calloc(1, sizeof *tunnel);
+	bool is_proxy = relay->config.tls == NULL;
+	struct tunnel *tunnel = calloc(1,
+	    sizeof *tunnel + (is_proxy ? PROXY_LEN_MAX : 0));
 
 	if (tunnel == NULL)
 		check_fail("memory", "a TLS connection", __FILE__, __LINE__);
@@ -279,7 +316,7 @@ take_client(void *arg, int fd, const struct net_address *address)
 	enter(tunnel, GUEST_SILENT);
 	LIST_INSERT_HEAD(&relay->tunnels, tunnel, entry);
 	event_assign(&tunnel->first_bytes, relay->base, fd, EV_READ,
-	    on_first_bytes, tunnel);
+	    is_proxy ? on_header : on_first_bytes, tunnel);
 	event_add(&tunnel->first_bytes, NULL);
 	event_assign(&tunnel->deadline, relay->base, -1, EV_TIMEOUT,
 	    on_deadline, tunnel);
@@ -318,15 +355,23 @@ run(void *arg)
 	return NULL;
 }
 
+static const char *
+name_of(const struct relay_config *config)
+{
+	return config->tls != NULL ? "DNS over TLS" : "DNS from a proxy";
+}
+
 static enum status
 set_up(struct relay *relay, struct reason *reason)
 {
+	const char *name = name_of(&relay->config);
+	const int silent_s = SHAKE_S;
 	enum status status = OK;
 
 	relay->base = event_base_new();
 	relay->wakeup = wakeup_open();
 	if (relay->base == NULL || relay->wakeup < 0) {
-		reason_set(reason, "DNS over TLS: %s", strerror(errno));
+		reason_set(reason, "%s: %s", name, strerror(errno));
 		return ERR_FULL;
 	}
 	event_assign(&relay->order_event, relay->base, relay->wakeup,
@@ -339,10 +384,15 @@ set_up(struct relay *relay, struct reason *reason)
 	}
 	if (status != OK)
 		return status;
+	/* A proxy may open more connections at once than there are places for
+	 * guests. So the kernel keeps each until its header has come. */
+	if (relay->config.tls == NULL)
+		(void)setsockopt(relay->listeners[0].fd, IPPROTO_TCP,
+		    TCP_DEFER_ACCEPT, &silent_s, sizeof silent_s);
 	int error = pthread_create(&relay->thread, NULL, run, relay);
 	relay->is_started = error == 0;
 	if (error != 0)
-		reason_set(reason, "DNS over TLS: %s", strerror(error));
+		reason_set(reason, "%s: %s", name, strerror(error));
 	return error == 0 ? OK : ERR_FULL;
 }
 
@@ -353,7 +403,7 @@ relay_start(struct relay **out, const struct relay_config *config,
 	struct relay *relay = calloc(1, sizeof *relay);
 
 	if (relay == NULL) {
-		reason_set(reason, "DNS over TLS: no memory");
+		reason_set(reason, "%s: no memory", name_of(config));
 		return ERR_FULL;
 	}
 	relay->config = *config;
@@ -363,7 +413,7 @@ relay_start(struct relay **out, const struct relay_config *config,
 	guests_init(&relay->guests);
 	for (size_t i = 0; i < config->n; i++)
 		relay->listeners[i] = (struct listener){ .fd = -1,
-			.shortage = { .door = "DNS over TLS" },
+			.shortage = { .door = name_of(config) },
 			.take = take_client,
 			.arg = relay };
 	enum status status = set_up(relay, reason);

@@ -7,6 +7,9 @@
  *
  * So handshakes do not slow down the queries of others, and the limits of TCP,
  * deferred answers, transfers and the orderly end work for TLS, too.
+ *
+ * A relay without TLS serves a proxy. It reads the header that names the client
+ * (net/proxy.h), and gives the socket itself to a query thread.
  */
 #ifndef NET_RELAY_H
 #define NET_RELAY_H
@@ -19,11 +22,11 @@ struct relay;
 struct relay_config {
 	const struct net_address *addresses; /* where to listen */
 	size_t n;
-	const struct tls *tls;   /* must live as long as the relay */
+	const struct tls *tls;   /* outlives the relay; NULL: for a proxy */
 	struct clients *clients; /* knows some of them */
 	/* Gives a connection to a query thread. @param fd the callee closes
 	 * it. */
-	void (*give)(void *arg, int fd, const struct net_address *client);
+	void (*give)(void *arg, int fd, const struct net_client *client);
 	void *arg;
 };
 

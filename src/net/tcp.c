@@ -76,17 +76,17 @@ tcp_fini(struct tcp *tcp)
 
 struct conn *
 tcp_open(struct tcp *tcp, int fd, const struct client_key *key,
-    const struct sockaddr_storage *tls_client, uint64_t now_ms)
+    const struct net_client *relayed, uint64_t now_ms)
 {
 	struct conn *conn = calloc(1, sizeof *conn);
 
-	if (conn != NULL && tls_client != NULL) {
-		conn->tls_client = malloc(sizeof *tls_client);
-		if (conn->tls_client == NULL) {
+	if (conn != NULL && relayed != NULL) {
+		conn->relayed = malloc(sizeof *relayed);
+		if (conn->relayed == NULL) {
 			free(conn);
 			conn = NULL;
 		} else {
-			*conn->tls_client = *tls_client;
+			*conn->relayed = *relayed;
 		}
 	}
 	if (conn == NULL) {
@@ -110,8 +110,8 @@ conn_client(const struct conn *conn, struct sockaddr_storage *out)
 {
 	socklen_t len = sizeof *out;
 
-	if (conn->tls_client != NULL) {
-		*out = *conn->tls_client;
+	if (conn->relayed != NULL) {
+		*out = conn->relayed->address.storage;
 		return true;
 	}
 	return getpeername(conn->fd, (struct sockaddr *)out, &len) == 0;
@@ -135,7 +135,7 @@ tcp_close(struct conn *conn)
 		clients_leave(tcp->clients, &conn->key);
 	close(conn->fd);
 	tcp->n_conns--;
-	free(conn->tls_client);
+	free(conn->relayed);
 	free(conn);
 }
 

@@ -79,9 +79,9 @@ struct conn {
 	struct client_key key;
 	bool is_known; /* the client was known when it connected, or has signed
 	                * a message since */
-	/* The client's address if it speaks TLS to net/relay.h; else NULL: the
+	/* The client, if it came through net/relay.h; else NULL: the
 	 * socket knows it. */
-	struct sockaddr_storage *tls_client;
+	struct net_client *relayed;
 	/* Written by ticket.c: */
 	unsigned n_tickets;
 	struct net_ticket *tickets; /* deferred answers */
@@ -134,13 +134,12 @@ void tcp_fini(struct tcp *tcp);
 /*
  * Begin to serve a connection that clients_enter has counted.
  * @param fd non-blocking; tcp_close closes it.
- * @param tls_client the client's address if the connection comes from the TLS
- * relay; else NULL.
+ * @param relayed the client, if it came through net/relay.h; else NULL.
  * @return to be given to tcp_close; NULL: no memory, fd is closed and the
  * connection no longer counted.
  */
 struct conn *tcp_open(struct tcp *tcp, int fd, const struct client_key *key,
-    const struct sockaddr_storage *tls_client, uint64_t now_ms);
+    const struct net_client *relayed, uint64_t now_ms);
 
 /* The client's address. @return false: the client is gone. */
 bool conn_client(const struct conn *conn, struct sockaddr_storage *out);

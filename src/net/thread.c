@@ -197,8 +197,8 @@ on_order(int fd, short what, void *arg)
 	pthread_mutex_unlock(&thread->mutex);
 	while (handover != NULL) {
 		struct handover *next = handover->next;
-		conns_admit(thread, handover->fd, &handover->client.storage,
-		    true);
+		conns_admit(thread, handover->fd,
+		    &handover->client.address.storage, &handover->client);
 		free(handover);
 		handover = next;
 	}
@@ -212,7 +212,7 @@ on_order(int fd, short what, void *arg)
 }
 
 void
-thread_give(struct thread *thread, int fd, const struct net_address *client)
+thread_give(struct thread *thread, int fd, const struct net_client *client)
 {
 	struct handover *handover = calloc(1, sizeof *handover);
 

@@ -72,12 +72,11 @@ MUST_CHECK enum status thread_apply(struct thread *thread,
     struct thread_change *change);
 
 /*
- * Give the thread a connection whose client speaks TLS to the relay. Any thread
- * may call it.
+ * Give the thread a connection of a relay. Any thread may call it.
  * @param fd non-blocking, carries no TLS; the thread closes it.
  */
 void thread_give(struct thread *thread, int fd,
-    const struct net_address *client);
+    const struct net_client *client);
 
 /* Tell a running thread to stop, without waiting. */
 void thread_stop(struct thread *thread);

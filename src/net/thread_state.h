@@ -37,11 +37,11 @@ struct port {
 	bool is_busy; /* UDP: has a turn in each loop, not an event */
 };
 
-/* A connection that the TLS relay gives to the thread. */
+/* A connection that a relay gives to the thread. */
 struct handover {
 	struct handover *next;
 	int fd;
-	struct net_address client;
+	struct net_client client;
 };
 
 struct thread {
@@ -123,10 +123,10 @@ void ports_fini(struct thread *thread);
 /*
  * Take a new connection, unless a limit forbids it.
  * @param fd closed with the connection, or at once.
- * @param is_tls it comes from the relay.
+ * @param relayed as for tcp_open.
  */
 void conns_admit(struct thread *thread, int fd,
-    const struct sockaddr_storage *client, bool is_tls);
+    const struct sockaddr_storage *client, const struct net_client *relayed);
 
 /* Give a connection a turn, then wait for whatever it needs next. */
 void conns_turn(struct thread *thread, struct conn *conn);

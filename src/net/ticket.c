@@ -281,8 +281,8 @@ net_origin_is_private(const struct net_origin *origin)
 	struct net_address client = { .len = 0 };
 	struct net_address own = { .len = sizeof own.storage };
 
-	if (origin->transport == NET_TCP && origin->conn->tls_client != NULL)
-		return true;
+	if (origin->transport == NET_TCP && origin->conn->relayed != NULL)
+		return origin->conn->relayed->is_tls;
 	if (!client_of(origin, &client.storage) ||
 	    !net_address_is_loopback(&client))
 		return false;
@@ -292,6 +292,17 @@ net_origin_is_private(const struct net_origin *origin)
 	return getsockname(origin->fd, (struct sockaddr *)&own.storage,
 		   &own.len) == 0 &&
 	    net_address_is_loopback(&own);
+}
+
+struct client_key
+net_origin_client(const struct net_origin *origin)
+{
+	struct sockaddr_storage client;
+
+	if (origin->transport == NET_TCP)
+		return origin->conn->key;
+	(void)client_of(origin, &client);
+	return client_key_of(&client);
 }
 
 void

@@ -28,6 +28,36 @@ struct collecting {
 };
 
 static bool
+is_user(const struct past_reader *reader)
+{
+	return !reader->is_authority && reader->ocn[0] == '\0';
+}
+
+/* Whether the number may have another user after this event. */
+static bool
+begins_user(const struct past_part *part, enum event_kind kind)
+{
+	return kind == EVENT_ALLOCATED || kind == EVENT_PORTED ||
+	    (kind == EVENT_PIN_SET && part->role != ROLE_NONE);
+}
+
+/* Forget the events of the parts before this one. The list has the newest
+ * first. */
+static void
+forget_before(struct collecting *collecting, const struct past_part *part)
+{
+	struct item **at = &collecting->items;
+
+	collecting->n = 0;
+	while (*at != NULL && (*at)->slot == part->slot &&
+	    (*at)->at == part->at) {
+		collecting->n++;
+		at = &(*at)->next;
+	}
+	*at = NULL;
+}
+
+static bool
 take_part(void *arg, const struct past_part *part)
 {
 	struct collecting *collecting = arg;
@@ -41,9 +71,11 @@ take_part(void *arg, const struct past_part *part)
 		if (event.is_block != collecting->is_block ||
 		    tn_compare(event.number, collecting->number) != 0 ||
 		    event.kind >= EVENT_KINDS ||
-		    (!reader->is_authority &&
+		    (!reader->is_authority && !is_user(reader) &&
 			!past_event_concerns(&event, reader->ocn)))
 			continue;
+		if (is_user(reader) && begins_user(part, event.kind))
+			forget_before(collecting, part);
 		size_t len = past_event_txt(txt, part, &event, reader);
 		struct item *item = arena_alloc(collecting->arena,
 		    sizeof *item);
@@ -127,6 +159,8 @@ history_list(struct arena *arena, struct blob **out, size_t *n,
 		    take_part, &collecting);
 		n_digits--; /* a block is longer than its prefix */
 	}
+	if (is_user(reader))
+		n_digits = 0; /* blocks are the business of carriers */
 	collecting.is_block = true;
 	for (unsigned i = 1; i <= n_digits && status == OK; i++) {
 		collecting.number = tn_prefix(name->tn, i);
@@ -204,9 +238,7 @@ history_find(struct whois *out, struct arena *arena,
     const struct history_source *source, struct blob owner,
     const struct past_reader *reader)
 {
-	const struct blob name = { owner.data + 1 + owner.data[0],
-		owner.len - 1 - owner.data[0] };
-	struct name_class class = name_classify(name);
+	struct name_class class = name_classify(whois_subject(owner));
 	struct blob *txts = NULL;
 	char ocn[OCN_TEXT];
 	size_t n = 0;

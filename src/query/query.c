@@ -20,6 +20,7 @@
 #include "query/signature.h"
 #include "query/transfer.h"
 #include "query/whois.h"
+#include "registry/pin.h"
 
 #include <string.h>
 
@@ -122,6 +123,7 @@ want_whois(struct query_result *result, const struct query_name *name,
 {
 	result->wants_whois = true;
 	result->whois_zone = zone;
+	result->is_signed = key != NULL;
 	owner_set(&result->whois_owner, name->qname.owner);
 	result->reader = (struct past_reader){ .is_authority = key != NULL &&
 		    key->role == ROLE_AUTHORITY };
@@ -129,8 +131,20 @@ want_whois(struct query_result *result, const struct query_name *name,
 		memcpy(result->reader.ocn, key->ocn, sizeof key->ocn);
 }
 
-/* Answer below w.<apex> or h.<apex>, for a key that may read there, or below
- * free.<apex>. The first time say what the caller has to look up. */
+/* The PIN of a query without a key; len 0: it has none that can be right. */
+static struct blob
+find_pin(const struct message *m, struct blob owner)
+{
+	struct blob pin = message_option(m, EDNS_OPTION_PIN);
+
+	if (pin.len < PIN_USER_MIN || !pin_is_valid(pin) ||
+	    name_classify(whois_subject(owner)).kind != NAME_NUMBER)
+		pin.len = 0;
+	return pin;
+}
+
+/* Answer below w.<apex> or h.<apex>, for a key or a PIN, or below free.<apex>.
+ * The first time say what the caller has to look up. */
 static struct verdict
 answer_whois(struct exchange *exchange, const struct query_name *name,
     enum query_zone zone_kind)
@@ -138,8 +152,11 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	const struct keyring_key *key = exchange->signature->key;
 	const struct whois *whois = exchange->view->whois;
 	struct reply *reply = exchange->reply;
+	struct blob pin = { .len = 0 };
 
-	if (zone_kind != QUERY_FREE &&
+	if (zone_kind != QUERY_FREE && key == NULL)
+		pin = find_pin(reply->query, name->qname.owner);
+	if (zone_kind != QUERY_FREE && pin.len == 0 &&
 	    (key == NULL ||
 		(key->role != ROLE_AUTHORITY && key->role != ROLE_CARRIER)))
 		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
@@ -147,11 +164,14 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 		return refuse(RCODE_SERVFAIL, EDNS_ERROR_NOT_READY);
 	if (whois == NULL) {
 		want_whois(exchange->result, name, zone_kind, key);
+		exchange->result->pin = pin;
 		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
 			ANSWER_LATER };
 	}
 	if (!whois_may_read(key, whois))
-		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
+		return refuse(RCODE_REFUSED,
+		    whois->is_paused ? EDNS_ERROR_BLOCKED :
+				       EDNS_ERROR_PROHIBITED);
 	if (reply->query->qclass == CLASS_IN)
 		reply->flags |= FLAG_AA;
 	size_t zone = reply_suffix(reply, MESSAGE_HEADER, name->n_below - 1u);

@@ -58,6 +58,10 @@ struct query_result {
 	enum query_zone whois_zone;
 	struct owner whois_owner;
 	struct past_reader reader; /* the key's role and OCN */
+	bool is_signed;
+	/* In the query; len 0: none. The caller looks nothing up unless this is
+	 * the PIN of the number. */
+	struct blob pin;
 	/* There is no answer: start a transfer (xfr/xfr.h). */
 	bool wants_transfer;
 	char holder[OCN_TEXT];  /* only numbers of this OCN; "": the zone */

@@ -156,11 +156,21 @@ whois_find(struct whois *out, struct arena *arena,
 	return ERR_BUSY;
 }
 
+struct blob
+whois_subject(struct blob owner)
+{
+	size_t top_len = 1u + owner.data[0];
+
+	return (struct blob){ owner.data + top_len, owner.len - top_len };
+}
+
 bool
 whois_may_read(const struct keyring_key *key, const struct whois *whois)
 {
 	if (whois->is_made)
 		return !whois->is_refused;
+	if (key == NULL)
+		return whois->is_for_user;
 	switch (key->role) {
 	case ROLE_AUTHORITY:
 		return true;

@@ -36,8 +36,13 @@ struct whois {
 	/* The records were made for this question: they have only what the
 	 * reader may see, and nobody may cache them. */
 	bool is_made;
-	bool is_refused; /* the reader may not ask for that name */
+	bool is_refused;  /* the reader may not ask for that name */
+	bool is_paused;   /* because it gave too many wrong PINs */
+	bool is_for_user; /* the reader gave the right PIN */
 };
+
+/* The number or block that an owner below w or h is about. */
+struct blob whois_subject(struct blob owner);
 
 /*
  * Look up whois data and the holder it belongs to. A number without data of its
@@ -49,7 +54,8 @@ struct whois {
 MUST_CHECK enum status whois_find(struct whois *out, struct arena *arena,
     const struct whois_source *source, struct blob owner);
 
-/* Whether a key may read the data: the authority's, and those of the holder. */
+/* Whether a key may read the data: the authority's, and those of the holder.
+ * @param key NULL: the query is not signed. */
 bool whois_may_read(const struct keyring_key *key, const struct whois *whois);
 
 /*

@@ -148,10 +148,8 @@ tries_is_old(const struct tries_record *tries, uint64_t now_ms)
 	return tries->last_ms + (uint64_t)FORGET_DAYS * DAY_MS < now_ms;
 }
 
-/* The pause after so many wrong PINs too many: a minute, then twice as long
- * after each. */
-static uint64_t
-pause_ms(uint32_t too_many, uint64_t most_ms)
+uint64_t
+tries_pause_ms(uint32_t too_many, uint64_t most_ms)
 {
 	uint64_t pause = MINUTE_MS;
 
@@ -166,7 +164,8 @@ tries_until_ms(const struct tries_record *tries)
 {
 	if (tries->wrong <= TRIES_FREE)
 		return 0;
-	return tries->last_ms + pause_ms(tries->wrong - TRIES_FREE, DAY_MS);
+	return tries->last_ms +
+	    tries_pause_ms(tries->wrong - TRIES_FREE, DAY_MS);
 }
 
 uint64_t
@@ -180,7 +179,7 @@ guesses_until_ms(const struct guesses_record *guesses)
 	if (guesses->wrong <= free)
 		return 0;
 	uint64_t until_ms = guesses->last_ms +
-	    pause_ms(guesses->wrong - free, HOUR_MS);
+	    tries_pause_ms(guesses->wrong - free, HOUR_MS);
 	return until_ms < midnight_ms ? until_ms : midnight_ms;
 }
 

@@ -11,6 +11,9 @@
  * 	 5  4  wrong ones since the last right one
  * 	 9  8  time of the last wrong one, ms since 1970
  *
+ * A record with "user" as its OCN brings no pause. It says when the holder last
+ * heard of wrong PINs from clients without a key.
+ *
  * At all numbers together, at <ocn>._guesses._registry, one record:
  *
  * 	 0  1  layout, 1
@@ -41,6 +44,8 @@ enum {
 	 * GUESSES_PORTS of them, which is a fifth of its tries. */
 	GUESSES_FREE = 100,
 	GUESSES_PORTS = 4,
+	/* between two events of a number about wrong PINs without a key */
+	TRIES_REPORT_MS = 3600 * 1000,
 };
 
 struct tries_record {
@@ -95,6 +100,10 @@ void guesses_find(struct guesses_record *out, struct blob rrsets,
 
 /* Whether the last wrong PIN is more than 30 days ago and does not count. */
 bool tries_is_old(const struct tries_record *tries, uint64_t now_ms);
+
+/* The pause after so many wrong PINs too many, at least 1: a minute, then twice
+ * as long after each, up to most_ms. */
+uint64_t tries_pause_ms(uint32_t too_many, uint64_t most_ms);
 
 /*
  * When the OCN may try a PIN of this number again. After TRIES_FREE wrong ones

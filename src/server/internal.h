@@ -19,6 +19,7 @@
 #include "server/reload.h"
 #include "doors/update_door.h"
 #include "doors/update_reader.h"
+#include "doors/user_worker.h"
 #include "doors/whois_door.h"
 #include "doors/xfr_door.h"
 #include "sys/tls.h"
@@ -54,6 +55,8 @@ struct server {
 	struct trim_thread *trim_thread;
 	struct past *past;
 	struct past_thread *past_thread;
+	struct user_worker *users;
+	struct hasher *user_hasher;
 	struct hasher *hasher;
 	struct update_reader *reader;
 	struct pin_worker *pins;

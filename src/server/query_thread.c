@@ -11,6 +11,7 @@
 #include "dns/rdata.h"
 #include "query/query.h"
 #include "query/query_counters.h"
+#include "query/whois.h"
 #include "doors/deferred.h"
 #include "server/internal.h"
 #include "sys/clock.h"
@@ -74,26 +75,32 @@ thread_wake(void *thread_arg)
 	publish_wake(own->reader);
 }
 
-/* Pass a query to the door that answers it later. @return false if that has too
- * many already. */
-static bool
+/* Pass a query to the door that answers it later.
+ * @return as whois_door_take. */
+static enum status
 answer_later(struct query_thread *own, const struct net_origin *origin,
-    const uint8_t *in, size_t in_len, const struct query_result *wanted)
+    const uint8_t *in, size_t in_len, const struct query_result *wanted,
+    struct whois *refusal)
 {
 	const struct whois_asker asker = {
 		.view = &own->view,
 		.counters = &own->counters,
+		.users = own->server->users,
 	};
 	const struct blob query = { in, in_len };
 
+	if (wanted->wants_transfer || wanted->is_signed)
+		net_origin_trust(origin);
 	if (wanted->wants_transfer)
 		return xfr_door_take(own->server->xfr, &own->view, origin,
-		    query, wanted);
+			   query, wanted) ?
+		    OK :
+		    ERR_BUSY;
 	struct whois_door *door = wanted->whois_zone == QUERY_FREE ?
 	    own->server->frees :
 	    wanted->whois_zone == QUERY_HISTORY ? own->server->pasts :
 						  own->server->whois;
-	return whois_door_take(door, &asker, origin, query, wanted);
+	return whois_door_take(door, &asker, origin, query, wanted, refusal);
 }
 
 /* Many secondaries do not log why a transfer failed, so log it here. */
@@ -135,12 +142,17 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
 	    in_len, out, cap, &result);
 	if (result.wants_whois || result.wants_transfer) {
-		struct query_view busy = own->view;
-		net_origin_trust(origin); /* only signed ones are allowed */
-		if (answer_later(own, origin, in, in_len, &result))
+		struct query_view view = own->view;
+		struct whois refusal;
+		enum status status = answer_later(own, origin, in, in_len,
+		    &result, &refusal);
+		if (status == OK)
 			return 0;
-		busy.version = NULL; /* makes the answer SERVFAIL */
-		len = query_answer(&own->server->query_env, &busy, kind, in,
+		if (status == ERR_REFUSED)
+			view.whois = &refusal;
+		else
+			view.version = NULL; /* makes the answer SERVFAIL */
+		len = query_answer(&own->server->query_env, &view, kind, in,
 		    in_len, out, cap, &result);
 	}
 	query_count(&own->counters, kind, &result, len);

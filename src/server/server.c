@@ -114,12 +114,17 @@ start_net(struct server *server, struct reason *reason)
 		.submit = server->access.submit,
 		.reader = server->reader,
 		.pins = server->pins,
+		.users = server->users,
 	};
 	for (unsigned i = 0; i < settings->threads; i++)
 		server->query_threads[i]
 		    .update = update_door_create(&server->update_env);
-	return net_start(&server->net, settings->dns, settings->n_dns,
-	    settings->threads, &service, &settings->tcp, reason);
+	enum status status = net_start(&server->net, settings->dns,
+	    settings->n_dns, settings->threads, &service, &settings->tcp,
+	    reason);
+	if (status == OK && settings->has_proxy)
+		status = net_start_proxy(server->net, &settings->proxy, reason);
+	return status;
 }
 
 static void
@@ -195,17 +200,20 @@ start_all(struct server *server, const char *config, struct reason *reason)
 		status = start_writer(server, reason);
 	if (status == OK)
 		status = whois_door_start(&server->whois, &server->query_env,
-		    &server->access, WHOIS_JOBS_MAX);
+		    &server->access);
 	if (status == OK)
 		status = whois_door_start(&server->pasts, &server->query_env,
-		    &server->access, HISTORY_JOBS_MAX);
+		    &server->access);
 	if (status == OK)
 		status = whois_door_start(&server->frees, &server->query_env,
-		    &server->access, FREE_JOBS_MAX);
+		    &server->access);
 	if (status == OK)
 		status = pin_worker_start(&server->pins, &server->access,
 		    engine_secrets(server->engine), server->settings,
 		    server->hasher);
+	if (status == OK)
+		status = user_worker_start(&server->users, &server->access,
+		    engine_secrets(server->engine), server->user_hasher);
 	if (status == OK)
 		status = update_reader_start(&server->reader);
 	if (status == OK)
@@ -246,10 +254,12 @@ stop_all(struct server *server)
 		net_stop(server->net);
 	xfr_door_stop(server->xfr);
 	tls_port_close(&server->tls);
-	/* both are idle, since net has stopped */
+	/* these are idle, since net has stopped */
 	update_reader_stop(server->reader);
 	pin_worker_stop(server->pins);
 	hasher_destroy(server->hasher);
+	user_worker_stop(server->users);
+	hasher_destroy(server->user_hasher);
 	whois_door_stop(server->whois);
 	whois_door_stop(server->pasts);
 	whois_door_stop(server->frees);
@@ -327,6 +337,7 @@ server_run(struct settings *settings, const char *config, bool *must_restart,
 	uint64_t began_ms = 0;
 
 	server.hasher = hasher_create(); /* forks: before threads and files */
+	server.user_hasher = hasher_create();
 	server.publish = publish_create();
 	server.changesets.cache = changeset_cache_create();
 	enum status status = start_all(&server, config, reason);

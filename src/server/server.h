@@ -15,6 +15,8 @@
  *	notifier   sends NOTIFY (doors/notifier.h)
  *	reader     reads long UPDATE messages (doors/update_reader.h)
  *	PIN        checks PINs (doors/pin_worker.h)
+ *	user       checks PINs of clients without a key (doors/user_worker.h)
+ *	relay      one for TLS, one for a proxy (net/relay.h)
  *	trim       compresses and deletes old changes (server/trim_thread.h)
  *	past       adds the events of new changes (server/past_thread.h)
  *	peers      connections to other registrars, and one for each stream

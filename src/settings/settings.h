@@ -27,6 +27,8 @@ struct settings {
 	size_t n_dns;
 	struct net_address tls[SETTINGS_ADDRESSES_MAX];
 	size_t n_tls;
+	struct net_address proxy;
+	bool has_proxy;
 	struct net_address peer;
 	bool has_peer;
 	struct net_address advertise;

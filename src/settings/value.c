@@ -134,10 +134,19 @@ parse_address(struct net_address *out, const struct option *option,
 {
 	struct reason why = { "" };
 
-	if (net_address_parse(out, text, &why) == OK)
-		return OK;
-	reason_set(reason, "'%s': %s", option->path, why.text);
-	return ERR_BAD_VALUE;
+	if (net_address_parse(out, text, &why) != OK) {
+		reason_set(reason, "'%s': %s", option->path, why.text);
+		return ERR_BAD_VALUE;
+	}
+	if (option->offset == offsetof(struct settings, proxy) &&
+	    !net_address_is_loopback(out)) {
+		reason_set(reason,
+		    "'%s': expected a loopback address, such as "
+		    "127.0.0.1@5310: a proxy can claim to be any client",
+		    option->path);
+		return ERR_BAD_VALUE;
+	}
+	return OK;
 }
 
 /* Append an address to a list that has *n items. */

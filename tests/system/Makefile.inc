@@ -3,6 +3,7 @@ EXTRA_DIST += \
 	tests/system/bed.py \
 	tests/system/browser.py \
 	tests/system/test_console.py \
+	tests/system/test_user.py \
 	tests/system/test_web.py \
 	tests/system/fleet.py \
 	tests/system/clerk.py \

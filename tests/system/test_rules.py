@@ -20,7 +20,7 @@ class Carriers(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.registrar = bed.Registrar()
+        cls.registrar = bed.Registrar(extra=cls.settings())
         cls.registrar.init("--ns", "ns1=127.0.0.1")
         cls.registrar.start()
         cls.hurry_hasher()
@@ -29,6 +29,10 @@ class Carriers(unittest.TestCase):
                      for ocn in ("1510", "5678")}
         cls.keys = {ocn: update_bed.Key.of_file(path)
                     for ocn, path in cls.files.items()}
+
+    @classmethod
+    def settings(cls):
+        return ""
 
     @classmethod
     def tearDownClass(cls):

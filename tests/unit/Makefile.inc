@@ -231,6 +231,7 @@ UNIT_TESTS += \
 	tests/unit/net/test_guests \
 	tests/unit/net/test_lend \
 	tests/unit/net/test_net \
+	tests/unit/net/test_proxy \
 	tests/unit/net/test_relay \
 	tests/unit/net/test_tcp \
 	tests/unit/net/test_turns
@@ -322,6 +323,7 @@ UNIT_TESTS += \
 	tests/unit/doors/test_publish \
 	tests/unit/doors/test_secondary_check \
 	tests/unit/doors/test_changeset_cache \
+	tests/unit/doors/test_user_queue \
 	tests/unit/doors/test_update_door \
 	tests/unit/doors/test_update_share
 

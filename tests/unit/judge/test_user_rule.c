@@ -141,6 +141,22 @@ user__tests_whois_data__refused(void **state)
 	}
 }
 
+/* Strangers cannot lock the user out, and write to the state once an hour. */
+static void
+user__after_wrong_pins__does_not_wait(void **state)
+{
+	struct scene *scene = *state;
+
+	for (size_t i = 0; i < 20; i++) {
+		scene_pin(scene, "3.2.1", false);
+		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	}
+	scene_pin(scene, "3.2.1", true);
+	scene_add_txt(scene, "3.2.1", "lock=port");
+	scene_done(scene);
+	assert_int_equal(scene_tries(scene, "3.2.1", "user"), 1);
+}
+
 int
 main(void)
 {
@@ -149,6 +165,7 @@ main(void)
 		TEST(user__with_pin__may),
 		TEST(user__locked__no_code_and_no_unlock),
 		TEST(user__anything_else__refused),
+		TEST(user__after_wrong_pins__does_not_wait),
 		TEST(user__resting__gets_a_code),
 		TEST(user__tests_whois_data__refused),
 	};

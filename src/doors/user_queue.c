@@ -1,0 +1,217 @@
+/*
+ * A list of jobs, and a table of counts. A key has WAYS places in the table,
+ * as in the cache of a processor.
+ */
+#include "doors/user_queue.h"
+
+#include "base/check.h"
+#include "base/mix.h"
+#include "registry/tries.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	SETS = 32768,
+	WAYS = 8,
+	MINUTE_MS = 60 * 1000,
+	DAY_MS = 24 * 60 * MINUTE_MS,
+	FORGIVE_DAYS = 5, /* for all free tries */
+	LEVELS = 2,
+};
+
+/* A client, and its network. */
+static const struct {
+	unsigned ipv4_len; /* bytes */
+	unsigned ipv6_len;
+	uint32_t tries;
+} levels[LEVELS] = { { 4, 7, USER_TRIES }, { 3, 6, USER_NETWORK_TRIES } };
+
+struct count {
+	uint64_t key;      /* of a client, a network or a verifier; 0: free */
+	uint64_t until_ms; /* end of the pause */
+	uint32_t wrong;
+	uint32_t day;    /* days before this one have forgiven their part */
+	uint32_t minute; /* of the last try */
+	uint32_t recent; /* tries in that minute */
+};
+
+TAILQ_HEAD(user_jobs, user_job);
+
+struct user_queue {
+	struct user_jobs jobs;
+	unsigned n_jobs;
+	uint64_t seed;
+	struct count counts[SETS][WAYS];
+};
+
+struct user_queue *
+user_queue_create(uint64_t seed)
+{
+	struct user_queue *queue = calloc(1, sizeof *queue);
+
+	if (queue == NULL)
+		check_fail("memory", "PINs of users", __FILE__, __LINE__);
+	TAILQ_INIT(&queue->jobs);
+	queue->seed = seed;
+	return queue;
+}
+
+void
+user_queue_destroy(struct user_queue *queue)
+{
+	require(queue->n_jobs == 0);
+	free(queue);
+}
+
+/* --- counts */
+
+static uint64_t
+key_of(const struct client_key *client, unsigned level)
+{
+	return client_key_prefix(client, levels[level].ipv4_len,
+	    levels[level].ipv6_len);
+}
+
+/* The count of a key, or else the one that would make room for it. */
+static struct count *
+find_place(struct user_queue *queue, uint64_t key)
+{
+	const struct blob bytes = { (const uint8_t *)&key, sizeof key };
+	struct count *set = queue->counts[mix_bytes(queue->seed, bytes) % SETS];
+	struct count *lowest = set;
+
+	for (struct count *count = set; count < set + WAYS; count++) {
+		if (count->key == key || count->key == 0)
+			return count;
+		if (count->wrong < lowest->wrong)
+			lowest = count;
+	}
+	return lowest;
+}
+
+static struct count *
+get_count(struct user_queue *queue, uint64_t key)
+{
+	struct count *count = find_place(queue, key);
+
+	if (count->key != key)
+		*count = (struct count){ .key = key };
+	return count;
+}
+
+/* @param tries those that bring no pause. */
+static void
+count_try(struct count *count, uint32_t tries, uint64_t now_ms)
+{
+	uint32_t day = (uint32_t)(now_ms / DAY_MS);
+	uint32_t minute = (uint32_t)(now_ms / MINUTE_MS);
+	uint32_t forgiven = (day - count->day) * (tries / FORGIVE_DAYS);
+
+	count->wrong -= forgiven < count->wrong ? forgiven : count->wrong;
+	count->day = day;
+	if (++count->wrong >= tries)
+		count->until_ms = now_ms +
+		    tries_pause_ms(count->wrong - tries + 1, DAY_MS);
+	count->recent = count->minute == minute ? count->recent + 1 : 1;
+	count->minute = minute;
+}
+
+void
+user_queue_right(struct user_queue *queue, const struct client_key *client)
+{
+	for (unsigned level = 0; level < LEVELS; level++) {
+		struct count *count = get_count(queue, key_of(client, level));
+		count->wrong -= count->wrong > 0;
+		count->until_ms = 0; /* there was no pause before this try */
+	}
+}
+
+unsigned
+user_queue_wrong(struct user_queue *queue, uint64_t verifier, uint64_t now_ms)
+{
+	struct count *count = get_count(queue, verifier);
+	unsigned wrong = ++count->wrong;
+
+	if (now_ms < count->until_ms)
+		return 0;
+	count->wrong = 0;
+	count->until_ms = now_ms + TRIES_REPORT_MS;
+	return wrong;
+}
+
+/* --- jobs */
+
+enum user_result
+user_queue_ask(struct user_queue *queue, const struct client_key *client,
+    uint64_t now_ms)
+{
+	const struct user_job *job;
+
+	for (unsigned level = 0; level < LEVELS; level++) {
+		uint64_t key = key_of(client, level);
+		const struct count *count = find_place(queue, key);
+		if (count->key == key && now_ms < count->until_ms)
+			return USER_PAUSED;
+	}
+	uint64_t own = key_of(client, 0);
+	TAILQ_FOREACH(job, &queue->jobs, entry) {
+		if (key_of(&job->client, 0) == own)
+			return USER_BUSY;
+	}
+	return USER_WAITS;
+}
+
+/* Remove a job. It is USER_BUSY unless somebody checks it. */
+static struct user_job *
+take(struct user_queue *queue, struct user_job *job)
+{
+	if (job == NULL)
+		return NULL;
+	TAILQ_REMOVE(&queue->jobs, job, entry);
+	queue->n_jobs--;
+	job->result = USER_BUSY;
+	return job;
+}
+
+struct user_job *
+user_queue_add(struct user_queue *queue, struct user_job *job, uint64_t now_ms)
+{
+	bool is_eager = false;
+
+	job->result = user_queue_ask(queue, &job->client, now_ms);
+	if (job->result != USER_WAITS)
+		return job;
+	for (unsigned level = 0; level < LEVELS; level++) {
+		struct count *count = get_count(queue,
+		    key_of(&job->client, level));
+		count_try(count, levels[level].tries, now_ms);
+		is_eager = is_eager || count->recent > USER_EAGER;
+	}
+	job->since_ms = now_ms;
+	if (is_eager)
+		TAILQ_INSERT_TAIL(&queue->jobs, job, entry);
+	else
+		TAILQ_INSERT_HEAD(&queue->jobs, job, entry);
+	if (++queue->n_jobs <= USER_JOBS_MAX)
+		return NULL;
+	return take(queue, TAILQ_LAST(&queue->jobs, user_jobs));
+}
+
+struct user_job *
+user_queue_next(struct user_queue *queue)
+{
+	return take(queue, TAILQ_FIRST(&queue->jobs));
+}
+
+struct user_job *
+user_queue_older(struct user_queue *queue, uint64_t time_ms)
+{
+	struct user_job *job;
+
+	TAILQ_FOREACH(job, &queue->jobs, entry) {
+		if (job->since_ms < time_ms)
+			break;
+	}
+	return take(queue, job);
+}

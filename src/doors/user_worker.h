@@ -1,0 +1,49 @@
+/*
+ * Checks the PINs of clients without a key, for queries and UPDATEs. It has a
+ * thread, a queue (doors/user_queue.h) and a hashing process of its own, so
+ * that strangers delay no carrier. It checks ten PINs a second: at that rate
+ * three registrars let through one random PIN of 10 digits in ten years.
+ *
+ * A wrong PIN, a number without a PIN and a number that does not exist cost one
+ * hash each and have the same result. The group hears of wrong PINs only after
+ * the client has its result, and once an hour for a number.
+ *
+ * Any thread may call the functions.
+ */
+#ifndef DOORS_USER_WORKER_H
+#define DOORS_USER_WORKER_H
+
+#include "doors/user_queue.h"
+#include "engine/access.h"
+#include "sec/hasher.h"
+#include "sec/seal.h"
+
+struct user_worker;
+
+/*
+ * Start the worker. All pointers must outlive it.
+ * @param access get and submit are used.
+ * @param hasher used by this worker alone; NULL: it hashes in its own thread.
+ * @return OK; ERR_BUSY if no thread can be made.
+ */
+MUST_CHECK enum status user_worker_start(struct user_worker **out,
+    const struct engine_access *access, const struct group_secrets *secrets,
+    struct hasher *hasher);
+
+/* Stop the worker. It must have no jobs. NULL is allowed. */
+void user_worker_stop(struct user_worker *worker);
+
+/* As user_queue_ask. Doors ask first, so that a flood takes no room in them. */
+enum user_result user_worker_ask(struct user_worker *worker,
+    const struct client_key *client);
+
+/* Check a PIN. job->done is called once, on any thread, perhaps before this
+ * function returns. */
+void user_worker_take(struct user_worker *worker, struct user_job *job);
+
+/* Tell whether the number of a finished job still has the same PIN. Query
+ * threads must not call it: it reads the store. */
+bool user_worker_is_current(const struct user_worker *worker,
+    const struct user_job *job);
+
+#endif

@@ -1,0 +1,89 @@
+/* Reads the header that proxy.h draws. */
+#include "net/proxy.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+enum {
+	SIGNATURE_LEN = 12,
+	COMMAND_LOCAL = 0x20,
+	COMMAND_PROXY = 0x21,
+	FAMILY_IPV4 = 1,
+	FAMILY_IPV6 = 2,
+	OPTION_TLS = 0x20,
+	OPTION_TLS_MIN = 5, /* bytes: flags, and the result of a verification */
+	CLIENT_TLS = 1,
+};
+
+size_t
+proxy_header_len(struct blob start)
+{
+	if (start.len < PROXY_HEAD_LEN)
+		return PROXY_HEAD_LEN;
+	if (memcmp(start.data, "\r\n\r\n\0\r\nQUIT\n", SIGNATURE_LEN) != 0)
+		return 0;
+	size_t len = PROXY_HEAD_LEN + (size_t)get_u16(start.data + 14);
+	return len <= PROXY_LEN_MAX ? len : 0;
+}
+
+static void
+set_ipv4(struct net_address *out, const uint8_t *bytes)
+{
+	struct sockaddr_in in4 = { .sin_family = AF_INET };
+
+	memcpy(&in4.sin_addr, bytes, sizeof in4.sin_addr);
+	*out = (struct net_address){ .len = sizeof in4 };
+	memcpy(&out->storage, &in4, sizeof in4);
+}
+
+static void
+set_ipv6(struct net_address *out, const uint8_t *bytes)
+{
+	struct sockaddr_in6 in6 = { .sin6_family = AF_INET6 };
+
+	memcpy(&in6.sin6_addr, bytes, sizeof in6.sin6_addr);
+	/* otherwise all IPv4 clients of the proxy would be one network */
+	if (IN6_IS_ADDR_V4MAPPED(&in6.sin6_addr)) {
+		set_ipv4(out, bytes + 12);
+		return;
+	}
+	*out = (struct net_address){ .len = sizeof in6 };
+	memcpy(&out->storage, &in6, sizeof in6);
+}
+
+bool
+proxy_header_read(struct net_client *client, struct blob header)
+{
+	struct reader r = reader_make(header.data, header.len);
+
+	client->is_tls = false;
+	if (proxy_header_len(header) != header.len)
+		return false;
+	reader_take(&r, SIGNATURE_LEN);
+	uint8_t command = read_u8(&r);
+	unsigned family = read_u8(&r) >> 4;
+	read_u16(&r);
+	if (command != COMMAND_PROXY)
+		return command == COMMAND_LOCAL;
+	if (family != FAMILY_IPV4 && family != FAMILY_IPV6)
+		return false;
+	const uint8_t *addresses = reader_take(&r,
+	    family == FAMILY_IPV4 ? 2 * 4 : 2 * 16);
+	if (addresses == NULL)
+		return false;
+	if (family == FAMILY_IPV4)
+		set_ipv4(&client->address, addresses);
+	else
+		set_ipv6(&client->address, addresses);
+	net_address_set_port(&client->address, read_u16(&r));
+	read_u16(&r); /* the server's port */
+	while (reader_left(&r) > 0) {
+		uint8_t type = read_u8(&r);
+		size_t len = read_u16(&r);
+		const uint8_t *value = reader_take(&r, len);
+		if (value != NULL && type == OPTION_TLS &&
+		    len >= OPTION_TLS_MIN)
+			client->is_tls = (value[0] & CLIENT_TLS) != 0;
+	}
+	return !r.bad;
+}

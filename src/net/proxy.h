@@ -1,0 +1,40 @@
+/*
+ * The header with which a proxy names its client, at the start of a connection
+ * (Tarreau: "The PROXY protocol", version 2, section 2.2).
+ *
+ *	0  12  signature
+ *	12  1  0x21: for a client; 0x20: the proxy's own connection
+ *	13  1  family (1 IPv4, 2 IPv6) in the high 4 bits, and transport
+ *	14  2  length of the rest
+ *	16     addresses of client and server, then their ports
+ *	       options: type 1, length 2, value. In type 0x20, bit 0 of the
+ *	       first byte says that the client came by TLS.
+ *
+ * Any thread may call these functions.
+ */
+#ifndef NET_PROXY_H
+#define NET_PROXY_H
+
+#include "net/net.h"
+
+enum {
+	PROXY_HEAD_LEN = 16,
+	PROXY_LEN_MAX = 1024, /* bytes of a header that we read */
+};
+
+/*
+ * Tell how long a header is.
+ * @param start the bytes that have arrived; if they are fewer than
+ * PROXY_HEAD_LEN, that is the result.
+ * @return bytes, at most PROXY_LEN_MAX; 0: this is no header, or too long.
+ */
+size_t proxy_header_len(struct blob start);
+
+/*
+ * Read a whole header.
+ * @param client out; its address stays if the header names nobody.
+ * @return false: malformed.
+ */
+bool proxy_header_read(struct net_client *client, struct blob header);
+
+#endif

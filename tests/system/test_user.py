@@ -1,0 +1,173 @@
+"""The user of a number reads and changes it with the PIN and no key. Guessing
+stops only the guesser, and nobody learns what is another's."""
+
+import itertools
+import json
+import socket
+import struct
+
+import dns.edns
+import dns.message
+
+import bed
+import test_rules
+import update_bed as ub
+import wire
+
+PIN_OPTION = 65164
+BLOCKED = 15  # extended error, RFC 8914 4.16
+WRONG = "7150382946"
+
+
+def name(number, top=""):
+    return ".".join([*reversed(number), *top, bed.ZONE, ""])
+
+
+def proxy_header(client, is_tls=True):
+    rest = socket.inet_aton(client) + socket.inet_aton(bed.LOOPBACK) + \
+        struct.pack("!HH", 4711, 443) + b"\x20\0\5\1\0\0\0\0" * is_tls
+    return b"\r\n\r\n\0\r\nQUIT\n\x21\x11" + struct.pack("!H", len(rest)) + rest
+
+
+def query(owner, pin=None, rrtype="TXT"):
+    options = [dns.edns.GenericOption(PIN_OPTION, pin.encode())] if pin else []
+    return dns.message.make_query(owner, rrtype, use_edns=0, options=options,
+                                  id=1)
+
+
+def update(number, pin, text="contact=jo@example.org"):
+    made = ub.message()
+    made.id = 1
+    made.present(f"_pin.{name(number)}", "TXT", pin)
+    made.add(name(number, "w"), 300, "TXT", text)
+    return made
+
+
+class Users(test_rules.Carriers):
+    """Clients come through listen.proxy, so each has an address of its own."""
+
+    count = itertools.count(1)
+
+    @classmethod
+    def settings(cls):
+        cls.proxy = (bed.LOOPBACK, bed.free_port())
+        return "  proxy: {}@{}\n".format(*cls.proxy)
+
+    def ctl(self, ocn, *words, **kwargs):
+        """e164ctl by DNS; ocn None: without a key."""
+        key = ["--key", self.files[ocn]] if ocn else []
+        return bed.run([bed.program("e164ctl"), "--server",
+                        "{}@{}".format(*self.registrar.address), *key, *words],
+                       **kwargs).stdout.strip()
+
+    def allocate(self):
+        """A new number of 1510, and its PIN."""
+        number = f"1201592{next(self.count):04}"
+        self.ctl("1510", "allocate", number, "assignee=Jo")
+        return number, self.ctl("1510", "set", number, "--new-pin")
+
+    def my(self, number, pin, *words, **kwargs):
+        return self.ctl(None, "my", number, *words, input=pin, **kwargs)
+
+    def client(self):
+        return f"10.0.{next(self.count)}.1"
+
+    def ask(self, made, client=None, is_tls=True):
+        with wire.Tcp(self.proxy) as connection:
+            connection.sock.sendall(proxy_header(client or self.client(),
+                                                 is_tls))
+            connection.send(made.to_wire())
+            return ub.Answer(connection.recv(), made.keyring, made.mac)
+
+    def send(self, made, *args):
+        """The same, again after SERVFAIL: the machine may be busy."""
+        return bed.until("an answer in time", lambda: (
+            got := self.ask(made, *args)).rcode != "SERVFAIL" and got)
+
+
+class Pin(Users):
+    def test_life_of_a_number(self):
+        """The user reads, changes and moves it. The next user sees nothing of
+        the one before."""
+        def events(pin):
+            return [(event["event"], event["by"]) for event in
+                    json.loads(self.my(number, pin, "--json"))["events"]]
+
+        number, pin = self.allocate()
+        self.assertRegex(pin, r"^\d{10}$")
+        self.assertIn("assignee=Jo", self.my(number, pin))
+        self.my(number, pin, "contact=jo@example.org", "--lock")
+        self.my(number, pin, "--code-for", "5678", expect=1)
+        self.ctl("1510", "unlock", number)
+        pin = self.my(number, pin, "--new-pin")
+        self.assertEqual(events(pin), [
+            ("pin-set", "1510"), ("changed", "user"), ("locked", "user"),
+            ("unlocked", "1510"), ("pin-set", "user")])
+        self.assertNotIn("admin", self.my(number, pin))
+        pin = self.ctl("1510", "set", number, "--new-pin")
+        self.assertEqual(events(pin), [("pin-set", "1510")])
+        code = self.my(number, pin, "--code-for", "5678")
+        new = self.ctl("5678", "port", number, "--code", code, "--new-pin")
+        self.assertEqual(events(new), [("ported", "5678"), ("pin-set", "5678")])
+        self.my(number, pin, expect=1)
+
+    def test_guesser_stops_only_itself(self):
+        """Its sixth try is not looked at. The holder hears of it once."""
+        def reports():
+            return self.ctl("1510", "history", number).count("by outside")
+
+        number, pin = self.allocate()
+        guesser = self.client()
+        self.ask(update(number, WRONG), guesser)
+        for _ in range(4):
+            self.assertNotEqual(
+                self.ask(query(name(number, "w"), WRONG), guesser).ede, BLOCKED)
+        self.assertEqual(self.ask(query(name(number, "h"), pin), guesser).ede,
+                         BLOCKED)
+        self.assertEqual(self.ask(update(number, pin), guesser).rcode,
+                         "REFUSED")
+        bed.until("the holder hears of it", reports)
+        slot = self.registrar.status()["slot_applied"]
+        for _ in range(3):
+            self.assertEqual(self.send(update(number, WRONG)).rcode, "NXRRSET")
+        self.assertEqual(self.registrar.status()["slot_applied"], slot)
+        self.assertEqual(self.send(update(number, pin)).rcode, "NOERROR")
+        self.assertEqual(reports(), 1)
+
+    def test_refused_unseen(self):
+        """Without TLS, or with a line that is not for users, a PIN is neither
+        checked nor counted."""
+        number, pin = self.allocate()
+        client = self.client()
+        short = update(number, pin)
+        short.add(f"_pin.{name(number)}", 0, "TXT", "493821")
+        for guess in (pin, *[WRONG] * 5):
+            signed = update(number, guess)
+            signed.use_tsig(self.keys["1510"].ring)
+            for made, is_tls in ((query(name(number, "w"), guess), False),
+                                 (update(number, guess), False),
+                                 (signed, False), (short, True),
+                                 (update(number, guess, "zip=07030"), True)):
+                self.assertEqual(self.ask(made, client, is_tls).rcode,
+                                 "REFUSED")
+        self.assertEqual(self.send(query(name(number, "w"), pin), client).rcode,
+                         "NOERROR")
+
+    def test_header_only_at_the_proxy_address(self):
+        """It may come in pieces there, and must come."""
+        data = query(bed.ZONE, rrtype="SOA").to_wire()
+        with wire.Tcp(self.proxy) as connection:
+            connection.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            for byte in proxy_header("192.0.2.1"):
+                connection.sock.send(bytes([byte]))
+            connection.send(data)
+            self.assertEqual(ub.Answer(connection.recv()).rcode, "NOERROR")
+        with wire.Tcp(self.proxy) as connection:
+            connection.send(data)
+            self.assertIsNone(connection.recv())
+        self.assertIn("NOERROR", bed.run(
+            [bed.tool("kdig"), f"@{bed.LOOPBACK}", "-p", str(self.proxy[1]),
+             "+tcp", "+timeout=60", "+proxy=192.0.2.1-192.0.2.2", bed.ZONE,
+             "SOA"]).stdout)
+        public = bed.Registrar(extra="  proxy: 0.0.0.0@5310\n")
+        self.assertIn("expected a loopback", public.init(expect=1).stderr)

@@ -1,0 +1,158 @@
+/*
+ * A client that guesses PINs has few tries, and stops only itself.
+ */
+#include "unit/unit.h"
+
+#include "doors/user_queue.h"
+#include "net/net.h"
+
+#include <stdio.h>
+
+enum { MINUTE = 60000, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
+
+static struct user_queue *queue;
+
+static int
+setup(void **state)
+{
+	(void)state;
+	queue = user_queue_create(1);
+	return 0;
+}
+
+static int
+teardown(void **state)
+{
+	(void)state;
+	user_queue_destroy(queue);
+	return 0;
+}
+
+/* The client whose address has a number in the middle. */
+static struct client_key
+client(const char *front, unsigned i, const char *back)
+{
+	char text[NET_ADDRESS_TEXT];
+	struct net_address address;
+	struct reason reason;
+
+	snprintf(text, sizeof text, "%s%u%s@1", front, i, back);
+	assert_int_equal(net_address_parse(&address, text, &reason), OK);
+	return client_key_of(&address.storage);
+}
+
+/* @return whether the PIN is checked. */
+static bool
+try_pin(struct client_key key, bool is_right, uint64_t now_ms)
+{
+	struct user_job job = { .client = key };
+
+	if (user_queue_add(queue, &job, now_ms) != NULL)
+		return false;
+	assert_ptr_equal(user_queue_next(queue), &job);
+	if (is_right)
+		user_queue_right(queue, &key);
+	return true;
+}
+
+/* The right PIN of an own number buys no guesses, and costs none. */
+static void
+user_queue__wrong_pins__pauses_double(void **state)
+{
+	const struct client_key key = client("192.0.2.", 1, "");
+
+	(void)state;
+	for (unsigned i = 0; i < USER_TRIES; i++) {
+		assert_true(try_pin(key, true, 0));
+		assert_true(try_pin(key, false, 0));
+	}
+	assert_false(try_pin(key, true, MINUTE - 1));
+	assert_true(try_pin(client("192.0.2.", 2, ""), true, 0));
+	assert_true(try_pin(key, true, MINUTE));
+	assert_true(try_pin(key, false, MINUTE));
+	assert_false(try_pin(key, false, 3 * MINUTE - 1));
+	assert_true(try_pin(key, false, 3 * MINUTE));
+	for (unsigned i = 0; i < USER_TRIES; i++)
+		assert_true(try_pin(key, false, 7 * DAY));
+}
+
+/* More addresses of one network give a bounded number of tries. */
+static void
+user_queue__one_network__counted_together(void **state)
+{
+	unsigned n[4] = { 0 };
+
+	(void)state;
+	for (unsigned i = 10; i < 100; i++) {
+		n[0] += try_pin(client("192.0.2.", i, ""), false, 0);
+		n[1] += try_pin(client("2001:db8:1:", i, "::1"), false, 0);
+		n[2] += try_pin(client("2001:db8:2:", i, "00::1"), false, 0);
+		n[3] += try_pin(client("2001:db8:", i, "::1"), false, 0);
+	}
+	assert_int_equal(n[0], USER_NETWORK_TRIES);
+	assert_int_equal(n[1], USER_TRIES);
+	assert_int_equal(n[2], USER_NETWORK_TRIES);
+	assert_int_equal(n[3], 90);
+}
+
+/* The newest job is next, the oldest makes room, and a client has one. */
+static void
+user_queue__flood__newest_first(void **state)
+{
+	struct user_job jobs[USER_JOBS_MAX + 1];
+
+	(void)state;
+	for (unsigned i = 0; i <= USER_JOBS_MAX; i++) {
+		jobs[i].client = client("10.0.", i, ".1");
+		assert_ptr_equal(user_queue_add(queue, &jobs[i], i),
+		    i < USER_JOBS_MAX ? NULL : jobs);
+	}
+	assert_int_equal(jobs[0].result, USER_BUSY);
+	assert_int_equal(user_queue_ask(queue, &jobs[5].client, 99), USER_BUSY);
+	assert_ptr_equal(user_queue_older(queue, 2), &jobs[1]);
+	assert_null(user_queue_older(queue, 2));
+	for (unsigned i = USER_JOBS_MAX; i > 1; i--)
+		assert_ptr_equal(user_queue_next(queue), &jobs[i]);
+}
+
+/* A client cannot take every turn with the right PIN of its own number. */
+static void
+user_queue__many_right_pins__others_first(void **state)
+{
+	struct user_job eager = { .client = client("10.0.", 1, ".1") };
+	struct user_job other = { .client = client("10.0.", 2, ".1") };
+
+	(void)state;
+	for (unsigned i = 0; i < USER_EAGER; i++)
+		assert_true(try_pin(eager.client, true, 0));
+	assert_null(user_queue_add(queue, &other, 1));
+	assert_null(user_queue_add(queue, &eager, 2));
+	assert_ptr_equal(user_queue_next(queue), &other);
+	assert_ptr_equal(user_queue_next(queue), &eager);
+}
+
+/* The holder hears of the first wrong PIN, and of the others an hour later. */
+static void
+user_queue_wrong__many__once_an_hour(void **state)
+{
+	(void)state;
+	assert_int_equal(user_queue_wrong(queue, 7, 0), 1);
+	assert_int_equal(user_queue_wrong(queue, 7, HOUR - 1), 0);
+	assert_int_equal(user_queue_wrong(queue, 8, HOUR - 1), 1);
+	assert_int_equal(user_queue_wrong(queue, 7, HOUR), 2);
+}
+
+int
+main(void)
+{
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
+	const struct CMUnitTest tests[] = {
+		TEST(user_queue__wrong_pins__pauses_double),
+		TEST(user_queue__one_network__counted_together),
+		TEST(user_queue__flood__newest_first),
+		TEST(user_queue__many_right_pins__others_first),
+		TEST(user_queue_wrong__many__once_an_hour),
+	};
+#undef TEST
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
