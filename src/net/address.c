@@ -27,12 +27,44 @@ parse_port(const char *text)
 	return (uint16_t)port;
 }
 
+bool
+net_address_parse_host(struct net_address *out, const char *text, size_t len)
+{
+	struct sockaddr_in in4 = { .sin_family = AF_INET };
+	struct sockaddr_in6 in6 = { .sin6_family = AF_INET6 };
+	char host[INET6_ADDRSTRLEN] = "";
+
+	if (len < sizeof host)
+		memcpy(host, text, len);
+	if (inet_pton(AF_INET, host, &in4.sin_addr) == 1) {
+		*out = (struct net_address){ .len = sizeof in4 };
+		memcpy(&out->storage, &in4, sizeof in4);
+	} else if (inet_pton(AF_INET6, host, &in6.sin6_addr) == 1) {
+		*out = (struct net_address){ .len = sizeof in6 };
+		memcpy(&out->storage, &in6, sizeof in6);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+struct blob
+net_address_host(const struct net_address *address)
+{
+	const uint8_t *bytes = (const uint8_t *)&address->storage;
+
+	if (address->storage.ss_family == AF_INET6)
+		return (struct blob){
+			bytes + offsetof(struct sockaddr_in6, sin6_addr), 16
+		};
+	return (struct blob){ bytes + offsetof(struct sockaddr_in, sin_addr),
+		4 };
+}
+
 enum status
 net_address_parse(struct net_address *out, const char *text,
     struct reason *reason)
 {
-	struct net_address address = { .len = 0 };
-	char host[INET6_ADDRSTRLEN];
 	const char *at = strrchr(text, '@');
 
 	if (at == NULL) {
@@ -47,27 +79,11 @@ net_address_parse(struct net_address *out, const char *text,
 		reason_set(reason, "\"%s\": the port must be 1 to 65535", text);
 		return ERR_MALFORMED;
 	}
-	size_t len = (size_t)(at - text);
-	if (len < sizeof host) {
-		memcpy(host, text, len);
-		host[len] = '\0';
-		struct sockaddr_in in4 = { .sin_family = AF_INET,
-			.sin_port = htons(port) };
-		struct sockaddr_in6 in6 = { .sin6_family = AF_INET6,
-			.sin6_port = htons(port) };
-		if (inet_pton(AF_INET, host, &in4.sin_addr) == 1) {
-			memcpy(&address.storage, &in4, sizeof in4);
-			address.len = sizeof in4;
-		} else if (inet_pton(AF_INET6, host, &in6.sin6_addr) == 1) {
-			memcpy(&address.storage, &in6, sizeof in6);
-			address.len = sizeof in6;
-		}
-	}
-	if (address.len == 0) {
+	if (!net_address_parse_host(out, text, (size_t)(at - text))) {
 		reason_set(reason, "\"%s\": not an IPv4 or IPv6 address", text);
 		return ERR_MALFORMED;
 	}
-	*out = address;
+	net_address_set_port(out, port);
 	return OK;
 }
 

@@ -163,6 +163,14 @@ void net_release(struct net_ticket *ticket);
 MUST_CHECK enum status net_address_parse(struct net_address *out,
     const char *text, struct reason *reason);
 
+/* Read an address without a port. @return false, with out unchanged: the text
+ * is none. */
+bool net_address_parse_host(struct net_address *out, const char *text,
+    size_t len);
+
+/* The 4 or 16 bytes of the IP address. They point into *address. */
+struct blob net_address_host(const struct net_address *address);
+
 /* Write "127.0.0.1@5300". @return out. */
 char *net_address_format(char *out, size_t cap,
     const struct net_address *address);

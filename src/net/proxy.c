@@ -1,4 +1,4 @@
-/* Reads the header that proxy.h draws. */
+/* Reads and writes the header that proxy.h draws. */
 #include "net/proxy.h"
 
 #include <netinet/in.h>
@@ -10,17 +10,20 @@ enum {
 	COMMAND_PROXY = 0x21,
 	FAMILY_IPV4 = 1,
 	FAMILY_IPV6 = 2,
+	TRANSPORT_TCP = 1,
 	OPTION_TLS = 0x20,
 	OPTION_TLS_MIN = 5, /* bytes: flags, and the result of a verification */
 	CLIENT_TLS = 1,
 };
+
+static const char signature[] = "\r\n\r\n\0\r\nQUIT\n";
 
 size_t
 proxy_header_len(struct blob start)
 {
 	if (start.len < PROXY_HEAD_LEN)
 		return PROXY_HEAD_LEN;
-	if (memcmp(start.data, "\r\n\r\n\0\r\nQUIT\n", SIGNATURE_LEN) != 0)
+	if (memcmp(start.data, signature, SIGNATURE_LEN) != 0)
 		return 0;
 	size_t len = PROXY_HEAD_LEN + (size_t)get_u16(start.data + 14);
 	return len <= PROXY_LEN_MAX ? len : 0;
@@ -86,4 +89,28 @@ proxy_header_read(struct net_client *client, struct blob header)
 			client->is_tls = (value[0] & CLIENT_TLS) != 0;
 	}
 	return !r.bad;
+}
+
+size_t
+proxy_header_write(uint8_t out[PROXY_LEN_MAX], const struct net_client *client)
+{
+	static const uint8_t nobody[16];
+	const struct blob host = net_address_host(&client->address);
+	unsigned family = host.len == 4 ? FAMILY_IPV4 : FAMILY_IPV6;
+	struct writer w = writer_make(out, PROXY_LEN_MAX);
+
+	write_bytes(&w, signature, SIGNATURE_LEN);
+	write_u8(&w, COMMAND_PROXY);
+	write_u8(&w, (uint8_t)(family << 4 | TRANSPORT_TCP));
+	write_u16(&w, 0); /* the length, set below */
+	write_bytes(&w, host.data, host.len);
+	write_bytes(&w, nobody, host.len);
+	write_u16(&w, net_address_port(&client->address));
+	write_u16(&w, 0);
+	write_u8(&w, OPTION_TLS);
+	write_u16(&w, OPTION_TLS_MIN);
+	write_u8(&w, client->is_tls ? CLIENT_TLS : 0);
+	write_u32(&w, 1); /* no certificate of the client was verified */
+	put_u16(out + 14, (uint16_t)(writer_len(&w) - PROXY_HEAD_LEN));
+	return writer_len(&w);
 }

@@ -37,4 +37,9 @@ size_t proxy_header_len(struct blob start);
  */
 bool proxy_header_read(struct net_client *client, struct blob header);
 
+/* Write the header for a client over TCP. The server's address is left zero.
+ * @return bytes. */
+size_t proxy_header_write(uint8_t out[PROXY_LEN_MAX],
+    const struct net_client *client);
+
 #endif

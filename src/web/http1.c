@@ -44,6 +44,7 @@ static const struct {
 	{ 415, "Unsupported Media Type" },
 	{ 421, "Misdirected Request" },
 	{ 431, "Request Header Fields Too Large" },
+	{ 501, "Not Implemented" },
 	{ 502, "Bad Gateway" },
 	{ 503, "Service Unavailable" },
 	{ 504, "Gateway Timeout" },
@@ -67,7 +68,8 @@ send_head(struct http1 *http1)
 	bool has_body = exchange->status != 304;
 
 	http1->is_head_sent = true;
-	http1->is_chunked = has_body && !exchange->is_whole;
+	http1->is_chunked = has_body &&
+	    (!exchange->is_whole || exchange->is_broken);
 	http1->is_last |= http1->left > 0 || exchange->request.must_close ||
 	    http1->visitor->has_ended;
 	evbuffer_add_printf(output, "HTTP/1.1 %u %s\r\n", exchange->status,
@@ -85,6 +87,13 @@ send_head(struct http1 *http1)
 	evbuffer_add_printf(output, "\r\n");
 }
 
+/* Whether the client has to read before it gets more. */
+static bool
+is_behind(const struct http1 *http1)
+{
+	return visitor_queued(http1->visitor) >= EXCHANGE_HELD_MAX;
+}
+
 /* Move the answer's body to the client, as far as it reads. */
 static void
 send_body(struct http1 *http1)
@@ -97,7 +106,7 @@ send_body(struct http1 *http1)
 		evbuffer_drain(exchange->out, len);
 		return;
 	}
-	if (len == 0 || visitor_queued(http1->visitor) >= EXCHANGE_HELD_MAX)
+	if (len == 0 || is_behind(http1))
 		return;
 	if (http1->is_chunked)
 		evbuffer_add_printf(output, "%zx\r\n", len);
@@ -139,7 +148,9 @@ on_answer(void *arg)
 	if (!http1->is_head_sent)
 		send_head(http1);
 	send_body(http1);
-	if (exchange->is_whole && evbuffer_get_length(exchange->out) == 0)
+	/* Answers without a body add up, too: read no further request. */
+	if (exchange->is_whole && evbuffer_get_length(exchange->out) == 0 &&
+	    !is_behind(http1))
 		end_answer(http1);
 }
 
@@ -150,6 +161,7 @@ begin(struct http1 *http1, const struct http_head *request)
 
 	memset(exchange, 0, sizeof *exchange);
 	exchange->web = http1->visitor->web;
+	exchange->client = http1->visitor->address;
 	exchange->on_answer = on_answer;
 	exchange->arg = http1;
 	exchange->request = *request;

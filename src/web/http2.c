@@ -151,7 +151,8 @@ on_answer(void *arg)
 	for (unsigned i = 0; i < exchange->n_headers; i++)
 		headers[n++] = make_header(exchange->headers[i].name,
 		    exchange->headers[i].value);
-	if (exchange->is_whole && exchange->status != 304) {
+	if (exchange->is_whole && !exchange->is_broken &&
+	    exchange->status != 304) {
 		snprintf(length, sizeof length, "%zu",
 		    evbuffer_get_length(exchange->out));
 		headers[n++] = make_header("content-length", length);
@@ -180,6 +181,7 @@ on_begin(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
 	stream->http2 = http2;
 	stream->id = frame->hd.stream_id;
 	stream->exchange.web = http2->visitor->web;
+	stream->exchange.client = http2->visitor->address;
 	stream->exchange.on_answer = on_answer;
 	stream->exchange.arg = stream;
 	exchange_init(&stream->exchange);

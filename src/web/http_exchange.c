@@ -5,6 +5,8 @@
 #include "web/http_exchange.h"
 
 #include "base/check.h"
+#include "dns/message.h"
+#include "net/proxy.h"
 #include "web/site.h"
 
 #include <sodium.h>
@@ -13,14 +15,13 @@
 #include <strings.h>
 
 enum {
-	MESSAGE_MIN = 12, /* bytes of a DNS message (RFC 1035 4.1.1) */
-	MESSAGE_MAX = 65535,
 	STREAM_MAX = 1024 * 1024, /* bytes of a request to /dns-stream */
-	OPCODE_BITS = 0x78,       /* in the third byte of a message */
 };
 
 static const char text_type[] = "text/plain; charset=utf-8";
 static const char message_type[] = "application/dns-message";
+static const char rdap_type[] = "application/rdap+json";
+static const char rdap_path[] = "/rdap/";
 static const char stream_type[] = "application/octet-stream";
 
 /* The page talks to this server only. */
@@ -31,6 +32,13 @@ static const char policy[] =
     "require-trusted-types-for 'script'; trusted-types console";
 
 /* --- answers */
+
+/* Pages of all sites may use RDAP (RFC 7480 5.6): it tells only what is public. */
+static bool
+is_rdap(const struct http_head *request)
+{
+	return strncmp(request->target, rdap_path, sizeof rdap_path - 1) == 0;
+}
 
 static void
 add_header(struct http_exchange *exchange, const char *name, const char *value)
@@ -47,10 +55,15 @@ begin_answer(struct http_exchange *exchange, unsigned status, const char *type)
 	ensure(exchange->status == 0);
 	event_del(&exchange->deadline);
 	exchange->status = status;
+	exchange->web->n_answers[status]++;
 	if (type != NULL)
 		add_header(exchange, "content-type", type);
 	add_header(exchange, "x-content-type-options", "nosniff");
-	add_header(exchange, "cross-origin-resource-policy", "same-origin");
+	if (is_rdap(&exchange->request))
+		add_header(exchange, "access-control-allow-origin", "*");
+	else
+		add_header(exchange, "cross-origin-resource-policy",
+		    "same-origin");
 	add_header(exchange, "referrer-policy", "no-referrer");
 }
 
@@ -61,20 +74,33 @@ ready(struct http_exchange *exchange, bool is_whole)
 	exchange->on_answer(exchange->arg);
 }
 
+/* Answer with what `out` has. */
+static void
+answer(struct http_exchange *exchange, unsigned status, const char *type)
+{
+	begin_answer(exchange, status, type);
+	add_header(exchange, "cache-control", "no-store");
+	if (status == 405)
+		add_header(exchange, "allow", "GET, HEAD, POST");
+	if (status == 503)
+		add_header(exchange, "retry-after", "1");
+	ready(exchange, true);
+}
+
 /* Answer with a sentence for people. */
 static void
 refuse(struct http_exchange *exchange, unsigned status, const char *why)
 {
 	if (exchange->status != 0)
 		return;
-	begin_answer(exchange, status, text_type);
-	add_header(exchange, "cache-control", "no-store");
-	if (status == 405)
-		add_header(exchange, "allow", "GET, HEAD, POST");
-	if (status == 503)
-		add_header(exchange, "retry-after", "1");
+	evbuffer_drain(exchange->out, SIZE_MAX);
+	if (is_rdap(&exchange->request)) {
+		answer(exchange, rdap_error(exchange->out, status, why),
+		    rdap_type);
+		return;
+	}
 	evbuffer_add_printf(exchange->out, "%s\n", why);
-	ready(exchange, true);
+	answer(exchange, status, text_type);
 }
 
 /* --- the registrar's answers */
@@ -140,7 +166,8 @@ is_answered(struct http_exchange *exchange, enum upstream_end how, size_t len)
 		refuse(exchange, 504, "The registrar does not answer.");
 	else if (len == 0)
 		refuse(exchange, 502,
-		    "The registrar closed the connection without an answer.");
+		    "The registrar closed the connection without an answer. "
+		    "Does --server name its address 'listen: proxy'?");
 	else
 		return true;
 	return false;
@@ -176,7 +203,6 @@ on_message_data(void *arg, struct evbuffer *in)
 		return;
 	upstream_close(exchange->call);
 	exchange->call = NULL;
-	evbuffer_drain(exchange->out, SIZE_MAX);
 	refuse(exchange, 406,
 	    "The answer is more than one message; use /dns-stream.");
 }
@@ -191,19 +217,14 @@ on_message_end(void *arg, struct evbuffer *in, enum upstream_end how)
 	size_t len = evbuffer_get_length(exchange->out);
 	evbuffer_remove(exchange->out, length, sizeof length);
 	size_t wanted = 2 + ((size_t)length[0] << 8 | length[1]);
-	if (len < wanted)
-		evbuffer_drain(exchange->out, SIZE_MAX);
 	if (!is_answered(exchange, how, len < wanted ? 0 : len))
 		return;
 	if (len > wanted) {
-		evbuffer_drain(exchange->out, SIZE_MAX);
 		refuse(exchange, 406,
 		    "The answer is more than one message; use /dns-stream.");
 		return;
 	}
-	begin_answer(exchange, 200, message_type);
-	add_header(exchange, "cache-control", "no-store");
-	ready(exchange, true);
+	answer(exchange, 200, message_type);
 }
 
 /* --- requests for the registrar */
@@ -223,14 +244,22 @@ is_for_registrar(struct http_exchange *exchange, const char *type)
 }
 
 static void
-call(struct http_exchange *exchange, struct evbuffer *messages, bool is_stream)
+call(struct http_exchange *exchange, struct evbuffer *messages,
+    void (*on_data)(void *arg, struct evbuffer *in),
+    void (*on_end)(void *arg, struct evbuffer *in, enum upstream_end how))
 {
 	const struct web *web = exchange->web;
+	/* We serve only clients that came by TLS or from this machine. The
+	 * registrar takes PINs from both. */
+	const struct net_client client = { exchange->client, .is_tls = true };
+	uint8_t header[PROXY_LEN_MAX];
 
+	if (web->registrar.tls == NULL)
+		evbuffer_prepend(messages, header,
+		    proxy_header_write(header, &client));
 	event_del(&exchange->deadline); /* the call has its own */
 	exchange->call = upstream_call(web->base, &web->registrar, messages,
-	    is_stream ? on_stream_data : on_message_data,
-	    is_stream ? on_stream_end : on_message_end, exchange);
+	    on_data, on_end, exchange);
 	if (exchange->call == NULL)
 		refuse(exchange, 503, "The registrar cannot be reached.");
 }
@@ -242,16 +271,26 @@ call_with_message(struct http_exchange *exchange, struct evbuffer *message)
 	size_t len = evbuffer_get_length(message);
 	const uint8_t length[2] = { (uint8_t)(len >> 8), (uint8_t)len };
 
-	if (len < MESSAGE_MIN) {
+	if (len < MESSAGE_HEADER) {
 		refuse(exchange, 400, "A DNS message has at least 12 bytes.");
 		return;
 	}
 	evbuffer_prepend(message, length, sizeof length);
-	call(exchange, message, false);
+	call(exchange, message, on_message_data, on_message_end);
 }
 
-/* GET /dns-query?dns=... (RFC 8484 4.1). Proxies log and keep addresses, so
- * they are for queries only. */
+/* Whether a message may stand in a URL, which proxies log. */
+static bool
+is_public_query(const uint8_t *bytes, size_t len)
+{
+	struct message query;
+
+	return message_parse(&query, bytes, len) == OK &&
+	    message_opcode(&query) == OPCODE_QUERY && query.tsig == 0 &&
+	    message_option(&query, EDNS_OPTION_PIN).len == 0;
+}
+
+/* GET /dns-query?dns=... (RFC 8484 4.1). */
 static void
 get_message(struct http_exchange *exchange)
 {
@@ -270,9 +309,10 @@ get_message(struct http_exchange *exchange)
 		sodium_base64_VARIANT_URLSAFE_NO_PADDING) != 0) {
 		refuse(exchange, 400,
 		    "One dns= with a message in base64url is needed.");
-	} else if (len > 2 && (message[2] & OPCODE_BITS) != 0) {
+	} else if (len >= MESSAGE_HEADER && !is_public_query(message, len)) {
 		refuse(exchange, 403,
-		    "GET is for queries; send changes by POST.");
+		    "GET is for queries without signature and PIN; send "
+		    "other messages by POST.");
 	} else {
 		evbuffer_add(exchange->body, message, len);
 		call_with_message(exchange, exchange->body);
@@ -302,7 +342,7 @@ is_row(struct evbuffer *body)
 		evbuffer_copyout_from(body, &at, length, sizeof length);
 		size_t message = (size_t)length[0] << 8 | length[1];
 		size_t step = sizeof length + message;
-		if (message < MESSAGE_MIN || step > len - done)
+		if (message < MESSAGE_HEADER || step > len - done)
 			return false;
 		done += step;
 		evbuffer_ptr_set(body, &at, step, EVBUFFER_PTR_ADD);
@@ -322,7 +362,7 @@ dns_stream(struct http_exchange *exchange)
 		    "The body is not a row of DNS messages, each behind its "
 		    "length.");
 	else
-		call(exchange, exchange->body, true);
+		call(exchange, exchange->body, on_stream_data, on_stream_end);
 }
 
 /* --- pages */
@@ -333,10 +373,6 @@ page(struct http_exchange *exchange)
 	const struct http_head *request = &exchange->request;
 	struct site_file file;
 
-	if (request->method != REQUEST_GET && request->method != REQUEST_HEAD) {
-		refuse(exchange, 405, "Only GET here.");
-		return;
-	}
 	if (!site_find(&file, exchange->web, request->target,
 		request->takes_gzip, exchange->out)) {
 		refuse(exchange, 404, "There is no such page.");
@@ -359,16 +395,110 @@ page(struct http_exchange *exchange)
 	ready(exchange, true);
 }
 
+/* --- RDAP */
+
+static void on_rdap_end(void *arg, struct evbuffer *in, enum upstream_end how);
+
+/* Do what a step of rdap.h has returned. */
+static void
+rdap_go_on(struct http_exchange *exchange, unsigned status)
+{
+	if (status == RDAP_ASK)
+		call(exchange, exchange->out, on_message_data, on_rdap_end);
+	else
+		answer(exchange, status, rdap_type);
+}
+
+static void
+on_rdap_end(void *arg, struct evbuffer *in, enum upstream_end how)
+{
+	struct http_exchange *exchange = arg;
+	struct evbuffer *got = exchange->body;
+
+	evbuffer_drain(got, SIZE_MAX);
+	evbuffer_add_buffer(got, exchange->out);
+	evbuffer_add_buffer(got, in);
+	const struct blob answers = { evbuffer_pullup(got, -1),
+		evbuffer_get_length(got) };
+	if (is_answered(exchange, how, answers.len))
+		rdap_go_on(exchange,
+		    rdap_resume(&exchange->rdap, answers, exchange->out));
+}
+
+static void
+rdap(struct http_exchange *exchange)
+{
+	const char *path = exchange->request.target + sizeof rdap_path - 1;
+
+	rdap_go_on(exchange, rdap_begin(&exchange->rdap, path, exchange->out));
+}
+
+/* --- monitoring */
+
+/* @return false: the request was refused. */
+static bool
+may_monitor(struct http_exchange *exchange)
+{
+	const struct web *web = exchange->web;
+	bool may = web->n_monitors == 0 &&
+	    net_address_is_loopback(&exchange->client);
+
+	for (unsigned i = 0; i < web->n_monitors && !may; i++)
+		may = network_has(&web->monitors[i], &exchange->client);
+	if (!may)
+		refuse(exchange, 403,
+		    "--metrics-for does not name your address.");
+	return may;
+}
+
+static void
+on_health_end(void *arg, struct evbuffer *in, enum upstream_end how)
+{
+	struct http_exchange *exchange = arg;
+
+	evbuffer_add_buffer(exchange->out, in);
+	if (!is_answered(exchange, how, evbuffer_get_length(exchange->out)))
+		return;
+	evbuffer_drain(exchange->out, SIZE_MAX);
+	evbuffer_add_printf(exchange->out, "ok\n");
+	answer(exchange, 200, text_type);
+}
+
 /* Is the registrar there? Ask it for the SOA of the root, which it refuses. */
 static void
 health(struct http_exchange *exchange)
 {
-	static const uint8_t query[] = { 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0,
-		0, 6, 0, 1 };
+	static const uint8_t query[] = { 0, 17, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0,
+		0, 0, 0, 6, 0, 1 };
 
-	evbuffer_drain(exchange->body, SIZE_MAX);
+	if (!may_monitor(exchange))
+		return;
 	evbuffer_add(exchange->body, query, sizeof query);
-	call_with_message(exchange, exchange->body);
+	call(exchange, exchange->body, on_message_data, on_health_end);
+}
+
+/* The text format of Prometheus. */
+static void
+metrics(struct http_exchange *exchange)
+{
+	const struct web *web = exchange->web;
+
+	if (!may_monitor(exchange))
+		return;
+	evbuffer_add_printf(exchange->out,
+	    "# HELP e164_web_clients Connections that are open.\n"
+	    "# TYPE e164_web_clients gauge\n"
+	    "e164_web_clients %u\n"
+	    "# HELP e164_web_answers_total Answers by HTTP status.\n"
+	    "# TYPE e164_web_answers_total counter\n",
+	    web->n_clients);
+	for (unsigned status = 0; status < WEB_STATUS_CAP; status++) {
+		if (web->n_answers[status] > 0)
+			evbuffer_add_printf(exchange->out,
+			    "e164_web_answers_total{status=\"%u\"} %llu\n",
+			    status, (unsigned long long)web->n_answers[status]);
+	}
+	answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8");
 }
 
 /* --- the way of a request */
@@ -381,6 +511,7 @@ static const struct {
 	{ "/dns-query", dns_query, MESSAGE_MAX },
 	{ "/dns-stream", dns_stream, STREAM_MAX },
 	{ "/healthz", health, 0 },
+	{ "/metrics", metrics, 0 },
 	{ NULL, page, 0 },
 };
 
@@ -415,6 +546,7 @@ is_own_page(const struct web *web, const struct http_head *request)
 				    strcasecmp(host + 3, request->host) == 0);
 }
 
+/* Find out who asks. @return false: the request was refused. */
 static bool
 may_ask(struct http_exchange *exchange)
 {
@@ -424,13 +556,19 @@ may_ask(struct http_exchange *exchange)
 	if (!is_ours(web, request->host))
 		refuse(exchange, 421,
 		    "This is not the name of this server; --name sets one.");
-	else if (!is_own_page(web, request))
+	else if (!is_own_page(web, request) && !is_rdap(request))
 		refuse(exchange, 403, "Pages of other sites may not ask here.");
 	else if (web->is_behind_proxy &&
 	    strcasecmp(request->scheme, "https") != 0)
 		refuse(exchange, 403,
 		    "Use HTTPS, or others can read PINs. (The proxy has to "
 		    "send X-Forwarded-Proto.)");
+	else if (web->is_behind_proxy &&
+	    !net_address_parse_host(&exchange->client, request->client,
+		strlen(request->client)))
+		refuse(exchange, 400,
+		    "The proxy has to send the client's address as the last "
+		    "entry of X-Forwarded-For.");
 	else
 		return true;
 	return false;
@@ -463,6 +601,7 @@ exchange_fini(struct http_exchange *exchange)
 	exchange->web->body_bytes -= exchange->n_body;
 	event_del(&exchange->deadline);
 	upstream_close(exchange->call);
+	rdap_fini(&exchange->rdap);
 	evbuffer_free(exchange->body);
 	evbuffer_free(exchange->out);
 	exchange->call = NULL;
@@ -489,7 +628,9 @@ exchange_begin(struct http_exchange *exchange)
 	    strcmp(routes[exchange->route].path, request->target) != 0)
 		exchange->route++;
 	exchange->body_max = routes[exchange->route].body_max;
-	if (request->body_len > exchange->body_max)
+	if (request->method == REQUEST_POST && exchange->body_max == 0)
+		refuse(exchange, 405, "Only GET here.");
+	else if (request->body_len > exchange->body_max)
 		refuse(exchange, 413, "The body is too long.");
 }
 
@@ -516,7 +657,11 @@ exchange_add_body(struct http_exchange *exchange, const void *data, size_t len)
 void
 exchange_end_body(struct http_exchange *exchange)
 {
-	if (exchange->status == 0)
+	if (exchange->status != 0)
+		return;
+	if (is_rdap(&exchange->request))
+		rdap(exchange);
+	else
 		routes[exchange->route].answer(exchange);
 }
 

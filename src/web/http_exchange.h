@@ -12,6 +12,7 @@
 #define WEB_HTTP_EXCHANGE_H
 
 #include "web/http_head.h"
+#include "web/rdap.h"
 #include "web/web.h"
 
 #include <event2/buffer.h>
@@ -19,7 +20,9 @@
 
 enum {
 	EXCHANGE_HEADERS_MAX = 16,
-	EXCHANGE_HELD_MAX = 256 * 1024, /* bytes kept for a slow client */
+	/* Bytes that wait for a slow client in `out`. As many can wait in the
+	 * connections on either side: about 256 KiB in all. */
+	EXCHANGE_HELD_MAX = 64 * 1024,
 };
 
 struct web_header {
@@ -29,6 +32,7 @@ struct web_header {
 
 struct http_exchange {
 	struct web *web;
+	struct net_address client;
 	struct http_head request;
 	struct evbuffer *body; /* of the request */
 	size_t body_max;       /* bytes that the request may have */
@@ -45,6 +49,7 @@ struct http_exchange {
 	/* private */
 	struct event deadline;
 	struct upstream_call *call;
+	struct rdap rdap;
 	unsigned route;
 	size_t n_body; /* bytes of the request's body that are held */
 	unsigned left; /* bytes that the current message of a stream lacks */
@@ -52,7 +57,7 @@ struct http_exchange {
 	bool has_half;
 };
 
-/* Prepare an exchange; free what it holds. The caller has set web, on_answer
+/* Prepare an exchange; free what it holds. The caller has set web, client, on_answer
  * and arg, and nothing else. */
 void exchange_init(struct http_exchange *exchange);
 void exchange_fini(struct http_exchange *exchange);

@@ -8,6 +8,8 @@
 
 enum { LENGTH_DIGITS = 9 }; /* far above every limit, and below 2^32 */
 
+static const char too_long[] = "The head of a request has at most 8192 bytes.";
+
 static void
 refuse(struct http_head *request, unsigned status, const char *why)
 {
@@ -119,7 +121,10 @@ void
 http_head_add(struct http_head *request, const char *name, size_t name_len,
     const char *value, size_t value_len)
 {
-	if (is(name, name_len, ":method")) {
+	request->head_len += name_len + value_len;
+	if (request->head_len > REQUEST_HEAD_MAX) {
+		refuse(request, 431, too_long);
+	} else if (is(name, name_len, ":method")) {
 		take_method(request, value, value_len);
 	} else if (is(name, name_len, ":path")) {
 		take_target(request, value, value_len);
@@ -157,6 +162,9 @@ http_head_add(struct http_head *request, const char *name, size_t name_len,
 		request->must_close |= has_entry(value, value_len, "close");
 	} else if (is(name, name_len, "expect")) {
 		request->wants_continue = is(value, value_len, "100-continue");
+	} else if (is(name, name_len, "x-forwarded-for")) {
+		take_last(request->client, sizeof request->client, value,
+		    value_len);
 	} else if (is(name, name_len, "x-forwarded-proto")) {
 		take_last(request->scheme, sizeof request->scheme, value,
 		    value_len);
@@ -250,9 +258,7 @@ http_head_read(struct http_head *out, const char *data, size_t len)
 		if (end == NULL && len < REQUEST_HEAD_MAX)
 			return 0;
 		if (end == NULL || end - data >= REQUEST_HEAD_MAX) {
-			refuse(out, 431,
-			    "The head of a request has at most "
-			    "8192 bytes.");
+			refuse(out, 431, too_long);
 			return len;
 		}
 		/* Some programs take a bare LF for the end of a line. */

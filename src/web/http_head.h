@@ -33,6 +33,8 @@ struct http_head {
 	char type[64];                 /* of the body, without parameters */
 	char tags[256];                /* If-None-Match */
 	char scheme[8];                /* of X-Forwarded-Proto */
+	char client[48];               /* last entry of X-Forwarded-For */
+	size_t head_len;               /* bytes of names and values */
 	uint64_t body_len;             /* bytes; HTTP/2: 0 if it is not said */
 	bool has_body_len;
 	bool has_authority;  /* HTTP/2: the host came as :authority */

@@ -173,9 +173,43 @@ on_event(struct bufferevent *end, short what, void *arg)
 	}
 }
 
-/* Make room for one more client. @return false: all are busy. */
 static bool
-make_room(struct web *web)
+is_same_host(const struct net_address *a, const struct net_address *b)
+{
+	const struct network host = { *a,
+		a->storage.ss_family == AF_INET6 ? 56 : 32 };
+
+	return network_has(&host, b);
+}
+
+/* Find a connection of the host that has more than half of all places, by the
+ * majority vote of Boyer and Moore. @return NULL: no host has so many. */
+static struct visitor *
+find_greedy(const struct web *web)
+{
+	struct visitor *candidate = NULL;
+	struct visitor *visitor;
+	unsigned lead = 0;
+	unsigned n = 0;
+
+	TAILQ_FOREACH(visitor, &web->clients, entry) {
+		if (lead == 0)
+			candidate = visitor;
+		if (is_same_host(&candidate->address, &visitor->address))
+			lead++;
+		else
+			lead--;
+	}
+	TAILQ_FOREACH(visitor, &web->clients, entry) {
+		if (is_same_host(&candidate->address, &visitor->address))
+			n++;
+	}
+	return n > web->n_clients / 2 ? candidate : NULL;
+}
+
+/* Make room for one more client. @return false: all places stay taken. */
+static bool
+make_room(struct web *web, const struct net_address *address)
 {
 	struct visitor *visitor = TAILQ_FIRST(&web->clients);
 
@@ -183,8 +217,11 @@ make_room(struct web *web)
 		return true;
 	while (visitor != NULL && !visitor_is_idle(visitor))
 		visitor = TAILQ_NEXT(visitor, entry);
-	if (visitor == NULL)
-		return false;
+	if (visitor == NULL) {
+		visitor = find_greedy(web);
+		if (visitor == NULL || is_same_host(&visitor->address, address))
+			return false;
+	}
 	close_visitor(visitor);
 	return true;
 }
@@ -208,8 +245,7 @@ http_server_take(void *arg, int fd, const struct net_address *address)
 	struct web *web = arg;
 	int yes = 1;
 
-	(void)address;
-	if (!make_room(web)) {
+	if (!make_room(web, address)) {
 		close(fd);
 		return;
 	}
@@ -218,6 +254,7 @@ http_server_take(void *arg, int fd, const struct net_address *address)
 	if (visitor == NULL)
 		check_fail("memory", "a client", __FILE__, __LINE__);
 	visitor->web = web;
+	visitor->address = *address;
 	visitor->end = make_end(web, fd);
 	if (visitor->end == NULL)
 		check_fail("memory", "a connection", __FILE__, __LINE__);

@@ -2,7 +2,8 @@
  * Takes the connections of clients, and hands each to HTTP/1.1 or HTTP/2. There
  * are WEB_CLIENTS_MAX at most. When all places are taken, the client that has
  * been idle for the longest time makes room for a new one; a handshake and an
- * unfinished head count as idle. The thread that runs the loop.
+ * unfinished head count as idle. If all are busy, a host that has most of the
+ * places gives one up. The thread that runs the loop.
  */
 #ifndef WEB_HTTP_SERVER_H
 #define WEB_HTTP_SERVER_H

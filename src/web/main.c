@@ -4,6 +4,7 @@
  * so that readers of HTTP never share a process with the group's secrets.
  */
 #include "base/check.h"
+#include "net/descriptors.h"
 #include "net/listener.h"
 #include "sec/sec.h"
 #include "sec/tls.h"
@@ -22,8 +23,8 @@
 enum {
 	EXIT_USAGE = 2,
 	LISTEN_MAX = 8,
-	RENEW_S = 60, /* between two looks at the certificate */
-	END_S = 10,   /* for the requests in hand */
+	RENEW_S = 5, /* between two looks at the certificate */
+	END_S = 10,  /* for the requests in hand */
 };
 
 static const char usage_text[] =
@@ -32,8 +33,8 @@ static const char usage_text[] =
     "Web console of a number registry, and DNS over HTTPS (RFC 8484). Passes\n"
     "messages on to a registrar. Runs in the foreground and logs to stderr.\n"
     "\n"
-    "  --server ADDRESS@PORT  the registrar: its DNS port on this machine, or\n"
-    "                         its TLS port, with --tls\n"
+    "  --server ADDRESS@PORT  the registrar: its 'listen: proxy' address, or\n"
+    "                         its 'listen: tls' address, with --tls\n"
     "  --tls HASH             key of the registrar, as 'e164ctl status' shows "
     "it\n"
     "  --listen ADDRESS@PORT  for browsers; several times for several "
@@ -43,12 +44,13 @@ static const char usage_text[] =
     "  --certificate FILE     chain in PEM; needed unless --listen is "
     "loopback\n"
     "  --private-key FILE     its key; the same file if not given\n"
+    "  --metrics-for NETWORK  may read /metrics and /healthz; several times\n"
     "  --behind-proxy         a web server in front of this one speaks HTTPS\n"
     "  --files DIR            read the console's files from DIR\n"
     "https://HOST/{z}/{x}/{y}.png\n"
     "  --version, --help\n"
     "\n"
-    "example: e164-web --server 127.0.0.1@53 --listen 127.0.0.1@8080\n";
+    "example: e164-web --server 127.0.0.1@5310 --listen 127.0.0.1@8080\n";
 
 struct program {
 	struct web web;
@@ -58,7 +60,7 @@ struct program {
 	struct certificate certificate;
 	struct tls registrar_tls;
 	struct event *renewal;
-	struct event *ending;
+	bool is_renewal_bad; /* the log has said so */
 };
 
 /* --- options */
@@ -70,6 +72,7 @@ enum option_id {
 	OPT_NAME,
 	OPT_CERTIFICATE,
 	OPT_PRIVATE_KEY,
+	OPT_METRICS_FOR,
 	OPT_BEHIND_PROXY,
 	OPT_FILES,
 	OPT_HELP,
@@ -83,12 +86,26 @@ static const struct option options[] = {
 	{ "name", required_argument, NULL, OPT_NAME },
 	{ "certificate", required_argument, NULL, OPT_CERTIFICATE },
 	{ "private-key", required_argument, NULL, OPT_PRIVATE_KEY },
+	{ "metrics-for", required_argument, NULL, OPT_METRICS_FOR },
 	{ "behind-proxy", no_argument, NULL, OPT_BEHIND_PROXY },
 	{ "files", required_argument, NULL, OPT_FILES },
 	{ "help", no_argument, NULL, OPT_HELP },
 	{ "version", no_argument, NULL, OPT_VERSION },
 	{ NULL, 0, NULL, 0 },
 };
+
+static enum status
+take_monitor(struct web *web, const char *value, struct reason *reason)
+{
+	if (web->n_monitors == WEB_NETWORKS_MAX)
+		reason_set(reason, "--metrics-for is there too often");
+	else if (!network_parse(&web->monitors[web->n_monitors++], value))
+		reason_set(reason,
+		    "--metrics-for %s: write a network as 192.0.2.0/24", value);
+	else
+		return OK;
+	return ERR_BAD_VALUE;
+}
 
 static enum status
 take_option(struct program *program, int id, const char *value,
@@ -124,6 +141,8 @@ take_option(struct program *program, int id, const char *value,
 	case OPT_PRIVATE_KEY:
 		program->certificate.private_key = value;
 		return OK;
+	case OPT_METRICS_FOR:
+		return take_monitor(web, value, reason);
 	case OPT_BEHIND_PROXY:
 		web->is_behind_proxy = true;
 		return OK;
@@ -190,8 +209,10 @@ on_renewal(int fd, short what, void *arg)
 	    &program->web.tls, &reason);
 	if (status == OK)
 		log_reason(LOG_CERTIFICATE_TAKEN, program->certificate.chain);
-	else if (status != ERR_NOT_FOUND)
+	bool is_bad = status != OK && status != ERR_NOT_FOUND;
+	if (is_bad && !program->is_renewal_bad)
 		log_reason(LOG_CERTIFICATE_BAD, reason.text);
+	program->is_renewal_bad = is_bad;
 }
 
 static enum status
@@ -273,6 +294,8 @@ run(struct program *program, struct reason *reason)
 
 	if (web->registrar.tls != NULL)
 		tls_open_client(&program->registrar_tls);
+	/* one for the browser, and one for each of a few requests */
+	(void)descriptors_for_clients(WEB_CLIENTS_MAX, 4);
 	site_prepare();
 	enum status status = begin_tls(program, reason);
 	if (status == OK)

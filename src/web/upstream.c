@@ -22,6 +22,7 @@ enum {
 struct upstream_call {
 	const struct upstream *line;
 	struct bufferevent *end;
+	struct evbuffer *messages; /* wait here until the key is checked */
 	bool is_connected;
 	bool has_ended; /* our side is closed */
 	void (*on_data)(void *arg, struct evbuffer *in);
@@ -43,7 +44,8 @@ on_written(struct bufferevent *end, void *arg)
 {
 	struct upstream_call *call = arg;
 
-	if (!call->is_connected || call->has_ended)
+	if (!call->is_connected || call->has_ended ||
+	    evbuffer_get_length(bufferevent_get_output(end)) > 0)
 		return;
 	call->has_ended = true;
 	if (call->line->tls != NULL)
@@ -69,6 +71,7 @@ on_connected(struct upstream_call *call)
 		return;
 	}
 	call->is_connected = true;
+	bufferevent_write_buffer(call->end, call->messages);
 	bufferevent_set_timeouts(call->end, &answer, &answer);
 	bufferevent_enable(call->end, EV_READ | EV_WRITE);
 }
@@ -117,12 +120,13 @@ upstream_call(struct event_base *base, const struct upstream *line,
 		.line = line, .on_data = on_data, .on_end = on_end, .arg = arg
 	};
 	call->end = make_end(base, line);
-	if (call->end == NULL)
+	call->messages = evbuffer_new();
+	if (call->end == NULL || call->messages == NULL)
 		check_fail("memory", "a connection", __FILE__, __LINE__);
 	bufferevent_setcb(call->end, on_read, on_written, on_event, call);
 	bufferevent_setwatermark(call->end, EV_READ, 0, HELD_MAX);
 	bufferevent_set_timeouts(call->end, &connect, &connect);
-	bufferevent_write_buffer(call->end, messages);
+	evbuffer_add_buffer(call->messages, messages);
 	if (bufferevent_socket_connect(call->end,
 		(const struct sockaddr *)&line->address.storage,
 		(int)line->address.len) != 0) {
@@ -153,5 +157,6 @@ upstream_close(struct upstream_call *call)
 	if (call == NULL)
 		return;
 	bufferevent_free(call->end);
+	evbuffer_free(call->messages);
 	free(call);
 }

@@ -16,6 +16,7 @@ struct http2;
 struct visitor {
 	struct web *web;
 	TAILQ_ENTRY(visitor) entry;
+	struct net_address address;
 	struct bufferevent *end;
 	struct event deadline; /* while it is idle, or ends */
 	unsigned n_busy;       /* requests whose head is complete */

@@ -5,6 +5,7 @@
 #define WEB_WEB_H
 
 #include "net/net.h"
+#include "web/network.h"
 #include "web/upstream.h"
 
 #include <event2/event.h>
@@ -15,6 +16,8 @@
 
 enum {
 	WEB_NAMES_MAX = 16,
+	WEB_NETWORKS_MAX = 16,
+	WEB_STATUS_CAP = 600, /* above every HTTP status */
 	WEB_CLIENTS_MAX = 512,
 	WEB_BODIES_MAX = 64 * 1024 * 1024, /* bytes of all requests together */
 	WEB_REQUEST_S = 10,                /* for a whole request */
@@ -30,6 +33,9 @@ struct web {
 	struct upstream registrar;
 	const char *names[WEB_NAMES_MAX]; /* of this server, without port */
 	unsigned n_names;
+	struct network monitors[WEB_NETWORKS_MAX]; /* may read /metrics */
+	unsigned n_monitors;
+	uint64_t n_answers[WEB_STATUS_CAP]; /* by status */
 	bool is_behind_proxy;
 	const char *directory;  /* of the console's files; NULL: built in */
 	struct ssl_ctx_st *tls; /* for new connections; NULL: clear HTTP */

@@ -1,8 +1,10 @@
 /*
  * Heads of HTTP/1 requests: read or refused with a sentence, and never read
- * differently when more bytes follow.
+ * differently when more bytes follow. The server survives the bytes as a whole
+ * connection, too.
  */
 #include "fuzz/fuzz.h"
+#include "fuzz/web_scene.h"
 
 #include "web/http_head.h"
 
@@ -14,6 +16,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	static struct http_head request;
 	static struct http_head again;
 
+	web_scene_visit((struct blob){ NULL, 0 }, (struct blob){ data, len });
 	if (len > REQUEST_HEAD_MAX)
 		return 0;
 	size_t used = http_head_read(&request, (const char *)data, len);
