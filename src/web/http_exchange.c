@@ -1,6 +1,7 @@
 /*
- * Routes of e164-web. See http_exchange.h. The statuses are part of the contract
- * with the console and with other clients of DNS over HTTPS (RFC 8484).
+ * Routes of e164-web. See http_exchange.h. The statuses are part of the
+ * contract with the console and with other clients of DNS over HTTPS
+ * (RFC 8484).
  */
 #include "web/http_exchange.h"
 
@@ -33,7 +34,7 @@ static const char policy[] =
 
 /* --- answers */
 
-/* Pages of all sites may use RDAP (RFC 7480 5.6): it tells only what is public. */
+/* Pages of all sites may use RDAP (RFC 7480 5.6): all of it is public. */
 static bool
 is_rdap(const struct http_head *request)
 {

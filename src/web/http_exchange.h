@@ -57,8 +57,8 @@ struct http_exchange {
 	bool has_half;
 };
 
-/* Prepare an exchange; free what it holds. The caller has set web, client, on_answer
- * and arg, and nothing else. */
+/* Prepare an exchange; free what it holds. The caller has set web, client,
+ * on_answer and arg, and nothing else. */
 void exchange_init(struct http_exchange *exchange);
 void exchange_fini(struct http_exchange *exchange);
 
