@@ -1,6 +1,7 @@
 /*
  * Writes log lines to stderr, each with one write. A thread never waits for the
- * reader of the log: a line that stderr does not take at once is dropped.
+ * reader of the log: a line that stderr does not take at once is dropped. Only
+ * the line that says why the process ends waits for a moment.
  */
 #include "sys/log.h"
 
@@ -17,6 +18,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+enum { LAST_LINE_MS = 2000 };
 
 /* Whether only this program causes an event, or strangers can at will. */
 enum from { FROM_OURS, FROM_STRANGER };
@@ -112,14 +115,15 @@ log_choose(enum log_format format, enum log_level level)
 	pthread_mutex_unlock(&state.mutex);
 }
 
-/* Whether stderr takes a line at once. A pipe that says so has room for
+/* Whether stderr takes a line in time. A pipe that says so has room for
  * PIPE_BUF bytes, which is a whole line. */
 static bool
-takes_line(void)
+takes_line(enum log_id id)
 {
 	struct pollfd out = { .fd = state.fd, .events = POLLOUT };
+	bool is_last = id == LOG_FATAL || id == LOG_START_FAILED;
 
-	return poll(&out, 1, 0) == 1;
+	return poll(&out, 1, is_last ? LAST_LINE_MS : 0) == 1;
 }
 
 /* Write a line or drop it. @return whether it was written. */
@@ -134,7 +138,7 @@ write_line(enum log_id id, const struct log_field *fields, size_t n_fields)
 		.fields = fields,
 		.n_fields = n_fields };
 
-	if (!takes_line()) {
+	if (!takes_line(id)) {
 		state.n_dropped++;
 		return false;
 	}

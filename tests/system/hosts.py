@@ -2,7 +2,6 @@
 so that any of them can be cut off from any other, both ways or one way; a disk
 that can fill; and a reader of its log that can stop."""
 
-import fcntl
 import os
 import select
 import signal
@@ -71,7 +70,6 @@ class Host(bed.Registrar):
         self.pipe = os.path.join(bed.scratch(), "pipe")
         os.mkfifo(self.pipe)
         self.unread = os.open(self.pipe, os.O_RDWR | os.O_NONBLOCK)
-        fcntl.fcntl(self.unread, fcntl.F_SETPIPE_SZ, 4096)  # soon full
         self.log_reader = bed.spawn(["cat", self.pipe], self.log)
 
     def run(self, program, *words):

@@ -8,6 +8,7 @@ stock secondary has followed all the time."""
 import collections
 import concurrent.futures
 import contextlib
+import fcntl
 import itertools
 import json
 import os
@@ -339,7 +340,10 @@ class Nemesis(unittest.TestCase):
     @contextlib.contextmanager
     def unread_log(self, one):
         one.log_reader.send_signal(signal.SIGSTOP)
+        with contextlib.suppress(OSError):  # it holds more than that already
+            fcntl.fcntl(one.unread, fcntl.F_SETPIPE_SZ, 4096)  # soon full
         yield
+        fcntl.fcntl(one.unread, fcntl.F_SETPIPE_SZ, 65536)
         one.log_reader.send_signal(signal.SIGCONT)
 
     def hurt(self, one, kinds=(killed, cut_off, asleep, slow_disk, full_disk,
