@@ -16,8 +16,9 @@ enum {
 
 #define DAY_MS UINT64_C(86400000)
 
-/* Write the day of a time; its text sorts as the days do. @param time_ms since
- * 1970. @return out. */
+/* Write the day of a time; such texts sort by date.
+ * @param time_ms since 1970.
+ * @return out. */
 char *date_format(char out[DATE_TEXT], uint64_t time_ms);
 
 enum { TIME_TEXT = DATE_TEXT + 10 }; /* "2027-02-18T09:15:00Z" */

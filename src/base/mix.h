@@ -1,7 +1,7 @@
 /*
  * A quick hash for tables in memory and for checksums, eight bytes at a time.
- * It is no protection: whoever chooses the bytes can choose the hash. It
- * follows the byte order of the machine.
+ * It is not cryptographic: an attacker can make collisions. The result depends
+ * on the byte order of the machine.
  */
 #ifndef BASE_MIX_H
 #define BASE_MIX_H

@@ -37,8 +37,8 @@ utf8_length(const uint8_t *data, size_t left)
 	return len;
 }
 
-/* Whether a text is UTF-8 without control characters; U+0080 to U+009F are
- * such, too. */
+/* Whether a text is UTF-8 without control characters, which include U+0080 to
+ * U+009F. */
 static inline bool
 utf8_is_text(const uint8_t *text, size_t len)
 {

@@ -249,7 +249,7 @@ peers_whereabouts(struct peers *peers, uint32_t registrar,
 
 	if (peer == NULL)
 		return false;
-	/* a new address counts before the peers' thread dials it */
+	/* report a new address at once, even before it is dialled */
 	*out = peer->address[peer->is_located ? BY_OPERATOR : peer->dialled];
 	pthread_mutex_unlock(&peer->mutex);
 	return true;

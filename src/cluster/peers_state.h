@@ -55,7 +55,7 @@ struct peer {
 	bool is_located;           /* peers_locate: dial at once */
 	struct connection *up[2];  /* by enum tls_side; NULL: none */
 	struct connection *newest; /* of these; messages are sent over it */
-	uint8_t edition;           /* that it knows, as it greeted last */
+	uint8_t edition;           /* from the peer's last greeting */
 	uint64_t sent;
 	uint64_t dropped;
 };
@@ -116,8 +116,8 @@ void guests_close(struct peers *peers);
 struct peer *peer_find(struct peers *peers, uint32_t registrar,
     const struct hash *key, enum status *status);
 
-/* Take over a connection that is greeted on both sides. @param edition in the
- * greeting of the other end. */
+/* Take over a connection on which both ends have sent their greeting.
+ * @param edition in the greeting of the other end. */
 void peer_up(struct peer *peer, struct connection *connection, uint8_t edition);
 
 /* Close the registrar's connections, and refuse new ones for a while. */

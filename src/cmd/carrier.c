@@ -169,8 +169,8 @@ format_day(char *out, size_t cap, const char *date)
 	    months + 3 * (month - 1), date);
 }
 
-/* Ask what a name is now that it was released: it rests, it is its block's
- * again, or it is free. */
+/* Ask what became of a released name: it rests, its block answers for it again,
+ * or it is free. */
 static int
 find_what_became(struct job *job)
 {
@@ -295,8 +295,9 @@ ask_release(struct job *job, struct subject subject, struct reason *reason)
 	    remote_ask(&job->remote, &job->update, &job->reply, reason);
 }
 
-/* Release what lives by a block, with --force: the registrar names one after
- * the other. The block itself is released last, or its refusal is printed. */
+/* With --force, first release the names that depend on a block. Each refusal of
+ * the registrar names the next one. The block itself is released last, or its
+ * refusal is printed. */
 static int
 release_with_inside(struct job *job, const struct command_update *command)
 {
@@ -319,9 +320,9 @@ release_with_inside(struct job *job, const struct command_update *command)
 }
 
 /*
- * The authority may write at all numbers. So make sure that it means this one:
- * name the holder that it takes a number from, and set nothing where nobody
- * holds a number.
+ * The authority may write at any number, so guard against typing errors. Name
+ * the present holder when a number is taken away, and set nothing at a number
+ * that has no holder.
  */
 static int
 check_holder(struct job *job, struct update_builder *builder,

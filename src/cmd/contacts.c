@@ -1,6 +1,6 @@
 /*
  * Looks up whois data and carriers. A thief who takes a number over changes its
- * contact first, so those that the slot has removed are asked for, too.
+ * contact first, so this also finds the contacts that the event's slot removed.
  */
 #include "cmd/contacts.h"
 

@@ -102,7 +102,7 @@ has_met_group(const struct message *reply)
 		uptime_s >= MEET_S);
 }
 
-/* Whether something is wrong that does not pass. A service must not count as
+/* Whether the registrar has a lasting problem. A service must not count as
  * failed because its disk is full: it answers queries. */
 static bool
 has_problem(const struct message *reply)

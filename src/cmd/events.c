@@ -50,8 +50,8 @@ struct events_job {
 
 /* --- fetching */
 
-/* Keep an event. @return false: the piece is full; that is so between two
- * slots. */
+/* Keep an event.
+ * @return false: the piece is full. A piece never ends inside a slot. */
 static bool
 keep(struct piece *piece, struct blob txt)
 {
@@ -115,7 +115,7 @@ take_record(void *arg, const struct dname *owner, const struct record *record)
 	return record->type != TYPE_TXT || keep(arg, record->rdata);
 }
 
-/* Ask the zone of events of the key's OCN, or of all. */
+/* Fetch events by DNS: those of the key's OCN, or all for the authority. */
 static enum status
 fetch_there(struct events_job *job, uint64_t slot, struct reason *reason)
 {

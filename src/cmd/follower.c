@@ -55,7 +55,7 @@ follower_begins_after(const struct follower *follower, uint64_t since)
 {
 	if (!follower->has_place)
 		return since;
-	/* the rest of the last slot, too */
+	/* fetch the last slot again: it may have more events */
 	return follower->done_slot > 0 ? follower->done_slot - 1 : 0;
 }
 

@@ -32,8 +32,8 @@ struct follower {
 /* Read the file. @return false after printing an error. */
 bool follower_open(struct follower *follower);
 
-/* The slot after which events are needed. @param since if there is no file
- * yet. */
+/* The slot after which events are needed.
+ * @param since is returned if there is no file yet. */
 uint64_t follower_begins_after(const struct follower *follower, uint64_t since);
 
 /* Process an event, unless that was done before. All events of its slot must

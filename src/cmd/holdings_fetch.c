@@ -1,5 +1,5 @@
 /*
- * Puts the records of a transfer together to names.
+ * Groups the records of a transfer by name.
  */
 #include "cmd/holdings_fetch.h"
 

@@ -188,8 +188,8 @@ print_new(struct importer *importer, const char *ocn)
 		    text.text);
 }
 
-/* Forget records of the file that the registry needs no more: it knows the
- * carrier, or gives it nothing. */
+/* Drop the file's record of a carrier if the registry knows that carrier
+ * already, or if the file gives it no number. */
 static void
 drop_known(struct import_carriers *carriers)
 {
@@ -226,7 +226,7 @@ importer_make_carriers(struct importer *importer)
 		if (status == OK)
 			keep(ocns, &row.rrs[0]);
 	}
-	/* a dry run takes them along in each request (importer_request) */
+	/* in a dry run, importer_request adds them to each request */
 	for (size_t i = 0; i < ocns->n_rrs && status == OK && !importer->is_dry;
 	     i += MADE_MAX)
 		status = make(importer, ocns->rrs + i,

@@ -162,7 +162,7 @@ on_node(void *arg, struct blob owner, const struct node *node)
 	if (comparison->next == comparison->n)
 		return ERR_MALFORMED;
 	const struct lookup *lookup = &comparison->lookups[comparison->next++];
-	/* what rests was released already */
+	/* a resting name was released already */
 	if (node_explicit(node).len == 0 ||
 	    (comparison->importer->is_deleting &&
 		attribute_in(node->rrsets, ATTRIBUTE_RESTING, &holder)))
@@ -180,7 +180,8 @@ on_node(void *arg, struct blob owner, const struct node *node)
 	return OK;
 }
 
-/* The same for a carrier, who has its numbers here. */
+/* The same for a carrier's import: look among the numbers that were fetched at
+ * its start. */
 static enum status
 look_up_held(struct comparison *comparison)
 {
@@ -423,7 +424,7 @@ check_ocn(struct importer *importer, const struct row *row)
 	}
 }
 
-/* Keep who gets a block, for the numbers and blocks inside it. */
+/* Remember the OCN of a block: rows inside the block need it. */
 static void
 keep_block(struct importer *importer, const struct row *row)
 {

@@ -27,8 +27,8 @@ void import_remote_close(struct import_remote *remote);
 const char *import_remote_ocn(const struct import_remote *remote);
 
 /*
- * Get the records of a number or block that the carrier holds. Whois data are
- * asked for one by one, so only where the file removes some.
+ * Get the records of a number or block that the carrier holds. Whois data cost
+ * a query each, so they are fetched only where the file removes some.
  * @param out in arena; empty if the carrier has nothing there.
  * @return OK; as remote_ask.
  */

@@ -83,7 +83,7 @@ find_ocn(const struct bundle *bundle, uint32_t row, struct blob *ocn)
 	return NULL;
 }
 
-/* The prerequisite `_force.N`: take N from this OCN, if that has it. */
+/* The prerequisite `_force.N`: take N from this OCN, if it is the holder. */
 static struct request_rr
 take_from(struct arena *arena, struct blob number, struct blob ocn)
 {
@@ -104,9 +104,12 @@ take_from(struct arena *arena, struct blob number, struct blob ocn)
 }
 
 /*
- * Say whom a row may take its number or block from: anybody with --take-over,
- * the carrier in the column 'from', and those to whom the file itself gives the
- * blocks around it. @param out has room for ROW_TAKES_MAX. @return how many.
+ * Write prerequisites that name the carriers from which a row may take its
+ * number or block. With --take-over that is any carrier. Otherwise it is the
+ * one in the column 'from', and the holders of the file's blocks around the
+ * row.
+ * @param out has room for ROW_TAKES_MAX.
+ * @return how many.
  */
 static size_t
 say_from(struct importer *importer, const struct bundle *bundle, uint32_t row,
@@ -159,7 +162,7 @@ importer_request(struct importer *importer, struct blob *out,
 	request.prereqs = prereqs;
 	if (importer->is_dry)
 		prereqs[request.n_prereqs++] = switch_on("\7_dryrun");
-	/* a zone comes from a registry, whose rules may have been others */
+	/* a zone file may come from a registry with other rules */
 	if (importer->source.format == IMPORT_ZONE)
 		prereqs[request.n_prereqs++] = switch_on("\6_force");
 	for (uint32_t i = rows.from; i < rows.to; i++)

@@ -57,11 +57,12 @@ struct importer {
 	unsigned n_sent; /* bundles that wait for an answer */
 	/* found by the first pass, for the second one */
 	bool is_checked;
-	/* derived records of a zone; with --delete what is not there */
+	/* names to skip: derived ones of a zone, and with --delete those that
+	 * do not exist */
 	struct file_names unsent;
 	struct file_names refused;  /* numbers and blocks with a wrong row */
 	struct file_names rerouted; /* those that have another naptr_sip */
-	struct file_names blocks;   /* with an OCN, which is the value */
+	struct file_names blocks;   /* the file's blocks, each with its OCN */
 	struct import_carriers ocns;
 	struct import_effects effects[EFFECTS];
 	uint64_t n_rows; /* of the file, without wrong ones */
@@ -83,7 +84,7 @@ struct importer {
 	uint64_t n_warnings;
 	struct warning_limit warning_limit;
 	uint64_t slot;       /* highest slot in an answer */
-	uint64_t first_slot; /* that changed something; 0: none did */
+	uint64_t first_slot; /* first slot with a change; 0: none */
 	enum status failure; /* the error that ended the import, or OK */
 	struct reason reason;
 	bool is_stopped; /* by a fault, without --keep-going */
@@ -127,7 +128,8 @@ MUST_CHECK enum status importer_complete_removals(struct importer *importer,
  * Encode a request that adds records.
  *
  * @param out in the request arena, valid until the next call.
- * @param bundle has the records in its current rows; NULL: they are of no row.
+ * @param bundle has the records in its current rows; NULL if they do not come
+ * from rows.
  * @return OK; otherwise importer->reason is set.
  */
 MUST_CHECK enum status importer_request(struct importer *importer,

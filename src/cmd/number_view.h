@@ -41,9 +41,9 @@ struct number_view {
 	char name[NAME_TEXT_MAX]; /* DNS name of a number or block */
 	bool is_number;           /* a number or block, which has a holder */
 	char ocn[OCN_TEXT];       /* of the holder; "" if none was found */
-	char resting[DATE_TEXT];  /* the day until which it has no holder, as it
-				   * was released; "" if it does not rest */
-	char carrier[256];        /* the holder's name; "" if unknown */
+	/* the day on which its rest ends; "" if it does not rest */
+	char resting[DATE_TEXT];
+	char carrier[256]; /* the holder's name; "" if unknown */
 	bool has[PART_COUNT];
 	struct tn number;              /* that is shown; none for a block */
 	char dials[NAPTR_URI_MAX + 1]; /* URI that its NAPTRs give, or "" */

@@ -40,7 +40,7 @@ struct remote {
 	struct dname zone;  /* its apex */
 	char role[16];      /* of our key, such as "carrier" */
 	char ocn[OCN_TEXT]; /* of our key; "" if it has none */
-	uint64_t slot; /* the last one that the registrar had applied then */
+	uint64_t slot;      /* the registrar's applied slot at that time */
 };
 
 /* A message that is being written, section after section. */

@@ -108,8 +108,9 @@ look(struct search *search, struct tn prefix, struct reason *reason)
 		return ERR_BUSY;
 	}
 	search->exists = true;
-	/* A page that is not whole begins anywhere. That is good if the first
-	 * one has enough; otherwise numbers would come twice. */
+	/* A partial answer begins at a random number. Use it only if it is the
+	 * first answer and has enough numbers: longer prefixes would repeat
+	 * them. */
 	bool has_more = read_answer(search, false);
 	if (has_more && is_first && search->wanted->like == NULL &&
 	    search->reply.message.counts[SECTION_ANSWER] >

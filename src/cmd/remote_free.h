@@ -1,5 +1,5 @@
 /*
- * `free` with --server: asks below free.<zone>, where a prefix is a page.
+ * `free` with --server: queries <prefix>.free.<zone> (query/free.h).
  */
 #ifndef CMD_REMOTE_FREE_H
 #define CMD_REMOTE_FREE_H

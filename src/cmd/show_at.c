@@ -70,7 +70,7 @@ take(void *arg, struct blob txt)
 		return;
 	}
 	memcpy(span->since, time, sizeof time);
-	/* a number that is given up is its block's again */
+	/* a released number returns to its block */
 	past_line_field(span->holder, sizeof span->holder, txt,
 	    is_released ? "" : "to");
 }

@@ -1,6 +1,6 @@
 /*
- * `undo`: takes changes back (judge/undo.h). The registrar does the work; this
- * says what: a slot, several, or the last change of a number.
+ * `undo`: takes changes back (judge/undo.h). The registrar does the work; the
+ * command only names a slot, several, or the last change of a number.
  */
 #include "cmd/remote.h"
 #include "cmd/tool.h"
@@ -283,7 +283,7 @@ run_undo(const struct tool *tool)
 		if (status != OK)
 			code = tool_fail(status, &reason);
 	}
-	/* the latest first, as each of them must be the last change */
+	/* newest slot first: only the last change of a name can be undone */
 	for (uint64_t slot = job->last; code == EXIT_DONE; slot--) {
 		code = ask(job, slot);
 		if (slot <= job->first)

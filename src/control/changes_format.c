@@ -71,7 +71,7 @@ without_secret(struct blob records)
 		sizeof not_shown - 1 };
 }
 
-/* The records without inherited ones, which are before them. */
+/* The name's own records, which stand before the inherited ones. */
 static struct blob
 own(struct blob records)
 {

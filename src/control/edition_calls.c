@@ -1,7 +1,7 @@
 /*
- * The call of edition_calls.h. What will change is found out by judging the
- * request on a version of the image, on the client's thread: so the group does
- * no work for a question.
+ * The call `edition`. To show what a new edition would change, the client's
+ * thread judges the request against a version of the image. The group does no
+ * work for that.
  */
 #include "control/edition_calls.h"
 

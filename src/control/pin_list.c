@@ -14,7 +14,7 @@ struct pin_walk {
 	size_t top_len; /* bytes of an owner in front of the number */
 };
 
-/* Only the holder is wanted: whois data need no look. */
+/* Read public names only: they are enough to find the holder. */
 static enum status
 get_public(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {

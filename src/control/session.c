@@ -52,7 +52,7 @@ session_send(struct session *session, enum frame_kind kind, const void *payload,
 	if (session->is_closed)
 		return;
 	frame_head(head, kind, len);
-	/* sends less than all only after STALL_S in which nothing was read */
+	/* a short send means that the client has read nothing for STALL_S */
 	session->is_closed = send(session->fd, head, sizeof head,
 				 MSG_NOSIGNAL) != sizeof head ||
 	    send(session->fd, payload, len, MSG_NOSIGNAL) != (ssize_t)len;

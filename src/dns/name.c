@@ -321,7 +321,8 @@ owner_below_apex(struct blob owner, unsigned n_digits)
 	return (struct blob){ owner.data + len, owner.len - len };
 }
 
-/* The reverse of owner_add_digits. @return false: the owner has others. */
+/* The reverse of owner_add_digits.
+ * @return false: the owner begins with other digits. */
 static bool
 remove_digits(struct owner *owner, const struct dname *apex)
 {

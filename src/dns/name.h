@@ -42,8 +42,8 @@ enum {
 struct dname {
 	uint8_t len;
 	uint8_t bytes[DNAME_MAX];
-	/* of an apex: how many of its first labels are digits with which all
-	 * numbers of the zone begin; 0 for other names */
+	/* For an apex: the number of leading labels that are the zone's prefix,
+	 * such as 3 in 0.2.4.e164.arpa. For other names: 0. */
 	uint8_t n_digits;
 };
 
@@ -147,7 +147,7 @@ MUST_CHECK enum status owner_from_dname(struct owner *out,
 
 /* Convert to wire form.
  * @return OK; ERR_TOO_LONG if the name has over 255 bytes below this apex;
- * ERR_NOT_FOUND: a number or block that does not begin as all of this zone. */
+ * ERR_NOT_FOUND: a number or block lacks the zone's prefix. */
 MUST_CHECK enum status owner_to_dname(struct dname *out, struct blob owner,
     const struct dname *apex);
 

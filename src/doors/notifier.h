@@ -39,7 +39,7 @@ MUST_CHECK enum status notifier_start(struct notifier **out,
     const struct dname *apex, const struct tsig_env *tsig,
     struct publish *publish, const struct settings *settings);
 
-/* Take over the secondaries of new settings. Any thread may call it. */
+/* Copy the list of secondaries from new settings. Any thread may call it. */
 void notifier_configure(struct notifier *notifier,
     const struct settings *settings);
 

@@ -1,8 +1,8 @@
 /*
  * DNS UPDATE (RFC 2136, RFC 8945 5.2). Checks the signature of a message, turns
  * the message into a request, submits it, and answers when the group has
- * decided it. What no state of the zone could make right is refused at once.
- * Each query thread has a door of its own.
+ * decided it. The door itself refuses a message that is wrong whatever the zone
+ * holds. Each query thread has a door of its own.
  *
  *	query thread                                   engine thread
  *	update_door_take: parse, TSIG, room,

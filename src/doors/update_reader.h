@@ -1,5 +1,5 @@
 /*
- * Makes requests of UPDATE messages. A message of 64 KB can hold 4,500 names,
+ * Turns UPDATE messages into requests. A message of 64 KB can hold 4,500 names,
  * and takes as long as a thousand queries. So long messages are read by a
  * thread of their own, which all query threads share; the OCNs take turns
  * (doors/pin_queue.h).
@@ -41,7 +41,7 @@ MUST_CHECK enum status update_reader_start(struct update_reader **out);
 void update_reader_stop(struct update_reader *reader);
 
 /* Read a long message on the reader's thread, then post its ticket. Any thread;
- * *reading is the reader's until then. */
+ * the reader owns *reading until then. */
 void update_reader_take(struct update_reader *reader,
     struct update_reading *reading);
 

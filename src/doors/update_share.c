@@ -44,8 +44,8 @@ update_shares_destroy(struct update_shares *shares)
 	free(shares);
 }
 
-/* Find the counter of an actor. All users together have one, as strangers can
- * send as they do. NULL: the actor has none. */
+/* Find the counter of an actor. All users share one: without a key, they look
+ * like any stranger. NULL: the actor has none. */
 static struct share *
 share_of(struct update_shares *shares, const struct actor *actor)
 {

@@ -144,8 +144,8 @@ struct engine_access {
 	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
 	    struct blob *value);
 	/* Read the parts that have events of a number or block, the oldest
-	 * first (store/past.h). Waits until the past has what the present
-	 * version shows.
+	 * first (store/past.h). Waits until the past has caught up with the
+	 * published version.
 	 * @return OK; ERR_BUSY: that takes longer; ERR_IO, ERR_DAMAGED. */
 	enum status (*past_of_number)(void *arg, struct tn number,
 	    bool is_block, past_take_fn *take, void *take_arg);
@@ -162,8 +162,9 @@ struct engine_access {
 	/* Where this registrar looks for another one. @return false: it is not
 	 * connected to others, or does not know that one. */
 	bool (*address)(void *arg, uint32_t registrar, struct net_address *out);
-	/* The newest edition of the rules that another one knows
-	 * (registry/edition.h). @return 0: it is not connected. */
+	/* The newest edition of the rules that another registrar knows
+	 * (registry/edition.h).
+	 * @return 0: it is not connected. */
 	unsigned (*edition)(void *arg, uint32_t registrar);
 	/* Set that address, until the restart or until the group's table has a
 	 * new one. @return OK; ERR_NOT_FOUND: the registrar is not known. */

@@ -328,9 +328,9 @@ set_add_class(struct compiler *c, struct ere_set *set)
 /*
  * Read one member of a bracket expression: a class, a range or a byte. A '-'
  * that is neither first nor last may end one range and begin another; 9.3.5
- * leaves that open, so it is refused. So is what BIND refuses by mistake: a
- * last '-' after a range, also if only classes and '[' are between them, and a
- * range that begins with '['.
+ * leaves that open, so it is refused. Two valid forms are refused because BIND
+ * refuses them: a last '-' after a range, also if only classes and '[' are
+ * between them, and a range that begins with '['.
  * @param is_after_range whether such a '-' would be after a range; updated.
  */
 static enum status

@@ -21,11 +21,10 @@
 
 enum {
 	HOLDING_BUCKETS = 256,
-	/* Counted for each name beside its data: about what its places in the
-	 * nodes of a sparse prefix take. */
+	/* Added for each name: an estimate of its share of the tree's nodes. */
 	HOLDING_NAME_BYTES = 64,
-	/* A number that rests says nothing about its last holder, but takes
-	 * about as much. */
+	/* Charged to the last holder of a resting number, whose records have no
+	 * ocn=. */
 	HOLDING_REST_BYTES = 96,
 };
 

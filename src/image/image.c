@@ -241,8 +241,8 @@ image_usage(const struct image *image)
 	};
 }
 
-/* Share the memory in use as the counts say. They do not have the nodes above
- * the names, which many carriers share. */
+/* Scale a carrier's count to the memory that is really in use. The counts leave
+ * out the tree's inner nodes, which many carriers share. */
 static size_t
 part_of(const struct image *image, uint64_t bytes)
 {

@@ -127,7 +127,7 @@ data_len(const uint8_t *base, uint32_t data)
 	return (size_t)(end - values) + sizeof(uint32_t);
 }
 
-/* Take a name's data from the count of their carrier. */
+/* Subtract the size of a name's data from its carrier's total. */
 static void
 data_uncount(struct image *image, uint32_t data)
 {
@@ -160,8 +160,8 @@ data_undo(struct image *image, uint32_t data)
 	template_unuse(image, template_ref((const uint8_t *)image, data), true);
 }
 
-/* Upper bound for the records in the shared encoding. `fixed` counts each
- * record's head in an answer, which is longer than its length here. */
+/* Upper bound for the length of the records in the encoding of record/rrset.h.
+ * `fixed` includes the heads that records have in DNS, which are longer. */
 static size_t
 expanded_max(const struct template *template, const uint8_t *values)
 {
@@ -179,8 +179,8 @@ expanded_max(const struct template *template, const uint8_t *values)
 struct expansion {
 	const uint8_t *values;
 	struct template_digits digits;
-	uint8_t *own;       /* the end of the own ones */
-	uint8_t *inherited; /* the end of the others */
+	uint8_t *own;       /* where the next own RRset goes */
+	uint8_t *inherited; /* where the next inherited RRset goes */
 };
 
 /* Write n records of a type. @param out room for their RRset. @return its end.
@@ -230,7 +230,7 @@ data_expand(const uint8_t *base, uint32_t data, struct tn tn,
 		    entry->inherited_ttl | ~(uint32_t)TTL_MAX, entry->inherited,
 		    e.inherited);
 	}
-	/* as they are stored: own ones first */
+	/* record/rrset.h puts inherited RRsets after the name's own */
 	if (inherits) {
 		size_t len = (size_t)(e.inherited - behind);
 		ensure((size_t)(e.own - start) + len <= cap);

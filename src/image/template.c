@@ -320,7 +320,7 @@ put_type(struct splitter *s, const struct rrset *own,
 	return status;
 }
 
-/* The next RRset, or one without records behind all others. */
+/* Take the next RRset. At the end, return an empty one that sorts last. */
 static struct rrset
 take_rrset(struct blob *rest)
 {

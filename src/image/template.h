@@ -80,7 +80,7 @@ struct template
 struct template_rrset {
 	uint16_t type;
 	uint16_t count; /* own records, then inherited ones */
-	uint32_t ttl;   /* with which DNS has all of them */
+	uint32_t ttl;   /* served for own and inherited records */
 	uint32_t own_ttl;
 	uint32_t inherited_ttl;
 	uint32_t program;  /* bytes from this entry to its first step */

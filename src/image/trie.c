@@ -200,7 +200,7 @@ own_path(struct region *region, uint32_t *link, struct blob key, unsigned bit)
 enum status
 trie_put(struct region *region, uint32_t *root, struct blob key, uint32_t data)
 {
-	require(data != 0); /* which would mean that the name has no data */
+	require(data != 0); /* 0 stands for a name without data */
 	uint32_t made = leaf_create(region, key, data);
 
 	if (made == 0)

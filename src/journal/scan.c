@@ -22,7 +22,7 @@ scan_init(struct scan *scan, const struct journal_config *config,
 	};
 }
 
-/* Note the chain of the record that is looked for, once it is the last one. */
+/* If the scan has just reached record watch_sequence, save its checksum. */
 static void
 watch(struct scan *scan)
 {
@@ -72,7 +72,8 @@ scan_segment(struct scan *scan, const struct segment *segment,
 	return status;
 }
 
-/* Get bytes of the file, through the window. What the file lacks is zero. */
+/* Get bytes of the file, through the window. Bytes past its end read as
+ * zero. */
 static enum status
 read_window(struct scan *scan, uint64_t offset, size_t len, uint8_t **data,
     struct reason *reason)
@@ -168,8 +169,9 @@ read_record(struct scan *scan, uint8_t **data, size_t *len, struct hash *chain,
 	    ERR_NOT_FOUND;
 }
 
-/* Take the next record from the mark, if it holds that one. @return as
- * read_record. */
+/* The file `mark` has a copy of the last record. Use that copy if it is the
+ * next record.
+ * @return as read_record. */
 static enum status
 take_held(struct scan *scan, uint8_t **data, size_t *len, struct hash *chain)
 {

@@ -89,7 +89,7 @@ find_cuts(struct ancestors *ancestors, struct blob owner, size_t i)
 	return OK;
 }
 
-/* Whether the holder of the source holds an explicit number, too. */
+/* Whether an explicit number and its source have the same holder. */
 static enum status
 is_of_holder(bool *out, struct ancestors *ancestors, struct draft_name *number,
     struct draft_name *source)

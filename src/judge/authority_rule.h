@@ -1,7 +1,7 @@
 /*
  * The authority's changes are checked like everyone's: a mistyped OCN, or a
- * number taken from the wrong carrier, costs callers just the same. With the
- * prerequisite _force it insists, and gets warnings instead.
+ * number taken from the wrong carrier, misroutes calls whoever made the
+ * mistake. With the prerequisite _force it insists, and gets warnings instead.
  *
  * Beside the rules for values (change_rule.h), these hold for it alone, as it
  * may give numbers to anybody:

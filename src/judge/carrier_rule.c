@@ -226,7 +226,7 @@ check_unheld(struct judgement *judgement, struct draft_name *top,
 	    (struct blob){ .data = NULL });
 }
 
-/* A name that rests below `top` keeps others away, but not its last holder. */
+/* A resting name below `top` blocks all carriers except its last holder. */
 static enum status
 check_rest_below(struct judgement *judgement, struct draft_name *top,
     struct blob owner)

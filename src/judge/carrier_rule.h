@@ -27,8 +27,8 @@
 
 /*
  * Check that a client may test a name below w in a prerequisite: it must be the
- * carrier that holds the number or block. Who holds it is public, so the answer
- * tells nothing.
+ * carrier that holds the number or block. The holder is public, so a refusal
+ * reveals nothing.
  * @param at index of the prerequisite.
  * @return see judgement.h.
  */

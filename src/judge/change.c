@@ -73,7 +73,8 @@ add_soa(struct judgement *judgement, struct draft_name *name, size_t at)
 			return OK;
 	} else if (!serial_newer(serial, judgement->serial) ||
 	    !serial_newer(serial, judgement->env->view->serial)) {
-		/* R3: two large steps in one request would go round */
+		/* R3: two large steps in one request would wrap the serial
+		 * around */
 		return OK;
 	}
 	if (serial != 0) {
@@ -112,8 +113,8 @@ is_number_or_block(struct draft_name *name)
 	return kind == NAME_NUMBER || kind == NAME_BLOCK;
 }
 
-/* Apply an attribute that does more to a number or block than being written.
- * @param is_done out: it is not written. */
+/* Apply an attribute that has side effects on a number or block.
+ * @param is_done out: true if the caller must not store the record. */
 static enum status
 take_holder(bool *is_done, struct judgement *judgement, struct draft_name *name,
     const struct attribute *attribute)
@@ -339,7 +340,7 @@ apply_one(struct judgement *judgement, size_t at)
 	return take_away(judgement, name, at);
 }
 
-/* Whether a change says whose a number or block is. */
+/* Whether a change decides who holds a number or block. */
 static enum status
 is_about_holder(bool *out, struct judgement *judgement, size_t at)
 {
@@ -386,7 +387,7 @@ change_apply(struct judgement *judgement)
 	if (undo_is_wanted(judgement->request))
 		return undo_apply(judgement);
 
-	/* whose a name is decides what the others may do there */
+	/* changes of the holder come first: the other changes depend on them */
 	for (size_t i = 0; i < n; i++) {
 		enum status status = is_about_holder(&is_done[i], judgement, i);
 		if (status == OK && is_done[i])

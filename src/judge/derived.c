@@ -132,13 +132,14 @@ shared_len(struct blob last, struct blob owner)
 	return at > 0 && at == last.len ? at - 1 : at;
 }
 
-/* A changed name for whose sake others are marked. */
+/* A changed name that causes other names to be marked. */
 struct origin {
 	struct draft_name *name;
-	struct blob top;      /* what is below this is looked at */
-	bool is_cut;          /* a zone cut matters for everything below */
-	bool is_new;          /* or gone, or has another holder: names may get
-			       * or lose derived ones */
+	struct blob top; /* what is below this is looked at */
+	bool is_cut;     /* a zone cut matters for everything below */
+	/* The name is new, gone, or has another holder, so derived names may
+	 * come or go. */
+	bool is_new;
 	struct holder before; /* of `name`; from edition 2 on */
 	struct holder now;
 };
@@ -152,9 +153,9 @@ is_smaller_block(struct blob top, struct blob owner)
 }
 
 /*
- * Whether what is inside a smaller block does not depend on the origin. Before
- * edition 2 that holds for each: if its own records change as well, its name is
- * marked for itself. Then it holds for those of other carriers.
+ * Whether the names inside a smaller block are independent of the origin. In
+ * edition 1 they always are: a smaller block that changes is an origin itself.
+ * From edition 2 on they are only if another carrier holds that block.
  */
 static bool
 is_apart(const struct deriving *d, const struct origin *origin,
@@ -351,7 +352,7 @@ find_source(struct draft_name **source, struct deriving *d,
 	if (status != OK || found == NULL ||
 	    (ancestor->source != NULL && ancestor->is_excluded))
 		return status;
-	/* an explicit name is there anyway; DNS has others only above one */
+	/* a name exists in DNS if it is explicit, or above an explicit one */
 	bool exists = node_explicit(&name->now).len > 0;
 	if (is_star && !exists) {
 		status = draft_get(&above, &d->judgement->draft, top);
@@ -390,7 +391,8 @@ is_heir(bool *out, struct deriving *d, struct draft_name *name,
 	return status;
 }
 
-/* Two NAPTR of one order and preference: programs of callers take either. */
+/* Look for two NAPTR records with the same order and preference: a caller's
+ * software would pick either. */
 static enum status
 check_twins(struct deriving *d, struct draft_name *name, struct blob own,
     struct blob more)

@@ -1,7 +1,7 @@
 /*
- * The edition of the rules that a request follows (registry/edition.h). It is
- * the one in force, except for the request that begins a new one: that follows
- * the new one already, so it also brings existing records into line.
+ * Chooses the edition of the rules for a request (registry/edition.h). Normally
+ * that is the edition in force. A request that begins a new edition is judged
+ * by the new rules, so that it also converts the existing records.
  */
 #ifndef JUDGE_EDITION_RULE_H
 #define JUDGE_EDITION_RULE_H
@@ -9,8 +9,8 @@
 #include "judge/judgement.h"
 
 /*
- * Set the judgement's edition, and the one before it. Editions only go up. A
- * request that takes one back is refused.
+ * Set judgement->edition and edition_before. Refuse a request that would lower
+ * the edition.
  * @return see judgement.h.
  */
 MUST_CHECK enum status edition_rule_read(struct judgement *judgement);

@@ -29,7 +29,8 @@ static void
 set_ocn(char out[OCN_TEXT], const struct holder *holder)
 {
 	if (!ocn_is_valid(holder->ocn))
-		return; /* nobody, or what the authority wrote */
+		/* no holder, or an invalid OCN that the authority forced */
+		return;
 	memcpy(out, holder->ocn.data, OCN_LEN);
 	out[OCN_LEN] = '\0';
 }
@@ -107,7 +108,7 @@ words_blob(const struct words *words)
 	return (struct blob){ (const uint8_t *)words->text, words->len };
 }
 
-/* The events locked and unlocked, and the holder, tell about these. */
+/* Whether another event than `changed` reports this attribute. */
 static bool
 has_event_of_its_own(struct blob attribute)
 {
@@ -225,7 +226,7 @@ collect_number(struct judgement *judgement, struct draft_name *name)
 	if (before.ocn.len == 0 && now.is_own) {
 		event = add(judgement, EVENT_ALLOCATED, draft_class(name));
 	} else if (is_given_up || before.ocn.len == 0 || now.ocn.len == 0) {
-		/* also when its rest ends, and it is its block's again */
+		/* also when a rest ends and the number returns to its block */
 		event = add(judgement, EVENT_RELEASED, draft_class(name));
 		(void)attribute_now(name, ATTRIBUTE_RESTING, &event->detail);
 	} else {
@@ -453,8 +454,8 @@ merge(struct judgement *judgement, struct past_event *into,
 	into->detail = words_blob(&words);
 }
 
-/* Add an event behind those that are before it in order, or make it one with
- * the last of them. @return how many there are. */
+/* Append an event to the sorted array, or merge it into the last one.
+ * @return how many there are. */
 static size_t
 append(struct judgement *judgement, struct past_event *events, size_t n,
     const struct past_event *event)

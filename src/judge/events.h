@@ -1,6 +1,6 @@
 /*
  * The events of a request (record/event.h): what it has done to numbers, blocks
- * and keys, for those whose they are. They follow from the draft and never
+ * and keys. Their holders read them. Events follow from the draft and never
  * change what a request does. The engine thread calls this.
  *
  * One request makes at most one event of a kind for a number. A number that was

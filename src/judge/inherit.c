@@ -1,7 +1,7 @@
 /*
- * The subjects of inherit.h. Very many numbers may inherit from one block, but
- * they differ little in what they have themselves. So each different result is
- * kept, and found by the set of records that it leaves out.
+ * Finds the records that a name inherits. Very many numbers may inherit from
+ * one block, and most of them override the same few records. So results are
+ * cached; the key is the set of records that the name overrides.
  */
 #include "judge/inherit.h"
 
@@ -15,23 +15,23 @@
 #include <string.h>
 
 enum {
-	ITEMS_KEPT = 64, /* records for which results are kept */
+	ITEMS_KEPT = 64, /* a block with more records has no cache */
 	KEPT_MAX = 64,   /* results */
 };
 
 /* The subject of a record. */
 struct about {
 	uint16_t type;
-	struct blob text; /* in any case */
+	struct blob text; /* compared without case */
 };
 
 struct item {
-	struct rrset rrset; /* that it belongs to */
+	struct rrset rrset; /* the record's RRset */
 	struct blob rdata;
 	struct about about;
 };
 
-/* A result: the records without some. */
+/* A cached result: the block's records without the overridden ones. */
 struct heritage {
 	struct heritage *next;
 	uint64_t without; /* bit i: item i is left out */
@@ -88,7 +88,7 @@ about_text(struct blob rdata)
 		return (struct about){ TYPE_TXT, rdata };
 	if (attribute.id == ATTRIBUTE_LRN)
 		return CALLS;
-	/* lock=port and lock=all are set by different people */
+	/* One lock must not override the other: different people set them. */
 	return (struct about){ TYPE_TXT,
 		is_text(attribute.name, "lock") ? rdata : attribute.name };
 }
@@ -136,7 +136,7 @@ legacy_make(struct legacy **out, struct arena *arena, struct blob rrsets)
 	return OK;
 }
 
-/* Mark the records that a name with this one does not inherit. */
+/* Mark the block's records that one record of the name overrides. */
 static void
 leave_out(const struct legacy *legacy, uint16_t type, struct blob rdata,
     bool *without)

@@ -1,6 +1,7 @@
 /*
- * Inheritance: a name has the records of the block or number around it, on each
- * subject for which it has none itself.
+ * A name inherits the records of the block or number around it. Records are
+ * grouped by subject: if the name has a record of its own on a subject, it
+ * inherits none on that subject.
  *
  *	subject        records
  *	calls          NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=

@@ -38,8 +38,8 @@
  * RFC 2136 3.3 checks permission after the prerequisites. Here prereq_permit
  * comes first, so that strangers cannot probe what they may not read.
  *
- * Holders' rights and pools do not bind the authority. What else a carrier
- * would be refused, it is refused, too, unless it insists (authority_rule.h).
+ * Holders' rights and pools do not bind the authority. All other rules do,
+ * unless it insists (authority_rule.h).
  */
 #ifndef JUDGE_JUDGE_H
 #define JUDGE_JUDGE_H

@@ -53,7 +53,7 @@ struct judgement {
 	uint32_t serial;  /* the zone's, or the one that an SOA change set */
 	bool insists;     /* it has the prerequisite _force */
 	unsigned edition; /* of the rules that it follows (edition_rule.h) */
-	unsigned edition_before; /* lower if it begins that edition */
+	unsigned edition_before; /* the edition in force before this request */
 	enum key_may may;        /* of the key that signed it */
 	struct pin_change *pins;
 	struct happened *happened; /* events.c has its list of events there */
@@ -108,8 +108,8 @@ judgement_overrules(const struct judgement *judgement)
 	return role == ROLE_AUTHORITY || role == ROLE_REGISTRAR;
 }
 
-/* Whether the authority insists, so that rules of the registry only warn. For
- * a carrier _force only confirms what it does. */
+/* Whether the authority insists, so that rules of the registry only warn. A
+ * carrier's _force is only a confirmation and lifts no rule. */
 static inline bool
 judgement_forces(const struct judgement *judgement)
 {

@@ -58,7 +58,7 @@ lock_rule_add(struct judgement *judgement, struct draft_name *name, size_t at,
 		return judgement_refuse_name(judgement, at,
 		    CAUSE_UNKNOWN_ATTRIBUTE, name->owner,
 		    "not all registrars of the group know locks yet");
-	/* only warned, the authority would believe that something is locked */
+	/* refuse even with _force: an unknown lock would protect nothing */
 	if (!blob_is(value, "port") && !blob_is(value, "all"))
 		return judgement_refuse_name(judgement, at, CAUSE_INVALID_VALUE,
 		    name->owner, "a lock is lock=port or lock=all");

@@ -2,15 +2,16 @@
  * Locks of numbers and blocks, as TXT records.
  *
  * lock=port: the PIN does not port the number, but a port code of its holder
- * does. Who shows the PIN sets it: the user, or the holder for the user. The
- * holder removes it.
+ * does. Setting it needs the PIN, from the user or from the holder on the
+ * user's behalf. The holder removes it.
  *
  * lock=all: nobody but the authority changes anything. Only the authority sets
  * and removes it.
  *
- * A carrier alone sets no lock, or it could keep a customer by it. lock=port is
- * for numbers only. lock=all at a block counts for all that its holder has
- * inside. A lock goes only by a delete of its very text. It stays at a port.
+ * A carrier cannot lock a number by itself: it could keep a customer from
+ * leaving. lock=port is for numbers only. lock=all at a block counts for all
+ * that its holder has inside. Only a delete of its exact text removes a lock. A
+ * port does not.
  *
  * The engine thread calls this.
  */

@@ -7,9 +7,9 @@
  *	block=7          the prefix of a carrier's block has 7 digits or more
  *	rest=45          a released number rests for so many days (judge/rest.h)
  *
- * The longest prefix that says something about an attribute counts. So one
- * block, or one number that is too short, cannot take a whole pool. The engine
- * thread calls this.
+ * For each attribute, the longest prefix that has it decides. So one block, or
+ * one number that is too short, cannot take a whole pool. The engine thread
+ * calls this.
  */
 #ifndef JUDGE_POOL_RULE_H
 #define JUDGE_POOL_RULE_H

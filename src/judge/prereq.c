@@ -146,8 +146,7 @@ check_presence(struct judgement *judgement, size_t at)
 		status = records_at(judgement, rr->owner, &records);
 		is_there = rrset_find(records, rr->type, &rrset);
 	} else if (owner_scope(rr->owner) != SCOPE_PSEUDO) {
-		/* Is anything written there? At a name that rests nothing is
-		 * (judge/rest.h). */
+		/* A resting name counts as empty (judge/rest.h). */
 		status = draft_get(&name, &judgement->draft, rr->owner);
 		is_there = status == OK &&
 		    draft_explicit_before(name).len > 0 &&
@@ -209,7 +208,8 @@ check_has(struct judgement *judgement, size_t at)
  * `_force.N TXT "ocn=1510"`: the authority takes N from 1510, if that holds it
  * when the request is judged; TXT "1": from anybody. An import needs it:
  * whether a block around N is there by then depends on how the file was
- * divided. It always holds. authority_check refuses to take N from others.
+ * divided. The prerequisite itself never fails; authority_check refuses to take
+ * N from others.
  */
 static enum status
 check_taking(struct judgement *judgement, size_t at, bool is_yes)

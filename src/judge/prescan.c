@@ -126,8 +126,8 @@ check_key(struct judgement *judgement, size_t at)
 	    rr->owner, "TXT \"algorithm:secret\" is added, or all are deleted");
 }
 
-/* In the zone of a country or area there are only numbers and blocks that begin
- * as it does, and pools of them. */
+/* In the zone of a country or area, numbers, blocks and pools must begin with
+ * the zone's prefix. */
 static enum status
 check_digits(struct judgement *judgement, size_t at)
 {

@@ -246,7 +246,7 @@ release_end_rest(struct judgement *judgement, struct draft_name *name,
 	date_format(today, judgement->env->now_ms);
 	if (!attribute_now(name, ATTRIBUTE_RESTING, &until) ||
 	    !blob_equal(until, date))
-		return OK; /* as every delete of what is not there */
+		return OK; /* deleting what is absent succeeds */
 	bool is_over = !date_is_valid(date) ||
 	    memcmp(date.data, today, DATE_LEN) <= 0;
 	if (!judgement_overrules(judgement) ||

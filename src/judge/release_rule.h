@@ -1,7 +1,7 @@
 /*
- * Whether a number or block may be released. It may not if others live by it:
- * numbers of its holder that would get no route any more, or have a PIN and no
- * holder. The engine thread calls this.
+ * Whether a number or block may be released. It may not while other numbers of
+ * its holder depend on it: they would lose their route, or be left with a PIN
+ * and no holder. The engine thread calls this.
  */
 #ifndef JUDGE_RELEASE_RULE_H
 #define JUDGE_RELEASE_RULE_H

@@ -18,7 +18,7 @@ kept_name(struct draft_name **out, struct judgement *judgement,
 {
 	struct owner owner;
 
-	if (date.len != DATE_LEN) /* older than the rule about dates */
+	if (date.len != DATE_LEN) /* stored before dates were checked */
 		return judgement_refuse_name(judgement, name->change,
 		    CAUSE_RESTING, name->owner,
 		    "its resting= is no day; the authority can delete that");

@@ -1,7 +1,7 @@
 /*
- * Shares: no carrier fills the memory or the disks of all registrars. Only
- * requests of carriers by which something grows are refused; releases, deletes
- * and the authority always work.
+ * Shares: no carrier fills the memory or the disks of all registrars. The rule
+ * refuses only a carrier's requests that add data; releases, deletes and the
+ * authority always work.
  *
  * A name has a few KiB, so what a carrier takes depends on what it holds:
  *
@@ -27,11 +27,13 @@ enum {
 	/* Bytes of data. A number has 4 KiB in all. */
 	NUMBER_DATA_MAX = 3072,
 	WHOIS_DATA_MAX = 1024,
-	/* The registry repeats those of a block inside it (derived.h), also
-	 * beside a number that is ported out, so they could hinder the port. */
+	/* A port out of a block copies the block's records (derived.h). Large
+	 * ones could make the port fail. */
 	BLOCK_DATA_MAX = 4096,
-	SHARE_IMAGE = 4, /* times what is free: four fifths if it is alone */
-	SHARE_DISK = 4,  /* a quarter of what is free: the store, its log and
+	/* A carrier may take four times the free memory: four fifths of all, if
+	 * it is alone. */
+	SHARE_IMAGE = 4,
+	SHARE_DISK = 4, /* a quarter of what is free: the store, its log and
 			  * the copy take several times the data */
 };
 

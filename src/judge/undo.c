@@ -211,7 +211,8 @@ read_text(struct undo *undo, const struct request_rr *rr)
 	return OK;
 }
 
-/* Whether the actor of a part is the one who asks, or the authority asks. */
+/* Whether the client may undo this part: it made the part, or is the
+ * authority. */
 static bool
 may_undo(const struct undo *undo, const struct part *part)
 {
@@ -308,7 +309,7 @@ revert(struct undo *undo, struct undone *undone, const struct part *part,
 	    change->added, change->removed);
 	if (status != OK)
 		return status;
-	/* it may lie in the changeset, which goes */
+	/* copy it: it may point into the changeset, which is freed */
 	before.rrsets.data = arena_copy(arena, before.rrsets.data,
 	    before.rrsets.len);
 	if (!blob_equal(node_explicit(&before), node_explicit(node))) {

@@ -40,7 +40,7 @@ struct known {
 
 struct clients {
 	pthread_mutex_t lock;
-	struct known known[KNOWN_MAX]; /* each at a place that its key gives */
+	struct known known[KNOWN_MAX]; /* a hash table */
 	unsigned max;
 	unsigned per_address;
 	unsigned open;

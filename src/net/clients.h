@@ -64,9 +64,9 @@ bool clients_is_known(struct clients *clients, const struct client_key *key);
 
 /*
  * Count a new connection.
- * @return OK; ERR_FULL: the limit on all connections is reached, or all places
- * are taken but those for known clients, and this is none; ERR_REFUSED: this
- * client has as many as it may have.
+ * @return OK; ERR_FULL: the limit on all connections is reached, or the client
+ * is unknown and only reserved places are free; ERR_REFUSED: this client has as
+ * many as it may have.
  */
 MUST_CHECK enum status clients_enter(struct clients *clients,
     const struct client_key *key);

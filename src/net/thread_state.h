@@ -34,7 +34,8 @@ struct port {
 	struct listener listener; /* TCP */
 	int fd;                   /* UDP */
 	struct event event;       /* UDP */
-	bool is_busy; /* UDP: has a turn in each loop, not an event */
+	/* UDP: has more input, so each round of the loop reads it */
+	bool is_busy;
 };
 
 /* A connection that a relay gives to the thread. */
@@ -49,7 +50,7 @@ struct thread {
 	void *arg; /* the service's, for this thread */
 	struct event_base *base;
 	uint64_t now_ms; /* when the thread last woke up */
-	bool is_asleep;  /* the service was told so */
+	bool is_asleep;  /* service->sleep was called, and wake not yet */
 	struct thread_counters counters;
 
 	struct port *ports;
@@ -66,12 +67,13 @@ struct thread {
 	bool is_stopping;
 	struct event finish_event;
 	unsigned n_half_closed;  /* connections whose answers are all sent */
-	uint64_t half_closed_ms; /* when the last of them came to that */
+	uint64_t half_closed_ms; /* when the latest one was half closed */
 	unsigned n_left;         /* clients that did not read their answers */
 
 	pthread_t id;
 	bool is_started;
-	int wakeup; /* signalled under the mutex, so that the thread lives */
+	/* Signal it under the mutex: the thread cannot end meanwhile. */
+	int wakeup;
 	struct event order_event;
 	/* Under the mutex: what other threads ask for. */
 	pthread_mutex_t mutex;
@@ -108,8 +110,8 @@ MUST_CHECK enum status ports_add(struct thread *thread,
  */
 void ports_close(struct thread *thread, const struct net_address *address);
 
-/* Give each UDP port a turn. @param is_busy only to those that have more input
- * than their last turn took. */
+/* Give each UDP port a turn.
+ * @param is_busy true: only the ports whose last turn left input unread. */
 void ports_turn(struct thread *thread, bool is_busy);
 
 /* Free closed ports when no deferred answer needs their sockets any more. */

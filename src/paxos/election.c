@@ -77,8 +77,8 @@ election_on_prevote_granted(struct step *step, const struct paxos_message *m)
 
 /* --- voter */
 
-/* Requests wait at a candidate because our leader decides nothing. Do we see
- * nothing decided either? */
+/* A candidate says that our leader decides nothing. Check whether we see the
+ * same. */
 static bool
 is_leader_idle(const struct paxos *px, struct ballot named)
 {

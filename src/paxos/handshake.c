@@ -43,8 +43,8 @@ handshake_remember(struct paxos_peer *peer, const struct paxos_message *m)
 	int order = ballot_compare(m->ballot, vote->ballot);
 
 	require(m->from == peer->registrar);
-	/* In one ballot slots rise. A vote in a higher ballot was written after
-	 * those in lower ones: a disk that has it has them, too. */
+	/* Remember only the newest vote: the highest ballot, and in it the
+	 * highest slot. A disk that has this vote has all earlier ones. */
 	if (is_vote(m->kind) &&
 	    (order > 0 || (order == 0 && m->slot > vote->slot)))
 		*vote = (struct paxos_vote){ m->ballot, m->slot, m->proof };

@@ -121,8 +121,8 @@ struct paxos_proof {
 struct paxos_run {
 	uint64_t incarnation;
 	uint64_t nonce; /* drawn at the start; 0: by a version without proofs */
-	/* The incarnation of another process with its identity, of which it has
-	 * heard. 0: none. So neither of the two may vote any more (P13). */
+	/* If the registrar has heard of a second process with its identity: the
+	 * incarnation of that process, else 0. Neither may vote again (P13). */
 	uint64_t other;
 	struct paxos_proof proof; /* of these */
 };
@@ -143,7 +143,8 @@ struct paxos_memory {
 	uint32_t registrar;
 	struct paxos_run run;
 	struct paxos_vote vote;
-	/* It has sent proofs once. So it must prove what it says about us. */
+	/* The peer has sent proofs before, so it must prove what it says about
+	 * us. */
 	bool has_proofs;
 };
 

@@ -292,15 +292,17 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 	    ballot_compare(m->ballot, px->ballot) <= 0)
 		return;
 	/* One registrar alone must not keep the others from deciding. If they
-	 * are enough, go above it only now and then, so that it can follow. */
+	 * are a quorum without it, raise our ballot only now and then, so that
+	 * it can rejoin. */
 	step->peer->refused = px->ballot;
 	if (quorum_is_with_us(px) &&
 	    (px->role == PAXOS_PREPARING || px->now_ms < px->raise_ms))
 		return;
 	px->raise_ms = px->now_ms + PAXOS_IDLE_MS;
-	/* The sender has promised a higher ballot to a candidate. While we
-	 * lead, that one has failed or is cut off: go above it at once. Unless
-	 * it has claimed to lead meanwhile: then a quorum has promised it. */
+	/* The sender has promised a higher ballot to a candidate. If that
+	 * candidate has claimed to lead, a quorum has promised it and we are
+	 * replaced. Otherwise it has failed or is cut off, so raise our ballot
+	 * at once. */
 	bool is_replaced = px->now_ms < px->claimed_ms + PAXOS_WINDOW_MS &&
 	    ballot_compare(px->claimed, m->ballot) >= 0;
 	if (px->role == PAXOS_LEADER && registrar_may_lead(px) &&

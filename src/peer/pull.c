@@ -22,7 +22,8 @@ pull_write(struct writer *w, const struct pull *pull)
 	ensure(!w->bad);
 }
 
-/* The names that the receiver has already, if the request says so. */
+/* Read the optional end of a request: the last name that the asking registrar
+ * has already. */
 static bool
 read_names(struct reader *r, struct pull *out)
 {
@@ -114,7 +115,8 @@ pull_end_read(struct pull_end *out, struct blob body)
 	struct reader r = reader_make(body.data, body.len);
 	struct pull_end end;
 
-	end.status = (enum status) - (int)read_u8(&r); /* may be a new one */
+	/* a newer peer may send a status that we do not know */
+	end.status = (enum status) - (int)read_u8(&r);
 	end.chosen_slot = read_u64(&r);
 	reason_read(&r, &end.reason);
 	if (!reader_done(&r))

@@ -20,7 +20,8 @@
 #include <stdbool.h>
 
 enum {
-	/* Of events that change no holder, only the newest are given. */
+	/* An answer has only the newest events that leave the holder
+	 * unchanged. */
 	HISTORY_MINOR_MAX = 100,
 	HISTORY_LEN_MAX = 60000, /* bytes of rdata: one message has room */
 };

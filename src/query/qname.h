@@ -26,7 +26,7 @@ struct query_name {
 bool query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
     const struct dname *apex);
 
-/* Zones that are cut off, so that secondaries refer to the registrars. Their
+/* Delegated zones: secondaries refer queries for them to the registrars. Their
  * answers are made when somebody asks. */
 enum query_zone {
 	QUERY_ZONE,    /* the public zone itself */

@@ -91,8 +91,8 @@ read_subject(struct query_result *result, const struct dname *name,
 	    read_list(result, owner_blob(&owner));
 }
 
-/* Whether the key may have it: secondaries the zone, a carrier what is its own,
- * and the authority everything. */
+/* Whether the key may make this transfer. A secondary gets the zone, a carrier
+ * its own data, and the authority everything. */
 static bool
 is_allowed(const struct keyring_key *key, const struct query_result *result)
 {

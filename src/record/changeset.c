@@ -68,7 +68,7 @@ part_changes_below(const struct part *part, struct blob top)
 	return false;
 }
 
-/* How many bytes both begin with. */
+/* Length of the common prefix, in bytes. */
 static size_t
 common_len(struct blob a, struct blob b)
 {
@@ -80,7 +80,7 @@ common_len(struct blob a, struct blob b)
 	return n;
 }
 
-/* The change with which this one is in a group, or NULL. */
+/* The previous change, if it is in the same group; else NULL. */
 static const struct name_change *
 group_before(const struct part *part, size_t at)
 {

@@ -19,7 +19,7 @@
 
 enum {
 	CHANGESET_MAX = 4 * 1024 * 1024, /* bytes encoded */
-	/* ... and if every name had a copy of its own of what names share */
+	/* bytes of a changeset if each group were written out name by name */
 	CHANGESET_UNSHARED_MAX = 128 * 1024 * 1024,
 	CHANGESET_PARTS_MAX = 4096,
 	CHANGESET_HEADER_LEN = 88, /* bytes in front of the first part */
@@ -45,8 +45,8 @@ struct name_change {
 	uint8_t flags_after;  /* of the node; 0 if none is left */
 	struct blob removed;
 	struct blob added;
-	/* 0, or a number that neighbours in the part have too, if they differ
-	 * only in their owner: they are encoded once, with a list of owners */
+	/* Changes that differ only in their owner share a group number, and are
+	 * encoded once with a list of owners. 0: no group. */
 	uint32_t group;
 };
 
@@ -117,8 +117,9 @@ bool changeset_may_have(struct blob data, struct blob part_of_owner);
  */
 size_t part_len(const struct part *part);
 
-/* The same if no name shared anything. CHANGESET_UNSHARED_MAX is the most for
- * all parts of a changeset: the work to apply it follows this number. */
+/* The same with each group written out name by name. CHANGESET_UNSHARED_MAX is
+ * the most for all parts of a changeset: the work to apply it follows this
+ * number. */
 size_t part_unshared_len(const struct part *part);
 
 /*

@@ -35,7 +35,7 @@ is_alike(const struct past_event *a, const struct past_event *b)
 }
 
 /* Readers refuse anything but printable ASCII, and a detail may come from a
- * record of any age. */
+ * record that was stored under older rules. */
 static void
 write_detail(struct writer *w, struct blob detail)
 {

@@ -1,6 +1,6 @@
 /*
- * Own and inherited records of a name: one behind the other as they are stored,
- * and together as DNS has them.
+ * Joins the own and the inherited records of a name. They are stored one after
+ * the other, and served as one RRset for each type.
  */
 #include "record/rrset.h"
 

@@ -121,7 +121,8 @@ put_number(struct writer *w, const struct past_event *event)
 	put_text(w, "number", digits);
 }
 
-/* Without a key a user asks, who knows the PIN, or somebody who guesses it. */
+/* Name the actor. A client without a key is the user if it knew the PIN, and an
+ * outsider if not. */
 static const char *
 name_actor(const struct past_part *part, enum event_kind kind)
 {

@@ -69,7 +69,7 @@ struct rrset {
 	struct blob rdatas; /* count times length and rdata */
 };
 
-/* A number that ascends in the order of the RRsets of a name. */
+/* The sort key of an RRset among those of its name. */
 static inline uint32_t
 rrset_place(const struct rrset *rrset)
 {
@@ -90,8 +90,7 @@ bool rrset_next_rdata(struct blob *rdatas, struct blob *rdata);
  * @return false: there is none. */
 bool rrset_find(struct blob rrsets, uint16_t type, struct rrset *out);
 
-/* The TTL with which DNS has the records of a type: the lowest of own and
- * inherited ones. */
+/* The TTL that is served for a type: the lowest of own and inherited ones. */
 uint32_t rrset_served_ttl(struct blob rrsets, uint16_t type);
 
 /* Get the record of a type of which a name has at most one.
@@ -146,7 +145,7 @@ struct blob rrsets_inherit(struct arena *arena, struct blob own,
     struct blob more);
 
 /*
- * The records as DNS has them: one RRset of each type, own and inherited.
+ * The records as they are served: one RRset of each type, own and inherited.
  * @param out in arena, or rrsets itself if nothing is inherited.
  * @return OK; ERR_FULL as in rrsets_build.
  */

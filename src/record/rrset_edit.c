@@ -373,7 +373,7 @@ rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
 		front_pass(&gone, place);
 		front_pass(&fresh, place);
 	}
-	/* what is not well formed would be left out in silence */
+	/* malformed records would be dropped silently */
 	require(old.rest.len + gone.rest.len + fresh.rest.len == 0);
 	if (b.n_types > NODE_TYPES_MAX)
 		return ERR_FULL;

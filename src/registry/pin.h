@@ -36,8 +36,8 @@ enum {
 	TYPE_CODE_RECORD = 65285,
 	PIN_MIN = 6, /* characters */
 	PIN_MAX = 64,
-	/* Of a PIN that counts without a key. It is too long to be found out
-	 * with a stolen state. */
+	/* Shortest PIN that a user may use without a key. A thief of the state
+	 * cannot try all PINs of this length. */
 	PIN_USER_MIN = 10,
 	PIN_SALT_LEN = 16,
 	PIN_HASH_LEN = 32,
@@ -98,7 +98,7 @@ MUST_CHECK enum status pin_decode(struct pin_record *out, struct blob rdata);
  */
 MUST_CHECK enum status pin_read(struct pin_record *out, struct blob rrsets);
 
-/* Note in the salt that the PIN is long, and find out. */
+/* Set and test the mark in the salt which says that the PIN is long. */
 void pin_mark_long(struct pin_record *pin);
 bool pin_is_long(const struct pin_record *pin);
 

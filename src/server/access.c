@@ -157,7 +157,7 @@ access_changeset(void *arg, uint64_t slot, struct arena *arena,
 
 enum { PAST_MS = 3000 }; /* that a reader waits for the past */
 
-/* Wait until the past has what the published version shows. */
+/* Wait until the past has caught up with the published version. */
 static enum status
 wait_for_past(const struct server *server)
 {

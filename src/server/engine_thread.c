@@ -145,8 +145,9 @@ engine_thread_feed_watchdog(struct engine_thread *thread)
 	thread->watchdog_ms = now_ms + TICK_MS / 2;
 }
 
-/* Answer what waits: it cannot be judged without receipts, or it might be done
- * twice. Then wait. @return false: the thread is to stop. */
+/* Refuse the waiting requests, then pause. Without the receipts a repeated
+ * request might be applied twice.
+ * @return false: the thread is to stop. */
 static bool
 refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 {

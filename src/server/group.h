@@ -82,8 +82,8 @@ unsigned group_edition(struct group *group, uint32_t registrar);
 
 /*
  * Cut a registrar off: close its connections and make no new ones, until this
- * is undone or it leaves the group. Any thread may call it, but that of the
- * peers.
+ * is undone or it leaves the group. Any thread except the peers' thread may
+ * call it.
  * @return OK; ERR_NOT_FOUND: it is not known; as cut_list_save, with reason: it
  * is cut off until the next start only.
  */

@@ -1,6 +1,6 @@
 /*
- * Parts that all answers to a stream of another registrar share: the engine
- * thread's part, and the last frame. Runs on the thread of the stream.
+ * Helpers for answering another registrar's stream: wait for the engine thread,
+ * and send the last frame. Runs on the thread of the stream.
  */
 #include "server/group_internal.h"
 

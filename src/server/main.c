@@ -43,8 +43,8 @@ check_user(const struct settings *settings, struct reason *reason)
 	return status;
 }
 
-/* Begin again with the state that was fetched. A new program, because threads
- * of this one may wait for room on the disk for as long as it lives. */
+/* Restart with the state that was fetched. This executes the program anew,
+ * because threads that wait for disk space may never end. */
 static int
 start_again(char **argv)
 {

@@ -16,7 +16,7 @@ enum {
 	NICE = 10,
 	GATHER_MS = 10,  /* between two rounds while changes are made */
 	RETRY_S = 5,     /* after a failure */
-	FETCHES_MAX = 6, /* failed attempts before the past begins later */
+	FETCHES_MAX = 6, /* then give up on the older events */
 	SLOTS_AT_ONCE = 1000,
 	BYTES_AT_ONCE = 16 * 1024 * 1024, /* of changesets; one may be longer */
 };
@@ -128,7 +128,7 @@ fetch(struct past_thread *thread, struct reason *reason)
 	}
 	if (status != ERR_NOT_FOUND && ++thread->n_failed < FETCHES_MAX)
 		return status;
-	/* nobody has it: begin with what this registrar keeps */
+	/* no peer has the older events: begin with our oldest slot */
 	thread->n_failed = 0;
 	uint64_t first = env->first_slot(env->arg);
 	const struct past_span span = { first, first - 1 };

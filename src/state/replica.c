@@ -305,7 +305,8 @@ struct candidate_payer {
 	int resting; /* see image_count_private */
 };
 
-/* Note what a payer has to pay more, or less, once the candidate is the state.
+/* Note a change of a payer's bytes. It is counted when the candidate is
+ * committed.
  * @param sign 1 or -1. */
 static void
 note_payer(struct candidate *next, struct blob owner, const struct node *node,

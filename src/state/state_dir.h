@@ -106,8 +106,8 @@ MUST_CHECK enum status state_dir_check_lost(const struct state_dir *dir,
 
 /*
  * A secret that only this registrar has, the same at each start in one group:
- * it proves to itself what it has said to others (paxos.h). It follows from
- * tls.pem.
+ * with it the registrar recognises its own earlier messages (paxos.h). It is
+ * derived from tls.pem.
  * @return OK; ERR_NOT_FOUND: the registrar has no key, as it never had others;
  * ERR_BUSY, ERR_IO with reason.
  */

@@ -1,7 +1,7 @@
 /*
- * Fills a store from a copy. The names come in owner order and are written by
- * the thousand, without a look at what is there. Until the end the directory is
- * marked as broken, so that nobody uses half a store.
+ * Fills a store from a copy. The names come in owner order and are written in
+ * bulk into the empty store. Until the end the directory is marked as broken,
+ * so that nobody uses half a store.
  */
 #include "store/internal.h"
 
@@ -19,7 +19,7 @@ struct store_fill {
 	struct store *store;
 	uint32_t *room;
 	size_t cap;  /* bytes */
-	size_t used; /* at most; Berkeley DB knows the exact number */
+	size_t used; /* upper bound of the bytes in `room` */
 	DBT bulk;
 	void *at; /* state of Berkeley DB's macros */
 };

@@ -1,6 +1,6 @@
 /*
- * Two B-trees in an environment of their own. A damaged page must not take the
- * store with it, nor the other way round.
+ * Two B-trees in an environment of their own. So damage here cannot spread to
+ * the store, nor the other way round.
  */
 #include "store/past.h"
 

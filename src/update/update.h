@@ -37,7 +37,8 @@ struct update_refusal {
 MUST_CHECK enum status update_check_zone(const struct message *m,
     const struct dname *apex, struct update_refusal *refusal);
 
-/* Most bytes that update_read takes from the arena, and those of the message.
+/* Upper bound of the memory for an update: the message, and what update_read
+ * takes from the arena.
  * @param m well formed. */
 size_t update_read_room(const struct message *m);
 

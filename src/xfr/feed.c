@@ -46,7 +46,8 @@ feed_init(struct feed *feed, const struct feed_source *source,
 	feed->end = &feed->first;
 	if (serial == NULL)
 		return;
-	/* RFC 1982: a serial ahead of ours is of a registrar that is ahead */
+	/* RFC 1982: a serial ahead of ours comes from a registrar that has
+	 * applied more */
 	uint32_t ahead = *serial - (uint32_t)feed->last_slot;
 	feed->is_current = ahead < UINT32_C(1) << 31;
 	feed->slot = slot_of_serial(feed->last_slot, *serial);

@@ -1,7 +1,7 @@
 /*
  * The events of a carrier as a zone, 1510.h.<apex>, so that every DNS client
- * can follow them by IXFR. Its serial is the slot to ask from next, so it moves
- * on although nothing has happened to this carrier. Events are only added:
+ * can follow them by IXFR. Its serial is the slot to ask from next, so it rises
+ * even if nothing has happened to this carrier. Events are only added:
  *
  *	SOA 900 | SOA 812, SOA 900, events of slots 813 to 900 | SOA 900
  *

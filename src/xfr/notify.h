@@ -29,7 +29,8 @@ size_t notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
 
 /*
  * Whether a message is the answer to our NOTIFY.
- * @param id of our message. @param env, state of its signature; state NULL: it
+ * @param id of our message.
+ * @param env, state check the answer's signature. state is NULL if our message
  * was not signed.
  * @param rcode out. @return false: it is another message, or badly signed.
  */
