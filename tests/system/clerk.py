@@ -1,5 +1,5 @@
-"""How one careful clerk would answer clients. He keeps a block `*` and numbers
-in it, by holder. Who holds the block holds each number that has no holder of its
+"""How one careful clerk would answer clients. The clerk keeps a block `*` and numbers
+in it, by holder. The block's holder has each number that has no holder of its
 own:
 
     claim NAME     YXDOMAIN  taken
@@ -28,7 +28,7 @@ class Call:
 
 
 def decide(held, call):
-    """His answer; held: {name: holder}, before and afterwards."""
+    """The clerk's answer; held: {name: holder}, before and afterwards."""
     if call.kind == "claim":
         if call.name in held:
             return "YXDOMAIN"

@@ -77,8 +77,8 @@ def pull(registrar, as_whom, kind, value=0, last=0, names=b""):
 
 
 class Liar:
-    """At the place of a registrar, and with its key: tells everybody that he
-    was removed."""
+    """At the place of a registrar, and with its key: tells each peer that
+    the peer was removed."""
 
     def __init__(self, registrar):
         self.context = _context(registrar, ssl.PROTOCOL_TLS_SERVER)

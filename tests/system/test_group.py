@@ -192,7 +192,7 @@ class Together(Case):
             self.assertEqual(status["peers_up"], 2)
 
     def test_peers(self):
-        """Nobody is called behind by one who does not hear from him."""
+        """A registrar does not report a silent peer as behind."""
         leader = self.group.leader()
         for _ in range(3):
             self.assertEqual(self.allocate(leader, next(self.fresh)),

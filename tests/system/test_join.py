@@ -1,6 +1,6 @@
 """Joining over lines that break and with processes that are killed: what came
-is kept, and an invitation is good for whoever used it first, until he has what
-he needs."""
+is kept, and an invitation stays valid for its first user until the join is
+complete."""
 
 import os
 import re
@@ -208,7 +208,7 @@ class Used(Case):
 
 @bed.slow
 class Removed(unittest.TestCase):
-    """Who is down when he is removed: nobody lets him read it in the log."""
+    """A registrar that is removed while it is down cannot fetch that slot."""
 
     def setUp(self):
         self.group = group_bed.Group(3)
@@ -310,7 +310,7 @@ class Pulls(unittest.TestCase):
         self.assertEqual((got, end), ([], self.OK))
 
     def test_never_less_than_asked_for(self):
-        """Who joined later says that he does not know what was before."""
+        """A registrar that joined later says that it lacks older changes."""
         everything, end = self.pull(self.first, peer_bed.SINCE_TIME, 1)
         self.assertEqual((everything[0][0], end), (1, self.OK))
         for moment in (1, everything[0][1], everything[2][1]):

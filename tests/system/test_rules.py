@@ -458,7 +458,7 @@ class Codes(Carriers):
 
     def test_alike(self):
         """Wrong, for another OCN, none at all: nobody hears which, however
-        often he asks."""
+        often they ask."""
         self.hold(12015000002, "5678:fedcba9876543210")
         self.hold(12015000003, "9ABC:0123456789abcdef")
         self.hold(12015000004)

@@ -328,7 +328,7 @@ add__inside_own_behind_ported__refused(void **state)
 	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
 	scene_add_txt(scene, "0.1.1.5.2.1", "cnam=SAME");
 	scene_done(scene);
-	/* nor for another to whom he gives a PIN, but for what was there */
+	/* nor for another to whom it gives a PIN, but for what was there */
 	scene_set_pin(scene, "2.1.1.5.2.1", 9);
 	scene_set_pin(scene, "0.1.1.5.2.1", 9);
 	scene_done(scene);
