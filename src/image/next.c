@@ -35,6 +35,7 @@ walk_level(struct walk *w, unsigned level)
 {
 	uint32_t ref = w->version->root;
 
+	require(level < DECIMAL_LEVELS);
 	if (level > 0)
 		ref = w->node[level - 1] == NULL ?
 		    0 :
@@ -50,6 +51,7 @@ digit_exists(const struct walk *w, unsigned digits, unsigned digit)
 	unsigned used = digits / DECIMAL_SPAN * DECIMAL_SPAN;
 	unsigned behind = 0;
 
+	require(digits <= tn_count(w->tn) && digit < 10);
 	for (unsigned i = used; i < digits; i++)
 		behind = behind * 10 + tn_digit(w->tn, i);
 	return node != NULL &&
@@ -60,6 +62,7 @@ digit_exists(const struct walk *w, unsigned digits, unsigned digit)
 static uint32_t
 data_at(const struct walk *w, unsigned n)
 {
+	require(n > 0 && n <= tn_count(w->tn));
 	unsigned level = (n - 1) / DECIMAL_SPAN;
 	const struct decimal *node = w->node[level];
 
@@ -86,6 +89,7 @@ offer_at(const struct walk *w, unsigned n, struct blob after,
 	const struct decimal *node = w->node[n / DECIMAL_SPAN];
 	struct blob star_rest = { STAR, sizeof STAR };
 
+	require(n == tn_count(w->tn));
 	if (node == NULL)
 		return false;
 	*out = (struct offer){ 0 };

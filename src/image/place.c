@@ -1,6 +1,7 @@
 /* From owner names to places (place.h). Any thread may call this. */
 #include "image/place.h"
 
+#include "base/check.h"
 #include "e164/e164_name.h"
 #include "image/trie.h"
 
@@ -42,6 +43,7 @@ place_node(const struct image_version *version, struct tn tn, unsigned level)
 	const uint8_t *base = version_base(version);
 	uint32_t ref = version->root;
 
+	require(level * DECIMAL_SPAN <= tn_count(tn));
 	for (unsigned i = 0; ref != 0 && i < level; i++)
 		ref = decimal_get(ref_at(base, ref), GROUP_CHILDREN,
 		    tn_triple(tn, i * DECIMAL_SPAN));

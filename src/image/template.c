@@ -27,7 +27,7 @@ enum {
 			     * character */
 	VALUE_LONG = 255,   /* in a value's first byte: two bytes of length
 			     * follow */
-	NARROW_BITS = 6,    /* for a character from: */
+	NARROW_BITS = 6,    /* for each character in this range: */
 	NARROW_FIRST = ' ',
 	NARROW_LAST = '_',
 };
@@ -91,6 +91,7 @@ is_shared(const uint8_t *name, size_t len)
 static void
 put_bytes(struct splitter *s, const uint8_t *data, size_t len)
 {
+	require(len <= UINT16_MAX); /* STEP_LONG has two bytes for it */
 	if (len == 0)
 		return;
 	if (len < 256) {
@@ -122,6 +123,7 @@ put_narrow(struct writer *w, const uint8_t *data, size_t len)
 	uint32_t bits = 0;
 	unsigned n = 0; /* bits that are not written yet */
 
+	require(VALUE_NARROW + len < VALUE_LONG);
 	for (size_t i = 0; i < len; i++) {
 		bits = bits << NARROW_BITS | (uint32_t)(data[i] - NARROW_FIRST);
 		n += NARROW_BITS;
@@ -137,6 +139,8 @@ put_narrow(struct writer *w, const uint8_t *data, size_t len)
 static void
 put_value(struct splitter *s, const uint8_t *data, size_t len)
 {
+	require(s->n_digits > 0); /* only numbers have values */
+	require(len <= UINT16_MAX);
 	if (is_narrow(data, len)) {
 		write_u8(&s->values, (uint8_t)(VALUE_NARROW + len));
 		put_narrow(&s->values, data, len);
@@ -233,6 +237,7 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 	if (s->n_digits == 0) {
 		put_bytes(s, rdata.data, rdata.len);
 	} else if (attribute != 0) {
+		ensure(attribute <= UINT8_MAX && attribute < rdata.len);
 		write_u8(&s->body, STEP_STRING);
 		write_u8(&s->body, (uint8_t)attribute);
 		write_bytes(&s->body, rdata.data + 1, attribute);
@@ -299,6 +304,9 @@ put_type(struct splitter *s, const struct rrset *own,
 	unsigned n_digits = s->n_digits;
 	enum status status = OK;
 
+	require(own->count > 0 || inherited->count > 0);
+	require(own->count == 0 || inherited->count == 0 ||
+	    own->type == inherited->type);
 	s->entry = (struct template_rrset){
 		.type = own->count > 0 ? own->type : inherited->type,
 		.ttl = own->count > 0 ? own->ttl : inherited->ttl,
@@ -316,6 +324,7 @@ put_type(struct splitter *s, const struct rrset *own,
 	if (status == OK && inherited->count > 0)
 		status = put_records(s, inherited);
 	s->n_digits = n_digits;
+	ensure(entry_at + sizeof s->entry <= writer_len(&s->body));
 	memcpy(s->body.start + entry_at, &s->entry, sizeof s->entry);
 	return status;
 }
@@ -332,7 +341,7 @@ take_rrset(struct blob *rest)
 }
 
 /* Write the entries of all types, each with its own and inherited records.
- * @return how many there are. */
+ * @param n out: how many there are. */
 static enum status
 put_types(struct splitter *s, struct blob own, struct blob inherited,
     size_t entry_at, uint16_t *n)
@@ -370,8 +379,8 @@ template_split(struct arena *arena, struct template_parts *out,
 
 	if (status != OK)
 		return status;
-	/* An entry takes 32 bytes for 8, and a record at most four and a half
-	 * times its bytes. */
+	/* The 8 bytes of an RRset's head become an entry of 32. Records grow
+	 * by less than that factor. */
 	size_t cap = 4 * rrsets.len + 64;
 	struct splitter s = { .n_digits = tn_count(tn) };
 	s.body = writer_make(arena_alloc(arena, cap), cap);

@@ -140,7 +140,8 @@ own_fork(struct region *region, uint32_t *link)
 {
 	struct fork *old = region_at(region, *link);
 
-	/* the fork may belong to the candidate alone */
+	require(*link != 0 && !is_leaf(*link));
+	/* no reader sees a fork that this candidate has made */
 	if (((uint64_t)old->generation_high << 32 | old->generation_low) ==
 	    region->generation)
 		return old;
@@ -174,6 +175,7 @@ leaf_retire(struct region *region, uint32_t ref)
 {
 	const struct leaf *leaf = region_at(region, ref);
 
+	require(is_leaf(ref));
 	region_retire(region, ref, LEAF_HEAD + (size_t)leaf->len);
 }
 
@@ -217,6 +219,7 @@ trie_put(struct region *region, uint32_t *root, struct blob key, uint32_t data)
 	if (link == NULL)
 		return ERR_FULL;
 	if (is_same) {
+		ensure(key_equal(region_at(region, *link), key));
 		leaf_retire(region, *link);
 		*link = made;
 		return OK;
@@ -243,6 +246,7 @@ trie_remove(struct region *region, uint32_t *root, struct blob key)
 	uint32_t *link = root;
 	struct fork *fork = NULL;
 
+	require(*root != 0);
 	while (!is_leaf(*link)) {
 		fork = own_fork(region, link);
 		if (fork == NULL)

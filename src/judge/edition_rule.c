@@ -1,6 +1,7 @@
 /* The rules of edition_rule.h. The engine thread calls this. */
 #include "judge/edition_rule.h"
 
+#include "base/check.h"
 #include "dns/rdata.h"
 #include "registry/edition.h"
 
@@ -9,8 +10,7 @@ refuse(struct judgement *judgement, size_t at)
 {
 	return judgement_refuse(judgement, at, CAUSE_MEMBERSHIP,
 	    "edition %u of the rules is in force, and the leader knows "
-	    "editions "
-	    "up to %d: only a later one of these can begin",
+	    "editions up to %d: only a later one of these can begin",
 	    judgement->edition, EDITION_NEWEST);
 }
 
@@ -61,6 +61,7 @@ edition_rule_read(struct judgement *judgement)
 		status = follow(judgement, i);
 		n++;
 	}
+	ensure(judgement->edition >= judgement->edition_before);
 	if (status == OK && n > 0 &&
 	    judgement->edition == judgement->edition_before)
 		return refuse(judgement, 0); /* it only deletes */

@@ -52,6 +52,7 @@ prereq_permit(struct judgement *judgement)
 static enum status
 fail(struct judgement *judgement, size_t at, enum cause cause)
 {
+	require(at < judgement->request->n_prereqs);
 	const struct request_rr *rr = &judgement->request->prereqs[at];
 	const char *type = rdata_mnemonic(rr->type);
 
@@ -142,6 +143,7 @@ check_presence(struct judgement *judgement, size_t at)
 	bool is_there = false;
 	enum status status = OK;
 
+	require(rr->rclass != CLASS_IN);
 	if (rr->type != TYPE_ANY) {
 		status = records_at(judgement, rr->owner, &records);
 		is_there = rrset_find(records, rr->type, &rrset);
@@ -275,6 +277,7 @@ check_pseudo(struct judgement *judgement, size_t at)
 	bool is_yes = rr->type == TYPE_TXT &&
 	    blob_equal(rr->rdata, (struct blob){ YES, sizeof YES });
 
+	require(owner_scope(rr->owner) == SCOPE_PSEUDO);
 	if (label.len == 4 && memcmp(label.data, "_has", 4) == 0)
 		return check_has(judgement, at);
 	if (kind != NAME_FORCE && label.len == 6 &&
@@ -298,6 +301,7 @@ check_value(struct judgement *judgement, size_t at)
 	struct prereq_set *set = NULL;
 	struct draft_name *name;
 
+	require(rr->rclass == CLASS_IN);
 	if (owner_scope(rr->owner) == SCOPE_PSEUDO)
 		return check_pseudo(judgement, at);
 	enum status status = draft_get(&name, &judgement->draft, rr->owner);
@@ -325,6 +329,7 @@ check_value(struct judgement *judgement, size_t at)
 		if ((set->named[i / 64] & bit) == 0)
 			set->n_named++;
 		set->named[i / 64] |= bit;
+		ensure(set->n_named <= set->rrset.count);
 		return OK;
 	}
 	return fail(judgement, at, CAUSE_PREREQ_RRSET_MISSING);

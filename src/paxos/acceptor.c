@@ -106,6 +106,8 @@ acceptor_on_prepare(struct step *step, const struct paxos_message *m)
 		leader_step_down(step);
 		acceptor_promise(step, m->ballot);
 	}
+	/* P1: a PROMISE names the highest ballot that we have promised */
+	ensure(ballot_compare(px->promised, m->ballot) == 0);
 	/* Phase 1b: report the accepted value, and the applied slot that it
 	 * follows. That slot must be durable before we name it. */
 	learner_write_chosen(step);

@@ -29,6 +29,7 @@ prepare_if_elected(struct step *step)
 {
 	struct paxos *px = step->px;
 
+	require(px->role == PAXOS_CANDIDATE);
 	if (!membership_quorum(px, &px->membership, has_granted_prevote) &&
 	    !PLANTED(NO_PREVOTE))
 		return;
@@ -159,6 +160,7 @@ continue_to_lead(struct step *step)
 	struct paxos *px = step->px;
 	bool is_voter = membership_votes(&px->membership, px->registrar);
 
+	require(px->role == PAXOS_LEADER);
 	if (!quorum_answers(px) && !PLANTED(NEVER_STEPS_DOWN)) {
 		leader_step_down(step);
 		return;

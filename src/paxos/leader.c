@@ -96,8 +96,7 @@ leader_on_partial_message(struct step *step, uint32_t from)
 
 	/* The leader's heartbeats queue behind its long message. Count the part
 	 * as a heartbeat, and answer it as one, or the leader would believe
-	 * that
-	 * we are gone. */
+	 * that we are gone. */
 	leader_follow(step, px->leader_ballot);
 	step_message(step, PAXOS_HEARD)->ballot = px->leader_ballot;
 	step_send(step, from, 0);

@@ -331,7 +331,8 @@ check_state(const struct paxos *px)
 	 * higher ballot than its own does not lead */
 	ensure(px->leader != px->registrar);
 	ensure(px->leader == 0 || px->leader == px->leader_ballot.registrar);
-	ensure(ballot_compare(px->ballot, px->promised) <= 0); /* P7 */
+	/* P7: we promise a ballot of our own before we use it */
+	ensure(ballot_compare(px->ballot, px->promised) <= 0);
 	if (px->role >= PAXOS_PREPARING) {
 		ensure(px->ballot.registrar == px->registrar);
 		ensure(ballot_compare(px->ballot, px->promised) == 0);

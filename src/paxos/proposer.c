@@ -113,6 +113,7 @@ is_confirmed(struct step *step, const struct accepted *report)
 {
 	struct paxos *px = step->px;
 
+	require(is_for_our_state(px, report));
 	step->peer->doubted = report->hash;
 	for (unsigned i = 0; i < px->n_peers; i++) {
 		const struct paxos_peer *peer = &px->peers[i];
@@ -135,7 +136,7 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 	if (px->role < PAXOS_PREPARING ||
 	    ballot_compare(m->ballot, px->ballot) != 0)
 		return;
-	/* P10: the sender has applied more than we have */
+	/* P10: ignore the promise of a peer that has applied more than we */
 	if (m->slot > px->state.slot && !PLANTED(NEW_PROMISES_ONLY))
 		return;
 	bool is_wanted = !px->is_undecided && is_for_our_state(px, report);
@@ -353,6 +354,7 @@ proposer_advance(struct step *step)
 	const struct accepted *unfinished = proposer_unfinished(px);
 	if (unfinished != NULL) {
 		/* P4: the same value, byte for byte */
+		ensure(unfinished->slot == px->state.slot + 1);
 		struct hash hash = unfinished->hash;
 		proposer_propose(step, &hash, unfinished->value);
 	}

@@ -4,6 +4,7 @@
  */
 #include "record/changeset.h"
 
+#include "base/check.h"
 #include "base/mix.h"
 
 #include <string.h>
@@ -38,6 +39,7 @@ find(struct likes *table, size_t cap, const struct name_change *change)
 {
 	uint64_t hash = mix_bytes(mix_bytes(0, change->removed), change->added);
 
+	require((cap & (cap - 1)) == 0 && cap >= PROBES_MAX);
 	for (size_t i = 0; i < PROBES_MAX; i++) {
 		size_t at = (hash + i) & (cap - 1);
 		if (table[at].first == NULL)
@@ -90,6 +92,8 @@ part_group(struct arena *arena, struct name_change *changes, size_t n)
 		change->removed = likes->first->removed;
 		change->added = likes->first->added;
 	}
+	/* each change has got a place of its own */
+	ensure(alone == n - n_grouped && end == n);
 	if (n > 0)
 		memcpy(changes, sorted, n * sizeof *sorted);
 }

@@ -43,6 +43,7 @@ builder_left(const struct builder *b)
 static void
 builder_open(struct builder *b, const struct rrset *like, uint32_t ttl)
 {
+	require(ttl <= TTL_MAX); /* the highest bit means "inherited" */
 	ensure(builder_left(b) >= RRSET_HEAD_LEN);
 	b->head = b->pos;
 	b->count = 0;
@@ -55,6 +56,7 @@ builder_open(struct builder *b, const struct rrset *like, uint32_t ttl)
 static void
 builder_add(struct builder *b, struct blob rdata)
 {
+	require(b->head != NULL && rdata.len <= UINT16_MAX);
 	ensure(builder_left(b) >= RDATA_HEAD_LEN + rdata.len);
 	put_u16(b->pos, (uint16_t)rdata.len);
 	if (rdata.len > 0)
@@ -158,6 +160,7 @@ build_rrset(struct builder *b, const struct item **items)
 			latest = record;
 		*items = (*items)->next;
 	}
+	ensure(kept.count > 0);
 	/* RFC 2181 8: a TTL with the highest bit set is 0. */
 	builder_open(b, &(struct rrset){ .type = type },
 	    latest->ttl <= TTL_MAX ? latest->ttl : 0);
@@ -322,6 +325,8 @@ patch_rrset(struct builder *b, const struct rrset *before,
 	bool some_stay = before->count > removed->count;
 	uint32_t ttl = some_stay ? before->ttl : added->ttl;
 
+	require(rrset_place(removed) == rrset_place(before) &&
+	    rrset_place(added) == rrset_place(before));
 	if (removed->count > before->count ||
 	    (removed->count > 0 && removed->ttl != before->ttl) ||
 	    (added->count > 0 && added->ttl != ttl))
@@ -389,6 +394,8 @@ diff_records(struct builder *removed, struct builder *added,
 	struct cursor old = cursor_make(before->rdatas);
 	struct cursor new = cursor_make(after->rdatas);
 
+	/* RFC 2181 5.2: an RRset has one TTL; a new one changes all records */
+	require(before->type == after->type && before->ttl == after->ttl);
 	builder_open(removed, before, before->ttl);
 	builder_open(added, after, after->ttl);
 	while (old.has || new.has) {
