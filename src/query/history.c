@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+enum { RECORD_FRONT_LEN = 10 }; /* in a message: owner, type, class, TTL */
+
 /* An event that the reader may see. */
 struct item {
 	struct item *next;
@@ -189,7 +191,9 @@ make_rrset(struct arena *arena, const struct blob *txts, size_t n)
 	size_t first = n;
 
 	while (first > 0 &&
-	    len + RDATA_HEAD_LEN + txts[first - 1].len <= HISTORY_LEN_MAX)
+	    len + RDATA_HEAD_LEN + txts[first - 1].len +
+		    (n - first) * RECORD_FRONT_LEN <=
+		HISTORY_LEN_MAX)
 		len += RDATA_HEAD_LEN + txts[--first].len;
 	if (first == n)
 		return (struct blob){ .data = NULL };

@@ -23,7 +23,7 @@ enum {
 	/* An answer has only the newest events that leave the holder
 	 * unchanged. */
 	HISTORY_MINOR_MAX = 100,
-	HISTORY_LEN_MAX = 60000, /* bytes of rdata: one message has room */
+	HISTORY_LEN_MAX = 64000, /* bytes of records: one message has room */
 };
 
 struct history_source {

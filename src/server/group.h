@@ -66,8 +66,8 @@ void group_set_members(struct group *group,
 /*
  * Fetch the events that the past lacks from any other registrar, and add them.
  * Waits, so only the thread that follows the past calls it.
- * @return OK; ERR_NOT_FOUND: there are no others, or none keeps a past; others:
- * try again. With reason.
+ * @return OK; ERR_NOT_FOUND: there are no others; ERR_STALE: all say that they
+ * lack these events; ERR_TIMED_OUT: one may have them, try again. With reason.
  */
 MUST_CHECK enum status group_fetch_past(struct group *group, struct past *past,
     struct reason *reason);

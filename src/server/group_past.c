@@ -95,6 +95,7 @@ struct fetching {
 	struct past_span span; /* that it will cover */
 	enum status status;
 	struct reason reason;
+	bool is_lacking; /* the other registrar says that it lacks them, too */
 	sem_t is_done;
 };
 
@@ -157,6 +158,7 @@ take_end(struct fetching *fetching, struct blob body)
 
 	enum status status = pull_end_read(&end, body);
 	if (status != OK || end.status != OK) {
+		fetching->is_lacking = status == OK && end.status == ERR_BUSY;
 		fetching->reason = end.reason;
 		return status != OK ? status : end.status;
 	}
@@ -214,6 +216,8 @@ enum status
 group_fetch_past(struct group *group, struct past *past, struct reason *reason)
 {
 	enum status status = ERR_NOT_FOUND;
+	bool is_asked = false;
+	bool may_have = false;
 
 	reason_set(reason, "there is no other registrar");
 	if (group == NULL)
@@ -229,13 +233,15 @@ group_fetch_past(struct group *group, struct past *past, struct reason *reason)
 		    row->record.state == REGISTRAR_INVITED)
 			continue;
 		status = fetch_from(group, row->record.id, &fetching);
-		if (status == ERR_NOT_FOUND)
-			status = ERR_BUSY; /* not connected yet */
+		is_asked = true;
+		may_have = may_have || !fetching.is_lacking;
 		if (status != OK)
 			reason_set(reason, "registrar %s: %s", row->name,
 			    fetching.reason.text[0] != '\0' ?
 				fetching.reason.text :
 				status_text(status));
 	}
-	return status;
+	if (status == OK || !is_asked)
+		return status;
+	return may_have ? ERR_TIMED_OUT : ERR_STALE;
 }

@@ -15,8 +15,9 @@
 enum {
 	NICE = 10,
 	GATHER_MS = 10,  /* between two rounds while changes are made */
-	RETRY_S = 5,     /* after a failure */
-	FETCHES_MAX = 6, /* then give up on the older events */
+	RETRY_MS = 5000, /* after failures the pause doubles up to this */
+	FETCHES_MAX =
+	    12, /* times that all lack the past; then it begins later */
 	SLOTS_AT_ONCE = 1000,
 	BYTES_AT_ONCE = 16 * 1024 * 1024, /* of changesets; one may be longer */
 };
@@ -122,9 +123,10 @@ fetch(struct past_thread *thread, struct reason *reason)
 	const struct past_thread_env *env = &thread->env;
 	enum status status = group_fetch_past(env->group, env->past, reason);
 
-	if (status == OK) {
+	/* half a history is worse than none: wait for a silent registrar */
+	if (status == OK || status == ERR_TIMED_OUT) {
 		thread->n_failed = 0;
-		return OK;
+		return status;
 	}
 	if (status != ERR_NOT_FOUND && ++thread->n_failed < FETCHES_MAX)
 		return status;
@@ -141,6 +143,7 @@ static void *
 past_main(void *arg)
 {
 	struct past_thread *thread = arg;
+	unsigned pause_ms = GATHER_MS;
 	uint64_t applied;
 
 	/* On Linux this sets the priority of the calling thread alone. */
@@ -151,11 +154,13 @@ past_main(void *arg)
 		enum status status = add_slots(thread, applied, &reason);
 		if (status == ERR_NOT_FOUND)
 			status = fetch(thread, &reason);
-		if (status != OK && status != ERR_BUSY)
+		bool is_good = status == OK || status == ERR_BUSY;
+		pause_ms = is_good          ? GATHER_MS :
+		    pause_ms < RETRY_MS / 2 ? 2 * pause_ms :
+					      RETRY_MS;
+		if (pause_ms == RETRY_MS)
 			log_reason(LOG_PAST_LATE, reason.text);
-		(void)worker_pause(&thread->worker,
-		    status == OK || status == ERR_BUSY ? GATHER_MS :
-							 RETRY_S * 1000);
+		(void)worker_pause(&thread->worker, pause_ms);
 	}
 	return NULL;
 }

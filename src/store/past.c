@@ -530,7 +530,9 @@ past_after(struct past *past, uint64_t slot, past_take_fn *take, void *arg)
 
 	if (!is_open(past))
 		return ERR_BUSY;
-	return explain(past, read_slots(past, slot + 1, UINT64_MAX, take, arg),
+	/* a later slot may be there in part */
+	return explain(past,
+	    read_slots(past, slot + 1, past_span(past).last, take, arg),
 	    "read events", &unused);
 }
 

@@ -136,6 +136,20 @@ read__number__its_slots_in_order(void **state)
 	assert_string_equal(after(f, 3), "4.0 900.0 ");
 }
 
+/* A follower asks for the slots after the last one that it has seen. If it saw
+ * half of a slot, it would miss the rest. */
+static void
+after__slot_in_part__not_read(void **state)
+{
+	struct fixture *f = *state;
+	const struct past_span span = { 1, 899 };
+	struct reason reason;
+
+	add_some(f);
+	assert_int_equal(past_add(f->past, NULL, 0, &span, &reason), OK);
+	assert_string_equal(after(f, 3), "4.0 ");
+}
+
 static void
 open__again__nothing_lost(void **state)
 {
@@ -181,6 +195,7 @@ main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(read__number__its_slots_in_order),
+		TEST(after__slot_in_part__not_read),
 		TEST(open__again__nothing_lost),
 		TEST(open__damaged__begins_anew),
 	};
