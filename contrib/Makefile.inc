@@ -2,7 +2,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
 	contrib/real-blocks contrib/real-locations \
 	contrib/e164d.lua \
-	contrib/notify/e164-notify contrib/notify/e164-notify.service \
+	contrib/notify/e164-notify.service.in \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \
 	contrib/secondaries/knot.conf contrib/secondaries/named.conf \
 	contrib/secondaries/nsd.conf contrib/secondaries/pdns-zone \
@@ -12,7 +12,9 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 unitdir = $(prefix)/lib/systemd/system
 sysusersdir = $(prefix)/lib/sysusers.d
 tmpfilesdir = $(prefix)/lib/tmpfiles.d
-UNITS = contrib/e164d.service contrib/e164-web.service
+UNITS = contrib/e164d.service contrib/e164-web.service \
+	contrib/notify/e164-notify.service
+dist_bin_SCRIPTS = contrib/notify/e164-notify
 nodist_unit_DATA = $(UNITS)
 CLEANFILES += $(UNITS)
 EXTRA_DIST += contrib/e164d.service.in contrib/e164-web.service.in contrib/e164d.sysusers \
@@ -21,6 +23,8 @@ dist_doc_DATA = contrib/e164d.yaml
 contrib/e164d.service: contrib/e164d.service.in Makefile
 	$(place)
 contrib/e164-web.service: contrib/e164-web.service.in Makefile
+	$(place)
+contrib/notify/e164-notify.service: contrib/notify/e164-notify.service.in Makefile
 	$(place)
 place = $(AM_V_GEN)$(MKDIR_P) $(@D) && sed -e 's|@sbindir[@]|$(sbindir)|g' \
 	-e 's|@bindir[@]|$(bindir)|g' $(srcdir)/$@.in >$@.new && mv $@.new $@

@@ -1,9 +1,12 @@
 /*
- * Looks up whois data and carriers. A thief who takes a number over changes its
- * contact first, so this also finds the contacts that the event's slot removed.
+ * Finds the contacts that a number had at the slot of an event. The follower
+ * may be late, and a thief changes the contact. So the present contacts are not
+ * enough: the first change of a contact after the slot tells whether it was
+ * there. The number's history names the slots that can have such changes.
  */
 #include "cmd/contacts.h"
 
+#include "cmd/history.h"
 #include "cmd/past_line.h"
 #include "control/changes_format.h"
 #include "dns/rdata.h"
@@ -15,36 +18,36 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LIST_CAP = 2048 }; /* bytes of a list of contacts, with NUL */
-
-struct contacts {
-	struct owner whois;
-	uint64_t slot;
-	char user[LIST_CAP];
-	char carrier[LIST_CAP];
-	char carrier_name[LIST_CAP];
+enum {
+	LIST_CAP = 2048,  /* bytes of a list of values, with NUL */
+	FIELD_CAP = 256,  /* bytes of a field of an event */
+	VALUES_MAX = 256, /* that are remembered */
+	SLOTS_MAX = 128,  /* later ones that are read */
 };
 
-/* Append a value, unless it is there or there is no room. */
-static void
-add_value(char list[LIST_CAP], struct blob value)
-{
-	size_t len = strlen(list);
+/* Values of an attribute. The first mention of a value decides. */
+struct values {
+	struct blob known[VALUES_MAX];
+	size_t n_known;
+	char list[LIST_CAP]; /* those that count, with ", " between */
+};
 
-	if (len + 2 + value.len >= LIST_CAP ||
-	    memmem(list, len, value.data, value.len) != NULL)
-		return;
-	if (len > 0) {
-		memcpy(list + len, ", ", 2);
-		len += 2;
-	}
-	memcpy(list + len, value.data, value.len);
-	list[len + value.len] = '\0';
-}
+struct search {
+	const struct tool *tool;
+	struct reason *reason;
+	struct arena arena;
+	struct subject subject;
+	struct owner whois;
+	struct blob found;         /* records of the last look_up */
+	uint64_t slots[SLOTS_MAX]; /* that of the event, then later ones */
+	size_t n_slots;
+	struct values contacts;
+};
 
-/* Append the values of an attribute among records. */
+/* Note the values of an attribute. @param records must outlive `values`. */
 static void
-add_attributes(char list[LIST_CAP], struct blob records, enum attribute_id id)
+note_values(struct values *values, struct blob records, enum attribute_id id,
+    bool counts)
 {
 	struct rrset rrset;
 	struct blob rdata;
@@ -52,124 +55,186 @@ add_attributes(char list[LIST_CAP], struct blob records, enum attribute_id id)
 
 	if (!rrset_find(records, TYPE_TXT, &rrset))
 		return;
-	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (attribute_is(rdata, id, &value))
-			add_value(list, value);
+	while (rrset_next_rdata(&rrset.rdatas, &rdata) &&
+	    values->n_known < VALUES_MAX) {
+		size_t len = strlen(values->list);
+		bool is_new = attribute_is(rdata, id, &value);
+		for (size_t i = 0; i < values->n_known && is_new; i++)
+			is_new = !blob_equal(values->known[i], value);
+		if (!is_new)
+			continue;
+		values->known[values->n_known++] = value;
+		if (counts && len + 2 + value.len < LIST_CAP)
+			snprintf(values->list + len, LIST_CAP - len, "%s%.*s",
+			    len > 0 ? ", " : "", (int)value.len,
+			    (const char *)value.data);
 	}
+}
+
+static struct blob
+keep(struct search *search, struct blob bytes)
+{
+	if (bytes.len > 0)
+		bytes.data = arena_copy(&search->arena, bytes.data, bytes.len);
+	return bytes;
 }
 
 static enum status
 on_node(void *arg, struct blob owner, const struct node *node)
 {
-	struct contacts *contacts = arg;
+	struct search *search = arg;
 
-	if (owner_compare(owner, owner_blob(&contacts->whois)) == 0) {
-		add_attributes(contacts->user, node->rrsets, ATTRIBUTE_CONTACT);
-		return OK;
-	}
-	add_attributes(contacts->carrier, node->rrsets, ATTRIBUTE_CONTACT);
-	add_attributes(contacts->carrier_name, node->rrsets, ATTRIBUTE_NAME);
+	(void)owner;
+	search->found = keep(search, node->rrsets);
 	return OK;
 }
 
-/* Take the contacts that a request of the event's slot has removed. */
+/* Read the present records of a name into search->found. */
+static enum status
+look_up(struct search *search, const char *name)
+{
+	const struct client_sink sink = { .arg = search, .node = on_node };
+	struct message *call = message_create();
+
+	search->found = (struct blob){ .data = NULL };
+	message_set_text(call, "verb", "get");
+	message_append_text(call, "names", name);
+	enum status status = tool_stream(search->tool, call, &sink,
+	    search->reason);
+	message_destroy(call);
+	return status;
+}
+
+/* --- the user */
+
+/* Note a later slot that may have changed the contacts. */
+static void
+on_event(void *arg, struct blob txt)
+{
+	struct search *search = arg;
+	uint64_t slot = past_line_slot(txt);
+	char text[FIELD_CAP];
+
+	if (slot <= search->slots[search->n_slots - 1] ||
+	    search->n_slots == SLOTS_MAX)
+		return;
+	if (past_line_changes_holder(txt) ||
+	    strstr(past_line_field(text, sizeof text, txt, "what"),
+		"contact") != NULL)
+		search->slots[search->n_slots++] = slot;
+}
+
 static enum status
 on_changes(void *arg, struct blob payload)
 {
-	struct contacts *contacts = arg;
+	struct search *search = arg;
 	struct reader r = reader_make(payload.data, payload.len);
 	struct request_changes changes;
 	struct changes_name name;
 
 	enum status status = changes_parse(&r, &changes);
-	if (status == OK && changes.slot > contacts->slot)
-		return ERR_CLOSED; /* enough */
 	while (status == OK && (status = changes_next(&r, &name)) == OK) {
-		if (owner_compare(name.owner, owner_blob(&contacts->whois)) ==
-		    0)
-			add_attributes(contacts->user, name.removed,
-			    ATTRIBUTE_CONTACT);
+		if (!blob_equal(name.owner, owner_blob(&search->whois)))
+			continue;
+		note_values(&search->contacts, keep(search, name.removed),
+		    ATTRIBUTE_CONTACT, true);
+		note_values(&search->contacts, keep(search, name.added),
+		    ATTRIBUTE_CONTACT, changes.slot == search->slots[0]);
 	}
 	return status == ERR_NOT_FOUND ? OK : status;
 }
 
-/* Read the records as they are now. */
-static void
-look_up(const struct tool *tool, struct contacts *contacts, const char *ocn)
+static enum status
+read_slot(struct search *search, uint64_t slot)
 {
-	const struct client_sink sink = { .arg = contacts, .node = on_node };
-	char name[NAME_TEXT_MAX];
+	const struct client_sink sink = { .arg = search, .data = on_changes };
+	char digits[TN_DIGITS_MAX + 1];
 	struct message *call = message_create();
-	struct reason reason;
+
+	(void)tn_digits(digits, search->subject.tn);
+	message_set_text(call, "verb", "changes");
+	message_set_text(call, "number", digits);
+	message_set_number(call, "slot", slot - 1);
+	message_set_number(call, "last", slot);
+	enum status status = tool_stream(search->tool, call, &sink,
+	    search->reason);
+	message_destroy(call);
+	return status == ERR_NOT_FOUND ? OK : status; /* not kept any more */
+}
+
+/* The present records are read first, so that the history explains them. */
+static enum status
+add_user(struct search *search, struct message *event)
+{
+	char name[NAME_TEXT_MAX];
 	struct dname apex;
 	uint32_t serial;
 
-	message_set_text(call, "verb", "get");
-	if (tool_zone(tool, &apex, &serial, &reason) == OK) {
-		message_append_text(call, "names",
-		    owner_format(name, sizeof name,
-			owner_blob(&contacts->whois), &apex));
-		if (ocn[0] != '\0') {
-			snprintf(name, sizeof name, "%.4s._ocn", ocn);
-			message_append_text(call, "names", name);
-		}
-		/* an event without contacts is better than none */
-		(void)!tool_stream(tool, call, &sink, &reason);
-	}
-	message_destroy(call);
+	search->whois = subject_owner(search->subject, "", "w");
+	enum status status = tool_zone(search->tool, &apex, &serial,
+	    search->reason);
+	if (status == OK)
+		status = look_up(search,
+		    owner_format(name, sizeof name, owner_blob(&search->whois),
+			&apex));
+	if (status == OK)
+		status = history_fetch(search->tool, search->subject, on_event,
+		    search, search->reason);
+	for (size_t i = 0; i < search->n_slots && status == OK; i++)
+		status = read_slot(search, search->slots[i]);
+	note_values(&search->contacts, search->found, ATTRIBUTE_CONTACT, true);
+	if (status == OK && search->contacts.list[0] != '\0')
+		message_set_text(event, "contact", search->contacts.list);
+	return status;
 }
 
-static void
-look_back(const struct tool *tool, struct contacts *contacts,
-    struct subject subject)
-{
-	const struct client_sink sink = { .arg = contacts, .data = on_changes };
-	char digits[TN_DIGITS_MAX + 1];
-	struct message *call = message_create();
-	struct reason reason;
+/* --- carriers */
 
-	(void)tn_digits(digits, subject.tn);
-	message_set_text(call, "verb", "changes");
-	message_set_text(call, "number", digits);
-	message_set_number(call, "slot", contacts->slot - 1);
-	message_set_number(call, "last", contacts->slot);
-	(void)!tool_stream(tool, call, &sink, &reason);
-	message_destroy(call);
+/* Add an attribute of a carrier as the member `key`. @param ocn NULL: none. */
+static enum status
+add_carrier(struct search *search, struct message *event, const char *key,
+    const char *ocn, enum attribute_id id)
+{
+	struct values values = { .n_known = 0 };
+	char name[sizeof "1510._ocn"];
+
+	if (ocn == NULL)
+		return OK;
+	snprintf(name, sizeof name, "%.4s._ocn", ocn);
+	enum status status = look_up(search, name);
+	note_values(&values, search->found, id, true);
+	if (values.list[0] != '\0')
+		message_set_text(event, key, values.list);
+	return status;
 }
 
-static void
-set(struct message *event, const char *key, const char *value)
+enum status
+contacts_add(const struct tool *tool, struct message *event, uint64_t slot,
+    struct reason *reason)
 {
-	if (value[0] != '\0')
-		message_set_text(event, key, value);
-}
+	struct search search = {
+		.tool = tool, .reason = reason, .slots = { slot }, .n_slots = 1
+	};
+	const char *number = message_text(event, "number");
+	const char *ocn = message_text(event, "from");
 
-void
-contacts_add(const struct tool *tool, struct message *event, struct blob txt)
-{
-	struct contacts *contacts = calloc(1, sizeof *contacts);
-	struct subject subject;
-	struct reason unused;
-	char text[64];
-	char ocn[64];
-
-	past_line_field(text, sizeof text, txt, "number");
-	past_line_field(ocn, sizeof ocn, txt, "from");
-	if (ocn[0] == '\0')
-		past_line_field(ocn, sizeof ocn, txt, "by");
-	if (!ocn_is_valid(blob_of_text(ocn)))
-		ocn[0] = '\0';
-	if (contacts != NULL &&
-	    subject_parse(&subject, text, strlen(text), &unused) == OK) {
-		contacts->whois = subject_owner(subject, "", "w");
-		past_line_field(text, sizeof text, txt, "slot");
-		contacts->slot = strtoull(text, NULL, 10);
-		look_up(tool, contacts, ocn);
-		if (contacts->slot > 0)
-			look_back(tool, contacts, subject);
-		set(event, "contact", contacts->user);
-		set(event, "carrier", contacts->carrier_name);
-		set(event, "carrier_contact", contacts->carrier);
-	}
-	free(contacts);
+	if (number == NULL ||
+	    subject_parse(&search.subject, number, strlen(number), reason) !=
+		OK)
+		return OK;
+	if (ocn == NULL)
+		ocn = message_text(event, "holder");
+	arena_init(&search.arena);
+	enum status status = add_user(&search, event);
+	if (status == OK)
+		status = add_carrier(&search, event, "carrier", ocn,
+		    ATTRIBUTE_NAME);
+	if (status == OK)
+		status = add_carrier(&search, event, "carrier_contact", ocn,
+		    ATTRIBUTE_CONTACT);
+	if (status == OK)
+		status = add_carrier(&search, event, "new_carrier",
+		    message_text(event, "to"), ATTRIBUTE_NAME);
+	arena_fini(&search.arena);
+	return status;
 }

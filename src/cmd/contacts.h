@@ -13,15 +13,16 @@
 /*
  * Add what the registry knows:
  *
- *	contact          of the user: the contact= of the number's whois data,
- *	                 and those that this very slot has removed
+ *	contact          of the user: the contact= of the number's whois data
+ *	                 at that slot, after those that the slot removed
  *	carrier          name of the carrier that had the number before
  *	carrier_contact  of that carrier
+ *	new_carrier      name of the carrier that got the number
  *
  * Several contacts are separated by ", ". Members without a value are left out.
- * @param txt the event.
+ * @return as tool_stream.
  */
-void contacts_add(const struct tool *tool, struct message *event,
-    struct blob txt);
+MUST_CHECK enum status contacts_add(const struct tool *tool,
+    struct message *event, uint64_t slot, struct reason *reason);
 
 #endif

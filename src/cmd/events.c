@@ -25,6 +25,7 @@
 enum {
 	PIECE = 10000,    /* events fetched at once; one slot may have more */
 	PAUSE_S = 1,      /* between two looks for new events */
+	WAITS_MAX = 30,   /* such pauses, without --follow */
 	PAUSE_MAX_S = 60, /* while the registrar does not answer */
 };
 
@@ -33,7 +34,7 @@ struct piece {
 	struct blob *txts;
 	size_t n;
 	size_t cap;
-	uint64_t slot; /* of the last one */
+	uint64_t slot; /* it has all events up to this one */
 	bool is_full;  /* there may be more */
 };
 
@@ -43,6 +44,7 @@ struct events_job {
 	bool is_open;
 	uint64_t since_slot;
 	char since_time[TIME_TEXT]; /* as events have it; "": none */
+	bool is_since_now;
 	bool is_following;
 	struct follower follower;
 	struct piece piece;
@@ -55,10 +57,7 @@ struct events_job {
 static bool
 keep(struct piece *piece, struct blob txt)
 {
-	char text[32];
-	uint64_t slot = strtoull(past_line_field(text, sizeof text, txt,
-				     "slot"),
-	    NULL, 10);
+	uint64_t slot = past_line_slot(txt);
 
 	if (piece->n >= PIECE && slot != piece->slot) {
 		piece->is_full = true;
@@ -103,6 +102,7 @@ fetch_here(struct events_job *job, uint64_t slot, struct reason *reason)
 
 	message_set_text(call, "verb", "events");
 	message_set_number(call, "slot", slot);
+	message_set_flag(call, "holder", job->follower.command != NULL);
 	enum status status = tool_stream(job->tool, call, &sink, reason);
 	message_destroy(call);
 	return job->piece.is_full ? OK : status;
@@ -144,9 +144,17 @@ fetch_there(struct events_job *job, uint64_t slot, struct reason *reason)
 		status = remote_fetch(&job->remote, &name, &serial, take_record,
 		    &job->piece, reply, reason);
 	if (status == OK && reply->rcode != RCODE_NOERROR) {
-		status = ERR_REFUSED;
+		status = reply->rcode == RCODE_SERVFAIL ? ERR_BUSY :
+							  ERR_REFUSED;
 		reason_set(reason, "%s answers %s", job->remote.text,
 		    rcode_mnemonic(reply->rcode));
+	}
+	/* Go on from the registrar's slot. Otherwise it would read the events
+	 * of all other carriers again each time. */
+	if (status == OK && !job->piece.is_full) {
+		uint32_t ahead = reply->serial - (uint32_t)job->piece.slot;
+		if (ahead <= INT32_MAX)
+			job->piece.slot += ahead;
 	}
 	free(reply);
 	return status;
@@ -158,6 +166,7 @@ fetch(struct events_job *job, uint64_t slot, struct reason *reason)
 {
 	arena_reset(&job->piece.arena);
 	job->piece.n = 0;
+	job->piece.slot = slot;
 	job->piece.is_full = false;
 	return job->tool->server == NULL ? fetch_here(job, slot, reason) :
 					   fetch_there(job, slot, reason);
@@ -174,12 +183,25 @@ is_wanted(const struct events_job *job, struct blob txt)
 		   job->since_time) >= 0;
 }
 
-/* Whether the registrar may answer later. */
-static bool
-is_passing(enum status status)
+/* Find the last slot that the registrar has applied. */
+static enum status
+find_present(const struct tool *tool, uint64_t *slot, struct reason *reason)
 {
-	return status == ERR_NOT_RUNNING || status == ERR_CLOSED ||
-	    status == ERR_TIMED_OUT || status == ERR_BUSY;
+	struct message *reply = NULL;
+	struct remote remote;
+	enum status status;
+
+	if (tool->server != NULL) {
+		status = remote_open(&remote, tool, reason);
+		*slot = remote.slot;
+		remote_close(&remote);
+		return status;
+	}
+	status = tool_ask(tool, "status", &reply, reason);
+	if (status == OK && !message_number(reply, "slot_applied", slot))
+		status = ERR_MALFORMED;
+	message_destroy(reply);
+	return status;
 }
 
 static int
@@ -187,11 +209,21 @@ run(struct events_job *job)
 {
 	uint64_t slot = follower_begins_after(&job->follower, job->since_slot);
 	unsigned pause_s = PAUSE_S;
+	unsigned n_waits = 0;
 
+	if (job->is_since_now && !job->follower.has_place) {
+		struct reason reason = { "" };
+		enum status status = find_present(job->tool, &slot, &reason);
+		if (status != OK)
+			return tool_fail(status, &reason);
+		if (!follower_skip(&job->follower, slot))
+			return EXIT_REFUSED;
+	}
 	for (;;) {
 		struct reason reason = { "" };
 		enum status status = fetch(job, slot, &reason);
-		if (status != OK && (!job->is_following || !is_passing(status)))
+		if (status != OK &&
+		    (!job->is_following || !follower_is_passing(status)))
 			return tool_fail(status, &reason);
 		if (status != OK && pause_s == PAUSE_S)
 			(void)tool_fail(status, &reason); /* once */
@@ -200,12 +232,17 @@ run(struct events_job *job)
 			    !follower_take(&job->follower, job->piece.txts[i]))
 				return EXIT_REFUSED;
 		}
-		if (status == OK && job->piece.n > 0)
+		if (status == OK)
 			slot = job->piece.slot;
 		if (job->piece.is_full && status == OK)
 			continue;
-		if (!job->is_following)
+		/* the events of the newest slots come a moment later */
+		if (!job->is_following && slot >= job->remote.slot)
 			return EXIT_DONE;
+		if (!job->is_following && ++n_waits > WAITS_MAX)
+			return tool_fail(ERR_BUSY,
+			    &(struct reason){ "this registrar does not have "
+					      "all events yet" });
 		sleep(pause_s);
 		pause_s = status == OK        ? PAUSE_S :
 		    pause_s < PAUSE_MAX_S / 2 ? 2 * pause_s :
@@ -241,10 +278,12 @@ parse(struct events_job *job)
 			job->follower.command = optarg;
 		if (opt == 'p')
 			job->follower.place = optarg;
-		if (opt == 's' &&
+		if (opt == 's')
+			job->is_since_now = strcmp(optarg, "now") == 0;
+		if (opt == 's' && !job->is_since_now &&
 		    !tool_since(optarg, &job->since_slot, &time_ms))
 			return tool_usage(tool,
-			    "--since: expected a slot, or a time such as "
+			    "--since: expected a slot, now, or a time such as "
 			    "2026-11-01T00:00Z, found '%.40s'",
 			    optarg);
 	}

@@ -6,11 +6,14 @@
 #include "sys/clock.h"
 #include "sys/file.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -21,6 +24,29 @@ enum {
 	PATH_CAP = 1024,
 };
 
+/* Wait until no other follower uses the place. Commands inherit the lock, so
+ * the command of a killed follower ends before the next one starts. */
+static bool
+lock_place(const char *place)
+{
+	char path[PATH_CAP];
+
+	snprintf(path, sizeof path, "%s.lock", place);
+	int fd = open(path, O_RDWR | O_CREAT, 0600); /* open until the exit */
+	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) == 0)
+		return true;
+	if (errno == EWOULDBLOCK) {
+		fprintf(stderr,
+		    "e164ctl: waiting for %s: another follower has it, or its "
+		    "command\n",
+		    path);
+		if (flock(fd, LOCK_EX) == 0)
+			return true;
+	}
+	fprintf(stderr, "e164ctl: %s: %s\n", path, strerror(errno));
+	return false;
+}
+
 bool
 follower_open(struct follower *follower)
 {
@@ -30,6 +56,8 @@ follower_open(struct follower *follower)
 
 	if (follower->place == NULL)
 		return true;
+	if (!lock_place(follower->place))
+		return false;
 	/* a command that does not read its input is no error */
 	signal(SIGPIPE, SIG_IGN);
 	enum status status = file_load(follower->place, text, sizeof text - 1,
@@ -83,7 +111,8 @@ set_aside(const struct follower *follower, const char *line)
 
 	snprintf(path, sizeof path, "%s.failed", follower->place);
 	FILE *file = fopen(path, "a");
-	bool is_good = file != NULL && fprintf(file, "%s\n", line) > 0;
+	bool is_good = file != NULL && fprintf(file, "%s\n", line) > 0 &&
+	    fflush(file) == 0 && fsync(fileno(file)) == 0;
 	if (file != NULL)
 		is_good = fclose(file) == 0 && is_good;
 	fprintf(stderr, "e164ctl: the command has failed for an hour: %s %s\n",
@@ -125,13 +154,46 @@ save_place(struct follower *follower, const char *id)
 }
 
 bool
+follower_skip(struct follower *follower, uint64_t slot)
+{
+	char id[ID_CAP];
+
+	snprintf(id, sizeof id, "%" PRIu64 "-0", slot + 1);
+	return follower->place == NULL || save_place(follower, id);
+}
+
+/* Add the contacts to an event. Without them its user would hear nothing, so
+ * wait for a registrar that restarts. */
+static bool
+add_contacts(const struct follower *follower, struct message *event)
+{
+	struct reason reason = { "" };
+
+	for (unsigned n = 0;; n++) {
+		enum status status = contacts_add(follower->tool, event,
+		    follower->slot, &reason);
+		if (status == OK)
+			return true;
+		if (n == 0 || !follower_is_passing(status))
+			(void)tool_fail(status, &reason);
+		if (!follower_is_passing(status))
+			return false;
+		sleep(1);
+	}
+}
+
+bool
+follower_is_passing(enum status status)
+{
+	return status == ERR_NOT_RUNNING || status == ERR_CLOSED ||
+	    status == ERR_TIMED_OUT || status == ERR_BUSY;
+}
+
+bool
 follower_take(struct follower *follower, struct blob txt)
 {
 	char id[ID_CAP];
-	char text[ID_CAP];
-	uint64_t slot = strtoull(past_line_field(text, sizeof text, txt,
-				     "slot"),
-	    NULL, 10);
+	uint64_t slot = past_line_slot(txt);
 
 	follower->k = slot == follower->slot ? follower->k + 1 : 1;
 	follower->slot = slot;
@@ -148,10 +210,11 @@ follower_take(struct follower *follower, struct blob txt)
 	past_line_fill(message, txt);
 	size_t len = 0;
 	message_set_text(message, "id", id);
-	if (follower->tool->server == NULL)
-		contacts_add(follower->tool, message, txt);
+	bool is_good = follower->tool->server != NULL ||
+	    add_contacts(follower, message);
 	char *line = message_encode(message, &len);
-	bool is_good = run_command(follower, line) && save_place(follower, id);
+	is_good = is_good && run_command(follower, line) &&
+	    save_place(follower, id);
 	free(line);
 	message_destroy(message);
 	follower->done_slot = slot;

@@ -29,12 +29,19 @@ struct follower {
 	bool has_place; /* the file exists */
 };
 
-/* Read the file. @return false after printing an error. */
+/* Lock and read the file. @return false after printing an error. */
 bool follower_open(struct follower *follower);
 
 /* The slot after which events are needed.
  * @param since is returned if there is no file yet. */
 uint64_t follower_begins_after(const struct follower *follower, uint64_t since);
+
+/* Write a place behind all events of a slot. @return false after printing an
+ * error. */
+bool follower_skip(struct follower *follower, uint64_t slot);
+
+/* Whether a registrar that failed in this way may answer later. */
+bool follower_is_passing(enum status status);
 
 /* Process an event, unless that was done before. All events of its slot must
  * come, in order. @return false after printing an error: stop. */

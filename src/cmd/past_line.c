@@ -42,6 +42,25 @@ past_line_field(char *out, size_t cap, struct blob txt, const char *wanted)
 	return out;
 }
 
+uint64_t
+past_line_slot(struct blob txt)
+{
+	char text[STRING_CAP];
+
+	return strtoull(past_line_field(text, sizeof text, txt, "slot"), NULL,
+	    10);
+}
+
+bool
+past_line_changes_holder(struct blob txt)
+{
+	char kind[STRING_CAP];
+
+	past_line_field(kind, sizeof kind, txt, "event");
+	return strcmp(kind, "allocated") == 0 || strcmp(kind, "ported") == 0 ||
+	    strcmp(kind, "released") == 0;
+}
+
 void
 past_line_fill(struct message *message, struct blob txt)
 {

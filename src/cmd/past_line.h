@@ -16,6 +16,12 @@
  * @return out. */
 char *past_line_field(char *out, size_t cap, struct blob txt, const char *name);
 
+/* The slot of an event. */
+uint64_t past_line_slot(struct blob txt);
+
+/* Whether the event is allocated, ported or released. */
+bool past_line_changes_holder(struct blob txt);
+
 /* Print an event on one line, for people, or as a JSON object whose members are
  * all texts. */
 void past_line_print(struct blob txt, bool is_json);

@@ -182,6 +182,7 @@ finish(const struct remote *remote, struct remote_message *m,
 		EDNS_UDP_SIZE >> 8, EDNS_UDP_SIZE & 0xff };
 
 	reply->signed_s = clock_wall_ms() / 1000;
+	reply->serial = 0;
 	reply->id = get_u16(m->bytes);
 	write_bytes(&m->w, opt, sizeof opt);
 	write_u16(&m->w, m->pin.len > 0 ? (uint16_t)(4 + m->pin.len) : 0);
@@ -282,6 +283,9 @@ on_record(struct transfer *transfer, const struct message_rr *rr)
 
 	transfer->n_records++;
 	if (rr->type == TYPE_SOA) {
+		if (rr->rdlen >= SOA_TAIL_LEN)
+			transfer->reply->serial = get_u32(m->bytes + rr->rdata +
+			    rr->rdlen - SOA_TAIL_LEN);
 		transfer->n_soas++;
 		if (transfer->n_records == 2)
 			transfer->is_difference = transfer->is_incremental;

@@ -58,6 +58,7 @@ struct remote_reply {
 	char text[REMOTE_ERROR_MAX];
 	int error;         /* its code, or EDNS_ERROR_NONE */
 	uint16_t id;       /* id of the query */
+	uint32_t serial;   /* of the last SOA of a transfer */
 	uint64_t signed_s; /* when the query was signed */
 	uint8_t bytes[MESSAGE_MAX];
 };

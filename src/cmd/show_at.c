@@ -14,36 +14,74 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FIELD_CAP = 64 };
+enum { FIELD_CAP = 64, NUMBER_AT = TN_DIGITS_MAX + 1 };
 
-/* The holder of the number at that time, or of a block around it. */
+/* A time in which one carrier had the number, or a block around it. */
 struct span {
 	char number[FIELD_CAP]; /* digits, with '*' for a block */
 	char holder[FIELD_CAP]; /* "": nobody */
 	char since[FIELD_CAP];
-	char until[FIELD_CAP]; /* "": now */
+	bool is_resting;
 };
 
 struct asked {
-	char time[TIME_TEXT];
+	char first[TIME_TEXT]; /* the time, or the first second of the day */
+	char last[TIME_TEXT];
+	char title[SUBJECT_TEXT];
 	bool is_json;
-	struct span spans[TN_DIGITS_MAX + 1]; /* of the number, and of blocks */
-	size_t n;
+	/* of blocks, by the length of their prefix; of the number at the end */
+	struct span spans[NUMBER_AT + 1];
+	struct span current; /* the one that counts */
+	uint64_t slot;       /* of the last event */
+	char time[FIELD_CAP];
+	unsigned n_printed;
 };
 
-/* @return the span of the event's number; NULL: too many. */
-static struct span *
-span_of(struct asked *asked, const char *number)
+/* The current span ends: print it if it was asked for. @param until "": it
+ * still lasts. */
+static void
+end_span(struct asked *asked, const char *until)
 {
-	for (size_t i = 0; i < asked->n; i++) {
-		if (strcmp(asked->spans[i].number, number) == 0)
-			return &asked->spans[i];
+	const struct span *span = &asked->current;
+	const char *block = strchr(span->number, '*') != NULL ? span->number :
+								"";
+
+	if (span->holder[0] == '\0' || strcmp(span->since, asked->last) > 0 ||
+	    (until[0] != '\0' && strcmp(until, asked->first) <= 0))
+		return;
+	if (!asked->is_json) {
+		printf("%s: %s held it%s%s, since %s%s%s\n", asked->title,
+		    span->holder, block[0] != '\0' ? " by the block +" : "",
+		    block, span->since, until[0] != '\0' ? " until " : "",
+		    until);
+	} else if (asked->n_printed == 0) {
+		struct message *out = message_create();
+		message_set_text(out, "holder", span->holder);
+		message_set_text(out, "since", span->since);
+		message_set_text(out, "until", until);
+		message_set_text(out, "block", block);
+		message_print(out, stdout);
+		message_destroy(out);
 	}
-	if (asked->n == sizeof asked->spans / sizeof asked->spans[0])
-		return NULL;
-	struct span *span = &asked->spans[asked->n++];
-	snprintf(span->number, sizeof span->number, "%s", number);
-	return span;
+	asked->n_printed++;
+}
+
+/* Find the holder after a slot: that of the number, else of the longest block.
+ * Nobody holds what rests. */
+static void
+end_slot(struct asked *asked)
+{
+	const struct span *span = &asked->spans[NUMBER_AT];
+
+	while (span > asked->spans && span->holder[0] == '\0' &&
+	    !span->is_resting)
+		span--;
+	if (strcmp(span->holder, asked->current.holder) == 0 &&
+	    strcmp(span->number, asked->current.number) == 0)
+		return;
+	end_span(asked, asked->time);
+	asked->current = *span;
+	memcpy(asked->current.since, asked->time, FIELD_CAP);
 }
 
 /* Events come oldest first. */
@@ -51,68 +89,31 @@ static void
 take(void *arg, struct blob txt)
 {
 	struct asked *asked = arg;
+	struct span span = { .is_resting = false };
 	char text[FIELD_CAP];
-	char time[FIELD_CAP];
 
-	past_line_field(text, sizeof text, txt, "event");
-	bool is_released = strcmp(text, "released") == 0;
-	if (!is_released && strcmp(text, "allocated") != 0 &&
-	    strcmp(text, "ported") != 0)
+	if (!past_line_changes_holder(txt))
 		return;
-	struct span *span = span_of(asked,
-	    past_line_field(text, sizeof text, txt, "number"));
-	if (span == NULL)
+	if (past_line_slot(txt) != asked->slot)
+		end_slot(asked);
+	asked->slot = past_line_slot(txt);
+	past_line_field(asked->time, FIELD_CAP, txt, "time");
+	past_line_field(span.number, FIELD_CAP, txt, "number");
+	if (strcmp(past_line_field(text, FIELD_CAP, txt, "event"),
+		"released") != 0)
+		past_line_field(span.holder, FIELD_CAP, txt, "to");
+	span.is_resting = past_line_field(text, FIELD_CAP, txt, "rest")[0] !=
+	    '\0';
+	size_t len = strcspn(span.number, "*");
+	if (len < NUMBER_AT)
+		asked->spans[span.number[len] == '*' ? len : NUMBER_AT] = span;
+	/* A rest outside of blocks ends without an event. It is over when
+	 * somebody takes a block there. */
+	if (strcmp(past_line_field(text, FIELD_CAP, txt, "event"),
+		"allocated") != 0)
 		return;
-	past_line_field(time, sizeof time, txt, "time");
-	if (strcmp(time, asked->time) > 0) {
-		if (span->until[0] == '\0')
-			memcpy(span->until, time, sizeof time);
-		return;
-	}
-	memcpy(span->since, time, sizeof time);
-	/* a released number returns to its block */
-	past_line_field(span->holder, sizeof span->holder, txt,
-	    is_released ? "" : "to");
-}
-
-/* The number itself counts, then the longest block. */
-static const struct span *
-find(const struct asked *asked)
-{
-	const struct span *found = NULL;
-
-	for (size_t i = 0; i < asked->n; i++) {
-		const struct span *span = &asked->spans[i];
-		if (span->holder[0] == '\0')
-			continue;
-		bool is_block = strchr(span->number, '*') != NULL;
-		if (found == NULL || !is_block ||
-		    (strchr(found->number, '*') != NULL &&
-			strlen(span->number) > strlen(found->number)))
-			found = span;
-	}
-	return found;
-}
-
-static void
-print(const struct asked *asked, const char *title, const struct span *span)
-{
-	bool is_block = strchr(span->number, '*') != NULL;
-
-	if (!asked->is_json) {
-		printf("%s: %s held it%s%s%s, since %s%s%s\n", title,
-		    span->holder, is_block ? " by the block +" : "",
-		    is_block ? span->number : "", "", span->since,
-		    span->until[0] != '\0' ? " until " : "", span->until);
-		return;
-	}
-	struct message *out = message_create();
-	message_set_text(out, "holder", span->holder);
-	message_set_text(out, "since", span->since);
-	message_set_text(out, "until", span->until);
-	message_set_text(out, "block", is_block ? span->number : "");
-	message_print(out, stdout);
-	message_destroy(out);
+	for (size_t i = len + 1; i <= NUMBER_AT; i++)
+		asked->spans[i].is_resting = false;
 }
 
 bool
@@ -135,6 +136,7 @@ parse(const struct tool *tool, struct asked *asked)
 	};
 	uint64_t slot = 0;
 	uint64_t time_ms = 0;
+	bool is_day = false;
 	int opt;
 
 	while ((opt = tool_option(tool, long_options)) != -1) {
@@ -147,8 +149,11 @@ parse(const struct tool *tool, struct asked *asked)
 			    "--at: expected a time in UTC such as 2026-03-03 "
 			    "or 2026-03-03T09:15Z, found '%.40s'",
 			    optarg);
+		else
+			is_day = strchr(optarg, 'T') == NULL;
 	}
-	time_format(asked->time, time_ms);
+	time_format(asked->first, time_ms);
+	time_format(asked->last, is_day ? time_ms + DAY_MS - 1 : time_ms);
 	return EXIT_DONE;
 }
 
@@ -158,7 +163,6 @@ run_show_at(const struct tool *tool)
 	struct asked *asked = calloc(1, sizeof *asked);
 	struct reason reason = { "" };
 	struct subject subject;
-	char title[SUBJECT_TEXT];
 	int n_rest = 0;
 
 	if (asked == NULL)
@@ -172,22 +176,21 @@ run_show_at(const struct tool *tool)
 		code = tool_usage(tool, "expected one number or block%s%s",
 		    reason.text[0] != '\0' ? ": " : "", reason.text);
 	if (code == EXIT_DONE) {
+		subject_format(asked->title, subject);
 		enum status status = history_fetch(tool, subject, take, asked,
 		    &reason);
-		const struct span *span = find(asked);
-		subject_format(title, subject);
-		if (status != OK) {
+		if (status != OK)
 			code = tool_fail(status, &reason);
-		} else if (span == NULL) {
-			fprintf(stderr, "%s: nobody held it at %s%s\n", title,
-			    asked->time,
-			    tool->server != NULL ?
-				", as far as this key may see" :
-				"");
-			code = EXIT_REFUSED;
-		} else {
-			print(asked, title, span);
-		}
+	}
+	if (code == EXIT_DONE) {
+		end_slot(asked);
+		end_span(asked, "");
+	}
+	if (code == EXIT_DONE && asked->n_printed == 0) {
+		fprintf(stderr, "%s: nobody held it at %s%s\n", asked->title,
+		    asked->first,
+		    tool->server != NULL ? ", as far as this key may see" : "");
+		code = EXIT_REFUSED;
 	}
 	free(asked);
 	return code;

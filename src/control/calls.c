@@ -297,7 +297,7 @@ call_changes(struct session *session, const struct message *message)
 	reply_changes(session, &order);
 }
 
-/* Arguments: number, with a '*' for a block; or slot or time_ms, and follow. */
+/* Arguments: number, with a '*' for a block; or slot and holder. */
 static void
 call_events(struct session *session, const struct message *message)
 {
@@ -307,8 +307,7 @@ call_events(struct session *session, const struct message *message)
 	bool is_block = len > 0 && number[len - 1] == '*';
 
 	(void)message_number(message, "slot", &order.after_slot);
-	(void)message_number(message, "time_ms", &order.since_ms);
-	order.is_following = message_flag(message, "follow");
+	order.wants_holder = message_flag(message, "holder");
 	if (number != NULL &&
 	    tn_parse(&order.name.tn, number, len - is_block, NULL) != OK) {
 		session_refuse(session, ERR_BAD_VALUE,

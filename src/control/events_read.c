@@ -10,7 +10,6 @@
 enum {
 	WAIT_MS = 10, /* between two looks for old ones */
 	WAIT_MAX_MS = 3000,
-	FOLLOW_MS = 100,         /* between two looks for new events */
 	FRAME_BYTES = 64 * 1024, /* one event more than fits is no frame */
 };
 
@@ -18,11 +17,9 @@ struct sending {
 	const struct changes_sink *sink;
 	uint8_t *room;
 	struct writer w;
-	uint64_t slot; /* the last one whose events were read */
+	struct past_reader reader;
 	enum status status;
 };
-
-static const struct past_reader authority = { .is_authority = true };
 
 static void
 flush(struct sending *sending)
@@ -57,9 +54,9 @@ take_part(void *arg, const struct past_part *part)
 	while (events_next(&events, &event)) {
 		if (event.kind < EVENT_KINDS)
 			send_txt(sending, txt,
-			    past_event_txt(txt, part, &event, &authority));
+			    past_event_txt(txt, part, &event,
+				&sending->reader));
 	}
-	sending->slot = part->slot;
 	return sending->status == OK &&
 	    !sending->sink->is_over(sending->sink->arg);
 }
@@ -76,7 +73,7 @@ send_history(const struct engine_access *access, const struct name_class *name,
 
 	arena_init(&arena);
 	enum status status = history_list(&arena, &txts, &n, &source, name,
-	    &authority);
+	    &sending->reader);
 	for (size_t i = 0; i < n && status == OK; i++)
 		send_txt(sending, txts[i].data, txts[i].len);
 	arena_fini(&arena);
@@ -98,7 +95,7 @@ wait_for_past(const struct engine_access *access)
 	return ERR_BUSY;
 }
 
-/* Send all events after a slot, and go on with new ones if wanted. */
+/* Send all events after a slot. */
 static enum status
 send_since(const struct engine_access *access, const struct events_order *order,
     struct sending *sending)
@@ -106,18 +103,10 @@ send_since(const struct engine_access *access, const struct events_order *order,
 	const struct changes_sink *sink = sending->sink;
 
 	enum status status = wait_for_past(access);
-	if (status != OK)
-		return status;
-	do {
-		status = access->past_after(access->arg, sending->slot,
+	if (status == OK)
+		status = access->past_after(access->arg, order->after_slot,
 		    take_part, sending);
-		flush(sending);
-		if (sink->is_over(sink->arg))
-			return ERR_CLOSED;
-		if (order->is_following && status == OK)
-			span_sleep(FOLLOW_MS);
-	} while (order->is_following && status == OK && sending->status == OK);
-	return status;
+	return sink->is_over(sink->arg) ? ERR_CLOSED : status;
 }
 
 enum status
@@ -125,22 +114,15 @@ events_read(const struct engine_access *access,
     const struct events_order *order, const struct changes_sink *sink,
     struct reason *reason)
 {
-	struct sending sending = { .sink = sink, .slot = order->after_slot };
-	uint64_t slot = 0;
+	struct sending sending = { .sink = sink,
+		.reader = { .is_authority = true,
+		    .wants_holder = order->wants_holder } };
 	enum status status;
 
 	sending.room = malloc(FRAME_BYTES);
 	if (sending.room == NULL)
 		check_fail("memory", "events", __FILE__, __LINE__);
 	sending.w = writer_make(sending.room, FRAME_BYTES);
-	if (order->since_ms != 0) {
-		struct engine_status now = { .serial = 0 };
-		access->status(access->arg, &now);
-		sending.slot = access->slot_at(access->arg, order->since_ms,
-				   &slot) ?
-		    slot - 1 :
-		    now.slot_applied;
-	}
 	if (tn_count(order->name.tn) > 0)
 		status = send_history(access, &order->name, &sending);
 	else

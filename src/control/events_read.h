@@ -19,8 +19,7 @@ struct events_order {
 	struct name_class name; /* the history of this number or block; no
 	                         * digits: all events since a slot */
 	uint64_t after_slot;
-	uint64_t since_ms; /* begin at this time; 0: after after_slot */
-	bool is_following; /* go on with new events as they happen */
+	bool wants_holder; /* as in struct past_reader */
 };
 
 /*

@@ -151,6 +151,8 @@ past_event_txt(uint8_t out[EVENT_TXT_MAX], const struct past_part *part,
 		put_text(&w, "from", event->from);
 	if (kinds[event->kind].shown & SHOW_TO)
 		put_text(&w, "to", event->to);
+	else if (reader->wants_holder)
+		put_text(&w, "holder", event->to);
 	if (kinds[event->kind].detail != NULL && event->detail.len > 0)
 		put(&w, kinds[event->kind].detail, event->detail);
 	put_text(&w, "by", by);

@@ -50,6 +50,7 @@ bool past_part_decode(struct past_part *out, struct blob data);
 struct past_reader {
 	bool is_authority;
 	char ocn[OCN_TEXT]; /* "": no carrier, but the user of the number */
+	bool wants_holder;  /* holder= in events without from= and to= */
 };
 
 enum { EVENT_TXT_MAX = 1024 }; /* bytes */

@@ -22,6 +22,7 @@ EXTRA_DIST += \
 	tests/system/test_crash.py \
 	tests/system/test_dissector.py \
 	tests/system/test_enum.py \
+	tests/system/test_events.py \
 	tests/system/test_free.py \
 	tests/system/test_import.py \
 	tests/system/test_locations.py \

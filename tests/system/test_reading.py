@@ -1,10 +1,10 @@
 """What everybody reads by DNS: the lines of doc/reading.md as they stand there,
 who sees which events, and that events outlive registrars."""
 
-import json
 import os
 import re
-import subprocess
+import shutil
+import time
 import unittest
 
 import dns.message
@@ -70,104 +70,6 @@ class Page(unittest.TestCase):
         registrar.stop()
 
 
-class Follower(unittest.TestCase):
-    """A command that gets each event."""
-
-    def test_killed_follower_misses_nothing(self):
-        """Killed again and again while numbers change, by the machine's own
-        socket and by DNS: each event arrives, in order; some twice."""
-        registrar = bed.Registrar()
-        self.addCleanup(registrar.kill)
-        registrar.init("--ns", "ns1=127.0.0.1")
-        registrar.start()
-        registrar.ctl("pool", "open", "1201592", "--digits", "11")
-        path = f"{registrar.directory}/admin.1510.key"
-        with open(path, "w") as out:
-            out.write(registrar.ctl("key", "add", "admin.1510", "--role",
-                                    "carrier", "--ocn", "1510").stdout)
-        key = ub.Key.of_file(path)
-        ways = {"local": ["--config", registrar.config],
-                "dns": ["--server", "{}@{}".format(*registrar.address),
-                        "--key", path]}
-        numbers = [f"1201592{i:04}" for i in range(60)]
-        followers = {}
-
-        def restart(way):
-            if way in followers:
-                followers[way].kill()
-                followers[way].wait()
-            followers[way] = subprocess.Popen(
-                [bed.program("e164ctl"), *ways[way], "events", "--follow",
-                 "--run", f"cat >>{registrar.directory}/{way}.out",
-                 "--place", f"{registrar.directory}/{way}.place"],
-                stderr=subprocess.DEVNULL)
-            self.addCleanup(followers[way].kill)
-
-        def come(way):
-            try:
-                with open(f"{registrar.directory}/{way}.out") as got:
-                    return [event["number"] for event in map(json.loads, got)
-                            if event["event"] == "allocated"]
-            except FileNotFoundError:
-                return []
-
-        for i, number in enumerate(numbers):
-            made = ub.message(key)
-            made.add(".".join(reversed(number)), 300, "TXT", "ocn=1510")
-            self.assertEqual(ub.send(registrar.address, made, "tcp").rcode,
-                             "NOERROR")
-            if i % 6 == 0:
-                restart("local")
-                restart("dns")
-        for way in ways:
-            bed.until(f"all events, {way}", lambda way=way: numbers[-1] in
-                      come(way))
-            self.assertEqual(list(dict.fromkeys(come(way))), numbers)
-
-
-class Notices(unittest.TestCase):
-    """contrib/notify, with a program that keeps the mails."""
-
-    def test_user_hears_of_thief(self):
-        """Whoever takes a number over changes its contact first: the old one
-        hears of that, too. Nobody gets more than three mails a day."""
-        registrar = bed.Registrar()
-        self.addCleanup(registrar.kill)
-        registrar.init("--ns", "ns1=127.0.0.1")
-        registrar.start()
-        directory = registrar.directory
-        key = ub.authority(registrar)
-        name = ".".join(reversed("12015920017"))
-        for owner, *texts in (
-                ("1510._ocn", "name=First Telephone", "contact=+12015550100"),
-                (name, "ocn=1510"), (f"{name}.w", "contact=jo@example.net"),
-                (f"{name}.w", "contact=thief@example.com"),
-                (name, "ocn=5678")):
-            made = ub.message(key)
-            if owner.endswith("w"):
-                made.delete(owner, "TXT")
-            for text in texts:
-                made.add(owner, 300, "TXT", f'"{text}"')
-            self.assertEqual(ub.send(registrar.address, made, "tcp").rcode,
-                             "NOERROR")
-        with open(f"{directory}/sendmail", "w") as out:
-            out.write(f"#!/bin/sh\ncat >>{directory}/mails\n")
-        os.chmod(f"{directory}/sendmail", 0o755)
-        notify = os.path.join(bed.Options.top, "contrib/notify/e164-notify")
-        registrar.ctl(
-            "events", "--since", "0", "--place", f"{directory}/place", "--run",
-            f"{notify} mail --sender registry@example.net --state {directory} "
-            f"--sendmail {directory}/sendmail --carrier 5678=noc@example.org")
-        with open(f"{directory}/mails") as mails:
-            text = mails.read()
-        self.assertEqual(re.findall("(?m)^To: (.*)", text), [
-            "thief@example.com", "thief@example.com", "jo@example.net",
-            "thief@example.com", "noc@example.org"])
-        self.assertIn("moved from 1510 to 5678", " ".join(text.split()))
-        self.assertIn("First Telephone now: +12015550100",
-                      " ".join(text.split()))
-
-
 class Group(unittest.TestCase):
     def test_events_outlive_registrars(self):
         """The one that joins tells the same, also about slots that its own
@@ -194,3 +96,24 @@ class Group(unittest.TestCase):
         new.ctl("wait")
         bed.until("it is still there",
                   lambda: events(new, number, key) == expected)
+
+    @unittest.skipUnless(bed.Options.is_long, "waits for a minute")
+    def test_never_half_a_history(self):
+        """A registrar that lacks old events waits for the one that has them,
+        however long that is away."""
+        group = hosts.Network(1)
+        self.addCleanup(group.close)
+        first = group.members[0]
+        key = ub.authority(first)
+        made = ub.message(key)
+        made.add(".".join(reversed("12015920017")), 300, "TXT", "ocn=1510")
+        ub.send(first.address, made, "tcp")
+        new = group.add(2)
+        first.kill()
+        new.kill()
+        shutil.rmtree(f"{new.state}/past")
+        new.launch()
+        time.sleep(45)
+        self.assertNotIn("past-begins", new.log_text())
+        first.start()
+        bed.until("the past has come", lambda: events(new, "12015920017", key))
