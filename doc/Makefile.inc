@@ -14,6 +14,7 @@ doc_gen_gen_SOURCES = \
 	doc/gen/gen.h \
 	doc/gen/main.c \
 	doc/gen/mdoc.c \
+	doc/gen/number_events.c \
 	doc/gen/settings.c
 doc_gen_gen_CPPFLAGS = $(AM_CPPFLAGS) -iquote $(srcdir)
 doc_gen_gen_LDADD = src/libsettings.a src/libbase.a

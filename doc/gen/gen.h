@@ -48,6 +48,7 @@ void print_commands(void);
 void print_examples(void);
 void print_counters(void);
 void print_events(void);
+void print_number_events(void);
 void print_causes(void);
 void print_bash(void);
 void print_zsh_verbs(void);

@@ -19,6 +19,7 @@ static const struct {
 	{ "@examples@\n", print_examples },
 	{ "@counters@\n", print_counters },
 	{ "@events@\n", print_events },
+	{ "@number-events@\n", print_number_events },
 	{ "@causes@\n", print_causes },
 	{ "@bash@\n", print_bash },
 	{ "@zsh-verbs@\n", print_zsh_verbs },

@@ -24,6 +24,7 @@ parse_options(const struct tool *tool, struct free_options *out)
 		{ "count", required_argument, NULL, 'c' },
 		{ "digits", required_argument, NULL, 'd' },
 		{ "like", required_argument, NULL, 'l' },
+		{ "own", no_argument, NULL, 'o' },
 		{ "json", no_argument, NULL, 'j' },
 		{ NULL, 0, NULL, 0 },
 	};
@@ -35,6 +36,8 @@ parse_options(const struct tool *tool, struct free_options *out)
 			return EXIT_USAGE;
 		if (opt == 'j')
 			out->is_json = true;
+		if (opt == 'o')
+			out->wanted.is_own = true;
 		if (opt == 'l')
 			out->wanted.like = optarg;
 		if (opt == 'c' &&
@@ -93,7 +96,9 @@ run_free(const struct tool *tool)
 	if (code != EXIT_DONE)
 		return code;
 	if (tool->server == NULL && options.wanted.like != NULL)
-		return tool_usage(tool, "--like needs --server and --key");
+		return tool_usage(tool, "--like needs --server");
+	if (tool->key == NULL && options.wanted.is_own)
+		return tool_usage(tool, "--own needs --server and --key");
 	enum status status;
 	if (tool->server != NULL) {
 		found = message_create();
@@ -112,11 +117,9 @@ run_free(const struct tool *tool)
 			puts(message_item(found, "numbers", i));
 		if (message_flag(found, "partial") &&
 		    message_count(found, "numbers") < options.wanted.count)
-			fprintf(stderr,
-			    "note: only the first %d pools below this prefix "
-			    "were searched; use a longer prefix for the "
-			    "others\n",
-			    FREE_POOLS_MAX);
+			fputs("note: only a part of this prefix was searched; "
+			      "use a longer prefix for the rest\n",
+			    stderr);
 	}
 	message_destroy(found);
 	return code;

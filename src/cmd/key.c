@@ -170,6 +170,7 @@ on_key(void *arg, struct blob payload)
 	const char *name = message_text(key, "name");
 	const char *role = message_text(key, "role");
 	const char *ocn = message_text(key, "ocn");
+	const char *used = message_text(key, "last_used");
 	if (name == NULL || role == NULL || ocn == NULL) {
 		status = ERR_MALFORMED;
 	} else if (list == NULL) {
@@ -183,18 +184,18 @@ on_key(void *arg, struct blob payload)
 		    is_limited ? " may " : "", is_limited ? may : "");
 		if (message_number(key, "until_ms", &number))
 			printf(" until %s", time_format(time, number));
-		putchar('\n');
+		if (used != NULL)
+			printf(", last used %s\n", used);
+		else
+			puts(", no use seen");
 	} else {
 		struct message *item = message_append(list, "keys");
 		message_set_text(item, "name", name);
 		message_set_text(item, "role", role);
 		message_set_text(item, "ocn", ocn);
-		const char *algorithm = message_text(key, "algorithm");
-		if (algorithm != NULL)
-			message_set_text(item, "algorithm", algorithm);
-		const char *may = message_text(key, "may");
-		if (may != NULL)
-			message_set_text(item, "may", may);
+		set_text(item, "algorithm", message_text(key, "algorithm"));
+		set_text(item, "may", message_text(key, "may"));
+		set_text(item, "last_used", used);
 		if (message_number(key, "until_ms", &number))
 			message_set_number(item, "until_ms", number);
 		if (message_number(key, "version", &number))

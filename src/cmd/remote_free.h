@@ -17,6 +17,7 @@ struct free_wanted {
 	uint64_t count;
 	uint64_t digits;  /* 0: numbers of any length */
 	const char *like; /* pattern of the shell, such as "*77"; NULL: all */
+	bool is_own;      /* unused numbers in a block of the key's carrier */
 };
 
 /*

@@ -6,6 +6,7 @@
 #include "control/key_calls.h"
 
 #include "base/check.h"
+#include "base/date.h"
 #include "control/internal.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
@@ -14,6 +15,7 @@
 #include "sec/key_file.h"
 #include "sec/seal.h"
 #include "sec/sec.h"
+#include "state/key_use.h"
 #include "sys/clock.h"
 
 #include <stdlib.h>
@@ -42,6 +44,7 @@ enum {
 struct key_walk {
 	enum status (*each)(void *arg, const struct message *key);
 	void *arg;
+	struct key_use *use; /* NULL: not known */
 };
 
 static const char *
@@ -78,6 +81,11 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	message_set_text(message, "algorithm", mac_name(key.algorithm));
 	message_set_number(message, "version", key.version);
 	message_set_number(message, "made_ms", key.made_ms);
+	unsigned day = walk->use != NULL ? key_use_day(walk->use, &name) : 0;
+	/* an earlier day is about an earlier secret */
+	if (day > 0 && day >= key.made_ms / DAY_MS)
+		message_set_text(message, "last_used",
+		    date_format(text, day * DAY_MS));
 	enum status status = walk->each(walk->arg, message);
 	message_destroy(message);
 	return status;
@@ -90,6 +98,8 @@ keys_list(const struct engine_access *access,
 {
 	struct key_walk walk = { .each = each, .arg = arg };
 
+	if (access->key_use != NULL)
+		walk.use = access->key_use(access->arg);
 	return access->walk(access->arg, key_top(), on_key, &walk, reason);
 }
 

@@ -269,7 +269,7 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 		if (result != USER_WAITS)
 			return refuse_user(refusal, result);
 	}
-	struct job *job = job_create(door, wanted->is_signed);
+	struct job *job = job_create(door, wanted->key != NULL);
 	if (job == NULL)
 		return ERR_BUSY;
 	job->asker = *asker;

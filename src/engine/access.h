@@ -111,6 +111,7 @@ struct engine_counter {
 	uint64_t value;
 };
 
+struct key_use;
 struct net_address;
 
 /* Any thread may call these, except where a comment says otherwise. */
@@ -181,6 +182,9 @@ struct engine_access {
 	/* Counters of queries and connections. @return how many. */
 	size_t (*counters)(void *arg,
 	    struct engine_counter out[ENGINE_COUNTERS_MAX]);
+	/* The days on which keys were last used (state/key_use.h). Waits a
+	 * moment until they include the applied slots. */
+	struct key_use *(*key_use)(void *arg);
 	/* Seal a TSIG secret with the group's key: as secret_seal. */
 	size_t (*seal)(void *arg, const uint8_t *secret, size_t len,
 	    uint8_t *out);

@@ -312,3 +312,36 @@ image_is_delegated(const struct image_version *version, struct tn tn)
 	}
 	return false;
 }
+
+bool
+image_is_full(const struct image_version *version, struct tn prefix)
+{
+	const uint8_t *base = version_base(version);
+	unsigned depth = tn_count(prefix) % DECIMAL_SPAN;
+	unsigned used = tn_count(prefix) - depth;
+	uint32_t ref = version->root;
+
+	for (unsigned i = 0; i < used && ref != 0; i += DECIMAL_SPAN)
+		ref = decimal_get(ref_at(base, ref), GROUP_CHILDREN,
+		    tn_triple(prefix, i));
+	if (ref == 0)
+		return false;
+	const struct decimal *node = ref_at(base, ref);
+	if (depth == 0)
+		return node->count[GROUP_FAR] == GROUP_ENTRIES_MAX;
+	/* they are in NEAR: 10 in each of 100 children, or 100 in each of 10 */
+	unsigned n_each = depth == 1 ? 10 : 100;
+	unsigned first_key = depth == 1 ? 0 : 10;
+	for (unsigned i = 0; i < GROUP_ENTRIES_MAX / n_each; i++) {
+		ref = decimal_get(node, GROUP_CHILDREN,
+		    tn_triple(prefix, used) + i);
+		for (unsigned key = first_key; key < first_key + n_each;
+		     key++) {
+			if (ref == 0 ||
+			    decimal_get(ref_at(base, ref), GROUP_NEAR, key) ==
+				0)
+				return false;
+		}
+	}
+	return true;
+}

@@ -235,6 +235,10 @@ uint32_t image_wildcards(const struct image_version *version, struct tn tn);
 /* Whether the number, or a number with which it begins, is delegated. */
 bool image_is_delegated(const struct image_version *version, struct tn tn);
 
+/* Whether all 1,000 numbers that are three digits longer than the prefix have
+ * records, derived ones included. @param prefix at most 12 digits. */
+bool image_is_full(const struct image_version *version, struct tn prefix);
+
 /* One RRset of a node. Valid as long as its version. */
 struct image_rrset {
 	const struct image_version *version;

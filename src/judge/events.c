@@ -388,12 +388,31 @@ events_collect(struct judgement *judgement)
 	return status == OK ? collect_pins(judgement) : status;
 }
 
+static bool
+is_allocated(const struct judgement *judgement, struct tn number)
+{
+	for (const struct happened *at = judgement->happened; at != NULL;
+	     at = at->next) {
+		if (at->event.kind == EVENT_ALLOCATED && !at->event.is_block &&
+		    tn_compare(at->event.number, number) == 0)
+			return true;
+	}
+	return false;
+}
+
 enum status
 events_permit(struct judgement *judgement)
 {
 	for (const struct happened *at = judgement->happened;
 	     at != NULL && judgement->may != KEY_MAY_ALL; at = at->next) {
 		switch (at->event.kind) {
+		case EVENT_PIN_SET:
+			if (is_allocated(judgement, at->event.number))
+				break;
+			return judgement_refuse(judgement, 0,
+			    CAUSE_NOT_AUTHORISED,
+			    "this key changes numbers; it sets a PIN only when "
+			    "it allocates one, because a PIN ports the number");
 		case EVENT_PORTED:
 		case EVENT_RELEASED:
 		case EVENT_CODE_GIVEN:

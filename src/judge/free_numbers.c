@@ -28,9 +28,10 @@ struct search {
 	const struct view *view;
 	struct arena *work;
 	struct free_numbers *out;
-	size_t count;    /* numbers wanted */
-	unsigned digits; /* of the numbers in the present pool */
-	uint64_t next;   /* the lowest value that may be free */
+	size_t count;           /* numbers wanted */
+	unsigned digits;        /* of the numbers in the present pool */
+	unsigned prefix_digits; /* that all of them have in common */
+	uint64_t next;          /* the lowest value that may be free */
 };
 
 /* The values that a name takes. */
@@ -150,6 +151,14 @@ taken_by(bool *out, struct taken *taken, struct search *search,
 		tn = tn_prefix(tn, search->digits);
 	else
 		status = is_closed_at(out, search, owner);
+	/* a full thousand counts as one name */
+	const struct view *view = search->view;
+	if (tn_count(tn) == search->digits &&
+	    search->digits >= search->prefix_digits + 3 &&
+	    value_low(tn, search->digits) % 1000 == 0 &&
+	    view->is_full != NULL &&
+	    view->is_full(view->arg, tn_prefix(tn, search->digits - 3)))
+		tn = tn_prefix(tn, search->digits - 3);
 	taken->low = value_low(tn, search->digits);
 	taken->high = value_high(tn, search->digits);
 	ensure(taken->low <= taken->high);
@@ -207,6 +216,7 @@ search_below(struct search *search, struct tn prefix)
 		status = look_at(&node, search, owner_blob(&top));
 	if (status != OK || is_closed || node_explicit(&node).len > 0)
 		return status;
+	search->prefix_digits = tn_count(prefix);
 	search->next = value_low(prefix, search->digits);
 	while (search->out->n < search->count &&
 	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at,
@@ -482,6 +492,8 @@ free_numbers_find(struct free_numbers *out, struct arena *arena,
 			search.digits = said.most;
 		if (search.digits == 0)
 			search.digits = digits_of_pool(view, pools[i]);
+		if (n_pools == 1 && said.least != search.digits)
+			out->sampled_digits = search.digits;
 		n_unknown += search.digits == 0;
 		if (search.digits >= tn_count(pools[i]))
 			status = search_below(&search, pools[i]);

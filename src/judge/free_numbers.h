@@ -43,7 +43,10 @@ struct free_numbers {
 	struct tn *numbers; /* in the arena, in dialling order */
 	size_t n;
 	size_t n_pools; /* open ones that were searched */
-	bool is_cut;    /* more than FREE_POOLS_MAX open pools begin with the
+	/* The length that a sample of the only pool has shown, or 0. A later
+	 * search in that pool is quicker with it. */
+	unsigned sampled_digits;
+	bool is_cut; /* more than FREE_POOLS_MAX open pools begin with the
 		      * prefix, so others may have free numbers, too */
 };
 

@@ -54,6 +54,7 @@ struct judgement {
 	bool insists;     /* it has the prerequisite _force */
 	unsigned edition; /* of the rules that it follows (edition_rule.h) */
 	unsigned edition_before; /* the edition in force before this request */
+	uint64_t key_until_ms;   /* when the key ends; 0: never */
 	enum key_may may;        /* of the key that signed it */
 	struct pin_change *pins;
 	struct happened *happened; /* events.c has its list of events there */

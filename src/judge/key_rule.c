@@ -35,6 +35,7 @@ key_rule_actor(struct judgement *judgement)
 	    key.role == actor->role && strcmp(key.ocn, actor->ocn) == 0 &&
 	    (key.until_ms == 0 || judgement->env->now_ms < key.until_ms)) {
 		judgement->may = key.may;
+		judgement->key_until_ms = key.until_ms;
 		return OK;
 	}
 	return judgement_refuse(judgement, 0, CAUSE_KEY_UNKNOWN,
@@ -174,6 +175,7 @@ key_rule_change(struct judgement *judgement, size_t at)
 	key.version = old.version + 1;
 	key.role = ROLE_CARRIER;
 	memcpy(key.ocn, class.ocn, sizeof key.ocn);
+	key.until_ms = judgement->key_until_ms; /* no key outlives its maker */
 	key.made_ms = judgement->env->now_ms;
 	status = is_there ? OK :
 			    list_name(judgement, at, class.ocn, name->owner);

@@ -20,6 +20,7 @@ struct looking {
 	struct arena *arena;
 	const struct image_version *version;
 	size_t most;
+	unsigned digits; /* of the numbers; 0: as the pool says */
 	struct free_numbers found;
 	bool has_more;
 };
@@ -42,6 +43,7 @@ look_below(struct looking *looking, struct free_numbers *out, struct tn prefix,
     size_t work)
 {
 	const struct free_numbers_query query = { .prefix = prefix,
+		.digits = looking->digits,
 		.count = looking->most + 1 };
 	size_t n_checks = 1 + work / 256;
 	struct image_view view;
@@ -145,6 +147,7 @@ free_find(struct whois *out, struct arena *arena,
 	    FREE_WORK / 2);
 	if (status == ERR_CLOSED)
 		looking.found.n = 0;
+	looking.digits = looking.found.sampled_digits;
 	out->exists = status == ERR_CLOSED || looking.found.n_pools > 0;
 	looking.has_more = status == ERR_CLOSED || looking.found.n > most ||
 	    looking.found.is_cut;

@@ -48,6 +48,14 @@ is_delegated(void *arg, struct tn digits)
 	return image_is_delegated(view->version, digits);
 }
 
+static bool
+is_full(void *arg, struct tn prefix)
+{
+	const struct image_view *view = arg;
+
+	return image_is_full(view->version, prefix);
+}
+
 void
 image_view_init(struct image_view *out, const struct image_version *version,
     bool (*is_over)(void *arg), void *arg)
@@ -58,6 +66,7 @@ image_view_init(struct image_view *out, const struct image_version *version,
 		    .next_below = next_below,
 		    .wildcards = wildcards,
 		    .is_delegated = is_delegated,
+		    .is_full = is_full,
 		    .serial = image_serial(version) },
 		.version = version,
 		.is_over = is_over,

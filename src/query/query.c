@@ -123,7 +123,6 @@ want_whois(struct query_result *result, const struct query_name *name,
 {
 	result->wants_whois = true;
 	result->whois_zone = zone;
-	result->is_signed = key != NULL;
 	owner_set(&result->whois_owner, name->qname.owner);
 	result->reader = (struct past_reader){ .is_authority = key != NULL &&
 		    key->role == ROLE_AUTHORITY };
@@ -279,6 +278,7 @@ query_answer(const struct query_env *env, const struct query_view *view,
 	result->rcode = RCODE_NOERROR;
 	result->qtype = 0;
 	result->is_truncated = false;
+	result->key = NULL;
 	result->wants_whois = false;
 	result->wants_transfer = false;
 	if (in_len < MESSAGE_HEADER || (in[2] & (FLAG_QR >> 8)) != 0)
@@ -293,6 +293,8 @@ query_answer(const struct query_env *env, const struct query_view *view,
 		verdict = refuse(RCODE_FORMERR, EDNS_ERROR_NONE);
 	else
 		verdict = refuse(RCODE_NOTIMP, EDNS_ERROR_NOT_SUPPORTED);
+	if (signature.kind == SIGNATURE_GOOD)
+		result->key = signature.key;
 	signature_reserve(&signature, &reply);
 	if (verdict.answer == ANSWER_ZONE)
 		verdict = answer_zone(&exchange);

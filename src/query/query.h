@@ -51,6 +51,7 @@ struct query_result {
 	uint16_t rcode; /* extended RCODE */
 	uint16_t qtype; /* 0: no question */
 	bool is_truncated;
+	const struct keyring_key *key; /* that signed it; NULL: none */
 	/* There is no answer yet: look whois_owner up (query/whois.h,
 	 * query/history.h), then call query_answer again with what was
 	 * found. */
@@ -58,7 +59,6 @@ struct query_result {
 	enum query_zone whois_zone;
 	struct owner whois_owner;
 	struct past_reader reader; /* the key's role and OCN */
-	bool is_signed;
 	/* In the query; len 0: none. The caller looks nothing up unless this is
 	 * the PIN of the number. */
 	struct blob pin;

@@ -51,6 +51,9 @@ struct view {
 	enum status (*walk_private)(void *arg, struct blob top,
 	    enum status (*each)(void *each_arg, struct blob owner),
 	    void *each_arg);
+	/* Whether all 1,000 numbers that are three digits longer than the
+	 * prefix have records. NULL: the view has no quick way to tell. */
+	bool (*is_full)(void *arg, struct tn prefix);
 	uint32_t serial; /* SOA serial of this state */
 };
 

@@ -182,6 +182,15 @@ access_past_of_number(void *arg, struct tn number, bool is_block,
 	    past_of_number(server->past, number, is_block, take, take_arg);
 }
 
+static struct key_use *
+access_key_use(void *arg)
+{
+	const struct server *server = arg;
+
+	(void)wait_for_past(server);
+	return server->key_use;
+}
+
 static uint64_t
 access_past_last(void *arg)
 {
@@ -364,6 +373,7 @@ server_access(struct server *server)
 		.past_after = access_past_after,
 		.slot_at = access_slot_at,
 		.counters = access_counters,
+		.key_use = access_key_use,
 		.seal = access_seal,
 		.stop = access_stop,
 		.reload = access_reload,

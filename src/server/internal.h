@@ -22,6 +22,7 @@
 #include "doors/user_worker.h"
 #include "doors/whois_door.h"
 #include "doors/xfr_door.h"
+#include "state/key_use.h"
 #include "sys/tls.h"
 
 /* State of one query thread. Other threads read only the counters. */
@@ -53,6 +54,7 @@ struct server {
 	struct xfr_source source; /* reads changesets */
 	struct notifier *notifier;
 	struct trim_thread *trim_thread;
+	struct key_use *key_use;
 	struct past *past;
 	struct past_thread *past_thread;
 	struct user_worker *users;

@@ -10,14 +10,15 @@
 #include "sys/worker.h"
 
 #include <stdlib.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 
 enum {
 	NICE = 10,
 	GATHER_MS = 10,  /* between two rounds while changes are made */
 	RETRY_MS = 5000, /* after failures the pause doubles up to this */
-	FETCHES_MAX =
-	    12, /* times that all lack the past; then it begins later */
+	/* if all others lack the past so often, it begins later */
+	FETCHES_MAX = 12,
 	SLOTS_AT_ONCE = 1000,
 	BYTES_AT_ONCE = 16 * 1024 * 1024, /* of changesets; one may be longer */
 };
@@ -100,6 +101,11 @@ add_slots(struct past_thread *thread, uint64_t applied, struct reason *reason)
 		if (status != OK)
 			break;
 		gather(&all, &header, parts, n_parts);
+		for (size_t i = 0; i < n_parts; i++) {
+			if (parts[i].actor.key.len > 0)
+				key_use_note(thread->env.key_use,
+				    &parts[i].actor.key, header.time_ms);
+		}
 		all.len += value.len;
 		span.last++;
 	}
@@ -148,6 +154,7 @@ past_main(void *arg)
 
 	/* On Linux this sets the priority of the calling thread alone. */
 	(void)setpriority(PRIO_PROCESS, 0, NICE);
+	(void)prctl(PR_SET_NAME, "past"); /* for top -H, and the benchmark */
 	while ((applied = wait_for(thread, past_span(thread->env.past).last)) !=
 	    0) {
 		struct reason reason = { "" };

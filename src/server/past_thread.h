@@ -7,6 +7,7 @@
 #define SERVER_PAST_THREAD_H
 
 #include "base/status.h"
+#include "state/key_use.h"
 #include "store/past.h"
 #include "xfr/xfr.h"
 
@@ -16,6 +17,7 @@ struct group;
 struct past_thread;
 
 struct past_thread_env {
+	struct key_use *key_use; /* gets the keys of all requests */
 	struct past *past;
 	const struct xfr_source *source; /* of changesets */
 	struct group *group;             /* NULL: there are no others */

@@ -89,7 +89,7 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 	};
 	const struct blob query = { in, in_len };
 
-	if (wanted->wants_transfer || wanted->is_signed)
+	if (wanted->key != NULL)
 		net_origin_trust(origin);
 	if (wanted->wants_transfer)
 		return xfr_door_take(own->server->xfr, &own->view, origin,
@@ -141,6 +141,9 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 		    in, in_len, out, cap);
 	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
 	    in_len, out, cap, &result);
+	if (result.key != NULL)
+		key_use_note(own->server->key_use, &result.key->tsig.name,
+		    own->view.now_s * 1000);
 	if (result.wants_whois || result.wants_transfer) {
 		struct query_view view = own->view;
 		struct whois refusal;

@@ -54,6 +54,7 @@ start_past(struct server *server)
 		.past = server->past,
 		.source = &server->source,
 		.group = server->group,
+		.key_use = server->key_use,
 		.applied_slot = now.slot_applied,
 		.first_slot = first_slot,
 		.arg = server,
@@ -273,6 +274,7 @@ stop_all(struct server *server)
 	notifier_stop(server->notifier);
 	past_thread_stop(server->past_thread);
 	group_close(server->group);
+	key_use_close(server->key_use);
 	past_close(server->past);
 	if (server->writer != NULL)
 		engine_thread_destroy(server->writer);
@@ -326,6 +328,7 @@ wait_for_signal(struct server *server)
 			return number;
 		}
 		log_flush();
+		key_use_save(server->key_use);
 	}
 }
 
@@ -338,6 +341,7 @@ server_run(struct settings *settings, const char *config, bool *must_restart,
 
 	server.hasher = hasher_create(); /* forks: before threads and files */
 	server.user_hasher = hasher_create();
+	server.key_use = key_use_open(settings->state);
 	server.publish = publish_create();
 	server.changesets.cache = changeset_cache_create();
 	enum status status = start_all(&server, config, reason);

@@ -12,6 +12,8 @@ src_libstate_a_SOURCES = \
 	src/state/identity.h \
 	src/state/key_table.c \
 	src/state/key_table.h \
+	src/state/key_use.c \
+	src/state/key_use.h \
 	src/state/members.c \
 	src/state/members.h \
 	src/state/overlay.c \

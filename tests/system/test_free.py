@@ -62,6 +62,50 @@ class Free(unittest.TestCase):
         self.assertIn("no number is free",
                       self.free("1301504", expect=1).stderr)
 
+    def remote(self, *words, expect=0):
+        return bed.run([bed.program("e164ctl"), "--server",
+                        "{}@{}".format(*self.registrar.address), *words],
+                       expect=expect).stdout.split()
+
+    def dig(self, prefix):
+        return bed.run([bed.tool("dig"), "+short", f"@{bed.LOOPBACK}", "-p",
+                        str(self.registrar.port), f"{prefix}.free.{bed.ZONE}",
+                        "TXT"]).stdout.replace('"', "").split()
+
+    def test_nearly_full_by_dns(self):
+        """Full thousands count as one name, so one query finds all holes."""
+        self.assertEqual(self.dig("130150"), list(HOLES))
+        self.assertEqual(self.remote("free", "130", "--like", "*15"),
+                         ["+13015031415"])
+
+    def test_full_thousands_of_each_length(self):
+        """The image keeps numbers of 10, 11 and 12 digits in three ways."""
+        for pool in ("331000", "3320000", "33300000"):
+            self.ctl("pool", "open", pool, "--digits", len(pool) + 4)
+            self.ctl("import", "-", "--format", "csv", input="number,ocn\n" +
+                     "".join(f"{pool}{i:04},1510\n" for i in range(3000)
+                             if i != 1999))
+            self.assertEqual(self.free(pool, "--count", 2).stdout.split(),
+                             [f"+{pool}1999", f"+{pool}3000"])
+
+    def test_own_block(self):
+        """Numbers in use, ported away or resting are not offered."""
+        key = os.path.join(self.registrar.directory, "own.key")
+        with open(key, "w") as out:
+            out.write(self.ctl("key", "add", "own", "--role", "carrier",
+                               "--ocn", "2020").stdout)
+        own = ("--key", key, "free", "120159201*", "--own")
+        self.remote(*own, expect=1)  # nothing tells the length yet
+        self.ctl("import", "-", "--format", "csv", "--take-over",
+                 input="number,ocn\n12015920100,2020\n12015920101,1510\n"
+                 "12015920102,1510\n1201592011*,1510\n")
+        self.remote("--key", f"{self.registrar.state}/authority.key",
+                    "release", "12015920102")
+        self.assertEqual(self.remote(*own, "--count", "8"), [
+            f"+120159201{i:02}" for i in (*range(3, 10), 20)])
+        self.assertEqual(self.remote(*own, "--like", "*77"), ["+12015920177"])
+        self.remote("--key", key, "free", POOL, "--own", expect=1)
+
     def test_shorter_than_several_pools(self):
         found = self.free("1", "--count", 10000).stdout.split()
         self.assertIn("+13015031415", found)

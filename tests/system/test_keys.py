@@ -442,9 +442,10 @@ class Signed(unittest.TestCase):
                                          "reader").stdout)
         with open(f"{self.directory}/clerk", "w") as out:
             out.write(self.registrar.ctl("key", "rotate", "clerk").stdout)
-        self.remote("clerk", "allocate", number)
+        self.remote("clerk", "allocate", number, "--new-pin")
         self.remote("clerk", "set", number, "cnam=ACME")
-        for words in (("release", number), ("code", number, "--for", "5678")):
+        for words in (("release", number), ("code", number, "--for", "5678"),
+                      ("set", number, "--new-pin")):
             self.assertIn("REFUSED: this key changes numbers", self.remote(
                 "clerk", *words, expect=1).stderr)
         for name in ("look", "reader"):

@@ -2,6 +2,7 @@
 who sees which events, and that events outlive registrars."""
 
 import os
+import pathlib
 import re
 import shutil
 import time
@@ -40,6 +41,18 @@ def events(registrar, number, key):
 
 
 class Page(unittest.TestCase):
+    def test_every_event(self):
+        """The page has each event of the source's table, with its fields."""
+        top = pathlib.Path(bed.Options.top)
+        rows = re.findall(r'EVENT\(\w+, "(.*?)", (?:NULL|"(\w+)"), ([^,]*)',
+                          (top / "src/record/event.def").read_text())
+        self.assertGreater(len(rows), 11)
+        for event, detail, shown in rows:
+            fields = [*re.findall("from|to", shown.lower()), *detail.split()]
+            self.assertRegex(
+                (top / "doc/reading.md").read_text(), rf"\| .*`{event}`.*\|" +
+                "".join(f".*`{field}`" for field in fields))
+
     def test_every_command(self):
         """Each command prints what the page says. '...' stands for any lines."""
         registrar = bed.Registrar()

@@ -171,3 +171,93 @@ class Pin(Users):
              "SOA"]).stdout)
         public = bed.Registrar(extra="  proxy: 0.0.0.0@5310\n")
         self.assertIn("expected a loopback", public.init(expect=1).stderr)
+
+
+class Others(Users):
+    """A carrier or stranger gets the same bytes, whatever others have."""
+
+    def look(self, number, rrtype="TXT"):
+        """All that 5678 learns of a number, without the number itself."""
+        seen = []
+        for top in "wh":
+            made = query(name(number, top), rrtype=rrtype)
+            made.use_tsig(self.keys["5678"].ring)
+            got = self.send(made)
+            seen.append((got.rcode, got.ede, got.message.answer, len(got.data)))
+        return seen
+
+    def test_stranger(self):
+        """A wrong PIN, the PIN of another number, no PIN set, no number: one
+        answer. Each takes a turn, so none is quicker (tests/bench/run-events
+        has the times)."""
+        own, pin = self.allocate()
+        self.ctl("1510", "allocate", "12015930001", "assignee=Jo")
+        numbers = (self.allocate()[0], "12015930001", "12015930002")
+        seen = set()
+        for number in numbers:
+            client = self.client()
+            answers = [self.send(query(name(number, top), pin)) for top in "wh"]
+            answers += [self.ask(query(name(number, "w"), WRONG), client)
+                        for _ in range(6)][-1:]
+            answers.append(self.send(update(number, pin)))
+            digits = b"".join(b"\1" + d.encode() for d in reversed(number))
+            seen.add(tuple(got.data.replace(digits, b"") for got in answers))
+        self.assertEqual(len(seen), 1)
+        for owner, rrtype in (("1510.h", "SOA"), ("all.h", "AXFR"),
+                              ("1510._ocn", "AXFR"), ("*.1.0.2.1.h", "TXT")):
+            self.assertEqual(self.ask(query(f"{owner}.{bed.ZONE}", pin,
+                                            rrtype)).rcode, "REFUSED")
+        made = update(own, pin)
+        made.add(name(numbers[0], "w"), 300, "TXT", "contact=thief")
+        self.assertEqual(self.ask(made).rcode, "REFUSED")
+
+    def test_carrier(self):
+        """Another's number looks like one that never was, also with its PIN.
+        After a port neither side sees the other's time."""
+        number, pin = self.allocate()
+        code = self.ctl("1510", "code", number, "--for", "5678")
+        for rrtype in ("TXT", "ANY", "NS"):
+            self.assertEqual(self.look(number, rrtype),
+                             self.look("12015930002", rrtype))
+        for owner, rrtype in ((name(number, "w"), "TXT"), *itertools.product(
+                (f"{ocn}.h.{bed.ZONE}" for ocn in ("1510", "9999", "all")),
+                ("SOA", "AXFR"))):
+            made = query(owner, pin, rrtype)
+            made.use_tsig(self.keys["5678"].ring)
+            self.assertEqual(self.send(made).rcode, "REFUSED")
+        self.assertNotIn(number, self.ctl("5678", "events"))
+        self.assertNotIn("5678", self.ctl("1510", "history", number))
+        self.ctl("5678", "port", number, "--code", code)
+        self.ctl("5678", "set", number, "zip=07030")
+        for words in (("events",), ("history", number)):
+            self.assertNotRegex(self.ctl("1510", *words), "zip|admin.5678")
+            self.assertNotRegex(self.ctl("5678", *words),
+                                "allocated|pin-set|code-given|admin.1510")
+        self.assertNotIn("zip", self.ctl("1510", "show", number))
+
+
+class Keys(Users):
+    def listed(self, key):
+        return next(one for one in json.loads(self.registrar.ctl(
+            "key", "list", "--json").stdout)["keys"] if one["name"] == key + ".")
+
+    def test_day_of_last_use(self):
+        """Queries count as well as changes, and a restart forgets neither."""
+        self.assertNotIn("last_used", self.listed("admin.1510"))
+        self.run_as("1510", f'update add {name("12015930001")} 9 TXT ocn=1510')
+        self.ctl("5678", "show", "12015930001")
+        self.registrar.stop()
+        self.registrar.start()
+        for key in ("admin.1510", "admin.5678"):
+            self.assertRegex(self.listed(key)["last_used"], r"^2...-..-..$")
+        self.assertRegex(self.registrar.ctl("key", "list").stdout,
+                         "authority, no use seen")
+
+    def test_no_key_outlives_its_maker(self):
+        made = ub.message(ub.Key(self.registrar.ctl(
+            "key", "add", "temp", "--role", "carrier", "--ocn", "1510",
+            "--until", "2099-01-01").stdout))
+        made.add("next.1510._key.1510._ocn", 0, "TXT", "hmac-sha256:" + "A" * 32)
+        self.assertEqual(self.send(made).rcode, "NOERROR")
+        self.assertEqual(self.listed("next.1510")["until_ms"],
+                         self.listed("temp")["until_ms"])
