@@ -11,7 +11,8 @@ EXTRA_DIST += \
 	tests/bench/udpnull.c \
 	tests/bench/updload.c
 dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates \
-	tests/bench/run-transfers tests/bench/run-group
+	tests/bench/run-transfers tests/bench/run-events \
+	tests/bench/run-group
 
 # What the image costs by itself.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -22,6 +23,7 @@ bench-image: tests/bench/bench_image
 bench: all
 	$(srcdir)/tests/bench/run --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
+	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 	$(srcdir)/tests/bench/run-group --builddir $(builddir)
 bench-group: all
