@@ -198,14 +198,21 @@ void engine_on_result(struct engine *engine, uint64_t tag,
  * A changeset has come that config.fetch asked for. One that is applied already
  * is ignored, and so are all while this registrar cannot write.
  * @return OK; ERR_MALFORMED; ERR_STALE: it is not the one after the applied
- * slot; ERR_DIVERGED: it does not follow from this registrar's state: ask
+ * slot, or it is dated ahead and too few voters have shown it yet;
+ * ERR_DIVERGED: it does not follow from this registrar's state: ask
  * others, and if they send the same, fetch the whole state.
  */
-MUST_CHECK enum status engine_on_changeset(struct engine *engine,
+MUST_CHECK enum status engine_on_changeset(struct engine *engine, uint32_t from,
     struct blob value);
 
-/* A fetch has ended that config.fetch began. */
-void engine_on_fetch_end(struct engine *engine);
+/* A fetch has ended that config.fetch began.
+ * @param last_slot that the registrar says it has; 0: it has not answered. */
+void engine_on_fetch_end(struct engine *engine, uint32_t from,
+    uint64_t last_slot);
+
+/* Whether this registrar may replace its state by that of another one. It may
+ * not while it is in a quorum of connected voters that have shown no more. */
+bool engine_may_fetch_state(const struct engine *engine);
 
 /* Registrar `by` says that this one was removed from the group. The engine
  * believes a majority of the other voters; see standing_on_removed. */

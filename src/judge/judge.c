@@ -24,6 +24,7 @@
 #include "judge/share_rule.h"
 #include "judge/user_rule.h"
 #include "registry/edition.h"
+#include "registry/soundness.h"
 
 /* --- steps */
 
@@ -120,6 +121,23 @@ is_changed(const struct draft_name *name)
 {
 	return name->before.flags != name->now.flags ||
 	    !blob_equal(name->before.rrsets, name->now.rrsets);
+}
+
+/* The other registrars would not accept such a change. */
+static enum status
+check_soundness(struct judgement *judgement)
+{
+	for (const struct draft_name *name = judgement->draft.names;
+	     name != NULL; name = name->next) {
+		if (!is_changed(name))
+			continue;
+		const char *fault = soundness_fault(name->owner, &name->before,
+		    &name->now);
+		if (fault != NULL)
+			return judgement_refuse_name(judgement, name->change,
+			    CAUSE_INVALID_VALUE, name->owner, "%s", fault);
+	}
+	return OK;
 }
 
 static struct name_change
@@ -273,6 +291,7 @@ judge(struct judgement *judgement)
 		encode_names,
 		key_rule_records,
 		derived_update,
+		check_soundness,
 		events_collect,
 		events_permit,
 	};

@@ -60,14 +60,21 @@ clock_is_wrong(const struct step *step)
 }
 
 bool
+paxos_time_is_ahead(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms,
+    uint64_t time_ms)
+{
+	uint64_t clock_ms = paxos_clock_ms(px, now_ms, wall_ms);
+
+	/* The last slot's time has no margin: a leader could add the margin
+	 * again with each slot. */
+	return time_ms > px->state.time_ms && time_ms > clock_ms &&
+	    time_ms - clock_ms > PAXOS_AHEAD_MS;
+}
+
+bool
 clock_refuses(const struct step *step, uint64_t time_ms)
 {
-	const struct paxos *px = step->px;
-	uint64_t latest = paxos_clock_ms(px, px->now_ms, step->wall_ms);
-
-	if (px->state.time_ms > latest)
-		latest = px->state.time_ms;
-	if (PLANTED(CLOCK_BELIEVED))
-		return false;
-	return time_ms > latest && time_ms - latest > PAXOS_AHEAD_MS;
+	return !PLANTED(CLOCK_BELIEVED) &&
+	    paxos_time_is_ahead(step->px, step->px->now_ms, step->wall_ms,
+		time_ms);
 }

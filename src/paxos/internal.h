@@ -53,7 +53,8 @@ void membership_set(struct paxos *px,
 /* Find a registrar, or add it. @return NULL: there is no room for it. */
 struct paxos_peer *peer_find_or_add(struct paxos *px, uint32_t registrar);
 
-/* The peer that has applied most, if that is more than we have; else NULL. */
+/* The peer that has applied most, if that is more than we have; else NULL.
+ * While a leader works, the claims of others do not count. */
 const struct paxos_peer *peer_ahead(const struct paxos *px);
 
 /* How long to wait for answers: T, or 2 T if disks are slow. */

@@ -170,6 +170,23 @@ peer_find_or_add(struct paxos *px, uint32_t registrar)
 	return peer;
 }
 
+static bool
+has_no_more(const struct paxos *px, const struct paxos_peer *peer)
+{
+	return peer == NULL ||
+	    (peer_answers(px, peer) && peer->applied_slot <= px->state.slot);
+}
+
+/* Any registrar can claim slots that do not exist. A working leader knows all
+ * that do, so while there is one, only its word counts. */
+static bool
+is_believed(const struct paxos *px, const struct paxos_peer *peer)
+{
+	if (px->role == PAXOS_LEADER)
+		return !membership_quorum(px, &px->membership, has_no_more);
+	return !leader_is_live(px, peer->registrar);
+}
+
 const struct paxos_peer *
 peer_ahead(const struct paxos *px)
 {
@@ -177,7 +194,8 @@ peer_ahead(const struct paxos *px)
 	uint64_t slot = px->state.slot;
 
 	for (unsigned i = 0; i < px->n_peers; i++) {
-		if (px->peers[i].applied_slot > slot) {
+		if (px->peers[i].applied_slot > slot &&
+		    is_believed(px, &px->peers[i])) {
 			ahead = &px->peers[i];
 			slot = ahead->applied_slot;
 		}

@@ -20,8 +20,8 @@ start_is_valid(const struct paxos_start *start)
 	const struct accepted *accepted = &durable->accepted;
 
 	if (durable->registrar == 0 ||
-	    durable->promised.round >= PAXOS_ROUND_MAX ||
-	    durable->applied_slot >= UINT64_MAX - 2 ||
+	    durable->promised.round >= PAXOS_COUNT_MAX ||
+	    durable->applied_slot >= PAXOS_COUNT_MAX ||
 	    !membership_is_valid(start->membership))
 		return false;
 	return !accepted->is_set ||

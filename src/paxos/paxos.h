@@ -105,8 +105,9 @@ struct paxos_membership {
 	unsigned n_learners;
 };
 
-/* Rounds are below this. They rise by one, so no group gets here. */
-#define PAXOS_ROUND_MAX (UINT64_MAX / 2)
+/* Rounds, slots and incarnations are below this. They rise by one, so no group
+ * gets here. */
+#define PAXOS_COUNT_MAX (UINT64_MAX / 2)
 
 /* A MAC that only the registrar that made it can check: doc/consensus.md, "Lost
  * state". */
@@ -460,6 +461,11 @@ uint32_t paxos_leader(const struct paxos *px);
 /* Has a quorum durably applied the slot that made the current membership? Then
  * the change is final, and a removed registrar may go. */
 bool paxos_is_settled(const struct paxos *px);
+
+/* Would a value with this time move the group's time ahead of its clocks?
+ * @param now_ms, wall_ms as for paxos_clock_ms. */
+bool paxos_time_is_ahead(const struct paxos *px, uint64_t now_ms,
+    uint64_t wall_ms, uint64_t time_ms);
 
 /* Has a quorum of `next` answered us within T? Only then may the caller propose
  * that membership. */

@@ -44,8 +44,9 @@ message_is_valid(const struct paxos *px, const struct paxos_message *m)
 		return false;
 	/* all of these rise by one: no group gets near the end of their
 	 * range */
-	if (m->applied_slot >= UINT64_MAX - 1 || m->slot >= UINT64_MAX - 1 ||
-	    m->ballot.round >= PAXOS_ROUND_MAX)
+	if (m->applied_slot >= PAXOS_COUNT_MAX || m->slot >= PAXOS_COUNT_MAX ||
+	    m->ballot.round >= PAXOS_COUNT_MAX ||
+	    m->run.incarnation >= PAXOS_COUNT_MAX)
 		return false;
 	switch (m->kind) {
 	case PAXOS_PREPARE:

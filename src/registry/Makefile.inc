@@ -16,5 +16,7 @@ src_libregistry_a_SOURCES = \
 	src/registry/registrar_request.h \
 	src/registry/rest.c \
 	src/registry/rest.h \
+	src/registry/soundness.c \
+	src/registry/soundness.h \
 	src/registry/tries.c \
 	src/registry/tries.h

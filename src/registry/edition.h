@@ -29,6 +29,7 @@ enum {
 	EDITION_INHERITS = 2,
 	EDITION_RESTS = 2,
 	EDITION_EVENTS = 3,
+	EDITION_PROOFS = 3, /* of lost state: doc/consensus.md */
 	EDITION_NEWEST = EDITION_EVENTS,
 	EDITION_RDATA_LEN = 1,
 };

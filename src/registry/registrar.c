@@ -213,7 +213,8 @@ registrar_table_take(struct registrar_table *table, struct blob owner,
 
 	if (!owner_is_at_or_below(owner, registrar_top()) ||
 	    owner.len < sizeof top + 1 ||
-	    owner.data[sizeof top - 1] != owner.len - sizeof top)
+	    owner.data[sizeof top - 1] != owner.len - sizeof top ||
+	    memchr(name_in(owner).data, 0, name_in(owner).len) != NULL)
 		return ERR_MALFORMED;
 	memcpy(row.name, name_in(owner).data, name_in(owner).len);
 	enum status status = registrar_read(&row.record, rrsets);
@@ -226,8 +227,26 @@ registrar_table_take(struct registrar_table *table, struct blob owner,
 		table->slot = row.record.slot;
 	if (row.record.state == REGISTRAR_REMOVED)
 		return OK;
-	if (table->n == REGISTRARS_MAX)
+	if (registrar_by_id(table, row.record.id) != NULL)
+		return ERR_MALFORMED;
+	if (table->n == REGISTRARS_MAX ||
+	    (row.record.state == REGISTRAR_VOTER &&
+		registrar_count(table, REGISTRAR_VOTER) ==
+		    REGISTRAR_VOTERS_MAX))
 		return ERR_FULL;
 	insert(table, &row);
 	return OK;
+}
+
+bool
+registrar_table_step(struct registrar_table *table, struct blob owner,
+    struct blob rrsets, uint64_t slot)
+{
+	uint32_t last_id = table->last_id;
+	struct registrar_record record;
+
+	return registrar_read(&record, rrsets) == OK && record.slot == slot &&
+	    record.id - 1 <= last_id &&
+	    registrar_table_take(table, owner, rrsets) == OK &&
+	    registrar_count(table, REGISTRAR_VOTER) > 0;
 }

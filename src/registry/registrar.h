@@ -111,10 +111,19 @@ struct registrar_table {
 
 /*
  * Update the table with the records at a registrar's owner.
- * @return as registrar_read; ERR_FULL: more than REGISTRARS_MAX.
+ * @return as registrar_read; ERR_MALFORMED also if another registrar has the
+ * id; ERR_FULL: more than REGISTRARS_MAX or REGISTRAR_VOTERS_MAX.
  */
 MUST_CHECK enum status registrar_table_take(struct registrar_table *table,
     struct blob owner, struct blob rrsets);
+
+/*
+ * The same for a change that is proposed for a slot. The record must name that
+ * slot, must skip no id, and must leave the group a voter.
+ * @return false: the group could not go on after it; discard the table.
+ */
+MUST_CHECK bool registrar_table_step(struct registrar_table *table,
+    struct blob owner, struct blob rrsets, uint64_t slot);
 
 /* Find a registrar by name or id. @return NULL: it does not exist any more. */
 const struct registrar *registrar_find(const struct registrar_table *table,

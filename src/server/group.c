@@ -163,7 +163,7 @@ on_message(struct engine_task *task, struct engine *engine)
 	if (status != OK)
 		peers_cut(group->peers, message->from, status_text(status));
 	pthread_mutex_lock(&group->mutex);
-	group->message_bytes -= message->len;
+	group->message_bytes -= sizeof *message + message->len;
 	pthread_mutex_unlock(&group->mutex);
 	free(message);
 }
@@ -174,11 +174,12 @@ static void
 on_receive(void *arg, uint32_t from, enum peer_frame type, struct blob body)
 {
 	struct group *group = arg;
+	size_t len = sizeof(struct peer_message) + body.len;
 
 	pthread_mutex_lock(&group->mutex);
-	bool has_room = group->message_bytes + body.len <= WAITING_MAX;
+	bool has_room = group->message_bytes + len <= WAITING_MAX;
 	if (has_room)
-		group->message_bytes += body.len;
+		group->message_bytes += len;
 	pthread_mutex_unlock(&group->mutex);
 	if (!has_room)
 		return;
@@ -204,8 +205,9 @@ run_event(struct engine_task *task, struct engine *engine)
 	free(event);
 }
 
-void
-group_post_event(struct group *group, uint32_t registrar,
+/* Call handler(engine, registrar) on the engine thread, unless that has ended. */
+static void
+post_event(struct group *group, uint32_t registrar,
     void (*handler)(struct engine *engine, uint32_t registrar))
 {
 	struct peer_event *event = malloc(sizeof *event);
@@ -220,25 +222,25 @@ group_post_event(struct group *group, uint32_t registrar,
 static void
 on_up(void *arg, uint32_t registrar)
 {
-	group_post_event(arg, registrar, engine_on_connect);
+	post_event(arg, registrar, engine_on_connect);
 }
 
 static void
 on_down(void *arg, uint32_t registrar)
 {
-	group_post_event(arg, registrar, engine_on_disconnect);
+	post_event(arg, registrar, engine_on_disconnect);
 }
 
 static void
 on_part(void *arg, uint32_t registrar)
 {
-	group_post_event(arg, registrar, engine_on_partial_message);
+	post_event(arg, registrar, engine_on_partial_message);
 }
 
 static void
 on_removed(void *arg, uint32_t by)
 {
-	group_post_event(arg, by, engine_on_removed);
+	post_event(arg, by, engine_on_removed);
 }
 
 /* Tell whether a registrar was removed from the group. Ids are never used

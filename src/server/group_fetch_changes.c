@@ -20,8 +20,11 @@ enum {
 };
 
 struct changes_fetch {
+	struct engine_task end; /* first member */
 	struct group *group;
 	uint32_t from;
+	uint64_t last_slot; /* as the peer names it; 0: it has not */
+	bool may_fetch_state;
 };
 
 /* Give a changeset to the engine, on the engine thread. */
@@ -32,7 +35,7 @@ on_changeset(struct engine_task *task, struct engine *engine)
 	struct group *group = message->group;
 
 	if (engine != NULL) {
-		enum status status = engine_on_changeset(engine,
+		enum status status = engine_on_changeset(engine, message->from,
 		    (struct blob){ message->body, message->len });
 		if (status != OK && status != ERR_STALE)
 			peers_cut(group->peers, message->from,
@@ -74,9 +77,11 @@ queue_changeset(struct group *group, uint32_t from, struct blob value)
  * @param end the status that the peer reported.
  */
 static bool
-must_fetch_state(struct group *group, bool is_connected, bool has_received,
-    enum status end)
+must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
+    bool has_received, enum status end)
 {
+	struct group *group = fetch->group;
+
 	pthread_mutex_lock(&group->mutex);
 	if (has_received)
 		group->n_too_late = 0;
@@ -88,7 +93,7 @@ must_fetch_state(struct group *group, bool is_connected, bool has_received,
 	/* If several changesets in a row do not follow from our state, our last
 	 * slot is wrong: it came from a peer with damaged memory. */
 	bool is_wrong = is_connected && group->n_diverged >= DIVERGED_MAX;
-	bool must_fetch = !group->is_fetching_state &&
+	bool must_fetch = fetch->may_fetch_state && !group->is_fetching_state &&
 	    (is_wrong ||
 		(end == ERR_NOT_FOUND && group->n_too_late >= TOO_LATE_MAX));
 	if (is_wrong)
@@ -99,10 +104,13 @@ must_fetch_state(struct group *group, bool is_connected, bool has_received,
 }
 
 static void
-on_fetch_end(struct engine *engine, uint32_t registrar)
+on_fetch_end(struct engine_task *task, struct engine *engine)
 {
-	(void)registrar;
-	engine_on_fetch_end(engine);
+	struct changes_fetch *fetch = (struct changes_fetch *)task;
+
+	if (engine != NULL)
+		engine_on_fetch_end(engine, fetch->from, fetch->last_slot);
+	free(fetch);
 }
 
 /* Receive changesets. Runs on a thread of its own. After an error the engine
@@ -111,27 +119,27 @@ static void
 receive_changesets(void *arg, enum status status, struct stream *stream,
     const struct reason *reason)
 {
-	const struct changes_fetch fetch = *(struct changes_fetch *)arg;
-	struct group *group = fetch.group;
+	struct changes_fetch *fetch = arg;
+	struct group *group = fetch->group;
 	enum peer_frame type = PEER_CHANGESET;
 	struct pull_end last = { .status = OK };
 	bool has_received = false;
 	struct blob body;
 
 	(void)reason;
-	free(arg);
 	while (status == OK && type == PEER_CHANGESET) {
 		status = stream_receive(stream, &type, &body);
 		if (status != OK || type != PEER_CHANGESET)
 			break;
-		queue_changeset(group, fetch.from, body);
+		queue_changeset(group, fetch->from, body);
 		has_received = true;
 	}
 	if (status == OK && type == PEER_END)
 		status = pull_end_read(&last, body);
-	if (must_fetch_state(group, status == OK, has_received, last.status))
+	if (must_fetch_state(fetch, status == OK, has_received, last.status))
 		group_fetch_state(group, stream);
-	group_post_event(group, fetch.from, on_fetch_end);
+	fetch->last_slot = last.chosen_slot;
+	engine_thread_post(group->env.writer, &fetch->end);
 }
 
 void
@@ -148,11 +156,12 @@ group_fetch(struct group *group, uint32_t from, uint64_t after_slot)
 	struct changes_fetch *fetch = malloc(sizeof *fetch);
 	if (fetch == NULL)
 		check_fail("memory", "fetch", __FILE__, __LINE__);
-	*fetch = (struct changes_fetch){ group, from };
+	*fetch = (struct changes_fetch){ .end = { .run = on_fetch_end },
+		.group = group,
+		.from = from,
+		.may_fetch_state = engine_may_fetch_state(group->env.engine) };
 	if (peers_call(group->peers, from, PEER_PULL,
 		(struct blob){ body, writer_len(&w) }, receive_changesets,
-		fetch) == OK)
-		return;
-	free(fetch);
-	engine_on_fetch_end(group->env.engine);
+		fetch) != OK)
+		on_fetch_end(&fetch->end, group->env.engine);
 }

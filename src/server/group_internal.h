@@ -60,11 +60,6 @@ struct peer_message {
 struct peer_message *peer_message_create(struct group *group, uint32_t from,
     enum peer_frame type, struct blob body);
 
-/* Call handler(engine, registrar) on the engine thread. Not called if that has
- * ended. */
-void group_post_event(struct group *group, uint32_t registrar,
-    void (*handler)(struct engine *engine, uint32_t registrar));
-
 /*
  * Fetch the whole state over an open stream into the state directory, then have
  * the server start again with it (group_fetch_state.c). Runs on the stream's

@@ -9,7 +9,7 @@
 #include "record/payer.h"
 #include "record/scope.h"
 #include "registry/rest.h"
-#include "registry/rest.h"
+#include "registry/soundness.h"
 #include "sec/hash.h"
 #include "state/members.h"
 
@@ -493,13 +493,15 @@ try_change(const struct replica *replica, struct overlay *overlay,
 		status = store_get(replica->store, change->owner, arena, &node);
 	if (status != OK || node.flags != change->flags_before)
 		return ERR_DIVERGED;
-	status = patch_node(&node, arena, change);
-	if (status != OK)
-		return status;
+	const struct node before = node;
+	if (patch_node(&node, arena, change) != OK ||
+	    soundness_fault(change->owner, &before, &node) != NULL)
+		return ERR_DIVERGED;
 	overlay_put(overlay, arena, change->owner, &node);
 	if (members != NULL &&
 	    owner_is_at_or_below(change->owner, registrar_top()) &&
-	    registrar_table_take(members, change->owner, node.rrsets) != OK)
+	    !registrar_table_step(members, change->owner, node.rrsets,
+		replica->at.slot + 1))
 		return ERR_DIVERGED;
 	return OK;
 }
@@ -509,12 +511,13 @@ static enum status
 try_parts(const struct replica *replica, struct arena *arena,
     const struct part *parts, size_t n_parts)
 {
+	struct registrar_table *members = NULL;
 	struct overlay overlay = { 0 };
 
 	for (size_t i = 0; i < n_parts; i++) {
 		const struct part *part = &parts[i];
-		struct registrar_table *members = NULL;
-		if (part_changes_below(part, registrar_top())) {
+		if (members == NULL &&
+		    part_changes_below(part, registrar_top())) {
 			members = arena_alloc(arena, sizeof *members);
 			*members = replica->members;
 		}

@@ -6,7 +6,9 @@
 #include "unit/engine/home.h"
 
 #include "engine/internal.h"
+#include "paxos/internal.h"
 #include "setup/recover.h"
+#include "registry/edition.h"
 #include "registry/key.h"
 #include "registry/registrar_request.h"
 #include "sec/hash.h"
@@ -227,7 +229,7 @@ catch_up(void)
 
 	for (uint64_t slot = status_of(r2.engine).slot_applied + 1;
 	     slot <= last; slot++)
-		assert_int_equal(engine_on_changeset(r2.engine, slots[slot]),
+		assert_int_equal(engine_on_changeset(r2.engine, 1, slots[slot]),
 		    OK);
 }
 
@@ -518,12 +520,12 @@ engine_on_changeset__not_the_next__refused(void **state)
 	struct submission *there = submit(r1.engine, add_number());
 	struct submission *more = submit(r1.engine, add_number());
 	uint64_t at = status_of(r2.engine).slot_applied;
-	assert_int_equal(engine_on_changeset(r2.engine, slots[at + 2]),
+	assert_int_equal(engine_on_changeset(r2.engine, 1, slots[at + 2]),
 	    ERR_STALE);
-	assert_int_equal(engine_on_changeset(r2.engine, slots[at]), OK);
+	assert_int_equal(engine_on_changeset(r2.engine, 1, slots[at]), OK);
 	assert_in_range(slots[at + 1].len, 1, sizeof spoilt);
 	memcpy(spoilt, slots[at + 1].data, slots[at + 1].len);
-	assert_int_equal(engine_on_changeset(r2.engine,
+	assert_int_equal(engine_on_changeset(r2.engine, 1,
 			     (struct blob){ spoilt, slots[at + 1].len - 1 }),
 	    ERR_MALFORMED);
 	assert_int_equal(status_of(r2.engine).slot_applied, at);
@@ -553,11 +555,11 @@ engine_on_changeset__of_another_state__refused(void **state)
 	assert_in_range(value.len, 1, sizeof other);
 	memcpy(other, value.data, value.len);
 	other[24] ^= 1; /* the hash of the slot before */
-	assert_int_equal(engine_on_changeset(r2.engine,
+	assert_int_equal(engine_on_changeset(r2.engine, 1,
 			     (struct blob){ other, value.len }),
 	    ERR_DIVERGED);
 	arena_init(&arena);
-	assert_int_equal(engine_on_changeset(r2.engine,
+	assert_int_equal(engine_on_changeset(r2.engine, 1,
 			     make_value(&arena, removed)),
 	    ERR_DIVERGED);
 	arena_fini(&arena);
@@ -624,32 +626,41 @@ word_of_r2(enum paxos_message_kind kind)
 	return r2.mail[0];
 }
 
-/* Make a value for r2's next slot, from r2's state. It removes a number that
- * does not exist, or adds one. */
+/* Make a value for r2's next slot, from r2's state. */
 static struct blob
-make_value(struct arena *arena, struct blob *(*side)(struct name_change *))
+value_of(struct arena *arena, const struct name_change *change,
+    uint64_t time_ms)
 {
 	const struct engine_status now = status_of(r2.engine);
-	const struct request_rr *rr = add_number().changes;
-	const struct record record = {
-		.type = rr->type, .ttl = rr->ttl, .rdata = rr->rdata
-	};
 	struct changeset_header header = { .slot = now.slot_applied + 1,
+		.time_ms = time_ms,
 		.serial = now.serial,
 		.before = now.digest };
-	struct name_change change = { .owner = rr->owner };
 	const struct part part = { .door = DOOR_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
-		.changes = &change,
-		.n_changes = 1 };
+		.changes = change,
+		.n_changes = change != NULL };
 	struct blob value;
 
 	const struct blob last = slots[now.slot_applied];
 	hash_ops_sodium.blake2b(&header.previous, last.data, last.len);
-	assert_int_equal(rrsets_build(arena, side(&change), &record, 1), OK);
 	assert_int_equal(changeset_encode(arena, &value, &header, &part, 1),
 	    OK);
 	return value;
+}
+
+/* Make a value that removes a number that does not exist, or adds one. */
+static struct blob
+make_value(struct arena *arena, struct blob *(*side)(struct name_change *))
+{
+	const struct request_rr *rr = add_number().changes;
+	const struct record record = {
+		.type = rr->type, .ttl = rr->ttl, .rdata = rr->rdata
+	};
+	struct name_change change = { .owner = rr->owner };
+
+	assert_int_equal(rrsets_build(arena, side(&change), &record, 1), OK);
+	return value_of(arena, &change, 0);
 }
 
 static struct blob *
@@ -687,7 +698,7 @@ answer_to(struct paxos_message m)
 	const struct engine_status now = status_of(r2.engine);
 	const struct blob last = slots[now.slot_applied];
 
-	m.run.incarnation = 100;
+	m.run = (struct paxos_run){ .incarnation = 100, .nonce = 1 };
 	m.applied_slot = now.slot_applied;
 	hash_ops_sodium.blake2b(&m.applied_hash, last.data, last.len);
 	m.wall_ms = clock_wall_ms();
@@ -792,8 +803,8 @@ engine_run__nothing_comes__another_one_asked(void **state)
 	assert_int_equal(r2.n_asked, 2);
 	assert_int_equal(r2.asked, 3);
 	catch_up();
-	engine_on_fetch_end(r2.engine);
-	engine_on_fetch_end(r2.engine);
+	engine_on_fetch_end(r2.engine, 1, 0);
+	engine_on_fetch_end(r2.engine, 1, 0);
 	engine_run(r2.engine);
 	assert_int_equal(r2.n_asked, 2);
 	forget(there);
@@ -815,7 +826,7 @@ engine_run__refused_again_and_again__asked_less_often(void **state)
 		unsigned n = r2.n_asked;
 		engine_run(r2.engine);
 		if (r2.n_asked > n)
-			engine_on_fetch_end(r2.engine);
+			engine_on_fetch_end(r2.engine, 1, 0);
 		clock_pass(STEP_MS);
 	}
 	assert_in_range(r2.n_asked, 10, 20);
@@ -886,10 +897,11 @@ engine_on_changeset__disk_low__ignored_until_there_is_room(void **state)
 	const uint64_t slot = status_of(r2.engine).slot_applied;
 	r2.engine->monitor.low_disk_bytes = UINT64_MAX;
 	engine_run(r2.engine);
-	assert_int_equal(engine_on_changeset(r2.engine,
+	assert_int_equal(engine_on_changeset(r2.engine, 1,
 			     (struct blob){ bad, sizeof bad }),
 	    OK);
-	assert_int_equal(engine_on_changeset(r2.engine, slots[slot + 1]), OK);
+	assert_int_equal(engine_on_changeset(r2.engine, 1, slots[slot + 1]),
+	    OK);
 	assert_int_equal(status_of(r2.engine).slot_applied, slot);
 	r2.engine->monitor.low_disk_bytes = 0;
 	engine_run(r2.engine);
@@ -1024,6 +1036,8 @@ engine_open__state_was_lost__follows_only(void **state)
 	(void)answer_to((struct paxos_message){ .kind = PAXOS_REMEMBER,
 	    .from = 3,
 	    .slot = status_of(r2.engine).slot_applied + 2,
+	    .proof = proof_of_vote(&r2.engine->consensus.px,
+		(struct ballot){ 0 }, status_of(r2.engine).slot_applied + 2),
 	    .nonce = r2_nonce });
 	for (int i = 0; i < 2; i++) {
 		assert_int_not_equal(answer_to((struct paxos_message){
@@ -1168,6 +1182,132 @@ recover_alone__ended_before_new_group__nothing_decided(void **state)
 	forget(asked);
 }
 
+/* Propose to r2 that a name has this record alone. @param type 0: none.
+ * @return whether r2 accepts that. */
+static bool
+accepts(const char *owner, uint8_t flags, uint16_t type, struct blob rdata)
+{
+	const struct record record = { .type = type, .rdata = rdata };
+	struct name_change change = { .owner = blob_of_text(owner),
+		.flags_after = flags };
+	struct node node;
+
+	assert_int_equal(store_get(engine_store(r2.engine), change.owner,
+			     &slots_arena, &node),
+	    OK);
+	change.removed = node.rrsets;
+	assert_int_equal(rrsets_build(&slots_arena, &change.added, &record,
+			     type != 0),
+	    OK);
+	const struct paxos_message accept = { .kind = PAXOS_ACCEPT,
+		.from = 3,
+		.ballot = { status_of(r2.engine).round + 1, 3 },
+		.value = value_of(&slots_arena, &change, 0),
+		.slot = status_of(r2.engine).slot_applied + 1 };
+	return answer_to(accept) == PAXOS_ACCEPTED;
+}
+
+static bool
+accepts_registrar(uint32_t id, uint64_t slot)
+{
+	const struct registrar_record record = {
+		.state = REGISTRAR_MIRROR, .id = id, .slot = slot
+	};
+	uint8_t rdata[REGISTRAR_RDATA_MAX];
+
+	return accepts("\11_registry\12_registrar\2r5", 0,
+	    TYPE_REGISTRAR_RECORD,
+	    (struct blob){ rdata, registrar_encode(rdata, &record) });
+}
+
+static bool
+accepts_key(uint32_t version)
+{
+	const struct key_record key = { .version = version,
+		.state = KEY_IN_FORCE,
+		.role = ROLE_AUTHORITY,
+		.algorithm = MAC_SHA256,
+		.sealed = blob_of_text("sealed") };
+	uint8_t rdata[KEY_RDATA_MAX];
+
+	return accepts("\11_registry\4_key\1k", 0, TYPE_KEY_RECORD,
+	    (struct blob){ rdata, key_encode(rdata, &key) });
+}
+
+/* E12: a value may fit the state, and still leave one with which no registrar
+ * can go on, or start again. */
+static void
+engine_on_message__value_leaves_unsound_state__not_accepted(void **state)
+{
+	const struct blob none = { .data = NULL };
+
+	(void)state;
+	meet_three();
+	uint64_t slot = status_of(r2.engine).slot_applied + 1;
+	assert_false(accepts("\1x", NODE_DERIVED, 0, none));
+	assert_false(accepts("", 0, 0, none));
+	assert_false(accepts("\11_registry\10_edition", 0, TYPE_EDITION_RECORD,
+	    blob_of_text("\377")));
+	assert_false(accepts_registrar(5, slot + 1));
+	assert_false(accepts_registrar(5, slot - 1));
+	assert_false(accepts_registrar(4, slot));
+	assert_false(accepts_registrar(UINT32_MAX, slot));
+	assert_true(accepts_registrar(5, slot));
+	assert_false(accepts_key(UINT32_MAX));
+	assert_true(accepts_key(1));
+}
+
+/* Rule: one registrar cannot move our time by a slot that it calls chosen. If
+ * others have the slot, too, our own clock is wrong. */
+static void
+engine_on_changeset__dated_ahead__needs_more_voters(void **state)
+{
+	(void)state;
+	meet_three();
+	uint64_t at = status_of(r2.engine).slot_applied;
+	struct blob value = value_of(&slots_arena, NULL,
+	    clock_wall_ms() + 3600000);
+	for (int i = 0; i < 3; i++)
+		assert_int_equal(engine_on_changeset(r2.engine, 3, value),
+		    ERR_STALE);
+	assert_int_equal(engine_on_changeset(r2.engine, 4, value), OK);
+	assert_int_equal(status_of(r2.engine).slot_applied, at + 1);
+}
+
+/* Rule: a registrar keeps its state while a quorum that it reaches has no newer
+ * one. Voters that are away do not keep it from catching up. */
+static void
+engine_may_fetch_state__one_voter_claims_slots__no(void **state)
+{
+	(void)state;
+	meet_three();
+	engine_on_connect(r2.engine, 1);
+	engine_on_connect(r2.engine, 3);
+	engine_on_connect(r2.engine, 4);
+	r2.engine->catch_up.n_fetches = 2;
+	engine_on_fetch_end(r2.engine, 3, 1000);
+	assert_false(engine_may_fetch_state(r2.engine));
+	engine_on_disconnect(r2.engine, 4);
+	assert_true(engine_may_fetch_state(r2.engine));
+	engine_on_connect(r2.engine, 4);
+	engine_on_fetch_end(r2.engine, 4, 1000);
+	assert_true(engine_may_fetch_state(r2.engine));
+}
+
+/* P11: a witness needs a proof even if it has never sent us one. */
+static void
+engine_on_message__witness_poses_as_old_version__ignored(void **state)
+{
+	(void)state;
+	join_three();
+	const struct paxos_message lie = { .kind = PAXOS_REMEMBER,
+		.from = 3,
+		.slot = 1000,
+		.nonce = word_of_r2(PAXOS_HELLO).nonce };
+	assert_int_equal(engine_on_message(r2.engine, &lie), OK);
+	assert_string_equal(status_of(r2.engine).problem, "");
+}
+
 int
 main(void)
 {
@@ -1200,6 +1340,11 @@ main(void)
 		CASE(engine_run__key_added__answered_when_the_others_have_it),
 		CASE(engine_run__key_added_and_other_silent__answered_in_time),
 		CASE(recover_alone__ended_before_new_group__nothing_decided),
+		CASE(
+		    engine_on_message__value_leaves_unsound_state__not_accepted),
+		CASE(engine_on_changeset__dated_ahead__needs_more_voters),
+		CASE(engine_may_fetch_state__one_voter_claims_slots__no),
+		CASE(engine_on_message__witness_poses_as_old_version__ignored),
 	};
 #undef CASE
 

@@ -380,7 +380,7 @@ paxos_step__round_far_ahead__ignored_at_first(void **state)
 	const uint64_t known = at.px.promised.round;
 	struct paxos_message m = { .from = 5,
 		.kind = PAXOS_HEARTBEAT,
-		.ballot = { PAXOS_ROUND_MAX - 1, 5 } };
+		.ballot = { PAXOS_COUNT_MAX - 1, 5 } };
 
 	(void)state;
 	for (int i = 0; i < 1000; i++)
@@ -494,7 +494,7 @@ paxos_step__accept_that_does_not_fit__says_why(void **state)
 	assert_int_equal(at.px.promised.round, 10);
 }
 
-/* Rule: the time of a value may be 10 s ahead of our clock or of the last slot,
+/* Rule: the time of a value may be 10 s ahead of our clock,
  * also if it is proposed again. Only a value that we have accepted before
  * passes always: it may be chosen (P4). */
 static void
@@ -528,7 +528,7 @@ static void
 paxos_step__chosen_with_another_hash__pulled(void **state)
 {
 	const struct paxos_message chosen = {
-		.from = 3, .kind = PAXOS_CHOSEN, .slot = 8, .hash = { { 'b' } }
+		.from = 5, .kind = PAXOS_CHOSEN, .slot = 8, .hash = { { 'b' } }
 	};
 	static const uint8_t value[] = "b";
 
@@ -537,7 +537,7 @@ paxos_step__chosen_with_another_hash__pulled(void **state)
 	assert_int_equal(receive(chosen), OK);
 	assert_int_equal(at.out.n_chosen, 0);
 	assert_int_equal(at.out.pull_slot, 8);
-	assert_int_equal(at.out.pull_from, 3);
+	assert_int_equal(at.out.pull_from, 5);
 	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_LEARNT,
 			     .slot = 8,
 			     .hash = { { 'b' } },
@@ -755,6 +755,40 @@ paxos_step__many_strangers__answered(void **state)
 		assert_int_equal(memories[id - 2].registrar, id);
 }
 
+/* Rule: a leader cannot move the group's time ahead in small steps. */
+static void
+paxos_step__last_slot_ahead__no_later_time(void **state)
+{
+	struct paxos_message m = accept_of(5, 11, "a");
+
+	(void)state;
+	at.px.state.time_ms = WALL_MS + 2 * PAXOS_AHEAD_MS;
+	m.time_ms = at.px.state.time_ms + 1;
+	assert_int_equal(receive(m), OK);
+	assert_true(is_sent(PAXOS_REFUSED));
+	m.time_ms--;
+	assert_int_equal(receive(m), OK);
+	assert_true(is_sent(PAXOS_ACCEPTED));
+}
+
+/* Rule: while a leader is heard, no other registrar can make us believe that we
+ * lack slots. */
+static void
+paxos_step__slots_that_the_leader_lacks__not_pulled(void **state)
+{
+	struct paxos_message claim = {
+		.from = 3, .kind = PAXOS_CHOSEN, .slot = 1000
+	};
+
+	(void)state;
+	assert_int_equal(receive(claim), OK);
+	assert_int_equal(at.out.pull_slot, 1000);
+	assert_int_equal(receive(accept_of(5, 11, "a")), OK);
+	assert_int_equal(at.out.pull_slot, 0);
+	claim.slot = PAXOS_COUNT_MAX;
+	assert_int_equal(receive(claim), ERR_BAD_VALUE);
+}
+
 int
 main(void)
 {
@@ -783,6 +817,8 @@ main(void)
 		CASE(paxos_step__impossible_message__bad_value),
 		CASE(paxos_step__any_message__no_assertion),
 		CASE(paxos_step__many_strangers__answered),
+		CASE(paxos_step__last_slot_ahead__no_later_time),
+		CASE(paxos_step__slots_that_the_leader_lacks__not_pulled),
 	};
 #undef CASE
 

@@ -1,0 +1,47 @@
+/* The rules of soundness.h. */
+#include "registry/soundness.h"
+
+#include "dns/rdata.h"
+#include "record/scope.h"
+#include "registry/edition.h"
+#include "registry/key.h"
+
+static bool
+has_soa(const struct node *node)
+{
+	struct blob soa;
+
+	return rrset_only(node_explicit(node), TYPE_SOA, &soa) == OK;
+}
+
+/* A key with the highest version could never get another secret. */
+static bool
+is_next_key(const struct node *before, const struct node *now)
+{
+	struct key_record old;
+	struct key_record key;
+
+	if (key_read(&old, before->rrsets) != OK)
+		old.version = 0;
+	return key_read(&key, now->rrsets) == OK &&
+	    key.version - old.version <= 1;
+}
+
+const char *
+soundness_fault(struct blob owner, const struct node *before,
+    const struct node *now)
+{
+	if (now->rrsets.len > NODE_LEN_MAX)
+		return "its records must fit into one change";
+	if (now->flags != 0 &&
+	    (now->rrsets.len == 0 || owner_scope(owner) != SCOPE_PUBLIC))
+		return "only public records can be derived";
+	if (owner.len == 0 && has_soa(before) && !has_soa(now))
+		return "the zone needs one SOA record";
+	if (blob_equal(owner, edition_owner()) &&
+	    edition_read(now->rrsets) < edition_read(before->rrsets))
+		return "only a later edition that is known here can begin";
+	if (owner_is_at_or_below(owner, key_top()) && !is_next_key(before, now))
+		return "a key keeps its record, and its version rises by one";
+	return NULL;
+}

@@ -1,0 +1,18 @@
+/*
+ * Rules that hold for the records of a name in every state, because registrars
+ * rely on them to start, to serve, and to replace stolen keys. The judge lets no
+ * request break them, and no registrar accepts a value that does. Any thread may
+ * call this.
+ */
+#ifndef REGISTRY_SOUNDNESS_H
+#define REGISTRY_SOUNDNESS_H
+
+#include "base/bytes.h"
+#include "record/rrset.h"
+
+/* Check what a change leaves at a name. @return the rule that it breaks, or
+ * NULL. */
+const char *soundness_fault(struct blob owner, const struct node *before,
+    const struct node *now);
+
+#endif
