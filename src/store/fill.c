@@ -17,6 +17,7 @@ enum {
 
 struct store_fill {
 	struct store *store;
+	struct arena arena; /* of one node */
 	uint32_t *room;
 	size_t cap;  /* bytes */
 	size_t used; /* upper bound of the bytes in `room` */
@@ -72,6 +73,7 @@ store_fill_begin(struct store *store)
 	require(store->submitted.slot == 0);
 	directory_mark_broken(store);
 	fill->store = store;
+	arena_init(&fill->arena);
 	set_room(fill, FILL_LEN);
 	return fill;
 }
@@ -79,24 +81,30 @@ store_fill_begin(struct store *store)
 void
 store_fill(struct store_fill *fill, struct blob owner, const struct node *node)
 {
-	size_t data_len = 1 + node->rrsets.len;
-	size_t len = owner.len + data_len + FILL_EXTRA;
+	struct store *store = fill->store;
+	struct blob value;
 	uint8_t *key = NULL;
 	uint8_t *data = NULL;
 
+	arena_reset(&fill->arena);
+	pthread_rwlock_wrlock(&store->pages);
+	int error = value_make(store, NULL, node, &fill->arena, &value);
+	pthread_rwlock_unlock(&store->pages);
+	if (error != 0)
+		env_fail(store, error, "write a copy");
+	size_t len = owner.len + value.len + FILL_EXTRA;
 	if (fill->used + len > fill->cap) {
 		put_all(fill);
 		set_room(fill, len);
 	}
 	DB_MULTIPLE_KEY_RESERVE_NEXT(fill->at, &fill->bulk, key, owner.len,
-	    data, data_len);
+	    data, value.len);
 	ensure(key != NULL && data != NULL);
 	if (owner.len > 0)
 		memcpy(key, owner.data, owner.len);
-	data[0] = node->flags;
-	memcpy(data + 1, node->rrsets.data, node->rrsets.len);
+	memcpy(data, value.data, value.len);
 	fill->used += len;
-	fill->store->sum += node_sum(owner, node);
+	store->sum += node_sum(owner, node);
 }
 
 void
@@ -107,6 +115,7 @@ store_fill_end(struct store_fill *fill, const struct store_position *position)
 
 	put_all(fill);
 	free(fill->room);
+	arena_fini(&fill->arena);
 	free(fill);
 	batch_add_slot(slot,
 	    &(struct pending_slot){

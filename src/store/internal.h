@@ -27,6 +27,7 @@
 enum {
 	STORE_PATH_CAP = 1100, /* bytes with NUL */
 	STORE_FORMAT = 1,
+	STORE_FORMAT_SETS = 2,            /* since its first set (value.c) */
 	STORE_CACHE = 48 * 1024 * 1024,   /* bytes */
 	STORE_LAG = 64 * 1024 * 1024,     /* bytes */
 	STORE_PAGE = 8192,                /* bytes of a page of records */
@@ -92,9 +93,10 @@ struct store {
 	struct store_config config;
 	char directory[STORE_PATH_CAP];
 	int lock_fd;
+	bool allows_sets; /* this process has said so in FORMAT */
 	DB_ENV *env;
 	DB *records;       /* owner -> flags, rrsets */
-	DB *meta;          /* "position" -> struct store_position */
+	DB *meta;          /* "position" -> struct store_position; sets */
 	DB *times;         /* time, slot -> nothing */
 	DB *serials;       /* serial -> slot */
 	uint64_t sum;      /* of all nodes; opening, then the writer's */
@@ -140,6 +142,10 @@ struct store {
  */
 MUST_CHECK enum status directory_take(struct store *store,
     struct reason *reason);
+
+/* Keep older programs from using the store, before it gets its first set.
+ * @return 0 or errno. */
+int directory_allow_sets(struct store *store);
 
 /* Note that a write failed, so the content of the files is not known. */
 void directory_mark_broken(const struct store *store);
@@ -260,14 +266,25 @@ int keeper_start(struct store *store);
  * Read the node of a name from the database. Under `pages`.
  * @param cursor a bulk cursor, which first looks at the page where it stands.
  * @param out in `arena`; rrsets.len 0: no records.
+ * @param stored out: its value as it is in the database.
  * @return 0 or an error of Berkeley DB.
  */
-int cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
+int cursor_get(struct store *store, DBC *cursor, struct blob owner,
+    struct arena *arena, struct node *out, struct blob *stored);
+
+/* --- value.c: under `pages`; each returns 0 or an error of Berkeley DB */
+
+/* Make the value of a node that has records. The caller must store it.
+ * @param out in `arena`. */
+int value_make(struct store *store, DB_TXN *txn, const struct node *node,
+    struct arena *arena, struct blob *out);
+
+/* Decode a value. @param out points into the value, or into `arena`. */
+int value_decode(struct store *store, struct blob value, struct arena *arena,
     struct node *out);
 
-/* Decode the value of a node. @param out points into `data`. @return false: the
- * value is damaged. */
-bool node_decode(struct node *out, const uint8_t *data, size_t len);
+/* Give up what a value refers to, because it is replaced or deleted. */
+int value_drop(struct store *store, DB_TXN *txn, struct blob value);
 
 /* --- room.c */
 

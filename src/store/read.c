@@ -9,25 +9,16 @@
 
 enum { GET_LEN = 1024 }; /* bytes of a first attempt for one node */
 
-bool
-node_decode(struct node *out, const uint8_t *data, size_t len)
-{
-	if (len < 2)
-		return false;
-	out->flags = data[0];
-	out->rrsets = (struct blob){ data + 1, len - 1 };
-	return true;
-}
-
 int
-cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
-    struct node *out)
+cursor_get(struct store *store, DBC *cursor, struct blob owner,
+    struct arena *arena, struct node *out, struct blob *stored)
 {
 	DBT key = { .data = (void *)(uintptr_t)owner.data,
 		.size = (uint32_t)owner.len };
 	DBT value = { .ulen = GET_LEN, .flags = DB_DBT_USERMEM };
 
 	*out = (struct node){ 0 };
+	*stored = (struct blob){ .data = NULL };
 	value.data = arena_alloc(arena, value.ulen);
 	int error = cursor->get(cursor, &key, &value, DB_SET);
 	if (error == DB_BUFFER_SMALL) {
@@ -39,7 +30,8 @@ cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
 		return 0;
 	if (error != 0)
 		return error;
-	return node_decode(out, value.data, value.size) ? 0 : DB_VERIFY_BAD;
+	*stored = (struct blob){ value.data, value.size };
+	return value_decode(store, *stored, arena, out);
 }
 
 /* Apply the changes of a name that the database does not have yet, oldest
@@ -102,8 +94,10 @@ store_read(struct store_reader *reader, struct blob owner, struct arena *arena,
 	struct store *store = reader->store;
 	struct node node = { 0 };
 	struct reason reason;
+	struct blob stored;
 
-	int error = cursor_get(reader->cursor, owner, arena, &node);
+	int error = cursor_get(store, reader->cursor, owner, arena, &node,
+	    &stored);
 	enum status status = env_status(store, error, "read a name", &reason);
 	if (status != OK)
 		return status;

@@ -12,6 +12,13 @@
 enum {
 	BULK_LEN = 1024 * 1024,      /* bytes of a bulk read */
 	BULK_MAX = 64 * 1024 * 1024, /* bytes; no node is that long */
+	PIECE_LEN = 4 * BULK_LEN,    /* bytes of its nodes with their sets */
+};
+
+struct found {
+	struct found *next;
+	struct blob owner;
+	struct node node;
 };
 
 /* A walk over all nodes, one bulk read after the other. */
@@ -22,6 +29,8 @@ struct walk {
 	uint8_t next_extra; /* 1: behind that name, 0: with it */
 	void *room;
 	uint32_t room_len;
+	struct arena arena;
+	struct found *found; /* by the last bulk read; in room and arena */
 	bool is_over;
 	store_piece_fn *piece; /* for store_copy; NULL: no pieces */
 	struct load *load;     /* for store_load; NULL: no sum */
@@ -67,79 +76,78 @@ read_bulk(struct walk *walk, DBT *value)
 	return error != 0 ? error : closed;
 }
 
-static enum status
-each_node(struct walk *walk, DBT *value, store_walk_fn *each, void *arg,
-    struct reason *reason)
+/* Decode a bulk read, before the writer removes a set that it refers to. */
+static int
+decode_bulk(struct walk *walk, DBT *value)
 {
+	struct found **end = &walk->found;
 	void *at = NULL;
 
 	DB_MULTIPLE_INIT(at, value);
-	for (;;) {
+	for (size_t len = 0; len < PIECE_LEN;) {
 		uint8_t *key = NULL;
 		uint8_t *data = NULL;
 		size_t key_len = 0;
 		size_t data_len = 0;
-		struct node node;
 		DB_MULTIPLE_KEY_NEXT(at, value, key, key_len, data, data_len);
 		if (at == NULL)
-			return OK;
+			break;
 		struct blob owner = { key, key_len };
-		if (!owner_is_at_or_below(owner, walk->top)) {
-			walk->is_over = true;
-			return OK;
-		}
-		if (key_len > OWNER_MAX ||
-		    !node_decode(&node, data, data_len)) {
-			reason_set(reason, "store %.300s: a record is damaged",
-			    walk->store->directory);
-			return ERR_DAMAGED;
-		}
-		enum status status = each(arg, owner, &node);
-		if (status != OK)
-			return status;
+		walk->is_over = !owner_is_at_or_below(owner, walk->top);
+		if (walk->is_over)
+			break;
+		if (key_len > OWNER_MAX)
+			return DB_VERIFY_BAD;
+		struct found *found = arena_alloc(&walk->arena, sizeof *found);
+		*found = (struct found){ .owner = owner };
+		int error = value_decode(walk->store,
+		    (struct blob){ data, data_len }, &walk->arena,
+		    &found->node);
+		if (error != 0)
+			return error;
+		*end = found;
+		end = &found->next;
+		len += found->node.rrsets.len;
 		owner_set(&walk->next, owner);
 		walk->next_extra = 1;
 	}
+	return 0;
 }
 
-static enum status
-add_up(void *arg, struct blob owner, const struct node *node)
-{
-	struct load *load = arg;
-
-	load->sum += node_sum(owner, node);
-	owner_set(&load->last, owner);
-	return OK;
-}
-
-/* Add up what was read, before the writer changes any of it. Damage is reported
- * when the nodes are handed out. */
+/* Add up what was read, before the writer changes any of it. */
 static void
-load_piece(struct walk *walk, DBT *value, int error)
+load_piece(struct walk *walk, int error)
 {
-	struct store *store = walk->store;
-	struct reason unused;
+	struct load *load = walk->load;
 
-	if (error == 0 &&
-	    each_node(walk, value, add_up, walk->load, &unused) == OK)
-		store->load = walk->load;
 	if (error == DB_NOTFOUND)
-		walk->load->is_right = walk->load->sum == store->sum;
+		load->is_right = load->sum == walk->store->sum;
+	if (error != 0)
+		return;
+	for (const struct found *at = walk->found; at != NULL; at = at->next)
+		load->sum += node_sum(at->owner, &at->node);
+	load->last = walk->next;
+	walk->store->load = load;
 }
 
 /* One bulk read. For a copy it falls between two batches of the writer.
  * @param at out: position of the databases, for a copy. */
 static int
-read_piece(struct walk *walk, DBT *value, struct store_position *at)
+read_piece(struct walk *walk, struct store_position *at)
 {
 	struct store *store = walk->store;
+	DBT value;
 
+	arena_reset(&walk->arena);
+	walk->found = NULL;
 	if (walk->piece != NULL)
 		writer_pause(store, at);
 	pthread_rwlock_rdlock(&store->pages);
-	int error = read_bulk(walk, value);
+	int error = read_bulk(walk, &value);
+	if (error == 0)
+		error = decode_bulk(walk, &value);
 	if (walk->load != NULL)
-		load_piece(walk, value, error);
+		load_piece(walk, error);
 	pthread_rwlock_unlock(&store->pages);
 	if (walk->piece != NULL)
 		writer_resume(store);
@@ -153,26 +161,29 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 	struct store *store = walk->store;
 	enum status status = OK;
 
+	arena_init(&walk->arena);
 	set_room(walk, BULK_LEN);
 	while (status == OK && !walk->is_over) {
 		struct store_position at;
-		DBT value;
-		int error = read_piece(walk, &value, &at);
+		int error = read_piece(walk, &at);
 		if (error == DB_BUFFER_SMALL && walk->room_len < BULK_MAX) {
 			set_room(walk, walk->room_len * 2);
 			continue;
 		}
-		walk->is_over = error == DB_NOTFOUND && !store->has_failed;
-		if (!walk->is_over)
+		if (error == DB_NOTFOUND && !store->has_failed)
+			walk->is_over = true;
+		else
 			status = env_status(store, error, "read all names",
 			    reason);
 		if (status == ERR_DAMAGED)
 			directory_mark_broken(store);
 		if (status == OK && walk->piece != NULL)
 			status = walk->piece(arg, &at);
-		if (status == OK && !walk->is_over)
-			status = each_node(walk, &value, each, arg, reason);
+		for (const struct found *found = walk->found;
+		     found != NULL && status == OK; found = found->next)
+			status = each(arg, found->owner, &found->node);
 	}
+	arena_fini(&walk->arena);
 	free(walk->room);
 	return status;
 }

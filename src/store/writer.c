@@ -16,24 +16,23 @@
 #include <sys/resource.h>
 
 enum {
-	WRITER_NICE = 10,   /* on Linux, of this thread only */
-	GATHER_S = 10,      /* seconds that a change waits for others */
-	NODE_FLAGS_LEN = 1, /* bytes before the RRsets of a value */
+	WRITER_NICE = 10, /* on Linux, of this thread only */
+	GATHER_S = 10,    /* seconds that a change waits for others */
 };
 
 /* Apply the changes of one name. @return 0 or an error of Berkeley DB. */
 static int
-write_name(struct store *store, DBC *cursor, struct pending_name *name,
-    struct arena *arena)
+write_name(struct store *store, DB_TXN *txn, DBC *cursor,
+    struct pending_name *name, struct arena *arena)
 {
 	struct node node = { 0 };
 	DBT key = { .size = (uint32_t)name->owner.len };
-	DBT value = { 0 };
+	struct blob old;
+	struct blob new;
 
-	int error = cursor_get(cursor, name->owner, arena, &node);
+	int error = cursor_get(store, cursor, name->owner, arena, &node, &old);
 	if (error != 0)
 		return error;
-	bool existed = node.rrsets.len > 0;
 	uint64_t before = node_sum(name->owner, &node);
 	if (pending_apply(name, arena, &node) != OK) {
 		env_fail(store, 0,
@@ -46,14 +45,16 @@ write_name(struct store *store, DBC *cursor, struct pending_name *name,
 	sum_note_change(store, name->owner, more);
 	/* Berkeley DB does not write to a key that it is given */
 	key.data = arena_copy(arena, name->owner.data, name->owner.len);
-	if (node.rrsets.len == 0)
-		return existed ? cursor->del(cursor, 0) : 0;
-	uint8_t *data = arena_alloc(arena, NODE_FLAGS_LEN + node.rrsets.len);
-	data[0] = node.flags;
-	memcpy(data + NODE_FLAGS_LEN, node.rrsets.data, node.rrsets.len);
-	value.data = data;
-	value.size = (uint32_t)(NODE_FLAGS_LEN + node.rrsets.len);
-	return cursor->put(cursor, &key, &value, DB_KEYLAST);
+	if (node.rrsets.len > 0) {
+		error = value_make(store, txn, &node, arena, &new);
+		DBT value = { .data = (void *)(uintptr_t) new.data,
+			.size = (uint32_t) new.len };
+		if (error == 0)
+			error = cursor->put(cursor, &key, &value, DB_KEYLAST);
+	} else if (old.len > 0) {
+		error = cursor->del(cursor, 0);
+	}
+	return error != 0 ? error : value_drop(store, txn, old);
 }
 
 /* Write the names from `from` to before `end`. The cursor looks for each first
@@ -69,7 +70,7 @@ write_some(struct store *store, DB_TXN *txn, struct batch *batch, size_t from,
 	if (error != 0)
 		return error;
 	for (size_t i = from; i < end && error == 0; i++) {
-		error = write_name(store, cursor, batch->names[i], arena);
+		error = write_name(store, txn, cursor, batch->names[i], arena);
 		batch->names[i]->is_put = error == 0;
 	}
 	int closed = cursor->close(cursor);

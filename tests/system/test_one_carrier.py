@@ -5,6 +5,7 @@ import os
 import unittest
 
 import bed
+import journals
 import test_rules
 import update_bed
 
@@ -114,3 +115,44 @@ class Fills(unittest.TestCase):
         self.assertEqual(update_bed.send(self.registrar.address, made).rcode,
                          "NOERROR")
         self.assertGreater(self.fill(end), end)
+
+
+class Amplifies(unittest.TestCase):
+    """A short message that changes many names."""
+
+    def test_route_of_a_block(self):
+        """It writes at most 20 bytes to the journal for each edited number:
+        2 MB for the 100,000 of a long run."""
+        count = 100000 if bed.Options.is_long else 5000
+        registrar = bed.Registrar()
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.start()
+        self.addCleanup(registrar.stop)
+        key = update_bed.Key(registrar.ctl(
+            "key", "add", "1510", "--role", "carrier", "--ocn", "1510").stdout)
+        block = f"*.{owner(120155)}"
+
+        def route(signer, host):
+            made = update_bed.message(signer)
+            made.add(block, 300, "TXT", '"ocn=1510"')
+            made.replace(block, 300, "NAPTR",
+                         f'100 10 "u" "E2U+sip" "!^.*$!sip:a@{host}!" .')
+            answer = update_bed.send(registrar.address, made, "tcp",
+                                     timeout=bed.PATIENCE)
+            # SERVFAIL: a busy machine takes longer than an answer may
+            self.assertIn(answer.rcode, ("NOERROR", "SERVFAIL"), answer.reason)
+            bed.until("the route", lambda: host in registrar.ctl(
+                "show", "12015500007", expect=None).stdout)
+
+        route(update_bed.authority(registrar), "old.test")
+        path = os.path.join(registrar.directory, "numbers.csv")
+        with open(path, "w", encoding="utf-8") as out:
+            out.write("number,ocn,cnam\n")
+            out.writelines(f"120155{i:05d},1510,N{i}\n" for i in range(count))
+        registrar.ctl("import", path, timeout=600)
+        slot = registrar.status()["slot_applied"] + 1
+        route(key, "new.test")
+        value = bed.until("the slot", lambda: journals.read(
+            registrar.state).get(slot))
+        self.assertGreater(len(next(journals.parts(slot, value)).changes), count)
+        self.assertLess(len(value), 20 * count)

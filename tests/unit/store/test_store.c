@@ -637,9 +637,9 @@ store_open__newer_format__newer(void **state)
 	struct fixture *f = *state;
 
 	assert_int_equal(mkdir(f->path, 0700), 0);
-	put_file(f->path, "FORMAT", "e164d store 2\n");
+	put_file(f->path, "FORMAT", "e164d store 3\n");
 	assert_int_equal(open_it(f), ERR_NEWER);
-	assert_non_null(strstr(f->reason.text, "format 2"));
+	assert_non_null(strstr(f->reason.text, "format 3"));
 	assert_int_equal(count_files(f->path), 1);
 }
 
@@ -1357,6 +1357,70 @@ store_fill__not_finished__begins_again(void **state)
 	expect(f, name(f, NULL, 1), nothing);
 }
 
+/* Count the sets in meta.db. Each has two keys, and the position has one. */
+static unsigned
+count_sets(struct fixture *f)
+{
+	DB_BTREE_STAT *stat = NULL;
+
+	store_wait(f->store, f->at.slot);
+	assert_int_equal(f->store->meta->stat(f->store->meta, NULL, &stat, 0),
+	    0);
+	unsigned n = stat->bt_nkeys / 2;
+	free(stat);
+	return n;
+}
+
+static enum status
+fill_with(void *arg, struct blob owner, const struct node *node)
+{
+	store_fill(arg, owner, node);
+	return OK;
+}
+
+/* Rule: the store keeps long records that many names have from their block
+ * once, for as long as a name has them. So does a copy of it. */
+static void
+store_submit__same_derived_records__kept_once(void **state)
+{
+	enum { HEIRS = 20000 }; /* more than one piece of a walk */
+	struct fixture *f = *state;
+	struct name_change *changes = arena_alloc(&f->arena,
+	    HEIRS * sizeof *changes);
+	struct blob set = txt(f, 1, 256);
+	struct blob heir = rrsets_inherit(&f->arena, txt(f, 2, 20), set);
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < HEIRS; i++)
+		changes[i] = (struct name_change){ .owner = name(f, "a", i),
+			.flags_after = i % 2 == 0 ? NODE_DERIVED : 0,
+			.added = i % 2 == 0 ? set : heir };
+	submit(f, changes, HEIRS);
+	assert_int_equal(count_sets(f), 2);
+
+	struct store *first = f->store;
+	const struct store_position at = f->at;
+	temp_dir_file(f->path, &f->dir, "copy");
+	assert_int_equal(open_it(f), OK);
+	struct store_fill *fill = store_fill_begin(f->store);
+	assert_int_equal(store_load(first, fill_with, fill, &f->reason), OK);
+	store_fill_end(fill, &at);
+	store_fill_finish(f->store);
+	store_close(first);
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+
+	for (unsigned i = 0; i < HEIRS; i++)
+		changes[i] = (struct name_change){ .owner = changes[i].owner,
+			.removed = changes[i].added };
+	submit(f, changes + 2, HEIRS - 2);
+	assert_int_equal(count_sets(f), 2);
+	expect(f, changes[0].owner, set);
+	expect(f, changes[1].owner, heir);
+	submit(f, changes, 2);
+	assert_int_equal(count_sets(f), 0);
+}
+
 int
 main(void)
 {
@@ -1397,6 +1461,7 @@ main(void)
 		TEST(store_copy__while_it_is_written__pieces_of_one_slot),
 		TEST(store_fill__copy_of_another__same),
 		TEST(store_fill__not_finished__begins_again),
+		TEST(store_submit__same_derived_records__kept_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
