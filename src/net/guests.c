@@ -18,32 +18,53 @@ guests_init(struct guests *guests)
 }
 
 static unsigned
-bucket_of(const struct guest *guest)
+bucket_of(const void *key, size_t len)
 {
-	const struct blob key = { guest->key.bytes, sizeof guest->key.bytes };
+	return (unsigned)(fnv_add(FNV_START, (struct blob){ key, len }) >> 16) %
+	    BUCKETS;
+}
 
-	return (unsigned)(fnv_add(FNV_START, key) >> 16) % BUCKETS;
+static unsigned
+client_of(const struct guest *guest)
+{
+	return bucket_of(&guest->key, sizeof guest->key);
+}
+
+/* A stranger may have all addresses of an IPv4 /24 or an IPv6 /48. */
+static unsigned
+site_of(const struct guest *guest)
+{
+	uint64_t site = client_key_prefix(&guest->key, 3, 6);
+
+	return bucket_of(&site, sizeof site);
 }
 
 struct guest *
 guests_replaced(const struct guests *guests, enum guest_class class_)
 {
 	const struct guest_list *list = &guests->list[class_];
-	uint16_t count[BUCKETS] = { 0 };
-	uint16_t most = 0;
+	uint16_t of_site[BUCKETS] = { 0 };
+	uint16_t of_client[BUCKETS] = { 0 };
+	struct guest *found = NULL;
 	struct guest *guest;
+	unsigned most = 0;
 
 	if (guests->n[class_] < GUESTS_MAX)
 		return NULL;
 	TAILQ_FOREACH(guest, list, entry) {
-		uint16_t n = ++count[bucket_of(guest)];
-		most = n > most ? n : most;
+		of_site[site_of(guest)]++;
+		of_client[client_of(guest)]++;
 	}
 	TAILQ_FOREACH(guest, list, entry) {
-		if (count[bucket_of(guest)] == most)
-			break;
+		/* first the site with most, then its client with most */
+		unsigned n = of_site[site_of(guest)];
+		n = n * GUESTS_MAX + of_client[client_of(guest)];
+		if (n > most) {
+			most = n;
+			found = guest;
+		}
 	}
-	return guest;
+	return found;
 }
 
 void

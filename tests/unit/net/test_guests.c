@@ -46,6 +46,21 @@ guests_replaced__one_network_has_most__its_oldest(void **state)
 	assert_ptr_equal(guests_replaced(&guests, GUEST_SPEAKING), &one[2]);
 }
 
+/* Rule: a stranger gains nothing by using another /64 of its /48 each time. */
+static void
+guests_replaced__many_networks_of_one_site__its_oldest(void **state)
+{
+	(void)state;
+	guests_init(&guests);
+	enter(&one[0], 1, GUEST_SPEAKING);
+	enter(&one[1], 1, GUEST_SPEAKING);
+	for (unsigned i = 2; i < GUESTS_MAX; i++) {
+		enter(&one[i], 3, GUEST_SPEAKING);
+		one[i].key.bytes[6] = (uint8_t)i;
+	}
+	assert_ptr_equal(guests_replaced(&guests, GUEST_SPEAKING), &one[2]);
+}
+
 int
 main(void)
 {
@@ -53,6 +68,8 @@ main(void)
 		cmocka_unit_test(guests_replaced__places_left__none),
 		cmocka_unit_test(
 		    guests_replaced__one_network_has_most__its_oldest),
+		cmocka_unit_test(
+		    guests_replaced__many_networks_of_one_site__its_oldest),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
