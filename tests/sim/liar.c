@@ -107,6 +107,8 @@ lie(struct world *world, struct random *luck, const struct site *liar,
 	if (m->kind == PAXOS_DIFFERS || m->kind == PAXOS_BEHIND ||
 	    m->kind == PAXOS_HEARD)
 		m->ballot = px->ballot;
+	if (random_below(luck, 8) == 0) /* slots that it cannot deliver */
+		m->applied_slot = near(luck, px->state.slot);
 	report_future(world, liar, to, m);
 	count(world, COUNT_LIES);
 	network_send(world, packet);

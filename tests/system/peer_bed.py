@@ -77,8 +77,8 @@ def pull(registrar, as_whom, kind, value=0, last=0, names=b""):
 
 
 class Liar:
-    """At the place of a registrar, and with its key: tells each peer that
-    the peer was removed."""
+    """At the place of a registrar, and with its key: tells each caller that it
+    was removed."""
 
     def __init__(self, registrar):
         self.context = _context(registrar, ssl.PROTOCOL_TLS_SERVER)
@@ -86,6 +86,12 @@ class Liar:
             (bed.LOOPBACK, registrar.peer_port))
         self.told = threading.Semaphore(0)
         threading.Thread(target=self._run, daemon=True).start()
+
+    def answer(self, line):
+        read_frame(line)
+        line.sendall(frame(REFUSAL, bytes([REMOVED])))
+        line.recv(1)
+        self.told.release()
 
     def _run(self):
         while True:
@@ -95,15 +101,36 @@ class Liar:
                 return
             try:
                 with self.context.wrap_socket(plain, server_side=True) as line:
-                    read_frame(line)
-                    line.sendall(frame(REFUSAL, bytes([REMOVED])))
-                    line.recv(1)
-                    self.told.release()
+                    self.answer(line)
             except OSError:
                 pass
 
     def close(self):
         self.listener.close()
+
+
+class Forgetful(Liar):
+    """Tells each caller that it has many slots, and their changesets no more.
+    `asked` has the kinds of all requests."""
+
+    SLOT = 10**6
+    NOT_FOUND = 6  # of enum status
+
+    def __init__(self, registrar):
+        self.id, self.group = identity(registrar)
+        self.asked = []
+        super().__init__(registrar)
+
+    def answer(self, line):
+        greeting = read_frame(line)
+        if greeting is None or greeting[1][-2] != 2:  # it is no call
+            return
+        line.sendall(frame(GREETING, self.group + struct.pack(
+            ">IBBBB", self.id, VERSION, EDITION, 1, 0)))
+        while request := read_frame(line):
+            self.asked.append(request[1][0])
+            line.sendall(frame(END, struct.pack(
+                ">BQH", self.NOT_FOUND, self.SLOT, 0)))
 
 
 # --- a member that lies

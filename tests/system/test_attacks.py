@@ -129,6 +129,34 @@ class Attack(unittest.TestCase):
         self.change()
         self.assertLess(self.sound[0].status()["round"], 2**32)
 
+    @bed.slow
+    def test_take_my_state(self):
+        """As leader it claims slots that only its whole state could bring."""
+        source = peer_bed.Forgetful(self.group.members[2])
+        self.addCleanup(source.close)
+        for one in self.sound:
+            one.stop()
+        for one in self.sound:
+            one.launch()
+        self.liar.lead()
+
+        def lie():
+            for one in self.sound:
+                self.liar.say(one, peer_bed.HEARTBEAT, candidate=self.liar.id,
+                              round=self.liar.round, applied=source.SLOT)
+            time.sleep(0.1)
+        self.while_lying(lie)
+        # On a busy machine it may lose the lead, and is not asked any more.
+        end = time.time() + 10
+        while len(source.asked) < 8 and time.time() < end:
+            time.sleep(0.1)
+        self.assertNotIn(peer_bed.WHOLE_STATE, source.asked)
+        for one in self.sound:
+            one.ctl("cut", "r3")
+        self.change()
+        for one in self.sound:
+            one.ctl("wait")
+
     # --- its values
 
     def value(self, promise, time_ms, changes):

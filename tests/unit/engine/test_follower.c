@@ -1288,6 +1288,8 @@ engine_may_fetch_state__one_voter_claims_slots__no(void **state)
 	engine_on_fetch_end(r2.engine, 3, 1000);
 	assert_false(engine_may_fetch_state(r2.engine));
 	engine_on_disconnect(r2.engine, 4);
+	assert_false(engine_may_fetch_state(r2.engine));
+	r2.engine->catch_up.n_vain = CATCH_UP_PATIENCE;
 	assert_true(engine_may_fetch_state(r2.engine));
 	engine_on_connect(r2.engine, 4);
 	engine_on_fetch_end(r2.engine, 4, 1000);

@@ -353,6 +353,8 @@ paxos_step__old_promises_after_a_change__do_not_lead(void **state)
 	group_run_until_ready(&group, 3);
 	group_forget(&group);
 	group_thaw(&group, 1);
+	/* 1 believes in further slots only if 2, its quorum, has named one */
+	group.registrars[1].px.peers[0].applied_slot = 1;
 	group_submit(&group, 3, "+5");
 	group_run_until_ready(&group, 3);
 	group_expect(&group,
