@@ -1,8 +1,8 @@
 /*
  * Rules that hold for the records of a name in every state, because registrars
- * rely on them to start, to serve, and to replace stolen keys. The judge lets no
- * request break them, and no registrar accepts a value that does. Any thread may
- * call this.
+ * rely on them to start, to serve, and to replace stolen keys. The judge lets
+ * no request break them, and no registrar accepts a value that does. Any thread
+ * may call this.
  */
 #ifndef REGISTRY_SOUNDNESS_H
 #define REGISTRY_SOUNDNESS_H

@@ -205,7 +205,7 @@ run_event(struct engine_task *task, struct engine *engine)
 	free(event);
 }
 
-/* Call handler(engine, registrar) on the engine thread, unless that has ended. */
+/* Call handler(engine, registrar) on the engine thread, if it still runs. */
 static void
 post_event(struct group *group, uint32_t registrar,
     void (*handler)(struct engine *engine, uint32_t registrar))

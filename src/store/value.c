@@ -20,8 +20,7 @@
 enum {
 	HAS_SET = 0x80,
 	ID_LEN = 8,
-	SET_MIN =
-	    256, /* bytes; counting the users of less costs more than it saves */
+	SET_MIN = 256, /* bytes; a shorter set is not worth its count */
 	KEY_SET = 's',
 	KEY_USERS = 'u',
 };
