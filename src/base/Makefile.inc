@@ -23,6 +23,7 @@ src_libbase_a_SOURCES = \
 	src/base/reason.h \
 	src/base/spelling.c \
 	src/base/spelling.h \
+	src/base/varint.h \
 	src/base/status.c \
 	src/base/status.def \
 	src/base/status.h \

@@ -107,36 +107,19 @@ compare(const void *a, const void *b)
 	return (int)x->order - (int)y->order;
 }
 
-/* How much a reader would miss the event. */
-static unsigned
-weight(const struct item *item)
-{
-	switch (item->kind) {
-	case EVENT_ALLOCATED:
-	case EVENT_PORTED:
-	case EVENT_RELEASED:
-		return 2;
-	case EVENT_CHANGED:
-	case EVENT_PIN_WRONG:
-		return 0;
-	default:
-		return 1;
-	}
-}
-
-/* Leave out the oldest events of a weight, until at most HISTORY_MINOR_MAX of
+/* Leave out the oldest events of a weight, until at most EVENTS_MINOR_MAX of
  * the lighter ones are left. */
 static void
-thin_out(struct collecting *collecting, unsigned lightest)
+thin_out(struct collecting *collecting, enum event_weight lightest)
 {
 	size_t n_minor = 0;
 
 	for (const struct item *item = collecting->items; item != NULL;
 	     item = item->next)
-		n_minor += weight(item) < 2;
+		n_minor += event_weight(item->kind) < WEIGHT_HOLDER;
 	for (struct item **at = &collecting->items;
-	     *at != NULL && n_minor > HISTORY_MINOR_MAX;) {
-		if (weight(*at) != lightest) {
+	     *at != NULL && n_minor > EVENTS_MINOR_MAX;) {
+		if (event_weight((*at)->kind) != lightest) {
 			at = &(*at)->next;
 			continue;
 		}
@@ -173,8 +156,8 @@ history_list(struct arena *arena, struct blob **out, size_t *n,
 		return status;
 	collecting.items = list_sort(collecting.items,
 	    offsetof(struct item, next), compare);
-	thin_out(&collecting, 0);
-	thin_out(&collecting, 1);
+	thin_out(&collecting, WEIGHT_LOW);
+	thin_out(&collecting, WEIGHT_MIDDLE);
 	*out = arena_alloc(arena, collecting.n * sizeof **out);
 	*n = 0;
 	for (const struct item *item = collecting.items; item != NULL;

@@ -19,12 +19,7 @@
 
 #include <stdbool.h>
 
-enum {
-	/* An answer has only the newest events that leave the holder
-	 * unchanged. */
-	HISTORY_MINOR_MAX = 100,
-	HISTORY_LEN_MAX = 64000, /* bytes of records: one message has room */
-};
+enum { HISTORY_LEN_MAX = 64000 }; /* bytes of records: one message has room */
 
 struct history_source {
 	void *arg;

@@ -207,3 +207,19 @@ past_event_concerns(const struct past_event *event, const char *ocn)
 {
 	return strcmp(event->from, ocn) == 0 || strcmp(event->to, ocn) == 0;
 }
+
+enum event_weight
+event_weight(enum event_kind kind)
+{
+	switch (kind) {
+	case EVENT_ALLOCATED:
+	case EVENT_PORTED:
+	case EVENT_RELEASED:
+		return WEIGHT_HOLDER;
+	case EVENT_CHANGED:
+	case EVENT_PIN_WRONG:
+		return WEIGHT_LOW;
+	default:
+		return WEIGHT_MIDDLE;
+	}
+}

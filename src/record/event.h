@@ -53,6 +53,18 @@ struct past_event {
 	struct blob detail;  /* printable ASCII, at most 255 bytes */
 };
 
+/* How much the reader of a history would miss an event. */
+enum event_weight {
+	WEIGHT_LOW, /* changed, pin-wrong */
+	WEIGHT_MIDDLE,
+	WEIGHT_HOLDER, /* allocated, ported, released: never left out */
+};
+
+enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
+
+/* The weight of a kind. It is stored on disk (store/past_index.h). */
+enum event_weight event_weight(enum event_kind kind);
+
 /* Encode events. @return bytes in arena; len 0 if n is 0. */
 struct blob events_encode(struct arena *arena, const struct past_event *events,
     size_t n);

@@ -139,7 +139,8 @@ take_frame(struct fetching *fetching, struct blob body)
 	if (span->first == 0)
 		span->first = first;
 	for (size_t i = 0; i < n && status == OK; i++) {
-		if (parts[i].slot <= span->last)
+		if (parts[i].slot <= span->last ||
+		    parts[i].at >= CHANGESET_PARTS_MAX)
 			status = ERR_MALFORMED;
 	}
 	if (status == OK && n > 0)

@@ -7,6 +7,10 @@ src_libstore_a_SOURCES = \
 	src/store/keeper.c \
 	src/store/past.c \
 	src/store/past.h \
+	src/store/past_index.c \
+	src/store/past_index.h \
+	src/store/past_rows.c \
+	src/store/past_rows.h \
 	src/store/position.c \
 	src/store/read.c \
 	src/store/room.c \

@@ -6,6 +6,8 @@
 
 #include "base/check.h"
 #include "store/internal.h"
+#include "store/past_index.h"
+#include "store/past_rows.h"
 #include "sys/span.h"
 
 #include <dirent.h>
@@ -18,15 +20,13 @@
 #include <unistd.h>
 
 enum {
-	PART_KEY_LEN = 8 + 2,       /* slot, place */
-	NUMBER_KEY_LEN = 8 + 1 + 8, /* number, is it a block, slot */
 	SPAN_LEN = 8 + 8,
+	HEAD_LEN = SPAN_LEN + 8 +
+	    4, /* and the last slot and run of the index */
 	PAST_CACHE = 8 * 1024 * 1024,    /* bytes */
 	PAST_LOG_FILE = 4 * 1024 * 1024, /* bytes */
 	PAST_CHECKPOINT_KB = 16 * 1024,  /* of log between two checkpoints */
 	PAST_ROOM = 16 * 1024 * 1024,    /* free bytes that a write needs */
-	PARTS_AT_ONCE = 64,              /* read while the writer waits */
-	BYTES_AT_ONCE = 256 * 1024,      /* the same */
 	FILE_PATH_CAP = STORE_PATH_CAP + 64,
 };
 
@@ -37,6 +37,7 @@ struct past {
 	DB *numbers;
 	/* many readers, or the writer alone, as in the store */
 	pthread_rwlock_t pages;
+	struct past_index index; /* under `pages` */
 	pthread_mutex_t lock;
 	pthread_cond_t added;
 	/* under the lock: */
@@ -44,40 +45,39 @@ struct past {
 	bool is_open;
 };
 
-/* --- keys */
+static const uint8_t head_key[PAST_KEY_LEN] = { 0 }; /* there is no slot 0 */
 
-static void
-write_part_key(uint8_t out[PART_KEY_LEN], uint64_t slot, uint16_t at)
+/* Read the parts of slots from first to last. `take` may be slow: nothing waits
+ * for it. */
+static int
+read_slots(struct past *past, uint64_t first, uint64_t last, past_take_fn *take,
+    void *arg)
 {
-	put_u64(out, slot);
-	put_u16(out + 8, at);
+	struct past_row *row = malloc(sizeof *row);
+	uint64_t slot = first;
+	uint16_t at = 0;
+	struct arena arena;
+	int error = 0;
+
+	if (row == NULL)
+		check_fail("memory", "past", __FILE__, __LINE__);
+	arena_init(&arena);
+	while (error == 0 && slot <= last) {
+		arena_reset(&arena);
+		pthread_rwlock_rdlock(&past->pages);
+		error = past_rows_read(row, &arena, past->parts, slot, at);
+		pthread_rwlock_unlock(&past->pages);
+		for (unsigned i = 0; i < row->n && error == 0; i++) {
+			slot = row->parts[i].slot;
+			at = (uint16_t)(row->parts[i].at + 1);
+			if (slot > last || !take(arg, &row->parts[i]))
+				error = DB_NOTFOUND;
+		}
+	}
+	arena_fini(&arena);
+	free(row);
+	return error == DB_NOTFOUND ? 0 : error;
 }
-
-/* Keys sort by the digits, so that all numbers of a prefix stand together. */
-static void
-write_number_key(uint8_t out[NUMBER_KEY_LEN], struct tn number, bool is_block,
-    uint64_t slot)
-{
-	put_u64(out, number.packed << 4 | tn_count(number));
-	out[8] = is_block;
-	put_u64(out + 9, slot);
-}
-
-static uint64_t
-get_u64(const uint8_t *data)
-{
-	struct reader r = reader_make(data, 8);
-
-	return read_u64(&r);
-}
-
-static uint16_t
-place_of(const uint8_t part_key[PART_KEY_LEN])
-{
-	return (uint16_t)(part_key[8] << 8 | part_key[9]);
-}
-
-static const uint8_t span_key[PART_KEY_LEN] = { 0 }; /* there is no slot 0 */
 
 /* --- opening */
 
@@ -94,24 +94,37 @@ open_database(struct past *past, DB **out, const char *name)
 				DB_CREATE | DB_AUTO_COMMIT | DB_THREAD, 0600);
 }
 
-static int
-read_span(struct past *past)
+static bool
+note_part(void *arg, const struct past_part *part)
 {
-	uint8_t key_data[PART_KEY_LEN];
-	uint8_t data[SPAN_LEN];
+	past_index_note(arg, part);
+	return true;
+}
+
+/* Read the span, and note the events that the index has in no run. */
+static int
+read_head(struct past *past)
+{
+	uint8_t key_data[PAST_KEY_LEN];
+	uint8_t data[HEAD_LEN] = { 0 };
 	DBT key = { .data = key_data, .size = sizeof key_data };
 	DBT value = {
 		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
 	};
 
-	memcpy(key_data, span_key, sizeof key_data);
+	memcpy(key_data, head_key, sizeof key_data);
 	int error = past->parts->get(past->parts, NULL, &key, &value, 0);
 	if (error == DB_NOTFOUND)
 		return 0;
-	if (error != 0 || value.size != sizeof data)
+	if (error != 0 || value.size < SPAN_LEN)
 		return error != 0 ? error : DB_VERIFY_BAD;
-	past->span = (struct past_span){ get_u64(data), get_u64(data + 8) };
-	return 0;
+	struct reader r = reader_make(data, sizeof data);
+	past->span.first = read_u64(&r);
+	past->span.last = read_u64(&r);
+	past->index.last_slot = read_u64(&r);
+	past->index.n_runs = read_u32(&r);
+	return read_slots(past, past->index.last_slot + 1, past->span.last,
+	    note_part, &past->index);
 }
 
 static int
@@ -140,8 +153,8 @@ open_all(struct past *past)
 	if (error == 0)
 		error = open_database(past, &past->parts, "past.db");
 	if (error == 0)
-		error = open_database(past, &past->numbers, "number.db");
-	return error == 0 ? read_span(past) : error;
+		error = open_database(past, &past->numbers, "index.db");
+	return error == 0 ? read_head(past) : error;
 }
 
 /* Whether the disk has room. Without this check a write would wait for it
@@ -193,6 +206,8 @@ close_all(struct past *past)
 		(void)past->env->close(past->env, 0);
 	past->numbers = past->parts = NULL;
 	past->env = NULL;
+	past_index_clear(&past->index);
+	past->index = (struct past_index){ .n_runs = 0 };
 	past->span = (struct past_span){ 0 };
 }
 
@@ -295,66 +310,58 @@ past_span(struct past *past)
 	return span;
 }
 
+/* Write the head and commit; after an error, abort. */
 static int
-put(DB *db, DB_TXN *txn, uint8_t *key_data, size_t key_len, struct blob data)
+end_writing(struct past *past, DB_TXN *txn, int error,
+    const struct past_span *span, const struct past_index *index)
 {
-	DBT key = { .data = key_data, .size = (uint32_t)key_len };
-	DBT value = { .data = (void *)(uintptr_t)data.data,
-		.size = (uint32_t)data.len };
+	uint8_t key_data[PAST_KEY_LEN];
+	uint8_t data[HEAD_LEN];
+	struct writer w = writer_make(data, sizeof data);
+	DBT key = { .data = key_data, .size = sizeof key_data };
+	DBT value = { .data = data, .size = sizeof data };
 
-	return db->put(db, txn, &key, &value, 0);
-}
-
-/* Put the numbers of a part into their index. */
-static int
-put_numbers(struct past *past, DB_TXN *txn, const struct past_part *part)
-{
-	const struct blob nothing = { (const uint8_t *)"", 0 };
-	uint8_t key[NUMBER_KEY_LEN];
-	struct event_reader events;
-	struct past_event event;
-	int error = 0;
-
-	events_begin(&events, part->events);
-	while (error == 0 && events_next(&events, &event)) {
-		if (tn_count(event.number) == 0)
-			continue;
-		write_number_key(key, event.number, event.is_block, part->slot);
-		error = put(past->numbers, txn, key, sizeof key, nothing);
-	}
-	return error;
-}
-
-static int
-put_part(struct past *past, DB_TXN *txn, const struct past_part *part,
-    struct arena *arena)
-{
-	uint8_t key[PART_KEY_LEN];
-
-	write_part_key(key, part->slot, part->at);
-	pthread_rwlock_wrlock(&past->pages);
-	int error = put(past->parts, txn, key, sizeof key,
-	    past_part_encode(arena, part));
+	memcpy(key_data, head_key, sizeof key_data);
+	write_u64(&w, span->first);
+	write_u64(&w, span->last);
+	write_u64(&w, index->last_slot);
+	write_u32(&w, index->n_runs);
 	if (error == 0)
-		error = put_numbers(past, txn, part);
-	pthread_rwlock_unlock(&past->pages);
-	arena_reset(arena);
+		error = past->parts->put(past->parts, txn, &key, &value, 0);
+	if (error == 0)
+		return txn->commit(txn, 0);
+	if (txn != NULL)
+		(void)txn->abort(txn);
 	return error;
 }
 
 static int
-put_span(struct past *past, DB_TXN *txn, const struct past_span *span)
+write_parts(struct past *past, const struct past_part *parts, size_t n,
+    const struct past_span *span)
 {
-	uint8_t data[SPAN_LEN];
-	uint8_t key[PART_KEY_LEN];
+	DB_TXN *txn = NULL;
 
-	memcpy(key, span_key, sizeof key);
-	put_u64(data, span->first);
-	put_u64(data + 8, span->last);
-	pthread_rwlock_wrlock(&past->pages);
-	int error = put(past->parts, txn, key, sizeof key,
-	    (struct blob){ data, sizeof data });
-	pthread_rwlock_unlock(&past->pages);
+	int error = past->env->txn_begin(past->env, NULL, &txn, 0);
+	if (error == 0 && n > 0)
+		error = past_rows_append(past->parts, txn, parts, n);
+	return end_writing(past, txn, error, span, &past->index);
+}
+
+static int
+write_run(struct past *past, const struct past_span *span)
+{
+	const struct past_index next = { .n_runs = past->index.n_runs + 1,
+		.last_slot = span->last };
+	DB_TXN *txn = NULL;
+
+	int error = past->env->txn_begin(past->env, NULL, &txn, 0);
+	if (error == 0)
+		error = past_index_write(&past->index, past->numbers, txn);
+	error = end_writing(past, txn, error, span, &next);
+	if (error == 0) {
+		past_index_clear(&past->index);
+		past->index = next;
+	}
 	return error;
 }
 
@@ -362,29 +369,24 @@ enum status
 past_add(struct past *past, const struct past_part *parts, size_t n,
     const struct past_span *span, struct reason *reason)
 {
-	DB_TXN *txn = NULL;
-	struct arena arena;
-
 	if (!is_open(past)) {
 		enum status status = open_or_remake(past, reason);
 		return status == OK ? ERR_BUSY : status;
 	}
 	if (!has_room(past))
 		return explain(past, ENOSPC, "add events", reason);
-	arena_init(&arena);
-	int error = past->env->txn_begin(past->env, NULL, &txn, 0);
+	pthread_rwlock_wrlock(&past->pages);
+	int error = write_parts(past, parts, n, span);
+	/* after the commit, so that the index names no slot that is missing */
 	for (size_t i = 0; i < n && error == 0; i++)
-		error = put_part(past, txn, &parts[i], &arena);
-	if (error == 0)
-		error = put_span(past, txn, span);
-	if (error == 0)
-		error = txn->commit(txn, 0);
-	else if (txn != NULL)
-		(void)txn->abort(txn);
+		past_index_note(&past->index, &parts[i]);
+	if (error == 0 &&
+	    past->index.numbers.n + past->index.blocks.n >= PAST_RUN)
+		error = write_run(past, span);
+	pthread_rwlock_unlock(&past->pages);
 	if (error == 0)
 		error = past->env->txn_checkpoint(past->env, PAST_CHECKPOINT_KB,
 		    0, 0);
-	arena_fini(&arena);
 	if (error != 0)
 		return explain(past, error, "add events", reason);
 	pthread_mutex_lock(&past->lock);
@@ -411,118 +413,6 @@ past_wait(struct past *past, uint64_t slot, unsigned ms)
 
 /* --- reading */
 
-/* A cursor, and memory that Berkeley DB makes longer when it must. */
-struct reading {
-	DBC *cursor;
-	uint8_t key_data[NUMBER_KEY_LEN];
-	DBT key;
-	DBT value;
-};
-
-static int
-reading_begin(struct reading *reading, DB *db, size_t key_len)
-{
-	reading->key = (DBT){ .data = reading->key_data,
-		.size = (uint32_t)key_len,
-		.ulen = sizeof reading->key_data,
-		.flags = DB_DBT_USERMEM };
-	reading->value.flags = DB_DBT_REALLOC;
-	return db->cursor(db, NULL, &reading->cursor, 0);
-}
-
-static void
-reading_end(struct reading *reading)
-{
-	if (reading->cursor != NULL)
-		(void)reading->cursor->close(reading->cursor);
-	reading->cursor = NULL;
-}
-
-/* Some parts, copied out of the database. */
-struct copied {
-	struct arena arena;
-	struct past_part parts[PARTS_AT_ONCE];
-	unsigned n;
-	int error; /* why there are no more; 0: there may be */
-};
-
-static int
-copy_part(struct copied *copied, const struct reading *reading)
-{
-	struct past_part *part = &copied->parts[copied->n];
-	const size_t len = reading->value.size;
-
-	if (reading->key.size != PART_KEY_LEN ||
-	    !past_part_decode(part,
-		(struct blob){
-		    arena_copy(&copied->arena, reading->value.data, len),
-		    len }))
-		return DB_VERIFY_BAD;
-	part->slot = get_u64(reading->key_data);
-	part->at = place_of(reading->key_data);
-	copied->n++;
-	return 0;
-}
-
-/* Copy some parts from the key on, and leave the key behind the last one.
- * @param last_slot stop behind it. */
-static void
-copy_parts(struct past *past, struct copied *copied, struct reading *reading,
-    uint64_t last_slot)
-{
-	uint32_t step = DB_SET_RANGE;
-
-	pthread_rwlock_rdlock(&past->pages);
-	int error = reading_begin(reading, past->parts, PART_KEY_LEN);
-	while (error == 0 && copied->n < PARTS_AT_ONCE &&
-	    copied->arena.total < BYTES_AT_ONCE) {
-		error = reading->cursor->get(reading->cursor, &reading->key,
-		    &reading->value, step);
-		if (error == 0 && get_u64(reading->key_data) > last_slot)
-			error = DB_NOTFOUND;
-		if (error == 0)
-			error = copy_part(copied, reading);
-		step = DB_NEXT;
-	}
-	reading_end(reading);
-	pthread_rwlock_unlock(&past->pages);
-	if (error == 0)
-		write_part_key(reading->key_data, get_u64(reading->key_data),
-		    (uint16_t)(place_of(reading->key_data) + 1));
-	copied->error = error;
-}
-
-/* Read the parts of slots from first to last. `take` may be slow: nothing waits
- * for it. */
-static int
-read_slots(struct past *past, uint64_t first, uint64_t last, past_take_fn *take,
-    void *arg)
-{
-	struct reading reading = { .cursor = NULL };
-	struct copied *copied = calloc(1, sizeof *copied);
-
-	if (copied == NULL)
-		check_fail("memory", "past", __FILE__, __LINE__);
-	arena_init(&copied->arena);
-	write_part_key(reading.key_data, first, 0);
-	while (copied->error == 0) {
-		copied->n = 0;
-		arena_reset(&copied->arena);
-		copy_parts(past, copied, &reading, last);
-		for (unsigned i = 0; i < copied->n; i++) {
-			if (take(arg, &copied->parts[i]))
-				continue;
-			copied->error = DB_NOTFOUND;
-			break;
-		}
-	}
-	int error = copied->error;
-	arena_fini(&copied->arena);
-	free(copied);
-	free(reading.value.data);
-	return error == DB_NOTFOUND ? 0 : error;
-}
-
 enum status
 past_after(struct past *past, uint64_t slot, past_take_fn *take, void *arg)
 {
@@ -536,47 +426,22 @@ past_after(struct past *past, uint64_t slot, past_take_fn *take, void *arg)
 	    "read events", &unused);
 }
 
-/* Find the first slot after this one in which something happened to a number.
- * @param slot in, out. */
-static int
-next_slot(struct past *past, struct tn number, bool is_block, uint64_t *slot)
-{
-	struct reading reading = { .cursor = NULL };
-	uint8_t first[NUMBER_KEY_LEN];
-
-	write_number_key(first, number, is_block, *slot + 1);
-	memcpy(reading.key_data, first, sizeof first);
-	pthread_rwlock_rdlock(&past->pages);
-	int error = reading_begin(&reading, past->numbers, NUMBER_KEY_LEN);
-	if (error == 0)
-		error = reading.cursor->get(reading.cursor, &reading.key,
-		    &reading.value, DB_SET_RANGE);
-	reading_end(&reading);
-	pthread_rwlock_unlock(&past->pages);
-	free(reading.value.data);
-	if (error != 0)
-		return error;
-	if (memcmp(reading.key_data, first, NUMBER_KEY_LEN - 8) != 0)
-		return DB_NOTFOUND;
-	*slot = get_u64(reading.key_data + 9);
-	return 0;
-}
-
 enum status
 past_of_number(struct past *past, struct tn number, bool is_block,
     past_take_fn *take, void *arg)
 {
 	struct reason unused;
-	uint64_t slot = 0;
+	uint64_t *slots;
+	size_t n;
 
 	if (!is_open(past))
 		return ERR_BUSY;
-	int error = next_slot(past, number, is_block, &slot);
-	while (error == 0) {
-		error = read_slots(past, slot, slot, take, arg);
-		if (error == 0)
-			error = next_slot(past, number, is_block, &slot);
-	}
-	return explain(past, error == DB_NOTFOUND ? 0 : error, "read events",
-	    &unused);
+	pthread_rwlock_rdlock(&past->pages);
+	int error = past_index_find(&slots, &n, &past->index, past->numbers,
+	    number, is_block);
+	pthread_rwlock_unlock(&past->pages);
+	for (size_t i = 0; i < n && error == 0; i++)
+		error = read_slots(past, slots[i], slots[i], take, arg);
+	free(slots);
+	return explain(past, error, "read events", &unused);
 }

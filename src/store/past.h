@@ -5,8 +5,8 @@
  * registrar depends on them: if they are damaged, they are made again from the
  * journal and from other registrars.
  *
- *	past.db     slot, place in it -> what a request did (record/past_part.h)
- *	number.db   number, slot -> nothing
+ *	past.db     slot, place in it -> what requests did (store/past_rows.h)
+ *	index.db    number -> slots (store/past_index.h)
  *
  * Like those of the store, their writes are not synced. Any thread may call the
  * functions, but only one adds.
@@ -48,7 +48,7 @@ struct past_span past_span(struct past *past);
 
 /*
  * Add what requests did, all or nothing. Parts that are there already are
- * replaced.
+ * passed over.
  * @param span covered from now on.
  * @return OK; ERR_BUSY: the databases have only just been opened: look at
  * past_span, and call it again; ERR_FULL: there is no room; ERR_IO, ERR_DAMAGED
@@ -63,7 +63,8 @@ bool past_wait(struct past *past, uint64_t slot, unsigned ms);
 
 /*
  * Read the parts that have events of a number or block, the oldest first. They
- * may have events of other numbers, too.
+ * may have events of other numbers, too. Old events that no history shows
+ * (EVENTS_MINOR_MAX) may be left out.
  * @return OK, also if there are none; ERR_BUSY: the databases are closed;
  * ERR_IO, ERR_DAMAGED.
  */

@@ -4,6 +4,7 @@
 #include "unit/unit.h"
 
 #include "store/past.h"
+#include "store/past_index.h"
 #include "unit/temp_dir.h"
 
 #include <stdlib.h>
@@ -166,6 +167,107 @@ open__again__nothing_lost(void **state)
 	assert_false(past_wait(f->past, 901, 0));
 }
 
+enum { MANY = 6000, LONG_PART = 2000 };
+
+/* Three parts a slot. Each 30th one is long, each 7th is about blocks. */
+static struct past_part
+nth_part(struct arena *arena, unsigned i)
+{
+	size_t n = i % 30 == 0 ? LONG_PART : 1;
+	struct past_event *events = arena_alloc(arena, n * sizeof *events);
+	char digits[16];
+
+	for (size_t k = 0; k < n; k++) {
+		snprintf(digits, sizeof digits, "1%03u%04u", i % 999,
+		    (unsigned)k);
+		events[k] = (struct past_event){ .number = number(digits),
+			.is_block = i % 7 == 0 && n == 1,
+			.to = "1510" };
+		events[k].to[3] = (char)('0' + i % 10);
+	}
+	return (struct past_part){ .slot = 1 + i / 3,
+		.at = (uint16_t)(i % 3),
+		.time_ms = (1 + i / 3) * 1000,
+		.role = ROLE_CARRIER,
+		.ocn = "1510",
+		.events = events_encode(arena, events, n) };
+}
+
+static bool
+take_nth(void *arg, const struct past_part *part)
+{
+	unsigned *i = arg;
+	struct arena arena;
+
+	arena_init(&arena);
+	struct past_part wanted = nth_part(&arena, (*i)++);
+	assert_true(part->slot == wanted.slot && part->at == wanted.at);
+	assert_true(blob_equal(past_part_encode(&arena, part),
+	    past_part_encode(&arena, &wanted)));
+	arena_fini(&arena);
+	return true;
+}
+
+/* Rows and runs end anywhere, also inside a slot; each part is read once. */
+static void
+add__several_runs__all_found(void **state)
+{
+	struct fixture *f = *state;
+	struct reason reason;
+	unsigned n_read = 0;
+
+	_Static_assert(MANY / 30 * LONG_PART > 3 * PAST_RUN, "several runs");
+	for (unsigned i = 0; i < MANY; i += 5) {
+		struct past_part parts[5];
+		for (unsigned k = 0; k < 5; k++)
+			parts[k] = nth_part(&f->arena, i + k);
+		assert_int_equal(past_add(f->past, parts, 5,
+				     &(struct past_span){ 1, (i + 5) / 3 },
+				     &reason),
+		    OK);
+		arena_reset(&f->arena);
+	}
+	past_close(f->past);
+	assert_int_equal(past_open(&f->past, f->path, &reason), OK);
+	assert_int_equal(past_after(f->past, 0, take_nth, &n_read), OK);
+	assert_int_equal(n_read, MANY);
+	for (unsigned k = 0; k < 2 * 999; k += 5) {
+		char wanted[sizeof f->found] = "";
+		char text[64];
+		for (unsigned i = k / 2; i < MANY; i += 999) {
+			snprintf(text, sizeof text, "%u.0 %u.1 %u.2 ",
+			    1 + i / 3, 1 + i / 3, 1 + i / 3);
+			if ((i % 7 == 0 && i % 30 != 0) == k % 2)
+				strcat(wanted, text);
+		}
+		snprintf(text, sizeof text, "1%03u0000", k / 2);
+		assert_string_equal(of_number(f, text, k % 2), wanted);
+	}
+}
+
+static bool
+count(void *arg, const struct past_part *part)
+{
+	(void)part;
+	++*(unsigned *)arg;
+	return true;
+}
+
+/* Of each holder's time only the newest minor events are read. */
+static void
+of_number__many_changes__bounded(void **state)
+{
+	struct fixture *f = *state;
+	unsigned n = 0;
+
+	for (unsigned slot = 1; slot <= 600; slot++)
+		add(f, slot, 0, slot % 300 == 1 ? "77" : "11", "77", false);
+	assert_int_equal(past_of_number(f->past, number("77"), false, count,
+			     &n),
+	    OK);
+	assert_int_equal(n, 2 * (1 + EVENTS_MINOR_MAX));
+}
+
 /* Damage costs the past, which others have; it never keeps e164d from
  * starting. */
 static void
@@ -197,6 +299,8 @@ main(void)
 		TEST(read__number__its_slots_in_order),
 		TEST(after__slot_in_part__not_read),
 		TEST(open__again__nothing_lost),
+		TEST(add__several_runs__all_found),
+		TEST(of_number__many_changes__bounded),
 		TEST(open__damaged__begins_anew),
 	};
 

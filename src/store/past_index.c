@@ -1,0 +1,219 @@
+/* The runs that past_index.h draws. */
+#include "store/past_index.h"
+
+#include "base/check.h"
+#include "base/varint.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	KEY_LEN = 4 + 8 + 8,
+	ROW_LEN = 480, /* bytes: eight rows fill a page of 4 KiB */
+	MARKS = 4,     /* of a slot */
+};
+
+static uint64_t
+number_of(struct tn tn)
+{
+	unsigned n = tn_count(tn);
+
+	return (uint64_t)n << 60 |
+	    (tn.packed << 4 >> 4) >> 4 * (TN_DIGITS_MAX - n);
+}
+
+static void
+append(struct past_entries *list, struct past_entry entry)
+{
+	if (list->n == list->cap) {
+		list->cap = list->cap == 0 ? 64 : 2 * list->cap;
+		list->at = realloc(list->at, list->cap * sizeof *list->at);
+		if (list->at == NULL)
+			check_fail("memory", "past", __FILE__, __LINE__);
+	}
+	list->at[list->n++] = entry;
+}
+
+static int
+compare(const void *left, const void *right)
+{
+	const struct past_entry *a = left;
+	const struct past_entry *b = right;
+
+	if (a->number != b->number)
+		return a->number < b->number ? -1 : 1;
+	return (a->mark > b->mark) - (a->mark < b->mark);
+}
+
+/* Sort entries, and keep one of those that are equal. */
+static void
+sort(struct past_entries *list)
+{
+	size_t n = 1;
+
+	if (list->n == 0)
+		return;
+	qsort(list->at, list->n, sizeof *list->at, compare);
+	for (size_t i = 1; i < list->n; i++) {
+		if (compare(&list->at[n - 1], &list->at[i]) != 0)
+			list->at[n++] = list->at[i];
+	}
+	list->n = n;
+}
+
+static DBT
+make_key(uint8_t room[KEY_LEN], uint32_t run, struct past_entry entry)
+{
+	put_u32(room, run);
+	put_u64(room + 4, entry.number);
+	put_u64(room + 12, entry.mark);
+	return (DBT){ .data = room,
+		.size = KEY_LEN,
+		.ulen = KEY_LEN,
+		.flags = DB_DBT_USERMEM };
+}
+
+/* --- writing */
+
+void
+past_index_note(struct past_index *index, const struct past_part *part)
+{
+	struct event_reader events;
+	struct past_event event;
+
+	events_begin(&events, part->events);
+	while (events_next(&events, &event)) {
+		const struct past_entry entry = { number_of(event.number),
+			part->slot * MARKS + event_weight(event.kind) };
+		if (tn_count(event.number) > 0)
+			append(event.is_block ? &index->blocks :
+						&index->numbers,
+			    entry);
+	}
+}
+
+static int
+write_run(struct past_entries *list, uint32_t run, DB *db, DB_TXN *txn)
+{
+	uint8_t room[KEY_LEN];
+	uint8_t row[ROW_LEN];
+	int error = 0;
+
+	sort(list);
+	for (size_t i = 0; i < list->n && error == 0;) {
+		struct writer w = writer_make(row, sizeof row);
+		struct past_entry last = { 0, 0 };
+		do {
+			write_varint(&w, list->at[i].number - last.number);
+			write_varint(&w, list->at[i].mark);
+			last = list->at[i++];
+		} while (run > 0 && i < list->n &&
+		    writer_len(&w) + 2 * VARINT_MAX <= sizeof row);
+		DBT key = make_key(room, run, last);
+		DBT value = { .data = row, .size = (uint32_t)writer_len(&w) };
+		error = db->put(db, txn, &key, &value, 0);
+	}
+	return error;
+}
+
+int
+past_index_write(struct past_index *index, DB *db, DB_TXN *txn)
+{
+	int error = write_run(&index->blocks, 0, db, txn);
+
+	return error != 0 ?
+	    error :
+	    write_run(&index->numbers, index->n_runs + 1, db, txn);
+}
+
+void
+past_index_clear(struct past_index *index)
+{
+	free(index->numbers.at);
+	free(index->blocks.at);
+	index->numbers = index->blocks = (struct past_entries){ .n = 0 };
+}
+
+/* --- reading */
+
+static int
+find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
+    uint64_t number)
+{
+	uint8_t room[KEY_LEN];
+	uint8_t row[ROW_LEN];
+	DBT key = make_key(room, run, (struct past_entry){ number, 0 });
+	DBT value = {
+		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
+	};
+
+	int error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
+	while (error == 0 && get_u32(room) == run) {
+		struct reader r = reader_make(row, value.size);
+		struct past_entry entry = { 0, 0 };
+		while (reader_left(&r) > 0) {
+			entry.number += read_varint(&r);
+			entry.mark = read_varint(&r);
+			if (r.bad)
+				return DB_VERIFY_BAD;
+			if (entry.number > number)
+				return 0;
+			if (entry.number == number)
+				append(found, entry);
+		}
+		error = cursor->get(cursor, &key, &value, DB_NEXT);
+	}
+	return error == DB_NOTFOUND ? 0 : error;
+}
+
+/* Choose the slots of sorted entries, from the newest to the oldest. A number
+ * that changes all day must not make its history slow. @return how many. */
+static size_t
+choose_slots(uint64_t *slots, const struct past_entries *found)
+{
+	size_t counts[MARKS] = { 0 };
+	size_t first = found->n;
+
+	for (size_t i = found->n; i > 0; i--) {
+		uint64_t slot = found->at[i - 1].mark / MARKS;
+		uint64_t weight = found->at[i - 1].mark % MARKS;
+		if (weight == WEIGHT_HOLDER)
+			memset(counts, 0, sizeof counts);
+		if (first < found->n && slots[first] == slot)
+			continue;
+		if (++counts[weight] <= EVENTS_MINOR_MAX)
+			slots[--first] = slot;
+	}
+	memmove(slots, slots + first, (found->n - first) * sizeof *slots);
+	return found->n - first;
+}
+
+int
+past_index_find(uint64_t **slots, size_t *n, const struct past_index *index,
+    DB *db, struct tn number, bool is_block)
+{
+	const struct past_entries *waiting = is_block ? &index->blocks :
+							&index->numbers;
+	const uint32_t last_run = is_block ? 0 : index->n_runs;
+	const uint64_t wanted = number_of(number);
+	struct past_entries found = { .n = 0 };
+	DBC *cursor = NULL;
+
+	int error = db->cursor(db, NULL, &cursor, 0);
+	for (uint32_t run = is_block ? 0 : 1; run <= last_run && error == 0;
+	     run++)
+		error = find_in_run(&found, cursor, run, wanted);
+	if (cursor != NULL)
+		(void)cursor->close(cursor);
+	for (size_t i = 0; i < waiting->n; i++) {
+		if (waiting->at[i].number == wanted)
+			append(&found, waiting->at[i]);
+	}
+	sort(&found);
+	*slots = calloc(found.n + 1, sizeof **slots);
+	if (*slots == NULL)
+		check_fail("memory", "past", __FILE__, __LINE__);
+	*n = choose_slots(*slots, &found);
+	free(found.at);
+	return error;
+}

@@ -1,0 +1,285 @@
+/* The rows that past_rows.h draws. */
+#include "store/past_rows.h"
+
+#include "base/varint.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	LAYOUT = 1,
+	ROW_LEN = 980,    /* bytes: four rows fill a page of 4 KiB */
+	PART_LEN = 900,   /* bytes: a longer part has a row of its own */
+	TIME_LEN = 8,     /* bytes at the start of an encoded part */
+	COMPARED_MAX = 8, /* earlier parts that a new one is compared with */
+};
+
+/* A row with its parts unpacked. */
+struct row {
+	uint8_t key[PAST_KEY_LEN];
+	unsigned n;
+	struct entry {
+		uint64_t slot;
+		uint16_t at;
+		uint64_t time_ms;
+		struct blob bytes; /* record/past_part.h */
+	} entries[PAST_ROW_PARTS];
+	size_t len; /* of packed; ROW_LEN: nothing can be added */
+	uint8_t packed[ROW_LEN];
+};
+
+static void
+write_key(uint8_t out[PAST_KEY_LEN], uint64_t slot, uint16_t at)
+{
+	put_u64(out, slot);
+	put_u16(out + 8, at);
+}
+
+static bool
+is_before(const struct entry *entry, uint64_t slot, uint16_t at)
+{
+	return entry->slot < slot || (entry->slot == slot && entry->at < at);
+}
+
+/* The last entry of a row; zeros if it is empty. */
+static struct entry
+last_of(const struct row *row)
+{
+	return row->n > 0 ? row->entries[row->n - 1] :
+			    (struct entry){ .slot = 0 };
+}
+
+/* --- reading */
+
+static bool
+unpack_entry(struct row *row, struct arena *arena, struct reader *r)
+{
+	struct entry entry = last_of(row);
+
+	entry.slot += read_varint(r);
+	entry.time_ms += read_varint(r);
+	entry.at = (uint16_t)read_varint(r);
+	uint64_t back = read_varint(r);
+	uint64_t n_shared = read_varint(r);
+	uint64_t n_own = read_varint(r);
+	if (r->bad || row->n == PAST_ROW_PARTS || back > row->n ||
+	    n_own > reader_left(r))
+		return false;
+	const struct blob *like = back > 0 ?
+	    &row->entries[row->n - back].bytes :
+	    NULL;
+	if (n_shared > (like != NULL ? like->len - TIME_LEN : 0))
+		return false;
+	entry.bytes.len = TIME_LEN + n_shared + n_own;
+	uint8_t *bytes = arena_alloc(arena, entry.bytes.len);
+	put_u64(bytes, entry.time_ms);
+	if (like != NULL)
+		memcpy(bytes + TIME_LEN, like->data + TIME_LEN, n_shared);
+	read_bytes(r, bytes + TIME_LEN + n_shared, n_own);
+	entry.bytes.data = bytes;
+	row->entries[row->n++] = entry;
+	return true;
+}
+
+static bool
+unpack(struct row *row, struct arena *arena, struct blob value)
+{
+	struct reader key = reader_make(row->key, sizeof row->key);
+	struct reader r = reader_make(value.data, value.len);
+	struct entry entry = { .slot = read_u64(&key) };
+
+	if (entry.slot == 0)
+		return true; /* the row that store/past.c keeps for itself */
+	if (read_u8(&r) != LAYOUT) {
+		entry.at = read_u16(&key);
+		entry.bytes = (struct blob){
+			arena_copy(arena, value.data, value.len), value.len
+		};
+		row->entries[row->n++] = entry;
+		return true;
+	}
+	if (value.len > ROW_LEN)
+		return false;
+	row->len = value.len;
+	memcpy(row->packed, value.data, value.len);
+	while (reader_left(&r) > 0) {
+		if (!unpack_entry(row, arena, &r))
+			return false;
+	}
+	return true;
+}
+
+/* Move a cursor, and unpack the row there. */
+static int
+get_row(struct row *row, struct arena *arena, DBC *cursor, uint32_t step)
+{
+	DBT key = { .data = row->key,
+		.ulen = sizeof row->key,
+		.flags = DB_DBT_USERMEM };
+	DBT value = { .flags = DB_DBT_MALLOC };
+
+	row->n = 0;
+	row->len = ROW_LEN;
+	int error = cursor->get(cursor, &key, &value, step);
+	if (error == 0 &&
+	    (key.size != sizeof row->key ||
+		!unpack(row, arena, (struct blob){ value.data, value.size })))
+		error = DB_VERIFY_BAD;
+	free(value.data);
+	return error;
+}
+
+/* Get the first row that has a part at or behind this place. */
+static int
+seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
+    uint16_t at)
+{
+	DBT key = { .data = row->key,
+		.size = sizeof row->key,
+		.ulen = sizeof row->key,
+		.flags = DB_DBT_USERMEM };
+	DBT nothing = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
+
+	write_key(row->key, slot, (uint16_t)(at + 1));
+	int error = cursor->get(cursor, &key, &nothing, DB_SET_RANGE);
+	if (error == 0 || error == DB_NOTFOUND)
+		error = get_row(row, arena, cursor,
+		    error == 0 ? DB_PREV : DB_LAST);
+	while (error == 0 &&
+	    (row->n == 0 || is_before(&row->entries[row->n - 1], slot, at)))
+		error = get_row(row, arena, cursor, DB_NEXT);
+	return error;
+}
+
+int
+past_rows_read(struct past_row *out, struct arena *arena, DB *db, uint64_t slot,
+    uint16_t at)
+{
+	struct row row;
+	DBC *cursor;
+
+	out->n = 0;
+	int error = db->cursor(db, NULL, &cursor, 0);
+	if (error != 0)
+		return error;
+	error = seek_row(&row, arena, cursor, slot, at);
+	(void)cursor->close(cursor);
+	for (unsigned i = 0; error == 0 && i < row.n; i++) {
+		struct past_part *part = &out->parts[out->n];
+		if (is_before(&row.entries[i], slot, at))
+			continue;
+		if (!past_part_decode(part, row.entries[i].bytes))
+			return DB_VERIFY_BAD;
+		part->slot = row.entries[i].slot;
+		part->at = row.entries[i].at;
+		out->n++;
+	}
+	return error;
+}
+
+/* --- writing */
+
+static size_t
+count_shared(struct blob a, struct blob b)
+{
+	size_t i = TIME_LEN;
+
+	while (i < a.len && i < b.len && a.data[i] == b.data[i])
+		i++;
+	return i - TIME_LEN;
+}
+
+/* Add an entry to a row. @return false: it does not fit. */
+static bool
+pack_entry(struct row *row, const struct entry *entry)
+{
+	struct writer w = writer_make(row->packed + row->len,
+	    ROW_LEN - row->len);
+	const struct entry last = last_of(row);
+	size_t n_shared = 0;
+	unsigned back = 0;
+
+	for (unsigned i = 1; i <= row->n && i <= COMPARED_MAX; i++) {
+		size_t n = count_shared(row->entries[row->n - i].bytes,
+		    entry->bytes);
+		if (n > n_shared) {
+			n_shared = n;
+			back = i;
+		}
+	}
+	size_t n_own = entry->bytes.len - TIME_LEN - n_shared;
+	write_varint(&w, entry->slot - last.slot);
+	write_varint(&w, entry->time_ms - last.time_ms);
+	write_varint(&w, entry->at);
+	write_varint(&w, back);
+	write_varint(&w, n_shared);
+	write_varint(&w, n_own);
+	write_bytes(&w, entry->bytes.data + TIME_LEN + n_shared, n_own);
+	if (w.bad || row->n == PAST_ROW_PARTS || entry->bytes.len > PART_LEN)
+		return false;
+	row->len += writer_len(&w);
+	row->entries[row->n++] = *entry;
+	return true;
+}
+
+static int
+put_row(DB *db, DB_TXN *txn, struct row *row)
+{
+	const struct blob first = row->entries[0].bytes;
+	DBT key = { .data = row->key, .size = sizeof row->key };
+	DBT value = { .data = row->packed, .size = (uint32_t)row->len };
+
+	if (first.len > PART_LEN)
+		value = (DBT){ .data = (void *)(uintptr_t)first.data,
+			.size = (uint32_t)first.len };
+	return db->put(db, txn, &key, &value, 0);
+}
+
+static void
+begin_row(struct row *row, const struct entry *first)
+{
+	write_key(row->key, first->slot, first->at);
+	row->n = 0;
+	row->packed[0] = LAYOUT;
+	row->len = 1;
+	if (pack_entry(row, first))
+		return;
+	row->entries[row->n++] = *first;
+	row->len = ROW_LEN;
+}
+
+/* The last row is filled up, so that rare events take as little room. */
+int
+past_rows_append(DB *db, DB_TXN *txn, const struct past_part *parts, size_t n)
+{
+	bool is_changed = false;
+	struct arena arena;
+	struct row row;
+	DBC *cursor;
+
+	int error = db->cursor(db, txn, &cursor, 0);
+	if (error != 0)
+		return error;
+	arena_init(&arena);
+	error = get_row(&row, &arena, cursor, DB_LAST);
+	(void)cursor->close(cursor);
+	if (error == DB_NOTFOUND)
+		error = 0;
+	for (size_t i = 0; i < n && error == 0; i++) {
+		const struct entry last = last_of(&row);
+		const struct entry entry = { parts[i].slot, parts[i].at,
+			parts[i].time_ms, past_part_encode(&arena, &parts[i]) };
+		if (!is_before(&last, entry.slot, entry.at))
+			continue;
+		if (!pack_entry(&row, &entry)) {
+			if (is_changed)
+				error = put_row(db, txn, &row);
+			begin_row(&row, &entry);
+		}
+		is_changed = true;
+	}
+	if (error == 0 && is_changed)
+		error = put_row(db, txn, &row);
+	arena_fini(&arena);
+	return error;
+}

@@ -1,0 +1,47 @@
+/*
+ * The rows of past.db. Most parts have one event, and differ from an earlier
+ * one only in its last digits. So a row has many parts, each written as its
+ * difference. The key is the slot (8 bytes) and place (2) of the first part.
+ *
+ *	1  layout, 1; then for each part, in numbers of base/varint.h:
+ *	   slot and time, each less that of the part before
+ *	   place in the slot
+ *	   which earlier part it begins like, counted backwards; 0: none
+ *	   how many bytes they share, how many follow, and these
+ *
+ * The bytes are those of record/past_part.h behind the time. A long part has a
+ * row of its own, as record/past_part.h encodes it; its first byte is 0.
+ *
+ * Functions return errors of Berkeley DB. The caller does the locking.
+ */
+#ifndef STORE_PAST_ROWS_H
+#define STORE_PAST_ROWS_H
+
+#include "record/past_part.h"
+
+#include <db.h>
+
+enum {
+	PAST_KEY_LEN = 8 + 2,
+	PAST_ROW_PARTS = 128, /* in a row at most */
+};
+
+struct past_row {
+	struct past_part parts[PAST_ROW_PARTS];
+	unsigned n;
+};
+
+/* Append parts, in ascending order. Those that are there already are passed
+ * over. */
+int past_rows_append(DB *db, DB_TXN *txn, const struct past_part *parts,
+    size_t n);
+
+/*
+ * Read some parts, from a place in a slot on.
+ * @param out at least one part; their events are in arena.
+ * @return DB_NOTFOUND: there are no more.
+ */
+int past_rows_read(struct past_row *out, struct arena *arena, DB *db,
+    uint64_t slot, uint16_t at);
+
+#endif
