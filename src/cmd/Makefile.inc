@@ -68,6 +68,7 @@ src_libcmd_a_SOURCES = \
 	src/cmd/update_builder.h \
 	src/cmd/where.c \
 	src/cmd/where.h \
+	src/cmd/usage_report.c \
 	src/cmd/warning_limit.c \
 	src/cmd/warning_limit.h
 

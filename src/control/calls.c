@@ -248,6 +248,21 @@ call_export(struct session *session, const struct message *message)
 		reply_export(session, prefix, message_flag(message, "whois"));
 }
 
+/* Arguments, all optional: prefix, ocn; slot, time_ms. */
+static void
+call_report(struct session *session, const struct message *message)
+{
+	struct usage_order order = { .after_slot = 0 };
+	const char *ocn = message_text(message, "ocn");
+
+	(void)message_number(message, "slot", &order.after_slot);
+	(void)message_number(message, "time_ms", &order.since_ms);
+	snprintf(order.selection.holder, OCN_TEXT, "%.4s",
+	    ocn != NULL ? ocn : "");
+	if (read_prefix(session, message, &order.selection.prefix))
+		reply_report(session, &order);
+}
+
 static void
 call_free(struct session *session, const struct message *message)
 {

@@ -14,6 +14,7 @@
 #include "record/attribute.h"
 #include "record/scope.h"
 #include "sys/clock.h"
+#include "sys/span.h"
 
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -21,6 +22,7 @@
 enum {
 	BLOCK_BYTES = 256 * 1024,  /* of a DATA frame */
 	PROGRESS_NODES = 20000,    /* between two PROGRESS frames */
+	PAST_LOOK_MS = 10,         /* between two looks how far the past is */
 	READ_RATE_MIN = 256 << 10, /* bytes/s that a client must read on
 	                            * average, after the first STALL_S */
 };
@@ -356,6 +358,49 @@ reply_free_numbers(struct session *session,
 	if (status == OK)
 		session_reply(session, FRAME_DATA, found);
 	message_destroy(found);
+	end(&reply, status);
+}
+
+static enum status
+put_usage(void *arg, const struct usage_row *row)
+{
+	struct long_reply *reply = arg;
+	struct writer w = writer_make(reply->block + reply->used,
+	    USAGE_ROW_LEN);
+
+	if (reply->n_nodes++ == 0) /* the client had nothing to read so far */
+		reply->started_ms = clock_mono_ms();
+	usage_row_write(&w, row);
+	reply->used += USAGE_ROW_LEN;
+	return reply->used + USAGE_ROW_LEN > BLOCK_BYTES ? flush_block(reply) :
+							   OK;
+}
+
+void
+reply_report(struct session *session, const struct usage_order *order)
+{
+	const struct engine_access *access = session->control->access;
+	struct long_reply reply;
+	const struct usage_sink sink = {
+		.arg = &reply, .put = put_usage, .is_over = is_over
+	};
+
+	enum status status = begin(&reply, session, FROM_VERSION, false);
+	/* After a large import the past is behind for a while. */
+	while (status == OK &&
+	    access->past_last(access->arg) < image_slot(reply.version)) {
+		span_sleep(PAST_LOOK_MS);
+		if (!is_over(&reply) &&
+		    clock_mono_ms() < reply.started_ms + 1000 * STALL_S)
+			continue;
+		reason_set(&reply.reason,
+		    "this registrar does not have all ports yet: try again "
+		    "later, or ask another one");
+		status = ERR_BUSY;
+	}
+	if (status == OK)
+		status = usage_report(access, reply.version, order, &sink,
+		    &reply.reason);
 	end(&reply, status);
 }
 

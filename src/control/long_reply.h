@@ -9,6 +9,7 @@
 
 #include "control/changes_read.h"
 #include "control/events_read.h"
+#include "control/usage.h"
 #include "judge/free_numbers.h"
 
 #include <stdbool.h>
@@ -32,6 +33,9 @@ void reply_short_pins(struct session *session);
 /* Send numbers that may be allocated now. */
 void reply_free_numbers(struct session *session,
     const struct free_numbers_query *order);
+
+/* Send how pools, blocks and carriers use their numbers. */
+void reply_report(struct session *session, const struct usage_order *order);
 
 /* Send past changes and, if order->is_following, each new one as it is made. */
 void reply_changes(struct session *session, const struct changes_order *order);

@@ -20,7 +20,15 @@ tests_bench_bench_image_SOURCES = tests/bench/bench_image.c
 bench-image: tests/bench/bench_image
 	tests/bench/bench_image
 
+# A carrier's list and a report in a large zone.
+EXTRA_PROGRAMS += tests/bench/bench_lists
+tests_bench_bench_lists_SOURCES = tests/bench/bench_lists.c
+bench-lists: tests/bench/bench_lists
+	tests/bench/bench_lists
+.PHONY: bench-lists
+
 bench: all
+	$(MAKE) $(AM_MAKEFLAGS) bench-lists
 	$(srcdir)/tests/bench/run --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)

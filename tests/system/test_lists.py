@@ -1,5 +1,6 @@
 """Lists of a carrier's numbers, parts of an export, and reports."""
 
+import json
 import unittest
 
 import bed
@@ -97,3 +98,35 @@ class Lists(unittest.TestCase):
         self.by("1510", "export --ocn 5678", expect=1)
         self.by("1510", "export --where assignee=Ann", expect=2)
         self.by(None, "export --where colour=red", expect=2)
+
+    def report(self, words=""):
+        return self.by(None, f"report --format csv {words}").splitlines()[1:]
+
+    def test_report(self):
+        since = f"--since {self.registrar.status()['slot_applied']}"
+        self.by("authority", "port 12015550003 --ocn 5678")
+        self.by("authority", "port 12015920002 --ocn 1510")
+        self.by("1510", "release 12015920001")
+        self.by("5678", "allocate 12015929*")
+        self.by("5678", "release 12015929* --force")
+        everything = [
+            "pool,1201,,10000000,5,1001,9996,9988998,3,2,2",
+            "block,1201555,1510,10000,4,0,99,9897,3,0,1",
+            "block,120155509,5678,100,1,0,0,99,1,0,0",
+            "pool,1201592,,10000,1,1001,0,8998,0,1,1",
+            "block,12015929,,1000,0,1000,0,0,0,0,0",
+            "carrier,,1510,9901,3,1,0,9897,1,1,1",
+            "carrier,,5678,102,3,0,0,99,2,1,1"]
+        self.assertEqual(self.report(since), everything)
+        self.assertEqual(self.report(f"5678 {since}"), everything[2::4])
+        self.assertEqual(self.report(f"1201 {since}")[:6], everything[:6])
+        self.assertEqual(self.report("+5678"), [])
+        self.assertEqual(self.report("120155500 --since 2200-01-01"), [
+            "range,120155500,,100,3,0,97,0,2,0,0",
+            "carrier,,1510,1,1,0,0,0,0,0,0", "carrier,,5678,2,2,0,0,0,2,0,0"])
+        # no pool says how long these numbers are
+        self.by(None, "pool open 1302555")
+        self.by(None, "pool open 1399")
+        rows = json.loads(self.by(None, "report 13 --json"))["rows"]
+        self.assertEqual([row["free"] for row in rows], [9999, None, 0])
+        self.assertRegex(self.by(None, "report"), r"\npool +1399 +- +\? +0 ")

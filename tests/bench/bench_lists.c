@@ -1,0 +1,220 @@
+/*
+ * bench_lists: the CPU time of a carrier's list and of a report in a large zone.
+ *
+ *	bench_lists [NUMBERS]	(default 10000000)
+ *
+ * The zone is the stock of numgen.h with its blocks. Each number has a caller's
+ * name of its own. One in ten was ported to one of five carriers of its area.
+ * SCAT holds 1,000 numbers that are spread evenly over the zone, which is the
+ * worst case, and NEAR holds 1,000 neighbours. The past has the events of an
+ * import of all numbers, and each port as a request of its own.
+ */
+#include "numgen.h"
+
+#include "base/check.h"
+#include "control/usage.h"
+#include "dns/rdata.h"
+#include "store/past.h"
+#include "xfr/axfr.h"
+
+#include <glob.h>
+#include <sys/mman.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { LISTED = 1000, LAPS = 5 };
+
+static struct arena arena;
+static struct reason reason;
+
+static double
+cpu_ms(void)
+{
+	struct timespec t;
+
+	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
+	return (double)t.tv_sec * 1e3 + (double)t.tv_nsec / 1e6;
+}
+
+static void
+load_name(struct image *image, struct owner owner, const char *ocn, uint64_t i)
+{
+	char texts[2][32];
+	struct record records[2];
+	struct node node = { 0 };
+
+	texts[0][0] = (char)snprintf(texts[0] + 1, 31, "ocn=%.4s", ocn);
+	texts[1][0] = (char)snprintf(texts[1] + 1, 31, "cnam=NAME %u",
+	    (unsigned)i);
+	for (size_t k = 0; k < 2; k++)
+		records[k] = (struct record){ TYPE_TXT, 300,
+			blob_of_text(texts[k]) };
+	ensure(rrsets_build(&arena, &node.rrsets, records, 2) == OK);
+	ensure(image_load(image, owner_blob(&owner), &node) == OK);
+}
+
+/* Load a block with its numbers, and add their events as one slot. */
+static void
+load_block(struct image *image, struct past *past, const struct stock *stock,
+    uint32_t slot)
+{
+	static struct past_event events[1000];
+	static struct past_part parts[1 + 1000];
+	const struct block *b = &stock->b[slot - 1];
+	struct past_event event = { .kind = EVENT_ALLOCATED };
+	uint16_t n_parts = 1;
+	size_t n = 0;
+	char digits[12];
+
+	snprintf(event.to, OCN_TEXT, "%u", b->ocn % 10000u);
+	for (unsigned x = 0; x < 1000; x++) {
+		if (!in_block(stock, b, x))
+			continue;
+		const uint64_t i = b->first + n;
+		e164(b->id, x, digits);
+		ensure(tn_parse(&event.number, digits, 11, NULL) == OK);
+		events[n++] = event;
+		struct past_event port = event;
+		if (i % (stock->n / LISTED) == 0)
+			strcpy(port.to, "SCAT");
+		else if (i <= LISTED)
+			strcpy(port.to, "NEAR");
+		else if (mix64(i) % 10 == 0)
+			snprintf(port.to, OCN_TEXT, "%u",
+			    1000 +
+				(unsigned)(mix64(b->id / 8000 * 5 + i % 5) %
+				    NCARRIER));
+		load_name(image, numbers_owner(port.number, false), port.to, i);
+		if (strcmp(port.to, event.to) == 0)
+			continue;
+		port.kind = EVENT_PORTED;
+		memcpy(port.from, event.to, OCN_TEXT);
+		parts[n_parts] = (struct past_part){ .slot = slot,
+			.at = n_parts,
+			.events = events_encode(&arena, &port, 1) };
+		n_parts++;
+	}
+	load_name(image, numbers_owner(tn_prefix(event.number, 8), true),
+	    event.to, 0);
+	parts[0] = (struct past_part){ .slot = slot,
+		.events = events_encode(&arena, events, n) };
+	ensure(past_add(past, parts, n_parts, &(struct past_span){ 1, slot },
+		   &reason) == OK);
+	arena_reset(&arena);
+}
+
+/* Make the messages of an AXFR, without their signatures. */
+static void
+list(const struct image_version *version, const struct selection *selection)
+{
+	static const uint8_t query[] =
+	    "\0\0\0\0\0\1\0\0\0\0\0\0\1z\0\0\374\0\1";
+	static uint8_t out[MESSAGE_MAX];
+	const struct zone_soa soa = { .len = 2 + SOA_TAIL_LEN };
+	struct pack pack = { .len = 0 };
+	struct message question;
+	struct full full;
+	unsigned n_records = 0;
+
+	ensure(message_parse(&question, query, sizeof query - 1) == OK);
+	printf("list of %s:", selection->holder);
+	for (unsigned lap = 0; lap < LAPS; lap++) {
+		const double start_ms = cpu_ms();
+		enum fill fill = FILL_FULL;
+		full_init(&full, version, &soa, selection, &arena);
+		for (n_records = 0; fill == FILL_FULL;
+		     n_records += pack.n_records) {
+			pack_begin(&pack, &question, 0, 0, out, sizeof out);
+			while ((fill = full_fill(&full, &pack)) == FILL_LATER)
+				continue;
+		}
+		printf(" %.2f", cpu_ms() - start_ms);
+	}
+	printf(" ms for %u numbers (goal: 10 ms)\n", n_records / 2 - 1);
+}
+
+static enum status
+walk_nothing(void *arg, struct blob top,
+    enum status (*each)(void *, struct blob, const struct node *),
+    void *each_arg, struct reason *why)
+{
+	(void)arg, (void)top, (void)each, (void)each_arg, (void)why;
+	return OK;
+}
+
+static enum status
+read_past(void *arg, uint64_t slot, past_take_fn *take, void *take_arg)
+{
+	const double start_ms = cpu_ms();
+
+	enum status status = past_after(arg, slot, take, take_arg);
+	printf("report, the ports alone: %.0f ms\n", cpu_ms() - start_ms);
+	return status;
+}
+
+static enum status
+add_up(void *arg, const struct usage_row *row)
+{
+	uint64_t *sums = arg;
+
+	for (size_t i = 0; row->kind == USAGE_CARRIER && i < FIGURE_COUNT; i++)
+		sums[i] += row->figures[i];
+	return OK;
+}
+
+static bool
+never_over(void *arg)
+{
+	(void)arg;
+	return false;
+}
+
+static void
+report(const struct image_version *version, struct past *past)
+{
+	uint64_t sums[FIGURE_COUNT] = { 0 };
+	const struct engine_access access = {
+		.arg = past, .walk = walk_nothing, .past_after = read_past
+	};
+	const struct usage_sink sink = { sums, add_up, never_over };
+	const struct usage_order order = { .after_slot = 0 };
+	const double start_ms = cpu_ms();
+
+	ensure(usage_report(&access, version, &order, &sink, &reason) == OK);
+	printf("report: %.0f ms for %llu numbers, %llu ports (goal: 2000 ms)\n",
+	    cpu_ms() - start_ms, (unsigned long long)sums[FIGURE_IN_USE],
+	    (unsigned long long)sums[FIGURE_PORTED_IN]);
+}
+
+int
+main(int argc, char **argv)
+{
+	const uint64_t n = argc > 1 ? strtoull(argv[1], NULL, 10) : 10000000;
+	char directory[] = "/tmp/bench_lists.XXXXXX";
+	struct image *image = NULL;
+	struct past *past = NULL;
+	struct stock stock;
+	glob_t files;
+	void *region = mmap(NULL, IMAGE_MOST, PROT_READ | PROT_WRITE,
+	    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+
+	ensure(n >= LISTED && region != MAP_FAILED);
+	(void)madvise(region, IMAGE_MOST, MADV_HUGEPAGE);
+	ensure(image_create(&image, region, IMAGE_MOST) == OK);
+	ensure(mkdtemp(directory) != NULL && chdir(directory) == 0);
+	ensure(past_open(&past, directory, &reason) == OK);
+	stock_init(&stock, n, 1);
+	image_begin(image);
+	for (uint32_t slot = 1; slot <= stock.nb; slot++)
+		load_block(image, past, &stock, slot);
+	const struct image_version *version = image_commit(image, stock.nb, 1);
+	list(version, &(struct selection){ .holder = "SCAT" });
+	list(version, &(struct selection){ .holder = "NEAR" });
+	report(version, past);
+	past_close(past);
+	ensure(glob("*", 0, NULL, &files) == 0);
+	for (size_t i = 0; i < files.gl_pathc; i++)
+		(void)unlink(files.gl_pathv[i]);
+	globfree(&files);
+	return rmdir(directory) == 0 ? 0 : 1;
+}
