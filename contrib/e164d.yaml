@@ -18,6 +18,7 @@ listen:
 #   level: info       # error, warning, info, debug
 # threads: 2          # query threads; default: one for each core
 # cache: 48M          # of the database
+# keep: 90d           # old changes, and with them the data of former users
 # ballast: 64M        # disk space reserved for recovery
 # low-disk: 64M       # with less free space, changes are refused
 # tcp:

@@ -28,7 +28,9 @@ print_size(uint64_t bytes)
 static void
 print_time(uint64_t ms)
 {
-	if (ms >= 3600000 && ms % 3600000 == 0)
+	if (ms >= 86400000 && ms % 86400000 == 0)
+		printf("%" PRIu64 "d", ms / 86400000);
+	else if (ms >= 3600000 && ms % 3600000 == 0)
 		printf("%" PRIu64 "h", ms / 3600000);
 	else if (ms >= 60000 && ms % 60000 == 0)
 		printf("%" PRIu64 "m", ms / 60000);
@@ -62,6 +64,7 @@ print_limits(const struct option *option)
 		print_range(option, print_size);
 		break;
 	case KIND_TIME:
+	case KIND_PERIOD:
 		print_range(option, print_time);
 		break;
 	case KIND_COUNT:

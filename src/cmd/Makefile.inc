@@ -2,6 +2,7 @@ noinst_LIBRARIES += src/libcmd.a
 src_libcmd_a_SOURCES = \
 	src/cmd/bundle.c \
 	src/cmd/bundle.h \
+	src/cmd/audit_chain.c \
 	src/cmd/carrier.c \
 	src/cmd/carrier.h \
 	src/cmd/changes.c \

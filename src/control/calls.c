@@ -12,6 +12,7 @@
 #include "dns/name.h"
 #include "e164/e164_name.h"
 #include "record/scope.h"
+#include "state/heads.h"
 #include "sys/clock.h"
 #include "sys/log.h"
 
@@ -29,6 +30,7 @@ set_state(struct message *out, const struct engine_status *now)
 	char zone[NAME_TEXT_MAX];
 	char digits[APEX_DIGITS_CAP];
 	char group[2 * sizeof now->group + 1];
+	char head[HEAD_TEXT];
 	char digest[4 * 16 + 1];
 
 	for (size_t i = 0; i < sizeof now->group; i++)
@@ -56,6 +58,8 @@ set_state(struct message *out, const struct engine_status *now)
 	message_set_text(out, "problem", now->problem);
 	message_set_text(out, "group", group);
 	message_set_text(out, "digest", digest);
+	message_set_text(out, "head",
+	    head_format(head, &(struct head){ now->slot_applied, now->hash }));
 }
 
 static void

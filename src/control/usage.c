@@ -438,8 +438,9 @@ count_ports(void *arg, const struct past_part *part)
 	events_begin(&events, part->events);
 	while (part->time_ms >= order->since_ms &&
 	    events_next(&events, &event)) {
-		if (event.kind == EVENT_PORTED &&
-		    tn_is_prefix(order->selection.prefix, event.number))
+		if (event.kind != EVENT_PORTED)
+			events_skip_alike(&events);
+		else if (tn_is_prefix(order->selection.prefix, event.number))
 			count_port(census, &event);
 	}
 	return ++census->n_parts % NUMBERS_STEP != 0 ||

@@ -24,7 +24,12 @@ changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 {
 	const struct timespec pause = { .tv_nsec = PAUSE_MS * 1000000 };
 	const struct changeset_source *from = arg;
+	struct journal_span span;
 
+	/* the cache may still have a changeset that has expired */
+	journal_span(engine_journal(from->engine), 0, &span);
+	if (slot < span.first_slot)
+		return ERR_NOT_FOUND;
 	if (changeset_cache_read(from->cache, slot, arena, value))
 		return OK;
 	enum status status = journal_read(engine_journal(from->engine), slot,

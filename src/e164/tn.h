@@ -81,6 +81,13 @@ tn_of_nibbles(uint64_t digits, unsigned count)
 		digits << 4 * (TN_DIGITS_MAX - count) };
 }
 
+/* The first n digits, as tn_of_nibbles takes them. */
+static inline uint64_t
+tn_nibbles(struct tn tn, unsigned n)
+{
+	return (tn.packed & UINT64_MAX >> 4) >> 4 * (TN_DIGITS_MAX - n);
+}
+
 /* Append a digit. @return false if there are 15 already. */
 bool tn_push(struct tn *tn, unsigned digit);
 

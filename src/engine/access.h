@@ -70,7 +70,8 @@ struct engine_status {
 	uint64_t round;  /* of the promised ballot */
 	/* why this registrar does not vote, or takes no changes; "": it does */
 	char problem[REASON_CAP];
-	bool is_paused; /* because the disk is nearly full */
+	bool is_paused;   /* because the disk is nearly full */
+	struct hash hash; /* of the changeset of slot_applied */
 	struct digest digest;
 	struct image_usage usage;
 	uint64_t resting;             /* released numbers and blocks */

@@ -4,12 +4,18 @@
  * whole state holds their effect. So the store can always be made again, and
  * the results of signed requests are kept long enough. Runs in a thread of its
  * own, beside the engine's.
+ *
+ * Changes also expire, because they hold personal data of former users. A
+ * segment ends when its first slot is a quarter of `keep` old. It is removed
+ * when its last slot is `keep` old. Before that, what its slots have deleted is
+ * purged from the other files: the copy, the store and the image.
  */
 #ifndef ENGINE_TRIM_H
 #define ENGINE_TRIM_H
 
 #include "base/reason.h"
 #include "base/status.h"
+#include "store/past.h"
 #include "xfr/xfr.h"
 
 #include <stdbool.h>
@@ -22,21 +28,34 @@ struct trim {
 	const struct xfr_source *history; /* changesets of applied slots */
 	uint64_t journal_bytes;      /* of segments that are not archived */
 	uint64_t archive_bytes;      /* the archive's bound */
+	uint64_t keep_ms;            /* age at which changes expire; 0: never */
+	struct past *past;           /* needs their events first */
 	bool (*must_end)(void *arg); /* asked while a copy is made */
 	void *arg;
 	/* about the present copy: */
 	bool is_known;
 	uint64_t copied_slot; /* 0: there is none */
 	uint64_t copy_len;    /* bytes on the disk */
+	/* what this process has done: */
+	uint64_t purged_slot; /* only the journal has data deleted up to here */
+	uint64_t noted_day;   /* journal/heads has its line; days since 1970 */
+	bool is_waiting;      /* for the engine's next tick: call again soon */
 };
 
 /*
- * Do one thing that is due: archive a segment, make a copy, or remove a
- * segment.
+ * Do one thing that is due: archive a segment, make a copy, purge old data, or
+ * remove a segment. Also add the line of the day to journal/heads.
  * @return OK: call again; ERR_NOT_FOUND: nothing is due; ERR_IO, ERR_FULL,
  * ERR_DAMAGED with reason: nothing was lost, try again later; ERR_CLOSED:
  * must_end returned true.
  */
 MUST_CHECK enum status trim_step(struct trim *trim, struct reason *reason);
+
+/*
+ * Do what trim_step has asked the engine thread for. That thread calls this.
+ * @return true: the file of the image was removed. Free the old versions before
+ * the next file is written.
+ */
+bool trim_on_tick(struct engine *engine);
 
 #endif

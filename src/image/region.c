@@ -119,6 +119,9 @@ static void
 give(struct region *region, uint32_t ref, unsigned class)
 {
 	require(ref > 0 && ref < region->top);
+	/* The region is written to a file, which must not keep old records. */
+	memset(region_at(region, ref), 0,
+	    (size_t)region_class_units(class) * REGION_UNIT);
 	push(region, &region->free[class], ref);
 	region->free_units += region_class_units(class);
 }

@@ -141,6 +141,13 @@ make_durable(struct journal *journal, const struct append *append,
 	enum status status = file_write_at(files, append->fd, path,
 	    journal->room, append->block_len + record_padded(append->len),
 	    append->offset, reason);
+	/* A short record leaves the end of a longer one in the mark. The first
+	 * two records of a segment clear both halves, so that no data outlive
+	 * their segment there. */
+	if (status == OK && append->segment.number > FIRST_SEGMENT &&
+	    append->state.sequence <= append->segment.sequence + 2)
+		status = mark_wipe(journal->mark_fd, &journal->config,
+		    append->state.sequence, journal->mark_room, reason);
 	if (status != OK)
 		return status;
 	if (append->block_len > 0 || append->len > MARK_HELD_MAX) {
@@ -249,6 +256,24 @@ journal_begin_at(struct journal *journal, uint64_t slot,
 	append.state.applied_slot = slot;
 	append.state.applied_hash = *hash;
 	return write_record(journal, &append, reason);
+}
+
+enum status
+journal_end_segment(struct journal *journal, uint32_t segment,
+    struct reason *reason)
+{
+	const struct entry entry = { .kind = ENTRY_INCARNATION,
+		.incarnation = journal->state.incarnation + 1 };
+
+	if (segment != journal->current.number)
+		return OK;
+	if (journal_wants(journal) > 0) {
+		spare_want(&journal->spare, segment + 1);
+		reason_set(reason, "the next segment is not ready");
+		return ERR_BUSY;
+	}
+	journal->is_segment_begun = true;
+	return journal_write(journal, &entry, 1, reason);
 }
 
 struct entry

@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -62,6 +63,33 @@ archive_block(struct block *out, uint64_t *archived_len,
 
 /* --- out of the archive */
 
+/* Write the content of a compressed file to an empty one, and close `file`. If
+ * that fails, close `fd`, too. @param to for the reason. */
+static enum status
+pour(const struct journal_config *config, struct packed_reader *file, int fd,
+    const char *to, struct reason *reason)
+{
+	uint8_t *data = journal_alloc(NULL, SLICE_LEN);
+	enum status status = OK;
+	size_t got = SLICE_LEN;
+
+	for (uint64_t at = 0; status == OK && got == SLICE_LEN; at += got) {
+		status = packed_read(file, data, SLICE_LEN, &got, reason);
+		if (status == OK && at + got > JOURNAL_SEGMENT_LEN) {
+			reason_set(reason, "%s is longer than a segment", to);
+			status = ERR_DAMAGED;
+		}
+		if (status == OK)
+			status = file_write_at(config->files, fd, to, data, got,
+			    at, reason);
+	}
+	free(data);
+	packed_close(file);
+	if (status != OK)
+		(void)config->files->close(fd);
+	return status;
+}
+
 /* Unpack a file into a new one. @param to its path. @return OK: `fd` is
  * open. */
 static enum status
@@ -69,8 +97,6 @@ unpack(const struct journal_config *config, const char *from, int *fd,
     const char *to, struct reason *reason)
 {
 	struct packed_reader *file = NULL;
-	uint64_t at = 0;
-	size_t got = SLICE_LEN;
 
 	enum status status = packed_open(&file, config->files, from, reason);
 	if (status != OK)
@@ -82,20 +108,28 @@ unpack(const struct journal_config *config, const char *from, int *fd,
 		packed_close(file);
 		return status;
 	}
-	uint8_t *data = journal_alloc(NULL, SLICE_LEN);
-	while (status == OK && got == SLICE_LEN) {
-		status = packed_read(file, data, SLICE_LEN, &got, reason);
-		if (status == OK)
-			status = file_write_at(config->files, *fd, to, data,
-			    got, at, reason);
-		at += got;
-	}
-	free(data);
-	packed_close(file);
-	if (status != OK) {
-		(void)config->files->close(*fd);
+	status = pour(config, file, *fd, to, reason);
+	if (status != OK)
 		(void)config->files->unlink(to);
-	}
+	return status;
+}
+
+enum status
+archive_load(int *fd, const struct journal_config *config, uint32_t number,
+    struct reason *reason)
+{
+	struct packed_reader *file = NULL;
+	char path[JOURNAL_PATH_CAP];
+
+	enum status status = packed_open(&file, config->files,
+	    archive_path(path, config, number), reason);
+	if (status != OK)
+		return status;
+	*fd = memfd_create("segment", MFD_CLOEXEC);
+	if (*fd >= 0)
+		return pour(config, file, *fd, path, reason);
+	status = file_error(reason, "unpack", path);
+	packed_close(file);
 	return status;
 }
 
@@ -309,6 +343,25 @@ journal_archive(struct journal *journal, uint64_t stored_slot,
 	    segment_path(path, config, oldest.number, ""), reason);
 }
 
+/* Drop the unpacked copy of a segment, and one that a crash has left. */
+static void
+drop_unpacked(struct journal *journal, uint32_t number)
+{
+	const struct journal_config *config = &journal->config;
+	char path[JOURNAL_PATH_CAP];
+
+	pthread_mutex_lock(&journal->read_lock);
+	for (size_t i = 0; i < CACHED_FILES; i++) {
+		if (journal->files[i].segment != number)
+			continue;
+		(void)config->files->close(journal->files[i].fd);
+		journal->files[i].segment = 0;
+	}
+	snprintf(path, sizeof path, "%s/archive/reading", config->directory);
+	(void)config->files->unlink(path);
+	pthread_mutex_unlock(&journal->read_lock);
+}
+
 enum status
 journal_forget(struct journal *journal, uint64_t copied_slot,
     uint64_t archive_len, struct reason *reason)
@@ -329,10 +382,11 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 	if (is_free)
 		memmove(rows, rows + 1, --journal->n_segments * sizeof *rows);
 	pthread_mutex_unlock(&journal->lock);
-	return !is_free ?
-	    ERR_NOT_FOUND :
-	    remove_file(&journal->config,
-		archive_path(path, &journal->config, number), reason);
+	if (!is_free)
+		return ERR_NOT_FOUND;
+	drop_unpacked(journal, number);
+	return remove_file(&journal->config,
+	    archive_path(path, &journal->config, number), reason);
 }
 
 void
@@ -340,11 +394,19 @@ journal_span(struct journal *journal, uint64_t copied_slot,
     struct journal_span *out)
 {
 	pthread_mutex_lock(&journal->lock);
+	const size_t n = journal->n_segments;
 	*out = (struct journal_span){
-		.first_slot = journal->segments[0].after_slot + 1
+		.first_slot = journal->segments[0].after_slot + 1,
+		.segment = journal->segments[n - 1].number,
+		.segment_first = journal->segments[n - 1].after_slot + 1,
+		.is_short = n < GUARD + 2 ||
+		    journal->segments[n - GUARD - 2].packed_len != 0,
 	};
 	for (size_t i = 0; i + 1 < journal->n_segments; i++) {
 		const struct segment *segment = &journal->segments[i];
+		if (out->oldest_end == 0 &&
+		    segment[1].after_slot >= out->first_slot)
+			out->oldest_end = segment[1].after_slot;
 		out->archived_len += segment->packed_len;
 		if (segment->packed_len != 0 &&
 		    segment[1].applied_slot > copied_slot)

@@ -113,6 +113,11 @@ MUST_CHECK enum status archive_open(int *fd,
     const struct journal_config *config, uint32_t number,
     struct reason *reason);
 
+/* The same into a file in memory, so that the directory stays as it is. */
+MUST_CHECK enum status archive_load(int *fd,
+    const struct journal_config *config, uint32_t number,
+    struct reason *reason);
+
 /* Remove the files of segments older than the first of the journal. */
 void archive_drop_stale(const struct journal *journal);
 
@@ -147,7 +152,12 @@ MUST_CHECK enum status mark_put(int fd, const struct journal_config *config,
     const struct block *block, const uint8_t *record, uint8_t *room,
     struct reason *reason);
 
-/* The same with a sync. @return as mark_put. */
+/* Clear the record in the half that is written next, without a sync.
+ * @param sequence of the record that it will name. @return as mark_put. */
+MUST_CHECK enum status mark_wipe(int fd, const struct journal_config *config,
+    uint64_t sequence, uint8_t *room, struct reason *reason);
+
+/* The same as mark_put, with a sync. @return as mark_put. */
 MUST_CHECK enum status mark_write(int fd, const struct journal_config *config,
     const struct block *block, const uint8_t *record, uint8_t *room,
     struct reason *reason);
@@ -302,7 +312,8 @@ struct journal {
 	struct parallel_sync *parallel_sync;
 	bool is_failed; /* writing has ended for good */
 	/* The next segment may have a block already, written by an append that
-	 * failed later: the next record must go there. */
+	 * failed later, or the current one is to end: the next record must go
+	 * there. */
 	bool is_segment_begun;
 	struct spare spare;
 	/* Changed by the engine thread, or while segments are archived, under
@@ -340,5 +351,14 @@ struct entry entry_of_write(const struct paxos_write *write);
 MUST_CHECK enum status value_read(const struct journal_config *config,
     struct location at, const struct hash *want, struct arena *arena,
     struct blob *value, struct hash *hash, struct reason *reason);
+
+/* read.c: the same from an open file. */
+MUST_CHECK enum status value_read_from(int fd,
+    const struct journal_config *config, struct location at,
+    const struct hash *want, struct arena *arena, struct blob *value,
+    struct hash *hash, struct reason *reason);
+
+/* survey.c: whether two states are the same. */
+bool state_equal(const struct journal_state *a, const struct journal_state *b);
 
 #endif

@@ -121,6 +121,15 @@ MUST_CHECK enum status journal_append(struct journal *journal,
     const struct paxos_write *writes, unsigned n_writes, struct reason *reason);
 
 /*
+ * Begin the next segment, although this one has room. Its first record is a
+ * new incarnation, as if a start had failed before its first message. Does
+ * nothing if the journal has left that segment already.
+ * @return as journal_append; ERR_BUSY also while the next file is being made.
+ */
+MUST_CHECK enum status journal_end_segment(struct journal *journal,
+    uint32_t segment, struct reason *reason);
+
+/*
  * Read the value of a chosen slot and check its hash. Any thread.
  * @return OK; ERR_NOT_FOUND: removed, or not yet known to be chosen;
  * ERR_DAMAGED; ERR_IO; ERR_BUSY, ERR_FULL (an archived segment is unpacked to
@@ -166,11 +175,37 @@ struct journal_span {
 	uint64_t archived_len; /* bytes of the archive on the disk */
 	uint64_t uncopied_len; /* bytes, uncompressed, of archived segments
 	                        * with slots after copied_slot */
+	/* The last slot in the segment that has first_slot; 0 if that is the
+	 * current segment. */
+	uint64_t oldest_end;
+	uint32_t segment;       /* number of the current one */
+	uint64_t segment_first; /* its first slot, also if it has none yet */
+	/* No segment can go into the archive before another one begins. */
+	bool is_short;
 };
 
 /* Any thread. */
 void journal_span(struct journal *journal, uint64_t copied_slot,
     struct journal_span *out);
+
+/* Where a journal ends. */
+struct journal_end {
+	uint64_t slot; /* the last one that it knows to be chosen */
+	struct hash hash;
+	bool has_accepted; /* a value for the slot after it */
+	struct hash accepted_hash;
+};
+
+/*
+ * Check all records of a journal and its archive, and pass on the value of each
+ * chosen slot. Needs no open journal and no right to write. Any thread or
+ * process, also while the registrar runs.
+ * @return OK; ERR_DAMAGED, others as journal_check, with reason; what `each`
+ * returned.
+ */
+MUST_CHECK enum status journal_audit(const struct journal_config *config,
+    journal_replay_fn *each, void *arg, struct journal_end *out,
+    struct reason *reason);
 
 /* Bytes that the next segment will still take from the free space. */
 uint64_t journal_wants(struct journal *journal);

@@ -179,6 +179,17 @@ mark_put(int fd, const struct journal_config *config, const struct block *block,
 }
 
 enum status
+mark_wipe(int fd, const struct journal_config *config, uint64_t sequence,
+    uint8_t *room, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	memset(room, 0, MARK_HELD_MAX);
+	return file_write_at(config->files, fd, mark_path(path, config), room,
+	    MARK_HELD_MAX, (sequence & 1) * MARK_HALF + BLOCK_LEN, reason);
+}
+
+enum status
 mark_write(int fd, const struct journal_config *config,
     const struct block *block, const uint8_t *record, uint8_t *room,
     struct reason *reason)

@@ -7,8 +7,7 @@
 #include <fcntl.h>
 #include <string.h>
 
-/* As value_read, from an open file. */
-static enum status
+enum status
 value_read_from(int fd, const struct journal_config *config, struct location at,
     const struct hash *want, struct arena *arena, struct blob *value,
     struct hash *hash, struct reason *reason)

@@ -208,8 +208,8 @@ is_same_value(const struct journal_state *a, const struct journal_state *b)
 	    a->accepted_at.len == b->accepted_at.len;
 }
 
-static bool
-is_same_state(const struct journal_state *a, const struct journal_state *b)
+bool
+state_equal(const struct journal_state *a, const struct journal_state *b)
 {
 	return a->sequence == b->sequence &&
 	    memcmp(&a->chain, &b->chain, HASH_LEN) == 0 &&
@@ -235,7 +235,7 @@ read_records(struct opening *o, struct reason *reason)
 	o->scan.held_segment = o->mark.segment;
 	for (size_t i = first; i < o->n; i++) {
 		/* the records of a segment lead to the block of the next one */
-		if (i > first && !is_same_state(&o->scan.state, &o->states[i]))
+		if (i > first && !state_equal(&o->scan.state, &o->states[i]))
 			return damaged(o, reason);
 		enum status status = scan_segment(&o->scan, &o->segments[i],
 		    reason);

@@ -162,16 +162,15 @@ read_number(struct reader *r, struct tn *tn)
 
 	if (common > tn_count(*tn) || common + n > TN_DIGITS_MAX)
 		return false;
-	*tn = tn_prefix(*tn, common);
+	uint64_t digits = tn_nibbles(*tn, common);
 	for (unsigned i = 0; i < n; i += 2) {
 		uint8_t pair = read_u8(r);
 		if (pair >> 4 > 9 || (pair & 15) > 9 ||
 		    (i + 1 == n && (pair & 15) != 0))
 			return false;
-		(void)tn_push(tn, pair >> 4);
-		if (i + 1 < n)
-			(void)tn_push(tn, pair & 15);
+		digits = digits << 8 | pair;
 	}
+	*tn = tn_of_nibbles(n % 2 == 1 ? digits >> 4 : digits, common + n);
 	return !r->bad;
 }
 
@@ -190,6 +189,15 @@ events_next(struct event_reader *reader, struct past_event *out)
 	return true;
 }
 
+void
+events_skip_alike(struct event_reader *reader)
+{
+	for (; reader->n_left > 0 && !reader->r.bad; reader->n_left--) {
+		if (!read_number(&reader->r, &reader->event.number))
+			reader->r.bad = true;
+	}
+}
+
 bool
 events_check(struct blob events)
 {
@@ -198,7 +206,7 @@ events_check(struct blob events)
 
 	events_begin(&reader, events);
 	while (events_next(&reader, &event))
-		continue;
+		events_skip_alike(&reader);
 	return events.len > 0 && !reader.r.bad;
 }
 

@@ -86,6 +86,10 @@ void events_begin(struct event_reader *reader, struct blob events);
  */
 bool events_next(struct event_reader *reader, struct past_event *out);
 
+/* Skip the next events of the same list: they differ from the last one only
+ * in their numbers. Quicker than events_next, and checks as much. */
+void events_skip_alike(struct event_reader *reader);
+
 /* Whether bytes from a disk or a peer are events, at least one. */
 bool events_check(struct blob events);
 

@@ -237,7 +237,7 @@ start_all(struct server *server, const char *config, struct reason *reason)
 	reload_init(&server->reload, &reload);
 	if (status == OK)
 		status = trim_thread_start(&server->trim_thread, server->engine,
-		    &server->source, server->settings);
+		    &server->source, server->past, server->settings);
 	if (status == OK)
 		status = control_start(&server->control, server->settings,
 		    &server->access, reason);

@@ -43,7 +43,9 @@ trim_main(void *arg)
 	while (worker_pause(&thread->worker, pause_s * 1000)) {
 		struct reason reason = { "" };
 		enum status status = trim_step(&thread->trim, &reason);
-		pause_s = status == OK ? 0 : IDLE_S;
+		pause_s = thread->trim.is_waiting ? 1 : IDLE_S;
+		if (status == OK)
+			pause_s = 0;
 		if (status == OK || status == ERR_NOT_FOUND ||
 		    status == ERR_CLOSED)
 			continue;
@@ -55,7 +57,8 @@ trim_main(void *arg)
 
 enum status
 trim_thread_start(struct trim_thread **out, struct engine *engine,
-    const struct xfr_source *history, const struct settings *settings)
+    const struct xfr_source *history, struct past *past,
+    const struct settings *settings)
 {
 	struct trim_thread *thread = calloc(1, sizeof *thread);
 
@@ -66,6 +69,8 @@ trim_thread_start(struct trim_thread **out, struct engine *engine,
 		.history = history,
 		.journal_bytes = settings->journal_bytes,
 		.archive_bytes = settings->archive_bytes,
+		.keep_ms = settings->keep_ms,
+		.past = past,
 		.must_end = must_end,
 		.arg = thread,
 	};

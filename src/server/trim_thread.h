@@ -1,7 +1,7 @@
 /*
  * A thread that compresses and deletes old changesets, as the settings
- * `journal` and `archive` say (engine/trim.h). It runs at low priority. First
- * it checks the store, unless the start has done that.
+ * `journal`, `archive` and `keep` say (engine/trim.h). It runs at low priority.
+ * First it checks the store, unless the start has done that.
  */
 #ifndef SERVER_TRIM_THREAD_H
 #define SERVER_TRIM_THREAD_H
@@ -9,14 +9,15 @@
 #include "base/status.h"
 #include "engine/engine.h"
 #include "settings/settings.h"
+#include "store/past.h"
 #include "xfr/xfr.h"
 
 struct trim_thread;
 
-/* Start the thread. @param engine, history must outlive it. @return OK;
+/* Start the thread. @param engine, history, past must outlive it. @return OK;
  * ERR_BUSY if no thread can be made. */
 MUST_CHECK enum status trim_thread_start(struct trim_thread **out,
-    struct engine *engine, const struct xfr_source *history,
+    struct engine *engine, const struct xfr_source *history, struct past *past,
     const struct settings *settings);
 
 /* Stop the thread. Returns soon: long work is given up. NULL is allowed. */

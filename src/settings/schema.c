@@ -55,6 +55,7 @@ static const struct {
 	[KIND_COUNT] = { "a number", sizeof(unsigned) },
 	[KIND_SIZE] = { "a size such as 48M or 2G", sizeof(uint64_t) },
 	[KIND_TIME] = { "a time such as 10s or 500ms", sizeof(uint32_t) },
+	[KIND_PERIOD] = { "a time such as 90d or 12h", sizeof(uint64_t) },
 	[KIND_TEXT] = { "a text", SIZE_OF(version_bind) },
 	[KIND_SWITCH] = { "yes or no", sizeof(bool) },
 	[KIND_LOG_FORMAT] = { "auto, text, keyvalue or json",

@@ -20,6 +20,7 @@ enum option_kind {
 	KIND_COUNT,       /* unsigned */
 	KIND_SIZE,        /* uint64_t bytes: 48M, 2G */
 	KIND_TIME,        /* uint32_t milliseconds: 10s, 500ms */
+	KIND_PERIOD,      /* uint64_t milliseconds: 90d, 12h */
 	KIND_TEXT,        /* char[256]: printable */
 	KIND_SWITCH,      /* bool: yes or no */
 	KIND_LOG_FORMAT,  /* enum log_format */

@@ -31,6 +31,7 @@ static const struct unit time_units[] = {
 	{ "s", 1000 },
 	{ "m", 60 * 1000 },
 	{ "h", 60 * 60 * 1000 },
+	{ "d", 24 * 60 * 60 * 1000 },
 	{ NULL, 0 },
 };
 
@@ -257,13 +258,13 @@ set_number(struct settings *out, const struct option *option, const char *text,
 
 	if (option->kind == KIND_SIZE)
 		units = size_units;
-	if (option->kind == KIND_TIME)
+	if (option->kind == KIND_TIME || option->kind == KIND_PERIOD)
 		units = time_units;
 	enum status status = parse_quantity(&value, option, units, text,
 	    reason);
 	if (status != OK)
 		return status;
-	if (option->kind == KIND_SIZE)
+	if (option->kind == KIND_SIZE || option->kind == KIND_PERIOD)
 		memcpy(field, &value, sizeof value);
 	else if (option->kind == KIND_TIME)
 		memcpy(field, &(uint32_t){ (uint32_t)value }, sizeof(uint32_t));
@@ -312,6 +313,7 @@ value_set(struct settings *out, const struct option *option, const char *text,
 	case KIND_COUNT:
 	case KIND_SIZE:
 	case KIND_TIME:
+	case KIND_PERIOD:
 		return set_number(out, option, text, reason);
 	case KIND_SWITCH:
 		return set_switch(field, option, text, reason);

@@ -37,6 +37,7 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 	const struct journal_config config = rebuild_journal(rebuild);
 	char fetched[STATE_FILE_MAX];
 	char copy[STATE_FILE_MAX];
+	char image[STATE_FILE_MAX];
 	struct pull_state at;
 
 	state_dir_file(fetched, rebuild->dir, "copy.fetched");
@@ -48,6 +49,8 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 		status = journal_leap(&config, at.slot, &at.hash, reason);
 	if (status != OK)
 		return status;
+	/* The old image has records of users who may be long gone. */
+	(void)unlink(state_dir_file(image, rebuild->dir, "image"));
 	if (rename(fetched, copy) != 0) {
 		reason_set(reason, "cannot rename %s: %s", fetched,
 		    strerror(errno));

@@ -199,6 +199,18 @@ snapshot_drop(struct snapshot *snapshot)
 	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
 }
 
+void
+snapshot_remove(struct snapshot *snapshot)
+{
+	char path[STATE_FILE_MAX];
+
+	snapshot_drop(snapshot);
+	(void)unlink(state_dir_file(path, snapshot->dir, "image"));
+	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
+	snapshot->slot = 0;
+	snapshot->next_ms = 0;
+}
+
 /* Write the head, which comes last because it says that the rest is there. */
 static enum status
 finish_file(struct snapshot *snapshot, size_t len, const char *path,

@@ -44,6 +44,9 @@ void snapshot_step(struct snapshot *snapshot);
 /* The image is about to change: give up an unfinished writing. */
 void snapshot_drop(struct snapshot *snapshot);
 
+/* Remove the file. The next one may begin at once. */
+void snapshot_remove(struct snapshot *snapshot);
+
 /* Write the rest, if a writing has begun. */
 void snapshot_finish(struct snapshot *snapshot);
 

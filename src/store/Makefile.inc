@@ -14,6 +14,7 @@ src_libstore_a_SOURCES = \
 	src/store/position.c \
 	src/store/read.c \
 	src/store/room.c \
+	src/store/scrub.c \
 	src/store/slots.c \
 	src/store/store.c \
 	src/store/store.h \

@@ -25,10 +25,12 @@ must_have(void *data)
 	return data;
 }
 
+/* Berkeley DB builds pages in this memory, and writes their unused bytes, too.
+ * They must not be old data of the process. */
 static void *
 get_memory(size_t len)
 {
-	return must_have(malloc(len > 0 ? len : 1));
+	return must_have(calloc(1, len > 0 ? len : 1));
 }
 
 static void *

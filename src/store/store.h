@@ -194,6 +194,15 @@ MUST_CHECK enum status store_load(struct store *store, store_walk_fn *each,
  */
 bool store_is_whole(const struct store *store);
 
+/*
+ * Remove from the files all remains of records that were deleted or replaced up
+ * to the present store_position. It reads the whole store; changes go on
+ * meanwhile. Any thread, one at a time.
+ * @return OK; ERR_CLOSED: must_end returned true; ERR_IO with reason.
+ */
+MUST_CHECK enum status store_scrub(struct store *store,
+    bool (*must_end)(void *arg), void *arg, struct reason *reason);
+
 /* Bytes of changes that wait to be written. Any thread. */
 size_t store_waiting(struct store *store);
 

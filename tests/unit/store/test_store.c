@@ -1421,6 +1421,80 @@ store_submit__same_derived_records__kept_once(void **state)
 	assert_int_equal(count_sets(f), 0);
 }
 
+enum { SCRUB_NAMES = 20000 }; /* several times the cache */
+
+static const uint64_t FORMER = UINT64_C(0x594c52454d524f46);
+
+/* Whether any file of the store has these eight bytes. */
+static bool
+has_anywhere(struct fixture *f, uint64_t number)
+{
+	static uint8_t data[2 * STORE_LOG_FILE];
+	DIR *directory = opendir(f->path);
+	bool has = false;
+
+	assert_non_null(directory);
+	for (struct dirent *e; (e = readdir(directory)) != NULL;) {
+		int fd = openat(dirfd(directory), e->d_name, O_RDONLY);
+		ssize_t len = read(fd, data, sizeof data);
+		assert_true(len < (ssize_t)sizeof data);
+		has |= len > 0 && memmem(data, (size_t)len, &number, 8) != NULL;
+		close(fd);
+	}
+	closedir(directory);
+	return has;
+}
+
+/* Add names between two steps of a scrub, so that pages split. */
+static bool
+write_meanwhile(void *arg)
+{
+	struct fixture *f = arg;
+
+	for (unsigned i = 0; i < 500; i++)
+		change(f, name(f, NULL, (unsigned)f->at.slot * 7), nothing,
+		    txt(f, 2, 200));
+	store_wait(f->store, f->at.slot);
+	return false;
+}
+
+static enum status
+take_any(void *arg, struct blob owner, const struct node *node)
+{
+	(void)arg;
+	(void)owner;
+	(void)node;
+	return OK;
+}
+
+/* Rule: after a scrub no file has deleted or replaced records, and all others
+ * are as they were. */
+static void
+store_scrub__while_it_is_written__no_remains(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < SCRUB_NAMES; i++)
+		change(f, name(f, NULL, i), nothing,
+		    txt(f, FORMER, 9 + i % 200));
+	store_wait(f->store, f->at.slot);
+	for (unsigned i = 0; i < SCRUB_NAMES; i++)
+		change(f, name(f, NULL, i), txt(f, FORMER, 9 + i % 200),
+		    i % 3 == 0 && i % 1000 < 500 ? txt(f, 1, 50) : nothing);
+	store_wait(f->store, f->at.slot);
+	assert_true(has_anywhere(f, FORMER));
+	assert_int_equal(store_scrub(f->store, write_meanwhile, f, &f->reason),
+	    OK);
+	assert_false(has_anywhere(f, FORMER));
+	(void)write_meanwhile(f);
+	close_it(f);
+	assert_false(has_anywhere(f, FORMER));
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_load(f->store, take_any, NULL, &f->reason), OK);
+	assert_int_equal(n_removals, 0);
+}
+
 int
 main(void)
 {
@@ -1459,6 +1533,7 @@ main(void)
 		TEST(store_submit__disk_full__waits_for_room),
 		TEST(store_close__disk_full__sound_afterwards),
 		TEST(store_copy__while_it_is_written__pieces_of_one_slot),
+		TEST(store_scrub__while_it_is_written__no_remains),
 		TEST(store_fill__copy_of_another__same),
 		TEST(store_fill__not_finished__begins_again),
 		TEST(store_submit__same_derived_records__kept_once),
