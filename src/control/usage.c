@@ -347,6 +347,8 @@ count_image(struct census *census)
 	enum numbers_result result;
 
 	find_pools(census);
+	if (census->order->is_for_pools && census->n_pools == 0)
+		return OK;
 	for (unsigned n = 1; n < tn_count(all.prefix); n++)
 		count_block(census, tn_prefix(all.prefix, n));
 	numbers_begin(&walk, census->version, &all);
@@ -483,17 +485,18 @@ usage_report(const struct engine_access *access,
 	/* a carrier that was asked for gets a row even without numbers */
 	(void)carrier_figures(&census, order->selection.holder);
 	enum status status = count_image(&census);
-	if (status == OK)
+	if (status == OK && !order->is_for_pools)
 		status = access->walk(access->arg, rest_top, count_rest,
 		    &census, reason);
-	if (status == OK)
+	if (status == OK && !order->is_for_pools)
 		status = access->past_after(access->arg, order->after_slot,
 		    count_ports, &census);
 	if (status == OK && sink->is_over(sink->arg))
 		status = ERR_CLOSED;
 	for (size_t i = 0; i < census.n_rows && status == OK; i++)
 		status = put_row(&census, &census.rows[i]);
-	for (size_t i = 0; i < OCNS && status == OK; i++) {
+	for (size_t i = 0; i < OCNS && !order->is_for_pools && status == OK;
+	     i++) {
 		if (census.carriers[i] != NULL)
 			status = put_row(&census, census.carriers[i]);
 	}

@@ -44,6 +44,7 @@ struct usage_row {
 
 struct usage_order {
 	struct selection selection;
+	bool is_for_pools; /* only the size and free numbers of pools matter */
 	uint64_t after_slot; /* count only ports after this slot ... */
 	uint64_t since_ms;   /* ... and from this time on */
 };

@@ -4,6 +4,7 @@
 #include "doors/user_worker.h"
 
 #include "base/check.h"
+#include "engine/submission.h"
 #include "registry/pin.h"
 #include "sec/pin_hash.h"
 #include "sec/sec.h"
@@ -63,37 +64,25 @@ check_pin(struct user_worker *worker, struct user_job *job)
 	return is_right ? USER_RIGHT : USER_WRONG;
 }
 
-static void
-on_reported(struct submission *submission)
-{
-	arena_fini(&submission->arena);
-	free(submission);
-}
-
 /* Make a request that has nothing but wrong PINs. The judge refuses it, and
  * makes the event pin-wrong of them. */
 static struct submission *
 make_report(const struct user_job *job, size_t n_wrong)
 {
-	struct submission *submission = calloc(1, sizeof *submission);
+	struct submission *submission = submission_create();
 	size_t n = n_wrong < REQUEST_VERDICTS_MAX ? n_wrong :
 						    REQUEST_VERDICTS_MAX;
 
-	if (submission == NULL)
-		check_fail("memory", "request", __FILE__, __LINE__);
 	struct arena *arena = &submission->arena;
-	arena_init(arena);
 	struct pin_verdict *verdicts = arena_alloc(arena, n * sizeof *verdicts);
 	struct blob number = job->number;
 	number.data = arena_copy(arena, number.data, number.len);
 	for (size_t i = 0; i < n; i++)
 		verdicts[i] = (struct pin_verdict){ number, job->verifier,
 			PIN_IS_WRONG };
-	submission->request = (struct request){
-		.door = DOOR_UPDATE, .verdicts = verdicts, .n_verdicts = n
-	};
-	sec_random(&submission->request.id, sizeof submission->request.id);
-	submission->done = on_reported;
+	submission->request.door = DOOR_UPDATE;
+	submission->request.verdicts = verdicts;
+	submission->request.n_verdicts = n;
 	return submission;
 }
 

@@ -4,9 +4,9 @@
 #include "base/check.h"
 #include "base/date.h"
 #include "dns/rdata.h"
+#include "engine/submission.h"
 #include "record/attribute.h"
 #include "registry/rest.h"
-#include "sec/sec.h"
 #include "sys/clock.h"
 
 #include <stdio.h>
@@ -45,8 +45,7 @@ on_done(struct submission *submission)
 		on_refused(ending, submission->request.n_changes, now_ms);
 	else if (ending->n_max < ENDED_MAX)
 		ending->n_max *= 2;
-	arena_fini(&submission->arena);
-	free(submission);
+	submission_destroy(submission);
 }
 
 /* Names of rests that are over. */
@@ -88,17 +87,6 @@ take_rest(void *arg, struct blob owner, const struct node *node)
 	return OK;
 }
 
-static struct submission *
-submission_create(void)
-{
-	struct submission *submission = calloc(1, sizeof *submission);
-
-	if (submission == NULL)
-		check_fail("memory", "request", __FILE__, __LINE__);
-	arena_init(&submission->arena);
-	return submission;
-}
-
 enum status
 rest_ending_next(struct rest_ending *ending, const struct replica *replica,
     const struct identity *self, struct submission **out)
@@ -127,15 +115,13 @@ rest_ending_next(struct rest_ending *ending, const struct replica *replica,
 	if (found.n < found.n_max)
 		ending->next_ms = clock_mono_ms() + PAUSE_MS;
 	if (status != OK || found.n == 0) {
-		arena_fini(&submission->arena);
-		free(submission);
+		submission_destroy(submission);
 		return status;
 	}
 	request->door = DOOR_CONTROL;
 	request->actor.role = ROLE_REGISTRAR;
 	snprintf(request->actor.registrar, sizeof request->actor.registrar,
 	    "%s", self->registrar);
-	sec_random(&request->id, sizeof request->id);
 	request->changes = found.changes;
 	request->n_changes = found.n;
 	submission->done = on_done;

@@ -10,6 +10,7 @@
 #include "record/event.h"
 #include "registry/edition.h"
 #include "registry/key.h"
+#include "registry/low_pool.h"
 #include "registry/pin.h"
 
 #include <string.h>
@@ -337,6 +338,18 @@ collect_key(struct judgement *judgement, const struct draft_name *name)
 	    event->detail.len);
 }
 
+/* No carrier is named, so only the authority sees this event. */
+static void
+collect_low_pool(struct judgement *judgement, const struct draft_name *name)
+{
+	struct name_class pool = { .kind = NAME_POOL };
+	struct blob n_free;
+
+	if (name->before.rrsets.len == 0 &&
+	    low_pool_read(&pool.tn, &n_free, name->owner, name->now.rrsets))
+		add(judgement, EVENT_POOL_LOW, &pool)->detail = n_free;
+}
+
 enum status
 events_wrong_pin(struct judgement *judgement, struct blob number,
     uint32_t tries)
@@ -384,6 +397,8 @@ events_collect(struct judgement *judgement)
 			status = collect_whois(judgement, name);
 		else if (owner_is_at_or_below(name->owner, key_top()))
 			collect_key(judgement, name);
+		else
+			collect_low_pool(judgement, name);
 	}
 	return status == OK ? collect_pins(judgement) : status;
 }

@@ -118,7 +118,7 @@ put_number(struct writer *w, const struct past_event *event)
 	if (event->is_block)
 		digits[n++] = '*';
 	digits[n] = '\0';
-	put_text(w, "number", digits);
+	put_text(w, event->kind == EVENT_POOL_LOW ? "pool" : "number", digits);
 }
 
 /* Name the actor. A client without a key is the user if it knew the PIN, and an

@@ -8,6 +8,8 @@ src_libregistry_a_SOURCES = \
 	src/registry/key.h \
 	src/registry/keyring.c \
 	src/registry/keyring.h \
+	src/registry/low_pool.c \
+	src/registry/low_pool.h \
 	src/registry/pin.c \
 	src/registry/pin.h \
 	src/registry/registrar.c \

@@ -55,6 +55,7 @@ struct server {
 	struct notifier *notifier;
 	struct trim_thread *trim_thread;
 	struct key_use *key_use;
+	struct pool_watch *pool_watch;
 	struct past *past;
 	struct past_thread *past_thread;
 	struct user_worker *users;

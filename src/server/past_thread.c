@@ -15,7 +15,9 @@
 
 enum {
 	NICE = 10,
-	GATHER_MS = 10,  /* between two rounds while changes are made */
+	GATHER_MS = 10, /* between two rounds while changes are made */
+	BUSY_MS = 50,   /* the same after a round of more than BUSY_SLOTS */
+	BUSY_SLOTS = 3,
 	RETRY_MS = 5000, /* after failures the pause doubles up to this */
 	/* if all others lack the past so often, it begins later */
 	FETCHES_MAX = 12,
@@ -28,6 +30,7 @@ struct past_thread {
 	unsigned n_failed; /* fetches in a row */
 	struct worker worker;
 	/* under the worker's mutex: */
+	bool is_idle; /* it waits for a slot; under the mutex */
 	uint64_t applied_slot;
 };
 
@@ -37,8 +40,10 @@ static uint64_t
 wait_for(struct past_thread *thread, uint64_t last)
 {
 	pthread_mutex_lock(&thread->worker.mutex);
+	thread->is_idle = true;
 	while (thread->applied_slot <= last && worker_wait(&thread->worker))
 		continue;
+	thread->is_idle = false;
 	uint64_t slot = thread->worker.is_stopping ? 0 : thread->applied_slot;
 	pthread_mutex_unlock(&thread->worker.mutex);
 	return slot;
@@ -158,13 +163,16 @@ past_main(void *arg)
 	while ((applied = wait_for(thread, past_span(thread->env.past).last)) !=
 	    0) {
 		struct reason reason = { "" };
+		uint64_t n_slots = applied - past_span(thread->env.past).last;
+		bool is_busy = n_slots > BUSY_SLOTS && n_slots < SLOTS_AT_ONCE;
 		enum status status = add_slots(thread, applied, &reason);
 		if (status == ERR_NOT_FOUND)
 			status = fetch(thread, &reason);
-		bool is_good = status == OK || status == ERR_BUSY;
-		pause_ms = is_good          ? GATHER_MS :
-		    pause_ms < RETRY_MS / 2 ? 2 * pause_ms :
-					      RETRY_MS;
+		if (status == OK || status == ERR_BUSY)
+			pause_ms = is_busy ? BUSY_MS : GATHER_MS;
+		else
+			pause_ms = pause_ms < RETRY_MS / 2 ? 2 * pause_ms :
+							     RETRY_MS;
 		if (pause_ms == RETRY_MS)
 			log_reason(LOG_PAST_LATE, reason.text);
 		(void)worker_pause(&thread->worker, pause_ms);
@@ -207,6 +215,7 @@ past_thread_note(struct past_thread *thread, uint64_t slot)
 		return;
 	pthread_mutex_lock(&thread->worker.mutex);
 	thread->applied_slot = slot;
-	pthread_cond_signal(&thread->worker.wake);
+	if (thread->is_idle)
+		pthread_cond_signal(&thread->worker.wake);
 	pthread_mutex_unlock(&thread->worker.mutex);
 }

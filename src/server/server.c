@@ -12,6 +12,7 @@
 #include "server/access.h"
 #include "server/trim_thread.h"
 #include "server/hooks.h"
+#include "server/pool_watch.h"
 #include "server/query_thread.h"
 #include "server/internal.h"
 #include "server/systemd.h"
@@ -235,6 +236,9 @@ start_all(struct server *server, const char *config, struct reason *reason)
 		.arg = server,
 	};
 	reload_init(&server->reload, &reload);
+	if (status == OK && server->settings->pool_low > 0)
+		status = pool_watch_start(&server->pool_watch, &server->access,
+		    server->settings->pool_low);
 	if (status == OK)
 		status = trim_thread_start(&server->trim_thread, server->engine,
 		    &server->source, server->past, server->settings);
@@ -249,6 +253,7 @@ stop_all(struct server *server)
 {
 	if (server->control != NULL)
 		control_stop(server->control); /* first: it uses all others */
+	pool_watch_stop(server->pool_watch);
 	trim_thread_stop(server->trim_thread);
 	xfr_door_end(server->xfr);
 	if (server->net != NULL)

@@ -17,6 +17,7 @@
  *	PIN        checks PINs (doors/pin_worker.h)
  *	user       checks PINs of clients without a key (doors/user_worker.h)
  *	relay      one for TLS, one for a proxy (net/relay.h)
+ *	pools      finds pools that run low (server/pool_watch.h)
  *	trim       compresses and deletes old changes (server/trim_thread.h)
  *	past       adds the events of new changes (server/past_thread.h)
  *	peers      connections to other registrars, and one for each stream

@@ -52,6 +52,7 @@ struct settings {
 	uint64_t low_disk_bytes; /* with less free, updates are refused */
 	struct net_limits tcp;
 	bool is_sha1_allowed;   /* for TSIG keys */
+	unsigned pool_low;      /* percent */
 	unsigned tsig_mac_min;  /* bytes that a truncated MAC must have */
 	char version_bind[256]; /* "": such queries are refused */
 	char id_server[256];    /* "": such queries are refused */

@@ -178,6 +178,34 @@ class Notices(Events):
                                           "sha256").hex())
 
 
+class Pools(Events):
+    @bed.slow
+    def test_low_pool_is_reported_once(self):
+        """To the authority alone, and again only after it has recovered."""
+        def lows():
+            events = self.registrar.ctl("events", "--json").stdout.splitlines()
+            return [(one["pool"], one["free"]) for one in map(json.loads, events)
+                    if one["event"] == "pool-low"]
+
+        def change(pool, numbers, text="ocn=1510"):
+            self.change("1510", *((name(f"{pool}{i:02}"), text) for i in numbers))
+
+        first, second, third = "120159600", "120159601", "120159602"
+        for pool in (first, second, third):
+            self.registrar.ctl("pool", "open", pool, "--digits", "11")
+        change(second, range(90))
+        change(first, range(91))
+        self.assertEqual(bed.until("a low pool", lows), [(first, "9")])
+        change(first, range(11), "status=released")
+        change(third, range(99))
+        bed.until("the next count", lambda: len(lows()) > 1)
+        change(third, [99])
+        change(first, range(11))
+        bed.until("the next count", lambda: len(lows()) > 2)
+        self.assertEqual(lows(), [(first, "9"), (third, "1"), (first, "9")])
+        self.assertNotIn("pool-low", self.ctl("1510", "events"))
+
+
 class History(Events):
     def test_holder_at_a_time(self):
         """A block's holder has a number until it is ported, and not while it

@@ -197,7 +197,8 @@ def to_message(key, prereqs, changes):
 
 class Agreement(unittest.TestCase):
     def setUp(self):
-        self.registrar = bed.Registrar()
+        # the mark of a low pool would take a slot that the model does not know
+        self.registrar = bed.Registrar(extra="pool-low: 0\n")
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.registrar.ctl("pool", "open", "+12", "--digits", "4-5",

@@ -1,0 +1,27 @@
+/* The memory of a registrar's own submissions. */
+#include "engine/submission.h"
+
+#include "base/check.h"
+#include "sec/sec.h"
+
+#include <stdlib.h>
+
+struct submission *
+submission_create(void)
+{
+	struct submission *submission = calloc(1, sizeof *submission);
+
+	if (submission == NULL)
+		check_fail("memory", "request", __FILE__, __LINE__);
+	arena_init(&submission->arena);
+	sec_random(&submission->request.id, sizeof submission->request.id);
+	submission->done = submission_destroy;
+	return submission;
+}
+
+void
+submission_destroy(struct submission *submission)
+{
+	arena_fini(&submission->arena);
+	free(submission);
+}

@@ -1,0 +1,173 @@
+/*
+ * Compares the rows of a report (control/usage.h) with the marks, and submits
+ * the differences as one request.
+ */
+#include "server/pool_watch.h"
+
+#include "base/check.h"
+#include "base/digits.h"
+#include "control/usage.h"
+#include "dns/rdata.h"
+#include "engine/submission.h"
+#include "registry/low_pool.h"
+#include "sys/worker.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <time.h>
+
+enum {
+	NICE = 10,
+	PAUSE_MS = 2000,
+	PAUSE_FACTOR = 200, /* and so many times the CPU time of a count */
+	MARKS_MAX = 500,    /* in one request */
+};
+
+struct pool_watch {
+	const struct engine_access *access;
+	unsigned percent;
+	struct worker worker;
+	struct submission *submission; /* that the present count fills */
+	struct request_rr *changes;    /* its MARKS_MAX */
+};
+
+static bool
+is_over(void *arg)
+{
+	struct pool_watch *watch = arg;
+
+	return !worker_pause(&watch->worker, 0);
+}
+
+static enum status
+on_row(void *arg, const struct usage_row *row)
+{
+	struct pool_watch *watch = arg;
+	struct request *request = &watch->submission->request;
+	struct arena *arena = &watch->submission->arena;
+	uint64_t n_free = row->figures[FIGURE_FREE];
+	uint8_t room[DIGITS_MAX];
+	struct node mark;
+
+	if (row->kind != USAGE_POOL || n_free == USAGE_UNKNOWN ||
+	    request->n_changes == MARKS_MAX)
+		return OK;
+	uint64_t percent = n_free * 100 / row->figures[FIGURE_SIZE];
+	const struct owner owner = low_pool_owner(row->prefix);
+	enum status status = watch->access->get(watch->access->arg,
+	    owner_blob(&owner), arena, &mark);
+	if (status != OK)
+		return status;
+	bool is_marked = mark.rrsets.len > 0;
+	if (is_marked ? percent < 2 * watch->percent :
+			percent >= watch->percent)
+		return OK;
+	struct request_rr *rr = &watch->changes[request->n_changes++];
+	*rr = (struct request_rr){
+		.owner = { arena_copy(arena, owner.bytes, owner.len),
+		    owner.len },
+		.type = TYPE_TXT,
+		.rclass = is_marked ? CLASS_ANY : CLASS_IN
+	};
+	if (is_marked)
+		return OK;
+	const struct blob digits = digits_of_number(room, n_free);
+	uint8_t *txt = arena_alloc(arena, 1 + digits.len);
+	txt[0] = (uint8_t)digits.len;
+	memcpy(txt + 1, digits.data, digits.len);
+	rr->rdata = (struct blob){ txt, 1 + digits.len };
+	return OK;
+}
+
+/* Count the pools. @return true if all marks are right already. */
+static bool
+count_pools(struct pool_watch *watch, const struct engine_status *now)
+{
+	const struct engine_access *access = watch->access;
+	const struct usage_order order = { .is_for_pools = true };
+	const struct usage_sink sink = { watch, on_row, is_over };
+	const struct image_version *version = access->pin(access->arg);
+	struct reason reason;
+
+	if (version == NULL)
+		return false;
+	struct submission *submission = submission_create();
+	struct request *request = &submission->request;
+	watch->submission = submission;
+	watch->changes = arena_alloc(&submission->arena,
+	    MARKS_MAX * sizeof *watch->changes);
+	enum status status = usage_report(access, version, &order, &sink,
+	    &reason);
+	access->unpin(access->arg, version);
+	if (request->n_changes == 0) {
+		submission_destroy(submission);
+		return status == OK;
+	}
+	request->door = DOOR_CONTROL;
+	request->actor.role = ROLE_REGISTRAR;
+	memcpy(request->actor.registrar, now->registrar, sizeof now->registrar);
+	request->changes = watch->changes;
+	access->submit(access->arg, submission);
+	return false;
+}
+
+static uint64_t
+thread_cpu_ms(void)
+{
+	struct timespec spent = { 0 };
+
+	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &spent);
+	return (uint64_t)spent.tv_sec * 1000 +
+	    (uint64_t)spent.tv_nsec / 1000000;
+}
+
+static void *
+watch_main(void *arg)
+{
+	struct pool_watch *watch = arg;
+	uint64_t counted_slot = 0;
+	unsigned spent_ms = 0;
+
+	/* On Linux this sets the priority of the calling thread alone. */
+	(void)setpriority(PRIO_PROCESS, 0, NICE);
+	while (worker_pause(&watch->worker,
+	    PAUSE_MS + PAUSE_FACTOR * spent_ms)) {
+		uint64_t began_ms = thread_cpu_ms();
+		struct engine_status now;
+		watch->access->status(watch->access->arg, &now);
+		if (now.slot_applied != counted_slot &&
+		    strcmp(now.leader, now.registrar) == 0 &&
+		    count_pools(watch, &now))
+			counted_slot = now.slot_applied;
+		spent_ms = (unsigned)(thread_cpu_ms() - began_ms);
+	}
+	return NULL;
+}
+
+enum status
+pool_watch_start(struct pool_watch **out, const struct engine_access *access,
+    unsigned percent)
+{
+	struct pool_watch *watch = calloc(1, sizeof *watch);
+
+	if (watch == NULL)
+		check_fail("memory", "pool watch", __FILE__, __LINE__);
+	watch->access = access;
+	watch->percent = percent;
+	if (worker_start(&watch->worker, watch_main, watch) != OK) {
+		free(watch);
+		return ERR_BUSY;
+	}
+	*out = watch;
+	return OK;
+}
+
+void
+pool_watch_stop(struct pool_watch *watch)
+{
+	if (watch == NULL)
+		return;
+	worker_stop(&watch->worker);
+	free(watch);
+}
