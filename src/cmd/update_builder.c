@@ -530,7 +530,7 @@ builder_user(struct update_builder *builder, struct reason *reason)
 	return status;
 }
 
-/* Only a delete of its very text removes a lock (RFC 2136 2.5.4). */
+/* Only a delete of its exact text removes a lock (RFC 2136 2.5.4). */
 enum status
 builder_unlock(struct update_builder *builder, struct reason *reason)
 {

@@ -405,11 +405,12 @@ struct paxos {
 	/* proposer */
 	struct ballot ballot; /* ours, when preparing or leading */
 	struct ballot seen;   /* the highest in any message */
-	uint64_t leap_ms;     /* not before: raise it for a far higher one */
+	uint64_t leap_ms;     /* earliest time for the next leap of `seen` */
 	struct accepted reported; /* best of the promises; in room[1] */
 	uint64_t prepared_ms;     /* when our PREPARE left */
-	uint64_t raise_ms;   /* not before: raise it for a peer that we can do
-	                    * without */
+	/* Earliest time to raise our ballot for a peer that the quorum does not
+	 * need. */
+	uint64_t raise_ms;
 	uint64_t vote_token; /* write of our own promise or accept */
 	bool is_undecided;   /* a proposal of ours is under way */
 

@@ -1,10 +1,10 @@
 /*
  * The history of a number, below h.<apex>: a TXT record for each event of the
- * number and of the blocks around it, the oldest first (record/past_part.h).
- * Each key reads the events that concern its OCN, and the authority's all. So a
- * number without such events gets the same answer as one that never was. The
- * user reads the number's own events since a carrier last took it or set its
- * PIN: earlier ones may be about another person.
+ * number and of the blocks around it, the oldest first (record/past_part.h). A
+ * carrier's key reads the events that concern its OCN; the authority reads all.
+ * A number without such events looks like one that never existed. The user
+ * reads the number's own events since a carrier last took it or set its PIN:
+ * earlier ones may be about another person.
  *
  * The zones of events below h (xfr/feed.h) answer for their SOA here: clients
  * ask for it to see whether there is anything new.
