@@ -6,6 +6,7 @@
 #include "cmd/terminal.h"
 #include "cmd/tool.h"
 
+#include "base/date.h"
 #include "control/changes_format.h"
 #include "record/cause.h"
 #include "registry/pin.h"
@@ -19,9 +20,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
-enum { TIME_TEXT = 32, ACTOR_TEXT = NAME_TEXT_MAX + REGISTRAR_NAME_MAX + 32 };
+enum { ACTOR_TEXT = NAME_TEXT_MAX + REGISTRAR_NAME_MAX + 32 };
 
 struct listing {
 	struct terminal out;
@@ -33,16 +33,6 @@ struct listing {
 };
 
 static const char *const doors[] = { "init", "control", "update", "console" };
-
-static void
-format_time(char out[TIME_TEXT], uint64_t ms)
-{
-	time_t s = (time_t)(ms / 1000);
-	struct tm utc;
-
-	gmtime_r(&s, &utc);
-	strftime(out, TIME_TEXT, "%Y-%m-%dT%H:%M:%SZ", &utc);
-}
 
 /* Name a TSIG key, a registrar, or a user of a registrar's machine. */
 static void
@@ -177,7 +167,7 @@ print_head(struct listing *listing, struct message *json,
 	char when[TIME_TEXT];
 	char actor[ACTOR_TEXT];
 
-	format_time(when, changes->time_ms);
+	time_format(when, changes->time_ms);
 	format_actor(actor, &changes->actor);
 	if (json == NULL) {
 		printf("%s  slot %" PRIu64 "  ", when, changes->slot);
