@@ -72,6 +72,10 @@ bool quorum_is_with_us(const struct paxos *px);
 /* May this registrar be elected: a sound voter that has met a majority? */
 bool registrar_may_lead(const struct paxos *px);
 
+/* Do we know a leader, other than `except`, that was heard within T? We may be
+ * it ourselves. */
+bool leader_is_live(const struct paxos *px, uint32_t except);
+
 /* --- group_time.c */
 
 /* Is our clock far off the median of the voters' clocks? */
@@ -109,10 +113,6 @@ void step_send_peers(struct step *step);
 void step_send_voters(struct step *step, uint64_t after);
 
 /* --- leader.c */
-
-/* Do we know a leader, other than `except`, that was heard within T? We may be
- * it ourselves. */
-bool leader_is_live(const struct paxos *px, uint32_t except);
 
 /*
  * May we follow the sender of this HEARTBEAT or ACCEPT, whose ballot is not

@@ -7,15 +7,6 @@
 #include "base/check.h"
 
 bool
-leader_is_live(const struct paxos *px, uint32_t except)
-{
-	if (px->role == PAXOS_LEADER)
-		return true;
-	return px->leader != 0 && px->leader != except &&
-	    px->now_ms < px->leader_ms + PAXOS_WINDOW_MS;
-}
-
-bool
 leader_is_shunned(const struct paxos *px, uint32_t registrar)
 {
 	return px->shunned == registrar && px->now_ms < px->shunned_ms;

@@ -177,6 +177,15 @@ has_no_more(const struct paxos *px, const struct paxos_peer *peer)
 	    (peer_answers(px, peer) && peer->applied_slot <= px->state.slot);
 }
 
+bool
+leader_is_live(const struct paxos *px, uint32_t except)
+{
+	if (px->role == PAXOS_LEADER)
+		return true;
+	return px->leader != 0 && px->leader != except &&
+	    px->now_ms < px->leader_ms + PAXOS_WINDOW_MS;
+}
+
 /* Any registrar can claim slots that do not exist. A working leader knows all
  * that do, so while there is one, only its word counts. */
 static bool
