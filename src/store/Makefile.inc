@@ -19,7 +19,7 @@ src_libstore_a_SOURCES = \
 	src/store/store.c \
 	src/store/store.h \
 	src/store/sum.c \
-	src/store/value.c \
+	src/store/node_value.c \
 	src/store/walk.c \
 	src/store/write_batch.c \
 	src/store/writer.c

@@ -27,7 +27,7 @@
 enum {
 	STORE_PATH_CAP = 1100, /* bytes with NUL */
 	STORE_FORMAT = 1,
-	STORE_FORMAT_SETS = 2,            /* since its first set (value.c) */
+	STORE_FORMAT_SETS = 2,            /* has sets (node_value.c) */
 	STORE_CACHE = 48 * 1024 * 1024,   /* bytes */
 	STORE_LAG = 64 * 1024 * 1024,     /* bytes */
 	STORE_PAGE = 8192,                /* bytes of a page of records */
@@ -272,7 +272,7 @@ int keeper_start(struct store *store);
 int cursor_get(struct store *store, DBC *cursor, struct blob owner,
     struct arena *arena, struct node *out, struct blob *stored);
 
-/* --- value.c: under `pages`; each returns 0 or an error of Berkeley DB */
+/* --- node_value.c: under `pages`; each returns 0 or a Berkeley DB error */
 
 /* Make the value of a node that has records. The caller must store it.
  * @param out in `arena`. */
