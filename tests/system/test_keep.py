@@ -7,6 +7,7 @@ import os
 import pathlib
 import shutil
 import struct
+import time
 import unittest
 
 import bed
@@ -22,15 +23,23 @@ def packed(name):
     return int(bits, 2).to_bytes(len(bits) // 8, "big")
 
 
+def content(path):
+    """The bytes of a file without long runs of zeros, which most are."""
+    zeros = bytes(65536)
+    with open(path, "rb") as file:
+        return b"".join(piece for piece in iter(lambda: file.read(65536), b"")
+                        if piece != zeros)
+
+
 def files_with(state, word):
     """The files that have a word of 8 capitals anywhere, also compressed."""
     found = set()
-    for path in pathlib.Path(state).rglob("*"):
-        data = path.read_bytes() if path.is_file() else b""
+    for path in filter(os.path.isfile, pathlib.Path(state).rglob("*")):
+        data = content(path)
         if data.startswith(b"\x50\x2a\x4d\x18"):
-            plain = pathlib.Path(state).with_name("plain")
-            bed.run([bed.tool("zstd"), "-dfq", str(path), "-o", str(plain)])
-            data += plain.read_bytes()
+            plain = f"{state}.plain"
+            bed.run([bed.tool("zstd"), "-dfq", str(path), "-o", plain])
+            data += content(plain)
         if word.encode() in data or packed(word) in data:
             found.add(str(path.relative_to(state)))
     return found
@@ -54,9 +63,10 @@ class Keep(unittest.TestCase):
         return registrar.status()["slot_applied"]
 
     def wait_for_expiry(self, registrar, slot):
-        bed.until(f"slot {slot} expires",
-                  lambda: registrar.status()["slot_first"] > slot,
-                  4 * bed.PATIENCE)
+        def has_expired():
+            time.sleep(0.5)  # it takes many seconds, and asking takes CPU
+            return registrar.status()["slot_first"] > slot
+        bed.until(f"slot {slot} expires", has_expired, 2 * bed.PATIENCE)
 
     @bed.slow
     def test_former_users_leave_every_file(self):
