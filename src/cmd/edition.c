@@ -20,6 +20,10 @@ print_edition(const struct message *reply)
 	printf("edition %" PRIu64 " of the rules is in force", in_force);
 	if (in_force == newest) {
 		puts(", the newest");
+		if (message_text(reply, "sweep") != NULL)
+			printf("the leader is bringing the numbers into line, "
+			       "and has come to %s\n",
+			    message_text(reply, "sweep"));
 		return;
 	}
 	printf("; the newest is %" PRIu64 "\n", newest);
@@ -41,6 +45,21 @@ print_edition(const struct message *reply)
 		printf("it cannot begin now: %s\n", obstacle);
 	else
 		puts("'e164ctl edition --begin' begins it");
+}
+
+static void
+print_list(const struct message *reply)
+{
+	size_t n = message_count(reply, "numbers");
+	uint64_t routes = 0;
+
+	for (size_t i = 0; i < n; i++)
+		puts(message_item(reply, "numbers", i));
+	if (message_number(reply, "routes", &routes) && routes > n)
+		fprintf(stderr,
+		    "warning: these are only the first %zu of %" PRIu64
+		    " numbers\n",
+		    n, routes);
 }
 
 int
@@ -83,8 +102,7 @@ run_edition(const struct tool *tool)
 	if (is_json)
 		message_print(reply, stdout);
 	else if (has_list)
-		for (size_t i = 0; i < message_count(reply, "numbers"); i++)
-			puts(message_item(reply, "numbers", i));
+		print_list(reply);
 	else
 		print_edition(reply);
 	message_destroy(reply);

@@ -303,15 +303,13 @@ add_attribute(struct update_builder *builder, const char *word,
 
 /* ---------------------------------------------------------------------- PIN */
 
-/* Refuse blocks: only numbers have PINs and port codes. */
+/* Refuse blocks: only numbers have PINs. */
 static enum status
 check_number(const struct update_builder *builder, struct reason *reason)
 {
 	if (!builder->order->subject.is_block)
 		return OK;
-	reason_set(reason,
-	    "a block has no PIN and no port code: its numbers have their "
-	    "own");
+	reason_set(reason, "a block has no PIN: its numbers have their own");
 	return ERR_BAD_VALUE;
 }
 
@@ -357,10 +355,8 @@ add_code(struct update_builder *builder, struct reason *reason)
 
 	if (builder->order->code == NULL)
 		return OK;
-	enum status status = check_number(builder, reason);
-	return status != OK ? status :
-			      add_txt(builder, SECTION_ANSWER, &owner,
-				  builder->order->code, reason);
+	return add_txt(builder, SECTION_ANSWER, &owner, builder->order->code,
+	    reason);
 }
 
 /* ----------------------------------------------------------------- commands */
@@ -435,9 +431,7 @@ add_new_code(struct update_builder *builder, struct reason *reason)
 	uint8_t bytes[ATTRIBUTE_RDATA_MAX];
 	char text[ATTRIBUTE_RDATA_MAX];
 
-	enum status status = check_number(builder, reason);
-	if (status == OK)
-		status = check_ocn(order->ocn, reason);
+	enum status status = check_ocn(order->ocn, reason);
 	if (status != OK)
 		return status;
 	snprintf(text, sizeof text, "%s:%s", order->ocn, order->code);

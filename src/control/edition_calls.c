@@ -8,14 +8,18 @@
 #include "base/check.h"
 #include "control/internal.h"
 #include "dns/rdata.h"
+#include "e164/e164_name.h"
 #include "judge/judge.h"
 #include "query/image_view.h"
 #include "record/scope.h"
 #include "registry/edition.h"
+#include "registry/sweep.h"
 #include "sec/sec.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+
+enum { LISTED_MAX = 300000 }; /* numbers: the reply has to fit into a frame */
 
 /* Whether e164d stops. */
 static bool
@@ -56,22 +60,71 @@ gets_route(const struct name_change *change)
 	    rrset_find(change->added, TYPE_NAPTR, &rrset);
 }
 
-/* Judge the request, and describe what it would do. */
+/* The numbers that would get a route, as far as the sweep has come. */
+struct forecast {
+	struct message *out;
+	bool has_list;
+	uint64_t n_routes;
+	struct sweep sweep;
+	bool has_more;
+	struct outcome outcome;
+};
+
+/* Judge the request with one more change: it says where the sweep goes on. */
+static enum status
+foresee_step(struct forecast *forecast, struct arena *arena,
+    const struct judge_env *env, struct request request)
+{
+	const struct owner done = forecast->sweep.last;
+	const struct part *part = &forecast->outcome.part;
+	struct request_rr *rrs = arena_alloc(arena,
+	    (request.n_changes + 1) * sizeof *rrs);
+	char text[TN_TEXT_MAX];
+
+	memcpy(rrs, request.changes, request.n_changes * sizeof *rrs);
+	rrs[request.n_changes++] = (struct request_rr){ .owner = sweep_owner,
+		.type = TYPE_SWEEP_RECORD,
+		.rclass = CLASS_IN,
+		.rdata = sweep_encode(arena, &forecast->sweep) };
+	request.changes = rrs;
+	enum status status = judge_request(arena, env, &request,
+	    &forecast->outcome);
+	if (status == OK && forecast->outcome.rcode != 0)
+		message_set_text(forecast->out, "obstacle",
+		    forecast->outcome.reason.text);
+	forecast->has_more = false;
+	for (size_t i = 0; status == OK && i < part->n_changes; i++) {
+		const struct name_change *change = &part->changes[i];
+		if (blob_equal(change->owner, sweep_owner))
+			forecast->has_more = sweep_read(&forecast->sweep,
+			    change->added);
+		if (!gets_route(change) ||
+		    owner_compare(change->owner, owner_blob(&done)) <= 0)
+			continue;
+		if (++forecast->n_routes <= LISTED_MAX && forecast->has_list)
+			message_append_text(forecast->out, "numbers",
+			    tn_format(text, name_classify(change->owner).tn));
+	}
+	return status;
+}
+
+/* Describe what the newest edition would do to the numbers. */
 static enum status
 foresee(struct session *session, const struct image_version *version,
     bool has_list, struct message *out)
 {
 	const struct engine_access *access = session->control->access;
+	struct forecast *forecast = calloc(1, sizeof *forecast);
 	struct engine_status now;
 	struct request request;
 	struct image_view view;
 	struct arena arena;
-	struct outcome *outcome = calloc(1, sizeof *outcome);
-	char text[TN_TEXT_MAX];
-	uint64_t n = 0;
+	enum status status;
 
-	if (outcome == NULL)
-		check_fail("memory", "outcome", __FILE__, __LINE__);
+	if (forecast == NULL)
+		check_fail("memory", "forecast", __FILE__, __LINE__);
+	forecast->out = out;
+	forecast->has_list = has_list;
 	access->status(access->arg, &now);
 	image_view_init(&view, version, is_over, session);
 	const struct judge_env env = { .view = &view.view,
@@ -79,24 +132,35 @@ foresee(struct session *session, const struct image_version *version,
 		.now_ms = now.time_ms,
 		.slot = now.slot_applied + 1 };
 	arena_init(&arena);
-	enum status status = make_request(session, &arena, &request);
-	if (status == OK)
-		status = judge_request(&arena, &env, &request, outcome);
-	if (status == OK && outcome->rcode != 0)
-		message_set_text(out, "obstacle", outcome->reason.text);
-	for (size_t i = 0; status == OK && i < outcome->part.n_changes; i++) {
-		const struct name_change *change = &outcome->part.changes[i];
-		if (!gets_route(change))
-			continue;
-		n++;
-		if (has_list)
-			message_append_text(out, "numbers",
-			    tn_format(text, name_classify(change->owner).tn));
-	}
-	message_set_number(out, "routes", n);
+	do {
+		arena_reset(&arena);
+		status = make_request(session, &arena, &request);
+		if (status == OK)
+			status = foresee_step(forecast, &arena, &env, request);
+	} while (status == OK && forecast->has_more);
+	message_set_number(out, "routes", forecast->n_routes);
 	arena_fini(&arena);
-	free(outcome);
+	free(forecast);
 	return view.is_cancelled ? ERR_CLOSED : status;
+}
+
+/* Tell how far a sweep has come, if one is under way. */
+static void
+tell_sweep(const struct engine_access *access, struct message *out)
+{
+	char text[TN_TEXT_MAX];
+	struct sweep sweep;
+	struct arena arena;
+	struct node node;
+	struct tn tn;
+
+	arena_init(&arena);
+	if (access->get(access->arg, sweep_owner, &arena, &node) == OK &&
+	    sweep_read(&sweep, node.rrsets)) {
+		(void)e164_name_read(&tn, sweep.last.bytes, sweep.last.len);
+		message_set_text(out, "sweep", tn_format(text, tn));
+	}
+	arena_fini(&arena);
 }
 
 /* List the registrars that do not know the newest edition. */
@@ -183,6 +247,7 @@ call_edition(struct session *session, const struct message *message)
 		message_set_error(out, ERR_REFUSED, obstacle);
 	else if (message_flag(message, "begin") && in_force < EDITION_NEWEST)
 		begin(session, out);
+	tell_sweep(access, out);
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);
 	free(group);

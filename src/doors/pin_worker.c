@@ -274,6 +274,11 @@ worker_main(void *arg)
 	while ((job = begin_turn(worker)) != NULL) {
 		struct submission *submission = job->submission;
 		enum status status = process_next(worker, job);
+		/* a port code takes a microsecond, and needs no turn of its
+		 * own */
+		while (status == OK && job->n_done < job->pins->n &&
+		    job->pins->pins[job->n_done].class.kind == NAME_CODE)
+			status = process_next(worker, job);
 		if (status == OK && job->n_done < job->pins->n) {
 			end_turn(worker, pin_queue_pause);
 			continue;

@@ -48,6 +48,8 @@ src_libjudge_a_SOURCES = \
 	src/judge/pin_rule.h \
 	src/judge/pool_rule.c \
 	src/judge/pool_rule.h \
+	src/judge/port.c \
+	src/judge/port.h \
 	src/judge/prereq.c \
 	src/judge/prereq.h \
 	src/judge/prescan.c \

@@ -12,11 +12,9 @@
 #include <string.h>
 
 void
-ancestors_init(struct ancestors *ancestors, struct draft *draft,
-    const struct lengths *lengths)
+ancestors_init(struct ancestors *ancestors, struct draft *draft)
 {
 	ancestors->draft = draft;
-	ancestors->lengths = lengths;
 	ancestors->owner.len = 0;
 	ancestors->n = 0;
 	ancestors->by_labels[0] = (struct ancestor){ .is_number = true };
@@ -89,7 +87,8 @@ find_cuts(struct ancestors *ancestors, struct blob owner, size_t i)
 	return OK;
 }
 
-/* Whether an explicit number and its source have the same holder. */
+/* Whether the holder of the source holds an explicit number, too, or it rests.
+ * The release of a mistyped, short number must not cut off the longer ones. */
 static enum status
 is_of_holder(bool *out, struct ancestors *ancestors, struct draft_name *number,
     struct draft_name *source)
@@ -101,7 +100,7 @@ is_of_holder(bool *out, struct ancestors *ancestors, struct draft_name *number,
 	    NOW);
 	if (status == OK)
 		status = holder_find(&other, ancestors->draft, source, NOW);
-	*out = status == OK && holder_is(&holder, other.ocn);
+	*out = status == OK && (holder.rests || holder_is(&holder, other.ocn));
 	return status;
 }
 
@@ -117,11 +116,11 @@ find_behind(struct draft_name **out, struct ancestors *ancestors,
 	struct tn tn;
 
 	*out = ancestor->source;
-	if (ancestors->lengths == NULL || !ancestor->is_number || i == 0)
+	if (!ancestors->draft->has_extensions || !ancestor->is_number || i == 0)
 		return OK;
 	owner.len = ancestor->end;
 	(void)e164_name_read(&tn, owner.data, owner.len);
-	enum status status = lengths_find(&digits, ancestors->lengths, tn);
+	enum status status = lengths_find(&digits, ancestors->draft, tn);
 	if (status != OK || i < digits.least ||
 	    (digits.most == 0 && ancestor->source == NULL))
 		return status;

@@ -30,16 +30,13 @@ struct ancestor {
 
 struct ancestors {
 	struct draft *draft;
-	const struct lengths *lengths; /* NULL: numbers are no sources */
 	struct owner owner;
 	size_t n; /* labels of owner */
 	struct ancestor by_labels[LABELS_MAX + 1];
 };
 
-/* @param draft is encoded and lives as long as this.
- * @param lengths the same; NULL: only blocks are sources. */
-void ancestors_init(struct ancestors *ancestors, struct draft *draft,
-    const struct lengths *lengths);
+/* @param draft is encoded and lives as long as this. */
+void ancestors_init(struct ancestors *ancestors, struct draft *draft);
 
 /*
  * Set by_labels[0], the apex, to by_labels[n], the name itself.
@@ -56,8 +53,8 @@ MUST_CHECK enum status ancestors_find(struct ancestors *ancestors,
  *	the greatest length            nothing: it does not exist
  *	less, but enough digits        the number: extensions follow it
  *	too few digits                 what the number inherits from
- *	any, and no pool says digits=  the same if that has its holder, else
- *	                               nothing
+ *	any, and no pool says digits=  the same if that has its holder or it
+ *	                               rests, else nothing
  *
  * @param out NULL: nothing. @return as ancestors_find.
  */

@@ -2,20 +2,9 @@
 #include "judge/authority_rule.h"
 
 #include "base/check.h"
+#include "dns/rdata.h"
 #include "judge/holder.h"
-
-/* The name <ocn>._ocn, with an OCN in lower case, as owners are. */
-static struct owner
-ocn_owner(struct blob ocn)
-{
-	struct owner owner = { .len = 0 };
-
-	enum status status = owner_push(&owner, "_ocn", 4);
-	if (status == OK)
-		status = owner_push(&owner, ocn.data, ocn.len);
-	ensure(status == OK); /* an OCN is short */
-	return owner;
-}
+#include "judge/pool_rule.h"
 
 /* Check that the carrier that gets the name is known. */
 static enum status
@@ -58,6 +47,37 @@ check_given(struct judgement *judgement, struct draft_name *name)
 	return check_carrier(judgement, name, ocn);
 }
 
+static enum status
+check_name(struct judgement *judgement, struct draft_name *name)
+{
+	struct blob subject = name->owner;
+	struct blob ocn;
+	enum status status;
+
+	switch (draft_class(name)->kind) {
+	case NAME_NUMBER:
+	case NAME_BLOCK:
+		status = check_given(judgement, name);
+		/* a prefix of any length can be delegated or redirected */
+		if (status != OK || draft_has_type(name, TYPE_NS) ||
+		    draft_has_type(name, TYPE_DNAME))
+			return status;
+		return pool_rule_length(judgement, name->change, subject);
+	case NAME_WHOIS_NUMBER:
+	case NAME_WHOIS_BLOCK:
+		subject.data += whois_top.len;
+		subject.len -= whois_top.len;
+		return pool_rule_length(judgement, name->change, subject);
+	case NAME_OCN:
+		if (attribute_now(name, ATTRIBUTE_SUCCESSOR, &ocn) &&
+		    ocn_is_valid(ocn))
+			return check_carrier(judgement, name, ocn);
+		return OK;
+	default:
+		return OK;
+	}
+}
+
 enum status
 authority_check(struct judgement *judgement)
 {
@@ -68,11 +88,9 @@ authority_check(struct judgement *judgement)
 	 * so it does not come to them. */
 	for (struct draft_name *name = judgement->draft.names; name != NULL;
 	     name = name->next) {
-		enum name_kind kind = draft_class(name)->kind;
-		if (!name->is_named ||
-		    (kind != NAME_NUMBER && kind != NAME_BLOCK))
+		if (!name->is_named || !draft_has_explicit(name))
 			continue;
-		enum status status = check_given(judgement, name);
+		enum status status = check_name(judgement, name);
 		if (status != OK)
 			return status;
 	}

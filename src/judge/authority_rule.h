@@ -3,12 +3,12 @@
  * number taken from the wrong carrier, misroutes calls whoever made the
  * mistake. With the prerequisite _force it insists, and gets warnings instead.
  *
- * Beside the rules for values (change_rule.h), these hold for it alone, as it
+ * Beside the rules for values and lengths, these hold for it alone, as it
  * may give numbers to anybody:
  *
  *	a number or block that somebody holds   name the holder, by the
  *	goes to another carrier                 prerequisite _has or _force
- *	the new holder                          has a record at <ocn>._ocn
+ *	the new holder, or a successor          has a record at <ocn>._ocn
  *
  * The engine thread calls this.
  */
@@ -18,7 +18,7 @@
 #include "judge/judgement.h"
 
 /*
- * Check each number and block that the request gives to a carrier.
+ * Check each name that the request writes.
  * @return see judgement.h; OK for carriers.
  */
 MUST_CHECK enum status authority_check(struct judgement *judgement);

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "judge/holder.h"
+#include "judge/lengths.h"
 #include "judge/lock_rule.h"
 #include "judge/pool_rule.h"
 #include "judge/rest.h"
@@ -14,7 +15,7 @@
 
 #include <string.h>
 
-enum { WILDCARD_LABEL_LEN = 2, DIGIT_LABEL_LEN = 2 };
+enum { DIGIT_LABEL_LEN = 2 };
 
 static enum status
 refuse_foreign(struct judgement *judgement, size_t at, struct blob owner,
@@ -28,7 +29,10 @@ refuse_foreign(struct judgement *judgement, size_t at, struct blob owner,
 	return judgement_refuse_name(judgement, at, CAUSE_NOT_HOLDER, owner,
 	    "%.*s holds it%s", (int)holder->ocn.len,
 	    (const char *)holder->ocn.data,
-	    holder->is_own ? "" : ", by a block");
+	    holder->is_own ? "" :
+		draft_class(holder->by)->kind == NAME_BLOCK ?
+			     ", by a block" :
+			     ", by a shorter number");
 }
 
 /* The number or block that a name below w describes. */
@@ -61,12 +65,12 @@ carrier_may_test(struct judgement *judgement, size_t at)
 		    BEFORE);
 	if (status == OK)
 		status = rest_find_last(&holder, judgement, subject);
-	if (status != OK || holder_is(&holder, judgement_ocn(judgement)))
+	if (status != OK || judgement_acts_for(judgement, holder.ocn))
 		return status;
 	return refuse_foreign(judgement, at, owner, &holder);
 }
 
-/* A block is never ported from one carrier to another. */
+/* A carrier writes at another's block only with its port code. */
 static enum status
 permit_block(struct judgement *judgement, size_t at)
 {
@@ -76,7 +80,8 @@ permit_block(struct judgement *judgement, size_t at)
 	enum status status = holder_find_at(&holder, &judgement->draft, owner,
 	    BEFORE);
 	if (status != OK || holder.ocn.len == 0 ||
-	    holder_is(&holder, judgement_ocn(judgement)))
+	    judgement_has_code(judgement, owner) ||
+	    judgement_acts_for(judgement, holder.ocn))
 		return status;
 	return refuse_foreign(judgement, at, owner, &holder);
 }
@@ -100,7 +105,10 @@ permit_name(struct judgement *judgement, size_t at)
 		return OK;
 	case NAME_OCN:
 	case NAME_KEY:
-		if (strcmp(class.ocn, judgement->request->actor.ocn) == 0)
+		/* a key that a successor made would outlive the succession */
+		if (class.kind == NAME_KEY ?
+			blob_is(judgement_ocn(judgement), class.ocn) :
+			judgement_acts_for(judgement, blob_of_text(class.ocn)))
 			return OK;
 		return judgement_refuse_name(judgement, at,
 		    CAUSE_NOT_AUTHORISED, owner,
@@ -137,19 +145,6 @@ carrier_permit(struct judgement *judgement)
 	return OK;
 }
 
-/* The digits of a number or of a block's prefix, in owner bytes. */
-static struct blob
-digits_of(struct draft_name *name)
-{
-	enum name_kind kind = draft_class(name)->kind;
-	struct blob digits = name->owner;
-
-	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
-	if (kind == NAME_BLOCK)
-		digits.len -= WILDCARD_LABEL_LEN;
-	return digits;
-}
-
 /* @param ocn holder of `other`; empty if the authority keeps records there. */
 static enum status
 refuse_overlap(struct judgement *judgement, const struct draft_name *name,
@@ -166,22 +161,30 @@ refuse_overlap(struct judgement *judgement, const struct draft_name *name,
 
 /* Refuse if the name begins with a number of another carrier than `own`, or
  * with one that rests. Blocks above need no look: they gave the name its
- * holder. */
+ * holder. So did numbers, if a pool says how long they are. */
 static enum status
 check_above(struct judgement *judgement, struct draft_name *name,
     struct blob own)
 {
-	struct blob digits = digits_of(name);
+	struct blob digits = draft_digits(name);
 
 	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
 		struct draft_name *number;
 		struct blob ocn;
-		enum status status = draft_get(&number, &judgement->draft,
-		    digits);
+		struct digits_range lengths;
+		enum status status = lengths_find(&lengths, &judgement->draft,
+		    tn_prefix(name->class.tn,
+			(unsigned)digits.len / DIGIT_LABEL_LEN));
+		if (status == OK && lengths.most != 0 &&
+		    judgement->draft.has_extensions)
+			continue;
+		if (status == OK)
+			status = draft_get(&number, &judgement->draft, digits);
 		if (status != OK)
 			return status;
 		if (attribute_now(number, ATTRIBUTE_OCN, &ocn) &&
-		    !blob_equal(ocn, own))
+		    !blob_equal(ocn, own) &&
+		    !judgement_acts_for(judgement, ocn))
 			return refuse_overlap(judgement, name, number->owner,
 			    ocn);
 		if (number != name &&
@@ -220,7 +223,7 @@ check_unheld(struct judgement *judgement, struct draft_name *top,
 	enum status status = holder_find_at(&holder, &judgement->draft, owner,
 	    NOW);
 	if (status != OK ||
-	    (holder.ocn.len > 0 && holder.prefix_len > digits_of(top).len))
+	    (holder.ocn.len > 0 && holder.prefix_len > draft_digits(top).len))
 		return status;
 	return refuse_overlap(judgement, top, owner,
 	    (struct blob){ .data = NULL });
@@ -242,7 +245,7 @@ check_rest_below(struct judgement *judgement, struct draft_name *top,
 		status = holder_find(&last, &judgement->draft, name, NOW);
 	if (status == OK)
 		status = rest_find_last(&last, judgement, name);
-	if (status != OK || holder_is(&last, judgement_ocn(judgement)))
+	if (status != OK || judgement_acts_for(judgement, last.ocn))
 		return status;
 	return rest_refuse(judgement, top->change, owner);
 }
@@ -263,7 +266,7 @@ check_one_below(struct judgement *judgement, struct draft_name *top,
 		return name_classify(owner).kind == NAME_NUMBER ?
 		    check_unheld(judgement, top, owner) :
 		    OK;
-	return blob_equal(ocn, judgement_ocn(judgement)) ?
+	return judgement_acts_for(judgement, ocn) ?
 	    OK :
 	    refuse_overlap(judgement, top, owner, ocn);
 }
@@ -273,7 +276,7 @@ static enum status
 check_below(struct judgement *judgement, struct draft_name *name)
 {
 	const struct view *view = judgement->env->view;
-	struct blob digits = digits_of(name);
+	struct blob digits = draft_digits(name);
 	struct owner at = { .len = 0 };
 	uint8_t flags;
 
@@ -334,47 +337,87 @@ check_own(struct judgement *judgement, struct draft_name *name)
 		return status;
 	/* the request may have released the block that gave the holder */
 	status = holder_find(&holder, &judgement->draft, name, NOW);
-	if (status != OK || holder_is(&holder, judgement_ocn(judgement)))
+	if (status != OK || judgement_acts_for(judgement, holder.ocn))
 		return status;
 	return refuse_foreign(judgement, name->change, name->owner, &holder);
+}
+
+/* A successor renames whole blocks. One name in a block would lose the block's
+ * route with its old OCN. */
+static enum status
+check_renamed(struct judgement *judgement, struct draft_name *name,
+    struct blob old)
+{
+	struct holder around;
+
+	enum status status = holder_find_around(&around, &judgement->draft,
+	    name, NOW);
+	if (status != OK || !holder_is(&around, old))
+		return status;
+	return judgement_refuse_name(judgement, name->change, CAUSE_IN_USE,
+	    name->owner, "it belongs to %s: write the new OCN there",
+	    judgement_name(judgement, around.by->owner));
+}
+
+/* Check a name that another carrier held, and that now has the sender's OCN. */
+static enum status
+check_port(struct judgement *judgement, struct draft_name *name,
+    const struct holder *loser)
+{
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find_around(&before, &judgement->draft,
+	    name, BEFORE);
+	if (status == OK)
+		status = holder_find_around(&now, &judgement->draft, name, NOW);
+	if (status != OK)
+		return status;
+	/* the port of the block around it is checked for itself */
+	bool goes_along = name->rested.len == 0 &&
+	    holder_same(&before, loser) && !holder_same(&now, loser) &&
+	    judgement_acts_for(judgement, now.ocn);
+	if (!goes_along && judgement_verdict(judgement, name->owner) == NULL)
+		return refuse_foreign(judgement, name->change, name->owner,
+		    loser);
+	if (!goes_along)
+		status = lock_rule_port(judgement, name, name);
+	return status == OK && draft_explicit_before(name).len == 0 ?
+	    check_above(judgement, name, judgement_ocn(judgement)) :
+	    status;
 }
 
 /* Check a number or block against the table of carrier_rule.h. */
 static enum status
 check_held(struct judgement *judgement, struct draft_name *name)
 {
-	struct blob own = judgement_ocn(judgement);
-	struct blob ocn = own;
+	struct blob ocn = { .len = 0 };
 	struct holder holder;
 
-	enum status status = OK;
-	if (draft_has_explicit(name))
+	enum status status = holder_find(&holder, &judgement->draft, name,
+	    BEFORE);
+	if (status == OK && draft_has_explicit(name))
 		status = pool_rule_length(judgement, name->change, name->owner);
 	if (status != OK)
 		return status;
-	bool has_ocn = attribute_now(name, ATTRIBUTE_OCN, &ocn);
-	status = holder_find(&holder, &judgement->draft, name, BEFORE);
-	if (status != OK)
-		return status;
-	bool is_held = holder_is(&holder, own);
-	if (!blob_equal(ocn, own) && !blob_equal(ocn, holder.ocn))
+	bool is_new = attribute_now(name, ATTRIBUTE_OCN, &ocn) &&
+	    !holder_is(&holder, ocn);
+	if (is_new && !judgement_acts_for(judgement, ocn))
 		return judgement_refuse_name(judgement, name->change,
 		    CAUSE_FOREIGN_OCN, name->owner, "%s",
 		    cause_text(CAUSE_FOREIGN_OCN));
-	if (is_held)
-		return check_own(judgement, name);
 	if (holder.ocn.len == 0)
 		return check_allocation(judgement, name, &holder);
-	bool is_port = has_ocn && blob_equal(ocn, own) &&
-	    draft_class(name)->kind == NAME_NUMBER &&
-	    judgement_verdict(judgement, name->owner) != NULL;
-	if (!is_port)
+	bool is_held = judgement_acts_for(judgement, holder.ocn);
+	if (is_new &&
+	    (!is_held || judgement_verdict(judgement, name->owner) != NULL))
+		return check_port(judgement, name, &holder);
+	if (!is_held)
 		return refuse_foreign(judgement, name->change, name->owner,
 		    &holder);
-	status = lock_rule_port(judgement, name);
-	return status == OK && draft_explicit_before(name).len == 0 ?
-	    check_above(judgement, name, own) :
-	    status;
+	if (is_new)
+		status = check_renamed(judgement, name, holder.ocn);
+	return status == OK ? check_own(judgement, name) : status;
 }
 
 /* Check whois data. Only the holder writes them, and a carrier that gives a
@@ -382,7 +425,6 @@ check_held(struct judgement *judgement, struct draft_name *name)
 static enum status
 check_whois(struct judgement *judgement, struct draft_name *name)
 {
-	struct blob own = judgement_ocn(judgement);
 	struct blob subject = whois_subject(name->owner);
 	struct holder holder;
 
@@ -390,7 +432,7 @@ check_whois(struct judgement *judgement, struct draft_name *name)
 	    NOW);
 	if (status != OK)
 		return status;
-	if (holder_is(&holder, own))
+	if (judgement_acts_for(judgement, holder.ocn))
 		return draft_has_explicit(name) ?
 		    pool_rule_length(judgement, name->change, subject) :
 		    OK;
@@ -398,7 +440,7 @@ check_whois(struct judgement *judgement, struct draft_name *name)
 		/* a carrier that releases a number may delete them, too */
 		status = holder_find_at(&holder, &judgement->draft, subject,
 		    BEFORE);
-		if (status != OK || holder_is(&holder, own))
+		if (status != OK || judgement_acts_for(judgement, holder.ocn))
 			return status;
 	}
 	return refuse_foreign(judgement, name->change, name->owner, &holder);
@@ -407,12 +449,12 @@ check_whois(struct judgement *judgement, struct draft_name *name)
 /* M9: whatever the rules above let pass, the name is now the carrier's own or
  * nobody's. */
 static void
-ensure_own(const struct judgement *judgement, const struct draft_name *name)
+ensure_own(struct judgement *judgement, const struct draft_name *name)
 {
 	struct blob ocn;
 
 	ensure(!attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
-	    blob_equal(ocn, judgement_ocn(judgement)));
+	    judgement_acts_for(judgement, ocn));
 }
 
 /* Check a number that a user locks. carrier_permit has decided about the user;

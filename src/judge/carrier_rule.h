@@ -9,14 +9,14 @@
  *	nobody          its own      allocation: the number is in an open pool,
  *	                             nothing is there, and nothing of others
  *	                             overlaps it
- *	another         its own      port: the name is a number, and its PIN or
- *	                             port code was shown
+ *	another         its own      port: its PIN or port code was shown, or
+ *	                             that of the block around it
  *
- * The holder of a name is its own ocn=, else that of the innermost block above
- * it. Another carrier's number above the name, and its number or block below
- * the name, overlap it. So does a number below it at which the authority keeps
- * records. What the authority says at a block without ocn= (location=) keeps
- * nobody away.
+ * A successor counts as the carrier that it follows, too. holder.h says who
+ * holds a name. Another carrier's number above the name, and its number or
+ * block below the name, overlap it. So does a number below it at which the
+ * authority keeps records. What the authority says at a block without ocn=
+ * (location=) keeps nobody away.
  *
  * doc/update.md explains the rules to carriers. The engine thread calls this.
  */

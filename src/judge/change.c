@@ -206,7 +206,7 @@ add(struct judgement *judgement, struct draft_name *name, size_t at)
 
 /*
  * Whether no delete removes the record: the ocn= of a number or block, and the
- * share= that the authority gave a carrier.
+ * share= and successor= that the authority gave a carrier.
  */
 static bool
 is_kept(const struct judgement *judgement, struct draft_name *name,
@@ -220,7 +220,8 @@ is_kept(const struct judgement *judgement, struct draft_name *name,
 	if (kind == NAME_NUMBER || kind == NAME_BLOCK)
 		return attribute_is(rdata, ATTRIBUTE_OCN, &value);
 	return kind == NAME_OCN && !judgement_overrules(judgement) &&
-	    attribute_is(rdata, ATTRIBUTE_SHARE, &value);
+	    (attribute_is(rdata, ATTRIBUTE_SHARE, &value) ||
+		attribute_is(rdata, ATTRIBUTE_SUCCESSOR, &value));
 }
 
 /* RFC 2136 3.4.2.3, class ANY with a type: delete an RRset, but not SOA or NS

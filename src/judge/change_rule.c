@@ -131,6 +131,11 @@ change_rule_text(struct judgement *judgement, struct draft_name *name,
 		return judgement_refuse_name(judgement, at,
 		    CAUSE_NOT_AUTHORISED, rr->owner,
 		    "only the authority gives a carrier its share");
+	if (attribute.id == ATTRIBUTE_SUCCESSOR &&
+	    !judgement_overrules(judgement))
+		return judgement_refuse_name(judgement, at,
+		    CAUSE_NOT_AUTHORISED, rr->owner,
+		    "only the authority names a carrier's successor");
 	if (reason.text[0] != '\0')
 		judgement_warn(judgement, at, rr->owner, "%s", reason.text);
 	return OK;

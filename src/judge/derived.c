@@ -13,23 +13,29 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "e164/e164_name.h"
 #include "enum/naptr.h"
 #include "judge/ancestors.h"
 #include "judge/holder.h"
 #include "judge/inherit.h"
 #include "registry/edition.h"
+#include "registry/sweep.h"
 
 #include <string.h>
 
 enum {
-	CANDIDATES_MAX = 1 << 18
-}; /* names whose derived records one request
-				    * may affect */
+	/* names whose derived records one request may affect */
+	CANDIDATES_MAX = 1 << 18,
+	/* a step of a sweep ends after so many names, or bytes of changed
+	 * ones */
+	SWEEP_NAMES = 1 << 15,
+	SWEEP_BYTES = CHANGESET_MAX / 2,
+};
 
 struct deriving {
 	struct judgement *judgement;
 	bool inherits; /* from edition 2 on: explicit names do, too */
-	struct lengths lengths;
+	bool is_sweeping;
 	struct ancestors ancestors;
 	struct draft_name *candidates;
 	size_t n_candidates;
@@ -239,40 +245,17 @@ mark_heirs(struct deriving *d, struct origin *origin)
 		status = holder_find(&origin->before, draft, name, BEFORE);
 	if (status == OK)
 		status = holder_find(&origin->now, draft, name, NOW);
-	if (!holder_same(&origin->before, &origin->now))
+	if (!holder_same(&origin->before, &origin->now) || name->rested.len > 0)
 		origin->is_new = true;
 	if (status != OK || class->kind == NAME_BLOCK)
 		return status == OK ? mark_below(d, origin) : status;
-	status = lengths_find(&digits, &d->lengths, class->tn);
+	status = lengths_find(&digits, draft, class->tn);
 	/* nothing inherits from a number of the greatest length */
 	if (status != OK ||
 	    (tn_count(class->tn) == digits.most && !origin->is_new))
 		return status;
 	status = mark_pair(d, name->owner, &same);
 	return status == OK ? mark_below(d, origin) : status;
-}
-
-/* Mark all numbers and blocks, and what belongs around them: inheritance
- * begins. */
-static enum status
-mark_all(struct deriving *d)
-{
-	struct draft_name *name;
-	struct draft_name *same;
-	uint8_t top[] = { 1, '0' };
-
-	enum status status = draft_get(&name, &d->judgement->draft,
-	    edition_owner());
-	for (; status == OK && top[1] <= '9'; top[1]++) {
-		struct origin origin = { .name = name,
-			.top = { top, sizeof top },
-			.is_cut = true, /* no block inside is left out */
-			.is_new = true };
-		status = mark_pair(d, origin.top, &same);
-		if (status == OK)
-			status = mark_below(d, &origin);
-	}
-	return status;
 }
 
 /* Mark what the change of a name's explicit records may affect. */
@@ -368,7 +351,7 @@ find_source(struct draft_name **source, struct deriving *d,
 }
 
 /* Whether an explicit name inherits from the source: the same carrier holds
- * both, and the name is no alias or delegation. */
+ * both, and the name is no alias or delegation and does not rest. */
 static enum status
 is_heir(bool *out, struct deriving *d, struct draft_name *name,
     struct draft_name *source)
@@ -387,7 +370,7 @@ is_heir(bool *out, struct deriving *d, struct draft_name *name,
 	enum status status = holder_find(&holder, draft, name, NOW);
 	if (status == OK)
 		status = holder_find(&other, draft, source, NOW);
-	*out = holder_same(&holder, &other);
+	*out = holder_same(&holder, &other) && !(holder.rests && holder.is_own);
 	return status;
 }
 
@@ -479,7 +462,8 @@ decide(struct deriving *d, struct draft_name *name)
 	}
 	if (more.len > 0)
 		name->now.rrsets = rrsets_inherit(arena, own, more);
-	return check_twins(d, name, own, more);
+	/* nobody is there to mend what a sweep would refuse */
+	return d->is_sweeping ? OK : check_twins(d, name, own, more);
 }
 
 /* Whether a name is below a digit: only then can it be below a block. */
@@ -490,17 +474,133 @@ is_in_tree(struct blob owner)
 	    owner.data[1] <= '9';
 }
 
+/* --- sweeps (registry/sweep.h) */
+
+/* Whether the request changes how long the numbers of a pool are. */
+static bool
+changes_digits(struct draft_name *name)
+{
+	struct blob before = { .len = 0 };
+	struct blob now = { .len = 0 };
+
+	if (draft_class(name)->kind != NAME_POOL)
+		return false;
+	(void)attribute_before(name, ATTRIBUTE_DIGITS, &before);
+	(void)attribute_now(name, ATTRIBUTE_DIGITS, &now);
+	return !blob_equal(before, now);
+}
+
+/* Let a sweep begin again, at a top that is above the prefix, too.
+ * @param is_new no sweep is under way. */
+static void
+sweep_widen(struct sweep *sweep, bool is_new, struct tn prefix)
+{
+	uint8_t bytes[E164_NAME_MAX];
+	struct blob top = { bytes, e164_name_write(bytes, prefix) };
+
+	while (!is_new && !owner_is_at_or_below(owner_blob(&sweep->top), top))
+		top = owner_parent(top);
+	owner_set(&sweep->top, top);
+	sweep->last = sweep->top;
+}
+
+/* Decide a name, the '*' below it, and its ancestors.
+ * @param above see mark_ancestors. @param bytes grows by what changes. */
+static enum status
+sweep_name(struct deriving *d, struct blob owner, size_t above, size_t *bytes)
+{
+	const struct draft_name *known = d->candidates;
+	struct draft_name *name;
+
+	if (!is_in_tree(owner))
+		return OK;
+	enum status status = mark_ancestors(d, owner, above, CHILD_OLD);
+	if (status == OK)
+		status = is_wildcard(owner) ? mark_owner(d, owner, &name) :
+					      mark_pair(d, owner, &name);
+	for (name = d->candidates; name != known && status == OK;
+	     name = name->next_candidate) {
+		status = decide(d, name);
+		if (!blob_equal(name->before.rrsets, name->now.rrsets))
+			*bytes += name->owner.len + name->before.rrsets.len +
+			    name->now.rrsets.len;
+	}
+	return status;
+}
+
+/* Do one step, and note in the record how far it has come. A name comes after
+ * those that it inherits from, so one pass is enough. */
+static enum status
+sweep_step(struct deriving *d, struct sweep *sweep, struct draft_name *record)
+{
+	struct draft *draft = &d->judgement->draft;
+	const struct view *view = draft->view;
+	bool has_more = true;
+	size_t bytes = 0;
+
+	d->is_sweeping = true;
+	enum status status = sweep_name(d, owner_blob(&sweep->last), 0, &bytes);
+	for (size_t n = 0;
+	     status == OK && n < SWEEP_NAMES && bytes < SWEEP_BYTES;) {
+		size_t n_before = d->n_candidates;
+		struct owner next;
+		uint8_t flags;
+		has_more = view->next_below(view->arg, owner_blob(&sweep->top),
+		    owner_blob(&sweep->last), &next, &flags);
+		if (!has_more)
+			break;
+		status = sweep_name(d, owner_blob(&next),
+		    shared_len(owner_blob(&sweep->last), owner_blob(&next)),
+		    &bytes);
+		sweep->last = next;
+		n += 1 + d->n_candidates - n_before;
+	}
+	d->is_sweeping = false;
+	draft_clear(draft, record);
+	if (status == OK && has_more)
+		status = draft_put(draft, record,
+		    &(struct record){ .type = TYPE_SWEEP_RECORD,
+			.rdata = sweep_encode(draft->arena, sweep) });
+	return status == OK ? draft_encode(&record->now, draft, record) :
+			      status;
+}
+
+/* Begin a sweep, or go on with one. */
+static enum status
+sweep_run(struct deriving *d)
+{
+	struct draft *draft = &d->judgement->draft;
+	struct sweep sweep = { .top.len = 0 };
+	struct draft_name *record;
+
+	enum status status = draft_get(&record, draft, sweep_owner);
+	if (status != OK)
+		return status;
+	bool is_under_way = sweep_read(&sweep, record->now.rrsets) ||
+	    sweep_read(&sweep, record->before.rrsets) ||
+	    d->judgement->edition_before < EDITION_INHERITS;
+	for (struct draft_name *name = draft->names; name != NULL;
+	     name = name->next) {
+		if (!name->is_written || !changes_digits(name))
+			continue;
+		sweep_widen(&sweep, !is_under_way, name->class.tn);
+		is_under_way = true;
+	}
+	return is_under_way ? sweep_step(d, &sweep, record) : OK;
+}
+
+/* --- the request */
+
 enum status
 derived_update(struct judgement *judgement)
 {
 	struct draft *draft = &judgement->draft;
 	struct deriving *d = arena_alloc(judgement->arena, sizeof *d);
+	bool needs_sweep = judgement->edition_before < EDITION_INHERITS;
 
 	d->judgement = judgement;
 	d->inherits = judgement->edition >= EDITION_INHERITS;
-	if (d->inherits)
-		lengths_init(&d->lengths, draft);
-	ancestors_init(&d->ancestors, draft, d->inherits ? &d->lengths : NULL);
+	ancestors_init(&d->ancestors, draft);
 	/* in owner order, neighbours share most ancestors */
 	draft->names = draft_sort(draft->names);
 	for (struct draft_name *name = draft->names; name != NULL;
@@ -510,6 +610,10 @@ derived_update(struct judgement *judgement)
 		/* draft_encode_all has run: without records there is nothing
 		 * but what was derived */
 		require(draft_has_explicit(name) == (now.len > 0));
+		if (name->is_written &&
+		    (changes_digits(name) ||
+			blob_equal(name->owner, sweep_owner)))
+			needs_sweep = true;
 		if (!name->is_written || !is_in_tree(name->owner))
 			continue;
 		if (blob_equal(before, now)) {
@@ -520,8 +624,8 @@ derived_update(struct judgement *judgement)
 		if (status != OK)
 			return status;
 	}
-	if (d->inherits && judgement->edition_before < EDITION_INHERITS) {
-		enum status status = mark_all(d);
+	if (d->inherits && needs_sweep) {
+		enum status status = sweep_run(d);
 		if (status != OK)
 			return status;
 	}

@@ -34,7 +34,8 @@
  * Bring the derived records into line with the explicit ones, after
  * draft_encode_all. It sets `now` of the names touched, and touches more where
  * needed. The work follows the number of names whose derived records may
- * change.
+ * change. It also does a step of a sweep (registry/sweep.h), if the request
+ * begins one or changes its record.
  * @return see judgement.h. It refuses what would not fit into a changeset.
  */
 MUST_CHECK enum status derived_update(struct judgement *judgement);

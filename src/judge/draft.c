@@ -408,3 +408,12 @@ draft_sort(struct draft_name *names)
 	return list_sort(names, offsetof(struct draft_name, next),
 	    compare_owners);
 }
+
+struct blob
+draft_digits(struct draft_name *name)
+{
+	enum name_kind kind = draft_class(name)->kind;
+
+	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
+	return kind == NAME_BLOCK ? owner_parent(name->owner) : name->owner;
+}

@@ -57,7 +57,9 @@ struct draft_name {
 	struct prereq_set *prereqs; /* RRsets that prerequisites named; prereq.c
 				     * uses it */
 	struct undone *undone; /* undo.c uses it; not NULL: as it was before */
-	size_t change;         /* index of the last change that touched it */
+	/* the block or number whose port took this name along, or NULL */
+	const struct draft_name *ported_with;
+	size_t change; /* index of the last change that touched it */
 	bool is_decoded;
 	bool is_written;      /* sets may differ from before */
 	bool is_named;        /* a change of the request is at this name */
@@ -78,6 +80,8 @@ struct draft {
 	size_t n_buckets; /* a power of two */
 	size_t n_names;
 	struct draft_name *names;
+	uint32_t pool_lengths; /* bit n: a pool may have a prefix of n digits */
+	bool has_extensions;   /* longer numbers follow a number (lengths.h) */
 	bool has_new_wildcard; /* a name '*' was touched that the view does not
 			    * have */
 };
@@ -177,5 +181,8 @@ MUST_CHECK enum status draft_encode_all(struct draft *draft);
  * @return the first.
  */
 struct draft_name *draft_sort(struct draft_name *names);
+
+/* The digits of a number, or of the prefix of a block, in owner bytes. */
+struct blob draft_digits(struct draft_name *name);
 
 #endif

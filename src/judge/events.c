@@ -192,14 +192,23 @@ collect_changes(struct judgement *judgement, struct draft_name *name,
 }
 
 static const char *
-proof_of(const struct judgement *judgement, struct blob number)
+proof_of(struct judgement *judgement, struct draft_name *name,
+    struct blob loser)
 {
-	const struct pin_verdict *verdict = judgement_verdict(judgement,
-	    number);
+	const struct draft_name *ported = name->ported_with != NULL ?
+	    name->ported_with :
+	    name;
 
-	if (judgement_overrules(judgement) || verdict == NULL)
+	if (name->undone != NULL)
+		return "undo";
+	if (judgement_overrules(judgement))
 		return "authority";
-	return verdict->finding == PIN_IS_CODE ? "code" : "pin";
+	if (judgement_has_pin(judgement, ported->owner))
+		return "pin";
+	return judgement_acts_for(judgement, loser) &&
+		!judgement_has_code(judgement, ported->owner) ?
+	    "successor" :
+	    "code";
 }
 
 static enum status
@@ -219,7 +228,9 @@ collect_number(struct judgement *judgement, struct draft_name *name)
 		status = holder_find(&now, &judgement->draft, name, NOW);
 	if (status != OK || before.ocn.len + now.ocn.len == 0)
 		return status;
-	bool is_given_up = before.is_own && !now.is_own;
+	/* an undo leaves a number to its block without a release */
+	bool is_given_up = before.is_own && !now.is_own &&
+	    (name->undone == NULL || now.ocn.len == 0);
 	if (holder_same(&before, &now) && !is_given_up) {
 		collect_changes(judgement, name, &now);
 		return OK;
@@ -232,7 +243,8 @@ collect_number(struct judgement *judgement, struct draft_name *name)
 		(void)attribute_now(name, ATTRIBUTE_RESTING, &event->detail);
 	} else {
 		event = add(judgement, EVENT_PORTED, draft_class(name));
-		event->detail = blob_of_text(proof_of(judgement, name->owner));
+		event->detail = blob_of_text(proof_of(judgement, name,
+		    before.ocn));
 	}
 	set_ocn(event->from, &before);
 	set_ocn(event->to, &now);

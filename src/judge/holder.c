@@ -3,23 +3,9 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "judge/lengths.h"
 
 #include <string.h>
-
-bool
-attribute_in(struct blob rrsets, enum attribute_id id, struct blob *value)
-{
-	struct rrset rrset;
-	struct blob rdata;
-
-	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
-		return false;
-	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (attribute_is(rdata, id, value))
-			return true;
-	}
-	return false;
-}
 
 bool
 attribute_before(const struct draft_name *name, enum attribute_id id,
@@ -84,34 +70,25 @@ says_holder(struct holder *out, const struct draft_name *name,
 	return out->rests;
 }
 
-/* Find the innermost block above the digits that has an ocn= or rests. */
+/* Ask the number or the block with these digits who holds it. */
 static enum status
-find_above(struct holder *out, struct draft *draft, struct blob digits,
-    enum moment moment)
+ask_prefix(struct holder *out, struct draft *draft, struct blob digits,
+    bool is_block, enum moment moment)
 {
-	uint8_t owner[OWNER_MAX + 2];
-	uint32_t wildcards = draft_wildcards(draft, digits);
+	uint8_t owner[2 * TN_DIGITS_MAX + 2];
+	struct draft_name *name;
 
-	require(digits.len % 2 == 0 && digits.len <= 2 * TN_DIGITS_MAX);
-	/* Try *.P for each shorter prefix P, the longest first. A digit takes
-	 * two bytes of an owner. */
-	for (size_t len = digits.len; len >= 4; len -= 2) {
-		struct draft_name *block;
-		if ((wildcards >> (len / 2 - 1) & 1) == 0)
-			continue;
-		memcpy(owner, digits.data, len - 2);
-		owner[len - 2] = 1;
-		owner[len - 1] = '*';
-		enum status status = draft_get(&block, draft,
-		    (struct blob){ .data = owner, .len = len });
-		if (status != OK)
-			return status;
-		if (!says_holder(out, block, moment))
-			continue;
-		out->prefix_len = len - 2;
-		return OK;
+	require(digits.len <= 2 * TN_DIGITS_MAX);
+	memcpy(owner, digits.data, digits.len);
+	owner[digits.len] = 1;
+	owner[digits.len + 1] = '*';
+	enum status status = draft_get(&name, draft,
+	    (struct blob){ owner, digits.len + (is_block ? 2 : 0) });
+	if (status == OK && says_holder(out, name, moment)) {
+		out->by = name;
+		out->prefix_len = digits.len;
 	}
-	return OK;
+	return status;
 }
 
 enum status
@@ -127,19 +104,36 @@ holder_find(struct holder *out, struct draft *draft, struct draft_name *name,
 	*out = (struct holder){ .ocn = { .data = NULL } };
 	if (says_holder(out, name, moment)) {
 		out->is_own = true;
+		out->by = name;
 		out->prefix_len = digits.len;
 		return OK;
 	}
-	return find_above(out, draft, digits, moment);
+	return holder_find_around(out, draft, name, moment);
 }
 
 enum status
 holder_find_around(struct holder *out, struct draft *draft,
-    struct draft_name *block, enum moment moment)
+    struct draft_name *name, enum moment moment)
 {
-	require(draft_class(block)->kind == NAME_BLOCK);
+	const struct name_class *class = draft_class(name);
+	unsigned count = tn_count(class->tn);
+	uint32_t blocks = draft_wildcards(draft, name->owner) & ~(1u << count);
+	uint32_t numbers;
+
 	*out = (struct holder){ .ocn = { .data = NULL } };
-	return find_above(out, draft, owner_parent(block->owner), moment);
+	enum status status = lengths_of_numbers(&numbers, draft, class->tn);
+	if (class->kind == NAME_NUMBER)
+		numbers &= ~(1u << count);
+	for (unsigned n = count; n > 0 && status == OK && out->by == NULL;
+	     n--) {
+		/* a digit takes two bytes of an owner */
+		struct blob digits = { name->owner.data, 2 * (size_t)n };
+		if ((blocks >> n & 1) != 0)
+			status = ask_prefix(out, draft, digits, true, moment);
+		if (status == OK && out->by == NULL && (numbers >> n & 1) != 0)
+			status = ask_prefix(out, draft, digits, false, moment);
+	}
+	return status;
 }
 
 enum status
@@ -162,4 +156,16 @@ bool
 holder_is(const struct holder *holder, struct blob ocn)
 {
 	return ocn.len > 0 && blob_equal(holder->ocn, ocn);
+}
+
+struct owner
+ocn_owner(struct blob ocn)
+{
+	struct owner owner = { .len = 0 };
+
+	enum status status = owner_push(&owner, "_ocn", 4);
+	if (status == OK)
+		status = owner_push(&owner, ocn.data, ocn.len);
+	ensure(status == OK); /* an OCN is short */
+	return owner;
 }

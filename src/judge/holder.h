@@ -13,20 +13,14 @@ enum moment { BEFORE, NOW };
 
 /* The carrier that holds a number or block, and the record that says so. */
 struct holder {
-	struct blob ocn;   /* empty if nobody holds it */
-	bool rests;        /* it has no holder because it, or a block above it,
+	struct blob ocn; /* empty if nobody holds it */
+	bool rests;      /* it has no holder because it, or a block above it,
 			    * rests (judge/rest.h) */
-	bool is_own;       /* the name itself says so, not only a block above
+	bool is_own;     /* the name itself says so, not only a block above
 			    * it */
-	size_t prefix_len; /* owner bytes of the digits that say so */
+	struct draft_name *by; /* the name that says so, or NULL */
+	size_t prefix_len;     /* owner bytes of the digits that say so */
 };
-
-/*
- * Find the value of an attribute in encoded records (record/rrset.h). Any
- * thread may call it.
- * @return false, with value unchanged, if there is none.
- */
-bool attribute_in(struct blob rrsets, enum attribute_id id, struct blob *value);
 
 /*
  * Find the value of an attribute among the explicit records as they are now.
@@ -49,7 +43,8 @@ bool holder_is_said_now(const struct draft_name *name);
 
 /*
  * Find the holder of a number or block: its own ocn=, else that of the
- * innermost explicit block above it that has one. A rest ends the search.
+ * innermost block or number around it that has one. A number counts only if its
+ * pool says that it is long enough (lengths.h). A rest ends the search.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return OK, also if nobody holds it; ERR_IO or ERR_DAMAGED if the view
  * failed.
@@ -57,9 +52,9 @@ bool holder_is_said_now(const struct draft_name *name);
 MUST_CHECK enum status holder_find(struct holder *out, struct draft *draft,
     struct draft_name *name, enum moment moment);
 
-/* The same for what is around a block, without the block itself. */
+/* The same for what is around a name, without the name itself. */
 MUST_CHECK enum status holder_find_around(struct holder *out,
-    struct draft *draft, struct draft_name *block, enum moment moment);
+    struct draft *draft, struct draft_name *name, enum moment moment);
 
 /* Find the holder by the owner name. */
 MUST_CHECK enum status holder_find_at(struct holder *out, struct draft *draft,
@@ -70,5 +65,8 @@ bool holder_same(const struct holder *a, const struct holder *b);
 
 /* Whether the carrier with this OCN holds it. */
 bool holder_is(const struct holder *holder, struct blob ocn);
+
+/* The name <ocn>._ocn, which has the records about a carrier. */
+struct owner ocn_owner(struct blob ocn);
 
 #endif

@@ -3,100 +3,9 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "judge/private_names.h"
 #include "judge/holder.h"
 #include "enum/lrn.h"
 #include "enum/naptr.h"
-#include "judge/pin_rule.h"
-#include "judge/release.h"
-#include "judge/rest.h"
-#include "judge/share_rule.h"
-
-/* Whether the record routes calls to the holder who put it there, or says who
- * operates the number for it. */
-static bool
-is_route(uint16_t type, struct blob rdata)
-{
-	struct blob value;
-
-	return type == TYPE_NAPTR || type == TYPE_CERT || type == TYPE_URI ||
-	    (type == TYPE_TXT &&
-		(attribute_is(rdata, ATTRIBUTE_LRN, &value) ||
-		    attribute_is(rdata, ATTRIBUTE_ROUTE, &value) ||
-		    attribute_is(rdata, ATTRIBUTE_OTC, &value)));
-}
-
-/* Remove the old holder's routes. Those that the request added stay. */
-static void
-drop_routing(struct judgement *judgement, struct draft_name *name)
-{
-	draft_decode(&judgement->draft, name);
-	for (struct draft_rrset *set = name->sets, *next; set != NULL;
-	     set = next) {
-		next = set->next; /* set goes with its last record */
-		for (struct draft_record **at = &set->records; *at != NULL;) {
-			if (!(*at)->is_added &&
-			    is_route(set->type, (*at)->rdata))
-				draft_unlink(name, set, at);
-			else
-				at = &(*at)->next;
-		}
-	}
-}
-
-/* The name is ported: remove the old holder's routes. */
-static enum status
-follow_port(struct judgement *judgement, struct draft_name *name,
-    const struct holder *before)
-{
-	require(before->ocn.len > 0);
-	if (draft_explicit_before(name).len == 0)
-		return OK; /* it had no records of its own, only a block's */
-	/* the authority may have imported a file that is older than a port */
-	if (judgement_overrules(judgement))
-		judgement_warn(judgement, name->change, name->owner,
-		    "%.*s held it: it goes to another carrier, and its PIN is "
-		    "void",
-		    (int)before->ocn.len, (const char *)before->ocn.data);
-	drop_routing(judgement, name);
-	return release_each_below(judgement, name, drop_routing);
-}
-
-/* If the holder has changed, remove the old one's routes, and void the PINs of
- * its customers. */
-static enum status
-follow_holder(struct judgement *judgement, struct draft_name *name)
-{
-	struct holder before;
-	struct holder now;
-
-	enum status status = holder_find(&before, &judgement->draft, name,
-	    BEFORE);
-	if (status != OK || before.ocn.len == 0)
-		return status; /* a number without a holder has no PIN */
-	status = holder_find(&now, &judgement->draft, name, NOW);
-	if (status != OK || now.rests || holder_same(&before, &now))
-		return status;
-	if (now.is_own)
-		status = follow_port(judgement, name, &before);
-	if (status != OK)
-		return status;
-	if (draft_class(name)->kind == NAME_NUMBER) {
-		if (!now.is_own)
-			return pin_rule_void(judgement, name->owner);
-		status = share_rule_port(judgement, name->owner);
-		return status == OK ? pin_rule_port(judgement, name->owner) :
-				      status;
-	}
-	/* A block without ocn= was released, and release_apply has removed the
-	 * PINs; or it never gave its numbers a holder. */
-	if (!now.is_own)
-		return OK;
-	status = private_names_each_pin(judgement, name, pin_rule_void);
-	return status == OK ? rest_follow_port(judgement, name, before.ocn,
-				  now.ocn, pin_rule_void) :
-			      status;
-}
 
 /* Add a record that the registry makes. */
 static enum status
@@ -257,9 +166,7 @@ implied_changes_apply(struct judgement *judgement)
 		enum name_kind kind = draft_class(name)->kind;
 		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 			continue;
-		enum status status = follow_holder(judgement, name);
-		if (status == OK)
-			status = follow_block(judgement, name);
+		enum status status = follow_block(judgement, name);
 		if (status == OK)
 			status = follow_lrn(judgement, name);
 		if (status == OK)

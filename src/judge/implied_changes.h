@@ -11,10 +11,6 @@
  * Look after every number and block that the request changed. All its changes
  * are applied by then, so the net effect counts.
  *
- * - Port: if ocn= gives the name another holder than before, NAPTR, CERT and
- *   URI records, lrn= and otc= of the old holder go, as they lead to it. Those
- *   that this request added stay, and so does all other text. This holds for
- *   the names that belong to a number, too (release.h). Its PIN is void.
  * - lrn= has a NAPTR record (enum/lrn.h), which comes, changes and goes with
  *   it.
  * - A number inside a block that gets records gets the block's ocn=, unless it

@@ -16,8 +16,10 @@
 #include "judge/implied_changes.h"
 #include "judge/judgement.h"
 #include "judge/key_rule.h"
+#include "judge/lengths.h"
 #include "judge/lock_rule.h"
 #include "judge/pin_rule.h"
+#include "judge/port.h"
 #include "judge/prereq.h"
 #include "judge/prescan.h"
 #include "judge/registrar_rule.h"
@@ -67,6 +69,16 @@ check_time(struct judgement *judgement)
 	return judgement_refuse(judgement, 0, CAUSE_BAD_TIME,
 	    "signed %llu s %s, and %u s are allowed", (unsigned long long)off_s,
 	    signed_s > now_s ? "ahead" : "ago", (unsigned)fudge_s);
+}
+
+/* Prepare the look-ups of pools and holders. */
+static enum status
+read_pools(struct judgement *judgement)
+{
+	lengths_begin(&judgement->draft, judgement->request);
+	judgement->draft.has_extensions = judgement->edition >=
+	    EDITION_INHERITS;
+	return OK;
 }
 
 static enum status
@@ -273,6 +285,7 @@ judge(struct judgement *judgement)
 		check_time,
 		edition_rule_read,
 		check_role,
+		read_pools,
 		prereq_permit,
 		pin_rule_verdicts,
 		prereq_check,
@@ -280,6 +293,7 @@ judge(struct judgement *judgement)
 		carrier_permit,
 		change_apply,
 		lock_rule_check,
+		port_apply,
 		implied_changes_apply,
 		pin_rule_check,
 		carrier_check,

@@ -5,6 +5,7 @@
 #include "judge/judgement.h"
 
 #include "base/check.h"
+#include "judge/holder.h"
 
 #include <stdarg.h>
 #include <string.h>
@@ -119,6 +120,26 @@ judgement_charge(struct judgement *judgement, size_t at, size_t work)
 	    "what it changes, or %d with whois data or a PIN, and the patterns "
 	    "of NAPTR records at blocks count, too. Send fewer changes at once",
 	    WORK_MAX, WORK_MAX / WORK_PRIVATE_NAME);
+}
+
+bool
+judgement_acts_for(struct judgement *judgement, struct blob ocn)
+{
+	struct blob own = judgement_ocn(judgement);
+	struct draft_name *carrier;
+	struct blob successor;
+
+	if (own.len == 0 || !ocn_is_valid(ocn))
+		return false;
+	if (blob_equal(own, ocn))
+		return true;
+	const struct owner owner = ocn_owner(ocn);
+	if (draft_get(&carrier, &judgement->draft, owner_blob(&owner)) != OK ||
+	    !attribute_before(carrier, ATTRIBUTE_SUCCESSOR, &successor) ||
+	    !blob_equal(successor, own))
+		return false;
+	judgement->predecessor = draft_class(carrier)->ocn;
+	return true;
 }
 
 const char *

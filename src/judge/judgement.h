@@ -56,6 +56,8 @@ struct judgement {
 	unsigned edition_before; /* the edition in force before this request */
 	uint64_t key_until_ms;   /* when the key ends; 0: never */
 	enum key_may may;        /* of the key that signed it */
+	const char
+	    *predecessor; /* another OCN that the key acted for, or NULL */
 	struct pin_change *pins;
 	struct happened *happened; /* events.c has its list of events there */
 	struct kept_tries *kept_tries; /* in owner order */
@@ -139,6 +141,10 @@ judgement_ocn(const struct judgement *judgement)
 
 	return blob_of_text(actor->role == ROLE_CARRIER ? actor->ocn : "");
 }
+
+/* Whether the carrier's key acts for an OCN: its own, or one that has it as
+ * successor=. The successor of a successor does not. */
+bool judgement_acts_for(struct judgement *judgement, struct blob ocn);
 
 /* Whether the request may name what lies below _registry. */
 static inline bool

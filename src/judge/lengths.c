@@ -2,14 +2,13 @@
 #include "judge/lengths.h"
 
 #include "judge/free_numbers.h"
-#include "judge/holder.h"
+
+static const struct blob top = { (const uint8_t *)"\5_pool", 6 };
 
 /* Find the lengths of the labels below _pool. They come in order of length. */
 static uint32_t
 prefixes_in(const struct view *view)
 {
-	static const uint8_t pools[] = "\5_pool";
-	const struct blob top = { pools, sizeof pools - 1 };
 	uint32_t prefixes = 0;
 	struct owner at;
 	uint8_t flags;
@@ -29,36 +28,63 @@ prefixes_in(const struct view *view)
 }
 
 void
-lengths_init(struct lengths *lengths, struct draft *draft)
+lengths_begin(struct draft *draft, const struct request *request)
 {
-	*lengths = (struct lengths){ draft, prefixes_in(draft->view) };
-	for (struct draft_name *name = draft->names; name != NULL;
-	     name = name->next) {
-		const struct name_class *class = draft_class(name);
-		if (name->is_written && class->kind == NAME_POOL)
-			lengths->prefixes |= (uint32_t)1 << tn_count(class->tn);
+	draft->pool_lengths = prefixes_in(draft->view);
+	for (size_t i = 0; i < request->n_changes; i++) {
+		struct blob owner = request->changes[i].owner;
+		if (owner_is_at_or_below(owner, top))
+			draft->pool_lengths |= 1u
+			    << tn_count(name_classify(owner).tn);
 	}
 }
 
-enum status
-lengths_find(struct digits_range *out, const struct lengths *lengths,
-    struct tn prefix)
+/* Read digits= of the pool with the first n digits. @param out stays as it is
+ * if there is none. */
+static enum status
+read_pool(struct digits_range *out, struct draft *draft, struct tn tn,
+    unsigned n)
 {
+	struct digits_range digits;
+	struct draft_name *pool;
+	struct blob value;
+
+	if ((draft->pool_lengths >> n & 1) == 0)
+		return OK;
+	struct owner owner = pool_owner(tn_prefix(tn, n));
+	enum status status = draft_get(&pool, draft, owner_blob(&owner));
+	if (status == OK &&
+	    attribute_in(pool->now.rrsets, ATTRIBUTE_DIGITS, &value) &&
+	    pool_digits_read(&digits, value))
+		*out = digits;
+	return status;
+}
+
+enum status
+lengths_find(struct digits_range *out, struct draft *draft, struct tn prefix)
+{
+	enum status status = OK;
+
 	*out = (struct digits_range){ 0 };
-	for (unsigned n = tn_count(prefix); n > 0; n--) {
-		if ((lengths->prefixes >> n & 1) == 0)
-			continue;
-		struct owner owner = pool_owner(tn_prefix(prefix, n));
-		struct draft_name *pool;
-		struct blob value;
-		enum status status = draft_get(&pool, lengths->draft,
-		    owner_blob(&owner));
-		if (status != OK)
-			return status;
-		if (attribute_in(node_explicit(&pool->now), ATTRIBUTE_DIGITS,
-			&value) &&
-		    pool_digits_read(out, value))
-			return OK;
+	for (unsigned n = tn_count(prefix);
+	     n > 0 && out->most == 0 && status == OK; n--)
+		status = read_pool(out, draft, prefix, n);
+	return status;
+}
+
+enum status
+lengths_of_numbers(uint32_t *out, struct draft *draft, struct tn tn)
+{
+	struct digits_range digits = { 0 };
+	enum status status = OK;
+
+	*out = 0;
+	if (!draft->has_extensions || draft->pool_lengths == 0)
+		return OK;
+	for (unsigned n = 1; n <= tn_count(tn) && status == OK; n++) {
+		status = read_pool(&digits, draft, tn, n);
+		if (digits.most != 0 && n >= digits.least)
+			*out |= 1u << n;
 	}
-	return OK;
+	return status;
 }

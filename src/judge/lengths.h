@@ -4,8 +4,8 @@
  * of the greatest length does not exist.
  *
  * The search looks only for pools with prefixes as long as those that exist,
- * so it can be asked for each of very many numbers. It reads the draft after
- * draft_encode_all. The engine thread calls this.
+ * so it can be asked for each of very many numbers. It sees the request's own
+ * changes of pools only after draft_encode_all. The engine thread calls this.
  */
 #ifndef JUDGE_LENGTHS_H
 #define JUDGE_LENGTHS_H
@@ -13,17 +13,14 @@
 #include "e164/tn.h"
 #include "judge/draft.h"
 #include "record/attribute.h"
+#include "record/request.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
-struct lengths {
-	struct draft *draft;
-	uint32_t prefixes; /* bit n: there may be pools with n digits */
-};
-
-/* @param draft is encoded and lives as long as this. */
-void lengths_init(struct lengths *lengths, struct draft *draft);
+/* Set draft->pool_lengths, for the pools that exist and those that the request
+ * names. Call it before the other functions. */
+void lengths_begin(struct draft *draft, const struct request *request);
 
 /*
  * Find the digits of numbers that begin with a prefix.
@@ -31,6 +28,15 @@ void lengths_init(struct lengths *lengths, struct draft *draft);
  * @return OK; ERR_IO or ERR_DAMAGED if the view failed.
  */
 MUST_CHECK enum status lengths_find(struct digits_range *out,
-    const struct lengths *lengths, struct tn prefix);
+    struct draft *draft, struct tn prefix);
+
+/*
+ * Find the prefixes of a number that are long enough to be numbers themselves.
+ * @param out bit n is set for the first n digits. No bit is set where no pool
+ * has digits=, or unless draft->has_extensions.
+ * @return as lengths_find.
+ */
+MUST_CHECK enum status lengths_of_numbers(uint32_t *out, struct draft *draft,
+    struct tn tn);
 
 #endif

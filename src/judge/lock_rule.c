@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "judge/holder.h"
+#include "judge/lengths.h"
 #include "registry/edition.h"
 
 #include <string.h>
@@ -76,46 +77,47 @@ lock_rule_add(struct judgement *judgement, struct draft_name *name, size_t at,
 	    "its user locks it: show the PIN as a prerequisite");
 }
 
-/* Whether the authority has frozen a number or block, itself or by a block
- * around it that has the same holder. */
+/* Whether the authority has frozen a number or block: itself, or one around it
+ * that has the same holder. */
 static enum status
 is_frozen(bool *out, struct judgement *judgement, struct draft_name *name)
 {
 	struct draft *draft = &judgement->draft;
+	struct blob digits = draft_digits(name);
 	struct holder holder;
-	struct holder around;
+	struct holder other;
+	uint32_t numbers = 0;
 
 	*out = has_lock(records_of(name), "all");
 	enum status status = holder_find(&holder, draft, name, BEFORE);
-	if (status != OK || *out || holder.ocn.len == 0)
+	if (status != OK || holder.ocn.len == 0)
 		return status;
-	struct blob digits = name->owner;
-	if (draft_class(name)->kind == NAME_BLOCK)
-		digits.len -= 2; /* the asterisk */
-	uint32_t wildcards = draft_wildcards(draft, digits);
-	for (size_t len = digits.len - 2; len > 0; len -= 2) {
-		uint8_t owner[OWNER_MAX + 2];
-		struct draft_name *block;
-		if ((wildcards >> (len / 2) & 1) == 0)
+	uint32_t blocks = draft_wildcards(draft, digits);
+	status = lengths_of_numbers(&numbers, draft, name->class.tn);
+	/* From the inside outwards: the number with n digits is at place 2n,
+	 * and the block behind it at 2n + 1. */
+	for (size_t at = digits.len; at >= 2 && status == OK && !*out; at--) {
+		bool is_block = at % 2 == 1;
+		struct draft_name *around;
+		struct owner owner;
+		if (((is_block ? blocks : numbers) >> at / 2 & 1) == 0)
 			continue;
-		memcpy(owner, digits.data, len);
-		owner[len] = 1;
-		owner[len + 1] = '*';
-		status = draft_get(&block, draft,
-		    (struct blob){ owner, len + 2 });
+		owner_set(&owner, (struct blob){ digits.data, at / 2 * 2 });
+		if (is_block)
+			status = owner_push(&owner, "*", 1);
 		if (status == OK)
-			status = holder_find(&around, draft, block, BEFORE);
-		if (status != OK || !holder_same(&around, &holder))
-			return status;
-		*out = has_lock(draft_explicit_before(block), "all");
-		if (*out)
-			return OK;
+			status = draft_get(&around, draft, owner_blob(&owner));
+		if (status == OK)
+			status = holder_find(&other, draft, around, BEFORE);
+		if (status != OK || !holder_same(&other, &holder))
+			break;
+		*out = has_lock(draft_explicit_before(around), "all");
 	}
-	return OK;
+	return status;
 }
 
-static enum status
-check_frozen(struct judgement *judgement, size_t at, struct blob owner)
+enum status
+lock_rule_frozen(struct judgement *judgement, size_t at, struct blob owner)
 {
 	struct draft_name *name;
 	bool is_locked;
@@ -141,17 +143,17 @@ lock_rule_check(struct judgement *judgement)
 		switch (name_classify(owner).kind) {
 		case NAME_NUMBER:
 		case NAME_BLOCK:
-			status = check_frozen(judgement, i, owner);
+			status = lock_rule_frozen(judgement, i, owner);
 			break;
 		case NAME_WHOIS_NUMBER:
 		case NAME_WHOIS_BLOCK:
 			owner.data += whois_top.len;
 			owner.len -= whois_top.len;
-			status = check_frozen(judgement, i, owner);
+			status = lock_rule_frozen(judgement, i, owner);
 			break;
 		case NAME_PIN:
 		case NAME_CODE:
-			status = check_frozen(judgement, i,
+			status = lock_rule_frozen(judgement, i,
 			    owner_parent(owner));
 			break;
 		default:
@@ -171,13 +173,16 @@ lock_rule_is_port_locked(const struct draft_name *number)
 }
 
 enum status
-lock_rule_port(struct judgement *judgement, struct draft_name *number)
+lock_rule_port(struct judgement *judgement, const struct draft_name *ported,
+    const struct draft_name *name)
 {
-	require(draft_class(number)->kind == NAME_NUMBER);
-	if (!lock_rule_is_port_locked(number) ||
-	    judgement_has_code(judgement, number->owner))
+	if (has_lock(records_of(name), "all"))
+		return refuse(judgement, ported->change, name->owner,
+		    "the authority has frozen it");
+	if (!lock_rule_is_port_locked(name) ||
+	    judgement_has_code(judgement, ported->owner))
 		return OK;
-	return refuse(judgement, number->change, number->owner,
+	return refuse(judgement, ported->change, name->owner,
 	    "it is locked against ports by PIN; its holder can give out a port "
 	    "code");
 }

@@ -41,12 +41,18 @@ MUST_CHECK enum status lock_rule_check(struct judgement *judgement);
 /* Whether a number had lock=port before the request, and does not rest. */
 bool lock_rule_is_port_locked(const struct draft_name *number);
 
+/* Refuse if the authority has frozen a number or block.
+ * @param at index of the change. @return see judgement.h. */
+MUST_CHECK enum status lock_rule_frozen(struct judgement *judgement, size_t at,
+    struct blob owner);
+
 /*
- * Check that a number may be ported: with lock=port the PIN is not enough,
- * unless the number rests.
+ * Check that no lock stops a carrier's port.
+ * @param ported the number or block whose PIN or port code was shown.
+ * @param name the same, or one that goes along with it.
  * @return see judgement.h.
  */
 MUST_CHECK enum status lock_rule_port(struct judgement *judgement,
-    struct draft_name *number);
+    const struct draft_name *ported, const struct draft_name *name);
 
 #endif

@@ -239,7 +239,7 @@ check_change(struct judgement *judgement, const struct pin_change *change)
 		    CAUSE_LOCKED, change->number,
 		    "while it is locked its carrier gives out port codes");
 	if (!judgement_overrules(judgement) && !is_user &&
-	    !holder_is(&holder, judgement_ocn(judgement)))
+	    !judgement_acts_for(judgement, holder.ocn))
 		return judgement_refuse_name(judgement, change->at,
 		    CAUSE_NOT_HOLDER, change->number,
 		    "only its holder sets its PIN and port code");
@@ -276,8 +276,6 @@ pin_rule_void(struct judgement *judgement, struct blob number)
 	struct draft_name *pin;
 	struct draft_name *tries;
 
-	if (name_classify(number).kind != NAME_NUMBER)
-		return OK; /* blocks have no PIN */
 	enum status status = private_name(&tries, judgement, number,
 	    tries_owner);
 	if (status == OK)
@@ -313,8 +311,6 @@ pin_rule_forget(struct judgement *judgement, struct blob number)
 {
 	struct draft_name *pin;
 
-	if (name_classify(number).kind != NAME_NUMBER)
-		return OK;
 	enum status status = pin_rule_void(judgement, number);
 	if (status == OK)
 		status = private_name(&pin, judgement, number, pin_owner);

@@ -3,7 +3,7 @@
  *
  * Only the holder of a number sets them. They end when the number is released
  * or gets another holder. A carrier that shows the PIN or code of another's
- * number may port it.
+ * number may port it. A block can have a port code, but no PIN.
  *
  * The door checks a PIN against its verifier, because that takes long, and
  * sends a verdict. The verdict names the verifier that was checked; if the PIN

@@ -26,6 +26,8 @@ pool_find(struct pool *out, struct judgement *judgement, struct tn tn)
 		.block = { BLOCK_DIGITS_DEFAULT, 0 },
 		.rest_days = REST_DAYS_DEFAULT };
 	for (unsigned n = tn_count(tn); n > 0; n--) {
+		if ((judgement->draft.pool_lengths >> n & 1) == 0)
+			continue;
 		struct owner owner = pool_owner(tn_prefix(tn, n));
 		struct draft_name *pool;
 		struct blob value;
@@ -84,7 +86,7 @@ pool_rule_length(struct judgement *judgement, size_t at, struct blob owner)
 	struct draft_name *name;
 	struct pool pool;
 
-	if (judgement_overrules(judgement))
+	if (judgement_overrules(judgement) && judgement_only_warns(judgement))
 		return OK;
 	enum status status = draft_get(&name, &judgement->draft, owner);
 	if (status != OK || draft_explicit_before(name).len > 0)
@@ -99,20 +101,29 @@ pool_rule_length(struct judgement *judgement, size_t at, struct blob owner)
 		count < pool.digits.most :
 		count >= pool.digits.least && count <= pool.digits.most)
 		return OK;
-	return judgement_refuse_name(judgement, at, CAUSE_LENGTH, owner,
+	if (pool.digits.least == pool.digits.most)
+		return judgement_object(judgement, at, CAUSE_LENGTH, owner,
+		    "numbers there have %u digits", pool.digits.most);
+	return judgement_object(judgement, at, CAUSE_LENGTH, owner,
 	    "numbers there have %u to %u digits", pool.digits.least,
 	    pool.digits.most);
 }
 
 enum status
-pool_rule_has_extensions(bool *out, struct judgement *judgement, struct tn tn)
+pool_rule_has_inside(bool *out, struct judgement *judgement,
+    struct draft_name *name)
 {
+	const struct name_class *class = draft_class(name);
 	struct pool pool;
 
-	enum status status = pool_find(&pool, judgement, tn);
+	*out = true;
+	if (class->kind == NAME_BLOCK)
+		return OK;
+	enum status status = pool_find(&pool, judgement, class->tn);
 	*out = status == OK && pool.has_digits &&
-	    tn_count(tn) >= pool.digits.least &&
-	    tn_count(tn) < pool.digits.most;
+	    judgement->draft.has_extensions &&
+	    tn_count(class->tn) >= pool.digits.least &&
+	    tn_count(class->tn) < pool.digits.most;
 	return status;
 }
 

@@ -31,15 +31,16 @@ MUST_CHECK enum status pool_rule_allocate(struct judgement *judgement,
  * Check that a number or block may get records, whois data, a PIN or a code: it
  * has as many digits as numbers there have. One with records stays as it is.
  * @param at index of the change.
- * @return see judgement.h; OK for the authority.
+ * @return see judgement.h; OK if the authority insists.
  */
 MUST_CHECK enum status pool_rule_length(struct judgement *judgement, size_t at,
     struct blob owner);
 
-/* Find out whether longer numbers can begin with a number: digits=10-13, and it
- * has fewer than 13. They are its extensions. @return see judgement.h. */
-MUST_CHECK enum status pool_rule_has_extensions(bool *out,
-    struct judgement *judgement, struct tn tn);
+/* Find out whether other numbers can be inside a name: it is a block, or a
+ * number with extensions. With digits=10-13 those are the numbers of 10 to 12
+ * digits. @return see judgement.h. */
+MUST_CHECK enum status pool_rule_has_inside(bool *out,
+    struct judgement *judgement, struct draft_name *name);
 
 /* Find out for how many days a number or block rests when it is released; 0: it
  * is free at once. @return see judgement.h. */

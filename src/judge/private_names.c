@@ -14,9 +14,9 @@ static const struct blob pin_top = { (const uint8_t *)"\11_registry\4_pin",
 
 struct private_names_walk {
 	struct judgement *judgement;
-	size_t at;         /* index of the change that causes the work */
-	size_t top_len;    /* owner bytes before the digits */
-	size_t prefix_len; /* owner bytes of the block's prefix */
+	const struct draft_name *around; /* the block or number */
+	size_t top_len;                  /* owner bytes before the digits */
+	size_t prefix_len;               /* owner bytes of the block's prefix */
 	private_names_visitor *visit;
 };
 
@@ -28,8 +28,8 @@ visit_owner(void *arg, struct blob owner)
 	struct draft_name *name;
 	struct holder holder;
 
-	enum status status = judgement_charge(walk->judgement, walk->at,
-	    WORK_PRIVATE_NAME);
+	enum status status = judgement_charge(walk->judgement,
+	    walk->around->change, WORK_PRIVATE_NAME);
 	if (status != OK)
 		return status;
 	ensure(owner.len >= walk->top_len);
@@ -44,8 +44,10 @@ visit_owner(void *arg, struct blob owner)
 		status = holder_find(&holder, draft, name, NOW);
 	if (status != OK || holder.prefix_len > walk->prefix_len)
 		return status;
-	/* these are the block's own whois data */
-	if (kind == NAME_BLOCK && number.len == walk->prefix_len + 2)
+	/* the block *.N is inside the number N, and has as many digits */
+	if (name == walk->around ||
+	    (holder.by != NULL &&
+		holder.by->owner.len > walk->around->owner.len))
 		return OK;
 	return walk->visit(walk->judgement, name->owner);
 }
@@ -58,12 +60,11 @@ visit_below(struct judgement *judgement, struct draft_name *block,
 	const struct view *view = judgement->env->view;
 	struct private_names_walk walk = { .judgement = judgement,
 		.visit = visit,
-		.at = block->change,
+		.around = block,
 		.top_len = top.len,
-		.prefix_len = block->owner.len - 2 };
+		.prefix_len = draft_digits(block).len };
 	uint8_t owner[OWNER_MAX];
 
-	require(block->class.kind == NAME_BLOCK);
 	memcpy(owner, top.data, top.len);
 	memcpy(owner + top.len, block->owner.data, walk.prefix_len);
 	return view->walk_private(view->arg,

@@ -16,16 +16,16 @@ typedef enum status private_names_visitor(struct judgement *judgement,
  * Visit every number strictly inside a block that has whois data and gets its
  * holder from this block: not from an ocn= of its own or a smaller block. A
  * number that this slot changed may be visited twice.
- * @param block of kind NAME_BLOCK.
+ * @param block or a number, for its extensions.
  * @return see judgement.h; or what visit returned.
  */
 MUST_CHECK enum status private_names_each_whois(struct judgement *judgement,
     struct draft_name *block, private_names_visitor *visit);
 
 /*
- * The same for numbers with a PIN. Counters of wrong PINs at other numbers
- * stay: anybody can make as many as they like, so a holder that had to remove
- * them might be unable to release its block. They go when a PIN is set.
+ * The same for those with a PIN or port code. Counters of wrong PINs at other
+ * numbers stay: anybody can make as many as they like, so a holder that had to
+ * remove them might be unable to release its block. They go when a PIN is set.
  */
 MUST_CHECK enum status private_names_each_pin(struct judgement *judgement,
     struct draft_name *block, private_names_visitor *visit);

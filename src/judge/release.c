@@ -132,20 +132,21 @@ static enum status
 release(struct judgement *judgement, struct draft_name *name,
     const struct holder *holder)
 {
-	bool is_block = draft_class(name)->kind == NAME_BLOCK;
 	char date[DATE_TEXT];
 	unsigned days;
 	bool is_smaller;
 
-	enum status status = is_part(&is_smaller, judgement, name, holder);
+	enum status status = pool_rule_length(judgement, name->change,
+	    name->owner);
+	if (status == OK)
+		status = is_part(&is_smaller, judgement, name, holder);
 	if (status != OK)
 		return status;
 	if (is_smaller) { /* the larger block answers there again */
 		clear(judgement, name);
-		return clear_whois(judgement, name->owner);
+		return clear_private(judgement, name->owner);
 	}
-	status = is_block ? release_rule_check(judgement, name, holder) :
-			    release_rule_check_number(judgement, name, holder);
+	status = release_rule_check(judgement, name, holder);
 	if (status == OK)
 		status = pool_rule_rest(&days, judgement,
 		    draft_class(name)->tn);
@@ -174,7 +175,7 @@ release_apply(struct judgement *judgement, struct draft_name *name)
 	if (now.rests)
 		return rest_refuse(judgement, name->change, name->owner);
 	bool is_its = judgement_overrules(judgement) ||
-	    holder_is(&before, judgement_ocn(judgement));
+	    judgement_acts_for(judgement, before.ocn);
 	if (is_its && judgement->edition < EDITION_RESTS)
 		return forget(judgement, name);
 	if (!is_its) {
@@ -207,7 +208,7 @@ release_restore(struct judgement *judgement, struct draft_name *name)
 	if (status != OK)
 		return status;
 	if (!judgement_overrules(judgement) &&
-	    !holder_is(&last, judgement_ocn(judgement)))
+	    !judgement_acts_for(judgement, last.ocn))
 		return rest_refuse(judgement, name->change, name->owner);
 	return rest_lift(judgement, name);
 }

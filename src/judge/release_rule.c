@@ -17,97 +17,63 @@ refuse_for(struct judgement *judgement, size_t at, struct blob number,
 	    why);
 }
 
-/* Whether the block says anything but whose it is. */
-static bool
-says_more_than_ocn(struct judgement *judgement, struct draft_name *block)
-{
-	struct blob ocn;
-
-	draft_decode(&judgement->draft, block);
-	for (const struct draft_rrset *set = block->sets; set != NULL;
-	     set = set->next) {
-		if (set->type != TYPE_TXT || set->count > 1 ||
-		    !attribute_is(set->records->rdata, ATTRIBUTE_OCN, &ocn))
-			return true;
-	}
-	return false;
-}
-
-/* How a name inside a block affects the block's release. */
-enum inside {
-	INSIDE_LIVES,   /* it needs the block */
-	INSIDE_APART,   /* it does not */
-	INSIDE_FOREIGN, /* nor does what begins with it: another's block */
-};
-
+/*
+ * Find out whether a name with records needs the block or number around it: it
+ * inherits something, or gets its holder there.
+ * @param is_apart out: names inside this one need nothing further out.
+ */
 static enum status
-look_inside(enum inside *out, struct judgement *judgement, struct blob owner,
-    struct blob holder, bool has_data)
+look_inside(bool *needs, bool *is_apart, struct judgement *judgement,
+    struct draft_name *name, struct blob holder)
 {
-	const struct draft_name *now = draft_peek(&judgement->draft, owner);
-	const struct view *view = judgement->env->view;
-	enum name_kind kind = name_classify(owner).kind;
-	struct draft_name name = { .owner = owner };
-	enum status status = OK;
-	struct blob ocn;
+	struct blob ocn = { .len = 0 };
 
-	*out = INSIDE_APART;
-	if (now != NULL)
-		name = *now;
-	else
-		status = view->get(view->arg, owner, judgement->arena,
-		    &name.before);
-	if (status != OK || !draft_has_explicit(&name) ||
-	    (kind != NAME_NUMBER && kind != NAME_BLOCK) ||
-	    attribute_now(&name, ATTRIBUTE_RESTING, &ocn))
-		return status;
-	if (!attribute_now(&name, ATTRIBUTE_OCN, &ocn))
+	if (!holder_is_said_now(name)) {
 		/* the authority's data at a smaller block need no holder, nor
 		 * does a delegation */
-		*out = kind == NAME_NUMBER && !draft_has_type(&name, TYPE_NS) ?
-		    INSIDE_LIVES :
-		    INSIDE_APART;
-	else if (blob_equal(ocn, holder))
-		*out = has_data ? INSIDE_LIVES : INSIDE_APART;
-	else if (kind == NAME_BLOCK)
-		*out = INSIDE_FOREIGN;
-	return OK;
+		*needs = draft_class(name)->kind == NAME_NUMBER &&
+		    draft_has_explicit(name) && !draft_has_type(name, TYPE_NS);
+		return OK;
+	}
+	*needs = attribute_now(name, ATTRIBUTE_OCN, &ocn) &&
+	    blob_equal(ocn, holder) &&
+	    rrsets_inherited(name->before.rrsets).len > 0;
+	return pool_rule_has_inside(is_apart, judgement, name);
 }
 
-/* Refuse if a name with records that begins with the digits needs the block or
- * number. */
+/* Refuse if a name with records needs the block or number. */
 static enum status
-check_records(struct judgement *judgement, struct draft_name *block,
-    struct blob digits, const struct holder *holder)
+check_records(struct judgement *judgement, struct draft_name *top,
+    const struct holder *holder)
 {
 	const struct view *view = judgement->env->view;
-	bool has_data = says_more_than_ocn(judgement, block);
 	struct owner at = { .len = 0 };
+	enum status status = OK;
 	uint8_t flags;
 
-	while (view->next_below(view->arg, digits, owner_blob(&at), &at,
-	    &flags)) {
-		enum inside inside;
-		enum status status = judgement_charge(judgement, block->change,
-		    1);
-		if (status != OK)
-			return status;
-		if ((flags & NODE_DERIVED) != 0 ||
-		    blob_equal(owner_blob(&at), block->owner))
+	while (status == OK &&
+	    view->next_below(view->arg, draft_digits(top), owner_blob(&at), &at,
+		&flags)) {
+		enum name_kind kind = name_classify(owner_blob(&at)).kind;
+		struct draft_name *name;
+		bool needs = false;
+		bool is_apart = false;
+		status = judgement_charge(judgement, top->change, 1);
+		if (status != OK || (flags & NODE_DERIVED) != 0 ||
+		    (kind != NAME_NUMBER && kind != NAME_BLOCK))
 			continue;
-		status = look_inside(&inside, judgement, owner_blob(&at),
-		    holder->ocn, has_data);
-		if (status != OK)
-			return status;
-		if (inside == INSIDE_LIVES)
-			return refuse_for(judgement, block->change,
-			    owner_blob(&at),
+		status = draft_get(&name, &judgement->draft, owner_blob(&at));
+		if (status == OK && name != top)
+			status = look_inside(&needs, &is_apart, judgement, name,
+			    holder->ocn);
+		if (status == OK && needs)
+			return refuse_for(judgement, top->change, name->owner,
 			    "needs the block or number around it: release it "
 			    "first");
-		if (inside == INSIDE_FOREIGN)
-			owner_pass(&at, at.len - 2);
+		if (is_apart)
+			owner_pass(&at, draft_digits(name).len);
 	}
-	return OK;
+	return status;
 }
 
 static enum status
@@ -135,48 +101,38 @@ refuse_pin(struct judgement *judgement, struct blob number)
 	struct draft_name *pin;
 	struct owner owner;
 
-	if (name_classify(number).kind != NAME_NUMBER)
-		return OK;
 	pin_owner(&owner, number);
 	enum status status = draft_get(&pin, &judgement->draft,
 	    owner_blob(&owner));
 	if (status != OK || !draft_has_explicit(pin))
 		return status;
 	return refuse_for(judgement, 0, number,
-	    "has a PIN, and no holder without the block: release it first");
+	    "has a PIN or port code, and no holder without the block: release "
+	    "it first");
 }
 
 enum status
-release_rule_check_number(struct judgement *judgement,
-    struct draft_name *number, const struct holder *holder)
-{
-	bool has_extensions;
-
-	require(holder->ocn.len > 0);
-	enum status status = pool_rule_has_extensions(&has_extensions,
-	    judgement, draft_class(number)->tn);
-	return status == OK && has_extensions ?
-	    check_records(judgement, number, number->owner, holder) :
-	    status;
-}
-
-enum status
-release_rule_check(struct judgement *judgement, struct draft_name *block,
+release_rule_check(struct judgement *judgement, struct draft_name *name,
     const struct holder *holder)
 {
+	bool has_inside;
+
 	require(holder->ocn.len > 0);
-	if (draft_has_type(block, TYPE_NAPTR) && !judgement->insists)
-		return refuse_for(judgement, block->change, block->owner,
-		    "it routes calls: add the prerequisite _force if that is "
-		    "meant");
-	enum status status = check_records(judgement, block,
-	    owner_parent(block->owner), holder);
+	enum status status = pool_rule_has_inside(&has_inside, judgement, name);
+	if (status != OK || !has_inside)
+		return status;
+	if (draft_class(name)->kind == NAME_BLOCK &&
+	    draft_has_type(name, TYPE_NAPTR) && !judgement->insists)
+		return refuse_for(judgement, name->change, name->owner,
+		    "it routes calls: insist if that is meant (--force, or the "
+		    "prerequisite _force)");
+	status = check_records(judgement, name, holder);
 	if (status == OK)
-		status = private_names_each_whois(judgement, block,
+		status = private_names_each_whois(judgement, name,
 		    refuse_whois);
 	if (status == OK)
-		status = private_names_each_pin(judgement, block, refuse_pin);
+		status = private_names_each_pin(judgement, name, refuse_pin);
 	if (status == ERR_REFUSED)
-		judgement->out->at = block->change;
+		judgement->out->at = name->change;
 	return status;
 }

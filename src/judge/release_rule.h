@@ -10,21 +10,12 @@
 #include "judge/judgement.h"
 
 /*
- * Check that no extension with records lives by a number that is to be
- * released.
- * @param holder of the number, which somebody holds.
- * @return see judgement.h.
- */
-MUST_CHECK enum status release_rule_check_number(struct judgement *judgement,
-    struct draft_name *number, const struct holder *holder);
-
-/*
- * Check that nobody lives by a block that is to be released, and that it routes
- * no calls unless the client insists.
- * @param holder of the block, which somebody holds.
+ * Check that nobody lives by a block or number that is to be released, and that
+ * a block routes no calls unless the client insists.
+ * @param holder of the name, which somebody holds.
  * @return see judgement.h.
  */
 MUST_CHECK enum status release_rule_check(struct judgement *judgement,
-    struct draft_name *block, const struct holder *holder);
+    struct draft_name *name, const struct holder *holder);
 
 #endif

@@ -11,9 +11,8 @@
 
 enum { MARK_TTL = 300 }; /* of resting=, seconds */
 
-/* Get the private name of a rest. */
-static enum status
-kept_name(struct draft_name **out, struct judgement *judgement,
+enum status
+rest_records(struct draft_name **out, struct judgement *judgement,
     const struct draft_name *name, struct blob date)
 {
 	struct owner owner;
@@ -55,7 +54,7 @@ rest_begin(struct judgement *judgement, struct draft_name *name,
 	struct blob value;
 
 	require(!attribute_now(name, ATTRIBUTE_RESTING, &value));
-	enum status status = kept_name(&kept, judgement, name, date);
+	enum status status = rest_records(&kept, judgement, name, date);
 	if (status != OK)
 		return status;
 	draft_decode(&judgement->draft, name);
@@ -103,7 +102,7 @@ rest_lift(struct judgement *judgement, struct draft_name *name)
 
 	bool rests = attribute_now(name, ATTRIBUTE_RESTING, &date);
 	require(rests);
-	enum status status = kept_name(&kept, judgement, name, date);
+	enum status status = rest_records(&kept, judgement, name, date);
 	if (status != OK)
 		return status;
 	draft_decode(&judgement->draft, name);
@@ -127,7 +126,7 @@ rest_find_last(struct holder *holder, struct judgement *judgement,
 	if (!holder->rests || !holder->is_own ||
 	    !attribute_now(name, ATTRIBUTE_RESTING, &date))
 		return OK;
-	enum status status = kept_name(&kept, judgement, name, date);
+	enum status status = rest_records(&kept, judgement, name, date);
 	if (status == OK)
 		(void)attribute_now(kept, ATTRIBUTE_OCN, &holder->ocn);
 	return status;
@@ -144,7 +143,7 @@ rest_drop(struct judgement *judgement, struct draft_name *name)
 	draft_clear(&judgement->draft, name);
 	if (date.len != DATE_LEN)
 		return OK; /* nothing was kept */
-	enum status status = kept_name(&kept, judgement, name, date);
+	enum status status = rest_records(&kept, judgement, name, date);
 	if (status == OK)
 		draft_clear(&judgement->draft, kept);
 	return status;
@@ -175,66 +174,4 @@ rest_permit(struct judgement *judgement, struct draft_name *name, bool is_ocn)
 	if (!may_take)
 		return rest_refuse(judgement, name->change, name->owner);
 	return holder.is_own ? rest_lift(judgement, name) : OK;
-}
-
-/* Give one name that rests another last holder. @param is_its out: it had the
- * one before. */
-static enum status
-follow_port(bool *is_its, struct judgement *judgement, struct blob owner,
-    struct blob before, struct blob now)
-{
-	struct draft_name *name;
-	struct draft_name *kept;
-	struct blob date;
-	struct blob ocn;
-
-	*is_its = false;
-	enum status status = draft_get(&name, &judgement->draft, owner);
-	if (status != OK || !attribute_now(name, ATTRIBUTE_RESTING, &date))
-		return status;
-	status = kept_name(&kept, judgement, name, date);
-	if (status != OK || !attribute_now(kept, ATTRIBUTE_OCN, &ocn) ||
-	    !blob_equal(ocn, before))
-		return status;
-	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
-	size_t len = attribute_write(rdata, ATTRIBUTE_OCN, ocn);
-	draft_remove(&judgement->draft, kept, TYPE_TXT,
-	    (struct blob){ rdata, len });
-	*is_its = true;
-	return put_attribute(judgement, kept, ATTRIBUTE_OCN, now);
-}
-
-enum status
-rest_follow_port(struct judgement *judgement, struct draft_name *block,
-    struct blob before, struct blob now,
-    enum status (*visit)(struct judgement *judgement, struct blob number))
-{
-	const struct view *view = judgement->env->view;
-	struct owner at = { .len = 0 };
-	uint8_t flags;
-
-	require(draft_class(block)->kind == NAME_BLOCK);
-	while (view->next_below(view->arg, owner_parent(block->owner),
-	    owner_blob(&at), &at, &flags)) {
-		struct node node;
-		enum status status = judgement_charge(judgement, block->change,
-		    1);
-		if (status == OK && (flags & NODE_DERIVED) == 0)
-			status = view->get(view->arg, owner_blob(&at),
-			    judgement->arena, &node);
-		if (status != OK)
-			return status;
-		struct blob date;
-		bool is_its;
-		if ((flags & NODE_DERIVED) != 0 ||
-		    !attribute_in(node.rrsets, ATTRIBUTE_RESTING, &date))
-			continue;
-		status = follow_port(&is_its, judgement, owner_blob(&at),
-		    before, now);
-		if (status == OK && is_its)
-			status = visit(judgement, owner_blob(&at));
-		if (status != OK)
-			return status;
-	}
-	return OK;
 }

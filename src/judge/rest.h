@@ -50,14 +50,13 @@ MUST_CHECK enum status rest_permit(struct judgement *judgement,
     struct draft_name *name, bool is_ocn);
 
 /*
- * A block goes to another carrier: so does what rests in it, if the old holder
- * of the block had it last.
- * @param visit called for each such name.
+ * Get the private name that has the records of a name while it rests.
+ * @param date value of its resting=.
  * @return see judgement.h.
  */
-MUST_CHECK enum status rest_follow_port(struct judgement *judgement,
-    struct draft_name *block, struct blob before, struct blob now,
-    enum status (*visit)(struct judgement *judgement, struct blob number));
+MUST_CHECK enum status rest_records(struct draft_name **out,
+    struct judgement *judgement, const struct draft_name *name,
+    struct blob date);
 
 /* Remove what is kept of a name that rests, and the mark. @return see
  * judgement.h. */

@@ -109,17 +109,13 @@ data_len_before(const struct draft_name *name)
 
 /* The share that the authority gave the carrier, in percent; 0: none. */
 static enum status
-find_share(unsigned *percent, struct judgement *judgement)
+find_share(unsigned *percent, struct judgement *judgement, const char *ocn)
 {
-	const char *ocn = judgement->request->actor.ocn;
 	struct draft_name *name;
-	struct owner owner = { .len = 0 };
+	const struct owner owner = ocn_owner(blob_of_text(ocn));
 	struct blob value;
 
 	*percent = 0;
-	bool is_pushed = owner_push(&owner, "_ocn", 4) == OK &&
-	    owner_push(&owner, ocn, OCN_LEN) == OK;
-	ensure(is_pushed);
 	enum status status = draft_get(&name, &judgement->draft,
 	    owner_blob(&owner));
 	if (status == OK && attribute_now(name, ATTRIBUTE_SHARE, &value))
@@ -131,15 +127,15 @@ find_share(unsigned *percent, struct judgement *judgement)
  * @param most what it may take if the authority has said nothing.
  * @param whole what `share=` is a part of. */
 static enum status
-check_share(struct judgement *judgement, size_t at, const char *what,
-    uint64_t taken, uint64_t most, uint64_t whole)
+check_share(struct judgement *judgement, const char *ocn, size_t at,
+    const char *what, uint64_t taken, uint64_t most, uint64_t whole)
 {
 	unsigned percent;
 
 	/* a carrier that takes so little is within any share */
 	if (taken <= most && taken <= whole / 100)
 		return OK;
-	enum status status = find_share(&percent, judgement);
+	enum status status = find_share(&percent, judgement, ocn);
 	if (status != OK)
 		return status;
 	if (percent > 0)
@@ -150,8 +146,7 @@ check_share(struct judgement *judgement, size_t at, const char *what,
 	    "the records of %s take %llu MiB of %s, and the rest is for "
 	    "others; delete something, or ask the authority for a larger share "
 	    "(released numbers count until their rest is over)",
-	    judgement->request->actor.ocn, (unsigned long long)(taken >> 20),
-	    what);
+	    ocn, (unsigned long long)(taken >> 20), what);
 }
 
 /* Growth of the names of one scope. */
@@ -161,8 +156,8 @@ struct growth {
 };
 
 static enum status
-check_growth(struct judgement *judgement, const struct growth *public,
-    const struct growth *private)
+check_growth(struct judgement *judgement, const char *ocn,
+    const struct growth *public, const struct growth *private)
 {
 	const struct shares_view *shares = &judgement->env->shares;
 	struct carrier_use use;
@@ -172,13 +167,13 @@ check_growth(struct judgement *judgement, const struct growth *public,
 	    judgement->request->actor.role != ROLE_CARRIER ||
 	    (public->bytes <= 0 && private->bytes <= 0))
 		return OK;
-	shares->find(shares->arg, judgement->request->actor.ocn, &use);
+	shares->find(shares->arg, ocn, &use);
 	if (public->bytes > 0)
-		status = check_share(judgement, public->at, "memory",
+		status = check_share(judgement, ocn, public->at, "memory",
 		    use.image_bytes, use.image_free * SHARE_IMAGE,
 		    use.image_most);
 	if (status == OK && private->bytes > 0)
-		status = check_share(judgement, private->at, "disk",
+		status = check_share(judgement, ocn, private->at, "disk",
 		    use.disk_bytes, use.disk_free / SHARE_DISK, use.disk_free);
 	return status;
 }
@@ -217,7 +212,11 @@ share_rule_apply(struct judgement *judgement)
 		if (is_added)
 			growth->at = name->change;
 	}
-	return judgement_overrules(judgement) ?
-	    OK :
-	    check_growth(judgement, &public, &private);
+	enum status status = check_growth(judgement,
+	    judgement->request->actor.ocn, &public, &private);
+	if (status != OK || judgement->predecessor == NULL)
+		return status;
+	/* the records count for the OCN that they name */
+	return check_growth(judgement, judgement->predecessor, &public,
+	    &private);
 }

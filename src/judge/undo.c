@@ -9,23 +9,34 @@
 #include "e164/e164_name.h"
 #include "judge/carrier_rule.h"
 #include "judge/holder.h"
+#include "judge/lock_rule.h"
+#include "judge/pin_rule.h"
+#include "judge/pool_rule.h"
+#include "judge/private_names.h"
 #include "judge/release.h"
+#include "judge/rest.h"
+#include "record/event.h"
 #include "registry/pin.h"
+#include "registry/rest.h"
 #include "registry/tries.h"
 
 #include <string.h>
 
 enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner */
 
-/* A name that is undone. */
+/* A name that is undone. A number is undone together with its whois data, its
+ * PIN and its rest, or not at all. */
 struct undone {
 	struct undone *next;
 	struct draft_name *name;
+	struct undone *subject; /* its number or block; may be this one */
+	struct node node;       /* the records at the point reached so far */
+	/* only of a subject: */
 	const struct part *part; /* that changed it */
-	size_t at;               /* index of the change that asks for it */
-	struct node node;        /* the records at the point reached so far */
 	bool is_changed_since;
 	bool is_changed_twice; /* by several requests of the slot */
+	struct blob proof; /* if that part has ported it (record/event.def) */
+	enum { STAYS, REVERTED, RELEASED } fate;
 };
 
 struct undo {
@@ -52,26 +63,24 @@ undo_is_wanted(const struct request *request)
 /*
  * The number or block that a name is about: the name itself or one below it,
  * its whois data, its PIN, its rest.
+ * @param room the result may point into it.
  * @return empty: it is about none.
  */
 static struct blob
-subject_of(struct blob owner)
+subject_of(struct owner *room, struct blob owner)
 {
-	static const char *const tops[] = { "\11_registry\4_pin",
-		"\11_registry\5_rest" };
+	const struct blob pin_top = blob_of_text("\11_registry\4_pin");
 	struct blob subject = { .data = NULL };
+	struct blob date;
 	struct tn tn;
 	size_t at = 0;
 
+	if (rest_read(room, &date, owner))
+		return owner_blob(room);
 	if (owner_is_at_or_below(owner, whois_top))
 		at = whois_top.len;
-	for (size_t i = 0; i < sizeof tops / sizeof tops[0]; i++) {
-		if (owner_is_at_or_below(owner, blob_of_text(tops[i])))
-			at = strlen(tops[i]);
-	}
-	/* the name of a rest has a date in front of the number */
-	while (at > 0 && at < owner.len && owner.data[at] != 1)
-		at += 1u + owner.data[at];
+	if (owner_is_at_or_below(owner, pin_top))
+		at = pin_top.len;
 	if (at >= owner.len)
 		return subject;
 	size_t len = e164_name_read(&tn, owner.data + at, owner.len - at);
@@ -132,14 +141,43 @@ read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	return changeset_decode(arena, &header, parts, n_parts, value);
 }
 
-/* Whether it changes more than records that the registry has derived. */
+/* The records that an undo compares and brings back: no derived or inherited
+ * ones, no port code, no count of wrong ones. */
+static struct blob
+own_records(struct blob owner, struct node node)
+{
+	struct blob records = node_explicit(&node);
+	struct blob rest = records;
+	struct rrset rrset;
+
+	if (owner_scope(owner) != SCOPE_PRIVATE)
+		return records;
+	size_t len = 0;
+	while (rrset_next(&rest, &rrset) && rrset.type <= TYPE_PIN_RECORD)
+		len = records.len - rest.len;
+	return (struct blob){ records.data, len };
+}
+
+_Static_assert(TYPE_CODE_RECORD > TYPE_PIN_RECORD &&
+	(int)TYPE_TRIES_RECORD > (int)TYPE_PIN_RECORD,
+    "codes and counts stand behind the PIN");
+
+/* Whether a change is about such records. */
 static bool
 is_explicit(const struct name_change *change)
 {
-	return (change->added.len > 0 &&
-		   (change->flags_after & NODE_DERIVED) == 0) ||
-	    (change->removed.len > 0 &&
-		(change->flags_before & NODE_DERIVED) == 0);
+	const struct node added = { change->flags_after, change->added };
+	const struct node removed = { change->flags_before, change->removed };
+
+	if (change->flags_before == change->flags_after)
+		return !blob_equal(own_records(change->owner, added),
+		    own_records(change->owner, removed));
+	/* The name was derived, or is now. If it has no records on the other
+	 * side, the change has all derived ones, with the holder among them. */
+	if ((change->flags_before & NODE_DERIVED) != 0)
+		return change->added.len > 0 ||
+		    !holder_is_said_in(change->removed);
+	return change->removed.len > 0 || !holder_is_said_in(change->added);
 }
 
 /* Find the last slot that changed the number or block. */
@@ -147,6 +185,7 @@ static enum status
 find_last(struct undo *undo, struct blob top)
 {
 	const uint64_t now = undo->judgement->env->slot;
+	struct owner room;
 	struct arena arena;
 	enum status status = OK;
 
@@ -163,7 +202,8 @@ find_last(struct undo *undo, struct blob top)
 				    *change = &parts[i].changes[k];
 				is_found = is_found ||
 				    (is_explicit(change) &&
-					is_behind(subject_of(change->owner),
+					is_behind(subject_of(&room,
+						      change->owner),
 					    top));
 			}
 		}
@@ -216,40 +256,35 @@ read_text(struct undo *undo, const struct request_rr *rr)
 static bool
 may_undo(const struct undo *undo, const struct part *part)
 {
-	const struct actor *asks = &undo->judgement->request->actor;
-
 	return judgement_overrules(undo->judgement) ||
 	    (part->actor.role == ROLE_CARRIER &&
-		strcmp(part->actor.ocn, asks->ocn) == 0);
+		judgement_acts_for(undo->judgement,
+		    blob_of_text(part->actor.ocn)));
 }
 
 /* --- the names */
 
-/* Take a name that a part changed. */
+/* Add a name to those that are undone, once. */
 static enum status
-take_name(struct undo *undo, const struct part *part, struct blob owner,
-    size_t at)
+take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 {
 	struct judgement *judgement = undo->judgement;
 	struct draft_name *name;
 
-	enum status status = judgement_charge(judgement, at, 1);
-	if (status == OK)
-		status = draft_get(&name, &judgement->draft, owner);
+	enum status status = draft_get(&name, &judgement->draft, owner);
 	if (status != OK)
 		return status;
-	if (name->undone != NULL)
+	*out = name->undone;
+	if (*out != NULL)
 		return OK;
-	struct undone *undone = arena_alloc(judgement->arena, sizeof *undone);
-	*undone = (struct undone){ .next = undo->names,
-		.name = name,
-		.part = part,
-		.at = at,
-		.node = name->before };
-	undo->names = undone;
-	name->undone = undone;
+	*out = arena_alloc(judgement->arena, sizeof **out);
+	**out = (struct undone){
+		.next = undo->names, .name = name, .node = name->before
+	};
+	undo->names = *out;
+	name->undone = *out;
 	name->change = at;
-	return OK;
+	return judgement_charge(judgement, at, 1);
 }
 
 /* Whether to take back what this part has changed, if the client may. */
@@ -265,59 +300,83 @@ is_meant(const struct undo *undo, const struct part *part)
 static enum status
 take_names(struct undo *undo, struct blob top, size_t at)
 {
-	const struct undone *before = undo->names;
+	bool is_found = false;
 	bool is_anothers = false;
+	struct owner room;
 
 	for (size_t i = 0; i < undo->n_parts; i++) {
 		const struct part *part = &undo->parts[i];
 		for (size_t k = 0; is_meant(undo, part) && k < part->n_changes;
 		     k++) {
 			struct blob owner = part->changes[k].owner;
-			struct blob subject = subject_of(owner);
+			struct blob subject = subject_of(&room, owner);
+			struct undone *undone;
 			if (subject.len == 0 ||
+			    !is_explicit(&part->changes[k]) ||
 			    (!undo->is_whole_slot && !is_behind(subject, top)))
 				continue;
 			if (!may_undo(undo, part)) {
 				is_anothers = true;
 				break;
 			}
-			enum status status = take_name(undo, part, owner, at);
+			enum status status = take_name(&undone, undo, subject,
+			    at);
 			if (status != OK)
 				return status;
+			undone->subject = undone;
+			undone->part = part;
+			is_found = true;
 		}
 	}
 	/* in a range of slots the key has not changed something in each */
-	if (undo->names != before || (undo->is_whole_slot && !is_anothers))
+	if (is_found || (undo->is_whole_slot && !is_anothers))
 		return OK;
 	return refuse(undo,
-	    is_anothers ? "another has changed it there" :
-			  "nothing has changed there");
+	    is_anothers ?
+		"somebody else made that change; the authority can undo it" :
+		"nothing has changed there");
 }
 
 /* --- back to the slot */
 
-/* Take one change back. */
+/* The number or block with this name if it is undone, else NULL. */
+static struct undone *
+find_subject(const struct undo *undo, struct blob subject)
+{
+	const struct draft_name *name = draft_peek(&undo->judgement->draft,
+	    subject);
+
+	return name == NULL ? NULL : name->undone;
+}
+
+/* Take one change back, if its name belongs to a subject that is undone. */
 static enum status
-revert(struct undo *undo, struct undone *undone, const struct part *part,
+revert(struct undo *undo, const struct part *part,
     const struct name_change *change, bool is_since)
 {
+	struct owner room;
+	struct undone *subject = find_subject(undo,
+	    subject_of(&room, change->owner));
 	struct arena *arena = undo->judgement->arena;
 	struct node before = { .flags = change->flags_before };
-	struct node *node = &undone->node;
+	struct undone *undone;
 
-	enum status status = rrsets_patch(arena, &before.rrsets, node->rrsets,
-	    change->added, change->removed);
+	if (subject == NULL)
+		return OK;
+	enum status status = take_name(&undone, undo, change->owner,
+	    subject->name->change);
+	if (status == OK)
+		status = rrsets_patch(arena, &before.rrsets,
+		    undone->node.rrsets, change->added, change->removed);
 	if (status != OK)
 		return status;
 	/* copy it: it may point into the changeset, which is freed */
 	before.rrsets.data = arena_copy(arena, before.rrsets.data,
 	    before.rrsets.len);
-	if (!blob_equal(node_explicit(&before), node_explicit(node))) {
-		undone->is_changed_since = undone->is_changed_since || is_since;
-		undone->is_changed_twice = undone->is_changed_twice ||
-		    (!is_since && part != undone->part);
-	}
-	*node = before;
+	undone->subject = subject;
+	undone->node = before;
+	if (!is_since && part != subject->part && is_explicit(change))
+		subject->is_changed_twice = true;
 	return OK;
 }
 
@@ -330,16 +389,43 @@ revert_slot(struct undo *undo, const struct part *parts, size_t n_parts,
 
 	for (size_t i = n_parts; i > 0 && status == OK; i--) {
 		const struct part *part = &parts[i - 1];
-		for (size_t k = 0; k < part->n_changes && status == OK; k++) {
-			const struct name_change *change = &part->changes[k];
-			struct draft_name *name =
-			    draft_peek(&undo->judgement->draft, change->owner);
-			if (name != NULL && name->undone != NULL)
-				status = revert(undo, name->undone, part,
-				    change, is_since);
-		}
+		for (size_t k = 0; k < part->n_changes && status == OK; k++)
+			status = revert(undo, part, &part->changes[k],
+			    is_since);
 	}
 	return status;
+}
+
+/* Note by which proof a request has ported the subjects. */
+static void
+note_proofs(struct undo *undo, const struct part *part)
+{
+	uint8_t owner[E164_NAME_MAX + LABEL_ONE];
+	struct event_reader reader;
+	struct past_event event;
+
+	events_begin(&reader, part->events);
+	while (events_next(&reader, &event)) {
+		size_t len = e164_name_write(owner, event.number);
+		if (event.is_block) {
+			owner[len++] = 1;
+			owner[len++] = '*';
+		}
+		struct undone *subject = find_subject(undo,
+		    (struct blob){ owner, len });
+		if (subject != NULL && event.kind == EVENT_PORTED)
+			subject->proof = event.detail;
+	}
+}
+
+/* Whether the records at the point reached differ from the present ones. */
+static bool
+differs(const struct undone *undone)
+{
+	const struct draft_name *name = undone->name;
+
+	return !blob_equal(own_records(name->owner, undone->node),
+	    own_records(name->owner, name->before));
 }
 
 static enum status
@@ -359,36 +445,119 @@ go_back(struct undo *undo)
 			status = revert_slot(undo, parts, n_parts, true);
 	}
 	arena_fini(&arena);
-	return status == OK ?
-	    revert_slot(undo, undo->parts, undo->n_parts, false) :
-	    status;
+	if (status != OK)
+		return status;
+	/* a later change that was taken back does not count */
+	for (struct undone *one = undo->names; one != NULL; one = one->next) {
+		if (differs(one))
+			one->subject->is_changed_since = true;
+	}
+	for (size_t i = 0; i < undo->n_parts; i++)
+		note_proofs(undo, &undo->parts[i]);
+	return revert_slot(undo, undo->parts, undo->n_parts, false);
+}
+
+/* --- the rules */
+
+/* Check that the carrier may write at a number or block that it has changed
+ * before. */
+static enum status
+check_holder(struct judgement *judgement, const struct undone *subject)
+{
+	struct draft_name *name = subject->name;
+	struct holder holder;
+
+	enum status status = holder_find(&holder, &judgement->draft, name,
+	    BEFORE);
+	if (status == OK)
+		status = rest_find_last(&holder, judgement, name);
+	if (status != OK)
+		return status;
+	if (judgement_acts_for(judgement, holder.ocn))
+		return lock_rule_frozen(judgement, name->change, name->owner);
+	if (holder.rests)
+		return rest_refuse(judgement, name->change, name->owner);
+	if (holder.ocn.len > 0)
+		return judgement_refuse_name(judgement, name->change,
+		    CAUSE_NOT_HOLDER, name->owner, "%.*s holds it now",
+		    (int)holder.ocn.len, (const char *)holder.ocn.data);
+	if (node_explicit(&subject->node).len == 0)
+		return judgement_refuse_name(judgement, name->change,
+		    CAUSE_NOT_ALLOCATED, name->owner, "nobody holds it now");
+	return carrier_check_overlap(judgement, name);
+}
+
+/* Decide the fate of a number or block. */
+static enum status
+decide(struct undo *undo, struct undone *subject)
+{
+	struct judgement *judgement = undo->judgement;
+	struct draft_name *name = subject->name;
+	struct holder around;
+	struct blob ocn;
+
+	if (subject != subject->subject)
+		return OK;
+	if ((subject->is_changed_since || subject->is_changed_twice) &&
+	    undo->is_whole_slot) {
+		judgement_warn(judgement, name->change, name->owner,
+		    "it has changed since, and stays as it is");
+		return OK;
+	}
+	if (subject->is_changed_twice)
+		return judgement_refuse_name(judgement, name->change,
+		    CAUSE_UNDO, name->owner,
+		    "several requests changed it in slot %llu",
+		    (unsigned long long)undo->slot);
+	if (subject->is_changed_since && !judgement_forces(judgement))
+		return judgement_refuse_name(judgement, name->change,
+		    CAUSE_UNDO, name->owner, "it has changed since slot %llu",
+		    (unsigned long long)undo->slot);
+	enum status status = holder_find_around(&around, &judgement->draft,
+	    name, BEFORE);
+	if (status != OK)
+		return status;
+	/* a number in a block goes back to the block, and stays reachable */
+	bool is_allocation = node_explicit(&subject->node).len == 0 &&
+	    attribute_before(name, ATTRIBUTE_OCN, &ocn) && around.ocn.len == 0;
+	subject->fate = is_allocation ? RELEASED : REVERTED;
+	return judgement_overrules(judgement) ?
+	    OK :
+	    check_holder(judgement, subject);
 }
 
 /* --- the changes */
 
-/* Whether a record comes back. A carrier that has changed the holder may have
- * shown the PIN. */
+/* Whether the request that is undone has shown the PIN: a thief may know it. A
+ * user always shows it. Requests from before there were events do not tell. */
 static bool
-comes_back(const struct undone *undone, uint16_t type)
+is_pin_known(const struct undone *subject)
 {
-	if (type == TYPE_CODE_RECORD || type == TYPE_TRIES_RECORD)
-		return false;
-	return type != TYPE_PIN_RECORD ||
-	    undone->part->actor.role != ROLE_CARRIER;
+	const struct part *part = subject->part;
+
+	return blob_is(subject->proof, "pin") ||
+	    part->actor.role == ROLE_NONE ||
+	    (part->actor.role == ROLE_CARRIER && part->events.len == 0 &&
+		differs(subject));
 }
 
+/* Give a name its earlier records. */
 static enum status
-write_name(struct undo *undo, const struct undone *undone)
+write_name(struct undo *undo, struct undone *undone)
 {
 	struct draft *draft = &undo->judgement->draft;
-	struct blob rest = node_explicit(&undone->node);
+	struct blob rest = own_records(undone->name->owner, undone->node);
 	struct rrset rrset;
 	struct blob rdata;
 
+	if (undone->subject->fate != REVERTED || !differs(undone))
+		return OK;
 	draft_clear(draft, undone->name);
 	while (rrset_next(&rest, &rrset)) {
-		while (comes_back(undone, rrset.type) &&
-		    rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (rrset.type == TYPE_PIN_RECORD &&
+		    is_pin_known(undone->subject))
+			continue;
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			const struct record record = { .type = rrset.type,
 				.ttl = rrset.ttl,
 				.rdata = rdata };
@@ -400,69 +569,71 @@ write_name(struct undo *undo, const struct undone *undone)
 	return OK;
 }
 
-/* Whether the carrier may write at a name that it has changed before. */
+/* If a number or block goes back to another holder, void the PINs and port
+ * codes that the present one has set there. */
 static enum status
-check_holder(struct undo *undo, struct undone *undone)
+void_secrets(struct undo *undo, struct undone *subject)
 {
 	struct judgement *judgement = undo->judgement;
-	struct holder holder;
+	struct draft_name *name = subject->name;
+	struct holder before;
+	struct holder now;
+	bool has_inside = false;
 
-	if (judgement_overrules(judgement))
+	if (subject->fate != REVERTED)
 		return OK;
-	enum status status = holder_find_at(&holder, &judgement->draft,
-	    subject_of(undone->name->owner), BEFORE);
-	if (status != OK || holder_is(&holder, judgement_ocn(judgement)))
+	enum status status = holder_find(&before, &judgement->draft, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find(&now, &judgement->draft, name, NOW);
+	if (status == OK)
+		status = rest_find_last(&now, judgement, name);
+	if (status != OK || before.ocn.len == 0 || holder_same(&before, &now) ||
+	    blob_is(subject->proof, "successor"))
 		return status;
-	if (holder.ocn.len > 0)
-		return judgement_refuse_name(judgement, undone->at,
-		    CAUSE_NOT_HOLDER, subject_of(undone->name->owner),
-		    "%.*s holds it now", (int)holder.ocn.len,
-		    (const char *)holder.ocn.data);
-	enum name_kind kind = draft_class(undone->name)->kind;
-	return kind == NAME_NUMBER || kind == NAME_BLOCK ?
-	    carrier_check_overlap(judgement, undone->name) :
-	    OK;
+	status = pin_rule_void(judgement, name->owner);
+	if (status == OK)
+		status = pool_rule_has_inside(&has_inside, judgement, name);
+	if (status == OK && has_inside)
+		status = private_names_each_pin(judgement, name, pin_rule_void);
+	return status;
 }
 
-/* Undo a name. */
+/* Release a name whose allocation is undone. It does not rest if the authority
+ * insists. */
 static enum status
-undo_name(struct undo *undo, struct undone *undone)
+release(struct undo *undo, struct undone *subject)
 {
 	struct judgement *judgement = undo->judgement;
-	struct draft_name *name = undone->name;
-	enum name_kind kind = draft_class(name)->kind;
-	struct blob was = node_explicit(&undone->node);
-	struct blob ocn;
+	struct draft_name *name = subject->name;
+	struct blob date;
 
-	if (blob_equal(was, draft_explicit_before(name)))
+	if (subject->fate != RELEASED)
 		return OK;
-	if ((undone->is_changed_since || undone->is_changed_twice) &&
-	    undo->is_whole_slot) {
-		judgement_warn(judgement, undone->at, subject_of(name->owner),
-		    "it has changed since, and stays as it is");
-		return OK;
+	name->undone = NULL;
+	name->is_named = true;
+	enum status status = release_apply(judgement, name);
+	if (status == OK && judgement_forces(judgement) &&
+	    attribute_now(name, ATTRIBUTE_RESTING, &date))
+		status = release_end_rest(judgement, name, name->change, date);
+	return status;
+}
+
+/* Do each step at all names before the next one. */
+static enum status
+undo_names(struct undo *undo)
+{
+	static enum status (*const steps[])(struct undo * undo,
+	    struct undone * undone) = { decide, write_name, void_secrets,
+		release };
+	enum status status = OK;
+
+	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+		for (struct undone *undone = undo->names;
+		     undone != NULL && status == OK; undone = undone->next)
+			status = steps[i](undo, undone);
 	}
-	if (undone->is_changed_twice)
-		return judgement_refuse_name(judgement, undone->at, CAUSE_UNDO,
-		    subject_of(name->owner),
-		    "several requests changed it in slot %llu",
-		    (unsigned long long)undo->slot);
-	if (undone->is_changed_since && !judgement_forces(judgement))
-		return judgement_refuse_name(judgement, undone->at, CAUSE_UNDO,
-		    subject_of(name->owner), "it has changed since slot %llu",
-		    (unsigned long long)undo->slot);
-	enum status status = check_holder(undo, undone);
-	if (status != OK)
-		return status;
-	bool is_allocation = was.len == 0 &&
-	    (kind == NAME_NUMBER || kind == NAME_BLOCK) &&
-	    attribute_before(name, ATTRIBUTE_OCN, &ocn);
-	if (is_allocation && !judgement_forces(judgement)) {
-		name->undone = NULL; /* a release, with all that follows */
-		name->is_named = true;
-		return release_apply(judgement, name);
-	}
-	return write_name(undo, undone);
+	return status;
 }
 
 enum status
@@ -494,10 +665,8 @@ undo_apply(struct judgement *judgement)
 			(struct blob){ .data = NULL } :
 			owner_parent(request->changes[i].owner),
 		    i);
-	if (status == OK)
-		status = go_back(&undo);
-	for (struct undone *undone = undo.names; undone != NULL && status == OK;
-	     undone = undone->next)
-		status = undo_name(&undo, undone);
-	return status;
+	if (status != OK || undo.names == NULL)
+		return status;
+	status = go_back(&undo);
+	return status == OK ? undo_names(&undo) : status;
 }

@@ -16,8 +16,9 @@
  * It is for who did it, or the authority, and is refused where something has
  * changed since: unless the authority insists, and then that is gone, too. For
  * a whole slot such names are left as they are. Port codes do not come back,
- * nor does a PIN with which a carrier may have ported the number: a thief may
- * know it. To undo an allocation is to release the number.
+ * nor does a PIN that a user or a porting carrier has shown: a thief may know
+ * it. To undo the allocation of a free number is to release it. A number in a
+ * block goes back to the block.
  *
  * An undo has a message of its own, and is the first request of its slot. The
  * engine thread calls this.

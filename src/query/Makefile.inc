@@ -22,6 +22,8 @@ src_libquery_a_SOURCES = \
 	src/query/section.h \
 	src/query/signature.c \
 	src/query/signature.h \
+	src/query/successor.c \
+	src/query/successor.h \
 	src/query/transfer.c \
 	src/query/transfer.h \
 	src/query/whois.c \

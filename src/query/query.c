@@ -18,6 +18,7 @@
 #include "query/answer.h"
 #include "query/chaos.h"
 #include "query/signature.h"
+#include "query/successor.h"
 #include "query/transfer.h"
 #include "query/whois.h"
 #include "registry/pin.h"
@@ -167,7 +168,8 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
 			ANSWER_LATER };
 	}
-	if (!whois_may_read(key, whois))
+	if (!whois_may_read(key, whois) &&
+	    !successor_has_key(exchange->view->version, whois->holder, key))
 		return refuse(RCODE_REFUSED,
 		    whois->is_paused ? EDNS_ERROR_BLOCKED :
 				       EDNS_ERROR_PROHIBITED);
@@ -242,8 +244,8 @@ answer_transfer(struct exchange *exchange, enum query_transport transport)
 	enum edns_error error = EDNS_ERROR_NONE;
 
 	uint16_t rcode = transfer_judge(exchange->reply->query,
-	    &exchange->env->apex, exchange->signature->key, transport, &error,
-	    exchange->result);
+	    &exchange->env->apex, exchange->view->version,
+	    exchange->signature->key, transport, &error, exchange->result);
 	if (rcode != RCODE_NOERROR)
 		return refuse(rcode, error);
 	if (exchange->result->wants_transfer && exchange->view->version != NULL)

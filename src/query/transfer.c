@@ -5,6 +5,7 @@
 
 #include "dns/rcode.h"
 #include "dns/rdata.h"
+#include "query/successor.h"
 #include "record/scope.h"
 #include "record/attribute.h"
 #include "record/soa.h"
@@ -106,8 +107,9 @@ is_allowed(const struct keyring_key *key, const struct query_result *result)
 
 uint16_t
 transfer_judge(const struct message *m, const struct dname *apex,
-    const struct keyring_key *key, enum query_transport transport,
-    enum edns_error *error, struct query_result *result)
+    const struct image_version *version, const struct keyring_key *key,
+    enum query_transport transport, enum edns_error *error,
+    struct query_result *result)
 {
 	struct dname name = { .len = 0 };
 	size_t at = MESSAGE_HEADER;
@@ -119,7 +121,8 @@ transfer_judge(const struct message *m, const struct dname *apex,
 	    dname_read(&name, m->bytes, m->len, &at) == OK &&
 	    read_subject(result, &name, apex);
 	*error = EDNS_ERROR_PROHIBITED;
-	if (!is_allowed(key, result))
+	if (!is_allowed(key, result) &&
+	    !successor_has_key(version, result->holder, key))
 		return RCODE_REFUSED;
 	*error = EDNS_ERROR_NOT_AUTHORITATIVE;
 	if (!is_ours)

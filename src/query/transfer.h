@@ -27,8 +27,9 @@
  * else answer with our SOA (IXFR over UDP); any other RCODE: refuse.
  */
 uint16_t transfer_judge(const struct message *m, const struct dname *apex,
-    const struct keyring_key *key, enum query_transport transport,
-    enum edns_error *error, struct query_result *result);
+    const struct image_version *version, const struct keyring_key *key,
+    enum query_transport transport, enum edns_error *error,
+    struct query_result *result);
 
 /*
  * Whether an owner is a zone of events: that of an OCN, or of all. Any thread.

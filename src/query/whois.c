@@ -24,8 +24,8 @@ enum {
 /* ------------------------------------------------------------------ finding */
 
 /*
- * Get the ocn= at a public name, or the last one if the name rests; derived
- * records do not count.
+ * Get the ocn= at a public name, or the last one if the name rests. An ocn=
+ * that the registry has copied there counts: it tells who holds extensions.
  * @param is_over out: the name says who holds it, or that it rests.
  */
 static enum status
@@ -46,6 +46,9 @@ holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
 		status = source->get(source->arg, owner_blob(&kept), arena,
 		    &node);
 		records = node.rrsets;
+	} else if (!attribute_in(records, ATTRIBUTE_OCN, &value)) {
+		records = records.len == 0 ? node.rrsets :
+					     rrsets_inherited(node.rrsets);
 	}
 	if (status != OK || !attribute_in(records, ATTRIBUTE_OCN, &value) ||
 	    !ocn_is_valid(value))

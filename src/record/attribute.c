@@ -7,6 +7,8 @@
 #include "base/date.h"
 #include "base/utf8.h"
 #include "dns/name.h"
+#include "dns/rdata.h"
+#include "record/rrset.h"
 
 #include <string.h>
 
@@ -410,4 +412,19 @@ attribute_write(uint8_t *out, enum attribute_id id, struct blob value)
 	write_bytes(&w, value.data, value.len);
 	require(!w.bad);
 	return writer_len(&w);
+}
+
+bool
+attribute_in(struct blob rrsets, enum attribute_id id, struct blob *value)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
+		return false;
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (attribute_is(rdata, id, value))
+			return true;
+	}
+	return false;
 }

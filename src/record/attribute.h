@@ -145,4 +145,10 @@ enum { ATTRIBUTE_RDATA_MAX = 256 }; /* bytes */
  */
 size_t attribute_write(uint8_t *out, enum attribute_id id, struct blob value);
 
+/*
+ * Find the value of an attribute in encoded records (record/rrset.h).
+ * @return false, with value unchanged, if there is none.
+ */
+bool attribute_in(struct blob rrsets, enum attribute_id id, struct blob *value);
+
 #endif

@@ -55,6 +55,9 @@ write_rrs(struct writer *w, const struct request_rr *rrs, size_t n)
 	}
 }
 
+/* A count of verdicts from this one on follows in two more bytes. */
+enum { VERDICTS_MANY = 255 };
+
 static bool
 has_tail(const struct request *request)
 {
@@ -68,6 +71,8 @@ tail_len(const struct request *request)
 
 	if (!has_tail(request))
 		return 0;
+	if (request->n_verdicts >= VERDICTS_MANY)
+		len += 2;
 	for (size_t i = 0; i < request->n_verdicts; i++)
 		len += VERDICT_LEN_MIN + request->verdicts[i].number.len;
 	return len;
@@ -79,7 +84,12 @@ write_tail(struct writer *w, const struct request *request)
 	if (!has_tail(request))
 		return;
 	write_u16(w, request->fudge_s);
-	write_u8(w, (uint8_t)request->n_verdicts);
+	if (request->n_verdicts < VERDICTS_MANY) {
+		write_u8(w, (uint8_t)request->n_verdicts);
+	} else {
+		write_u8(w, VERDICTS_MANY);
+		write_u16(w, (uint16_t)request->n_verdicts);
+	}
 	for (size_t i = 0; i < request->n_verdicts; i++) {
 		const struct pin_verdict *verdict = &request->verdicts[i];
 		require(verdict->number.len <= OWNER_MAX);
@@ -220,9 +230,11 @@ read_verdict(struct reader *r, struct pin_verdict *verdict)
 	verdict->verifier = read_u64(r);
 	uint8_t finding = read_u8(r);
 	verdict->finding = (enum pin_finding)finding;
-	return !r->bad && finding <= PIN_IS_CODE &&
-	    owner_is_valid(verdict->number) &&
-	    name_classify(verdict->number).kind == NAME_NUMBER;
+	if (r->bad || finding > PIN_IS_CODE || !owner_is_valid(verdict->number))
+		return false;
+	enum name_kind kind = name_classify(verdict->number).kind;
+	return kind == NAME_NUMBER ||
+	    (kind == NAME_BLOCK && finding == PIN_IS_CODE);
 }
 
 /* Read fudge and verdicts, which may be missing. */
@@ -234,10 +246,14 @@ read_tail(struct arena *arena, struct reader *r, struct request *out,
 		return OK;
 	out->fudge_s = read_u16(r);
 	out->n_verdicts = read_u8(r);
+	bool is_many = out->n_verdicts == VERDICTS_MANY;
+	if (is_many)
+		out->n_verdicts = read_u16(r);
 	bool is_good = !r->bad && has_tail(out) &&
+	    is_many == (out->n_verdicts >= VERDICTS_MANY) &&
 	    out->n_verdicts <= REQUEST_VERDICTS_MAX;
 	struct pin_verdict *verdicts = arena_alloc(arena,
-	    REQUEST_VERDICTS_MAX * sizeof *verdicts);
+	    (is_good ? out->n_verdicts : 0) * sizeof *verdicts);
 	for (size_t i = 0; is_good && i < out->n_verdicts; i++)
 		is_good = read_verdict(r, &verdicts[i]);
 	if (!is_good) {

@@ -39,7 +39,7 @@ enum {
 	REQUEST_RRS_MAX = 65535,             /* prerequisites; also changes */
 	REQUEST_BYTES_MAX = 2 * 1024 * 1024, /* of one encoded request */
 	REGISTRAR_NAME_MAX = 63,             /* bytes */
-	REQUEST_VERDICTS_MAX = 16, /* PINs and port codes of one message */
+	REQUEST_VERDICTS_MAX = 1000, /* PINs and port codes of one message */
 };
 
 /* The sender: a TSIG key, or a local user of the control socket. */

@@ -99,9 +99,11 @@ classify_public(struct name_class *class, struct blob rest)
 		if (row == PSEUDO_COUNT)
 			return;
 		class->scope = SCOPE_PSEUDO;
-		if (rest.len > 0 || pseudo[row].kind != NAME_UNDO)
+		if (rest.len > 0 ||
+		    (pseudo[row].kind != NAME_UNDO &&
+			pseudo[row].kind != NAME_CODE))
 			return;
-		class->kind = NAME_UNDO;
+		class->kind = pseudo[row].kind;
 		class->tn = tn;
 		return;
 	}

@@ -34,7 +34,7 @@ enum name_kind {
 	NAME_WHOIS_BLOCK,  /* *.P.w */
 	NAME_HAS,          /* _has.N */
 	NAME_PIN,          /* _pin.N */
-	NAME_CODE,         /* _code.N */
+	NAME_CODE,         /* _code.N, _code.*.P */
 	NAME_DRY_RUN,      /* _dryrun, at the apex */
 	NAME_FORCE,        /* _force, at the apex */
 	NAME_UNDO,         /* _undo.N, _undo.*.P, and _undo at the apex */

@@ -20,5 +20,7 @@ src_libregistry_a_SOURCES = \
 	src/registry/rest.h \
 	src/registry/soundness.c \
 	src/registry/soundness.h \
+	src/registry/sweep.c \
+	src/registry/sweep.h \
 	src/registry/tries.c \
 	src/registry/tries.h

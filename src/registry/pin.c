@@ -101,7 +101,7 @@ pin_owner(struct owner *out, struct blob number)
 {
 	enum { TOP_LEN = sizeof pin_top - 1 };
 
-	require(number.len <= 2 * 15);
+	require(number.len <= 2 * (TN_DIGITS_MAX + 1));
 	memcpy(out->bytes, pin_top, TOP_LEN);
 	memcpy(out->bytes + TOP_LEN, number.data, number.len);
 	out->len = (uint8_t)(TOP_LEN + number.len);

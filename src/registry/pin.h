@@ -79,7 +79,7 @@ bool code_parse(char ocn[OCN_TEXT], struct blob *text);
 
 /*
  * Get the private owner that has a number's PIN and port code.
- * @param number owner of kind NAME_NUMBER.
+ * @param number owner of kind NAME_NUMBER, or NAME_BLOCK for a port code.
  */
 void pin_owner(struct owner *out, struct blob number);
 

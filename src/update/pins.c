@@ -27,23 +27,13 @@ is_pin(const struct request_rr *rr)
 }
 
 static size_t
-count_pins(const struct request_rr *rrs, size_t n)
+count(const struct request_rr *rrs, size_t n, enum name_kind kind)
 {
-	size_t n_pins = 0;
+	size_t found = 0;
 
 	for (size_t i = 0; i < n; i++)
-		n_pins += is_pin(&rrs[i]);
-	return n_pins;
-}
-
-static size_t
-count_keys(const struct request_rr *rrs, size_t n)
-{
-	size_t n_keys = 0;
-
-	for (size_t i = 0; i < n; i++)
-		n_keys += is_secret(&rrs[i], NAME_KEY);
-	return n_keys;
+		found += is_secret(&rrs[i], kind);
+	return found;
 }
 
 /* The string of a TXT record; empty if it has several. */
@@ -176,17 +166,24 @@ enum status
 update_take_pins(struct arena *arena, struct request *request,
     struct update_pins **out, struct update_refusal *refusal)
 {
-	size_t n_checks = count_pins(request->prereqs, request->n_prereqs);
-	size_t n_new = count_pins(request->changes, request->n_changes) +
-	    count_keys(request->changes, request->n_changes);
+	size_t n_checks = count(request->prereqs, request->n_prereqs, NAME_PIN);
+	size_t n_new = count(request->changes, request->n_changes, NAME_PIN) +
+	    count(request->changes, request->n_changes, NAME_KEY);
 
 	*out = NULL;
+	if (n_checks > UPDATE_PINS_MAX || n_new > UPDATE_PINS_MAX)
+		return refuse(refusal, CAUSE_LIMIT,
+		    "more than 16 PINs or keys in one message");
+	n_checks += count(request->prereqs, request->n_prereqs, NAME_CODE);
+	n_new += count(request->changes, request->n_changes, NAME_CODE);
+	if (n_checks > REQUEST_VERDICTS_MAX || n_new > REQUEST_VERDICTS_MAX)
+		return refuse(refusal, CAUSE_LIMIT,
+		    "more than 1000 port codes in one message");
 	if (n_checks + n_new == 0)
 		return OK;
-	if (n_checks > REQUEST_VERDICTS_MAX || n_new > UPDATE_NEW_PINS_MAX)
-		return refuse(refusal, CAUSE_LIMIT,
-		    "more than 16 PINs, port codes or keys in one message");
 	*out = arena_alloc(arena, sizeof **out);
+	(*out)->pins = arena_alloc(arena,
+	    (n_checks + n_new) * sizeof *(*out)->pins);
 	take_checks(arena, request, n_checks, *out);
 	return take_new(arena, request, *out, refusal);
 }

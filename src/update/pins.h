@@ -16,7 +16,9 @@
 #include <stdbool.h>
 
 enum {
-	UPDATE_NEW_PINS_MAX = 16, /* new secrets in one message */
+	/* PINs and keys that a message shows, and that it sets. Port codes need
+	 * no slow hash: REQUEST_VERDICTS_MAX is their limit. */
+	UPDATE_PINS_MAX = 16,
 };
 
 struct update_pin {
@@ -31,7 +33,7 @@ struct update_pin {
 };
 
 struct update_pins {
-	struct update_pin pins[REQUEST_VERDICTS_MAX + UPDATE_NEW_PINS_MAX];
+	struct update_pin *pins;
 	size_t n;
 	bool is_private; /* has PINs or keys, which must come over TLS or
 	                  * loopback; port codes need not */

@@ -40,6 +40,7 @@ EXTRA_DIST += \
 	tests/system/test_life.py \
 	tests/system/test_tcp.py \
 	tests/system/rules_model.py \
+	tests/system/rules_requests.py \
 	tests/system/test_model.py \
 	tests/system/test_nemesis.py \
 	tests/system/test_one_carrier.py \

@@ -282,6 +282,17 @@ class Registrar:
         if code != 0:
             raise Failure(f"e164d ended with {code}\n{self.log_text()}")
 
+    def hurry_hasher(self):
+        """PINs are checked when nobody else wants the processor. Beside other
+        tests somebody always does."""
+        pid = self.child.pid
+        with open(f"/proc/{pid}/task/{pid}/children") as children:
+            hashers = [int(child) for child in children.read().split()]
+        for hasher in hashers:
+            until("the hasher runs", lambda pid=hasher:
+                  os.sched_getscheduler(pid) == os.SCHED_IDLE)
+            os.sched_setscheduler(hasher, os.SCHED_OTHER, os.sched_param(0))
+
     def is_alive(self):
         return self.child.poll() is None
 

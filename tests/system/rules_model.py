@@ -1,94 +1,46 @@
-"""The registry's rules, once more, without a look at the code,
-as simply as they can be said, with the whole state copied for each request.
-What it says and what the server does must be the same.
+"""The rules of doc/update.md once more, as simply as a program can say them.
+test_model.py checks that a registrar does the same.
 
-A name is a string as in the zone, without the zone ("3.2.1", "*.2.1",
-"1510._ocn", "12._pool", "3.2.1.w"). A state maps names to {type: {text}}.
+A name is a number ("12015550101") or a block ("1201556*"). `Registry.update`
+judges a message; `Registry.answer` is what a query gets. Secrets are in the
+clear here. The model does not count wrong PINs, and its rests never end.
 """
 
-NOERROR, NXDOMAIN, REFUSED = "NOERROR", "NXDOMAIN", "REFUSED"
-YXDOMAIN, YXRRSET, NXRRSET = "YXDOMAIN", "YXRRSET", "NXRRSET"
+import datetime
 
-# where an attribute may stand: numbers, blocks, whois, OCN information, pools
-PLACES = {
-    "ocn": "nb", "cnam": "nb", "otc": "nb", "lrn": "nb", "status": "nb",
-    "route": "nb",
-    "location": "bw", "assignee": "w", "zip": "w", "name": "o", "contact": "ow",
-    "share": "o", "pool": "p"}
-STATUSES = {"available", "reserved", "assigned", "aging", "administrative",
-            "released", "restored"}
-FREE_TRIES = 5
+AUTHORITY, USER = "authority", "user"  # every other actor is an OCN
 CALLS = {"sip", "pstn", "voice", "h323", "iax"}
-ROUTING = "NAPTR", "URI"  # the losing carrier's: they go with a port
+ROUTING = {"NAPTR", "CERT", "URI"}
+ATTRIBUTES = {"cnam", "otc", "lrn", "route", "lock", "location"}
+LRN_NAPTR = r'100 100 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+%s!" .'
+TTL_MAX, MARK_TTL, DIGITS_MAX, BLOCK_DEFAULT, REST_DEFAULT = 900, 300, 15, 7, 45
 
 
 class Refused(Exception):
-    """A request is not done; says its RCODE."""
+    """Says the RCODE and why."""
 
 
-def is_digits(labels):
-    return 0 < len(labels) <= 15 and \
-        all(len(one) == 1 and one.isdigit() for one in labels)
+def refuse(why, rcode="REFUSED"):
+    raise Refused(rcode, why)
 
 
-def kind(name):
-    """n number, b block, w whois, o OCN information, p pool, - other; and the
-    number, prefix, OCN or digits that it is about."""
-    labels = name.split(".") if name else []
-    if labels[-1:] == ["w"] and len(labels) > 1:
-        inner, what = kind(".".join(labels[:-1]))
-        return ("w", (inner, what)) if inner in "nb" else ("-", None)
-    if len(labels) == 2 and labels[1] == "_ocn" and len(labels[0]) == 4:
-        return "o", labels[0].upper()
-    if len(labels) == 2 and labels[1] == "_pool" and labels[0].isdigit():
-        return "p", labels[0]
-    if is_digits(labels):
-        return "n", "".join(reversed(labels))
-    if labels[:1] == ["*"] and is_digits(labels[1:]):
-        return "b", "".join(reversed(labels[1:]))
-    return "-", None
+def is_block(name):
+    return name.endswith("*")
 
 
-def number_name(digits):
-    return ".".join(reversed(digits))
+def digits_of(name):
+    return name.rstrip("*")
 
 
-def block_name(prefix):
-    return "*." + number_name(prefix)
-
-
-def own_ocn(state, name):
-    for text in state.get(name, {}).get("TXT", ()):
-        if text.lower().startswith("ocn="):
-            return text[4:]
-    return None
-
-
-def holder(state, name):
-    """Own ocn=, else that of the innermost block above that has one."""
-    what, digits = kind(name)
-    found = own_ocn(state, name)
-    if found is not None:
-        return found
-    for length in range(len(digits) - 1, 0, -1):
-        found = own_ocn(state, block_name(digits[:length]))
-        if found is not None:
-            return found
-    assert what in "nb"
-    return None
-
-
-def lrn_naptr(state, name):
-    """The record that lrn= stands for."""
-    for text in state.get(name, {}).get("TXT", ()):
-        if text.startswith("lrn="):
-            return '100 100 "u" "E2U+pstn:tel" ' \
-                rf'"!^(.*)$!tel:\\1;npdi;rn=+{text[4:]}!" .'
-    return None
+def is_behind(name, top):
+    """Whether name stands for longer numbers or blocks that begin with top."""
+    digits, prefix = digits_of(name), digits_of(top)
+    return name != top and digits.startswith(prefix) and not (
+        digits == prefix and is_block(top))
 
 
 def subject(rrtype, text):
-    """What a record is about. A name inherits what its own are not about."""
+    """What a record is about. A name inherits what its own records are not about."""
     if rrtype == "NAPTR":
         use = text.split('"E2U+')[1].split('"')[0].split(":")[0]
         return "calls" if use in CALLS else use
@@ -98,564 +50,532 @@ def subject(rrtype, text):
     return rrtype
 
 
-def digits_of(name):
-    return kind(name)[1]
+def value(records, attribute):
+    """The value of an attribute among records, or None."""
+    for text in records.get("TXT", (0, ()))[1]:
+        if text.startswith(attribute + "="):
+            return text.partition("=")[2]
+    return None
 
 
-class Model:
-    def __init__(self):
-        self.records = {}  # explicit ones
-        self.pins = {}     # ("pin", digits) -> PIN, ("code", digits) ->
-                           # port code, with the OCN that it is for
-        self.wrong = {}    # ("pin" or "code", digits, OCN) -> how many
+def without(records, is_gone):
+    """The records but those for which is_gone(type, text)."""
+    left = {rrtype: (ttl, frozenset(text for text in texts if not is_gone(rrtype, text)))
+            for rrtype, (ttl, texts) in records.items()}
+    return {rrtype: rrset for rrtype, rrset in left.items() if rrset[1]}
 
-    # --- the state
 
-    def all_records(self):
-        found = {name: {rrtype: texts for rrtype, texts in types.items()
-                        if texts} for name, types in self.records.items()}
-        return {name: types for name, types in found.items() if types}
+def with_record(records, ttl, rrtype, text):
+    """The records and one more; an attribute takes the place of its old value,
+    and the RRset gets the new TTL."""
+    old = without(records, lambda kind, other: kind == rrtype == "TXT" and
+                  text.partition("=")[0] == other.partition("=")[0] and
+                  not text.startswith("lock="))
+    texts = old.get(rrtype, (0, frozenset()))[1]
+    return {**old, rrtype: (ttl, texts | {text})}
+
+
+class Registry:
+    STATE = "records", "rests", "pins", "codes", "whois", "pools", "ocns"
+
+    def __init__(self, today):
+        self.records = {}  # name -> what was written there, and its ocn=
+        self.rests = {}    # name -> the day on which its rest is over
+        self.pins = {}     # number -> PIN
+        self.codes = {}    # name -> (OCN, port code)
+        self.whois = {}    # name -> {attribute: text}
+        self.pools = {}    # prefix -> {"pool", "digits", "block", "rest"}
+        self.ocns = {}     # OCN -> its successor, or None
+        self.today = today
+        self.renamings = set()  # slots in which a successor wrote its OCN
+        self.log = {}      # slot -> actor, {name: (before, after)}
+
+    # --- what everybody reads
+    def said(self, name, what):
+        """What the innermost pool name around a name says about it."""
+        digits = digits_of(name)
+        for length in range(len(digits), 0, -1):
+            if what in self.pools.get(digits[:length], {}):
+                return self.pools[digits[:length]][what]
+        return None
+
+    def outwards(self, name):
+        """The blocks and numbers with records that a name begins with."""
+        digits = digits_of(name)
+        return [top for length in range(len(digits) - (not is_block(name)), 0, -1)
+                for top in (digits[:length] + "*", digits[:length])
+                if top in self.records and top != name]
+
+    def is_whole(self, number):
+        """Whether its pool says that a number is long enough."""
+        return len(number) >= (self.said(number, "digits") or [DIGITS_MAX + 1])[0]
+
+    def has_inside(self, name):
+        """Whether it is a block, or a number that can have extensions."""
+        return is_block(name) or self.is_whole(name) and \
+            len(name) < self.said(name, "digits")[1]
 
     def around(self, name):
-        """The block or number that a name is in, and whether that one's
-        records answer there. The longest prefix decides."""
-        what, digits = kind(name)
-        for length in range(len(digits) - (what == "n"), 0, -1):
-            block, number = (form(digits[:length])
-                             for form in (block_name, number_name))
-            if self.records.get(block) and block != name:
-                return block, True
-            if not self.records.get(number):
-                continue
-            least, most = self.said(digits[:length], "digits") or (None, None)
-            if least is not None and length >= least:
-                return number, length < most  # the longer ones are extensions
-            if least is None and not self.is_inside_own(number):
-                return number, False
-        return None, False
+        """The innermost block or whole number that gives a name its holder, or rests."""
+        return next((top for top in self.outwards(name)
+                     if (is_block(top) or self.is_whole(top)) and self.own_ocn(top)), None)
+
+    def source(self, name):
+        """The block or number whose records answer at a name, or None."""
+        for top in self.outwards(name):
+            if is_block(top) or self.is_whole(top):
+                return top if self.has_inside(top) else None
+            if self.said(top, "digits") is None and top not in self.rests and not (
+                    self.holder(top) and self.holder(top) == self.holder(self.source(top))):
+                return None
+        return None
+
+    def own_ocn(self, name):
+        return value(self.records.get(name, {}), "ocn")
+
+    def holder(self, name):
+        """Its own ocn=, else the holder of what it is in. Nobody holds a name
+        that rests."""
+        if name is None or name in self.rests:
+            return None
+        return self.own_ocn(name) or self.holder(self.around(name))
+
+    def last_holder(self, name):
+        return self.own_ocn(name) or self.holder(name)
 
     def is_inside_own(self, name):
-        """Whether a name is in a block of its holder."""
-        top, is_answering = self.around(name)
-        return is_answering and holder(self.records, name) is not None and \
-            holder(self.records, name) == holder(self.records, top)
+        return self.last_holder(name) == self.holder(self.around(name)) is not None
 
-    def inherited(self, name):
-        """What a query for a number or block gets beside its own records."""
-        own = {rrtype: texts for rrtype, texts in
-               self.records.get(name, {}).items() if texts}
-        top, is_answering = self.around(name)
-        if not is_answering or own and \
-                holder(self.records, name) != holder(self.records, top):
-            return {}
-        has = {subject(rrtype, text) for rrtype in own for text in own[rrtype]}
-        found = {}
-        for rrtype, texts in self.answer(top).items():
-            more = {text for text in texts if subject(rrtype, text) not in has
-                    and ("route=own" not in own.get("TXT", ()) or
-                         rrtype != "NAPTR" and text[:4] != "lrn=")}
-            if more:
-                found[rrtype] = more
-        return found
+    def is_frozen(self, name):
+        for one in [name, *self.outwards(name)]:
+            if one == name or is_block(one) or self.is_whole(one):
+                if one != name and self.holder(one) != self.last_holder(name):
+                    return False
+                if self.has_own(one, "lock=all"):
+                    return True
+        return False
+
+    def has_own(self, name, text):
+        return text in self.records.get(name, {}).get("TXT", (0, ()))[1]
+
+    def own(self, name):
+        return self.records.get(name, {})
+
+    def follow_lrn(self, name):
+        """The NAPTR that lrn= stands for comes, changes and goes with it."""
+        lrn = value(self.own(name), "lrn")
+        records = without(self.own(name), lambda _, text: ";rn=" in text and text != LRN_NAPTR % lrn)
+        if lrn:
+            ttl = records.get("NAPTR", records["TXT"])[0]
+            records = with_record(records, ttl, "NAPTR", LRN_NAPTR % lrn)
+        self.records.pop(name, None)
+        if records:
+            self.records[name] = records
 
     def answer(self, name):
-        """All that a query gets."""
-        found = {rrtype: set(texts) for rrtype, texts in
-                 self.records.get(name, {}).items() if texts}
-        if kind(name)[0] in "nb":
-            for rrtype, texts in self.inherited(name).items():
-                found.setdefault(rrtype, set()).update(texts)
-        return found
+        """The records that a query gets: own ones, and inherited ones."""
+        if name in self.rests:
+            return {"TXT": (MARK_TTL, frozenset({f"resting={self.rests[name]}"}))}
+        own = self.own(name)
+        top = self.source(name)
+        if top is None or own and self.holder(name) != self.holder(top):
+            return own
+        has = {subject(rrtype, text) for rrtype in own for text in own[rrtype][1]}
+        is_routed = value(own, "route") != "own"
+        answer = dict(own)
+        for rrtype, (ttl, texts) in self.answer(top).items():
+            more = {text for text in texts if subject(rrtype, text) not in has and
+                    (is_routed or rrtype != "NAPTR" and text[:4] != "lrn=")}
+            if more and rrtype in own:
+                ttl = min(ttl, own[rrtype][0])
+            if more:
+                answer[rrtype] = ttl, own.get(rrtype, (0, frozenset()))[1] | more
+        return answer
 
-    def derived(self):
-        """What the zone has at each name that exists, and at the wildcard
-        below it, beside the explicit records. Stock servers need it there."""
-        nodes = set()
-        for name in self.all_records():
-            labels = name.split(".")
-            nodes |= {".".join(labels[at:]) for at in range(len(labels))}
-        found = {}
-        for node in nodes:
-            if not is_digits(node.split(".")):
-                continue
-            for name in (node, "*." + node):
-                if kind(name)[0] in "nb" and self.inherited(name):
-                    found[name] = self.inherited(name)
-        return found
+    def zone(self):
+        """All names of the public zone: of each that exists, and of the wildcard
+        below it, what a query gets (RFC 4592 has no other way)."""
+        nodes = {digits_of(name)[:length] for name in self.records
+                 for length in range(1, len(digits_of(name)) + 1)}
+        names = {node + star for node in nodes for star in ("", "*")
+                 if len(node + star) <= DIGITS_MAX or node + star in self.records}
+        found = {name: self.answer(name) for name in names}
+        return {name: records for name, records in found.items() if records}
 
-    def snapshot(self):
-        return {name: {rrtype: set(texts) for rrtype, texts in types.items()}
-                for name, types in self.records.items()}, dict(self.pins)
+    # --- messages
+    def update(self, actor, prereqs, changes, slot):
+        """Judge a message: RCODE and reason. All of it is done, or nothing.
 
-    # --- requests: prereqs and changes as tuples
-
-    def judge(self, actor, prereqs, changes):
-        """RCODE; the state moves on when it is NOERROR. actor: an OCN, or
-        None for the authority."""
-        before = self.snapshot()
+        A prerequisite has the arguments of `check`. A change is a word, such
+        as "add", with the arguments of its method, `do_add`."""
+        before = {part: dict(getattr(self, part)) for part in self.STATE}
+        self.slot = slot
         try:
-            self.permit(actor, prereqs)
-            shown = self.check_pins(actor, prereqs)
-            before = self.snapshot()
-            self.check_prereqs(prereqs)
-            self.permit_changes(actor, changes)
-            self.apply(actor, changes, shown, before)
-            if ("dry",) in prereqs:
-                self.records, self.pins = before
-            else:
-                self.forget_tries(before, shown, actor, changes)
+            self.shown, self.known, self.insists, self.force = set(), set(), False, False
+            for prereq in prereqs:
+                self.check(actor, *prereq)
+            # whose it is comes first, in whatever order a client writes
+            for change in sorted(changes, key=lambda one: one[0] != "add" or
+                                 one[4][:4] not in ("ocn=", "stat")):
+                getattr(self, "do_" + change[0])(actor, *change[1:])
+            for change in changes:
+                if change[0] in ("add", "delete", "undo"):
+                    self.follow_lrn(change[1])
+                    self.check_twins(change[1])
+            if ("dryrun", "") in prereqs:
+                refuse("only tried", "NOERROR")
         except Refused as refused:
-            self.records, self.pins = before
-            return str(refused)
-        return NOERROR
+            for part, old in before.items():
+                setattr(self, part, old)
+            return refused.args
+        for kind, name in self.shown:  # undo brings no PIN back that a thief may know
+            if kind == "pin" and self.pins.get(name) != before["pins"].get(name):
+                before["pins"].pop(name)
+        self.log[slot] = actor, {
+            name: (self.state_of(name, before), self.state_of(name))
+            for part in self.STATE[:5] for name in
+            {*before[part], *getattr(self, part)}
+            if self.state_of(name, before) != self.state_of(name)}
+        return "NOERROR", ""
 
-    def permit(self, actor, prereqs):
-        """By name and role: whois data of one's own only."""
-        if actor is None:
+    def state_of(self, name, state=None):
+        """All that undo compares and brings back."""
+        state = state or vars(self)
+        return tuple(state[part].get(name) for part in
+                     ("records", "rests", "pins", "whois"))
+
+    def check(self, actor, kind, name, *what):
+        """One prerequisite."""
+        if kind == "pin" and self.pins.get(name) == what[0] or \
+                kind == "code" and self.codes.get(name) == (actor, what[0]):
+            self.shown.add((kind, name))
+        elif kind in ("pin", "code"):
+            refuse("wrong, or there is none", "NXRRSET")
+        elif kind == "dryrun":
+            pass
+        elif kind == "force":
+            self.insists, self.force = True, actor == AUTHORITY
+        elif kind in ("nxdomain", "yxdomain"):  # is something written there?
+            is_there = name in self.records and name not in self.rests
+            if is_there != (kind == "yxdomain"):
+                refuse("", "YXDOMAIN" if is_there else "NXDOMAIN")
+        elif kind == "has":                     # the others see what callers see
+            if what[0] not in self.answer(name).get("TXT", (0, ()))[1]:
+                refuse("it has not", "NXRRSET")
+            self.known.add((name, what[0]))
+        elif (what[0] in self.answer(name)) != (kind == "yxrrset"):
+            refuse("", "NXRRSET" if kind == "yxrrset" else "YXRRSET")
+
+    # --- who may do what
+    def acts_for(self, actor, ocn):
+        return ocn is not None and actor in (ocn, self.ocns.get(ocn))
+
+    def permit(self, actor, name, text=""):
+        """To change a name: its holder, the authority; little by the user with the PIN."""
+        if actor == AUTHORITY:
             return
-        for prereq in prereqs:
-            if prereq[0] in ("yx", "nx", "yxrrset", "nxrrset", "value") and \
-                    kind(prereq[1])[0] == "w":
-                inner, digits = kind(prereq[1])[1]
-                subject = number_name(digits) if inner == "n" else \
-                    block_name(digits)
-                if holder(self.records, subject) != actor:
-                    raise Refused(REFUSED)
-
-    def check_pins(self, actor, prereqs):
-        """Numbers whose PIN or port code was shown; wrong ones count whatever
-        follows."""
-        shown = set()
-        result = None
-        for prereq in prereqs:
-            if prereq[0] not in ("pin", "code"):
-                continue
-            which, digits, pin = prereq[0], digits_of(prereq[1]), prereq[2]
-            if which == "code":
-                pin = f"{actor}:{pin}"
-            tries = self.wrong.get((which, digits, actor), 0)
-            if actor is not None and (
-                    holder(self.records, prereq[1]) is None or
-                    which == "code" and (which, digits) not in self.pins):
-                result = result or NXRRSET  # nothing to guess: no count
-                continue
-            if actor is not None and tries > FREE_TRIES:
-                # a pause would tell that there is a code
-                result = result or (REFUSED if which == "pin" else NXRRSET)
-            elif self.pins.get((which, digits)) == pin:
-                shown.add((which, digits))
-            else:
-                if actor is not None:
-                    self.wrong[which, digits, actor] = tries + 1
-                result = result or NXRRSET
-        if result:
-            raise Refused(result)
-        return shown
-
-    def check_prereqs(self, prereqs):
-        """RFC 2136 3.2.5: those with a value after the others."""
-        wanted = {}
-        for prereq in sorted(prereqs, key=lambda one:
-                             one[0] in ("value", "has", "dry")):
-            name = prereq[1] if len(prereq) > 1 else ""
-            there = self.records.get(name, {})
-            if prereq[0] not in ("nx", "yx"):
-                there = self.answer(name)  # a client tests what it has read
-            if prereq[0] == "nx" and there:
-                raise Refused(YXDOMAIN)
-            if prereq[0] == "yx" and not there:
-                raise Refused(NXDOMAIN)
-            if prereq[0] == "nxrrset" and prereq[2] in there:
-                raise Refused(YXRRSET)
-            if prereq[0] == "yxrrset" and prereq[2] not in there:
-                raise Refused(NXRRSET)
-            if prereq[0] == "has" and \
-                    prereq[2] not in there.get("TXT", ()):
-                raise Refused(NXRRSET)
-            if prereq[0] == "value":
-                if prereq[3] not in there.get(prereq[2], ()):
-                    raise Refused(NXRRSET)
-                wanted.setdefault((name, prereq[2]), set()).add(prereq[3])
-        for (name, rrtype), values in wanted.items():
-            if self.answer(name).get(rrtype) != values:
-                raise Refused(NXRRSET)
-
-    @staticmethod
-    def permit_changes(actor, changes):
-        if actor is None:
+        if self.is_frozen(name):
+            refuse("the authority has frozen it")
+        if actor == USER and ("pin", name) in self.shown and text[:8] in (
+                "lock=por", "contact="):
             return
-        for change in changes:
-            if change[0] in ("pin", "code"):
-                continue
-            what, about = kind(change[1])
-            if what in "p-" or (what == "o" and about != actor):
-                raise Refused(REFUSED)
+        if not self.acts_for(actor, self.holder(name)):
+            refuse(f"{self.holder(name) or 'nobody'} holds it")
 
-    def apply(self, actor, changes, shown, before):
-        self.set_pins = {}
-        # whose a name is counts first
-        for change in sorted(changes, key=lambda one: not (
-                one[0] == "add" and one[2] == "TXT" and
-                kind(one[1])[0] in "nb" and
-                (one[3][:4] == "ocn=" or one[3] == "status=released"))):
-            if change[0] in ("pin", "code"):  # None: none any more
-                self.set_pins[change[0], digits_of(change[1])] = change[2]
-            elif change[0] == "add":
-                self.add(actor, before[0], *change[1:])
-            elif change[0] == "delete":
-                self.delete(change[1], change[2], change[3])
-        named = {change[1] for change in changes}
-        self.follow(actor, before[0], changes)
-        for which, pin in self.set_pins.items():
-            self.set_pin(actor, which, pin, before[0])
-        if actor is not None:
-            for name in sorted(named):
-                self.check_right(actor, name, shown, before[0])
+    def check_place(self, name):
+        """A name gets something of its own: is it as long as numbers are?"""
+        low, high = self.said(name, "digits") or (1, DIGITS_MAX)
+        length = len(digits_of(name))
+        is_good = length < high if is_block(name) else low <= length <= high
+        if not is_good and name not in self.records and not self.force:
+            refuse(f"numbers there have {low} to {high} digits")
 
-    def add(self, actor, before, name, rrtype, text):
-        what = kind(name)[0]
-        if what in "nbwop":
-            if rrtype == "TXT":
-                attribute, sign, value = text.partition("=")
-                if actor is not None and (not sign or not self.is_good(
-                        attribute, value, name)):
-                    raise Refused(REFUSED)
-                if what in "nb" and text == "status=released":
-                    self.release(actor, name, before)
-                    return
-                texts = self.records.setdefault(name, {}).setdefault(
-                    "TXT", set())
-                if attribute != "contact":
-                    for old in list(texts):
-                        if old.partition("=")[0] == attribute:
-                            texts.discard(old)
-            elif actor is not None and rrtype not in ROUTING + ("LOC",):
-                raise Refused(REFUSED)
-        self.records.setdefault(name, {}).setdefault(rrtype, set()).add(text)
-
-    @staticmethod
-    def is_good(attribute, value, name):
-        what = kind(name)[0]
-        if attribute.startswith("x-") and len(attribute) > 2:
-            return True
-        if what not in PLACES.get(attribute, ""):
-            return False
-        if attribute == "ocn":
-            return len(value) == 4 and value.isalnum() and \
-                value == value.upper()
-        if attribute == "status":
-            return value in STATUSES
-        if attribute == "lrn":
-            return value.isdigit() and 3 <= len(value) <= 15
-        if attribute == "cnam":
-            return 1 <= len(value) <= 64
-        return len(value) >= 1
-
-    def delete(self, name, rrtype, text):
-        """The holder is not deletable."""
-        there = self.records.get(name, {})
-        for one in [rrtype] if rrtype else list(there):
-            for old in list(there.get(one, ())):
-                is_holder = one == "TXT" and old.startswith("ocn=") and \
-                    kind(name)[0] in "nb"
-                if not is_holder and (text is None or old == text):
-                    there[one].discard(old)
-            if one in there and not there[one]:
-                del there[one]
-        if not there:
-            self.records.pop(name, None)
-
-    def belonging(self, name):
-        """The name, and those below it; but longer numbers and blocks are
-        things of their own."""
-        found = [name]
-        for other in self.records:
-            if not other.endswith("." + name):
-                continue
-            next_label = other[:-len(name) - 1].rpartition(".")[2]
-            if kind(name)[0] == "b" or \
-                    kind(next_label + "." + name)[0] not in "nb":
-                found.append(other)
-        return found
-
-    def release(self, actor, name, before):
-        """Nothing rests in this model: its pool has rest=0."""
-        what, digits = kind(name)
-        was = holder(before, name)
-        if actor is None or was == actor:
-            self.check_release(name, actor is None)
-        if what == "b" and was is not None and own_ocn(
-                self.records, name) is not None and \
-                self.holder_around(name) == holder(self.records, name):
-            self.records.pop(name, None)  # the larger block answers there
-            self.records.pop(name + ".w", None)
+    def check_above(self, actor, name):
+        """Where lengths are unknown, a new name does not begin with another's number."""
+        if actor == AUTHORITY or name in self.records:
             return
-        # who does not hold it only undoes what the message itself wrote
-        is_its = actor is None or was == actor
-        for one in self.belonging(name) if is_its else [name]:
-            self.records.pop(one, None)
-        self.records.pop(name + ".w", None)
-        if what == "n":
-            for which in ("pin", digits), ("code", digits):
-                self.pins.pop(which, None)
+        for top in self.outwards(name):
+            if not is_block(top) and self.said(top, "digits") is None and \
+                    self.own_ocn(top) and not self.acts_for(
+                        self.holder(name) if actor == USER else actor, self.holder(top)):
+                refuse(f"{top} is not yours")
 
-    def holder_around(self, block):
-        digits = digits_of(block)
-        for length in range(len(digits) - 1, 0, -1):
-            found = own_ocn(self.records, block_name(digits[:length]))
-            if found is not None:
-                return found
-        return None
+    def check_twins(self, name):
+        """Callers' programs need all NAPTR in one order."""
+        for one in {name, *self.behind(name)}:
+            places = [text.split()[:2] for text in self.answer(one).get("NAPTR", (0, ()))[1]]
+            if any(places.count(place) > 1 for place in places):
+                refuse(f"{one}: two NAPTR of the same order and preference")
 
-    def check_release(self, name, insists):
-        """Somebody has it, and nobody lives by it. The second also binds an
-        authority that insists, as it always does here."""
-        what, digits = kind(name)
-        held_by = holder(self.records, name)
-        if held_by is None:
-            if name not in self.records and not insists:
-                raise Refused(REFUSED)
-            return
-        # in the pool numbers have 4 or 5 digits, so the short ones have
-        # extensions
-        if what == "n" and not (digits[:2] == "12" and len(digits) == 4) or \
-                what == "b" and self.holder_around(name) == held_by:
-            return
-        own = self.records.get(name, {})
-        if what == "b" and "NAPTR" in own and not insists:
-            raise Refused(REFUSED)
-        gives_more = set(own) - {"TXT"} or len(own.get("TXT", ())) > 1
-        foreign = [digits_of(other) for other in self.records
-                   if kind(other)[0] == "b" and
-                   own_ocn(self.records, other) not in (None, held_by)]
-        for other in self.records:
-            which, inside = kind(other)
-            if which not in "nb" or other == name or \
-                    not inside.startswith(digits) or \
-                    (which == "n" and inside == digits) or \
-                    any(inside.startswith(prefix) and inside != prefix and
-                        prefix.startswith(digits) for prefix in foreign):
-                continue
-            ocn = own_ocn(self.records, other)
-            if ocn == held_by and gives_more or ocn is None and which == "n":
-                raise Refused(REFUSED)
-        if what == "n":
-            return
-        # whois data and PINs of numbers that only this block gives a holder
-        for other in list(self.records):
-            if kind(other)[0] == "w":
-                inner, inside = kind(other)[1]
-                subject = number_name(inside) if inner == "n" else \
-                    block_name(inside)
-                if self.is_left(subject, inside, digits):
-                    raise Refused(REFUSED)
-        for which in list(self.pins):
-            if self.is_left(number_name(which[1]), which[1], digits):
-                raise Refused(REFUSED)
+    def behind(self, top):
+        """Names with anything of their own, private or not, behind another."""
+        return {name for part in self.STATE[:5] for name in getattr(self, part)
+                if is_behind(name, top)}
 
-    def is_left(self, subject, inside, prefix):
-        """Inside the released block, and nothing smaller holds it."""
-        if not inside.startswith(prefix) or inside == prefix:
-            return False
-        if own_ocn(self.records, subject) is not None:
-            return False
-        return all(own_ocn(self.records, block_name(inside[:length])) is None
-                   for length in range(len(prefix) + 1, len(inside)))
+    # --- changes
+    def do_add(self, actor, name, ttl, rrtype, text):
+        attribute, _, new = text.partition("=")
+        if rrtype == "TXT" and attribute == "status":
+            if new not in ("released", "restored"):
+                refuse("no such status")
+            return (self.release if new == "released" else self.restore)(actor, name)
+        if ttl > TTL_MAX and not self.force:
+            refuse(f"callers would follow it for {ttl} s after a port")
+        if rrtype == "TXT" and attribute == "ocn":
+            return self.give(actor, name, ttl, new)
+        if rrtype == "TXT" and attribute not in ATTRIBUTES and text[:2] != "x-" or \
+                attribute == "lock" and new != "port" and (new, actor) != ("all", AUTHORITY) or \
+                attribute == "route" and new != "own" or \
+                is_block(name) and text == "lock=port" or \
+                not is_block(name) and attribute == "location":
+            refuse("no such attribute or value there")
+        self.permit(actor, name, text)
+        if text == "lock=port" and actor != AUTHORITY and ("pin", name) not in self.shown:
+            refuse("its user locks it: show the PIN")  # a carrier must not keep its customers by it
+        if name in self.rests:
+            refuse("it rests")
+        self.check_place(name)
+        self.check_above(actor, name)
+        records = with_record(self.records.get(name, {}), ttl, rrtype, text)
+        holder = self.holder(name)
+        if holder and value(records, "ocn") is None and \
+                (actor != AUTHORITY or not is_block(name)):
+            # in use from now on: two clerks cannot give it out twice
+            ttl = records.get("TXT", (ttl,))[0]
+            records = with_record(records, ttl, "TXT", "ocn=" + holder)
+        self.records[name] = records
 
-    def follow(self, actor, before, changes):
-        """A port; a number inside an own block, or a smaller block there."""
-        added = {(change[1], change[2], change[3]) for change in changes
-                 if change[0] == "add"}
-        for name in {change[1] for change in changes
-                     if change[0] in ("add", "delete")}:
-            if kind(name)[0] not in "nb" or not before.get(name):
-                continue
-            old, new = holder(before, name), own_ocn(self.records, name)
-            if not old or not new or old == new:
-                continue
-            for one in self.belonging(name):
-                there = self.records[one]
-                there["TXT"] = {text for text in there.get("TXT", ())
-                                if text[:4] not in ("lrn=", "otc=") or
-                                (one, "TXT", text) in added}
-                if not there["TXT"]:
-                    del there["TXT"]
-                for rrtype in ROUTING:
-                    kept = {text for text in there.pop(rrtype, ())
-                            if (one, rrtype, text) in added}
-                    if kept:
-                        there[rrtype] = kept
-                if not there:
-                    del self.records[one]
-        for name in {change[1] for change in changes
-                     if change[0] in ("add", "delete")}:
-            self.follow_lrn(name, before)
-        for name in {change[1] for change in changes if change[0] == "add"}:
-            if kind(name)[0] in ("n" if actor is None else "nb") and \
-                    name in self.records and \
-                    own_ocn(self.records, name) is None and \
-                    any(text in self.records[name].get(rrtype, ())
-                        for (where, rrtype, text) in added if where == name):
-                above = holder(self.records, name)
-                if above is not None:
-                    self.records[name].setdefault("TXT", set()).add(
-                        "ocn=" + above)
-        for which in list(self.pins):
-            name = number_name(which[1])
-            if holder(before, name) != holder(self.records, name):
-                del self.pins[which]
+    def do_delete(self, actor, name, rrtype, text):
+        """Own records go, and the block's are back. Never ocn=; a lock only by
+        its own text."""
+        self.permit(actor, name)
+        if name in self.rests:
+            refuse("it rests")
+        self.records[name] = without(
+            self.records.get(name, {}), lambda kind, other:
+            rrtype in (None, kind) and text in (None, other) and other[:4] != "ocn=" and
+            (text or other[:5] != "lock="))
+        if not self.records[name]:
+            del self.records[name]
 
-    def follow_lrn(self, name, before):
-        """Its NAPTR comes and goes with it."""
-        if kind(name)[0] not in "nb":
-            return
-        old, new = lrn_naptr(before, name), lrn_naptr(self.records, name)
-        there = self.records.get(name, {})
-        if old != new:
-            there.get("NAPTR", set()).discard(old)
-            if not there.get("NAPTR", True):
-                del there["NAPTR"]
-        if new is not None:
-            there.setdefault("NAPTR", set()).add(new)
-        if not there:
-            self.records.pop(name, None)
+    def give(self, actor, name, ttl, new):
+        """ocn=: allocation, port, or nothing new."""
+        old = self.holder(name)
+        secrets = {kind for kind, shown in self.shown if shown == name}
+        if name in self.rests and (secrets or self.force):
+            old = value(self.records[name], "ocn")
+        elif name in self.rests or not old and self.around(name) in self.rests and not self.force:
+            refuse("it rests")
+        if actor == AUTHORITY:
+            if new not in (old, *self.ocns) and not self.force:
+                refuse("no such OCN")
+            if old not in (None, new) and not self.force and \
+                    (name, "ocn=" + old) not in self.known:
+                refuse(f"{old} holds it: say so with _has, or insist")
+        elif not self.acts_for(actor, new):
+            refuse("another's OCN")
+        elif old is None:
+            self.check_allocation(actor, name)
+        elif self.acts_for(actor, old) and (old == new or not secrets):
+            for one in [name, *self.inside(name)] if old != new else [name]:
+                if self.is_frozen(one):
+                    refuse("the authority has frozen it")
+            if old != new and self.is_inside_own(name):
+                refuse("it is in a block: change that")
+        else:
+            self.check_port(name, secrets)
+        self.check_place(name)
+        self.check_above(actor, name)
+        is_port = secrets or not self.acts_for(actor, old)
+        self.rests.pop(name, None)
+        if old not in (None, new):
+            self.move(name, old, new, is_port)
+            if not is_port:
+                self.renamings.add(self.slot)
+        self.records[name] = with_record(self.records.get(name, {}), ttl, "TXT",
+                                         "ocn=" + new)
 
-    def set_pin(self, actor, which, pin, before):
-        held_by = holder(self.records, number_name(which[1]))
-        if held_by is None and pin is None:
-            held_by = holder(before, number_name(which[1]))
-        if held_by is None and pin is not None:
-            raise Refused(REFUSED)
-        if actor is not None and held_by != actor:
-            raise Refused(REFUSED)
-        if actor is not None and pin is not None:
-            self.check_length(number_name(which[1]), before)
-        self.pins.pop(which, None)
-        if pin is not None:
-            self.pins[which] = pin
-
-    def forget_tries(self, before, shown, actor, changes):
-        """Those of a code go with it. Those of a PIN with a new one, a right
-        one, a release; and with the holder, but where only a block changed
-        hands or went, not without a PIN."""
-        added = {change[1] for change in changes if change[0] == "add"}
-        released = {change[1] for change in changes
-                    if change[0] == "add" and change[3] == "status=released"}
-        for which, digits, ocn in list(self.wrong):
-            if which == "code":
-                if (which, digits) in self.set_pins or \
-                        (which, digits) not in self.pins or \
-                        (which, digits) in shown and ocn == actor:
-                    del self.wrong[which, digits, ocn]
-                continue
-            name = number_name(digits)
-            was = holder(before[0], name)
-            has_moved = was is not None and was != holder(self.records, name)
-            had_pin = any((kind_of, digits) in before[1]
-                          for kind_of in ("pin", "code"))
-            is_left = any(kind(block)[0] == "b" and self.is_left(
-                name, digits, digits_of(block)) for block in released)
-            if self.set_pins.get(("pin", digits)) is not None or \
-                    name in released or \
-                    has_moved and (had_pin or name in added) or \
-                    is_left and had_pin or \
-                    (which, digits) in shown and ocn == actor:
-                del self.wrong[which, digits, ocn]
-
-    # --- what a carrier may do
-
-    def check_right(self, actor, name, shown, before):
-        what, about = kind(name)
-        if what == "w":
-            inner, digits = about
-            subject = number_name(digits) if inner == "n" else \
-                block_name(digits)
-            now = holder(self.records, subject)
-            if now != actor and (name in self.records or
-                                 holder(before, subject) != actor):
-                raise Refused(REFUSED)
-            if now == actor and name in self.records:
-                self.check_length(subject, before)
-            return
-        if what not in "nb":
-            return
+    def check_allocation(self, actor, name):
+        digits = digits_of(name)
+        if not any(self.pools.get(digits[:length], {}).get("pool") == "open"
+                   for length in range(1, len(digits) + 1)):
+            refuse("in no open pool")
         if name in self.records:
-            self.check_length(name, before)
-        was = holder(before, name)
-        own = own_ocn(self.records, name)
-        if was == actor:
-            if own not in (None, actor):
-                raise Refused(REFUSED)
-            if name in self.records and holder(self.records, name) != actor:
-                raise Refused(REFUSED)
-            if name in self.records and name not in before:
-                self.check_above(actor, about)
-        elif was is None:
-            if own != actor or name in before or not self.in_pool(about):
-                raise Refused(REFUSED)
-            least = (self.said(about, "block") or (7, 7))[0]
-            if what == "n":
-                least = min(least, 7) if self.said(about, "digits") is None \
-                    else 0
-            if len(about) < least:
-                raise Refused(REFUSED)
-            self.check_overlap(actor, about)
-        elif own != actor or what != "n" or \
-                about not in {digits for _, digits in shown}:
-            raise Refused(REFUSED)
-        elif name not in before:
-            self.check_above(actor, about)
+            refuse("the authority keeps records there")
+        if (is_block(name) or self.said(name, "digits") is None) and \
+                len(digits) < (self.said(name, "block") or BLOCK_DEFAULT):
+            refuse("larger than carriers may take there")
+        self.check_overlap(actor, name)
 
-    def said(self, digits, attribute):
-        """What the innermost pool says: (least, most) digits, or None."""
-        for length in range(len(digits), 0, -1):
-            for text in self.records.get(
-                    f"{digits[:length]}._pool", {}).get("TXT", ()):
-                name, _, value = text.partition("=")
-                if name == attribute:
-                    least, _, most = value.partition("-")
-                    return int(least), int(most or least)
-        return None
+    def check_overlap(self, actor, name):
+        self.check_above(actor, name)
+        for other in self.behind(name):
+            if other in self.records and not self.acts_for(
+                    actor, value(self.records[other], "ocn")) and \
+                    (value(self.records[other], "ocn") or not is_block(other)):
+                refuse(f"{other} is not yours")
 
-    def check_length(self, name, before):
-        """A name without records gets something: is it as long as others?"""
-        what, digits = kind(name)
-        least, most = self.said(digits, "digits") or (1, 15)
-        is_good = len(digits) < most if what == "b" else \
-            least <= len(digits) <= most
-        if name not in before and not is_good:
-            raise Refused(REFUSED)
+    def check_port(self, name, secrets):
+        live = {name, *self.inside(name)} - {*self.rests}
+        if not secrets:
+            refuse(f"{self.holder(name)} holds it")
+        if any(self.is_frozen(one) for one in {name, *live}):
+            refuse("the authority has frozen it")
+        if "code" not in secrets and any(self.has_own(one, "lock=port") for one in live):
+            refuse("locked: only a port code moves it")
 
-    def in_pool(self, digits):
-        return any("pool=open" in self.records.get(
-            f"{digits[:length]}._pool", {}).get("TXT", ())
-            for length in range(1, len(digits) + 1))
+    def inside(self, top):
+        """The names that go along with a name: they are in it and have its
+        holder, with no name of another in between."""
+        return {name for name in self.behind(top) if self.has_inside(top) and all(
+            self.own_ocn(one) in (None, self.last_holder(top))
+            for one in [name, *filter(self.has_inside, self.outwards(name))]
+            if is_behind(one, top))}
 
-    def check_above(self, actor, prefix):
-        """A number of somebody else that it begins with."""
-        for length in range(1, len(prefix) + 1):
-            if own_ocn(self.records, number_name(prefix[:length])) not in (
-                    None, actor):
-                raise Refused(REFUSED)
+    def move(self, top, old, new, is_port):
+        for name in {top, *self.inside(top)}:
+            records = self.records.get(name, {})
+            if is_port:
+                records = without(records, lambda rrtype, text: rrtype in ROUTING or
+                                  text.partition("=")[0] in ("lrn", "otc", "route"))
+                self.pins.pop(name, None)
+                self.codes.pop(name, None)
+            if value(records, "ocn") == old:
+                records = with_record(records, records["TXT"][0], "TXT", "ocn=" + new)
+            self.records.pop(name, None)
+            if records:
+                self.records[name] = records
 
-    def check_overlap(self, actor, prefix):
-        """Anything below held by somebody else, or a number that the
-        authority keeps; and above. Blocks above: the innermost one decides,
-        and is checked."""
-        self.check_above(actor, prefix)
-        for name in self.records:
-            what, digits = kind(name)
-            if what not in "nb" or not digits.startswith(prefix) or (
-                    digits == prefix and what == "n"):
+    def release(self, actor, name):
+        """The user has gone, or the block is given back."""
+        self.permit(actor, name)
+        self.check_place(name)
+        holder = self.holder(name)
+        if holder is None:  # the authority removes its own records so
+            if {name, self.around(name)} & {*self.rests} or \
+                    name not in self.records and not self.force:
+                refuse("nobody holds it")
+            for other in self.behind(name):
+                if is_block(name) and not self.last_holder(other):
+                    self.whois.pop(other, None)
+            return self.forget(name)
+        if is_block(name) and self.is_inside_own(name):
+            return self.forget(name)  # the larger block answers there again
+        if is_block(name) and "NAPTR" in self.answer(name) and not self.insists:
+            refuse("it routes calls: insist")
+        self.check_unused(name)
+        days = self.said(name, "rest")
+        days = REST_DEFAULT if days is None else days
+        if days == 0:
+            self.forget(name)
+        else:
+            self.check_above(actor, name)
+            records = self.records.get(name, {})
+            self.records[name] = records if value(records, "ocn") else with_record(
+                records, MARK_TTL, "TXT", "ocn=" + holder)
+            self.rests[name] = self.today + datetime.timedelta(days)
+
+    def check_unused(self, top):
+        """No other name gets records or its holder from this one."""
+        for name in self.inside(top) - {*self.rests}:
+            if is_behind(self.around(name) or top, top):
                 continue
-            own = own_ocn(self.records, name)
-            if own not in (None, actor):
-                raise Refused(REFUSED)
-            if what == "n" and own is None and \
-                    not self.is_inside(digits, prefix):
-                raise Refused(REFUSED)
+            if self.answer(name) != self.own(name) if self.own_ocn(name) else \
+                    not is_block(name) or name in {*self.whois, *self.codes}:
+                refuse(f"{name} lives by it")
 
-    def is_inside(self, digits, prefix):
-        """Whether a block smaller than that of the prefix holds the number."""
-        return any(own_ocn(self.records, block_name(digits[:length]))
-                   for length in range(len(prefix) + 1, len(digits)))
+    def forget(self, name):
+        for part in self.STATE[:5]:
+            getattr(self, part).pop(name, None)
+
+    def restore(self, actor, name):
+        """As it was: records, PIN and whois data never went."""
+        if name not in self.rests:
+            refuse("it does not rest")
+        if actor != AUTHORITY and not self.acts_for(
+                actor, value(self.records[name], "ocn")):
+            refuse("another had it")
+        del self.rests[name]
+        self.permit(actor, name)
+
+    def do_pin(self, actor, name, pin):
+        self.do_secret(actor, name, self.pins, pin)
+
+    def do_code(self, actor, name, code):
+        if actor == USER and "lock=port" in \
+                self.records.get(name, {}).get("TXT", (0, ()))[1]:
+            refuse("locked: its carrier gives out codes")
+        self.do_secret(actor, name, self.codes, code and tuple(code.split(":")))
+
+    def do_secret(self, actor, name, secrets, secret):
+        """By the holder, or the user who knows the PIN; also while it rests."""
+        holder = self.last_holder(name)
+        if holder is None and secret or actor == USER and ("pin", name) not in self.shown or \
+                actor not in (USER, AUTHORITY) and not self.acts_for(actor, holder):
+            refuse("for its holder, or with the PIN")
+        if name not in self.rests:
+            self.permit(AUTHORITY if actor == AUTHORITY else holder, name)
+        secrets.pop(name, None)
+        if secret:
+            self.check_place(name)
+            secrets[name] = secret
+
+    def do_pool(self, actor, prefix, what, said):
+        if actor != AUTHORITY:
+            refuse("pools are the authority's")
+        self.pools[prefix] = {**self.pools.get(prefix, {}), what: said}
+
+    def do_successor(self, actor, ocn, successor):
+        if actor != AUTHORITY:
+            refuse("the authority names successors")
+        self.ocns[ocn] = successor
+
+    def do_whois(self, actor, name, text):
+        self.permit(actor, name, text)
+        self.check_place(name)
+        self.whois[name] = {**self.whois.get(name, {}), text.partition("=")[0]: text}
+
+    def do_undo(self, actor, top, slot):
+        """A name, and what is behind it, as before the request of that slot."""
+        by, changed = self.log.get(slot, (None, {}))
+        names = [name for name in changed if name == top or is_behind(name, top)]
+        if not names or actor != AUTHORITY and not self.acts_for(actor, by):
+            refuse("not done there, or by another")
+        holders = {name: self.holder(name) for name in {top, *self.behind(top)}}
+        for name in names:
+            if self.state_of(name) != changed[name][1] and not self.force:
+                refuse(f"{name} has changed since")
+            if actor != AUTHORITY:
+                self.permit_undo(actor, name, changed[name][0][0])
+        allocated = {name for name in names if not changed[name][0][0] and
+                     self.holder(name) and not self.holder(self.around(name))}
+        for name in {*names} - allocated:
+            self.revert(name, changed[name][0])
+        for name, holder in holders.items():  # its secrets go with a holder
+            if holder not in (None, self.last_holder(name)) and slot not in self.renamings:
+                self.codes.pop(name, None)
+                if name not in names:
+                    self.pins.pop(name, None)
+        for name in allocated:
+            self.release(actor, name)
+            if self.force:
+                self.forget(name)
+
+    def permit_undo(self, actor, name, old_records):
+        if self.last_holder(name):
+            if not self.acts_for(actor, self.last_holder(name)):
+                refuse("another holds it now")
+            if name not in self.rests:
+                self.permit(actor, name)
+        elif not old_records or self.around(name) in self.rests:
+            refuse("nobody holds it now")
+        else:
+            self.check_overlap(actor, name)
+
+    def revert(self, name, state):
+        if self.pins.get(name) != state[2]:
+            self.codes.pop(name, None)
+        for part, old in zip((self.records, self.rests, self.pins, self.whois), state):
+            part.pop(name, None)
+            if old is not None:
+                part[name] = old

@@ -35,6 +35,31 @@ class Edition(unittest.TestCase):
         self.assertEqual(registrar.status()["slot_applied"], slot)
 
     @bed.slow
+    def test_many_numbers(self):
+        """They move in several slots, also across a restart, and end as in a
+        registry that was new from the start."""
+        count = 300000 if bed.Options.is_long else 20000
+        rows = "number,ocn,naptr_sip,cnam\n1201*,1510,sip:\\1@gw.example,\n" \
+            "12010*,1510,,WEST\n" + \
+            "".join(f"1201{i:07d},1510,,N{i}\n" for i in range(count))
+        old, new = bed.Registrar(), bed.Registrar()
+        for one, words in (old, ["--first-edition"]), (new, []):
+            one.init("--ns", f"ns1={bed.LOOPBACK}", *words)
+            one.start()
+            self.addCleanup(one.stop)
+            one.ctl("pool", "open", "1201", "--digits", "11")
+            one.ctl("import", "-", "--format", "csv", input=rows, timeout=300)
+        self.assertEqual(edition(old)["routes"], count)
+        old.ctl("edition", "--begin")
+        old.stop()
+        old.start()
+        while place := edition(old).get("sweep"):
+            bed.until("a step", lambda: edition(old).get("sweep") != place)
+        zones = [{line for line in one.ctl("export").stdout.splitlines()
+                  if line[:1] in "*0123456789"} for one in (old, new)]
+        self.assertEqual(sorted(zones[0] ^ zones[1])[:5], [])
+
+    @bed.slow
     def test_old_group_moves(self):
         """Refused while a registrar's version is not known. Then the numbers
         that exist get what they lack, at all registrars."""

@@ -3,7 +3,6 @@ clients: each row of the table, PINs, receipts, races."""
 
 import collections
 import concurrent.futures
-import os
 import socket
 import unittest
 
@@ -40,15 +39,7 @@ class Carriers(unittest.TestCase):
 
     @classmethod
     def hurry_hasher(cls):
-        """PINs are checked when nobody else wants the processor. Beside other
-        tests somebody always does."""
-        pid = cls.registrar.child.pid
-        with open(f"/proc/{pid}/task/{pid}/children") as children:
-            hashers = [int(child) for child in children.read().split()]
-        for hasher in hashers:
-            bed.until("the hasher runs", lambda pid=hasher:
-                      os.sched_getscheduler(pid) == os.SCHED_IDLE)
-            os.sched_setscheduler(hasher, os.SCHED_OTHER, os.sched_param(0))
+        cls.registrar.hurry_hasher()
 
     @classmethod
     def add_key(cls, name, ocn):

@@ -95,6 +95,7 @@ UNIT_TESTS += \
 	tests/unit/judge/test_lock_rule \
 	tests/unit/judge/test_number \
 	tests/unit/judge/test_pin_rule \
+	tests/unit/judge/test_port \
 	tests/unit/judge/test_registrar_rule \
 	tests/unit/judge/test_release \
 	tests/unit/judge/test_rest \
@@ -134,6 +135,7 @@ tests_unit_judge_test_user_rule_SOURCES = tests/unit/judge/test_user_rule.c \
 tests_unit_judge_test_rest_SOURCES = tests/unit/judge/test_rest.c $(SCENE)
 tests_unit_judge_test_authority_rule_SOURCES = \
 	tests/unit/judge/test_authority_rule.c $(SCENE)
+tests_unit_judge_test_port_SOURCES = tests/unit/judge/test_port.c $(SCENE)
 tests_unit_judge_test_undo_SOURCES = tests/unit/judge/test_undo.c $(SCENE)
 
 # image

@@ -78,6 +78,7 @@ wait_for(unsigned n)
 /* A message of a carrier with one PIN, and the worker that checks it. */
 struct story {
 	struct pin_verdict verdict;
+	struct update_pin pin;
 	struct update_pins pins;
 	struct submission submission;
 	struct pin_job job;
@@ -94,9 +95,9 @@ setup(void **state)
 
 	story = (struct story){
 		.verdict = { .number = number },
-		.pins = { .pins = { { .verdict = &story.verdict,
-			      .pin = { (const uint8_t *)"493821", 6 } } },
-		    .n = 1 },
+		.pin = { .verdict = &story.verdict,
+		    .pin = { (const uint8_t *)"493821", 6 } },
+		.pins = { .pins = &story.pin, .n = 1 },
 		.submission = { .done = done,
 		    .request.actor = { .role = ROLE_CARRIER, .ocn = "1510" } },
 		.job = { .submission = &story.submission,

@@ -140,6 +140,21 @@ random_line(struct scene *scenes[2])
 	}
 }
 
+/* Whether b has the own records of a. Ports differ between the editions. */
+static bool
+has_same_own(const struct scene *a, const struct scene *b)
+{
+	for (size_t i = 0; i < a->fake.n; i++) {
+		const struct fake_name *name = &a->fake.names[i];
+		struct node other = fake_view_get(&b->fake, name->owner);
+		if (owner_scope(name->owner) == SCOPE_PUBLIC &&
+		    !blob_equal(node_explicit(&other),
+			node_explicit(&name->node)))
+			return false;
+	}
+	return true;
+}
+
 static void
 compare(const struct scene *a, const struct scene *b)
 {
@@ -182,7 +197,7 @@ begin__random_zone__as_if_new(void **state)
 			is_same = scene_send(scenes[0]) ==
 			    scene_send(scenes[1]);
 		}
-		if (is_same) {
+		if (is_same && has_same_own(scenes[0], scenes[1])) {
 			assert_int_equal(begin_newest(scenes[0]), NOERROR);
 			compare(scenes[0], scenes[1]);
 			compare(scenes[1], scenes[0]);

@@ -54,7 +54,8 @@ pin__authority_at_free_number__refused(void **state)
 	scene_done(scene);
 }
 
-/* M7. "port": the PIN shown, ocn= the gaining carrier's. What goes, what stays. */
+/* M7. "port": the PIN shown, ocn= the gaining carrier's. What goes, what
+ * stays. */
 static void
 port__pin_shown__number_moves(void **state)
 {
@@ -636,8 +637,8 @@ code__given_out__holder_only(void **state)
 	scene_expect(scene, REFUSED, CAUSE_PIN_INVALID);
 	scene_add_txt(scene, "_code.3.2.1", "5678:0123456789ABCDEF");
 	scene_expect(scene, REFUSED, CAUSE_PIN_INVALID);
-	scene_set_code(scene, "*.5.2.1", WRONG, HOUR);
-	scene_expect(scene, REFUSED, CAUSE_RESERVED_NAME);
+	scene_set_code(scene, "*.6.2.1", WRONG, HOUR);
+	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
 	scene_set_code(scene, "3.2.1", RIGHT, CODE_TTL_MAX);
 	scene_done(scene);
 	/* the one that the losing carrier gave out is void, a new one stays */

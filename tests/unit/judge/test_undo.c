@@ -9,8 +9,13 @@ static int
 setup(void **state)
 {
 	int failed = scene_setup_carriers(state);
+	struct scene *scene = *state;
 
-	((struct scene *)*state)->is_modest = true;
+	scene_as_authority(scene);
+	scene_add_txt(scene, "12._pool", "rest=45");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene->is_modest = true;
 	return failed;
 }
 
@@ -190,6 +195,87 @@ undo__whole_slot__own_changes_that_stand(void **state)
 	assert_false(scene_has_txt(scene, "8.5.2.1", "cnam=C"));
 }
 
+/* The number goes back to its block, after an edit and after a port. It does
+ * not rest. */
+static void
+undo__number_in_block__stays_reachable(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "7.5.2.1", "cnam=BOB");
+	undo(scene, "_undo.7.5.2.1", scene->n_slots);
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "7.5.2.1"));
+	scene_set_pin(scene, "7.5.2.1", 3);
+	scene_done(scene);
+	scene_as(scene, "5678");
+	scene_pin(scene, "7.5.2.1", true);
+	set(scene, "7.5.2.1", "ocn=5678");
+	scene_as_authority(scene);
+	undo(scene, "_undo.7.5.2.1", scene->n_slots);
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "7.5.2.1"));
+}
+
+/* The number rests again, with its records. */
+static void
+undo__restore__can_be_restored_again(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "3.2.1", "status=released");
+	set(scene, "3.2.1", "status=restored");
+	undo(scene, "_undo.3.2.1", scene->n_slots);
+	scene_done(scene);
+	set(scene, "3.2.1", "status=restored");
+	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
+}
+
+/* A later change that was undone is no obstacle. */
+static void
+undo__two_slots__both_taken_back(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "3.2.1", "cnam=A");
+	set(scene, "3.2.1", "cnam=B");
+	size_t slot = scene->n_slots;
+	undo(scene, "_undo", slot);
+	scene_done(scene);
+	undo(scene, "_undo", slot - 1);
+	scene_done(scene);
+	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
+}
+
+/* An undo is no way around lock=all. */
+static void
+undo__in_frozen_block__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "7.5.2.1", "cnam=A");
+	set(scene, "7.5.2.1", "cnam=B");
+	size_t slot = scene->n_slots;
+	scene_as_authority(scene);
+	set(scene, "*.5.2.1", "lock=all");
+	scene_as(scene, "1510");
+	undo(scene, "_undo.7.5.2.1", slot);
+	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+}
+
+/* A change of the block is not the number's last change. */
+static void
+undo__last__passes_over_inherited_changes(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "7.5.2.1", "cnam=A");
+	set(scene, "7.5.2.1", "cnam=B");
+	set(scene, "*.5.2.1", "x-site=1");
+	set(scene, "_undo.7.5.2.1", "last");
+	assert_true(scene_has_txt(scene, "7.5.2.1", "cnam=A"));
+}
+
 int
 main(void)
 {
@@ -203,6 +289,11 @@ main(void)
 		TEST(undo__port_by_the_authority__pin_is_back),
 		TEST(undo__block__numbers_inside_too),
 		TEST(undo__whole_slot__own_changes_that_stand),
+		TEST(undo__number_in_block__stays_reachable),
+		TEST(undo__restore__can_be_restored_again),
+		TEST(undo__two_slots__both_taken_back),
+		TEST(undo__in_frozen_block__refused),
+		TEST(undo__last__passes_over_inherited_changes),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -191,14 +191,15 @@ whois_find__changes_hands__one_moment(void **state)
 	n_moves = 0;
 }
 
-/* Blocks without ocn= and derived records are no holders. */
+/* A block without ocn= is no holder. A derived one tells who holds
+ * extensions. */
 static void
-whois_find__holder__innermost_explicit_block(void **state)
+whois_find__holder__innermost_block(void **state)
 {
 	(void)state;
 	assert_string_equal(find("w 1 9 7 7 7").holder, "2000");
 	assert_string_equal(find("w 1 9 7 *").holder, "2000");
-	assert_string_equal(find("w 1 9 8 1").holder, "2000");
+	assert_string_equal(find("w 1 9 8 1").holder, "9999");
 	assert_string_equal(find("w 1 9 *").holder, "2000");
 	assert_string_equal(find("w 1 5").holder, "");
 	assert_string_equal(find("w 1 5 5 5").holder, "");
@@ -262,7 +263,7 @@ main(void)
 		cmocka_unit_test(whois_find__anothers_number_in_block__nothing),
 		cmocka_unit_test(whois_find__resting__last_holder),
 		cmocka_unit_test(whois_find__changes_hands__one_moment),
-		cmocka_unit_test(whois_find__holder__innermost_explicit_block),
+		cmocka_unit_test(whois_find__holder__innermost_block),
 		cmocka_unit_test(whois_may_read__roles__holder_and_authority),
 	};
 

@@ -1,0 +1,57 @@
+/* Makes the requests of sweeper.h. The engine thread calls this. */
+#include "engine/sweeper.h"
+
+#include "dns/rdata.h"
+#include "engine/submission.h"
+#include "registry/sweep.h"
+#include "sys/clock.h"
+
+#include <stdio.h>
+
+enum { RETRY_MS = 60 * 1000 }; /* after a refusal, which the log shows */
+
+static void
+on_done(struct submission *submission)
+{
+	struct sweeper *sweeper = submission->arg;
+	bool is_refused = submission->status == OK &&
+	    submission->outcome.rcode != 0;
+
+	sweeper->next_ms = is_refused ? clock_mono_ms() + RETRY_MS : 0;
+	submission_destroy(submission);
+}
+
+enum status
+sweeper_next(struct sweeper *sweeper, const struct replica *replica,
+    const struct identity *self, struct submission **out)
+{
+	struct arena arena;
+	struct node node;
+
+	*out = NULL;
+	if (clock_mono_ms() < sweeper->next_ms)
+		return OK;
+	arena_init(&arena);
+	enum status status = store_get(replica->store, sweep_owner, &arena,
+	    &node);
+	arena_fini(&arena);
+	if (status != OK || node.rrsets.len == 0)
+		return status;
+	struct submission *submission = submission_create();
+	struct request_rr *change = arena_alloc(&submission->arena,
+	    sizeof *change);
+	*change = (struct request_rr){
+		.owner = sweep_owner, .type = TYPE_ANY, .rclass = CLASS_ANY
+	};
+	submission->request.door = DOOR_CONTROL;
+	submission->request.actor.role = ROLE_REGISTRAR;
+	snprintf(submission->request.actor.registrar,
+	    sizeof submission->request.actor.registrar, "%s", self->registrar);
+	submission->request.changes = change;
+	submission->request.n_changes = 1;
+	submission->done = on_done;
+	submission->arg = sweeper;
+	sweeper->next_ms = UINT64_MAX; /* until it is done */
+	*out = submission;
+	return OK;
+}

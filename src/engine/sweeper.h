@@ -1,0 +1,28 @@
+/*
+ * The leader asks for the steps of a sweep (registry/sweep.h), one at a time.
+ * The engine thread calls this.
+ */
+#ifndef ENGINE_SWEEPER_H
+#define ENGINE_SWEEPER_H
+
+#include "engine/access.h"
+#include "state/identity.h"
+#include "state/replica.h"
+
+#include <stdint.h>
+
+struct sweeper {
+	uint64_t next_ms; /* look again then; monotonic */
+};
+
+/*
+ * The next request to submit. Call it about once a second while this registrar
+ * leads.
+ * @param out NULL: nothing is to be done now.
+ * @return OK; as store_get: the store cannot be read.
+ */
+MUST_CHECK enum status sweeper_next(struct sweeper *sweeper,
+    const struct replica *replica, const struct identity *self,
+    struct submission **out);
+
+#endif

@@ -1,0 +1,246 @@
+/* The rules of port.h. The engine thread calls this. */
+#include "judge/port.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "judge/holder.h"
+#include "judge/lock_rule.h"
+#include "judge/pin_rule.h"
+#include "judge/pool_rule.h"
+#include "judge/private_names.h"
+#include "judge/release.h"
+#include "judge/rest.h"
+#include "judge/share_rule.h"
+
+/* One number or block that gets another holder. */
+struct port {
+	struct judgement *judgement;
+	struct draft_name *top;
+	struct blob from;
+	bool is_renaming; /* a successor writes its own OCN */
+};
+
+/* --- one name */
+
+/* Whether the record routes calls to the holder who put it there, or says who
+ * operates the number for it. */
+static bool
+is_route(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	return type == TYPE_NAPTR || type == TYPE_CERT || type == TYPE_URI ||
+	    (type == TYPE_TXT &&
+		(attribute_is(rdata, ATTRIBUTE_LRN, &value) ||
+		    attribute_is(rdata, ATTRIBUTE_ROUTE, &value) ||
+		    attribute_is(rdata, ATTRIBUTE_OTC, &value)));
+}
+
+/* Remove the old holder's routes. Those that the request added stay. */
+static void
+drop_routing(struct judgement *judgement, struct draft_name *name)
+{
+	draft_decode(&judgement->draft, name);
+	for (struct draft_rrset *set = name->sets, *next; set != NULL;
+	     set = next) {
+		next = set->next; /* set goes with its last record */
+		for (struct draft_record **at = &set->records; *at != NULL;) {
+			if (!(*at)->is_added &&
+			    is_route(set->type, (*at)->rdata))
+				draft_unlink(name, set, at);
+			else
+				at = &(*at)->next;
+		}
+	}
+}
+
+/* Find the record ocn= of a name, or NULL. */
+static struct draft_record *
+ocn_record(struct judgement *judgement, struct draft_name *name)
+{
+	struct draft_rrset *set = draft_find(&judgement->draft, name, TYPE_TXT);
+	struct draft_record *record = set == NULL ? NULL : set->records;
+	struct blob ocn;
+
+	while (record != NULL &&
+	    !attribute_is(record->rdata, ATTRIBUTE_OCN, &ocn))
+		record = record->next;
+	return record;
+}
+
+/*
+ * Take from a name what belongs to its old holder.
+ * @param records the name itself; if it rests, the name that has its records.
+ */
+static enum status
+hand_over(const struct port *port, struct draft_name *name,
+    struct draft_name *records)
+{
+	struct judgement *judgement = port->judgement;
+	bool has_inside = false;
+
+	enum status status = share_rule_port(judgement, name->owner);
+	if (status != OK || port->is_renaming)
+		return status;
+	drop_routing(judgement, records);
+	if (draft_explicit_before(name).len > 0)
+		status = release_each_below(judgement, name, drop_routing);
+	if (status == OK)
+		status = pin_rule_port(judgement, name->owner);
+	if (status == OK)
+		status = pool_rule_has_inside(&has_inside, judgement, name);
+	if (status == OK && has_inside)
+		status = private_names_each_pin(judgement, name, pin_rule_void);
+	return status;
+}
+
+/* --- the names inside */
+
+/* Check that a carrier may take a name along. */
+static enum status
+check_locks(const struct port *port, const struct draft_name *name)
+{
+	if (judgement_overrules(port->judgement))
+		return OK;
+	if (port->is_renaming)
+		return lock_rule_frozen(port->judgement, port->top->change,
+		    name->owner);
+	return lock_rule_port(port->judgement, port->top, name);
+}
+
+/*
+ * Take a name along if the old holder has it, or had it last.
+ * @param stays out: it does not go along, nor does what is inside it.
+ */
+static enum status
+take_along(bool *stays, const struct port *port, struct draft_name *name)
+{
+	struct judgement *judgement = port->judgement;
+	struct draft_name *records = name;
+	struct blob ocn = port->from; /* unless it has an ocn= of its own */
+	struct blob date;
+	enum status status = OK;
+
+	if (attribute_now(name, ATTRIBUTE_RESTING, &date))
+		status = rest_records(&records, judgement, name, date);
+	if (status != OK)
+		return status;
+	if (!attribute_before(records, ATTRIBUTE_OCN, &ocn) && records != name)
+		(void)attribute_now(records, ATTRIBUTE_OCN, &ocn);
+	*stays = true;
+	if (!blob_equal(ocn, port->from))
+		return OK;
+	status = check_locks(port, name);
+	struct draft_record *record = ocn_record(judgement, records);
+	if (status != OK || (record != NULL && record->is_added))
+		return status; /* the request itself names its holder */
+	if (record != NULL && records == name &&
+	    judgement->request->door == DOOR_CONTROL) {
+		judgement_warn(judgement, port->top->change, name->owner,
+		    "it stays with %.*s and gets nothing from %s any more, "
+		    "unless "
+		    "the file moves it, too",
+		    (int)ocn.len, (const char *)ocn.data,
+		    judgement_name(judgement, port->top->owner));
+		return OK;
+	}
+	*stays = false;
+	name->ported_with = port->top;
+	name->change = port->top->change;
+	if (record != NULL) {
+		record->rdata = ocn_record(judgement, port->top)->rdata;
+		records->is_written = true;
+	}
+	status = judgement_charge(judgement, name->change, WORK_PRIVATE_NAME);
+	return status == OK ? hand_over(port, name, records) : status;
+}
+
+static enum status
+take_inside(const struct port *port)
+{
+	struct judgement *judgement = port->judgement;
+	const struct view *view = judgement->env->view;
+	struct owner at = { .len = 0 };
+	enum status status = OK;
+	uint8_t flags;
+
+	while (status == OK &&
+	    view->next_below(view->arg, draft_digits(port->top),
+		owner_blob(&at), &at, &flags)) {
+		enum name_kind kind = name_classify(owner_blob(&at)).kind;
+		struct draft_name *name;
+		bool has_inside = false;
+		bool stays = false;
+		status = judgement_charge(judgement, port->top->change, 1);
+		if (status != OK || (flags & NODE_DERIVED) != 0 ||
+		    (kind != NAME_NUMBER && kind != NAME_BLOCK))
+			continue;
+		status = draft_get(&name, &judgement->draft, owner_blob(&at));
+		if (status == OK && name != port->top &&
+		    draft_has_explicit(name))
+			status = take_along(&stays, port, name);
+		if (status == OK && stays)
+			status = pool_rule_has_inside(&has_inside, judgement,
+			    name);
+		if (has_inside)
+			owner_pass(&at, draft_digits(name).len);
+	}
+	return status;
+}
+
+/* --- all names of the request */
+
+static enum status
+follow_holder(struct judgement *judgement, struct draft_name *name)
+{
+	struct holder before;
+	struct holder now;
+	bool has_inside = false;
+
+	enum status status = holder_find(&before, &judgement->draft, name,
+	    BEFORE);
+	if (status != OK || before.ocn.len == 0)
+		return status; /* a number without a holder has no PIN */
+	status = holder_find(&now, &judgement->draft, name, NOW);
+	if (status != OK || now.rests || holder_same(&before, &now))
+		return status;
+	const struct port port = { .judgement = judgement,
+		.top = name,
+		.from = before.ocn,
+		.is_renaming = judgement_acts_for(judgement, before.ocn) &&
+		    judgement_verdict(judgement, name->owner) == NULL };
+	if (!now.is_own) /* it was released, or the block around it is ported */
+		return port.is_renaming && draft_has_explicit(name) ?
+		    OK :
+		    pin_rule_void(judgement, name->owner);
+	/* the authority may have imported a file that is older than a port */
+	if (judgement_overrules(judgement) &&
+	    draft_explicit_before(name).len > 0)
+		judgement_warn(judgement, name->change, name->owner,
+		    "%.*s held it: it goes to another carrier, and its PIN is "
+		    "void",
+		    (int)before.ocn.len, (const char *)before.ocn.data);
+	status = hand_over(&port, name, name);
+	if (status == OK && judgement->edition >= EDITION_INHERITS)
+		status = pool_rule_has_inside(&has_inside, judgement, name);
+	return status == OK && has_inside ? take_inside(&port) : status;
+}
+
+enum status
+port_apply(struct judgement *judgement)
+{
+	enum status status = OK;
+
+	/* Names that are touched during the loop are put in front of the list,
+	 * so it does not come to them. They are not named by a change. */
+	for (struct draft_name *name = judgement->draft.names;
+	     name != NULL && status == OK; name = name->next) {
+		if (!name->is_named || !name->is_written ||
+		    name->ported_with != NULL)
+			continue;
+		enum name_kind kind = draft_class(name)->kind;
+		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
+			status = follow_holder(judgement, name);
+	}
+	return status;
+}
