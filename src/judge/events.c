@@ -231,11 +231,15 @@ collect_number(struct judgement *judgement, struct draft_name *name)
 	/* an undo leaves a number to its block without a release */
 	bool is_given_up = before.is_own && !now.is_own &&
 	    (name->undone == NULL || now.ocn.len == 0);
-	if (holder_same(&before, &now) && !is_given_up) {
+	/* With an ocn= of its own it stays if its block changes hands. */
+	bool is_taken = now.is_own &&
+	    (before.ocn.len == 0 ||
+		(!before.is_own && holder_same(&before, &now)));
+	if (holder_same(&before, &now) && !is_given_up && !is_taken) {
 		collect_changes(judgement, name, &now);
 		return OK;
 	}
-	if (before.ocn.len == 0 && now.is_own) {
+	if (is_taken) {
 		event = add(judgement, EVENT_ALLOCATED, draft_class(name));
 	} else if (is_given_up || before.ocn.len == 0 || now.ocn.len == 0) {
 		/* also when a rest ends and the number returns to its block */
@@ -415,12 +419,14 @@ events_collect(struct judgement *judgement)
 	return status == OK ? collect_pins(judgement) : status;
 }
 
+/* Whether the request takes a number that nobody held, not even by a block. */
 static bool
 is_allocated(const struct judgement *judgement, struct tn number)
 {
 	for (const struct happened *at = judgement->happened; at != NULL;
 	     at = at->next) {
 		if (at->event.kind == EVENT_ALLOCATED && !at->event.is_block &&
+		    at->event.from[0] == '\0' &&
 		    tn_compare(at->event.number, number) == 0)
 			return true;
 	}
@@ -439,7 +445,8 @@ events_permit(struct judgement *judgement)
 			return judgement_refuse(judgement, 0,
 			    CAUSE_NOT_AUTHORISED,
 			    "this key changes numbers; it sets a PIN only when "
-			    "it allocates one, because a PIN ports the number");
+			    "it allocates a free one, because a PIN ports the "
+			    "number");
 		case EVENT_PORTED:
 		case EVENT_RELEASED:
 		case EVENT_CODE_GIVEN:

@@ -478,6 +478,7 @@ free_numbers_find(struct free_numbers *out, struct arena *arena,
 	struct tn *pools = arena_alloc(arena, FREE_POOLS_MAX * sizeof pools[0]);
 	status = pools_of(pools, &n_pools, &search, query->prefix);
 	n_pools = pools_sort(pools, n_pools);
+	out->pools = pools;
 	out->n_pools = n_pools;
 	for (size_t i = 0; i < n_pools && status == OK && out->n < query->count;
 	     i++) {

@@ -42,7 +42,8 @@ struct free_numbers_query {
 struct free_numbers {
 	struct tn *numbers; /* in the arena, in dialling order */
 	size_t n;
-	size_t n_pools; /* open ones that were searched */
+	const struct tn *pools; /* or the prefix, if it is inside of one */
+	size_t n_pools;         /* open ones that were searched */
 	/* The length that a sample of the only pool has shown, or 0. A later
 	 * search in that pool is quicker with it. */
 	unsigned sampled_digits;

@@ -151,6 +151,9 @@ free_find(struct whois *out, struct arena *arena,
 	out->exists = status == ERR_CLOSED || looking.found.n_pools > 0;
 	looking.has_more = status == ERR_CLOSED || looking.found.n > most ||
 	    looking.found.is_cut;
+	if (looking.found.n_pools > 0)
+		prefix = looking.found
+			     .pools[(random >> 40) % looking.found.n_pools];
 	if (looking.has_more)
 		look_at_random(&looking, prefix, random);
 	out->rrsets = make_txts(&looking);

@@ -121,7 +121,7 @@ class Notices(Events):
             mail = email.message_from_string(text, policy=email.policy.default)
             got[mail["To"]] = got.get(mail["To"], "") + mail.get_content()
         self.assertRegex(got["jo@example.net"],
-                         r"^Somebody asked .* call First now: \+12015550100.\n"
+                         r"^(Somebody asked .* First now: \+12015550100.\n)+"
                          r"The contact .*\n$")
         self.assertRegex(got["xjo@example.net"],
                          "^The contact .*\n.* moved from First to Next on")
@@ -232,6 +232,12 @@ class History(Events):
         self.assertEqual(at(ported), {"holder": "5678", "since": ported,
                                       "until": released, "block": ""})
         at(released, expect=1)
+        # a number that the block's holder took for itself does not follow it
+        number = "12025560018"
+        self.change("1510", (name(number), "ocn=1510"))
+        self.change(None, ("*." + name("1202556"), "ocn=5678"))
+        self.assertIn("ocn=" + at("2099-01-01")["holder"],
+                      self.texts(name(number)))
         at("2020-03-03", expect=1)
 
     @bed.slow

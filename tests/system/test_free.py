@@ -78,6 +78,10 @@ class Free(unittest.TestCase):
         self.assertEqual(self.remote("free", "130", "--like", "*15"),
                          ["+13015031415"])
 
+    def test_random_place(self):
+        """Also if the pool is far below the prefix."""
+        self.assertGreater(len({self.dig("12")[0] for _ in range(6)}), 1)
+
     def test_full_thousands_of_each_length(self):
         """The image keeps numbers of 10, 11 and 12 digits in three ways."""
         for pool in ("331000", "3320000", "33300000"):

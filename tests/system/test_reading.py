@@ -58,6 +58,7 @@ class Page(unittest.TestCase):
         registrar = bed.Registrar()
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
+        registrar.hurry_hasher()
         registrar.ctl("pool", "open", "1201592", "--digits", "11")
         for ocn in ("1510", "5678"):
             with open(f"{registrar.directory}/admin.{ocn}.key", "w") as out:

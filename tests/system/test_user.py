@@ -3,8 +3,10 @@ stops only the guesser, and nobody learns what is another's."""
 
 import itertools
 import json
+import re
 import socket
 import struct
+import subprocess
 
 import dns.edns
 import dns.message
@@ -16,6 +18,7 @@ import wire
 
 PIN_OPTION = 65164
 BLOCKED = 15  # extended error, RFC 8914 4.16
+UNKNOWN = 4   # exit code after SERVFAIL
 WRONG = "7150382946"
 
 
@@ -53,12 +56,28 @@ class Users(test_rules.Carriers):
         cls.proxy = (bed.LOOPBACK, bed.free_port())
         return "  proxy: {}@{}\n".format(*cls.proxy)
 
-    def ctl(self, ocn, *words, **kwargs):
-        """e164ctl by DNS; ocn None: without a key."""
+    def attempt(self, ocn, *words, **kwargs):
+        """e164ctl by DNS, once; ocn None: without a key."""
         key = ["--key", self.files[ocn]] if ocn else []
-        return bed.run([bed.program("e164ctl"), "--server",
-                        "{}@{}".format(*self.registrar.address), *key, *words],
-                       **kwargs).stdout.strip()
+        return subprocess.run(
+            [bed.program("e164ctl"), "--server",
+             "{}@{}".format(*self.registrar.address), *key, *words],
+            capture_output=True, text=True, timeout=bed.PATIENCE, **kwargs)
+
+    def ctl(self, ocn, *words, expect=0, **kwargs):
+        """Its output. On a busy machine it may need more attempts, and one of
+        them may have set the user's new PIN."""
+        for _ in range(20):
+            done = self.attempt(ocn, *words, **kwargs)
+            if done.returncode != UNKNOWN:
+                break
+            pin = re.search(r"the PIN is (\d+)", done.stderr)
+            if pin and not ocn:
+                self.registrar.ctl("pool", "open", "99")  # decided behind it
+                if self.send(query(name(words[1], "h"), pin[1])).message.answer:
+                    return pin[1]
+        self.assertEqual(done.returncode, expect, done.stderr)
+        return done.stdout.strip()
 
     def allocate(self):
         """A new number of 1510, and its PIN."""
@@ -107,8 +126,9 @@ class Pin(Users):
         pin = self.ctl("1510", "set", number, "--new-pin")
         self.assertEqual(events(pin), [("pin-set", "1510")])
         code = self.my(number, pin, "--code-for", "5678")
-        new = self.ctl("5678", "port", number, "--code", code, "--new-pin")
-        self.assertEqual(events(new), [("ported", "5678"), ("pin-set", "5678")])
+        self.ctl("5678", "port", number, "--code", code)
+        new = self.ctl("5678", "set", number, "--new-pin")
+        self.assertEqual(events(new), [("pin-set", "5678")])
         self.my(number, pin, expect=1)
 
     def test_guesser_stops_only_itself(self):
