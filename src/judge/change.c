@@ -149,6 +149,9 @@ add_text(struct judgement *judgement, struct draft_name *name, size_t at)
 		if (is_number_or_block(name))
 			status = take_holder(&is_done, judgement, name,
 			    &attribute);
+		else if (attribute.id == ATTRIBUTE_LOCK)
+			status = lock_rule_add(judgement, name, at,
+			    attribute.value);
 		if (status != OK || is_done)
 			return status;
 		if (attribute_is_single(attribute.id) ||
@@ -206,7 +209,7 @@ add(struct judgement *judgement, struct draft_name *name, size_t at)
 
 /*
  * Whether no delete removes the record: the ocn= of a number or block, and the
- * share= and successor= that the authority gave a carrier.
+ * share=, lock= and successor= that the authority gave a carrier.
  */
 static bool
 is_kept(const struct judgement *judgement, struct draft_name *name,
@@ -221,6 +224,7 @@ is_kept(const struct judgement *judgement, struct draft_name *name,
 		return attribute_is(rdata, ATTRIBUTE_OCN, &value);
 	return kind == NAME_OCN && !judgement_overrules(judgement) &&
 	    (attribute_is(rdata, ATTRIBUTE_SHARE, &value) ||
+		attribute_is(rdata, ATTRIBUTE_LOCK, &value) ||
 		attribute_is(rdata, ATTRIBUTE_SUCCESSOR, &value));
 }
 

@@ -285,6 +285,7 @@ judge(struct judgement *judgement)
 		check_time,
 		edition_rule_read,
 		check_role,
+		lock_rule_actor,
 		read_pools,
 		prereq_permit,
 		pin_rule_verdicts,

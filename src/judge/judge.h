@@ -14,6 +14,7 @@
  *	check_time             RFC 8945 5.2.3, against the slot's time
  *	edition_rule_read      the rules that are in force, or that it begins
  *	check_role             the role may change something
+ *	lock_rule_actor        the authority has not frozen the carrier
  *	prereq_permit          the client may test these names (RFC 3007 3)
  *	pin_rule_verdicts      wrong PINs are counted, right ones accepted
  *	prereq_check           RFC 2136 3.2: prerequisites

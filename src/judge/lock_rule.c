@@ -77,8 +77,36 @@ lock_rule_add(struct judgement *judgement, struct draft_name *name, size_t at,
 	    "its user locks it: show the PIN as a prerequisite");
 }
 
-/* Whether the authority has frozen a number or block: itself, or one around it
- * that has the same holder. */
+static enum status
+is_carrier_frozen(bool *out, struct judgement *judgement, struct blob ocn)
+{
+	struct draft_name *carrier;
+
+	*out = false;
+	if (!ocn_is_valid(ocn))
+		return OK;
+	const struct owner owner = ocn_owner(ocn);
+	enum status status = draft_get(&carrier, &judgement->draft,
+	    owner_blob(&owner));
+	*out = status == OK && has_lock(draft_explicit_before(carrier), "all");
+	return status;
+}
+
+enum status
+lock_rule_actor(struct judgement *judgement)
+{
+	bool is_locked;
+
+	enum status status = is_carrier_frozen(&is_locked, judgement,
+	    judgement_ocn(judgement));
+	if (status != OK || !is_locked)
+		return status;
+	return judgement_refuse(judgement, 0, CAUSE_LOCKED,
+	    "the authority has frozen this carrier");
+}
+
+/* Whether the authority has frozen a number or block: itself, its holder, or
+ * one around it that has the same holder. */
 static enum status
 is_frozen(bool *out, struct judgement *judgement, struct draft_name *name)
 {
@@ -90,6 +118,8 @@ is_frozen(bool *out, struct judgement *judgement, struct draft_name *name)
 
 	*out = has_lock(records_of(name), "all");
 	enum status status = holder_find(&holder, draft, name, BEFORE);
+	if (status == OK && !*out)
+		status = is_carrier_frozen(out, judgement, holder.ocn);
 	if (status != OK || holder.ocn.len == 0)
 		return status;
 	uint32_t blocks = draft_wildcards(draft, digits);

@@ -6,7 +6,8 @@
  * user's behalf. The holder removes it.
  *
  * lock=all: nobody but the authority changes anything. Only the authority sets
- * and removes it.
+ * and removes it. At <ocn>._ocn it freezes all that the carrier holds, and the
+ * carrier's keys change nothing.
  *
  * A carrier cannot lock a number by itself: it could keep a customer from
  * leaving. lock=port is for numbers only. lock=all at a block counts for all
@@ -27,6 +28,9 @@
  */
 MUST_CHECK enum status lock_rule_add(struct judgement *judgement,
     struct draft_name *name, size_t at, struct blob value);
+
+/* Refuse the request of a frozen carrier. @return see judgement.h. */
+MUST_CHECK enum status lock_rule_actor(struct judgement *judgement);
 
 /* Whether the record is a lock, which no delete of a type or name removes. */
 bool lock_rule_is_lock(uint16_t type, struct blob rdata);

@@ -175,6 +175,39 @@ lock_all__block__inherited(void **state)
 	scene_done(scene);
 }
 
+/* A frozen carrier changes nothing, and its numbers do not move. */
+static void
+lock_all__carrier__keys_and_numbers(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "1510._ocn", "lock=all");
+	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_as_authority(scene);
+	scene_add_txt(scene, "1510._ocn", "lock=all");
+	scene_add_txt(scene, "1510._ocn", "successor=5678");
+	scene_done(scene);
+	scene_as(scene, "5678"); /* its delete leaves the lock */
+	scene_delete(scene, "1510._ocn", TYPE_TXT,
+	    scene_txt(scene, "lock=all"));
+	scene_done(scene);
+	scene_as(scene, "1510");
+	expect_frozen(scene, "3.2.1", "3.2.1.w");
+	scene_delete(scene, "1510._ocn", TYPE_TXT,
+	    scene_txt(scene, "lock=all"));
+	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_pin(scene, "3.2.1", true);
+	port(scene, "5678", "ocn=5678");
+	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_as_authority(scene);
+	scene_delete(scene, "1510._ocn", TYPE_TXT,
+	    scene_txt(scene, "lock=all"));
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "3.2.1", "cnam=X");
+	scene_done(scene);
+}
+
 /* The authority reads only a warning about most bad values. A lock that nothing
  * obeys would let it believe that the number is safe. */
 static void
@@ -203,6 +236,7 @@ main(void)
 		TEST(lock__deletes__only_by_its_text),
 		TEST(lock_all__number__only_the_authority),
 		TEST(lock_all__block__inherited),
+		TEST(lock_all__carrier__keys_and_numbers),
 		TEST(lock__unknown__refused_for_the_authority),
 	};
 #undef TEST
