@@ -1,10 +1,10 @@
 /*
  * `report`: prints how pools, blocks and carriers use their numbers. The
- * registrar counts (control/usage.h); rows are printed as they arrive.
+ * registrar counts (engine/usage.h); rows are printed as they arrive.
  */
 #include "cmd/tool.h"
 
-#include "control/usage.h"
+#include "engine/usage.h"
 #include "record/attribute.h"
 
 #include <getopt.h>
@@ -18,7 +18,7 @@ static const char *const kind_names[USAGE_KINDS] = { "pool", "range", "block",
 	"carrier" };
 static const char *const figure_names[FIGURE_COUNT] = {
 #define FIGURE(id, name) name,
-#include "control/usage.def"
+#include "engine/usage.def"
 #undef FIGURE
 };
 

@@ -30,7 +30,4 @@ src_libcontrol_a_SOURCES = \
 	src/control/offer.c \
 	src/control/pin_list.c \
 	src/control/pin_list.h \
-	src/control/usage.c \
-	src/control/usage.def \
-	src/control/usage.h \
 	src/control/session.c

@@ -17,27 +17,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct {
-	enum registrar_state state;
-	const char *name;
-} states[] = {
-	{ REGISTRAR_VOTER, "voter" },
-	{ REGISTRAR_MIRROR, "mirror" },
-	{ REGISTRAR_INVITED, "invited" },
-	{ REGISTRAR_JOINING, "joining" },
-	{ REGISTRAR_COPYING, "copying" },
-};
-
-static const char *
-state_name(enum registrar_state state)
-{
-	for (size_t i = 0; i < sizeof states / sizeof states[0]; i++) {
-		if (states[i].state == state)
-			return states[i].name;
-	}
-	return "removed";
-}
-
 /* Get the present state of the group. The caller frees it. */
 static struct engine_group *
 read_group(const struct session *session)
@@ -66,7 +45,8 @@ call_peers(struct session *session, const struct message *message)
 		struct message *item = message_append(out, "peers");
 		message_set_text(item, "name", row->name);
 		message_set_number(item, "id", row->record.id);
-		message_set_text(item, "state", state_name(row->record.state));
+		message_set_text(item, "state",
+		    registrar_state_name(row->record.state));
 		if (row->record.peer.len > 0) {
 			struct net_address address;
 			char text[NET_ADDRESS_TEXT];

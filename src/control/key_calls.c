@@ -30,10 +30,6 @@ static const struct {
 	{ "reader", ROLE_AUTHORITY }, /* that may only read */
 };
 
-static const char *const mays[] = { [KEY_MAY_ALL] = "all",
-	[KEY_MAY_CHANGE] = "change",
-	[KEY_MAY_READ] = "read" };
-
 enum {
 	ROLE_ROWS = sizeof roles / sizeof roles[0],
 	OCN_TTL = 3600, /* seconds, of a carrier that a new key makes */
@@ -74,7 +70,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	bool is_reader = key.role == ROLE_AUTHORITY && key.may == KEY_MAY_READ;
 	message_set_text(message, "role",
 	    is_reader ? "reader" : role_name(key.role));
-	message_set_text(message, "may", mays[key.may]);
+	message_set_text(message, "may", key_may_name(key.may));
 	if (key.until_ms != 0)
 		message_set_number(message, "until_ms", key.until_ms);
 	message_set_text(message, "ocn", key.ocn);
@@ -155,9 +151,10 @@ read_limits(struct session *session, const struct message *message,
 	(void)message_number(message, "until_ms", &key->until_ms);
 	if (may == NULL)
 		return true;
-	for (unsigned i = 0; i < sizeof mays / sizeof mays[0]; i++) {
-		if (key->role == ROLE_CARRIER && strcmp(may, mays[i]) == 0) {
-			key->may = (enum key_may)i;
+	for (enum key_may i = KEY_MAY_ALL; i <= KEY_MAY_READ; i++) {
+		if (key->role == ROLE_CARRIER &&
+		    strcmp(may, key_may_name(i)) == 0) {
+			key->may = i;
 			return true;
 		}
 	}

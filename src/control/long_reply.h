@@ -9,7 +9,7 @@
 
 #include "control/changes_read.h"
 #include "control/events_read.h"
-#include "control/usage.h"
+#include "engine/usage.h"
 #include "judge/free_numbers.h"
 
 #include <stdbool.h>

@@ -15,6 +15,8 @@ src_libdoors_a_SOURCES = \
 	src/doors/publish.h \
 	src/doors/secondary_check.c \
 	src/doors/secondary_check.h \
+	src/doors/tables.c \
+	src/doors/tables.h \
 	src/doors/update.def \
 	src/doors/update_door.c \
 	src/doors/update_door.h \

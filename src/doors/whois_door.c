@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "doors/deferred.h"
+#include "doors/tables.h"
 #include "doors/user_worker.h"
 #include "query/free.h"
 #include "query/history.h"
@@ -141,6 +142,17 @@ find_free(struct job *job)
 	return OK;
 }
 
+static enum status
+find(struct job *job)
+{
+	if (job->zone == QUERY_TABLES)
+		return tables_find(&job->whois, &job->arena, job->door->access,
+		    owner_blob(&job->owner), &job->reader);
+	if (job->zone == QUERY_FREE)
+		return find_free(job);
+	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
+}
+
 static void *
 whois_thread(void *arg)
 {
@@ -148,9 +160,7 @@ whois_thread(void *arg)
 	struct job *job;
 
 	while ((job = next_job(door)) != NULL) {
-		job->status = job->zone == QUERY_FREE ? find_free(job) :
-		    job->zone == QUERY_HISTORY        ? find_history(job) :
-							find_whois(job);
+		job->status = find(job);
 		job->whois.is_for_user = job->user.result == USER_RIGHT;
 		/* with another PIN the data may be those of the next user */
 		if (job->whois.is_for_user &&

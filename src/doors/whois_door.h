@@ -1,9 +1,9 @@
 /*
- * Queries that take longer: for whois data, for the history of a number, and
- * for free numbers. The first two are on the disk, the last are searched. So a
- * query thread does not answer them itself: it passes the query to another
- * thread, and answers when the data come back. There is a door with a thread
- * for each of the three, so that none waits for the others. If too many queries
+ * Queries that take longer: for whois data, for the history of a number, for
+ * free numbers and for tables. They read the disk or search. So a query thread
+ * does not answer them itself: it passes the query to another thread, and
+ * answers when the data come back. There is a door with a thread for each of
+ * the four kinds, so that no kind waits for the others. If too many queries
  * wait there, the answer is SERVFAIL. Signed queries go first. A query with a
  * PIN enters only after doors/user_worker.h has found the PIN right.
  *

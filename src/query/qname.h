@@ -33,6 +33,7 @@ enum query_zone {
 	QUERY_WHOIS,   /* at or below w.<apex> */
 	QUERY_HISTORY, /* h.<apex> */
 	QUERY_FREE,    /* free.<apex> */
+	QUERY_TABLES,  /* e164d, in class CHAOS (doors/tables.h) */
 };
 
 /* The one that has the name. */

@@ -181,6 +181,45 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	return refuse(rcode, EDNS_ERROR_NONE);
 }
 
+/* Answer in class CHAOS: at once, or with a table that the caller makes. Tables
+ * are long and cost work, so UDP is told to ask over TCP. */
+static struct verdict
+answer_chaos(struct exchange *exchange, enum query_transport transport)
+{
+	static const struct dname top = { .len = 7, .bytes = "\5e164d" };
+	const struct query_view *view = exchange->view;
+	const struct keyring_key *key = exchange->signature->key;
+	struct reply *reply = exchange->reply;
+	const struct message *m = reply->query;
+	struct query_name name;
+
+	uint16_t rcode = chaos_answer(exchange->env,
+	    view->version != NULL ? image_slot(view->version) : 0, key, reply);
+	if (rcode != RCODE_REFUSED || m->qtype != TYPE_TXT ||
+	    !query_name_make(&name, message_qname(m), m->qname_len, &top) ||
+	    name.n_below == 0)
+		return refuse(rcode, EDNS_ERROR_NONE);
+	if (view->version == NULL)
+		return refuse(RCODE_SERVFAIL, EDNS_ERROR_NOT_READY);
+	if (transport == QUERY_UDP) {
+		reply_truncate(reply);
+		return refuse(RCODE_NOERROR, EDNS_ERROR_NONE);
+	}
+	if (view->whois == NULL) {
+		want_whois(exchange->result, &name, QUERY_TABLES, key);
+		exchange->result->pin = (struct blob){ .len = 0 };
+		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
+			ANSWER_LATER };
+	}
+	if (view->whois->is_refused)
+		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
+	reply->flags |= FLAG_AA;
+	if (view->whois->rrsets.len > 0)
+		(void)whois_answer(reply, view->whois, view->version,
+		    MESSAGE_HEADER);
+	return refuse(RCODE_NOERROR, EDNS_ERROR_NONE);
+}
+
 /* Look the name up if it is in the zone. */
 static struct verdict
 answer_zone(struct exchange *exchange)
@@ -305,9 +344,7 @@ query_answer(const struct query_env *env, const struct query_view *view,
 	else if (verdict.answer == ANSWER_TRANSFER)
 		verdict = answer_transfer(&exchange, transport);
 	else if (verdict.answer == ANSWER_CHAOS)
-		verdict.rcode = chaos_answer(env,
-		    view->version != NULL ? image_slot(view->version) : 0,
-		    signature.key, &reply);
+		verdict = answer_chaos(&exchange, transport);
 	if (verdict.answer == ANSWER_LATER)
 		return 0;
 	result->rcode = verdict.rcode;

@@ -274,3 +274,11 @@ key_revoke_request(struct arena *arena, struct request *out,
 	key.sealed = (struct blob){ .data = NULL };
 	return replace_request(arena, out, name, &key, before);
 }
+
+const char *
+key_may_name(enum key_may may)
+{
+	if (may == KEY_MAY_ALL)
+		return "all";
+	return may == KEY_MAY_CHANGE ? "change" : "read";
+}

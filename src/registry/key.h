@@ -51,6 +51,9 @@ enum key_may {
 	KEY_MAY_READ = 2,
 };
 
+/* The word for these rights: "all", "change" or "read". */
+const char *key_may_name(enum key_may may);
+
 struct key_record {
 	uint32_t version;
 	enum key_state state;

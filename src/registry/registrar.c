@@ -250,3 +250,23 @@ registrar_table_step(struct registrar_table *table, struct blob owner,
 	    registrar_table_take(table, owner, rrsets) == OK &&
 	    registrar_count(table, REGISTRAR_VOTER) > 0;
 }
+
+const char *
+registrar_state_name(enum registrar_state state)
+{
+	switch (state) {
+	case REGISTRAR_VOTER:
+		return "voter";
+	case REGISTRAR_MIRROR:
+		return "mirror";
+	case REGISTRAR_INVITED:
+		return "invited";
+	case REGISTRAR_JOINING:
+		return "joining";
+	case REGISTRAR_COPYING:
+		return "copying";
+	case REGISTRAR_REMOVED:
+		break;
+	}
+	return "removed";
+}

@@ -135,4 +135,7 @@ const struct registrar *registrar_by_id(const struct registrar_table *table,
 unsigned registrar_count(const struct registrar_table *table,
     enum registrar_state state);
 
+/* The word for a state, such as "voter". */
+const char *registrar_state_name(enum registrar_state state);
+
 #endif

@@ -47,8 +47,9 @@ struct server {
 	struct query_env query_env;
 	struct update_env update_env;
 	struct whois_door *whois;
-	struct whois_door *pasts; /* history of numbers */
-	struct whois_door *frees; /* free numbers */
+	struct whois_door *pasts;  /* history of numbers */
+	struct whois_door *frees;  /* free numbers, public tables */
+	struct whois_door *tables; /* for keys */
 	struct xfr_door *xfr;
 	struct changeset_source changesets;
 	struct xfr_source source; /* reads changesets */

@@ -1,12 +1,12 @@
 /*
- * Compares the rows of a report (control/usage.h) with the marks, and submits
+ * Compares the rows of a report (engine/usage.h) with the marks, and submits
  * the differences as one request.
  */
 #include "server/pool_watch.h"
 
 #include "base/check.h"
 #include "base/digits.h"
-#include "control/usage.h"
+#include "engine/usage.h"
 #include "dns/rdata.h"
 #include "engine/submission.h"
 #include "registry/low_pool.h"

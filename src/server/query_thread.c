@@ -75,6 +75,18 @@ thread_wake(void *thread_arg)
 	publish_wake(own->reader);
 }
 
+/* A table for a key may take seconds, so the public's tables go another way. */
+static struct whois_door *
+door_for(const struct server *server, const struct query_result *wanted)
+{
+	if (wanted->whois_zone == QUERY_TABLES)
+		return wanted->key != NULL ? server->tables : server->frees;
+	if (wanted->whois_zone == QUERY_FREE)
+		return server->frees;
+	return wanted->whois_zone == QUERY_HISTORY ? server->pasts :
+						     server->whois;
+}
+
 /* Pass a query to the door that answers it later.
  * @return as whois_door_take. */
 static enum status
@@ -96,11 +108,8 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 			   query, wanted) ?
 		    OK :
 		    ERR_BUSY;
-	struct whois_door *door = wanted->whois_zone == QUERY_FREE ?
-	    own->server->frees :
-	    wanted->whois_zone == QUERY_HISTORY ? own->server->pasts :
-						  own->server->whois;
-	return whois_door_take(door, &asker, origin, query, wanted, refusal);
+	return whois_door_take(door_for(own->server, wanted), &asker, origin,
+	    query, wanted, refusal);
 }
 
 /* Many secondaries do not log why a transfer failed, so log it here. */

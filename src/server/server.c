@@ -210,6 +210,9 @@ start_all(struct server *server, const char *config, struct reason *reason)
 		status = whois_door_start(&server->frees, &server->query_env,
 		    &server->access);
 	if (status == OK)
+		status = whois_door_start(&server->tables, &server->query_env,
+		    &server->access);
+	if (status == OK)
 		status = pin_worker_start(&server->pins, &server->access,
 		    engine_secrets(server->engine), server->settings,
 		    server->hasher);
@@ -269,6 +272,7 @@ stop_all(struct server *server)
 	whois_door_stop(server->whois);
 	whois_door_stop(server->pasts);
 	whois_door_stop(server->frees);
+	whois_door_stop(server->tables);
 	for (unsigned i = 0;
 	     server->query_threads != NULL && i < server->settings->threads;
 	     i++)

@@ -12,7 +12,7 @@
 #include "numgen.h"
 
 #include "base/check.h"
-#include "control/usage.h"
+#include "engine/usage.h"
 #include "dns/rdata.h"
 #include "store/past.h"
 #include "xfr/axfr.h"

@@ -8,7 +8,7 @@
  * Numbers differ in length, and a short one takes the place of many long ones.
  * So "space" is measured in numbers of 15 digits, and converted at the end.
  */
-#include "control/usage.h"
+#include "engine/usage.h"
 
 #include "base/check.h"
 #include "dns/rdata.h"

@@ -1,6 +1,7 @@
 /*
  * Counts how pools, blocks and carriers use their numbers, for `e164ctl report`
- * (doc/operations.md explains the figures). The client's thread calls this.
+ * (doc/operations.md explains the figures). Control clients and the tables of
+ * the doors call this, on their own threads.
  *
  * A row in a DATA frame:
  *
@@ -9,8 +10,8 @@
  *	9   4  OCN; zeros: none
  *	13  8  for each figure of usage.def
  */
-#ifndef CONTROL_USAGE_H
-#define CONTROL_USAGE_H
+#ifndef ENGINE_USAGE_H
+#define ENGINE_USAGE_H
 
 #include "engine/access.h"
 #include "image/numbers.h"
@@ -25,7 +26,7 @@ enum usage_kind {
 
 enum usage_figure {
 #define FIGURE(id, name) FIGURE_##id,
-#include "control/usage.def"
+#include "engine/usage.def"
 #undef FIGURE
 	FIGURE_COUNT
 };

@@ -1,0 +1,28 @@
+/*
+ * Tables of a registrar: what a client cannot learn by asking for names of the
+ * zone, such as the list of pools, its own keys, or the state of the group.
+ * doc/reading.md lists them.
+ *
+ *	[after-ROWS.][ARGUMENT.]TABLE.e164d CH TXT
+ *
+ * Each row is a TXT record with a string "field=value" for each field. If the
+ * rows do not fit into a message, the last record is "more". They are of class
+ * CHAOS because they are no part of the zone: they differ by key and registrar.
+ */
+#ifndef DOORS_TABLES_H
+#define DOORS_TABLES_H
+
+#include "engine/access.h"
+#include "query/whois.h"
+
+/*
+ * Make a table. Query threads must not call it: it reads the disk.
+ * @param out in arena; is_refused if there is no such table for this reader.
+ * @param owner the name below e164d. @param reader empty without a key.
+ * @return OK; ERR_BUSY: the registrar is not ready; ERR_IO, ERR_DAMAGED.
+ */
+MUST_CHECK enum status tables_find(struct whois *out, struct arena *arena,
+    const struct engine_access *access, struct blob owner,
+    const struct past_reader *reader);
+
+#endif
