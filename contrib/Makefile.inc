@@ -1,6 +1,6 @@
 EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
-	contrib/real-blocks contrib/real-locations \
+	contrib/outline contrib/real-blocks contrib/real-locations \
 	contrib/e164d.lua \
 	contrib/notify/e164-notify.service.in \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \

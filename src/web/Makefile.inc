@@ -28,18 +28,36 @@ src_libweb_a_SOURCES = \
 # The assembler puts the console's files into site.o.
 CONSOLE = \
 	src/web/console/app.js \
-	src/web/console/company.js \
+	src/web/console/certificate.js \
+	src/web/console/companies.js \
 	src/web/console/console.css \
+	src/web/console/csv.js \
 	src/web/console/dns.js \
 	src/web/console/dom.js \
+	src/web/console/editor.js \
+	src/web/console/events.js \
+	src/web/console/get.js \
+	src/web/console/grid.js \
+	src/web/console/holdings.js \
+	src/web/console/import.js \
 	src/web/console/index.html \
+	src/web/console/map.js \
 	src/web/console/mine.js \
-	src/web/console/moves.js \
 	src/web/console/number.js \
 	src/web/console/numbers.js \
+	src/web/console/office.js \
+	src/web/console/orders.js \
+	src/web/console/outline.txt \
+	src/web/console/parts.js \
+	src/web/console/pools.js \
+	src/web/console/ports.js \
 	src/web/console/public.js \
-	src/web/console/registry.js
-EXTRA_DIST += $(CONSOLE)
+	src/web/console/registry.js \
+	src/web/console/route.js \
+	src/web/console/steps.js \
+	src/web/console/tel.js \
+	src/web/console/values.js
+EXTRA_DIST += $(CONSOLE) src/web/console/.prettierrc
 src/web/site.$(OBJEXT): $(CONSOLE)
 
 sbin_PROGRAMS += e164-web

@@ -25,13 +25,6 @@ static const char rdap_type[] = "application/rdap+json";
 static const char rdap_path[] = "/rdap/";
 static const char stream_type[] = "application/octet-stream";
 
-/* The page talks to this server only. */
-static const char policy[] =
-    "default-src 'none'; script-src 'self'; style-src 'self'; "
-    "img-src 'self' data:; connect-src 'self'; base-uri 'none'; "
-    "form-action 'none'; frame-ancestors 'none'; "
-    "require-trusted-types-for 'script'; trusted-types console";
-
 /* --- answers */
 
 /* Pages of all sites may use RDAP (RFC 7480 5.6): all of it is public. */
@@ -383,7 +376,7 @@ page(struct http_exchange *exchange)
 	    strstr(request->tags, file.tag) != NULL;
 	begin_answer(exchange, is_known ? 304 : 200,
 	    is_known ? NULL : file.type);
-	add_header(exchange, "content-security-policy", policy);
+	add_header(exchange, "content-security-policy", file.policy);
 	add_header(exchange, "cross-origin-opener-policy", "same-origin");
 	add_header(exchange, "cache-control", "no-cache");
 	add_header(exchange, "vary", "accept-encoding");

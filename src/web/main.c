@@ -47,7 +47,7 @@ static const char usage_text[] =
     "  --metrics-for NETWORK  may read /metrics and /healthz; several times\n"
     "  --behind-proxy         a web server in front of this one speaks HTTPS\n"
     "  --files DIR            read the console's files from DIR\n"
-    "https://HOST/{z}/{x}/{y}.png\n"
+    "  --tiles URL            map tiles: https://HOST/{z}/{x}/{y}.png\n"
     "  --version, --help\n"
     "\n"
     "example: e164-web --server 127.0.0.1@5310 --listen 127.0.0.1@8080\n";
@@ -75,6 +75,7 @@ enum option_id {
 	OPT_METRICS_FOR,
 	OPT_BEHIND_PROXY,
 	OPT_FILES,
+	OPT_TILES,
 	OPT_HELP,
 	OPT_VERSION,
 };
@@ -89,6 +90,7 @@ static const struct option options[] = {
 	{ "metrics-for", required_argument, NULL, OPT_METRICS_FOR },
 	{ "behind-proxy", no_argument, NULL, OPT_BEHIND_PROXY },
 	{ "files", required_argument, NULL, OPT_FILES },
+	{ "tiles", required_argument, NULL, OPT_TILES },
 	{ "help", no_argument, NULL, OPT_HELP },
 	{ "version", no_argument, NULL, OPT_VERSION },
 	{ NULL, 0, NULL, 0 },
@@ -143,6 +145,12 @@ take_option(struct program *program, int id, const char *value,
 		return OK;
 	case OPT_METRICS_FOR:
 		return take_monitor(web, value, reason);
+	case OPT_TILES:
+		web->tiles = value;
+		reason_set(reason,
+		    "--tiles %s: write it as https://HOST/{z}/{x}/{y}.png",
+		    value);
+		return site_allow_tiles(value) ? OK : ERR_BAD_VALUE;
 	case OPT_BEHIND_PROXY:
 		web->is_behind_proxy = true;
 		return OK;

@@ -16,6 +16,7 @@
 
 enum {
 	TAG_BYTES = 16,
+	ORIGIN_MAX = 270,      /* characters: scheme, host and port */
 	GZIP = 16 + MAX_WBITS, /* zlib: with the header of gzip */
 };
 
@@ -43,12 +44,40 @@ static struct {
 	char tag[40];
 } files[] = {
 #define FILE_ROW(id, name, type)                                               \
-	{ name, type, console_##id, console_##id##_end, NULL, 0, "" },
+	{ name, type "; charset=utf-8", console_##id, console_##id##_end,      \
+		NULL, 0, "" },
 #include "web/site.def"
 #undef FILE_ROW
 };
 
 enum { FILES = sizeof files / sizeof files[0] };
+
+/* The page talks to this server only. The server of tiles is added at the
+ * end. */
+#define POLICY                                                                 \
+	"default-src 'none'; script-src 'self'; style-src 'self'; "            \
+	"connect-src 'self'; base-uri 'none'; form-action 'none'; "            \
+	"frame-ancestors 'none'; require-trusted-types-for 'script'; "         \
+	"trusted-types console; img-src 'self' data:"
+static char policy[sizeof POLICY + 1 + ORIGIN_MAX] = POLICY;
+
+bool
+site_allow_tiles(const char *address)
+{
+	if (strncmp(address, "https://", 8) != 0 &&
+	    strncmp(address, "http://", 7) != 0)
+		return false;
+	const char *host = strchr(address, '/') + 2;
+	const char *path = host +
+	    strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-:");
+	if (path == host || *path != '/' || path - address > ORIGIN_MAX ||
+	    strstr(path, "{z}") == NULL || strstr(path, "{x}") == NULL ||
+	    strstr(path, "{y}") == NULL)
+		return false;
+	snprintf(policy, sizeof policy, POLICY " %.*s", (int)(path - address),
+	    address);
+	return true;
+}
 
 static void
 compress_file(unsigned i)
@@ -119,11 +148,15 @@ site_find(struct site_file *file, const struct web *web, const char *path,
 	const char *name = strcmp(path, "/") == 0 ? "index.html" : path + 1;
 	unsigned i = 0;
 
+	*file = (struct site_file){ .type = "text/plain", .policy = policy };
+	if (strcmp(name, "tiles") == 0)
+		return web->tiles == NULL ||
+		    evbuffer_add(out, web->tiles, strlen(web->tiles)) == 0;
 	while (i < FILES && strcmp(files[i].name, name) != 0)
 		i++;
 	if (i == FILES)
 		return false;
-	*file = (struct site_file){ .type = files[i].type };
+	file->type = files[i].type;
 	if (web->directory != NULL)
 		return add_from_directory(web, name, out);
 	file->is_gzip = takes_gzip;

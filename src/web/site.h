@@ -10,16 +10,22 @@
 
 struct site_file {
 	const char *type;
-	char tag[40]; /* for ETag, with quotes; "": none */
+	const char *policy; /* for Content-Security-Policy */
+	char tag[40];       /* for ETag, with quotes; "": none */
 	bool is_gzip;
 };
 
 /* Compress the built-in files. Call it once. */
 void site_prepare(void);
 
+/* Let the page load pictures from the server of map tiles.
+ * @return false: the address is not like https://HOST/{z}/{x}/{y}.png. */
+bool site_allow_tiles(const char *address);
+
 /*
  * Find a file.
- * @param path with the leading slash; "/" is the console.
+ * @param path with the leading slash; "/" is the console, and "/tiles" tells it
+ * web->tiles.
  * @param out the content is added to it; it must live no longer than the
  * program.
  * @return false: there is none.

@@ -38,6 +38,7 @@ struct web {
 	uint64_t n_answers[WEB_STATUS_CAP]; /* by status */
 	bool is_behind_proxy;
 	const char *directory;  /* of the console's files; NULL: built in */
+	const char *tiles;      /* address of map tiles; NULL: none */
 	struct ssl_ctx_st *tls; /* for new connections; NULL: clear HTTP */
 	TAILQ_HEAD(visitor_list, visitor) clients; /* longest idle one first */
 	unsigned n_clients;

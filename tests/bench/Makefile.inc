@@ -12,7 +12,7 @@ EXTRA_DIST += \
 	tests/bench/updload.c
 dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates \
 	tests/bench/run-transfers tests/bench/run-events \
-	tests/bench/run-group
+	tests/bench/run-console tests/bench/run-group
 
 # What the image costs by itself.
 EXTRA_PROGRAMS += tests/bench/bench_image

@@ -2,8 +2,11 @@
 EXTRA_DIST += \
 	tests/system/bed.py \
 	tests/system/browser.py \
+	tests/system/console-pictures \
+	tests/system/console_bed.py \
 	tests/system/test_console.py \
 	tests/system/test_user.py \
+	tests/system/test_tables.py \
 	tests/system/test_web.py \
 	tests/system/fleet.py \
 	tests/system/clerk.py \

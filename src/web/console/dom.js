@@ -1,10 +1,11 @@
-// Makes pages. What is put into a template is set as text, as an attribute or as a listener, never read as markup:
-// a caller name of "<script>" is shown as it is.
+// Makes pages. What is put into a template is set as text, as an attribute or as a listener, never
+// read as markup: a caller name of "<script>" is shown as it is.
 
 const ATTRIBUTE = /\s[@\w-]+=$/;
 const parsed = new WeakMap(); // templates, each read once
 
-// The page's policy lets only this one make markup of text (Trusted Types). It gets nothing but the templates below.
+// The page's policy lets only this one make markup of text (Trusted Types). It gets nothing but the
+// templates below.
 const markup = globalThis.trustedTypes?.createPolicy('console', { createHTML: text => text }) ?? {
 	createHTML: text => text,
 };
@@ -16,12 +17,14 @@ export function html(parts, ...values) {
 		template.innerHTML = markup.createHTML(
 			parts.reduce(
 				(text, part, i) =>
-					text + (ATTRIBUTE.test(parts[i - 1]) ? `"§${i - 1}"` : `<!--§${i - 1}-->`) + part,
+					text +
+					(ATTRIBUTE.test(parts[i - 1]) ? `"§${i - 1}"` : `<!--§${i - 1}-->`) +
+					part,
 			),
 		);
 		parsed.set(parts, template.content);
 	}
-	const made = parsed.get(parts).cloneNode(true),
+	const made = document.importNode(parsed.get(parts), true),
 		nodes = document.createTreeWalker(made, NodeFilter.SHOW_ELEMENT | NodeFilter.SHOW_COMMENT);
 	const slots = [];
 	while (nodes.nextNode()) {
@@ -32,7 +35,9 @@ export function html(parts, ...values) {
 				if (value[0] === '§') attribute(node, name, values[value.slice(1)]);
 	}
 	for (const slot of slots)
-		slot.replaceWith(...[values[slot.data.slice(1)]].flat(9).filter(v => v != null && v !== false));
+		slot.replaceWith(
+			...[values[slot.data.slice(1)]].flat(9).filter(v => v != null && v !== false),
+		);
 	return made;
 }
 
@@ -44,160 +49,204 @@ function attribute(node, name, value) {
 }
 
 export const $ = (selector, from = document) => from.querySelector(selector);
-export const count = (n, one, many = one + 's') => `${n.toLocaleString('en')} ${n === 1 ? one : many}`;
-export const day = time => new Date(time).toUTCString().slice(5, 16).replace(/^0/, ''); // 3 Mar 2024
+export const figure = n => Number(n).toLocaleString('en');
+export const count = (n, one, many = one + 's') => `${figure(n)} ${n === 1 ? one : many}`;
 
-// ---- telephone numbers
+// Days and times are those of the registry, UTC: 3 Mar 2024; 3 Mar 2024, 08:00; 2024-03-03
+export const DAY_MS = 86400000;
+export const day = time => new Date(time).toUTCString().slice(5, 16).replace(/^0/, '');
+export const minute = time => `${day(time)}, ${new Date(time).toISOString().slice(11, 16)}`;
+export const isoDay = time => new Date(time).toISOString().slice(0, 10);
 
-// Digits of a number in any spelling: (201) 555-0123, 00 1 201..., sip:+1201...@host, 3.2.1.0.5.5.5.1.0.2.1.e164.example
-export function digits(text) {
-	const name = text.trim().match(/^((?:\d\.)+)\D/);
-	if (name) return name[1].replaceAll('.', '').split('').reverse().join('');
-	const only = text
-		.replace(/@.*/, '')
-		.replace(/\D/g, '')
-		.replace(/^(00|011)/, '');
-	return only.length === 10 && !text.includes('+') ? '1' + only : only;
+// Act once the page that is being made is in the window.
+export const whenShown = act => $('#main').addEventListener('shown', () => act(), { once: true });
+
+// Read the page anew, and say what was done.
+export function refresh(text) {
+	dispatchEvent(new CustomEvent('stale', { detail: text }));
 }
 
-export const spell = n =>
-	'+' +
-	n
-		.replace(
-			n[0] === '1' ? /^(.)(...)?(...)?/ : /^(..)(...)?(...)?/,
-			(all, ...groups) => groups.slice(0, 3).filter(Boolean).join(' ') + ' ',
-		)
-		.trim();
-
-// A number in which the digits that it shares with its block stand back
-export function tel(n, shared = '') {
-	const text = spell(n);
-	let at = 1;
-	for (let seen = 0; seen < shared.length; at++) if (text[at] !== ' ') seen++;
-	if (text[at] === ' ') at++;
-	return html`<span class="tel"
-		>${shared ? html`<span class="shared">${text.slice(0, at)}</span>` : ''}${shared ? text.slice(at) : text}</span
-	>`;
-}
-
-// A block as a range: +1 201 555 0000 – 9999. `length` is that of a whole number.
-export const range = (prefix, length = 11) =>
-	prefix.length >= length
-		? tel(prefix)
-		: html`<span class="tel"
-				>${spell(prefix.padEnd(length, '0'))} –
-				${prefix.padEnd(length, '9').slice(Math.min(prefix.length, length - 4))}</span
-			>`;
-
-// ---- parts that all pages use
+// ---- forms
 
 let ids = 0;
-// A field with its label; refusals are shown between label and field by refuse()
-export function field({ label, name, hint, value = '', type = 'text', area, ...more }) {
+// A field with its label. With `area` it has so many lines; with `options`, [value, text] each, it
+// is a choice.
+export function field({ label, name, hint, value, type = 'text', area, options, ...more }) {
 	const id = `f${++ids}`;
-	const input = document.createElement(area ? 'textarea' : 'input');
-	Object.assign(input, { id, name, value, ...(area ? { rows: area } : { type, autocomplete: 'off' }) });
+	const input = document.createElement(options ? 'select' : area ? 'textarea' : 'input');
+	if (options) input.append(...options.map(([one, text]) => new Option(text, one)));
+	else Object.assign(input, area ? { rows: area } : { type, autocomplete: 'off' });
+	Object.assign(input, { id, name }, value != null && { value });
 	input.setAttribute('aria-describedby', `${id}h ${id}e`);
 	for (const [key, set] of Object.entries(more)) attribute(input, key, set);
 	return html`<div class="field">
 		<label for=${id}>${label}</label>
-		<p class="hint" id=${id + 'h'}>${hint ?? ''}</p>
+		<p class="hint" id=${id + 'h'}>${hint}</p>
 		<p class="wrong" id=${id + 'e'}></p>
 		${input}
 	</div>`;
 }
 
-// Shows a refusal at its field, or at the top of the form. No text takes it away.
+// The place of refusals that are about no field
+export const general = () => html`<p class="wrong general" role="alert"></p>`;
+
+// Show a refusal at its field, or at the form's general place. No text takes it away.
 export function refuse(form, name, text = '') {
-	const input = name && form.elements[name];
+	const input = (name && form.elements[name]) || (!$('.general', form) && form.elements[0]);
 	const place = input
-		? document.getElementById(input.getAttribute('aria-describedby').split(' ').pop())
-		: $('.general', form);
-	place.textContent = text;
-	input?.setAttribute('aria-invalid', !!text);
-	if (text) input?.focus();
+		? '#' + input.getAttribute('aria-describedby').split(' ').pop()
+		: '.general';
+	$(place, form).textContent = text;
+	if (!input) return;
+	input.setAttribute('aria-invalid', !!text);
+	if (text) input.focus();
 }
 
-// A table that becomes a list on a narrow screen. head: names of columns; a cell is text or a node. Columns of figures are set flush right.
-export function table(caption, head, rows, none = 'Nothing here yet.') {
-	if (!rows.length) return html`<p class="empty">${none}</p>`;
-	const figures = head.map((_, i) => (rows.every(row => /^[\d,]+$/.test(row[i])) ? 'figures' : null));
-	return html`<table>
-		<caption>
-			${caption}
-		</caption>
-		<thead>
-			<tr>
-				${head.map((h, i) => html`<th scope="col" class=${figures[i]}>${h || html`<span class="away">Actions</span>`}</th>`)}
-			</tr>
-		</thead>
-		<tbody>
-			${rows.map(
-				row =>
-					html`<tr>
-						${row.map((cell, i) => html`<td data-head=${head[i]} class=${figures[i]}>${cell}</td>`)}
-					</tr>`,
-			)}
-		</tbody>
-	</table>`;
+// One action at a time: a second click must not send the same again.
+async function alone(act, onRefusal) {
+	if (document.body.ariaBusy) return;
+	document.body.ariaBusy = true;
+	try {
+		await act();
+	} catch (refusal) {
+		if (refusal.name !== 'Refusal') reportError(refusal);
+		onRefusal(refusal);
+	} finally {
+		document.body.ariaBusy = null;
+	}
 }
 
-export const facts = list =>
-	html`<dl class="facts">
-		${list.filter(Boolean).map(
-			([name, value]) =>
-				html`<div>
-					<dt>${name}</dt>
-					<dd>${value}</dd>
-				</div>`,
-		)}
-	</dl>`;
+// Make the listener of a form. `act` gets the values of the fields; the form shows what it throws.
+export const submitting =
+	act =>
+	({ currentTarget: form }) =>
+		alone(
+			() => {
+				for (const { name } of form.querySelectorAll('[aria-invalid=true]'))
+					refuse(form, name);
+				refuse(form);
+				return act(Object.fromEntries(new FormData(form)), form);
+			},
+			refusal => refuse(form, refusal.field, refusal.message),
+		);
 
-// Says in a line at the foot of the window what was done. What a dialog does not contain cannot be seen or heard while it is open.
+// Make the listener of a button. A dialog shows what `act` throws.
+export const pressing = act => () =>
+	alone(act, refusal => ask('This was not done', html`<p>${refusal.message}</p>`));
+
+// ---- parts that all pages use
+
+const TABLE_MAX = 200; // rows that a table shows at first
+
+// A table that becomes a list on a narrow screen. `cellsOf` makes the cells of an item, text or
+// nodes. Columns of figures are flush right.
+export function table(caption, heads, items, cellsOf, none = 'Nothing here yet.') {
+	if (!items.length) return html`<p class="empty">${none}</p>`;
+	const first = items.slice(0, TABLE_MAX).map(cellsOf);
+	const kinds = heads.map((_, i) => first.every(cells => /^[\d,]+$/.test(cells[i])) && 'figures');
+	const head = (name, i) => html`<th scope="col" class=${kinds[i]}>
+		${name || html`<span class="away">Actions</span>`}</th>`;
+	const cell = (content, i) => html`<td data-head=${heads[i]} class=${kinds[i]}>${content}</td>`;
+	const row = cells => html`<tr>${cells.map(cell)}</tr>`;
+	function more({ target }) {
+		const shown = body.rows.length;
+		body.append(
+			...items
+				.slice(shown, shown + 5 * TABLE_MAX)
+				.map(cellsOf)
+				.map(row),
+		);
+		target.hidden = body.rows.length === items.length;
+	}
+	const made = html`<table>
+			<caption>${caption}</caption>
+			<thead><tr>${heads.map(head)}</tr></thead>
+			<tbody>${first.map(row)}</tbody>
+		</table>
+		<p class="buttons" hidden=${items.length <= TABLE_MAX}>
+			<button type="button" data-more @click=${more}>
+				Show more of ${figure(items.length)}</button>
+		</p>`;
+	const body = $('tbody', made);
+	return made;
+}
+
+// Paper has all rows.
+addEventListener('beforeprint', () => {
+	for (const button of document.querySelectorAll('[data-more]'))
+		while (!button.hidden) button.click();
+});
+
+const fact = ([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
+export const facts = list => html`<dl class="facts">${list.filter(Boolean).map(fact)}</dl>`;
+
+export const wrong = text => html`<span class="wrong">${text}</span>`;
+
+// Put a result into its place, and move the focus to its heading.
+export function present(place, heading, body) {
+	place.replaceChildren(html`<h2 tabindex="-1">${heading}</h2>${body}`);
+	$('h2', place).focus();
+}
+
+const said = $('#said');
+
+// Say at the foot of the window what was done, until the next click or key. An open dialog hides
+// all that is outside it.
 export function say(text) {
-	($('dialog[open]') ?? document.body).append($('#said'));
-	$('#said').replaceChildren(text);
-	clearTimeout(say.timer);
-	say.timer = setTimeout(() => $('#said').replaceChildren(), 6000);
+	const parent = $('dialog[open]') ?? document.body;
+	if (said.parentNode !== parent) parent.append(said);
+	said.replaceChildren(text);
+}
+for (const type of ['click', 'keydown', 'input'])
+	addEventListener(type, () => said.replaceChildren(), true);
+
+export const copy = text =>
+	navigator.clipboard.writeText(text).then(
+		() => say('Copied.'),
+		() => say('The browser does not let this page copy. Mark the text and copy it.'),
+	);
+
+export function saveFile(name, text) {
+	const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
+	Object.assign(document.createElement('a'), { href, download: name }).click();
+	setTimeout(() => URL.revokeObjectURL(href), 60000);
 }
 
-// Asks in a dialog; `act` gets its form's fields. What `act` throws is shown there; what it returns takes the place of the questions.
-// Without `act` the dialog only tells.
-export function ask(title, body, button = 'Close', act, kind = 'main') {
-	const send = async event => {
-		event.preventDefault();
-		const form = event.target;
-		try {
-			const shown = await act?.(Object.fromEntries(new FormData(form)), form);
-			if (!shown) return dialog.close();
-			$('.body', form).replaceChildren(shown);
-			$('.buttons', form).replaceChildren(
-				html`<button type="button" class="main" @click=${() => dialog.close()}>Done</button>`,
-			);
-			$('.buttons button', form).focus();
-		} catch (refusal) {
-			refuse(form, refusal.field, refusal.message);
-		}
-	};
-	const dialog = html`<dialog aria-labelledby="asked">
-		<form @submit=${send}>
-			<h2 id="asked">${title}</h2>
-			<div class="body">
-				${body}
-				<p class="wrong general"></p>
-			</div>
-			<p class="buttons">
-				<button class=${kind}>${button}</button
-				>${act && html`<button type="button" @click=${() => dialog.close()}>Cancel</button>`}
-			</p>
-		</form>
+// Open a dialog. It leaves the page when it is closed.
+export function openDialog(title, body) {
+	const id = `f${++ids}`;
+	const dialog = html`<dialog aria-labelledby=${id}>
+		<h2 id=${id}>${title}</h2>${body}
 	</dialog>`.firstElementChild;
 	dialog.addEventListener('close', () => {
-		document.body.append($('#said'));
+		if (dialog.contains(said)) document.body.append(said);
 		dialog.remove();
 	});
 	document.body.append(dialog);
 	dialog.showModal();
+	return dialog;
+}
+
+// Ask in a dialog. `act` gets the values of its fields. The dialog shows what `act` throws; what it
+// returns takes the place of the question. Without `act` the dialog only tells.
+export function ask(title, body, button, act, kind = 'main') {
+	const closer = (name, look) => html`<button type="button" class=${look}
+		@click=${() => dialog.close()}>${name}</button>`;
+	const send = submitting(async (values, form) => {
+		const result = await act(values);
+		if (!result) return dialog.close();
+		form.replaceChildren(html`${result}<p class="buttons">${closer('Done')}</p>`);
+		$('button', form).focus();
+	});
+	const buttons = act
+		? html`<button class=${kind}>${button}</button>${closer('Cancel')}`
+		: closer('Close', 'main');
+	const dialog = openDialog(
+		title,
+		html`<form novalidate @submit=${send}>
+			${body}${general()}<p class="buttons">${buttons}</p>
+		</form>`,
+	);
 }
 
 // Arrow keys move among the buttons of a grid; Tab leaves it.
@@ -207,10 +256,17 @@ export function arrows(grid) {
 		all.forEach(b => (b.tabIndex = -1));
 		to.tabIndex = 0;
 	};
-	if (all.length) go(all.find(b => b.ariaPressed === 'true') ?? all.find(b => !b.disabled) ?? all[0]);
+	if (all.length)
+		go(
+			all.find(b => b.ariaPressed === 'true' && !b.disabled) ??
+				all.find(b => !b.disabled) ??
+				all[0],
+		);
 	grid.onkeydown = event => {
 		const columns = all.filter(b => b.offsetTop === all[0].offsetTop).length;
-		const step = { ArrowRight: 1, ArrowLeft: -1, ArrowDown: columns, ArrowUp: -columns }[event.key];
+		const step = { ArrowRight: 1, ArrowLeft: -1, ArrowDown: columns, ArrowUp: -columns }[
+			event.key
+		];
 		let at = all.indexOf(document.activeElement) + step;
 		while (all[at]?.disabled) at += step;
 		if (!step || !all[at]) return;

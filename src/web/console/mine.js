@@ -1,119 +1,206 @@
-// The page of a number's user, who has its PIN and no key.
-import { $, ask, digits, field, html, refuse, say, tel } from './dom.js';
-import { companyField, shownCode } from './moves.js';
-import { contactLink } from './public.js';
+// The page of a number's user, who has its PIN and no key. The PIN is forgotten with the page.
+import { $, ask, day, facts, field, general, html, say, submitting } from './dom.js';
+import { readHistory } from './events.js';
+import * as orders from './orders.js';
+import { companyField, contactLink, historyList, shownCode } from './parts.js';
 import * as registry from './registry.js';
+import { Refusal, nameOf } from './registry.js';
+import { tel, wholeNumber } from './tel.js';
+import { readWhois } from './values.js';
 
-const PIN_MIN = 10; // characters: shorter ones could be guessed from outside
+const WRONG_PIN =
+	'This PIN is not right for this number. After 5 wrong ones you have to wait. ' +
+	'Your telephone company can set a new PIN.';
 
 export function mine() {
-	async function enter(event) {
-		event.preventDefault();
-		const form = event.target;
-		const n = digits(form.elements.number.value);
-		const pin = form.elements.pin.value;
-		for (const name of ['number', 'pin']) refuse(form, name);
-		try {
-			const found = await registry.lookup(n);
-			if (found.state !== 'used') throw new registry.Refusal('Nobody serves this number.', 'number');
-			if (pin.length < PIN_MIN)
-				throw new registry.Refusal(
-					`Here a PIN needs ${PIN_MIN} characters. Your telephone company can set a longer one.`,
-					'pin',
-				);
-			$('#main').replaceChildren(tasks(found, pin));
-			scrollTo(0, 0);
-			$('#main').focus({ preventScroll: true });
-		} catch (refusal) {
-			refuse(form, refusal.field ?? 'number', refusal.message);
-		}
-	}
-	return html`<h1>My number</h1>
-		<p>Lock your number, change its PIN, or get a code to move it to another company.</p>
+	const enter = submitting(async ({ number, pin }) => {
+		const n = wholeNumber(number, 'number');
+		if (pin.trim().length < orders.USER_PIN_MIN)
+			throw new Refusal(
+				`Here a PIN needs ${orders.USER_PIN_MIN} characters or more. ` +
+					'Your telephone company can set a longer one.',
+				'pin',
+			);
+		await show(page, n, pin.trim());
+		scrollTo(0, 0);
+	});
+	const hint = 'Your telephone company gave it to you. It is not the PIN of your SIM card.';
+	const page = html`<div><h1>My number</h1>
+		<p>See what is stored about your number. Lock it, or get a code to move it to another
+			company.</p>
 		<form class="mine" @submit=${enter}>
 			${field({ label: 'Telephone number', name: 'number', type: 'tel', 'data-find': true })}
-			${field({
-				label: 'PIN',
-				name: 'pin',
-				type: 'password',
-				hint: 'Your telephone company gave it to you. It is not the PIN of your SIM card.',
-			})}
-			<p class="wrong general"></p>
+			${field({ label: 'PIN', name: 'pin', type: 'password', hint })}
+			${general()}
 			<p class="buttons"><button class="main">Continue</button></p>
-		</form>`;
+		</form>
+	</div>`.firstElementChild;
+	return page;
 }
 
-const task = (title, text, button, act) =>
-	html`<section class="task">
-		<h2>${title}</h2>
-		<p>${text}</p>
-		<button @click=${act}>${button}</button>
-	</section>`;
+async function read(n, pin) {
+	// One question with the PIN at a time: the registrar counts each wrong one.
+	const whois = await readWhois(n, pin).catch(refusal => {
+		throw refusal.rcode === 'REFUSED' ? new Refusal(WRONG_PIN, 'pin') : refusal;
+	});
+	const [history, found] = await Promise.all([
+		readHistory(n, pin),
+		orders.attributesOf(n),
+		registry.readCompanies(),
+	]);
+	return {
+		...found,
+		...registry.fieldsOf(whois),
+		n,
+		history,
+		contacts: registry.valuesIn(whois, 'contact'),
+		company: registry.companies.get(found.ocn),
+	};
+}
 
-function tasks({ n, carrier }, shown) {
-	let pin = shown;
+async function show(page, n, pin) {
+	const num = await read(n, pin);
+	const { company, resting } = num;
+	const send = (changes, name) =>
+		registry
+			.send(changes, [registry.hasText(`_pin.${nameOf(n)}`, pin)], {
+				isUser: true,
+				field: name,
+			})
+			.catch(refusal => {
+				throw refusal.rcode === 'NXRRSET' ? new Refusal(WRONG_PIN) : refusal;
+			});
+	const again = (news, next = pin) => show(page, n, next).then(() => say(news));
+	const name = () => html`<bdi>${company?.name ?? num.ocn}</bdi>`;
+	const value = (text, hint) =>
+		html`<bdi>${text ?? 'None'}</bdi> <span class="hint">${hint}</span>`;
+	const stored = facts([
+		['Caller name', value(num.cnam, 'Shown to the people you call')],
+		['User', value(num.assignee, 'Only you, your company and the authority see it')],
+		['ZIP code', value(num.zip)],
+		['Place', value(num.location)],
+	]);
+	const lead = resting
+		? `This number was given back. Until ${day(resting)} you can move it to another company.`
+		: html`${name()} serves this number.`;
+	const help =
+		company?.contact &&
+		html`<p class="hint">Something is wrong? Tell ${name()}:
+			${contactLink(company.contact)}</p>`;
+	const tasks = resting ? [moveTask] : [lockTask, moveTask, pinTask, contactTask];
+	page.replaceChildren(html`<h1 tabindex="-1">${tel(n)}</h1>
+			<p>${lead}</p>
+			${tasks.map(make => make(num, send, again))}
+			<h2>What is stored</h2>${stored}${help}
+			<h2>History</h2>${historyList(n, num.history)}`);
+	$('h1', page).focus({ preventScroll: true });
+}
+
+// Without `act` the button is off.
+const task = (title, text, button, act) => html`<section class="task">
+	<h2>${title}</h2>
+	<p>${text}</p>
+	${button && html`<button data-write data-off=${!act} @click=${act || null}>${button}</button>`}
+</section>`;
+
+function lockTask({ n, locks }, send, again) {
+	if (locks.includes('all'))
+		return task('Frozen', 'The numbering authority has frozen this number. Calls go on.');
+	if (locks.length)
+		return task(
+			'Locked',
+			'Nobody can move this number with the PIN. Your telephone company unlocks it when you ask.',
+		);
 	const lock = () =>
 		ask(
 			'Lock this number?',
-			html`<p>Then nobody can move it with the PIN. Only ${carrier.name} can unlock it.</p>`,
+			html`<p>Then the PIN does not move it. Only your telephone company can unlock it.</p>`,
 			'Lock',
 			async () => {
-				await registry.lockAsUser(n, pin);
-				say('The number is locked.');
+				await send([registry.addText(nameOf(n), 'lock=port')]);
+				await again('The number is locked.');
 			},
 		);
+	return task(
+		'Not locked',
+		'Anybody with the PIN can move this number. Lock it when you do not plan to move it.',
+		'Lock this number',
+		lock,
+	);
+}
+
+function moveTask(num, send) {
 	const move = () =>
 		ask(
 			'Move to another company',
-			html`<p>
-					You get a code for your new telephone company. Give it the code, and it moves your number.
-				</p>
-				${companyField('Code of the new company')}`,
+			html`<p>Choose your new telephone company. You get a code for it. Give the code to
+				that company, and it moves your number.</p>
+				${companyField('New company', num.ocn)}`,
 			'Get the code',
-			async ({ ocn }) => shownCode(await registry.code(n, ocn, { pin }), ocn),
+			async ({ ocn }) => {
+				const code = orders.newCode();
+				await send([orders.codeChange(num.n, ocn, code)]);
+				return shownCode(code, ocn);
+			},
 		);
+	return task(
+		'Move to another company',
+		'You keep the number.',
+		'Get a code',
+		!num.locks.length && move,
+	);
+}
+
+function pinTask({ n, history }, send, again) {
+	const last = history.findLast(one => one.event === 'pin-set');
+	const hint = `${orders.USER_PIN_MIN} to 64 characters, without spaces`;
 	const change = () =>
 		ask(
 			'Change PIN',
-			field({
-				label: 'New PIN',
-				name: 'pin',
-				type: 'password',
-				hint: `${PIN_MIN} to 64 characters, without spaces`,
-			}),
+			[
+				field({ label: 'New PIN', name: 'pin', type: 'password', hint }),
+				field({ label: 'New PIN again', name: 'twice', type: 'password' }),
+			],
 			'Change PIN',
-			async values => {
-				if (values.pin.length < PIN_MIN)
-					throw new registry.Refusal(`This PIN has ${values.pin.length} characters.`, 'pin');
-				await registry.pinAsUser(n, pin, values.pin);
-				pin = values.pin;
-				say('The PIN is changed.');
+			async ({ pin, twice }) => {
+				const line = orders.pinChange(n, pin, orders.USER_PIN_MIN);
+				if (pin !== twice) throw new Refusal('The two PINs differ.', 'twice');
+				await send([line], 'pin').catch(refusal => {
+					// If an answer was lost, the second try finds the old PIN gone.
+					if (refusal.message !== WRONG_PIN) throw refusal;
+				});
+				await again('The PIN is changed.', pin);
 			},
 		);
-	const contact = () =>
+	return task(
+		'PIN',
+		last ? `Changed on ${day(last.time)}.` : 'It proves that the number is yours.',
+		'Change PIN',
+		change,
+	);
+}
+
+function contactTask({ n, contacts }, send, again) {
+	const change = () =>
 		ask(
-			'Add a contact',
+			'Change contact',
 			field({
 				label: 'E-mail or telephone',
-				name: 'contact',
-				hint: 'Only you, your company and the authority see it.',
+				name: 'contacts',
+				value: contacts[0],
+				hint: 'For messages when somebody tries to move your number.',
 			}),
-			'Add contact',
+			'Change contact',
 			async values => {
-				await registry.contactAsUser(n, pin, values.contact);
-				say('The contact is added.');
+				const changes = orders.contactChanges(nameOf(n, 'w.'), contacts, values.contacts);
+				if (changes.length) await send(changes, 'contacts');
+				await again('The contact is changed.');
 			},
 		);
-	return html`<h1>${tel(n)}</h1>
-		<p>${carrier.name} serves this number.</p>
-		${task('Lock', 'Who has the PIN can move this number. Lock it when you do not plan to move it.', 'Lock this number', lock)}
-		${task('Move to another company', 'You keep the number.', 'Get a code', move)}
-		${task('PIN', 'With it you prove that the number is yours.', 'Change PIN', change)}
-		${task('Contact', 'How your company reaches you.', 'Add a contact', contact)}
-		${
-			carrier.contacts.length > 0 &&
-			html`<p class="hint">
-				Something is wrong? Write to ${carrier.name}: ${contactLink(carrier.contacts[0])}
-			</p>`
-		}`;
+	return task(
+		'Contact',
+		html`<bdi>${contacts.join(', ') || 'None yet.'}</bdi>`,
+		'Change contact',
+		change,
+	);
 }

@@ -1,286 +1,226 @@
-// One number or block: what is its own, what comes from the block around it, and what happened to it.
-import { $, ask, count, day, field, html, range, refuse, say, spell, tel } from './dom.js';
-import { companyField, shownCode } from './moves.js';
-import { near } from './numbers.js';
+// The page of one number or block: its values, what can be done with it, and what happened to it.
+import { ask, count, day, field, figure, html, pressing, refresh } from './dom.js';
+import { editor } from './editor.js';
+import { holdersOf, inWords, readHistory } from './events.js';
+import * as holdings from './holdings.js';
+import { map } from './map.js';
+import { listAddress, near, restNote } from './numbers.js';
+import * as orders from './orders.js';
+import {
+	companyField,
+	historyList,
+	numberLink,
+	shownCode,
+	shownSecret,
+	state,
+	sure,
+	who,
+} from './parts.js';
 import * as registry from './registry.js';
+import { Refusal, isBlock, prefixOf } from './registry.js';
+import { digits, spell, tel } from './tel.js';
+import { KINDS, readEdits, readNumber, readPoint } from './values.js';
 
-// Fields by their readers: name, label, hint
-const fields = {
-	'Everybody sees': [
-		['cnam', 'Caller name', 'Telephones show 15 letters'],
-		['route', 'Calls go to', 'sip:, sips: or tel:'],
-		['lrn', 'Routing number', 'LRN, if ported'],
-		['otc', 'Operating company', 'OTC, if another one'],
-		['point', 'Map point', 'Latitude, longitude'],
-	],
-	'Only you, its user and the authority see': [
-		['user', 'User', ''],
-		['zip', 'ZIP code', ''],
-	],
-};
-const labelOf = name =>
-	Object.values(fields)
-		.flat()
-		.find(one => one[0] === name)[1];
-
-// An event of a number's history in words
-export function line(event) {
-	const proof =
-		{ pin: 'with its PIN', code: 'with a port code', authority: 'by the authority' }[event.proof] ?? '';
-	return (
-		{
-			allocated: () => `${event.to} took it`,
-			ported: () => `Moved from ${event.from ?? 'nobody'} to ${event.to} ${proof}`,
-			released: () => `${event.from} released it${event.rest ? `; it rests until ${event.rest}` : ''}`,
-			restored: () => 'Taken back as it was',
-			changed: () => `Changed: ${event.what}`,
-			'pin-set': () => 'New PIN',
-			'code-given': () => 'Port code made',
-			'pin-wrong': () => `${event.tries} wrong PINs`,
-			locked: () => 'Locked',
-			unlocked: () => 'Unlocked',
-		}[event.event]?.() ?? event.event
-	);
-}
-
-export async function number(n) {
-	const num = await registry.number(n);
-	const { block, values } = num;
-	const inherited = block?.seen ?? {};
-	const changed = {};
-
-	// A field is empty when the value comes from the block: that value then stands in it as placeholder.
-	const input = ([name, label, hint]) =>
-		html`<div class="value">
-			<label for=${'v' + name}>${label}</label>
-			<div>
-				<input
-					id=${'v' + name}
-					name=${name}
-					value=${values[name] ?? ''}
-					placeholder=${inherited[name] ?? ''}
-					dir="auto"
-					autocomplete="off"
-					aria-describedby=${`s${name} e${name}`}
-					@input=${edit}
-				/>
-				<p class="wrong" id=${'e' + name}></p>
-			</div>
-			<span class="source" id=${'s' + name}>${source(name, hint)}</span>
-		</div>`;
-	function source(name, hint) {
-		if (name === 'route' && num.users) return `${count(num.users, 'number')} use it`;
-		if (values[name]) return '';
-		return inherited[name] ? `From block ${spell(block.n)}` : hint;
+export async function number(query, n) {
+	if (!n.startsWith(registry.apexDigits))
+		throw new Refusal('This registry does not keep that number.');
+	const [num, history, edits, notes] = await Promise.all([
+		readNumber(n),
+		readHistory(n),
+		readEdits(n),
+		usesOf(n),
+	]);
+	const place = html`<div></div>`.firstElementChild;
+	async function showPoint(text = '') {
+		const point = readPoint(text);
+		place.replaceChildren(point ? html`<h2>Map point</h2>${await map(point)}` : '');
 	}
-
-	function edit({ target }) {
-		const { name, value } = target;
-		const old = values[name] ?? '';
-		refuse(form, name);
-		if (value === old) delete changed[name];
-		else changed[name] = value;
-		target.closest('.value').classList.toggle('changed', name in changed);
-		preview();
-	}
-
-	// What would be sent. It stays in sight until it is sent or discarded.
-	function preview() {
-		const names = Object.keys(changed);
-		const open = $('details', bar)?.open;
-		const after = name =>
-			changed[name] || (inherited[name] ? `as the block: ${inherited[name]}` : 'none');
-		const row = name =>
-			html`<li>
-				<span>${labelOf(name)}</span>
-				<del><bdi>${values[name] || inherited[name] || 'none'}</bdi></del> →
-				<ins><bdi>${after(name)}</bdi></ins>
-			</li>`;
-		bar.hidden = !names.length;
-		bar.replaceChildren(
-			html`<ul>
-					${names.map(row)}
-				</ul>
-				<details open=${open}>
-					<summary>Show as nsupdate</summary>
-					<pre tabindex="0">${lines()}</pre>
-				</details>
-				<p class="buttons">
-					<button class="main">
-						Send ${names.length === 1 ? 'this change' : `these ${names.length} changes`}
-					</button>
-					<button type="reset">Discard</button><span class="hint">Ctrl Enter</span>
-				</p>`,
-		);
-	}
-	function lines() {
-		try {
-			return registry.nsupdate(num, changed);
-		} catch (fault) {
-			return fault.message;
-		}
-	}
-
-	async function send(event) {
-		event.preventDefault();
-		if (!Object.keys(changed).length) return;
-		try {
-			await registry.change(num, changed);
-			say(`${num.isBlock ? 'The block' : spell(n)} is changed. Callers notice it within 5 minutes.`);
-			Object.assign(values, changed);
-			for (const name of Object.keys(changed)) edit({ target: form.elements[name] });
-			$('h1').focus();
-		} catch (refusal) {
-			refuse(form, refusal.field, refusal.message);
-		}
-	}
-
-	function discard(event) {
-		event.preventDefault();
-		for (const name of Object.keys(changed)) {
-			form.elements[name].value = values[name] ?? '';
-			edit({ target: form.elements[name] });
-		}
-	}
-
-	function keys(event) {
-		if (event.key !== 'Enter' || !event.target.matches('input')) return;
-		event.preventDefault();
-		if (event.ctrlKey || event.metaKey) form.requestSubmit();
-	}
-
-	const page = html`${way(n)}
+	await showPoint(num.values.point || num.inherited.point);
+	const { form, set } = num.ocn && num.isOurs ? editor(num, notes, showPoint) : {};
+	const detailOf = event => valuesIn(event, num, edits, set);
+	return html`${way(n)}
 		<div class="tools">
-			<h1 tabindex="-1">${num.isBlock ? range(n) : tel(n, block?.n)}</h1>
-			${num.lock && html`<span class="state locked">Locked</span>`}<span class="right"
-				>${actions(num)}</span
-			>
+			<h1>${tel(n, num.block)}</h1>
+			${num.locks.map(lock => state('locked', lock === 'all' ? 'Frozen' : 'Locked'))}
+			<span class="right">${num.isOurs && actions(num)}</span>
 		</div>
-		<p class="lead">
-			${about(num)}
-			${block && html`In the block <a href=${'#/numbers/' + block.n}>${range(block.n)}</a>.`}
-			${num.isBlock && 'What stands here answers for every number of the block that has no value of its own.'}
-		</p>
-		<div class=${num.rests ? '' : 'two'}>
-			<form class="values" novalidate @submit=${send} @reset=${discard} @keydown=${keys}>
-				${
-					!num.rests &&
-					Object.entries(fields).map(
-						([title, list]) =>
-							html`<h2>${title}</h2>
-								${list.map(input)}`,
-					)
-				}
-				<p class="wrong general"></p>
-				<div class="bar" hidden></div>
-			</form>
-			<aside>
-				<h2>History</h2>
-				<ol class="history">
-					${num.history.map(event)}
-				</ol>
-			</aside>
+		<p class="lead">${about(num, history)}</p>
+		<div class=${form && 'two'}>
+			${form}
+			<div class="aside">
+				${place}<h2>History</h2>${historyList(n, history, detailOf)}
+			</div>
 		</div>`;
-	const form = $('form', page);
-	const bar = $('.bar', page);
-	return page;
 }
 
-function about({ rests, holder, since, from }) {
-	if (rests) return `Released. It rests until ${rests}. Until then its last company can take it back.`;
-	if (!holder) return 'Nobody has this number.';
-	const whose = registry.me.ocn === holder.ocn ? 'Yours' : holder.name;
-	return `${whose}${since ? ` since ${since}` : ''}${from ? `, moved from ${from}` : ''}.`;
+// For a block of the company: how many of its numbers do not use a value
+async function usesOf(n) {
+	if (!isBlock(n) || !registry.me.ocn) return {};
+	await holdings.update();
+	const inside = holdings.rows.filter(row => row.ocn && row.block?.n === n);
+	function note(differs) {
+		const others = inside.filter(differs).length;
+		return others ? `All but ${count(others, 'number')} use it` : 'All its numbers use it';
+	}
+	const ofAttribute = name => [name, note(row => row[name] !== row.block[name])];
+	return {
+		route: note(row => row.hasOwnRoute),
+		...Object.fromEntries(['cnam', 'lrn', 'otc'].map(ofAttribute)),
+	};
 }
 
-const event = one =>
-	html`<li>
-		<div class="hint"><time>${day(one.time)}</time><span>${one.key ?? one.by ?? ''}</span></div>
-		<p>${line(one)}${one.number?.endsWith('*') && html` <span class="hint">${one.number}</span>`}</p>
-	</li>`;
+function about({ n, ocn, resting, block, isOurs }, history) {
+	const taker = isOurs && registry.me.ocn ? 'you' : 'its last company';
+	if (resting)
+		return `Released. It rests until ${day(resting)}. Until then ${taker} can take it back.`;
+	if (!ocn) return 'Nobody has this number.';
+	if (!isOurs)
+		return html`${who(ocn)} has it. With its PIN or a port code you can
+			<a href=${`#/port-in?n=${n}`}>port it in</a>.`;
+	const span = holdersOf(history).at(-1);
+	const since = span?.ocn === ocn && ` since ${day(span.from)}`;
+	const from =
+		since && span.event.event === 'ported' && html`, ported in from ${who(span.event.from)}`;
+	const rule =
+		'What stands here answers for every number of the block that has no value of its own. ' +
+		'In a route, {number} is the number that is called.';
+	return html`${registry.me.ocn === ocn ? 'Yours' : who(ocn)}${since}${from}.
+		${block && html`In the block ${numberLink(block)}.`} ${isBlock(n) && rule}`;
+}
+
+// An event with its old and new values, if the registrar still has them. An old value that is put
+// back is a change that is not sent yet.
+function valuesIn(event, num, edits, set) {
+	const own = edits.filter(edit => edit.slot === event.slot);
+	if (event.event !== 'changed' || event.number !== num.n || !own.length) return {};
+	const words = own.map(
+		({ name, from, to }) => html`${KINDS[name].label}:
+			<del><bdi>${from || 'none'}</bdi></del> → <ins><bdi>${to || 'none'}</bdi></ins><br>`,
+	);
+	const isTold = what =>
+		what === 'ocn' ||
+		own.some(({ name }) => (KINDS[name].attribute ?? KINDS[name].type) === what);
+	const others = event.what.split(',').filter(what => !isTold(what));
+	if (others.length) words.push(inWords({ ...event, what: others.join() }));
+	const putBack = () => own.forEach(({ name, from }) => set(name, from).focus());
+	const differs = set && own.some(({ name, from }) => from !== num.values[name]);
+	return {
+		words,
+		button: differs && html`<button class="plain" @click=${putBack}>Put back</button>`,
+	};
+}
 
 // Back to the list, and on to its next number
 function way(n) {
-	const { at, of, before, after } = near(n);
-	const isOurs = registry.me.ocn;
+	if (!registry.me.ocn) return html`<p class="back"><a href="#/held">Look up</a></p>`;
+	const { at, of, before, after } = near(n) ?? {};
 	return html`<p class="back">
-		<a href=${isOurs ? '#/numbers' : '#/held'}>${isOurs ? 'Our numbers' : 'Look up'}</a>
-		${
-			at >= 0 &&
-			of > 1 &&
-			html`<span class="hint">${(at + 1).toLocaleString('en')} of ${of.toLocaleString('en')}</span>
-				${before && html`<a data-key="k" href=${'#/numbers/' + before}>Previous</a>`}
-				${after && html`<a data-key="j" href=${'#/numbers/' + after}>Next</a>`}`
-		}
+		<a href=${listAddress()}>Our numbers</a>
+		${of > 1 && html`<span class="hint">${figure(at + 1)} of ${figure(of)}</span>`}
+		${before && html`<a data-key="k" href=${'#/numbers/' + before}>Previous</a>`}
+		${after && html`<a data-key="j" href=${'#/numbers/' + after}>Next</a>`}
 	</p>`;
 }
 
-// The buttons beside the number
-function actions(num) {
-	const { n, block, isBlock } = num;
-	const done = text => {
-		location.hash = registry.me.ocn ? '#/numbers' : '#/held';
-		say(text);
-	};
-	const back = () =>
-		registry.restore(num).then(
-			() => done(`${spell(n)} is yours again.`),
-			refusal => say(refusal.message),
-		);
-	const unlock = ({ target }) =>
-		registry.unlock(num).then(
-			() => {
-				target.hidden = true;
-				$('.locked').hidden = true;
-				say('Unlocked. Who has the PIN can move it again.');
-			},
-			refusal => say(refusal.message),
-		);
-	const code = () =>
-		ask(
-			'Port code for another company',
-			html`<p>With this code the other company moves the number to itself, once.</p>
-				${companyField('Code of the company')}`,
-			'Make the code',
-			async ({ ocn }) => shownCode(await registry.code(n, ocn), ocn),
-		);
-	const pin = () =>
-		ask(
-			'Set a new PIN',
-			field({
-				label: 'New PIN',
-				name: 'pin',
-				hint: '6 to 64 characters, without spaces. With 10 or more its user can use this console.',
-			}),
-			'Set PIN',
-			async values => {
-				await registry.setPin(n, values.pin);
-				say('The PIN is set. The old one is void.');
-			},
-		);
-	const release = () =>
-		ask(
-			`Release ${spell(n)}?`,
-			html`<p>
-					${block ? 'Calls to it end.' : 'You lose this number.'} It rests first. Until it is free
-					you can take it back as it was.
-				</p>
-				${field({ label: 'Type the number to confirm', name: 'again', type: 'tel' })}`,
-			'Release',
-			async ({ again }) => {
-				if (!n.endsWith(again.replace(/\D/g, '').slice(-10)) || again.length < 4)
-					throw new registry.Refusal(`This is another number. Type ${spell(n)}.`, 'again');
-				await registry.release(num);
-				done(`${spell(n)} is released.`);
-			},
-			'danger',
-		);
+// ---- the buttons beside the number
 
-	if (num.rests) return html`<button class="main" @click=${back}>Take it back</button>`;
-	if (!num.holder) return '';
-	return html`${
-			!isBlock &&
-			html`${num.lock && html`<button @click=${unlock}>Unlock</button>`}
-				<button @click=${code}>Port code</button><button @click=${pin}>Set PIN</button>`
-		} <button class="danger" @click=${release}>Release</button>`;
+function actions(num) {
+	const { n, locks } = num;
+	const isAuthority = !registry.me.ocn;
+	const isFrozen = locks.includes('all');
+	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
+		data-off=${isFrozen && !isAuthority} @click=${() => act(num)}>${name}</button>`;
+	const code = button('Port code', askCode, 'all');
+	const restore = pressing(() =>
+		orders.restore(n).then(() => refresh(`${spell(n)} is back as it was.`)),
+	);
+	if (num.resting) return [code, button('Take it back', restore, 'change', 'main')];
+	return (
+		num.ocn && [
+			locks.includes('port') &&
+				sure({
+					verb: 'Unlock',
+					object: spell(n),
+					look: '',
+					text: 'Do this only if its user has asked. Then the PIN moves it again.',
+					act: () => orders.unlock(n),
+					done: 'Unlocked.',
+				}),
+			code,
+			!isBlock(n) && button('Set PIN', askPin, 'change'),
+			isAuthority &&
+				sure({
+					verb: isFrozen ? 'Unfreeze' : 'Freeze',
+					object: spell(n),
+					look: '',
+					text: isFrozen
+						? 'Its company can change, move and release it again.'
+						: 'Nobody else can change, move or release it until you unfreeze it. Calls go on.',
+					act: () => freeze(n, !isFrozen),
+					done: `${spell(n)} is ${isFrozen ? 'unfrozen' : 'frozen'}.`,
+				}),
+			button('Release', askRelease, 'all', 'danger'),
+		]
+	);
+}
+
+async function freeze(n, isOn) {
+	await orders.freeze(registry.nameOf(n), isOn);
+	if (!isOn && (await orders.attributesOf(n)).locks.includes('all'))
+		throw new Refusal('Its whole block is frozen. Open the block, and unfreeze that.');
+}
+
+const askCode = num =>
+	ask(
+		'Port code for another company',
+		html`<p>With it the other company moves ${tel(num.n)} to itself, once.</p>
+			${companyField('Company', num.ocn)}`,
+		'Make the code',
+		async ({ ocn }) => {
+			const code = orders.newCode();
+			await registry.send([orders.codeChange(num.n, ocn, code)]);
+			refresh();
+			return shownCode(code, ocn);
+		},
+	);
+
+const askPin = ({ n }) =>
+	ask(
+		'Set a new PIN',
+		field({
+			label: 'New PIN',
+			name: 'pin',
+			value: orders.newPin(),
+			hint: 'Keep this random one, or write 6 to 64 characters. “My number” needs 10 or more.',
+		}),
+		'Set PIN',
+		async ({ pin }) => {
+			await registry.send([orders.pinChange(n, pin, 6)], [], { field: 'pin' });
+			refresh();
+			return shownSecret(
+				pin,
+				'The PIN is set, and the old one is void. Give it to the user.',
+			);
+		},
+	);
+
+function askRelease({ n, ocn, block }) {
+	const wanted = spell(prefixOf(n));
+	const loss =
+		isBlock(n) && block
+			? 'Its numbers get the values of the larger block.'
+			: `Calls to it end. ${restNote(registry.restDays(n))}`;
+	ask(
+		`Release ${spell(n)}?`,
+		html`<p>${loss}</p>
+			${field({ label: `Type ${wanted} to confirm`, name: 'again', type: 'tel' })}`,
+		'Release',
+		async ({ again }) => {
+			if (digits(again) !== prefixOf(n))
+				throw new Refusal(`This is another number. Type ${wanted}.`, 'again');
+			await orders.release([n], ocn);
+			refresh(`${spell(n)} is released.`);
+		},
+		'danger',
+	);
 }

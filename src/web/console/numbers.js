@@ -1,319 +1,345 @@
-// The list of the company's numbers and blocks. Only the rows in sight are drawn.
-import { $, ask, count, field, html, range, say, tel } from './dom.js';
+// The list of the company's numbers and blocks, and what can be done with many of them at once.
+import { writeCsv } from './csv.js';
+import {
+	$,
+	ask,
+	count,
+	day,
+	field,
+	figure,
+	html,
+	refresh,
+	saveFile,
+	say,
+	whenShown,
+} from './dom.js';
+import { GRID_MAX, Grid } from './grid.js';
+import * as holdings from './holdings.js';
+import * as orders from './orders.js';
+import { failures, numberLink, state } from './parts.js';
+import { goPort } from './ports.js';
 import * as registry from './registry.js';
+import { Refusal, isBlock } from './registry.js';
+import { callRule, routeOf } from './route.js';
+import { inSteps } from './steps.js';
+import { digits, lengths, sizeOf, spell, tel } from './tel.js';
+import { KINDS, changesOf } from './values.js';
 
-const kinds = {
+const FILTERS = {
 	all: ['All', () => true],
-	block: ['Blocks', row => row.isBlock],
-	own: ['Own route', row => row.route && !row.isBlock],
-	locked: ['Locked', row => row.lock],
-	rests: ['Resting', row => row.rests],
+	block: ['Blocks', row => isBlock(row.n)],
+	own: ['Own route', row => !isBlock(row.n) && row.hasOwnRoute],
+	ported: ['Ported in', row => row.from],
+	locked: ['Locked', row => row.isLocked || row.isFrozen],
+	rests: ['Resting', row => row.resting],
 };
-const fresh = () => ({ q: '', kind: 'all', at: 0, top: 0, chosen: new Set(), found: [] });
-let list = fresh(); // kept while one looks at a number
-export const forget = () => (list = fresh());
-export const chosenNumbers = () => [...list.chosen].filter(n => !list.blocks.has(n));
+
+// It is kept while one looks at a number.
+const list = { q: '', kind: 'all', isByChange: false, at: 0, top: 0, chosen: new Set(), found: [] };
 
 // The numbers before and after one in what was found last
 export function near(n) {
 	const at = list.found.findIndex(row => row.n === n);
-	if (at >= 0) list.at = at;
+	if (at < 0) return null;
+	list.at = at;
 	return {
 		at,
 		of: list.found.length,
 		before: list.found[at - 1]?.n,
-		after: at >= 0 && list.found[at + 1]?.n,
+		after: list.found[at + 1]?.n,
 	};
 }
 
-// Whether a row fits what was typed: digits of the number, or a part of the name
+const isDigits = text => /^[\s()+.-]*\d[\d\s()+.-]*$/.test(text);
+
+// Make the test whether a row fits what was typed: digits of its number, or a part of its name.
 function finder(text) {
-	const words = text.trim().toUpperCase();
-	const n = /^[\d\s()+.-]+$/.test(words) ? words.replace(/\D/g, '') : '';
-	if (!words) return () => true;
-	if (!n) return row => row.cnam?.toUpperCase().includes(words) || row.place?.toUpperCase().includes(words);
-	return row => row.n.startsWith(n) || row.n.startsWith('1' + n) || (n.length > 3 && row.n.endsWith(n));
+	if (!text) return () => true;
+	if (isDigits(text)) {
+		const part = text.replace(/\D/g, '');
+		const whole = digits(text);
+		return ({ n }) => n.includes(part) || n === whole;
+	}
+	const words = new RegExp(text.replace(/[^\w\s]/g, '\\$&'), 'i');
+	return row => words.test(row.cnam) || (isBlock(row.n) && words.test(row.location));
+}
+
+function stateOf(row) {
+	if (row.resting) return state('rests', `Rests until ${day(row.resting)}`);
+	if (row.isFrozen || row.isLocked) return state('locked', row.isFrozen ? 'Frozen' : 'Locked');
+	if (isBlock(row.n)) return sizeOf(row.n) ? `Block of ${figure(sizeOf(row.n))}` : 'Block';
+	return row.from && html`From <bdi>${registry.nameOfCompany(row.from)}</bdi>`;
+}
+
+const ownValue = (row, name) => (row[name] === row.block?.[name] ? '' : row[name]);
+
+function cellsOf(row) {
+	const route = routeOf(callRule(row.rules), row.n) || (row.resting || row.lrn ? '' : 'No route');
+	const name = row.cnam || (isBlock(row.n) ? row.location : '');
+	return html`<span role="gridcell">
+			<a tabindex="-1" href=${'#/numbers/' + row.n}>${tel(row.n, row.block?.n)}</a></span>
+		<span role="gridcell">
+			<bdi class=${!ownValue(row, 'cnam') && 'shared'} title=${name}>${name}</bdi></span>
+		<span role="gridcell" class=${row.hasOwnRoute ? 'route' : 'route shared'} title=${route}>
+			${route}</span>
+		<span role="gridcell">${stateOf(row)}</span>
+		<span role="gridcell" class="when">${row.changed > 0 && day(row.changed)}</span>`;
 }
 
 export async function numbers(query) {
-	const rows = await registry.own();
-	list.blocks = new Set(rows.filter(row => row.isBlock).map(row => row.n));
-	for (const key of ['q', 'kind']) if (query.has(key)) list[key] = query.get(key);
-	let found = [];
-	let first = -1; // row that is drawn first
-	let anchor = 0; // where a choice of several rows began
+	let reading;
+	let isWhole = false;
+	let pending = 'Reading the rest …'; // what the list still lacks
 	let soon = 0;
+	await new Promise((resolve, reject) => {
+		reading = holdings.update(resolve).then(() => (isWhole = true));
+		reading.then(resolve, reject);
+	});
+	list.q = query.get('q') ?? '';
+	list.kind = Object.hasOwn(FILTERS, query.get('kind')) ? query.get('kind') : 'all';
 
-	const page = html`<div class="tools">
-			<h1>Our numbers</h1>
-			<label class="away" for="q">Find by number or name</label>
-			<input
-				id="q"
-				type="search"
-				data-find
-				placeholder="Number or name"
-				autocomplete="off"
-				@input=${type}
-				@keydown=${leave}
-			/>
-			<div class="kinds" role="group" aria-label="Show">
-				${Object.entries(kinds).map(
-					([kind, [name]]) =>
-						html`<button value=${kind} aria-pressed="false" @click=${() => chooseKind(kind)}>
-							${name}
-						</button>`,
-				)}
-			</div>
-			<span class="right"><button @click=${() => save(found)}>Export</button></span>
-		</div>
-		<p class="tools under" id="sum" role="status"></p>
-		<div
-			class="list"
-			role="grid"
-			tabindex="0"
-			aria-label="Our numbers"
-			aria-multiselectable="true"
-			@scroll=${() => draw()}
-			@keydown=${key}
-			@click=${click}
-		>
-			<div role="rowgroup" class="heads">
-				<div role="row">
-					<span role="columnheader" class="pick"><span class="away">Chosen</span></span>
-					${['Number', 'Caller name', 'Calls go to', 'State'].map(
-						name => html`<span role="columnheader">${name}</span>`,
-					)}
-				</div>
-			</div>
-			<div role="rowgroup" class="rows"></div>
-		</div>`.children;
-	const [tools, sum, grid] = page;
-	const body = $('.rows', grid);
-	$('#q', tools).value = list.q;
+	const plain = (name, act) => html`<button class="plain" @click=${act}>${name}</button>`;
+	const sorter = (name, isByChange) =>
+		html`<button tabindex="-1" @click=${() => set({ isByChange })}>${name}</button>`;
+	const grid = new Grid(list, {
+		label: 'Our numbers',
+		heads: [
+			sorter('Number', false),
+			'Caller name',
+			'Calls go to',
+			'State',
+			sorter('Changed', true),
+		],
+		cellsOf,
+		classOf: row => isBlock(row.n) && 'block',
+		empty: () =>
+			pending ||
+			(holdings.rows.length
+				? html`No number fits. ${plain('Show all', () => set({ q: '', kind: 'all' }))}`
+				: html`Your company has no numbers yet. <a href="#/get">Get numbers</a> or
+					<a href="#/port-in">port some in</a>.`),
+		onOpen: row => (location.hash = '#/numbers/' + row.n),
+		onChoice: summary,
+	});
+	grid.node.addEventListener('keydown', ({ key, ctrlKey, metaKey }) => {
+		if (key === 's' && !ctrlKey && !metaKey) set({ isByChange: !list.isByChange });
+	});
 
-	function chooseKind(kind) {
-		list.kind = kind;
+	function set(wanted) {
+		Object.assign(list, wanted, { at: 0, top: 0 });
+		history.replaceState(null, '', listAddress());
 		filter();
 	}
 
-	function type({ target }) {
-		list.q = target.value;
-		cancelAnimationFrame(soon); // a fast typist waits for the last letter only
-		soon = requestAnimationFrame(() => filter());
+	function filter() {
+		if (!input.isConnected) return;
+		const [fits, isOfKind] = [finder(list.q.trim()), FILTERS[list.kind][1]];
+		list.found = holdings.rows.filter(row => fits(row) && isOfKind(row));
+		if (list.isByChange) list.found.sort((a, b) => b.changed - a.changed);
+		if (input.value !== list.q) input.value = list.q;
+		for (const button of kinds.children) button.ariaPressed = button.value === list.kind;
+		const [, byNumber, , , , byChange] = grid.node.querySelectorAll('[role=columnheader]');
+		byNumber.ariaSort = list.isByChange ? 'none' : 'ascending';
+		byChange.ariaSort = list.isByChange ? 'descending' : 'none';
+		$('.right button').disabled = !isWhole;
+		summary();
+		grid.show();
 	}
 
-	function filter(isKept) {
-		const fits = finder(list.q);
-		const test = kinds[list.kind][1];
-		found = rows.filter(row => test(row) && fits(row));
-		for (const button of tools.querySelectorAll('.kinds button'))
-			button.setAttribute('aria-pressed', button.value === list.kind);
-		for (const [name, none] of [
-			['q', ''],
-			['kind', 'all'],
-		])
-			if (list[name] === none) query.delete(name);
-			else query.set(name, list[name]);
-		history.replaceState(null, '', `#/numbers${query.size ? '?' + query : ''}`);
-		list.found = found;
-		if (!isKept) list.at = list.top = 0;
-		body.style.height = `${found.length * height()}px`;
-		grid.scrollTop = list.top;
-		if (isKept) reveal();
-		grid.setAttribute('aria-rowcount', found.length + 1);
+	function choose(rows) {
+		list.chosen = new Set(rows.map(row => row.n));
 		summary();
-		draw(true);
-	}
-
-	function changeChoice(act) {
-		act();
-		summary();
-		draw(true);
+		grid.show();
+		grid.node.focus();
 	}
 
 	function summary() {
-		const { chosen } = list;
-		const none = () => changeChoice(() => chosen.clear());
-		const all = () => changeChoice(() => found.forEach(row => chosen.add(row.n)));
-		const picked = () => rows.filter(row => chosen.has(row.n));
-		const total = rows.length === found.length ? '' : ` of ${rows.length.toLocaleString('en')}`;
-		sum.replaceChildren(
-			chosen.size
-				? html`<strong>${count(chosen.size, 'number')} chosen</strong>
-						<a class="button" href="#/port-out?chosen">Port codes</a>
-						<button @click=${() => release(picked(), none)}>Release</button>
-						<button @click=${() => save(picked())}>Export</button>
-						<button class="plain" @click=${none}>Choose none</button>`
-				: html`<span>${found.length.toLocaleString('en')}${total} numbers and blocks</span>
-						${found.length > 0 && html`<button class="plain" @click=${all}>Choose all</button>`}
-						<span class="legend hint">Grey: comes from the block</span>`,
-		);
+		const { chosen, found } = list;
+		if (chosen.size && isWhole)
+			return sum.replaceChildren(
+				actions(),
+				plain('Choose none', () => choose([])),
+			);
+		const all = count(holdings.rows.length, 'number or block', 'numbers and blocks');
+		const part = found.length < holdings.rows.length && `${figure(found.length)} of `;
+		const cut = found.length > GRID_MAX && `The list shows the first ${figure(GRID_MAX)}.`;
+		sum.replaceChildren(html`<span>${part}${all}</span>
+				${isWhole && found.length > 0 && plain('Choose all', () => choose(found))}
+				${unlisted()}
+				<span class="hint">${pending || cut}</span>
+				<span class="legend hint">Grey: comes from the block</span>`);
 	}
 
-	const height = () => parseFloat(getComputedStyle(grid).getPropertyValue('--row')) * 16;
-
-	function reveal() {
-		const top = list.at * height();
-		grid.scrollTop = Math.min(top, Math.max(grid.scrollTop, top - grid.clientHeight + 2 * height()));
+	function onInput() {
+		list.q = input.value;
+		cancelAnimationFrame(soon); // a fast typist waits for the last letter only
+		soon = requestAnimationFrame(() => input.isConnected && set({}));
 	}
 
-	function draw(isNew) {
-		const row = height();
-		const from = Math.max(0, Math.floor(grid.scrollTop / row) - 8);
-		list.top = grid.scrollTop;
-		if (from === first && !isNew) return;
-		first = from;
-		const shown = found.slice(from, from + Math.min(200, Math.ceil(grid.clientHeight / row) + 16));
-		body.replaceChildren(...(shown.length ? shown.map((one, i) => line(one, from + i, row)) : [empty()]));
-		grid.setAttribute('aria-activedescendant', $('.at', body)?.id ?? '');
-	}
-
-	function empty() {
-		const reset = () => {
-			list.q = $('#q').value = '';
-			chooseKind('all');
-		};
-		return html`<div role="row" class="empty">
-			<span role="gridcell"
-				>${
-					rows.length
-						? html`No number fits. <button class="plain" @click=${reset}>Show all</button>`
-						: html`Your company has no numbers yet. <a href="#/get">Get numbers</a> or
-								<a href="#/port-in">port some in</a>.`
-				}</span
-			>
-		</div>`;
-	}
-
-	function state(row) {
-		if (row.rests) return html`<span class="state rests">Rests until ${row.rests}</span>`;
-		if (row.lock) return html`<span class="state locked">Locked</span>`;
-		return row.isBlock ? 'Block' : '';
-	}
-
-	function line(row, i, top) {
-		const route = row.route || row.block?.seen.route;
-		const node = html`<div
-			role="row"
-			id=${'r' + i}
-			aria-rowindex=${i + 2}
-			aria-selected=${list.chosen.has(row.n)}
-			class=${`${row.isBlock ? 'block' : ''} ${i === list.at ? 'at' : ''}`}
-		>
-			<span role="gridcell" class="pick"><i></i></span>
-			<span role="gridcell"
-				><a tabindex="-1" href=${'#/numbers/' + row.n}
-					>${row.isBlock ? range(row.n) : tel(row.n, row.block?.n)}</a
-				></span
-			>
-			<span role="gridcell"
-				><bdi class=${row.isBlock && 'shared'} title=${row.cnam}>${row.cnam ?? row.place}</bdi></span
-			>
-			<span role="gridcell" class=${row.route ? 'route' : 'route shared'} title=${route}>${route}</span>
-			<span role="gridcell">${state(row)}</span>
-		</div>`.firstElementChild;
-		node.style.top = `${i * top}px`;
-		return node;
-	}
-
-	function choose(i, isOn = !list.chosen.has(found[i].n)) {
-		list.chosen[isOn ? 'add' : 'delete'](found[i].n);
-		anchor = i;
-	}
-
-	function click(event) {
-		const row = event.target.closest('[id^=r]');
-		if (!row || event.target.closest('a')) return;
-		const i = +row.id.slice(1);
-		if (event.shiftKey)
-			for (let j = Math.min(i, anchor); j <= Math.max(i, anchor); j++) list.chosen.add(found[j].n);
-		else if (event.target.closest('.pick') || event.ctrlKey || event.metaKey) choose(i);
-		else return (location.hash = '#/numbers/' + found[i].n);
-		list.at = i;
-		changeChoice(() => {});
-	}
-
-	function key(event) {
-		const full = Math.floor(grid.clientHeight / height()) - 2;
-		const steps = {
-			ArrowDown: 1,
-			ArrowUp: -1,
-			PageDown: full,
-			PageUp: -full,
-			Home: -Infinity,
-			End: Infinity,
-		};
-		const step = steps[event.key];
-		if (!found.length || event.target !== grid) return;
-		if (event.key === 'Enter') return (location.hash = '#/numbers/' + found[list.at].n);
-		if (event.key === ' ') choose(list.at);
-		else if (event.key === 'a' && (event.ctrlKey || event.metaKey))
-			found.forEach(row => list.chosen.add(row.n));
-		else if (event.key === 'Escape') list.chosen.clear();
-		else if (!step) return;
+	function onKey(event) {
+		if (event.key === 'Escape') set({ q: '' });
+		if (event.key !== 'ArrowDown' && event.key !== 'Enter') return;
 		event.preventDefault();
-		if (step) {
-			if (event.shiftKey) list.chosen.add(found[list.at].n);
-			list.at = Math.max(0, Math.min(found.length - 1, list.at + step));
-			if (event.shiftKey) list.chosen.add(found[list.at].n);
-			reveal();
-		}
-		changeChoice(() => {});
+		grid.node.focus();
 	}
 
-	function leave(event) {
-		if (event.key === 'Escape') {
-			event.target.value = list.q = '';
+	async function readRest() {
+		try {
+			await reading;
+			for (const n of list.chosen) if (!holdings.rowOf(n)?.ocn) list.chosen.delete(n);
+			pending = 'Reading the days of changes …';
 			filter();
+			await holdings.updateDates();
+			pending = '';
+		} catch (refusal) {
+			pending = html`<span class="wrong">This list is not whole. ${refusal.message}
+				${plain('Try again', () => refresh())}</span>`.firstElementChild;
 		}
-		if (event.key === 'ArrowDown' || event.key === 'Enter') {
-			event.preventDefault();
-			grid.focus();
-		}
+		filter();
 	}
 
-	const start = () => {
-		filter(true);
-		(list.at ? grid : $('#q')).focus({ preventScroll: true });
-	};
-	$('#main').addEventListener('shown', start, { once: true });
-	new ResizeObserver(() => grid.isConnected && draw(true)).observe(grid);
-	return [...page];
+	const kind = ([value, [name]]) =>
+		html`<button value=${value} @click=${() => set({ kind: value })}>${name}</button>`;
+	const page = html`<div class="tools">
+			<h1>Our numbers</h1>
+			<input id="q" name="q" type="search" aria-label="Find by number or name" data-find
+				placeholder="Number or name" autocomplete="off" @input=${onInput} @keydown=${onKey}>
+			<div class="kinds" role="group" aria-label="Show">
+				${Object.entries(FILTERS).map(kind)}</div>
+			<span class="right"><a class="button" href="#/import">Import</a>
+				<button @click=${() => save(list.found)}>Export</button></span>
+		</div>
+		<p class="tools under" id="sum" role="status"></p>
+		${grid.node}`;
+	const [input, kinds, sum] = ['#q', '.kinds', '#sum'].map(selector => $(selector, page));
+	whenShown(() => {
+		filter();
+		grid.reveal();
+		(list.at ? grid.node : input).focus({ preventScroll: true });
+		readRest();
+	});
+	return page;
 }
 
-const release = (chosen, done) =>
+// The address of the list with its filter
+export function listAddress() {
+	const query = new URLSearchParams({
+		...(list.q && { q: list.q }),
+		...(list.kind !== 'all' && { kind: list.kind }),
+	});
+	return `#/numbers${query.size ? '?' : ''}${query}`;
+}
+
+// A number of a block has no row until it has a value of its own. Offer its page all the same.
+function unlisted() {
+	const n = digits(list.q);
+	const [least, most] = lengths(n);
+	const isNumber = isDigits(list.q) && n.length >= least && n.length <= most;
+	return isNumber && !list.found.some(row => row.n === n) && numberLink(n, `Open ${spell(n)}`);
+}
+
+// ---- the chosen rows
+
+function actions() {
+	const rows = () => holdings.rows.filter(row => list.chosen.has(row.n));
+	return html`<strong>${count(list.chosen.size, 'number')} chosen</strong>
+		<button data-write @click=${() => changeMany(rows())}>Change</button>
+		<button data-write="all" @click=${() => goPort('out', [...list.chosen])}>Port codes</button>
+		<button data-write="all" @click=${() => releaseMany(rows())}>Release</button>
+		<button @click=${() => save(rows())}>Export</button>`;
+}
+
+function report({ done, failed }, verb) {
+	refresh(`${count(done.length, 'number')} ${verb}.`);
+	return failures(`${figure(done.length)} ${verb}, ${figure(failed.length)} not`, failed);
+}
+
+// Ask for a value, and give it to many numbers: [{ n, rules, block }]
+export function changeMany(rows) {
+	const title = `Change ${count(rows.length, 'number')}`;
+	const options = ['route', 'cnam', 'lrn', 'otc', 'user', 'zip'].map(name => [
+		name,
+		KINDS[name].label,
+	]);
+	const hint =
+		'Leave it empty to use what the block says. ' +
+		'A route may have the number that is called: sip:{number}@pbx.example';
 	ask(
-		`Release ${count(chosen.length, 'number')}?`,
-		html`<p>Calls to them end. They rest first. Until they are free you can take them back.</p>
-			${field({ label: `Type ${chosen.length} to confirm`, name: 'again', inputmode: 'numeric' })}`,
+		title,
+		[
+			field({ label: 'What', name: 'what', options }),
+			field({ label: 'New value', name: 'value', hint, dir: 'auto' }),
+		],
+		title,
+		async ({ what, value }) => {
+			if (what === 'route' && !value.trim() && rows.some(row => !callRule(row.block?.rules)))
+				throw new Refusal('Write a route. Not all of them get one from a block.', 'value');
+			const changes = row => changesOf(row, { [what]: value.trim() });
+			try {
+				changes(rows[0]);
+			} catch (refusal) {
+				throw new Refusal(refusal.message, 'value');
+			}
+			const items = rows.map(({ n, rules }) => ({ n, rules }));
+			return report(
+				await inSteps('Changing', items, some => registry.send(some.flatMap(changes))),
+				'changed',
+			);
+		},
+	);
+}
+
+// The end of a question before a release
+export const restNote = days =>
+	days > 0
+		? `A rest of ${count(days, 'day')} follows. Until its end you can take this back.`
+		: 'There is no rest here: others can take at once what you release.';
+
+function releaseMany(rows) {
+	const days = rows.reduce((least, { n }) => Math.min(least, registry.restDays(n)), Infinity);
+	const blocks = rows.filter(row => isBlock(row.n)).length;
+	const again = field({
+		label: `Type ${rows.length} to confirm`,
+		name: 'again',
+		inputmode: 'numeric',
+	});
+	ask(
+		`Release ${count(rows.length, 'number')}?`,
+		html`<p>${blocks > 0 && html`<strong>You chose ${count(blocks, 'whole block')}.</strong>`}
+			Calls to them end. ${restNote(days)}</p>${again}`,
 		'Release',
-		async ({ again }) => {
-			if (again.trim() !== String(chosen.length))
-				throw new registry.Refusal(
-					`You chose ${count(chosen.length, 'number')}. Type ${chosen.length}.`,
+		async values => {
+			if (values.again.replace(/\D/g, '') !== String(rows.length))
+				throw new Refusal(
+					`You chose ${count(rows.length, 'number')}. Type ${rows.length}.`,
 					'again',
 				);
-			const inOrder = chosen.filter(row => !row.rests).sort((a, b) => b.n.length - a.n.length); // blocks last
-			for (const row of inOrder) await registry.release(row);
-			done();
-			say(`${count(chosen.length, 'number')} released.`);
-			location.hash = '#/numbers?';
+			const items = rows.map(({ n }) => ({ n })).reverse(); // a block after what is in it
+			const release = some =>
+				orders.release(
+					some.map(one => one.n),
+					registry.me.ocn,
+				);
+			return report(await inSteps('Releasing', items, release, { lanes: 1 }), 'released');
 		},
 		'danger',
 	);
-
-// Cells that a spreadsheet would take for a formula get an apostrophe.
-function cell(value = '') {
-	const text = /^[=+\-@\t]/.test(value) ? `'${value}` : value;
-	return /[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
+// Write the rows' own values in the columns that the import reads, and e164ctl's too.
 function save(rows) {
-	const lines = rows.map(row =>
-		[row.n + (row.isBlock ? '*' : ''), registry.me.ocn, row.route, row.cnam].map(cell),
+	function route(row) {
+		const rule = row.hasOwnRoute && callRule(row.rules);
+		if (!rule || !/\+sip/i.test(rule[3])) return '';
+		return isBlock(row.n) ? rule[4] : routeOf(rule, row.n);
+	}
+	const names = ['lrn', 'cnam', 'otc'];
+	const lines = rows
+		.filter(row => row.ocn)
+		.map(row => [row.n, row.ocn, route(row), ...names.map(name => ownValue(row, name))]);
+	saveFile('numbers.csv', writeCsv([['number', 'ocn', 'naptr_sip', ...names], ...lines]));
+	say(
+		`${count(lines.length, 'line')} saved in numbers.csv.` +
+			(lines.length < rows.length ? ' Resting numbers are left out.' : ''),
 	);
-	const text = [['number', 'ocn', 'naptr_sip', 'cnam'], ...lines].map(one => one.join(',')).join('\n');
-	const href = URL.createObjectURL(new Blob([text], { type: 'text/csv' }));
-	Object.assign(document.createElement('a'), { href, download: 'numbers.csv' }).click();
-	say(`${count(rows.length, 'line')} saved in numbers.csv.`);
 }

@@ -1,116 +1,113 @@
 // Pages for everybody: who serves a number, and signing in with a key.
-import { $, digits, facts, field, html, refuse, spell, tel } from './dom.js';
+import { $, count, day, facts, field, html, refresh, say, submitting, whenShown } from './dom.js';
+import { attributesOf, freeNumbers, readCompany } from './orders.js';
+import { authorityLink, contactLink, state } from './parts.js';
 import * as registry from './registry.js';
+import { spell, tel, wholeNumber } from './tel.js';
+import { blocksAround } from './values.js';
 
 export function home(query) {
-	const asked = query.get('q') ?? '';
-	async function find(event) {
-		event?.preventDefault();
-		const form = $('form.find');
-		const n = digits(form.elements.number.value);
-		refuse(form, 'number');
-		$('#answer').replaceChildren();
-		try {
-			if (n.length < 7)
-				throw new registry.Refusal(
-					'This is not a whole number. Write it with its area code, as in (201) 555-0123.',
-				);
-			$('#answer').replaceChildren(answer(await registry.lookup(n)));
-			history.replaceState(null, '', `#/?q=${n}`);
-		} catch (refusal) {
-			refuse(form, 'number', refusal.message);
-		}
-	}
-	if (asked) $('#main').addEventListener('shown', () => find(), { once: true });
-	return html`<h1>Who serves this number?</h1>
-		<form class="find" @submit=${find}>
-			${field({
-				label: 'Telephone number',
-				name: 'number',
-				type: 'tel',
-				value: asked && spell(asked),
-				hint: 'With area code, in any spelling. Example: (201) 555-0123',
-				'data-find': true,
-				autofocus: !asked,
-			})}<button class="main">Find</button>
-		</form>
+	const asked = query.get('q')?.replace(/\D/g, '');
+	const find = submitting(async ({ number }) => {
+		place.replaceChildren();
+		const n = wholeNumber(number);
+		history.replaceState(null, '', `#/?q=${n}`);
+		place.replaceChildren(await answer(n));
+	});
+	const input = field({
+		label: 'Telephone number',
+		name: 'number',
+		type: 'tel',
+		value: asked && spell(asked),
+		hint: 'With area code, in any spelling. Example: (201) 555-0123',
+		'data-find': true,
+		autofocus: !asked,
+	});
+	const page = html`<h1>Who serves this number?</h1>
+		<form class="find" @submit=${find}>${input}<button class="main">Find</button></form>
 		<div id="answer" aria-live="polite"></div>
-		<p class="ways">
-			<a href="#/my-number">My number</a
-			><span>Lock it, change its PIN, or move it to another company.</span>
-		</p>
-		<p class="ways">
-			<a href="#/sign-in">Sign in</a><span>For telephone companies and the numbering authority.</span>
-		</p>`;
+		<p class="ways"><a href="#/my-number">My number</a>
+			<span>See what is stored about your number, lock it, or move it to another
+				company.</span></p>
+		<p class="ways" hidden=${!!registry.me}><a href="#/sign-in">Sign in</a>
+			<span>For telephone companies and the numbering authority.</span></p>`;
+	const [form, place] = [$('form', page), $('#answer', page)];
+	if (asked) whenShown(() => form.requestSubmit());
+	return page;
 }
 
-export const contactLink = contact =>
-	html`<a href=${(/^\+/.test(contact) ? 'tel:' : 'mailto:') + contact.replaceAll(' ', '')}>${contact}</a>`;
-
-function answer({ n, state, carrier, place, until }) {
-	const [title, word, more] = {
-		used: [html`<bdi>${carrier?.name}</bdi>`, 'In use'],
-		rests: [
-			'Nobody has this number',
-			'Resting',
-			`It was given back. Other companies can take it from ${until}.`,
-		],
-		free: ['Nobody has this number', 'Free', 'A telephone company can take it.'],
-		none: ['Nobody has this number', 'Not in use', 'Companies cannot take it at the moment.'],
-	}[state];
-	return html`<h2>${title}</h2>
-		<p>${tel(n)} <span class=${'state ' + state}>${word}</span></p>
-		${more && html`<p>${more}</p>`}
-		${
-			carrier &&
-			facts([
-				carrier.contacts.length > 0 && [
-					'Contact',
-					carrier.contacts.map(one => html`<div>${contactLink(one)}</div>`),
-				],
-				['Company code', carrier.ocn],
-				place && ['Place', place],
-			])
-		}`;
+async function stateOf(n, { ocn, resting }) {
+	if (ocn) return ['used', 'In use'];
+	if (resting) return ['rests', 'Resting', `It was given back. It rests until ${day(resting)}.`];
+	if ((await freeNumbers(n)).includes(n))
+		return ['free', 'Free', 'A telephone company can take it.'];
+	return ['none', 'Not listed', 'No company has it here, and it is in no open pool.'];
 }
 
-export function signIn() {
-	async function take(file) {
-		if (!file) return;
-		const form = $('form.key');
-		refuse(form, 'key');
-		try {
-			const me = await registry.signIn(file.name, await file.text());
-			location.hash = me.ocn ? '#/numbers' : '#/held';
-		} catch (refusal) {
-			refuse(form, 'key', refusal.message);
-		}
-	}
-	const over = event => {
+async function answer(n) {
+	const [found, blocks] = await Promise.all([attributesOf(n), blocksAround(n)]);
+	const [look, word, more] = await stateOf(n, found);
+	const { name, contacts, site } = found.ocn ? await readCompany(found.ocn) : {};
+	const place = blocks.findLast(block => block.location)?.location;
+	const block = blocks.findLast(one => one.ocn);
+	const nobody =
+		look === 'none' ? 'This registry does not know this number' : 'Nobody has this number';
+	const list = facts([
+		contacts?.length && ['Contact', contacts.map(one => html`<div>${contactLink(one)}</div>`)],
+		site && ['Website', html`<a href=${site[2]} rel="noreferrer"><bdi>${site[2]}</bdi></a>`],
+		found.ocn && ['Company code', found.ocn],
+		['Place', html`<bdi>${place ?? 'Not known'}</bdi>`],
+		block && ['Block', tel(block.number)],
+		registry.me && ['Earlier', html`<a href=${`#/held?n=${n}`}>Who held this number?</a>`],
+	]);
+	return html`<h2><bdi>${name ?? nobody}</bdi></h2>
+		<p>${tel(n)} ${state(look, word)}</p>
+		${more && html`<p>${more}</p>`}${list}`;
+}
+
+function clockNote() {
+	const minutes = Math.round((registry.now() - Date.now()) / 60000);
+	const error = `${count(Math.abs(minutes), 'minute')} ${minutes > 0 ? 'slow' : 'fast'}`;
+	return minutes && `The clock of this computer is ${error}. The console uses the registry's.`;
+}
+
+export async function signIn() {
+	const take = submitting(async ({ key }, form) => {
+		if (!key.name) return;
+		form.reset(); // so that the same file can be chosen again
+		await registry.signIn(key);
+		const note = clockNote();
+		if (note) say(note);
+		refresh();
+	});
+	function over(event) {
 		event.preventDefault();
 		event.currentTarget.classList.toggle('over', event.type === 'dragover');
-	};
-	const drop = event => {
+	}
+	function drop(event) {
 		over(event);
-		take(event.dataTransfer.files[0]);
-	};
+		event.currentTarget.elements.key.files = event.dataTransfer.files;
+		take(event);
+	}
+	const input = field({
+		label: 'Key file',
+		name: 'key',
+		type: 'file',
+		hint: 'Choose the file, or drop it here. Example: admin.1510.key',
+	});
+	const roles = facts([
+		['Company', 'Change the numbers of the company, take free numbers, add and revoke keys'],
+		['Authority', 'Open pools, make the first key of a company, freeze and undo'],
+	]);
 	return html`<h1>Sign in</h1>
 		<p>You sign in with the key file of your company. There is no account and no password.</p>
-		<form class="key" @dragover=${over} @dragleave=${over} @drop=${drop}>
-			${field({
-				label: 'Key file',
-				name: 'key',
-				type: 'file',
-				hint: 'Choose the file, or drop it here. Example: admin.1510.key',
-				'@change': event => take(event.target.files[0]),
-			})}
+		<form class="key" @change=${take} @dragover=${over} @dragleave=${over} @drop=${drop}>
+			${input}
 		</form>
-		<p class="hint">
-			The key stays in the memory of this window. It is gone when you close the window or sign out.
-		</p>
+		<p class="hint">The key stays in the memory of this window. It is gone when you close the
+			window, load the page anew or sign out.</p>
+		<h2>What a key may do</h2>${roles}
 		<h2>Get a key</h2>
-		<p>
-			Ask another administrator of your company. The first key of a company comes from the numbering
-			authority.
-		</p>`;
+		<p>Ask another administrator of your company. The first key of a company comes from the
+			numbering authority: ${await authorityLink()}</p>`;
 }

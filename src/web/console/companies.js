@@ -1,0 +1,193 @@
+// A company's own page, and the authority's list of all companies.
+import { add, lacks, remove } from './dns.js';
+import { $, ask, day, field, figure, general, html, refresh, submitting, table } from './dom.js';
+import * as orders from './orders.js';
+import { contactLink, shownKey, state, sure } from './parts.js';
+import * as registry from './registry.js';
+import { Refusal, addText, companyName } from './registry.js';
+
+const TTL = 3600;
+const RIGHTS = { all: 'Everything', change: 'Change', read: 'Read' };
+
+function nameChange(ocn, name) {
+	if (!name.trim()) throw new Refusal('Write the name of the company.', 'name');
+	return addText(companyName(ocn), `name=${name.trim()}`, TTL);
+}
+
+// The keys of a company, with buttons that revoke and add
+function keyList(ocn, keys) {
+	const revoke = key =>
+		sure({
+			verb: 'Revoke',
+			object: key.name,
+			kind: 'danger',
+			needs: 'all',
+			text: 'It stops working at once, everywhere. You cannot take this back.',
+			act: () => orders.revokeKey(key),
+			done: `${key.name} is revoked.`,
+		});
+	const cells = key => [
+		html`<bdi>${key.name}</bdi>`,
+		RIGHTS[key.may] + (key.until ? `, until ${day(key.until)}` : ''),
+		day(key.made),
+		...(key.name === registry.me.key
+			? ['Now, by you', '']
+			: [key.used ? day(key.used) : 'Not known', revoke(key)]),
+	];
+	const addKey = () =>
+		ask(
+			'Add a key',
+			field({ label: 'Name', name: 'label', hint: 'Who or what uses it. Example: billing' }),
+			'Add key',
+			async ({ label }) => {
+				const key = await orders.addKey(label.trim(), ocn);
+				refresh();
+				return shownKey(key, 'Anybody who has it can change all numbers of the company.');
+			},
+		);
+	return html`<h2>Keys</h2>
+		<p class="hint">Each administrator and each program has its own key.</p>
+		${table('Keys', ['Name', 'May', 'Made', 'Last used', ''], keys, cells, 'No key yet.')}
+		<p class="buttons"><button data-write="all" @click=${addKey}>Add a key</button></p>`;
+}
+
+async function companyPage(ocn, heading) {
+	const [{ name, contacts, site }, keys] = await Promise.all([
+		orders.readCompany(ocn),
+		registry.readTable('keys'),
+	]);
+	const owner = companyName(ocn);
+	const save = submitting(async values => {
+		const link = values.site.trim();
+		if (link && !/^https?:\/\/[!-~]+$/.test(link))
+			throw new Refusal('Begin with https://, without spaces.', 'site');
+		await registry.send(
+			[
+				nameChange(ocn, values.name),
+				...orders.contactChanges(owner, contacts, values.contacts, TTL),
+				site && remove(owner, 'URI', site),
+				link && add(owner, 'URI', [10, 1, link], TTL),
+			].filter(Boolean),
+		);
+		await registry.readCompanies();
+		refresh('Saved. Everybody sees it now.');
+	});
+	const fields = [
+		{ label: 'Name', name: 'name', value: name, dir: 'auto' },
+		{
+			label: 'Contacts',
+			name: 'contacts',
+			area: 3,
+			value: contacts.join('\n'),
+			hint: 'One a line: e-mail or telephone',
+		},
+		{ label: 'Website', name: 'site', type: 'url', value: site?.[2] },
+	];
+	const own = keys.filter(key => key.ocn === ocn);
+	return html`${heading}
+		<div class="two even">
+			<form novalidate @submit=${save}>
+				<h2>What everybody sees</h2>
+				${fields.map(field)}${general()}
+				<p class="buttons"><button class="main" data-write>Save</button></p>
+			</form>
+			<section>${keyList(ocn, own)}</section>
+		</div>`;
+}
+
+export const company = () => companyPage(registry.me.ocn, html`<h1>Our company</h1>`);
+
+// ---- the authority
+
+const addCompany = () =>
+	ask(
+		'Add a company',
+		[
+			field({
+				label: 'OCN',
+				name: 'ocn',
+				maxlength: 4,
+				hint: 'Company code: 4 digits or capital letters. Example: 5678',
+			}),
+			field({ label: 'Name', name: 'name', dir: 'auto' }),
+		],
+		'Add and make its first key',
+		async values => {
+			const ocn = values.ocn.toUpperCase();
+			if (!/^[0-9A-Z]{4}$/.test(ocn))
+				throw new Refusal('An OCN has 4 digits or capital letters.', 'ocn');
+			if (registry.companies.has(ocn))
+				throw new Refusal(`${registry.nameOfCompany(ocn)} has this OCN.`, 'ocn');
+			const key = await orders.addKey(
+				'admin',
+				ocn,
+				[nameChange(ocn, values.name)],
+				[lacks(companyName(ocn))],
+			);
+			refresh();
+			return shownKey(key, 'The company signs in with it: send it in a safe way.');
+		},
+	);
+
+const freezer = ({ ocn, name = ocn, lock }) =>
+	sure({
+		verb: lock ? 'Unfreeze' : 'Freeze',
+		object: name,
+		kind: lock ? 'main' : 'danger',
+		text: lock
+			? 'The company can change its numbers again.'
+			: 'Its keys change nothing any more, and its numbers cannot move. Calls go on.',
+		act: () => orders.freeze(companyName(ocn), !lock),
+		done: `${name} is ${lock ? 'unfrozen' : 'frozen'}.`,
+	});
+
+// The size of a block is not known unless a pool says how long its numbers are.
+const countOf = ({ used, size }) => (size ? figure(used) : `${figure(used)} and blocks`);
+
+export async function companies(query) {
+	const all = await registry.readCompanies();
+	const one = registry.companies.get(query.get('ocn'));
+	if (one)
+		return companyPage(
+			one.ocn,
+			html`<p class="back"><a href="#/companies">Companies</a></p>
+				<h1><bdi>${one.name}</bdi> <span class="code">${one.ocn}</span></h1>`,
+		);
+	const used = new Map((await registry.readTable('use')).map(row => [row.ocn, countOf(row)]));
+	const cells = row => [
+		html`<span class="code">${row.ocn}</span>`,
+		html`<bdi>${row.name}</bdi>`,
+		row.contact && contactLink(row.contact),
+		used.get(row.ocn) ?? '0',
+		row.lock ? state('locked', 'Frozen') : 'Active',
+		html`<a href=${`#/companies?ocn=${row.ocn}`} aria-label=${`Keys of ${row.name}`}>Keys</a>
+			${freezer(row)}`,
+	];
+	function filter(text) {
+		const found = all.filter(row =>
+			`${row.ocn} ${row.name}`.toLowerCase().includes(text.trim().toLowerCase()),
+		);
+		place.replaceChildren(
+			table(
+				'Companies',
+				['OCN', 'Name', 'Contact', 'Numbers', 'State', ''],
+				found,
+				cells,
+				all.length ? 'No company fits.' : 'No company yet.',
+			),
+		);
+	}
+	function onInput({ target }) {
+		history.replaceState(null, '', `#/companies?q=${encodeURIComponent(target.value)}`);
+		filter(target.value);
+	}
+	const page = html`<div class="tools"><h1>Companies</h1>
+			<input id="q" name="q" type="search" aria-label="Find by name or OCN" data-find
+				placeholder="Name or OCN" value=${query.get('q')} @input=${onInput}>
+			<button class="main" data-write @click=${addCompany}>Add a company</button>
+		</div>
+		<div id="found"></div>`;
+	const place = $('#found', page);
+	filter(query.get('q') ?? '');
+	return page;
+}

@@ -1,0 +1,79 @@
+// Events (doc/reading.md): reading them, saying them in words, and the holders that follow from
+// them.
+import { count, day } from './dom.js';
+import * as registry from './registry.js';
+import { isBlock, nameOfCompany } from './registry.js';
+import { KINDS } from './values.js';
+
+const eventsIn = records =>
+	records.filter(one => one.type === 'TXT').map(one => registry.fieldsOf(one.data[0]));
+
+// The events of a number and of the blocks around it, the oldest first
+export const readHistory = async (n, pin) =>
+	eventsIn(await registry.read(registry.nameOf(n, 'h.'), 'TXT', pin));
+
+// The events after a slot that the key may see, a list at a time
+export async function* eventsAfter(slot) {
+	// A history waits until the registrar has stored the latest events. A transfer does not.
+	await readHistory(`${registry.apexDigits}0`);
+	const name = `${registry.me.ocn ?? 'all'}.h.${registry.zone}`;
+	for await (const records of registry.transfer(name, slot % 2 ** 32)) yield eventsIn(records);
+}
+
+// The same from the beginning of a day on
+export async function* eventsSince(isoDay) {
+	const [{ slot }] = await registry.readTable(`${isoDay}.slot`);
+	yield* eventsAfter(Number(slot));
+}
+
+const PROOFS = { pin: ' with its PIN', code: ' with a port code', authority: ' by the authority' };
+const labelOf = what =>
+	Object.values(KINDS).find(kind => (kind.attribute ?? kind.type) === what)?.label ??
+	{ contact: 'Contact', ocn: 'Entry' }[what] ??
+	what;
+
+const WORDS = {
+	allocated: ({ to, by }) => `${by === to ? 'Taken by' : 'Given to'} ${nameOfCompany(to)}`,
+	ported: ({ from, to, proof }) =>
+		`Ported from ${nameOfCompany(from)} to ${nameOfCompany(to)}${PROOFS[proof] ?? ''}`,
+	released: ({ from, rest }) =>
+		from
+			? `Released by ${nameOfCompany(from)}${rest ? `, to rest until ${day(rest)}` : ''}`
+			: 'Its rest is over',
+	changed: ({ what = 'ocn' }) => `Changed: ${what.split(',').map(labelOf).join(', ')}`,
+	locked: ({ lock }) => (lock === 'all' ? 'Frozen' : 'Locked'),
+	unlocked: ({ lock }) => (lock === 'all' ? 'Unfrozen' : 'Unlocked'),
+	'pin-set': () => 'PIN changed',
+	'code-given': () => 'Port code made',
+	'pin-wrong': ({ tries }) => count(Number(tries), 'wrong PIN or code', 'wrong PINs or codes'),
+	'key-made': ({ name }) => `Key ${name} made`,
+	'key-revoked': ({ name }) => `Key ${name} revoked`,
+	'pool-low': () => 'Less than a tenth of the pool is free',
+};
+export const inWords = event => WORDS[event.event]?.(event) ?? event.event;
+
+export const actorOf = ({ key, by }) =>
+	key ?? { user: 'its user', outside: 'a stranger' }[by] ?? nameOfCompany(by);
+
+export const isMove = ({ event }) => ['allocated', 'ported', 'released'].includes(event);
+export const canUndo = event => isMove(event) || /changed|locked/.test(event.event);
+
+// The holders of a number, the oldest first: [{ ocn, from, to, event }]. The number's own holder
+// counts, else that of the innermost block. Nobody holds a number that rests.
+export function holdersOf(history) {
+	const latest = new Map(); // event by number or block
+	const depth = ({ number }) => (isBlock(number) ? number.length : Infinity);
+	const spans = [];
+	for (const event of history.filter(isMove)) {
+		latest.set(event.number, event);
+		const [innermost = event] = [...latest.values()]
+			.filter(one => one.event !== 'released' || one.rest > event.time)
+			.sort((a, b) => depth(b) - depth(a));
+		const ocn = innermost.rest ? undefined : innermost.to;
+		const last = spans.at(-1);
+		if (last && last.ocn === ocn) continue;
+		if (last) last.to = event.time;
+		spans.push({ ocn, from: event.time, event });
+	}
+	return spans;
+}

@@ -1,0 +1,98 @@
+// Parts of pages that know the registry: companies, codes, keys, histories.
+import { ask, copy, field, html, minute, refresh, saveFile, table, wrong } from './dom.js';
+import { actorOf, inWords } from './events.js';
+import { codesEnd } from './orders.js';
+import * as registry from './registry.js';
+import { spell, tel } from './tel.js';
+
+export const who = ocn =>
+	ocn
+		? html`<bdi>${registry.nameOfCompany(ocn)}</bdi> <span class="code">${ocn}</span>`
+		: 'Nobody';
+
+export const state = (look, word) => html`<span class=${`state ${look}`}>${word}</span>`;
+
+export const numberLink = (n, text = tel(n)) => html`<a href=${`#/numbers/${n}`}>${text}</a>`;
+
+export function contactLink(contact) {
+	if (/^\+\d+$/.test(contact))
+		return html`<a href=${`tel:${contact}`}>${spell(contact.slice(1))}</a>`;
+	if (/^[^\s?]+@[^\s?]+$/.test(contact))
+		return html`<a href=${`mailto:${contact}`}><bdi>${contact}</bdi></a>`;
+	return html`<bdi>${contact}</bdi>`;
+}
+
+// The address of the authority is the mailbox in the zone's SOA record.
+export async function authorityLink() {
+	const [soa] = await registry.read(registry.zone, 'SOA');
+	return contactLink(
+		soa.data[1]
+			.slice(0, -1)
+			.replace(/([^\\])\./, '$1@')
+			.replaceAll('\\', ''),
+	);
+}
+
+// A choice of all companies but one
+export function companyField(label, except) {
+	const options = [...registry.companies.keys()]
+		.filter(ocn => ocn !== except)
+		.map(ocn => [ocn, `${registry.nameOfCompany(ocn)} (${ocn})`])
+		.sort((a, b) => a[1].localeCompare(b[1]));
+	return field({ label, name: 'ocn', options: [['', 'Choose a company'], ...options] });
+}
+
+export const shownSecret = (secret, note) => html`<p class="secret"><output>${secret}</output></p>
+	<p>${note} It is not shown again.</p>
+	<p><button type="button" @click=${() => copy(secret)}>Copy</button></p>`;
+
+export const shownCode = (code, ocn) =>
+	shownSecret(
+		code,
+		html`Give it to ${who(ocn)}. It works once, for that company only, until ${codesEnd()}.`,
+	);
+
+export const shownKey = (
+	{ file, text },
+	note,
+) => html`<p>Save the key file now. It is not shown again. ${note}</p>
+	<p><button type="button" class="main" @click=${() => saveFile(file, text)}>
+		Save ${file}</button></p>
+	<pre tabindex="0">${text}</pre>`;
+
+// A button that asks before it acts, and then reads the page anew. `needs` is what the key must be
+// allowed: change, or all.
+export function sure({ verb, object, text, act, done, look = 'plain', kind, needs = 'change' }) {
+	const question = () =>
+		ask(
+			`${verb} ${object}?`,
+			html`<p>${text}</p>`,
+			verb,
+			() => act().then(() => refresh(done)),
+			kind,
+		);
+	return html`<button type="button" class=${look} data-write=${needs}
+		aria-label=${`${verb} ${object}`} @click=${question}>${verb}</button>`;
+}
+
+// The items for which inSteps has a reason; nothing if there are none
+export const failures = (heading, failed) =>
+	failed.length > 0 &&
+	html`<p><strong>${heading}</strong></p>
+	${table(heading, ['Number', 'Reason'], failed, one => [tel(one.n), wrong(one.why)])}`;
+
+// The history of a number, the newest event first. `detailOf` may give an event a button, and other
+// words.
+export function historyList(n, history, detailOf = () => ({})) {
+	function item(event) {
+		const { button, words = inWords(event) } = detailOf(event);
+		return html`<li>
+			<div class="hint">
+				<time>${minute(event.time)}</time>${button}<span><bdi>${actorOf(event)}</bdi></span>
+			</div>
+			<p>${event.number !== n && `Block ${spell(event.number)}. `}${words}</p>
+		</li>`;
+	}
+	return html`<ol class="history">${history.map(item).reverse()}</ol>
+		<p class="hint">${history.length ? 'Times are UTC.' : 'Nothing that you may see.'}</p>`;
+}

@@ -1,0 +1,164 @@
+// The authority's pools: how full they are, and who has their numbers.
+import { DAY_MS, ask, day, field, figure, html, isoDay, refresh, table } from './dom.js';
+import { eventsSince } from './events.js';
+import { state, sure, who } from './parts.js';
+import * as registry from './registry.js';
+import { Refusal, addText, removeText } from './registry.js';
+import { sizeOf, spell, tel } from './tel.js';
+
+const TTL = 3600;
+const TREND_DAYS = 30;
+const TREND_EVENTS_MAX = 100000; // in a busy registry fewer days are enough
+
+const poolName = prefix => `${prefix}._pool.${registry.zone}`;
+
+function share(part, size) {
+	if (!size) return figure(part);
+	const percent = Math.round((part / size) * 100);
+	const bar = html`<span class="use"><i></i>${percent} %</span>`.firstElementChild;
+	bar.style.setProperty('--part', `${percent}%`);
+	return bar;
+}
+
+// How many numbers a day companies have lately taken from each pool, less those they released
+async function trends(all) {
+	const begin = registry.now() - TREND_DAYS * DAY_MS;
+	const taken = new Map(all.map(one => [one.prefix, 0]));
+	let [seen, end] = [0, registry.now()];
+	for await (const events of eventsSince(isoDay(begin))) {
+		for (const { event, number, by, from, to } of events) {
+			const sign =
+				event === 'allocated' && by === to
+					? 1
+					: event === 'released' && by === from
+						? -1
+						: 0;
+			for (let length = 1; sign && length <= number.length; length++) {
+				const prefix = number.slice(0, length);
+				if (taken.has(prefix)) taken.set(prefix, taken.get(prefix) + sign * sizeOf(number));
+			}
+		}
+		if ((seen += events.length) < TREND_EVENTS_MAX) continue;
+		end = Date.parse(events.at(-1).time);
+		break;
+	}
+	return prefix => taken.get(prefix) / Math.max(1, (end - begin) / DAY_MS);
+}
+
+function forecast(free, perDay) {
+	if (free === '0') return state('wrongly', 'Now');
+	const days = free / perDay;
+	if (!(days > 0 && days < Infinity)) return '';
+	return days > 3650
+		? 'Not in 10 years'
+		: `About ${day(registry.now() + days * DAY_MS).slice(-8)}`;
+}
+
+const openPool = () =>
+	ask(
+		'Open a pool',
+		[
+			{
+				label: 'Prefix',
+				name: 'prefix',
+				type: 'tel',
+				hint: 'All numbers that begin with it. Example: +1 201 557',
+			},
+			{
+				label: 'Digits of a number',
+				name: 'digits',
+				value: registry.pools[0]?.digits ?? '11',
+				hint: 'With the country code. Examples: 11, or 10-13',
+			},
+			{
+				label: 'Days of rest',
+				name: 'rest',
+				type: 'number',
+				value: 45,
+				hint: 'How long a released number rests before another company can take it',
+			},
+		].map(field),
+		'Open pool',
+		async ({ digits, rest, prefix: text }) => {
+			const prefix = text.replace(/\D/g, '');
+			if (!/^[1-9]\d{0,13}$/.test(prefix))
+				throw new Refusal('Write the first digits, with the country code.', 'prefix');
+			if (!/^\d+(-\d+)?$/.test(digits) || parseInt(digits) <= prefix.length)
+				throw new Refusal(`Write a length from ${prefix.length + 1} to 15.`, 'digits');
+			if (!/^\d+$/.test(rest))
+				throw new Refusal('Write a number of days. 0 is no rest.', 'rest');
+			await registry.send(
+				['pool=open', `digits=${digits}`, `rest=${rest}`].map(one =>
+					addText(poolName(prefix), one, TTL),
+				),
+			);
+			refresh(`Pool ${spell(prefix)} is open.`);
+		},
+	);
+
+const switcher = (prefix, isOpen) =>
+	sure({
+		verb: isOpen ? 'Close' : 'Open',
+		object: `pool ${spell(prefix)}`,
+		text: isOpen
+			? 'Companies keep their numbers. Nobody can take new ones, unless a larger pool is open.'
+			: 'Every company can take numbers from it.',
+		act: () =>
+			registry.send([(isOpen ? removeText : addText)(poolName(prefix), 'pool=open', TTL)]),
+		done: `The pool is ${isOpen ? 'closed' : 'open'}.`,
+	});
+
+// The figures of one pool, and of the companies in it. The registrar sums up open pools only.
+async function useOf(prefix) {
+	const rows = await registry.readTable(`${prefix}.use`);
+	const holders = rows.filter(row => row.ocn);
+	const [used, resting] = ['used', 'resting'].map(name =>
+		holders.reduce((sum, row) => sum + Number(row[name]), 0),
+	);
+	const size = sizeOf(`${prefix}*`) || undefined;
+	const free = size && String(size - used - resting);
+	return { size, used, resting, free, ...rows.find(row => row.prefix === prefix), holders };
+}
+
+export async function pools() {
+	const all = await registry.readPools();
+	const [rows, perDay] = await Promise.all([registry.readTable('use'), trends(all)]);
+	const uses = new Map(rows.map(row => [row.prefix, row]));
+	for (const { prefix } of all) if (!uses.has(prefix)) uses.set(prefix, await useOf(prefix));
+	function cells({ prefix, location, pool: word }) {
+		const { size, used, resting, free } = uses.get(prefix);
+		const isOpen = word === 'open';
+		return [
+			html`<a href=${'#/pools/' + prefix}>${tel(prefix)}</a>`,
+			html`<bdi>${location}</bdi>`,
+			share(used, size),
+			free ? figure(free) : 'Not known',
+			figure(resting),
+			isOpen && forecast(free, perDay(prefix)),
+			isOpen ? 'Open' : 'Closed',
+			switcher(prefix, isOpen),
+		];
+	}
+	const heads = ['Prefix', 'Place', 'In use', 'Free', 'Resting', 'Full', 'State', ''];
+	const none = 'No pool yet. Companies take numbers from pools: open the first one.';
+	return html`<div class="tools"><h1>Pools</h1>
+			<button class="main" data-write @click=${openPool}>Open a pool</button>
+		</div>
+		${table('Pools', heads, all, cells, none)}
+		<p class="hint more" hidden=${!all.length}>
+			“Full” assumes that companies go on as in the last ${TREND_DAYS} days.</p>`;
+}
+
+export async function pool(query, prefix) {
+	const { size, free, resting, holders } = await useOf(prefix);
+	holders.sort((a, b) => b.used - a.used);
+	const place = registry.poolRule(prefix, 'location');
+	const cells = ({ ocn, used }) => [who(ocn), figure(used), size && share(used, size)];
+	const heads = ['Holder', 'Numbers', 'Share of the pool'];
+	return html`<p class="back"><a href="#/pools">Pools</a></p>
+		<h1>${tel(`${prefix}*`)}</h1>
+		<p class="hint">${place && html`<bdi>${place}</bdi>.`}
+			${free && `${figure(free)} free,`} ${figure(resting)} resting.
+			Released numbers rest for ${registry.restDays(prefix)} days.</p>
+		${table('Who has the numbers', heads, holders, cells, 'No company has a number here yet.')}`;
+}

@@ -1,0 +1,86 @@
+// Work on many numbers, with a dialog that shows the progress. If the registry fails meanwhile, the
+// work waits and goes on where it was.
+import { $, figure, html, openDialog } from './dom.js';
+import { Outage, Refusal } from './registry.js';
+
+const SHOW_AFTER_MS = 400;
+
+// Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
+// a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
+// item has `why`, which is empty if it was done.
+export async function inSteps(title, items, act, { size = 100, lanes = 4 } = {}) {
+	const waiting = []; // the next list last
+	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
+	waiting.reverse();
+	for (const item of items) item.why = 'You stopped before this one was done.';
+	let finished = 0;
+	let isStopped = false;
+	let outage, dialog, wake;
+
+	const view = html`<div>
+		<p><progress max=${items.length} value="0" aria-label=${title}></progress></p>
+		<p class="done">0 of ${figure(items.length)}</p>
+		<p class="wrong" role="alert"></p>
+		<p class="buttons">
+			<button class="main" hidden @click=${() => wake()}>Continue</button>
+			<button @click=${() => dialog.close()}>Stop</button>
+		</p>
+	</div>`.firstElementChild;
+
+	function show() {
+		if (dialog) return;
+		dialog = openDialog(title, view);
+		dialog.className = 'steps';
+		dialog.addEventListener('close', () => {
+			isStopped = true;
+			wake?.();
+		});
+	}
+
+	function finish(list, why) {
+		for (const item of list) item.why = why;
+		$('progress', view).value = finished += list.length;
+		$('.done', view).textContent = `${figure(finished)} of ${figure(items.length)}`;
+	}
+
+	async function lane() {
+		while (waiting.length && !outage && !isStopped) {
+			const list = waiting.pop();
+			try {
+				await act(list);
+				finish(list, '');
+			} catch (refusal) {
+				if (!(refusal instanceof Refusal)) throw refusal;
+				if (refusal instanceof Outage) {
+					outage = refusal;
+					for (const item of list) item.why = refusal.message;
+					waiting.push(list);
+				} else if (list.length === 1) finish(list, refusal.message);
+				else waiting.push(list.slice(list.length >> 1), list.slice(0, list.length >> 1));
+			}
+		}
+	}
+
+	async function pause() {
+		const [why, button] = [$('.wrong', view), $('.main', view)];
+		show();
+		why.textContent = `${outage.message} Continue goes on with the rest.`;
+		button.hidden = false;
+		button.focus();
+		await new Promise(resolve => (wake = resolve));
+		[outage, why.textContent, button.hidden] = [null, '', true];
+	}
+
+	const timer = setTimeout(show, SHOW_AFTER_MS);
+	try {
+		while (waiting.length && !isStopped) {
+			if (outage) await pause();
+			await Promise.all(Array.from({ length: lanes }, lane));
+		}
+	} finally {
+		isStopped = true;
+		clearTimeout(timer);
+		dialog?.close();
+	}
+	return { done: items.filter(item => !item.why), failed: items.filter(item => item.why) };
+}

@@ -1,0 +1,71 @@
+// Telephone numbers as people write and read them.
+import { html } from './dom.js';
+import { Refusal, apexDigits, isBlock, poolRule, prefixOf } from './registry.js';
+
+// The least and the most digits of the numbers that begin so
+export function lengths(n) {
+	const [least, most = least] = (poolRule(n, 'digits') ?? (n[0] === '1' ? '11' : '7-15'))
+		.split('-')
+		.map(Number);
+	return [least, most];
+}
+
+// How many numbers a block has; 0 if they differ in length
+export function sizeOf(n) {
+	const [least, most] = lengths(n);
+	if (!isBlock(n)) return 1;
+	return least === most ? 10 ** (most - prefixOf(n).length) : 0;
+}
+
+// The digits of a number in any spelling: (201) 555-0123, 00 1 201 ..., +49 (0)30 ...,
+// sip:+1201...@host. Without a country code it is of the zone's country, or North American.
+export function digits(text) {
+	const only = text.replace(/@.*|\(0\)/g, '').replace(/\D/g, '');
+	if (text.includes('+')) return only;
+	if (only.startsWith('00')) return only.slice(2);
+	if (!only.startsWith(apexDigits)) return apexDigits + only.replace(/^0/, '');
+	const isAmerican = !apexDigits && /^[2-9]\d{9}$/.test(only) && !poolRule(only, 'digits');
+	return isAmerican ? '1' + only : only.replace(/^011/, '');
+}
+
+// Read a whole number, or refuse the text at a field.
+export function wholeNumber(text, field) {
+	const n = digits(text);
+	const [least, most] = lengths(n);
+	if (!n.startsWith(apexDigits))
+		throw new Refusal(`This registry keeps numbers that begin with +${apexDigits}.`, field);
+	if (n[0] === '0') throw new Refusal('Begin with + and the code of the country.', field);
+	if (n.length < least)
+		throw new Refusal('This is not a whole number. Write it with its area code.', field);
+	if (n.length > most)
+		throw new Refusal(`A number here has ${most} digits. This one has ${n.length}.`, field);
+	return n;
+}
+
+// The same, but a prefix with an asterisk is a block.
+export function numberOrBlock(text, field) {
+	const prefix = text.replace(/\D/g, '');
+	const isPrefix = /^[1-9]\d{0,13}$/.test(prefix) && prefix.startsWith(apexDigits);
+	return isBlock(text.trim()) && isPrefix ? `${prefix}*` : wholeNumber(text, field);
+}
+
+// Country codes have three digits, except for these (ITU-T E.164).
+const COUNTRY = /^([17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{0,3})/;
+const GROUPS = new RegExp(`${COUNTRY.source}(\\d{0,3})(\\d{0,3})(.*)`);
+
+// +1 201 555 0123; a block as a range: +1 201 555 0000 – 9999
+export function spell(n) {
+	if (!isBlock(n)) return '+' + GROUPS.exec(n).slice(1).filter(Boolean).join(' ');
+	const prefix = prefixOf(n);
+	const [length, most] = lengths(n);
+	if (length !== most || length - prefix.length > 4) return `${spell(prefix)} …`;
+	return `${spell(prefix.padEnd(length, '0'))} – ${prefix.padEnd(length, '9').slice(-4)}`;
+}
+
+// A number or block. The digits that a number shares with its block stand back.
+export function tel(n, block) {
+	const text = spell(n);
+	const at = block && !isBlock(n) ? spell(prefixOf(block)).length : 0;
+	const shared = at > 0 && html`<span class="shared">${text.slice(0, at)}</span>`;
+	return html`<span class="tel" dir="ltr">${shared}${text.slice(at)}</span>`;
+}

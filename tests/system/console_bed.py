@@ -1,0 +1,169 @@
+"""A group of three with companies and numbers, e164-web, and a browser."""
+
+import os
+import pathlib
+import unittest
+
+import bed
+import browser
+import group_bed
+import update_bed as ub
+from test_web import Web
+
+PIN = "4938217730"
+HOSTILE = "<img src=x onerror=alert(1)>"
+COMPANIES = {
+    "1510": ("First Telephone", "noc@first.example"),
+    "5678": ("Harbour Mobile", "porting@harbour.example"),
+    "2207": ("شركة الاتصالات المتحدة", "noc@united.example"),
+    "071A": ("The Cooperative Rural Telephone and Broadband Association of "
+             "the Upper Delaware Valley", "+16095550100"),
+    "9031": ("Quick VoIP", "abuse@quick.example"),
+}
+NAMES = "ADLER BRANDT CHEN DIAZ ELLIS GUPTA HOLM JANSEN MORENO ROSSI SATO".split()
+TRADES = "BAKERY DENTAL PLUMBING SCHOOL CLINIC HOTEL FLORIST".split()
+
+# name, width, medium, colours
+VIEWS = (("390", 390, "screen", "light"), ("dark", 1280, "screen", "dark"),
+         ("print", 800, "print", "light"), ("1280", 1280, "screen", "light"))
+AXE = """axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa',
+    'wcag22aa', 'best-practice'] }).then(found => found.violations.map(
+        one => `${one.id}: ${one.nodes[0].html}`))"""
+
+
+def name_of(number):
+    return f"{'.'.join(reversed(number))}.{bed.ZONE}."
+
+
+def sample_numbers():
+    """The lines of a CSV file."""
+    yield "number,ocn,naptr_sip,cnam,assignee,zip,location"
+    yield r'1201555*,1510,sip:\1@gw.first.example,,,,"Hackensack, NJ"'
+    yield r'1609555*,5678,sip:\1@harbour.example,,,,"Trenton, NJ"'
+    for i in range(100, 300):
+        route = "" if i % 6 else f"sip:+12015550{i}@pbx{i % 7}.first.example"
+        yield (f"12015550{i},1510,{route},{NAMES[i % 11]} {TRADES[i % 7]},"
+               "Columbia University,07605,")
+    for i in range(1500):
+        if i * i % 17 > i // 100:
+            yield f"1201556{i:04},5678,,,,,"
+    yield "12015570150,2207,,,,,"
+    yield "12015570151,071A,,,,,"
+
+
+class ConsoleTest(unittest.TestCase):
+    """The tests of a class share the registry, and each uses its own numbers."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.group = group_bed.Group()
+        cls.addClassCleanup(cls.group.stop)
+        cls.registrar = cls.group.members[0]
+        cls.web = Web(cls.registrar)
+        cls.addClassCleanup(bed.stop, cls.web.child)
+        cls.keys = {"authority": f"{cls.registrar.state}/authority.key"}
+        cls.wait_for_majority()
+        cls.fill_registry()
+        cls.page = browser.Page()
+        cls.addClassCleanup(cls.page.close)
+
+    @classmethod
+    def wait_for_majority(cls):
+        bed.until("a majority", lambda: ub.rcode_of(ub.nsupdate(
+            cls.registrar, [f"update delete none.{bed.ZONE}."])) == "NOERROR")
+
+    @classmethod
+    def fill_registry(cls):
+        cls.registrar.ctl("pool", "open", "1201556", "--digits", "11")
+        for ocn, (name, contact) in COMPANIES.items():
+            cls.keys[ocn] = cls.add_key(f"admin.{ocn}")
+            coded = "".join(f"\\{byte:03}" for byte in name.encode())
+            cls.add(f"{ocn}._ocn.{bed.ZONE}.", f"name={coded}",
+                    f"contact={contact}")
+        cls.registrar.ctl("import", cls.file(
+            "sample.csv", "\n".join(sample_numbers()) + "\n"))
+        cls.add(name_of("1201556*"), "location=Hackensack, NJ")
+
+    @classmethod
+    def file(cls, name, text):
+        path = pathlib.Path(cls.registrar.directory, name)
+        path.write_text(text, encoding="utf-8")
+        return str(path)
+
+    @classmethod
+    def add_key(cls, name, *words):
+        return cls.file(f"{name}.key", cls.registrar.ctl(
+            "key", "add", name, "--role", "carrier", "--ocn", name[-4:],
+            *words).stdout)
+
+    @classmethod
+    def add(cls, name, *texts, by="authority", ttl=300):
+        """Add TXT records, without the console."""
+        key = ub.Key.of_file(cls.keys[by])
+        update = ub.message(key)
+        for text in texts:
+            update.add(name, ttl, "TXT", f'"{text}"')
+
+        def decided():
+            answer = ub.send(cls.registrar.address, update, "tcp")
+            return answer.rcode != "SERVFAIL" and answer
+        answer = bed.until("a decision", decided)
+        if answer.rcode != "NOERROR":
+            raise bed.Failure(f"{name} {texts}: {answer}")
+
+    def set_pin(self, number, by):
+        self.add(f"_pin.{name_of(number)}", PIN, by=by, ttl=0)
+
+    def answer(self, number, rrtype="TXT"):
+        """The records that callers get, as one text."""
+        return " ".join(ub.records(self.registrar.address,
+                                   ".".join(reversed(number)), rrtype))
+
+    def tearDown(self):
+        errors, self.page.errors = self.page.errors, []
+        self.assertEqual(errors, [])
+
+    def visit(self, address="", web=None):
+        self.page.go(f"http://localhost:{(web or self.web).port}/#/{address}")
+        return self.page
+
+    def sign_in(self, key, address="sign-in", web=None):
+        """With the key of an OCN, of the authority, or in a file."""
+        self.visit(address, web).choose_file(self.keys.get(key, key))
+        self.page.sees("Sign out")
+        return self.page
+
+    def secret(self):
+        """The code or PIN that a dialog shows."""
+        return self.page.until(
+            "a secret", "document.querySelector('dialog output')?.innerText")
+
+    def screen(self, name, *words):
+        """A screen says these words, and fits into 320 pixels. console-pictures
+        makes pictures of it."""
+        page = self.page
+        page.sees(*words)
+        page.resize(320)
+        width = page.run("document.documentElement.scrollWidth - innerWidth")
+        page.resize(1280)
+        with self.subTest(screen=name):
+            if os.environ.get("CONSOLE_PICTURES"):
+                self.assertEqual(self.review(name), [])
+            self.assertLessEqual(width, 0, "it scrolls sideways")
+
+    def review(self, name):
+        """Make the pictures of a screen; what axe finds on it."""
+        page, axe, found = self.page, os.environ.get("CONSOLE_AXE"), []
+        if axe and not page.run("'axe' in window"):
+            page.run(pathlib.Path(axe).read_text(encoding="utf-8"))
+        for view, width, medium, colours in VIEWS:
+            page.resize(width)
+            page.call("Emulation.setEmulatedMedia", media=medium, features=[
+                {"name": "prefers-color-scheme", "value": colours}])
+            page.resize(width, min(1600, page.run(
+                "document.documentElement.scrollHeight")))
+            page.picture(f"{os.environ['CONSOLE_PICTURES']}/{name}-{view}.png")
+            if axe and medium == "screen":
+                found += [f"{view}: {one}" for one in page.run(AXE)]
+        page.resize(1280)
+        return found
