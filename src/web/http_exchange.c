@@ -248,6 +248,14 @@ call(struct http_exchange *exchange, struct evbuffer *messages,
 	const struct net_client client = { exchange->client, .is_tls = true };
 	uint8_t header[PROXY_LEN_MAX];
 
+	if (!exchange->has_called &&
+	    exchange->host->n_calls >= WEB_HOST_CALLS_MAX) {
+		refuse(exchange, 503,
+		    "Your address has too many requests under way; try again.");
+		return;
+	}
+	exchange->host->n_calls += !exchange->has_called;
+	exchange->has_called = true;
 	if (web->registrar.tls == NULL)
 		evbuffer_prepend(messages, header,
 		    proxy_header_write(header, &client));
@@ -349,6 +357,9 @@ dns_stream(struct http_exchange *exchange)
 {
 	if (exchange->request.method != REQUEST_POST)
 		refuse(exchange, 405, "Only POST here.");
+	else if (exchange->request.is_http10) /* it has no chunks */
+		refuse(exchange, 505,
+		    "Streams need HTTP/1.1. (nginx: proxy_http_version 1.1)");
 	else if (!is_for_registrar(exchange, stream_type))
 		return;
 	else if (!is_row(exchange->body))
@@ -536,8 +547,10 @@ is_own_page(const struct web *web, const struct http_head *request)
 		return true;
 	/* A proxy may send its own name for Host. */
 	return host != NULL &&
-	    (web->is_behind_proxy ? is_ours(web, host + 3) :
-				    strcasecmp(host + 3, request->host) == 0);
+	    (web->is_behind_proxy ?
+		    strncmp(request->origin, "https:", 6) == 0 &&
+			is_ours(web, host + 3) :
+		    strcasecmp(host + 3, request->host) == 0);
 }
 
 /* Find out who asks. @return false: the request was refused. */
@@ -593,6 +606,10 @@ void
 exchange_fini(struct http_exchange *exchange)
 {
 	exchange->web->body_bytes -= exchange->n_body;
+	if (exchange->host != NULL) {
+		exchange->host->body_bytes -= exchange->n_body;
+		exchange->host->n_calls -= exchange->has_called;
+	}
 	event_del(&exchange->deadline);
 	upstream_close(exchange->call);
 	rdap_fini(&exchange->rdap);
@@ -618,6 +635,10 @@ exchange_begin(struct http_exchange *exchange)
 	}
 	if (!may_ask(exchange))
 		return;
+	exchange->host = &exchange->web
+			      ->hosts[network_host_hash(&exchange->client,
+					  exchange->web->seed) %
+				  WEB_HOSTS];
 	while (routes[exchange->route].path != NULL &&
 	    strcmp(routes[exchange->route].path, request->target) != 0)
 		exchange->route++;
@@ -639,13 +660,15 @@ exchange_add_body(struct http_exchange *exchange, const void *data, size_t len)
 		refuse(exchange, 413, "The body is too long.");
 		return;
 	}
-	if (web->body_bytes + len > WEB_BODIES_MAX) {
+	if (web->body_bytes + len > WEB_BODIES_MAX ||
+	    exchange->host->body_bytes + len > WEB_HOST_BODIES_MAX) {
 		refuse(exchange, 503, "Too much is being sent; try again.");
 		return;
 	}
 	evbuffer_add(exchange->body, data, len);
 	exchange->n_body += len;
 	web->body_bytes += len;
+	exchange->host->body_bytes += len;
 }
 
 void

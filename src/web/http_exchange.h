@@ -48,6 +48,8 @@ struct http_exchange {
 	void *arg;
 	/* private */
 	struct event deadline;
+	struct web_host *host; /* of the client; NULL: not known yet */
+	bool has_called;       /* it counts in host->n_calls */
 	struct upstream_call *call;
 	struct rdap rdap;
 	unsigned route;

@@ -215,7 +215,8 @@ read_first_line(struct http_head *request, const char *line, size_t len)
 		refuse(request, 400, "The request line is wrong.");
 		return;
 	}
-	request->must_close = line[len - 1] == '0';
+	request->is_http10 = line[len - 1] == '0';
+	request->must_close = request->is_http10;
 	take_method(request, line, (size_t)(space - line));
 	take_target(request, space + 1,
 	    len - version_len - (size_t)(space + 1 - line));

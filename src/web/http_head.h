@@ -41,6 +41,7 @@ struct http_head {
 	bool is_encoded;     /* the body is compressed */
 	bool takes_gzip;     /* the client reads compressed answers */
 	bool wants_continue; /* it waits for "100 Continue" */
+	bool is_http10;      /* HTTP/1.0 */
 	bool must_close;     /* HTTP/1: the connection ends with the answer */
 	/* Why the request is refused; status 0: it is not. */
 	unsigned status;

@@ -305,6 +305,7 @@ run(struct program *program, struct reason *reason)
 	/* one for the browser, and one for each of a few requests */
 	(void)descriptors_for_clients(WEB_CLIENTS_MAX, 4);
 	site_prepare();
+	sec_random(&web->seed, sizeof web->seed);
 	enum status status = begin_tls(program, reason);
 	if (status == OK)
 		status = begin_listening(program, reason);
@@ -351,6 +352,7 @@ main(int argc, char **argv)
 		return EXIT_USAGE;
 	}
 	signal(SIGPIPE, SIG_IGN);
+	signal(SIGXFSZ, SIG_IGN);
 	TAILQ_INIT(&program.web.clients);
 	program.web.base = event_base_new();
 	if (sec_init() != OK || program.web.base == NULL) {

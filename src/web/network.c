@@ -3,6 +3,8 @@
  */
 #include "web/network.h"
 
+#include "base/mix.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -35,4 +37,14 @@ network_has(const struct network *network, const struct net_address *address)
 
 	return a.len == b.len && memcmp(a.data, b.data, whole) == 0 &&
 	    (rest == 0 || (a.data[whole] ^ b.data[whole]) >> (8 - rest) == 0);
+}
+
+uint64_t
+network_host_hash(const struct net_address *address, uint64_t seed)
+{
+	struct blob host = net_address_host(address);
+
+	if (host.len > 56 / 8)
+		host.len = 56 / 8;
+	return mix_bytes(seed, host);
 }

@@ -19,4 +19,8 @@ bool network_parse(struct network *out, const char *text);
 bool network_has(const struct network *network,
     const struct net_address *address);
 
+/* Hash the part of an address that stands for one host: all of IPv4, the /56
+ * of IPv6. */
+uint64_t network_host_hash(const struct net_address *address, uint64_t seed);
+
 #endif

@@ -25,6 +25,21 @@ enum {
 	WEB_IDLE_S = 120,                  /* between two requests */
 };
 
+enum {
+	WEB_HOSTS = 4096,
+	WEB_HOST_CALLS_MAX = 128,
+	WEB_HOST_BODIES_MAX = WEB_BODIES_MAX / 8,
+};
+
+/* The share of one host, over all its connections. Without it one host could
+ * take all descriptors or all room for bodies. Hosts with the same hash count
+ * together. */
+struct web_host {
+	unsigned
+	    n_calls; /* requests that went to the registrar, until answered */
+	size_t body_bytes;
+};
+
 struct visitor;
 struct ssl_ctx_st;
 
@@ -42,6 +57,8 @@ struct web {
 	struct ssl_ctx_st *tls; /* for new connections; NULL: clear HTTP */
 	TAILQ_HEAD(visitor_list, visitor) clients; /* longest idle one first */
 	unsigned n_clients;
+	struct web_host hosts[WEB_HOSTS];
+	uint64_t seed;     /* of their hash */
 	size_t body_bytes; /* held for all requests */
 	bool is_ending;    /* stop the loop with the last connection */
 };

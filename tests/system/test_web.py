@@ -9,6 +9,7 @@ import os
 import pathlib
 import re
 import resource
+import selectors
 import socket
 import ssl
 import struct
@@ -346,6 +347,18 @@ class Upstream(Played):
         self.assertEqual(web.ask(in_url(QUERY), x_forwarded_for="192.0.2.7",
                                  x_forwarded_proto="http")[0], 403)
 
+    def test_odd_proxy(self):
+        """A page that came without TLS is not ours, and HTTP/1.0, nginx's
+        default, cannot carry a stream"""
+        web = self.start("--behind-proxy", "--name", "a.example")
+        for origin, status in (("https://a.example", 200),
+                               ("http://a.example", 403)):
+            self.assertEqual(web.ask("/", origin=origin, x_forwarded_for="::1",
+                                     x_forwarded_proto="https")[0], status)
+        asked = post("/dns-stream", STREAM, framed(QUERY))
+        got = self.start().raw(asked.replace(b"HTTP/1.1", b"HTTP/1.0"))
+        self.assertEqual(got[9:12], b"505")
+
     def test_not_one_message(self):
         web = self.start()
         for answer, status in ((framed(QUERY) * 2, 406), (b"", 502),
@@ -414,6 +427,25 @@ class Limits(Played):
                 got = web.ask("/metrics")[1].decode()
                 self.assertLessEqual(
                     int(re.search(r"\ne164_web_clients (\d+)", got)[1]), 512)
+
+    def test_greedy_host(self):
+        """One host takes neither all room for bodies, nor all descriptors for
+        calls to the registrar"""
+        web = self.start()
+        self.listener.listen(256)
+        for count, request in (
+                (9, post("/dns-stream", STREAM, bytes(1000000), 1 << 20)),
+                (129, post("/dns-query", MESSAGE, QUERY))):
+            with contextlib.ExitStack() as stack, \
+                    selectors.DefaultSelector() as crowd:
+                for _ in range(count):
+                    one = stack.enter_context(web.connect("127.0.0.2"))
+                    with contextlib.suppress(ConnectionError):
+                        one.sendall(request)
+                    crowd.register(one, selectors.EVENT_READ)
+                first = crowd.select(bed.PATIENCE)[0][0].fileobj
+                self.assertEqual(first.recv(12)[9:], b"503")
+        self.listener.close()  # ends the calls
 
     def test_no_descriptors(self):
         """The server goes on when it has some again"""
