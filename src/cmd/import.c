@@ -255,8 +255,10 @@ take_row(struct importer *importer, struct bundle *bundle, struct row *row)
 {
 	const struct blob name = row->rrs[row->n - 1].owner;
 
-	if (file_names_has(&importer->unsent, name)) {
-		importer->n_derived += !importer->is_deleting;
+	if (file_names_has(&importer->unsent, name))
+		return;
+	if (copies_have(&importer->copies, &row->rrs[0])) {
+		importer->n_derived++;
 		return;
 	}
 	if (file_names_has(&importer->refused, name) ||
@@ -589,6 +591,7 @@ run_import(const struct tool *tool)
 	import_file_close(importer.file);
 	client_close(importer.client);
 	carriers_destroy(importer.carriers);
+	copies_clear(&importer.copies);
 	file_names_clear(&importer.unsent);
 	file_names_clear(&importer.refused);
 	file_names_clear(&importer.rerouted);

@@ -7,6 +7,7 @@
 #include "dns/rdata.h"
 #include "judge/holder.h"
 #include "record/scope.h"
+#include "registry/edition.h"
 #include "zonefile/sip.h"
 
 #include <inttypes.h>
@@ -463,6 +464,30 @@ check_digits(struct importer *importer, const struct row *row)
 	return false;
 }
 
+/* Find the derived records of a zone, unless the file marks them itself. */
+static void
+find_copies(struct importer *importer)
+{
+	uint64_t edition = EDITION_FIRST;
+	struct message *reply = NULL;
+
+	if (import_file_progress(importer->file).derived > 0) {
+		copies_clear(&importer->copies);
+		return;
+	}
+	if (importer->remote == NULL) {
+		enum status status = tool_ask(importer->tool, "edition", &reply,
+		    &importer->reason);
+		if (status != OK) {
+			importer_fail(importer, status);
+			return;
+		}
+		(void)message_number(reply, "edition", &edition);
+		message_destroy(reply);
+	}
+	copies_find(&importer->copies, edition >= EDITION_INHERITS);
+}
+
 void
 importer_check(struct importer *importer)
 {
@@ -486,7 +511,7 @@ importer_check(struct importer *importer)
 		status = import_file_next(importer->file, &row, &bundle->arena,
 		    &fault);
 		if (status == OK && is_zone) {
-			file_names_add_record(&names, &row.rrs[0]);
+			copies_add(&importer->copies, &row.rrs[0]);
 			check_zone_holder(importer, &row, &name, holder);
 		} else if (status == OK) {
 			/* a carrier record may come before a PSV block */
@@ -520,13 +545,10 @@ importer_check(struct importer *importer)
 		bundle_reset(bundle);
 	}
 	file_names_sort(&names);
-	if (is_zone) {
-		file_names_keep_derived(&names);
-		importer->unsent = names;
-	} else {
-		report_duplicates(importer, &names);
-		file_names_clear(&names);
-	}
+	report_duplicates(importer, &names);
+	file_names_clear(&names);
+	if (is_zone && importer->failure == OK)
+		find_copies(importer);
 	file_names_sort(&importer->refused);
 	file_names_sort(&importer->rerouted);
 	file_names_sort(&importer->blocks);

@@ -12,6 +12,7 @@
 #include "cmd/progress.h"
 #include "cmd/tool.h"
 #include "cmd/warning_limit.h"
+#include "zonefile/copies.h"
 #include "zonefile/file_names.h"
 #include "zonefile/import_file.h"
 
@@ -57,9 +58,8 @@ struct importer {
 	unsigned n_sent; /* bundles that wait for an answer */
 	/* found by the first pass, for the second one */
 	bool is_checked;
-	/* names to skip: derived ones of a zone, and with --delete those that
-	 * do not exist */
-	struct file_names unsent;
+	struct copies copies;       /* derived records of a zone */
+	struct file_names unsent;   /* with --delete: those that do not exist */
 	struct file_names refused;  /* numbers and blocks with a wrong row */
 	struct file_names rerouted; /* those that have another naptr_sip */
 	struct file_names blocks;   /* the file's blocks, each with its OCN */

@@ -19,12 +19,6 @@ enum {
 	KEPT_MAX = 64,   /* results */
 };
 
-/* The subject of a record. */
-struct about {
-	uint16_t type;
-	struct blob text; /* compared without case */
-};
-
 struct item {
 	struct rrset rrset; /* the record's RRset */
 	struct blob rdata;
@@ -93,7 +87,7 @@ about_text(struct blob rdata)
 		is_text(attribute.name, "lock") ? rdata : attribute.name };
 }
 
-static struct about
+struct about
 about_of(uint16_t type, struct blob rdata)
 {
 	if (type == TYPE_NAPTR)

@@ -20,6 +20,15 @@
 #include "base/bytes.h"
 #include "base/status.h"
 
+/* The subject of a record. */
+struct about {
+	uint16_t type;
+	struct blob text; /* compared without case */
+};
+
+/* Find the subject of a record. It points into rdata. Any thread. */
+struct about about_of(uint16_t type, struct blob rdata);
+
 /* The records of a name, prepared for names that inherit from it. */
 struct legacy;
 

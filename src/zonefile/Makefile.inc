@@ -2,6 +2,8 @@ noinst_LIBRARIES += src/libzonefile.a
 src_libzonefile_a_SOURCES = \
 	src/zonefile/carriers.c \
 	src/zonefile/carriers.h \
+	src/zonefile/copies.c \
+	src/zonefile/copies.h \
 	src/zonefile/csv.def \
 	src/zonefile/csv.h \
 	src/zonefile/csv_read.c \

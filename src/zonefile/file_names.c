@@ -8,7 +8,6 @@
 #include "zonefile/file_names.h"
 
 #include "base/check.h"
-#include "base/fnv.h"
 #include "e164/e164_name.h"
 #include "record/scope.h"
 
@@ -19,6 +18,7 @@ enum {
 	PLACE_BLOCK = 1,
 	PLACE_DIGIT = 2, /* of the digit 0 */
 	PLACE_OTHER = 15,
+	MOVES_MAX = 64, /* entries that file_names_add moves */
 };
 
 _Static_assert((int)PLACES > (int)TN_DIGITS_MAX,
@@ -56,6 +56,23 @@ key_of_owner(struct blob owner)
 	    0;
 }
 
+uint64_t
+file_name_key(struct blob owner)
+{
+	uint64_t key = key_of_owner(owner);
+	struct tn tn;
+
+	if (key == 0 && e164_name_read(&tn, owner.data, owner.len) > 0)
+		return key_of(tn, PLACE_OTHER);
+	return key;
+}
+
+uint64_t
+file_name_key_of(struct subject subject)
+{
+	return key_of(subject.tn, subject.is_block ? PLACE_BLOCK : 0);
+}
+
 struct subject
 file_name_subject(uint64_t key)
 {
@@ -79,8 +96,8 @@ file_names_clear(struct file_names *names)
 	*names = (struct file_names){ .n = 0 };
 }
 
-static void
-add(struct file_names *names, uint64_t key, uint64_t value)
+void
+file_names_add(struct file_names *names, struct file_name entry)
 {
 	if (names->n == names->cap) {
 		names->cap = names->cap * 2 + 1024;
@@ -90,7 +107,15 @@ add(struct file_names *names, uint64_t key, uint64_t value)
 			check_fail("memory", "names of a file", __FILE__,
 			    __LINE__);
 	}
-	names->names[names->n++] = (struct file_name){ key, value };
+	/* Keep the last name in order: then a sorted file needs no qsort. */
+	size_t at = names->n++;
+	while (at > 0 && names->n - at < MOVES_MAX &&
+	    names->names[at - 1].key == entry.key &&
+	    names->names[at - 1].value > entry.value) {
+		names->names[at] = names->names[at - 1];
+		at--;
+	}
+	names->names[at] = entry;
 }
 
 void
@@ -99,34 +124,7 @@ file_names_add_line(struct file_names *names, struct blob owner, uint64_t line)
 	uint64_t key = key_of_owner(owner);
 
 	if (key != 0)
-		add(names, key, line);
-}
-
-void
-file_names_add_record(struct file_names *names, const struct request_rr *rr)
-{
-	uint64_t key = key_of_owner(rr->owner);
-	uint64_t sum = 0;
-
-	if (key != 0) {
-		const uint8_t head[] = { (uint8_t)(rr->type >> 8),
-			(uint8_t)rr->type, (uint8_t)(rr->ttl >> 24),
-			(uint8_t)(rr->ttl >> 16), (uint8_t)(rr->ttl >> 8),
-			(uint8_t)rr->ttl };
-		sum = fnv_add(fnv_add(FNV_START,
-				  (struct blob){ head, sizeof head }),
-		    rr->rdata);
-	} else {
-		struct tn tn;
-		if (e164_name_read(&tn, rr->owner.data, rr->owner.len) == 0)
-			return;
-		key = key_of(tn, PLACE_OTHER);
-	}
-	/* a sum does not depend on the order of the records */
-	if (names->n > 0 && names->names[names->n - 1].key == key)
-		names->names[names->n - 1].value += sum;
-	else
-		add(names, key, sum);
+		file_names_add(names, (struct file_name){ key, line });
 }
 
 static int
@@ -152,56 +150,16 @@ file_names_sort(struct file_names *names)
 	}
 }
 
-/* Whether the name of a key is strictly below the number of another. */
-static bool
-is_below(uint64_t key, uint64_t above)
+bool
+file_names_has_entry(const struct file_names *names, struct file_name entry)
 {
-	unsigned n = tn_count(file_name_subject(above).tn);
-	uint64_t last = place(n, 15);
-
-	return n > 0 &&
-	    (key & ~(last | (last - 1))) == (above & ~(last | (last - 1))) &&
-	    (key & last) > place(n, PLACE_BLOCK);
+	return names->n > 0 &&
+	    bsearch(&entry, names->names, names->n, sizeof entry, compare) !=
+	    NULL;
 }
 
-void
-file_names_keep_derived(struct file_names *names)
-{
-	struct file_name around[TN_DIGITS_MAX]; /* blocks, the largest first */
-	unsigned n_around = 0;
-	size_t n = 0; /* names that are different */
-	size_t n_kept = 0;
-
-	for (size_t i = 0; i < names->n; i++) {
-		if (n > 0 && names->names[n - 1].key == names->names[i].key)
-			names->names[n - 1].value += names->names[i].value;
-		else
-			names->names[n++] = names->names[i];
-	}
-	for (size_t i = 0; i < n; i++) {
-		const struct file_name name = names->names[i];
-		const struct subject subject = file_name_subject(name.key);
-		uint64_t block = key_of(subject.tn, PLACE_BLOCK);
-		size_t next = i + 1;
-		while (n_around > 0 &&
-		    !is_below(name.key, around[n_around - 1].key))
-			n_around--;
-		if (next < n && names->names[next].key == block)
-			next++;
-		if (n_around > 0 && next < n &&
-		    is_below(names->names[next].key, name.key) &&
-		    name.value == around[n_around - 1].value)
-			names->names[n_kept++] = name;
-		if (subject.is_block) {
-			ensure(n_around < TN_DIGITS_MAX);
-			around[n_around++] = name;
-		}
-	}
-	names->n = n_kept;
-}
-
-static bool
-find(const struct file_names *names, uint64_t key, uint64_t *value)
+bool
+file_names_find(const struct file_names *names, uint64_t key, uint64_t *value)
 {
 	size_t from = 0;
 	size_t to = names->n;
@@ -223,7 +181,8 @@ bool
 file_names_get(const struct file_names *names, struct blob owner,
     uint64_t *value)
 {
-	return names->n > 0 && find(names, key_of_owner(owner), value);
+	return names->n > 0 &&
+	    file_names_find(names, key_of_owner(owner), value);
 }
 
 unsigned
@@ -234,8 +193,8 @@ file_names_around(const struct file_names *names, struct blob owner,
 	unsigned found = 0;
 
 	for (unsigned n = tn_count(tn); n > 1 && names->n > 0; n--)
-		found += find(names, key_of(tn_prefix(tn, n - 1), PLACE_BLOCK),
-		    &out[found]);
+		found += file_names_find(names,
+		    key_of(tn_prefix(tn, n - 1), PLACE_BLOCK), &out[found]);
 	return found;
 }
 

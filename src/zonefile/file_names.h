@@ -1,6 +1,5 @@
 /*
- * The numbers and blocks that an import file names: finds those that it names
- * twice, and the derived records in a zone that came from a DNS server.
+ * The numbers and blocks that an import file names, each with a value.
  *
  * Each entry is a key and a value, 16 bytes in all. Keys sort in the order of a
  * zone: a number, the block of longer ones, then the longer ones.
@@ -9,7 +8,6 @@
 #define ZONEFILE_FILE_NAMES_H
 
 #include "base/bytes.h"
-#include "record/request.h"
 #include "zonefile/subject.h"
 
 #include <stdbool.h>
@@ -18,7 +16,7 @@
 
 struct file_name {
 	uint64_t key;
-	uint64_t value; /* line of the row, or sum of the records */
+	uint64_t value; /* line of the row, for example */
 };
 
 /* All zero is empty. */
@@ -35,20 +33,19 @@ void file_names_clear(struct file_names *names);
 void file_names_add_line(struct file_names *names, struct blob owner,
     uint64_t line);
 
-/* Add a record of a zone file. Names other than numbers and blocks count only
- * as something below the number that they end in. */
-void file_names_add_record(struct file_names *names,
-    const struct request_rr *rr);
+/* Add an entry. A key may have several. */
+void file_names_add(struct file_names *names, struct file_name entry);
 
 /* Sort the entries, which must be done before the functions below. */
 void file_names_sort(struct file_names *names);
 
-/*
- * Keep only the names whose records are derived, by the rule of
- * judge/derived.h: below a block, a number that something is below has a copy
- * of the block's records, and so has the block of the numbers below it.
- */
-void file_names_keep_derived(struct file_names *names);
+/* Whether an entry has this key and this value. */
+bool file_names_has_entry(const struct file_names *names,
+    struct file_name entry);
+
+/* Get the lowest value of a key. @return false: it has none. */
+bool file_names_find(const struct file_names *names, uint64_t key,
+    uint64_t *value);
 
 /* Whether a number or block is among the names. */
 bool file_names_has(const struct file_names *names, struct blob owner);
@@ -61,6 +58,13 @@ bool file_names_get(const struct file_names *names, struct blob owner,
  * @param out has room for TN_DIGITS_MAX. @return how many there are. */
 unsigned file_names_around(const struct file_names *names, struct blob owner,
     uint64_t *out);
+
+/* The key of a name. Names other than numbers and blocks count only as
+ * something below the number that they end in; 0: they end in none. */
+uint64_t file_name_key(struct blob owner);
+
+/* The key of a number or block. */
+uint64_t file_name_key_of(struct subject subject);
 
 /* The number or block of a key. */
 struct subject file_name_subject(uint64_t key);

@@ -2,12 +2,15 @@
 the same in e164d, in stock servers that load its export, and in a model."""
 
 import os
+import pathlib
 import random
 import unittest
 
 import bed
+import fleet
 import numbers_bed as numbers
 import stock
+import update_bed as ub
 import wire
 
 OWN = 5000      # numbers with records of their own
@@ -193,3 +196,46 @@ def unescape(text):
             out.append(data[at + 1])
             at += 2
     return out.decode("utf-8", "replace")
+
+
+class TakenBack(unittest.TestCase):
+    """A registry is set up again from the zone that a secondary has."""
+
+    def load(self, lines):
+        """A new registry with these records: what it transfers, and the
+        records in it that are not derived."""
+        one = bed.Registrar()
+        one.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(one.start().stop)
+        path = pathlib.Path(bed.scratch(), "zone")
+        path.write_text("".join(f"{line}\n" for line in lines))
+        one.ctl("import", "--take-over", path)
+        served = fleet.content(one.address, ub.authority(one))[1]
+        return (sorted(line for line in served if " soa " not in line),
+                {line for line in one.ctl("export").stdout.lower().splitlines()
+                 if "; derived" not in line and "hostmaster" not in line})
+
+    def test_derived_records_are_recognised(self):
+        """Nested blocks, numbers that inherit, and extensions: the copy has no
+        record of its own that the first registry had derived."""
+        rng = random.Random(13)
+        lines = ['12._pool 300 TXT "digits=5-7"']
+        subjects = {"12*", "13*"} | {
+            rng.choice(("12", "13", "14")) +
+            "".join(rng.choices("012", k=rng.randrange(3, 5))) +
+            rng.choice(("", "", "0", "*")) for _ in range(250)}
+        for i, subject in enumerate(sorted(subjects)):
+            records = [f'TXT "ocn={rng.choice((1510, 1510, 1510, 5678))}"']
+            records += rng.sample((
+                f'TXT "cnam={i}"', f'TXT "x-site={i}"', 'TXT "route=own"',
+                f'NAPTR 100 10 "u" "E2U+sip" "!^.*$!sip:{i}@a.example!" .',
+                f'NAPTR 200 10 "u" "E2U+sms:tel" "!^.*$!tel:+1{i}!" .'), 2)
+            lines += [f"{'.'.join(reversed(subject))} 300 {record}"
+                      for record in records]
+        served, own = self.load(lines)
+        served_again, own_again = self.load(served)
+        self.assertEqual(set(served_again), set(served))
+        self.assertEqual(own_again - own, set())
+        # only this record can equal the one that its name would inherit
+        for line in own - own_again:
+            self.assertIn("route=own", line)

@@ -4,40 +4,36 @@
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
+#include "zonefile/copies.h"
 #include "zonefile/file_names.h"
 
 #include <string.h>
 
-static void
-add_record(struct file_names *names, const char *subject, const char *text)
+/* A TXT record. It is valid until the next call. */
+static const struct request_rr *
+record(const char *subject, const char *text)
 {
+	static struct request_rr rr;
+	static struct owner owner;
+	static uint8_t rdata[32];
 	struct subject parsed;
 
 	assert_int_equal(subject_parse(&parsed, subject, strlen(subject), NULL),
 	    OK);
-	const struct owner owner = subject_owner(parsed, "", "");
-	const struct request_rr rr = { .owner = owner_blob(&owner),
+	owner = subject_owner(parsed, "", "");
+	rdata[0] = (uint8_t)strlen(text);
+	memcpy(rdata + 1, text, rdata[0]);
+	rr = (struct request_rr){ .owner = owner_blob(&owner),
 		.type = TYPE_TXT,
 		.ttl = 300,
-		.rdata = blob_of_text(text) };
-	file_names_add_record(names, &rr);
-}
-
-static bool
-has(const struct file_names *names, const char *subject)
-{
-	struct subject parsed;
-
-	assert_int_equal(subject_parse(&parsed, subject, strlen(subject), NULL),
-	    OK);
-	const struct owner owner = subject_owner(parsed, "", "");
-	return file_names_has(names, owner_blob(&owner));
+		.rdata = { rdata, 1 + strlen(text) } };
+	return &rr;
 }
 
 /* judge/derived.h: below a block, a name that something is below has copies of
  * the block's records, and so has its own wildcard. */
 static void
-file_names_keep_derived__copies_above_a_number__only_they(void **state)
+copies_find__copies_above_a_number__only_they(void **state)
 {
 	static const struct {
 		const char *subject;
@@ -64,17 +60,19 @@ file_names_keep_derived__copies_above_a_number__only_they(void **state)
 
 	(void)state;
 	for (size_t step = 1; step < ROWS; step += ROWS - 8) {
-		struct file_names names = { .n = 0 };
+		struct copies copies = { .records.n = 0 };
 		/* the second time in another order */
 		for (size_t i = 0; i < ROWS; i++)
-			add_record(&names, rows[i * step % ROWS].subject,
-			    rows[i * step % ROWS].text);
-		file_names_sort(&names);
-		file_names_keep_derived(&names);
+			copies_add(&copies,
+			    record(rows[i * step % ROWS].subject,
+				rows[i * step % ROWS].text));
+		copies_find(&copies, false);
 		for (size_t i = 0; i < ROWS; i++)
-			assert_int_equal(has(&names, rows[i].subject),
+			assert_int_equal(copies_have(&copies,
+					     record(rows[i].subject,
+						 rows[i].text)),
 			    rows[i].is_derived);
-		file_names_clear(&names);
+		copies_clear(&copies);
 	}
 }
 
@@ -112,8 +110,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    file_names_keep_derived__copies_above_a_number__only_they),
+		cmocka_unit_test(copies_find__copies_above_a_number__only_they),
 		cmocka_unit_test(
 		    file_names_sort__numbers_and_blocks__order_of_a_zone),
 	};

@@ -1,0 +1,36 @@
+/*
+ * Finds the records that a registry has derived, in a zone that came from a DNS
+ * server. Nothing marks them there. Imported as records of their own, they
+ * would stay behind when their block changes.
+ *
+ * A record counts as a copy if the rules of judge/derived.h make it again from
+ * the rest of the file. The file's records may come in any order. Any thread.
+ */
+#ifndef ZONEFILE_COPIES_H
+#define ZONEFILE_COPIES_H
+
+#include "record/request.h"
+#include "zonefile/file_names.h"
+
+#include <stdbool.h>
+
+/* All zero is empty. */
+struct copies {
+	struct file_names records; /* after copies_find: only the copies */
+	struct file_names pools;   /* those that say digits= */
+};
+
+/* Take in a record of the file. */
+void copies_add(struct copies *copies, const struct request_rr *rr);
+
+/* Decide, after the last record.
+ * @param inherits whether the registry follows EDITION_INHERITS. */
+void copies_find(struct copies *copies, bool inherits);
+
+/* Whether a record of the file is a copy, after copies_find. */
+bool copies_have(const struct copies *copies, const struct request_rr *rr);
+
+/* Free the memory. No record is a copy afterwards. */
+void copies_clear(struct copies *copies);
+
+#endif
