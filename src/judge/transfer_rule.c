@@ -142,7 +142,8 @@ naptr_fault(struct blob rdata)
 		if (rest.data[i] != 'i')
 			return "another flag than i behind the regexp";
 	}
-	/* an escaped delimiter stands for itself */
+	/* An escaped delimiter stands for itself. BIND keeps the backslash, and so
+	 * reads another pattern if the delimiter has a meaning there. */
 	uint8_t text[UINT8_MAX];
 	size_t len = 0;
 	require(pattern.len <= sizeof text);
@@ -150,6 +151,9 @@ naptr_fault(struct blob rdata)
 		if (pattern.data[i] == '\\' && i + 1 < pattern.len) {
 			if (pattern.data[i + 1] != delimiter)
 				text[len++] = '\\';
+			else if (strchr("!/#", delimiter) == NULL)
+				return "an escaped delimiter other than !, / "
+				       "or # in the pattern";
 			i++;
 		}
 		text[len++] = pattern.data[i];
@@ -305,13 +309,16 @@ svcb_fault(struct blob rdata)
 /*
  * Whether a secondary may know the type although we do not, so that we cannot
  * check its data. IANA assigns types from 1 on, and two from 32768 on.
+ * PowerDNS has two private ones.
  */
 static bool
 is_assigned(uint16_t type)
 {
 	enum { ASSIGNED_MAX = 511, TYPE_TA = 32768, TYPE_DLV = 32769 };
+	enum { TYPE_ALIAS = 65401, TYPE_LUA = 65402 };
 
-	return type <= ASSIGNED_MAX || type == TYPE_TA || type == TYPE_DLV;
+	return type <= ASSIGNED_MAX || type == TYPE_TA || type == TYPE_DLV ||
+	    type == TYPE_ALIAS || type == TYPE_LUA;
 }
 
 const char *

@@ -13,6 +13,7 @@ import threading
 import unittest
 
 import bed
+import fleet
 import netns
 import odd_records
 import update_bed
@@ -218,6 +219,28 @@ class OddRecords(unittest.TestCase):
             self.assertIn(rcode, ("NOERROR", "REFUSED", "FORMERR"))
             verdicts.append(rcode == "NOERROR")
         return verdicts
+
+    def test_wrong_places(self):
+        """BIND or Knot refuses a zone that has these good records at such a
+        name. The registry never keeps all records of a row."""
+        registrar = bed.Registrar()
+        registrar.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(registrar.start().stop)
+        key = update_bed.authority(registrar)
+        for owner, *records in (
+                ("*.a", "NS a."), ("*.2.1", "NS a."), ("@", "CNAME a."),
+                ("b", "SOA a. a. 99 1 1 1 1"), ("c", "DNAME a.", "CNAME a."),
+                ("d", "CNAME a.", "DNSKEY 257 3 13 eA=="),
+                ("e", "CNAME a.", "DS 1 8 9 00"), ("f", "CNAME a.", "CNAME b."),
+                ("g", "DNAME a.", "DNAME b.")):
+            before = len(fleet.content(registrar.address, key)[1])
+            made = update_bed.message(key)
+            for text in records:
+                made.add(owner, 300, *text.split(" ", 1))
+            update_bed.send(registrar.address, made)
+            with self.subTest(owner=owner):
+                self.assertLess(len(fleet.content(registrar.address, key)[1]),
+                                before + len(records))
 
     def test_no_secondary_stops(self):
         network = netns.Alone()
