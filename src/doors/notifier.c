@@ -394,6 +394,8 @@ query_soa(struct notifier *notifier, struct secondary *secondary,
 {
 	uint8_t bytes[SOA_QUERY_MAX];
 
+	if (secondary_check_ask(&secondary->check, now_ms))
+		log_secondary(LOG_SECONDARY_SILENT, secondary, "no SOA");
 	sec_random(&secondary->check_id, sizeof secondary->check_id);
 	size_t len = soa_query_write(bytes, secondary->check_id,
 	    notifier->apex);

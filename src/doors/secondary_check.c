@@ -18,6 +18,7 @@ secondary_state_name(enum secondary_state state)
 		[SECONDARY_UNKNOWN] = "unknown",
 		[SECONDARY_CURRENT] = "current",
 		[SECONDARY_BEHIND] = "behind",
+		[SECONDARY_SILENT] = "silent",
 		[SECONDARY_NEWER] = "newer",
 	};
 
@@ -33,6 +34,7 @@ secondary_check_update(struct secondary_check *check, uint32_t there,
 
 	require(now_ms > 0);
 	check->serial = there;
+	check->asked_ms = 0;
 	if (serial_newer(there, here)) {
 		check->since_ms = 0;
 		if (check->ahead_ms == 0)
@@ -54,6 +56,19 @@ secondary_check_update(struct secondary_check *check, uint32_t there,
 	} else if (now_ms - check->since_ms >= SECONDARY_BEHIND_MS) {
 		check->state = SECONDARY_BEHIND;
 	}
+	return check->state != before;
+}
+
+bool
+secondary_check_ask(struct secondary_check *check, uint64_t now_ms)
+{
+	enum secondary_state before = check->state;
+
+	require(now_ms > 0);
+	if (check->asked_ms == 0)
+		check->asked_ms = now_ms;
+	if (now_ms - check->asked_ms >= SECONDARY_BEHIND_MS)
+		check->state = SECONDARY_SILENT;
 	return check->state != before;
 }
 

@@ -25,6 +25,7 @@ enum secondary_state {
 	SECONDARY_UNKNOWN, /* it has not told its serial yet */
 	SECONDARY_CURRENT,
 	SECONDARY_BEHIND,
+	SECONDARY_SILENT, /* it gives no serial for SECONDARY_BEHIND_MS */
 	/* It has a newer serial than ours, so it takes no changes from us
 	 * (RFC 1982, RFC 1995 2). */
 	SECONDARY_NEWER,
@@ -36,6 +37,7 @@ struct secondary_check {
 	uint32_t awaited;  /* a serial that it lacked ... */
 	uint64_t since_ms; /* ... at this time; 0: it lacked none */
 	uint64_t ahead_ms; /* since when it is newer; 0: it is not */
+	uint64_t asked_ms; /* first query that got no serial; 0: none */
 };
 
 /* Name of a state, as in `status --json`. */
@@ -49,6 +51,10 @@ const char *secondary_state_name(enum secondary_state state);
  */
 bool secondary_check_update(struct secondary_check *check, uint32_t there,
     uint32_t here, uint64_t now_ms);
+
+/* Note that the secondary is asked for its serial. Parameter and result as
+ * above. */
+bool secondary_check_ask(struct secondary_check *check, uint64_t now_ms);
 
 /* Write a query for the SOA of the zone. @param out SOA_QUERY_MAX bytes.
  * @return its length. */

@@ -9,7 +9,6 @@
 #include "sys/log_limit.h"
 #include "sys/log_line.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
@@ -138,16 +137,11 @@ write_line(enum log_id id, const struct log_field *fields, size_t n_fields)
 		.fields = fields,
 		.n_fields = n_fields };
 
-	if (!takes_line(id)) {
-		state.n_dropped++;
-		return false;
-	}
-	if (write(state.fd, out, log_line_write(out, &line, &state.look)) < 0 &&
-	    errno == EAGAIN) {
-		state.n_dropped++;
-		return false;
-	}
-	return true; /* there is nowhere to report another error */
+	if (takes_line(id) &&
+	    write(state.fd, out, log_line_write(out, &line, &state.look)) >= 0)
+		return true;
+	state.n_dropped++;
+	return false;
 }
 
 /* Once stderr takes lines again, say how many were dropped. */

@@ -45,6 +45,24 @@ secondary_check_update__newer_serial__newer(void **state)
 	assert_int_equal(check.state, SECONDARY_CURRENT);
 }
 
+/* Rule: a secondary that is down, or answers SERVFAIL, does not stay current. */
+static void
+secondary_check_ask__no_serial_for_a_minute__silent(void **state)
+{
+	struct secondary_check check = { .state = SECONDARY_UNKNOWN };
+
+	(void)state;
+	assert_false(secondary_check_ask(&check, 1));
+	assert_true(secondary_check_update(&check, 5, 5, 2));
+	assert_false(secondary_check_ask(&check, 10000));
+	assert_false(secondary_check_ask(&check, 69999));
+	assert_true(secondary_check_ask(&check, 70000));
+	assert_int_equal(check.state, SECONDARY_SILENT);
+	assert_false(secondary_check_ask(&check, 80000));
+	assert_true(secondary_check_update(&check, 5, 5, 80001));
+	assert_int_equal(check.state, SECONDARY_CURRENT);
+}
+
 /* Rule: only the answer to our own query counts, and only with an SOA. */
 static void
 soa_answer_read__other_messages__refused(void **state)
@@ -79,6 +97,8 @@ main(void)
 		cmocka_unit_test(
 		    secondary_check_update__lacks_a_serial__behind_after_a_minute),
 		cmocka_unit_test(secondary_check_update__newer_serial__newer),
+		cmocka_unit_test(
+		    secondary_check_ask__no_serial_for_a_minute__silent),
 		cmocka_unit_test(soa_answer_read__other_messages__refused),
 	};
 
