@@ -127,8 +127,8 @@ void engine_close(struct engine *engine);
  * Read the receipts of the last minutes from the journal. Call it once, before
  * the first signed request; queries can be answered meanwhile. If the journal
  * is damaged, the process ends through config.fatal.
- * @return OK; ERR_BUSY, ERR_FULL with reason: no file can be opened now, or the
- * disk is full: call it again later.
+ * @return OK; ERR_BUSY, ERR_FULL, ERR_IO with reason: no file can be opened
+ * now, or the disk is full or fails: call it again later.
  */
 MUST_CHECK enum status engine_load_receipts(struct engine *engine,
     struct reason *reason);

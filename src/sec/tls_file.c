@@ -68,7 +68,7 @@ tls_file_make(const char *path, const char *name, struct reason *reason)
 	char *text = NULL;
 	long len = 0;
 
-	if (access(path, F_OK) == 0)
+	if (!file_is_missing(path))
 		return OK;
 	EVP_PKEY *key = EVP_EC_gen("P-256");
 	X509 *certificate = key == NULL ? NULL : certify(key, name);

@@ -10,10 +10,12 @@
 #include "sys/span.h"
 
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum {
 	TICK_MS = 1000,      /* between two calls of engine_tick */
+	LOG_TICKS = 60,      /* between two lines while the start is delayed */
 	HAND_OVER_MS = 2000, /* for another registrar to lead */
 };
 
@@ -141,7 +143,7 @@ engine_thread_feed_watchdog(struct engine_thread *thread)
 
 	if (!thread->has_watchdog || now_ms < thread->watchdog_ms)
 		return;
-	systemd_tell("WATCHDOG=1");
+	systemd_feed_watchdog();
 	thread->watchdog_ms = now_ms + TICK_MS / 2;
 }
 
@@ -154,6 +156,8 @@ refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 	const struct timespec until = span_end(TICK_MS);
 
 	pthread_mutex_lock(&thread->mutex);
+	snprintf(thread->status.problem, sizeof thread->status.problem, "%s",
+	    reason->text);
 	struct submission *submission = thread->first;
 	thread->first = NULL;
 	thread->last = &thread->first;
@@ -181,9 +185,11 @@ static bool
 load_receipts(struct engine_thread *thread)
 {
 	struct reason reason = { "" };
+	unsigned n_tries = 0;
 
 	while (engine_load_receipts(thread->engine, &reason) != OK) {
-		log_reason(LOG_START_DELAYED, reason.text);
+		if (n_tries++ % LOG_TICKS == 0)
+			log_reason(LOG_START_DELAYED, reason.text);
 		if (!refuse_and_wait(thread, &reason))
 			return false;
 	}

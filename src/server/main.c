@@ -76,13 +76,13 @@ run(const char *config, int is_check, char **argv)
 		fputs("e164d: cannot start libsodium\n", stderr);
 		return EXIT_FAILURE;
 	}
+	server_block_signals();
 	log_choose(settings->log_format, settings->log_level);
 	const struct log_field fields[] = { log_text("version",
 						PACKAGE_VERSION),
 		log_text("registrar", settings->registrar),
 		log_text("settings", config) };
 	log_event(LOG_STARTING, LOG_FIELDS(fields));
-	server_block_signals();
 	enum status status = check_user(settings, &reason);
 	bool must_restart = false;
 	if (status == OK)

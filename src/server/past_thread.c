@@ -19,6 +19,7 @@ enum {
 	BUSY_MS = 50,   /* the same after a round of more than BUSY_SLOTS */
 	BUSY_SLOTS = 3,
 	RETRY_MS = 5000, /* after failures the pause doubles up to this */
+	LOG_EVERY = 12,  /* of those pauses: a line a minute */
 	/* if all others lack the past so often, it begins later */
 	FETCHES_MAX = 12,
 	SLOTS_AT_ONCE = 1000,
@@ -155,6 +156,7 @@ past_main(void *arg)
 {
 	struct past_thread *thread = arg;
 	unsigned pause_ms = GATHER_MS;
+	unsigned n_late = 0;
 	uint64_t applied;
 
 	/* On Linux this sets the priority of the calling thread alone. */
@@ -173,7 +175,8 @@ past_main(void *arg)
 		else
 			pause_ms = pause_ms < RETRY_MS / 2 ? 2 * pause_ms :
 							     RETRY_MS;
-		if (pause_ms == RETRY_MS)
+		n_late = pause_ms == RETRY_MS ? n_late + 1 : 0;
+		if (n_late % LOG_EVERY == 1)
 			log_reason(LOG_PAST_LATE, reason.text);
 		(void)worker_pause(&thread->worker, pause_ms);
 	}

@@ -70,9 +70,7 @@ start_writer(struct server *server, struct reason *reason)
 	char path[STATE_FILE_MAX];
 
 	snprintf(path, sizeof path, "%s/past", server->settings->state);
-	enum status status = past_open(&server->past, path, reason);
-	if (status != OK)
-		return status;
+	server->past = past_open(path);
 	server->writer = engine_thread_create(server->engine);
 	const struct group_env env = {
 		.settings = server->settings,
@@ -84,7 +82,7 @@ start_writer(struct server *server, struct reason *reason)
 		.restart = restart,
 	};
 
-	status = group_open(&server->group, &env, reason);
+	enum status status = group_open(&server->group, &env, reason);
 	if (status == OK)
 		status = start_past(server);
 	return status == OK ? engine_thread_start(server->writer) : status;
@@ -316,6 +314,7 @@ server_block_signals(void)
 
 	pthread_sigmask(SIG_BLOCK, &set, NULL);
 	signal(SIGPIPE, SIG_IGN);
+	signal(SIGXFSZ, SIG_IGN); /* the write fails with EFBIG instead */
 }
 
 /* Wait for a signal that ends the server, and return it. Reloads the settings

@@ -11,8 +11,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-void
-systemd_tell(const char *lines)
+static void
+send_lines(const char *lines, int flags)
 {
 	const char *path = getenv("NOTIFY_SOCKET");
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
@@ -28,11 +28,23 @@ systemd_tell(const char *lines)
 	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
 		return;
-	ssize_t sent = sendto(fd, lines, strlen(lines), MSG_NOSIGNAL,
+	ssize_t sent = sendto(fd, lines, strlen(lines), MSG_NOSIGNAL | flags,
 	    (const struct sockaddr *)&address,
 	    (socklen_t)(offsetof(struct sockaddr_un, sun_path) + len));
 	(void)sent;
 	close(fd);
+}
+
+void
+systemd_tell(const char *lines)
+{
+	send_lines(lines, 0);
+}
+
+void
+systemd_feed_watchdog(void)
+{
+	send_lines("WATCHDOG=1", MSG_DONTWAIT);
 }
 
 /* Read a number from the environment. 0: it is not set, or not a number. */

@@ -16,4 +16,7 @@ void systemd_tell(const char *lines);
  * WATCHDOG_PID). */
 bool systemd_has_watchdog(void);
 
+/* Say WATCHDOG=1. Does not wait for a manager that has stopped reading. */
+void systemd_feed_watchdog(void);
+
 #endif

@@ -343,7 +343,7 @@ copy_file_read_receipts(const char *path, struct receipts *receipts,
 	size_t got = sizeof piece;
 	size_t n_before = receipts->n;
 
-	if (access(path, F_OK) != 0)
+	if (file_is_missing(path))
 		return OK;
 	enum status status = packed_open(&packed, &file_ops_system, path,
 	    reason);

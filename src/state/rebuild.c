@@ -42,7 +42,7 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 
 	state_dir_file(fetched, rebuild->dir, "copy.fetched");
 	state_dir_file(copy, rebuild->dir, "copy");
-	if (access(fetched, F_OK) != 0)
+	if (file_is_missing(fetched))
 		return OK;
 	enum status status = copy_file_look(fetched, &at, reason);
 	if (status == OK)
@@ -83,7 +83,7 @@ check_sources(const struct rebuild *rebuild, struct reason *reason)
 	struct reason unused;
 
 	state_dir_file(path, rebuild->dir, "copy");
-	if (access(path, F_OK) != 0)
+	if (file_is_missing(path))
 		return check_journal(rebuild, 0, reason);
 	enum status status = copy_file_look(path, &at, reason);
 	if (status == OK)
@@ -192,7 +192,7 @@ fill_from_copy(const struct rebuild *rebuild, struct reason *reason)
 	struct digest digest;
 
 	state_dir_file(path, rebuild->dir, "copy");
-	if (access(path, F_OK) != 0)
+	if (file_is_missing(path))
 		return ERR_NOT_FOUND;
 	rebuild->progress(rebuild->arg,
 	    "making the store from the copy of the whole state");

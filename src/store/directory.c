@@ -254,7 +254,7 @@ directory_reset_broken(struct store *store, struct reason *reason)
 {
 	char path[FILE_PATH_CAP];
 
-	if (access(file_path(path, store, broken_name), F_OK) != 0)
+	if (file_is_missing(file_path(path, store, broken_name)))
 		return OK;
 	return directory_reset(store,
 	    "a write to the store has failed in the run before", reason);

@@ -52,12 +52,12 @@ on_error(const DB_ENV *env, const char *prefix, const char *text)
 	pthread_mutex_unlock(&store->error_lock);
 }
 
-/* Whether an error comes from the disk itself. A new start would not help. */
+/* Whether the system has refused a call. The other errors are those of Berkeley
+ * DB, and mean damage. */
 static bool
 is_disk_error(int error)
 {
-	return error == EIO || error == EROFS || error == ENOSPC ||
-	    error == EDQUOT;
+	return error > 0 && error != EINVAL;
 }
 
 /* Berkeley DB reports a failure that no call can return. */
@@ -143,6 +143,15 @@ env_fail(struct store *store, int error, const char *doing)
 	store->has_failed = true;
 	pthread_cond_broadcast(&store->changed);
 	pthread_mutex_unlock(&store->lock);
+}
+
+enum status
+env_read_status(struct store *store, int error, const char *doing,
+    struct reason *reason)
+{
+	if (store->outlives_disk && is_disk_error(error) && error != ENOMEM)
+		env_fail(store, error, doing);
+	return env_status(store, error, doing, reason);
 }
 
 void

@@ -202,6 +202,11 @@ enum status env_status(struct store *store, int error, const char *doing,
  * store_outlive_disk says. Parameters as env_status. Not under `lock`. */
 void env_fail(struct store *store, int error, const char *doing);
 
+/* As env_status, after a read. An error of the disk ends the store: a registrar
+ * that cannot read its records cannot check a change. Not under `lock`. */
+enum status env_read_status(struct store *store, int error, const char *doing,
+    struct reason *reason);
+
 /* --- write_batch.c */
 
 /* batch_clear empties a batch for further use. */
@@ -295,6 +300,9 @@ int room_init(void);
 /* Let writes wait, or not any more. Each store counts by itself; while none
  * lets them wait, a lack of room is an error. */
 void room_let_wait(bool may_wait);
+
+/* Let the writes of the calling thread fail at once, or wait again. */
+void room_set_impatient(bool is_on);
 
 /* Wait until the disk has room for a few names. The writer calls this before it
  * locks `pages`: if it waited for room under the lock, readers would wait, too.

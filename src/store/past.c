@@ -35,6 +35,7 @@ struct past {
 	DB_ENV *env;
 	DB *parts;
 	DB *numbers;
+	atomic_int disk_error; /* since the last opening began; 0: none */
 	/* many readers, or the writer alone, as in the store */
 	pthread_rwlock_t pages;
 	struct past_index index; /* under `pages` */
@@ -127,6 +128,27 @@ read_head(struct past *past)
 	    note_part, &past->index);
 }
 
+/* Berkeley DB would write this to stderr, and wait for the log's reader. */
+static void
+drop_message(const DB_ENV *env, const char *prefix, const char *text)
+{
+	(void)env;
+	(void)prefix;
+	(void)text;
+}
+
+/* If the disk fails during recovery, Berkeley DB returns the same error as for
+ * damage. Note the real one, or sound databases would be removed. */
+static void
+on_event(DB_ENV *env, uint32_t event, void *info)
+{
+	struct past *past = env->app_private;
+	int error = event == DB_EVENT_PANIC && info != NULL ? *(int *)info : 0;
+
+	if (error > 0)
+		past->disk_error = error;
+}
+
 static int
 open_all(struct past *past)
 {
@@ -138,8 +160,12 @@ open_all(struct past *past)
 		error = db_env_create(&past->env, 0);
 	if (error != 0)
 		return error;
-	past->env->set_errcall(past->env, NULL);
-	error = past->env->set_cachesize(past->env, 0, PAST_CACHE, 1);
+	past->disk_error = 0;
+	past->env->app_private = past;
+	past->env->set_errcall(past->env, drop_message);
+	error = past->env->set_event_notify(past->env, on_event);
+	if (error == 0)
+		error = past->env->set_cachesize(past->env, 0, PAST_CACHE, 1);
 	if (error == 0)
 		error = past->env->set_lg_max(past->env, PAST_LOG_FILE);
 	if (error == 0)
@@ -241,6 +267,8 @@ explain(const struct past *past, int error, const char *doing,
 {
 	if (error == 0)
 		return OK;
+	if (error == DB_RUNRECOVERY && past->disk_error != 0)
+		error = past->disk_error;
 	reason_set(reason, "%.300s: cannot %s: %s", past->directory, doing,
 	    db_strerror(error));
 	if (error == ENOSPC || error == EDQUOT)
@@ -265,10 +293,11 @@ open_or_remake(struct past *past, struct reason *reason)
 	return status;
 }
 
-enum status
-past_open(struct past **out, const char *directory, struct reason *reason)
+struct past *
+past_open(const char *directory)
 {
 	struct past *past = calloc(1, sizeof *past);
+	struct reason unused;
 
 	if (past == NULL)
 		check_fail("memory", "past", __FILE__, __LINE__);
@@ -276,13 +305,10 @@ past_open(struct past **out, const char *directory, struct reason *reason)
 	pthread_rwlock_init(&past->pages, NULL);
 	pthread_mutex_init(&past->lock, NULL);
 	span_cond_init(&past->added);
-	enum status status = open_or_remake(past, reason);
-	if (status != OK && status != ERR_FULL) {
-		past_close(past);
-		return status;
-	}
-	*out = past;
-	return OK;
+	room_set_impatient(true);
+	(void)open_or_remake(past, &unused);
+	room_set_impatient(false);
+	return past;
 }
 
 void
@@ -290,9 +316,13 @@ past_close(struct past *past)
 {
 	if (past == NULL)
 		return;
+	/* Closing writes the cache, even with DB_NOSYNC. If that fails, the next
+	 * opening recovers it from the log. */
+	room_set_impatient(true);
 	if (past->parts != NULL && has_room(past))
 		(void)past->env->txn_checkpoint(past->env, 0, 0, 0);
 	close_all(past);
+	room_set_impatient(false);
 	pthread_cond_destroy(&past->added);
 	pthread_mutex_destroy(&past->lock);
 	pthread_rwlock_destroy(&past->pages);

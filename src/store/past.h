@@ -32,13 +32,12 @@ struct past_span {
 };
 
 /*
- * Open or create the databases. Damaged ones are removed. On a full disk they
- * stay closed, and past_add opens them when there is room.
+ * Open or create the databases. Damaged ones are removed. If the disk is full or
+ * fails, they stay closed: past_add tries again, and reports the error.
  * @param directory made if it does not exist.
- * @return OK; ERR_IO with reason.
+ * @return to be given to past_close; never NULL.
  */
-MUST_CHECK enum status past_open(struct past **out, const char *directory,
-    struct reason *reason);
+struct past *past_open(const char *directory);
 
 /* Close them. NULL is allowed. */
 void past_close(struct past *past);

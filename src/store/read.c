@@ -98,7 +98,8 @@ store_read(struct store_reader *reader, struct blob owner, struct arena *arena,
 
 	int error = cursor_get(store, reader->cursor, owner, arena, &node,
 	    &stored);
-	enum status status = env_status(store, error, "read a name", &reason);
+	enum status status = env_read_status(store, error, "read a name",
+	    &reason);
 	if (status != OK)
 		return status;
 	pthread_mutex_lock(&store->lock);

@@ -173,7 +173,7 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 		if (error == DB_NOTFOUND && !store->has_failed)
 			walk->is_over = true;
 		else
-			status = env_status(store, error, "read all names",
+			status = env_read_status(store, error, "read all names",
 			    reason);
 		if (status == ERR_DAMAGED)
 			directory_mark_broken(store);

@@ -74,6 +74,12 @@ file_open_error(struct reason *reason, const char *path)
 	return is_missing ? ERR_NOT_FOUND : status;
 }
 
+bool
+file_is_missing(const char *path)
+{
+	return access(path, F_OK) != 0 && errno == ENOENT;
+}
+
 enum status
 file_read_at(const struct file_ops *ops, int fd, const char *path, void *data,
     size_t len, uint64_t offset, size_t *got, struct reason *reason)

@@ -43,6 +43,10 @@ extern const struct file_ops file_ops_system;
  */
 MUST_CHECK bool file_open_standard(void);
 
+/* Whether it is certain that a file does not exist. After any other error the
+ * caller goes on to open the file, and reports why that fails. */
+bool file_is_missing(const char *path);
+
 /*
  * Describe a system call that has just failed: "cannot OPEN PATH: ERROR".
  * @param doing a verb, such as "open".

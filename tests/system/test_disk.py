@@ -7,8 +7,10 @@ import errno
 import glob
 import os
 import pathlib
+import resource
 import subprocess
 import unittest
+import unittest.mock
 
 import bed
 import fleet
@@ -17,9 +19,16 @@ import update_bed as ub
 import wire
 
 
+def allow_leaks(test):
+    """A registrar does not close a store that it cannot write."""
+    test.enterContext(unittest.mock.patch.dict(os.environ,
+                                               LSAN_OPTIONS="detect_leaks=0"))
+
+
 @unittest.skipUnless(os.getuid() == 0, "needs root, to mount a tmpfs")
 class Full(unittest.TestCase):
     def setUp(self):
+        allow_leaks(self)
         self.directory = bed.scratch()
         done = subprocess.run(["mount", "-t", "tmpfs", "-o", "size=230m",
                                "tmpfs", self.directory], capture_output=True)
@@ -145,6 +154,31 @@ class Full(unittest.TestCase):
             kept = found
         self.registrar.stop()
 
+    def test_restart(self):
+        """The registrar ends and starts without a free byte, and status says
+        why it takes no changes."""
+        self.begin("1M")
+        one = self.registrar
+        with open(self.path) as text:
+            number = next(csv.DictReader(text))["number"]
+        bed.until("the history has the import", lambda: one.ctl(
+            "history", number, expect=None).returncode == 0)
+        self.fill(1 << 20)
+        bed.until("half of the ballast is free", lambda:
+                  os.path.getsize(f"{one.state}/ballast") == 4 << 20)
+        for end in (one.stop, one.kill):
+            bed.leave_room(self.directory, 0)  # another program takes that, too
+            end()
+            one.launch()
+            bed.until("status says why", lambda: "space" in one.ctl(
+                "status", expect=None).stdout, child=one.child, log=one.log)
+            self.assertTrue(self.answers())
+        os.remove(self.big)
+        bed.until("room", lambda: one.ctl("pool", "open", "1201",
+                                          expect=None).returncode == 0)
+        self.assertEqual(len(self.numbers()), 1000)
+        one.stop()
+
     def test_read_only(self):
         """A file system that became read-only keeps it from starting."""
         self.begin("1M")
@@ -175,22 +209,41 @@ class Failing(unittest.TestCase):
         made.add(f"{owner}.w", 300, "TXT", '"assignee=Ann"')
         return ub.send(self.registrar.address, made).rcode
 
-    def play(self, calls, error, pattern):
-        """These system calls fail at these files of the state."""
-        one = self.registrar = bed.Registrar()
+    def setUp(self):
+        allow_leaks(self)
+        one = self.registrar = bed.Registrar(extra="cache: 1M\n")
         one.init("--ns", "ns1=127.0.0.1")
         one.start()
         self.key = ub.authority(one)
         bed.until("a change", lambda: self.allocate(1) == "NOERROR")
-        trace = bed.spawn(
-            [bed.tool("strace"), "-f", "-qq", "-e", f"trace={calls}", "-e",
-             f"inject={calls}:error={error}", "-p", str(one.child.pid),
-             *(f"-P{path}" for path in glob.glob(f"{one.state}/{pattern}"))],
-            os.devnull)
+
+    def strace(self, calls, error, pattern):
+        """A command that lets these system calls fail at these files."""
+        return [bed.tool("strace"), "-f", "-qq", "-o", os.devnull, "-e",
+                f"trace={calls}", "-e", f"inject={calls}:error={error}",
+                *(f"-P{path}" for path in
+                  glob.glob(f"{self.registrar.state}/{pattern}"))]
+
+    def play(self, calls, error, pattern):
+        pid = self.registrar.child.pid
+        trace = bed.spawn([*self.strace(calls, error, pattern), "-p", str(pid)],
+                          os.devnull)
         self.addCleanup(bed.stop, trace)
         bed.until("strace has all threads", lambda: all(
             "TracerPid:\t0" not in task.read_text() for task in
-            pathlib.Path(f"/proc/{one.child.pid}/task").glob("*/status")))
+            pathlib.Path(f"/proc/{pid}/task").glob("*/status")))
+        self.serves_on(error)
+        bed.stop(trace)
+        self.recovers()
+
+    def load(self, count, expect=0):
+        path = pathlib.Path(bed.scratch(), "numbers.csv")
+        path.write_text("number,ocn,assignee\n" + "".join(
+            f"1202{i:07},1510,{i:0200}\n" for i in range(count)))
+        self.registrar.ctl("import", path, expect=expect)
+
+    def serves_on(self, error):
+        one = self.registrar
         self.allocate(2)
         one.ctl("export", expect=None)  # makes the store write at once
         bed.until("the log says why", lambda: "not-written" in one.log_text(),
@@ -198,9 +251,12 @@ class Failing(unittest.TestCase):
         self.assertEqual(self.allocate(3), "SERVFAIL")
         self.assertIn("ocn=1510", str(fleet.content(one.address, self.key)))
         one.ctl("export", expect=None)  # must not hang
+        self.load(1, expect=None)  # must not wait for room
         bed.until("status says why", lambda: os.strerror(getattr(errno, error))
                   in one.ctl("status", expect=None).stdout)
-        bed.stop(trace)
+
+    def recovers(self):
+        one = self.registrar
         one.stop()
         one.start()
         self.assertIn("Ann", one.ctl("show", "12015550001").stdout)
@@ -215,3 +271,37 @@ class Failing(unittest.TestCase):
 
     def test_write_of_the_store(self):
         self.play("write,pwrite64", "EROFS", "store/*")
+
+    def test_read_of_the_store(self):
+        self.load(6000)  # more than the cache holds
+        self.registrar.ctl("export")
+        self.play("read,pread64", "EIO", "store/records.db")
+
+    def test_limit_of_file_size(self):
+        """ulimit -f"""
+        self.load(200)
+        limit = self.registrar.child.pid, resource.RLIMIT_FSIZE
+        before = resource.prlimit(*limit)
+        resource.prlimit(*limit, (20000, before[1]))
+        self.serves_on("EFBIG")
+        resource.prlimit(*limit, before)
+        self.recovers()
+
+    def test_history_at_the_start(self):
+        """The registrar starts without the history of numbers, and does not
+        remove it as damaged."""
+        one = self.registrar
+        bed.until("the history has the number", lambda: one.ctl(
+            "history", "12015550001", expect=None).returncode == 0)
+        one.kill()
+        kept = self.enterContext(open(f"{one.state}/past/past.db"))
+        one.child = bed.spawn(
+            [*self.strace("write,pwrite64", "EIO", "past/*"), "-D",
+             bed.program("e164d"), "--config", one.config], one.log)
+        one.ctl("wait", "--timeout", bed.PATIENCE)
+        bed.until("a change", lambda: self.allocate(2) == "NOERROR")
+        bed.until("the log says why", lambda: "past-late" in one.log_text(),
+                  child=one.child, log=one.log)
+        self.assertNotRegex(one.log_text(), r"\nBDB")
+        self.assertEqual(os.fstat(kept.fileno()).st_nlink, 1)
+        one.kill()

@@ -466,6 +466,17 @@ class StandardDescriptors(unittest.TestCase):
         self.assertIn("1201", self.registrar.ctl("pool", "list").stdout)
         self.registrar.stop()
 
+    def test_file_of_the_log_is_full(self):
+        """The log says later that lines are missing."""
+        limit = 1 << 30
+        with open(self.registrar.log, "ab") as log:
+            log.truncate(limit)
+            self.launch("prlimit", f"--fsize={limit}", stderr=log)
+            log.truncate(0)
+        bed.until("a line in the log",
+                  lambda: "log-dropped" in self.registrar.log_text())
+        self.registrar.stop()
+
     def test_reader_of_the_log_stops(self):
         """Nobody waits for it, and the log says later how much is missing."""
         ours, its = os.pipe()

@@ -88,6 +88,20 @@ class Notify(unittest.TestCase):
                                 (time.monotonic() - began) // 3)
         self.registrar.stop()
 
+    def test_manager_stops_reading(self):
+        """Changes go on."""
+        manager = Manager(self.path)
+        self.start(WATCHDOG_USEC="3000000")
+        manager.until("READY=1")
+        with self.assertRaises(BlockingIOError):
+            while True:
+                with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as other:
+                    other.sendto(b"x", socket.MSG_DONTWAIT, self.path)
+        time.sleep(1.5)  # the next WATCHDOG=1 finds no room
+        self.registrar.ctl("pool", "open", "1201")
+        manager.socket.close()
+        self.registrar.stop()
+
     def test_store_read_first(self):
         """After kill -9 the store is read when it serves already: that is what
         the manager shows."""

@@ -22,12 +22,11 @@ static int
 set_up(void **state)
 {
 	struct fixture *f = calloc(1, sizeof *f);
-	struct reason reason;
 
 	temp_dir_make(&f->dir);
 	snprintf(f->path, sizeof f->path, "%s/past", f->dir.path);
 	arena_init(&f->arena);
-	assert_int_equal(past_open(&f->past, f->path, &reason), OK);
+	f->past = past_open(f->path);
 	*state = f;
 	return 0;
 }
@@ -155,12 +154,11 @@ static void
 open__again__nothing_lost(void **state)
 {
 	struct fixture *f = *state;
-	struct reason reason;
 
 	add_some(f);
 	add_some(f); /* the same once more, as after a crash */
 	past_close(f->past);
-	assert_int_equal(past_open(&f->past, f->path, &reason), OK);
+	f->past = past_open(f->path);
 	assert_int_equal(past_span(f->past).last, 900);
 	assert_string_equal(after(f, 0), "3.0 3.1 4.0 900.0 ");
 	assert_true(past_wait(f->past, 900, 0));
@@ -228,7 +226,7 @@ add__several_runs__all_found(void **state)
 		arena_reset(&f->arena);
 	}
 	past_close(f->past);
-	assert_int_equal(past_open(&f->past, f->path, &reason), OK);
+	f->past = past_open(f->path);
 	assert_int_equal(past_after(f->past, 0, take_nth, &n_read), OK);
 	assert_int_equal(n_read, MANY);
 	for (unsigned k = 0; k < 2 * 999; k += 5) {
@@ -275,7 +273,6 @@ open__damaged__begins_anew(void **state)
 {
 	struct fixture *f = *state;
 	char path[sizeof f->path + 16];
-	struct reason reason;
 
 	add_some(f);
 	past_close(f->past);
@@ -285,7 +282,7 @@ open__damaged__begins_anew(void **state)
 	for (int i = 0; i < 4096; i++)
 		fputc(0x5a, file);
 	fclose(file);
-	assert_int_equal(past_open(&f->past, f->path, &reason), OK);
+	f->past = past_open(f->path);
 	assert_int_equal(past_span(f->past).last, 0);
 	add_some(f);
 	assert_string_equal(after(f, 0), "3.0 3.1 4.0 900.0 ");
