@@ -249,8 +249,10 @@ peers_whereabouts(struct peers *peers, uint32_t registrar,
 
 	if (peer == NULL)
 		return false;
-	/* report a new address at once, even before it is dialled */
-	*out = peer->address[peer->is_located ? BY_OPERATOR : peer->dialled];
+	/* Until a dialled address works, the attempts go round all of them. */
+	bool is_told = peer->address[BY_OPERATOR].len > 0 &&
+	    (peer->is_located || peer->up[TLS_CLIENT] == NULL);
+	*out = peer->address[is_told ? BY_OPERATOR : peer->dialled];
 	pthread_mutex_unlock(&peer->mutex);
 	return true;
 }

@@ -27,10 +27,10 @@ class Moved(unittest.TestCase):
         for one in group.members:
             one.peer_port = bed.free_port()
             one.write_config(f"  peer: {bed.LOOPBACK}@{one.peer_port}\n")
-            one.launch()
         now = {one: f"{bed.LOOPBACK}@{one.peer_port}"
                for one in group.members}
         for one in group.members:
+            one.launch()  # the first one is told while the others are down
             bed.until("e164d", lambda: one.ctl(
                 "peers", expect=None).returncode == 0)
             said = one.ctl("peers", *(f"{other.name}={address}" for
