@@ -43,7 +43,9 @@ check_type(struct judgement *judgement, size_t at)
 		return judgement_refuse_name(judgement, at,
 		    CAUSE_TYPE_NOT_ALLOWED, rr->owner, "%s", fault);
 	fault = transfer_rule_fault(rr->type, rr->rdata);
+	/* change_rule.c refuses it at a block, with advice */
 	if (rr->type == TYPE_NS && rr->owner.len > 0 &&
+	    name_classify(rr->owner).kind != NAME_BLOCK &&
 	    blob_is(owner_last_label(rr->owner), "*"))
 		fault = "not at a wildcard (RFC 4592 4.2)";
 	if (fault == NULL)

@@ -142,8 +142,8 @@ naptr_fault(struct blob rdata)
 		if (rest.data[i] != 'i')
 			return "another flag than i behind the regexp";
 	}
-	/* An escaped delimiter stands for itself. BIND keeps the backslash, and so
-	 * reads another pattern if the delimiter has a meaning there. */
+	/* An escaped delimiter stands for itself. BIND keeps the backslash,
+	 * and so reads another pattern if the delimiter is an operator. */
 	uint8_t text[UINT8_MAX];
 	size_t len = 0;
 	require(pattern.len <= sizeof text);

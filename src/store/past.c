@@ -316,8 +316,8 @@ past_close(struct past *past)
 {
 	if (past == NULL)
 		return;
-	/* Closing writes the cache, even with DB_NOSYNC. If that fails, the next
-	 * opening recovers it from the log. */
+	/* Closing writes the cache, even with DB_NOSYNC. If that fails, the
+	 * next opening recovers it from the log. */
 	room_set_impatient(true);
 	if (past->parts != NULL && has_room(past))
 		(void)past->env->txn_checkpoint(past->env, 0, 0, 0);

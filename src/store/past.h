@@ -32,8 +32,8 @@ struct past_span {
 };
 
 /*
- * Open or create the databases. Damaged ones are removed. If the disk is full or
- * fails, they stay closed: past_add tries again, and reports the error.
+ * Open or create the databases. Damaged ones are removed. If the disk is full
+ * or fails, they stay closed: past_add tries again, and reports the error.
  * @param directory made if it does not exist.
  * @return to be given to past_close; never NULL.
  */

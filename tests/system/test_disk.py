@@ -245,6 +245,7 @@ class Failing(unittest.TestCase):
     def serves_on(self, error):
         one = self.registrar
         self.allocate(2)
+        one.ctl("show", "12020001000", expect=None)  # reads an old page
         one.ctl("export", expect=None)  # makes the store write at once
         bed.until("the log says why", lambda: "not-written" in one.log_text(),
                   child=one.child, log=one.log)
