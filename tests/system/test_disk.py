@@ -48,6 +48,8 @@ class Full(unittest.TestCase):
             out.write(numbers.CSV_HEADER)
             out.writelines(numbers.generate(1000, 3))
         self.registrar.ctl("import", self.path)
+        bed.until("the journal has made its next segment", lambda: os.path.exists(
+            f"{self.registrar.state}/journal/00000002.seg"))
 
     def fill(self, left):
         """Somebody else's file takes all but left bytes."""
@@ -163,8 +165,8 @@ class Full(unittest.TestCase):
             number = next(csv.DictReader(text))["number"]
         bed.until("the history has the import", lambda: one.ctl(
             "history", number, expect=None).returncode == 0)
-        self.fill(1 << 20)
         bed.until("half of the ballast is free", lambda:
+                  bed.leave_room(self.directory, 0) or
                   os.path.getsize(f"{one.state}/ballast") == 4 << 20)
         for end in (one.stop, one.kill):
             bed.leave_room(self.directory, 0)  # another program takes that, too
@@ -173,7 +175,7 @@ class Full(unittest.TestCase):
             bed.until("status says why", lambda: "space" in one.ctl(
                 "status", expect=None).stdout, child=one.child, log=one.log)
             self.assertTrue(self.answers())
-        os.remove(self.big)
+        bed.leave_room(self.directory, 200 << 20)
         bed.until("room", lambda: one.ctl("pool", "open", "1201",
                                           expect=None).returncode == 0)
         self.assertEqual(len(self.numbers()), 1000)
@@ -224,7 +226,7 @@ class Failing(unittest.TestCase):
                 *(f"-P{path}" for path in
                   glob.glob(f"{self.registrar.state}/{pattern}"))]
 
-    def play(self, calls, error, pattern):
+    def play(self, calls, error, pattern, provoke=lambda: None):
         pid = self.registrar.child.pid
         trace = bed.spawn([*self.strace(calls, error, pattern), "-p", str(pid)],
                           os.devnull)
@@ -232,6 +234,7 @@ class Failing(unittest.TestCase):
         bed.until("strace has all threads", lambda: all(
             "TracerPid:\t0" not in task.read_text() for task in
             pathlib.Path(f"/proc/{pid}/task").glob("*/status")))
+        provoke()
         self.serves_on(error)
         bed.stop(trace)
         self.recovers()
@@ -245,13 +248,12 @@ class Failing(unittest.TestCase):
     def serves_on(self, error):
         one = self.registrar
         self.allocate(2)
-        one.ctl("show", "12020001000", expect=None)  # reads an old page
-        one.ctl("export", expect=None)  # makes the store write at once
+        one.ctl("key", "list", expect=None)  # makes the store write at once
         bed.until("the log says why", lambda: "not-written" in one.log_text(),
                   child=one.child, log=one.log)
         self.assertEqual(self.allocate(3), "SERVFAIL")
         self.assertIn("ocn=1510", str(fleet.content(one.address, self.key)))
-        one.ctl("export", expect=None)  # must not hang
+        one.ctl("key", "list", expect=None)  # must not hang
         self.load(1, expect=None)  # must not wait for room
         bed.until("status says why", lambda: os.strerror(getattr(errno, error))
                   in one.ctl("status", expect=None).stdout)
@@ -275,8 +277,9 @@ class Failing(unittest.TestCase):
 
     def test_read_of_the_store(self):
         self.load(6000)  # more than the cache holds
-        self.registrar.ctl("export")
-        self.play("read,pread64", "EIO", "store/records.db")
+        self.registrar.ctl("key", "list")
+        self.play("read,pread64", "EIO", "store/records.db",
+                  lambda: self.load(6000, expect=None))
 
     def test_limit_of_file_size(self):
         """ulimit -f"""
