@@ -123,12 +123,20 @@ find_share(unsigned *percent, struct judgement *judgement, const char *ocn)
 	return status;
 }
 
+/* Growth of the names of one scope. */
+struct growth {
+	int64_t bytes;
+	bool is_added;
+	size_t at; /* a change that adds something */
+};
+
 /* Refuse if the carrier takes more than its share of memory or disk.
  * @param most what it may take if the authority has said nothing.
  * @param whole what `share=` is a part of. */
 static enum status
-check_share(struct judgement *judgement, const char *ocn, size_t at,
-    const char *what, uint64_t taken, uint64_t most, uint64_t whole)
+check_share(struct judgement *judgement, const char *ocn,
+    const struct growth *growth, const char *what, uint64_t taken,
+    uint64_t most, uint64_t whole)
 {
 	unsigned percent;
 
@@ -140,20 +148,14 @@ check_share(struct judgement *judgement, const char *ocn, size_t at,
 		return status;
 	if (percent > 0)
 		most = whole / 100 * percent;
-	if (taken <= most)
+	if (taken / (growth->bytes > 0 ? 1 : SHARE_REPLACE) <= most)
 		return OK;
-	return judgement_refuse(judgement, at, CAUSE_SHARE,
+	return judgement_refuse(judgement, growth->at, CAUSE_SHARE,
 	    "the records of %s take %llu MiB of %s, and the rest is for "
 	    "others; delete something, or ask the authority for a larger share "
 	    "(released numbers count until their rest is over)",
 	    ocn, (unsigned long long)(taken >> 20), what);
 }
-
-/* Growth of the names of one scope. */
-struct growth {
-	int64_t bytes;
-	size_t at; /* a change that adds something */
-};
 
 static enum status
 check_growth(struct judgement *judgement, const char *ocn,
@@ -165,20 +167,34 @@ check_growth(struct judgement *judgement, const char *ocn,
 
 	if (shares->find == NULL ||
 	    judgement->request->actor.role != ROLE_CARRIER ||
-	    (public->bytes <= 0 && private->bytes <= 0))
+	    (!public->is_added && !private->is_added))
 		return OK;
 	shares->find(shares->arg, ocn, &use);
-	if (public->bytes > 0)
-		status = check_share(judgement, ocn, public->at, "memory",
+	/* the disk has the public records, too */
+	const struct growth both = { .bytes = public->bytes + private->bytes,
+		.at = private->is_added ? private->at : public->at };
+	if (public->is_added)
+		status = check_share(judgement, ocn, public, "memory",
 		    use.image_bytes, use.image_free * SHARE_IMAGE,
 		    use.image_most);
-	if (status == OK && private->bytes > 0)
-		status = check_share(judgement, ocn, private->at, "disk",
+	if (status == OK)
+		status = check_share(judgement, ocn, &both, "disk",
 		    use.disk_bytes, use.disk_free / SHARE_DISK, use.disk_free);
 	return status;
 }
 
 /* --- all names of the request */
+
+/* The records of a name that begins to rest are kept, so the carrier has
+ * neither more nor less. */
+static bool
+is_released(const struct draft_name *name)
+{
+	struct blob date;
+
+	return draft_explicit_before(name).len > 0 &&
+	    attribute_now(name, ATTRIBUTE_RESTING, &date);
+}
 
 enum status
 share_rule_apply(struct judgement *judgement)
@@ -190,25 +206,31 @@ share_rule_apply(struct judgement *judgement)
 	 * so it does not come to them. */
 	for (struct draft_name *name = judgement->draft.names; name != NULL;
 	     name = name->next) {
-		if (!name->is_named || !name->is_written)
+		if (!name->is_written ||
+		    (!name->is_named && name->undone == NULL) ||
+		    is_released(name))
 			continue;
 		enum name_kind kind = draft_class(name)->kind;
 		bool is_whois = kind == NAME_WHOIS_NUMBER ||
 		    kind == NAME_WHOIS_BLOCK;
-		enum status status = is_whois ? set_payer(judgement, name) : OK;
+		enum status status = is_whois && name->is_named ?
+		    set_payer(judgement, name) :
+		    OK;
 		if (status != OK)
 			return status;
 		if (judgement_overrules(judgement))
 			continue;
 		bool is_added;
 		size_t len = data_len(name, &is_added);
-		if (is_added && len > data_max(kind))
+		if (name->is_named && is_added && len > data_max(kind))
 			return judgement_refuse_name(judgement, name->change,
 			    CAUSE_LIMIT, name->owner,
 			    "%zu bytes of data, but %zu is the most there", len,
 			    data_max(kind));
 		struct growth *growth = is_whois ? &private : &public;
 		growth->bytes += (int64_t)len - (int64_t)data_len_before(name);
+		growth->is_added = growth->is_added || is_added ||
+		    name->rested.len > 0;
 		if (is_added)
 			growth->at = name->change;
 	}

@@ -11,9 +11,9 @@
  *
  * All of a carrier's public records may take SHARE_IMAGE times as much of the
  * image as is free. So the one that takes most is refused first, some room is
- * always left for the others, and nobody needs to set anything. Its private
- * data may take a part of the free disk in the same way. The authority can give
- * a carrier another share: `share=30` at <ocn>._ocn is 30 percent of each.
+ * always left for the others, and nobody needs to set anything. With its
+ * private data they may take a part of the free disk. The authority can give a
+ * carrier another share: `share=30` at <ocn>._ocn is 30 percent of each.
  *
  * The registrar counts (image/holdings.h). For that, whois data name the
  * carrier that pays for them (record/payer.h). The engine thread calls this.
@@ -35,6 +35,9 @@ enum {
 	SHARE_IMAGE = 4,
 	SHARE_DISK = 4, /* a quarter of what is free: the store, its log and
 			  * the copy take several times the data */
+	/* Above so many shares a carrier replaces no records either: equal ones
+	 * take memory once, and different ones of the same length do not. */
+	SHARE_REPLACE = 2,
 };
 
 /*

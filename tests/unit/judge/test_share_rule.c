@@ -176,7 +176,7 @@ share__memory_used_up__nothing_more(void **state)
 	scene_done(scene);
 }
 
-/* The same for whois data and the disk. */
+/* The same for the disk, which has whois data, public records and rests. */
 static void
 share__disk_used_up__no_more_whois_data(void **state)
 {
@@ -190,7 +190,7 @@ share__disk_used_up__no_more_whois_data(void **state)
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
 	scene_expect(scene, REFUSED, CAUSE_SHARE);
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	scene_done(scene);
+	scene_expect(scene, REFUSED, CAUSE_SHARE);
 	scene_delete_name(scene, "3.2.1.w");
 	scene_done(scene);
 }
@@ -230,6 +230,68 @@ share__given_by_the_authority__counts(void **state)
 	assert_true(scene_has_txt(scene, "1510._ocn", "share=5"));
 }
 
+/* Let numbers rest, and let 1510 be just above its share of the memory. */
+static void
+use_up(struct scene *scene)
+{
+	scene_as_authority(scene);
+	scene_add_txt(scene, "12._pool", "rest=45");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene->is_used = true;
+	scene->use = (struct carrier_use){ .image_bytes = 81 * MIB,
+		.image_free = 19 * MIB,
+		.image_most = 100 * MIB,
+		.disk_free = MIB };
+}
+
+/* A release works although its mark is longer than the records were. It pays
+ * for nothing else: the records are kept. */
+static void
+share__release__works_and_frees_nothing(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "7.2.1", "ocn=1510");
+	scene_done(scene);
+	use_up(scene);
+	scene_add_txt(scene, "7.2.1", "status=released");
+	scene_done(scene);
+	scene_add_txt(scene, "3.2.1", "status=released");
+	scene_add_txt(scene, "8.2.1", "ocn=1510");
+	scene_expect(scene, REFUSED, CAUSE_SHARE);
+}
+
+/* Records that an undo brings back count like new ones. */
+static void
+share__undo_of_a_delete__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	use_up(scene);
+	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
+	scene_done(scene);
+	scene_add_txt(scene, "_undo.3.2.1", "last");
+	scene_expect(scene, REFUSED, CAUSE_SHARE);
+}
+
+/* Equal records share their memory, so a carrier could fill it by replacing
+ * them with different ones of the same length. */
+static void
+share__used_twice__nothing_replaced(void **state)
+{
+	struct scene *scene = *state;
+
+	use_up(scene);
+	scene->use.image_free = 10 * MIB;
+	scene_add_txt(scene, "3.2.1", "cnam=EMCA");
+	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
+	scene_done(scene);
+	scene_add_txt(scene, "3.2.1", "status=released");
+	scene_done(scene);
+}
+
 int
 main(void)
 {
@@ -243,6 +305,9 @@ main(void)
 		TEST(share__memory_used_up__nothing_more),
 		TEST(share__disk_used_up__no_more_whois_data),
 		TEST(share__given_by_the_authority__counts),
+		TEST(share__release__works_and_frees_nothing),
+		TEST(share__undo_of_a_delete__refused),
+		TEST(share__used_twice__nothing_replaced),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
