@@ -7,8 +7,8 @@ src_libdoors_a_SOURCES = \
 	src/doors/changeset_source.h \
 	src/doors/notifier.c \
 	src/doors/notifier.h \
-	src/doors/pin_queue.c \
-	src/doors/pin_queue.h \
+	src/doors/ocn_queue.c \
+	src/doors/ocn_queue.h \
 	src/doors/pin_worker.c \
 	src/doors/pin_worker.h \
 	src/doors/publish.c \
@@ -22,8 +22,8 @@ src_libdoors_a_SOURCES = \
 	src/doors/update_door.h \
 	src/doors/update_reader.c \
 	src/doors/update_reader.h \
-	src/doors/update_share.c \
-	src/doors/update_share.h \
+	src/doors/ocn_share.c \
+	src/doors/ocn_share.h \
 	src/doors/user_queue.c \
 	src/doors/user_queue.h \
 	src/doors/user_worker.c \

@@ -33,7 +33,7 @@ struct pin_worker {
 	const struct settings *settings;
 	struct hasher *hasher;
 	struct worker thread;
-	struct pin_queue queue; /* under the thread's mutex */
+	struct ocn_queue queue; /* under the thread's mutex */
 };
 
 /* --- checking PINs */
@@ -70,7 +70,7 @@ is_locked_out(bool *out, struct pin_worker *worker,
 		return status;
 	guesses_find(&guesses, node.rrsets, now_ms);
 	*out = now_ms < tries_until_ms(&tries) ||
-	    now_ms < guesses_until_ms(&guesses);
+	    now_ms < guesses_until_ms(&guesses, worker->settings->guesses);
 	return OK;
 }
 
@@ -247,7 +247,8 @@ begin_turn(struct pin_worker *worker)
 	struct pin_job *job = NULL;
 
 	pthread_mutex_lock(&worker->thread.mutex);
-	while ((job = pin_queue_begin(&worker->queue)) == NULL &&
+	while ((job = (struct pin_job *)ocn_queue_begin(&worker->queue)) ==
+		NULL &&
 	    worker_wait(&worker->thread))
 		continue;
 	pthread_mutex_unlock(&worker->thread.mutex);
@@ -256,7 +257,7 @@ begin_turn(struct pin_worker *worker)
 
 /* End the turn. @return true if the queue is empty now. */
 static bool
-end_turn(struct pin_worker *worker, void (*end)(struct pin_queue *queue))
+end_turn(struct pin_worker *worker, void (*end)(struct ocn_queue *queue))
 {
 	pthread_mutex_lock(&worker->thread.mutex);
 	end(&worker->queue);
@@ -280,7 +281,7 @@ worker_main(void *arg)
 		    job->pins->pins[job->n_done].class.kind == NAME_CODE)
 			status = process_next(worker, job);
 		if (status == OK && job->n_done < job->pins->n) {
-			end_turn(worker, pin_queue_pause);
+			end_turn(worker, ocn_queue_pause);
 			continue;
 		}
 		const struct pin_verdict *last = job->n_done == 0 ?
@@ -288,7 +289,7 @@ worker_main(void *arg)
 		    job->pins->pins[job->n_done - 1].verdict;
 		bool is_unchecked = status == OK && last != NULL &&
 		    last->finding == PIN_NOT_CHECKED;
-		bool is_idle = end_turn(worker, pin_queue_finish);
+		bool is_idle = end_turn(worker, ocn_queue_finish);
 		/* the job may be gone after either call */
 		if (status == OK)
 			worker->access->submit(worker->access->arg, submission);
@@ -315,7 +316,7 @@ pin_worker_start(struct pin_worker **out, const struct engine_access *access,
 	worker->secrets = secrets;
 	worker->settings = settings;
 	worker->hasher = hasher;
-	pin_queue_init(&worker->queue);
+	ocn_queue_init(&worker->queue);
 	if (worker_start(&worker->thread, worker_main, worker) != OK) {
 		free(worker);
 		return ERR_BUSY;
@@ -339,7 +340,8 @@ add_job(struct pin_worker *worker, struct pin_job *job)
 	pthread_mutex_lock(&worker->thread.mutex);
 	bool is_taken = !worker->thread.is_stopping;
 	if (is_taken) {
-		pin_queue_add(&worker->queue, job);
+		ocn_queue_add(&worker->queue, &job->queued,
+		    &job->submission->request.actor);
 		pthread_cond_signal(&worker->thread.wake);
 	}
 	pthread_mutex_unlock(&worker->thread.mutex);

@@ -1,7 +1,7 @@
 /*
  * Checks and hashes PINs outside the query threads. One Argon2id hash takes
  * about 20 ms and 19 MiB, in a process of its own (sec/hasher.h). One worker
- * thread does it for all query threads; doors/pin_queue.h shares it fairly
+ * thread does it for all query threads; doors/ocn_queue.h shares it fairly
  * among the OCNs.
  *
  * An OCN that has to wait after wrong PINs gets no hash: the request is passed
@@ -22,12 +22,24 @@
 #include "engine/access.h"
 #include "sec/hasher.h"
 #include "sec/seal.h"
-#include "doors/pin_queue.h"
+#include "doors/ocn_queue.h"
 #include "settings/settings.h"
+#include "update/pins.h"
 
 enum {
 	PIN_ROUNDS_MAX = 3, /* after that, a stale request fails */
 	PIN_WAIT_MS = 1400, /* less than UPDATE_HELD_MS */
+};
+
+/* A message with PINs. Belongs to the PIN worker from pin_worker_take until its
+ * submission's done(). */
+struct pin_job {
+	struct ocn_job queued; /* first member */
+	struct submission *submission;
+	struct update_pins *pins;
+	size_t n_done;     /* PINs checked in this round */
+	uint64_t since_ms; /* arrival of the message, monotonic */
+	unsigned rounds;   /* how often its PINs have been checked */
 };
 
 struct pin_worker;

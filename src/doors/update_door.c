@@ -15,6 +15,8 @@
  * Undecided updates are bounded, and the OCNs share the room. Messages with
  * PINs take long, so they have a smaller room besides. An update without room
  * gets SERVFAIL at once. All of it runs on the query thread, except on_decided.
+ *
+ * The file is long because it follows one message from its start to its end.
  */
 #include "doors/update_door.h"
 
@@ -26,7 +28,7 @@
 #include "doors/deferred.h"
 #include "doors/pin_worker.h"
 #include "doors/update_reader.h"
-#include "doors/update_share.h"
+#include "doors/ocn_share.h"
 #include "doors/user_worker.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -67,8 +69,8 @@ struct update_door {
 	struct update_list unanswered; /* oldest first */
 	struct update_list spares;     /* not in use */
 	unsigned n_spares;
-	struct update_shares *shares;
-	struct update_shares *pin_shares;
+	struct ocn_shares *shares;
+	struct ocn_shares *pin_shares;
 	struct {
 #define UPDATE_COUNTER(name, text) struct counter name;
 #include "doors/update.def"
@@ -116,9 +118,8 @@ update_door_create(const struct update_env *env)
 	door->env = env;
 	TAILQ_INIT(&door->unanswered);
 	TAILQ_INIT(&door->spares);
-	door->shares = update_shares_create(UPDATE_MESSAGES_MAX,
-	    UPDATE_BYTES_MAX);
-	door->pin_shares = update_shares_create(UPDATE_PIN_MESSAGES_MAX,
+	door->shares = ocn_shares_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
+	door->pin_shares = ocn_shares_create(UPDATE_PIN_MESSAGES_MAX,
 	    UPDATE_BYTES_MAX);
 	return door;
 }
@@ -136,8 +137,8 @@ update_door_destroy(struct update_door *door)
 		arena_fini(&update->submission.arena);
 		free(update);
 	}
-	update_shares_destroy(door->shares);
-	update_shares_destroy(door->pin_shares);
+	ocn_shares_destroy(door->shares);
+	ocn_shares_destroy(door->pin_shares);
 	free(door);
 }
 
@@ -188,9 +189,9 @@ update_destroy(struct update *update)
 	update->key.mac = NULL;
 	const struct actor *actor = &update->submission.request.actor;
 	if (update->has_pin_room)
-		update_shares_give(door->pin_shares, actor, update->bytes);
+		ocn_shares_give(door->pin_shares, actor, update->bytes);
 	if (update->bytes > 0)
-		update_shares_give(door->shares, actor, update->bytes);
+		ocn_shares_give(door->shares, actor, update->bytes);
 	update->has_pin_room = false;
 	update->bytes = 0;
 	if (door->n_spares == SPARES_MAX) {
@@ -460,7 +461,7 @@ take_room(struct update *update, const struct message *m)
 {
 	size_t bytes = update_read_room(m);
 
-	if (!update_shares_take(update->door->shares,
+	if (!ocn_shares_take(update->door->shares,
 		&update->submission.request.actor, bytes))
 		return false;
 	update->bytes = bytes;
@@ -472,8 +473,7 @@ static bool
 take_pin_room(struct update *update)
 {
 	if (update->reading.pins.pins != NULL)
-		update->has_pin_room = update_shares_take(update->door
-							      ->pin_shares,
+		update->has_pin_room = ocn_shares_take(update->door->pin_shares,
 		    &update->submission.request.actor, update->bytes);
 	return update->reading.pins.pins == NULL || update->has_pin_room;
 }
@@ -508,6 +508,8 @@ refuse(struct update_door *door, const struct update_refusal *refusal)
 
 static const struct update_refusal no_room = { .cause = CAUSE_NOT_DECIDED,
 	.reason = { "too many changes at the same time: try again" } };
+static const struct update_refusal read_only = { .cause = CAUSE_NOT_AUTHORISED,
+	.reason = { "this key may only read" } };
 
 /* The refusal for a user's PIN. NULL: there is none. */
 static const struct update_refusal *
@@ -608,7 +610,9 @@ on_verified(struct update_door *door, const struct arrival *arrival,
 	} else {
 		sec_random(&request->id, sizeof request->id);
 	}
-	if (take_room(update, m)) {
+	if (key != NULL && key->only_reads) {
+		refusal = &read_only; /* it would take room, and a slot */
+	} else if (take_room(update, m)) {
 		keep_message(update, arrival, tsig);
 		refusal = m->len > UPDATE_SHORT_MAX ?
 		    read_later(update, arrival->origin) :

@@ -15,7 +15,7 @@ enum { USER_SECRETS_MAX = 3 }; /* the PIN, a new one, and a port code */
 
 struct update_reader {
 	struct worker worker;
-	struct pin_queue queue; /* under the worker's mutex */
+	struct ocn_queue queue; /* under the worker's mutex */
 };
 
 /* Whether a request without a key has only lines that a user may send. */
@@ -126,14 +126,14 @@ update_reading_run(struct update_reading *reading)
 static struct update_reading *
 next_reading(struct update_reader *reader)
 {
-	struct pin_job *job;
+	struct ocn_job *job;
 
 	pthread_mutex_lock(&reader->worker.mutex);
-	while ((job = pin_queue_begin(&reader->queue)) == NULL &&
+	while ((job = ocn_queue_begin(&reader->queue)) == NULL &&
 	    worker_wait(&reader->worker))
 		continue;
 	if (job != NULL)
-		pin_queue_finish(&reader->queue);
+		ocn_queue_finish(&reader->queue);
 	pthread_mutex_unlock(&reader->worker.mutex);
 	return (struct update_reading *)job; /* its first member */
 }
@@ -158,7 +158,7 @@ update_reader_start(struct update_reader **out)
 
 	if (reader == NULL)
 		check_fail("memory", "reader of updates", __FILE__, __LINE__);
-	pin_queue_init(&reader->queue);
+	ocn_queue_init(&reader->queue);
 	if (worker_start(&reader->worker, reader_main, reader) != OK) {
 		free(reader);
 		return ERR_BUSY;
@@ -180,7 +180,8 @@ void
 update_reader_take(struct update_reader *reader, struct update_reading *reading)
 {
 	pthread_mutex_lock(&reader->worker.mutex);
-	pin_queue_add(&reader->queue, &reading->pins);
+	ocn_queue_add(&reader->queue, &reading->pins.queued,
+	    &reading->pins.submission->request.actor);
 	pthread_cond_signal(&reader->worker.wake);
 	pthread_mutex_unlock(&reader->worker.mutex);
 }

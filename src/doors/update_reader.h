@@ -2,13 +2,13 @@
  * Turns UPDATE messages into requests. A message of 64 KB can hold 4,500 names,
  * and takes as long as a thousand queries. So long messages are read by a
  * thread of their own, which all query threads share; the OCNs take turns
- * (doors/pin_queue.h).
+ * (doors/ocn_queue.h).
  */
 #ifndef DOORS_UPDATE_READER_H
 #define DOORS_UPDATE_READER_H
 
 #include "dns/message.h"
-#include "doors/pin_queue.h"
+#include "doors/pin_worker.h"
 #include "net/net.h"
 #include "update/update.h"
 

@@ -7,6 +7,8 @@
 #include "base/check.h"
 #include "doors/deferred.h"
 #include "doors/tables.h"
+#include "doors/ocn_queue.h"
+#include "doors/ocn_share.h"
 #include "doors/user_worker.h"
 #include "query/free.h"
 #include "query/history.h"
@@ -16,7 +18,7 @@
 
 #include <stdbool.h>
 #include <stdlib.h>
-#include <sys/queue.h>
+#include <string.h>
 
 struct job {
 	struct deferred deferred; /* first member */
@@ -30,11 +32,11 @@ struct job {
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
 	size_t message_len;
-	bool is_signed;
+	struct actor asks;    /* only role and OCN */
 	struct user_job user; /* pin.len 0: the query has no PIN */
 	enum status status;
 	struct whois whois;
-	STAILQ_ENTRY(job) entry;
+	struct ocn_job queued;
 };
 
 struct whois_door {
@@ -42,9 +44,8 @@ struct whois_door {
 	const struct engine_access *access;
 	struct worker worker;
 	/* under the worker's mutex: */
-	STAILQ_HEAD(jobs, job) of_keys; /* these go first */
-	struct jobs of_others;
-	unsigned n_jobs; /* unanswered */
+	struct ocn_queue queue;
+	struct ocn_shares *shares; /* of unanswered queries */
 };
 
 /* --- the whois thread */
@@ -84,17 +85,18 @@ source_exists(void *arg, struct blob owner, bool *out)
 static struct job *
 next_job(struct whois_door *door)
 {
+	struct ocn_job *queued;
+
 	pthread_mutex_lock(&door->worker.mutex);
-	while (STAILQ_EMPTY(&door->of_keys) && STAILQ_EMPTY(&door->of_others) &&
+	while ((queued = ocn_queue_begin(&door->queue)) == NULL &&
 	    worker_wait(&door->worker))
 		continue;
-	struct jobs *queue = STAILQ_EMPTY(&door->of_keys) ? &door->of_others :
-							    &door->of_keys;
-	struct job *job = STAILQ_FIRST(queue);
-	if (job != NULL)
-		STAILQ_REMOVE_HEAD(queue, entry);
+	if (queued != NULL)
+		ocn_queue_finish(&door->queue);
 	pthread_mutex_unlock(&door->worker.mutex);
-	return job;
+	if (queued == NULL)
+		return NULL;
+	return (void *)((char *)queued - offsetof(struct job, queued));
 }
 
 static enum status
@@ -177,10 +179,9 @@ static void
 enqueue(struct job *job)
 {
 	struct whois_door *door = job->door;
-	struct jobs *queue = job->is_signed ? &door->of_keys : &door->of_others;
 
 	pthread_mutex_lock(&door->worker.mutex);
-	STAILQ_INSERT_TAIL(queue, job, entry);
+	ocn_queue_add(&door->queue, &job->queued, &job->asks);
 	pthread_cond_signal(&door->worker.wake);
 	pthread_mutex_unlock(&door->worker.mutex);
 }
@@ -215,7 +216,7 @@ job_destroy(struct job *job)
 	struct whois_door *door = job->door;
 
 	pthread_mutex_lock(&door->worker.mutex);
-	door->n_jobs--;
+	ocn_shares_give(door->shares, &job->asks, 0);
 	pthread_mutex_unlock(&door->worker.mutex);
 	sec_wipe(job->message, job->message_len);
 	arena_fini(&job->arena);
@@ -244,14 +245,17 @@ resume(struct deferred *deferred)
 }
 
 static struct job *
-job_create(struct whois_door *door, bool is_signed)
+job_create(struct whois_door *door, const struct past_reader *reader)
 {
-	unsigned jobs_max = is_signed ? WHOIS_JOBS_MAX : WHOIS_UNSIGNED_MAX;
+	struct actor asks = { .role = ROLE_NONE };
 
+	if (reader->is_authority)
+		asks.role = ROLE_AUTHORITY;
+	else if (reader->ocn[0] != '\0')
+		asks.role = ROLE_CARRIER;
+	memcpy(asks.ocn, reader->ocn, sizeof asks.ocn);
 	pthread_mutex_lock(&door->worker.mutex);
-	bool has_room = door->n_jobs < jobs_max;
-	if (has_room)
-		door->n_jobs++;
+	bool has_room = ocn_shares_take(door->shares, &asks, 0);
 	pthread_mutex_unlock(&door->worker.mutex);
 	if (!has_room)
 		return NULL;
@@ -260,7 +264,7 @@ job_create(struct whois_door *door, bool is_signed)
 		check_fail("memory", "whois", __FILE__, __LINE__);
 	job->deferred.resume = resume;
 	job->door = door;
-	job->is_signed = is_signed;
+	job->asks = asks;
 	arena_init(&job->arena);
 	return job;
 }
@@ -279,7 +283,7 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 		if (result != USER_WAITS)
 			return refuse_user(refusal, result);
 	}
-	struct job *job = job_create(door, wanted->key != NULL);
+	struct job *job = job_create(door, &wanted->reader);
 	if (job == NULL)
 		return ERR_BUSY;
 	job->asker = *asker;
@@ -321,9 +325,10 @@ whois_door_start(struct whois_door **out, const struct query_env *env,
 		check_fail("memory", "whois", __FILE__, __LINE__);
 	door->env = env;
 	door->access = access;
-	STAILQ_INIT(&door->of_keys);
-	STAILQ_INIT(&door->of_others);
+	ocn_queue_init(&door->queue);
+	door->shares = ocn_shares_create(WHOIS_JOBS_MAX, 0);
 	if (worker_start(&door->worker, whois_thread, door) != OK) {
+		ocn_shares_destroy(door->shares);
 		free(door);
 		return ERR_BUSY;
 	}
@@ -337,6 +342,6 @@ whois_door_stop(struct whois_door *door)
 	if (door == NULL)
 		return;
 	worker_stop(&door->worker);
-	require(door->n_jobs == 0);
+	ocn_shares_destroy(door->shares);
 	free(door);
 }

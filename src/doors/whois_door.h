@@ -4,8 +4,9 @@
  * does not answer them itself: it passes the query to another thread, and
  * answers when the data come back. There is a door with a thread for each of
  * the four kinds, so that no kind waits for the others. If too many queries
- * wait there, the answer is SERVFAIL. Signed queries go first. A query with a
- * PIN enters only after doors/user_worker.h has found the PIN right.
+ * wait there, the answer is SERVFAIL. The OCNs share the room and take turns;
+ * all queries without a key count as one more. A query with a PIN enters only
+ * after doors/user_worker.h has found the PIN right.
  *
  *	query thread                               whois thread
  *	query_answer: wants_whois
@@ -25,10 +26,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum {
-	WHOIS_JOBS_MAX = 1024,    /* unanswered queries of a door */
-	WHOIS_UNSIGNED_MAX = 256, /* above so many it takes only signed ones */
-};
+enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries of a door */
 
 struct user_worker;
 struct whois_door;

@@ -10,6 +10,7 @@
 #include "net/tcp.h"
 #include "query/signature.h"
 #include "doors/deferred.h"
+#include "doors/ocn_share.h"
 #include "sys/wakeup.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -42,6 +43,8 @@ struct transfer {
 	struct xfr_config config;
 	struct message message;
 	struct tsig_key key;
+	struct actor asks;
+	bool has_room;
 	bool is_done;
 	/* used by the transfer thread alone: */
 	int fd;
@@ -80,6 +83,7 @@ struct xfr_door {
 	/* under the mutex: */
 	struct transfer_list queue; /* new ones */
 	unsigned n;                 /* all transfers */
+	struct ocn_shares *shares;  /* those of carriers */
 	uint32_t write_ms;          /* tcp.write */
 	uint64_t end_ms;            /* when all transfers are cut off */
 	bool is_stopping;
@@ -363,7 +367,9 @@ transfer_destroy(struct transfer *transfer)
 	struct xfr_door *door = transfer->door;
 
 	pthread_mutex_lock(&door->mutex);
-	door->n--;
+	door->n -= transfer->has_room;
+	if (transfer->has_room && transfer->asks.role == ROLE_CARRIER)
+		ocn_shares_give(door->shares, &transfer->asks, 0);
 	pthread_mutex_unlock(&door->mutex);
 	door->env->tsig.mac->release(transfer->key.mac);
 	arena_fini(&transfer->arena);
@@ -407,6 +413,7 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 	ensure(message_parse(m, bytes, in.len) == OK);
 	ensure(signature_check(&signature, env, view, m) == RCODE_NOERROR &&
 	    signature.kind == SIGNATURE_GOOD);
+	keyring_actor(&transfer->asks, signature.key);
 	transfer->key = signature.key->tsig;
 	transfer->key.mac = env->tsig.mac->hold(signature.key->tsig.mac);
 	transfer->config = (struct xfr_config){
@@ -425,18 +432,25 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 	memcpy(transfer->config.holder, wanted->holder, sizeof wanted->holder);
 }
 
+static bool
+take_room(struct transfer *transfer)
+{
+	struct xfr_door *door = transfer->door;
+
+	pthread_mutex_lock(&door->mutex);
+	transfer->has_room = door->n < XFR_QUEUE_MAX &&
+	    (transfer->asks.role != ROLE_CARRIER ||
+		ocn_shares_take(door->shares, &transfer->asks, 0));
+	door->n += transfer->has_room;
+	pthread_mutex_unlock(&door->mutex);
+	return transfer->has_room;
+}
+
 bool
 xfr_door_take(struct xfr_door *door, const struct query_view *view,
     const struct net_origin *origin, struct blob in,
     const struct query_result *wanted)
 {
-	pthread_mutex_lock(&door->mutex);
-	bool has_room = door->n < XFR_QUEUE_MAX;
-	if (has_room)
-		door->n++;
-	pthread_mutex_unlock(&door->mutex);
-	if (!has_room)
-		return false;
 	struct transfer *transfer = calloc(1, sizeof *transfer);
 	if (transfer == NULL)
 		check_fail("memory", "transfer", __FILE__, __LINE__);
@@ -444,7 +458,8 @@ xfr_door_take(struct xfr_door *door, const struct query_view *view,
 	transfer->door = door;
 	arena_init(&transfer->arena);
 	keep_query(transfer, view, in, wanted);
-	transfer->ticket = net_lend(origin, &transfer->deferred);
+	if (take_room(transfer))
+		transfer->ticket = net_lend(origin, &transfer->deferred);
 	if (transfer->ticket != NULL)
 		return true;
 	transfer_destroy(transfer);
@@ -481,6 +496,7 @@ xfr_door_start(struct xfr_door **out, const struct query_env *env,
 		free(door);
 		return ERR_BUSY;
 	}
+	door->shares = ocn_shares_create(XFR_CARRIERS_MAX, 0);
 	*out = door;
 	return OK;
 }
@@ -517,6 +533,7 @@ xfr_door_stop(struct xfr_door *door)
 	pthread_join(door->id, NULL);
 	close(door->wakeup);
 	pthread_mutex_destroy(&door->mutex);
+	ocn_shares_destroy(door->shares);
 	free(door);
 }
 

@@ -32,6 +32,8 @@ enum {
 	XFR_QUEUE_MAX = 4096,  /* these, and those that wait for a place */
 	XFR_CROWDED_MS = 1000, /* for tcp.write while others wait */
 	XFR_END_MS = 500,      /* left for transfers when e164d stops */
+	/* carriers share so many, and leave the other places to secondaries */
+	XFR_CARRIERS_MAX = XFR_ACTIVE_MAX * 3 / 4,
 	/* growth of the image that one transfer may cause */
 	XFR_HELD_MAX = 512 * 1024 * 1024,
 };

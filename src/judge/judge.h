@@ -91,7 +91,7 @@ struct carrier_use {
 	uint64_t image_bytes; /* public records, in memory */
 	uint64_t image_free;
 	uint64_t image_most;
-	uint64_t disk_bytes; /* whois data and other private records */
+	uint64_t disk_bytes; /* all its records, public and private */
 	uint64_t disk_free;
 };
 
@@ -109,6 +109,7 @@ struct judge_env {
 	uint64_t slot;   /* number of the slot that is being filled */
 	struct receipts_view receipts;
 	struct shares_view shares;
+	struct guesses_limit guesses;
 	/* Up to the slot before this one. An undo must be the first request of
 	 * its slot. */
 	struct past_view past;

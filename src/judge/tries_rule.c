@@ -152,7 +152,7 @@ wait_for_all(struct judgement *judgement, const struct pin_verdict *verdict)
 	if (status != OK)
 		return status;
 	guesses_find(&record, records, judgement->env->now_ms);
-	uint64_t until_ms = guesses_until_ms(&record);
+	uint64_t until_ms = guesses_until_ms(&record, judgement->env->guesses);
 	if (judgement->env->now_ms >= until_ms)
 		return OK;
 	return judgement_refuse_name(judgement, 0, CAUSE_PIN_LOCKED,
@@ -213,7 +213,7 @@ tries_rule_had_to_wait(bool *out, struct judgement *judgement,
 	if (status != OK)
 		return status;
 	guesses_find(&guesses, name->before.rrsets, now_ms);
-	*out = now_ms < guesses_until_ms(&guesses);
+	*out = now_ms < guesses_until_ms(&guesses, judgement->env->guesses);
 	return OK;
 }
 
@@ -245,7 +245,7 @@ count_guess(struct judgement *judgement)
 	guesses_find(&record, records, judgement->env->now_ms);
 	record.wrong += record.wrong < UINT32_MAX;
 	record.last_ms = judgement->env->now_ms;
-	if (guesses_is_mark(&record))
+	if (guesses_is_mark(&record, judgement->env->guesses))
 		out->guesses = record;
 	status = put_guesses(judgement, name, &record);
 	return status == OK ? keep(judgement, name) : status;

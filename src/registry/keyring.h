@@ -25,6 +25,7 @@ struct keyring_key {
 	enum role role;
 	char ocn[OCN_TEXT]; /* of a carrier; else "" */
 	uint64_t until_s;   /* when it ends, since 1970; 0: never */
+	bool only_reads;
 };
 
 /*

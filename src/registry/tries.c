@@ -168,29 +168,37 @@ tries_until_ms(const struct tries_record *tries)
 	    tries_pause_ms(tries->wrong - TRIES_FREE, DAY_MS);
 }
 
+static unsigned
+free_guesses(struct guesses_limit limit)
+{
+	return limit.wrong != 0 ? limit.wrong : GUESSES_FREE;
+}
+
 uint64_t
-guesses_until_ms(const struct guesses_record *guesses)
+guesses_until_ms(const struct guesses_record *guesses,
+    struct guesses_limit limit)
 {
 	uint64_t midnight_ms = ((uint64_t)guesses->day + 1) * DAY_MS;
-	uint32_t free = guesses->ported / GUESSES_PORTS;
+	uint64_t percent = limit.percent != 0 ? limit.percent : GUESSES_PERCENT;
 
-	if (free < GUESSES_FREE)
-		free = GUESSES_FREE;
+	require(percent < 100);
+	uint64_t free = guesses->ported * percent / (100 - percent);
+	if (free < free_guesses(limit))
+		free = free_guesses(limit);
 	if (guesses->wrong <= free)
 		return 0;
 	uint64_t until_ms = guesses->last_ms +
-	    tries_pause_ms(guesses->wrong - free, HOUR_MS);
+	    tries_pause_ms(guesses->wrong - (uint32_t)free, HOUR_MS);
 	return until_ms < midnight_ms ? until_ms : midnight_ms;
 }
 
 bool
-guesses_is_mark(const struct guesses_record *guesses)
+guesses_is_mark(const struct guesses_record *guesses,
+    struct guesses_limit limit)
 {
-	uint32_t wrong = guesses->wrong;
+	uint64_t mark = free_guesses(limit);
 
-	if (wrong < GUESSES_FREE)
-		return false;
-	while (wrong % MARK_STEP == 0)
-		wrong /= MARK_STEP;
-	return wrong == 1;
+	while (mark < guesses->wrong)
+		mark *= MARK_STEP;
+	return mark == guesses->wrong;
 }

@@ -39,13 +39,16 @@ enum {
 	TRIES_RDATA_LEN = 17,
 	GUESSES_RDATA_LEN = 21,
 	TRIES_FREE = 5, /* wrong PINs at one number before the first pause */
-	/* Wrong PINs a day, at all numbers, before the first pause. A carrier
-	 * that takes many numbers over may have more: one for each
-	 * GUESSES_PORTS of them, which is a fifth of its tries. */
 	GUESSES_FREE = 100,
-	GUESSES_PORTS = 4,
+	GUESSES_PERCENT = 20,
 	/* between two events of a number about wrong PINs without a key */
 	TRIES_REPORT_MS = 3600 * 1000,
+};
+
+/* The pauses of an OCN begin when its wrong PINs of a day are above both. */
+struct guesses_limit {
+	unsigned wrong;   /* 0: GUESSES_FREE */
+	unsigned percent; /* of its tries, below 100; 0: GUESSES_PERCENT */
 };
 
 struct tries_record {
@@ -118,10 +121,12 @@ uint64_t tries_until_ms(const struct tries_record *tries);
  * hour. All pauses end at midnight, UTC.
  * @return ms since 1970; 0: now.
  */
-uint64_t guesses_until_ms(const struct guesses_record *guesses);
+uint64_t guesses_until_ms(const struct guesses_record *guesses,
+    struct guesses_limit limit);
 
-/* Whether the authority should hear of the last wrong PIN: it was the 100th,
- * 1000th, 10000th ... of the day. */
-bool guesses_is_mark(const struct guesses_record *guesses);
+/* Whether the authority should hear of the last wrong PIN: it was the last free
+ * one of the day, or ten times as many, and so on. */
+bool guesses_is_mark(const struct guesses_record *guesses,
+    struct guesses_limit limit);
 
 #endif

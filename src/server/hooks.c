@@ -139,6 +139,7 @@ hooks_open(struct server *server, struct reason *reason)
 		.image_bytes = settings->image_bytes,
 		.ballast_bytes = settings->ballast_bytes,
 		.low_disk_bytes = settings->low_disk_bytes,
+		.guesses = settings->guesses,
 		.is_sha1_allowed = settings->is_sha1_allowed,
 		.publish = on_publish,
 		.applied = on_applied,

@@ -7,6 +7,7 @@
 
 #include "base/status.h"
 #include "net/net.h"
+#include "registry/tries.h"
 #include "sys/log.h"
 
 #include <stdbool.h>
@@ -51,8 +52,9 @@ struct settings {
 	uint64_t ballast_bytes;  /* of a file that reserves disk space */
 	uint64_t low_disk_bytes; /* with less free, updates are refused */
 	struct net_limits tcp;
-	bool is_sha1_allowed;   /* for TSIG keys */
-	unsigned pool_low;      /* percent */
+	bool is_sha1_allowed; /* for TSIG keys */
+	unsigned pool_low;    /* percent */
+	struct guesses_limit guesses;
 	unsigned tsig_mac_min;  /* bytes that a truncated MAC must have */
 	char version_bind[256]; /* "": such queries are refused */
 	char id_server[256];    /* "": such queries are refused */

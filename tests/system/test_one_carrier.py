@@ -10,7 +10,7 @@ import test_rules
 import update_bed
 
 PINS_IN_MESSAGE = 4  # so few that a busy machine has time to check them
-WRONG_A_DAY = 100
+WRONG_A_DAY = 12
 NUMBERS = 12015559000
 
 
@@ -20,6 +20,10 @@ def owner(digits):
 
 class Guesses(test_rules.Carriers):
     """One PIN, tried at many numbers."""
+
+    @classmethod
+    def settings(cls):
+        return f"guesses:\n  per-day: {WRONG_A_DAY}\n"
 
     def send(self, ocn, lines, prereqs=()):
         made = update_bed.message(self.keys[ocn])
@@ -36,7 +40,7 @@ class Guesses(test_rules.Carriers):
 
     @bed.slow
     def test_everywhere(self):
-        """After 100 wrong PINs at as many numbers the carrier has to wait, and
+        """After 12 wrong PINs at as many numbers the carrier has to wait, and
         the authority hears of it. Its port codes go on, and so do others."""
         names = [owner(NUMBERS + i)
                  for i in range(WRONG_A_DAY + PINS_IN_MESSAGE)]

@@ -321,13 +321,13 @@ tests_unit_control_test_door_SOURCES = tests/unit/control/test_door.c \
 # doors
 UNIT_TESTS += \
 	tests/unit/doors/test_pin_worker \
-	tests/unit/doors/test_pin_queue \
+	tests/unit/doors/test_ocn_queue \
 	tests/unit/doors/test_publish \
 	tests/unit/doors/test_secondary_check \
 	tests/unit/doors/test_changeset_cache \
 	tests/unit/doors/test_user_queue \
 	tests/unit/doors/test_update_door \
-	tests/unit/doors/test_update_share
+	tests/unit/doors/test_ocn_share
 
 # web
 UNIT_TESTS += tests/unit/web/test_http_head

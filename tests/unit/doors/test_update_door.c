@@ -44,6 +44,7 @@ static struct keyring *keyring;
 static struct tsig_key key;
 static struct net *net;
 static int client;
+static bool only_reads; /* the next key */
 
 static void
 finish(struct submission *submission)
@@ -142,9 +143,10 @@ static const struct net_service service = { .thread_start = thread_start,
 static void
 make_keys(void)
 {
-	struct keyring_key entry = {
-		.version = 3, .role = ROLE_CARRIER, .ocn = "1510"
-	};
+	struct keyring_key entry = { .version = 3,
+		.role = ROLE_CARRIER,
+		.ocn = "1510",
+		.only_reads = only_reads };
 
 	assert_int_equal(dname_parse(&key.name, "k.", 2, NULL), OK);
 	key.algorithm = MAC_SHA256;
@@ -483,6 +485,19 @@ update_door__bad_signature__not_handed_in(void **state)
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
+/* Rule: a key that only reads has no share, so it gets no room at all. */
+static void
+update_door__key_only_reads__not_submitted(void **state)
+{
+	(void)state;
+	teardown(NULL);
+	only_reads = true;
+	assert_int_equal(setup(NULL), 0);
+	only_reads = false;
+	send_update();
+	assert_true(has_words(expect(RCODE_REFUSED, 0), "may only read"));
+}
+
 int
 main(void)
 {
@@ -497,6 +512,7 @@ main(void)
 		CASE(update_door__long_message__read_and_answered),
 		CASE(update_door__too_much_of_one_carrier__refused_unread),
 		CASE(update_door__bad_signature__not_handed_in),
+		CASE(update_door__key_only_reads__not_submitted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

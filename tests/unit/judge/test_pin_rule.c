@@ -282,7 +282,7 @@ static void
 guesses__with_many_ports__no_pause(void **state)
 {
 	struct scene *scene = *state;
-	enum { PORTS = GUESSES_PORTS * (GUESSES_FREE + 1) };
+	enum { PORTS = (100 / GUESSES_PERCENT - 1) * (GUESSES_FREE + 1) };
 	char number[32];
 
 	scene_set_pin(scene, "3.2.1", 9);

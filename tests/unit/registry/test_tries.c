@@ -37,6 +37,8 @@ tries_decode__foreign_bytes__checked(void **state)
 	    ERR_NEWER);
 }
 
+static const struct guesses_limit usual;
+
 /* Five wrong PINs are free, then the pause is a minute and doubles, up to 24
  * hours. */
 static void
@@ -69,20 +71,20 @@ guesses_until_ms__too_many__pauses(void **state)
 
 	(void)state;
 	guesses.wrong = GUESSES_FREE;
-	assert_true(guesses_until_ms(&guesses) == 0);
+	assert_true(guesses_until_ms(&guesses, usual) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
 		guesses.wrong++;
-		assert_true(guesses_until_ms(&guesses) ==
+		assert_true(guesses_until_ms(&guesses, usual) ==
 		    guesses.last_ms + minutes[i] * MINUTE_MS);
 	}
 	guesses.last_ms = 3 * (uint64_t)DAY_MS - 1;
-	assert_true(guesses_until_ms(&guesses) == 3 * (uint64_t)DAY_MS);
+	assert_true(guesses_until_ms(&guesses, usual) == 3 * (uint64_t)DAY_MS);
 	/* 250 wrong ones beside 1000 ports are a fifth of all tries */
 	guesses.ported = 1000;
 	guesses.wrong = 250;
-	assert_true(guesses_until_ms(&guesses) == 0);
+	assert_true(guesses_until_ms(&guesses, usual) == 0);
 	guesses.wrong = 251;
-	assert_true(guesses_until_ms(&guesses) > 0);
+	assert_true(guesses_until_ms(&guesses, usual) > 0);
 }
 
 /* Counts of yesterday are over. */
@@ -130,10 +132,10 @@ guesses_is_mark__powers_of_ten__yes(void **state)
 
 	(void)state;
 	for (; guesses.wrong <= 1000000; guesses.wrong *= 10)
-		assert_true(guesses_is_mark(&guesses));
+		assert_true(guesses_is_mark(&guesses, usual));
 	for (size_t i = 0; i < sizeof no / sizeof no[0]; i++) {
 		guesses.wrong = no[i];
-		assert_false(guesses_is_mark(&guesses));
+		assert_false(guesses_is_mark(&guesses, usual));
 	}
 }
 
@@ -158,6 +160,22 @@ owners__longest__fit(void **state)
 	assert_int_equal(owner_scope(owner_blob(&owner)), SCOPE_PRIVATE);
 }
 
+/* Rule: an operator sets both numbers. */
+static void
+guesses_until_ms__limit_set__counts(void **state)
+{
+	const struct guesses_limit limit = { .wrong = 3, .percent = 50 };
+	struct guesses_record guesses = { .wrong = 3 };
+
+	(void)state;
+	assert_true(guesses_is_mark(&guesses, limit));
+	assert_true(guesses_until_ms(&guesses, limit) == 0);
+	guesses.wrong++;
+	assert_true(guesses_until_ms(&guesses, limit) > 0);
+	guesses.ported = 4;
+	assert_true(guesses_until_ms(&guesses, limit) == 0);
+}
+
 int
 main(void)
 {
@@ -168,6 +186,7 @@ main(void)
 		cmocka_unit_test(guesses_find__another_day__none),
 		cmocka_unit_test(guesses_is_mark__powers_of_ten__yes),
 		cmocka_unit_test(owners__longest__fit),
+		cmocka_unit_test(guesses_until_ms__limit_set__counts),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,30 +1,30 @@
 /*
  * A list of lines of jobs, one line for each OCN.
  */
-#include "doors/pin_queue.h"
+#include "doors/ocn_queue.h"
 
 #include "base/check.h"
 
 #include <string.h>
 
 void
-pin_queue_init(struct pin_queue *queue)
+ocn_queue_init(struct ocn_queue *queue)
 {
-	*queue = (struct pin_queue){ .last = &queue->first };
+	*queue = (struct ocn_queue){ .last = &queue->first };
 }
 
 static bool
-is_same_ocn(const struct pin_job *a, const struct pin_job *b)
+is_same_ocn(const struct ocn_job *a, const struct ocn_job *b)
 {
-	const struct actor *x = &a->submission->request.actor;
-	const struct actor *y = &b->submission->request.actor;
+	const struct actor *x = a->actor;
+	const struct actor *y = b->actor;
 
 	/* neither users nor the authority have an OCN */
 	return x->role == y->role && strcmp(x->ocn, y->ocn) == 0;
 }
 
 static void
-append_line(struct pin_queue *queue, struct pin_job *head)
+append_line(struct ocn_queue *queue, struct ocn_job *head)
 {
 	head->next_line = NULL;
 	*queue->last = head;
@@ -32,10 +32,12 @@ append_line(struct pin_queue *queue, struct pin_job *head)
 }
 
 void
-pin_queue_add(struct pin_queue *queue, struct pin_job *job)
+ocn_queue_add(struct ocn_queue *queue, struct ocn_job *job,
+    const struct actor *actor)
 {
-	struct pin_job *head = queue->current;
+	struct ocn_job *head = queue->current;
 
+	job->actor = actor;
 	if (head == NULL || !is_same_ocn(head, job)) {
 		head = queue->first;
 		while (head != NULL && !is_same_ocn(head, job))
@@ -51,10 +53,10 @@ pin_queue_add(struct pin_queue *queue, struct pin_job *job)
 	head->line_end = job;
 }
 
-struct pin_job *
-pin_queue_begin(struct pin_queue *queue)
+struct ocn_job *
+ocn_queue_begin(struct ocn_queue *queue)
 {
-	struct pin_job *job = queue->first;
+	struct ocn_job *job = queue->first;
 
 	require(queue->current == NULL);
 	if (job == NULL)
@@ -67,7 +69,7 @@ pin_queue_begin(struct pin_queue *queue)
 }
 
 void
-pin_queue_pause(struct pin_queue *queue)
+ocn_queue_pause(struct ocn_queue *queue)
 {
 	require(queue->current != NULL);
 	append_line(queue, queue->current);
@@ -75,10 +77,10 @@ pin_queue_pause(struct pin_queue *queue)
 }
 
 void
-pin_queue_finish(struct pin_queue *queue)
+ocn_queue_finish(struct ocn_queue *queue)
 {
 	require(queue->current != NULL);
-	struct pin_job *head = queue->current->behind;
+	struct ocn_job *head = queue->current->behind;
 	if (head != NULL) {
 		head->line_end = queue->current->line_end;
 		append_line(queue, head);

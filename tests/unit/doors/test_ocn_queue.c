@@ -1,56 +1,54 @@
 /*
- * doors/pin_queue: the OCNs take turns, one PIN each.
+ * doors/ocn_queue: the OCNs take turns, one PIN each.
  */
 #include "unit/unit.h"
 
-#include "doors/pin_queue.h"
+#include "doors/ocn_queue.h"
 
 #include <string.h>
 
 struct waiting {
-	struct submission submission;
-	struct update_pins pins;
-	struct pin_job job;
+	struct ocn_job job;
+	struct actor actor;
+	size_t n_pins; /* left */
 };
 
-static struct pin_queue turns;
+static struct ocn_queue turns;
 
 static void
 add(struct waiting *waiting, const char *ocn, size_t n_pins)
 {
 	memset(waiting, 0, sizeof *waiting);
-	memcpy(waiting->submission.request.actor.ocn, ocn, 5);
-	waiting->pins.n = n_pins;
-	waiting->job.submission = &waiting->submission;
-	waiting->job.pins = &waiting->pins;
-	pin_queue_add(&turns, &waiting->job);
+	memcpy(waiting->actor.ocn, ocn, 5);
+	waiting->n_pins = n_pins;
+	ocn_queue_add(&turns, &waiting->job, &waiting->actor);
 }
 
 /* Check one PIN. @return its job. */
-static struct pin_job *
+static struct ocn_job *
 turn(void)
 {
-	struct pin_job *job = pin_queue_begin(&turns);
+	struct ocn_job *job = ocn_queue_begin(&turns);
 
 	if (job == NULL)
 		return NULL;
-	if (++job->n_done < job->pins->n)
-		pin_queue_pause(&turns);
+	if (--((struct waiting *)job)->n_pins > 0)
+		ocn_queue_pause(&turns);
 	else
-		pin_queue_finish(&turns);
+		ocn_queue_finish(&turns);
 	return job;
 }
 
 /* Rule: however many PINs and messages an OCN sends, another OCN waits for one
  * PIN only. */
 static void
-pin_queue__many_of_one__other_next(void **state)
+ocn_queue__many_of_one__other_next(void **state)
 {
 	struct waiting many[8];
 	struct waiting one;
 
 	(void)state;
-	pin_queue_init(&turns);
+	ocn_queue_init(&turns);
 	assert_null(turn());
 	for (size_t i = 0; i < 8; i++)
 		add(&many[i], "5678", 16);
@@ -71,19 +69,19 @@ pin_queue__many_of_one__other_next(void **state)
 /* Rule: a message that arrives while its OCN has the turn joins the same line.
  * */
 static void
-pin_queue__added_during_turn__same_line(void **state)
+ocn_queue__added_during_turn__same_line(void **state)
 {
 	struct waiting a;
 	struct waiting b;
 	struct waiting other;
 
 	(void)state;
-	pin_queue_init(&turns);
+	ocn_queue_init(&turns);
 	add(&a, "5678", 1);
 	add(&other, "1510", 2);
-	assert_ptr_equal(pin_queue_begin(&turns), &a.job);
+	assert_ptr_equal(ocn_queue_begin(&turns), &a.job);
 	add(&b, "5678", 2);
-	pin_queue_finish(&turns);
+	ocn_queue_finish(&turns);
 	assert_ptr_equal(turn(), &other.job);
 	assert_ptr_equal(turn(), &b.job);
 	assert_ptr_equal(turn(), &other.job);
@@ -95,8 +93,8 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(pin_queue__many_of_one__other_next),
-		cmocka_unit_test(pin_queue__added_during_turn__same_line),
+		cmocka_unit_test(ocn_queue__many_of_one__other_next),
+		cmocka_unit_test(ocn_queue__added_during_turn__same_line),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

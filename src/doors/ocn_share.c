@@ -2,7 +2,7 @@
  * One counter for each possible OCN, 36^4 of them. The kernel provides memory
  * only for the pages that are used.
  */
-#include "doors/update_share.h"
+#include "doors/ocn_share.h"
 
 #include "base/check.h"
 
@@ -16,15 +16,15 @@ struct share {
 	uint32_t bytes;
 };
 
-struct update_shares {
+struct ocn_shares {
 	struct share free;
 	struct share *of; /* OCNS: what each has taken */
 };
 
-struct update_shares *
-update_shares_create(size_t messages, size_t bytes)
+struct ocn_shares *
+ocn_shares_create(size_t messages, size_t bytes)
 {
-	struct update_shares *shares = calloc(1, sizeof *shares);
+	struct ocn_shares *shares = calloc(1, sizeof *shares);
 
 	require(messages <= UINT32_MAX && bytes <= UINT32_MAX);
 	if (shares != NULL)
@@ -36,7 +36,7 @@ update_shares_create(size_t messages, size_t bytes)
 }
 
 void
-update_shares_destroy(struct update_shares *shares)
+ocn_shares_destroy(struct ocn_shares *shares)
 {
 	if (shares == NULL)
 		return;
@@ -47,7 +47,7 @@ update_shares_destroy(struct update_shares *shares)
 /* Find the counter of an actor. All users share one: without a key, they look
  * like any stranger. NULL: the actor has none. */
 static struct share *
-share_of(struct update_shares *shares, const struct actor *actor)
+share_of(struct ocn_shares *shares, const struct actor *actor)
 {
 	size_t at = 0;
 
@@ -66,7 +66,7 @@ share_of(struct update_shares *shares, const struct actor *actor)
 }
 
 bool
-update_shares_take(struct update_shares *shares, const struct actor *actor,
+ocn_shares_take(struct ocn_shares *shares, const struct actor *actor,
     size_t bytes)
 {
 	struct share *share = share_of(shares, actor);
@@ -88,7 +88,7 @@ update_shares_take(struct update_shares *shares, const struct actor *actor,
 }
 
 void
-update_shares_give(struct update_shares *shares, const struct actor *actor,
+ocn_shares_give(struct ocn_shares *shares, const struct actor *actor,
     size_t bytes)
 {
 	struct share *share = share_of(shares, actor);

@@ -1,0 +1,34 @@
+/*
+ * Shares the room of a door among the OCNs. An OCN may use as much as half of
+ * what is free. So there is always room for another one, however many carriers
+ * send without end: four of them leave a third free (Choudhury, Hahne: "Dynamic
+ * queue length thresholds", 1998). The caller does the locking.
+ */
+#ifndef DOORS_OCN_SHARE_H
+#define DOORS_OCN_SHARE_H
+
+#include "record/request.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct ocn_shares;
+
+/* @param messages, bytes the room for all together. @return never NULL. */
+struct ocn_shares *ocn_shares_create(size_t messages, size_t bytes);
+
+/* All room must have been given back. NULL is allowed. */
+void ocn_shares_destroy(struct ocn_shares *shares);
+
+/*
+ * Take room for a message. Actors without an OCN may use all that is free.
+ * @return false if there is too little; nothing is taken.
+ */
+bool ocn_shares_take(struct ocn_shares *shares, const struct actor *actor,
+    size_t bytes);
+
+/* Give the room of a message back. @param bytes as in ocn_shares_take. */
+void ocn_shares_give(struct ocn_shares *shares, const struct actor *actor,
+    size_t bytes);
+
+#endif
