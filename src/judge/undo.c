@@ -22,7 +22,13 @@
 
 #include <string.h>
 
-enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner */
+enum {
+	LABEL_ONE = 2,     /* bytes of a digit or an asterisk in an owner */
+	NAMES_A_WORK = 32, /* searched in a slot, for one of WORK_MAX */
+	/* A slot and a name take as long as so many bytes, however short. */
+	SLOT_BYTES = 1024,
+	NAME_BYTES = 64,
+};
 
 /* A name that is undone. A number is undone together with its whois data, its
  * PIN and its rest, or not at all. */
@@ -135,10 +141,19 @@ read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 		    "the journal cannot be read now: try again later");
 	if (status != OK)
 		return status;
-	undo->bytes += value.len;
-	if (undo->bytes > UNDO_BYTES_MAX)
-		return refuse(undo, "too much has changed since");
-	return changeset_decode(arena, &header, parts, n_parts, value);
+	status = changeset_decode(arena, &header, parts, n_parts, value);
+	if (status != OK)
+		return status;
+	size_t cost = SLOT_BYTES;
+	for (size_t i = 0; i < *n_parts; i++)
+		cost += NAME_BYTES * (*parts)[i].n_changes;
+	/* the authority may keep others waiting */
+	if (cost < value.len || judgement_overrules(undo->judgement))
+		cost = value.len;
+	undo->bytes += cost;
+	return undo->bytes > UNDO_BYTES_MAX ?
+	    refuse(undo, "too much has changed since") :
+	    OK;
 }
 
 /* The records that an undo compares and brings back: no derived or inherited
@@ -306,6 +321,10 @@ take_names(struct undo *undo, struct blob top, size_t at)
 
 	for (size_t i = 0; i < undo->n_parts; i++) {
 		const struct part *part = &undo->parts[i];
+		enum status status = judgement_charge(undo->judgement, at,
+		    part->n_changes / NAMES_A_WORK);
+		if (status != OK)
+			return status;
 		for (size_t k = 0; is_meant(undo, part) && k < part->n_changes;
 		     k++) {
 			struct blob owner = part->changes[k].owner;
@@ -319,8 +338,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 				is_anothers = true;
 				break;
 			}
-			enum status status = take_name(&undone, undo, subject,
-			    at);
+			status = take_name(&undone, undo, subject, at);
 			if (status != OK)
 				return status;
 			undone->subject = undone;

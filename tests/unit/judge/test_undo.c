@@ -276,6 +276,25 @@ undo__last__passes_over_inherited_changes(void **state)
 	assert_true(scene_has_txt(scene, "7.5.2.1", "cnam=A"));
 }
 
+/* Each line searches the whole slot, so a long message could keep the leader
+ * busy for many seconds. */
+static void
+undo__many_lines_for_a_large_slot__refused(void **state)
+{
+	struct scene *scene = *state;
+	char name[32];
+
+	for (unsigned i = 0; i < 2000; i++) {
+		snprintf(name, sizeof name, "%u.%u.%u.%u.5.2.1.w", i % 10,
+		    i / 10 % 10, i / 100 % 10, i / 1000);
+		scene_add_txt(scene, name, "zip=07605");
+	}
+	scene_done(scene);
+	for (unsigned i = 0; i < 5000; i++)
+		undo(scene, "_undo.0.0.0.0.5.2.1", scene->n_slots);
+	assert_int_equal(scene_send(scene), REFUSED);
+}
+
 int
 main(void)
 {
@@ -294,6 +313,7 @@ main(void)
 		TEST(undo__two_slots__both_taken_back),
 		TEST(undo__in_frozen_block__refused),
 		TEST(undo__last__passes_over_inherited_changes),
+		TEST(undo__many_lines_for_a_large_slot__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
