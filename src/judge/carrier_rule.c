@@ -260,10 +260,12 @@ check_one_below(struct judgement *judgement, struct draft_name *top,
 	enum status status = peek_below(&name, judgement, owner);
 	if (status != OK || !draft_has_explicit(&name))
 		return status;
-	if (attribute_now(&name, ATTRIBUTE_RESTING, &ocn))
+	enum name_kind kind = name_classify(owner).kind;
+	if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
+	    attribute_now(&name, ATTRIBUTE_RESTING, &ocn))
 		return check_rest_below(judgement, top, owner);
 	if (!attribute_now(&name, ATTRIBUTE_OCN, &ocn))
-		return name_classify(owner).kind == NAME_NUMBER ?
+		return kind == NAME_NUMBER ?
 		    check_unheld(judgement, top, owner) :
 		    OK;
 	return judgement_acts_for(judgement, ocn) ?
@@ -482,6 +484,8 @@ check_name(struct judgement *judgement, struct draft_name *name)
 	case NAME_NUMBER:
 	case NAME_BLOCK:
 		status = check_held(judgement, name);
+		if (status == OK)
+			ensure_own(judgement, name);
 		break;
 	case NAME_WHOIS_NUMBER:
 	case NAME_WHOIS_BLOCK:
@@ -490,8 +494,6 @@ check_name(struct judgement *judgement, struct draft_name *name)
 	default:
 		break;
 	}
-	if (status == OK)
-		ensure_own(judgement, name);
 	return status;
 }
 

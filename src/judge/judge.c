@@ -313,6 +313,10 @@ judge(struct judgement *judgement)
 
 	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
 		enum status status = steps[i](judgement);
+		/* the registry cannot add a record of its own to a name */
+		if (status == ERR_FULL)
+			status = judgement_refuse(judgement, 0, CAUSE_LIMIT,
+			    "a name would have too many records");
 		ensure_between_steps(judgement, status);
 		if (status != OK)
 			return status;

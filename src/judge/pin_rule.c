@@ -9,6 +9,7 @@
 #include "judge/rest.h"
 #include "judge/tries_rule.h"
 #include "judge/user_rule.h"
+#include "record/payer.h"
 #include "registry/pin.h"
 #include "registry/tries.h"
 
@@ -197,15 +198,20 @@ pin_rule_change(struct judgement *judgement, size_t at)
 		.at = at };
 	judgement->pins = change;
 	draft_remove_type(draft, pin, type);
-	if (is_code)
+	if (is_code) {
 		draft_remove_type(draft, pin, TYPE_TRIES_RECORD);
+		draft_remove_type(draft, pin, TYPE_PAYER_RECORD);
+	}
 	if (rr->rclass != CLASS_IN)
 		return OK;
 	const struct record record = { .type = type,
 		.rdata = is_code ? code_begin(judgement, rr) : rr->rdata };
 	status = draft_put(draft, pin, &record);
-	ensure(status == OK); /* it is the only one of its type */
-	return OK;
+	const struct record payer = { .type = TYPE_PAYER_RECORD,
+		.rdata = blob_of_text(judgement->request->actor.ocn) };
+	return status == OK && is_code && payer.rdata.len > 0 ?
+	    draft_put(draft, pin, &payer) :
+	    status;
 }
 
 static enum status
@@ -272,7 +278,8 @@ pin_rule_check(struct judgement *judgement)
 enum status
 pin_rule_void(struct judgement *judgement, struct blob number)
 {
-	static const uint16_t types[] = { TYPE_PIN_RECORD, TYPE_CODE_RECORD };
+	static const uint16_t types[] = { TYPE_PIN_RECORD, TYPE_CODE_RECORD,
+		TYPE_PAYER_RECORD };
 	struct draft_name *pin;
 	struct draft_name *tries;
 

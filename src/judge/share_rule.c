@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "judge/holder.h"
 #include "record/payer.h"
+#include "registry/pin.h"
 
 #include <string.h>
 
@@ -34,9 +35,7 @@ set_payer(struct judgement *judgement, struct draft_name *whois)
 		return status;
 	const struct record payer = { .type = TYPE_PAYER_RECORD,
 		.rdata = holder.ocn };
-	status = draft_put(draft, whois, &payer);
-	ensure(status == OK); /* few types are kept there */
-	return OK;
+	return draft_put(draft, whois, &payer);
 }
 
 enum status
@@ -196,11 +195,25 @@ is_released(const struct draft_name *name)
 	    attribute_now(name, ATTRIBUTE_RESTING, &date);
 }
 
+/* Port codes count for the carrier that gives them. They are short and serve
+ * others, so they are refused as late as replaced records are. */
+static bool
+gives_code(const struct judgement *judgement)
+{
+	for (const struct pin_change *change = judgement->pins; change != NULL;
+	     change = change->next) {
+		if (change->type == TYPE_CODE_RECORD &&
+		    draft_has_type(change->pin, TYPE_CODE_RECORD))
+			return true;
+	}
+	return false;
+}
+
 enum status
 share_rule_apply(struct judgement *judgement)
 {
 	struct growth public = { .bytes = 0 };
-	struct growth private = { .bytes = 0 };
+	struct growth private = { .is_added = gives_code(judgement) };
 
 	/* Names that are touched during the loop are put in front of the list,
 	 * so it does not come to them. */

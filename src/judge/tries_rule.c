@@ -274,7 +274,6 @@ tries_rule_wrong(struct judgement *judgement, const struct pin_verdict *verdict,
 	    (record.wrong == 1 || record.wrong >= TRIES_FREE))
 		status = events_wrong_pin(judgement, verdict->number,
 		    record.wrong);
-	ensure(status != ERR_FULL); /* put_tries makes room */
 	return status == OK ? tries_rule_refuse(judgement, verdict) : status;
 }
 

@@ -883,6 +883,20 @@ block_in_own_block__gets_ocn(void **state)
 	assert_false(holder_is_said_in(node_explicit(&node)));
 }
 
+/* ocn= names no holder among whois data, where the authority can force it. */
+static void
+whois__foreign_ocn_among_them__holder_writes(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "3.2.1.w", "ocn=5678");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "3.2.1.w", "zip=07605");
+	scene_done(scene);
+}
+
 int
 main(void)
 {
@@ -928,6 +942,7 @@ main(void)
 		TEST(allocate__below_a_delegation__refused),
 		TEST(block__much_data__refused),
 		TEST(block_in_own_block__gets_ocn),
+		TEST(whois__foreign_ocn_among_them__holder_writes),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -593,6 +593,23 @@ resting__stored_without_a_day__can_be_deleted(void **state)
 	}
 }
 
+/* resting= is plain text at a name that is neither number nor block. */
+static void
+rest__text_at_another_name__means_nothing(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "x.7.2.1", "resting=" UNTIL);
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "*.7.2.1", "ocn=1510");
+	scene_done(scene);
+	scene_as_authority(scene);
+	scene_add_txt(scene, "*.7.2.1", "ocn=5678");
+	scene_done(scene);
+}
+
 int
 main(void)
 {
@@ -619,6 +636,7 @@ main(void)
 		TEST(release__behind_a_ported_number__refused),
 		TEST(release__with_deletes__rests),
 		TEST(resting__stored_without_a_day__can_be_deleted),
+		TEST(rest__text_at_another_name__means_nothing),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -292,6 +292,41 @@ share__used_twice__nothing_replaced(void **state)
 	scene_done(scene);
 }
 
+/* A name without room for its payer ends the request, not the leader. */
+static void
+payer__no_room_for_it__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	for (unsigned i = 0; i < NODE_TYPES_MAX; i++)
+		scene_add(scene, "1.5.2.1.w", (uint16_t)(1000 + i),
+		    blob_of_text("x"));
+	scene_expect(scene, REFUSED, CAUSE_LIMIT);
+}
+
+/* A block has millions of numbers, and each can have a port code. */
+static void
+payer__port_code__giver_pays_until_it_is_used(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_set_code(scene, "1.5.2.1", 77, 3600);
+	scene_done(scene);
+	assert_payer(scene, "1.5.2.1._pin._registry", "1510");
+	scene->is_used = true;
+	scene->use = (struct carrier_use){ .disk_bytes = MIB,
+		.disk_free = MIB };
+	scene_set_code(scene, "2.5.2.1", 77, 3600);
+	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene->is_used = false;
+	scene_as(scene, "5678");
+	scene_code(scene, "1.5.2.1", 77);
+	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "1.5.2.1._pin._registry"));
+}
+
 int
 main(void)
 {
@@ -308,6 +343,8 @@ main(void)
 		TEST(share__release__works_and_frees_nothing),
 		TEST(share__undo_of_a_delete__refused),
 		TEST(share__used_twice__nothing_replaced),
+		TEST(payer__no_room_for_it__refused),
+		TEST(payer__port_code__giver_pays_until_it_is_used),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
