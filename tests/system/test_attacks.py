@@ -70,8 +70,11 @@ class Attack(unittest.TestCase):
 
     def test_you_have_lost_your_state(self):
         """Each registrar that starts is told so."""
+        told = set()
+
         def lie():
             for one in self.sound:
+                self.liar.say(one, peer_bed.PREVOTE)  # so that it says HELLO
                 for said in self.liar.hear(one):
                     if said.kind != peer_bed.HELLO:
                         continue
@@ -80,9 +83,12 @@ class Attack(unittest.TestCase):
                                       nonce=said.nonce, remembered=2000,
                                       round=said.round + 5, slot=10**6,
                                       candidate=self.liar.id)
-        self.while_lying(lie)
+                    told.add(one)
+            time.sleep(0.05)
         self.restart()
-        self.change()
+        self.while_lying(lie)
+        bed.until("both lies", lambda: len(told) == 2)
+        self.change(60)
         for one in self.sound:
             self.assertEqual(one.status()["problem"], "")
 
