@@ -202,7 +202,7 @@ main(int argc, char **argv)
 	(void)madvise(region, IMAGE_MOST, MADV_HUGEPAGE);
 	ensure(image_create(&image, region, IMAGE_MOST) == OK);
 	ensure(mkdtemp(directory) != NULL && chdir(directory) == 0);
-	ensure(past_open(&past, directory, &reason) == OK);
+	past = past_open(directory);
 	stock_init(&stock, n, 1);
 	image_begin(image);
 	for (uint32_t slot = 1; slot <= stock.nb; slot++)
