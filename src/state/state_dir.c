@@ -463,14 +463,15 @@ state_dir_make_ballast(const struct state_dir *dir, uint64_t len)
 }
 
 void
-state_dir_shrink_ballast(const struct state_dir *dir, uint64_t len)
+state_dir_halve_ballast(const struct state_dir *dir, uint64_t len)
 {
 	char path[STATE_FILE_MAX];
 	struct stat info;
 
 	state_dir_file(path, dir, "ballast");
-	if (stat(path, &info) == 0 && (uint64_t)info.st_size > len)
-		(void)!truncate(path, (off_t)len);
+	if (state_dir_free(dir) < len && stat(path, &info) == 0 &&
+	    (uint64_t)info.st_size > len / 2)
+		(void)!truncate(path, (off_t)(len / 2));
 }
 
 void

@@ -130,8 +130,10 @@ uint64_t state_dir_free(const struct state_dir *dir);
  * @return whether the file exists. */
 bool state_dir_make_ballast(const struct state_dir *dir, uint64_t len);
 
-/* Cut the ballast file to len bytes, if it is longer. */
-void state_dir_shrink_ballast(const struct state_dir *dir, uint64_t len);
+/* If less than len bytes are free, cut the ballast file to half of len: the
+ * store still has to write what was accepted. The program that fills the disk
+ * may take that room, so the other half stays for the next start. */
+void state_dir_halve_ballast(const struct state_dir *dir, uint64_t len);
 
 /* Remove the ballast file, so that recovery has room. */
 void state_dir_drop_ballast(const struct state_dir *dir);
