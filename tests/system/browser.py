@@ -41,6 +41,7 @@ class Page:
              "--disable-component-update", "--no-proxy-server",
              "--host-resolver-rules=MAP *.example 127.0.0.1, MAP * ~NOTFOUND, "
              "EXCLUDE localhost, EXCLUDE 127.0.0.1", "--hide-scrollbars",
+             "--disable-features=BackForwardCache,SpareRendererForSitePerProcess",
              "--no-first-run", "--disable-background-networking",
              "--ignore-certificate-errors", "--remote-debugging-pipe",
              f"--user-data-dir={bed.scratch()}"],
@@ -118,10 +119,12 @@ class Page:
 
     def go(self, url):
         """Load a page anew."""
-        for one in ("about:blank", url):
-            self.run("window.isOld = true")
-            self.call("Page.navigate", url=one)
-            self.until(one, "!window.isOld && document.readyState == 'complete'")
+        # With the same query the browser would only follow the fragment.
+        address, mark, fragment = url.partition("#")
+        self.run("window.isOld = true")
+        self.call("Page.navigate",
+                  url=f"{address}?{next(self.ids)}{mark}{fragment}")
+        self.until(url, "!window.isOld && document.readyState == 'complete'")
 
     def open(self, address):
         """Go to another address of the same page."""

@@ -349,7 +349,7 @@ class Screens(ConsoleTest):
         page.press("Close pool +1 973 554", "Close")
         page.sees("Closed")
         page.press("+1 201 556")
-        self.screen("pool", "Harbour Mobile 5678", "Share of the pool")
+        self.screen("pool", "Harbour Mobile 5678", "Share")
         page.press("Registrars")
         self.screen("registrars", "of 3 answer. Changes need 2.", "r3")
 
@@ -491,7 +491,7 @@ class Failures(ConsoleTest):
         for one in self.group.members[1:]:
             one.kill()
         self.screen("number-majority", "Changes are not possible right now")
-        self.assertTrue(page.run("document.querySelector('.main').disabled"))
+        page.until("the button is off", "document.querySelector('.main').disabled")
         page.press("Numbers")
         self.screen("numbers-majority", "Block of 10,000")
         self.sign_in("authority", "registrars")

@@ -154,7 +154,7 @@ export async function pool(query, prefix) {
 	holders.sort((a, b) => b.used - a.used);
 	const place = registry.poolRule(prefix, 'location');
 	const cells = ({ ocn, used }) => [who(ocn), figure(used), size && share(used, size)];
-	const heads = ['Holder', 'Numbers', 'Share of the pool'];
+	const heads = ['Holder', 'Numbers', 'Share'];
 	return html`<p class="back"><a href="#/pools">Pools</a></p>
 		<h1>${tel(`${prefix}*`)}</h1>
 		<p class="hint">${place && html`<bdi>${place}</bdi>.`}

@@ -1,6 +1,6 @@
 // The line to the registry: who is signed in, names in the zone, questions and changes. Everything
 // that the registrar refuses is thrown as a Refusal.
-import { Registrar, add, has, readKey, remove } from './dns.js';
+import { Registrar, add, has, pause, readKey, remove } from './dns.js';
 
 // A sentence for the person at the page, and the name of the field that it is about
 export class Refusal extends Error {
@@ -75,12 +75,19 @@ async function query(name, type, options, by = options?.pin ? unsigned : line) {
 // The records of a type at a name. With a PIN the user of the number asks.
 export const read = (name, type, pin) => query(name, type, { pin });
 
+// A transfer that fails before its first message is tried again.
 export async function* transfer(name, serial) {
-	try {
-		yield* line.transfer(name, serial);
-	} catch (fault) {
-		throw explain(fault);
-	}
+	for (let left = 3; ; left--)
+		try {
+			for await (const records of line.transfer(name, serial)) {
+				left = 0;
+				yield records;
+			}
+			return;
+		} catch (fault) {
+			if (left === 0 || fault.code in KEY_FAULTS) throw explain(fault);
+			await pause(500);
+		}
 }
 
 // Strings "name=value" as an object
