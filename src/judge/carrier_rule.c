@@ -160,8 +160,8 @@ refuse_overlap(struct judgement *judgement, const struct draft_name *name,
 }
 
 /* Refuse if the name begins with a number of another carrier than `own`, or
- * with one that rests. Blocks above need no look: they gave the name its
- * holder. So did numbers, if a pool says how long they are. */
+ * with one that rests. Blocks above need no check, because the name has its
+ * holder from them. So did numbers, if a pool says how long they are. */
 static enum status
 check_above(struct judgement *judgement, struct draft_name *name,
     struct blob own)

@@ -208,8 +208,8 @@ add(struct judgement *judgement, struct draft_name *name, size_t at)
 }
 
 /*
- * Whether no delete removes the record: the ocn= of a number or block, and the
- * share=, lock= and successor= that the authority gave a carrier.
+ * Whether the record survives all deletes: the ocn= of a number or block, and
+ * the share=, lock= and successor= that the authority gave a carrier.
  */
 static bool
 is_kept(const struct judgement *judgement, struct draft_name *name,

@@ -34,7 +34,7 @@ enum {
 
 struct deriving {
 	struct judgement *judgement;
-	bool inherits; /* from edition 2 on: explicit names do, too */
+	bool inherits; /* edition 2 and later: explicit names inherit */
 	bool is_sweeping;
 	struct ancestors ancestors;
 	struct draft_name *candidates;

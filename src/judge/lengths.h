@@ -1,11 +1,11 @@
 /*
  * How many digits the numbers at a place have, as the innermost pool around it
- * says (pool_rule.h). Derived records depend on it: what begins with a number
- * of the greatest length does not exist.
+ * says (pool_rule.h). Derived records depend on it: no name exists below a
+ * number of the greatest length.
  *
- * The search looks only for pools with prefixes as long as those that exist,
- * so it can be asked for each of very many numbers. It sees the request's own
- * changes of pools only after draft_encode_all. The engine thread calls this.
+ * The search tries only prefix lengths that some pool has, so it is cheap
+ * enough to run for every number. It sees the request's own changes of pools
+ * only after draft_encode_all. The engine thread calls this.
  */
 #ifndef JUDGE_LENGTHS_H
 #define JUDGE_LENGTHS_H

@@ -10,8 +10,8 @@
 #include "judge/judgement.h"
 
 /*
- * Check that nobody lives by a block or number that is to be released, and that
- * a block routes no calls unless the client insists.
+ * Check that no number depends on a block or number that is to be released, and
+ * that a block routes no calls unless the client insists.
  * @param holder of the name, which somebody holds.
  * @return see judgement.h.
  */

@@ -32,8 +32,8 @@ MUST_CHECK enum status rest_lift(struct judgement *judgement,
 
 /*
  * Find who held a name last.
- * @param holder of the name. If the name itself rests, out: the last one. It
- * stays unchanged otherwise.
+ * @param holder in: the name's holder. If the name itself rests, this becomes
+ * its last holder.
  * @return see judgement.h.
  */
 MUST_CHECK enum status rest_find_last(struct holder *holder,

@@ -346,7 +346,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 			is_found = true;
 		}
 	}
-	/* in a range of slots the key has not changed something in each */
+	/* a range may include slots in which the key changed nothing */
 	if (is_found || (undo->is_whole_slot && !is_anothers))
 		return OK;
 	return refuse(undo,

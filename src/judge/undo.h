@@ -10,15 +10,15 @@
  *	                            authority
  *
  * The leader finds the earlier records in its own journal: it takes back each
- * change since that slot. So nobody can send a wrong past. The
- * result is an ordinary change, which the other registrars apply.
+ * change since that slot. So a client cannot forge them. The result is an
+ * ordinary change, which the other registrars apply.
  *
- * It is for who did it, or the authority, and is refused where something has
- * changed since: unless the authority insists, and then that is gone, too. For
- * a whole slot such names are left as they are. Port codes do not come back,
- * nor does a PIN that a user or a porting carrier has shown: a thief may know
- * it. To undo the allocation of a free number is to release it. A number in a
- * block goes back to the block.
+ * Only the author of a change and the authority may undo it. If the name has
+ * changed since, the undo is refused; an undo of a whole slot skips the name.
+ * If the authority insists, the later changes are lost, too. Port codes do not
+ * come back, nor does a PIN that a user or a porting carrier has shown: a thief
+ * may know it. To undo the allocation of a free number is to release it. A
+ * number in a block goes back to the block.
  *
  * An undo has a message of its own, and is the first request of its slot. The
  * engine thread calls this.
