@@ -116,10 +116,10 @@ thin_out(struct collecting *collecting, enum event_weight lightest)
 
 	for (const struct item *item = collecting->items; item != NULL;
 	     item = item->next)
-		n_minor += event_weight(item->kind) < WEIGHT_HOLDER;
+		n_minor += past_event_weight(item->kind) < WEIGHT_HOLDER;
 	for (struct item **at = &collecting->items;
 	     *at != NULL && n_minor > EVENTS_MINOR_MAX;) {
-		if (event_weight((*at)->kind) != lightest) {
+		if (past_event_weight((*at)->kind) != lightest) {
 			at = &(*at)->next;
 			continue;
 		}

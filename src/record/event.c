@@ -217,7 +217,7 @@ past_event_concerns(const struct past_event *event, const char *ocn)
 }
 
 enum event_weight
-event_weight(enum event_kind kind)
+past_event_weight(enum event_kind kind)
 {
 	switch (kind) {
 	case EVENT_ALLOCATED:

@@ -63,7 +63,7 @@ enum event_weight {
 enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
 
 /* The weight of a kind. It is stored on disk (store/past_index.h). */
-enum event_weight event_weight(enum event_kind kind);
+enum event_weight past_event_weight(enum event_kind kind);
 
 /* Encode events. @return bytes in arena; len 0 if n is 0. */
 struct blob events_encode(struct arena *arena, const struct past_event *events,

@@ -84,7 +84,7 @@ past_index_note(struct past_index *index, const struct past_part *part)
 	events_begin(&events, part->events);
 	while (events_next(&events, &event)) {
 		const struct past_entry entry = { number_of(event.number),
-			part->slot * MARKS + event_weight(event.kind) };
+			part->slot * MARKS + past_event_weight(event.kind) };
 		if (tn_count(event.number) > 0)
 			append(event.is_block ? &index->blocks :
 						&index->numbers,

@@ -88,7 +88,7 @@ written(void)
 /* Allocation: the name must not exist (2.4.5); the holder is the OCN of the
  * key. */
 static void
-lines_allocate__number__free_and_mine(void **state)
+builder_allocate__number__free_and_mine(void **state)
 {
 	(void)state;
 	begin("1201", "cnam=ACME", NULL, NULL);
@@ -101,7 +101,7 @@ lines_allocate__number__free_and_mine(void **state)
 
 /* The authority has no OCN and must name one. */
 static void
-lines_allocate__no_ocn__bad_value(void **state)
+builder_allocate__no_ocn__bad_value(void **state)
 {
 	(void)state;
 	begin("1201*", NULL, NULL, NULL);
@@ -115,7 +115,7 @@ lines_allocate__no_ocn__bad_value(void **state)
 
 /* The first NAPTR of a command deletes the old ones. */
 static void
-lines_set__two_naptrs__one_delete(void **state)
+builder_set__two_naptrs__one_delete(void **state)
 {
 	(void)state;
 	begin("1201", "naptr=100 10 \"u\" \"E2U+sip\" \"!^.*$!sip:a@b.c!\" .",
@@ -131,7 +131,7 @@ lines_set__two_naptrs__one_delete(void **state)
 
 /* Whois data is stored below w; the location of a block is public. */
 static void
-lines_set__whois__below_w(void **state)
+builder_set__whois__below_w(void **state)
 {
 	(void)state;
 	begin("1201", "zip=07605", "location=LEONIA NJ", "otc=1234");
@@ -147,7 +147,7 @@ lines_set__whois__below_w(void **state)
 }
 
 static void
-lines_set__faults__bad_value(void **state)
+builder_set__faults__bad_value(void **state)
 {
 	char long_word[300];
 
@@ -177,7 +177,7 @@ write_file(char path[2 * TEMP_PATH_MAX], const struct temp_dir *dir,
 
 /* A port has the old PIN as a prerequisite and may set a new one. */
 static void
-lines_port__with_pin__shown_and_replaced(void **state)
+builder_port__with_pin__shown_and_replaced(void **state)
 {
 	struct temp_dir dir;
 	char path[2 * TEMP_PATH_MAX];
@@ -199,7 +199,7 @@ lines_port__with_pin__shown_and_replaced(void **state)
 
 /* The holder sets a port code; the other carrier has it as a prerequisite. */
 static void
-lines_code__for_an_ocn__shown_by_it(void **state)
+builder_code__for_an_ocn__shown_by_it(void **state)
 {
 	(void)state;
 	begin("1201", NULL, NULL, NULL);
@@ -221,16 +221,14 @@ lines_code__for_an_ocn__shown_by_it(void **state)
 	    "1.0.2.1 300 TXT 1 \"ocn=1510\"\n");
 }
 
-/* Blocks have no PIN: their numbers have their own. */
+/* Blocks have no PIN: their numbers have their own. A code moves a range. */
 static void
-lines__secret_of_a_block__bad_value(void **state)
+builder__pin_of_a_block__bad_value(void **state)
 {
 	(void)state;
 	begin("1201*", NULL, NULL, NULL);
 	order.code = "0123456789ABCDEFGHJK";
-	assert_int_equal(builder_port(&builder, &reason), ERR_BAD_VALUE);
-	order.ocn = "5678";
-	assert_int_equal(builder_code(&builder, &reason), ERR_BAD_VALUE);
+	assert_int_equal(builder_port(&builder, &reason), OK);
 	begin("1201*", NULL, NULL, NULL);
 	order.new_pin_file = "/nonexistent";
 	assert_int_equal(builder_set(&builder, &reason), ERR_BAD_VALUE);
@@ -238,7 +236,7 @@ lines__secret_of_a_block__bad_value(void **state)
 }
 
 static void
-lines_port__no_pin__said(void **state)
+builder_port__no_pin__said(void **state)
 {
 	struct temp_dir dir;
 	char path[2 * TEMP_PATH_MAX];
@@ -256,7 +254,7 @@ lines_port__no_pin__said(void **state)
 }
 
 static void
-lines_release__too_many_words__bad_value(void **state)
+builder_release__too_many_words__bad_value(void **state)
 {
 	(void)state;
 	begin("1201", NULL, NULL, NULL);
@@ -269,7 +267,7 @@ lines_release__too_many_words__bad_value(void **state)
 
 /* An unknown attribute is an error, as it is probably mistyped. */
 static void
-lines_read_name__not_to_be_unset__bad_value(void **state)
+builder_read_name__not_to_be_unset__bad_value(void **state)
 {
 	static const char *const bad[] = { "cnma", "ocn", "cnam=X", "", "pool",
 		"name" };
@@ -296,7 +294,7 @@ lines_read_name__not_to_be_unset__bad_value(void **state)
 /* An attribute is deleted by its value (2.5.4); case does not matter in its
  * name. */
 static void
-lines_unset__answer_with_others__only_that_attribute(void **state)
+builder_unset__answer_with_others__only_that_attribute(void **state)
 {
 	static const char *const there[] = { "\10ocn=1510", "\11CNAM=ACME",
 		"\11cnamx=ACM" };
@@ -339,19 +337,19 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(lines_allocate__number__free_and_mine),
-		cmocka_unit_test(lines_allocate__no_ocn__bad_value),
-		cmocka_unit_test(lines_set__two_naptrs__one_delete),
-		cmocka_unit_test(lines_set__whois__below_w),
-		cmocka_unit_test(lines_set__faults__bad_value),
-		cmocka_unit_test(lines_port__with_pin__shown_and_replaced),
-		cmocka_unit_test(lines_code__for_an_ocn__shown_by_it),
-		cmocka_unit_test(lines__secret_of_a_block__bad_value),
-		cmocka_unit_test(lines_port__no_pin__said),
-		cmocka_unit_test(lines_release__too_many_words__bad_value),
-		cmocka_unit_test(lines_read_name__not_to_be_unset__bad_value),
+		cmocka_unit_test(builder_allocate__number__free_and_mine),
+		cmocka_unit_test(builder_allocate__no_ocn__bad_value),
+		cmocka_unit_test(builder_set__two_naptrs__one_delete),
+		cmocka_unit_test(builder_set__whois__below_w),
+		cmocka_unit_test(builder_set__faults__bad_value),
+		cmocka_unit_test(builder_port__with_pin__shown_and_replaced),
+		cmocka_unit_test(builder_code__for_an_ocn__shown_by_it),
+		cmocka_unit_test(builder__pin_of_a_block__bad_value),
+		cmocka_unit_test(builder_port__no_pin__said),
+		cmocka_unit_test(builder_release__too_many_words__bad_value),
+		cmocka_unit_test(builder_read_name__not_to_be_unset__bad_value),
 		cmocka_unit_test(
-		    lines_unset__answer_with_others__only_that_attribute),
+		    builder_unset__answer_with_others__only_that_attribute),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -91,7 +91,7 @@ read_names(struct blob payload, struct changes_name names[4])
 
 /* Rule: private records appear as "(not shown)", derived records not at all. */
 static void
-account_write__private_and_derived__left_out(void **state)
+changes_format__private_and_derived__left_out(void **state)
 {
 	const struct changeset_header header = { .slot = 7 };
 	const struct part in = part();
@@ -129,7 +129,7 @@ key_records(enum key_state state)
 
 /* Rule: a revoked key counts as removed, though a record of it stays. */
 static void
-account_write__key_revoked__gone(void **state)
+changes_format__key_revoked__gone(void **state)
 {
 	const struct changeset_header header = { .slot = 7 };
 	struct part in = part();
@@ -150,7 +150,7 @@ account_write__key_revoked__gone(void **state)
 
 /* Rule: changes of a number include its own whois data and no others. */
 static void
-account_write__about_a_number__its_own(void **state)
+changes_format__about_a_number__its_own(void **state)
 {
 	const struct changeset_header header = { .slot = 7 };
 	const struct part in = part();
@@ -169,9 +169,9 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(account_write__private_and_derived__left_out),
-		TEST(account_write__key_revoked__gone),
-		TEST(account_write__about_a_number__its_own),
+		TEST(changes_format__private_and_derived__left_out),
+		TEST(changes_format__key_revoked__gone),
+		TEST(changes_format__about_a_number__its_own),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

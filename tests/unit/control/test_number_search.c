@@ -37,7 +37,7 @@ add(struct image *image, struct owner *owner, const char *text)
 	arena_fini(&arena);
 }
 
-/* A pool without a free number, which takes longest to search. */
+/* A pool in which every second number is taken: the search can skip nothing. */
 static struct image *
 make_image(void *region)
 {
@@ -52,7 +52,7 @@ make_image(void *region)
 	for (unsigned i = 0; i < NUMBERS; i++) {
 		char digits[8];
 		owner.len = 0;
-		snprintf(digits, sizeof digits, "1%04u", i);
+		snprintf(digits, sizeof digits, "1%04u", 2 * i);
 		for (const char *c = digits; *c != '\0'; c++)
 			require(owner_push(&owner, c, 1) == OK);
 		add(image, &owner, "ocn=1510");
@@ -62,10 +62,10 @@ make_image(void *region)
 }
 
 static void
-vacant_list__nobody_waits__closed(void **state)
+number_search__nobody_waits__closed(void **state)
 {
 	void *region = aligned_alloc(64, REGION);
-	struct free_numbers_query order = { .digits = 5, .count = 1 };
+	struct free_numbers_query order = { .digits = 5, .count = 1000 };
 	struct reason reason = { "" };
 	unsigned n_looks = 0;
 
@@ -86,7 +86,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(vacant_list__nobody_waits__closed),
+		cmocka_unit_test(number_search__nobody_waits__closed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
