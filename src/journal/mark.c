@@ -159,7 +159,12 @@ mark_open(int *fd, const struct journal_config *config, struct reason *reason)
 	char path[JOURNAL_PATH_CAP];
 
 	*fd = config->files->open(mark_path(path, config), O_RDWR, 0);
-	return *fd >= 0 ? OK : file_error(reason, "open", path);
+	if (*fd < 0)
+		return file_error(reason, "open", path);
+	/* Linux may have cached the whole file as one piece, which each short
+	 * write would make dirty. */
+	(void)posix_fadvise(*fd, 0, 0, POSIX_FADV_DONTNEED);
+	return OK;
 }
 
 enum status

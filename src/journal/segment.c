@@ -18,7 +18,12 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-enum { NAME_DIGITS = 8 };
+enum {
+	NAME_DIGITS = 8,
+	/* Bytes of one write. Linux caches a file in pieces as long as the
+	 * writes that made it, and each append makes a whole piece dirty. */
+	ZEROES_LEN = 32 * 1024,
+};
 
 void *
 journal_alloc(void *old, size_t len)
@@ -110,8 +115,8 @@ segment_make(const struct journal_config *config, uint32_t number,
 	int fd = files->open(temporary, O_RDWR | O_CREAT | O_EXCL, 0600);
 	if (fd < 0)
 		return file_error(reason, "create", temporary);
-	uint8_t *zeroes = journal_alloc(NULL, SLICE_LEN);
-	memset(zeroes, 0, SLICE_LEN);
+	uint8_t *zeroes = journal_alloc(NULL, ZEROES_LEN);
+	memset(zeroes, 0, ZEROES_LEN);
 	/* a sync after each slice, so that syncs of others never wait long */
 	for (size_t at = 0; at < len && status == OK; at += SLICE_LEN) {
 		size_t n = len - at < SLICE_LEN ? len - at : SLICE_LEN;
@@ -119,8 +124,10 @@ segment_make(const struct journal_config *config, uint32_t number,
 			status = ERR_CLOSED;
 			break;
 		}
-		status = file_write_at(files, fd, temporary, zeroes, n, at,
-		    reason);
+		for (size_t i = 0; i < n && status == OK; i += ZEROES_LEN)
+			status = file_write_at(files, fd, temporary, zeroes,
+			    n - i < ZEROES_LEN ? n - i : ZEROES_LEN, at + i,
+			    reason);
 		if (status == OK)
 			status = file_sync(files, fd, temporary, reason);
 	}
