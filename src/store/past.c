@@ -124,6 +124,9 @@ read_head(struct past *past)
 	past->span.last = read_u64(&r);
 	past->index.last_slot = read_u64(&r);
 	past->index.n_runs = read_u32(&r);
+	error = past_index_check(&past->index, past->numbers);
+	if (error != 0)
+		return error;
 	return read_slots(past, past->index.last_slot + 1, past->span.last,
 	    note_part, &past->index);
 }
@@ -237,15 +240,19 @@ close_all(struct past *past)
 	past->span = (struct past_span){ 0 };
 }
 
-/* Remove the databases and their logs. */
+/* Move the databases and their logs to damaged/: they may have the only copy of
+ * old events. If that has earlier ones, remove these instead. */
 static void
-remove_all(const struct past *past)
+set_aside(const struct past *past)
 {
 	char path[FILE_PATH_CAP];
 	DIR *directory = opendir(past->directory);
 
 	if (directory == NULL)
 		return;
+	const int fd = dirfd(directory);
+	const bool is_first = mkdirat(fd, "damaged", 0700) == 0 ||
+	    errno != EEXIST;
 	for (struct dirent *e = readdir(directory); e != NULL;
 	     e = readdir(directory)) {
 		size_t len = strlen(e->d_name);
@@ -254,9 +261,11 @@ remove_all(const struct past *past)
 		if (!is_database && strncmp(e->d_name, "log.", 4) != 0 &&
 		    strncmp(e->d_name, "__db.", 5) != 0)
 			continue;
-		snprintf(path, sizeof path, "%s/%.60s", past->directory,
-		    e->d_name);
-		(void)unlink(path);
+		snprintf(path, sizeof path, "damaged/%.60s", e->d_name);
+		if (is_first)
+			(void)renameat(fd, e->d_name, fd, path);
+		else
+			(void)unlinkat(fd, e->d_name, 0);
 	}
 	closedir(directory);
 }
@@ -284,8 +293,16 @@ open_or_remake(struct past *past, struct reason *reason)
 	    reason);
 
 	if (status == ERR_DAMAGED) {
+		/* perhaps only the index is, which read_head makes again */
+		char path[FILE_PATH_CAP];
 		close_all(past);
-		remove_all(past);
+		snprintf(path, sizeof path, "%s/index.db", past->directory);
+		(void)unlink(path);
+		status = explain(past, open_if_room(past), "open it", reason);
+	}
+	if (status == ERR_DAMAGED) {
+		close_all(past);
+		set_aside(past);
 		status = explain(past, open_if_room(past), "open it", reason);
 	}
 	if (status != OK)

@@ -32,7 +32,7 @@ struct past_span {
 };
 
 /*
- * Open or create the databases. Damaged ones are removed. If the disk is full
+ * Open or create the databases. Damaged ones go aside. If the disk is full
  * or fails, they stay closed: past_add tries again, and reports the error.
  * @param directory made if it does not exist.
  * @return to be given to past_close; never NULL.

@@ -136,6 +136,26 @@ past_index_clear(struct past_index *index)
 
 /* --- reading */
 
+int
+past_index_check(struct past_index *index, DB *db)
+{
+	uint8_t room[KEY_LEN];
+	DBT key = make_key(room, 0, (struct past_entry){ 0, 0 });
+	DBT nothing = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
+	DBC *cursor;
+
+	int error = db->cursor(db, NULL, &cursor, 0);
+	if (error != 0)
+		return error;
+	error = cursor->get(cursor, &key, &nothing, DB_LAST);
+	(void)cursor->close(cursor);
+	if (error != DB_NOTFOUND)
+		return error;
+	index->n_runs = 0;
+	index->last_slot = 0;
+	return 0;
+}
+
 static int
 find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
     uint64_t number)

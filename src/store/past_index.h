@@ -44,6 +44,10 @@ struct past_index {
 	struct past_entries blocks;
 };
 
+/* At a start: forget the runs if the database is empty, as it is after the loss
+ * of its file. */
+int past_index_check(struct past_index *index, DB *db);
+
 /* Note the events of a part in memory. */
 void past_index_note(struct past_index *index, const struct past_part *part);
 

@@ -251,6 +251,34 @@ count(void *arg, const struct past_part *part)
 	return true;
 }
 
+/* The journal may no longer have the events, so the index must not take them
+ * with it. */
+static void
+open__index_lost_or_damaged__made_again(void **state)
+{
+	struct fixture *f = *state;
+	char path[sizeof f->path + 32];
+	struct reason reason;
+	unsigned n = 0;
+
+	snprintf(path, sizeof path, "%s/index.db", f->path);
+	for (unsigned round = 0; round < 2; round++) {
+		for (unsigned i = 0; i <= PAST_RUN / LONG_PART; i++) {
+			struct past_part part = nth_part(&f->arena, 30 * n++);
+			const struct past_span span = { 1, part.slot };
+			assert_int_equal(past_add(f->past, &part, 1, &span,
+					     &reason),
+			    OK);
+		}
+		past_close(f->past);
+		assert_int_equal(round == 0 ? unlink(path) :
+					      truncate(path, 100),
+		    0);
+		f->past = past_open(f->path);
+		assert_string_equal(of_number(f, "10300007", false), "11.0 ");
+	}
+}
+
 /* Of each holder's time only the newest minor events are read. */
 static void
 of_number__many_changes__bounded(void **state)
@@ -272,7 +300,7 @@ static void
 open__damaged__begins_anew(void **state)
 {
 	struct fixture *f = *state;
-	char path[sizeof f->path + 16];
+	char path[sizeof f->path + 32];
 
 	add_some(f);
 	past_close(f->past);
@@ -284,6 +312,8 @@ open__damaged__begins_anew(void **state)
 	fclose(file);
 	f->past = past_open(f->path);
 	assert_int_equal(past_span(f->past).last, 0);
+	snprintf(path, sizeof path, "%s/damaged/past.db", f->path);
+	assert_int_equal(access(path, R_OK), 0);
 	add_some(f);
 	assert_string_equal(after(f, 0), "3.0 3.1 4.0 900.0 ");
 }
@@ -297,6 +327,7 @@ main(void)
 		TEST(after__slot_in_part__not_read),
 		TEST(open__again__nothing_lost),
 		TEST(add__several_runs__all_found),
+		TEST(open__index_lost_or_damaged__made_again),
 		TEST(of_number__many_changes__bounded),
 		TEST(open__damaged__begins_anew),
 	};
