@@ -39,7 +39,9 @@ static enum status
 visit_pin(void *arg, struct blob owner, const struct node *node)
 {
 	struct pin_walk *walk = arg;
-	const struct whois_source source = { walk, get_public, has_none };
+	const struct whois_source source = {
+		.arg = walk, .get = get_public, .exists = has_none
+	};
 	struct pin_record pin;
 	struct whois whois;
 	struct owner below_w;

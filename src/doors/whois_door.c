@@ -107,6 +107,7 @@ find_whois(struct job *job)
 		.arg = &access,
 		.get = source_get,
 		.exists = source_exists,
+		.is_for_user = job->user.result == USER_RIGHT,
 	};
 
 	return whois_find(&job->whois, &job->arena, &source,

@@ -27,6 +27,9 @@ struct whois_source {
 	/* Find out whether there are records at or below a whois name.
 	 * @return OK, ERR_IO, ERR_DAMAGED. */
 	enum status (*exists)(void *arg, struct blob owner, bool *out);
+	/* Look only at the name itself. The data of a block around it and of
+	 * longer numbers are those of other people. */
+	bool is_for_user;
 };
 
 struct whois {

@@ -131,6 +131,17 @@ class Pin(Users):
         self.assertEqual(events(new), [("pin-set", "5678")])
         self.my(number, pin, expect=1)
 
+    def test_number_in_a_block(self):
+        """The block's whois data are not the user's. The first public record
+        of the number does not cut its history."""
+        number = "12015928001"
+        self.ctl("1510", "allocate", "12015928*", "assignee=Corp")
+        pin = self.ctl("1510", "set", number, "--new-pin")
+        self.ctl("1510", "set", number, "cnam=JO")
+        shown = json.loads(self.my(number, pin, "--json"))
+        self.assertEqual(shown["whois"], [])
+        self.assertIn("pin-set", [event["event"] for event in shown["events"]])
+
     def test_guesser_stops_only_itself(self):
         """Its sixth try is not looked at. The holder hears of it once."""
         def reports():
