@@ -21,7 +21,7 @@ struct span {
 	char number[FIELD_CAP]; /* digits, with '*' for a block */
 	char holder[FIELD_CAP]; /* "": nobody */
 	char since[FIELD_CAP];
-	bool is_resting;
+	char rest[FIELD_CAP]; /* the day on which it ends; "": none */
 };
 
 struct asked {
@@ -74,7 +74,7 @@ end_slot(struct asked *asked)
 	const struct span *span = &asked->spans[NUMBER_AT];
 
 	while (span > asked->spans && span->holder[0] == '\0' &&
-	    !span->is_resting)
+	    span->rest[0] == '\0')
 		span--;
 	if (strcmp(span->holder, asked->current.holder) == 0 &&
 	    strcmp(span->number, asked->current.number) == 0)
@@ -89,7 +89,7 @@ static void
 take(void *arg, struct blob txt)
 {
 	struct asked *asked = arg;
-	struct span span = { .is_resting = false };
+	struct span span = { .holder = "" };
 	char text[FIELD_CAP];
 
 	if (!past_line_changes_holder(txt))
@@ -102,18 +102,19 @@ take(void *arg, struct blob txt)
 	if (strcmp(past_line_field(text, FIELD_CAP, txt, "event"),
 		"released") != 0)
 		past_line_field(span.holder, FIELD_CAP, txt, "to");
-	span.is_resting = past_line_field(text, FIELD_CAP, txt, "rest")[0] !=
-	    '\0';
+	past_line_field(span.rest, FIELD_CAP, txt, "rest");
 	size_t len = strcspn(span.number, "*");
 	if (len < NUMBER_AT)
 		asked->spans[span.number[len] == '*' ? len : NUMBER_AT] = span;
 	/* A rest outside of blocks ends without an event. It is over when
-	 * somebody takes a block there. */
+	 * somebody takes a block there after its day. */
 	if (strcmp(past_line_field(text, FIELD_CAP, txt, "event"),
 		"allocated") != 0)
 		return;
-	for (size_t i = len + 1; i <= NUMBER_AT; i++)
-		asked->spans[i].is_resting = false;
+	for (size_t i = len + 1; i <= NUMBER_AT; i++) {
+		if (strcmp(asked->spans[i].rest, asked->time) < 0)
+			asked->spans[i].rest[0] = '\0';
+	}
 }
 
 bool
@@ -189,7 +190,8 @@ run_show_at(const struct tool *tool)
 	if (code == EXIT_DONE && asked->n_printed == 0) {
 		fprintf(stderr, "%s: nobody held it at %s%s\n", asked->title,
 		    asked->first,
-		    tool->server != NULL ? ", as far as this key may see" : "");
+		    tool->server != NULL ? ", as far as this key may see" :
+					   ", as far as the events tell");
 		code = EXIT_REFUSED;
 	}
 	free(asked);

@@ -68,11 +68,15 @@ words_begin(struct judgement *judgement)
 	return (struct words){ arena_alloc(judgement->arena, DETAIL_CAP), 0 };
 }
 
-static bool
-has_word(const struct words *words, struct blob word)
+static struct blob
+words_blob(const struct words *words)
 {
-	struct blob rest = { (const uint8_t *)words->text, words->len };
+	return (struct blob){ (const uint8_t *)words->text, words->len };
+}
 
+static bool
+has_word(struct blob rest, struct blob word)
+{
 	while (rest.len > 0) {
 		const uint8_t *comma = memchr(rest.data, ',', rest.len);
 		size_t len = comma == NULL ? rest.len :
@@ -90,7 +94,7 @@ static void
 add_word(struct words *words, struct blob word)
 {
 	if (word.len == 0 || words->len + 1 + word.len >= DETAIL_CAP ||
-	    has_word(words, word))
+	    has_word(words_blob(words), word))
 		return;
 	for (size_t i = 0; i < word.len; i++) {
 		if (word.data[i] <= ' ' || word.data[i] > '~' ||
@@ -101,12 +105,6 @@ add_word(struct words *words, struct blob word)
 		words->text[words->len++] = ',';
 	memcpy(words->text + words->len, word.data, word.len);
 	words->len += word.len;
-}
-
-static struct blob
-words_blob(const struct words *words)
-{
-	return (struct blob){ (const uint8_t *)words->text, words->len };
 }
 
 /* Whether another event than `changed` reports this attribute. */
@@ -211,6 +209,20 @@ proof_of(struct judgement *judgement, struct draft_name *name,
 	    "code";
 }
 
+/* Whether a name whose holder is the same counts as allocated: it comes back
+ * from its rest, or gets an ocn= of its own and so may stay if its block
+ * changes hands. */
+static bool
+is_taken(const struct draft_name *name)
+{
+	const struct blob before = node_explicit(&name->before);
+	struct blob value;
+
+	return attribute_in(before, ATTRIBUTE_RESTING, &value) ||
+	    (!attribute_in(before, ATTRIBUTE_OCN, &value) &&
+		attribute_now(name, ATTRIBUTE_OCN, &value));
+}
+
 static enum status
 collect_number(struct judgement *judgement, struct draft_name *name)
 {
@@ -231,15 +243,12 @@ collect_number(struct judgement *judgement, struct draft_name *name)
 	/* an undo leaves a number to its block without a release */
 	bool is_given_up = before.is_own && !now.is_own &&
 	    (name->undone == NULL || now.ocn.len == 0);
-	/* With an ocn= of its own it stays if its block changes hands. */
-	bool is_taken = now.is_own &&
-	    (before.ocn.len == 0 ||
-		(!before.is_own && holder_same(&before, &now)));
-	if (holder_same(&before, &now) && !is_given_up && !is_taken) {
+	if (holder_same(&before, &now) && !is_given_up) {
 		collect_changes(judgement, name, &now);
-		return OK;
-	}
-	if (is_taken) {
+		if (!is_taken(name))
+			return OK;
+		event = add(judgement, EVENT_ALLOCATED, draft_class(name));
+	} else if (before.ocn.len == 0 && now.is_own) {
 		event = add(judgement, EVENT_ALLOCATED, draft_class(name));
 	} else if (is_given_up || before.ocn.len == 0 || now.ocn.len == 0) {
 		/* also when a rest ends and the number returns to its block */
@@ -389,7 +398,9 @@ events_wrong_pin(struct judgement *judgement, struct blob number,
 static bool
 is_changed(const struct draft_name *name)
 {
-	return !blob_equal(name->before.rrsets, name->now.rrsets);
+	/* a derived name may become explicit with the same records */
+	return name->before.flags != name->now.flags ||
+	    !blob_equal(name->before.rrsets, name->now.rrsets);
 }
 
 enum status
@@ -425,8 +436,7 @@ is_allocated(const struct judgement *judgement, struct tn number)
 {
 	for (const struct happened *at = judgement->happened; at != NULL;
 	     at = at->next) {
-		if (at->event.kind == EVENT_ALLOCATED && !at->event.is_block &&
-		    at->event.from[0] == '\0' &&
+		if (past_event_was_free(&at->event) && !at->event.is_block &&
 		    tn_compare(at->event.number, number) == 0)
 			return true;
 	}
@@ -507,6 +517,15 @@ merge(struct judgement *judgement, struct past_event *into,
 	into->detail = words_blob(&words);
 }
 
+/* Whether an allocation, port or release makes `changed` needless. A number in
+ * a block may have had a user before, who must hear of another contact. */
+static bool
+says_enough(const struct past_event *first, const struct past_event *changed)
+{
+	return first->kind != EVENT_ALLOCATED || past_event_was_free(first) ||
+	    !has_word(changed->detail, blob_of_text("contact"));
+}
+
 /* Append an event to the sorted array, or merge it into the last one.
  * @return how many there are. */
 static size_t
@@ -520,8 +539,7 @@ append(struct judgement *judgement, struct past_event *events, size_t n,
 		merge(judgement, last, event);
 		return n;
 	}
-	/* it was allocated, ported or released: that says enough */
-	if (is_same && event->kind == EVENT_CHANGED)
+	if (is_same && event->kind == EVENT_CHANGED && says_enough(last, event))
 		return n;
 	events[n] = *event;
 	return n + 1;

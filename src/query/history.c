@@ -37,10 +37,10 @@ is_user(const struct past_reader *reader)
 
 /* Whether the number may have another user after this event. */
 static bool
-begins_user(const struct past_part *part, enum event_kind kind)
+begins_user(const struct past_part *part, const struct past_event *event)
 {
-	return kind == EVENT_ALLOCATED || kind == EVENT_PORTED ||
-	    (kind == EVENT_PIN_SET && part->role != ROLE_NONE);
+	return past_event_was_free(event) || event->kind == EVENT_PORTED ||
+	    (event->kind == EVENT_PIN_SET && part->role != ROLE_NONE);
 }
 
 /* Forget the events of the parts before this one. The list has the newest
@@ -76,7 +76,7 @@ take_part(void *arg, const struct past_part *part)
 		    (!reader->is_authority && !is_user(reader) &&
 			!past_event_concerns(&event, reader->ocn)))
 			continue;
-		if (is_user(reader) && begins_user(part, event.kind))
+		if (is_user(reader) && begins_user(part, &event))
 			forget_before(collecting, part);
 		size_t len = past_event_txt(txt, part, &event, reader);
 		struct item *item = arena_alloc(collecting->arena,

@@ -231,3 +231,9 @@ past_event_weight(enum event_kind kind)
 		return WEIGHT_MIDDLE;
 	}
 }
+
+bool
+past_event_was_free(const struct past_event *event)
+{
+	return event->kind == EVENT_ALLOCATED && event->from[0] == '\0';
+}

@@ -90,6 +90,11 @@ bool events_next(struct event_reader *reader, struct past_event *out);
  * in their numbers. Quicker than events_next, and checks as much. */
 void events_skip_alike(struct event_reader *reader);
 
+/* Whether the event allocates a number that nobody held. If a carrier takes one
+ * of its own block or restores one, it is `from`, too, and the number may have
+ * a user. */
+bool past_event_was_free(const struct past_event *event);
+
 /* Whether bytes from a disk or a peer are events, at least one. */
 bool events_check(struct blob events);
 

@@ -240,6 +240,24 @@ class History(Events):
                       self.texts(name(number)))
         at("2020-03-03", expect=1)
 
+    def test_events_lead_to_the_present_holder(self):
+        """Also after a restore, and for a block whose name had the same
+        records before, as a copy of the block around it."""
+        def holder(number, expect=0):
+            return self.registrar.ctl("show", number, "--at", "2099-01-01",
+                                      expect=expect).stdout
+
+        number = "12035560017"
+        self.registrar.ctl("pool", "open", "1203", "--rest", "45")
+        self.ctl("1510", "allocate", "1203556*")
+        self.ctl("1510", "allocate", number)
+        self.ctl("1510", "release", number)
+        self.change("1510", ("*." + name("12035560"), "ocn=1510"))
+        self.assertIn("block +12035560*", holder("12035560018"))
+        holder(number, expect=1)
+        self.ctl("1510", "restore", number)
+        self.assertIn("1510 held it, since", holder(number))
+
     @bed.slow
     def test_too_long_for_a_message(self):
         """The newest events are given."""

@@ -122,6 +122,22 @@ number__ported_out_of_block__block_holder_is_from(void **state)
 	expect(scene, "released 1251 from=5678 to=1510");
 }
 
+/* Such a number stays if its block moves, so its history must name its holder.
+ * A new contact is told all the same: the old one gets a notice. */
+static void
+number__first_records_in_own_block__allocated(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "1.5.2.1", "ocn=1510");
+	expect(scene, "allocated 1251 to=1510");
+	scene_add_txt(scene, "2.5.2.1", "cnam=NEW");
+	expect(scene, "allocated 1252 to=1510");
+	scene_add_txt(scene, "3.5.2.1", "ocn=1510");
+	scene_add_txt(scene, "3.5.2.1.w", "contact=jo@example.org");
+	expect(scene, "allocated 1253 to=1510; changed 1253 what=contact");
+}
+
 static void
 block__allocated__its_prefix_is_told(void **state)
 {
@@ -233,6 +249,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(number__life__told_to_both),
 		TEST(number__ported_out_of_block__block_holder_is_from),
+		TEST(number__first_records_in_own_block__allocated),
 		TEST(block__allocated__its_prefix_is_told),
 		TEST(pin__wrong__first_one_told),
 		TEST(key__made_and_revoked__its_carrier_told),
