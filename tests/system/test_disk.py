@@ -308,4 +308,5 @@ class Failing(unittest.TestCase):
                   child=one.child, log=one.log)
         self.assertNotRegex(one.log_text(), r"\nBDB")
         self.assertEqual(os.fstat(kept.fileno()).st_nlink, 1)
+        self.assertFalse(os.path.exists(f"{one.state}/past/damaged"))
         one.kill()
