@@ -22,7 +22,7 @@ USABLE = """(selector => {
         !dialog?.matches('.steps')) return [];
     return (dialog ? [dialog] : [...document.querySelectorAll('header, main')])
         .reverse().flatMap(part => [...part.querySelectorAll(selector)])
-        .filter(one => !one.disabled && one.checkVisibility());
+        .filter(one => one.checkVisibility());
 })"""
 
 
@@ -156,6 +156,7 @@ class Page:
         """Click the buttons or links with these names, one after another."""
         for label in labels:
             self.until(f"a button {label!r}", f"""(async one => {{
+                if (one?.disabled) return false;
                 const before = location.hash;
                 one?.focus();
                 one?.click();

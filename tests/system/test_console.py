@@ -28,7 +28,7 @@ class Screens(ConsoleTest):
                  "noc@first.example", "Hackensack", "+1 201 555 0000 – 9999"),
                 ("resting", "001 201 555 0199", "Resting", "It rests until"),
                 ("free", "sip:+12015566001@host1", "company can take it"),
-                ("wrong", "2015", "This is not a whole number"),
+                ("wrong", "555-0105", "This is not a whole number"),
                 ("other", "+49 (0)30 555123", "+49 305 551 23", "Not listed"),
                 ("rtl", "12015570150", "شركة الاتصالات المتحدة"),
                 ("long", "12015570151", "Delaware Valley", "+1 609 555 0100")):
@@ -59,7 +59,13 @@ class Screens(ConsoleTest):
         page.press("Done", "Lock this number", "Lock")
         self.screen("my-number-locked", "unlocks it when you ask")
         self.assertIn("lock=port", self.answer("12015550110"))
-        self.sign_in("1510", "numbers/12015550110")
+        page.press("Sign out")
+        page.sees("It is not the PIN of your SIM card")
+        self.sign_in("1510", "port-out")
+        page.fill(lines="201 555 0110", ocn="5678")
+        page.press("Make codes")
+        page.sees("0 codes", "Its user has locked it")
+        page.open("numbers/12015550110")
         page.press("Unlock +1 201 555 0110", "Unlock")
         page.sees("Unlocked.")
         self.assertNotIn("lock=port", self.answer("12015550110"))
@@ -192,7 +198,7 @@ class Screens(ConsoleTest):
 
     def test_get_numbers(self):
         page = self.sign_in("1510", "get")
-        page.press("+1 201 556 20: 100 free", "Choose the next ten")
+        page.press("+1 201 556 20: 100 free", "Choose ten in a row")
         self.screen("get", "Take 10 numbers")
         self.add(name_of("12015562003"), "ocn=5678", by="5678")
         page.press("Take 10 numbers")
@@ -210,21 +216,40 @@ class Screens(ConsoleTest):
         page = self.sign_in("5678", "numbers/16095550144")
         page.press("Set PIN", "Set PIN")
         pin = self.secret()
-        page.press("Done", "Port out")
+        page.press("Done", "Port code")
+        page.fill(ocn="1510")
+        page.press("Make the code")
+        withdrawn = self.secret()
+        page.press("Done", "Withdraw the port code", "Withdraw", "Port out")
         page.fill(lines="609 555 0142\n+1 609 555 0143\n12015550100", ocn="1510")
         page.press("Make codes")
         self.screen("port-out", "2 codes for First Telephone",
-                    "These got no code")
-        page.press("Save as a file")
+                    "First Telephone has this number")
+        page.press("Numbers", "Port out", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
+        # a list that is sent again keeps its codes
+        page.press("Make codes", "Numbers")
+        # the last code comes over the telephone
+        codes = f"{codes[:-9]} {codes[-9:]}".lower()
 
         self.sign_in("1510", "port-in")
         self.screen("port-in-empty", "Move numbers of other companies")
-        page.fill(lines=f"{codes}(609) 555-0144 493821\n+1 609 555 0145",
-                  route="sip:{number}@gw.first.example")
+        page.fill(lines=f"{codes}(609) 555-0144 493821\n+1 609 555 0145")
+        page.press("Port in")
+        page.sees("Without a route, calls to these numbers fail")
+        page.press("Port in")
+        page.sees("2 ported", "Calls fail until you set a route")
+        page.fill(route="sip:{number}@gw.first.example", lrn="555-0000")
+        page.press("Port in")
+        page.sees("This is not a whole number")
+        page.fill(lrn="(201) 555-0000")
         page.press("Port in")
         self.screen("port-in", "2 ported, 2 not", "The PIN is wrong",
-                    "Write the PIN or port code")
+                    "Write the PIN or port code", "Was yours already")
+        self.assertIn("rn=+12015550000", self.answer("16095550142", "NAPTR"))
+        page.fill(secret=withdrawn)
+        page.press("Try these 2 again")
+        page.sees("The code is wrong")
         page.fill(secret=pin)
         page.press("Try these 2 again")
         page.sees("3 ported, 1 not")
@@ -232,7 +257,7 @@ class Screens(ConsoleTest):
         page.press("Numbers", "Ported in")
         page.sees("3 of ", "From Harbour Mobile")
         page.open("held?n=16095550144&on=2020-03-03")
-        self.screen("held-company", "Your company did not hold", "with its PIN")
+        self.screen("held-company", "no record that you held", "with its PIN")
 
         self.sign_in("authority")
         page.fill(number="609 555 0144")
@@ -241,7 +266,7 @@ class Screens(ConsoleTest):
                     "Given to Harbour Mobile, in the block")
         page.fill(on="2020-03-03")
         page.press("Find")
-        page.sees("Nobody held +1 609 555 0144 on 3 Mar 2020")
+        page.sees("no record of +1 609 555 0144 on 3 Mar 2020")
 
     def test_import_and_export(self):
         page = self.sign_in("1510", "import")
@@ -510,7 +535,7 @@ class Failures(ConsoleTest):
         page.press("Make codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
         self.sign_in("1510", "port-in")
-        page.fill(lines=codes)
+        page.fill(lines=codes, route="sip:{number}@gw.first.example")
         # hold the page's requests back after a while, until the registrar is dead
         page.run("""window.left = 100;
             const gate = new Promise(open => (window.openGate = open));

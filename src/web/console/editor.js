@@ -4,7 +4,7 @@ import { checkCertificate, readCertificate, titleOf } from './certificate.js';
 import { $, ask, day, facts, field, general, html, refresh, refuse, submitting } from './dom.js';
 import { who } from './parts.js';
 import * as registry from './registry.js';
-import { spell } from './tel.js';
+import { digits, spell } from './tel.js';
 import { KINDS, change, isPrivate, nsupdate } from './values.js';
 
 const HINTS = {
@@ -32,6 +32,7 @@ export function editor(num, notes, onPoint) {
 			return html`<button type="button" class="plain"
 				@click=${() => set(name, num.values[name]).focus()}>Undo</button>`;
 		if (num.values[name]) return notes[name] ?? '';
+		if (name === 'place' && num.inherited.place) return 'From the block, and public';
 		return num.inherited[name]
 			? `From block ${spell(registry.prefixOf(num.block))}`
 			: (HINTS[name] ?? '');
@@ -124,9 +125,11 @@ function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
 	const fallback = name =>
 		num.inherited[name] ? `as the block: ${num.inherited[name]}` : 'none';
+	const after = name => (name === 'lrn' ? spell(digits(changed.lrn)) : textOf(changed[name]));
+	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
 	const item = name => html`<li><span>${KINDS[name].label}</span>
 		<del><bdi>${num.values[name] || num.inherited[name] || 'none'}</bdi></del> →
-		<ins><bdi>${textOf(changed[name]) || fallback(name)}</bdi></ins></li>`;
+		<ins><bdi>${changed[name] ? after(name) : fallback(name)}</bdi></ins></li>`;
 	let lines;
 	try {
 		lines = nsupdate(num, changed);
@@ -137,6 +140,7 @@ function preview(num, changed, isOpen) {
 	return html`<ul>${names.map(item)}</ul>
 		<p hidden=${!losesRoute}>With a routing number of its own, calls no longer follow the route
 			of the block.</p>
+		<p hidden=${!cut}>Many telephones show 15 letters: ${cut}</p>
 		<details open=${isOpen}>
 			<summary>Show as nsupdate</summary><pre tabindex="0">${lines}</pre>
 		</details>

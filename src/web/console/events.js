@@ -53,7 +53,7 @@ const WORDS = {
 export const inWords = event => WORDS[event.event]?.(event) ?? event.event;
 
 export const actorOf = ({ key, by }) =>
-	key ?? { user: 'its user', outside: 'a stranger' }[by] ?? nameOfCompany(by);
+	key ?? { user: 'its user', outside: 'somebody without a key' }[by] ?? nameOfCompany(by);
 
 export const isMove = ({ event }) => ['allocated', 'ported', 'released'].includes(event);
 export const canUndo = event => isMove(event) || /changed|locked/.test(event.event);

@@ -8,6 +8,7 @@ import {
 	html,
 	present,
 	pressing,
+	say,
 	submitting,
 	table,
 	wrong,
@@ -126,12 +127,13 @@ export async function get() {
 		form.requestSubmit();
 	}
 
-	function onHundred({ target, currentTarget }) {
+	function onHundred({ detail: clicks, target, currentTarget }) {
 		if (!target.value) return;
 		at = target.value;
 		for (const button of currentTarget.querySelectorAll('button'))
 			button.ariaPressed = button === target;
 		drawSingles();
+		if (clicks) $('#which', page).scrollIntoView({ block: 'nearest' });
 	}
 
 	function onSingle({ target }) {
@@ -145,8 +147,11 @@ export async function get() {
 		const next = HUNDRED.slice(Number(at))
 			.flatMap(freeIn)
 			.filter(n => !chosen.has(n));
-		for (const n of next.slice(0, 10)) chosen.add(n);
-		drawSingles();
+		const first = next.findIndex((n, i) => n.slice(-2) <= 90 && next[i + 9] - n === 9);
+		if (first < 0) return say('From this hundred on, no ten in a row are free.');
+		for (const n of next.slice(first, first + 10)) chosen.add(n);
+		at = next[first].slice(-4, -2);
+		drawHundreds();
 	}
 
 	const fields = [
@@ -184,7 +189,7 @@ export async function get() {
 			</section>
 			<section><h2 id="which"></h2>
 				<p class="hint">Choose the numbers that you want.
-					<button class="plain" @click=${chooseTen}>Choose the next ten</button></p>
+					<button class="plain" @click=${chooseTen}>Choose ten in a row</button></p>
 				<div class="singles" role="group" aria-label="Numbers" @click=${onSingle}></div>
 			</section>
 		</div>

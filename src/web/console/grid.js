@@ -1,7 +1,7 @@
 // A long list that draws only the rows in sight: an ARIA grid with one tab stop.
 import { $, html } from './dom.js';
 
-const MARGIN = 8; // rows drawn above and below those in sight
+const MARGIN = 4; // rows drawn above and below those in sight
 export const GRID_MAX = 300000; // rows: browsers limit the height of an element
 
 export class Grid {
@@ -60,7 +60,10 @@ export class Grid {
 		list.top = node.scrollTop;
 		if (first === this.#first) return;
 		this.#first = first;
-		const end = Math.min(this.#length, first + Math.ceil(innerHeight / height) + 2 * MARGIN);
+		const end = Math.min(
+			this.#length,
+			first + Math.ceil(Math.min(innerHeight, node.clientHeight) / height) + 2 * MARGIN,
+		);
 		this.body.replaceChildren(
 			...list.found.slice(first, end).map((row, i) => this.#line(row, first + i, height)),
 		);

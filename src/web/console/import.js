@@ -37,6 +37,7 @@ export function importFile() {
 		if (!file.name) return;
 		form.reset(); // so that the corrected file can be chosen again
 		place.replaceChildren();
+		await holdings.update();
 		const { lines, ignored } = parse(readCsv(await file.arrayBuffer()));
 		await judge(lines);
 		present(
@@ -72,7 +73,7 @@ function parse([first, ...rest]) {
 		for (const [head, name] of COLUMNS)
 			if (cell(head)) line.wanted[name] = cell(head) === '-' ? '' : plainCell(cell(head));
 		try {
-			line.n = numberOrBlock(line.text);
+			line.n = holdings.rowOf(line.text)?.n ?? numberOrBlock(line.text);
 			if (cells.slice(heads.length).some(Boolean))
 				throw new Refusal('It has more cells than the first line.');
 			if (cell('ocn') && cell('ocn') !== registry.me.ocn)
@@ -124,7 +125,6 @@ const changesOfLine = line => [
 
 // Give each line its kind. The registrar judges the changes without making them.
 async function judge(lines) {
-	await holdings.update();
 	await inSteps(
 		'Checking the file',
 		lines.filter(line => !line.why),

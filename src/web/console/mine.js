@@ -1,5 +1,5 @@
 // The page of a number's user, who has its PIN and no key. The PIN is forgotten with the page.
-import { $, ask, day, facts, field, general, html, say, submitting } from './dom.js';
+import { $, ask, day, facts, field, general, html, refresh, say, submitting } from './dom.js';
 import { readHistory } from './events.js';
 import * as orders from './orders.js';
 import { companyField, contactLink, historyList, shownCode } from './parts.js';
@@ -9,19 +9,20 @@ import { tel, wholeNumber } from './tel.js';
 import { readWhois } from './values.js';
 
 const WRONG_PIN =
-	'This PIN is not right for this number. After 5 wrong ones you have to wait. ' +
+	'This PIN is not right for this number. After 5 wrong ones you wait a minute, then longer. ' +
 	'Your telephone company can set a new PIN.';
 
 export function mine() {
-	const enter = submitting(async ({ number, pin }) => {
+	const enter = submitting(async ({ number, pin: typed }) => {
+		const pin = typed.replace(/\s/g, '');
 		const n = wholeNumber(number, 'number');
-		if (pin.trim().length < orders.USER_PIN_MIN)
+		if (pin.length < orders.USER_PIN_MIN)
 			throw new Refusal(
 				`Here a PIN needs ${orders.USER_PIN_MIN} characters or more. ` +
 					'Your telephone company can set a longer one.',
 				'pin',
 			);
-		await show(page, n, pin.trim());
+		await show(page, n, pin);
 		scrollTo(0, 0);
 	});
 	const hint = 'Your telephone company gave it to you. It is not the PIN of your SIM card.';
@@ -89,7 +90,7 @@ async function show(page, n, pin) {
 			${contactLink(company.contact)}</p>`;
 	const tasks = resting ? [moveTask] : [lockTask, moveTask, pinTask, contactTask];
 	page.replaceChildren(html`<h1 tabindex="-1">${tel(n)}</h1>
-			<p>${lead}</p>
+			<p>${lead} <button class="plain" @click=${() => refresh()}>Sign out</button></p>
 			${tasks.map(make => make(num, send, again))}
 			<h2>What is stored</h2>${stored}${help}
 			<h2>History</h2>${historyList(n, num.history)}`);
@@ -145,7 +146,9 @@ function moveTask(num, send) {
 		);
 	return task(
 		'Move to another company',
-		'You keep the number.',
+		num.locks.length
+			? 'This is not possible while the number is locked.'
+			: 'You keep the number.',
 		'Get a code',
 		!num.locks.length && move,
 	);
@@ -199,7 +202,7 @@ function contactTask({ n, contacts }, send, again) {
 		);
 	return task(
 		'Contact',
-		html`<bdi>${contacts.join(', ') || 'None yet.'}</bdi>`,
+		html`Warnings about your number go to: <bdi>${contacts.join(', ') || 'nobody yet'}</bdi>`,
 		'Change contact',
 		change,
 	);

@@ -1,7 +1,7 @@
 // The page of one number or block: its values, what can be done with it, and what happened to it.
 import { ask, count, day, field, figure, html, pressing, refresh } from './dom.js';
 import { editor } from './editor.js';
-import { holdersOf, inWords, readHistory } from './events.js';
+import { holdersOf, inWords, isMove, readHistory } from './events.js';
 import * as holdings from './holdings.js';
 import { map } from './map.js';
 import { listAddress, near, restNote } from './numbers.js';
@@ -37,7 +37,14 @@ export async function number(query, n) {
 	}
 	await showPoint(num.values.point || num.inherited.point);
 	const { form, set } = num.ocn && num.isOurs ? editor(num, notes, showPoint) : {};
-	const detailOf = event => valuesIn(event, num, edits, set);
+	// A code that the user has made is not the company's to withdraw.
+	const last = history.findLast(
+		one => one.number === n && (one.event === 'code-given' || isMove(one)),
+	);
+	const detailOf = event =>
+		event === last && !isMove(last) && last.by !== 'user'
+			? { button: canceller(n) }
+			: valuesIn(event, num, edits, set);
 	return html`${way(n)}
 		<div class="tools">
 			<h1>${tel(n, num.block)}</h1>
@@ -170,10 +177,23 @@ async function freeze(n, isOn) {
 		throw new Refusal('Its whole block is frozen. Open the block, and unfreeze that.');
 }
 
+const canceller = n =>
+	sure({
+		verb: 'Withdraw',
+		object: 'the port code',
+		needs: 'all',
+		text: 'If the code is still open, it stops working.',
+		act: () => orders.cancelCode(n),
+		done: 'The number has no port code now.',
+	});
+
 const askCode = num =>
 	ask(
 		'Port code for another company',
-		html`<p>With it the other company moves ${tel(num.n)} to itself, once.</p>
+		html`<p>With it the other company moves ${tel(num.n)} to itself, once.
+				An earlier code becomes void.</p>
+			<p class="wrong" hidden=${!num.locks.includes('port')}>Its user has locked this number.
+				A code moves it all the same: ask the user first.</p>
 			${companyField('Company', num.ocn)}`,
 		'Make the code',
 		async ({ ocn }) => {

@@ -114,6 +114,7 @@ export async function numbers(query) {
 		classOf: row => isBlock(row.n) && 'block',
 		empty: () =>
 			pending ||
+			unlisted() ||
 			(holdings.rows.length
 				? html`No number fits. ${plain('Show all', () => set({ q: '', kind: 'all' }))}`
 				: html`Your company has no numbers yet. <a href="#/get">Get numbers</a> or
@@ -165,7 +166,6 @@ export async function numbers(query) {
 		const cut = found.length > GRID_MAX && `The list shows the first ${figure(GRID_MAX)}.`;
 		sum.replaceChildren(html`<span>${part}${all}</span>
 				${isWhole && found.length > 0 && plain('Choose all', () => choose(found))}
-				${unlisted()}
 				<span class="hint">${pending || cut}</span>
 				<span class="legend hint">Grey: comes from the block</span>`);
 	}
@@ -235,7 +235,11 @@ function unlisted() {
 	const n = digits(list.q);
 	const [least, most] = lengths(n);
 	const isNumber = isDigits(list.q) && n.length >= least && n.length <= most;
-	return isNumber && !list.found.some(row => row.n === n) && numberLink(n, `Open ${spell(n)}`);
+	return (
+		isNumber &&
+		html`This number has no row of its own. It may be in one of your blocks, or another
+			company may have it. ${numberLink(n, `Open ${spell(n)}`)}`
+	);
 }
 
 // ---- the chosen rows

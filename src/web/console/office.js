@@ -77,8 +77,9 @@ function holders(n, on, spans, ocnNow) {
 	const subject = names.length
 		? html`${names} held`
 		: own
-			? 'Your company did not hold'
+			? 'The registry has no record that you held'
 			: 'Nobody held';
+	const isBefore = !own && !names.length && !(spans[0]?.from.slice(0, 10) <= on);
 	const cells = span => [
 		minute(span.from),
 		!isSure(span) ? 'Not known' : span.to ? minute(span.to) : 'today',
@@ -93,7 +94,7 @@ function holders(n, on, spans, ocnNow) {
 		? 'A company sees its own part of the history. The numbering authority sees all holders.'
 		: 'The registry knows nothing of the time before a number came into it.';
 	return [
-		html`${subject} ${tel(n)} on ${day(on)}`,
+		html`${isBefore ? 'The registry has no record of' : subject} ${tel(n)} on ${day(on)}`,
 		html`${table('All holders', ['From', 'To', 'Holder', 'How'], spans.reverse(), cells, none)}
 			<p class="more">Today: ${who(ocnNow)}</p>
 			<p class="hint">${limit} Times are UTC.</p>
@@ -181,7 +182,7 @@ export async function changes(query) {
 			open.length > 1 &&
 			undoButton('Undo all of them', open, `All changes found by “${text}”`);
 		const none = all.length ? 'No change fits.' : 'No changes on this day.';
-		const heads = ['Time (UTC)', 'By', 'Number', 'What', 'Slot', ''];
+		const heads = ['Time (UTC)', 'By', 'Number', 'What', 'Change no.', ''];
 		const cut = isCut && 'This day has more. Write what you look for, and press Show.';
 		place.replaceChildren(html`<p class="hint">${count(found.length, 'change')} on ${day(on)}.
 				${cut} ${undoAll}</p>

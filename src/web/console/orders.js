@@ -91,34 +91,51 @@ export const unlock = n => send([removeText(nameOf(n), 'lock=port')]);
 export const freeze = (owner, isOn) => send([(isOn ? addText : removeText)(owner, 'lock=all')]);
 
 const CODE_MIN = 16; // characters; a PIN may have as many
-const CODE_FORM = /^([0-9A-Z]{4}-?){5}$/; // of this page and of e164ctl
 
-// Move a number to this company. One that is here already counts as done, so a list can be sent
-// again.
-export async function port({ n, secret }, route) {
+// The ways to read a secret: [kind, text]. The codes of this page and of e164ctl have 20 capitals
+// and digits; people write them in groups and in small letters.
+function readingsOf(secret) {
+	const code = secret.replaceAll('-', '').toUpperCase();
+	const readings = code !== secret && /^[0-9A-Z]{20}$/.test(code) ? [['code', code]] : [];
+	if (!/^[!-~]{6,64}$/.test(secret)) return readings;
+	return [...readings, ...(secret.length >= CODE_MIN ? [['code', secret]] : []), ['pin', secret]];
+}
+
+// Move a number to this company, with values. One that is here already counts as done, so a list
+// can be sent again; it gets the values only if it has no route. Returns whether it was here.
+export async function port({ n, secret }, values) {
 	const { ocn, resting, locks } = await attributesOf(n);
-	if (ocn === registry.me.ocn) return;
+	const changes = changesOf({ n }, values);
+	if (ocn === registry.me.ocn) {
+		if (changes.length && !(await hasRoute(n))) await send(changes);
+		return true;
+	}
 	if (!ocn && !resting) throw new Refusal('No company has this number. Check its digits.');
 	if (!secret) throw new Refusal('Write the PIN or port code after the number.');
-	const kinds =
-		secret.length < CODE_MIN ? ['pin'] : CODE_FORM.test(secret) ? ['code'] : ['code', 'pin'];
-	if (kinds[0] === 'pin' && locks.includes('port'))
+	const readings = readingsOf(secret.replace(/\s/g, ''));
+	if (!readings.length) throw new Refusal('A PIN has 6 to 64 letters, digits or signs.');
+	const isPin = readings[0][0] === 'pin';
+	if (isPin && locks.includes('port'))
 		throw new Refusal(
 			'Its user has locked the number. Only a port code of its company moves it.',
 		);
-	const changes = [claim(n), ...changesOf({ n }, { route })];
-	for (const kind of kinds)
+	for (const [kind, text] of readings)
 		try {
-			return await send(changes, [hasText(`_${kind}.${nameOf(n)}`, secret)]);
+			// A stale list of codes must not count as many wrong PINs.
+			if (kind === 'pin' && /^([0-9A-Z]-?){20}$/.test(text)) break;
+			await send([claim(n), ...changes], [hasText(`_${kind}.${nameOf(n)}`, text)]);
+			return false;
 		} catch (refusal) {
 			if (refusal.rcode !== 'NXRRSET') throw refusal;
 		}
 	throw new Refusal(
-		kinds[0] === 'pin'
+		isPin
 			? 'The PIN is wrong, or the number has none. After 5 wrong ones you have to wait.'
-			: 'The code is wrong, used, too old, or for another company.',
+			: 'The code is wrong, used, replaced, too old, or for another company.',
 	);
 }
+
+export const hasRoute = async n => (await registry.read(nameOf(n), 'NAPTR')).length > 0;
 
 // ---- secrets
 
@@ -142,8 +159,8 @@ export function pinChange(n, pin, least) {
 
 const CODE_MS = 7 * DAY_MS;
 
-// A code is read aloud, so it has groups, and no letters that look like others.
-export const newCode = () => random('23456789ABCDEFGHJKMNPQRSTVWXYZ', 20).match(/..../g).join('-');
+// A code is read aloud, so it has no letters that look like others.
+export const newCode = () => random('23456789ABCDEFGHJKMNPQRSTVWXYZ', 20);
 export const codesEnd = () => day(registry.now() + CODE_MS);
 
 export function checkCompany(ocn) {
@@ -154,6 +171,8 @@ export function codeChange(n, ocn, code) {
 	checkCompany(ocn);
 	return addText(`_code.${nameOf(n)}`, `${ocn}:${code}`, CODE_MS / 1000);
 }
+
+export const cancelCode = n => send([remove(`_code.${nameOf(n)}`, 'TXT')]);
 
 const keyOwner = (name, ocn) => `${name}._key.${registry.companyName(ocn)}`;
 

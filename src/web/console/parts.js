@@ -42,7 +42,14 @@ export function companyField(label, except) {
 	return field({ label, name: 'ocn', options: [['', 'Choose a company'], ...options] });
 }
 
-export const shownSecret = (secret, note) => html`<p class="secret"><output>${secret}</output></p>
+// A code in groups of four. A copy of it has no spaces.
+export const grouped = code =>
+	code.match(/.{1,4}/g).map(part => html`<span class="group">${part}</span>`);
+
+export const shownSecret = (
+	secret,
+	note,
+) => html`<p class="secret"><output>${grouped(secret)}</output></p>
 	<p>${note} It is not shown again.</p>
 	<p><button type="button" @click=${() => copy(secret)}>Copy</button></p>`;
 

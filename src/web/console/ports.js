@@ -1,5 +1,4 @@
 // Port in with PINs or codes, and port out by giving codes.
-import { writeCsv } from './csv.js';
 import {
 	$,
 	copy,
@@ -14,13 +13,14 @@ import {
 	table,
 	wrong,
 } from './dom.js';
+import * as holdings from './holdings.js';
 import * as orders from './orders.js';
-import { companyField, failures, numberLink, who } from './parts.js';
+import { companyField, failures, grouped, numberLink, who } from './parts.js';
 import * as registry from './registry.js';
 import { Refusal } from './registry.js';
-import { ruleOf } from './route.js';
 import { inSteps } from './steps.js';
-import { numberOrBlock, spell, tel } from './tel.js';
+import { digits, lengths, numberOrBlock, spell, tel } from './tel.js';
+import { changesOf } from './values.js';
 
 let handed = []; // numbers from another page: there may be too many for an address
 
@@ -38,30 +38,64 @@ const linesOf = text =>
 		.map(line => line.trim())
 		.filter(Boolean);
 
-// A number and its secret, with blanks, a comma or a tab between them
+// Whether the text is a number to which no digit can be added
+function isFixedNumber(text) {
+	const n = digits(text);
+	return lengths(n).every(length => length === n.length);
+}
+
+// A number and its secret. The number ends where it is whole, or else before the last word.
 function split(line) {
-	const [, text = line, secret = ''] = /^([\d ()+.*-]{8,})[\s,;]+(\S{6,})$/.exec(line) ?? [];
+	for (const { index, 0: gap } of line.matchAll(/[\s,;]+|$/g))
+		if (/[\t,;]/.test(gap) || isFixedNumber(line.slice(0, index)))
+			return { text: line.slice(0, index), secret: line.slice(index + gap.length) };
+	const [, text = line, secret = ''] = /^(.*\S)\s+(\S{6,})$/.exec(line) ?? [];
 	return { text, secret };
 }
 
+// Both pages keep their lists and results while one looks at other pages.
+const kept = {};
+
 export function portIn(query) {
+	const numbers = given(query);
+	if (kept.in && !numbers.length) return kept.in;
 	let ported = [];
+	let isWarned = false;
+
+	// Wrong values are refused before any number moves.
+	function readValues() {
+		const pairs = ['route', 'lrn']
+			.map(name => [name, form.elements[name].value.trim()])
+			.filter(pair => pair[1]);
+		if (!pairs.length && !isWarned) {
+			isWarned = true;
+			throw new Refusal(
+				'Without a route, calls to these numbers fail. Write one, or send again without.',
+				'route',
+			);
+		}
+		const values = Object.fromEntries(pairs);
+		changesOf({ n: registry.apexDigits }, values);
+		return values;
+	}
 
 	async function run(items) {
-		const route = form.elements.route.value.trim();
-		if (route) ruleOf(route); // a wrong route is refused before any number moves
+		const values = readValues();
+		async function one([item]) {
+			item.n = numberOrBlock(item.text);
+			item.wasOurs = await orders.port(item, values);
+			item.hasRoute = values.route || values.lrn || (await orders.hasRoute(item.n));
+		}
 		// One number a message: in a list that is halved, a wrong PIN would count many times.
-		const { done, failed } = await inSteps(
-			'Porting in',
-			items,
-			([item]) => {
-				item.n = numberOrBlock(item.text);
-				return orders.port(item, route);
-			},
-			{ size: 1, lanes: 6 },
-		);
+		const { done, failed } = await inSteps('Porting in', items, one, { size: 1, lanes: 6 });
 		ported = ported.concat(done);
-		const cells = ({ n }) => [tel(n), numberLink(n, route ? 'Yours' : 'Yours. Set its route')];
+		const cells = ({ n, wasOurs, hasRoute }) => [
+			tel(n),
+			[
+				numberLink(n, wasOurs ? 'Was yours already' : 'Yours'),
+				!hasRoute && wrong(' Calls fail until you set a route.'),
+			],
+		];
 		present(
 			place,
 			`${figure(ported.length)} ported, ${figure(failed.length)} not`,
@@ -102,9 +136,7 @@ export function portIn(query) {
 			area: 7,
 			'data-find': true,
 			spellcheck: 'false',
-			value: given(query)
-				.map(n => `${written(n)} `)
-				.join('\n'),
+			value: numbers.map(n => `${written(n)} `).join('\n'),
 			hint: 'One number a line, then its PIN or code. You can paste two columns of a spreadsheet.',
 		},
 		{
@@ -112,25 +144,44 @@ export function portIn(query) {
 			name: 'route',
 			spellcheck: 'false',
 			hint:
-				'A port ends the route of the old company. Set yours now, or later. ' +
-				'Example: sip:{number}@pbx.example',
+				'A port ends the route of the old company. ' + 'Example: sip:{number}@pbx.example',
 		},
+		{ label: 'Routing number', name: 'lrn', type: 'tel', hint: 'LRN, if you use one' },
 	];
-	const page = html`<h1>Port in</h1>
+	const page = html`<div><h1>Port in</h1>
 		<p>Move numbers of other companies to yours. Their users give you a PIN or a port code.</p>
 		<div class="beside">
 			<form class="port" @submit=${send}>
 				${fields.map(field)}${general()}
 				<p class="buttons"><button class="main" data-write="all">Port in</button></p>
-				<p class="hint">You can send a list again: numbers that are yours stay as they are.</p>
+				<p class="hint">You can send a list again: numbers that are yours keep
+					their route.</p>
 			</form>
 			<div id="result"></div>
-		</div>`;
+		</div>
+	</div>`.firstElementChild;
 	const [form, place] = [$('form', page), $('#result', page)];
-	return page;
+	return (kept.in = page);
+}
+
+const made = {}; // codes by number and company: a list that is sent again keeps them
+
+async function setCodes(items, ocn) {
+	if (items.some(({ n }) => holdings.rowOf(n)?.isLocked))
+		throw new Refusal('Its user has locked it. If the user agrees, make the code on its page.');
+	try {
+		await registry.send(items.map(({ n, code }) => orders.codeChange(n, ocn, code)));
+	} catch (refusal) {
+		const holder =
+			items.length === 1 && refusal.rcode && (await orders.attributesOf(items[0].n)).ocn;
+		if (!holder || holder === registry.me.ocn) throw refusal;
+		throw new Refusal(`${registry.nameOfCompany(holder)} has this number.`);
+	}
 }
 
 export async function portOut(query) {
+	const numbers = given(query);
+	if (kept.out && !numbers.length) return kept.out;
 	await registry.readCompanies();
 	function read(line) {
 		try {
@@ -140,13 +191,12 @@ export async function portOut(query) {
 		}
 	}
 	const make = submitting(async ({ lines, ocn }) => {
-		const numbers = new Set(linesOf(lines.replace(/[,;]/g, '\n')).map(read));
-		if (!numbers.size) throw new Refusal('Write at least one number.', 'lines');
+		const all = new Set(linesOf(lines.replace(/[,;]/g, '\n')).map(read));
+		if (!all.size) throw new Refusal('Write at least one number.', 'lines');
 		orders.checkCompany(ocn);
-		const items = [...numbers].map(n => ({ n, code: orders.newCode() }));
-		const { done, failed } = await inSteps('Making codes', items, some =>
-			registry.send(some.map(({ n, code }) => orders.codeChange(n, ocn, code))),
-		);
+		await holdings.update();
+		const items = [...all].map(n => ({ n, code: (made[`${n} ${ocn}`] ??= orders.newCode()) }));
+		const { done, failed } = await inSteps('Making codes', items, some => setCodes(some, ocn));
 		present(
 			place,
 			html`${count(done.length, 'code')} for ${who(ocn)}`,
@@ -160,27 +210,32 @@ export async function portOut(query) {
 		area: 5,
 		'data-find': true,
 		hint: 'One number a line',
-		value: given(query).map(written).join('\n'),
+		value: numbers.map(written).join('\n'),
 	});
-	const page = html`<h1>Port out</h1>
+	const page = html`<div><h1>Port out</h1>
 		<p>Make codes with which another company moves numbers from yours.</p>
 		<div class="beside">
 			<form class="port" @submit=${make}>
 				${lines}${companyField('New company', registry.me.ocn)}${general()}
 				<p class="buttons"><button class="main" data-write="all">Make codes</button></p>
+				<p class="hint">A number has one code: a new one voids an earlier one. You can
+					withdraw a code in the history of its number.</p>
 			</form>
 			<div id="result"></div>
-		</div>`;
+		</div>
+	</div>`.firstElementChild;
 	const place = $('#result', page);
-	return page;
+	return (kept.out = page);
 }
 
 function codes(items) {
-	const cells = ({ n, code }) => [tel(n), html`<code>${code}</code>`];
+	const cells = ({ n, code }) => [tel(n), html`<code>${grouped(code)}</code>`];
 	const all = () => copy(items.map(({ n, code }) => `+${n}\t${code}`).join('\n'));
-	const save = () => saveFile('port-codes.csv', writeCsv(items.map(({ n, code }) => [n, code])));
+	const save = () =>
+		saveFile('port-codes.csv', items.map(({ n, code }) => `+${n},${code}\n`).join(''));
 	return html`<p>Give them to the other company. A number stays yours until that company ports it
-			in. Each code works once, until ${orders.codesEnd()}. They are not shown again.</p>
+			in. Each code works once, until ${orders.codesEnd()}. They are gone from this page when
+			you sign out.</p>
 		${table('Port codes', ['Number', 'Code'], items, cells)}
 		<p class="buttons">
 			<button @click=${all}>Copy all</button>

@@ -60,9 +60,9 @@ export function ruleOf(route, [order, preference] = [100, 10]) {
 	const service = /^(!.*!)?tel:/.test(route) ? 'E2U+voice:tel' : 'E2U+sip';
 	if (route[0] === '!') return [order, preference, 'u', service, route, '.'];
 	const uri = route.replaceAll('\\1', '{number}'); // as CSV files have it
-	if (!/^(sips?|tel):[!-~]{1,220}$/.test(uri))
+	if (!/^(sips?|tel):[!-~]{1,220}$/.test(uri) || /:@|@$/.test(uri))
 		throw new Refusal(
-			'Begin with sip:, sips: or tel:, without spaces. Example: sip:{number}@pbx.example',
+			'Write sip:, sips: or tel: and an address, no spaces. Example: sip:{number}@pbx.example',
 			'route',
 		);
 	const [[mark, kind, last] = []] = uri.matchAll(MARK);

@@ -34,11 +34,24 @@ export function wholeNumber(text, field) {
 	const [least, most] = lengths(n);
 	if (!n.startsWith(apexDigits))
 		throw new Refusal(`This registry keeps numbers that begin with +${apexDigits}.`, field);
-	if (n[0] === '0') throw new Refusal('Begin with + and the code of the country.', field);
+	// A mistyped national number must not pass for one of another country.
+	const hasCountry =
+		apexDigits ||
+		n[0] === '1' ||
+		/\+|^(00|011|\d{11,15}$)/.test(text.trim()) ||
+		poolRule(n, 'prefix');
+	if (n[0] === '0' || !hasCountry)
+		throw new Refusal(
+			'This is not a whole number. Write it with its area code, or with + and its country.',
+			field,
+		);
 	if (n.length < least)
 		throw new Refusal('This is not a whole number. Write it with its area code.', field);
 	if (n.length > most)
-		throw new Refusal(`A number here has ${most} digits. This one has ${n.length}.`, field);
+		throw new Refusal(
+			`A number here has at most ${most} digits. This one has ${n.length}.`,
+			field,
+		);
 	return n;
 }
 

@@ -4,6 +4,7 @@ import { add, has, lacks, remove } from './dns.js';
 import * as registry from './registry.js';
 import { Refusal, addText, hasText, isBlock, nameOf, removeText } from './registry.js';
 import { callRule, routeOf, ruleOf } from './route.js';
+import { wholeNumber } from './tel.js';
 
 // A value is an attribute with at most so many bytes, or a record of a type.
 export const KINDS = {
@@ -127,11 +128,7 @@ function attributeOf(name, value) {
 		throw new Refusal(`${label} cannot have “${strange}”. Use A to Z, digits and signs.`, name);
 	if (length > most)
 		throw new Refusal(`${label} has at most ${most} characters. This one has ${length}.`, name);
-	if (name !== 'lrn') return `${attribute}=${value}`;
-	const digits = value.replace(/[\s()+.-]/g, '');
-	if (!/^\d{3,15}$/.test(digits))
-		throw new Refusal('Write a number with its country code. Example: +1 201 555 0000', name);
-	return `lrn=${digits}`;
+	return `${attribute}=${name === 'lrn' ? wholeNumber(value, name) : value}`;
 }
 
 // Latitude and longitude; null if the text is no point
