@@ -402,6 +402,34 @@ class Screens(ConsoleTest):
         self.sign_in("9031")
         self.screen("numbers-frozen", "The authority has frozen your company")
 
+    def test_new_national_registry(self):
+        """From nothing to a number, in a zone that stands for +420"""
+        registrar = bed.Registrar(zone="0.2.4.e164.arpa")
+        registrar.init("--prefix", "420", "--ns", "ns1=127.0.0.1")
+        web = Web(registrar)
+        self.addCleanup(bed.stop, web.child)
+        registrar.start()
+        self.addCleanup(registrar.stop)
+        page = self.sign_in(f"{registrar.state}/authority.key", "pools", web)
+        self.screen("pools-empty", "No pool yet")
+        page.press("Open a pool")
+        page.fill(prefix="+420 222 33", digits="12")
+        page.press("Open pool", "Companies")
+        self.screen("companies-empty", "No company yet")
+        page.press("Add a company")
+        page.fill(ocn="PRAG", name="Pražská")
+        page.press("Add and make its first key", "Save admin.prag.key")
+        self.sign_in(page.saved("admin.prag.key"), "get", web)
+        page.press("Choose ten in a row", "Take 10 numbers", "Numbers",
+                   "+420 222 330 009")
+        page.fill(cnam="NOVAK", user="Novák")
+        page.press("Send these 2 changes")
+        page.sees("none → Novák")
+        page.open("")
+        page.fill(number="222 330 009")
+        page.press("Find")
+        page.sees("Pražská +420 222 330 009 In use")
+
     # --- rules of the page
 
     def test_holders_follow_from_events(self):

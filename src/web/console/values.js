@@ -49,7 +49,7 @@ async function readRecords(n) {
 	);
 }
 
-export const pointOf = data =>
+const pointOf = data =>
 	data ? [4, 5].map(i => Number(((data[i] - MIDDLE) / DEGREE).toFixed(5))).join(', ') : '';
 
 function valuesOf({ TXT, NAPTR, LOC, CERT: [cert], whois }, n) {
