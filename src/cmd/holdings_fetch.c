@@ -9,17 +9,22 @@
 
 #include <stdlib.h>
 
+struct record_list {
+	struct record *records;
+	size_t n;
+	size_t cap;
+};
+
 /* A transfer, and the records of the name that is being received. */
 struct holdings {
 	const struct remote *remote;
 	holdings_fn *take;
 	void *arg;
 	struct remote_reply reply;
-	struct dname name;  /* len 0 before the first */
+	struct owner owner;
 	struct arena arena; /* holds the data of its records */
-	struct record *records;
-	size_t n;
-	size_t cap;
+	struct record_list own;
+	struct record_list inherited;
 	enum status status;
 };
 
@@ -27,41 +32,61 @@ struct holdings {
 static void
 end_name(struct holdings *holdings)
 {
+	struct record_list *own = &holdings->own;
+	struct record_list *inherited = &holdings->inherited;
+	struct arena *arena = &holdings->arena;
+	struct blob more = { .len = 0 };
 	struct node node = { 0 };
-	struct owner owner;
 
-	if (holdings->n == 0 || holdings->status != OK)
+	if (own->n + inherited->n == 0 || holdings->status != OK)
 		return;
 	/* check what arrives: the server may not be a registrar */
-	if (owner_from_dname(&owner, &holdings->name,
-		&holdings->remote->zone) != OK ||
-	    rrsets_build(&holdings->arena, &node.rrsets, holdings->records,
-		holdings->n) != OK)
+	if (own->n == 0 ||
+	    rrsets_build(arena, &node.rrsets, own->records, own->n) != OK ||
+	    (inherited->n > 0 &&
+		rrsets_build(arena, &more, inherited->records, inherited->n) !=
+		    OK)) {
 		holdings->status = ERR_MALFORMED;
-	else
-		holdings->status = holdings->take(holdings->arg,
-		    owner_blob(&owner), &node);
-	holdings->n = 0;
-	arena_reset(&holdings->arena);
+		return;
+	}
+	if (more.len > 0)
+		node.rrsets = rrsets_inherit(arena, node.rrsets, more);
+	holdings->status = holdings->take(holdings->arg,
+	    owner_blob(&holdings->owner), &node);
+	own->n = 0;
+	inherited->n = 0;
+	arena_reset(arena);
 }
 
 static bool
-on_record(void *arg, const struct dname *owner, const struct record *record)
+on_record(void *arg, const struct dname *name, const struct record *record)
 {
 	struct holdings *holdings = arg;
+	struct record_list *list = &holdings->own;
+	struct owner sent;
 
-	if (holdings->name.len == 0 || !dname_equal(owner, &holdings->name)) {
-		end_name(holdings);
-		holdings->name = *owner;
+	if (owner_from_dname(&sent, name, &holdings->remote->zone) != OK ||
+	    sent.len == 0) {
+		holdings->status = ERR_MALFORMED;
+		return false;
 	}
-	if (holdings->n == holdings->cap) {
-		holdings->cap = holdings->cap * 2 + 16;
-		holdings->records = realloc(holdings->records,
-		    holdings->cap * sizeof *holdings->records);
-		if (holdings->records == NULL)
+	struct blob owner = owner_blob(&sent);
+	if (blob_is(owner_last_label(owner), "_inherited")) {
+		owner = owner_parent(owner);
+		list = &holdings->inherited;
+	}
+	if (!blob_equal(owner, owner_blob(&holdings->owner))) {
+		end_name(holdings);
+		owner_set(&holdings->owner, owner);
+	}
+	if (list->n == list->cap) {
+		list->cap = list->cap * 2 + 16;
+		list->records = realloc(list->records,
+		    list->cap * sizeof *list->records);
+		if (list->records == NULL)
 			check_fail("memory", "holdings", __FILE__, __LINE__);
 	}
-	struct record *kept = &holdings->records[holdings->n++];
+	struct record *kept = &list->records[list->n++];
 	*kept = *record;
 	kept->rdata.data = arena_copy(&holdings->arena, record->rdata.data,
 	    record->rdata.len);
@@ -89,6 +114,8 @@ fetch(struct holdings *holdings, const struct selection *selection,
 	struct owner owner = carrier_owner(ocn);
 	const size_t len = tn_digits(digits, selection->prefix);
 	enum status status = len > 0 ? owner_push(&owner, digits, len) : OK;
+	if (status == OK)
+		status = owner_push(&owner, "apart", 5);
 	if (status == OK)
 		status = owner_to_dname(&name, owner_blob(&owner),
 		    &remote->zone);
@@ -123,7 +150,8 @@ holdings_fetch(const struct remote *remote, struct selection selection,
 	arena_init(&holdings->arena);
 	enum status status = fetch(holdings, &selection, reason);
 	arena_fini(&holdings->arena);
-	free(holdings->records);
+	free(holdings->own.records);
+	free(holdings->inherited.records);
 	free(holdings);
 	return status;
 }

@@ -1,6 +1,6 @@
 /*
  * The numbers and blocks of a carrier, transferred from a registrar with the
- * carrier's key (AXFR of <ocn>._ocn, doc/update.md).
+ * carrier's key (AXFR of apart.<ocn>._ocn, doc/reading.md).
  */
 #ifndef CMD_HOLDINGS_FETCH_H
 #define CMD_HOLDINGS_FETCH_H

@@ -66,15 +66,17 @@ number_view_fini(struct number_view *view)
 	free(view->rdata);
 }
 
-/* Write the name *.5.5.5.1.0.2.1 as +1201555*. */
+/* Write the name *.5.5.5.1.0.2.1 as +1201555*, and a number without the
+ * asterisk. */
 static void
 block_format(char out[TN_TEXT_MAX + 1], struct blob owner)
 {
 	char prefix[TN_TEXT_MAX];
 	struct tn tn;
 
-	(void)e164_name_read(&tn, owner.data, owner.len);
-	snprintf(out, TN_TEXT_MAX + 1, "%s*", tn_format(prefix, tn));
+	size_t len = e164_name_read(&tn, owner.data, owner.len);
+	snprintf(out, TN_TEXT_MAX + 1, "%s%s", tn_format(prefix, tn),
+	    len < owner.len ? "*" : "");
 }
 
 static void
@@ -100,8 +102,11 @@ print_heading(struct number_view *view, enum number_view_part part,
 	else if (part ==
 	    PART_OCN) /* the owner name has the OCN in lower case */
 		last = blob_of_text(view->ocn);
-	reason_set(&text, "%s%s%.*s%s%s", words[part], block, (int)last.len,
-	    (const char *)last.data,
+	reason_set(&text, "%s%s%.*s%s%s",
+	    part == PART_AROUND && strchr(block, '*') == NULL ?
+		"extension of " :
+		words[part],
+	    block, (int)last.len, (const char *)last.data,
 	    part == PART_BELOW ? ": the numbers that begin with it" : "",
 	    is_derived ? ", derived from the block around" : "");
 	fputc('\n', view->body.out);
@@ -257,15 +262,20 @@ number_view_add(struct number_view *view, enum number_view_part part,
 
 	if (rest.len == 0)
 		return;
-	note_position(view, part, owner, is_derived);
 	note_delegation(view, part, owner, node);
+	/* a number is to its extensions what a block is to its numbers */
+	if (part == PART_ABOVE && !is_derived &&
+	    owner.len / 2 >= view->digits.least &&
+	    owner.len / 2 < view->digits.most && view->around_len >= owner.len)
+		part = PART_AROUND;
+	note_position(view, part, owner, is_derived);
 	if (part == PART_ABOVE ||
 	    (part == PART_AROUND && !is_printed(view, node)))
 		return;
 	if (view->json == NULL &&
 	    (!view->has[part] || part == PART_POOL || part == PART_AROUND))
 		print_heading(view, part, owner, is_derived);
-	/* a number with records of its own gets none of its block's */
+	/* a number with records has those that it inherits among them */
 	bool is_answer = part == PART_SELF ||
 	    (part == PART_AROUND && !view->has[PART_SELF] &&
 		!view->has[PART_AROUND]);
@@ -338,7 +348,8 @@ print_number(const struct number_view *view, const struct terminal *out)
 		print_line(out, "answer ", "its own records");
 		break;
 	case ANSWER_BLOCK:
-		reason_set(&text, "from block %s: no records of its own",
+		reason_set(&text, "from %s %s: no records of its own",
+		    strchr(view->block, '*') != NULL ? "block" : "the number",
 		    view->block);
 		print_line(out, "answer ", text.text);
 		break;

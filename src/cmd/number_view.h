@@ -13,6 +13,7 @@
 #include "dns/name.h"
 #include "e164/tn.h"
 #include "enum/naptr.h"
+#include "record/attribute.h"
 #include "record/rrset.h"
 #include "record/scope.h"
 
@@ -45,7 +46,8 @@ struct number_view {
 	char resting[DATE_TEXT];
 	char carrier[256]; /* the holder's name; "" if unknown */
 	bool has[PART_COUNT];
-	struct tn number;              /* that is shown; none for a block */
+	struct digits_range digits; /* of numbers there; 0: no pool says it */
+	struct tn number;           /* that is shown; none for a block */
 	char dials[NAPTR_URI_MAX + 1]; /* URI that its NAPTRs give, or "" */
 	uint32_t dials_place;          /* order and preference of that NAPTR */
 	bool is_derived; /* its own records are copies of the block's */

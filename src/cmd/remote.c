@@ -541,3 +541,19 @@ remote_close(struct remote *remote)
 	remote->key.mac = NULL;
 	tls_close(&remote->tls);
 }
+
+bool
+remote_attribute(const struct remote_reply *reply, enum attribute_id id,
+    struct blob *value)
+{
+	size_t at = message_records(&reply->message);
+	struct message_rr rr;
+
+	for (unsigned i = 0; i < reply->message.counts[SECTION_ANSWER]; i++) {
+		at = message_rr_at(&reply->message, at, &rr);
+		const struct blob rdata = { reply->bytes + rr.rdata, rr.rdlen };
+		if (rr.type == TYPE_TXT && attribute_is(rdata, id, value))
+			return true;
+	}
+	return false;
+}

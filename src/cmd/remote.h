@@ -18,6 +18,7 @@
 #include "dns/name.h"
 #include "dns/tsig.h"
 #include "net/net.h"
+#include "record/attribute.h"
 #include "record/rrset.h"
 #include "record/scope.h"
 #include "sys/tls.h"
@@ -142,5 +143,10 @@ int remote_exit_code(const struct remote_reply *reply);
 /* Print an answer other than NOERROR to stderr. @param title what it is
  * about. */
 void remote_print_refusal(const char *title, const struct remote_reply *reply);
+
+/* Find an attribute among the TXT records of an answer.
+ * @param value out: points into reply. @return false: there is none. */
+bool remote_attribute(const struct remote_reply *reply, enum attribute_id id,
+    struct blob *value);
 
 #endif

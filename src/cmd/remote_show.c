@@ -3,6 +3,7 @@
  * block, and its whois data if the key may read them.
  */
 #include "cmd/remote.h"
+#include "cmd/holdings_fetch.h"
 #include "zonefile/subject.h"
 #include "cmd/tool.h"
 
@@ -22,23 +23,67 @@ struct remote_view {
 	struct remote_message m;
 	struct remote_reply reply;
 	struct message *json; /* NULL: print text */
-	unsigned n;           /* records printed */
+	struct arena arena;
+	struct blob own; /* records of the name itself, in arena */
+	bool knows_own;  /* the key may list them */
+	unsigned n;      /* records printed */
 	uint8_t rdata[65535];
 	char text[RDATA_TEXT_MAX];
 };
+
+/* Keep the subject's own records. ERR_CLOSED ends the list behind it. */
+static enum status
+take_own(void *arg, struct blob owner, const struct node *node)
+{
+	struct remote_view *view = arg;
+	const struct owner wanted = subject_owner(view->subject, "", "");
+	int order = owner_compare(owner, owner_blob(&wanted));
+
+	if (order == 0) {
+		view->own = node_explicit(node);
+		view->own.data = arena_copy(&view->arena, view->own.data,
+		    view->own.len);
+	}
+	return order > 0 ? ERR_CLOSED : OK;
+}
+
+/* A query does not tell own records from inherited ones; the holder's list
+ * does. If the key may not read that, nothing is marked. */
+static void
+find_own(struct remote_view *view, const struct dname *name)
+{
+	struct selection selection = { .prefix = view->subject.tn };
+	struct reason reason;
+	struct blob ocn;
+
+	remote_begin(&view->m, OPCODE_QUERY, name, TYPE_TXT, CLASS_IN);
+	if (remote_ask(&view->remote, &view->m, &view->reply, &reason) != OK ||
+	    !remote_attribute(&view->reply, ATTRIBUTE_OCN, &ocn) ||
+	    !ocn_is_valid(ocn))
+		return;
+	memcpy(selection.holder, ocn.data, OCN_LEN);
+	enum status status = holdings_fetch(&view->remote, selection, take_own,
+	    view, &reason);
+	view->knows_own = status == OK || status == ERR_CLOSED;
+}
 
 static void
 print_record(struct remote_view *view, const char *name,
     const struct message_rr *rr, size_t rdata_len)
 {
+	const struct blob rdata = { view->rdata, rdata_len };
 	char type[TYPE_TEXT_MAX];
+	struct rrset own;
+	bool is_inherited = view->knows_own &&
+	    !(rrset_find(view->own, rr->type, &own) &&
+		rrset_has_rdata(&own, rdata));
 
-	(void)rdata_format(view->text, rr->type,
-	    (struct blob){ view->rdata, rdata_len });
+	(void)rdata_format(view->text, rr->type, rdata);
 	view->n++;
 	if (view->json == NULL) {
-		printf("%s %u %s %s\n", name, rr->ttl,
-		    type_format(type, rr->type), view->text);
+		printf("%s %u %s %s%s\n", name, rr->ttl,
+		    type_format(type, rr->type), view->text,
+		    is_inherited ? " ; inherited" : "");
 		return;
 	}
 	struct message *record = message_append(view->json, "records");
@@ -46,6 +91,8 @@ print_record(struct remote_view *view, const char *name,
 	message_set_number(record, "ttl", rr->ttl);
 	message_set_text(record, "type", type_format(type, rr->type));
 	message_set_text(record, "data", view->text);
+	if (view->knows_own)
+		message_set_flag(record, "derived", is_inherited);
 }
 
 static void
@@ -107,10 +154,12 @@ show_number(const struct tool *tool, struct remote_view *view)
 	if (status != OK)
 		return tool_fail(status, &reason);
 	struct dname name = subject_name(view->subject, "", "", zone);
+	find_own(view, &name);
 	for (size_t i = 0;
 	     code == EXIT_DONE && i < sizeof types / sizeof types[0]; i++)
 		code = show_type(view, &name, types[i]);
 	name = subject_name(view->subject, "", "w", zone);
+	view->knows_own = false;
 	if (code == EXIT_DONE)
 		code = show_type(view, &name, TYPE_TXT);
 	if (code != EXIT_DONE)
@@ -148,7 +197,9 @@ run_remote_show(const struct tool *tool)
 		message_set_text(view->json, "subject", text);
 		message_set_list(view->json, "records");
 	}
+	arena_init(&view->arena);
 	int code = show_number(tool, view);
+	arena_fini(&view->arena);
 	message_destroy(view->json);
 	remote_close(&view->remote);
 	free(view);

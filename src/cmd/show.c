@@ -134,11 +134,25 @@ on_node(void *arg, struct blob owner, const struct node *node)
 	return OK;
 }
 
+/* Note digits= of the innermost pool, which comes first. */
+static enum status
+on_pool(void *arg, struct blob owner, const struct node *node)
+{
+	struct number_view *view = &((struct lookup_request *)arg)->view;
+	struct blob value;
+
+	if (view->digits.most == 0 && name_classify(owner).kind == NAME_POOL &&
+	    attribute_in(node->rrsets, ATTRIBUTE_DIGITS, &value))
+		(void)pool_digits_read(&view->digits, value);
+	return OK;
+}
+
 static enum status
 look_up(struct client *client, struct lookup_request *request,
+    enum status (*take)(void *arg, struct blob owner, const struct node *node),
     struct reason *reason)
 {
-	const struct client_sink sink = { .arg = request, .node = on_node };
+	const struct client_sink sink = { .arg = request, .node = take };
 	char name[NAME_TEXT_MAX];
 	struct message *call = message_create();
 
@@ -162,7 +176,7 @@ look_up_carrier(struct client *client, struct lookup_request *request,
 		return OK;
 	request->n_lookups = 0;
 	add_lookup(request, carrier_owner(request->view.ocn), PART_OCN);
-	return look_up(client, request, reason);
+	return look_up(client, request, on_node, reason);
 }
 
 static int
@@ -182,7 +196,9 @@ show_text(const struct tool *tool, struct lookup_request *request,
 	number_view_begin(&request->view);
 	status = tool_connect(tool, &client, &reason);
 	if (status == OK)
-		status = look_up(client, request, &reason);
+		status = look_up(client, request, on_pool, &reason);
+	if (status == OK)
+		status = look_up(client, request, on_node, &reason);
 	if (status == OK)
 		status = look_up_carrier(client, request, &reason);
 	client_close(client);

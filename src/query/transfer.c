@@ -53,8 +53,8 @@ transfer_is_feed(char ocn[OCN_TEXT], struct blob owner)
 	return ocn_is_valid(blob_of_text(ocn));
 }
 
-/* Whether an owner is <ocn>._ocn or <digits>.<ocn>._ocn. If so, set the holder
- * and the prefix. */
+/* Whether an owner is <ocn>._ocn or <digits>.<ocn>._ocn, perhaps with the label
+ * "apart" in front. If so, set the holder and the prefix. */
 static bool
 read_list(struct query_result *result, struct blob owner)
 {
@@ -67,6 +67,9 @@ read_list(struct query_result *result, struct blob owner)
 	if (class.kind != NAME_OCN)
 		return false;
 	memcpy(result->holder, class.ocn, sizeof class.ocn);
+	result->is_apart = blob_is(owner_last_label(owner), "apart");
+	if (result->is_apart)
+		owner = owner_parent(owner);
 	if (owner.len > len && owner.data[len] != owner.len - len - 1)
 		return false; /* more than one label */
 	for (size_t i = len + 1; i < owner.len; i++) {
@@ -117,6 +120,7 @@ transfer_judge(const struct message *m, const struct dname *apex,
 	result->holder[0] = '\0';
 	result->prefix = (struct tn){ 0 };
 	result->is_feed = false;
+	result->is_apart = false;
 	bool is_ours = m->qclass == CLASS_IN &&
 	    dname_read(&name, m->bytes, m->len, &at) == OK &&
 	    read_subject(result, &name, apex);

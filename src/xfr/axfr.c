@@ -62,29 +62,36 @@ take_rrset(struct full *full)
 	return true;
 }
 
-/* Write an RRset that is longer than a message record by record. */
+/* Write the rest of an RRset record by record: own ones, then inherited
+ * ones. */
 static bool
 put_one_by_one(struct full *full, struct pack *pack)
 {
-	struct blob owner = owner_blob(&full->owner);
-	const struct image_rrset *rrset = &full->rrset;
+	struct owner owner = full->owner;
+	struct rrset rrset;
+	struct node node;
+	struct blob rdata;
+	unsigned n = 0;
 
-	if (full->rest.len == 0) {
-		struct node node;
-		struct rrset all;
-		arena_reset(full->arena);
-		image_get(full->version, owner, full->arena, &node);
-		ensure(rrset_find(node.rrsets, rrset->type, &all));
-		full->rest = all.rdatas;
+	arena_reset(full->arena);
+	image_get(full->version, owner_blob(&owner), full->arena, &node);
+	while (rrset_next(&node.rrsets, &rrset)) {
+		if (rrset.type != full->rrset.type)
+			continue;
+		if (full->is_apart && rrset.is_inherited &&
+		    owner_push(&owner, "_inherited", 10) != OK)
+			never("the name of a number is short");
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (n++ < full->n_sent)
+				continue;
+			if (!pack_record(pack, owner_blob(&owner), rrset.type,
+				full->is_apart ? rrset.ttl : full->rrset.ttl,
+				rdata))
+				return false;
+			full->n_sent++;
+		}
 	}
-	while (full->rest.len > 0) {
-		struct blob rest = full->rest;
-		struct blob rdata;
-		ensure(rrset_next_rdata(&rest, &rdata));
-		if (!pack_record(pack, owner, rrset->type, rrset->ttl, rdata))
-			return false;
-		full->rest = rest;
-	}
+	full->n_sent = 0;
 	return true;
 }
 
@@ -97,11 +104,12 @@ full_fill(struct full *full, struct pack *pack)
 		full->is_begun = true;
 	}
 	while (full->has_rrset || take_rrset(full)) {
-		bool is_written = full->rest.len == 0 &&
+		bool is_whole = full->n_sent == 0 && !full->is_apart;
+		bool is_written = is_whole &&
 		    pack_rrset(pack, owner_blob(&full->owner), &full->rrset,
 			full->tn);
 		/* do not send an SOA alone: in IXFR it means "no changes" */
-		if (!is_written && pack->n_records > 1 && full->rest.len == 0)
+		if (!is_written && pack->n_records > 1 && is_whole)
 			return FILL_FULL;
 		if (!is_written && !put_one_by_one(full, pack))
 			return pack->n_records > 0 ? FILL_FULL : FILL_FAILED;

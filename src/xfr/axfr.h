@@ -22,6 +22,7 @@ struct full {
 	struct zone_soa soa;
 	struct arena *arena;      /* for the records of one name */
 	bool is_list;             /* of a carrier; else the whole zone */
+	bool is_apart;            /* inherited records stand at _inherited.N */
 	struct numbers_walk walk; /* over that list */
 	bool is_pausing;          /* the walk has read enough for one step */
 	bool is_begun;
@@ -31,8 +32,7 @@ struct full {
 	uint32_t cursor; /* in its RRsets */
 	bool has_rrset;  /* rrset is still to be sent */
 	struct image_rrset rrset;
-	struct blob
-	    rest; /* records of it that are still to be sent one by one */
+	unsigned n_sent; /* of its records, if they go one by one */
 };
 
 /* Begin. @param version has an SOA. @param selection no holder: the whole

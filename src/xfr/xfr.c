@@ -117,7 +117,8 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 	memcpy(selection->holder, config->holder, sizeof selection->holder);
 	selection->prefix = config->prefix;
 	full_init(&xfr->full, xfr->version, &xfr->soa, selection, &xfr->arena);
-	if (config->is_incremental)
+	xfr->full.is_apart = config->is_apart;
+	if (config->is_incremental && !config->is_apart)
 		choose_kind(xfr, config);
 	return xfr;
 }

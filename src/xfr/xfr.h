@@ -53,6 +53,7 @@ struct xfr_config {
 	const struct message *message; /* the query; not kept */
 	char holder[OCN_TEXT]; /* only its numbers; "": the whole zone */
 	struct tn prefix;      /* only those of them that begin with it */
+	bool is_apart;         /* inherited records stand at _inherited.N */
 	/* Send the events of the holder, or of all; NULL: numbers. */
 	const struct feed_source *feed;
 	unsigned n_digits;                   /* of the apex (dns/name.h) */
