@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
+#include "judge/undo.h"
 #include "record/attribute.h"
 #include "sec/sec.h"
 #include "zonefile/subject.h"
@@ -32,6 +33,7 @@ struct undo_job {
 	const char *by; /* --by; NULL: the caller's own key */
 	bool is_forced;
 	bool is_dry;
+	bool has_found;        /* something to take back */
 	uint64_t n_changed;    /* names; only the control socket tells */
 	struct client *client; /* with --config */
 	struct remote remote;  /* with --server */
@@ -84,6 +86,7 @@ parse(struct undo_job *job)
 		    "and perhaps a slot");
 	if (n == 1 && read_slots(job, rest[0]))
 		return EXIT_DONE;
+	job->first = job->last = 0; /* "49-30555123" begins like slots */
 	job->is_number = true;
 	if (subject_parse(&job->subject, rest[0], strlen(rest[0]), &reason) !=
 	    OK)
@@ -156,6 +159,7 @@ ask_local(struct undo_job *job, const struct request_rr *prereqs,
 	}
 	if (status != OK)
 		return tool_fail(status, &reason);
+	job->has_found |= strcmp(answer.reason.text, UNDO_NOTHING) != 0;
 	job->n_changed += answer.n_changed;
 	for (size_t i = 0; i < answer.n_kept; i++)
 		fprintf(stderr, "warning: %s\n",
@@ -204,6 +208,11 @@ ask_remote(struct undo_job *job, const struct request_rr *prereqs,
 		(void)subject_format(title, job->subject);
 	if (job->reply.rcode != RCODE_NOERROR)
 		remote_print_refusal(title, &job->reply);
+	else if (strcmp(job->reply.text, UNDO_NOTHING) == 0)
+		return EXIT_DONE;
+	else if (job->reply.text[0] != '\0')
+		fprintf(stderr, "warning: %s\n", job->reply.text);
+	job->has_found = true;
 	return remote_exit_code(&job->reply);
 }
 
@@ -255,6 +264,11 @@ print_result(const struct undo_job *job)
 		else
 			printf("%s %s as before slot %" PRIu64 "\n", title,
 			    would, job->first);
+		return;
+	}
+	if (!job->has_found) {
+		puts("nothing to take back: the key has changed no number "
+		     "there");
 		return;
 	}
 	printf("what the key changed in slot %" PRIu64, job->first);

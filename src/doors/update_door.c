@@ -24,6 +24,7 @@
 #include "base/counter.h"
 #include "dns/message.h"
 #include "dns/rcode.h"
+#include "judge/undo.h"
 #include "sec/sec.h"
 #include "doors/deferred.h"
 #include "doors/pin_worker.h"
@@ -705,7 +706,8 @@ make_answer(struct update *update)
 		counter_add(&door->counters.repeated, 1);
 	if (outcome->rcode == RCODE_NOERROR) {
 		counter_add(&door->counters.done, 1);
-		answer.words = ""; /* leave warnings out */
+		if (!undo_is_wanted(&submission->request))
+			answer.words = ""; /* leave warnings out */
 		return answer;
 	}
 	counter_add(&door->counters.refused, 1);

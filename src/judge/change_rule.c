@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "enum/naptr.h"
+#include "judge/pool_rule.h"
 #include "record/attribute.h"
 
 enum {
@@ -46,19 +47,25 @@ check_naptr(struct judgement *judgement, struct draft_name *name, size_t at)
 	const struct name_class *class = draft_class(name);
 	struct reason reason = { "" };
 	size_t steps = 0;
+	bool has_inside;
 
 	require(class->kind == NAME_BLOCK || class->kind == NAME_NUMBER);
-	bool is_good = (class->kind == NAME_BLOCK ?
-			       naptr_check_block(rr->rdata, class->tn, &steps,
-				   &reason) :
-			       naptr_check_number(rr->rdata, class->tn,
-				   &reason)) == OK;
-	enum status status = judgement_charge(judgement, at,
-	    steps / WORK_PATTERN_STEPS);
+	if (class->kind == NAME_NUMBER &&
+	    naptr_check_number(rr->rdata, class->tn, &reason) != OK)
+		return judgement_object(judgement, at, CAUSE_INVALID_VALUE,
+		    rr->owner, "NAPTR: %s", reason.text);
+	enum status status = pool_rule_has_inside(&has_inside, judgement, name);
+	if (status != OK || !has_inside)
+		return status;
+	bool is_good = naptr_check_block(rr->rdata, class->tn, &steps,
+			   &reason) == OK;
+	status = judgement_charge(judgement, at, steps / WORK_PATTERN_STEPS);
 	if (status != OK || is_good)
 		return status;
 	return judgement_object(judgement, at, CAUSE_INVALID_VALUE, rr->owner,
-	    "NAPTR: %s", reason.text);
+	    "NAPTR%s: %s",
+	    class->kind == NAME_NUMBER ? ", for its extensions" : "",
+	    reason.text);
 }
 
 enum status

@@ -152,8 +152,21 @@ rest_drop(struct judgement *judgement, struct draft_name *name)
 enum status
 rest_refuse(struct judgement *judgement, size_t at, struct blob owner)
 {
-	return judgement_refuse_name(judgement, at, CAUSE_RESTING, owner, "%s",
-	    cause_text(CAUSE_RESTING));
+	enum name_kind kind = name_classify(owner).kind;
+	struct holder holder = { .by = NULL };
+	struct blob date;
+
+	if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
+	    holder_find_at(&holder, &judgement->draft, owner, NOW) != OK ||
+	    !holder.rests ||
+	    !attribute_now(holder.by, ATTRIBUTE_RESTING, &date))
+		return judgement_refuse_name(judgement, at, CAUSE_RESTING,
+		    owner, "%s", cause_text(CAUSE_RESTING));
+	return judgement_refuse_name(judgement, at, CAUSE_RESTING, owner,
+	    "%s was released, and rests until %.*s; its last holder can "
+	    "restore it",
+	    holder.is_own ? "it" : judgement_name(judgement, holder.by->owner),
+	    (int)date.len, (const char *)date.data);
 }
 
 enum status

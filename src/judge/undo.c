@@ -39,6 +39,7 @@ struct undone {
 	struct node node;       /* the records at the point reached so far */
 	/* only of a subject: */
 	const struct part *part; /* that changed it */
+	bool is_changed; /* in the slot, and not only its derived records */
 	bool is_changed_since;
 	bool is_changed_twice; /* by several requests of the slot */
 	struct blob proof; /* if that part has ported it (record/event.def) */
@@ -54,6 +55,7 @@ struct undo {
 	const struct part *parts;
 	size_t n_parts;
 	struct undone *names;
+	size_t n_staying;
 	size_t bytes; /* of changesets read so far */
 };
 
@@ -177,7 +179,7 @@ _Static_assert(TYPE_CODE_RECORD > TYPE_PIN_RECORD &&
 	(int)TYPE_TRIES_RECORD > (int)TYPE_PIN_RECORD,
     "codes and counts stand behind the PIN");
 
-/* Whether a change is about such records. */
+/* Whether a change may be about such records. `revert` knows it exactly. */
 static bool
 is_explicit(const struct name_change *change)
 {
@@ -227,7 +229,8 @@ find_last(struct undo *undo, struct blob top)
 	}
 	arena_fini(&arena);
 	return status == OK && undo->slot == 0 ?
-	    refuse(undo, "nothing has changed there") :
+	    judgement_refuse_name(undo->judgement, 0, CAUSE_UNDO, top,
+		"nobody has ever changed it") :
 	    status;
 }
 
@@ -392,9 +395,13 @@ revert(struct undo *undo, const struct part *part,
 	before.rrsets.data = arena_copy(arena, before.rrsets.data,
 	    before.rrsets.len);
 	undone->subject = subject;
+	if (!is_since &&
+	    !blob_equal(own_records(change->owner, before),
+		own_records(change->owner, undone->node))) {
+		subject->is_changed = true;
+		subject->is_changed_twice |= part != subject->part;
+	}
 	undone->node = before;
-	if (!is_since && part != subject->part && is_explicit(change))
-		subject->is_changed_twice = true;
 	return OK;
 }
 
@@ -514,12 +521,16 @@ decide(struct undo *undo, struct undone *subject)
 	struct holder around;
 	struct blob ocn;
 
-	if (subject != subject->subject)
+	if (!subject->is_changed)
 		return OK;
 	if ((subject->is_changed_since || subject->is_changed_twice) &&
 	    undo->is_whole_slot) {
 		judgement_warn(judgement, name->change, name->owner,
 		    "it has changed since, and stays as it is");
+		reason_set(&judgement->out->reason,
+		    "numbers that have changed since, and stay as they are: "
+		    "%zu, such as %s",
+		    ++undo->n_staying, judgement_name(judgement, name->owner));
 		return OK;
 	}
 	if (subject->is_changed_twice)
@@ -683,6 +694,8 @@ undo_apply(struct judgement *judgement)
 			(struct blob){ .data = NULL } :
 			owner_parent(request->changes[i].owner),
 		    i);
+	if (status == OK && undo.names == NULL)
+		reason_set(&judgement->out->reason, UNDO_NOTHING);
 	if (status != OK || undo.names == NULL)
 		return status;
 	status = go_back(&undo);

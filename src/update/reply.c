@@ -16,6 +16,8 @@ error_of(const struct update_answer *answer)
 		return EDNS_ERROR_NOT_AUTHORITATIVE;
 	switch (answer->rcode) {
 	case RCODE_NOERROR:
+		return answer->words[0] != '\0' ? EDNS_ERROR_OTHER :
+						  EDNS_ERROR_NONE;
 	case RCODE_BADVERS:
 		return EDNS_ERROR_NONE;
 	case RCODE_REFUSED:

@@ -125,7 +125,8 @@ class Registry:
         for top in self.outwards(name):
             if is_block(top) or self.is_whole(top):
                 return top if self.has_inside(top) else None
-            if self.said(top, "digits") is None and top not in self.rests and not (
+            rests = (top if self.own_ocn(top) else self.around(top)) in self.rests
+            if self.said(top, "digits") is None and not rests and not (
                     self.holder(top) and self.holder(top) == self.holder(self.source(top))):
                 return None
         return None
