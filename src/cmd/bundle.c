@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "record/attribute.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -44,6 +45,7 @@ bundle_create(const struct bundle_size *size)
 	bundle->paths = allocate(rows, sizeof *bundle->paths);
 	bundle->lines = allocate(rows, sizeof *bundle->lines);
 	bundle->from = allocate(rows, sizeof *bundle->from);
+	bundle->effects = allocate(rows, sizeof *bundle->effects);
 	bundle->pending = allocate(rows + 1, sizeof *bundle->pending);
 	return bundle;
 }
@@ -61,6 +63,7 @@ bundle_destroy(struct bundle *bundle)
 	free(bundle->paths);
 	free(bundle->lines);
 	free(bundle->from);
+	free(bundle->effects);
 	free(bundle->pending);
 	free(bundle);
 }
@@ -245,4 +248,16 @@ bundle_rrs(const struct bundle *bundle, size_t *n)
 	*n = bundle->first[bundle->current.to] -
 	    bundle->first[bundle->current.from];
 	return bundle->rrs + bundle->first[bundle->current.from];
+}
+
+const struct request_rr *
+bundle_ocn(const struct bundle *bundle, uint32_t row, struct blob *ocn)
+{
+	for (uint32_t i = bundle->first[row]; i < bundle->first[row + 1]; i++) {
+		const struct request_rr *rr = &bundle->rrs[i];
+		if (rr->type == TYPE_TXT && rr->rclass == CLASS_IN &&
+		    attribute_is(rr->rdata, ATTRIBUTE_OCN, ocn))
+			return rr;
+	}
+	return NULL;
 }

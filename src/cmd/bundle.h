@@ -52,6 +52,7 @@ struct bundle {
 	const char **paths;
 	uint64_t *lines;
 	char (*from)[OCN_TEXT]; /* as in struct row */
+	uint8_t *effects;       /* enum import_effect of each row */
 	uint32_t n_rows;
 	size_t bytes;
 	uint64_t end_bytes; /* offset in the file after the last row */
@@ -118,5 +119,10 @@ uint32_t bundle_row_at(const struct bundle *bundle, size_t at,
 
 /* Records of `current`. @param n out: their number. */
 const struct request_rr *bundle_rrs(const struct bundle *bundle, size_t *n);
+
+/* Find the OCN that a row gives its number or block to. @return its record, or
+ * NULL. */
+const struct request_rr *bundle_ocn(const struct bundle *bundle, uint32_t row,
+    struct blob *ocn);
 
 #endif

@@ -1,10 +1,9 @@
 /*
- * `import`: reads a file twice, first to check it, then to send its records to
+ * `import`: checks a file (importer.h), then sends its records to
  * the registry, several requests at a time. Memory: IMPORT_WINDOW + 1 bundles,
  * and 16 bytes for each number and block of the file.
  */
 #include "cmd/importer.h"
-#include "net/net.h"
 
 #include "base/check.h"
 #include "dns/rdata.h"
@@ -18,25 +17,35 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Read --country: the digits of a country code. @return false after printing an
- * error. */
-static bool
-parse_country(const struct tool *tool, const char *text, struct tn *out)
+/* Check that the options go with each other and with the format. */
+static int
+check_options(const struct tool *tool, const struct importer *importer)
 {
-	if (text[0] == '+')
-		text++;
-	for (const char *c = text; *c != '\0'; c++) {
-		if (*c < '0' || *c > '9' || tn_count(*out) == 3 ||
-		    !tn_push(out, (unsigned)(*c - '0')))
-			*out = (struct tn){ 0 };
-	}
-	if (tn_count(*out) > 0 && tn_count(*out) == strlen(text) &&
-	    text[0] != '0')
-		return true;
-	(void)tool_usage(tool,
-	    "--country: expected a country code such as 49, found '%.40s'",
-	    text);
-	return false;
+	const struct import_source *source = &importer->source;
+
+	if (importer->insists && tool->server != NULL)
+		return tool_usage(tool,
+		    "--force is for the authority, on a registrar");
+	if (importer->insists && !importer->takes_over &&
+	    !importer->is_deleting)
+		return tool_usage(tool,
+		    "--force also takes numbers from their holders: add "
+		    "--take-over if that is meant");
+	if ((importer->is_deleting || importer->is_atomic) &&
+	    source->format == IMPORT_ZONE)
+		return tool_usage(tool,
+		    "%s: expected a file of numbers (csv, psv), not a zone "
+		    "file",
+		    importer->is_deleting ? "--delete" : "--atomic");
+	if (tool->server != NULL && source->format != IMPORT_CSV)
+		return tool_usage(tool,
+		    "with --server: expected a CSV file with the carrier's own "
+		    "numbers");
+	if (tool->server != NULL && importer->takes_over)
+		return tool_usage(tool,
+		    "--take-over is for the authority: a carrier takes numbers "
+		    "over with 'e164ctl port'");
+	return EXIT_DONE;
 }
 
 static int
@@ -49,6 +58,7 @@ parse_options(const struct tool *tool, struct importer *out)
 		{ "take-over", no_argument, NULL, 't' },
 		{ "delete", no_argument, NULL, 'x' },
 		{ "atomic", no_argument, NULL, 'a' },
+		{ "force", no_argument, NULL, 'F' },
 		{ "dry-run", no_argument, NULL, 'd' },
 		{ NULL, 0, NULL, 0 },
 	};
@@ -60,11 +70,12 @@ parse_options(const struct tool *tool, struct importer *out)
 	while ((opt = tool_option(tool, long_options)) != -1) {
 		if (opt == '?' ||
 		    (opt == 'c' &&
-			!parse_country(tool, optarg, &source->country)))
+			!tool_country(tool, optarg, &source->country)))
 			return EXIT_USAGE;
 		format = opt == 'f' ? optarg : format;
 		out->keeps_going = out->keeps_going || opt == 'k';
 		out->takes_over = out->takes_over || opt == 't';
+		out->insists = out->insists || opt == 'F';
 		out->is_dry = out->is_dry || opt == 'd';
 		out->is_deleting = out->is_deleting || opt == 'x';
 		out->is_atomic = out->is_atomic || opt == 'a';
@@ -91,21 +102,7 @@ parse_options(const struct tool *tool, struct importer *out)
 		return tool_usage(tool,
 		    "--format: expected csv, zone or psv, found '%.100s'",
 		    format);
-	if ((out->is_deleting || out->is_atomic) &&
-	    source->format == IMPORT_ZONE)
-		return tool_usage(tool,
-		    "%s: expected a file of numbers (csv, psv), not a zone "
-		    "file",
-		    out->is_deleting ? "--delete" : "--atomic");
-	if (tool->server != NULL && source->format != IMPORT_CSV)
-		return tool_usage(tool,
-		    "with --server: expected a CSV file with the carrier's own "
-		    "numbers");
-	if (tool->server != NULL && out->takes_over)
-		return tool_usage(tool,
-		    "--take-over is for the authority: a carrier takes numbers "
-		    "over with 'e164ctl port'");
-	return EXIT_DONE;
+	return check_options(tool, out);
 }
 
 /* Make standard input a file, so that it can be read twice. */
@@ -264,7 +261,8 @@ take_row(struct importer *importer, struct bundle *bundle, struct row *row)
 	if (file_names_has(&importer->refused, name) ||
 	    (importer->faulty_name.len > 0 &&
 		blob_equal(name, owner_blob(&importer->faulty_name)))) {
-		importer->n_skipped++;
+		/* in other files a name has one row, which is the wrong one */
+		importer->n_skipped += importer->source.format == IMPORT_ZONE;
 		return;
 	}
 	importer->faulty_name.len = 0;
@@ -308,7 +306,7 @@ finish_bundle(struct importer *importer, struct bundle *bundle)
 	bundle_close(bundle);
 	if (!bundle_next(bundle))
 		return;
-	enum status status = importer->is_dry ?
+	enum status status = importer->is_dry && !importer->is_rehearsal ?
 	    importer_compare(importer, bundle) :
 	    OK;
 	if (status == OK && bundle->has_removals)
@@ -439,28 +437,6 @@ print_summary(const struct importer *importer)
 	    ms % 1000 / 100, importer->n_durable * 1000 / ms);
 }
 
-/* Say how to take the import back. */
-static void
-print_undo(const struct importer *importer)
-{
-	const struct tool *tool = importer->tool;
-	char server[NET_ADDRESS_TEXT];
-
-	if (importer->is_dry || importer->first_slot == 0)
-		return;
-	if (tool->server != NULL)
-		fprintf(stderr, "to undo it: e164ctl --server %s --key %s%s",
-		    net_address_format(server, sizeof server, tool->server),
-		    tool->key, tool->tls != NULL ? " --tls HASH" : "");
-	else
-		fprintf(stderr, "to undo it: e164ctl --config %s",
-		    tool->config);
-	fprintf(stderr, " undo %" PRIu64, importer->first_slot);
-	if (importer->slot > importer->first_slot)
-		fprintf(stderr, "-%" PRIu64, importer->slot);
-	putc('\n', stderr);
-}
-
 static int
 report(struct importer *importer)
 {
@@ -473,7 +449,9 @@ report(struct importer *importer)
 	if (importer->remote != NULL && importer->n_durable > 0)
 		import_remote_slots(importer->remote, &importer->first_slot,
 		    &importer->slot);
-	print_undo(importer);
+	if (!importer->is_dry && importer->first_slot > 0)
+		tool_print_undo(importer->tool, importer->first_slot,
+		    importer->slot);
 	if (importer->failure != OK) {
 		int code = tool_fail(importer->failure, &importer->reason);
 		if (importer->is_atomic)
@@ -517,6 +495,36 @@ importer_open_file(struct importer *importer)
 	else if (status != OK)
 		importer->reason = fault.reason;
 	return status;
+}
+
+/* Send the file from its beginning. */
+static void
+send_file(struct importer *importer)
+{
+	if (importer->failure != OK || importer->is_stopped)
+		return;
+	enum status status = importer_open_file(importer);
+	if (status == OK)
+		run_loop(importer);
+	else
+		importer_fail(importer, status);
+}
+
+/*
+ * Let the registry judge all rows before it takes the first one, if they need
+ * several requests. A zone file insists anyway, and a release may depend on
+ * earlier ones.
+ */
+static void
+rehearse(struct importer *importer)
+{
+	if (importer->keeps_going || importer->is_deleting ||
+	    importer->source.format == IMPORT_ZONE || importer->n_bundles < 2)
+		return;
+	importer->is_dry = importer->is_rehearsal = true;
+	send_file(importer);
+	importer->is_dry = importer->is_rehearsal = false;
+	importer->slot = 0;
 }
 
 static enum status
@@ -572,11 +580,8 @@ run_import(const struct tool *tool)
 			importer.n_present = importer.n_rows;
 		} else if (importer.failure == OK && !importer.is_stopped) {
 			importer_make_carriers(&importer);
-			status = importer_open_file(&importer);
-			if (status == OK)
-				run_loop(&importer);
-			else
-				importer_fail(&importer, status);
+			rehearse(&importer);
+			send_file(&importer);
 		}
 		code = report(&importer);
 		if (code == EXIT_REFUSED && importer.n_durable == 0 &&

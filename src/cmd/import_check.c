@@ -29,6 +29,7 @@ struct lookup {
 struct comparison {
 	struct importer *importer;
 	struct bundle *bundle;
+	struct client *client; /* for the look-ups of blocks, or NULL */
 	struct lookup lookups[LOOKUPS_MAX];
 	size_t n;
 	size_t next;            /* the registry answers in the same order */
@@ -42,21 +43,6 @@ struct row_state {
 	bool is_taken;      /* another holder has the number */
 	bool is_refused;
 };
-
-static void
-count_effect(struct importer *importer, enum import_effect effect,
-    struct blob owner)
-{
-	const struct name_class class = name_classify(owner);
-	struct import_effects *effects = &importer->effects[effect];
-
-	if (effects->n < IMPORT_EXAMPLES && tn_count(class.tn) > 0)
-		(void)subject_format(effects->examples[effects->n],
-		    (struct subject){ class.tn,
-			class.kind == NAME_BLOCK ||
-			    class.kind == NAME_WHOIS_BLOCK });
-	effects->n++;
-}
 
 /* A number changes its holder only if the file names the present one. */
 static void
@@ -281,6 +267,78 @@ importer_complete_removals(struct importer *importer, struct bundle *bundle)
 	return look_up_all(&comparison);
 }
 
+/* Keep the first holder that comes. @param arg OCN_TEXT bytes. */
+static enum status
+on_block(void *arg, struct blob owner, const struct node *node)
+{
+	char *holder = arg;
+	struct blob ocn;
+
+	(void)owner;
+	if (holder[0] == '\0' &&
+	    attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) &&
+	    ocn_is_valid(ocn))
+		memcpy(holder, ocn.data, OCN_LEN);
+	return OK;
+}
+
+/* Find out whether a new row takes its number out of another's block. That
+ * costs a call, so ask only where the registry would not refuse the row. */
+static enum status
+compare_with_block(struct comparison *comparison, uint32_t row)
+{
+	struct importer *importer = comparison->importer;
+	char holder[OCN_TEXT] = "";
+	const struct client_sink sink = { .arg = holder, .node = on_block };
+	char name[NAME_TEXT_MAX];
+	struct blob ocn;
+	const struct request_rr *rr = bundle_ocn(comparison->bundle, row, &ocn);
+
+	if (rr == NULL || comparison->rows[row].exists ||
+	    importer->remote != NULL ||
+	    (!importer->takes_over && comparison->bundle->from[row][0] == '\0'))
+		return OK;
+	const struct tn tn = name_classify(rr->owner).tn;
+	unsigned least = importer->apex.n_digits + 1u;
+	if (tn_count(tn) <= least)
+		return OK;
+	struct message *call = message_create();
+	message_set_text(call, "verb", "get");
+	for (unsigned n = tn_count(tn) - 1; n >= least; n--) {
+		const struct owner block =
+		    subject_owner((struct subject){ tn_prefix(tn, n), true },
+			"", "");
+		message_append_text(call, "names",
+		    owner_format(name, sizeof name, owner_blob(&block),
+			&importer->apex));
+	}
+	enum status status = comparison->client != NULL ?
+	    OK :
+	    tool_connect(importer->tool, &comparison->client,
+		&importer->reason);
+	if (status == OK)
+		status = client_stream(comparison->client, call, &sink,
+		    &importer->reason);
+	message_destroy(call);
+	comparison->rows[row].is_taken = holder[0] != '\0' &&
+	    !blob_is(ocn, holder);
+	return status;
+}
+
+/* @param n records of the row. */
+static enum import_effect
+effect_of(const struct importer *importer, const struct row_state *row,
+    uint32_t n)
+{
+	if (importer->is_deleting)
+		return row->exists ? EFFECT_RELEASE : EFFECT_NONE;
+	if (row->is_taken)
+		return EFFECT_TAKE;
+	if (!row->exists)
+		return EFFECT_ADD;
+	return row->n_present == n ? EFFECT_NONE : EFFECT_CHANGE;
+}
+
 enum status
 importer_compare(struct importer *importer, struct bundle *bundle)
 {
@@ -297,19 +355,15 @@ importer_compare(struct importer *importer, struct bundle *bundle)
 			file_names_add_line(&importer->unsent,
 			    bundle->rrs[bundle->first[row]].owner,
 			    bundle->lines[row]);
-		/* a dry run counts in the second pass, without wrong rows */
-		if (importer->is_dry && !importer->is_checked)
-			continue;
-		count_effect(importer,
-		    importer->is_deleting ?
-			(comparison.rows[row].exists ? EFFECT_RELEASE :
-						       EFFECT_NONE) :
-			comparison.rows[row].is_taken       ? EFFECT_TAKE :
-			!comparison.rows[row].exists        ? EFFECT_ADD :
-			comparison.rows[row].n_present == n ? EFFECT_NONE :
-							      EFFECT_CHANGE,
-		    bundle->rrs[bundle->first[row]].owner);
+		if (importer->is_dry && importer->is_checked)
+			status = compare_with_block(&comparison, row);
+		bundle->effects[row] = (uint8_t)effect_of(importer,
+		    &comparison.rows[row], n);
+		/* a dry run counts the rows that the registry accepts */
+		if (!importer->is_dry)
+			importer_count(importer, bundle, row);
 	}
+	client_close(comparison.client);
 	return status;
 }
 
@@ -542,6 +596,7 @@ importer_check(struct importer *importer)
 		struct import_file_progress at =
 		    import_file_progress(importer->file);
 		progress_show(&importer->progress, 0, at.bytes, at.size);
+		importer->n_bundles++;
 		bundle_reset(bundle);
 	}
 	file_names_sort(&names);

@@ -69,20 +69,6 @@ switch_on(const char *owner)
 		.rdata = { (const uint8_t *)"\0011", 2 } };
 }
 
-/* Find the OCN that a row gives its number or block to. @return its record, or
- * NULL. */
-static const struct request_rr *
-find_ocn(const struct bundle *bundle, uint32_t row, struct blob *ocn)
-{
-	for (uint32_t i = bundle->first[row]; i < bundle->first[row + 1]; i++) {
-		const struct request_rr *rr = &bundle->rrs[i];
-		if (rr->type == TYPE_TXT && rr->rclass == CLASS_IN &&
-		    attribute_is(rr->rdata, ATTRIBUTE_OCN, ocn))
-			return rr;
-	}
-	return NULL;
-}
-
 /* The prerequisite `_force.N`: take N from this OCN, if it is the holder. */
 static struct request_rr
 take_from(struct arena *arena, struct blob number, struct blob ocn)
@@ -118,7 +104,7 @@ say_from(struct importer *importer, const struct bundle *bundle, uint32_t row,
 	struct arena *arena = &importer->request_arena;
 	const struct blob anybody = { .len = 0 };
 	struct blob ocn;
-	const struct request_rr *rr = find_ocn(bundle, row, &ocn);
+	const struct request_rr *rr = bundle_ocn(bundle, row, &ocn);
 	uint64_t around[TN_DIGITS_MAX];
 	size_t n = 0;
 
@@ -163,12 +149,13 @@ importer_request(struct importer *importer, struct blob *out,
 	if (importer->is_dry)
 		prereqs[request.n_prereqs++] = switch_on("\7_dryrun");
 	/* a zone file may come from a registry with other rules */
-	if (importer->source.format == IMPORT_ZONE)
+	if (importer->source.format == IMPORT_ZONE || importer->insists)
 		prereqs[request.n_prereqs++] = switch_on("\6_force");
 	for (uint32_t i = rows.from; i < rows.to; i++)
 		request.n_prereqs += say_from(importer, bundle, i,
 		    prereqs + request.n_prereqs);
-	if (importer->is_dry && bundle != NULL && importer->ocns.n_rrs > 0) {
+	if (importer->is_dry && !importer->is_rehearsal && bundle != NULL &&
+	    importer->ocns.n_rrs > 0) {
 		struct request_rr *all = arena_alloc(arena,
 		    (n + importer->ocns.n_rrs) * sizeof *all);
 		memcpy(all, rrs, n * sizeof *all);
@@ -363,6 +350,8 @@ count_range(struct importer *importer, const struct bundle *bundle,
 	uint32_t n_rows = bundle->current.to - bundle->current.from;
 	size_t n_records = 0;
 
+	for (uint32_t i = 0; importer->is_dry && i < n_rows; i++)
+		importer_count(importer, bundle, bundle->current.from + i);
 	(void)bundle_rrs(bundle, &n_records);
 	importer->n_records += n_records;
 	importer->n_durable += n_rows;
@@ -390,11 +379,11 @@ on_answer(struct importer *importer, const struct answer *answer)
 	if (answer->n_changed > 0 && answer->slot > 0 &&
 	    (importer->first_slot == 0 || answer->slot < importer->first_slot))
 		importer->first_slot = answer->slot;
-	if (answer->rcode == 0) {
+	if (answer->rcode != 0) {
+		on_refusal(importer, bundle, answer);
+	} else if (!importer->is_rehearsal) {
 		print_warnings(importer, bundle, answer);
 		count_range(importer, bundle, answer);
-	} else {
-		on_refusal(importer, bundle, answer);
 	}
 	bundle_continue(importer, bundle);
 }
@@ -426,4 +415,21 @@ importer_receive(struct importer *importer)
 	 * unknown */
 	importer_fail(importer, status);
 	importer->n_sent = 0;
+}
+
+void
+importer_count(struct importer *importer, const struct bundle *bundle,
+    uint32_t row)
+{
+	const struct name_class class =
+	    name_classify(bundle->rrs[bundle->first[row]].owner);
+	struct import_effects *effects = &importer
+					      ->effects[bundle->effects[row]];
+
+	if (effects->n < IMPORT_EXAMPLES && tn_count(class.tn) > 0)
+		(void)subject_format(effects->examples[effects->n],
+		    (struct subject){ class.tn,
+			class.kind == NAME_BLOCK ||
+			    class.kind == NAME_WHOIS_BLOCK });
+	effects->n++;
 }

@@ -1,7 +1,8 @@
 /*
  * The import of one file, which is read twice. The first pass checks everything
  * that can be checked without a change (import_check.c); the second one sends
- * the rows (import.c, import_send.c).
+ * the rows (import.c, import_send.c). For a large file the second pass runs
+ * twice, first as a dry run.
  */
 #ifndef CMD_IMPORTER_H
 #define CMD_IMPORTER_H
@@ -46,11 +47,13 @@ struct importer {
 	struct import_file *file;
 	struct carriers *carriers;
 	struct dname apex;
-	bool keeps_going; /* --keep-going */
-	bool takes_over;  /* --take-over */
-	bool is_dry;      /* --dry-run */
-	bool is_deleting; /* --delete: the rows are released */
-	bool is_atomic;   /* --atomic: one request has all rows */
+	bool keeps_going;  /* --keep-going */
+	bool takes_over;   /* --take-over */
+	bool is_dry;       /* --dry-run */
+	bool is_rehearsal; /* the dry run before the real one */
+	bool insists;      /* --force */
+	bool is_deleting;  /* --delete: the rows are released */
+	bool is_atomic;    /* --atomic: one request has all rows */
 	struct progress progress;
 	struct arena request_arena;
 	/* one more, which is being filled */
@@ -65,7 +68,8 @@ struct importer {
 	struct file_names blocks;   /* the file's blocks, each with its OCN */
 	struct import_carriers ocns;
 	struct import_effects effects[EFFECTS];
-	uint64_t n_rows; /* of the file, without wrong ones */
+	uint64_t n_bundles; /* that the file fills */
+	uint64_t n_rows;    /* of the file, without wrong ones */
 	/* name of the last faulty line; len 0: none */
 	struct owner faulty_name;
 	/* the file's SOA: it is sent alone, after all other records */
@@ -110,7 +114,7 @@ MUST_CHECK enum status importer_open_file(struct importer *importer);
 void importer_check(struct importer *importer);
 
 /*
- * Compare the rows of a bundle with the registry and count their effects. In
+ * Compare the rows of a bundle with the registry and find their effects. In
  * the first pass, print which numbers another carrier holds.
  * @return OK; otherwise importer->reason is set.
  */
@@ -158,5 +162,9 @@ void importer_receive(struct importer *importer);
 
 /* Give the zone's SOA the values of the file's, except for the serial. */
 void importer_set_soa(struct importer *importer);
+
+/* Count the effect that importer_compare has found for a row. */
+void importer_count(struct importer *importer, const struct bundle *bundle,
+    uint32_t row);
 
 #endif

@@ -4,6 +4,7 @@
 #include "cmd/tool.h"
 
 #include "base/arena.h"
+#include "net/net.h"
 #include "record/attribute.h"
 #include "record/cause.h"
 #include "record/request.h"
@@ -329,4 +330,41 @@ tool_since(const char *text, uint64_t *slot, uint64_t *time_ms)
 		return true;
 	}
 	return false;
+}
+
+bool
+tool_country(const struct tool *tool, const char *text, struct tn *out)
+{
+	if (text[0] == '+')
+		text++;
+	for (const char *c = text; *c != '\0'; c++) {
+		if (*c < '0' || *c > '9' || tn_count(*out) == 3 ||
+		    !tn_push(out, (unsigned)(*c - '0')))
+			*out = (struct tn){ 0 };
+	}
+	if (tn_count(*out) > 0 && tn_count(*out) == strlen(text) &&
+	    text[0] != '0')
+		return true;
+	(void)tool_usage(tool,
+	    "--country: expected a country code such as 49, found '%.40s'",
+	    text);
+	return false;
+}
+
+void
+tool_print_undo(const struct tool *tool, uint64_t first, uint64_t last)
+{
+	char server[NET_ADDRESS_TEXT];
+
+	if (tool->server != NULL)
+		fprintf(stderr, "to undo it: e164ctl --server %s --key %s%s",
+		    net_address_format(server, sizeof server, tool->server),
+		    tool->key, tool->tls != NULL ? " --tls HASH" : "");
+	else
+		fprintf(stderr, "to undo it: e164ctl --config %s",
+		    tool->config);
+	fprintf(stderr, " undo %" PRIu64, first);
+	if (last > first)
+		fprintf(stderr, "-%" PRIu64, last);
+	putc('\n', stderr);
 }

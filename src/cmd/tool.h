@@ -155,4 +155,11 @@ bool tool_number(uint64_t *out, const char *text, uint64_t least,
 bool tool_option_number(const struct tool *tool, const char *option,
     uint64_t *out, uint64_t least, uint64_t most);
 
+/* Read --country: the digits of a country code. @param out has no digits yet.
+ * @return false after printing an error. */
+bool tool_country(const struct tool *tool, const char *text, struct tn *out);
+
+/* Print to stderr the command that takes back the changes of some slots. */
+void tool_print_undo(const struct tool *tool, uint64_t first, uint64_t last);
+
 #endif
