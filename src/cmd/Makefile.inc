@@ -13,6 +13,8 @@ src_libcmd_a_SOURCES = \
 	src/cmd/contacts.h \
 	src/cmd/edition.c \
 	src/cmd/events.c \
+	src/cmd/number_list.c \
+	src/cmd/number_list.h \
 	src/cmd/past_line.c \
 	src/cmd/past_line.h \
 	src/cmd/dns_exchange.c \

@@ -15,6 +15,8 @@
 #include "dns/rdata.h"
 #include "registry/pin.h"
 #include "sec/sec.h"
+#include "sys/clock.h"
+#include "sys/span.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,6 +32,7 @@ enum { PLACE_NAPTR, PLACES = sizeof places / sizeof places[0] };
 enum {
 	CODE_LEN = 20, /* characters of a port code, 5 random bits each */
 	BECAME_MAX = 128,
+	WAIT_STEP_MS = 200,
 	INSIDE_MAX = 100000, /* names released before their block */
 };
 
@@ -43,7 +46,8 @@ struct job {
 	char resting[DATE_TEXT]; /* the day on which its rest is over, or "" */
 	unsigned n_inside;       /* names released before their block */
 	struct remote remote;
-	bool is_open; /* remote is */
+	bool is_rehearsal; /* the dry run of --at: print only refusals */
+	bool is_open;      /* remote is */
 	struct remote_message update;
 	struct remote_message query;
 	struct remote_reply reply;
@@ -70,11 +74,13 @@ print_result(const struct job *job, const struct remote_reply *reply,
     const char *done)
 {
 	const char *title = job->order.title;
-	const char *would = job->order.is_dry ? "would be " : "";
+	const char *would = job->order.is_dry ? "would be" : "is";
 	const char *rcode = rcode_mnemonic(reply->rcode);
 	bool is_done = reply->rcode == RCODE_NOERROR;
 	bool has_pin = is_done && job->pin[0] != '\0' && !job->order.is_dry;
 
+	if (is_done && job->is_rehearsal)
+		return EXIT_DONE;
 	if (job->order.is_json) {
 		struct message *out = message_create();
 		message_set_text(out, "subject", title);
@@ -95,7 +101,7 @@ print_result(const struct job *job, const struct remote_reply *reply,
 	} else if (has_pin && job->code[0] != '\0') {
 		printf("PIN %s\ncode %s\n", job->pin, job->code);
 	} else if (has_pin || job->code[0] != '\0') {
-		if (job->order.n_numbers > 1)
+		if (job->order.numbers.n > 1 || job->order.list != NULL)
 			printf("%s ", title);
 		puts(has_pin ? job->pin : job->code);
 	} else if (job->became[0] != '\0') {
@@ -106,7 +112,7 @@ print_result(const struct job *job, const struct remote_reply *reply,
 			    job->n_inside);
 		putchar('\n');
 	} else {
-		printf("%s: %s%s\n", title, would, done);
+		printf("%s %s %s\n", title, would, done);
 	}
 	return remote_exit_code(reply);
 }
@@ -178,32 +184,41 @@ find_what_became(struct job *job)
 	struct dname owner = subject_name(job->order.subject, "", "",
 	    &job->remote.zone);
 	struct blob value;
-	struct message_rr rr;
 
 	int code = query(job, &owner, TYPE_TXT, reply);
 	if (code != EXIT_DONE)
 		return code;
-	snprintf(job->became, sizeof job->became, "is free");
-	size_t at = message_records(&reply->message);
-	for (unsigned i = 0; i < reply->message.counts[SECTION_ANSWER]; i++) {
-		at = message_rr_at(&reply->message, at, &rr);
-		struct blob rdata = { reply->bytes + rr.rdata, rr.rdlen };
-		if (rr.type != TYPE_TXT)
-			continue;
-		if (attribute_is(rdata, ATTRIBUTE_RESTING, &value) &&
-		    date_is_valid(value)) {
-			char day[DATE_TEXT + 2];
-			memcpy(job->resting, value.data, value.len);
-			format_day(day, sizeof day, job->resting);
-			snprintf(job->became, sizeof job->became,
-			    "rests until %s", day);
-		} else if (attribute_is(rdata, ATTRIBUTE_OCN, &value) &&
-		    ocn_is_valid(value))
-			snprintf(job->became, sizeof job->became,
-			    "is held with its block alone, by %.4s",
-			    (const char *)value.data);
+	if (remote_attribute(reply, ATTRIBUTE_RESTING, &value) &&
+	    date_is_valid(value)) {
+		char day[DATE_TEXT + 2];
+		memcpy(job->resting, value.data, value.len);
+		format_day(day, sizeof day, job->resting);
+		snprintf(job->became, sizeof job->became, "rests until %s",
+		    day);
+	} else if (remote_attribute(reply, ATTRIBUTE_OCN, &value) &&
+	    ocn_is_valid(value)) {
+		snprintf(job->became, sizeof job->became,
+		    "is held with its block alone, by %.4s",
+		    (const char *)value.data);
+	} else {
+		snprintf(job->became, sizeof job->became, "is free");
 	}
 	return EXIT_DONE;
+}
+
+/* A port removes the old carrier's routes. Warn if there is no new one. */
+static void
+check_route(struct job *job)
+{
+	struct remote_reply *reply = &job->found[0].reply;
+	struct dname owner = subject_name(job->order.subject, "", "",
+	    &job->remote.zone);
+
+	if (query(job, &owner, TYPE_NAPTR, reply) == EXIT_DONE &&
+	    reply->message.counts[SECTION_ANSWER] == 0)
+		fprintf(stderr,
+		    "warning: %s has no route now; set naptr_sip= or lrn=\n",
+		    job->order.title);
 }
 
 /* Print the answer to an update. */
@@ -221,6 +236,9 @@ end_update(struct job *job, const struct command_update *command)
 			return failed;
 	}
 	int code = print_result(job, reply, command->done);
+	if (code == EXIT_DONE && command->build == builder_port &&
+	    !job->order.is_dry)
+		check_route(job);
 	if (code == EXIT_NO_QUORUM && !job->order.is_dry)
 		fputs("the change may have been made all the same: check with "
 		      "'e164ctl show' before you repeat it\n",
@@ -276,7 +294,8 @@ find_inside(struct subject *out, const struct remote_reply *reply,
 
 	return reply->rcode == RCODE_REFUSED &&
 	    subject_parse(out, reply->text, len, &reason) == OK &&
-	    tn_count(out->tn) > tn_count(block.tn) &&
+	    (tn_count(out->tn) > tn_count(block.tn) ||
+		(out->is_block && !block.is_block)) &&
 	    tn_is_prefix(block.tn, out->tn);
 }
 
@@ -295,28 +314,40 @@ ask_release(struct job *job, struct subject subject, struct reason *reason)
 	    remote_ask(&job->remote, &job->update, &job->reply, reason);
 }
 
-/* With --force, first release the names that depend on a block. Each refusal of
- * the registrar names the next one. The block itself is released last, or its
- * refusal is printed. */
+/* With --force, first release the names that depend on a block or number. Each
+ * refusal of the registrar names the next one. The block itself is released
+ * last, or its refusal is printed. */
 static int
 release_with_inside(struct job *job, const struct command_update *command)
 {
 	const struct subject block = job->order.subject;
 	struct reason reason = { "" };
-	struct subject inside;
+	struct subject next;
+	uint64_t first_slot = 0;
+	bool is_inside = false; /* the name that was asked for last */
 
 	enum status status = ask_release(job, block, &reason);
-	while (status == OK && job->n_inside < INSIDE_MAX &&
-	    find_inside(&inside, &job->reply, block)) {
-		status = ask_release(job, inside, &reason);
-		if (status != OK || job->reply.rcode != RCODE_NOERROR)
-			break;
-		job->n_inside++;
-		status = ask_release(job, block, &reason);
+	while (status == OK && job->n_inside < INSIDE_MAX) {
+		if (!find_inside(&next, &job->reply, job->order.subject)) {
+			if (job->reply.rcode != RCODE_NOERROR || !is_inside)
+				break;
+			job->n_inside++;
+			next = block;
+		}
+		is_inside = job->reply.rcode != RCODE_NOERROR;
+		if (first_slot == 0 &&
+		    remote_identify(&job->remote, &reason) == OK)
+			first_slot = job->remote.slot + 1;
+		status = ask_release(job, next, &reason);
 	}
 	job->order.subject = block;
-	return status != OK ? print_failure(job, status, &reason) :
-			      end_update(job, command);
+	int code = status != OK ? print_failure(job, status, &reason) :
+				  end_update(job, command);
+	/* `restore` would bring back only the block */
+	if (job->n_inside > 0 && first_slot > 0 &&
+	    remote_identify(&job->remote, &reason) == OK)
+		tool_print_undo(job->tool, first_slot, job->remote.slot);
+	return code;
 }
 
 /*
@@ -368,7 +399,7 @@ run_update(struct job *job, const struct command_update *command)
 	struct update_builder builder;
 
 	if (command->build == builder_release && job->order.is_forced &&
-	    job->order.subject.is_block && !job->order.is_dry)
+	    !job->order.is_dry)
 		return release_with_inside(job, command);
 	enum status status = begin_update(job, &builder, &reason);
 	if (status != OK)
@@ -490,7 +521,7 @@ run_unset_update(struct job *job)
 	if (status != OK)
 		return print_failure(job, status, &reason);
 	const struct command_update command = {
-		.done = n > 0 ? "unset" :
+		.done = n > 0 ? "changed" :
 				"unchanged, as it has no such attribute",
 		.rcode = RCODE_NXRRSET,
 		.words = "the attribute is its block's, or made by its lrn: "
@@ -531,33 +562,91 @@ make_pin(struct job *job)
 	job->order.new_pin = job->pin;
 }
 
-/* Run a command for each number of the order, until one fails.
- * @param command NULL: unset. */
+/* Run a command for one number of the order. @param command NULL: unset. */
+static int
+run_one(struct job *job, const struct command_update *command, size_t i)
+{
+	const struct order *order = &job->order;
+
+	order_select(&job->order, i);
+	if (command != NULL &&
+	    (command->build == builder_code ||
+		(command->build == builder_user && order->ocn != NULL)))
+		make_code(job);
+	if (order->wants_pin)
+		make_pin(job);
+	job->became[0] = '\0';
+	job->resting[0] = '\0';
+	job->n_inside = 0;
+	return command != NULL ? run_update(job, command) :
+				 run_unset_update(job);
+}
+
+/* Run it for each number. A refusal ends a command that somebody watches, but
+ * not one with --list or --at. */
+static int
+run_each(struct job *job, const struct command_update *command)
+{
+	const struct order *order = &job->order;
+	size_t n_failed = 0;
+	size_t n_tried = 0;
+	int result = EXIT_DONE;
+
+	while (n_tried < order->numbers.n) {
+		int code = run_one(job, command, n_tried++);
+		if (code == EXIT_DONE)
+			continue;
+		n_failed++;
+		result = code;
+		if (code != EXIT_REFUSED || !job->is_open ||
+		    (order->list == NULL && order->at_ms == 0))
+			break;
+	}
+	if (n_failed > 0 && order->numbers.n > 1)
+		fprintf(stderr,
+		    "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
+		    n_failed, order->numbers.n, order->numbers.n - n_tried);
+	return result;
+}
+
+/* --at: try all numbers by a dry run, then wait. */
+static int
+rehearse_and_wait(struct job *job, const struct command_update *command)
+{
+	const uint64_t at_ms = job->order.at_ms;
+	char text[TIME_TEXT];
+
+	job->order.is_dry = job->is_rehearsal = true;
+	int code = run_each(job, command);
+	job->order.is_dry = job->is_rehearsal = false;
+	if (code != EXIT_DONE) {
+		fputs("e164ctl: nothing was changed, and nothing will be\n",
+		    stderr);
+		return code;
+	}
+	fprintf(stderr, "the dry run has passed; leave this running until %s\n",
+	    time_format(text, at_ms));
+	/* in short steps: the clock may be set, or the machine suspended */
+	while (clock_wall_ms() < at_ms)
+		span_sleep(WAIT_STEP_MS);
+	return EXIT_DONE;
+}
+
 static int
 run_order(const struct tool *tool, const struct order *order,
     const struct command_update *command)
 {
 	struct job *job = calloc(1, sizeof *job);
+	int code = EXIT_DONE;
 
 	if (job == NULL)
 		check_fail("memory", "carrier", __FILE__, __LINE__);
 	job->tool = tool;
 	job->order = *order;
-	int code = EXIT_DONE;
-	for (int i = 0; i < job->order.n_numbers && code == EXIT_DONE; i++) {
-		order_select(&job->order, i);
-		if (command != NULL &&
-		    (command->build == builder_code ||
-			(command->build == builder_user && order->ocn != NULL)))
-			make_code(job);
-		if (order->wants_pin)
-			make_pin(job);
-		job->became[0] = '\0';
-		job->resting[0] = '\0';
-		job->n_inside = 0;
-		code = command != NULL ? run_update(job, command) :
-					 run_unset_update(job);
-	}
+	if (order->at_ms > 0 && !order->is_dry)
+		code = rehearse_and_wait(job, command);
+	if (code == EXIT_DONE)
+		code = run_each(job, command);
 	remote_close(&job->remote);
 	sec_wipe(job, sizeof *job);
 	free(job);
@@ -570,7 +659,10 @@ run(const struct tool *tool, const struct command_update *command)
 	struct order order;
 
 	int code = order_parse(tool, &order);
-	return code != EXIT_DONE ? code : run_order(tool, &order, command);
+	if (code == EXIT_DONE)
+		code = run_order(tool, &order, command);
+	number_list_fini(&order.numbers);
+	return code;
 }
 
 int
@@ -614,7 +706,7 @@ int
 run_set(const struct tool *tool)
 {
 	static const struct command_update command = { .build = builder_set,
-		.done = "set" };
+		.done = "changed" };
 
 	return run(tool, &command);
 }

@@ -590,8 +590,6 @@ importer_check(struct importer *importer)
 		    importer_compare(importer, bundle) :
 		    OK;
 		if (result != OK)
-			status = result;
-		if (result != OK)
 			importer_fail(importer, result);
 		struct import_file_progress at =
 		    import_file_progress(importer->file);

@@ -128,15 +128,10 @@ show(const struct tool *tool, const struct order *order, struct my_number *my)
 	return EXIT_DONE;
 }
 
-int
-run_my(const struct tool *tool)
+static int
+run_order(const struct tool *tool, struct order order)
 {
-	struct order order;
-
-	int code = order_parse(tool, &order);
-	if (code != EXIT_DONE)
-		return code;
-	if (order.n_numbers > 1 || order.subject.is_block)
+	if (order.numbers.n > 1 || order.subject.is_block)
 		return tool_usage(tool, "expected one number");
 	if (order.pin_file == NULL)
 		order.pin_file = "-";
@@ -146,9 +141,21 @@ run_my(const struct tool *tool)
 	struct my_number *my = calloc(1, sizeof *my);
 	if (my == NULL)
 		check_fail("memory", "my", __FILE__, __LINE__);
-	code = show(tool, &order, my);
+	int code = show(tool, &order, my);
 	remote_close(&my->remote);
 	sec_wipe(my, sizeof *my);
 	free(my);
+	return code;
+}
+
+int
+run_my(const struct tool *tool)
+{
+	struct order order;
+
+	int code = order_parse(tool, &order);
+	if (code == EXIT_DONE)
+		code = run_order(tool, order);
+	number_list_fini(&order.numbers);
 	return code;
 }

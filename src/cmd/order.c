@@ -5,7 +5,9 @@
 
 #include "base/check.h"
 #include "registry/pin.h"
+#include "sys/clock.h"
 
+#include <ctype.h>
 #include <getopt.h>
 #include <string.h>
 
@@ -13,7 +15,8 @@ enum {
 	TTL = 300,        /* seconds, without --ttl */
 	TTL_MOST = 86400, /* largest --ttl */
 	HOUR = 3600,
-	CODE_HOURS = 24, /* without --hours */
+	LATE_MS = 60 * 1000, /* --at may name the present minute */
+	CODE_HOURS = 24,     /* without --hours */
 };
 
 static const struct option long_options[] = {
@@ -26,6 +29,9 @@ static const struct option long_options[] = {
 	{ "new-pin", no_argument, NULL, 'N' },
 	{ "code-for", required_argument, NULL, 'o' },
 	{ "lock", no_argument, NULL, 'l' },
+	{ "list", required_argument, NULL, 'L' },
+	{ "country", required_argument, NULL, 'C' },
+	{ "at", required_argument, NULL, 'A' },
 	{ "ttl", required_argument, NULL, 't' },
 	{ "dry-run", no_argument, NULL, 'd' },
 	{ "force", no_argument, NULL, 'f' },
@@ -34,18 +40,75 @@ static const struct option long_options[] = {
 	{ NULL, 0, NULL, 0 },
 };
 
+/* Read --at. @return false after printing an error. */
+static bool
+read_time(const struct tool *tool, uint64_t *at_ms)
+{
+	uint64_t slot;
+
+	if (tool_since(optarg, &slot, at_ms) &&
+	    *at_ms + LATE_MS > clock_wall_ms())
+		return true;
+	(void)tool_usage(tool,
+	    "--at: expected a time in the future, in UTC, such as "
+	    "2036-11-01T02:00Z; found '%.40s'",
+	    optarg);
+	return false;
+}
+
+static bool
+is_standard_input(const char *path)
+{
+	return path != NULL && strcmp(path, "-") == 0;
+}
+
+/* Read the numbers. The attributes behind them begin with a letter. */
+static int
+read_numbers(const struct tool *tool, struct order *out)
+{
+	struct reason reason = { "" };
+
+	out->words = tool_rest(tool, &out->n_words);
+	if (out->list != NULL &&
+	    number_list_read(&out->numbers, out->list, &reason) != OK)
+		return tool_usage(tool, "%s", reason.text);
+	for (; out->n_words > 0; out->words++, out->n_words--) {
+		const char *word = out->words[0];
+		if (number_list_add(&out->numbers, word, &reason) == OK)
+			continue;
+		if (out->numbers.n > 0 && isalpha((unsigned char)word[0]))
+			break;
+		return tool_usage(tool, "'%.100s': %s", word, reason.text);
+	}
+	if (out->numbers.n == 0)
+		return tool_usage(tool,
+		    "expected a number such as +12015550123, or a block such "
+		    "as '1201555*'");
+	if (out->list != NULL && out->code != NULL)
+		return tool_usage(tool,
+		    "with --list each code stands behind its number");
+	if ((out->numbers.n > 1 || out->at_ms > 0) &&
+	    (is_standard_input(out->pin_file) ||
+		is_standard_input(out->new_pin_file)))
+		return tool_usage(tool,
+		    "the PIN is needed more than once: put it into a file");
+	order_select(out, 0);
+	return EXIT_DONE;
+}
+
 int
 order_parse(const struct tool *tool, struct order *out)
 {
-	struct reason reason = { "" };
 	uint64_t ttl = TTL;
 	uint64_t hours = CODE_HOURS;
-	int n_rest = 0;
 	int opt;
 
 	*out = (struct order){ 0 };
 	while ((opt = tool_option(tool, long_options)) != -1) {
 		if (opt == '?' ||
+		    (opt == 'A' && !read_time(tool, &out->at_ms)) ||
+		    (opt == 'C' &&
+			!tool_country(tool, optarg, &out->numbers.country)) ||
 		    (opt == 't' &&
 			!tool_option_number(tool, "ttl", &ttl, 0, TTL_MOST)) ||
 		    (opt == 'h' &&
@@ -53,6 +116,7 @@ order_parse(const struct tool *tool, struct order *out)
 			    CODE_TTL_MAX / HOUR)))
 			return EXIT_USAGE;
 		out->ocn = opt == 'o' ? optarg : out->ocn;
+		out->list = opt == 'L' ? optarg : out->list;
 		out->code = opt == 'c' ? optarg : out->code;
 		out->pin_file = opt == 'p' ? optarg : out->pin_file;
 		out->new_pin_file = opt == 'n' ? optarg : out->new_pin_file;
@@ -71,35 +135,17 @@ order_parse(const struct tool *tool, struct order *out)
 	if (out->wants_pin && out->new_pin_file != NULL)
 		return tool_usage(tool,
 		    "expected --new-pin or --new-pin-file, not both");
-	char **rest = tool_rest(tool, &n_rest);
-	if (n_rest < 1)
-		return tool_usage(tool,
-		    "expected a number such as +12015550123, or a block such "
-		    "as '1201555*'");
-	if (subject_parse(&out->subject, rest[0], strlen(rest[0]), &reason) !=
-	    OK)
-		return tool_usage(tool, "'%.100s': %s", rest[0], reason.text);
-	out->numbers = rest;
-	do
-		out->n_numbers++;
-	while (out->n_numbers < n_rest &&
-	    subject_parse(&out->subject, rest[out->n_numbers],
-		strlen(rest[out->n_numbers]), &reason) == OK);
-	out->words = rest + out->n_numbers;
-	out->n_words = n_rest - out->n_numbers;
-	order_select(out, 0);
-	return EXIT_DONE;
+	return read_numbers(tool, out);
 }
 
 void
-order_select(struct order *order, int i)
+order_select(struct order *order, size_t i)
 {
-	const char *text = order->numbers[i];
-	struct reason reason;
+	require(i < order->numbers.n);
+	const struct listed_number *number = &order->numbers.items[i];
 
-	require(i < order->n_numbers);
-	enum status status = subject_parse(&order->subject, text, strlen(text),
-	    &reason);
-	ensure(status == OK); /* order_parse has read it, too */
+	order->subject = number->subject;
+	if (order->list != NULL)
+		order->code = number->code[0] != '\0' ? number->code : NULL;
 	(void)subject_format(order->title, order->subject);
 }

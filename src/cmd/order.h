@@ -5,6 +5,7 @@
 #ifndef CMD_ORDER_H
 #define CMD_ORDER_H
 
+#include "cmd/number_list.h"
 #include "zonefile/subject.h"
 #include "cmd/tool.h"
 
@@ -12,10 +13,11 @@
 #include <stdint.h>
 
 struct order {
-	struct subject subject;   /* selected by order_select */
-	char title[SUBJECT_TEXT]; /* of it: "+12015550123", "+1201555*" */
-	char **numbers;           /* numbers and blocks, as they were typed */
-	int n_numbers;            /* at least 1 */
+	struct subject subject;     /* selected by order_select */
+	char title[SUBJECT_TEXT];   /* of it: "+12015550123", "+1201555*" */
+	struct number_list numbers; /* at least 1 */
+	const char *list;           /* --list or NULL */
+	uint64_t at_ms;             /* --at, since 1970; 0: now */
 	char **words; /* "attribute=value", or names of attributes for unset */
 	int n_words;
 	const char *ocn;          /* --ocn or --for; NULL: that of the key */
@@ -33,11 +35,12 @@ struct order {
 	bool is_json;
 };
 
-/* Read the command line. @return EXIT_DONE; EXIT_USAGE after printing an
- * error. */
+/* Read the command line. The caller frees out->numbers in any case. @return
+ * EXIT_DONE; EXIT_USAGE after printing an error. */
 int order_parse(const struct tool *tool, struct order *out);
 
-/* Make one of the order's numbers its subject. */
-void order_select(struct order *order, int i);
+/* Make one of the order's numbers its subject, with the port code of its
+ * line. */
+void order_select(struct order *order, size_t i);
 
 #endif

@@ -55,8 +55,12 @@ change_pool(const struct tool *tool, const char *text, uint16_t rclass,
 	if (status != OK)
 		return tool_fail(status,
 		    reason.text[0] != '\0' ? &reason : &answer.reason);
-	if (answer.rcode == 0)
+	if (answer.rcode == 0) {
+		char number[TN_TEXT_MAX];
+		printf("the pool %s is %s\n", tn_format(number, prefix),
+		    rclass == CLASS_IN ? "open" : "closed");
 		return EXIT_DONE;
+	}
 	if (answer.cause == CAUSE_PREREQ_RRSET_MISSING) {
 		fprintf(stderr,
 		    "e164ctl: there is no pool %s; 'e164ctl pool list' "

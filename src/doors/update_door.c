@@ -24,7 +24,6 @@
 #include "base/counter.h"
 #include "dns/message.h"
 #include "dns/rcode.h"
-#include "judge/undo.h"
 #include "sec/sec.h"
 #include "doors/deferred.h"
 #include "doors/pin_worker.h"
@@ -706,9 +705,7 @@ make_answer(struct update *update)
 		counter_add(&door->counters.repeated, 1);
 	if (outcome->rcode == RCODE_NOERROR) {
 		counter_add(&door->counters.done, 1);
-		if (!undo_is_wanted(&submission->request))
-			answer.words = ""; /* leave warnings out */
-		return answer;
+		return answer; /* only an undo has words then */
 	}
 	counter_add(&door->counters.refused, 1);
 	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */

@@ -30,6 +30,7 @@ EXTRA_DIST += \
 	tests/system/test_import.py \
 	tests/system/test_locations.py \
 	tests/system/test_damage.py \
+	tests/system/test_days.py \
 	tests/system/test_disk.py \
 	tests/system/test_edition.py \
 	tests/system/test_limits.py \

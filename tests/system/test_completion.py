@@ -46,7 +46,7 @@ class Bash(unittest.TestCase):
                          ["--role"])
 
     def test_option(self):
-        self.assertEqual(self.complete("e164ctl", "import", "--fo"),
+        self.assertEqual(self.complete("e164ctl", "import", "--form"),
                          ["--format"])
         self.assertEqual(self.complete("e164ctl", "-"),
                          ["--config", "--help", "--key", "--server", "--tls",
@@ -127,7 +127,7 @@ class Terminal(unittest.TestCase):
 
     def check_option(self):
         self.complete("e164ctl --tl", "--tls")
-        self.complete("e164ctl import --fo", "--format")
+        self.complete("e164ctl import --form", "--format")
         self.complete("e164d --ch", "--check")
 
     def check_value(self):

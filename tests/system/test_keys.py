@@ -417,7 +417,7 @@ class Signed(unittest.TestCase):
         self.assertIn("rests", done.stderr)
         self.remote(mine, "restore", number, expect=1)
         self.assertEqual(self.remote("other.key", "restore", number).stdout,
-                         f"+{number}: restored\n")
+                         f"+{number} is restored\n")
         self.assertIn("ocn=5678", self.remote("other.key", "show",
                                               number).stdout)
         self.remote("other.key", "release", number)
@@ -483,7 +483,7 @@ class Signed(unittest.TestCase):
         self.remote(mine, "allocate", block, "naptr_sip=sip:a@example.net")
         self.remote(mine, "set", number, "cnam=OWN")
         said = self.remote(mine, "release", number, "--dry-run").stdout
-        self.assertEqual(said, f"+{number}: would be released\n")
+        self.assertEqual(said, f"+{number} would be released\n")
         done = self.remote(mine, "release", block, expect=1)
         self.assertIn("routes calls", done.stderr)
         said = self.remote(mine, "release", block, "--force").stdout

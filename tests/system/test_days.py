@@ -1,0 +1,146 @@
+"""Days of two carriers and the authority, with e164ctl: lists, ranges,
+extensions, spreadsheets and mistakes."""
+
+import json
+import re
+import time
+import unittest
+
+import bed
+import update_bed
+
+ROUTE = r"naptr_sip=sip:\1@first.test"
+
+
+class Days(unittest.TestCase):
+    def setUp(self):
+        self.registrar = bed.Registrar()
+        self.registrar.init("--ns", "ns1=127.0.0.1")
+        self.registrar.start()
+        self.addCleanup(self.registrar.stop)
+        self.by(None, "pool open 1201 --digits 11")
+        self.by(None, "pool open 4930 --digits 10-13")
+        self.keys = {}
+        for ocn in ("1510", "5678"):
+            self.keys[ocn] = f"{self.registrar.directory}/{ocn}.key"
+            with open(self.keys[ocn], "w", encoding="ascii") as out:
+                out.write(self.by(
+                    None, f"key add k.{ocn} --role carrier --ocn {ocn}").stdout)
+        self.by("1510", f"allocate 1201556* {ROUTE}")
+        self.by("1510", "set 12015560042 cnam=BOB zip=07605")
+
+    def by(self, ocn, words, **options):
+        """Run e164ctl with a carrier's key, or on the registrar."""
+        way = ["--config", self.registrar.config] if ocn is None else [
+            "-s", "%s@%d" % self.registrar.address, "-k", self.keys[ocn]]
+        return bed.run([bed.program("e164ctl"), *way, *words.split()], **options)
+
+    def shown(self, number, what):
+        return json.loads(self.by(None, f"show {number} --json").stdout).get(what)
+
+    def send(self, made):
+        answer = update_bed.send(self.registrar.address, made, "tcp")
+        self.assertEqual(answer.rcode, "NOERROR", answer)
+
+    def test_a_list_is_ported_later(self):
+        """One wrong line stops all of it, and at once."""
+        numbers = "# Berlin\n030 555123\r\n\n+49 (0)30 555124"
+        self.by("1510", "allocate --list - --country 49", input=numbers)
+        codes = self.by("1510", "code --list - --country 49 --for 5678",
+                        input=numbers).stdout
+        done = self.by("5678", "port --list - --at 2099-01-01", expect=1,
+                       input=codes + "+1 201 556 0042;0123456789abcdef\n")
+        self.assertIn("1 of 3 numbers failed", done.stderr)
+        done = self.by("5678", "port --list -", input=codes + "030\n", expect=2)
+        self.assertIn("-:3: ", done.stderr)
+        self.by("5678", "port --list - --at 2020-01-01", input=codes, expect=2)
+        self.assertEqual(self.shown("4930555123", "holder"), "1510")
+        soon = int(time.time()) + 2
+        done = self.by("5678", time.strftime(
+            "port --list - --at %Y-%m-%dT%H:%M:%SZ", time.gmtime(soon)), input=codes)
+        self.assertGreaterEqual(time.time(), soon)
+        self.assertEqual(done.stdout,
+                         "+4930555123 is ported\n+4930555124 is ported\n")
+        self.assertIn("+4930555124 has no route", done.stderr)
+
+    def test_a_range_is_ported_and_taken_back(self):
+        code = self.by("1510", "code 12015560* --for 5678").stdout
+        self.by("5678", f"port 12015560* --code {code} naptr_sip=sip:a@next.test")
+        self.assertEqual(self.shown("12015560042", "dials"), "sip:a@next.test")
+        self.by(None, "undo 12015560*")
+        self.assertIn("@first.test", self.shown("12015560042", "dials"))
+
+    def test_a_thousand_codes_in_one_message(self):
+        give, take = (update_bed.message(update_bed.Key.of_file(path))
+                      for path in self.keys.values())
+        for i in range(1000):
+            name = ".".join(reversed(f"12015561{i:03d}"))
+            give.add(f"_code.{name}", 3600, "TXT", f'"5678:{i:016d}"')
+            if i < 500:
+                take.present(f"_code.{name}", "TXT", f'"{i:016d}"')
+                take.add(name, 300, "TXT", '"ocn=5678"')
+        self.send(give)
+        self.send(take)
+        self.assertEqual(self.shown("12015561499", "holder"), "5678")
+
+    def test_a_carrier_tells_own_from_inherited(self):
+        """So its export, imported again, leaves the route to the block."""
+        shown = self.by("1510", "show 12015560042").stdout
+        self.assertRegex(shown, r"NAPTR .* ; inherited\n")
+        self.assertIn('"cnam=BOB"\n', shown)
+        self.assertNotIn("inherited", self.by("1510", "show 1201556*").stdout)
+        rows = self.by("1510", "export --format csv").stdout
+        self.by("1510", "import - --format csv", input=rows.replace("BOB", "ANN"))
+        self.by("1510", "set 1201556* naptr_sip=sip:a@new.test")
+        self.assertEqual(self.shown("12015560042", "dials"), "sip:a@new.test")
+
+    def test_extensions(self):
+        self.by("1510", f"allocate 4930555123 {ROUTE}")
+        self.assertEqual(self.shown("493055512312", "holder"), "1510")
+        self.assertEqual(self.shown("493055512312", "dials"),
+                         "sip:+493055512312@first.test")
+        done = self.by("1510", r"set 4930555123 naptr_sip=!^\+4930555123$!sip:a@b.test!",
+                       expect=1)
+        self.assertIn("for its extensions", done.stderr)
+
+    def test_a_forced_release_is_undone(self):
+        self.by("1510", f"allocate 4930555* {ROUTE}")
+        self.by("1510", "set 4930555123 493055512312 cnam=DESK")
+        done = self.by("1510", "release 4930555* --force")
+        self.assertRegex(self.by("5678", "allocate 4930555999", expect=1).stderr,
+                         r"\+4930555\* was released, and rests until 20")
+        self.by("1510", re.search(r"undo \d+-\d+", done.stderr)[0])
+        self.assertIn("@first.test", self.shown("493055512312", "dials"))
+
+    def test_undo_says_what_it_leaves(self):
+        slot = re.findall(r"slot (\d+)", self.by(None, "history 12015560042").stdout)[-1]
+        self.by("1510", "set 12015560042 cnam=LATER")
+        self.assertIn("nothing to take back", self.by("5678", f"undo {slot}").stdout)
+        self.assertIn("such as +12015560042", self.by("1510", f"undo {slot}").stderr)
+        self.assertIn("last change", self.by("1510", "undo 1-2015560042").stdout)
+
+    def test_a_successor_reads(self):
+        self.by("5678", "export --ocn 1510", expect=1)
+        self.assertNotIn("zip=", self.by("5678", "show 12015560042").stdout)
+        made = update_bed.message(update_bed.authority(self.registrar), bed.ZONE)
+        made.add("1510._ocn", 300, "TXT", '"successor=5678"')
+        self.send(made)
+        self.assertIn("BOB", self.by("5678", "export --ocn 1510").stdout)
+        self.assertIn("zip=", self.by("5678", "show 12015560042").stdout)
+
+    def test_a_wrong_last_row_stops_the_first(self):
+        rows = "number,ocn\n" + "".join(
+            f"1201{i:07d},1510\n" for i in range(2500)) + "12019,1510\n"
+        for ocn in (None, "1510"):
+            done = self.by(ocn, "import - --format csv", input=rows, expect=1)
+            self.assertIn("numbers there have 11 digits", done.stderr)
+            self.assertIsNone(self.shown("12010000000", "holder"))
+        self.by(None, "import - --format csv --force --take-over", input=rows)
+        self.assertEqual(self.shown("12019", "holder"), "1510")
+
+    def test_a_dry_run_counts_each_row_once(self):
+        done = self.by(None, "import - --format csv --dry-run --take-over", expect=1,
+                       input="number,ocn\n12015560001,5678\n12019,5678\n12015570001,5678\n")
+        self.assertRegex(done.stdout, r"add +1  \+12015570001\n")
+        self.assertRegex(done.stdout, r"another holder +1  \+12015560001\n")
+        self.assertRegex(done.stdout, r"refuse +1\n")
