@@ -31,7 +31,8 @@ class Crash(unittest.TestCase):
         before = registrar.status()["slot_applied"]
         client = subprocess.Popen(
             [bed.program("e164ctl"), "--config", registrar.config, "import",
-             path], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
+             "--keep-going", path],  # no dry run: the first slot has rows
+            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
         try:
             bed.until("the import begins",
                       lambda: client.poll() is not None or
