@@ -93,15 +93,14 @@ print_heading(struct number_view *view, enum number_view_part part,
 	};
 	char block[TN_TEXT_MAX + 1] = "";
 	struct reason text;
-	struct blob last = { .len = 0 };
+	struct blob last = blob_of_text("");
 
 	if (part == PART_BELOW || part == PART_AROUND)
 		block_format(block, owner);
 	else if (part == PART_POOL)
 		last = owner_last_label(owner);
-	else if (part ==
-	    PART_OCN) /* the owner name has the OCN in lower case */
-		last = blob_of_text(view->ocn);
+	else if (part == PART_OCN)
+		last = blob_of_text(view->ocn); /* the name has lower case */
 	reason_set(&text, "%s%s%.*s%s%s",
 	    part == PART_AROUND && strchr(block, '*') == NULL ?
 		"extension of " :
