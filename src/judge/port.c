@@ -148,7 +148,10 @@ take_along(bool *stays, const struct port *port, struct draft_name *name)
 	name->ported_with = port->top;
 	name->change = port->top->change;
 	if (record != NULL) {
-		record->rdata = ocn_record(judgement, port->top)->rdata;
+		const struct draft_record *new_holder = ocn_record(judgement,
+		    port->top);
+		ensure(new_holder != NULL);
+		record->rdata = new_holder->rdata;
 		records->is_written = true;
 	}
 	status = judgement_charge(judgement, name->change, WORK_PRIVATE_NAME);

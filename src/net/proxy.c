@@ -97,12 +97,9 @@ proxy_header_write(uint8_t out[PROXY_LEN_MAX], const struct net_client *client)
 	static const uint8_t nobody[16];
 	const struct blob host = net_address_host(&client->address);
 	unsigned family = host.len == 4 ? FAMILY_IPV4 : FAMILY_IPV6;
-	struct writer w = writer_make(out, PROXY_LEN_MAX);
+	struct writer w = writer_make(out + PROXY_HEAD_LEN,
+	    PROXY_LEN_MAX - PROXY_HEAD_LEN);
 
-	write_bytes(&w, signature, SIGNATURE_LEN);
-	write_u8(&w, COMMAND_PROXY);
-	write_u8(&w, (uint8_t)(family << 4 | TRANSPORT_TCP));
-	write_u16(&w, 0); /* the length, set below */
 	write_bytes(&w, host.data, host.len);
 	write_bytes(&w, nobody, host.len);
 	write_u16(&w, net_address_port(&client->address));
@@ -111,6 +108,10 @@ proxy_header_write(uint8_t out[PROXY_LEN_MAX], const struct net_client *client)
 	write_u16(&w, OPTION_TLS_MIN);
 	write_u8(&w, client->is_tls ? CLIENT_TLS : 0);
 	write_u32(&w, 1); /* no certificate of the client was verified */
-	put_u16(out + 14, (uint16_t)(writer_len(&w) - PROXY_HEAD_LEN));
-	return writer_len(&w);
+
+	memcpy(out, signature, SIGNATURE_LEN);
+	out[12] = COMMAND_PROXY;
+	out[13] = (uint8_t)(family << 4 | TRANSPORT_TCP);
+	put_u16(out + 14, (uint16_t)writer_len(&w));
+	return PROXY_HEAD_LEN + writer_len(&w);
 }
