@@ -296,7 +296,7 @@ run_port__pin_over_tls__only_to_the_pinned_key(void **state)
 	char said[1024];
 
 	(void)state;
-	registrar = (struct played){ .query = RCODE_NOERROR };
+	registrar = (struct played){ .has_naptr = true };
 	tls_pinned = &right;
 	assert_int_equal(run(run_port, "port", "0.0.0.0",
 			     WORDS("1201", "--pin-file", pin_path), said),
@@ -310,6 +310,21 @@ run_port__pin_over_tls__only_to_the_pinned_key(void **state)
 	assert_non_null(strstr(said, "nothing was sent"));
 	assert_int_equal(registrar.n_updates, 1);
 	tls_pinned = NULL;
+}
+
+/* A port removes the old carrier's routes, so the new one hears if none is
+ * left. */
+static void
+run_port__no_route_afterwards__warning(void **state)
+{
+	char said[1024];
+
+	(void)state;
+	registrar = (struct played){ .has_naptr = false };
+	assert_int_equal(run(run_port, "port", NULL,
+			     WORDS("1201", "--pin-file", pin_path), said),
+	    EXIT_DONE);
+	assert_non_null(strstr(said, "+1201 has no route now"));
 }
 
 /* --pin-file and --code exclude each other: the registrar would demand both. */
@@ -490,6 +505,7 @@ main(void)
 		    run_set__pin_to_another_machine__nothing_is_sent),
 		cmocka_unit_test(
 		    run_port__pin_over_tls__only_to_the_pinned_key),
+		cmocka_unit_test(run_port__no_route_afterwards__warning),
 		cmocka_unit_test(run_port__pin_and_code__one_of_them),
 		cmocka_unit_test(run_unset__servfail__not_done),
 		cmocka_unit_test(run_unset__not_there__done),
