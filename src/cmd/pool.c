@@ -6,7 +6,7 @@
 #include "dns/rdata.h"
 #include "record/cause.h"
 #include "record/attribute.h"
-#include "judge/free_numbers.h"
+#include "record/scope.h"
 #include "zonefile/row.h"
 
 #include <getopt.h>

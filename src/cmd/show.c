@@ -9,7 +9,7 @@
 #include "cmd/tool.h"
 
 #include "base/check.h"
-#include "judge/free_numbers.h"
+#include "record/scope.h"
 #include "zonefile/carriers.h"
 #include "zonefile/subject.h"
 

@@ -310,20 +310,6 @@ digits_of_pool(const struct view *view, struct tn pool)
 	return digits;
 }
 
-struct owner
-pool_owner(struct tn prefix)
-{
-	char digits[TN_DIGITS_MAX + 1];
-	struct owner owner = { .len = 0 };
-	size_t n = tn_digits(digits, prefix);
-
-	enum status status = owner_push(&owner, "_pool", 5);
-	if (status == OK)
-		status = owner_push(&owner, digits, n);
-	ensure(status == OK);
-	return owner;
-}
-
 static enum status
 pool_above(bool *out, struct search *search, struct tn prefix)
 {

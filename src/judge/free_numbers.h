@@ -63,7 +63,4 @@ MUST_CHECK enum status free_numbers_find(struct free_numbers *out,
     struct arena *arena, struct arena *work, const struct view *view,
     const struct free_numbers_query *query, struct reason *reason);
 
-/* The name of a pool's records: <prefix>._pool. */
-struct owner pool_owner(struct tn prefix);
-
 #endif

@@ -1,7 +1,7 @@
 /* The search of lengths.h. */
 #include "judge/lengths.h"
 
-#include "judge/free_numbers.h"
+#include "record/scope.h"
 
 static const struct blob top = { (const uint8_t *)"\5_pool", 6 };
 

@@ -4,8 +4,8 @@
 #include "judge/pool_rule.h"
 
 #include "base/check.h"
-#include "judge/free_numbers.h"
 #include "judge/holder.h"
+#include "record/scope.h"
 
 struct pool {
 	bool is_open;

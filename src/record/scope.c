@@ -242,3 +242,17 @@ owner_means_secret(struct blob owner)
 	}
 	return false;
 }
+
+struct owner
+pool_owner(struct tn prefix)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	struct owner owner = { .len = 0 };
+	size_t n = tn_digits(digits, prefix);
+
+	enum status status = owner_push(&owner, "_pool", 5);
+	if (status == OK)
+		status = owner_push(&owner, digits, n);
+	ensure(status == OK);
+	return owner;
+}

@@ -7,6 +7,7 @@
 #define RECORD_SCOPE_H
 
 #include "base/bytes.h"
+#include "dns/name.h"
 #include "e164/tn.h"
 
 /* Operating company number (OCN): names a carrier, characters 0-9 and A-Z. */
@@ -71,5 +72,8 @@ enum scope owner_scope(struct blob owner);
  * publish a secret.
  */
 bool owner_means_secret(struct blob owner);
+
+/* The name of a pool's records: <prefix>._pool. */
+struct owner pool_owner(struct tn prefix);
 
 #endif
