@@ -33,7 +33,8 @@ enum usage_figure {
 
 enum { USAGE_ROW_LEN = 1 + 8 + OCN_LEN + 8 * FIGURE_COUNT }; /* bytes */
 
-/* A figure that depends on the length of numbers, which nothing tells. */
+/* The value of a figure that cannot be computed, because the length of the
+ * numbers is not known. */
 #define USAGE_UNKNOWN UINT64_MAX
 
 struct usage_row {
@@ -59,7 +60,8 @@ struct usage_sink {
 
 /*
  * Give the rows of a report to a sink: pools and blocks in dialling order, then
- * carriers. The past must have the slot of the version.
+ * carriers. The event store (store/past.h) must have reached the version's
+ * slot.
  * @return OK; ERR_CLOSED: the sink gave up; ERR_BUSY, ERR_IO, ERR_DAMAGED: the
  * store or the past cannot be read.
  */

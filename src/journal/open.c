@@ -3,8 +3,8 @@
  * changes anything. A journal that contradicts itself is refused, with segment
  * and offset; its registrar must not vote.
  *
- *	1-4 survey.c
- *	5 put back the last record, if only the mark has it
+ *	1-4 read and check (survey.c)
+ *	5 put back the last record, if the segment lacks it and the mark has it
  *	6 replay the slots after from_slot
  *	7 repair the end: remove a half written record, sync the rest
  *	8 write a record with a new incarnation
@@ -44,8 +44,8 @@ put_back(const struct opening *o, struct reason *reason)
 
 /* --- 6 replay */
 
-/* The store has a slot that the journal has accepted, but does not know to be
- * chosen: the process ended before it had written that. */
+/* Whether the store has applied a slot that the journal shows only as accepted.
+ * The slot was chosen, but the process ended before the journal recorded it. */
 static bool
 is_chosen_by_store(const struct opening *o)
 {
@@ -109,7 +109,8 @@ replay_slots(const struct opening *o, journal_replay_fn *replay, void *arg,
 
 /* --- from survey to journal */
 
-/* Add the archived segments that the live ones continue, newest first.
+/* Put the archived segments in front of the live ones. Go back from the newest
+ * as long as each is the predecessor of the next.
  * @return OK; ERR_DAMAGED: older ones exist, but cannot be reached; ERR_BUSY,
  * ERR_IO. */
 static enum status
@@ -140,7 +141,7 @@ add_archived(struct journal *journal, struct reason *reason)
 	return OK;
 }
 
-/* Hand over what the survey has found. */
+/* Move the results of the survey into the journal, and open its files. */
 static enum status
 take_over(struct journal *journal, struct opening *o, struct reason *reason)
 {
@@ -180,10 +181,10 @@ cut_tail(const struct journal *journal, struct reason *reason)
 }
 
 /*
- * Write the last record once more, or the block of a segment without records.
- * If the run before ended with a failed sync, the record may be in memory only,
- * and the kernel believes that it is on the disk: a sync alone would not write
- * it.
+ * Write the last record once more; if the segment has none, write its first
+ * block. After a failed sync of an earlier process, the record may be in the
+ * page cache only. The kernel has marked that page clean, so a sync alone would
+ * not write it.
  * @param last_at offset of the last record; 0: none.
  */
 static enum status
@@ -229,8 +230,8 @@ repair(const struct journal *journal, const struct opening *o,
 		status = file_sync_directory(o->config->files, path, reason);
 	if (status != OK)
 		return status;
-	/* If the valid half of the mark has to be written over, then with the
-	 * same bytes: a crash in between must not damage it. */
+	/* The mark is up to date, so this write goes to its valid half. Write
+	 * the same bytes: then a crash in between cannot damage it. */
 	if (o->mark.state.sequence == journal->state.sequence)
 		return mark_write(journal->mark_fd, o->config, &o->mark,
 		    o->held, journal->mark_room, reason);
@@ -262,7 +263,7 @@ begin_incarnation(struct journal *journal, bool has_chosen,
 	return journal_write(journal, entries, has_chosen ? 2 : 1, reason);
 }
 
-/* All steps. */
+/* Do steps 1 to 8. */
 static enum status
 open_all(struct journal *journal, struct opening *o, journal_replay_fn *replay,
     void *arg, struct reason *reason)
@@ -286,8 +287,8 @@ open_all(struct journal *journal, struct opening *o, journal_replay_fn *replay,
 		status = spare_start(&journal->spare, o->config, reason);
 	if (status != OK)
 		return status;
-	/* behind a damaged archived segment there may be good ones: keep
-	 * them */
+	/* If an archived segment is damaged, older ones may still be good. Keep
+	 * them. */
 	if (archived == OK)
 		archive_drop_stale(journal);
 	if (o->spare != 0 && !o->is_spare_dirty)

@@ -1,11 +1,13 @@
-/* The search of lengths.h. */
+/* Finds the pool that says how long the numbers at a prefix are. */
 #include "judge/lengths.h"
 
 #include "record/scope.h"
 
 static const struct blob top = { (const uint8_t *)"\5_pool", 6 };
 
-/* Find the lengths of the labels below _pool. They come in order of length. */
+/* Find the lengths that the prefixes of pools have: bit n stands for n digits.
+ * The view sorts shorter labels first. So one look-up finds the first pool of n
+ * digits or more, and the other pools of that length are skipped. */
 static uint32_t
 prefixes_in(const struct view *view)
 {
@@ -14,7 +16,8 @@ prefixes_in(const struct view *view)
 	uint8_t flags;
 
 	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
-		static const char before[] = "///////////////"; /* / < 0 */
+		/* '/' sorts before all digits */
+		static const char before[] = "///////////////";
 		owner_set(&at, top);
 		if (owner_push(&at, before, n) != OK ||
 		    !view->next_below(view->arg, top, owner_blob(&at), &at,
@@ -39,8 +42,8 @@ lengths_begin(struct draft *draft, const struct request *request)
 	}
 }
 
-/* Read digits= of the pool with the first n digits. @param out stays as it is
- * if there is none. */
+/* Read digits= of the pool whose prefix is the first n digits of tn.
+ * @param out is not changed if there is no such pool or attribute. */
 static enum status
 read_pool(struct digits_range *out, struct draft *draft, struct tn tn,
     unsigned n)

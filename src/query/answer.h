@@ -24,16 +24,16 @@ struct answer {
 	uint16_t qtype;
 	uint16_t rcode; /* out */
 	uint16_t owner; /* offset in the reply of the current name */
-	struct query_name
-	    name; /* the current name: QNAME, or a CNAME's target */
+	/* the current name: QNAME, or a CNAME's target */
+	struct query_name name;
 	uint16_t n_chain;
 	uint16_t chain[ANSWER_CHAIN_MAX]; /* offsets of earlier names */
 };
 
 /*
- * Write the answer for answer->name, which is in the zone and not below w:
- * records, a chain of CNAMEs, NODATA, NXDOMAIN or a referral. Sets TC if it
- * does not fit.
+ * Write the answer for answer->name: records, a chain of CNAMEs, NODATA,
+ * NXDOMAIN or a referral. Sets TC if it does not fit. The name must be in the
+ * zone, and not below w.<apex>, where the whois data are.
  */
 void answer_name(struct answer *answer);
 

@@ -1,9 +1,9 @@
 /*
- * TLS by OpenSSL, and the key by which other registrars and clients recognise
- * this registrar. It is a P-256 key, which all clients of DNS over TLS support,
- * with a self-signed certificate. Both are made once, and stored as PEM (the
- * key as PKCS #8) in one file of the state directory. Any thread may call these
- * functions.
+ * TLS by OpenSSL. Other registrars and clients recognise this registrar by its
+ * key. The key is on the curve P-256, because all clients of DNS over TLS
+ * support that. It has a self-signed certificate. Both are made once, and
+ * stored as PEM (the key as PKCS #8) in one file of the state directory. Any
+ * thread may call these functions.
  */
 #ifndef SEC_TLS_H
 #define SEC_TLS_H
@@ -44,11 +44,10 @@ void tls_open_client(struct tls *out);
 struct ssl_st *tls_client_session(const struct tls *tls);
 
 /* The hash of the key that the other end of a session has shown.
- * @return as peer_key of tls_ops. */
+ * @return false: it has shown none, or the handshake is not over. */
 bool tls_peer_key(const struct ssl_st *ssl, struct hash *out);
 
-/* The hash of this registrar's key, as peer_key of tls_ops gives it to
- * peers. */
+/* The hash of this registrar's key. Peers get the same from tls_peer_key. */
 struct hash tls_own_key(const struct tls *tls);
 
 enum { TLS_PIN_TEXT = 45 }; /* bytes of a pin, with NUL */

@@ -40,8 +40,8 @@ void engine_thread_post(struct engine_thread *thread, struct engine_task *task);
 void engine_thread_submit(struct engine_thread *thread,
     struct submission *submission);
 
-/* Tell the watchdog of systemd, if it is time, that the thread is alive. Call
- * it during long work, on the engine thread. */
+/* Tell the watchdog of systemd that the thread is alive, unless that was done
+ * recently. Call it during long work, on the engine thread. */
 void engine_thread_feed_watchdog(struct engine_thread *thread);
 
 /* Update what engine_thread_status and engine_thread_group return. Call it on
@@ -58,8 +58,7 @@ void engine_thread_group(struct engine_thread *thread,
 
 /* Decide what is queued, let another registrar lead, and stop the thread if it
  * was started. After that the caller may use the engine. Other threads may
- * still
- * submit and post. */
+ * still submit and post. */
 void engine_thread_stop(struct engine_thread *thread);
 
 /* Free it. Call engine_thread_stop first. No thread may submit or post any

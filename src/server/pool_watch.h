@@ -1,9 +1,9 @@
 /*
- * A thread that tells the authority of pools that run low. The judge cannot
- * count a pool for each allocation. So the leader counts here, some seconds
- * after changes, and marks a low pool (registry/low_pool.h). It removes the
- * mark when twice the limit is free again. So a pool that stays near the limit
- * is reported once.
+ * A thread that warns the authority when a pool has few free numbers left.
+ * Counting them takes too long for the judge to do it at each allocation. So
+ * the leader counts here, some seconds after changes, and marks a low pool
+ * (registry/low_pool.h). It removes the mark only when twice the limit is free
+ * again, so that a pool near the limit is reported once.
  */
 #ifndef SERVER_POOL_WATCH_H
 #define SERVER_POOL_WATCH_H
@@ -14,8 +14,9 @@ struct pool_watch;
 
 /*
  * Start the thread.
- * @param access must outlive it. @param percent of free numbers, below which a
- * pool is low. @return OK; ERR_BUSY if no thread can be made.
+ * @param access must outlive the thread.
+ * @param percent a pool is low if less than this part of it is free.
+ * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status pool_watch_start(struct pool_watch **out,
     const struct engine_access *access, unsigned percent);

@@ -14,7 +14,7 @@ dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates
 	tests/bench/run-transfers tests/bench/run-events \
 	tests/bench/run-console tests/bench/run-group
 
-# What the image costs by itself.
+# The cost of the image alone.
 EXTRA_PROGRAMS += tests/bench/bench_image
 tests_bench_bench_image_SOURCES = tests/bench/bench_image.c
 bench-image: tests/bench/bench_image
@@ -45,7 +45,7 @@ bench-transfers: all
 EXTRA_PROGRAMS += tests/bench/bench_store
 tests_bench_bench_store_SOURCES = tests/bench/bench_store.c
 
-# What an answer costs by itself.
+# The cost of an answer alone.
 EXTRA_PROGRAMS += tests/bench/bench_query
 tests_bench_bench_query_SOURCES = tests/bench/bench_query.c
 bench-query: tests/bench/bench_query
@@ -56,7 +56,7 @@ bench-query: tests/bench/bench_query
 EXTRA_PROGRAMS += tests/bench/bench_journal
 tests_bench_bench_journal_SOURCES = tests/bench/bench_journal.c
 
-# What judging costs by itself.
+# The cost of judging alone.
 EXTRA_PROGRAMS += tests/bench/bench_judge
 tests_bench_bench_judge_SOURCES = tests/bench/bench_judge.c \
 	tests/unit/judge/fake_view.c tests/unit/judge/fake_view.h \
@@ -65,7 +65,7 @@ bench-judge: tests/bench/bench_judge
 	tests/bench/bench_judge
 .PHONY: bench-judge
 
-# What a signature costs by itself.
+# The cost of a signature alone.
 EXTRA_PROGRAMS += tests/bench/bench_tsig
 tests_bench_bench_tsig_SOURCES = tests/bench/bench_tsig.c
 bench-tsig: tests/bench/bench_tsig

@@ -1,5 +1,5 @@
 /*
- * What the judge costs for an import: requests of 1,000 numbers with two
+ * The cost of judging an import: requests of 1,000 numbers with two
  * NAPTR and three TXT records each, over a zone in memory; then one NAPTR
  * check. Prints ns. BLAKE2b and encoding are not in it.
  *

@@ -1,5 +1,5 @@
 /*
- * What the channel between registrars costs: a message of 300 bytes there and
+ * Cost of the channel between registrars: a message of 300 bytes there and
  * back, beside a bare TCP connection between the same two threads, and how fast
  * a stream moves.
  */

@@ -1,5 +1,5 @@
 /*
- * What a signature costs: checking a small signed query and signing its
+ * The cost of a signature: checking a small signed query and signing its
  * answer, for each algorithm; one thread, no kernel.
  */
 #include "base/check.h"

@@ -96,7 +96,7 @@ near(uint8_t how, uint64_t base)
 	return how < 128 ? base + how % 8 - 2 : far[how % 8];
 }
 
-/* What 3 says: a message that decoding would accept. */
+/* Make a message of registrar 3 that decoding would accept. */
 static struct paxos_message
 lie(const struct scene *s, const uint8_t *b)
 {

@@ -74,7 +74,7 @@ ask(const uint8_t *in, size_t in_len, uint8_t *out, size_t cap)
 	    &result);
 }
 
-/* What was answered has to come back. */
+/* The client must receive each answer. */
 static void
 expect(struct client *client, const uint8_t *out, size_t len)
 {

@@ -143,8 +143,8 @@ def free_port():
 
 
 def run(command, timeout=PATIENCE, expect=0, **kwargs):
-    """Run to the end; another exit code than expected is a failure. Who is told
-    to ask again, does: PINs wait while others want the processor."""
+    """Run to the end; another exit code than expected is a failure. Repeat the
+    command if it says so: on a busy machine the check of a PIN has to wait."""
     def in_time():
         done = subprocess.run(command, capture_output=True, text=True,
                               timeout=timeout, **kwargs)

@@ -16,7 +16,7 @@ import bed
 DNS = "127.0.0.1@53"  # in the namespace
 SIP_PORT = 5060
 
-# What the route does with what it finds: 302 lists it, the best first.
+# The route answers 302 and lists the targets that it finds, the best first.
 ROUTE = """
 debug=1
 log_stderror=yes

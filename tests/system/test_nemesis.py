@@ -429,8 +429,8 @@ class Nemesis(unittest.TestCase):
 
     def test_clocks(self):
         """Wall clocks of a minority jump by an hour, a day, thirty years, and
-        some start with them. Who is off refuses signatures (BADTIME) and does
-        not lead; the slots keep the time of the others."""
+        some start with them. A registrar with a wrong clock refuses signatures
+        (BADTIME) and does not lead; the slots keep the time of the others."""
         self.also = ("NOTAUTH",)
         clocks = {}
         for one in self.group.members:

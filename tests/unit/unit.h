@@ -1,5 +1,5 @@
 /*
- * What every unit test includes: cmocka and the headers it needs first.
+ * Every unit test includes this: cmocka and the headers it needs first.
  */
 #ifndef UNIT_UNIT_H
 #define UNIT_UNIT_H

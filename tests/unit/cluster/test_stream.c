@@ -10,7 +10,7 @@
 
 enum { PIECE = 100 * 1000, PIECES = 200 };
 
-/* What the caller's thread saw. */
+/* Observations of the caller's thread. */
 struct seen {
 	struct peer_end *end;
 	unsigned n_done;

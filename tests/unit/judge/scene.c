@@ -551,7 +551,7 @@ scene_done(struct scene *scene)
 	scene_expect(scene, NOERROR, CAUSE_NONE);
 }
 
-/* What a query gets, inherited records included. */
+/* Find the records that a query gets, inherited ones included. */
 static bool
 find_served(struct scene *scene, const char *name, uint16_t type,
     struct rrset *out)

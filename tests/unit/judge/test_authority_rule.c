@@ -22,7 +22,7 @@ insist(struct scene *scene)
 	    scene_txt(scene, "1"));
 }
 
-/* What a carrier would be refused is a mistake of the authority, too. */
+/* The checks for mistakes of carriers apply to the authority, too. */
 static void
 authority__mistakes__refused_unless_it_insists(void **state)
 {

@@ -309,8 +309,8 @@ allocate_block__inside_own_over_ported__done(void **state)
 	assert_true(scene_has_txt(scene, "1.1.5.2.1", "ocn=5678"));
 }
 
-/* What begins with a ported number is dialled through it, so it is not for who
- * has lost that, though its block is around both. What was there stays. */
+/* Extensions of a ported number are dialled through it. So the losing carrier
+ * may not add one, although its block is around both. Existing ones stay. */
 static void
 add__inside_own_behind_ported__refused(void **state)
 {

@@ -212,7 +212,7 @@ lock__stored_with_odd_bytes__printable(void **state)
 	assert_true(events_check(scene->out.part.events));
 }
 
-/* Who did it: nobody but the authority is called so. */
+/* An event names its actor. Only the authority appears as "authority". */
 static void
 actor__any__named(void **state)
 {

@@ -48,7 +48,7 @@ is_kept(struct scene *scene, const char *name)
 	return fake_view_get(&scene->fake, owner_blob(&owner)).rrsets.len > 0;
 }
 
-/* What the leader sends on the day. */
+/* Send the request with which the leader ends a rest. */
 static void
 end_rest(struct scene *scene, const char *name, const char *text)
 {

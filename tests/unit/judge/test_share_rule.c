@@ -56,7 +56,7 @@ limit__number_and_whois__four_kib(void **state)
 	assert_true(fits(scene, "7.2.1.w", 2 * WHOIS_DATA_MAX));
 }
 
-/* What stands there from before does not keep a carrier from deleting. */
+/* A carrier that is already above the limit can still delete. */
 static void
 limit__too_much_from_before__can_be_deleted(void **state)
 {
@@ -118,8 +118,8 @@ payer__whois__holder_pays(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 }
 
-/* What rests counts for its last holder: otherwise a carrier could take and
- * release numbers until nothing is free. */
+/* A resting number counts for its last holder. Otherwise a carrier could take
+ * and release numbers until nothing is free. */
 static void
 payer__rest__last_holder_pays(void **state)
 {

@@ -27,7 +27,7 @@ struct deferred {
 	uint8_t bytes[64];
 };
 
-/* What the service saw, per thread: calls must alternate as promised. */
+/* Calls of the service, per thread: they must alternate as promised. */
 struct seen {
 	bool is_asleep;
 	bool is_in_batch;

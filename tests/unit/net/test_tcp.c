@@ -122,7 +122,7 @@ say(const struct peer *peer, const void *data, size_t len)
 	assert_int_equal(write(peer->fd, data, len), (ssize_t)len);
 }
 
-/* What there is to read, up to cap. */
+/* Read the bytes that wait, up to cap. */
 static size_t
 hear(const struct peer *peer, uint8_t *data, size_t cap)
 {

@@ -28,8 +28,8 @@ accept_of(uint32_t from, uint64_t round, const char *text)
 	};
 }
 
-/* What another registrar sends to one that starts. It has proofs, unless it is
- * of an older version. */
+/* Make the message that a peer sends to a starting registrar. It has proofs,
+ * unless the peer is of an older version. */
 static struct paxos_message
 remember(uint32_t from, bool is_old)
 {
