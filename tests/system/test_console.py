@@ -448,6 +448,27 @@ class Screens(ConsoleTest):
             ("A", "2020-01"), ("B", "2021-01"), (None, "2023-01"),
             ("C", "2023-02"), ("D", "2024-01")])
 
+    def test_company_sees_its_part_of_the_holders(self):
+        """Company A knows its partners on the day of a port, and no longer"""
+        def holders(on, now, *rows):
+            events = json.dumps([
+                dict(zip(("time", "number", "from", "to"), row), event="ported")
+                for row in rows])
+            return "".join(self.call("events", f"""m.holdersOn('{on}',
+                m.holdersOf({events}), {{ own: 'A', ocnNow: '{now}' }})"""))
+        self.visit()
+        ports = (("2020-03-01T08", "123", "B", "A"),
+                 ("2020-03-05T08", "123", "A", "C"),
+                 ("2020-03-05T09", "123", "C", "A"),
+                 ("2020-03-07T08", "123", "A", "D"))
+        self.assertEqual(
+            [holders(f"2020-03-0{day}", "D", *ports) for day in "12578"],
+            ["BA", "A", "ACA", "AD", ""])
+        # A gets a block. It cannot see that the number has left it before.
+        block = ("2020-03-01T08", "12*", "B", "A")
+        self.assertEqual(holders("2020-03-02", "A", block), "A")
+        self.assertEqual(holders("2020-03-02", "C", block), "")
+
     def test_routes_are_what_a_caller_dials(self):
         self.visit()
         for rule, at_block, at_number in (

@@ -26,7 +26,13 @@ export async function* eventsSince(isoDay) {
 	yield* eventsAfter(Number(slot));
 }
 
-const PROOFS = { pin: ' with its PIN', code: ' with a port code', authority: ' by the authority' };
+const PROOFS = {
+	pin: ' with its PIN',
+	code: ' with a port code',
+	authority: ' by the authority',
+	successor: ', its successor',
+	undo: ', to undo a change',
+};
 const labelOf = what =>
 	Object.values(KINDS).find(kind => (kind.attribute ?? kind.type) === what)?.label ??
 	{ contact: 'Contact', ocn: 'Entry' }[what] ??
@@ -48,7 +54,7 @@ const WORDS = {
 	'pin-wrong': ({ tries }) => count(Number(tries), 'wrong PIN or code', 'wrong PINs or codes'),
 	'key-made': ({ name }) => `Key ${name} made`,
 	'key-revoked': ({ name }) => `Key ${name} revoked`,
-	'pool-low': () => 'Less than a tenth of the pool is free',
+	'pool-low': () => 'The pool has few free numbers left',
 };
 export const inWords = event => WORDS[event.event]?.(event) ?? event.event;
 
@@ -76,4 +82,21 @@ export function holdersOf(history) {
 		spans.push({ ocn, from: event.time, event });
 	}
 	return spans;
+}
+
+// The companies that held a number on a day, in order. `own` is the company that asks, or nothing
+// for the authority. A company does not see a number move between others. So it is sure of its own
+// times, and of the other company of a port on the day of that port.
+export function holdersOn(on, spans, { own, ocnNow }) {
+	const ocns = [];
+	const add = ocn => ocn && ocn !== ocns.at(-1) && ocns.push(ocn);
+	for (const { ocn, from, to, event } of spans) {
+		const begins = from.startsWith(on);
+		if (from.slice(0, 10) > on || to?.slice(0, 10) < on) continue;
+		// The company got a block, but this number had left the block before.
+		if (own && ocn === own && !to && isBlock(event.number) && ocnNow !== own) continue;
+		if (own && begins && !isBlock(event.number)) add(event.from);
+		if (!own || ocn === own || begins) add(ocn);
+	}
+	return ocns;
 }

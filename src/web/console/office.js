@@ -16,7 +16,15 @@ import {
 	table,
 	whenShown,
 } from './dom.js';
-import { actorOf, canUndo, eventsSince, holdersOf, inWords, readHistory } from './events.js';
+import {
+	actorOf,
+	canUndo,
+	eventsSince,
+	holdersOf,
+	holdersOn,
+	inWords,
+	readHistory,
+} from './events.js';
 import * as orders from './orders.js';
 import { failures, numberLink, state, who } from './parts.js';
 import * as registry from './registry.js';
@@ -59,19 +67,13 @@ export function held(query) {
 	return page;
 }
 
-// Heading and body of the answer. A company is sure of its own times only: it does not see a number
-// move between others.
+// Heading and body of the answer
 function holders(n, on, spans, ocnNow) {
 	const own = registry.me.ocn;
 	const isSure = span => !own || span.ocn === own;
-	const then = spans.filter(
-		span =>
-			span.ocn &&
-			isSure(span) &&
-			isoDay(span.from) <= on &&
-			(!span.to || on <= isoDay(span.to)),
-	);
-	const ocns = then.map(span => span.ocn);
+	const asker = { own, ocnNow };
+	const isThen = span => holdersOn(on, [span], asker).includes(span.ocn);
+	const ocns = holdersOn(on, spans, asker);
 	if (on === today() && ocnNow && ocns.at(-1) !== ocnNow) ocns.push(ocnNow);
 	const names = ocns.map((ocn, i) => html`${i > 0 && ', then '}${who(ocn)}`);
 	const subject = names.length
@@ -83,7 +85,7 @@ function holders(n, on, spans, ocnNow) {
 	const cells = span => [
 		minute(span.from),
 		!isSure(span) ? 'Not known' : span.to ? minute(span.to) : 'today',
-		html`${who(span.ocn)} ${then.includes(span) && state('used', `on ${day(on)}`)}`,
+		html`${who(span.ocn)} ${isThen(span) && state('used', `on ${day(on)}`)}`,
 		inWords(span.event) +
 			(span.event.number === n ? '' : `, in the block ${spell(span.event.number)}`),
 	];
