@@ -142,7 +142,8 @@ const freezer = ({ ocn, name = ocn, lock }) =>
 	});
 
 // The size of a block is not known unless a pool says how long its numbers are.
-const countOf = ({ used, size }) => (size ? figure(used) : `${figure(used)} and blocks`);
+const countOf = ({ used, size }) =>
+	size ? figure(used) : used > 0 ? `${figure(used)} and blocks` : 'Blocks';
 
 export async function companies(query) {
 	const all = await registry.readCompanies();
