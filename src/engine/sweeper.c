@@ -16,9 +16,28 @@ on_done(struct submission *submission)
 	struct sweeper *sweeper = submission->arg;
 	bool is_refused = submission->status == OK &&
 	    submission->outcome.rcode != 0;
+	uint64_t now_ms = clock_mono_ms();
 
-	sweeper->next_ms = is_refused ? clock_mono_ms() + RETRY_MS : 0;
+	/* other requests get at least half of the time */
+	sweeper->next_ms = now_ms +
+	    (is_refused ? RETRY_MS : 1 + now_ms - submission->since_ms);
+	sweeper->is_pausing = submission->status == OK;
 	submission_destroy(submission);
+}
+
+uint64_t
+sweeper_due_ms(const struct sweeper *sweeper)
+{
+	return sweeper->is_pausing ? sweeper->next_ms : UINT64_MAX;
+}
+
+bool
+sweeper_wakes(struct sweeper *sweeper)
+{
+	if (clock_mono_ms() < sweeper_due_ms(sweeper))
+		return false;
+	sweeper->is_pausing = false;
+	return true;
 }
 
 enum status
@@ -52,6 +71,7 @@ sweeper_next(struct sweeper *sweeper, const struct replica *replica,
 	submission->done = on_done;
 	submission->arg = sweeper;
 	sweeper->next_ms = UINT64_MAX; /* until it is done */
+	sweeper->is_pausing = false;
 	*out = submission;
 	return OK;
 }
