@@ -45,7 +45,7 @@ EXTRA_DIST += \
 	doc/decisions/0004-serial-outside-the-record.md \
 	doc/decisions/0005-private-environment.md \
 	doc/decisions/0006-mark-holds-last-record.md \
-	doc/decisions/0007-not-built-yet.md \
+	doc/decisions/0007-large-blocks-by-sweep.md \
 	doc/decisions/0008-import-asks-the-registry.md \
 	doc/decisions/0009-own-code-that-stays.md \
 	doc/decisions/README.md

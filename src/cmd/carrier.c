@@ -236,6 +236,9 @@ end_update(struct job *job, const struct command_update *command)
 			return failed;
 	}
 	int code = print_result(job, reply, command->done);
+	if (code == EXIT_DONE && reply->text[0] != '\0' && !job->order.is_dry &&
+	    !job->order.is_json)
+		fprintf(stderr, "note: %s\n", reply->text);
 	if (code == EXIT_DONE && command->build == builder_port &&
 	    !job->order.is_dry)
 		check_route(job);

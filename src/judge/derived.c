@@ -30,6 +30,9 @@ enum {
 	 * ones */
 	SWEEP_NAMES = 1 << 15,
 	SWEEP_BYTES = CHANGESET_MAX / 2,
+	/* names in a block that follow it in the same slot in any case: more
+	 * than 10,000 numbers and their derived names */
+	AT_ONCE_NAMES = 1 << 14,
 };
 
 struct deriving {
@@ -39,6 +42,8 @@ struct deriving {
 	struct ancestors ancestors;
 	struct draft_name *candidates;
 	size_t n_candidates;
+	/* the block whose numbers follow it by a sweep, or NULL */
+	struct draft_name *swept;
 };
 
 static bool
@@ -565,6 +570,83 @@ sweep_step(struct deriving *d, struct sweep *sweep, struct draft_name *record)
 			      status;
 }
 
+/* The only name below a digit whose own records the request changes; NULL if
+ * there is none, or several. */
+static struct draft_name *
+only_changed(const struct draft *draft)
+{
+	struct draft_name *only = NULL;
+
+	for (struct draft_name *name = draft->names; name != NULL;
+	     name = name->next) {
+		if (!name->is_written || !is_in_tree(name->owner) ||
+		    blob_equal(draft_explicit_before(name),
+			node_explicit(&name->now)))
+			continue;
+		if (only != NULL)
+			return NULL;
+		only = name;
+	}
+	return only;
+}
+
+/* Whether mark_below would come to more than AT_ONCE_NAMES names. */
+static enum status
+is_large(bool *out, struct deriving *d, const struct origin *origin)
+{
+	struct draft *draft = &d->judgement->draft;
+	const struct view *view = draft->view;
+	struct owner at = { .len = 0 };
+	size_t n = 0;
+	uint8_t flags;
+
+	while (view->next_below(view->arg, origin->top, owner_blob(&at), &at,
+		   &flags) &&
+	    ++n <= AT_ONCE_NAMES) {
+		struct draft_name *name;
+		if ((flags & NODE_DERIVED) != 0 ||
+		    !is_smaller_block(origin->top, owner_blob(&at)))
+			continue;
+		enum status status = draft_get(&name, draft, owner_blob(&at));
+		if (status != OK)
+			return status;
+		if (is_apart(d, origin, name))
+			owner_pass(&at, at.len - 2);
+	}
+	*out = n > AT_ONCE_NAMES;
+	return OK;
+}
+
+/* Set d->swept if the request gives a large block other values (derived.h). */
+static enum status
+find_swept(struct deriving *d)
+{
+	struct draft *draft = &d->judgement->draft;
+	struct draft_name *block = only_changed(draft);
+	struct draft_name *record;
+	bool is_many = false;
+
+	if (!d->inherits || block == NULL ||
+	    draft_class(block)->kind != NAME_BLOCK || block->rested.len > 0 ||
+	    !inherit_is_alike(draft_explicit_before(block),
+		node_explicit(&block->now)))
+		return OK;
+	struct origin origin = { .name = block, .top = draft_digits(block) };
+	enum status status = holder_find(&origin.before, draft, block, BEFORE);
+	if (status == OK)
+		status = holder_find(&origin.now, draft, block, NOW);
+	if (status == OK && holder_same(&origin.before, &origin.now))
+		status = is_large(&is_many, d, &origin);
+	if (status != OK || !is_many)
+		return status;
+	status = draft_get(&record, draft, sweep_owner);
+	/* A sweep that is under way would begin again, and a carrier could
+	 * keep it from ending. */
+	if (status == OK && record->before.rrsets.len == 0)
+		d->swept = block;
+	return status;
+}
+
 /* Begin a sweep, or go on with one. */
 static enum status
 sweep_run(struct deriving *d)
@@ -581,7 +663,8 @@ sweep_run(struct deriving *d)
 	    d->judgement->edition_before < EDITION_INHERITS;
 	for (struct draft_name *name = draft->names; name != NULL;
 	     name = name->next) {
-		if (!name->is_written || !changes_digits(name))
+		if (name != d->swept &&
+		    (!name->is_written || !changes_digits(name)))
 			continue;
 		sweep_widen(&sweep, !is_under_way, name->class.tn);
 		is_under_way = true;
@@ -601,6 +684,9 @@ derived_update(struct judgement *judgement)
 	d->judgement = judgement;
 	d->inherits = judgement->edition >= EDITION_INHERITS;
 	ancestors_init(&d->ancestors, draft);
+	enum status status = find_swept(d);
+	if (status != OK)
+		return status;
 	/* in owner order, neighbours share most ancestors */
 	draft->names = draft_sort(draft->names);
 	for (struct draft_name *name = draft->names; name != NULL;
@@ -620,20 +706,19 @@ derived_update(struct judgement *judgement)
 			name->now = name->before; /* with what it inherits */
 			continue;
 		}
-		enum status status = mark_affected(d, name, before, now);
+		status = name == d->swept ? mark(d, name) :
+					    mark_affected(d, name, before, now);
 		if (status != OK)
 			return status;
 	}
-	if (d->inherits && needs_sweep) {
-		enum status status = sweep_run(d);
-		if (status != OK)
-			return status;
-	}
-	for (struct draft_name *name = d->candidates; name != NULL;
-	     name = name->next_candidate) {
-		enum status status = decide(d, name);
-		if (status != OK)
-			return status;
-	}
-	return OK;
+	if (d->swept != NULL && judgement->out->reason.text[0] == '\0')
+		reason_set(&judgement->out->reason,
+		    "the block is large: its numbers follow in the next "
+		    "seconds");
+	if (d->inherits && (needs_sweep || d->swept != NULL))
+		status = sweep_run(d);
+	for (struct draft_name *name = d->candidates;
+	     name != NULL && status == OK; name = name->next_candidate)
+		status = decide(d, name);
+	return status;
 }

@@ -24,6 +24,12 @@
  * of the block on each subject for which they have none (inherit.h). What
  * begins with a number follows it, the block or nothing, depending on how long
  * numbers are there (ancestors_behind).
+ *
+ * All names follow a block in the slot that changes it, with one exception. A
+ * large block would keep all other requests waiting for seconds. So its names
+ * follow by a sweep (registry/sweep.h) if none is under way, and if the request
+ * changes only values of that block, such as its route. No name can object to
+ * such a change (inherit_is_alike), so no step of the sweep is refused.
  */
 #ifndef JUDGE_DERIVED_H
 #define JUDGE_DERIVED_H

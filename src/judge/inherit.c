@@ -105,6 +105,50 @@ is_same(const struct about *a, const struct about *b)
 		dns_equal(a->text.data, b->text.data, a->text.len));
 }
 
+/* Count the records that could stand in the place of this one. */
+static size_t
+count_alike(struct blob rrsets, uint16_t type, struct blob rdata)
+{
+	const struct about about = about_of(type, rdata);
+	struct rrset rrset;
+	struct blob other;
+	size_t n = 0;
+
+	if (!rrset_find(rrsets, type, &rrset))
+		return 0;
+	while (rrset_next_rdata(&rrset.rdatas, &other)) {
+		const struct about others = about_of(type, other);
+		/* order and preference stand in front */
+		n += is_same(&about, &others) &&
+		    (type != TYPE_NAPTR ||
+			memcmp(rdata.data, other.data, 4) == 0);
+	}
+	return n;
+}
+
+/* Whether b has as many records of each kind that a has. */
+static bool
+is_matched(struct blob a, struct blob b)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	for (struct blob rest = a; rrset_next(&rest, &rrset);) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (count_alike(a, rrset.type, rdata) !=
+			    count_alike(b, rrset.type, rdata))
+				return false;
+		}
+	}
+	return true;
+}
+
+bool
+inherit_is_alike(struct blob a, struct blob b)
+{
+	return is_matched(a, b) && is_matched(b, a);
+}
+
 enum status
 legacy_make(struct legacy **out, struct arena *arena, struct blob rrsets)
 {

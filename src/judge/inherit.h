@@ -20,6 +20,8 @@
 #include "base/bytes.h"
 #include "base/status.h"
 
+#include <stdbool.h>
+
 /* The subject of a record. */
 struct about {
 	uint16_t type;
@@ -28,6 +30,13 @@ struct about {
 
 /* Find the subject of a record. It points into rdata. Any thread. */
 struct about about_of(uint16_t type, struct blob rdata);
+
+/*
+ * Whether two sets of records differ only in their values: they have as many
+ * records on each subject, and NAPTR records of the same orders and
+ * preferences. Then every name that could inherit one can inherit the other.
+ */
+bool inherit_is_alike(struct blob a, struct blob b);
 
 /* The records of a name, prepared for names that inherit from it. */
 struct legacy;

@@ -1,8 +1,9 @@
 /*
  * A sweep brings the derived and inherited records of very many numbers into
  * line, some thousand in each slot. It begins when inheritance begins
- * (edition.h), and when a pool gets another digits=. The request that begins it
- * does the first step, which is the only one for a small pool.
+ * (edition.h), when a pool gets another digits=, and when a large block gets
+ * other values (judge/derived.h). The request that begins it does the first
+ * step, which is the only one for a small pool.
  *
  * Until the sweep is over, the record at _sweep._registry says how far it has
  * come. The leader asks for the next step by a delete of that record, and the

@@ -12,7 +12,7 @@ EXTRA_DIST += \
 	tests/bench/updload.c
 dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates \
 	tests/bench/run-transfers tests/bench/run-events \
-	tests/bench/run-console tests/bench/run-group
+	tests/bench/run-console tests/bench/run-group tests/bench/run-route
 
 # What the image costs by itself.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -34,6 +34,7 @@ bench: all
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 	$(srcdir)/tests/bench/run-group --builddir $(builddir)
+	$(srcdir)/tests/bench/run-route --builddir $(builddir)
 bench-group: all
 	$(srcdir)/tests/bench/run-group --builddir $(builddir)
 bench-updates: all

@@ -42,6 +42,44 @@ class Days(unittest.TestCase):
         answer = update_bed.send(self.registrar.address, made, "tcp")
         self.assertEqual(answer.rcode, "NOERROR", answer)
 
+    def test_a_large_block_changes_its_route(self):
+        """Its numbers follow in several slots, so that no request waits for
+        all of them. These lie far apart: each has 14 derived names."""
+        count = 20000 if bed.Options.is_long else 1500
+        numbers = [f"88{n:06}0000000" for n in range(count)]
+        self.by(None, "pool open 88 --digits 15 --block 2")
+        self.by("1510", f"allocate 88* {ROUTE}")
+        self.by(None, "import - --format csv", timeout=600,
+                input="number,ocn\n" + "".join(f"{n},1510\n" for n in numbers))
+        key = update_bed.Key.of_file(self.keys["1510"])
+
+        def add_rule(number, rule):
+            made = update_bed.message(key)
+            made.add(".".join(reversed(number)), 300, "NAPTR", rule)
+            return repr(update_bed.send(self.registrar.address, made))
+
+        def follows(host):
+            bed.until("the last step", lambda: "into line" not in
+                      self.by(None, "edition").stdout)
+            zone = self.by(None, "export").stdout
+            hosts = re.findall(r"(?m)^\S+\.8\.8\b\S*\s.*@(\w+)\.test", zone)
+            self.assertEqual(set(hosts), {host})
+            self.assertGreater(len(hosts), 14 * count)
+
+        slot = self.registrar.status()["slot_applied"]
+        done = self.by("1510", r"set 88* naptr_sip=sip:\1@second.test")
+        self.assertIn("follow in the next seconds", done.stderr)
+        follows("second")
+        self.assertGreater(self.registrar.status()["slot_applied"], slot + 1)
+        self.by("1510", "undo 88*")
+        follows("first")
+        # a new rule may clash with one of any number: all are checked at once
+        rule = '200 7 "u" "E2U+{}" "!^.*$!{}!" .'.format
+        self.assertRegex(add_rule(
+            numbers[-1], rule("email:mailto", "mailto:a@b.example")), "NOERROR")
+        self.assertRegex(add_rule("88*", rule("web:http", "http://b.example/")),
+                         "two NAPTR records|too much work")
+
     def test_a_list_is_ported_later(self):
         """One wrong line stops all of it, and at once."""
         numbers = "# Berlin\n030 555123\r\n\n+49 (0)30 555124"
