@@ -79,6 +79,12 @@ import_remote_open(struct import_remote **out, const struct tool *tool,
 	*out = remote;
 	arena_init(&remote->arena);
 	enum status status = remote_open(&remote->remote, tool, reason);
+	if (status == OK && remote->remote.ocn[0] == '\0') {
+		reason_set(reason,
+		    "only carriers import with a key; the authority runs "
+		    "'e164ctl --config FILE import' on a registrar");
+		status = ERR_REFUSED;
+	}
 	if (status == OK)
 		status = holdings_fetch(&remote->remote,
 		    (struct selection){ .holder = "" }, take_name, remote,

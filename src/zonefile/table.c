@@ -264,6 +264,6 @@ table_read(struct table_record *out, struct source *source,
 		}
 		if (status != OK)
 			return status;
-	} while (out->n == 1 && out->fields[0].text.len == 0);
+	} while (cursor.used == 0); /* spreadsheets write such a row as ",," */
 	return OK;
 }

@@ -80,6 +80,14 @@ class Days(unittest.TestCase):
         self.assertRegex(add_rule("88*", rule("web:http", "http://b.example/")),
                          "two NAPTR records|too much work")
 
+    def test_a_spreadsheet_has_empty_rows(self):
+        rows = "number;ocn\r\n;\r\n12015570001;1510\r\n;\r\n"
+        self.by("1510", "import - --format csv", input=rows)
+        self.assertEqual(self.shown("12015570001", "holder"), "1510")
+        self.keys["authority"] = f"{self.registrar.state}/authority.key"
+        done = self.by("authority", "import - --format csv", input=rows, expect=1)
+        self.assertIn("only carriers import with a key", done.stderr)
+
     def test_a_list_is_ported_later(self):
         """One wrong line stops all of it, and at once."""
         numbers = "# Berlin\n030 555123\r\n\n+49 (0)30 555124"
