@@ -11,7 +11,7 @@
 enum {
 	COUNT_SHIFT = 60, /* the number of digits is above this bit */
 	DIGIT_BITS = 4,
-	WRITTEN_MAX = TN_DIGITS_MAX + 3, /* digits, with "00" and "(0)" */
+	WRITTEN_MAX = TN_DIGITS_MAX + 4, /* digits, with "011" and "(0)" */
 };
 
 #define AMERICA UINT64_C(0x1100000000000000) /* country code 1 */
@@ -33,6 +33,7 @@ struct written {
 	unsigned n;
 	/* index of the 0 of "(0)"; WRITTEN_MAX: there is none */
 	unsigned trunk;
+	uint32_t gaps; /* bit i: another character stands before digit i */
 	bool has_plus;
 };
 
@@ -70,6 +71,8 @@ read_written(struct written *out, const char *text, size_t len,
 			    "character %zu of the number, '%c', is not a digit",
 			    i + 1, c);
 			return ERR_MALFORMED;
+		} else {
+			out->gaps |= UINT32_C(1) << out->n;
 		}
 	}
 	return out->n > 0 ? OK :
@@ -98,11 +101,13 @@ country_code_len(const uint8_t *digits, unsigned n)
 }
 
 /* Whether national numbers keep their leading 0 after the country code: in
- * Italy with its neighbours, Ivory Coast and Congo. */
+ * Italy, San Marino, Ivory Coast, Burkina Faso, Benin, Gabon, Congo, Tajikistan
+ * and satellite networks. */
 static bool
 keeps_zero(struct tn country)
 {
-	static const char *const codes[] = { "39", "378", "225", "242" };
+	static const char *const codes[] = { "39", "378", "225", "226", "229",
+		"241", "242", "881", "992" };
 	char digits[TN_DIGITS_MAX + 1];
 
 	(void)tn_digits(digits, country);
@@ -125,32 +130,70 @@ begins_with(const uint8_t *digits, unsigned n, struct tn prefix)
 	return true;
 }
 
+/* Digits that callers dial before a country code: 00 (ITU-T E.123), and 011 in
+ * North America. */
+static unsigned
+exit_code_len(const struct written *written, struct tn country)
+{
+	const uint8_t *digits = written->digits;
+
+	if (written->has_plus || written->n < 3 || digits[0] != 0)
+		return 0;
+	if (digits[1] == 0)
+		return 2;
+	bool is_011 = written->n > 3 && digits[1] == 1 && digits[2] == 1;
+	return is_011 && country.packed == AMERICA ? 3 : 0;
+}
+
+/* Check a 0 that may be the trunk prefix, which only national callers dial.
+ * @param at index of the first digit that counts. */
+static enum status
+check_zero(const struct written *written, unsigned at, bool has_code,
+    struct reason *reason)
+{
+	const unsigned end = at +
+	    country_code_len(written->digits + at, written->n - at);
+	struct tn country = { 0 };
+
+	for (unsigned i = at; i < end && i < written->n; i++)
+		(void)tn_push(&country, written->digits[i]);
+	const bool has_trunk = has_code && !keeps_zero(country);
+	if (written->trunk < WRITTEN_MAX && written->trunk > at &&
+	    (!has_trunk || written->trunk != end))
+		return refuse(reason,
+		    "it is not clear whether the 0 in parentheses belongs to "
+		    "the number: write it without them, or leave it out");
+	if (has_trunk && end < written->n && end != written->trunk &&
+	    written->digits[end] == 0 && (written->gaps >> end & 1) != 0)
+		return refuse(reason,
+		    "only callers in the country dial the 0 after the country "
+		    "code: leave it out");
+	return OK;
+}
+
 enum status
 tn_parse_national(struct tn *out, const char *text, size_t len,
     struct tn country, struct reason *reason)
 {
 	struct written written;
 	struct tn tn = { 0 };
-	unsigned at = 0;
 
 	enum status status = read_written(&written, text, len, reason);
 	if (status != OK)
 		return status;
 	const uint8_t *digits = written.digits;
 	const unsigned n = written.n;
-	bool has_code = written.has_plus || tn_count(country) == 0;
-	if (!written.has_plus && n > 2 && digits[0] == 0 && digits[1] == 0) {
-		at = 2; /* the international prefix, ITU-T E.123 */
-		has_code = true;
-	}
-	if (has_code && digits[at] == 0)
+	unsigned at = exit_code_len(&written, country);
+	const bool is_american = country.packed == AMERICA;
+	const bool has_code = written.has_plus || at > 0 ||
+	    tn_count(country) == 0;
+	if ((has_code || is_american) && digits[at] == 0)
 		return refuse(reason,
 		    "it begins with 0, which no country code does: write the "
 		    "number with its country code");
 	if (!has_code) {
 		/* North American numbers have a trunk prefix 1, and no area
 		 * code begins with it */
-		bool is_american = country.packed == AMERICA;
 		if (digits[0] == (is_american ? 1 : 0) && !keeps_zero(country))
 			at = 1;
 		else if (begins_with(digits, n, country) && digits[0] != 0)
@@ -159,17 +202,9 @@ tn_parse_national(struct tn *out, const char *text, size_t len,
 			    "code: write + before the country code");
 		tn = country;
 	}
-	if (written.trunk < WRITTEN_MAX && written.trunk > at) {
-		unsigned code = country_code_len(digits + at, n - at);
-		struct tn of = { 0 };
-		for (unsigned i = 0; i < code && at + i < n; i++)
-			(void)tn_push(&of, digits[at + i]);
-		if (!has_code || written.trunk != at + code || keeps_zero(of))
-			return refuse(reason,
-			    "it is not clear whether the 0 in parentheses "
-			    "belongs to the number: write it without them, or "
-			    "leave it out");
-	}
+	status = at < n ? check_zero(&written, at, has_code, reason) : OK;
+	if (status != OK)
+		return status;
 	for (; at < n; at++) {
 		if (at == written.trunk && has_code)
 			continue;

@@ -32,6 +32,7 @@ struct reason;
  *
  *	+49 30 555123, 0049 30 555123, 4930555123    with country code
  *	+49 (0)30 555123                             the 0 is dropped
+ *	+49 030 555123                               refused: the 0 is national
  *	030 555123                                   refused: no country code
  *	                                             begins with 0
  *
@@ -43,9 +44,9 @@ MUST_CHECK enum status tn_parse(struct tn *out, const char *text, size_t len,
 
 /*
  * The same for a list of national numbers, where 030 555123 and 30 555123 are
- * numbers of one country. Numbers with + or 00 have a country code all the
- * same. A number that begins with the country's own code is refused: it may be
- * either.
+ * numbers of one country. Numbers with + or 00, in North America also 011, have
+ * a country code all the same. A number that begins with the country's own code
+ * is refused: it may be either.
  *
  * @param country code of the country; without digits: as tn_parse.
  */
