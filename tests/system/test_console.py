@@ -29,6 +29,8 @@ class Screens(ConsoleTest):
                 ("resting", "001 201 555 0199", "Resting", "It rests until"),
                 ("free", "sip:+12015566001@host1", "company can take it"),
                 ("wrong", "555-0105", "This is not a whole number"),
+                ("letters", "4.930555123E9", "Write it without letters"),
+                ("zero", "+49 030 555123", "whether the 0 belongs"),
                 ("other", "+49 (0)30 555123", "+49 305 551 23", "Not listed"),
                 ("rtl", "12015570150", "شركة الاتصالات المتحدة"),
                 ("long", "12015570151", "Delaware Valley", "+1 609 555 0100")):

@@ -23,13 +23,26 @@ export function digits(text) {
 	const only = text.replace(/@.*|\(0\)/g, '').replace(/\D/g, '');
 	if (text.includes('+')) return only;
 	if (only.startsWith('00')) return only.slice(2);
-	if (!only.startsWith(apexDigits)) return apexDigits + only.replace(/^0/, '');
+	if (!only.startsWith(apexDigits))
+		return apexDigits + (KEEPS_ZERO.includes(apexDigits) ? only : only.replace(/^0/, ''));
 	const isAmerican = !apexDigits && /^[2-9]\d{9}$/.test(only) && !poolRule(only, 'digits');
 	return isAmerican ? '1' + only : only.replace(/^011/, '');
 }
 
+// Refuse what digits() would misread: an extension, a spreadsheet's 4.93E+10, a doubtful 0.
+function checkSpelling(text, field) {
+	const bare = text.replace(/^\s*(sips?|tel):|@.*/gi, '');
+	if (/\p{L}/u.test(bare))
+		throw new Refusal('This is not a whole number. Write it without letters.', field);
+	const [, code, zero] = /^\s*(?:\+|00)\s*(\d+)[\s./-]*(\(0\)|\(0|\b0)/.exec(bare) ?? [];
+	const isCountry = code && code === COUNTRY.exec(code + '00')[0];
+	if (isCountry && KEEPS_ZERO.includes(code) === (zero === '(0)'))
+		throw new Refusal('It is not clear whether the 0 belongs to the number.', field);
+}
+
 // Read a whole number, or refuse the text at a field.
 export function wholeNumber(text, field) {
+	checkSpelling(text, field);
 	const n = digits(text);
 	const [least, most] = lengths(n);
 	if (!n.startsWith(apexDigits))
@@ -57,13 +70,17 @@ export function wholeNumber(text, field) {
 
 // The same, but a prefix with an asterisk is a block.
 export function numberOrBlock(text, field) {
-	const prefix = text.replace(/\D/g, '');
-	const isPrefix = /^[1-9]\d{0,13}$/.test(prefix) && prefix.startsWith(apexDigits);
-	return isBlock(text.trim()) && isPrefix ? `${prefix}*` : wholeNumber(text, field);
+	if (!isBlock(text.trim())) return wholeNumber(text, field);
+	checkSpelling(text, field);
+	const prefix = digits(/^\s*0/.test(text) ? text : `+${text}`);
+	if (/^[1-9]\d{0,13}$/.test(prefix) && prefix.startsWith(apexDigits)) return `${prefix}*`;
+	throw new Refusal('This is not a block here. Write it with + and its country.', field);
 }
 
 // Country codes have three digits, except for these (ITU-T E.164).
 const COUNTRY = /^([17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{0,3})/;
+// In these countries a number may begin with 0. src/e164/tn.c has the same list.
+const KEEPS_ZERO = ['39', '378', '225', '226', '229', '241', '242', '881', '992'];
 const GROUPS = new RegExp(`${COUNTRY.source}(\\d{0,3})(\\d{0,3})(.*)`);
 
 // +1 201 555 0123; a block as a range: +1 201 555 0000 – 9999
