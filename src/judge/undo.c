@@ -123,6 +123,19 @@ refuse(struct undo *undo, const char *text)
 	    (unsigned long long)undo->slot, text);
 }
 
+/* The request names no change that the client may undo. A carrier always gets
+ * the same words, or it could find out when another's PIN or whois data have
+ * changed. */
+static enum status
+refuse_unknown(struct undo *undo)
+{
+	return judgement_refuse(undo->judgement, 0, CAUSE_UNDO, "%s",
+	    judgement_overrules(undo->judgement) ?
+		"there is no such change" :
+		"there is no such change, or somebody else made it; the "
+		"authority can undo what others did");
+}
+
 /* Read a changeset. @param arena holds the parts. */
 static enum status
 read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
@@ -202,10 +215,18 @@ static enum status
 find_last(struct undo *undo, struct blob top)
 {
 	const uint64_t now = undo->judgement->env->slot;
+	struct holder holder;
 	struct owner room;
 	struct arena arena;
-	enum status status = OK;
 
+	/* the time of the search would tell how long ago the change is */
+	enum status status = holder_find_at(&holder, &undo->judgement->draft,
+	    top, BEFORE);
+	if (status != OK)
+		return status;
+	if (holder.ocn.len > 0 && !judgement_overrules(undo->judgement) &&
+	    !judgement_acts_for(undo->judgement, holder.ocn))
+		return refuse_unknown(undo);
 	arena_init(&arena);
 	for (undo->slot = now - 1; undo->slot > 0; undo->slot--) {
 		const struct part *parts;
@@ -228,10 +249,7 @@ find_last(struct undo *undo, struct blob top)
 			break;
 	}
 	arena_fini(&arena);
-	return status == OK && undo->slot == 0 ?
-	    judgement_refuse_name(undo->judgement, 0, CAUSE_UNDO, top,
-		"nobody has ever changed it") :
-	    status;
+	return status == OK && undo->slot == 0 ? refuse_unknown(undo) : status;
 }
 
 /* --- what is asked for */
@@ -352,10 +370,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 	/* a range may include slots in which the key changed nothing */
 	if (is_found || (undo->is_whole_slot && !is_anothers))
 		return OK;
-	return refuse(undo,
-	    is_anothers ?
-		"somebody else made that change; the authority can undo it" :
-		"nothing has changed there");
+	return refuse_unknown(undo);
 }
 
 /* --- back to the slot */

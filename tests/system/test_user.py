@@ -266,6 +266,21 @@ class Others(Users):
                                 "allocated|pin-set|code-given|admin.1510")
         self.assertNotIn("zip", self.ctl("1510", "show", number))
 
+    def test_undo_tells_no_carrier(self):
+        """A refused undo does not tell when another's PIN or whois data
+        changed."""
+        number, _ = self.allocate()
+        self.ctl("1510", "set", number, "zip=07030")
+        slot = self.registrar.status()["slot_applied"]
+        self.allocate()
+        seen = set()
+        for subject in (number, number[:-1] + "*", "12015930002"):
+            for text in ("last", str(slot), str(slot + 1)):
+                made = ub.message(self.keys["5678"])
+                made.add(f"_undo.{name(subject)}", 0, "TXT", text)
+                seen.add(repr(self.send(made)))
+        self.assertEqual(len(seen), 1, seen)
+
 
 class Keys(Users):
     def listed(self, key):
