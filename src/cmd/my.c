@@ -128,11 +128,41 @@ show(const struct tool *tool, const struct order *order, struct my_number *my)
 	return EXIT_DONE;
 }
 
+/* Check that notices can reach a contact, and leave only the digits of a
+ * telephone number. @param word "attribute=value"; others pass. */
+static bool
+tidy_contact(char *word)
+{
+	static const char start[] = "contact=";
+	char text[TN_TEXT_MAX];
+	struct reason reason;
+	struct tn tn;
+
+	if (strncmp(word, start, sizeof start - 1) != 0)
+		return true;
+	char *value = word + sizeof start - 1;
+	if (value[0] == '\0' || strchr(value, '@') != NULL)
+		return strchr(value, ' ') == NULL;
+	if (value[0] != '+' ||
+	    tn_parse(&tn, value, strlen(value), &reason) != OK)
+		return false;
+	(void)tn_format(text, tn);
+	memcpy(value, text,
+	    strlen(text) + 1); /* it is not longer than before */
+	return true;
+}
+
 static int
 run_order(const struct tool *tool, struct order order)
 {
 	if (order.numbers.n > 1 || order.subject.is_block)
 		return tool_usage(tool, "expected one number");
+	for (int i = 0; i < order.n_words; i++) {
+		if (!tidy_contact(order.words[i]))
+			return tool_usage(tool,
+			    "contact: expected an e-mail address, or a "
+			    "telephone number that begins with +");
+	}
 	if (order.pin_file == NULL)
 		order.pin_file = "-";
 	if (order.n_words > 0 || order.is_locking || order.ocn != NULL ||

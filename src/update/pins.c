@@ -56,13 +56,16 @@ refuse(struct update_refusal *refusal, enum cause cause, const char *words)
 /* Refuse a malformed new PIN or port code. Name the number: the message may set
  * several. */
 static enum status
-refuse_new(struct update_refusal *refusal, struct tn number)
+refuse_new(struct update_refusal *refusal, const struct update_pin *pin)
 {
+	const bool is_popular = pin->class.kind == NAME_PIN &&
+	    pin_is_valid(pin->pin);
 	char text[TN_TEXT_MAX];
 
 	refusal->cause = CAUSE_PIN_INVALID;
-	reason_set(&refusal->reason, "%s: %s", tn_format(text, number),
-	    cause_text(refusal->cause));
+	reason_set(&refusal->reason, "%s: %s", tn_format(text, pin->class.tn),
+	    is_popular ? "this PIN is easy to guess: choose another" :
+			 cause_text(refusal->cause));
 	return ERR_REFUSED;
 }
 
@@ -153,7 +156,7 @@ take_new(struct arena *arena, struct request *request, struct update_pins *out,
 			    "to delete a PIN, port code or key, delete all "
 			    "TXT records at its name");
 		if (!read_new(&pin, rr))
-			return refuse_new(refusal, pin.class.tn);
+			return refuse_new(refusal, &pin);
 		rr->type = stored_type(pin.class.kind);
 		rr->rdata = (struct blob){ .data = NULL };
 		append(out, &pin);

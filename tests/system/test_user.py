@@ -131,6 +131,17 @@ class Pin(Users):
         self.assertEqual(events(new), [("pin-set", "5678")])
         self.my(number, pin, expect=1)
 
+    def test_mistakes_of_a_user(self):
+        """A contact is one that notices can reach. A refusal of a PIN says why."""
+        number, pin = self.allocate()
+        self.my(number, pin, "contact=+1 (201) 555-0100")
+        for contact in ("201 555 0100", "jo.example.org"):
+            self.my(number, pin, f"contact={contact}", expect=2)
+        self.assertIn("contact=+12015550100", self.my(number, pin))
+        made = update(number, pin)
+        made.add(f"_pin.{name(number)}", 0, "TXT", "1234567890")
+        self.assertIn("easy to guess", self.ask(made).reason)
+
     def test_number_in_a_block(self):
         """The block's whois data are not the user's. The first public record
         of the number does not cut its history."""
