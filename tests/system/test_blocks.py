@@ -4,6 +4,7 @@ the same in e164d, in stock servers that load its export, and in a model."""
 import os
 import pathlib
 import random
+import re
 import unittest
 
 import bed
@@ -39,23 +40,28 @@ class Blocks(unittest.TestCase):
             out.writelines(f"{p}|{name}\n" for p, name in cls.blocks)
         cls.registrar.ctl("import", psv, timeout=300)
         cls.own = {}
-        while len(cls.own) < OWN:
-            prefix, _ = cls.rng.choice(cls.blocks)
-            number = inside(cls.rng, prefix)
-            cls.own[number] = f"sip:+{number}@own.example"
-        csv = os.path.join(directory, "own.csv")
-        with open(csv, "w") as out:
-            out.write(numbers.CSV_HEADER)
-            out.writelines(numbers.csv_row(n, "9999", uri, cnam=f"OWN {n}")
-                           for n, uri in cls.own.items())
-        # the numbers are in blocks of others
-        cls.registrar.ctl("import", "--take-over", csv, timeout=300)
+        cls.fill()
         cls.zone_file = cls.registrar.export(
             "zone", os.path.join(directory, "export.zone"))
         cls.names = cls.make_names()
         cls.queries = [wire.query(name, qtype) for name, qtype in cls.names]
         cls.ours = [wire.gist(a) for a in
                     wire.ask_many(cls.registrar.address, cls.queries)]
+
+    @classmethod
+    def fill(cls):
+        """Give numbers records of their own."""
+        while len(cls.own) < OWN:
+            prefix, _ = cls.rng.choice(cls.blocks)
+            number = inside(cls.rng, prefix)
+            cls.own[number] = f"sip:+{number}@own.example"
+        csv = os.path.join(cls.registrar.directory, "own.csv")
+        with open(csv, "w") as out:
+            out.write(numbers.CSV_HEADER)
+            out.writelines(numbers.csv_row(n, "9999", uri, cnam=f"OWN {n}")
+                           for n, uri in cls.own.items())
+        # the numbers are in blocks of others
+        cls.registrar.ctl("import", "--take-over", csv, timeout=300)
 
     @classmethod
     def tearDownClass(cls):
@@ -168,6 +174,49 @@ class Blocks(unittest.TestCase):
                 wrong.append(f"{name} {qtype}: {rcode} aa={aa} {got}, model "
                              f"{want_rcode} {want}")
         self.assertEqual(wrong, [], f"{len(wrong)} of {NAMES}: {wrong[:3]}")
+
+
+@bed.slow
+class Heirs(Blocks):
+    """The same blocks have routes, and the numbers are their holders' own: they
+    inherit. The routes change after the numbers were edited."""
+
+    @classmethod
+    def fill(cls):
+        def load(rows):
+            cls.registrar.ctl("import", "--format", "csv", "-", timeout=300,
+                              input=numbers.CSV_HEADER + "".join(rows))
+
+        def routes(host):
+            return [numbers.csv_row(f"{prefix}*", holder[prefix],
+                                    f"sip:{prefix}@{host}.example")
+                    for prefix in cls.routed]
+
+        table = cls.registrar.ctl("export", "--format", "csv").stdout
+        holder = dict(re.findall(r"(?m)^(\d+)\*,(\w+),", table))
+        cls.routed = cls.rng.sample(sorted(holder), OWN // 5)
+        while len(cls.own) < OWN:
+            number = inside(cls.rng, cls.rng.choice(cls.routed))
+            cls.own[number] = next(number[:n] for n in range(len(number) - 1, 0, -1)
+                                   if number[:n] in holder)
+        load(routes("old"))
+        load(numbers.csv_row(n, holder[prefix], "", cnam=f"OWN {n[:11]}")
+             for n, prefix in cls.own.items())
+        load(routes("new"))
+
+    test_carriers_are_registered = None
+
+    def test_answers_equal_model(self):
+        """A number has the present route of its block."""
+        routed = set(self.routed)
+        heirs = [n for n, prefix in self.own.items() if prefix in routed and
+                 not any(n[:end] in self.own for end in range(len(n)))]
+        self.assertGreater(len(heirs), OWN // 2)
+        answers = wire.ask_many(self.registrar.address, [wire.query(
+            ".".join([*reversed(n), bed.ZONE]), "NAPTR") for n in heirs])
+        for number, answer in zip(heirs, answers):
+            self.assertEqual([naptr_uri(one[3]) for one in wire.gist(answer)[2]],
+                             [f"sip:{self.own[number]}@new.example"], number)
 
 
 def naptr_uri(rdata):
