@@ -6,6 +6,7 @@
 #include "base/reason.h"
 #include "image/decimal.h"
 #include "image/layout.h"
+#include "thorough.h"
 #include "unit/image/verify.h"
 
 #include <stdlib.h>
@@ -193,9 +194,11 @@ image__random_changes__as_the_model(void **state)
 	struct fixture f = start(CAP);
 	struct pin pins[PINS];
 	unsigned n_pins = 0;
+	/* the zone grows, so twice the rounds take four times as long */
+	const unsigned n_rounds = is_thorough() ? 300 : 100;
 
 	(void)state;
-	for (unsigned round = 1; round <= 300; round++) {
+	for (unsigned round = 1; round <= n_rounds; round++) {
 		random_candidate(&f, round);
 		assert_sound(f.image, image_current(f.image));
 		assert_shows(image_current(f.image), &f.zone);
