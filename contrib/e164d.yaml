@@ -24,5 +24,7 @@ listen:
 # tcp:
 #   clients: 1024
 #   idle: 10s
+# rate-limit:
+#   answers: 0        # a second over UDP for one network; 0: no limit
 # chaos:
 #   id-server: r1     # answer to: dig CH TXT id.server

@@ -1,5 +1,7 @@
 noinst_LIBRARIES += src/libdns.a
 src_libdns_a_SOURCES = \
+	src/dns/cookie.c \
+	src/dns/cookie.h \
 	src/dns/edns.c \
 	src/dns/edns.h \
 	src/dns/message.c \

@@ -15,8 +15,11 @@ edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 	out->flags = (uint16_t)ttl;
 	/* RFC 6891 6.2.3: values below 512 must be treated as 512 */
 	out->udp_size = class_ < EDNS_UDP_PLAIN ? EDNS_UDP_PLAIN : class_;
+	out->cookie = NULL;
 	while (reader_left(&r) > 0) {
-		read_u16(&r);
+		const uint8_t *option = r.pos;
+		if (read_u16(&r) == EDNS_OPTION_COOKIE && out->cookie == NULL)
+			out->cookie = option;
 		reader_take(&r, read_u16(&r));
 	}
 	return r.bad ? ERR_MALFORMED : OK;
@@ -42,4 +45,15 @@ edns_write(struct writer *w, const struct edns *query, uint16_t rcode,
 	write_u16(w, (uint16_t)(2 + text.len));
 	write_u16(w, (uint16_t)error);
 	write_bytes(w, text.data, text.len);
+}
+
+void
+edns_add_option(struct writer *w, uint16_t code, struct blob data)
+{
+	write_u16(w, code);
+	write_u16(w, (uint16_t)data.len);
+	write_bytes(w, data.data, data.len);
+	if (!w->bad)
+		put_u16(w->start + EDNS_LEN - 2,
+		    (uint16_t)(writer_len(w) - EDNS_LEN));
 }

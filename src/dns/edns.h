@@ -1,6 +1,7 @@
 /*
  * EDNS(0): the OPT pseudo record (RFC 6891) and extended errors (RFC 8914). Of
- * a client's options we use only the PIN, and ignore all others (6.1.2).
+ * a client's options we use the PIN and the cookie, and ignore all others
+ * (6.1.2).
  *
  *	0  1  owner: the root
  *	1  2  TYPE 41
@@ -28,6 +29,8 @@ enum {
 	EDNS_UDP_SIZE = 1232, /* our own: never fragmented on the way */
 	EDNS_FLAG_DO = 0x8000,
 	EDNS_VERSION = 0,
+	EDNS_OPTION_HEAD = 4,    /* bytes of code and length */
+	EDNS_OPTION_COOKIE = 10, /* RFC 7873 4 */
 	EDNS_OPTION_ERROR = 15,  /* RFC 8914 2 */
 	EDNS_OPTION_PIN = 65164, /* local use, RFC 6891 9 */
 };
@@ -48,6 +51,7 @@ struct edns {
 	uint8_t version;   /* if above EDNS_VERSION: answer BADVERS */
 	uint16_t flags;    /* EDNS_FLAG_DO, and any others */
 	uint16_t udp_size; /* bytes, at least EDNS_UDP_PLAIN (6.2.3) */
+	const uint8_t *cookie; /* the first such option, at its code; or NULL */
 };
 
 /*
@@ -69,5 +73,9 @@ MUST_CHECK enum status edns_read(struct edns *out, uint16_t class_,
  */
 void edns_write(struct writer *w, const struct edns *query, uint16_t rcode,
     enum edns_error error, struct blob text);
+
+/* Add an option to the OPT record that edns_write has written.
+ * @param w begins with that record, and ends with it. */
+void edns_add_option(struct writer *w, uint16_t code, struct blob data);
 
 #endif

@@ -104,9 +104,8 @@ read_record(struct message *m, struct reader *r, enum message_section section)
 }
 
 static enum status
-read_records(struct message *m)
+read_records(struct message *m, size_t start)
 {
-	size_t start = MESSAGE_HEADER + m->qname_len + QUESTION_FIXED;
 	struct reader r = reader_make(m->bytes + start, m->len - start);
 
 	for (enum message_section s = SECTION_ANSWER; s < SECTIONS; s++) {
@@ -136,7 +135,23 @@ message_parse(struct message *out, const uint8_t *bytes, size_t len)
 	enum status status = read_question(out);
 	if (status != OK)
 		return status;
-	return read_records(out);
+	return read_records(out, message_records(out));
+}
+
+bool
+message_parse_cookie_query(struct message *message)
+{
+	struct message m = *message;
+
+	if (message_opcode(&m) != OPCODE_QUERY ||
+	    m.counts[SECTION_QUESTION] != 0 || m.counts[SECTION_ANSWER] != 0 ||
+	    m.counts[SECTION_AUTHORITY] != 0 ||
+	    m.counts[SECTION_ADDITIONAL] != 1 ||
+	    read_records(&m, MESSAGE_HEADER) != OK || m.edns.cookie == NULL ||
+	    m.edns.version > EDNS_VERSION)
+		return false;
+	*message = m;
+	return true;
 }
 
 size_t

@@ -89,6 +89,13 @@ message_qname(const struct message *message)
 MUST_CHECK enum status message_parse(struct message *out, const uint8_t *bytes,
     size_t len);
 
+/*
+ * Find out whether a message that message_parse has refused is a query without
+ * a question, which only asks for a cookie (RFC 7873 5.4).
+ * @param message gets its EDNS if so; otherwise it stays as it is.
+ */
+bool message_parse_cookie_query(struct message *message);
+
 /* A record inside a message. */
 struct message_rr {
 	size_t owner; /* offset of its name, which may be compressed */

@@ -5,6 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
+#include "dns/cookie.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
 
@@ -14,6 +15,7 @@ enum {
 	POINTER = 0xc0, /* both upper bits of a compression pointer */
 	QUESTION_FIXED = 4,
 	HOPS_MAX = 128, /* pointers in a row; we write far fewer */
+	COOKIE_ROOM = EDNS_OPTION_HEAD + COOKIE_LEN,
 };
 
 void
@@ -26,6 +28,7 @@ reply_init(struct reply *reply, const struct message *query, uint8_t *out,
 	reply->cap = cap < MESSAGE_MAX ? cap : MESSAGE_MAX;
 	reply->limit = max < reply->cap ? max : reply->cap;
 	reply->query = query;
+	reply->cookie = NULL;
 	reply->flags = (uint16_t)(FLAG_QR |
 	    (query->flags & (FLAG_OPCODE | FLAG_RD | FLAG_CD)));
 	memset(reply->counts, 0, sizeof reply->counts);
@@ -38,6 +41,15 @@ reply_init(struct reply *reply, const struct message *query, uint8_t *out,
 	memcpy(out + MESSAGE_HEADER, message_qname(query), len);
 	reply->len += len;
 	reply->counts[SECTION_QUESTION] = 1;
+}
+
+void
+reply_set_cookie(struct reply *reply, const uint8_t *cookie)
+{
+	require(reply->query->edns.is_present &&
+	    reply->limit >= reply->len + COOKIE_ROOM);
+	reply->cookie = cookie;
+	reply->limit -= COOKIE_ROOM;
 }
 
 /* Do we compress the names in rdata of this type? */
@@ -303,8 +315,12 @@ finish_edns(struct reply *reply, uint16_t rcode, enum edns_error error,
 		error = EDNS_ERROR_NONE;
 	else if (error != EDNS_ERROR_NONE)
 		blob.len = text_len(text, room - EDNS_LEN - EDNS_ERROR_LEN);
-	struct writer w = writer_make(reply_tail(reply), room);
+	struct writer w = writer_make(reply_tail(reply),
+	    reply->cookie != NULL ? room + COOKIE_ROOM : room);
 	edns_write(&w, &reply->query->edns, rcode, error, blob);
+	if (reply->cookie != NULL)
+		edns_add_option(&w, EDNS_OPTION_COOKIE,
+		    (struct blob){ reply->cookie, COOKIE_LEN });
 	ensure(!w.bad);
 	reply->len += writer_len(&w);
 	reply->counts[SECTION_ADDITIONAL]++;

@@ -38,7 +38,8 @@ struct reply {
 	size_t limit; /* bytes that may be sent, without OPT */
 	size_t cap;   /* bytes of the buffer */
 	const struct message *query;
-	uint16_t flags; /* QR, AA, TC, ...; without the RCODE */
+	const uint8_t *cookie; /* COOKIE_LEN bytes for OPT; NULL: none */
+	uint16_t flags;        /* QR, AA, TC, ...; without the RCODE */
 	uint16_t counts[SECTIONS];
 	struct reply_names names; /* empty until a record is compressed */
 };
@@ -51,6 +52,10 @@ struct reply {
  */
 void reply_init(struct reply *reply, const struct message *query, uint8_t *out,
     size_t cap, size_t max);
+
+/* Keep room for a cookie, which reply_finish writes. Call it before any record
+ * is added; the query must have EDNS. @param cookie must live until then. */
+void reply_set_cookie(struct reply *reply, const uint8_t *cookie);
 
 /* Where to write the next record. */
 static inline uint8_t *

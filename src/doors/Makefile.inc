@@ -13,6 +13,8 @@ src_libdoors_a_SOURCES = \
 	src/doors/pin_worker.h \
 	src/doors/publish.c \
 	src/doors/publish.h \
+	src/doors/rate_limit.c \
+	src/doors/rate_limit.h \
 	src/doors/secondary_check.c \
 	src/doors/secondary_check.h \
 	src/doors/tables.c \

@@ -29,6 +29,7 @@ struct job {
 	enum query_zone zone;
 	struct owner owner;
 	struct past_reader reader;
+	struct cookie cookie;
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
 	size_t message_len;
@@ -234,6 +235,7 @@ resume(struct deferred *deferred)
 	uint8_t *out = arena_alloc(&job->arena, cap);
 
 	view.whois = &job->whois;
+	view.admitted = &job->cookie;
 	if (job->status != OK)
 		view.version = NULL; /* makes the answer SERVFAIL */
 	size_t len = query_answer(job->door->env, &view, job->transport,
@@ -293,6 +295,7 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 	job->zone = wanted->whois_zone;
 	job->owner = wanted->whois_owner;
 	job->reader = wanted->reader;
+	job->cookie = wanted->cookie;
 	job->message = arena_copy(&job->arena, in.data, in.len);
 	job->message_len = in.len;
 	job->ticket = net_defer(origin, &job->deferred);

@@ -104,7 +104,7 @@ struct engine_secondary {
 	uint32_t serial;   /* that it has, unless the state is unknown */
 };
 
-enum { ENGINE_COUNTERS_MAX = 64 }; /* that counters() returns */
+enum { ENGINE_COUNTERS_MAX = 96 }; /* that counters() returns */
 
 /* One counter since the start of the process. */
 struct engine_counter {

@@ -98,6 +98,10 @@ enum net_transport net_origin_transport(const struct net_origin *origin);
  * two loopback addresses and not through a proxy. Costs a system call. */
 bool net_origin_is_private(const struct net_origin *origin);
 
+/* Get the client's IP address. Over TCP it costs a system call.
+ * @return its 4 or 16 bytes; 0: the client is gone. */
+size_t net_origin_host(const struct net_origin *origin, uint8_t out[16]);
+
 /* The client as limits count it (net/clients.h). */
 struct client_key net_origin_client(const struct net_origin *origin);
 

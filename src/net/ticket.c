@@ -294,6 +294,18 @@ net_origin_is_private(const struct net_origin *origin)
 	    net_address_is_loopback(&own);
 }
 
+size_t
+net_origin_host(const struct net_origin *origin, uint8_t out[16])
+{
+	struct net_address client;
+
+	if (!client_of(origin, &client.storage))
+		return 0;
+	const struct blob host = net_address_host(&client);
+	memcpy(out, host.data, host.len);
+	return host.len;
+}
+
 struct client_key
 net_origin_client(const struct net_origin *origin)
 {

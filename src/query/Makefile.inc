@@ -1,5 +1,7 @@
 noinst_LIBRARIES += src/libquery.a
 src_libquery_a_SOURCES = \
+	src/query/admission.c \
+	src/query/admission.h \
 	src/query/prefetch.c \
 	src/query/answer.c \
 	src/query/answer.h \

@@ -4,8 +4,8 @@
  * are copied into it from the image, and names are kept as offsets. (OpenSSL
  * allocates when it checks a signature with a known key.)
  *
- * A message gets no answer only if it is shorter than a header or is a
- * response: otherwise two servers could answer each other for ever.
+ * A message gets no answer if it is shorter than a header or is a response:
+ * otherwise two servers could answer each other for ever.
  */
 #include "query/query.h"
 
@@ -15,6 +15,7 @@
 #include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "dns/reply.h"
+#include "query/admission.h"
 #include "query/answer.h"
 #include "query/chaos.h"
 #include "query/signature.h"
@@ -294,6 +295,19 @@ answer_transfer(struct exchange *exchange, enum query_transport transport)
 	return answer_zone(exchange);
 }
 
+/* Judge a message that message_parse has refused. @param is_parsed out: set if
+ * the message only asks for a cookie. */
+static struct verdict
+judge_malformed(const struct query_view *view, struct message *m,
+    bool *is_parsed)
+{
+	if (message_opcode(m) != OPCODE_QUERY)
+		return refuse(RCODE_NOTIMP, EDNS_ERROR_NOT_SUPPORTED);
+	*is_parsed = view->client != NULL && message_parse_cookie_query(m);
+	return refuse(*is_parsed ? RCODE_NOERROR : RCODE_FORMERR,
+	    EDNS_ERROR_NONE);
+}
+
 /* Longest answer that may be sent, bytes. */
 static size_t
 answer_max(const struct message *m, enum query_transport transport)
@@ -322,18 +336,25 @@ query_answer(const struct query_env *env, const struct query_view *view,
 	result->key = NULL;
 	result->wants_whois = false;
 	result->wants_transfer = false;
+	result->cookie.kind = COOKIE_NONE;
 	if (in_len < MESSAGE_HEADER || (in[2] & (FLAG_QR >> 8)) != 0)
 		return 0;
 	signature.kind = SIGNATURE_NONE;
-	enum status parsed = message_parse(&m, in, in_len);
+	bool is_parsed = message_parse(&m, in, in_len) == OK;
+	struct verdict verdict = is_parsed ?
+	    judge_message(env, view, &m, &signature) :
+	    judge_malformed(view, &m, &is_parsed);
 	reply_init(&reply, &m, out, cap, answer_max(&m, transport));
-	struct verdict verdict;
-	if (parsed == OK)
-		verdict = judge_message(env, view, &m, &signature);
-	else if (message_opcode(&m) == OPCODE_QUERY)
-		verdict = refuse(RCODE_FORMERR, EDNS_ERROR_NONE);
-	else
-		verdict = refuse(RCODE_NOTIMP, EDNS_ERROR_NOT_SUPPORTED);
+	if (m.edns.cookie != NULL ||
+	    (view->client != NULL && view->client->pace != NULL)) {
+		uint16_t rcode = verdict.rcode;
+		enum admission admission = admission_judge(view, transport,
+		    &reply, is_parsed, &result->cookie, &rcode);
+		if (admission == NOT_ANSWERED)
+			return 0;
+		if (admission == TURNED_AWAY)
+			verdict = refuse(rcode, EDNS_ERROR_NONE);
+	}
 	if (signature.kind == SIGNATURE_GOOD)
 		result->key = signature.key;
 	signature_reserve(&signature, &reply);

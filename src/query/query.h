@@ -7,6 +7,7 @@
 #ifndef QUERY_QUERY_H
 #define QUERY_QUERY_H
 
+#include "dns/cookie.h"
 #include "dns/name.h"
 #include "dns/tsig.h"
 #include "image/image.h"
@@ -19,9 +20,10 @@
 #include <stdint.h>
 
 enum {
-	QUERY_UDP_MAX = 1232,  /* bytes of an answer over UDP at most */
-	QUERY_TCP_MAX = 65535, /* bytes over TCP */
-	QUERY_TEXT_MAX = 255,  /* bytes of version.bind and id.server */
+	QUERY_UDP_MAX = 1232,   /* bytes of an answer over UDP at most */
+	QUERY_TCP_MAX = 65535,  /* bytes over TCP */
+	QUERY_TEXT_MAX = 255,   /* bytes of version.bind and id.server */
+	QUERY_ADDRESS_MAX = 16, /* bytes of an IP address */
 };
 
 enum query_transport { QUERY_UDP, QUERY_TCP };
@@ -34,6 +36,24 @@ struct query_env {
 	struct tsig_env tsig;
 };
 
+/* What the rate limit allows for one answer. */
+enum query_pace {
+	PACE_ANSWER,
+	PACE_SLIP, /* no records: a real client then proves its address */
+	PACE_DROP,
+};
+
+/* The sender of the query in hand. Only queries with a cookie or under a rate
+ * limit cause a call. */
+struct query_client {
+	const struct cookie_keys *keys; /* for view.now_s */
+	/* Get its IP address. @return bytes. */
+	size_t (*address)(void *arg, uint8_t out[QUERY_ADDRESS_MAX]);
+	/* Count an answer to it. NULL: there is no limit. */
+	enum query_pace (*pace)(void *arg);
+	void *arg;
+};
+
 struct whois;
 
 /* The state as a batch of queries sees it. */
@@ -44,6 +64,10 @@ struct query_view {
 	uint64_t now_s;            /* for signatures: seconds since 1970 */
 	const struct whois *whois; /* data that wants_whois asked for; NULL:
 	                            * not looked up yet */
+	const struct query_client *client; /* NULL: no cookies, no limit */
+	/* result.cookie of the first call, if this is the second one for the
+	 * query; else NULL. The client is not asked again. */
+	const struct cookie *admitted;
 };
 
 /* The result, for the counters and for answers that need more work. */
@@ -70,6 +94,7 @@ struct query_result {
 	bool is_feed;           /* its events instead, or all events */
 	bool is_incremental;    /* IXFR */
 	uint32_t client_serial; /* of IXFR */
+	struct cookie cookie;
 };
 
 /*
@@ -79,8 +104,8 @@ struct query_result {
  * UDP. More than the length of the answer may be written.
  * @param result out.
  * @return length of the answer, bytes; 0: send nothing now: the message is a
- * response or shorter than 12 bytes, or result->wants_whois or
- * result->wants_transfer is set.
+ * response or shorter than 12 bytes, the rate limit drops the answer, or
+ * result->wants_whois or result->wants_transfer is set.
  */
 size_t query_answer(const struct query_env *env, const struct query_view *view,
     enum query_transport transport, const uint8_t *in, size_t in_len,

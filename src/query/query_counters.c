@@ -31,6 +31,8 @@ of_rcode(uint16_t rcode)
 		return QUERY_COUNTER_notauth;
 	case RCODE_BADVERS:
 		return QUERY_COUNTER_badvers;
+	case RCODE_BADCOOKIE:
+		return QUERY_COUNTER_badcookie;
 	default: /* query_answer gives no other */
 		return QUERY_COUNTER_servfail;
 	}

@@ -1,5 +1,7 @@
 noinst_LIBRARIES += src/libsec.a
 src_libsec_a_SOURCES = \
+	src/sec/cookie_keys.c \
+	src/sec/cookie_keys.h \
 	src/sec/hash.c \
 	src/sec/hash.h \
 	src/sec/hasher.c \

@@ -15,6 +15,7 @@
 #include "doors/notifier.h"
 #include "doors/pin_worker.h"
 #include "doors/publish.h"
+#include "doors/rate_limit.h"
 #include "server/past_thread.h"
 #include "server/reload.h"
 #include "doors/update_door.h"
@@ -32,6 +33,10 @@ struct query_thread {
 	struct query_view view; /* set during a batch of queries */
 	struct query_counters counters;
 	struct update_door *update;
+	struct query_client client;
+	const struct net_origin *origin; /* of the message in hand */
+	struct cookie_keys cookie_keys;
+	uint32_t cookie_day; /* the last one that has a key there */
 };
 
 struct server {
@@ -46,6 +51,7 @@ struct server {
 	struct tls tls; /* for DNS over TLS */
 	struct query_env query_env;
 	struct update_env update_env;
+	struct rate_limit *rate_limit;
 	struct whois_door *whois;
 	struct whois_door *pasts;  /* history of numbers */
 	struct whois_door *frees;  /* free numbers, public tables */

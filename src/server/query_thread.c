@@ -13,9 +13,36 @@
 #include "query/query_counters.h"
 #include "query/whois.h"
 #include "doors/deferred.h"
+#include "sec/cookie_keys.h"
+#include "sec/sec.h"
 #include "server/internal.h"
 #include "sys/clock.h"
 #include "sys/log.h"
+
+/* Only a query with a cookie needs the address. */
+static size_t
+client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
+{
+	struct query_thread *own = arg;
+
+	counter_add(&own->counters.counters[QUERY_COUNTER_cookie], 1);
+	return net_origin_host(own->origin, out);
+}
+
+static enum query_pace
+client_pace(void *arg)
+{
+	struct query_thread *own = arg;
+	const struct client_key client = net_origin_client(own->origin);
+
+	enum query_pace pace = rate_limit_count(own->server->rate_limit,
+	    &client, own->view.now_s);
+	if (pace == PACE_SLIP)
+		counter_add(&own->counters.counters[QUERY_COUNTER_slipped], 1);
+	if (pace == PACE_DROP)
+		counter_add(&own->counters.counters[QUERY_COUNTER_dropped], 1);
+	return pace;
+}
 
 static void *
 thread_start(void *arg, unsigned thread)
@@ -24,6 +51,10 @@ thread_start(void *arg, unsigned thread)
 	struct query_thread *own = &server->query_threads[thread];
 
 	own->server = server;
+	own->client = (struct query_client){
+		.keys = &own->cookie_keys, .address = client_address, .arg = own
+	};
+	own->cookie_day = UINT32_MAX;
 	own->reader = publish_register(own->server->publish);
 	/* the settings allow fewer threads than PUBLISH_READERS_MAX */
 	ensure(own->reader != NULL);
@@ -36,6 +67,7 @@ thread_stop(void *thread_arg)
 	struct query_thread *own = thread_arg;
 
 	publish_unregister(own->reader);
+	sec_wipe(&own->cookie_keys, sizeof own->cookie_keys);
 }
 
 static void
@@ -47,7 +79,16 @@ batch_begin_reading(void *thread_arg)
 		.version = publish_acquire(own->reader),
 		.keyring = publish_keyring(own->reader),
 		.now_s = clock_wall_ms() / 1000,
+		.client = &own->client,
 	};
+	own->client.pace = rate_limit_is_on(own->server->rate_limit) ?
+	    client_pace :
+	    NULL;
+	if (own->cookie_day != cookie_last_day(own->view.now_s)) {
+		own->cookie_day = cookie_last_day(own->view.now_s);
+		cookie_keys_make(&own->cookie_keys,
+		    engine_secrets(own->server->engine), own->cookie_day);
+	}
 }
 
 static void
@@ -135,6 +176,22 @@ expect(void *thread_arg, const struct blob *messages, size_t n)
 	query_prefetch(&own->view, messages, n);
 }
 
+/* An UPDATE that is answered at once was refused, and anybody can cause that
+ * with a forged address. So its answer counts against the rate limit. */
+static size_t
+answer_update(struct query_thread *own, const uint8_t *in, size_t in_len,
+    uint8_t *out, size_t cap)
+{
+	size_t len = update_door_take(own->update, own->view.keyring,
+	    own->origin, in, in_len, out, cap);
+
+	if (len > 0 && own->client.pace != NULL &&
+	    net_origin_transport(own->origin) == NET_UDP &&
+	    client_pace(own) == PACE_DROP)
+		return 0;
+	return len;
+}
+
 static size_t
 answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
     size_t in_len, uint8_t *out, size_t cap)
@@ -145,9 +202,9 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	    QUERY_UDP;
 	struct query_result result;
 
+	own->origin = origin;
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
-		return update_door_take(own->update, own->view.keyring, origin,
-		    in, in_len, out, cap);
+		return answer_update(own, in, in_len, out, cap);
 	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
 	    in_len, out, cap, &result);
 	if (result.key != NULL)
@@ -155,11 +212,13 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 		    own->view.now_s * 1000);
 	if (result.wants_whois || result.wants_transfer) {
 		struct query_view view = own->view;
+		const struct cookie cookie = result.cookie;
 		struct whois refusal;
 		enum status status = answer_later(own, origin, in, in_len,
 		    &result, &refusal);
 		if (status == OK)
 			return 0;
+		view.admitted = &cookie;
 		if (status == ERR_REFUSED)
 			view.whois = &refusal;
 		else

@@ -9,6 +9,7 @@
 #include "engine/engine.h"
 #include "sec/hash.h"
 #include "sec/mac.h"
+#include "sec/sec.h"
 #include "server/access.h"
 #include "server/trim_thread.h"
 #include "server/hooks.h"
@@ -100,7 +101,12 @@ start_net(struct server *server, struct reason *reason)
 {
 	const struct settings *settings = server->settings;
 	const struct net_service service = query_thread_service(server);
+	uint64_t seed;
 
+	sec_random(&seed, sizeof seed);
+	server->rate_limit = rate_limit_create(seed);
+	rate_limit_set(server->rate_limit, settings->rate_answers,
+	    settings->rate_slip);
 	server->query_threads = calloc(settings->threads,
 	    sizeof *server->query_threads);
 	if (server->query_threads == NULL)
@@ -153,6 +159,8 @@ on_settings(void *arg, const struct settings *settings)
 	struct server *server = arg;
 
 	xfr_door_limit(server->xfr, &settings->tcp);
+	rate_limit_set(server->rate_limit, settings->rate_answers,
+	    settings->rate_slip);
 	notifier_configure(server->notifier, settings);
 	net_trust(server->net, settings->secondaries, settings->n_secondaries);
 }
@@ -276,6 +284,7 @@ stop_all(struct server *server)
 	     i++)
 		update_door_destroy(server->query_threads[i].update);
 	free(server->query_threads);
+	rate_limit_destroy(server->rate_limit);
 	if (server->writer != NULL)
 		engine_thread_stop(server->writer);
 	notifier_stop(server->notifier);

@@ -52,6 +52,8 @@ struct settings {
 	uint64_t ballast_bytes;  /* of a file that reserves disk space */
 	uint64_t low_disk_bytes; /* with less free, updates are refused */
 	struct net_limits tcp;
+	unsigned rate_answers; /* in a second for one network; 0: no limit */
+	unsigned rate_slip;
 	bool is_sha1_allowed; /* for TSIG keys */
 	unsigned pool_low;    /* percent */
 	struct guesses_limit guesses;

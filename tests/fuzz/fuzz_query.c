@@ -48,6 +48,32 @@ check_answer(const struct message *query, const uint8_t *out, size_t len)
 		FUZZ_CHECK(answer.counts[SECTION_ANSWER] == 0);
 }
 
+static size_t
+client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
+{
+	(void)arg;
+	memset(out, 1, QUERY_ADDRESS_MAX);
+	return QUERY_ADDRESS_MAX;
+}
+
+static enum query_pace
+client_slips(void *arg)
+{
+	(void)arg;
+	return PACE_SLIP;
+}
+
+/* A hash that the fuzzer can guess. */
+static void
+zero_hash(uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len,
+    const uint8_t key[COOKIE_KEY_LEN])
+{
+	(void)data;
+	(void)len;
+	(void)key;
+	memset(out, 0, COOKIE_HASH_LEN);
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
@@ -68,7 +94,12 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		.rrsets = { rrsets, sizeof rrsets },
 		.holder = "1510" };
 	static const struct whois missing = { .exists = false };
+	static const struct cookie_keys keys = { .siphash = zero_hash };
+	const struct query_client client = { .keys = &keys,
+		.address = client_address,
+		.pace = (data[0] & 64) != 0 ? client_slips : NULL };
 	struct query_view view = {
+		.client = &client,
 		.keyring = (data[0] & 16) != 0 ? scene_keyring() : NULL,
 		.now_s = SCENE_NOW_S,
 		.version = (data[0] & 4) != 0 ? NULL :

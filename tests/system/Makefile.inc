@@ -22,6 +22,7 @@ EXTRA_DIST += \
 	tests/system/test_cli.py \
 	tests/system/test_clients.py \
 	tests/system/test_completion.py \
+	tests/system/test_cookies.py \
 	tests/system/test_crash.py \
 	tests/system/test_dissector.py \
 	tests/system/test_enum.py \

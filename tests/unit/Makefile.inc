@@ -34,6 +34,7 @@ UNIT_TESTS += \
 
 # dns
 UNIT_TESTS += \
+	tests/unit/dns/test_cookie \
 	tests/unit/dns/test_edns \
 	tests/unit/dns/test_message \
 	tests/unit/dns/test_name \
@@ -323,6 +324,7 @@ UNIT_TESTS += \
 	tests/unit/doors/test_pin_worker \
 	tests/unit/doors/test_ocn_queue \
 	tests/unit/doors/test_publish \
+	tests/unit/doors/test_rate_limit \
 	tests/unit/doors/test_secondary_check \
 	tests/unit/doors/test_changeset_cache \
 	tests/unit/doors/test_user_queue \

@@ -1,0 +1,72 @@
+/*
+ * DNS cookies (RFC 7873) as a server makes and checks them (RFC 9018). A client
+ * that returns our cookie has received an answer at its address, so that
+ * address is not forged. The data of the EDNS option:
+ *
+ *	0  8  cookie of the client
+ *	8  1  version: 1
+ *	9  3  reserved
+ *	12 4  seconds since 1970
+ *	16 8  SipHash-2-4 of the bytes before, and of the client's address
+ *
+ * Each day has its own key (RFC 7873 7.1), and the time in a cookie says which
+ * one has made it. Any thread may call these functions.
+ */
+#ifndef DNS_COOKIE_H
+#define DNS_COOKIE_H
+
+#include "base/bytes.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	COOKIE_CLIENT_LEN = 8, /* bytes */
+	COOKIE_LEN = 24,       /* bytes of the client's and ours together */
+	COOKIE_KEY_LEN = 16,
+	COOKIE_HASH_LEN = 8,
+	/* RFC 9018 4.3 */
+	COOKIE_LIFE_S = 3600,
+	COOKIE_RENEW_S = 1800,
+	COOKIE_AHEAD_S = 300, /* the clock of another registrar may be ahead */
+	COOKIE_DAY_S = 86400,
+};
+
+/* The keys of two days: cookie_last_day, and the day before it. */
+struct cookie_keys {
+	uint8_t of_day[2][COOKIE_KEY_LEN]; /* of the even and the odd day */
+	void (*siphash)(uint8_t out[COOKIE_HASH_LEN], const void *data,
+	    size_t len, const uint8_t key[COOKIE_KEY_LEN]);
+};
+
+/* The last day, counted from 1970, of which a cookie can be valid now. */
+static inline uint32_t
+cookie_last_day(uint64_t now_s)
+{
+	return (uint32_t)(now_s + COOKIE_AHEAD_S) / COOKIE_DAY_S;
+}
+
+enum cookie_kind {
+	COOKIE_NONE,      /* the query has none */
+	COOKIE_MALFORMED, /* RFC 7873 5.2.2: answer FORMERR */
+	COOKIE_FIRST,     /* 5.2.3: only that of the client */
+	COOKIE_INVALID,   /* 5.2.4: too old, or not ours for this address */
+	COOKIE_VALID,     /* 5.2.5 */
+};
+
+/* What a query had, and the cookie for its answer. */
+struct cookie {
+	enum cookie_kind kind;
+	uint8_t bytes[COOKIE_LEN]; /* set from COOKIE_FIRST on */
+};
+
+/*
+ * Check the cookie of a query, and make that of the answer.
+ * @param option data of the EDNS option, of any length.
+ * @param address of the client, 4 or 16 bytes.
+ * @param now_s seconds since 1970.
+ */
+void cookie_answer(struct cookie *out, const struct cookie_keys *keys,
+    struct blob option, struct blob address, uint64_t now_s);
+
+#endif

@@ -1,0 +1,86 @@
+/*
+ * A table of counts. Each is one word, so that one atomic operation changes it:
+ * the second in its upper half, the answers of that second in the lower.
+ */
+#include "doors/rate_limit.h"
+
+#include "base/check.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+
+enum {
+	TABLE_BITS =
+	    18,       /* 2 MiB, which are not touched while the limit is off */
+	IPV4_LEN = 3, /* bytes of a network */
+	IPV6_LEN = 7,
+};
+
+struct rate_limit {
+	_Atomic unsigned answers;
+	_Atomic unsigned slip;
+	uint64_t factor; /* of the hash; odd */
+	_Atomic uint64_t counts[1 << TABLE_BITS];
+};
+
+struct rate_limit *
+rate_limit_create(uint64_t seed)
+{
+	struct rate_limit *limit = calloc(1, sizeof *limit);
+
+	if (limit == NULL)
+		check_fail("memory", "rate limit", __FILE__, __LINE__);
+	limit->factor = seed | 1;
+	return limit;
+}
+
+void
+rate_limit_destroy(struct rate_limit *limit)
+{
+	free(limit);
+}
+
+void
+rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip)
+{
+	limit->slip = slip;
+	limit->answers = answers;
+}
+
+bool
+rate_limit_is_on(const struct rate_limit *limit)
+{
+	return limit->answers > 0;
+}
+
+/* Add one to a count. @return the answers of this second, with this one. */
+static uint32_t
+count_up(_Atomic uint64_t *count, uint32_t second)
+{
+	uint64_t old = atomic_load_explicit(count, memory_order_relaxed);
+
+	/* Another thread may be in the next second already. Its count stays. */
+	if ((uint32_t)(old >> 32) - second > 1 &&
+	    atomic_compare_exchange_strong(count, &old,
+		(uint64_t)second << 32 | 1))
+		return 1;
+	return (uint32_t)atomic_fetch_add(count, 1) + 1;
+}
+
+enum query_pace
+rate_limit_count(struct rate_limit *limit, const struct client_key *client,
+    uint64_t now_s)
+{
+	const unsigned answers = limit->answers;
+	const unsigned slip = limit->slip;
+	/* multiply and shift: Dietzfelbinger et al., 1997 */
+	uint64_t hash = client_key_prefix(client, IPV4_LEN, IPV6_LEN) *
+	    limit->factor;
+
+	uint32_t n = count_up(&limit->counts[hash >> (64 - TABLE_BITS)],
+	    (uint32_t)now_s);
+	if (answers == 0 || n <= answers)
+		return PACE_ANSWER;
+	return slip > 0 && (n - answers - 1) % slip == 0 ? PACE_SLIP :
+							   PACE_DROP;
+}

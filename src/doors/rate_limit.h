@@ -1,0 +1,40 @@
+/*
+ * The response rate limit: counts the answers that each network gets in the
+ * present second. A network is a /24 of IPv4 or a /56 of IPv6. The question
+ * does not count: a block answers for millions of names, so an attacker would
+ * never have to repeat one.
+ *
+ * All query threads share one table, without a lock. Networks with the same
+ * hash count together; the hash is secret, and the table is large. Any thread
+ * may call these functions.
+ */
+#ifndef DOORS_RATE_LIMIT_H
+#define DOORS_RATE_LIMIT_H
+
+#include "net/clients.h"
+#include "query/query.h"
+
+struct rate_limit;
+
+/* Make a limit that is off; never NULL. @param seed random. */
+struct rate_limit *rate_limit_create(uint64_t seed);
+
+/* Free it. NULL is allowed. */
+void rate_limit_destroy(struct rate_limit *limit);
+
+/*
+ * Set the limit.
+ * @param answers in a second for one network; 0: off.
+ * @param slip of so many answers above the limit, one slips and the others are
+ * dropped; 0: all are dropped.
+ */
+void rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip);
+
+/* Whether there is a limit. */
+bool rate_limit_is_on(const struct rate_limit *limit);
+
+/* Count one answer to a client. @param now_s seconds of any clock. */
+enum query_pace rate_limit_count(struct rate_limit *limit,
+    const struct client_key *client, uint64_t now_s);
+
+#endif

@@ -1,0 +1,98 @@
+/*
+ * doors/rate_limit: who counts together, and what happens above the limit.
+ */
+#include "unit/unit.h"
+
+#include "doors/rate_limit.h"
+#include "net/net.h"
+
+#include <string.h>
+
+static struct rate_limit *limit;
+
+static int
+set_up(void **state)
+{
+	(void)state;
+	limit = rate_limit_create(UINT64_C(0x9e3779b97f4a7c15));
+	return 0;
+}
+
+static int
+tear_down(void **state)
+{
+	(void)state;
+	rate_limit_destroy(limit);
+	return 0;
+}
+
+/* Count n answers. @return a letter for each: answer, slip, drop. */
+static const char *
+count(const char *host, uint64_t now_s, size_t n)
+{
+	static char letters[16];
+	struct net_address address;
+
+	assert_true(net_address_parse_host(&address, host, strlen(host)));
+	const struct client_key key = client_key_of(&address.storage);
+	for (size_t i = 0; i < n; i++)
+		letters[i] = "asd"[rate_limit_count(limit, &key, now_s)];
+	letters[n] = '\0';
+	return letters;
+}
+
+/* Rule: above the limit one answer of `slip` slips, until the next second. */
+static void
+rate_limit_count__above_the_limit__slips_and_drops(void **state)
+{
+	(void)state;
+	assert_false(rate_limit_is_on(limit));
+	rate_limit_set(limit, 3, 2);
+	assert_true(rate_limit_is_on(limit));
+	assert_string_equal(count("192.0.2.1", 100, 8), "aaasdsds");
+	rate_limit_set(limit, 3, 0);
+	assert_string_equal(count("192.0.2.1", 101, 6), "aaaddd");
+	rate_limit_set(limit, 3, 1);
+	assert_string_equal(count("192.0.2.1", 102, 6), "aaasss");
+}
+
+/* Rule: a /24 or a /56 counts as one, and limits no other. */
+static void
+rate_limit_count__networks__count_apart(void **state)
+{
+	(void)state;
+	rate_limit_set(limit, 1, 0);
+	assert_string_equal(count("192.0.2.1", 100, 1), "a");
+	assert_string_equal(count("192.0.2.254", 100, 1), "d");
+	assert_string_equal(count("192.0.3.1", 100, 1), "a");
+	assert_string_equal(count("2001:db8:0:100::1", 100, 1), "a");
+	assert_string_equal(count("2001:db8:0:1ff::2", 100, 1), "d");
+	assert_string_equal(count("2001:db8:0:200::1", 100, 1), "a");
+}
+
+/* Rule: a thread that is a moment late starts no new count; a clock that was
+ * set back does. */
+static void
+rate_limit_count__clock_goes_back__still_limits(void **state)
+{
+	(void)state;
+	rate_limit_set(limit, 2, 0);
+	assert_string_equal(count("192.0.2.1", 100, 3), "aad");
+	assert_string_equal(count("192.0.2.1", 99, 1), "d");
+	assert_string_equal(count("192.0.2.1", 100, 1), "d");
+	assert_string_equal(count("192.0.2.1", 50, 3), "aad");
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(rate_limit_count__above_the_limit__slips_and_drops),
+		TEST(rate_limit_count__networks__count_apart),
+		TEST(rate_limit_count__clock_goes_back__still_limits),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
