@@ -31,16 +31,19 @@ edns_write(struct writer *w, const struct edns *query, uint16_t rcode,
 {
 	uint32_t ttl = (uint32_t)(rcode >> 4) << 24 |
 	    (uint32_t)EDNS_VERSION << 16 | (query->flags & EDNS_FLAG_DO);
+	uint8_t *fixed = writer_take(w, EDNS_LEN);
 
-	write_u8(w, 0);
-	write_u16(w, TYPE_OPT);
-	write_u16(w, EDNS_UDP_SIZE);
-	write_u32(w, ttl);
+	if (fixed == NULL)
+		return;
+	fixed[0] = 0;
+	put_u16(fixed + 1, TYPE_OPT);
+	put_u16(fixed + 3, EDNS_UDP_SIZE);
+	put_u32(fixed + 5, ttl);
 	if (error == EDNS_ERROR_NONE) {
-		write_u16(w, 0);
+		put_u16(fixed + 9, 0);
 		return;
 	}
-	write_u16(w, (uint16_t)(EDNS_ERROR_LEN + text.len));
+	put_u16(fixed + 9, (uint16_t)(EDNS_ERROR_LEN + text.len));
 	write_u16(w, EDNS_OPTION_ERROR);
 	write_u16(w, (uint16_t)(2 + text.len));
 	write_u16(w, (uint16_t)error);

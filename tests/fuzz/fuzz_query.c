@@ -133,7 +133,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	enum status parsed = message_parse(&query, data, len);
 	FUZZ_CHECK(n > 0);
 	FUZZ_CHECK(transport == QUERY_TCP || n <= udp_max(&query));
-	if (message_opcode(&query) == OPCODE_QUERY && parsed != OK)
+	if (parsed != OK && message_parse_cookie_query(&query))
+		FUZZ_CHECK(n <=
+		    MESSAGE_HEADER + EDNS_LEN + EDNS_OPTION_HEAD + COOKIE_LEN);
+	else if (message_opcode(&query) == OPCODE_QUERY && parsed != OK)
 		FUZZ_CHECK(result.rcode == 1);
 	check_answer(&query, out, n);
 	return 0;
