@@ -16,6 +16,7 @@ LDADD = \
 	src/libserver.a \
 	src/libdoors.a \
 	src/libcontrol.a \
+	src/libhealth.a \
 	src/libsetup.a \
 	src/libengine.a \
 	src/libstate.a \
@@ -87,6 +88,7 @@ include src/cluster/Makefile.inc
 include src/state/Makefile.inc
 include src/engine/Makefile.inc
 include src/setup/Makefile.inc
+include src/health/Makefile.inc
 include src/control/Makefile.inc
 include src/doors/Makefile.inc
 include src/server/Makefile.inc

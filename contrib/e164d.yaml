@@ -7,6 +7,7 @@ listen:
   dns: [127.0.0.1@5300, "::1@5300"]
   # proxy: 127.0.0.1@5310  # for e164-web, which names its clients there
   control: /run/e164d/control.sock
+  # status: /run/e164d/status.sock  # reads only, for the group e164d
 
 # The settings below are optional. The values are the defaults, except for
 # advertise, secondaries and chaos. e164d.conf(5) says which of them 'e164ctl reload'

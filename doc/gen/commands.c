@@ -110,3 +110,31 @@ print_counters(void)
 #undef PEERS_COUNTER
 	puts(".El");
 }
+
+void
+print_checks(void)
+{
+	puts(".Bl -tag -width secondaries");
+#define CHECK(name, help)                                                      \
+	puts(".It Cm " #name);                                                 \
+	mdoc_text(help "\n");
+#include "health/checks.def"
+#undef CHECK
+	puts(".El");
+}
+
+void
+print_metrics(void)
+{
+	puts(".Bl -tag -width Ds -compact");
+#define METRIC(name, type, help)                                               \
+	puts(".It Cm " name " Pq " #type);                                     \
+	mdoc_text(help ".\n");
+#define VALUE(...)
+#define LABELLED(...)
+#define COUNTED(...)
+#define BUCKETS(...)
+#define EACH(...)
+#include "health/metrics.def"
+	puts(".El");
+}

@@ -47,6 +47,8 @@ void print_options(void);
 void print_commands(void);
 void print_examples(void);
 void print_counters(void);
+void print_checks(void);
+void print_metrics(void);
 void print_events(void);
 void print_number_events(void);
 void print_causes(void);

@@ -18,6 +18,8 @@ static const struct {
 	{ "@commands@\n", print_commands },
 	{ "@examples@\n", print_examples },
 	{ "@counters@\n", print_counters },
+	{ "@checks@\n", print_checks },
+	{ "@metrics@\n", print_metrics },
 	{ "@events@\n", print_events },
 	{ "@number-events@\n", print_number_events },
 	{ "@causes@\n", print_causes },

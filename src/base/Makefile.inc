@@ -12,6 +12,8 @@ src_libbase_a_SOURCES = \
 	src/base/digits.h \
 	src/base/fnv.h \
 	src/base/hash.h \
+	src/base/histogram.c \
+	src/base/histogram.h \
 	src/base/list_sort.c \
 	src/base/list_sort.h \
 	src/base/mac.c \

@@ -6,6 +6,7 @@ src_libcmd_a_SOURCES = \
 	src/cmd/carrier.c \
 	src/cmd/carrier.h \
 	src/cmd/changes.c \
+	src/cmd/check.c \
 	src/cmd/command.c \
 	src/cmd/command.h \
 	src/cmd/commands.def \

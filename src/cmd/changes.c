@@ -38,6 +38,7 @@ static const char *const doors[] = { "init", "control", "update", "console" };
 static void
 format_actor(char out[ACTOR_TEXT], const struct actor *actor)
 {
+	const char *at = strrchr(actor->registrar, '@');
 	char key[NAME_TEXT_MAX];
 
 	if (actor->key.len > 0)
@@ -45,6 +46,10 @@ format_actor(char out[ACTOR_TEXT], const struct actor *actor)
 		    dname_format(key, sizeof key, &actor->key));
 	else if (actor->role == ROLE_REGISTRAR)
 		snprintf(out, ACTOR_TEXT, "registrar %s", actor->registrar);
+	else if (at != NULL)
+		snprintf(out, ACTOR_TEXT, "%.*s (uid %" PRIu32 ") at %s",
+		    (int)(at - actor->registrar), actor->registrar, actor->uid,
+		    at + 1);
 	else
 		snprintf(out, ACTOR_TEXT, "uid %" PRIu32 " at %s", actor->uid,
 		    actor->registrar);

@@ -154,6 +154,17 @@ run_command(const struct globals *globals, int argc, char **argv)
 	return code;
 }
 
+/* Whether a command line that cannot be read is meant to run `check`. */
+static bool
+names_check(int argc, char **argv)
+{
+	for (int i = 1; i < argc; i++) {
+		if (strcmp(argv[i], "check") == 0)
+			return true;
+	}
+	return false;
+}
+
 int
 main(int argc, char **argv)
 {
@@ -196,12 +207,16 @@ main(int argc, char **argv)
 			return EXIT_DONE;
 		default:
 			fputs("try 'e164ctl --help'\n", stderr);
-			return EXIT_USAGE;
+			return names_check(argc, argv) ?
+			    check_exit_code(EXIT_USAGE) :
+			    EXIT_USAGE;
 		}
 	}
 	if (optind == argc) {
 		command_list(stderr);
 		return EXIT_USAGE;
 	}
-	return run_command(&globals, argc - optind, argv + optind);
+	bool is_check = strcmp(argv[optind], "check") == 0;
+	int code = run_command(&globals, argc - optind, argv + optind);
+	return is_check ? check_exit_code(code) : code;
 }

@@ -29,6 +29,7 @@ struct lookup_request {
 	struct number_view view;
 	struct lookup lookup[LOOKUPS_MAX];
 	size_t n_lookups;
+	bool only_reads; /* the status socket gives no whois data */
 };
 
 static void
@@ -61,7 +62,9 @@ add_subject(struct lookup_request *request, struct subject subject)
 	(void)owner_format(view->name, sizeof view->name, owner_blob(&owner),
 	    &view->apex);
 	add_lookup(request, owner, PART_SELF);
-	add_lookup(request, subject_owner(subject, "", "w"), PART_WHOIS);
+	if (!request->only_reads)
+		add_lookup(request, subject_owner(subject, "", "w"),
+		    PART_WHOIS);
 	if (!subject.is_block) {
 		const struct subject below = { subject.tn, true };
 		add_lookup(request, subject_owner(below, "", ""), PART_BELOW);
@@ -190,6 +193,7 @@ show_text(const struct tool *tool, struct lookup_request *request,
 	    &request->view.serial, &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
+	request->only_reads = tool_only_reads(tool);
 	int code = add_text(tool, request, text);
 	if (code != EXIT_DONE)
 		return code;
@@ -204,6 +208,8 @@ show_text(const struct tool *tool, struct lookup_request *request,
 	client_close(client);
 	if (status != OK)
 		return tool_fail(status, &reason);
+	if (request->only_reads && request->view.is_number)
+		fputs("e164ctl: whois data are shown only with sudo\n", stderr);
 	if (number_view_print(&request->view))
 		return EXIT_DONE;
 	fprintf(stderr, "e164ctl: %s: the registry has no records of it\n",

@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 static char tool_title[64];
 
@@ -59,11 +60,57 @@ tool_refusal(struct reason *out, const struct answer *answer)
 	    cause_id(cause));
 }
 
+bool
+tool_only_reads(const struct tool *tool)
+{
+	return access(tool->settings->control, W_OK) != 0 &&
+	    access(tool->settings->status, F_OK) == 0;
+}
+
+static enum status
+name_person(struct client *client, const char *person, struct reason *reason)
+{
+	struct message *call = message_create();
+	struct message *reply = NULL;
+	struct reason why = { "" };
+
+	message_set_text(call, "verb", "person");
+	message_set_text(call, "name", person);
+	enum status status = client_call(client, call, &reply, &why);
+	message_destroy(call);
+	message_destroy(reply);
+	if (status == OK || status == ERR_UNSUPPORTED) /* an older e164d */
+		return OK;
+	reason_set(reason, "%s", why.text);
+	return status;
+}
+
 enum status
 tool_connect(const struct tool *tool, struct client **out,
     struct reason *reason)
 {
-	return client_connect(out, tool->settings->control, reason);
+	const char *person = getenv("SUDO_USER");
+
+	if (tool_only_reads(tool)) {
+		enum status status = client_connect(out, tool->settings->status,
+		    reason);
+		if (status == ERR_REFUSED)
+			reason_set(reason,
+			    "%s: only the members of its group may use it: "
+			    "join that group, or try sudo",
+			    tool->settings->status);
+		return status;
+	}
+	enum status status = client_connect(out, tool->settings->control,
+	    reason);
+	if (status != OK || person == NULL)
+		return status;
+	status = name_person(*out, person, reason);
+	if (status != OK) {
+		client_close(*out);
+		*out = NULL;
+	}
+	return status;
 }
 
 enum status

@@ -26,6 +26,9 @@ enum exit_code {
 	EXIT_USAGE = 2,
 	EXIT_NOT_RUNNING = 3,
 	EXIT_NO_QUORUM = 4,
+	/* only from run_check; check_exit_code changes them */
+	EXIT_WARNING = 101,
+	EXIT_CRITICAL = 102,
 };
 
 /* A run of a command. */
@@ -61,7 +64,15 @@ int tool_fail(enum status status, const struct reason *reason);
  * cause's id for `e164ctl explain`, if the answer has a cause. */
 void tool_refusal(struct reason *out, const struct answer *answer);
 
-/* Connect to the registrar of the settings. @return as client_connect. */
+/* Turn any exit code of `check` into one that monitoring systems understand:
+ * 0 good, 1 warning, 2 critical, 3 unknown. Prints the line for 3. */
+int check_exit_code(int code);
+
+/* Whether this user has to use the status socket, and so can only read. */
+bool tool_only_reads(const struct tool *tool);
+
+/* Connect to the registrar of the settings, and tell it who has run sudo.
+ * @return as client_connect, client_call. */
 MUST_CHECK enum status tool_connect(const struct tool *tool,
     struct client **out, struct reason *reason);
 

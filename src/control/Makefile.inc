@@ -18,6 +18,8 @@ src_libcontrol_a_SOURCES = \
 	src/control/frame.h \
 	src/control/group_calls.c \
 	src/control/group_calls.h \
+	src/control/health_calls.c \
+	src/control/health_calls.h \
 	src/control/internal.h \
 	src/control/key_calls.c \
 	src/control/key_calls.h \

@@ -8,6 +8,7 @@
 #include "control/key_calls.h"
 #include "control/edition_calls.h"
 #include "control/group_calls.h"
+#include "control/health_calls.h"
 #include "control/long_reply.h"
 #include "dns/name.h"
 #include "e164/e164_name.h"
@@ -138,8 +139,13 @@ read_owner(struct session *session, const char *text, const struct dname *apex,
 	if (text != NULL &&
 	    dname_parse(&name, text, strlen(text), apex) == OK &&
 	    owner_from_dname(out, &name, apex) == OK) {
-		if (owner_scope(owner_blob(out)) == SCOPE_PUBLIC ||
-		    owner_scope(owner_blob(out)) == SCOPE_WHOIS)
+		if (owner_scope(owner_blob(out)) == SCOPE_PUBLIC)
+			return true;
+		if (session->control->only_reads) {
+			session_refuse_reader(session);
+			return false;
+		}
+		if (owner_scope(owner_blob(out)) == SCOPE_WHOIS)
 			return true;
 		session_refuse(session, ERR_REFUSED,
 		    "the registry keeps that name for itself");
@@ -353,6 +359,20 @@ call_short_pins(struct session *session, const struct message *message)
 
 /* --- the server */
 
+/* Only root and the user of e164d get here. They could write any name into the
+ * journal themselves, so the name is believed. */
+static void
+call_person(struct session *session, const struct message *message)
+{
+	const char *name = message_text(message, "name");
+	struct message *out = message_create();
+
+	snprintf(session->person, sizeof session->person, "%s",
+	    name != NULL ? name : "");
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+}
+
 static void
 call_reload(struct session *session, const struct message *message)
 {
@@ -396,9 +416,12 @@ session_call(struct session *session, const struct message *message)
 		const char *verb;
 		void (*handle)(struct session *session,
 		    const struct message *message);
+		bool only_reads;
 	} calls[] = {
-#define CALL(verb, function, help) { verb, function },
+#define CALL(verb, function, help) { verb, function, false },
+#define READ_CALL(verb, function, help) { verb, function, true },
 #include "control/calls.def"
+#undef READ_CALL
 #undef CALL
 	};
 	const char *verb = message_text(message, "verb");
@@ -408,10 +431,13 @@ session_call(struct session *session, const struct message *message)
 	log_event(LOG_CONTROL_CALL, LOG_FIELDS(fields));
 	for (size_t i = 0; verb != NULL && i < sizeof calls / sizeof calls[0];
 	     i++) {
-		if (strcmp(calls[i].verb, verb) == 0) {
+		if (strcmp(calls[i].verb, verb) != 0)
+			continue;
+		if (session->control->only_reads && !calls[i].only_reads)
+			session_refuse_reader(session);
+		else
 			calls[i].handle(session, message);
-			return;
-		}
+		return;
 	}
 	session_refuse(session, ERR_UNSUPPORTED,
 	    "e164d does not know this call; use the e164ctl of its version");

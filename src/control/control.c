@@ -34,7 +34,8 @@ make_directory(const char *path, struct reason *reason)
 	if (slash == NULL || slash == dir)
 		return OK;
 	*slash = '\0';
-	if (mkdir(dir, 0755) == 0 ||
+	/* chmod, because the umask must not keep readers from their socket */
+	if ((mkdir(dir, 0755) == 0 && chmod(dir, 0755) == 0) ||
 	    (errno == EEXIST && stat(dir, &info) == 0 && S_ISDIR(info.st_mode)))
 		return OK;
 	reason_set(reason,
@@ -55,7 +56,7 @@ remove_stale(const struct sockaddr_un *address, struct reason *reason)
 	if (!S_ISSOCK(info.st_mode)) {
 		reason_set(reason,
 		    "%s exists and is not a socket; move it away, or set "
-		    "listen.control to another path",
+		    "another path below 'listen:'",
 		    path);
 		return ERR_EXISTS;
 	}
@@ -83,7 +84,7 @@ remove_stale(const struct sockaddr_un *address, struct reason *reason)
 }
 
 static enum status
-open_listener(int *out, const char *path, struct reason *reason)
+open_listener(int *out, const char *path, mode_t mode, struct reason *reason)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 
@@ -106,7 +107,7 @@ open_listener(int *out, const char *path, struct reason *reason)
 	/* fchmod comes before bind, so that no other user can ever connect */
 	if (fchmod(fd, 0600) != 0 ||
 	    bind(fd, (struct sockaddr *)&address, sizeof address) != 0 ||
-	    chmod(path, 0600) != 0 || listen(fd, SESSIONS_MAX) != 0) {
+	    chmod(path, mode) != 0 || listen(fd, SESSIONS_MAX) != 0) {
 		reason_set(reason, "cannot open the control socket %s: %s",
 		    path, strerror(errno));
 		close(fd);
@@ -147,7 +148,7 @@ on_client(struct control *control, int fd)
 	unsigned n_sessions = control->n_sessions;
 	pthread_mutex_unlock(&control->mutex);
 	if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len) != 0 ||
-	    (peer.uid != 0 && peer.uid != geteuid())) {
+	    (!control->only_reads && peer.uid != 0 && peer.uid != geteuid())) {
 		const struct log_field fields[] = { log_number("uid", peer.uid),
 			log_number("own_uid", geteuid()) };
 		log_event(LOG_CONTROL_REFUSED, LOG_FIELDS(fields));
@@ -157,9 +158,11 @@ on_client(struct control *control, int fd)
 	} else if (n_sessions >= SESSIONS_MAX) {
 		const struct log_field fields[] = { log_number("clients",
 		    n_sessions) };
-		log_event(LOG_CONTROL_FULL, LOG_FIELDS(fields));
+		log_event(control->only_reads ? LOG_STATUS_FULL :
+						LOG_CONTROL_FULL,
+		    LOG_FIELDS(fields));
 		refuse_client(fd,
-		    "the control socket has too many clients; try again later");
+		    "the socket has too many clients; try again later");
 	} else {
 		session_start(control, fd, peer.uid);
 	}
@@ -188,9 +191,9 @@ accept_clients(void *arg)
 
 /* --- start and stop */
 
-enum status
-control_start(struct control **out, const struct settings *settings,
-    const struct engine_access *access, struct reason *reason)
+static enum status
+start(struct control **out, const struct settings *settings,
+    const struct engine_access *access, bool only_reads, struct reason *reason)
 {
 	struct control *control = calloc(1, sizeof *control);
 
@@ -199,8 +202,10 @@ control_start(struct control **out, const struct settings *settings,
 	control->settings = settings;
 	control->access = access;
 	control->call = session_call;
-	enum status status = open_listener(&control->listener,
-	    settings->control, reason);
+	control->only_reads = only_reads;
+	control->path = only_reads ? settings->status : settings->control;
+	enum status status = open_listener(&control->listener, control->path,
+	    only_reads ? 0660 : 0600, reason);
 	if (status != OK) {
 		free(control);
 		return status;
@@ -216,9 +221,23 @@ control_start(struct control **out, const struct settings *settings,
 	reason_set(reason, "cannot start the thread of the control socket: %s",
 	    strerror(error));
 	close(control->listener);
-	(void)unlink(settings->control);
+	(void)unlink(control->path);
 	free(control);
 	return ERR_IO;
+}
+
+enum status
+control_start(struct control **out, const struct settings *settings,
+    const struct engine_access *access, struct reason *reason)
+{
+	return start(out, settings, access, false, reason);
+}
+
+enum status
+control_start_status(struct control **out, const struct settings *settings,
+    const struct engine_access *access, struct reason *reason)
+{
+	return start(out, settings, access, true, reason);
 }
 
 void
@@ -244,7 +263,7 @@ control_stop(struct control *control)
 		pthread_cond_wait(&control->session_ended, &control->mutex);
 	pthread_mutex_unlock(&control->mutex);
 	close(control->listener);
-	(void)unlink(control->settings->control);
+	(void)unlink(control->path);
 	pthread_cond_destroy(&control->session_ended);
 	pthread_mutex_destroy(&control->mutex);
 	free(control);

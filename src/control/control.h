@@ -3,6 +3,9 @@
  * thread accepts clients; each client has a thread of its own. A client must
  * run as root or as the user of e164d. It acts as the authority, and the log of
  * changes names it by registrar and uid. control/frame.h has the protocol.
+ *
+ * The status socket is a second one of the same kind. Its file mode says who
+ * may connect, and its clients may only make the calls READ_CALL of calls.def.
  */
 #ifndef CONTROL_CONTROL_H
 #define CONTROL_CONTROL_H
@@ -24,6 +27,12 @@ struct control;
  * path is not a socket; ERR_IO. All but OK come with a reason.
  */
 MUST_CHECK enum status control_start(struct control **out,
+    const struct settings *settings, const struct engine_access *access,
+    struct reason *reason);
+
+/* The same for the status socket, with mode 0660. It has threads and limits of
+ * its own, so its clients cannot lock the operator out. @return as above. */
+MUST_CHECK enum status control_start_status(struct control **out,
     const struct settings *settings, const struct engine_access *access,
     struct reason *reason);
 

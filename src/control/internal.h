@@ -22,6 +22,8 @@ enum {
 	REQUESTS_MAX = 16,            /* undecided requests of one client */
 	REQUEST_BYTES_ALL = 64 << 20, /* undecided requests of all clients */
 	IDLE_S = 600,                 /* without a frame from the client */
+	READER_IDLE_S =
+	    10,          /* the same on the status socket, also for STALL_S */
 	STALL_S = 60,    /* for a client to read something, or to end a frame */
 	DRAIN_MS = 2000, /* for the last answers when e164d stops */
 };
@@ -34,6 +36,8 @@ struct control {
 	/* Carries out a call, on the client's thread. */
 	void (*call)(struct session *session, const struct message *message);
 	int listener;
+	const char *path;
+	bool only_reads;  /* it is the status socket */
 	pthread_t thread; /* accepts clients */
 	/* under the mutex: */
 	pthread_mutex_t mutex;
@@ -60,6 +64,8 @@ struct session {
 	int fd;
 	int wakeup; /* signalled when a request returns or e164d stops */
 	uid_t uid;  /* of the client, as the kernel reports it */
+	char
+	    person[REGISTRAR_NAME_MAX + 1]; /* as the client says; "": nobody */
 	unsigned n_in_flight;
 	bool is_closed;    /* the client is gone, or broke the protocol */
 	bool is_repeating; /* the last request changed nothing */
@@ -83,6 +89,9 @@ void session_reply(struct session *session, enum frame_kind kind,
 /* Send a REPLY with an error. */
 void session_refuse(struct session *session, enum status status,
     const char *text);
+
+/* Refuse what the status socket does not allow. */
+void session_refuse_reader(struct session *session);
 
 /*
  * Submit the request of a call and wait until it is decided. No other request

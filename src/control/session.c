@@ -82,6 +82,14 @@ session_refuse(struct session *session, enum status status, const char *text)
 	message_destroy(message);
 }
 
+void
+session_refuse_reader(struct session *session)
+{
+	session_refuse(session, ERR_REFUSED,
+	    "the status socket allows only status, check, metrics, peers, and "
+	    "show without whois data: try sudo");
+}
+
 /* --- requests */
 
 /* The engine returns a request, on the engine thread: only queue it here. */
@@ -104,13 +112,13 @@ submit(struct session *session, struct pending *pending)
 	struct control *control = session->control;
 	struct request *request = &pending->submission.request;
 
-	/* the actor is what the kernel reports, not what the client claims */
+	/* the uid is what the kernel reports, not what the client claims */
 	request->door = DOOR_CONTROL;
 	request->time_signed_s = 0;
 	request->actor = (struct actor){ .role = ROLE_AUTHORITY,
 		.uid = session->uid };
-	snprintf(request->actor.registrar, sizeof request->actor.registrar,
-	    "%s", control->settings->registrar);
+	actor_set_place(&request->actor, session->person,
+	    control->settings->registrar);
 	pending->session = session;
 	pending->submission.done = on_decided;
 	pending->submission.arg = pending;
@@ -295,6 +303,7 @@ may_read_request(struct session *session)
 static bool
 wait_for_frame(struct session *session)
 {
+	int idle_s = session->control->only_reads ? READER_IDLE_S : IDLE_S;
 	struct pending *pending;
 
 	for (;;) {
@@ -304,7 +313,7 @@ wait_for_frame(struct session *session)
 			{ may_read_request(session) ? session->fd : -1, POLLIN,
 			    0 } };
 		int n = poll(fds, 2,
-		    session->n_in_flight > 0 ? -1 : IDLE_S * 1000);
+		    session->n_in_flight > 0 ? -1 : idle_s * 1000);
 		if (n == 0 || session->is_closed ||
 		    session->control->is_stopping)
 			return false;
@@ -360,6 +369,10 @@ on_frame(struct session *session, const struct frame *frame)
 	struct message *message = NULL;
 	struct reason reason;
 
+	if (frame->kind != FRAME_CALL && session->control->only_reads) {
+		session_refuse_reader(session);
+		return OK;
+	}
 	if (frame->kind == FRAME_REQUEST || frame->kind == FRAME_OFFER)
 		return on_request(session, frame->kind, frame->payload);
 	if (frame->kind != FRAME_CALL ||
@@ -407,7 +420,9 @@ session_main(void *arg)
 void
 session_start(struct control *control, int fd, uid_t uid)
 {
-	const struct timeval stall = { .tv_sec = STALL_S };
+	const struct timeval stall = {
+		.tv_sec = control->only_reads ? READER_IDLE_S : STALL_S
+	};
 	struct session *session = calloc(1, sizeof *session);
 	pthread_t thread;
 

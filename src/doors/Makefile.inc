@@ -5,6 +5,8 @@ src_libdoors_a_SOURCES = \
 	src/doors/deferred.h \
 	src/doors/changeset_source.c \
 	src/doors/changeset_source.h \
+	src/doors/metrics_door.c \
+	src/doors/metrics_door.h \
 	src/doors/notifier.c \
 	src/doors/notifier.h \
 	src/doors/ocn_queue.c \

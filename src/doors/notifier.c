@@ -541,6 +541,8 @@ read_settings(struct notifier *notifier, struct secondaries *configured,
 		struct engine_secondary *row = &notifier->report[i];
 		row->state = secondary_state_name(one->check.state);
 		row->serial = one->check.serial;
+		row->lacks_ms = one->check.since_ms;
+		row->asked_ms = one->check.asked_ms;
 		net_address_format(row->address, sizeof row->address,
 		    &one->address);
 	}

@@ -24,7 +24,7 @@ enum {
 	NOTIFIER_SILENT =
 	    5, /* unanswered messages before a warning is logged */
 	NOTIFIER_TARGETS_MAX = ENGINE_SECONDARIES_MAX,
-	NOTIFIER_CHECK_MS = 10 * 1000, /* between two queries for the SOA */
+	NOTIFIER_CHECK_MS = 2 * 1000, /* between two queries for the SOA */
 };
 
 struct notifier;

@@ -33,7 +33,8 @@ struct pin_worker {
 	const struct settings *settings;
 	struct hasher *hasher;
 	struct worker thread;
-	struct ocn_queue queue; /* under the thread's mutex */
+	struct ocn_queue queue;   /* under the thread's mutex */
+	struct pin_counts counts; /* under the thread's mutex */
 };
 
 /* --- checking PINs */
@@ -108,6 +109,11 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
 		verdict->finding = PIN_NOT_CHECKED;
 	else if (is_right)
 		verdict->finding = PIN_IS_RIGHT;
+	pthread_mutex_lock(&worker->thread.mutex);
+	worker->counts.paused += is_locked;
+	worker->counts.right += is_right;
+	worker->counts.wrong += status == OK && !is_locked && !is_right;
+	pthread_mutex_unlock(&worker->thread.mutex);
 	return status;
 }
 
@@ -363,4 +369,13 @@ pin_worker_again(struct pin_worker *worker, struct pin_job *job)
 	job->rounds++;
 	job->n_done = 0;
 	return add_job(worker, job);
+}
+
+struct pin_counts
+pin_worker_counts(struct pin_worker *worker)
+{
+	pthread_mutex_lock(&worker->thread.mutex);
+	const struct pin_counts counts = worker->counts;
+	pthread_mutex_unlock(&worker->thread.mutex);
+	return counts;
 }

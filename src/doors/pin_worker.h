@@ -74,4 +74,7 @@ bool pin_worker_take(struct pin_worker *worker, struct pin_job *job);
  */
 bool pin_worker_again(struct pin_worker *worker, struct pin_job *job);
 
+/* The results of all checks since the start. */
+struct pin_counts pin_worker_counts(struct pin_worker *worker);
+
 #endif

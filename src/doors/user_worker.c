@@ -24,6 +24,7 @@ struct user_worker {
 	struct hasher *hasher;
 	struct worker thread;
 	struct user_queue *queue; /* under the thread's mutex */
+	struct pin_counts counts; /* under the thread's mutex */
 };
 
 /* Read the verifier of a number. @param id out; 0: the number has none. */
@@ -93,6 +94,8 @@ run_job(struct user_worker *worker, struct user_job *job)
 
 	job->result = check_pin(worker, job);
 	pthread_mutex_lock(&worker->thread.mutex);
+	worker->counts.right += job->result == USER_RIGHT;
+	worker->counts.wrong += job->result == USER_WRONG;
 	if (job->result == USER_RIGHT)
 		user_queue_right(worker->queue, &job->client);
 	else if (job->result == USER_WRONG && job->verifier != 0)
@@ -192,6 +195,7 @@ user_worker_ask(struct user_worker *worker, const struct client_key *client)
 	pthread_mutex_lock(&worker->thread.mutex);
 	enum user_result result = user_queue_ask(worker->queue, client,
 	    clock_mono_ms());
+	worker->counts.paused += result == USER_PAUSED;
 	pthread_mutex_unlock(&worker->thread.mutex);
 	return result;
 }
@@ -218,4 +222,13 @@ user_worker_is_current(const struct user_worker *worker,
 	return read_verifier(&verifier, &id, worker->access, job->number) ==
 	    OK &&
 	    id == job->verifier;
+}
+
+struct pin_counts
+user_worker_counts(struct user_worker *worker)
+{
+	pthread_mutex_lock(&worker->thread.mutex);
+	const struct pin_counts counts = worker->counts;
+	pthread_mutex_unlock(&worker->thread.mutex);
+	return counts;
 }

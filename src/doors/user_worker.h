@@ -46,4 +46,7 @@ void user_worker_take(struct user_worker *worker, struct user_job *job);
 bool user_worker_is_current(const struct user_worker *worker,
     const struct user_job *job);
 
+/* The results of all checks since the start. */
+struct pin_counts user_worker_counts(struct user_worker *worker);
+
 #endif

@@ -7,6 +7,7 @@
 
 #include "base/arena.h"
 #include "base/hash.h"
+#include "base/histogram.h"
 #include "base/reason.h"
 #include "base/status.h"
 #include "image/image.h"
@@ -78,6 +79,36 @@ struct engine_status {
 	struct image_carrier largest; /* takes most; ocn "": nobody */
 	uint64_t started_ms;          /* wall clock */
 	char tls_pin[TLS_PIN_TEXT];   /* for clients of listen.tls; "": none */
+	bool is_expired; /* no quorum for the SOA's EXPIRE: answers SERVFAIL */
+	bool is_disk_full; /* is_paused, or a write has found no room */
+	bool can_write;    /* otherwise it does not know who leads */
+	unsigned leaderless_s;
+	uint64_t n_leaders; /* that it has seen since its start */
+	int64_t skew_ms;    /* the group's clock minus ours; 0: not known */
+	uint64_t ahead_ms;  /* the last slot is dated so far in the future */
+	uint64_t receipts;
+	uint64_t receipts_most;
+	uint64_t copied_ms; /* when the engine thread said this; monotonic */
+};
+
+/* The results of checks of PINs. */
+struct pin_counts {
+	uint64_t right;
+	uint64_t wrong;
+	uint64_t paused; /* not checked, because of earlier wrong ones */
+};
+
+/* Measurements, for metrics. The histograms begin with the process. */
+struct engine_meters {
+	struct histogram answer_us; /* a sample of the queries */
+	struct histogram batch_sizes;
+	struct histogram commit_us;
+	struct histogram write_us;
+	struct pin_counts carrier_pins;
+	struct pin_counts user_pins;
+	uint64_t disk_room; /* bytes that may be written before changes stop */
+	uint64_t journal_bytes;
+	uint64_t archive_bytes;
 };
 
 /* How far a registrar has got. */
@@ -88,6 +119,7 @@ struct engine_peer {
 	bool is_near;    /* connected, or this registrar itself */
 	bool is_current; /* applied_slot is recent: the leader hears from all
 	                  * registrars, the others only from the leader */
+	bool is_silent;  /* we lead, and it has not answered for some seconds */
 };
 
 struct engine_group {
@@ -102,6 +134,9 @@ struct engine_secondary {
 	char address[64];  /* address@port */
 	const char *state; /* see secondary_state_name */
 	uint32_t serial;   /* that it has, unless the state is unknown */
+	/* monotonic; 0: it is not so */
+	uint64_t lacks_ms; /* since when it has lacked one serial */
+	uint64_t asked_ms; /* since when it has not told its serial */
 };
 
 enum { ENGINE_COUNTERS_MAX = 96 }; /* that counters() returns */
@@ -183,6 +218,8 @@ struct engine_access {
 	/* Counters of queries and connections. @return how many. */
 	size_t (*counters)(void *arg,
 	    struct engine_counter out[ENGINE_COUNTERS_MAX]);
+	/* @param out zeroed by the caller. */
+	void (*meters)(void *arg, struct engine_meters *out);
 	/* The days on which keys were last used (state/key_use.h). Waits a
 	 * moment until they include the applied slots. */
 	struct key_use *(*key_use)(void *arg);

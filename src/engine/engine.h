@@ -245,6 +245,9 @@ void engine_set_address(struct engine *engine,
 /* Where the state is, and how the group is. */
 void engine_status(const struct engine *engine, struct engine_status *out);
 
+/* Add what the engine measures. Any thread may call it. */
+void engine_meters(const struct engine *engine, struct engine_meters *out);
+
 /* Update a picture of the group. @param out zeroed before the first call. */
 void engine_group(const struct engine *engine, struct engine_group *out);
 

@@ -397,6 +397,7 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 	const size_t n = journal->n_segments;
 	*out = (struct journal_span){
 		.first_slot = journal->segments[0].after_slot + 1,
+		.live_len = journal->segments[n - 1].len,
 		.segment = journal->segments[n - 1].number,
 		.segment_first = journal->segments[n - 1].after_slot + 1,
 		.is_short = n < GUARD + 2 ||
@@ -408,6 +409,8 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 		    segment[1].after_slot >= out->first_slot)
 			out->oldest_end = segment[1].after_slot;
 		out->archived_len += segment->packed_len;
+		if (segment->packed_len == 0)
+			out->live_len += segment->len;
 		if (segment->packed_len != 0 &&
 		    segment[1].applied_slot > copied_slot)
 			out->uncopied_len += segment->len;

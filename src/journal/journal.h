@@ -172,6 +172,7 @@ MUST_CHECK enum status journal_forget(struct journal *journal,
 /* How far back the journal reaches, its archive included. */
 struct journal_span {
 	uint64_t first_slot;
+	uint64_t live_len;     /* bytes of the segments that are not archived */
 	uint64_t archived_len; /* bytes of the archive on the disk */
 	uint64_t uncopied_len; /* bytes, uncompressed, of archived segments
 	                        * with slots after copied_slot */

@@ -46,6 +46,7 @@ struct net_address {
 struct net_client {
 	struct net_address address;
 	bool is_tls;
+	bool is_proxy; /* there is no client: the proxy speaks for itself */
 };
 
 /* --- messages and their answers */
@@ -97,6 +98,9 @@ enum net_transport net_origin_transport(const struct net_origin *origin);
 /* Whether nobody else can have read the message: it came over TLS, or between
  * two loopback addresses and not through a proxy. Costs a system call. */
 bool net_origin_is_private(const struct net_origin *origin);
+
+/* Whether a proxy on this machine has sent the message for itself. */
+bool net_origin_is_proxy(const struct net_origin *origin);
 
 /* Get the client's IP address. Over TCP it costs a system call.
  * @return its 4 or 16 bytes; 0: the client is gone. */

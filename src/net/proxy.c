@@ -60,14 +60,16 @@ proxy_header_read(struct net_client *client, struct blob header)
 	struct reader r = reader_make(header.data, header.len);
 
 	client->is_tls = false;
+	client->is_proxy = false;
 	if (proxy_header_len(header) != header.len)
 		return false;
 	reader_take(&r, SIGNATURE_LEN);
 	uint8_t command = read_u8(&r);
 	unsigned family = read_u8(&r) >> 4;
 	read_u16(&r);
+	client->is_proxy = command == COMMAND_LOCAL;
 	if (command != COMMAND_PROXY)
-		return command == COMMAND_LOCAL;
+		return client->is_proxy;
 	if (family != FAMILY_IPV4 && family != FAMILY_IPV6)
 		return false;
 	const uint8_t *addresses = reader_take(&r,
@@ -110,7 +112,7 @@ proxy_header_write(uint8_t out[PROXY_LEN_MAX], const struct net_client *client)
 	write_u32(&w, 1); /* no certificate of the client was verified */
 
 	memcpy(out, signature, SIGNATURE_LEN);
-	out[12] = COMMAND_PROXY;
+	out[12] = client->is_proxy ? COMMAND_LOCAL : COMMAND_PROXY;
 	out[13] = (uint8_t)(family << 4 | TRANSPORT_TCP);
 	put_u16(out + 14, (uint16_t)writer_len(&w));
 	return PROXY_HEAD_LEN + writer_len(&w);

@@ -38,6 +38,22 @@ actor_is_valid(const struct actor *actor)
 	    registrar_is_valid(actor->registrar, strlen(actor->registrar));
 }
 
+void
+actor_set_place(struct actor *actor, const char *person, const char *registrar)
+{
+	size_t len = strlen(registrar);
+	size_t n = 0;
+
+	require(len <= REGISTRAR_NAME_MAX);
+	for (; person[n] != '\0' && n + 1 + len < REGISTRAR_NAME_MAX; n++)
+		actor->registrar[n] = registrar_is_valid(person + n, 1) ?
+		    person[n] :
+		    '?';
+	if (n > 0)
+		actor->registrar[n++] = '@';
+	memcpy(actor->registrar + n, registrar, len + 1);
+}
+
 size_t
 actor_len(const struct actor *actor)
 {

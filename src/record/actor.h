@@ -9,7 +9,8 @@
  * 	   n  key name, uncompressed wire form
  * 	   4  key version
  * 	   1  length of the registrar's name, 0..63
- * 	   n  registrar's name, printable ASCII without spaces
+ * 	   n  registrar's name, printable ASCII without spaces;
+ * 	      PERSON@ may stand before it
  * 	   4  uid
  */
 #ifndef RECORD_ACTOR_H

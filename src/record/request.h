@@ -45,12 +45,21 @@ enum {
 /* The sender: a TSIG key, or a local user of the control socket. */
 struct actor {
 	enum role role;
-	char ocn[OCN_TEXT];   /* of a carrier; else "" */
-	struct dname key;     /* len 0: none */
-	uint32_t key_version; /* 0: none */
-	char registrar[REGISTRAR_NAME_MAX + 1];
+	char ocn[OCN_TEXT];                     /* of a carrier; else "" */
+	struct dname key;                       /* len 0: none */
+	uint32_t key_version;                   /* 0: none */
+	char registrar[REGISTRAR_NAME_MAX + 1]; /* "r1", or "alice@r1" */
 	uint32_t uid;
 };
+
+/*
+ * Say at which registrar a local user is, and which person that is. They share
+ * a field, which every version can read. No name of a registrar has an '@'.
+ * @param person "": not known. It is cut to the room that is left, and
+ * characters that the field does not allow become '?'.
+ */
+void actor_set_place(struct actor *actor, const char *person,
+    const char *registrar);
 
 /* One record of a prerequisite or update section. Its class says what it means:
  * IN, ANY or NONE (RFC 2136 2.4, 2.5). */

@@ -323,6 +323,19 @@ access_counters(void *arg, struct engine_counter out[ENGINE_COUNTERS_MAX])
 	return n;
 }
 
+static void
+access_meters(void *arg, struct engine_meters *out)
+{
+	struct server *server = arg;
+
+	engine_meters(server->engine, out);
+	for (unsigned t = 0; t < server->settings->threads; t++)
+		histogram_merge(&out->answer_us,
+		    &server->query_threads[t].answer_us);
+	out->carrier_pins = pin_worker_counts(server->pins);
+	out->user_pins = user_worker_counts(server->users);
+}
+
 static size_t
 access_seal(void *arg, const uint8_t *secret, size_t len, uint8_t *out)
 {
@@ -373,6 +386,7 @@ server_access(struct server *server)
 		.past_after = access_past_after,
 		.slot_at = access_slot_at,
 		.counters = access_counters,
+		.meters = access_meters,
 		.key_use = access_key_use,
 		.seal = access_seal,
 		.stop = access_stop,

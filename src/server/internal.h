@@ -12,6 +12,7 @@
 #include "server/engine_thread.h"
 #include "server/group.h"
 #include "doors/changeset_source.h"
+#include "doors/metrics_door.h"
 #include "doors/notifier.h"
 #include "doors/pin_worker.h"
 #include "doors/publish.h"
@@ -26,7 +27,8 @@
 #include "state/key_use.h"
 #include "sys/tls.h"
 
-/* State of one query thread. Other threads read only the counters. */
+/* State of one query thread. Other threads read only the counters and
+ * answer_us. */
 struct query_thread {
 	struct server *server;
 	struct publish_reader *reader;
@@ -37,6 +39,10 @@ struct query_thread {
 	const struct net_origin *origin; /* of the message in hand */
 	struct cookie_keys cookie_keys;
 	uint32_t cookie_day; /* the last one that has a key there */
+	struct histogram answer_us;
+	unsigned n_batches;
+	uint64_t began_us;  /* of this batch; 0: it is not timed */
+	uint64_t n_earlier; /* queries before this batch */
 };
 
 struct server {
@@ -47,6 +53,8 @@ struct server {
 	struct engine_thread *writer;
 	struct group *group;
 	struct control *control;
+	struct control *status_socket;
+	struct metrics_door *metrics;
 	struct net *net;
 	struct tls tls; /* for DNS over TLS */
 	struct query_env query_env;

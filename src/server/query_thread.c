@@ -19,6 +19,10 @@
 #include "sys/clock.h"
 #include "sys/log.h"
 
+/* One batch of so many is timed, because a look at the clock costs a tenth of
+ * an answer. A prime, so that no rhythm of the clients hides from it. */
+enum { TIMED_BATCHES = 17 };
+
 /* Only a query with a cookie needs the address. */
 static size_t
 client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
@@ -70,11 +74,22 @@ thread_stop(void *thread_arg)
 	sec_wipe(&own->cookie_keys, sizeof own->cookie_keys);
 }
 
+static uint64_t
+count_queries(const struct query_thread *own)
+{
+	return counter_read(&own->counters.counters[QUERY_COUNTER_udp]) +
+	    counter_read(&own->counters.counters[QUERY_COUNTER_tcp]);
+}
+
 static void
 batch_begin_reading(void *thread_arg)
 {
 	struct query_thread *own = thread_arg;
 
+	if (own->n_batches++ % TIMED_BATCHES == 0) {
+		own->n_earlier = count_queries(own);
+		own->began_us = clock_mono_us();
+	}
 	own->view = (struct query_view){
 		.version = publish_acquire(own->reader),
 		.keyring = publish_keyring(own->reader),
@@ -98,6 +113,11 @@ batch_end_reading(void *thread_arg)
 
 	own->view = (struct query_view){ .version = NULL };
 	publish_release(own->reader);
+	/* Each answer takes as long as its batch: they leave together. */
+	if (own->began_us != 0)
+		histogram_add(&own->answer_us, clock_mono_us() - own->began_us,
+		    count_queries(own) - own->n_earlier);
+	own->began_us = 0;
 }
 
 static void
@@ -205,6 +225,10 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	own->origin = origin;
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
 		return answer_update(own, in, in_len, out, cap);
+	if (kind == QUERY_TCP &&
+	    metrics_door_take(own->server->metrics, origin,
+		(struct blob){ in, in_len }))
+		return 0;
 	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
 	    in_len, out, cap, &result);
 	if (result.key != NULL)

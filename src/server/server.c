@@ -125,9 +125,11 @@ start_net(struct server *server, struct reason *reason)
 	for (unsigned i = 0; i < settings->threads; i++)
 		server->query_threads[i]
 		    .update = update_door_create(&server->update_env);
-	enum status status = net_start(&server->net, settings->dns,
-	    settings->n_dns, settings->threads, &service, &settings->tcp,
-	    reason);
+	enum status status = metrics_door_start(&server->metrics,
+	    &server->access, settings->state);
+	if (status == OK)
+		status = net_start(&server->net, settings->dns, settings->n_dns,
+		    settings->threads, &service, &settings->tcp, reason);
 	if (status == OK && settings->has_proxy)
 		status = net_start_proxy(server->net, &settings->proxy, reason);
 	return status;
@@ -254,12 +256,17 @@ start_all(struct server *server, const char *config, struct reason *reason)
 	if (status == OK)
 		status = control_start(&server->control, server->settings,
 		    &server->access, reason);
+	if (status == OK && server->settings->status[0] != '\0')
+		status = control_start_status(&server->status_socket,
+		    server->settings, &server->access, reason);
 	return status;
 }
 
 static void
 stop_all(struct server *server)
 {
+	if (server->status_socket != NULL)
+		control_stop(server->status_socket);
 	if (server->control != NULL)
 		control_stop(server->control); /* first: it uses all others */
 	pool_watch_stop(server->pool_watch);
@@ -270,6 +277,7 @@ stop_all(struct server *server)
 	xfr_door_stop(server->xfr);
 	tls_port_close(&server->tls);
 	/* these are idle, since net has stopped */
+	metrics_door_stop(server->metrics);
 	update_reader_stop(server->reader);
 	pin_worker_stop(server->pins);
 	hasher_destroy(server->hasher);

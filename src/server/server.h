@@ -11,6 +11,7 @@
  *	store      writes decided changes to the database (store/store.h)
  *	query      `threads` of them: UDP, TCP, TLS (net, server/query_thread.h)
  *	whois      looks up whois data (doors/whois_door.h)
+ *	metrics    gathers them for e164-web (doors/metrics_door.h)
  *	transfer   sends zones to secondaries (doors/xfr_door.h)
  *	notifier   sends NOTIFY (doors/notifier.h)
  *	reader     reads long UPDATE messages (doors/update_reader.h)
@@ -23,7 +24,8 @@
  *	peers      connections to other registrars, and one for each stream
  *	           (cluster/peers.h)
  *	control    accepts clients of the control socket; each client has a
- *	           thread of its own (control/control.h)
+ *	           thread of its own (control/control.h). The status socket has
+ *	           the same.
  */
 #ifndef SERVER_SERVER_H
 #define SERVER_SERVER_H

@@ -24,6 +24,7 @@ struct settings {
 	char registrar[64];
 	char state[SETTINGS_PATH_MAX];   /* directory */
 	char control[SETTINGS_PATH_MAX]; /* socket path */
+	char status[SETTINGS_PATH_MAX];  /* socket path; "": none */
 	struct net_address dns[SETTINGS_ADDRESSES_MAX];
 	size_t n_dns;
 	struct net_address tls[SETTINGS_ADDRESSES_MAX];

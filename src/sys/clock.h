@@ -14,4 +14,7 @@ uint64_t clock_wall_ms(void);
  * counts the time while the machine was suspended. */
 uint64_t clock_mono_ms(void);
 
+/* The same clock in microseconds, to measure how long something takes. */
+uint64_t clock_mono_us(void);
+
 #endif

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "dns/message.h"
+#include "health/metrics_message.h"
 #include "net/proxy.h"
 #include "web/site.h"
 
@@ -245,7 +246,8 @@ call(struct http_exchange *exchange, struct evbuffer *messages,
 	const struct web *web = exchange->web;
 	/* We serve only clients that came by TLS or from this machine. The
 	 * registrar takes PINs from both. */
-	const struct net_client client = { exchange->client, .is_tls = true };
+	const struct net_client client = { exchange->client, .is_tls = true,
+		.is_proxy = exchange->is_own_call };
 	uint8_t header[PROXY_LEN_MAX];
 
 	if (!exchange->has_called &&
@@ -482,14 +484,13 @@ health(struct http_exchange *exchange)
 	call(exchange, exchange->body, on_message_data, on_health_end);
 }
 
-/* The text format of Prometheus. */
+/* Answer in the text format of Prometheus: our own metrics, behind what `out`
+ * has. */
 static void
-metrics(struct http_exchange *exchange)
+answer_metrics(struct http_exchange *exchange)
 {
 	const struct web *web = exchange->web;
 
-	if (!may_monitor(exchange))
-		return;
 	evbuffer_add_printf(exchange->out,
 	    "# HELP e164_web_clients Connections that are open.\n"
 	    "# TYPE e164_web_clients gauge\n"
@@ -504,6 +505,53 @@ metrics(struct http_exchange *exchange)
 			    status, (unsigned long long)web->n_answers[status]);
 	}
 	answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8");
+}
+
+/* A registrar that is down is news for the monitor, not an error of ours. */
+static void
+on_metrics_end(void *arg, struct evbuffer *in, enum upstream_end how)
+{
+	static uint8_t text[MESSAGE_MAX];
+	struct http_exchange *exchange = arg;
+	struct writer w = writer_make(text, sizeof text);
+
+	(void)how;
+	evbuffer_add_buffer(exchange->out, in);
+	upstream_close(exchange->call);
+	exchange->call = NULL;
+	evbuffer_drain(exchange->out, 2); /* the length */
+	const struct blob message = { evbuffer_pullup(exchange->out, -1),
+		evbuffer_get_length(exchange->out) };
+	bool is_up = message.len > 0 && metrics_answer_read(&w, message);
+	evbuffer_drain(exchange->out, SIZE_MAX);
+	if (is_up)
+		evbuffer_add(exchange->out, text, writer_len(&w));
+	evbuffer_add_printf(exchange->out,
+	    "# HELP e164d_up 1 if the registrar has told its metrics.\n"
+	    "# TYPE e164d_up gauge\n"
+	    "e164d_up %d\n",
+	    is_up);
+	answer_metrics(exchange);
+}
+
+static void
+metrics(struct http_exchange *exchange)
+{
+	const struct blob query = metrics_query();
+	const uint8_t length[2] = { 0, (uint8_t)query.len };
+
+	if (!may_monitor(exchange))
+		return;
+	/* A registrar tells its metrics only to a proxy on its own machine. */
+	if (exchange->web->registrar.tls != NULL) {
+		answer_metrics(exchange);
+		return;
+	}
+	evbuffer_drain(exchange->body, SIZE_MAX); /* GET has none */
+	evbuffer_add(exchange->body, length, sizeof length);
+	evbuffer_add(exchange->body, query.data, query.len);
+	exchange->is_own_call = true;
+	call(exchange, exchange->body, on_message_data, on_metrics_end);
 }
 
 /* --- the way of a request */

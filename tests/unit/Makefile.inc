@@ -309,6 +309,11 @@ tests_unit_engine_test_follower_SOURCES = tests/unit/engine/test_follower.c \
 	$(ENGINE_HOME)
 tests_unit_engine_test_trim_SOURCES = tests/unit/engine/test_trim.c $(ENGINE_HOME)
 
+# health
+UNIT_TESTS += \
+	tests/unit/health/test_checks \
+	tests/unit/health/test_metrics
+
 # control
 UNIT_TESTS += \
 	tests/unit/control/test_changes_format \

@@ -27,6 +27,12 @@ clock_mono_ms(void)
 	return fake_clock_ms;
 }
 
+uint64_t
+clock_mono_us(void)
+{
+	return fake_clock_ms * 1000;
+}
+
 static void
 clock_pass(uint64_t ms)
 {

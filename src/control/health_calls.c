@@ -1,0 +1,60 @@
+/*
+ * Passes checks and metrics to the client.
+ */
+#include "control/health_calls.h"
+
+#include "control/internal.h"
+#include "health/checks.h"
+#include "health/metrics.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+static struct facts *
+gather(const struct session *session)
+{
+	return facts_gather(session->control->access,
+	    session->control->settings->state);
+}
+
+void
+call_check(struct session *session, const struct message *message)
+{
+	struct health_finding findings[HEALTH_CHECKS];
+	struct facts *facts = gather(session);
+	struct message *out = message_create();
+	struct reason summary;
+
+	(void)message;
+	health_judge(findings, facts);
+	reason_set(&summary,
+	    "%s serves %" PRIu64 " numbers at serial %" PRIu32 ", %s leads",
+	    facts->status.registrar, facts->status.usage.numbers,
+	    facts->status.serial,
+	    facts->status.leader[0] != '\0' ? facts->status.leader : "nobody");
+	message_set_text(out, "summary", summary.text);
+	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
+		struct message *item = message_append(out, "checks");
+		message_set_text(item, "name", findings[i].name);
+		message_set_number(item, "level", findings[i].level);
+		message_set_text(item, "text", findings[i].text.text);
+	}
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+	free(facts);
+}
+
+void
+call_metrics(struct session *session, const struct message *message)
+{
+	struct facts *facts = gather(session);
+	struct message *out = message_create();
+	char *text = metrics_format(facts);
+
+	(void)message;
+	message_set_text(out, "text", text);
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+	free(text);
+	free(facts);
+}

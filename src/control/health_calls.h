@@ -1,0 +1,17 @@
+/*
+ * The calls of the control socket for monitoring. They run on the client's
+ * thread.
+ */
+#ifndef CONTROL_HEALTH_CALLS_H
+#define CONTROL_HEALTH_CALLS_H
+
+struct message;
+struct session;
+
+/* Reply with "summary", and the list "checks": name, level (a number), text. */
+void call_check(struct session *session, const struct message *message);
+
+/* Reply with the metrics in "text". */
+void call_metrics(struct session *session, const struct message *message);
+
+#endif

@@ -1,0 +1,33 @@
+/*
+ * Answers the query of e164-web for metrics (health/metrics_message.h). They
+ * are read under locks and from files, so a thread of its own gathers them. It
+ * also answers while the zone is not served.
+ */
+#ifndef DOORS_METRICS_DOOR_H
+#define DOORS_METRICS_DOOR_H
+
+#include "engine/access.h"
+#include "net/net.h"
+
+struct metrics_door;
+
+/*
+ * Start the thread.
+ * @param access, state (the directory) must outlive it.
+ * @return OK; ERR_BUSY if no thread can be made.
+ */
+MUST_CHECK enum status metrics_door_start(struct metrics_door **out,
+    const struct engine_access *access, const char *state);
+
+/* Stop the thread. All queries must have been answered. NULL is allowed. */
+void metrics_door_stop(struct metrics_door *door);
+
+/*
+ * Answer a message later. Called by the query thread that has it.
+ * @return false: it is another message, its sender may not ask, or too many
+ * wait. Treat it as any other query.
+ */
+bool metrics_door_take(struct metrics_door *door,
+    const struct net_origin *origin, struct blob in);
+
+#endif

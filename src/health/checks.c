@@ -1,0 +1,329 @@
+/*
+ * A function for each row of checks.def. It returns its level, and says in one
+ * sentence what is wrong and what to do. One outage should turn one check, so
+ * a check keeps quiet about what only follows from another one.
+ */
+#include "health/checks.h"
+
+#include "paxos/paxos.h"
+#include "registry/edition.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	LAG_SLOTS = 1000,
+	ELECTION_S = 3,
+	STALL_MS = 5000, /* the engine thread takes a turn each second */
+	DISK_PART = 10,
+	DISK_ENOUGH_MIB = 5 * 1024,
+	/* With NOTIFIER_CHECK_MS, an outage shows within 10 s. */
+	SECONDARY_MS = 7000,
+	IMAGE_LOW_PART = 10,
+	IMAGE_FULL_PART = 50,
+	/* One carrier can use 80% (state/receipts.h). */
+	RECEIPTS_HIGH_PERCENT = 70,
+	RECEIPTS_FULL_PERCENT = 95,
+	HOUR_S = 3600,
+	BACKUP_OLD_S = 48 * HOUR_S,
+};
+
+/* Add a name to a list for people. */
+static void
+list_add(struct reason *list, const char *name)
+{
+	const struct reason before = *list;
+
+	reason_set(list, "%s%s%s", before.text,
+	    before.text[0] != '\0' ? ", " : "", name);
+}
+
+static bool
+is_removed(const struct facts *f)
+{
+	return strcmp(f->status.role, "removed") == 0;
+}
+
+static enum health_level
+check_serving(const struct facts *f, struct reason *text)
+{
+	const struct engine_status *now = &f->status;
+
+	if (is_removed(f)) {
+		reason_set(text,
+		    "this registrar was removed from its group and answers "
+		    "SERVFAIL: stop it");
+		return HEALTH_CRITICAL;
+	}
+	if (now->is_expired) {
+		reason_set(text,
+		    "the zone has expired without a majority, and queries get "
+		    "SERVFAIL: bring the other registrars back");
+		return HEALTH_CRITICAL;
+	}
+	if (strcmp(now->role, "voter") != 0 &&
+	    strcmp(now->role, "mirror") != 0) {
+		reason_set(text,
+		    "this registrar has not finished joining: see its log if "
+		    "that lasts");
+		return HEALTH_WARNING;
+	}
+	if (now->slot_chosen - now->slot_applied <= LAG_SLOTS)
+		return HEALTH_OK;
+	reason_set(text,
+	    "answers are %" PRIu64 " slots old: see the log if this registrar "
+	    "does not catch up",
+	    now->slot_chosen - now->slot_applied);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_majority(const struct facts *f, struct reason *text)
+{
+	if (f->status.has_quorum || !f->status.can_write || is_removed(f))
+		return HEALTH_OK;
+	if (f->status.leaderless_s < ELECTION_S) {
+		reason_set(text, "the group elects a leader: check again");
+		return HEALTH_WARNING;
+	}
+	reason_set(text,
+	    "no changes, because fewer than %u of %u voters work together: "
+	    "run 'e164ctl check' on the others, and start those that are down",
+	    f->status.quorum, f->status.voters);
+	return HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_changes(const struct facts *f, struct reason *text)
+{
+	uint64_t stalled_ms = facts_since_ms(f, f->status.copied_ms);
+
+	if (f->status.problem[0] != '\0' && !f->status.is_disk_full) {
+		reason_set(text, "%s (see the log, and 'e164ctl explain')",
+		    f->status.problem);
+		return HEALTH_CRITICAL;
+	}
+	if (stalled_ms < STALL_MS)
+		return HEALTH_OK;
+	reason_set(text,
+	    "this registrar has taken no changes for %" PRIu64 " s: see "
+	    "whether its disk hangs, and what its log says",
+	    stalled_ms / 1000);
+	return HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_disk(const struct facts *f, struct reason *text)
+{
+	uint64_t room_mib = f->meters.disk_room >> 20;
+
+	if (f->status.is_disk_full) {
+		reason_set(text,
+		    "this registrar takes no changes, because only %" PRIu64
+		    " MiB are free: make room on the disk of its state",
+		    f->disk_free >> 20);
+		return HEALTH_CRITICAL;
+	}
+	if (f->meters.disk_room >= f->disk_bytes / DISK_PART ||
+	    room_mib >= DISK_ENOUGH_MIB)
+		return HEALTH_OK;
+	reason_set(text,
+	    "changes stop after %" PRIu64 " MiB more: make room on the disk "
+	    "of the state",
+	    room_mib);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_clock(const struct facts *f, struct reason *text)
+{
+	long long skew_ms = llabs(f->status.skew_ms);
+
+	if (f->status.ahead_ms > FUDGE_MAX_S * 1000) {
+		reason_set(text,
+		    "the last change is dated %" PRIu64 " s ahead, so signed "
+		    "changes are refused: see 'e164ctl explain slot-ahead'",
+		    f->status.ahead_ms / 1000);
+		return HEALTH_CRITICAL;
+	}
+	if (skew_ms <= PAXOS_SKEW_MS)
+		return HEALTH_OK;
+	reason_set(text,
+	    "this clock is %lld s %s the group's: set it, and keep it right "
+	    "with NTP",
+	    (skew_ms + 500) / 1000,
+	    f->status.skew_ms > 0 ? "behind" : "ahead of");
+	return skew_ms < FUDGE_MAX_S * 1000 ? HEALTH_WARNING : HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_registrars(const struct facts *f, struct reason *text)
+{
+	struct reason down = { "" };
+	struct reason behind = { "" };
+
+	for (unsigned i = 0; i < f->group.members.n && !is_removed(f); i++) {
+		const struct engine_peer *peer = &f->group.peers[i];
+		const char *name = f->group.members.rows[i].name;
+		if (!facts_is_in_force(f, i) ||
+		    strcmp(name, f->status.registrar) == 0)
+			continue;
+		if (!facts_is_up(f, i))
+			list_add(&down, name);
+		else if (peer->is_current && peer->lag > LAG_SLOTS)
+			list_add(&behind, name);
+	}
+	if (down.text[0] != '\0')
+		reason_set(text,
+		    "no answer from %.300s: run 'e164ctl check' there",
+		    down.text);
+	else if (behind.text[0] != '\0')
+		reason_set(text,
+		    "more than %d slots have not reached %.300s: run 'e164ctl "
+		    "check' there",
+		    LAG_SLOTS, behind.text);
+	return text->text[0] != '\0' ? HEALTH_WARNING : HEALTH_OK;
+}
+
+static enum health_level
+check_versions(const struct facts *f, struct reason *text)
+{
+	struct reason older = { "" };
+	struct reason newer = { "" };
+
+	for (unsigned i = 0; i < f->group.members.n; i++) {
+		if (f->editions[i] != 0 && f->editions[i] != EDITION_NEWEST)
+			list_add(f->editions[i] < EDITION_NEWEST ? &older :
+								   &newer,
+			    f->group.members.rows[i].name);
+	}
+	if (newer.text[0] != '\0')
+		reason_set(text,
+		    "a newer version runs on %.300s: upgrade this registrar",
+		    newer.text);
+	else if (older.text[0] != '\0')
+		reason_set(text,
+		    "an older version runs on %.300s: finish the upgrade",
+		    older.text);
+	return text->text[0] != '\0' ? HEALTH_WARNING : HEALTH_OK;
+}
+
+static enum health_level
+check_secondaries(const struct facts *f, struct reason *text)
+{
+	struct reason newer = { "" };
+	struct reason silent = { "" };
+	struct reason behind = { "" };
+	/* Otherwise a secondary may have more, from other registrars. */
+	bool is_current = f->status.has_quorum &&
+	    f->status.slot_chosen - f->status.slot_applied <= LAG_SLOTS;
+
+	/* A registrar that does not serve does not ask them. */
+	if (is_removed(f) || f->status.is_expired)
+		return HEALTH_OK;
+	for (size_t i = 0; i < f->n_secondaries; i++) {
+		const struct engine_secondary *one = &f->secondaries[i];
+		if (facts_since_ms(f, one->asked_ms) >= SECONDARY_MS)
+			list_add(&silent, one->address);
+		else if (is_current && strcmp(one->state, "newer") == 0)
+			list_add(&newer, one->address);
+		else if (facts_since_ms(f, one->lacks_ms) >= SECONDARY_MS)
+			list_add(&behind, one->address);
+	}
+	if (newer.text[0] != '\0') {
+		reason_set(text,
+		    "the serial of %.300s is ahead of ours, so changes do not "
+		    "get there: see 'e164ctl explain secondary-newer'",
+		    newer.text);
+		return HEALTH_CRITICAL;
+	}
+	if (behind.text[0] != '\0')
+		reason_set(text,
+		    "old answers come from %.150s: look for failed transfers "
+		    "in the log there%s%.150s",
+		    behind.text,
+		    silent.text[0] != '\0' ? "; no answer from " : "",
+		    silent.text);
+	else if (silent.text[0] != '\0')
+		reason_set(text,
+		    "no answer from %.300s: see that it runs and has the zone",
+		    silent.text);
+	return text->text[0] != '\0' ? HEALTH_WARNING : HEALTH_OK;
+}
+
+static enum health_level
+check_image(const struct facts *f, struct reason *text)
+{
+	const struct image_usage *usage = &f->status.usage;
+	size_t left = usage->most - usage->used;
+
+	if (left >= usage->most / IMAGE_LOW_PART)
+		return HEALTH_OK;
+	reason_set(text,
+	    "the zone takes %zu of %zu MiB, and changes stop when it is full: "
+	    "raise the setting 'image', and restart",
+	    usage->used >> 20, usage->most >> 20);
+	return left >= usage->most / IMAGE_FULL_PART ? HEALTH_WARNING :
+						       HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_receipts(const struct facts *f, struct reason *text)
+{
+	if (f->status.receipts_most == 0)
+		return HEALTH_OK;
+	uint64_t percent = f->status.receipts * 100 / f->status.receipts_most;
+	if (percent < RECEIPTS_HIGH_PERCENT)
+		return HEALTH_OK;
+	reason_set(text,
+	    "the signed changes of the last minutes fill %" PRIu64 "%% of the "
+	    "receipts, and more have to wait at 100%%: find their sender with "
+	    "'e164ctl changes'",
+	    percent);
+	return percent < RECEIPTS_FULL_PERCENT ? HEALTH_WARNING :
+						 HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_backup(const struct facts *f, struct reason *text)
+{
+	uint64_t now_s = f->wall_ms / 1000;
+
+	if (f->backup == BACKUP_NEVER) {
+		reason_set(text, "no backup was ever made here");
+		return HEALTH_OK;
+	}
+	/* A date in the future would hide missing backups until it comes. */
+	if (f->backup == BACKUP_UNREADABLE || f->backup_s > now_s + HOUR_S) {
+		reason_set(text,
+		    "the file last-backup of the state cannot be read, or has "
+		    "a wrong date: make a new backup");
+		return HEALTH_WARNING;
+	}
+	uint64_t age_s = now_s > f->backup_s ? now_s - f->backup_s : 0;
+	bool is_old = age_s > BACKUP_OLD_S;
+	reason_set(text, "the last backup is %" PRIu64 " h old%s",
+	    age_s / HOUR_S,
+	    is_old ? ": make one, and find out why the nightly one fails" : "");
+	return is_old ? HEALTH_WARNING : HEALTH_OK;
+}
+
+void
+health_judge(struct health_finding out[HEALTH_CHECKS],
+    const struct facts *facts)
+{
+	static const struct {
+		const char *name;
+		enum health_level (*run)(const struct facts *, struct reason *);
+	} checks[] = {
+#define CHECK(name, help) { #name, check_##name },
+#include "health/checks.def"
+#undef CHECK
+	};
+
+	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
+		out[i] = (struct health_finding){ .name = checks[i].name };
+		out[i].level = checks[i].run(facts, &out[i].text);
+	}
+}

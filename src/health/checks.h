@@ -1,0 +1,33 @@
+/*
+ * Judges the facts about a registrar, for people on duty and for monitoring
+ * systems. The table is checks.def. Any thread may call these functions.
+ */
+#ifndef HEALTH_CHECKS_H
+#define HEALTH_CHECKS_H
+
+#include "base/reason.h"
+#include "health/facts.h"
+
+/* The numbers are exit codes of monitoring plugins, and values of a metric. */
+enum health_level { HEALTH_OK, HEALTH_WARNING, HEALTH_CRITICAL };
+
+enum health_check {
+#define CHECK(name, help) HEALTH_CHECK_##name,
+#include "health/checks.def"
+#undef CHECK
+	HEALTH_CHECKS
+};
+
+/* The result of one check. */
+struct health_finding {
+	const char *name; /* of the check; static */
+	enum health_level level;
+	/* What is wrong, and what to do. With HEALTH_OK a remark, or "". */
+	struct reason text;
+};
+
+/* Run all checks. */
+void health_judge(struct health_finding out[HEALTH_CHECKS],
+    const struct facts *facts);
+
+#endif

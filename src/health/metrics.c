@@ -1,0 +1,170 @@
+/*
+ * Carries out the rows of metrics.def.
+ */
+#include "health/metrics.h"
+
+#include "base/check.h"
+#include "health/checks.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* The metric that is being written. */
+struct page {
+	FILE *out;
+	const char *name;
+};
+
+static void
+put_head(struct page *page, const char *name, const char *type,
+    const char *help)
+{
+	page->name = name;
+	fprintf(page->out, "# HELP %s %s.\n# TYPE %s %s\n", name, help, name,
+	    type);
+}
+
+/* Write label="text". The names of other registrars come from the network. */
+static void
+put_label(const struct page *page, const char *label, const char *text)
+{
+	fprintf(page->out, "%s=\"", label);
+	for (; *text != '\0'; text++)
+		putc(*text < ' ' || *text > '~' ||
+			    strchr("\"\\", *text) != NULL ?
+			'?' :
+			*text,
+		    page->out);
+	putc('"', page->out);
+}
+
+/* Write one line. @param label "": it has none. */
+static void
+put_value(const struct page *page, const char *label, const char *text,
+    double value)
+{
+	fputs(page->name, page->out);
+	if (label[0] != '\0') {
+		putc('{', page->out);
+		put_label(page, label, text);
+		putc('}', page->out);
+	}
+	fprintf(page->out, " %.15g\n", value);
+}
+
+/* Write a counter of `status --json`, if there is one of that name. */
+static void
+put_counter(const struct page *page, const struct facts *f, const char *label,
+    const char *text, const char *counter)
+{
+	for (size_t i = 0; i < f->n_counters; i++) {
+		if (strcmp(f->counters[i].name, counter) == 0)
+			put_value(page, label, text,
+			    (double)f->counters[i].value);
+	}
+}
+
+static void
+put_buckets(const struct page *page, const struct histogram *histogram,
+    double unit, uint64_t least, uint64_t most)
+{
+	double count = 0;
+
+	for (unsigned i = 0; i < HISTOGRAM_BUCKETS; i++) {
+		uint64_t bound = histogram_bound(i);
+		count += (double)counter_read(&histogram->counts[i]);
+		if (bound >= least && bound <= most)
+			fprintf(page->out, "%s_bucket{le=\"%g\"} %.15g\n",
+			    page->name, (double)bound / unit, count);
+	}
+	fprintf(page->out,
+	    "%s_bucket{le=\"+Inf\"} %.15g\n%s_sum %.15g\n%s_count %.15g\n",
+	    page->name, count, page->name,
+	    (double)counter_read(&histogram->sum) / unit, page->name, count);
+}
+
+/* --- functions that rows name */
+
+static void
+put_info(const struct page *page, const struct facts *f)
+{
+	fprintf(page->out, "%s{", page->name);
+	put_label(page, "registrar", f->status.registrar);
+	fprintf(page->out, ",role=\"%s\",version=\"%s\"} 1\n", f->status.role,
+	    PACKAGE_VERSION);
+}
+
+static void
+put_checks(const struct page *page, const struct facts *f)
+{
+	struct health_finding findings[HEALTH_CHECKS];
+
+	health_judge(findings, f);
+	for (size_t i = 0; i < HEALTH_CHECKS; i++)
+		put_value(page, "check", findings[i].name, findings[i].level);
+}
+
+static void
+put_peers_up(const struct page *page, const struct facts *f)
+{
+	for (unsigned i = 0; i < f->group.members.n; i++) {
+		if (facts_is_in_force(f, i))
+			put_value(page, "peer", f->group.members.rows[i].name,
+			    facts_is_up(f, i));
+	}
+}
+
+static void
+put_peers_lag(const struct page *page, const struct facts *f)
+{
+	for (unsigned i = 0; i < f->group.members.n; i++) {
+		if (facts_is_in_force(f, i) && f->group.peers[i].is_current)
+			put_value(page, "peer", f->group.members.rows[i].name,
+			    (double)f->group.peers[i].lag);
+	}
+}
+
+static size_t
+count_secondaries(const struct facts *f, const char *state)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < f->n_secondaries; i++)
+		n += strcmp(f->secondaries[i].state, state) == 0;
+	return n;
+}
+
+static uint64_t
+secondary_lag_ms(const struct facts *f)
+{
+	uint64_t most_ms = 0;
+
+	for (size_t i = 0; i < f->n_secondaries; i++) {
+		uint64_t lacks = facts_since_ms(f, f->secondaries[i].lacks_ms);
+		uint64_t asked = facts_since_ms(f, f->secondaries[i].asked_ms);
+		most_ms = lacks > most_ms ? lacks : most_ms;
+		most_ms = asked > most_ms ? asked : most_ms;
+	}
+	return most_ms;
+}
+
+char *
+metrics_format(const struct facts *f)
+{
+	char *all = NULL;
+	size_t len = 0;
+	struct page page = { .out = open_memstream(&all, &len) };
+
+	if (page.out == NULL)
+		check_fail("memory", "metrics", __FILE__, __LINE__);
+#define METRIC(name, type, help) put_head(&page, name, #type, help);
+#define LABELLED(label, text, x) put_value(&page, label, text, (double)(x));
+#define VALUE(x) LABELLED("", "", x)
+#define COUNTED(label, text, name) put_counter(&page, f, label, text, name);
+#define BUCKETS(x, unit, least, most) put_buckets(&page, x, unit, least, most);
+#define EACH(function) function(&page, f);
+#include "health/metrics.def"
+	if (fclose(page.out) != 0)
+		check_fail("memory", "metrics", __FILE__, __LINE__);
+	return all;
+}

@@ -1,0 +1,28 @@
+/*
+ * The messages in which e164-web fetches the metrics of its registrar: the
+ * query "metrics.e164d CH TXT", and an answer with one TXT record, whose
+ * strings are the text. The registrar answers it only on a connection that the
+ * proxy has made for itself (net/proxy.h), so no client of e164-web can send
+ * it. Any thread may call these functions.
+ */
+#ifndef HEALTH_METRICS_MESSAGE_H
+#define HEALTH_METRICS_MESSAGE_H
+
+#include "base/bytes.h"
+
+#include <stdbool.h>
+
+/* The query. It lives as long as the program. */
+struct blob metrics_query(void);
+
+/* Whether a message is exactly that query. */
+bool metrics_is_query(struct blob message);
+
+/* Write the answer. @param w gets its sticky error if the text does not fit. */
+void metrics_answer_write(struct writer *w, const char *text);
+
+/* Read the text of an answer. @param w has room for as many bytes as the
+ * message has. @return false: the message is something else. */
+bool metrics_answer_read(struct writer *w, struct blob message);
+
+#endif

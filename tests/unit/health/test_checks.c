@@ -1,0 +1,182 @@
+/*
+ * health/checks: the conditions that a system test cannot bring about soon.
+ */
+#include "unit/unit.h"
+
+#include "health/checks.h"
+#include "registry/edition.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static struct facts f;
+static struct health_finding findings[HEALTH_CHECKS];
+
+/* The leader of a good group of three. */
+static int
+set_up(void **state)
+{
+	(void)state;
+	memset(&f, 0, sizeof f);
+	f.mono_ms = 100000;
+	f.status = (struct engine_status){ .registrar = "r1",
+		.role = "voter",
+		.has_quorum = true,
+		.can_write = true,
+		.copied_ms = f.mono_ms,
+		.usage.most = 1000,
+		.receipts_most = 100 };
+	f.group.members.n = 3;
+	for (unsigned i = 0; i < 3; i++) {
+		struct registrar *row = &f.group.members.rows[i];
+		snprintf(row->name, sizeof row->name, "r%u", i + 1);
+		row->record.state = REGISTRAR_VOTER;
+		f.group.peers[i].is_near = f.group.peers[i].is_current = true;
+		f.editions[i] = i > 0 ? EDITION_NEWEST : 0;
+	}
+	return 0;
+}
+
+/* One check has this level and these words, and all others are good. */
+static void
+assert_only(enum health_check check, enum health_level level, const char *words)
+{
+	health_judge(findings, &f);
+	for (unsigned i = 0; i < HEALTH_CHECKS; i++)
+		assert_int_equal(findings[i].level,
+		    i == check ? level : HEALTH_OK);
+	assert_non_null(strstr(findings[check].text.text, words));
+}
+
+/* Rule: a registrar that answers SERVFAIL is critical. */
+static void
+health_judge__not_serving__critical(void **state)
+{
+	(void)state;
+	f.status.slot_chosen = 1000;
+	assert_only(HEALTH_CHECK_serving, HEALTH_OK, "");
+	f.status.slot_chosen = 1001;
+	assert_only(HEALTH_CHECK_serving, HEALTH_WARNING, "1001 slots old");
+	f.status.role = "copying";
+	assert_only(HEALTH_CHECK_serving, HEALTH_WARNING, "joining");
+	f.status.is_expired = true;
+	assert_only(HEALTH_CHECK_serving, HEALTH_CRITICAL, "expired");
+	f.status.role = "removed";
+	f.status.has_quorum = f.group.peers[1].is_near = false;
+	assert_only(HEALTH_CHECK_serving, HEALTH_CRITICAL, "removed");
+}
+
+/* Rule: an election wakes nobody up. */
+static void
+health_judge__no_leader__critical_after_an_election(void **state)
+{
+	(void)state;
+	f.status.has_quorum = false;
+	f.status.leaderless_s = 2;
+	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "elects");
+	f.status.leaderless_s = 3;
+	assert_only(HEALTH_CHECK_majority, HEALTH_CRITICAL, "no changes");
+}
+
+/* Rule: a disk that hangs or fails is critical, although the last word of the
+ * engine thread was good, and does not look like a lost majority. */
+static void
+health_judge__cannot_write__critical(void **state)
+{
+	(void)state;
+	f.mono_ms += 5000;
+	assert_only(HEALTH_CHECK_changes, HEALTH_CRITICAL, "for 5 s");
+	f.status.can_write = f.status.has_quorum = false;
+	strcpy(f.status.problem, "a sync has failed");
+	assert_only(HEALTH_CHECK_changes, HEALTH_CRITICAL, "a sync has failed");
+}
+
+/* Rule: a large disk does not warn at a tenth. */
+static void
+health_judge__large_disk__warns_late(void **state)
+{
+	(void)state;
+	f.disk_bytes = UINT64_C(1) << 40;
+	f.meters.disk_room = UINT64_C(5) << 30;
+	assert_only(HEALTH_CHECK_disk, HEALTH_OK, "");
+	f.meters.disk_room--;
+	assert_only(HEALTH_CHECK_disk, HEALTH_WARNING, "5119 MiB");
+}
+
+/* Rule: a change of the future stops signed changes, whatever the clocks. */
+static void
+health_judge__slot_ahead__critical(void **state)
+{
+	(void)state;
+	f.status.ahead_ms = 301000;
+	assert_only(HEALTH_CHECK_clock, HEALTH_CRITICAL, "301 s ahead");
+}
+
+/* Rule: only registrars in force are missed, and only a known lag counts. */
+static void
+health_judge__other_registrars__named(void **state)
+{
+	(void)state;
+	f.group.peers[1].lag = 1001;
+	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING, "reached r2:");
+	f.group.peers[1].is_current = f.group.peers[2].is_near = false;
+	f.group.members.rows[2].record.state = REGISTRAR_INVITED;
+	assert_only(HEALTH_CHECK_registrars, HEALTH_OK, "");
+	f.editions[1] = f.editions[2] = EDITION_NEWEST - 1;
+	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING,
+	    "older version runs on r2, r3:");
+	f.editions[2] = EDITION_NEWEST + 1;
+	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING,
+	    "newer version runs on r3:");
+}
+
+/* Rule: a registrar that is cut off does not blame a secondary for having the
+ * changes of the others. */
+static void
+health_judge__secondary_ahead__only_with_a_majority(void **state)
+{
+	(void)state;
+	f.secondaries[f.n_secondaries++] = (struct engine_secondary){
+		.address = "192.0.2.1@53", .state = "newer"
+	};
+	assert_only(HEALTH_CHECK_secondaries, HEALTH_CRITICAL, "ahead");
+	f.status.has_quorum = false;
+	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "");
+}
+
+/* Rule: image and receipts warn before they are full. */
+static void
+health_judge__near_limits__warn_first(void **state)
+{
+	(void)state;
+	f.status.usage.used = 901;
+	assert_only(HEALTH_CHECK_image, HEALTH_WARNING, "raise");
+	f.status.usage.used = 981;
+	assert_only(HEALTH_CHECK_image, HEALTH_CRITICAL, "raise");
+	f.status.usage.used = 900;
+	f.status.receipts = 69;
+	assert_only(HEALTH_CHECK_receipts, HEALTH_OK, "");
+	f.status.receipts = 70;
+	assert_only(HEALTH_CHECK_receipts, HEALTH_WARNING, "70%");
+	f.status.receipts = 95;
+	assert_only(HEALTH_CHECK_receipts, HEALTH_CRITICAL, "95%");
+}
+
+#define TEST(name) cmocka_unit_test_setup(name, set_up)
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(health_judge__not_serving__critical),
+		TEST(health_judge__no_leader__critical_after_an_election),
+		TEST(health_judge__cannot_write__critical),
+		TEST(health_judge__large_disk__warns_late),
+		TEST(health_judge__slot_ahead__critical),
+		TEST(health_judge__other_registrars__named),
+		TEST(health_judge__secondary_ahead__only_with_a_majority),
+		TEST(health_judge__near_limits__warn_first),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
