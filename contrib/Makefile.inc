@@ -2,6 +2,8 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
 	contrib/outline contrib/real-blocks contrib/real-locations \
 	contrib/e164d.lua \
+	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
+	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
 	contrib/notify/e164-notify.service.in \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \
 	contrib/secondaries/knot.conf contrib/secondaries/named.conf \

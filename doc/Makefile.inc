@@ -1,5 +1,5 @@
 EXTRA_DIST += doc/architecture.md doc/consensus.md doc/disk-format.md \
-	doc/fuzzing.md doc/invariants.md doc/operations.md \
+	doc/fuzzing.md doc/invariants.md doc/monitoring.md doc/operations.md \
 	doc/peer-protocol.md doc/rfc-map.md doc/scaling.md doc/security.md \
 	doc/reading.md doc/simulator.md doc/update.md \
 	doc/console.png doc/web.md doc/words.md

@@ -78,8 +78,8 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 		arena_init(&arena);
 		scene->fake.n_gets = 0;
 		uint64_t start = now_ns();
-		if (judge_request(&arena, &env, &scene->request,
-			&scene->out) != OK ||
+		if (judge_request(&arena, &env, &scene->request, &scene->out) !=
+			OK ||
 		    scene->out.rcode != 0)
 			abort();
 		spent += now_ns() - start;

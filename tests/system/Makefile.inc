@@ -38,6 +38,7 @@ EXTRA_DIST += \
 	tests/system/test_lists.py \
 	tests/system/test_lost.py \
 	tests/system/test_manual.py \
+	tests/system/test_monitoring.py \
 	tests/system/test_national.py \
 	tests/system/test_samples.py \
 	tests/system/test_secondaries.py \

@@ -1,0 +1,149 @@
+# promtool test rules alerts-test.yml
+# Each alert fires for the registrar "bad", not too early, and never for "good".
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: a registrar or its e164-web is down
+    interval: 1m
+    input_series:
+      - {series: 'e164d_up{instance="bad"}', values: 1 0x5}
+      - {series: 'e164d_up{instance="good"}', values: 1 0 1x4}
+      - {series: 'up{instance="web", job="e164d"}', values: 1 0x5}
+      - {series: 'up{instance="good", job="other"}', values: 0x6}
+    promql_expr_test:
+      - expr: &firing count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="E164dDown", instance="bad"}', value: 1}
+          - {labels: '{alertname="E164dDown", instance="web"}', value: 1}
+  - name: a check is critical
+    interval: 1m
+    input_series:
+      - {series: 'e164d_check{instance="bad", check="majority"}', values: 0 2 2 0}
+      - {series: 'e164d_check{instance="good", check="majority"}', values: 0 2 0 0}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="E164dCheckCritical", instance="bad"}', value: 1}
+      - expr: *firing
+        eval_time: 3m
+        exp_samples: []
+  - name: a warning outlasts a restart
+    interval: 1m
+    input_series:
+      - {series: 'e164d_check{instance="bad", check="registrars"}', values: 1x10}
+      - {series: 'e164d_check{instance="good", check="registrars"}', values: 1x3 0x7}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="E164dCheckWarning", instance="bad"}', value: 1}
+  - name: restarts
+    interval: 1m
+    input_series:
+      - {series: 'e164d_start_time_seconds{instance="bad"}', values: 0+60x10}
+      - {series: 'e164d_start_time_seconds{instance="good"}', values: 0 60x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="E164dRestarts", instance="bad"}', value: 1}
+  - name: leaders come and go
+    interval: 1m
+    input_series:
+      - {series: 'e164d_leader_changes_total{instance="bad"}', values: 1+1x15}
+      - {series: 'e164d_leader_changes_total{instance="good"}', values: 1 2 3 4x12}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="E164dLeaderChanges", instance="bad"}', value: 1}
+  - name: updates fail
+    interval: 1m
+    input_series:
+      - {series: 'e164d_updates_total{instance="bad", result="undecided"}', values: 0+10x20}
+      - {series: 'e164d_updates_total{instance="good", result="undecided"}', values: 0+1x20}
+      - {series: 'e164d_updates_total{instance="bad", result="done"}', values: 0+100x20}
+      - {series: 'e164d_updates_total{instance="good", result="done"}', values: 0+100x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="E164dUpdatesFail", instance="bad"}', value: 1}
+  - name: a slow disk
+    interval: 1m
+    input_series:
+      - {series: 'e164d_journal_write_seconds_bucket{instance="bad", le="0.1"}', values: 0+50x20}
+      - {series: 'e164d_journal_write_seconds_bucket{instance="good", le="0.1"}', values: 0+99x20}
+      - {series: 'e164d_journal_write_seconds_bucket{instance="bad", le="1"}', values: 0+100x20}
+      - {series: 'e164d_journal_write_seconds_bucket{instance="good", le="1"}', values: 0+100x20}
+      - {series: 'e164d_journal_write_seconds_bucket{instance="bad", le="+Inf"}', values: 0+100x20}
+      - {series: 'e164d_journal_write_seconds_bucket{instance="good", le="+Inf"}', values: 0+100x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="E164dDiskSlow", instance="bad"}', value: 1}
+  - name: the disk fills
+    interval: 1m
+    input_series:
+      - {series: 'e164d_disk_room_bytes{instance="bad"}', values: 1000-1x70}
+      - {series: 'e164d_disk_room_bytes{instance="good"}', values: 2000-1x70}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="E164dDiskFills", instance="bad"}', value: 1}
+  - name: the rate limit is reached
+    interval: 1m
+    input_series:
+      - {series: 'e164d_rate_limited_total{instance="bad", action="dropped"}', values: 0+600x20}
+      - {series: 'e164d_rate_limited_total{instance="good", action="dropped"}', values: 0 600x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="E164dRateLimited", instance="bad"}', value: 1}
+  - name: PINs are guessed
+    interval: 1m
+    input_series:
+      - {series: 'e164d_user_pin_checks_total{instance="bad", result="wrong"}', values: 0+20x20}
+      - {series: 'e164d_user_pin_checks_total{instance="good", result="wrong"}', values: 0+2x20}
+      - {series: 'e164d_carrier_pin_checks_total{instance="bad", result="wrong"}', values: 0+20x20}
+      - {series: 'e164d_carrier_pin_checks_total{instance="good", result="wrong"}', values: 0+2x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="E164dPinGuessing", instance="bad"}', value: 1}

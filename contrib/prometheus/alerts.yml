@@ -1,0 +1,78 @@
+# Alerts for e164d. The registrar judges most things itself, so that these
+# alerts and 'e164ctl check' agree; e164ctl(8) lists the checks. The other
+# alerts need a history. To test: promtool test rules alerts-test.yml
+groups:
+  - name: e164d
+    rules:
+      - alert: E164dDown
+        expr: up{job="e164d"} == 0 or e164d_up == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} tells no metrics"
+          description: e164d or e164-web is down, or hangs. Run e164ctl check there.
+      - alert: E164dCheckCritical
+        expr: e164d_check == 2
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Check {{ $labels.check }} is critical on {{ $labels.instance }}"
+          description: Run e164ctl check there. It says what to do.
+      - alert: E164dCheckWarning
+        expr: e164d_check == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Check {{ $labels.check }} warns on {{ $labels.instance }}"
+          description: Run e164ctl check there. It says what to do.
+      - alert: E164dRestarts
+        expr: changes(e164d_start_time_seconds[30m]) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: "e164d on {{ $labels.instance }} starts again and again"
+          description: Read the last lines of its log before each start.
+      - alert: E164dLeaderChanges
+        expr: increase(e164d_leader_changes_total[15m]) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sees a new leader again and again"
+          description: Look for slow disks, and for lost packets between the registrars.
+      - alert: E164dUpdatesFail
+        expr: >-
+          rate(e164d_updates_total{result="undecided"}[5m])
+          / ignoring (result) sum without (result) (rate(e164d_updates_total[5m])) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 5% of the updates at {{ $labels.instance }} get SERVFAIL"
+          description: The lines update-refused in its log have the reason.
+      - alert: E164dDiskSlow
+        expr: histogram_quantile(0.9, rate(e164d_journal_write_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Writes take more than 0.1 s on {{ $labels.instance }}"
+          description: Find out what else keeps that disk busy.
+      - alert: E164dDiskFills
+        expr: predict_linear(e164d_disk_room_bytes[6h], 24 * 3600) < 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "At this rate changes stop on {{ $labels.instance }} within a day"
+          description: Make room on the disk of its state.
+      - alert: E164dRateLimited
+        expr: sum without (action) (rate(e164d_rate_limited_total[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} holds answers back"
+          description: Somebody forges addresses, or rate-limit.answers is too low for a real client.
+      - alert: E164dPinGuessing
+        expr: >-
+          rate(e164d_carrier_pin_checks_total{result="wrong"}[5m])
+          + rate(e164d_user_pin_checks_total{result="wrong"}[5m]) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gets many wrong PINs"
+          description: Look for pin-wrong in e164ctl events, and for refusals in the log.

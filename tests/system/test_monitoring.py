@@ -1,0 +1,472 @@
+"""`e164ctl check`, metrics, alerts and the status socket. Outages are played
+for real; each has to turn the check and the alerts, and to turn them back."""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import socket
+import struct
+import threading
+import time
+import unittest
+
+import dns.message
+import dns.query
+import dns.rcode
+import dns.rrset
+
+import bed
+import group_bed
+import test_web
+
+CONTRIB = pathlib.Path(bed.Options.top, "contrib")
+NOBODY = 65534
+as_root = unittest.skipUnless(os.getuid() == 0, "needs root")
+
+
+def promtool(*words, **kwargs):
+    return bed.run([bed.tool("promtool"), *map(str, words)], **kwargs)
+
+
+def samples(text):
+    """{series: value} of a text of metrics."""
+    return {line.rpartition(" ")[0]: float(line.rpartition(" ")[2])
+            for line in text.splitlines() if not line.startswith("#")}
+
+
+def metrics(registrar):
+    return samples(registrar.ctl("metrics").stdout)
+
+
+def check(registrar, *words):
+    """(exit code, line)"""
+    done = registrar.ctl("check", "--timeout", bed.PATIENCE, *words,
+                         expect=None)
+    return done.returncode, done.stdout
+
+
+def turns(registrar, **levels):
+    """Wait until these checks have these levels, and all others are good.
+    Returns the line."""
+    def has_turned():
+        found = json.loads(check(registrar, "--json")[1])["checks"]
+        if {one["name"]: one["level"]
+                for one in found if one["level"]} != levels:
+            return None
+        code, line = check(registrar)
+        return line if code == max(levels.values(), default=0) else None
+    line = bed.until(f"checks {levels}", has_turned, log=registrar.log)
+    assert re.fullmatch("E164D (OK|WARNING|CRITICAL) - .*\n", line), line
+    return line
+
+
+def alerts_fire(text, *expected):
+    """Let Prometheus see these metrics for ten minutes. Exactly the expected
+    alerts have to fire then: "NAME" or "NAME CHECK"."""
+    path = pathlib.Path(bed.scratch(), "test.yml")
+    path.write_text(json.dumps({
+        "rule_files": [str(CONTRIB / "prometheus/alerts.yml")],
+        "tests": [{
+            "interval": "1m",
+            "input_series": [{"series": series, "values": f"{value:f}+0x10"}
+                             for series, value in samples(text).items()],
+            "promql_expr_test": [{
+                "expr": 'count by (alertname, check) '
+                        '(ALERTS{alertstate="firing"})',
+                "eval_time": "10m",
+                "exp_samples": [
+                    {"labels": '{alertname="%s", check="%s"}'
+                               % one.partition(" ")[::2], "value": 1}
+                    for one in expected]}]}]}).replace(', check=\\"\\"', ""))
+    promtool("test", "rules", path)
+
+
+def lone(extra="", **kwargs):
+    registrar = bed.Registrar(extra=extra, **kwargs)
+    registrar.init("--ns", "ns1=127.0.0.1")
+    return registrar.start()
+
+
+class Alone(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = lone(f"  proxy: 127.0.0.1@{bed.free_port()}\n"
+                             "threads: 1\n")
+        cls.addClassCleanup(cls.registrar.stop)
+        cls.web = test_web.Web(cls.registrar)
+        cls.addClassCleanup(bed.stop, cls.web.child)
+
+    def scrape(self):
+        status, body = self.web.ask("/metrics")
+        self.assertEqual(status, 200)
+        return body.decode()
+
+    def test_good(self):
+        self.assertRegex(turns(self.registrar), "^E164D OK - r1 serves .*, r1 "
+                         "leads; no backup was ever made here")
+        alerts_fire(self.scrape())
+
+    def test_unknown(self):
+        """What keeps the check from working is 3, never a warning or worse."""
+        config = self.registrar.config
+        for words in (["check"], ["--config", "/nowhere", "check"],
+                      ["--config", config, "check", "--nothing"],
+                      ["--config", config, "check", "more"],
+                      ["--nothing", "--config", config, "check"],
+                      ["--server", "127.0.0.1@1", "check"]):
+            done = bed.run([bed.program("e164ctl"), *words], expect=3)
+            self.assertRegex(done.stdout, r"\AE164D UNKNOWN - .*\n\Z")
+
+    def test_hangs(self):
+        self.registrar.child.send_signal(signal.SIGSTOP)
+        try:
+            code, line = check(self.registrar, "--timeout", 1)
+        finally:
+            self.registrar.child.send_signal(signal.SIGCONT)
+        self.assertEqual(code, 2)
+        self.assertIn("does not answer in time", line)
+
+    def test_backup(self):
+        note = pathlib.Path(self.registrar.state, "last-backup")
+        self.addCleanup(note.unlink)
+        now = int(time.time())
+        note.write_text(f"{now - 47 * 3600} 7\n")
+        self.assertIn("backup is 47 h old", turns(self.registrar))
+        self.assertEqual(metrics(self.registrar)["e164d_backup_slot"], 7)
+        for text in ("", "yesterday\n", f"{now}\n", f"{now + 86400} 7\n",
+                     "9" * 30 + " 7\n", "1" * 999, f"{now - 49 * 3600} 7\n"):
+            note.write_text(text)
+            turns(self.registrar, backup=1)
+        alerts_fire(self.scrape(), "E164dCheckWarning backup")
+
+    def test_format(self):
+        """promtool accepts the metrics. Each row of the table gives a value,
+        and e164-web has them all."""
+        text = self.scrape()
+        promtool("check", "metrics", input=text)
+        self.assertLessEqual(set(metrics(self.registrar)), set(samples(text)))
+        self.assertEqual(samples(text)["e164d_up"], 1)
+        table = pathlib.Path(bed.Options.top,
+                             "src/health/metrics.def").read_text()
+        status = self.registrar.status()
+        for counter in re.findall(r'(?m)^COUNTED\(.*"(\w+)"\)$', table):
+            self.assertIn(counter, status)
+        for name in re.findall(r'(?m)^METRIC\("(\w+)"', table):
+            self.assertRegex(text, f"(?m)^{name}[ {{_]")
+
+    def test_counts(self):
+        """Queries and changes move their metrics, and no label tells of
+        them."""
+        before = metrics(self.registrar)
+        self.registrar.ctl("import", os.path.join(bed.Options.top, "zones",
+                                                  "numbers.csv"))
+        for _ in range(100):
+            dns.query.udp(dns.message.make_query("no." + bed.ZONE, "NAPTR"),
+                          bed.LOOPBACK, bed.PATIENCE, self.registrar.port)
+        after = metrics(self.registrar)
+        for series in ('e164d_queries_total{transport="udp"}',
+                       'e164d_questions_total{type="NAPTR"}',
+                       'e164d_answers_total{rcode="NXDOMAIN"}'):
+            self.assertEqual(after[series] - before[series], 100, series)
+        for series in ("e164d_answer_seconds_count", "e164d_batch_requests_sum",
+                       "e164d_commit_seconds_sum", 'e164d_slot{stage="applied"}',
+                       "e164d_journal_write_seconds_sum",
+                       'e164d_numbers{state="in_use"}'):
+            self.assertGreater(after[series], before[series], series)
+        for series in ("e164d_resident_memory_bytes", "e164d_disk_room_bytes",
+                       'e164d_journal_bytes{part="journal"}'):
+            self.assertGreater(after[series], 1 << 20, series)
+        self.assertNotRegex(" ".join(after), r"1201|example|127\.0")
+
+    def test_not_for_clients(self):
+        """The query of e164-web is refused if a client sends it, directly or
+        through e164-web."""
+        query = dns.message.make_query("metrics.e164d", "TXT", "CH", id=0,
+                                       flags=0)
+        direct = dns.query.tcp(query, bed.LOOPBACK, bed.PATIENCE,
+                               self.registrar.port)
+        passed = dns.message.from_wire(
+            self.web.ask(test_web.in_url(query.to_wire()))[1])
+        for answer in (direct, passed):
+            self.assertEqual((answer.rcode(), answer.answer),
+                             (dns.rcode.REFUSED, []))
+
+    def test_contrib(self):
+        """The tests of the alerts pass. Alerts and dashboard have valid
+        expressions, with metrics that exist."""
+        promtool("check", "config", CONTRIB / "prometheus/prometheus.yml")
+        promtool("test", "rules", CONTRIB / "prometheus/alerts-test.yml")
+        alerts = (CONTRIB / "prometheus/alerts.yml").read_text()
+        tests = (CONTRIB / "prometheus/alerts-test.yml").read_text()
+        for name in re.findall(r"alert: (\w+)", alerts):
+            self.assertIn(f'"{name}"', tests)
+        panels = json.loads((CONTRIB / "grafana/e164d.json").read_text())
+        rules = [{"record": f"panel{panel['id']}{target['refId']}",
+                  "expr": target["expr"].replace("$__rate_interval", "1m")}
+                 for panel in panels["panels"] for target in panel["targets"]]
+        path = pathlib.Path(bed.scratch(), "rules.yml")
+        path.write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
+        promtool("check", "rules", path)
+        known = {series.partition("{")[0] for series in samples(self.scrape())}
+        self.assertEqual(set(re.findall(r"e164d_\w+", alerts + str(rules)))
+                         - known, set())
+
+
+class Secondary(threading.Thread):
+    """Tells one serial, whatever it hears."""
+
+    def __init__(self):
+        super().__init__(daemon=True)
+        self.serial = None  # it is silent
+        self.port = bed.free_port()
+        self.socket = socket.socket(type=socket.SOCK_DGRAM)
+        self.socket.bind((bed.LOOPBACK, self.port))
+        self.start()
+
+    def run(self):
+        while True:
+            data, sender = self.socket.recvfrom(4096)
+            if self.serial is None:
+                continue
+            answer = dns.message.make_response(dns.message.from_wire(data))
+            answer.answer = [dns.rrset.from_text(
+                bed.ZONE + ".", 0, "IN", "SOA", f". . {self.serial} 1 1 1 1")]
+            self.socket.sendto(answer.to_wire(), sender)
+
+
+class Outages(unittest.TestCase):
+    def outage(self, registrar, **levels):
+        """Wait for the checks, then see the alerts fire. Returns the line."""
+        line = turns(registrar, **levels)
+        wanted = {f'e164d_check{{check="{name}"}} {level}'
+                  for name, level in levels.items()}
+
+        def scraped():  # a busy machine may cost the group its leader
+            text = registrar.ctl("metrics").stdout
+            return text if wanted == set(re.findall(
+                r"(?m)^e164d_check\{.* [12]$", text)) else None
+        alerts_fire(bed.until("the same in the metrics", scraped),
+                    *(f"E164dCheck{('Warning', 'Critical')[level - 1]} {name}"
+                      for name, level in levels.items()))
+        return line
+
+    @bed.slow
+    def test_leader_killed_and_majority_gone(self):
+        group = group_bed.Group(3)
+        self.addCleanup(group.stop)
+        for one in group.members:
+            test_web.proxy_address(one)
+        for one in group.members:
+            turns(one)
+        first = group.leader()
+        second, last = (one for one in group.members if one is not first)
+        web = test_web.Web(first)
+        self.addCleanup(bed.stop, web.child)
+        leaders = metrics(last)["e164d_leader_changes_total"]
+
+        first.kill()
+        self.assertIn("e164d is not running", turns(first, serving=2))
+        alerts_fire(web.ask("/metrics")[1].decode(), "E164dDown")
+        bed.until("a new leader", lambda:
+                  metrics(last)["e164d_leader_changes_total"] > leaders)
+        self.assertIn(f"no answer from {first.name}:",
+                      self.outage(last, registrars=1))
+        self.assertEqual(
+            metrics(last)[f'e164d_peer_up{{peer="{first.name}"}}'], 0)
+
+        second.kill()
+        self.assertRegex(self.outage(last, majority=2, registrars=1),
+                         r"CRITICAL - \[majority\] no changes, because fewer "
+                         r"than 2 of 3 .*; \[registrars\]")
+        first.start()
+        second.start()
+        for one in group.members:
+            turns(one)
+
+    @bed.slow
+    def test_mirror_hangs(self):
+        """Its connection stays open, but the leader misses its answers."""
+        group = group_bed.Group(1)
+        self.addCleanup(group.stop)
+        mirror = group.add("r2", "--mirror")
+        turns(mirror)
+        mirror.child.send_signal(signal.SIGSTOP)
+        try:
+            self.outage(group.members[0], registrars=1)
+        finally:
+            mirror.child.send_signal(signal.SIGCONT)
+        turns(group.members[0])
+
+    @as_root
+    def test_disk_full(self):
+        disk = bed.disk(2 << 30)
+        registrar = lone("ballast: 0\n", directory=disk)
+        self.addCleanup(registrar.stop)
+        turns(registrar)
+
+        def is_nearly_full():  # what the journal needs may change meanwhile
+            found = metrics(registrar)
+            room = int(found["e164d_disk_room_bytes"])
+            bed.leave_room(disk, int(found["e164d_disk_free_bytes"]) - room +
+                           (16 << 20))
+            return room == 16 << 20
+        bed.until("little room", is_nearly_full)
+        self.assertIn("changes stop after", self.outage(registrar, disk=1))
+        bed.leave_room(disk, 1 << 20)
+        self.assertIn("make room", self.outage(registrar, disk=2))
+        bed.leave_room(disk, 2 << 30)
+        turns(registrar)
+
+    @bed.slow
+    def test_clock_off(self):
+        """The clock of the leader jumps while it runs. Only that registrar
+        reports it."""
+        group = group_bed.Group(3)
+        self.addCleanup(group.stop)
+        for one in group.members:
+            clock = pathlib.Path(one.directory, "clock")
+            clock.write_text("+0")
+            one.stop()
+            one.child = bed.spawn(
+                [bed.program("e164d"), "--config", one.config], one.log,
+                env={**os.environ, "LD_PRELOAD": bed.FAKETIME,
+                     "FAKETIME_TIMESTAMP_FILE": str(clock),
+                     "FAKETIME_CACHE_DURATION": "1",
+                     "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+                     "FAKETIME_FORCE_MONOTONIC_FIX": "0"})
+            turns(one)
+        wrong = group.leader()
+
+        def set_clock(offset):
+            new = pathlib.Path(wrong.directory, "new")
+            new.write_text(offset)
+            new.rename(new.with_name("clock"))
+        set_clock("+60")
+        self.assertRegex(self.outage(wrong, clock=1), r"is \d\d s ahead of")
+        for one in group.members:
+            if one is not wrong:
+                turns(one)
+        set_clock("-3600")
+        self.assertRegex(self.outage(wrong, clock=2), r"is 3\d\d\d s behind")
+        set_clock("+0")
+        turns(wrong)
+
+    @bed.slow
+    def test_secondary_stuck(self):
+        """It stays behind, it is silent, it is ahead."""
+        stuck, silent, ahead = Secondary(), Secondary(), Secondary()
+        registrars = [lone(f"secondaries: [{bed.LOOPBACK}@{one.port}]\n")
+                      for one in (stuck, silent, ahead)]
+        for one in registrars:
+            self.addCleanup(one.stop)
+        stuck.serial = registrars[0].status()["serial"]
+        ahead.serial = 1000
+        registrars[0].ctl("pool", "open", "1201")
+        self.assertIn(f"old answers come from {bed.LOOPBACK}@{stuck.port}",
+                      self.outage(registrars[0], secondaries=1))
+        self.assertGreater(
+            metrics(registrars[0])["e164d_secondary_lag_seconds"], 0)
+        self.assertIn("no answer from", turns(registrars[1], secondaries=1))
+        self.assertIn("ahead of ours", turns(registrars[2], secondaries=2))
+        for one, secondary in zip(registrars, (stuck, silent, ahead)):
+            secondary.serial = one.status()["serial"]
+        for one in registrars:
+            turns(one)
+
+
+class Rights(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        directory = bed.scratch()
+        os.chmod(directory, 0o755)
+        cls.path = os.path.join(directory, "run", "status.sock")
+        cls.registrar = lone(f"  status: {cls.path}\n", directory=directory)
+        cls.addClassCleanup(cls.registrar.stop)
+        os.chmod(cls.registrar.config, 0o644)
+        cls.program = shutil.copy(bed.program("e164ctl"), directory)
+        cls.csv = pathlib.Path(directory, "one.csv")
+        cls.csv.write_text("number,ocn,naptr_sip,assignee\n"
+                           "12015550123,1510,sip:a@example.com,Secret Name\n")
+        cls.csv.chmod(0o644)
+        cls.registrar.ctl("import", cls.csv,
+                          env={**os.environ, "SUDO_USER": "alice"})
+
+    def as_reader(self, *words, expect=0, group=None):
+        group = os.stat(self.path).st_gid if group is None else group
+        return bed.run([bed.tool("setpriv"), f"--reuid={NOBODY}",
+                        f"--regid={NOBODY}", f"--groups={group}", self.program,
+                        "--config", self.registrar.config, *map(str, words)],
+                       expect=expect)
+
+    def connect(self):
+        one = socket.socket(socket.AF_UNIX)
+        self.addCleanup(one.close)
+        one.connect(self.path)
+        one.settimeout(bed.PATIENCE)
+        return one
+
+    def send(self, kind, payload):
+        """One frame to the status socket; the first frame of the answer."""
+        with self.connect() as one, one.makefile("rb") as answer:
+            one.sendall(struct.pack("!IB", len(payload) + 1, kind) + payload)
+            return answer.read(struct.unpack("!I", answer.read(4))[0])
+
+    @as_root
+    def test_reader(self):
+        turns(self.registrar)
+        for words in (["status"], ["check", "--timeout", bed.PATIENCE],
+                      ["metrics"], ["peers"], ["wait"]):
+            self.as_reader(*words)
+        self.assertIn("Secret Name",
+                      self.registrar.ctl("show", "12015550123").stdout)
+        shown = self.as_reader("show", "12015550123").stdout
+        self.assertIn("sip:a@example.com", shown)
+        self.assertNotIn("Secret Name", shown)
+        for words in (["stop"], ["export"], ["pool", "open", "1301"],
+                      ["import", self.csv], ["key", "list"],
+                      ["show", "3.2.1.0.5.5.5.1.0.2.1.w"]):
+            self.assertIn("try sudo", self.as_reader(*words, expect=1).stderr)
+
+    @as_root
+    def test_stranger(self):
+        self.assertIn("only the members of its group",
+                      self.as_reader("check", expect=3, group=NOBODY).stdout)
+
+    def test_all_else_is_refused(self):
+        """Every other call of the table, every request, and whois data."""
+        table = pathlib.Path(bed.Options.top,
+                             "src/control/calls.def").read_text()
+        calls = [{"verb": verb} for verb in
+                 set(re.findall(r'CALL\("([\w-]+)"', table)) -
+                 {"status", "check", "metrics", "peers", "get"}]
+        calls.append({"verb": "get", "names": ["3.2.1.0.5.5.5.1.0.2.1.w"]})
+        for call in calls:
+            self.assertIn(b"try sudo", self.send(1, json.dumps(call).encode()),
+                          call)
+        for kind in (3, 8):
+            self.assertIn(b"try sudo", self.send(kind, bytes(100)))
+
+    def test_readers_lock_nobody_out(self):
+        crowd = [self.connect() for _ in range(33)]
+        crowd[-1].recv(1)
+        self.registrar.status()
+        for one in crowd:
+            one.shutdown(socket.SHUT_WR)
+            while one.recv(4096):
+                pass
+
+    def test_person(self):
+        """`changes` names who has run sudo, for requests and for calls."""
+        uid = os.getuid()
+        self.registrar.ctl("key", "add", "x", "--role", "transfer",
+                           env={**os.environ, "SUDO_USER": "b ob" + "x" * 99})
+        self.registrar.ctl("pool", "open", "1401",
+                           env={**os.environ, "SUDO_USER": ""})
+        by = [json.loads(line)["by"] for line in self.registrar.ctl(
+            "changes", "--since", 0, "--json").stdout.splitlines()]
+        self.assertEqual(by[-3:], [f"alice (uid {uid}) at r1",
+                                   f"b?ob{'x' * 56} (uid {uid}) at r1",
+                                   f"uid {uid} at r1"])
