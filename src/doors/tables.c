@@ -395,14 +395,14 @@ take_edit(void *arg, const struct past_part *part)
 	events_begin(&events, part->events);
 	while (events_next(&events, &event)) {
 		if (event.is_block != table->is_block ||
-		    tn_compare(event.number, table->number) != 0)
+		    tn_compare(event.number, table->number) != 0 ||
+		    !(table->reader->is_authority ||
+			past_event_concerns(&event, table->reader->ocn)))
 			continue;
 		if (event.kind == EVENT_ALLOCATED ||
 		    event.kind == EVENT_PORTED || event.kind == EVENT_RELEASED)
 			edits->n = 0;
-		if (event.kind != EVENT_CHANGED ||
-		    !(table->reader->is_authority ||
-			past_event_concerns(&event, table->reader->ocn)))
+		if (event.kind != EVENT_CHANGED)
 			continue;
 		edits->slots[edits->n % VALUES_MAX] = part->slot;
 		edits->places[edits->n++ % VALUES_MAX] = part->at;
@@ -477,7 +477,9 @@ make_values(struct table *table)
 	if (tn_count(table->number) == 0)
 		return OK;
 	enum status status = access->past_of_number(access->arg, table->number,
-	    table->is_block, take_edit, &edits);
+	    table->is_block,
+	    table->reader->is_authority ? "" : table->reader->ocn, take_edit,
+	    &edits);
 	arena_init(&arena);
 	for (size_t i = edits.n < VALUES_MAX ? 0 : edits.n - VALUES_MAX;
 	     i < edits.n; i++) {

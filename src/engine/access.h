@@ -183,9 +183,10 @@ struct engine_access {
 	/* Read the parts that have events of a number or block, the oldest
 	 * first (store/past.h). Waits until the past has caught up with the
 	 * published version.
+	 * @param ocn only those that concern this carrier; "": all.
 	 * @return OK; ERR_BUSY: that takes longer; ERR_IO, ERR_DAMAGED. */
 	enum status (*past_of_number)(void *arg, struct tn number,
-	    bool is_block, past_take_fn *take, void *take_arg);
+	    bool is_block, const char *ocn, past_take_fn *take, void *take_arg);
 	/* The last slot that the past has, and all parts after a slot. These
 	 * do not wait. */
 	uint64_t (*past_last)(void *arg);

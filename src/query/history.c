@@ -135,12 +135,13 @@ history_list(struct arena *arena, struct blob **out, size_t *n,
     const struct past_reader *reader)
 {
 	struct collecting collecting = { .arena = arena, .reader = reader };
+	const char *ocn = reader->is_authority ? "" : reader->ocn;
 	unsigned n_digits = tn_count(name->tn);
 	enum status status = OK;
 
 	if (name->kind == NAME_NUMBER) {
 		collecting.number = name->tn;
-		status = source->of_number(source->arg, name->tn, false,
+		status = source->of_number(source->arg, name->tn, false, ocn,
 		    take_part, &collecting);
 		n_digits--; /* a block is longer than its prefix */
 	}
@@ -150,7 +151,7 @@ history_list(struct arena *arena, struct blob **out, size_t *n,
 	for (unsigned i = 1; i <= n_digits && status == OK; i++) {
 		collecting.number = tn_prefix(name->tn, i);
 		status = source->of_number(source->arg, collecting.number, true,
-		    take_part, &collecting);
+		    ocn, take_part, &collecting);
 	}
 	if (status != OK)
 		return status;

@@ -25,7 +25,7 @@ struct history_source {
 	void *arg;
 	/* As engine_access.past_of_number does. */
 	enum status (*of_number)(void *arg, struct tn number, bool is_block,
-	    past_take_fn *take, void *take_arg);
+	    const char *ocn, past_take_fn *take, void *take_arg);
 	/* The last slot that the past has. */
 	uint64_t (*last)(void *arg);
 	/* As engine_access.get does. */

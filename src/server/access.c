@@ -172,14 +172,14 @@ wait_for_past(const struct server *server)
 
 static enum status
 access_past_of_number(void *arg, struct tn number, bool is_block,
-    past_take_fn *take, void *take_arg)
+    const char *ocn, past_take_fn *take, void *take_arg)
 {
 	const struct server *server = arg;
 
 	enum status status = wait_for_past(server);
 	return status != OK ?
 	    status :
-	    past_of_number(server->past, number, is_block, take, take_arg);
+	    past_of_number(server->past, number, is_block, ocn, take, take_arg);
 }
 
 static struct key_use *

@@ -475,7 +475,7 @@ past_after(struct past *past, uint64_t slot, past_take_fn *take, void *arg)
 
 enum status
 past_of_number(struct past *past, struct tn number, bool is_block,
-    past_take_fn *take, void *arg)
+    const char *ocn, past_take_fn *take, void *arg)
 {
 	struct reason unused;
 	uint64_t *slots;
@@ -485,7 +485,7 @@ past_of_number(struct past *past, struct tn number, bool is_block,
 		return ERR_BUSY;
 	pthread_rwlock_rdlock(&past->pages);
 	int error = past_index_find(&slots, &n, &past->index, past->numbers,
-	    number, is_block);
+	    number, is_block, ocn);
 	pthread_rwlock_unlock(&past->pages);
 	for (size_t i = 0; i < n && error == 0; i++)
 		error = read_slots(past, slots[i], slots[i], take, arg);

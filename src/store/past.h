@@ -6,7 +6,7 @@
  * journal and from other registrars.
  *
  *	past.db     slot, place in it -> what requests did (store/past_rows.h)
- *	index.db    number -> slots (store/past_index.h)
+ *	index.db    number, carrier -> slots (store/past_index.h)
  *
  * Like those of the store, their writes are not synced. Any thread may call the
  * functions, but only one adds.
@@ -64,11 +64,13 @@ bool past_wait(struct past *past, uint64_t slot, unsigned ms);
  * Read the parts that have events of a number or block, the oldest first. They
  * may have events of other numbers, too. Old events that no history shows
  * (EVENTS_MINOR_MAX) may be left out.
+ * @param ocn read only slots with such events that concern this carrier, so
+ * that the time tells it nothing of others; "": read all.
  * @return OK, also if there are none; ERR_BUSY: the databases are closed;
  * ERR_IO, ERR_DAMAGED.
  */
 MUST_CHECK enum status past_of_number(struct past *past, struct tn number,
-    bool is_block, past_take_fn *take, void *arg);
+    bool is_block, const char *ocn, past_take_fn *take, void *arg);
 
 /* Read all parts after a slot, in order. @return the same. */
 MUST_CHECK enum status past_after(struct past *past, uint64_t slot,

@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum {
-	KEY_LEN = 4 + 8 + 8,
+	KEY_LEN = 4 + 8 + 4 + 8,
 	ROW_LEN = 480, /* bytes: eight rows fill a page of 4 KiB */
 	MARKS = 4,     /* of a slot */
 };
@@ -20,6 +20,12 @@ number_of(struct tn tn)
 
 	return (uint64_t)n << 60 |
 	    (tn.packed << 4 >> 4) >> 4 * (TN_DIGITS_MAX - n);
+}
+
+static uint32_t
+carrier_of(const char *ocn)
+{
+	return ocn[0] == '\0' ? 0 : 1 + (uint32_t)strtoul(ocn, NULL, 36);
 }
 
 static void
@@ -42,6 +48,8 @@ compare(const void *left, const void *right)
 
 	if (a->number != b->number)
 		return a->number < b->number ? -1 : 1;
+	if (a->carrier != b->carrier)
+		return a->carrier < b->carrier ? -1 : 1;
 	return (a->mark > b->mark) - (a->mark < b->mark);
 }
 
@@ -66,7 +74,8 @@ make_key(uint8_t room[KEY_LEN], uint32_t run, struct past_entry entry)
 {
 	put_u32(room, run);
 	put_u64(room + 4, entry.number);
-	put_u64(room + 12, entry.mark);
+	put_u32(room + 12, entry.carrier);
+	put_u64(room + 16, entry.mark);
 	return (DBT){ .data = room,
 		.size = KEY_LEN,
 		.ulen = KEY_LEN,
@@ -83,12 +92,22 @@ past_index_note(struct past_index *index, const struct past_part *part)
 
 	events_begin(&events, part->events);
 	while (events_next(&events, &event)) {
-		const struct past_entry entry = { number_of(event.number),
-			part->slot * MARKS + past_event_weight(event.kind) };
-		if (tn_count(event.number) > 0)
-			append(event.is_block ? &index->blocks :
-						&index->numbers,
-			    entry);
+		struct past_entries *list = event.is_block ? &index->blocks :
+							     &index->numbers;
+		const uint32_t from = carrier_of(event.from);
+		struct past_entry entry = { .number = number_of(event.number),
+			.carrier = carrier_of(event.to),
+			.mark = part->slot * MARKS +
+			    past_event_weight(event.kind) };
+		if (tn_count(event.number) == 0)
+			continue;
+		/* the authority also reads events that concern no carrier */
+		if (entry.carrier != 0 || from == 0)
+			append(list, entry);
+		if (from != 0 && from != entry.carrier) {
+			entry.carrier = from;
+			append(list, entry);
+		}
 	}
 }
 
@@ -102,13 +121,14 @@ write_run(struct past_entries *list, uint32_t run, DB *db, DB_TXN *txn)
 	sort(list);
 	for (size_t i = 0; i < list->n && error == 0;) {
 		struct writer w = writer_make(row, sizeof row);
-		struct past_entry last = { 0, 0 };
+		struct past_entry last = { 0 };
 		do {
 			write_varint(&w, list->at[i].number - last.number);
+			write_varint(&w, list->at[i].carrier ^ last.carrier);
 			write_varint(&w, list->at[i].mark);
 			last = list->at[i++];
 		} while (run > 0 && i < list->n &&
-		    writer_len(&w) + 2 * VARINT_MAX <= sizeof row);
+		    writer_len(&w) + 3 * VARINT_MAX <= sizeof row);
 		DBT key = make_key(room, run, last);
 		DBT value = { .data = row, .size = (uint32_t)writer_len(&w) };
 		error = db->put(db, txn, &key, &value, 0);
@@ -140,7 +160,7 @@ int
 past_index_check(struct past_index *index, DB *db)
 {
 	uint8_t room[KEY_LEN];
-	DBT key = make_key(room, 0, (struct past_entry){ 0, 0 });
+	DBT key = make_key(room, 0, (struct past_entry){ 0 });
 	DBT nothing = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
 	DBC *cursor;
 
@@ -149,6 +169,8 @@ past_index_check(struct past_index *index, DB *db)
 		return error;
 	error = cursor->get(cursor, &key, &nothing, DB_LAST);
 	(void)cursor->close(cursor);
+	if (error == 0 && key.size != KEY_LEN)
+		return DB_VERIFY_BAD;
 	if (error != DB_NOTFOUND)
 		return error;
 	index->n_runs = 0;
@@ -156,13 +178,25 @@ past_index_check(struct past_index *index, DB *db)
 	return 0;
 }
 
+/* Add an entry if it has the wanted number and carrier; carrier 0: any. */
+static void
+collect(struct past_entries *found, struct past_entry entry,
+    struct past_entry wanted)
+{
+	if (entry.number != wanted.number ||
+	    (wanted.carrier != 0 && entry.carrier != wanted.carrier))
+		return;
+	entry.carrier = 0; /* so that they are sorted by slot */
+	append(found, entry);
+}
+
 static int
 find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
-    uint64_t number)
+    struct past_entry wanted)
 {
 	uint8_t room[KEY_LEN];
 	uint8_t row[ROW_LEN];
-	DBT key = make_key(room, run, (struct past_entry){ number, 0 });
+	DBT key = make_key(room, run, wanted);
 	DBT value = {
 		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
 	};
@@ -170,16 +204,19 @@ find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
 	int error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
 	while (error == 0 && get_u32(room) == run) {
 		struct reader r = reader_make(row, value.size);
-		struct past_entry entry = { 0, 0 };
+		struct past_entry entry = { 0 };
 		while (reader_left(&r) > 0) {
 			entry.number += read_varint(&r);
+			entry.carrier ^= (uint32_t)read_varint(&r);
 			entry.mark = read_varint(&r);
 			if (r.bad)
 				return DB_VERIFY_BAD;
-			if (entry.number > number)
+			if (entry.number > wanted.number ||
+			    (entry.number == wanted.number &&
+				wanted.carrier != 0 &&
+				entry.carrier > wanted.carrier))
 				return 0;
-			if (entry.number == number)
-				append(found, entry);
+			collect(found, entry, wanted);
 		}
 		error = cursor->get(cursor, &key, &value, DB_NEXT);
 	}
@@ -210,12 +247,13 @@ choose_slots(uint64_t *slots, const struct past_entries *found)
 
 int
 past_index_find(uint64_t **slots, size_t *n, const struct past_index *index,
-    DB *db, struct tn number, bool is_block)
+    DB *db, struct tn number, bool is_block, const char *ocn)
 {
 	const struct past_entries *waiting = is_block ? &index->blocks :
 							&index->numbers;
 	const uint32_t last_run = is_block ? 0 : index->n_runs;
-	const uint64_t wanted = number_of(number);
+	const struct past_entry wanted = { .number = number_of(number),
+		.carrier = carrier_of(ocn) };
 	struct past_entries found = { .n = 0 };
 	DBC *cursor = NULL;
 
@@ -226,8 +264,8 @@ past_index_find(uint64_t **slots, size_t *n, const struct past_index *index,
 	if (cursor != NULL)
 		(void)cursor->close(cursor);
 	for (size_t i = 0; i < waiting->n; i++) {
-		if (waiting->at[i].number == wanted)
-			append(&found, waiting->at[i]);
+		if (waiting->at[i].number == wanted.number)
+			collect(&found, waiting->at[i], wanted);
 	}
 	sort(&found);
 	*slots = calloc(found.n + 1, sizeof **slots);

@@ -1,5 +1,7 @@
 /*
- * The slots in which something happened to a number.
+ * The slots in which something happened to a number, for each carrier that it
+ * concerns. A carrier's look-up passes over the entries of others, so its time
+ * does not tell how many they are.
  *
  * Numbers come in any order, so one B-tree of them would read and write a page
  * for each event. Instead new entries wait in memory, and go to the end of
@@ -11,9 +13,11 @@
  *	key    4  run
  *	       8  number of the row's last entry: count of digits in the highest
  *	          4 bits, the digits in the lowest ones
+ *	       4  its carrier: the OCN as a number of base 36, plus 1; 0: none
  *	       8  its mark: slot * 4 + enum event_weight
  *	value     for each entry, in base/varint.h: its number less that
- *	          of the entry before, and its mark
+ *	          of the entry before, its carrier XOR that of the entry
+ *	          before, and its mark
  *
  * Functions return errors of Berkeley DB. The caller does the locking, and
  * notes the parts behind the last run again after a start.
@@ -30,6 +34,7 @@ enum { PAST_RUN = 128 * 1024 }; /* entries */
 struct past_entries {
 	struct past_entry {
 		uint64_t number;
+		uint32_t carrier;
 		uint64_t mark;
 	} * at;
 	size_t n;
@@ -45,7 +50,7 @@ struct past_index {
 };
 
 /* At a start: forget the runs if the database is empty, as it is after the loss
- * of its file. */
+ * of its file. @return DB_VERIFY_BAD: its keys have another layout. */
 int past_index_check(struct past_index *index, DB *db);
 
 /* Note the events of a part in memory. */
@@ -61,9 +66,10 @@ void past_index_clear(struct past_index *index);
 /*
  * Find the slots of a number or block. Between two changes of the holder only
  * the newest EVENTS_MINOR_MAX of each weight count.
+ * @param ocn only events that concern this carrier count; "": all.
  * @param slots out, ascending; the caller frees them, also after an error.
  */
 int past_index_find(uint64_t **slots, size_t *n, const struct past_index *index,
-    DB *db, struct tn number, bool is_block);
+    DB *db, struct tn number, bool is_block, const char *ocn);
 
 #endif

@@ -96,8 +96,8 @@ static const char *
 of_number(struct fixture *f, const char *digits, bool is_block)
 {
 	f->found[0] = '\0';
-	assert_int_equal(past_of_number(f->past, number(digits), is_block, take,
-			     f),
+	assert_int_equal(past_of_number(f->past, number(digits), is_block, "",
+			     take, f),
 	    OK);
 	return f->found;
 }
@@ -288,10 +288,114 @@ of_number__many_changes__bounded(void **state)
 
 	for (unsigned slot = 1; slot <= 600; slot++)
 		add(f, slot, 0, slot % 300 == 1 ? "77" : "11", "77", false);
-	assert_int_equal(past_of_number(f->past, number("77"), false, count,
+	assert_int_equal(past_of_number(f->past, number("77"), false, "", count,
 			     &n),
 	    OK);
 	assert_int_equal(n, 2 * (1 + EVENTS_MINOR_MAX));
+}
+
+/* Add a slot with one event of the number 77, or of the block. */
+static void
+add_event(struct fixture *f, uint64_t slot, struct past_event event)
+{
+	struct reason reason;
+
+	event.number = number("77");
+	const struct past_part part = { .slot = slot,
+		.role = ROLE_AUTHORITY,
+		.events = events_encode(&f->arena, &event, 1) };
+	assert_int_equal(past_add(f->past, &part, 1,
+			     &(struct past_span){ 1, slot }, &reason),
+	    OK);
+}
+
+/* Add so many events of other numbers that the index writes a run. */
+static void
+fill_run(struct fixture *f, uint64_t slot)
+{
+	struct reason reason;
+
+	for (unsigned i = 0; i <= PAST_RUN / LONG_PART; i++) {
+		struct past_part part = nth_part(&f->arena, 30 * i);
+		part.slot = slot + i;
+		assert_int_equal(past_add(f->past, &part, 1,
+				     &(struct past_span){ 1, part.slot },
+				     &reason),
+		    OK);
+	}
+}
+
+static unsigned
+parts_read(struct fixture *f, bool is_block, const char *ocn)
+{
+	unsigned n = 0;
+
+	assert_int_equal(past_of_number(f->past, number("77"), is_block, ocn,
+			     count, &n),
+	    OK);
+	return n;
+}
+
+/* A carrier could time its question, and so count the events of others. */
+static void
+of_number__events_of_others__not_read(void **state)
+{
+	static const struct {
+		struct past_event event;
+		unsigned n;
+	} life[] = {
+		{ { .kind = EVENT_ALLOCATED, .to = "ZZZZ" }, 1 },
+		{ { .kind = EVENT_CHANGED, .to = "ZZZZ" }, 90 },
+		{ { .kind = EVENT_PORTED, .from = "ZZZZ", .to = "0000" }, 1 },
+		{ { .kind = EVENT_CHANGED, .to = "0000" }, 70 },
+		{ { .kind = EVENT_RELEASED, .from = "0000" }, 1 },
+		{ { .kind = EVENT_LOCKED }, 1 },
+	};
+	struct fixture *f = *state;
+	uint64_t slot = 1;
+
+	for (size_t i = 0; i < sizeof life / sizeof life[0]; i++) {
+		struct past_event event = life[i].event;
+		for (unsigned k = 0; k < 2 * life[i].n; k++) {
+			event.is_block = k % 2;
+			add_event(f, slot++, event);
+		}
+	}
+	/* a number and a block; from memory, then from a run */
+	for (unsigned i = 0; i < 4; i++) {
+		if (i == 2)
+			fill_run(f, slot);
+		assert_int_equal(parts_read(f, i % 2, "5678"), 0);
+		assert_int_equal(parts_read(f, i % 2, "ZZZZ"), 92);
+		assert_int_equal(parts_read(f, i % 2, "0000"), 72);
+		assert_int_equal(parts_read(f, i % 2, ""), 164);
+	}
+}
+
+/* An earlier e164d wrote keys of 20 bytes, without a carrier. */
+static void
+open__index_of_another_layout__made_again(void **state)
+{
+	struct fixture *f = *state;
+	char path[sizeof f->path + 32];
+	uint8_t bytes[20] = { 0, 0, 0, 1 };
+	DBT row = { .data = bytes, .size = sizeof bytes };
+	DB *db;
+
+	add_event(f, 1, (struct past_event){ .to = "1510" });
+	fill_run(f, 2);
+	past_close(f->past);
+	snprintf(path, sizeof path, "%s/index.db", f->path);
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(db_create(&db, NULL, 0), 0);
+	assert_int_equal(db->set_flags(db, DB_CHKSUM), 0);
+	assert_int_equal(db->open(db, NULL, path, NULL, DB_BTREE, DB_CREATE,
+			     0600),
+	    0);
+	assert_int_equal(db->put(db, NULL, &row, &row, 0), 0);
+	assert_int_equal(db->close(db, 0), 0);
+	f->past = past_open(f->path);
+	assert_int_equal(parts_read(f, false, "1510"), 1);
 }
 
 /* Damage costs the past, which others have; it never keeps e164d from
@@ -329,6 +433,8 @@ main(void)
 		TEST(add__several_runs__all_found),
 		TEST(open__index_lost_or_damaged__made_again),
 		TEST(of_number__many_changes__bounded),
+		TEST(of_number__events_of_others__not_read),
+		TEST(open__index_of_another_layout__made_again),
 		TEST(open__damaged__begins_anew),
 	};
 
