@@ -268,7 +268,7 @@ print_result(const struct undo_job *job)
 	}
 	if (!job->has_found) {
 		puts("nothing to take back: the key has changed no number "
-		     "there");
+		     "there, or it is another carrier's");
 		return;
 	}
 	printf("what the key changed in slot %" PRIu64, job->first);

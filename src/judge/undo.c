@@ -323,10 +323,13 @@ take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	return judgement_charge(judgement, at, 1);
 }
 
-/* Whether to take back what this part has changed, if the client may. */
+/* Whether to take back what this part has changed. A part that the client may
+ * not undo counts as none, or the answer would tell that there is one. */
 static bool
 is_meant(const struct undo *undo, const struct part *part)
 {
+	if (!may_undo(undo, part))
+		return false;
 	return !undo->is_whole_slot ||
 	    (dname_equal(&part->actor.key, &undo->key) &&
 		(undo->key.len > 0 || part->actor.role == ROLE_AUTHORITY));
@@ -337,7 +340,6 @@ static enum status
 take_names(struct undo *undo, struct blob top, size_t at)
 {
 	bool is_found = false;
-	bool is_anothers = false;
 	struct owner room;
 
 	for (size_t i = 0; i < undo->n_parts; i++) {
@@ -346,8 +348,9 @@ take_names(struct undo *undo, struct blob top, size_t at)
 		    part->n_changes / NAMES_A_WORK);
 		if (status != OK)
 			return status;
-		for (size_t k = 0; is_meant(undo, part) && k < part->n_changes;
-		     k++) {
+		if (!is_meant(undo, part))
+			continue;
+		for (size_t k = 0; k < part->n_changes; k++) {
 			struct blob owner = part->changes[k].owner;
 			struct blob subject = subject_of(&room, owner);
 			struct undone *undone;
@@ -355,10 +358,6 @@ take_names(struct undo *undo, struct blob top, size_t at)
 			    !is_explicit(&part->changes[k]) ||
 			    (!undo->is_whole_slot && !is_behind(subject, top)))
 				continue;
-			if (!may_undo(undo, part)) {
-				is_anothers = true;
-				break;
-			}
 			status = take_name(&undone, undo, subject, at);
 			if (status != OK)
 				return status;
@@ -368,9 +367,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 		}
 	}
 	/* a range may include slots in which the key changed nothing */
-	if (is_found || (undo->is_whole_slot && !is_anothers))
-		return OK;
-	return refuse_unknown(undo);
+	return is_found || undo->is_whole_slot ? OK : refuse_unknown(undo);
 }
 
 /* --- back to the slot */

@@ -35,7 +35,7 @@ enum {
 
 /* After the undo of a whole slot, the reason of the outcome tells of numbers
  * that stay as they are. It has this text if there was nothing to undo. */
-#define UNDO_NOTHING "the key has changed no number in that slot"
+#define UNDO_NOTHING "that slot has no change of the key that you may undo"
 
 /* Whether the request is an undo: its first change is at _undo. */
 bool undo_is_wanted(const struct request *request);

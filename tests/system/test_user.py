@@ -292,6 +292,19 @@ class Others(Users):
                 seen.add(repr(self.send(made)))
         self.assertEqual(len(seen), 1, seen)
 
+    def test_undo_of_a_slot_tells_no_carrier(self):
+        """Nor does it tell in which slots another's key changed something."""
+        number, _ = self.allocate()
+        self.ctl("1510", "set", number, "zip=07030")
+        slot = self.registrar.status()["slot_applied"]
+        seen = set()
+        for key in ("admin.1510.", "nobody.1510."):
+            made = ub.message(self.keys["5678"])
+            made.add(f"_undo.{bed.ZONE}.", 0, "TXT", f'"{slot} {key}"')
+            seen.add(repr(self.send(made)))
+        self.assertEqual(len(seen), 1, seen)
+        self.assertIn("zip=07030", self.ctl("1510", "show", number))
+
 
 class Keys(Users):
     def listed(self, key):
