@@ -59,7 +59,7 @@ struct csv_header {
 
 /*
  * Read the first line. Fields may be separated by commas, semicolons or tabs;
- * case does not matter.
+ * case does not matter. A line such as "sep=;" may stand before it.
  *
  * @return OK; ERR_MALFORMED with fault if this is no CSV of numbers; ERR_IO
  * with fault.

@@ -99,6 +99,14 @@ csv_read_header(struct csv_header *out, struct table_record *work,
 {
 	bool is_seen[CSV_READ_COLUMNS] = { false };
 
+	/* Excel reads the separator from a line such as "sep=;". The headings
+	 * behind it tell the same. */
+	if (source_skip(source, "sep=") || source_skip(source, "\"sep=")) {
+		int c;
+		do {
+			c = source_take(source);
+		} while (c >= 0 && c != '\n');
+	}
 	*out = (struct csv_header){ .form = find_form(source) };
 	enum status status = table_read(work, source, out->form, fault);
 	if (status == ERR_NOT_FOUND) {

@@ -39,10 +39,19 @@ source_open(struct source *out, const char *path, struct reason *reason)
 		reason_set(reason, "not enough memory");
 		return ERR_IO;
 	}
+	if (source_skip(&source, "\xff\xfe") ||
+	    source_skip(&source, "\xfe\xff")) {
+		reason_set(reason,
+		    "%.200s: the file is in UTF-16; save it as \"CSV UTF-8\", "
+		    "or "
+		    "convert it with 'iconv -f UTF-16 -t UTF-8'",
+		    source.path);
+		source_close(&source);
+		return ERR_IO;
+	}
+	(void)source_skip(&source, "\xef\xbb\xbf");
+	source.column = 1;
 	*out = source;
-	if (source_peek(out) == 0xef && out->len >= 3 &&
-	    memcmp(out->buffer, "\xef\xbb\xbf", 3) == 0)
-		out->pos = 3;
 	return OK;
 }
 
@@ -55,6 +64,19 @@ source_close(struct source *source)
 	free(source->buffer);
 	memset(source, 0, sizeof *source);
 	source->fd = -1;
+}
+
+bool
+source_skip(struct source *source, const char *text)
+{
+	size_t len = strlen(text);
+
+	if (source_peek(source) < 0 || source->len - source->pos < len ||
+	    memcmp(source->buffer + source->pos, text, len) != 0)
+		return false;
+	while (len-- > 0)
+		(void)source_take(source);
+	return true;
 }
 
 int

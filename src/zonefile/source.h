@@ -1,6 +1,6 @@
 /*
  * A text file that is read byte by byte and knows its line and column. A byte
- * order mark at its start is skipped.
+ * order mark of UTF-8 at its start is skipped; one of UTF-16 is refused.
  */
 #ifndef ZONEFILE_SOURCE_H
 #define ZONEFILE_SOURCE_H
@@ -8,6 +8,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -36,6 +37,10 @@ struct source {
 MUST_CHECK enum status source_open(struct source *out, const char *path,
     struct reason *reason);
 void source_close(struct source *source);
+
+/* Pass over a text if it comes next. It sees one buffer only, so it is for the
+ * start of a file. @return false: something else comes. */
+bool source_skip(struct source *source, const char *text);
 
 /* Read the next buffer. Only source_peek calls this. */
 int source_refill(struct source *source);

@@ -199,6 +199,14 @@ class Resume(unittest.TestCase):
         self.registrar.ctl("import", "--keep-going", path, expect=1)
         self.assertEqual(self.registrar.status()["numbers"], 4999)
 
+    def test_utf_16_is_told_by_name(self):
+        path = self.write([], "csv")
+        for encoding in ("utf-16-le", "utf-16-be"):
+            with open(path, "w", encoding=encoding) as out:
+                out.write("\ufeffnumber,ocn\n12015550101,1510\n")
+            self.assertRegex(self.registrar.ctl("import", path, expect=1).stderr,
+                             "file.csv: the file is in UTF-16; save it as")
+
     def test_a_number_of_another_holder(self):
         """An old file does not undo a port, unless somebody insists."""
         old = self.write(["number,ocn\n", "12015550101,1510\n",

@@ -374,6 +374,21 @@ csv_read_row__from_a_spreadsheet__understood(void **state)
 		    "\"cnam=M\\195\\188ller \\226\\130\\172\"\nend\n");
 }
 
+/* Files for Excel may name their separator first. That line counts. */
+static void
+csv_read_header__sep_line__passed_over(void **state)
+{
+	static const char *const texts[] = {
+		"sep=;\r\nnumber;ocn\r\n12;1510\r\n",
+		"\xef\xbb\xbf\"sep=,\"\nnumber,ocn\n12,1510\n",
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+		fixture_expect(IMPORT_CSV, texts[i],
+		    "3: 2.1. 300 TXT \"ocn=1510\"\nend\n");
+}
+
 /* A value that a spreadsheet would calculate is exported with a ' before it, and
  * comes back as it was. */
 static void
@@ -418,6 +433,7 @@ main(void)
 		cmocka_unit_test(csv_read_row__block__location_is_public),
 		cmocka_unit_test(csv_read_row__no_ocn__blocks_only),
 		cmocka_unit_test(csv_read_header__other_order__same_meaning),
+		cmocka_unit_test(csv_read_header__sep_line__passed_over),
 		cmocka_unit_test(csv_read_row__quoted__taken_off),
 		cmocka_unit_test(csv_read_row__naptr__uri_or_regexp),
 		cmocka_unit_test(csv_read_row__bad_lines__said_and_passed),
