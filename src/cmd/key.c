@@ -7,6 +7,7 @@
 #include "base/date.h"
 
 #include "record/attribute.h"
+#include "sys/clock.h"
 
 #include <getopt.h>
 #include <stdbool.h>
@@ -53,10 +54,11 @@ read_options(struct key_options *out, const struct tool *tool)
 			out->may = optarg;
 		else if (opt == 'u' &&
 		    (!tool_since(optarg, &slot, &out->until_ms) ||
-			out->until_ms == 0))
+			out->until_ms <= clock_wall_ms()))
 			return tool_usage(tool,
-				   "--until: expected a day such as "
-				   "2027-03-31, found '%.40s'",
+				   "--until: expected a day in the future, "
+				   "such as "
+				   "2036-03-31; found '%.40s'",
 				   optarg) == EXIT_DONE;
 		else if (opt == 'u')
 			continue;

@@ -428,11 +428,10 @@ class Signed(unittest.TestCase):
         self.assertNotIn(name_of(number), said)
 
     def test_limited_keys(self):
-        """What each may do, also with a new secret; and one that has ended."""
+        """What each may do, also with a new secret."""
         number = "12015921977"
         for name, *limits in (("clerk", "--may", "change"),
-                              ("look", "--may", "read"),
-                              ("ended", "--until", "2020-01-01")):
+                              ("look", "--may", "read")):
             made = self.registrar.ctl("key", "add", name, "--role", "carrier",
                                       "--ocn", "1510", *limits).stdout
             with open(f"{self.directory}/{name}", "w") as out:
@@ -453,7 +452,23 @@ class Signed(unittest.TestCase):
                                                    number).stdout)
             self.assertIn("may only read", self.remote(
                 name, "set", number, "cnam=X", expect=1).stderr)
-        self.assertIn("BADKEY", self.remote("ended", "show", number,
+
+    def test_key_ends(self):
+        """A day that is over is a mistake; a key ends when its time comes."""
+        def add(until):
+            return self.registrar.ctl("key", "add", "ended", "--role", "reader",
+                                      "--until", until, expect=None)
+
+        self.assertIn("in the future", add("2020-01-01").stderr)
+        for seconds in (2, 10, 60):  # a slow machine may miss the first
+            end = time.time() + seconds
+            made = add(time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(end)))
+            if made.returncode == 0:
+                break
+        with open(f"{self.directory}/ended", "w") as out:
+            out.write(made.stdout)
+        time.sleep(max(0, end - time.time()))
+        self.assertIn("BADKEY", self.remote("ended", "show", NUMBER,
                                             expect=1).stderr)
 
     def test_unset_takes_away_what_is_the_numbers_own(self):
