@@ -46,8 +46,9 @@ struct job {
 	char resting[DATE_TEXT]; /* the day on which its rest is over, or "" */
 	unsigned n_inside;       /* names released before their block */
 	struct remote remote;
-	bool is_rehearsal; /* the dry run of --at: print only refusals */
-	bool is_open;      /* remote is */
+	bool is_rehearsal;  /* the dry run of --at: print only refusals */
+	bool is_open;       /* remote is */
+	bool knows_carrier; /* the registry has the OCN of the port codes */
 	struct remote_message update;
 	struct remote_message query;
 	struct remote_reply reply;
@@ -395,6 +396,35 @@ check_holder(struct job *job, struct update_builder *builder,
 	return EXIT_REFUSED;
 }
 
+/* A code for a mistyped OCN would move nothing, and void the code before it.
+ * The judge cannot check this: it sees only a hash of OCN and code. */
+static int
+check_new_carrier(struct job *job)
+{
+	const char *ocn = job->order.ocn;
+	struct remote_reply *reply = &job->found[0].reply;
+	char text[sizeof "1510._ocn"];
+	struct dname owner;
+
+	/* the builder refuses what is no OCN */
+	if (job->code[0] == '\0' || job->knows_carrier || ocn == NULL ||
+	    !ocn_is_valid(blob_of_text(ocn)))
+		return EXIT_DONE;
+	snprintf(text, sizeof text, "%.4s._ocn", ocn);
+	if (dname_parse(&owner, text, strlen(text), &job->remote.zone) != OK)
+		return EXIT_DONE; /* no number fits into such a zone either */
+	int code = query(job, &owner, TYPE_TXT, reply);
+	if (code != EXIT_DONE)
+		return code;
+	if (reply->rcode == RCODE_NXDOMAIN)
+		return tool_usage(job->tool,
+		    "no carrier has the OCN %s; ask the new carrier for its "
+		    "OCN",
+		    ocn);
+	job->knows_carrier = true;
+	return EXIT_DONE;
+}
+
 static int
 run_update(struct job *job, const struct command_update *command)
 {
@@ -408,6 +438,8 @@ run_update(struct job *job, const struct command_update *command)
 	if (status != OK)
 		return tool_fail(status, &reason);
 	int code = check_holder(job, &builder, command);
+	if (code == EXIT_DONE)
+		code = check_new_carrier(job);
 	if (code != EXIT_DONE)
 		return code;
 	status = command->build(&builder, &reason);

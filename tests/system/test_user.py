@@ -132,12 +132,17 @@ class Pin(Users):
         self.my(number, pin, expect=1)
 
     def test_mistakes_of_a_user(self):
-        """A contact is one that notices can reach. A refusal of a PIN says why."""
+        """A contact is one that notices can reach, and a code is for a carrier
+        that exists. A refusal of a PIN says why."""
         number, pin = self.allocate()
         self.my(number, pin, "contact=+1 (201) 555-0100")
         for contact in ("201 555 0100", "jo.example.org"):
             self.my(number, pin, f"contact={contact}", expect=2)
         self.assertIn("contact=+12015550100", self.my(number, pin))
+        done = self.attempt(None, "my", number, "--code-for", "5687", input=pin)
+        self.assertIn("no carrier has the OCN 5687", done.stderr)
+        self.ctl("1510", "code", number, "--for", "5687", expect=2)
+        self.assertNotIn("code-given", self.my(number, pin))
         made = update(number, pin)
         made.add(f"_pin.{name(number)}", 0, "TXT", "1234567890")
         self.assertIn("easy to guess", self.ask(made).reason)
