@@ -79,6 +79,7 @@ print_result(const struct job *job, const struct remote_reply *reply,
 	const char *rcode = rcode_mnemonic(reply->rcode);
 	bool is_done = reply->rcode == RCODE_NOERROR;
 	bool has_pin = is_done && job->pin[0] != '\0' && !job->order.is_dry;
+	char spelled[SUBJECT_TEXT];
 
 	if (is_done && job->is_rehearsal)
 		return EXIT_DONE;
@@ -106,14 +107,16 @@ print_result(const struct job *job, const struct remote_reply *reply,
 			printf("%s ", title);
 		puts(has_pin ? job->pin : job->code);
 	} else if (job->became[0] != '\0') {
-		printf("%s %s", title, job->became);
+		printf("%s %s", subject_spell(spelled, job->order.subject),
+		    job->became);
 		if (job->n_inside > 0)
 			printf("; numbers and blocks inside it that were "
 			       "released, too: %u",
 			    job->n_inside);
 		putchar('\n');
 	} else {
-		printf("%s %s %s\n", title, would, done);
+		printf("%s %s %s\n", subject_spell(spelled, job->order.subject),
+		    would, done);
 	}
 	return remote_exit_code(reply);
 }

@@ -257,7 +257,7 @@ print_result(const struct undo_job *job)
 	char title[SUBJECT_TEXT];
 
 	if (job->is_number) {
-		(void)subject_format(title, job->subject);
+		(void)subject_spell(title, job->subject);
 		if (job->first == 0)
 			printf("%s %s as before its last change\n", title,
 			    would);

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "e164/e164_name.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum status
@@ -38,6 +39,19 @@ subject_format(char *out, struct subject subject)
 {
 	tn_format(out, subject.tn);
 	return subject.is_block ? strcat(out, "*") : out;
+}
+
+char *
+subject_spell(char *out, struct subject subject)
+{
+	char digits[TN_DIGITS_MAX + 1];
+
+	if (subject.is_block || tn_digits(digits, subject.tn) != 11 ||
+	    digits[0] != '1')
+		return subject_format(out, subject);
+	snprintf(out, SUBJECT_TEXT, "+1 %.3s %.3s %.4s", digits + 1, digits + 4,
+	    digits + 7);
+	return out;
 }
 
 static void

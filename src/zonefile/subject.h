@@ -38,6 +38,10 @@ MUST_CHECK enum status subject_parse(struct subject *out, const char *text,
  * @return out. */
 char *subject_format(char *out, struct subject subject);
 
+/* The same for a sentence that people read: "+1 201 555 0123". Only whole
+ * numbers of country code 1 have groups; others have no certain ones. */
+char *subject_spell(char *out, struct subject subject);
+
 /*
  * Make one of its owner names, relative to the zone.
  *

@@ -29,6 +29,10 @@ def name_of(number, top=""):
     return ".".join(reversed(number)) + "." + top + bed.ZONE
 
 
+def spelled(number):
+    return f"+1 {number[1:4]} {number[4:7]} {number[7:]}"
+
+
 def key_of(text):
     """A dnspython key of a key file."""
     found = re.search(r'key "([^"]+)" \{\s*algorithm ([a-z0-9-]+);\s*'
@@ -410,14 +414,14 @@ class Signed(unittest.TestCase):
                          "holds it\n")
         said = self.remote("other.key", "release", number).stdout
         self.assertRegex(
-            said, rf"^\+{number} rests until \d+ [A-Z][a-z][a-z] 20\d\d\n$")
+            said, rf"^\{spelled(number)} rests until \d+ [A-Z][a-z][a-z] 20\d\d\n$")
         said = self.remote("other.key", "show", number).stdout
         self.assertRegex(said, r'"resting=20\d\d-\d\d-\d\d"\n$')
         done = self.remote(mine, "allocate", number, expect=1)
         self.assertIn("rests", done.stderr)
         self.remote(mine, "restore", number, expect=1)
         self.assertEqual(self.remote("other.key", "restore", number).stdout,
-                         f"+{number} is restored\n")
+                         f"{spelled(number)} is restored\n")
         self.assertIn("ocn=5678", self.remote("other.key", "show",
                                               number).stdout)
         self.remote("other.key", "release", number)
@@ -498,7 +502,7 @@ class Signed(unittest.TestCase):
         self.remote(mine, "allocate", block, "naptr_sip=sip:a@example.net")
         self.remote(mine, "set", number, "cnam=OWN")
         said = self.remote(mine, "release", number, "--dry-run").stdout
-        self.assertEqual(said, f"+{number} would be released\n")
+        self.assertEqual(said, f"{spelled(number)} would be released\n")
         done = self.remote(mine, "release", block, expect=1)
         self.assertIn("routes calls", done.stderr)
         said = self.remote(mine, "release", block, "--force").stdout
@@ -508,8 +512,8 @@ class Signed(unittest.TestCase):
         self.assertIn("cnam=OWN", self.remote(mine, "show", number).stdout)
         self.registrar.ctl("pool", "open", "1201592", "--rest", "0")
         said = self.remote(mine, "release", number).stdout
-        self.assertEqual(said, f"+{number} is held with its block alone, by "
-                         "1510\n")
+        self.assertEqual(said, f"{spelled(number)} is held with its block "
+                         "alone, by 1510\n")
         said = self.remote(mine, "release", block, "--force").stdout
         self.assertEqual(said, f"+{block} is free\n")
         self.registrar.ctl("pool", "open", "1201592", "--rest", "45")
