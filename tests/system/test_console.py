@@ -286,8 +286,13 @@ class Screens(ConsoleTest):
         page.press("Import 3 numbers")
         page.sees("3 numbers imported")
         self.assertNotIn("cnam", self.answer("12015550251"))
+        # as Excel may write it
+        text = pathlib.Path(path).read_text()
+        pathlib.Path(path).write_text("sep=;\n" + text, encoding="utf-16")
         page.choose_file(path)
         page.sees("Same as now 4")
+        page.press("Refused 2")
+        page.sees("Line 8: This is not a whole")
         page.press("Numbers", "Export")
         export = page.saved("numbers.csv")
         self.assertIn(",'=1+1,", pathlib.Path(export).read_text())

@@ -12,6 +12,8 @@ export const writeCsv = lines => lines.map(cells => cells.map(writeCell).join(',
 export const plainCell = cell => cell.replace(/^'(?='*[=+\-@\t])/, '');
 
 function decode(bytes) {
+	const wide = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[new Uint8Array(bytes.slice(0, 2))];
+	if (wide) return new TextDecoder(wide).decode(bytes);
 	try {
 		return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
 	} catch {
@@ -20,11 +22,13 @@ function decode(bytes) {
 }
 
 // The cells of each line. The first line shows whether commas, semicolons or tabs part them.
+// Excel's line "sep=;" before it has no cells.
 export function readCsv(bytes) {
-	const text = decode(bytes).replace(/\r\n?/g, '\n') + '\n';
+	const whole = decode(bytes).replace(/\r\n?/g, '\n') + '\n';
+	const text = whole.replace(/^"?sep=.*\n/, '');
 	const [, mark = ','] = /^[^\n]*?([,;\t])/.exec(text) ?? [];
 	const cell = new RegExp(`(?:"([^"]*(?:""[^"]*)*)"|(?!")([^${mark}\n]*))([${mark}\n])`, 'y');
-	const lines = [[]];
+	const lines = text === whole ? [[]] : [[], []];
 	while (cell.lastIndex < text.length) {
 		const [, quoted, bare, end] = cell.exec(text) ?? [];
 		if (!end)

@@ -59,7 +59,9 @@ export function importFile() {
 }
 
 // Make lines { at, text, n, wanted } of the cells. A line that is wrong by itself has `why`.
-function parse([first, ...rest]) {
+function parse(rows) {
+	const top = rows.findIndex(cells => cells.length);
+	const [first, ...rest] = rows.slice(top);
 	const heads = first.map(head => head.toLowerCase());
 	if (!heads.includes('number'))
 		throw new Refusal('The first line of the file has no column “number”.');
@@ -68,7 +70,7 @@ function parse([first, ...rest]) {
 	for (const [i, cells] of rest.entries()) {
 		if (!cells.some(Boolean)) continue;
 		const cell = head => cells[heads.indexOf(head)] ?? '';
-		const line = { at: i + 2, text: plainCell(cell('number')), wanted: {} };
+		const line = { at: top + i + 2, text: plainCell(cell('number')), wanted: {} };
 		lines.push(line);
 		for (const [head, name] of COLUMNS)
 			if (cell(head)) line.wanted[name] = cell(head) === '-' ? '' : plainCell(cell(head));
