@@ -55,7 +55,16 @@ class Screens(ConsoleTest):
         page.press("Change PIN")
         page.fill(pin="7711882993", twice="7711882993")
         page.press("Change PIN", "Get a code")
-        page.fill(ocn="5678")
+        for typed, answer in (("nowhere", "No company has this name"),
+                              ("e", "companies match"),
+                              ("first telephone", "has the number now")):
+            page.fill(company=typed)
+            page.press("Get the code")
+            page.sees(answer)
+        self.assertIn("Harbour Mobile (5678)", page.run(
+            "[...document.querySelector('[name=company]').list.options]"
+            ".map(one => one.value)"))
+        page.fill(company="harbour m")
         page.press("Get the code")
         self.screen("my-number-code", "Give it to Harbour Mobile")
         page.press("Done", "Lock this number", "Lock")
@@ -64,7 +73,7 @@ class Screens(ConsoleTest):
         page.press("Sign out")
         page.sees("It is not the PIN of your SIM card")
         self.sign_in("1510", "port-out")
-        page.fill(lines="201 555 0110", ocn="5678")
+        page.fill(lines="201 555 0110", company="Harbour Mobile (5678)")
         page.press("Make codes")
         page.sees("0 codes", "Its user has locked it")
         page.open("numbers/12015550110")
@@ -219,11 +228,11 @@ class Screens(ConsoleTest):
         page.press("Set PIN", "Set PIN")
         pin = self.secret()
         page.press("Done", "Port code")
-        page.fill(ocn="1510")
+        page.fill(company="1510")
         page.press("Make the code")
         withdrawn = self.secret()
         page.press("Done", "Withdraw the port code", "Withdraw", "Port out")
-        page.fill(lines="609 555 0142\n+1 609 555 0143\n12015550100", ocn="1510")
+        page.fill(lines="609 555 0142\n+1 609 555 0143\n12015550100", company="1510")
         page.press("Make codes")
         self.screen("port-out", "2 codes for First Telephone",
                     "First Telephone has this number")
@@ -587,7 +596,7 @@ class Failures(ConsoleTest):
         size = 3000 if bed.Options.is_long else 120
         page = self.sign_in("5678", "port-out")
         page.fill(lines="\n".join(str(16095551000 + i) for i in range(size)),
-                  ocn="1510")
+                  company="1510")
         page.press("Make codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
         self.sign_in("1510", "port-in")

@@ -70,8 +70,18 @@ export function refresh(text) {
 
 let ids = 0;
 // A field with its label. With `area` it has so many lines; with `options`, [value, text] each, it
-// is a choice.
-export function field({ label, name, hint, value, type = 'text', area, options, ...more }) {
+// is a choice. With `suggestions` the browser offers those texts that contain what is typed.
+export function field({
+	label,
+	name,
+	hint,
+	value,
+	type = 'text',
+	area,
+	options,
+	suggestions,
+	...more
+}) {
 	const id = `f${++ids}`;
 	const input = document.createElement(options ? 'select' : area ? 'textarea' : 'input');
 	if (options) input.append(...options.map(([one, text]) => new Option(text, one)));
@@ -79,11 +89,14 @@ export function field({ label, name, hint, value, type = 'text', area, options, 
 	Object.assign(input, { id, name }, value != null && { value });
 	input.setAttribute('aria-describedby', `${id}h ${id}e`);
 	for (const [key, set] of Object.entries(more)) attribute(input, key, set);
+	const list = suggestions && html`<datalist id=${id + 'l'}>
+		${suggestions.map(text => new Option('', text))}</datalist>`;
+	if (list) input.setAttribute('list', id + 'l');
 	return html`<div class="field">
 		<label for=${id}>${label}</label>
 		<p class="hint" id=${id + 'h'}>${hint}</p>
 		<p class="wrong" id=${id + 'e'}></p>
-		${input}
+		${input}${list}
 	</div>`;
 }
 

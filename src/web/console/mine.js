@@ -2,7 +2,7 @@
 import { $, ask, day, facts, field, general, html, refresh, say, submitting } from './dom.js';
 import { readHistory } from './events.js';
 import * as orders from './orders.js';
-import { companyField, contactLink, historyList, shownCode } from './parts.js';
+import { chosenCompany, companyField, contactLink, historyList, shownCode } from './parts.js';
 import * as registry from './registry.js';
 import { Refusal, nameOf } from './registry.js';
 import { tel, wholeNumber } from './tel.js';
@@ -138,7 +138,8 @@ function moveTask(num, send) {
 				that company, and it moves your number.</p>
 				${companyField('New company', num.ocn)}`,
 			'Get the code',
-			async ({ ocn }) => {
+			async ({ company }) => {
+				const ocn = chosenCompany(company, num.ocn);
 				const code = orders.newCode();
 				await send([orders.codeChange(num.n, ocn, code)]);
 				return shownCode(code, ocn);

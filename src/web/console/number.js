@@ -7,6 +7,7 @@ import { map } from './map.js';
 import { listAddress, near, restNote } from './numbers.js';
 import * as orders from './orders.js';
 import {
+	chosenCompany,
 	companyField,
 	historyList,
 	numberLink,
@@ -196,7 +197,8 @@ const askCode = num =>
 				A code moves it all the same: ask the user first.</p>
 			${companyField('Company', num.ocn)}`,
 		'Make the code',
-		async ({ ocn }) => {
+		async ({ company }) => {
+			const ocn = chosenCompany(company, num.ocn);
 			const code = orders.newCode();
 			await registry.send([orders.codeChange(num.n, ocn, code)]);
 			refresh();

@@ -163,12 +163,7 @@ const CODE_MS = 7 * DAY_MS;
 export const newCode = () => random('23456789ABCDEFGHJKMNPQRSTVWXYZ', 20);
 export const codesEnd = () => day(registry.now() + CODE_MS);
 
-export function checkCompany(ocn) {
-	if (!ocn) throw new Refusal('Choose the company that gets the number.', 'ocn');
-}
-
 export function codeChange(n, ocn, code) {
-	checkCompany(ocn);
 	return addText(`_code.${nameOf(n)}`, `${ocn}:${code}`, CODE_MS / 1000);
 }
 

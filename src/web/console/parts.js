@@ -1,5 +1,5 @@
 // Parts of pages that know the registry: companies, codes, keys, histories.
-import { ask, copy, field, html, minute, refresh, saveFile, table, wrong } from './dom.js';
+import { ask, copy, field, figure, html, minute, refresh, saveFile, table, wrong } from './dom.js';
 import { actorOf, inWords } from './events.js';
 import { codesEnd } from './orders.js';
 import * as registry from './registry.js';
@@ -33,13 +33,38 @@ export async function authorityLink() {
 	);
 }
 
-// A choice of all companies but one
+const companyText = ocn => `${registry.companies.get(ocn).name ?? ocn} (${ocn})`;
+
+// A field that suggests all companies but one while a person types. chosenCompany reads it.
 export function companyField(label, except) {
-	const options = [...registry.companies.keys()]
+	const suggestions = [...registry.companies.keys()]
 		.filter(ocn => ocn !== except)
-		.map(ocn => [ocn, `${registry.nameOfCompany(ocn)} (${ocn})`])
-		.sort((a, b) => a[1].localeCompare(b[1]));
-	return field({ label, name: 'ocn', options: [['', 'Choose a company'], ...options] });
+		.map(companyText)
+		.sort((a, b) => a.localeCompare(b));
+	return field({ label, name: 'company', hint: 'Type a part of its name, or its OCN', suggestions });
+}
+
+// The OCN of the one company that a text names: by its OCN, its name, or a part of that.
+export function chosenCompany(text, except) {
+	const plain = text => text.trim().replace(/\s+/g, ' ').toLowerCase();
+	const typed = plain(text);
+	if (!typed) throw new registry.Refusal('Choose the company that gets the number.', 'company');
+	const all = [...registry.companies.keys()];
+	const found =
+		[
+			ocn => plain(ocn) === typed,
+			ocn => plain(registry.companies.get(ocn).name ?? ocn) === typed,
+			ocn => plain(companyText(ocn)).includes(typed),
+		]
+			.map(matches => all.filter(matches))
+			.find(some => some.length) ?? [];
+	if (found.length === 1 && found[0] !== except) return found[0];
+	const why = !found.length
+		? 'No company has this name or OCN.'
+		: found.length > 1
+			? `${figure(found.length)} companies match. Choose one from the list.`
+			: 'This company has the number now. Choose the new one.';
+	throw new registry.Refusal(why, 'company');
 }
 
 // A code in groups of four. A copy of it has no spaces.

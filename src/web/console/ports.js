@@ -15,7 +15,7 @@ import {
 } from './dom.js';
 import * as holdings from './holdings.js';
 import * as orders from './orders.js';
-import { companyField, failures, grouped, numberLink, who } from './parts.js';
+import { chosenCompany, companyField, failures, grouped, numberLink, who } from './parts.js';
 import * as registry from './registry.js';
 import { Refusal } from './registry.js';
 import { inSteps } from './steps.js';
@@ -190,10 +190,10 @@ export async function portOut(query) {
 			throw new Refusal(`${line}: ${refusal.message}`, 'lines');
 		}
 	}
-	const make = submitting(async ({ lines, ocn }) => {
+	const make = submitting(async ({ lines, company }) => {
 		const all = new Set(linesOf(lines.replace(/[,;]/g, '\n')).map(read));
 		if (!all.size) throw new Refusal('Write at least one number.', 'lines');
-		orders.checkCompany(ocn);
+		const ocn = chosenCompany(company, registry.me.ocn);
 		await holdings.update();
 		const items = [...all].map(n => ({ n, code: (made[`${n} ${ocn}`] ??= orders.newCode()) }));
 		const { done, failed } = await inSteps('Making codes', items, some => setCodes(some, ocn));
