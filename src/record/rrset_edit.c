@@ -314,7 +314,7 @@ merge_records(struct builder *b, const struct rrset *before,
 		builder_add(b, first->rdata);
 		cursor_next(first);
 	}
-	require(old.rest.len + gone.rest.len + fresh.rest.len == 0);
+	require(old.rest.len + fresh.rest.len == 0);
 	return !gone.has;
 }
 

@@ -580,6 +580,7 @@ struct patch_case {
 #define TXT_A BYTES("\0\20\0\0\0\74\0\1\0\2\1a")
 #define TXT_B BYTES("\0\20\0\0\0\74\0\1\0\2\1b")
 #define TXT_AB BYTES("\0\20\0\0\0\74\0\2\0\2\1a\0\2\1b")
+#define TXT_CD BYTES("\0\20\0\0\0\74\0\2\0\2\1c\0\2\1d")
 #define TXT_A_TTL_1 BYTES("\0\20\0\0\0\1\0\1\0\2\1a")
 #define TXT_B_TTL_1 BYTES("\0\20\0\0\0\1\0\1\0\2\1b")
 #define NS_LOWER BYTES("\0\2\0\0\0\1\0\1\0\5\3ns1\0")
@@ -594,6 +595,7 @@ rrsets_patch__state_differs__diverged(void **state)
 		{ NONE, TXT_A, NONE },
 		{ TXT_B, TXT_A, NONE },
 		{ TXT_A, TXT_AB, NONE },
+		{ TXT_AB, TXT_CD, NONE },
 		{ TXT_A, TXT_A_TTL_1, NONE },
 		{ NS_LOWER, NS_UPPER, NONE },
 		/* added was there */
