@@ -154,11 +154,12 @@ read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	if (status == ERR_BUSY || status == ERR_FULL)
 		return refuse(undo,
 		    "the journal cannot be read now: try again later");
-	if (status != OK)
-		return status;
-	status = changeset_decode(arena, &header, parts, n_parts, value);
-	if (status != OK)
-		return status;
+	/* The state is sound all the same, so the leader goes on. */
+	if (status != OK ||
+	    changeset_decode(arena, &header, parts, n_parts, value) != OK)
+		return refuse(undo,
+		    "the leader's journal cannot be read: its operator must "
+		    "run 'e164ctl audit'");
 	size_t cost = SLOT_BYTES;
 	for (size_t i = 0; i < *n_parts; i++)
 		cost += NAME_BYTES * (*parts)[i].n_changes;
@@ -398,11 +399,12 @@ revert(struct undo *undo, const struct part *part,
 		return OK;
 	enum status status = take_name(&undone, undo, change->owner,
 	    subject->name->change);
-	if (status == OK)
-		status = rrsets_patch(arena, &before.rrsets,
-		    undone->node.rrsets, change->added, change->removed);
 	if (status != OK)
 		return status;
+	if (rrsets_patch(arena, &before.rrsets, undone->node.rrsets,
+		change->added, change->removed) != OK)
+		return refuse(undo,
+		    "the changes since do not lead to the present records");
 	/* copy it: it may point into the changeset, which is freed */
 	before.rrsets.data = arena_copy(arena, before.rrsets.data,
 	    before.rrsets.len);

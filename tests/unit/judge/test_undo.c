@@ -295,6 +295,31 @@ undo__many_lines_for_a_large_slot__refused(void **state)
 	assert_int_equal(scene_send(scene), REFUSED);
 }
 
+/* Rule: a journal that the disk has damaged stops an undo, not the leader. */
+static void
+undo__slot_is_damaged__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "3.2.1", "cnam=A");
+	scene->slots[scene->n_slots - 1].len--;
+	undo(scene, "_undo.3.2.1", scene->n_slots);
+	scene_expect(scene, REFUSED, CAUSE_UNDO);
+}
+
+/* Rule: so do changes that do not lead to the present records. */
+static void
+undo__slots_do_not_fit__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "3.2.1", "cnam=A");
+	set(scene, "3.2.1", "cnam=B");
+	scene->slots[scene->n_slots - 1] = scene->slots[scene->n_slots - 2];
+	undo(scene, "_undo.3.2.1", scene->n_slots);
+	scene_expect(scene, REFUSED, CAUSE_UNDO);
+}
+
 int
 main(void)
 {
@@ -314,6 +339,8 @@ main(void)
 		TEST(undo__in_frozen_block__refused),
 		TEST(undo__last__passes_over_inherited_changes),
 		TEST(undo__many_lines_for_a_large_slot__refused),
+		TEST(undo__slot_is_damaged__refused),
+		TEST(undo__slots_do_not_fit__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
