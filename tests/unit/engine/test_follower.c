@@ -633,7 +633,7 @@ value_of(struct arena *arena, const struct name_change *change,
 {
 	const struct engine_status now = status_of(r2.engine);
 	struct changeset_header header = { .slot = now.slot_applied + 1,
-		.time_ms = time_ms,
+		.time_ms = time_ms != 0 ? time_ms : now.time_ms,
 		.serial = now.serial,
 		.before = now.digest };
 	const struct part part = { .door = DOOR_CONTROL,
