@@ -123,25 +123,17 @@ note_sender(struct paxos *px, struct paxos_peer *peer,
 /*
  * A registrar that is broken or hostile may name a round near the end of the
  * range. If the others promised it, they could never elect a leader again. So
- * ignore a message with a round far above all that we know of. But such rounds
- * may be in use already, if we were away for long: raise what we know a little
- * each time, so that we get there.
+ * ignore rounds above a limit that rises by one each millisecond.
+ *
+ * The limit follows the wall clock alone. If it followed the rounds that we
+ * know, a liar could raise it step by step at one registrar, and the others
+ * would ignore that one from then on.
  */
 static bool
-round_is_plausible(struct paxos *px, uint64_t round)
+round_is_plausible(const struct step *step, uint64_t round)
 {
-	uint64_t known = px->promised.round > px->seen.round ?
-	    px->promised.round :
-	    px->seen.round;
-	uint64_t ahead = PLANTED(ROUNDS_NEVER_RISE) ? 1 : PAXOS_ROUNDS_AHEAD;
-
-	if (round <= known + ahead)
-		return true;
-	if (px->now_ms >= px->leap_ms && !PLANTED(ROUNDS_NEVER_RISE)) {
-		px->leap_ms = px->now_ms + PAXOS_WINDOW_MS;
-		px->seen = (struct ballot){ .round = known + ahead };
-	}
-	return false;
+	return round <= step->wall_ms + PAXOS_ROUNDS_AHEAD ||
+	    PLANTED(ROUND_BELIEVED);
 }
 
 static enum status
@@ -151,7 +143,7 @@ on_receive(struct step *step, const struct paxos_message *m)
 
 	if (!message_is_valid(px, m))
 		return ERR_BAD_VALUE;
-	if (!round_is_plausible(px, m->ballot.round))
+	if (!round_is_plausible(step, m->ballot.round))
 		return OK;
 	struct paxos_peer *peer = peer_find_or_add(px, m->from);
 	if (peer == NULL)

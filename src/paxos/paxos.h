@@ -53,7 +53,7 @@ enum {
 	/* a disk is slow for a minute after a write that took over 100 ms */
 	PAXOS_SLOW_MS = 100,
 	PAXOS_SLOW_WHILE_MS = 60000,
-	/* a message may name a round so far above all that we know of */
+	/* a round may be so far above the milliseconds since 1970 */
 	PAXOS_ROUNDS_AHEAD = 1 << 24,
 	/* a fresh value may be dated so far ahead of an acceptor's clock */
 	PAXOS_AHEAD_MS = 10000,
@@ -403,9 +403,8 @@ struct paxos {
 	uint64_t quiet_ms;           /* when to write that record by itself */
 
 	/* proposer */
-	struct ballot ballot; /* ours, when preparing or leading */
-	struct ballot seen;   /* the highest in any message */
-	uint64_t leap_ms;     /* earliest time for the next leap of `seen` */
+	struct ballot ballot;     /* ours, when preparing or leading */
+	struct ballot seen;       /* the highest in any message */
 	struct accepted reported; /* best of the promises; in room[1] */
 	uint64_t prepared_ms;     /* when our PREPARE left */
 	/* Earliest time to raise our ballot for a peer that the quorum does not

@@ -247,14 +247,12 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	answer_all(&s);
 	for (; len >= MESSAGE_LEN && n < MESSAGES_MAX; n++) {
 		const struct paxos_message m = lie(&s, data);
-		uint64_t round = s.px.promised.round;
-		uint64_t seen = s.px.seen.round;
 		feed(&s,
 		    (struct paxos_event){
 			.kind = PAXOS_RECEIVE, .message = &m });
 		FUZZ_CHECK(s.px.fault == PAXOS_SOUND);
 		FUZZ_CHECK(s.px.promised.round <=
-		    (round > seen ? round : seen) + PAXOS_ROUNDS_AHEAD + 1);
+		    WALL_MS + s.now_ms + PAXOS_ROUNDS_AHEAD + 1);
 		s.now_ms += data[2] % 32 * 10;
 		if (data[4] % 2 == 0)
 			feed(&s, (struct paxos_event){ .kind = PAXOS_TIMEOUT });

@@ -136,6 +136,27 @@ class Attack(unittest.TestCase):
         self.assertLess(self.sound[0].status()["round"], 2**32)
 
     @bed.slow
+    def test_rounds_step_by_step(self):
+        """It raises the rounds of one registrar in many steps, while the other
+        is away. Once it is cut off, the two work together again."""
+        first, second = self.sound
+        second.stop()
+        bed.until("no leader", lambda: not first.status()["leader"])
+        for step in range(1, 2000):
+            self.liar.say(first, peer_bed.PREVOTE, round=step * 2**23)
+        last = 2000 * 2**23
+
+        def is_promised():
+            self.liar.say(first, peer_bed.PREPARE, round=last,
+                          candidate=self.liar.id)
+            return any(said.kind == peer_bed.PROMISE
+                       for said in self.liar.hear(first))
+        bed.until("the promise", is_promised)
+        first.ctl("cut", "r3")
+        second.launch()
+        self.change(60)
+
+    @bed.slow
     def test_take_my_state(self):
         """As leader it claims slots that only its whole state could bring."""
         source = peer_bed.Forgetful(self.group.members[2])
@@ -220,8 +241,15 @@ class Attack(unittest.TestCase):
         self.change()
 
     @bed.slow
+    def test_value_of_the_past(self):
+        """With it, all changes would seem old enough to be deleted."""
+        answers = self.propose(int(time.time() * 1000) - TEN_YEARS_MS)
+        self.assertNotIn(peer_bed.ACCEPTED, answers)
+        self.change()
+
+    @bed.slow
     def test_value_of_today(self):
-        """The two before are refused for what they say, not for their form."""
+        """The three before are refused for what they say, not for their form."""
         answers = self.propose(int(time.time() * 1000))
         self.assertIn(peer_bed.ACCEPTED, answers)
         self.change()

@@ -372,10 +372,10 @@ paxos_step__voter_hears_of_later_incarnation__tells_all(void **state)
 	assert_int_equal(at.out.fault, PAXOS_STATE_LOST);
 }
 
-/* Rule: one message cannot use up the rounds. A round far above all that are
- * known is ignored; if others go on naming it, it is believed in the end. */
+/* Rule: nobody can use up the rounds, at once or step by step. A round is
+ * believed when the clock has reached it. */
 static void
-paxos_step__round_far_ahead__ignored_at_first(void **state)
+paxos_step__round_ahead_of_the_clock__ignored(void **state)
 {
 	const uint64_t known = at.px.promised.round;
 	struct paxos_message m = { .from = 5,
@@ -388,12 +388,15 @@ paxos_step__round_far_ahead__ignored_at_first(void **state)
 	assert_int_equal(at.out.n_messages, 0);
 	assert_int_equal(paxos_leader(&at.px), 0);
 	assert_true(at.px.promised.round == known);
-	m.ballot.round = known + (uint64_t)3 * PAXOS_ROUNDS_AHEAD;
-	for (int i = 0; i < 2; i++) {
-		assert_int_equal(paxos_leader(&at.px), 0);
-		at.now_ms += PAXOS_WINDOW_MS;
-		assert_int_equal(receive(m), OK);
-	}
+	m.ballot.round = WALL_MS + PAXOS_ROUNDS_AHEAD;
+	assert_int_equal(receive(m), OK);
+	assert_int_equal(paxos_leader(&at.px), 5);
+	at.now_ms += PAXOS_WINDOW_MS;
+	m.ballot.round++;
+	assert_int_equal(receive(m), OK);
+	assert_int_equal(paxos_leader(&at.px), 0);
+	at.clock_ms++;
+	assert_int_equal(receive(m), OK);
 	assert_int_equal(paxos_leader(&at.px), 5);
 }
 
@@ -805,7 +808,7 @@ main(void)
 		CASE(paxos_step__earlier_incarnation__told_what_we_know),
 		CASE(paxos_step__two_starts_with_one_incarnation__both_stopped),
 		CASE(paxos_step__voter_hears_of_later_incarnation__tells_all),
-		CASE(paxos_step__round_far_ahead__ignored_at_first),
+		CASE(paxos_step__round_ahead_of_the_clock__ignored),
 		CASE(paxos_step__leader_heard__others_refused_for_a_window),
 		CASE(paxos_step__part_of_a_message__counts_as_heartbeat),
 		CASE(paxos_step__disk_was_slow__heard_before_the_write),
