@@ -130,14 +130,13 @@ struct served {
 
 /* On a thread of its own. */
 static void
-serve(void *job)
+serve(void *job, int stop)
 {
 	struct served *served = job;
 	const struct peers_service *service = &served->peers->service;
 
 	peer_self_greet(&served->peers->self, &served->link, PEER_FOR_MESSAGES);
-	struct stream *stream = stream_take(&served->link,
-	    served->peers->threads.stop);
+	struct stream *stream = stream_take(&served->link, stop);
 	service->serve(service->arg, stream, &served->call);
 	stream_close(stream);
 	free(served);
@@ -170,8 +169,8 @@ on_request(struct connection *guest)
 		.request = { served->request, body.len } };
 	connection_ignore(guest); /* the thread may use the socket at once */
 	if (stream_threads_run(&peers->threads,
-		is_joining ? STREAM_OF_JOINER : STREAM_OF_PEER, serve,
-		served) != OK) {
+		is_joining ? STREAM_OF_JOINER : STREAM_OF_PEER, &guest->key,
+		serve, served) != OK) {
 		free(served);
 		connection_watch(guest);
 		return refuse(guest, ERR_BUSY, "there are too many calls");

@@ -455,6 +455,7 @@ add_peer(struct peers *peers, const struct peer_entry *entry)
 static void
 remove_peer(struct peer *peer)
 {
+	const struct hash key = peer->entry.target.key;
 	bool was_up = is_up(peer);
 
 	close_all(peer);
@@ -462,6 +463,8 @@ remove_peer(struct peer *peer)
 		peer_down(peer, "it is no longer in the group");
 	event_del(&peer->redial);
 	set_entry(peer, &(struct peer_entry){ 0 });
+	/* Over a call that stayed open, a thief would get all later changes. */
+	stream_threads_stop(&peer->peers->threads, &key);
 }
 
 void

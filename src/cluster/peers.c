@@ -111,11 +111,11 @@ peers_open(struct peers **out, const struct net_address *listen,
 	struct peers *peers = calloc(1, sizeof *peers);
 
 	require(self->registrar != 0);
-	if (peers == NULL || stream_threads_init(&peers->threads) != OK) {
+	if (peers == NULL) {
 		reason_set(reason, "peers: %s", strerror(errno));
-		free(peers);
 		return ERR_FULL;
 	}
+	stream_threads_init(&peers->threads);
 	peers->self = *self;
 	peers->service = *service;
 	peers->bound = *listen;
@@ -326,7 +326,7 @@ struct asked {
 };
 
 static void
-ask(void *job)
+ask(void *job, int stop)
 {
 	struct asked *asked = job;
 	struct reason reason = { "" };
@@ -336,7 +336,7 @@ ask(void *job)
 		.target = &target,
 		.type = asked->type,
 		.request = { asked->request, asked->len },
-		.stop = asked->peers->threads.stop };
+		.stop = stop };
 
 	enum status status = ERR_NOT_FOUND;
 	for (unsigned i = 0; i < WHEREABOUTS && stream == NULL; i++) {
@@ -376,9 +376,10 @@ peers_call(struct peers *peers, uint32_t to, enum peer_frame type,
 		for (unsigned i = 0; i < WHEREABOUTS; i++)
 			asked->address[i] =
 			    peer->address[(peer->dialled + i) % WHEREABOUTS];
+		/* under the mutex, or the peer could be removed in between */
+		status = stream_threads_run(&peers->threads, STREAM_OWN,
+		    &asked->key, ask, asked);
 		pthread_mutex_unlock(&peer->mutex);
-		status = stream_threads_run(&peers->threads, STREAM_OWN, ask,
-		    asked);
 	}
 	if (status != OK)
 		free(asked);

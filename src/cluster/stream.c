@@ -9,6 +9,7 @@
 #include "sys/clock.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -40,7 +41,11 @@ flush(struct stream *stream, uint32_t stall_ms)
 	enum status status = OK;
 	size_t left = link_queued(&stream->link);
 	uint64_t deadline_ms = clock_mono_ms() + stall_ms;
+	struct pollfd stop = { .fd = stream->stop, .events = POLLIN };
 
+	/* If the other end is quick, we never wait, and would not see it. */
+	if (poll(&stop, 1, 0) > 0)
+		return ERR_CLOSED;
 	while (status == OK) {
 		enum tls_turn turn = link_flush(&stream->link);
 		if (turn == TLS_DONE)

@@ -50,7 +50,7 @@ struct stream_call {
 	const struct peer_target *target;
 	enum peer_frame type; /* PEER_PULL or PEER_JOIN */
 	struct blob request;  /* its body; PEER_FIRST_MAX bytes at most */
-	int stop; /* a descriptor: when it is readable, functions that wait
+	int stop; /* a descriptor: when it is readable, the functions
 	           * return ERR_CLOSED; -1: none */
 };
 

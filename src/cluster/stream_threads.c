@@ -7,6 +7,7 @@
 #include "cluster/peers.h"
 #include "sys/wakeup.h"
 
+#include <string.h>
 #include <unistd.h>
 
 enum { JOINERS_MAX = STREAM_THREADS - PEERS_SERVED_MAX - PEERS_CALLS_MAX };
@@ -19,14 +20,11 @@ static const unsigned limits[STREAM_KINDS] = {
 	[STREAM_OF_JOINER] = JOINERS_MAX,
 };
 
-enum status
+void
 stream_threads_init(struct stream_threads *threads)
 {
-	*threads = (struct stream_threads){ .stop = wakeup_open() };
-	if (threads->stop < 0)
-		return ERR_FULL;
+	*threads = (struct stream_threads){ .is_closing = false };
 	pthread_mutex_init(&threads->mutex, NULL);
-	return OK;
 }
 
 static void *
@@ -34,8 +32,9 @@ run_thread(void *arg)
 {
 	struct stream_thread *thread = arg;
 
-	thread->run(thread->job);
+	thread->run(thread->job, thread->stop);
 	pthread_mutex_lock(&thread->threads->mutex);
+	close(thread->stop);
 	thread->is_running = false;
 	pthread_mutex_unlock(&thread->threads->mutex);
 	return NULL;
@@ -60,7 +59,7 @@ find_free(struct stream_threads *threads, enum stream_kind kind)
 
 enum status
 stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
-    void (*run)(void *job), void *job)
+    const struct hash *key, stream_run_fn *run, void *job)
 {
 	enum status status = ERR_BUSY;
 
@@ -73,12 +72,17 @@ stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
 			pthread_join(thread->thread, NULL);
 		*thread = (struct stream_thread){ .is_running = true,
 			.kind = kind,
+			.key = *key,
+			.stop = wakeup_open(),
 			.run = run,
 			.job = job,
 			.threads = threads };
-		if (pthread_create(&thread->thread, NULL, run_thread, thread) ==
-		    0)
+		if (thread->stop >= 0 &&
+		    pthread_create(&thread->thread, NULL, run_thread, thread) ==
+			0)
 			status = OK;
+		else if (thread->stop >= 0)
+			close(thread->stop);
 		thread->is_started = status == OK;
 		thread->is_running = status == OK;
 	}
@@ -87,12 +91,27 @@ stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
 }
 
 void
+stream_threads_stop(struct stream_threads *threads, const struct hash *key)
+{
+	pthread_mutex_lock(&threads->mutex);
+	for (unsigned i = 0; i < STREAM_THREADS; i++) {
+		const struct stream_thread *thread = &threads->thread[i];
+		if (thread->is_running &&
+		    memcmp(&thread->key, key, sizeof *key) == 0)
+			wakeup_signal(thread->stop);
+	}
+	pthread_mutex_unlock(&threads->mutex);
+}
+
+void
 stream_threads_end(struct stream_threads *threads)
 {
 	pthread_mutex_lock(&threads->mutex);
 	threads->is_closing = true;
+	for (unsigned i = 0; i < STREAM_THREADS; i++)
+		if (threads->thread[i].is_running)
+			wakeup_signal(threads->thread[i].stop);
 	pthread_mutex_unlock(&threads->mutex);
-	wakeup_signal(threads->stop);
 	for (unsigned i = 0; i < STREAM_THREADS; i++)
 		if (threads->thread[i].is_started)
 			pthread_join(threads->thread[i].thread, NULL);
@@ -102,5 +121,4 @@ void
 stream_threads_fini(struct stream_threads *threads)
 {
 	pthread_mutex_destroy(&threads->mutex);
-	close(threads->stop);
 }

@@ -59,21 +59,32 @@ def identity(registrar):
             bytes.fromhex(re.search(r"^group (\w+)", lines, re.M)[1]))
 
 
-def pull(registrar, as_whom, kind, value=0, last=0, names=b""):
-    """Frames that a registrar answers with, up to END."""
-    number, group = identity(as_whom)
-    context = _context(as_whom, ssl.PROTOCOL_TLS_CLIENT)
-    with socket.create_connection((bed.LOOPBACK, registrar.peer_port),
-                                  30) as plain, \
-            context.wrap_socket(plain) as line:
-        line.sendall(
-            frame(GREETING, group + struct.pack(">IBBBB", number, VERSION,
-                                                EDITION, 2, 0)) +
-            frame(PULL, struct.pack(">BQQ", kind, value, last) + names))
-        got = [read_frame(line)]
+class Call:
+    """A connection for PULL, which stays open from one to the next."""
+
+    def __init__(self, registrar, as_whom):
+        number, group = identity(as_whom)
+        self.line = _context(as_whom, ssl.PROTOCOL_TLS_CLIENT).wrap_socket(
+            socket.create_connection((bed.LOOPBACK, registrar.peer_port), 30))
+        self.unsent = frame(GREETING, group + struct.pack(
+            ">IBBBB", number, VERSION, EDITION, 2, 0))
+
+    def pull(self, kind, value=0, last=0, names=b""):
+        """Frames that the registrar answers with, up to END."""
+        self.line.sendall(self.unsent + frame(
+            PULL, struct.pack(">BQQ", kind, value, last) + names))
+        self.unsent = b""
+        got = [read_frame(self.line)]
         while got[-1] and got[-1][0] not in (END, REFUSAL):
-            got.append(read_frame(line))
+            got.append(read_frame(self.line))
         return got
+
+
+def pull(registrar, as_whom, *words, **more):
+    """One Call.pull on a connection of its own."""
+    call = Call(registrar, as_whom)
+    with call.line:
+        return call.pull(*words, **more)
 
 
 class Liar:

@@ -1,6 +1,7 @@
 """A registrar of the group lies, or its key was stolen. Changes may wait while
 it is connected; the others serve, start again, and can cut it off."""
 
+import contextlib
 import json
 import os
 import struct
@@ -260,10 +261,16 @@ class Attack(unittest.TestCase):
         """It works at once, without a majority, and after a restart."""
         first, second = self.sound
         self.assertTrue(self.liar.say(first, peer_bed.HELLO))
+        call = peer_bed.Call(first, self.group.members[2])
+        self.addCleanup(call.line.close)
+        self.assertEqual(call.pull(peer_bed.SINCE_SLOT)[-1][0], peer_bed.END)
         second.stop()
         first.ctl("cut", "r3")
         bed.until("the end of the line", lambda: not self.liar.say(
             first, peer_bed.HELLO))
+        # Over a call that stayed open, a thief would get the new keys.
+        with contextlib.suppress(OSError):
+            self.assertEqual(len(call.pull(peer_bed.SINCE_SLOT)), 1)
         first.stop()
         first.launch()
         second.start()
