@@ -5,6 +5,7 @@
 #include "record/scope.h"
 #include "registry/edition.h"
 #include "registry/key.h"
+#include "registry/registrar.h"
 
 static bool
 has_soa(const struct node *node)
@@ -27,6 +28,18 @@ is_next_key(const struct node *before, const struct node *now)
 	    key.version - old.version <= 1;
 }
 
+/* Another record, such as a CNAME, could make the judge refuse each change of
+ * the name: nobody could replace a stolen key or remove a registrar. */
+static bool
+has_one_rrset(const struct node *node)
+{
+	struct blob rest = node->rrsets;
+	struct rrset rrset;
+
+	return rrset_next(&rest, &rrset) && !rrset.is_inherited &&
+	    rest.len == 0;
+}
+
 const char *
 soundness_fault(struct blob owner, const struct node *before,
     const struct node *now)
@@ -43,5 +56,9 @@ soundness_fault(struct blob owner, const struct node *before,
 		return "only a later edition that is known here can begin";
 	if (owner_is_at_or_below(owner, key_top()) && !is_next_key(before, now))
 		return "a key keeps its record, and its version rises by one";
+	if ((owner_is_at_or_below(owner, key_top()) ||
+		owner_is_at_or_below(owner, registrar_top())) &&
+	    !has_one_rrset(now))
+		return "a key or a registrar has its record, and no other";
 	return NULL;
 }

@@ -1185,9 +1185,9 @@ recover_alone__ended_before_new_group__nothing_decided(void **state)
 /* Propose to r2 that a name has this record alone. @param type 0: none.
  * @return whether r2 accepts that. */
 static bool
-accepts(const char *owner, uint8_t flags, uint16_t type, struct blob rdata)
+accepts_all(const char *owner, uint8_t flags, const struct record *records,
+    size_t n)
 {
-	const struct record record = { .type = type, .rdata = rdata };
 	struct name_change change = { .owner = blob_of_text(owner),
 		.flags_after = flags };
 	struct node node;
@@ -1196,8 +1196,7 @@ accepts(const char *owner, uint8_t flags, uint16_t type, struct blob rdata)
 			     &slots_arena, &node),
 	    OK);
 	change.removed = node.rrsets;
-	assert_int_equal(rrsets_build(&slots_arena, &change.added, &record,
-			     type != 0),
+	assert_int_equal(rrsets_build(&slots_arena, &change.added, records, n),
 	    OK);
 	const struct paxos_message accept = { .kind = PAXOS_ACCEPT,
 		.from = 3,
@@ -1205,6 +1204,14 @@ accepts(const char *owner, uint8_t flags, uint16_t type, struct blob rdata)
 		.value = value_of(&slots_arena, &change, 0),
 		.slot = status_of(r2.engine).slot_applied + 1 };
 	return answer_to(accept) == PAXOS_ACCEPTED;
+}
+
+static bool
+accepts(const char *owner, uint8_t flags, uint16_t type, struct blob rdata)
+{
+	const struct record record = { .type = type, .rdata = rdata };
+
+	return accepts_all(owner, flags, &record, type != 0);
 }
 
 static bool
@@ -1221,7 +1228,7 @@ accepts_registrar(uint32_t id, uint64_t slot)
 }
 
 static bool
-accepts_key(uint32_t version)
+accepts_key(uint32_t version, bool has_alias)
 {
 	const struct key_record key = { .version = version,
 		.state = KEY_IN_FORCE,
@@ -1229,9 +1236,14 @@ accepts_key(uint32_t version)
 		.algorithm = MAC_SHA256,
 		.sealed = blob_of_text("sealed") };
 	uint8_t rdata[KEY_RDATA_MAX];
+	const struct record records[] = {
+		{ .type = TYPE_KEY_RECORD,
+		    .rdata = { rdata, key_encode(rdata, &key) } },
+		{ .type = TYPE_CNAME, .rdata = { (const uint8_t *)"", 1 } },
+	};
 
-	return accepts("\11_registry\4_key\1k", 0, TYPE_KEY_RECORD,
-	    (struct blob){ rdata, key_encode(rdata, &key) });
+	return accepts_all("\11_registry\4_key\1k", 0, records,
+	    has_alias ? 2 : 1);
 }
 
 /* E12: a value may fit the state, and still leave one with which no registrar
@@ -1253,8 +1265,9 @@ engine_on_message__value_leaves_unsound_state__not_accepted(void **state)
 	assert_false(accepts_registrar(4, slot));
 	assert_false(accepts_registrar(UINT32_MAX, slot));
 	assert_true(accepts_registrar(5, slot));
-	assert_false(accepts_key(UINT32_MAX));
-	assert_true(accepts_key(1));
+	assert_false(accepts_key(UINT32_MAX, false));
+	assert_false(accepts_key(1, true));
+	assert_true(accepts_key(1, false));
 }
 
 /* Rule: one registrar cannot move our time by a slot that it calls chosen. If
