@@ -53,7 +53,12 @@ rest_begin(struct judgement *judgement, struct draft_name *name,
 	struct draft_name *kept;
 	struct blob value;
 
-	require(!attribute_now(name, ATTRIBUTE_RESTING, &value));
+	/* only a registrar that lies writes resting= beside a holder */
+	if (attribute_now(name, ATTRIBUTE_RESTING, &value))
+		return judgement_refuse_name(judgement, name->change,
+		    CAUSE_RESTING, name->owner,
+		    "it has a holder and resting=; the authority can delete "
+		    "that");
 	enum status status = rest_records(&kept, judgement, name, date);
 	if (status != OK)
 		return status;

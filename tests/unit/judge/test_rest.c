@@ -610,6 +610,24 @@ rest__text_at_another_name__means_nothing(void **state)
 	scene_done(scene);
 }
 
+/* Rule: a state that only a liar can make ends no leader. */
+static void
+release__holder_and_resting__refused(void **state)
+{
+	struct scene *scene = *state;
+	const struct record records[] = {
+		{ TYPE_TXT, 300, scene_txt(scene, "ocn=1510") },
+		{ TYPE_TXT, 300, scene_txt(scene, "resting=2020-01-01") },
+	};
+	struct node node = { .flags = 0 };
+
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, 2),
+	    OK);
+	fake_view_put(&scene->fake, scene_owner(scene, "3.2.1"), &node);
+	scene_add_txt(scene, "3.2.1", "status=released");
+	scene_expect(scene, REFUSED, CAUSE_RESTING);
+}
+
 int
 main(void)
 {
@@ -637,6 +655,7 @@ main(void)
 		TEST(release__with_deletes__rests),
 		TEST(resting__stored_without_a_day__can_be_deleted),
 		TEST(rest__text_at_another_name__means_nothing),
+		TEST(release__holder_and_resting__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
