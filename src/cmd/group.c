@@ -94,6 +94,11 @@ run_remove(const struct tool *tool)
 	struct message *reply = NULL;
 
 	int code = call_about(tool, "remove", NULL, &reply);
+	if (code == EXIT_DONE && message_text(reply, "zone_error") != NULL)
+		fprintf(stderr,
+		    "e164ctl: the registrar is removed, but its NS and address "
+		    "records stay in the zone; delete them with nsupdate: %s\n",
+		    message_text(reply, "zone_error"));
 	message_destroy(reply);
 	return code == EXIT_DONE ? wait_settled(tool) : code;
 }

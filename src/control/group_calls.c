@@ -135,13 +135,14 @@ call_cut(struct session *session, const struct message *message)
 
 /*
  * Change the record of a registrar.
- * @param now its new record.
+ * @param now its new record. @param is_record_only see struct registrar_step.
  * @param out gets the result, as for session_decide.
  * @return true if the change was made.
  */
 static bool
 change_registrar(struct session *session, const struct engine_group *group,
-    const char *name, const struct registrar_record *now, struct message *out)
+    const char *name, const struct registrar_record *now, bool is_record_only,
+    struct message *out)
 {
 	const struct engine_access *access = session->control->access;
 	struct pending *pending = pending_create();
@@ -154,7 +155,8 @@ change_registrar(struct session *session, const struct engine_group *group,
 	struct registrar_step step = { .apex = &status_now.apex,
 		.table = &group->members,
 		.name = name,
-		.now = now };
+		.now = now,
+		.is_record_only = is_record_only };
 	enum status status = registrar_owner(&owner, name);
 	if (status == OK)
 		status = access->get(access->arg, owner_blob(&owner), arena,
@@ -224,7 +226,7 @@ call_invite(struct session *session, const struct message *message)
 		sec_random(invitation.secret, sizeof invitation.secret);
 		hash_ops_sodium.blake2b(&now.key, invitation.secret,
 		    sizeof invitation.secret);
-		if (change_registrar(session, group, name, &now, out))
+		if (change_registrar(session, group, name, &now, false, out))
 			message_set_text(out, "invitation",
 			    invitation_format(text, &invitation));
 	}
@@ -236,6 +238,16 @@ call_invite(struct session *session, const struct message *message)
 }
 
 /* --- remove */
+
+/* Whether the judge has refused the request. */
+static bool
+is_refused(const struct message *out)
+{
+	uint64_t status = 0;
+
+	return message_number(out, "status", &status) &&
+	    status == (uint64_t) - (int)ERR_REFUSED;
+}
 
 void
 call_remove(struct session *session, const struct message *message)
@@ -253,7 +265,17 @@ call_remove(struct session *session, const struct message *message)
 		struct registrar_record now = row->record;
 		now.state = REGISTRAR_REMOVED;
 		struct message *out = message_create();
-		(void)change_registrar(session, group, row->name, &now, out);
+		if (!change_registrar(session, group, row->name, &now, false,
+			out) &&
+		    is_refused(out)) {
+			struct message *first = out;
+			out = message_create();
+			if (change_registrar(session, group, row->name, &now,
+				true, out))
+				message_set_text(out, "zone_error",
+				    message_text(first, "error"));
+			message_destroy(first);
+		}
 		session_reply(session, FRAME_REPLY, out);
 		message_destroy(out);
 	}

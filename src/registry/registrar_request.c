@@ -120,9 +120,10 @@ registrar_request(struct arena *arena, struct request *out,
 	    (struct blob){ .data = NULL });
 	add(&lines, at, CLASS_IN, TYPE_REGISTRAR_RECORD,
 	    keep(arena, rdata, registrar_encode(rdata, step->now)));
-	bool is_same = is_server(&old) && is_server(step->now) &&
-	    registrar_address_equal(&old.server, &step->now->server) &&
-	    dname_equal(&old.server_name, &step->now->server_name);
+	bool is_same = step->is_record_only ||
+	    (is_server(&old) && is_server(step->now) &&
+		registrar_address_equal(&old.server, &step->now->server) &&
+		dname_equal(&old.server_name, &step->now->server_name));
 	/* add first, then delete: RFC 2136 3.4.2.4 keeps the last NS of the
 	 * apex */
 	if (is_server(step->now) && !is_same)

@@ -19,6 +19,9 @@ struct registrar_step {
 	const char *name;                    /* of the registrar */
 	struct blob before; /* records at its owner now; len 0: none */
 	const struct registrar_record *now; /* the record to be written */
+	/* Leave the zone as it is. A registrar that lies must not stay in the
+	 * group by making the judge refuse the changes of its name server. */
+	bool is_record_only;
 };
 
 /*

@@ -31,10 +31,11 @@ decide(struct engine *engine, struct submission *submission,
 	return offline_decide(engine, submission, reason);
 }
 
-/* Change the state of a registrar's record. */
+/* Change the state of a registrar's record. @param is_record_only see struct
+ * registrar_step. */
 static enum status
 set_state(struct engine *engine, const struct registrar *row,
-    enum registrar_state state, struct reason *reason)
+    enum registrar_state state, bool is_record_only, struct reason *reason)
 {
 	struct submission submission = { .status = OK };
 	struct registrar_record now = row->record;
@@ -43,6 +44,7 @@ set_state(struct engine *engine, const struct registrar *row,
 		.table = engine_members(engine),
 		.name = row->name,
 		.now = &now,
+		.is_record_only = is_record_only,
 	};
 	struct owner owner;
 	struct node before;
@@ -143,13 +145,16 @@ stay_alone(struct engine *engine, unsigned *n_removed, struct reason *reason)
 	 * removed this registrar. */
 	enum status status = check_member(engine, reason);
 	if (status == OK && own->record.state != REGISTRAR_VOTER)
-		status = set_state(engine, own, REGISTRAR_VOTER, reason);
+		status = set_state(engine, own, REGISTRAR_VOTER, false, reason);
 	*n_removed = 0;
 	for (unsigned i = 0; i < members.n && status == OK; i++) {
 		if (members.rows[i].record.id == own_id)
 			continue;
 		status = set_state(engine, &members.rows[i], REGISTRAR_REMOVED,
-		    reason);
+		    false, reason);
+		if (status == ERR_REFUSED)
+			status = set_state(engine, &members.rows[i],
+			    REGISTRAR_REMOVED, true, reason);
 		++*n_removed;
 	}
 	return status == OK ? raise_serial(engine, reason) : status;

@@ -257,6 +257,30 @@ class Attack(unittest.TestCase):
 
     # --- the way out
 
+    @bed.slow
+    def test_remove_with_a_bad_name_server(self):
+        """Its record names a name server that no request may delete."""
+        first = self.sound[0]
+        owner = b"\x09_registry\x0a_registrar\2r3"
+        values = journals.read(first.state)
+        (kind, ttl, old), = [
+            change for slot in sorted(values)
+            for part in journals.parts(slot, values[slot])
+            for change in part.changes if change.owner == owner][-1].added
+        self.group.settle()
+        slot = first.status()["slot_applied"] + 1
+        # registry/registrar.h: the slot is at 6, the name at 92
+        new = (old[:6] + struct.pack("!Q", slot) + old[14:92] +
+               b"\5_undo\4e164\7example\0")
+        change = bytes([len(owner)]) + owner + b"\0\0" + b"".join(
+            struct.pack("!IHIHH", 10 + len(data), kind, ttl, 1, len(data)) +
+            data for data in (old, new))
+        self.assertIn(peer_bed.ACCEPTED,
+                      self.propose(int(time.time() * 1000), [change]))
+        self.change()
+        self.assertIn("stay in the zone", first.ctl("remove", "r3").stderr)
+        self.assertNotIn("r3", first.ctl("peers").stdout)
+
     def test_cut(self):
         """It works at once, without a majority, and after a restart."""
         first, second = self.sound
