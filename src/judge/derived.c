@@ -410,6 +410,14 @@ check_twins(struct deriving *d, struct draft_name *name, struct blob own,
 	return OK;
 }
 
+static enum status
+refuse_too_many(struct deriving *d, const struct draft_name *name)
+{
+	return judgement_refuse_name(d->judgement, name->change, CAUSE_LIMIT,
+	    name->owner, "more than %d records of a type, with inherited ones",
+	    RRSET_RECORDS_MAX);
+}
+
 static enum status decide(struct deriving *d, struct draft_name *name);
 
 /* Get what a source passes on. It may inherit something itself. */
@@ -426,10 +434,7 @@ get_legacy(struct legacy **out, struct deriving *d, struct draft_name *source)
 			    source->now.rrsets);
 	}
 	*out = source->legacy;
-	if (status != ERR_FULL)
-		return status;
-	return judgement_refuse_name(d->judgement, source->change, CAUSE_LIMIT,
-	    source->owner, "too many records of a type, with inherited ones");
+	return status == ERR_FULL ? refuse_too_many(d, source) : status;
 }
 
 /* Set the records of a marked name, once. */
@@ -465,10 +470,14 @@ decide(struct deriving *d, struct draft_name *name)
 		name->now = (struct node){ NODE_DERIVED, more };
 		return OK;
 	}
-	if (more.len > 0)
+	bool fits = rrsets_may_inherit(own, more);
+	if (more.len > 0 && fits)
 		name->now.rrsets = rrsets_inherit(arena, own, more);
 	/* nobody is there to mend what a sweep would refuse */
-	return d->is_sweeping ? OK : check_twins(d, name, own, more);
+	if (d->is_sweeping)
+		return OK;
+	return fits ? check_twins(d, name, own, more) :
+		      refuse_too_many(d, name);
 }
 
 /* Whether a name is below a digit: only then can it be below a block. */

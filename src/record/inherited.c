@@ -8,6 +8,25 @@
 
 #include <string.h>
 
+bool
+rrsets_may_inherit(struct blob own, struct blob more)
+{
+	struct rrset rrset;
+	struct rrset same;
+	size_t n_types = 0;
+
+	/* own and inherited RRsets are stored apart, so both count */
+	for (struct blob rest = own; rrset_next(&rest, &rrset);)
+		n_types++;
+	while (rrset_next(&more, &rrset)) {
+		if (rrset_find(own, rrset.type, &same) &&
+		    same.count + rrset.count > RRSET_RECORDS_MAX)
+			return false;
+		n_types++;
+	}
+	return n_types <= NODE_TYPES_MAX;
+}
+
 struct blob
 rrsets_inherit(struct arena *arena, struct blob own, struct blob more)
 {

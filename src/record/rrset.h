@@ -137,6 +137,13 @@ MUST_CHECK enum status rrsets_build(struct arena *arena, struct blob *out,
     const struct record *records, size_t n);
 
 /*
+ * Whether a name can serve both lists within RRSET_RECORDS_MAX and
+ * NODE_TYPES_MAX. BIND as a secondary has the same limits.
+ * @param own, more as for rrsets_inherit.
+ */
+bool rrsets_may_inherit(struct blob own, struct blob more);
+
+/*
  * Put inherited records behind a name's own. Their TTL becomes that of the own
  * records of the type if that is lower.
  * @param own, more without inherited records, both checked.

@@ -221,6 +221,34 @@ inherit__many_numbers__one_group(void **state)
 	assert_in_range(part_len(&scene->out.part), 0, 8 * NUMBERS);
 }
 
+static void
+add_attributes(struct scene *scene, const char *name, char letter, unsigned n)
+{
+	char text[32];
+
+	for (unsigned i = 0; i < n; i++) {
+		snprintf(text, sizeof text, "x-%c%u=1", letter, i);
+		scene_add_txt(scene, name, text);
+	}
+}
+
+/* Rule: own and inherited records of a type are 100 at most. With one more,
+ * BIND as a secondary refuses the whole zone (max-records-per-type). */
+static void
+inherit__too_many_together__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	add_attributes(scene, block, 'a', 48);
+	add_attributes(scene, number, 'b', 50);
+	scene_done(scene);
+	assert_int_equal(scene_count(scene, number, TYPE_TXT), 100);
+	add_attributes(scene, number, 'c', 1);
+	scene_expect(scene, REFUSED, CAUSE_LIMIT);
+	add_attributes(scene, block, 'c', 1);
+	scene_expect(scene, REFUSED, CAUSE_LIMIT);
+}
+
 int
 main(void)
 {
@@ -236,6 +264,7 @@ main(void)
 		TEST(inherit__smaller_block__keeps_route),
 		TEST(prereq__inherited_records__are_there),
 		TEST(inherit__many_numbers__one_group),
+		TEST(inherit__too_many_together__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
