@@ -523,6 +523,25 @@ rrsets_diff__random_sets__patch_gives_after(void **state)
 	}
 }
 
+/* Rule: a registrar that lies may send any lists. They are refused, or the
+ * result is in the encoding. */
+static void
+rrsets_patch__random_lists__refused_or_sound(void **state)
+{
+	struct fixture *f = *state;
+	struct random random = random_make(12);
+
+	for (unsigned i = 0; i < 20000; i++) {
+		struct blob before = random_node(state, &random);
+		struct blob removed = random_node(state, &random);
+		struct blob added = random_node(state, &random);
+		struct blob out;
+		if (rrsets_patch(&f->arena, &out, before, removed, added) == OK)
+			assert_int_equal(rrsets_check(out), OK);
+		arena_reset(&f->arena);
+	}
+}
+
 /* Rule: a change of TTL is removal and addition of the whole RRset. */
 static void
 rrsets_diff__ttl_differs__whole_rrset(void **state)
@@ -692,6 +711,7 @@ main(void)
 		FIXTURE(rrsets_patch__state_differs__diverged),
 		FIXTURE(rrsets_patch__whole_sets__replaced),
 		FIXTURE(rrsets_patch__caps__full),
+		FIXTURE(rrsets_patch__random_lists__refused_or_sound),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
