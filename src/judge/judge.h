@@ -93,6 +93,7 @@ struct carrier_use {
 	uint64_t image_most;
 	uint64_t disk_bytes; /* all its records, public and private */
 	uint64_t disk_free;
+	uint64_t history_bytes; /* its events of about one day, on disk */
 };
 
 /* The use that carriers make of this registrar. */

@@ -156,6 +156,27 @@ check_share(struct judgement *judgement, const char *ocn,
 	    ocn, (unsigned long long)(taken >> 20), what);
 }
 
+/* Refuse if the carrier's changes have caused too much history lately. */
+static enum status
+check_history(struct judgement *judgement, const char *ocn, size_t at,
+    const struct carrier_use *use)
+{
+	unsigned percent;
+
+	if (use->history_bytes <= use->disk_free / 100)
+		return OK;
+	enum status status = find_share(&percent, judgement, ocn);
+	uint64_t most = percent > 0 ? use->disk_free / 100 * percent :
+				      use->disk_free / SHARE_HISTORY;
+	if (status != OK || use->history_bytes <= most)
+		return status;
+	return judgement_refuse(judgement, at, CAUSE_SHARE,
+	    "the changes of %s have added %llu KiB to the history in a day, "
+	    "and the rest is for others; wait for an hour, or ask the "
+	    "authority for a larger share",
+	    ocn, (unsigned long long)(use->history_bytes >> 10));
+}
+
 static enum status
 check_growth(struct judgement *judgement, const char *ocn,
     const struct growth *public, const struct growth *private)
@@ -179,7 +200,8 @@ check_growth(struct judgement *judgement, const char *ocn,
 	if (status == OK)
 		status = check_share(judgement, ocn, &both, "disk",
 		    use.disk_bytes, use.disk_free / SHARE_DISK, use.disk_free);
-	return status;
+	return status == OK ? check_history(judgement, ocn, both.at, &use) :
+			      status;
 }
 
 /* --- all names of the request */

@@ -12,7 +12,8 @@
  * All of a carrier's public records may take SHARE_IMAGE times as much of the
  * image as is free. So the one that takes most is refused first, some room is
  * always left for the others, and nobody needs to set anything. With its
- * private data they may take a part of the free disk. The authority can give a
+ * private data they may take a part of the free disk, and so may the history
+ * that its changes cause in a day (engine/history_share.h). The authority can give a
  * carrier another share: `share=30` at <ocn>._ocn is 30 percent of each.
  *
  * The registrar counts (image/holdings.h). For that, whois data name the
@@ -33,8 +34,9 @@ enum {
 	/* A carrier may take four times the free memory: four fifths of all, if
 	 * it is alone. */
 	SHARE_IMAGE = 4,
-	SHARE_DISK = 4, /* a quarter of what is free: the store, its log and
+	SHARE_DISK = 4,     /* a quarter of what is free: the store, its log and
 			  * the copy take several times the data */
+	SHARE_HISTORY = 16, /* a 16th of the free disk a day */
 	/* Above so many shares a carrier replaces no records either: equal ones
 	 * take memory once, and different ones of the same length do not. */
 	SHARE_REPLACE = 2,

@@ -121,6 +121,44 @@ class Fills(unittest.TestCase):
         self.assertGreater(self.fill(end), end)
 
 
+@unittest.skipUnless(os.getuid() == 0, "needs root, to mount a tmpfs")
+class Churns(unittest.TestCase):
+    """A program that changes the same numbers again and again."""
+
+    @bed.slow
+    def test_history(self):
+        """It is refused while there is room for others."""
+        try:
+            disk = bed.disk()
+        except bed.Failure:
+            self.skipTest("a tmpfs cannot be mounted here")
+        registrar = bed.Registrar(directory=disk,
+                                  extra="low-disk: 0\ncache: 1M\nballast: 0\n")
+        registrar.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(registrar.start().stop)
+        registrar.ctl("pool", "open", "1201")
+        keys = {ocn: update_bed.Key(registrar.ctl(
+            "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
+            for ocn in ("1510", "5678")}
+
+        def send(ocn, numbers, text):
+            made = update_bed.message(keys[ocn])
+            for digits in numbers:
+                made.add(owner(digits), 300, "TXT", f'"{text}"')
+            return update_bed.send(registrar.address, made, "tcp")
+
+        numbers = range(12010000000, 12018000000, 20011)
+        self.assertEqual(send("1510", numbers, "ocn=1510").rcode, "NOERROR")
+        bed.leave_room(registrar.directory, 8 << 20)
+        for i in range(1000):
+            answer = send("1510", numbers, f"cnam={i}")
+            if answer.rcode == "REFUSED":
+                break
+        self.assertIn("to the history", answer.reason)
+        self.assertEqual(send("5678", [12019999999], "ocn=5678").rcode,
+                         "NOERROR")
+
+
 class Amplifies(unittest.TestCase):
     """A short message that changes many names."""
 

@@ -297,6 +297,7 @@ UNIT_TESTS += \
 	tests/unit/engine/test_consensus \
 	tests/unit/engine/test_engine \
 	tests/unit/engine/test_fair_share \
+	tests/unit/engine/test_history_share \
 	tests/unit/engine/test_follower \
 	tests/unit/engine/test_monitor \
 	tests/unit/engine/test_queue \

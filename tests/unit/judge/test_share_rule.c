@@ -195,6 +195,30 @@ share__disk_used_up__no_more_whois_data(void **state)
 	scene_done(scene);
 }
 
+/* A carrier that has caused much history adds nothing, and can still delete. */
+static void
+share__much_history__has_to_wait(void **state)
+{
+	struct scene *scene = *state;
+
+	scene->is_used = true;
+	scene->use = (struct carrier_use){ .disk_free = 160 * MIB,
+		.history_bytes = 10 * MIB };
+	scene_add_txt(scene, "3.2.1", "cnam=A");
+	scene_done(scene);
+	scene->use.history_bytes++;
+	scene_add_txt(scene, "3.2.1", "cnam=B");
+	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_delete_name(scene, "3.2.1.w");
+	scene_done(scene);
+	scene_as_authority(scene);
+	scene_add_txt(scene, "1510._ocn", "share=10");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "3.2.1", "cnam=B");
+	scene_done(scene);
+}
+
 /* share= is the authority's word: more, or less, than others have. */
 static void
 share__given_by_the_authority__counts(void **state)
@@ -339,6 +363,7 @@ main(void)
 		TEST(payer__rest__last_holder_pays),
 		TEST(share__memory_used_up__nothing_more),
 		TEST(share__disk_used_up__no_more_whois_data),
+		TEST(share__much_history__has_to_wait),
 		TEST(share__given_by_the_authority__counts),
 		TEST(share__release__works_and_frees_nothing),
 		TEST(share__undo_of_a_delete__refused),

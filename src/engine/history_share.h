@@ -1,0 +1,37 @@
+/*
+ * Counts how much history each carrier has caused lately. Events are kept for
+ * ever (store/past.h), so a program that changes the same few numbers again and
+ * again would fill the disks of all registrars. judge/share_rule.h sets the
+ * limit.
+ *
+ * Each count loses a 24th every hour, so it stands for about one day. The
+ * counts are the leader's own: a new leader begins at 0. The engine thread.
+ */
+#ifndef ENGINE_HISTORY_SHARE_H
+#define ENGINE_HISTORY_SHARE_H
+
+#include "record/changeset.h"
+
+#include <stdint.h>
+
+enum { HISTORY_SHARE_CARRIERS_MAX = 32 }; /* the one with least is forgotten */
+
+/* All zero is empty. */
+struct history_share {
+	struct {
+		char ocn[OCN_TEXT];
+		uint64_t bytes;
+	} carriers[HISTORY_SHARE_CARRIERS_MAX];
+	uint64_t hour; /* of the monotonic clock, as of which they count */
+};
+
+/* Count the events of a part, if a carrier made it. @param now_ms monotonic. */
+void history_share_charge(struct history_share *share, const struct part *part,
+    uint64_t now_ms);
+
+/* Bytes of disk that the events of a carrier have taken in about a day.
+ * @param now_ms monotonic. */
+uint64_t history_share_bytes(struct history_share *share, const char *ocn,
+    uint64_t now_ms);
+
+#endif

@@ -1,0 +1,59 @@
+/*
+ * engine/history_share: how much history each carrier has caused lately.
+ */
+#include "unit/unit.h"
+
+#include "engine/history_share.h"
+
+#include <stdio.h>
+
+enum { HOUR_MS = 3600 * 1000, LARGE = 1000000 };
+
+static void
+charge(struct history_share *share, unsigned ocn, size_t len)
+{
+	struct part part = { .actor = { .role = ROLE_CARRIER },
+		.events = { .len = len } };
+
+	snprintf(part.actor.ocn, sizeof part.actor.ocn, "%04u", ocn % 10000);
+	history_share_charge(share, &part, 0);
+}
+
+/* Rule: a count is the carrier's own, and fades within days. */
+static void
+history_share_bytes__time_passes__less(void **state)
+{
+	struct history_share share = { .hour = 0 };
+
+	(void)state;
+	charge(&share, 1510, LARGE);
+	uint64_t bytes = history_share_bytes(&share, "1510", 0);
+	assert_true(bytes >= LARGE);
+	assert_int_equal(history_share_bytes(&share, "5678", 0), 0);
+	assert_in_range(history_share_bytes(&share, "1510", 24 * HOUR_MS),
+	    bytes / 3, bytes / 2);
+}
+
+/* Rule: many small carriers do not make the leader forget a large one. */
+static void
+history_share_charge__many__largest_kept(void **state)
+{
+	struct history_share share = { .hour = 0 };
+
+	(void)state;
+	charge(&share, 1510, LARGE);
+	for (unsigned ocn = 0; ocn < 1000; ocn++)
+		charge(&share, ocn, 10);
+	assert_true(history_share_bytes(&share, "1510", 0) >= LARGE);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(history_share_bytes__time_passes__less),
+		cmocka_unit_test(history_share_charge__many__largest_kept),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
