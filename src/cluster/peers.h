@@ -97,7 +97,8 @@ struct net_address peers_bound(const struct peers *peers);
 /*
  * Set the group's table. A registrar that stays in it with the same key stays
  * connected; one that is no longer in it is disconnected and refused, and
- * calls from and to it end. Any thread may call it, also in the service's functions; it does not wait.
+ * calls from and to it end. Any thread may call it, also in the service's
+ * functions; it does not wait.
  * @param entries may contain this registrar. @param n at most PEERS_MAX + 1.
  */
 void peers_follow(struct peers *peers, const struct peer_entry *entries,

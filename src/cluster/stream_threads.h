@@ -56,7 +56,7 @@ MUST_CHECK enum status stream_threads_run(struct stream_threads *threads,
     enum stream_kind kind, const struct hash *key, stream_run_fn *run,
     void *job);
 
-/* Stop the functions that talk to the registrar with this key. Does not wait. */
+/* Stop the functions that talk to the owner of this key. Does not wait. */
 void stream_threads_stop(struct stream_threads *threads,
     const struct hash *key);
 

@@ -13,8 +13,8 @@
  * image as is free. So the one that takes most is refused first, some room is
  * always left for the others, and nobody needs to set anything. With its
  * private data they may take a part of the free disk, and so may the history
- * that its changes cause in a day (engine/history_share.h). The authority can give a
- * carrier another share: `share=30` at <ocn>._ocn is 30 percent of each.
+ * that its changes cause in a day (engine/history_share.h). The authority can
+ * give a carrier another share: `share=30` at <ocn>._ocn is 30 percent of each.
  *
  * The registrar counts (image/holdings.h). For that, whois data name the
  * carrier that pays for them (record/payer.h). The engine thread calls this.
