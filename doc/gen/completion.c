@@ -27,6 +27,12 @@ is_word(const char *text)
 	return islower((unsigned char)text[0]) && strchr(text, '=') == NULL;
 }
 
+static bool
+is_path(const char *text)
+{
+	return strcmp(text, "FILE") == 0 || strcmp(text, "DIR") == 0;
+}
+
 /* ---------------------------------------------------------------- bash */
 
 /* Print the first word of each verb once: three commands begin with "key". */
@@ -39,11 +45,18 @@ print_bash_verbs(void)
 	for (size_t i = 0; i < command_rows_len; i++) {
 		const char *verb = command_rows[i].verb;
 		size_t len = strcspn(verb, " ");
-		if (strncmp(last, verb, len) != 0 || last[len] != ' ')
+		if (strncmp(last, verb, len) != 0 || strcspn(last, " ") != len)
 			printf("%s%.*s", i > 0 ? " " : "", (int)len, verb);
 		last = verb;
 	}
 	puts("' ;;");
+}
+
+/* Whether the verb is this word, or has it as its first one. */
+static bool
+begins_with(const char *verb, const char *word, size_t len)
+{
+	return strcspn(verb, " ") == len && strncmp(verb, word, len) == 0;
 }
 
 /* Print "'key') echo 'add list revoke' ;;" before the first command that begins
@@ -56,7 +69,7 @@ print_bash_second(size_t i)
 	size_t len = strcspn(verb, " ") + 1;
 
 	if (space == NULL ||
-	    (i > 0 && strncmp(command_rows[i - 1].verb, verb, len) == 0))
+	    (i > 0 && begins_with(command_rows[i - 1].verb, verb, len - 1)))
 		return;
 	printf("	'%.*s') echo '%s", (int)(space - verb), verb,
 	    space + 1);
@@ -86,7 +99,7 @@ print_bash_row(const struct command_row *row)
 			     c++)
 				putchar(*c == '|' ? ' ' : *c);
 			puts("' ;;");
-		} else if (strcmp(next, "FILE") == 0) {
+		} else if (is_path(next)) {
 			printf("	'%s FILE') ;;\n", row->verb);
 		}
 		option[0] = '\0';
@@ -97,6 +110,13 @@ print_bash_row(const struct command_row *row)
 		if (strncmp(next, "--", 2) == 0)
 			printf("%s ", next);
 	}
+	/* "backup" is a command, and the first word of others */
+	const size_t len = strlen(row->verb);
+	for (const struct command_row *other = row + 1;
+	     other < command_rows + command_rows_len &&
+	     begins_with(other->verb, row->verb, len);
+	     other++)
+		printf("%s ", other->verb + len + 1);
 	puts("--help' ;;");
 }
 
@@ -117,8 +137,7 @@ static void
 print_zsh_value(const char *what)
 {
 	if (!is_word(what)) {
-		printf(":%s:%s", what,
-		    strcmp(what, "FILE") == 0 ? "_files" : "");
+		printf(":%s:%s", what, is_path(what) ? "_files" : "");
 		return;
 	}
 	fputs(":value:(", stdout);

@@ -1,5 +1,9 @@
 noinst_LIBRARIES += src/libcmd.a
 src_libcmd_a_SOURCES = \
+	src/cmd/backup.c \
+	src/cmd/backup_dir.c \
+	src/cmd/backup_dir.h \
+	src/cmd/backup_restore.c \
 	src/cmd/bundle.c \
 	src/cmd/bundle.h \
 	src/cmd/audit_chain.c \

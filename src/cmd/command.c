@@ -34,14 +34,16 @@ command_list(FILE *out)
 	    "\n",
 	    out);
 	for (size_t i = 0; i < COMMAND_COUNT; i++)
-		fprintf(out, "  %-11s %s\n", commands[i].verb,
+		fprintf(out, "  %-10s  %s\n", commands[i].verb,
 		    commands[i].summary);
 	fputs(
 	    "\n"
 	    "options before the command:\n"
 	    "  -c, --config FILE          settings file of the registrar on "
 	    "this "
-	    "machine\n"
+	    "machine;\n"
+	    "                             the default is "
+	    "/etc/e164d/e164d.yaml\n"
 	    "  -s, --server ADDRESS@PORT  use a registrar elsewhere, by DNS: "
 	    "for "
 	    "allocate,\n"
@@ -146,12 +148,17 @@ match_verb(const char *verb, int argc, char **argv)
 const struct command *
 command_find(int argc, char **argv, int *words)
 {
+	const struct command *found = NULL;
+
+	*words = 0;
 	for (size_t i = 0; i < COMMAND_COUNT; i++) {
-		*words = match_verb(commands[i].verb, argc, argv);
-		if (*words > 0)
-			return &commands[i];
+		const int n = match_verb(commands[i].verb, argc, argv);
+		if (n > *words) { /* "backup verify" rather than "backup" */
+			*words = n;
+			found = &commands[i];
+		}
 	}
-	return NULL;
+	return found;
 }
 
 /* Find the command whose first word is most similar; NULL if none is. */

@@ -15,6 +15,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SETTINGS_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the units */
+
 /* Options before the command. */
 struct globals {
 	const char *config;
@@ -80,6 +82,9 @@ run_remote(const struct globals *globals, const struct command *command,
 		    "the authority's key is authority.key in the state "
 		    "directory\n",
 		    command->verb);
+		if (command->run == run_restore)
+			fputs("to restore a backup, use 'backup restore'\n",
+			    stderr);
 		return EXIT_USAGE;
 	}
 	if (command->way == WAY_SERVER &&
@@ -131,9 +136,12 @@ run_command(const struct globals *globals, int argc, char **argv)
 		return run_remote(globals, command, words, argc, argv);
 	if (command->way == WAY_NOTHING)
 		return run_with(&where, command, words, argc, argv);
+	if (config == NULL && !file_is_missing(SETTINGS_DEFAULT_PATH))
+		config = SETTINGS_DEFAULT_PATH;
 	if (config == NULL) {
 		fputs("e164ctl: --config FILE is missing; it goes before the "
 		      "command\n"
+		      "the default, " SETTINGS_DEFAULT_PATH ", does not exist\n"
 		      "try 'e164ctl --help'\n",
 		    stderr);
 		return EXIT_USAGE;

@@ -411,7 +411,7 @@ tool_print_undo(const struct tool *tool, uint64_t first, uint64_t last)
 		fprintf(stderr, "to undo it: e164ctl --config %s",
 		    tool->config);
 	fprintf(stderr, " undo %" PRIu64, first);
-	if (last > first)
+	if (last > first || first > 999999999) /* or it reads as a number */
 		fprintf(stderr, "-%" PRIu64, last);
 	putc('\n', stderr);
 }

@@ -20,7 +20,8 @@
 #include <string.h>
 
 enum {
-	SLOT_DIGITS_MAX = 9, /* longer ones are numbers */
+	SLOT_DIGITS_MAX = 9, /* longer ones are numbers, except in a range */
+	RANGE_DIGITS_MAX = 18,
 	SLOTS_MAX = 1000000, /* of one command */
 };
 
@@ -47,9 +48,10 @@ read_slots(struct undo_job *job, const char *text)
 {
 	const char *dash = strchr(text, '-');
 	size_t len = dash != NULL ? (size_t)(dash - text) : strlen(text);
-	char first[SLOT_DIGITS_MAX + 1];
+	char first[RANGE_DIGITS_MAX + 1];
 
-	if (len > SLOT_DIGITS_MAX)
+	if (len > (dash != NULL || job->is_number ? RANGE_DIGITS_MAX :
+						    SLOT_DIGITS_MAX))
 		return false;
 	memcpy(first, text, len);
 	first[len] = '\0';

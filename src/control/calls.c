@@ -15,6 +15,7 @@
 #include "record/scope.h"
 #include "state/heads.h"
 #include "sys/clock.h"
+#include "sys/file.h"
 #include "sys/log.h"
 
 #include <inttypes.h>
@@ -355,6 +356,47 @@ call_short_pins(struct session *session, const struct message *message)
 {
 	(void)message;
 	reply_short_pins(session);
+}
+
+/* --- backups */
+
+/* Argument, optional: slot, after which the backup has changesets. */
+static void
+call_backup(struct session *session, const struct message *message)
+{
+	const struct log_field fields[] = { log_number("uid", session->uid),
+		log_text("what", "backup") };
+	uint64_t since_slot = UINT64_MAX;
+
+	log_event(LOG_CONTROL_ASKED, LOG_FIELDS(fields));
+	(void)message_number(message, "slot", &since_slot);
+	reply_backup(session, since_slot);
+}
+
+/* Write the file last-backup, for monitoring. Argument: slot. */
+static void
+call_backup_done(struct session *session, const struct message *message)
+{
+	struct control *control = session->control;
+	char path[SETTINGS_PATH_MAX + 16];
+	struct reason reason = { "" };
+	char line[48];
+	uint64_t slot = 0;
+
+	if (!message_number(message, "slot", &slot)) {
+		session_refuse(session, ERR_BAD_VALUE, "expected a slot");
+		return;
+	}
+	snprintf(path, sizeof path, "%s/last-backup", control->settings->state);
+	snprintf(line, sizeof line, "%" PRIu64 " %" PRIu64 "\n",
+	    clock_wall_ms() / 1000, slot);
+	struct message *out = message_create();
+	enum status status = file_replace(&file_ops_system, path, line,
+	    strlen(line), 0600, &reason);
+	if (status != OK)
+		message_set_error(out, status, reason.text);
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
 }
 
 /* --- the server */

@@ -43,11 +43,13 @@ struct key_walk {
 	struct key_use *use; /* NULL: not known */
 };
 
-static const char *
-role_name(enum role role)
+const char *
+key_role_name(const struct key_record *key)
 {
+	if (key->role == ROLE_AUTHORITY && key->may == KEY_MAY_READ)
+		return "reader";
 	for (size_t i = 0; i < ROLE_ROWS; i++) {
-		if (roles[i].role == role)
+		if (roles[i].role == key->role)
 			return roles[i].name;
 	}
 	return "none";
@@ -67,9 +69,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	struct message *message = message_create();
 	message_set_text(message, "name",
 	    dname_format(text, sizeof text, &name));
-	bool is_reader = key.role == ROLE_AUTHORITY && key.may == KEY_MAY_READ;
-	message_set_text(message, "role",
-	    is_reader ? "reader" : role_name(key.role));
+	message_set_text(message, "role", key_role_name(&key));
 	message_set_text(message, "may", key_may_name(key.may));
 	if (key.until_ms != 0)
 		message_set_number(message, "until_ms", key.until_ms);

@@ -29,4 +29,9 @@ void call_key_add(struct session *session, const struct message *message);
 void call_key_rotate(struct session *session, const struct message *message);
 void call_key_revoke(struct session *session, const struct message *message);
 
+struct key_record;
+
+/* The word for the role of a key, as `key add` takes it. */
+const char *key_role_name(const struct key_record *key);
+
 #endif

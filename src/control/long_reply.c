@@ -13,10 +13,12 @@
 #include "e164/e164_name.h"
 #include "record/attribute.h"
 #include "record/scope.h"
+#include "sec/sec.h"
 #include "sys/clock.h"
 #include "sys/span.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 
 enum {
@@ -441,5 +443,40 @@ reply_events(struct session *session, const struct events_order *order)
 	enum status status = begin(&reply, session, FROM_JOURNAL, false);
 	if (status == OK)
 		status = events_read(access, order, &sink, &reply.reason);
+	end(&reply, status);
+}
+
+static enum status
+put_backup(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	struct long_reply *reply = arg;
+
+	(void)reason;
+	arena_reset(&reply->arena);
+	uint8_t *frame = arena_alloc(&reply->arena, PEER_HEAD + body.len);
+	peer_head_write(frame, type, body.len);
+	memcpy(frame + PEER_HEAD, body.data, body.len);
+	/* it holds no version, so it may take as long as it needs */
+	reply->started_ms = clock_mono_ms();
+	enum status status = send_frame(reply, FRAME_DATA, frame,
+	    PEER_HEAD + body.len);
+	if (type == PEER_WELCOME)
+		sec_wipe(frame, PEER_HEAD + body.len);
+	return status;
+}
+
+void
+reply_backup(struct session *session, uint64_t since_slot)
+{
+	const struct engine_access *access = session->control->access;
+	struct long_reply reply;
+
+	enum status status = begin(&reply, session, FROM_STORE, false);
+	if (status == OK)
+		status = access->backup == NULL ?
+		    ERR_UNSUPPORTED :
+		    access->backup(access->arg, since_slot, put_backup, &reply,
+			&reply.reason);
 	end(&reply, status);
 }

@@ -192,6 +192,13 @@ struct engine_access {
 	uint64_t (*past_last)(void *arg);
 	enum status (*past_after)(void *arg, uint64_t slot, past_take_fn *take,
 	    void *take_arg);
+	/* Give the frames of a backup to `put` (state/backup_file.h).
+	 * @param since_slot it has the changesets after it that are kept.
+	 * @return OK; what `put` returned; others with reason. */
+	enum status (*backup)(void *arg, uint64_t since_slot,
+	    enum status (*put)(void *put_arg, enum peer_frame type,
+		struct blob body, struct reason *reason),
+	    void *put_arg, struct reason *reason);
 	/* The first slot at or after a time. @return false: there is none. */
 	bool (*slot_at)(void *arg, uint64_t time_ms, uint64_t *slot);
 	void (*status)(void *arg, struct engine_status *out);

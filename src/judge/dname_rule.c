@@ -102,7 +102,8 @@ dname_rule_check(struct judgement *judgement)
 	for (struct draft_name *name = judgement->draft.names; name != NULL;
 	     name = name->next) {
 		enum status status = OK;
-		if (!name->is_named || !draft_has_explicit(name) ||
+		if (!(name->is_named || name->is_taken_back) ||
+		    !draft_has_explicit(name) ||
 		    owner_scope(name->owner) != SCOPE_PUBLIC)
 			continue;
 		if (draft_has_type(name, TYPE_DNAME))

@@ -56,13 +56,14 @@ struct draft_name {
 				     * lifted (judge/rest.h) */
 	struct prereq_set *prereqs; /* RRsets that prerequisites named; prereq.c
 				     * uses it */
-	struct undone *undone; /* undo.c uses it; not NULL: as it was before */
+	struct undone *undone;      /* undo.c uses it */
 	/* the block or number whose port took this name along, or NULL */
 	const struct draft_name *ported_with;
 	size_t change; /* index of the last change that touched it */
 	bool is_decoded;
 	bool is_written;      /* sets may differ from before */
 	bool is_named;        /* a change of the request is at this name */
+	bool is_taken_back;   /* by an undo or a restore */
 	bool is_holder_known; /* a prerequisite names its holder */
 	bool is_classified;
 	/* used by derived.c: */

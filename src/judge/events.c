@@ -197,7 +197,7 @@ proof_of(struct judgement *judgement, struct draft_name *name,
 	    name->ported_with :
 	    name;
 
-	if (name->undone != NULL)
+	if (name->is_taken_back)
 		return "undo";
 	if (judgement_overrules(judgement))
 		return "authority";
@@ -242,7 +242,7 @@ collect_number(struct judgement *judgement, struct draft_name *name)
 		return status;
 	/* an undo leaves a number to its block without a release */
 	bool is_given_up = before.is_own && !now.is_own &&
-	    (name->undone == NULL || now.ocn.len == 0);
+	    (!name->is_taken_back || now.ocn.len == 0);
 	if (holder_same(&before, &now) && !is_given_up) {
 		collect_changes(judgement, name, &now);
 		if (!is_taken(name))

@@ -161,7 +161,7 @@ implied_changes_apply(struct judgement *judgement)
 	 * so it does not come to them. Nothing is written there. */
 	for (struct draft_name *name = judgement->draft.names; name != NULL;
 	     name = name->next) {
-		if (!name->is_written || name->undone != NULL)
+		if (!name->is_written || name->is_taken_back)
 			continue;
 		enum name_kind kind = draft_class(name)->kind;
 		if (kind != NAME_NUMBER && kind != NAME_BLOCK)

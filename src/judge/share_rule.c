@@ -242,7 +242,7 @@ share_rule_apply(struct judgement *judgement)
 	for (struct draft_name *name = judgement->draft.names; name != NULL;
 	     name = name->next) {
 		if (!name->is_written ||
-		    (!name->is_named && name->undone == NULL) ||
+		    (!name->is_named && !name->is_taken_back) ||
 		    is_released(name))
 			continue;
 		enum name_kind kind = draft_class(name)->kind;

@@ -68,14 +68,8 @@ undo_is_wanted(const struct request *request)
 
 /* --- what belongs to a number or block */
 
-/*
- * The number or block that a name is about: the name itself or one below it,
- * its whois data, its PIN, its rest.
- * @param room the result may point into it.
- * @return empty: it is about none.
- */
-static struct blob
-subject_of(struct owner *room, struct blob owner)
+struct blob
+undo_subject(struct owner *room, struct blob owner)
 {
 	const struct blob pin_top = blob_of_text("\11_registry\4_pin");
 	struct blob subject = { .data = NULL };
@@ -241,7 +235,7 @@ find_last(struct undo *undo, struct blob top)
 				    *change = &parts[i].changes[k];
 				is_found = is_found ||
 				    (is_explicit(change) &&
-					is_behind(subject_of(&room,
+					is_behind(undo_subject(&room,
 						      change->owner),
 					    top));
 			}
@@ -320,6 +314,7 @@ take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	};
 	undo->names = *out;
 	name->undone = *out;
+	name->is_taken_back = true;
 	name->change = at;
 	return judgement_charge(judgement, at, 1);
 }
@@ -353,7 +348,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 			continue;
 		for (size_t k = 0; k < part->n_changes; k++) {
 			struct blob owner = part->changes[k].owner;
-			struct blob subject = subject_of(&room, owner);
+			struct blob subject = undo_subject(&room, owner);
 			struct undone *undone;
 			if (subject.len == 0 ||
 			    !is_explicit(&part->changes[k]) ||
@@ -390,7 +385,7 @@ revert(struct undo *undo, const struct part *part,
 {
 	struct owner room;
 	struct undone *subject = find_subject(undo,
-	    subject_of(&room, change->owner));
+	    undo_subject(&room, change->owner));
 	struct arena *arena = undo->judgement->arena;
 	struct node before = { .flags = change->flags_before };
 	struct undone *undone;
@@ -654,6 +649,7 @@ release(struct undo *undo, struct undone *subject)
 	if (subject->fate != RELEASED)
 		return OK;
 	name->undone = NULL;
+	name->is_taken_back = false;
 	name->is_named = true;
 	enum status status = release_apply(judgement, name);
 	if (status == OK && judgement_forces(judgement) &&

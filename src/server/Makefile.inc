@@ -2,6 +2,8 @@ noinst_LIBRARIES += src/libserver.a
 src_libserver_a_SOURCES = \
 	src/server/access.c \
 	src/server/access.h \
+	src/server/backup.c \
+	src/server/backup.h \
 	src/server/engine_thread.c \
 	src/server/engine_thread.h \
 	src/server/group.c \

@@ -9,6 +9,7 @@
 #include "record/scope.h"
 #include "sec/seal.h"
 #include "sec/tls.h"
+#include "server/backup.h"
 #include "server/internal.h"
 
 #include <signal.h>
@@ -384,6 +385,7 @@ server_access(struct server *server)
 		.past_of_number = access_past_of_number,
 		.past_last = access_past_last,
 		.past_after = access_past_after,
+		.backup = backup_send,
 		.slot_at = access_slot_at,
 		.counters = access_counters,
 		.meters = access_meters,

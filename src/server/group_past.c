@@ -4,88 +4,32 @@
  */
 #include "server/group_internal.h"
 
-#include "base/check.h"
 #include "peer/pull.h"
-
-#include <stdlib.h>
-#include <string.h>
-
-enum {
-	FRAME_LEN = 256 * 1024,   /* bytes of a frame, or one part */
-	ROW_HEAD_LEN = 8 + 2 + 4, /* slot, place, length */
-	FIRST_LEN = 8,            /* first slot, at the start of a frame */
-};
+#include "state/past_frames.h"
 
 /* --- sending */
 
-struct sending {
-	struct stream *stream;
-	struct past_span span;
-	struct arena arena;
-	uint8_t *room; /* PEER_BODY_MAX bytes */
-	struct writer w;
-	enum status status;
-};
-
-static void
-begin_frame(struct sending *sending)
+static enum status
+put_frame(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
 {
-	sending->w = writer_make(sending->room, PEER_BODY_MAX);
-	write_u64(&sending->w, sending->span.first);
-}
-
-static void
-send_frame(struct sending *sending)
-{
-	sending->status = stream_send(sending->stream, PEER_PAST,
-	    (struct blob){ sending->room, writer_len(&sending->w) });
-	begin_frame(sending);
-}
-
-static bool
-send_part(void *arg, const struct past_part *part)
-{
-	struct sending *sending = arg;
-	struct writer *w = &sending->w;
-
-	if (part->slot > sending->span.last)
-		return false;
-	struct blob row = past_part_encode(&sending->arena, part);
-	if (writer_len(w) > FIRST_LEN &&
-	    writer_len(w) + ROW_HEAD_LEN + row.len > FRAME_LEN)
-		send_frame(sending);
-	write_u64(w, part->slot);
-	write_u16(w, part->at);
-	write_u32(w, (uint32_t)row.len);
-	write_bytes(w, row.data, row.len);
-	ensure(!w->bad); /* a part is shorter than a changeset */
-	arena_reset(&sending->arena);
-	return sending->status == OK;
+	(void)reason;
+	return stream_send(arg, type, body);
 }
 
 enum status
 group_send_past(struct group *group, struct stream *stream, uint64_t after_slot)
 {
 	struct past *past = group->env.past;
-	struct sending sending = { .stream = stream, .span = past_span(past) };
+	const struct past_span span = past_span(past);
+	struct reason reason = { "" };
 
-	if (sending.span.last <= after_slot)
+	if (span.last <= after_slot)
 		return group_send_end(stream, ERR_BUSY, 0,
 		    "this registrar lacks these events, too");
-	sending.room = malloc(PEER_BODY_MAX);
-	if (sending.room == NULL)
-		check_fail("memory", "past", __FILE__, __LINE__);
-	arena_init(&sending.arena);
-	begin_frame(&sending);
-	enum status status = past_after(past, after_slot, send_part, &sending);
-	if (status == OK && sending.status == OK)
-		send_frame(&sending);
-	arena_fini(&sending.arena);
-	free(sending.room);
-	return sending.status != OK ?
-	    sending.status :
-	    group_send_end(stream, status, sending.span.last,
-		status == OK ? "" : "this registrar cannot read its past");
+	enum status status = past_frames_send(past, after_slot, &span,
+	    put_frame, stream, &reason);
+	return group_send_end(stream, status, span.last, reason.text);
 }
 
 /* --- fetching */
@@ -99,32 +43,6 @@ struct fetching {
 	sem_t is_done;
 };
 
-/* Read the rows of a frame. @return how many; *parts to be freed. */
-static size_t
-read_rows(struct past_part **parts, struct reader *r)
-{
-	size_t cap = reader_left(r) / ROW_HEAD_LEN;
-	size_t n = 0;
-
-	*parts = calloc(cap + 1, sizeof **parts);
-	if (*parts == NULL)
-		check_fail("memory", "past", __FILE__, __LINE__);
-	while (reader_left(r) > 0) {
-		struct past_part *part = &(*parts)[n++];
-		uint64_t slot = read_u64(r);
-		uint16_t at = read_u16(r);
-		struct blob row = { .len = read_u32(r) };
-		row.data = reader_take(r, row.len);
-		if (row.data == NULL || !past_part_decode(part, row)) {
-			r->bad = true;
-			break;
-		}
-		part->slot = slot;
-		part->at = at;
-	}
-	return n;
-}
-
 /* Add the events of a frame. Its last slot may go on in the next one. */
 static enum status
 take_frame(struct fetching *fetching, struct blob body)
@@ -133,14 +51,15 @@ take_frame(struct fetching *fetching, struct blob body)
 	struct past_span *span = &fetching->span;
 	uint64_t first = read_u64(&r);
 	struct past_part *parts = NULL;
+	struct arena arena;
 
-	size_t n = read_rows(&parts, &r);
+	arena_init(&arena);
+	size_t n = past_frame_read(&parts, &arena, &r);
 	enum status status = r.bad || first == 0 ? ERR_MALFORMED : OK;
 	if (span->first == 0)
 		span->first = first;
 	for (size_t i = 0; i < n && status == OK; i++) {
-		if (parts[i].slot <= span->last ||
-		    parts[i].at >= CHANGESET_PARTS_MAX)
+		if (parts[i].slot <= span->last)
 			status = ERR_MALFORMED;
 	}
 	if (status == OK && n > 0)
@@ -148,7 +67,7 @@ take_frame(struct fetching *fetching, struct blob body)
 	if (status == OK)
 		status = past_add(fetching->past, parts, n, span,
 		    &fetching->reason);
-	free(parts);
+	arena_fini(&arena);
 	return status;
 }
 

@@ -7,4 +7,8 @@ src_libsetup_a_SOURCES = \
 	src/setup/offline.c \
 	src/setup/offline.h \
 	src/setup/recover.c \
-	src/setup/recover.h
+	src/setup/recover.h \
+	src/setup/restore.c \
+	src/setup/restore.h \
+	src/setup/restore_plan.c \
+	src/setup/restore_plan.h

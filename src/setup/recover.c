@@ -134,8 +134,9 @@ leave_group(const struct engine_config *config, struct state_dir *dir,
 	return state_dir_set_identity(dir, &identity, reason);
 }
 
-static enum status
-stay_alone(struct engine *engine, unsigned *n_removed, struct reason *reason)
+enum status
+recover_stay_alone(struct engine *engine, unsigned *n_removed,
+    struct reason *reason)
 {
 	const struct registrar_table members = *engine_members(engine);
 	uint32_t own_id = engine_identity(engine)->id;
@@ -183,7 +184,7 @@ recover_alone(const struct settings *settings, const struct dname *zone,
 	if (status == OK)
 		status = offline_open(&engine, &config, &dir, reason);
 	if (status == OK) {
-		status = stay_alone(engine, n_removed, reason);
+		status = recover_stay_alone(engine, n_removed, reason);
 		engine_close(engine);
 	}
 	if (status == OK)

@@ -29,4 +29,14 @@ enum { RECOVER_SERIALS = 1 << 24 };
 MUST_CHECK enum status recover_alone(const struct settings *settings,
     const struct dname *zone, unsigned *n_removed, struct reason *reason);
 
+struct engine;
+
+/*
+ * The last step of that: remove all other registrars, and raise the serial.
+ * @param engine opened with votes_alone, in a group with a new id.
+ * @return as offline_decide.
+ */
+MUST_CHECK enum status recover_stay_alone(struct engine *engine,
+    unsigned *n_removed, struct reason *reason);
+
 #endif

@@ -1,5 +1,9 @@
 noinst_LIBRARIES += src/libstate.a
 src_libstate_a_SOURCES = \
+	src/state/backup_file.c \
+	src/state/backup_file.h \
+	src/state/backup_state.c \
+	src/state/backup_state.h \
 	src/state/copy.c \
 	src/state/copy.h \
 	src/state/copy_fetch.c \
@@ -20,6 +24,8 @@ src_libstate_a_SOURCES = \
 	src/state/members.h \
 	src/state/overlay.c \
 	src/state/overlay.h \
+	src/state/past_frames.c \
+	src/state/past_frames.h \
 	src/state/peer_memory.c \
 	src/state/peer_memory.h \
 	src/state/rebuild.c \

@@ -18,6 +18,7 @@ EXTRA_DIST += \
 	tests/system/stock.py \
 	tests/system/test_addresses.py \
 	tests/system/test_attacks.py \
+	tests/system/test_backup.py \
 	tests/system/test_blocks.py \
 	tests/system/test_cli.py \
 	tests/system/test_clients.py \

@@ -45,6 +45,12 @@ class Bash(unittest.TestCase):
         self.assertEqual(self.complete("e164ctl", "key", "add", "x", "--r"),
                          ["--role"])
 
+    def test_verb_that_is_also_a_first_word(self):
+        self.assertEqual(self.complete("e164ctl", "bac"), ["backup"])
+        self.assertEqual(self.complete("e164ctl", "backup", "v"), ["verify"])
+        self.assertEqual(self.complete("e164ctl", "backup", "nu"),
+                         ["numbers.csv"])
+
     def test_option(self):
         self.assertEqual(self.complete("e164ctl", "import", "--form"),
                          ["--format"])
@@ -124,6 +130,8 @@ class Terminal(unittest.TestCase):
     def check_verb_of_two_words(self):
         self.complete("e164ctl key rev", "revoke")
         self.complete("e164ctl key add x --ro", "--role")
+        self.complete("e164ctl backup veri", "verify")
+        self.complete("e164ctl backup restore x --sl", "--slot")
 
     def check_option(self):
         self.complete("e164ctl --tl", "--tls")

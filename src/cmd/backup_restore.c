@@ -1,0 +1,330 @@
+/*
+ * `backup restore`. If the registrar has a state, the command backs that up,
+ * compares it with the wanted one, and sends the differences as changes
+ * (setup/restore_plan.h). If it has none, the command makes one from the newest
+ * backup (setup/restore.h).
+ */
+#include "cmd/backup_dir.h"
+
+#include "base/check.h"
+#include "base/date.h"
+#include "control/key_calls.h"
+#include "dns/rdata.h"
+#include "registry/key.h"
+#include "setup/restore.h"
+#include "state/state_dir.h"
+#include "sys/file.h"
+
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { DS_HEAD_LEN = 4 }; /* key tag, algorithm, digest type: RFC 4034 5.1 */
+
+struct restore_job {
+	const struct tool *tool;
+	struct backup_dir dir;
+	uint64_t slot; /* 0: that of the backup */
+	bool is_dry;
+	uint64_t n_staying; /* names that changed during the restore */
+	FILE *to_check;     /* keys and DS, for the operator */
+	struct reason reason;
+};
+
+/* Compare the newest backup of the list with the wanted slot.
+ * @param then a backup that has this slot; NULL: look for one. */
+static enum status
+make_plan(struct restore_plan *out, struct restore_job *job,
+    const struct backup *then)
+{
+	const struct backup *now = job->dir.backups;
+
+	if (then == NULL)
+		then = backup_dir_find(&job->dir, job->slot);
+	if (then == NULL) {
+		*out = (struct restore_plan){ .names = NULL };
+		arena_init(&out->arena);
+		reason_set(&job->reason,
+		    "slot %" PRIu64 " is not kept; the newest is %" PRIu64
+		    ", and 'e164ctl backup verify' lists the slots of backups",
+		    job->slot, now->label.slot);
+		return ERR_NOT_FOUND;
+	}
+	return restore_plan_make(out, &now->label.zone,
+	    &(struct restore_source){ now->path, now->label.slot },
+	    &(struct restore_source){ then->path, job->slot }, &job->reason);
+}
+
+static void
+print_plan(const struct restore_job *job, const struct restore_plan *plan)
+{
+	printf("%s slot %" PRIu64 ": of the numbers and blocks, %" PRIu64
+	       " come back, %" PRIu64 " change and %" PRIu64 " go; %" PRIu64
+	       " other names change\n",
+	    job->is_dry ? "dry run for" : "back to", job->slot,
+	    plan->n_returning, plan->n_changing, plan->n_going, plan->n_others);
+	fflush(stdout);
+}
+
+/* --- the registrar runs */
+
+static enum status
+decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
+    struct reason *reason)
+{
+	struct restore_job *job = arg;
+	struct answer answer;
+
+	enum status status = tool_change(job->tool, NULL, changes, n, &answer,
+	    reason);
+	if (status != OK)
+		return status;
+	*reason = answer.reason;
+	if (answer.status != OK)
+		return answer.status;
+	if (answer.rcode != 0) {
+		*cause = (enum cause)answer.cause;
+		tool_refusal(reason, &answer);
+		if (*cause == CAUSE_UNDO)
+			reason_set(reason,
+			    "the leader cannot restore: upgrade all registrars "
+			    "first (%.300s)",
+			    answer.reason.text);
+		return ERR_REFUSED;
+	}
+	for (size_t i = 0; i < answer.n_kept; i++)
+		fprintf(stderr, "warning: %s\n",
+		    answer.warnings[i].reason.text);
+	job->n_staying += answer.n_warnings;
+	return OK;
+}
+
+static enum status
+send_plan(struct restore_job *job, const struct restore_plan *plan)
+{
+	fprintf(stderr, "to undo it: e164ctl --config %s backup restore %s\n",
+	    job->tool->config, job->dir.backups->path);
+	enum status status = restore_plan_send(plan, decide, job, &job->reason);
+	if (job->n_staying > 0)
+		fprintf(stderr,
+		    "%" PRIu64 " of them changed meanwhile, and stay as they "
+		    "are\n",
+		    job->n_staying);
+	if (status != OK && status != ERR_REFUSED) {
+		const struct reason why = job->reason;
+		reason_set(&job->reason,
+		    "%.350s; the restore is not complete: run it again",
+		    why.text[0] != '\0' ? why.text : status_text(status));
+	}
+	return status;
+}
+
+static enum status
+restore_running(struct restore_job *job)
+{
+	struct restore_plan plan;
+
+	if (job->slot == 0)
+		job->slot = job->dir.backups->label.slot;
+	const struct backup *then = backup_dir_find(&job->dir, job->slot);
+	enum status status = backup_dir_add(&job->dir, job->tool,
+	    then != NULL ? UINT64_MAX : job->slot, &job->reason);
+	if (status == ERR_NOT_RUNNING)
+		reason_set(&job->reason,
+		    "e164d is not running. Start it, so that keys and PINs "
+		    "stay as they are. Only if all registrars are lost, move "
+		    "%.200s away and run this again",
+		    job->tool->settings->state);
+	if (status != OK)
+		return status;
+	status = make_plan(&plan, job, then);
+	if (status == OK)
+		print_plan(job, &plan);
+	if (status == OK && !job->is_dry && plan.names != NULL)
+		status = send_plan(job, &plan);
+	else
+		(void)unlink(job->dir.backups->path); /* nothing to undo */
+	restore_plan_fini(&plan);
+	return status;
+}
+
+/* --- its state is lost */
+
+static void
+list_ds(FILE *out, struct blob apex_records)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (!rrset_find(apex_records, TYPE_DNSKEY, &rrset)) {
+		fputs("DS: none; the zone is not signed\n", out);
+		return;
+	}
+	if (!rrset_find(apex_records, TYPE_CDS, &rrset)) {
+		fputs("DS: none yet; the zone has begun to sign\n", out);
+		return;
+	}
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (rdata.len < DS_HEAD_LEN)
+			continue;
+		fprintf(out, "DS %u %u %u ",
+		    (unsigned)(rdata.data[0] << 8 | rdata.data[1]),
+		    rdata.data[2], rdata.data[3]);
+		for (size_t i = DS_HEAD_LEN; i < rdata.len; i++)
+			fprintf(out, "%02X", rdata.data[i]);
+		putc('\n', out);
+	}
+}
+
+static void
+on_name(void *arg, struct blob owner, const struct node *node)
+{
+	const struct restore_job *job = arg;
+	char text[NAME_TEXT_MAX];
+	char time[TIME_TEXT];
+	struct key_record key;
+	struct dname name;
+
+	if (owner.len == 0)
+		list_ds(job->to_check, node->rrsets);
+	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
+	    key.state != KEY_IN_FORCE)
+		return;
+	fprintf(job->to_check, "key %s %s%s%s, made %s\n",
+	    dname_format(text, sizeof text, &name), key_role_name(&key),
+	    key.ocn[0] != '\0' ? " " : "", key.ocn,
+	    time_format(time, key.made_ms));
+}
+
+static void
+print_result(const struct restore_job *job, const struct restore_result *result,
+    const char *to_check)
+{
+	const struct backup *backup = job->dir.backups;
+	char time[TIME_TEXT];
+
+	printf("%s is a group of one now, with the state of %s\n"
+	       "it goes on with slot %" PRIu64 " and serial %" PRIu32 "\n"
+	       "\n"
+	       "Keys and PINs are as they were at %s. Check them before you "
+	       "let\ne164d serve others. A key that was revoked or rotated "
+	       "since works again with\nits old secret. If the parent zone has "
+	       "only another DS, resolvers will fail.\n"
+	       "\n%s",
+	    job->tool->settings->registrar, backup->path, result->slot,
+	    result->serial, time_format(time, 1000 * backup->label.made_s),
+	    to_check);
+}
+
+static enum status
+restore_lost(struct restore_job *job)
+{
+	const struct settings *settings = job->tool->settings;
+	const struct backup *newest = job->dir.backups;
+	struct restore_options options = {
+		.path = newest->path, .each = on_name, .arg = job
+	};
+	struct restore_result result;
+	struct restore_plan plan;
+	char *to_check = NULL;
+	size_t len = 0;
+
+	enum status status = file_check_owner(settings->state, &job->reason);
+	if (status == OK && newest->status != OK)
+		status = backup_file_read(newest->path, NULL, &job->reason);
+	if (status != OK)
+		return status;
+	job->to_check = open_memstream(&to_check, &len);
+	if (job->to_check == NULL)
+		check_fail("memory", "restore", __FILE__, __LINE__);
+	if (job->slot != 0) {
+		options.plan = &plan;
+		status = make_plan(&plan, job, NULL);
+	}
+	if (status == OK)
+		status = restore_alone(settings, &options, &result,
+		    &job->reason);
+	fclose(job->to_check);
+	if (status == OK && options.plan != NULL)
+		print_plan(job, &plan);
+	if (status == OK)
+		print_result(job, &result, to_check);
+	if (options.plan != NULL)
+		restore_plan_fini(&plan);
+	free(to_check);
+	return status;
+}
+
+/* --- the command */
+
+/* Whether the directory has no state, or only an unfinished one. */
+static bool
+is_lost(const char *state)
+{
+	char path[STATE_FILE_MAX];
+
+	snprintf(path, sizeof path, "%s/identity", state);
+	if (file_is_missing(path))
+		return true;
+	snprintf(path, sizeof path, "%s/unfinished", state);
+	return access(path, F_OK) == 0;
+}
+
+static int
+restore(struct restore_job *job)
+{
+	const struct tool *tool = job->tool;
+	enum status status = ERR_NOT_FOUND;
+
+	if (!is_lost(tool->settings->state)) {
+		/* "The newest" would be another one at the second attempt. */
+		if (job->slot == 0 && !job->dir.is_one_file)
+			return tool_usage(tool,
+			    "name one file of the directory, or a slot with "
+			    "--slot; 'e164ctl backup verify' lists both");
+		status = restore_running(job);
+	} else if (job->is_dry) {
+		return tool_usage(tool,
+		    "--dry-run needs a running registrar; 'e164ctl backup "
+		    "verify' checks a backup");
+	} else if (job->dir.backups == NULL) {
+		reason_set(&job->reason, "%.300s has no backups",
+		    job->dir.path);
+	} else {
+		status = restore_lost(job);
+	}
+	return status == OK ? EXIT_DONE : tool_fail(status, &job->reason);
+}
+
+int
+run_backup_restore(const struct tool *tool)
+{
+	static const struct option options[] = {
+		{ "slot", required_argument, NULL, 's' },
+		{ "dry-run", no_argument, NULL, 'd' },
+		{ NULL, 0, NULL, 0 },
+	};
+	struct restore_job job = { .tool = tool };
+	int n = 0;
+	int opt;
+
+	while ((opt = tool_option(tool, options)) != -1) {
+		if (opt == '?' ||
+		    (opt == 's' &&
+			!tool_option_number(tool, "slot", &job.slot, 1,
+			    INT64_MAX)))
+			return EXIT_USAGE;
+		job.is_dry = job.is_dry || opt == 'd';
+	}
+	char **rest = tool_rest(tool, &n);
+	if (n != 1)
+		return tool_usage(tool,
+		    "expected a backup, or a directory of backups");
+	enum status status = backup_dir_open(&job.dir, rest[0], &job.reason);
+	const int code = status == OK ? restore(&job) :
+					tool_fail(status, &job.reason);
+	backup_dir_close(&job.dir);
+	return code;
+}

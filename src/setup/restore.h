@@ -1,0 +1,46 @@
+/*
+ * Makes a state directory from a backup, when all registrars are lost. The
+ * registrar is then the only member of a new group, as after recover.h.
+ *
+ * The lost registry went on after the backup, and secondaries and clients have
+ * seen its serials and slots. None of these may get a second meaning. So both
+ * leap ahead: by more than the registry can have used, the further the older
+ * the backup is. A second restore of the same backup leaps beyond the first.
+ * Offline, one thread.
+ */
+#ifndef SETUP_RESTORE_H
+#define SETUP_RESTORE_H
+
+#include "record/rrset.h"
+#include "settings/settings.h"
+#include "setup/restore_plan.h"
+
+enum {
+	RESTORE_SLOTS = 10000000, /* of the leap, at least */
+	RESTORE_SLOTS_A_S = 100,  /* more for each second of the backup's age */
+};
+
+struct restore_options {
+	const char *path;                /* of the backup */
+	const struct restore_plan *plan; /* to go back further; NULL: none */
+	/* Gets each name of the backup's state. */
+	void (*each)(void *arg, struct blob owner, const struct node *node);
+	void *arg;
+};
+
+struct restore_result {
+	uint64_t slot;
+	uint32_t serial;
+};
+
+/*
+ * Make the state directory settings->state.
+ * @return OK: all is durable, and e164d can be started. Otherwise no state is
+ * left: ERR_FOREIGN: another registrar has made the backup; as
+ * state_dir_create, backup_file_read and engine_open; with reason.
+ */
+MUST_CHECK enum status restore_alone(const struct settings *settings,
+    const struct restore_options *options, struct restore_result *out,
+    struct reason *reason);
+
+#endif

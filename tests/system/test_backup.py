@@ -1,0 +1,396 @@
+"""Backups, and restores from them: on a registry that runs, and after the loss
+of all registrars."""
+
+import glob
+import hashlib
+import os
+import random
+import re
+import shutil
+import time
+import unittest
+
+import dns.query
+import dns.rdatatype
+import dns.tsigkeyring
+import dns.update
+
+import bed
+import group_bed
+import numbers_bed
+
+A, B, C, D = "12015550101", "12015550102", "12015550103", "12015560007"
+
+
+class Bed(unittest.TestCase):
+    def begin(self, registrar=None):
+        if registrar is None:
+            registrar = bed.Registrar()
+            registrar.init("--ns", "ns1=127.0.0.1")
+            registrar.start()
+        self.addCleanup(lambda: registrar.is_alive() and registrar.stop())
+        self.registrar = registrar
+        self.ctl = registrar.ctl
+        self.backups = os.path.join(registrar.directory, "backups")
+        self.ctl("pool", "open", "1201", "--digits", "11")
+        for ocn in ("1510", "5678"):
+            self.add_key(ocn)
+        self.write(self.ctl("key", "add", "boss", "--role",
+                            "authority").stdout, "authority.key")
+
+    def key(self, ocn):
+        return f"{self.registrar.directory}/{ocn}.key"
+
+    def add_key(self, ocn):
+        with open(self.key(ocn), "w", encoding="utf-8") as out:
+            out.write(self.ctl("key", "add", f"k.{ocn}", "--role", "carrier",
+                               "--ocn", ocn).stdout)
+
+    def by(self, ocn, *words, expect=0):
+        return bed.run([bed.program("e164ctl"), "--server",
+                        "%s@%d" % self.registrar.address, "--key",
+                        self.key(ocn), *words], expect=expect)
+
+    def keyring(self):
+        with open(self.key("authority"), encoding="utf-8") as text:
+            name, secret = re.search(r'key "(.*?)".*secret "(.*?)"',
+                                     text.read(), re.S).groups()
+        return dns.tsigkeyring.from_text({name: secret})
+
+    def update(self, *adds):
+        """The authority adds records: (name, type, text)."""
+        message = dns.update.Update(bed.ZONE, keyring=self.keyring())
+        for name, kind, text in adds:
+            message.add(name, 300, kind, text)
+        return dns.query.tcp(message, bed.LOOPBACK, bed.PATIENCE,
+                             self.registrar.port).rcode()
+
+    def write(self, text, name="file.csv"):
+        path = os.path.join(self.registrar.directory, name)
+        with open(path, "w", encoding="utf-8") as out:
+            out.write(text)
+        return path
+
+    def back_up(self):
+        return self.ctl("backup", self.backups).stdout.split(": good")[0]
+
+    def slot(self):
+        return self.registrar.status()["slot_applied"]
+
+    def state(self, registrar=None):
+        """All that is served, without the serial, and the whois data."""
+        ctl = (registrar or self.registrar).ctl
+        return ([line for line in ctl("export").stdout.splitlines()
+                 if "SOA" not in line and not line.startswith(";")],
+                ctl("export", "--format", "csv").stdout)
+
+    def set_pin(self, ocn, number, pin):
+        self.by(ocn, "set", number, "--new-pin-file", self.write(pin, "pin"))
+
+    def ports(self, ocn, number, pin):
+        return self.by(ocn, "port", number, "--dry-run", "--pin-file",
+                       self.write(pin, "pin"), expect=None).returncode == 0
+
+    def port(self, number, giver, taker):
+        code = self.by(giver, "code", number, "--for", taker).stdout.strip()
+        self.by(taker, "port", number, "--code", code)
+
+    def lose(self):
+        self.registrar.kill()
+        shutil.rmtree(self.registrar.state)
+
+    def work(self):
+        """Changes of all kinds. {slot: state} after each."""
+        states = {}
+        for words in (
+                ("1510", "allocate", A, B, C, "cnam=OLD", "assignee=Ann",
+                 "naptr_sip=sip:a@old.test"),
+                ("1510", "allocate", "1201556*", "naptr_sip=sip:b@old.test"),
+                ("1510", "set", D, "cnam=INSIDE", "zip=07030"),
+                ("1510", "release", B),
+                ("1510", "set", "1201556*", "lrn=12015550000"),
+                ("1510", "restore", B),
+                ("1510", "release", C),
+                ("1510", "release", "1201556*", "--force")):
+            self.by(*words)
+            states[self.slot()] = self.state()
+        self.port(A, "1510", "5678")
+        self.ctl("pool", "close", "1201")
+        self.assertEqual(self.update(("sip", "A", "192.0.2.9")), 0)
+        states[self.slot()] = self.state()
+        return states
+
+
+class Running(Bed):
+    def test_each_slot_comes_back(self):
+        """In any order, from the journal or from backups. Serial and slots
+        only go forward, and a number that rests again can be taken back."""
+        self.begin()
+        states = self.work()
+        os.mkdir(self.backups)
+        slots = list(states)
+        random.Random(1).shuffle(slots)
+        for slot in slots + [sorted(states)[3]]:
+            before = self.registrar.status()
+            self.ctl("backup", "restore", self.backups, "--slot", slot)
+            self.assertEqual(self.state(), states[slot], slot)
+            self.assertGreater(self.registrar.status()["serial"],
+                               before["serial"])
+        self.assertEqual(self.registrar.status()["resting"], 1)
+        self.by("1510", "restore", B)
+        self.assertIn("Ann", self.ctl("show", B).stdout)
+        self.ctl("audit")
+
+    def test_keys_and_pins_stay(self):
+        """Except the PIN of a number that goes to another holder, or loses its
+        records: the next user must not get it."""
+        self.begin()
+        self.registrar.hurry_hasher()
+        self.by("1510", "allocate", A, B, "cnam=OLD")
+        self.set_pin("1510", A, "first-pin")
+        self.ctl("key", "add", "old", "--role", "transfer")
+        backup = self.back_up()
+        self.ctl("key", "revoke", "old")
+        self.add_key("9999")
+        self.set_pin("1510", A, "second-pin")
+        self.by("1510", "set", A, "cnam=NEW")
+        self.port(B, "1510", "5678")
+        self.set_pin("5678", B, "thief-pin")
+        self.by("5678", "allocate", C)
+        self.set_pin("5678", C, "stale-pin")
+        self.assertEqual(self.update(("5678._ocn", "TXT", '"lock=all"'),
+                                     ("@", "TXT", '"stays"')), 0)
+        keys = self.ctl("key", "list").stdout
+        said = self.ctl("backup", "restore", backup).stdout
+        self.assertIn("0 come back, 2 change and 1 go; 0 other", said)
+        self.assertEqual(self.ctl("key", "list").stdout, keys)
+        self.assertIn("OLD", self.ctl("show", A).stdout)
+        self.assertIn("lock=all", self.ctl("show", "5678._ocn").stdout)
+        self.assertIn("stays", self.ctl("show", "@").stdout)
+        self.assertIn("undo", self.ctl("history", B).stdout)
+        self.assertTrue(self.ports("9999", A, "second-pin"))
+        self.assertFalse(self.ports("9999", B, "thief-pin"))
+        self.by("1510", "allocate", C)
+        self.assertFalse(self.ports("9999", C, "stale-pin"))
+
+    def test_it_can_be_tried_and_undone(self):
+        self.begin()
+        backup = self.back_up()
+        self.work()
+        state, slot = self.state(), self.slot()
+        self.assertIn("go;", self.ctl("backup", "restore", backup,
+                                      "--dry-run").stdout)
+        self.ctl("backup", "restore", self.backups, expect=2)
+        self.assertIn("is not kept", self.ctl(
+            "backup", "restore", backup, "--slot", slot + 1, expect=1).stderr)
+        self.assertEqual((self.slot(), glob.glob(f"{self.backups}/*")),
+                         (slot, [backup]))
+        said = self.ctl("backup", "restore", backup).stderr
+        self.assertEqual(self.registrar.status()["numbers"], 0)
+        self.ctl(*re.search(r"to undo it: e164ctl --config \S+ (.*)",
+                            said).group(1).split())
+        self.assertEqual(self.state(), state)
+        self.registrar.stop()
+        self.assertIn("Start it", self.ctl("backup", "restore", backup,
+                                           expect=3).stderr)
+
+    def test_no_key_can_restore(self):
+        """It passes by the rules, so it takes the control socket."""
+        self.begin()
+        self.assertEqual(self.update(("_undo", "TXT", '"restore"')), 5)
+
+    def test_a_backup_made_during_an_import(self):
+        """It has the state of one slot."""
+        self.begin()
+        rows = numbers_bed.generate(200000 if bed.Options.is_long else 12000, 1)
+        path = self.write(numbers_bed.CSV_HEADER + "".join(rows))
+        first = self.slot()
+        importer = bed.spawn([bed.program("e164ctl"), "--config",
+                              self.registrar.config, "import", path],
+                             self.registrar.log + ".import")
+        bed.until("the import runs", lambda: self.slot() > first + 1)
+        backup = self.back_up()
+        self.assertEqual(importer.wait(bed.PATIENCE), 0)
+        whole = self.state()
+        slot = int(bed.run([bed.program("e164ctl"), "backup", "verify",
+                            backup]).stdout.split()[-1])
+        last = self.slot()
+        self.ctl("backup", "restore", backup)
+        part = self.state()
+        self.ctl("backup", "restore", self.backups, "--slot", last)
+        self.assertEqual(self.state(), whole)
+        self.lose()
+        self.ctl("backup", "restore", self.backups, "--slot", slot)
+        self.registrar.start()
+        self.assertEqual(self.state(), part)
+        self.assertIn("allocated", self.ctl("history",
+                                            rows[0].split(",")[0]).stdout)
+
+
+class Files(Bed):
+    def setUp(self):
+        self.begin()
+        self.by("1510", "allocate", A, "assignee=Ann")
+
+    def test_damage_is_found(self):
+        """By verify, and by a restore before it changes anything."""
+        backup = self.back_up()
+        self.by("1510", "allocate", B)
+        with open(backup, "rb") as data:
+            good = data.read()
+        self.assertEqual(os.stat(backup).st_mode & 0o777, 0o600)
+        wrong = [good[:-1], good[:len(good) // 2], good + b"x", b""]
+        wrong += [good[:at] + bytes([good[at] ^ 4]) + good[at + 1:]
+                  for at in (0, 12, 30, 500, len(good) // 2, len(good) - 1)]
+        slot = self.slot()
+        for data in wrong:
+            with open(backup, "wb") as out:
+                out.write(data)
+            self.assertIn(backup, self.ctl("backup", "verify", self.backups,
+                                           expect=1).stderr)
+        self.ctl("backup", "restore", backup, expect=1)
+        self.assertEqual(self.slot(), slot)
+        self.lose()
+        self.ctl("backup", "restore", self.backups, expect=1)
+        self.assertEqual(glob.glob(f"{self.registrar.state}/*"), [])
+
+        label = good[8:15] + b"\2" + good[16:488]
+        with open(backup, "wb") as out:
+            out.write(good[:8] + label + hashlib.blake2b(
+                label, digest_size=32).digest() + good[520:])
+        self.assertIn("newer version", self.ctl("backup", "verify", backup,
+                                                expect=1).stderr)
+
+    def test_the_registrar_notes_it(self):
+        began = int(time.time())
+        self.back_up()
+        with open(f"{self.registrar.state}/last-backup") as text:
+            when, slot = re.fullmatch(r"(\d+) (\d+)\n", text.read()).groups()
+        self.assertLessEqual(began, int(when))
+        self.assertEqual(int(slot), self.slot())
+
+    def test_old_backups_go_after_a_good_one(self):
+        def days_ago(days):
+            return self.ctl("backup", self.backups, env={
+                **os.environ, "LD_PRELOAD": bed.FAKETIME,
+                "ASAN_OPTIONS": "verify_asan_link_order=0",
+                "FAKETIME": f"-{days}d"}).stdout.split(": good")[0]
+        old, young = days_ago(91), days_ago(89)
+        other = self.write("", "backups/notes.txt")
+        os.utime(other, (0, 0))
+        self.write("", "backups/2020-01-01T000000Z.backup.new")
+        self.registrar.stop()
+        self.ctl("backup", self.backups, expect=3)
+        self.assertTrue(os.path.exists(old))
+        self.registrar.start()
+        new = self.back_up()
+        self.assertEqual(sorted(glob.glob(f"{self.backups}/*")),
+                         [young, new, other])
+
+    def test_two_zones_do_not_share_a_directory(self):
+        self.back_up()
+        other = bed.Registrar(zone="other.example")
+        other.init()
+        self.addCleanup(other.start().stop)
+        for words in (("backup",), ("backup", "restore", "--slot", 1)):
+            self.assertIn("another zone", other.ctl(*words, self.backups,
+                                                    expect=1).stderr)
+
+    def test_the_units(self):
+        """systemd takes them, and the command of the service works."""
+        directory = self.registrar.directory
+        with open(f"{bed.Options.builddir}/contrib/e164d-backup.service") as text:
+            unit = re.sub(r"ExecStart=\S+",
+                          "ExecStart=" + bed.program("e164ctl"), text.read())
+        self.write(unit, "e164d-backup.service")
+        timer = shutil.copy(f"{bed.Options.top}/contrib/e164d-backup.timer",
+                            directory)
+        said = bed.run([bed.tool("systemd-analyze"), "verify", "--man=no",
+                        timer]).stderr
+        self.assertNotIn("e164d-backup", said)
+        bed.run(re.search("ExecStart=(.*)", unit).group(1)
+                .replace("/etc/e164d/e164d.yaml", self.registrar.config)
+                .replace("/var/backups/e164d", self.backups).split())
+        self.ctl("backup", "verify", self.backups)
+
+
+class Lost(Bed):
+    def test_nobody_sees_two_histories(self):
+        """Serial and slots are beyond those that were lost, each time. A
+        secondary that asks for differences gets the whole zone."""
+        self.begin()
+        self.work()
+        self.back_up()
+        state, events = self.state(), self.ctl("events", "--since", 0).stdout
+        self.ctl("key", "revoke", "k.5678")
+        for _ in range(2):
+            self.by("authority", "set", A, "cnam=LOST")
+            lost = self.registrar.status()
+            self.lose()
+            time.sleep(0.2)  # the leap grows by 100 in a second
+            said = self.ctl("backup", "restore", self.backups).stdout
+            self.assertRegex(said, r"(?m)^key k\.5678\. carrier 5678, made ")
+            self.assertRegex(said, r"(?m)^DS: none")
+            now = self.registrar.start().status()
+            self.assertEqual(self.state(), state)
+            self.assertEqual(self.ctl("events", "--since", 0).stdout, events)
+            self.assertGreater(now["slot_first"], lost["slot_applied"])
+            self.assertGreater(now["serial"], lost["serial"])
+            self.assertNotEqual(now["group"], lost["group"])
+            answer = next(dns.query.xfr(
+                bed.LOOPBACK, bed.ZONE, "IXFR", port=self.registrar.port,
+                keyring=self.keyring(), serial=lost["serial"])).answer
+            self.assertNotEqual(answer[1].rdtype, dns.rdatatype.SOA)
+            self.ctl("audit")
+        self.by("5678", "set", A, "cnam=AGAIN")
+        self.by("5678", "undo", f"+{A}")
+        self.assertIn("AGAIN", self.ctl("changes", "--since",
+                                        now["slot_applied"]).stdout)
+        self.back_up()
+        self.ctl("backup", "verify", self.backups)
+
+    def test_a_slot_between_two_backups(self):
+        """Keys are those of the newest backup."""
+        self.begin()
+        self.back_up()
+        states = self.work()
+        self.back_up()
+        self.ctl("key", "revoke", "k.5678")
+        self.back_up()
+        self.lose()
+        slot = sorted(states)[3]
+        said = self.ctl("backup", "restore", self.backups, "--slot",
+                        slot).stdout
+        self.assertIn("key k.1510", said)
+        self.assertNotIn("key k.5678", said)
+        self.registrar.start()
+        self.assertEqual(self.state(), states[slot])
+
+
+class Group(Bed):
+    def test_registrars_stay(self):
+        """A follower restores the whole group. Its backup begins a new one."""
+        group = group_bed.Group(2)
+        self.addCleanup(group.stop)
+        self.begin(group.members[1])
+        self.by("1510", "allocate", A, "cnam=OLD")
+        backup = self.back_up()
+        self.by("1510", "release", A)
+        third = group.add("r3")
+        self.ctl("backup", "restore", backup)
+        group.settle()
+        self.assertIn("OLD", third.ctl("show", A).stdout)
+        self.assertEqual(self.registrar.status()["voters"], 3)
+        for name in ("@", "w", "h", "free"):
+            self.assertIn("ns3", self.ctl("show", name).stdout)
+        self.assertIn("127.0.0.1", self.ctl("show", "ns3").stdout)
+
+        group.stop()
+        shutil.rmtree(third.state)
+        self.assertIn("'r2' has made the backup", third.ctl(
+            "backup", "restore", backup, expect=1).stderr)
+        self.lose()
+        self.ctl("backup", "restore", backup)
+        self.assertEqual(self.registrar.start().status()["voters"], 1)
+        self.assertNotIn("ns1", self.ctl("show", "@").stdout)
+        self.by("1510", "set", A, "cnam=NEW")
