@@ -1,5 +1,6 @@
 /*
- * `invite`, `join`, `peers`, `remove`, `recover`: the members of the group.
+ * `invite`, `join`, `peers`, `ns`, `remove`, `recover`: the members of the
+ * group.
  */
 #include "cmd/ns_option.h"
 #include "cmd/progress.h"
@@ -101,6 +102,42 @@ run_remove(const struct tool *tool)
 		    message_text(reply, "zone_error"));
 	message_destroy(reply);
 	return code == EXIT_DONE ? wait_settled(tool) : code;
+}
+
+int
+run_name_server(const struct tool *tool)
+{
+	const char *text = tool_argument(tool, NULL, NULL, "NAME=ADDRESS");
+	char address[NET_ADDRESS_TEXT];
+	char name[NAME_TEXT_MAX];
+	struct reason reason = { "" };
+	struct message *reply = NULL;
+	struct init_ns ns;
+	struct dname zone;
+	uint32_t serial;
+
+	if (text == NULL)
+		return EXIT_USAGE;
+	enum status status = tool_zone(tool, &zone, &serial, &reason);
+	if (status != OK)
+		return tool_fail(status, &reason);
+	int code = ns_option_parse(tool, text, &zone, &ns);
+	if (code != EXIT_DONE)
+		return code;
+	struct message *call = message_create();
+	message_set_text(call, "verb", "name-server");
+	message_set_text(call, "name",
+	    dname_format(name, sizeof name, &ns.name));
+	message_set_text(call, "address",
+	    net_address_format(address, sizeof address, &ns.address));
+	status = tool_call(tool, call, &reply, &reason);
+	message_destroy(call);
+	message_destroy(reply);
+	if (status != OK)
+		return tool_fail(status, &reason);
+	fprintf(stderr, "%s is the name server %s; tell the parent zone\n",
+	    tool->settings->registrar, name);
+	return EXIT_DONE;
 }
 
 int

@@ -1,5 +1,5 @@
 /*
- * Shared by the commands that create a state directory: init and join.
+ * Shared by the commands that name a name server: init, join and ns.
  */
 #ifndef CMD_NS_OPTION_H
 #define CMD_NS_OPTION_H

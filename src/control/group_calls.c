@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "control/internal.h"
 #include "peer/join.h"
+#include "registry/genesis.h"
 #include "registry/registrar_request.h"
 #include "sec/hash.h"
 #include "sec/sec.h"
@@ -234,6 +235,59 @@ call_invite(struct session *session, const struct message *message)
 	message_destroy(out);
 	sec_wipe(text, sizeof text);
 	sec_wipe(&invitation, sizeof invitation);
+	free(group);
+}
+
+/* --- name server */
+
+static enum status
+read_server(struct genesis_server *out, const struct session *session,
+    const struct message *message, struct reason *reason)
+{
+	const struct engine_access *access = session->control->access;
+	const char *name = message_text(message, "name");
+	const char *text = message_text(message, "address");
+	struct engine_status now;
+	struct net_address address;
+
+	access->status(access->arg, &now);
+	if (name == NULL || text == NULL ||
+	    dname_parse(&out->name, name, strlen(name), &now.apex) != OK ||
+	    net_address_parse(&address, text, reason) != OK ||
+	    !registrar_address_is_specified(&address) ||
+	    registrar_address_pack(&out->address, &address) != OK) {
+		reason_set(reason,
+		    "expected a name, and an address that others can reach");
+		return ERR_BAD_VALUE;
+	}
+	out->address.port = 0;
+	return genesis_check_server(&now.apex, out, reason);
+}
+
+void
+call_name_server(struct session *session, const struct message *message)
+{
+	struct engine_group *group = read_group(session);
+	const struct registrar *own = registrar_find(&group->members,
+	    session->control->settings->registrar);
+	struct genesis_server server;
+	struct reason reason = { "" };
+
+	if (own == NULL) {
+		session_refuse(session, ERR_REFUSED,
+		    "this registrar is not in the group");
+	} else if (read_server(&server, session, message, &reason) != OK) {
+		session_refuse(session, ERR_BAD_VALUE, reason.text);
+	} else {
+		struct registrar_record now = own->record;
+		now.server_name = server.name;
+		now.server = server.address;
+		struct message *out = message_create();
+		(void)change_registrar(session, group, own->name, &now, false,
+		    out);
+		session_reply(session, FRAME_REPLY, out);
+		message_destroy(out);
+	}
 	free(group);
 }
 

@@ -99,9 +99,9 @@ genesis_server_lines(struct request_rr out[GENESIS_SERVER_LINES],
 	return n;
 }
 
-static enum status
-check_server(const struct builder *b, const struct genesis_server *server,
-    struct reason *reason)
+enum status
+genesis_check_server(const struct dname *apex,
+    const struct genesis_server *server, struct reason *reason)
 {
 	struct owner owner;
 	char text[NAME_TEXT_MAX];
@@ -111,7 +111,7 @@ check_server(const struct builder *b, const struct genesis_server *server,
 		reason_set(reason, "%s: neither IPv4 nor IPv6", text);
 		return ERR_BAD_VALUE;
 	}
-	if (owner_from_dname(&owner, &server->name, b->genesis->apex) != OK)
+	if (owner_from_dname(&owner, &server->name, apex) != OK)
 		return OK; /* it is outside of the zone */
 	struct name_class class = name_classify(owner_blob(&owner));
 	if (class.scope == SCOPE_PUBLIC &&
@@ -138,8 +138,8 @@ check(const struct builder *b, struct reason *reason)
 		return ERR_BAD_VALUE;
 	}
 	for (size_t i = 0; i < genesis->n_servers; i++) {
-		enum status status = check_server(b, &genesis->servers[i],
-		    reason);
+		enum status status = genesis_check_server(genesis->apex,
+		    &genesis->servers[i], reason);
 		if (status != OK)
 			return status;
 	}

@@ -62,6 +62,11 @@ size_t genesis_server_lines(struct request_rr out[GENESIS_SERVER_LINES],
     struct arena *arena, const struct dname *apex,
     const struct genesis_server *server);
 
+/* Check the name and address of a name server.
+ * @return OK; ERR_BAD_VALUE with reason. */
+MUST_CHECK enum status genesis_check_server(const struct dname *apex,
+    const struct genesis_server *server, struct reason *reason);
+
 /*
  * Make the request, except for its id.
  * @param out in arena.

@@ -63,6 +63,21 @@ add(struct request_lines *lines, struct blob owner, uint16_t rclass,
 	};
 }
 
+/* Whether the request adds this record: a name server keeps its name when it
+ * gets another address, and the other way round. */
+static bool
+is_added(const struct request_lines *lines, const struct request_rr *rr)
+{
+	for (size_t i = 0; i < lines->n; i++) {
+		const struct request_rr *line = &lines->rrs[i];
+		if (line->rclass == CLASS_IN && line->type == rr->type &&
+		    blob_equal(line->owner, rr->owner) &&
+		    rdata_equal(rr->type, line->rdata, rr->rdata))
+			return true;
+	}
+	return false;
+}
+
 /* Add the records of a name server (class IN), or delete those that no other
  * one needs (class NONE). */
 static void
@@ -78,7 +93,9 @@ add_server(struct request_lines *lines, const struct registrar_record *record,
 	size_t n = genesis_server_lines(rrs, lines->arena, step->apex, &server);
 	for (size_t i = 0; i < n; i++) {
 		bool is_at_name = i < n - 1; /* the last one is at update */
-		if (is_new || !is_shared(step, record, is_at_name))
+		if (is_new ||
+		    (!is_shared(step, record, is_at_name) &&
+			!is_added(lines, &rrs[i])))
 			add(lines, rrs[i].owner, rclass, rrs[i].type,
 			    rrs[i].rdata);
 	}

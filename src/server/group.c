@@ -428,7 +428,12 @@ open_peers(struct group *group, struct reason *reason)
 	char path[SETTINGS_PATH_MAX + 16];
 
 	snprintf(path, sizeof path, "%s/tls.pem", settings->state);
-	enum status status = tls_open(&group->tls, path, TLS_FOR_PEERS, reason);
+	/* No other registrar knows the key of one that is alone. */
+	enum status status = engine_members(group->env.engine)->n == 1 ?
+	    tls_file_make(path, settings->registrar, reason) :
+	    OK;
+	if (status == OK)
+		status = tls_open(&group->tls, path, TLS_FOR_PEERS, reason);
 	if (status != OK)
 		return status;
 	memcpy(self.group, identity->group, sizeof self.group);

@@ -157,6 +157,15 @@ hooks_open(struct server *server, struct reason *reason)
 	};
 
 	enum status status = engine_open(&server->engine, &config, reason);
+	if (status == ERR_NEWER) {
+		const struct reason why = *reason;
+		reason_set(reason,
+		    "%.280s. Nothing was changed. Install the newer e164d "
+		    "again. To go back to this one, move the state directory "
+		    "away, then join the group again or restore a backup that "
+		    "this version has made",
+		    why.text);
+	}
 	server->changesets.engine = server->engine;
 	if (status == OK)
 		publish_set(server->publish, engine_version(server->engine),

@@ -10,6 +10,12 @@ import bed
 
 
 class Page(unittest.TestCase):
+    def test_no_command_stands_outside_a_block(self):
+        with open(os.path.join(bed.Options.top, "doc",
+                               "operations.md")) as page:
+            rest = re.sub(r"(?sm)^```sh\n.*?^```", "", page.read())
+        self.assertNotRegex(rest, r"(?m)^(```|(    |\t)e164)")
+
     def test_every_block(self):
         """One shell runs them all; one that fails ends it."""
         with open(os.path.join(bed.Options.top, "doc",
@@ -29,10 +35,10 @@ class Page(unittest.TestCase):
                     "PEER_PORT": str(ports + 5),
                     "PATH": f"{bed.Options.builddir}:{os.environ['PATH']}"})
             try:
-                code = shell.wait(180)
+                code = shell.wait(2 * bed.PATIENCE)
             finally:
                 os.killpg(shell.pid, signal.SIGKILL)  # what it left running
             said.seek(0)
             text = said.read()
         self.assertEqual(code, 0, text[-4000:])
-        self.assertIn("1201555", text.splitlines()[-1])
+        self.assertIn("1201555", text.splitlines()[-2])
