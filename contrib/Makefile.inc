@@ -4,6 +4,10 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/e164d.lua \
 	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
+	contrib/sip/README.md contrib/sip/kamailio.cfg \
+	contrib/sip/asterisk-extensions.conf contrib/sip/asterisk-pjsip.conf \
+	contrib/sip/freeswitch-dialplan.xml \
+	contrib/sip/freeswitch-enum.conf.xml \
 	contrib/notify/e164-notify.service.in \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \
 	contrib/secondaries/knot.conf contrib/secondaries/named.conf \
