@@ -1,9 +1,9 @@
 EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
 	contrib/outline contrib/real-blocks contrib/real-locations \
-	contrib/e164d.lua \
 	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
+	contrib/e164d.lua contrib/deb contrib/Containerfile \
 	contrib/sip/README.md contrib/sip/kamailio.cfg \
 	contrib/sip/asterisk-extensions.conf contrib/sip/asterisk-pjsip.conf \
 	contrib/sip/freeswitch-dialplan.xml \
