@@ -28,6 +28,7 @@ struct restore_job {
 	struct backup_dir dir;
 	uint64_t slot; /* 0: that of the backup */
 	bool is_dry;
+	bool is_alone;      /* --as-only-member */
 	uint64_t n_staying; /* names that changed during the restore */
 	FILE *to_check;     /* keys and DS, for the operator */
 	struct reason reason;
@@ -223,9 +224,10 @@ restore_lost(struct restore_job *job)
 {
 	const struct settings *settings = job->tool->settings;
 	const struct backup *newest = job->dir.backups;
-	struct restore_options options = {
-		.path = newest->path, .each = on_name, .arg = job
-	};
+	struct restore_options options = { .path = newest->path,
+		.are_others_lost = job->is_alone,
+		.each = on_name,
+		.arg = job };
 	struct restore_result result;
 	struct restore_plan plan;
 	char *to_check = NULL;
@@ -279,6 +281,11 @@ restore(struct restore_job *job)
 	enum status status = ERR_NOT_FOUND;
 
 	if (!is_lost(tool->settings->state)) {
+		if (job->is_alone)
+			return tool_usage(tool,
+			    "--as-only-member needs an empty state directory, "
+			    "and %.200s has a state",
+			    tool->settings->state);
 		/* "The newest" would be another one at the second attempt. */
 		if (job->slot == 0 && !job->dir.is_one_file)
 			return tool_usage(tool,
@@ -304,6 +311,7 @@ run_backup_restore(const struct tool *tool)
 	static const struct option options[] = {
 		{ "slot", required_argument, NULL, 's' },
 		{ "dry-run", no_argument, NULL, 'd' },
+		{ "as-only-member", no_argument, NULL, 'a' },
 		{ NULL, 0, NULL, 0 },
 	};
 	struct restore_job job = { .tool = tool };
@@ -317,6 +325,7 @@ run_backup_restore(const struct tool *tool)
 			    INT64_MAX)))
 			return EXIT_USAGE;
 		job.is_dry = job.is_dry || opt == 'd';
+		job.is_alone = job.is_alone || opt == 'a';
 	}
 	char **rest = tool_rest(tool, &n);
 	if (n != 1)

@@ -253,7 +253,18 @@ go_on_alone(struct restoring *restoring, struct restore_result *out)
 	    reason);
 	if (status != OK)
 		return status;
-	status = recover_stay_alone(engine, &n_removed, reason);
+	if (engine_members(engine)->n > 1 &&
+	    !restoring->options->are_others_lost) {
+		reason_set(reason,
+		    "the backup is of a group of %u registrars. If one of the "
+		    "others has its state, join it instead: two registries "
+		    "would give out the same numbers. If all are lost, add "
+		    "--as-only-member",
+		    engine_members(engine)->n);
+		status = ERR_REFUSED;
+	}
+	if (status == OK)
+		status = recover_stay_alone(engine, &n_removed, reason);
 	if (status == OK && plan != NULL)
 		status = restore_plan_send(plan, decide, engine, reason);
 	engine_status(engine, &now);

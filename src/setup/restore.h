@@ -23,6 +23,7 @@ enum {
 struct restore_options {
 	const char *path;                /* of the backup */
 	const struct restore_plan *plan; /* to go back further; NULL: none */
+	bool are_others_lost; /* the operator says so of the other registrars */
 	/* Gets each name of the backup's state. */
 	void (*each)(void *arg, struct blob owner, const struct node *node);
 	void *arg;
@@ -36,7 +37,8 @@ struct restore_result {
 /*
  * Make the state directory settings->state.
  * @return OK: all is durable, and e164d can be started. Otherwise no state is
- * left: ERR_FOREIGN: another registrar has made the backup; as
+ * left: ERR_FOREIGN: another registrar has made the backup; ERR_REFUSED:
+ * the backup names other registrars, which may be alive; as
  * state_dir_create, backup_file_read and engine_open; with reason.
  */
 MUST_CHECK enum status restore_alone(const struct settings *settings,

@@ -152,22 +152,6 @@ count_rest(void *arg, struct blob owner, const struct node *node)
 	return OK;
 }
 
-/* Count the rests that begin and end. A rest has one private name, whose
- * records come and go together (registry/rest.h). */
-static void
-follow_rests(struct replica *replica, const struct part *parts, size_t n_parts)
-{
-	for (size_t i = 0; i < n_parts; i++) {
-		for (size_t j = 0; j < parts[i].n_changes; j++) {
-			const struct name_change *change = &parts[i].changes[j];
-			if (!owner_is_at_or_below(change->owner, rest_top))
-				continue;
-			replica->n_resting += change->removed.len == 0;
-			replica->n_resting -= change->added.len == 0;
-		}
-	}
-}
-
 enum status
 replica_load_tables(struct replica *replica, struct reason *reason)
 {
@@ -214,6 +198,7 @@ replica_begin(struct replica *replica)
 	image_begin(replica->image);
 	next->overlay = (struct overlay){ 0 };
 	next->payers = NULL;
+	next->more_rests = 0;
 	next->digest = replica->at.digest;
 	next->serial = replica->at.serial;
 	next->time_ms = replica->at.time_ms;
@@ -346,11 +331,14 @@ change_private(struct replica *replica, const struct name_change *change)
 	    &node);
 	if (status != OK)
 		return status;
+	const bool was_there = node.rrsets.len > 0;
 	note_payer(next, change->owner, &node, -1);
 	status = patch_node(&node, &next->arena, change);
 	if (status != OK)
 		return status;
 	note_payer(next, change->owner, &node, 1);
+	if (owner_is_at_or_below(change->owner, rest_top))
+		next->more_rests += (node.rrsets.len > 0) - was_there;
 	overlay_put(&next->overlay, &next->arena, change->owner, &node);
 	return status;
 }
@@ -393,7 +381,7 @@ replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash,
 	if (!replica->has_tables)
 		return;
 	key_table_follow(&replica->keys, parts, n_parts, &next->overlay, slot);
-	follow_rests(replica, parts, n_parts);
+	replica->n_resting += (uint64_t)next->more_rests;
 	if (members_follow(&replica->members, parts, n_parts, &next->overlay))
 		replica->members_slot = slot;
 }

@@ -36,6 +36,7 @@ struct candidate {
 	                         * replica_begin resets it at the end */
 	struct overlay overlay;         /* whois and private names */
 	struct candidate_payer *payers; /* of private records that changed */
+	int64_t more_rests;             /* that began, less those that ended */
 	struct digest digest;
 	uint64_t time_ms; /* of the slot */
 	uint32_t serial;

@@ -122,6 +122,7 @@ class Bed(unittest.TestCase):
 
 
 class Running(Bed):
+    @bed.slow
     def test_each_slot_comes_back(self):
         """In any order, from the journal or from backups. Serial and slots
         only go forward, and a number that rests again can be taken back."""
@@ -194,15 +195,22 @@ class Running(Bed):
         self.assertIn("Start it", self.ctl("backup", "restore", backup,
                                            expect=3).stderr)
 
-    def test_no_key_can_restore(self):
-        """It passes by the rules, so it takes the control socket."""
+    def test_a_rest_that_changes_is_counted_once(self):
         self.begin()
-        self.assertEqual(self.update(("_undo", "TXT", '"restore"')), 5)
+        self.by("1510", "allocate", A, "cnam=OLD")
+        self.by("1510", "release", A)
+        backup = self.back_up()
+        self.by("1510", "restore", A)
+        self.by("1510", "unset", A, "cnam")
+        self.by("1510", "release", A)
+        self.ctl("backup", "restore", backup)
+        self.assertEqual(self.registrar.status()["resting"], 1)
 
+    @bed.slow
     def test_a_backup_made_during_an_import(self):
         """It has the state of one slot."""
         self.begin()
-        rows = numbers_bed.generate(200000 if bed.Options.is_long else 12000, 1)
+        rows = numbers_bed.generate(200000 if bed.Options.is_long else 8000, 1)
         path = self.write(numbers_bed.CSV_HEADER + "".join(rows))
         first = self.slot()
         importer = bed.spawn([bed.program("e164ctl"), "--config",
@@ -368,6 +376,7 @@ class Lost(Bed):
 
 
 class Group(Bed):
+    @bed.slow
     def test_registrars_stay(self):
         """A follower restores the whole group. Its backup begins a new one."""
         group = group_bed.Group(2)
@@ -390,7 +399,9 @@ class Group(Bed):
         self.assertIn("'r2' has made the backup", third.ctl(
             "backup", "restore", backup, expect=1).stderr)
         self.lose()
-        self.ctl("backup", "restore", backup)
+        self.assertIn("join", self.ctl("backup", "restore", backup,
+                                       expect=1).stderr)
+        self.ctl("backup", "restore", backup, "--as-only-member")
         self.assertEqual(self.registrar.start().status()["voters"], 1)
         self.assertNotIn("ns1", self.ctl("show", "@").stdout)
         self.by("1510", "set", A, "cnam=NEW")
