@@ -18,11 +18,14 @@ import dns.update
 import bed
 import group_bed
 import numbers_bed
+import test_model
 
 A, B, C, D = "12015550101", "12015550102", "12015550103", "12015560007"
 
 
 class Bed(unittest.TestCase):
+    maxDiff = None
+
     def begin(self, registrar=None):
         if registrar is None:
             registrar = bed.Registrar()
@@ -233,6 +236,35 @@ class Running(Bed):
         self.assertEqual(self.state(), part)
         self.assertIn("allocated", self.ctl("history",
                                             rows[0].split(",")[0]).stdout)
+
+
+class Stories(Bed):
+    @bed.slow
+    def test_random_changes_come_back(self):
+        """The stories of test_model.py: blocks in blocks, extensions, ports,
+        rests and undos. Derived records are as they were, too."""
+        teller = test_model.Agreement()
+        teller.setUp()
+        self.addCleanup(teller.doCleanups)
+        self.registrar = teller.registrar
+        backups = os.path.join(self.registrar.directory, "backups")
+        os.mkdir(backups)
+        states = {}
+        send = teller.send
+
+        def send_and_note(*request):
+            answer = send(*request)
+            if teller.rcodes.total() % 50 == 49:
+                states[self.slot()] = self.state()
+            return answer
+        teller.send = send_and_note
+        for story in range(1, 21 if bed.Options.is_long else 2):
+            teller.play(story, [])
+        slots = list(states)
+        random.Random(1).shuffle(slots)
+        for slot in slots:
+            self.registrar.ctl("backup", "restore", backups, "--slot", slot)
+            self.assertEqual(self.state(), states[slot], slot)
 
 
 class Files(Bed):
