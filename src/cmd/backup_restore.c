@@ -11,6 +11,7 @@
 #include "control/key_calls.h"
 #include "dns/rdata.h"
 #include "registry/key.h"
+#include "sec/hash.h"
 #include "setup/restore.h"
 #include "state/state_dir.h"
 #include "sys/file.h"
@@ -19,9 +20,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
-enum { DS_HEAD_LEN = 4 }; /* key tag, algorithm, digest type: RFC 4034 5.1 */
+enum { ALGORITHM_AT = 3 }; /* in the data of a DNSKEY, RFC 4034 2.1 */
 
 struct restore_job {
 	const struct tool *tool;
@@ -153,29 +155,41 @@ restore_running(struct restore_job *job)
 
 /* --- its state is lost */
 
+/* Print the DS of a DNSKEY: RFC 4034 5.1.4, appendix B; RFC 4509. */
 static void
-list_ds(FILE *out, struct blob apex_records)
+print_ds(FILE *out, const struct dname *zone, struct blob dnskey)
+{
+	uint8_t hashed[DNAME_MAX + UINT16_MAX];
+	struct hash digest;
+	uint32_t tag = 0;
+
+	for (size_t i = 0; i < zone->len; i++)
+		hashed[i] = dns_lower(zone->bytes[i]);
+	memcpy(hashed + zone->len, dnskey.data, dnskey.len);
+	hash_sha256(&digest, hashed, zone->len + dnskey.len);
+	for (size_t i = 0; i < dnskey.len; i++)
+		tag += (uint32_t)dnskey.data[i] << (i % 2 == 0 ? 8 : 0);
+	fprintf(out, "DS %u %u 2 ", (unsigned)((tag + (tag >> 16)) & 0xffff),
+	    dnskey.data[ALGORITHM_AT]);
+	for (size_t i = 0; i < HASH_LEN; i++)
+		fprintf(out, "%02X", digest.bytes[i]);
+	putc('\n', out);
+}
+
+static void
+list_ds(const struct restore_job *job, struct blob apex_records)
 {
 	struct rrset rrset;
 	struct blob rdata;
 
 	if (!rrset_find(apex_records, TYPE_DNSKEY, &rrset)) {
-		fputs("DS: none; the zone is not signed\n", out);
-		return;
-	}
-	if (!rrset_find(apex_records, TYPE_CDS, &rrset)) {
-		fputs("DS: none yet; the zone has begun to sign\n", out);
+		fputs("DS: none; the zone is not signed\n", job->to_check);
 		return;
 	}
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (rdata.len < DS_HEAD_LEN)
-			continue;
-		fprintf(out, "DS %u %u %u ",
-		    (unsigned)(rdata.data[0] << 8 | rdata.data[1]),
-		    rdata.data[2], rdata.data[3]);
-		for (size_t i = DS_HEAD_LEN; i < rdata.len; i++)
-			fprintf(out, "%02X", rdata.data[i]);
-		putc('\n', out);
+		if (rdata.len > ALGORITHM_AT)
+			print_ds(job->to_check, &job->dir.backups->label.zone,
+			    rdata);
 	}
 }
 
@@ -189,7 +203,7 @@ on_name(void *arg, struct blob owner, const struct node *node)
 	struct dname name;
 
 	if (owner.len == 0)
-		list_ds(job->to_check, node->rrsets);
+		list_ds(job, node->rrsets);
 	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
 	    key.state != KEY_IN_FORCE)
 		return;

@@ -15,3 +15,9 @@ hash_blake2b(struct hash *out, const void *data, size_t len)
 }
 
 const struct hash_ops hash_ops_sodium = { .blake2b = hash_blake2b };
+
+void
+hash_sha256(struct hash *out, const void *data, size_t len)
+{
+	ensure(crypto_hash_sha256(out->bytes, data, len) == 0);
+}

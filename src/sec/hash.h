@@ -10,4 +10,7 @@
 /* Call sec_init first. */
 extern const struct hash_ops hash_ops_sodium;
 
+/* SHA-256, for formats that prescribe it. */
+void hash_sha256(struct hash *out, const void *data, size_t len);
+
 #endif

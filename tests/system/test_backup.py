@@ -10,6 +10,8 @@ import shutil
 import time
 import unittest
 
+import dns.dnssec
+import dns.message
 import dns.query
 import dns.rdatatype
 import dns.tsigkeyring
@@ -388,6 +390,26 @@ class Lost(Bed):
                                         now["slot_applied"]).stdout)
         self.back_up()
         self.ctl("backup", "verify", self.backups)
+
+    def test_dnssec_keys_stay_and_their_ds_is_listed(self):
+        def keys():
+            return dns.query.tcp(
+                dns.message.make_query(bed.ZONE, "DNSKEY"), bed.LOOPBACK,
+                bed.PATIENCE, self.registrar.port).answer[0]
+        self.begin()
+        unsigned = self.back_up()
+        if self.ctl("dnssec", "enable", expect=None).returncode != 0:
+            self.update(("@", "DNSKEY", "257 3 15 " + "Zz+/" * 10 + "Zz8="))
+        self.by("1510", "allocate", A)
+        before = keys()
+        self.ctl("backup", "restore", unsigned)
+        self.back_up()
+        self.lose()
+        ds = dns.dnssec.make_ds(bed.ZONE + ".", before[0], "SHA256")
+        self.assertIn(f"\nDS {ds.to_text().upper()}\n",
+                      self.ctl("backup", "restore", self.backups).stdout)
+        self.registrar.start()
+        self.assertEqual(keys(), before)
 
     def test_a_slot_between_two_backups(self):
         """Keys are those of the newest backup."""
