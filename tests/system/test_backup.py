@@ -310,6 +310,8 @@ class Files(Bed):
             when, slot = re.fullmatch(r"(\d+) (\d+)\n", text.read()).groups()
         self.assertLessEqual(began, int(when))
         self.assertEqual(int(slot), self.slot())
+        self.assertIn("the last backup is 0 h old",
+                      self.ctl("check", expect=None).stdout)
 
     def test_old_backups_go_after_a_good_one(self):
         def days_ago(days):
