@@ -1,5 +1,7 @@
 noinst_LIBRARIES += src/libimage.a
 src_libimage_a_SOURCES = \
+	src/image/chain.c \
+	src/image/chain.h \
 	src/image/holdings.c \
 	src/image/holdings.h \
 	src/image/decimal.c \

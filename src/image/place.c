@@ -36,8 +36,7 @@ place_of(struct place *out, struct blob owner)
 	out->key = near_key(out->tn, out->level * DECIMAL_SPAN, depth);
 }
 
-/* The node of a level along the digits of tn, or NULL. */
-static const struct decimal *
+const struct decimal *
 place_node(const struct image_version *version, struct tn tn, unsigned level)
 {
 	const uint8_t *base = version_base(version);

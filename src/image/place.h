@@ -51,6 +51,10 @@ is_star(struct blob rest)
 /* Find where a name belongs, whether it exists or not. */
 void place_of(struct place *out, struct blob owner);
 
+/* The node of a level along the digits of tn, or NULL. */
+const struct decimal *place_node(const struct image_version *version,
+    struct tn tn, unsigned level);
+
 /* The data at a place; 0: none. */
 uint32_t place_data(const struct image_version *version,
     const struct place *place);

@@ -93,38 +93,53 @@ trie_encloser(const uint8_t *base, uint32_t root, struct blob key,
 	return len;
 }
 
+/* @param side 0: the first leaf; 1: the last. */
 static const struct leaf *
-first_leaf(const uint8_t *base, uint32_t root)
+edge_leaf(const uint8_t *base, uint32_t root, unsigned side)
 {
 	while (root != 0 && !is_leaf(root))
-		root = ((const struct fork *)ref_at(base, root))->child[0];
+		root = ((const struct fork *)ref_at(base, root))->child[side];
 	return root == 0 ? NULL : ref_at(base, root);
 }
 
-const struct leaf *
-trie_next(const uint8_t *base, uint32_t root, struct blob key)
+/* @param way 1: the first leaf after key; 0: the last one before it. */
+static const struct leaf *
+neighbour(const uint8_t *base, uint32_t root, struct blob key, unsigned way)
 {
-	if (root == 0 || key.len == 0)
-		return first_leaf(base, root);
 	const struct leaf *leaf = nearest(base, root, key);
 	bool is_same = key_equal(leaf, key);
 	unsigned differs = is_same ? TRIE_BITS :
 				     first_difference(leaf_key(leaf), key);
-	uint32_t larger = 0; /* the nearest subtree with larger keys */
+	uint32_t beyond = 0; /* the nearest subtree on that side of key */
 
 	while (!is_leaf(root)) {
 		const struct fork *fork = ref_at(base, root);
 		if (fork->bit > differs)
 			break;
 		unsigned side = key_bit(key, fork->bit);
-		if (side == 0)
-			larger = fork->child[1];
+		if (side != way)
+			beyond = fork->child[way];
 		root = fork->child[side];
 	}
 	/* all below root differ from key in the same bit */
-	if (!is_same && key_bit(key, differs) == 0)
-		return first_leaf(base, root);
-	return first_leaf(base, larger);
+	if (!is_same && key_bit(key, differs) != way)
+		beyond = root;
+	return edge_leaf(base, beyond, 1 - way);
+}
+
+const struct leaf *
+trie_next(const uint8_t *base, uint32_t root, struct blob key)
+{
+	if (root == 0 || key.len == 0)
+		return edge_leaf(base, root, 0);
+	return neighbour(base, root, key, 1);
+}
+
+const struct leaf *
+trie_previous(const uint8_t *base, uint32_t root, struct blob key)
+{
+	require(key.len > 0);
+	return root == 0 ? NULL : neighbour(base, root, key, 0);
 }
 
 static void

@@ -63,6 +63,10 @@ size_t trie_encloser(const uint8_t *base, uint32_t root, struct blob key,
 const struct leaf *trie_next(const uint8_t *base, uint32_t root,
     struct blob key);
 
+/* Find the last leaf before key, or NULL. @param key not empty. */
+const struct leaf *trie_previous(const uint8_t *base, uint32_t root,
+    struct blob key);
+
 /*
  * Add a key, or replace its data.
  * @param root in, out.
