@@ -68,6 +68,8 @@ src_libjudge_a_SOURCES = \
 	src/judge/restore.h \
 	src/judge/share_rule.c \
 	src/judge/share_rule.h \
+	src/judge/signing_rule.c \
+	src/judge/signing_rule.h \
 	src/judge/transfer_rule.c \
 	src/judge/transfer_rule.h \
 	src/judge/tries_rule.c \

@@ -24,8 +24,10 @@
 #include "judge/prescan.h"
 #include "judge/registrar_rule.h"
 #include "judge/share_rule.h"
+#include "judge/signing_rule.h"
 #include "judge/user_rule.h"
 #include "registry/edition.h"
+#include "registry/signing.h"
 #include "registry/soundness.h"
 
 /* --- steps */
@@ -206,6 +208,9 @@ part_fill(struct judgement *judgement)
 		if (changes[i].removed.len + changes[i].added.len > 0 &&
 		    owner_scope(name->owner) == SCOPE_PUBLIC)
 			out->is_public = true;
+		/* the signatures change */
+		if (blob_equal(name->owner, signing_owner))
+			out->is_public = true;
 	}
 	ensure(i == n);
 	if (judgement->edition >= EDITION_INHERITS)
@@ -303,6 +308,7 @@ judge(struct judgement *judgement)
 		dname_rule_check,
 		share_rule_apply,
 		registrar_rule_apply,
+		signing_rule_apply,
 		encode_names,
 		key_rule_records,
 		derived_update,

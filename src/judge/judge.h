@@ -30,6 +30,7 @@
  *	dname_rule_check       nothing is held below a redirected prefix
  *	share_rule_apply       no carrier takes the room of the others
  *	registrar_rule_apply   steps of a registrar's membership
+ *	signing_rule_apply     keys and clock of DNSSEC; DS only at a cut
  *	encode_names           limits on the records of a name
  *	key_rule_records       versions of keys only go up
  *	derived_update         records that keep blocks whole

@@ -21,6 +21,11 @@ type_fault(uint16_t type)
 	case TYPE_NSEC3:
 	case TYPE_NSEC3PARAM:
 		return "signatures and denial are made by the signer alone";
+	case TYPE_DNSKEY:
+	case TYPE_CDS:
+	case TYPE_CDNSKEY:
+		return "the registry makes these records from its keys: see "
+		       "'e164ctl dnssec status'";
 	default:
 		return NULL;
 	}

@@ -18,9 +18,13 @@ src_libregistry_a_SOURCES = \
 	src/registry/registrar_request.h \
 	src/registry/rest.c \
 	src/registry/rest.h \
+	src/registry/signing.c \
+	src/registry/signing.h \
 	src/registry/soundness.c \
 	src/registry/soundness.h \
 	src/registry/sweep.c \
 	src/registry/sweep.h \
+	src/registry/timetable.c \
+	src/registry/timetable.h \
 	src/registry/tries.c \
 	src/registry/tries.h

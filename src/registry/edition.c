@@ -34,6 +34,7 @@ edition_news(unsigned edition)
 		      "unless it says them itself; a released number rests",
 		[3] = "changes say what happened to a number or key, so "
 		      "carriers and users can follow it",
+		[4] = "'e164ctl dnssec enable' can sign the zone",
 	};
 
 	_Static_assert(sizeof news / sizeof news[0] == EDITION_NEWEST + 1,

@@ -10,6 +10,7 @@
  *	   Changesets have groups (record/changeset.h). Released numbers rest
  *	   (judge/rest.h).
  *	3  Changesets have events (record/event.h).
+ *	4  The zone may be signed (registry/signing.h).
  *
  *	0  1  edition, 2 or more
  */
@@ -30,7 +31,8 @@ enum {
 	EDITION_RESTS = 2,
 	EDITION_EVENTS = 3,
 	EDITION_PROOFS = 3, /* of lost state: doc/consensus.md */
-	EDITION_NEWEST = EDITION_EVENTS,
+	EDITION_SIGNS = 4,
+	EDITION_NEWEST = EDITION_SIGNS,
 	EDITION_RDATA_LEN = 1,
 };
 

@@ -6,6 +6,7 @@
 #include "registry/edition.h"
 #include "registry/key.h"
 #include "registry/registrar.h"
+#include "registry/signing.h"
 
 static bool
 has_soa(const struct node *node)
@@ -44,6 +45,8 @@ const char *
 soundness_fault(struct blob owner, const struct node *before,
     const struct node *now)
 {
+	struct signing signing;
+
 	if (now->rrsets.len > NODE_LEN_MAX)
 		return "its records must fit into one change";
 	if (now->flags != 0 &&
@@ -60,5 +63,8 @@ soundness_fault(struct blob owner, const struct node *before,
 		owner_is_at_or_below(owner, registrar_top())) &&
 	    !has_one_rrset(now))
 		return "a key or a registrar has its record, and no other";
+	if (blob_equal(owner, signing_owner) &&
+	    !signing_read(&signing, now->rrsets))
+		return "the keys of DNSSEC must be readable";
 	return NULL;
 }

@@ -62,13 +62,7 @@ GOOD = {
                       b"!(a)(b)(c)(d)(e)(f)(g)(h)(i)!\\9!"))],
     37: [words(1, 0) + b"\0a", words(253, 1) + b"\5abc",
          words(65535, 65535) + b"\xffa"],
-    **{number: [words(1) + b"\10\1" + b"x" * 20,
-                words(1) + b"\10\2" + b"x" * 32,
-                words(0) + b"\0\0\0",
-                words(1) + b"\10\4" + b"x" * 48] for number in (43, 59)},
     44: [b"\4\1" + b"x" * 20, b"\4\2" + b"x" * 32],
-    **{number: [KEY + b"\x0d" + b"x" * 64, words(0) + b"\3\0\0"]
-       for number in (48, 60)},
     **{number: [b"\0\0\0x", b"\3\1\1" + b"x" * 32, b"\xff\xff\xffx"]
        for number in (52, 53)},
     61: [b"x", b"\0"],
@@ -105,12 +99,15 @@ BAD = {
                       b")(0\\))b)", b"(\\(a)(\\1(", b"-[\\-1*]-b-",
                       b"!a\\1!b!", b"!\0!b!", b"!a!\0!", b"a"))],
     37: [words(1, 0) + b"\0", words(0, 0) + b"\0a"],
+    # also the good ones: DS needs NS beside it, and the registry makes keys
     **{number: [words(1) + b"\10\1x", words(1) + b"\10\2" + b"x" * 33,
+                words(1) + b"\10\2" + b"x" * 32,
                 words(1) + b"\10\4" + b"x" * 20] for number in (43, 59)},
     44: [b"\1\1x", b"\1\2" + b"x" * 20],
     46: [words(1) + b"\5\2" + longs(1, 2, 3) + words(4) + name("") + b"x"],
     47: [HOST + b"\0\1\x40"],
-    **{number: [KEY + b"\xfdx"] for number in (48, 60)},
+    **{number: [KEY + b"\xfdx", KEY + b"\x0d" + b"x" * 64]
+       for number in (48, 60)},
     50: [b"\1\0\0\0\0\1x"],
     51: [b"\1\0\0\0\0"],
     **{number: [words(0) + HOST + params((3, words(443))),

@@ -1,0 +1,157 @@
+/* The rules of signing_rule.h. The engine thread calls this. */
+#include "judge/signing_rule.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "registry/timetable.h"
+
+/* Whether registrars answer below the name themselves, without signatures. */
+static bool
+is_own_cut(struct blob owner)
+{
+	return blob_is(owner, "\1w") || blob_is(owner, "\1h") ||
+	    blob_is(owner, "\4free");
+}
+
+static bool
+had_type(const struct draft_name *name, uint16_t type)
+{
+	struct rrset rrset;
+
+	return rrset_find(draft_explicit_before(name), type, &rrset);
+}
+
+/* Reason why the name may not have its DS records, or NULL. */
+static const char *
+ds_fault(struct judgement *judgement, struct draft_name *name)
+{
+	if (!name->is_named || !draft_has_type(name, TYPE_DS))
+		return NULL;
+	bool is_added = false;
+	const struct draft_rrset *set = draft_find(&judgement->draft, name,
+	    TYPE_DS);
+	for (const struct draft_record *record = set != NULL ? set->records :
+							       NULL;
+	     record != NULL; record = record->next)
+		is_added = is_added || record->is_added;
+	if (is_added && name->owner.len == 0)
+		return "the DS of the zone belongs in the parent zone";
+	if (is_added && is_own_cut(name->owner))
+		return "DS: the answers below this name are not signed";
+	if (!draft_has_type(name, TYPE_NS) &&
+	    (is_added || had_type(name, TYPE_NS)))
+		return "DS stands only beside NS: add and delete them together";
+	return NULL;
+}
+
+static enum status
+put(struct judgement *judgement, struct draft_name *apex, uint16_t type,
+    const uint8_t *rdata, size_t len)
+{
+	const struct record record = { .type = type,
+		.ttl = SIGNING_KEY_TTL_S,
+		.rdata = { arena_copy(judgement->arena, rdata, len), len } };
+
+	return draft_put(&judgement->draft, apex, &record);
+}
+
+/* Make DNSKEY, and CDS and CDNSKEY (RFC 7344 3, RFC 8078 4). */
+static enum status
+publish_keys(struct judgement *judgement, const struct signing *signing)
+{
+	static const uint8_t no_ds[] = { 0, 0, 0, 0, 0 };
+	static const uint8_t no_key[] = { 0, 0, 3, 0, 0 };
+	uint8_t dnskey[SIGNING_DNSKEY_LEN];
+	uint8_t ds[SIGNING_DS_LEN];
+	struct draft_name *apex;
+
+	enum status status = draft_get(&apex, &judgement->draft,
+	    (struct blob){ .data = NULL });
+	if (status != OK)
+		return status;
+	draft_remove_type(&judgement->draft, apex, TYPE_DNSKEY);
+	draft_remove_type(&judgement->draft, apex, TYPE_CDS);
+	draft_remove_type(&judgement->draft, apex, TYPE_CDNSKEY);
+	for (unsigned i = 0; i < signing->n_keys && status == OK; i++) {
+		const struct signing_key *key = &signing->keys[i];
+		signing_dnskey(dnskey, key);
+		signing_ds(ds, key);
+		status = put(judgement, apex, TYPE_DNSKEY, dnskey,
+		    sizeof dnskey);
+		if (status != OK || key != timetable_parent_key(signing))
+			continue;
+		status = put(judgement, apex, TYPE_CDS, ds, sizeof ds);
+		if (status == OK)
+			status = put(judgement, apex, TYPE_CDNSKEY, dnskey,
+			    sizeof dnskey);
+	}
+	if (status != OK || !signing->is_leaving)
+		return status;
+	status = put(judgement, apex, TYPE_CDS, no_ds, sizeof no_ds);
+	return status != OK ?
+	    status :
+	    put(judgement, apex, TYPE_CDNSKEY, no_key, sizeof no_key);
+}
+
+/* Carry out the request's order, and put the new state in its place. */
+static enum status
+obey(struct judgement *judgement, struct draft_name *name,
+    struct signing *signing)
+{
+	const struct request_rr *rr = &judgement->request->changes[0];
+	struct signing_order order;
+	struct reason reason;
+
+	if (judgement->request->n_changes != 1 || rr->rclass != CLASS_IN ||
+	    rr->type != TYPE_SIGNING_ORDER ||
+	    !signing_order_read(&order, rr->rdata))
+		return judgement_refuse(judgement, name->change, CAUSE_DNSSEC,
+		    "only 'e164ctl dnssec' changes the keys of the zone");
+	/* an older registrar would serve another zone at the same serial */
+	if (judgement->edition < EDITION_SIGNS)
+		return judgement_refuse(judgement, 0, CAUSE_DNSSEC,
+		    "DNSSEC needs edition %d of the rules, which all "
+		    "registrars must know: see 'e164ctl edition'",
+		    EDITION_SIGNS);
+	if (timetable_apply(signing, &order,
+		signing_tick_at(judgement->env->now_ms), &reason) != OK)
+		return judgement_refuse(judgement, 0, CAUSE_DNSSEC, "%s",
+		    reason.text);
+	draft_clear(&judgement->draft, name);
+	if (signing->n_keys == 0)
+		return OK;
+	const struct record record = { .type = TYPE_SIGNING_RECORD,
+		.rdata = signing_encode(judgement->arena, signing) };
+	return draft_put(&judgement->draft, name, &record);
+}
+
+enum status
+signing_rule_apply(struct judgement *judgement)
+{
+	struct draft_name *name;
+	struct signing signing;
+	bool is_concerned = false;
+
+	for (name = judgement->draft.names; name != NULL; name = name->next) {
+		const char *fault = ds_fault(judgement, name);
+		if (fault != NULL)
+			return judgement_refuse_name(judgement, name->change,
+			    CAUSE_TYPE_NOT_ALLOWED, name->owner, "%s", fault);
+		if (name->is_named &&
+		    (name->owner.len == 0 ||
+			blob_equal(name->owner, signing_owner)))
+			is_concerned = true;
+	}
+	if (!is_concerned)
+		return OK;
+	enum status status = draft_get(&name, &judgement->draft, signing_owner);
+	if (status != OK)
+		return status;
+	if (!signing_read(&signing, name->before.rrsets))
+		return ERR_DAMAGED; /* registry/soundness.h lets none in */
+	if (name->is_named)
+		status = obey(judgement, name, &signing);
+	else if (signing.n_keys == 0)
+		return OK;
+	return status == OK ? publish_keys(judgement, &signing) : status;
+}
