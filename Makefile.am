@@ -31,6 +31,7 @@ LDADD = \
 	src/libxfr.a \
 	src/libupdate.a \
 	src/libquery.a \
+	src/libdnssec.a \
 	src/libimage.a \
 	src/libjudge.a \
 	src/libregistry.a \
@@ -73,6 +74,7 @@ include src/enum/Makefile.inc
 include src/registry/Makefile.inc
 include src/judge/Makefile.inc
 include src/image/Makefile.inc
+include src/dnssec/Makefile.inc
 include src/query/Makefile.inc
 include src/update/Makefile.inc
 include src/xfr/Makefile.inc

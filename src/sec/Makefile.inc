@@ -18,6 +18,8 @@ src_libsec_a_SOURCES = \
 	src/sec/seal.h \
 	src/sec/sec.c \
 	src/sec/sec.h \
+	src/sec/sign.c \
+	src/sec/sign.h \
 	src/sec/tls.c \
 	src/sec/tls.h \
 	src/sec/tls_file.c

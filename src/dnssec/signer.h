@@ -1,0 +1,50 @@
+/*
+ * Gets signatures: from the cache, or by having them made. Each thread that
+ * signs has a signer of its own; all share the cache.
+ */
+#ifndef DNSSEC_SIGNER_H
+#define DNSSEC_SIGNER_H
+
+#include "base/counter.h"
+#include "base/hash.h"
+#include "dnssec/signature_cache.h"
+#include "registry/signing.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* One signature that is wanted. */
+struct sign_job {
+	const struct signing_key *key;
+	struct blob data;   /* of dnssec/rrsig.h, with the public key */
+	uint8_t *signature; /* out: RRSIG_SIGNATURE bytes */
+	struct hash hash;   /* the signer's */
+};
+
+/* Ed25519 for the pure folders. The program fills it from libsodium
+ * (sec/sign.h); tests may use their own. */
+struct sign_ops {
+	void *arg;
+	/* Make the signatures. Any thread may call it.
+	 * @return false: a private key cannot be opened. */
+	bool (*sign)(void *arg, const struct sign_job *jobs, size_t n);
+};
+
+struct signer {
+	struct sign_ops ops;
+	const struct hash_ops *hash;
+	struct signature_cache *cache;
+	struct counter n_made;
+	struct counter n_cached; /* found in the cache */
+};
+
+/*
+ * Get signatures.
+ * @param jobs are overwritten. @param keeps put new ones into the cache.
+ * @return as sign_ops.sign.
+ */
+MUST_CHECK bool signer_sign(struct signer *signer, struct sign_job *jobs,
+    size_t n, bool keeps);
+
+#endif
