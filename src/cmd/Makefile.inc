@@ -16,6 +16,7 @@ src_libcmd_a_SOURCES = \
 	src/cmd/commands.def \
 	src/cmd/contacts.c \
 	src/cmd/contacts.h \
+	src/cmd/dnssec.c \
 	src/cmd/edition.c \
 	src/cmd/events.c \
 	src/cmd/number_list.c \

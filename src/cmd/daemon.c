@@ -44,7 +44,9 @@ print_status(const struct message *reply)
 	static const char *const numbers[] = { "serial", "slot_chosen",
 		"slot_applied", "slot_stored", "slot_first", "voters", "quorum",
 		"numbers", "resting", "names", "records", "image_bytes",
-		"image_most", "largest_memory", "largest_private", "uptime_s" };
+		"image_most", "largest_memory", "largest_private", "uptime_s",
+		"dnssec_oldest_age_s", "dnssec_expires_in_s",
+		"dnssec_signatures_made", "dnssec_cache_entries" };
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		const char *text = message_text(reply, texts[i]);

@@ -10,6 +10,8 @@ src_libcontrol_a_SOURCES = \
 	src/control/client.h \
 	src/control/control.c \
 	src/control/control.h \
+	src/control/dnssec_calls.c \
+	src/control/dnssec_calls.h \
 	src/control/edition_calls.c \
 	src/control/edition_calls.h \
 	src/control/events_read.c \

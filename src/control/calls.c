@@ -6,6 +6,7 @@
 #include "control/internal.h"
 
 #include "control/key_calls.h"
+#include "control/dnssec_calls.h"
 #include "control/edition_calls.h"
 #include "control/group_calls.h"
 #include "control/health_calls.h"
@@ -108,6 +109,7 @@ call_status(struct session *session, const struct message *message)
 	message_set_text(out, "tls_pin", now.tls_pin);
 	message_set_text(out, "version", PACKAGE_VERSION);
 	set_secondaries(out, access);
+	dnssec_set_figures(out, access);
 	size_t n = access->counters != NULL ?
 	    access->counters(access->arg, counters) :
 	    0;

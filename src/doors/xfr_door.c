@@ -31,7 +31,7 @@ enum {
 };
 
 _Static_assert((int)XFR_ACTIVE_MAX *(XFR_DIFFERENCE_MAX >> 20) <= 256,
-    "all transfers together hold at most 256 MiB");
+    "unsigned transfers together hold at most 256 MiB");
 
 struct transfer {
 	struct deferred deferred; /* first member */
@@ -68,6 +68,7 @@ struct xfr_door {
 	const struct query_env *env;
 	const struct engine_access *access;
 	const struct xfr_source *source;
+	struct signer *signer;
 	struct feed_source feed;
 	pthread_t id;
 	int wakeup; /* signalled when a transfer is queued */
@@ -125,6 +126,8 @@ begin(struct transfer *transfer, const struct turn *turn)
 		return false;
 	transfer->used = image_used(transfer->door);
 	transfer->config.version = transfer->version;
+	transfer->config.signing = access->signing(access->arg,
+	    transfer->version);
 	transfer->xfr = xfr_create(&transfer->arena, &transfer->config);
 	if (transfer->xfr == NULL)
 		return false;
@@ -418,8 +421,8 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 	transfer->key.mac = env->tsig.mac->hold(signature.key->tsig.mac);
 	transfer->config = (struct xfr_config){
 		.message = m,
-		.n_digits = env->apex.n_digits,
-		.apex_len = env->apex.len,
+		.apex = &env->apex,
+		.signer = transfer->door->signer,
 		.feed = wanted->is_feed ? &transfer->door->feed : NULL,
 		.is_incremental = wanted->is_incremental,
 		.prefix = wanted->prefix,
@@ -472,7 +475,7 @@ xfr_door_take(struct xfr_door *door, const struct query_view *view,
 enum status
 xfr_door_start(struct xfr_door **out, const struct query_env *env,
     const struct engine_access *access, const struct xfr_source *source,
-    const struct net_limits *limits)
+    const struct net_limits *limits, struct signer *signer)
 {
 	struct xfr_door *door = calloc(1, sizeof *door);
 
@@ -481,6 +484,7 @@ xfr_door_start(struct xfr_door **out, const struct query_env *env,
 	door->env = env;
 	door->access = access;
 	door->source = source;
+	door->signer = signer;
 	door->feed = (struct feed_source){ .arg = access->arg,
 		.last = access->past_last,
 		.after = access->past_after };

@@ -48,13 +48,14 @@ struct xfr_counters {
 
 /*
  * Start the thread.
- * @param env, access, source must outlive it; of access, pin, unpin and status
- * are used.
+ * @param env, access, source, signer must outlive it; of access, pin, unpin,
+ * signing and status are used.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status xfr_door_start(struct xfr_door **out,
     const struct query_env *env, const struct engine_access *access,
-    const struct xfr_source *source, const struct net_limits *limits);
+    const struct xfr_source *source, const struct net_limits *limits,
+    struct signer *signer);
 
 /* Change the limits. Any thread may call it. */
 void xfr_door_limit(struct xfr_door *door, const struct net_limits *limits);

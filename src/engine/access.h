@@ -16,6 +16,7 @@
 #include "record/past_part.h"
 #include "record/request.h"
 #include "registry/registrar.h"
+#include "registry/signing.h"
 #include "sec/tls.h"
 
 #include <stdint.h>
@@ -147,6 +148,20 @@ struct engine_counter {
 	uint64_t value;
 };
 
+/* The figures of DNSSEC. Times are seconds since 1970, and 0 if the zone is not
+ * signed. Counts are since the start of the process. */
+struct engine_dnssec {
+	struct signing signing; /* no keys: the zone is not signed */
+	bool lacks_key;         /* a private key cannot be opened */
+	uint64_t clock_s;       /* the signing clock */
+	uint64_t oldest_s;  /* time of the oldest signature that is served */
+	uint64_t expires_s; /* when that one expires */
+	uint64_t n_made;    /* signatures */
+	uint64_t n_cached;  /* signatures that came from the cache instead */
+	uint64_t cache_entries;
+	uint64_t cache_most; /* entries */
+};
+
 struct key_use;
 struct net_address;
 
@@ -234,6 +249,12 @@ struct engine_access {
 	/* Seal a TSIG secret with the group's key: as secret_seal. */
 	size_t (*seal)(void *arg, const uint8_t *secret, size_t len,
 	    uint8_t *out);
+	/* As engine_signing, for a pinned version. */
+	const struct signing *(*signing)(void *arg,
+	    const struct image_version *version);
+	/* Make a key for DNSSEC: as sign_key_generate. */
+	void (*make_signing_key)(void *arg, struct signing_key *out);
+	void (*dnssec)(void *arg, struct engine_dnssec *out);
 	/* Ask the server to stop, as SIGTERM does. */
 	void (*stop)(void *arg);
 	/* Read the settings again, as SIGHUP does.

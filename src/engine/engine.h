@@ -256,6 +256,11 @@ void engine_group(const struct engine *engine, struct engine_group *out);
 void engine_receipts(const struct engine *engine, unsigned *at,
     struct arena *arena, struct blob *out);
 
+/* The keys and signing clock of a version that the caller may read; they live
+ * as long as it. NULL: the zone is not signed. Any thread may call this. */
+const struct signing *engine_signing(const struct engine *engine,
+    const struct image_version *version);
+
 /* Parts of the engine; they live as long as it does. */
 const struct registrar_table *engine_members(const struct engine *engine);
 const struct image_version *engine_version(const struct engine *engine);

@@ -26,6 +26,8 @@ enum {
 	RECEIPTS_HIGH_PERCENT = 70,
 	RECEIPTS_FULL_PERCENT = 95,
 	HOUR_S = 3600,
+	SIGNING_BEHIND_S = 6 * HOUR_S, /* a large zone catches up in 3 hours */
+	SIGNATURE_SHORT_S = 7 * 24 * HOUR_S, /* secondaries may need as long */
 	BACKUP_OLD_S = 48 * HOUR_S,
 };
 
@@ -283,6 +285,40 @@ check_receipts(const struct facts *f, struct reason *text)
 	    percent);
 	return percent < RECEIPTS_FULL_PERCENT ? HEALTH_WARNING :
 						 HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_dnssec(const struct facts *f, struct reason *text)
+{
+	const struct engine_dnssec *now = &f->dnssec;
+	const struct signing *signing = &now->signing;
+	uint64_t now_s = f->wall_ms / 1000;
+
+	if (signing->n_keys == 0)
+		return HEALTH_OK;
+	if (now->lacks_key) {
+		reason_set(text,
+		    "this registrar cannot open the key of the zone: restore "
+		    "the file secrets from another one, and restart");
+		return HEALTH_CRITICAL;
+	}
+	bool is_short = now->expires_s < now_s + SIGNATURE_SHORT_S;
+	if (is_short ||
+	    (f->status.has_quorum && now_s > now->clock_s + SIGNING_BEHIND_S)) {
+		reason_set(text,
+		    "the signing clock is behind, and the oldest signature has "
+		    "%" PRIu64 " h left: see 'e164ctl dnssec status'",
+		    now->expires_s > now_s ? (now->expires_s - now_s) / HOUR_S :
+					     0);
+		return is_short ? HEALTH_CRITICAL : HEALTH_WARNING;
+	}
+	if (signing->n_keys < 2 || signing->done == 0 || signing->is_leaving ||
+	    signing->keys[1].seen != 0)
+		return HEALTH_OK;
+	reason_set(text,
+	    "the rollover waits for the new DS at the parent: see 'e164ctl "
+	    "dnssec status'");
+	return HEALTH_WARNING;
 }
 
 static enum health_level

@@ -98,6 +98,7 @@ facts_gather(const struct engine_access *access, const char *state)
 	    facts->secondaries);
 	facts->n_counters = access->counters(access->arg, facts->counters);
 	access->meters(access->arg, &facts->meters);
+	access->dnssec(access->arg, &facts->dnssec);
 	read_machine(facts, state);
 	read_backup(facts, state);
 	return facts;

@@ -16,6 +16,7 @@ struct facts {
 	uint64_t mono_ms;
 	struct engine_status status;
 	struct engine_meters meters;
+	struct engine_dnssec dnssec;
 	struct engine_group group;
 	/* the newest that each member knows; 0: not connected, or ourselves */
 	unsigned editions[REGISTRARS_MAX];

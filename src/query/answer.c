@@ -1,6 +1,7 @@
 /*
  * The look-up: RFC 1034 4.3.2 with the wildcards of RFC 4592, the negative
- * answers of RFC 2308 and the short ANY of RFC 8482.
+ * answers of RFC 2308 and the short ANY of RFC 8482. With DO, each step says
+ * which signatures and NSEC records prove it (RFC 4035 3.1, query/proof.h).
  *
  * Owners of records are always pointers: to the question's name (also for the
  * answer of a wildcard, so its case is kept), to the apex in it (SOA), to the
@@ -9,12 +10,16 @@
 #include "query/answer.h"
 
 #include "base/bytes.h"
+#include "base/check.h"
 #include "base/compiler.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "query/section.h"
 
 enum step { STEP_DONE, STEP_FOLLOW };
+
+_Static_assert((int)PROOF_NSECS_MAX >= ANSWER_CHAIN_MAX + 2,
+    "each name of a chain may need an NSEC, and the last one two");
 
 /* Offset of the apex, with which the question's name ends. */
 static uint16_t
@@ -24,30 +29,10 @@ apex_offset(const struct answer *a)
 	    a->apex->len);
 }
 
-static void
-put_negative(struct answer *a, uint16_t zone)
+static bool
+is_truncated(const struct answer *a)
 {
-	enum status status = section_put_negative(a->reply, a->version, zone,
-	    TTL_MAX);
-
-	if (status == ERR_NOT_FOUND)
-		a->rcode = RCODE_SERVFAIL;
-	else if (status != OK)
-		reply_truncate(a->reply);
-}
-
-/* Write NS records into a section, and the addresses of their names. */
-static void
-put_servers(struct answer *a, enum message_section section,
-    const struct image_rrset *ns, struct tn tn, uint16_t owner,
-    const struct blob *cut)
-{
-	size_t start = a->reply->len;
-
-	if (!section_put(a->reply, section, ns, tn, owner) ||
-	    !section_put_addresses(a->reply, a->version, a->apex, start,
-		ns->count, cut))
-		reply_truncate(a->reply);
+	return (a->reply->flags & FLAG_TC) != 0;
 }
 
 /* The first n labels of an owner. */
@@ -61,33 +46,157 @@ owner_front(struct blob owner, unsigned n)
 	return (struct blob){ .data = owner.data, .len = len };
 }
 
+/* Make the wildcard below the closest encloser of the current name. */
+static void
+wildcard_of(struct owner *out, const struct answer *a,
+    const struct image_match *match)
+{
+	const struct qname *qname = &a->name.qname;
+	/* labels of the apex that the owner has, too (dns/name.h) */
+	unsigned n_prefix = (unsigned)(qname->n_labels - a->name.n_below);
+	bool is_at_apex = match->encloser_labels <= n_prefix;
+
+	owner_set(out,
+	    owner_front(qname->owner, is_at_apex ? 0 : match->encloser_labels));
+	ensure(owner_push(out, "*", 1) == OK); /* the name is no shorter */
+	if (is_at_apex)
+		out->len = (uint8_t)owner_add_digits(out->bytes, out->len,
+		    a->apex);
+}
+
+/* The name that has the records of a match. @param room for a wildcard. */
+static struct blob
+source_of(const struct answer *a, const struct image_match *match,
+    struct owner *room)
+{
+	if (match->kind != MATCH_WILDCARD)
+		return owner_front(a->name.qname.owner, match->encloser_labels);
+	wildcard_of(room, a, match);
+	return owner_blob(room);
+}
+
+/* Write an RRset of a match, and its signatures if they are wanted.
+ * @return false: the reply is truncated. */
+static bool
+put_rrset(struct answer *a, enum message_section section,
+    const struct image_match *match, const struct image_rrset *rrset,
+    uint16_t owner)
+{
+	struct owner room UNINITIALIZED;
+
+	if (!section_put(a->reply, section, rrset, match->tn, owner))
+		reply_truncate(a->reply);
+	else if (a->proof != NULL)
+		proof_sign(a->proof, section, source_of(a, match, &room), rrset,
+		    match->tn, owner);
+	return !is_truncated(a);
+}
+
+static void
+put_negative(struct answer *a, uint16_t zone)
+{
+	enum status status = section_put_negative(a->reply, a->version, zone,
+	    TTL_MAX);
+
+	if (status == ERR_NOT_FOUND)
+		a->rcode = RCODE_SERVFAIL;
+	else if (status != OK)
+		reply_truncate(a->reply);
+	else if (a->proof != NULL)
+		proof_sign_negative(a->proof);
+}
+
+/* RFC 4035 3.1.3.1, 3.1.3.4: the name or a wildcard has records, but none of
+ * the type. */
+static void
+put_no_data(struct answer *a, const struct image_match *match)
+{
+	struct owner room UNINITIALIZED;
+
+	put_negative(a, apex_offset(a));
+	if (a->proof != NULL)
+		proof_note(a->proof, source_of(a, match, &room));
+}
+
+/* RFC 4035 3.1.3.2: neither the name nor a wildcard has records. */
+static void
+put_absent(struct answer *a, const struct image_match *match)
+{
+	struct owner wildcard UNINITIALIZED;
+
+	put_negative(a, apex_offset(a));
+	if (a->proof == NULL || a->name.qname.owner.len == 0)
+		return;
+	proof_note_absent(a->proof, a->name.qname.owner);
+	if (match->encloser_labels == a->name.qname.n_labels)
+		return; /* it exists, for the names below it */
+	wildcard_of(&wildcard, a, match);
+	proof_note_absent(a->proof, owner_blob(&wildcard));
+}
+
+/* End the authority section, and add the addresses of name servers.
+ * @param start, ns the NS records in the reply. */
+static void
+put_addresses(struct answer *a, size_t start, const struct image_rrset *ns,
+    const struct blob *cut)
+{
+	if (a->proof != NULL)
+		proof_flush(a->proof);
+	if (!is_truncated(a) &&
+	    !section_put_addresses(a->reply, a->version, a->apex, start,
+		ns->count, cut, a->proof))
+		reply_truncate(a->reply);
+}
+
+/* Answer with NS records, and the addresses of their names. */
+static void
+put_servers(struct answer *a, const struct image_match *match,
+    const struct image_rrset *ns)
+{
+	size_t start = a->reply->len;
+
+	if (put_rrset(a, SECTION_ANSWER, match, ns, a->owner))
+		put_addresses(a, start, ns, NULL);
+}
+
 /* RFC 1034 4.3.2, 3b: the name is at or below a delegation. Only for DS at the
  * delegation does the parent answer itself (RFC 4035 3.1.4.1). */
 static void
 answer_cut(struct answer *a, const struct image_match *match)
 {
 	const struct qname *qname = &a->name.qname;
-	struct image_rrset rrset;
+	struct image_rrset ns;
+	struct image_rrset ds;
+	bool has_ds = image_rrset(a->version, match->node, TYPE_DS, &ds);
 
 	if (a->qtype == TYPE_DS && match->encloser_labels == qname->n_labels) {
-		if (!image_rrset(a->version, match->node, TYPE_DS, &rrset))
-			put_negative(a, apex_offset(a));
-		else if (!section_put(a->reply, SECTION_ANSWER, &rrset,
-			     match->tn, a->owner))
-			reply_truncate(a->reply);
+		if (has_ds)
+			(void)put_rrset(a, SECTION_ANSWER, match, &ds,
+			    a->owner);
+		else
+			put_no_data(a, match);
 		return;
 	}
-	if (!image_rrset(a->version, match->node, TYPE_NS, &rrset)) {
+	if (!image_rrset(a->version, match->node, TYPE_NS, &ns)) {
 		a->rcode = RCODE_SERVFAIL;
 		return;
 	}
 	if (a->n_chain == 0)
 		a->reply->flags &= (uint16_t)~FLAG_AA;
 	struct blob cut = owner_front(qname->owner, match->encloser_labels);
-	size_t owner = reply_suffix(a->reply, a->owner,
+	uint16_t owner = (uint16_t)reply_suffix(a->reply, a->owner,
 	    (unsigned)(qname->n_labels - match->encloser_labels));
-	put_servers(a, SECTION_AUTHORITY, &rrset, match->tn, (uint16_t)owner,
-	    &cut);
+	size_t start = a->reply->len;
+	if (!section_put(a->reply, SECTION_AUTHORITY, &ns, match->tn, owner)) {
+		reply_truncate(a->reply);
+		return;
+	}
+	/* RFC 4035 3.1.4: the DS, or the proof that there is none */
+	if (a->proof != NULL && has_ds)
+		(void)put_rrset(a, SECTION_AUTHORITY, match, &ds, owner);
+	else if (a->proof != NULL)
+		proof_note(a->proof, cut);
+	put_addresses(a, start, &ns, &cut);
 }
 
 /* 3a for CNAME: look up its target next. */
@@ -128,11 +237,8 @@ redirect(struct answer *a, const struct image_match *match,
 	struct dname name;
 	struct dname target;
 
-	if (!section_put(reply, SECTION_ANSWER, dname, match->tn,
-		(uint16_t)owner)) {
-		reply_truncate(reply);
+	if (!put_rrset(a, SECTION_ANSWER, match, dname, (uint16_t)owner))
 		return STEP_DONE;
-	}
 	if (dname_read(&target, reply->bytes, reply->len, &at) != OK ||
 	    dname_read(&name, reply->bytes, reply->len, &name_at) != OK) {
 		a->rcode = RCODE_SERVFAIL;
@@ -164,6 +270,22 @@ redirect(struct answer *a, const struct image_match *match,
 	return a->qtype == TYPE_CNAME ? STEP_DONE : follow(a, start);
 }
 
+/* Answer QTYPE NSEC, or RRSIG with the signatures of one RRset (RFC 8482 7). */
+static void
+answer_on_demand(struct answer *a, const struct image_match *match)
+{
+	struct owner room;
+	const struct blob source = source_of(a, match, &room);
+	struct image_rrset rrset;
+	uint32_t cursor = 0;
+
+	if (a->qtype == TYPE_NSEC)
+		proof_answer_nsec(a->on_demand, source, a->owner);
+	else if (image_rrset_next(a->version, match->node, &cursor, &rrset))
+		proof_sign(a->on_demand, SECTION_ANSWER, source, &rrset,
+		    match->tn, a->owner);
+}
+
 /* 3a and 3c: the name or a wildcard exists and answers. */
 static enum step
 answer_node(struct answer *a, const struct image_match *match)
@@ -178,21 +300,40 @@ answer_node(struct answer *a, const struct image_match *match)
 	bool is_alias = !found &&
 	    image_rrset(a->version, match->node, TYPE_CNAME, &rrset);
 
+	/* RFC 4035 3.1.3.3: no closer name could have answered */
+	if (a->proof != NULL && match->kind == MATCH_WILDCARD)
+		proof_note_absent(a->proof, a->name.qname.owner);
+	if (a->on_demand != NULL) {
+		answer_on_demand(a, match);
+		return STEP_DONE;
+	}
 	if (!found && !is_alias) {
-		put_negative(a, apex_offset(a));
+		put_no_data(a, match);
 		return STEP_DONE;
 	}
 	if (rrset.type == TYPE_NS) {
-		put_servers(a, SECTION_ANSWER, &rrset, match->tn, a->owner,
-		    NULL);
+		put_servers(a, match, &rrset);
 		return STEP_DONE;
 	}
-	if (!section_put(a->reply, SECTION_ANSWER, &rrset, match->tn,
-		a->owner)) {
-		reply_truncate(a->reply);
+	if (!put_rrset(a, SECTION_ANSWER, match, &rrset, a->owner))
 		return STEP_DONE;
-	}
 	return is_alias ? follow(a, start) : STEP_DONE;
+}
+
+/* In a zone with a prefix, the image has the apex's wildcard among the numbers.
+ * It answers for other names below the apex as well. */
+static void
+find_apex_wildcard(const struct answer *a, struct image_match *match)
+{
+	struct query_name star;
+	uint8_t wire[2 + DNAME_MAX] = { 1, '*' };
+
+	memcpy(wire + 2, a->apex->bytes, a->apex->len);
+	ensure(query_name_make(&star, wire, 2u + a->apex->len, a->apex));
+	image_find(a->version, &star.qname, match);
+	if (match->kind == MATCH_EXACT)
+		match->kind = MATCH_WILDCARD;
+	match->encloser_labels = 0;
 }
 
 static enum step
@@ -202,6 +343,9 @@ answer_step(struct answer *a)
 	struct image_rrset dname;
 
 	image_find(a->version, &a->name.qname, &match);
+	if (match.kind == MATCH_NONE && match.encloser_labels == 0 &&
+	    a->apex->n_digits > 0)
+		find_apex_wildcard(a, &match);
 	switch (match.kind) {
 	case MATCH_EXACT:
 	case MATCH_WILDCARD:
@@ -209,10 +353,10 @@ answer_step(struct answer *a)
 	case MATCH_NONE:
 		/* RFC 6604 3: behind CNAMEs it is the RCODE of the last name */
 		a->rcode = RCODE_NXDOMAIN;
-		put_negative(a, apex_offset(a));
+		put_absent(a, &match);
 		return STEP_DONE;
 	case MATCH_EMPTY:
-		put_negative(a, apex_offset(a));
+		put_absent(a, &match);
 		return STEP_DONE;
 	case MATCH_CUT:
 		if (!image_rrset(a->version, match.node, TYPE_DNAME, &dname)) {
@@ -227,12 +371,29 @@ answer_step(struct answer *a)
 	return STEP_DONE;
 }
 
+/* Write the NSEC records that are still due. */
+static void
+finish_proof(struct answer *a)
+{
+	struct proof *proof = a->proof != NULL ? a->proof : a->on_demand;
+
+	if (proof == NULL)
+		return;
+	proof_flush(proof);
+	if (!proof->has_failed)
+		return;
+	reply_truncate(a->reply); /* removes the records */
+	a->reply->flags &= (uint16_t)~FLAG_TC;
+	a->rcode = RCODE_SERVFAIL;
+}
+
 void
 answer_name(struct answer *answer)
 {
 	/* at most ANSWER_CHAIN_MAX times: follow counts */
 	while (answer_step(answer) == STEP_FOLLOW)
 		;
+	finish_proof(answer);
 }
 
 void
@@ -245,14 +406,15 @@ answer_whois_apex(struct answer *a)
 	image_find(a->version, &a->name.qname, &match);
 	if (a->qtype == TYPE_DS && match.kind == MATCH_CUT) {
 		answer_cut(a, &match);
+		finish_proof(a);
 		return;
 	}
+	a->proof = NULL; /* the zone below the cut is not signed */
 	bool has_ns = (a->qtype == TYPE_NS || a->qtype == TYPE_ANY) &&
 	    match.kind == MATCH_CUT &&
 	    image_rrset(a->version, match.node, TYPE_NS, &rrset);
 	if (has_ns) {
-		put_servers(a, SECTION_ANSWER, &rrset, match.tn, a->owner,
-		    NULL);
+		put_servers(a, &match, &rrset);
 		return;
 	}
 	if (a->qtype != TYPE_SOA) {

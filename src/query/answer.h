@@ -4,8 +4,10 @@
 #ifndef QUERY_ANSWER_H
 #define QUERY_ANSWER_H
 
+#include "dns/rdata.h"
 #include "dns/reply.h"
 #include "image/image.h"
+#include "query/proof.h"
 #include "query/qname.h"
 
 #include <stdint.h>
@@ -21,6 +23,8 @@ struct answer {
 	const struct dname *apex;
 	const struct image_version *version;
 	struct reply *reply;
+	struct proof *proof;     /* NULL: the answer gets no signatures */
+	struct proof *on_demand; /* for QTYPE NSEC and RRSIG; NULL: neither */
 	uint16_t qtype;
 	uint16_t rcode; /* out */
 	uint16_t owner; /* offset in the reply of the current name */
@@ -29,6 +33,29 @@ struct answer {
 	uint16_t n_chain;
 	uint16_t chain[ANSWER_CHAIN_MAX]; /* offsets of earlier names */
 };
+
+/* Decide which records of DNSSEC the answer gets, after apex, version and reply
+ * are set. @param signing NULL: the zone is not signed. */
+static inline void
+answer_prepare(struct answer *answer, const struct signing *signing,
+    struct proof *proof)
+{
+	const struct message *m = answer->reply->query;
+
+	answer->proof = NULL;
+	answer->on_demand = NULL;
+	if (signing == NULL)
+		return;
+	if (m->edns.is_present && (m->edns.flags & EDNS_FLAG_DO) != 0 &&
+	    m->qtype != TYPE_IXFR)
+		answer->proof = proof;
+	/* RFC 4035 3: a client that asks for these gets them without DO */
+	if (m->qtype == TYPE_NSEC || m->qtype == TYPE_RRSIG)
+		answer->on_demand = proof;
+	if (answer->proof != NULL || answer->on_demand != NULL)
+		proof_begin(proof, answer->apex, answer->version, signing,
+		    answer->reply);
+}
 
 /*
  * Write the answer for answer->name: records, a chain of CNAMEs, NODATA,

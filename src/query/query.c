@@ -245,6 +245,7 @@ answer_zone(struct exchange *exchange)
 	answer.rcode = RCODE_NOERROR;
 	answer.owner = MESSAGE_HEADER;
 	answer.n_chain = 0;
+	answer_prepare(&answer, exchange->view->signing, exchange->view->proof);
 	/* RFC 1035 6.2: an answer to QCLASS * is never authoritative */
 	if (m->qclass == CLASS_IN)
 		exchange->reply->flags |= FLAG_AA;

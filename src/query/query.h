@@ -54,6 +54,8 @@ struct query_client {
 	void *arg;
 };
 
+struct proof;
+struct signing;
 struct whois;
 
 /* The state as a batch of queries sees it. */
@@ -68,6 +70,8 @@ struct query_view {
 	/* result.cookie of the first call, if this is the second one for the
 	 * query; else NULL. The client is not asked again. */
 	const struct cookie *admitted;
+	const struct signing *signing; /* of the version; NULL: not signed */
+	struct proof *proof;           /* the thread's, for a signed zone */
 };
 
 /* The result, for the counters and for answers that need more work. */

@@ -8,6 +8,7 @@
 #include "base/compiler.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
+#include "image/chain.h"
 #include "query/answer.h"
 #include "query/qname.h"
 
@@ -72,7 +73,7 @@ section_put_negative(struct reply *reply, const struct image_version *version,
 /* Write the addresses of the name at offset. @return false: one did not fit. */
 static bool
 put_address(struct reply *reply, const struct image_version *version,
-    const struct qname *target, size_t offset)
+    const struct qname *target, size_t offset, struct proof *proof)
 {
 	static const uint16_t types[] = { TYPE_A, TYPE_AAAA };
 	struct node_ref node;
@@ -80,6 +81,10 @@ put_address(struct reply *reply, const struct image_version *version,
 
 	if (!image_find_glue(version, target, &node, &tn))
 		return true;
+	if (proof != NULL &&
+	    (chain_is_hidden(version, target->owner) ||
+		chain_is_cut(version, target->owner)))
+		proof = NULL; /* glue */
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		struct image_rrset rrset;
 		if (!image_rrset(version, node, types[i], &rrset))
@@ -88,6 +93,9 @@ put_address(struct reply *reply, const struct image_version *version,
 		    !section_put(reply, SECTION_ADDITIONAL, &rrset, tn,
 			(uint16_t)offset))
 			return false;
+		if (proof != NULL)
+			proof_sign(proof, SECTION_ADDITIONAL, target->owner,
+			    &rrset, tn, (uint16_t)offset);
 	}
 	return true;
 }
@@ -99,7 +107,8 @@ enum glue { GLUE_NEEDED, GLUE_USEFUL };
 static bool
 put_pass(struct reply *reply, const struct image_version *version,
     const struct dname *apex, size_t start, uint16_t count,
-    const struct blob *cut, enum glue pass, unsigned *n_names)
+    const struct blob *cut, enum glue pass, unsigned *n_names,
+    struct proof *proof)
 {
 	size_t pos = start;
 
@@ -120,7 +129,8 @@ put_pass(struct reply *reply, const struct image_version *version,
 			continue;
 		if (++*n_names > ANSWER_ADDITIONAL_MAX && !needed)
 			return true;
-		if (!put_address(reply, version, &name.qname, offset) && needed)
+		if (!put_address(reply, version, &name.qname, offset, proof) &&
+		    needed)
 			return false;
 	}
 	return true;
@@ -129,14 +139,14 @@ put_pass(struct reply *reply, const struct image_version *version,
 bool
 section_put_addresses(struct reply *reply, const struct image_version *version,
     const struct dname *apex, size_t start, uint16_t count,
-    const struct blob *cut)
+    const struct blob *cut, struct proof *proof)
 {
 	unsigned n_names = 0;
 
 	if (cut != NULL &&
 	    !put_pass(reply, version, apex, start, count, cut, GLUE_NEEDED,
-		&n_names))
+		&n_names, proof))
 		return false;
 	return put_pass(reply, version, apex, start, count, cut, GLUE_USEFUL,
-	    &n_names);
+	    &n_names, proof);
 }

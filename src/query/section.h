@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 struct dname;
+struct proof;
 
 /*
  * Add an RRset.
@@ -43,11 +44,12 @@ bool section_apex(const struct image_version *version, struct node_ref *out);
  * @param start offset of the first NS record in the reply. @param count of
  * them.
  * @param cut owner of the delegated zone; NULL: no delegation.
+ * @param proof signs the addresses that no cut hides; NULL: none.
  * @return false: an address below the cut does not fit, set TC (RFC 9471 3.1).
  * Other addresses that do not fit are left out.
  */
 MUST_CHECK bool section_put_addresses(struct reply *reply,
     const struct image_version *version, const struct dname *apex, size_t start,
-    uint16_t count, const struct blob *cut);
+    uint16_t count, const struct blob *cut, struct proof *proof);
 
 #endif

@@ -345,6 +345,59 @@ access_seal(void *arg, const uint8_t *secret, size_t len, uint8_t *out)
 	return secret_seal(out, secret, len, engine_secrets(server->engine));
 }
 
+static const struct signing *
+access_signing(void *arg, const struct image_version *version)
+{
+	struct server *server = arg;
+
+	return engine_signing(server->engine, version);
+}
+
+static void
+access_make_signing_key(void *arg, struct signing_key *out)
+{
+	struct server *server = arg;
+
+	sign_key_generate(out, &server->query_env.apex,
+	    engine_secrets(server->engine));
+}
+
+static void
+count_signatures(struct engine_dnssec *out, const struct signer *signer)
+{
+	out->n_made += counter_read(&signer->n_made);
+	out->n_cached += counter_read(&signer->n_cached);
+}
+
+static void
+access_dnssec(void *arg, struct engine_dnssec *out)
+{
+	struct server *server = arg;
+
+	*out = (struct engine_dnssec){
+		.cache_entries = server->signatures.n_entries,
+		.cache_most = server->signatures.n_sets * SIGNATURE_WAYS,
+	};
+	count_signatures(out, &server->xfr_signer);
+	for (unsigned t = 0; t < server->settings->threads; t++)
+		count_signatures(out, &server->query_threads[t].proof.signer);
+	const struct image_version *version = publish_pin(server->publish);
+	if (version == NULL)
+		return;
+	const struct signing *signing = engine_signing(server->engine, version);
+	if (signing != NULL) {
+		uint64_t oldest = signing->clock - (SIGNING_ROUND - 1);
+		out->signing = *signing;
+		for (unsigned i = 0; i < signing->n_keys; i++)
+			out->lacks_key |= !sign_key_is_usable(&signing->keys[i],
+			    server->sign_env.secrets);
+		out->clock_s = (uint64_t)signing->clock * SIGNING_TICK_S;
+		out->oldest_s = oldest * SIGNING_TICK_S;
+		out->expires_s = (oldest + SIGNING_VALID) * SIGNING_TICK_S;
+	}
+	publish_unpin(server->publish, version);
+}
+
 static void
 access_stop(void *arg)
 {
@@ -391,6 +444,9 @@ server_access(struct server *server)
 		.meters = access_meters,
 		.key_use = access_key_use,
 		.seal = access_seal,
+		.signing = access_signing,
+		.make_signing_key = access_make_signing_key,
+		.dnssec = access_dnssec,
 		.stop = access_stop,
 		.reload = access_reload,
 	};

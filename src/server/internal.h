@@ -7,8 +7,10 @@
 
 #include "control/control.h"
 #include "engine/engine.h"
+#include "query/proof.h"
 #include "query/query.h"
 #include "query/query_counters.h"
+#include "sec/sign.h"
 #include "server/engine_thread.h"
 #include "server/group.h"
 #include "doors/changeset_source.h"
@@ -43,6 +45,7 @@ struct query_thread {
 	unsigned n_batches;
 	uint64_t began_us;  /* of this batch; 0: it is not timed */
 	uint64_t n_earlier; /* queries before this batch */
+	struct proof proof;
 };
 
 struct server {
@@ -65,6 +68,9 @@ struct server {
 	struct whois_door *frees;  /* free numbers, public tables */
 	struct whois_door *tables; /* for keys */
 	struct xfr_door *xfr;
+	struct sign_env sign_env;
+	struct signature_cache signatures;
+	struct signer xfr_signer;
 	struct changeset_source changesets;
 	struct xfr_source source; /* reads changesets */
 	struct notifier *notifier;

@@ -95,7 +95,11 @@ batch_begin_reading(void *thread_arg)
 		.keyring = publish_keyring(own->reader),
 		.now_s = clock_wall_ms() / 1000,
 		.client = &own->client,
+		.proof = &own->proof,
 	};
+	if (own->view.version != NULL)
+		own->view.signing = engine_signing(own->server->engine,
+		    own->view.version);
 	own->client.pace = rate_limit_is_on(own->server->rate_limit) ?
 	    client_pace :
 	    NULL;

@@ -96,6 +96,31 @@ tsig_env(const struct settings *settings)
 		.mac_min = (uint16_t)settings->tsig_mac_min };
 }
 
+/* A signer for one thread, after start_signing. */
+static struct signer
+make_signer(struct server *server)
+{
+	return (struct signer){ .ops = sign_ops_sodium(&server->sign_env),
+		.hash = &hash_ops_sodium,
+		.cache = &server->signatures };
+}
+
+static void
+start_signing(struct server *server)
+{
+	server->sign_env = (struct sign_env){
+		.secrets = engine_secrets(server->engine),
+		.n_threads = server->settings->threads,
+	};
+	/* its pages need no memory until they are written */
+	server->signatures.sets = calloc(SIGNATURE_SETS,
+	    sizeof *server->signatures.sets);
+	if (server->signatures.sets == NULL)
+		check_fail("memory", "signatures", __FILE__, __LINE__);
+	server->signatures.n_sets = SIGNATURE_SETS;
+	server->xfr_signer = make_signer(server);
+}
+
 static enum status
 start_net(struct server *server, struct reason *reason)
 {
@@ -122,9 +147,11 @@ start_net(struct server *server, struct reason *reason)
 		.pins = server->pins,
 		.users = server->users,
 	};
-	for (unsigned i = 0; i < settings->threads; i++)
-		server->query_threads[i]
-		    .update = update_door_create(&server->update_env);
+	for (unsigned i = 0; i < settings->threads; i++) {
+		struct query_thread *thread = &server->query_threads[i];
+		thread->update = update_door_create(&server->update_env);
+		thread->proof.signer = make_signer(server);
+	}
 	enum status status = metrics_door_start(&server->metrics,
 	    &server->access, settings->state);
 	if (status == OK)
@@ -189,9 +216,10 @@ start_transfers(struct server *server)
 	struct query_env *env = &server->query_env;
 
 	fill_query_env(server);
+	start_signing(server);
 	server->source = changeset_source_for_xfr(&server->changesets);
 	enum status status = xfr_door_start(&server->xfr, env, &server->access,
-	    &server->source, &server->settings->tcp);
+	    &server->source, &server->settings->tcp, &server->xfr_signer);
 	if (status != OK)
 		return status;
 	return notifier_start(&server->notifier, &env->apex, &env->tsig,
@@ -293,6 +321,7 @@ stop_all(struct server *server)
 		update_door_destroy(server->query_threads[i].update);
 	free(server->query_threads);
 	rate_limit_destroy(server->rate_limit);
+	free(server->signatures.sets);
 	if (server->writer != NULL)
 		engine_thread_stop(server->writer);
 	notifier_stop(server->notifier);

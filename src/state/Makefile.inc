@@ -36,6 +36,8 @@ src_libstate_a_SOURCES = \
 	src/state/registrar_address.h \
 	src/state/replica.c \
 	src/state/replica.h \
+	src/state/signing_table.c \
+	src/state/signing_table.h \
 	src/state/snapshot.c \
 	src/state/snapshot.h \
 	src/state/state_dir.c \

@@ -46,6 +46,7 @@ replica_fini(struct replica *replica)
 	if (replica->store != NULL)
 		store_close(replica->store);
 	key_table_fini(&replica->keys);
+	signing_table_fini(&replica->signing);
 	if (replica->image != NULL)
 		image_destroy(replica->image);
 	if (replica->region != NULL)
@@ -161,6 +162,9 @@ replica_load_tables(struct replica *replica, struct reason *reason)
 	if (status == OK)
 		status = key_table_load(&replica->keys, replica->store,
 		    replica->at.slot, reason);
+	if (status == OK)
+		status = signing_table_load(&replica->signing, replica->store,
+		    reason);
 	replica->n_resting = 0;
 	if (status == OK)
 		status = store_walk(replica->store, rest_top, count_rest,
@@ -185,6 +189,7 @@ replica_release(struct replica *replica, uint64_t oldest_slot)
 {
 	image_release(replica->image, oldest_slot);
 	key_table_release(&replica->keys, oldest_slot);
+	signing_table_release(&replica->signing, oldest_slot);
 }
 
 /* --- reading the candidate */
@@ -382,6 +387,8 @@ replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash,
 		return;
 	key_table_follow(&replica->keys, parts, n_parts, &next->overlay, slot);
 	replica->n_resting += (uint64_t)next->more_rests;
+	signing_table_follow(&replica->signing, parts, n_parts, &next->overlay,
+	    slot);
 	if (members_follow(&replica->members, parts, n_parts, &next->overlay))
 		replica->members_slot = slot;
 }

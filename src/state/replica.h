@@ -22,6 +22,7 @@
 #include "state/key_table.h"
 #include "state/overlay.h"
 #include "state/receipts.h"
+#include "state/signing_table.h"
 #include "store/store.h"
 
 #include <stdbool.h>
@@ -54,6 +55,7 @@ struct replica {
 	 * with each slot. */
 	bool has_tables;
 	struct key_table keys;
+	struct signing_table signing;
 	struct registrar_table members;
 	uint64_t members_slot; /* last change of members in this run */
 	uint64_t n_resting;    /* released numbers and blocks that rest */

@@ -4,6 +4,8 @@ src_libxfr_a_SOURCES = \
 	src/xfr/axfr.h \
 	src/xfr/difference.c \
 	src/xfr/difference.h \
+	src/xfr/earlier.c \
+	src/xfr/earlier.h \
 	src/xfr/feed.c \
 	src/xfr/feed.h \
 	src/xfr/ixfr.c \
@@ -14,6 +16,8 @@ src_libxfr_a_SOURCES = \
 	src/xfr/notify.h \
 	src/xfr/pack.c \
 	src/xfr/pack.h \
+	src/xfr/signed.c \
+	src/xfr/signed.h \
 	src/xfr/turnover.c \
 	src/xfr/turnover.h \
 	src/xfr/xfr.c \

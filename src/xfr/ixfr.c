@@ -4,6 +4,7 @@
 #include "xfr/ixfr.h"
 
 #include "record/changeset.h"
+#include "registry/signing.h"
 
 static void
 rewind_to_first(struct changes *changes)
@@ -55,6 +56,11 @@ read_slot(struct changes *changes)
 		value) != OK ||
 	    header.slot != changes->slot + 1)
 		return ERR_DAMAGED;
+	/* The zone is not signed now, but the client's may be. */
+	for (size_t i = 0; i < n_parts; i++) {
+		if (part_changes_below(&parts[i], signing_owner))
+			return ERR_NOT_FOUND;
+	}
 	changes->step_slots++;
 	changes->step_bytes += value.len;
 	changes->slot = header.slot;

@@ -10,6 +10,7 @@
 #include "record/soa.h"
 #include "xfr/ixfr.h"
 #include "xfr/axfr.h"
+#include "xfr/signed.h"
 #include "xfr/turnover.h"
 
 #include <string.h>
@@ -37,6 +38,7 @@ struct xfr {
 	struct changes changes;
 	struct turnover turnover; /* makes the changes of a carrier's list */
 	struct feed feed;
+	struct signed_xfr *signed_xfr; /* sends instead of full and changes */
 };
 
 static bool
@@ -75,13 +77,18 @@ choose_kind(struct xfr *xfr, const struct xfr_config *config)
 		&range.from_slot) ||
 	    range.from_slot >= range.to_slot)
 		return;
+	xfr->phase = PHASE_SURVEY;
+	if (xfr->signed_xfr != NULL) {
+		signed_since(xfr->signed_xfr, config->source, range.from_slot,
+		    range.from_serial);
+		return;
+	}
 	changes_init(&xfr->changes, config->source, &range, &xfr->soa);
 	xfr->turnover.source = config->source;
 	xfr->turnover.version = xfr->version;
 	xfr->turnover.from_slot = range.from_slot;
 	xfr->turnover.arena = &xfr->changes.arena;
 	xfr->kind = XFR_CHANGES;
-	xfr->phase = PHASE_SURVEY;
 }
 
 struct xfr *
@@ -103,8 +110,8 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 		arena_fini(&xfr->arena);
 		return NULL;
 	}
-	xfr->pack.n_digits = config->n_digits;
-	xfr->in_front = config->message->qname_len - config->apex_len;
+	xfr->pack.n_digits = config->apex->n_digits;
+	xfr->in_front = config->message->qname_len - config->apex->len;
 	if (config->holder[0] != '\0')
 		xfr->kind = XFR_HELD;
 	if (config->feed != NULL) {
@@ -118,6 +125,10 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 	selection->prefix = config->prefix;
 	full_init(&xfr->full, xfr->version, &xfr->soa, selection, &xfr->arena);
 	xfr->full.is_apart = config->is_apart;
+	if (config->signing != NULL && !xfr->full.is_list) {
+		xfr->signed_xfr = arena_alloc(arena, sizeof *xfr->signed_xfr);
+		signed_init(xfr->signed_xfr, config, &xfr->soa);
+	}
 	if (config->is_incremental && !config->is_apart)
 		choose_kind(xfr, config);
 	return xfr;
@@ -128,7 +139,9 @@ xfr_destroy(struct xfr *xfr)
 {
 	if (xfr == NULL)
 		return;
-	if (xfr->kind == XFR_CHANGES)
+	if (xfr->signed_xfr != NULL)
+		signed_fini(xfr->signed_xfr);
+	else if (xfr->kind == XFR_CHANGES)
 		changes_fini(&xfr->changes);
 	arena_fini(&xfr->arena);
 }
@@ -190,9 +203,22 @@ survey(struct xfr *xfr)
 	}
 }
 
+static void
+survey_signed(struct xfr *xfr)
+{
+	enum status status = signed_survey(xfr->signed_xfr);
+
+	if (status != ERR_BUSY)
+		xfr->phase = PHASE_SEND;
+	if (status == OK)
+		xfr->kind = XFR_CHANGES;
+}
+
 static enum fill
 fill(struct xfr *xfr)
 {
+	if (xfr->signed_xfr != NULL && xfr->kind != XFR_CURRENT)
+		return signed_fill(xfr->signed_xfr, &xfr->pack);
 	switch (xfr->kind) {
 	case XFR_CURRENT:
 		return pack_soa(&xfr->pack, &xfr->soa, xfr->serial) ?
@@ -212,7 +238,9 @@ fill(struct xfr *xfr)
 enum xfr_result
 xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out, size_t *len)
 {
-	if (xfr->phase == PHASE_SURVEY)
+	if (xfr->phase == PHASE_SURVEY && xfr->signed_xfr != NULL)
+		survey_signed(xfr);
+	else if (xfr->phase == PHASE_SURVEY)
 		survey(xfr);
 	if (xfr->phase == PHASE_SURVEY)
 		return XFR_WORKING;
@@ -231,7 +259,7 @@ bool
 xfr_is_reading(const struct xfr *xfr)
 {
 	return xfr->phase == PHASE_SURVEY || xfr->kind == XFR_FULL ||
-	    xfr->kind == XFR_HELD;
+	    xfr->kind == XFR_HELD || xfr->signed_xfr != NULL;
 }
 
 enum xfr_kind

@@ -9,6 +9,8 @@
  * 	                           few, else as few as memory allows
  * 	all else                   the whole zone: never an error
  *
+ * A signed zone has one difference for all serials (xfr/signed.h).
+ *
  * Carriers get the names that they hold, one difference of that list
  * (xfr/turnover.h), or their events (xfr/feed.h).
  */
@@ -19,6 +21,7 @@
 #include "base/status.h"
 #include "dns/message.h"
 #include "dns/tsig.h"
+#include "dnssec/signer.h"
 #include "image/image.h"
 #include "record/scope.h"
 #include "xfr/feed.h"
@@ -56,11 +59,12 @@ struct xfr_config {
 	bool is_apart;         /* inherited records stand at _inherited.N */
 	/* Send the events of the holder, or of all; NULL: numbers. */
 	const struct feed_source *feed;
-	unsigned n_digits;                   /* of the apex (dns/name.h) */
-	size_t apex_len;                     /* bytes of the apex's name */
-	bool is_incremental;                 /* IXFR */
-	uint32_t serial;                     /* IXFR: of the client */
+	const struct dname *apex; /* must live as long as the transfer */
+	bool is_incremental;      /* IXFR */
+	uint32_t serial;          /* IXFR: of the client */
 	const struct image_version *version; /* readable while xfr_is_reading */
+	const struct signing *signing; /* of the version; NULL: not signed */
+	struct signer *signer;
 	const struct xfr_source *source;
 	const struct tsig_env *env;
 	struct tsig_state tsig; /* of the query; its key must live as long as

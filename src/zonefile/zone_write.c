@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "registry/signing.h"
 #include "zonefile/rdata_text.h"
 
 #include <stdlib.h>
@@ -102,7 +103,10 @@ zone_write_node(struct zone_writer *writer, struct blob owner,
 	if (owner.len == 0 && rrset_find(node->rrsets, TYPE_SOA, &rrset))
 		write_rrset(writer, name, name_len, &rrset, node->flags);
 	while (rrset_next(&rest, &rrset)) {
-		if (owner.len > 0 || rrset.type != TYPE_SOA)
+		/* keys without their signatures would only mislead */
+		if (owner.len > 0 ||
+		    (rrset.type != TYPE_SOA &&
+			!signing_is_key_type(rrset.type)))
 			write_rrset(writer, name, name_len, &rrset,
 			    node->flags);
 	}

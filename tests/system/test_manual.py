@@ -225,10 +225,12 @@ class Examples(unittest.TestCase):
         self.run_line(lines[0])
         self.run_line("e164d --config r1.yaml &")
         found = set()
-        for words in ("wait", "import numbers.csv", "pool open 12015"):
+        for words in ("wait", "import numbers.csv", "pool open 12015",
+                      "dnssec enable"):
             self.run_line("e164ctl --config r1.yaml " + words)
         for words in ("status --json", "key list --json", "pool list --json",
-                      "show 12015550123 --json", "show @ --json"):
+                      "show 12015550123 --json", "show @ --json",
+                      "dnssec status --json"):
             found |= set(keys(json.loads(
                 self.run_line("e164ctl --config r1.yaml " + words))))
         self.run_line("e164ctl --config r1.yaml stop")

@@ -91,6 +91,29 @@ health_judge__cannot_write__critical(void **state)
 	assert_only(HEALTH_CHECK_changes, HEALTH_CRITICAL, "a sync has failed");
 }
 
+/* Rule: somebody hears of signatures that are not renewed long before they
+ * expire, and of a rollover that waits. */
+static void
+health_judge__signing_clock_stands__warns_then_critical(void **state)
+{
+	const uint64_t hour_ms = 3600 * 1000;
+
+	(void)state;
+	f.dnssec.signing.n_keys = 1;
+	f.dnssec.expires_s = 21 * 86400;
+	f.wall_ms = 6 * hour_ms;
+	assert_only(HEALTH_CHECK_dnssec, HEALTH_OK, "");
+	f.dnssec.signing.n_keys = 2;
+	f.dnssec.signing.done = 1;
+	assert_only(HEALTH_CHECK_dnssec, HEALTH_WARNING, "new DS");
+	f.wall_ms = 7 * hour_ms;
+	assert_only(HEALTH_CHECK_dnssec, HEALTH_WARNING, "497 h");
+	f.wall_ms = 15 * 24 * hour_ms;
+	assert_only(HEALTH_CHECK_dnssec, HEALTH_CRITICAL, "144 h");
+	f.dnssec.lacks_key = true;
+	assert_only(HEALTH_CHECK_dnssec, HEALTH_CRITICAL, "secrets");
+}
+
 /* Rule: a large disk does not warn at a tenth. */
 static void
 health_judge__large_disk__warns_late(void **state)
@@ -172,6 +195,7 @@ main(void)
 		TEST(health_judge__no_leader__critical_after_an_election),
 		TEST(health_judge__cannot_write__critical),
 		TEST(health_judge__large_disk__warns_late),
+		TEST(health_judge__signing_clock_stands__warns_then_critical),
 		TEST(health_judge__slot_ahead__critical),
 		TEST(health_judge__other_registrars__named),
 		TEST(health_judge__secondary_ahead__only_with_a_majority),

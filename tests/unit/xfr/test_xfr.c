@@ -82,7 +82,7 @@ transfer(struct secondary *to, uint16_t type)
 	const struct xfr_source source = world_source(&world);
 	struct xfr_config config = { .source = &source,
 		.env = &env,
-		.apex_len = world.apex.len,
+		.apex = &world.apex,
 		.version = image_current(world.image) };
 	enum xfr_result result = XFR_WORKING;
 	struct message m;

@@ -1,0 +1,20 @@
+/*
+ * The call about DNSSEC. It runs on the thread of its client.
+ */
+#ifndef CONTROL_DNSSEC_CALLS_H
+#define CONTROL_DNSSEC_CALLS_H
+
+#include "control/json_message.h"
+#include "engine/access.h"
+
+struct session;
+
+/* Have the group carry out "order" (enum signing_verb) if the call has one, and
+ * describe the state. doc/e164ctl.8.in lists the members of the reply. */
+void call_dnssec(struct session *session, const struct message *message);
+
+/* Add the figures of DNSSEC to a reply; their names begin with dnssec. */
+void dnssec_set_figures(struct message *out,
+    const struct engine_access *access);
+
+#endif

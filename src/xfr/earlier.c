@@ -1,0 +1,337 @@
+/* Finds the names of earlier.h. */
+#include "xfr/earlier.h"
+
+#include "base/check.h"
+#include "base/list_sort.h"
+#include "image/chain.h"
+#include "record/changeset.h"
+
+struct earlier_change {
+	struct earlier_change *next;
+	struct name_change change;
+};
+
+static struct blob
+keep(struct arena *arena, struct blob blob)
+{
+	if (blob.len > 0)
+		blob.data = arena_copy(arena, blob.data, blob.len);
+	return blob;
+}
+
+static void
+add_change(struct earlier *earlier, struct arena *arena,
+    const struct name_change *change)
+{
+	struct earlier_change *added = arena_alloc(arena, sizeof *added);
+
+	added->change.owner = keep(arena, change->owner);
+	added->change.removed = keep(arena, change->removed);
+	added->change.added = keep(arena, change->added);
+	added->next = earlier->changes;
+	earlier->changes = added;
+}
+
+static enum status
+take_part(struct earlier *earlier, struct arena *arena, const struct part *part)
+{
+	for (size_t i = 0; i < part->n_changes; i++) {
+		const struct name_change *change = &part->changes[i];
+		if (arena->total > EARLIER_MEMORY_MAX)
+			return ERR_TOO_LONG;
+		if (owner_scope(change->owner) == SCOPE_PUBLIC)
+			add_change(earlier, arena, change);
+		if (earlier->has_signing ||
+		    !blob_equal(change->owner, signing_owner))
+			continue;
+		/* it is one record, so a change removes all of it */
+		if (!signing_read(&earlier->zone.signing, change->removed) ||
+		    earlier->zone.signing.n_keys == 0)
+			return ERR_NOT_FOUND;
+		earlier->has_signing = true;
+	}
+	return OK;
+}
+
+/* @param len gets the bytes of the changeset added. */
+static enum status
+read_slot(struct earlier *earlier, struct arena *arena, struct arena *scratch,
+    size_t *len)
+{
+	const struct xfr_source *source = earlier->source;
+	struct changeset_header header;
+	const struct part *parts;
+	size_t n_parts;
+	struct blob value;
+
+	arena_reset(scratch);
+	enum status status = source->changeset(source->arg, earlier->slot + 1,
+	    scratch, &value);
+	if (status != OK)
+		return status;
+	if (changeset_decode(scratch, &header, &parts, &n_parts, value) != OK ||
+	    header.slot != earlier->slot + 1)
+		return ERR_DAMAGED;
+	earlier->slot++;
+	*len += value.len;
+	for (size_t i = 0; i < n_parts && status == OK; i++)
+		status = take_part(earlier, arena, &parts[i]);
+	return status;
+}
+
+/* --- the list */
+
+/* The list while it is made. A name may be in it more than once. */
+struct lister {
+	struct earlier *earlier;
+	struct arena *arena;
+	struct arena *scratch;
+	struct earlier_name *changed;
+	struct earlier_name *others; /* with the records of the version */
+	size_t n;
+};
+
+static void
+add_name(struct lister *lister, struct earlier_name **list, struct blob owner,
+    struct blob rrsets)
+{
+	struct earlier_name *name = arena_alloc(lister->arena, sizeof *name);
+
+	*name = (struct earlier_name){ .next = *list,
+		.apex = lister->earlier->zone.apex,
+		.owner = owner,
+		.rrsets = keep(lister->arena, rrsets) };
+	*list = name;
+	lister->n++;
+}
+
+static void
+add_other(struct lister *lister, struct blob owner)
+{
+	struct node node;
+
+	arena_reset(lister->scratch);
+	image_get(lister->earlier->version, owner, lister->scratch, &node);
+	add_name(lister, &lister->others, keep(lister->arena, owner),
+	    node.rrsets);
+}
+
+/* Whether a name with these records hides those below it. */
+static bool
+hides(struct blob owner, struct blob rrsets)
+{
+	return rrsets_have_cut(rrsets) && chain_may_hide(owner);
+}
+
+/* List the names that a changed one affects. */
+static void
+add_affected(struct lister *lister, const struct earlier_name *name,
+    bool exists)
+{
+	struct earlier *earlier = lister->earlier;
+	const struct image_version *version = earlier->version;
+	struct owner other = { .len = 0 };
+	uint8_t flags;
+
+	if (hides(name->owner, name->rrsets) !=
+	    chain_is_cut(version, name->owner)) {
+		earlier->has_other_cuts = true;
+		while (lister->arena->total <= EARLIER_MEMORY_MAX &&
+		    image_next_below(version, name->owner, owner_blob(&other),
+			&other, &flags))
+			add_other(lister, owner_blob(&other));
+	}
+	if (exists == (name->rrsets.len > 0) || name->owner.len == 0 ||
+	    chain_is_hidden(version, name->owner))
+		return;
+	chain_previous(version, earlier->zone.apex, name->owner, &other);
+	/* in a run of new names it is the changed one before */
+	if (name->next == NULL ||
+	    !blob_equal(name->next->owner, owner_blob(&other)))
+		add_other(lister, owner_blob(&other));
+}
+
+/* Take back all changes of one name. @param at the first; moved behind the
+ * last. */
+static enum status
+add_changed(struct lister *lister, const struct earlier_change **at)
+{
+	const struct blob owner = (*at)->change.owner;
+	struct node node;
+
+	arena_reset(lister->scratch);
+	image_get(lister->earlier->version, owner, lister->scratch, &node);
+	bool exists = node.rrsets.len > 0;
+	for (; *at != NULL && blob_equal((*at)->change.owner, owner);
+	     *at = (*at)->next) {
+		const struct name_change *change = &(*at)->change;
+		if (lister->scratch->total > EARLIER_MEMORY_MAX)
+			return ERR_TOO_LONG;
+		if (rrsets_patch(lister->scratch, &node.rrsets, node.rrsets,
+			change->added, change->removed) != OK)
+			return ERR_DIVERGED;
+	}
+	add_name(lister, &lister->changed, owner, node.rrsets);
+	add_affected(lister, lister->changed, exists);
+	return lister->arena->total > EARLIER_MEMORY_MAX ? ERR_TOO_LONG : OK;
+}
+
+static int
+compare_changes(const void *left, const void *right)
+{
+	const struct earlier_change *a = left;
+	const struct earlier_change *b = right;
+
+	return owner_compare(a->change.owner, b->change.owner);
+}
+
+static int
+compare_names(const void *left, const void *right)
+{
+	const struct earlier_name *a = left;
+	const struct earlier_name *b = right;
+
+	return chain_compare(a->apex, a->owner, b->owner);
+}
+
+static enum status
+list_names(struct earlier *earlier, struct arena *arena, struct arena *scratch)
+{
+	struct lister lister = { earlier, arena, scratch };
+	const struct earlier_change *at = list_sort(earlier->changes,
+	    offsetof(struct earlier_change, next), compare_changes);
+
+	/* the SOA's RRSIG covers the serial, which no change has */
+	add_other(&lister, (struct blob){ .data = NULL });
+	while (at != NULL) {
+		enum status status = add_changed(&lister, &at);
+		if (status != OK)
+			return status;
+	}
+	/* The sort is stable, so of equal names the changed one comes first. */
+	struct earlier_name **end = &lister.changed;
+	while (*end != NULL)
+		end = &(*end)->next;
+	*end = lister.others;
+	earlier->names = arena_alloc(arena, lister.n * sizeof(void *));
+	const struct earlier_name *last = NULL;
+	for (struct earlier_name *name = list_sort(lister.changed,
+		 offsetof(struct earlier_name, next), compare_names);
+	     name != NULL; last = name, name = name->next) {
+		if (last == NULL || !blob_equal(last->owner, name->owner))
+			earlier->names[earlier->n_names++] = name;
+	}
+	return OK;
+}
+
+enum status
+earlier_step(struct earlier *earlier, struct arena *arena,
+    struct arena *scratch)
+{
+	size_t len = 0;
+
+	for (unsigned n = 0; earlier->slot < image_slot(earlier->version);
+	     n++) {
+		if (n == XFR_STEP_SLOTS || len >= XFR_STEP_BYTES)
+			return ERR_BUSY;
+		enum status status = read_slot(earlier, arena, scratch, &len);
+		if (status != OK)
+			return status;
+	}
+	return list_names(earlier, arena, scratch);
+}
+
+/* --- questions */
+
+static const struct earlier_name *
+find(const struct earlier *earlier, struct blob owner)
+{
+	size_t low = 0;
+	size_t high = earlier->n_names;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		int order = chain_compare(earlier->zone.apex,
+		    earlier->names[middle]->owner, owner);
+		if (order == 0)
+			return earlier->names[middle];
+		if (order < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return NULL;
+}
+
+bool
+earlier_has(const struct earlier *earlier, struct blob owner)
+{
+	return find(earlier, owner) != NULL;
+}
+
+static bool
+was_hidden(const struct earlier *earlier, struct blob owner)
+{
+	const size_t prefix_len = owner.len -
+	    owner_below_apex(owner, earlier->zone.apex->n_digits).len;
+
+	if (!earlier->has_other_cuts || owner.len == 0)
+		return chain_is_hidden(earlier->version, owner);
+	for (owner = owner_parent(owner); owner.len > prefix_len;
+	     owner = owner_parent(owner)) {
+		const struct earlier_name *above = find(earlier, owner);
+		if (above != NULL ? hides(owner, above->rrsets) :
+				    chain_is_cut(earlier->version, owner))
+			return true;
+	}
+	return false;
+}
+
+/* The next name was the next listed one that existed, or one before that in the
+ * version that is not listed. */
+static void
+find_next(const struct earlier *earlier, size_t i, bool is_cut,
+    struct owner *out)
+{
+	const struct dname *apex = earlier->zone.apex;
+	const struct blob owner = earlier->names[i]->owner;
+	const struct earlier_name *listed = NULL;
+
+	while (listed == NULL && ++i < earlier->n_names) {
+		const struct earlier_name *name = earlier->names[i];
+		if (name->rrsets.len > 0 &&
+		    !(is_cut && owner_is_at_or_below(name->owner, owner)))
+			listed = name;
+	}
+	chain_next(earlier->version, apex, owner, is_cut, out);
+	while (out->len > 0 &&
+	    (listed == NULL ||
+		chain_compare(apex, owner_blob(out), listed->owner) < 0)) {
+		if (!earlier_has(earlier, owner_blob(out)))
+			return;
+		const struct owner new = *out;
+		chain_next(earlier->version, apex, owner_blob(&new), false,
+		    out);
+	}
+	if (listed != NULL)
+		owner_set(out, listed->owner);
+}
+
+void
+earlier_describe(const struct earlier *earlier, size_t i,
+    struct signed_name *out, struct owner *next)
+{
+	require(i < earlier->n_names);
+	const struct earlier_name *name = earlier->names[i];
+
+	*out = (struct signed_name){ .owner = name->owner,
+		.rrsets = name->rrsets };
+	if (name->rrsets.len == 0)
+		return;
+	out->is_cut = hides(name->owner, name->rrsets);
+	out->is_hidden = was_hidden(earlier, name->owner);
+	if (out->is_hidden)
+		return;
+	find_next(earlier, i, out->is_cut, next);
+	out->next = owner_blob(next);
+}

@@ -1,0 +1,274 @@
+/* Makes the transfers of signed.h. */
+#include "xfr/signed.h"
+
+#include "base/check.h"
+#include "dnssec/nsec.h"
+#include "image/chain.h"
+#include "registry/timetable.h"
+
+/* A batch ends at the first of these limits: some milliseconds of work. */
+enum {
+	BATCH_SIGNATURES = 512,
+	BATCH_BYTES = 1024 * 1024,
+	BATCH_LOOKS = 8192, /* at names, also at those that are passed */
+};
+
+static uint32_t
+ttl_of_nsec(const struct zone_soa *soa)
+{
+	return nsec_ttl(soa->ttl, (struct blob){ soa->rdata, soa->len });
+}
+
+void
+signed_init(struct signed_xfr *xfr, const struct xfr_config *config,
+    const struct zone_soa *soa)
+{
+	*xfr = (struct signed_xfr){ .version = config->version,
+		.signer = config->signer,
+		.zone = { .apex = config->apex,
+		    .signing = *config->signing,
+		    .serial = image_serial(config->version),
+		    .nsec_ttl = ttl_of_nsec(soa) },
+		.soa = *soa };
+	arena_init(&xfr->earlier_arena);
+	arena_init(&xfr->arena);
+}
+
+void
+signed_fini(struct signed_xfr *xfr)
+{
+	arena_fini(&xfr->earlier_arena);
+	arena_fini(&xfr->arena);
+}
+
+void
+signed_since(struct signed_xfr *xfr, const struct xfr_source *source,
+    uint64_t slot, uint32_t serial)
+{
+	xfr->earlier = (struct earlier){ .source = source,
+		.version = xfr->version,
+		.slot = slot,
+		.zone = xfr->zone };
+	xfr->earlier.zone.serial = serial;
+}
+
+/* Find out what differs at all names. @return whether an IXFR is worth it. */
+static bool
+compare_zones(struct signed_xfr *xfr)
+{
+	const struct signing *old = &xfr->earlier.zone.signing;
+	const struct signing *new = &xfr->zone.signing;
+	struct blob rdata;
+	struct rrset soa;
+
+	/* the apex is the first name */
+	if (!rrset_find(xfr->earlier.names[0]->rrsets, TYPE_SOA, &soa) ||
+	    !rrset_next_rdata(&soa.rdatas, &rdata))
+		return false;
+	zone_soa_set(&xfr->earlier_soa, soa.ttl, rdata);
+	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
+		uint32_t turn = timetable_turn(new, bucket);
+		xfr->is_turned[bucket] = turn != timetable_turn(old, bucket) ||
+		    memcmp(timetable_key(old, turn)->public,
+			timetable_key(new, turn)->public,
+			SIGNING_PUBLIC_LEN) != 0;
+		xfr->n_turned += xfr->is_turned[bucket];
+	}
+	return ttl_of_nsec(&xfr->earlier_soa) == xfr->zone.nsec_ttl &&
+	    xfr->n_turned < SIGNING_ROUND / 2;
+}
+
+enum status
+signed_survey(struct signed_xfr *xfr)
+{
+	enum status status = earlier_step(&xfr->earlier, &xfr->earlier_arena,
+	    &xfr->arena);
+
+	if (status == OK && !compare_zones(xfr))
+		status = ERR_TOO_LONG;
+	xfr->is_incremental = status == OK;
+	if (status != OK && status != ERR_BUSY) {
+		xfr->earlier = (struct earlier){ .n_names = 0 };
+		arena_reset(&xfr->earlier_arena);
+	}
+	return status;
+}
+
+/* --- a pass */
+
+/* Describe a name as the version has it. @param next room for out->next. */
+static void
+describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out,
+    struct owner *next)
+{
+	struct node node;
+
+	image_get(xfr->version, owner, &xfr->arena, &node);
+	*out = (struct signed_name){ .owner = owner,
+		.rrsets = node.rrsets,
+		.is_cut = chain_is_cut(xfr->version, owner),
+		.is_hidden = chain_is_hidden(xfr->version, owner) };
+	if (node.rrsets.len == 0 || out->is_hidden)
+		return;
+	chain_next(xfr->version, xfr->zone.apex, owner, out->is_cut, next);
+	out->next = owner_blob(next);
+}
+
+/* Move the walk on by one look. @return true: it is at a name of the pass. */
+static bool
+walk(struct signed_xfr *xfr)
+{
+	struct owner after = xfr->at;
+	struct node_ref node;
+	struct tn tn;
+
+	if (!xfr->is_walking) {
+		xfr->is_walking = true;
+		xfr->is_walked = xfr->is_incremental && xfr->n_turned == 0;
+		return !xfr->is_incremental; /* else the apex is listed */
+	}
+	if (!image_next(xfr->version, owner_blob(&after), &xfr->at, &node,
+		&tn)) {
+		xfr->is_walked = true;
+		return false;
+	}
+	const struct blob owner = owner_blob(&xfr->at);
+	if (!xfr->is_incremental)
+		return true;
+	if (xfr->is_turned[timetable_bucket(owner)])
+		return !earlier_has(&xfr->earlier, owner);
+	/* all below the label in which the cell ends have the same bucket */
+	size_t len = 0;
+	while (len < owner.len && len < TIMETABLE_CELL)
+		len += 1u + owner.data[len];
+	if (len >= TIMETABLE_CELL && len < OWNER_MAX)
+		owner_pass(&xfr->at, len);
+	return false;
+}
+
+/* Look at the next name of the pass. @return its records to be sent. */
+static struct signed_record *
+look(struct signed_xfr *xfr)
+{
+	struct signed_name before;
+	struct signed_name now;
+	struct owner nexts[2];
+
+	if (xfr->n_listed < xfr->earlier.n_names) {
+		earlier_describe(&xfr->earlier, xfr->n_listed++, &before,
+		    &nexts[0]);
+		describe(xfr, before.owner, &now, &nexts[1]);
+	} else if (walk(xfr)) {
+		const struct blob owner = { arena_copy(&xfr->arena,
+						xfr->at.bytes, xfr->at.len),
+			xfr->at.len };
+		describe(xfr, owner, &now, &nexts[1]);
+		before = now;
+	} else {
+		return NULL;
+	}
+	struct signed_record *new = signed_name_list(&xfr->arena, &xfr->zone,
+	    &now);
+	if (!xfr->is_incremental)
+		return new;
+	struct signed_record *old = signed_name_list(&xfr->arena,
+	    &xfr->earlier.zone, &before);
+	return xfr->stage == SIGNED_REMOVED ? signed_name_subtract(old, new) :
+					      signed_name_subtract(new, old);
+}
+
+/* Give the n RRSIGs of the batch their rdata. */
+static bool
+sign_batch(struct signed_xfr *xfr, size_t n)
+{
+	struct sign_job *jobs = arena_alloc(&xfr->arena, n * sizeof *jobs);
+	struct sign_job *job = jobs;
+	const struct signature_cache *cache = xfr->signer->cache;
+
+	for (struct signed_record *record = xfr->batch; record != NULL;
+	     record = record->next) {
+		if (record->key == NULL)
+			continue;
+		const struct blob front = rrsig_front(record->data,
+		    xfr->zone.apex);
+		uint8_t *rdata = arena_alloc(&xfr->arena,
+		    front.len + RRSIG_SIGNATURE);
+		memcpy(rdata, front.data, front.len);
+		*job++ = (struct sign_job){ .key = record->key,
+			.data = record->data,
+			.signature = rdata + front.len };
+		record->data = (struct blob){ rdata,
+			front.len + RRSIG_SIGNATURE };
+	}
+	/* The next secondary wants the same signatures. But those of a large
+	 * zone would only drive out the ones that queries need. */
+	return signer_sign(xfr->signer, jobs, n,
+	    xfr->is_incremental ||
+		image_records(xfr->version) <
+		    cache->n_sets * SIGNATURE_WAYS / 2);
+}
+
+/* Make the next batch, which may be empty. */
+static bool
+make_batch(struct signed_xfr *xfr)
+{
+	struct signed_record **end = &xfr->batch;
+	size_t n_signatures = 0;
+
+	require(xfr->batch == NULL);
+	arena_reset(&xfr->arena);
+	for (unsigned n = 0; n < BATCH_LOOKS && !xfr->is_walked &&
+	     n_signatures < BATCH_SIGNATURES && xfr->arena.total < BATCH_BYTES;
+	     n++) {
+		for (*end = look(xfr); *end != NULL; end = &(*end)->next)
+			n_signatures += (*end)->key != NULL;
+	}
+	return sign_batch(xfr, n_signatures);
+}
+
+/* Go on with the pass. @return FILL_DONE at its end. */
+static enum fill
+fill_pass(struct signed_xfr *xfr, struct pack *pack)
+{
+	if (xfr->batch == NULL && !xfr->is_walked && !make_batch(xfr))
+		return FILL_FAILED;
+	for (; xfr->batch != NULL; xfr->batch = xfr->batch->next) {
+		const struct signed_record *record = xfr->batch;
+		if (!pack_record(pack, record->owner, record->type, record->ttl,
+			record->data))
+			return pack->n_records > 0 ? FILL_FULL : FILL_FAILED;
+	}
+	if (!xfr->is_walked)
+		return FILL_LATER;
+	xfr->n_listed = 0;
+	xfr->at.len = 0;
+	xfr->is_walking = false;
+	xfr->is_walked = false;
+	return FILL_DONE;
+}
+
+/* Write the records of the stage. @return FILL_DONE if that is all of them. */
+static enum fill
+fill_stage(struct signed_xfr *xfr, struct pack *pack)
+{
+	if (xfr->stage == SIGNED_REMOVED || xfr->stage == SIGNED_ADDED)
+		return fill_pass(xfr, pack);
+	bool is_written = xfr->stage == SIGNED_OLD ?
+	    pack_soa(pack, &xfr->earlier_soa, xfr->earlier.zone.serial) :
+	    pack_soa(pack, &xfr->soa, xfr->zone.serial);
+	return is_written ? FILL_DONE : FILL_FULL;
+}
+
+enum fill
+signed_fill(struct signed_xfr *xfr, struct pack *pack)
+{
+	for (;;) {
+		enum fill filled = fill_stage(xfr, pack);
+		if (filled != FILL_DONE || xfr->stage == SIGNED_END)
+			return filled;
+		if (xfr->stage == SIGNED_BEGIN && !xfr->is_incremental)
+			xfr->stage = SIGNED_ADDED;
+		else
+			xfr->stage++;
+	}
+}

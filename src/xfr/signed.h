@@ -1,0 +1,73 @@
+/*
+ * Transfers of a signed zone, message by message. An IXFR has one difference,
+ * from the client's serial to the version. An AXFR is the difference from
+ * nothing.
+ *
+ *	IXFR   SOA new | SOA old, removed.., SOA new, added.. | SOA new
+ *	AXFR   SOA     |                              added.. | SOA
+ *
+ * A pass goes over the names that xfr/earlier.h lists, and then over those in
+ * buckets that have had their turn. It signs only what it sends, a batch at a
+ * time. One thread at a time.
+ */
+#ifndef XFR_SIGNED_H
+#define XFR_SIGNED_H
+
+#include "dnssec/signed_name.h"
+#include "dnssec/signer.h"
+#include "xfr/earlier.h"
+#include "xfr/pack.h"
+#include "xfr/xfr.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The next thing to send. */
+enum signed_stage {
+	SIGNED_BEGIN, /* the first SOA */
+	SIGNED_OLD,   /* SOA before the difference */
+	SIGNED_REMOVED,
+	SIGNED_NEW, /* SOA after it */
+	SIGNED_ADDED,
+	SIGNED_END, /* the last SOA */
+};
+
+struct signed_xfr {
+	const struct image_version *version; /* must live until FILL_DONE */
+	struct signer *signer;
+	struct signed_zone zone;
+	struct zone_soa soa;
+	bool is_incremental;
+	struct earlier earlier;
+	struct zone_soa earlier_soa;
+	struct arena earlier_arena;
+	bool is_turned[SIGNING_ROUND]; /* signatures of the bucket differ */
+	unsigned n_turned;
+	enum signed_stage stage;
+	/* the pass: */
+	size_t n_listed;             /* names that are done */
+	struct owner at;             /* of the walk over the buckets */
+	bool is_walking;             /* it has begun */
+	bool is_walked;              /* it has ended */
+	struct arena arena;          /* of the batch */
+	struct signed_record *batch; /* signed and not sent yet */
+};
+
+/* Begin an AXFR, and end any transfer. @param config has a signing. */
+void signed_init(struct signed_xfr *xfr, const struct xfr_config *config,
+    const struct zone_soa *soa);
+void signed_fini(struct signed_xfr *xfr);
+
+/* Try an IXFR instead. @param slot that made the client's serial. */
+void signed_since(struct signed_xfr *xfr, const struct xfr_source *source,
+    uint64_t slot, uint32_t serial);
+
+/* Survey some more slots, after signed_since.
+ * @return OK: it is an IXFR; ERR_BUSY: call this again; others: it stays an
+ * AXFR. */
+MUST_CHECK enum status signed_survey(struct signed_xfr *xfr);
+
+/* Fill a message. @return FILL_FAILED: a signature cannot be made. */
+enum fill signed_fill(struct signed_xfr *xfr, struct pack *pack);
+
+#endif
