@@ -98,6 +98,7 @@ next_op(struct world *world)
 		OP_TAKE_BLOCK,
 		OP_TAKE_BLOCK,
 		OP_RELEASE_BLOCK,
+		OP_TICK,
 	};
 	static const uint8_t ports[] = { OP_TAKE, OP_SET_PIN, OP_SET_PIN,
 		OP_PORT, OP_PORT };
@@ -110,6 +111,9 @@ next_op(struct world *world)
 	enum op_kind kind = (enum op_kind)kinds[chance(world, sizeof kinds)];
 	bool is_block = kind == OP_TAKE_BLOCK || kind == OP_RELEASE_BLOCK;
 
+	/* It comes from any registrar, as from leaders that are deposed. */
+	if (kind == OP_TICK)
+		return client_op(world, kind, 0, 1, 0);
 	return client_op(world, kind, 1 + chance(world, CARRIERS),
 	    chance(world, is_block ? BLOCKS : LAST_NUMBER),
 	    1 + chance(world, PINS));

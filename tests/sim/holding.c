@@ -89,6 +89,8 @@ judge(const struct holding *holding, const struct op *op)
 			holding->pins[what] == op->pin ?
 		    EITHER :
 		    REFUSE;
+	case OP_TICK:
+		return ALLOW;
 	case OP_INVITE:
 	case OP_JOIN:
 	case OP_VOTER:
@@ -126,6 +128,7 @@ carry_out(struct holding *holding, const struct op *op)
 			holding->pins[what] = 0;
 		holding->numbers[what] = op->carrier;
 		return;
+	case OP_TICK:
 	case OP_INVITE:
 	case OP_JOIN:
 	case OP_VOTER:

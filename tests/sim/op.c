@@ -3,15 +3,18 @@
  */
 #include "op.h"
 
+#include "world.h"
+
 #include "base/check.h"
 #include "registry/pin.h"
 #include "registry/registrar.h"
+#include "registry/signing.h"
 #include "unit/judge/scene.h"
 
 #include <stdio.h>
 #include <string.h>
 
-enum { ATTRIBUTES = 4, LINES_MAX = 3 };
+enum { ATTRIBUTES = 4, LINES_MAX = 3, TICKS_BEHIND = 3 };
 
 static struct {
 	struct scene *scene; /* NULL: not made yet */
@@ -21,6 +24,7 @@ static struct {
 	struct blob blocks[BLOCKS];
 	struct blob ocn[CARRIERS + 1];
 	struct blob released;
+	struct blob tick; /* the order */
 	struct blob attributes[ATTRIBUTES];
 } fixed;
 
@@ -61,6 +65,31 @@ make_names(void)
 	fixed.released = scene_txt(fixed.scene, "status=released");
 }
 
+static struct blob
+order_of(enum signing_verb verb)
+{
+	const struct signing_order order = { .verb = verb, .n_ticks = 1 };
+	struct request request;
+
+	signing_request(&fixed.scene->arena, &request, &order);
+	return request.changes[0].rdata;
+}
+
+static void
+sign_zone(void)
+{
+	struct scene *scene = fixed.scene;
+	const enum door door = scene->request.door;
+
+	scene->request.door = DOOR_CONTROL;
+	scene->now_ms = EPOCH_MS - TICKS_BEHIND * SIGNING_TICK_S * 1000;
+	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_ORDER,
+	    0, order_of(SIGNING_ENABLE));
+	require(scene_send(scene) == 0);
+	scene->request.door = door;
+	fixed.tick = order_of(SIGNING_TICK);
+}
+
 static void
 make_fixed(void)
 {
@@ -71,6 +100,7 @@ make_fixed(void)
 	scene_add_txt(fixed.scene, "1201555._pool", "pool=open");
 	scene_add_txt(fixed.scene, "1201555._pool", "rest=0");
 	require(scene_send(fixed.scene) == 0);
+	sign_zone();
 	fixed.actors[0] = (struct actor){ .role = ROLE_REGISTRAR,
 		.registrar = "r1" };
 	for (unsigned i = 1; i <= CARRIERS; i++) {
@@ -187,6 +217,10 @@ make_lines(const struct op *op, struct arena *arena,
 	case OP_PORT:
 		line(changes, number, CLASS_IN, TYPE_TXT, ocn);
 		return;
+	case OP_TICK:
+		line(changes, signing_owner, CLASS_IN, TYPE_SIGNING_ORDER,
+		    fixed.tick);
+		return;
 	case OP_INVITE:
 	case OP_JOIN:
 	case OP_VOTER:
@@ -279,6 +313,7 @@ op_text(char *out, size_t cap, const struct op *op)
 		[OP_SET] = "sets an attribute of number",
 		[OP_SET_PIN] = "sets the PIN of number",
 		[OP_PORT] = "ports number",
+		[OP_TICK] = "moves the signing clock by",
 		[OP_INVITE] = "invites registrar",
 		[OP_JOIN] = "lets follow registrar",
 		[OP_VOTER] = "makes a voter of",

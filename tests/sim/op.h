@@ -1,6 +1,6 @@
 /*
  * Operations that clients request: on a few numbers, on two blocks around most
- * of them, and on the membership. Each is one request, as a door makes it.
+ * of them, on the signing clock of DNSSEC, and on the membership. Each is one request, as a door makes it.
  *
  *	block 0 has the numbers 0 to 3, block 1 the numbers 4 to 7; 8 and 9 are
  *	in no block; number 10 is for the test of a healed quorum
@@ -30,6 +30,7 @@ enum op_kind {
 	OP_SET, /* an attribute */
 	OP_SET_PIN,
 	OP_PORT,   /* with a PIN, maybe a wrong one */
+	OP_TICK,   /* of the signing clock */
 	OP_INVITE, /* a new registrar */
 	OP_JOIN,   /* it becomes a learner */
 	OP_VOTER,  /* it becomes a voter */
@@ -59,7 +60,8 @@ struct verdict {
 	bool is_right;
 };
 
-/* A zone with carriers, their keys and an open pool, without registrars. */
+/* A zone with carriers, their keys and an open pool, without registrars. It is
+ * signed, and its signing clock is a few ticks behind. */
 void op_zone(struct zone *out);
 
 /* Make the request of an operation. @param op has kind, index, carrier, what,

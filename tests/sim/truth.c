@@ -4,6 +4,7 @@
 #include "truth.h"
 
 #include "record/soa.h"
+#include "registry/signing.h"
 #include "world.h"
 
 #include "base/check.h"
@@ -365,6 +366,32 @@ check_time(struct world *world, const struct value *value)
 	world->truth.time_ms = time_ms;
 }
 
+/* T13, before check_public takes the new serial. */
+static void
+check_signing(struct world *world, const struct site *site,
+    const struct value *value)
+{
+	struct truth *truth = &world->truth;
+	const struct node node = fake_view_get(&site->zone.fake, signing_owner);
+	struct signing signing;
+
+	if (!signing_read(&signing, node.rrsets) ||
+	    signing.clock < truth->clock ||
+	    signing.clock > signing_tick_at(value->header.time_ms))
+		world_fail(world, "T13: signing clock %u after %u in slot %llu",
+		    (unsigned)signing.clock, (unsigned)truth->clock,
+		    ull(value->header.slot));
+	if (truth->clock != 0 && signing.clock != truth->clock) {
+		count(world, COUNT_TICKS);
+		if (value->header.serial == truth->serial)
+			world_fail(world,
+			    "T13: slot %llu changes signatures, and its serial "
+			    "stays",
+			    ull(value->header.slot));
+	}
+	truth->clock = signing.clock;
+}
+
 /* Remember the state of the first registrar that applies a slot, to compare the
  * others with it. */
 static void
@@ -381,6 +408,7 @@ apply_first(struct world *world, struct site *site, const struct value *value)
 	if (members->slot == slot)
 		truth->membership = *members;
 	check_time(world, value);
+	check_signing(world, site, value);
 	check_public(world, value);
 	decide(world, value);
 }

@@ -17,6 +17,9 @@
  * answered before it was sent. With
  *     holding.h, the history of each number is linearizable
  * T12 slot times never fall, and one wrong clock does not move them
+ *
+ * T13 the signing clock never falls, is never ahead of its slot, and moves only
+ * together with the serial
  */
 #ifndef SIM_TRUTH_H
 #define SIM_TRUTH_H
@@ -61,6 +64,7 @@ struct truth {
 	uint64_t acknowledged; /* last slot with an answer to a client */
 	uint32_t serial;
 	uint64_t time_ms;      /* of the last slot */
+	uint32_t clock;        /* for signing, after it; 0: not known yet */
 	struct digest public;  /* at the last slot */
 	struct ballot leading; /* of the last proposal */
 };
