@@ -8,8 +8,10 @@
 #include "fuzz/scene.h"
 
 #include "dns/message.h"
+#include "query/proof.h"
 #include "query/query.h"
 #include "query/whois.h"
+#include "sec/hash.h"
 
 #include <string.h>
 
@@ -74,6 +76,30 @@ zero_hash(uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len,
 	memset(out, 0, COOKIE_HASH_LEN);
 }
 
+static bool
+sign_with_zeroes(void *arg, const struct sign_job *jobs, size_t n)
+{
+	(void)arg;
+	for (size_t i = 0; i < n; i++)
+		memset(jobs[i].signature, 0, RRSIG_SIGNATURE);
+	return true;
+}
+
+/* Let the zone be signed, in the middle of a rollover. */
+static void
+sign_view(struct query_view *view)
+{
+	static const struct signing signing = { .n_keys = 2, .clock = 3000000 };
+	static struct signature_set set;
+	static struct signature_cache cache = { .sets = &set, .n_sets = 1 };
+	static struct proof proof = { .signer = { .ops.sign = sign_with_zeroes,
+					  .hash = &hash_ops_sodium,
+					  .cache = &cache } };
+
+	view->signing = &signing;
+	view->proof = &proof;
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
@@ -107,6 +133,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 						scene_version(),
 	};
 	const struct whois *whois = (data[0] & 32) != 0 ? &found : &missing;
+	sign_view(&view);
 	data++;
 	len--;
 	size_t n = query_answer(scene_env(), &view, transport, data, len, out,

@@ -4,7 +4,9 @@ EXTRA_DIST += \
 	tests/system/browser.py \
 	tests/system/console-pictures \
 	tests/system/console_bed.py \
+	tests/system/dnssec_bed.py \
 	tests/system/test_console.py \
+	tests/system/test_dnssec.py \
 	tests/system/test_user.py \
 	tests/system/test_tables.py \
 	tests/system/test_web.py \

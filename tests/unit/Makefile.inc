@@ -190,6 +190,20 @@ tests_unit_xfr_test_xfr_SOURCES = tests/unit/xfr/test_xfr.c \
 	tests/unit/xfr/world.c tests/unit/xfr/world.h tests/unit/xfr/secondary.c \
 	tests/unit/xfr/secondary.h
 
+# dnssec, with its parts in other folders
+UNIT_TESTS += \
+	tests/unit/dnssec/test_signer \
+	tests/unit/image/test_chain \
+	tests/unit/judge/test_signing_rule \
+	tests/unit/registry/test_timetable \
+	tests/unit/state/test_signing_table \
+	tests/unit/xfr/test_signed
+tests_unit_judge_test_signing_rule_SOURCES = \
+	tests/unit/judge/test_signing_rule.c $(SCENE)
+tests_unit_xfr_test_signed_SOURCES = tests/unit/xfr/test_signed.c \
+	tests/unit/xfr/world.c tests/unit/xfr/world.h tests/unit/xfr/secondary.c \
+	tests/unit/xfr/secondary.h
+
 # peer
 UNIT_TESTS += \
 	tests/unit/peer/test_bodies \

@@ -1,0 +1,433 @@
+"""DNSSEC: stock validators accept the zone and the answers, from registrars and
+from stock secondaries, also while the key is replaced."""
+
+import json
+import os
+import random
+import time
+import unittest
+
+import dns.message
+import dns.rrset
+
+import bed
+import dnssec_bed as db
+import fleet
+import group_bed
+import hosts
+import netns
+import update_bed
+import wire
+
+HOUR = 3600
+DAY = 24 * HOUR
+SECONDARIES = "nsd", "knot", "bind"
+
+
+def status(registrar):
+    return json.loads(registrar.ctl("dnssec", "status", "--json").stdout)
+
+
+def proof_of(address, name, rrtype):
+    """What all servers of the zone must agree on."""
+    head, (answer, authority, _) = db.ask(address, name, rrtype)
+    return head["rcode"], sorted(answer), sorted(
+        record for record in authority if record[1] in (db.NSEC, db.DS) or
+        record[1] == db.RRSIG and record[3][1] in (db.NSEC, db.DS))
+
+
+class Case(unittest.TestCase):
+    def registrar(self, zone=bed.ZONE, *words):
+        made = bed.Registrar(zone)
+        made.init("--ns", f"ns1={bed.LOOPBACK}", *words)
+        self.addCleanup(made.start().stop)
+        return made
+
+    def validator(self, *arguments, **more):
+        made = db.Validator(*arguments, **more).start()
+        self.addCleanup(made.stop)
+        return made
+
+    def assert_secure(self, validator, questions):
+        for question in questions:
+            self.assertEqual(validator.verdict(*question), "secure", question)
+
+
+class Alone(Case):
+    def test_without_do_nothing_changes(self):
+        rng = random.Random(1)
+        registrar = self.registrar()
+        db.fill(registrar, rng, 30)
+        queries = [wire.query(*question) for question in
+                   (db.random_question(rng) for _ in range(300))
+                   if question[1] != db.NSEC]
+
+        def answers():
+            return [[[record for record in section if record[1] != 6]
+                     for section in wire.sections(
+                         wire.ask_udp(registrar.address, query))[1]]
+                    for query in queries]
+        before = answers()
+        export = registrar.ctl("export", "--format", "zone").stdout
+        registrar.ctl("dnssec", "enable")
+        self.assertEqual(answers(), before)
+        self.assertEqual(registrar.status()["dnssec_signatures_made"], 0)
+        self.assertEqual(
+            len(registrar.ctl("export", "--format", "zone").stdout.split("\n")),
+            len(export.split("\n")))
+
+    def test_signatures_come_from_the_cache(self):
+        registrar = self.registrar()
+        registrar.ctl("dnssec", "enable")
+        for _ in range(5):
+            db.ask(registrar.address, f"ns1.{bed.ZONE}", 1)
+        now = status(registrar)
+        self.assertLessEqual(now["dnssec_signatures_made"], 2)  # a tick
+        self.assertEqual(now["dnssec_signatures_made"] +
+                         now["dnssec_signatures_cached"], 5)
+        self.assertAlmostEqual(now["dnssec_expires_in_s"], 21 * DAY,
+                               delta=HOUR)
+        self.assertIn('signatures_total{source="cache"} '
+                      f'{now["dnssec_signatures_cached"]}\n',
+                      registrar.ctl("metrics").stdout)
+
+    def test_too_long_is_truncated(self):
+        """RFC 4035 3.1.1: no RRset without its RRSIG"""
+        registrar = self.registrar()
+        registrar.ctl("dnssec", "enable")
+        seen = set()
+        for size in range(20, 200, 20):
+            db.update(registrar, ("replace", "long", 300, "TXT",
+                                  " ".join(["x" * 250] * 4 + ["x" * size])))
+            head, (answer, _, _) = db.ask(registrar.address,
+                                          f"long.{bed.ZONE}", 16)
+            seen.add((head["tc"], len(answer)))
+        self.assertEqual(seen, {(False, 2), (True, 0)})
+
+    def test_zone_of_a_country(self):
+        """Its numbers and its other names are apart in the image, and one chain
+        in the zone."""
+        rng = random.Random(2)
+        zone = "0.2.4.E164.Example"
+        registrar = self.registrar(zone, "--prefix", "420")
+        registrar.ctl("dnssec", "enable")
+        validator = self.validator([registrar.address], db.ds_of(registrar),
+                                   zone)
+        self.assert_secure(validator, [(f"1.2.{zone}", 16)])
+        db.fill(registrar, rng, 30)
+        for change in ("add", "0a", 300, "A", "127.0.0.9"), \
+                ("add", "*", 300, "TXT", "ocn=1510"):
+            self.assertEqual(db.update(registrar, change), "NOERROR")
+            db.verify(db.transfer(registrar.address,
+                                  update_bed.authority(registrar), zone), zone)
+            self.assert_secure(validator, (db.random_question(rng, zone)
+                                           for _ in range(200)))
+
+    def test_old_edition_prevents_enable(self):
+        registrar = self.registrar(bed.ZONE, "--first-edition")
+        self.assertIn("e164ctl edition",
+                      registrar.ctl("dnssec", "enable", expect=1).stderr)
+        registrar.ctl("edition", "--begin")
+        registrar.ctl("dnssec", "enable")
+
+
+class Group(Case):
+    """Three registrars, and NSD, Knot and BIND behind one of them."""
+
+    def setUp(self):
+        self.addCleanup(netns.Alone().close)
+        self.rng = random.Random(3)
+        self.group = group_bed.Group(3)
+        self.addCleanup(self.group.stop)
+        self.first = self.group.members[0]
+        db.fill(self.first, self.rng, 150)
+        self.key_file = f"{self.first.directory}/secondary.key"
+        with open(self.key_file, "w") as out:
+            out.write(self.first.ctl("key", "add", "secondary", "--role",
+                                     "transfer").stdout)
+        self.key = update_bed.Key.of_file(self.key_file)
+        self.first.ctl("dnssec", "enable")
+        self.ds = db.ds_of(self.first)
+
+    def make_primary(self, registrar):
+        """It gets the port that the secondaries ask, and notifies them."""
+        aims = ", ".join(f"{bed.LOOPBACK}@{fleet.PORTS[name]}"
+                         for name in SECONDARIES)
+        for one in sorted(self.group.members, key=lambda x: x is registrar):
+            one.write_config(f"  peer: {bed.LOOPBACK}@{one.peer_port}\n")
+            if one is registrar:
+                with open(one.config) as text:
+                    config = text.read().replace(
+                        "dns: [", f"dns: [{bed.LOOPBACK}@{fleet.PORT}, ")
+                with open(one.config, "w") as out:
+                    out.write(f"{config}secondaries: [{aims}]\n")
+            one.ctl("reload")
+
+    def secondaries(self):
+        self.make_primary(self.first)
+        made = [fleet.Server(name, self.key_file) for name in SECONDARIES]
+        for server in made:
+            self.addCleanup(server.start().stop)
+        return made
+
+    def same_zone(self, servers=()):
+        """All registrars send the same, and these have it; its lines."""
+        def same():  # a tick may come in between
+            self.group.settle()
+            zones = [db.transfer(one.address, self.key)
+                     for one in self.group.alive()]
+            serial = int(zones[0][0].split()[6])
+            if any(zone[0] != zones[0][0] for zone in zones) or \
+                    any(server.serial() != serial for server in servers):
+                return None
+            for zone in zones:
+                self.assertEqual(zone, zones[0])
+            ours = fleet.content(self.group.alive()[0].address, self.key)
+            for server in servers:
+                theirs = server.content(self.key)
+                if not theirs[0] == ours[0] == serial:
+                    return None
+                self.assertEqual(theirs[1] ^ ours[1], set(), server.name)
+            return zones[0]
+        return bed.until("one zone", same)
+
+    def assert_dnsviz_accepts(self, address):
+        directory = bed.scratch()
+        probed = f"{directory}/probed"
+        for name in bed.ZONE, f"7.5.{bed.ZONE}", f"9.9.5.{bed.ZONE}":
+            bed.run([bed.tool("dnsviz"), "probe", "-A", "-4",
+                     "-R", "TXT,NAPTR", "-o", probed, "-x",
+                     f"{bed.ZONE}+:ns1.{bed.ZONE}={address[0]}:{address[1]}",
+                     name])
+            with open(f"{directory}/anchor", "w") as out:
+                out.write("\n".join(
+                    line for line in db.transfer(address, self.key)
+                    if line.split()[3] == "DNSKEY"))
+            text = bed.run([bed.tool("dnsviz"), "print", "-r", probed, "-t",
+                            f"{directory}/anchor"]).stdout
+            self.assertIn("[.]  TXT", text)
+            self.assertNotRegex(text, r"\[[!?-]|E:|W:")
+
+    @bed.slow
+    def test_stock_programs_accept_it(self):
+        servers = self.secondaries()
+        db.verify(self.same_zone(servers))
+        count = 10000 if bed.Options.is_long else 500
+        questions = [db.random_question(self.rng) for _ in range(count)]
+        addresses = [one.address for one in (self.first, *servers)]
+        for address in addresses:
+            with self.subTest(port=address[1]):
+                self.assert_secure(self.validator([address], self.ds), (
+                    question for question in questions
+                    if address == addresses[0] or db.suits_stock(*question)))
+        for i in range(count // 10 if bed.Options.is_long else 24):
+            question = db.random_question(self.rng, for_unbound=False)
+            address = addresses[i % 4 if db.suits_stock(*question) else 0]
+            self.assertIn("fully validated",
+                          db.delv(address, self.ds, *question), question)
+        if bed.Options.is_long:
+            for one in self.group.members:
+                self.assert_dnsviz_accepts(one.address)
+
+        # referrals with and without DS, and the DS of both
+        knot = servers[1].address
+        for name in "1.5", "9.1.5", "2.5", "x.2.5":
+            for rrtype in 16, db.DS:
+                question = f"{name}.{bed.ZONE}", rrtype
+                bed.until(f"{question} as Knot", lambda q=question: proof_of(
+                    self.first.address, *q) == proof_of(knot, *q))
+        # the zones that are made when asked are not signed, and proved so
+        validator = self.validator([self.first.address], self.ds)
+        self.assert_secure(validator, [(f"w.{bed.ZONE}", db.DS)])
+        for name, rrtype in ("free", 6), ("w", 2), ("h", 16), ("1.free", 16):
+            self.assertEqual(validator.verdict(f"{name}.{bed.ZONE}", rrtype),
+                             "insecure", name)
+
+        # The secondaries go on by IXFR at each of the other registrars.
+        for primary, changes in zip(reversed(self.group.members), (
+                [("add", "c.deep", 300, "NS", "ns.example.")],
+                [("delete", "1.5")], [("delete", "c.deep")])):
+            self.make_primary(primary)
+            before = primary.status()
+            self.assertEqual(db.update(self.first, *changes), "NOERROR")
+            for _ in range(15):
+                db.update(self.first, *db.number_changes(self.rng))
+            if primary is self.group.members[1]:
+                primary.ctl("dnssec", "roll")
+            self.group.settle()
+            for server in servers:
+                bed.until(f"{server.name} follows", lambda s=server, p=primary:
+                          s.serial() == p.status()["serial"], log=server.log)
+            now = primary.status()
+            self.assertEqual(now["xfr_full"], before["xfr_full"])
+            self.assertGreater(now["xfr_incremental"],
+                               before["xfr_incremental"])
+        db.verify(self.same_zone(servers))
+        self.first.ctl("dnssec", "disable")
+        self.assertIn(f"{bed.ZONE}. 3600 IN CDS 0 0 0 00",
+                      self.same_zone(servers))
+
+
+class Time(Case):
+    """Registrars and resolvers share a clock, which the test turns. The
+    timetable is the real one."""
+
+    def setUp(self):
+        self.clock = hosts.Clock()
+        self.ahead = 0
+        self.env = {**os.environ, **self.clock.env}
+        self.rng = random.Random(4)
+
+    def start(self, registrar):
+        registrar.child = bed.spawn(
+            [bed.program("e164d"), "--config", registrar.config],
+            registrar.log, env=self.env)
+        registrar.ctl("wait", "--timeout", bed.PATIENCE)
+
+    def registrar(self):
+        made = group_bed.registrar("r1")
+        made.init("--ns", f"ns1={bed.LOOPBACK}")
+        self.start(made)
+        self.addCleanup(made.stop)
+        db.fill(made, self.rng, 40)
+        made.ctl("dnssec", "enable")
+        return made
+
+    def turn(self, seconds, registrar=None):
+        """Let time pass; wait until the registrar's signing clock follows."""
+        self.ahead += seconds
+        self.clock.set(self.ahead)
+        if registrar is not None:
+            bed.until("a tick", lambda: registrar.status().get(
+                "dnssec_oldest_age_s", 0) <= 7 * DAY)
+
+    def parent_has(self, validator, ds):
+        """Unbound gets another trust anchor, and keeps what it has cached."""
+        validator.ds = ds
+        with open(validator.config, "w") as out:
+            out.write(validator.settings())
+        bed.run([bed.tool("unbound-control"), "-c", validator.config,
+                 "reload_keep_cache"])
+
+    @bed.slow
+    def test_rollover_with_an_outage(self):
+        registrar = self.registrar()
+        lasting = [(f"host{i}.{bed.ZONE}", 1) for i in range(40)]
+        db.update(registrar, *(("add", f"{name}.", DAY, "A", "127.0.0.1")
+                               for name, _ in lasting))
+        old = db.ds_of(registrar)
+        validator = self.validator(
+            [registrar.address], old, env=self.env,
+            extra="remote-control:\n  control-enable: yes\n"
+            f"  control-interface: {bed.scratch()}/control\n")
+        registrar.ctl("dnssec", "roll")
+        registrar.ctl("dnssec", "roll", expect=1)
+        registrar.ctl("dnssec", "ds", "seen", expect=1)
+        story = []
+        had_outage = False
+        while story[-1:] != [["signs"]]:
+            self.assert_secure(validator, self.rng.sample(lasting, 20) + [
+                db.random_question(self.rng) for _ in range(20)])
+            if story[-1:] == [["hands over", "takes over"]] and \
+                    not had_outage:
+                had_outage = True
+                registrar.stop()
+                self.turn(3 * DAY)
+                self.start(registrar)
+            self.turn(20 * HOUR, registrar)
+            now = status(registrar)
+            states = [key["state"] for key in now["keys"]]
+            if story[-1:] != [states]:
+                story.append(states)
+            if "ds seen" in now.get("todo", "") and "retired" in states:
+                new = db.ds_of(registrar)
+                cds = db.ask(registrar.address, bed.ZONE, db.CDS)[1][0]
+                self.assertEqual([one[3][4:].hex() for one in cds
+                                  if one[1] == db.CDS],
+                                 [new.split()[-1].lower()])
+                self.parent_has(validator, new)
+                registrar.ctl("dnssec", "ds", "seen")
+            self.assertLess(self.ahead, 30 * DAY, now)
+        self.assertEqual(story, [["signs", "published"],
+                                 ["hands over", "takes over"],
+                                 ["retired", "signs"], ["signs"]])
+        self.assertGreaterEqual(self.ahead, 23 * DAY)
+        self.assert_secure(validator, lasting)
+        stale = self.validator([registrar.address], old, env=self.env)
+        self.assertIn("failed", stale.verdict(*lasting[0]))
+
+    def test_leaving_and_a_long_outage(self):
+        registrar = self.registrar()
+        key = update_bed.authority(registrar)
+        self.turn(29 * DAY)
+        bed.until("the log says so",
+                  lambda: "28 days behind" in registrar.log_text())
+        now = status(registrar)
+        self.assertEqual(now["dnssec_expires_in_s"], 0)
+        self.assertIn("resign", now["todo"])
+        self.assertIn("[dnssec]", registrar.ctl(
+            "check", "--timeout", bed.PATIENCE, expect=2).stdout)
+        registrar.ctl("dnssec", "resign")
+        self.assert_secure(self.validator(
+            [registrar.address], db.ds_of(registrar), env=self.env),
+            [(bed.ZONE, 6)])
+
+        registrar.ctl("dnssec", "ds", "none", expect=1)
+        registrar.ctl("dnssec", "disable")
+        self.turn(3 * DAY, registrar)
+        registrar.ctl("dnssec", "ds", "none")
+        self.turn(47 * HOUR, registrar)
+        self.assertEqual(status(registrar)["state"], "leaving")
+        serial = registrar.status()["serial"]
+        self.turn(2 * HOUR, registrar)
+        self.assertEqual(status(registrar)["state"], "unsigned")
+        # a secondary with signatures gets the whole zone without them
+        query = dns.message.make_query(bed.ZONE, "IXFR")
+        query.authority.append(dns.rrset.from_text(
+            f"{bed.ZONE}.", 0, "IN", "SOA", f". . {serial} 0 0 0 0"))
+        records = wire.sections(update_bed.exchange(
+            registrar.address, update_bed.sign(
+                query.to_wire(), key, int(time.time()) + self.ahead),
+            "tcp"))[1][0]
+        types = {record[1] for record in records}
+        self.assertIn(35, types)
+        self.assertFalse(types & {db.RRSIG, db.NSEC, db.DNSKEY, db.CDS})
+
+    def test_removed_registrar_cannot_sign(self):
+        """It has the group's secrets and the old key. What it signs is bogus
+        once the parent has the new DS."""
+        first = self.registrar()
+        thief = group_bed.registrar("r2")
+        thief.ctl("join", "--invitation",
+                  first.ctl("invite", "r2").stdout.strip(),
+                  "--ns", f"ns2={bed.LOOPBACK}")
+        self.addCleanup(thief.start().stop)
+        old = db.ds_of(first)
+        thief.stop()
+        loot = f"{thief.directory}/loot"
+        bed.run(["cp", "-a", "--sparse=always", thief.state, loot])
+        thief.start()
+        first.ctl("remove", "r2")
+        first.ctl("dnssec", "roll", "--now")
+        self.turn(3 * HOUR, first)
+        self.assertEqual([key["state"] for key in status(first)["keys"]],
+                         ["retired", "signs"])
+        new = db.ds_of(first)
+
+        # with the state from before and from after its removal
+        for state in thief.state, loot:
+            thief.stop()
+            thief.state = state
+            thief.write_config()
+            done = thief.ctl("recover", "--as-only-member", input=bed.ZONE,
+                             expect=None if state != loot else 0)
+            if done.returncode != 0:
+                continue
+            self.start(thief)
+            self.assertEqual(db.ds_of(thief), old)
+            question = f"7.5.{bed.ZONE}", 16
+            for server, ds, verdict in ((thief, old, "secure"),
+                                        (thief, new, "failed"),
+                                        (first, new, "secure")):
+                self.assertIn(verdict, self.validator(
+                    [server.address], ds, env=self.env).verdict(*question))

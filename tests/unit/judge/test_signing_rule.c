@@ -1,0 +1,125 @@
+/*
+ * judge/signing_rule: only orders change the keys of DNSSEC, and DS stands only
+ * at a delegation.
+ */
+#include "unit/unit.h"
+
+#include "registry/edition.h"
+#include "registry/signing.h"
+#include "unit/blob.h"
+#include "unit/judge/scene.h"
+
+#define DS BLOB("\0\1\15\11digest")
+#define KEY BLOB("\1\1\3\15key")
+
+static uint16_t
+give(struct scene *scene, enum signing_verb verb)
+{
+	struct signing_order order = { .verb = verb, .n_ticks = 1 };
+	struct request made;
+
+	order.key.public[0] = (uint8_t)verb;
+	signing_request(&scene->arena, &made, &order);
+	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_ORDER,
+	    0, made.changes[0].rdata);
+	return scene_send(scene);
+}
+
+static int
+setup(void **state)
+{
+	struct scene *scene = scene_create();
+
+	scene->request.door = DOOR_CONTROL;
+	*state = scene;
+	return 0;
+}
+
+/* Rule: nobody adds DNSKEY, CDS or CDNSKEY, and a delete leaves them. */
+static void
+update__key_records__stay_as_the_keys_say(void **state)
+{
+	struct scene *scene = *state;
+
+	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
+	assert_int_equal(give(scene, SIGNING_DISABLE), NOERROR);
+	scene_add(scene, "e164.example.", TYPE_DNSKEY, KEY);
+	scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	scene_add(scene, "host", TYPE_CDNSKEY, KEY);
+	scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	scene_add(scene, "e164.example.", TYPE_CDS, DS);
+	scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	scene_delete_name(scene, "e164.example.");
+	scene_done(scene);
+	assert_int_equal(scene_count(scene, "e164.example.", TYPE_DNSKEY), 1);
+	assert_int_equal(scene_count(scene, "e164.example.", TYPE_CDS), 1);
+}
+
+/* Rule: the state changes only by an order, from the control socket, once all
+ * registrars know the rules. */
+static void
+order__wrong_way__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_set_edition(scene, EDITION_SIGNS - 1);
+	assert_int_equal(give(scene, SIGNING_ENABLE), REFUSED);
+	scene_set_edition(scene, EDITION_SIGNS);
+	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
+	scene_delete_name(scene, "_dnssec._registry");
+	scene_expect(scene, REFUSED, CAUSE_DNSSEC);
+	scene->request.door = DOOR_UPDATE;
+	assert_int_equal(give(scene, SIGNING_ROLL), REFUSED);
+}
+
+/* Rule: a tick changes signatures, so it moves the serial. */
+static void
+tick__time_has_come__serial_moves(void **state)
+{
+	struct scene *scene = *state;
+
+	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
+	assert_int_equal(give(scene, SIGNING_TICK), NOERROR);
+	assert_false(scene->out.is_public);
+	scene->now_ms += SIGNING_TICK_S * 1000;
+	assert_int_equal(give(scene, SIGNING_TICK), NOERROR);
+	assert_true(scene->out.is_public);
+}
+
+/* RFC 4035 2.4: DS stands beside NS, and not at the apex. */
+static void
+ds__without_delegation__refused(void **state)
+{
+	static const char *const wrong[] = { "e164.example.", "w", "free" };
+	struct scene *scene = *state;
+
+	scene_add(scene, "sub", TYPE_DS, DS);
+	scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+		scene_add(scene, wrong[i], TYPE_NS, scene_name(scene, "ns"));
+		scene_add(scene, wrong[i], TYPE_DS, DS);
+		scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	}
+	scene_add(scene, "sub", TYPE_DS, DS);
+	scene_add(scene, "sub", TYPE_NS, scene_name(scene, "ns"));
+	scene_done(scene);
+	scene_delete_type(scene, "sub", TYPE_NS);
+	scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	scene_delete_name(scene, "sub");
+	scene_done(scene);
+}
+
+#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, scene_teardown)
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		CASE(update__key_records__stay_as_the_keys_say),
+		CASE(order__wrong_way__refused),
+		CASE(tick__time_has_come__serial_moves),
+		CASE(ds__without_delegation__refused),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
