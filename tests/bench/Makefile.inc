@@ -12,7 +12,8 @@ EXTRA_DIST += \
 	tests/bench/updload.c
 dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates \
 	tests/bench/run-transfers tests/bench/run-events \
-	tests/bench/run-console tests/bench/run-group tests/bench/run-route
+	tests/bench/run-console tests/bench/run-group tests/bench/run-route \
+	tests/bench/run-dnssec
 
 # The cost of the image alone.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -35,13 +36,16 @@ bench: all
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 	$(srcdir)/tests/bench/run-group --builddir $(builddir)
 	$(srcdir)/tests/bench/run-route --builddir $(builddir)
+	$(srcdir)/tests/bench/run-dnssec --builddir $(builddir)
+bench-dnssec: all
+	$(srcdir)/tests/bench/run-dnssec --builddir $(builddir)
 bench-group: all
 	$(srcdir)/tests/bench/run-group --builddir $(builddir)
 bench-updates: all
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 bench-transfers: all
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
-.PHONY: bench bench-group bench-image bench-transfers bench-updates
+.PHONY: bench bench-dnssec bench-group bench-image bench-transfers bench-updates
 
 EXTRA_PROGRAMS += tests/bench/bench_store
 tests_bench_bench_store_SOURCES = tests/bench/bench_store.c
