@@ -400,8 +400,7 @@ class Lost(Bed):
                 bed.PATIENCE, self.registrar.port).answer[0]
         self.begin()
         unsigned = self.back_up()
-        if self.ctl("dnssec", "enable", expect=None).returncode != 0:
-            self.update(("@", "DNSKEY", "257 3 15 " + "Zz+/" * 10 + "Zz8="))
+        self.ctl("dnssec", "enable")
         self.by("1510", "allocate", A)
         before = keys()
         self.ctl("backup", "restore", unsigned)
