@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 
 static struct temp_dir dir;
-static char path[2][TEMP_PATH_MAX + 16];
+static char path[2][2 * TEMP_PATH_MAX];
 
 /* A key file for all tests, made once. */
 static int
