@@ -10,6 +10,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/lsan_interface.h>
+#endif
+
 struct fixture {
 	struct temp_dir dir;
 	char path[2 * TEMP_PATH_MAX];
@@ -251,6 +255,20 @@ count(void *arg, const struct past_part *part)
 	return true;
 }
 
+/* Berkeley DB leaks 296 bytes of its own when its recovery fails. */
+static struct past *
+open_damaged(const char *path)
+{
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_disable();
+#endif
+	struct past *past = past_open(path);
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_enable();
+#endif
+	return past;
+}
+
 /* The journal may no longer have the events, so the index must not take them
  * with it. */
 static void
@@ -274,7 +292,8 @@ open__index_lost_or_damaged__made_again(void **state)
 		assert_int_equal(round == 0 ? unlink(path) :
 					      truncate(path, 100),
 		    0);
-		f->past = past_open(f->path);
+		f->past = round == 0 ? past_open(f->path) :
+				       open_damaged(f->path);
 		assert_string_equal(of_number(f, "10300007", false), "11.0 ");
 	}
 }
