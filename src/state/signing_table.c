@@ -26,7 +26,7 @@ push(struct signing_table *table, const struct signing *signing, uint64_t slot)
 		const struct log_field fields[] = { log_number("tag",
 		    signing->keys[i].tag) };
 		if (!sign_key_is_usable(&signing->keys[i], table->secrets))
-			log_event(LOG_DNSSEC_KEY_UNUSABLE, LOG_FIELDS(fields));
+			log_event(LOG_DNSSEC_NO_KEY, LOG_FIELDS(fields));
 	}
 }
 
