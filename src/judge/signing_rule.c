@@ -5,12 +5,20 @@
 #include "dns/rdata.h"
 #include "registry/timetable.h"
 
-/* Whether registrars answer below the name themselves, without signatures. */
+/* Registrars answer below these names themselves, without signatures. Only a
+ * zone cut makes resolvers accept that. */
+static const char *const own_cuts[] = { "\1w", "\1h", "\4free" };
+
+enum { OWN_CUTS = sizeof own_cuts / sizeof own_cuts[0] };
+
 static bool
 is_own_cut(struct blob owner)
 {
-	return blob_is(owner, "\1w") || blob_is(owner, "\1h") ||
-	    blob_is(owner, "\4free");
+	for (size_t i = 0; i < OWN_CUTS; i++) {
+		if (blob_is(owner, own_cuts[i]))
+			return true;
+	}
+	return false;
 }
 
 static bool
@@ -42,6 +50,27 @@ ds_fault(struct judgement *judgement, struct draft_name *name)
 	    (is_added || had_type(name, TYPE_NS)))
 		return "DS stands only beside NS: add and delete them together";
 	return NULL;
+}
+
+/* Refuse a signed zone in which one of own_cuts is no zone cut. */
+static enum status
+check_own_cuts(struct judgement *judgement)
+{
+	struct draft_name *name;
+
+	for (size_t i = 0; i < OWN_CUTS; i++) {
+		enum status status = draft_get(&name, &judgement->draft,
+		    blob_of_text(own_cuts[i]));
+		if (status != OK)
+			return status;
+		if (!draft_has_type(name, TYPE_NS))
+			return judgement_refuse_name(judgement,
+			    name->is_named ? name->change : 0, CAUSE_DNSSEC,
+			    name->owner,
+			    "needs an NS record in a signed zone, or resolvers "
+			    "reject the answers below it: add one first");
+	}
+	return OK;
 }
 
 static enum status
@@ -117,6 +146,11 @@ obey(struct judgement *judgement, struct draft_name *name,
 		signing_tick_at(judgement->env->now_ms), &reason) != OK)
 		return judgement_refuse(judgement, 0, CAUSE_DNSSEC, "%s",
 		    reason.text);
+	enum status status = order.verb == SIGNING_ENABLE ?
+	    check_own_cuts(judgement) :
+	    OK;
+	if (status != OK)
+		return status;
 	draft_clear(&judgement->draft, name);
 	if (signing->n_keys == 0)
 		return OK;
@@ -131,6 +165,7 @@ signing_rule_apply(struct judgement *judgement)
 	struct draft_name *name;
 	struct signing signing;
 	bool is_concerned = false;
+	bool loses_cut = false;
 
 	for (name = judgement->draft.names; name != NULL; name = name->next) {
 		const char *fault = ds_fault(judgement, name);
@@ -141,8 +176,11 @@ signing_rule_apply(struct judgement *judgement)
 		    (name->owner.len == 0 ||
 			blob_equal(name->owner, signing_owner)))
 			is_concerned = true;
+		if (name->is_named && is_own_cut(name->owner) &&
+		    had_type(name, TYPE_NS) && !draft_has_type(name, TYPE_NS))
+			loses_cut = true;
 	}
-	if (!is_concerned)
+	if (!is_concerned && !loses_cut)
 		return OK;
 	enum status status = draft_get(&name, &judgement->draft, signing_owner);
 	if (status != OK)
@@ -153,5 +191,7 @@ signing_rule_apply(struct judgement *judgement)
 		status = obey(judgement, name, &signing);
 	else if (signing.n_keys == 0)
 		return OK;
+	else if (loses_cut)
+		return check_own_cuts(judgement);
 	return status == OK ? publish_keys(judgement, &signing) : status;
 }

@@ -78,11 +78,15 @@ order_of(enum signing_verb verb)
 static void
 sign_zone(void)
 {
+	static const char *const cuts[] = { "w", "h", "free" };
 	struct scene *scene = fixed.scene;
 	const enum door door = scene->request.door;
 
 	scene->request.door = DOOR_CONTROL;
 	scene->now_ms = EPOCH_MS - TICKS_BEHIND * SIGNING_TICK_S * 1000;
+	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++)
+		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
+	require(scene_send(scene) == 0);
 	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_ORDER,
 	    0, order_of(SIGNING_ENABLE));
 	require(scene_send(scene) == 0);

@@ -12,6 +12,8 @@
 #define DS BLOB("\0\1\15\11digest")
 #define KEY BLOB("\1\1\3\15key")
 
+static const char *const cuts[] = { "w", "h", "free" };
+
 static uint16_t
 give(struct scene *scene, enum signing_verb verb)
 {
@@ -30,6 +32,9 @@ setup(void **state)
 {
 	struct scene *scene = scene_create();
 
+	for (size_t i = 0; i < 3; i++)
+		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
+	scene_done(scene);
 	scene->request.door = DOOR_CONTROL;
 	*state = scene;
 	return 0;
@@ -109,6 +114,30 @@ ds__without_delegation__refused(void **state)
 	scene_done(scene);
 }
 
+/* Rule: in a signed zone the names with unsigned answers below them are zone
+ * cuts. Their name servers can be replaced. */
+static void
+own_cut__last_ns_deleted__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_delete_name(scene, "h");
+	scene_done(scene);
+	assert_int_equal(give(scene, SIGNING_ENABLE), REFUSED);
+	scene_add(scene, "h", TYPE_NS, scene_name(scene, "ns"));
+	scene_done(scene);
+	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
+	for (size_t i = 0; i < 3; i++) {
+		scene_delete_name(scene, cuts[i]);
+		scene_expect(scene, REFUSED, CAUSE_DNSSEC);
+		scene_delete(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
+		scene_expect(scene, REFUSED, CAUSE_DNSSEC);
+		scene_delete_type(scene, cuts[i], TYPE_NS);
+		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns2"));
+		scene_done(scene);
+	}
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, scene_teardown)
 
 int
@@ -119,6 +148,7 @@ main(void)
 		CASE(order__wrong_way__refused),
 		CASE(tick__time_has_come__serial_moves),
 		CASE(ds__without_delegation__refused),
+		CASE(own_cut__last_ns_deleted__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
