@@ -29,6 +29,11 @@ struct sign_ops {
 	/* Make the signatures. Any thread may call it.
 	 * @return false: a private key cannot be opened. */
 	bool (*sign)(void *arg, const struct sign_job *jobs, size_t n);
+	/* Let other threads begin to make them. May be NULL.
+	 * @return the work, for `end`; NULL: none has begun, use `sign`. */
+	void *(*begin)(void *arg, const struct sign_job *jobs, size_t n);
+	/* Help with the rest of the work, and free it. @return as `sign`. */
+	bool (*end)(void *work);
 };
 
 struct signer {
@@ -46,5 +51,23 @@ struct signer {
  */
 MUST_CHECK bool signer_sign(struct signer *signer, struct sign_job *jobs,
     size_t n, bool keeps);
+
+/* The same in three steps, for a caller that has other work meanwhile. */
+struct sign_batch {
+	struct sign_job *jobs; /* they and their data live until signer_end */
+	size_t n;
+	bool keeps;
+	void *work; /* the signer's; NULL at first */
+};
+
+/* Take signatures from the cache. Only the other jobs stay in the batch. */
+void signer_look_up(struct signer *signer, struct sign_batch *batch);
+
+/* Let other threads begin with the batch. signer_end must follow. */
+void signer_begin(struct signer *signer, struct sign_batch *batch);
+
+/* Make the signatures that are still missing, and empty the batch.
+ * @return as sign_ops.sign. */
+bool signer_end(struct signer *signer, struct sign_batch *batch);
 
 #endif

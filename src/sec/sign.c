@@ -11,6 +11,7 @@
 #include <pthread.h>
 #include <sodium.h>
 #include <stdatomic.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -70,6 +71,8 @@ struct work {
 	size_t n;
 	atomic_size_t next;
 	atomic_bool has_failed;
+	pthread_t others[THREADS_MAX - 1];
+	size_t n_others;
 };
 
 static void *
@@ -101,22 +104,50 @@ sign(void *arg, const struct sign_job *jobs, size_t n)
 {
 	const struct sign_env *env = arg;
 	struct work work = { .secrets = env->secrets, .jobs = jobs, .n = n };
-	pthread_t others[THREADS_MAX - 1];
-	size_t n_others = 0;
 
-	/* if no thread can be made, the caller's does more */
-	while (n_others + 1 < env->n_threads && n_others + 1 < THREADS_MAX &&
-	    (n_others + 2) * JOBS_A_THREAD <= n &&
-	    pthread_create(&others[n_others], NULL, do_work, &work) == 0)
-		n_others++;
 	do_work(&work);
-	while (n_others > 0)
-		pthread_join(others[--n_others], NULL);
 	return !work.has_failed;
+}
+
+static void *
+begin(void *arg, const struct sign_job *jobs, size_t n)
+{
+	const struct sign_env *env = arg;
+	size_t n_threads = n / JOBS_A_THREAD; /* the caller's included */
+
+	if (n_threads > env->n_threads)
+		n_threads = env->n_threads;
+	if (n_threads > THREADS_MAX)
+		n_threads = THREADS_MAX;
+	struct work *work = n_threads > 1 ? malloc(sizeof *work) : NULL;
+	if (work == NULL)
+		return NULL;
+	*work = (struct work){ .secrets = env->secrets, .jobs = jobs, .n = n };
+	/* if no thread can be made, the caller's does more */
+	while (work->n_others + 1 < n_threads &&
+	    pthread_create(&work->others[work->n_others], NULL, do_work,
+		work) == 0)
+		work->n_others++;
+	return work;
+}
+
+static bool
+end(void *arg)
+{
+	struct work *work = arg;
+
+	do_work(work);
+	while (work->n_others > 0)
+		pthread_join(work->others[--work->n_others], NULL);
+	bool is_made = !work->has_failed;
+	free(work);
+	return is_made;
 }
 
 struct sign_ops
 sign_ops_sodium(struct sign_env *env)
 {
-	return (struct sign_ops){ .arg = env, .sign = sign };
+	return (struct sign_ops){
+		.arg = env, .sign = sign, .begin = begin, .end = end
+	};
 }

@@ -32,11 +32,15 @@ signed_init(struct signed_xfr *xfr, const struct xfr_config *config,
 		.soa = *soa };
 	arena_init(&xfr->earlier_arena);
 	arena_init(&xfr->arena);
+	arena_init(&xfr->ahead_arena);
 }
 
 void
 signed_fini(struct signed_xfr *xfr)
 {
+	/* other threads may still write signatures */
+	(void)signer_end(xfr->signer, &xfr->jobs);
+	arena_fini(&xfr->ahead_arena);
 	arena_fini(&xfr->earlier_arena);
 	arena_fini(&xfr->arena);
 }
@@ -177,15 +181,15 @@ look(struct signed_xfr *xfr)
 					      signed_name_subtract(new, old);
 }
 
-/* Give the n RRSIGs of the batch their rdata. */
-static bool
-sign_batch(struct signed_xfr *xfr, size_t n)
+/* Give the n RRSIGs of a batch their rdata. @return jobs that complete it. */
+static struct sign_batch
+list_jobs(struct signed_xfr *xfr, struct signed_record *batch, size_t n)
 {
 	struct sign_job *jobs = arena_alloc(&xfr->arena, n * sizeof *jobs);
 	struct sign_job *job = jobs;
 	const struct signature_cache *cache = xfr->signer->cache;
 
-	for (struct signed_record *record = xfr->batch; record != NULL;
+	for (struct signed_record *record = batch; record != NULL;
 	     record = record->next) {
 		if (record->key == NULL)
 			continue;
@@ -202,17 +206,18 @@ sign_batch(struct signed_xfr *xfr, size_t n)
 	}
 	/* The next secondary wants the same signatures. But those of a large
 	 * zone would only drive out the ones that queries need. */
-	return signer_sign(xfr->signer, jobs, n,
-	    xfr->is_incremental ||
-		image_records(xfr->version) <
-		    cache->n_sets * SIGNATURE_WAYS / 2);
+	bool keeps = xfr->is_incremental ||
+	    image_records(xfr->version) < cache->n_sets * SIGNATURE_WAYS / 2;
+	return (struct sign_batch){ .jobs = jobs, .n = n, .keeps = keeps };
 }
 
-/* Make the next batch, which may be empty. */
+/* Make a batch, which may be empty. It goes ahead, and the one that was ahead
+ * is ready to be sent. @return false: a signature cannot be made. */
 static bool
-make_batch(struct signed_xfr *xfr)
+advance(struct signed_xfr *xfr)
 {
-	struct signed_record **end = &xfr->batch;
+	struct signed_record *new = NULL;
+	struct signed_record **end = &new;
 	size_t n_signatures = 0;
 
 	require(xfr->batch == NULL);
@@ -223,14 +228,25 @@ make_batch(struct signed_xfr *xfr)
 		for (*end = look(xfr); *end != NULL; end = &(*end)->next)
 			n_signatures += (*end)->key != NULL;
 	}
-	return sign_batch(xfr, n_signatures);
+	struct sign_batch jobs = list_jobs(xfr, new, n_signatures);
+	signer_look_up(xfr->signer, &jobs);
+	if (!signer_end(xfr->signer, &xfr->jobs))
+		return false;
+	const struct arena arena = xfr->ahead_arena;
+	xfr->ahead_arena = xfr->arena;
+	xfr->arena = arena;
+	xfr->batch = xfr->ahead;
+	xfr->ahead = new;
+	xfr->jobs = jobs;
+	signer_begin(xfr->signer, &xfr->jobs);
+	return true;
 }
 
 /* Go on with the pass. @return FILL_DONE at its end. */
 static enum fill
 fill_pass(struct signed_xfr *xfr, struct pack *pack)
 {
-	if (xfr->batch == NULL && !xfr->is_walked && !make_batch(xfr))
+	if (xfr->batch == NULL && !advance(xfr))
 		return FILL_FAILED;
 	for (; xfr->batch != NULL; xfr->batch = xfr->batch->next) {
 		const struct signed_record *record = xfr->batch;
@@ -238,7 +254,7 @@ fill_pass(struct signed_xfr *xfr, struct pack *pack)
 			record->data))
 			return pack->n_records > 0 ? FILL_FULL : FILL_FAILED;
 	}
-	if (!xfr->is_walked)
+	if (!xfr->is_walked || xfr->ahead != NULL)
 		return FILL_LATER;
 	xfr->n_listed = 0;
 	xfr->at.len = 0;

@@ -7,8 +7,9 @@
  *	AXFR   SOA     |                              added.. | SOA
  *
  * A pass goes over the names that xfr/earlier.h lists, and then over those in
- * buckets that have had their turn. It signs only what it sends, a batch at a
- * time. One thread at a time.
+ * buckets that have had their turn. It signs only what it sends, in batches.
+ * While the signer's threads work on one batch, the caller's thread sends the
+ * one before it and makes the one after it. One thread at a time may call.
  */
 #ifndef XFR_SIGNED_H
 #define XFR_SIGNED_H
@@ -49,8 +50,11 @@ struct signed_xfr {
 	struct owner at;             /* of the walk over the buckets */
 	bool is_walking;             /* it has begun */
 	bool is_walked;              /* it has ended */
-	struct arena arena;          /* of the batch */
 	struct signed_record *batch; /* signed and not sent yet */
+	struct arena arena;          /* of that batch, or of a new one */
+	struct signed_record *ahead; /* the next batch, which is being signed */
+	struct sign_batch jobs;      /* for its signatures */
+	struct arena ahead_arena;
 };
 
 /* Begin an AXFR, and end any transfer. @param config has a signing. */
