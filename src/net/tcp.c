@@ -343,9 +343,10 @@ answer_messages(struct conn *conn, struct input *input)
 	size_t out = 0;
 	uint64_t n_in = 0;
 	uint64_t n_out = 0;
+	bool is_over = false;
 
 	service->batch_begin(tcp->thread_arg);
-	while (n_in < TCP_TURN_MESSAGES && out <= OUT_FULL &&
+	while (!is_over && n_in < TCP_TURN_MESSAGES && out <= OUT_FULL &&
 	    conn->n_tickets < NET_CONN_TICKETS_MAX && conn->loan == NULL) {
 		const uint8_t *at = input->data + input->used;
 		size_t left = input->len - input->used;
@@ -358,6 +359,8 @@ answer_messages(struct conn *conn, struct input *input)
 		    NET_TCP_MAX);
 		input->used += need;
 		n_in++;
+		is_over = service->is_turn_over != NULL &&
+		    service->is_turn_over(tcp->thread_arg);
 		if (len == 0)
 			continue;
 		put_u16(to, (uint16_t)len);

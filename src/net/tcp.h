@@ -150,8 +150,8 @@ void tcp_close(struct conn *conn);
 
 /*
  * Give a connection a turn: send what waits, read once, answer the messages
- * that are whole, send the answers. Bounded by TCP_READ_MAX, TCP_TURN_MESSAGES
- * and TCP_OUT_CAP.
+ * that are whole, send the answers. Bounded by TCP_READ_MAX, TCP_TURN_MESSAGES,
+ * TCP_OUT_CAP and the service's is_turn_over.
  */
 MUST_CHECK enum conn_want conn_turn(struct conn *conn, uint64_t now_ms);
 

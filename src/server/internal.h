@@ -45,6 +45,9 @@ struct query_thread {
 	unsigned n_batches;
 	uint64_t began_us;  /* of this batch; 0: it is not timed */
 	uint64_t n_earlier; /* queries before this batch */
+	unsigned n_in_turn; /* messages over TCP in this batch */
+	uint64_t turn_us;   /* its first look at the clock; 0: none yet */
+	uint64_t n_signed;  /* signatures made up to the last look */
 	struct proof proof;
 };
 

@@ -23,6 +23,11 @@
  * an answer. A prime, so that no rhythm of the clients hides from it. */
 enum { TIMED_BATCHES = 17 };
 
+enum {
+	TURN_US = 500,  /* a TCP connection keeps the thread about so long */
+	TURN_LOOK = 16, /* cheap messages between two looks at the clock */
+};
+
 /* Only a query with a cookie needs the address. */
 static size_t
 client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
@@ -90,6 +95,8 @@ batch_begin_reading(void *thread_arg)
 		own->n_earlier = count_queries(own);
 		own->began_us = clock_mono_us();
 	}
+	own->n_in_turn = 0;
+	own->turn_us = 0;
 	own->view = (struct query_view){
 		.version = publish_acquire(own->reader),
 		.keyring = publish_keyring(own->reader),
@@ -122,6 +129,23 @@ batch_end_reading(void *thread_arg)
 		histogram_add(&own->answer_us, clock_mono_us() - own->began_us,
 		    count_queries(own) - own->n_earlier);
 	own->began_us = 0;
+}
+
+/* A new signature costs as much as a hundred answers, so the clock is read
+ * after each message that needed one. */
+static bool
+is_turn_over(void *thread_arg)
+{
+	struct query_thread *own = thread_arg;
+	uint64_t n_signed = counter_read(&own->proof.signer.n_made);
+
+	if (++own->n_in_turn % TURN_LOOK != 0 && n_signed == own->n_signed)
+		return false;
+	own->n_signed = n_signed;
+	uint64_t now_us = clock_mono_us();
+	if (own->turn_us == 0)
+		own->turn_us = now_us;
+	return now_us - own->turn_us >= TURN_US;
 }
 
 static void
@@ -292,6 +316,7 @@ query_thread_service(struct server *server)
 		.wake = thread_wake,
 		.expect = expect,
 		.answer = answer,
+		.is_turn_over = is_turn_over,
 		.resume = thread_resume,
 		.tick = thread_tick,
 	};

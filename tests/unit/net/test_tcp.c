@@ -363,6 +363,34 @@ conn_turn__more_than_a_turn__ready_again(void **state)
 	hang_up(&peer);
 }
 
+static bool
+always(void *arg)
+{
+	(void)arg;
+	return true;
+}
+
+/* Rule: the service can end a turn, and no message is lost by that. */
+static void
+conn_turn__service_ends_it__rest_in_next_turn(void **state)
+{
+	static struct net_service slow;
+	struct peer peer = connect_at(0);
+
+	(void)state;
+	slow = service;
+	slow.is_turn_over = always;
+	tcp.service = &slow;
+	say(&peer, "\0\1n\0\1e\0\1e", 9);
+	for (unsigned n = 1; n <= 3; n++) {
+		assert_int_equal(conn_turn(peer.conn, n),
+		    n < 3 ? WANT_TURN : WANT_READ);
+		assert_int_equal(counter_read(&counters.received), n);
+		assert_int_equal(counter_read(&counters.sent), n - 1);
+	}
+	hang_up(&peer);
+}
+
 /* RFC 7766 6.2.4: a client that has ended its side still gets its answers. */
 static void
 conn_turn__half_closed__answers_then_closes(void **state)
@@ -557,6 +585,7 @@ main(void)
 		CASE(conn_turn__slow_reader__gets_all),
 		CASE(conn_turn__crawling_reader__ends),
 		CASE(conn_turn__more_than_a_turn__ready_again),
+		CASE(conn_turn__service_ends_it__rest_in_next_turn),
 		CASE(conn_turn__half_closed__answers_then_closes),
 		CASE(conn_turn__half_closed_slow__all_output_first),
 		CASE(conn_turn__peer_gone__closes),
