@@ -4,12 +4,17 @@
 #include "control/changes_format.h"
 
 #include "base/check.h"
+#include "base/date.h"
 #include "dns/name.h"
+#include "dns/rdata.h"
 #include "record/actor.h"
 #include "record/payer.h"
 #include "registry/key.h"
 #include "registry/pin.h"
 #include "record/scope.h"
+#include "registry/signing.h"
+
+#include <stdio.h>
 
 enum { HEAD_LEN = 25, NAME_LEN = 1 + 4 + 4 };
 
@@ -71,6 +76,55 @@ without_secret(struct blob records)
 		sizeof not_shown - 1 };
 }
 
+/* Replace the state of DNSSEC by a TXT record with its public parts. */
+static struct blob
+signing_in_words(struct arena *arena, struct blob records)
+{
+	char keys[SIGNING_KEYS_MAX][sizeof "key 65535 (DS seen), "] = { "" };
+	char clock[TIME_TEXT];
+	char text[256];
+	struct signing signing;
+	struct blob out;
+
+	if (!signing_read(&signing, records) || signing.n_keys == 0)
+		return without_secret(records);
+	for (unsigned i = 0; i < signing.n_keys; i++)
+		snprintf(keys[i], sizeof keys[i], "key %u%s, ",
+		    signing.keys[i].tag,
+		    signing.keys[i].seen != 0 ? " (DS seen)" : "");
+	text[0] = (char)snprintf(text + 1, sizeof text - 1,
+	    "%s%s%s%s%s%sclock %s", keys[0], keys[1],
+	    signing.is_hurried ? "hurried, " : "",
+	    signing.done != 0 ? "new key has signed all, " : "",
+	    signing.is_leaving ? "leaving, " : "",
+	    signing.none != 0 ? "no DS, " : "",
+	    time_format(clock,
+		(uint64_t)signing.clock * SIGNING_TICK_S * 1000));
+	const struct record record = { .type = TYPE_TXT,
+		.rdata = { (const uint8_t *)text, 1u + (uint8_t)text[0] } };
+	ensure(rrsets_build(arena, &out, &record, 1) == OK);
+	return out;
+}
+
+/* Whether a registrar has moved the signing clock on, and done nothing else. */
+static bool
+is_tick(struct arena *arena, const struct part *part)
+{
+	struct signing before;
+	struct signing after;
+
+	if (part->actor.role != ROLE_REGISTRAR || part->n_changes != 1 ||
+	    !blob_equal(part->changes[0].owner, signing_owner) ||
+	    !signing_read(&before, part->changes[0].removed) ||
+	    !signing_read(&after, part->changes[0].added) ||
+	    before.n_keys == 0 || after.n_keys == 0 ||
+	    after.clock < before.clock)
+		return false;
+	before.clock = after.clock;
+	return blob_equal(signing_encode(arena, &before),
+	    signing_encode(arena, &after));
+}
+
 /* The name's own records, which stand before the inherited ones. */
 static struct blob
 own(struct blob records)
@@ -81,8 +135,8 @@ own(struct blob records)
 
 /* Make the entry of a name. @return false if it is to be left out. */
 static bool
-name_fill(struct changes_name *out, const struct name_change *change,
-    struct blob number)
+name_fill(struct arena *arena, struct changes_name *out,
+    const struct name_change *change, struct blob number)
 {
 	if (is_derived(change) || !belongs_to(change->owner, number))
 		return false;
@@ -91,6 +145,11 @@ name_fill(struct changes_name *out, const struct name_change *change,
 	if (out->removed.len + out->added.len == 0 &&
 	    change->removed.len + change->added.len > 0)
 		return false; /* only what the name inherits */
+	if (blob_equal(change->owner, signing_owner)) {
+		out->removed = signing_in_words(arena, change->removed);
+		out->added = signing_in_words(arena, change->added);
+		return true;
+	}
 	if (owner_scope(change->owner) == SCOPE_PRIVATE) {
 		out->removed = without_secret(change->removed);
 		out->added = without_secret(change->added);
@@ -120,14 +179,14 @@ changes_format(struct arena *arena, struct blob *out,
 
 	for (size_t i = 0; i < part->n_changes; i++) {
 		struct changes_name name;
-		if (!name_fill(&name, &part->changes[i], number))
+		if (!name_fill(arena, &name, &part->changes[i], number))
 			continue;
 		len += NAME_LEN + name.owner.len + name.removed.len +
 		    name.added.len;
 		n++;
 	}
 	*out = (struct blob){ .data = NULL };
-	if (n == 0 && number.len > 0)
+	if ((n == 0 && number.len > 0) || is_tick(arena, part))
 		return;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 	write_u64(&w, header->slot);
@@ -140,7 +199,7 @@ changes_format(struct arena *arena, struct blob *out,
 	write_u32(&w, n);
 	for (size_t i = 0; i < part->n_changes; i++) {
 		struct changes_name name;
-		if (!name_fill(&name, &part->changes[i], number))
+		if (!name_fill(arena, &name, &part->changes[i], number))
 			continue;
 		write_u8(&w, (uint8_t)name.owner.len);
 		write_bytes(&w, name.owner.data, name.owner.len);

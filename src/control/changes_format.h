@@ -41,7 +41,7 @@ struct request_changes {
 };
 
 /* Changes at one name. Private records appear as one TXT record that says
- * "(not shown)". */
+ * "(not shown)", or that describes the keys of DNSSEC. */
 struct changes_name {
 	struct blob owner;
 	struct blob removed;
@@ -52,7 +52,7 @@ struct changes_name {
  * Make the payload for one part of a changeset.
  * @param number leave out names that do not belong to it; len 0: keep all.
  * @param out allocated in arena; len 0 if no name of the part belongs to the
- * number.
+ * number, or if the part only moves the signing clock.
  */
 void changes_format(struct arena *arena, struct blob *out,
     const struct changeset_header *header, const struct part *part,

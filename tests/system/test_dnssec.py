@@ -356,6 +356,18 @@ class Time(Case):
         stale = self.validator([registrar.address], old, env=self.env)
         self.assertIn("failed", stale.verdict(*lasting[0]))
 
+    def test_changes_show_orders_and_no_ticks(self):
+        registrar = self.registrar()
+        slot = registrar.status()["slot_applied"]
+        self.turn(HOUR, registrar)
+        self.assertGreater(registrar.status()["slot_applied"], slot)
+        registrar.ctl("dnssec", "roll")
+        text = registrar.ctl("changes", "--since", slot).stdout
+        old, new = (key["tag"] for key in status(registrar)["keys"])
+        self.assertEqual(text.count(" slot "), 1, text)
+        self.assertIn(f'- 0 TXT "key {old}, clock 2', text)
+        self.assertIn(f'+ 0 TXT "key {old}, key {new}, clock 2', text)
+
     def test_leaving_and_a_long_outage(self):
         registrar = self.registrar()
         key = update_bed.authority(registrar)
