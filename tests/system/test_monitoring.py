@@ -20,6 +20,7 @@ import dns.rrset
 
 import bed
 import group_bed
+import hosts
 import test_web
 
 CONTRIB = pathlib.Path(bed.Options.top, "contrib")
@@ -353,6 +354,22 @@ class Outages(unittest.TestCase):
         self.assertRegex(self.outage(wrong, clock=2), r"is 3\d\d\d s behind")
         set_clock("+0")
         turns(wrong)
+
+    def test_signatures_old(self):
+        """The registrar was down until its signatures had expired."""
+        registrar = lone()
+        self.addCleanup(registrar.stop)
+        registrar.ctl("dnssec", "enable")
+        turns(registrar)
+        registrar.stop()
+        clock = hosts.Clock()
+        clock.set(29 * 86400)
+        registrar.child = bed.spawn(
+            [bed.program("e164d"), "--config", registrar.config],
+            registrar.log, env={**os.environ, **clock.env})
+        self.assertIn("has 0 h left", self.outage(registrar, dnssec=2))
+        registrar.ctl("dnssec", "resign")
+        self.outage(registrar)
 
     @bed.slow
     def test_secondary_stuck(self):
