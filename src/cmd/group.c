@@ -100,6 +100,10 @@ run_remove(const struct tool *tool)
 		    "e164ctl: the registrar is removed, but its NS and address "
 		    "records stay in the zone; delete them with nsupdate: %s\n",
 		    message_text(reply, "zone_error"));
+	if (code == EXIT_DONE && message_flag(reply, "dnssec"))
+		fprintf(stderr,
+		    "note: a registrar that has joined keeps the key of the "
+		    "zone: run 'e164ctl dnssec roll'\n");
 	message_destroy(reply);
 	return code == EXIT_DONE ? wait_settled(tool) : code;
 }

@@ -7,6 +7,7 @@
 #include "control/group_calls.h"
 
 #include "base/check.h"
+#include "control/dnssec_calls.h"
 #include "control/internal.h"
 #include "peer/join.h"
 #include "registry/genesis.h"
@@ -330,6 +331,7 @@ call_remove(struct session *session, const struct message *message)
 				    message_text(first, "error"));
 			message_destroy(first);
 		}
+		dnssec_set_figures(out, session->control->access);
 		session_reply(session, FRAME_REPLY, out);
 		message_destroy(out);
 	}

@@ -419,7 +419,7 @@ class Time(Case):
         loot = f"{thief.directory}/loot"
         bed.run(["cp", "-a", "--sparse=always", thief.state, loot])
         thief.start()
-        first.ctl("remove", "r2")
+        self.assertIn("dnssec roll", first.ctl("remove", "r2").stderr)
         first.ctl("dnssec", "roll", "--now")
         self.turn(3 * HOUR, first)
         self.assertEqual([key["state"] for key in status(first)["keys"]],
