@@ -10,7 +10,7 @@ src_libcmd_a_SOURCES = \
 	src/cmd/carrier.c \
 	src/cmd/carrier.h \
 	src/cmd/changes.c \
-	src/cmd/check.c \
+	src/cmd/monitoring.c \
 	src/cmd/command.c \
 	src/cmd/command.h \
 	src/cmd/commands.def \
@@ -30,7 +30,7 @@ src_libcmd_a_SOURCES = \
 	src/cmd/follower.c \
 	src/cmd/follower.h \
 	src/cmd/free.c \
-	src/cmd/group.c \
+	src/cmd/members.c \
 	src/cmd/history.c \
 	src/cmd/history.h \
 	src/cmd/holdings_fetch.c \
@@ -55,7 +55,7 @@ src_libcmd_a_SOURCES = \
 	src/cmd/order.h \
 	src/cmd/pin_file.c \
 	src/cmd/pin_file.h \
-	src/cmd/pins.c \
+	src/cmd/void_pins.c \
 	src/cmd/pool.c \
 	src/cmd/progress.c \
 	src/cmd/progress.h \

@@ -7,7 +7,7 @@
 
 #include "cmd/bundle.h"
 #include "cmd/tool.h"
-#include "control/frame.h"
+#include "control/socket_frame.h"
 
 struct import_remote;
 

@@ -16,8 +16,8 @@ src_libcontrol_a_SOURCES = \
 	src/control/edition_calls.h \
 	src/control/events_read.c \
 	src/control/events_read.h \
-	src/control/frame.c \
-	src/control/frame.h \
+	src/control/socket_frame.c \
+	src/control/socket_frame.h \
 	src/control/group_calls.c \
 	src/control/group_calls.h \
 	src/control/health_calls.c \

@@ -8,7 +8,7 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "control/frame.h"
+#include "control/socket_frame.h"
 #include "control/json_message.h"
 #include "record/node.h"
 

@@ -8,7 +8,7 @@
 #define CONTROL_INTERNAL_H
 
 #include "control/control.h"
-#include "control/frame.h"
+#include "control/socket_frame.h"
 #include "control/json_message.h"
 
 #include <pthread.h>

@@ -12,7 +12,7 @@ src_libimage_a_SOURCES = \
 	src/image/image.h \
 	src/image/intern.c \
 	src/image/intern.h \
-	src/image/layout.h \
+	src/image/region_layout.h \
 	src/image/next.c \
 	src/image/node_data.c \
 	src/image/numbers.c \

@@ -6,7 +6,7 @@
 
 #include "dns/rdata.h"
 #include "image/place.h"
-#include "image/layout.h"
+#include "image/region_layout.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "image/decimal.h"
-#include "image/layout.h"
+#include "image/region_layout.h"
 
 #include <string.h>
 

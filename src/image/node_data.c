@@ -2,7 +2,7 @@
  * The data of a name: a template and the values for it. The engine thread makes
  * and frees data; any thread may expand them.
  */
-#include "image/layout.h"
+#include "image/region_layout.h"
 
 #include "base/check.h"
 #include "record/rrset.h"

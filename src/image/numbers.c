@@ -11,7 +11,7 @@
 #include "image/numbers.h"
 
 #include "image/decimal.h"
-#include "image/layout.h"
+#include "image/region_layout.h"
 #include "e164/e164_name.h"
 
 #include <string.h>

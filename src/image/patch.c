@@ -10,7 +10,7 @@
 #include "image/decimal.h"
 #include "image/trie.h"
 #include "image/place.h"
-#include "image/layout.h"
+#include "image/region_layout.h"
 
 /* The candidate's nodes from the root to a name. */
 struct path {

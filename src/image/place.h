@@ -18,7 +18,7 @@
 #include "base/bytes.h"
 #include "e164/tn.h"
 #include "image/decimal.h"
-#include "image/layout.h"
+#include "image/region_layout.h"
 
 #include <stdbool.h>
 #include <stdint.h>

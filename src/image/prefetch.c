@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "image/decimal.h"
-#include "image/layout.h"
+#include "image/region_layout.h"
 
 enum {
 	CACHE_LINE = 64,    /* bytes */

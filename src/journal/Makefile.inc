@@ -14,7 +14,7 @@ src_libjournal_a_SOURCES = \
 	src/journal/opening.h \
 	src/journal/packed.c \
 	src/journal/packed.h \
-	src/journal/read.c \
+	src/journal/slot_read.c \
 	src/journal/scan.c \
 	src/journal/segment.c \
 	src/journal/spare.c \

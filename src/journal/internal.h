@@ -345,14 +345,14 @@ MUST_CHECK enum status journal_begin_at(struct journal *journal, uint64_t slot,
 /* append.c: the entry for a write of paxos. */
 struct entry entry_of_write(const struct paxos_write *write);
 
-/* read.c: read the value at a location and check its hash.
+/* slot_read.c: read the value at a location and check its hash.
  * @param want the hash that it must have; NULL: the one stored with it.
  * @return OK; ERR_DAMAGED; as segment_open; with reason. */
 MUST_CHECK enum status value_read(const struct journal_config *config,
     struct location at, const struct hash *want, struct arena *arena,
     struct blob *value, struct hash *hash, struct reason *reason);
 
-/* read.c: the same from an open file. */
+/* slot_read.c: the same from an open file. */
 MUST_CHECK enum status value_read_from(int fd,
     const struct journal_config *config, struct location at,
     const struct hash *want, struct arena *arena, struct blob *value,

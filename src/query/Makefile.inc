@@ -13,8 +13,8 @@ src_libquery_a_SOURCES = \
 	src/query/history.h \
 	src/query/image_view.c \
 	src/query/image_view.h \
-	src/query/proof.c \
-	src/query/proof.h \
+	src/query/dnssec_proof.c \
+	src/query/dnssec_proof.h \
 	src/query/qname.c \
 	src/query/qname.h \
 	src/query/query.c \

@@ -7,7 +7,7 @@
 #include "dns/rdata.h"
 #include "dns/reply.h"
 #include "image/image.h"
-#include "query/proof.h"
+#include "query/dnssec_proof.h"
 #include "query/qname.h"
 
 #include <stdint.h>

@@ -7,7 +7,7 @@
 
 #include "control/control.h"
 #include "engine/engine.h"
-#include "query/proof.h"
+#include "query/dnssec_proof.h"
 #include "query/query.h"
 #include "query/query_counters.h"
 #include "sec/sign.h"

@@ -12,7 +12,7 @@ src_libstore_a_SOURCES = \
 	src/store/past_rows.c \
 	src/store/past_rows.h \
 	src/store/position.c \
-	src/store/read.c \
+	src/store/node_read.c \
 	src/store/room.c \
 	src/store/scrub.c \
 	src/store/slots.c \

@@ -265,7 +265,7 @@ void writer_resume(struct store *store);
 /* Start the thread that makes checkpoints. @return 0 or errno. */
 int keeper_start(struct store *store);
 
-/* --- read.c */
+/* --- node_read.c */
 
 /*
  * Read the node of a name from the database. Under `pages`.

@@ -6,7 +6,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "control/frame.h"
+#include "control/socket_frame.h"
 #include "control/json_message.h"
 #include "record/request.h"
 

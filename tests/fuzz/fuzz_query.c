@@ -8,7 +8,7 @@
 #include "fuzz/scene.h"
 
 #include "dns/message.h"
-#include "query/proof.h"
+#include "query/dnssec_proof.h"
 #include "query/query.h"
 #include "query/whois.h"
 #include "sec/hash.h"

@@ -335,7 +335,7 @@ UNIT_TESTS += \
 UNIT_TESTS += \
 	tests/unit/control/test_changes_format \
 	tests/unit/control/test_door \
-	tests/unit/control/test_frame \
+	tests/unit/control/test_socket_frame \
 	tests/unit/control/test_number_search \
 	tests/unit/control/test_json_message
 tests_unit_control_test_door_SOURCES = tests/unit/control/test_door.c \

@@ -5,7 +5,7 @@
 
 #include "base/reason.h"
 #include "image/decimal.h"
-#include "image/layout.h"
+#include "image/region_layout.h"
 #include "thorough.h"
 #include "unit/image/verify.h"
 

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "control/frame.h"
+#include "control/socket_frame.h"
 #include "dns/rdata.h"
 #include "record/rrset.h"
 

@@ -11,8 +11,8 @@
  * A reference to data has REF_MARK set if the records are derived; 0 means
  * none.
  */
-#ifndef IMAGE_LAYOUT_H
-#define IMAGE_LAYOUT_H
+#ifndef IMAGE_REGION_LAYOUT_H
+#define IMAGE_REGION_LAYOUT_H
 
 #include "base/arena.h"
 #include "image/holdings.h"

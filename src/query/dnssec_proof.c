@@ -1,5 +1,5 @@
-/* Writes the records of proof.h. */
-#include "query/proof.h"
+/* Writes the records of dnssec_proof.h. */
+#include "query/dnssec_proof.h"
 
 #include "base/check.h"
 #include "base/compiler.h"

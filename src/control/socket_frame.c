@@ -1,7 +1,7 @@
 /*
  * Encodes and decodes the frames of the control socket.
  */
-#include "control/frame.h"
+#include "control/socket_frame.h"
 
 #include "base/check.h"
 #include "judge/explanation.h"

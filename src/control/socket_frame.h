@@ -19,8 +19,8 @@
  *
  * Any thread may call the functions.
  */
-#ifndef CONTROL_FRAME_H
-#define CONTROL_FRAME_H
+#ifndef CONTROL_SOCKET_FRAME_H
+#define CONTROL_SOCKET_FRAME_H
 
 #include "base/arena.h"
 #include "base/bytes.h"

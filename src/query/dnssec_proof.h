@@ -6,8 +6,8 @@
  *
  * A function that finds no room truncates the reply, and later ones do nothing.
  */
-#ifndef QUERY_PROOF_H
-#define QUERY_PROOF_H
+#ifndef QUERY_DNSSEC_PROOF_H
+#define QUERY_DNSSEC_PROOF_H
 
 #include "dns/reply.h"
 #include "dnssec/rrsig.h"
