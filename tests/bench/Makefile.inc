@@ -8,12 +8,14 @@ EXTRA_DIST += \
 	tests/bench/gen_queries.c \
 	tests/bench/gen_zone.c \
 	tests/bench/numgen.h \
+	tests/bench/turnload.c \
 	tests/bench/udpnull.c \
 	tests/bench/updload.c
 dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates \
 	tests/bench/run-transfers tests/bench/run-events \
 	tests/bench/run-console tests/bench/run-group tests/bench/run-route \
-	tests/bench/run-dnssec
+	tests/bench/run-dnssec \
+	tests/bench/run-restart
 
 # The cost of the image alone.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -32,6 +34,8 @@ bench: all
 	$(MAKE) $(AM_MAKEFLAGS) bench-lists
 	$(srcdir)/tests/bench/run --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
+	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
+	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 	$(srcdir)/tests/bench/run-group --builddir $(builddir)

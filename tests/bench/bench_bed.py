@@ -2,6 +2,7 @@
 
 import os
 import sys
+import time
 
 import bed
 
@@ -10,6 +11,15 @@ TICK = os.sysconf("SC_CLK_TCK")
 
 def say(text):
     print(text, file=sys.stderr, flush=True)
+
+
+def build_tool(where, name, *libraries):
+    """Compile a program of this folder into a directory; its path."""
+    source = os.path.join(os.path.dirname(__file__), name + ".c")
+    path = os.path.join(where, name)
+    bed.run(os.environ.get("CC", "cc").split() +
+            ["-O2", "-w", "-o", path, source, *libraries, "-lm"])
+    return path
 
 
 def tree(pid):
@@ -41,6 +51,23 @@ def cpu_seconds(pid):
         except OSError:
             pass
     return spent / TICK
+
+
+def wait_idle(pid):
+    """Wait for a second in which the tree does nearly nothing. After a start
+    or an import a server has work in the background."""
+    def is_idle():
+        before = cpu_seconds(pid)
+        time.sleep(1)
+        return cpu_seconds(pid) - before < 0.025
+    bed.until("an idle server", is_idle, 1800)
+
+
+def stolen_seconds():
+    """Time in which the host of this virtual machine gave our CPUs to others,
+    summed over the CPUs."""
+    with open("/proc/stat") as text:
+        return int(text.readline().split()[8]) / TICK
 
 
 def memory(pid):
