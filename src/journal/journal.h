@@ -87,6 +87,18 @@ typedef enum status journal_replay_fn(void *arg, uint64_t slot,
     struct hash hash, struct blob value);
 
 /*
+ * Read the values of chosen slots before journal_open. Changes nothing.
+ * @param from_slot the slot before the first one.
+ * @param last it may be one more than the journal knows to be chosen: `each`
+ * then gets the accepted value, and the caller compares its hash.
+ * @return OK; ERR_NOT_FOUND: one of them is in the archive, or missing; as
+ * journal_check; what `each` returned; with reason.
+ */
+MUST_CHECK enum status journal_preview(const struct journal_config *config,
+    uint64_t from_slot, uint64_t last, journal_replay_fn *each, void *arg,
+    struct reason *reason);
+
+/*
  * Open the journal: read its records, check their chain against the mark,
  * repair a record that was being written, and write a record with a new
  * incarnation.

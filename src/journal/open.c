@@ -78,9 +78,10 @@ compare_with_store(const struct opening *o, struct reason *reason)
 	return ERR_STATE_LOST;
 }
 
+/* @param last at most the accepted slot. */
 static enum status
-replay_slots(const struct opening *o, journal_replay_fn *replay, void *arg,
-    struct reason *reason)
+replay_slots(const struct opening *o, uint64_t last, journal_replay_fn *replay,
+    void *arg, struct reason *reason)
 {
 	struct arena arena;
 	enum status status = OK;
@@ -88,9 +89,11 @@ replay_slots(const struct opening *o, journal_replay_fn *replay, void *arg,
 	if (replay == NULL || o->from_slot == UINT64_MAX)
 		return OK;
 	arena_init(&arena);
-	for (uint64_t slot = o->from_slot + 1;
-	     slot <= o->scan.state.applied_slot && status == OK; slot++) {
-		const struct location *at = slot_index_find(&o->index, slot);
+	for (uint64_t slot = o->from_slot + 1; slot <= last && status == OK;
+	     slot++) {
+		const struct location *at = slot > o->scan.state.applied_slot ?
+		    &o->scan.state.accepted_at :
+		    slot_index_find(&o->index, slot);
 		struct blob value;
 		struct hash hash;
 		ensure(at != NULL);
@@ -274,7 +277,8 @@ open_all(struct journal *journal, struct opening *o, journal_replay_fn *replay,
 	if (status == OK)
 		status = put_back(o, reason);
 	if (status == OK)
-		status = replay_slots(o, replay, arg, reason);
+		status = replay_slots(o, o->scan.state.applied_slot, replay,
+		    arg, reason);
 	if (status == OK)
 		status = take_over(journal, o, reason);
 	if (status != OK)
@@ -328,18 +332,38 @@ get_durable(const struct journal *journal, struct arena *arena,
 }
 
 enum status
-journal_check(const struct journal_config *config, uint64_t from_slot,
-    struct reason *reason)
+journal_preview(const struct journal_config *config, uint64_t from_slot,
+    uint64_t last, journal_replay_fn *each, void *arg, struct reason *reason)
 {
 	struct journal_config whole = *config;
 	struct opening o = { .config = &whole, .from_slot = from_slot };
+	const struct journal_state *state = &o.scan.state;
 
 	require(config->registrar != 0);
 	if (whole.segment_len == 0)
 		whole.segment_len = JOURNAL_SEGMENT_LEN;
 	enum status status = opening_survey(&o, reason);
+	if (status == OK && each != NULL &&
+	    (from_slot + 1 < o.index.first_slot ||
+		last > state->applied_slot + state->is_accepted)) {
+		reason_set(reason,
+		    "the journal lacks some of the slots %llu to %llu",
+		    (unsigned long long)from_slot + 1,
+		    (unsigned long long)last);
+		status = ERR_NOT_FOUND;
+	}
+	if (status == OK)
+		status = replay_slots(&o, last, each, arg, reason);
 	opening_fini(&o);
 	return status;
+}
+
+enum status
+journal_check(const struct journal_config *config, uint64_t from_slot,
+    struct reason *reason)
+{
+	return journal_preview(config, from_slot, from_slot, NULL, NULL,
+	    reason);
 }
 
 static struct journal *

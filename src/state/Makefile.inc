@@ -16,6 +16,8 @@ src_libstate_a_SOURCES = \
 	src/state/heads.h \
 	src/state/identity.c \
 	src/state/identity.h \
+	src/state/image_replay.c \
+	src/state/image_replay.h \
 	src/state/key_table.c \
 	src/state/key_table.h \
 	src/state/key_use.c \

@@ -382,6 +382,9 @@ replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash,
 	next->is_open = false;
 	image_commit(replica->image, slot, next->serial);
 	count_payers(replica);
+	replica->n_changed = 0;
+	for (size_t i = 0; i < n_parts; i++)
+		replica->n_changed += parts[i].n_changes;
 	store_submit(replica->store, &replica->at, parts, n_parts);
 	if (!replica->has_tables)
 		return;
@@ -391,6 +394,39 @@ replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash,
 	    slot);
 	if (members_follow(&replica->members, parts, n_parts, &next->overlay))
 		replica->members_slot = slot;
+}
+
+enum status
+replica_count_stored(struct replica *replica, const struct name_change *change)
+{
+	struct candidate *next = &replica->next;
+	const struct name_change back = { .flags_after = change->flags_before,
+		.removed = change->added,
+		.added = change->removed };
+	struct node node;
+
+	enum status status = get_private(replica, change->owner, &next->arena,
+	    &node);
+	if (status != OK)
+		return status;
+	note_payer(next, change->owner, &node, 1);
+	status = patch_node(&node, &next->arena, &back);
+	if (status != OK)
+		return status;
+	note_payer(next, change->owner, &node, -1);
+	overlay_put(&next->overlay, &next->arena, change->owner, &node);
+	return OK;
+}
+
+void
+replica_commit_image(struct replica *replica)
+{
+	require(replica->next.is_open);
+	replica->next.is_open = false;
+	image_commit(replica->image, replica->at.slot, replica->at.serial);
+	image_release(replica->image, replica->at.slot);
+	count_payers(replica);
+	arena_reset(&replica->next.arena);
 }
 
 void

@@ -51,6 +51,7 @@ struct replica {
 	size_t region_len;        /* bytes */
 	struct store *store;      /* all names, on disk, some slots behind */
 	struct candidate next;
+	size_t n_changed; /* names in the last applied slot */
 	/* Loaded from the store by replica_load_tables, then kept up to date
 	 * with each slot. */
 	bool has_tables;
@@ -126,6 +127,19 @@ MUST_CHECK enum status replica_change(struct replica *replica,
  */
 void replica_commit(struct replica *replica, uint64_t slot,
     const struct hash *hash, const struct part *parts, size_t n_parts);
+
+/*
+ * Count for its payer a private change that the store has already, and the
+ * image not yet. Give the changes newest first.
+ * @return OK; ERR_DIVERGED: it did not lead to the store's records; as
+ * store_get.
+ */
+MUST_CHECK enum status replica_count_stored(struct replica *replica,
+    const struct name_change *change);
+
+/* Commit a candidate in which only the image has changed: it has caught up with
+ * the store. No reader may use the image yet. */
+void replica_commit_image(struct replica *replica);
 
 /* Forget the candidate. */
 void replica_abort(struct replica *replica);

@@ -11,6 +11,7 @@
 #include "sec/hash.h"
 #include "sec/seal.h"
 #include "sec/sec.h"
+#include "state/image_replay.h"
 #include "state/replica.h"
 #include "state/state_dir.h"
 #include "sys/clock.h"
@@ -34,6 +35,7 @@ enum {
 	SLOT_AT = CHAIN_AT + HASH_LEN,
 	CODE_AT = HEAD_LEN - HASH_LEN,
 	PIECE_LEN = 1 << 20,  /* written or read at once */
+	REPLAY_MIN = 1 << 20, /* bytes of changesets; see replay_most */
 	WEAR_BYTES_S = 65536, /* written on average while the registrar runs */
 };
 
@@ -49,15 +51,22 @@ add_piece(struct hash *chain, const void *data, size_t len)
 	hash_ops_sodium.blake2b(chain, pair, sizeof pair);
 }
 
-/* Make the head for the applied state. @param out HEAD_LEN bytes. @param len of
- * the image's memory. @param chain hash of it. */
+/* Bytes of changesets that a start replays at most into an image of this
+ * length. They take less time than making the image from the store. */
+static uint64_t
+replay_most(uint64_t len)
+{
+	return len > REPLAY_MIN ? len : REPLAY_MIN;
+}
+
+/* Make a head. @param out HEAD_LEN bytes. @param at the state that the image
+ * shows. @param len of the image's memory. @param chain hash of it. */
 static void
-make_head(uint8_t *out, const struct snapshot *snapshot, size_t len,
-    const struct hash *chain)
+make_head(uint8_t *out, const struct snapshot *snapshot,
+    const struct store_position *at, size_t len, const struct hash *chain)
 {
 	uint8_t keyed[SEAL_KEY_LEN + HEAD_LEN];
 	char version[VERSION_LEN] = PACKAGE_VERSION;
-	const struct store_position *at = &snapshot->replica->at;
 	struct hash code;
 
 	_Static_assert(sizeof PACKAGE_VERSION <= VERSION_LEN, "it fits");
@@ -126,11 +135,28 @@ read_head(uint8_t head[HEAD_LEN], uint64_t *len, int fd, const char *path,
 	return (uint64_t)info.st_size - HEAD_LEN == *len ? OK : ERR_DAMAGED;
 }
 
-/* @return OK; ERR_NOT_FOUND: the file shows another slot, or was written by
- * another version of the program; others: it is damaged. */
+/* The position that a head names. */
+static struct store_position
+head_position(const uint8_t head[HEAD_LEN])
+{
+	struct reader r = reader_make(head + SLOT_AT, CODE_AT - SLOT_AT);
+	struct store_position at = { .slot = read_u64(&r) };
+
+	at.time_ms = read_u64(&r);
+	at.serial = read_u32(&r);
+	for (size_t i = 0; i < HASH_LEN; i++)
+		at.hash.bytes[i] = read_u8(&r);
+	for (size_t i = 0; i < sizeof at.digest.lane / 8; i++)
+		at.digest.lane[i] = read_u64(&r);
+	return at;
+}
+
+/* @param at out: the state that the file shows.
+ * @return OK; ERR_NOT_FOUND: the file is of no use for the store's slot, or was
+ * written by another version of the program; others: it is damaged. */
 static enum status
 read_file(struct snapshot *snapshot, int fd, const char *path,
-    struct reason *reason)
+    struct store_position *at, struct reason *reason)
 {
 	struct replica *replica = snapshot->replica;
 	uint8_t head[HEAD_LEN];
@@ -143,36 +169,59 @@ read_file(struct snapshot *snapshot, int fd, const char *path,
 		return status;
 	if (len > replica->region_len)
 		return ERR_NOT_FOUND; /* the image is smaller than it was */
+	/* A replay reads the store. If that must be checked first, the image is
+	 * made from it in the same pass. */
+	*at = head_position(head);
+	if (at->slot >= replica->at.slot || !store_is_whole(replica->store))
+		*at = replica->at;
 	/* Before reading it all, compare the head except for its hashes. */
-	make_head(wanted, snapshot, (size_t)len, &chain);
+	make_head(wanted, snapshot, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, CHAIN_AT) != 0 ||
 	    memcmp(head + SLOT_AT, wanted + SLOT_AT, CODE_AT - SLOT_AT) != 0)
 		return ERR_NOT_FOUND;
 	status = read_memory(snapshot, fd, path, (size_t)len, &chain, reason);
 	if (status != OK)
 		return status;
-	make_head(wanted, snapshot, (size_t)len, &chain);
+	make_head(wanted, snapshot, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, sizeof head) != 0)
 		return ERR_DAMAGED;
+	snapshot->replay_left = replay_most(len);
 	return image_adopt(&replica->image, replica->region,
 	    replica->region_len, (size_t)len);
 }
 
 bool
-snapshot_load(struct snapshot *snapshot)
+snapshot_load(struct snapshot *snapshot, const struct journal_config *journal)
 {
 	struct replica *replica = snapshot->replica;
 	char path[STATE_FILE_MAX];
+	struct store_position at = { .slot = 0 };
 	struct reason reason = { "" };
+	uint64_t replayed = 0;
 
 	state_dir_file(path, snapshot->dir, "image");
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 	if (fd < 0)
 		return false;
-	enum status status = read_file(snapshot, fd, path, &reason);
+	enum status status = read_file(snapshot, fd, path, &at, &reason);
 	(void)close(fd);
+	if (status == OK && at.slot < replica->at.slot) {
+		status = image_replay(replica, journal, &at, &replayed,
+		    &reason);
+		if (status != OK) {
+			reason_set(&reason,
+			    "%s cannot be continued with the journal: %s", path,
+			    status_text(status));
+			image_destroy(replica->image);
+		}
+	}
+	/* The next slot removes a file that is too old, or cannot be used. */
+	snapshot->replay_left = status == OK &&
+		replayed < snapshot->replay_left ?
+	    snapshot->replay_left - replayed :
+	    1;
 	if (status == OK) {
-		snapshot->slot = replica->at.slot;
+		snapshot->slot = at.slot;
 		return true;
 	}
 	replica->image = NULL;
@@ -208,7 +257,18 @@ snapshot_remove(struct snapshot *snapshot)
 	(void)unlink(state_dir_file(path, snapshot->dir, "image"));
 	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
 	snapshot->slot = 0;
+	snapshot->replay_left = 0;
 	snapshot->next_ms = 0;
+}
+
+void
+snapshot_on_slot(struct snapshot *snapshot, size_t len)
+{
+	len += snapshot->replica->n_changed * REPLAY_NAME_BYTES;
+	if (snapshot->replay_left > len)
+		snapshot->replay_left -= len;
+	else if (snapshot->replay_left > 0)
+		snapshot_remove(snapshot);
 }
 
 /* Write the head, which comes last because it says that the rest is there. */
@@ -219,7 +279,8 @@ finish_file(struct snapshot *snapshot, size_t len, const char *path,
 	char final[STATE_FILE_MAX];
 	uint8_t head[HEAD_LEN];
 
-	make_head(head, snapshot, len, &snapshot->chain);
+	make_head(head, snapshot, &snapshot->replica->at, len,
+	    &snapshot->chain);
 	enum status status = file_write_at(&file_ops_system, snapshot->fd, path,
 	    head, sizeof head, 0, reason);
 	if (status != OK)
@@ -233,6 +294,7 @@ finish_file(struct snapshot *snapshot, size_t len, const char *path,
 	snapshot->is_writing = false;
 	(void)close(snapshot->fd);
 	snapshot->slot = snapshot->replica->at.slot;
+	snapshot->replay_left = replay_most(len);
 	snapshot->next_ms = clock_mono_ms() + len * 1000 / WEAR_BYTES_S;
 	return OK;
 }

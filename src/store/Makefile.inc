@@ -14,6 +14,7 @@ src_libstore_a_SOURCES = \
 	src/store/position.c \
 	src/store/node_read.c \
 	src/store/room.c \
+	src/store/running.c \
 	src/store/scrub.c \
 	src/store/slots.c \
 	src/store/store.c \

@@ -12,6 +12,7 @@
  *	CLOSED   says that the databases are complete and on the disk: which
  *	         files they are, and when they changed last. It is removed
  *	         before they are opened.
+ *	RUNNING  says the same for a process that is killed (running.c).
  */
 #include "store/internal.h"
 
@@ -120,6 +121,7 @@ directory_mark_broken(const struct store *store)
 {
 	char path[FILE_PATH_CAP];
 
+	running_unmark(store);
 	int fd = open(file_path(path, store, broken_name),
 	    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	if (fd >= 0)

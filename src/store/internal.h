@@ -315,6 +315,24 @@ bool room_is_lacking(void);
 /* Whether the disk has room for everything in the cache. */
 bool room_is_enough(const struct store *store);
 
+/* --- running.c */
+
+/* Whether a killed process has left the databases complete. Call this before
+ * they are opened. */
+bool running_is_marked(const struct store *store);
+
+/* Note that the open databases are complete, and stay so if this process is
+ * killed. */
+void running_mark(const struct store *store);
+
+/* Remove that note. Any thread. */
+void running_unmark(const struct store *store);
+
+/* Call these before and after each write of Berkeley DB. They keep errno. Any
+ * thread. @param is_complete all bytes were written. */
+void running_begin_write(void);
+void running_end_write(bool is_complete);
+
 /* --- slots.c */
 
 /* Add a slot to the indices of times and serials. Under `pages`. @return 0

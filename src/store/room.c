@@ -68,9 +68,11 @@ patient_write(int fd, const void *data, size_t len)
 {
 	ssize_t n;
 
+	running_begin_write();
 	do
 		n = write(fd, data, len);
 	while (n < 0 && wait_for_room());
+	running_end_write(n == (ssize_t)len);
 	return n;
 }
 
@@ -80,6 +82,7 @@ patient_pwrite(int fd, const void *data, size_t len, off_t offset)
 	struct stat info;
 	ssize_t n;
 
+	running_begin_write();
 	do {
 		n = pwrite(fd, data, len, offset);
 		/* Leave no half page at the end of the file: the process may
@@ -90,6 +93,7 @@ patient_pwrite(int fd, const void *data, size_t len, off_t offset)
 			n = -1;
 		}
 	} while (n < 0 && wait_for_room());
+	running_end_write(n == (ssize_t)len);
 	return n;
 }
 

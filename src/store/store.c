@@ -115,8 +115,11 @@ store_open(struct store **out, const struct store_config *config,
 	if (status == OK)
 		status = directory_unmark_closed(&store->is_whole, store,
 		    reason);
-	if (status == OK)
+	if (status == OK) {
+		store->is_whole = store->is_whole || running_is_marked(store);
+		running_unmark(store);
 		status = open_databases(store, reason);
+	}
 	if (status == OK) {
 		store->submitted = store->applied;
 		store->is_open = true;
@@ -140,6 +143,8 @@ store_open(struct store **out, const struct store_config *config,
 		store_destroy(store);
 		return status;
 	}
+	if (store->is_whole)
+		running_mark(store);
 	*out = store;
 	return OK;
 }
@@ -147,6 +152,7 @@ store_open(struct store **out, const struct store_config *config,
 void
 store_close(struct store *store)
 {
+	running_unmark(store);
 	/* On a full disk, leave the store as a killed process would:
 	 * recovery and the journal bring it up to date at the next start. */
 	if (!stop_threads(store))

@@ -103,14 +103,15 @@ class Notify(unittest.TestCase):
         self.registrar.stop()
 
     def test_store_read_first(self):
-        """After kill -9 the store is read when it serves already: that is what
-        the manager shows."""
+        """After a power failure the store is read when it serves already: that
+        is what the manager shows."""
         self.start()
         self.registrar.ctl("wait")
         self.registrar.stop()
         self.start()
         self.registrar.ctl("wait")
         self.registrar.kill()
+        os.unlink(os.path.join(self.registrar.state, "store", "RUNNING"))
         manager = Manager(self.path)
         self.start()
         manager.until("STATUS=serving")

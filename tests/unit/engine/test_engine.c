@@ -5,6 +5,7 @@
 #include "unit/insist.h"
 #include "unit/engine/home.h"
 
+#include "engine/internal.h"
 #include "registry/key.h"
 #include "registry/keyring.h"
 #include "sec/hash.h"
@@ -483,10 +484,12 @@ engine_open__closed_before__image_from_its_file(void **state)
 }
 
 /* E11: a store that was closed cleanly is not checked before the first
- * change; one that was left open is. */
+ * change; one that was left open is, if the system has started again. */
 static void
 engine_run__first_change__store_known_or_read(void **state)
 {
+	char path[2 * TEMP_PATH_MAX];
+
 	(void)state;
 	struct engine *engine = open_engine();
 	add_number(engine, "12015550123", "ocn=1510");
@@ -503,6 +506,8 @@ engine_run__first_change__store_known_or_read(void **state)
 	int wait_status = 0;
 	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
 	assert_int_equal(wait_status, 0);
+	assert_int_equal(unlink(temp_dir_file(path, &dir, "r1/store/RUNNING")),
+	    0);
 	engine = open_engine();
 	assert_int_equal(n_made + n_read, 0);
 	add_number(engine, "12015550125", "ocn=1510");
@@ -512,8 +517,8 @@ engine_run__first_change__store_known_or_read(void **state)
 	engine_close(engine);
 }
 
-/* E5: an image file that is changed, cut, longer or of another slot is
- * ignored; the start only takes longer. */
+/* E5: an image file that is changed, cut or longer is ignored; the start only
+ * takes longer. */
 static void
 engine_open__image_file_changed__made_of_the_store(void **state)
 {
@@ -541,12 +546,127 @@ engine_open__image_file_changed__made_of_the_store(void **state)
 	assert_true(is_made_anew("12015550123"));
 	write_image(data, len);
 	assert_false(is_made_anew("12015550123"));
+	free(data);
+}
+
+/* Add or remove a text in the whois data of a number. */
+static void
+change_whois(struct engine *engine, const char *digits, const char *text,
+    uint16_t rclass)
+{
+	struct submission submission;
+	char labels[24];
+
+	snprintf(labels, sizeof labels, "w%s", digits);
+	make_add(&submission, labels, text);
+	struct request_rr rr = submission.request.changes[0];
+	rr.rclass = rclass;
+	rr.ttl = rclass == CLASS_IN ? rr.ttl : 0;
+	submission.request.changes = &rr;
+	engine_submit(engine, &submission);
+	engine_run(engine);
+	assert_int_equal(submission.status, OK);
+	assert_int_equal(submission.outcome.rcode, 0);
+	arena_fini(&submission.arena);
+}
+
+static uint64_t
+private_bytes(const struct engine *engine)
+{
+	return image_carrier(engine->replica.image, "1510").private_bytes;
+}
+
+/* E5, E11: after a kill the image comes from its older file and the journal,
+ * and is the one that the store gives. The store is not read. */
+static void
+engine_open__killed_after_changes__image_from_file_and_journal(void **state)
+{
+	char path[2 * TEMP_PATH_MAX];
+	int wait_status = 0;
+
+	(void)state;
+	struct engine *engine = open_engine();
+	add_number(engine, "12015550123", "ocn=1510");
+	change_whois(engine, "12015550123", "zip=07030", CLASS_IN);
+	const uint64_t before = private_bytes(engine);
+	engine_close(engine);
+	pid_t pid = fork();
+	if (pid == 0) {
+		engine = open_engine();
+		change_whois(engine, "12015550123", "assignee=A. Person",
+		    CLASS_IN);
+		change_whois(engine, "12015550123", "zip=07030", CLASS_NONE);
+		add_number(engine, "12015550124", "ocn=1510");
+		change_whois(engine, "12015550124", "zip=07031", CLASS_IN);
+		store_wait(engine_store(engine),
+		    status_of(engine).slot_applied);
+		add_number(engine, "12015550125", "ocn=1510");
+		_exit(0);
+	}
+	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
+	assert_int_equal(wait_status, 0);
+	engine = open_engine();
+	assert_true(is_there(engine, "12015550124"));
+	assert_true(is_there(engine, "12015550125"));
+	add_number(engine, "12015550126", "ocn=1510");
+	assert_int_equal(n_made + n_read, 0);
+	const struct image_usage usage = status_of(engine).usage;
+	const uint64_t after = private_bytes(engine);
+	assert_true(before > 0 && after > before);
+	engine_close(engine);
+	assert_int_equal(unlink(image_path(path)), 0);
+	engine = open_engine();
+	assert_int_equal(n_made, 1);
+	assert_int_equal(status_of(engine).usage.records, usage.records);
+	assert_int_equal(private_bytes(engine), after);
+	engine_close(engine);
+}
+
+/* E5: an older image file is ignored if the journal does not continue it. */
+static void
+engine_open__image_file_of_another_history__made_of_the_store(void **state)
+{
+	char command[4 * TEMP_PATH_MAX];
+	char path[2 * TEMP_PATH_MAX];
+
+	(void)state;
+	snprintf(command, sizeof command, "cd %s && cp -a r1 other",
+	    temp_dir_file(path, &dir, "."));
+	assert_int_equal(system(command), 0);
+	struct engine *engine = open_engine();
+	add_number(engine, "12015550123", "ocn=1510");
+	engine_close(engine);
+	snprintf(command, sizeof command, "cd %s && mv r1 gone && mv other r1",
+	    path);
+	assert_int_equal(system(command), 0);
 	engine = open_engine();
 	add_number(engine, "12015550124", "ocn=1510");
+	add_number(engine, "12015550125", "ocn=1510");
 	engine_close(engine);
-	write_image(data, len);
+	snprintf(command, sizeof command, "cd %s && cp gone/image r1", path);
+	assert_int_equal(system(command), 0);
 	assert_true(is_made_anew("12015550124"));
-	free(data);
+}
+
+/* Rule: the image's file is removed when a start is quicker without it. */
+static void
+engine_run__many_changes__image_file_removed(void **state)
+{
+	char path[2 * TEMP_PATH_MAX];
+	static struct submission bulk;
+
+	(void)state;
+	struct engine *engine = open_engine();
+	add_number(engine, "12025550123", "ocn=1510");
+	assert_int_equal(access(image_path(path), F_OK), 0);
+	for (unsigned i = 0; i < 2; i++) {
+		make_bulk(&bulk, 9000, i == 0 ? "x-one=1" : "x-two=2");
+		engine_submit(engine, &bulk);
+		engine_run(engine);
+		arena_fini(&bulk.arena);
+	}
+	assert_int_equal(access(path, F_OK), -1);
+	engine_close(engine);
 }
 
 /* Two ticks without a change between them, after which the file is written. */
@@ -574,7 +694,7 @@ engine_tick__quiet__image_written_until_a_change(void **state)
 	engine_submit(engine, &bulk);
 	engine_run(engine);
 	arena_fini(&bulk.arena);
-	assert_int_equal(unlink(image_path(path)), 0);
+	(void)unlink(image_path(path));
 	be_quiet(engine);
 	engine_run(engine);
 	assert_int_equal(engine_deadline(engine),
@@ -987,6 +1107,11 @@ main(void)
 		CASE(engine_open__closed_before__image_from_its_file),
 		CASE(engine_run__first_change__store_known_or_read),
 		CASE(engine_open__image_file_changed__made_of_the_store),
+		CASE(
+		    engine_open__killed_after_changes__image_from_file_and_journal),
+		CASE(
+		    engine_open__image_file_of_another_history__made_of_the_store),
+		CASE(engine_run__many_changes__image_file_removed),
 		CASE(engine_tick__quiet__image_written_until_a_change),
 		CASE(engine_open__killed_while_adding__all_answered_there),
 		CASE(engine_submit__disk_nearly_full__refused),

@@ -919,22 +919,123 @@ store_is_whole__closed_by_who_knew__until_touched(void **state)
 	}
 }
 
-/* E11: that is not known after a crash, nor after damage was found. */
+/* Let a process open the store, write to it, and end without closing it.
+ * @param last what it does last. */
 static void
-store_is_whole__killed__not(void **state)
+die_with_store(struct fixture *f, void (*last)(struct fixture *f))
+{
+	int wait_status = 0;
+
+	pid_t pid = fork();
+	if (pid == 0) {
+		if (open_it(f) != OK)
+			_exit(1);
+		last(f);
+		_exit(0);
+	}
+	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
+	assert_int_equal(wait_status, 0);
+}
+
+static void
+do_nothing(struct fixture *f)
+{
+	(void)f;
+}
+
+static bool
+never_end(void *arg)
+{
+	(void)arg;
+	return false;
+}
+
+/* Read the store, and then write all its pages. */
+static void
+load_and_write(struct fixture *f)
+{
+	char path[COMMAND_CAP];
+	const struct timespec long_ago[2] = { { .tv_sec = 1 },
+		{ .tv_sec = 1 } };
+
+	snprintf(path, sizeof path, "%s/RUNNING", f->path);
+	if (load(f) != OK || utimensat(AT_FDCWD, path, long_ago, 0) != 0 ||
+	    store_scrub(f->store, never_end, NULL, &f->reason) != OK)
+		_exit(1);
+}
+
+/* E11: a process that knew the store to be complete leaves it so when it is
+ * killed, also after its own writes. Another one does not. */
+static void
+store_is_whole__killed__as_the_process_knew(void **state)
 {
 	struct fixture *f = *state;
 
 	fill(f);
-	assert_int_equal(open_it(f), OK);
-	assert_int_equal(load(f), OK);
-	close_it(f);
-	pid_t pid = fork();
-	if (pid == 0)
-		_exit(open_it(f) == OK && store_is_whole(f->store) ? 0 : 1);
-	int wait_status = 0;
-	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
-	assert_int_equal(wait_status, 0);
+	die_with_store(f, do_nothing);
+	assert_false(is_whole(f));
+	die_with_store(f, load_and_write);
+	die_with_store(f, do_nothing);
+	assert_true(is_whole(f));
+}
+
+/* E11: that ends with the run of the system, and when somebody else touches a
+ * database. */
+static void
+store_is_whole__killed_then_touched_or_booted__not(void **state)
+{
+	static const char *const events[] = {
+		"sed -i 's/[-0-9a-f]*$/another-boot/' RUNNING",
+		"cp records.db new && mv new records.db && touch RUNNING",
+		"cp meta.db new && mv new meta.db && touch RUNNING",
+		/* the same file, as soon as the clock has moved */
+		"until [ records.db -nt RUNNING ]; do touch records.db; done",
+		"until [ meta.db -nt RUNNING ]; do touch meta.db; done",
+		"touch BROKEN",
+	};
+	struct fixture *f = *state;
+	char command[COMMAND_CAP];
+
+	fill(f);
+	for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
+		die_with_store(f, load_and_write);
+		snprintf(command, sizeof command, "cd %s && %s", f->path,
+		    events[i]);
+		assert_int_equal(system(command), 0);
+		assert_false(is_whole(f));
+	}
+}
+
+/* One write goes on while another one begins and ends. */
+static void
+stay_in_write(struct fixture *f)
+{
+	load_and_write(f);
+	running_begin_write();
+	running_begin_write();
+	running_end_write(true);
+}
+
+static void
+write_a_part(struct fixture *f)
+{
+	load_and_write(f);
+	running_begin_write();
+	running_end_write(false);
+	running_begin_write();
+	running_end_write(true);
+}
+
+/* E11: a process that is killed during a write can leave half a page. */
+static void
+store_is_whole__killed_in_a_write__not(void **state)
+{
+	struct fixture *f = *state;
+
+	fill(f);
+	die_with_store(f, stay_in_write);
+	assert_false(is_whole(f));
+	die_with_store(f, write_a_part);
 	assert_false(is_whole(f));
 }
 
@@ -1526,7 +1627,9 @@ main(void)
 		TEST(store_submit__come_and_go_together__what_is_left),
 		TEST(store_load__while_it_is_written__adds_up),
 		TEST(store_is_whole__closed_by_who_knew__until_touched),
-		TEST(store_is_whole__killed__not),
+		TEST(store_is_whole__killed__as_the_process_knew),
+		TEST(store_is_whole__killed_then_touched_or_booted__not),
+		TEST(store_is_whole__killed_in_a_write__not),
 		TEST(store_open__write_failed_before__begins_again),
 		TEST(store_submit__does_not_fit__fatal),
 		TEST(store_open__killed_anywhere__consistent),
