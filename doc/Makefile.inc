@@ -49,4 +49,5 @@ EXTRA_DIST += \
 	doc/decisions/0007-large-blocks-by-sweep.md \
 	doc/decisions/0008-import-asks-the-registry.md \
 	doc/decisions/0009-own-code-that-stays.md \
+	doc/decisions/0010-plain-udp-sockets.md \
 	doc/decisions/README.md
