@@ -102,7 +102,7 @@ put_naptr(uint8_t *p, const char *digits)
 	    "!^.*$!sip:+%s@sip.carrier1510.example!", digits);
 
 	p = put_number(p, digits);
-	memcpy(p, "\0\43\0\1\0\0\16\20", 8); /* NAPTR IN 3600 */
+	memcpy(p, "\0\43\0\1\0\0\1\54", 8); /* NAPTR IN 300 */
 	p = put16(p + 8, (unsigned)(4 + 2 + 8 + 1 + len + 1));
 	memcpy(p, "\0\12\0\144\1u\7E2U+sip", 14);
 	p += 14;
@@ -181,7 +181,7 @@ put_change(uint8_t *p)
 	    (unsigned)random64() & 0xfffffff);
 	p = put_prerequisite(p, digits, 255);
 	p = put_number(p, digits);
-	memcpy(p, "\0\20\0\1\0\0\16\20\0", 9); /* TXT IN 3600 */
+	memcpy(p, "\0\20\0\1\0\0\1\54\0", 9); /* TXT IN 300 */
 	p[9] = (uint8_t)(len + 1);
 	p[10] = len;
 	memcpy(p + 11, text, len);
