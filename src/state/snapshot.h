@@ -1,10 +1,11 @@
 /*
  * The image as a file, <state>/image (doc/disk-format.md), so that a start need
  * not make it from the store name by name. It is written when the engine closes
- * and, unless the zone is signed, while the registrar is idle; a change of the state ends an unfinished
- * writing. A start uses the file only if it is undamaged, was written by the
- * same version of the program, and shows the slot that the store has, or an
- * earlier one from which the journal leads there. The engine thread.
+ * and while the registrar is idle, in a signed zone only if there is no file. A
+ * change of the state ends an unfinished writing. A start uses the file only if
+ * it is undamaged, was written by the same version of the program, and shows
+ * the slot that the store has, or an earlier one from which the journal leads
+ * there. The engine thread.
  */
 #ifndef STATE_SNAPSHOT_H
 #define STATE_SNAPSHOT_H
