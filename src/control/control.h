@@ -2,7 +2,7 @@
  * The control socket, through which e164ctl talks to a running e164d. One
  * thread accepts clients; each client has a thread of its own. A client must
  * run as root or as the user of e164d. It acts as the authority, and the log of
- * changes names it by registrar and uid. control/socket_frame.h has the protocol.
+ * changes names it by registrar and uid. socket_frame.h has the protocol.
  *
  * The status socket is a second one of the same kind. Its file mode says who
  * may connect, and its clients may only make the calls READ_CALL of calls.def.

@@ -1,7 +1,7 @@
 /*
  * The look-up: RFC 1034 4.3.2 with the wildcards of RFC 4592, the negative
  * answers of RFC 2308 and the short ANY of RFC 8482. With DO, each step says
- * which signatures and NSEC records prove it (RFC 4035 3.1, query/dnssec_proof.h).
+ * which signatures and NSEC records prove it (RFC 4035 3.1, dnssec_proof.h).
  *
  * Owners of records are always pointers: to the question's name (also for the
  * answer of a wildcard, so its case is kept), to the apex in it (SOA), to the
