@@ -2,7 +2,7 @@
 
 The group with two versions needs an older build. E164D_OLD_BUILD names a
 directory with its e164d and e164ctl. Without that, `run --long` builds the
-revision E164D_OLD_REVISION from git.
+revision E164D_OLD_REVISION from git, or the last one without backups.
 """
 
 import os
@@ -13,8 +13,15 @@ import unittest
 import bed
 import group_bed
 
-OLD_REVISION = "5f264d9e"  # the last one without backups
 BUILD_S = 3600
+
+
+def git(*words):
+    done = None if shutil.which("git") is None else bed.run(
+        ["git", "-C", bed.Options.top, *words], expect=None)
+    if done is None or done.returncode != 0:
+        raise unittest.SkipTest("git does not have the old revision here")
+    return done.stdout.strip()
 
 
 def old_build():
@@ -22,13 +29,11 @@ def old_build():
         return os.path.abspath(os.environ["E164D_OLD_BUILD"])
     if not bed.Options.is_long:
         raise unittest.SkipTest("needs --long or E164D_OLD_BUILD")
-    revision = os.environ.get("E164D_OLD_REVISION", OLD_REVISION)
+    revision = os.environ.get("E164D_OLD_REVISION") or git(
+        "log", "-1", "--diff-filter=A", "--format=%H^", "--",
+        "src/cmd/backup.c")
     directory = bed.scratch()
-    if shutil.which("git") is None or subprocess.run(
-            ["git", "-C", bed.Options.top, "archive", "-o",
-             f"{directory}/old.tar", revision], check=False,
-            capture_output=True).returncode != 0:
-        raise unittest.SkipTest(f"git does not have {revision} here")
+    git("archive", "-o", f"{directory}/old.tar", revision)
     bed.run(["sh", "-c", "tar xf old.tar && autoreconf -fi && ./configure "
              "CFLAGS=-O0 && make e164d e164ctl"], BUILD_S, cwd=directory)
     return directory
