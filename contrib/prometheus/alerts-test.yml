@@ -106,6 +106,21 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="E164dDiskSlow", instance="bad"}', value: 1}
+  - name: an upgrade is not finished
+    interval: 1m
+    input_series:
+      - {series: 'e164d_info{job="bad", instance="r1", version="1"}', values: 1x70}
+      - {series: 'e164d_info{job="bad", instance="r2", version="2"}', values: 1x70}
+      - {series: 'e164d_info{job="good", instance="r1", version="2"}', values: 1x70}
+      - {series: 'e164d_info{job="good", instance="r2", version="2"}', values: 1x70}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="E164dVersionsDiffer"}', value: 1}
   - name: the disk fills
     interval: 1m
     input_series:

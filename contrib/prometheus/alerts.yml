@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees a new leader again and again"
           description: Look for slow disks, and for lost packets between the registrars.
+      - alert: E164dVersionsDiffer
+        expr: count by (job) (count by (job, version) (e164d_info)) > 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The registrars of {{ $labels.job }} run different versions"
+          description: Finish the upgrade. The metric e164d_info has the version of each.
       - alert: E164dUpdatesFail
         expr: >-
           rate(e164d_updates_total{result="undecided"}[5m])
