@@ -15,7 +15,7 @@ dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates
 	tests/bench/run-transfers tests/bench/run-events \
 	tests/bench/run-console tests/bench/run-group tests/bench/run-route \
 	tests/bench/run-dnssec \
-	tests/bench/run-restart
+	tests/bench/run-restart tests/bench/run-soak
 
 # The cost of the image alone.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -49,7 +49,10 @@ bench-updates: all
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 bench-transfers: all
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
-.PHONY: bench bench-dnssec bench-group bench-image bench-transfers bench-updates
+bench-soak: all
+	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
+.PHONY: bench bench-dnssec bench-group bench-image bench-soak bench-transfers \
+	bench-updates
 
 EXTRA_PROGRAMS += tests/bench/bench_store
 tests_bench_bench_store_SOURCES = tests/bench/bench_store.c
