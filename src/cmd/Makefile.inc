@@ -68,6 +68,8 @@ src_libcmd_a_SOURCES = \
 	src/cmd/show_at.c \
 	src/cmd/show_at.h \
 	src/cmd/daemon.c \
+	src/cmd/soa_probe.c \
+	src/cmd/soa_probe.h \
 	src/cmd/terminal.c \
 	src/cmd/terminal.h \
 	src/cmd/tool.c \

@@ -1,11 +1,14 @@
 /*
  * `check` and `metrics`, for monitoring systems. `check` follows the rules for
  * plugins of Nagios and Icinga: one line on standard output, and the result in
- * the exit code. The registrar does the judging (health/checks.def).
+ * the exit code. The registrar does the judging (health/checks.def). The
+ * command adds one check that the registrar cannot make: it sends queries.
  */
 #include "cmd/tool.h"
 
+#include "cmd/soa_probe.h"
 #include "health/checks.h"
+#include "sys/clock.h"
 
 #include <getopt.h>
 #include <signal.h>
@@ -111,6 +114,36 @@ make_outage(const char *what, const char *action)
 	return reply;
 }
 
+/* Ask for the SOA at each address of listen.dns, and add the result to the
+ * reply. The control socket also works while the query threads hang. */
+static void
+add_queries(struct message *reply, const struct settings *settings,
+    uint64_t end_ms)
+{
+	char address[NET_ADDRESS_TEXT];
+	struct reason text = { "" };
+	struct dname zone;
+	uint32_t serial;
+
+	/* The first check is `serving`. An older e164d names no zone. */
+	if (level_of(reply, 0) != HEALTH_OK || !tool_read_apex(&zone, reply))
+		return;
+	for (size_t i = 0; i < settings->n_dns && text.text[0] == '\0'; i++) {
+		if (!soa_probe(&serial, &settings->dns[i], &zone, end_ms))
+			reason_set(&text,
+			    "queries get no answer at %s: reload e164d if "
+			    "listen.dns has changed, else look at the firewall "
+			    "and restart it",
+			    net_address_format(address, sizeof address,
+				&settings->dns[i]));
+	}
+	struct message *check = message_append(reply, "checks");
+	message_set_text(check, "name", "queries");
+	message_set_number(check, "level",
+	    text.text[0] == '\0' ? HEALTH_OK : HEALTH_CRITICAL);
+	message_set_text(check, "text", text.text);
+}
+
 static void
 on_alarm(int number)
 {
@@ -173,11 +206,14 @@ run_check(const struct tool *tool)
 		return EXIT_USAGE;
 	if (!set_alarm((unsigned)timeout_s, is_json))
 		return tool_fail(ERR_FULL, NULL);
+	const uint64_t end_ms = clock_mono_ms() + 1000 * timeout_s;
 	enum status status = tool_ask(tool, "check", &reply, &reason);
 	alarm(0);
-	if (status == ERR_NOT_RUNNING || status == ERR_CLOSED) {
+	if (status == OK) {
+		add_queries(reply, tool->settings, end_ms);
+	} else if (status == ERR_NOT_RUNNING || status == ERR_CLOSED) {
 		reply = make_outage(reason.text, "start it, and read its log");
-	} else if (status != OK) {
+	} else {
 		print_unknown(reason.text);
 		return EXIT_REFUSED;
 	}

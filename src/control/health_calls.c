@@ -23,6 +23,7 @@ call_check(struct session *session, const struct message *message)
 	struct health_finding findings[HEALTH_CHECKS];
 	struct facts *facts = gather(session);
 	struct message *out = message_create();
+	char zone[NAME_TEXT_MAX];
 	struct reason summary;
 
 	(void)message;
@@ -33,6 +34,8 @@ call_check(struct session *session, const struct message *message)
 	    facts->status.serial,
 	    facts->status.leader[0] != '\0' ? facts->status.leader : "nobody");
 	message_set_text(out, "summary", summary.text);
+	message_set_text(out, "zone",
+	    dname_format(zone, sizeof zone, &facts->status.apex));
 	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
 		struct message *item = message_append(out, "checks");
 		message_set_text(item, "name", findings[i].name);

@@ -21,7 +21,9 @@ import dns.rrset
 import bed
 import group_bed
 import hosts
+import test_user
 import test_web
+import update_bed
 
 CONTRIB = pathlib.Path(bed.Options.top, "contrib")
 NOBODY = 65534
@@ -216,6 +218,40 @@ class Alone(unittest.TestCase):
                          - known, set())
 
 
+class Pins(unittest.TestCase):
+    def test_counts(self):
+        """Each PIN counts once, for its sender and its result."""
+        registrar = lone()
+        self.addCleanup(registrar.stop)
+        registrar.hurry_hasher()
+        registrar.ctl("pool", "open", "1201")
+        holder, taker = (update_bed.Key(registrar.ctl(
+            "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn",
+            ocn).stdout) for ocn in ("1510", "5678"))
+        number, right = "12015550101", "the-right-pin"
+        name = ".".join(reversed(number))
+        made = update_bed.message(holder)
+        made.add(name, 300, "TXT", "ocn=1510")
+        made.add(f"_pin.{name}", 0, "TXT", right)
+        update_bed.send(registrar.address, made, "tcp")
+
+        def as_carrier(pin):
+            made = update_bed.message(taker)
+            made.present(f"_pin.{name}", "TXT", pin)
+            return made
+        for sender, make in (("carrier", as_carrier), ("user", lambda pin:
+                             test_user.update(number, pin))):
+            rcodes = [update_bed.send(registrar.address, make(pin), "tcp").rcode
+                      for pin in [right] + [f"wrong-pin-{n}" for n in range(9)]]
+            wanted = [rcodes.count(one)
+                      for one in ("NOERROR", "NXRRSET", "REFUSED")]
+            self.assertNotIn(0, wanted, rcodes)
+            found = metrics(registrar)
+            self.assertEqual(
+                [found[f'e164d_{sender}_pin_checks_total{{result="{result}"}}']
+                 for result in ("right", "wrong", "paused")], wanted, sender)
+
+
 class Secondary(threading.Thread):
     """Tells one serial, whatever it hears."""
 
@@ -300,6 +336,21 @@ class Outages(unittest.TestCase):
         finally:
             mirror.child.send_signal(signal.SIGCONT)
         turns(group.members[0])
+
+    def test_queries_get_no_answer(self):
+        """The settings name an address at which the registrar does not listen:
+        first it is closed, then silent."""
+        registrar = lone()
+        self.addCleanup(registrar.stop)
+        config = pathlib.Path(registrar.config)
+        address = f"{bed.LOOPBACK}@{(port := bed.free_port())}"
+        config.write_text(config.read_text().replace("]", f", {address}]"))
+        self.assertIn(f"no answer at {address}", turns(registrar, queries=2))
+        with socket.socket(type=socket.SOCK_DGRAM) as silent:
+            silent.bind((bed.LOOPBACK, port))
+            self.assertEqual(check(registrar, "--timeout", 1)[0], 2)
+        registrar.ctl("reload")
+        turns(registrar)
 
     @as_root
     def test_disk_full(self):

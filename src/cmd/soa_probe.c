@@ -1,0 +1,46 @@
+/* Each probe has a socket of its own, and blocks. */
+#include "cmd/soa_probe.h"
+
+#include "doors/secondary_check.h"
+#include "sec/sec.h"
+#include "sys/clock.h"
+#include "sys/span.h"
+
+#include <errno.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+enum { AGAIN_MS = 250 }; /* between two queries */
+
+bool
+soa_probe(uint32_t *serial, const struct net_address *server,
+    const struct dname *zone, uint64_t end_ms)
+{
+	const struct sockaddr *to = (const struct sockaddr *)&server->storage;
+	const struct timeval limit = span_timeval(AGAIN_MS);
+	uint8_t query[SOA_QUERY_MAX];
+	uint8_t answer[NET_UDP_ROOM];
+	bool has_come = false;
+	uint16_t id;
+
+	sec_random(&id, sizeof id);
+	const size_t len = soa_query_write(query, id, zone);
+	const int fd = socket(to->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return false;
+	bool is_open = connect(fd, to, server->len) == 0 &&
+	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) ==
+		0 &&
+	    send(fd, query, len, 0) >= 0;
+	while (is_open && !has_come && clock_mono_ms() < end_ms) {
+		const ssize_t n = recv(fd, answer, sizeof answer, 0);
+		if (n >= 0)
+			has_come = soa_answer_read(serial, answer, (size_t)n,
+			    id);
+		else
+			is_open = (errno == EAGAIN || errno == EINTR) &&
+			    send(fd, query, len, 0) >= 0;
+	}
+	close(fd);
+	return has_come;
+}
