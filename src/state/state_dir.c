@@ -428,6 +428,14 @@ state_dir_close(struct state_dir *dir)
 	dir->lock_fd = -1;
 }
 
+bool
+state_dir_is_gone(const struct state_dir *dir)
+{
+	char path[STATE_FILE_MAX];
+
+	return file_is_missing(state_dir_file(path, dir, "journal"));
+}
+
 uint64_t
 state_dir_free(const struct state_dir *dir)
 {

@@ -123,6 +123,10 @@ MUST_CHECK enum status state_dir_unmark_lost(const struct state_dir *dir,
 char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
     const char *name);
 
+/* Whether somebody has removed or moved the journal of an open directory.
+ * Writes to its open files still succeed then, but no start finds them. */
+bool state_dir_is_gone(const struct state_dir *dir);
+
 /* Bytes that this process can still write; UINT64_MAX if not known. */
 uint64_t state_dir_free(const struct state_dir *dir);
 
