@@ -65,7 +65,8 @@ read_names(struct restored *out, size_t *n, struct judgement *judgement)
 
 	for (size_t i = 1; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
-		const bool is_mark = rr->type == TYPE_RESTORE_MARK;
+		const bool is_guard = rr->type == TYPE_RESTORE_GUARD;
+		const bool is_mark = is_guard || rr->type == TYPE_RESTORE_MARK;
 		if (rr->rclass != CLASS_IN || rr->type == TYPE_SOA ||
 		    !restore_may_change(rr->owner) ||
 		    (!is_mark &&
@@ -74,7 +75,8 @@ read_names(struct restored *out, size_t *n, struct judgement *judgement)
 			return judgement_refuse_name(judgement, i, CAUSE_UNDO,
 			    rr->owner, "a restore cannot make this change");
 		if (is_mark) {
-			out[*n] = (struct restored){ .at = i };
+			out[*n] = (struct restored){ .at = i,
+				.stays = is_guard };
 			enum status status = draft_get(&out[(*n)++].name,
 			    &judgement->draft, rr->owner);
 			if (status != OK)

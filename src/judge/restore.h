@@ -6,10 +6,12 @@
  *	_undo.Z  TXT "restore"   the first change; older leaders refuse it
  *	NAME     type 65299      restore_mark of the records that NAME has now
  *	NAME     ...             all records that it gets; none: it goes
- *	NAME2    type 65299      and so on
+ *	NAME2    type 65298      a guard: the mark of a name that stays
+ *	NAME3    type 65299      and so on
  *
  * The names of one number or block stand together (undo_subject). If one of
  * them has changed since its mark was made, all of them stay, with a warning.
+ * Guards extend that to its names that the restore does not change.
  *
  * Holders, pools and locks do not bind a restore. The judge makes derived
  * records and events as for an undo. A PIN stays as it is, unless its number
@@ -30,7 +32,8 @@ struct judgement;
 
 enum {
 	TYPE_RESTORE_MARK = 65299, /* private use, RFC 6895 3.1; never stored */
-	RESTORE_MARK_LEN = 8,      /* bytes */
+	TYPE_RESTORE_GUARD = 65298,
+	RESTORE_MARK_LEN = 8, /* bytes */
 };
 
 /* The first change of each such request. Any thread. */

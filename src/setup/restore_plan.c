@@ -11,6 +11,7 @@
 #include "judge/lock_rule.h"
 #include "judge/restore.h"
 #include "judge/undo.h"
+#include "record/scope.h"
 #include "registry/key.h"
 #include "state/backup_state.h"
 
@@ -34,6 +35,7 @@ struct planned {
 	uint8_t mark[RESTORE_MARK_LEN];
 	bool is_returning;
 	bool is_other; /* it belongs to no number or block */
+	bool is_guard; /* it stays, but the request checks its mark */
 	enum stage stage;
 };
 
@@ -280,6 +282,98 @@ put_in_order(const struct planning *planning)
 	    compare_planned);
 }
 
+/* --- guards */
+
+static int
+compare_owners(const void *left, const void *right)
+{
+	const struct planned *a = left;
+	const struct planned *b = right;
+
+	return owner_compare(a->owner, b->owner);
+}
+
+/* Add a guard to a subject, unless it has that name already. */
+static void
+add_guard(struct restore_plan *plan, struct planned **guards,
+    const struct planned *first, struct blob owner)
+{
+	const struct planned *end = next_subject(first);
+
+	for (const struct planned *name = first; name != end;
+	     name = name->next) {
+		if (blob_equal(name->owner, owner))
+			return;
+	}
+	struct planned guard = { .next = *guards,
+		.owner = keep(&plan->arena, owner),
+		.subject = first->subject,
+		.is_guard = true,
+		.stage = first->stage };
+	restore_mark(guard.mark, guard.records);
+	*guards = arena_copy(&plan->arena, &guard, sizeof guard);
+}
+
+/* Give guards the marks of their names. @param guards sorted by owner. */
+static enum status
+mark_guards(struct planned *guards, const struct restore_source *now,
+    struct reason *reason)
+{
+	struct side side = { .state = NULL };
+
+	enum status status = backup_state_open(&side.state, now->path,
+	    now->slot, reason);
+	if (status == OK)
+		status = advance(&side, reason);
+	while (status == OK && guards != NULL && !side.is_over) {
+		const int order = owner_compare(side.owner, guards->owner);
+		if (order == 0)
+			restore_mark(guards->mark, node_explicit(&side.node));
+		if (order >= 0)
+			guards = guards->next;
+		else
+			status = advance(&side, reason);
+	}
+	backup_state_close(side.state);
+	return status;
+}
+
+/* A number and its whois data go back together, or not at all. Where only one
+ * of them differs, add the other one as a guard. */
+static enum status
+add_guards(struct restore_plan *plan, const struct restore_source *now,
+    struct reason *reason)
+{
+	struct planned *guards = NULL;
+	uint8_t whois[2 * OWNER_MAX];
+
+	memcpy(whois, whois_top.data, whois_top.len);
+	for (const struct planned *first = plan->names; first != NULL;
+	     first = next_subject(first)) {
+		if (first->is_other)
+			continue;
+		add_guard(plan, &guards, first, first->subject);
+		memcpy(whois + whois_top.len, first->subject.data,
+		    first->subject.len);
+		add_guard(plan, &guards, first,
+		    (struct blob){ whois, whois_top.len + first->subject.len });
+	}
+	if (guards == NULL)
+		return OK;
+	guards = list_sort(guards, offsetof(struct planned, next),
+	    compare_owners);
+	enum status status = mark_guards(guards, now, reason);
+	struct planned **end = &plan->names;
+	while (*end != NULL)
+		end = &(*end)->next;
+	*end = guards;
+	plan->names = list_sort(plan->names, offsetof(struct planned, next),
+	    compare_planned);
+	return status;
+}
+
+/* --- the plan */
+
 enum status
 restore_plan_make(struct restore_plan *out, const struct dname *zone,
     const struct restore_source *now, const struct restore_source *then,
@@ -300,9 +394,10 @@ restore_plan_make(struct restore_plan *out, const struct dname *zone,
 		    reason);
 	backup_state_close(sides[0].state);
 	backup_state_close(sides[1].state);
-	if (status == OK)
-		put_in_order(&planning);
-	return status;
+	if (status != OK)
+		return status;
+	put_in_order(&planning);
+	return add_guards(out, now, reason);
 }
 
 void
@@ -322,7 +417,7 @@ static size_t
 changes_of(struct request_rr *out, size_t *len, const struct planned *name)
 {
 	struct request_rr rr = { .owner = name->owner,
-		.type = TYPE_RESTORE_MARK,
+		.type = name->is_guard ? TYPE_RESTORE_GUARD : TYPE_RESTORE_MARK,
 		.rclass = CLASS_IN,
 		.rdata = { name->mark, sizeof name->mark } };
 	struct rrset rrset = { .count = 0 };
