@@ -8,22 +8,28 @@
 
 #include "base/check.h"
 #include "base/date.h"
+#include "cmd/soa_probe.h"
 #include "control/key_calls.h"
 #include "dns/rdata.h"
 #include "registry/key.h"
 #include "sec/hash.h"
 #include "setup/restore.h"
 #include "state/state_dir.h"
+#include "sys/clock.h"
 #include "sys/file.h"
 
 #include <getopt.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { ALGORITHM_AT = 3 }; /* in the data of a DNSKEY, RFC 4034 2.1 */
+enum {
+	ALGORITHM_AT = 3, /* in the data of a DNSKEY, RFC 4034 2.1 */
+	SECONDARY_WAIT_MS = 3000,
+};
 
 struct restore_job {
 	const struct tool *tool;
@@ -233,12 +239,93 @@ print_result(const struct restore_job *job, const struct restore_result *result,
 	    to_check);
 }
 
+/* @return how many secondaries have told their serial. */
+static size_t
+ask_secondaries(uint32_t out[SETTINGS_ADDRESSES_MAX],
+    const struct settings *settings, const struct dname *zone)
+{
+	char text[NET_ADDRESS_TEXT];
+	size_t n = 0;
+
+	for (size_t i = 0; i < settings->n_secondaries; i++) {
+		const struct net_address *one = &settings->secondaries[i];
+		if (soa_probe(&out[n], one, zone,
+			clock_mono_ms() + SECONDARY_WAIT_MS))
+			n++;
+		else
+			fprintf(stderr,
+			    "warning: secondary %s does not tell its serial: "
+			    "let it fetch the whole zone when it is back\n",
+			    net_address_format(text, sizeof text, one));
+	}
+	return n;
+}
+
+/* The file `restored` among the backups has the serial of the last restore from
+ * there. A newer backup leaps less far, and would otherwise fall behind it. */
+static const char *
+note_path(char out[PATH_MAX], const struct restore_job *job)
+{
+	snprintf(out, PATH_MAX, "%s/restored", job->dir.path);
+	return out;
+}
+
+static bool
+read_note(uint32_t *serial, const struct restore_job *job)
+{
+	char path[PATH_MAX];
+	char text[16] = "";
+	struct reason unused;
+	size_t len = 0;
+	char *end;
+
+	if (file_load(note_path(path, job), text, sizeof text - 1, &len,
+		&unused) != OK)
+		return false;
+	*serial = (uint32_t)strtoul(text, &end, 10);
+	return end != text;
+}
+
+static void
+write_note(const struct restore_job *job, uint32_t serial)
+{
+	char path[PATH_MAX];
+	char text[16];
+	struct reason reason = { "" };
+
+	const int len = snprintf(text, sizeof text, "%" PRIu32 "\n", serial);
+	if (file_replace(&file_ops_system, note_path(path, job), text,
+		(size_t)len, 0600, &reason) != OK)
+		fprintf(stderr,
+		    "warning: %s; before you restore another backup, write "
+		    "%" PRIu32 " into a file 'restored' beside it\n",
+		    reason.text, serial);
+}
+
+/* A registrar outlives its directory, and would write into the new one. */
+static enum status
+check_stopped(struct restore_job *job)
+{
+	struct reason unused;
+	struct dname zone;
+	uint32_t serial;
+
+	if (tool_zone(job->tool, &zone, &serial, &unused) != OK)
+		return OK;
+	reason_set(&job->reason,
+	    "e164d still runs, without its state: save its numbers with "
+	    "'e164ctl export', stop it, and run this again");
+	return ERR_LOCKED;
+}
+
 static enum status
 restore_lost(struct restore_job *job)
 {
 	const struct settings *settings = job->tool->settings;
 	const struct backup *newest = job->dir.backups;
+	uint32_t serials[SETTINGS_ADDRESSES_MAX + 1];
 	struct restore_options options = { .path = newest->path,
+		.serials = serials,
 		.are_others_lost = job->is_alone,
 		.each = on_name,
 		.arg = job };
@@ -248,10 +335,15 @@ restore_lost(struct restore_job *job)
 	size_t len = 0;
 
 	enum status status = file_check_owner(settings->state, &job->reason);
+	if (status == OK)
+		status = check_stopped(job);
 	if (status == OK && newest->status != OK)
 		status = backup_file_read(newest->path, NULL, &job->reason);
 	if (status != OK)
 		return status;
+	options.n_serials = ask_secondaries(serials, settings,
+	    &newest->label.zone);
+	options.n_serials += read_note(&serials[options.n_serials], job);
 	job->to_check = open_memstream(&to_check, &len);
 	if (job->to_check == NULL)
 		check_fail("memory", "restore", __FILE__, __LINE__);
@@ -265,8 +357,10 @@ restore_lost(struct restore_job *job)
 	fclose(job->to_check);
 	if (status == OK && options.plan != NULL)
 		print_plan(job, &plan);
-	if (status == OK)
+	if (status == OK) {
+		write_note(job, result.serial);
 		print_result(job, &result, to_check);
+	}
 	if (options.plan != NULL)
 		restore_plan_fini(&plan);
 	free(to_check);

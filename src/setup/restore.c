@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "record/node.h"
+#include "record/soa.h"
 #include "sec/hash.h"
 #include "sec/sec.h"
 #include "setup/offline.h"
@@ -24,7 +25,9 @@
 
 enum {
 	FRAME_LEN = 256 * 1024, /* bytes of names in a frame, and one more */
-	SERIALS_MAX = 1 << 30,  /* of the leap: RFC 1982 allows 2^31 - 1 */
+	/* Of the leap, for the age and in all. RFC 1982 allows 2^31 - 1. */
+	AGE_LEAP_MAX = 1 << 30,
+	LEAP_MAX = 3 << 29,
 };
 
 struct restoring {
@@ -102,12 +105,19 @@ on_position(void *arg, const struct pull_state *at)
 	const uint64_t age_ms = now_ms / 1000 >= made_s ?
 	    now_ms - 1000 * made_s :
 	    0;
-	const uint64_t n = age_ms / (1000 / RESTORE_SLOTS_A_S);
+	uint64_t n = age_ms / (1000 / RESTORE_SLOTS_A_S);
 
+	n = n < AGE_LEAP_MAX ? n : AGE_LEAP_MAX;
+	for (size_t i = 0; i < restoring->options->n_serials; i++) {
+		const uint32_t seen = restoring->options->serials[i];
+		if (serial_newer(seen, at->serial) && seen - at->serial > n)
+			n = seen - at->serial;
+	}
+	n = n < LEAP_MAX ? n : LEAP_MAX;
 	restoring->at = *at;
 	restoring->at.slot += RESTORE_SLOTS + n;
 	/* recover_stay_alone adds RECOVER_SERIALS */
-	restoring->at.serial += (uint32_t)(n < SERIALS_MAX ? n : SERIALS_MAX);
+	restoring->at.serial += (uint32_t)n;
 	restoring->at.serial += restoring->at.serial == 0;
 	sec_random(&restoring->at.hash, sizeof restoring->at.hash);
 }

@@ -4,8 +4,9 @@
  *
  * The lost registry went on after the backup, and secondaries and clients have
  * seen its serials and slots. None of these may get a second meaning. So both
- * leap ahead: by more than the registry can have used, the further the older
- * the backup is. A second restore of the same backup leaps beyond the first.
+ * leap ahead: the further the older the backup is, and at least as far as the
+ * serials that the caller knows of are ahead of the backup. Both leaps stay
+ * below 2^31, because followers of events see only 32 bits of a slot.
  * Offline, one thread.
  */
 #ifndef SETUP_RESTORE_H
@@ -24,6 +25,8 @@ struct restore_options {
 	const char *path;                /* of the backup */
 	const struct restore_plan *plan; /* to go back further; NULL: none */
 	bool are_others_lost; /* the operator says so of the other registrars */
+	const uint32_t *serials; /* of secondaries and earlier restores */
+	size_t n_serials;
 	/* Gets each name of the backup's state. */
 	void (*each)(void *arg, struct blob owner, const struct node *node);
 	void *arg;

@@ -1,6 +1,7 @@
 """Backups, and restores from them: on a registry that runs, and after the loss
 of all registrars."""
 
+import fcntl
 import glob
 import hashlib
 import os
@@ -21,6 +22,7 @@ import bed
 import group_bed
 import numbers_bed
 import test_model
+import test_monitoring
 
 A, B, C, D = "12015550101", "12015550102", "12015550103", "12015560007"
 
@@ -78,6 +80,12 @@ class Bed(unittest.TestCase):
 
     def back_up(self):
         return self.ctl("backup", self.backups).stdout.split(": good")[0]
+
+    def back_up_days_ago(self, days):
+        return self.ctl("backup", self.backups, env={
+            **os.environ, "LD_PRELOAD": bed.FAKETIME,
+            "ASAN_OPTIONS": "verify_asan_link_order=0",
+            "FAKETIME": f"-{days}d"}).stdout.split(": good")[0]
 
     def slot(self):
         return self.registrar.status()["slot_applied"]
@@ -200,6 +208,33 @@ class Running(Bed):
         self.assertIn("Start it", self.ctl("backup", "restore", backup,
                                            expect=3).stderr)
 
+    def test_a_number_that_changes_meanwhile_stays_whole(self):
+        """Also if the restore would only change its other name. A full pipe
+        holds the command between its plan and its first change."""
+        self.begin()
+        self.by("1510", "allocate", A, B, C, "cnam=OLD", "assignee=Ann")
+        backup = self.back_up()
+        self.by("1510", "set", A, C, "assignee=Bob")
+        self.by("1510", "set", B, "cnam=NEW")
+        self.by("1510", "allocate", D)
+        reader, writer = os.pipe()
+        os.write(writer, bytes(fcntl.fcntl(writer, fcntl.F_GETPIPE_SZ)))
+        child = bed.spawn_to([bed.program("e164ctl"), "--config",
+                              self.registrar.config, "backup", "restore",
+                              backup], writer)
+        os.close(writer)
+        bed.until("the backup of the present", lambda:
+                  len(glob.glob(f"{self.backups}/*.backup")) == 2, child=child)
+        self.port(A, "1510", "5678")
+        self.by("1510", "set", B, D, "assignee=Cy")
+        before = [self.ctl("show", one).stdout for one in (A, B, D)]
+        with open(reader, "rb") as said:
+            said.read()
+        self.assertEqual(child.wait(bed.PATIENCE), 0)
+        self.assertEqual([self.ctl("show", one).stdout for one in (A, B, D)],
+                         before)
+        self.assertIn("Ann", self.ctl("show", C).stdout)
+
     def test_a_rest_that_changes_is_counted_once(self):
         self.begin()
         self.by("1510", "allocate", A, "cnam=OLD")
@@ -314,12 +349,7 @@ class Files(Bed):
                       self.ctl("check", expect=None).stdout)
 
     def test_old_backups_go_after_a_good_one(self):
-        def days_ago(days):
-            return self.ctl("backup", self.backups, env={
-                **os.environ, "LD_PRELOAD": bed.FAKETIME,
-                "ASAN_OPTIONS": "verify_asan_link_order=0",
-                "FAKETIME": f"-{days}d"}).stdout.split(": good")[0]
-        old, young = days_ago(91), days_ago(89)
+        old, young = self.back_up_days_ago(91), self.back_up_days_ago(89)
         other = self.write("", "backups/notes.txt")
         os.utime(other, (0, 0))
         self.write("", "backups/2020-01-01T000000Z.backup.new")
@@ -371,7 +401,6 @@ class Lost(Bed):
             self.by("authority", "set", A, "cnam=LOST")
             lost = self.registrar.status()
             self.lose()
-            time.sleep(0.2)  # the leap grows by 100 in a second
             said = self.ctl("backup", "restore", self.backups).stdout
             self.assertRegex(said, r"(?m)^key k\.5678\. carrier 5678, made ")
             self.assertRegex(said, r"(?m)^DS: none")
@@ -392,6 +421,59 @@ class Lost(Bed):
                                         now["slot_applied"]).stdout)
         self.back_up()
         self.ctl("backup", "verify", self.backups)
+
+    def come_back(self, backup):
+        """Lose the state and restore it. Serial and slots go forward, and a
+        follower of events gets the next one. Returns the warnings."""
+        lost = self.registrar.status()
+        self.lose()
+        said = self.ctl("backup", "restore", backup).stderr
+        now = self.registrar.start().status()
+        self.assertGreater(now["slot_first"], lost["slot_applied"])
+        self.assertGreater(now["serial"], lost["serial"])
+        self.by("1510", "allocate", B)
+        bed.until("the event", lambda: B in self.by(
+            "1510", "events", "--since", str(lost["slot_applied"])).stdout)
+        return said
+
+    def test_a_newer_backup_after_an_older_one(self):
+        """The older one leaps further, however old it is."""
+        self.begin()
+        old = self.back_up_days_ago(300)
+        new = self.ctl("backup", self.backups + "2").stdout.split(": good")[0]
+        new = shutil.move(new, self.backups)
+        for backup in (old, new, old):
+            self.come_back(backup)
+
+    def test_the_secondaries_have_seen_more_than_the_leap(self):
+        secondary = test_monitoring.Secondary()
+        self.begin()
+        backup = self.back_up()
+        secondary.serial = 500_000_000
+        self.update(("@", "SOA", f"ns1 hostmaster {secondary.serial} 3600 600 "
+                     "604800 60"))
+        self.assertEqual(self.registrar.status()["serial"], secondary.serial)
+        absent = f"{bed.LOOPBACK}@{bed.free_port()}"
+        self.registrar.write_config(
+            f"secondaries: [{absent}, {bed.LOOPBACK}@{secondary.port}]\n")
+        self.assertIn(f"secondary {absent} does not", self.come_back(backup))
+
+    def test_the_directory_goes_while_the_registrar_runs(self):
+        """It acknowledges no change that a restart would lose, and goes on
+        answering. A restore waits until it is stopped."""
+        self.begin()
+        self.by("1510", "allocate", A, "cnam=OLD")
+        backup = self.back_up()
+        shutil.rmtree(self.registrar.state)
+        self.assertNotEqual(self.update(("sip", "A", "192.0.2.9")), 0)
+        self.assertIn("was removed", test_monitoring.turns(
+            self.registrar, changes=2))
+        self.assertIn("cnam=OLD", self.ctl("export").stdout)
+        self.assertIn("still runs", self.ctl("backup", "restore", backup,
+                                             expect=1).stderr)
+        bed.stop(self.registrar.child)
+        self.ctl("backup", "restore", backup)
+        self.assertIn("OLD", self.registrar.start().ctl("show", A).stdout)
 
     def test_dnssec_keys_stay_and_their_ds_is_listed(self):
         def keys():
