@@ -263,7 +263,8 @@ call(struct http_exchange *exchange, struct evbuffer *messages,
 		    proxy_header_write(header, &client));
 	event_del(&exchange->deadline); /* the call has its own */
 	exchange->call = upstream_call(web->base, &web->registrar, messages,
-	    on_data, on_end, exchange);
+	    exchange->is_monitor ? WEB_MONITOR_S : WEB_ANSWER_S, on_data,
+	    on_end, exchange);
 	if (exchange->call == NULL)
 		refuse(exchange, 503, "The registrar cannot be reached.");
 }
@@ -481,6 +482,7 @@ health(struct http_exchange *exchange)
 	if (!may_monitor(exchange))
 		return;
 	evbuffer_add(exchange->body, query, sizeof query);
+	exchange->is_monitor = true;
 	call(exchange, exchange->body, on_message_data, on_health_end);
 }
 
@@ -550,6 +552,7 @@ metrics(struct http_exchange *exchange)
 	evbuffer_drain(exchange->body, SIZE_MAX); /* GET has none */
 	evbuffer_add(exchange->body, length, sizeof length);
 	evbuffer_add(exchange->body, query.data, query.len);
+	exchange->is_monitor = true;
 	exchange->is_own_call = true;
 	call(exchange, exchange->body, on_message_data, on_metrics_end);
 }

@@ -50,6 +50,7 @@ struct http_exchange {
 	struct event deadline;
 	struct web_host *host; /* of the client; NULL: not known yet */
 	bool has_called;       /* it counts in host->n_calls */
+	bool is_monitor;  /* it wants to hear soon that the registrar hangs */
 	bool is_own_call; /* e164-web asks for itself, not for the client */
 	struct upstream_call *call;
 	struct rdap rdap;

@@ -15,7 +15,6 @@
 
 enum {
 	CONNECT_S = 10,
-	ANSWER_S = 60, /* it may look at a million names before it answers */
 	HELD_MAX = 64 * 1024, /* bytes of the answer that nobody has taken */
 };
 
@@ -23,6 +22,7 @@ struct upstream_call {
 	const struct upstream *line;
 	struct bufferevent *end;
 	struct evbuffer *messages; /* wait here until the key is checked */
+	unsigned answer_s;
 	bool is_connected;
 	bool has_ended; /* our side is closed */
 	void (*on_data)(void *arg, struct evbuffer *in);
@@ -57,7 +57,7 @@ on_written(struct bufferevent *end, void *arg)
 static void
 on_connected(struct upstream_call *call)
 {
-	const struct timeval answer = { .tv_sec = ANSWER_S };
+	const struct timeval answer = { .tv_sec = call->answer_s };
 	struct ssl_st *ssl = call->line->tls == NULL ?
 	    NULL :
 	    bufferevent_openssl_get_ssl(call->end);
@@ -107,7 +107,8 @@ make_end(struct event_base *base, const struct upstream *line)
 
 struct upstream_call *
 upstream_call(struct event_base *base, const struct upstream *line,
-    struct evbuffer *messages, void (*on_data)(void *arg, struct evbuffer *in),
+    struct evbuffer *messages, unsigned answer_s,
+    void (*on_data)(void *arg, struct evbuffer *in),
     void (*on_end)(void *arg, struct evbuffer *in, enum upstream_end end),
     void *arg)
 {
@@ -116,9 +117,11 @@ upstream_call(struct event_base *base, const struct upstream *line,
 
 	if (call == NULL)
 		check_fail("memory", "a call", __FILE__, __LINE__);
-	*call = (struct upstream_call){
-		.line = line, .on_data = on_data, .on_end = on_end, .arg = arg
-	};
+	*call = (struct upstream_call){ .line = line,
+		.answer_s = answer_s,
+		.on_data = on_data,
+		.on_end = on_end,
+		.arg = arg };
 	call->end = make_end(base, line);
 	call->messages = evbuffer_new();
 	if (call->end == NULL || call->messages == NULL)

@@ -36,6 +36,7 @@ struct upstream_call;
 /*
  * Send messages to the registrar.
  * @param messages each behind its length; emptied.
+ * @param answer_s seconds for which the registrar may be silent.
  * @param on_data called when `in` has more bytes of the answer; it takes them,
  * or leaves them there and calls upstream_pause.
  * @param on_end called once, at last. `in` has what was not taken. It must call
@@ -43,7 +44,7 @@ struct upstream_call;
  * @return NULL: no descriptor is free.
  */
 struct upstream_call *upstream_call(struct event_base *base,
-    const struct upstream *line, struct evbuffer *messages,
+    const struct upstream *line, struct evbuffer *messages, unsigned answer_s,
     void (*on_data)(void *arg, struct evbuffer *in),
     void (*on_end)(void *arg, struct evbuffer *in, enum upstream_end end),
     void *arg);

@@ -22,7 +22,9 @@ enum {
 	WEB_BODIES_MAX = 64 * 1024 * 1024, /* bytes of all requests together */
 	WEB_REQUEST_S = 10,                /* for a whole request */
 	WEB_STALL_S = 10,                  /* while a client reads nothing */
-	WEB_IDLE_S = 120,                  /* between two requests */
+	WEB_ANSWER_S = 60, /* the registrar may search a million names */
+	WEB_MONITOR_S = 3, /* monitors give up after 10 s as a rule */
+	WEB_IDLE_S = 120,  /* between two requests */
 };
 
 enum {

@@ -425,6 +425,7 @@ class Limits(Played):
                     with contextlib.suppress(ConnectionError):
                         one.sendall(first)
                 got = web.ask("/metrics")[1].decode()
+                self.assertIn("\ne164d_up 0\n", got)  # nobody plays it
                 self.assertLessEqual(
                     int(re.search(r"\ne164_web_clients (\d+)", got)[1]), 512)
 
