@@ -108,6 +108,7 @@ class Attack(unittest.TestCase):
         self.sound[0].ctl("remove", "r3", timeout=60)
 
     @bed.slow
+    @bed.slow
     def test_i_lead_by_election(self):
         """The others have promised it their votes, and it decides nothing."""
         for one in self.sound:

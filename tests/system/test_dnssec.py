@@ -405,6 +405,7 @@ class Time(Case):
         self.assertIn(35, types)
         self.assertFalse(types & {db.RRSIG, db.NSEC, db.DNSKEY, db.CDS})
 
+    @bed.slow
     def test_removed_registrar_cannot_sign(self):
         """It has the group's secrets and the old key. What it signs is bogus
         once the parent has the new DS."""

@@ -128,6 +128,7 @@ class Resume(unittest.TestCase):
         self.check_second(path, form, slots)
         self.same_as_uncut(form, path)
 
+    @bed.slow
     def test_tool_killed_csv(self):
         self.cut_tool("csv")
 
@@ -137,6 +138,7 @@ class Resume(unittest.TestCase):
     def test_tool_killed_zone(self):
         self.cut_tool("zone")
 
+    @bed.slow
     def test_daemon_killed(self):
         lines = FORMS["csv"]()
         path = self.write(lines, "csv")
@@ -149,6 +151,7 @@ class Resume(unittest.TestCase):
                           self.registrar.status()["slot_applied"] * 2)
         self.same_as_uncut("csv", path)
 
+    @bed.slow
     def test_changed_file_is_not_passed_over(self):
         """Rows that differ are taken, wherever they stand; only they."""
         lines = FORMS["csv"]()

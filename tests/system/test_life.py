@@ -189,6 +189,7 @@ class CleanEnd(unittest.TestCase):
 
 
 class Threads(unittest.TestCase):
+    @bed.slow
     def test_sixty_four(self):
         """Many more threads than cores: all start, answer and end."""
         registrar = pair(self, "threads: 64\n")

@@ -16,6 +16,7 @@ class Page(unittest.TestCase):
             rest = re.sub(r"(?sm)^```sh\n.*?^```", "", page.read())
         self.assertNotRegex(rest, r"(?m)^(```|(    |\t)e164)")
 
+    @bed.slow
     def test_every_block(self):
         """One shell runs them all; one that fails ends it."""
         with open(os.path.join(bed.Options.top, "doc",

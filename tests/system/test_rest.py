@@ -43,6 +43,7 @@ class Rest(unittest.TestCase):
                         str(self.registrar.port), name(digits), "TXT"])
         return {line.strip('"') for line in done.stdout.splitlines()}
 
+    @bed.slow
     def test_freed_on_the_day(self):
         """The leader frees what has rested long enough, also what was over
         long ago, and nothing else."""

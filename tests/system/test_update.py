@@ -1044,6 +1044,7 @@ class BesideBind(Case):
                 steps.append(("delete", name))
         return steps
 
+    @bed.slow
     def test_random_messages(self):
         other = bed.Registrar()
         other.init("--ns", "ns1=127.0.0.1")
