@@ -211,6 +211,7 @@ class Registry:
         as "add", with the arguments of its method, `do_add`."""
         before = {part: dict(getattr(self, part)) for part in self.STATE}
         self.slot = slot
+        self.ported = set()
         try:
             self.shown, self.known, self.insists, self.force = set(), set(), False, False
             for prereq in prereqs:
@@ -275,7 +276,8 @@ class Registry:
         """To change a name: its holder, the authority; little by the user with the PIN."""
         if actor == AUTHORITY:
             return
-        if self.is_frozen(name):
+        # a number that comes back into a frozen block may bring its route
+        if self.is_frozen(name) and name not in self.ported:
             refuse("the authority has frozen it")
         if actor == USER and ("pin", name) in self.shown and text[:8] in (
                 "lock=por", "contact="):
@@ -391,7 +393,9 @@ class Registry:
         self.rests.pop(name, None)
         if old not in (None, new):
             self.move(name, old, new, is_port)
-            if not is_port:
+            if is_port:
+                self.ported.add(name)
+            else:
                 self.renamings.add(self.slot)
         self.records[name] = with_record(self.records.get(name, {}), ttl, "TXT",
                                          "ocn=" + new)
