@@ -54,7 +54,7 @@ enum cookie_kind {
 	COOKIE_VALID,     /* 5.2.5 */
 };
 
-/* What a query had, and the cookie for its answer. */
+/* The kind of cookie that a query had, and the cookie for its answer. */
 struct cookie {
 	enum cookie_kind kind;
 	uint8_t bytes[COOKIE_LEN]; /* set from COOKIE_FIRST on */

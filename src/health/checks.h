@@ -22,7 +22,7 @@ enum health_check {
 struct health_finding {
 	const char *name; /* of the check; static */
 	enum health_level level;
-	/* What is wrong, and what to do. With HEALTH_OK a remark, or "". */
+	/* The fault and its remedy. With HEALTH_OK: a remark, or "". */
 	struct reason text;
 };
 

@@ -36,7 +36,7 @@ struct query_env {
 	struct tsig_env tsig;
 };
 
-/* What the rate limit allows for one answer. */
+/* The decision of the rate limit about one answer. */
 enum query_pace {
 	PACE_ANSWER,
 	PACE_SLIP, /* no records: a real client then proves its address */
