@@ -21,6 +21,7 @@ src_libimage_a_SOURCES = \
 	src/image/place.c \
 	src/image/place.h \
 	src/image/prefetch.c \
+	src/image/prefetch.h \
 	src/image/region.c \
 	src/image/region.h \
 	src/image/template.c \

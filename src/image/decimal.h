@@ -106,39 +106,48 @@ near_key(struct tn tn, unsigned used, unsigned depth)
 	return 10 + tn_digit(tn, used) * 10 + tn_digit(tn, used + 1);
 }
 
-/* The reference at a key; 0: none. */
-static inline uint32_t
-decimal_get(const struct decimal *node, enum group group, unsigned key)
+/* Where the reference at a key stands; NULL: there is none. */
+static inline const uint32_t *
+decimal_find(const struct decimal *node, enum group group, unsigned key)
 {
 	unsigned count = node->count[group];
 
 	if (count == 0)
-		return 0;
+		return NULL;
 	const uint64_t *words = (const uint64_t *)(const void *)node +
 	    node->at[group];
 	uint64_t bit = (uint64_t)1 << (key & 63u);
 	unsigned word = key >> 6;
 	if (group < GROUP_FAR) {
 		if ((words[word] & bit) == 0)
-			return 0;
+			return NULL;
 		unsigned rank = bits_count(words[word] & (bit - 1));
 		if (word > 0)
 			rank += bits_count(words[0]);
-		return ((const uint32_t *)(words + NEAR_WORDS))[rank];
+		return &((const uint32_t *)(words + NEAR_WORDS))[rank];
 	}
 	if (count <= SPARSE_MAX) {
 		const uint16_t *keys = (const uint16_t *)words;
 		for (unsigned i = 0; i < count; i++)
 			if (keys[i] == key)
-				return ((const uint32_t *)(words +
+				return &((const uint32_t *)(words +
 				    (count + 3) / 4))[i];
-		return 0;
+		return NULL;
 	}
 	if ((words[word] & bit) == 0)
-		return 0;
+		return NULL;
 	const uint16_t *ranks = (const uint16_t *)(words + FAR_WORDS);
 	unsigned rank = ranks[word] + bits_count(words[word] & (bit - 1));
-	return ((const uint32_t *)(words + FAR_WORDS + RANK_WORDS))[rank];
+	return &((const uint32_t *)(words + FAR_WORDS + RANK_WORDS))[rank];
+}
+
+/* The reference at a key; 0: none. */
+static inline uint32_t
+decimal_get(const struct decimal *node, enum group group, unsigned key)
+{
+	const uint32_t *ref = decimal_find(node, group, key);
+
+	return ref != NULL ? *ref : 0;
 }
 
 /*

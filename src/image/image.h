@@ -207,16 +207,6 @@ struct image_match {
 void image_find(const struct image_version *version, const struct qname *qname,
     struct image_match *out);
 
-enum { IMAGE_PREFETCH_MAX = 64 }; /* numbers that image_prefetch takes */
-
-/*
- * Bring memory near that the next look-ups will read. It pays for several
- * numbers in an image larger than the processor's cache.
- * @param n at most IMAGE_PREFETCH_MAX; empty numbers are skipped.
- */
-void image_prefetch(const struct image_version *version,
-    const struct tn *numbers, size_t n);
-
 /*
  * Find the records at exactly this name, below zone cuts, too, and without
  * wildcards: addresses of name servers (RFC 1034 4.3.2 step 3b).

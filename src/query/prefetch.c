@@ -25,19 +25,14 @@ number_of(struct blob message)
 }
 
 void
-query_prefetch(const struct query_view *view, const struct blob *messages,
-    size_t n)
+query_prefetch(struct image_prefetch *out, const struct query_view *view,
+    const struct blob *messages, size_t n)
 {
-	struct tn numbers[IMAGE_PREFETCH_MAX];
-
 	if (view->version == NULL)
 		return;
-	while (n > 0) {
-		size_t some = n < IMAGE_PREFETCH_MAX ? n : IMAGE_PREFETCH_MAX;
-		for (size_t i = 0; i < some; i++)
-			numbers[i] = number_of(messages[i]);
-		image_prefetch(view->version, numbers, some);
-		messages += some;
-		n -= some;
-	}
+	if (n > IMAGE_PREFETCH_MAX)
+		n = IMAGE_PREFETCH_MAX;
+	for (size_t i = 0; i < n; i++)
+		out->numbers[i] = number_of(messages[i]);
+	image_prefetch_begin(out, view->version, n);
 }

@@ -35,6 +35,7 @@ struct query_thread {
 	struct server *server;
 	struct publish_reader *reader;
 	struct query_view view; /* set during a batch of queries */
+	struct image_prefetch prefetch;
 	struct query_counters counters;
 	struct update_door *update;
 	struct query_client client;
@@ -45,7 +46,7 @@ struct query_thread {
 	unsigned n_batches;
 	uint64_t began_us;  /* of this batch; 0: it is not timed */
 	uint64_t n_earlier; /* queries before this batch */
-	unsigned n_in_turn; /* messages over TCP in this batch */
+	unsigned n_in_turn; /* messages in this batch */
 	uint64_t turn_us;   /* its first look at the clock; 0: none yet */
 	uint64_t n_signed;  /* signatures made up to the last look */
 	struct proof proof;

@@ -24,7 +24,7 @@
 enum { TIMED_BATCHES = 17 };
 
 enum {
-	TURN_US = 500,  /* a TCP connection keeps the thread about so long */
+	TURN_US = 500,  /* a socket keeps the thread about so long */
 	TURN_LOOK = 16, /* cheap messages between two looks at the clock */
 };
 
@@ -123,6 +123,7 @@ batch_end_reading(void *thread_arg)
 	struct query_thread *own = thread_arg;
 
 	own->view = (struct query_view){ .version = NULL };
+	own->prefetch.n = 0;
 	publish_release(own->reader);
 	/* Each answer takes as long as its batch: they leave together. */
 	if (own->began_us != 0)
@@ -219,9 +220,9 @@ log_refused_transfer(const struct net_origin *origin, uint16_t rcode)
 static void
 expect(void *thread_arg, const struct blob *messages, size_t n)
 {
-	const struct query_thread *own = thread_arg;
+	struct query_thread *own = thread_arg;
 
-	query_prefetch(&own->view, messages, n);
+	query_prefetch(&own->prefetch, &own->view, messages, n);
 }
 
 /* An UPDATE that is answered at once was refused, and anybody can cause that
@@ -251,6 +252,7 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	struct query_result result;
 
 	own->origin = origin;
+	image_prefetch_step(&own->prefetch);
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
 		return answer_update(own, in, in_len, out, cap);
 	if (kind == QUERY_TCP &&

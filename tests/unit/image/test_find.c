@@ -3,6 +3,8 @@
  */
 #include "zone.h"
 
+#include "image/prefetch.h"
+#include "image/region_layout.h"
 #include "unit/qname.h"
 
 #include <stdlib.h>
@@ -465,6 +467,39 @@ image_load__derived_names__share_the_block(void **state)
 	stop(&f);
 }
 
+/* Rule: for a number of any length, the prefetch arrives at the data that
+ * image_find gives, or gives up. Numbers of three digits are in the root. */
+static void
+image_prefetch__each_length__arrives_at_data(void **state)
+{
+	static const char longest[] = "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1";
+	struct fixture f = start();
+	struct image_prefetch prefetch = { .n = 0 };
+	struct image_match match;
+
+	(void)state;
+	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
+		struct tn *tn = &prefetch.numbers[n - 1];
+		*tn = tn_prefix(tn_of_nibbles(0x123456789012345, 15), n);
+		if (n != 8 && n < 14)
+			put_txt(&f, longest + 2 * (TN_DIGITS_MAX - n));
+	}
+	publish(&f);
+	const struct image_version *version = image_current(f.image);
+	image_prefetch_begin(&prefetch, version, TN_DIGITS_MAX + 1);
+	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
+		image_prefetch_step(&prefetch);
+		const char *name = longest + 2 * (TN_DIGITS_MAX - n);
+		if (find(&f, name, &match) == MATCH_EXACT && n > 3)
+			assert_ptr_equal(prefetch.at[n - 1],
+			    ref_at(version_base(version), match.node.ref));
+		else
+			assert_null(prefetch.at[n - 1]);
+	}
+	assert_null(prefetch.at[TN_DIGITS_MAX]); /* the empty number */
+	stop(&f);
+}
+
 int
 main(void)
 {
@@ -479,6 +514,7 @@ main(void)
 		    image_wildcards__every_set_of_prefixes__as_put),
 		cmocka_unit_test(image_is_delegated__each_length__at_and_below),
 		cmocka_unit_test(image_find__empty_zone__none),
+		cmocka_unit_test(image_prefetch__each_length__arrives_at_data),
 		cmocka_unit_test(image_emit__soa__serial_of_version),
 		cmocka_unit_test(image_emit__number_in_records__byte_exact),
 		cmocka_unit_test(image_load__numbers_of_one_carrier__small),
