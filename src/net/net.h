@@ -84,9 +84,10 @@ struct net_service {
 	 * @return bytes of the answer; 0: none, or none yet. */
 	size_t (*answer)(void *thread_arg, const struct net_origin *origin,
 	    const uint8_t *in, size_t in_len, uint8_t *out, size_t cap);
-	/* Called after each message of a TCP connection, inside a batch.
+	/* Called after each message, inside a batch.
 	 * @return true: the batch has taken long enough, and other clients come
-	 * first. May be NULL. */
+	 * first. Over UDP the rest of the batch is still answered. May be
+	 * NULL. */
 	bool (*is_turn_over)(void *thread_arg);
 	/* net_post has brought a ticket back. @param arg as given to net_defer.
 	 * Inside a batch. NULL: the service defers no answers. */

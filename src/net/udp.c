@@ -135,9 +135,10 @@ announce(const struct udp *udp, void *thread_arg, unsigned n)
 	udp->service->expect(thread_arg, messages, n);
 }
 
-/* Answer n messages. @return number of answers to send. */
+/* Answer n messages. @param is_over set if the service ends the turn.
+ * @return number of answers to send. */
 static unsigned
-answer(struct udp *udp, void *thread_arg, int fd, unsigned n)
+answer(struct udp *udp, void *thread_arg, int fd, unsigned n, bool *is_over)
 {
 	const struct net_service *service = udp->service;
 	struct net_origin origin = {
@@ -168,6 +169,8 @@ answer(struct udp *udp, void *thread_arg, int fd, unsigned n)
 		}
 		in->msg_namelen = sizeof udp->names[i];
 		in->msg_controllen = sizeof udp->control[i];
+		if (!*is_over && service->is_turn_over != NULL)
+			*is_over = service->is_turn_over(thread_arg);
 	}
 	service->batch_end(thread_arg);
 	return n_out;
@@ -271,12 +274,14 @@ udp_queue(struct udp *udp, const struct udp_target *target, const uint8_t *out,
 bool
 udp_turn(struct udp *udp, void *thread_arg, int fd)
 {
-	for (unsigned round = 0; round < UDP_ROUNDS; round++) {
+	bool is_over = false;
+
+	for (unsigned round = 0; round < UDP_ROUNDS && !is_over; round++) {
 		unsigned n = receive(udp, fd);
 		if (n == 0)
 			return false;
 		counter_add(&udp->counters->received, n);
-		send_all(udp, fd, answer(udp, thread_arg, fd, n));
+		send_all(udp, fd, answer(udp, thread_arg, fd, n, &is_over));
 	}
 	return true;
 }

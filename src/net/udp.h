@@ -45,8 +45,9 @@ struct udp *udp_create(const struct net_service *service,
 void udp_destroy(struct udp *udp);
 
 /*
- * Answer what has arrived at a socket, at most UDP_ROUNDS batches. An answer
- * that cannot be sent is dropped and counted: UDP may lose messages.
+ * Answer what has arrived at a socket, at most UDP_ROUNDS batches. The
+ * service's is_turn_over makes the batch in hand the last one. An answer that
+ * cannot be sent is dropped and counted: UDP may lose messages.
  * @param thread_arg the service's. @param fd non-blocking.
  * @return true: there may be more.
  */

@@ -4,8 +4,10 @@
 #include "unit/unit.h"
 
 #include "net/net.h"
+#include "net/udp.h"
 #include "sys/clock.h"
 
+#include <netinet/in.h>
 #include <semaphore.h>
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -115,11 +117,50 @@ thread__slow_tcp_messages__udp_between(void **state)
 	sem_destroy(&are_all_here);
 }
 
+static bool
+always(void *arg)
+{
+	(void)arg;
+	return true;
+}
+
+/* Rule: queries that need new signatures do not keep the thread for all rounds.
+ * The service can end the turn, and no message is lost by that. */
+static void
+udp_turn__service_ends_it__one_batch(void **state)
+{
+	struct sockaddr_in *any = (struct sockaddr_in *)&address.storage;
+	struct udp_counters counters = { .received = { 0 } };
+	struct net_service slow = service;
+	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+
+	(void)state;
+	slow.is_turn_over = always;
+	*any = (struct sockaddr_in){ .sin_family = AF_INET,
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	address.len = sizeof *any;
+	assert_int_equal(bind(fd, (struct sockaddr *)any, address.len), 0);
+	assert_int_equal(getsockname(fd, (struct sockaddr *)any, &address.len),
+	    0);
+	udp = connect_client(SOCK_DGRAM);
+	for (int i = 0; i < UDP_BATCH + 1; i++)
+		assert_int_equal(send(udp, "u", 1, 0), 1);
+	struct udp *batches = udp_create(&slow, NULL, &counters);
+	assert_true(udp_turn(batches, NULL, fd));
+	assert_int_equal(counter_read(&counters.sent), UDP_BATCH);
+	assert_true(udp_turn(batches, NULL, fd));
+	assert_int_equal(counter_read(&counters.sent), UDP_BATCH + 1);
+	udp_destroy(batches);
+	close(udp);
+	close(fd);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(thread__slow_tcp_messages__udp_between),
+		cmocka_unit_test(udp_turn__service_ends_it__one_batch),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
