@@ -1,5 +1,6 @@
 """A signed zone with all kinds of names, and stock programs that check it."""
 
+import functools
 import os
 import struct
 
@@ -140,16 +141,22 @@ def ds_of(registrar):
     return registrar.ctl("dnssec", "ds").stdout.strip()
 
 
-def delv(address, ds, name, rrtype):
-    """What delv says of an answer, with the DS as its trust anchor."""
+@functools.cache
+def anchor_of(ds):
+    """A file for delv with the DS as its trust anchor."""
     zone, _, _, _, tag, algorithm, kind, digest = ds.split()
     path = os.path.join(bed.scratch(), "anchor")
     with open(path, "w") as out:
         out.write(f'trust-anchors {{ {zone} static-ds {tag} {algorithm} '
                   f'{kind} "{digest}"; }};\n')
+    return path
+
+
+def delv(address, ds, name, rrtype):
+    """What delv says of an answer, with the DS as its trust anchor."""
     done = bed.run([bed.tool("delv"), f"@{address[0]}", "-p", str(address[1]),
-                    "-a", path, f"+root={zone}", "-q", name, "-t",
-                    f"TYPE{rrtype}"])
+                    "-a", anchor_of(ds), f"+root={ds.split()[0]}", "-q", name,
+                    "-t", f"TYPE{rrtype}"])
     return done.stdout + done.stderr
 
 

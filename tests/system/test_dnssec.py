@@ -220,11 +220,12 @@ class Group(Case):
                 self.assert_secure(self.validator([address], self.ds), (
                     question for question in questions
                     if address == addresses[0] or db.suits_stock(*question)))
-        for i in range(count // 10 if bed.Options.is_long else 24):
+        for _ in range(count if bed.Options.is_long else 6):
             question = db.random_question(self.rng, for_unbound=False)
-            address = addresses[i % 4 if db.suits_stock(*question) else 0]
-            self.assertIn("fully validated",
-                          db.delv(address, self.ds, *question), question)
+            for address in addresses[:4 if db.suits_stock(*question) else 1]:
+                self.assertIn("fully validated",
+                              db.delv(address, self.ds, *question),
+                              (question, address))
         if bed.Options.is_long:
             for one in self.group.members:
                 self.assert_dnsviz_accepts(one.address)
