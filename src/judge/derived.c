@@ -414,8 +414,9 @@ static enum status
 refuse_too_many(struct deriving *d, const struct draft_name *name)
 {
 	return judgement_refuse_name(d->judgement, name->change, CAUSE_LIMIT,
-	    name->owner, "more than %d records of a type, with inherited ones",
-	    RRSET_RECORDS_MAX);
+	    name->owner,
+	    "more than %d records or %d bytes of a type, with inherited ones",
+	    RRSET_RECORDS_MAX, RRSET_SENT_MAX);
 }
 
 static enum status decide(struct deriving *d, struct draft_name *name);

@@ -108,6 +108,30 @@ check_role(struct judgement *judgement)
 _Static_assert(CHANGESET_HEADER_LEN + 2 * NODE_LEN_MAX < CHANGESET_MAX,
     "all records of a name can be replaced at once");
 
+/* Refuse an RRset that grows beyond what a message holds: nobody could ask for
+ * it, and BIND as a secondary would stop. Earlier versions accepted such
+ * RRsets, so one that does not grow passes. */
+static enum status
+check_rrsets(struct judgement *judgement, const struct draft_name *name)
+{
+	struct rrset now;
+	struct rrset before;
+
+	for (struct blob rest = name->now.rrsets; rrset_next(&rest, &now);) {
+		size_t len = rrset_sent_len(&now);
+		if (len <= RRSET_SENT_MAX ||
+		    (rrset_find(name->before.rrsets, now.type, &before) &&
+			len <= rrset_sent_len(&before)))
+			continue;
+		return judgement_refuse_name(judgement, name->change,
+		    CAUSE_LIMIT, name->owner,
+		    "%zu bytes of records of one type, but a message has room "
+		    "for %d",
+		    len, RRSET_SENT_MAX);
+	}
+	return OK;
+}
+
 /* Encode the names of the draft. A name above NODE_LEN_MAX could not be deleted
  * in one slot, nor copied to a registrar that joins. */
 static enum status
@@ -124,6 +148,9 @@ encode_names(struct judgement *judgement)
 			    CAUSE_LIMIT, name->owner,
 			    "%zu bytes of records, more than %d",
 			    name->now.rrsets.len, NODE_LEN_MAX);
+		if (name->is_written &&
+		    (status = check_rrsets(judgement, name)) != OK)
+			return status;
 	}
 	return OK;
 }

@@ -20,7 +20,9 @@ rrsets_may_inherit(struct blob own, struct blob more)
 		n_types++;
 	while (rrset_next(&more, &rrset)) {
 		if (rrset_find(own, rrset.type, &same) &&
-		    same.count + rrset.count > RRSET_RECORDS_MAX)
+		    (same.count + rrset.count > RRSET_RECORDS_MAX ||
+			rrset_sent_len(&same) + rrset_sent_len(&rrset) >
+			    RRSET_SENT_MAX))
 			return false;
 		n_types++;
 	}

@@ -34,8 +34,11 @@ enum {
 	    1024,               /* bytes of all records of a name, encoded */
 	RDATA_SENT_MAX = 64000, /* bytes of rdata that fit into a message, with
 	                          * names and a signature */
-	TTL_MAX = 0x7fffffff,   /* seconds, RFC 2181 8 */
-	NODE_DERIVED = 0x01,    /* made by the registry (judge/derived.h) */
+	RECORD_SENT_HEAD = 12,  /* bytes in front of rdata in an answer */
+	/* bytes of an RRset in an answer: it must fit into one message, too */
+	RRSET_SENT_MAX = RECORD_SENT_HEAD + RDATA_SENT_MAX,
+	TTL_MAX = 0x7fffffff, /* seconds, RFC 2181 8 */
+	NODE_DERIVED = 0x01,  /* made by the registry (judge/derived.h) */
 	NODE_FLAGS_ALL = NODE_DERIVED,
 	RRSET_HEAD_LEN = 8, /* bytes in front of the first record */
 	RDATA_HEAD_LEN = 2, /* bytes in front of rdata: its length */
@@ -68,6 +71,14 @@ struct rrset {
 	bool is_inherited;
 	struct blob rdatas; /* count times length and rdata */
 };
+
+/* The bytes that an RRset takes in an answer. */
+static inline size_t
+rrset_sent_len(const struct rrset *rrset)
+{
+	return rrset->rdatas.len +
+	    (size_t)rrset->count * (RECORD_SENT_HEAD - RDATA_HEAD_LEN);
+}
 
 /* The sort key of an RRset among those of its name. */
 static inline uint32_t
@@ -137,8 +148,8 @@ MUST_CHECK enum status rrsets_build(struct arena *arena, struct blob *out,
     const struct record *records, size_t n);
 
 /*
- * Whether a name can serve both lists within RRSET_RECORDS_MAX and
- * NODE_TYPES_MAX. BIND as a secondary has the same limits.
+ * Whether a name can serve both lists within RRSET_RECORDS_MAX, RRSET_SENT_MAX
+ * and NODE_TYPES_MAX. BIND as a secondary has such limits.
  * @param own, more as for rrsets_inherit.
  */
 bool rrsets_may_inherit(struct blob own, struct blob more);

@@ -559,6 +559,22 @@ judge__name_too_long__refused(void **state)
 	assert_int_equal(scene_send(scene), NOERROR);
 }
 
+/* Rule: each RRset fits into an answer. BIND as a secondary takes no change
+ * after a larger one. */
+static void
+judge__rrset_too_long__refused(void **state)
+{
+	static uint8_t rdatas[3][30000] = { { 1 }, { 2 }, { 3 } };
+	struct scene *scene = *state;
+
+	for (unsigned i = 0; i < 3; i++) {
+		scene_add(scene, "host", 1000,
+		    (struct blob){ rdatas[i], sizeof rdatas[i] });
+		assert_int_equal(scene_send(scene), i < 2 ? NOERROR : REFUSED);
+	}
+	assert_int_equal(scene->out.cause, CAUSE_LIMIT);
+}
+
 /* 4 MiB a changeset; nothing is left of the changes. */
 static void
 judge__changes_too_large__refused(void **state)
@@ -783,6 +799,7 @@ main(void)
 		TEST(judge__101_records__refused),
 		TEST(judge__101_types__refused),
 		TEST(judge__name_too_long__refused),
+		TEST(judge__rrset_too_long__refused),
 		TEST(judge__changes_too_large__refused),
 		TEST(judge__part__owner_order_and_receipt),
 		TEST(judge__time_signed__within_fudge),
