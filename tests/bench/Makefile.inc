@@ -8,6 +8,7 @@ EXTRA_DIST += \
 	tests/bench/gen_queries.c \
 	tests/bench/gen_zone.c \
 	tests/bench/numgen.h \
+	tests/bench/signloop.c \
 	tests/bench/turnload.c \
 	tests/bench/udpnull.c \
 	tests/bench/updload.c
