@@ -1,6 +1,7 @@
 """DNSSEC: stock validators accept the zone and the answers, from registrars and
 from stock secondaries, also while the key is replaced."""
 
+import concurrent.futures
 import json
 import os
 import random
@@ -208,6 +209,17 @@ class Group(Case):
             self.assertIn("[.]  TXT", text)
             self.assertNotRegex(text, r"\[[!?-]|E:|W:")
 
+    def assert_delv_accepts(self, addresses, questions):
+        """The first address is ours, the others are stock servers."""
+        asked = [(address, *question) for question in sorted(questions)
+                 for address in addresses
+                 if address == addresses[0] or db.suits_stock(*question)]
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            said = pool.map(lambda one: db.delv(one[0], self.ds, *one[1:]),
+                            asked)
+            self.assertEqual([(one, text) for one, text in zip(asked, said)
+                              if "fully validated" not in text], [])
+
     @bed.slow
     def test_stock_programs_accept_it(self):
         servers = self.secondaries()
@@ -220,12 +232,9 @@ class Group(Case):
                 self.assert_secure(self.validator([address], self.ds), (
                     question for question in questions
                     if address == addresses[0] or db.suits_stock(*question)))
-        for _ in range(count if bed.Options.is_long else 6):
-            question = db.random_question(self.rng, for_unbound=False)
-            for address in addresses[:4 if db.suits_stock(*question) else 1]:
-                self.assertIn("fully validated",
-                              db.delv(address, self.ds, *question),
-                              (question, address))
+        self.assert_delv_accepts(addresses, {
+            db.random_question(self.rng, for_unbound=False)
+            for _ in range(count if bed.Options.is_long else 6)})
         if bed.Options.is_long:
             for one in self.group.members:
                 self.assert_dnsviz_accepts(one.address)
