@@ -11,7 +11,7 @@
   <routes>
     <!-- Another carrier wrote the URI. bridge would take a comma, a bar or a
          bracket in it as a command, so they do not match. -->
-    <route service="E2U+SIP" regex="^(sip:[A-Za-z0-9@.:+_=;-]+)$"
+    <route service="E2U+SIP" regex="^(sip:[A-Za-z0-9@.:+_=%~*;-]+)$"
            replace="sofia/external/$1"/>
   </routes>
 </configuration>

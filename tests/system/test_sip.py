@@ -135,6 +135,22 @@ class Calls(unittest.TestCase):
 
 
 class OtherServers(unittest.TestCase):
+    """Asterisk and FreeSWITCH do not run here; their files are only read."""
+
+    def test_the_filters(self):
+        """Usual URIs pass, and what a dial string takes for a command does
+        not."""
+        route = xml.dom.minidom.parse(f"{SIP}/freeswitch-enum.conf.xml")
+        (route,) = route.getElementsByTagName("route")
+        with open(f"{SIP}/asterisk-extensions.conf") as text:
+            allowed = re.search(r"FILTER\((a-z[^,]+),", text.read())[1]
+        for pattern in (route.getAttribute("regex"), f"^[{allowed}]+$"):
+            for uri in (f"sip:{NUMBER}@a-b.example:5060;user=phone",
+                        "sip:a%21b@192.0.2.1", "sip:~a_b*1@example.net"):
+                self.assertRegex(uri, pattern)
+            for character in ",&|/${}^?'\" \\":
+                self.assertNotRegex(f"sip:a{character}b@example.net", pattern)
+
     def test_the_xml_is_well_formed(self):
         for name in ("freeswitch-enum.conf.xml", "freeswitch-dialplan.xml"):
             xml.dom.minidom.parse(os.path.join(SIP, name))
