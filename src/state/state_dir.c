@@ -56,6 +56,13 @@ take_lock(struct state_dir *dir, int flags, struct reason *reason)
 
 	state_dir_file(path, dir, "lock");
 	int fd = open(path, O_RDWR | O_CLOEXEC | flags, 0600);
+	if (fd < 0 && errno == EROFS) {
+		reason_set(reason,
+		    "%s: %s: check the disk; under systemd, allow the "
+		    "directory with ReadWritePaths= in 'systemctl edit e164d'",
+		    path, strerror(EROFS));
+		return ERR_IO;
+	}
 	if (fd < 0) {
 		reason_set(reason, "%s: %s", path, strerror(errno));
 		return errno == ENOENT ? ERR_DAMAGED : ERR_IO;
