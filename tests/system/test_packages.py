@@ -1,14 +1,21 @@
-"""contrib/deb: what the packages have, and their life in a clean Debian."""
+"""contrib/deb and contrib/Containerfile: what the packages have, and their life
+in a clean Debian: without systemd, with it, and in a container."""
 
 import os
+import pathlib
 import re
 import shutil
 import unittest
 
 import bed
+import debian_bed
+import test_web
 
 SETTINGS = "/etc/e164d/e164d.yaml"
-FETCH_S = 1800
+FILES = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
+KEPT = "/var/backups/e164d\n/var/lib/e164d\n"
+INSTALL = "apt-get install -y --no-install-recommends"
+PURGE = "apt-get purge -y e164d e164ctl e164-web"
 
 
 def build_packages(directory, revision):
@@ -51,32 +58,30 @@ class Contents(unittest.TestCase):
             self.assertTrue(os.access(f"{root}/{program}", os.X_OK), program)
 
 
+def quoted(path, pattern):
+    """What the pattern's group finds in a file of the source, each time."""
+    found = re.findall(pattern, pathlib.Path(bed.Options.top, path).read_text())
+    assert found, f"{path} has no {pattern}"
+    return found
+
+
 class CleanRoot(unittest.TestCase):
     """It fetches a minimal Debian, so it needs a mirror, root and --long."""
+
+    original = None
 
     def setUp(self):
         if not bed.Options.is_long or os.geteuid() != 0:
             self.skipTest("needs --long and root")
-        self.root = os.path.join(bed.scratch(), "root")
-        bed.run([bed.tool("mmdebstrap"), "--variant=apt", "--mode=root",
-                 "--skip=cleanup/apt/lists", "--aptopt",
-                 'Acquire::Check-Valid-Until "false"', "bookworm", self.root,
-                 "deb http://deb.debian.org/debian bookworm main"], FETCH_S)
-        shutil.copy("/etc/hosts", f"{self.root}/etc")
-        self.enter = [bed.tool("unshare"), "--mount", "sh", "-c",
-                      'mount -t proc proc "$0/proc" && '
-                      'mount --rbind /dev "$0/dev" && exec chroot "$0" "$@"',
-                      self.root]
+        CleanRoot.original = CleanRoot.original or debian_bed.bootstrap()
 
-    def sh(self, line, expect=0):
-        done = bed.run([*self.enter, "sh", "-ec", line], FETCH_S, expect, env={
-            **os.environ, "PATH": "/usr/sbin:/usr/bin", "TMPDIR": "/tmp",
-            "LC_ALL": "C", "DEBIAN_FRONTEND": "noninteractive"})
-        return done.stdout
+    def copy(self):
+        chroot = debian_bed.Chroot(self.original)
+        self.root, self.enter, self.sh = chroot.root, chroot.enter, chroot.sh
 
     def install(self, revision):
-        build_packages(f"{self.root}/tmp/{revision}", revision)
-        self.sh(f"apt-get install -y --no-install-recommends /tmp/{revision}/*")
+        build_packages(f"{self.root}/srv/{revision}", revision)
+        self.sh(f"{INSTALL} /srv/{revision}/*")
         self.assertEqual(self.sh("dpkg --verify e164ctl e164-web"), "")
 
     def start(self):
@@ -88,9 +93,9 @@ class CleanRoot(unittest.TestCase):
         self.addCleanup(bed.stop, child)
         self.sh("e164ctl wait")
 
-    def test_install_upgrade_purge(self):
+    def test_without_systemd(self):
         as_user = "setpriv --reuid=e164d --regid=e164d --init-groups "
-        files = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
+        self.copy()
         self.install(1)
         self.assertEqual(
             self.sh("stat -c '%U %a' /var/lib/e164d /var/backups/e164d"),
@@ -117,13 +122,180 @@ class CleanRoot(unittest.TestCase):
         self.sh("mkdir -p /etc/systemd/system/timers.target.wants; "
                 "ln -s /lib/systemd/system/e164d-backup.timer "
                 "/etc/systemd/system/timers.target.wants")
-        self.assertIn("/var/lib/e164d stays", self.sh(
-            "apt-get purge -y e164d e164ctl e164-web"))
-        self.assertEqual(self.sh(files), "/var/backups/e164d\n/var/lib/e164d\n")
+        self.assertIn("/var/lib/e164d stays", self.sh(PURGE))
+        self.assertEqual(self.sh(FILES), KEPT)
 
         self.install(2)
         self.start()
         self.assertIn("1201", self.sh("e164ctl pool list"))
         self.sh("e164ctl stop; rm -r /var/lib/e164d/* /var/backups/e164d/*; "
-                "apt-get purge -y e164d e164ctl e164-web")
-        self.assertEqual(self.sh(files), "")
+                + PURGE)
+        self.assertEqual(self.sh(FILES), "")
+
+    def soon(self, line):
+        bed.until(line, lambda: self.sh(f"{line} >/dev/null && echo y", None))
+
+    def unit(self, name, *properties):
+        return [self.sh(f"systemctl show -P {one} {name}").strip()
+                for one in properties]
+
+    def edit_unit(self, name, document):
+        """Do what `systemctl edit` does, with the lines of a document."""
+        (lines,) = quoted(document, r"(?m)^    \[Service\]\n(?:    .*\n)+")
+        self.sh(f"mkdir /etc/systemd/system/{name}.service.d; cd "
+                f"/etc/systemd/system/{name}.service.d\n"
+                f"cat >override.conf <<'END'\n{lines}END\n"
+                "systemctl daemon-reload")
+
+    def test_with_systemd(self):
+        """A new administrator follows the documents."""
+        self.copy()
+        self.sh(f"{INSTALL} systemd dbus sudo adduser curl python3 "
+                "bind9-dnsutils")
+        build_packages(f"{self.root}/srv/1", 1)
+        self.sh(f"{INSTALL} --download-only /srv/1/*")
+        machine = debian_bed.Booted(self, self.root)
+        self.sh = machine.sh
+        self.install(1)
+        self.assertEqual(self.unit("e164d", "ActiveState"), ["inactive"])
+        self.begin()
+        self.reload()
+        self.watch_as_nagios()
+        self.port_with_pin_and_notice()
+        self.back_up()
+        self.serve_https()
+        self.come_back_after("KILL", "signal")
+        self.come_back_after("STOP", "watchdog")
+        self.upgrade()
+        machine.reboot()
+        self.sh("systemctl is-active e164d e164-web e164d-backup.timer")
+        self.sh("e164ctl show 12015550123 | grep 5678")
+        self.restore_to_another_disk()
+        self.purge()
+
+    def begin(self):
+        self.sh("sed -i 's/@5300/@53/g; s/# proxy:/proxy:/; "
+                f"s/# status:/status:/' {SETTINGS}")
+        init = "e164ctl init --zone e164.example --ns ns1=127.0.0.1"
+        self.assertIn("sudo -u e164d", self.sh(f"{init} 2>&1", 1))
+        self.sh(f"sudo -u e164d {init}")
+        self.sh("systemctl enable --now e164d e164d-backup.timer e164-web "
+                "e164-notify")
+        # Type=notify: it serves when the command returns.
+        self.sh("e164ctl check; e164ctl dnssec enable")
+        for server in ("@127.0.0.1", "@::1 +tcp"):
+            self.assertIn("RRSIG", self.sh(
+                f"dig {server} +dnssec e164.example SOA"))
+        self.soon("curl -s localhost:8080/metrics | grep -x 'e164d_up 1'")
+
+    def reload(self):
+        self.sh(f"echo 'nonsense: 1' >>{SETTINGS}")
+        self.sh("systemctl reload e164d", 1)
+        self.sh(f"sed -i '$d; s/dns: \\[/&127.0.0.2@53, /' {SETTINGS}")
+        self.sh("systemctl reload e164d; dig @127.0.0.2 e164.example SOA")
+
+    def watch_as_nagios(self):
+        self.sh("adduser --system nagios")
+        self.sh("sudo -u nagios e164ctl check", 3)
+        self.sh("adduser nagios e164d; sudo -u nagios e164ctl check")
+        self.assertIn("status socket allows only", self.sh(
+            "sudo -u nagios e164ctl pool open 1201 2>&1", None))
+        self.sh("sudo -u nagios ls /var/lib/e164d /var/backups/e164d", 2)
+
+    def port_with_pin_and_notice(self):
+        """Other processes hash PINs and send mail, also in the sandbox."""
+        sendmail = pathlib.Path(self.root, "usr/sbin/sendmail")
+        sendmail.write_text("#!/bin/sh\ncat >>/var/mail/all\n")
+        sendmail.chmod(0o755)
+        self.sh("""install -o e164d /dev/null /var/mail/all; cd /root
+            e164ctl pool open 1201
+            for ocn in 1510 5678; do
+                e164ctl key add k.$ocn --role carrier --ocn $ocn >$ocn
+            done
+            by='e164ctl --server 127.0.0.1@53 --key'
+            $by 1510 allocate 12015550123 contact=jo@example.org
+            $by 1510 set 12015550123 --new-pin >pin
+            $by 5678 port 12015550123 --pin-file pin""")
+        self.soon("grep 'Your number .* moved' /var/mail/all")
+
+    def back_up(self):
+        self.assertRegex(self.unit("e164d-backup.timer",
+                                   "NextElapseUSecRealtime")[0], " 0[23]:")
+        self.sh("systemctl start e164d-backup; "
+                "e164ctl backup verify /var/backups/e164d")
+        self.assertIn("last backup is 0 h old", self.sh("e164ctl check"))
+
+    def serve_https(self):
+        """With files as certbot leaves them."""
+        self.sh("cd /etc; mkdir -p letsencrypt; cd letsencrypt; "
+                "mkdir -m 700 live archive; "
+                "mkdir live/numbers.example archive/numbers.example")
+        for made, name in zip(test_web.certificate(), ("fullchain", "privkey")):
+            kept = f"archive/numbers.example/{name}1.pem"
+            shutil.copy(made, f"{self.root}/etc/letsencrypt/{kept}")
+            self.sh(f"ln -s ../../{kept} "
+                    f"/etc/letsencrypt/live/numbers.example/{name}.pem")
+        self.sh(*quoted("doc/web.md", r"(?m)^    groupadd .*\n(?:    .*\n)+"))
+        self.edit_unit("e164-web", "doc/web.md")
+        self.sh("systemctl restart e164-web")
+        self.soon("curl -fk --resolve numbers.example:443:127.0.0.1 "
+                  "https://numbers.example/healthz")
+
+    def come_back_after(self, signal, result):
+        (pid,) = self.unit("e164d", "MainPID")
+        self.sh(f"kill -{signal} {pid}")
+        self.soon(f"journalctl -u e164d | grep \"with result '{result}'\"")
+        self.soon("e164ctl check")
+
+    def upgrade(self):
+        """What runs is restarted, and keeps its settings."""
+        units = ("e164d", "e164-web", "e164-notify")
+        before = [self.unit(one, "MainPID")[0] for one in units]
+        self.install(2)
+        for one, pid in zip(units, before):
+            self.assertNotIn(self.unit(one, "MainPID")[0], (pid, "0"), one)
+        self.sh("dig @127.0.0.2 e164.example SOA; e164ctl check")
+
+    def restore_to_another_disk(self):
+        self.sh("systemctl stop e164d; "
+                "install -d -o e164d -g e164d -m 700 /srv/e164d; "
+                f"sed -i 's#^state: .*#state: /srv/e164d#' {SETTINGS}; "
+                "sudo -u e164d e164ctl backup restore /var/backups/e164d "
+                "--as-only-member")
+        self.sh("systemctl start e164d", 1)
+        self.soon("journalctl -u e164d | grep ReadWritePaths")
+        self.edit_unit("e164d", "doc/operations.md")
+        self.sh("systemctl restart e164d; systemctl start e164d-backup; "
+                "e164ctl show 12015550123 | grep 5678")
+
+    def purge(self):
+        """Only state and backups stay, also after a unit has failed."""
+        self.sh("rm -r /etc/systemd/system/e164*.d; systemctl stop e164d")
+        self.sh("systemctl start e164d-backup", 1)
+        self.sh(PURGE)
+        self.assertEqual(self.sh(FILES), KEPT)
+        self.assertEqual(self.sh("systemctl list-units -q --all 'e164*'"), "")
+
+    def test_container(self):
+        """The commands at the top of contrib/Containerfile work. The state
+        outlives the container, also if that is killed."""
+        podman = debian_bed.Podman(self, self.original)
+        self.sh = podman.sh
+        build, init, run, *others = (
+            line.replace("\\\n#", "") for line in quoted(
+                "contrib/Containerfile", r"(?m)^#   (podman (?:.*\\\n)*.*)"))
+        podman.build(build)
+        self.sh("\n".join([init, run, *others]))
+        self.sh("printf 'number,ocn\\n12015550123,1510\\n' | podman exec -i "
+                "e164d sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'")
+        for end, code in (("stop", "0\n"), ("kill", "137\n")):
+            self.sh(f"podman {end} e164d")
+            self.assertEqual(self.sh("podman wait e164d"), code)
+            self.sh(f"podman rm e164d; {run}; podman exec e164d e164ctl wait")
+            for how in ("+notcp", "+tcp"):
+                self.assertIn("ocn=1510", self.sh(
+                    f"dig @127.0.0.1 {how} "
+                    "3.2.1.0.5.5.5.1.0.2.1.e164.example TXT"))
+        self.assertIn("last backup is", self.sh(
+            "podman exec e164d e164ctl check"))
+        self.sh("podman exec e164d e164ctl backup verify /var/backups/e164d")
