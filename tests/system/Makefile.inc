@@ -4,6 +4,7 @@ EXTRA_DIST += \
 	tests/system/browser.py \
 	tests/system/console-pictures \
 	tests/system/console_bed.py \
+	tests/system/dashboard-picture \
 	tests/system/debian_bed.py \
 	tests/system/dnssec_bed.py \
 	tests/system/test_console.py \
