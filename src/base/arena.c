@@ -78,6 +78,13 @@ arena_copy(struct arena *arena, const void *data, size_t len)
 	return out;
 }
 
+struct blob
+arena_copy_blob(struct arena *arena, struct blob blob)
+{
+	return (struct blob){ arena_copy(arena, blob.data, blob.len),
+		blob.len };
+}
+
 static void
 free_older(struct arena_chunk *chunk)
 {

@@ -9,6 +9,8 @@
 #ifndef BASE_ARENA_H
 #define BASE_ARENA_H
 
+#include "base/bytes.h"
+
 #include <stddef.h>
 
 struct arena_chunk;
@@ -34,6 +36,9 @@ void *arena_alloc(struct arena *arena, size_t len)
 /* Copy len bytes into the arena. */
 void *arena_copy(struct arena *arena, const void *data, size_t len)
     __attribute__((returns_nonnull));
+
+/* The same for a blob. */
+struct blob arena_copy_blob(struct arena *arena, struct blob blob);
 
 /* Release all allocations, but keep one small chunk for the next ones. */
 void arena_reset(struct arena *arena);

@@ -71,21 +71,13 @@ note_values(struct values *values, struct blob records, enum attribute_id id,
 	}
 }
 
-static struct blob
-keep(struct search *search, struct blob bytes)
-{
-	if (bytes.len > 0)
-		bytes.data = arena_copy(&search->arena, bytes.data, bytes.len);
-	return bytes;
-}
-
 static enum status
 on_node(void *arg, struct blob owner, const struct node *node)
 {
 	struct search *search = arg;
 
 	(void)owner;
-	search->found = keep(search, node->rrsets);
+	search->found = arena_copy_blob(&search->arena, node->rrsets);
 	return OK;
 }
 
@@ -136,9 +128,11 @@ on_changes(void *arg, struct blob payload)
 	while (status == OK && (status = changes_next(&r, &name)) == OK) {
 		if (!blob_equal(name.owner, owner_blob(&search->whois)))
 			continue;
-		note_values(&search->contacts, keep(search, name.removed),
+		note_values(&search->contacts,
+		    arena_copy_blob(&search->arena, name.removed),
 		    ATTRIBUTE_CONTACT, true);
-		note_values(&search->contacts, keep(search, name.added),
+		note_values(&search->contacts,
+		    arena_copy_blob(&search->arena, name.added),
 		    ATTRIBUTE_CONTACT, changes.slot == search->slots[0]);
 	}
 	return status == ERR_NOT_FOUND ? OK : status;

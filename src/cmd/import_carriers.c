@@ -44,13 +44,6 @@ has(const struct ocn_set *set, uint32_t number)
 	return (set->bits[number / 8] >> number % 8 & 1) != 0;
 }
 
-static struct blob
-copy(struct arena *arena, struct blob from)
-{
-	return (struct blob){ arena_copy(arena, from.data, from.len),
-		from.len };
-}
-
 /* Keep the record of a carrier. */
 static void
 keep(struct import_carriers *carriers, const struct request_rr *rr)
@@ -67,8 +60,8 @@ keep(struct import_carriers *carriers, const struct request_rr *rr)
 	}
 	struct request_rr *kept = &carriers->rrs[carriers->n_rrs++];
 	*kept = *rr;
-	kept->owner = copy(&carriers->arena, rr->owner);
-	kept->rdata = copy(&carriers->arena, rr->rdata);
+	kept->owner = arena_copy_blob(&carriers->arena, rr->owner);
+	kept->rdata = arena_copy_blob(&carriers->arena, rr->rdata);
 }
 
 static void

@@ -35,13 +35,6 @@ struct import_remote {
 
 /* --- what the carrier holds */
 
-static struct blob
-copy(struct arena *arena, struct blob from)
-{
-	return (struct blob){ arena_copy(arena, from.data, from.len),
-		from.len };
-}
-
 static enum status
 take_name(void *arg, struct blob owner, const struct node *node)
 {
@@ -55,8 +48,8 @@ take_name(void *arg, struct blob owner, const struct node *node)
 			check_fail("memory", "import", __FILE__, __LINE__);
 	}
 	remote->held[remote->n++] = (struct held){
-		.owner = copy(&remote->arena, owner),
-		.node.rrsets = copy(&remote->arena, node->rrsets),
+		.owner = arena_copy_blob(&remote->arena, owner),
+		.node.rrsets = arena_copy_blob(&remote->arena, node->rrsets),
 	};
 	return OK;
 }
@@ -139,7 +132,7 @@ ask_whois(struct import_remote *remote, struct blob owner, struct arena *arena,
 		if (rr.type == TYPE_TXT && n < RRSET_RECORDS_MAX)
 			records[n++] = (struct record){ .type = TYPE_TXT,
 				.ttl = rr.ttl,
-				.rdata = copy(arena, rdata) };
+				.rdata = arena_copy_blob(arena, rdata) };
 	}
 	return n == 0 ? OK : rrsets_build(arena, &out->rrsets, records, n);
 }

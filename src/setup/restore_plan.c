@@ -52,14 +52,6 @@ struct planning {
 	struct staying *keyed; /* carriers that have a key */
 };
 
-static struct blob
-keep(struct arena *arena, struct blob blob)
-{
-	if (blob.len > 0)
-		blob.data = arena_copy(arena, blob.data, blob.len);
-	return blob;
-}
-
 /* --- names that stay */
 
 static bool
@@ -152,12 +144,12 @@ compare_name(struct planning *planning, struct blob owner, struct blob now,
 		return;
 	struct planned *name = arena_alloc(&plan->arena, sizeof *name);
 	*name = (struct planned){ .next = plan->names,
-		.owner = keep(&plan->arena, owner),
-		.records = keep(&plan->arena, then),
+		.owner = arena_copy_blob(&plan->arena, owner),
+		.records = arena_copy_blob(&plan->arena, then),
 		.is_returning = now.len == 0 };
 	name->subject = undo_subject(&room, name->owner);
 	if (name->subject.data == room.bytes)
-		name->subject = keep(&plan->arena, name->subject);
+		name->subject = arena_copy_blob(&plan->arena, name->subject);
 	name->is_other = name->subject.len == 0;
 	if (name->is_other)
 		name->subject = name->owner;
@@ -306,7 +298,7 @@ add_guard(struct restore_plan *plan, struct planned **guards,
 			return;
 	}
 	struct planned guard = { .next = *guards,
-		.owner = keep(&plan->arena, owner),
+		.owner = arena_copy_blob(&plan->arena, owner),
 		.subject = first->subject,
 		.is_guard = true,
 		.stage = first->stage };

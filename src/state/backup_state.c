@@ -41,14 +41,6 @@ struct backup_state {
 	struct arena patched; /* records of the name that was given out last */
 };
 
-static struct blob
-keep(struct arena *arena, struct blob blob)
-{
-	if (blob.len > 0)
-		blob.data = arena_copy(arena, blob.data, blob.len);
-	return blob;
-}
-
 /* --- first reading: the changes */
 
 static void
@@ -62,11 +54,12 @@ add_part(struct backup_state *state, const struct part *part, bool is_undone)
 		struct patch *patch = arena_alloc(&state->kept, sizeof *patch);
 		/* the names of a group share one copy */
 		if (!blob_equal(removed, change->removed))
-			removed = keep(&state->kept, change->removed);
+			removed = arena_copy_blob(&state->kept,
+			    change->removed);
 		if (!blob_equal(added, change->added))
-			added = keep(&state->kept, change->added);
+			added = arena_copy_blob(&state->kept, change->added);
 		*patch = (struct patch){
-			.owner = keep(&state->kept, change->owner),
+			.owner = arena_copy_blob(&state->kept, change->owner),
 			.removed = is_undone ? added : removed,
 			.added = is_undone ? removed : added,
 			.flags = is_undone ? change->flags_before :
@@ -132,8 +125,9 @@ on_node(void *arg, struct blob owner, const struct node *node)
 	struct backup_state *state = arg;
 	struct named *named = arena_alloc(&state->frame, sizeof *named);
 
-	*named = (struct named){ .owner = keep(&state->frame, owner),
-		.node = { node->flags, keep(&state->frame, node->rrsets) } };
+	*named = (struct named){ .owner = arena_copy_blob(&state->frame, owner),
+		.node = { node->flags,
+		    arena_copy_blob(&state->frame, node->rrsets) } };
 	*state->names_end = named;
 	state->names_end = &named->next;
 	return OK;

@@ -28,13 +28,6 @@ struct replay {
 	struct private_change *newest; /* in the candidate's arena */
 };
 
-static struct blob
-copy_blob(struct arena *arena, struct blob blob)
-{
-	return (struct blob){ arena_copy(arena, blob.data, blob.len),
-		blob.len };
-}
-
 static enum status
 replay_change(struct replay *replay, const struct name_change *change)
 {
@@ -45,9 +38,9 @@ replay_change(struct replay *replay, const struct name_change *change)
 		return image_apply(replay->replica->image, change);
 	struct private_change *kept = arena_alloc(arena, sizeof *kept);
 	*kept = (struct private_change){ replay->newest, *change };
-	kept->change.owner = copy_blob(arena, change->owner);
-	kept->change.removed = copy_blob(arena, change->removed);
-	kept->change.added = copy_blob(arena, change->added);
+	kept->change.owner = arena_copy_blob(arena, change->owner);
+	kept->change.removed = arena_copy_blob(arena, change->removed);
+	kept->change.added = arena_copy_blob(arena, change->added);
 	replay->newest = kept;
 	return OK;
 }

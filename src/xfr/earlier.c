@@ -11,23 +11,15 @@ struct earlier_change {
 	struct name_change change;
 };
 
-static struct blob
-keep(struct arena *arena, struct blob blob)
-{
-	if (blob.len > 0)
-		blob.data = arena_copy(arena, blob.data, blob.len);
-	return blob;
-}
-
 static void
 add_change(struct earlier *earlier, struct arena *arena,
     const struct name_change *change)
 {
 	struct earlier_change *added = arena_alloc(arena, sizeof *added);
 
-	added->change.owner = keep(arena, change->owner);
-	added->change.removed = keep(arena, change->removed);
-	added->change.added = keep(arena, change->added);
+	added->change.owner = arena_copy_blob(arena, change->owner);
+	added->change.removed = arena_copy_blob(arena, change->removed);
+	added->change.added = arena_copy_blob(arena, change->added);
 	added->next = earlier->changes;
 	earlier->changes = added;
 }
@@ -100,7 +92,7 @@ add_name(struct lister *lister, struct earlier_name **list, struct blob owner,
 	*name = (struct earlier_name){ .next = *list,
 		.apex = lister->earlier->zone.apex,
 		.owner = owner,
-		.rrsets = keep(lister->arena, rrsets) };
+		.rrsets = arena_copy_blob(lister->arena, rrsets) };
 	*list = name;
 	lister->n++;
 }
@@ -112,7 +104,7 @@ add_other(struct lister *lister, struct blob owner)
 
 	arena_reset(lister->scratch);
 	image_get(lister->earlier->version, owner, lister->scratch, &node);
-	add_name(lister, &lister->others, keep(lister->arena, owner),
+	add_name(lister, &lister->others, arena_copy_blob(lister->arena, owner),
 	    node.rrsets);
 }
 
