@@ -75,21 +75,7 @@ print_status(const struct message *reply)
 int
 run_status(const struct tool *tool)
 {
-	struct message *reply = NULL;
-	struct reason reason = { "" };
-	bool is_json = false;
-
-	if (!tool_is_plain(tool, "json", &is_json))
-		return EXIT_USAGE;
-	enum status status = tool_ask(tool, "status", &reply, &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	if (is_json)
-		message_print(reply, stdout);
-	else
-		print_status(reply);
-	message_destroy(reply);
-	return EXIT_DONE;
+	return tool_report(tool, "status", print_status);
 }
 
 /* Whether the registrar has heard from the others since its start. They may

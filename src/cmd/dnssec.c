@@ -133,21 +133,7 @@ run_dnssec_roll(const struct tool *tool)
 int
 run_dnssec_status(const struct tool *tool)
 {
-	struct message *reply = NULL;
-	struct reason reason = { "" };
-	bool is_json = false;
-
-	if (!tool_is_plain(tool, "json", &is_json))
-		return EXIT_USAGE;
-	enum status status = tool_ask(tool, "dnssec", &reply, &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	if (is_json)
-		message_print(reply, stdout);
-	else
-		print_status(reply);
-	message_destroy(reply);
-	return EXIT_DONE;
+	return tool_report(tool, "dnssec", print_status);
 }
 
 /* Print the DS of the newest key. @return the exit code. */

@@ -139,6 +139,27 @@ tool_ask(const struct tool *tool, const char *verb, struct message **reply,
 	return status;
 }
 
+int
+tool_report(const struct tool *tool, const char *verb,
+    void (*print)(const struct message *reply))
+{
+	struct message *reply = NULL;
+	struct reason reason = { "" };
+	bool is_json = false;
+
+	if (!tool_is_plain(tool, "json", &is_json))
+		return EXIT_USAGE;
+	enum status status = tool_ask(tool, verb, &reply, &reason);
+	if (status != OK)
+		return tool_fail(status, &reason);
+	if (is_json)
+		message_print(reply, stdout);
+	else
+		print(reply);
+	message_destroy(reply);
+	return EXIT_DONE;
+}
+
 enum status
 tool_stream(const struct tool *tool, const struct message *call,
     const struct client_sink *sink, struct reason *reason)

@@ -84,6 +84,11 @@ MUST_CHECK enum status tool_call(const struct tool *tool,
 MUST_CHECK enum status tool_ask(const struct tool *tool, const char *verb,
     struct message **reply, struct reason *reason);
 
+/* Run a command whose only option is --json: ask for a verb, and print the
+ * reply as JSON or with `print`. @return the exit code. */
+int tool_report(const struct tool *tool, const char *verb,
+    void (*print)(const struct message *reply));
+
 /* Connect, make a call that ends with END, close. @return as client_stream. */
 MUST_CHECK enum status tool_stream(const struct tool *tool,
     const struct message *call, const struct client_sink *sink,
