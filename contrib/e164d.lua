@@ -4,7 +4,7 @@
 --
 -- KEYS is the file that e164d writes the secrets of its connections to when it
 -- is started with SSLKEYLOGFILE=KEYS in its environment. TLS names the protocol
--- (ALPN "e164d-peer"), so the port does not matter.
+-- (ALPN "e164d-peer-2" or "e164d-peer"), so the port does not matter.
 
 local peer = Proto("e164d", "e164d peer protocol")
 
@@ -37,6 +37,7 @@ local f = {
 	oldest = ProtoField.uint8("e164d.oldest", "Oldest version"),
 	newest = ProtoField.uint8("e164d.newest", "Newest version"),
 	purpose = ProtoField.uint8("e164d.purpose", "For", base.DEC, purposes),
+	software = ProtoField.string("e164d.software", "Version of e164d"),
 	refusal = ProtoField.uint8("e164d.refusal", "Refused for", base.DEC,
 	    refusals),
 	kind = ProtoField.uint8("e164d.paxos.kind", "Kind", base.DEC, kinds),
@@ -91,7 +92,7 @@ for _, field in pairs(f) do
 end
 peer.fields = fields
 
--- type -> fields of the body in order, with their bytes; "" stands for zeroes,
+-- type -> fields of the body in order, with their bytes; "" is not shown,
 -- the rest of the body is shown as it is
 local bodies = {
 	[1] = { "group", 16, "registrar", 4, "oldest", 1, "newest", 1,
@@ -127,7 +128,7 @@ local function dissect_body(body, tree, type)
 		at = at + len
 	end
 	if at < body:len() then
-		local rest = { [16] = f.value, [32] = f.there }
+		local rest = { [1] = f.software, [16] = f.value, [32] = f.there }
 		tree:add(rest[type] or f.rest, body(at))
 	end
 end
@@ -162,3 +163,4 @@ function peer.dissector(tvb, pinfo, root)
 end
 
 DissectorTable.get("tls.alpn"):add("e164d-peer", peer)
+DissectorTable.get("tls.alpn"):add("e164d-peer-2", peer)

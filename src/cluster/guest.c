@@ -88,7 +88,7 @@ on_greeting(struct connection *guest)
 	    0)
 		return refuse(guest, ERR_FOREIGN,
 		    "it belongs to another group");
-	if (greeting.edition < service->edition(service->arg))
+	if (greeting.software.edition < service->edition(service->arg))
 		return refuse(guest, ERR_NEWER,
 		    "it is too old for the rules of the group: install the "
 		    "same version of e164d");
@@ -114,7 +114,7 @@ on_greeting(struct connection *guest)
 		return true;
 	guests_leave(&peers->guests, &guest->guest);
 	peer_self_greet(&peers->self, &guest->link, PEER_FOR_MESSAGES);
-	peer_up(peer, guest, greeting.edition);
+	peer_up(peer, guest, &greeting.software);
 	connection_flush(guest);
 	return false;
 }

@@ -172,7 +172,8 @@ remember_visit(struct peer *peer, const struct connection *connection)
 }
 
 void
-peer_up(struct peer *peer, struct connection *connection, uint8_t edition)
+peer_up(struct peer *peer, struct connection *connection,
+    const struct software *software)
 {
 	struct peers *peers = peer->peers;
 	bool was_up = is_up(peer);
@@ -184,7 +185,7 @@ peer_up(struct peer *peer, struct connection *connection, uint8_t edition)
 	struct connection *old = peer->up[connection->side];
 	peer->up[connection->side] = connection;
 	peer->newest = connection;
-	peer->edition = edition;
+	peer->software = *software;
 	remember_visit(peer, connection);
 	pthread_mutex_unlock(&peer->mutex);
 	connection_pass(connection, peers->base, &callbacks);
@@ -320,7 +321,8 @@ on_greeting(struct connection *connection)
 		    sizeof greeting.group) != 0))
 		status = ERR_FOREIGN;
 	if (status == OK &&
-	    greeting.edition < peers->service.edition(peers->service.arg))
+	    greeting.software.edition <
+		peers->service.edition(peers->service.arg))
 		status = ERR_NEWER;
 	if (status == ERR_STALE)
 		peers->service.removed(peers->service.arg,
@@ -328,7 +330,7 @@ on_greeting(struct connection *connection)
 	if (status != OK)
 		return give_up(connection, status, refusal_text(status));
 	peer->dialling = NULL;
-	peer_up(peer, connection, greeting.edition);
+	peer_up(peer, connection, &greeting.software);
 	return false; /* peer_up has scheduled the callback again */
 }
 

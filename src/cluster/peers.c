@@ -257,16 +257,18 @@ peers_whereabouts(struct peers *peers, uint32_t registrar,
 	return true;
 }
 
-unsigned
-peers_edition(struct peers *peers, uint32_t registrar)
+struct software
+peers_software(struct peers *peers, uint32_t registrar)
 {
 	struct peer *peer = find_locked(peers, registrar);
+	struct software software = { .edition = 0 };
 
 	if (peer == NULL)
-		return 0;
-	unsigned edition = peer->newest != NULL ? peer->edition : 0;
+		return software;
+	if (peer->newest != NULL)
+		software = peer->software;
 	pthread_mutex_unlock(&peer->mutex);
-	return edition;
+	return software;
 }
 
 /* The caller holds the peer's mutex.

@@ -132,9 +132,9 @@ MUST_CHECK enum status peers_locate(struct peers *peers, uint32_t registrar,
 bool peers_whereabouts(struct peers *peers, uint32_t registrar,
     struct net_address *out);
 
-/* The newest edition of the rules that a registrar knows (registry/edition.h).
- * Any thread may call it. @return 0: it is not connected. */
-unsigned peers_edition(struct peers *peers, uint32_t registrar);
+/* The program that a registrar runs. Any thread may call it.
+ * @return zeros if it is not connected. */
+struct software peers_software(struct peers *peers, uint32_t registrar);
 
 /* How much a message matters while the peer is slow. */
 enum peer_class {

@@ -55,7 +55,7 @@ struct peer {
 	bool is_located;           /* peers_locate: dial at once */
 	struct connection *up[2];  /* by enum tls_side; NULL: none */
 	struct connection *newest; /* of these; messages are sent over it */
-	uint8_t edition;           /* from the peer's last greeting */
+	struct software software;  /* from the peer's last greeting */
 	uint64_t sent;
 	uint64_t dropped;
 };
@@ -117,8 +117,9 @@ struct peer *peer_find(struct peers *peers, uint32_t registrar,
     const struct hash *key, enum status *status);
 
 /* Take over a connection on which both ends have sent their greeting.
- * @param edition in the greeting of the other end. */
-void peer_up(struct peer *peer, struct connection *connection, uint8_t edition);
+ * @param software from the greeting of the other end. */
+void peer_up(struct peer *peer, struct connection *connection,
+    const struct software *software);
 
 /* Close the registrar's connections, and refuse new ones for a while. */
 void peer_cut(struct peer *peer, const char *why);

@@ -146,11 +146,17 @@ peer_self_greet(const struct peer_self *self, struct link *link,
 {
 	struct greeting greeting = { .purpose = purpose,
 		.registrar = self->registrar };
-	uint8_t body[GREETING_LEN];
+	uint8_t body[GREETING_MAX];
 
+	_Static_assert(sizeof PACKAGE_VERSION <=
+		sizeof greeting.software.version,
+	    "it fits");
+	if (link->tls->ops->takes_version(link->session))
+		memcpy(greeting.software.version, PACKAGE_VERSION,
+		    sizeof PACKAGE_VERSION);
 	memcpy(greeting.group, self->group, sizeof greeting.group);
-	greeting_write(body, &greeting);
-	link_put(link, PEER_GREETING, (struct blob){ body, sizeof body });
+	const size_t len = greeting_write(body, &greeting);
+	link_put(link, PEER_GREETING, (struct blob){ body, len });
 }
 
 static enum status

@@ -179,7 +179,8 @@ list_behind(const struct session *session, const struct engine_group *group,
 		if (row->record.state == REGISTRAR_INVITED ||
 		    strcmp(row->name, self) == 0)
 			continue;
-		unsigned known = access->edition(access->arg, row->record.id);
+		unsigned known = access->software(access->arg, row->record.id)
+				     .edition;
 		if (known >= EDITION_NEWEST)
 			continue;
 		struct message *item = message_append(out, "behind");

@@ -32,6 +32,21 @@ read_group(const struct session *session)
 	return group;
 }
 
+/* Add the version that a registrar runs, if it is known. */
+static void
+set_version(struct message *item, const struct engine_access *access,
+    const struct registrar *row, const char *self)
+{
+	if (strcmp(row->name, self) == 0) {
+		message_set_text(item, "version", PACKAGE_VERSION);
+		return;
+	}
+	const struct software software = access->software(access->arg,
+	    row->record.id);
+	if (software.edition != 0)
+		message_set_text(item, "version", software.version);
+}
+
 void
 call_peers(struct session *session, const struct message *message)
 {
@@ -60,6 +75,8 @@ call_peers(struct session *session, const struct message *message)
 			message_set_text(item, "address",
 			    net_address_format(text, sizeof text, &address));
 		}
+		set_version(item, access, row,
+		    session->control->settings->registrar);
 		message_set_flag(item, "leader", peer->is_leader);
 		message_set_flag(item, "connected", peer->is_near);
 		message_set_flag(item, "cut",

@@ -13,6 +13,7 @@
 #include "image/image.h"
 #include "judge/judge.h"
 #include "peer/frame.h"
+#include "peer/software.h"
 #include "record/past_part.h"
 #include "record/request.h"
 #include "registry/registrar.h"
@@ -222,10 +223,9 @@ struct engine_access {
 	/* Where this registrar looks for another one. @return false: it is not
 	 * connected to others, or does not know that one. */
 	bool (*address)(void *arg, uint32_t registrar, struct net_address *out);
-	/* The newest edition of the rules that another registrar knows
-	 * (registry/edition.h).
-	 * @return 0: it is not connected. */
-	unsigned (*edition)(void *arg, uint32_t registrar);
+	/* The program that another registrar runs.
+	 * @return zeros if it is not connected. */
+	struct software (*software)(void *arg, uint32_t registrar);
 	/* Set that address, until the restart or until the group's table has a
 	 * new one. @return OK; ERR_NOT_FOUND: the registrar is not known. */
 	enum status (*locate)(void *arg, uint32_t registrar,

@@ -188,27 +188,36 @@ check_registrars(const struct facts *f, struct reason *text)
 	return text->text[0] != '\0' ? HEALTH_WARNING : HEALTH_OK;
 }
 
+/* Builds between two releases have the same version, but may know different
+ * editions. So compare both. */
 static enum health_level
 check_versions(const struct facts *f, struct reason *text)
 {
-	struct reason older = { "" };
-	struct reason newer = { "" };
+	struct reason others = { "" };
+	struct reason one;
 
 	for (unsigned i = 0; i < f->group.members.n; i++) {
-		if (f->editions[i] != 0 && f->editions[i] != EDITION_NEWEST)
-			list_add(f->editions[i] < EDITION_NEWEST ? &older :
-								   &newer,
-			    f->group.members.rows[i].name);
+		const struct software *theirs = &f->software[i];
+		const char *name = f->group.members.rows[i].name;
+		if (theirs->edition == 0)
+			continue;
+		if (theirs->version[0] == '\0')
+			reason_set(&one, "%s an older one", name);
+		else if (strcmp(theirs->version, PACKAGE_VERSION) != 0)
+			reason_set(&one, "%s %s", name, theirs->version);
+		else if (theirs->edition != EDITION_NEWEST)
+			reason_set(&one, "%s a build that knows edition %u",
+			    name, theirs->edition);
+		else
+			continue;
+		list_add(&others, one.text);
 	}
-	if (newer.text[0] != '\0')
-		reason_set(text,
-		    "a newer version runs on %.300s: upgrade this registrar",
-		    newer.text);
-	else if (older.text[0] != '\0')
-		reason_set(text,
-		    "an older version runs on %.300s: finish the upgrade",
-		    older.text);
-	return text->text[0] != '\0' ? HEALTH_WARNING : HEALTH_OK;
+	if (others.text[0] == '\0')
+		return HEALTH_OK;
+	reason_set(text,
+	    "this registrar runs version %s, %.300s: install the same on all",
+	    PACKAGE_VERSION, others.text);
+	return HEALTH_WARNING;
 }
 
 static enum health_level

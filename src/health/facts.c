@@ -92,7 +92,7 @@ facts_gather(const struct engine_access *access, const char *state)
 	access->status(access->arg, &facts->status);
 	access->group(access->arg, &facts->group);
 	for (unsigned i = 0; i < facts->group.members.n; i++)
-		facts->editions[i] = access->edition(access->arg,
+		facts->software[i] = access->software(access->arg,
 		    facts->group.members.rows[i].record.id);
 	facts->n_secondaries = access->secondaries(access->arg,
 	    facts->secondaries);

@@ -18,8 +18,8 @@ struct facts {
 	struct engine_meters meters;
 	struct engine_dnssec dnssec;
 	struct engine_group group;
-	/* the newest that each member knows; 0: not connected, or ourselves */
-	unsigned editions[REGISTRARS_MAX];
+	/* of each member; zeros: not connected, or ourselves */
+	struct software software[REGISTRARS_MAX];
 	struct engine_secondary secondaries[ENGINE_SECONDARIES_MAX];
 	size_t n_secondaries;
 	struct engine_counter counters[ENGINE_COUNTERS_MAX];

@@ -25,15 +25,39 @@ static const struct {
 
 enum { REFUSALS = sizeof refusals / sizeof refusals[0] };
 
-void
-greeting_write(uint8_t out[GREETING_LEN], const struct greeting *greeting)
+size_t
+greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting)
 {
+	const char *version = greeting->software.version;
+	const size_t len = strlen(version);
+
 	memcpy(out, greeting->group, PEER_GROUP_LEN);
 	put_u32(out + 16, greeting->registrar);
 	out[20] = PEER_VERSION;
 	out[21] = EDITION_NEWEST;
 	out[22] = (uint8_t)greeting->purpose;
-	out[23] = 0;
+	out[23] = (uint8_t)len;
+	memcpy(out + GREETING_LEN, version, len);
+	return GREETING_LEN + len;
+}
+
+/* The version ends up on terminals and in monitoring systems, so it may have
+ * no character that means something there. @param out zeroed. */
+static bool
+read_version(struct reader *r, char out[SOFTWARE_VERSION_MAX + 1])
+{
+	static const char allowed[] = "0123456789.+-~"
+				      "abcdefghijklmnopqrstuvwxyz"
+				      "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+	const uint8_t len = read_u8(r);
+
+	if (len > SOFTWARE_VERSION_MAX)
+		return false;
+	read_bytes(r, out, len);
+	for (size_t i = 0; i < len; i++)
+		if (memchr(allowed, out[i], sizeof allowed - 1) == NULL)
+			return false;
+	return true;
 }
 
 enum status
@@ -47,14 +71,14 @@ greeting_read(struct greeting *out, struct blob body)
 	uint8_t oldest = read_u8(&r);
 	uint8_t newest = read_u8(&r);
 	uint8_t purpose = read_u8(&r);
-	uint8_t zero = read_u8(&r);
-	if (!reader_done(&r) || oldest == 0 || oldest > newest || zero != 0 ||
+	if (!read_version(&r, greeting.software.version) || !reader_done(&r) ||
+	    oldest == 0 || oldest > newest ||
 	    (purpose != PEER_FOR_MESSAGES && purpose != PEER_FOR_CALL))
 		return ERR_MALFORMED;
 	if (oldest > PEER_VERSION || newest < PEER_VERSION)
 		return ERR_NEWER;
 	greeting.purpose = (enum peer_purpose)purpose;
-	greeting.edition = newest;
+	greeting.software.edition = newest;
 	*out = greeting;
 	return OK;
 }

@@ -1,6 +1,8 @@
 /*
  * The first frame on a connection, in both directions, and the refusal of a
- * connection. Both are the same in all versions of the protocol.
+ * connection. Both are the same in all versions of the protocol, but the first
+ * programs take only a greeting whose byte 23 is 0. TLS tells whether the other
+ * end is one of those (tls_ops.takes_version).
  *
  *	GREETING  0 16  id of the group
  *	         16  4  id of the sender; 0: it wants to join
@@ -8,7 +10,9 @@
  *	         21  1  newest version; since version 1 each says that the
  *	                sender knows that edition of the registry's rules
  *	         22  1  purpose of the connection, enum peer_purpose
- *	         23  1  0
+ *	         23  1  length of what follows, 0 to 31
+ *	         24     version of the sender's program, such as "0.1.0":
+ *	                letters, digits and . + - ~
  *	REFUSAL   0  1  enum peer_refusal
  */
 #ifndef PEER_GREETING_H
@@ -17,10 +21,16 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "peer/frame.h"
+#include "peer/software.h"
 
 #include <stdint.h>
 
-enum { GREETING_LEN = 24, REFUSAL_LEN = 1 }; /* bytes of the bodies */
+/* Lengths in bytes. */
+enum {
+	GREETING_LEN = 24, /* without a version */
+	GREETING_MAX = GREETING_LEN + SOFTWARE_VERSION_MAX,
+	REFUSAL_LEN = 1,
+};
 
 enum peer_purpose {
 	PEER_FOR_MESSAGES = 1,
@@ -40,12 +50,12 @@ struct greeting {
 	uint8_t group[PEER_GROUP_LEN];
 	uint32_t registrar;
 	enum peer_purpose purpose;
-	uint8_t edition; /* the newest that the sender knows; greeting_write
-			  * sends our own (registry/edition.h) */
+	struct software software;
 };
 
-/* Encode a GREETING. */
-void greeting_write(uint8_t out[GREETING_LEN], const struct greeting *greeting);
+/* Encode a GREETING, always with our own edition. @return its length. */
+size_t greeting_write(uint8_t out[GREETING_MAX],
+    const struct greeting *greeting);
 
 /* Decode a GREETING.
  * @return OK; ERR_NEWER if it names no version that we speak; ERR_MALFORMED. */

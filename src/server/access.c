@@ -246,12 +246,12 @@ access_address(void *arg, uint32_t registrar, struct net_address *out)
 	return group_address(server->group, registrar, out);
 }
 
-static unsigned
-access_edition(void *arg, uint32_t registrar)
+static struct software
+access_software(void *arg, uint32_t registrar)
 {
 	struct server *server = arg;
 
-	return group_edition(server->group, registrar);
+	return group_software(server->group, registrar);
 }
 
 static enum status
@@ -429,7 +429,7 @@ server_access(struct server *server)
 		.status = access_status,
 		.group = access_group,
 		.address = access_address,
-		.edition = access_edition,
+		.software = access_software,
 		.locate = access_locate,
 		.cut = access_cut,
 		.is_cut = access_is_cut,

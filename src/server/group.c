@@ -527,10 +527,11 @@ group_address(struct group *group, uint32_t registrar, struct net_address *out)
 	return group != NULL && peers_whereabouts(group->peers, registrar, out);
 }
 
-unsigned
-group_edition(struct group *group, uint32_t registrar)
+struct software
+group_software(struct group *group, uint32_t registrar)
 {
-	return group == NULL ? 0 : peers_edition(group->peers, registrar);
+	return group == NULL ? (struct software){ .edition = 0 } :
+			       peers_software(group->peers, registrar);
 }
 
 enum status

@@ -72,13 +72,13 @@ void group_set_members(struct group *group,
 MUST_CHECK enum status group_fetch_past(struct group *group, struct past *past,
     struct reason *reason);
 
-/* As peers_locate, peers_whereabouts and peers_edition. Any thread may call
+/* As peers_locate, peers_whereabouts and peers_software. Any thread may call
  * them. If group is NULL, no registrar is known. */
 MUST_CHECK enum status group_locate(struct group *group, uint32_t registrar,
     const struct net_address *address);
 bool group_address(struct group *group, uint32_t registrar,
     struct net_address *out);
-unsigned group_edition(struct group *group, uint32_t registrar);
+struct software group_software(struct group *group, uint32_t registrar);
 
 /*
  * Cut a registrar off: close its connections and make no new ones, until this

@@ -143,10 +143,10 @@ static void
 try_greeting(struct blob body)
 {
 	struct greeting greeting;
-	uint8_t bytes[GREETING_LEN];
+	uint8_t bytes[GREETING_MAX];
 
 	if (greeting_read(&greeting, body) == OK) {
-		greeting_write(bytes, &greeting);
+		FUZZ_CHECK(greeting_write(bytes, &greeting) == body.len);
 		FUZZ_CHECK(memcmp(bytes, body.data, 20) == 0);
 	}
 	enum status status = refusal_read(body);

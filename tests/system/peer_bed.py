@@ -59,6 +59,20 @@ def identity(registrar):
             bytes.fromhex(re.search(r"^group (\w+)", lines, re.M)[1]))
 
 
+def greet(registrar, as_whom, version):
+    """Open a connection for messages as a program of this version; "": as one
+    that tells none. The connection, and the version in the answer."""
+    number, group = identity(as_whom)
+    context = _context(as_whom, ssl.PROTOCOL_TLS_CLIENT)
+    if version:
+        context.set_alpn_protocols(["e164d-peer-2"])
+    line = context.wrap_socket(
+        socket.create_connection((bed.LOOPBACK, registrar.peer_port), 30))
+    line.sendall(frame(GREETING, group + struct.pack(
+        ">IBBBB", number, VERSION, EDITION, 1, len(version)) + version.encode()))
+    return line, read_frame(line)[1][24:].decode()
+
+
 class Call:
     """A connection for PULL, which stays open from one to the next."""
 

@@ -12,6 +12,8 @@ import unittest
 
 import bed
 import group_bed
+import peer_bed
+import test_monitoring
 
 BUILD_S = 3600
 
@@ -110,6 +112,8 @@ class TwoVersions(unittest.TestCase):
         r1, r2, r3 = self.group.members
         self.work()
         self.install(r1, self.new)
+        self.assertRegex(test_monitoring.turns(r1, versions=1),
+                         "r2 [^,]*, r3 .*install the same")
         self.lead_by(self.old)
         backup = r1.ctl("backup", f"{r1.directory}/b").stdout.split(":")[0]
         n_saved = len(self.numbers)
@@ -125,12 +129,40 @@ class TwoVersions(unittest.TestCase):
         del self.numbers[n_saved:]
         self.work()
         self.install(r3, self.new)
+        test_monitoring.turns(r1)
         self.join("r4", self.old, r3)
         self.work()
         for one in (r3, r2, r1):
             self.install(one, self.old)
         self.join("r5", self.new, r1)
         self.work()
+
+
+class Versions(unittest.TestCase):
+    @bed.slow
+    def test_check_and_peers_tell_them(self):
+        """The test plays r2, which knows the same edition each time."""
+        group = group_bed.Group(3)
+        self.addCleanup(group.stop)
+        r1, r2, _ = group.members
+        own = bed.run([bed.program("e164d"), "--version"]).stdout.split()[1]
+
+        def await_shown(version):
+            bed.until(f"r2 with {version}", lambda: [
+                line.split()[4] for line in r1.ctl("peers").stdout.splitlines()
+            ] == [own, version, own])
+            return r1.ctl("check", expect=None).stdout
+        self.assertNotIn("version", await_shown(own))
+        r2.stop()
+        self.assertNotIn("version", await_shown("-"))
+        for told, shown, warning in (("99.1", "99.1", "r2 99.1:"),
+                                     ("", "older", "r2 an older one:")):
+            line, heard = peer_bed.greet(r1, r2, told)
+            with line:
+                # an older registrar would close the connection at a version
+                self.assertEqual(heard, own if told else "")
+                self.assertIn(f"runs version {own}, {warning}",
+                              await_shown(shown))
 
 
 class NewerFormat(unittest.TestCase):

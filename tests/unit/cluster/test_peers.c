@@ -217,7 +217,7 @@ peers_open__other_group_or_version__told_why(void **state)
 	struct greeting greeting = {
 		.group = "another", .registrar = 2, .purpose = PEER_FOR_MESSAGES
 	};
-	uint8_t frame[PEER_HEAD + GREETING_LEN];
+	uint8_t frame[PEER_HEAD + GREETING_MAX];
 
 	(void)state;
 	peer_ends_open(ends, 2);
@@ -225,13 +225,13 @@ peers_open__other_group_or_version__told_why(void **state)
 	peer_head_write(frame, PEER_GREETING, GREETING_LEN);
 	greeting_write(frame + PEER_HEAD, &greeting);
 	raw_peer_connect(&link, &ends[1].tls, &ends[0].entry.target.address);
-	assert_true(raw_peer_send(&link, frame, sizeof frame));
+	assert_true(raw_peer_send(&link, frame, PEER_HEAD + GREETING_LEN));
 	assert_int_equal(raw_peer_answer(&link), ERR_FOREIGN);
 	link_close(&link);
 	frame[PEER_HEAD + 20] = PEER_VERSION + 1;
 	frame[PEER_HEAD + 21] = PEER_VERSION + 1;
 	raw_peer_connect(&link, &ends[1].tls, &ends[0].entry.target.address);
-	assert_true(raw_peer_send(&link, frame, sizeof frame));
+	assert_true(raw_peer_send(&link, frame, PEER_HEAD + GREETING_LEN));
 	assert_int_equal(raw_peer_answer(&link), ERR_NEWER);
 	link_close(&link);
 	peer_ends_close(ends, 2);
@@ -246,21 +246,23 @@ peers_open__older_than_rules__told_why(void **state)
 	struct link link;
 	struct greeting greeting = { .registrar = 2,
 		.purpose = PEER_FOR_MESSAGES };
-	uint8_t frame[PEER_HEAD + GREETING_LEN];
+	uint8_t frame[PEER_HEAD + GREETING_MAX];
 
 	(void)state;
 	peer_ends_open(ends, 2);
 	ends[0].edition = EDITION_INHERITS;
 	peer_ends_join(ends, 2);
 	peer_end_wait(&ends[0], &ends[0].n_up, 1);
-	assert_int_equal(peers_edition(ends[0].peers, 2), EDITION_NEWEST);
-	assert_int_equal(peers_edition(ends[0].peers, 7), 0);
+	const struct software told = peers_software(ends[0].peers, 2);
+	assert_int_equal(told.edition, EDITION_NEWEST);
+	assert_string_equal(told.version, PACKAGE_VERSION);
+	assert_int_equal(peers_software(ends[0].peers, 7).edition, 0);
 	memcpy(greeting.group, peer_end_group, sizeof greeting.group);
 	peer_head_write(frame, PEER_GREETING, GREETING_LEN);
 	greeting_write(frame + PEER_HEAD, &greeting);
 	frame[PEER_HEAD + 21] = EDITION_FIRST; /* as old versions say */
 	raw_peer_connect(&link, &ends[1].tls, &ends[0].entry.target.address);
-	assert_true(raw_peer_send(&link, frame, sizeof frame));
+	assert_true(raw_peer_send(&link, frame, PEER_HEAD + GREETING_LEN));
 	assert_int_equal(raw_peer_answer(&link), ERR_NEWER);
 	link_close(&link);
 	peer_ends_close(ends, 2);

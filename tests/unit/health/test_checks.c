@@ -32,7 +32,9 @@ set_up(void **state)
 		snprintf(row->name, sizeof row->name, "r%u", i + 1);
 		row->record.state = REGISTRAR_VOTER;
 		f.group.peers[i].is_near = f.group.peers[i].is_current = true;
-		f.editions[i] = i > 0 ? EDITION_NEWEST : 0;
+		if (i > 0)
+			f.software[i] = (struct software){ EDITION_NEWEST,
+				PACKAGE_VERSION };
 	}
 	return 0;
 }
@@ -145,12 +147,13 @@ health_judge__other_registrars__named(void **state)
 	f.group.peers[1].is_current = f.group.peers[2].is_near = false;
 	f.group.members.rows[2].record.state = REGISTRAR_INVITED;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_OK, "");
-	f.editions[1] = f.editions[2] = EDITION_NEWEST - 1;
+	f.software[2].edition = 1;
 	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING,
-	    "older version runs on r2, r3:");
-	f.editions[2] = EDITION_NEWEST + 1;
+	    PACKAGE_VERSION ", r3 a build that knows edition 1:");
+	f.software[1] = (struct software){ EDITION_NEWEST, "99.0" };
+	f.software[2] = (struct software){ EDITION_NEWEST, "" };
 	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING,
-	    "newer version runs on r3:");
+	    PACKAGE_VERSION ", r2 99.0, r3 an older one:");
 }
 
 /* Rule: a registrar that is cut off does not blame a secondary for having the

@@ -50,7 +50,7 @@ peer_head_read__foreign__refused(void **state)
 		    heads[i].status);
 }
 
-/* Rule: a greeting is 24 bytes, whatever the version; versions must meet. */
+/* Rule: a plain greeting is 24 bytes; versions of the protocol must meet. */
 static void
 greeting_read__foreign__checked(void **state)
 {
@@ -58,8 +58,8 @@ greeting_read__foreign__checked(void **state)
 		.registrar = 7,
 		.purpose = PEER_FOR_CALL };
 	struct greeting out = { .registrar = 0 };
-	uint8_t bytes[GREETING_LEN];
-	struct blob body = { bytes, sizeof bytes };
+	uint8_t bytes[GREETING_MAX];
+	struct blob body = { bytes, GREETING_LEN };
 
 	(void)state;
 	greeting_write(bytes, &in);
@@ -78,6 +78,36 @@ greeting_read__foreign__checked(void **state)
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 	greeting_write(bytes, &in);
 	bytes[22] = 3;
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+}
+
+/* Rule: the version of a program is short, and harmless wherever it is shown.
+ */
+static void
+greeting_read__hostile_version__refused(void **state)
+{
+	static const char harmful[] = { '\0', '\n', '\033', ' ', '|', '"', '%',
+		'\377' };
+	const struct greeting in = { .purpose = PEER_FOR_CALL,
+		.software.version = "10.2.0~rc1+Debian-1234567890123" };
+	struct greeting out;
+	uint8_t bytes[GREETING_MAX + 1];
+	struct blob body = { bytes, greeting_write(bytes, &in) };
+
+	(void)state;
+	assert_int_equal(body.len, GREETING_MAX);
+	assert_int_equal(greeting_read(&out, body), OK);
+	assert_string_equal(out.software.version, in.software.version);
+	for (size_t i = 0; i < sizeof harmful; i++) {
+		bytes[GREETING_MAX - 1] = (uint8_t)harmful[i];
+		assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	}
+	bytes[GREETING_MAX - 1] = bytes[GREETING_MAX] = '1';
+	body.len = GREETING_MAX - 1; /* shorter than it says */
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	body.len = GREETING_MAX + 1; /* longer than it says */
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	bytes[23]++; /* too long */
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 }
 
@@ -108,6 +138,7 @@ main(void)
 		cmocka_unit_test(peer_head_read__written__same),
 		cmocka_unit_test(peer_head_read__foreign__refused),
 		cmocka_unit_test(greeting_read__foreign__checked),
+		cmocka_unit_test(greeting_read__hostile_version__refused),
 		cmocka_unit_test(refusal_read__each__as_told),
 	};
 
