@@ -2,6 +2,7 @@
 ports that are free. Loopback only; processes are stopped by their pid."""
 
 import atexit
+import contextlib
 import hashlib
 import json
 import os
@@ -71,12 +72,22 @@ def leave_room(path, left):
     until("a disk of that size", resized)  # more may be in use by now
 
 
+def _remove_faketime_files(pid):
+    """libfaketime removes them only if its process calls exit()."""
+    if os.path.exists(f"/proc/{pid}"):  # another process has that id by now
+        return
+    for name in (f"faketime_shm_{pid}", f"sem.faketime_sem_{pid}"):
+        with contextlib.suppress(OSError):
+            os.remove(f"/dev/shm/{name}")
+
+
 @atexit.register
 def _clean_up():
     for child in _children:
         if child.poll() is None:
             child.kill()
             child.wait()
+        _remove_faketime_files(child.pid)
     for path in _disks:
         subprocess.run([tool("umount"), "-l", path], check=False)
     for path in _dirs:
