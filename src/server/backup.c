@@ -137,6 +137,13 @@ backup_send(void *arg, uint64_t since_slot, copy_put_fn *put, void *put_arg,
 		    "is old: use another one");
 		return ERR_REFUSED;
 	}
+	if (engine_is_state_gone(server->engine)) {
+		reason_set(reason,
+		    "the state in %.200s was removed or moved: back up another "
+		    "registrar, or save the numbers with 'e164ctl export'",
+		    server->settings->state);
+		return ERR_REFUSED;
+	}
 	const struct copy_source source = {
 		.store = engine_store(server->engine),
 		.history = &server->source,

@@ -469,9 +469,12 @@ class Lost(Bed):
         self.assertIn("was removed", test_monitoring.turns(
             self.registrar, changes=2))
         self.assertIn("cnam=OLD", self.ctl("export").stdout)
+        self.assertIn("was removed or moved", self.ctl(
+            "backup", self.backups, expect=1).stderr)
         self.assertIn("still runs", self.ctl("backup", "restore", backup,
                                              expect=1).stderr)
         bed.stop(self.registrar.child)
+        self.assertNotIn("are safe", self.registrar.log_text())
         self.ctl("backup", "restore", backup)
         self.assertIn("OLD", self.registrar.start().ctl("show", A).stdout)
 
