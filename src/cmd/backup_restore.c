@@ -36,9 +36,10 @@ struct restore_job {
 	struct backup_dir dir;
 	uint64_t slot; /* 0: that of the backup */
 	bool is_dry;
-	bool is_alone;      /* --as-only-member */
-	uint64_t n_staying; /* names that changed during the restore */
-	FILE *to_check;     /* keys and DS, for the operator */
+	bool is_alone;       /* --as-only-member */
+	uint64_t n_staying;  /* names that changed during the restore */
+	FILE *to_check;      /* keys and DS, for the operator */
+	char *to_check_text; /* its memory */
 	struct reason reason;
 };
 
@@ -110,12 +111,32 @@ decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
 	return OK;
 }
 
+/* The changes of a restore may fill many slots, and the registry serves between
+ * them. So the registrar notes the restore, and `check` warns until it is over.
+ * @param slot that it goes back to; 0: it is over. */
+static enum status
+note_restoring(const struct tool *tool, uint64_t slot, struct reason *reason)
+{
+	struct message *call = message_create();
+	struct message *reply = NULL;
+
+	message_set_text(call, "verb", "restoring");
+	message_set_number(call, "slot", slot);
+	enum status status = tool_call(tool, call, &reply, reason);
+	message_destroy(call);
+	message_destroy(reply);
+	return status;
+}
+
 static enum status
 send_plan(struct restore_job *job, const struct restore_plan *plan)
 {
 	fprintf(stderr, "to undo it: e164ctl --config %s backup restore %s\n",
 	    job->tool->config, job->dir.backups->path);
-	enum status status = restore_plan_send(plan, decide, job, &job->reason);
+	enum status status = note_restoring(job->tool, job->slot, &job->reason);
+	if (status != OK)
+		return status;
+	status = restore_plan_send(plan, decide, job, &job->reason);
 	if (job->n_staying > 0)
 		fprintf(stderr,
 		    "%" PRIu64 " of them changed meanwhile, and stay as they "
@@ -156,6 +177,16 @@ restore_running(struct restore_job *job)
 	else
 		(void)unlink(job->dir.backups->path); /* nothing to undo */
 	restore_plan_fini(&plan);
+	/* After a refusal it is over, too: another run would get the same. */
+	if (!job->is_dry && (status == OK || status == ERR_REFUSED)) {
+		struct reason reason = { "" };
+		if (note_restoring(job->tool, 0, &reason) != OK)
+			fprintf(stderr,
+			    "warning: 'e164ctl check' will say that the "
+			    "restore "
+			    "has not finished: %s\n",
+			    reason.text);
+	}
 	return status;
 }
 
@@ -217,26 +248,6 @@ on_name(void *arg, struct blob owner, const struct node *node)
 	    dname_format(text, sizeof text, &name), key_role_name(&key),
 	    key.ocn[0] != '\0' ? " " : "", key.ocn,
 	    time_format(time, key.made_ms));
-}
-
-static void
-print_result(const struct restore_job *job, const struct restore_result *result,
-    const char *to_check)
-{
-	const struct backup *backup = job->dir.backups;
-	char time[TIME_TEXT];
-
-	printf("%s is a group of one now, with the state of %s\n"
-	       "it goes on with slot %" PRIu64 " and serial %" PRIu32 "\n"
-	       "\n"
-	       "Keys and PINs are as they were at %s. Check them before you "
-	       "let\ne164d serve others. A key that was revoked or rotated "
-	       "since works again with\nits old secret. If the parent zone has "
-	       "only another DS, resolvers will fail.\n"
-	       "\n%s",
-	    job->tool->settings->registrar, backup->path, result->slot,
-	    result->serial, time_format(time, 1000 * backup->label.made_s),
-	    to_check);
 }
 
 /* @return how many secondaries have told their serial. */
@@ -302,6 +313,26 @@ write_note(const struct restore_job *job, uint32_t serial)
 		    reason.text, serial);
 }
 
+/* Once the state is finished, the command does not make it again. So write the
+ * note and warn the operator before that. */
+static void
+on_made(void *arg, const struct restore_result *result)
+{
+	const struct restore_job *job = arg;
+	char time[TIME_TEXT];
+
+	write_note(job, result->serial);
+	fflush(job->to_check);
+	printf("Keys and PINs are as they were at %s. Check them before you "
+	       "let\ne164d serve others. A key that was revoked or rotated "
+	       "since works again with\nits old secret. If the parent zone has "
+	       "only another DS, resolvers will fail.\n"
+	       "\n%s\n",
+	    time_format(time, 1000 * job->dir.backups->label.made_s),
+	    job->to_check_text);
+	fflush(stdout);
+}
+
 /* A registrar outlives its directory, and would write into the new one. */
 static enum status
 check_stopped(struct restore_job *job)
@@ -328,10 +359,10 @@ restore_lost(struct restore_job *job)
 		.serials = serials,
 		.are_others_lost = job->is_alone,
 		.each = on_name,
+		.made = on_made,
 		.arg = job };
 	struct restore_result result;
 	struct restore_plan plan;
-	char *to_check = NULL;
 	size_t len = 0;
 
 	enum status status = file_check_owner(settings->state, &job->reason);
@@ -344,7 +375,7 @@ restore_lost(struct restore_job *job)
 	options.n_serials = ask_secondaries(serials, settings,
 	    &newest->label.zone);
 	options.n_serials += read_note(&serials[options.n_serials], job);
-	job->to_check = open_memstream(&to_check, &len);
+	job->to_check = open_memstream(&job->to_check_text, &len);
 	if (job->to_check == NULL)
 		check_fail("memory", "restore", __FILE__, __LINE__);
 	if (job->slot != 0) {
@@ -357,13 +388,15 @@ restore_lost(struct restore_job *job)
 	fclose(job->to_check);
 	if (status == OK && options.plan != NULL)
 		print_plan(job, &plan);
-	if (status == OK) {
-		write_note(job, result.serial);
-		print_result(job, &result, to_check);
-	}
+	if (status == OK)
+		printf("%s is a group of one now, with the state of %s\n"
+		       "it goes on with slot %" PRIu64 " and serial %" PRIu32
+		       "\n",
+		    settings->registrar, newest->path, result.slot,
+		    result.serial);
 	if (options.plan != NULL)
 		restore_plan_fini(&plan);
-	free(to_check);
+	free(job->to_check_text);
 	return status;
 }
 

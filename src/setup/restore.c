@@ -308,8 +308,10 @@ restore_alone(const struct settings *settings,
 		status = write_state(&restoring);
 	if (status == OK)
 		status = go_on_alone(&restoring, out);
-	if (status == OK)
+	if (status == OK) {
+		options->made(options->arg, out);
 		status = state_dir_finish(&restoring.dir, reason);
+	}
 	if (status == OK)
 		state_dir_close(&restoring.dir);
 	else if (restoring.has_dir)

@@ -21,6 +21,11 @@ enum {
 	RESTORE_SLOTS_A_S = 100,  /* more for each second of the backup's age */
 };
 
+struct restore_result {
+	uint64_t slot;
+	uint32_t serial;
+};
+
 struct restore_options {
 	const char *path;                /* of the backup */
 	const struct restore_plan *plan; /* to go back further; NULL: none */
@@ -29,16 +34,15 @@ struct restore_options {
 	size_t n_serials;
 	/* Gets each name of the backup's state. */
 	void (*each)(void *arg, struct blob owner, const struct node *node);
-	void *arg;
-};
-
-struct restore_result {
-	uint64_t slot;
-	uint32_t serial;
+	/* Called before the last step, which lets e164d start: the place for
+	 * what no crash may leave undone then. */
+	void (*made)(void *arg, const struct restore_result *result);
+	void *arg; /* of both */
 };
 
 /*
- * Make the state directory settings->state.
+ * Make the state directory settings->state. If the process ends meanwhile, it
+ * is unfinished: e164d refuses it, and the next call begins again.
  * @return OK: all is durable, and e164d can be started. Otherwise no state is
  * left: ERR_FOREIGN: another registrar has made the backup; ERR_REFUSED:
  * the backup names other registrars, which may be alive; as

@@ -4,7 +4,7 @@
  *
  *	<state>/identity       the registrar and its group: text, never changed
  *	<state>/lock           held by the process that uses the directory
- *	<state>/unfinished     exists until init or join has finished
+ *	<state>/unfinished     exists until init, join or restore has finished
  *	<state>/lost           why this registrar may not vote any more: text
  *	<state>/secrets        the group's secrets, 0600
  *	<state>/journal/, mark Paxos (journal/journal.h)

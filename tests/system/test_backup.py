@@ -4,6 +4,7 @@ of all registrars."""
 import fcntl
 import glob
 import hashlib
+import itertools
 import os
 import random
 import re
@@ -513,6 +514,118 @@ class Lost(Bed):
         self.assertNotIn("key k.5678", said)
         self.registrar.start()
         self.assertEqual(self.state(), states[slot])
+
+
+class Interrupted(Bed):
+    """strace lets the nth system call of a kind fail, or kills the command at
+    it."""
+
+    def restore(self, call, fault, nth, *words):
+        """The finished command; None if it has made fewer such calls."""
+        trace = f"{self.registrar.directory}/trace"
+        done = bed.run(
+            [bed.tool("strace"), "-f", "-qq", "-o", trace, "-e", f"trace={call}",
+             "-e", f"inject={call}:{fault}:when={nth}", bed.program("e164ctl"),
+             "--config", self.registrar.config, "backup", "restore", *words],
+            expect=None, env={**os.environ, "ASAN_OPTIONS": "detect_leaks=0"})
+        with open(trace, errors="replace") as text:
+            is_hit = re.search("INJECTED|killed by", text.read())
+        return done if is_hit else None
+
+    def check_lost(self, call, fault, nth):
+        """Either e164d refuses to start and the same command finishes, or the
+        state is whole, and the operator has seen its keys."""
+        registrar = self.registrar
+        where = f"{fault} at {call} {nth}"
+        shutil.rmtree(registrar.state, ignore_errors=True)
+        note = f"{self.backups}/restored"
+        if os.path.exists(note):
+            os.remove(note)
+        done = self.restore(call, fault, nth, self.backups)
+        if done is None:
+            return False
+        if not os.path.exists(f"{registrar.state}/identity") or \
+                os.path.exists(f"{registrar.state}/unfinished"):
+            self.assertNotEqual(done.returncode, 0, where)
+            self.assertRegex(
+                bed.run([bed.program("e164d"), "--config", registrar.config],
+                        expect=1).stderr,
+                "holds no registrar's state|backup restore' .* did not finish",
+                where)
+            done = self.ctl("backup", "restore", self.backups)
+        self.assertIn("key k.1510", done.stdout, where)
+        self.assertTrue(os.path.exists(note) or "'restored'" in done.stderr,
+                        where)
+        registrar.start()
+        found = self.state(), self.ctl("events", "--since", 0).stdout
+        registrar.kill()
+        self.assertEqual(found, self.saved, where)
+        return True
+
+    def save(self, registrar=None):
+        if registrar is not None:
+            registrar.init()
+            registrar.start()
+        self.begin(registrar)
+        self.by("1510", "allocate", A, B, "cnam=OLD", "assignee=Ann")
+        self.back_up()
+        self.saved = self.state(), self.ctl("events", "--since", 0).stdout
+        self.lose()
+
+    def test_killed_before_the_state_is_finished(self):
+        self.save()
+        self.assertTrue(self.check_lost("rename", "signal=KILL", 3))
+
+    @bed.slow
+    def test_a_crash_or_a_full_disk_at_each_step(self):
+        self.save()
+        for call in ("mkdir", "rename", "unlink", "fsync", "fdatasync"):
+            for fault in ("signal=KILL", "error=ENOSPC"):
+                nth = 1
+                while self.check_lost(call, fault, nth):
+                    # a segment of the journal takes hundreds of fdatasync
+                    nth += nth if call == "fdatasync" else 1
+
+    @bed.slow
+    @test_monitoring.as_root
+    def test_a_disk_that_is_too_small(self):
+        """It leaves nothing, until the disk is large enough."""
+        disk = bed.disk()
+        self.save(bed.Registrar(directory=disk))
+        for mebibytes in itertools.count(1, 12):
+            bed.leave_room(disk, mebibytes << 20)
+            done = self.ctl("backup", "restore", self.backups, expect=None)
+            if done.returncode == 0:
+                break
+            self.assertRegex(done.stderr, "space|full|room|free")
+            self.assertEqual(glob.glob(f"{self.registrar.state}/*"), [])
+        self.assertGreater(mebibytes, 1)
+        bed.leave_room(disk, 1 << 30)
+        self.registrar.start()
+        self.assertEqual(self.state(), self.saved[0])
+
+    @bed.slow
+    def test_check_warns_until_a_running_registry_is_whole_again(self):
+        """The command is killed between two of its changes."""
+        def give_all(ocn):
+            self.ctl("import", "--take-over", self.write(
+                "number,ocn\n" + "".join(f"1201{n:07},{ocn}\n"
+                                         for n in range(5000))))
+        self.begin()
+        give_all("1510")
+        backup, before = self.back_up(), self.state()
+        give_all("5678")
+        slot = self.slot()
+        for nth in itertools.count(1):
+            self.assertTrue(self.restore("connect", "signal=KILL", nth, backup))
+            if self.slot() > slot:
+                break
+        self.assertNotEqual(self.state(), before)
+        self.assertIn("has not finished",
+                      test_monitoring.turns(self.registrar, backup=1))
+        self.ctl("backup", "restore", backup)
+        self.assertEqual(self.state(), before)
+        test_monitoring.turns(self.registrar)
 
 
 class Group(Bed):
