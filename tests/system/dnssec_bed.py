@@ -100,9 +100,10 @@ def random_question(rng, zone=bed.ZONE, for_unbound=True):
 def suits_stock(name, rrtype):
     """Knot 3.2 and BIND 9.18 give no proof for a wildcard that has only names
     below it. Knot gives none if the NSEC of a wildcard is asked for, and none
-    for *.a.wild from the CNAME at *.wild."""
+    for *.a.b from a CNAME at *.b."""
     return ".empty." not in name and rrtype != NSEC and not (
-        name.startswith("*.") and ".wild." in name[2:])
+        name.startswith("*.") and
+        (".wild." in name[2:] or ".servers." in name[2:]))
 
 
 def ask(address, name, rrtype, flags=0):

@@ -214,6 +214,7 @@ class Group(Case):
         asked = [(address, *question) for question in sorted(questions)
                  for address in addresses
                  if address == addresses[0] or db.suits_stock(*question)]
+        self.maxDiff = None
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             said = pool.map(lambda one: db.delv(one[0], self.ds, *one[1:]),
                             asked)
