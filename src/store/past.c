@@ -25,7 +25,7 @@ enum {
 	    4, /* and the last slot and run of the index */
 	PAST_CACHE = 8 * 1024 * 1024,    /* bytes */
 	PAST_LOG_FILE = 4 * 1024 * 1024, /* bytes */
-	PAST_CHECKPOINT_KB = 16 * 1024,  /* of log between two checkpoints */
+	PAST_CHECKPOINT_KB = 4 * 1024,   /* of log between two checkpoints */
 	PAST_ROOM = 16 * 1024 * 1024,    /* free bytes that a write needs */
 	FILE_PATH_CAP = STORE_PATH_CAP + 64,
 };
