@@ -27,10 +27,12 @@
 enum {
 	STORE_PATH_CAP = 1100, /* bytes with NUL */
 	STORE_FORMAT = 1,
-	STORE_FORMAT_SETS = 2,            /* has sets (node_value.c) */
-	STORE_CACHE = 48 * 1024 * 1024,   /* bytes */
-	STORE_LAG = 64 * 1024 * 1024,     /* bytes */
-	STORE_PAGE = 8192,                /* bytes of a page of records */
+	STORE_FORMAT_SETS = 2,           /* has sets (node_value.c) */
+	STORE_CACHE = 48 * 1024 * 1024,  /* bytes */
+	STORE_LAG = 64 * 1024 * 1024,    /* bytes */
+	STORE_BEHIND = 48 * 1024 * 1024, /* bytes; see store_is_behind */
+	BATCH_DENSE = 16 * 1024,         /* changes of dense parts in a batch */
+	STORE_PAGE = 8192,               /* bytes of a page of records */
 	STORE_LOG_FILE = 8 * 1024 * 1024, /* bytes of a log file */
 	STORE_LOG_BUFFER = 1024 * 1024,   /* bytes */
 	CHECKPOINT_KB = 64 * 1024,        /* of log between two checkpoints */
@@ -78,7 +80,8 @@ struct batch {
 	struct pending_slot *slots;
 	size_t n_slots;
 	size_t cap_slots;
-	size_t len;                     /* bytes of the changes */
+	size_t len;     /* bytes of the changes */
+	size_t n_dense; /* changes of dense parts (write_batch.c) */
 	struct store_position position; /* after its last slot */
 };
 

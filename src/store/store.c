@@ -241,6 +241,16 @@ store_waiting(struct store *store)
 	return len;
 }
 
+bool
+store_is_behind(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	bool is_behind = waiting_len(store) > STORE_BEHIND ||
+	    store->filling->n_dense >= BATCH_DENSE;
+	pthread_mutex_unlock(&store->lock);
+	return is_behind;
+}
+
 enum status
 store_wait_briefly(struct store *store, uint64_t slot)
 {

@@ -29,6 +29,9 @@ struct store;
 struct store_reader;
 struct store_fill;
 
+/* A part with so many changes is a bulk part, as those of an import are. */
+enum { PART_BULK = 256 };
+
 struct store_config {
 	const char *directory; /* <state>/store; made if it does not exist */
 	size_t cache_len;      /* bytes; 0: 48 MiB */
@@ -206,6 +209,11 @@ MUST_CHECK enum status store_scrub(struct store *store,
 
 /* Bytes of changes that wait to be written. Any thread. */
 size_t store_waiting(struct store *store);
+
+/* Whether so much waits that the caller should make no further changes now.
+ * store_submit would soon wait, or a start after a crash would take long. Any
+ * thread. */
+bool store_is_behind(struct store *store);
 
 /* Wait until this slot is written, also if that takes until the disk has room.
  * A store that has failed ends the wait. Any thread. */

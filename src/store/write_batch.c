@@ -2,6 +2,11 @@
  * A batch of changes, found by name. All memory is in the arena of the batch.
  * While a batch is filled, the lock of the store guards it; while it is
  * written, only the writer changes it.
+ *
+ * A bulk part is dense if most of its names are neighbours, as in the import of
+ * a sorted file. They share their pages already, so a large batch gains nothing.
+ * It only costs time after a crash: Berkeley DB takes it back, and the journal
+ * replays it. So dense parts are written in small batches.
  */
 #include "store/internal.h"
 
@@ -63,6 +68,7 @@ batch_clear(struct batch *batch)
 	batch->n_names = 0;
 	batch->n_slots = 0;
 	batch->len = 0;
+	batch->n_dense = 0;
 }
 
 /* The seed is random, so that nobody can choose names with the same hash. */
@@ -183,6 +189,25 @@ add_change(struct batch *batch, const struct name_change *change, uint64_t seed)
 	batch->len += change->owner.len + CHANGE_EXTRA;
 }
 
+/* Neighbours differ in their last two labels at most: they are numbers of the
+ * same hundred. */
+static bool
+is_dense(const struct part *part)
+{
+	size_t n_neighbours = 0;
+
+	if (part->n_changes < PART_BULK)
+		return false;
+	for (size_t i = 1; i < part->n_changes; i++) {
+		struct blob hundred = part->changes[i - 1].owner;
+		for (int up = 0; up < 2 && hundred.len > 0; up++)
+			hundred = owner_parent(hundred);
+		n_neighbours += owner_is_at_or_below(part->changes[i].owner,
+		    hundred);
+	}
+	return n_neighbours > part->n_changes / 2;
+}
+
 void
 batch_add(struct batch *batch, const struct part *part, uint64_t seed)
 {
@@ -204,13 +229,16 @@ batch_add(struct batch *batch, const struct part *part, uint64_t seed)
 		}
 		add_change(batch, &copy, seed);
 	}
+	if (is_dense(part))
+		batch->n_dense += part->n_changes;
 }
 
 bool
 batch_is_large(const struct store *store, const struct batch *batch)
 {
 	/* two batches of half the size: one is filled, one is written */
-	return batch->len >= store->config.lag_max / 2;
+	return batch->len >= store->config.lag_max / 2 ||
+	    batch->n_dense >= BATCH_DENSE;
 }
 
 void

@@ -249,6 +249,13 @@ run(void *arg)
 		store->applied = batch->position;
 		pthread_cond_broadcast(&store->changed);
 		pthread_mutex_unlock(&store->lock);
+		/* More such batches follow. Keep recovery to one of them. */
+		if (batch->n_dense >= BATCH_DENSE)
+			error = store->env->txn_checkpoint(store->env, 0, 0, 0);
+		if (error != 0) {
+			env_fail(store, error, "make a checkpoint");
+			break;
+		}
 		batch_clear(batch);
 		pthread_mutex_lock(&store->lock);
 		store->resting = batch;

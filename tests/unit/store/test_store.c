@@ -563,6 +563,73 @@ store_submit__few_changes__gather_until_waited_for(void **state)
 	assert_int_equal(store_waiting(f->store), 0);
 }
 
+/* Add BATCH_DENSE numbers of 8 digits, `step` apart, in slots of `n` each. */
+static void
+add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
+{
+	struct name_change *changes = arena_alloc(&f->arena,
+	    BATCH_DENSE * sizeof *changes);
+
+	for (unsigned i = 0; i < BATCH_DENSE; i++) {
+		struct owner owner = { 0 };
+		char digits[16];
+		snprintf(digits, sizeof digits, "%08u", first + i * step);
+		for (const char *c = digits; *c != '\0'; c++)
+			assert_int_equal(owner_push(&owner, c, 1), OK);
+		changes[i] = (struct name_change){
+			.owner = { arena_copy(&f->arena, owner.bytes,
+				       owner.len),
+			    owner.len },
+			.added = txt(f, i, 20),
+		};
+	}
+	for (size_t i = 0; i < BATCH_DENSE; i += n)
+		submit(f, changes + i, n);
+}
+
+/* Rule: few neighbours in bulk parts make a batch, and no more may wait.
+ * Scattered names and small parts gather for longer. */
+static void
+store_is_behind__dense_parts__after_a_small_batch(void **state)
+{
+	struct fixture *f = *state;
+	struct store_position unused;
+
+	assert_int_equal(open_it(f), OK);
+	writer_pause(f->store, &unused);
+	add_numbers(f, 10000000, 100, PART_BULK);
+	add_numbers(f, 20000000, 1, PART_BULK / 2);
+	const bool is_early = store_is_behind(f->store) ||
+	    batch_is_large(f->store, f->store->filling);
+	add_numbers(f, 30000000, 1, PART_BULK);
+	const bool is_due = store_is_behind(f->store) &&
+	    batch_is_large(f->store, f->store->filling);
+	writer_resume(f->store);
+	assert_false(is_early);
+	assert_true(is_due);
+	store_wait(f->store, f->at.slot);
+	assert_false(store_is_behind(f->store));
+}
+
+/* Rule: a checkpoint follows a batch of dense parts, so that recovery need not
+ * read its log. */
+static void
+store_submit__dense_parts__checkpoint_follows(void **state)
+{
+	struct fixture *f = *state;
+	DB_LOG_STAT *log;
+
+	assert_int_equal(open_it(f), OK);
+	add_numbers(f, 10000000, 1, PART_BULK);
+	store_wait(f->store, f->at.slot);
+	change(f, name(f, NULL, 1), nothing, txt(f, 1, 20));
+	store_wait(f->store, f->at.slot);
+	assert_int_equal(f->store->env->log_stat(f->store->env, &log, 0), 0);
+	const size_t len = (size_t)log->st_wc_mbytes << 20 | log->st_wc_bytes;
+	free(log);
+	assert_true(len < 8 * STORE_PAGE);
+}
+
 /* Rule: names that were written make room in the queue before their batch is
  * finished. */
 static void
@@ -1615,6 +1682,8 @@ main(void)
 		TEST(store_slot_at__pending_and_written__found),
 		TEST(store_submit__more_than_lag__waits),
 		TEST(store_submit__few_changes__gather_until_waited_for),
+		TEST(store_is_behind__dense_parts__after_a_small_batch),
+		TEST(store_submit__dense_parts__checkpoint_follows),
 		TEST(writer_write__some_names__wait_no_more),
 		TEST(store_open__foreign_directory__untouched),
 		TEST(store_open__newer_format__newer),
