@@ -51,6 +51,7 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 		return status;
 	/* The old image has records of users who may be long gone. */
 	(void)unlink(state_dir_file(image, rebuild->dir, "image"));
+	(void)unlink(state_dir_file(image, rebuild->dir, "image.new"));
 	if (rename(fetched, copy) != 0) {
 		reason_set(reason, "cannot rename %s: %s", fetched,
 		    strerror(errno));

@@ -36,6 +36,7 @@ enum {
 	CODE_AT = HEAD_LEN - HASH_LEN,
 	PIECE_LEN = 1 << 20,  /* written or read at once */
 	REPLAY_MIN = 1 << 20, /* bytes of changesets; see replay_most */
+	BULK_MOST = 4 * SNAPSHOT_BULK_NAMES, /* see bulk_left */
 	WEAR_BYTES_S = 65536, /* written on average while the registrar runs */
 };
 
@@ -248,65 +249,56 @@ snapshot_drop(struct snapshot *snapshot)
 	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
 }
 
+/* Remove the file that a start would use. The next one may begin at once. */
+static void
+remove_file(struct snapshot *snapshot)
+{
+	char path[STATE_FILE_MAX];
+
+	(void)unlink(state_dir_file(path, snapshot->dir, "image"));
+	snapshot->slot = 0;
+	snapshot->replay_left = 0;
+	snapshot->bulk_left = 0;
+	snapshot->next_ms = 0;
+}
+
 void
 snapshot_remove(struct snapshot *snapshot)
 {
 	char path[STATE_FILE_MAX];
 
 	snapshot_drop(snapshot);
-	(void)unlink(state_dir_file(path, snapshot->dir, "image"));
 	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
-	snapshot->slot = 0;
-	snapshot->replay_left = 0;
-	snapshot->next_ms = 0;
+	snapshot->waiting_slot = 0;
+	remove_file(snapshot);
 }
 
 void
 snapshot_on_slot(struct snapshot *snapshot, size_t len)
 {
-	len += snapshot->replica->n_changed * REPLAY_NAME_BYTES;
+	const struct replica *replica = snapshot->replica;
+
+	snapshot->n_bulk += replica->n_bulk;
+	if (replica->n_bulk > 0 && snapshot->bulk_left >= replica->n_changed) {
+		snapshot->bulk_left -= replica->n_changed;
+		return;
+	}
+	len += replica->n_changed * REPLAY_NAME_BYTES;
 	if (snapshot->replay_left > len)
 		snapshot->replay_left -= len;
 	else if (snapshot->replay_left > 0)
-		snapshot_remove(snapshot);
+		remove_file(snapshot);
 }
 
-/* Write the head, which comes last because it says that the rest is there. */
-static enum status
-finish_file(struct snapshot *snapshot, size_t len, const char *path,
-    struct reason *reason)
-{
-	char final[STATE_FILE_MAX];
-	uint8_t head[HEAD_LEN];
-
-	make_head(head, snapshot, &snapshot->replica->at, len,
-	    &snapshot->chain);
-	enum status status = file_write_at(&file_ops_system, snapshot->fd, path,
-	    head, sizeof head, 0, reason);
-	if (status != OK)
-		return status;
-	state_dir_file(final, snapshot->dir, "image");
-	if (rename(path, final) != 0) {
-		reason_set(reason, "cannot rename %s: %s", path,
-		    strerror(errno));
-		return ERR_IO;
-	}
-	snapshot->is_writing = false;
-	(void)close(snapshot->fd);
-	snapshot->slot = snapshot->replica->at.slot;
-	snapshot->replay_left = replay_most(len);
-	snapshot->next_ms = clock_mono_ms() + len * 1000 / WEAR_BYTES_S;
-	return OK;
-}
-
-void
-snapshot_step(struct snapshot *snapshot)
+/* Write the next piece of the memory. After the last one write the head, which
+ * says that the rest is there, and close the file.
+ * @return true: image.new is complete. */
+static bool
+write_piece(struct snapshot *snapshot)
 {
 	struct reason reason = { "" };
 	char path[STATE_FILE_MAX];
-
-	if (!snapshot->is_writing)
-		return;
+	uint8_t head[HEAD_LEN];
 	struct blob memory = image_memory(snapshot->replica->image);
 	size_t left = memory.len - snapshot->offset;
 	size_t len = left < PIECE_LEN ? left : PIECE_LEN;
@@ -315,16 +307,83 @@ snapshot_step(struct snapshot *snapshot)
 	state_dir_file(path, snapshot->dir, "image.new");
 	enum status status = file_write_at(&file_ops_system, snapshot->fd, path,
 	    data, len, HEAD_LEN + snapshot->offset, &reason);
+	add_piece(&snapshot->chain, data, len);
+	snapshot->offset += len;
+	if (status == OK && len < left)
+		return false;
 	if (status == OK) {
-		add_piece(&snapshot->chain, data, len);
-		snapshot->offset += len;
-		if (len == left)
-			status = finish_file(snapshot, memory.len, path,
-			    &reason);
+		make_head(head, snapshot, &snapshot->replica->at, memory.len,
+		    &snapshot->chain);
+		status = file_write_at(&file_ops_system, snapshot->fd, path,
+		    head, sizeof head, 0, &reason);
 	}
 	if (status != OK) {
 		snapshot_drop(snapshot);
 		log_reason(LOG_IMAGE_NOT_KEPT, reason.text);
+		return false;
+	}
+	snapshot->is_writing = false;
+	(void)close(snapshot->fd);
+	return true;
+}
+
+/* Make the complete image.new the file that a start uses.
+ * @param slot that it shows.
+ * @return false: that failed, and image.new is removed. */
+static bool
+put_in_place(struct snapshot *snapshot, uint64_t slot)
+{
+	struct reason reason;
+	char path[STATE_FILE_MAX];
+	char final[STATE_FILE_MAX];
+
+	/* If a rename replaces a file, ext4 writes the new one to the disk at
+	 * once, and the journal's syncs wait for that. */
+	remove_file(snapshot);
+	snapshot->waiting_slot = 0;
+	state_dir_file(path, snapshot->dir, "image.new");
+	if (rename(path, state_dir_file(final, snapshot->dir, "image")) != 0) {
+		reason_set(&reason, "cannot rename %s: %s", path,
+		    strerror(errno));
+		log_reason(LOG_IMAGE_NOT_KEPT, reason.text);
+		(void)unlink(path);
+		return false;
+	}
+	snapshot->slot = slot;
+	snapshot->replay_left = replay_most(snapshot->offset);
+	return true;
+}
+
+void
+snapshot_step(struct snapshot *snapshot)
+{
+	struct replica *replica = snapshot->replica;
+
+	if (snapshot->waiting_slot != 0 &&
+	    store_position(replica->store).slot >= snapshot->waiting_slot &&
+	    put_in_place(snapshot, snapshot->waiting_slot))
+		snapshot->bulk_left = BULK_MOST;
+	if (snapshot->is_writing && write_piece(snapshot) &&
+	    put_in_place(snapshot, replica->at.slot))
+		snapshot->next_ms = clock_mono_ms() +
+		    (uint64_t)snapshot->offset * 1000 / WEAR_BYTES_S;
+}
+
+bool
+snapshot_is_due(const struct snapshot *snapshot)
+{
+	return snapshot->n_bulk >= SNAPSHOT_BULK_NAMES &&
+	    snapshot->waiting_slot == 0 &&
+	    image_memory(snapshot->replica->image).len <= SNAPSHOT_BULK_LEN;
+}
+
+void
+snapshot_write_ahead(struct snapshot *snapshot)
+{
+	snapshot_begin(snapshot);
+	while (snapshot->is_writing) {
+		if (write_piece(snapshot))
+			snapshot->waiting_slot = snapshot->replica->at.slot;
 	}
 }
 
@@ -337,6 +396,8 @@ snapshot_begin(struct snapshot *snapshot)
 	if (snapshot->is_writing ||
 	    snapshot->slot == snapshot->replica->at.slot)
 		return;
+	snapshot->n_bulk = 0;
+	snapshot->waiting_slot = 0;
 	state_dir_file(path, snapshot->dir, "image.new");
 	int fd = open(path,
 	    O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);

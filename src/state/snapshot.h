@@ -5,7 +5,12 @@
  * change of the state ends an unfinished writing. A start uses the file only if
  * it is undamaged, was written by the same version of the program, and shows
  * the slot that the store has, or an earlier one from which the journal leads
- * there. The engine thread.
+ * there.
+ *
+ * During an import the registrar is never idle. So the file is also written
+ * after many bulk changes, at once. It shows a slot that the store does not have
+ * yet. It waits as image.new until the store has it, and the older file serves
+ * meanwhile. The engine thread.
  */
 #ifndef STATE_SNAPSHOT_H
 #define STATE_SNAPSHOT_H
@@ -20,6 +25,13 @@ struct journal_config;
 struct replica;
 struct state_dir;
 
+enum {
+	SNAPSHOT_BULK_NAMES = 40000, /* of bulk parts, between two files */
+	/* Bytes of the largest image that is written at once. The engine thread
+	 * does nothing else meanwhile, for about a tenth of a second. */
+	SNAPSHOT_BULK_LEN = 64 << 20,
+};
+
 struct snapshot {
 	struct replica *replica;     /* whose image it is */
 	const struct state_dir *dir; /* where the file is */
@@ -29,6 +41,11 @@ struct snapshot {
 	/* The file is removed after so many more bytes of changesets; 0: there
 	 * is none. */
 	uint64_t replay_left;
+	/* So many more names in slots with bulk parts do not count for that: the
+	 * file was written ahead, and must last until the next one is in place. */
+	uint64_t bulk_left;
+	uint64_t n_bulk; /* names of bulk parts since the last writing began */
+	uint64_t waiting_slot; /* that the complete image.new shows; 0: none */
 	bool is_writing;
 	int fd;            /* if is_writing */
 	size_t offset;     /* how much of the image is written */
@@ -45,11 +62,17 @@ bool snapshot_load(struct snapshot *snapshot,
  * quicker without it. @param len bytes of the changeset. */
 void snapshot_on_slot(struct snapshot *snapshot, size_t len);
 
+/* Whether it is time for snapshot_write_ahead. */
+bool snapshot_is_due(const struct snapshot *snapshot);
+
+/* Write the whole image now, ahead of the store. No candidate may be open. */
+void snapshot_write_ahead(struct snapshot *snapshot);
+
 /* Begin to write, unless the file shows the present slot. */
 void snapshot_begin(struct snapshot *snapshot);
 
-/* Write the next piece, which takes about a millisecond. Does nothing if no
- * writing has begun. */
+/* Write the next piece, if a writing has begun; that takes about a millisecond.
+ * Put a file that waits in place, if the store has its slot. */
 void snapshot_step(struct snapshot *snapshot);
 
 /* The image is about to change: give up an unfinished writing. */

@@ -89,6 +89,43 @@ class Crash(unittest.TestCase):
         self.assertEqual(rows_of(registrar.export("csv", export)), wanted)
         registrar.stop()
 
+    @bed.slow
+    def test_killed_with_image_written_during_import(self):
+        """The image from that file and the journal has every row that was
+        served before the kill, and is the one that the store gives."""
+        rows = sorted(numbers.generate(2 * SHORT, 8))
+        registrar = bed.Registrar()
+        path = os.path.join(registrar.directory, "numbers.csv")
+        export = os.path.join(registrar.directory, "export.csv")
+        image = os.path.join(registrar.state, "image")
+        with open(path, "w") as out:
+            out.write(numbers.CSV_HEADER)
+            out.writelines(rows)
+        wanted = rows_of(path)
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.start()
+        client = bed.spawn([bed.program("e164ctl"), "--config",
+                            registrar.config, "import", "--keep-going", path],
+                           os.path.join(registrar.directory, "import.log"))
+        bed.until("half of the import",
+                  lambda: registrar.status()["numbers"] > SHORT, 300)
+        bed.until("an image file", lambda: os.path.exists(image))
+        served = registrar.status()["numbers"]
+        registrar.kill()
+        bed.stop(client)
+        registrar.start()
+        self.assertNotIn("event=image-ignored", registrar.log_text())
+        found = rows_of(registrar.export("csv", export))
+        self.assertGreaterEqual(len(found), served)
+        self.assertEqual(registrar.status()["numbers"], len(found))
+        for number, fields in found.items():
+            self.assertEqual(fields, wanted.get(number), number)
+        registrar.stop()
+        os.remove(image)
+        registrar.start()
+        self.assertEqual(rows_of(registrar.export("csv", export)), found)
+        registrar.stop()
+
     def test_killed_while_idle_and_while_starting(self):
         """kill -9 at any moment of a start leaves a state that starts."""
         rng = random.Random(3)

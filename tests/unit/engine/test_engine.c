@@ -669,11 +669,139 @@ engine_run__many_changes__image_file_removed(void **state)
 	engine_close(engine);
 }
 
+enum { BULK = SNAPSHOT_BULK_NAMES / 5 }; /* names of one request */
+
+/* Let the store write all slots. The next one then gathers for a while. */
+static void
+wait_for_store(struct engine *engine)
+{
+	store_wait(engine_store(engine), status_of(engine).slot_applied);
+}
+
+static void
+add_bulk(struct engine *engine, unsigned turn)
+{
+	struct submission bulk;
+	char text[24];
+
+	wait_for_store(engine);
+	snprintf(text, sizeof text, "x-turn%u=1", turn);
+	make_bulk(&bulk, BULK, text);
+	engine_submit(engine, &bulk);
+	engine_run(engine);
+	assert_ptr_equal(bulk.arg, &bulk);
+	assert_int_equal(bulk.outcome.rcode, 0);
+	arena_fini(&bulk.arena);
+}
+
+/* Make bulk changes until image.new waits for the store. */
+static void
+write_ahead(struct engine *engine)
+{
+	add_number(engine, "12025550123", "ocn=1510");
+	for (unsigned turn = 0; turn < 5; turn++)
+		add_bulk(engine, turn);
+}
+
+static bool
+has_file(const char *name)
+{
+	char path[2 * TEMP_PATH_MAX];
+
+	return access(temp_dir_file(path, &dir, name), F_OK) == 0;
+}
+
+/* Run `work` in a process that ends without closing its engine. */
+static void
+kill_after(void (*work)(struct engine *engine))
+{
+	int wait_status = 0;
+
+	pid_t pid = fork();
+	if (pid == 0) {
+		work(open_engine());
+		_exit(0);
+	}
+	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
+	assert_int_equal(wait_status, 0);
+}
+
+static void
+go_on_after_file(struct engine *engine)
+{
+	write_ahead(engine);
+	for (unsigned turn = 5; turn < 8; turn++)
+		add_bulk(engine, turn);
+	change_whois(engine, "12025550123", "zip=07030", CLASS_IN);
+	wait_for_store(engine);
+	add_number(engine, "12025550124", "ocn=1510");
+}
+
+/* E5: after a kill during an import the image comes from a file that was
+ * written meanwhile, and is the one that the store gives. */
+static void
+engine_open__killed_in_bulk_changes__image_from_file_and_journal(void **state)
+{
+	char path[2 * TEMP_PATH_MAX];
+
+	(void)state;
+	kill_after(go_on_after_file);
+	struct engine *engine = open_engine();
+	assert_int_equal(n_made + n_read, 0);
+	assert_true(is_there(engine, "12025550124"));
+	const struct image_usage usage = status_of(engine).usage;
+	const uint64_t bytes = private_bytes(engine);
+	assert_true(usage.records > 8 * BULK && bytes > 0);
+	engine_close(engine);
+	assert_int_equal(unlink(image_path(path)), 0);
+	engine = open_engine();
+	assert_int_equal(status_of(engine).usage.records, usage.records);
+	assert_int_equal(private_bytes(engine), bytes);
+	engine_close(engine);
+}
+
+/* E5: a file waits until the store has its slot. If it is in place although the
+ * store lacks that slot, as after a power cut, it is ignored. */
+static void
+engine_open__image_file_ahead_of_the_store__made_of_the_store(void **state)
+{
+	char from[2 * TEMP_PATH_MAX];
+	char path[2 * TEMP_PATH_MAX];
+
+	(void)state;
+	kill_after(write_ahead);
+	assert_int_equal(rename(temp_dir_file(from, &dir, "r1/image.new"),
+			     image_path(path)),
+	    0);
+	struct engine *engine = open_engine();
+	assert_int_equal(n_made, 1);
+	assert_true(status_of(engine).usage.records > 5 * BULK);
+	engine_close(engine);
+}
+
+/* Rule: a file that waits for the store expires, too. It may have personal data
+ * that were deleted since. */
+static void
+engine_tick__image_expired__waiting_file_removed(void **state)
+{
+	(void)state;
+	struct engine *engine = open_engine();
+	write_ahead(engine);
+	const bool was_there = has_file("r1/image.new");
+	engine->is_image_expired = true;
+	engine_tick(engine);
+	wait_for_store(engine);
+	engine_run(engine);
+	assert_true(was_there);
+	assert_false(has_file("r1/image.new") || has_file("r1/image"));
+	engine_close(engine);
+}
+
 /* Two ticks without a change between them, after which the file is written. */
 static void
 be_quiet(struct engine *engine)
 {
-	store_wait(engine_store(engine), status_of(engine).slot_applied);
+	wait_for_store(engine);
 	engine_tick(engine);
 	engine_tick(engine);
 }
@@ -1112,6 +1240,11 @@ main(void)
 		CASE(
 		    engine_open__image_file_of_another_history__made_of_the_store),
 		CASE(engine_run__many_changes__image_file_removed),
+		CASE(
+		    engine_open__killed_in_bulk_changes__image_from_file_and_journal),
+		CASE(
+		    engine_open__image_file_ahead_of_the_store__made_of_the_store),
+		CASE(engine_tick__image_expired__waiting_file_removed),
 		CASE(engine_tick__quiet__image_written_until_a_change),
 		CASE(engine_open__killed_while_adding__all_answered_there),
 		CASE(engine_submit__disk_nearly_full__refused),
