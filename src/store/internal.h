@@ -332,9 +332,9 @@ void running_mark(const struct store *store);
 void running_unmark(const struct store *store);
 
 /* Call these before and after each write of Berkeley DB. They keep errno. Any
- * thread. @param is_complete all bytes were written. */
-void running_begin_write(void);
-void running_end_write(bool is_complete);
+ * thread. @param len its bytes. @param is_complete all of them were written. */
+void running_begin_write(size_t len);
+void running_end_write(size_t len, bool is_complete);
 
 /* --- slots.c */
 

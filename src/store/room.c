@@ -68,11 +68,11 @@ patient_write(int fd, const void *data, size_t len)
 {
 	ssize_t n;
 
-	running_begin_write();
+	running_begin_write(len);
 	do
 		n = write(fd, data, len);
 	while (n < 0 && wait_for_room());
-	running_end_write(n == (ssize_t)len);
+	running_end_write(len, n == (ssize_t)len);
 	return n;
 }
 
@@ -82,7 +82,7 @@ patient_pwrite(int fd, const void *data, size_t len, off_t offset)
 	struct stat info;
 	ssize_t n;
 
-	running_begin_write();
+	running_begin_write(len);
 	do {
 		n = pwrite(fd, data, len, offset);
 		/* Leave no half page at the end of the file: the process may
@@ -93,7 +93,7 @@ patient_pwrite(int fd, const void *data, size_t len, off_t offset)
 			n = -1;
 		}
 	} while (n < 0 && wait_for_room());
-	running_end_write(n == (ssize_t)len);
+	running_end_write(len, n == (ssize_t)len);
 	return n;
 }
 

@@ -9,7 +9,9 @@
  *	  the last write of Berkeley DB. Each write sets the time of RUNNING.
  *	- No write was under way. The system copies it in pieces of 4 KiB, so a
  *	  killed process can leave half a page. During a write the time of
- *	  RUNNING is 1970, which is before all changes of the databases.
+ *	  RUNNING is 1970, which is before all changes of the databases. Pages
+ *	  are written one by one, so a longer write goes to the log. It does not
+ *	  count: recovery cuts off a log that ends in half a record.
  *
  * The file is never synced, and errors are ignored: without it the next start
  * takes longer, no more.
@@ -147,7 +149,7 @@ running_unmark(const struct store *store)
 	pthread_mutex_unlock(&lock);
 }
 
-/* @param more 1 or -1. @param is_sound false: empty the file, so that it never
+/* @param more 1, 0 or -1. @param is_sound false: empty the file, so that it never
  * counts again. */
 static void
 count_write(int more, bool is_sound)
@@ -163,13 +165,14 @@ count_write(int more, bool is_sound)
 }
 
 void
-running_begin_write(void)
+running_begin_write(size_t len)
 {
-	count_write(1, true);
+	if (len <= STORE_PAGE)
+		count_write(1, true);
 }
 
 void
-running_end_write(bool is_complete)
+running_end_write(size_t len, bool is_complete)
 {
-	count_write(-1, is_complete);
+	count_write(len <= STORE_PAGE ? -1 : 0, is_complete);
 }

@@ -193,8 +193,8 @@ MUST_CHECK enum status store_load(struct store *store, store_walk_fn *each,
 /*
  * Whether the store is known to be complete: store_load has found that out, in
  * this process or in an earlier one, and nobody else has touched a file since.
- * The earlier process has closed the store, or it ended between two writes
- * and the system has been running ever since. Same thread as store_load.
+ * The earlier process has closed the store, or it ended between two writes of
+ * pages and the system has been running ever since. Same thread as store_load.
  */
 bool store_is_whole(const struct store *store);
 

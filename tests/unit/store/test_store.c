@@ -1078,19 +1078,19 @@ static void
 stay_in_write(struct fixture *f)
 {
 	load_and_write(f);
-	running_begin_write();
-	running_begin_write();
-	running_end_write(true);
+	running_begin_write(STORE_PAGE);
+	running_begin_write(STORE_PAGE);
+	running_end_write(STORE_PAGE, true);
 }
 
 static void
 write_a_part(struct fixture *f)
 {
 	load_and_write(f);
-	running_begin_write();
-	running_end_write(false);
-	running_begin_write();
-	running_end_write(true);
+	running_begin_write(STORE_PAGE);
+	running_end_write(STORE_PAGE, false);
+	running_begin_write(STORE_PAGE);
+	running_end_write(STORE_PAGE, true);
 }
 
 /* E11: a process that is killed during a write can leave half a page. */
@@ -1104,6 +1104,24 @@ store_is_whole__killed_in_a_write__not(void **state)
 	assert_false(is_whole(f));
 	die_with_store(f, write_a_part);
 	assert_false(is_whole(f));
+}
+
+static void
+stay_in_log_write(struct fixture *f)
+{
+	load_and_write(f);
+	running_begin_write(STORE_LOG_BUFFER);
+}
+
+/* E11: half a write to the log damages no page. */
+static void
+store_is_whole__killed_in_a_write_to_the_log__still(void **state)
+{
+	struct fixture *f = *state;
+
+	fill(f);
+	die_with_store(f, stay_in_log_write);
+	assert_true(is_whole(f));
 }
 
 /* Rule: a change that does not fit the stored records ends the process. */
@@ -1699,6 +1717,7 @@ main(void)
 		TEST(store_is_whole__killed__as_the_process_knew),
 		TEST(store_is_whole__killed_then_touched_or_booted__not),
 		TEST(store_is_whole__killed_in_a_write__not),
+		TEST(store_is_whole__killed_in_a_write_to_the_log__still),
 		TEST(store_open__write_failed_before__begins_again),
 		TEST(store_submit__does_not_fit__fatal),
 		TEST(store_open__killed_anywhere__consistent),
