@@ -8,8 +8,8 @@
  * there.
  *
  * During an import the registrar is never idle. So the file is also written
- * after many bulk changes, at once. It shows a slot that the store does not have
- * yet. It waits as image.new until the store has it, and the older file serves
+ * after many bulk changes, at once. It shows a slot that the store lacks yet.
+ * It waits as image.new until the store has it, and the older file serves
  * meanwhile. The engine thread.
  */
 #ifndef STATE_SNAPSHOT_H
@@ -41,8 +41,8 @@ struct snapshot {
 	/* The file is removed after so many more bytes of changesets; 0: there
 	 * is none. */
 	uint64_t replay_left;
-	/* So many more names in slots with bulk parts do not count for that: the
-	 * file was written ahead, and must last until the next one is in place. */
+	/* So many more names in slots with bulk parts do not count for that:
+	 * a file that was written ahead must last until the next one comes. */
 	uint64_t bulk_left;
 	uint64_t n_bulk; /* names of bulk parts since the last writing began */
 	uint64_t waiting_slot; /* that the complete image.new shows; 0: none */

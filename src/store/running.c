@@ -149,8 +149,8 @@ running_unmark(const struct store *store)
 	pthread_mutex_unlock(&lock);
 }
 
-/* @param more 1, 0 or -1. @param is_sound false: empty the file, so that it never
- * counts again. */
+/* @param more 1, 0 or -1. @param is_sound false: empty the file, so that it
+ * never counts again. */
 static void
 count_write(int more, bool is_sound)
 {

@@ -4,9 +4,9 @@
  * written, only the writer changes it.
  *
  * A bulk part is dense if most of its names are neighbours, as in the import of
- * a sorted file. They share their pages already, so a large batch gains nothing.
- * It only costs time after a crash: Berkeley DB takes it back, and the journal
- * replays it. So dense parts are written in small batches.
+ * a sorted file. They share their pages already, so a large batch gains
+ * nothing. It only costs time after a crash: Berkeley DB takes it back, and the
+ * journal replays it. So dense parts are written in small batches.
  */
 #include "store/internal.h"
 
