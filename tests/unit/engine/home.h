@@ -78,7 +78,7 @@ on_done(struct submission *submission)
 
 enum { LONG_RDATA = 60000, LONG_MAX = 15 }; /* bytes; records */
 
-/* Have n records of LONG_RDATA bytes added at a name. */
+/* Have n records of LONG_RDATA bytes added at a name, each of another type. */
 static inline void
 home_add_long(struct engine *engine, const char *name, size_t n)
 {
@@ -94,7 +94,7 @@ home_add_long(struct engine *engine, const char *name, size_t n)
 			rdata[i][at + 1] = (uint8_t)i;
 		}
 		rrs[i] = (struct request_rr){ .owner = owner_blob(&owner),
-			.type = TYPE_TXT,
+			.type = (uint16_t)(1000 + i),
 			.rclass = CLASS_IN,
 			.ttl = 300,
 			.rdata = { rdata[i], LONG_RDATA } };
