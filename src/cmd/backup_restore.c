@@ -37,6 +37,7 @@ struct restore_job {
 	uint64_t slot; /* 0: that of the backup */
 	bool is_dry;
 	bool is_alone;       /* --as-only-member */
+	bool is_stopped;     /* by a refusal for which no number is to blame */
 	uint64_t n_staying;  /* names that changed during the restore */
 	FILE *to_check;      /* keys and DS, for the operator */
 	char *to_check_text; /* its memory */
@@ -92,10 +93,12 @@ decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
 	if (status != OK)
 		return status;
 	*reason = answer.reason;
+	job->is_stopped = answer.status != OK;
 	if (answer.status != OK)
 		return answer.status;
 	if (answer.rcode != 0) {
 		*cause = (enum cause)answer.cause;
+		job->is_stopped = *cause == CAUSE_UNDO || *cause == CAUSE_NONE;
 		tool_refusal(reason, &answer);
 		if (*cause == CAUSE_UNDO)
 			reason_set(reason,
@@ -125,7 +128,8 @@ note_restoring(const struct tool *tool, uint64_t slot, struct reason *reason)
 	enum status status = tool_call(tool, call, &reply, reason);
 	message_destroy(call);
 	message_destroy(reply);
-	return status;
+	/* an older e164d keeps no such note */
+	return status == ERR_UNSUPPORTED ? OK : status;
 }
 
 static enum status
@@ -177,14 +181,15 @@ restore_running(struct restore_job *job)
 	else
 		(void)unlink(job->dir.backups->path); /* nothing to undo */
 	restore_plan_fini(&plan);
-	/* After a refusal it is over, too: another run would get the same. */
-	if (!job->is_dry && (status == OK || status == ERR_REFUSED)) {
+	/* It is over, too, if only single numbers were refused: another run
+	 * would get the same. */
+	if (!job->is_dry &&
+	    (status == OK || (status == ERR_REFUSED && !job->is_stopped))) {
 		struct reason reason = { "" };
 		if (note_restoring(job->tool, 0, &reason) != OK)
 			fprintf(stderr,
 			    "warning: 'e164ctl check' will say that the "
-			    "restore "
-			    "has not finished: %s\n",
+			    "restore has not finished: %s\n",
 			    reason.text);
 	}
 	return status;
