@@ -380,10 +380,14 @@ snapshot_is_due(const struct snapshot *snapshot)
 void
 snapshot_write_ahead(struct snapshot *snapshot)
 {
+	const uint64_t end_ms = clock_mono_ms() + SNAPSHOT_BULK_MS;
+
 	snapshot_begin(snapshot);
 	while (snapshot->is_writing) {
 		if (write_piece(snapshot))
 			snapshot->waiting_slot = snapshot->replica->at.slot;
+		else if (clock_mono_ms() >= end_ms)
+			snapshot_drop(snapshot);
 	}
 }
 

@@ -30,6 +30,9 @@ enum {
 	/* Bytes of the largest image that is written at once. The engine thread
 	 * does nothing else meanwhile, for about a tenth of a second. */
 	SNAPSHOT_BULK_LEN = 64 << 20,
+	/* On a slow disk it gives up after so long: a leader that sends no
+	 * heartbeat loses the lead. */
+	SNAPSHOT_BULK_MS = 300,
 };
 
 struct snapshot {
@@ -41,8 +44,9 @@ struct snapshot {
 	/* The file is removed after so many more bytes of changesets; 0: there
 	 * is none. */
 	uint64_t replay_left;
-	/* So many more names in slots with bulk parts do not count for that:
-	 * a file that was written ahead must last until the next one comes. */
+	/* So many more names in slots with bulk parts do not use up
+	 * replay_left: a file that was written ahead must last until the next
+	 * one comes. */
 	uint64_t bulk_left;
 	uint64_t n_bulk; /* names of bulk parts since the last writing began */
 	uint64_t waiting_slot; /* that the complete image.new shows; 0: none */
