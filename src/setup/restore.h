@@ -34,8 +34,8 @@ struct restore_options {
 	size_t n_serials;
 	/* Gets each name of the backup's state. */
 	void (*each)(void *arg, struct blob owner, const struct node *node);
-	/* Called before the last step, which lets e164d start: the place for
-	 * what no crash may leave undone then. */
+	/* Called before the last step, which lets e164d start. So a state that
+	 * can start has all that this function does, even after a crash. */
 	void (*made)(void *arg, const struct restore_result *result);
 	void *arg; /* of both */
 };

@@ -331,8 +331,7 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 	if (is_unfinished(out)) {
 		reason_set(reason,
 		    "the 'e164ctl init', 'join' or 'backup restore' that made "
-		    "%s "
-		    "did not finish: run the same command again",
+		    "%s did not finish: run the same command again",
 		    path);
 		return ERR_DAMAGED;
 	}

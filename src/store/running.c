@@ -10,8 +10,8 @@
  *	- No write was under way. The system copies it in pieces of 4 KiB, so a
  *	  killed process can leave half a page. During a write the time of
  *	  RUNNING is 1970, which is before all changes of the databases. Pages
- *	  are written one by one, so a longer write goes to the log. It does not
- *	  count: recovery cuts off a log that ends in half a record.
+ *	  are written one by one, so a longer write goes to the log. A kill
+ *	  during that one does no harm: recovery cuts off half a record.
  *
  * The file is never synced, and errors are ignored: without it the next start
  * takes longer, no more.
