@@ -27,6 +27,7 @@
 #include "doors/whois_door.h"
 #include "doors/xfr_door.h"
 #include "state/key_use.h"
+#include "sys/priority.h"
 #include "sys/tls.h"
 
 /* State of one query thread. Other threads read only the counters and
@@ -49,6 +50,7 @@ struct query_thread {
 	unsigned n_in_turn; /* messages in this batch */
 	uint64_t turn_us;   /* its first look at the clock; 0: none yet */
 	uint64_t n_signed;  /* signatures made up to the last look */
+	struct urgency urgency;
 	struct proof proof;
 };
 

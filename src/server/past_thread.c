@@ -7,14 +7,13 @@
 #include "base/check.h"
 #include "server/group.h"
 #include "sys/log.h"
+#include "sys/priority.h"
 #include "sys/worker.h"
 
 #include <stdlib.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 
 enum {
-	NICE = 10,
 	GATHER_MS = 10, /* between two rounds while changes are made */
 	BUSY_MS = 50,   /* the same after a round of more than BUSY_SLOTS */
 	BUSY_SLOTS = 3,
@@ -159,8 +158,7 @@ past_main(void *arg)
 	unsigned n_late = 0;
 	uint64_t applied;
 
-	/* On Linux this sets the priority of the calling thread alone. */
-	(void)setpriority(PRIO_PROCESS, 0, NICE);
+	priority_lower();
 	(void)prctl(PR_SET_NAME, "past"); /* for top -H, and the benchmark */
 	while ((applied = wait_for(thread, past_span(thread->env.past).last)) !=
 	    0) {

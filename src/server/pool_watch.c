@@ -10,15 +10,14 @@
 #include "dns/rdata.h"
 #include "engine/submission.h"
 #include "registry/low_pool.h"
+#include "sys/priority.h"
 #include "sys/worker.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <time.h>
 
 enum {
-	NICE = 10,
 	PAUSE_MS = 2000,
 	PAUSE_FACTOR = 200, /* and so many times the CPU time of a count */
 	MARKS_MAX = 500,    /* in one request */
@@ -129,8 +128,7 @@ watch_main(void *arg)
 	uint64_t counted_slot = 0;
 	unsigned spent_ms = 0;
 
-	/* On Linux this sets the priority of the calling thread alone. */
-	(void)setpriority(PRIO_PROCESS, 0, NICE);
+	priority_lower();
 	while (worker_pause(&watch->worker,
 	    PAUSE_MS + PAUSE_FACTOR * spent_ms)) {
 		uint64_t began_ms = thread_cpu_ms();

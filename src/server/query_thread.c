@@ -24,7 +24,7 @@
 enum { TIMED_BATCHES = 17 };
 
 enum {
-	TURN_US = 500,  /* a socket keeps the thread about so long */
+	TURN_US = 500,  /* a batch that takes so long ends its turn */
 	TURN_LOOK = 16, /* cheap messages between two looks at the clock */
 };
 
@@ -59,6 +59,9 @@ thread_start(void *arg, unsigned thread)
 	struct server *server = arg;
 	struct query_thread *own = &server->query_threads[thread];
 
+	if (server->settings->is_urgent && !urgency_start(&own->urgency) &&
+	    thread == 0)
+		log_event(LOG_NOT_URGENT, NULL, 0);
 	own->server = server;
 	own->client = (struct query_client){
 		.keys = &own->cookie_keys, .address = client_address, .arg = own
@@ -91,6 +94,7 @@ batch_begin_reading(void *thread_arg)
 {
 	struct query_thread *own = thread_arg;
 
+	urgency_update(&own->urgency);
 	if (own->n_batches++ % TIMED_BATCHES == 0) {
 		own->n_earlier = count_queries(own);
 		own->began_us = clock_mono_us();

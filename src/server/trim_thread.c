@@ -7,15 +7,14 @@
 #include "base/check.h"
 #include "engine/trim.h"
 #include "sys/log.h"
+#include "sys/priority.h"
 #include "sys/worker.h"
 
 #include <stdlib.h>
-#include <sys/resource.h>
 
 enum {
 	IDLE_S = 5,   /* pause if there was nothing to do */
 	RETRY_S = 60, /* pause after a failure */
-	NICE = 10,    /* of the thread */
 };
 
 struct trim_thread {
@@ -37,8 +36,7 @@ trim_main(void *arg)
 	struct trim_thread *thread = arg;
 	unsigned pause_s = IDLE_S;
 
-	/* On Linux this sets the priority of the calling thread alone. */
-	(void)setpriority(PRIO_PROCESS, 0, NICE);
+	priority_lower();
 	engine_check_store(thread->trim.engine, must_end, thread);
 	while (worker_pause(&thread->worker, pause_s * 1000)) {
 		struct reason reason = { "" };

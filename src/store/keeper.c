@@ -4,12 +4,10 @@
  */
 #include "store/internal.h"
 
+#include "sys/priority.h"
 #include "sys/span.h"
 
-#include <sys/resource.h>
-
 enum {
-	KEEPER_NICE = 10,  /* on Linux, of this thread only */
 	QUIET_ROUNDS = 20, /* without changes before a checkpoint */
 };
 
@@ -40,7 +38,7 @@ run(void *arg)
 	uint64_t slot_before = 0;
 	unsigned n_quiet = 0; /* rounds */
 
-	(void)setpriority(PRIO_PROCESS, 0, KEEPER_NICE);
+	priority_lower();
 	while (rest(store, &slot) && !store->has_failed) {
 		int n_written = 0;
 		int error = env->memp_trickle(env, TRICKLE_PERCENT, &n_written);

@@ -8,16 +8,15 @@
 #include "store/internal.h"
 
 #include "base/check.h"
+#include "sys/priority.h"
 #include "sys/span.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 
 enum {
-	WRITER_NICE = 10, /* on Linux, of this thread only */
-	GATHER_S = 10,    /* seconds that a change waits for others */
+	GATHER_S = 10, /* seconds that a change waits for others */
 };
 
 /* Apply the changes of one name. @return 0 or an error of Berkeley DB. */
@@ -233,9 +232,9 @@ run(void *arg)
 {
 	struct store *store = arg;
 
-	/* Others go first. They wait for this thread only when the queue is
-	 * full. */
-	(void)setpriority(PRIO_PROCESS, 0, WRITER_NICE);
+	/* Others go first. They wait for this thread only when the store is
+	 * behind (store_is_behind). */
+	priority_lower();
 	struct batch *batch = take_batch(store);
 
 	while (batch != NULL && !store->has_failed) {

@@ -16,6 +16,8 @@ src_libsys_a_SOURCES = \
 	src/sys/memory.h \
 	src/sys/parallel_sync.c \
 	src/sys/parallel_sync.h \
+	src/sys/priority.c \
+	src/sys/priority.h \
 	src/sys/span.c \
 	src/sys/span.h \
 	src/sys/tls.c \

@@ -217,6 +217,7 @@ UNIT_TESTS += \
 	tests/unit/sys/test_file \
 	tests/unit/sys/test_log \
 	tests/unit/sys/test_parallel_sync \
+	tests/unit/sys/test_priority \
 	tests/unit/sys/test_worker
 
 # journal

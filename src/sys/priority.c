@@ -1,0 +1,65 @@
+/*
+ * Sets the nice value and the scheduling policy of the calling thread.
+ */
+#include "sys/priority.h"
+
+#include "sys/clock.h"
+
+#include <sched.h>
+#include <sys/resource.h>
+#include <time.h>
+
+enum { LOW_NICE = 10 };
+
+void
+priority_lower(void)
+{
+	(void)setpriority(PRIO_PROCESS, 0, LOW_NICE);
+}
+
+/* @return false: the system refuses it. */
+static bool
+set_urgent(struct urgency *urgency, bool is_on)
+{
+	const struct sched_param level = { .sched_priority = is_on ? 1 : 0 };
+	const int policy = is_on ? SCHED_FIFO : SCHED_OTHER;
+
+	if (sched_setscheduler(0, policy | SCHED_RESET_ON_FORK, &level) != 0)
+		return false;
+	urgency->is_on = is_on;
+	return true;
+}
+
+bool
+urgency_start(struct urgency *urgency)
+{
+	urgency->is_allowed = set_urgent(urgency, true);
+	return urgency->is_allowed;
+}
+
+bool
+urgency_judge(struct urgency *urgency, uint64_t now_ms, uint64_t cpu_ms)
+{
+	if (3 * (cpu_ms - urgency->cpu_ms) > 2 * (now_ms - urgency->look_ms))
+		urgency->pause_end_ms = now_ms + URGENCY_PAUSE_MS;
+	urgency->look_ms = now_ms;
+	urgency->cpu_ms = cpu_ms;
+	return now_ms >= urgency->pause_end_ms;
+}
+
+void
+urgency_update(struct urgency *urgency)
+{
+	struct timespec cpu = { 0 };
+
+	if (!urgency->is_allowed)
+		return;
+	const uint64_t now_ms = clock_mono_ms();
+	if (now_ms - urgency->look_ms < URGENCY_LOOK_MS)
+		return;
+	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &cpu);
+	const bool is_on = urgency_judge(urgency, now_ms,
+	    (uint64_t)cpu.tv_sec * 1000 + (uint64_t)cpu.tv_nsec / 1000000);
+	if (is_on != urgency->is_on)
+		(void)set_urgent(urgency, is_on);
+}

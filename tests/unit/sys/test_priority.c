@@ -1,0 +1,36 @@
+/*
+ * sys/priority: when a thread may interrupt all others.
+ */
+#include "unit/unit.h"
+
+#include "sys/priority.h"
+
+/* Rule: a flood makes the thread ordinary at the first look. It stays so until
+ * it has had a low load for a whole pause. */
+static void
+urgency_judge__flood__ordinary_until_calm(void **state)
+{
+	struct urgency urgency = { .is_allowed = true };
+	uint64_t now_ms = 5000;
+	uint64_t cpu_ms = 0;
+
+	(void)state;
+	assert_true(urgency_judge(&urgency, now_ms, cpu_ms));
+	assert_true(urgency_judge(&urgency, now_ms += 100, cpu_ms += 66));
+	for (unsigned i = 0; i < 30; i++)
+		assert_false(urgency_judge(&urgency, now_ms += 100,
+		    cpu_ms += 67));
+	assert_false(urgency_judge(&urgency, now_ms + URGENCY_PAUSE_MS - 1,
+	    cpu_ms));
+	assert_true(urgency_judge(&urgency, now_ms + URGENCY_PAUSE_MS, cpu_ms));
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(urgency_judge__flood__ordinary_until_calm),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
