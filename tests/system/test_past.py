@@ -17,7 +17,6 @@ import update_bed as ub
 
 SEGMENT = 64 << 20   # bytes: doc/disk-format.md
 TEXT = 60000         # bytes of a long record
-TEXTS = 15           # at one name
 LATER = 900          # seconds: no signed request of before can be repeated
 SETTINGS = "journal: 0\narchive: 0\n"
 NUMBER = "12015550000"
@@ -70,13 +69,11 @@ class Past(unittest.TestCase):
 
     @classmethod
     def fill(cls, size):
-        """Changes of that many bytes, by few requests: with another TTL all
-        records of a name go and come."""
+        """Changes of that many bytes: with another TTL a long record goes and
+        comes."""
         text = " ".join(['"' + "x" * 249 + '"'] * (TEXT // 250))
-        for i in range(TEXTS):
-            cls.update(("add", "long", 300, "TXT", f"{i} {text}"))
-        for i in range(size // (2 * TEXTS * TEXT) + 1):
-            cls.update(("add", "long", 301 + i, "TXT", f"0 {text}"))
+        for i in range(size // (2 * TEXT) + 1):
+            cls.update(("add", "long", 300 + i, "TXT", text))
         cls.update(("delete", "long"))
 
     def test_1_archived(self):
