@@ -10,12 +10,12 @@
 #include "dns/rdata.h"
 #include "engine/submission.h"
 #include "registry/low_pool.h"
+#include "sys/clock.h"
 #include "sys/priority.h"
 #include "sys/worker.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 enum {
 	PAUSE_MS = 2000,
@@ -111,16 +111,6 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	return false;
 }
 
-static uint64_t
-thread_cpu_ms(void)
-{
-	struct timespec spent = { 0 };
-
-	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &spent);
-	return (uint64_t)spent.tv_sec * 1000 +
-	    (uint64_t)spent.tv_nsec / 1000000;
-}
-
 static void *
 watch_main(void *arg)
 {
@@ -131,14 +121,14 @@ watch_main(void *arg)
 	priority_lower();
 	while (worker_pause(&watch->worker,
 	    PAUSE_MS + PAUSE_FACTOR * spent_ms)) {
-		uint64_t began_ms = thread_cpu_ms();
+		uint64_t began_ms = clock_thread_cpu_ms();
 		struct engine_status now;
 		watch->access->status(watch->access->arg, &now);
 		if (now.slot_applied != counted_slot &&
 		    strcmp(now.leader, now.registrar) == 0 &&
 		    count_pools(watch, &now))
 			counted_slot = now.slot_applied;
-		spent_ms = (unsigned)(thread_cpu_ms() - began_ms);
+		spent_ms = (unsigned)(clock_thread_cpu_ms() - began_ms);
 	}
 	return NULL;
 }

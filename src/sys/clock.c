@@ -35,3 +35,9 @@ clock_mono_us(void)
 {
 	return read_us(CLOCK_BOOTTIME);
 }
+
+uint64_t
+clock_thread_cpu_ms(void)
+{
+	return read_us(CLOCK_THREAD_CPUTIME_ID) / 1000;
+}

@@ -17,4 +17,7 @@ uint64_t clock_mono_ms(void);
 /* The same clock in microseconds, to measure how long something takes. */
 uint64_t clock_mono_us(void);
 
+/* Milliseconds of processor time that the calling thread has used. */
+uint64_t clock_thread_cpu_ms(void);
+
 #endif

@@ -7,7 +7,6 @@
 
 #include <sched.h>
 #include <sys/resource.h>
-#include <time.h>
 
 enum { LOW_NICE = 10 };
 
@@ -50,16 +49,13 @@ urgency_judge(struct urgency *urgency, uint64_t now_ms, uint64_t cpu_ms)
 void
 urgency_update(struct urgency *urgency)
 {
-	struct timespec cpu = { 0 };
-
 	if (!urgency->is_allowed)
 		return;
 	const uint64_t now_ms = clock_mono_ms();
 	if (now_ms - urgency->look_ms < URGENCY_LOOK_MS)
 		return;
-	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &cpu);
 	const bool is_on = urgency_judge(urgency, now_ms,
-	    (uint64_t)cpu.tv_sec * 1000 + (uint64_t)cpu.tv_nsec / 1000000);
+	    clock_thread_cpu_ms());
 	if (is_on != urgency->is_on)
 		(void)set_urgent(urgency, is_on);
 }

@@ -39,4 +39,10 @@ clock_pass(uint64_t ms)
 	fake_clock_ms += ms;
 }
 
+uint64_t
+clock_thread_cpu_ms(void)
+{
+	return 0;
+}
+
 #endif
