@@ -27,22 +27,6 @@ print_backup(const struct backup *backup)
 	printf("%" PRIu64 "\n", label->slot);
 }
 
-/* Tell the registrar, which notes the backup for monitoring. */
-static enum status
-report_done(const struct tool *tool, uint64_t slot, struct reason *reason)
-{
-	struct message *call = message_create();
-	struct message *reply = NULL;
-
-	message_set_text(call, "verb", "backup-done");
-	message_set_number(call, "slot", slot);
-	enum status status = tool_call(tool, call, &reply, reason);
-	message_destroy(call);
-	if (status == OK)
-		message_destroy(reply);
-	return status;
-}
-
 /* Remove the backups that are keep_ms older than the first of the list. */
 static enum status
 remove_expired(const struct backup_dir *dir, uint64_t keep_ms,
@@ -80,9 +64,9 @@ back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 	}
 	print_backup(dir->backups);
 	status = remove_expired(dir, tool->settings->keep_ms, reason);
-	return status == OK ?
-	    report_done(tool, dir->backups->label.slot, reason) :
-	    status;
+	return status == OK ? tool_note_slot(tool, "backup-done",
+				  dir->backups->label.slot, reason) :
+			      status;
 }
 
 int

@@ -120,14 +120,8 @@ decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
 static enum status
 note_restoring(const struct tool *tool, uint64_t slot, struct reason *reason)
 {
-	struct message *call = message_create();
-	struct message *reply = NULL;
+	enum status status = tool_note_slot(tool, "restoring", slot, reason);
 
-	message_set_text(call, "verb", "restoring");
-	message_set_number(call, "slot", slot);
-	enum status status = tool_call(tool, call, &reply, reason);
-	message_destroy(call);
-	message_destroy(reply);
 	/* an older e164d keeps no such note */
 	return status == ERR_UNSUPPORTED ? OK : status;
 }
@@ -174,6 +168,7 @@ restore_running(struct restore_job *job)
 	if (status != OK)
 		return status;
 	status = make_plan(&plan, job, then);
+	job->is_stopped = status != OK;
 	if (status == OK)
 		print_plan(job, &plan);
 	if (status == OK && !job->is_dry && plan.names != NULL)
