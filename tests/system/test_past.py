@@ -9,6 +9,8 @@ import time
 import unittest
 from unittest import mock
 
+import dns.rdata
+
 import bed
 import fleet
 import hosts
@@ -72,8 +74,9 @@ class Past(unittest.TestCase):
         """Changes of that many bytes: with another TTL a long record goes and
         comes."""
         text = " ".join(['"' + "x" * 249 + '"'] * (TEXT // 250))
+        record = dns.rdata.from_text("IN", "TXT", text)  # slow, so only once
         for i in range(size // (2 * TEXT) + 1):
-            cls.update(("add", "long", 300 + i, "TXT", text))
+            cls.update(("add", "long", 300 + i, record))
         cls.update(("delete", "long"))
 
     def test_1_archived(self):
