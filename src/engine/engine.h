@@ -268,9 +268,9 @@ const struct keyring *engine_keyring(const struct engine *engine);
 struct store *engine_store(struct engine *engine);
 struct journal *engine_journal(struct engine *engine);
 const struct identity *engine_identity(const struct engine *engine);
+const struct group_secrets *engine_secrets(const struct engine *engine);
 
 /* As state_dir_is_gone. Any thread may call it. */
 bool engine_is_state_gone(const struct engine *engine);
-const struct group_secrets *engine_secrets(const struct engine *engine);
 
 #endif

@@ -202,12 +202,13 @@ check_versions(const struct facts *f, struct reason *text)
 		if (theirs->edition == 0)
 			continue;
 		if (theirs->version[0] == '\0')
-			reason_set(&one, "%s an older one", name);
+			reason_set(&one, "%s runs an older one", name);
 		else if (strcmp(theirs->version, PACKAGE_VERSION) != 0)
-			reason_set(&one, "%s %s", name, theirs->version);
+			reason_set(&one, "%s runs %s", name, theirs->version);
 		else if (theirs->edition != EDITION_NEWEST)
-			reason_set(&one, "%s a build that knows edition %u",
-			    name, theirs->edition);
+			reason_set(&one,
+			    "%s runs a build that knows edition %u", name,
+			    theirs->edition);
 		else
 			continue;
 		list_add(&others, one.text);

@@ -60,7 +60,7 @@ read_backup(struct facts *facts, const char *state)
 	facts->backup_slot = numbers[1];
 }
 
-/* So does a restore, until it is over. */
+/* A restore leaves the file `restoring` until it has finished. */
 static void
 read_restoring(struct facts *facts, const char *state)
 {

@@ -20,12 +20,13 @@ struct image_prefetch {
 	size_t next; /* the number whose first load comes next */
 	/* The caller sets these. An empty number stands for another name. */
 	struct tn numbers[IMAGE_PREFETCH_MAX];
-	/* What was loaded last for each; NULL: the image lacks the number. */
+	/* The address that the last step loaded for each number. NULL: no load
+	 * follows, as the image lacks the number or has it in the root. */
 	const void *at[IMAGE_PREFETCH_MAX];
 };
 
 /*
- * Begin a batch. Any thread that holds the version.
+ * Begin a batch. Any thread that holds the version may call this.
  * @param n how many of prefetch->numbers the caller has set, in the order in
  * which it will look them up.
  */

@@ -8,7 +8,7 @@
  * there.
  *
  * During an import the registrar is never idle. So the file is also written
- * after many bulk changes, at once. It shows a slot that the store lacks yet.
+ * after many bulk changes, at once. It shows a slot that the store still lacks.
  * It waits as image.new until the store has it, and the older file serves
  * meanwhile. The engine thread.
  */

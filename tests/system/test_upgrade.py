@@ -155,8 +155,8 @@ class Versions(unittest.TestCase):
         self.assertNotIn("version", await_shown(own))
         r2.stop()
         self.assertNotIn("version", await_shown("-"))
-        for told, shown, warning in (("99.1", "99.1", "r2 99.1:"),
-                                     ("", "older", "r2 an older one:")):
+        for told, shown, warning in (("99.1", "99.1", "r2 runs 99.1:"),
+                                     ("", "older", "r2 runs an older one:")):
             line, heard = peer_bed.greet(r1, r2, told)
             with line:
                 # an older registrar would close the connection at a version

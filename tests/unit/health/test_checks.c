@@ -149,11 +149,11 @@ health_judge__other_registrars__named(void **state)
 	assert_only(HEALTH_CHECK_registrars, HEALTH_OK, "");
 	f.software[2].edition = 1;
 	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING,
-	    PACKAGE_VERSION ", r3 a build that knows edition 1:");
+	    PACKAGE_VERSION ", r3 runs a build that knows edition 1:");
 	f.software[1] = (struct software){ EDITION_NEWEST, "99.0" };
 	f.software[2] = (struct software){ EDITION_NEWEST, "" };
 	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING,
-	    PACKAGE_VERSION ", r2 99.0, r3 an older one:");
+	    PACKAGE_VERSION ", r2 runs 99.0, r3 runs an older one:");
 }
 
 /* Rule: a registrar that is cut off does not blame a secondary for having the
