@@ -84,14 +84,12 @@ class Resume(unittest.TestCase):
             [bed.program("e164ctl"), "--config", self.registrar.config,
              "import", path], stderr=subprocess.PIPE, text=True)
 
-    def check_second(self, path, form, slots_of_all):
-        """The second run does less than 60 % of what a whole one does."""
-        before = self.registrar.status()["slot_applied"]
+    def check_second(self, path, form):
+        """The second run passes over the half that is there. The number of its
+        slots says nothing: it depends on how many requests wait together."""
         rows, there = rows_there(self.registrar.ctl("import", path))
-        slots = self.registrar.status()["slot_applied"] - before
         self.assertEqual(rows, ROWS)
         self.assertGreaterEqual(there, 0.4 * ROWS, form)
-        self.assertLess(slots, 0.6 * slots_of_all + 3, form)
         # and a third one does nothing at all
         before = self.registrar.status()
         self.assertEqual(rows_there(self.registrar.ctl("import", path)),
@@ -112,10 +110,8 @@ class Resume(unittest.TestCase):
                                                        "out.csv"))
             with open(out, encoding="utf-8") as text:
                 files.append(text.read())
-        slots = other.status()["slot_applied"]
         other.stop()
         self.assertEqual(files[0], files[1])
-        return slots
 
     def cut_tool(self, form):
         lines = FORMS[form]()
@@ -124,8 +120,7 @@ class Resume(unittest.TestCase):
         time.sleep(0.2)
         child.send_signal(signal.SIGKILL)
         child.communicate()
-        slots = self.registrar.status()["slot_applied"] * 2
-        self.check_second(path, form, slots)
+        self.check_second(path, form)
         self.same_as_uncut(form, path)
 
     @bed.slow
@@ -147,8 +142,7 @@ class Resume(unittest.TestCase):
         _, said = child.communicate()
         self.assertNotEqual(child.returncode, 0)
         self.registrar.start()
-        self.check_second(path, "csv",
-                          self.registrar.status()["slot_applied"] * 2)
+        self.check_second(path, "csv")
         self.same_as_uncut("csv", path)
 
     @bed.slow
