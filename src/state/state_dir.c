@@ -163,9 +163,32 @@ is_unfinished(const struct state_dir *dir)
 	return access(state_dir_file(path, dir, unfinished), F_OK) == 0;
 }
 
-/* Make an empty, unfinished directory, and lock it. */
+/* Lock an unfinished directory, and remove all its files but those in `kept`.
+ * Another command may have finished it since the caller's look. */
 static enum status
-begin(struct state_dir *dir, struct reason *reason)
+take_unfinished(struct state_dir *dir, const char *const *kept,
+    struct reason *reason)
+{
+	enum status status = take_lock(dir, O_CREAT, reason);
+	if (status != OK)
+		return status;
+	if (is_unfinished(dir)) {
+		status = remove_others(dir, kept, reason);
+	} else {
+		reason_set(reason,
+		    "another command has just made a state in %s: look at its "
+		    "result first",
+		    dir->path);
+		status = ERR_EXISTS;
+	}
+	if (status != OK)
+		state_dir_close(dir);
+	return status;
+}
+
+/* Make the directory if it is missing, and mark it as unfinished. */
+static enum status
+begin(const struct state_dir *dir, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 
@@ -186,16 +209,7 @@ begin(struct state_dir *dir, struct reason *reason)
 		return errno == ENOSPC ? ERR_FULL : ERR_IO;
 	}
 	close(fd);
-	enum status status = file_sync_directory(&file_ops_system, dir->path,
-	    reason);
-	if (status == OK)
-		status = take_lock(dir, O_CREAT, reason);
-	if (status != OK)
-		return status;
-	status = remove_others(dir, &no_names, reason);
-	if (status != OK)
-		state_dir_close(dir);
-	return status;
+	return file_sync_directory(&file_ops_system, dir->path, reason);
 }
 
 enum status
@@ -242,14 +256,8 @@ state_dir_resume(struct state_dir *out, const char *path,
 		    path);
 		return ERR_NOT_FOUND;
 	}
-	status = take_lock(out, O_CREAT, reason);
-	if (status != OK)
-		return status;
 	out->identity = *identity;
-	status = remove_others(out, kept, reason);
-	if (status != OK)
-		state_dir_close(out);
-	return status;
+	return take_unfinished(out, kept, reason);
 }
 
 enum status
@@ -283,7 +291,10 @@ state_dir_create(struct state_dir *out, const char *path,
 		    path);
 		return ERR_FOREIGN;
 	}
-	status = begin(out, reason);
+	if (!is_resumed)
+		status = begin(out, reason);
+	if (status == OK)
+		status = take_unfinished(out, &no_names, reason);
 	if (status != OK)
 		return status;
 	status = state_dir_set_identity(out, identity, reason);

@@ -51,7 +51,7 @@ struct state_dir {
  * be empty, or to hold what an unfinished init has left, which is removed. The
  * directory counts as unfinished until state_dir_finish.
  * @return OK; ERR_EXISTS: it holds a registrar's state; ERR_FOREIGN: it holds
- * something else; ERR_IO, ERR_FULL; with reason.
+ * something else; ERR_LOCKED, ERR_IO, ERR_FULL; with reason.
  */
 MUST_CHECK enum status state_dir_create(struct state_dir *out, const char *path,
     const struct identity *identity, struct reason *reason);
@@ -60,7 +60,8 @@ MUST_CHECK enum status state_dir_create(struct state_dir *out, const char *path,
  * Lock an unfinished directory that was made for this identity.
  * @param kept names of the files to keep, ending with NULL; others are removed.
  * @return OK; ERR_NOT_FOUND: there is no such directory, and nothing was
- * changed; ERR_LOCKED, ERR_IO; with reason.
+ * changed; ERR_EXISTS: another command has just finished it; ERR_LOCKED,
+ * ERR_IO; with reason.
  */
 MUST_CHECK enum status state_dir_resume(struct state_dir *out, const char *path,
     const struct identity *identity, const char *const *kept,

@@ -8,12 +8,26 @@
 #include "unit/temp_dir.h"
 
 #include <dirent.h>
+#include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 static struct temp_dir dir;
 static char path[2 * TEMP_PATH_MAX]; /* of the state directory */
 static struct reason reason;
+static struct state_dir *rival; /* it finishes just before the next lock */
+
+int
+flock(int fd, int operation)
+{
+	if (rival != NULL) {
+		assert_int_equal(state_dir_finish(rival, &reason), OK);
+		state_dir_close(rival);
+		rival = NULL;
+	}
+	return (int)syscall(SYS_flock, fd, operation);
+}
 
 static int
 setup(void **state)
@@ -258,6 +272,34 @@ state_dir_resume__cut_off__named_files_there(void **state)
 	    ERR_NOT_FOUND);
 }
 
+/* Rule: a command does not empty a directory that another command finishes
+ * between its first look and its lock. */
+static void
+state_dir_create__finished_meanwhile__state_stays(void **state)
+{
+	static const char *const kept[] = { NULL };
+	struct identity identity = some_identity();
+	struct state_dir first, second;
+
+	(void)state;
+	for (int is_join = 0; is_join <= 1; is_join++) {
+		assert_int_equal(state_dir_create(&first, path, &identity,
+				     &reason),
+		    OK);
+		make_file("store");
+		rival = &first;
+		assert_int_equal(is_join ? state_dir_resume(&second, path,
+					       &identity, kept, &reason) :
+					   state_dir_create(&second, path,
+					       &identity, &reason),
+		    ERR_EXISTS);
+		assert_int_equal(entries(path), 3); /* identity, lock, store */
+		assert_int_equal(state_dir_open(&second, path, "r1", &reason),
+		    OK);
+		state_dir_discard(&second);
+	}
+}
+
 /* Rule: discard leaves an empty directory, which can be used again. */
 static void
 state_dir_discard__made__empty(void **state)
@@ -385,6 +427,7 @@ main(void)
 		CASE(state_dir_create__registrar_there__exists),
 		CASE(state_dir_open__unfinished__refused_until_made_again),
 		CASE(state_dir_resume__cut_off__named_files_there),
+		CASE(state_dir_create__finished_meanwhile__state_stays),
 		CASE(state_dir_discard__made__empty),
 		CASE(state_dir_open__other_registrar__foreign),
 		CASE(state_dir_open__any_byte_changed__refused),
