@@ -623,6 +623,10 @@ class Interrupted(Bed):
         self.assertNotEqual(self.state(), before)
         self.assertIn("has not finished",
                       test_monitoring.turns(self.registrar, backup=1))
+        # a restore that finds no such slot has finished nothing
+        self.ctl("backup", "restore", self.backups, "--slot", 1 << 40, expect=1)
+        self.assertIn("has not finished",
+                      test_monitoring.turns(self.registrar, backup=1))
         self.ctl("backup", "restore", backup)
         self.assertEqual(self.state(), before)
         test_monitoring.turns(self.registrar)

@@ -25,6 +25,18 @@ def rows_of(path):
         return {row[0]: tuple(row[1:]) for row in reader}
 
 
+def started_with_file(rows):
+    """(a new registrar that runs, the path of a file with these rows)"""
+    registrar = bed.Registrar()
+    path = os.path.join(registrar.directory, "numbers.csv")
+    with open(path, "w") as out:
+        out.write(numbers.CSV_HEADER)
+        out.writelines(rows)
+    registrar.init("--ns", "ns1=127.0.0.1")
+    registrar.start()
+    return registrar, path
+
+
 class Crash(unittest.TestCase):
     def import_killed(self, registrar, path, rng):
         """Start an import, kill the registrar in the middle of it."""
@@ -54,16 +66,9 @@ class Crash(unittest.TestCase):
     def test_killed_during_and_after_import(self):
         count = LONG if bed.Options.is_long else SHORT
         rng = random.Random(count)
-        rows = numbers.generate(count, 7)
-        registrar = bed.Registrar()
-        path = os.path.join(registrar.directory, "numbers.csv")
+        registrar, path = started_with_file(numbers.generate(count, 7))
         export = os.path.join(registrar.directory, "export.csv")
-        with open(path, "w") as out:
-            out.write(numbers.CSV_HEADER)
-            out.writelines(rows)
         wanted = rows_of(path)
-        registrar.init("--ns", "ns1=127.0.0.1")
-        registrar.start()
         interrupted = 0
         for _ in range(KILLS):
             code, errors = self.import_killed(registrar, path, rng)
@@ -93,17 +98,11 @@ class Crash(unittest.TestCase):
     def test_killed_with_image_written_during_import(self):
         """The image from that file and the journal has every row that was
         served before the kill, and is the one that the store gives."""
-        rows = sorted(numbers.generate(2 * SHORT, 8))
-        registrar = bed.Registrar()
-        path = os.path.join(registrar.directory, "numbers.csv")
+        registrar, path = started_with_file(
+            sorted(numbers.generate(2 * SHORT, 8)))
         export = os.path.join(registrar.directory, "export.csv")
         image = os.path.join(registrar.state, "image")
-        with open(path, "w") as out:
-            out.write(numbers.CSV_HEADER)
-            out.writelines(rows)
         wanted = rows_of(path)
-        registrar.init("--ns", "ns1=127.0.0.1")
-        registrar.start()
         client = bed.spawn([bed.program("e164ctl"), "--config",
                             registrar.config, "import", "--keep-going", path],
                            os.path.join(registrar.directory, "import.log"))
@@ -129,13 +128,7 @@ class Crash(unittest.TestCase):
     def test_killed_while_idle_and_while_starting(self):
         """kill -9 at any moment of a start leaves a state that starts."""
         rng = random.Random(3)
-        registrar = bed.Registrar()
-        path = os.path.join(registrar.directory, "numbers.csv")
-        with open(path, "w") as out:
-            out.write(numbers.CSV_HEADER)
-            out.writelines(numbers.generate(2000, 1))
-        registrar.init("--ns", "ns1=127.0.0.1")
-        registrar.start()
+        registrar, path = started_with_file(numbers.generate(2000, 1))
         registrar.ctl("import", path)
         serial = registrar.status()["serial"]
         registrar.kill()

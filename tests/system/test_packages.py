@@ -142,9 +142,9 @@ class CleanRoot(unittest.TestCase):
     def edit_unit(self, name, document):
         """Do what `systemctl edit` does, with the lines of a document."""
         (lines,) = quoted(document, r"(?m)^    \[Service\]\n(?:    .*\n)+")
-        self.sh(f"mkdir /etc/systemd/system/{name}.service.d; cd "
+        self.sh(f"mkdir -p /etc/systemd/system/{name}.service.d; cd "
                 f"/etc/systemd/system/{name}.service.d\n"
-                f"cat >override.conf <<'END'\n{lines}END\n"
+                f"cat >>override.conf <<'END'\n{lines}END\n"
                 "systemctl daemon-reload")
 
     def test_with_systemd(self):
@@ -164,6 +164,7 @@ class CleanRoot(unittest.TestCase):
         self.port_with_pin_and_notice()
         self.back_up()
         self.serve_https()
+        self.be_urgent()
         self.come_back_after("KILL", "signal")
         self.come_back_after("STOP", "watchdog")
         self.upgrade()
@@ -240,6 +241,21 @@ class CleanRoot(unittest.TestCase):
         self.sh("systemctl restart e164-web")
         self.soon("curl -fk --resolve numbers.example:443:127.0.0.1 "
                   "https://numbers.example/healthz")
+
+    def be_urgent(self):
+        self.sh(f"echo 'urgent: yes' >>{SETTINGS}; systemctl restart e164d")
+        self.soon("journalctl -u e164d | grep not-urgent")
+        self.edit_unit("e164d", "doc/scaling.md")
+        if self.sh("prlimit --rtprio=1 echo raised", None) == "":
+            # This machine lets nobody raise the limit: a capability stands in.
+            self.sh("printf '[Service]\\nAmbientCapabilities=CAP_SYS_NICE\\n"
+                    "CapabilityBoundingSet=CAP_SYS_NICE\\n' "
+                    ">/etc/systemd/system/e164d.service.d/nice.conf; "
+                    "systemctl daemon-reload")
+        self.sh("systemctl restart e164d")
+        (pid,) = self.unit("e164d", "MainPID")
+        self.soon(f"for one in $(ls /proc/{pid}/task); do chrt -p $one; done "
+                  "| grep SCHED_FIFO")
 
     def come_back_after(self, signal, result):
         (pid,) = self.unit("e164d", "MainPID")
