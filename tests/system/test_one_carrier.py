@@ -194,7 +194,12 @@ class Amplifies(unittest.TestCase):
         registrar.ctl("import", path, timeout=600)
         slot = registrar.status()["slot_applied"] + 1
         route(key, "new.test")
-        value = bed.until("the slot", lambda: journals.read(
-            registrar.state).get(slot))
-        self.assertGreater(len(next(journals.parts(slot, value)).changes), count)
-        self.assertLess(len(value), 20 * count)
+        # more than 16,384 names follow their block in several slots
+        bed.until("the last step", lambda:
+                  "into line" not in registrar.ctl("edition").stdout)
+        slots = range(slot, registrar.status()["slot_applied"] + 1)
+        bed.until("the slots", lambda: slots[-1] in journals.read(registrar.state))
+        values = journals.read(registrar.state)
+        self.assertGreater(sum(len(part.changes) for one in slots for part in
+                               journals.parts(one, values[one])), count)
+        self.assertLess(sum(len(values[one]) for one in slots), 20 * count)
