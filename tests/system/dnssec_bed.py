@@ -9,6 +9,7 @@ import dns.query
 import dns.tsig
 
 import bed
+import fleet
 import stock
 import update_bed
 import wire
@@ -35,6 +36,7 @@ ODD = [
     ("a.*.empty", "A", "127.0.0.3"), ("6.6", "DNAME", "5"),
     ("a.b.c.deep", "AAAA", "::1"),
 ]
+WILDCARDS = ("*.5", "*.wild", "*.empty")
 LABELS = [*"0123456789", "*", "10", "1-", "a", "b", "c", "_tcp", "_sip", "zz"]
 TOPS = ["", "1.0.2.1", "5", "7.5", "6.6", "wild", "empty", "deep", "mixed",
         "alias", "broken", "_pool", "_ocn", "servers"]
@@ -92,18 +94,18 @@ def random_question(rng, zone=bed.ZONE, for_unbound=True):
         # DNAME if it is asked for, and *.a.b from the wildcard *.b.
         if for_unbound and (rrtype == 5 and name.endswith(".6.6") or
                             name.startswith("*.") and
-                            name not in ("*.5", "*.wild", "*.empty")):
+                            name not in WILDCARDS):
             continue
         return f"{name}.{zone}".lstrip("."), rrtype
 
 
-def suits_stock(name, rrtype):
+def suits_stock(port, name, rrtype):
     """Knot 3.2 and BIND 9.18 give no proof for a wildcard that has only names
     below it. Knot gives none if the NSEC of a wildcard is asked for, and none
-    for *.a.b from a CNAME at *.b."""
+    for *.a.b from the wildcard *.b, also in a zone that it has signed itself."""
     return ".empty." not in name and rrtype != NSEC and not (
-        name.startswith("*.") and
-        (".wild." in name[2:] or ".servers." in name[2:]))
+        port == fleet.PORTS["knot"] and name.startswith("*.") and
+        name.removesuffix(f".{bed.ZONE}") not in WILDCARDS)
 
 
 def ask(address, name, rrtype, flags=0):

@@ -213,7 +213,8 @@ class Group(Case):
         """The first address is ours, the others are stock servers."""
         asked = [(address, *question) for question in sorted(questions)
                  for address in addresses
-                 if address == addresses[0] or db.suits_stock(*question)]
+                 if address == addresses[0] or
+                 db.suits_stock(address[1], *question)]
         self.maxDiff = None
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             said = pool.map(lambda one: db.delv(one[0], self.ds, *one[1:]),
@@ -232,7 +233,8 @@ class Group(Case):
             with self.subTest(port=address[1]):
                 self.assert_secure(self.validator([address], self.ds), (
                     question for question in questions
-                    if address == addresses[0] or db.suits_stock(*question)))
+                    if address == addresses[0] or
+                    db.suits_stock(address[1], *question)))
         self.assert_delv_accepts(addresses, {
             db.random_question(self.rng, for_unbound=False)
             for _ in range(count if bed.Options.is_long else 6)})
