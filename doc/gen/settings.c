@@ -104,7 +104,7 @@ print_default(const struct option *option)
 	fputs("Default:\n.Ql ", stdout);
 	mdoc_characters(option->fallback, strlen(option->fallback));
 	if (strcmp(option->fallback, "cores") == 0)
-		puts(" ,\none for each core.");
+		puts(" ,\none for each core that the process may use.");
 	else
 		puts(" .");
 }

@@ -59,7 +59,9 @@ thread_start(void *arg, unsigned thread)
 	struct server *server = arg;
 	struct query_thread *own = &server->query_threads[thread];
 
-	if (server->settings->is_urgent && !urgency_start(&own->urgency) &&
+	if (server->settings->is_urgent &&
+	    !urgency_start(&own->urgency, server->settings->threads,
+		settings_cores()) &&
 	    thread == 0)
 		log_event(LOG_NOT_URGENT, NULL, 0);
 	own->server = server;

@@ -75,6 +75,10 @@ struct settings {
 MUST_CHECK enum status settings_load(struct settings *out, const char *path,
     FILE *errors);
 
+/* Count the cores on which the calling thread may run: 1 to 256. It is the
+ * default of `threads`. Any thread. */
+unsigned settings_cores(void);
+
 /* Get the address at which other registrars reach this one: `advertise`, else
  * `listen.peer`. NULL: there is no listen.peer. */
 const struct net_address *settings_advertised(const struct settings *settings);

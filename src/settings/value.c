@@ -9,6 +9,7 @@
 #include "dns/name.h"
 
 #include <inttypes.h>
+#include <sched.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -334,6 +335,17 @@ settings_advertised(const struct settings *settings)
 	return settings->has_advertise ? &settings->advertise : &settings->peer;
 }
 
+unsigned
+settings_cores(void)
+{
+	cpu_set_t allowed;
+	const long n = sched_getaffinity(0, sizeof allowed, &allowed) == 0 ?
+	    CPU_COUNT(&allowed) :
+	    sysconf(_SC_NPROCESSORS_ONLN);
+
+	return n < 1 ? 1 : n > 256 ? 256 : (unsigned)n;
+}
+
 void
 value_set_defaults(struct settings *out)
 {
@@ -343,8 +355,7 @@ value_set_defaults(struct settings *out)
 		if (option->fallback == NULL || option->fallback[0] == '\0')
 			continue;
 		if (strcmp(option->fallback, "cores") == 0) {
-			long n = sysconf(_SC_NPROCESSORS_ONLN);
-			out->threads = n < 1 ? 1 : n > 256 ? 256 : (unsigned)n;
+			out->threads = settings_cores();
 			continue;
 		}
 		enum status status = value_set(out, option, option->fallback,

@@ -30,8 +30,9 @@ set_urgent(struct urgency *urgency, bool is_on)
 }
 
 bool
-urgency_start(struct urgency *urgency)
+urgency_start(struct urgency *urgency, unsigned n_threads, unsigned n_cores)
 {
+	urgency->n_sharing = (n_threads + n_cores - 1) / n_cores;
 	urgency->is_allowed = set_urgent(urgency, true);
 	return urgency->is_allowed;
 }
@@ -39,8 +40,11 @@ urgency_start(struct urgency *urgency)
 bool
 urgency_judge(struct urgency *urgency, uint64_t now_ms, uint64_t cpu_ms)
 {
-	if (3 * (cpu_ms - urgency->cpu_ms) > 2 * (now_ms - urgency->look_ms))
-		urgency->pause_end_ms = now_ms + URGENCY_PAUSE_MS;
+	const uint64_t all_ms = urgency->n_sharing * (cpu_ms - urgency->cpu_ms);
+
+	if (3 * all_ms > 2 * (now_ms - urgency->look_ms))
+		urgency->pause_end_ms = now_ms +
+		    (uint64_t)urgency->n_sharing * URGENCY_PAUSE_MS;
 	urgency->look_ms = now_ms;
 	urgency->cpu_ms = cpu_ms;
 	return now_ms >= urgency->pause_end_ms;
