@@ -18,6 +18,7 @@
 #include "judge/ancestors.h"
 #include "judge/holder.h"
 #include "judge/inherit.h"
+#include "judge/restore.h"
 #include "registry/edition.h"
 #include "registry/sweep.h"
 
@@ -471,14 +472,16 @@ decide(struct deriving *d, struct draft_name *name)
 		name->now = (struct node){ NODE_DERIVED, more };
 		return OK;
 	}
-	bool fits = rrsets_may_inherit(own, more);
-	if (more.len > 0 && fits)
-		name->now.rrsets = rrsets_inherit(arena, own, more);
-	/* nobody is there to mend what a sweep would refuse */
-	if (d->is_sweeping)
+	struct blob fitting = rrsets_that_fit(arena, own, more);
+	if (fitting.len > 0)
+		name->now.rrsets = rrsets_inherit(arena, own, fitting);
+	/* Nobody is there to mend what a sweep would refuse. A restore passes
+	 * through states that never existed: a block goes back before its
+	 * numbers. */
+	if (d->is_sweeping || restore_is_wanted(d->judgement->request))
 		return OK;
-	return fits ? check_twins(d, name, own, more) :
-		      refuse_too_many(d, name);
+	return fitting.len == more.len ? check_twins(d, name, own, more) :
+					 refuse_too_many(d, name);
 }
 
 /* Whether a name is below a digit: only then can it be below a block. */

@@ -148,7 +148,9 @@ encode_names(struct judgement *judgement)
 			    CAUSE_LIMIT, name->owner,
 			    "%zu bytes of records, more than %d",
 			    name->now.rrsets.len, NODE_LEN_MAX);
+		/* no message carries a private name, such as that of a rest */
 		if (name->is_written &&
+		    owner_scope(name->owner) != SCOPE_PRIVATE &&
 		    (status = check_rrsets(judgement, name)) != OK)
 			return status;
 	}

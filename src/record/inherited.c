@@ -8,25 +8,40 @@
 
 #include <string.h>
 
-bool
-rrsets_may_inherit(struct blob own, struct blob more)
+static bool
+fits_beside(struct blob own, const struct rrset *rrset)
+{
+	struct rrset same;
+
+	return !rrset_find(own, rrset->type, &same) ||
+	    (same.count + rrset->count <= RRSET_RECORDS_MAX &&
+		rrset_sent_len(&same) + rrset_sent_len(rrset) <=
+		    RRSET_SENT_MAX);
+}
+
+struct blob
+rrsets_that_fit(struct arena *arena, struct blob own, struct blob more)
 {
 	struct rrset rrset;
-	struct rrset same;
 	size_t n_types = 0;
+	size_t len = 0;
+	uint8_t *out = NULL; /* a copy, once an RRset is left out */
 
 	/* own and inherited RRsets are stored apart, so both count */
 	for (struct blob rest = own; rrset_next(&rest, &rrset);)
 		n_types++;
-	while (rrset_next(&more, &rrset)) {
-		if (rrset_find(own, rrset.type, &same) &&
-		    (same.count + rrset.count > RRSET_RECORDS_MAX ||
-			rrset_sent_len(&same) + rrset_sent_len(&rrset) >
-			    RRSET_SENT_MAX))
-			return false;
-		n_types++;
+	for (struct blob at = more, rest = more; rrset_next(&rest, &rrset);
+	     at = rest) {
+		if (n_types < NODE_TYPES_MAX && fits_beside(own, &rrset)) {
+			if (out != NULL)
+				memcpy(out + len, at.data, at.len - rest.len);
+			len += at.len - rest.len;
+			n_types++;
+		} else if (out == NULL) {
+			out = arena_copy(arena, more.data, more.len);
+		}
 	}
-	return n_types <= NODE_TYPES_MAX;
+	return (struct blob){ out != NULL ? out : more.data, len };
 }
 
 struct blob

@@ -148,11 +148,14 @@ MUST_CHECK enum status rrsets_build(struct arena *arena, struct blob *out,
     const struct record *records, size_t n);
 
 /*
- * Whether a name can serve both lists within RRSET_RECORDS_MAX, RRSET_SENT_MAX
- * and NODE_TYPES_MAX. BIND as a secondary has such limits.
+ * Get the RRsets of `more` that a name can serve beside its own, within
+ * RRSET_RECORDS_MAX, RRSET_SENT_MAX and NODE_TYPES_MAX. BIND as a secondary has
+ * such limits.
  * @param own, more as for rrsets_inherit.
+ * @return `more` itself if all fit.
  */
-bool rrsets_may_inherit(struct blob own, struct blob more);
+struct blob rrsets_that_fit(struct arena *arena, struct blob own,
+    struct blob more);
 
 /*
  * Put inherited records behind a name's own. Their TTL becomes that of the own

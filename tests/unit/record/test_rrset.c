@@ -687,18 +687,26 @@ rrsets_patch__caps__full(void **state)
 
 #define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
-/* Rule: own and inherited records of a type fit into one answer together. */
+/* Rule: own and inherited records of a type fit into one answer together. The
+ * name still inherits the other types. */
 static void
-rrsets_may_inherit__too_long_together__false(void **state)
+rrsets_that_fit__too_long_together__type_left_out(void **state)
 {
 	static const uint8_t rdata[RDATA_SENT_MAX / 2];
-	struct record record = { 65280, 300, { rdata, sizeof rdata } };
-	const struct blob own = build(state, &record, 1);
+	struct arena *arena = &((struct fixture *)*state)->arena;
+	struct record records[] = { { 65279, 300, { rdata, 1 } },
+		{ 65280, 300, { rdata, sizeof rdata } },
+		{ 65281, 300, { rdata, 2 } } };
+	const struct blob own = build(state, &records[1], 1);
+	const struct blob others = build(state,
+	    (struct record[]){ records[0], records[2] }, 2);
 
-	record.rdata.len -= RECORD_SENT_HEAD;
-	assert_true(rrsets_may_inherit(own, build(state, &record, 1)));
-	record.rdata.len++;
-	assert_false(rrsets_may_inherit(own, build(state, &record, 1)));
+	records[1].rdata.len -= RECORD_SENT_HEAD;
+	struct blob more = build(state, records, 3);
+	assert_true(blob_equal(rrsets_that_fit(arena, own, more), more));
+	records[1].rdata.len++;
+	more = build(state, records, 3);
+	assert_true(blob_equal(rrsets_that_fit(arena, own, more), others));
 }
 
 int
@@ -719,7 +727,7 @@ main(void)
 		FIXTURE(rrsets_check__each_bit_flipped__ends),
 		FIXTURE(rrsets_diff__random_sets__patch_gives_after),
 		FIXTURE(rrsets_diff__inherited_records__served_ttl_in_lists),
-		FIXTURE(rrsets_may_inherit__too_long_together__false),
+		FIXTURE(rrsets_that_fit__too_long_together__type_left_out),
 		FIXTURE(node_explicit__own_and_inherited__own),
 		FIXTURE(rrsets_diff__ttl_differs__whole_rrset),
 		FIXTURE(rrsets_diff__one_record_differs__only_that),
