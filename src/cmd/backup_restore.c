@@ -11,6 +11,7 @@
 #include "cmd/soa_probe.h"
 #include "control/key_calls.h"
 #include "dns/rdata.h"
+#include "record/scope.h"
 #include "registry/key.h"
 #include "sec/hash.h"
 #include "setup/restore.h"
@@ -37,7 +38,7 @@ struct restore_job {
 	uint64_t slot; /* 0: that of the backup */
 	bool is_dry;
 	bool is_alone;       /* --as-only-member */
-	bool is_stopped;     /* by a refusal for which no number is to blame */
+	uint64_t n_refused;  /* names that cannot go back */
 	uint64_t n_staying;  /* names that changed during the restore */
 	FILE *to_check;      /* keys and DS, for the operator */
 	char *to_check_text; /* its memory */
@@ -79,6 +80,18 @@ print_plan(const struct restore_job *job, const struct restore_plan *plan)
 	fflush(stdout);
 }
 
+static void
+on_refused(void *arg, struct blob owner, const struct reason *why)
+{
+	struct restore_job *job = arg;
+	char text[NAME_TEXT_MAX];
+
+	job->n_refused++;
+	fprintf(stderr, "%s does not go back: %s\n",
+	    owner_describe(text, owner, &job->dir.backups->label.zone),
+	    why->text);
+}
+
 /* --- the registrar runs */
 
 static enum status
@@ -93,12 +106,10 @@ decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
 	if (status != OK)
 		return status;
 	*reason = answer.reason;
-	job->is_stopped = answer.status != OK;
 	if (answer.status != OK)
 		return answer.status;
 	if (answer.rcode != 0) {
 		*cause = (enum cause)answer.cause;
-		job->is_stopped = *cause == CAUSE_UNDO || *cause == CAUSE_NONE;
 		tool_refusal(reason, &answer);
 		if (*cause == CAUSE_UNDO)
 			reason_set(reason,
@@ -129,12 +140,14 @@ note_restoring(const struct tool *tool, uint64_t slot, struct reason *reason)
 static enum status
 send_plan(struct restore_job *job, const struct restore_plan *plan)
 {
+	const struct restore_sender sender = { decide, on_refused, job };
+
 	fprintf(stderr, "to undo it: e164ctl --config %s backup restore %s\n",
 	    job->tool->config, job->dir.backups->path);
 	enum status status = note_restoring(job->tool, job->slot, &job->reason);
 	if (status != OK)
 		return status;
-	status = restore_plan_send(plan, decide, job, &job->reason);
+	status = restore_plan_send(plan, &sender, &job->reason);
 	if (job->n_staying > 0)
 		fprintf(stderr,
 		    "%" PRIu64 " of them changed meanwhile, and stay as they "
@@ -168,7 +181,6 @@ restore_running(struct restore_job *job)
 	if (status != OK)
 		return status;
 	status = make_plan(&plan, job, then);
-	job->is_stopped = status != OK;
 	if (status == OK)
 		print_plan(job, &plan);
 	if (status == OK && !job->is_dry && plan.names != NULL)
@@ -176,10 +188,7 @@ restore_running(struct restore_job *job)
 	else
 		(void)unlink(job->dir.backups->path); /* nothing to undo */
 	restore_plan_fini(&plan);
-	/* It is over, too, if only single numbers were refused: another run
-	 * would get the same. */
-	if (!job->is_dry &&
-	    (status == OK || (status == ERR_REFUSED && !job->is_stopped))) {
+	if (status == OK && !job->is_dry) {
 		struct reason reason = { "" };
 		if (note_restoring(job->tool, 0, &reason) != OK)
 			fprintf(stderr,
@@ -359,6 +368,7 @@ restore_lost(struct restore_job *job)
 		.serials = serials,
 		.are_others_lost = job->is_alone,
 		.each = on_name,
+		.refused = on_refused,
 		.made = on_made,
 		.arg = job };
 	struct restore_result result;
@@ -442,6 +452,13 @@ restore(struct restore_job *job)
 		    job->dir.path);
 	} else {
 		status = restore_lost(job);
+	}
+	if (status == OK && job->n_refused > 0) {
+		reason_set(&job->reason,
+		    "the restore has finished, but %" PRIu64 " of the names "
+		    "did not go back: change those by hand",
+		    job->n_refused);
+		status = ERR_REFUSED;
 	}
 	return status == OK ? EXIT_DONE : tool_fail(status, &job->reason);
 }

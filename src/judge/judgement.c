@@ -145,17 +145,8 @@ judgement_acts_for(struct judgement *judgement, struct blob ocn)
 const char *
 judgement_name(struct judgement *judgement, struct blob owner)
 {
-	enum { CAP = NAME_TEXT_MAX };
-	struct name_class class = name_classify(owner);
-	char *text = arena_alloc(judgement->arena, CAP);
-	bool is_block = class.kind == NAME_BLOCK ||
-	    class.kind == NAME_WHOIS_BLOCK;
-
-	if (!is_block && class.kind != NAME_NUMBER &&
-	    class.kind != NAME_WHOIS_NUMBER)
-		return owner_format(text, CAP, owner, judgement->env->apex);
-	tn_format(text, class.tn);
-	return is_block ? strcat(text, "*") : text;
+	return owner_describe(arena_alloc(judgement->arena, NAME_TEXT_MAX),
+	    owner, judgement->env->apex);
 }
 
 const struct pin_verdict *

@@ -256,3 +256,18 @@ pool_owner(struct tn prefix)
 	ensure(status == OK);
 	return owner;
 }
+
+char *
+owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
+    const struct dname *apex)
+{
+	const struct name_class class = name_classify(owner);
+	const bool is_block = class.kind == NAME_BLOCK ||
+	    class.kind == NAME_WHOIS_BLOCK;
+
+	if (!is_block && class.kind != NAME_NUMBER &&
+	    class.kind != NAME_WHOIS_NUMBER)
+		return owner_format(out, NAME_TEXT_MAX, owner, apex);
+	tn_format(out, class.tn);
+	return is_block ? strcat(out, "*") : out;
+}

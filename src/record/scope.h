@@ -73,6 +73,11 @@ enum scope owner_scope(struct blob owner);
  */
 bool owner_means_secret(struct blob owner);
 
+/* Write an owner for people: a number or block as +12015550123 or +1201555*,
+ * also for its whois data; any other as a domain name. @return out. */
+char *owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
+    const struct dname *apex);
+
 /* The name of a pool's records: <prefix>._pool. */
 struct owner pool_owner(struct tn prefix);
 

@@ -227,11 +227,25 @@ write_state(struct restoring *restoring)
 
 /* --- the new group */
 
+struct sending {
+	struct engine *engine;
+	const struct restore_options *options;
+};
+
+static void
+on_refused(void *arg, struct blob owner, const struct reason *why)
+{
+	const struct restore_options *options = ((struct sending *)arg)
+						    ->options;
+
+	options->refused(options->arg, owner, why);
+}
+
 static enum status
 decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
     struct reason *reason)
 {
-	struct engine *engine = arg;
+	struct engine *engine = ((struct sending *)arg)->engine;
 	struct submission submission = { .request = { .door = DOOR_CONTROL,
 					     .actor.role = ROLE_AUTHORITY,
 					     .changes = changes,
@@ -275,8 +289,10 @@ go_on_alone(struct restoring *restoring, struct restore_result *out)
 	}
 	if (status == OK)
 		status = recover_stay_alone(engine, &n_removed, reason);
+	struct sending sending = { engine, restoring->options };
+	const struct restore_sender sender = { decide, on_refused, &sending };
 	if (status == OK && plan != NULL)
-		status = restore_plan_send(plan, decide, engine, reason);
+		status = restore_plan_send(plan, &sender, reason);
 	engine_status(engine, &now);
 	*out = (struct restore_result){ now.slot_applied, now.serial };
 	engine_close(engine);

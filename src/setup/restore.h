@@ -34,10 +34,12 @@ struct restore_options {
 	size_t n_serials;
 	/* Gets each name of the backup's state. */
 	void (*each)(void *arg, struct blob owner, const struct node *node);
+	/* Gets each name of the plan that stays as it is in the backup. */
+	void (*refused)(void *arg, struct blob owner, const struct reason *why);
 	/* Called before the last step, which lets e164d start. So a state that
 	 * can start has all that this function does, even after a crash. */
 	void (*made)(void *arg, const struct restore_result *result);
-	void *arg; /* of both */
+	void *arg; /* of all three */
 };
 
 /*

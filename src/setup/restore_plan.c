@@ -468,13 +468,11 @@ make_changes(struct arena *arena, const struct piece *piece)
 }
 
 enum status
-restore_plan_send(const struct restore_plan *plan, restore_decide_fn *decide,
-    void *arg, struct reason *reason)
+restore_plan_send(const struct restore_plan *plan,
+    const struct restore_sender *sender, struct reason *reason)
 {
 	const struct planned *next = plan->names;
-	struct reason refusal = { "" };
 	size_t n_most = SUBJECTS_MAX;
-	size_t n_refused = 0;
 	enum status status = OK;
 	struct arena arena;
 
@@ -483,8 +481,9 @@ restore_plan_send(const struct restore_plan *plan, restore_decide_fn *decide,
 		const struct piece piece = cut_piece(next, n_most);
 		enum cause cause = CAUSE_NONE;
 		arena_reset(&arena);
-		status = decide(arg, make_changes(&arena, &piece),
-		    piece.n_changes, &cause, reason);
+		status = sender->decide(sender->arg,
+		    make_changes(&arena, &piece), piece.n_changes, &cause,
+		    reason);
 		if (status == OK) {
 			next = piece.end;
 			n_most = 2 * n_most < SUBJECTS_MAX ? 2 * n_most :
@@ -496,18 +495,11 @@ restore_plan_send(const struct restore_plan *plan, restore_decide_fn *decide,
 			n_most = piece.n_subjects / 2;
 			status = OK;
 		} else {
-			refusal = *reason;
-			n_refused++;
+			sender->refused(sender->arg, next->subject, reason);
 			next = piece.end;
 			status = OK;
 		}
 	}
 	arena_fini(&arena);
-	if (status != OK || n_refused == 0)
-		return status;
-	reason_set(reason,
-	    "%zu names were refused, all others are restored; "
-	    "the last refusal: %.300s",
-	    n_refused, refusal.text);
-	return ERR_REFUSED;
+	return status;
 }

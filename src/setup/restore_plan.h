@@ -63,12 +63,19 @@ typedef enum status restore_decide_fn(void *arg,
     const struct request_rr *changes, size_t n, enum cause *cause,
     struct reason *reason);
 
+struct restore_sender {
+	restore_decide_fn *decide;
+	/* Gets each number, block or other name that the registry refuses. */
+	void (*refused)(void *arg, struct blob owner, const struct reason *why);
+	void *arg; /* of both */
+};
+
 /*
  * Carry out a plan, in requests of some thousand names.
- * @return OK; ERR_REFUSED with reason: the registry has refused single numbers,
- * and all others are done; what `decide` returned.
+ * @return OK: all is done but what `refused` got; otherwise what `decide`
+ * returned when no single name was to blame: the plan is half done.
  */
 MUST_CHECK enum status restore_plan_send(const struct restore_plan *plan,
-    restore_decide_fn *decide, void *arg, struct reason *reason);
+    const struct restore_sender *sender, struct reason *reason);
 
 #endif

@@ -236,6 +236,59 @@ class Running(Bed):
                          before)
         self.assertIn("Ann", self.ctl("show", C).stdout)
 
+    def test_routes_that_clash_only_on_the_way_back(self):
+        """The block and its number go back in separate changes. Between them
+        both have a NAPTR with the same order and preference."""
+        def put(digits, *routes):
+            name = ".".join(reversed(digits))
+            message = dns.update.Update(bed.ZONE, keyring=self.keyring())
+            message.delete(name, "NAPTR")
+            for preference, service, uri in routes:
+                message.add(name, 300, "NAPTR", f'100 {preference} "u" '
+                            f'"E2U+{service}" "!^.*$!{uri}!" .')
+            self.assertEqual(dns.query.tcp(message, bed.LOOPBACK, bed.PATIENCE,
+                                           self.registrar.port).rcode(), 0)
+
+        def route(sip, mail, host):
+            put(D)
+            put("1201556*", (sip, "sip", f"sip:a@{host}"),
+                (mail, "email:mailto", "mailto:a@mail.test"))
+            put(D, (sip, "sip", f"sip:own@{host}"))
+        self.begin()
+        self.by("1510", "allocate", "1201556*")
+        route(10, 20, "good.test")
+        backup, good = self.back_up(), self.state()
+        route(20, 10, "evil.test")
+        self.ctl("backup", "restore", backup)
+        self.assertEqual(self.state(), good)
+
+    def test_refused_names_are_listed_and_all_others_go_back(self):
+        """Also after the loss of the state. Name servers stay, so the DNAME
+        above one cannot come back."""
+        self.begin()
+        self.by("1510", "allocate", A, "cnam=OLD")
+        self.update(("a", "DNAME", "a.test."), ("b", "DNAME", "b.test."))
+        self.back_up()
+        slot = self.slot()
+        message = dns.update.Update(bed.ZONE, keyring=self.keyring())
+        for name in "ab":
+            message.delete(name)
+            message.add(f"ns.{name}", 300, "A", "192.0.2.1")
+            message.add("@", 300, "NS", f"ns.{name}.{bed.ZONE}.")
+        self.assertEqual(dns.query.tcp(message, bed.LOOPBACK, bed.PATIENCE,
+                                       self.registrar.port).rcode(), 0)
+        self.by("1510", "set", A, "cnam=NEW")
+        for is_lost in False, True:
+            if is_lost:
+                self.lose()
+            said = self.ctl("backup", "restore", self.backups, "--slot", slot,
+                            expect=1).stderr
+            self.assertRegex(said, rf"(?s)a\.{bed.ZONE}\. does not go back: .*"
+                             rf"b\.{bed.ZONE}\. does not go back: .*2 of the")
+            if is_lost:
+                self.registrar.start()
+            self.assertIn("cnam=OLD", self.ctl("show", A).stdout)
+
     def test_a_rest_that_changes_is_counted_once(self):
         self.begin()
         self.by("1510", "allocate", A, "cnam=OLD")
