@@ -151,7 +151,8 @@ class Group(Case):
         self.ds = db.ds_of(self.first)
 
     def make_primary(self, registrar):
-        """It gets the port that the secondaries ask, and notifies them."""
+        """It gets the port that the secondaries ask, and notifies them. With
+        None no registrar has that port."""
         aims = ", ".join(f"{bed.LOOPBACK}@{fleet.PORTS[name]}"
                          for name in SECONDARIES)
         for one in sorted(self.group.members, key=lambda x: x is registrar):
@@ -260,7 +261,8 @@ class Group(Case):
         for primary, changes in zip(reversed(self.group.members), (
                 [("add", "c.deep", 300, "NS", "ns.example.")],
                 [("delete", "1.5")], [("delete", "c.deep")])):
-            self.make_primary(primary)
+            # NSD 4.6 may fetch the whole zone if changes come while it reloads
+            self.make_primary(None)
             before = primary.status()
             self.assertEqual(db.update(self.first, *changes), "NOERROR")
             for _ in range(15):
@@ -268,6 +270,7 @@ class Group(Case):
             if primary is self.group.members[1]:
                 primary.ctl("dnssec", "roll")
             self.group.settle()
+            self.make_primary(primary)
             for server in servers:
                 bed.until(f"{server.name} follows", lambda s=server, p=primary:
                           s.serial() == p.status()["serial"], log=server.log)
