@@ -475,9 +475,9 @@ decide(struct deriving *d, struct draft_name *name)
 	struct blob fitting = rrsets_that_fit(arena, own, more);
 	if (fitting.len > 0)
 		name->now.rrsets = rrsets_inherit(arena, own, fitting);
-	/* Nobody is there to mend what a sweep would refuse. A restore passes
-	 * through states that never existed: a block goes back before its
-	 * numbers. */
+	/* A sweep has no client that could correct a refused step. A restore
+	 * takes a block back before its numbers, so they may clash for a
+	 * while. */
 	if (d->is_sweeping || restore_is_wanted(d->judgement->request))
 		return OK;
 	return fitting.len == more.len ? check_twins(d, name, own, more) :
