@@ -449,6 +449,37 @@ engine_run__own_clock_off__dated_by_the_leaders(void **state)
 	assert_int_equal(signed_s, word->wall_ms / 1000);
 }
 
+/* Rule: if our wall clock jumps, the group's time does not jump with it, not
+ * even until the next heartbeat. */
+static void
+engine_tick__own_clock_jumps__group_time_stays(void **state)
+{
+	const uint64_t hour_ms = 3600 * 1000;
+
+	(void)state;
+	join();
+	const uint64_t group_ms = clock_wall_ms();
+	fake_wall_off_ms = 0 - hour_ms;
+	engine_tick(r2.engine);
+	const struct engine_status behind = status_of(r2.engine);
+	const bool is_slot_blamed = r2.engine->monitor.is_ahead;
+	struct submission *asked = submit(r2.engine, add_number());
+	const uint64_t signed_s = asked->request.time_signed_s;
+	asked->since_ms -= ENGINE_LED_MS;
+	engine_run(r2.engine);
+	forget(asked);
+	fake_wall_off_ms = hour_ms;
+	engine_tick(r2.engine);
+	fake_wall_off_ms = 0;
+
+	assert_int_equal(behind.skew_ms, hour_ms);
+	assert_int_equal(behind.ahead_ms, 0);
+	assert_false(is_slot_blamed);
+	assert_int_equal(signed_s, group_ms / 1000);
+	assert_int_equal(r2.engine->clock_ms,
+	    group_ms); /* nothing ages early */
+}
+
 /* Rule: each turn decides something, even if the process did not run for
  * most of it: init and recover have only one turn. */
 static void
@@ -1332,6 +1363,7 @@ main(void)
 		CASE(engine_on_result__not_leader__asked_again),
 		CASE(engine_on_result__asked_before_the_restart__not_taken),
 		CASE(engine_run__own_clock_off__dated_by_the_leaders),
+		CASE(engine_tick__own_clock_jumps__group_time_stays),
 		CASE(engine_run__turn_over_at_once__one_batch_decided),
 		CASE(engine_run__judges_for_long__heard_meanwhile),
 		CASE(engine_status__others_have_not_answered__not_met),
