@@ -14,9 +14,36 @@
 #include "store/store.h"
 
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <time.h>
+
+/* The store says so many more times that it is behind. */
+static unsigned n_behind;
+/* Each look at the monotonic clock takes look_ms, which add up in lost_ms. */
+static atomic_uint_fast64_t look_ms;
+static atomic_uint_fast64_t lost_ms;
+
+bool __real_store_is_behind(struct store *store);
+bool __wrap_store_is_behind(struct store *store);
+uint64_t __real_clock_mono_ms(void);
+uint64_t __wrap_clock_mono_ms(void);
+
+bool
+__wrap_store_is_behind(struct store *store)
+{
+	if (n_behind == 0)
+		return __real_store_is_behind(store);
+	n_behind--;
+	return true;
+}
+
+uint64_t
+__wrap_clock_mono_ms(void)
+{
+	return __real_clock_mono_ms() + (lost_ms += look_ms);
+}
 
 static int
 setup(void **state)
@@ -797,6 +824,63 @@ engine_tick__image_expired__waiting_file_removed(void **state)
 	engine_close(engine);
 }
 
+/* Rule: on a slow disk the engine gives up an image that it writes ahead. A
+ * leader that is silent for long loses the lead. */
+static void
+snapshot_write_ahead__slow_disk__given_up(void **state)
+{
+	char digits[24];
+	char text[250];
+
+	(void)state;
+	struct engine *engine = open_engine();
+	for (unsigned i = 0; i < 10; i++) {
+		static struct submission all[500];
+		for (unsigned j = 0; j < 500; j++) {
+			snprintf(digits, sizeof digits, "120255%u%04u", i, j);
+			snprintf(text, sizeof text, "x-a=%0240u", i * 500 + j);
+			make_add(&all[j], digits, text);
+			engine_submit(engine, &all[j]);
+		}
+		while (!engine_is_idle(engine))
+			engine_run(engine);
+		for (unsigned j = 0; j < 500; j++)
+			arena_fini(&all[j].arena);
+	}
+	/* the image is written in pieces of 1 MiB */
+	assert_true(image_memory(engine->replica.image).len > 1 << 20);
+	look_ms = SNAPSHOT_BULK_MS;
+	snapshot_write_ahead(&engine->snapshot);
+	look_ms = 0;
+	assert_false(has_file("r1/image.new"));
+	assert_int_equal(engine->snapshot.waiting_slot, 0);
+	engine_close(engine);
+}
+
+/* Rule: whenever the store catches up, a request that waited for it is decided,
+ * or the engine asks to be run again. */
+static void
+engine_run__store_catches_up_meanwhile__request_not_forgotten(void **state)
+{
+	struct submission submission;
+
+	(void)state;
+	struct engine *engine = open_engine();
+	for (unsigned n = 1; n <= 4; n++) {
+		make_add(&submission, "12025550123", "ocn=1510");
+		engine_submit(engine, &submission);
+		n_behind = n;
+		engine_run(engine);
+		n_behind = 0;
+		assert_null(submission.arg);
+		assert_true(engine->retry_ms != UINT64_MAX);
+		engine_run(engine);
+		assert_ptr_equal(submission.arg, &submission);
+		arena_fini(&submission.arena);
+	}
+	engine_close(engine);
+}
+
 /* Two ticks without a change between them, after which the file is written. */
 static void
 be_quiet(struct engine *engine)
@@ -1245,6 +1329,9 @@ main(void)
 		CASE(
 		    engine_open__image_file_ahead_of_the_store__made_of_the_store),
 		CASE(engine_tick__image_expired__waiting_file_removed),
+		CASE(snapshot_write_ahead__slow_disk__given_up),
+		CASE(
+		    engine_run__store_catches_up_meanwhile__request_not_forgotten),
 		CASE(engine_tick__quiet__image_written_until_a_change),
 		CASE(engine_open__killed_while_adding__all_answered_there),
 		CASE(engine_submit__disk_nearly_full__refused),
