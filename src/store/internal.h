@@ -31,6 +31,7 @@ enum {
 	STORE_CACHE = 48 * 1024 * 1024,  /* bytes */
 	STORE_LAG = 64 * 1024 * 1024,    /* bytes */
 	STORE_BEHIND = 48 * 1024 * 1024, /* bytes; see store_is_behind */
+	STORE_BULK = 40 * 1024 * 1024,   /* bytes; see store_has_bulk_waiting */
 	BATCH_DENSE = 16 * 1024,         /* changes of dense parts in a batch */
 	STORE_PAGE = 8192,               /* bytes of a page of records */
 	STORE_LOG_FILE = 8 * 1024 * 1024, /* bytes of a log file */

@@ -245,10 +245,19 @@ bool
 store_is_behind(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
-	bool is_behind = waiting_len(store) > STORE_BEHIND ||
-	    store->filling->n_dense >= BATCH_DENSE;
+	bool is_behind = waiting_len(store) > STORE_BEHIND;
 	pthread_mutex_unlock(&store->lock);
 	return is_behind;
+}
+
+bool
+store_has_bulk_waiting(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	bool is_waiting = store->filling->n_dense >= BATCH_DENSE ||
+	    waiting_len(store) > STORE_BULK;
+	pthread_mutex_unlock(&store->lock);
+	return is_waiting;
 }
 
 enum status

@@ -211,9 +211,13 @@ MUST_CHECK enum status store_scrub(struct store *store,
 size_t store_waiting(struct store *store);
 
 /* Whether so much waits that the caller should make no further changes now.
- * store_submit would soon wait, or a start after a crash would take long. Any
- * thread. */
+ * store_submit would soon wait. Any thread. */
 bool store_is_behind(struct store *store);
+
+/* Whether a full batch of bulk changes waits for the writer. An import should
+ * pause then: a start after a crash stays quick, and other changes have room
+ * before the store is behind. Any thread. */
+bool store_has_bulk_waiting(struct store *store);
 
 /* Wait until this slot is written, also if that takes until the disk has room.
  * A store that has failed ends the wait. Any thread. */

@@ -233,7 +233,7 @@ run(void *arg)
 	struct store *store = arg;
 
 	/* Others go first. They wait for this thread only when the store is
-	 * behind (store_is_behind). */
+	 * behind (store_is_behind, store_has_bulk_waiting). */
 	priority_lower();
 	struct batch *batch = take_batch(store);
 

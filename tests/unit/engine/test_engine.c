@@ -21,12 +21,16 @@
 
 /* The store says so many more times that it is behind. */
 static unsigned n_behind;
+/* The store says that bulk changes wait. */
+static bool is_bulk_waiting;
 /* Each look at the monotonic clock takes look_ms, which add up in lost_ms. */
 static atomic_uint_fast64_t look_ms;
 static atomic_uint_fast64_t lost_ms;
 
 bool __real_store_is_behind(struct store *store);
 bool __wrap_store_is_behind(struct store *store);
+bool __real_store_has_bulk_waiting(struct store *store);
+bool __wrap_store_has_bulk_waiting(struct store *store);
 uint64_t __real_clock_mono_ms(void);
 uint64_t __wrap_clock_mono_ms(void);
 
@@ -37,6 +41,12 @@ __wrap_store_is_behind(struct store *store)
 		return __real_store_is_behind(store);
 	n_behind--;
 	return true;
+}
+
+bool
+__wrap_store_has_bulk_waiting(struct store *store)
+{
+	return is_bulk_waiting || __real_store_has_bulk_waiting(store);
 }
 
 uint64_t
@@ -881,6 +891,35 @@ engine_run__store_catches_up_meanwhile__request_not_forgotten(void **state)
 	engine_close(engine);
 }
 
+/* Rule: while bulk changes wait for the store, the control socket pauses. An
+ * UPDATE that came later is judged. */
+static void
+engine_run__bulk_waits_for_store__only_control_socket_pauses(void **state)
+{
+	struct submission import;
+	struct submission update;
+
+	(void)state;
+	struct engine *engine = open_engine();
+	make_add(&import, "12025550123", "ocn=1510");
+	make_add(&update, "12025550124", "ocn=1510");
+	update.request.door = DOOR_UPDATE; /* it has no key, and is refused */
+	engine_submit(engine, &import);
+	engine_submit(engine, &update);
+	is_bulk_waiting = true;
+	engine_run(engine);
+	is_bulk_waiting = false;
+	assert_ptr_equal(update.arg, &update);
+	assert_int_equal(update.status, OK);
+	assert_null(import.arg);
+	assert_in_range(engine->retry_ms, 1, UINT64_MAX - 1); /* no busy loop */
+	engine_run(engine);
+	assert_true(is_there(engine, "12025550123"));
+	arena_fini(&import.arena);
+	arena_fini(&update.arena);
+	engine_close(engine);
+}
+
 /* Two ticks without a change between them, after which the file is written. */
 static void
 be_quiet(struct engine *engine)
@@ -1332,6 +1371,8 @@ main(void)
 		CASE(snapshot_write_ahead__slow_disk__given_up),
 		CASE(
 		    engine_run__store_catches_up_meanwhile__request_not_forgotten),
+		CASE(
+		    engine_run__bulk_waits_for_store__only_control_socket_pauses),
 		CASE(engine_tick__quiet__image_written_until_a_change),
 		CASE(engine_open__killed_while_adding__all_answered_there),
 		CASE(engine_submit__disk_nearly_full__refused),

@@ -590,7 +590,7 @@ add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
 /* Rule: few neighbours in bulk parts make a batch, and no more may wait.
  * Scattered names and small parts gather for longer. */
 static void
-store_is_behind__dense_parts__after_a_small_batch(void **state)
+store_has_bulk_waiting__dense_parts__after_a_small_batch(void **state)
 {
 	struct fixture *f = *state;
 	struct store_position unused;
@@ -599,16 +599,17 @@ store_is_behind__dense_parts__after_a_small_batch(void **state)
 	writer_pause(f->store, &unused);
 	add_numbers(f, 10000000, 100, PART_BULK);
 	add_numbers(f, 20000000, 1, PART_BULK / 2);
-	const bool is_early = store_is_behind(f->store) ||
+	const bool is_early = store_has_bulk_waiting(f->store) ||
 	    batch_is_large(f->store, f->store->filling);
 	add_numbers(f, 30000000, 1, PART_BULK);
-	const bool is_due = store_is_behind(f->store) &&
-	    batch_is_large(f->store, f->store->filling);
+	const bool is_due = store_has_bulk_waiting(f->store) &&
+	    batch_is_large(f->store, f->store->filling) &&
+	    !store_is_behind(f->store);
 	writer_resume(f->store);
 	assert_false(is_early);
 	assert_true(is_due);
 	store_wait(f->store, f->at.slot);
-	assert_false(store_is_behind(f->store));
+	assert_false(store_has_bulk_waiting(f->store));
 }
 
 /* Rule: a checkpoint follows a batch of dense parts, so that recovery need not
@@ -1700,7 +1701,7 @@ main(void)
 		TEST(store_slot_at__pending_and_written__found),
 		TEST(store_submit__more_than_lag__waits),
 		TEST(store_submit__few_changes__gather_until_waited_for),
-		TEST(store_is_behind__dense_parts__after_a_small_batch),
+		TEST(store_has_bulk_waiting__dense_parts__after_a_small_batch),
 		TEST(store_submit__dense_parts__checkpoint_follows),
 		TEST(writer_write__some_names__wait_no_more),
 		TEST(store_open__foreign_directory__untouched),
