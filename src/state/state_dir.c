@@ -34,16 +34,18 @@ state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
 	return out;
 }
 
+/* A lock file does not count: a command makes it before anything else. */
 static bool
 is_empty(const char *path)
 {
 	DIR *dir = opendir(path);
+	const struct dirent *entry;
 	unsigned n = 0;
 
 	if (dir == NULL)
 		return errno == ENOENT;
-	while (readdir(dir) != NULL && n < 3)
-		n++;
+	while (n < 3 && (entry = readdir(dir)) != NULL)
+		n += strcmp(entry->d_name, "lock") != 0;
 	closedir(dir);
 	return n <= 2; /* . and .. */
 }
@@ -65,6 +67,8 @@ take_lock(struct state_dir *dir, int flags, struct reason *reason)
 	}
 	if (fd < 0) {
 		reason_set(reason, "%s: %s", path, strerror(errno));
+		if (errno == ENOSPC)
+			return ERR_FULL;
 		return errno == ENOENT ? ERR_DAMAGED : ERR_IO;
 	}
 	if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
@@ -163,43 +167,24 @@ is_unfinished(const struct state_dir *dir)
 	return access(state_dir_file(path, dir, unfinished), F_OK) == 0;
 }
 
-/* Lock an unfinished directory, and remove all its files but those in `kept`.
- * Another command may have finished it since the caller's look. */
 static enum status
-take_unfinished(struct state_dir *dir, const char *const *kept,
-    struct reason *reason)
+make_directory(const char *path, struct reason *reason)
 {
-	enum status status = take_lock(dir, O_CREAT, reason);
-	if (status != OK)
-		return status;
-	if (is_unfinished(dir)) {
-		status = remove_others(dir, kept, reason);
-	} else {
-		reason_set(reason,
-		    "another command has just made a state in %s: look at its "
-		    "result first",
-		    dir->path);
-		status = ERR_EXISTS;
-	}
-	if (status != OK)
-		state_dir_close(dir);
-	return status;
+	if (mkdir(path, 0700) == 0 || errno == EEXIST)
+		return OK;
+	const int error = errno;
+	reason_set(reason, "cannot make %s: %s", path,
+	    error == ENOENT ? "the directory above it does not exist, "
+			      "make it first" :
+			      strerror(error));
+	return error == ENOSPC ? ERR_FULL : ERR_IO;
 }
 
-/* Make the directory if it is missing, and mark it as unfinished. */
 static enum status
-begin(const struct state_dir *dir, struct reason *reason)
+mark_unfinished(const struct state_dir *dir, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 
-	if (mkdir(dir->path, 0700) != 0 && errno != EEXIST) {
-		int error = errno;
-		reason_set(reason, "cannot make %s: %s", dir->path,
-		    error == ENOENT ? "the directory above it does not exist, "
-				      "make it first" :
-				      strerror(error));
-		return error == ENOSPC ? ERR_FULL : ERR_IO;
-	}
 	state_dir_file(path, dir, unfinished);
 	int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	if (fd < 0 || chmod(dir->path, 0700) != 0) {
@@ -257,47 +242,74 @@ state_dir_resume(struct state_dir *out, const char *path,
 		return ERR_NOT_FOUND;
 	}
 	out->identity = *identity;
-	return take_unfinished(out, kept, reason);
+	status = take_lock(out, O_CREAT, reason);
+	if (status != OK)
+		return status;
+	if (is_unfinished(out) && has_identity(out, identity)) {
+		status = remove_others(out, kept, reason);
+	} else {
+		reason_set(reason,
+		    "another command has just made a state in %s: look at its "
+		    "result first",
+		    path);
+		status = ERR_EXISTS;
+	}
+	if (status != OK)
+		state_dir_close(out);
+	return status;
+}
+
+/* Refuse a directory that is neither missing, nor empty, nor unfinished. */
+static enum status
+check_unused(const struct state_dir *dir, const struct identity *identity,
+    struct reason *reason)
+{
+	char file[STATE_FILE_MAX];
+
+	if (is_unfinished(dir) || is_empty(dir->path))
+		return OK;
+	if (has_identity(dir, identity)) {
+		reason_set(reason,
+		    "%s has joined already, its state is in %s: start e164d",
+		    identity->registrar, dir->path);
+		return ERR_EXISTS;
+	}
+	if (access(state_dir_file(file, dir, "identity"), F_OK) == 0) {
+		reason_set(reason,
+		    "%s holds a registrar's state already; choose another "
+		    "directory, or remove this one if the state is not needed",
+		    dir->path);
+		return ERR_EXISTS;
+	}
+	reason_set(reason,
+	    "%s is not empty and holds no registrar's state; choose an empty "
+	    "or new directory",
+	    dir->path);
+	return ERR_FOREIGN;
 }
 
 enum status
 state_dir_create(struct state_dir *out, const char *path,
     const struct identity *identity, struct reason *reason)
 {
-	char file[STATE_FILE_MAX];
-
 	enum status status = set_path(out, path, reason);
-	if (status != OK)
-		return status;
-	state_dir_file(file, out, "identity");
-	bool is_resumed = is_unfinished(out);
-	if (!is_resumed && has_identity(out, identity)) {
-		reason_set(reason,
-		    "%s has joined already, its state is in %s: start e164d",
-		    identity->registrar, path);
-		return ERR_EXISTS;
-	}
-	if (!is_resumed && access(file, F_OK) == 0) {
-		reason_set(reason,
-		    "%s holds a registrar's state already; choose another "
-		    "directory, or remove this one if the state is not needed",
-		    path);
-		return ERR_EXISTS;
-	}
-	if (!is_resumed && !is_empty(path)) {
-		reason_set(reason,
-		    "%s is not empty and holds no registrar's state; choose an "
-		    "empty or new directory",
-		    path);
-		return ERR_FOREIGN;
-	}
-	if (!is_resumed)
-		status = begin(out, reason);
+	/* Look before the lock, which must not write into a foreign directory. */
 	if (status == OK)
-		status = take_unfinished(out, &no_names, reason);
+		status = check_unused(out, identity, reason);
+	if (status == OK)
+		status = make_directory(path, reason);
+	if (status == OK)
+		status = take_lock(out, O_CREAT, reason);
 	if (status != OK)
 		return status;
-	status = state_dir_set_identity(out, identity, reason);
+	/* Look again: another command may have made a state meanwhile. */
+	status = check_unused(out, identity, reason);
+	if (status == OK)
+		status = mark_unfinished(out, reason);
+	if (status == OK)
+		status = remove_others(out, &no_names, reason);
+	if (status == OK)
+		status = state_dir_set_identity(out, identity, reason);
 	if (status != OK)
 		state_dir_close(out);
 	return status;

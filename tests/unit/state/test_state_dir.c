@@ -8,6 +8,7 @@
 #include "unit/temp_dir.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -288,16 +289,49 @@ state_dir_create__finished_meanwhile__state_stays(void **state)
 		    OK);
 		make_file("store");
 		rival = &first;
-		assert_int_equal(is_join ? state_dir_resume(&second, path,
-					       &identity, kept, &reason) :
-					   state_dir_create(&second, path,
-					       &identity, &reason),
+		assert_int_equal(is_join ?
+			state_dir_resume(&second, path, &identity, kept,
+			    &reason) :
+			state_dir_create(&second, path, &identity, &reason),
 		    ERR_EXISTS);
 		assert_int_equal(entries(path), 3); /* identity, lock, store */
 		assert_int_equal(state_dir_open(&second, path, "r1", &reason),
 		    OK);
 		state_dir_discard(&second);
 	}
+}
+
+static bool is_overtaken; /* a whole other command runs before the next mkdir */
+
+int
+mkdir(const char *name, mode_t mode)
+{
+	if (is_overtaken) {
+		const struct identity identity = some_identity();
+		struct state_dir other;
+		is_overtaken = false;
+		assert_int_equal(state_dir_create(&other, path, &identity,
+				     &reason),
+		    OK);
+		make_file("store");
+		assert_int_equal(state_dir_finish(&other, &reason), OK);
+		state_dir_close(&other);
+	}
+	return mkdirat(AT_FDCWD, name, mode);
+}
+
+/* Rule: that also holds if the directory was missing at the first look. */
+static void
+state_dir_create__made_meanwhile__state_stays(void **state)
+{
+	const struct identity identity = some_identity();
+	struct state_dir late;
+
+	(void)state;
+	is_overtaken = true;
+	assert_int_equal(state_dir_create(&late, path, &identity, &reason),
+	    ERR_EXISTS);
+	assert_int_equal(entries(path), 3); /* identity, lock, store */
 }
 
 /* Rule: discard leaves an empty directory, which can be used again. */
@@ -428,6 +462,7 @@ main(void)
 		CASE(state_dir_open__unfinished__refused_until_made_again),
 		CASE(state_dir_resume__cut_off__named_files_there),
 		CASE(state_dir_create__finished_meanwhile__state_stays),
+		CASE(state_dir_create__made_meanwhile__state_stays),
 		CASE(state_dir_discard__made__empty),
 		CASE(state_dir_open__other_registrar__foreign),
 		CASE(state_dir_open__any_byte_changed__refused),
