@@ -470,8 +470,12 @@ engine_tick__own_clock_jumps__group_time_stays(void **state)
 	forget(asked);
 	fake_wall_off_ms = hour_ms;
 	engine_tick(r2.engine);
+	clock_pass(2 * PAXOS_WINDOW_MS); /* the leader is silent */
+	engine_run(r2.engine);
+	engine_tick(r2.engine);
 	fake_wall_off_ms = 0;
 
+	assert_false(engine_is_led(r2.engine));
 	assert_int_equal(behind.skew_ms, hour_ms);
 	assert_int_equal(behind.ahead_ms, 0);
 	assert_false(is_slot_blamed);
