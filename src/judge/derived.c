@@ -380,6 +380,25 @@ is_heir(bool *out, struct deriving *d, struct draft_name *name,
 	return status;
 }
 
+/* Whether a name served two NAPTR with the order and preference of this one. A
+ * sweep or a restore may have left them. */
+static bool
+had_twins(const struct draft_name *name, struct blob naptr)
+{
+	struct rrset rrset;
+	struct blob rdata;
+	unsigned n = 0;
+
+	for (struct blob rest = name->before.rrsets;
+	     rrset_next(&rest, &rrset);) {
+		while (rrset.type == TYPE_NAPTR &&
+		    rrset_next_rdata(&rrset.rdatas, &rdata))
+			n += rdata.len >= 4 &&
+			    memcmp(rdata.data, naptr.data, 4) == 0;
+	}
+	return n > 1;
+}
+
 /* Look for two NAPTR records with the same order and preference: a caller's
  * software would pick either. */
 static enum status
@@ -398,7 +417,8 @@ check_twins(struct deriving *d, struct draft_name *name, struct blob own,
 		for (struct blob rest = others.rdatas;
 		     rrset_next_rdata(&rest, &other);) {
 			/* they stand in front */
-			if (memcmp(rdata.data, other.data, 4) != 0)
+			if (memcmp(rdata.data, other.data, 4) != 0 ||
+			    had_twins(name, rdata))
 				continue;
 			return judgement_refuse_name(d->judgement, name->change,
 			    CAUSE_INVALID_VALUE, name->owner,

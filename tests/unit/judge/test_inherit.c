@@ -112,6 +112,34 @@ inherit__same_preference__refused(void **state)
 	    "+12015560042: two NAPTR"));
 }
 
+/* Rule: a sweep or a restore may leave two such NAPTR. They hold up no other
+ * change of the number or its block. */
+static void
+inherit__same_preference_before__others_change(void **state)
+{
+	struct scene *scene = *state;
+	const struct record records[] = {
+		{ .type = TYPE_TXT, .rdata = scene_txt(scene, "ocn=1510") },
+		{ .type = TYPE_NAPTR,
+		    .rdata = scene_naptr(scene, 10, "E2U+sms:tel", SMS) },
+	};
+	const struct blob owner = scene_owner(scene, number);
+	struct node node = { 0 };
+	struct blob route;
+
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, 2),
+	    OK);
+	assert_int_equal(rrsets_build(&scene->arena, &route, records + 1, 1),
+	    OK);
+	node.rrsets = rrsets_inherit(&scene->arena, node.rrsets, route);
+	fake_view_put(&scene->fake, owner, &node);
+	scene_add_txt(scene, number, "cnam=ANN");
+	scene_done(scene);
+	scene_add_txt(scene, block, "x-site=2");
+	scene_done(scene);
+	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 2);
+}
+
 /* Rule: DNS has one TTL for own and inherited records of a type, the lower one;
  * the own ones get theirs back. */
 static void
@@ -258,6 +286,7 @@ main(void)
 		TEST(inherit__own_route__replaces_calls_only),
 		TEST(inherit__route_own__no_route),
 		TEST(inherit__same_preference__refused),
+		TEST(inherit__same_preference_before__others_change),
 		TEST(inherit__block_has_lower_ttl__served_with_it),
 		TEST(inherit__behind_a_number__by_length),
 		TEST(inherit__extensions__follow_the_number),
