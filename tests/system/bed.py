@@ -20,6 +20,8 @@ LOOPBACK = "127.0.0.1"
 ZEROES = bytes(1 << 20)
 PATIENCE = 180  # s, for what has to come: the machine may be busy
 FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1"
+# A build with AddressSanitizer would refuse to run with a preloaded library.
+os.environ.setdefault("ASAN_OPTIONS", "verify_asan_link_order=0")
 
 
 class Options:

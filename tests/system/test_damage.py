@@ -7,6 +7,7 @@ import os
 import shutil
 import subprocess
 import unittest
+import unittest.mock
 
 import bed
 import numbers_bed as numbers
@@ -270,6 +271,8 @@ class Damage(unittest.TestCase):
         registrar.start()
 
     @bed.slow
+    # Berkeley DB does not free its memory after it has given up on a store.
+    @unittest.mock.patch.dict(os.environ, LSAN_OPTIONS="detect_leaks=0")
     def test_serves(self):
         """Everything is there: the journal has it."""
         for what, (damage, words) in SERVES.items():

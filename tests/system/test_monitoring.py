@@ -60,6 +60,8 @@ def turns(registrar, **levels):
                 for one in found if one["level"]} != levels:
             return None
         code, line = check(registrar)
+        if set(re.findall(r"\[(\w+)\] ", line)) != set(levels):
+            return None  # a busy machine may have cost the group its leader
         return line if code == max(levels.values(), default=0) else None
     line = bed.until(f"checks {levels}", has_turned, log=registrar.log)
     assert re.fullmatch("E164D (OK|WARNING|CRITICAL) - .*\n", line), line
