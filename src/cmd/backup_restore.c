@@ -22,6 +22,7 @@
 #include <getopt.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,6 +31,9 @@
 enum {
 	ALGORITHM_AT = 3, /* in the data of a DNSKEY, RFC 4034 2.1 */
 	SECONDARY_WAIT_MS = 3000,
+	SWEEP_LOOK_MS = 100, /* between two questions about a sweep */
+	/* The leader repeats a refused step of a sweep after a minute. */
+	SWEEP_STUCK_MS = 120000,
 };
 
 struct restore_job {
@@ -125,6 +129,48 @@ decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
 	return OK;
 }
 
+/* Ask to which number a sweep has come. @param out empty: there is no sweep. */
+static enum status
+ask_sweep(struct reason *out, const struct tool *tool, struct reason *reason)
+{
+	struct message *call = message_create();
+	struct message *reply = NULL;
+
+	message_set_text(call, "verb", "edition");
+	enum status status = tool_call(tool, call, &reply, reason);
+	message_destroy(call);
+	if (status != OK)
+		return status;
+	const char *at = message_text(reply, "sweep");
+	reason_set(out, "%s", at != NULL ? at : "");
+	message_destroy(reply);
+	return OK;
+}
+
+static enum status
+await_sweep(void *arg, struct reason *reason)
+{
+	const struct restore_job *job = arg;
+	struct reason before = { "" };
+	struct reason at = { "" };
+
+	for (unsigned stuck_ms = 0; stuck_ms < SWEEP_STUCK_MS;
+	     stuck_ms += SWEEP_LOOK_MS) {
+		enum status status = ask_sweep(&at, job->tool, reason);
+		if (status != OK || at.text[0] == '\0')
+			return status;
+		if (strcmp(at.text, before.text) != 0)
+			stuck_ms = 0;
+		before = at;
+		(void)poll(NULL, 0, SWEEP_LOOK_MS);
+	}
+	reason_set(reason,
+	    "the leader has stopped changing the numbers of a large block at "
+	    "%.40s: see its log",
+	    at.text);
+	return ERR_BUSY;
+}
+
 /* The changes of a restore may fill many slots, and the registry serves between
  * them. So the registrar notes the restore, and `check` warns until it is over.
  * @param slot that it goes back to; 0: it is over. */
@@ -138,9 +184,10 @@ note_restoring(const struct tool *tool, uint64_t slot, struct reason *reason)
 }
 
 static enum status
-send_plan(struct restore_job *job, const struct restore_plan *plan)
+send_plan(struct restore_job *job, struct restore_plan *plan)
 {
-	const struct restore_sender sender = { decide, on_refused, job };
+	const struct restore_sender sender = { decide, await_sweep, on_refused,
+		job };
 
 	fprintf(stderr, "to undo it: e164ctl --config %s backup restore %s\n",
 	    job->tool->config, job->dir.backups->path);

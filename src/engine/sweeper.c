@@ -41,7 +41,7 @@ sweeper_wakes(struct sweeper *sweeper)
 }
 
 enum status
-sweeper_next(struct sweeper *sweeper, const struct replica *replica,
+sweeper_next(struct sweeper *sweeper, struct store *store,
     const struct identity *self, struct submission **out)
 {
 	struct arena arena;
@@ -51,8 +51,7 @@ sweeper_next(struct sweeper *sweeper, const struct replica *replica,
 	if (clock_mono_ms() < sweeper->next_ms)
 		return OK;
 	arena_init(&arena);
-	enum status status = store_get(replica->store, sweep_owner, &arena,
-	    &node);
+	enum status status = store_get(store, sweep_owner, &arena, &node);
 	arena_fini(&arena);
 	if (status != OK || node.rrsets.len == 0)
 		return status;

@@ -7,7 +7,7 @@
 
 #include "engine/access.h"
 #include "state/identity.h"
-#include "state/replica.h"
+#include "store/store.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -24,8 +24,7 @@ struct sweeper {
  * @return OK; as store_get: the store cannot be read.
  */
 MUST_CHECK enum status sweeper_next(struct sweeper *sweeper,
-    const struct replica *replica, const struct identity *self,
-    struct submission **out);
+    struct store *store, const struct identity *self, struct submission **out);
 
 /* When the pause after a step ends; monotonic. UINT64_MAX: there is none. */
 uint64_t sweeper_due_ms(const struct sweeper *sweeper);

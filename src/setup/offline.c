@@ -3,6 +3,8 @@
  */
 #include "setup/offline.h"
 
+#include "store/store.h"
+
 #include <stdio.h>
 #include <unistd.h>
 
@@ -43,10 +45,31 @@ on_done(struct submission *submission)
 	(void)submission; /* engine_run has returned by then */
 }
 
+/* The engine runs only once for a request, so it must not have to wait for the
+ * store. */
+static enum status
+await_store(struct engine *engine, struct reason *reason)
+{
+	struct store *store = engine_store(engine);
+	struct engine_status now;
+
+	if (!store_is_behind(store) && !store_has_bulk_waiting(store))
+		return OK;
+	engine_status(engine, &now);
+	enum status status = store_wait_briefly(store, now.slot_applied);
+	if (status != OK)
+		reason_set(reason, "the store cannot be written: %s",
+		    status_text(status));
+	return status;
+}
+
 enum status
 offline_decide(struct engine *engine, struct submission *submission,
     struct reason *reason)
 {
+	enum status status = await_store(engine, reason);
+	if (status != OK)
+		return status;
 	submission->done = on_done;
 	engine_submit(engine, submission);
 	engine_run(engine);
@@ -54,7 +77,7 @@ offline_decide(struct engine *engine, struct submission *submission,
 		engine_cancel(engine);
 	/* A disk that failed is not trusted, even if the request was durable
 	 * before. */
-	enum status status = engine_write_status(engine, reason);
+	status = engine_write_status(engine, reason);
 	if (status != OK)
 		return status;
 	if (submission->status == OK && submission->outcome.rcode == 0)

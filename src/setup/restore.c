@@ -7,6 +7,8 @@
 #include "setup/restore.h"
 
 #include "base/check.h"
+#include "engine/submission.h"
+#include "engine/sweeper.h"
 #include "record/node.h"
 #include "record/soa.h"
 #include "sec/hash.h"
@@ -262,11 +264,32 @@ decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
 	return status;
 }
 
+/* The engine does not tick here, so this makes the steps of the sweep. */
+static enum status
+await_sweep(void *arg, struct reason *reason)
+{
+	struct engine *engine = ((struct sending *)arg)->engine;
+	struct submission *step = NULL;
+	enum status status = OK;
+
+	while (status == OK) {
+		struct sweeper sweeper = { .next_ms = 0 };
+		status = sweeper_next(&sweeper, engine_store(engine),
+		    engine_identity(engine), &step);
+		if (step == NULL)
+			break;
+		sec_random(&step->request.id, sizeof step->request.id);
+		status = offline_decide(engine, step, reason);
+		submission_destroy(step);
+	}
+	return status;
+}
+
 static enum status
 go_on_alone(struct restoring *restoring, struct restore_result *out)
 {
 	struct engine_config config = offline_config(restoring->settings);
-	const struct restore_plan *plan = restoring->options->plan;
+	struct restore_plan *plan = restoring->options->plan;
 	struct reason *reason = restoring->reason;
 	struct engine *engine = NULL;
 	struct engine_status now;
@@ -290,7 +313,8 @@ go_on_alone(struct restoring *restoring, struct restore_result *out)
 	if (status == OK)
 		status = recover_stay_alone(engine, &n_removed, reason);
 	struct sending sending = { engine, restoring->options };
-	const struct restore_sender sender = { decide, on_refused, &sending };
+	const struct restore_sender sender = { decide, await_sweep, on_refused,
+		&sending };
 	if (status == OK && plan != NULL)
 		status = restore_plan_send(plan, &sender, reason);
 	engine_status(engine, &now);

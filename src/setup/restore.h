@@ -27,8 +27,8 @@ struct restore_result {
 };
 
 struct restore_options {
-	const char *path;                /* of the backup */
-	const struct restore_plan *plan; /* to go back further; NULL: none */
+	const char *path;          /* of the backup */
+	struct restore_plan *plan; /* to go back further; NULL: none */
 	bool are_others_lost; /* the operator says so of the other registrars */
 	const uint32_t *serials; /* of secondaries and earlier restores */
 	size_t n_serials;

@@ -37,6 +37,7 @@ struct planned {
 	bool is_other; /* it belongs to no number or block */
 	bool is_guard; /* it stays, but the request checks its mark */
 	enum stage stage;
+	const struct reason *refusal; /* of its subject, at the first name */
 };
 
 /* A name that stays as it is. */
@@ -430,13 +431,13 @@ changes_of(struct request_rr *out, size_t *len, const struct planned *name)
 /* The subjects of one request. */
 struct piece {
 	const struct planned *first;
-	const struct planned *end;
+	struct planned *end;
 	size_t n_subjects;
 	size_t n_changes;
 };
 
 static struct piece
-cut_piece(const struct planned *first, size_t n_most)
+cut_piece(struct planned *first, size_t n_most)
 {
 	struct piece piece = { .first = first, .end = first, .n_changes = 1 };
 	size_t len = 0;
@@ -467,16 +468,39 @@ make_changes(struct arena *arena, const struct piece *piece)
 	return changes;
 }
 
-enum status
-restore_plan_send(const struct restore_plan *plan,
-    const struct restore_sender *sender, struct reason *reason)
+/* Move the first subject of a list to the end of another.
+ * @return the new end. */
+static struct planned **
+move_subject(struct planned **from, struct planned **end)
 {
-	const struct planned *next = plan->names;
+	const struct planned *next = next_subject(*from);
+
+	*end = *from;
+	while (*end != next)
+		end = &(*end)->next;
+	*from = *end;
+	*end = NULL;
+	return end;
+}
+
+/*
+ * Send all names once. Those that are refused stay in the plan.
+ * @param is_any_done out: some name went back.
+ * @return as restore_plan_send.
+ */
+static enum status
+send_pass(struct restore_plan *plan, const struct restore_sender *sender,
+    bool *is_any_done, struct reason *reason)
+{
+	struct planned *next = plan->names;
+	struct planned **refused_end = &plan->names;
 	size_t n_most = SUBJECTS_MAX;
-	enum status status = OK;
 	struct arena arena;
 
+	plan->names = NULL;
+	*is_any_done = false;
 	arena_init(&arena);
+	enum status status = sender->await_sweep(sender->arg, reason);
 	while (next != NULL && status == OK) {
 		const struct piece piece = cut_piece(next, n_most);
 		enum cause cause = CAUSE_NONE;
@@ -485,9 +509,13 @@ restore_plan_send(const struct restore_plan *plan,
 		    make_changes(&arena, &piece), piece.n_changes, &cause,
 		    reason);
 		if (status == OK) {
+			if (next->stage == BLOCK)
+				status = sender->await_sweep(sender->arg,
+				    reason);
 			next = piece.end;
 			n_most = 2 * n_most < SUBJECTS_MAX ? 2 * n_most :
 							     SUBJECTS_MAX;
+			*is_any_done = true;
 		} else if (status != ERR_REFUSED || cause == CAUSE_NONE ||
 		    cause == CAUSE_UNDO) {
 			break; /* no single number is to blame */
@@ -495,11 +523,32 @@ restore_plan_send(const struct restore_plan *plan,
 			n_most = piece.n_subjects / 2;
 			status = OK;
 		} else {
-			sender->refused(sender->arg, next->subject, reason);
-			next = piece.end;
+			next->refusal = arena_copy(&plan->arena, reason,
+			    sizeof *reason);
+			refused_end = move_subject(&next, refused_end);
 			status = OK;
 		}
 	}
 	arena_fini(&arena);
 	return status;
+}
+
+enum status
+restore_plan_send(struct restore_plan *plan,
+    const struct restore_sender *sender, struct reason *reason)
+{
+	bool is_any_done = true;
+
+	/* A name may be refused only because a later one has not gone back yet.
+	 * Each pass but the last makes the plan shorter. */
+	while (plan->names != NULL && is_any_done) {
+		enum status status = send_pass(plan, sender, &is_any_done,
+		    reason);
+		if (status != OK)
+			return status;
+	}
+	for (const struct planned *first = plan->names; first != NULL;
+	     first = next_subject(first))
+		sender->refused(sender->arg, first->subject, first->refusal);
+	return OK;
 }

@@ -65,17 +65,21 @@ typedef enum status restore_decide_fn(void *arg,
 
 struct restore_sender {
 	restore_decide_fn *decide;
+	/* Returns when no sweep is under way (judge/derived.h). A large block goes
+	 * back by a sweep, and there is only one at a time.
+	 * @return OK; others with reason: the sweep does not go on. */
+	enum status (*await_sweep)(void *arg, struct reason *reason);
 	/* Gets each number, block or other name that the registry refuses. */
 	void (*refused)(void *arg, struct blob owner, const struct reason *why);
-	void *arg; /* of both */
+	void *arg; /* of all three */
 };
 
 /*
- * Carry out a plan, in requests of some thousand names.
- * @return OK: all is done but what `refused` got; otherwise what `decide`
+ * Carry out a plan, in requests of some thousand names. That uses the plan up.
+ * @return OK: all is done but what `refused` got; otherwise what the sender
  * returned when no single name was to blame: the plan is half done.
  */
-MUST_CHECK enum status restore_plan_send(const struct restore_plan *plan,
+MUST_CHECK enum status restore_plan_send(struct restore_plan *plan,
     const struct restore_sender *sender, struct reason *reason);
 
 #endif

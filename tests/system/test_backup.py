@@ -85,7 +85,6 @@ class Bed(unittest.TestCase):
     def back_up_days_ago(self, days):
         return self.ctl("backup", self.backups, env={
             **os.environ, "LD_PRELOAD": bed.FAKETIME,
-            "ASAN_OPTIONS": "verify_asan_link_order=0",
             "FAKETIME": f"-{days}d"}).stdout.split(": good")[0]
 
     def slot(self):
@@ -264,13 +263,15 @@ class Running(Bed):
 
     def test_refused_names_are_listed_and_all_others_go_back(self):
         """Also after the loss of the state. Name servers stay, so the DNAME
-        above one cannot come back."""
+        above one cannot come back. The DNAME at c can, once x.c has gone."""
         self.begin()
         self.by("1510", "allocate", A, "cnam=OLD")
-        self.update(("a", "DNAME", "a.test."), ("b", "DNAME", "b.test."))
+        self.update(*((name, "DNAME", f"{name}.test.") for name in "abc"))
         self.back_up()
         slot = self.slot()
         message = dns.update.Update(bed.ZONE, keyring=self.keyring())
+        message.delete("c")
+        message.add("x.c", 300, "A", "192.0.2.2")
         for name in "ab":
             message.delete(name)
             message.add(f"ns.{name}", 300, "A", "192.0.2.1")
@@ -288,6 +289,38 @@ class Running(Bed):
             if is_lost:
                 self.registrar.start()
             self.assertIn("cnam=OLD", self.ctl("show", A).stdout)
+
+    @bed.slow
+    def test_large_blocks_are_back_when_the_command_ends(self):
+        """Each goes back by a sweep, and there is only one at a time. Also
+        after the loss of the state."""
+        blocks, n = ((["12015", "12016"], 120000) if bed.Options.is_long else
+                     (["12015"], 40000))
+
+        def routes():
+            return [self.ctl("show", f"{block}{(n - 1) * 8:06}").stdout
+                    for block in blocks]
+        self.begin()
+        for block in blocks:
+            self.by("authority", "allocate", f"{block}*", "--ocn", "1510",
+                    "naptr_sip=sip:a@good.test")
+        self.ctl("import", self.write("number,ocn,cnam\n" + "".join(
+            f"{block}{i * 8:06},1510,X\n" for block in blocks
+            for i in range(n))))
+        self.back_up()
+        slot, good = self.slot(), routes()
+        for is_lost in False, True:
+            for block in blocks:
+                self.by("1510", "set", f"{block}*", "naptr_sip=sip:a@evil.test")
+                bed.until("the sweep", lambda:
+                          "has come to" not in self.ctl("edition").stdout)
+            if is_lost:
+                self.lose()
+            self.ctl("backup", "restore", self.backups, "--slot", slot)
+            if is_lost:
+                self.registrar.start()
+            self.assertNotIn("has come to", self.ctl("edition").stdout)
+            self.assertEqual(routes(), good)
 
     def test_a_rest_that_changes_is_counted_once(self):
         self.begin()
