@@ -65,8 +65,8 @@ typedef enum status restore_decide_fn(void *arg,
 
 struct restore_sender {
 	restore_decide_fn *decide;
-	/* Returns when no sweep is under way (judge/derived.h). A large block goes
-	 * back by a sweep, and there is only one at a time.
+	/* Returns when no sweep is under way (judge/derived.h). A large block
+	 * goes back by a sweep, and there is only one at a time.
 	 * @return OK; others with reason: the sweep does not go on. */
 	enum status (*await_sweep)(void *arg, struct reason *reason);
 	/* Gets each number, block or other name that the registry refuses. */

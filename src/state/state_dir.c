@@ -293,7 +293,7 @@ state_dir_create(struct state_dir *out, const char *path,
     const struct identity *identity, struct reason *reason)
 {
 	enum status status = set_path(out, path, reason);
-	/* Look before the lock, which must not write into a foreign directory. */
+	/* Look first: a foreign directory must not get a lock file. */
 	if (status == OK)
 		status = check_unused(out, identity, reason);
 	if (status == OK)
