@@ -664,13 +664,14 @@ class Interrupted(Bed):
 
     @bed.slow
     def test_a_crash_or_a_full_disk_at_each_step(self):
+        """Without --long the two faults take turns."""
+        step = 1 if bed.Options.is_long else 2
         self.save()
         for call in ("mkdir", "rename", "unlink", "fsync", "fdatasync"):
-            for fault in ("signal=KILL", "error=ENOSPC"):
-                nth = 1
+            for fault, nth in ("signal=KILL", 1), ("error=ENOSPC", step):
                 while self.check_lost(call, fault, nth):
                     # a segment of the journal takes hundreds of fdatasync
-                    nth += nth if call == "fdatasync" else 1
+                    nth += nth if call == "fdatasync" else step
 
     @bed.slow
     @test_monitoring.as_root

@@ -795,9 +795,12 @@ class Recovery(Small):
             done = subprocess.run(
                 [*trace, bed.program("e164ctl"), "--config", one.config,
                  "recover", "--as-only-member"], input=bed.ZONE + "\n",
-                text=True, capture_output=True, timeout=60)
+                text=True, capture_output=True, timeout=60,
+                env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"})
+            self.assertIn(done.returncode, (0, -signal.SIGKILL), done.stderr)
             one.launch()
-            one.ctl("wait", expect=None)
+            bed.until("a start", lambda:  # it may have no leader
+                      one.ctl("status", expect=None).stdout, log=one.log)
             after = one.status()
             one.stop()
             if done.returncode == 0:
