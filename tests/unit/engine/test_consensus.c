@@ -11,7 +11,7 @@
 
 enum { VALUE_MAX = 2048 };
 
-static bool is_full;                   /* the disk */
+static _Atomic bool is_full;           /* the disk */
 static bool is_sync_bad;               /* syncs fail */
 static enum paxos_message_kind answer; /* last sent; 0: none */
 static uint64_t nonce;                 /* of its HELLO */

@@ -52,7 +52,8 @@ __wrap_store_has_bulk_waiting(struct store *store)
 uint64_t
 __wrap_clock_mono_ms(void)
 {
-	return __real_clock_mono_ms() + (lost_ms += look_ms);
+	lost_ms += look_ms;
+	return __real_clock_mono_ms() + lost_ms;
 }
 
 static int
