@@ -18,11 +18,11 @@
 #include "state/state_dir.h"
 #include "sys/clock.h"
 #include "sys/file.h"
+#include "sys/span.h"
 
 #include <getopt.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -133,12 +133,9 @@ decide(void *arg, const struct request_rr *changes, size_t n, enum cause *cause,
 static enum status
 ask_sweep(struct reason *out, const struct tool *tool, struct reason *reason)
 {
-	struct message *call = message_create();
 	struct message *reply = NULL;
 
-	message_set_text(call, "verb", "edition");
-	enum status status = tool_call(tool, call, &reply, reason);
-	message_destroy(call);
+	enum status status = tool_ask(tool, "edition", &reply, reason);
 	if (status != OK)
 		return status;
 	const char *at = message_text(reply, "sweep");
@@ -162,7 +159,7 @@ await_sweep(void *arg, struct reason *reason)
 		if (strcmp(at.text, before.text) != 0)
 			stuck_ms = 0;
 		before = at;
-		(void)poll(NULL, 0, SWEEP_LOOK_MS);
+		span_sleep(SWEEP_LOOK_MS);
 	}
 	reason_set(reason,
 	    "the leader has stopped changing the numbers of a large block at "
