@@ -2,6 +2,7 @@
 EXTRA_DIST += \
 	tests/bench/bench_bed.py \
 	tests/bench/cnam.h \
+	tests/bench/country.py \
 	tests/bench/dnsload.c \
 	tests/bench/etcdload.c \
 	tests/bench/gen_csv.c \
@@ -14,8 +15,8 @@ EXTRA_DIST += \
 	tests/bench/updload.c
 dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates \
 	tests/bench/run-transfers tests/bench/run-events \
-	tests/bench/run-console tests/bench/run-group tests/bench/run-route \
-	tests/bench/run-dnssec \
+	tests/bench/run-console tests/bench/run-group tests/bench/run-block \
+	tests/bench/run-country tests/bench/run-dnssec \
 	tests/bench/run-restart tests/bench/run-soak
 
 # The cost of the image alone.
@@ -32,6 +33,9 @@ bench-lists: tests/bench/bench_lists
 .PHONY: bench-lists
 
 bench: all
+	$(srcdir)/tests/bench/run-country --builddir $(builddir)
+	$(srcdir)/tests/bench/run-group --builddir $(builddir)
+	$(srcdir)/tests/bench/run-block --builddir $(builddir)
 	$(MAKE) $(AM_MAKEFLAGS) bench-lists
 	$(srcdir)/tests/bench/run --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
@@ -40,9 +44,9 @@ bench: all
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
-	$(srcdir)/tests/bench/run-group --builddir $(builddir)
-	$(srcdir)/tests/bench/run-route --builddir $(builddir)
 	$(srcdir)/tests/bench/run-dnssec --builddir $(builddir)
+bench-country: all
+	$(srcdir)/tests/bench/run-country --builddir $(builddir)
 bench-dnssec: all
 	$(srcdir)/tests/bench/run-dnssec --builddir $(builddir)
 bench-group: all
@@ -53,8 +57,8 @@ bench-transfers: all
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 bench-soak: all
 	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
-.PHONY: bench bench-dnssec bench-group bench-image bench-soak bench-transfers \
-	bench-updates
+.PHONY: bench bench-country bench-dnssec bench-group bench-image bench-soak \
+	bench-transfers bench-updates
 
 EXTRA_PROGRAMS += tests/bench/bench_store
 tests_bench_bench_store_SOURCES = tests/bench/bench_store.c

@@ -1,12 +1,15 @@
 """What the benchmarks share: processes pinned to a CPU, and what they cost."""
 
+import json
 import os
 import sys
 import time
 
 import bed
+import stock
 
 TICK = os.sysconf("SC_CLK_TCK")
+TURN_MS = 40
 
 
 def say(text):
@@ -87,3 +90,50 @@ def memory(pid):
 def on_cpu(cpu, command):
     nice = ["nice", "-n", "-20"] if os.geteuid() == 0 else []
     return nice + [bed.tool("taskset"), "-c", str(cpu)] + command
+
+
+class PinnedNsd(stock.Nsd):
+    def settings(self):
+        return super().settings().replace(
+            "server-count: 1\n", "server-count: 1\n  tcp-count: 500\n"
+            "  tcp-query-count: 0\n  minimal-responses: yes\n")
+
+    def command(self):
+        return on_cpu(0, super().command())
+
+
+class PinnedKnot(stock.Knot):
+    def settings(self):
+        return super().settings().replace(
+            "udp-workers: 1\n", "udp-workers: 1\n  tcp-max-clients: 1000\n"
+            "  tcp-io-timeout: 2000\n")
+
+    def command(self):
+        return on_cpu(0, super().command())
+
+
+def null_responder(where):
+    """Start udpnull on CPU 0; its process and its port."""
+    port = bed.free_port()
+    child = bed.spawn(
+        on_cpu(0, [build_tool(where, "udpnull"), str(port), "mmsg"]),
+        os.path.join(where, "udpnull.log"))
+    wait_idle(child.pid)
+    return child, port
+
+
+def take_turns(where, queries, seconds, servers):
+    """Let the servers answer the queries of a file in turns, for so many
+    seconds each. servers has the process and the port for each name; the first
+    is the one that the others are compared with. turnload's report for each
+    name."""
+    command = [build_tool(where, "turnload"), str(queries),
+               str(int(seconds * 1000 / TURN_MS)), str(TURN_MS)]
+    command += [f"{port}:{','.join(map(str, tree(child.pid)))}"
+                for child, port in servers.values()]
+    before = stolen_seconds()
+    lines = bed.run(on_cpu(1, command), timeout=3600).stdout.splitlines()
+    say(f"    {stolen_seconds() - before:.2f} s stolen by the host")
+    for name, line in zip(servers, lines):
+        say(f"    {name}: {line}")
+    return dict(zip(servers, map(json.loads, lines)))
