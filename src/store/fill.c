@@ -82,16 +82,11 @@ void
 store_fill(struct store_fill *fill, struct blob owner, const struct node *node)
 {
 	struct store *store = fill->store;
-	struct blob value;
 	uint8_t *key = NULL;
 	uint8_t *data = NULL;
 
 	arena_reset(&fill->arena);
-	pthread_rwlock_wrlock(&store->pages);
-	int error = value_make(store, NULL, node, &fill->arena, &value);
-	pthread_rwlock_unlock(&store->pages);
-	if (error != 0)
-		env_fail(store, error, "write a copy");
+	const struct blob value = value_make(node, &fill->arena);
 	size_t len = owner.len + value.len + FILL_EXTRA;
 	if (fill->used + len > fill->cap) {
 		put_all(fill);

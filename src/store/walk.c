@@ -12,7 +12,6 @@
 enum {
 	BULK_LEN = 1024 * 1024,      /* bytes of a bulk read */
 	BULK_MAX = 64 * 1024 * 1024, /* bytes; no node is that long */
-	PIECE_LEN = 4 * BULK_LEN,    /* bytes of its nodes with their sets */
 };
 
 struct found {
@@ -76,7 +75,7 @@ read_bulk(struct walk *walk, DBT *value)
 	return error != 0 ? error : closed;
 }
 
-/* Decode a bulk read, before the writer removes a set that it refers to. */
+/* Decode the nodes of a bulk read into walk->found. */
 static int
 decode_bulk(struct walk *walk, DBT *value)
 {
@@ -84,7 +83,7 @@ decode_bulk(struct walk *walk, DBT *value)
 	void *at = NULL;
 
 	DB_MULTIPLE_INIT(at, value);
-	for (size_t len = 0; len < PIECE_LEN;) {
+	for (;;) {
 		uint8_t *key = NULL;
 		uint8_t *data = NULL;
 		size_t key_len = 0;
@@ -100,14 +99,12 @@ decode_bulk(struct walk *walk, DBT *value)
 			return DB_VERIFY_BAD;
 		struct found *found = arena_alloc(&walk->arena, sizeof *found);
 		*found = (struct found){ .owner = owner };
-		int error = value_decode(walk->store,
-		    (struct blob){ data, data_len }, &walk->arena,
-		    &found->node);
+		int error = value_decode((struct blob){ data, data_len },
+		    &walk->arena, &found->node);
 		if (error != 0)
 			return error;
 		*end = found;
 		end = &found->next;
-		len += found->node.rrsets.len;
 		owner_set(&walk->next, owner);
 		walk->next_extra = 1;
 	}
