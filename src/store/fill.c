@@ -52,6 +52,7 @@ put_all(struct store_fill *fill)
 	if (fill->used == 0)
 		return;
 	pthread_rwlock_wrlock(&store->pages);
+	gaps_forget(store);
 	int error = store->env->txn_begin(store->env, NULL, &txn, 0);
 	if (error == 0)
 		error = store->records->put(store->records, txn, &fill->bulk,
