@@ -4,7 +4,7 @@
 --
 -- KEYS is the file that e164d writes the secrets of its connections to when it
 -- is started with SSLKEYLOGFILE=KEYS in its environment. TLS names the protocol
--- (ALPN "e164d-peer-2" or "e164d-peer"), so the port does not matter.
+-- (ALPN "e164d-peer"), so the port does not matter.
 
 local peer = Proto("e164d", "e164d peer protocol")
 
@@ -21,7 +21,7 @@ local kinds = { "HELLO", "REMEMBER", "PREVOTE", "GRANTED", "PREPARE", "PROMISE",
 	"ACCEPT", "ACCEPTED", "REFUSED", "DIFFERS", "BEHIND", "CHOSEN",
 	"HEARTBEAT", "HEARD", "RESIGNED" }
 local purposes = { "messages", "a call" }
-local refusals = { "another group", "unknown key", "no common version",
+local refusals = { "another group", "unknown key", "another version",
 	"not now", "removed" }
 local pulls = { "since slot", "since time", "whole state" }
 
@@ -30,12 +30,10 @@ local HEAD = 8
 -- name -> field; bodies below name them
 local f = {
 	len = ProtoField.uint32("e164d.len", "Bytes of the body"),
-	version = ProtoField.uint8("e164d.version", "Version"),
+	version = ProtoField.uint8("e164d.version", "Version of the protocol"),
 	type = ProtoField.uint8("e164d.type", "Type", base.DEC, types),
 	group = ProtoField.bytes("e164d.group", "Group"),
 	registrar = ProtoField.uint32("e164d.registrar", "Registrar"),
-	oldest = ProtoField.uint8("e164d.oldest", "Oldest version"),
-	newest = ProtoField.uint8("e164d.newest", "Newest version"),
 	purpose = ProtoField.uint8("e164d.purpose", "For", base.DEC, purposes),
 	software = ProtoField.string("e164d.software", "Version of e164d"),
 	refusal = ProtoField.uint8("e164d.refusal", "Refused for", base.DEC,
@@ -95,14 +93,13 @@ peer.fields = fields
 -- type -> fields of the body in order, with their bytes; "" is not shown,
 -- the rest of the body is shown as it is
 local bodies = {
-	[1] = { "group", 16, "registrar", 4, "oldest", 1, "newest", 1,
-	    "purpose", 1, "", 1 },
+	[1] = { "group", 16, "registrar", 4, "version", 1, "purpose", 1,
+	    "", 1 },
 	[2] = { "refusal", 1 },
-	[16] = { "kind", 1, "flags", 1, "", 2, "incarnation", 8, "applied", 8,
-	    "applied_hash", 32, "membership", 8, "wall", 8, "round", 8,
-	    "candidate", 4, "slot", 8, "hash", 32, "start_proof", 16,
-	    "proof", 16, "other", 8, "", 24, "start", 8, "nonce", 8,
-	    "remembered", 8,
+	[16] = { "kind", 1, "flags", 1, "incarnation", 8, "start", 8,
+	    "other", 8, "start_proof", 16, "applied", 8, "applied_hash", 32,
+	    "membership", 8, "wall", 8, "round", 8, "candidate", 4, "slot", 8,
+	    "hash", 32, "proof", 16, "nonce", 8, "remembered", 8, "", 32,
 	    "accepted", 8, "accepted_round", 8, "accepted_candidate", 4 },
 	[17] = { "tag", 8 },
 	[18] = { "tag", 8, "status", 1, "leader", 4, "slot", 8, "hash", 32,
@@ -149,7 +146,6 @@ local function dissect_frame(tvb, pinfo, root)
 	pinfo.cols.info:append(" " .. name)
 	pinfo.cols.info:fence()
 	tree:add(f.len, tvb(0, 4))
-	tree:add(f.version, tvb(4, 1))
 	tree:add(f.type, tvb(5, 1))
 	if tvb:len() > HEAD then
 		dissect_body(tvb(HEAD):tvb(), tree, type)
@@ -163,4 +159,3 @@ function peer.dissector(tvb, pinfo, root)
 end
 
 DissectorTable.get("tls.alpn"):add("e164d-peer", peer)
-DissectorTable.get("tls.alpn"):add("e164d-peer-2", peer)

@@ -25,4 +25,11 @@ void reason_set(struct reason *reason, const char *format, ...)
 void reason_vset(struct reason *reason, const char *format, va_list args)
     __attribute__((format(printf, 2, 0)));
 
+/*
+ * Explain that a file has another format version than this build reads. Each
+ * format has one version; older and newer ones are refused alike.
+ */
+void reason_set_format(struct reason *reason, const char *path,
+    unsigned long found, unsigned long known);
+
 #endif

@@ -85,7 +85,7 @@ enum tls_turn link_fill(struct link *link);
 /*
  * Take the next frame that has arrived completely.
  * @param body out: valid until link_fill.
- * @return OK; ERR_NOT_FOUND: none yet; ERR_MALFORMED, ERR_TOO_LONG, ERR_NEWER:
+ * @return OK; ERR_NOT_FOUND: none yet; ERR_MALFORMED, ERR_TOO_LONG:
  * not a frame, close the link.
  */
 MUST_CHECK enum status link_next(struct link *link, enum peer_frame *type,

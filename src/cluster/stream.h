@@ -61,7 +61,7 @@ struct stream_call {
  * @return OK, to be given to stream_close; ERR_NOT_RUNNING (no answer at that
  * address), ERR_FOREIGN (another key or group), ERR_REFUSED (it does not know
  * us), ERR_STALE (it says that we were removed from the group), ERR_BUSY (it
- * has too many streams), ERR_NEWER (no common version), ERR_TIMED_OUT,
+ * has too many streams), ERR_NEWER (another version), ERR_TIMED_OUT,
  * ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
  */
 MUST_CHECK enum status stream_open(struct stream **out,
@@ -91,7 +91,7 @@ MUST_CHECK enum status stream_flush(struct stream *stream);
  * Wait for the next frame.
  * @param body out: valid until the next call.
  * @return OK; ERR_CLOSED, ERR_TIMED_OUT as stream_send; ERR_MALFORMED,
- * ERR_NEWER, ERR_TOO_LONG: not a frame.
+ * ERR_TOO_LONG: not a frame.
  */
 MUST_CHECK enum status stream_receive(struct stream *stream,
     enum peer_frame *type, struct blob *body);

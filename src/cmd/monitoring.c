@@ -125,7 +125,7 @@ add_queries(struct message *reply, const struct settings *settings,
 	struct dname zone;
 	uint32_t serial;
 
-	/* The first check is `serving`. An older e164d names no zone. */
+	/* The first check is `serving`. */
 	if (level_of(reply, 0) != HEALTH_OK || !tool_read_apex(&zone, reply))
 		return;
 	for (size_t i = 0; i < settings->n_dns && text.text[0] == '\0'; i++) {

@@ -84,11 +84,6 @@ MUST_CHECK enum status tool_call(const struct tool *tool,
 MUST_CHECK enum status tool_ask(const struct tool *tool, const char *verb,
     struct message **reply, struct reason *reason);
 
-/* Give the registrar a slot that it notes for monitoring.
- * @param verb "backup-done" or "restoring". @return as tool_call. */
-MUST_CHECK enum status tool_note_slot(const struct tool *tool, const char *verb,
-    uint64_t slot, struct reason *reason);
-
 /* Run a command whose only option is --json: ask for a verb, and print the
  * reply as JSON or with `print`. @return the exit code. */
 int tool_report(const struct tool *tool, const char *verb,

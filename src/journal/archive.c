@@ -48,9 +48,13 @@ archive_block(struct block *out, uint64_t *archived_len,
 	    sizeof data, reason);
 	if (status != OK)
 		return status;
-	if (block_decode(out, data, BLOCK_SEGMENT, config->registrar,
-		config->hash) != OK ||
-	    out->segment != number) {
+	status = block_decode(out, data, BLOCK_SEGMENT, config->registrar,
+	    config->hash);
+	if (status == ERR_NEWER) {
+		block_explain_format(reason, path, data);
+		return status;
+	}
+	if (status != OK || out->segment != number) {
 		reason_set(reason, "%s is damaged at its beginning", path);
 		return ERR_DAMAGED;
 	}

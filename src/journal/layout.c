@@ -136,6 +136,14 @@ is_at_end(const struct journal_state *state)
 	    state->applied_slot == UINT64_MAX;
 }
 
+void
+block_explain_format(struct reason *reason, const char *path,
+    const uint8_t *data)
+{
+	reason_set_format(reason, path, get_u32(data + MAGIC_LEN),
+	    JOURNAL_FORMAT);
+}
+
 enum status
 block_decode(struct block *out, const uint8_t *data, enum block_kind kind,
     uint32_t registrar, const struct hash_ops *hash)
@@ -151,9 +159,8 @@ block_decode(struct block *out, const uint8_t *data, enum block_kind kind,
 		return ERR_DAMAGED;
 	if (memcmp(reader_take(&r, MAGIC_LEN), magics[kind], MAGIC_LEN) != 0)
 		return ERR_DAMAGED;
-	uint32_t version = read_u32(&r);
-	if (version != JOURNAL_FORMAT)
-		return version > JOURNAL_FORMAT ? ERR_NEWER : ERR_DAMAGED;
+	if (read_u32(&r) != JOURNAL_FORMAT)
+		return ERR_NEWER;
 	block.registrar = read_u32(&r);
 	block.segment = read_u32(&r);
 	block.segment_len = read_u32(&r);

@@ -5,7 +5,7 @@
  * of the mark begin with one.
  *
  *	   0   8  "e164djnl" in a segment, "e164dmrk" in the mark
- *	   8   4  format version, 1
+ *	   8   4  format version, 2
  *	  12   4  registrar
  *	  16   4  number of the segment; in the mark, of the record's segment
  *	  20   4  length of the segment, bytes
@@ -59,6 +59,7 @@
 
 #include "base/bytes.h"
 #include "base/hash.h"
+#include "base/reason.h"
 #include "base/status.h"
 #include "paxos/paxos.h"
 
@@ -67,7 +68,7 @@
 #include <stdint.h>
 
 enum {
-	JOURNAL_FORMAT = 1,
+	JOURNAL_FORMAT = 2,
 	BLOCK_LEN = 4096,         /* bytes */
 	BLOCK_CHECKSUM_AT = 4064, /* offset */
 	RECORD_HEAD_LEN = 48,     /* bytes */
@@ -135,11 +136,15 @@ void block_encode(uint8_t *out, struct block *block,
 
 /*
  * Decode and check BLOCK_LEN bytes.
- * @return OK; ERR_NOT_FOUND: only zeroes; ERR_DAMAGED; ERR_NEWER: of a later
- * version; ERR_FOREIGN: of another registrar.
+ * @return OK; ERR_NOT_FOUND: only zeroes; ERR_DAMAGED; ERR_NEWER: of another
+ * format; ERR_FOREIGN: of another registrar.
  */
 MUST_CHECK enum status block_decode(struct block *out, const uint8_t *data,
     enum block_kind kind, uint32_t registrar, const struct hash_ops *hash);
+
+/* Explain why block_decode has returned ERR_NEWER for these bytes of a file. */
+void block_explain_format(struct reason *reason, const char *path,
+    const uint8_t *data);
 
 /* Bytes of a record of these entries, without padding. */
 size_t record_len(const struct entry *entries, unsigned n);

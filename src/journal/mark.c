@@ -52,13 +52,14 @@ read_halves(uint8_t *halves, const struct journal_config *config,
  * returned. */
 static enum status
 explain(const struct journal_config *config, const enum status found[2],
-    struct reason *reason)
+    const uint8_t *halves, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 
 	mark_path(path, config);
 	if (found[0] == ERR_NEWER || found[1] == ERR_NEWER) {
-		reason_set(reason, "%s was written by a newer version", path);
+		block_explain_format(reason, path,
+		    found[0] == ERR_NEWER ? halves : halves + MARK_HALF);
 		return ERR_NEWER;
 	}
 	if (found[0] == ERR_FOREIGN || found[1] == ERR_FOREIGN) {
@@ -113,7 +114,7 @@ choose(struct block *out, uint8_t **held, uint8_t *halves,
 			newest = i;
 	}
 	if (newest < 0 || found[0] == ERR_NEWER || found[1] == ERR_NEWER)
-		return explain(config, found, reason);
+		return explain(config, found, halves, reason);
 	*out = blocks[newest];
 	if (out->held_len == 0)
 		return OK;

@@ -159,7 +159,9 @@ segment_block(struct block *out, const struct journal_config *config,
 		return status;
 	status = block_decode(out, data, BLOCK_SEGMENT, config->registrar,
 	    config->hash);
-	if (status != OK)
+	if (status == ERR_NEWER)
+		block_explain_format(reason, path, data);
+	else if (status != OK)
 		reason_set(reason, "the first %d bytes of %s: %s", BLOCK_LEN,
 		    path, status_text(status));
 	return status;

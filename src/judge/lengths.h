@@ -33,7 +33,7 @@ MUST_CHECK enum status lengths_find(struct digits_range *out,
 /*
  * Find the prefixes of a number that are long enough to be numbers themselves.
  * @param out bit n is set for the first n digits. No bit is set where no pool
- * has digits=, or unless draft->has_extensions.
+ * has digits=.
  * @return as lengths_find.
  */
 MUST_CHECK enum status lengths_of_numbers(uint32_t *out, struct draft *draft,

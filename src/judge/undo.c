@@ -68,7 +68,13 @@ undo_is_wanted(const struct request *request)
 
 /* --- what belongs to a number or block */
 
-struct blob
+/*
+ * The number or block that a name is about: the name itself or one below it,
+ * its whois data, its PIN, its rest.
+ * @param room the result may point into it.
+ * @return empty: it is about none.
+ */
+static struct blob
 undo_subject(struct owner *room, struct blob owner)
 {
 	const struct blob pin_top = blob_of_text("\11_registry\4_pin");

@@ -37,14 +37,6 @@ enum {
  * that stay as they are. It has this text if there was nothing to undo. */
 #define UNDO_NOTHING "that slot has no change of the key that you may undo"
 
-/*
- * The number or block that a name is about: the name itself or one below it,
- * its whois data, its PIN, its rest. Any thread.
- * @param room the result may point into it.
- * @return empty: it is about none.
- */
-struct blob undo_subject(struct owner *room, struct blob owner);
-
 /* Whether the request is an undo: its first change is at _undo. */
 bool undo_is_wanted(const struct request *request);
 

@@ -12,7 +12,7 @@ peer_head_write(uint8_t out[PEER_HEAD], enum peer_frame type, size_t len)
 {
 	require(len <= PEER_BODY_MAX);
 	put_u32(out, (uint32_t)len);
-	out[4] = PEER_VERSION;
+	out[4] = 1;
 	out[5] = (uint8_t)type;
 	put_u16(out + 6, 0);
 }
@@ -45,18 +45,14 @@ peer_head_read(struct peer_head *out, const uint8_t in[PEER_HEAD], size_t most)
 {
 	struct reader r = reader_make(in, PEER_HEAD);
 	uint32_t len = read_u32(&r);
-	uint8_t version = read_u8(&r);
+	uint8_t one = read_u8(&r);
 	uint8_t type = read_u8(&r);
 	uint16_t zero = read_u16(&r);
 
-	if (version != PEER_VERSION)
-		return version > PEER_VERSION ? ERR_NEWER : ERR_MALFORMED;
-	if (!is_type(type) || zero != 0)
+	if (one != 1 || !is_type(type) || zero != 0)
 		return ERR_MALFORMED;
 	if (len > most)
 		return ERR_TOO_LONG;
-	*out = (struct peer_head){
-		.len = len, .version = version, .type = (enum peer_frame)type
-	};
+	*out = (struct peer_head){ .len = len, .type = (enum peer_frame)type };
 	return OK;
 }

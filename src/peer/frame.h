@@ -3,9 +3,12 @@
  * byte order. doc/peer-protocol.md explains the protocol.
  *
  *	0  4  bytes of the body, 0 .. PEER_BODY_MAX
- *	4  1  version of the protocol
+ *	4  1  1
  *	5  1  type, enum peer_frame
  *	6  2  0
+ *
+ * The head never changes, so that registrars of any two versions can read each
+ * other's greeting. The version of the protocol is there (peer/greeting.h).
  */
 #ifndef PEER_FRAME_H
 #define PEER_FRAME_H
@@ -16,7 +19,6 @@
 #include <stdint.h>
 
 enum {
-	PEER_VERSION = 1,
 	PEER_HEAD = 8,                   /* bytes */
 	PEER_BODY_MAX = 5 * 1024 * 1024, /* bytes; fits the longest changeset */
 	PEER_FIRST_MAX = 4096, /* bytes of a body from an unknown sender */
@@ -46,7 +48,6 @@ enum peer_frame {
 
 struct peer_head {
 	uint32_t len; /* of the body */
-	uint8_t version;
 	enum peer_frame type;
 };
 
@@ -56,8 +57,8 @@ void peer_head_write(uint8_t out[PEER_HEAD], enum peer_frame type, size_t len);
 /*
  * Decode a head.
  * @param most bytes that a body may have now.
- * @return OK; ERR_NEWER for a version that we do not speak; ERR_TOO_LONG;
- * ERR_MALFORMED. After an error the caller must close the connection.
+ * @return OK; ERR_TOO_LONG; ERR_MALFORMED. After an error the caller must close
+ * the connection.
  */
 MUST_CHECK enum status peer_head_read(struct peer_head *out,
     const uint8_t in[PEER_HEAD], size_t most);

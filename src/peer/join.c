@@ -3,13 +3,13 @@
  */
 #include "peer/join.h"
 
+#include "peer/greeting.h"
 #include "base/check.h"
 
 #include <stdbool.h>
 #include <string.h>
 
 enum {
-	INVITATION_VERSION = 1,
 	INVITATION_HEAD = 105, /* bytes before the name */
 	INVITATION_MAX = INVITATION_HEAD + REGISTRAR_NAME_MAX + DNAME_MAX +
 	    APEX_DIGITS_CAP,
@@ -84,7 +84,7 @@ invitation_format(char out[INVITATION_TEXT],
 	struct writer w = writer_make(bytes, sizeof bytes);
 	char prefix[APEX_DIGITS_CAP];
 
-	write_u8(&w, INVITATION_VERSION);
+	write_u8(&w, PEER_VERSION);
 	write_bytes(&w, invitation->group, sizeof invitation->group);
 	write_u32(&w, invitation->id);
 	write_bytes(&w, invitation->secret, sizeof invitation->secret);
@@ -156,15 +156,14 @@ invitation_parse(struct invitation *out, const char *text,
 	while (len > 0 && strchr(space, text[len - 1]) != NULL)
 		len--;
 	size_t n = base64_read(bytes, sizeof bytes, text, len);
-	if (n > 0 && bytes[0] > INVITATION_VERSION) {
+	if (n > 0 && bytes[0] != PEER_VERSION) {
 		reason_set(reason,
-		    "this is not an invitation, or one of a newer "
-		    "version");
+		    "this is not an invitation, or another version of e164d "
+		    "made it: install the version that the group runs");
 		return ERR_NEWER;
 	}
 	struct reader r = reader_make(bytes, n);
-	if (read_u8(&r) != INVITATION_VERSION ||
-	    !read_invitation(&r, &invitation)) {
+	if (read_u8(&r) != PEER_VERSION || !read_invitation(&r, &invitation)) {
 		reason_set(reason,
 		    "this is not a complete invitation: copy all that "
 		    "'e164ctl invite' printed");

@@ -4,7 +4,7 @@
  * allows the new one to join once.
  *
  *	invitation, as base64url (RFC 4648 5) without padding:
- *	           0  1  1
+ *	           0  1  PEER_VERSION (peer/greeting.h)
  *	           1 16  id of the group
  *	          17  4  id of the new registrar
  *	          21 32  secret of this invitation

@@ -4,27 +4,26 @@
  * sender.
  *
  *	  0  1  kind, enum paxos_message_kind
- *	  1  1  2: a PROMISE has a value; 1: no effect
- *	  2  2  0
- *	  4  8  incarnation of the sender
- *	 12  8  its applied slot,  20 32  hash of that slot's value
- *	 52  8  slot of its newest membership
- *	 60  8  its wall clock, ms since 1970
- *	 68  8  ballot: round,     76  4  registrar
- *	 80  8  slot
- *	 88 32  hash; 0 in an ACCEPT, whose receiver computes it; in a
- *	        REMEMBER the start that it names: 16 proof, 8 nonce, 8 other
- *	120 16  proof of the sender's start
- *	136 16  proof of ballot and slot
- *	152  8  other: incarnation of another process with the sender's
- *	        identity, of which it has heard, or 0
- *	160 24  0
- *	184  8  nonce of the sender's start; 0: the sender is of a version
- *	        without proofs, and the 64 bytes before have no meaning
- *	192  8  nonce
- *	200  8  REMEMBER: incarnation of the start that it names
- *	208  8  accepted: slot,   216  8  round,   224  4  registrar
- *	228     the value of an ACCEPT, or the accepted value of a PROMISE
+ *	  1  1  1 if a PROMISE has a value, else 0
+ *	  2 40  the sender's start (below); its nonce is never 0
+ *	 42  8  its applied slot,  50 32  hash of that slot's value
+ *	 82  8  slot of its newest membership
+ *	 90  8  its wall clock, ms since 1970
+ *	 98  8  ballot: round,    106  4  registrar
+ *	110  8  slot
+ *	118 32  hash; 0 in an ACCEPT, whose receiver computes it
+ *	150 16  proof of ballot and slot
+ *	166  8  nonce
+ *	174 40  REMEMBER: the start that it names
+ *	214  8  accepted: slot,   222  8  round,   230  4  registrar
+ *	234     the value of an ACCEPT, or the accepted value of a PROMISE
+ *
+ * A start (struct paxos_run):
+ *
+ *	  0  8  incarnation
+ *	  8  8  nonce
+ *	 16  8  incarnation of another process with the same identity, or 0
+ *	 24 16  proof
  */
 #ifndef PEER_PAXOS_BODY_H
 #define PEER_PAXOS_BODY_H
@@ -37,7 +36,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { CONSENSUS_HEAD = 228 }; /* bytes before the value */
+enum { CONSENSUS_HEAD = 234 }; /* bytes before the value */
 
 /* Number of bytes that consensus_write appends. */
 size_t consensus_len(const struct paxos_message *message);

@@ -11,7 +11,6 @@
 
 enum {
 	KEY_LAYOUT = 1,
-	KEY_LAYOUT_LIMITED = 2,
 	KEY_LIMITS_LEN = 1 + 8,
 	KEY_HEADER_LEN = 22, /* bytes before the sealed secret */
 };
@@ -109,8 +108,7 @@ key_encode(uint8_t *out, const struct key_record *key)
 {
 	require(is_sound(key));
 	memset(out, 0, KEY_HEADER_LEN);
-	bool is_limited = key->may != KEY_MAY_ALL || key->until_ms != 0;
-	out[0] = is_limited ? KEY_LAYOUT_LIMITED : KEY_LAYOUT;
+	out[0] = KEY_LAYOUT;
 	put_u32(out + 1, key->version);
 	out[5] = (uint8_t)key->state;
 	out[6] = (uint8_t)key->role;
@@ -121,8 +119,6 @@ key_encode(uint8_t *out, const struct key_record *key)
 	if (key->sealed.len > 0)
 		memcpy(out + KEY_HEADER_LEN, key->sealed.data, key->sealed.len);
 	size_t len = KEY_HEADER_LEN + key->sealed.len;
-	if (!is_limited)
-		return len;
 	out[len] = (uint8_t)key->may;
 	put_u64(out + len + 1, key->until_ms);
 	return len + KEY_LIMITS_LEN;
@@ -135,8 +131,8 @@ key_decode(struct key_record *out, struct blob rdata)
 	struct key_record key = { .version = 0 };
 
 	unsigned layout = read_u8(&r);
-	if (!r.bad && layout != KEY_LAYOUT && layout != KEY_LAYOUT_LIMITED)
-		return layout > KEY_LAYOUT_LIMITED ? ERR_NEWER : ERR_MALFORMED;
+	if (!r.bad && layout != KEY_LAYOUT)
+		return layout > KEY_LAYOUT ? ERR_NEWER : ERR_MALFORMED;
 	key.version = read_u32(&r);
 	unsigned state = read_u8(&r);
 	unsigned role = read_u8(&r);
@@ -145,13 +141,8 @@ key_decode(struct key_record *out, struct blob rdata)
 	key.made_ms = read_u64(&r);
 	key.sealed.len = read_u16(&r);
 	key.sealed.data = reader_take(&r, key.sealed.len);
-	if (layout == KEY_LAYOUT_LIMITED) {
-		key.may = (enum key_may)read_u8(&r);
-		key.until_ms = read_u64(&r);
-		/* there is one encoding for each key */
-		if (key.may == KEY_MAY_ALL && key.until_ms == 0)
-			return ERR_MALFORMED;
-	}
+	key.may = (enum key_may)read_u8(&r);
+	key.until_ms = read_u64(&r);
 	if (!reader_done(&r) || !state_is_known(state) || !role_has_key(role))
 		return ERR_MALFORMED;
 	key.state = (enum key_state)state;

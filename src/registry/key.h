@@ -6,7 +6,7 @@
  * group's key (sec/seal.h); this folder never sees it in clear text. Any thread
  * may call these functions.
  *
- * 	 0  1  layout: 2 for a key that may not do everything, or ends; else 1
+ * 	 0  1  layout, 1
  * 	 1  4  version, 1..
  * 	 5  1  state, enum key_state
  * 	 6  1  role, enum role
@@ -15,8 +15,8 @@
  * 	12  8  time made, ms since 1970
  * 	20  2  length of the sealed secret, 0 if revoked
  * 	22  n  sealed secret
- * 	    1  layout 2: enum key_may
- * 	    8  layout 2: time when it ends, ms since 1970; 0: never
+ * 	    1  enum key_may
+ * 	    8  time when it ends, ms since 1970; 0: never
  */
 #ifndef REGISTRY_KEY_H
 #define REGISTRY_KEY_H

@@ -11,7 +11,6 @@
  * 	 5  4  passes
  * 	 9 16  salt; its first 8 bytes are the verifier's id, never 0; its
  * 	       last 4 are "long" if the PIN has PIN_USER_MIN characters or more
- * 	       (older versions of e164d did not tell, and read any salt)
  * 	25 32  Argon2id of PIN and pepper
  *
  * Port code, at the same name, one record:

@@ -16,6 +16,7 @@
 #include <sodium.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -28,7 +29,9 @@ _Static_assert(SEAL_EXTRA ==
 	crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES,
     "extra");
 
-static const char heading[] = "e164d secrets 1\n";
+enum { SECRETS_FORMAT = 1 };
+
+static const char heading[] = "e164d secrets ";
 
 void
 secrets_generate(struct group_secrets *out)
@@ -48,8 +51,8 @@ secrets_write(char text[FILE_CAP], const struct group_secrets *secrets)
 	    B64);
 	sodium_bin2base64(pepper, sizeof pepper, secrets->pepper, PEPPER_LEN,
 	    B64);
-	int len = snprintf(text, FILE_CAP, "%sseal-key %s\npepper %s\n",
-	    heading, key, pepper);
+	int len = snprintf(text, FILE_CAP, "%s%d\nseal-key %s\npepper %s\n",
+	    heading, SECRETS_FORMAT, key, pepper);
 	crypto_generichash(sum, sizeof sum, (const uint8_t *)text,
 	    (unsigned long long)len, NULL, 0);
 	sodium_bin2base64(check, sizeof check, sum, sizeof sum, B64);
@@ -71,6 +74,23 @@ secrets_save(const struct group_secrets *secrets, const char *path,
 	    0600, reason);
 	sec_wipe(text, sizeof text);
 	return status;
+}
+
+/* Read the first line, and move *at to the next one.
+ * @return the format version; 0: this is not a file of secrets. */
+static unsigned long
+read_heading(const char **at)
+{
+	char *end = NULL;
+
+	if (strncmp(*at, heading, sizeof heading - 1) != 0)
+		return 0;
+	const unsigned long format = strtoul(*at + sizeof heading - 1, &end,
+	    10);
+	if (*end != '\n')
+		return 0;
+	*at = end + 1;
+	return format;
 }
 
 /* Read a line that begins with `word`. @param at its start; moved to the next
@@ -108,12 +128,15 @@ secrets_load(struct group_secrets *out, const char *path, struct reason *reason)
 	if (status != OK)
 		return status;
 	const char *at = text;
-	bool is_good = strncmp(at, heading, sizeof heading - 1) == 0;
-	if (is_good) {
-		at += sizeof heading - 1;
-		is_good = read_line(&at, "seal-key ", read.seal_key) &&
-		    read_line(&at, "pepper ", read.pepper);
+	const unsigned long format = read_heading(&at);
+	if (format != 0 && format != SECRETS_FORMAT) {
+		sec_wipe(text, sizeof text);
+		reason_set_format(reason, path, format, SECRETS_FORMAT);
+		return ERR_NEWER;
 	}
+	bool is_good = format != 0 &&
+	    read_line(&at, "seal-key ", read.seal_key) &&
+	    read_line(&at, "pepper ", read.pepper);
 	if (is_good) {
 		crypto_generichash(have, sizeof have, (const uint8_t *)text,
 		    (size_t)(at - text), NULL, 0);

@@ -160,10 +160,9 @@ hooks_open(struct server *server, struct reason *reason)
 	if (status == ERR_NEWER) {
 		const struct reason why = *reason;
 		reason_set(reason,
-		    "%.280s. Nothing was changed. Install the newer e164d "
-		    "again. To go back to this one, move the state directory "
-		    "away, then join the group again or restore a backup that "
-		    "this version has made",
+		    "%.300s. Nothing was changed. To use this version instead, "
+		    "move the state directory away, then join the group again "
+		    "or restore a backup that this version has made",
 		    why.text);
 	}
 	server->changesets.engine = server->engine;

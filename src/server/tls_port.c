@@ -34,7 +34,7 @@ tls_port_open(struct tls *tls, const struct settings *settings,
 	if (settings->n_tls == 0)
 		return OK;
 	snprintf(path, sizeof path, "%s/tls.pem", settings->state);
-	/* states of older versions have no key yet */
+	/* the operator may have removed the file to get a new key */
 	enum status status = tls_file_make(path, settings->registrar, reason);
 	return status != OK ? status : tls_open(tls, path, TLS_FOR_DNS, reason);
 }

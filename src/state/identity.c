@@ -12,8 +12,9 @@
 #include <string.h>
 
 enum {
-	IDENTITY_PLAIN = 1,
-	IDENTITY_DIGITS = 2, /* the zone has the numbers of a country or area */
+	/* Also covers the files of the state directory that have no version
+	 * of their own (doc/disk-format.md). */
+	STATE_FORMAT = 3,
 	GROUP_HEX_LEN = 2 * PEER_GROUP_LEN,
 };
 
@@ -25,16 +26,14 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 	char zone[NAME_TEXT_MAX];
 	char group[GROUP_HEX_LEN + 1];
 	char digits[APEX_DIGITS_CAP];
-	bool has_digits = identity->zone.n_digits > 0;
 
 	for (size_t i = 0; i < PEER_GROUP_LEN; i++)
 		snprintf(group + 2 * i, 3, "%02x", identity->group[i]);
 	int len = snprintf(text, IDENTITY_CAP,
 	    "%s%d\nregistrar %s\nid %u\ngroup %s\nzone %s\n", identity_word,
-	    has_digits ? IDENTITY_DIGITS : IDENTITY_PLAIN, identity->registrar,
-	    identity->id, group,
+	    STATE_FORMAT, identity->registrar, identity->id, group,
 	    dname_format(zone, sizeof zone, &identity->zone));
-	if (has_digits)
+	if (identity->zone.n_digits > 0)
 		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
 		    "prefix %s\n", apex_digits(digits, &identity->zone));
 	const struct blob lines = { (const uint8_t *)text, (size_t)len };
@@ -110,11 +109,8 @@ identity_read(struct identity *out, char *text, size_t len, const char *path,
 	}
 	char *at = NULL;
 	unsigned long version = strtoul(text + word_len, &at, 10);
-	if (version > IDENTITY_DIGITS) {
-		reason_set(reason,
-		    "%s has format %lu, and this e164d knows formats up to %d: "
-		    "run the newer version",
-		    path, version, IDENTITY_DIGITS);
+	if (version != 0 && version != STATE_FORMAT) {
+		reason_set_format(reason, path, version, STATE_FORMAT);
 		return ERR_NEWER;
 	}
 	/* Write again what was read: it must give the same bytes. */

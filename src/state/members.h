@@ -19,8 +19,7 @@
 #include <stddef.h>
 
 /* Load the table from the store, waiting until it has `slot`.
- * @return OK; ERR_IO, ERR_DAMAGED; ERR_NEWER: the group follows newer rules, or
- * the store is newer; with reason. */
+ * @return OK; ERR_IO, ERR_DAMAGED; with reason. */
 MUST_CHECK enum status members_load(struct registrar_table *table,
     struct store *store, uint64_t slot, struct reason *reason);
 

@@ -40,7 +40,7 @@ enum {
 	WEAR_BYTES_S = 65536, /* written on average while the registrar runs */
 };
 
-static const uint8_t MAGIC[MAGIC_LEN] = "e164img\1";
+static const uint8_t MAGIC[MAGIC_LEN] = "e164img\2";
 
 /* Add a piece to the hash over all pieces. */
 static void

@@ -21,7 +21,7 @@
  *	<state>/authority.key  key file of the first authority
  *
  * A directory that belongs to another program, is in use, is damaged, or was
- * written by a newer version is refused with a reason, and not changed. One
+ * written by another version is refused with a reason, and not changed. One
  * thread.
  */
 #ifndef STATE_STATE_DIR_H

@@ -20,9 +20,7 @@
 #include <unistd.h>
 
 enum {
-	SPAN_LEN = 8 + 8,
-	HEAD_LEN = SPAN_LEN + 8 +
-	    4, /* and the last slot and run of the index */
+	HEAD_LEN = 8 + 8 + 8 + 4, /* the span; last slot and run of the index */
 	PAST_CACHE = 8 * 1024 * 1024,    /* bytes */
 	PAST_LOG_FILE = 4 * 1024 * 1024, /* bytes */
 	PAST_CHECKPOINT_KB = 4 * 1024,   /* of log between two checkpoints */
@@ -117,7 +115,7 @@ read_head(struct past *past)
 	int error = past->parts->get(past->parts, NULL, &key, &value, 0);
 	if (error == DB_NOTFOUND)
 		return 0;
-	if (error != 0 || value.size < SPAN_LEN)
+	if (error != 0 || value.size != HEAD_LEN)
 		return error != 0 ? error : DB_VERIFY_BAD;
 	struct reader r = reader_make(data, sizeof data);
 	past->span.first = read_u64(&r);

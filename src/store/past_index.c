@@ -169,8 +169,6 @@ past_index_check(struct past_index *index, DB *db)
 		return error;
 	error = cursor->get(cursor, &key, &nothing, DB_LAST);
 	(void)cursor->close(cursor);
-	if (error == 0 && key.size != KEY_LEN)
-		return DB_VERIFY_BAD;
 	if (error != DB_NOTFOUND)
 		return error;
 	index->n_runs = 0;

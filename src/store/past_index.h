@@ -50,7 +50,7 @@ struct past_index {
 };
 
 /* At a start: forget the runs if the database is empty, as it is after the loss
- * of its file. @return DB_VERIFY_BAD: its keys have another layout. */
+ * of its file. @return 0, or an error of Berkeley DB. */
 int past_index_check(struct past_index *index, DB *db);
 
 /* Note the events of a part in memory. */

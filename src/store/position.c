@@ -1,6 +1,5 @@
 /*
- * The position record: version, slot, time, serial, hash, digest, sum over all
- * nodes.
+ * The position record: slot, time, serial, hash, digest, sum over all nodes.
  */
 #include "store/internal.h"
 
@@ -9,7 +8,7 @@
 #include <assert.h>
 #include <string.h>
 
-enum { POSITION_VERSION = 2, LANES = 4 };
+enum { LANES = 4 };
 
 static_assert(sizeof((struct digest *)0)->lane == (size_t)LANES * 8,
     "four lanes of 64 bits");
@@ -20,7 +19,6 @@ position_encode(uint8_t out[POSITION_LEN],
 {
 	struct writer w = writer_make(out, POSITION_LEN);
 
-	write_u8(&w, POSITION_VERSION);
 	write_u64(&w, position->slot);
 	write_u64(&w, position->time_ms);
 	write_u32(&w, position->serial);
@@ -38,8 +36,6 @@ position_decode(struct store_position *out, uint64_t *sum, const void *data,
 	struct reader r = reader_make(data, len);
 	struct store_position position = { 0 };
 
-	if (read_u8(&r) != POSITION_VERSION)
-		return false;
 	position.slot = read_u64(&r);
 	position.time_ms = read_u64(&r);
 	position.serial = read_u32(&r);

@@ -43,8 +43,6 @@ try_consensus(struct blob body)
 	FUZZ_CHECK(bytes != NULL);
 	struct writer w = writer_make(bytes, body.len);
 	consensus_write(&w, &m);
-	if (m.kind == PAXOS_ACCEPT)
-		bytes[1] = body.data[1]; /* a flag of older versions, ignored */
 	check_same(&w, body);
 	free(bytes);
 }
@@ -147,7 +145,7 @@ try_greeting(struct blob body)
 
 	if (greeting_read(&greeting, body) == OK) {
 		FUZZ_CHECK(greeting_write(bytes, &greeting) == body.len);
-		FUZZ_CHECK(memcmp(bytes, body.data, 20) == 0);
+		FUZZ_CHECK(memcmp(bytes, body.data, body.len) == 0);
 	}
 	enum status status = refusal_read(body);
 	if (status != ERR_MALFORMED)

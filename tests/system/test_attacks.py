@@ -79,11 +79,9 @@ class Attack(unittest.TestCase):
                 for said in self.liar.hear(one):
                     if said.kind != peer_bed.HELLO:
                         continue
-                    for start in 7, 0:  # 0: as an older version
-                        self.liar.say(one, peer_bed.REMEMBER, start=start,
-                                      nonce=said.nonce, remembered=2000,
-                                      round=said.round + 5, slot=10**6,
-                                      candidate=self.liar.id)
+                    self.liar.say(one, peer_bed.REMEMBER, nonce=said.nonce,
+                                  remembered=2000, round=said.round + 5,
+                                  slot=10**6, candidate=self.liar.id)
                     told.add(one)
             time.sleep(0.05)
         self.restart()

@@ -595,10 +595,10 @@ class StateDirectories(unittest.TestCase):
         registrar = self.prepared()
         path = os.path.join(registrar.state, "identity")
         text = open(path).read()
-        self.assertIn("e164d state 1\n", text)
+        self.assertIn("e164d state 3\n", text)
         write(registrar.state, "identity",
-              text.replace("e164d state 1\n", "e164d state 9\n"))
-        self.refused(registrar, "newer")
+              text.replace("e164d state 3\n", "e164d state 9\n"))
+        self.refused(registrar, "has format 9")
 
     def test_identity_damaged(self):
         registrar = self.prepared()

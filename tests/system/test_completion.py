@@ -131,7 +131,7 @@ class Terminal(unittest.TestCase):
         self.complete("e164ctl key rev", "revoke")
         self.complete("e164ctl key add x --ro", "--role")
         self.complete("e164ctl backup veri", "verify")
-        self.complete("e164ctl backup restore x --sl", "--slot")
+        self.complete("e164ctl backup restore x --as", "--as-only-member")
 
     def check_option(self):
         self.complete("e164ctl --tl", "--tls")

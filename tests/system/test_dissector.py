@@ -55,5 +55,6 @@ class Dissector(unittest.TestCase):
         self.assertIn("1", registrars)
         text = "\n".join(self.read(directory, "-O", "e164d"))
         self.assertIn("Type: GREETING (1)", text)
+        self.assertIn("Version of the protocol: 2", text)
         self.assertRegex(text, r"Version of e164d: \d+\.\d+")
         self.assertNotIn("Lua Error", text)

@@ -1,13 +1,9 @@
-"""Upgrades, the way back, and changes of a registrar's name server records.
+"""Upgrades, the way back, and changes of a registrar's name server records."""
 
-The group with two versions needs an older build. E164D_OLD_BUILD names a
-directory with its e164d and e164ctl. Without that, `run --long` builds the
-revision E164D_OLD_REVISION from git, or the last one without backups.
-"""
-
+import hashlib
 import os
+import re
 import shutil
-import subprocess
 import unittest
 
 import bed
@@ -15,179 +11,145 @@ import group_bed
 import peer_bed
 import test_monitoring
 
-BUILD_S = 3600
+
+def own_version():
+    return bed.run([bed.program("e164d"), "--version"]).stdout.split()[1]
 
 
-def git(*words):
-    done = None if shutil.which("git") is None else bed.run(
-        ["git", "-C", bed.Options.top, *words], expect=None)
-    if done is None or done.returncode != 0:
-        raise unittest.SkipTest("git does not have the old revision here")
-    return done.stdout.strip()
+def other_build():
+    """An e164d that differs from ours only in its version string: a copy with
+    that string replaced. Path and version."""
+    own = own_version()
+    other = re.sub(r"\d", "9", own)
+    path = shutil.copy(bed.program("e164d"), bed.scratch())
+    with open(path, "rb") as program:
+        data = program.read()
+    with open(path, "wb") as program:
+        program.write(data.replace(own.encode() + b"\0",
+                                   other.encode() + b"\0"))
+    return path, other
 
 
-def old_build():
-    if "E164D_OLD_BUILD" in os.environ:
-        return os.path.abspath(os.environ["E164D_OLD_BUILD"])
-    if not bed.Options.is_long:
-        raise unittest.SkipTest("needs --long or E164D_OLD_BUILD")
-    revision = os.environ.get("E164D_OLD_REVISION") or git(
-        "log", "-1", "--diff-filter=A", "--format=%H^", "--",
-        "src/cmd/backup.c")
-    directory = bed.scratch()
-    git("archive", "-o", f"{directory}/old.tar", revision)
-    bed.run(["sh", "-c", "tar xf old.tar && autoreconf -fi && ./configure "
-             "CFLAGS=-O0 && make e164d e164ctl"], BUILD_S, cwd=directory)
-    return directory
-
-
-class Versioned(bed.Registrar):
-    """It runs the programs of `build`."""
-
-    def __init__(self, name, build):
-        super().__init__(name=name)
-        self.build = build
-        self.write_config(f"  peer: {bed.LOOPBACK}@{bed.free_port()}\n")
-
-    def ctl(self, *words, expect=0, timeout=bed.PATIENCE, **kwargs):
-        return bed.run([f"{self.build}/e164ctl", "--config", self.config,
-                        *map(str, words)], timeout, expect, **kwargs)
-
-    def launch(self):
-        self.child = bed.spawn([f"{self.build}/e164d", "--config",
-                                self.config], self.log)
-        return self
-
-
-@bed.slow
-class TwoVersions(unittest.TestCase):
-    def setUp(self):
-        self.old, self.new = old_build(), bed.Options.builddir
-        self.group = group_bed.Group(0)
-        self.addCleanup(self.group.stop)
-        self.numbers = []
-        first = Versioned("r1", self.old)
-        first.init()
-        self.group.members.append(first.start())
-        self.join("r2", self.old, first)
-        self.join("r3", self.old, first)
-        first.ctl("pool", "open", "1201")
-        self.key = os.path.join(bed.scratch(), "key")
-        with open(self.key, "w", encoding="utf-8") as out:
-            out.write(first.ctl("key", "add", "k", "--role", "carrier",
-                                "--ocn", "1510").stdout)
-
-    def join(self, name, build, host):
-        new = Versioned(name, build)
-        new.ctl("join", "--invitation", host.ctl("invite", name).stdout.strip())
-        self.group.members.append(new.start())
-
+class SameProtocol(unittest.TestCase):
     def work(self):
-        """Each registrar takes a change, and all have the same zone."""
+        """Each running registrar takes a change, and all have the same zone."""
         for one in self.group.alive():
-            self.numbers.append(f"1201555{len(self.numbers):04}")
-            bed.run([f"{self.old}/e164ctl", "--server", "%s@%d" % one.address,
-                     "--key", self.key, "allocate", self.numbers[-1],
-                     "cnam=BOB", "assignee=Bob"])
+            self.n_numbers += 1
+            bed.run([bed.program("e164ctl"), "--server", "%s@%d" % one.address,
+                     "--key", self.key, "allocate",
+                     f"1201555{self.n_numbers:04}", "cnam=BOB"])
         self.group.settle()
         zones = {one.ctl("export").stdout for one in self.group.alive()}
         self.assertEqual(len(zones), 1)
-        self.assertEqual(zones.pop().count("cnam=BOB"), len(self.numbers))
+        self.assertEqual(zones.pop().count("cnam=BOB"), self.n_numbers)
 
-    def install(self, one, build):
+    def install(self, one, program):
         one.stop()
-        one.build = build
-        one.start()
+        self.work()
+        one.child = bed.spawn([program, "--config", one.config], one.log)
+        one.ctl("wait")
         self.work()
 
-    def lead_by(self, build):
-        for _ in range(20):
-            leader = self.group.leader()
-            if leader.build == build:
-                return
-            self.install(leader, leader.build)
-        self.fail("that version never leads")
+    def await_versions(self, *versions):
+        r1 = self.group.members[0]
+        bed.until(f"versions {versions}", lambda: versions == tuple(
+            line.split()[4] for line in r1.ctl("peers").stdout.splitlines()), 30)
 
-    def test_upgrade_and_back(self):
-        r1, r2, r3 = self.group.members
-        self.work()
-        self.install(r1, self.new)
-        self.assertRegex(test_monitoring.turns(r1, versions=1),
-                         "r2 [^,]*, r3 .*install the same")
-        self.lead_by(self.old)
-        backup = r1.ctl("backup", f"{r1.directory}/b").stdout.split(":")[0]
-        n_saved = len(self.numbers)
-        self.work()
-        digest = self.group.settle()
-        self.assertIn("upgrade all registrars", r1.ctl(
-            "backup", "restore", backup, expect=1).stderr)
-        self.assertEqual(self.group.settle(), digest)
-
-        self.install(r2, self.new)
-        self.lead_by(self.new)
-        r1.ctl("backup", "restore", backup)  # the older version follows
-        del self.numbers[n_saved:]
-        self.work()
-        self.install(r3, self.new)
-        test_monitoring.turns(r1)
-        self.join("r4", self.old, r3)
-        self.work()
-        for one in (r3, r2, r1):
-            self.install(one, self.old)
-        self.join("r5", self.new, r1)
-        self.work()
-
-
-class Versions(unittest.TestCase):
     @bed.slow
-    def test_check_and_peers_tell_them(self):
-        """The test plays r2, which knows the same edition each time."""
-        group = group_bed.Group(3)
+    def test_one_registrar_at_a_time_and_back(self):
+        """The cluster takes changes throughout. `peers` shows the versions,
+        and `check` warns while they differ."""
+        self.group = group_bed.Group(3)
+        self.addCleanup(self.group.stop)
+        r1, r2, r3 = self.group.members
+        r1.ctl("pool", "open", "1201")
+        self.n_numbers = 0
+        self.key = os.path.join(bed.scratch(), "key")
+        with open(self.key, "w", encoding="utf-8") as out:
+            out.write(r1.ctl("key", "add", "k", "--role", "carrier",
+                             "--ocn", "1510").stdout)
+        old = own_version()
+        program, new = other_build()
+
+        self.install(r2, program)
+        self.await_versions(old, new, old)
+        self.assertIn(f"runs version {old}, r2 runs {new}:",
+                      test_monitoring.turns(r1, versions=1))
+        self.install(r1, program)
+        self.install(r3, program)
+        self.await_versions(new, new, new)
+        test_monitoring.turns(r1)
+        self.install(r2, bed.program("e164d"))
+        self.await_versions(new, old, new)
+
+
+class OtherProtocol(unittest.TestCase):
+    def test_both_ends_log_the_refusal(self):
+        """The test plays r2, with an older and a newer protocol."""
+        group = group_bed.Group(2)
         self.addCleanup(group.stop)
-        r1, r2, _ = group.members
-        own = bed.run([bed.program("e164d"), "--version"]).stdout.split()[1]
-
-        def await_shown(version):
-            bed.until(f"r2 with {version}", lambda: [
-                line.split()[4] for line in r1.ctl("peers").stdout.splitlines()
-            ] == [own, version, own])
-            return r1.ctl("check", expect=None).stdout
-        self.assertNotIn("version", await_shown(own))
+        r1, r2 = group.members
         r2.stop()
-        self.assertNotIn("version", await_shown("-"))
-        for told, shown, warning in (("99.1", "99.1", "r2 runs 99.1:"),
-                                     ("", "older", "r2 runs an older one:")):
-            line, heard = peer_bed.greet(r1, r2, told)
-            with line:
-                # an older registrar would close the connection at a version
-                self.assertEqual(heard, own if told else "")
-                self.assertIn(f"runs version {own}, {warning}",
-                              await_shown(shown))
+        for version in peer_bed.VERSION - 1, peer_bed.VERSION + 1:
+            line, answer = peer_bed.greet(r1, r2, "9.9", version)
+            line.close()
+            self.assertEqual(answer, (peer_bed.REFUSAL,
+                                      bytes([peer_bed.OTHER_VERSION])))
+            bed.until("the line in the log", lambda: re.search(
+                f"speaks version {version} of the protocol, and this e164d "
+                f"version {peer_bed.VERSION}: install", r1.log_text()))
+        self.addCleanup(peer_bed.Liar(r2, peer_bed.OTHER_VERSION).close)
+        bed.until("the line in the log", lambda: re.search(
+            "r2 .*another version of the protocol: install", r1.log_text()))
+        line, answer = peer_bed.greet(r1, r2, "9.9")
+        line.close()
+        self.assertEqual(answer[0], peer_bed.GREETING)
 
 
-class NewerFormat(unittest.TestCase):
-    def test_it_is_refused_with_the_way_back(self):
-        """Nothing changes, and a backup from before brings the registry
-        back."""
+def with_first_line(line):
+    return lambda data: line.encode() + data[data.index(b"\n"):]
+
+
+def with_journal_format(number):
+    """Changes the first block of a file (doc/disk-format.md)."""
+    def change(data):
+        block = data[:8] + number.to_bytes(4, "big") + data[12:4064]
+        return (block + hashlib.blake2b(block, digest_size=32).digest() +
+                data[4096:])
+    return change
+
+
+class OtherFormat(unittest.TestCase):
+    def test_it_is_refused_with_advice(self):
+        """Older or newer, whichever file it is. Nothing changes."""
         registrar = bed.Registrar()
         registrar.init()
         registrar.start().ctl("pool", "open", "1201")
-        backups = f"{registrar.directory}/backups"
-        registrar.ctl("backup", backups)
         registrar.stop()
-        for name, word in (("store/FORMAT", "store"), ("identity", "state")):
-            with open(f"{registrar.state}/{name}", "r+") as text:
-                rest = text.read().split("\n", 1)[1]
-                text.seek(0)
-                text.write(f"e164d {word} 99\n{rest}")
-            before = bed.fingerprint(registrar.state)
-            said = bed.run([bed.program("e164d"), "--config",
-                            registrar.config], expect=1).stderr
-            self.assertRegex(said, f"{name}.* format 99.*Install the newer.*"
-                             "restore a backup that this version has made")
-            self.assertEqual(bed.fingerprint(registrar.state), before)
-        os.rename(registrar.state, registrar.state + ".newer")
-        registrar.ctl("backup", "restore", backups)
+        for name, number, change in (
+                ("identity", 1, with_first_line("e164d state 1")),
+                ("identity", 99, with_first_line("e164d state 99")),
+                ("secrets", 99, with_first_line("e164d secrets 99")),
+                ("store/FORMAT", 2, with_first_line("e164d store 2")),
+                ("store/FORMAT", 99, with_first_line("e164d store 99")),
+                ("mark", 1, with_journal_format(1)),
+                ("journal/00000001.seg", 99, with_journal_format(99))):
+            with open(f"{registrar.state}/{name}", "r+b", 0) as file:
+                good = file.read(8192)
+                file.seek(0)
+                file.write(change(good))
+                before = bed.fingerprint(registrar.state)
+                said = bed.run([bed.program("e164d"), "--config",
+                                registrar.config], expect=1).stderr
+                self.assertRegex(
+                    said, f"{name} has format {number}, but this e164d reads "
+                    r"only format \d: use the version .*Nothing was changed.*"
+                    "restore a backup that this version has made")
+                self.assertEqual(bed.fingerprint(registrar.state), before, name)
+                file.seek(0)
+                file.write(good)
+                if len(good) < 8192:
+                    file.truncate()
         self.addCleanup(registrar.start().stop)
         self.assertIn("1201", registrar.ctl("pool", "list").stdout)
 

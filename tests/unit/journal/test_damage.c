@@ -450,7 +450,7 @@ journal_open__file_cut_short__refused_or_made_again(void **state)
 	(void)path;
 }
 
-/* Rule: a mark that is missing, damaged, old, or of a newer version. */
+/* Rule: a mark that is missing, damaged, old, or of another format. */
 static void
 journal_open__mark_missing__state_lost(void **state)
 {
@@ -576,35 +576,37 @@ journal_open__wrong_registrar__foreign(void **state)
 	expect_refused(f, ERR_FOREIGN, ERR_FOREIGN, "another registrar");
 }
 
-/* Write a later version number into a block, and correct its checksum. */
+/* Write another version number into a block, and correct its checksum. */
 static void
-make_newer(struct fixture *f, const char *name, uint64_t offset)
+set_format(struct fixture *f, const char *name, uint32_t format)
 {
 	uint8_t data[BLOCK_LEN];
 	struct image_file file = image_file_load(f, name);
 	struct hash hash;
 
-	memcpy(data, file.data + offset, BLOCK_LEN);
-	put_u32(data + 8, JOURNAL_FORMAT + 1);
+	memcpy(data, file.data, BLOCK_LEN);
+	put_u32(data + 8, format);
 	f->config.hash->blake2b(&hash, data, BLOCK_CHECKSUM_AT);
 	memcpy(data + BLOCK_CHECKSUM_AT, &hash, HASH_LEN);
-	file_put(f, name, offset, data, sizeof data);
+	file_put(f, name, 0, data, sizeof data);
 	image_file_free(&file);
 }
 
 static void
-journal_open__newer_format__newer(void **state)
+journal_open__other_format__refused(void **state)
 {
 	struct fixture *f = *state;
 
 	fixture_fill(f, 2);
 	fixture_close(f);
 	struct image_file mark = image_file_load(f, "mark");
-	make_newer(f, "mark", 0);
-	expect_refused(f, ERR_NEWER, ERR_NEWER, "newer");
+	set_format(f, "mark", JOURNAL_FORMAT - 1);
+	expect_refused(f, ERR_NEWER, ERR_NEWER, "mark has format 1, but");
+	set_format(f, "mark", JOURNAL_FORMAT + 1);
+	expect_refused(f, ERR_NEWER, ERR_NEWER, "mark has format 3, but");
 	image_file_restore(&mark);
-	make_newer(f, "journal/00000001.seg", 0);
-	expect_refused(f, ERR_NEWER, ERR_NEWER, "newer");
+	set_format(f, "journal/00000001.seg", JOURNAL_FORMAT - 1);
+	expect_refused(f, ERR_NEWER, ERR_NEWER, ".seg has format 1, but");
 	image_file_free(&mark);
 }
 
@@ -762,7 +764,7 @@ main(void)
 		TEST(journal_open__journal_older_than_mark__state_lost),
 		TEST(journal_open__another_history__damaged),
 		TEST(journal_open__wrong_registrar__foreign),
-		TEST(journal_open__newer_format__newer),
+		TEST(journal_open__other_format__refused),
 		TEST(journal_open__impossible_records__damaged),
 		TEST(journal_open__first_segment_begins_late__damaged),
 		TEST(journal_open__block_tells_other_value__damaged),

@@ -102,10 +102,10 @@ key_decode__round_trip_and_damage__checked(void **state)
 		size_t at;
 		uint8_t value;
 		enum status status;
-	} rows[] = { { 0, 3, ERR_NEWER }, { 0, 2, ERR_MALFORMED },
-		{ 0, 0, ERR_MALFORMED }, { 4, 0, ERR_MALFORMED },
-		{ 5, 0, ERR_MALFORMED }, { 5, KEY_REVOKED, ERR_MALFORMED },
-		{ 6, 0, ERR_MALFORMED }, { 6, ROLE_AUTHORITY, ERR_MALFORMED },
+	} rows[] = { { 0, 2, ERR_NEWER }, { 0, 0, ERR_MALFORMED },
+		{ 4, 0, ERR_MALFORMED }, { 5, 0, ERR_MALFORMED },
+		{ 5, KEY_REVOKED, ERR_MALFORMED }, { 6, 0, ERR_MALFORMED },
+		{ 6, ROLE_AUTHORITY, ERR_MALFORMED },
 		{ 6, ROLE_REGISTRAR, ERR_MALFORMED }, { 7, 0, ERR_MALFORMED },
 		{ 7, 9, ERR_MALFORMED }, { 8, 'a', ERR_MALFORMED },
 		{ 11, 0, ERR_MALFORMED } };

@@ -35,8 +35,8 @@ peer_head_read__foreign__refused(void **state)
 		{ "\0\0\0\144\1\20\0\0", OK },
 		{ "\0\0\0\145\1\20\0\0", ERR_TOO_LONG }, /* 101, 100 may come */
 		{ "\377\377\377\377\1\20\0\0", ERR_TOO_LONG },
-		{ "\0\0\0\0\0\20\0\0", ERR_MALFORMED }, /* version 0 */
-		{ "\0\0\0\0\2\20\0\0", ERR_NEWER },
+		{ "\0\0\0\0\0\20\0\0", ERR_MALFORMED },
+		{ "\0\0\0\0\2\20\0\0", ERR_MALFORMED },
 		{ "\0\0\0\0\1\0\0\0", ERR_MALFORMED }, /* no such type */
 		{ "\0\0\0\0\1\377\0\0", ERR_MALFORMED },
 		{ "\0\0\0\0\1\20\0\1", ERR_MALFORMED },
@@ -50,7 +50,8 @@ peer_head_read__foreign__refused(void **state)
 		    heads[i].status);
 }
 
-/* Rule: a plain greeting is 24 bytes; versions of the protocol must meet. */
+/* Rule: a greeting has an exact length. Another version of the protocol, older
+ * or newer, is recognized whatever follows it. */
 static void
 greeting_read__foreign__checked(void **state)
 {
@@ -70,14 +71,16 @@ greeting_read__foreign__checked(void **state)
 	body.len--;
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 	body.len++;
-	bytes[21] = 9; /* speaks 1 to 9: so do we */
-	assert_int_equal(greeting_read(&out, body), OK);
-	bytes[20] = 2; /* speaks 2 to 9 */
-	assert_int_equal(greeting_read(&out, body), ERR_NEWER);
-	bytes[21] = 1; /* from 2 to 1 */
-	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	for (int other = -1; other <= 1; other += 2) {
+		bytes[20] = (uint8_t)(PEER_VERSION + other);
+		assert_int_equal(greeting_read(&out, body), ERR_NEWER);
+		assert_int_equal(out.version, PEER_VERSION + other);
+		assert_int_equal(greeting_read(&out,
+				     (struct blob){ bytes, 21 }),
+		    ERR_NEWER);
+	}
 	greeting_write(bytes, &in);
-	bytes[22] = 3;
+	bytes[21] = 3;
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 }
 
@@ -107,7 +110,7 @@ greeting_read__hostile_version__refused(void **state)
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 	body.len = GREETING_MAX + 1; /* longer than it says */
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
-	bytes[23]++; /* too long */
+	bytes[22]++; /* too long */
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 }
 

@@ -1,6 +1,6 @@
 /*
  * state/state_dir: a directory that belongs to another program or registrar, is
- * locked, damaged, or has a newer format is refused and not changed.
+ * locked, damaged, or has another format is refused and not changed.
  */
 #include "unit/unit.h"
 
@@ -390,11 +390,11 @@ state_dir_open__any_byte_changed__refused(void **state)
 	state_dir_close(&opened);
 }
 
-/* Rule: for a newer format the reason says so, whatever the file holds. */
+/* Rule: for another format the reason says so, whatever the file holds. */
 static void
-state_dir_open__later_format__newer(void **state)
+state_dir_open__other_format__refused(void **state)
 {
-	static const char text[] = "e164d state 3\nwhatever\n";
+	static const char text[] = "e164d state 2\nwhatever\n";
 	struct state_dir opened;
 
 	(void)state;
@@ -402,6 +402,7 @@ state_dir_open__later_format__newer(void **state)
 	write_identity(text, sizeof text - 1);
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason),
 	    ERR_NEWER);
+	assert_non_null(strstr(reason.text, "identity has format 2, but"));
 }
 
 /* Rule: the ballast file exists after it was made, and not after it was
@@ -466,7 +467,7 @@ main(void)
 		CASE(state_dir_discard__made__empty),
 		CASE(state_dir_open__other_registrar__foreign),
 		CASE(state_dir_open__any_byte_changed__refused),
-		CASE(state_dir_open__later_format__newer),
+		CASE(state_dir_open__other_format__refused),
 		CASE(state_dir_make_ballast__asked_and_dropped__there_and_gone),
 		CASE(state_dir_unmark_lost__condemned__free_or_said),
 	};

@@ -391,32 +391,6 @@ of_number__events_of_others__not_read(void **state)
 	}
 }
 
-/* An earlier e164d wrote keys of 20 bytes, without a carrier. */
-static void
-open__index_of_another_layout__made_again(void **state)
-{
-	struct fixture *f = *state;
-	char path[sizeof f->path + 32];
-	uint8_t bytes[20] = { 0, 0, 0, 1 };
-	DBT row = { .data = bytes, .size = sizeof bytes };
-	DB *db;
-
-	add_event(f, 1, (struct past_event){ .to = "1510" });
-	fill_run(f, 2);
-	past_close(f->past);
-	snprintf(path, sizeof path, "%s/index.db", f->path);
-	assert_int_equal(unlink(path), 0);
-	assert_int_equal(db_create(&db, NULL, 0), 0);
-	assert_int_equal(db->set_flags(db, DB_CHKSUM), 0);
-	assert_int_equal(db->open(db, NULL, path, NULL, DB_BTREE, DB_CREATE,
-			     0600),
-	    0);
-	assert_int_equal(db->put(db, NULL, &row, &row, 0), 0);
-	assert_int_equal(db->close(db, 0), 0);
-	f->past = past_open(f->path);
-	assert_int_equal(parts_read(f, false, "1510"), 1);
-}
-
 /* Damage costs the past, which others have; it never keeps e164d from
  * starting. */
 static void
@@ -453,7 +427,6 @@ main(void)
 		TEST(open__index_lost_or_damaged__made_again),
 		TEST(of_number__many_changes__bounded),
 		TEST(of_number__events_of_others__not_read),
-		TEST(open__index_of_another_layout__made_again),
 		TEST(open__damaged__begins_anew),
 	};
 
