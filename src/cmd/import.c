@@ -1,7 +1,7 @@
 /*
  * `import`: checks a file (importer.h), then sends its records to
  * the registry, several requests at a time. Memory: IMPORT_WINDOW + 1 bundles,
- * and 16 bytes for each number and block of the file.
+ * and up to 32 bytes for each number and block of the file.
  */
 #include "cmd/importer.h"
 
@@ -16,6 +16,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+enum { REHEARSAL_ARENA_MAX = 2 * 1024 * 1024 }; /* bytes of one bundle */
 
 /* Check that the options go with each other and with the format. */
 static int
@@ -102,6 +104,10 @@ parse_options(const struct tool *tool, struct importer *out)
 		return tool_usage(tool,
 		    "--format: expected csv, zone or psv, found '%.100s'",
 		    format);
+	/* A zone file is forced anyway, and a release may depend on earlier
+	 * ones. */
+	out->rehearses = !out->keeps_going && !out->is_deleting &&
+	    source->format != IMPORT_ZONE;
 	return check_options(tool, out);
 }
 
@@ -252,7 +258,9 @@ take_row(struct importer *importer, struct bundle *bundle, struct row *row)
 {
 	const struct blob name = row->rrs[row->n - 1].owner;
 
-	if (file_names_has(&importer->unsent, name))
+	if (file_names_has(&importer->unsent, name) ||
+	    (importer->is_rehearsal &&
+		!file_names_has(&importer->undecided, name)))
 		return;
 	if (copies_have(&importer->copies, &row->rrs[0])) {
 		importer->n_derived++;
@@ -286,6 +294,10 @@ fill_bundle(struct importer *importer, struct bundle *bundle)
 		    &bundle->arena, &fault);
 		if (status == OK) {
 			take_row(importer, bundle, &row);
+			/* the rows that a rehearsal skips take memory, too */
+			if (importer->is_rehearsal && !importer->is_atomic &&
+			    bundle->arena.total > REHEARSAL_ARENA_MAX)
+				break;
 		} else if (status == ERR_MALFORMED) {
 			/* the first pass has reported it */
 			remove_name(importer, bundle, &fault);
@@ -304,8 +316,10 @@ static void
 finish_bundle(struct importer *importer, struct bundle *bundle)
 {
 	bundle_close(bundle);
-	if (!bundle_next(bundle))
+	if (!bundle_next(bundle)) {
+		bundle_reset(bundle);
 		return;
+	}
 	enum status status = importer->is_dry && !importer->is_rehearsal ?
 	    importer_compare(importer, bundle) :
 	    OK;
@@ -511,15 +525,14 @@ send_file(struct importer *importer)
 }
 
 /*
- * Let the registry judge all rows before it takes the first one, if they need
- * several requests. A zone file insists anyway, and a release may depend on
- * earlier ones.
+ * Let the registry validate the undecided rows before anything changes. An
+ * import that is a single request needs no rehearsal.
  */
 static void
 rehearse(struct importer *importer)
 {
-	if (importer->keeps_going || importer->is_deleting ||
-	    importer->source.format == IMPORT_ZONE || importer->n_bundles < 2)
+	if (importer->undecided.n == 0 ||
+	    (importer->n_bundles < 2 && importer->ocns.n_rrs == 0))
 		return;
 	importer->is_dry = importer->is_rehearsal = true;
 	send_file(importer);
@@ -555,6 +568,26 @@ importer_open(struct importer *importer)
 	return status == OK ? importer_open_file(importer) : status;
 }
 
+static void
+importer_close(struct importer *importer)
+{
+	import_file_close(importer->file);
+	client_close(importer->client);
+	carriers_destroy(importer->carriers);
+	copies_clear(&importer->copies);
+	file_names_clear(&importer->unsent);
+	file_names_clear(&importer->refused);
+	file_names_clear(&importer->rerouted);
+	file_names_clear(&importer->blocks);
+	file_names_clear(&importer->undecided);
+	import_remote_close(importer->remote);
+	for (size_t i = 0; i <= IMPORT_WINDOW; i++)
+		bundle_destroy(importer->bundles[i]);
+	arena_fini(&importer->request_arena);
+	arena_fini(&importer->soa_arena);
+	arena_fini(&importer->ocns.arena);
+}
+
 int
 run_import(const struct tool *tool)
 {
@@ -579,8 +612,9 @@ run_import(const struct tool *tool)
 			importer.n_durable = importer.n_rows;
 			importer.n_present = importer.n_rows;
 		} else if (importer.failure == OK && !importer.is_stopped) {
-			importer_make_carriers(&importer);
+			importer_find_carriers(&importer);
 			rehearse(&importer);
+			importer_make_carriers(&importer);
 			send_file(&importer);
 		}
 		code = report(&importer);
@@ -593,19 +627,6 @@ run_import(const struct tool *tool)
 	} else {
 		code = tool_fail(status, &importer.reason);
 	}
-	import_file_close(importer.file);
-	client_close(importer.client);
-	carriers_destroy(importer.carriers);
-	copies_clear(&importer.copies);
-	file_names_clear(&importer.unsent);
-	file_names_clear(&importer.refused);
-	file_names_clear(&importer.rerouted);
-	file_names_clear(&importer.blocks);
-	import_remote_close(importer.remote);
-	for (size_t i = 0; i <= IMPORT_WINDOW; i++)
-		bundle_destroy(importer.bundles[i]);
-	arena_fini(&importer.request_arena);
-	arena_fini(&importer.soa_arena);
-	arena_fini(&importer.ocns.arena);
+	importer_close(&importer);
 	return code;
 }

@@ -199,7 +199,7 @@ drop_known(struct import_carriers *carriers)
 }
 
 void
-importer_make_carriers(struct importer *importer)
+importer_find_carriers(struct importer *importer)
 {
 	struct import_carriers *ocns = &importer->ocns;
 	char ocn[OCN_TEXT];
@@ -219,11 +219,43 @@ importer_make_carriers(struct importer *importer)
 		if (status == OK)
 			keep(ocns, &row.rrs[0]);
 	}
-	/* in a dry run, importer_request adds them to each request */
-	for (size_t i = 0; i < ocns->n_rrs && status == OK && !importer->is_dry;
-	     i += MADE_MAX)
+	if (status != OK)
+		importer_fail(importer, status);
+}
+
+void
+importer_make_carriers(struct importer *importer)
+{
+	const struct import_carriers *ocns = &importer->ocns;
+	enum status status = importer->failure;
+
+	if (importer->is_dry || importer->is_stopped || importer->is_deleting)
+		return;
+	for (size_t i = 0; i < ocns->n_rrs && status == OK; i += MADE_MAX)
 		status = make(importer, ocns->rrs + i,
 		    ocns->n_rrs - i < MADE_MAX ? ocns->n_rrs - i : MADE_MAX);
 	if (status != OK)
 		importer_fail(importer, status);
+}
+
+size_t
+import_carriers_needed(struct import_carriers *carriers,
+    const struct request_rr *rrs, size_t n, struct request_rr *out)
+{
+	size_t n_needed = 0;
+	struct blob ocn;
+
+	memset(&carriers->needed, 0, sizeof carriers->needed);
+	for (size_t i = 0; i < n; i++) {
+		if (rrs[i].type == TYPE_TXT &&
+		    attribute_is(rrs[i].rdata, ATTRIBUTE_OCN, &ocn) &&
+		    ocn_is_valid(ocn))
+			add(&carriers->needed, (const char *)ocn.data);
+	}
+	for (size_t i = 0; i < carriers->n_rrs; i++) {
+		if (has(&carriers->needed,
+			number_of(name_classify(carriers->rrs[i].owner).ocn)))
+			out[n_needed++] = carriers->rrs[i];
+	}
+	return n_needed;
 }

@@ -154,15 +154,13 @@ importer_request(struct importer *importer, struct blob *out,
 	for (uint32_t i = rows.from; i < rows.to; i++)
 		request.n_prereqs += say_from(importer, bundle, i,
 		    prereqs + request.n_prereqs);
-	if (importer->is_dry && !importer->is_rehearsal && bundle != NULL &&
-	    importer->ocns.n_rrs > 0) {
+	if (importer->is_dry && bundle != NULL && importer->ocns.n_rrs > 0) {
 		struct request_rr *all = arena_alloc(arena,
 		    (n + importer->ocns.n_rrs) * sizeof *all);
 		memcpy(all, rrs, n * sizeof *all);
-		memcpy(all + n, importer->ocns.rrs,
-		    importer->ocns.n_rrs * sizeof *all);
 		request.changes = all;
-		request.n_changes = n + importer->ocns.n_rrs;
+		request.n_changes += import_carriers_needed(&importer->ocns,
+		    rrs, n, all + n);
 	}
 	request.actor.role = ROLE_AUTHORITY;
 	sec_random(request.id.bytes, sizeof request.id.bytes);

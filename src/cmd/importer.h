@@ -1,8 +1,8 @@
 /*
  * The import of one file, which is read twice. The first pass checks everything
  * that can be checked without a change (import_check.c); the second one sends
- * the rows (import.c, import_send.c). For a large file the second pass runs
- * twice, first as a dry run.
+ * the rows (import.c, import_send.c). Between them, the rows that the first
+ * pass could not decide are rehearsed: they are sent as a dry run.
  */
 #ifndef CMD_IMPORTER_H
 #define CMD_IMPORTER_H
@@ -50,7 +50,8 @@ struct importer {
 	bool keeps_going;  /* --keep-going */
 	bool takes_over;   /* --take-over */
 	bool is_dry;       /* --dry-run */
-	bool is_rehearsal; /* the dry run before the real one */
+	bool rehearses;    /* a dry run may precede the real one */
+	bool is_rehearsal; /* that dry run is under way */
 	bool insists;      /* --force */
 	bool is_deleting;  /* --delete: the rows are released */
 	bool is_atomic;    /* --atomic: one request has all rows */
@@ -66,6 +67,7 @@ struct importer {
 	struct file_names refused;  /* numbers and blocks with a wrong row */
 	struct file_names rerouted; /* those that have another naptr_sip */
 	struct file_names blocks;   /* the file's blocks, each with its OCN */
+	struct file_names undecided; /* those that are rehearsed */
 	struct import_carriers ocns;
 	struct import_effects effects[EFFECTS];
 	uint64_t n_bundles; /* that the file fills */
@@ -109,7 +111,7 @@ MUST_CHECK enum status importer_open_file(struct importer *importer);
 /*
  * Read the whole file and print what is wrong with it: rows that cannot be
  * read, numbers with two rows, numbers that another carrier holds. Sets
- * `derived`, `refused` and `effects`.
+ * `copies`, `effects` and the lists of names.
  */
 void importer_check(struct importer *importer);
 
@@ -140,8 +142,11 @@ MUST_CHECK enum status importer_request(struct importer *importer,
     struct blob *out, const struct request_rr *rrs, size_t n,
     const struct bundle *bundle);
 
-/* Make the carriers that the file gives numbers to and the registry does not
- * know, and print a warning for each. In a dry run only print. */
+/* Find the carriers that the file gives numbers to and the registry does not
+ * know, and print a warning for each. */
+void importer_find_carriers(struct importer *importer);
+
+/* Make those carriers. */
 void importer_make_carriers(struct importer *importer);
 
 /* Whether to send a request again that the registrar could not decide. Pauses

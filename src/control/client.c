@@ -119,16 +119,25 @@ client_write(struct client *client, const void *data, size_t len, int flags)
 	return OK;
 }
 
+/* Errors show in client_next. */
+static void
+send_frame(struct client *client, enum frame_kind kind, const void *payload,
+    size_t len)
+{
+	uint8_t head[FRAME_HEAD];
+
+	frame_head(head, kind, len);
+	if (client_write(client, head, sizeof head, MSG_MORE) == OK)
+		(void)client_write(client, payload, len, 0);
+}
+
 void
 client_send_call(struct client *client, const struct message *call)
 {
-	uint8_t head[FRAME_HEAD];
 	size_t len = 0;
 	char *text = message_encode(call, &len);
 
-	frame_head(head, FRAME_CALL, len);
-	if (client_write(client, head, sizeof head, MSG_MORE) == OK)
-		(void)client_write(client, text, len, 0);
+	send_frame(client, FRAME_CALL, text, len);
 	free(text);
 }
 
@@ -323,15 +332,14 @@ on_long_reply_frame(const struct frame *frame, const struct client_sink *sink,
 	return status;
 }
 
-enum status
-client_stream(struct client *client, const struct message *call,
-    const struct client_sink *sink, struct reason *reason)
+static enum status
+receive_stream(struct client *client, const struct client_sink *sink,
+    struct reason *reason)
 {
 	struct frame frame;
 	enum status status = OK;
 	bool is_end = false;
 
-	client_send_call(client, call);
 	while (status == OK && !is_end) {
 		status = client_next(client, &frame, reason);
 		if (status == OK)
@@ -339,4 +347,20 @@ client_stream(struct client *client, const struct message *call,
 			    reason);
 	}
 	return status;
+}
+
+enum status
+client_stream(struct client *client, const struct message *call,
+    const struct client_sink *sink, struct reason *reason)
+{
+	client_send_call(client, call);
+	return receive_stream(client, sink, reason);
+}
+
+enum status
+client_look_up(struct client *client, struct blob owners,
+    const struct client_sink *sink, struct reason *reason)
+{
+	send_frame(client, FRAME_LOOKUP, owners.data, owners.len);
+	return receive_stream(client, sink, reason);
 }

@@ -107,4 +107,12 @@ MUST_CHECK enum status client_stream(struct client *client,
     const struct message *call, const struct client_sink *sink,
     struct reason *reason);
 
+/*
+ * Send a LOOKUP, and pass the findings to sink->data.
+ * @param owners each after a byte with its length.
+ * @return as client_stream.
+ */
+MUST_CHECK enum status client_look_up(struct client *client, struct blob owners,
+    const struct client_sink *sink, struct reason *reason);
+
 #endif

@@ -16,6 +16,8 @@
  *	END          server   like REPLY; ends the DATA of a call
  *	OFFER        client   like REQUEST; if the state has all that it adds,
  *	                      it is answered without a slot
+ *	LOOKUP       client   owners, each after 1 byte with its length; the
+ *	                      DATA has a finding for each (finding_write)
  *
  * Any thread may call the functions.
  */
@@ -27,6 +29,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "judge/judge.h"
+#include "judge/vacancy.h"
 #include "record/node.h"
 
 #include <stdbool.h>
@@ -41,6 +44,7 @@ enum frame_kind {
 	FRAME_PROGRESS = 6,
 	FRAME_END = 7,
 	FRAME_OFFER = 8,
+	FRAME_LOOKUP = 9,
 };
 
 enum {
@@ -48,6 +52,7 @@ enum {
 	FRAME_MAX = 8 * 1024 * 1024, /* bytes of kind and payload */
 	FRAME_REQUEST_MAX = 1 + 4 + 2 * 1024 * 1024, /* sent by a client */
 	ANSWER_MAX = 16 * 1024, /* bytes of the payload of an OUTCOME */
+	FINDING_MAX = 1024 + NODE_LEN_MAX, /* bytes */
 };
 
 struct frame {
@@ -89,5 +94,20 @@ void answer_write(struct writer *w, const struct answer *answer);
 
 /* Read the payload of an OUTCOME. @return OK; ERR_MALFORMED. */
 MUST_CHECK enum status answer_read(struct answer *out, struct blob payload);
+
+/* What the registry has at one name of a LOOKUP. */
+struct finding {
+	struct blob owner;
+	struct node node; /* rrsets.len 0: no records */
+	struct vacancy vacancy;
+};
+
+/* Write a finding: 1 is_vacant, 1 length of the holder, the holder, then the
+ * node (node_write). */
+void finding_write(struct writer *w, const struct finding *finding);
+
+/* Read the next finding. @param out points into the reader's bytes.
+ * @return OK; ERR_MALFORMED. */
+MUST_CHECK enum status finding_read(struct reader *r, struct finding *out);
 
 #endif

@@ -3,8 +3,11 @@ but the registry itself."""
 
 import os
 import re
+import select
 import signal
+import socket
 import subprocess
+import threading
 import time
 import unittest
 
@@ -313,11 +316,12 @@ class Resume(unittest.TestCase):
         before = self.registrar.status()["slot_applied"]
         self.registrar.ctl("import", "--atomic",
                            self.write([head, *rows], "csv"))
-        self.assertEqual(self.registrar.status()["slot_applied"], before + 1)
+        # one slot makes the carrier, and one has all rows
+        self.assertEqual(self.registrar.status()["slot_applied"], before + 2)
         done = self.registrar.ctl("import", "--atomic",
                                   self.write(csv_lines(), "csv"), expect=1)
         self.assertIn("too large for one request", done.stderr)
-        self.assertEqual(self.registrar.status()["slot_applied"], before + 1)
+        self.assertEqual(self.registrar.status()["slot_applied"], before + 2)
 
     def test_by_a_carrier(self):
         """With its key a carrier imports its own numbers, and no others."""
@@ -415,6 +419,96 @@ class Resume(unittest.TestCase):
         answer = wire.gist(wire.ask_udp(self.registrar.address, query))
         self.assertEqual(answer[0], wire.NOERROR)
         self.assertEqual(len(answer[2]), 1)
+
+
+class AllOrNothing(unittest.TestCase):
+    """A refused row changes nothing, although most rows are not rehearsed."""
+
+    HEADER = "number,ocn,lrn,from,zip,naptr_sip\n"
+    PORTS = [f"1201555{i:04d},5678,12012000000,1510,,\n"
+             for i in range(2 * BUNDLE + 500)]
+
+    setUp = Resume.setUp
+    tearDown = Resume.tearDown
+    write = Resume.write
+
+    def prepare(self):
+        ctl = self.registrar.ctl
+        ctl("pool", "open", "1", "--digits", "11")
+        ctl("import", self.write(
+            ["number,ocn\n", "1201555*,1510\n", "1202555*,1510\n",
+             "12035550100,1510\n"], "csv"))
+        ctl("import", "--delete", self.write(
+            ["number,ocn\n", "1202555*,1510\n", "12035550100,1510\n"], "csv"))
+        ctl("import", self.write(
+            [f"{reverse('1204')} 300 NS ns.test.\n",
+             f"{reverse('1205')} 300 DNAME other.test.\n",
+             f"{reverse('12065550100')} 300 CNAME other.test.\n"], "zone"))
+
+    def test_last_row_is_refused(self):
+        self.prepare()
+        before = self.registrar.status()["serial"]
+        for row, why in [
+                ("12015559999,5678,,,,", "1510 holds it"),
+                ("12015559999,5678,,9999,,", "1510 holds it"),
+                ("12015559999,5678,12x,1510,,", "digits only"),
+                (f"12015559999,5678,,1510,{'1' * 17},", "1 to 16 bytes"),
+                ("12015559999,5678,,1510,,!^9$!sip:a@b.test!", "NAPTR"),
+                ("120155599999,5678,,1510,,", "11 digits"),
+                ("1207555999,5678,,,,", "11 digits"),
+                ("12025550100,5678,,1510,,", "rests until"),
+                ("12035550100,5678,,1510,,", "rests until"),
+                ("12045550100,5678,,,,", "delegated"),
+                ("12055550100,5678,,,,", "delegated"),
+                ("12065550100,5678,,,,", "CNAME"),
+                ("12015551*,5678,,,,", "1510 holds it")]:
+            for ports in self.PORTS, []:
+                with self.subTest(row=row, ports=len(ports)):
+                    done = self.registrar.ctl("import", self.write(
+                        [self.HEADER, *ports, row + "\n"], "csv"), expect=1)
+                    self.assertRegex(done.stderr,
+                                     rf"csv:{len(ports) + 2}:\d+: .*{why}")
+                    # not even the new carrier 5678 was made
+                    self.assertEqual(self.registrar.status()["serial"], before)
+
+    def test_only_undecided_rows_are_rehearsed(self):
+        self.prepare()
+        sent = self.overhear("import", self.write(
+            [self.HEADER, *self.PORTS,
+             "12015559999,5678,12013000000,1510,,sip:a@b.test\n"], "csv"))
+        self.assertEqual(sent.count(b"lrn=12012000000"), len(self.PORTS))
+        self.assertEqual(sent.count(b"lrn=12013000000"), 2)
+
+    def overhear(self, *words):
+        """Run e164ctl through a proxy. @return all that it has sent."""
+        directory = self.registrar.directory
+        proxy = bed.Registrar(directory=bed.scratch())
+        listener = socket.socket(socket.AF_UNIX)
+        self.addCleanup(listener.close)
+        listener.bind(f"{proxy.directory}/control.sock")
+        listener.listen()
+        sent = bytearray()
+
+        def relay(client):
+            with client, socket.socket(socket.AF_UNIX) as server:
+                server.connect(f"{directory}/control.sock")
+                while True:
+                    ready = select.select([client, server], [], [])[0][0]
+                    data = ready.recv(1 << 16)
+                    if not data:
+                        return
+                    if ready is client:
+                        sent.extend(data)
+                    (server if ready is client else client).sendall(data)
+
+        def accept():
+            while True:
+                threading.Thread(target=relay, args=listener.accept()[:1],
+                                 daemon=True).start()
+
+        threading.Thread(target=accept, daemon=True).start()
+        proxy.ctl(*words)
+        return sent
 
 
 WHOIS = 50000      # numbers with whois data

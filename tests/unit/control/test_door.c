@@ -298,6 +298,55 @@ show_change(struct scene *scene)
 	scene->engine.version = image_commit(scene->image, 5, 1);
 }
 
+/* Append two letters for each finding: whether it has records, whether it is
+ * vacant. */
+static enum status
+on_findings(void *arg, struct blob payload)
+{
+	struct reader r = reader_make(payload.data, payload.len);
+	struct finding finding;
+
+	while (!reader_done(&r)) {
+		assert_int_equal(finding_read(&r, &finding), OK);
+		write_u8(arg, finding.node.rrsets.len > 0 ? 'R' : '-');
+		write_u8(arg, finding.vacancy.is_vacant ? 'V' : '-');
+	}
+	return OK;
+}
+
+/* A lookup has a finding for each name, and hides private ones. A malformed
+ * name ends it. */
+static void
+lookup_answer__names__a_finding_each(void **state)
+{
+	static const char *const malformed[] = { "\5\0011", "\2\0021" };
+	struct scene *scene = *state;
+	struct client *client = come_in(scene);
+	char found[16] = "";
+	struct writer w = writer_make(found, sizeof found - 1);
+	const struct client_sink sink = { .arg = &w, .data = on_findings };
+	const struct blob names = blob_of_text("\2\0011\2\0012\12\11_registry");
+	struct reason reason;
+
+	assert_int_equal(client_look_up(client, names, &sink, &reason),
+	    ERR_BUSY);
+	show_change(scene);
+	owner_set(&scene->engine.owners[0], blob_of_text("\11_registry"));
+	scene->engine.nodes[0].rrsets = blob_of_text("secret");
+	scene->engine.n_nodes = 1;
+	assert_int_equal(client_look_up(client, blob_of_text(""), &sink,
+			     &reason),
+	    OK);
+	assert_int_equal(client_look_up(client, names, &sink, &reason), OK);
+	assert_string_equal(found, "R--V--");
+	for (size_t i = 0; i < 2; i++)
+		assert_int_equal(client_look_up(client,
+				     blob_of_text(malformed[i]), &sink,
+				     &reason),
+		    ERR_MALFORMED);
+	client_close(client);
+}
+
 /* An offer uses no slot if the state has its records. */
 static void
 take_request__offer_is_there__answered_without_slot(void **state)
@@ -713,6 +762,7 @@ main(void)
 		TEST(session_close__with_requests_on_their_way__waited_for),
 		TEST(take_request__malformed__said),
 		TEST(take_request__offer_is_there__answered_without_slot),
+		TEST(lookup_answer__names__a_finding_each),
 		TEST(take_request__no_offer__submitted),
 		TEST(take_request__offer_is_not_there__submitted),
 		TEST(take_request__offer_behind_a_request__submitted),

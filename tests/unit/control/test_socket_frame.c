@@ -58,7 +58,7 @@ frame_parse__bad_head__malformed(void **state)
 		{ { 0, 0, 0, 100, 1 }, OK },
 		{ { 255, 255, 255, 255, 1 }, ERR_MALFORMED },
 		{ { 0, 0, 0, 1, 0 }, ERR_MALFORMED },
-		{ { 0, 0, 0, 1, 9 }, ERR_MALFORMED },
+		{ { 0, 0, 0, 1, 10 }, ERR_MALFORMED },
 		{ { 0, 0, 0, 1, 8 }, OK },
 	};
 
