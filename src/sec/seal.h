@@ -30,7 +30,8 @@ void secrets_generate(struct group_secrets *out);
 /*
  * Write the secrets to a file, or read them.
  * @return OK; ERR_NOT_FOUND; ERR_DAMAGED (form or checksum, or other users can
- * read it); ERR_NEWER (another format); ERR_IO, ERR_FULL, ERR_BUSY; with reason.
+ * read it); ERR_NEWER (another format); ERR_IO, ERR_FULL, ERR_BUSY; with
+ * reason.
  */
 MUST_CHECK enum status secrets_save(const struct group_secrets *secrets,
     const char *path, struct reason *reason);

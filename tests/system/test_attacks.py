@@ -195,8 +195,9 @@ class Attack(unittest.TestCase):
         part = (b"\1" + b"\1\0" + b"\0" + bytes(4) + b"\0" + bytes(4) +
                 os.urandom(32) + struct.pack("!QHHI", 0, 0, 0, len(changes)) +
                 b"".join(changes))
-        return (struct.pack("!HH4sQQ", 1, 1, last[4:8], promise.applied + 1,
-                            time_ms) + promise.applied_hash + digest +
+        return (struct.pack("!2sH4sQQ", last[:2], 1, last[4:8],
+                            promise.applied + 1, time_ms) +
+                promise.applied_hash + digest +
                 struct.pack("!I", len(part)) + part)
 
     def propose(self, time_ms, changes=()):

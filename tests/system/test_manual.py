@@ -152,6 +152,8 @@ class Examples(unittest.TestCase):
                 self.write(name, given.read())
         os.rename(group_bed.registrar("r2").config,
                   os.path.join(self.directory, "r2.yaml"))
+        os.rename(group_bed.registrar("r1").config,
+                  os.path.join(self.directory, "spare.yaml"))
         self.write("list.txt", "12015930200\n+1 201 593 0201\n")
         self.write("pin.txt", "493821\n")
         self.write("blocks.psv", "1646556|Example Telephone Company\n"

@@ -66,7 +66,7 @@ copies_find__copies_above_a_number__only_they(void **state)
 			copies_add(&copies,
 			    record(rows[i * step % ROWS].subject,
 				rows[i * step % ROWS].text));
-		copies_find(&copies, false);
+		copies_find(&copies);
 		for (size_t i = 0; i < ROWS; i++)
 			assert_int_equal(copies_have(&copies,
 					     record(rows[i].subject,
