@@ -1,28 +1,26 @@
 /*
  * Prefetching for a batch of look-ups. In a large image each look-up waits for
- * up to five cache misses, one after the other:
+ * a chain of cache and TLB misses:
  *
- *	parent -> last node -> reference in it -> data -> template
+ *	node -> reference -> node ... -> reference -> data -> template
+ *	     `-> data of a block
  *
- * These loads run while earlier queries of the batch are answered: each step
- * starts one load for each of the next five numbers. A processor drops
- * prefetches if it gets those of a whole batch at once. The nodes above the
- * parents are few, so they are in the cache.
+ * Each step is taken for the whole batch before the next one, so that the
+ * misses of different look-ups overlap.
  *
  * Any thread may call this.
  */
 #include "image/prefetch.h"
 
-#include "base/check.h"
 #include "image/decimal.h"
 #include "image/region_layout.h"
 
 enum {
-	CACHE_LINE = 64,    /* bytes */
-	NODE_LINES = 3,     /* head, keys and references of a small node */
-	DATA_LINES = 2,     /* a few values may cross a line */
-	TEMPLATE_LINES = 5, /* of a number with a route and some attributes */
-	N_LOADS = 5,
+	CACHE_LINE = 64, /* bytes */
+	INNER_LINES = 5, /* head, some blocks, bitmap and ranks of children */
+	LAST_LINES = 2,  /* head and bitmap, or all of a small node */
+	DATA_LINES = 2,  /* a few values may cross a line */
+	TEMPLATE_LINES = 4, /* of a name with a route and some attributes */
 };
 
 static void
@@ -39,28 +37,58 @@ last_used(struct tn tn)
 	return (tn_count(tn) - 1) / DECIMAL_SPAN * DECIMAL_SPAN;
 }
 
-/* The next node of a number, or NULL. @param used digits of this node. */
-static const struct decimal *
-find_child(const uint8_t *base, const struct decimal *node, struct tn tn,
+/* Load the blocks of a node that contain a number.
+ * @param used digits of the node. */
+static void
+fetch_blocks(const uint8_t *base, const struct decimal *node, struct tn tn,
     unsigned used)
 {
-	uint32_t ref = decimal_get(node, GROUP_CHILDREN, tn_triple(tn, used));
-
-	return ref != 0 ? ref_at(base, ref) : NULL;
+	if (node->count[GROUP_WILDCARDS] == 0)
+		return;
+	for (unsigned depth = 0; depth < DECIMAL_SPAN; depth++) {
+		uint32_t block = decimal_get(node, GROUP_WILDCARDS,
+		    near_key(tn, used, depth));
+		if (block != 0)
+			fetch(ref_at(base, block), TEMPLATE_LINES);
+	}
 }
 
-/* The parent of a number's last node, or NULL. */
-static const struct decimal *
-find_parent(const uint8_t *base, uint32_t root, struct tn tn)
+/* Whether the look-up is at a node, and its number lies further down. */
+static bool
+goes_on(const struct image_prefetch *p, unsigned used)
 {
-	if (root == 0 || tn_count(tn) <= DECIMAL_SPAN)
-		return NULL;
-	const struct decimal *node = ref_at(base, root);
-	for (unsigned used = 0;
-	     node != NULL && used + DECIMAL_SPAN < last_used(tn);
-	     used += DECIMAL_SPAN)
-		node = find_child(base, node, tn, used);
-	return node;
+	return p->at != NULL && used + DECIMAL_SPAN < tn_count(p->number);
+}
+
+/* Go one level down, from the nodes that stand for `used` digits.
+ * @return false: no look-up went further. */
+static bool
+descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
+    unsigned used)
+{
+	struct image_prefetch *const end = batch + n;
+	struct image_prefetch *p;
+	bool has_moved = false;
+
+	for (p = batch; p < end; p++) {
+		if (!goes_on(p, used))
+			continue;
+		fetch_blocks(base, p->at, p->number, used);
+		p->at = decimal_find(p->at, GROUP_CHILDREN,
+		    tn_triple(p->number, used));
+		fetch(p->at, 1);
+	}
+	for (p = batch; p < end; p++) {
+		if (!goes_on(p, used))
+			continue;
+		p->at = ref_at(base, *(const uint32_t *)p->at);
+		if (goes_on(p, used + DECIMAL_SPAN))
+			fetch(p->at, INNER_LINES);
+		else
+			fetch(p->at, LAST_LINES);
+		has_moved = true;
+	}
+	return has_moved;
 }
 
 /* Where the reference to a number's data stands in its last node, or NULL. */
@@ -76,49 +104,33 @@ find_data(const struct decimal *node, struct tn tn)
 }
 
 void
-image_prefetch_begin(struct image_prefetch *p,
-    const struct image_version *version, size_t n)
+image_prefetch(const struct image_version *version,
+    struct image_prefetch *batch, size_t n)
 {
-	require(n <= IMAGE_PREFETCH_MAX);
-	p->base = version_base(version);
-	p->n = n;
-	p->next = 0;
-	for (size_t i = 0; i < n; i++)
-		p->at[i] = find_parent(p->base, version->root, p->numbers[i]);
-	for (unsigned i = 0; i < N_LOADS; i++)
-		image_prefetch_step(p);
-}
+	const uint8_t *base = version_base(version);
+	const void *root = version->root != 0 ? ref_at(base, version->root) :
+						NULL;
+	struct image_prefetch *const end = batch + n;
+	struct image_prefetch *p;
 
-/* Whether number i is in the batch, and may be in the image. */
-static bool
-is_open(const struct image_prefetch *p, size_t i)
-{
-	return i < p->n && p->at[i] != NULL;
-}
-
-void
-image_prefetch_step(struct image_prefetch *p)
-{
-	size_t i = p->next++; /* wraps below 0, and is then not open */
-
-	if (is_open(p, i))
-		fetch(p->at[i], NODE_LINES);
-	if (is_open(p, --i)) {
-		p->at[i] = find_child(p->base, p->at[i], p->numbers[i],
-		    last_used(p->numbers[i]) - DECIMAL_SPAN);
-		fetch(p->at[i], NODE_LINES);
+	for (p = batch; p < end; p++)
+		p->at = tn_count(p->number) > 0 ? root : NULL;
+	for (unsigned used = 0; descend(base, batch, n, used);)
+		used += DECIMAL_SPAN;
+	for (p = batch; p < end; p++) {
+		if (p->at != NULL)
+			p->at = find_data(p->at, p->number);
+		fetch(p->at, 1);
 	}
-	if (is_open(p, --i)) {
-		p->at[i] = find_data(p->at[i], p->numbers[i]);
-		fetch(p->at[i], 1);
+	for (p = batch; p < end; p++) {
+		if (p->at != NULL)
+			p->at = ref_at(base, *(const uint32_t *)p->at);
+		fetch(p->at, DATA_LINES);
 	}
-	if (is_open(p, --i)) {
-		p->at[i] = ref_at(p->base, *(const uint32_t *)p->at[i]);
-		fetch(p->at[i], DATA_LINES);
-	}
-	if (is_open(p, --i)) {
-		uint32_t template = *(const uint32_t *)p->at[i];
-		fetch(template != 0 ? ref_at(p->base, template) : p->at[i],
-		    TEMPLATE_LINES);
+	for (p = batch; p < end; p++) {
+		const uint32_t *template = p->at; /* 0: the data are one */
+		if (template != NULL)
+			fetch(*template != 0 ? ref_at(base, *template) : p->at,
+			    TEMPLATE_LINES);
 	}
 }

@@ -9,32 +9,18 @@
 #include "image/image.h"
 
 #include <stddef.h>
-#include <stdint.h>
 
-enum { IMAGE_PREFETCH_MAX = 64 }; /* numbers of a batch */
-
-/* A batch. One thread owns it. With n = 0 it is empty. */
+/* One look-up of a batch. */
 struct image_prefetch {
-	const uint8_t *base;
-	size_t n;
-	size_t next; /* the number whose first load comes next */
-	/* The caller sets these. An empty number stands for another name. */
-	struct tn numbers[IMAGE_PREFETCH_MAX];
-	/* The address that the last step loaded for each number. NULL: no load
-	 * follows, as the image lacks the number or has it in the root. */
-	const void *at[IMAGE_PREFETCH_MAX];
+	struct tn number; /* set by the caller; empty for any other name */
+	/* How far the descent has come. In the end it is the number's data, or
+	 * NULL if the image lacks the number. */
+	const void *at;
 };
 
-/*
- * Begin a batch. Any thread that holds the version may call this.
- * @param n how many of prefetch->numbers the caller has set, in the order in
- * which it will look them up.
- */
-void image_prefetch_begin(struct image_prefetch *prefetch,
-    const struct image_version *version, size_t n);
-
-/* Call this before each look-up. Before the caller releases the version, it
- * sets prefetch->n to 0. */
-void image_prefetch_step(struct image_prefetch *prefetch);
+/* Load what n look-ups will read. Any thread that holds the version may call
+ * this. */
+void image_prefetch(const struct image_version *version,
+    struct image_prefetch *batch, size_t n);
 
 #endif

@@ -6,6 +6,7 @@
 #include "server/query_thread.h"
 
 #include "base/check.h"
+#include "base/compiler.h"
 #include "dns/message.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
@@ -129,7 +130,6 @@ batch_end_reading(void *thread_arg)
 	struct query_thread *own = thread_arg;
 
 	own->view = (struct query_view){ .version = NULL };
-	own->prefetch.n = 0;
 	publish_release(own->reader);
 	/* Each answer takes as long as its batch: they leave together. */
 	if (own->began_us != 0)
@@ -228,7 +228,7 @@ expect(void *thread_arg, const struct blob *messages, size_t n)
 {
 	struct query_thread *own = thread_arg;
 
-	query_prefetch(&own->prefetch, &own->view, messages, n);
+	query_prefetch(&own->view, messages, n);
 }
 
 /* An UPDATE that is answered at once was refused, and anybody can cause that
@@ -255,10 +255,9 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	enum query_transport kind = net_origin_transport(origin) == NET_TCP ?
 	    QUERY_TCP :
 	    QUERY_UDP;
-	struct query_result result;
+	struct query_result result UNINITIALIZED;
 
 	own->origin = origin;
-	image_prefetch_step(&own->prefetch);
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
 		return answer_update(own, in, in_len, out, cap);
 	if (kind == QUERY_TCP &&

@@ -468,35 +468,34 @@ image_load__derived_names__share_the_block(void **state)
 }
 
 /* Rule: for a number of any length, the prefetch arrives at the data that
- * image_find gives, or gives up. Numbers of three digits are in the root. */
+ * image_find gives, or gives up. */
 static void
 image_prefetch__each_length__arrives_at_data(void **state)
 {
 	static const char longest[] = "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1";
 	struct fixture f = start();
-	struct image_prefetch prefetch = { .n = 0 };
+	struct image_prefetch batch[TN_DIGITS_MAX + 1] = { 0 };
 	struct image_match match;
 
 	(void)state;
 	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
-		struct tn *tn = &prefetch.numbers[n - 1];
+		struct tn *tn = &batch[n - 1].number;
 		*tn = tn_prefix(tn_of_nibbles(0x123456789012345, 15), n);
 		if (n != 8 && n < 14)
 			put_txt(&f, longest + 2 * (TN_DIGITS_MAX - n));
 	}
 	publish(&f);
 	const struct image_version *version = image_current(f.image);
-	image_prefetch_begin(&prefetch, version, TN_DIGITS_MAX + 1);
+	image_prefetch(version, batch, TN_DIGITS_MAX + 1);
 	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
-		image_prefetch_step(&prefetch);
 		const char *name = longest + 2 * (TN_DIGITS_MAX - n);
-		if (find(&f, name, &match) == MATCH_EXACT && n > 3)
-			assert_ptr_equal(prefetch.at[n - 1],
+		if (find(&f, name, &match) == MATCH_EXACT)
+			assert_ptr_equal(batch[n - 1].at,
 			    ref_at(version_base(version), match.node.ref));
 		else
-			assert_null(prefetch.at[n - 1]);
+			assert_null(batch[n - 1].at);
 	}
-	assert_null(prefetch.at[TN_DIGITS_MAX]); /* the empty number */
+	assert_null(batch[TN_DIGITS_MAX].at); /* the empty number */
 	stop(&f);
 }
 
