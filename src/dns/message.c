@@ -23,6 +23,9 @@ read_question(struct message *m)
 	size_t room = m->len - MESSAGE_HEADER;
 	size_t pos = 0;
 
+	/* Digits first: here the next position does not wait for a load. */
+	while (pos < room && name[pos] == 1)
+		pos += 2;
 	/* This refuses compression pointers, too: nothing stands before QNAME
 	 * that one could point to. */
 	while (pos < room && name[pos] != 0) {

@@ -119,6 +119,7 @@ transfer_judge(const struct message *m, const struct dname *apex,
 
 	result->holder[0] = '\0';
 	result->prefix = (struct tn){ 0 };
+	result->client_serial = 0;
 	result->is_feed = false;
 	result->is_apart = false;
 	bool is_ours = m->qclass == CLASS_IN &&

@@ -50,6 +50,33 @@ query_name_make__in_zone__owner_and_number(void **state)
 	assert_int_equal(name.qname.n_digits, 0);
 }
 
+/* Rule: a number has up to 15 labels of one digit; the characters beside the
+ * digits are none. */
+static void
+query_name_make__almost_numbers__digits_end(void **state)
+{
+	static const struct {
+		const char *text;
+		uint64_t packed;
+	} cases[] = {
+		{ "0.9.1.e164.example.", 0x3190000000000000u },
+		{ "/.9.1.e164.example.", 0x2190000000000000u },
+		{ ":.9.1.e164.example.", 0x2190000000000000u },
+		{ "123.1.e164.example.", 0x1100000000000000u },
+		{ "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1.e164.example.",
+		    0xf123456789012345u },
+		{ "6.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1.e164.example.",
+		    0xf123456789012345u },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		assert_true(make(cases[i].text));
+		assert_int_equal(name.qname.tn.packed, cases[i].packed);
+		assert_int_equal(name.qname.n_digits, cases[i].packed >> 60);
+	}
+}
+
 /* Rule: a name whose last labels are not the apex is outside. */
 static void
 query_name_make__outside__false(void **state)
@@ -133,6 +160,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(query_name_make__in_zone__owner_and_number),
+		cmocka_unit_test(query_name_make__almost_numbers__digits_end),
 		cmocka_unit_test(query_name_make__outside__false),
 		cmocka_unit_test(
 		    query_name_make__random_names__as_the_slow_way),
