@@ -6,8 +6,6 @@
 
 #include <string.h>
 
-enum { RUNS_MAX = 64 };
-
 /* Merge two sorted lists. Of equal items those of a come first. */
 static void *
 merge(void *a, void *b, size_t next, int (*compare)(const void *, const void *))
@@ -25,26 +23,40 @@ merge(void *a, void *b, size_t next, int (*compare)(const void *, const void *))
 	return first;
 }
 
+void
+list_sorter_add(struct list_sorter *sorter, void *item)
+{
+	size_t i = 0;
+
+	memset((char *)item + sorter->next, 0, sizeof item);
+	for (; sorter->runs[i] != NULL; i++) {
+		item = merge(sorter->runs[i], item, sorter->next,
+		    sorter->compare);
+		sorter->runs[i] = NULL;
+	}
+	sorter->runs[i] = item;
+}
+
+void *
+list_sorter_end(struct list_sorter *sorter)
+{
+	void *sorted = NULL;
+
+	for (size_t i = 0; i < LIST_SORTER_RUNS; i++)
+		sorted = merge(sorter->runs[i], sorted, sorter->next,
+		    sorter->compare);
+	return sorted;
+}
+
 void *
 list_sort(void *first, size_t next, int (*compare)(const void *, const void *))
 {
-	/* runs[i] is empty or a sorted list of 2^i items */
-	void *runs[RUNS_MAX] = { NULL };
-	void *sorted = NULL;
+	struct list_sorter sorter = { .next = next, .compare = compare };
 
 	while (first != NULL) {
-		void *run = first;
-		char *link = (char *)run + next;
-		size_t i = 0;
-		memcpy(&first, link, sizeof first);
-		memset(link, 0, sizeof first);
-		for (; runs[i] != NULL; i++) {
-			run = merge(runs[i], run, next, compare);
-			runs[i] = NULL;
-		}
-		runs[i] = run;
+		void *item = first;
+		memcpy(&first, (char *)item + next, sizeof first);
+		list_sorter_add(&sorter, item);
 	}
-	for (size_t i = 0; i < RUNS_MAX; i++)
-		sorted = merge(runs[i], sorted, next, compare);
-	return sorted;
+	return list_sorter_end(&sorter);
 }

@@ -17,4 +17,20 @@
 void *list_sort(void *first, size_t next,
     int (*compare)(const void *a, const void *b));
 
+enum { LIST_SORTER_RUNS = 64 };
+
+/* The same sort for items that come one by one. No call takes more than linear
+ * time. The caller sets the first two members, and the others to zero. */
+struct list_sorter {
+	size_t next;
+	int (*compare)(const void *a, const void *b);
+	void *runs[LIST_SORTER_RUNS]; /* [i]: none, or 2^i sorted items */
+};
+
+/* Add an item. Its link is overwritten. */
+void list_sorter_add(struct list_sorter *sorter, void *item);
+
+/* End the sort. @return the first item. */
+void *list_sorter_end(struct list_sorter *sorter);
+
 #endif

@@ -108,12 +108,12 @@ filter_node(struct exporter *exporter, struct blob owner,
 		if (end_waiting(exporter, node->rrsets) && exporter->is_csv)
 			write_node(exporter, owner, node);
 	} else if ((class.kind == NAME_NUMBER || class.kind == NAME_BLOCK) &&
-	    node_explicit(node).len > 0) {
+	    node->rrsets.len > 0) {
 		owner_set(&exporter->waiting, owner);
-		exporter->waiting_node = *node;
-		exporter->waiting_node.rrsets
-		    .data = arena_copy(&exporter->arena, node->rrsets.data,
-		    node->rrsets.len);
+		exporter->waiting_node = (struct node){
+			arena_copy_blob(&exporter->arena, node->rrsets),
+			arena_copy_blob(&exporter->arena, node->inherited)
+		};
 	}
 }
 

@@ -35,7 +35,6 @@ end_name(struct holdings *holdings)
 	struct record_list *own = &holdings->own;
 	struct record_list *inherited = &holdings->inherited;
 	struct arena *arena = &holdings->arena;
-	struct blob more = { .len = 0 };
 	struct node node = { 0 };
 
 	if (own->n + inherited->n == 0 || holdings->status != OK)
@@ -44,13 +43,11 @@ end_name(struct holdings *holdings)
 	if (own->n == 0 ||
 	    rrsets_build(arena, &node.rrsets, own->records, own->n) != OK ||
 	    (inherited->n > 0 &&
-		rrsets_build(arena, &more, inherited->records, inherited->n) !=
-		    OK)) {
+		rrsets_build(arena, &node.inherited, inherited->records,
+		    inherited->n) != OK)) {
 		holdings->status = ERR_MALFORMED;
 		return;
 	}
-	if (more.len > 0)
-		node.rrsets = rrsets_inherit(arena, node.rrsets, more);
 	holdings->status = holdings->take(holdings->arg,
 	    owner_blob(&holdings->owner), &node);
 	own->n = 0;

@@ -115,7 +115,7 @@ print_heading(struct number_view *view, enum number_view_part part,
 
 static void
 print_record(struct number_view *view, const char *type,
-    const struct rrset *rrset, struct blob rdata)
+    const struct rrset *rrset, struct blob rdata, bool is_inherited)
 {
 	struct attribute attribute;
 	struct reason lead;
@@ -130,7 +130,7 @@ print_record(struct number_view *view, const char *type,
 		terminal_put(&view->body, STYLE_VALUE, text);
 	} else
 		terminal_plain(&view->body, view->rdata);
-	if (rrset->is_inherited)
+	if (is_inherited)
 		terminal_put(&view->body, STYLE_DIM, "  (from its block)");
 	fputc('\n', view->body.out);
 }
@@ -144,7 +144,8 @@ add_record(struct number_view *view, enum number_view_part part,
 
 	(void)type_format(type, rrset->type);
 	if (view->json == NULL) {
-		print_record(view, type, rrset, rdata);
+		print_record(view, type, rrset, rdata,
+		    is_derived && !view->is_derived);
 		return;
 	}
 	struct message *item = message_append(view->json, part_keys[part]);
@@ -242,11 +243,12 @@ is_printed(const struct number_view *view, const struct node *node)
 {
 	struct blob ocn;
 
-	if ((node->flags & NODE_DERIVED) != 0)
+	if (node->rrsets.len == 0)
 		return false;
 	return !view->has[PART_AROUND] ||
 	    (view->ocn[0] == '\0' &&
-		attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn));
+		(attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) ||
+		    attribute_in(node->inherited, ATTRIBUTE_OCN, &ocn)));
 }
 
 void
@@ -254,12 +256,12 @@ number_view_add(struct number_view *view, enum number_view_part part,
     struct blob owner, const struct node *node)
 {
 	char name[NAME_TEXT_MAX];
-	struct blob rest = node->rrsets;
+	const struct blob records[] = { node->rrsets, node->inherited };
 	struct rrset rrset;
 	struct blob rdata;
-	bool is_derived = (node->flags & NODE_DERIVED) != 0;
+	bool is_derived = node->rrsets.len == 0;
 
-	if (rest.len == 0)
+	if (is_derived && node->inherited.len == 0)
 		return;
 	note_delegation(view, part, owner, node);
 	/* a number is to its extensions what a block is to its numbers */
@@ -280,17 +282,20 @@ number_view_add(struct number_view *view, enum number_view_part part,
 		!view->has[PART_AROUND]);
 	view->has[part] = true;
 	(void)owner_format(name, sizeof name, owner, &view->apex);
-	while (rrset_next(&rest, &rrset)) {
-		struct blob rdatas = rrset.rdatas;
-		while (rrset_next_rdata(&rdatas, &rdata)) {
-			if (rrset.type == TYPE_TXT)
-				note_attribute(view, part, rdata);
-			if (rrset.type == TYPE_NAPTR && is_answer)
-				note_naptr(view, rdata);
-			(void)rdata_format_stored(view->rdata, rrset.type,
-			    rdata, view->serial);
-			add_record(view, part, name, &rrset, rdata,
-			    is_derived || rrset.is_inherited);
+	for (size_t i = 0; i < 2; i++) {
+		for (struct blob rest = records[i];
+		     rrset_next(&rest, &rrset);) {
+			struct blob rdatas = rrset.rdatas;
+			while (rrset_next_rdata(&rdatas, &rdata)) {
+				if (rrset.type == TYPE_TXT)
+					note_attribute(view, part, rdata);
+				if (rrset.type == TYPE_NAPTR && is_answer)
+					note_naptr(view, rdata);
+				(void)rdata_format_stored(view->rdata,
+				    rrset.type, rdata, view->serial);
+				add_record(view, part, name, &rrset, rdata,
+				    i > 0);
+			}
 		}
 	}
 }

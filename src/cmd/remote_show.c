@@ -40,7 +40,7 @@ take_own(void *arg, struct blob owner, const struct node *node)
 	int order = owner_compare(owner, owner_blob(&wanted));
 
 	if (order == 0) {
-		view->own = node_explicit(node);
+		view->own = node->rrsets;
 		view->own.data = arena_copy(&view->arena, view->own.data,
 		    view->own.len);
 	}

@@ -44,18 +44,6 @@ belongs_to(struct blob owner, struct blob number)
 	return false;
 }
 
-/* Tell whether all records that changed at a name are derived. */
-static bool
-is_derived(const struct name_change *change)
-{
-	bool was_derived = (change->flags_before & NODE_DERIVED) != 0;
-	bool is_now_derived = (change->flags_after & NODE_DERIVED) != 0;
-
-	return (was_derived || is_now_derived) &&
-	    (was_derived || change->removed.len == 0) &&
-	    (is_now_derived || change->added.len == 0);
-}
-
 /* Replace private records by a TXT record that says "(not shown)", so that the
  * reader sees that a key or PIN was removed or added. A revoked key leaves a
  * record behind, which counts as none. */
@@ -125,26 +113,14 @@ is_tick(struct arena *arena, const struct part *part)
 	    signing_encode(arena, &after));
 }
 
-/* The name's own records, which stand before the inherited ones. */
-static struct blob
-own(struct blob records)
-{
-	records.len -= rrsets_inherited(records).len;
-	return records;
-}
-
 /* Make the entry of a name. @return false if it is to be left out. */
 static bool
 name_fill(struct arena *arena, struct changes_name *out,
     const struct name_change *change, struct blob number)
 {
-	if (is_derived(change) || !belongs_to(change->owner, number))
+	if (!belongs_to(change->owner, number))
 		return false;
-	*out = (struct changes_name){ change->owner, own(change->removed),
-		own(change->added) };
-	if (out->removed.len + out->added.len == 0 &&
-	    change->removed.len + change->added.len > 0)
-		return false; /* only what the name inherits */
+	out->owner = change->owner;
 	if (blob_equal(change->owner, signing_owner)) {
 		out->removed = signing_in_words(arena, change->removed);
 		out->added = signing_in_words(arena, change->added);
@@ -158,8 +134,7 @@ name_fill(struct arena *arena, struct changes_name *out,
 	out->removed = payer_hide(change->removed);
 	out->added = payer_hide(change->added);
 	/* leave it out if only the payer has changed */
-	return out->removed.len + out->added.len > 0 ||
-	    change->removed.len + change->added.len == 0;
+	return out->removed.len + out->added.len > 0;
 }
 
 static void

@@ -293,7 +293,7 @@ on_data(const struct client_sink *sink, struct blob payload)
 	for (;;) {
 		struct blob owner;
 		struct node node;
-		enum status status = node_read(&r, &owner, &node);
+		enum status status = node_served_read(&r, &owner, &node);
 		if (status == ERR_NOT_FOUND)
 			return OK; /* end of the payload */
 		if (status == OK)

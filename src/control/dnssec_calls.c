@@ -162,24 +162,22 @@ warn_of_clock(struct message *out, const struct signing *signing)
 static bool
 find_long_ttl(const struct image_version *version, struct owner *out)
 {
-	struct qname apex = { .owner = { .data = NULL } };
+	const struct blob apex = { .data = NULL };
 	struct image_rrset rrset;
-	struct node_ref node = { 0 };
-	struct tn tn;
+	struct image_node node;
 
 	out->len = 0;
-	bool is_name = image_find_glue(version, &apex, &node, &tn);
-	for (unsigned n = 0; is_name && n < NAMES_MAX; n++) {
-		struct owner after = *out;
+	for (unsigned n = 0; n < NAMES_MAX; n++) {
 		uint32_t cursor = 0;
-		while (image_rrset_next(version, node, &cursor, &rrset)) {
+		(void)image_find_exact(version, owner_blob(out), &node);
+		while (image_rrset_next(&node, &cursor, &rrset)) {
 			if (rrset.ttl > TTL_MAX_S)
 				return true;
 		}
-		if (tn_count(tn) > 0)
-			owner_pass(&after, 2);
-		is_name = image_next(version, owner_blob(&after), out, &node,
-		    &tn);
+		if (name_classify(owner_blob(out)).kind == NAME_NUMBER)
+			owner_pass(out, 2);
+		if (!image_next_below(version, apex, owner_blob(out), out))
+			break;
 	}
 	return false;
 }

@@ -11,7 +11,7 @@
  *	REPLY        server   JSON object; "error" and "status" after a failure
  *	REQUEST      client   4 tag, then a request (request_encode)
  *	OUTCOME      server   4 tag, then the result (answer_write)
- *	DATA         server   nodes (node_write), or what the call says
+ *	DATA         server   nodes (node_served_write), or what the call says
  *	PROGRESS     server   8 names done, 8 names in all (0: not known)
  *	END          server   like REPLY; ends the DATA of a call
  *	OFFER        client   like REQUEST; if the state has all that it adds,

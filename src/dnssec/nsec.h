@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 enum {
-	NSEC_TYPES_MAX = 2 * NODE_TYPES_MAX + 2, /* own and inherited */
+	NSEC_TYPES_MAX = NODE_TYPES_MAX + 2, /* with NSEC and RRSIG */
 	/* bytes of rdata if each type has a window of its own */
 	NSEC_RDATA_MAX = RRSIG_NAME_MAX + NSEC_TYPES_MAX * 34,
 };

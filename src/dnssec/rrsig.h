@@ -25,8 +25,7 @@ enum {
 	RRSIG_FIXED = 18,       /* bytes of rdata before the zone's name */
 	RRSIG_SIGNATURE = 64,   /* bytes of an Ed25519 signature */
 	RRSIG_RECORD_HEAD = 10, /* bytes between owner and rdata */
-	/* records of a type, own and inherited */
-	RRSIG_SET_MAX = 2 * RRSET_RECORDS_MAX,
+	RRSIG_SET_MAX = RRSET_RECORDS_MAX,
 	/* bytes of any owner and any apex together */
 	RRSIG_NAME_MAX = OWNER_MAX + DNAME_MAX,
 };

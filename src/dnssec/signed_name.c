@@ -50,34 +50,29 @@ append_rrsigs(struct lister *lister, struct rrsig_set *set)
 	}
 }
 
-/* Append the own and the inherited records of a type as one RRset. */
 static void
-append_rrset(struct lister *lister, struct blob rrsets, uint16_t type,
-    bool is_signed)
+append_rrset(struct lister *lister, struct rrset rrset, bool is_signed)
 {
+	const uint16_t type = rrset.type;
 	bool is_soa = lister->owner.len == 0 && type == TYPE_SOA;
 	struct blob rdatas[RRSIG_SET_MAX] UNINITIALIZED;
 	struct rrsig_set set = { .owner = lister->owner,
 		.type = type,
-		.ttl = rrset_served_ttl(rrsets, type),
+		.ttl = rrset.ttl,
 		.rdatas = rdatas };
-	struct rrset rrset;
 	struct blob rdata;
 
-	while (rrset_next(&rrsets, &rrset)) {
-		while (rrset.type == type &&
-		    rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			uint8_t *copy = arena_copy(lister->arena, rdata.data,
-			    rdata.len);
-			rrsig_lower(type, copy, rdata.len);
-			require(set.n < RRSIG_SET_MAX);
-			rdatas[set.n++] = (struct blob){ copy, rdata.len };
-			if (is_soa)
-				put_u32(copy + rdata.len - SOA_TAIL_LEN,
-				    lister->zone->serial);
-			else
-				append(lister, type, set.ttl, rdata, NULL);
-		}
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		uint8_t *copy = arena_copy(lister->arena, rdata.data,
+		    rdata.len);
+		rrsig_lower(type, copy, rdata.len);
+		require(set.n < RRSIG_SET_MAX);
+		rdatas[set.n++] = (struct blob){ copy, rdata.len };
+		if (is_soa)
+			put_u32(copy + rdata.len - SOA_TAIL_LEN,
+			    lister->zone->serial);
+		else
+			append(lister, type, set.ttl, rdata, NULL);
 	}
 	if (is_signed)
 		append_rrsigs(lister, &set);
@@ -108,18 +103,13 @@ signed_name_list(struct arena *arena, const struct signed_zone *zone,
 	struct lister lister = { arena, zone, name->owner, &list };
 	struct nsec_types types UNINITIALIZED;
 	struct rrset rrset;
-	struct rrset first;
 
 	bool is_delegation = name->is_cut &&
 	    rrset_find(name->rrsets, TYPE_NS, &rrset);
 	nsec_types_init(&types, is_delegation);
 	for (struct blob rest = name->rrsets; rrset_next(&rest, &rrset);) {
-		if (rrset.is_inherited &&
-		    rrset_find(name->rrsets, rrset.type, &first) &&
-		    !first.is_inherited)
-			continue; /* it went with the name's own */
 		nsec_types_add(&types, rrset.type);
-		append_rrset(&lister, name->rrsets, rrset.type,
+		append_rrset(&lister, rrset,
 		    !name->is_hidden &&
 			(!is_delegation || rrset.type == TYPE_DS));
 	}

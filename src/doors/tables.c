@@ -132,7 +132,7 @@ records_at(struct table *table, const struct owner *owner)
 	struct node node;
 
 	image_get(table->version, owner_blob(owner), table->arena, &node);
-	return node_explicit(&node);
+	return node.rrsets;
 }
 
 /* The records of the block of the first n digits of a number. */
@@ -149,11 +149,10 @@ static bool
 next_name(const struct table *table, const char *top, struct owner *at)
 {
 	const struct owner last = *at;
-	uint8_t flags;
 
 	return !table->is_full &&
 	    image_next_below(table->version, blob_of_text(top),
-		owner_blob(&last), at, &flags);
+		owner_blob(&last), at);
 }
 
 static enum status
@@ -427,7 +426,7 @@ put_values(struct table *table, uint64_t slot, const char *name,
 	struct rrset rrset;
 	struct blob rdata;
 
-	while (rrset_next(&rrsets, &rrset) && !rrset.is_inherited) {
+	while (rrset_next(&rrsets, &rrset)) {
 		if (rrset.type != TYPE_TXT && rrset.type != TYPE_NAPTR)
 			continue;
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
@@ -459,8 +458,7 @@ put_edit(struct table *table, uint64_t slot, const struct part *part)
 		if ((class.kind != public && class.kind != whois) ||
 		    tn_compare(class.tn, table->number) != 0)
 			continue;
-		if ((change->flags_before & NODE_DERIVED) == 0)
-			put_values(table, slot, "removed=", change->removed);
+		put_values(table, slot, "removed=", change->removed);
 		put_values(table, slot, "added=", change->added);
 	}
 }

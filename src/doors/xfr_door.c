@@ -30,9 +30,6 @@ enum {
 	TICK_MS = 50, /* between two checks for slow clients */
 };
 
-_Static_assert((int)XFR_ACTIVE_MAX *(XFR_DIFFERENCE_MAX >> 20) <= 256,
-    "unsigned transfers together hold at most 256 MiB");
-
 struct transfer {
 	struct deferred deferred; /* first member */
 	struct xfr_door *door;
@@ -74,6 +71,7 @@ struct xfr_door {
 	int wakeup; /* signalled when a transfer is queued */
 	/* used by the transfer thread alone: */
 	struct transfer_list transfers;
+	struct differences differences;
 	bool is_crowded; /* some transfers wait for a place */
 	struct {
 #define XFR_COUNTER(name, text) struct counter name;
@@ -429,6 +427,7 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 		.is_apart = wanted->is_apart,
 		.serial = wanted->client_serial,
 		.source = transfer->door->source,
+		.differences = &transfer->door->differences,
 		.env = &env->tsig,
 		.tsig = signature.state,
 	};
@@ -538,6 +537,7 @@ xfr_door_stop(struct xfr_door *door)
 	pthread_join(door->id, NULL);
 	close(door->wakeup);
 	pthread_mutex_destroy(&door->mutex);
+	differences_fini(&door->differences);
 	ocn_shares_destroy(door->shares);
 	free(door);
 }

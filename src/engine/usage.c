@@ -116,7 +116,7 @@ records_of(struct census *census, struct owner owner)
 
 	arena_reset(&census->scratch);
 	image_get(census->version, owner_blob(&owner), &census->scratch, &node);
-	return node_explicit(&node);
+	return node.rrsets;
 }
 
 /* --- ranges */
@@ -147,10 +147,9 @@ find_pools(struct census *census)
 {
 	const struct tn prefix = census->order->selection.prefix;
 	struct owner at = { .len = 0 };
-	uint8_t flags;
 
-	while (image_next_below(census->version, blob_of_text("\5_pool"),
-	    owner_blob(&at), &at, &flags)) {
+	while (image_next_below(census->version, pool_top, owner_blob(&at),
+	    &at)) {
 		const struct name_class class = name_classify(owner_blob(&at));
 		if (class.kind != NAME_POOL)
 			continue;
@@ -309,7 +308,6 @@ count_block(struct census *census, struct tn tn)
 static void
 count_number(struct census *census, const struct image_number *number)
 {
-	struct image_rrset texts;
 	struct blob date;
 
 	go_to(census, number->tn);
@@ -321,7 +319,6 @@ count_number(struct census *census, const struct image_number *number)
 			range->longest = tn_count(number->tn);
 	}
 	if (number->holder == NULL &&
-	    image_rrset(census->version, number->node, TYPE_TXT, &texts) &&
 	    attribute_in(records_of(census, numbers_owner(number->tn, false)),
 		ATTRIBUTE_RESTING, &date)) {
 		range->row.figures[FIGURE_RESTING]++;

@@ -6,6 +6,8 @@ src_libenum_a_SOURCES = \
 	src/enum/ere.h \
 	src/enum/ere_compile.c \
 	src/enum/ere_search.c \
+	src/enum/inherit.c \
+	src/enum/inherit.h \
 	src/enum/lrn.c \
 	src/enum/lrn.h \
 	src/enum/naptr.c \

@@ -116,6 +116,59 @@ decimal_exists(const struct decimal *node, unsigned depth, unsigned digits)
 	    any_far(node, digits * 100, digits * 100 + 99);
 }
 
+/* Divide the keys from `first` on into ten ranges of `width`.
+ * @return bit d is set if the group has a key in range d. */
+static unsigned
+ranges_in(const struct decimal *node, enum group group, unsigned first,
+    unsigned width)
+{
+	const unsigned count = node->count[group];
+	const uint64_t *words = const_words(node, group);
+	unsigned out = 0;
+
+	if (count == 0)
+		return 0;
+	if (is_sparse(group, count)) {
+		const uint16_t *keys = (const uint16_t *)words;
+		for (unsigned i = 0; i < count; i++) {
+			if (keys[i] - first < 10 * width)
+				out |= 1u << (keys[i] - first) / width;
+		}
+	} else if (width == 1) {
+		uint64_t bits = words[first / 64] >> first % 64;
+		if (first % 64 > 64 - 10)
+			bits |= words[first / 64 + 1] << (64 - first % 64);
+		out = (unsigned)bits & 0x3ffu;
+	} else {
+		for (unsigned d = 0; d < 10; d++, first += width)
+			out |= (unsigned)any_in(node, group, first,
+				   first + width - 1)
+			    << d;
+	}
+	return out;
+}
+
+unsigned
+decimal_digits(const struct decimal *node, unsigned depth, unsigned digits)
+{
+	const unsigned width = depth == 0 ? 100 : depth == 1 ? 10 : 1;
+	unsigned out = 0;
+
+	for (enum group group = 0; group < GROUP_COUNT; group++) {
+		if (node->count[group] == 0)
+			continue;
+		if (group >= GROUP_FAR)
+			out |= ranges_in(node, group, digits * 10 * width,
+			    width);
+		else if (depth == 0)
+			out |= ranges_in(node, group, 0, 1) |
+			    ranges_in(node, group, 10, 10);
+		else if (depth == 1)
+			out |= ranges_in(node, group, 10 + digits * 10, 1);
+	}
+	return out;
+}
+
 bool
 decimal_is_empty(const struct decimal *node)
 {

@@ -158,6 +158,15 @@ decimal_get(const struct decimal *node, enum group group, unsigned key)
 bool decimal_exists(const struct decimal *node, unsigned depth,
     unsigned digits);
 
+/*
+ * Find the prefixes that exist one digit below another.
+ * @param depth 0 to 2, the digits of that one after the node's own.
+ * @param digits these as 0, 0..9 or 0..99.
+ * @return bit d is set if it exists with digit d appended.
+ */
+unsigned decimal_digits(const struct decimal *node, unsigned depth,
+    unsigned digits);
+
 /* Whether all groups are empty. */
 bool decimal_is_empty(const struct decimal *node);
 

@@ -130,6 +130,7 @@ image_begin(struct image *image)
 		.numbers = current->numbers,
 		.names = current->names,
 		.records = current->records,
+		.pool_lengths = current->pool_lengths,
 	};
 	image->candidate = ref;
 }

@@ -45,18 +45,14 @@ data_cost(const uint8_t *base, uint32_t data)
 }
 
 enum status
-data_create(struct image *image, uint32_t *out, const struct node *node,
+data_create(struct image *image, uint32_t *out, struct blob rrsets,
     struct tn tn)
 {
 	struct region *region = &image->region;
 	struct template_parts parts;
-	bool is_derived = (node->flags & NODE_DERIVED) != 0;
-	struct tn left_out = is_derived ? (struct tn){ 0 } : tn;
 
-	require(node->rrsets.len > 0);
-	enum status status = template_split(&image->scratch, &parts,
-	    node->rrsets, left_out);
-
+	enum status status = template_split(&image->scratch, &parts, rrsets,
+	    tn);
 	if (status != OK)
 		return status;
 	uint32_t ref = intern_get(&image->intern, region, parts.body);
@@ -86,7 +82,7 @@ data_create(struct image *image, uint32_t *out, const struct node *node,
 	}
 	holdings_add(&image->holdings, region, template->holding,
 	    data_cost((const uint8_t *)region, data));
-	*out = is_derived ? data | REF_MARK : data;
+	*out = data;
 	return OK;
 full:
 	if (template->users == 0)
@@ -112,7 +108,7 @@ template_ref(const uint8_t *base, uint32_t data)
 	uint32_t first = 0;
 
 	memcpy(&first, ref_at(base, data), sizeof first);
-	return first == 0 ? data & ~REF_MARK : first;
+	return first == 0 ? data : first;
 }
 
 size_t
@@ -175,69 +171,32 @@ expanded_max(const struct template *template, const uint8_t *values)
 	return sum;
 }
 
-/* RRsets that are being written. */
-struct expansion {
-	const uint8_t *values;
+struct blob
+data_expand(struct image_data data, struct tn tn, struct arena *arena)
+{
 	struct template_digits digits;
-	uint8_t *own;       /* where the next own RRset goes */
-	uint8_t *inherited; /* where the next inherited RRset goes */
-};
 
-/* Write n records of a type. @param out room for their RRset. @return its end.
- */
-static uint8_t *
-expand_rrset(struct expansion *e, const uint8_t **step, uint16_t type,
-    uint32_t ttl, unsigned n, uint8_t *out)
-{
-	if (n == 0)
-		return out;
-	put_u16(out, type);
-	put_u32(out + 2, ttl);
-	put_u16(out + 6, (uint16_t)n);
-	out += RRSET_HEAD_LEN;
-	for (; n > 0; n--) {
-		uint8_t *len = out;
-		out = template_write(step, &e->values, &e->digits, out + 2);
-		put_u16(len, (uint16_t)(out - len - 2));
-	}
-	return out;
-}
-
-void
-data_expand(const uint8_t *base, uint32_t data, struct tn tn,
-    struct arena *arena, struct node *out)
-{
-	struct expansion e = { .values = NULL };
-
-	*out = (struct node){ 0 };
-	if (data == 0)
-		return;
-	const struct template *template = data_template(base, data, &e.values);
-	size_t cap = expanded_max(template, e.values);
-	bool inherits = (template->flags & TEMPLATE_INHERITS) != 0;
+	if (data.template == NULL)
+		return (struct blob){ .data = NULL };
+	const struct template_rrset *entry = template_rrsets(data.template);
+	const size_t cap = expanded_max(data.template, data.values);
 	uint8_t *start = arena_alloc(arena, cap);
-	uint8_t *behind = inherits ? arena_alloc(arena, cap) : NULL;
-	template_digits_set(&e.digits, tn);
-	e.own = start;
-	e.inherited = behind;
-
-	const struct template_rrset *entry = template_rrsets(template);
-	for (unsigned i = 0; i < template->n_rrsets; i++, entry++) {
+	uint8_t *out = start;
+	template_digits_set(&digits, tn);
+	for (unsigned i = 0; i < data.template->n_rrsets; i++, entry++) {
 		const uint8_t *step = (const uint8_t *)entry + entry->program;
-		e.own = expand_rrset(&e, &step, entry->type, entry->own_ttl,
-		    entry->count - entry->inherited, e.own);
-		e.inherited = expand_rrset(&e, &step, entry->type,
-		    entry->inherited_ttl | ~(uint32_t)TTL_MAX, entry->inherited,
-		    e.inherited);
+		put_u16(out, entry->type);
+		put_u32(out + 2, entry->ttl);
+		put_u16(out + 6, entry->count);
+		out += RRSET_HEAD_LEN;
+		for (unsigned k = 0; k < entry->count; k++) {
+			uint8_t *rdata = out + RDATA_HEAD_LEN;
+			out = template_write(&step, &data.values, &digits,
+			    rdata);
+			put_u16(rdata - RDATA_HEAD_LEN,
+			    (uint16_t)(out - rdata));
+		}
 	}
-	/* record/rrset.h puts inherited RRsets after the name's own */
-	if (inherits) {
-		size_t len = (size_t)(e.inherited - behind);
-		ensure((size_t)(e.own - start) + len <= cap);
-		memcpy(e.own, behind, len);
-		e.own += len;
-	}
-	ensure((size_t)(e.own - start) <= cap);
-	out->flags = data_flags(data);
-	out->rrsets = (struct blob){ start, (size_t)(e.own - start) };
+	ensure((size_t)(out - start) <= cap);
+	return (struct blob){ start, (size_t)(out - start) };
 }

@@ -43,7 +43,7 @@ is_wanted(const struct numbers_walk *walk, enum group group, uint32_t ref)
 		return (child->holders & walk->bits) == walk->bits;
 	}
 	if (walk->bits == 0)
-		return data_flags(ref) != NODE_DERIVED;
+		return true;
 	const char *holder = data_holder(walk->base, ref);
 	return holder != NULL &&
 	    memcmp(holder, walk->selection.holder, OCN_LEN) == 0;
@@ -138,8 +138,7 @@ numbers_next(struct numbers_walk *walk, struct image_number *out)
 		} else if (tn_count(tn) > 0 && tn_is_prefix(prefix, tn)) {
 			*out = (struct image_number){ .tn = tn,
 				.is_block = group == GROUP_WILDCARDS,
-				.holder = data_holder(walk->base, ref),
-				.node = { ref } };
+				.holder = data_holder(walk->base, ref) };
 			return NUMBERS_FOUND;
 		}
 	}

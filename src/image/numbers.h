@@ -1,6 +1,6 @@
 /*
  * A walk over the numbers and blocks of a version, in owner order: all of them,
- * or those of one carrier. It leaves out derived names. It does not enter nodes
+ * or those of one carrier. It does not enter nodes
  * below which the carrier has nothing (struct decimal, holders), so a small
  * carrier's walk is short in a large zone. One thread at a time for each walk.
  */
@@ -27,7 +27,6 @@ struct image_number {
 	struct tn tn;
 	bool is_block;
 	const char *holder; /* OCN_LEN characters, no NUL; NULL: no ocn= */
-	struct node_ref node;
 };
 
 /* The position of a walk. Its members belong to numbers.c. */

@@ -159,8 +159,22 @@ count_name(struct image *image, const struct place *place, uint32_t data,
 	version->names += step;
 	version->records += step *
 	    data_template((const uint8_t *)image, data, &values)->n_records;
-	if (tn_count(place_number(place)) > 0 && (data & REF_MARK) == 0)
+	if (tn_count(place_number(place)) > 0)
 		version->numbers += step;
+}
+
+/* Note the length of a pool's prefix, so that readers look for the pool. */
+static void
+note_pool(struct image_version *version, const struct place *place,
+    uint32_t data)
+{
+	const struct image_data pool = data_at(version_base(version), data);
+
+	if (place->digits > 0 || data == 0 || pool.template->most == 0)
+		return;
+	const struct name_class class = name_classify(place->rest);
+	if (class.kind == NAME_POOL)
+		version->pool_lengths |= 1u << tn_count(class.tn);
 }
 
 /* Replace the data of a name. 0 means no data, before or after. */
@@ -200,9 +214,21 @@ replace(struct image *image, const struct place *place, uint32_t before,
 	ensure(place_data(image_candidate(image), place) == after);
 	count_name(image, place, before, -1);
 	count_name(image, place, after, 1);
+	note_pool(path.version, place, after);
 	if (before != 0)
 		data_retire(image, before);
 	return image->region.is_full ? ERR_FULL : OK;
+}
+
+enum status
+image_put(struct image *image, const struct place *place, struct blob rrsets)
+{
+	const uint32_t old = place_data(image_candidate(image), place);
+	uint32_t data = 0;
+
+	enum status status = data_create(image, &data, rrsets,
+	    place_number(place));
+	return status == OK ? replace(image, place, old, data) : status;
 }
 
 enum status
@@ -216,12 +242,8 @@ image_load(struct image *image, struct blob owner, const struct node *node)
 	place_of(&place, owner);
 	if (place_data(image_candidate(image), &place) != 0)
 		return ERR_EXISTS;
-	uint32_t data = 0;
-	enum status status = data_create(image, &data, node,
-	    place_number(&place));
+	enum status status = image_put(image, &place, node->rrsets);
 	arena_reset(&image->scratch);
-	if (status == OK)
-		status = replace(image, &place, 0, data);
 	if (status == ERR_FULL)
 		image->region.is_full = 1;
 	return status;
@@ -230,29 +252,21 @@ image_load(struct image *image, struct blob owner, const struct node *node)
 static enum status
 apply(struct image *image, const struct name_change *change)
 {
-	const uint8_t *base = (const uint8_t *)image;
 	struct place place;
-	struct node before;
-	struct node after = { .flags = change->flags_after };
+	struct blob after;
 
 	place_of(&place, change->owner);
-	struct tn tn = place_number(&place);
-	uint32_t old = place_data(image_candidate(image), &place);
-	data_expand(base, old, tn, &image->scratch, &before);
-	if (before.flags != change->flags_before)
-		return ERR_DIVERGED;
-	enum status status = rrsets_patch(&image->scratch, &after.rrsets,
-	    before.rrsets, change->removed, change->added);
+	const uint32_t old = place_data(image_candidate(image), &place);
+	const struct blob before = data_expand(data_at((const uint8_t *)image,
+						   old),
+	    place.tn, &image->scratch);
+	enum status status = rrsets_patch(&image->scratch, &after, before,
+	    change->removed, change->added);
 	if (status != OK)
 		return status;
-	if (after.rrsets.len == 0 && change->flags_after != 0)
-		return ERR_DIVERGED;
-	uint32_t data = 0;
-	if (after.rrsets.len > 0)
-		status = data_create(image, &data, &after, tn);
-	if (status == OK && (old != 0 || data != 0))
-		status = replace(image, &place, old, data);
-	return status;
+	if (after.len > 0)
+		return image_put(image, &place, after);
+	return old != 0 ? replace(image, &place, old, 0) : OK;
 }
 
 enum status

@@ -41,8 +41,8 @@ enum {
 	REF_LIST_BYTES = 256,      /* of a chunk */
 };
 
-/* A reference has 31 bits, which reach 16 GiB. The highest bit marks derived
- * data or a leaf. */
+/* A reference has 31 bits, which reach 16 GiB. The highest bit marks a leaf
+ * (trie.h). */
 #define REF_MARK 0x80000000u
 #define REF_UNITS_MAX 0x80000000u
 

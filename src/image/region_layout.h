@@ -8,8 +8,7 @@
  *	        -- apex ----> data of the apex
  *	        -- retired -> blocks to free when nobody reads it any more
  *
- * A reference to data has REF_MARK set if the records are derived; 0 means
- * none.
+ * A reference to data is 0 if there are none.
  */
 #ifndef IMAGE_REGION_LAYOUT_H
 #define IMAGE_REGION_LAYOUT_H
@@ -24,7 +23,7 @@
 #include <stdint.h>
 
 /* Raise this when the bytes of an image change their meaning. */
-enum { IMAGE_LAYOUT = 5 };
+enum { IMAGE_LAYOUT = 6 };
 
 struct image_version {
 	uint32_t self; /* reference to itself, which leads to the start of the
@@ -36,6 +35,8 @@ struct image_version {
 	uint64_t numbers;
 	uint64_t names;
 	uint64_t records;
+	/* bit n: a pool with a prefix of n digits has or had digits= */
+	uint32_t pool_lengths;
 	/* used by the engine thread only: */
 	uint32_t next;
 	struct ref_list retired;
@@ -75,21 +76,24 @@ data_template(const uint8_t *base, uint32_t data, const uint8_t **values)
 	return ref_at(base, block[0]);
 }
 
-/* Flags of struct node from a reference to data. */
-static inline uint8_t
-data_flags(uint32_t data)
+/* The same as one value. @param data 0 gives an empty one. */
+static inline struct image_data
+data_at(const uint8_t *base, uint32_t data)
 {
-	return (uint8_t)((data & REF_MARK) != 0 ? NODE_DERIVED : 0);
+	struct image_data out = { .template = NULL };
+
+	if (data != 0)
+		out.template = data_template(base, data, &out.values);
+	return out;
 }
 
-/* The OCN_LEN characters of the ocn= in the data; NULL if they have none, or
- * are derived. */
+/* The OCN_LEN characters of the ocn= in the data; NULL if they have none. */
 static inline const char *
 data_holder(const uint8_t *base, uint32_t data)
 {
 	const uint8_t *values = NULL;
 
-	if (data == 0 || (data & REF_MARK) != 0)
+	if (data == 0)
 		return NULL;
 	uint32_t ref = data_template(base, data, &values)->holding;
 	const struct holding *holding = ref_at(base, ref);
@@ -108,12 +112,11 @@ data_has_cut(const uint8_t *base, uint32_t data)
 
 /*
  * Store the records of a name for the candidate.
- * @param node at least one record.
  * @param tn the name's number, or empty.
  * @return OK; ERR_MALFORMED; ERR_FULL.
  */
 MUST_CHECK enum status data_create(struct image *image, uint32_t *out,
-    const struct node *node, struct tn tn);
+    struct blob rrsets, struct tn tn);
 
 /* Drop data from the candidate; older versions may still show them. */
 void data_retire(struct image *image, uint32_t data);
@@ -130,9 +133,21 @@ size_t data_len(const uint8_t *base, uint32_t data);
 
 /*
  * Write the records in the shared encoding.
- * @param data 0 gives an empty node.
+ * @param tn begins with the number of the name.
+ * @return in arena; empty if the data are.
  */
-void data_expand(const uint8_t *base, uint32_t data, struct tn tn,
-    struct arena *arena, struct node *out);
+struct blob data_expand(struct image_data data, struct tn tn,
+    struct arena *arena);
+
+struct place;
+
+/*
+ * Replace the records at a place of the candidate.
+ * @param rrsets may be empty: the name stays, with an empty template. Only the
+ * overlay of rewind.c has such names.
+ * @return OK; ERR_MALFORMED; ERR_FULL.
+ */
+MUST_CHECK enum status image_put(struct image *image, const struct place *place,
+    struct blob rrsets);
 
 #endif

@@ -6,12 +6,12 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "enum/inherit.h"
+#include "record/attribute.h"
 #include "record/rrset.h"
 #include "record/scope.h"
 
 #include <string.h>
-
-_Static_assert(RRSET_RECORDS_MAX <= UINT8_MAX, "template_rrset.inherited");
 
 enum {
 	STEP_END = 0,
@@ -38,9 +38,6 @@ _Static_assert(NARROW_LAST - NARROW_FIRST + 1 == 1 << NARROW_BITS, "range");
 static const char *const SHARED_ATTRIBUTES[] = { "ocn", "lrn", "status", "pool",
 	"location" };
 
-/* How the rdata of ocn=1510 begins. */
-static const char OCN_RECORD[] = "\10ocn=";
-
 /* Types without text: hardly two numbers have the same rdata. */
 static const uint16_t OPAQUE_TYPES[] = { TYPE_A, TYPE_AAAA, TYPE_LOC, TYPE_CERT,
 	TYPE_DS, TYPE_SSHFP, TYPE_DNSKEY, TYPE_TLSA, TYPE_OPENPGPKEY };
@@ -51,7 +48,9 @@ struct splitter {
 	uint32_t n_values;
 	struct template_digits digits;
 	unsigned n_digits; /* 0: use no values */
+	struct template head;
 	struct template_rrset entry;
+	size_t key_at; /* where the next key goes in the body */
 	struct blob ocn;
 };
 
@@ -215,14 +214,44 @@ attribute_len(struct blob rdata)
 	return (size_t)(equals - name) + 1;
 }
 
-/* Whether a TXT record says who holds the number. */
-static bool
-is_ocn(struct blob rdata)
+/* Note the attributes that decide what a name inherits and passes on. */
+static void
+note_attribute(struct splitter *s, struct blob rdata)
 {
-	size_t len = sizeof OCN_RECORD - 1;
+	struct attribute attribute;
+	struct digits_range digits;
 
-	return rdata.len == len + OCN_LEN &&
-	    memcmp(rdata.data, OCN_RECORD, len) == 0;
+	if (!attribute_read(&attribute, rdata))
+		return;
+	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value)) {
+		s->ocn = attribute.value;
+		memcpy(&s->head.holder, s->ocn.data, OCN_LEN);
+	} else if (attribute.id == ATTRIBUTE_OCN ||
+	    attribute.id == ATTRIBUTE_RESTING) {
+		if (s->head.holder == 0)
+			s->head.holder = TEMPLATE_NOBODY;
+	} else if (attribute.id == ATTRIBUTE_ROUTE) {
+		s->head.flags |= TEMPLATE_OWN_ROUTE;
+	} else if (attribute.id == ATTRIBUTE_DIGITS &&
+	    pool_digits_read(&digits, attribute.value)) {
+		s->head.least = (uint8_t)digits.least;
+		s->head.most = (uint8_t)digits.most;
+	}
+}
+
+static void
+put_key(struct splitter *s, uint16_t type, struct blob rdata)
+{
+	const uint64_t subject = inherit_subject(type, rdata);
+	struct template_key key = { .rank = 0 };
+
+	memcpy(key.subject, &subject, sizeof subject);
+	if (type == TYPE_NAPTR && rdata.len >= sizeof key.rank)
+		key.rank = get_u32(rdata.data);
+	if (subject == INHERIT_CALLS)
+		s->head.flags |= TEMPLATE_HAS_CALLS;
+	memcpy(s->body.start + s->key_at, &key, sizeof key);
+	s->key_at += sizeof key;
 }
 
 static void
@@ -230,9 +259,10 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 {
 	size_t attribute = type == TYPE_TXT ? attribute_len(rdata) : 0;
 
-	if (type == TYPE_TXT && is_ocn(rdata))
-		s->ocn = (struct blob){ rdata.data + sizeof OCN_RECORD - 1,
-			OCN_LEN };
+	if (type == TYPE_TXT)
+		note_attribute(s, rdata);
+	if (template_has_keys(type))
+		put_key(s, type, rdata);
 	s->entry.fixed += TEMPLATE_RECORD_HEAD;
 	if (s->n_digits == 0) {
 		put_bytes(s, rdata.data, rdata.len);
@@ -253,149 +283,72 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 	write_u8(&s->body, STEP_END);
 }
 
-/* Count types and records. */
+/* Count types, records and keys. */
 static enum status
-count(struct blob own, struct blob inherited, struct template *head)
+count(struct blob rrsets, struct template *head, size_t *n_keys)
 {
-	struct blob rest[] = { own, inherited };
 	struct rrset rrset;
-	struct rrset other;
 
-	for (size_t i = 0; i < 2; i++) {
-		while (rrset_next(&rest[i], &rrset)) {
-			if (rrset.count > RRSET_RECORDS_MAX ||
-			    head->n_rrsets == 2 * NODE_TYPES_MAX)
-				return ERR_MALFORMED;
-			if (i == 0 || !rrset_find(own, rrset.type, &other))
-				head->n_rrsets++;
-			head->n_records = (uint16_t)(head->n_records +
-			    rrset.count);
-			if (rrset.type == TYPE_NS || rrset.type == TYPE_DNAME)
-				head->flags |= TEMPLATE_HAS_CUT;
-			if (i == 1)
-				head->flags |= TEMPLATE_INHERITS;
-		}
-		if (rest[i].len > 0)
+	while (rrset_next(&rrsets, &rrset)) {
+		if (rrset.count == 0 || rrset.count > RRSET_RECORDS_MAX ||
+		    head->n_rrsets == NODE_TYPES_MAX)
 			return ERR_MALFORMED;
+		head->n_rrsets++;
+		head->n_records = (uint16_t)(head->n_records + rrset.count);
+		if (template_has_keys(rrset.type))
+			*n_keys += rrset.count;
+		if (rrset.type == TYPE_NS || rrset.type == TYPE_DNAME)
+			head->flags |= TEMPLATE_HAS_CUT;
+		if (rrset.type == TYPE_CNAME)
+			head->flags |= TEMPLATE_IS_ALIAS;
 	}
-	return OK;
+	return rrsets.len == 0 ? OK : ERR_MALFORMED;
 }
 
-/* Add the records of an RRset to the current entry. */
-static enum status
-put_records(struct splitter *s, const struct rrset *rrset)
+/* Write the entry of an RRset, and its keys and program. */
+static void
+put_rrset(struct splitter *s, struct rrset rrset, size_t entry_at)
 {
-	struct blob rdatas = rrset->rdatas;
 	struct blob rdata;
-	unsigned n = 0;
 
-	for (; rrset_next_rdata(&rdatas, &rdata); n++)
-		put_rdata(s, rrset->type, rdata);
-	s->entry.count = (uint16_t)(s->entry.count + n);
-	return rdatas.len == 0 && n == rrset->count ? OK : ERR_MALFORMED;
-}
-
-/* Write the entry of a type. @param own, inherited either may have no records.
- */
-static enum status
-put_type(struct splitter *s, const struct rrset *own,
-    const struct rrset *inherited, size_t entry_at)
-{
-	unsigned n_digits = s->n_digits;
-	enum status status = OK;
-
-	require(own->count > 0 || inherited->count > 0);
-	require(own->count == 0 || inherited->count == 0 ||
-	    own->type == inherited->type);
 	s->entry = (struct template_rrset){
-		.type = own->count > 0 ? own->type : inherited->type,
-		.ttl = own->count > 0 ? own->ttl : inherited->ttl,
-		.own_ttl = own->ttl,
-		.inherited_ttl = inherited->ttl,
-		.inherited = (uint8_t)inherited->count,
+		.type = rrset.type,
+		.count = rrset.count,
+		.ttl = rrset.ttl,
+		.keys = (uint32_t)(s->key_at - entry_at),
 		.program = (uint32_t)(writer_len(&s->body) - entry_at),
 		.before = s->n_values,
 	};
-	if (inherited->count > 0 && inherited->ttl < s->entry.ttl)
-		s->entry.ttl = inherited->ttl;
-	if (own->count > 0)
-		status = put_records(s, own);
-	s->n_digits = 0; /* no values: other names inherit the same */
-	if (status == OK && inherited->count > 0)
-		status = put_records(s, inherited);
-	s->n_digits = n_digits;
-	ensure(entry_at + sizeof s->entry <= writer_len(&s->body));
+	while (rrset_next_rdata(&rrset.rdatas, &rdata))
+		put_rdata(s, rrset.type, rdata);
 	memcpy(s->body.start + entry_at, &s->entry, sizeof s->entry);
-	return status;
-}
-
-/* Take the next RRset. At the end, return an empty one that sorts last. */
-static struct rrset
-take_rrset(struct blob *rest)
-{
-	struct rrset rrset;
-
-	if (!rrset_next(rest, &rrset))
-		return (struct rrset){ .type = UINT16_MAX };
-	return rrset;
-}
-
-/* Write the entries of all types, each with its own and inherited records.
- * @param n out: how many there are. */
-static enum status
-put_types(struct splitter *s, struct blob own, struct blob inherited,
-    size_t entry_at, uint16_t *n)
-{
-	struct rrset first = take_rrset(&own);
-	struct rrset second = take_rrset(&inherited);
-
-	for (*n = 0; first.count + second.count > 0; ++*n) {
-		const struct rrset none = { 0 };
-		bool has_own = first.count > 0 &&
-		    (second.count == 0 || first.type <= second.type);
-		bool has_inherited = second.count > 0 &&
-		    (first.count == 0 || second.type <= first.type);
-		enum status status = put_type(s, has_own ? &first : &none,
-		    has_inherited ? &second : &none, entry_at);
-		if (status != OK)
-			return status;
-		entry_at += sizeof(struct template_rrset);
-		if (has_own)
-			first = take_rrset(&own);
-		if (has_inherited)
-			second = take_rrset(&inherited);
-	}
-	return OK;
 }
 
 enum status
 template_split(struct arena *arena, struct template_parts *out,
     struct blob rrsets, struct tn tn)
 {
-	struct blob inherited = rrsets_inherited(rrsets);
-	struct blob own = { rrsets.data, rrsets.len - inherited.len };
-	struct template head = { 0 };
-	enum status status = count(own, inherited, &head);
+	struct splitter s = { .n_digits = tn_count(tn) };
+	size_t entry_at = sizeof s.head - TEMPLATE_HEAD;
+	size_t n_keys = 0;
+	struct rrset rrset;
 
+	enum status status = count(rrsets, &s.head, &n_keys);
 	if (status != OK)
 		return status;
-	/* The 8 bytes of an RRset's head become an entry of 32. Records grow
-	 * by less than that factor. */
-	size_t cap = 4 * rrsets.len + 64;
-	struct splitter s = { .n_digits = tn_count(tn) };
-	s.body = writer_make(arena_alloc(arena, cap), cap);
+	s.key_at = entry_at + s.head.n_rrsets * sizeof s.entry;
+	const size_t tables = s.key_at + n_keys * sizeof(struct template_key);
+	/* no record grows by this factor */
+	const size_t cap = 3 * rrsets.len;
+	s.body = writer_make(arena_alloc(arena, tables + cap), tables + cap);
 	s.values = writer_make(arena_alloc(arena, cap), cap);
 	template_digits_set(&s.digits, tn);
-	write_bytes(&s.body, &head.n_rrsets, sizeof head.n_rrsets);
-	write_bytes(&s.body, &head.n_records, sizeof head.n_records);
-	write_bytes(&s.body, &head.flags, sizeof head.flags);
-	size_t entry_at = writer_len(&s.body);
-	writer_take(&s.body, head.n_rrsets * sizeof(struct template_rrset));
-	uint16_t n = 0;
-	status = put_types(&s, own, inherited, entry_at, &n);
-	if (status != OK)
-		return status;
-	ensure(n == head.n_rrsets && !s.body.bad && !s.values.bad);
+	(void)writer_take(&s.body, tables);
+	for (; rrset_next(&rrsets, &rrset); entry_at += sizeof s.entry)
+		put_rrset(&s, rrset, entry_at);
+	ensure(s.key_at == tables && !s.body.bad && !s.values.bad);
+	memcpy(s.body.start, (const uint8_t *)&s.head + TEMPLATE_HEAD,
+	    sizeof s.head - TEMPLATE_HEAD);
 	out->body = (struct blob){ s.body.start, writer_len(&s.body) };
 	out->values = (struct blob){ s.values.start, writer_len(&s.values) };
 	out->n_values = s.n_values;
@@ -534,4 +487,33 @@ template_write(const uint8_t **step, const uint8_t **values,
 	}
 	*step = p;
 	return out;
+}
+
+size_t
+template_skip(const uint8_t **step, const uint8_t **values)
+{
+	const uint8_t *p = *step;
+	size_t len = 0;
+
+	for (uint8_t kind = *p++; kind != STEP_END; kind = *p++) {
+		if (kind == STEP_DIGITS) {
+			len += p[1];
+			p += 2;
+		} else if (kind == STEP_LONG) {
+			uint16_t n = 0;
+			memcpy(&n, p, sizeof n);
+			len += n;
+			p += sizeof n + n;
+		} else if (kind == STEP_BYTES || kind == STEP_STRING) {
+			len += p[0] + (kind == STEP_STRING ? 1u : 0u);
+			p += 1 + p[0];
+		}
+		if (kind == STEP_STRING || kind == STEP_VALUE) {
+			const struct value value = value_at(*values);
+			len += value.len;
+			*values = value.bytes + value.kept;
+		}
+	}
+	*step = p;
+	return len;
 }

@@ -12,8 +12,9 @@
  *	20 4  values that it needs
  *	24 4  the carrier in its ocn= (holdings.h); 0: nobody's
  *	28    body:
- *	      0  2 RRsets, 2 records, 4 flags
- *	      8  struct template_rrset of each, ascending types
+ *	      0  2 RRsets, 2 records, 2 flags, 2 digits=, 4 holder
+ *	      12 struct template_rrset of each, ascending types
+ *	         struct template_key of each TXT and NAPTR record
  *	         programs: steps that write the rdata of each record
  *
  *	step  0                end of the record
@@ -38,9 +39,7 @@
  * - the rdata of types without text: addresses, positions, keys, certificates,
  *   digests.
  *
- * Derived and inherited records, and names that are no numbers, have no values.
- * So all derived names of a block share one template with it, and what a number
- * inherits takes no memory of its own.
+ * Names that are no numbers have no values.
  *
  * The engine thread makes templates; any thread may read them.
  */
@@ -50,18 +49,29 @@
 #include "base/arena.h"
 #include "base/bytes.h"
 #include "base/status.h"
+#include "dns/rdata.h"
 #include "e164/tn.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 enum {
 	TEMPLATE_HEAD = 28,        /* bytes before the body */
-	TEMPLATE_HAS_CUT = 0x01,   /* it has NS or DNAME */
-	TEMPLATE_INHERITS = 0x02,  /* it has inherited records */
 	TEMPLATE_RECORD_HEAD = 12, /* compressed owner to RDLENGTH in an
 				    * answer */
 };
+
+/* Flags. */
+enum {
+	TEMPLATE_HAS_CUT = 0x01,   /* it has NS or DNAME */
+	TEMPLATE_IS_ALIAS = 0x02,  /* it has a CNAME */
+	TEMPLATE_HAS_CALLS = 0x04, /* it has a record on INHERIT_CALLS */
+	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
+};
+
+enum { TEMPLATE_NOBODY = 1 }; /* the holder of a name that rests */
 
 struct template
 {
@@ -74,25 +84,33 @@ struct template
 	uint32_t holding;
 	uint16_t n_rrsets;
 	uint16_t n_records;
-	uint32_t flags;
+	uint16_t flags;
+	uint8_t least; /* of its digits=; 0: it has none */
+	uint8_t most;
+	/* the characters of its ocn=, or TEMPLATE_NOBODY; 0: it does not say */
+	uint32_t holder;
 };
 
 struct template_rrset {
 	uint16_t type;
-	uint16_t count; /* own records, then inherited ones */
-	uint32_t ttl;   /* served for own and inherited records */
-	uint32_t own_ttl;
-	uint32_t inherited_ttl;
-	uint32_t program;  /* bytes from this entry to its first step */
-	uint32_t fixed;    /* bytes in an answer, without the values */
-	uint32_t before;   /* values of the RRsets before this one */
-	uint16_t values;   /* of this RRset */
-	uint8_t inherited; /* how many records are */
-	uint8_t digits;    /* 1 if the name's number is part of it */
+	uint16_t count;
+	uint32_t ttl;
+	uint32_t keys;    /* bytes from this entry to its first key */
+	uint32_t program; /* bytes from this entry to its first step */
+	uint32_t fixed;   /* bytes in an answer, without the values */
+	uint32_t before;  /* values of the RRsets before this one */
+	uint16_t values;  /* of this RRset */
+	uint16_t digits;  /* 1 if the name's number is part of it */
 };
 
-_Static_assert(sizeof(struct template) == TEMPLATE_HEAD + 8, "layout");
-_Static_assert(sizeof(struct template_rrset) == 32, "layout");
+/* What decides whether one record overrides another (emit.c). */
+struct template_key {
+	uint8_t subject[8]; /* inherit_subject, in native order */
+	uint32_t rank;      /* of a NAPTR: order and preference */
+};
+
+_Static_assert(sizeof(struct template) == TEMPLATE_HEAD + 12, "layout");
+_Static_assert(sizeof(struct template_rrset) == 28, "layout");
 
 /* The body of a template, and a name's values for it. */
 struct template_parts {
@@ -117,6 +135,29 @@ template_rrsets(const struct template *template)
 	return (const struct template_rrset *)(const void *)(template + 1);
 }
 
+/* Whether records of a type have keys. Other types are one subject each. */
+static inline bool
+template_has_keys(uint16_t type)
+{
+	return type == TYPE_TXT || type == TYPE_NAPTR;
+}
+
+/* The keys of an RRset, in the order of its records. */
+static inline const struct template_key *
+template_keys(const struct template_rrset *entry)
+{
+	return (const void *)((const uint8_t *)entry + entry->keys);
+}
+
+static inline uint64_t
+template_subject(const struct template_key *key)
+{
+	uint64_t subject;
+
+	memcpy(&subject, key->subject, sizeof subject);
+	return subject;
+}
+
 /* Skip n values. */
 const uint8_t *template_skip_values(const uint8_t *values, size_t n);
 
@@ -138,5 +179,8 @@ void template_digits_set(struct template_digits *digits, struct tn tn);
  */
 uint8_t *template_write(const uint8_t **step, const uint8_t **values,
     const struct template_digits *digits, uint8_t *out);
+
+/* Pass one record as template_write does. @return the bytes of its rdata. */
+size_t template_skip(const uint8_t **step, const uint8_t **values);
 
 #endif

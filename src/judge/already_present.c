@@ -45,7 +45,7 @@ name_load(struct already_present_name *name, struct arena *arena,
 	enum status status = view->get(view->arg, owner, arena, &node);
 	if (status != OK)
 		return status;
-	name->own = node_explicit(&node);
+	name->own = node.rrsets;
 	name->is_good = name->own.len > 0 &&
 	    (scope == SCOPE_WHOIS || !may_get_holder(name));
 	return OK;

@@ -10,7 +10,7 @@ enum { DIGIT_LABEL_LEN = 2 };
 static bool
 had_cut(const struct draft_name *name)
 {
-	return rrsets_have_cut(draft_explicit_before(name));
+	return rrsets_have_cut(name->before.rrsets);
 }
 
 static bool
@@ -48,15 +48,13 @@ check_below(struct judgement *judgement, const struct draft_name *cut)
 {
 	const struct view *view = judgement->env->view;
 	struct owner at = { .len = 0 };
-	uint8_t flags;
 
 	enum status status = check_request(judgement, cut);
 	while (status == OK &&
-	    view->next_below(view->arg, cut->owner, owner_blob(&at), &at,
-		&flags)) {
+	    view->next_below(view->arg, cut->owner, owner_blob(&at), &at)) {
 		struct node node;
 		status = judgement_charge(judgement, cut->change, 1);
-		if (status != OK || (flags & NODE_DERIVED) != 0 ||
+		if (status != OK ||
 		    draft_peek(&judgement->draft, owner_blob(&at)) != NULL)
 			continue;
 		status = view->get(view->arg, owner_blob(&at), judgement->arena,
@@ -116,7 +114,7 @@ check_name(struct judgement *judgement, struct draft_name *name)
 	if (has_cut(name) && !had_cut(name))
 		return check_below(judgement, name);
 	bool is_new = holder_is_said_now(name) &&
-	    !holder_is_said_in(draft_explicit_before(name));
+	    !holder_is_said_in(name->before.rrsets);
 	return is_new ? check_above(judgement, name) : OK;
 }
 

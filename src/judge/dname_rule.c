@@ -28,7 +28,6 @@ check_below(struct judgement *judgement, const struct draft_name *name)
 {
 	const struct view *view = judgement->env->view;
 	struct owner at = { .len = 0 };
-	uint8_t flags;
 
 	require(name->owner.len > 0); /* everything is below the apex */
 	for (const struct draft_name *other = judgement->draft.names;
@@ -38,14 +37,12 @@ check_below(struct judgement *judgement, const struct draft_name *name)
 		    owner_is_at_or_below(other->owner, name->owner))
 			return refuse_below(judgement, name, other->owner);
 	}
-	while (view->next_below(view->arg, name->owner, owner_blob(&at), &at,
-	    &flags)) {
+	while (view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
 		enum status status = judgement_charge(judgement, name->change,
 		    1);
 		if (status != OK)
 			return status;
-		if ((flags & NODE_DERIVED) == 0 &&
-		    draft_peek(&judgement->draft, owner_blob(&at)) == NULL)
+		if (draft_peek(&judgement->draft, owner_blob(&at)) == NULL)
 			return refuse_below(judgement, name, owner_blob(&at));
 	}
 	return OK;
@@ -63,7 +60,7 @@ check_owner(struct judgement *judgement, const struct draft_name *name)
 		return refuse(judgement, name, "not at a wildcard");
 	if (draft_has_type(name, TYPE_NS))
 		return refuse(judgement, name, "not beside NS");
-	return rrset_find(draft_explicit_before(name), TYPE_DNAME, &rrset) ?
+	return rrset_find(name->before.rrsets, TYPE_DNAME, &rrset) ?
 	    OK :
 	    check_below(judgement, name);
 }
@@ -109,7 +106,7 @@ dname_rule_check(struct judgement *judgement)
 		if (draft_has_type(name, TYPE_DNAME))
 			status = check_owner(judgement, name);
 		if (status == OK && name->owner.len > 0 &&
-		    draft_explicit_before(name).len == 0)
+		    name->before.rrsets.len == 0)
 			status = check_above(judgement, name);
 		if (status != OK)
 			return status;

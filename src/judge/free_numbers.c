@@ -115,7 +115,7 @@ is_closed_at(bool *out, struct search *search, struct blob owner)
 	enum status status = look_at(&node, search, owner);
 	if (status != OK)
 		return status;
-	*out = holder_is_said_in(node_explicit(&node)) ||
+	*out = holder_is_said_in(node.rrsets) ||
 	    (kind == NAME_NUMBER && rrsets_have_cut(node.rrsets));
 	return OK;
 }
@@ -205,7 +205,6 @@ search_below(struct search *search, struct tn prefix)
 	const struct view *view = search->view;
 	const struct owner top = number_owner(prefix);
 	struct owner at = { .len = 0 };
-	uint8_t flags = 0;
 	struct node node = { 0 };
 	bool is_closed = false;
 
@@ -214,17 +213,15 @@ search_below(struct search *search, struct tn prefix)
 	/* the walk does not visit the prefix itself, which may be a number */
 	if (status == OK && !is_closed && tn_count(prefix) == search->digits)
 		status = look_at(&node, search, owner_blob(&top));
-	if (status != OK || is_closed || node_explicit(&node).len > 0)
+	if (status != OK || is_closed || node.rrsets.len > 0)
 		return status;
 	search->prefix_digits = tn_count(prefix);
 	search->next = value_low(prefix, search->digits);
 	while (search->out->n < search->count &&
-	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at,
-		&flags)) {
+	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at),
+		&at)) {
 		struct taken taken;
 		bool is_taken = false;
-		if ((flags & NODE_DERIVED) != 0)
-			continue;
 		status = taken_by(&is_taken, &taken, search, owner_blob(&at));
 		if (status != OK)
 			return status;
@@ -249,14 +246,13 @@ usual_digits(const struct view *view, struct tn prefix)
 	const struct owner top = number_owner(prefix);
 	struct owner at = { .len = 0 };
 	unsigned found = 0;
-	uint8_t flags = 0;
 
 	for (unsigned i = 0; i < FREE_SAMPLE_NAMES &&
-	     view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at,
-		 &flags);
+	     view->next_below(view->arg, owner_blob(&top), owner_blob(&at),
+		 &at);
 	     i++) {
 		struct name_class class = name_classify(owner_blob(&at));
-		if (class.kind == NAME_NUMBER && (flags & NODE_DERIVED) == 0)
+		if (class.kind == NAME_NUMBER)
 			counts[tn_count(class.tn)]++;
 	}
 	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
@@ -332,7 +328,6 @@ pools_of(struct tn *pools, size_t *n, struct search *search, struct tn prefix)
 	const struct view *view = search->view;
 	struct owner top = { .len = 0 };
 	struct owner at = { .len = 0 };
-	uint8_t flags = 0;
 	bool is_inside = false;
 
 	*n = 0;
@@ -345,7 +340,7 @@ pools_of(struct tn *pools, size_t *n, struct search *search, struct tn prefix)
 	status = owner_push(&top, "_pool", 5);
 	ensure(status == OK);
 	while (view->next_below(view->arg, owner_blob(&top), owner_blob(&at),
-	    &at, &flags)) {
+	    &at)) {
 		struct name_class class = name_classify(owner_blob(&at));
 		bool is_open = false;
 		if (class.kind != NAME_POOL || !tn_is_prefix(prefix, class.tn))

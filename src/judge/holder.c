@@ -12,7 +12,7 @@ attribute_before(const struct draft_name *name, enum attribute_id id,
     struct blob *value)
 {
 	return attribute_in(name->rested.len > 0 ? name->rested :
-						   draft_explicit_before(name),
+						   name->before.rrsets,
 	    id, value);
 }
 

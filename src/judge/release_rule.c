@@ -26,7 +26,9 @@ static enum status
 look_inside(bool *needs, bool *is_apart, struct judgement *judgement,
     struct draft_name *name, struct blob holder)
 {
+	const struct view *view = judgement->env->view;
 	struct blob ocn = { .len = 0 };
+	struct node answer = { 0 };
 
 	if (!holder_is_said_now(name)) {
 		/* the authority's data at a smaller block need no holder, nor
@@ -35,9 +37,10 @@ look_inside(bool *needs, bool *is_apart, struct judgement *judgement,
 		    draft_has_explicit(name) && !draft_has_type(name, TYPE_NS);
 		return OK;
 	}
-	*needs = attribute_now(name, ATTRIBUTE_OCN, &ocn) &&
-	    blob_equal(ocn, holder) &&
-	    rrsets_inherited(name->before.rrsets).len > 0;
+	if (attribute_now(name, ATTRIBUTE_OCN, &ocn) && blob_equal(ocn, holder))
+		view->get_answer(view->arg, name->owner, judgement->arena,
+		    &answer);
+	*needs = answer.inherited.len > 0;
 	return pool_rule_has_inside(is_apart, judgement, name);
 }
 
@@ -49,18 +52,16 @@ check_records(struct judgement *judgement, struct draft_name *top,
 	const struct view *view = judgement->env->view;
 	struct owner at = { .len = 0 };
 	enum status status = OK;
-	uint8_t flags;
 
 	while (status == OK &&
-	    view->next_below(view->arg, draft_digits(top), owner_blob(&at), &at,
-		&flags)) {
+	    view->next_below(view->arg, draft_digits(top), owner_blob(&at),
+		&at)) {
 		enum name_kind kind = name_classify(owner_blob(&at)).kind;
 		struct draft_name *name;
 		bool needs = false;
 		bool is_apart = false;
 		status = judgement_charge(judgement, top->change, 1);
-		if (status != OK || (flags & NODE_DERIVED) != 0 ||
-		    (kind != NAME_NUMBER && kind != NAME_BLOCK))
+		if (status != OK || (kind != NAME_NUMBER && kind != NAME_BLOCK))
 			continue;
 		status = draft_get(&name, &judgement->draft, owner_blob(&at));
 		if (status == OK && name != top)

@@ -114,7 +114,7 @@ rest_lift(struct judgement *judgement, struct draft_name *name)
 	draft_decode(&judgement->draft, kept);
 	name->sets = kept->sets;
 	name->is_written = true;
-	name->rested = draft_explicit_before(kept);
+	name->rested = kept->before.rrsets;
 	kept->sets = NULL;
 	kept->is_written = true;
 	mark_old(name);

@@ -39,7 +39,7 @@ struct undone {
 	struct node node;       /* the records at the point reached so far */
 	/* only of a subject: */
 	const struct part *part; /* that changed it */
-	bool is_changed; /* in the slot, and not only its derived records */
+	bool is_changed;         /* in the slot */
 	bool is_changed_since;
 	bool is_changed_twice; /* by several requests of the slot */
 	struct blob proof; /* if that part has ported it (record/event.def) */
@@ -172,12 +172,11 @@ read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	    OK;
 }
 
-/* The records that an undo compares and brings back: no derived or inherited
- * ones, no port code, no count of wrong ones. */
+/* The records that an undo compares and brings back: no port code,
+ * no count of wrong ones. */
 static struct blob
-own_records(struct blob owner, struct node node)
+own_records(struct blob owner, struct blob records)
 {
-	struct blob records = node_explicit(&node);
 	struct blob rest = records;
 	struct rrset rrset;
 
@@ -197,18 +196,8 @@ _Static_assert(TYPE_CODE_RECORD > TYPE_PIN_RECORD &&
 static bool
 is_explicit(const struct name_change *change)
 {
-	const struct node added = { change->flags_after, change->added };
-	const struct node removed = { change->flags_before, change->removed };
-
-	if (change->flags_before == change->flags_after)
-		return !blob_equal(own_records(change->owner, added),
-		    own_records(change->owner, removed));
-	/* The name was derived, or is now. If it has no records on the other
-	 * side, the change has all derived ones, with the holder among them. */
-	if ((change->flags_before & NODE_DERIVED) != 0)
-		return change->added.len > 0 ||
-		    !holder_is_said_in(change->removed);
-	return change->removed.len > 0 || !holder_is_said_in(change->added);
+	return !blob_equal(own_records(change->owner, change->added),
+	    own_records(change->owner, change->removed));
 }
 
 /* Find the last slot that changed the number or block. */
@@ -393,7 +382,7 @@ revert(struct undo *undo, const struct part *part,
 	struct undone *subject = find_subject(undo,
 	    undo_subject(&room, change->owner));
 	struct arena *arena = undo->judgement->arena;
-	struct node before = { .flags = change->flags_before };
+	struct node before = { 0 };
 	struct undone *undone;
 
 	if (subject == NULL)
@@ -411,8 +400,8 @@ revert(struct undo *undo, const struct part *part,
 	    before.rrsets.len);
 	undone->subject = subject;
 	if (!is_since &&
-	    !blob_equal(own_records(change->owner, before),
-		own_records(change->owner, undone->node))) {
+	    !blob_equal(own_records(change->owner, before.rrsets),
+		own_records(change->owner, undone->node.rrsets))) {
 		subject->is_changed = true;
 		subject->is_changed_twice |= part != subject->part;
 	}
@@ -464,8 +453,8 @@ differs(const struct undone *undone)
 {
 	const struct draft_name *name = undone->name;
 
-	return !blob_equal(own_records(name->owner, undone->node),
-	    own_records(name->owner, name->before));
+	return !blob_equal(own_records(name->owner, undone->node.rrsets),
+	    own_records(name->owner, name->before.rrsets));
 }
 
 static enum status
@@ -521,7 +510,7 @@ check_holder(struct judgement *judgement, const struct undone *subject)
 		return judgement_refuse_name(judgement, name->change,
 		    CAUSE_NOT_HOLDER, name->owner, "%.*s holds it now",
 		    (int)holder.ocn.len, (const char *)holder.ocn.data);
-	if (node_explicit(&subject->node).len == 0)
+	if (subject->node.rrsets.len == 0)
 		return judgement_refuse_name(judgement, name->change,
 		    CAUSE_NOT_ALLOCATED, name->owner, "nobody holds it now");
 	return carrier_check_overlap(judgement, name);
@@ -562,7 +551,7 @@ decide(struct undo *undo, struct undone *subject)
 	if (status != OK)
 		return status;
 	/* a number in a block goes back to the block, and stays reachable */
-	bool is_allocation = node_explicit(&subject->node).len == 0 &&
+	bool is_allocation = subject->node.rrsets.len == 0 &&
 	    attribute_before(name, ATTRIBUTE_OCN, &ocn) && around.ocn.len == 0;
 	subject->fate = is_allocation ? RELEASED : REVERTED;
 	return judgement_overrules(judgement) ?
@@ -590,7 +579,8 @@ static enum status
 write_name(struct undo *undo, struct undone *undone)
 {
 	struct draft *draft = &undo->judgement->draft;
-	struct blob rest = own_records(undone->name->owner, undone->node);
+	struct blob rest = own_records(undone->name->owner,
+	    undone->node.rrsets);
 	struct rrset rrset;
 	struct blob rdata;
 

@@ -145,8 +145,7 @@ take_names(struct whole *whole, struct reader *r, struct owner *before,
 		enum status status = node_read(r, &owner, &node);
 		if (status == ERR_NOT_FOUND)
 			return OK;
-		if (status != OK || node.rrsets.len == 0 ||
-		    (node.flags & ~NODE_FLAGS_ALL) != 0)
+		if (status != OK || node.rrsets.len == 0)
 			return refuse(reason, ERR_MALFORMED,
 			    "a name is damaged");
 		if ((whole->n_ranges + whole->n_nodes > 0 &&

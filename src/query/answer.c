@@ -84,11 +84,11 @@ put_rrset(struct answer *a, enum message_section section,
 {
 	struct owner room UNINITIALIZED;
 
-	if (!section_put(a->reply, section, rrset, match->tn, owner))
+	if (!section_put(a->reply, section, rrset, owner))
 		reply_truncate(a->reply);
 	else if (a->proof != NULL)
 		proof_sign(a->proof, section, source_of(a, match, &room), rrset,
-		    match->tn, owner);
+		    owner);
 	return !is_truncated(a);
 }
 
@@ -165,9 +165,9 @@ static void
 answer_cut(struct answer *a, const struct image_match *match)
 {
 	const struct qname *qname = &a->name.qname;
-	struct image_rrset ns;
-	struct image_rrset ds;
-	bool has_ds = image_rrset(a->version, match->node, TYPE_DS, &ds);
+	struct image_rrset ns UNINITIALIZED;
+	struct image_rrset ds UNINITIALIZED;
+	bool has_ds = image_rrset(&match->node, TYPE_DS, &ds);
 
 	if (a->qtype == TYPE_DS && match->encloser_labels == qname->n_labels) {
 		if (has_ds)
@@ -177,7 +177,7 @@ answer_cut(struct answer *a, const struct image_match *match)
 			put_no_data(a, match);
 		return;
 	}
-	if (!image_rrset(a->version, match->node, TYPE_NS, &ns)) {
+	if (!image_rrset(&match->node, TYPE_NS, &ns)) {
 		a->rcode = RCODE_SERVFAIL;
 		return;
 	}
@@ -187,7 +187,7 @@ answer_cut(struct answer *a, const struct image_match *match)
 	uint16_t owner = (uint16_t)reply_suffix(a->reply, a->owner,
 	    (unsigned)(qname->n_labels - match->encloser_labels));
 	size_t start = a->reply->len;
-	if (!section_put(a->reply, SECTION_AUTHORITY, &ns, match->tn, owner)) {
+	if (!section_put(a->reply, SECTION_AUTHORITY, &ns, owner)) {
 		reply_truncate(a->reply);
 		return;
 	}
@@ -276,29 +276,28 @@ answer_on_demand(struct answer *a, const struct image_match *match)
 {
 	struct owner room;
 	const struct blob source = source_of(a, match, &room);
-	struct image_rrset rrset;
+	struct image_rrset rrset UNINITIALIZED;
 	uint32_t cursor = 0;
 
 	if (a->qtype == TYPE_NSEC)
 		proof_answer_nsec(a->on_demand, source, a->owner);
-	else if (image_rrset_next(a->version, match->node, &cursor, &rrset))
+	else if (image_rrset_next(&match->node, &cursor, &rrset))
 		proof_sign(a->on_demand, SECTION_ANSWER, source, &rrset,
-		    match->tn, a->owner);
+		    a->owner);
 }
 
 /* 3a and 3c: the name or a wildcard exists and answers. */
 static enum step
 answer_node(struct answer *a, const struct image_match *match)
 {
-	struct image_rrset rrset;
+	struct image_rrset rrset UNINITIALIZED;
 	size_t start = a->reply->len;
 	uint32_t cursor = 0;
 	/* RFC 8482 4.1: ANY gets one RRset, the one with the lowest type */
 	bool found = a->qtype == TYPE_ANY ?
-	    image_rrset_next(a->version, match->node, &cursor, &rrset) :
-	    image_rrset(a->version, match->node, a->qtype, &rrset);
-	bool is_alias = !found &&
-	    image_rrset(a->version, match->node, TYPE_CNAME, &rrset);
+	    image_rrset_next(&match->node, &cursor, &rrset) :
+	    image_rrset(&match->node, a->qtype, &rrset);
+	bool is_alias = !found && image_rrset(&match->node, TYPE_CNAME, &rrset);
 
 	/* RFC 4035 3.1.3.3: no closer name could have answered */
 	if (a->proof != NULL && match->kind == MATCH_WILDCARD)
@@ -339,8 +338,8 @@ find_apex_wildcard(const struct answer *a, struct image_match *match)
 static enum step
 answer_step(struct answer *a)
 {
-	struct image_match match;
-	struct image_rrset dname;
+	struct image_match match UNINITIALIZED;
+	struct image_rrset dname UNINITIALIZED;
 
 	image_find(a->version, &a->name.qname, &match);
 	if (match.kind == MATCH_NONE && match.encloser_labels == 0 &&
@@ -359,7 +358,7 @@ answer_step(struct answer *a)
 		put_absent(a, &match);
 		return STEP_DONE;
 	case MATCH_CUT:
-		if (!image_rrset(a->version, match.node, TYPE_DNAME, &dname)) {
+		if (!image_rrset(&match.node, TYPE_DNAME, &dname)) {
 			answer_cut(a, &match);
 			return STEP_DONE;
 		}
@@ -399,9 +398,9 @@ answer_name(struct answer *answer)
 void
 answer_whois_apex(struct answer *a)
 {
-	struct image_match match;
-	struct node_ref apex;
-	struct image_rrset rrset;
+	struct image_match match UNINITIALIZED;
+
+	struct image_rrset rrset UNINITIALIZED;
 
 	image_find(a->version, &a->name.qname, &match);
 	if (a->qtype == TYPE_DS && match.kind == MATCH_CUT) {
@@ -412,7 +411,7 @@ answer_whois_apex(struct answer *a)
 	a->proof = NULL; /* the zone below the cut is not signed */
 	bool has_ns = (a->qtype == TYPE_NS || a->qtype == TYPE_ANY) &&
 	    match.kind == MATCH_CUT &&
-	    image_rrset(a->version, match.node, TYPE_NS, &rrset);
+	    image_rrset(&match.node, TYPE_NS, &rrset);
 	if (has_ns) {
 		put_servers(a, &match, &rrset);
 		return;
@@ -421,10 +420,8 @@ answer_whois_apex(struct answer *a)
 		put_negative(a, a->owner);
 		return;
 	}
-	if (!section_apex(a->version, &apex) ||
-	    !image_rrset(a->version, apex, TYPE_SOA, &rrset))
+	if (!section_soa(a->version, &rrset))
 		a->rcode = RCODE_SERVFAIL;
-	else if (!section_put(a->reply, SECTION_ANSWER, &rrset,
-		     (struct tn){ 0 }, a->owner))
+	else if (!section_put(a->reply, SECTION_ANSWER, &rrset, a->owner))
 		reply_truncate(a->reply);
 }

@@ -6,6 +6,7 @@
 #include "dns/rdata.h"
 #include "dnssec/nsec.h"
 #include "image/chain.h"
+#include "query/section.h"
 
 enum { POINTER = 0xc000 };
 
@@ -94,9 +95,9 @@ put_rrsigs(struct proof *proof, const struct spot *spot, struct rrsig_set *set)
  * @param set gets rdatas in canonical form. @return false: it is too long. */
 static bool
 read_rrset(struct proof *proof, struct rrsig_set *set,
-    const struct image_rrset *rrset, struct tn tn)
+    const struct image_rrset *rrset)
 {
-	size_t len = image_emit(rrset, tn, 0, proof->records,
+	size_t len = image_emit(rrset, 0, proof->records,
 	    sizeof proof->records);
 
 	set->type = rrset->type;
@@ -114,7 +115,7 @@ read_rrset(struct proof *proof, struct rrsig_set *set,
 
 void
 proof_sign(struct proof *proof, enum message_section section, struct blob owner,
-    const struct image_rrset *rrset, struct tn tn, uint16_t offset)
+    const struct image_rrset *rrset, uint16_t offset)
 {
 	struct blob rdatas[RRSIG_SET_MAX] UNINITIALIZED;
 	struct rrsig_set set = { .owner = owner, .rdatas = rdatas };
@@ -124,21 +125,10 @@ proof_sign(struct proof *proof, enum message_section section, struct blob owner,
 
 	if (is_over(proof))
 		return;
-	if (read_rrset(proof, &set, rrset, tn))
+	if (read_rrset(proof, &set, rrset))
 		put_rrsigs(proof, &spot, &set);
 	else
 		proof->has_failed = true;
-}
-
-static struct node_ref
-node_at(const struct proof *proof, struct blob owner)
-{
-	const struct qname qname = { .owner = owner };
-	struct node_ref node = { 0 };
-	struct tn tn;
-
-	(void)image_find_glue(proof->version, &qname, &node, &tn);
-	return node;
 }
 
 /* Read the SOA. @param rdata out. @return the TTL of negative answers. */
@@ -148,9 +138,8 @@ read_soa(struct proof *proof, struct rrsig_set *set, struct blob *rdata)
 	struct image_rrset soa;
 
 	*set = (struct rrsig_set){ .rdatas = rdata };
-	if (image_rrset(proof->version, node_at(proof, set->owner), TYPE_SOA,
-		&soa) &&
-	    soa.count == 1 && read_rrset(proof, set, &soa, (struct tn){ 0 }))
+	if (section_soa(proof->version, &soa) && soa.count == 1 &&
+	    read_rrset(proof, set, &soa))
 		return nsec_ttl(soa.ttl, *rdata);
 	proof->has_failed = true;
 	return 0;
@@ -192,16 +181,16 @@ proof_note_absent(struct proof *proof, struct blob owner)
 static struct blob
 make_nsec(struct proof *proof, struct blob owner)
 {
-	const struct node_ref node = node_at(proof, owner);
+	struct image_node node UNINITIALIZED;
 	const bool is_cut = chain_is_cut(proof->version, owner);
 	struct nsec_types types UNINITIALIZED;
 	struct owner next UNINITIALIZED;
 	struct image_rrset rrset;
 	uint32_t cursor = 0;
 
-	nsec_types_init(&types,
-	    is_cut && image_rrset(proof->version, node, TYPE_NS, &rrset));
-	while (image_rrset_next(proof->version, node, &cursor, &rrset))
+	(void)image_find_exact(proof->version, owner, &node);
+	nsec_types_init(&types, is_cut && image_rrset(&node, TYPE_NS, &rrset));
+	while (image_rrset_next(&node, &cursor, &rrset))
 		nsec_types_add(&types, rrset.type);
 	chain_next(proof->version, proof->apex, owner, is_cut, &next);
 	return (struct blob){ proof->records,

@@ -47,8 +47,7 @@ void proof_begin(struct proof *proof, const struct dname *apex,
  * @param tn, offset as for section_put.
  */
 void proof_sign(struct proof *proof, enum message_section section,
-    struct blob owner, const struct image_rrset *rrset, struct tn tn,
-    uint16_t offset);
+    struct blob owner, const struct image_rrset *rrset, uint16_t offset);
 
 /* Add the RRSIG of the SOA in a negative answer, with the SOA's lowered TTL. */
 void proof_sign_negative(struct proof *proof);

@@ -19,46 +19,40 @@ enum {
 
 /* Write an RRset behind the reply. @return its length; 0: it does not fit. */
 static size_t
-emit(struct reply *reply, const struct image_rrset *rrset, struct tn tn,
-    uint16_t owner)
+emit(struct reply *reply, const struct image_rrset *rrset, uint16_t owner)
 {
-	return image_emit(rrset, tn, owner, reply_tail(reply),
+	return image_emit(rrset, owner, reply_tail(reply),
 	    reply_room(reply, rrset->type));
 }
 
 bool
 section_put(struct reply *reply, enum message_section section,
-    const struct image_rrset *rrset, struct tn tn, uint16_t owner)
+    const struct image_rrset *rrset, uint16_t owner)
 {
-	size_t len = emit(reply, rrset, tn, owner);
+	size_t len = emit(reply, rrset, owner);
 
 	return reply_take(reply, section, rrset->type, rrset->count, len);
 }
 
 bool
-section_apex(const struct image_version *version, struct node_ref *out)
+section_soa(const struct image_version *version, struct image_rrset *out)
 {
-	struct qname apex = { .owner = { .data = NULL, .len = 0 } };
-	struct image_match match;
+	struct image_node apex UNINITIALIZED;
 
-	image_find(version, &apex, &match);
-	if (match.kind != MATCH_EXACT)
-		return false;
-	*out = match.node;
-	return true;
+	return image_find_exact(version, (struct blob){ .data = NULL },
+		   &apex) &&
+	    image_rrset(&apex, TYPE_SOA, out);
 }
 
 enum status
 section_put_negative(struct reply *reply, const struct image_version *version,
     uint16_t owner, uint32_t ttl_max)
 {
-	struct node_ref apex;
-	struct image_rrset soa;
+	struct image_rrset soa UNINITIALIZED;
 
-	if (!section_apex(version, &apex) ||
-	    !image_rrset(version, apex, TYPE_SOA, &soa))
+	if (!section_soa(version, &soa))
 		return ERR_NOT_FOUND;
-	size_t len = emit(reply, &soa, (struct tn){ 0 }, owner);
+	size_t len = emit(reply, &soa, owner);
 	if (len > REPLY_RECORD_FIXED + SOA_MINIMUM_BACK) {
 		uint8_t *tail = reply_tail(reply);
 		uint32_t minimum = get_u32(tail + len - SOA_MINIMUM_BACK);
@@ -76,10 +70,9 @@ put_address(struct reply *reply, const struct image_version *version,
     const struct qname *target, size_t offset, struct proof *proof)
 {
 	static const uint16_t types[] = { TYPE_A, TYPE_AAAA };
-	struct node_ref node;
-	struct tn tn;
+	struct image_node node;
 
-	if (!image_find_glue(version, target, &node, &tn))
+	if (!image_find_exact(version, target->owner, &node))
 		return true;
 	if (proof != NULL &&
 	    (chain_is_hidden(version, target->owner) ||
@@ -87,15 +80,15 @@ put_address(struct reply *reply, const struct image_version *version,
 		proof = NULL; /* glue */
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		struct image_rrset rrset;
-		if (!image_rrset(version, node, types[i], &rrset))
+		if (!image_rrset(&node, types[i], &rrset))
 			continue;
 		if (offset > REPLY_POINTER_MAX ||
-		    !section_put(reply, SECTION_ADDITIONAL, &rrset, tn,
+		    !section_put(reply, SECTION_ADDITIONAL, &rrset,
 			(uint16_t)offset))
 			return false;
 		if (proof != NULL)
 			proof_sign(proof, SECTION_ADDITIONAL, target->owner,
-			    &rrset, tn, (uint16_t)offset);
+			    &rrset, (uint16_t)offset);
 	}
 	return true;
 }

@@ -17,12 +17,12 @@ struct proof;
 
 /*
  * Add an RRset.
- * @param tn from the look-up that found the node. @param owner offset of the
+ *  @param owner offset of the
  * owner's name in the reply.
  * @return false: it does not fit; nothing was added.
  */
 MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
-    const struct image_rrset *rrset, struct tn tn, uint16_t owner);
+    const struct image_rrset *rrset, uint16_t owner);
 
 /*
  * Add the SOA of a negative answer. RFC 2308 3: its TTL is the smaller one of
@@ -35,8 +35,8 @@ MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
 MUST_CHECK enum status section_put_negative(struct reply *reply,
     const struct image_version *version, uint16_t owner, uint32_t ttl_max);
 
-/* Find the node of the apex. @return false: the image is empty. */
-bool section_apex(const struct image_version *version, struct node_ref *out);
+/* Find the SOA. @return false: the image has none. */
+bool section_soa(const struct image_version *version, struct image_rrset *out);
 
 /*
  * Add the addresses of name servers: first of all names at or below `cut` (RFC

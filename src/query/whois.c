@@ -24,8 +24,8 @@ enum {
 /* ------------------------------------------------------------------ finding */
 
 /*
- * Get the ocn= at a public name, or the last one if the name rests. An ocn=
- * that the registry has copied there counts: it tells who holds extensions.
+ * Get the ocn= at a public name, or the last one if the name rests. An
+ * inherited ocn= counts: it tells who holds extensions.
  * @param is_over out: the name says who holds it, or that it rests.
  */
 static enum status
@@ -36,7 +36,7 @@ holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
 	struct blob value;
 
 	enum status status = source->get(source->arg, owner, arena, &node);
-	struct blob records = node_explicit(&node);
+	struct blob records = node.rrsets;
 	if (status == OK && attribute_in(records, ATTRIBUTE_RESTING, &value) &&
 	    date_is_valid(value)) {
 		struct owner kept;
@@ -47,8 +47,7 @@ holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
 		    &node);
 		records = node.rrsets;
 	} else if (!attribute_in(records, ATTRIBUTE_OCN, &value)) {
-		records = records.len == 0 ? node.rrsets :
-					     rrsets_inherited(node.rrsets);
+		records = node.inherited;
 	}
 	if (status != OK || !attribute_in(records, ATTRIBUTE_OCN, &value) ||
 	    !ocn_is_valid(value))

@@ -14,8 +14,6 @@ src_librecord_a_SOURCES = \
 	src/record/event.c \
 	src/record/event.def \
 	src/record/event.h \
-	src/record/changeset_group.c \
-	src/record/inherited.c \
 	src/record/node.c \
 	src/record/node.h \
 	src/record/payer.c \

@@ -1,13 +1,11 @@
 /*
- * Digest of a state: the sum of one hash for each record. The flags of a name
- * are hashed as one more record, so that records that stay need not be hashed
- * again when only the flags change. Input of each hash:
+ * Digest of a state: the sum of one hash for each record. Input of each hash:
  *
  * 	0  1  length of owner
  * 	1  n  owner
- * 	   2  type; 0 for the flags of the name
- * 	   4  TTL as in record/rrset.h; for the flags: the flags
- * 	   2  length of rdata; for the flags: 0
+ * 	   2  type
+ * 	   4  TTL
+ * 	   2  length of rdata
  * 	   n  rdata, or its BLAKE2b if it is longer than RDATA_INLINE_MAX
  */
 #include "record/changeset.h"
@@ -23,7 +21,6 @@ enum {
 	RDATA_INLINE_MAX = 1024, /* bytes hashed in the same call */
 	RECORD_HEAD_LEN = 2 + 4 + 2,
 	INPUT_MAX = 1 + OWNER_MAX + RECORD_HEAD_LEN + RDATA_INLINE_MAX,
-	TYPE_FLAGS = 0, /* stands for the flags; no record has type 0 */
 };
 
 _Static_assert(RDATA_INLINE_MAX >= (int)HASH_LEN, "a hash fits instead");
@@ -77,16 +74,6 @@ take_record(struct digest *digest, struct input *input, enum sign sign,
 }
 
 static void
-take_flags(struct digest *digest, struct input *input, enum sign sign,
-    uint8_t flags)
-{
-	struct record record = { .type = TYPE_FLAGS, .ttl = flags };
-
-	if (flags != 0)
-		take_record(digest, input, sign, &record);
-}
-
-static void
 take_rrsets(struct digest *digest, struct input *input, enum sign sign,
     struct blob rrsets)
 {
@@ -94,8 +81,6 @@ take_rrsets(struct digest *digest, struct input *input, enum sign sign,
 
 	while (rrset_next(&rrsets, &rrset)) {
 		struct record record = { .type = rrset.type, .ttl = rrset.ttl };
-		if (rrset.is_inherited)
-			record.ttl |= ~(uint32_t)TTL_MAX;
 		while (rrset_next_rdata(&rrset.rdatas, &record.rdata))
 			take_record(digest, input, sign, &record);
 	}
@@ -108,10 +93,6 @@ digest_change(struct digest *digest, const struct hash_ops *hash,
 	struct input input;
 
 	input_open(&input, hash, change->owner);
-	if (change->flags_before != change->flags_after) {
-		take_flags(digest, &input, SIGN_OUT, change->flags_before);
-		take_flags(digest, &input, SIGN_IN, change->flags_after);
-	}
 	take_rrsets(digest, &input, SIGN_OUT, change->removed);
 	take_rrsets(digest, &input, SIGN_IN, change->added);
 }
@@ -123,7 +104,6 @@ digest_node(struct digest *digest, const struct hash_ops *hash,
 	struct input input;
 
 	input_open(&input, hash, owner);
-	take_flags(digest, &input, SIGN_IN, node->flags);
 	take_rrsets(digest, &input, SIGN_IN, node->rrsets);
 }
 

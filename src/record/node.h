@@ -3,8 +3,11 @@
  * connection between registrars carry them in this form:
  *
  * 	0  1  length of the owner, then the owner
- * 	   1  flags
  * 	   4  length of the records, then the records (record/rrset.h)
+ *
+ * The control socket also tells what a name inherits. Its nodes go on:
+ *
+ * 	   4  length of the inherited records, then these records
  */
 #ifndef RECORD_NODE_H
 #define RECORD_NODE_H
@@ -26,6 +29,13 @@ void node_write(struct writer *w, struct blob owner, const struct node *node);
  * @return OK; ERR_NOT_FOUND: there are no more; ERR_MALFORMED.
  */
 MUST_CHECK enum status node_read(struct reader *r, struct blob *owner,
+    struct node *out);
+
+/* The same three functions for nodes with their inherited records. */
+size_t node_served_len(struct blob owner, const struct node *node);
+void node_served_write(struct writer *w, struct blob owner,
+    const struct node *node);
+MUST_CHECK enum status node_served_read(struct reader *r, struct blob *owner,
     struct node *out);
 
 #endif

@@ -46,9 +46,8 @@ rrset_next(struct blob *rest, struct rrset *out)
 	if (r.bad)
 		return false;
 	*out = (struct rrset){ .type = type,
-		.ttl = ttl & TTL_MAX,
+		.ttl = ttl,
 		.count = count,
-		.is_inherited = ttl > TTL_MAX,
 		.rdatas = { first, (size_t)(r.pos - first) } };
 	blob_skip(rest, (size_t)(r.pos - rest->data));
 	return true;
@@ -144,40 +143,15 @@ enum status
 rrsets_check(struct blob rrsets)
 {
 	struct rrset rrset;
-	uint32_t last = 0; /* rdata_check refuses type 0 */
+	uint16_t last = 0; /* rdata_check refuses type 0 */
 	size_t n_types = 0;
 
 	while (rrset_next(&rrsets, &rrset)) {
-		uint32_t place = rrset_place(&rrset);
-		if (place <= last || rrset.count < 1 ||
-		    rrset.count > RRSET_RECORDS_MAX ||
+		if (rrset.type <= last || rrset.ttl > TTL_MAX ||
+		    rrset.count < 1 || rrset.count > RRSET_RECORDS_MAX ||
 		    ++n_types > NODE_TYPES_MAX || !rdatas_are_valid(&rrset))
 			return ERR_MALFORMED;
-		last = place;
+		last = rrset.type;
 	}
 	return rrsets.len == 0 ? OK : ERR_MALFORMED;
-}
-
-struct blob
-rrsets_inherited(struct blob rrsets)
-{
-	struct blob rest = rrsets;
-	struct rrset rrset;
-
-	while (rrset_next(&rest, &rrset) && !rrset.is_inherited)
-		rrsets = rest;
-	return rrsets;
-}
-
-uint32_t
-rrset_served_ttl(struct blob rrsets, uint16_t type)
-{
-	uint32_t ttl = TTL_MAX;
-	struct rrset rrset;
-
-	while (rrset_next(&rrsets, &rrset)) {
-		if (rrset.type == type && rrset.ttl < ttl)
-			ttl = rrset.ttl;
-	}
-	return ttl;
 }

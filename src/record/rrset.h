@@ -1,17 +1,12 @@
 /*
  * The records of one name, in the one encoding that changesets, store and judge
- * share: RRsets in ascending order of types, first its own, then those that it
- * inherits from its block (judge/derived.h). Each is
+ * share: RRsets in ascending order of types. Each is
  *
  * 	0  2  type
- * 	2  4  TTL, seconds (0 .. 2^31-1); the highest bit: it is inherited
+ * 	2  4  TTL, seconds (0 .. 2^31-1)
  * 	6  2  count of records, 1..RRSET_RECORDS_MAX
  * 	8  for each record: 2 length, then that many bytes of uncompressed
  * 	   rdata; in ascending order (memcmp, shorter first)
- *
- * DNS has own and inherited records of a type as one RRset, with the lower TTL.
- * The TTL of inherited ones is never above that of the name's own, so it is the
- * one that is served.
  *
  * An SOA has serial 0 here. Its serial belongs to the version of the zone and
  * is put in when the record is read or sent. Any thread may call these
@@ -38,37 +33,23 @@ enum {
 	/* bytes of an RRset in an answer: it must fit into one message, too */
 	RRSET_SENT_MAX = RECORD_SENT_HEAD + RDATA_SENT_MAX,
 	TTL_MAX = 0x7fffffff, /* seconds, RFC 2181 8 */
-	NODE_DERIVED = 0x01,  /* made by the registry (judge/derived.h) */
-	NODE_FLAGS_ALL = NODE_DERIVED,
-	RRSET_HEAD_LEN = 8, /* bytes in front of the first record */
-	RDATA_HEAD_LEN = 2, /* bytes in front of rdata: its length */
+	RRSET_HEAD_LEN = 8,   /* bytes in front of the first record */
+	RDATA_HEAD_LEN = 2,   /* bytes in front of rdata: its length */
 };
 
-/* The records of one name. Without records flags are 0. */
+/* The records of one name. */
 struct node {
-	uint8_t flags; /* NODE_DERIVED or 0 */
-	struct blob rrsets;
+	struct blob rrsets; /* what was written at the name */
+	/* What it also serves from the block or number around it
+	 * (image/heritage.h). These records are never stored: only
+	 * image_get_served finds them. */
+	struct blob inherited;
 };
-
-/* The part of a name's records that it inherits; the others are before it. */
-struct blob rrsets_inherited(struct blob rrsets);
-
-/* The records that were written at the name itself; empty if all are derived or
- * inherited. */
-static inline struct blob
-node_explicit(const struct node *node)
-{
-	if ((node->flags & NODE_DERIVED) != 0)
-		return (struct blob){ .data = NULL };
-	return (struct blob){ node->rrsets.data,
-		node->rrsets.len - rrsets_inherited(node->rrsets).len };
-}
 
 struct rrset {
 	uint16_t type;
 	uint16_t count;
 	uint32_t ttl;
-	bool is_inherited;
 	struct blob rdatas; /* count times length and rdata */
 };
 
@@ -78,13 +59,6 @@ rrset_sent_len(const struct rrset *rrset)
 {
 	return rrset->rdatas.len +
 	    (size_t)rrset->count * (RECORD_SENT_HEAD - RDATA_HEAD_LEN);
-}
-
-/* The sort key of an RRset among those of its name. */
-static inline uint32_t
-rrset_place(const struct rrset *rrset)
-{
-	return (uint32_t)rrset->is_inherited << 16 | rrset->type;
 }
 
 /*
@@ -97,12 +71,8 @@ bool rrset_next(struct blob *rest, struct rrset *out);
 /* Take the next rdata off the front of *rdatas; false at the end. */
 bool rrset_next_rdata(struct blob *rdatas, struct blob *rdata);
 
-/* Find the RRset of a type: the name's own, else one that it inherits.
- * @return false: there is none. */
+/* Find the RRset of a type. @return false: there is none. */
 bool rrset_find(struct blob rrsets, uint16_t type, struct rrset *out);
-
-/* The TTL that is served for a type: the lowest of own and inherited ones. */
-uint32_t rrset_served_ttl(struct blob rrsets, uint16_t type);
 
 /* Get the record of a type of which a name has at most one.
  * @return OK; ERR_NOT_FOUND; ERR_MALFORMED: there are several. */
@@ -148,30 +118,12 @@ MUST_CHECK enum status rrsets_build(struct arena *arena, struct blob *out,
     const struct record *records, size_t n);
 
 /*
- * Get the RRsets of `more` that a name can serve beside its own, within
- * RRSET_RECORDS_MAX, RRSET_SENT_MAX and NODE_TYPES_MAX. BIND as a secondary has
- * such limits.
- * @param own, more as for rrsets_inherit.
- * @return `more` itself if all fit.
+ * Get the records of a name as DNS serves them: own and inherited records of a
+ * type are one RRset, with the lower TTL (RFC 2181 5.2).
+ * @param node from image_get_served.
+ * @return in arena, or one of the node's own blobs.
  */
-struct blob rrsets_that_fit(struct arena *arena, struct blob own,
-    struct blob more);
-
-/*
- * Put inherited records behind a name's own. Their TTL becomes that of the own
- * records of the type if that is lower.
- * @param own, more without inherited records, both checked.
- */
-struct blob rrsets_inherit(struct arena *arena, struct blob own,
-    struct blob more);
-
-/*
- * The records as they are served: one RRset of each type, own and inherited.
- * @param out in arena, or rrsets itself if nothing is inherited.
- * @return OK; ERR_FULL as in rrsets_build.
- */
-MUST_CHECK enum status rrsets_served(struct arena *arena, struct blob *out,
-    struct blob rrsets);
+struct blob node_served(struct arena *arena, const struct node *node);
 
 /*
  * Apply a change: remove and add records. All lists were checked. To change a
@@ -185,10 +137,7 @@ MUST_CHECK enum status rrsets_patch(struct arena *arena, struct blob *out,
 
 /*
  * Find what rrsets_patch needs to make `after` of `before`. Records are
- * compared byte by byte, so other upper and lower case is a change. If a type
- * is served with a lower TTL than the name's own records have, all its records
- * are in both lists. So a transfer can be made from the lists alone, with
- * rrset_served_ttl.
+ * compared byte by byte, so other upper and lower case is a change. 
  * @param before, after checked. @param removed, added out, in arena.
  */
 void rrsets_diff(struct arena *arena, struct blob before, struct blob after,

@@ -39,17 +39,16 @@ builder_left(const struct builder *b)
 	return (size_t)(b->end - b->pos);
 }
 
-/* Begin an RRset. @param like has its type, and whether it is inherited. */
+/* Begin an RRset. */
 static void
-builder_open(struct builder *b, const struct rrset *like, uint32_t ttl)
+builder_open(struct builder *b, uint16_t type, uint32_t ttl)
 {
-	require(ttl <= TTL_MAX); /* the highest bit means "inherited" */
+	require(ttl <= TTL_MAX);
 	ensure(builder_left(b) >= RRSET_HEAD_LEN);
 	b->head = b->pos;
 	b->count = 0;
-	put_u16(b->pos, like->type);
-	put_u32(b->pos + 2,
-	    like->is_inherited ? ttl | ~(uint32_t)TTL_MAX : ttl);
+	put_u16(b->pos, type);
+	put_u32(b->pos + 2, ttl);
 	b->pos += RRSET_HEAD_LEN;
 }
 
@@ -84,7 +83,7 @@ builder_copy(struct builder *b, const struct rrset *rrset)
 {
 	if (rrset->count == 0)
 		return;
-	builder_open(b, rrset, rrset->ttl);
+	builder_open(b, rrset->type, rrset->ttl);
 	ensure(builder_left(b) >= rrset->rdatas.len);
 	memcpy(b->pos, rrset->rdatas.data, rrset->rdatas.len);
 	b->pos += rrset->rdatas.len;
@@ -162,8 +161,7 @@ build_rrset(struct builder *b, const struct item **items)
 	}
 	ensure(kept.count > 0);
 	/* RFC 2181 8: a TTL with the highest bit set is 0. */
-	builder_open(b, &(struct rrset){ .type = type },
-	    latest->ttl <= TTL_MAX ? latest->ttl : 0);
+	builder_open(b, type, latest->ttl <= TTL_MAX ? latest->ttl : 0);
 	for (size_t k = 0; k < kept.count; k++)
 		builder_add(b, kept.record[k]->rdata);
 	builder_close(b);
@@ -231,31 +229,29 @@ front_make(struct blob rrsets)
 	return front;
 }
 
-/* The next RRset if it has this place, else an empty one. */
+/* The next RRset if it has this type, else an empty one. */
 static struct rrset
-front_at(const struct front *front, uint32_t place)
+front_at(const struct front *front, uint32_t type)
 {
-	if (front->has && rrset_place(&front->rrset) == place)
+	if (front->has && front->rrset.type == type)
 		return front->rrset;
-	return (struct rrset){ .type = (uint16_t)place,
-		.is_inherited = place > UINT16_MAX };
+	return (struct rrset){ .type = (uint16_t)type };
 }
 
-/* Skip the next RRset if it has this place. */
+/* Skip the next RRset if it has this type. */
 static void
-front_pass(struct front *front, uint32_t place)
+front_pass(struct front *front, uint32_t type)
 {
-	if (front->has && rrset_place(&front->rrset) == place)
+	if (front->has && front->rrset.type == type)
 		front_next(front);
 }
 
-/* The lowest place of the next RRset in any of the lists. */
+/* The lowest type of the next RRset in any of the lists. */
 static uint32_t
 front_lowest(uint32_t lowest, const struct front *front)
 {
-	return front->has && rrset_place(&front->rrset) < lowest ?
-	    rrset_place(&front->rrset) :
-	    lowest;
+	return front->has && front->rrset.type < lowest ? front->rrset.type :
+							  lowest;
 }
 
 /* The next record of a list that is being merged. */
@@ -325,15 +321,14 @@ patch_rrset(struct builder *b, const struct rrset *before,
 	bool some_stay = before->count > removed->count;
 	uint32_t ttl = some_stay ? before->ttl : added->ttl;
 
-	require(rrset_place(removed) == rrset_place(before) &&
-	    rrset_place(added) == rrset_place(before));
+	require(removed->type == before->type && added->type == before->type);
 	if (removed->count > before->count ||
 	    (removed->count > 0 && removed->ttl != before->ttl) ||
 	    (added->count > 0 && added->ttl != ttl))
 		return ERR_DIVERGED;
 	if (before->count - removed->count + added->count > RRSET_RECORDS_MAX)
 		return ERR_FULL;
-	builder_open(b, before, ttl);
+	builder_open(b, before->type, ttl);
 	if (!merge_records(b, before, removed, added))
 		return ERR_DIVERGED;
 	struct rrset merged = { .type = before->type,
@@ -361,12 +356,12 @@ rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
 	struct front fresh = front_make(added);
 
 	while (old.has || gone.has || fresh.has) {
-		uint32_t place = front_lowest(UINT32_MAX, &old);
-		place = front_lowest(place, &gone);
-		place = front_lowest(place, &fresh);
-		struct rrset o = front_at(&old, place);
-		struct rrset g = front_at(&gone, place);
-		struct rrset f = front_at(&fresh, place);
+		uint32_t type = front_lowest(UINT32_MAX, &old);
+		type = front_lowest(type, &gone);
+		type = front_lowest(type, &fresh);
+		struct rrset o = front_at(&old, type);
+		struct rrset g = front_at(&gone, type);
+		struct rrset f = front_at(&fresh, type);
 		if (g.count == 0 && (o.count == 0 || f.count == 0)) {
 			builder_copy(&b, o.count > 0 ? &o : &f);
 		} else {
@@ -374,9 +369,9 @@ rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
 			if (status != OK)
 				return status;
 		}
-		front_pass(&old, place);
-		front_pass(&gone, place);
-		front_pass(&fresh, place);
+		front_pass(&old, type);
+		front_pass(&gone, type);
+		front_pass(&fresh, type);
 	}
 	/* malformed records would be dropped silently */
 	require(old.rest.len + gone.rest.len + fresh.rest.len == 0);
@@ -396,8 +391,8 @@ diff_records(struct builder *removed, struct builder *added,
 
 	/* RFC 2181 5.2: an RRset has one TTL; a new one changes all records */
 	require(before->type == after->type && before->ttl == after->ttl);
-	builder_open(removed, before, before->ttl);
-	builder_open(added, after, after->ttl);
+	builder_open(removed, before->type, before->ttl);
+	builder_open(added, after->type, after->ttl);
 	while (old.has || new.has) {
 		int order = cursor_compare(&old, &new);
 		if (order < 0)
@@ -413,40 +408,6 @@ diff_records(struct builder *removed, struct builder *added,
 	builder_close(added);
 }
 
-/* Whether a name's own records of a type are served with a lower TTL than they
- * have, because it inherits others. */
-static bool
-is_lowered(struct blob rrsets, uint16_t type)
-{
-	struct rrset own;
-
-	return rrset_find(rrsets, type, &own) && !own.is_inherited &&
-	    rrset_served_ttl(rrsets, type) < own.ttl;
-}
-
-/* Whether both have the same records of a type, own and inherited. */
-static bool
-is_same_type(struct blob a, struct blob b, uint16_t type)
-{
-	struct blob rest[] = { a, b };
-	struct rrset found[2];
-
-	for (;;) {
-		for (size_t i = 0; i < 2; i++) {
-			do {
-				if (!rrset_next(&rest[i], &found[i]))
-					found[i] = (struct rrset){ 0 };
-			} while (found[i].type != type && found[i].type != 0);
-		}
-		if (found[0].type == 0 || found[1].type == 0)
-			return found[0].type == found[1].type;
-		if (found[0].is_inherited != found[1].is_inherited ||
-		    found[0].ttl != found[1].ttl ||
-		    !blob_equal(found[0].rdatas, found[1].rdatas))
-			return false;
-	}
-}
-
 void
 rrsets_diff(struct arena *arena, struct blob before, struct blob after,
     struct blob *removed, struct blob *added)
@@ -457,26 +418,48 @@ rrsets_diff(struct arena *arena, struct blob before, struct blob after,
 	struct front new = front_make(after);
 
 	while (old.has || new.has) {
-		uint32_t place = front_lowest(UINT32_MAX, &old);
-		place = front_lowest(place, &new);
-		struct rrset o = front_at(&old, place);
-		struct rrset n = front_at(&new, place);
-		bool is_whole = o.ttl != n.ttl || o.count == 0 || n.count == 0;
-		bool is_same = false;
-		if (is_lowered(before, o.type) || is_lowered(after, o.type)) {
-			is_whole = true;
-			is_same = is_same_type(before, after, o.type);
-		}
-		if (!is_whole) {
+		uint32_t type = front_lowest(UINT32_MAX, &old);
+		type = front_lowest(type, &new);
+		struct rrset o = front_at(&old, type);
+		struct rrset n = front_at(&new, type);
+		if (o.ttl == n.ttl && o.count > 0 && n.count > 0) {
 			diff_records(&gone, &fresh, &o, &n);
-		} else if (!is_same) {
+		} else {
 			builder_copy(&gone, &o);
 			builder_copy(&fresh, &n);
 		}
-		front_pass(&old, place);
-		front_pass(&new, place);
+		front_pass(&old, type);
+		front_pass(&new, type);
 	}
 	require(old.rest.len + new.rest.len == 0);
 	*removed = builder_blob(&gone);
 	*added = builder_blob(&fresh);
+}
+
+struct blob
+node_served(struct arena *arena, const struct node *node)
+{
+	if (node->rrsets.len == 0 || node->inherited.len == 0)
+		return node->rrsets.len > 0 ? node->rrsets : node->inherited;
+	struct builder b = builder_make(arena,
+	    node->rrsets.len + node->inherited.len);
+	struct front own = front_make(node->rrsets);
+	struct front more = front_make(node->inherited);
+
+	while (own.has || more.has) {
+		uint32_t type = front_lowest(UINT32_MAX, &own);
+		type = front_lowest(type, &more);
+		const struct rrset o = front_at(&own, type);
+		const struct rrset m = front_at(&more, type);
+		const struct rrset none = { .count = 0 };
+		bool is_own_ttl = m.count == 0 ||
+		    (o.count > 0 && o.ttl < m.ttl);
+		builder_open(&b, o.type, is_own_ttl ? o.ttl : m.ttl);
+		/* a name inherits no record that it has itself */
+		ensure(merge_records(&b, &o, &none, &m));
+		builder_close(&b);
+		front_pass(&own, type);
+		front_pass(&more, type);
+	}
+	return builder_blob(&b);
 }

@@ -20,7 +20,7 @@ static const struct blob label_ocn = LABEL("\4_ocn");
 static const struct blob label_key = LABEL("\4_key");
 static const struct blob label_pin = LABEL("\4_pin");
 static const struct blob label_code = LABEL("\5_code");
-static const struct blob label_pool = LABEL("\5_pool");
+const struct blob pool_top = LABEL("\5_pool");
 static const struct blob label_wildcard = LABEL("\1*");
 
 static const struct {
@@ -202,7 +202,7 @@ name_classify(struct blob owner)
 		class.scope = SCOPE_PRIVATE;
 	else if (take_label(&rest, label_ocn))
 		classify_ocn(&class, rest);
-	else if (take_label(&rest, label_pool))
+	else if (take_label(&rest, pool_top))
 		classify_pool(&class, rest);
 	else
 		classify_public(&class, rest);

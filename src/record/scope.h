@@ -54,6 +54,9 @@ struct name_class {
  * number or block. */
 extern const struct blob whois_top;
 
+/* The name above all pools. */
+extern const struct blob pool_top;
+
 /*
  * Classify an owner. Every valid owner has a class. _has, _pin, _code, _dryrun
  * and _force are pseudo names directly at the apex, at a number and at a block,

@@ -19,7 +19,7 @@
 struct view {
 	void *arg;
 	/*
-	 * The records at owner, of any scope, derived records included (flags).
+	 * The records that were written at owner, of any scope.
 	 * @param out in arena, or in memory that lives as long as the view;
 	 * rrsets.len 0: there are none.
 	 * @return OK; ERR_IO, ERR_DAMAGED: the registrar cannot go on.
@@ -27,16 +27,23 @@ struct view {
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
 	    struct node *out);
 	/*
+	 * The records that a query for a public name gets: its own and those
+	 * that it inherits, or those of the wildcard that answers for it, as
+	 * inherited ones. NULL in views that no request is judged against.
+	 * @param out in arena.
+	 */
+	void (*get_answer)(void *arg, struct blob owner, struct arena *arena,
+	    struct node *out);
+	/*
 	 * Find the next public name with records below top, in owner order.
 	 * @param after name found last, or a place made by owner_pass; len 0:
 	 * begin.
-	 * @param out, flags of the name and its node.
 	 * @return false: there are no more.
 	 */
 	bool (*next_below)(void *arg, struct blob top, struct blob after,
-	    struct owner *out, uint8_t *flags);
+	    struct owner *out);
 	/*
-	 * Find the blocks around a number, derived ones included.
+	 * Find the blocks around a number.
 	 * @return bit n is set if there is a public name '*' with records
 	 * directly below the first n digits.
 	 */

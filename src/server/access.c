@@ -54,7 +54,7 @@ access_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	const struct image_version *version = publish_pin(server->publish);
 	if (version == NULL)
 		return ERR_BUSY;
-	image_get(version, owner, arena, out);
+	image_get_served(version, owner, arena, out);
 	publish_unpin(server->publish, version);
 	return OK;
 }
@@ -98,7 +98,7 @@ static enum status
 walk_node(void *arg, struct blob owner, const struct node *node)
 {
 	const struct walk *walk = arg;
-	const struct node shown = { node->flags, payer_hide(node->rrsets) };
+	const struct node shown = { .rrsets = payer_hide(node->rrsets) };
 
 	return walk->each(walk->each_arg, owner, &shown);
 }

@@ -94,7 +94,6 @@ set(struct overlay *overlay, struct arena *arena, struct blob owner,
 		overlay->slots[at] = entry;
 		overlay->n++;
 	}
-	entry->node.flags = node->flags;
 	entry->node.rrsets.data = arena_copy(arena, node->rrsets.data,
 	    node->rrsets.len);
 	entry->node.rrsets.len = node->rrsets.len;

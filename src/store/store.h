@@ -3,7 +3,7 @@
  * thread of its own, and is not synced: after a crash the journal replays what
  * it lacks. Queries never read it.
  *
- *	records  owner -> node: flags, RRsets (record/rrset.h)
+ *	records  owner -> RRsets (record/rrset.h)
  *	meta     applied slot, its time, serial, hash, digest; zone; format
  *	time     time of a slot -> slot
  *	serial   serial -> slot

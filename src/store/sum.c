@@ -13,7 +13,7 @@ node_sum(struct blob owner, const struct node *node)
 {
 	if (node->rrsets.len == 0)
 		return 0;
-	uint64_t sum = mix_bytes(node->flags, owner);
+	uint64_t sum = mix_bytes(0, owner);
 	return mix_bytes(sum, node->rrsets);
 }
 

@@ -211,22 +211,11 @@ is_dense(const struct part *part)
 void
 batch_add(struct batch *batch, const struct part *part, uint64_t seed)
 {
-	struct name_change copy = { .group = 0 };
-
 	for (size_t i = 0; i < part->n_changes; i++) {
-		const struct name_change *change = &part->changes[i];
-		bool is_shared = change->group != 0 &&
-		    change->group == copy.group;
-		struct name_change last = copy;
-		copy = *change;
-		if (is_shared) {
-			copy.removed = last.removed;
-			copy.added = last.added;
-		} else {
-			copy.removed = copy_blob(batch, change->removed);
-			copy.added = copy_blob(batch, change->added);
-			batch->len += copy.removed.len + copy.added.len;
-		}
+		struct name_change copy = part->changes[i];
+		copy.removed = copy_blob(batch, copy.removed);
+		copy.added = copy_blob(batch, copy.added);
+		batch->len += copy.removed.len + copy.added.len;
 		add_change(batch, &copy, seed);
 	}
 	if (is_dense(part))
@@ -318,7 +307,6 @@ pending_apply(const struct pending_name *name, struct arena *arena,
 		    node->rrsets, change->removed, change->added);
 		if (status != OK)
 			return status;
-		node->flags = node->rrsets.len > 0 ? change->flags_after : 0;
 	}
 	return OK;
 }

@@ -18,7 +18,5 @@ src_libxfr_a_SOURCES = \
 	src/xfr/pack.h \
 	src/xfr/signed.c \
 	src/xfr/signed.h \
-	src/xfr/turnover.c \
-	src/xfr/turnover.h \
 	src/xfr/xfr.c \
 	src/xfr/xfr.h

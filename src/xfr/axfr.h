@@ -1,6 +1,6 @@
 /*
  * The whole zone, message by message: SOA, the apex, all other names in owner
- * order, SOA (RFC 5936 2.2). Glue and names below a delegation are included
+ * order, SOA (RFC 5936 2.2). Derived names, glue and names below a delegation are included
  * (3.5); private names and names below w are in no version of the image. The
  * same code sends the numbers and blocks of one OCN: the names that have its
  * ocn=. One thread at a time.
@@ -10,25 +10,25 @@
 
 #include "base/arena.h"
 #include "image/numbers.h"
+#include "image/walk.h"
 #include "record/scope.h"
 #include "xfr/pack.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Position in the zone. */
+/* Position in the zone. It must not be moved in memory. */
 struct full {
 	const struct image_version *version; /* must live until FILL_DONE */
 	struct zone_soa soa;
 	struct arena *arena;      /* for the records of one name */
 	bool is_list;             /* of a carrier; else the whole zone */
 	bool is_apart;            /* inherited records stand at _inherited.N */
-	struct numbers_walk walk; /* over that list */
-	bool is_pausing;          /* the walk has read enough for one step */
+	struct numbers_walk list; /* over that list */
 	bool is_begun;
-	struct owner owner;   /* the current name */
-	struct node_ref node; /* 0 before the first name of a list */
-	struct tn tn;
+	bool has_ended; /* all names were sent */
+	/* Over the zone. It also holds the current name of a list. */
+	struct image_walk walk;
 	uint32_t cursor; /* in its RRsets */
 	bool has_rrset;  /* rrset is still to be sent */
 	struct image_rrset rrset;

@@ -1,113 +1,400 @@
 /*
- * The net difference: sort all changes by record, then compare the first and
- * the last change of each record.
+ * Computes the differences of difference.h slice by slice, and shares them
+ * between transfers.
  */
 #include "xfr/difference.h"
 
-#include "base/list_sort.h"
-#include "dns/name.h"
-#include "dns/rdata.h"
-#include "record/rrset.h"
-#include "record/scope.h"
+#include "base/check.h"
+#include "base/compiler.h"
+#include "image/chain.h"
+#include "image/walk.h"
+#include "record/attribute.h"
+#include "record/changeset.h"
 
-#include <stddef.h>
+#include <stdlib.h>
 
-static void
-add_rrsets(struct difference *difference, struct arena *arena,
-    struct blob owner, struct blob rrsets, bool is_added)
+static bool
+is_list(const struct difference_range *range)
 {
-	struct blob rest = rrsets;
-	struct rrset rrset;
-	struct blob rdata;
-
-	while (rrset_next(&rest, &rrset)) {
-		uint32_t ttl = rrset_served_ttl(rrsets, rrset.type);
-		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			struct difference_record *record = arena_alloc(arena,
-			    sizeof *record);
-			*record = (struct difference_record){ .owner = owner,
-				.rdata = rdata,
-				.ttl = ttl,
-				.type = rrset.type,
-				.is_added = is_added };
-			if (difference->last == NULL)
-				difference->last = &difference->records;
-			*difference->last = record;
-			difference->last = &record->next;
-		}
-	}
+	return range->selection.holder[0] != '\0';
 }
 
-void
-difference_add(struct difference *difference, struct arena *arena,
-    const struct part *parts, size_t n_parts)
+/* --- taking the changesets back */
+
+static enum status
+take_back(struct difference *difference, const struct name_change *change)
 {
-	for (size_t i = 0; i < n_parts; i++) {
-		for (size_t k = 0; k < parts[i].n_changes; k++) {
-			const struct name_change *change = &parts[i].changes[k];
-			if (owner_scope(change->owner) != SCOPE_PUBLIC)
-				continue;
-			add_rrsets(difference, arena, change->owner,
-			    change->removed, false);
-			add_rrsets(difference, arena, change->owner,
-			    change->added, true);
-		}
-	}
+	if (owner_scope(change->owner) == SCOPE_PUBLIC)
+		return rewind_change(difference->rewind, change);
+	/* it is one record, so a change removes all of it */
+	if (blob_equal(change->owner, signing_owner) &&
+	    !signing_read(&difference->signing, change->removed))
+		return ERR_DAMAGED;
+	return OK;
 }
 
-/* Compare the records, not whether they were removed or added: the sort is
- * stable, so changes of one record stay in the order in which they happened. */
+static enum status
+take_slot_back(struct difference *difference, struct arena *scratch)
+{
+	const struct xfr_source *source = difference->range.source;
+	struct changeset_header header;
+	const struct part *parts;
+	size_t n_parts;
+	struct blob value;
+
+	arena_reset(scratch);
+	enum status status = source->changeset(source->arg, difference->slot,
+	    scratch, &value);
+	if (status != OK)
+		return status;
+	if (changeset_decode(scratch, &header, &parts, &n_parts, value) != OK ||
+	    header.slot != difference->slot)
+		return ERR_DAMAGED;
+	difference->slot--;
+	difference->read_len += value.len;
+	while (n_parts > 0 && status == OK) {
+		const struct part *part = &parts[--n_parts];
+		for (size_t i = 0; i < part->n_changes && status == OK; i++)
+			status = take_back(difference, &part->changes[i]);
+	}
+	return status;
+}
+
+/* @return OK: all are taken back; ERR_BUSY: there are more; an error. */
+static enum status
+take_slots_back(struct difference *difference, struct arena *scratch)
+{
+	const size_t pause_len = difference->read_len + DIFFERENCE_STEP_BYTES;
+
+	for (unsigned n = 0; difference->slot > difference->range.from_slot;
+	     n++) {
+		if (difference->read_len > DIFFERENCE_READ_MAX)
+			return ERR_TOO_LONG;
+		if (n == DIFFERENCE_STEP_SLOTS ||
+		    difference->read_len >= pause_len)
+			return ERR_BUSY;
+		enum status status = take_slot_back(difference, scratch);
+		if (status != OK)
+			return status;
+	}
+	/* all records differ if only one of the two zones is signed */
+	return is_list(&difference->range) ||
+		difference->is_signed == (difference->signing.n_keys > 0) ?
+	    OK :
+	    ERR_NOT_FOUND;
+}
+
+/* --- listing the names */
+
+/* Canonical order. Of two entries for a name, the changed one is first. */
 static int
-compare(const void *left, const void *right)
+compare_names(const void *left, const void *right)
 {
-	const struct difference_record *a = left;
-	const struct difference_record *b = right;
-	int order = owner_compare(a->owner, b->owner);
+	const struct difference_name *a = left;
+	const struct difference_name *b = right;
+	int order = chain_compare(a->apex, a->owner, b->owner);
 
-	if (order != 0)
-		return order;
-	if (a->type != b->type)
-		return a->type < b->type ? -1 : 1;
-	if (a->ttl != b->ttl)
-		return a->ttl < b->ttl ? -1 : 1;
-	return blob_compare(a->rdata, b->rdata);
+	return order != 0 ? order :
+			    (a->before.data == a->after.data) -
+		(b->before.data == b->after.data);
+}
+
+/* @param before, after in the difference's arena. */
+static void
+add_name(struct difference *difference, struct blob owner, struct blob before,
+    struct blob after)
+{
+	struct difference_name *name = arena_alloc(&difference->arena,
+	    sizeof *name);
+
+	*name = (struct difference_name){ .apex = difference->range.apex,
+		.owner = arena_copy_blob(&difference->arena, owner),
+		.before = before,
+		.after = after };
+	if (difference->is_signed) {
+		list_sorter_add(&difference->sorter, name);
+		difference->n_sorted++;
+	} else if (owner.len == 0 && difference->names != NULL) {
+		difference->names->before = before;
+	} else {
+		*difference->end = name;
+		difference->end = &name->next;
+	}
+}
+
+/* Copy the records of a name for the result. Runs of derived names have the
+ * same ones. @param last those of the last derived name. */
+static struct blob
+keep_records(struct difference *difference, struct blob records,
+    const struct node *node, struct blob *last)
+{
+	if (records.len == 0)
+		return (struct blob){ .data = NULL };
+	if (node->rrsets.len > 0)
+		return arena_copy_blob(&difference->arena, records);
+	if (!blob_equal(records, *last))
+		*last = arena_copy_blob(&difference->arena, records);
+	return *last;
+}
+
+/* List a name with the records that the version serves. */
+static void
+add_unchanged(struct difference *difference, struct blob owner,
+    struct arena *scratch)
+{
+	struct node node;
+
+	image_get_served(difference->range.version, owner, scratch, &node);
+	const struct blob records = keep_records(difference,
+	    node_served(scratch, &node), &node, &difference->derived[1]);
+	add_name(difference, owner, records, records);
+}
+
+/* List the names whose NSEC record a changed name affects. */
+static void
+add_neighbors(struct difference *difference, struct blob owner,
+    struct blob before, struct blob after, struct arena *scratch)
+{
+	const struct image_version *version = difference->range.version;
+	struct image_walk walk UNINITIALIZED;
+	struct owner previous;
+
+	if (chain_may_hide(owner) &&
+	    rrsets_have_cut(before) != rrsets_have_cut(after)) {
+		difference->has_other_cuts = true;
+		image_walk_begin(&walk, version, WALK_SERVED, owner, owner);
+		while (difference->arena.total <= DIFFERENCE_ZONE_MAX &&
+		    image_walk_next(&walk)) {
+			arena_reset(scratch);
+			add_unchanged(difference, owner_blob(&walk.owner),
+			    scratch);
+		}
+	}
+	if ((before.len > 0) == (after.len > 0) || owner.len == 0 ||
+	    chain_is_hidden(version, owner))
+		return;
+	chain_previous(version, difference->range.apex, owner, &previous);
+	add_unchanged(difference, owner_blob(&previous), scratch);
+}
+
+/* The records that the zone or the carrier's list has of a name. */
+static struct blob
+listed(const struct difference *difference, struct blob owner,
+    const struct node *node, struct arena *scratch)
+{
+	const struct selection *selection = &difference->range.selection;
+	struct blob ocn;
+
+	if (!is_list(&difference->range))
+		return node_served(scratch, node);
+	const struct name_class class = name_classify(owner);
+	if ((class.kind != NAME_NUMBER && class.kind != NAME_BLOCK) ||
+	    !tn_is_prefix(selection->prefix, class.tn) ||
+	    !attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) ||
+	    !blob_is(ocn, selection->holder))
+		return (struct blob){ .data = NULL };
+	return node_served(scratch, node);
 }
 
 static void
-keep(struct difference *difference, struct difference_record *record)
+add_changed(struct difference *difference, const struct rewind_name *name,
+    struct arena *scratch)
 {
-	if (record->type == TYPE_SOA && record->owner.len == 0) {
-		if (record->is_added)
-			difference->soa_added = record;
-		else
-			difference->soa_removed = record;
+	const struct blob owner = owner_blob(&name->owner);
+	struct blob before = listed(difference, owner, &name->before, scratch);
+	struct blob after = listed(difference, owner, &name->after, scratch);
+
+	if (blob_equal(before, after))
 		return;
+	before = keep_records(difference, before, &name->before,
+	    &difference->derived[0]);
+	after = keep_records(difference, after, &name->after,
+	    &difference->derived[1]);
+	add_name(difference, owner, before, after);
+	if (difference->is_signed)
+		add_neighbors(difference, owner, before, after, scratch);
+}
+
+/* Put the names of a signed zone into an array, each once. */
+static void
+index_names(struct difference *difference)
+{
+	struct difference_name **sorted = arena_alloc(&difference->arena,
+	    difference->n_sorted * sizeof *sorted);
+	size_t n = 0;
+
+	difference->names = list_sorter_end(&difference->sorter);
+	for (struct difference_name *name = difference->names; name != NULL;
+	     name = name->next) {
+		sorted[n++] = name;
+		while (name->next != NULL &&
+		    blob_equal(name->next->owner, name->owner))
+			name->next = name->next->next;
 	}
-	*difference->last = record;
-	difference->last = &record->next;
-	difference->n++;
+	difference->sorted = sorted;
+	difference->n_sorted = n;
+}
+
+/* @return OK: all are listed; ERR_BUSY: there are more. */
+static enum status
+list_names(struct difference *difference, struct arena *scratch)
+{
+	struct rewind_name name;
+
+	for (unsigned n = 0; n < DIFFERENCE_STEP_NAMES; n++) {
+		arena_reset(scratch);
+		enum rewind_result result = rewind_next(difference->rewind,
+		    scratch, &name);
+		if (result == REWIND_PAUSE)
+			break;
+		if (result == REWIND_END)
+			return OK;
+		add_changed(difference, &name, scratch);
+		if (difference->arena.total > DIFFERENCE_ZONE_MAX)
+			break;
+	}
+	return ERR_BUSY;
+}
+
+/* --- sharing */
+
+/* Whether a difference takes more memory than it may. Carriers have limits of
+ * their own, so that they cannot force secondaries into AXFR. */
+static bool
+is_too_large(const struct differences *all, const struct difference *difference)
+{
+	size_t bytes = 0;
+
+	if (is_list(&difference->range))
+		return difference->arena.total > DIFFERENCE_LIST_MAX;
+	for (const struct difference *one = all->first; one != NULL;
+	     one = one->next) {
+		if (!is_list(&one->range) && one->n_users > 0)
+			bytes += one->arena.total +
+			    (one->rewind != NULL ? rewind_bytes(one->rewind) :
+						   0);
+	}
+	return bytes > DIFFERENCE_ZONE_MAX;
+}
+
+enum status
+difference_step(struct differences *all, struct difference *difference)
+{
+	struct arena scratch;
+
+	if (difference->status != ERR_BUSY)
+		return difference->status;
+	arena_init(&scratch);
+	enum status status = take_slots_back(difference, &scratch);
+	if (status == OK)
+		status = list_names(difference, &scratch);
+	arena_fini(&scratch);
+	if (is_too_large(all, difference))
+		status = ERR_TOO_LONG;
+	difference->status = status;
+	if (status == ERR_BUSY)
+		return status;
+	rewind_destroy(difference->rewind);
+	difference->rewind = NULL;
+	if (status != OK)
+		arena_fini(&difference->arena);
+	else if (difference->is_signed)
+		index_names(difference);
+	return status;
+}
+
+static struct difference *
+difference_create(const struct difference_range *range)
+{
+	struct difference *difference = malloc(sizeof *difference);
+	struct arena scratch;
+
+	if (difference == NULL)
+		check_fail("memory", "difference", __FILE__, __LINE__);
+	*difference = (struct difference){ .range = *range,
+		.to_slot = image_slot(range->version),
+		.is_signed = range->signing != NULL,
+		.slot = image_slot(range->version),
+		.sorter = { .next = offsetof(struct difference_name, next),
+		    .compare = compare_names },
+		.end = &difference->names };
+	if (range->signing != NULL)
+		difference->signing = *range->signing;
+	difference->rewind = rewind_create(range->version,
+	    is_list(range) ? DIFFERENCE_LIST_MAX : DIFFERENCE_REWIND_MAX,
+	    is_list(range) ? range->selection.holder : NULL);
+	difference->status = difference->rewind != NULL ? ERR_BUSY : ERR_FULL;
+	arena_init(&difference->arena);
+	arena_init(&scratch);
+	/* the SOA has the serial, which no change has */
+	add_unchanged(difference, (struct blob){ .data = NULL }, &scratch);
+	arena_fini(&scratch);
+	return difference;
+}
+
+static bool
+can_share(const struct difference *difference,
+    const struct difference_range *range)
+{
+	return !is_list(range) && !is_list(&difference->range) &&
+	    difference->range.from_slot == range->from_slot &&
+	    difference->to_slot == image_slot(range->version) &&
+	    (difference->status == OK ||
+		(difference->status == ERR_BUSY &&
+		    difference->range.version == range->version));
+}
+
+struct difference *
+difference_acquire(struct differences *all,
+    const struct difference_range *range)
+{
+	struct difference *difference = all->first;
+
+	while (difference != NULL && !can_share(difference, range))
+		difference = difference->next;
+	if (difference == NULL) {
+		difference = difference_create(range);
+		difference->next = all->first;
+		all->first = difference;
+	}
+	difference->n_users++;
+	return difference;
+}
+
+/* Free the difference at a link of the list. */
+static void
+drop(struct difference **link)
+{
+	struct difference *difference = *link;
+
+	require(difference->n_users == 0);
+	*link = difference->next;
+	rewind_destroy(difference->rewind);
+	arena_fini(&difference->arena);
+	free(difference);
 }
 
 void
-difference_settle(struct difference *difference)
+difference_release(struct differences *all, struct difference *difference)
 {
-	struct difference_record *first = list_sort(difference->records,
-	    offsetof(struct difference_record, next), compare);
-
-	difference->records = NULL;
-	difference->last = &difference->records;
-	difference->n = 0;
-	while (first != NULL) {
-		struct difference_record *last = first;
-		while (last->next != NULL && compare(first, last->next) == 0)
-			last = last->next;
-		struct difference_record *next = last->next;
-		/* It existed before if its first change is a removal, and
-		 * exists now if its last one is an addition. If both are the
-		 * same kind, that change is the net effect. */
-		if (first->is_added == last->is_added)
-			keep(difference, last);
-		first = next;
+	if (difference == NULL || --difference->n_users > 0)
+		return;
+	const bool is_kept = difference->status == OK &&
+	    !is_list(&difference->range) &&
+	    difference->arena.total <= DIFFERENCE_KEPT_MAX;
+	/* it goes, or takes the place of the one that was kept */
+	for (struct difference **link = &all->first; *link != NULL;
+	     link = &(*link)->next) {
+		if ((*link)->n_users == 0 && (*link == difference) != is_kept) {
+			drop(link);
+			return;
+		}
 	}
-	*difference->last = NULL;
+}
+
+void
+differences_fini(struct differences *all)
+{
+	while (all->first != NULL)
+		drop(&all->first);
 }

@@ -1,50 +1,125 @@
 /*
- * The difference of the public zone between two serials: the net effect of all
- * changesets between them. A record that was added and removed again is not in
- * it. RFC 1995 5. One thread at a time.
+ * The difference of the served zone between two slots: the names that are
+ * served differently, each with its records before and after. An IXFR sends it
+ * condensed, as one difference sequence (RFC 1995 5).
  *
- * 	changes of all parts   sorted by record     first and last of each
- * 	+A -B -A +A +B -A      +A -A +A -A | -B +B  nothing is left
+ * It is computed in slices: first the changesets are taken back from the newest
+ * to the oldest, then the two states are compared (image/rewind.h). Secondaries
+ * that a NOTIFY has woken ask for the same difference, so they share one: each
+ * does a slice in its turn, and the last difference is kept for those that come
+ * late.
+ *
+ * One thread at a time for a `struct differences` and all that came from it.
  */
 #ifndef XFR_DIFFERENCE_H
 #define XFR_DIFFERENCE_H
 
 #include "base/arena.h"
 #include "base/bytes.h"
-#include "record/changeset.h"
+#include "base/list_sort.h"
+#include "image/numbers.h"
+#include "image/rewind.h"
+#include "registry/signing.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-struct difference_record {
-	struct difference_record *next;
-	struct blob owner;
-	struct blob rdata;
-	uint32_t ttl;
-	uint16_t type;
-	bool is_added; /* else removed */
+enum {
+	/* A slice ends at the first of these limits. */
+	DIFFERENCE_STEP_SLOTS = 32,
+	DIFFERENCE_STEP_BYTES = 1024 * 1024, /* one changeset may be longer */
+	DIFFERENCE_STEP_NAMES = 4096,
+	/* Above these limits, in bytes, the client gets everything instead: */
+	DIFFERENCE_READ_MAX = 512 * 1024 * 1024, /* changesets */
+	DIFFERENCE_REWIND_MAX = 64 * 1024 * 1024,
+	DIFFERENCE_ZONE_MAX = 256 * 1024 * 1024, /* all of the zone together */
+	/* of a carrier's list, and again for its rewind */
+	DIFFERENCE_LIST_MAX = 4 * 1024 * 1024,
+	/* a larger difference is freed with its last transfer */
+	DIFFERENCE_KEPT_MAX = 64 * 1024 * 1024,
 };
 
-/* All zeroes when it begins. */
-struct difference {
-	struct difference_record *records; /* after settle: by owner, no SOA */
-	struct difference_record **last;
-	size_t n; /* after settle: number of records */
-	/* The SOA before and after, if more than its serial has changed; else
-	 * NULL. */
-	const struct difference_record *soa_removed;
-	const struct difference_record *soa_added;
+/* Access to earlier changesets. */
+struct xfr_source {
+	void *arg;
+	/* Find the slot that made a serial. @return false: it is not known. */
+	bool (*slot_of)(void *arg, uint32_t serial, uint64_t *slot);
+	/* Get the value of a slot, in arena. @return OK; ERR_NOT_FOUND: it was
+	 * deleted; ERR_BUSY: the next step tries again; ERR_IO, ERR_DAMAGED. */
+	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
+	    struct blob *value);
 };
+
+/* The difference that a transfer asks for. */
+struct difference_range {
+	const struct xfr_source *source;
+	const struct dname *apex;
+	uint64_t from_slot; /* before the slot of the version */
+	/* readable until difference_step has ended, or the release */
+	const struct image_version *version;
+	const struct signing *signing; /* of the version; NULL: not signed */
+	struct selection selection;    /* no holder: the whole zone */
+};
+
+struct difference_name {
+	struct difference_name *next;
+	const struct dname *apex; /* for sorting */
+	struct blob owner;
+	struct blob before; /* as node_served gives them */
+	struct blob after;
+};
+
+struct difference {
+	/* The result. The first name is the apex, changed or not. */
+	struct difference_name *names;
+	/*
+	 * A signed zone also lists the names whose NSEC record may differ:
+	 * those before a name that came or went, and all below a zone cut that
+	 * came or went. It has them in canonical order, and as an array.
+	 */
+	struct difference_name **sorted;
+	size_t n_sorted;
+	bool has_other_cuts;
+	struct signing signing; /* at the earlier slot */
+	/* the others belong to difference.c: */
+	struct difference *next;
+	struct difference_range range;
+	uint64_t to_slot;
+	bool is_signed;
+	unsigned n_users;
+	enum status status; /* ERR_BUSY while it is computed */
+	uint64_t slot;      /* the next one to take back */
+	size_t read_len;    /* bytes of changesets so far */
+	struct rewind *rewind;
+	struct list_sorter sorter;
+	struct difference_name **end;
+	struct blob derived[2]; /* the last derived records before and after */
+	struct arena arena;     /* of the result */
+};
+
+/* The differences in use, and the last one. All zeroes when there are none. */
+struct differences {
+	struct difference *first;
+};
+
+/* Get a difference that others use or have left, or begin a new one. Never
+ * NULL. Give it to difference_release. */
+struct difference *difference_acquire(struct differences *all,
+    const struct difference_range *range);
+
+/* Stop using a difference. NULL is allowed. */
+void difference_release(struct differences *all, struct difference *difference);
+
+/* Free the kept difference. No other may be in use. */
+void differences_fini(struct differences *all);
 
 /*
- * Add the public changes of the next changeset.
- * @param arena holds the records. @param parts must live as long.
+ * Compute a slice, if any is left.
+ * @return OK: the result is there; ERR_BUSY: call this again; others: send the
+ * whole zone or list.
  */
-void difference_add(struct difference *difference, struct arena *arena,
-    const struct part *parts, size_t n_parts);
-
-/* Reduce the changes to their net effect. Call it once, after the last one. */
-void difference_settle(struct difference *difference);
+MUST_CHECK enum status difference_step(struct differences *all,
+    struct difference *difference);
 
 #endif

@@ -13,13 +13,11 @@ size_t
 notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
     const struct image_version *version)
 {
-	struct qname qname = { .owner = { .data = NULL } };
 	struct image_rrset soa;
-	struct node_ref node;
-	struct tn tn;
+	struct image_node node;
 
-	if (!image_find_glue(version, &qname, &node, &tn) ||
-	    !image_rrset(version, node, TYPE_SOA, &soa))
+	if (!image_find_exact(version, (struct blob){ .data = NULL }, &node) ||
+	    !image_rrset(&node, TYPE_SOA, &soa))
 		return 0;
 	memset(out, 0, MESSAGE_HEADER);
 	put_u16(out, id);
@@ -31,7 +29,7 @@ notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
 	put_u16(out + len, TYPE_SOA);
 	put_u16(out + len + 2, CLASS_IN);
 	len += 4;
-	size_t soa_len = image_emit(&soa, tn, MESSAGE_HEADER, out + len,
+	size_t soa_len = image_emit(&soa, MESSAGE_HEADER, out + len,
 	    NOTIFY_MAX - len);
 	return soa_len == 0 ? 0 : len + soa_len;
 }

@@ -111,7 +111,7 @@ undo_labels(struct pack *pack, size_t len)
 
 bool
 pack_rrset(struct pack *pack, struct blob owner,
-    const struct image_rrset *rrset, struct tn tn)
+    const struct image_rrset *rrset)
 {
 	size_t before = pack->len;
 	uint16_t parent = 0;
@@ -122,7 +122,7 @@ pack_rrset(struct pack *pack, struct blob owner,
 	/* The owner of the first record is the labels just written and a
 	 * pointer; the owners of the others are pointers to it. */
 	uint8_t *first = pack->bytes + pack->len;
-	size_t len = image_emit(rrset, tn, pack->offsets[pack->n_labels], first,
+	size_t len = image_emit(rrset, pack->offsets[pack->n_labels], first,
 	    pack->limit - pack->len);
 	if (len == 0) {
 		undo_labels(pack, before);
@@ -162,13 +162,20 @@ pack_record(struct pack *pack, struct blob owner, uint16_t type, uint32_t ttl,
 	return true;
 }
 
-void
-zone_soa_set(struct zone_soa *soa, uint32_t ttl, struct blob rdata)
+bool
+zone_soa_read(struct zone_soa *soa, struct blob rrsets)
 {
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (!rrset_find(rrsets, TYPE_SOA, &rrset) ||
+	    !rrset_next_rdata(&rrset.rdatas, &rdata))
+		return false;
 	require(rdata.len > SOA_TAIL_LEN && rdata.len <= sizeof soa->rdata);
-	soa->ttl = ttl;
+	soa->ttl = rrset.ttl;
 	soa->len = (uint16_t)rdata.len;
 	memcpy(soa->rdata, rdata.data, rdata.len);
+	return true;
 }
 
 bool

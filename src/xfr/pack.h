@@ -60,11 +60,11 @@ void pack_begin(struct pack *pack, const struct message *question,
     size_t in_front, uint16_t flags, uint8_t *out, size_t limit);
 
 /*
- * Append an RRset of the image. @param tn from image_next.
+ * Append an RRset of the image.
  * @return false: it does not fit; nothing was added.
  */
 MUST_CHECK bool pack_rrset(struct pack *pack, struct blob owner,
-    const struct image_rrset *rrset, struct tn tn);
+    const struct image_rrset *rrset);
 
 /* Append one record. @return as pack_rrset. */
 MUST_CHECK bool pack_record(struct pack *pack, struct blob owner, uint16_t type,
@@ -74,7 +74,8 @@ MUST_CHECK bool pack_record(struct pack *pack, struct blob owner, uint16_t type,
 MUST_CHECK bool pack_soa(struct pack *pack, const struct zone_soa *soa,
     uint32_t serial);
 
-/* Set TTL and data. @param rdata well-formed SOA rdata. */
-void zone_soa_set(struct zone_soa *soa, uint32_t ttl, struct blob rdata);
+/* Take the SOA out of the records of the apex. @return false: they have none,
+ * and *soa is unchanged. */
+bool zone_soa_read(struct zone_soa *soa, struct blob rrsets);
 
 #endif

@@ -30,7 +30,6 @@ signed_init(struct signed_xfr *xfr, const struct xfr_config *config,
 		    .serial = image_serial(config->version),
 		    .nsec_ttl = ttl_of_nsec(soa) },
 		.soa = *soa };
-	arena_init(&xfr->earlier_arena);
 	arena_init(&xfr->arena);
 	arena_init(&xfr->ahead_arena);
 }
@@ -41,35 +40,20 @@ signed_fini(struct signed_xfr *xfr)
 	/* other threads may still write signatures */
 	(void)signer_end(xfr->signer, &xfr->jobs);
 	arena_fini(&xfr->ahead_arena);
-	arena_fini(&xfr->earlier_arena);
 	arena_fini(&xfr->arena);
 }
 
-void
-signed_since(struct signed_xfr *xfr, const struct xfr_source *source,
-    uint64_t slot, uint32_t serial)
+bool
+signed_since(struct signed_xfr *xfr, const struct difference *difference,
+    uint32_t serial)
 {
-	xfr->earlier = (struct earlier){ .source = source,
-		.version = xfr->version,
-		.slot = slot,
-		.zone = xfr->zone };
-	xfr->earlier.zone.serial = serial;
-}
-
-/* Find out what differs at all names. @return whether an IXFR is worth it. */
-static bool
-compare_zones(struct signed_xfr *xfr)
-{
-	const struct signing *old = &xfr->earlier.zone.signing;
+	const struct signing *old = &difference->signing;
 	const struct signing *new = &xfr->zone.signing;
-	struct blob rdata;
-	struct rrset soa;
 
-	/* the apex is the first name */
-	if (!rrset_find(xfr->earlier.names[0]->rrsets, TYPE_SOA, &soa) ||
-	    !rrset_next_rdata(&soa.rdatas, &rdata))
+	/* what differs at all names: the TTL of NSEC, the turns of buckets */
+	if (!zone_soa_read(&xfr->earlier_soa, difference->names->before) ||
+	    ttl_of_nsec(&xfr->earlier_soa) != xfr->zone.nsec_ttl)
 		return false;
-	zone_soa_set(&xfr->earlier_soa, soa.ttl, rdata);
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
 		uint32_t turn = timetable_turn(new, bucket);
 		xfr->is_turned[bucket] = turn != timetable_turn(old, bucket) ||
@@ -78,24 +62,18 @@ compare_zones(struct signed_xfr *xfr)
 			SIGNING_PUBLIC_LEN) != 0;
 		xfr->n_turned += xfr->is_turned[bucket];
 	}
-	return ttl_of_nsec(&xfr->earlier_soa) == xfr->zone.nsec_ttl &&
-	    xfr->n_turned < SIGNING_ROUND / 2;
+	if (xfr->n_turned >= SIGNING_ROUND / 2)
+		return false;
+	xfr->earlier = (struct earlier){ xfr->version, difference, xfr->zone };
+	xfr->earlier.zone.signing = *old;
+	xfr->earlier.zone.serial = serial;
+	return true;
 }
 
-enum status
-signed_survey(struct signed_xfr *xfr)
+static bool
+is_incremental(const struct signed_xfr *xfr)
 {
-	enum status status = earlier_step(&xfr->earlier, &xfr->earlier_arena,
-	    &xfr->arena);
-
-	if (status == OK && !compare_zones(xfr))
-		status = ERR_TOO_LONG;
-	xfr->is_incremental = status == OK;
-	if (status != OK && status != ERR_BUSY) {
-		xfr->earlier = (struct earlier){ .n_names = 0 };
-		arena_reset(&xfr->earlier_arena);
-	}
-	return status;
+	return xfr->earlier.difference != NULL;
 }
 
 /* --- a pass */
@@ -107,12 +85,12 @@ describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out,
 {
 	struct node node;
 
-	image_get(xfr->version, owner, &xfr->arena, &node);
+	image_get_served(xfr->version, owner, &xfr->arena, &node);
 	*out = (struct signed_name){ .owner = owner,
-		.rrsets = node.rrsets,
+		.rrsets = node_served(&xfr->arena, &node),
 		.is_cut = chain_is_cut(xfr->version, owner),
 		.is_hidden = chain_is_hidden(xfr->version, owner) };
-	if (node.rrsets.len == 0 || out->is_hidden)
+	if (out->rrsets.len == 0 || out->is_hidden)
 		return;
 	chain_next(xfr->version, xfr->zone.apex, owner, out->is_cut, next);
 	out->next = owner_blob(next);
@@ -122,22 +100,21 @@ describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out,
 static bool
 walk(struct signed_xfr *xfr)
 {
-	struct owner after = xfr->at;
-	struct node_ref node;
-	struct tn tn;
+	const struct blob apex = { .data = NULL };
 
 	if (!xfr->is_walking) {
 		xfr->is_walking = true;
-		xfr->is_walked = xfr->is_incremental && xfr->n_turned == 0;
-		return !xfr->is_incremental; /* else the apex is listed */
+		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex,
+		    apex);
+		xfr->is_walked = is_incremental(xfr) && xfr->n_turned == 0;
+		return !is_incremental(xfr); /* else the apex is listed */
 	}
-	if (!image_next(xfr->version, owner_blob(&after), &xfr->at, &node,
-		&tn)) {
+	if (!image_walk_next(&xfr->walk)) {
 		xfr->is_walked = true;
 		return false;
 	}
-	const struct blob owner = owner_blob(&xfr->at);
-	if (!xfr->is_incremental)
+	const struct blob owner = owner_blob(&xfr->walk.owner);
+	if (!is_incremental(xfr))
 		return true;
 	if (xfr->is_turned[timetable_bucket(owner)])
 		return !earlier_has(&xfr->earlier, owner);
@@ -145,8 +122,12 @@ walk(struct signed_xfr *xfr)
 	size_t len = 0;
 	while (len < owner.len && len < TIMETABLE_CELL)
 		len += 1u + owner.data[len];
-	if (len >= TIMETABLE_CELL && len < OWNER_MAX)
-		owner_pass(&xfr->at, len);
+	if (len >= TIMETABLE_CELL && len < OWNER_MAX) {
+		struct owner after = xfr->walk.owner;
+		owner_pass(&after, len);
+		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex,
+		    owner_blob(&after));
+	}
 	return false;
 }
 
@@ -158,14 +139,14 @@ look(struct signed_xfr *xfr)
 	struct signed_name now;
 	struct owner nexts[2];
 
-	if (xfr->n_listed < xfr->earlier.n_names) {
+	if (is_incremental(xfr) &&
+	    xfr->n_listed < xfr->earlier.difference->n_sorted) {
 		earlier_describe(&xfr->earlier, xfr->n_listed++, &before,
 		    &nexts[0]);
 		describe(xfr, before.owner, &now, &nexts[1]);
 	} else if (walk(xfr)) {
-		const struct blob owner = { arena_copy(&xfr->arena,
-						xfr->at.bytes, xfr->at.len),
-			xfr->at.len };
+		const struct blob owner = arena_copy_blob(&xfr->arena,
+		    owner_blob(&xfr->walk.owner));
 		describe(xfr, owner, &now, &nexts[1]);
 		before = now;
 	} else {
@@ -173,7 +154,7 @@ look(struct signed_xfr *xfr)
 	}
 	struct signed_record *new = signed_name_list(&xfr->arena, &xfr->zone,
 	    &now);
-	if (!xfr->is_incremental)
+	if (!is_incremental(xfr))
 		return new;
 	struct signed_record *old = signed_name_list(&xfr->arena,
 	    &xfr->earlier.zone, &before);
@@ -206,7 +187,7 @@ list_jobs(struct signed_xfr *xfr, struct signed_record *batch, size_t n)
 	}
 	/* The next secondary wants the same signatures. But those of a large
 	 * zone would only drive out the ones that queries need. */
-	bool keeps = xfr->is_incremental ||
+	bool keeps = is_incremental(xfr) ||
 	    image_records(xfr->version) < cache->n_sets * SIGNATURE_WAYS / 2;
 	return (struct sign_batch){ .jobs = jobs, .n = n, .keeps = keeps };
 }
@@ -257,7 +238,6 @@ fill_pass(struct signed_xfr *xfr, struct pack *pack)
 	if (!xfr->is_walked || xfr->ahead != NULL)
 		return FILL_LATER;
 	xfr->n_listed = 0;
-	xfr->at.len = 0;
 	xfr->is_walking = false;
 	xfr->is_walked = false;
 	return FILL_DONE;
@@ -282,7 +262,7 @@ signed_fill(struct signed_xfr *xfr, struct pack *pack)
 		enum fill filled = fill_stage(xfr, pack);
 		if (filled != FILL_DONE || xfr->stage == SIGNED_END)
 			return filled;
-		if (xfr->stage == SIGNED_BEGIN && !xfr->is_incremental)
+		if (xfr->stage == SIGNED_BEGIN && !is_incremental(xfr))
 			xfr->stage = SIGNED_ADDED;
 		else
 			xfr->stage++;

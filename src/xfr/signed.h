@@ -6,7 +6,7 @@
  *	IXFR   SOA new | SOA old, removed.., SOA new, added.. | SOA new
  *	AXFR   SOA     |                              added.. | SOA
  *
- * A pass goes over the names that xfr/earlier.h lists, and then over those in
+ * A pass goes over the names that the difference lists, and then over those in
  * buckets that have had their turn. It signs only what it sends, in batches.
  * While the signer's threads work on one batch, the caller's thread sends the
  * one before it and makes the one after it. One thread at a time may call.
@@ -16,6 +16,7 @@
 
 #include "dnssec/signed_name.h"
 #include "dnssec/signer.h"
+#include "image/walk.h"
 #include "xfr/earlier.h"
 #include "xfr/pack.h"
 #include "xfr/xfr.h"
@@ -38,16 +39,14 @@ struct signed_xfr {
 	struct signer *signer;
 	struct signed_zone zone;
 	struct zone_soa soa;
-	bool is_incremental;
 	struct earlier earlier;
 	struct zone_soa earlier_soa;
-	struct arena earlier_arena;
 	bool is_turned[SIGNING_ROUND]; /* signatures of the bucket differ */
 	unsigned n_turned;
 	enum signed_stage stage;
 	/* the pass: */
 	size_t n_listed;             /* names that are done */
-	struct owner at;             /* of the walk over the buckets */
+	struct image_walk walk;      /* over the buckets */
 	bool is_walking;             /* it has begun */
 	bool is_walked;              /* it has ended */
 	struct signed_record *batch; /* signed and not sent yet */
@@ -62,14 +61,14 @@ void signed_init(struct signed_xfr *xfr, const struct xfr_config *config,
     const struct zone_soa *soa);
 void signed_fini(struct signed_xfr *xfr);
 
-/* Try an IXFR instead. @param slot that made the client's serial. */
-void signed_since(struct signed_xfr *xfr, const struct xfr_source *source,
-    uint64_t slot, uint32_t serial);
-
-/* Survey some more slots, after signed_since.
- * @return OK: it is an IXFR; ERR_BUSY: call this again; others: it stays an
- * AXFR. */
-MUST_CHECK enum status signed_survey(struct signed_xfr *xfr);
+/*
+ * Make it an IXFR, if that is shorter.
+ * @param difference complete; it must live as long as the transfer.
+ * @param serial of the client.
+ * @return false: it stays an AXFR.
+ */
+bool signed_since(struct signed_xfr *xfr, const struct difference *difference,
+    uint32_t serial);
 
 /* Fill a message. @return FILL_FAILED: a signature cannot be made. */
 enum fill signed_fill(struct signed_xfr *xfr, struct pack *pack);

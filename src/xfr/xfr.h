@@ -5,14 +5,11 @@
  *
  * 	client's serial            answer to IXFR
  * 	ours, or newer             our SOA
- * 	older, slots still there   differences: one for each serial if there are
- * 	                           few, else as few as memory allows
+ * 	older, slots still there   one difference for all serials since
  * 	all else                   the whole zone: never an error
  *
- * A signed zone has one difference for all serials (xfr/signed.h).
- *
  * Carriers get the names that they hold, one difference of that list
- * (xfr/turnover.h), or their events (xfr/feed.h).
+ * (xfr/difference.h), or their events (xfr/feed.h).
  */
 #ifndef XFR_XFR_H
 #define XFR_XFR_H
@@ -24,33 +21,12 @@
 #include "dnssec/signer.h"
 #include "image/image.h"
 #include "record/scope.h"
+#include "xfr/difference.h"
 #include "xfr/feed.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-enum {
-	/* a client at most so many slots behind gets each serial by itself */
-	XFR_CHAIN_MAX = 100,
-	/* bytes of changesets in one difference; they stay in memory while a
-	 * client does not read */
-	XFR_DIFFERENCE_MAX = 1024 * 1024,
-	/* changesets read in one step, so that other clients need not wait */
-	XFR_STEP_SLOTS = 32,
-	XFR_STEP_BYTES = 1024 * 1024, /* one may be longer */
-};
-
-/* Access to earlier changesets. */
-struct xfr_source {
-	void *arg;
-	/* Find the slot that made a serial. @return false: it is not known. */
-	bool (*slot_of)(void *arg, uint32_t serial, uint64_t *slot);
-	/* Get the value of a slot, in arena. @return OK; ERR_NOT_FOUND: it was
-	 * deleted; ERR_BUSY: the next step tries again; ERR_IO, ERR_DAMAGED. */
-	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
-	    struct blob *value);
-};
 
 struct xfr_config {
 	const struct message *message; /* the query; not kept */
@@ -66,6 +42,8 @@ struct xfr_config {
 	const struct signing *signing; /* of the version; NULL: not signed */
 	struct signer *signer;
 	const struct xfr_source *source;
+	struct differences
+	    *differences; /* shared by the transfers of a thread */
 	const struct tsig_env *env;
 	struct tsig_state tsig; /* of the query; its key must live as long as
 				 * the transfer */

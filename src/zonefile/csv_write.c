@@ -209,12 +209,12 @@ csv_write_node(struct csv_writer *writer, struct blob owner,
     const struct node *node)
 {
 	struct csv_pending *row = writer->pending;
-	const struct blob own = node_explicit(node);
+	const struct blob own = node->rrsets;
 	struct blob rest = own;
 	struct rrset rrset;
 	struct blob lrn;
 
-	if ((node->flags & NODE_DERIVED) != 0)
+	if (own.len == 0)
 		return;
 	const struct name_class class = name_classify(owner);
 	const struct subject subject = { class.tn,

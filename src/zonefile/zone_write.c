@@ -55,14 +55,14 @@ format_owner(char *out, struct blob owner, const struct dname *apex)
 
 static void
 write_record(struct zone_writer *writer, const char *head, size_t head_len,
-    uint16_t type, struct blob rdata, uint8_t flags)
+    uint16_t type, struct blob rdata, bool is_derived)
 {
 	char *line = writer->line;
 
 	memcpy(line, head, head_len);
 	size_t len = head_len;
 	len += rdata_format_stored(line + len, type, rdata, writer->serial);
-	if ((flags & NODE_DERIVED) != 0) {
+	if (is_derived) {
 		memcpy(line + len, " ; derived", 10);
 		len += 10;
 	}
@@ -73,7 +73,7 @@ write_record(struct zone_writer *writer, const char *head, size_t head_len,
 
 static void
 write_rrset(struct zone_writer *writer, const char *name, size_t name_len,
-    const struct rrset *rrset, uint8_t flags)
+    const struct rrset *rrset, bool is_derived)
 {
 	char head[HEAD_MAX];
 	char type[TYPE_TEXT_MAX];
@@ -83,11 +83,9 @@ write_rrset(struct zone_writer *writer, const char *name, size_t name_len,
 	memcpy(head, name, name_len);
 	int len = snprintf(head + name_len, sizeof head - name_len,
 	    " %u IN %s ", (unsigned)rrset->ttl, type_format(type, rrset->type));
-	if (rrset->is_inherited)
-		flags |= NODE_DERIVED;
 	while (rrset_next_rdata(&rest, &rdata))
 		write_record(writer, head, name_len + (size_t)len, rrset->type,
-		    rdata, flags);
+		    rdata, is_derived);
 }
 
 void
@@ -101,15 +99,16 @@ zone_write_node(struct zone_writer *writer, struct blob owner,
 
 	/* some servers need the SOA before all other records */
 	if (owner.len == 0 && rrset_find(node->rrsets, TYPE_SOA, &rrset))
-		write_rrset(writer, name, name_len, &rrset, node->flags);
+		write_rrset(writer, name, name_len, &rrset, false);
 	while (rrset_next(&rest, &rrset)) {
 		/* keys without their signatures would only mislead */
 		if (owner.len > 0 ||
 		    (rrset.type != TYPE_SOA &&
 			!signing_is_key_type(rrset.type)))
-			write_rrset(writer, name, name_len, &rrset,
-			    node->flags);
+			write_rrset(writer, name, name_len, &rrset, false);
 	}
+	for (rest = node->inherited; rrset_next(&rest, &rrset);)
+		write_rrset(writer, name, name_len, &rrset, true);
 }
 
 enum status

@@ -297,8 +297,8 @@ image_next_below__random_tops__as_the_model(void **state)
 				want = &f.zone.names[k];
 		}
 		assert_int_equal(image_next_below(image_current(f.image),
-				     owner_blob(&top), owner_blob(&after), &got,
-				     &flags),
+				     owner_blob(&top), owner_blob(&after),
+				     &got),
 		    want != NULL);
 		if (want == NULL)
 			continue;

@@ -345,7 +345,6 @@ assert_shows(const struct image_version *version, const struct zone *zone)
 {
 	struct arena arena;
 	struct owner at = { 0 };
-	uint8_t flags = 0;
 	struct node node;
 
 	arena_init(&arena);

@@ -64,8 +64,7 @@ get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 }
 
 static bool
-next_below(void *arg, struct blob top, struct blob after, struct owner *out,
-    uint8_t *flags)
+next_below(void *arg, struct blob top, struct blob after, struct owner *out)
 {
 	struct fake_view *fake = arg;
 	struct blob from = after.len > 0 ? after : top;

@@ -880,7 +880,7 @@ block_in_own_block__gets_ocn(void **state)
 	scene_done(scene);
 	struct node node = fake_view_get(&scene->fake,
 	    scene_owner(scene, "*.2.5.2.1"));
-	assert_false(holder_is_said_in(node_explicit(&node)));
+	assert_false(holder_is_said_in(node.rrsets));
 }
 
 /* ocn= names no holder among whois data, where the authority can force it. */

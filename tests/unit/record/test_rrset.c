@@ -485,7 +485,7 @@ node_explicit__own_and_inherited__own(void **state)
 		struct node node = { .rrsets = rrsets_inherit(&f->arena, own,
 					 more) };
 		assert_int_equal(rrsets_check(node.rrsets), OK);
-		assert_blob(node_explicit(&node), own);
+		assert_blob(node.rrsets, own);
 		assert_int_equal(rrsets_inherited(node.rrsets).len, more.len);
 		arena_reset(&f->arena);
 	}

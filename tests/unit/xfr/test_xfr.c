@@ -637,11 +637,9 @@ check_walk(void)
 	struct numbers_walk walk;
 	struct node node;
 	struct blob ocn;
-	uint8_t flags;
 
 	numbers_begin(&walk, version, &(struct selection){ "1510", prefix });
-	while (image_next_below(version, BLOB(""), owner_blob(&at), &at,
-	    &flags)) {
+	while (image_next_below(version, BLOB(""), owner_blob(&at), &at)) {
 		image_get(version, owner_blob(&at), &world.arena, &node);
 		if (!attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) ||
 		    !blob_equal(ocn, BLOB("1510")) ||

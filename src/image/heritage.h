@@ -1,0 +1,194 @@
+/*
+ * Inherited and derived records: what the zone serves beyond what was written.
+ * They are never stored. Queries, transfers and the NSEC chain all compute them
+ * with the functions of this header, on their way down the digits of a name, so
+ * the served zone is a pure function of the stored one.
+ *
+ * Inherited records. A number or smaller block serves its own records, and
+ * those of its source on every subject for which it has none (enum/inherit.h;
+ * image/emit.c merges them). Its source is the innermost block around it, or a
+ * number of which it is an extension. It inherits nothing if it names another
+ * holder than the source has, rests, or is an alias or a zone cut.
+ *
+ * Derived records. A wildcard does not match below an existing name (RFC 4592
+ * 3.3.1). If *.1.5 is a block and 8.7.1.5 gets records, a stock DNS server
+ * would no longer answer for the other numbers below 7.1.5. So a prefix of
+ * digits that has something below it, and the '*' below an existing prefix,
+ * serve the records of their source unless they have their own:
+ *
+ *	*.1.5    written: a block        *.7.1.5  derived
+ *	8.7.1.5  written: a number       7.1.5    derived, or it gave NODATA
+ *
+ * A prefix that is shorter than the numbers of its pool is no number, and gets
+ * no derived records. Nor does anything at or below a zone cut.
+ *
+ * What begins with a number that has records depends on the pool's digits=:
+ *
+ *	the number has                 the source of longer names is
+ *	the greatest length            none: they do not exist
+ *	less, but enough digits        the number: extensions follow it
+ *	too few digits                 the number's own source
+ *	any, and no pool says digits=  the same if that has its holder or the
+ *	                               number rests, else none
+ *
+ * For each prefix, a caller uses heritage_number for the name itself, and
+ * heritage_star for its '*' and to go on. Any thread may call this.
+ */
+#ifndef IMAGE_HERITAGE_H
+#define IMAGE_HERITAGE_H
+
+#include "image/image.h"
+#include "image/template.h"
+#include "record/attribute.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/*
+ * What the names at a place inherit. The sources are data[first] to
+ * data[end - 1] of an image_node that serves as the stack of the descent; each
+ * inherits from the one before it. All zeroes at the apex.
+ */
+struct heritage {
+	uint8_t first;
+	uint8_t end;
+	uint8_t n_rrsets; /* of the sources together */
+	bool is_cut;      /* a zone cut is above */
+	uint32_t holder;  /* as in struct template: the innermost one above */
+};
+
+/* What was written at a prefix of digits. */
+struct written {
+	struct image_data number; /* at the name itself */
+	struct image_data block;  /* at '*' below it */
+	/* of the innermost pool that has digits=; most is 0 if none has */
+	struct digits_range digits;
+};
+
+static inline struct heritage
+heritage_none(struct heritage heritage)
+{
+	heritage.first = heritage.end;
+	heritage.n_rrsets = 0;
+	return heritage;
+}
+
+/* Let node show the records of a heritage. @return false: there are none. */
+static inline bool
+heritage_show(struct heritage heritage, struct image_node *node,
+    bool is_derived)
+{
+	node->first = heritage.first;
+	node->end = heritage.end;
+	node->is_derived = is_derived;
+	return heritage.first < heritage.end;
+}
+
+/* Put the records of a name on the stack, behind those that it inherits. */
+static inline struct heritage
+heritage_add(struct heritage around, struct image_node *node,
+    struct image_data data)
+{
+	const struct template *own = data.template;
+	bool is_heir = around.first < around.end &&
+	    (own->holder == 0 ||
+		(own->holder == around.holder &&
+		    own->holder != TEMPLATE_NOBODY)) &&
+	    (own->flags & (TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS)) == 0 &&
+	    (node->data[around.end - 1].template->flags & TEMPLATE_IS_ALIAS) ==
+		0 &&
+	    around.n_rrsets + own->n_rrsets <= NODE_TYPES_MAX;
+	struct heritage out = is_heir ? around : heritage_none(around);
+
+	node->data[out.end++] = data;
+	out.n_rrsets = (uint8_t)(out.n_rrsets + own->n_rrsets);
+	if (own->holder != 0)
+		out.holder = own->holder;
+	return out;
+}
+
+/* Let node show records that inherit nothing, and keep the heritage's. */
+static inline void
+heritage_alone(struct heritage around, struct image_node *node,
+    struct image_data data)
+{
+	(void)heritage_show(heritage_add(heritage_none(around), node, data),
+	    node, false);
+}
+
+/*
+ * Let node show what is served at a prefix that exists.
+ * @param around of the prefix: the result of heritage_star for its parent.
+ * @param n its digits.
+ * @return false: it has no records.
+ */
+static inline bool
+heritage_number(struct heritage around, struct image_node *node,
+    const struct written *written, unsigned n)
+{
+	if (written->number.template != NULL)
+		return heritage_show(heritage_add(around, node,
+					 written->number),
+		    node, false);
+	if (n < written->digits.least)
+		around = heritage_none(around);
+	return heritage_show(around, node, true);
+}
+
+/* The heritage of names that begin with a number, by the table above. */
+static inline struct heritage
+heritage_behind(struct heritage around, struct image_node *node,
+    const struct written *written, unsigned n)
+{
+	struct heritage number = heritage_add(around, node, written->number);
+
+	if (around.is_cut ||
+	    (written->number.template->flags & TEMPLATE_HAS_CUT) != 0) {
+		around.is_cut = true;
+		return heritage_none(around);
+	}
+	if (written->digits.most == 0) {
+		/* The release of a mistyped, short number must not cut off the
+		 * longer ones. */
+		bool is_its = number.holder == TEMPLATE_NOBODY ||
+		    (number.holder != 0 && number.holder == around.holder);
+		return is_its ? around : heritage_none(around);
+	}
+	if (n < written->digits.least)
+		return around;
+	return n < written->digits.most ? number : heritage_none(number);
+}
+
+/*
+ * Let node show what is served at '*' below a prefix that exists; it is empty
+ * if nothing is.
+ * @param around, n as for heritage_number. `written` needs its digits only if
+ * it has a number.
+ * @return the heritage of the longer prefixes.
+ */
+static inline struct heritage
+heritage_star(struct heritage around, struct image_node *node,
+    const struct written *written, unsigned n)
+{
+	if (written->number.template != NULL)
+		around = heritage_behind(around, node, written, n);
+	if (written->block.template == NULL) {
+		if (n == TN_DIGITS_MAX)
+			around = heritage_none(around);
+		(void)heritage_show(around, node, true);
+		return around;
+	}
+	struct heritage block = heritage_add(around, node, written->block);
+	(void)heritage_show(block, node, false);
+	/* '*' below the apex is no block, and a copy of a DNAME would hide the
+	 * numbers below it */
+	if (n == 0)
+		return (struct heritage){ .first = block.end,
+			.end = block.end };
+	if (around.is_cut ||
+	    (written->block.template->flags & TEMPLATE_HAS_CUT) != 0)
+		return heritage_none(block);
+	return block;
+}
+
+#endif

@@ -1,0 +1,227 @@
+/*
+ * Walks the tree depth first. Below each prefix of digits three sequences meet:
+ * '*', the names with other labels, and the ten longer prefixes. The next name
+ * is the smallest of these. Any thread may call this.
+ */
+#include "image/walk.h"
+
+#include "base/check.h"
+#include "base/compiler.h"
+#include "e164/e164_name.h"
+#include "image/decimal.h"
+#include "image/place.h"
+#include "image/region_layout.h"
+#include "image/trie.h"
+
+#include <string.h>
+
+static const struct blob STAR = { (const uint8_t *)"\1*", 2 };
+
+/* Go down to the prefix that is one digit longer.
+ * @return whether records were written there. */
+static bool
+descend(struct image_walk *walk, unsigned digit)
+{
+	const uint8_t *base = version_base(walk->version);
+	const unsigned n = tn_count(walk->node.tn);
+	const struct walk_level *above = &walk->levels[n];
+	struct walk_level *level = &walk->levels[n + 1];
+
+	ensure(tn_push(&walk->node.tn, digit));
+	const struct tn tn = walk->node.tn;
+	walk->owner.bytes[2 * n] = 1;
+	walk->owner.bytes[2 * n + 1] = (uint8_t)('0' + digit);
+	walk->owner.len = (uint8_t)(2 * n + 2);
+	const uint32_t number = prefix_number(above->node, tn, n + 1);
+	level->node = prefix_node(base, above->node, tn, n + 1);
+	level->after.len = 0;
+	level->is_open = false;
+	if (walk->names == WALK_SERVED) {
+		level->around = above->inner;
+		level->written.number = data_at(base, number);
+		level->written.digits = above->written.digits;
+		if ((walk->version->pool_lengths >> (n + 1) & 1) != 0)
+			pool_digits_set(&level->written.digits,
+			    place_pool(walk->version, tn));
+	}
+	return number != 0;
+}
+
+/* Find what '*' below the current prefix serves, and what longer ones inherit.
+ * @return the data written at '*'; 0: none. */
+static uint32_t
+find_star(struct image_walk *walk)
+{
+	const unsigned n = tn_count(walk->node.tn);
+	struct walk_level *level = &walk->levels[n];
+	const uint32_t block = prefix_get(level->node, GROUP_WILDCARDS,
+	    walk->node.tn, n);
+
+	if (walk->names == WALK_STORED)
+		return block;
+	level->written.block = data_at(version_base(walk->version), block);
+	level->inner = heritage_star(level->around, &walk->node,
+	    &level->written, n);
+	level->star = (struct heritage){ .first = walk->node.first,
+		.end = walk->node.end };
+	return block;
+}
+
+/* The first digit whose label comes after the labels of rest. */
+static unsigned
+first_digit_behind(struct blob rest)
+{
+	if (rest.len == 0)
+		return 0;
+	if (rest.data[0] > 1 || rest.data[1] > '9')
+		return 10;
+	return rest.data[1] < '0' ? 0 : (unsigned)(rest.data[1] - '0') + 1;
+}
+
+/* List what is to be visited below the current prefix. */
+static void
+open_level(struct image_walk *walk, struct walk_level *level)
+{
+	const struct tn tn = walk->node.tn;
+	const unsigned n = tn_count(tn);
+
+	level->is_open = true;
+	level->has_star = find_star(walk) != 0;
+	level->digits = prefix_digits(level->node, tn, n);
+	level->trie = prefix_get(level->node, GROUP_TRIES, tn, n);
+	level->leaf = level->trie == 0 ?
+	    NULL :
+	    trie_next(version_base(walk->version), level->trie, level->after);
+	/* a walk may begin at a prefix that does not exist */
+	if (walk->names == WALK_SERVED && level->star.first < level->star.end)
+		level->has_star = level->has_star || level->digits != 0 ||
+		    level->trie != 0 || level->written.number.template != NULL;
+	if (level->after.len > 0) {
+		level->digits &= ~0u << first_digit_behind(level->after);
+		if (owner_compare(STAR, level->after) <= 0)
+			level->has_star = false;
+	}
+}
+
+/* Whether the next name in the trie comes before '*' and the next digit. */
+static bool
+is_leaf_next(const struct walk_level *level)
+{
+	if (level->leaf == NULL || (!level->has_star && level->digits == 0))
+		return level->leaf != NULL;
+	const uint8_t label[] = { 1,
+		level->has_star ?
+		    '*' :
+		    (uint8_t)('0' + __builtin_ctz(level->digits)) };
+	return owner_compare(leaf_key(level->leaf),
+		   (struct blob){ label, sizeof label }) < 0;
+}
+
+/* Name the labels below the current prefix. @return whether that is below the
+ * top. */
+static bool
+arrive(struct image_walk *walk, struct blob rest)
+{
+	size_t len = 2 * (size_t)tn_count(walk->node.tn);
+
+	ensure(len + rest.len <= OWNER_MAX);
+	if (rest.len > 0)
+		memcpy(walk->owner.bytes + len, rest.data, rest.len);
+	walk->owner.len = (uint8_t)(len + rest.len);
+	return walk->top_len == 2 * (size_t)walk->top_digits ||
+	    owner_is_at_or_below(owner_blob(&walk->owner),
+		(struct blob){ walk->start.bytes, walk->top_len });
+}
+
+bool
+image_walk_next(struct image_walk *walk)
+{
+	const uint8_t *base = version_base(walk->version);
+	const bool is_served = walk->names == WALK_SERVED;
+	struct image_node *node = &walk->node;
+
+	for (;;) {
+		const unsigned n = tn_count(node->tn);
+		struct walk_level *level = &walk->levels[n];
+		if (!level->is_open)
+			open_level(walk, level);
+		if (is_leaf_next(level)) {
+			const struct leaf *leaf = level->leaf;
+			level->leaf = trie_next(base, level->trie,
+			    leaf_key(leaf));
+			if (is_served)
+				heritage_alone(level->inner, node,
+				    data_at(base, leaf->data));
+			return arrive(walk, leaf_key(leaf));
+		}
+		if (level->has_star) {
+			level->has_star = false;
+			if (is_served)
+				(void)heritage_show(level->star, node,
+				    level->written.block.template == NULL);
+			return arrive(walk, STAR);
+		}
+		if (level->digits == 0) {
+			if (n == walk->top_digits)
+				return false;
+			node->tn = tn_prefix(node->tn, n - 1);
+			continue;
+		}
+		const unsigned digit = (unsigned)__builtin_ctz(level->digits);
+		level->digits &= level->digits - 1;
+		bool has_records = descend(walk, digit);
+		if (is_served)
+			has_records = heritage_number(level[1].around, node,
+			    &level[1].written, n + 1);
+		if (has_records)
+			return arrive(walk, (struct blob){ .data = NULL });
+	}
+}
+
+void
+image_walk_begin(struct image_walk *walk, const struct image_version *version,
+    enum walk_names names, struct blob top, struct blob after)
+{
+	struct tn tn = { 0 };
+
+	owner_set(&walk->start, top);
+	if (owner_is_at_or_below(after, top))
+		owner_set(&walk->start, after);
+	else if (owner_compare(after, top) > 0)
+		owner_pass(&walk->start, top.len);
+	walk->owner.len = 0;
+	walk->version = version;
+	walk->names = names;
+	walk->top_len = top.len;
+	walk->top_digits = (unsigned)e164_name_read(&tn, walk->start.bytes,
+			       top.len) /
+	    2;
+	walk->node.tn = (struct tn){ 0 };
+	walk->node.serial = version->serial;
+	walk->levels[0] = (struct walk_level){ .node = place_node(version, tn,
+						   0) };
+	(void)e164_name_read(&tn, walk->start.bytes, walk->start.len);
+	for (unsigned n = 0;; n++) {
+		walk->levels[n].after = (struct blob){
+			walk->start.bytes + 2 * n, walk->start.len - 2 * n
+		};
+		if (n == tn_count(tn))
+			return;
+		if (names == WALK_SERVED)
+			(void)find_star(walk);
+		(void)descend(walk, tn_digit(tn, n));
+	}
+}
+
+bool
+image_next_below(const struct image_version *version, struct blob top,
+    struct blob after, struct owner *out)
+{
+	struct image_walk walk UNINITIALIZED;
+
+	image_walk_begin(&walk, version, WALK_STORED, top, after);
+	if (!image_walk_next(&walk))
+		return false;
+	owner_set(out, owner_blob(&walk.owner));
+	return true;
+}
