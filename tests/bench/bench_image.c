@@ -207,8 +207,8 @@ answer(const struct image_version *version, const struct qname *qname,
 	struct image_rrset rrset;
 
 	image_find(version, qname, &match);
-	if (!image_rrset(version, match.node, TYPE_NAPTR, &rrset) ||
-	    image_emit(&rrset, match.tn, 12, out, cap) == 0)
+	if (!image_rrset(&match.node, TYPE_NAPTR, &rrset) ||
+	    image_emit(&rrset, 12, out, cap) == 0)
 		never("NAPTR");
 	return out[6];
 }

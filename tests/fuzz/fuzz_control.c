@@ -37,19 +37,19 @@ try_data(struct blob payload)
 	struct blob owner;
 	struct node node;
 	size_t at = 0;
-	enum status status = node_read(&r, &owner, &node);
+	enum status status = node_served_read(&r, &owner, &node);
 
 	while (status == OK) {
-		size_t len = node_len(owner, &node);
+		size_t len = node_served_len(owner, &node);
 		uint8_t *again = malloc(len);
 		struct writer w = writer_make(again, len);
 		FUZZ_CHECK(again != NULL && len <= payload.len - at);
-		node_write(&w, owner, &node);
+		node_served_write(&w, owner, &node);
 		FUZZ_CHECK(!w.bad &&
 		    memcmp(again, payload.data + at, len) == 0);
 		free(again);
 		at += len;
-		status = node_read(&r, &owner, &node);
+		status = node_served_read(&r, &owner, &node);
 	}
 	FUZZ_CHECK(status == ERR_MALFORMED || at == payload.len);
 }

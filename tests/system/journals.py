@@ -27,7 +27,6 @@ BLOCK_LEN = 4096
 BEGINS_HERE = 2
 ACCEPTED, CHOSEN = 3, 4
 TXT = 16
-DERIVED = 1
 CARRIER = 2
 
 
@@ -151,8 +150,6 @@ def records_of_name(data):
 class Change:
     """What happened to a name."""
     owner: bytes
-    before: int  # flags
-    after: int
     removed: set
     added: set
 
@@ -167,12 +164,6 @@ class Part:
     signed: int
     rcode: str
     changes: list = field(default_factory=list)
-
-
-def effect(cursor):
-    """Flags before and after, records removed and added."""
-    return (cursor.number(1), cursor.number(1),
-            *(records_of_name(cursor.take(cursor.number(4))) for _ in range(2)))
 
 
 def parts(slot, value):
@@ -192,16 +183,10 @@ def parts(slot, value):
         cursor.take(2)
         for _ in range(cursor.number(4)):
             owner = cursor.take(cursor.number(1))
-            part.changes.append(Change(owner, *effect(cursor)))
-        while cursor.at < end:  # one change at many names
-            if value[cursor.at] == 255:  # events up to the end
-                cursor.at = end
-                break
-            same = effect(cursor)
-            owner = b""
-            for _ in range(cursor.number(4)):
-                owner = owner[:cursor.number(1)] + cursor.take(cursor.number(1))
-                part.changes.append(Change(owner, *same))
+            removed, added = (records_of_name(cursor.take(cursor.number(4)))
+                              for _ in range(2))
+            part.changes.append(Change(owner, removed, added))
+        cursor.at = end  # skip the events
         yield part
 
 
@@ -221,7 +206,7 @@ class Registry:
     """All names, and who holds what."""
 
     def __init__(self):
-        self.names = {}    # owner: (flags, records)
+        self.names = {}    # owner: records
         self.digest = [0] * 4
         self.holders = {}  # number or block: OCN
 
@@ -234,28 +219,23 @@ class Registry:
             self.digest[i] = (self.digest[i] + sign * lane) % (1 << 64)
 
     def change(self, change):
-        flags, there = self.names.get(change.owner, (0, set()))
-        if flags != change.before or not change.removed <= there or \
+        there = self.names.get(change.owner, set())
+        if not change.removed <= there or \
                 change.added & (there - change.removed):
             raise Wrong(f"{change.owner} was not what was changed")
         for record in change.removed:
             self.count(change.owner, record, -1)
         for record in change.added:
             self.count(change.owner, record, 1)
-        if change.before:
-            self.count(change.owner, (0, change.before, b""), -1)
-        if change.after:
-            self.count(change.owner, (0, change.after, b""), 1)
-        self.names[change.owner] = (
-            change.after, (there - change.removed) | change.added)
+        self.names[change.owner] = (there - change.removed) | change.added
 
     def holder(self, owner):
-        flags, there = self.names.get(owner, (0, ()))
+        there = self.names.get(owner, ())
         texts = [data[5:].decode() for rrtype, _, data in there
                  if rrtype == TXT and data[1:5] == b"ocn="]
         if len(texts) > 1:
             raise Wrong(f"{thing(owner)} is held by {texts}")
-        return texts[0] if texts and not flags & DERIVED else None
+        return texts[0] if texts else None
 
     def others(self, name, ocn):
         """Who else holds it, what is in it, or the block around it."""

@@ -51,11 +51,35 @@ list_sort__any_length__sorted_and_stable(void **state)
 	}
 }
 
+/* Rule: items may come one by one, whatever their links hold. */
+static void
+list_sorter_add__stale_links__sorted_and_stable(void **state)
+{
+	struct item items[7];
+	static const int sorted[] = { 2, 5, 1, 4, 0, 3, 6 };
+	struct list_sorter sorter = { .next = offsetof(struct item, next),
+		.compare = compare_keys };
+
+	(void)state;
+	assert_null(list_sorter_end(&(struct list_sorter){
+	    .next = sorter.next }));
+	for (int i = 0; i < 7; i++) {
+		items[i] = (struct item){ .key = -(i % 3), .next = items };
+		list_sorter_add(&sorter, &items[i]);
+	}
+	const struct item *item = list_sorter_end(&sorter);
+	for (int i = 0; i < 7; i++, item = item->next)
+		assert_ptr_equal(item, &items[sorted[i]]);
+	assert_null(item);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(list_sort__any_length__sorted_and_stable),
+		cmocka_unit_test(
+		    list_sorter_add__stale_links__sorted_and_stable),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -47,7 +47,7 @@ fake_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	struct fake_engine *fake = arg;
 
 	(void)arena;
-	*out = (struct node){ .flags = 0 };
+	*out = (struct node){ 0 };
 	for (size_t i = 0; i < fake->n_nodes; i++) {
 		if (owner_compare(owner, owner_blob(&fake->owners[i])) == 0)
 			*out = fake->nodes[i];

@@ -48,27 +48,24 @@ owner(const char *bytes)
 	return (struct blob){ (const uint8_t *)bytes, strlen(bytes) };
 }
 
-/* One part with a number, a derived block, whois data and a secret. */
+/* One part with a number, whois data and a secret. */
 static struct part
 part(void)
 {
-	struct name_change *changes = arena_alloc(&arena, 4 * sizeof *changes);
+	struct name_change *changes = arena_alloc(&arena, 3 * sizeof *changes);
 
 	changes[0] = (struct name_change){ .owner = owner("\0011\0012"),
 		.added = records("ocn=1510") };
-	changes[1] = (struct name_change){ .owner = owner("\0011\1*"),
-		.flags_after = NODE_DERIVED,
-		.added = records("ocn=1510") };
-	changes[2] = (struct name_change){
+	changes[1] = (struct name_change){
 		.owner = owner("\11_registry\4_key\2k1"),
 		.added = records("hush")
 	};
-	changes[3] = (struct name_change){ .owner = owner("\1w\0011\0012"),
+	changes[2] = (struct name_change){ .owner = owner("\1w\0011\0012"),
 		.removed = records("zip=07605") };
 	return (struct part){ .door = DOOR_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
 		.changes = changes,
-		.n_changes = 4 };
+		.n_changes = 3 };
 }
 
 /* Read all names of a payload. @return their number. */
@@ -89,9 +86,9 @@ read_names(struct blob payload, struct changes_name names[4])
 	return n;
 }
 
-/* Rule: private records appear as "(not shown)", derived records not at all. */
+/* Rule: private records appear as "(not shown)". */
 static void
-changes_format__private_and_derived__left_out(void **state)
+changes_format__private_records__not_shown(void **state)
 {
 	const struct changeset_header header = { .slot = 7 };
 	const struct part in = part();
@@ -103,7 +100,7 @@ changes_format__private_and_derived__left_out(void **state)
 	assert_null(memmem(out.data, out.len, "hush", 4));
 	assert_int_equal(read_names(out, names), 3);
 	assert_true(names[0].added.len > 0);
-	assert_int_equal(names[1].owner.len, in.changes[2].owner.len);
+	assert_int_equal(names[1].owner.len, in.changes[1].owner.len);
 	assert_true(names[1].added.len > 0);
 	assert_int_equal(names[1].removed.len, 0);
 	assert_true(names[2].removed.len > 0);
@@ -133,7 +130,7 @@ changes_format__key_revoked__gone(void **state)
 {
 	const struct changeset_header header = { .slot = 7 };
 	struct part in = part();
-	struct name_change revoked = { .owner = in.changes[2].owner,
+	struct name_change revoked = { .owner = in.changes[1].owner,
 		.removed = key_records(KEY_IN_FORCE),
 		.added = key_records(KEY_REVOKED) };
 	struct changes_name names[4];
@@ -169,7 +166,7 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(changes_format__private_and_derived__left_out),
+		TEST(changes_format__private_records__not_shown),
 		TEST(changes_format__key_revoked__gone),
 		TEST(changes_format__about_a_number__its_own),
 	};

@@ -284,7 +284,7 @@ show_change(struct scene *scene)
 	const struct record record = {
 		.type = TYPE_TXT, .ttl = 300, .rdata = { txt, sizeof txt }
 	};
-	struct node node = { .flags = 0 };
+	struct node node = { 0 };
 
 	scene->region = aligned_alloc(8, REGION_LEN);
 	assert_int_equal(image_create(&scene->image, scene->region, REGION_LEN),

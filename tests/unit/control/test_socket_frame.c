@@ -162,50 +162,6 @@ answer_read__bad_values__malformed(void **state)
 	assert_int_equal(answer_read(&out, blob), ERR_MALFORMED);
 }
 
-/* Nodes in a payload are read one after another to its end. */
-static void
-node_read__written__the_same_then_end(void **state)
-{
-	static const uint8_t name[] = { 1, '1', 1, '2' };
-	static const uint8_t txt[] = { 1, 'x' };
-	const struct record record = {
-		.type = TYPE_TXT, .ttl = 5, .rdata = { txt, sizeof txt }
-	};
-	uint8_t data[256];
-	struct writer w = writer_make(data, sizeof data);
-	struct node in = { .flags = NODE_DERIVED };
-	struct node out;
-	struct blob owner;
-	struct arena arena;
-
-	(void)state;
-	arena_init(&arena);
-	assert_int_equal(rrsets_build(&arena, &in.rrsets, &record, 1), OK);
-	node_write(&w, (struct blob){ name, 4 }, &in);
-	size_t one = writer_len(&w);
-	assert_int_equal(one, node_len((struct blob){ name, 4 }, &in));
-	node_write(&w, (struct blob){ NULL, 0 }, &in);
-	struct reader r = reader_make(data, writer_len(&w));
-	assert_int_equal(node_read(&r, &owner, &out), OK);
-	assert_int_equal(owner.len, 4);
-	assert_memory_equal(owner.data, name, 4);
-	assert_int_equal(out.flags, NODE_DERIVED);
-	assert_int_equal(out.rrsets.len, in.rrsets.len);
-	assert_memory_equal(out.rrsets.data, in.rrsets.data, in.rrsets.len);
-	assert_int_equal(node_read(&r, &owner, &out), OK);
-	assert_int_equal(owner.len, 0);
-	assert_int_equal(node_read(&r, &owner, &out), ERR_NOT_FOUND);
-
-	for (size_t len = 1; len < one; len++) {
-		r = reader_make(data, len);
-		assert_int_equal(node_read(&r, &owner, &out), ERR_MALFORMED);
-	}
-	data[1] = 9; /* a label longer than the name */
-	r = reader_make(data, one);
-	assert_int_equal(node_read(&r, &owner, &out), ERR_MALFORMED);
-	arena_fini(&arena);
-}
-
 int
 main(void)
 {
@@ -216,7 +172,6 @@ main(void)
 		cmocka_unit_test(answer_read__written__the_same),
 		cmocka_unit_test(answer_read__wrong_length__malformed),
 		cmocka_unit_test(answer_read__bad_values__malformed),
-		cmocka_unit_test(node_read__written__the_same_then_end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -13,22 +13,22 @@
 struct line {
 	const char *owner; /* labels from the apex outwards, with spaces */
 	const char *text;
-	uint8_t flags;
+	bool is_derived;
 };
 
 static const struct line lines[] = {
-	{ "1 5 5", "ocn=1510", 0 },
-	{ "1 9 *", "ocn=2000", 0 },
-	{ "1 9 7 *", "cnam=Inner", 0 }, /* explicit, without holder */
-	{ "1 9 8 *", "ocn=9999", NODE_DERIVED },
-	{ "1 9 1 5", "ocn=1510", 0 }, /* ported out of 1 9 * */
-	{ "1 9 6 *", "ocn=3000", 0 },
-	{ "1 9 4", "resting=2027-02-18", 0 },
-	{ "_registry _rest 2027-02-18 194", "ocn=4000", 0 },
-	{ "w 1 5 5", "zip=07605", 0 },
-	{ "w 1 9 4", "zip=4", 0 },
-	{ "w 1 9 *", "zip=1", 0 },
-	{ "w 1 9 7 7 7", "zip=2", 0 },
+	{ "1 5 5", "ocn=1510", false },
+	{ "1 9 *", "ocn=2000", false },
+	{ "1 9 7 *", "cnam=Inner", false }, /* explicit, without holder */
+	{ "1 9 8 *", "ocn=9999", true },
+	{ "1 9 1 5", "ocn=1510", false }, /* ported out of 1 9 * */
+	{ "1 9 6 *", "ocn=3000", false },
+	{ "1 9 4", "resting=2027-02-18", false },
+	{ "_registry _rest 2027-02-18 194", "ocn=4000", false },
+	{ "w 1 5 5", "zip=07605", false },
+	{ "w 1 9 4", "zip=4", false },
+	{ "w 1 9 *", "zip=1", false },
+	{ "w 1 9 7 7 7", "zip=2", false },
 };
 
 enum { LINES = sizeof lines / sizeof lines[0] };
@@ -71,8 +71,9 @@ fake_get(void *arg, struct blob owner, struct arena *room, struct node *out)
 		struct record record = { .type = TYPE_TXT,
 			.ttl = 300,
 			.rdata = { rdata, rdata[0] + 1u } };
-		out->flags = lines[i].flags;
-		return rrsets_build(room, &out->rrsets, &record, 1);
+		return rrsets_build(room,
+		    lines[i].is_derived ? &out->inherited : &out->rrsets,
+		    &record, 1);
 	}
 	return OK;
 }

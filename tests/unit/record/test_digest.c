@@ -59,10 +59,8 @@ static const struct digest zero;
 static void
 digest_change__in_and_out__as_before(void **state)
 {
-	static const struct name_change in = { OWNER_1, 0, NODE_DERIVED,
-		BYTES(""), TXT_AB };
-	static const struct name_change out = { OWNER_1, NODE_DERIVED, 0,
-		TXT_AB, BYTES("") };
+	static const struct name_change in = { OWNER_1, BYTES(""), TXT_AB };
+	static const struct name_change out = { OWNER_1, TXT_AB, BYTES("") };
 	struct digest there = change_of(zero, &in);
 
 	(void)state;
@@ -75,12 +73,10 @@ digest_change__in_and_out__as_before(void **state)
 static void
 digest_change__other_order__same(void **state)
 {
-	static const struct name_change a = { OWNER_1, 0, 0, BYTES(""), TXT_A };
-	static const struct name_change b = { OWNER_1, 0, 0, BYTES(""), TXT_B };
-	static const struct name_change ab = { OWNER_1, 0, 0, BYTES(""),
-		TXT_AB };
-	static const struct name_change a_to_b = { OWNER_1, 0, 0, TXT_A,
-		TXT_B };
+	static const struct name_change a = { OWNER_1, BYTES(""), TXT_A };
+	static const struct name_change b = { OWNER_1, BYTES(""), TXT_B };
+	static const struct name_change ab = { OWNER_1, BYTES(""), TXT_AB };
+	static const struct name_change a_to_b = { OWNER_1, TXT_A, TXT_B };
 	struct digest both = change_of(change_of(zero, &a), &b);
 
 	(void)state;
@@ -90,36 +86,33 @@ digest_change__other_order__same(void **state)
 	    change_of(zero, &b));
 }
 
-/* M6: the digest of a node is the sum of its changes. */
+/* M6: the digest of a node is the sum of its changes. What it inherits does not count. */
 static void
 digest_node__same_records__as_the_changes(void **state)
 {
-	static const struct name_change first = { OWNER_1, 0, 0, BYTES(""),
-		TXT_A };
-	static const struct name_change flags_too = { OWNER_1, 0, NODE_DERIVED,
-		BYTES(""), TXT_B };
-	static const struct node node = { NODE_DERIVED, TXT_AB };
+	static const struct name_change first = { OWNER_1, BYTES(""), TXT_A };
+	static const struct name_change second = { OWNER_1, BYTES(""), TXT_B };
+	static const struct node node = { .rrsets = TXT_AB,
+		.inherited = SPF_A };
 	struct digest scratch = zero;
 
 	(void)state;
 	digest_node(&scratch, &ops, first.owner, &node);
-	assert_digest(change_of(change_of(zero, &first), &flags_too), scratch);
+	assert_digest(change_of(change_of(zero, &first), &second), scratch);
 }
 
-/* Rule: owner, type, TTL, data and flags all count. */
+/* Rule: owner, type, TTL and data all count. */
 static void
 digest_change__one_thing_differs__other_digest(void **state)
 {
 	static const struct name_change changes[] = {
-		{ OWNER_1, 0, 0, BYTES(""), TXT_A },
-		{ OWNER_12, 0, 0, BYTES(""), TXT_A },
-		{ { NULL, 0 }, 0, 0, BYTES(""), TXT_A },
-		{ OWNER_1, 0, 0, BYTES(""), TXT_B },
-		{ OWNER_1, 0, 0, BYTES(""), TXT_A_TTL_1 },
-		{ OWNER_1, 0, 0, BYTES(""), SPF_A },
-		{ OWNER_1, 0, NODE_DERIVED, BYTES(""), TXT_A },
-		{ OWNER_1, NODE_DERIVED, NODE_DERIVED, BYTES(""), TXT_AB },
-		{ OWNER_1, 0, NODE_DERIVED, BYTES(""), BYTES("") },
+		{ OWNER_1, BYTES(""), TXT_A },
+		{ OWNER_12, BYTES(""), TXT_A },
+		{ { NULL, 0 }, BYTES(""), TXT_A },
+		{ OWNER_1, BYTES(""), TXT_B },
+		{ OWNER_1, BYTES(""), TXT_A_TTL_1 },
+		{ OWNER_1, BYTES(""), SPF_A },
+		{ OWNER_1, BYTES(""), TXT_AB },
 	};
 	enum { N = sizeof changes / sizeof changes[0] };
 
@@ -175,8 +168,7 @@ digest_change__long_rdata__every_byte_counts(void **state)
 static void
 digest_change__one_record__lanes_of_its_hash(void **state)
 {
-	static const struct name_change change = { OWNER_1, 0, 0, BYTES(""),
-		TXT_A };
+	static const struct name_change change = { OWNER_1, BYTES(""), TXT_A };
 	struct digest digest = change_of(zero, &change);
 	struct blob input = BLOB("\2\1"
 				 "1"

@@ -282,9 +282,8 @@ rrsets_check__foreign_bytes__malformed(void **state)
 		/* types descending, twice the same */
 		BYTES("\0\20\0\0\0\1\0\1\0\2\1a\0\1\0\0\0\1\0\1\0\4abcd"),
 		BYTES("\0\20\0\0\0\1\0\1\0\2\1a\0\20\0\0\0\1\0\1\0\2\1b"),
-		/* an inherited RRset before the name's own */
-		BYTES("\0\1\200\0\0\1\0\1\0\4abcd"
-		      "\0\20\0\0\0\1\0\1\0\2\1a"),
+		/* a TTL with the highest bit */
+		BYTES("\0\20\200\0\0\0\0\1\0\2\1a"),
 		/* rdata not well formed; meta types */
 		BYTES("\0\20\0\0\0\1\0\1\0\2\2a"),
 		BYTES("\0\0\0\0\0\1\0\1\0\2\1a"),
@@ -298,6 +297,8 @@ rrsets_check__foreign_bytes__malformed(void **state)
 
 	(void)state;
 	assert_int_equal(rrsets_check(BLOB("")), OK);
+	assert_int_equal(rrsets_check(BLOB("\0\20\177\377\377\377\0\1\0\2\1a")),
+	    OK);
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		print_message("case %zu\n", i);
 		assert_int_equal(rrsets_check(cases[i]), ERR_MALFORMED);
@@ -403,94 +404,6 @@ random_rrsets(void **state, struct random *random)
 	return build(state, records, n);
 }
 
-/* Own records, often with inherited ones. */
-static struct blob
-random_node(void **state, struct random *random)
-{
-	struct fixture *f = *state;
-	struct blob own = random_rrsets(state, random);
-
-	if (random_below(random, 2) == 0)
-		return own;
-	return rrsets_inherit(&f->arena, own, random_rrsets(state, random));
-}
-
-/* The records of a type as DNS has them, so that two nodes can be compared. */
-static struct blob
-served_type(void **state, struct blob rrsets, uint16_t type)
-{
-	struct fixture *f = *state;
-	struct blob rest = rrsets;
-	struct blob before = rest;
-	struct blob served;
-	struct rrset rrset;
-
-	assert_int_equal(rrsets_served(&f->arena, &served, rrsets), OK);
-	for (rest = before = served; rrset_next(&rest, &rrset); before = rest) {
-		if (rrset.type == type)
-			return (struct blob){ before.data,
-				before.len - rest.len };
-	}
-	return (struct blob){ 0 };
-}
-
-/* Rule: the lists say with which TTL DNS has the records: where it changes, or
- * is not that of the own records, they have all records of the type. */
-static void
-rrsets_diff__inherited_records__served_ttl_in_lists(void **state)
-{
-	struct fixture *f = *state;
-	struct random random = random_make(12);
-
-	for (unsigned i = 0; i < 20000; i++) {
-		struct blob nodes[] = { random_node(state, &random),
-			random_node(state, &random) };
-		struct blob lists[2];
-		struct rrset rrset;
-		rrsets_diff(&f->arena, nodes[0], nodes[1], &lists[0],
-		    &lists[1]);
-		for (size_t k = 0; k < 2; k++) {
-			struct blob rest = lists[k];
-			while (rrset_next(&rest, &rrset)) {
-				uint16_t type = rrset.type;
-				assert_int_equal(rrset_served_ttl(lists[k],
-						     type),
-				    rrset_served_ttl(nodes[k], type));
-			}
-		}
-		for (uint16_t type = 1; type < 40; type++) {
-			uint32_t before = rrset_served_ttl(nodes[0], type);
-			uint32_t after = rrset_served_ttl(nodes[1], type);
-			if (before == after)
-				continue;
-			assert_blob(served_type(state, lists[0], type),
-			    served_type(state, nodes[0], type));
-			assert_blob(served_type(state, lists[1], type),
-			    served_type(state, nodes[1], type));
-		}
-		arena_reset(&f->arena);
-	}
-}
-
-/* Rule: what a client wrote, and what is inherited, can be told apart. */
-static void
-node_explicit__own_and_inherited__own(void **state)
-{
-	struct fixture *f = *state;
-	struct random random = random_make(13);
-
-	for (unsigned i = 0; i < 2000; i++) {
-		struct blob own = random_rrsets(state, &random);
-		struct blob more = random_rrsets(state, &random);
-		struct node node = { .rrsets = rrsets_inherit(&f->arena, own,
-					 more) };
-		assert_int_equal(rrsets_check(node.rrsets), OK);
-		assert_blob(node.rrsets, own);
-		assert_int_equal(rrsets_inherited(node.rrsets).len, more.len);
-		arena_reset(&f->arena);
-	}
-}
-
 /* M3: patch(before, diff(before, after)) is after; both lists are in
  * the encoding; equal sets differ in nothing. */
 static void
@@ -500,8 +413,8 @@ rrsets_diff__random_sets__patch_gives_after(void **state)
 	struct random random = random_make(11);
 
 	for (unsigned i = 0; i < 20000; i++) {
-		struct blob before = random_node(state, &random);
-		struct blob after = random_node(state, &random);
+		struct blob before = random_rrsets(state, &random);
+		struct blob after = random_rrsets(state, &random);
 		struct blob removed;
 		struct blob added;
 		struct blob out;
@@ -532,9 +445,9 @@ rrsets_patch__random_lists__refused_or_sound(void **state)
 	struct random random = random_make(12);
 
 	for (unsigned i = 0; i < 20000; i++) {
-		struct blob before = random_node(state, &random);
-		struct blob removed = random_node(state, &random);
-		struct blob added = random_node(state, &random);
+		struct blob before = random_rrsets(state, &random);
+		struct blob removed = random_rrsets(state, &random);
+		struct blob added = random_rrsets(state, &random);
 		struct blob out;
 		if (rrsets_patch(&f->arena, &out, before, removed, added) == OK)
 			assert_int_equal(rrsets_check(out), OK);
@@ -602,6 +515,9 @@ struct patch_case {
 #define TXT_CD BYTES("\0\20\0\0\0\74\0\2\0\2\1c\0\2\1d")
 #define TXT_A_TTL_1 BYTES("\0\20\0\0\0\1\0\1\0\2\1a")
 #define TXT_B_TTL_1 BYTES("\0\20\0\0\0\1\0\1\0\2\1b")
+#define TXT_AB_TTL_1 BYTES("\0\20\0\0\0\1\0\2\0\2\1a\0\2\1b")
+#define NS_AND_TXT_A                                                           \
+	BYTES("\0\2\0\0\0\1\0\1\0\5\3ns1\0\0\20\0\0\0\74\0\1\0\2\1a")
 #define NS_LOWER BYTES("\0\2\0\0\0\1\0\1\0\5\3ns1\0")
 #define NS_UPPER BYTES("\0\2\0\0\0\1\0\1\0\5\3NS1\0")
 
@@ -685,29 +601,35 @@ rrsets_patch__caps__full(void **state)
 	    ERR_FULL);
 }
 
-#define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
-
-/* Rule: own and inherited records of a type fit into one answer together. The
- * name still inherits the other types. */
+/* Rule: own and inherited records of a type are one RRset, in order, with the
+ * lower TTL. The other types keep theirs. */
 static void
-rrsets_that_fit__too_long_together__type_left_out(void **state)
+node_served__own_and_inherited__merged(void **state)
 {
-	static const uint8_t rdata[RDATA_SENT_MAX / 2];
-	struct arena *arena = &((struct fixture *)*state)->arena;
-	struct record records[] = { { 65279, 300, { rdata, 1 } },
-		{ 65280, 300, { rdata, sizeof rdata } },
-		{ 65281, 300, { rdata, 2 } } };
-	const struct blob own = build(state, &records[1], 1);
-	const struct blob others = build(state,
-	    (struct record[]){ records[0], records[2] }, 2);
+	static const struct {
+		struct node node;
+		struct blob served;
+	} cases[] = {
+		{ { NONE, NONE }, NONE },
+		{ { TXT_A, NONE }, TXT_A },
+		{ { NONE, TXT_A }, TXT_A },
+		{ { TXT_A, TXT_B }, TXT_AB },
+		{ { TXT_B, TXT_A }, TXT_AB },
+		{ { TXT_A_TTL_1, TXT_B }, TXT_AB_TTL_1 },
+		{ { TXT_A, TXT_B_TTL_1 }, TXT_AB_TTL_1 },
+		{ { TXT_A, NS_LOWER }, NS_AND_TXT_A },
+		{ { NS_LOWER, TXT_A }, NS_AND_TXT_A },
+	};
+	struct fixture *f = *state;
 
-	records[1].rdata.len -= RECORD_SENT_HEAD;
-	struct blob more = build(state, records, 3);
-	assert_true(blob_equal(rrsets_that_fit(arena, own, more), more));
-	records[1].rdata.len++;
-	more = build(state, records, 3);
-	assert_true(blob_equal(rrsets_that_fit(arena, own, more), others));
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		print_message("case %zu\n", i);
+		assert_blob(node_served(&f->arena, &cases[i].node),
+		    cases[i].served);
+	}
 }
+
+#define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int
 main(void)
@@ -726,15 +648,13 @@ main(void)
 		FIXTURE(rrsets_check__each_truncation__malformed),
 		FIXTURE(rrsets_check__each_bit_flipped__ends),
 		FIXTURE(rrsets_diff__random_sets__patch_gives_after),
-		FIXTURE(rrsets_diff__inherited_records__served_ttl_in_lists),
-		FIXTURE(rrsets_that_fit__too_long_together__type_left_out),
-		FIXTURE(node_explicit__own_and_inherited__own),
 		FIXTURE(rrsets_diff__ttl_differs__whole_rrset),
 		FIXTURE(rrsets_diff__one_record_differs__only_that),
 		FIXTURE(rrsets_patch__state_differs__diverged),
 		FIXTURE(rrsets_patch__whole_sets__replaced),
 		FIXTURE(rrsets_patch__caps__full),
 		FIXTURE(rrsets_patch__random_lists__refused_or_sound),
+		FIXTURE(node_served__own_and_inherited__merged),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

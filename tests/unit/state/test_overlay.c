@@ -29,16 +29,14 @@ overlay_put__many_names_twice__last_counts(void **state)
 		for (int i = 0; i < 1000; i++) {
 			int len = snprintf(data, sizeof data, "%d.%d", round,
 			    i);
-			node = (struct node){ .flags = (uint8_t)round,
-				.rrsets = {
-				    (const uint8_t *)data, (size_t)len } };
+			node = (struct node){ .rrsets = { (const uint8_t *)data,
+						  (size_t)len } };
 			overlay_put(&overlay, &arena, name(text, i), &node);
 		}
 	}
 	for (int i = 0; i < 1000; i++) {
 		snprintf(data, sizeof data, "1.%d", i);
 		assert_true(overlay_get(&overlay, name(text, i), &node));
-		assert_int_equal(node.flags, 1);
 		assert_int_equal(node.rrsets.len, strlen(data));
 		assert_memory_equal(node.rrsets.data, data, strlen(data));
 	}

@@ -194,7 +194,7 @@ csv_read_row__too_long__said(void **state)
 /* Make the records of a name from lines "TYPE rdata". */
 static void
 write_node(struct csv_writer *writer, const char *name,
-    const char *const *lines, size_t n, uint8_t flags)
+    const char *const *lines, size_t n, bool is_derived)
 {
 	static uint8_t data[8][RDATA_MAX];
 	static const struct dname root = { .len = 1, .bytes = { 0 } };
@@ -202,7 +202,7 @@ write_node(struct csv_writer *writer, const char *name,
 	struct dname dname;
 	struct owner owner;
 	struct arena arena;
-	struct node node = { .flags = flags };
+	struct node node = { 0 };
 
 	arena_init(&arena);
 	assert_true(n <= 8);
@@ -227,7 +227,10 @@ write_node(struct csv_writer *writer, const char *name,
 		records[i].ttl = 300;
 		records[i].rdata = (struct blob){ data[i], len };
 	}
-	assert_int_equal(rrsets_build(&arena, &node.rrsets, records, n), OK);
+	assert_int_equal(rrsets_build(&arena,
+			     is_derived ? &node.inherited : &node.rrsets,
+			     records, n),
+	    OK);
 	assert_int_equal(dname_parse(&dname, name, strlen(name), &test_apex),
 	    OK);
 	assert_int_equal(owner_from_dname(&owner, &dname, &test_apex), OK);
@@ -239,7 +242,7 @@ write_node(struct csv_writer *writer, const char *name,
 	do {                                                                   \
 		static const char *const node_lines[] = { __VA_ARGS__ };       \
 		write_node(writer, name, node_lines,                           \
-		    sizeof node_lines / sizeof node_lines[0], 0);              \
+		    sizeof node_lines / sizeof node_lines[0], false);          \
 	} while (0)
 
 /* An export is read back as the same records; whois data is in the line of its
@@ -296,7 +299,7 @@ csv_write_node__other_records__counted(void **state)
 	    "NAPTR|10|10|u|E2U+sip|!^.*$!sip:a@b!|.", "A|192.0.2.1");
 	NODE(&writer, "3.1", "TXT|cnam=nobody");
 	NODE(&writer, "ns1", "A|192.0.2.1");
-	write_node(&writer, "4.1", derived, 1, NODE_DERIVED);
+	write_node(&writer, "4.1", derived, 1, true);
 	assert_int_equal(csv_write_end(&writer), OK);
 	fclose(out);
 	assert_string_equal(text, ALL "12,1510,,,,,,,\n");

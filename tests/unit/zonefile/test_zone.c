@@ -387,7 +387,7 @@ zone_write_node__apex_and_derived__reads_back(void **state)
 		{ TYPE_TXT, 5, { txt, sizeof txt } },
 	};
 	struct arena arena;
-	struct node node = { .flags = 0 };
+	struct node node = { 0 };
 	struct zone_writer writer;
 	char *text = NULL;
 	size_t len = 0;
@@ -400,8 +400,7 @@ zone_write_node__apex_and_derived__reads_back(void **state)
 	    OK);
 	zone_write_node(&writer, (struct blob){ NULL, 0 }, &node);
 	assert_int_equal(rrsets_build(&arena, &node.rrsets, records, 1), OK);
-	zone_write_node(&writer, (struct blob){ below, 4 }, &node);
-	node.flags = NODE_DERIVED;
+	node.inherited = node.rrsets;
 	zone_write_node(&writer, (struct blob){ below, 4 }, &node);
 	assert_int_equal(zone_write_end(&writer), OK);
 	fclose(out);
