@@ -87,7 +87,7 @@ read_outcome(struct reader *r, struct outcome *out)
 		return ERR_MALFORMED;
 	out->judged = (enum judged)judged;
 	out->is_dry = is_dry == 1;
-	out->cause = (enum cause)cause; /* a newer version may send new ones */
+	out->cause = (enum cause)cause; /* cause_row checks the range */
 	reason_read(r, &out->reason);
 	warnings_read(r, out->warnings, n_kept);
 	return reader_done(r) ? OK : ERR_MALFORMED;
