@@ -21,7 +21,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { STEPS_MAX = 4096 }; /* between two pauses */
+enum { STEPS_MAX = 4096 }; /* between two pauses; a name takes about four */
 
 enum side { BEFORE, AFTER, SIDES };
 
@@ -50,6 +50,7 @@ struct rewind {
 	struct image *overlay; /* its candidate stays open */
 	uint32_t holder;       /* as in struct template; 0: any */
 	bool is_comparing;
+	unsigned n_steps;
 	struct tn tn; /* the current prefix */
 	struct image_node nodes[SIDES];
 	struct level levels[TN_DIGITS_MAX + 1];
@@ -402,7 +403,7 @@ rewind_next(struct rewind *rewind, struct arena *arena, struct rewind_name *out)
 
 	if (!rewind->is_comparing)
 		begin(rewind);
-	for (unsigned i = 0; i < STEPS_MAX; i++) {
+	while (++rewind->n_steps % STEPS_MAX != 0) {
 		if (rewind->levels[0].stage == STAGE_DONE)
 			return REWIND_END;
 		if (!step(rewind, &rest) || !is_wanted(rewind))

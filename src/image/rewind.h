@@ -51,7 +51,7 @@ struct rewind_name {
 
 enum rewind_result {
 	REWIND_FOUND,
-	REWIND_PAUSE, /* nothing yet: the caller may do other work first */
+	REWIND_PAUSE, /* enough for one slice: the caller may do other work */
 	REWIND_END,
 };
 

@@ -241,17 +241,13 @@ list_names(struct difference *difference, struct arena *scratch)
 {
 	struct rewind_name name;
 
-	for (unsigned n = 0; n < DIFFERENCE_STEP_NAMES; n++) {
+	while (difference->arena.total <= DIFFERENCE_ZONE_MAX) {
 		arena_reset(scratch);
 		enum rewind_result result = rewind_next(difference->rewind,
 		    scratch, &name);
-		if (result == REWIND_PAUSE)
-			break;
-		if (result == REWIND_END)
-			return OK;
+		if (result != REWIND_FOUND)
+			return result == REWIND_END ? OK : ERR_BUSY;
 		add_changed(difference, &name, scratch);
-		if (difference->arena.total > DIFFERENCE_ZONE_MAX)
-			break;
 	}
 	return ERR_BUSY;
 }

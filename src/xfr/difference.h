@@ -26,10 +26,9 @@
 #include <stdint.h>
 
 enum {
-	/* A slice ends at the first of these limits. */
+	/* A slice of reading ends at the first of these limits. */
 	DIFFERENCE_STEP_SLOTS = 32,
 	DIFFERENCE_STEP_BYTES = 1024 * 1024, /* one changeset may be longer */
-	DIFFERENCE_STEP_NAMES = 4096,
 	/* Above these limits, in bytes, the client gets everything instead: */
 	DIFFERENCE_READ_MAX = 512 * 1024 * 1024, /* changesets */
 	DIFFERENCE_REWIND_MAX = 64 * 1024 * 1024,

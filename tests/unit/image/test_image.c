@@ -104,22 +104,7 @@ random_node(struct arena *arena, uint64_t *seed, struct blob owner)
 		records[n++] = record_cert(arena, 7, dice(seed, 2) * 300);
 	if (n == 0)
 		records[n++] = record_txt(arena, "x");
-	struct node node = node_of(arena, records, n);
-	node.flags = dice(seed, 8) == 0 ? NODE_DERIVED : 0;
-	if (node.flags != 0 || dice(seed, 2) == 0)
-		return node;
-	/* what it inherits has other TTLs; the same record may be on both sides
-	 */
-	const struct record more[] = {
-		record_txt(arena, "x-site=1"),
-		record_naptr(arena, "!^(.*)$!sip:\\1@block.example!"),
-		record_txt(arena, "cnam=NAME 1"),
-	};
-	struct node block = node_of(arena, more + dice(seed, 2),
-	    1 + dice(seed, 2));
-	put_u32((uint8_t *)(uintptr_t)block.rrsets.data + 2, dice(seed, 500));
-	node.rrsets = rrsets_inherit(arena, node.rrsets, block.rrsets);
-	return node;
+	return node_of(arena, records, n);
 }
 
 /* One random change, in the image and in the model. */
@@ -284,7 +269,6 @@ image_next_below__random_tops__as_the_model(void **state)
 		struct owner top = random_owner(&f.seed);
 		struct owner after = random_owner(&f.seed);
 		struct owner got = { 0 };
-		uint8_t flags = 0;
 		const struct zone_name *want = NULL;
 		if (dice(&f.seed, 4) == 0)
 			after.len = 0;
@@ -304,7 +288,6 @@ image_next_below__random_tops__as_the_model(void **state)
 			continue;
 		assert_int_equal(got.len, want->owner.len);
 		assert_memory_equal(got.bytes, want->owner.bytes, got.len);
-		assert_int_equal(flags, want->node.flags);
 	}
 	stop(&f);
 }
@@ -437,7 +420,7 @@ image_abort__first_candidate__pristine(void **state)
 	stop(&f);
 }
 
-/* Rule: a change whose removed records or flags are not there is refused. */
+/* Rule: a change whose removed records are not there is refused. */
 static void
 image_apply__removed_not_there__diverged(void **state)
 {
@@ -453,9 +436,7 @@ image_apply__removed_not_there__diverged(void **state)
 	    &one, &two);
 	assert_int_equal(image_apply(f.image, &change), ERR_DIVERGED);
 	change = change_of(&f.arena, owner_blob(&owner), &none, &one);
-	change.flags_before = NODE_DERIVED;
-	assert_int_equal(image_apply(f.image, &change), ERR_DIVERGED);
-	change.flags_before = 0;
+
 	assert_int_equal(image_apply(f.image, &change), OK);
 	assert_int_equal(image_apply(f.image, &change), ERR_DIVERGED);
 	image_abort(f.image);
@@ -464,21 +445,18 @@ image_apply__removed_not_there__diverged(void **state)
 }
 
 /* Rule: load puts a node where none is, only well-formed ones, and the counts
- * tell numbers from other and derived names. */
+ * tell numbers from other names. */
 static void
 image_load__names__counted_once(void **state)
 {
 	struct fixture f = start(CAP);
 	struct node node = node_txt(&f.arena, "cnam=A");
-	struct node derived = node_txt(&f.arena, "ocn=1510");
 	struct node cut_short = node;
 	struct owner number = owner_of("3.2.1");
-	struct owner ent = owner_of("2.1");
 	struct owner host = owner_of("ns1");
 	struct owner apex = owner_of("");
 
 	(void)state;
-	derived.flags = NODE_DERIVED;
 	cut_short.rrsets.len--;
 	image_begin(f.image);
 	assert_int_equal(image_load(f.image, owner_blob(&number), &cut_short),
@@ -486,14 +464,13 @@ image_load__names__counted_once(void **state)
 	assert_int_equal(image_load(f.image, owner_blob(&number), &node), OK);
 	assert_int_equal(image_load(f.image, owner_blob(&number), &node),
 	    ERR_EXISTS);
-	assert_int_equal(image_load(f.image, owner_blob(&ent), &derived), OK);
 	assert_int_equal(image_load(f.image, owner_blob(&host), &node), OK);
 	assert_int_equal(image_load(f.image, owner_blob(&apex), &node), OK);
 	image_commit(f.image, 7, 9);
 	struct image_usage usage = image_usage(f.image);
 	assert_int_equal(usage.numbers, 1);
-	assert_int_equal(usage.names, 4);
-	assert_int_equal(usage.records, 4);
+	assert_int_equal(usage.names, 3);
+	assert_int_equal(usage.records, 3);
 	assert_int_equal(image_slot(image_current(f.image)), 7);
 	assert_int_equal(image_serial(image_current(f.image)), 9);
 	assert_sound(f.image, image_current(f.image));

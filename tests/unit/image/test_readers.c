@@ -82,8 +82,8 @@ read_once(struct thread *thread, const struct image_version *version)
 	image_find(version, &qname, &match);
 	if (match.kind != MATCH_EXACT)
 		return;
-	if (!image_rrset(version, match.node, TYPE_TXT, &rrset) ||
-	    image_emit(&rrset, match.tn, 12, out, sizeof out) == 0)
+	if (!image_rrset(&match.node, TYPE_TXT, &rrset) ||
+	    image_emit(&rrset, 12, out, sizeof out) == 0)
 		thread->is_wrong = true;
 	thread->answers++;
 }

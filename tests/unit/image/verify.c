@@ -80,7 +80,7 @@ count_bytes(struct checker *c, uint32_t form, size_t len)
 static void
 check_data(struct checker *c, uint32_t ref)
 {
-	uint32_t start = ref & ~REF_MARK;
+	uint32_t start = ref;
 
 	if (start == 0 || start >= c->top) {
 		bad(c, "data out of the region", ref);
@@ -111,7 +111,7 @@ check_name(struct checker *c, uint32_t ref, bool is_number)
 		return;
 	c->names++;
 	c->records += data_template(c->base, ref, &values)->n_records;
-	if (is_number && (ref & REF_MARK) == 0)
+	if (is_number)
 		c->numbers++;
 }
 

@@ -2,6 +2,7 @@
  * The model that the image is compared with.
  */
 #include "zone.h"
+#include "unit/image/model.h"
 #include "unit/image/verify.h"
 
 #include "base/reason.h"
@@ -46,8 +47,7 @@ node_dup(const struct node *node)
 
 	assert_non_null(bytes);
 	memcpy(bytes, node->rrsets.data, node->rrsets.len);
-	return (struct node){ .flags = node->flags,
-		.rrsets = { bytes, node->rrsets.len } };
+	return (struct node){ .rrsets = { bytes, node->rrsets.len } };
 }
 
 void
@@ -132,8 +132,8 @@ zone_put(struct zone *zone, struct blob owner, const struct node *node)
 	zone->n++;
 }
 
-static bool
-exists(const struct zone *zone, struct blob owner)
+bool
+zone_has_at_or_below(const struct zone *zone, struct blob owner)
 {
 	size_t i = lower(zone, owner);
 
@@ -152,46 +152,53 @@ first_labels(struct blob owner, size_t n)
 }
 
 static bool
-is_cut(const struct zone *zone, struct blob owner, long *node)
+is_cut(const struct zone *zone, struct blob owner)
 {
-	struct rrset ns;
-	struct blob label = owner_last_label(owner);
-
-	*node = index_of(zone, owner);
-	return *node >= 0 && !(label.len == 1 && label.data[0] == '*') &&
-	    rrset_find(zone->names[*node].node.rrsets, TYPE_NS, &ns);
+	return !blob_is(owner_last_label(owner), "*") &&
+	    rrsets_have_cut(zone_get(zone, owner).rrsets);
 }
 
-enum image_match_kind
-zone_find(const struct zone *zone, struct blob owner, unsigned *encloser_labels,
-    long *node)
+/* Whether a name exists in the served zone. @param node out: its records. */
+static bool
+exists(const struct zone *zone, struct blob owner, struct arena *arena,
+    struct node *node)
+{
+	*node = model_served(zone, owner, arena);
+	return node->inherited.len > 0 || zone_has_at_or_below(zone, owner);
+}
+
+/* RFC 1034 4.3.2 and RFC 4592 over the served zone.
+ * @param node out: the records that answer. */
+static enum image_match_kind
+zone_find(const struct zone *zone, struct blob owner, struct arena *arena,
+    unsigned *encloser_labels, struct node *node)
 {
 	size_t n = owner.len == 0 ? 0 : owner_labels(owner);
 
 	for (size_t i = 1; i <= n; i++) {
 		*encloser_labels = (unsigned)i;
-		if (is_cut(zone, first_labels(owner, i), node))
+		*node = zone_get(zone, first_labels(owner, i));
+		if (is_cut(zone, first_labels(owner, i)))
 			return MATCH_CUT;
 	}
 	*encloser_labels = (unsigned)n;
-	*node = index_of(zone, owner);
-	if (*node >= 0)
-		return MATCH_EXACT;
-	if (n == 0 || exists(zone, owner))
-		return MATCH_EMPTY;
+	if (exists(zone, owner, arena, node) || n == 0)
+		return node->rrsets.len + node->inherited.len > 0 ?
+		    MATCH_EXACT :
+		    MATCH_EMPTY;
 	size_t known = n - 1;
-	while (known > 0 && !exists(zone, first_labels(owner, known)))
+	while (known > 0 &&
+	    !exists(zone, first_labels(owner, known), arena, node))
 		known--;
 	*encloser_labels = (unsigned)known;
 	struct owner wild;
 	owner_set(&wild, first_labels(owner, known));
-	*node = -1;
-	if (owner_push(&wild, "*", 1) != OK)
-		return MATCH_NONE; /* no such name can exist */
-	*node = index_of(zone, owner_blob(&wild));
-	if (*node >= 0)
-		return MATCH_WILDCARD;
-	return exists(zone, owner_blob(&wild)) ? MATCH_EMPTY : MATCH_NONE;
+	*node = (struct node){ 0 };
+	if (owner_push(&wild, "*", 1) != OK ||
+	    !exists(zone, owner_blob(&wild), arena, node))
+		return MATCH_NONE;
+	return node->rrsets.len + node->inherited.len > 0 ? MATCH_WILDCARD :
+							    MATCH_EMPTY;
 }
 
 struct owner
@@ -299,8 +306,6 @@ change_of(struct arena *arena, struct blob owner, const struct node *before,
 	struct name_change change = {
 		.owner = { arena_copy(arena, owner.data, owner.len),
 		    owner.len },
-		.flags_before = before->flags,
-		.flags_after = after->flags,
 	};
 
 	rrsets_diff(arena, before->rrsets, after->rrsets, &change.removed,
@@ -333,7 +338,6 @@ emit_plain(const struct rrset *rrset, uint32_t serial, uint16_t offset,
 static void
 assert_same_node(const struct node *a, const struct node *b)
 {
-	assert_int_equal(a->flags, b->flags);
 	assert_int_equal(a->rrsets.len, b->rrsets.len);
 	if (a->rrsets.len > 0)
 		assert_memory_equal(a->rrsets.data, b->rrsets.data,
@@ -354,65 +358,69 @@ assert_shows(const struct image_version *version, const struct zone *zone)
 		const struct zone_name *name = &zone->names[i];
 		if (name->owner.len > 0) {
 			assert_true(image_next_below(version,
-			    (struct blob){ 0 }, owner_blob(&at), &at, &flags));
+			    (struct blob){ 0 }, owner_blob(&at), &at));
 			assert_int_equal(at.len, name->owner.len);
 			assert_memory_equal(at.bytes, name->owner.bytes,
 			    at.len);
-			assert_int_equal(flags, name->node.flags);
 		}
 		image_get(version, owner_blob(&name->owner), &arena, &node);
 		assert_same_node(&node, &name->node);
 		arena_reset(&arena);
 	}
 	assert_false(image_next_below(version, (struct blob){ 0 },
-	    owner_blob(&at), &at, &flags));
+	    owner_blob(&at), &at));
 	arena_fini(&arena);
 }
 
+/* Check that an RRset has the records of the model: the own ones first, the
+ * inherited ones in any order. */
 static void
-assert_same_records(const struct image_version *version,
-    const struct image_match *match, const struct node *node, uint32_t serial)
+assert_same_rrset(const struct image_rrset *found, const struct rrset *served,
+    struct blob own, uint32_t serial)
 {
 	static uint8_t want[100000];
 	static uint8_t got[100000];
-	struct image_rrset found;
-	struct rrset rrset;
-	uint32_t cursor = 0;
+	struct rrset mine = { .count = 0 };
+	const size_t len = rrset_sent_len(served);
 
-	for (unsigned type = 1; type < UINT16_MAX; type++) {
-		/* own and inherited records are one RRset */
-		struct blob rest = node->rrsets;
-		unsigned count = 0;
-		size_t len = 0;
-		while (rrset_next(&rest, &rrset)) {
-			if (rrset.type != type)
-				continue;
-			rrset.ttl = rrset_served_ttl(node->rrsets, rrset.type);
-			len += emit_plain(&rrset, serial, 12, want + len);
-			count += rrset.count;
-		}
-		if (count == 0)
-			continue;
-		assert_true(image_rrset_next(version, match->node, &cursor,
-		    &found));
-		assert_int_equal(found.type, type);
-		assert_int_equal(found.count, count);
-		assert_int_equal(found.ttl,
-		    rrset_served_ttl(node->rrsets, found.type));
-		assert_int_equal(image_emit(&found, match->tn, 12, got,
-				     sizeof got),
-		    len);
-		assert_memory_equal(got, want, len);
-		assert_true(image_rrset(version, match->node, found.type,
-		    &found));
-		assert_int_equal(image_emit(&found, match->tn, 12, got, len),
-		    len);
-		assert_memory_equal(got, want, len);
-		assert_int_equal(image_emit(&found, match->tn, 12, got,
-				     len - 1),
-		    0);
+	assert_int_equal(found->type, served->type);
+	assert_int_equal(found->count, served->count);
+	assert_int_equal(found->ttl, served->ttl);
+	assert_int_equal(image_emit(found, 12, got, len - 1), 0);
+	assert_int_equal(image_emit(found, 12, got, len), len);
+	(void)rrset_find(own, served->type, &mine);
+	mine.ttl = served->ttl;
+	size_t at = emit_plain(&mine, serial, 12, want);
+	if (at > 0)
+		assert_memory_equal(got, want, at);
+	(void)emit_plain(served, serial, 12, want);
+	for (; at < len; at += 12u + get_u16(got + at + 10)) {
+		assert_memory_equal(got + at, want, 10);
+		assert_true(rrset_has_rdata(served,
+		    (struct blob){ got + at + 12, get_u16(got + at + 10) }));
 	}
-	assert_false(image_rrset_next(version, match->node, &cursor, &found));
+}
+
+static void
+assert_same_records(const struct image_node *found, const struct node *node,
+    uint32_t serial, struct arena *arena)
+{
+	struct image_rrset rrset;
+	struct rrset served;
+	uint32_t cursor = 0;
+	struct node read;
+
+	for (struct blob rest = node_served(arena, node);
+	     rrset_next(&rest, &served);) {
+		assert_true(image_rrset_next(found, &cursor, &rrset));
+		assert_same_rrset(&rrset, &served, node->rrsets, serial);
+		assert_true(image_rrset(found, served.type, &rrset));
+		assert_same_rrset(&rrset, &served, node->rrsets, serial);
+	}
+	assert_false(image_rrset_next(found, &cursor, &rrset));
+	image_node_read(found, arena, &read);
+	assert_true(blob_equal(read.rrsets, node->rrsets));
+	assert_true(blob_equal(read.inherited, node->inherited));
 }
 
 void
@@ -421,26 +429,22 @@ assert_finds(const struct image_version *version, const struct zone *zone,
 {
 	struct qname qname;
 	struct image_match match;
+	struct arena arena;
+	struct node node;
 	unsigned labels = 0;
-	long node = -1;
-	enum image_match_kind kind = zone_find(zone, owner, &labels, &node);
 
+	arena_init(&arena);
 	qname_make(&qname, owner);
 	image_find(version, &qname, &match);
-	assert_int_equal(match.kind, kind);
+	assert_int_equal(match.kind,
+	    zone_find(zone, owner, &arena, &labels, &node));
 	assert_int_equal(match.encloser_labels, labels);
-	if (kind == MATCH_NONE || kind == MATCH_EMPTY)
-		assert_int_equal(match.node.ref, 0);
-	else
-		assert_same_records(version, &match, &zone->names[node].node,
-		    zone->serial);
-	long exact = index_of(zone, owner);
-	assert_int_equal(image_find_glue(version, &qname, &match.node,
-			     &match.tn),
-	    exact >= 0);
-	if (exact >= 0)
-		assert_same_records(version, &match, &zone->names[exact].node,
-		    zone->serial);
+	assert_same_records(&match.node, &node, zone->serial, &arena);
+	node = model_served(zone, owner, &arena);
+	assert_int_equal(image_find_exact(version, owner, &match.node),
+	    node.rrsets.len + node.inherited.len > 0);
+	assert_same_records(&match.node, &node, zone->serial, &arena);
+	arena_fini(&arena);
 }
 
 void

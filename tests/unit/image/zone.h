@@ -36,10 +36,8 @@ struct node zone_get(const struct zone *zone, struct blob owner);
 /* Put (rrsets.len 0: remove). */
 void zone_put(struct zone *zone, struct blob owner, const struct node *node);
 
-/* RFC 1034 4.3.2 and RFC 4592 over the array. @param node out: index into
- * names of the node that answers, or -1. */
-enum image_match_kind zone_find(const struct zone *zone, struct blob owner,
-    unsigned *encloser_labels, long *node);
+/* Whether records were written at the name, or below it. */
+bool zone_has_at_or_below(const struct zone *zone, struct blob owner);
 
 /* Owner from text seen as written: "_sip._tcp.3.2.1", "" is the apex. */
 struct owner owner_of(const char *text);

@@ -63,6 +63,50 @@ get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	return OK;
 }
 
+/* Make the same change in the image, if there is one. */
+static void
+mirror(struct fake_view *fake, struct blob owner, struct blob before,
+    struct blob after)
+{
+	const struct name_change change = { owner, before, after };
+
+	if (fake->image != NULL && owner_scope(owner) == SCOPE_PUBLIC)
+		require(image_apply(fake->image, &change) == OK);
+}
+
+static const struct image_version *
+version_of(struct fake_view *fake)
+{
+	enum { REGION = 64 << 20 };
+
+	if (fake->image == NULL) {
+		require(image_create(&fake->image, malloc(REGION), REGION) ==
+		    OK);
+		image_begin(fake->image);
+		for (size_t i = 0; i < fake->n; i++)
+			mirror(fake, fake->names[i].owner,
+			    (struct blob){ .data = NULL },
+			    fake->names[i].node.rrsets);
+	}
+	return image_candidate(fake->image);
+}
+
+struct node
+fake_view_served(struct fake_view *fake, struct blob owner, struct arena *arena)
+{
+	struct node node = fake_view_get(fake, owner);
+
+	if (owner_scope(owner) == SCOPE_PUBLIC)
+		image_get_served(version_of(fake), owner, arena, &node);
+	return node;
+}
+
+static void
+get_answer(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	image_get_answer(version_of(arg), owner, arena, out);
+}
+
 static bool
 next_below(void *arg, struct blob top, struct blob after, struct owner *out)
 {
@@ -79,7 +123,6 @@ next_below(void *arg, struct blob top, struct blob after, struct owner *out)
 	if (at >= fake->n || !owner_is_at_or_below(fake->names[at].owner, top))
 		return false;
 	fake->n_walked++;
-	*flags = fake->names[at].node.flags;
 	owner_set(out, fake->names[at].owner);
 	return true;
 }
@@ -144,6 +187,7 @@ fake_view_init(struct fake_view *fake)
 	arena_init(&fake->arena);
 	fake->view = (struct view){ .arg = fake,
 		.get = get,
+		.get_answer = get_answer,
 		.next_below = next_below,
 		.wildcards = wildcards,
 		.is_delegated = is_delegated,
@@ -156,6 +200,8 @@ fake_view_fini(struct fake_view *fake)
 {
 	arena_fini(&fake->arena);
 	free(fake->names);
+	image_destroy(fake->image);
+	free(fake->image); /* the start of its region */
 }
 
 static void
@@ -183,6 +229,7 @@ fake_view_put(struct fake_view *fake, struct blob owner,
 	size_t at = lower_bound(fake, owner);
 	bool is_there = is_at(fake, at, owner);
 
+	mirror(fake, owner, fake_view_get(fake, owner).rrsets, node->rrsets);
 	if (node->rrsets.len == 0) {
 		if (!is_there)
 			return;
@@ -194,10 +241,8 @@ fake_view_put(struct fake_view *fake, struct blob owner,
 	}
 	if (!is_there)
 		insert(fake, at, owner);
-	fake->names[at].node.flags = node->flags;
-	fake->names[at].node.rrsets = (struct blob){
-		arena_copy(&fake->arena, node->rrsets.data, node->rrsets.len),
-		node->rrsets.len
+	fake->names[at].node = (struct node){
+		.rrsets = arena_copy_blob(&fake->arena, node->rrsets)
 	};
 }
 
@@ -207,14 +252,11 @@ fake_view_apply(struct fake_view *fake, const struct part *part)
 	for (size_t i = 0; i < part->n_changes; i++) {
 		const struct name_change *change = &part->changes[i];
 		struct node node = fake_view_get(fake, change->owner);
-		require(i == 0 || change[-1].group != change->group ||
+		require(i == 0 ||
 		    owner_compare(change[-1].owner, change->owner) < 0);
-		require(node.flags == change->flags_before);
 		enum status status = rrsets_patch(&fake->arena, &node.rrsets,
 		    node.rrsets, change->removed, change->added);
 		require(status == OK);
-		node.flags = change->flags_after;
-		require(node.rrsets.len > 0 || node.flags == 0);
 		fake_view_put(fake, change->owner, &node);
 	}
 }

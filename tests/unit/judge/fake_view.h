@@ -7,6 +7,7 @@
 #define UNIT_JUDGE_FAKE_VIEW_H
 
 #include "base/arena.h"
+#include "image/image.h"
 #include "record/changeset.h"
 #include "record/view.h"
 
@@ -23,6 +24,8 @@ struct fake_view {
 	struct fake_name *names; /* owner order, all scopes */
 	size_t n;
 	size_t cap;
+	/* the public names once more, from the first fake_view_served on */
+	struct image *image;
 	size_t n_gets;    /* calls so far */
 	size_t n_walked;  /* names that next_below and walk_private gave */
 	size_t n_stars;   /* names that end in *, about */
@@ -37,6 +40,10 @@ void fake_view_fini(struct fake_view *fake);
 
 /* The records at owner; rrsets.len is 0 if there are none. */
 struct node fake_view_get(const struct fake_view *fake, struct blob owner);
+
+/* The same with what the name inherits, as a real image finds it. */
+struct node fake_view_served(struct fake_view *fake, struct blob owner,
+    struct arena *arena);
 
 /* Put a node there; rrsets.len 0 takes it away. Copies. */
 void fake_view_put(struct fake_view *fake, struct blob owner,

@@ -616,10 +616,8 @@ judge__part__owner_order_and_receipt(void **state)
 	assert_int_equal(part->actor.key_version, 1);
 	assert_int_equal(part->door, DOOR_UPDATE);
 	for (size_t i = 1; i < part->n_changes; i++)
-		assert_true(part->changes[i - 1].group !=
-			part->changes[i].group ||
-		    owner_compare(part->changes[i - 1].owner,
-			part->changes[i].owner) < 0);
+		assert_true(owner_compare(part->changes[i - 1].owner,
+				part->changes[i].owner) < 0);
 }
 
 struct time_row {

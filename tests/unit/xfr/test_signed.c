@@ -60,6 +60,7 @@ transfer(struct secondary *to, uint16_t type)
 		.signing = signing.n_keys > 0 ? &signing : NULL,
 		.signer = &signer,
 		.source = &source,
+		.differences = &world.differences,
 		.env = &env,
 		.tsig = { .key = &key, .mac_len = 32, .mac_full_len = 32 } };
 	enum xfr_result result = XFR_WORKING;
@@ -185,9 +186,12 @@ static void
 change_at_random(struct random *random)
 {
 	static const char *const labels[] = { "0", "1", "1", "*", "a", "10" };
+	const struct blob texts[] = { BLOB("\1a"), BLOB("\10ocn=1510"),
+		BLOB("\10ocn=5678") };
 	const struct record records[] = { { TYPE_NS, 60, BLOB("\1A\0") },
 		{ TYPE_DS, 60, BLOB("\0\1\2\3x") },
-		{ TYPE_TXT, 60 + random_below(random, 2), BLOB("\1a") },
+		{ TYPE_TXT, 60 + random_below(random, 2),
+		    texts[random_below(random, 3)] },
 		{ TYPE_A, 60, BLOB("\1\2\3\4") } };
 	struct owner owner = { .len = 0 };
 

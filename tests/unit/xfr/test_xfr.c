@@ -81,6 +81,7 @@ transfer(struct secondary *to, uint16_t type)
 {
 	const struct xfr_source source = world_source(&world);
 	struct xfr_config config = { .source = &source,
+		.differences = &world.differences,
 		.env = &env,
 		.apex = &world.apex,
 		.version = image_current(world.image) };
@@ -349,29 +350,6 @@ ixfr__unknown_serial__whole_zone(void **state)
 	check_content();
 }
 
-/* Few slots: each serial has a difference of its own. */
-static void
-ixfr__some_slots__chain(void **state)
-{
-	(void)state;
-	put_numbers(50, 10);
-	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	set_txt(BLOB("\1"
-		     "1"),
-	    "one");
-	set_txt(BLOB("\11_registry\1k"), "private: no serial of its own");
-	set_txt(BLOB("\1"
-		     "2"),
-	    "two");
-	set_txt(BLOB("\1"
-		     "1"),
-	    "");
-	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
-	assert_int_equal(kind, XFR_CHANGES);
-	assert_int_equal(secondary.n_differences, 3);
-	check_content();
-}
-
 /* Private names, and what is below w, are in no transfer. */
 static void
 ixfr__private_names__not_sent(void **state)
@@ -398,7 +376,7 @@ ixfr__many_slots__condensed(void **state)
 	(void)state;
 	put_numbers(50, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	for (unsigned i = 0; i <= XFR_CHAIN_MAX; i++) {
+	for (unsigned i = 0; i <= 2 * DIFFERENCE_STEP_SLOTS; i++) {
 		char text[16];
 		snprintf(text, sizeof text, "%u", i);
 		set_txt(BLOB("\1"
@@ -437,23 +415,71 @@ ixfr__large_slots__a_few_in_a_step(void **state)
 	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
 	assert_int_equal(kind, XFR_CHANGES);
 	assert_in_range(longest_step, 1,
-	    XFR_STEP_BYTES + world.values[world.slot].len);
+	    DIFFERENCE_STEP_BYTES + world.values[world.slot].len);
 	check_content();
 }
 
-/* If there are more changes than records, the whole zone is sent. */
+/* One change of a block or a pool alters many served names. They are compared in
+ * slices, and only for the first secondary that asks. */
 static void
-ixfr__more_changes_than_records__whole_zone(void **state)
+ixfr__large_block_changes__sliced_and_shared(void **state)
 {
+	struct secondary other = { .serial = 0 };
+	static const char *const changes[][2] = { { "\0010\1*", "cnam=NEW" },
+		{ "\5_pool\0010", "digits=5" },
+		{ "\5_pool\0010", "digits=5-6" } };
+
 	(void)state;
+	put_numbers(1000, 5);
+	set_txt(BLOB("\0010\1*"), "ocn=1510");
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	for (unsigned i = 0; i < 10; i++)
-		set_txt(BLOB("\1"
-			     "1"),
-		    i % 2 == 0 ? "a" : "b");
-	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
-	assert_true(secondary.was_full);
-	check_content();
+	assert_int_equal(transfer(&other, TYPE_AXFR), XFR_LAST);
+	for (size_t i = 0; i < sizeof changes / sizeof *changes; i++) {
+		set_txt(blob_of_text(changes[i][0]), changes[i][1]);
+		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+		assert_int_equal(kind, XFR_CHANGES);
+		assert_true(n_pauses > 0 && longest_step > 0);
+		assert_int_equal(transfer(&other, TYPE_IXFR), XFR_LAST);
+		assert_int_equal(kind, XFR_CHANGES);
+		assert_true(n_pauses == 0 && longest_step == 0);
+		secondary_assert_equal(&secondary, &other);
+		check_content();
+		assert_null(world.differences.first
+				->next); /* only one is kept */
+	}
+	secondary_fini(&other);
+}
+
+/* A difference that is being computed survives the transfer that began it. */
+static void
+difference__first_user_leaves__second_goes_on(void **state)
+{
+	const struct xfr_source source = world_source(&world);
+	struct differences *all = &world.differences;
+	enum status status;
+
+	(void)state;
+	for (unsigned i = 0; i < 2 * DIFFERENCE_STEP_SLOTS; i++)
+		set_txt(BLOB("\1a"), i % 2 == 0 ? "even" : "odd");
+	const struct difference_range range = { .source = &source,
+		.apex = &world.apex,
+		.from_slot = 1,
+		.version = image_current(world.image) };
+	struct difference *first = difference_acquire(all, &range);
+	assert_int_equal(difference_step(all, first), ERR_BUSY);
+	difference_release(all, first);
+	assert_null(all->first); /* its version may be freed now */
+	first = difference_acquire(all, &range);
+	assert_int_equal(difference_step(all, first), ERR_BUSY);
+	struct difference *second = difference_acquire(all, &range);
+	assert_ptr_equal(first, second);
+	difference_release(all, first);
+	while ((status = difference_step(all, second)) == ERR_BUSY)
+		;
+	assert_int_equal(status, OK);
+	assert_true(blob_is(second->names->next->owner, "\1a"));
+	assert_null(second->names->next->next);
+	difference_release(all, second);
 }
 
 /* Without the old changesets the whole zone is sent: NSD does not ask for it
@@ -473,27 +499,6 @@ ixfr__history_trimmed__whole_zone(void **state)
 	world.values[world.slot - 1].len = 0;
 	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
 	assert_true(secondary.was_full);
-	check_content();
-}
-
-/* If changesets are deleted during the transfer it fails: the secondary drops
- * what it has received and asks again. */
-static void
-ixfr__history_trimmed_meanwhile__failed(void **state)
-{
-	(void)state;
-	put_numbers(50, 10);
-	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	set_txt(BLOB("\1"
-		     "1"),
-	    "one");
-	set_txt(BLOB("\1"
-		     "2"),
-	    "two");
-	world.reads_left = 1 + 2 + 1; /* the survey, then one */
-	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_FAILED);
-	world.reads_left = 0;
-	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
 	check_content();
 }
 
@@ -604,7 +609,7 @@ ixfr__random_changes__same_content(void **state)
 		n_full += secondary.was_full;
 		check_content();
 	}
-	assert_in_range(n_full, 0, 12);
+	assert_int_equal(n_full, 0);
 }
 
 /* A number or block of any length goes to one of two carriers, or to none. */
@@ -698,13 +703,12 @@ main(void)
 		CASE(axfr__long_names__read_back),
 		CASE(ixfr__current_or_newer__one_soa),
 		CASE(ixfr__unknown_serial__whole_zone),
-		CASE(ixfr__some_slots__chain),
 		CASE(ixfr__private_names__not_sent),
 		CASE(ixfr__many_slots__condensed),
 		CASE(ixfr__large_slots__a_few_in_a_step),
-		CASE(ixfr__more_changes_than_records__whole_zone),
+		CASE(ixfr__large_block_changes__sliced_and_shared),
+		CASE(difference__first_user_leaves__second_goes_on),
 		CASE(ixfr__history_trimmed__whole_zone),
-		CASE(ixfr__history_trimmed_meanwhile__failed),
 		CASE(ixfr__history_busy__tried_again),
 		CASE(ixfr__soa_changes__both_right),
 		CASE(ixfr__of_a_holder__same_content),

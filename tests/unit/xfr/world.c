@@ -39,6 +39,7 @@ world_init(struct world *world, uint32_t serial)
 void
 world_fini(struct world *world)
 {
+	differences_fini(&world->differences);
 	image_destroy(world->image);
 	arena_fini(&world->arena);
 	free(region);
@@ -133,10 +134,8 @@ changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 		world->busy_reads--;
 		return ERR_BUSY;
 	}
-	if (world->values[slot].len == 0 || world->reads_left == 1)
+	if (world->values[slot].len == 0)
 		return ERR_NOT_FOUND;
-	if (world->reads_left > 1)
-		world->reads_left--;
 	value->len = world->values[slot].len;
 	world->bytes_read += value->len;
 	value->data = arena_copy(arena, world->values[slot].data, value->len);
