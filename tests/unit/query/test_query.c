@@ -164,7 +164,8 @@ query_answer__negative__soa_with_minimum(void **state)
 }
 
 /* RFC 4592 3.3: a name that does not exist below a block gets the block's
- * records under its own name, unless a name between the two exists. */
+ * records under its own name. Derived records keep it so around a number with
+ * records of its own. */
 static void
 query_answer__block__wildcard(void **state)
 {
@@ -187,8 +188,13 @@ query_answer__block__wildcard(void **state)
 		    "NOERROR aa\nAN *.9.1.e164.example. 300 TXT "
 		    "\"ocn=2000\"\n" },
 		{ "9.1", TYPE_TXT, NODATA },
-		{ "7.9.1", TYPE_TXT, NODATA },
-		{ "8.7.9.1", TYPE_TXT, NXDOMAIN },
+		{ "7.9.1", TYPE_TXT,
+		    "NOERROR aa\nAN 7.9.1.e164.example. 300 TXT "
+		    "\"ocn=2000\"\n" },
+		{ "8.7.9.1", TYPE_TXT,
+		    "NOERROR aa\nAN 8.7.9.1.e164.example. 300 TXT "
+		    "\"ocn=2000\"\n" },
+		{ "8.7.7.9.1", TYPE_TXT, NXDOMAIN },
 		{ "7.7.9.1", TYPE_TXT,
 		    "NOERROR aa\nAN 7.7.9.1.e164.example. 300 TXT "
 		    "\"ocn=3000\"\n" },
