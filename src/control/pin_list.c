@@ -22,7 +22,7 @@ get_public(void *arg, struct blob owner, struct arena *arena, struct node *out)
 
 	*out = (struct node){ 0 };
 	if (owner_scope(owner) == SCOPE_PUBLIC)
-		image_get(walk->version, owner, arena, out);
+		image_get_served(walk->version, owner, arena, out);
 	return OK;
 }
 
