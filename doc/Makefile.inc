@@ -42,11 +42,10 @@ EXTRA_DIST += zones/README.md zones/numbers.csv zones/2015926696.csv \
 EXTRA_DIST += \
 	doc/decisions/0001-engine-is-a-layer.md \
 	doc/decisions/0002-readers-announce-slots.md \
-	doc/decisions/0003-derived-by-flag.md \
+	doc/decisions/0003-store-only-what-was-written.md \
 	doc/decisions/0004-serial-outside-the-record.md \
 	doc/decisions/0005-private-environment.md \
 	doc/decisions/0006-mark-holds-last-record.md \
-	doc/decisions/0007-large-blocks-by-sweep.md \
 	doc/decisions/0008-import-asks-the-registry.md \
 	doc/decisions/0009-own-code-that-stays.md \
 	doc/decisions/0010-plain-udp-sockets.md \

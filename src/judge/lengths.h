@@ -1,7 +1,6 @@
 /*
  * How many digits the numbers at a place have, as the innermost pool around it
- * says (pool_rule.h). Derived records depend on it: no name exists below a
- * number of the greatest length.
+ * says (pool_rule.h). It decides whether a number has extensions.
  *
  * The search tries only prefix lengths that some pool has, so it is cheap
  * enough to run for every number. It sees the request's own changes of pools
