@@ -53,7 +53,8 @@ put_all(struct store_fill *fill)
 		return;
 	pthread_rwlock_wrlock(&store->pages);
 	gaps_forget(store);
-	int error = store->env->txn_begin(store->env, NULL, &txn, 0);
+	/* new pages are not logged, but synced when the transaction commits */
+	int error = store->env->txn_begin(store->env, NULL, &txn, DB_TXN_BULK);
 	if (error == 0)
 		error = store->records->put(store->records, txn, &fill->bulk,
 		    &unused, DB_MULTIPLE_KEY);

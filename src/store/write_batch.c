@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "base/fnv.h"
+#include "record/scope.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -66,6 +67,7 @@ batch_clear(struct batch *batch)
 	for (size_t i = 0; i < batch->n_buckets; i++)
 		batch->buckets[i] = NULL;
 	batch->n_names = 0;
+	batch->has_private = false;
 	batch->n_slots = 0;
 	batch->len = 0;
 	batch->n_dense = 0;
@@ -146,6 +148,8 @@ add_name(struct batch *batch, struct blob owner, uint64_t seed)
 	name->owner.data = arena_copy(&batch->arena, owner.data, owner.len);
 	name->owner.len = owner.len;
 	name->hash = hash_owner(owner, seed);
+	if (owner_scope(owner) != SCOPE_PUBLIC)
+		batch->has_private = true;
 	if (batch->n_names == batch->cap_names) {
 		batch->cap_names = batch->cap_names == 0 ? BUCKETS_MIN :
 							   batch->cap_names * 2;
