@@ -22,6 +22,14 @@
 void lengths_begin(struct draft *draft, const struct request *request);
 
 /*
+ * Get the name of the pool with this prefix, which may have no records. It is
+ * faster than draft_get if the last call for this length had the same prefix.
+ * @return as draft_get.
+ */
+MUST_CHECK enum status lengths_pool(struct draft_name **out,
+    struct draft *draft, struct tn prefix);
+
+/*
  * Find the digits of numbers that begin with a prefix.
  * @param out .most is 0 if no pool says it.
  * @return OK; ERR_IO or ERR_DAMAGED if the view failed.

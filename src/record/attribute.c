@@ -115,13 +115,13 @@ attribute_is(struct blob rdata, enum attribute_id id, struct blob *value)
 {
 	require(id < ATTRIBUTE_OWN);
 	const struct attribute_kind *p = &kinds[id];
-	struct attribute attribute;
+	const size_t head_len = 1 + p->name_len + 1; /* length, name, '=' */
 
-	/* cheap test first: most records are other attributes */
-	if (rdata.len < 2 + p->name_len || rdata.data[1 + p->name_len] != '=' ||
-	    !attribute_read(&attribute, rdata) || attribute.id != id)
+	if (rdata.len < head_len || rdata.data[head_len - 1] != '=' ||
+	    rdata.data[0] != rdata.len - 1 ||
+	    !dns_equal(p->name, rdata.data + 1, p->name_len))
 		return false;
-	*value = attribute.value;
+	*value = (struct blob){ rdata.data + head_len, rdata.len - head_len };
 	return true;
 }
 

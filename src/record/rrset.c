@@ -33,23 +33,24 @@ rrset_next_rdata(struct blob *rdatas, struct blob *rdata)
 bool
 rrset_next(struct blob *rest, struct rrset *out)
 {
-	struct reader r = reader_make(rest->data, rest->len);
-	uint16_t type = read_u16(&r);
-	uint32_t ttl = read_u32(&r);
-	uint16_t count = read_u16(&r);
-	const uint8_t *first = r.pos;
+	const uint8_t *head = rest->data;
+	size_t len = RRSET_HEAD_LEN;
 
-	if (r.bad)
+	if (rest->len < len)
 		return false;
-	for (uint16_t i = 0; i < count; i++)
-		(void)reader_take(&r, read_u16(&r));
-	if (r.bad)
-		return false;
-	*out = (struct rrset){ .type = type,
-		.ttl = ttl,
+	const uint16_t count = get_u16(head + 6);
+	for (unsigned i = 0; i < count; i++) {
+		if (rest->len - len < RDATA_HEAD_LEN)
+			return false;
+		len += RDATA_HEAD_LEN + (size_t)get_u16(head + len);
+		if (len > rest->len)
+			return false;
+	}
+	*out = (struct rrset){ .type = get_u16(head),
+		.ttl = get_u32(head + 2),
 		.count = count,
-		.rdatas = { first, (size_t)(r.pos - first) } };
-	blob_skip(rest, (size_t)(r.pos - rest->data));
+		.rdatas = { head + RRSET_HEAD_LEN, len - RRSET_HEAD_LEN } };
+	blob_skip(rest, len);
 	return true;
 }
 

@@ -216,6 +216,9 @@ owner_scope(struct blob owner)
 
 	if (take_label(&rest, whois_top))
 		return rest.len > 0 ? SCOPE_WHOIS : SCOPE_PUBLIC;
+	/* all other reserved labels begin with '_'; numbers end here */
+	if (owner.len == 0 || memchr(owner.data, '_', owner.len) == NULL)
+		return SCOPE_PUBLIC;
 	if (take_label(&rest, label_registry))
 		return SCOPE_PRIVATE;
 	if (take_label(&rest, label_ocn))
