@@ -51,6 +51,7 @@ zone_restore(struct zone *zone, const struct saved_zone *saved)
 {
 	zone->at = saved->at;
 	copy_names(&zone->fake.names, &zone->fake.cap, saved->names, saved->n);
+	fake_view_drop_image(&zone->fake);
 	zone->fake.n = saved->n;
 	zone->fake.n_stars = saved->n_stars;
 	zone->fake.view.serial = saved->at.serial;

@@ -196,12 +196,19 @@ fake_view_init(struct fake_view *fake)
 }
 
 void
+fake_view_drop_image(struct fake_view *fake)
+{
+	image_destroy(fake->image);
+	free(fake->image); /* the start of its region */
+	fake->image = NULL;
+}
+
+void
 fake_view_fini(struct fake_view *fake)
 {
 	arena_fini(&fake->arena);
 	free(fake->names);
-	image_destroy(fake->image);
-	free(fake->image); /* the start of its region */
+	fake_view_drop_image(fake);
 }
 
 static void

@@ -35,6 +35,9 @@ struct fake_view {
 /* Empty, serial 1. */
 void fake_view_init(struct fake_view *fake);
 
+/* Call this after changing `names` directly. The image is rebuilt on demand. */
+void fake_view_drop_image(struct fake_view *fake);
+
 /* Give all memory back. */
 void fake_view_fini(struct fake_view *fake);
 
