@@ -5,6 +5,7 @@
  *
  *	bench_judge [numbers]		default 200000
  */
+#include "base/check.h"
 #include "enum/naptr.h"
 #include "unit/judge/scene.h"
 
@@ -64,10 +65,10 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 	uint64_t spent = 0;
 	uint64_t gets = 0;
 
-	if (block != NULL) {
+	scene_add_txt(scene, "1510._ocn", "name=One");
+	if (block != NULL)
 		scene_add_txt(scene, block, "ocn=1510");
-		(void)scene_send(scene);
-	}
+	require(scene_send(scene) == 0);
 	for (unsigned i = 0; i < n; i += BATCH) {
 		const struct judge_env env = { .view = &scene->fake.view,
 			.apex = &scene->apex };
@@ -81,7 +82,7 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 		if (judge_request(&arena, &env, &scene->request, &scene->out) !=
 			OK ||
 		    scene->out.rcode != 0)
-			abort();
+			never(scene->out.reason.text);
 		spent += now_ns() - start;
 		gets += scene->fake.n_gets;
 		fake_view_apply(&scene->fake, &scene->out.part);
@@ -107,7 +108,7 @@ bench_naptr(const char *what, const char *regexp)
 	uint64_t start = now_ns();
 	for (unsigned i = 0; i < ROUNDS; i++) {
 		if (naptr_check_number(rdata, tn, NULL) != OK)
-			abort();
+			never(scene->out.reason.text);
 	}
 	printf("%-28s %6llu ns a record\n", what,
 	    (unsigned long long)((now_ns() - start) / ROUNDS));
