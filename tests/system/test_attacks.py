@@ -224,7 +224,7 @@ class Attack(unittest.TestCase):
         """It removes a record that is not there, at a private name."""
         owner = b"\x09_registry\x04_pin\x0b12015550000"
         record = struct.pack("!HIHH", 65280, 0, 1, 1) + b"\1"
-        change = (bytes([len(owner)]) + owner + b"\0\0" +
+        change = (bytes([len(owner)]) + owner +
                   struct.pack("!I", len(record)) + record + bytes(4))
         answers = self.propose(int(time.time() * 1000), [change])
         self.assertNotIn(peer_bed.ACCEPTED, answers)
@@ -272,7 +272,7 @@ class Attack(unittest.TestCase):
         # registry/registrar.h: the slot is at 6, the name at 92
         new = (old[:6] + struct.pack("!Q", slot) + old[14:92] +
                b"\5_undo\4e164\7example\0")
-        change = bytes([len(owner)]) + owner + b"\0\0" + b"".join(
+        change = bytes([len(owner)]) + owner + b"".join(
             struct.pack("!IHIHH", 10 + len(data), kind, ttl, 1, len(data)) +
             data for data in (old, new))
         self.assertIn(peer_bed.ACCEPTED,
