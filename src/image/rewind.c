@@ -96,8 +96,9 @@ data_before(const struct rewind *rewind, uint32_t ref, struct image_data now)
 {
 	if (ref == 0)
 		return now;
-	const struct image_data data = data_at((const uint8_t *)rewind->overlay,
-	    ref);
+	struct image_data data;
+	data.template = data_template((const uint8_t *)rewind->overlay, ref,
+	    &data.values);
 	return data.template->n_rrsets > 0 ? data : (struct image_data){ 0 };
 }
 
