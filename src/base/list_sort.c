@@ -35,6 +35,8 @@ list_sorter_add(struct list_sorter *sorter, void *item)
 		sorter->runs[i] = NULL;
 	}
 	sorter->runs[i] = item;
+	if (i == sorter->n_runs)
+		sorter->n_runs++;
 }
 
 void *
@@ -42,7 +44,7 @@ list_sorter_end(struct list_sorter *sorter)
 {
 	void *sorted = NULL;
 
-	for (size_t i = 0; i < LIST_SORTER_RUNS; i++)
+	for (size_t i = 0; i < sorter->n_runs; i++)
 		sorted = merge(sorter->runs[i], sorted, sorter->next,
 		    sorter->compare);
 	return sorted;

@@ -25,6 +25,7 @@ struct list_sorter {
 	size_t next;
 	int (*compare)(const void *a, const void *b);
 	void *runs[LIST_SORTER_RUNS]; /* [i]: none, or 2^i sorted items */
+	size_t n_runs;                /* of them, that have been used */
 };
 
 /* Add an item. Its link is overwritten. */

@@ -117,7 +117,7 @@ holder_find_around(struct holder *out, struct draft *draft,
 {
 	const struct name_class *class = draft_class(name);
 	unsigned count = tn_count(class->tn);
-	uint32_t blocks = draft_wildcards(draft, name->owner) & ~(1u << count);
+	uint32_t blocks = draft_wildcards(draft, name) & ~(1u << count);
 	uint32_t numbers;
 
 	*out = (struct holder){ .ocn = { .data = NULL } };

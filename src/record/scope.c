@@ -195,6 +195,9 @@ name_classify(struct blob owner)
 
 	if (owner.len == 0)
 		class.kind = NAME_APEX;
+	else if (owner.data[0] == 1 && owner.data[1] != 'w')
+		classify_public(&class,
+		    rest); /* numbers: skip the other tests */
 	else if (take_label(&rest, whois_top)) {
 		if (rest.len > 0)
 			classify_whois(&class, rest);
@@ -209,6 +212,14 @@ name_classify(struct blob owner)
 	return class;
 }
 
+/* A quick test that most names fail: reserved labels other than w begin with
+ * '_'. */
+static bool
+has_underscore(struct blob owner)
+{
+	return owner.len > 0 && memchr(owner.data, '_', owner.len) != NULL;
+}
+
 enum scope
 owner_scope(struct blob owner)
 {
@@ -216,8 +227,7 @@ owner_scope(struct blob owner)
 
 	if (take_label(&rest, whois_top))
 		return rest.len > 0 ? SCOPE_WHOIS : SCOPE_PUBLIC;
-	/* all other reserved labels begin with '_'; numbers end here */
-	if (owner.len == 0 || memchr(owner.data, '_', owner.len) == NULL)
+	if (!has_underscore(owner))
 		return SCOPE_PUBLIC;
 	if (take_label(&rest, label_registry))
 		return SCOPE_PRIVATE;
@@ -233,6 +243,8 @@ owner_means_secret(struct blob owner)
 {
 	struct blob rest = owner;
 
+	if (!has_underscore(owner))
+		return false;
 	while (rest.len > 0) {
 		size_t len = (size_t)1 + rest.data[0];
 		require(len <= rest.len);

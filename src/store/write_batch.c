@@ -293,10 +293,18 @@ take_turns(struct batch *batch)
 void
 batch_sort(struct batch *batch)
 {
+	size_t n_sorted = 1;
+
 	if (batch->n_names < 2)
 		return;
-	qsort(batch->names, batch->n_names, sizeof(struct pending_name *),
-	    compare_names);
+	/* the names of a sorted file arrive in order */
+	while (n_sorted < batch->n_names &&
+	    compare_names(&batch->names[n_sorted - 1],
+		&batch->names[n_sorted]) < 0)
+		n_sorted++;
+	if (n_sorted < batch->n_names)
+		qsort(batch->names, batch->n_names,
+		    sizeof(struct pending_name *), compare_names);
 	take_turns(batch);
 }
 
