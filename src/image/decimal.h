@@ -151,6 +151,27 @@ decimal_get(const struct decimal *node, enum group group, unsigned key)
 }
 
 /*
+ * Find the keys along a number in NEAR, WILDCARDS or TRIES.
+ * @param used digits for which the node stands.
+ * @return bit d is set if the group has near_key(tn, used, d).
+ */
+static inline unsigned
+decimal_near_path(const struct decimal *node, enum group group, struct tn tn,
+    unsigned used)
+{
+	const uint64_t *words = (const uint64_t *)(const void *)node +
+	    node->at[group];
+
+	if (node->count[group] == 0)
+		return 0;
+	const unsigned one = near_key(tn, used, 1);
+	const unsigned two = near_key(tn, used, 2);
+	return (unsigned)((words[KEY_SELF / 64] >> KEY_SELF % 64 & 1) |
+	    (words[0] >> one & 1) << 1 |
+	    (words[two / 64] >> two % 64 & 1) << 2);
+}
+
+/*
  * Whether a prefix exists, by itself or by something below it.
  * @param depth 1 to 3, the digits after the node's own.
  * @param digits these as 0..9, 0..99 or 0..999.
