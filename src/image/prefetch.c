@@ -3,10 +3,10 @@
  * a chain of cache and TLB misses:
  *
  *	node -> reference -> node ... -> reference -> data -> template
- *	     `-> data of a block
  *
  * Each step is taken for the whole batch before the next one, so that the
- * misses of different look-ups overlap.
+ * misses of different look-ups overlap. Prefetching the data of blocks gained
+ * nothing: a country has few different ones.
  *
  * Any thread may call this.
  */
@@ -37,22 +37,6 @@ last_used(struct tn tn)
 	return (tn_count(tn) - 1) / DECIMAL_SPAN * DECIMAL_SPAN;
 }
 
-/* Load the blocks of a node that contain a number.
- * @param used digits of the node. */
-static void
-fetch_blocks(const uint8_t *base, const struct decimal *node, struct tn tn,
-    unsigned used)
-{
-	if (node->count[GROUP_WILDCARDS] == 0)
-		return;
-	for (unsigned depth = 0; depth < DECIMAL_SPAN; depth++) {
-		uint32_t block = decimal_get(node, GROUP_WILDCARDS,
-		    near_key(tn, used, depth));
-		if (block != 0)
-			fetch(ref_at(base, block), TEMPLATE_LINES);
-	}
-}
-
 /* Whether the look-up is at a node, and its number lies further down. */
 static bool
 goes_on(const struct image_prefetch *p, unsigned used)
@@ -73,7 +57,6 @@ descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
 	for (p = batch; p < end; p++) {
 		if (!goes_on(p, used))
 			continue;
-		fetch_blocks(base, p->at, p->number, used);
 		p->at = decimal_find(p->at, GROUP_CHILDREN,
 		    tn_triple(p->number, used));
 		fetch(p->at, 1);
