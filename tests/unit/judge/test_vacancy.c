@@ -126,6 +126,28 @@ vacancy_find__kinds_of_names__only_plain_numbers(void **state)
 	assert_false(find(scene, "host").is_vacant);
 }
 
+/* Rule: a draft that caches pools gives each number its own pool's digits. */
+static void
+vacancy_find__one_draft__each_pool_counts(void **state)
+{
+	static const char *const numbers[] = { "2.2.2.4", "2.2.2.5",
+		"3.2.2.4" };
+	struct scene *scene = *state;
+	struct vacancy vacancy;
+	struct draft_name *name;
+	struct draft draft;
+
+	draft_init(&draft, &scene->arena, &scene->fake.view, 1);
+	lengths_begin(&draft, &(struct request){ .n_changes = 0 });
+	for (size_t i = 0; i < 3; i++) {
+		assert_int_equal(draft_get(&name, &draft,
+				     scene_owner(scene, numbers[i])),
+		    OK);
+		assert_int_equal(vacancy_find(&vacancy, &draft, name), OK);
+		assert_int_equal(vacancy.is_vacant, i == 1);
+	}
+}
+
 /* Rule: only valid attributes without side effects need no dry run. */
 static void
 vacancy_accepts__changes__only_plain_attributes(void **state)
@@ -167,6 +189,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(vacancy_find__vacant__rules_accept),
 		TEST(vacancy_find__kinds_of_names__only_plain_numbers),
+		TEST(vacancy_find__one_draft__each_pool_counts),
 		TEST(vacancy_accepts__changes__only_plain_attributes),
 	};
 
