@@ -37,6 +37,7 @@
 #ifndef IMAGE_HERITAGE_H
 #define IMAGE_HERITAGE_H
 
+#include "base/check.h"
 #include "image/image.h"
 #include "image/template.h"
 #include "record/attribute.h"
@@ -90,6 +91,8 @@ heritage_add(struct heritage around, struct image_node *node,
     struct image_data data)
 {
 	const struct template *own = data.template;
+
+	require(own != NULL && around.end < IMAGE_DEPTH_MAX);
 	bool is_heir = around.first < around.end &&
 	    (own->holder == 0 ||
 		(own->holder == around.holder &&
