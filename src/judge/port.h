@@ -22,6 +22,10 @@
 
 #include "judge/judgement.h"
 
+/* A port rewrites each name that it takes along, and the cluster decides nothing
+ * else meanwhile. So it takes at most this many. */
+enum { PORT_INSIDE_MAX = 25000 };
+
 /*
  * Follow each change of a holder. All changes of the request are applied by
  * then, so their net effect counts.

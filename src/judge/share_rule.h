@@ -28,8 +28,8 @@ enum {
 	/* Bytes of data. A number has 4 KiB in all. */
 	NUMBER_DATA_MAX = 3072,
 	WHOIS_DATA_MAX = 1024,
-	/* Each port out of a block makes secondaries store several copies of its
-	 * records (image/heritage.h). */
+	/* Each port out of a block makes secondaries store several copies of
+	 * its records (image/heritage.h). */
 	BLOCK_DATA_MAX = 4096,
 	/* A carrier may take four times the free memory: four fifths of all, if
 	 * it is alone. */

@@ -1,9 +1,9 @@
 /*
  * The whole zone, message by message: SOA, the apex, all other names in owner
- * order, SOA (RFC 5936 2.2). Derived names, glue and names below a delegation are included
- * (3.5); private names and names below w are in no version of the image. The
- * same code sends the numbers and blocks of one OCN: the names that have its
- * ocn=. One thread at a time.
+ * order, SOA (RFC 5936 2.2). Derived names, glue and names below a delegation
+ * are included (3.5); private names and names below w are in no version of the
+ * image. The same code sends the numbers and blocks of one OCN: the names that
+ * have its ocn=. One thread at a time.
  */
 #ifndef XFR_AXFR_H
 #define XFR_AXFR_H

@@ -50,6 +50,11 @@ def subject(rrtype, text):
     return rrtype
 
 
+def place(naptr):
+    """Order and preference."""
+    return tuple(naptr.split()[:2])
+
+
 def value(records, attribute):
     """The value of an attribute among records, or None."""
     for text in records.get("TXT", (0, ()))[1]:
@@ -181,12 +186,18 @@ class Registry:
         top = self.source(name)
         if top is None or own and self.holder(name) != self.holder(top):
             return own
+        # a prefix that is too short for a number, above one that has records
+        if not own and not is_block(name) and len(name) < (self.said(name, "digits") or [0])[0] \
+                and any(digits_of(other).startswith(name) for other in self.records):
+            return {}
+        places = {place(text) for text in own.get("NAPTR", (0, ()))[1]}
         has = {subject(rrtype, text) for rrtype in own for text in own[rrtype][1]}
         is_routed = value(own, "route") != "own"
         answer = dict(own)
         for rrtype, (ttl, texts) in self.answer(top).items():
             more = {text for text in texts if subject(rrtype, text) not in has and
-                    (is_routed or rrtype != "NAPTR" and text[:4] != "lrn=")}
+                    (is_routed or rrtype != "NAPTR" and text[:4] != "lrn=") and
+                    not (rrtype == "NAPTR" and place(text) in places)}
             if more and rrtype in own:
                 ttl = min(ttl, own[rrtype][0])
             if more:
@@ -223,7 +234,7 @@ class Registry:
             for change in changes:
                 if change[0] in ("add", "delete", "undo"):
                     self.follow_lrn(change[1])
-                    self.check_twins(change[1])
+                    self.check_twins(change[1], before["records"].get(change[1], {}), change[0] == "undo")
             if ("dryrun", "") in prereqs:
                 refuse("only tried", "NOERROR")
         except Refused as refused:
@@ -303,12 +314,22 @@ class Registry:
                         self.holder(name) if actor == USER else actor, self.holder(top)):
                 refuse(f"{top} is not yours")
 
-    def check_twins(self, name):
-        """Callers' programs need all NAPTR in one order."""
-        for one in {name, *self.behind(name)}:
-            places = [text.split()[:2] for text in self.answer(one).get("NAPTR", (0, ()))[1]]
-            if any(places.count(place) > 1 for place in places):
-                refuse(f"{one}: two NAPTR of the same order and preference")
+    def check_twins(self, name, before, is_undo):
+        """Callers' programs need all NAPTR in one order. An own one hides the
+        call route of the block only if the client insists."""
+        own = self.own(name)
+        texts = own.get("NAPTR", (0, ()))[1]
+        places = {place(text) for text in texts}
+        if len(places) < len(texts):
+            refuse(f"{name}: two NAPTR of the same order and preference")
+        top = self.around(name)
+        if top is None or self.holder(name) != self.holder(top) or self.insists or is_undo or \
+                texts == before.get("NAPTR", (0, ()))[1] or value(own, "route") or \
+                any(subject("NAPTR", text) == "calls" for text in texts):
+            return
+        if any(subject("NAPTR", text) == "calls" and place(text) in places
+               for text in self.answer(top).get("NAPTR", (0, ()))[1]):
+            refuse(f"{name}: it would hide the call route of its block")
 
     def behind(self, top):
         """Names with anything of their own, private or not, behind another."""

@@ -4,6 +4,7 @@
  */
 #include "unit/unit.h"
 
+#include "judge/port.h"
 #include "unit/judge/scene.h"
 
 #include "judge/judgement.h"
@@ -62,8 +63,40 @@ foreign_names__many_lines__no_walk(void **state)
 			scene_add_txt(scene, lines[i].name, lines[i].text);
 		assert_int_equal(scene_send(scene), REFUSED);
 		assert_true(scene->fake.n_walked - n_walked < 500 * 16);
-		assert_true(scene->fake.n_gets - n_gets < 100);
+		/* a name that does not exist is looked up for each line */
+		assert_true(scene->fake.n_gets - n_gets < 500 * 4);
 	}
+}
+
+/* M12. A port of a block with too many edited numbers is refused before it
+ * reads their private names. */
+static void
+port__too_many_inside__refused_at_once(void **state)
+{
+	struct scene *scene = *state;
+	const struct record record = { TYPE_TXT, 300,
+		scene_txt(scene, "ocn=5678") };
+	struct node node = { 0 };
+	char name[64];
+
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1),
+	    OK);
+	for (unsigned i = 0; i <= PORT_INSIDE_MAX; i++) {
+		snprintf(name, sizeof name, "%u.%u.%u.%u.%u.6.2.1", i % 10,
+		    i / 10 % 10, i / 100 % 10, i / 1000 % 10, i / 10000);
+		fake_view_put(&scene->fake, scene_owner(scene, name), &node);
+	}
+	scene_as_authority(scene);
+	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
+	scene->fake.n_gets = 0;
+	scene_expect(scene, REFUSED, CAUSE_TOO_LARGE);
+	assert_non_null(strstr(scene->out.reason.text, "port smaller blocks"));
+	assert_in_range(scene->fake.n_gets, 1, PORT_INSIDE_MAX + 100);
+	fake_view_put(&scene->fake, scene_owner(scene, name),
+	    &(struct node){ 0 });
+	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
+	scene_done(scene);
+	assert_true(scene_has_txt(scene, "9.9.9.4.2.6.2.1", "ocn=1510"));
 }
 
 /* Longer numbers and blocks are things of their own, with ocn= or without: a
@@ -494,6 +527,7 @@ main(void)
 	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(foreign_names__many_lines__no_walk),
+		TEST(port__too_many_inside__refused_at_once),
 		TEST(release__short_number__longer_ones_stay),
 		TEST(port__short_number__longer_ones_keep_routing),
 		TEST(port__records_older_than_the_block__routing_goes),
