@@ -138,14 +138,13 @@ print_record(struct number_view *view, const char *type,
 static void
 add_record(struct number_view *view, enum number_view_part part,
     const char *name, const struct rrset *rrset, struct blob rdata,
-    bool is_derived)
+    bool is_derived, bool has_own)
 {
 	char type[TYPE_TEXT_MAX];
 
 	(void)type_format(type, rrset->type);
 	if (view->json == NULL) {
-		print_record(view, type, rrset, rdata,
-		    is_derived && !view->is_derived);
+		print_record(view, type, rrset, rdata, is_derived && has_own);
 		return;
 	}
 	struct message *item = message_append(view->json, part_keys[part]);
@@ -294,7 +293,7 @@ number_view_add(struct number_view *view, enum number_view_part part,
 				(void)rdata_format_stored(view->rdata,
 				    rrset.type, rdata, view->serial);
 				add_record(view, part, name, &rrset, rdata,
-				    i > 0);
+				    i > 0, !is_derived);
 			}
 		}
 	}

@@ -337,7 +337,12 @@ is_wanted(const struct rewind *rewind)
 			rewind->holder)
 			is_held = true;
 	}
-	return is_held && !is_same_range(rewind, ranges[BEFORE], ranges[AFTER]);
+	/* a block may have the very records that its name derived before */
+	return is_held &&
+	    (!is_same_range(rewind, ranges[BEFORE], ranges[AFTER]) ||
+		(ranges[AFTER].first < ranges[AFTER].end &&
+		    rewind->nodes[BEFORE].is_derived !=
+			rewind->nodes[AFTER].is_derived));
 }
 
 /*

@@ -4,6 +4,7 @@
  */
 #include "judge/route_rule.h"
 
+#include "base/check.h"
 #include "dns/rdata.h"
 #include "enum/inherit.h"
 #include "judge/holder.h"
@@ -54,12 +55,39 @@ hides_route(struct blob own, struct blob around, uint32_t *rank)
 	return false;
 }
 
+/* Find the name that a number or block inherits from: the one that gives it its
+ * holder, or a smaller block that names no holder. */
+static enum status
+find_source(struct draft_name **out, struct draft *draft,
+    struct draft_name *name, const struct holder *around)
+{
+	const uint32_t blocks = draft_wildcards(draft, name);
+	enum status status = OK;
+
+	*out = NULL;
+	for (size_t n = draft_digits(name).len / 2 - 1;
+	     2 * n >= around->prefix_len && status == OK && *out == NULL; n--) {
+		struct owner star;
+		if ((blocks >> n & 1) == 0)
+			continue;
+		owner_set(&star, (struct blob){ name->owner.data, 2 * n });
+		ensure(owner_push(&star, "*", 1) == OK);
+		status = draft_get(out, draft, owner_blob(&star));
+		if (status == OK && (*out)->now.rrsets.len == 0)
+			*out = NULL;
+	}
+	if (*out == NULL)
+		*out = around->by;
+	return status;
+}
+
 static enum status
 check_name(struct judgement *judgement, struct draft_name *name)
 {
 	const struct view *view = judgement->env->view;
 	struct holder holder;
 	struct holder around;
+	struct draft_name *source;
 	struct node served;
 	uint32_t rank;
 
@@ -69,9 +97,12 @@ check_name(struct judgement *judgement, struct draft_name *name)
 		    NOW);
 	if (status != OK || around.by == NULL || !holder_same(&holder, &around))
 		return status;
-	struct blob routes = around.by->now.rrsets;
+	status = find_source(&source, &judgement->draft, name, &around);
+	if (status != OK)
+		return status;
+	struct blob routes = source->now.rrsets;
 	if (!has_own_route(routes)) {
-		view->get_answer(view->arg, around.by->owner, judgement->arena,
+		view->get_answer(view->arg, source->owner, judgement->arena,
 		    &served);
 		routes = served.inherited;
 	}
@@ -104,9 +135,9 @@ route_rule_check(struct judgement *judgement)
 		const enum name_kind kind = draft_class(name)->kind;
 		const struct blob naptrs = naptrs_in(name->now.rrsets);
 		if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
-		    naptrs.len > 0 &&
-		    !blob_equal(naptrs, naptrs_in(name->before.rrsets)) &&
-		    !has_own_route(name->now.rrsets))
+		    naptrs.len > 0 && !has_own_route(name->now.rrsets) &&
+		    (has_own_route(name->before.rrsets) ||
+			!blob_equal(naptrs, naptrs_in(name->before.rrsets))))
 			status = check_name(judgement, name);
 	}
 	return status;

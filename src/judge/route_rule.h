@@ -16,8 +16,9 @@
 #include "judge/judgement.h"
 
 /*
- * Check the numbers and blocks whose NAPTR records the request has changed,
- * after draft_encode_all. The engine thread calls this.
+ * Check the numbers and blocks whose NAPTR records the request has changed, or
+ * whose own route it has removed, after draft_encode_all. The engine
+ * thread calls this.
  * @return see judgement.h.
  */
 MUST_CHECK enum status route_rule_check(struct judgement *judgement);

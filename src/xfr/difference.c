@@ -111,27 +111,24 @@ add_name(struct difference *difference, struct blob owner, struct blob before,
 		.owner = arena_copy_blob(&difference->arena, owner),
 		.before = before,
 		.after = after };
+
 	if (difference->is_signed) {
 		list_sorter_add(&difference->sorter, name);
 		difference->n_sorted++;
-	} else if (owner.len == 0 && difference->names != NULL) {
-		difference->names->before = before;
 	} else {
 		*difference->end = name;
 		difference->end = &name->next;
 	}
 }
 
-/* Copy the records of a name for the result. Runs of derived names have the
- * same ones. @param last those of the last derived name. */
+/* Copy records for the result. Runs of names have the same ones.
+ * @param last in, out: those that were kept last on the same side. */
 static struct blob
 keep_records(struct difference *difference, struct blob records,
-    const struct node *node, struct blob *last)
+    struct blob *last)
 {
 	if (records.len == 0)
 		return (struct blob){ .data = NULL };
-	if (node->rrsets.len > 0)
-		return arena_copy_blob(&difference->arena, records);
 	if (!blob_equal(records, *last))
 		*last = arena_copy_blob(&difference->arena, records);
 	return *last;
@@ -146,7 +143,7 @@ add_unchanged(struct difference *difference, struct blob owner,
 
 	image_get_served(difference->range.version, owner, scratch, &node);
 	const struct blob records = keep_records(difference,
-	    node_served(scratch, &node), &node, &difference->derived[1]);
+	    node_served(scratch, &node), &difference->kept[1]);
 	add_name(difference, owner, records, records);
 }
 
@@ -206,10 +203,12 @@ add_changed(struct difference *difference, const struct rewind_name *name,
 
 	if (blob_equal(before, after))
 		return;
-	before = keep_records(difference, before, &name->before,
-	    &difference->derived[0]);
-	after = keep_records(difference, after, &name->after,
-	    &difference->derived[1]);
+	if (!difference->is_signed && before.len > 0 && after.len > 0)
+		rrsets_diff(scratch, before, after, &before, &after);
+	before = keep_records(difference, before, &difference->kept[0]);
+	after = keep_records(difference, after, &difference->kept[1]);
+	if (owner.len == 0)
+		difference->apex_before = before;
 	add_name(difference, owner, before, after);
 	if (difference->is_signed)
 		add_neighbors(difference, owner, before, after, scratch);
@@ -254,8 +253,8 @@ list_names(struct difference *difference, struct arena *scratch)
 
 /* --- sharing */
 
-/* Whether a difference takes more memory than it may. Carriers have limits of
- * their own, so that they cannot force secondaries into AXFR. */
+/* Whether a difference takes more memory than it may. Carriers' lists have
+ * limits of their own, so that they take nothing from secondaries. */
 static bool
 is_too_large(const struct differences *all, const struct difference *difference)
 {
@@ -322,8 +321,10 @@ difference_create(const struct difference_range *range)
 	difference->status = difference->rewind != NULL ? ERR_BUSY : ERR_FULL;
 	arena_init(&difference->arena);
 	arena_init(&scratch);
-	/* the SOA has the serial, which no change has */
-	add_unchanged(difference, (struct blob){ .data = NULL }, &scratch);
+	/* the SOA's RRSIG covers the serial, which no change has */
+	if (difference->is_signed)
+		add_unchanged(difference, (struct blob){ .data = NULL },
+		    &scratch);
 	arena_fini(&scratch);
 	return difference;
 }

@@ -65,17 +65,22 @@ struct difference_name {
 	struct difference_name *next;
 	const struct dname *apex; /* for sorting */
 	struct blob owner;
-	struct blob before; /* as node_served gives them */
+	/* The records that it has lost and gained. In a signed zone: all that it
+	 * served, and serves. */
+	struct blob before;
 	struct blob after;
 };
 
 struct difference {
-	/* The result. The first name is the apex, changed or not. */
+	/* The result. */
 	struct difference_name *names;
+	struct blob
+	    apex_before; /* `before` of the apex; empty if it is unchanged */
 	/*
-	 * A signed zone also lists the names whose NSEC record may differ:
-	 * those before a name that came or went, and all below a zone cut that
-	 * came or went. It has them in canonical order, and as an array.
+	 * A signed zone also lists the apex, and the names whose NSEC record
+	 * may differ: those before a name that came or went, and all below a
+	 * zone cut that came or went. It has them in canonical order, and as an
+	 * array.
 	 */
 	struct difference_name **sorted;
 	size_t n_sorted;
@@ -93,8 +98,8 @@ struct difference {
 	struct rewind *rewind;
 	struct list_sorter sorter;
 	struct difference_name **end;
-	struct blob derived[2]; /* the last derived records before and after */
-	struct arena arena;     /* of the result */
+	struct blob kept[2]; /* the last records, before and after */
+	struct arena arena;  /* of the result */
 };
 
 /* The differences in use, and the last one. All zeroes when there are none. */

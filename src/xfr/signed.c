@@ -50,9 +50,10 @@ signed_since(struct signed_xfr *xfr, const struct difference *difference,
 	const struct signing *old = &difference->signing;
 	const struct signing *new = &xfr->zone.signing;
 
+	xfr->earlier_soa = xfr->soa;
+	(void)zone_soa_read(&xfr->earlier_soa, difference->apex_before);
 	/* what differs at all names: the TTL of NSEC, the turns of buckets */
-	if (!zone_soa_read(&xfr->earlier_soa, difference->names->before) ||
-	    ttl_of_nsec(&xfr->earlier_soa) != xfr->zone.nsec_ttl)
+	if (ttl_of_nsec(&xfr->earlier_soa) != xfr->zone.nsec_ttl)
 		return false;
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
 		uint32_t turn = timetable_turn(new, bucket);

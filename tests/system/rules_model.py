@@ -324,11 +324,12 @@ class Registry:
             refuse(f"{name}: two NAPTR of the same order and preference")
         top = self.around(name)
         if top is None or self.holder(name) != self.holder(top) or self.insists or is_undo or \
-                texts == before.get("NAPTR", (0, ()))[1] or value(own, "route") or \
+                texts == before.get("NAPTR", (0, ()))[1] and not value(before, "route") or \
+                value(own, "route") or \
                 any(subject("NAPTR", text) == "calls" for text in texts):
             return
         if any(subject("NAPTR", text) == "calls" and place(text) in places
-               for text in self.answer(top).get("NAPTR", (0, ()))[1]):
+               for text in self.answer(self.source(name) or top).get("NAPTR", (0, ()))[1]):
             refuse(f"{name}: it would hide the call route of its block")
 
     def behind(self, top):

@@ -30,7 +30,8 @@ struct fixture {
 	struct image *image;
 	struct zone zone;
 	unsigned depth; /* most digits of a name */
-	/* of each slot: the served zone after it, and its first change */
+	/* of each slot: the zone after it, and its first change */
+	struct zone written[SLOTS + 1];
 	struct zone served[SLOTS + 1];
 	size_t first_change[SLOTS + 2];
 	struct name_change changes[SLOTS * CHANGES_MAX];
@@ -112,6 +113,19 @@ random_node(struct fixture *f)
 	return node_of(arena, records, n);
 }
 
+/* Give a name other records, in the image and in the model. */
+static struct name_change
+change(struct fixture *f, struct owner owner, struct node after)
+{
+	const struct node before = zone_get(&f->zone, owner_blob(&owner));
+	const struct name_change out = change_of(&f->arena, owner_blob(&owner),
+	    &before, &after);
+
+	assert_int_equal(image_apply(f->image, &out), OK);
+	zone_put(&f->zone, owner_blob(&owner), &after);
+	return out;
+}
+
 static struct name_change
 random_change(struct fixture *f)
 {
@@ -132,12 +146,7 @@ random_change(struct fixture *f)
 		if (pick(f, 2) == 0)
 			after = (struct node){ 0 };
 	}
-	const struct node before = zone_get(&f->zone, owner_blob(&owner));
-	const struct name_change change = change_of(&f->arena,
-	    owner_blob(&owner), &before, &after);
-	assert_int_equal(image_apply(f->image, &change), OK);
-	zone_put(&f->zone, owner_blob(&owner), &after);
-	return change;
+	return change(f, owner, after);
 }
 
 /* List all names that the model serves: written ones, their ancestors, and the
@@ -228,18 +237,27 @@ check_chain(struct fixture *f, const struct zone *served, struct blob owner)
 	assert_true(blob_equal(owner_blob(&found), next));
 }
 
+static struct rewind *
+rewind_between(const struct fixture *f, unsigned from, unsigned to,
+    const char *holder)
+{
+	struct rewind *rewind = rewind_create(image_current(f->image), REGION,
+	    holder);
+
+	for (size_t i = f->first_change[to + 1]; i > f->first_change[from + 1];)
+		assert_int_equal(rewind_change(rewind, &f->changes[--i]), OK);
+	return rewind;
+}
+
 /* The names of a rewind lead from the earlier served zone to the present. */
 static void
 check_rewind(struct fixture *f, unsigned from, unsigned to)
 {
-	struct rewind *rewind = rewind_create(image_current(f->image), REGION,
-	    NULL);
+	struct rewind *rewind = rewind_between(f, from, to, NULL);
 	enum rewind_result result;
 	struct rewind_name name;
 	struct zone zone;
 
-	for (size_t i = f->first_change[to + 1]; i > f->first_change[from + 1];)
-		assert_int_equal(rewind_change(rewind, &f->changes[--i]), OK);
 	zone_copy(&zone, &f->served[from]);
 	while ((result = rewind_next(rewind, &f->arena, &name)) != REWIND_END) {
 		if (result == REWIND_PAUSE)
@@ -260,6 +278,69 @@ check_rewind(struct fixture *f, unsigned from, unsigned to)
 	rewind_destroy(rewind);
 }
 
+/* The records of a name on the list of carrier 1510. */
+static struct blob
+listed(const struct fixture *f, unsigned slot, struct blob owner)
+{
+	struct blob ocn;
+
+	if (!attribute_in(zone_get(&f->written[slot], owner).rrsets,
+		ATTRIBUTE_OCN, &ocn) ||
+	    !blob_is(ocn, "1510"))
+		return (struct blob){ .data = NULL };
+	return zone_get(&f->served[slot], owner).rrsets;
+}
+
+/* A rewind for a carrier finds each name that differs on its list. */
+static void
+check_list(struct fixture *f, unsigned from, unsigned to)
+{
+	struct rewind *rewind = rewind_between(f, from, to, "1510");
+	enum rewind_result result;
+	struct rewind_name name;
+	struct zone found;
+
+	zone_init(&found);
+	while ((result = rewind_next(rewind, &f->arena, &name)) != REWIND_END) {
+		if (result == REWIND_FOUND)
+			zone_put(&found, owner_blob(&name.owner),
+			    name.after.rrsets.len > 0 ? &name.after :
+							&name.before);
+	}
+	for (unsigned slot = from; slot <= to; slot += to - from) {
+		for (size_t i = 0; i < f->written[slot].n; i++) {
+			const struct blob owner =
+			    owner_blob(&f->written[slot].names[i].owner);
+			assert_true(blob_equal(listed(f, from, owner),
+					listed(f, to, owner)) ||
+			    zone_get(&found, owner).rrsets.len > 0);
+		}
+	}
+	zone_fini(&found);
+	rewind_destroy(rewind);
+}
+
+static void
+end_slot(struct fixture *f, unsigned slot)
+{
+	(void)image_commit(f->image, slot, 0);
+	zone_copy(&f->written[slot], &f->zone);
+	serve_all(f, &f->served[slot]);
+}
+
+static void
+stop(struct fixture *f)
+{
+	for (unsigned slot = 1; slot <= SLOTS; slot++) {
+		zone_fini(&f->written[slot]);
+		zone_fini(&f->served[slot]);
+	}
+	zone_fini(&f->zone);
+	image_destroy(f->image);
+	free(f->region);
+	arena_fini(&f->arena);
+}
+
 static void
 play_slot(struct fixture *f, unsigned slot)
 {
@@ -270,19 +351,20 @@ play_slot(struct fixture *f, unsigned slot)
 	for (unsigned i = 1 + pick(f, CHANGES_MAX); i > 0; i--)
 		f->changes[n++] = random_change(f);
 	f->first_change[slot + 1] = n;
-	const struct image_version *version = image_commit(f->image, slot, 0);
-	serve_all(f, &f->served[slot]);
+	end_slot(f, slot);
 	check_walk(f, &f->served[slot], apex, apex);
 	for (unsigned i = 0; i < LOOKUPS; i++) {
 		const struct owner name = random_owner(f);
 		const struct owner top = random_owner(f);
-		assert_finds(version, &f->zone, owner_blob(&name));
+		assert_finds(image_current(f->image), &f->zone,
+		    owner_blob(&name));
 		check_chain(f, &f->served[slot], owner_blob(&name));
 		check_walk(f, &f->served[slot],
 		    i % 2 == 0 ? apex : owner_blob(&top), owner_blob(&name));
 	}
 	check_rewind(f, slot - 1, slot);
 	check_rewind(f, pick(f, slot), slot);
+	check_list(f, pick(f, slot), slot);
 }
 
 /* R4: every reader of the image sees the zone that the rules demand. */
@@ -301,13 +383,33 @@ derived__random_zones__as_the_model(void **state)
 		assert_int_equal(image_create(&f.image, f.region, REGION), OK);
 		for (unsigned slot = 1; slot <= SLOTS; slot++)
 			play_slot(&f, slot);
-		for (unsigned slot = 1; slot <= SLOTS; slot++)
-			zone_fini(&f.served[slot]);
-		zone_fini(&f.zone);
-		image_destroy(f.image);
-		free(f.region);
-		arena_fini(&f.arena);
+		stop(&f);
 	}
+}
+
+/* A block that a carrier gains is on its list, also if its name served the same
+ * records before, derived from another block of that carrier. */
+static void
+rewind__derived_name_becomes_a_block__listed(void **state)
+{
+	static const char *const steps[][2] = { { "*.1", "ocn=1510" },
+		{ "4.3.2.1", "cnam=A" }, { "*.2.1", "ocn=5678" },
+		{ "*.3.2.1", "ocn=1510" } };
+	struct fixture f = { .region = malloc(REGION) };
+
+	(void)state;
+	arena_init(&f.arena);
+	assert_int_equal(image_create(&f.image, f.region, REGION), OK);
+	for (unsigned slot = 1; slot <= 4; slot++) {
+		const struct node node = node_txt(&f.arena, steps[slot - 1][1]);
+		image_begin(f.image);
+		f.changes[slot - 1] = change(&f, owner_of(steps[slot - 1][0]),
+		    node);
+		f.first_change[slot + 1] = slot;
+		end_slot(&f, slot);
+	}
+	check_list(&f, 2, 4);
+	stop(&f);
 }
 
 int
@@ -315,6 +417,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(derived__random_zones__as_the_model),
+		cmocka_unit_test(rewind__derived_name_becomes_a_block__listed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -477,8 +477,8 @@ difference__first_user_leaves__second_goes_on(void **state)
 	while ((status = difference_step(all, second)) == ERR_BUSY)
 		;
 	assert_int_equal(status, OK);
-	assert_true(blob_is(second->names->next->owner, "\1a"));
-	assert_null(second->names->next->next);
+	assert_true(blob_is(second->names->owner, "\1a"));
+	assert_null(second->names->next);
 	difference_release(all, second);
 }
 
