@@ -142,6 +142,77 @@ class Follow(Fleet):
             0.95 * (steps["full"] + steps["incremental"]), steps)
 
 
+@bed.slow
+class Country(Fleet):
+    """Small changes that alter the inherited and derived records of many names."""
+
+    names = ("nsd", "knot", "bind")
+    is_signed = False
+
+    def load(self, header, rows):
+        self.registrar.ctl("import", "--take-over", "--format", "csv", "-",
+                           input="".join(f"{row}\n" for row in [header, *rows]))
+
+    def catch_up(self):
+        """The signing clock may make another serial at any time."""
+        bed.until("one serial", lambda: all(
+            server.serial() == fleet.soa_serial(self.registrar.address)
+            for server in self.servers))
+
+    def has_our_zone(self, server):
+        theirs = server.content(self.key)
+        ours = fleet.content(self.registrar.address, self.key)
+        if theirs[0] == ours[0]:
+            self.assertEqual(theirs[1] ^ ours[1], set(), server.name)
+        return theirs[0] == ours[0]
+
+    def test_they_follow_by_ixfr(self):
+        """After ports, new routes, another digits= and the port of a block,
+        each has the whole zone, and answers 20,000 numbers as the registrar."""
+        rng = random.Random(25)
+        blocks = [f"1201{n}" for n in range(550, 555)]
+        own = [rng.choice(blocks) + f"{n:04}" for n in rng.sample(range(10000), 200)]
+
+        def route(host):
+            self.load("number,ocn,naptr_sip",
+                      (rf"{block}*,1510,sip:\1@{host}.example" for block in blocks))
+
+        if self.is_signed:
+            self.registrar.ctl("dnssec", "enable")
+        self.catch_up()
+        n_full = self.counters()["full"]
+        for step in (
+                lambda: route("old"),
+                lambda: self.load("number,ocn,lrn",
+                                  (f"{n},5678,12012000000" for n in own[:100])),
+                lambda: self.load("number,ocn,cnam",
+                                  (f"{n},1510,USER {n[7:]}" for n in own[100:])),
+                lambda: self.registrar.ctl("pool", "open", "1201", "--digits", "11"),
+                lambda: route("new"),
+                lambda: self.registrar.ctl("pool", "open", "12015", "--digits", "10-12"),
+                lambda: self.assertEqual(self.update(
+                    ("add", "*." + name_of(blocks[0]), 300, "TXT", "ocn=9012")), "NOERROR")):
+            step()
+            self.catch_up()
+        self.assertEqual(self.counters()["full"], n_full)
+        numbers = [(rng.choice(own)[:rng.choice((7, 9, 10, 11))] +
+                    f"{rng.randrange(10 ** 6):06}")[:rng.choice((9, 10, 11, 11, 11, 12, 13))]
+                   for _ in range(20000)]
+        queries = [wire.query(name_of(n)[:-1], rng.choice(("NAPTR", "TXT")))
+                   for n in numbers]
+        ours = [wire.gist(a) for a in wire.ask_many(self.registrar.address, queries)]
+        for server in self.servers:
+            bed.until("the same zone", lambda s=server: self.has_our_zone(s))
+            theirs = map(wire.gist, wire.ask_many(server.address, queries))
+            self.assertEqual([n for n, a, b in zip(numbers, ours, theirs) if a != b][:5],
+                             [], server.name)
+
+
+@bed.slow
+class SignedCountry(Country):
+    is_signed = True
+
+
 class Others(Fleet):
     names = ("nsd", "knot", "bind")
 
