@@ -43,26 +43,27 @@ pack_begin(struct pack *pack, const struct message *question, size_t in_front,
 	pack->n_records = 0;
 	pack->n_labels = 0;
 	pack->name.len = 0;
+	pack->ends[0] = 0;
 	pack->offsets[0] = (uint16_t)(MESSAGE_HEADER + in_front);
 }
 
-/* Count the labels that both owners begin with. @param used out: their
- * bytes. */
+/* Count the labels that an owner shares with the last name. */
 static unsigned
-shared_labels(const struct owner *a, struct blob b, size_t *used)
+shared_labels(const struct pack *pack, struct blob owner)
 {
-	size_t max = a->len < b.len ? a->len : b.len;
+	const uint8_t *last = pack->name.bytes;
+	const size_t max = pack->name.len < owner.len ? pack->name.len :
+							owner.len;
 	size_t common = 0; /* bytes */
-	size_t at = 0;
-	unsigned n = 0;
+	unsigned n = pack->n_labels;
 
-	while (common < max && a->bytes[common] == b.data[common])
+	while (common + 8 <= max &&
+	    memcmp(last + common, owner.data + common, 8) == 0)
+		common += 8;
+	while (common < max && last[common] == owner.data[common])
 		common++;
-	while (at < common && at + 1 + b.data[at] <= common) {
-		at += 1u + b.data[at];
-		n++;
-	}
-	*used = at;
+	while (pack->ends[n] > common)
+		n--;
 	return n;
 }
 
@@ -75,8 +76,8 @@ shared_labels(const struct owner *a, struct blob b, size_t *used)
 static bool
 put_labels(struct pack *pack, struct blob owner, uint16_t *parent)
 {
-	size_t used = 0;
-	unsigned n = shared_labels(&pack->name, owner, &used);
+	unsigned n = shared_labels(pack, owner);
+	size_t used = pack->ends[n];
 	size_t len = owner.len - used;
 
 	if (len > 0 && pack->len > REPLY_POINTER_MAX)
@@ -88,12 +89,11 @@ put_labels(struct pack *pack, struct blob owner, uint16_t *parent)
 	for (size_t at = used; at < owner.len;) {
 		size_t step = 1u + owner.data[at];
 		to -= step;
-		memcpy(to, owner.data + at, step);
+		for (size_t i = 0; i < step; i++, at++)
+			to[i] = pack->name.bytes[at] = owner.data[at];
 		pack->offsets[++n] = (uint16_t)(to - pack->bytes);
-		at += step;
+		pack->ends[n] = (uint8_t)at;
 	}
-	if (len > 0)
-		memcpy(pack->name.bytes + used, owner.data + used, len);
 	pack->name.len = (uint8_t)owner.len;
 	pack->n_labels = (uint8_t)n;
 	pack->len += len;

@@ -48,6 +48,7 @@ struct pack {
 	struct owner name;                /* the last one written */
 	uint16_t offsets[LABELS_MAX + 1]; /* [n]: of the name of its first n
 	                                   * labels */
+	uint8_t ends[LABELS_MAX + 1];     /* [n]: the bytes of these labels */
 };
 
 /*
