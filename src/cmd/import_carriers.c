@@ -16,34 +16,6 @@ enum {
 	MADE_MAX = 5000, /* carriers of one request */
 };
 
-/* @param ocn valid. */
-static uint32_t
-number_of(const char *ocn)
-{
-	uint32_t number = 0;
-
-	for (unsigned i = 0; i < OCN_LEN; i++) {
-		unsigned sign = ocn[i] <= '9' ? (unsigned)(ocn[i] - '0') :
-						(unsigned)(ocn[i] - 'A') + 10;
-		number = number * SIGNS + sign;
-	}
-	return number;
-}
-
-static void
-add(struct ocn_set *set, const char *ocn)
-{
-	uint32_t number = number_of(ocn);
-
-	set->bits[number / 8] |= (uint8_t)(1u << number % 8);
-}
-
-static bool
-has(const struct ocn_set *set, uint32_t number)
-{
-	return (set->bits[number / 8] >> number % 8 & 1) != 0;
-}
-
 /* Keep the record of a carrier. */
 static void
 keep(struct import_carriers *carriers, const struct request_rr *rr)
@@ -73,13 +45,14 @@ take_record(struct import_carriers *carriers, const struct request_rr *rr)
 		return;
 	if (attribute_is(rr->rdata, ATTRIBUTE_OCN, &value)) {
 		if (ocn_is_valid(value))
-			add(&carriers->wanted, (const char *)value.data);
+			ocn_set_add(&carriers->wanted,
+			    (const char *)value.data);
 	} else if (attribute_is(rr->rdata, ATTRIBUTE_NAME, &value)) {
 		const struct name_class class = name_classify(rr->owner);
 		if (class.kind != NAME_OCN ||
-		    has(&carriers->named, number_of(class.ocn)))
+		    ocn_set_has(&carriers->named, ocn_number(class.ocn)))
 			return;
-		add(&carriers->named, class.ocn);
+		ocn_set_add(&carriers->named, class.ocn);
 		keep(carriers, rr);
 	}
 }
@@ -98,8 +71,9 @@ next_missing(const struct import_carriers *carriers, uint32_t *cursor,
     char ocn[OCN_TEXT])
 {
 	for (uint32_t i = *cursor; i < OCNS; i++) {
-		if (!has(&carriers->wanted, i) || has(&carriers->known, i) ||
-		    has(&carriers->named, i))
+		if (!ocn_set_has(&carriers->wanted, i) ||
+		    ocn_set_has(&carriers->known, i) ||
+		    ocn_set_has(&carriers->named, i))
 			continue;
 		*cursor = i + 1;
 		for (unsigned k = OCN_LEN; k > 0; k--, i /= SIGNS)
@@ -118,7 +92,7 @@ take_known(void *arg, struct blob owner, const struct node *node)
 
 	(void)node;
 	if (class.kind == NAME_OCN)
-		add(&carriers->known, class.ocn);
+		ocn_set_add(&carriers->known, class.ocn);
 	return OK;
 }
 
@@ -190,9 +164,9 @@ drop_known(struct import_carriers *carriers)
 
 	for (size_t i = 0; i < carriers->n_rrs; i++) {
 		uint32_t number =
-		    number_of(name_classify(carriers->rrs[i].owner).ocn);
-		if (has(&carriers->wanted, number) &&
-		    !has(&carriers->known, number))
+		    ocn_number(name_classify(carriers->rrs[i].owner).ocn);
+		if (ocn_set_has(&carriers->wanted, number) &&
+		    !ocn_set_has(&carriers->known, number))
 			carriers->rrs[n++] = carriers->rrs[i];
 	}
 	carriers->n_rrs = n;
@@ -236,26 +210,4 @@ importer_make_carriers(struct importer *importer)
 		    ocns->n_rrs - i < MADE_MAX ? ocns->n_rrs - i : MADE_MAX);
 	if (status != OK)
 		importer_fail(importer, status);
-}
-
-size_t
-import_carriers_needed(struct import_carriers *carriers,
-    const struct request_rr *rrs, size_t n, struct request_rr *out)
-{
-	size_t n_needed = 0;
-	struct blob ocn;
-
-	memset(&carriers->needed, 0, sizeof carriers->needed);
-	for (size_t i = 0; i < n; i++) {
-		if (rrs[i].type == TYPE_TXT &&
-		    attribute_is(rrs[i].rdata, ATTRIBUTE_OCN, &ocn) &&
-		    ocn_is_valid(ocn))
-			add(&carriers->needed, (const char *)ocn.data);
-	}
-	for (size_t i = 0; i < carriers->n_rrs; i++) {
-		if (has(&carriers->needed,
-			number_of(name_classify(carriers->rrs[i].owner).ocn)))
-			out[n_needed++] = carriers->rrs[i];
-	}
-	return n_needed;
 }

@@ -19,11 +19,39 @@ struct ocn_set {
 	uint8_t bits[OCNS / 8];
 };
 
+/* The OCN as a number in base 36. @param ocn valid. */
+static inline uint32_t
+ocn_number(const char *ocn)
+{
+	uint32_t number = 0;
+
+	for (unsigned i = 0; i < OCN_LEN; i++) {
+		unsigned sign = ocn[i] <= '9' ? (unsigned)(ocn[i] - '0') :
+						(unsigned)(ocn[i] - 'A') + 10;
+		number = number * 36 + sign;
+	}
+	return number;
+}
+
+static inline void
+ocn_set_add(struct ocn_set *set, const char *ocn)
+{
+	uint32_t number = ocn_number(ocn);
+
+	set->bits[number / 8] |= (uint8_t)(1u << number % 8);
+}
+
+static inline bool
+ocn_set_has(const struct ocn_set *set, uint32_t number)
+{
+	return (set->bits[number / 8] >> number % 8 & 1) != 0;
+}
+
 struct import_carriers {
 	struct ocn_set known;  /* with records in the registry */
 	struct ocn_set wanted; /* that the file gives numbers to */
 	struct ocn_set named;  /* whose name is in the file, and in rrs */
-	struct ocn_set needed; /* scratch space of import_carriers_needed */
+	struct ocn_set needed; /* scratch space of a rehearsal */
 	/* records of carriers that the import makes, in arena */
 	struct arena arena;
 	struct request_rr *rrs;
@@ -34,13 +62,5 @@ struct import_carriers {
 /* Note the OCNs in a row of the file. */
 void import_carriers_take(struct import_carriers *carriers,
     const struct row *row);
-
-/*
- * Find the new carriers that some changes give numbers to. A dry run adds their
- * records to its request, because they have not been made.
- * @param out room for carriers->n_rrs. @return how many.
- */
-size_t import_carriers_needed(struct import_carriers *carriers,
-    const struct request_rr *rrs, size_t n, struct request_rr *out);
 
 #endif

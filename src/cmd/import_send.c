@@ -129,6 +129,33 @@ say_from(struct importer *importer, const struct bundle *bundle, uint32_t row,
 	return n;
 }
 
+/*
+ * Find the new carriers that some changes give numbers to. A dry run adds their
+ * records to its request, because they have not been made.
+ * @param out room for carriers->n_rrs. @return how many.
+ */
+static size_t
+find_needed_carriers(struct import_carriers *carriers,
+    const struct request_rr *rrs, size_t n, struct request_rr *out)
+{
+	size_t n_needed = 0;
+	struct blob ocn;
+
+	memset(&carriers->needed, 0, sizeof carriers->needed);
+	for (size_t i = 0; i < n; i++) {
+		if (rrs[i].type == TYPE_TXT &&
+		    attribute_is(rrs[i].rdata, ATTRIBUTE_OCN, &ocn) &&
+		    ocn_is_valid(ocn))
+			ocn_set_add(&carriers->needed, (const char *)ocn.data);
+	}
+	for (size_t i = 0; i < carriers->n_rrs; i++) {
+		if (ocn_set_has(&carriers->needed,
+			ocn_number(name_classify(carriers->rrs[i].owner).ocn)))
+			out[n_needed++] = carriers->rrs[i];
+	}
+	return n_needed;
+}
+
 enum status
 importer_request(struct importer *importer, struct blob *out,
     const struct request_rr *rrs, size_t n, const struct bundle *bundle)
@@ -159,8 +186,8 @@ importer_request(struct importer *importer, struct blob *out,
 		    (n + importer->ocns.n_rrs) * sizeof *all);
 		memcpy(all, rrs, n * sizeof *all);
 		request.changes = all;
-		request.n_changes += import_carriers_needed(&importer->ocns,
-		    rrs, n, all + n);
+		request.n_changes += find_needed_carriers(&importer->ocns, rrs,
+		    n, all + n);
 	}
 	request.actor.role = ROLE_AUTHORITY;
 	sec_random(request.id.bytes, sizeof request.id.bytes);

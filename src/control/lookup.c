@@ -4,13 +4,8 @@
  */
 #include "control/internal.h"
 
-#include "base/check.h"
 #include "judge/lengths.h"
 #include "query/image_view.h"
-
-#include <stdlib.h>
-
-enum { DATA_LEN = 64 * 1024 }; /* bytes after which a DATA frame is sent */
 
 static bool
 is_never_over(void *arg)
@@ -46,10 +41,8 @@ answer_name(const struct engine_access *access, struct draft *draft,
 	return status == OK && w->bad ? ERR_TOO_LONG : status;
 }
 
-/* Fill one DATA frame. The image is released before the frame is sent, because
- * the client may be slow to read it. */
-static enum status
-answer_some(const struct engine_access *access, struct reader *names,
+enum status
+lookup_fill(const struct engine_access *access, struct reader *names,
     struct writer *w)
 {
 	const struct image_version *version = access->pin(access->arg);
@@ -64,32 +57,10 @@ answer_some(const struct engine_access *access, struct reader *names,
 	image_view_init(&view, version, is_never_over, NULL);
 	draft_init(&draft, &arena, &view.view, 0);
 	lengths_begin(&draft, &(struct request){ .n_changes = 0 });
-	while (status == OK && !reader_done(names) && writer_len(w) < DATA_LEN)
+	while (status == OK && !reader_done(names) &&
+	    writer_len(w) < LOOKUP_DATA_LEN)
 		status = answer_name(access, &draft, names, w);
 	arena_fini(&arena);
 	access->unpin(access->arg, version);
 	return status;
-}
-
-void
-lookup_answer(struct session *session, struct blob payload)
-{
-	struct reader names = reader_make(payload.data, payload.len);
-	uint8_t *data = malloc(DATA_LEN + FINDING_MAX);
-	struct message *end = message_create();
-	enum status status = OK;
-
-	if (data == NULL)
-		check_fail("memory", "a lookup", __FILE__, __LINE__);
-	while (status == OK && !reader_done(&names) && !session->is_closed) {
-		struct writer w = writer_make(data, DATA_LEN + FINDING_MAX);
-		status = answer_some(session->control->access, &names, &w);
-		if (status == OK)
-			session_send(session, FRAME_DATA, data, writer_len(&w));
-	}
-	if (status != OK)
-		message_set_error(end, status, status_text(status));
-	session_reply(session, FRAME_END, end);
-	message_destroy(end);
-	free(data);
 }

@@ -22,8 +22,8 @@
 
 #include "judge/judgement.h"
 
-/* A port rewrites each name that it takes along, and the cluster decides nothing
- * else meanwhile. So it takes at most this many. */
+/* A port rewrites each name that it takes along, and the cluster decides
+ * nothing else meanwhile. So it takes at most this many. */
 enum { PORT_INSIDE_MAX = 25000 };
 
 /*

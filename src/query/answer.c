@@ -420,7 +420,7 @@ answer_whois_apex(struct answer *a)
 		put_negative(a, a->owner);
 		return;
 	}
-	if (!section_soa(a->version, &rrset))
+	if (!image_soa(a->version, &rrset))
 		a->rcode = RCODE_SERVFAIL;
 	else if (!section_put(a->reply, SECTION_ANSWER, &rrset, a->owner))
 		reply_truncate(a->reply);

@@ -6,7 +6,6 @@
 #include "dns/rdata.h"
 #include "dnssec/nsec.h"
 #include "image/chain.h"
-#include "query/section.h"
 
 enum { POINTER = 0xc000 };
 
@@ -138,7 +137,7 @@ read_soa(struct proof *proof, struct rrsig_set *set, struct blob *rdata)
 	struct image_rrset soa;
 
 	*set = (struct rrsig_set){ .rdatas = rdata };
-	if (section_soa(proof->version, &soa) && soa.count == 1 &&
+	if (image_soa(proof->version, &soa) && soa.count == 1 &&
 	    read_rrset(proof, set, &soa))
 		return nsec_ttl(soa.ttl, *rdata);
 	proof->has_failed = true;

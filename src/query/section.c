@@ -34,23 +34,13 @@ section_put(struct reply *reply, enum message_section section,
 	return reply_take(reply, section, rrset->type, rrset->count, len);
 }
 
-bool
-section_soa(const struct image_version *version, struct image_rrset *out)
-{
-	struct image_node apex UNINITIALIZED;
-
-	return image_find_exact(version, (struct blob){ .data = NULL },
-		   &apex) &&
-	    image_rrset(&apex, TYPE_SOA, out);
-}
-
 enum status
 section_put_negative(struct reply *reply, const struct image_version *version,
     uint16_t owner, uint32_t ttl_max)
 {
 	struct image_rrset soa UNINITIALIZED;
 
-	if (!section_soa(version, &soa))
+	if (!image_soa(version, &soa))
 		return ERR_NOT_FOUND;
 	size_t len = emit(reply, &soa, owner);
 	if (len > REPLY_RECORD_FIXED + SOA_MINIMUM_BACK) {

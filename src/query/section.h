@@ -35,9 +35,6 @@ MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
 MUST_CHECK enum status section_put_negative(struct reply *reply,
     const struct image_version *version, uint16_t owner, uint32_t ttl_max);
 
-/* Find the SOA. @return false: the image has none. */
-bool section_soa(const struct image_version *version, struct image_rrset *out);
-
 /*
  * Add the addresses of name servers: first of all names at or below `cut` (RFC
  * 9471), then of others, up to ANSWER_ADDITIONAL_MAX names.

@@ -65,8 +65,8 @@ struct difference_name {
 	struct difference_name *next;
 	const struct dname *apex; /* for sorting */
 	struct blob owner;
-	/* The records that it has lost and gained. In a signed zone: all that it
-	 * served, and serves. */
+	/* The records that it has lost and gained. In a signed zone: all that
+	 * it served, and serves. */
 	struct blob before;
 	struct blob after;
 };

@@ -14,10 +14,8 @@ notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
     const struct image_version *version)
 {
 	struct image_rrset soa;
-	struct image_node node;
 
-	if (!image_find_exact(version, (struct blob){ .data = NULL }, &node) ||
-	    !image_rrset(&node, TYPE_SOA, &soa))
+	if (!image_soa(version, &soa))
 		return 0;
 	memset(out, 0, MESSAGE_HEADER);
 	put_u16(out, id);
