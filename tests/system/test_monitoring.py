@@ -428,6 +428,7 @@ class Outages(unittest.TestCase):
     def test_secondary_stuck(self):
         """It stays behind, it is silent, it is ahead."""
         stuck, silent, ahead = Secondary(), Secondary(), Secondary()
+        stuck.serial = 1  # it must answer from the first question on
         registrars = [lone(f"secondaries: [{bed.LOOPBACK}@{one.port}]\n")
                       for one in (stuck, silent, ahead)]
         for one in registrars:
