@@ -159,12 +159,23 @@ class Country(Fleet):
             server.serial() == fleet.soa_serial(self.registrar.address)
             for server in self.servers))
 
+    def transfer(self, address):
+        """The SOA and all records, or None. It uses dig, because a secondary
+        cuts off a client that reads a large zone as slowly as dnspython."""
+        text = bed.run(
+            [bed.tool("dig"), f"@{address[0]}", "-p", str(address[1]), "-k",
+             f"{self.registrar.directory}/secondary.key", bed.ZONE, "AXFR",
+             "+noall", "+answer"], expect=None).stdout
+        lines = [" ".join(line.lower().split()) for line in text.splitlines()
+                 if "TSIG" not in line]
+        return (lines[0], set(lines)) if lines[1:] and lines[0] == lines[-1] else None
+
     def has_our_zone(self, server):
-        theirs = server.content(self.key)
-        ours = fleet.content(self.registrar.address, self.key)
-        if theirs[0] == ours[0]:
-            self.assertEqual(theirs[1] ^ ours[1], set(), server.name)
-        return theirs[0] == ours[0]
+        theirs, ours = map(self.transfer, (server.address, self.registrar.address))
+        if not theirs or not ours or theirs[0] != ours[0]:
+            return False
+        self.assertEqual(theirs[1] ^ ours[1], set(), server.name)
+        return True
 
     def test_they_follow_by_ixfr(self):
         """After ports, new routes, another digits= and the port of a block,
