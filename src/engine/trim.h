@@ -38,13 +38,12 @@ struct trim {
 	uint64_t copy_len;    /* bytes on the disk */
 	/* what this process has done: */
 	uint64_t purged_slot; /* only the journal has data deleted up to here */
-	uint64_t noted_day;   /* journal/heads has its line; days since 1970 */
 	bool is_waiting;      /* for the engine's next tick: call again soon */
 };
 
 /*
  * Do one thing that is due: archive a segment, make a copy, purge old data, or
- * remove a segment. Also add the line of the day to journal/heads.
+ * remove a segment.
  * @return OK: call again; ERR_NOT_FOUND: nothing is due; ERR_IO, ERR_FULL,
  * ERR_DAMAGED with reason: nothing was lost, try again later; ERR_CLOSED:
  * must_end returned true.

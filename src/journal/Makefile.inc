@@ -2,7 +2,6 @@ noinst_LIBRARIES += src/libjournal.a
 src_libjournal_a_SOURCES = \
 	src/journal/append.c \
 	src/journal/archive.c \
-	src/journal/audit.c \
 	src/journal/index.c \
 	src/journal/internal.h \
 	src/journal/journal.c \

@@ -14,7 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -115,25 +114,6 @@ unpack(const struct journal_config *config, const char *from, int *fd,
 	status = pour(config, file, *fd, to, reason);
 	if (status != OK)
 		(void)config->files->unlink(to);
-	return status;
-}
-
-enum status
-archive_load(int *fd, const struct journal_config *config, uint32_t number,
-    struct reason *reason)
-{
-	struct packed_reader *file = NULL;
-	char path[JOURNAL_PATH_CAP];
-
-	enum status status = packed_open(&file, config->files,
-	    archive_path(path, config, number), reason);
-	if (status != OK)
-		return status;
-	*fd = memfd_create("segment", MFD_CLOEXEC);
-	if (*fd >= 0)
-		return pour(config, file, *fd, path, reason);
-	status = file_error(reason, "unpack", path);
-	packed_close(file);
 	return status;
 }
 

@@ -113,11 +113,6 @@ MUST_CHECK enum status archive_open(int *fd,
     const struct journal_config *config, uint32_t number,
     struct reason *reason);
 
-/* The same into a file in memory, so that the directory stays as it is. */
-MUST_CHECK enum status archive_load(int *fd,
-    const struct journal_config *config, uint32_t number,
-    struct reason *reason);
-
 /* Remove the files of segments older than the first of the journal. */
 void archive_drop_stale(const struct journal *journal);
 
@@ -351,14 +346,5 @@ struct entry entry_of_write(const struct paxos_write *write);
 MUST_CHECK enum status value_read(const struct journal_config *config,
     struct location at, const struct hash *want, struct arena *arena,
     struct blob *value, struct hash *hash, struct reason *reason);
-
-/* slot_read.c: the same from an open file. */
-MUST_CHECK enum status value_read_from(int fd,
-    const struct journal_config *config, struct location at,
-    const struct hash *want, struct arena *arena, struct blob *value,
-    struct hash *hash, struct reason *reason);
-
-/* survey.c: whether two states are the same. */
-bool state_equal(const struct journal_state *a, const struct journal_state *b);
 
 #endif

@@ -201,25 +201,6 @@ struct journal_span {
 void journal_span(struct journal *journal, uint64_t copied_slot,
     struct journal_span *out);
 
-/* Where a journal ends. */
-struct journal_end {
-	uint64_t slot; /* the last one that it knows to be chosen */
-	struct hash hash;
-	bool has_accepted; /* a value for the slot after it */
-	struct hash accepted_hash;
-};
-
-/*
- * Check all records of a journal and its archive, and pass on the value of each
- * chosen slot. Needs no open journal and no right to write. Any thread or
- * process, also while the registrar runs.
- * @return OK; ERR_DAMAGED, others as journal_check, with reason; what `each`
- * returned.
- */
-MUST_CHECK enum status journal_audit(const struct journal_config *config,
-    journal_replay_fn *each, void *arg, struct journal_end *out,
-    struct reason *reason);
-
 /* Bytes that the next segment will still take from the free space. */
 uint64_t journal_wants(struct journal *journal);
 

@@ -7,7 +7,7 @@
 #include <fcntl.h>
 #include <string.h>
 
-enum status
+static enum status
 value_read_from(int fd, const struct journal_config *config, struct location at,
     const struct hash *want, struct arena *arena, struct blob *value,
     struct hash *hash, struct reason *reason)

@@ -208,7 +208,7 @@ is_same_value(const struct journal_state *a, const struct journal_state *b)
 	    a->accepted_at.len == b->accepted_at.len;
 }
 
-bool
+static bool
 state_equal(const struct journal_state *a, const struct journal_state *b)
 {
 	return a->sequence == b->sequence &&

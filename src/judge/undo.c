@@ -159,7 +159,7 @@ read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	    changeset_decode(arena, &header, parts, n_parts, value) != OK)
 		return refuse(undo,
 		    "the leader's journal cannot be read: its operator must "
-		    "run 'e164ctl audit'");
+		    "check its log and its disk");
 	size_t cost = SLOT_BYTES;
 	for (size_t i = 0; i < *n_parts; i++)
 		cost += NAME_BYTES * (*parts)[i].n_changes;

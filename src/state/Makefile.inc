@@ -12,8 +12,6 @@ src_libstate_a_SOURCES = \
 	src/state/copy_file.h \
 	src/state/cut_list.c \
 	src/state/cut_list.h \
-	src/state/heads.c \
-	src/state/heads.h \
 	src/state/identity.c \
 	src/state/identity.h \
 	src/state/image_replay.c \

@@ -1,12 +1,8 @@
-"""The data of former users leave every file, and the audit finds a history that
-was altered."""
+"""The data of former users leave every file."""
 
-import hashlib
-import json
 import os
 import pathlib
 import shutil
-import struct
 import time
 import unittest
 
@@ -86,7 +82,6 @@ class Keep(unittest.TestCase):
         self.assign(one, [*range(0, 1000, 2), *range(1000, 1950)], "X",
                     "--delete")
         first = self.assign(one, range(1950, 2000), "STAYSPUT")
-        old_head = one.status()["head"]
         one.stop()
         self.assertLessEqual({"journal/00000001.seg", "mark", "image",
                               "store/records.db", "store/log.0000000001"},
@@ -115,15 +110,13 @@ class Keep(unittest.TestCase):
         self.assertEqual(files_with(one.state, "LATERONE"), set())
         self.assertLessEqual({"copy", "image", "store/records.db"},
                              files_with(one.state, "STAYSPUT"))
-        audit = one.ctl("audit", "--head", old_head)
-        self.assertEqual(audit.stdout.strip(), before["head"])
-        self.assertIn("1 only in journal/heads", audit.stderr)
         self.assertNotIn("store-rebuilt", one.log_text())
 
         # The state and the events are whole without any old change.
         shutil.rmtree(f"{one.state}/store")
         self.start(one)
         self.assertEqual(one.status()["digest"], before["digest"])
+        self.assertEqual(one.status()["head"], before["head"])
         self.assertRegex(one.ctl("history", "12015550001").stdout,
                          "(?s)allocated.*changed.*released")
         self.assign(one, [1], "NEWCOMER")
@@ -150,8 +143,7 @@ class Keep(unittest.TestCase):
         group.settle()
         self.assertEqual([member.status()["problem"]
                           for member in group.members], [""] * 3)
-        two.ctl("audit", "--heads", f"{one.state}/journal/heads")
-        away.ctl("audit", "--head", one.status()["head"])
+        self.assertEqual(away.status()["head"], one.status()["head"])
         for member in group.members:
             member.kill()
             self.assertEqual(files_with(member.state, "FORMERLY"), set())
@@ -160,72 +152,3 @@ class Keep(unittest.TestCase):
         self.assign(away, [2], "NEWCOMER")
         group.settle()
         group.stop()
-
-
-def blake2b(data):
-    return hashlib.blake2b(data, digest_size=32).digest()
-
-
-def forge(state, old, new):
-    """Replace a text in the one changeset that has it, and make the checksums
-    of journal and mark right again (doc/disk-format.md)."""
-    with open(f"{state}/journal/00000001.seg", "r+b") as segment:
-        data = bytearray(segment.read(1 << 20))
-        at, chain, hashes = 4096, bytes(32), (b"", b"")
-        while length := struct.unpack_from(">I", data, at + 32)[0]:
-            entry = at + 48
-            while entry < at + length:
-                kind, size = struct.unpack_from(">B3xI", data, entry)
-                value = entry + 8 + (52 if kind == 3 else 40)
-                entry += 8 + size
-                if kind == 3 and old in data[value:entry]:
-                    data[value:entry] = data[value:entry].replace(old, new)
-                    hashes = data[value - 32:value], blake2b(data[value:entry])
-                if kind >= 3 and data[value - 32:value] == hashes[0]:
-                    data[value - 32:value] = hashes[1]
-            chain = blake2b(chain + data[at + 32:at + length])
-            data[at:at + 32] = chain
-            sequence = data[at + 40:at + 48]
-            at += (length + 7) // 8 * 8
-        segment.seek(0)
-        segment.write(data)
-    mark = pathlib.Path(state, "mark")
-    block = bytearray(mark.read_bytes()[sequence[-1] % 2 * 65536:][:4064])
-    block[32:64], block[216:252] = chain, bytes(36)
-    mark.write_bytes((block + blake2b(block)).ljust(65536, b"\0") * 2)
-
-
-class Audit(unittest.TestCase):
-    def test_altered_history(self):
-        one = bed.Registrar()
-        self.addCleanup(one.kill)
-        one.init("--ns", "ns1=127.0.0.1")
-        one.start()
-        for name in ("EARLIER", "LATEST"):
-            one.ctl("import", "-", "--format", "csv",
-                    input=f"number,ocn,cnam\n12015550001,1510,\n"
-                    f"1201555000{len(name)},1510,{name}\n")
-        head = one.status()["head"]
-        slot, digits = head.split()
-        bed.until("the head", lambda: one.ctl("audit").stdout.strip() == head)
-        one.stop()
-        heads = pathlib.Path(one.state, "journal", "heads")
-        heads.write_text(f"2026-03-03 {head}\n")
-
-        def fails(text, *words):
-            self.assertIn(text, one.ctl("audit", *words, expect=1).stderr)
-        self.assertEqual(json.loads(one.ctl(
-            "audit", "--json", "--head", f"{slot}:{digits}").stdout),
-            {"head": head, "slot_first": 1, "slots": int(slot)})
-        fails("slot 1 differs", "--head", f"1:{digits}")
-        fails("is newer", "--head", f"99:{digits}")
-        fails(":1: expected", "--heads", one.config)
-        one.ctl("audit", "--head", f"{slot}:{digits[1:]}", expect=2)
-
-        forge(one.state, b"LATEST", b"FORGED")
-        fails(f"journal/heads: slot {slot} differs")
-        heads.unlink()
-        one.ctl("audit")  # only a head from outside reveals it now
-        fails(f"slot {slot} differs", "--head", head)
-        forge(one.state, b"EARLIER", b"FORGERY")
-        fails(f"the chain is broken at slot {slot}")

@@ -483,62 +483,6 @@ journal_end_segment__dead_at_each_call__nothing_lost(void **state)
 	}
 }
 
-static enum status
-expect_next(void *arg, uint64_t slot, struct hash hash, struct blob value)
-{
-	uint64_t *next = arg;
-
-	assert_int_equal(slot, (*next)++);
-	assert_true(blob_equal(value, slot_value(slot, &hash)));
-	return OK;
-}
-
-static enum status
-audit(struct fixture *f, uint64_t next)
-{
-	struct journal_end end;
-
-	enum status status = journal_audit(&f->config, expect_next, &next, &end,
-	    &f->reason);
-	if (status == OK)
-		assert_true(next == f->accepted_slot && end.slot == next - 1);
-	return status;
-}
-
-/* Rule: an audit reads every slot that is kept, and finds damage that a start
- * would not look for. */
-static void
-journal_audit__archive_and_empty_segments__every_slot(void **state)
-{
-	struct fixture *f = *state;
-	char path[JOURNAL_PATH_CAP];
-	char name[32];
-
-	fixture_fill(f, SLOTS);
-	assert_int_equal(end_segment(f), OK);
-	assert_int_equal(end_segment(f), OK);
-	assert_int_equal(fixture_accept(f), OK);
-	assert_int_equal(audit(f, 1), OK);
-	archive_all(f, SLOTS, 0);
-	assert_int_equal(journal_forget(f->journal, SLOTS, 0, &f->reason), OK);
-	const uint64_t first = first_slot(f);
-	const uint32_t last = f->journal->current.number;
-	fixture_close(f);
-	assert_int_equal(audit(f, first), OK);
-	for (uint32_t number = last - 1; number <= last; number++) {
-		snprintf(name, sizeof name, "journal/%08x.seg", number);
-		struct image_file file = image_file_load(f, name);
-		file_flip(f, name, BLOCK_LEN + RECORD_HEAD_LEN);
-		assert_int_equal(audit(f, first), ERR_DAMAGED);
-		image_file_restore(&file);
-		image_file_free(&file);
-	}
-	assert_int_equal(unlink(fixture_path(path, f,
-			     "archive/00000003.seg.zst")),
-	    0);
-	assert_int_equal(audit(f, first), ERR_DAMAGED);
-}
-
 int
 main(void)
 {
@@ -558,7 +502,6 @@ main(void)
 		TEST(journal_archive__dead_at_each_call__nothing_missing),
 		TEST(packed_read__any_length__as_written),
 		TEST(journal_end_segment__dead_at_each_call__nothing_lost),
-		TEST(journal_audit__archive_and_empty_segments__every_slot),
 		TEST(journal_leap__behind__begins_there),
 		TEST(journal_leap__dead_at_each_call__before_or_after),
 	};
