@@ -15,7 +15,6 @@
 
 enum {
 	NAPTR_TEXT_MAX = 1024, /* bytes of all fields as text */
-	NAPTR_WORDS = 6,
 };
 
 /* Write a string as TXT data. @param out ATTRIBUTE_RDATA_MAX bytes. */
@@ -145,35 +144,6 @@ add_ocn(struct update_builder *builder, struct reason *reason)
 
 /* --------------------------------------------------------------- attributes */
 
-/*
- * Split text at spaces into words, which may be in double quotes.
- *
- * @param text is cut into pieces.
- * @return number of words; NAPTR_WORDS + 1 if there are more.
- */
-static size_t
-split_words(char *text, struct word words[NAPTR_WORDS])
-{
-	size_t n = 0;
-
-	for (;;) {
-		text += strspn(text, " \t");
-		if (*text == '\0')
-			return n;
-		if (n == NAPTR_WORDS)
-			return n + 1;
-		bool is_quoted = *text == '"';
-		text += is_quoted;
-		size_t len = strcspn(text, is_quoted ? "\"" : " \t");
-		words[n++] = (struct word){
-			.text = text, .len = len, .is_quoted = is_quoted
-		};
-		text += len;
-		if (*text != '\0')
-			*text++ = '\0';
-	}
-}
-
 /* Add the record of naptr=, whose value has the fields of a zone file. */
 static enum status
 add_naptr(struct update_builder *builder, const char *fields,
@@ -186,17 +156,16 @@ add_naptr(struct update_builder *builder, const char *fields,
 		.class_ = CLASS_IN,
 		.ttl = builder->order->ttl,
 		.rdata.data = rdata };
-	struct reason why = { "expected six fields as in a zone file" };
-	struct word words[NAPTR_WORDS];
+	struct reason why = { "the value is too long" };
 	char text[NAPTR_TEXT_MAX];
-	size_t at;
 
 	snprintf(text, sizeof text, "%s", fields);
-	size_t n = strlen(fields) < sizeof text ? split_words(text, words) : 0;
-	if (n != NAPTR_WORDS ||
-	    rdata_parse(rdata, &record.rdata.len, TYPE_NAPTR, words, n,
-		builder->zone, &at, &why) != OK) {
-		reason_set(reason, "naptr: %.400s", why.text);
+	if (strlen(fields) >= sizeof text ||
+	    rdata_parse(rdata, &record.rdata.len, TYPE_NAPTR, text,
+		builder->zone, &why) != OK) {
+		reason_set(reason,
+		    "naptr: expected six fields as in a zone file: %.400s",
+		    why.text);
 		return ERR_BAD_VALUE;
 	}
 	remote_add(builder->update, SECTION_AUTHORITY, &record);

@@ -16,8 +16,6 @@ src_libzonefile_a_SOURCES = \
 	src/zonefile/import_file.h \
 	src/zonefile/psv.c \
 	src/zonefile/psv.h \
-	src/zonefile/rdata_ldns.c \
-	src/zonefile/rdata_ldns.h \
 	src/zonefile/rdata_text.c \
 	src/zonefile/rdata_text.h \
 	src/zonefile/row.c \
@@ -30,8 +28,6 @@ src_libzonefile_a_SOURCES = \
 	src/zonefile/subject.h \
 	src/zonefile/table.c \
 	src/zonefile/table.h \
-	src/zonefile/ttl.c \
-	src/zonefile/ttl.h \
 	src/zonefile/zone_read.c \
 	src/zonefile/zone_read.h \
 	src/zonefile/zone_write.c \

@@ -1,273 +1,134 @@
 /*
- * Splits a zone file into entries.
+ * Joins the lines of a zone file into entries.
  */
 #include "zonefile/entry.h"
 
 #include <string.h>
 
-struct entry_cursor {
-	struct entry *entry;
-	struct source *source;
-	struct row_fault *fault;
-	size_t used;  /* bytes used in entry->bytes */
-	bool is_open; /* between parentheses */
-	uint64_t open_line;
-	uint32_t open_column;
+struct entry_scan {
+	size_t len;        /* of the entry's text */
+	bool is_open;      /* between parentheses */
+	bool is_quoted;    /* between quotes */
+	bool is_escaped;   /* after a backslash */
+	const char *error; /* the first one */
 };
 
-static enum status
-entry_fail(struct entry_cursor *cursor, uint64_t line, uint32_t column,
-    const char *text)
-{
-	cursor->fault->path = cursor->source->path;
-	cursor->fault->line = line;
-	cursor->fault->column = column;
-	reason_set(&cursor->fault->reason, "%s", text);
-	return ERR_MALFORMED;
-}
-
-static enum status
-add_char(struct entry_cursor *cursor, int c)
-{
-	struct source *source = cursor->source;
-
-	/* keep a byte for the NUL after the word */
-	if (cursor->used + 1 >= ENTRY_BYTES_MAX)
-		return entry_fail(cursor, source->line, source->column,
-		    "the record is longer than 256 KiB");
-	cursor->entry->bytes[cursor->used++] = (char)c;
-	return OK;
-}
-
-static bool
-ends_word(int c)
-{
-	return c < 0 || c == ' ' || c == '\t' || c == '\r' || c == '\n' ||
-	    c == ';' || c == '(' || c == ')' || c == '"';
-}
-
-/* Whether a byte has no special meaning in a word, or between quotes. */
-static bool
-is_plain(uint8_t c, bool is_quoted)
-{
-	if (c < 0x20 || c >= 0x7f || c == '"' || c == '\\')
-		return false;
-	return is_quoted || (c != ' ' && c != ';' && c != '(' && c != ')');
-}
-
-/* Copy all plain bytes that follow at once: they are nearly the whole of most
- * files. */
 static void
-add_plain(struct entry_cursor *cursor, bool is_quoted)
+scan_fail(struct entry_scan *scan, const char *error)
 {
-	struct source *source = cursor->source;
-	const uint8_t *from = source->buffer + source->pos;
-	size_t most = source->len - source->pos;
-	size_t n = 0;
-
-	/* one byte stays free for the NUL behind the word */
-	if (cursor->used + most >= ENTRY_BYTES_MAX)
-		most = cursor->used + 1 < ENTRY_BYTES_MAX ?
-		    ENTRY_BYTES_MAX - 1 - cursor->used :
-		    0;
-	while (n < most && is_plain(from[n], is_quoted))
-		n++;
-	memcpy(cursor->entry->bytes + cursor->used, from, n);
-	cursor->used += n;
-	source->pos += n;
-	source->column += (uint32_t)n;
+	if (scan->error == NULL)
+		scan->error = error;
 }
 
-/* Read a word up to its end. Escapes stay as they are. */
-static enum status
-read_chars(struct entry_cursor *cursor, bool is_quoted)
+/* Skip the rest of a comment. @return whether it is "; derived". */
+static bool
+skip_comment(struct source *source)
 {
-	struct source *source = cursor->source;
-
-	for (;;) {
-		add_plain(cursor, is_quoted);
-		int c = source_peek(source);
-		if (is_quoted ? c == '"' : ends_word(c))
-			return OK;
-		uint64_t line = source->line;
-		uint32_t column = source->column;
-		if (c < 0 || c == '\n')
-			return entry_fail(cursor, line, column,
-			    "the closing quote is missing");
-		if ((c < 0x20 && !(is_quoted && c == '\t')) || c == 0x7f)
-			return entry_fail(cursor, line, column,
-			    "control characters are not allowed");
-		(void)source_take(source);
-		enum status status = add_char(cursor, c);
-		if (status != OK)
-			return status;
-		if (c != '\\')
-			continue;
-		c = source_peek(source);
-		if (c < 0x20 || c == 0x7f)
-			return entry_fail(cursor, line, column,
-			    "nothing follows a '\\'");
-		(void)source_take(source);
-		status = add_char(cursor, c);
-		if (status != OK)
-			return status;
-	}
-}
-
-static enum status
-read_word(struct entry_cursor *cursor)
-{
-	struct entry *entry = cursor->entry;
-	struct source *source = cursor->source;
-	const size_t start = cursor->used;
-
-	if (entry->n == ENTRY_WORDS_MAX)
-		return entry_fail(cursor, source->line, source->column,
-		    "the record has more than 8192 words");
-	struct word *word = &entry->words[entry->n];
-	if (cursor->used == ENTRY_BYTES_MAX) /* no room for its NUL */
-		return entry_fail(cursor, source->line, source->column,
-		    "the record is longer than 256 KiB");
-	word->line = source->line;
-	word->column = source->column;
-	word->is_quoted = source_peek(source) == '"';
-	if (word->is_quoted)
-		(void)source_take(source);
-	enum status status = read_chars(cursor, word->is_quoted);
-	if (status != OK)
-		return status;
-	if (word->is_quoted)
-		(void)source_take(source);
-	word->text = entry->bytes + start;
-	word->len = cursor->used - start;
-	entry->bytes[cursor->used++] = '\0';
-	entry->n++;
-	return OK;
-}
-
-static void
-read_comment(struct entry_cursor *cursor)
-{
-	static const char derived[] = "; derived";
-	struct source *source = cursor->source;
-	size_t n = 0;
-	bool is_same = true;
+	const char *rest = " derived";
 	int c;
 
 	while ((c = source_peek(source)) >= 0 && c != '\n') {
-		(void)source_take(source);
-		if (c == '\r')
-			continue;
-		is_same = is_same && n < sizeof derived - 1 && c == derived[n];
-		n++;
+		if (source_take(source) != '\r' && rest != NULL)
+			rest = c != '\0' && c == *rest ? rest + 1 : NULL;
 	}
-	cursor->entry->is_derived = is_same && n == sizeof derived - 1;
+	return rest != NULL && *rest == '\0';
 }
 
-static enum status
-read_parenthesis(struct entry_cursor *cursor, int c)
-{
-	struct source *source = cursor->source;
-
-	if (c == '(' && cursor->is_open)
-		return entry_fail(cursor, cursor->open_line,
-		    cursor->open_column,
-		    "the ')' is missing before the next '('");
-	if (c == ')' && !cursor->is_open)
-		return entry_fail(cursor, source->line, source->column,
-		    "found ')' without '('");
-	cursor->is_open = c == '(';
-	cursor->open_line = source->line;
-	cursor->open_column = source->column;
-	(void)source_take(source);
-	return OK;
-}
-
-/* Read words up to the end of the line, or of the parentheses. */
-static enum status
-read_words(struct entry_cursor *cursor)
-{
-	struct source *source = cursor->source;
-
-	for (;;) {
-		enum status status = OK;
-		int c = source_peek(source);
-		if (c < 0 && cursor->is_open)
-			return entry_fail(cursor, cursor->open_line,
-			    cursor->open_column, "the ')' is missing");
-		if (c < 0)
-			return OK;
-		if (c == '\n' || c == ' ' || c == '\t' || c == '\r') {
-			(void)source_take(source);
-			if (c == '\n' && !cursor->is_open)
-				return OK;
-		} else if (c == ';') {
-			read_comment(cursor);
-		} else if (c == '(' || c == ')') {
-			status = read_parenthesis(cursor, c);
-		} else {
-			status = read_word(cursor);
-		}
-		if (status != OK)
-			return status;
-	}
-}
-
-/* After a fault, skip the rest of the line and of open parentheses. */
+/* Append a line to the entry, up to its newline. */
 static void
-skip_entry(struct entry_cursor *cursor, uint64_t line)
+scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
 {
-	struct source *source = cursor->source;
+	int c;
 
-	while (source->line == line && source_peek(source) >= 0) {
-		int c = source_take(source);
-		if (c == ')')
-			cursor->is_open = false;
-	}
-	/* but not beyond a line that begins with a name: it is the next
-	 * record */
-	while (cursor->is_open) {
-		int c = source_peek(source);
-		if (c < 0 || (source->column == 1 && !ends_word(c)))
-			return;
-		(void)source_take(source);
-		if (c == ')')
-			cursor->is_open = false;
-		if (!cursor->is_open) {
-			while (source_peek(source) >= 0 &&
-			    source_take(source) != '\n')
-				continue;
+	while ((c = source_take(source)) >= 0 && c != '\n') {
+		if (scan->is_escaped) {
+			scan->is_escaped = false;
+		} else if (c == '\\') {
+			scan->is_escaped = true;
+		} else if (c == '"') {
+			scan->is_quoted = !scan->is_quoted;
+		} else if (!scan->is_quoted && c == ';') {
+			entry->is_derived = skip_comment(source);
+			continue;
+		} else if (!scan->is_quoted && (c == '(' || c == ')')) {
+			if (scan->is_open == (c == '('))
+				scan_fail(scan, "unbalanced parentheses");
+			scan->is_open = c == '(';
+			c = ' ';
+		} else if (!scan->is_quoted && (c == '\t' || c == '\r')) {
+			c = ' ';
 		}
+		if ((c < ' ' && c != '\t') || c == 0x7f)
+			scan_fail(scan, "control characters are not allowed");
+		if (scan->len + 2 < sizeof entry->text)
+			entry->text[scan->len++] = (char)c;
+		else
+			scan_fail(scan, "the record is longer than 256 KiB");
 	}
+	if (scan->is_escaped)
+		scan_fail(scan, "nothing follows a '\\'");
+	if (scan->is_quoted)
+		scan_fail(scan, "the closing quote is missing");
+	scan->is_escaped = scan->is_quoted = false;
+	if (scan->len + 1 < sizeof entry->text)
+		entry->text[scan->len++] = ' ';
+	entry->text[scan->len] = '\0';
 }
 
 enum status
 entry_read(struct entry *out, struct source *source, struct row_fault *fault)
 {
-	struct entry_cursor cursor = {
-		.entry = out, .source = source, .fault = fault
-	};
+	struct entry_scan scan;
 
 	do {
-		int c = source_peek(source);
-		if (c == SOURCE_END)
+		if (source_peek(source) == SOURCE_END)
 			return ERR_NOT_FOUND;
-		cursor.used = 0;
-		cursor.is_open = false;
-		out->n = 0;
+		scan = (struct entry_scan){ .len = 0 };
 		out->is_derived = false;
-		out->has_owner = !ends_word(c) || c == '"';
-		enum status status = read_words(&cursor);
+		fault->path = source->path;
+		fault->line = source->line;
+		fault->column = 1;
+		int next;
+		do {
+			scan_line(&scan, out, source);
+			next = source_peek(source);
+			/* after an error, a name begins the next entry */
+		} while (scan.is_open && next >= 0 &&
+		    (scan.error == NULL || next <= ' ' || next == ')'));
 		if (source->error != 0) {
-			(void)entry_fail(&cursor, source->line, source->column,
+			reason_set(&fault->reason, "%s",
 			    strerror(source->error));
 			return ERR_IO;
 		}
-		if (status != OK) {
-			/* the fault may be reported on an earlier line */
-			skip_entry(&cursor, source->line);
-			return status;
+		if (scan.is_open)
+			scan_fail(&scan, "unbalanced parentheses");
+		if (scan.error != NULL) {
+			reason_set(&fault->reason, "%s", scan.error);
+			return ERR_MALFORMED;
 		}
-	} while (out->n == 0);
+	} while (strspn(out->text, " ") == scan.len);
 	return OK;
+}
+
+bool
+word_next(struct word *out, char **rest)
+{
+	char *start = *rest + strspn(*rest, " \t");
+	char *c = start;
+	size_t n_quotes = 0;
+
+	for (; *c != '\0'; c++) {
+		if (*c == '\\' && c[1] != '\0')
+			c++;
+		else if (*c == '"' && ++n_quotes == 2 && *start == '"')
+			break;
+		else if ((*c == ' ' || *c == '\t') && n_quotes % 2 == 0)
+			break;
+	}
+	out->is_quoted = *c == '"';
+	out->has_quote = n_quotes > 0 && !out->is_quoted;
+	out->text = start + out->is_quoted;
+	*rest = c + (*c != '\0');
+	*c = '\0';
+	return c > start;
 }

@@ -1,7 +1,7 @@
 /*
- * Splits a zone file into entries (RFC 1035 5.1): the words of a record or
- * directive, which may extend over several lines in parentheses. Control
- * characters and entries above the limits are refused.
+ * Finds the entries of a zone file (RFC 1035 5.1): a record or directive, which
+ * may extend over several lines in parentheses. The file reader of ldns cannot
+ * do this for us, because it drops comments, and we need "; derived".
  */
 #ifndef ZONEFILE_ENTRY_H
 #define ZONEFILE_ENTRY_H
@@ -12,34 +12,34 @@
 
 #include <stdbool.h>
 
-enum {
-	ENTRY_BYTES_MAX = 256 * 1024, /* bytes of all words */
-	ENTRY_WORDS_MAX = 8192,
+enum { ENTRY_BYTES_MAX = 256 * 1024 };
+
+struct entry {
+	bool is_derived; /* ends in the comment "; derived" */
+	/* One line without comments and parentheses. It has at least one word,
+	 * and begins with a space if the owner is omitted. */
+	char text[ENTRY_BYTES_MAX];
 };
 
 struct word {
-	const char *text; /* without quotes, escapes unchanged, ends in NUL */
-	size_t len;
-	uint64_t line;
-	uint32_t column;
-	bool is_quoted;
-};
-
-struct entry {
-	struct word words[ENTRY_WORDS_MAX];
-	size_t n;       /* at least 1 */
-	bool has_owner; /* the first word stands at the beginning of the line */
-	bool is_derived; /* ends in the comment "; derived" */
-	char bytes[ENTRY_BYTES_MAX];
+	char *text;     /* escapes are unchanged */
+	bool is_quoted; /* it was in quotes, which text does not have */
+	bool has_quote; /* text has a quote that is not escaped */
 };
 
 /*
- * Read the next entry that is not empty.
+ * Read the next entry. Control characters, unbalanced quotes or parentheses and
+ * entries above the limit are refused.
  *
+ * @param fault out: the place of the entry, also on success.
  * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next
  * entry can be read; ERR_IO with fault.
  */
 MUST_CHECK enum status entry_read(struct entry *out, struct source *source,
     struct row_fault *fault);
+
+/* Cut the first word off *rest, in place. @return false if there is none; the
+ * word is empty then. */
+bool word_next(struct word *out, char **rest);
 
 #endif

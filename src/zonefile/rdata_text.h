@@ -1,9 +1,6 @@
 /*
- * Converts record data between text (RFC 1035 5, RFC 3597 5) and wire form.
- *
- * Names, numbers, addresses and strings are converted here, after the layouts
- * of dns/rr.def; a zone of 1 M records is read five times as fast as with ldns.
- * Other types are left to ldns.
+ * Converts record data between text (RFC 1035 5, RFC 3597 5) and wire form,
+ * with ldns. Any thread.
  */
 #ifndef ZONEFILE_RDATA_TEXT_H
 #define ZONEFILE_RDATA_TEXT_H
@@ -33,17 +30,25 @@ bool type_parse(uint16_t *out, const char *text);
  * out. */
 const char *type_format(char *out, uint16_t type);
 
+/* Read a time in seconds or with units, as in 1w2d3h4m5s. @return false if it
+ * is malformed or needs more than 32 bits; *out is unchanged then. */
+bool ttl_parse(uint32_t *out, const char *text);
+
+/* Read a name, which may be relative to origin, or "@". @return false if it is
+ * malformed. */
+bool name_parse(struct dname *out, const struct word *word,
+    const struct dname *origin);
+
 /*
- * Convert the words of a record to wire form.
+ * Convert the data of a record to wire form.
  *
  * @param out 65535 bytes of room.
+ * @param text one line without comments and parentheses; it is destroyed.
  * @param origin origin of relative names.
- * @param at out on failure: index of the wrong word; n if one is missing.
  * @return OK; ERR_MALFORMED with reason.
  */
 MUST_CHECK enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type,
-    const struct word *words, size_t n, const struct dname *origin, size_t *at,
-    struct reason *reason);
+    char *text, const struct dname *origin, struct reason *reason);
 
 /*
  * Convert wire form to text, from which rdata_parse makes the same bytes.

@@ -9,16 +9,14 @@
 #include "zonefile/entry.h"
 #include "zonefile/rdata_text.h"
 #include "zonefile/source.h"
-#include "zonefile/ttl.h"
 
+#include <ctype.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-
-enum { LAST_TEXT_MAX = 128 }; /* bytes of a name that is remembered */
 
 /* An open file. $ORIGIN is valid to its end. */
 struct zone_file {
@@ -29,15 +27,6 @@ struct zone_file {
 	struct dname owner_before;
 };
 
-/* The last owner name as text and parsed. Successive records mostly have the
- * same name, and parsing it each time would take a third of the whole time. */
-struct zone_name {
-	char text[LAST_TEXT_MAX];
-	size_t text_len;     /* 0: none is remembered */
-	struct dname origin; /* origin that the text was parsed with */
-	struct owner owner;  /* the name relative to the zone */
-};
-
 struct zone_reader {
 	struct dname apex;
 	struct zone_file files[ZONE_DEPTH_MAX];
@@ -46,24 +35,23 @@ struct zone_reader {
 	char *paths[ZONE_INCLUDES_MAX];
 	size_t n_paths;
 	struct dname owner; /* of the last record; len 0 before the first */
-	struct zone_name last;
-	uint32_t ttl; /* $TTL, or that of the last record */
+	uint32_t ttl;       /* $TTL, or that of the last record */
 	bool has_ttl;
 	bool has_default_ttl;
 	uint64_t n_signatures;
 	uint64_t n_derived;
 	struct entry entry;
+	char *rest; /* the part of the entry that is not read yet */
 	uint8_t rdata[RDATA_MAX];
 };
 
 /* The part of a record before its data. */
 struct zone_head {
-	struct dname name;
 	struct owner owner;
 	uint32_t ttl;
 	bool has_ttl;
 	uint16_t type;
-	size_t next; /* index of the first word of the data */
+	const char *type_text;
 };
 
 /* DNSSEC types, whose records would be wrong here: RFC 4034, 5155, 7344, 8976,
@@ -131,71 +119,24 @@ top_file(struct zone_reader *reader)
 	return &reader->files[reader->depth - 1];
 }
 
-/* Report a fault at a word of the entry; at n: after its last word. */
 static enum status
-word_fault(struct zone_reader *reader, size_t at, struct row_fault *fault)
+refuse(struct row_fault *fault, const char *why)
 {
-	const struct entry *entry = &reader->entry;
-
-	if (at >= entry->n)
-		at = entry->n - 1;
-	fault->path = top_file(reader)->source.path;
-	fault->line = entry->words[at].line;
-	fault->column = entry->words[at].column;
+	reason_set(&fault->reason, "%s", why);
 	return ERR_MALFORMED;
 }
 
 static enum status
-parse_name_word(struct zone_reader *reader, size_t at, struct dname *out,
-    struct row_fault *fault)
+read_name(struct zone_reader *reader, const struct word *word,
+    struct dname *out, struct row_fault *fault)
 {
-	const struct word *word = &reader->entry.words[at];
-	const struct dname *origin = &top_file(reader)->origin;
-
-	if (word->len == 1 && word->text[0] == '@' && !word->is_quoted) {
-		*out = *origin;
-		return OK;
-	}
-	if (word->len > 0 &&
-	    dname_parse(out, word->text, word->len, origin) == OK)
+	if (name_parse(out, word, &top_file(reader)->origin))
 		return OK;
 	reason_set(&fault->reason, "'%.60s' is not a domain name", word->text);
-	return word_fault(reader, at, fault);
+	return ERR_MALFORMED;
 }
 
 /* ------------------------------------------------------------- directives */
-
-static enum status
-on_origin(struct zone_reader *reader, struct row_fault *fault)
-{
-	struct dname name;
-
-	if (reader->entry.n != 2) {
-		reason_set(&fault->reason, "expected $ORIGIN and one name");
-		return word_fault(reader, 0, fault);
-	}
-	enum status status = parse_name_word(reader, 1, &name, fault);
-	if (status == OK)
-		top_file(reader)->origin = name;
-	return status;
-}
-
-static enum status
-on_ttl(struct zone_reader *reader, struct row_fault *fault)
-{
-	uint32_t ttl = 0;
-
-	if (reader->entry.n != 2 ||
-	    !ttl_parse(&ttl, reader->entry.words[1].text) || ttl > INT32_MAX) {
-		reason_set(&fault->reason,
-		    "expected $TTL and a time up to 2147483647 seconds");
-		return word_fault(reader, 1, fault);
-	}
-	reader->ttl = ttl;
-	reader->has_ttl = true;
-	reader->has_default_ttl = true;
-	return OK;
-}
 
 /* Path of an included file, relative to the including one. @return false if it
  * is not below that file's directory. */
@@ -212,23 +153,16 @@ include_path(char *out, size_t cap, const char *base, const char *path)
 	return len > 0 && (size_t)len < cap;
 }
 
+/* @param name of the first origin; NULL: the current one. */
 static enum status
-on_include(struct zone_reader *reader, struct row_fault *fault)
+on_include(struct zone_reader *reader, const char *file_name,
+    const struct word *name, struct row_fault *fault)
 {
 	char path[PATH_MAX];
 	struct dname origin = top_file(reader)->origin;
-	const struct entry *entry = &reader->entry;
 
-	if (entry->n != 2 && entry->n != 3) {
-		reason_set(&fault->reason,
-		    "expected $INCLUDE, a file and at most one name");
-		return word_fault(reader, 0, fault);
-	}
-	if (entry->n == 3) {
-		enum status status = parse_name_word(reader, 2, &origin, fault);
-		if (status != OK)
-			return status;
-	}
+	if (name != NULL && read_name(reader, name, &origin, fault) != OK)
+		return ERR_MALFORMED;
 	/* the open files except the first will be in `paths`, too */
 	if (reader->depth == ZONE_DEPTH_MAX ||
 	    reader->n_paths + reader->depth - 1 >= ZONE_INCLUDES_MAX) {
@@ -236,19 +170,19 @@ on_include(struct zone_reader *reader, struct row_fault *fault)
 		    "more than %d files, or nested "
 		    "more than %d deep",
 		    ZONE_INCLUDES_MAX, ZONE_DEPTH_MAX);
-		return word_fault(reader, 0, fault);
+		return ERR_MALFORMED;
 	}
 	if (!include_path(path, sizeof path, top_file(reader)->source.path,
-		entry->words[1].text)) {
+		file_name)) {
 		reason_set(&fault->reason,
 		    "'%.60s' is not below the "
 		    "directory of this file",
-		    entry->words[1].text);
-		return word_fault(reader, 1, fault);
+		    file_name);
+		return ERR_MALFORMED;
 	}
 	struct zone_file *file = &reader->files[reader->depth];
 	if (source_open(&file->source, path, &fault->reason) != OK)
-		return word_fault(reader, 1, fault);
+		return ERR_MALFORMED;
 	file->origin = origin;
 	file->owner_before = reader->owner;
 	reader->depth++;
@@ -258,53 +192,59 @@ on_include(struct zone_reader *reader, struct row_fault *fault)
 static enum status
 on_directive(struct zone_reader *reader, struct row_fault *fault)
 {
-	const char *text = reader->entry.words[0].text;
+	struct word words[4]; /* one more than any directive has */
+	size_t n = 0;
+	uint32_t ttl = 0;
 
-	if (strcasecmp(text, "$ORIGIN") == 0)
-		return on_origin(reader, fault);
-	if (strcasecmp(text, "$TTL") == 0)
-		return on_ttl(reader, fault);
-	if (strcasecmp(text, "$INCLUDE") == 0)
-		return on_include(reader, fault);
-	reason_set(&fault->reason,
-	    "'%.60s' is not supported: expected "
-	    "$ORIGIN, $TTL or $INCLUDE",
-	    text);
-	return word_fault(reader, 0, fault);
+	while (n < 4 && word_next(&words[n], &reader->rest))
+		n++;
+	if (strcasecmp(words[0].text, "$ORIGIN") == 0) {
+		if (n != 2)
+			return refuse(fault, "expected $ORIGIN and one name");
+		return read_name(reader, &words[1], &top_file(reader)->origin,
+		    fault);
+	}
+	if (strcasecmp(words[0].text, "$INCLUDE") == 0) {
+		if (n != 2 && n != 3)
+			return refuse(fault,
+			    "expected $INCLUDE, a file and at most one name");
+		return on_include(reader, words[1].text,
+		    n == 3 ? &words[2] : NULL, fault);
+	}
+	if (strcasecmp(words[0].text, "$TTL") != 0) {
+		reason_set(&fault->reason,
+		    "'%.60s' is not supported: expected "
+		    "$ORIGIN, $TTL or $INCLUDE",
+		    words[0].text);
+		return ERR_MALFORMED;
+	}
+	if (n != 2 || !ttl_parse(&ttl, words[1].text) || ttl > INT32_MAX)
+		return refuse(fault,
+		    "expected $TTL and a time up to 2147483647 seconds");
+	reader->ttl = ttl;
+	reader->has_ttl = true;
+	reader->has_default_ttl = true;
+	return OK;
 }
 
 /* ---------------------------------------------------------------- records */
 
-/* Whether the record has the same owner name as the last one. */
-static bool
-is_last_name(struct zone_reader *reader)
+/* Read the owner name, unless it is that of the record before. */
+static enum status
+read_owner(struct zone_reader *reader, struct row_fault *fault)
 {
-	const struct zone_name *last = &reader->last;
-	const struct word *word = &reader->entry.words[0];
-	const struct dname *origin = &top_file(reader)->origin;
+	struct word word;
 
-	return last->text_len > 0 && word->len == last->text_len &&
-	    !word->is_quoted &&
-	    memcmp(word->text, last->text, word->len) == 0 &&
-	    origin->len == last->origin.len &&
-	    memcmp(origin->bytes, last->origin.bytes, origin->len) == 0;
-}
-
-static void
-remember_name(struct zone_reader *reader, const struct owner *owner)
-{
-	struct zone_name *last = &reader->last;
-	const struct word *word = &reader->entry.words[0];
-
-	if (!reader->entry.has_owner)
-		return; /* the name has not changed */
-	last->text_len = 0;
-	if (word->is_quoted || word->len > sizeof last->text)
-		return;
-	memcpy(last->text, word->text, word->len);
-	last->text_len = word->len;
-	last->origin = top_file(reader)->origin;
-	last->owner = *owner;
+	if (reader->rest[0] != ' ') {
+		(void)word_next(&word, &reader->rest);
+		/* if it is bad, the lines after it must not get an older one */
+		reader->owner.len = 0;
+		return read_name(reader, &word, &reader->owner, fault);
+	}
+	if (reader->owner.len > 0)
+		return OK;
+	return refuse(fault,
+	    "the record needs a name at the beginning of its line");
 }
 
 /* Refuse names outside the zone and those that the registry uses itself. */
@@ -315,52 +255,21 @@ check_owner(struct zone_reader *reader, struct zone_head *head,
 	char name[NAME_TEXT_MAX];
 	char zone[NAME_TEXT_MAX];
 
-	enum status status = owner_from_dname(&head->owner, &head->name,
+	enum status status = owner_from_dname(&head->owner, &reader->owner,
 	    &reader->apex);
 	if (status == OK &&
 	    owner_scope(owner_blob(&head->owner)) != SCOPE_PRIVATE) {
-		remember_name(reader, &head->owner);
+		fault->owner = head->owner;
 		return OK;
 	}
-	reader->last.text_len = 0;
-	dname_format(name, sizeof name, &head->name);
+	dname_format(name, sizeof name, &reader->owner);
 	if (status == OK)
 		reason_set(&fault->reason,
 		    "%.200s: the registry uses this name itself", name);
 	else
 		reason_set(&fault->reason, "%.200s is not in the zone %.200s",
 		    name, dname_format(zone, sizeof zone, &reader->apex));
-	return word_fault(reader, 0, fault);
-}
-
-/* Read the owner name: the first word, or the name of the record before. */
-static enum status
-read_owner(struct zone_reader *reader, struct zone_head *head,
-    struct row_fault *fault)
-{
-	head->next = 0;
-	if (reader->entry.has_owner && is_last_name(reader)) {
-		head->name = reader->owner;
-		head->owner = reader->last.owner;
-		head->next = 1;
-		return OK;
-	}
-	if (reader->entry.has_owner) {
-		enum status status = parse_name_word(reader, 0, &head->name,
-		    fault);
-		if (status != OK)
-			return status;
-		reader->owner = head->name;
-		head->next = 1;
-	} else if (reader->owner.len == 0) {
-		reason_set(&fault->reason,
-		    "the first record needs a name at the beginning of its "
-		    "line");
-		return word_fault(reader, 0, fault);
-	} else {
-		head->name = reader->owner;
-	}
-	return check_owner(reader, head, fault);
+	return ERR_MALFORMED;
 }
 
 /* Read TTL and class, in either order, and the type (RFC 1035 5.1). */
@@ -368,52 +277,44 @@ static enum status
 read_type(struct zone_reader *reader, struct zone_head *head,
     struct row_fault *fault)
 {
-	const struct entry *entry = &reader->entry;
+	struct word word;
 	bool has_class = false;
 
-	for (; head->next < entry->n; head->next++) {
-		const char *text = entry->words[head->next].text;
-		if (!head->has_ttl && ttl_parse(&head->ttl, text)) {
+	for (;;) {
+		if (!word_next(&word, &reader->rest))
+			return refuse(fault, "the record's type is missing");
+		if (!head->has_ttl && isdigit((uint8_t)word.text[0])) {
 			head->has_ttl = true;
-			if (head->ttl <= INT32_MAX)
-				continue;
-			reason_set(&fault->reason,
-			    "a TTL is at most 2147483647 seconds");
-			return word_fault(reader, head->next, fault);
-		}
-		if (has_class ||
-		    (strcasecmp(text, "IN") != 0 &&
-			strcasecmp(text, "CLASS1") != 0))
+			if (!ttl_parse(&head->ttl, word.text) ||
+			    head->ttl > INT32_MAX)
+				return refuse(fault,
+				    "expected a TTL up to 2147483647 seconds");
+		} else if (!has_class &&
+		    (strcasecmp(word.text, "IN") == 0 ||
+			strcasecmp(word.text, "CLASS1") == 0)) {
+			has_class = true;
+		} else {
 			break;
-		has_class = true;
+		}
 	}
-	if (head->next == entry->n) {
-		reason_set(&fault->reason, "the record's type is missing");
-		return word_fault(reader, entry->n, fault);
-	}
-	const char *text = entry->words[head->next].text;
-	if (!type_parse(&head->type, text)) {
-		bool is_class = strcasecmp(text, "CH") == 0 ||
-		    strcasecmp(text, "HS") == 0;
-		reason_set(&fault->reason,
-		    is_class ? "class '%.60s' is not supported, only IN" :
-			       "unknown record type '%.60s'",
-		    text);
-		return word_fault(reader, head->next, fault);
-	}
-	head->next++;
-	return OK;
+	head->type_text = word.text;
+	if (type_parse(&head->type, word.text))
+		return OK;
+	bool is_class = strcasecmp(word.text, "CH") == 0 ||
+	    strcasecmp(word.text, "HS") == 0;
+	reason_set(&fault->reason,
+	    is_class ? "class '%.60s' is not supported, only IN" :
+		       "unknown record type '%.60s'",
+	    word.text);
+	return ERR_MALFORMED;
 }
 
 static bool
-is_signer_type(const struct zone_reader *reader, const struct zone_head *head)
+is_signer_type(const struct zone_head *head)
 {
-	const char *text = reader->entry.words[head->next - 1].text;
-
 	for (size_t i = 0; i < sizeof signer_types / sizeof signer_types[0];
 	     i++) {
-		if ((text[0] & 0xdf) == signer_types[i][0] &&
-		    strcasecmp(text, signer_types[i]) == 0)
+		if (strcasecmp(head->type_text, signer_types[i]) == 0)
 			return true;
 	}
 	return head->type == TYPE_RRSIG || head->type == TYPE_NSEC ||
@@ -425,20 +326,15 @@ static enum status
 read_data(struct zone_reader *reader, const struct zone_head *head, size_t *len,
     struct row_fault *fault)
 {
-	const struct entry *entry = &reader->entry;
-	size_t at = 0;
-
-	fault->reason.text[0] = '\0';
-	enum status status = rdata_parse(reader->rdata, len, head->type,
-	    entry->words + head->next, entry->n - head->next,
-	    &top_file(reader)->origin, &at, &fault->reason);
-	if (status == OK)
-		return OK;
 	char type[TYPE_TEXT_MAX];
-	struct reason why = fault->reason;
+	struct reason why;
+
+	if (rdata_parse(reader->rdata, len, head->type, reader->rest,
+		&top_file(reader)->origin, &why) == OK)
+		return OK;
 	reason_set(&fault->reason, "%s: %.400s", type_format(type, head->type),
 	    why.text);
-	return word_fault(reader, head->next + at, fault);
+	return ERR_MALFORMED;
 }
 
 /* Find the TTL: the record's own, $TTL, that of the last record, or the SOA's
@@ -456,7 +352,7 @@ find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
 		reason_set(&fault->reason,
 		    "the TTL is missing: add it here, or put a $TTL line "
 		    "before");
-		return word_fault(reader, 0, fault);
+		return ERR_MALFORMED;
 	}
 	if (!reader->has_default_ttl) {
 		reader->ttl = head->ttl;
@@ -473,15 +369,15 @@ check_zone(struct zone_reader *reader, const struct zone_head *head,
 	char name[NAME_TEXT_MAX];
 	char zone[NAME_TEXT_MAX];
 
-	if (head->type != TYPE_SOA || dname_equal(&head->name, &reader->apex))
+	if (head->type != TYPE_SOA ||
+	    dname_equal(&reader->owner, &reader->apex))
 		return OK;
 
 	reason_set(&fault->reason,
 	    "this is a file of the zone %.200s, but the registry has the zone "
 	    "%.200s",
-	    dname_format(name, sizeof name, &head->name),
+	    dname_format(name, sizeof name, &reader->owner),
 	    dname_format(zone, sizeof zone, &reader->apex));
-	(void)word_fault(reader, 0, fault);
 	return ERR_FOREIGN;
 }
 
@@ -502,18 +398,18 @@ static enum status
 read_record(struct zone_reader *reader, struct row *out, struct arena *arena,
     struct row_fault *fault)
 {
-	struct zone_head head = { .next = 0 };
+	struct zone_head head = { .has_ttl = false };
 	size_t len = 0;
 
-	enum status status = read_owner(reader, &head, fault);
+	enum status status = read_owner(reader, fault);
 	if (status != OK)
-		return head.next == 1 ? report_foreign(reader, &head, fault) :
-					status;
-	fault->owner = head.owner;
+		return status;
+	if (check_owner(reader, &head, fault) != OK)
+		return report_foreign(reader, &head, fault);
 	status = read_type(reader, &head, fault);
 	if (status != OK)
 		return status;
-	if (is_signer_type(reader, &head)) {
+	if (is_signer_type(&head)) {
 		reader->n_signatures++;
 		return OK;
 	}
@@ -528,11 +424,10 @@ read_record(struct zone_reader *reader, struct row *out, struct arena *arena,
 		status = check_zone(reader, &head, fault);
 	if (status != OK)
 		return status;
-	const struct word *first = &reader->entry.words[0];
-	out->path = top_file(reader)->source.path;
-	out->line = first->line;
+	out->path = fault->path;
+	out->line = fault->line;
 	row_add(out, arena, owner_blob(&head.owner), head.type, head.ttl,
-	    (struct blob){ reader->rdata, len }, first->column);
+	    (struct blob){ reader->rdata, len }, 1);
 	return OK;
 }
 
@@ -546,7 +441,6 @@ end_file(struct zone_reader *reader)
 	reader->paths[reader->n_paths++] = file->source.path;
 	file->source.path = NULL;
 	reader->owner = file->owner_before;
-	reader->last.text_len = 0;
 	source_close(&file->source);
 	reader->depth--;
 }
@@ -563,11 +457,13 @@ zone_reader_next(struct zone_reader *reader, struct row *out,
 			end_file(reader);
 			continue;
 		}
+		fault->owner.len = 0;
+		if (status == ERR_MALFORMED && reader->entry.text[0] != ' ')
+			reader->owner.len = 0; /* as in read_owner */
 		if (status != OK)
 			return status;
-		const struct word *first = &reader->entry.words[0];
-		if (reader->entry.has_owner && !first->is_quoted &&
-		    first->text[0] == '$')
+		reader->rest = reader->entry.text;
+		if (reader->rest[0] == '$')
 			status = on_directive(reader, fault);
 		else
 			status = read_record(reader, out, arena, fault);

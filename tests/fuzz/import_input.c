@@ -69,11 +69,22 @@ have_carriers(void)
 	FUZZ_CHECK(carriers_add(carriers, "1511", carrier) == OK);
 }
 
+/* Whether the text of a record gives the same bytes again. */
+static bool
+reads_back(const struct request_rr *rr)
+{
+	static char text[RDATA_TEXT_MAX];
+	static uint8_t again[RDATA_MAX];
+	size_t len = 0;
+
+	return rdata_format(text, rr->type, rr->rdata) > 0 &&
+	    rdata_parse(again, &len, rr->type, text, &apex, NULL) == OK &&
+	    blob_equal((struct blob){ again, len }, rr->rdata);
+}
+
 static void
 check_row(const struct row *row)
 {
-	static char text[RDATA_TEXT_MAX];
-
 	FUZZ_CHECK(row->n > 0 && row->n <= ROW_RRS_MAX && row->line > 0);
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->rrs[i];
@@ -83,7 +94,7 @@ check_row(const struct row *row)
 			rr->rdata.len == 0 :
 			rdata_check(rr->type, rr->rdata, NULL) == OK);
 		FUZZ_CHECK(i >= FORMATTED_MAX || rr->rdata.len == 0 ||
-		    rdata_format(text, rr->type, rr->rdata) > 0);
+		    reads_back(rr));
 	}
 }
 

@@ -207,22 +207,15 @@ write_node(struct csv_writer *writer, const char *name,
 	arena_init(&arena);
 	assert_true(n <= 8);
 	for (size_t i = 0; i < n; i++) {
-		struct word words[8];
 		char copy[256];
-		size_t n_words = 0;
+		char *rest = copy;
+		struct word type;
 		size_t len = 0;
-		size_t at = 0;
-		struct reason reason;
 		snprintf(copy, sizeof copy, "%s", lines[i]);
-		for (char *w = strtok(copy, "|"); w != NULL;
-		     w = strtok(NULL, "|"))
-			words[n_words++] = (struct word){
-				.text = w, .len = strlen(w), .is_quoted = true
-			};
-		assert_true(type_parse(&records[i].type, words[0].text));
+		assert_true(word_next(&type, &rest));
+		assert_true(type_parse(&records[i].type, type.text));
 		assert_int_equal(rdata_parse(data[i], &len, records[i].type,
-				     words + 1, n_words - 1, &root, &at,
-				     &reason),
+				     rest, &root, NULL),
 		    OK);
 		records[i].ttl = 300;
 		records[i].rdata = (struct blob){ data[i], len };
@@ -257,13 +250,13 @@ csv_write_node__numbers_and_blocks__read_back(void **state)
 
 	(void)state;
 	assert_int_equal(csv_write_start(&writer, out), OK);
-	NODE(&writer, "*.2.1", "TXT|ocn=1510", "TXT|location=X, Y",
-	    "NAPTR|100|10|u|E2U+sip|!^(.*)$!sip:\\\\1@b!|.");
-	NODE(&writer, "*.2.1.w", "TXT|assignee=A \\\"B\\\"");
-	NODE(&writer, "3.2.1", "TXT|ocn=1511", "TXT|cnam=C", "TXT|lrn=14",
-	    "NAPTR|100|10|u|E2U+sip|!^.*$!sip:a@b!|.",
-	    "NAPTR|50|50|u|E2U+pstn:tel|!^(.*)$!tel:\\\\1\\;npdi!|.");
-	NODE(&writer, "3.2.1.w", "TXT|zip=1", "TXT|location=Z");
+	NODE(&writer, "*.2.1", "TXT ocn=1510", "TXT \"location=X, Y\"",
+	    "NAPTR 100 10 u E2U+sip !^(.*)$!sip:\\\\1@b! .");
+	NODE(&writer, "*.2.1.w", "TXT \"assignee=A \\\"B\\\"\"");
+	NODE(&writer, "3.2.1", "TXT ocn=1511", "TXT cnam=C", "TXT lrn=14",
+	    "NAPTR 100 10 u E2U+sip !^.*$!sip:a@b! .",
+	    "NAPTR 50 50 u E2U+pstn:tel !^(.*)$!tel:\\\\1\\;npdi! .");
+	NODE(&writer, "3.2.1.w", "TXT zip=1", "TXT location=Z");
 	assert_int_equal(csv_write_end(&writer), OK);
 	fclose(out);
 	assert_string_equal(text,
@@ -287,7 +280,7 @@ csv_write_node__numbers_and_blocks__read_back(void **state)
 static void
 csv_write_node__other_records__counted(void **state)
 {
-	static const char *const derived[] = { "TXT|ocn=1510" };
+	static const char *const derived[] = { "TXT ocn=1510" };
 	struct csv_writer writer;
 	char *text = NULL;
 	size_t len = 0;
@@ -295,10 +288,10 @@ csv_write_node__other_records__counted(void **state)
 
 	(void)state;
 	assert_int_equal(csv_write_start(&writer, out), OK);
-	NODE(&writer, "2.1", "TXT|ocn=1510", "TXT|status=assigned", "TXT|zip=9",
-	    "NAPTR|10|10|u|E2U+sip|!^.*$!sip:a@b!|.", "A|192.0.2.1");
-	NODE(&writer, "3.1", "TXT|cnam=nobody");
-	NODE(&writer, "ns1", "A|192.0.2.1");
+	NODE(&writer, "2.1", "TXT ocn=1510", "TXT status=assigned", "TXT zip=9",
+	    "NAPTR 10 10 u E2U+sip !^.*$!sip:a@b! .", "A 192.0.2.1");
+	NODE(&writer, "3.1", "TXT cnam=nobody");
+	NODE(&writer, "ns1", "A 192.0.2.1");
 	write_node(&writer, "4.1", derived, 1, true);
 	assert_int_equal(csv_write_end(&writer), OK);
 	fclose(out);
@@ -320,10 +313,10 @@ csv_write_node__no_ocn__blocks_only(void **state)
 
 	(void)state;
 	assert_int_equal(csv_write_start(&writer, out), OK);
-	NODE(&writer, "*.2.1", "TXT|location=X");
-	NODE(&writer, "*.3.1", "TXT|status=reserved");
-	NODE(&writer, "*.4.1.w", "TXT|assignee=Y");
-	NODE(&writer, "5.1.w", "TXT|assignee=Y");
+	NODE(&writer, "*.2.1", "TXT location=X");
+	NODE(&writer, "*.3.1", "TXT status=reserved");
+	NODE(&writer, "*.4.1.w", "TXT assignee=Y");
+	NODE(&writer, "5.1.w", "TXT assignee=Y");
 	assert_int_equal(csv_write_end(&writer), OK);
 	fclose(out);
 	assert_string_equal(text, ALL "12*,,,,,,,,X\n14*,,,,,,Y,,\n");
@@ -343,12 +336,12 @@ csv_write_node__odd_regexp__whole(void **state)
 
 	(void)state;
 	assert_int_equal(csv_write_start(&writer, out), OK);
-	NODE(&writer, "2.1", "TXT|ocn=1510",
-	    "NAPTR|100|10|u|E2U+sip|!^(.*)$!sip:a@b!|.");
-	NODE(&writer, "3.1", "TXT|ocn=1510",
-	    "NAPTR|100|10|u|E2U+sip|!^.*$!sip:a@b!i|.");
-	NODE(&writer, "4.1", "TXT|ocn=1510",
-	    "NAPTR|100|10|u|E2U+sip|!^.*$!tel:1!|.");
+	NODE(&writer, "2.1", "TXT ocn=1510",
+	    "NAPTR 100 10 u E2U+sip !^(.*)$!sip:a@b! .");
+	NODE(&writer, "3.1", "TXT ocn=1510",
+	    "NAPTR 100 10 u E2U+sip !^.*$!sip:a@b!i .");
+	NODE(&writer, "4.1", "TXT ocn=1510",
+	    "NAPTR 100 10 u E2U+sip !^.*$!tel:1! .");
 	assert_int_equal(csv_write_end(&writer), OK);
 	fclose(out);
 	assert_string_equal(text,
@@ -411,8 +404,8 @@ csv_write_node__formula__made_text(void **state)
 		size_t len = 0;
 		FILE *out = open_memstream(&text, &len);
 		assert_int_equal(csv_write_start(&writer, out), OK);
-		snprintf(cnam, sizeof cnam, "TXT|cnam=%s", values[i]);
-		const char *const lines[] = { "TXT|ocn=1510", cnam };
+		snprintf(cnam, sizeof cnam, "TXT cnam=%s", values[i]);
+		const char *const lines[] = { "TXT ocn=1510", cnam };
 		write_node(&writer, "3.2.1", lines, 2, 0);
 		assert_int_equal(csv_write_end(&writer), OK);
 		fclose(out);

@@ -101,8 +101,8 @@ zone_reader_next__no_ttl__settled_or_said(void **state)
 	expect("@ SOA a. b. 1 2 3 4 77\na TXT x\n",
 	    "1: . 77 SOA a. b. 1 2 3 4 77\n2: a. 77 TXT \"x\"\nend\n");
 	expect("a 2147483648 TXT x\n$TTL x\n$TTL\n",
-	    "1:3! a TTL is at most 2147483647 seconds\n"
-	    "2:6! expected $TTL and a time up to 2147483647 seconds\n"
+	    "1:1! expected a TTL up to 2147483647 seconds\n"
+	    "2:1! expected $TTL and a time up to 2147483647 seconds\n"
 	    "3:1! expected $TTL and a time up to 2147483647 seconds\nend\n");
 }
 
@@ -117,7 +117,7 @@ zone_reader_next__private_name__refused(void **state)
 	       "a 9 TXT good\n",
 	    "1:1! a._KEY._Registry.e164.example.: the registry uses this name "
 	    "itself\n"
-	    "2:2! a._KEY._Registry.e164.example.: the registry uses this name "
+	    "2:1! a._KEY._Registry.e164.example.: the registry uses this name "
 	    "itself\n"
 	    "3: a. 9 TXT \"good\"\nend\n");
 }
@@ -144,33 +144,48 @@ zone_reader_next__faults__said_and_passed(void **state)
 	       "$ORIGIN\n"
 	       "$ORIGIN a..b\n"
 	       "a TXT good\n",
-	    "2:2! the first record needs a name at the beginning of its line\n"
+	    "2:1! the record needs a name at the beginning of its line\n"
 	    "3:1! 'a..b' is not a domain name\n"
-	    "4:3! unknown record type 'BOGUS'\n"
+	    "4:1! unknown record type 'BOGUS'\n"
 	    "5:1! the record's type is missing\n"
-	    "6:3! the record's type is missing\n"
-	    "7:3! class 'CH' is not supported, only IN\n"
-	    "8:5! A: expected an IPv4 address, found '192.0.2'\n"
-	    "9:12! the closing quote is missing\n"
-	    "10:9! found ')' without '('\n"
-	    "11:8! nothing follows a '\\'\n"
-	    "12:7! control characters are not allowed\n"
+	    "6:1! the record's type is missing\n"
+	    "7:1! class 'CH' is not supported, only IN\n"
+	    "8:1! A: '192.0.2' is malformed or out of range\n"
+	    "9:1! the closing quote is missing\n"
+	    "10:1! unbalanced parentheses\n"
+	    "11:1! nothing follows a '\\'\n"
+	    "12:1! control characters are not allowed\n"
 	    "13:1! other.example. is not in the zone e164.example.\n"
 	    "14:1! '$GENERATE' is not supported: expected $ORIGIN, $TTL or "
 	    "$INCLUDE\n"
 	    "15:1! expected $ORIGIN and one name\n"
-	    "16:9! 'a..b' is not a domain name\n"
+	    "16:1! 'a..b' is not a domain name\n"
 	    "17: a. 1 TXT \"good\"\nend\n");
 }
 
-/* An open parenthesis is reported where it begins. */
+/* The lines after a bad one do not fall to the name before it. */
+static void
+zone_reader_next__bad_owner__not_inherited(void **state)
+{
+	(void)state;
+	expect("a 1 TXT x\nb..c TXT y\n TXT z\na TXT x\nb TXT \"y\n TXT z\n",
+	    "1: a. 1 TXT \"x\"\n"
+	    "2:1! 'b..c' is not a domain name\n"
+	    "3:1! the record needs a name at the beginning of its line\n"
+	    "4: a. 1 TXT \"x\"\n"
+	    "5:1! the closing quote is missing\n"
+	    "6:1! the record needs a name at the beginning of its line\n"
+	    "end\n");
+}
+
+/* An open parenthesis is reported in the first line of its record. */
 static void
 zone_reader_next__open_parenthesis__said_where_it_opens(void **state)
 {
 	(void)state;
-	expect("a 1 TXT ( b\n c\n", "1:9! the ')' is missing\nend\n");
+	expect("a 1 TXT ( b\n c\n", "1:1! unbalanced parentheses\nend\n");
 	expect("a 1 TXT ( b\nc 1 TXT ( d )\ne 1 TXT f\n",
-	    "1:9! the ')' is missing before the next '('\n"
+	    "1:1! unbalanced parentheses\n"
 	    "3: e. 1 TXT \"f\"\nend\n");
 }
 
@@ -242,11 +257,11 @@ zone_reader_next__include__beside_and_bounded(void **state)
 	    "than 8 deep\nend\n");
 	expect("$INCLUDE /etc/passwd\n$INCLUDE ../x\n$INCLUDE a/../../x\n"
 	       "$INCLUDE\n$INCLUDE nowhere\n",
-	    "1:10! '/etc/passwd' is not below the directory of this file\n"
-	    "2:10! '../x' is not below the directory of this file\n"
-	    "3:10! 'a/../../x' is not below the directory of this file\n"
+	    "1:1! '/etc/passwd' is not below the directory of this file\n"
+	    "2:1! '../x' is not below the directory of this file\n"
+	    "3:1! 'a/../../x' is not below the directory of this file\n"
 	    "4:1! expected $INCLUDE, a file and at most one name\n"
-	    "5:10! nowhere: No such file or directory\nend\n");
+	    "5:1! nowhere: No such file or directory\nend\n");
 }
 
 /* After an included file the last name is again that of the including file,
@@ -299,37 +314,6 @@ zone_reader_next__huge_record__fault(void **state)
 	int head = sprintf(text, "a 1 TXT ");
 	memset(text + head, 'x', HUGE_LEN);
 	strcpy(text + head + HUGE_LEN, "\nb 1 TXT y\n");
-	fixture_write("in", text, strlen(text));
-	char *got = fixture_read(IMPORT_ZONE, "in", NULL);
-	assert_non_null(strstr(got,
-	    "! the record is longer than 256 KiB\n"
-	    "2: b. 1 TXT \"y\"\nend\n"));
-	free(got);
-	for (int i = 0; i < HUGE_LEN; i += 2)
-		memcpy(text + head + i, "x ", 2);
-	fixture_write("in", text, strlen(text));
-	got = fixture_read(IMPORT_ZONE, "in", NULL);
-	assert_non_null(strstr(got,
-	    "! the record has more than 8192 words\n"
-	    "2: b."));
-	free(got);
-	free(text);
-}
-
-/* The limit includes the NUL of each word. */
-static void
-zone_reader_next__full_then_empty_words__fault(void **state)
-{
-	/* "a", "1", "TXT" and the long word, each with its NUL */
-	enum { LONG_LEN = 256 * 1024 - 8 - 1, EMPTY = 3000 };
-	char *text = malloc(LONG_LEN + 3 * EMPTY + 64);
-
-	(void)state;
-	int head = sprintf(text, "a 1 TXT ");
-	memset(text + head, 'x', LONG_LEN);
-	for (int i = 0; i < EMPTY; i++)
-		memcpy(text + head + LONG_LEN + 3 * i, " \"\"", 3);
-	strcpy(text + head + LONG_LEN + 3 * EMPTY, "\nb 1 TXT y\n");
 	fixture_write("in", text, strlen(text));
 	char *got = fixture_read(IMPORT_ZONE, "in", NULL);
 	assert_non_null(strstr(got,
@@ -440,8 +424,7 @@ main(void)
 		cmocka_unit_test(
 		    zone_reader_next__many_includes__counted_when_opened),
 		cmocka_unit_test(zone_reader_next__huge_record__fault),
-		cmocka_unit_test(
-		    zone_reader_next__full_then_empty_words__fault),
+		cmocka_unit_test(zone_reader_next__bad_owner__not_inherited),
 		cmocka_unit_test(import_file_open__no_file__said),
 		cmocka_unit_test(import_format__names),
 		cmocka_unit_test(zone_write_node__apex_and_derived__reads_back),
