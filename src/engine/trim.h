@@ -57,8 +57,8 @@ MUST_CHECK enum status trim_step(struct trim *trim, struct reason *reason);
  */
 bool trim_on_tick(struct engine *engine);
 
-/* After a burst of changes, write the image to its file, and give back memory
- * that the C library keeps. The engine thread calls this at each tick. */
+/* After a burst of changes, give back memory that the C library keeps. The
+ * engine thread calls this at each tick. */
 void trim_when_quiet(struct engine *engine);
 
 #endif

@@ -52,7 +52,6 @@ struct replica {
 	struct store *store;      /* all names, on disk, some slots behind */
 	struct candidate next;
 	size_t n_changed; /* names in the last applied slot */
-	size_t n_bulk;    /* those of them in bulk parts */
 	/* Loaded from the store by replica_load_tables, then kept up to date
 	 * with each slot. */
 	bool has_tables;

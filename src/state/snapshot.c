@@ -1,9 +1,12 @@
 /*
- * Writes the image to its file in pieces, and reads it back. Nothing here can
- * fail: without the file the next start takes longer, no more. So the file is
- * not synced; the check at the start finds one that a power cut left
- * unfinished. The file becomes the process's memory, so it counts only with a
- * code that nobody can make without the group's secret. The engine thread.
+ * Writes the image to its file, and reads it back. Nothing here can fail:
+ * without the file the next start takes longer, no more. So the file is not
+ * synced; the check at the start finds one that a power cut left unfinished.
+ * The file becomes the process's memory, so it counts only with a code that
+ * nobody can make without the group's secret. The engine thread.
+ *
+ * The writer is a forked child, as in Redis: copy-on-write gives it the image
+ * of one slot, however large, while the engine goes on to the next.
  */
 #include "state/snapshot.h"
 
@@ -14,16 +17,17 @@
 #include "state/image_replay.h"
 #include "state/replica.h"
 #include "state/state_dir.h"
-#include "sys/clock.h"
 #include "sys/file.h"
 #include "sys/log.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 enum {
@@ -34,10 +38,8 @@ enum {
 	CHAIN_AT = LEN_AT + 8,
 	SLOT_AT = CHAIN_AT + HASH_LEN,
 	CODE_AT = HEAD_LEN - HASH_LEN,
-	PIECE_LEN = 1 << 20,  /* written or read at once */
-	REPLAY_MIN = 1 << 20, /* bytes of changesets; see replay_most */
-	BULK_MOST = 4 * SNAPSHOT_BULK_NAMES, /* see bulk_left */
-	WEAR_BYTES_S = 65536, /* written on average while the registrar runs */
+	PIECE_LEN = 1 << 20, /* written or read at once */
+	REPLAY_SHARE = 4, /* a start replays up to 1/4 of the image's length */
 };
 
 static const uint8_t MAGIC[MAGIC_LEN] = "e164img\2";
@@ -50,14 +52,6 @@ add_piece(struct hash *chain, const void *data, size_t len)
 
 	hash_ops_sodium.blake2b(&pair[1], data, len);
 	hash_ops_sodium.blake2b(chain, pair, sizeof pair);
-}
-
-/* Bytes of changesets that a start replays at most into an image of this
- * length. They take less time than making the image from the store. */
-static uint64_t
-replay_most(uint64_t len)
-{
-	return len > REPLAY_MIN ? len : REPLAY_MIN;
 }
 
 /* Make a head. @param out HEAD_LEN bytes. @param at the state that the image
@@ -186,7 +180,6 @@ read_file(struct snapshot *snapshot, int fd, const char *path,
 	make_head(wanted, snapshot, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, sizeof head) != 0)
 		return ERR_DAMAGED;
-	snapshot->replay_left = replay_most(len);
 	return image_adopt(&replica->image, replica->region,
 	    replica->region_len, (size_t)len);
 }
@@ -216,13 +209,9 @@ snapshot_load(struct snapshot *snapshot, const struct journal_config *journal)
 			image_destroy(replica->image);
 		}
 	}
-	/* The next slot removes a file that is too old, or cannot be used. */
-	snapshot->replay_left = status == OK &&
-		replayed < snapshot->replay_left ?
-	    snapshot->replay_left - replayed :
-	    1;
 	if (status == OK) {
 		snapshot->slot = at.slot;
+		snapshot->replay_len = replayed;
 		return true;
 	}
 	replica->image = NULL;
@@ -237,29 +226,58 @@ snapshot_load(struct snapshot *snapshot, const struct journal_config *journal)
 
 /* --- writing */
 
-void
-snapshot_drop(struct snapshot *snapshot)
+/* @return 0 or an errno. */
+static int
+write_at(int fd, const uint8_t *data, size_t len, size_t offset)
 {
-	char path[STATE_FILE_MAX];
-
-	if (!snapshot->is_writing)
-		return;
-	snapshot->is_writing = false;
-	(void)close(snapshot->fd);
-	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
+	for (size_t done = 0; done < len;) {
+		ssize_t n = pwrite(fd, data + done, len - done,
+		    (off_t)(offset + done));
+		if (n > 0)
+			done += (size_t)n;
+		else if (n == 0 || errno != EINTR)
+			return n == 0 ? EIO : errno;
+	}
+	return 0;
 }
 
-/* Remove the file that a start would use. The next one may begin at once. */
-static void
-remove_file(struct snapshot *snapshot)
+/* Write the image's memory, and then the head. The child of a process with
+ * threads calls this, so it must take no lock: no malloc, stdio or log.
+ * @param parent give up when this is no longer the parent process; 0: never.
+ * @return 0 or an errno. */
+static int
+write_file(const struct snapshot *snapshot, int fd, pid_t parent)
+{
+	const struct blob memory = image_memory(snapshot->replica->image);
+	struct hash chain = { { 0 } };
+	uint8_t head[HEAD_LEN];
+
+	for (size_t at = 0; at < memory.len; at += PIECE_LEN) {
+		const size_t left = memory.len - at;
+		const size_t len = left < PIECE_LEN ? left : PIECE_LEN;
+		if (parent != 0 && getppid() != parent)
+			return ECANCELED;
+		int error = write_at(fd, memory.data + at, len, HEAD_LEN + at);
+		if (error != 0)
+			return error;
+		add_piece(&chain, memory.data + at, len);
+	}
+	make_head(head, snapshot, &snapshot->replica->at, memory.len, &chain);
+	return write_at(fd, head, sizeof head, 0);
+}
+
+void
+snapshot_cancel(struct snapshot *snapshot)
 {
 	char path[STATE_FILE_MAX];
 
-	(void)unlink(state_dir_file(path, snapshot->dir, "image"));
-	snapshot->slot = 0;
-	snapshot->replay_left = 0;
-	snapshot->bulk_left = 0;
-	snapshot->next_ms = 0;
+	if (snapshot->writer != 0) {
+		(void)kill(snapshot->writer, SIGKILL);
+		(void)waitpid(snapshot->writer, NULL, 0);
+	}
+	snapshot->writer = 0;
+	snapshot->new_slot = 0;
+	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
 }
 
 void
@@ -267,159 +285,142 @@ snapshot_remove(struct snapshot *snapshot)
 {
 	char path[STATE_FILE_MAX];
 
-	snapshot_drop(snapshot);
-	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
-	snapshot->waiting_slot = 0;
-	remove_file(snapshot);
+	snapshot_cancel(snapshot);
+	(void)unlink(state_dir_file(path, snapshot->dir, "image"));
+	snapshot->slot = 0;
+	snapshot->has_begun = false;
+}
+
+/* Log why image.new is of no use, and remove it. */
+static void
+give_up(struct snapshot *snapshot, const char *why)
+{
+	char path[STATE_FILE_MAX];
+	struct reason reason;
+
+	reason_set(&reason, "cannot write %s: %s",
+	    state_dir_file(path, snapshot->dir, "image.new"), why);
+	log_reason(LOG_IMAGE_NOT_KEPT, reason.text);
+	snapshot_cancel(snapshot);
+}
+
+/* Create image.new for the present slot. It is always a new file, because the
+ * writer of a killed process may still have the old one open.
+ * @return its descriptor; -1: that failed, and is logged. */
+static int
+create_file(struct snapshot *snapshot)
+{
+	char path[STATE_FILE_MAX];
+
+	snapshot_cancel(snapshot);
+	snapshot->new_slot = snapshot->replica->at.slot;
+	snapshot->replay_len = 0;
+	snapshot->has_begun = true;
+	int fd = open(state_dir_file(path, snapshot->dir, "image.new"),
+	    O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd < 0)
+		give_up(snapshot, strerror(errno));
+	return fd;
 }
 
 void
 snapshot_on_slot(struct snapshot *snapshot, size_t len)
 {
-	const struct replica *replica = snapshot->replica;
-
-	snapshot->n_bulk += replica->n_bulk;
-	if (replica->n_bulk > 0 && snapshot->bulk_left >= replica->n_changed) {
-		snapshot->bulk_left -= replica->n_changed;
-		return;
-	}
-	len += replica->n_changed * REPLAY_NAME_BYTES;
-	if (snapshot->replay_left > len)
-		snapshot->replay_left -= len;
-	else if (snapshot->replay_left > 0)
-		remove_file(snapshot);
-}
-
-/* Write the next piece of the memory. After the last one write the head, which
- * says that the rest is there, and close the file.
- * @return true: image.new is complete. */
-static bool
-write_piece(struct snapshot *snapshot)
-{
-	struct reason reason = { "" };
-	char path[STATE_FILE_MAX];
-	uint8_t head[HEAD_LEN];
-	struct blob memory = image_memory(snapshot->replica->image);
-	size_t left = memory.len - snapshot->offset;
-	size_t len = left < PIECE_LEN ? left : PIECE_LEN;
-	const uint8_t *data = memory.data + snapshot->offset;
-
-	state_dir_file(path, snapshot->dir, "image.new");
-	enum status status = file_write_at(&file_ops_system, snapshot->fd, path,
-	    data, len, HEAD_LEN + snapshot->offset, &reason);
-	add_piece(&snapshot->chain, data, len);
-	snapshot->offset += len;
-	if (status == OK && len < left)
-		return false;
-	if (status == OK) {
-		make_head(head, snapshot, &snapshot->replica->at, memory.len,
-		    &snapshot->chain);
-		status = file_write_at(&file_ops_system, snapshot->fd, path,
-		    head, sizeof head, 0, &reason);
-	}
-	if (status != OK) {
-		snapshot_drop(snapshot);
-		log_reason(LOG_IMAGE_NOT_KEPT, reason.text);
-		return false;
-	}
-	snapshot->is_writing = false;
-	(void)close(snapshot->fd);
-	return true;
-}
-
-/* Make the complete image.new the file that a start uses.
- * @param slot that it shows.
- * @return false: that failed, and image.new is removed. */
-static bool
-put_in_place(struct snapshot *snapshot, uint64_t slot)
-{
-	struct reason reason;
-	char path[STATE_FILE_MAX];
-	char final[STATE_FILE_MAX];
-
-	/* If a rename replaces a file, ext4 writes the new one to the disk at
-	 * once, and the journal's syncs wait for that. */
-	remove_file(snapshot);
-	snapshot->waiting_slot = 0;
-	state_dir_file(path, snapshot->dir, "image.new");
-	if (rename(path, state_dir_file(final, snapshot->dir, "image")) != 0) {
-		reason_set(&reason, "cannot rename %s: %s", path,
-		    strerror(errno));
-		log_reason(LOG_IMAGE_NOT_KEPT, reason.text);
-		(void)unlink(path);
-		return false;
-	}
-	snapshot->slot = slot;
-	snapshot->replay_left = replay_most(snapshot->offset);
-	return true;
-}
-
-void
-snapshot_step(struct snapshot *snapshot)
-{
-	struct replica *replica = snapshot->replica;
-
-	if (snapshot->waiting_slot != 0 &&
-	    store_position(replica->store).slot >= snapshot->waiting_slot &&
-	    put_in_place(snapshot, snapshot->waiting_slot))
-		snapshot->bulk_left = BULK_MOST;
-	if (snapshot->is_writing && write_piece(snapshot) &&
-	    put_in_place(snapshot, replica->at.slot))
-		snapshot->next_ms = clock_mono_ms() +
-		    (uint64_t)snapshot->offset * 1000 / WEAR_BYTES_S;
+	snapshot->replay_len += len +
+	    snapshot->replica->n_changed * REPLAY_NAME_BYTES;
 }
 
 bool
 snapshot_is_due(const struct snapshot *snapshot)
 {
-	return snapshot->n_bulk >= SNAPSHOT_BULK_NAMES &&
-	    snapshot->waiting_slot == 0 &&
-	    image_memory(snapshot->replica->image).len <= SNAPSHOT_BULK_LEN;
-}
-
-void
-snapshot_write_ahead(struct snapshot *snapshot)
-{
-	const uint64_t end_ms = clock_mono_ms() + SNAPSHOT_BULK_MS;
-
-	snapshot_begin(snapshot);
-	while (snapshot->is_writing) {
-		if (write_piece(snapshot))
-			snapshot->waiting_slot = snapshot->replica->at.slot;
-		else if (clock_mono_ms() >= end_ms)
-			snapshot_drop(snapshot);
-	}
+	if (snapshot->new_slot != 0 || snapshot->replica->next.is_open)
+		return false;
+	const size_t len = image_memory(snapshot->replica->image).len;
+	/* Without a file, all of the image counts as changed. */
+	const bool has_none = snapshot->slot == 0 && !snapshot->has_begun;
+	return snapshot->replay_len + (has_none ? len : 0) >=
+	    len / REPLAY_SHARE + SNAPSHOT_SLACK_LEN;
 }
 
 void
 snapshot_begin(struct snapshot *snapshot)
 {
-	struct reason reason;
-	char path[STATE_FILE_MAX];
+	const pid_t parent = getpid();
 
-	if (snapshot->is_writing ||
-	    snapshot->slot == snapshot->replica->at.slot)
+	int fd = create_file(snapshot);
+	if (fd < 0)
 		return;
-	snapshot->n_bulk = 0;
-	snapshot->waiting_slot = 0;
-	state_dir_file(path, snapshot->dir, "image.new");
-	int fd = open(path,
-	    O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0) {
-		reason_set(&reason, "cannot write %s: %s", path,
-		    strerror(errno));
-		log_reason(LOG_IMAGE_NOT_KEPT, reason.text);
-		return;
+	const pid_t child = fork();
+	if (child == 0) {
+		/* It must not keep the locks and sockets of a killed parent. */
+		if (dup2(fd, 0) < 0)
+			_exit(errno);
+		closefrom(1);
+		_exit(write_file(snapshot, 0, parent));
 	}
-	snapshot->is_writing = true;
-	snapshot->fd = fd;
-	snapshot->offset = 0;
-	snapshot->chain = (struct hash){ { 0 } };
+	if (child > 0)
+		snapshot->writer = child;
+	else
+		give_up(snapshot, strerror(errno));
+	(void)close(fd);
+}
+
+/* Collect the writer if it has ended. */
+static void
+reap_writer(struct snapshot *snapshot)
+{
+	int how = 0;
+
+	const pid_t ended = waitpid(snapshot->writer, &how, WNOHANG);
+	if (ended == 0)
+		return;
+	snapshot->writer = 0;
+	if (ended < 0)
+		give_up(snapshot, strerror(errno));
+	else if (WIFSIGNALED(how))
+		give_up(snapshot, "its writer was killed");
+	else if (WEXITSTATUS(how) != 0)
+		give_up(snapshot, strerror(WEXITSTATUS(how)));
 }
 
 void
-snapshot_finish(struct snapshot *snapshot)
+snapshot_step(struct snapshot *snapshot)
 {
-	while (snapshot->is_writing)
+	char from[STATE_FILE_MAX];
+	char to[STATE_FILE_MAX];
+
+	if (snapshot->writer != 0)
+		reap_writer(snapshot);
+	if (snapshot->writer != 0 || snapshot->new_slot == 0 ||
+	    store_position(snapshot->replica->store).slot < snapshot->new_slot)
+		return;
+	state_dir_file(from, snapshot->dir, "image.new");
+	state_dir_file(to, snapshot->dir, "image");
+	/* Exchange the files if possible. If a rename replaces a file, ext4
+	 * flushes the new one at once, and the journal's syncs wait for it. */
+	if (renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_EXCHANGE) != 0 &&
+	    rename(from, to) != 0) {
+		give_up(snapshot, strerror(errno));
+		return;
+	}
+	snapshot->slot = snapshot->new_slot;
+	snapshot_cancel(snapshot); /* image.new is the old cache now */
+}
+
+void
+snapshot_write(struct snapshot *snapshot)
+{
+	struct replica *replica = snapshot->replica;
+
+	if (snapshot->slot == replica->at.slot)
+		return;
+	int fd = create_file(snapshot);
+	if (fd < 0)
+		return;
+	const int error = write_file(snapshot, fd, 0);
+	(void)close(fd);
+	if (error != 0)
+		give_up(snapshot, strerror(error));
+	else if (store_wait_briefly(replica->store, replica->at.slot) == OK)
 		snapshot_step(snapshot);
 }
