@@ -84,7 +84,7 @@ print_result(const struct job *job, const struct remote_reply *reply,
 	if (is_done && job->is_rehearsal)
 		return EXIT_DONE;
 	if (job->order.is_json) {
-		struct message *out = message_create();
+		struct json_message *out = message_create();
 		message_set_text(out, "subject", title);
 		message_set_text(out, "rcode", rcode != NULL ? rcode : "");
 		message_set_flag(out, "done", is_done && !job->order.is_dry);

@@ -108,7 +108,7 @@ format_name(const struct listing *listing, char out[NAME_TEXT_MAX],
 
 /* Print a record as `sign TTL TYPE data`, or add its parts to a JSON object. */
 static void
-print_record(struct listing *listing, struct message *json, char sign,
+print_record(struct listing *listing, struct json_message *json, char sign,
     const struct rrset *rrset, struct blob rdata)
 {
 	char type[TYPE_TEXT_MAX];
@@ -128,8 +128,8 @@ print_record(struct listing *listing, struct message *json, char sign,
 
 /* @param item JSON object, or NULL to print text. */
 static void
-print_records(struct listing *listing, struct message *item, const char *key,
-    char sign, struct blob records)
+print_records(struct listing *listing, struct json_message *item,
+    const char *key, char sign, struct blob records)
 {
 	struct rrset rrset;
 	struct blob rdata;
@@ -145,11 +145,12 @@ print_records(struct listing *listing, struct message *item, const char *key,
 }
 
 static void
-print_name(struct listing *listing, struct message *json,
+print_name(struct listing *listing, struct json_message *json,
     const struct changes_name *name)
 {
-	struct message *item = json != NULL ? message_append(json, "names") :
-					      NULL;
+	struct json_message *item = json != NULL ?
+	    message_append(json, "names") :
+	    NULL;
 	char text[NAME_TEXT_MAX];
 
 	if (json != NULL || !format_private(text, name->owner))
@@ -163,7 +164,7 @@ print_name(struct listing *listing, struct message *json,
 }
 
 static void
-print_head(struct listing *listing, struct message *json,
+print_head(struct listing *listing, struct json_message *json,
     const struct request_changes *changes)
 {
 	const char *result = changes->rcode == 0 ?
@@ -196,7 +197,7 @@ print_request(void *arg, struct blob payload)
 {
 	struct listing *listing = arg;
 	struct reader r = reader_make(payload.data, payload.len);
-	struct message *json = listing->is_json ? message_create() : NULL;
+	struct json_message *json = listing->is_json ? message_create() : NULL;
 	struct request_changes changes;
 	struct changes_name name;
 
@@ -225,7 +226,7 @@ print_request(void *arg, struct blob payload)
 }
 
 static enum status
-on_begin(void *arg, const struct message *reply)
+on_begin(void *arg, const struct json_message *reply)
 {
 	struct listing *listing = arg;
 
@@ -236,7 +237,8 @@ on_begin(void *arg, const struct message *reply)
 /* Make a call and print the requests that arrive. @param listing is_json is
  * set; out: first, n. @param call is destroyed. */
 static int
-list(const struct tool *tool, struct listing *listing, struct message *call)
+list(const struct tool *tool, struct listing *listing,
+    struct json_message *call)
 {
 	const struct client_sink sink = {
 		.arg = listing, .begin = on_begin, .data = print_request
@@ -257,7 +259,7 @@ list(const struct tool *tool, struct listing *listing, struct message *call)
 
 /* Say where to begin. @return false if the text is neither slot nor time. */
 static bool
-set_since(struct message *call, const char *text)
+set_since(struct json_message *call, const char *text)
 {
 	uint64_t slot = 0;
 	uint64_t time_ms = 0;
@@ -272,7 +274,7 @@ set_since(struct message *call, const char *text)
 /* Restrict the call to a number. @return EXIT_DONE; EXIT_USAGE after printing
  * an error. */
 static int
-set_number(const struct tool *tool, struct message *call, const char *text)
+set_number(const struct tool *tool, struct json_message *call, const char *text)
 {
 	struct reason reason = { "" };
 	struct subject subject;
@@ -295,7 +297,7 @@ run_changes(const struct tool *tool)
 		{ "follow", no_argument, NULL, 'f' },
 		{ NULL, 0, NULL, 0 },
 	};
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	struct listing listing = { .is_json = false };
 	bool has_since = false;
 	int opt;

@@ -86,7 +86,7 @@ static enum status
 look_up(struct search *search, const char *name)
 {
 	const struct client_sink sink = { .arg = search, .node = on_node };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 
 	search->found = (struct blob){ .data = NULL };
 	message_set_text(call, "verb", "get");
@@ -143,7 +143,7 @@ read_slot(struct search *search, uint64_t slot)
 {
 	const struct client_sink sink = { .arg = search, .data = on_changes };
 	char digits[TN_DIGITS_MAX + 1];
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 
 	(void)tn_digits(digits, search->subject.tn);
 	message_set_text(call, "verb", "changes");
@@ -158,7 +158,7 @@ read_slot(struct search *search, uint64_t slot)
 
 /* The present records are read first, so that the history explains them. */
 static enum status
-add_user(struct search *search, struct message *event)
+add_user(struct search *search, struct json_message *event)
 {
 	char name[NAME_TEXT_MAX];
 	struct dname apex;
@@ -186,7 +186,7 @@ add_user(struct search *search, struct message *event)
 
 /* Add an attribute of a carrier as the member `key`. @param ocn NULL: none. */
 static enum status
-add_carrier(struct search *search, struct message *event, const char *key,
+add_carrier(struct search *search, struct json_message *event, const char *key,
     const char *ocn, enum attribute_id id)
 {
 	struct values values = { .n_known = 0 };
@@ -203,7 +203,7 @@ add_carrier(struct search *search, struct message *event, const char *key,
 }
 
 enum status
-contacts_add(const struct tool *tool, struct message *event, uint64_t slot,
+contacts_add(const struct tool *tool, struct json_message *event, uint64_t slot,
     struct reason *reason)
 {
 	struct search search = {

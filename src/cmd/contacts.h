@@ -23,6 +23,6 @@
  * @return as tool_stream.
  */
 MUST_CHECK enum status contacts_add(const struct tool *tool,
-    struct message *event, uint64_t slot, struct reason *reason);
+    struct json_message *event, uint64_t slot, struct reason *reason);
 
 #endif

@@ -21,7 +21,7 @@ enum {
 
 /* Print the warning that the log has as image-low. */
 static void
-print_image_warning(const struct message *reply)
+print_image_warning(const struct json_message *reply)
 {
 	uint64_t used = 0;
 	uint64_t most = 0;
@@ -36,7 +36,7 @@ print_image_warning(const struct message *reply)
 }
 
 static void
-print_status(const struct message *reply)
+print_status(const struct json_message *reply)
 {
 	static const char *const texts[] = { "registrar", "zone", "role",
 		"leader", "largest_carrier", "head", "tls_pin", "version",
@@ -59,8 +59,8 @@ print_status(const struct message *reply)
 			printf("%-15s %" PRIu64 "\n", numbers[i], number);
 	}
 	for (size_t i = 0; i < message_count(reply, "secondaries"); i++) {
-		const struct message *one = message_member(reply, "secondaries",
-		    i);
+		const struct json_message *one = message_member(reply,
+		    "secondaries", i);
 		const char *address = message_text(one, "address");
 		const char *state = message_text(one, "state");
 		uint64_t serial = 0;
@@ -82,7 +82,7 @@ run_status(const struct tool *tool)
  * tell it that its state is too old. If they are silent, it serves after
  * MEET_S. */
 static bool
-has_met_group(const struct message *reply)
+has_met_group(const struct json_message *reply)
 {
 	uint64_t uptime_s = 0;
 
@@ -94,7 +94,7 @@ has_met_group(const struct message *reply)
 /* Whether the registrar has a lasting problem. A service must not count as
  * failed because its disk is full: it answers queries. */
 static bool
-has_problem(const struct message *reply)
+has_problem(const struct json_message *reply)
 {
 	const char *problem = message_text(reply, "problem");
 
@@ -103,7 +103,7 @@ has_problem(const struct message *reply)
 }
 
 static bool
-is_ready(const struct message *reply, uint64_t slot)
+is_ready(const struct json_message *reply, uint64_t slot)
 {
 	uint64_t chosen = 0;
 	uint64_t applied = 0;
@@ -118,7 +118,7 @@ is_ready(const struct message *reply, uint64_t slot)
 
 /* Explain why the registrar is not ready. */
 static const char *
-explain_not_ready(const struct message *reply)
+explain_not_ready(const struct json_message *reply)
 {
 	const char *role = message_text(reply, "role");
 	const char *leader = message_text(reply, "leader");
@@ -141,7 +141,7 @@ wait_ready(const struct tool *tool, uint64_t slot, uint64_t until_ms)
 	struct reason reason = { "" };
 
 	for (;;) {
-		struct message *reply = NULL;
+		struct json_message *reply = NULL;
 		const char *why = NULL;
 		enum status status = tool_ask(tool, "status", &reply, &reason);
 		bool is_good = status == OK && is_ready(reply, slot);
@@ -195,7 +195,7 @@ run_wait(const struct tool *tool)
 int
 run_reload(const struct tool *tool)
 {
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 
 	if (!tool_is_plain(tool, NULL, NULL))
@@ -213,8 +213,8 @@ run_reload(const struct tool *tool)
 int
 run_stop(const struct tool *tool)
 {
-	struct message *call = NULL;
-	struct message *reply = NULL;
+	struct json_message *call = NULL;
+	struct json_message *reply = NULL;
 	struct client *client = NULL;
 	struct reason reason = { "" };
 

@@ -12,7 +12,7 @@
 #include <string.h>
 
 static const char *
-text_of(const struct message *message, const char *key)
+text_of(const struct json_message *message, const char *key)
 {
 	const char *text = message_text(message, key);
 
@@ -20,7 +20,7 @@ text_of(const struct message *message, const char *key)
 }
 
 static uint64_t
-number_of(const struct message *message, const char *key)
+number_of(const struct json_message *message, const char *key)
 {
 	uint64_t number = 0;
 
@@ -30,7 +30,7 @@ number_of(const struct message *message, const char *key)
 
 /* Print the state, the keys and the next steps. */
 static void
-print_plan(const struct message *reply)
+print_plan(const struct json_message *reply)
 {
 	const char *next = message_text(reply, "next");
 	const char *at = message_text(reply, "next_at");
@@ -40,7 +40,8 @@ print_plan(const struct message *reply)
 	if (!message_flag(reply, "dnssec"))
 		return;
 	for (size_t i = 0; i < message_count(reply, "keys"); i++) {
-		const struct message *key = message_member(reply, "keys", i);
+		const struct json_message *key = message_member(reply, "keys",
+		    i);
 		printf("%-11s %" PRIu64 " %s%s\n", "key", number_of(key, "tag"),
 		    text_of(key, "state"),
 		    message_flag(key, "ds_seen") ? ", DS seen" : "");
@@ -55,7 +56,7 @@ print_plan(const struct message *reply)
 }
 
 static void
-print_status(const struct message *reply)
+print_status(const struct json_message *reply)
 {
 	const double day_s = 86400;
 	char time[TIME_TEXT];
@@ -80,8 +81,8 @@ print_status(const struct message *reply)
 static int
 give_order(const struct tool *tool, enum signing_verb verb)
 {
-	struct message *call = message_create();
-	struct message *reply = NULL;
+	struct json_message *call = message_create();
+	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 
 	message_set_text(call, "verb", "dnssec");
@@ -138,7 +139,7 @@ run_dnssec_status(const struct tool *tool)
 
 /* Print the DS of the newest key. @return the exit code. */
 static int
-print_ds(const struct message *reply)
+print_ds(const struct json_message *reply)
 {
 	size_t n = message_count(reply, "keys");
 
@@ -149,7 +150,7 @@ print_ds(const struct message *reply)
 		    n == 0 ? "not signed" : "leaving DNSSEC");
 		return EXIT_REFUSED;
 	}
-	const struct message *key = message_member(reply, "keys", n - 1);
+	const struct json_message *key = message_member(reply, "keys", n - 1);
 	printf("%s %d IN DS %s\n", text_of(reply, "zone"), SIGNING_KEY_TTL_S,
 	    text_of(key, "ds"));
 	if (!message_flag(key, "ds_ready"))
@@ -164,7 +165,7 @@ int
 run_dnssec_ds(const struct tool *tool)
 {
 	static const struct option no_options[] = { { NULL, 0, NULL, 0 } };
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 	int n = 0;
 

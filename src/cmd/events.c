@@ -98,7 +98,7 @@ fetch_here(struct events_job *job, uint64_t slot, struct reason *reason)
 {
 	const struct client_sink sink = { .arg = &job->piece,
 		.data = take_frame };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 
 	message_set_text(call, "verb", "events");
 	message_set_number(call, "slot", slot);
@@ -187,7 +187,7 @@ is_wanted(const struct events_job *job, struct blob txt)
 static enum status
 find_present(const struct tool *tool, uint64_t *slot, struct reason *reason)
 {
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct remote remote;
 	enum status status;
 

@@ -107,7 +107,7 @@ print_all(void)
 }
 
 static void
-fill(struct message *out, const struct topic *topic)
+fill(struct json_message *out, const struct topic *topic)
 {
 	message_set_text(out, "id", topic->id);
 	message_set_text(out, "kind", is_event(topic) ? "event" : "cause");
@@ -121,7 +121,7 @@ fill(struct message *out, const struct topic *topic)
 static void
 print_json(const struct topic *topic)
 {
-	struct message *out = message_create();
+	struct json_message *out = message_create();
 
 	if (topic != NULL) {
 		fill(out, topic);

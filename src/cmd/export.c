@@ -53,7 +53,7 @@ begin(struct exporter *exporter, const struct dname *apex, uint32_t serial)
 }
 
 static enum status
-on_begin(void *arg, const struct message *reply)
+on_begin(void *arg, const struct json_message *reply)
 {
 	uint64_t serial = 0;
 	struct dname apex;
@@ -187,7 +187,7 @@ run_stream(const struct tool *tool, struct exporter *exporter)
 		.node = on_node,
 		.progress = on_progress };
 	struct reason reason = { "" };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	char prefix[TN_TEXT_MAX];
 
 	message_set_text(call, "verb", "export");

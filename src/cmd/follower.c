@@ -165,7 +165,7 @@ follower_skip(struct follower *follower, uint64_t slot)
 /* Add the contacts to an event. Without them its user would hear nothing, so
  * wait for a registrar that restarts. */
 static bool
-add_contacts(const struct follower *follower, struct message *event)
+add_contacts(const struct follower *follower, struct json_message *event)
 {
 	struct reason reason = { "" };
 
@@ -206,7 +206,7 @@ follower_take(struct follower *follower, struct blob txt)
 		return true;
 	}
 	snprintf(id, sizeof id, "%" PRIu64 "-%" PRIu64, slot, follower->k);
-	struct message *message = message_create();
+	struct json_message *message = message_create();
 	past_line_fill(message, txt);
 	size_t len = 0;
 	message_set_text(message, "id", id);

@@ -59,7 +59,7 @@ parse_options(const struct tool *tool, struct free_options *out)
 static enum status
 on_numbers(void *arg, struct blob payload)
 {
-	struct message **found = arg;
+	struct json_message **found = arg;
 	struct reason reason;
 
 	message_destroy(*found);
@@ -69,10 +69,10 @@ on_numbers(void *arg, struct blob payload)
 
 static enum status
 ask(const struct tool *tool, const struct free_options *options,
-    struct message **found, struct reason *reason)
+    struct json_message **found, struct reason *reason)
 {
 	const struct client_sink sink = { .arg = found, .data = on_numbers };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	char digits[TN_DIGITS_MAX + 1];
 
 	(void)tn_digits(digits, options->wanted.prefix);
@@ -89,7 +89,7 @@ int
 run_free(const struct tool *tool)
 {
 	struct free_options options = { .wanted.count = FREE_COUNT };
-	struct message *found = NULL;
+	struct json_message *found = NULL;
 	struct reason reason = { "" };
 
 	int code = parse_options(tool, &options);

@@ -41,7 +41,7 @@ fetch_here(const struct tool *tool, struct subject subject,
     struct taking *taking, struct reason *reason)
 {
 	const struct client_sink sink = { .arg = taking, .data = take_frame };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	char title[SUBJECT_TEXT];
 
 	message_set_text(call, "verb", "events");

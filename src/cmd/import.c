@@ -158,7 +158,7 @@ load_carriers(struct importer *importer)
 
 	const struct client_sink sink = { .arg = importer->carriers,
 		.node = take_carrier };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 
 	message_set_text(call, "verb", "walk");
 	message_set_text(call, "top", "_ocn");

@@ -102,7 +102,7 @@ load_known(struct importer *importer)
 {
 	const struct client_sink sink = { .arg = &importer->ocns,
 		.node = take_known };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 
 	message_set_text(call, "verb", "walk");
 	message_set_text(call, "top", "_ocn");

@@ -40,7 +40,7 @@ soa_is_set(struct importer *importer, bool *is_set)
 {
 	struct soa_search search = { .ttl = 0 };
 	const struct client_sink sink = { .arg = &search, .node = read_soa };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	char apex[NAME_TEXT_MAX];
 
 	arena_init(&search.arena);

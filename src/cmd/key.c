@@ -81,7 +81,7 @@ read_options(struct key_options *out, const struct tool *tool)
 }
 
 static void
-set_text(struct message *call, const char *key, const char *text)
+set_text(struct json_message *call, const char *key, const char *text)
 {
 	if (text != NULL)
 		message_set_text(call, key, text);
@@ -92,8 +92,8 @@ static int
 call_key(const struct tool *tool, const char *verb,
     const struct key_options *key)
 {
-	struct message *call = message_create();
-	struct message *reply = NULL;
+	struct json_message *call = message_create();
+	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 
 	set_text(call, "verb", verb);
@@ -160,8 +160,8 @@ run_key_revoke(const struct tool *tool)
 static enum status
 on_key(void *arg, struct blob payload)
 {
-	struct message *list = arg;
-	struct message *key = NULL;
+	struct json_message *list = arg;
+	struct json_message *key = NULL;
 	struct reason reason;
 	char time[TIME_TEXT];
 	uint64_t number = 0;
@@ -191,7 +191,7 @@ on_key(void *arg, struct blob payload)
 		else
 			puts(", no use seen");
 	} else {
-		struct message *item = message_append(list, "keys");
+		struct json_message *item = message_append(list, "keys");
 		message_set_text(item, "name", name);
 		message_set_text(item, "role", role);
 		message_set_text(item, "ocn", ocn);
@@ -211,10 +211,11 @@ on_key(void *arg, struct blob payload)
 
 /* Get all keys in force. @param list gets them as "keys". */
 static enum status
-read_keys(const struct tool *tool, struct message *list, struct reason *reason)
+read_keys(const struct tool *tool, struct json_message *list,
+    struct reason *reason)
 {
 	const struct client_sink sink = { .arg = list, .data = on_key };
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 
 	message_set_text(call, "verb", "keys");
 	enum status status = tool_stream(tool, call, &sink, reason);
@@ -227,7 +228,7 @@ read_keys(const struct tool *tool, struct message *list, struct reason *reason)
 static int
 rotate_all(const struct tool *tool, const char *algorithm)
 {
-	struct message *list = message_create();
+	struct json_message *list = message_create();
 	struct reason reason = { "" };
 	int code = EXIT_DONE;
 
@@ -236,7 +237,8 @@ rotate_all(const struct tool *tool, const char *algorithm)
 		code = tool_fail(status, &reason);
 	size_t n = status == OK ? message_count(list, "keys") : 0;
 	for (size_t i = 0; i < n; i++) {
-		const struct message *key = message_member(list, "keys", i);
+		const struct json_message *key = message_member(list, "keys",
+		    i);
 		const struct key_options one = {
 			.name = message_text(key, "name"),
 			.algorithm = algorithm != NULL ?
@@ -269,7 +271,7 @@ int
 run_key_list(const struct tool *tool)
 {
 	struct reason reason = { "" };
-	struct message *list = NULL;
+	struct json_message *list = NULL;
 	bool is_json = false;
 
 	if (!tool_is_plain(tool, "json", &is_json))

@@ -30,7 +30,7 @@ static bool has_printed;
 
 /* The level of check number i. One that we do not know counts as critical. */
 static enum health_level
-level_of(const struct message *reply, size_t i)
+level_of(const struct json_message *reply, size_t i)
 {
 	uint64_t level = HEALTH_CRITICAL;
 
@@ -42,7 +42,7 @@ level_of(const struct message *reply, size_t i)
 
 /* Print a member on the line. Plugins put figures behind a '|'. */
 static void
-print_text(FILE *out, const struct message *message, const char *key)
+print_text(FILE *out, const struct json_message *message, const char *key)
 {
 	const char *text = message_text(message, key);
 
@@ -53,7 +53,7 @@ print_text(FILE *out, const struct message *message, const char *key)
 /* Print what is wrong, the worst first. If nothing is, print the summary and
  * the remarks. */
 static void
-print_line(FILE *out, const struct message *reply, enum health_level worst)
+print_line(FILE *out, const struct json_message *reply, enum health_level worst)
 {
 	const int least = worst == HEALTH_OK ? HEALTH_OK : HEALTH_WARNING;
 	const char *between = worst == HEALTH_OK ? "; " : "";
@@ -63,7 +63,7 @@ print_line(FILE *out, const struct message *reply, enum health_level worst)
 		print_text(out, reply, "summary");
 	for (int level = (int)worst; level >= least; level--) {
 		for (size_t i = 0; i < message_count(reply, "checks"); i++) {
-			const struct message *check = message_member(reply,
+			const struct json_message *check = message_member(reply,
 			    "checks", i);
 			const char *text = message_text(check, "text");
 			if ((int)level_of(reply, i) != level || text == NULL ||
@@ -84,7 +84,7 @@ print_line(FILE *out, const struct message *reply, enum health_level worst)
 
 /* Print a reply, and destroy it. @return the worst level in it. */
 static enum health_level
-print_reply(FILE *out, struct message *reply, bool is_json)
+print_reply(FILE *out, struct json_message *reply, bool is_json)
 {
 	enum health_level worst = HEALTH_OK;
 
@@ -100,11 +100,11 @@ print_reply(FILE *out, struct message *reply, bool is_json)
 }
 
 /* Make the reply of a registrar that cannot give one. */
-static struct message *
+static struct json_message *
 make_outage(const char *what, const char *action)
 {
-	struct message *reply = message_create();
-	struct message *check = message_append(reply, "checks");
+	struct json_message *reply = message_create();
+	struct json_message *check = message_append(reply, "checks");
 	struct reason text;
 
 	reason_set(&text, "%s: %s", what, action);
@@ -117,7 +117,7 @@ make_outage(const char *what, const char *action)
 /* Ask for the SOA at each address of listen.dns, and add the result to the
  * reply. The control socket also works while the query threads hang. */
 static void
-add_queries(struct message *reply, const struct settings *settings,
+add_queries(struct json_message *reply, const struct settings *settings,
     uint64_t end_ms)
 {
 	char address[NET_ADDRESS_TEXT];
@@ -137,7 +137,7 @@ add_queries(struct message *reply, const struct settings *settings,
 			    net_address_format(address, sizeof address,
 				&settings->dns[i]));
 	}
-	struct message *check = message_append(reply, "checks");
+	struct json_message *check = message_append(reply, "checks");
 	message_set_text(check, "name", "queries");
 	message_set_number(check, "level",
 	    text.text[0] == '\0' ? HEALTH_OK : HEALTH_CRITICAL);
@@ -188,7 +188,7 @@ run_check(const struct tool *tool)
 		{ NULL, 0, NULL, 0 },
 	};
 	static const int codes[] = { EXIT_DONE, EXIT_WARNING, EXIT_CRITICAL };
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 	uint64_t timeout_s = TIMEOUT_S;
 	bool is_json = false;
@@ -236,7 +236,7 @@ check_exit_code(int code)
 int
 run_metrics(const struct tool *tool)
 {
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 
 	if (!tool_is_plain(tool, NULL, NULL))

@@ -67,7 +67,7 @@ ask_part(struct my_number *my, const struct order *order, size_t part)
 
 /* Print the records of one part. @param json NULL: as text. */
 static void
-print_part(const struct message *m, size_t part, struct message *json)
+print_part(const struct message *m, size_t part, struct json_message *json)
 {
 	const struct terminal out = terminal_of(stdout);
 	size_t at = message_records(m);
@@ -117,7 +117,7 @@ show(const struct tool *tool, const struct order *order, struct my_number *my)
 		if (code != EXIT_DONE)
 			return code;
 	}
-	struct message *json = order->is_json ? message_create() : NULL;
+	struct json_message *json = order->is_json ? message_create() : NULL;
 	if (json != NULL)
 		message_set_text(json, "subject", order->title);
 	for (size_t part = 0; part < PARTS; part++)

@@ -147,7 +147,7 @@ add_record(struct number_view *view, enum number_view_part part,
 		print_record(view, type, rrset, rdata, is_derived && has_own);
 		return;
 	}
-	struct message *item = message_append(view->json, part_keys[part]);
+	struct json_message *item = message_append(view->json, part_keys[part]);
 	message_set_text(item, "name", name);
 	message_set_number(item, "ttl", rrset->ttl);
 	message_set_text(item, "type", type);

@@ -61,8 +61,8 @@ struct number_view {
 	size_t above_len;
 	/* the same for the longest block, derived ones included */
 	size_t around_len;
-	struct message *json; /* NULL: print text */
-	struct terminal body; /* writes into `text` */
+	struct json_message *json; /* NULL: print text */
+	struct terminal body;      /* writes into `text` */
 	char *text;
 	size_t text_len;
 	char *rdata; /* RDATA_TEXT_MAX bytes of room */

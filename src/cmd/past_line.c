@@ -62,7 +62,7 @@ past_line_changes_holder(struct blob txt)
 }
 
 void
-past_line_fill(struct message *message, struct blob txt)
+past_line_fill(struct json_message *message, struct blob txt)
 {
 	char name[STRING_CAP];
 	const char *value;
@@ -110,7 +110,7 @@ past_line_print(struct blob txt, bool is_json)
 		print_text(txt);
 		return;
 	}
-	struct message *message = message_create();
+	struct json_message *message = message_create();
 	past_line_fill(message, txt);
 	size_t len = 0;
 	char *line = message_encode(message, &len);

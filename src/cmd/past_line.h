@@ -27,6 +27,6 @@ bool past_line_changes_holder(struct blob txt);
 void past_line_print(struct blob txt, bool is_json);
 
 /* Add the fields to a JSON object. */
-void past_line_fill(struct message *message, struct blob txt);
+void past_line_fill(struct json_message *message, struct blob txt);
 
 #endif

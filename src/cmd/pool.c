@@ -175,7 +175,7 @@ int
 run_pool_list(const struct tool *tool)
 {
 	struct client_sink sink = { .node = on_pool };
-	struct message *json = NULL;
+	struct json_message *json = NULL;
 	struct reason reason = { "" };
 	bool is_json = false;
 
@@ -186,7 +186,7 @@ run_pool_list(const struct tool *tool)
 		message_set_list(json, "pools");
 		sink.arg = json;
 	}
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	message_set_text(call, "verb", "walk");
 	message_set_text(call, "top", "_pool");
 	enum status status = tool_stream(tool, call, &sink, &reason);

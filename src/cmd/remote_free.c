@@ -26,7 +26,7 @@ enum { QUERIES_MAX = 20000, TRIED_MAX = 10 * 1000 * 1000 };
 
 struct search {
 	const struct free_wanted *wanted;
-	struct message *found;
+	struct json_message *found;
 	struct remote remote;
 	struct remote_message m;
 	struct remote_reply reply;
@@ -305,7 +305,7 @@ look_in_block(struct search *search, struct tn prefix, struct reason *reason)
 
 enum status
 remote_free(const struct tool *tool, const struct free_wanted *wanted,
-    struct message *found, struct reason *reason)
+    struct json_message *found, struct reason *reason)
 {
 	struct search *search = calloc(1, sizeof *search);
 

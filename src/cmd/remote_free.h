@@ -25,7 +25,7 @@ struct free_wanted {
  * @return OK; ERR_NOT_FOUND: none is free; as remote_ask; with reason.
  */
 MUST_CHECK enum status remote_free(const struct tool *tool,
-    const struct free_wanted *wanted, struct message *found,
+    const struct free_wanted *wanted, struct json_message *found,
     struct reason *reason);
 
 #endif

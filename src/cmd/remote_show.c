@@ -22,7 +22,7 @@ struct remote_view {
 	struct remote remote;
 	struct remote_message m;
 	struct remote_reply reply;
-	struct message *json; /* NULL: print text */
+	struct json_message *json; /* NULL: print text */
 	struct arena arena;
 	struct blob own; /* records of the name itself, in arena */
 	bool knows_own;  /* the key may list them */
@@ -86,7 +86,7 @@ print_record(struct remote_view *view, const char *name,
 		    is_inherited ? " ; inherited" : "");
 		return;
 	}
-	struct message *record = message_append(view->json, "records");
+	struct json_message *record = message_append(view->json, "records");
 	message_set_text(record, "name", name);
 	message_set_number(record, "ttl", rr->ttl);
 	message_set_text(record, "type", type_format(type, rr->type));

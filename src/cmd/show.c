@@ -157,7 +157,7 @@ look_up(struct client *client, struct lookup_request *request,
 {
 	const struct client_sink sink = { .arg = request, .node = take };
 	char name[NAME_TEXT_MAX];
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 
 	message_set_text(call, "verb", "get");
 	for (size_t i = 0; i < request->n_lookups; i++)

@@ -55,7 +55,7 @@ end_span(struct asked *asked, const char *until)
 		    block, span->since, until[0] != '\0' ? " until " : "",
 		    until);
 	} else if (asked->n_printed == 0) {
-		struct message *out = message_create();
+		struct json_message *out = message_create();
 		message_set_text(out, "holder", span->holder);
 		message_set_text(out, "since", span->since);
 		message_set_text(out, "until", until);

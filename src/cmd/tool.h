@@ -78,24 +78,25 @@ MUST_CHECK enum status tool_connect(const struct tool *tool,
 
 /* Connect, make one call, close. @return as client_call. */
 MUST_CHECK enum status tool_call(const struct tool *tool,
-    const struct message *call, struct message **reply, struct reason *reason);
+    const struct json_message *call, struct json_message **reply,
+    struct reason *reason);
 
 /* The same for a call that has only a verb. @return as client_call. */
 MUST_CHECK enum status tool_ask(const struct tool *tool, const char *verb,
-    struct message **reply, struct reason *reason);
+    struct json_message **reply, struct reason *reason);
 
 /* Run a command whose only option is --json: ask for a verb, and print the
  * reply as JSON or with `print`. @return the exit code. */
 int tool_report(const struct tool *tool, const char *verb,
-    void (*print)(const struct message *reply));
+    void (*print)(const struct json_message *reply));
 
 /* Connect, make a call that ends with END, close. @return as client_stream. */
 MUST_CHECK enum status tool_stream(const struct tool *tool,
-    const struct message *call, const struct client_sink *sink,
+    const struct json_message *call, const struct client_sink *sink,
     struct reason *reason);
 
 /* Read the apex of the zone from a reply. @return false: there is none. */
-bool tool_read_apex(struct dname *out, const struct message *reply);
+bool tool_read_apex(struct dname *out, const struct json_message *reply);
 
 struct request_rr;
 

@@ -86,7 +86,7 @@ print_row(struct printer *printer, const struct usage_row *row)
 }
 
 static enum status
-on_begin(void *arg, const struct message *reply)
+on_begin(void *arg, const struct json_message *reply)
 {
 	struct printer *printer = arg;
 
@@ -132,7 +132,7 @@ is_carrier(const struct tool *tool, const char *text)
 		return false;
 	if (strspn(text, "0123456789") < OCN_LEN)
 		return true;
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	snprintf(name, sizeof name, "%.4s._ocn", text);
 	message_set_text(call, "verb", "walk");
 	message_set_text(call, "top", name);
@@ -143,7 +143,7 @@ is_carrier(const struct tool *tool, const char *text)
 
 /* @return EXIT_DONE, or EXIT_USAGE after printing an error. */
 static int
-read_arguments(const struct tool *tool, struct message *call,
+read_arguments(const struct tool *tool, struct json_message *call,
     enum format *format)
 {
 	static const struct option options[] = {
@@ -201,7 +201,7 @@ run_report(const struct tool *tool)
 	const struct client_sink sink = {
 		.arg = &printer, .begin = on_begin, .data = on_rows
 	};
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	struct reason reason = { "" };
 
 	message_set_text(call, "verb", "report");

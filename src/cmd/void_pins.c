@@ -103,7 +103,7 @@ run_pins_void(const struct tool *tool)
 
 	if (!tool_is_plain(tool, "dry-run", &is_dry))
 		return EXIT_USAGE;
-	struct message *call = message_create();
+	struct json_message *call = message_create();
 	message_set_text(call, "verb", "short-pins");
 	enum status status = tool_stream(tool, call, &sink, &reason);
 	message_destroy(call);

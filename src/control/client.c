@@ -132,7 +132,7 @@ send_frame(struct client *client, enum frame_kind kind, const void *payload,
 }
 
 void
-client_send_call(struct client *client, const struct message *call)
+client_send_call(struct client *client, const struct json_message *call)
 {
 	size_t len = 0;
 	char *text = message_encode(call, &len);
@@ -223,10 +223,10 @@ client_next(struct client *client, struct frame *out, struct reason *reason)
 }
 
 enum status
-client_reply(const struct frame *frame, struct message **out,
+client_reply(const struct frame *frame, struct json_message **out,
     struct reason *reason)
 {
-	struct message *message = NULL;
+	struct json_message *message = NULL;
 	uint64_t status = 0;
 
 	*out = NULL;
@@ -252,7 +252,7 @@ client_answer(struct client *client, struct answer *out, struct reason *reason)
 
 	enum status status = client_next(client, &frame, reason);
 	if (status == OK && frame.kind == FRAME_REPLY) {
-		struct message *message = NULL;
+		struct json_message *message = NULL;
 		status = client_reply(&frame, &message, reason);
 		message_destroy(message);
 	}
@@ -266,8 +266,8 @@ client_answer(struct client *client, struct answer *out, struct reason *reason)
 }
 
 enum status
-client_call(struct client *client, const struct message *call,
-    struct message **reply, struct reason *reason)
+client_call(struct client *client, const struct json_message *call,
+    struct json_message **reply, struct reason *reason)
 {
 	struct frame frame;
 
@@ -307,7 +307,7 @@ static enum status
 on_long_reply_frame(const struct frame *frame, const struct client_sink *sink,
     bool *is_end, struct reason *reason)
 {
-	struct message *message = NULL;
+	struct json_message *message = NULL;
 	struct reader r = reader_make(frame->payload.data, frame->payload.len);
 
 	if (frame->kind == FRAME_DATA)
@@ -350,7 +350,7 @@ receive_stream(struct client *client, const struct client_sink *sink,
 }
 
 enum status
-client_stream(struct client *client, const struct message *call,
+client_stream(struct client *client, const struct json_message *call,
     const struct client_sink *sink, struct reason *reason)
 {
 	client_send_call(client, call);

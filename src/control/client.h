@@ -40,11 +40,12 @@ MUST_CHECK enum status client_wait_gone(struct client *client, int timeout_ms,
  * ERR_MALFORMED if its answer is not of the protocol. With reason.
  */
 MUST_CHECK enum status client_call(struct client *client,
-    const struct message *call, struct message **reply, struct reason *reason);
+    const struct json_message *call, struct json_message **reply,
+    struct reason *reason);
 
 /* Send a call and do not wait. Errors show in client_next, which also returns
  * what the server sent before it disconnected. */
-void client_send_call(struct client *client, const struct message *call);
+void client_send_call(struct client *client, const struct json_message *call);
 
 /* Send a request (request_encode). @param tag comes back with the answer.
  * @return OK; ERR_CLOSED with reason. */
@@ -72,7 +73,7 @@ MUST_CHECK enum status client_next(struct client *client, struct frame *out,
  * ERR_MALFORMED. With reason.
  */
 MUST_CHECK enum status client_reply(const struct frame *frame,
-    struct message **out, struct reason *reason);
+    struct json_message **out, struct reason *reason);
 
 /*
  * Wait for the result of a request or offer. Results come in any order:
@@ -87,7 +88,7 @@ MUST_CHECK enum status client_answer(struct client *client, struct answer *out,
 struct client_sink {
 	void *arg;
 	/* Takes the REPLY at the beginning. May be NULL. */
-	enum status (*begin)(void *arg, const struct message *reply);
+	enum status (*begin)(void *arg, const struct json_message *reply);
 	/* Takes the payload of each DATA frame. Not called if node is set. */
 	enum status (*data)(void *arg, struct blob payload);
 	/* Takes each name of the DATA frames of a call that sends nodes. */
@@ -104,7 +105,7 @@ struct client_sink {
  * ERR_MALFORMED. With reason.
  */
 MUST_CHECK enum status client_stream(struct client *client,
-    const struct message *call, const struct client_sink *sink,
+    const struct json_message *call, const struct client_sink *sink,
     struct reason *reason);
 
 /*

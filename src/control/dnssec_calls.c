@@ -22,7 +22,7 @@ enum {
 };
 
 static void
-set_figures(struct message *out, const struct engine_dnssec *now)
+set_figures(struct json_message *out, const struct engine_dnssec *now)
 {
 	uint64_t now_s = clock_wall_ms() / 1000;
 
@@ -41,7 +41,7 @@ set_figures(struct message *out, const struct engine_dnssec *now)
 }
 
 void
-dnssec_set_figures(struct message *out, const struct engine_access *access)
+dnssec_set_figures(struct json_message *out, const struct engine_access *access)
 {
 	struct engine_dnssec now = { .n_made = 0 };
 
@@ -51,7 +51,7 @@ dnssec_set_figures(struct message *out, const struct engine_access *access)
 }
 
 static void
-set_tick(struct message *out, const char *key, uint32_t tick)
+set_tick(struct json_message *out, const char *key, uint32_t tick)
 {
 	char text[TIME_TEXT];
 
@@ -72,13 +72,13 @@ key_state(const struct signing *signing, unsigned i)
 }
 
 static void
-set_keys(struct message *out, const struct signing *signing)
+set_keys(struct json_message *out, const struct signing *signing)
 {
 	char ds[sizeof "65535 255 255 " + 2 * SIGNING_DIGEST_LEN];
 
 	for (unsigned i = 0; i < signing->n_keys; i++) {
 		const struct signing_key *key = &signing->keys[i];
-		struct message *item = message_append(out, "keys");
+		struct json_message *item = message_append(out, "keys");
 		size_t len = (size_t)snprintf(ds, sizeof ds, "%u %d 2 ",
 		    key->tag, SIGNING_ALGORITHM);
 		for (size_t k = 0; k < sizeof key->digest; k++)
@@ -95,7 +95,7 @@ set_keys(struct message *out, const struct signing *signing)
 
 /* Set the registry's next step. @param tick 0: it waits for the operator. */
 static void
-set_next(struct message *out, uint32_t tick, const char *what)
+set_next(struct json_message *out, uint32_t tick, const char *what)
 {
 	message_set_text(out, "next", what);
 	if (tick != 0)
@@ -103,7 +103,7 @@ set_next(struct message *out, uint32_t tick, const char *what)
 }
 
 static void
-set_steps(struct message *out, const struct signing *signing)
+set_steps(struct json_message *out, const struct signing *signing)
 {
 	const struct signing_key *key = &signing->keys[signing->n_keys - 1];
 	const bool is_rolling = signing->n_keys == 2;
@@ -139,7 +139,7 @@ set_steps(struct message *out, const struct signing *signing)
 }
 
 static void
-warn_of_clock(struct message *out, const struct signing *signing)
+warn_of_clock(struct json_message *out, const struct signing *signing)
 {
 	uint32_t now = signing_tick_at(clock_wall_ms());
 
@@ -183,7 +183,7 @@ find_long_ttl(const struct image_version *version, struct owner *out)
 }
 
 static void
-warn_of_zone(struct message *out, const struct image_version *version,
+warn_of_zone(struct json_message *out, const struct image_version *version,
     const struct dname *apex)
 {
 	char name[NAME_TEXT_MAX];
@@ -211,7 +211,7 @@ warn_of_zone(struct message *out, const struct image_version *version,
 }
 
 static void
-describe(struct message *out, const struct engine_access *access)
+describe(struct json_message *out, const struct engine_access *access)
 {
 	char zone[NAME_TEXT_MAX];
 	struct engine_status status;
@@ -244,7 +244,8 @@ describe(struct message *out, const struct engine_access *access)
 
 /* Have the group carry out an order. @return false: out has the error. */
 static bool
-give_order(struct session *session, enum signing_verb verb, struct message *out)
+give_order(struct session *session, enum signing_verb verb,
+    struct json_message *out)
 {
 	const struct engine_access *access = session->control->access;
 	struct pending *pending = pending_create();
@@ -262,7 +263,7 @@ give_order(struct session *session, enum signing_verb verb, struct message *out)
 }
 
 void
-call_dnssec(struct session *session, const struct message *message)
+call_dnssec(struct session *session, const struct json_message *message)
 {
 	uint64_t verb = 0;
 	bool has_order = message_number(message, "order", &verb);
@@ -273,7 +274,7 @@ call_dnssec(struct session *session, const struct message *message)
 		    "version");
 		return;
 	}
-	struct message *out = message_create();
+	struct json_message *out = message_create();
 	if (!has_order || give_order(session, (enum signing_verb)verb, out))
 		describe(out, session->control->access);
 	session_reply(session, FRAME_REPLY, out);

@@ -11,10 +11,10 @@ struct session;
 
 /* Have the group carry out "order" (enum signing_verb) if the call has one, and
  * describe the state. doc/e164ctl.8.in lists the members of the reply. */
-void call_dnssec(struct session *session, const struct message *message);
+void call_dnssec(struct session *session, const struct json_message *message);
 
 /* Add the figures of DNSSEC to a reply; their names begin with dnssec. */
-void dnssec_set_figures(struct message *out,
+void dnssec_set_figures(struct json_message *out,
     const struct engine_access *access);
 
 #endif

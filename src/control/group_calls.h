@@ -5,16 +5,17 @@
 #ifndef CONTROL_GROUP_CALLS_H
 #define CONTROL_GROUP_CALLS_H
 
-struct message;
+struct json_message;
 struct session;
 
 /* The calls "peers", "locate" (name, address), "cut" (name, undo), "invite"
  * (name), "name-server" (name, address) and "remove" (name). */
-void call_peers(struct session *session, const struct message *message);
-void call_locate(struct session *session, const struct message *message);
-void call_cut(struct session *session, const struct message *message);
-void call_invite(struct session *session, const struct message *message);
-void call_name_server(struct session *session, const struct message *message);
-void call_remove(struct session *session, const struct message *message);
+void call_peers(struct session *session, const struct json_message *message);
+void call_locate(struct session *session, const struct json_message *message);
+void call_cut(struct session *session, const struct json_message *message);
+void call_invite(struct session *session, const struct json_message *message);
+void call_name_server(struct session *session,
+    const struct json_message *message);
+void call_remove(struct session *session, const struct json_message *message);
 
 #endif

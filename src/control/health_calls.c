@@ -18,11 +18,11 @@ gather(const struct session *session)
 }
 
 void
-call_check(struct session *session, const struct message *message)
+call_check(struct session *session, const struct json_message *message)
 {
 	struct health_finding findings[HEALTH_CHECKS];
 	struct facts *facts = gather(session);
-	struct message *out = message_create();
+	struct json_message *out = message_create();
 	char zone[NAME_TEXT_MAX];
 	struct reason summary;
 
@@ -37,7 +37,7 @@ call_check(struct session *session, const struct message *message)
 	message_set_text(out, "zone",
 	    dname_format(zone, sizeof zone, &facts->status.apex));
 	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
-		struct message *item = message_append(out, "checks");
+		struct json_message *item = message_append(out, "checks");
 		message_set_text(item, "name", findings[i].name);
 		message_set_number(item, "level", findings[i].level);
 		message_set_text(item, "text", findings[i].text.text);
@@ -48,10 +48,10 @@ call_check(struct session *session, const struct message *message)
 }
 
 void
-call_metrics(struct session *session, const struct message *message)
+call_metrics(struct session *session, const struct json_message *message)
 {
 	struct facts *facts = gather(session);
-	struct message *out = message_create();
+	struct json_message *out = message_create();
 	char *text = metrics_format(facts);
 
 	(void)message;

@@ -5,13 +5,13 @@
 #ifndef CONTROL_HEALTH_CALLS_H
 #define CONTROL_HEALTH_CALLS_H
 
-struct message;
+struct json_message;
 struct session;
 
 /* Reply with "summary", and the list "checks": name, level (a number), text. */
-void call_check(struct session *session, const struct message *message);
+void call_check(struct session *session, const struct json_message *message);
 
 /* Reply with the metrics in "text". */
-void call_metrics(struct session *session, const struct message *message);
+void call_metrics(struct session *session, const struct json_message *message);
 
 #endif

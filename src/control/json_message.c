@@ -1,5 +1,5 @@
 /*
- * JSON objects by jansson. A struct message is a json_t under another name.
+ * JSON objects by jansson. A struct json_message is a json_t in disguise.
  */
 #include "control/json_message.h"
 
@@ -12,13 +12,13 @@
 #include <string.h>
 
 static json_t *
-json_of(struct message *message)
+json_of(struct json_message *message)
 {
 	return (json_t *)(void *)message;
 }
 
 static const json_t *
-json_of_const(const struct message *message)
+json_of_const(const struct json_message *message)
 {
 	return (const json_t *)(const void *)message;
 }
@@ -32,7 +32,7 @@ checked(void *pointer)
 }
 
 static void
-set_member(struct message *message, const char *key, json_t *value)
+set_member(struct json_message *message, const char *key, json_t *value)
 {
 	if (json_object_set_new(json_of(message), key, checked(value)) != 0)
 		check_fail("memory", "message", __FILE__, __LINE__);
@@ -59,27 +59,29 @@ text_value(const char *text)
 	return value;
 }
 
-struct message *
+struct json_message *
 message_create(void)
 {
 	return checked(json_object());
 }
 
 void
-message_destroy(struct message *message)
+message_destroy(struct json_message *message)
 {
 	if (message != NULL)
 		json_decref(json_of(message));
 }
 
 void
-message_set_text(struct message *message, const char *key, const char *text)
+message_set_text(struct json_message *message, const char *key,
+    const char *text)
 {
 	set_member(message, key, text_value(text));
 }
 
 void
-message_set_number(struct message *message, const char *key, uint64_t number)
+message_set_number(struct json_message *message, const char *key,
+    uint64_t number)
 {
 	if (number > INT64_MAX)
 		number = INT64_MAX;
@@ -87,19 +89,19 @@ message_set_number(struct message *message, const char *key, uint64_t number)
 }
 
 void
-message_set_flag(struct message *message, const char *key, bool flag)
+message_set_flag(struct json_message *message, const char *key, bool flag)
 {
 	set_member(message, key, flag ? json_true() : json_false());
 }
 
 void
-message_set_list(struct message *message, const char *key)
+message_set_list(struct json_message *message, const char *key)
 {
 	set_member(message, key, json_array());
 }
 
 static void
-append_value(struct message *message, const char *key, json_t *value)
+append_value(struct json_message *message, const char *key, json_t *value)
 {
 	if (!json_is_array(json_object_get(json_of(message), key)))
 		message_set_list(message, key);
@@ -109,28 +111,30 @@ append_value(struct message *message, const char *key, json_t *value)
 }
 
 void
-message_append_text(struct message *message, const char *key, const char *text)
+message_append_text(struct json_message *message, const char *key,
+    const char *text)
 {
 	append_value(message, key, text_value(text));
 }
 
-struct message *
-message_append(struct message *message, const char *key)
+struct json_message *
+message_append(struct json_message *message, const char *key)
 {
-	struct message *item = message_create();
+	struct json_message *item = message_create();
 
 	append_value(message, key, json_of(item));
 	return item;
 }
 
 const char *
-message_text(const struct message *message, const char *key)
+message_text(const struct json_message *message, const char *key)
 {
 	return json_string_value(json_object_get(json_of_const(message), key));
 }
 
 bool
-message_number(const struct message *message, const char *key, uint64_t *out)
+message_number(const struct json_message *message, const char *key,
+    uint64_t *out)
 {
 	const json_t *value = json_object_get(json_of_const(message), key);
 
@@ -141,33 +145,33 @@ message_number(const struct message *message, const char *key, uint64_t *out)
 }
 
 bool
-message_flag(const struct message *message, const char *key)
+message_flag(const struct json_message *message, const char *key)
 {
 	return json_is_true(json_object_get(json_of_const(message), key));
 }
 
 size_t
-message_count(const struct message *message, const char *key)
+message_count(const struct json_message *message, const char *key)
 {
 	return json_array_size(json_object_get(json_of_const(message), key));
 }
 
 const char *
-message_item(const struct message *message, const char *key, size_t i)
+message_item(const struct json_message *message, const char *key, size_t i)
 {
 	return json_string_value(
 	    json_array_get(json_object_get(json_of_const(message), key), i));
 }
 
-const struct message *
-message_member(const struct message *message, const char *key, size_t i)
+const struct json_message *
+message_member(const struct json_message *message, const char *key, size_t i)
 {
-	return (const struct message *)(const void *)
+	return (const struct json_message *)(const void *)
 	    json_array_get(json_object_get(json_of_const(message), key), i);
 }
 
 char *
-message_encode(const struct message *message, size_t *len)
+message_encode(const struct json_message *message, size_t *len)
 {
 	char *text = checked(json_dumps(json_of_const(message), JSON_COMPACT));
 
@@ -176,7 +180,8 @@ message_encode(const struct message *message, size_t *len)
 }
 
 enum status
-message_decode(struct message **out, struct blob text, struct reason *reason)
+message_decode(struct json_message **out, struct blob text,
+    struct reason *reason)
 {
 	json_error_t error;
 	json_t *value = json_loadb((const char *)text.data, text.len,
@@ -191,12 +196,12 @@ message_decode(struct message **out, struct blob text, struct reason *reason)
 		reason_set(reason, "this is JSON, but not an object");
 		return ERR_MALFORMED;
 	}
-	*out = (struct message *)(void *)value;
+	*out = (struct json_message *)(void *)value;
 	return OK;
 }
 
 void
-message_print(const struct message *message, FILE *out)
+message_print(const struct json_message *message, FILE *out)
 {
 	char *text = checked(json_dumps(json_of_const(message),
 	    JSON_INDENT(2)));

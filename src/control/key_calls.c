@@ -38,7 +38,7 @@ enum {
 /* --- list */
 
 struct key_walk {
-	enum status (*each)(void *arg, const struct message *key);
+	enum status (*each)(void *arg, const struct json_message *key);
 	void *arg;
 	struct key_use *use; /* NULL: not known */
 };
@@ -66,7 +66,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
 	    key.state != KEY_IN_FORCE)
 		return OK;
-	struct message *message = message_create();
+	struct json_message *message = message_create();
 	message_set_text(message, "name",
 	    dname_format(text, sizeof text, &name));
 	message_set_text(message, "role", key_role_name(&key));
@@ -89,7 +89,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 
 enum status
 keys_list(const struct engine_access *access,
-    enum status (*each)(void *arg, const struct message *key), void *arg,
+    enum status (*each)(void *arg, const struct json_message *key), void *arg,
     struct reason *reason)
 {
 	struct key_walk walk = { .each = each, .arg = arg };
@@ -103,7 +103,7 @@ keys_list(const struct engine_access *access,
 
 /* Read the name of a key. @return false if it was refused. */
 static bool
-read_name(struct session *session, const struct message *message,
+read_name(struct session *session, const struct json_message *message,
     struct dname *out)
 {
 	const char *text = message_text(message, "name");
@@ -143,7 +143,7 @@ read_before(struct session *session, const struct dname *name,
 /* Read what a carrier's key may do, and when it ends. @return false if that was
  * refused. */
 static bool
-read_limits(struct session *session, const struct message *message,
+read_limits(struct session *session, const struct json_message *message,
     struct key_record *key)
 {
 	const char *may = message_text(message, "may");
@@ -165,7 +165,7 @@ read_limits(struct session *session, const struct message *message,
 
 /* Read role and OCN of a new key. @return false if they were refused. */
 static bool
-read_role(struct session *session, const struct message *message,
+read_role(struct session *session, const struct json_message *message,
     struct key_record *key)
 {
 	const char *role = message_text(message, "role");
@@ -273,7 +273,7 @@ change_secret(struct session *session, struct key_file *file,
 	struct request *request = &pending->submission.request;
 	uint8_t sealed[KEY_SECRET_MAX + SEAL_EXTRA];
 	char text[KEY_FILE_MAX];
-	struct message *out = message_create();
+	struct json_message *out = message_create();
 	struct blob before;
 	size_t len = 0;
 
@@ -307,7 +307,7 @@ done:
 /* Read the algorithm, by default hmac-sha256. @return false if it was refused.
  * */
 static bool
-read_algorithm(struct session *session, const struct message *message,
+read_algorithm(struct session *session, const struct json_message *message,
     enum mac_algorithm *out)
 {
 	const char *name = message_text(message, "algorithm");
@@ -330,7 +330,7 @@ read_algorithm(struct session *session, const struct message *message,
 /* --- calls */
 
 void
-call_key_add(struct session *session, const struct message *message)
+call_key_add(struct session *session, const struct json_message *message)
 {
 	struct key_record key = { .version = 0 };
 	struct key_file file = { .len = 0 };
@@ -342,7 +342,7 @@ call_key_add(struct session *session, const struct message *message)
 }
 
 void
-call_key_rotate(struct session *session, const struct message *message)
+call_key_rotate(struct session *session, const struct json_message *message)
 {
 	struct key_record key = { .version = 0 };
 	struct key_file file = { .len = 0 };
@@ -353,7 +353,7 @@ call_key_rotate(struct session *session, const struct message *message)
 }
 
 void
-call_key_revoke(struct session *session, const struct message *message)
+call_key_revoke(struct session *session, const struct json_message *message)
 {
 	struct pending *pending = pending_create();
 	struct arena *arena = &pending->submission.arena;
@@ -365,7 +365,7 @@ call_key_revoke(struct session *session, const struct message *message)
 	    read_before(session, &name, arena, &before) &&
 	    !refuse_key(session,
 		key_revoke_request(arena, request, &name, before))) {
-		struct message *out = message_create();
+		struct json_message *out = message_create();
 		sec_random(request->id.bytes, HASH_LEN);
 		(void)session_decide(session, pending, out);
 		session_reply(session, FRAME_REPLY, out);

@@ -10,7 +10,7 @@
 #include "base/status.h"
 #include "engine/access.h"
 
-struct message;
+struct json_message;
 struct session;
 
 /*
@@ -20,14 +20,16 @@ struct session;
  * with reason.
  */
 MUST_CHECK enum status keys_list(const struct engine_access *access,
-    enum status (*each)(void *arg, const struct message *key), void *arg,
+    enum status (*each)(void *arg, const struct json_message *key), void *arg,
     struct reason *reason);
 
 /* The calls "key-add" (name, role, ocn, algorithm), "key-rotate" (name,
  * algorithm) and "key-revoke" (name). */
-void call_key_add(struct session *session, const struct message *message);
-void call_key_rotate(struct session *session, const struct message *message);
-void call_key_revoke(struct session *session, const struct message *message);
+void call_key_add(struct session *session, const struct json_message *message);
+void call_key_rotate(struct session *session,
+    const struct json_message *message);
+void call_key_revoke(struct session *session,
+    const struct json_message *message);
 
 struct key_record;
 

@@ -6,7 +6,7 @@
 #include "query/image_view.h"
 
 enum status
-number_search(struct message *out, const struct image_version *version,
+number_search(struct json_message *out, const struct image_version *version,
     const struct free_numbers_query *order, number_search_over_fn *is_over,
     void *arg, struct reason *reason)
 {

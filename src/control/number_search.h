@@ -20,7 +20,7 @@ typedef bool number_search_over_fn(void *arg);
  * @return OK; ERR_CLOSED if is_over said so; else as free_numbers_find, with
  * reason.
  */
-MUST_CHECK enum status number_search(struct message *out,
+MUST_CHECK enum status number_search(struct json_message *out,
     const struct image_version *version, const struct free_numbers_query *order,
     number_search_over_fn *is_over, void *arg, struct reason *reason);
 

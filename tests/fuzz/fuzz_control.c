@@ -66,7 +66,7 @@ try_findings(struct blob payload)
 
 /* Read the members that calls use. */
 static void
-look_into(const struct message *message)
+look_into(const struct json_message *message)
 {
 	static const char *const keys[] = { "verb", "names", "top", "whois",
 		"name", "role", "ocn", "error", "status" };
@@ -88,8 +88,8 @@ look_into(const struct message *message)
 static void
 try_object(struct blob text)
 {
-	struct message *message = NULL;
-	struct message *again = NULL;
+	struct json_message *message = NULL;
+	struct json_message *again = NULL;
 	struct reason reason = { "" };
 	size_t len = 0;
 	size_t again_len = 0;
@@ -115,7 +115,7 @@ try_object(struct blob text)
 static void
 try_text(struct blob bytes)
 {
-	struct message *message = message_create();
+	struct json_message *message = message_create();
 	char *text = malloc(bytes.len + 1);
 	FILE *out = fopen("/dev/null", "w");
 	size_t len = 0;

@@ -84,10 +84,10 @@ come_in(struct scene *scene)
 }
 
 static enum status
-call(struct client *client, const char *json, struct message **reply,
+call(struct client *client, const char *json, struct json_message **reply,
     struct reason *reason)
 {
-	struct message *message = NULL;
+	struct json_message *message = NULL;
 
 	*reply = NULL;
 	*reason = (struct reason){ "" };
@@ -162,7 +162,7 @@ expect_refused(struct scene *scene, const char *json, enum status status,
     const char *words)
 {
 	struct client *client = come_in(scene);
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason;
 
 	assert_int_equal(call(client, json, &reply, &reason), status);
@@ -175,7 +175,7 @@ static void
 call_status__keys_and_values(void **state)
 {
 	struct client *client = come_in(*state);
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason;
 	uint64_t number = 0;
 
@@ -253,7 +253,7 @@ session_submit__too_many__not_read(void **state)
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
 	struct client *other = come_in(scene);
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason;
 
 	for (uint32_t tag = 0; tag <= IN_FLIGHT_MAX; tag++)
@@ -518,7 +518,7 @@ take_frame__not_the_protocol__closed(void **state)
 			fail_msg("input %zu: nothing is said", i);
 	}
 	struct client *client = come_in(scene);
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason;
 	assert_int_equal(call(client, "{\"verb\":\"status\"}", &reply, &reason),
 	    OK);
@@ -580,7 +580,7 @@ job__no_version__busy(void **state)
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
 	const struct client_sink sink = { .arg = NULL };
-	struct message *message = message_create();
+	struct json_message *message = message_create();
 	struct reason reason = { "" };
 
 	message_set_text(message, "verb", "export");
@@ -596,8 +596,8 @@ call_key_add__new_key__request_and_file(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
-	struct message *sent = message_create();
-	struct message *reply = NULL;
+	struct json_message *sent = message_create();
+	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 	struct key_record key;
 	struct frame frame;
@@ -633,8 +633,8 @@ call_key_add__refused__no_file(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
-	struct message *sent = message_create();
-	struct message *reply = NULL;
+	struct json_message *sent = message_create();
+	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 	struct frame frame;
 
@@ -657,7 +657,7 @@ call_stop__asked__handed_on(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
-	struct message *reply = NULL;
+	struct json_message *reply = NULL;
 	struct reason reason;
 
 	assert_int_equal(call(client, "{\"verb\":\"stop\"}", &reply, &reason),

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 static enum status
-decode(struct message **out, const char *text, struct reason *reason)
+decode(struct json_message **out, const char *text, struct reason *reason)
 {
 	return message_decode(out,
 	    (struct blob){ (const uint8_t *)text, strlen(text) }, reason);
@@ -18,7 +18,7 @@ decode(struct message **out, const char *text, struct reason *reason)
 static void
 message_encode__members__in_order(void **state)
 {
-	struct message *message = message_create();
+	struct json_message *message = message_create();
 	size_t len = 0;
 
 	(void)state;
@@ -41,7 +41,7 @@ message_encode__members__in_order(void **state)
 static void
 message_set_text__not_utf8__replaced(void **state)
 {
-	struct message *message = message_create();
+	struct json_message *message = message_create();
 
 	(void)state;
 	message_set_text(message, "k", "caf\xe9 \xc3\xa9");
@@ -53,7 +53,7 @@ message_set_text__not_utf8__replaced(void **state)
 static void
 message_text__other_kind__not_there(void **state)
 {
-	struct message *message = NULL;
+	struct json_message *message = NULL;
 	struct reason reason = { "" };
 	uint64_t number = 5;
 
@@ -89,14 +89,14 @@ message_decode__bad_text__malformed(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		struct message *message = NULL;
+		struct json_message *message = NULL;
 		struct reason reason = { "" };
 		if (decode(&message, texts[i], &reason) != ERR_MALFORMED)
 			fail_msg("%s is taken", texts[i]);
 		assert_null(message);
 		assert_true(reason.text[0] != '\0');
 	}
-	struct message *message = NULL;
+	struct json_message *message = NULL;
 	struct reason reason = { "" };
 	memcpy(deep, "{\"a\":", 5);
 	memset(deep + 5, '[', sizeof deep - 6);

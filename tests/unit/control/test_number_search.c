@@ -72,7 +72,7 @@ number_search__nobody_waits__closed(void **state)
 	(void)state;
 	require(region != NULL && tn_parse(&order.prefix, "1", 1, NULL) == OK);
 	struct image *image = make_image(region);
-	struct message *out = message_create();
+	struct json_message *out = message_create();
 	assert_int_equal(number_search(out, image_current(image), &order,
 			     after_two_looks, &n_looks, &reason),
 	    ERR_CLOSED);
