@@ -1,10 +1,12 @@
 /*
  * Frames over TLS over TCP. Memory for a frame grows with the bytes that
  * arrive: a peer that only announces a long frame does not make us allocate it.
+ * Frames may contain the group's secrets, so buffers are wiped when freed.
  */
 #include "cluster/link.h"
 
 #include "base/check.h"
+#include "sec/sec.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,9 +35,12 @@ reserve(struct pipe_buffer *buffer, size_t len)
 	size_t cap = buffer->cap < RECORD_MAX ? RECORD_MAX : buffer->cap;
 	while (cap - held < len)
 		cap *= 2;
-	uint8_t *data = realloc(buffer->data, cap);
+	uint8_t *data = malloc(cap); /* realloc would not wipe the old one */
 	if (data == NULL)
 		check_fail("memory", "a frame", __FILE__, __LINE__);
+	if (held > 0)
+		memcpy(data, buffer->data, held);
+	sec_free(buffer->data);
 	buffer->data = data;
 	buffer->cap = cap;
 	return data + held;
@@ -51,18 +56,9 @@ consume(struct pipe_buffer *buffer, size_t len)
 	buffer->start = 0;
 	buffer->end = 0;
 	if (buffer->cap > RECORD_MAX) {
-		free(buffer->data);
+		sec_free(buffer->data);
 		*buffer = (struct pipe_buffer){ 0 };
 	}
-}
-
-/* Wipe and free: frames may contain the group's secrets. */
-static void
-wipe(struct pipe_buffer *buffer)
-{
-	if (buffer->data != NULL)
-		explicit_bzero(buffer->data, buffer->cap);
-	free(buffer->data);
 }
 
 void
@@ -75,8 +71,8 @@ link_close(struct link *link)
 		link->tls->ops->close(link->session);
 	}
 	close(link->fd);
-	wipe(&link->in);
-	wipe(&link->out);
+	sec_free(link->in.data);
+	sec_free(link->out.data);
 	*link = (struct link){ .fd = -1 };
 }
 

@@ -4,6 +4,8 @@
  */
 #include "control/client.h"
 
+#include "sec/sec.h"
+
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -67,7 +69,7 @@ client_close(struct client *client)
 		return;
 	if (client->fd >= 0)
 		close(client->fd);
-	free(client->buffer);
+	sec_free(client->buffer);
 	free(client);
 }
 
@@ -138,7 +140,7 @@ client_send_call(struct client *client, const struct json_message *call)
 	char *text = message_encode(call, &len);
 
 	send_frame(client, FRAME_CALL, text, len);
-	free(text);
+	sec_free(text);
 }
 
 static enum status
@@ -182,11 +184,13 @@ make_room(struct client *client, struct reason *reason)
 	if (client->len < client->room)
 		return OK;
 	/* this ends: frame_parse refuses frames longer than FRAME_MAX */
-	uint8_t *larger = realloc(client->buffer, client->room * 2);
+	uint8_t *larger = malloc(client->room * 2);
 	if (larger == NULL) {
 		reason_set(reason, "not enough memory");
 		return ERR_IO;
 	}
+	memcpy(larger, client->buffer, client->len);
+	sec_free(client->buffer); /* a reply may contain a key */
 	client->buffer = larger;
 	client->room *= 2;
 	return OK;

@@ -5,11 +5,22 @@
 
 #include "base/check.h"
 #include "base/utf8.h"
+#include "sec/sec.h"
 
 #include <jansson.h>
 
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+
+static pthread_once_t allocator_once = PTHREAD_ONCE_INIT;
+
+/* Messages carry keys and invitations, so jansson must wipe what it frees. */
+static void
+set_allocator(void)
+{
+	json_set_alloc_funcs(malloc, sec_free);
+}
 
 static json_t *
 json_of(struct json_message *message)
@@ -55,13 +66,14 @@ text_value(const char *text)
 		i += step;
 	}
 	json_t *value = json_stringn(clean, len);
-	free(clean);
+	sec_free(clean);
 	return value;
 }
 
 struct json_message *
 message_create(void)
 {
+	pthread_once(&allocator_once, set_allocator);
 	return checked(json_object());
 }
 
@@ -184,6 +196,8 @@ message_decode(struct json_message **out, struct blob text,
     struct reason *reason)
 {
 	json_error_t error;
+
+	pthread_once(&allocator_once, set_allocator);
 	json_t *value = json_loadb((const char *)text.data, text.len,
 	    JSON_REJECT_DUPLICATES, &error);
 
@@ -208,5 +222,5 @@ message_print(const struct json_message *message, FILE *out)
 
 	fputs(text, out);
 	fputc('\n', out);
-	free(text);
+	sec_free(text);
 }

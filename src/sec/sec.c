@@ -5,6 +5,9 @@
 
 #include <sodium.h>
 
+#include <malloc.h> /* glibc: malloc_usable_size */
+#include <stdlib.h>
+
 enum status
 sec_init(void)
 {
@@ -21,6 +24,14 @@ void
 sec_wipe(void *data, size_t len)
 {
 	sodium_memzero(data, len);
+}
+
+void
+sec_free(void *data)
+{
+	if (data != NULL)
+		sec_wipe(data, malloc_usable_size(data));
+	free(data);
 }
 
 bool

@@ -24,4 +24,7 @@ bool sec_equal(const void *a, const void *b, size_t len);
  * out. */
 void sec_wipe(void *data, size_t len);
 
+/* Wipe and free a block from malloc that may hold a secret. NULL is allowed. */
+void sec_free(void *data);
+
 #endif
