@@ -26,6 +26,8 @@ src_libbase_a_SOURCES = \
 	src/base/spelling.c \
 	src/base/spelling.h \
 	src/base/varint.h \
+	src/base/xalloc.c \
+	src/base/xalloc.h \
 	src/base/status.c \
 	src/base/status.def \
 	src/base/status.h \

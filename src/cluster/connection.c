@@ -3,6 +3,7 @@
  */
 #include "cluster/connection.h"
 
+#include "base/xalloc.h"
 #include "sys/clock.h"
 #include "sys/span.h"
 
@@ -35,12 +36,8 @@ struct connection *
 connection_open(struct event_base *base, int fd, const struct tls *tls,
     enum tls_side side, const struct connection_callbacks *callbacks)
 {
-	struct connection *connection = calloc(1, sizeof *connection);
+	struct connection *connection = xcalloc(1, sizeof *connection);
 
-	if (connection == NULL) {
-		close(fd);
-		return NULL;
-	}
 	connection->link = (struct link){ .fd = fd, .tls = tls };
 	connection->side = side;
 	/* An accepted connection gets a TLS session when it sends something:

@@ -5,7 +5,7 @@
  */
 #include "cluster/link.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "sec/sec.h"
 
 #include <stdlib.h>
@@ -35,9 +35,7 @@ reserve(struct pipe_buffer *buffer, size_t len)
 	size_t cap = buffer->cap < RECORD_MAX ? RECORD_MAX : buffer->cap;
 	while (cap - held < len)
 		cap *= 2;
-	uint8_t *data = malloc(cap); /* realloc would not wipe the old one */
-	if (data == NULL)
-		check_fail("memory", "a frame", __FILE__, __LINE__);
+	uint8_t *data = xmalloc(cap); /* realloc would not wipe the old one */
 	if (held > 0)
 		memcpy(data, buffer->data, held);
 	sec_free(buffer->data);

@@ -4,6 +4,7 @@
 #include "cmd/bundle.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "record/attribute.h"
 
@@ -20,33 +21,23 @@ const struct bundle_size bundle_whole = { REQUEST_RRS_MAX, REQUEST_RRS_MAX,
 	2 * REQUEST_BYTES_MAX };
 const struct bundle_size bundle_message = { 250, 1500, 32 * 1024 };
 
-static void *
-allocate(size_t n, size_t len)
-{
-	void *out = calloc(n, len);
-
-	if (out == NULL)
-		check_fail("memory", "bundle", __FILE__, __LINE__);
-	return out;
-}
-
 struct bundle *
 bundle_create(const struct bundle_size *size)
 {
-	struct bundle *bundle = allocate(1, sizeof *bundle);
+	struct bundle *bundle = xcalloc(1, sizeof *bundle);
 	const size_t rows = size->rows;
 
 	arena_init(&bundle->arena);
 	bundle->size = *size;
-	bundle->rrs = allocate(size->rrs, sizeof *bundle->rrs);
-	bundle->columns = allocate(size->rrs, sizeof *bundle->columns);
-	bundle->first = allocate(rows + 1, sizeof *bundle->first);
-	bundle->name_first = allocate(rows, sizeof *bundle->name_first);
-	bundle->paths = allocate(rows, sizeof *bundle->paths);
-	bundle->lines = allocate(rows, sizeof *bundle->lines);
-	bundle->from = allocate(rows, sizeof *bundle->from);
-	bundle->effects = allocate(rows, sizeof *bundle->effects);
-	bundle->pending = allocate(rows + 1, sizeof *bundle->pending);
+	bundle->rrs = xcalloc(size->rrs, sizeof *bundle->rrs);
+	bundle->columns = xcalloc(size->rrs, sizeof *bundle->columns);
+	bundle->first = xcalloc(rows + 1, sizeof *bundle->first);
+	bundle->name_first = xcalloc(rows, sizeof *bundle->name_first);
+	bundle->paths = xcalloc(rows, sizeof *bundle->paths);
+	bundle->lines = xcalloc(rows, sizeof *bundle->lines);
+	bundle->from = xcalloc(rows, sizeof *bundle->from);
+	bundle->effects = xcalloc(rows, sizeof *bundle->effects);
+	bundle->pending = xcalloc(rows + 1, sizeof *bundle->pending);
 	return bundle;
 }
 

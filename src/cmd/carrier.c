@@ -4,6 +4,7 @@
  */
 #include "cmd/carrier.h"
 
+#include "base/xalloc.h"
 #include "cmd/remote.h"
 #include "cmd/tool.h"
 #include "cmd/update_builder.h"
@@ -674,11 +675,9 @@ static int
 run_order(const struct tool *tool, const struct order *order,
     const struct command_update *command)
 {
-	struct job *job = calloc(1, sizeof *job);
+	struct job *job = xcalloc(1, sizeof *job);
 	int code = EXIT_DONE;
 
-	if (job == NULL)
-		check_fail("memory", "carrier", __FILE__, __LINE__);
 	job->tool = tool;
 	job->order = *order;
 	if (order->at_ms > 0 && !order->is_dry)

@@ -2,6 +2,7 @@
  * `changes`: who changed what, and when. Requests are printed as they arrive;
  * none are kept in memory.
  */
+#include "base/xalloc.h"
 #include "zonefile/subject.h"
 #include "cmd/terminal.h"
 #include "cmd/tool.h"
@@ -246,12 +247,9 @@ list(const struct tool *tool, struct listing *listing,
 	struct reason reason = { "" };
 
 	listing->out = terminal_of(stdout);
-	listing->rdata = malloc(RDATA_TEXT_MAX);
-	enum status status = listing->rdata == NULL ? ERR_FULL : OK;
-
+	listing->rdata = xmalloc(RDATA_TEXT_MAX);
 	message_set_text(call, "verb", "changes");
-	if (status == OK)
-		status = tool_stream(tool, call, &sink, &reason);
+	enum status status = tool_stream(tool, call, &sink, &reason);
 	message_destroy(call);
 	free(listing->rdata);
 	return status == OK ? EXIT_DONE : tool_fail(status, &reason);

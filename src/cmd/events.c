@@ -11,7 +11,7 @@
 #include "cmd/remote.h"
 #include "cmd/tool.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "base/date.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
@@ -66,10 +66,8 @@ keep(struct piece *piece, struct blob txt)
 	piece->slot = slot;
 	if (piece->n == piece->cap) {
 		piece->cap = piece->cap == 0 ? 64 : 2 * piece->cap;
-		piece->txts = realloc(piece->txts,
+		piece->txts = xrealloc(piece->txts,
 		    piece->cap * sizeof *piece->txts);
-		if (piece->txts == NULL)
-			check_fail("memory", "events", __FILE__, __LINE__);
 	}
 	piece->txts[piece->n++] = (struct blob){
 		arena_copy(&piece->arena, txt.data, txt.len), txt.len
@@ -119,13 +117,11 @@ take_record(void *arg, const struct dname *owner, const struct record *record)
 static enum status
 fetch_there(struct events_job *job, uint64_t slot, struct reason *reason)
 {
-	struct remote_reply *reply = malloc(sizeof *reply);
+	struct remote_reply *reply = xcalloc(1, sizeof *reply);
 	uint32_t serial = (uint32_t)slot;
 	struct dname name;
 	char text[16];
 
-	if (reply == NULL)
-		check_fail("memory", "events", __FILE__, __LINE__);
 	if (!job->is_open) {
 		enum status opened = remote_open(&job->remote, job->tool,
 		    reason);
@@ -297,10 +293,8 @@ parse(struct events_job *job)
 int
 run_events(const struct tool *tool)
 {
-	struct events_job *job = calloc(1, sizeof *job);
+	struct events_job *job = xcalloc(1, sizeof *job);
 
-	if (job == NULL)
-		check_fail("memory", "events", __FILE__, __LINE__);
 	job->tool = tool;
 	job->follower.tool = tool;
 	arena_init(&job->piece.arena);

@@ -9,7 +9,7 @@
 #include "cmd/tool.h"
 #include "cmd/where.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "zonefile/csv.h"
 #include "zonefile/zone_write.h"
 
@@ -214,11 +214,9 @@ on_held(void *arg, struct blob owner, const struct node *node)
 static int
 run_remote_export(const struct tool *tool, struct exporter *exporter)
 {
-	struct remote *remote = calloc(1, sizeof *remote);
+	struct remote *remote = xcalloc(1, sizeof *remote);
 	struct reason reason = { "" };
 
-	if (remote == NULL)
-		check_fail("memory", "export", __FILE__, __LINE__);
 	enum status status = remote_open(remote, tool, &reason);
 	if (status == OK)
 		status = begin(exporter, &remote->zone, 0);

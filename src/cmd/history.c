@@ -3,7 +3,7 @@
  */
 #include "cmd/history.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "cmd/past_line.h"
 #include "cmd/remote.h"
 #include "dns/rcode.h"
@@ -71,12 +71,10 @@ static enum status
 ask(const struct remote *remote, struct subject subject, struct taking *taking,
     struct reason *reason)
 {
-	struct remote_message *m = malloc(sizeof *m);
-	struct remote_reply *reply = malloc(sizeof *reply);
+	struct remote_message *m = xcalloc(1, sizeof *m);
+	struct remote_reply *reply = xcalloc(1, sizeof *reply);
 	struct dname name = subject_name(subject, "", "h", &remote->zone);
 
-	if (m == NULL || reply == NULL)
-		check_fail("memory", "history", __FILE__, __LINE__);
 	remote_begin(m, OPCODE_QUERY, &name, TYPE_TXT, CLASS_IN);
 	enum status status = remote_ask(remote, m, reply, reason);
 	if (status == OK && reply->rcode == RCODE_NOERROR) {

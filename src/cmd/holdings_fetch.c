@@ -3,7 +3,7 @@
  */
 #include "cmd/holdings_fetch.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "dns/rcode.h"
 #include "zonefile/carriers.h"
 
@@ -78,10 +78,8 @@ on_record(void *arg, const struct dname *name, const struct record *record)
 	}
 	if (list->n == list->cap) {
 		list->cap = list->cap * 2 + 16;
-		list->records = realloc(list->records,
+		list->records = xrealloc(list->records,
 		    list->cap * sizeof *list->records);
-		if (list->records == NULL)
-			check_fail("memory", "holdings", __FILE__, __LINE__);
 	}
 	struct record *kept = &list->records[list->n++];
 	*kept = *record;
@@ -137,10 +135,8 @@ enum status
 holdings_fetch(const struct remote *remote, struct selection selection,
     holdings_fn *take, void *arg, struct reason *reason)
 {
-	struct holdings *holdings = calloc(1, sizeof *holdings);
+	struct holdings *holdings = xcalloc(1, sizeof *holdings);
 
-	if (holdings == NULL)
-		check_fail("memory", "holdings", __FILE__, __LINE__);
 	holdings->remote = remote;
 	holdings->take = take;
 	holdings->arg = arg;

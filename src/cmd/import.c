@@ -153,8 +153,6 @@ load_carriers(struct importer *importer)
 {
 	carriers_destroy(importer->carriers);
 	importer->carriers = carriers_create();
-	if (importer->carriers == NULL)
-		return ERR_IO;
 
 	const struct client_sink sink = { .arg = importer->carriers,
 		.node = take_carrier };

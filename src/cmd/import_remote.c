@@ -5,6 +5,7 @@
 #include "cmd/import_remote.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "cmd/holdings_fetch.h"
 #include "cmd/importer.h"
 #include "dns/rcode.h"
@@ -42,10 +43,8 @@ take_name(void *arg, struct blob owner, const struct node *node)
 
 	if (remote->n == remote->cap) {
 		remote->cap = remote->cap * 2 + 1024;
-		remote->held = realloc(remote->held,
+		remote->held = xrealloc(remote->held,
 		    remote->cap * sizeof *remote->held);
-		if (remote->held == NULL)
-			check_fail("memory", "import", __FILE__, __LINE__);
 	}
 	remote->held[remote->n++] = (struct held){
 		.owner = arena_copy_blob(&remote->arena, owner),
@@ -65,10 +64,8 @@ enum status
 import_remote_open(struct import_remote **out, const struct tool *tool,
     struct dname *apex, struct reason *reason)
 {
-	struct import_remote *remote = calloc(1, sizeof *remote);
+	struct import_remote *remote = xcalloc(1, sizeof *remote);
 
-	if (remote == NULL)
-		check_fail("memory", "import", __FILE__, __LINE__);
 	*out = remote;
 	arena_init(&remote->arena);
 	enum status status = remote_open(&remote->remote, tool, reason);

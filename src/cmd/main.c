@@ -5,6 +5,7 @@
 #include "cmd/command.h"
 
 #include "base/hash.h"
+#include "base/xalloc.h"
 #include "net/net.h"
 #include "sec/sec.h"
 #include "sec/tls.h"
@@ -146,8 +147,8 @@ run_command(const struct globals *globals, int argc, char **argv)
 		    stderr);
 		return EXIT_USAGE;
 	}
-	struct settings *settings = calloc(1, sizeof *settings);
-	if (settings == NULL || settings_load(settings, config, stderr) != OK) {
+	struct settings *settings = xcalloc(1, sizeof *settings);
+	if (settings_load(settings, config, stderr) != OK) {
 		if (command->run == run_reload)
 			fputs("nothing changed: the registrar keeps its "
 			      "settings\n",

@@ -8,7 +8,7 @@
 #include "cmd/remote.h"
 #include "cmd/terminal.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "record/attribute.h"
@@ -168,9 +168,7 @@ run_order(const struct tool *tool, struct order order)
 	if (order.n_words > 0 || order.is_locking || order.ocn != NULL ||
 	    order.wants_pin || order.new_pin_file != NULL)
 		return run_user_order(tool, &order);
-	struct my_number *my = calloc(1, sizeof *my);
-	if (my == NULL)
-		check_fail("memory", "my", __FILE__, __LINE__);
+	struct my_number *my = xcalloc(1, sizeof *my);
 	int code = show(tool, &order, my);
 	remote_close(&my->remote);
 	sec_wipe(my, sizeof *my);

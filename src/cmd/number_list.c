@@ -1,7 +1,7 @@
 /* Reads the lists of number_list.h. */
 #include "cmd/number_list.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -28,10 +28,8 @@ number_list_add(struct number_list *list, const char *text,
 		return status;
 	if (list->n == list->cap) {
 		list->cap = list->cap * 2 + 16;
-		list->items = realloc(list->items,
+		list->items = xrealloc(list->items,
 		    list->cap * sizeof *list->items);
-		if (list->items == NULL)
-			check_fail("memory", "numbers", __FILE__, __LINE__);
 	}
 	list->items[list->n++] = (struct listed_number){ .subject = subject };
 	return OK;

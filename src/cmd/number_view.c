@@ -4,6 +4,7 @@
 #include "cmd/number_view.h"
 
 #include "base/reason.h"
+#include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "e164/e164_name.h"
 #include "judge/holder.h"
@@ -35,10 +36,10 @@ number_view_init(struct number_view *out, enum number_view_form form)
 {
 	struct terminal terminal = terminal_of(stdout);
 
-	out->rdata = malloc(RDATA_TEXT_MAX);
+	out->rdata = xmalloc(RDATA_TEXT_MAX);
 	out->body.out = open_memstream(&out->text, &out->text_len);
 	out->body.has_colour = terminal.has_colour;
-	if (out->rdata == NULL || out->body.out == NULL)
+	if (out->body.out == NULL)
 		return ERR_FULL;
 	if (form == VIEW_JSON)
 		out->json = message_create();

@@ -4,6 +4,7 @@
 #include "cmd/remote.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "cmd/dns_exchange.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
@@ -344,11 +345,9 @@ remote_fetch(const struct remote *remote, const struct dname *name,
     const uint32_t *serial, remote_take_fn *take, void *arg,
     struct remote_reply *reply, struct reason *reason)
 {
-	struct remote_message *m = calloc(1, sizeof *m);
-	struct transfer *transfer = calloc(1, sizeof *transfer);
+	struct remote_message *m = xcalloc(1, sizeof *m);
+	struct transfer *transfer = xcalloc(1, sizeof *transfer);
 
-	if (m == NULL || transfer == NULL)
-		check_fail("memory", "remote", __FILE__, __LINE__);
 	*transfer = (struct transfer){ .remote = remote,
 		.reply = reply,
 		.take = take,
@@ -476,13 +475,11 @@ enum status
 remote_identify(struct remote *out, struct reason *reason)
 {
 	static const char who[] = "whoami.e164d.";
-	struct remote_message *m = calloc(1, sizeof *m);
-	struct remote_reply *reply = calloc(1, sizeof *reply);
+	struct remote_message *m = xcalloc(1, sizeof *m);
+	struct remote_reply *reply = xcalloc(1, sizeof *reply);
 	struct dname name;
 	bool is_known = false;
 
-	if (m == NULL || reply == NULL)
-		check_fail("memory", "remote", __FILE__, __LINE__);
 	enum status status = dname_parse(&name, who, sizeof who - 1, NULL);
 	ensure(status == OK);
 	remote_begin(m, OPCODE_QUERY, &name, TYPE_TXT, CLASS_CH);

@@ -8,7 +8,7 @@
  */
 #include "cmd/remote_free.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "cmd/holdings_fetch.h"
 #include "cmd/remote.h"
 #include "dns/rcode.h"
@@ -217,10 +217,8 @@ on_used(void *arg, struct blob owner, const struct node *node)
 	if (class.kind == NAME_NUMBER && search->digits == 0)
 		search->digits = tn_count(class.tn);
 	if ((n & (n - 1)) == 0)
-		search->used = realloc(search->used,
+		search->used = xrealloc(search->used,
 		    (2 * n + 1) * sizeof *search->used);
-	if (search->used == NULL)
-		check_fail("memory", "free", __FILE__, __LINE__);
 	search->used[search->n_used++] = class.tn;
 	return OK;
 }
@@ -307,10 +305,8 @@ enum status
 remote_free(const struct tool *tool, const struct free_wanted *wanted,
     struct json_message *found, struct reason *reason)
 {
-	struct search *search = calloc(1, sizeof *search);
+	struct search *search = xcalloc(1, sizeof *search);
 
-	if (search == NULL)
-		check_fail("memory", "free", __FILE__, __LINE__);
 	search->wanted = wanted;
 	search->found = found;
 	enum status status = remote_open(&search->remote, tool, reason);

@@ -7,7 +7,7 @@
 #include "zonefile/subject.h"
 #include "cmd/tool.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "zonefile/rdata_text.h"
@@ -187,9 +187,7 @@ run_remote_show(const struct tool *tool)
 		return EXIT_USAGE;
 	if (subject_parse(&subject, text, strlen(text), &reason) != OK)
 		return tool_usage(tool, "'%.100s': %s", text, reason.text);
-	struct remote_view *view = calloc(1, sizeof *view);
-	if (view == NULL)
-		check_fail("memory", "show", __FILE__, __LINE__);
+	struct remote_view *view = xcalloc(1, sizeof *view);
 	view->subject = subject;
 	(void)subject_format(view->title, subject);
 	if (is_json) {

@@ -6,7 +6,7 @@
 #include "cmd/past_line.h"
 #include "cmd/show_at.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "base/date.h"
 
 #include <getopt.h>
@@ -161,13 +161,11 @@ parse(const struct tool *tool, struct asked *asked)
 int
 run_show_at(const struct tool *tool)
 {
-	struct asked *asked = calloc(1, sizeof *asked);
+	struct asked *asked = xcalloc(1, sizeof *asked);
 	struct reason reason = { "" };
 	struct subject subject;
 	int n_rest = 0;
 
-	if (asked == NULL)
-		check_fail("memory", "show", __FILE__, __LINE__);
 	int code = parse(tool, asked);
 	char **rest = tool_rest(tool, &n_rest);
 	if (code == EXIT_DONE &&

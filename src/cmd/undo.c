@@ -2,6 +2,7 @@
  * `undo`: takes changes back (judge/undo.h). The registrar does the work; the
  * command only names a slot, several, or the last change of a number.
  */
+#include "base/xalloc.h"
 #include "cmd/remote.h"
 #include "cmd/tool.h"
 
@@ -285,11 +286,9 @@ print_result(const struct undo_job *job)
 int
 run_undo(const struct tool *tool)
 {
-	struct undo_job *job = calloc(1, sizeof *job);
+	struct undo_job *job = xcalloc(1, sizeof *job);
 	struct reason reason = { "" };
 
-	if (job == NULL)
-		check_fail("memory", "undo", __FILE__, __LINE__);
 	job->tool = tool;
 	int code = parse(job);
 	if (code == EXIT_DONE) {

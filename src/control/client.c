@@ -4,6 +4,7 @@
  */
 #include "control/client.h"
 
+#include "base/xalloc.h"
 #include "sec/sec.h"
 
 #include <errno.h>
@@ -29,9 +30,9 @@ enum status
 client_connect(struct client **out, const char *path, struct reason *reason)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
-	struct client *client = calloc(1, sizeof *client);
+	struct client *client = xcalloc(1, sizeof *client);
 
-	if (client == NULL || strlen(path) >= sizeof address.sun_path) {
+	if (strlen(path) >= sizeof address.sun_path) {
 		free(client);
 		reason_set(reason,
 		    "the path of the control socket is too long: %s", path);
@@ -39,9 +40,9 @@ client_connect(struct client **out, const char *path, struct reason *reason)
 	}
 	memcpy(address.sun_path, path, strlen(path));
 	client->room = BUFFER_BYTES;
-	client->buffer = malloc(client->room);
+	client->buffer = xmalloc(client->room);
 	client->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	if (client->buffer != NULL && client->fd >= 0 &&
+	if (client->fd >= 0 &&
 	    connect(client->fd, (struct sockaddr *)&address, sizeof address) ==
 		0) {
 		*out = client;
@@ -172,8 +173,8 @@ client_send_offer(struct client *client, uint32_t tag, struct blob request,
 }
 
 /* Make room in the buffer for at least one more byte. */
-static enum status
-make_room(struct client *client, struct reason *reason)
+static void
+make_room(struct client *client)
 {
 	if (client->used > 0) {
 		memmove(client->buffer, client->buffer + client->used,
@@ -182,18 +183,13 @@ make_room(struct client *client, struct reason *reason)
 		client->used = 0;
 	}
 	if (client->len < client->room)
-		return OK;
+		return;
 	/* this ends: frame_parse refuses frames longer than FRAME_MAX */
-	uint8_t *larger = malloc(client->room * 2);
-	if (larger == NULL) {
-		reason_set(reason, "not enough memory");
-		return ERR_IO;
-	}
+	uint8_t *larger = xmalloc(client->room * 2);
 	memcpy(larger, client->buffer, client->len);
 	sec_free(client->buffer); /* a reply may contain a key */
 	client->buffer = larger;
 	client->room *= 2;
-	return OK;
 }
 
 enum status
@@ -213,9 +209,7 @@ client_next(struct client *client, struct frame *out, struct reason *reason)
 			client->used += used;
 			return OK;
 		}
-		enum status status = make_room(client, reason);
-		if (status != OK)
-			return status;
+		make_room(client);
 		ssize_t n = recv(client->fd, client->buffer + client->len,
 		    client->room - client->len, 0);
 		if (n < 0 && errno == EINTR)

@@ -2,6 +2,7 @@
 #include "control/events_read.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "query/history.h"
 #include "sys/span.h"
 
@@ -119,9 +120,7 @@ events_read(const struct engine_access *access,
 		    .wants_holder = order->wants_holder } };
 	enum status status;
 
-	sending.room = malloc(FRAME_BYTES);
-	if (sending.room == NULL)
-		check_fail("memory", "events", __FILE__, __LINE__);
+	sending.room = xmalloc(FRAME_BYTES);
 	sending.w = writer_make(sending.room, FRAME_BYTES);
 	if (tn_count(order->name.tn) > 0)
 		status = send_history(access, &order->name, &sending);

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/utf8.h"
+#include "base/xalloc.h"
 #include "sec/sec.h"
 
 #include <jansson.h>
@@ -54,7 +55,7 @@ static json_t *
 text_value(const char *text)
 {
 	size_t len = strlen(text);
-	char *clean = checked(malloc(len + 1));
+	char *clean = xmalloc(len + 1);
 
 	for (size_t i = 0; i < len;) {
 		size_t step = utf8_length((const uint8_t *)text + i, len - i);

@@ -3,7 +3,7 @@
  */
 #include "doors/changeset_cache.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 
 #include <pthread.h>
 #include <stdlib.h>
@@ -27,10 +27,8 @@ struct changeset_cache {
 struct changeset_cache *
 changeset_cache_create(void)
 {
-	struct changeset_cache *cache = calloc(1, sizeof *cache);
+	struct changeset_cache *cache = xcalloc(1, sizeof *cache);
 
-	if (cache == NULL)
-		check_fail("memory", "changeset cache", __FILE__, __LINE__);
 	pthread_mutex_init(&cache->mutex, NULL);
 	return cache;
 }
@@ -65,10 +63,8 @@ void
 changeset_cache_put(struct changeset_cache *cache, uint64_t slot,
     uint32_t serial, struct blob value)
 {
-	uint8_t *copy = malloc(value.len);
+	uint8_t *copy = xmalloc(value.len);
 
-	if (copy == NULL)
-		check_fail("memory", "changeset cache", __FILE__, __LINE__);
 	memcpy(copy, value.data, value.len);
 	pthread_mutex_lock(&cache->mutex);
 	while (cache->n > 0 &&

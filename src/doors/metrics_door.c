@@ -3,7 +3,7 @@
  */
 #include "doors/metrics_door.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "doors/deferred.h"
 #include "health/metrics.h"
 #include "health/metrics_message.h"
@@ -68,10 +68,8 @@ static void
 resume(struct deferred *deferred)
 {
 	struct job *job = (struct job *)deferred;
-	uint8_t *out = malloc(NET_TCP_MAX);
+	uint8_t *out = xmalloc(NET_TCP_MAX);
 
-	if (out == NULL)
-		check_fail("memory", "metrics", __FILE__, __LINE__);
 	struct writer w = writer_make(out, NET_TCP_MAX);
 	metrics_answer_write(&w, job->text);
 	if (!w.bad)
@@ -88,9 +86,7 @@ metrics_door_take(struct metrics_door *door, const struct net_origin *origin,
 {
 	if (!net_origin_is_proxy(origin) || !metrics_is_query(in))
 		return false;
-	struct job *job = calloc(1, sizeof *job);
-	if (job == NULL)
-		check_fail("memory", "metrics", __FILE__, __LINE__);
+	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;
 	pthread_mutex_lock(&door->worker.mutex);
 	if (door->n_jobs < JOBS_MAX)
@@ -111,10 +107,8 @@ enum status
 metrics_door_start(struct metrics_door **out,
     const struct engine_access *access, const char *state)
 {
-	struct metrics_door *door = calloc(1, sizeof *door);
+	struct metrics_door *door = xcalloc(1, sizeof *door);
 
-	if (door == NULL)
-		check_fail("memory", "metrics", __FILE__, __LINE__);
 	door->access = access;
 	door->state = state;
 	STAILQ_INIT(&door->jobs);

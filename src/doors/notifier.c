@@ -5,7 +5,7 @@
  */
 #include "doors/notifier.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "dns/rcode.h"
 #include "doors/secondary_check.h"
 #include "state/registrar_address.h"
@@ -151,13 +151,11 @@ update_list(struct notifier *notifier, const struct secondaries *configured,
 {
 	static const char no_key[sizeof((struct secondary *)0)->key];
 	struct ns_address found[NOTIFIER_TARGETS_MAX];
-	struct secondaries *next = calloc(1, sizeof *next);
+	struct secondaries *next = xcalloc(1, sizeof *next);
 	struct secondaries *before = &notifier->secondaries;
 	struct arena arena;
 	size_t n = 0;
 
-	if (next == NULL)
-		check_fail("memory", "secondaries", __FILE__, __LINE__);
 	for (size_t i = 0; i < configured->n; i++)
 		secondary_add(next, before, &configured->list[i].address,
 		    configured->list[i].key);
@@ -556,12 +554,10 @@ static void *
 notifier_main(void *arg)
 {
 	struct notifier *notifier = arg;
-	struct secondaries *configured = calloc(1, sizeof *configured);
+	struct secondaries *configured = xcalloc(1, sizeof *configured);
 	uint32_t serial = 0;
 	bool is_changed = false;
 
-	if (configured == NULL)
-		check_fail("memory", "secondaries", __FILE__, __LINE__);
 	while (read_settings(notifier, configured, &is_changed)) {
 		int timeout_ms = -1;
 		publish_wake(notifier->reader);
@@ -616,10 +612,8 @@ notifier_start(struct notifier **out, const struct dname *apex,
     const struct settings *settings)
 {
 	static const int families[SOCKETS] = { AF_INET, AF_INET6 };
-	struct notifier *notifier = calloc(1, sizeof *notifier);
+	struct notifier *notifier = xcalloc(1, sizeof *notifier);
 
-	if (notifier == NULL)
-		check_fail("memory", "notifier", __FILE__, __LINE__);
 	notifier->apex = apex;
 	notifier->env = tsig;
 	pthread_mutex_init(&notifier->mutex, NULL);

@@ -5,6 +5,7 @@
 #include "doors/ocn_share.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <stdint.h>
 #include <stdlib.h>
@@ -24,13 +25,11 @@ struct ocn_shares {
 struct ocn_shares *
 ocn_shares_create(size_t messages, size_t bytes)
 {
-	struct ocn_shares *shares = calloc(1, sizeof *shares);
+	struct ocn_shares *shares = xcalloc(1, sizeof *shares);
 
 	require(messages <= UINT32_MAX && bytes <= UINT32_MAX);
 	if (shares != NULL)
-		shares->of = calloc(OCNS + 1, sizeof *shares->of);
-	if (shares == NULL || shares->of == NULL)
-		check_fail("memory", "update shares", __FILE__, __LINE__);
+		shares->of = xcalloc(OCNS + 1, sizeof *shares->of);
 	shares->free = (struct share){ (uint32_t)messages, (uint32_t)bytes };
 	return shares;
 }

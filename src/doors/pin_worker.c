@@ -3,7 +3,7 @@
  */
 #include "doors/pin_worker.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "registry/key.h"
 #include "registry/pin.h"
 #include "registry/tries.h"
@@ -314,10 +314,8 @@ pin_worker_start(struct pin_worker **out, const struct engine_access *access,
     const struct group_secrets *secrets, const struct settings *settings,
     struct hasher *hasher)
 {
-	struct pin_worker *worker = calloc(1, sizeof *worker);
+	struct pin_worker *worker = xcalloc(1, sizeof *worker);
 
-	if (worker == NULL)
-		check_fail("memory", "PIN worker", __FILE__, __LINE__);
 	worker->access = access;
 	worker->secrets = secrets;
 	worker->settings = settings;

@@ -4,7 +4,7 @@
  */
 #include "doors/rate_limit.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -26,10 +26,8 @@ struct rate_limit {
 struct rate_limit *
 rate_limit_create(uint64_t seed)
 {
-	struct rate_limit *limit = calloc(1, sizeof *limit);
+	struct rate_limit *limit = xcalloc(1, sizeof *limit);
 
-	if (limit == NULL)
-		check_fail("memory", "rate limit", __FILE__, __LINE__);
 	limit->factor = seed | 1;
 	return limit;
 }

@@ -22,6 +22,7 @@
 
 #include "base/check.h"
 #include "base/counter.h"
+#include "base/xalloc.h"
 #include "dns/message.h"
 #include "dns/rcode.h"
 #include "sec/sec.h"
@@ -111,10 +112,8 @@ static void resume(struct deferred *deferred);
 struct update_door *
 update_door_create(const struct update_env *env)
 {
-	struct update_door *door = calloc(1, sizeof *door);
+	struct update_door *door = xcalloc(1, sizeof *door);
 
-	if (door == NULL)
-		check_fail("memory", "update door", __FILE__, __LINE__);
 	door->env = env;
 	TAILQ_INIT(&door->unanswered);
 	TAILQ_INIT(&door->spares);
@@ -163,9 +162,7 @@ update_create(struct update_door *door)
 		door->n_spares--;
 		return update;
 	}
-	update = calloc(1, sizeof *update);
-	if (update == NULL)
-		check_fail("memory", "update", __FILE__, __LINE__);
+	update = xcalloc(1, sizeof *update);
 	update->door = door;
 	arena_init(&update->submission.arena);
 	return update;

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/mix.h"
+#include "base/xalloc.h"
 #include "registry/tries.h"
 
 #include <stdlib.h>
@@ -48,10 +49,8 @@ struct user_queue {
 struct user_queue *
 user_queue_create(uint64_t seed)
 {
-	struct user_queue *queue = calloc(1, sizeof *queue);
+	struct user_queue *queue = xcalloc(1, sizeof *queue);
 
-	if (queue == NULL)
-		check_fail("memory", "PINs of users", __FILE__, __LINE__);
 	TAILQ_INIT(&queue->jobs);
 	queue->seed = seed;
 	return queue;

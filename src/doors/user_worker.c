@@ -3,7 +3,7 @@
  */
 #include "doors/user_worker.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "engine/submission.h"
 #include "registry/pin.h"
 #include "sec/pin_hash.h"
@@ -162,11 +162,9 @@ enum status
 user_worker_start(struct user_worker **out, const struct engine_access *access,
     const struct group_secrets *secrets, struct hasher *hasher)
 {
-	struct user_worker *worker = calloc(1, sizeof *worker);
+	struct user_worker *worker = xcalloc(1, sizeof *worker);
 	uint64_t seed;
 
-	if (worker == NULL)
-		check_fail("memory", "PINs of users", __FILE__, __LINE__);
 	sec_random(&seed, sizeof seed);
 	worker->access = access;
 	worker->secrets = secrets;

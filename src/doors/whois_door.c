@@ -4,7 +4,7 @@
 #include "doors/whois_door.h"
 
 #include "base/arena.h"
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "doors/deferred.h"
 #include "doors/tables.h"
 #include "doors/ocn_queue.h"
@@ -262,9 +262,7 @@ job_create(struct whois_door *door, const struct past_reader *reader)
 	pthread_mutex_unlock(&door->worker.mutex);
 	if (!has_room)
 		return NULL;
-	struct job *job = calloc(1, sizeof *job);
-	if (job == NULL)
-		check_fail("memory", "whois", __FILE__, __LINE__);
+	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;
 	job->door = door;
 	job->asks = asks;
@@ -323,10 +321,8 @@ enum status
 whois_door_start(struct whois_door **out, const struct query_env *env,
     const struct engine_access *access)
 {
-	struct whois_door *door = calloc(1, sizeof *door);
+	struct whois_door *door = xcalloc(1, sizeof *door);
 
-	if (door == NULL)
-		check_fail("memory", "whois", __FILE__, __LINE__);
 	door->env = env;
 	door->access = access;
 	ocn_queue_init(&door->queue);

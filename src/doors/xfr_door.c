@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/counter.h"
+#include "base/xalloc.h"
 #include "dns/rcode.h"
 #include "net/tcp.h"
 #include "query/signature.h"
@@ -129,9 +130,7 @@ begin(struct transfer *transfer, const struct turn *turn)
 	transfer->xfr = xfr_create(&transfer->arena, &transfer->config);
 	if (transfer->xfr == NULL)
 		return false;
-	transfer->buffer = malloc(BUFFER);
-	if (transfer->buffer == NULL)
-		check_fail("memory", "transfer", __FILE__, __LINE__);
+	transfer->buffer = xmalloc(BUFFER);
 	transfer->moved_ms = turn->now_ms;
 	return true;
 }
@@ -454,9 +453,7 @@ xfr_door_take(struct xfr_door *door, const struct query_view *view,
     const struct net_origin *origin, struct blob in,
     const struct query_result *wanted)
 {
-	struct transfer *transfer = calloc(1, sizeof *transfer);
-	if (transfer == NULL)
-		check_fail("memory", "transfer", __FILE__, __LINE__);
+	struct transfer *transfer = xcalloc(1, sizeof *transfer);
 	transfer->deferred.resume = resume;
 	transfer->door = door;
 	arena_init(&transfer->arena);
@@ -476,10 +473,8 @@ xfr_door_start(struct xfr_door **out, const struct query_env *env,
     const struct engine_access *access, const struct xfr_source *source,
     const struct net_limits *limits, struct signer *signer)
 {
-	struct xfr_door *door = calloc(1, sizeof *door);
+	struct xfr_door *door = xcalloc(1, sizeof *door);
 
-	if (door == NULL)
-		check_fail("memory", "transfers", __FILE__, __LINE__);
 	door->env = env;
 	door->access = access;
 	door->source = source;

@@ -1,7 +1,7 @@
 /* The memory of a registrar's own submissions. */
 #include "engine/submission.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "sec/sec.h"
 
 #include <stdlib.h>
@@ -9,10 +9,8 @@
 struct submission *
 submission_create(void)
 {
-	struct submission *submission = calloc(1, sizeof *submission);
+	struct submission *submission = xcalloc(1, sizeof *submission);
 
-	if (submission == NULL)
-		check_fail("memory", "request", __FILE__, __LINE__);
 	arena_init(&submission->arena);
 	sec_random(&submission->request.id, sizeof submission->request.id);
 	submission->done = submission_destroy;

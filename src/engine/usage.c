@@ -11,6 +11,7 @@
 #include "engine/usage.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "judge/holder.h"
 #include "registry/rest.h"
@@ -68,9 +69,7 @@ static void *
 grow(void *items, size_t n, size_t item_len)
 {
 	if ((n & (n - 1)) == 0)
-		items = realloc(items, (2 * n + 1) * item_len);
-	if (items == NULL)
-		check_fail("memory", "report", __FILE__, __LINE__);
+		items = xrealloc(items, (2 * n + 1) * item_len);
 	return items;
 }
 
@@ -472,10 +471,8 @@ usage_report(const struct engine_access *access,
 	struct census census = { .version = version,
 		.order = order,
 		.sink = sink,
-		.carriers = calloc(OCNS, sizeof(struct usage_row *)) };
+		.carriers = xcalloc(OCNS, sizeof(struct usage_row *)) };
 
-	if (census.carriers == NULL)
-		check_fail("memory", "report", __FILE__, __LINE__);
 	census.top = census.stack;
 	arena_init(&census.arena);
 	arena_init(&census.scratch);

@@ -14,6 +14,7 @@
 #include "journal/internal.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <assert.h>
 #include <string.h>
@@ -83,7 +84,7 @@ find_place(struct journal *journal, struct append *append,
 	}
 	if (BLOCK_LEN + padded > journal->room_cap) {
 		journal->room_cap = BLOCK_LEN + padded;
-		journal->room = journal_alloc(journal->room, journal->room_cap);
+		journal->room = xrealloc(journal->room, journal->room_cap);
 	}
 	if (append->is_beginning || journal->is_segment_begun ||
 	    journal->offset + padded > journal->current.len)
@@ -176,7 +177,7 @@ commit(struct journal *journal, const struct append *append)
 	if (append->block_len > 0) {
 		if (append->is_beginning)
 			journal->n_segments = 0;
-		journal->segments = journal_alloc(journal->segments,
+		journal->segments = xrealloc(journal->segments,
 		    (journal->n_segments + 1) * sizeof *journal->segments);
 		journal->segments[journal->n_segments++] = append->segment;
 		slot_index_reset(&journal->index,

@@ -7,6 +7,7 @@
  */
 #include "journal/internal.h"
 
+#include "base/xalloc.h"
 #include "journal/packed.h"
 
 #include <errno.h>
@@ -72,7 +73,7 @@ static enum status
 pour(const struct journal_config *config, struct packed_reader *file, int fd,
     const char *to, struct reason *reason)
 {
-	uint8_t *data = journal_alloc(NULL, SLICE_LEN);
+	uint8_t *data = xmalloc(SLICE_LEN);
 	enum status status = OK;
 	size_t got = SLICE_LEN;
 
@@ -238,7 +239,7 @@ static enum status
 pack(struct packed_writer *file, const struct journal_config *config, int fd,
     const struct segment *segment, uint8_t *block, struct reason *reason)
 {
-	uint8_t *data = journal_alloc(NULL, SLICE_LEN);
+	uint8_t *data = xmalloc(SLICE_LEN);
 	char path[JOURNAL_PATH_CAP];
 	enum status status = OK;
 

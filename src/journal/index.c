@@ -5,6 +5,7 @@
 #include "journal/internal.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -21,8 +22,7 @@ slot_index_add(struct slot_index *index, struct location at)
 {
 	if (index->n == index->cap) {
 		index->cap = index->cap == 0 ? 64 : index->cap * 2;
-		index->at = journal_alloc(index->at,
-		    index->cap * sizeof *index->at);
+		index->at = xrealloc(index->at, index->cap * sizeof *index->at);
 	}
 	index->at[index->n++] = at;
 }

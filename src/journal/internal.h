@@ -43,9 +43,6 @@ struct segment {
 
 enum segment_place { SEGMENT_LIVE, SEGMENT_ARCHIVED };
 
-/* realloc that ends the process when there is no memory. */
-void *journal_alloc(void *old, size_t len);
-
 /* The segment that a block begins. @param packed_len as in struct segment. */
 struct segment segment_of_block(const struct block *block, uint64_t packed_len);
 

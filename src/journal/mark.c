@@ -8,6 +8,7 @@
 #include "journal/internal.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -118,7 +119,7 @@ choose(struct block *out, uint8_t **held, uint8_t *halves,
 	*out = blocks[newest];
 	if (out->held_len == 0)
 		return OK;
-	*held = journal_alloc(NULL, out->held_len);
+	*held = xmalloc(out->held_len);
 	memcpy(*held, halves + newest * MARK_HALF + BLOCK_LEN, out->held_len);
 	return OK;
 }
@@ -127,7 +128,7 @@ enum status
 mark_load(struct block *out, uint8_t **held,
     const struct journal_config *config, struct reason *reason)
 {
-	uint8_t *halves = journal_alloc(NULL, MARK_LEN);
+	uint8_t *halves = xmalloc(MARK_LEN);
 
 	*held = NULL;
 	enum status status = read_halves(halves, config, reason);
@@ -143,7 +144,7 @@ mark_create(const struct journal_config *config, const struct block *block,
 {
 	char path[JOURNAL_PATH_CAP];
 	struct block copy = *block;
-	uint8_t *halves = journal_alloc(NULL, MARK_LEN);
+	uint8_t *halves = xmalloc(MARK_LEN);
 
 	memset(halves, 0, MARK_LEN);
 	block_encode(halves, &copy, config->hash);

@@ -12,6 +12,7 @@
 #include "journal/opening.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -135,8 +136,7 @@ add_archived(struct journal *journal, struct reason *reason)
 		}
 		if (memcmp(&block.checksum, &rows[0].previous, HASH_LEN) != 0)
 			return OK;
-		rows = journal_alloc(rows,
-		    (journal->n_segments + 1) * sizeof *rows);
+		rows = xrealloc(rows, (journal->n_segments + 1) * sizeof *rows);
 		memmove(rows + 1, rows, journal->n_segments++ * sizeof *rows);
 		rows[0] = segment_of_block(&block, len);
 		journal->segments = rows;
@@ -174,7 +174,7 @@ cut_tail(const struct journal *journal, struct reason *reason)
 	size_t left = journal->current.len - journal->offset;
 	size_t len = left < JOURNAL_RECORD_MAX ? left : JOURNAL_RECORD_MAX;
 
-	uint8_t *zeroes = journal_alloc(NULL, len);
+	uint8_t *zeroes = xmalloc(len);
 	memset(zeroes, 0, len);
 	enum status status = file_write_at(journal->config.files, journal->fd,
 	    segment_path(path, &journal->config, journal->current.number, ""),
@@ -202,7 +202,7 @@ write_again(const struct journal *journal, uint64_t last_at,
 	uint64_t from = last_at <= BLOCK_LEN ? 0 : last_at;
 	size_t len = (size_t)(journal->offset - from);
 	segment_path(path, &journal->config, journal->current.number, "");
-	uint8_t *data = journal_alloc(NULL, len);
+	uint8_t *data = xmalloc(len);
 	memset(data, 0, len);
 	enum status status = file_read_at(files, journal->fd, path, data, len,
 	    from, &got, reason);
@@ -369,18 +369,18 @@ journal_check(const struct journal_config *config, uint64_t from_slot,
 static struct journal *
 journal_new(const struct journal_config *config)
 {
-	struct journal *journal = journal_alloc(NULL, sizeof *journal);
+	struct journal *journal = xcalloc(1, sizeof *journal);
 	size_t len = strlen(config->directory) + 1;
 
 	*journal = (struct journal){
 		.config = *config, .fd = -1, .mark_fd = -1
 	};
-	journal->directory = journal_alloc(NULL, len);
+	journal->directory = xmalloc(len);
 	memcpy(journal->directory, config->directory, len);
 	journal->config.directory = journal->directory;
 	if (config->segment_len == 0)
 		journal->config.segment_len = JOURNAL_SEGMENT_LEN;
-	journal->mark_room = journal_alloc(NULL, MARK_HALF);
+	journal->mark_room = xmalloc(MARK_HALF);
 	journal->parallel_sync = parallel_sync_create();
 	pthread_mutex_init(&journal->lock, NULL);
 	pthread_mutex_init(&journal->read_lock, NULL);

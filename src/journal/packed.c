@@ -4,6 +4,7 @@
  */
 #include "journal/packed.h"
 
+#include "base/xalloc.h"
 #include "journal/internal.h"
 
 #include <errno.h>
@@ -59,7 +60,7 @@ static enum status
 writer_create(struct packed_writer **out, const struct file_ops *files,
     const char *path, size_t label_len, struct reason *reason)
 {
-	struct packed_writer *file = journal_alloc(NULL, sizeof *file);
+	struct packed_writer *file = xcalloc(1, sizeof *file);
 
 	file->files = files;
 	file->fd = -1;
@@ -281,7 +282,7 @@ open_at(struct packed_reader **out, const struct file_ops *files,
 
 	if (fd < 0)
 		return file_open_error(reason, path);
-	struct packed_reader *file = journal_alloc(NULL, sizeof *file);
+	struct packed_reader *file = xcalloc(1, sizeof *file);
 	file->files = files;
 	file->fd = fd;
 	file->at = at;

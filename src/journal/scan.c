@@ -2,6 +2,7 @@
  * Reads the records of segments in order, checks their chain, and keeps the
  * state that they lead to. Changes nothing on the disk.
  */
+#include "base/xalloc.h"
 #include "journal/internal.h"
 
 #include <stdlib.h>
@@ -47,7 +48,7 @@ scan_file(struct scan *scan, const struct segment *segment, int fd)
 	size_t cap = segment->len < JOURNAL_RECORD_MAX ? segment->len :
 							 JOURNAL_RECORD_MAX;
 	if (cap > scan->room_cap) {
-		scan->room = journal_alloc(scan->room, cap);
+		scan->room = xrealloc(scan->room, cap);
 		scan->room_cap = cap;
 	}
 	scan->segment = segment->number;

@@ -6,6 +6,7 @@
 #include "journal/internal.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -24,16 +25,6 @@ enum {
 	 * writes that made it, and each append makes a whole piece dirty. */
 	ZEROES_LEN = 32 * 1024,
 };
-
-void *
-journal_alloc(void *old, size_t len)
-{
-	void *out = realloc(old, len);
-
-	if (out == NULL)
-		check_fail("memory", "journal", __FILE__, __LINE__);
-	return out;
-}
 
 char *
 segment_name(char out[SEGMENT_NAME_CAP], uint32_t number)
@@ -115,7 +106,7 @@ segment_make(const struct journal_config *config, uint32_t number,
 	int fd = files->open(temporary, O_RDWR | O_CREAT | O_EXCL, 0600);
 	if (fd < 0)
 		return file_error(reason, "create", temporary);
-	uint8_t *zeroes = journal_alloc(NULL, ZEROES_LEN);
+	uint8_t *zeroes = xmalloc(ZEROES_LEN);
 	memset(zeroes, 0, ZEROES_LEN);
 	/* a sync after each slice, so that syncs of others never wait long */
 	for (size_t at = 0; at < len && status == OK; at += SLICE_LEN) {
@@ -228,7 +219,7 @@ segment_list(uint32_t **out, size_t *n, const struct journal_config *config,
 		uint32_t number = 0;
 		if (!parse_name(e->d_name, place, &number))
 			continue;
-		numbers = journal_alloc(numbers, (count + 1) * sizeof *numbers);
+		numbers = xrealloc(numbers, (count + 1) * sizeof *numbers);
 		numbers[count++] = number;
 	}
 	closedir(directory);

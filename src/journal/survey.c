@@ -7,6 +7,7 @@
  *	3 records   from the first segment that is needed to the end
  *	4 end       must agree with the mark
  */
+#include "base/xalloc.h"
 #include "journal/opening.h"
 
 #include <stdlib.h>
@@ -119,8 +120,8 @@ read_blocks(struct opening *o, const uint32_t *numbers, size_t n,
 {
 	enum status status = OK;
 
-	o->segments = journal_alloc(NULL, n * sizeof *o->segments);
-	o->states = journal_alloc(NULL, n * sizeof *o->states);
+	o->segments = xmalloc(n * sizeof *o->segments);
+	o->states = xmalloc(n * sizeof *o->states);
 	o->last_number = numbers[n - 1];
 	for (size_t i = 0; i < n; i++) {
 		struct block block;
@@ -156,7 +157,7 @@ check_spare(struct opening *o, struct reason *reason)
 	enum status status = segment_open(&fd, o->config, o->spare, reason);
 	if (status != OK)
 		return status;
-	uint8_t *data = journal_alloc(NULL, len);
+	uint8_t *data = xmalloc(len);
 	status = file_read_at(o->config->files, fd,
 	    segment_path(path, o->config, o->spare, ""), data, len, 0, &got,
 	    reason);

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/fnv.h"
+#include "base/xalloc.h"
 #include "sys/clock.h"
 
 #include <netinet/in.h>
@@ -63,9 +64,7 @@ struct clients *
 clients_create(unsigned max, unsigned per_address)
 {
 	require(max >= 1);
-	struct clients *clients = calloc(1, sizeof *clients);
-	if (clients == NULL)
-		return NULL;
+	struct clients *clients = xcalloc(1, sizeof *clients);
 	clients->max = max;
 	clients->per_address = per_address;
 	clients->mask = table_size(max) - 1;

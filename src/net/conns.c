@@ -259,10 +259,6 @@ conns_admit(struct thread *thread, int fd,
 	}
 	struct conn *conn = tcp_open(&thread->tcp, fd, &key, relayed,
 	    thread->now_ms);
-	if (conn == NULL) {
-		counter_add(&thread->counters.tcp.refused, 1);
-		return;
-	}
 	counter_add(&thread->counters.tcp.accepted, 1);
 	conn->want = WANT_CLOSE; /* no event is pending yet */
 	if (!wait_for(thread, conn, WANT_READ)) {

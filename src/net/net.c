@@ -7,6 +7,7 @@
 #include "net/net.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "net/clients.h"
 #include "net/descriptors.h"
 #include "net/relay.h"
@@ -105,16 +106,14 @@ net_start(struct net **out, const struct net_address *addresses,
 
 	require(n_addresses > 0 && n_addresses <= NET_ADDRESSES_MAX &&
 	    threads > 0);
-	struct net *net = calloc(1, sizeof *net);
-	if (net == NULL)
-		goto out;
+	struct net *net = xcalloc(1, sizeof *net);
 	net->service = *service;
 	net->limits = effective(limits, 1);
 	net->n_addresses = n_addresses;
 	net->clients = clients_create(net->limits.tcp_clients,
 	    net->limits.tcp_per_address);
-	net->threads = calloc(threads, sizeof(struct thread *));
-	if (net->clients == NULL || net->threads == NULL)
+	net->threads = xcalloc(threads, sizeof(struct thread *));
+	if (net->clients == NULL)
 		goto out;
 	memcpy(net->addresses, addresses, n_addresses * sizeof addresses[0]);
 	net->n_threads = threads;
@@ -339,12 +338,11 @@ net_change(struct net *net, const struct net_address *addresses,
 
 	require(n_addresses > 0 && n_addresses <= NET_ADDRESSES_MAX);
 	reason->text[0] = '\0';
-	struct thread_sockets *sockets = calloc((size_t)net->n_threads *
+	struct thread_sockets *sockets = xcalloc((size_t)net->n_threads *
 		NET_ADDRESSES_MAX,
 	    sizeof sockets[0]);
-	enum status status = sockets == NULL ?
-	    ERR_FULL :
-	    open_new(net, addresses, n_addresses, sockets, &n_new, reason);
+	enum status status = open_new(net, addresses, n_addresses, sockets,
+	    &n_new, reason);
 	if (status == OK) {
 		status = clients_limit(net->clients, wanted.tcp_clients,
 		    wanted.tcp_per_address);

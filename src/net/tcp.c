@@ -8,6 +8,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "net/conn_list.h"
 #include "net/ticket.h"
 
@@ -78,22 +79,11 @@ struct conn *
 tcp_open(struct tcp *tcp, int fd, const struct client_key *key,
     const struct net_client *relayed, uint64_t now_ms)
 {
-	struct conn *conn = calloc(1, sizeof *conn);
+	struct conn *conn = xcalloc(1, sizeof *conn);
 
-	if (conn != NULL && relayed != NULL) {
-		conn->relayed = malloc(sizeof *relayed);
-		if (conn->relayed == NULL) {
-			free(conn);
-			conn = NULL;
-		} else {
-			*conn->relayed = *relayed;
-		}
-	}
-	if (conn == NULL) {
-		close(fd);
-		if (tcp->clients != NULL)
-			clients_leave(tcp->clients, key);
-		return NULL;
+	if (relayed != NULL) {
+		conn->relayed = xcalloc(1, sizeof *relayed);
+		*conn->relayed = *relayed;
 	}
 	conn->tcp = tcp;
 	conn->fd = fd;

@@ -135,8 +135,7 @@ void tcp_fini(struct tcp *tcp);
  * Begin to serve a connection that clients_enter has counted.
  * @param fd non-blocking; tcp_close closes it.
  * @param relayed the client, if it came through net/relay.h; else NULL.
- * @return to be given to tcp_close; NULL: no memory, fd is closed and the
- * connection no longer counted.
+ * @return to be given to tcp_close.
  */
 struct conn *tcp_open(struct tcp *tcp, int fd, const struct client_key *key,
     const struct net_client *relayed, uint64_t now_ms);

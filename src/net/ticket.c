@@ -5,6 +5,7 @@
 #include "net/ticket.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "net/tcp.h"
 #include "net/udp.h"
 #include "sys/clock.h"
@@ -191,9 +192,7 @@ net_defer(const struct net_origin *origin, void *arg)
 	    (origin->conn != NULL &&
 		origin->conn->n_tickets >= NET_CONN_TICKETS_MAX))
 		return NULL;
-	struct net_ticket *ticket = calloc(1, sizeof *ticket);
-	if (ticket == NULL)
-		return NULL;
+	struct net_ticket *ticket = xcalloc(1, sizeof *ticket);
 	ticket->tickets = tickets;
 	ticket->arg = arg;
 	ticket->transport = origin->transport;

@@ -38,7 +38,7 @@ struct udp_counters {
 /*
  * @param tickets for deferred answers. @param counters incremented by this
  * thread. All three must live as long as the result.
- * @return to be given to udp_destroy; NULL: no memory.
+ * @return to be given to udp_destroy.
  */
 struct udp *udp_create(const struct net_service *service,
     struct tickets *tickets, struct udp_counters *counters);

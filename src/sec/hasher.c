@@ -4,7 +4,7 @@
  */
 #include "sec/hasher.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "sec/sec.h"
 
 #include <poll.h>
@@ -110,11 +110,9 @@ serve(int fd)
 struct hasher *
 hasher_create(void)
 {
-	struct hasher *hasher = calloc(1, sizeof *hasher);
+	struct hasher *hasher = xcalloc(1, sizeof *hasher);
 	int ends[2];
 
-	if (hasher == NULL)
-		check_fail("memory", "hasher", __FILE__, __LINE__);
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
 		free(hasher);
 		return NULL;

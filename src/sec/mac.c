@@ -9,6 +9,7 @@
 #include "sec/mac.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>
@@ -58,10 +59,10 @@ mac_prepare(enum mac_algorithm algorithm, const uint8_t *secret, size_t len)
 		    (char *)(uintptr_t)hash_of(algorithm), 0),
 		OSSL_PARAM_construct_end(),
 	};
-	struct mac_key *key = calloc(1, sizeof *key);
+	struct mac_key *key = xcalloc(1, sizeof *key);
 	EVP_MAC *hmac = EVP_MAC_fetch(NULL, "HMAC", NULL);
 
-	MUST(key != NULL && hmac != NULL);
+	MUST(hmac != NULL);
 	key->ready = EVP_MAC_CTX_new(hmac);
 	MUST(key->ready != NULL);
 	MUST(EVP_MAC_init(key->ready, secret, len, params));

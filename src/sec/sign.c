@@ -5,6 +5,7 @@
 #include "sec/sign.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "dnssec/rrsig.h"
 #include "sec/sec.h"
 
@@ -119,9 +120,9 @@ begin(void *arg, const struct sign_job *jobs, size_t n)
 		n_threads = env->n_threads;
 	if (n_threads > THREADS_MAX)
 		n_threads = THREADS_MAX;
-	struct work *work = n_threads > 1 ? malloc(sizeof *work) : NULL;
-	if (work == NULL)
+	if (n_threads <= 1)
 		return NULL;
+	struct work *work = xcalloc(1, sizeof *work);
 	*work = (struct work){ .secrets = env->secrets, .jobs = jobs, .n = n };
 	/* if no thread can be made, the caller's does more */
 	while (work->n_others + 1 < n_threads &&

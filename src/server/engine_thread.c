@@ -3,7 +3,7 @@
  */
 #include "server/engine_thread.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "server/systemd.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -225,10 +225,8 @@ engine_thread_main(void *arg)
 struct engine_thread *
 engine_thread_create(struct engine *engine)
 {
-	struct engine_thread *thread = calloc(1, sizeof *thread);
+	struct engine_thread *thread = xcalloc(1, sizeof *thread);
 
-	if (thread == NULL)
-		check_fail("memory", "thread", __FILE__, __LINE__);
 	thread->engine = engine;
 	thread->has_watchdog = systemd_has_watchdog();
 	thread->last = &thread->first;

@@ -6,7 +6,7 @@
  */
 #include "server/group_internal.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "state/copy_fetch.h"
 #include "peer/pull.h"
 
@@ -153,9 +153,7 @@ group_fetch(struct group *group, uint32_t from, uint64_t after_slot)
 	if (group == NULL)
 		return;
 	pull_write(&w, &pull);
-	struct changes_fetch *fetch = malloc(sizeof *fetch);
-	if (fetch == NULL)
-		check_fail("memory", "fetch", __FILE__, __LINE__);
+	struct changes_fetch *fetch = xcalloc(1, sizeof *fetch);
 	*fetch = (struct changes_fetch){ .end = { .run = on_fetch_end },
 		.group = group,
 		.from = from,

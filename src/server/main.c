@@ -1,6 +1,7 @@
 /*
  * The program e164d: reads arguments and settings, and runs the server.
  */
+#include "base/xalloc.h"
 #include "sec/sec.h"
 #include "server/server.h"
 #include "sys/file.h"
@@ -56,10 +57,10 @@ start_again(char **argv)
 static int
 run(const char *config, int is_check, char **argv)
 {
-	struct settings *settings = calloc(1, sizeof *settings);
+	struct settings *settings = xcalloc(1, sizeof *settings);
 	struct reason reason = { "" };
 
-	if (settings == NULL || settings_load(settings, config, stderr) != OK) {
+	if (settings_load(settings, config, stderr) != OK) {
 		if (!is_check)
 			log_reason(LOG_START_FAILED,
 			    "the settings are not valid");

@@ -4,7 +4,7 @@
  */
 #include "server/past_thread.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "server/group.h"
 #include "sys/log.h"
 #include "sys/priority.h"
@@ -68,11 +68,8 @@ gather(struct gathered *all, const struct changeset_header *header,
 			continue;
 		if (all->n == all->cap) {
 			all->cap = all->cap == 0 ? 64 : 2 * all->cap;
-			all->parts = realloc(all->parts,
+			all->parts = xrealloc(all->parts,
 			    all->cap * sizeof *all->parts);
-			if (all->parts == NULL)
-				check_fail("memory", "past", __FILE__,
-				    __LINE__);
 		}
 		past_part_take(&all->parts[all->n++], header, &parts[i], i);
 	}
@@ -186,10 +183,8 @@ past_main(void *arg)
 enum status
 past_thread_start(struct past_thread **out, const struct past_thread_env *env)
 {
-	struct past_thread *thread = calloc(1, sizeof *thread);
+	struct past_thread *thread = xcalloc(1, sizeof *thread);
 
-	if (thread == NULL)
-		check_fail("memory", "past thread", __FILE__, __LINE__);
 	thread->env = *env;
 	thread->applied_slot = env->applied_slot;
 	if (worker_start(&thread->worker, past_main, thread) != OK) {

@@ -4,7 +4,7 @@
  */
 #include "server/pool_watch.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "base/digits.h"
 #include "engine/usage.h"
 #include "dns/rdata.h"
@@ -137,10 +137,8 @@ enum status
 pool_watch_start(struct pool_watch **out, const struct engine_access *access,
     unsigned percent)
 {
-	struct pool_watch *watch = calloc(1, sizeof *watch);
+	struct pool_watch *watch = xcalloc(1, sizeof *watch);
 
-	if (watch == NULL)
-		check_fail("memory", "pool watch", __FILE__, __LINE__);
 	watch->access = access;
 	watch->percent = percent;
 	if (worker_start(&watch->worker, watch_main, watch) != OK) {

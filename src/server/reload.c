@@ -4,6 +4,7 @@
  */
 #include "server/reload.h"
 
+#include "base/xalloc.h"
 #include "server/systemd.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -136,10 +137,8 @@ reload_into(struct reload *reload, FILE *out, char **text)
 {
 	struct settings_changes taken;
 	struct settings_changes waiting;
-	struct settings *loaded = calloc(2, sizeof *loaded);
+	struct settings *loaded = xcalloc(2, sizeof *loaded);
 
-	if (loaded == NULL)
-		return ERR_FULL;
 	enum status status = settings_load(loaded, reload->config, out);
 	if (status != OK) {
 		fputs("nothing changed\n", out);

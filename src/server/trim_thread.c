@@ -4,7 +4,7 @@
  */
 #include "server/trim_thread.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "engine/trim.h"
 #include "sys/log.h"
 #include "sys/priority.h"
@@ -58,10 +58,8 @@ trim_thread_start(struct trim_thread **out, struct engine *engine,
     const struct xfr_source *history, struct past *past,
     const struct settings *settings)
 {
-	struct trim_thread *thread = calloc(1, sizeof *thread);
+	struct trim_thread *thread = xcalloc(1, sizeof *thread);
 
-	if (thread == NULL)
-		check_fail("memory", "trim thread", __FILE__, __LINE__);
 	thread->trim = (struct trim){
 		.engine = engine,
 		.history = history,

@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "base/reason.h"
 #include "base/utf8.h"
+#include "base/xalloc.h"
 #include "settings/fault.h"
 #include "settings/schema.h"
 #include "settings/value.h"
@@ -332,9 +333,9 @@ static char *
 read_file(const char *path, size_t *len, enum status *status, FILE *errors)
 {
 	FILE *file = fopen(path, "rb");
-	char *text = malloc(FILE_MAX + 1);
+	char *text = xmalloc(FILE_MAX + 1);
 
-	if (file == NULL || text == NULL) {
+	if (file == NULL) {
 		*status = errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
 		fprintf(errors, "%s: error: cannot be opened: %s\n", path,
 		    strerror(errno));
@@ -375,12 +376,7 @@ settings_load(struct settings *out, const char *path, FILE *errors)
 
 	if (text == NULL)
 		return status;
-	struct loader *loader = calloc(1, sizeof *loader);
-	if (loader == NULL) {
-		fprintf(errors, "%s: error: not enough memory\n", path);
-		free(text);
-		return ERR_IO;
-	}
+	struct loader *loader = xcalloc(1, sizeof *loader);
 	ensure(option_table_len <= SEEN_MAX);
 	loader->faults = (struct faults){ .path = path,
 		.text = text + bom,

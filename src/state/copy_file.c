@@ -5,6 +5,7 @@
 #include "state/copy_file.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "journal/packed.h"
 #include "sec/hash.h"
 #include "state/receipts.h"
@@ -32,23 +33,13 @@ struct copy_file {
 	size_t unmarked;  /* bytes since the last mark */
 };
 
-static void *
-room(size_t len)
-{
-	void *out = malloc(len);
-
-	if (out == NULL)
-		check_fail("memory", "copy", __FILE__, __LINE__);
-	return out;
-}
-
 /* --- writing */
 
 /* @param packed taken. */
 static struct copy_file *
 file_make(struct packed_writer *packed, const char *receipts)
 {
-	struct copy_file *file = room(sizeof *file);
+	struct copy_file *file = xcalloc(1, sizeof *file);
 
 	*file = (struct copy_file){ .packed = packed };
 	snprintf(file->receipts_path, sizeof file->receipts_path, "%s",
@@ -267,7 +258,7 @@ static enum status
 read_frames(struct packed_reader *packed, struct whole *whole,
     uint64_t *n_nodes, struct reason *reason)
 {
-	uint8_t *body = room(PEER_BODY_MAX);
+	uint8_t *body = xmalloc(PEER_BODY_MAX);
 	struct peer_head head;
 	enum status status = OK;
 

@@ -6,6 +6,7 @@
 #include "state/key_table.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "registry/key.h"
 #include "sec/mac.h"
 #include "sec/sec.h"
@@ -128,9 +129,7 @@ key_table_follow(struct key_table *table, const struct part *parts,
 	}
 	if (keyring == NULL)
 		return;
-	struct old_keyring *old = calloc(1, sizeof *old);
-	if (old == NULL)
-		check_fail("memory", "key table", __FILE__, __LINE__);
+	struct old_keyring *old = xcalloc(1, sizeof *old);
 	*old = (struct old_keyring){ table->keyring, slot, table->old };
 	table->old = old;
 	table->keyring = keyring;

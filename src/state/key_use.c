@@ -1,7 +1,7 @@
 /* A hash table of atomic words, which are the entries of the file. */
 #include "state/key_use.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "base/date.h"
 #include "base/fnv.h"
 #include "state/state_dir.h"
@@ -96,12 +96,10 @@ key_use_day(struct key_use *use, const struct dname *key)
 struct key_use *
 key_use_open(const char *state)
 {
-	struct key_use *use = calloc(1, sizeof *use);
+	struct key_use *use = xcalloc(1, sizeof *use);
 	struct reason reason;
 	size_t len;
 
-	if (use == NULL)
-		check_fail("memory", "use of keys", __FILE__, __LINE__);
 	snprintf(use->path, sizeof use->path, "%s/key-use", state);
 	if (file_load(use->path, use->file, sizeof use->file, &len, &reason) !=
 	    OK)

@@ -2,6 +2,7 @@
 #include "state/past_frames.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <stdlib.h>
 
@@ -67,10 +68,8 @@ past_frames_send(struct past *past, uint64_t after_slot,
 		.put = put,
 		.arg = arg,
 		.reason = reason,
-		.room = malloc(PEER_BODY_MAX) };
+		.room = xmalloc(PEER_BODY_MAX) };
 
-	if (sending.room == NULL)
-		check_fail("memory", "past", __FILE__, __LINE__);
 	arena_init(&sending.arena);
 	begin_frame(&sending);
 	enum status status = past_after(past, after_slot, send_part, &sending);

@@ -1,7 +1,7 @@
 /* The list of signing_table.h. */
 #include "state/signing_table.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "sec/sign.h"
 #include "sys/log.h"
 
@@ -16,10 +16,8 @@ struct signing_entry {
 static void
 push(struct signing_table *table, const struct signing *signing, uint64_t slot)
 {
-	struct signing_entry *entry = malloc(sizeof *entry);
+	struct signing_entry *entry = xcalloc(1, sizeof *entry);
 
-	if (entry == NULL)
-		check_fail("memory", "signing table", __FILE__, __LINE__);
 	*entry = (struct signing_entry){ table->newest, slot, *signing };
 	table->newest = entry;
 	for (unsigned i = 0; i < signing->n_keys; i++) {

@@ -7,6 +7,7 @@
 #include "store/internal.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -15,28 +16,13 @@
 
 enum { INDEX_PAGE = 4096 }; /* bytes of a page of meta and indices */
 
-/* In places Berkeley DB does not check whether it got memory, and crashes.
- * So end the process with a message. */
-static void *
-must_have(void *data)
-{
-	if (data == NULL)
-		check_fail("memory", "store", __FILE__, __LINE__);
-	return data;
-}
-
 /* Berkeley DB builds pages in this memory, and writes their unused bytes, too.
- * They must not be old data of the process. */
+ * They must not be old data of the process. In places it does not check
+ * whether it got memory, so this must not fail. */
 static void *
 get_memory(size_t len)
 {
-	return must_have(calloc(1, len > 0 ? len : 1));
-}
-
-static void *
-get_more_memory(void *old, size_t len)
-{
-	return must_have(realloc(old, len > 0 ? len : 1));
+	return xcalloc(1, len);
 }
 
 static void
@@ -203,7 +189,7 @@ open_environment(struct store *store)
 
 	int error = db_env_set_func_malloc(get_memory);
 	if (error == 0)
-		error = db_env_set_func_realloc(get_more_memory);
+		error = db_env_set_func_realloc(xrealloc);
 	if (error == 0)
 		error = room_init();
 	if (error == 0)

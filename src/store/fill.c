@@ -6,6 +6,7 @@
 #include "store/internal.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,9 +32,7 @@ set_room(struct store_fill *fill, size_t len)
 	if (len > fill->cap) {
 		free(fill->room);
 		fill->cap = (len + 3) / 4 * 4;
-		fill->room = malloc(fill->cap);
-		if (fill->room == NULL)
-			check_fail("memory", "store", __FILE__, __LINE__);
+		fill->room = xmalloc(fill->cap);
 	}
 	fill->used = 0;
 	fill->bulk = (DBT){ .data = fill->room,
@@ -68,10 +67,8 @@ put_all(struct store_fill *fill)
 struct store_fill *
 store_fill_begin(struct store *store)
 {
-	struct store_fill *fill = calloc(1, sizeof *fill);
+	struct store_fill *fill = xcalloc(1, sizeof *fill);
 
-	if (fill == NULL)
-		check_fail("memory", "store", __FILE__, __LINE__);
 	require(store->submitted.slot == 0);
 	directory_mark_broken(store);
 	fill->store = store;

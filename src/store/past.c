@@ -4,7 +4,7 @@
  */
 #include "store/past.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "store/internal.h"
 #include "store/past_index.h"
 #include "store/past_rows.h"
@@ -52,14 +52,12 @@ static int
 read_slots(struct past *past, uint64_t first, uint64_t last, past_take_fn *take,
     void *arg)
 {
-	struct past_row *row = malloc(sizeof *row);
+	struct past_row *row = xcalloc(1, sizeof *row);
 	uint64_t slot = first;
 	uint16_t at = 0;
 	struct arena arena;
 	int error = 0;
 
-	if (row == NULL)
-		check_fail("memory", "past", __FILE__, __LINE__);
 	arena_init(&arena);
 	while (error == 0 && slot <= last) {
 		arena_reset(&arena);
@@ -311,11 +309,9 @@ open_or_remake(struct past *past, struct reason *reason)
 struct past *
 past_open(const char *directory)
 {
-	struct past *past = calloc(1, sizeof *past);
+	struct past *past = xcalloc(1, sizeof *past);
 	struct reason unused;
 
-	if (past == NULL)
-		check_fail("memory", "past", __FILE__, __LINE__);
 	snprintf(past->directory, sizeof past->directory, "%s", directory);
 	pthread_rwlock_init(&past->pages, NULL);
 	pthread_mutex_init(&past->lock, NULL);

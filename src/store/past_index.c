@@ -1,7 +1,7 @@
 /* The runs that past_index.h draws. */
 #include "store/past_index.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "base/varint.h"
 
 #include <stdlib.h>
@@ -33,9 +33,7 @@ append(struct past_entries *list, struct past_entry entry)
 {
 	if (list->n == list->cap) {
 		list->cap = list->cap == 0 ? 64 : 2 * list->cap;
-		list->at = realloc(list->at, list->cap * sizeof *list->at);
-		if (list->at == NULL)
-			check_fail("memory", "past", __FILE__, __LINE__);
+		list->at = xrealloc(list->at, list->cap * sizeof *list->at);
 	}
 	list->at[list->n++] = entry;
 }
@@ -266,9 +264,7 @@ past_index_find(uint64_t **slots, size_t *n, const struct past_index *index,
 			collect(&found, waiting->at[i], wanted);
 	}
 	sort(&found);
-	*slots = calloc(found.n + 1, sizeof **slots);
-	if (*slots == NULL)
-		check_fail("memory", "past", __FILE__, __LINE__);
+	*slots = xcalloc(found.n + 1, sizeof **slots);
 	*n = choose_slots(*slots, &found);
 	free(found.at);
 	return error;

@@ -4,7 +4,7 @@
  */
 #include "store/internal.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -39,9 +39,7 @@ static void
 set_room(struct walk *walk, uint32_t len)
 {
 	free(walk->room);
-	walk->room = malloc(len);
-	if (walk->room == NULL)
-		check_fail("memory", "store", __FILE__, __LINE__);
+	walk->room = xmalloc(len);
 	walk->room_len = len;
 }
 

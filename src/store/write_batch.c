@@ -10,7 +10,7 @@
  */
 #include "store/internal.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "base/fnv.h"
 #include "record/scope.h"
 
@@ -25,24 +25,14 @@ enum {
 	CHANGE_EXTRA = 160, /* bytes of memory for a change, beside its data */
 };
 
-static void *
-grow(void *old, size_t len)
-{
-	void *out = realloc(old, len);
-
-	if (out == NULL)
-		check_fail("memory", "store", __FILE__, __LINE__);
-	return out;
-}
-
 struct batch *
 batch_create(void)
 {
-	struct batch *batch = grow(NULL, sizeof *batch);
+	struct batch *batch = xrealloc(NULL, sizeof *batch);
 
 	*batch = (struct batch){ .n_buckets = BUCKETS_MIN };
 	arena_init(&batch->arena);
-	batch->buckets = grow(NULL,
+	batch->buckets = xrealloc(NULL,
 	    batch->n_buckets * sizeof(struct pending_name *));
 	batch_clear(batch);
 	return batch;
@@ -132,7 +122,7 @@ static void
 double_buckets(struct batch *batch)
 {
 	batch->n_buckets *= 2;
-	batch->buckets = grow(batch->buckets,
+	batch->buckets = xrealloc(batch->buckets,
 	    batch->n_buckets * sizeof(struct pending_name *));
 	for (size_t i = 0; i < batch->n_buckets; i++)
 		batch->buckets[i] = NULL;
@@ -153,7 +143,7 @@ add_name(struct batch *batch, struct blob owner, uint64_t seed)
 	if (batch->n_names == batch->cap_names) {
 		batch->cap_names = batch->cap_names == 0 ? BUCKETS_MIN :
 							   batch->cap_names * 2;
-		batch->names = grow(batch->names,
+		batch->names = xrealloc(batch->names,
 		    batch->cap_names * sizeof(struct pending_name *));
 	}
 	if (batch->n_names == batch->n_buckets)
@@ -240,7 +230,7 @@ batch_add_slot(struct batch *batch, const struct pending_slot *slot)
 	if (batch->n_slots == batch->cap_slots) {
 		batch->cap_slots = batch->cap_slots == 0 ? 64 :
 							   batch->cap_slots * 2;
-		batch->slots = grow(batch->slots,
+		batch->slots = xrealloc(batch->slots,
 		    batch->cap_slots * sizeof *batch->slots);
 	}
 	batch->slots[batch->n_slots++] = *slot;

@@ -5,6 +5,7 @@
 #include "sys/parallel_sync.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -53,10 +54,8 @@ run(void *arg)
 struct parallel_sync *
 parallel_sync_create(void)
 {
-	struct parallel_sync *sync = calloc(1, sizeof *sync);
+	struct parallel_sync *sync = xcalloc(1, sizeof *sync);
 
-	if (sync == NULL)
-		check_fail("memory", "parallel_sync", __FILE__, __LINE__);
 	ensure(sem_init(&sync->begin, 0, 0) == 0);
 	ensure(sem_init(&sync->end, 0, 0) == 0);
 	sync->is_running = pthread_create(&sync->thread, NULL, run, sync) == 0;

@@ -6,6 +6,7 @@
 #include "web/http1.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "web/http_exchange.h"
 
 #include <stdio.h>
@@ -264,10 +265,8 @@ http1_on_sent(struct http1 *http1)
 struct http1 *
 http1_open(struct visitor *visitor)
 {
-	struct http1 *http1 = calloc(1, sizeof *http1);
+	struct http1 *http1 = xcalloc(1, sizeof *http1);
 
-	if (http1 == NULL)
-		check_fail("memory", "HTTP/1", __FILE__, __LINE__);
 	http1->visitor = visitor;
 	return http1;
 }

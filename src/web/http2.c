@@ -6,6 +6,7 @@
 #include "web/http2.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "web/http_exchange.h"
 
 #include <nghttp2/nghttp2.h>
@@ -175,9 +176,7 @@ on_begin(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
 	if (frame->hd.type != NGHTTP2_HEADERS ||
 	    frame->headers.cat != NGHTTP2_HCAT_REQUEST)
 		return 0;
-	struct stream *stream = calloc(1, sizeof *stream);
-	if (stream == NULL)
-		check_fail("memory", "a stream", __FILE__, __LINE__);
+	struct stream *stream = xcalloc(1, sizeof *stream);
 	stream->http2 = http2;
 	stream->id = frame->hd.stream_id;
 	stream->exchange.web = http2->visitor->web;
@@ -322,10 +321,10 @@ http2_open(struct visitor *visitor)
 		{ NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, STREAMS_MAX },
 		{ NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, REQUEST_HEAD_MAX },
 	};
-	struct http2 *http2 = calloc(1, sizeof *http2);
+	struct http2 *http2 = xcalloc(1, sizeof *http2);
 	nghttp2_session_callbacks *callbacks = NULL;
 
-	if (http2 == NULL || nghttp2_session_callbacks_new(&callbacks) != 0)
+	if (nghttp2_session_callbacks_new(&callbacks) != 0)
 		check_fail("memory", "HTTP/2", __FILE__, __LINE__);
 	http2->visitor = visitor;
 	nghttp2_session_callbacks_set_on_begin_headers_callback(callbacks,

@@ -4,6 +4,7 @@
 #include "web/http_server.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "web/http1.h"
 #include "web/http2.h"
 
@@ -250,9 +251,7 @@ http_server_take(void *arg, int fd, const struct net_address *address)
 		return;
 	}
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-	struct visitor *visitor = calloc(1, sizeof *visitor);
-	if (visitor == NULL)
-		check_fail("memory", "a client", __FILE__, __LINE__);
+	struct visitor *visitor = xcalloc(1, sizeof *visitor);
 	visitor->web = web;
 	visitor->address = *address;
 	visitor->end = make_end(web, fd);

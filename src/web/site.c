@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/hash.h"
+#include "base/xalloc.h"
 
 #include <fcntl.h>
 #include <sodium.h>
@@ -90,9 +91,7 @@ compress_file(unsigned i)
 		Z_DEFAULT_STRATEGY) != Z_OK)
 		check_fail("memory", "zlib", __FILE__, __LINE__);
 	size_t cap = deflateBound(&stream, (uLong)len);
-	files[i].gzip = malloc(cap);
-	if (files[i].gzip == NULL)
-		check_fail("memory", "a page", __FILE__, __LINE__);
+	files[i].gzip = xmalloc(cap);
 	stream.next_out = files[i].gzip;
 	stream.avail_out = (uInt)cap;
 	ensure(deflate(&stream, Z_FINISH) == Z_STREAM_END);

@@ -4,6 +4,7 @@
 #include "web/upstream.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "sec/tls.h"
 
 #include <event2/bufferevent.h>
@@ -113,10 +114,8 @@ upstream_call(struct event_base *base, const struct upstream *line,
     void *arg)
 {
 	const struct timeval connect = { .tv_sec = CONNECT_S };
-	struct upstream_call *call = calloc(1, sizeof *call);
+	struct upstream_call *call = xcalloc(1, sizeof *call);
 
-	if (call == NULL)
-		check_fail("memory", "a call", __FILE__, __LINE__);
 	*call = (struct upstream_call){ .line = line,
 		.answer_s = answer_s,
 		.on_data = on_data,

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/compiler.h"
+#include "base/xalloc.h"
 #include "image/chain.h"
 #include "image/walk.h"
 #include "record/attribute.h"
@@ -301,11 +302,9 @@ difference_step(struct differences *all, struct difference *difference)
 static struct difference *
 difference_create(const struct difference_range *range)
 {
-	struct difference *difference = malloc(sizeof *difference);
+	struct difference *difference = xcalloc(1, sizeof *difference);
 	struct arena scratch;
 
-	if (difference == NULL)
-		check_fail("memory", "difference", __FILE__, __LINE__);
 	*difference = (struct difference){ .range = *range,
 		.to_slot = image_slot(range->version),
 		.is_signed = range->signing != NULL,

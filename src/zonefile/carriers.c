@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "base/fnv.h"
+#include "base/xalloc.h"
 
 #include <stdint.h>
 #include <stdlib.h>
@@ -39,10 +40,9 @@ static const char ocn_digits[] = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 struct carriers *
 carriers_create(void)
 {
-	struct carriers *carriers = calloc(1, sizeof *carriers);
+	struct carriers *carriers = xcalloc(1, sizeof *carriers);
 
-	if (carriers != NULL)
-		arena_init(&carriers->arena);
+	arena_init(&carriers->arena);
 	return carriers;
 }
 

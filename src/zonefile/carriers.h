@@ -19,7 +19,7 @@ enum { CARRIERS_MAX = 200000 };
 
 struct carriers;
 
-/* @return NULL without memory. */
+/* @return to be given to carriers_destroy. */
 struct carriers *carriers_create(void);
 void carriers_destroy(struct carriers *carriers);
 

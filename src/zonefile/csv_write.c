@@ -5,6 +5,7 @@
 #include "zonefile/csv.h"
 
 #include "base/utf8.h"
+#include "base/xalloc.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "judge/holder.h"
@@ -193,10 +194,8 @@ add_rrset(struct csv_writer *writer, bool is_whois, const struct rrset *rrset,
 enum status
 csv_write_start(struct csv_writer *out, FILE *file)
 {
-	struct csv_pending *pending = calloc(1, sizeof *pending);
+	struct csv_pending *pending = xcalloc(1, sizeof *pending);
 
-	if (pending == NULL)
-		return ERR_IO;
 	*out = (struct csv_writer){ .out = file, .pending = pending };
 	for (size_t c = 0; c < CSV_COLUMNS; c++)
 		fprintf(file, "%s%s", c > 0 ? "," : "", csv_names[c]);

@@ -7,7 +7,7 @@
  */
 #include "zonefile/file_names.h"
 
-#include "base/check.h"
+#include "base/xalloc.h"
 #include "e164/e164_name.h"
 #include "record/scope.h"
 
@@ -101,11 +101,8 @@ file_names_add(struct file_names *names, struct file_name entry)
 {
 	if (names->n == names->cap) {
 		names->cap = names->cap * 2 + 1024;
-		names->names = realloc(names->names,
+		names->names = xrealloc(names->names,
 		    names->cap * sizeof *names->names);
-		if (names->names == NULL)
-			check_fail("memory", "names of a file", __FILE__,
-			    __LINE__);
 	}
 	/* Keep the last name in order: then a sorted file needs no qsort. */
 	size_t at = names->n++;

@@ -3,6 +3,7 @@
  */
 #include "zonefile/import_file.h"
 
+#include "base/xalloc.h"
 #include "zonefile/csv.h"
 #include "zonefile/psv.h"
 #include "zonefile/zone_read.h"
@@ -57,15 +58,11 @@ enum status
 import_file_open(struct import_file **out, const struct import_source *source,
     struct row_fault *fault)
 {
-	struct import_file *file = calloc(1, sizeof *file);
+	struct import_file *file = xcalloc(1, sizeof *file);
 	struct stat info;
 	enum status status;
 
 	*fault = (struct row_fault){ .path = source->path };
-	if (file == NULL) {
-		reason_set(&fault->reason, "not enough memory");
-		return ERR_IO;
-	}
 	file->from = *source;
 	file->text.fd = -1;
 	if (stat(source->path, &info) == 0 && S_ISREG(info.st_mode))

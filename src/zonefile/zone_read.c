@@ -4,6 +4,7 @@
 #include "zonefile/zone_read.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "record/scope.h"
 #include "zonefile/entry.h"
@@ -64,12 +65,8 @@ enum status
 zone_reader_open(struct zone_reader **out, const char *path,
     const struct dname *apex, struct reason *reason)
 {
-	struct zone_reader *reader = calloc(1, sizeof *reader);
+	struct zone_reader *reader = xcalloc(1, sizeof *reader);
 
-	if (reader == NULL) {
-		reason_set(reason, "not enough memory");
-		return ERR_IO;
-	}
 	reader->apex = *apex;
 	reader->files[0].origin = *apex;
 	enum status status = source_open(&reader->files[0].source, path,

@@ -11,6 +11,8 @@
 #include "net/net.h"
 #include "net/thread_state.h"
 
+#include <event2/event.h>
+
 #include <errno.h>
 #include <netinet/in.h>
 #include <pthread.h>
@@ -86,16 +88,20 @@ static const struct net_limits defaults;
 
 static atomic_bool has_no_memory; /* for one port of a thread */
 
-void *__real_calloc(size_t n, size_t size);
-void *__wrap_calloc(size_t n, size_t size);
+int __real_event_add(struct event *event, const struct timeval *timeout);
+int __wrap_event_add(struct event *event, const struct timeval *timeout);
 
-void *
-__wrap_calloc(size_t n, size_t size)
+int
+__wrap_event_add(struct event *event, const struct timeval *timeout)
 {
-	if (n == 1 && size == sizeof(struct port) &&
-	    atomic_exchange(&has_no_memory, false))
-		return NULL;
-	return __real_calloc(n, size);
+	int type = 0;
+	socklen_t len = sizeof type;
+
+	if (getsockopt(event_get_fd(event), SOL_SOCKET, SO_TYPE, &type, &len) ==
+		0 &&
+	    type == SOCK_DGRAM && atomic_exchange(&has_no_memory, false))
+		return -1;
+	return __real_event_add(event, timeout);
 }
 
 static bool
