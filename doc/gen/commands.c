@@ -100,10 +100,10 @@ print_counters(void)
 #include "net/net.def"
 #undef NET_COUNTER
 #define UPDATE_COUNTER(name, text) print_counter("update_" #name, text);
-#include "doors/update.def"
+#include "service/update.def"
 #undef UPDATE_COUNTER
 #define XFR_COUNTER(name, text) print_counter("xfr_" #name, text);
-#include "doors/xfr.def"
+#include "service/xfr.def"
 #undef XFR_COUNTER
 #define PEERS_COUNTER(name, text) print_counter("peers_" #name, text);
 #include "cluster/peers.def"

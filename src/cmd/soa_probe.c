@@ -1,8 +1,8 @@
 /* Each probe has a socket of its own, and blocks. */
 #include "cmd/soa_probe.h"
 
-#include "doors/secondary_check.h"
 #include "sec/sec.h"
+#include "service/secondary_check.h"
 #include "sys/clock.h"
 #include "sys/span.h"
 

@@ -1,11 +1,11 @@
 /*
  * `report`: prints how pools, blocks and carriers use their numbers. The
- * registrar counts (engine/usage.h); rows are printed as they arrive.
+ * registrar counts (service/usage.h); rows are printed as they arrive.
  */
 #include "cmd/tool.h"
 
-#include "engine/usage.h"
 #include "record/attribute.h"
+#include "service/usage.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -18,7 +18,7 @@ static const char *const kind_names[USAGE_KINDS] = { "pool", "range", "block",
 	"carrier" };
 static const char *const figure_names[FIGURE_COUNT] = {
 #define FIGURE(id, name) name,
-#include "engine/usage.def"
+#include "service/usage.def"
 #undef FIGURE
 };
 

@@ -8,7 +8,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "dns/name.h"
-#include "engine/access.h"
+#include "service/service.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -39,7 +39,7 @@ struct changes_sink {
  * ERR_CLOSED if sink->is_over said so; what sink->put returned; ERR_IO,
  * ERR_DAMAGED. With reason.
  */
-MUST_CHECK enum status changes_read(const struct engine_access *access,
+MUST_CHECK enum status changes_read(struct service *service,
     const struct changes_order *order, const struct changes_sink *sink,
     struct reason *reason);
 

@@ -41,12 +41,11 @@ set_figures(struct json_message *out, const struct engine_dnssec *now)
 }
 
 void
-dnssec_set_figures(struct json_message *out, const struct engine_access *access)
+dnssec_set_figures(struct json_message *out, struct service *service)
 {
-	struct engine_dnssec now = { .n_made = 0 };
+	struct engine_dnssec now;
 
-	if (access->dnssec != NULL)
-		access->dnssec(access->arg, &now);
+	service_dnssec(service, &now);
 	set_figures(out, &now);
 }
 
@@ -211,15 +210,15 @@ warn_of_zone(struct json_message *out, const struct image_version *version,
 }
 
 static void
-describe(struct json_message *out, const struct engine_access *access)
+describe(struct json_message *out, struct service *service)
 {
 	char zone[NAME_TEXT_MAX];
 	struct engine_status status;
 	struct engine_dnssec now;
 	const struct signing *signing = &now.signing;
 
-	access->status(access->arg, &status);
-	access->dnssec(access->arg, &now);
+	service_status(service, &status);
+	service_dnssec(service, &now);
 	message_set_text(out, "zone",
 	    dname_format(zone, sizeof zone, &status.apex));
 	message_set_text(out, "state",
@@ -235,11 +234,11 @@ describe(struct json_message *out, const struct engine_access *access)
 	set_keys(out, signing);
 	set_steps(out, signing);
 	warn_of_clock(out, signing);
-	const struct image_version *version = access->pin(access->arg);
+	const struct image_version *version = publish_pin(service->publish);
 	if (version == NULL)
 		return;
 	warn_of_zone(out, version, &status.apex);
-	access->unpin(access->arg, version);
+	publish_unpin(service->publish, version);
 }
 
 /* Have the group carry out an order. @return false: out has the error. */
@@ -247,14 +246,16 @@ static bool
 give_order(struct session *session, enum signing_verb verb,
     struct json_message *out)
 {
-	const struct engine_access *access = session->control->access;
+	struct service *service = session->control->service;
 	struct pending *pending = pending_create();
 	struct request *request = &pending->submission.request;
 	struct signing_order order = { .verb = verb };
 
 	if (verb == SIGNING_ENABLE || verb == SIGNING_ROLL ||
 	    verb == SIGNING_ROLL_NOW)
-		access->make_signing_key(access->arg, &order.key);
+		sign_key_generate(&order.key,
+		    &engine_identity(service->engine)->zone,
+		    engine_secrets(service->engine));
 	signing_request(&pending->submission.arena, request, &order);
 	sec_random(&request->id, sizeof request->id);
 	bool is_done = session_decide(session, pending, out);
@@ -276,7 +277,7 @@ call_dnssec(struct session *session, const struct json_message *message)
 	}
 	struct json_message *out = message_create();
 	if (!has_order || give_order(session, (enum signing_verb)verb, out))
-		describe(out, session->control->access);
+		describe(out, session->control->service);
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);
 }

@@ -5,7 +5,7 @@
 #define CONTROL_DNSSEC_CALLS_H
 
 #include "control/json_message.h"
-#include "engine/access.h"
+#include "service/service.h"
 
 struct session;
 
@@ -14,7 +14,6 @@ struct session;
 void call_dnssec(struct session *session, const struct json_message *message);
 
 /* Add the figures of DNSSEC to a reply; their names begin with dnssec. */
-void dnssec_set_figures(struct json_message *out,
-    const struct engine_access *access);
+void dnssec_set_figures(struct json_message *out, struct service *service);
 
 #endif

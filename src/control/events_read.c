@@ -63,11 +63,10 @@ take_part(void *arg, const struct past_part *part)
 }
 
 static enum status
-send_history(const struct engine_access *access, const struct name_class *name,
+send_history(struct service *service, const struct name_class *name,
     struct sending *sending)
 {
-	const struct history_source source = { .arg = access->arg,
-		.of_number = access->past_of_number };
+	const struct history_source source = service_history(service);
 	struct blob *txts = NULL;
 	struct arena arena;
 	size_t n = 0;
@@ -83,13 +82,13 @@ send_history(const struct engine_access *access, const struct name_class *name,
 
 /* Wait until the past has all slots that are applied now. */
 static enum status
-wait_for_past(const struct engine_access *access)
+wait_for_past(struct service *service)
 {
 	struct engine_status now = { .serial = 0 };
 
-	access->status(access->arg, &now);
+	service_status(service, &now);
 	for (unsigned ms = 0; ms < WAIT_MAX_MS; ms += WAIT_MS) {
-		if (access->past_last(access->arg) >= now.slot_applied)
+		if (service_past_last(service) >= now.slot_applied)
 			return OK;
 		span_sleep(WAIT_MS);
 	}
@@ -98,22 +97,21 @@ wait_for_past(const struct engine_access *access)
 
 /* Send all events after a slot. */
 static enum status
-send_since(const struct engine_access *access, const struct events_order *order,
+send_since(struct service *service, const struct events_order *order,
     struct sending *sending)
 {
 	const struct changes_sink *sink = sending->sink;
 
-	enum status status = wait_for_past(access);
+	enum status status = wait_for_past(service);
 	if (status == OK)
-		status = access->past_after(access->arg, order->after_slot,
-		    take_part, sending);
+		status = past_after(service->past, order->after_slot, take_part,
+		    sending);
 	return sink->is_over(sink->arg) ? ERR_CLOSED : status;
 }
 
 enum status
-events_read(const struct engine_access *access,
-    const struct events_order *order, const struct changes_sink *sink,
-    struct reason *reason)
+events_read(struct service *service, const struct events_order *order,
+    const struct changes_sink *sink, struct reason *reason)
 {
 	struct sending sending = { .sink = sink,
 		.reader = { .is_authority = true,
@@ -123,9 +121,9 @@ events_read(const struct engine_access *access,
 	sending.room = xmalloc(FRAME_BYTES);
 	sending.w = writer_make(sending.room, FRAME_BYTES);
 	if (tn_count(order->name.tn) > 0)
-		status = send_history(access, &order->name, &sending);
+		status = send_history(service, &order->name, &sending);
 	else
-		status = send_since(access, order, &sending);
+		status = send_since(service, order, &sending);
 	flush(&sending);
 	free(sending.room);
 	if (status == ERR_BUSY)

@@ -9,8 +9,8 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "control/changes_read.h"
-#include "engine/access.h"
 #include "record/scope.h"
+#include "service/service.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -28,7 +28,7 @@ struct events_order {
  * sink->is_over said so; what sink->put returned; ERR_IO, ERR_DAMAGED. With
  * reason.
  */
-MUST_CHECK enum status events_read(const struct engine_access *access,
+MUST_CHECK enum status events_read(struct service *service,
     const struct events_order *order, const struct changes_sink *sink,
     struct reason *reason);
 

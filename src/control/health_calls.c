@@ -13,7 +13,7 @@
 static struct facts *
 gather(const struct session *session)
 {
-	return facts_gather(session->control->access,
+	return facts_gather(session->control->service,
 	    session->control->settings->state);
 }
 

@@ -88,15 +88,15 @@ on_key(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-keys_list(const struct engine_access *access,
+keys_list(struct service *service,
     enum status (*each)(void *arg, const struct json_message *key), void *arg,
     struct reason *reason)
 {
-	struct key_walk walk = { .each = each, .arg = arg };
+	struct key_walk walk = {
+		.each = each, .arg = arg, .use = service_key_use(service)
+	};
 
-	if (access->key_use != NULL)
-		walk.use = access->key_use(access->arg);
-	return access->walk(access->arg, key_top(), on_key, &walk, reason);
+	return service_walk(service, key_top(), on_key, &walk, reason);
 }
 
 /* --- arguments */
@@ -121,7 +121,7 @@ static bool
 read_before(struct session *session, const struct dname *name,
     struct arena *arena, struct blob *out)
 {
-	const struct engine_access *access = session->control->access;
+	struct service *service = session->control->service;
 	struct owner owner;
 	struct node node = { 0 };
 
@@ -130,7 +130,7 @@ read_before(struct session *session, const struct dname *name,
 		    "the name of the key is too long");
 		return false;
 	}
-	enum status status = access->get(access->arg, owner_blob(&owner), arena,
+	enum status status = service_get(service, owner_blob(&owner), arena,
 	    &node);
 	if (status != OK) {
 		session_refuse(session, status, status_text(status));
@@ -218,10 +218,10 @@ refuse_key(struct session *session, enum status status)
 /*
  * Give a carrier that the registry does not know a record: the request that
  * makes its first key makes it, too.
- * @return OK; as access->get.
+ * @return OK; as service_get.
  */
 static enum status
-add_carrier(const struct engine_access *access, struct arena *arena,
+add_carrier(struct service *service, struct arena *arena,
     struct request *request, const char *ocn)
 {
 	struct owner owner = { .len = 0 };
@@ -232,8 +232,7 @@ add_carrier(const struct engine_access *access, struct arena *arena,
 	if (status == OK)
 		status = owner_push(&owner, ocn, strlen(ocn));
 	if (status == OK)
-		status = access->get(access->arg, owner_blob(&owner), arena,
-		    &node);
+		status = service_get(service, owner_blob(&owner), arena, &node);
 	if (status != OK || node.rrsets.len > 0)
 		return status;
 	size_t len = attribute_write(rdata, ATTRIBUTE_NAME, blob_of_text(ocn));
@@ -267,7 +266,7 @@ static void
 change_secret(struct session *session, struct key_file *file,
     struct key_record *key, make_request_fn *make_request)
 {
-	const struct engine_access *access = session->control->access;
+	struct service *service = session->control->service;
 	struct pending *pending = pending_create();
 	struct arena *arena = &pending->submission.arena;
 	struct request *request = &pending->submission.request;
@@ -280,7 +279,8 @@ change_secret(struct session *session, struct key_file *file,
 	if (!read_before(session, &file->name, arena, &before))
 		goto done;
 	key_file_generate(file);
-	len = access->seal(access->arg, file->secret, file->len, sealed);
+	len = secret_seal(sealed, file->secret, file->len,
+	    engine_secrets(service->engine));
 	ensure(len <= sizeof sealed);
 	key->sealed = (struct blob){ arena_copy(arena, sealed, len), len };
 	key->algorithm = file->algorithm;
@@ -290,7 +290,7 @@ change_secret(struct session *session, struct key_file *file,
 		make_request(arena, request, &file->name, key, before)))
 		goto done;
 	if (key->role == ROLE_CARRIER &&
-	    refuse_key(session, add_carrier(access, arena, request, key->ocn)))
+	    refuse_key(session, add_carrier(service, arena, request, key->ocn)))
 		goto done;
 	if (session_decide(session, pending, out)) {
 		(void)key_file_format(text, file);

@@ -8,7 +8,7 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "engine/access.h"
+#include "service/service.h"
 
 struct json_message;
 struct session;
@@ -19,7 +19,7 @@ struct session;
  * @return OK; the first other status that each() returned; an error of reading,
  * with reason.
  */
-MUST_CHECK enum status keys_list(const struct engine_access *access,
+MUST_CHECK enum status keys_list(struct service *service,
     enum status (*each)(void *arg, const struct json_message *key), void *arg,
     struct reason *reason);
 

@@ -16,8 +16,8 @@ is_never_over(void *arg)
 
 /* Take the next name of a LOOKUP, and write what the registry has there. */
 static enum status
-answer_name(const struct engine_access *access, struct draft *draft,
-    struct reader *names, struct writer *w)
+answer_name(struct service *service, struct draft *draft, struct reader *names,
+    struct writer *w)
 {
 	struct finding finding = { .owner.len = read_u8(names) };
 	struct draft_name *name;
@@ -29,7 +29,7 @@ answer_name(const struct engine_access *access, struct draft *draft,
 	/* private names look empty, and are not vacant */
 	const enum scope scope = owner_scope(finding.owner);
 	if (scope == SCOPE_WHOIS) {
-		status = access->get(access->arg, finding.owner, draft->arena,
+		status = service_get(service, finding.owner, draft->arena,
 		    &finding.node);
 	} else if (scope == SCOPE_PUBLIC &&
 	    (status = draft_get(&name, draft, finding.owner)) == OK) {
@@ -42,10 +42,9 @@ answer_name(const struct engine_access *access, struct draft *draft,
 }
 
 enum status
-lookup_fill(const struct engine_access *access, struct reader *names,
-    struct writer *w)
+lookup_fill(struct service *service, struct reader *names, struct writer *w)
 {
-	const struct image_version *version = access->pin(access->arg);
+	const struct image_version *version = publish_pin(service->publish);
 	enum status status = OK;
 	struct image_view view;
 	struct draft draft;
@@ -59,8 +58,8 @@ lookup_fill(const struct engine_access *access, struct reader *names,
 	lengths_begin(&draft, &(struct request){ .n_changes = 0 });
 	while (status == OK && !reader_done(names) &&
 	    writer_len(w) < LOOKUP_DATA_LEN)
-		status = answer_name(access, &draft, names, w);
+		status = answer_name(service, &draft, names, w);
 	arena_fini(&arena);
-	access->unpin(access->arg, version);
+	publish_unpin(service->publish, version);
 	return status;
 }

@@ -5,40 +5,45 @@
  */
 #include "control/internal.h"
 
+#include "record/payer.h"
 #include "record/scope.h"
 #include "judge/already_present.h"
 
 /* The state that an offer is compared with. */
 struct offer_view {
-	const struct engine_access *access;
+	struct service *service;
 	const struct image_version *version; /* public names */
-	void *reader; /* whois data; NULL until the first is read */
+	struct store_reader
+	    *reader; /* whois data; NULL until the first is read */
 };
 
 static enum status
 offer_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
 	struct offer_view *offer = arg;
-	const struct engine_access *access = offer->access;
+	struct service *service = offer->service;
 
 	if (owner_scope(owner) == SCOPE_PUBLIC) {
 		image_get(offer->version, owner, arena, out);
 		return OK;
 	}
-	if (offer->reader == NULL)
-		offer->reader = access->read_begin(access->arg);
-	return offer->reader == NULL ?
-	    ERR_IO :
-	    access->read(access->arg, offer->reader, owner, arena, out);
+	if (offer->reader == NULL &&
+	    store_read_begin(&offer->reader, engine_store(service->engine)) !=
+		OK)
+		return ERR_IO;
+	enum status status = store_read(offer->reader, owner, arena, out);
+	if (status == OK)
+		out->rrsets = payer_hide(out->rrsets);
+	return status;
 }
 
 bool
 offer_is_present(struct session *session, const struct request *request,
     struct answer *answer)
 {
-	const struct engine_access *access = session->control->access;
-	struct offer_view offer = { .access = access,
-		.version = access->pin(access->arg) };
+	struct service *service = session->control->service;
+	struct offer_view offer = { .service = service,
+		.version = publish_pin(service->publish) };
 	const struct view view = { .arg = &offer, .get = offer_get };
 	struct arena arena;
 	bool is_present = false;
@@ -51,9 +56,9 @@ offer_is_present(struct session *session, const struct request *request,
 	    OK)
 		is_present = false;
 	if (offer.reader != NULL)
-		access->read_end(access->arg, offer.reader);
+		store_read_end(offer.reader);
 	answer->slot = image_slot(offer.version);
 	arena_fini(&arena);
-	access->unpin(access->arg, offer.version);
+	publish_unpin(service->publish, offer.version);
 	return is_present;
 }

@@ -65,9 +65,8 @@ visit_pin(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-pin_list_short(const struct engine_access *access,
-    const struct image_version *version, pin_list_visitor *visit, void *arg,
-    struct reason *reason)
+pin_list_short(struct service *service, const struct image_version *version,
+    pin_list_visitor *visit, void *arg, struct reason *reason)
 {
 	static const struct blob none = { (const uint8_t *)"", 0 };
 	struct pin_walk walk = {
@@ -77,6 +76,6 @@ pin_list_short(const struct engine_access *access,
 
 	pin_owner(&top, none);
 	walk.top_len = top.len;
-	return access->walk(access->arg, owner_blob(&top), visit_pin, &walk,
+	return service_walk(service, owner_blob(&top), visit_pin, &walk,
 	    reason);
 }

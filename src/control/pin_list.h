@@ -6,7 +6,7 @@
 #define CONTROL_PIN_LIST_H
 
 #include "base/reason.h"
-#include "engine/access.h"
+#include "service/service.h"
 
 /* @param number its owner. @param ocn its holder. */
 typedef enum status pin_list_visitor(void *arg, struct blob number,
@@ -15,9 +15,9 @@ typedef enum status pin_list_visitor(void *arg, struct blob number,
 /*
  * Visit each number with a PIN of fewer than PIN_USER_MIN characters.
  * @param version tells the holders.
- * @return OK; what visit returned; as engine_access.walk, with reason.
+ * @return OK; what visit returned; as service_walk, with reason.
  */
-MUST_CHECK enum status pin_list_short(const struct engine_access *access,
+MUST_CHECK enum status pin_list_short(struct service *service,
     const struct image_version *version, pin_list_visitor *visit, void *arg,
     struct reason *reason);
 

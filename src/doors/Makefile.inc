@@ -1,39 +1,27 @@
 noinst_LIBRARIES += src/libdoors.a
 src_libdoors_a_SOURCES = \
-	src/doors/changeset_cache.c \
-	src/doors/changeset_cache.h \
 	src/doors/deferred.h \
-	src/doors/changeset_source.c \
-	src/doors/changeset_source.h \
 	src/doors/metrics_door.c \
 	src/doors/metrics_door.h \
-	src/doors/notifier.c \
-	src/doors/notifier.h \
 	src/doors/ocn_queue.c \
 	src/doors/ocn_queue.h \
+	src/doors/ocn_share.c \
+	src/doors/ocn_share.h \
 	src/doors/pin_worker.c \
 	src/doors/pin_worker.h \
-	src/doors/publish.c \
-	src/doors/publish.h \
 	src/doors/rate_limit.c \
 	src/doors/rate_limit.h \
-	src/doors/secondary_check.c \
-	src/doors/secondary_check.h \
 	src/doors/tables.c \
 	src/doors/tables.h \
-	src/doors/update.def \
 	src/doors/update_door.c \
 	src/doors/update_door.h \
 	src/doors/update_reader.c \
 	src/doors/update_reader.h \
-	src/doors/ocn_share.c \
-	src/doors/ocn_share.h \
 	src/doors/user_queue.c \
 	src/doors/user_queue.h \
 	src/doors/user_worker.c \
 	src/doors/user_worker.h \
 	src/doors/whois_door.c \
 	src/doors/whois_door.h \
-	src/doors/xfr.def \
 	src/doors/xfr_door.c \
 	src/doors/xfr_door.h

@@ -22,7 +22,7 @@ struct job {
 };
 
 struct metrics_door {
-	const struct engine_access *access;
+	struct service *service;
 	const char *state;
 	struct worker worker;
 	/* under the worker's mutex: */
@@ -55,7 +55,7 @@ metrics_thread(void *arg)
 	struct job *job;
 
 	while ((job = next_job(door)) != NULL) {
-		struct facts *facts = facts_gather(door->access, door->state);
+		struct facts *facts = facts_gather(door->service, door->state);
 		job->text = metrics_format(facts);
 		free(facts);
 		net_post(job->ticket);
@@ -104,12 +104,12 @@ metrics_door_take(struct metrics_door *door, const struct net_origin *origin,
 }
 
 enum status
-metrics_door_start(struct metrics_door **out,
-    const struct engine_access *access, const char *state)
+metrics_door_start(struct metrics_door **out, struct service *service,
+    const char *state)
 {
 	struct metrics_door *door = xcalloc(1, sizeof *door);
 
-	door->access = access;
+	door->service = service;
 	door->state = state;
 	STAILQ_INIT(&door->jobs);
 	if (worker_start(&door->worker, metrics_thread, door) != OK) {

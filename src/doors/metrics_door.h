@@ -6,18 +6,18 @@
 #ifndef DOORS_METRICS_DOOR_H
 #define DOORS_METRICS_DOOR_H
 
-#include "engine/access.h"
 #include "net/net.h"
+#include "service/service.h"
 
 struct metrics_door;
 
 /*
  * Start the thread.
- * @param access, state (the directory) must outlive it.
+ * @param service, state (the directory) must outlive it.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status metrics_door_start(struct metrics_door **out,
-    const struct engine_access *access, const char *state);
+    struct service *service, const char *state);
 
 /* Stop the thread. All queries must have been answered. NULL is allowed. */
 void metrics_door_stop(struct metrics_door *door);

@@ -28,13 +28,12 @@ enum {
 };
 
 struct pin_worker {
-	const struct engine_access *access;
+	struct service *service;
 	const struct group_secrets *secrets;
 	const struct settings *settings;
 	struct hasher *hasher;
 	struct worker thread;
-	struct ocn_queue queue;   /* under the thread's mutex */
-	struct pin_counts counts; /* under the thread's mutex */
+	struct ocn_queue queue; /* under the thread's mutex */
 };
 
 /* --- checking PINs */
@@ -59,13 +58,13 @@ is_locked_out(bool *out, struct pin_worker *worker,
 	if (actor->role != ROLE_CARRIER)
 		return OK; /* the tries of others are not counted */
 	tries_owner(&owner, number);
-	enum status status = worker->access->get(worker->access->arg,
-	    owner_blob(&owner), &submission->arena, &node);
+	enum status status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
 	if (status != OK)
 		return status;
 	tries_find(&tries, node.rrsets, actor->ocn, now_ms);
 	guesses_owner(&owner, actor->ocn);
-	status = worker->access->get(worker->access->arg, owner_blob(&owner),
+	status = service_get(worker->service, owner_blob(&owner),
 	    &submission->arena, &node);
 	if (status != OK)
 		return status;
@@ -89,8 +88,8 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
 	bool is_right = false;
 
 	pin_owner(&owner, verdict->number);
-	enum status status = worker->access->get(worker->access->arg,
-	    owner_blob(&owner), &submission->arena, &node);
+	enum status status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
 	if (status != OK)
 		return status;
 	bool has_pin = pin_read(&verifier, node.rrsets) == OK;
@@ -110,9 +109,10 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
 	else if (is_right)
 		verdict->finding = PIN_IS_RIGHT;
 	pthread_mutex_lock(&worker->thread.mutex);
-	worker->counts.paused += is_locked;
-	worker->counts.right += is_right;
-	worker->counts.wrong += status == OK && !is_locked && !is_right;
+	counter_add(&worker->service->carrier_pins.paused, is_locked);
+	counter_add(&worker->service->carrier_pins.right, is_right);
+	counter_add(&worker->service->carrier_pins.wrong,
+	    status == OK && !is_locked && !is_right);
 	pthread_mutex_unlock(&worker->thread.mutex);
 	return status;
 }
@@ -298,7 +298,8 @@ worker_main(void *arg)
 		bool is_idle = end_turn(worker, ocn_queue_finish);
 		/* the job may be gone after either call */
 		if (status == OK)
-			worker->access->submit(worker->access->arg, submission);
+			engine_thread_submit(worker->service->writer,
+			    submission);
 		else
 			return_unsubmitted(submission, status);
 		if (is_unchecked && is_idle)
@@ -310,13 +311,13 @@ worker_main(void *arg)
 /* --- for other threads */
 
 enum status
-pin_worker_start(struct pin_worker **out, const struct engine_access *access,
+pin_worker_start(struct pin_worker **out, struct service *service,
     const struct group_secrets *secrets, const struct settings *settings,
     struct hasher *hasher)
 {
 	struct pin_worker *worker = xcalloc(1, sizeof *worker);
 
-	worker->access = access;
+	worker->service = service;
 	worker->secrets = secrets;
 	worker->settings = settings;
 	worker->hasher = hasher;
@@ -367,13 +368,4 @@ pin_worker_again(struct pin_worker *worker, struct pin_job *job)
 	job->rounds++;
 	job->n_done = 0;
 	return add_job(worker, job);
-}
-
-struct pin_counts
-pin_worker_counts(struct pin_worker *worker)
-{
-	pthread_mutex_lock(&worker->thread.mutex);
-	const struct pin_counts counts = worker->counts;
-	pthread_mutex_unlock(&worker->thread.mutex);
-	return counts;
 }

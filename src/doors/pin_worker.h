@@ -19,10 +19,10 @@
 #ifndef DOORS_PIN_WORKER_H
 #define DOORS_PIN_WORKER_H
 
-#include "engine/access.h"
+#include "doors/ocn_queue.h"
 #include "sec/hasher.h"
 #include "sec/seal.h"
-#include "doors/ocn_queue.h"
+#include "service/service.h"
 #include "settings/settings.h"
 #include "update/pins.h"
 
@@ -46,13 +46,13 @@ struct pin_worker;
 
 /*
  * Start the worker. All pointers must outlive it.
- * @param access get and submit are used.
+ * @param service get and submit are used.
  * @param settings tell whether carriers may make keys for hmac-sha1.
  * @param hasher used by this worker alone; NULL: it hashes in its own thread.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status pin_worker_start(struct pin_worker **out,
-    const struct engine_access *access, const struct group_secrets *secrets,
+    struct service *service, const struct group_secrets *secrets,
     const struct settings *settings, struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */
@@ -73,8 +73,5 @@ bool pin_worker_take(struct pin_worker *worker, struct pin_job *job);
  * stopping.
  */
 bool pin_worker_again(struct pin_worker *worker, struct pin_job *job);
-
-/* The results of all checks since the start. */
-struct pin_counts pin_worker_counts(struct pin_worker *worker);
 
 #endif

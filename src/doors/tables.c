@@ -6,12 +6,12 @@
 
 #include "base/date.h"
 #include "dns/rdata.h"
-#include "engine/usage.h"
 #include "image/numbers.h"
 #include "judge/holder.h"
 #include "record/attribute.h"
 #include "registry/key.h"
 #include "registry/rest.h"
+#include "service/usage.h"
 #include "state/key_use.h"
 
 #include <stdio.h>
@@ -26,7 +26,7 @@ enum {
 
 /* A table that is being made. */
 struct table {
-	const struct engine_access *access;
+	struct service *service;
 	const struct image_version *version;
 	const struct past_reader *reader;
 	struct arena *arena;
@@ -226,8 +226,8 @@ walk(struct table *table, struct blob top,
 {
 	struct reason reason;
 
-	enum status status = table->access->walk(table->access->arg, top, each,
-	    table, &reason);
+	enum status status = service_walk(table->service, top, each, table,
+	    &reason);
 	return table->is_full ? OK : status;
 }
 
@@ -260,7 +260,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 static enum status
 make_keys(struct table *table)
 {
-	table->key_use = table->access->key_use(table->access->arg);
+	table->key_use = service_key_use(table->service);
 	return walk(table, key_top(), on_key);
 }
 
@@ -330,7 +330,7 @@ make_use(struct table *table)
 	const struct usage_sink sink = { table, on_usage, is_page_full };
 	struct reason reason;
 
-	return usage_report(table->access, table->version, &order, &sink,
+	return usage_report(table->service, table->version, &order, &sink,
 	    &reason);
 }
 
@@ -348,9 +348,9 @@ take_time(void *arg, const struct past_part *part)
 static enum status
 make_slot(struct table *table)
 {
-	const struct engine_access *access = table->access;
+	struct service *service = table->service;
 	uint64_t low = 0;
-	uint64_t high = access->past_last(access->arg);
+	uint64_t high = service_past_last(service);
 	char day[DATE_TEXT];
 
 	if (!date_is_valid(table->argument))
@@ -358,7 +358,7 @@ make_slot(struct table *table)
 	while (low < high) {
 		uint64_t middle = low + (high - low) / 2;
 		uint64_t time_ms = 0;
-		enum status status = access->past_after(access->arg, middle,
+		enum status status = past_after(service->past, middle,
 		    take_time, &time_ms);
 		if (status != OK)
 			return status;
@@ -468,13 +468,13 @@ put_edit(struct table *table, uint64_t slot, const struct part *part)
 static enum status
 make_values(struct table *table)
 {
-	const struct engine_access *access = table->access;
+	struct service *service = table->service;
 	struct edits edits = { .table = table };
 	struct arena arena;
 
 	if (tn_count(table->number) == 0)
 		return OK;
-	enum status status = access->past_of_number(access->arg, table->number,
+	enum status status = service_past_of_number(service, table->number,
 	    table->is_block,
 	    table->reader->is_authority ? "" : table->reader->ocn, take_edit,
 	    &edits);
@@ -488,8 +488,7 @@ make_values(struct table *table)
 		struct blob value;
 		size_t n;
 		arena_reset(&arena);
-		if (access->changeset(access->arg, slot, &arena, &value) ==
-			OK &&
+		if (service_changeset(service, slot, &arena, &value) == OK &&
 		    changeset_decode(&arena, &header, &parts, &n, value) ==
 			OK &&
 		    at < n)
@@ -527,7 +526,7 @@ make_group(struct table *table)
 
 	if (!begin_row(table))
 		return OK;
-	table->access->status(table->access->arg, &status);
+	service_status(table->service, &status);
 	put_text(table, "changes=", changes_text(table, &status));
 	if (!table->reader->is_authority)
 		return OK;
@@ -544,7 +543,7 @@ make_registrars(struct table *table)
 	struct engine_group *group = arena_alloc(table->arena, sizeof *group);
 
 	memset(group, 0, sizeof *group);
-	table->access->group(table->access->arg, group);
+	engine_thread_group(table->service->writer, group);
 	for (unsigned i = 0; i < group->members.n; i++) {
 		const struct registrar *row = &group->members.rows[i];
 		const struct engine_peer *peer = &group->peers[i];
@@ -626,14 +625,13 @@ read_question(struct table *table, struct blob owner)
 }
 
 enum status
-tables_find(struct whois *out, struct arena *arena,
-    const struct engine_access *access, struct blob owner,
-    const struct past_reader *reader)
+tables_find(struct whois *out, struct arena *arena, struct service *service,
+    struct blob owner, const struct past_reader *reader)
 {
 	enum { TABLES = sizeof tables / sizeof tables[0] };
 	enum { CAP = PAGE_LEN + ROW_LEN_MAX };
 	struct table table = {
-		.access = access, .reader = reader, .arena = arena
+		.service = service, .reader = reader, .arena = arena
 	};
 	enum readers rank = reader->ocn[0] != '\0' ? FOR_KEYS : FOR_ALL;
 	struct blob name = read_question(&table, owner);
@@ -646,7 +644,7 @@ tables_find(struct whois *out, struct arena *arena,
 	    (!reader->is_authority && rank < tables[i].readers);
 	if (out->is_refused)
 		return OK;
-	table.version = access->pin(access->arg);
+	table.version = publish_pin(service->publish);
 	if (table.version == NULL)
 		return ERR_BUSY;
 	table.out = writer_make(arena_alloc(arena, CAP), CAP);
@@ -654,7 +652,7 @@ tables_find(struct whois *out, struct arena *arena,
 	write_u32(&table.out, 0); /* TTL */
 	write_u16(&table.out, 0); /* the count of rows */
 	enum status status = tables[i].make(&table);
-	access->unpin(access->arg, table.version);
+	publish_unpin(service->publish, table.version);
 	put_u16(table.out.start + RRSET_HEAD_LEN - 2, table.n_rows);
 	if (table.n_rows > 0)
 		out->rrsets = (struct blob){ table.out.start,

@@ -12,8 +12,8 @@
 #ifndef DOORS_TABLES_H
 #define DOORS_TABLES_H
 
-#include "engine/access.h"
 #include "query/whois.h"
+#include "service/service.h"
 
 /*
  * Make a table. Query threads must not call it: it reads the disk.
@@ -22,7 +22,7 @@
  * @return OK; ERR_BUSY: the registrar is not ready; ERR_IO, ERR_DAMAGED.
  */
 MUST_CHECK enum status tables_find(struct whois *out, struct arena *arena,
-    const struct engine_access *access, struct blob owner,
+    struct service *service, struct blob owner,
     const struct past_reader *reader);
 
 #endif

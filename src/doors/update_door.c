@@ -72,11 +72,7 @@ struct update_door {
 	unsigned n_spares;
 	struct ocn_shares *shares;
 	struct ocn_shares *pin_shares;
-	struct {
-#define UPDATE_COUNTER(name, text) struct counter name;
-#include "doors/update.def"
-#undef UPDATE_COUNTER
-	} counters;
+	struct update_counters *counters;
 	struct log_limit logged;
 	uint8_t out[UPDATE_REPLY_MAX];
 };
@@ -110,11 +106,13 @@ static void resume(struct deferred *deferred);
 /* --- start and stop */
 
 struct update_door *
-update_door_create(const struct update_env *env)
+update_door_create(const struct update_env *env,
+    struct update_counters *counters)
 {
 	struct update_door *door = xcalloc(1, sizeof *door);
 
 	door->env = env;
+	door->counters = counters;
 	TAILQ_INIT(&door->unanswered);
 	TAILQ_INIT(&door->spares);
 	door->shares = ocn_shares_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
@@ -139,15 +137,6 @@ update_door_destroy(struct update_door *door)
 	ocn_shares_destroy(door->shares);
 	ocn_shares_destroy(door->pin_shares);
 	free(door);
-}
-
-void
-update_door_count(const struct update_door *door, struct update_counters *sum)
-{
-#define UPDATE_COUNTER(name, text)                                             \
-	sum->name += counter_read(&door->counters.name);
-#include "doors/update.def"
-#undef UPDATE_COUNTER
 }
 
 /* --- memory of an update */
@@ -286,8 +275,8 @@ refuse_unverified(struct update_door *door, const struct arrival *arrival,
 {
 	char client[NET_ADDRESS_TEXT];
 
-	counter_add(cause == CAUSE_FORMAT ? &door->counters.malformed :
-					    &door->counters.unverified,
+	counter_add(cause == CAUSE_FORMAT ? &door->counters->malformed :
+					    &door->counters->unverified,
 	    1);
 	log_refusal(LOG_UPDATE_UNVERIFIED, key,
 	    net_origin_format(client, sizeof client, arrival->origin), cause,
@@ -306,7 +295,7 @@ update_door_take(struct update_door *door, const struct keyring *keyring,
 
 	if (in_len < MESSAGE_HEADER || (in[2] & (FLAG_QR >> 8)) != 0)
 		return 0; /* responses are never answered */
-	counter_add(&door->counters.received, 1);
+	counter_add(&door->counters->received, 1);
 	if (message_parse(&arrival.message, in, in_len) != OK)
 		return write_answer(door->env, &arrival.message, NULL,
 		    refuse_unverified(door, &arrival, NULL, CAUSE_FORMAT,
@@ -332,7 +321,7 @@ on_unsigned(struct update_door *door, const struct arrival *arrival)
 	    net_origin_is_private(arrival->origin))
 		return on_verified(door, arrival, NULL, NULL);
 	if (m->edns.version > EDNS_VERSION) {
-		counter_add(&door->counters.unverified, 1);
+		counter_add(&door->counters->unverified, 1);
 	} else {
 		if (update_check_zone(m, &door->env->apex, &refusal) == OK)
 			reason_set(&refusal.reason, "%s",
@@ -493,12 +482,12 @@ static struct update_answer
 refuse(struct update_door *door, const struct update_refusal *refusal)
 {
 	if (refusal->cause == CAUSE_NOT_DECIDED)
-		counter_add(&door->counters.undecided, 1);
+		counter_add(&door->counters->undecided, 1);
 	else if (refusal->cause == CAUSE_PIN_WRONG ||
 	    refusal->cause == CAUSE_PIN_LOCKED)
-		counter_add(&door->counters.unverified, 1);
+		counter_add(&door->counters->unverified, 1);
 	else
-		counter_add(&door->counters.malformed, 1);
+		counter_add(&door->counters->malformed, 1);
 	return (struct update_answer){ cause_rcode(refusal->cause),
 		refusal->cause, refusal->reason.text };
 }
@@ -510,7 +499,7 @@ static const struct update_refusal read_only = { .cause = CAUSE_NOT_AUTHORISED,
 
 /* The refusal for a user's PIN. NULL: there is none. */
 static const struct update_refusal *
-refusal_of(enum user_result result)
+user_refusal(enum user_result result)
 {
 	static const struct update_refusal wrong = { .cause = CAUSE_PIN_WRONG,
 		.reason = { "the PIN or port code is wrong, or none is set" } };
@@ -542,7 +531,7 @@ check_user(struct update *update, const struct net_origin *origin)
 
 	enum user_result result = user_worker_ask(users, &client);
 	if (result != USER_WAITS)
-		return refusal_of(result);
+		return user_refusal(result);
 	if (!defer_answer(update, origin))
 		return &no_room;
 	update->deferred.resume = on_user_checked;
@@ -649,7 +638,7 @@ submit_update(struct update *update)
 	submission->done = on_decided;
 	submission->arg = update;
 	if (pins->pins == NULL || pins->n_done == pins->pins->n) {
-		door->env->submit(door->env->arg, submission);
+		engine_thread_submit(door->env->writer, submission);
 		return;
 	}
 	pins->since_ms = update->since_ms;
@@ -692,19 +681,19 @@ make_answer(struct update *update)
 		/* The reason may name a path: it is for the log. The client
 		 * gets a general text. */
 		const char *general = status_text(submission->status);
-		counter_add(&door->counters.undecided, 1);
+		counter_add(&door->counters->undecided, 1);
 		log_refused_update(update, CAUSE_NOT_DECIDED,
 		    answer.words[0] != '\0' ? answer.words : general);
 		return (struct update_answer){ RCODE_SERVFAIL,
 			CAUSE_NOT_DECIDED, general };
 	}
 	if (outcome->judged == JUDGED_REPEAT)
-		counter_add(&door->counters.repeated, 1);
+		counter_add(&door->counters->repeated, 1);
 	if (outcome->rcode == RCODE_NOERROR) {
-		counter_add(&door->counters.done, 1);
+		counter_add(&door->counters->done, 1);
 		return answer; /* only an undo has words then */
 	}
-	counter_add(&door->counters.refused, 1);
+	counter_add(&door->counters->refused, 1);
 	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */
 	if (outcome->cause == CAUSE_BAD_TIME)
 		update->tsig.error = RCODE_BADTIME;
@@ -757,7 +746,8 @@ static void
 on_user_checked(struct deferred *deferred)
 {
 	struct update *update = (struct update *)deferred;
-	const struct update_refusal *refusal = refusal_of(update->user.result);
+	const struct update_refusal *refusal = user_refusal(update->user
+								.result);
 	struct pin_job *pins = &update->reading.pins;
 
 	if (refusal != NULL) {
@@ -790,7 +780,7 @@ update_door_tick(struct update_door *door)
 
 	while ((update = TAILQ_FIRST(&door->unanswered)) != NULL &&
 	    now_ms - update->since_ms >= UPDATE_HELD_MS) {
-		counter_add(&door->counters.undecided, 1);
+		counter_add(&door->counters->undecided, 1);
 		log_refused_update(update, CAUSE_NOT_DECIDED, text);
 		send_answer(update,
 		    (struct update_answer){

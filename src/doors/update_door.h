@@ -17,9 +17,10 @@
 
 #include "base/hash.h"
 #include "dns/tsig.h"
-#include "engine/access.h"
+#include "engine/submission.h"
 #include "net/net.h"
 #include "registry/keyring.h"
+#include "service/service.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -43,9 +44,7 @@ struct update_env {
 	struct dname apex;
 	struct tsig_env tsig;
 	const struct hash_ops *hash;
-	void *arg;
-	/* As engine_access.submit. */
-	void (*submit)(void *arg, struct submission *submission);
+	struct engine_thread *writer;
 	struct update_reader *reader; /* of long messages */
 	struct pin_worker *pins;      /* NULL: messages with PINs are refused */
 	struct user_worker *users;    /* set if pins is */
@@ -53,9 +52,10 @@ struct update_env {
 
 struct update_door;
 
-/* Make the door of a query thread. @param env must outlive it. @return never
- * NULL. */
-struct update_door *update_door_create(const struct update_env *env);
+/* Make the door of a query thread. @param env, counters must outlive it.
+ * @return never NULL. */
+struct update_door *update_door_create(const struct update_env *env,
+    struct update_counters *counters);
 
 /* All updates must have been answered. NULL is allowed. */
 void update_door_destroy(struct update_door *door);
@@ -75,16 +75,5 @@ size_t update_door_take(struct update_door *door, const struct keyring *keyring,
 /* Answer SERVFAIL to updates that have waited for UPDATE_HELD_MS. The query
  * thread calls this several times a second while it has tickets. */
 void update_door_tick(struct update_door *door);
-
-/* Counters since the start. */
-struct update_counters {
-#define UPDATE_COUNTER(name, text) uint64_t name;
-#include "doors/update.def"
-#undef UPDATE_COUNTER
-};
-
-/* Add the counters of a door to *sum. Any thread may call it. */
-void update_door_count(const struct update_door *door,
-    struct update_counters *sum);
 
 #endif

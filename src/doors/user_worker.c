@@ -19,18 +19,17 @@ enum {
 };
 
 struct user_worker {
-	const struct engine_access *access;
+	struct service *service;
 	const struct group_secrets *secrets;
 	struct hasher *hasher;
 	struct worker thread;
 	struct user_queue *queue; /* under the thread's mutex */
-	struct pin_counts counts; /* under the thread's mutex */
 };
 
 /* Read the verifier of a number. @param id out; 0: the number has none. */
 static enum status
-read_verifier(struct pin_record *out, uint64_t *id,
-    const struct engine_access *access, struct blob number)
+read_verifier(struct pin_record *out, uint64_t *id, struct service *service,
+    struct blob number)
 {
 	struct arena arena;
 	struct owner owner;
@@ -38,8 +37,8 @@ read_verifier(struct pin_record *out, uint64_t *id,
 
 	arena_init(&arena);
 	pin_owner(&owner, number);
-	enum status status = access->get(access->arg, owner_blob(&owner),
-	    &arena, &node);
+	enum status status = service_get(service, owner_blob(&owner), &arena,
+	    &node);
 	*id = status == OK && pin_read(out, node.rrsets) == OK ? pin_id(out) :
 								 0;
 	arena_fini(&arena);
@@ -55,7 +54,7 @@ check_pin(struct user_worker *worker, struct user_job *job)
 	bool is_right = false;
 
 	enum status status = read_verifier(&verifier, &job->verifier,
-	    worker->access, job->number);
+	    worker->service, job->number);
 	if (status == OK)
 		status = pin_verifier_check(&is_right,
 		    job->verifier != 0 ? &verifier : NULL, job->pin,
@@ -94,8 +93,10 @@ run_job(struct user_worker *worker, struct user_job *job)
 
 	job->result = check_pin(worker, job);
 	pthread_mutex_lock(&worker->thread.mutex);
-	worker->counts.right += job->result == USER_RIGHT;
-	worker->counts.wrong += job->result == USER_WRONG;
+	counter_add(&worker->service->user_pins.right,
+	    job->result == USER_RIGHT);
+	counter_add(&worker->service->user_pins.wrong,
+	    job->result == USER_WRONG);
 	if (job->result == USER_RIGHT)
 		user_queue_right(worker->queue, &job->client);
 	else if (job->result == USER_WRONG && job->verifier != 0)
@@ -106,7 +107,7 @@ run_job(struct user_worker *worker, struct user_job *job)
 						  NULL;
 	job->done(job);
 	if (report != NULL)
-		worker->access->submit(worker->access->arg, report);
+		engine_thread_submit(worker->service->writer, report);
 }
 
 /* Wait for a job. @param is_late out: it has waited too long.
@@ -159,14 +160,14 @@ worker_destroy(struct user_worker *worker)
 }
 
 enum status
-user_worker_start(struct user_worker **out, const struct engine_access *access,
+user_worker_start(struct user_worker **out, struct service *service,
     const struct group_secrets *secrets, struct hasher *hasher)
 {
 	struct user_worker *worker = xcalloc(1, sizeof *worker);
 	uint64_t seed;
 
 	sec_random(&seed, sizeof seed);
-	worker->access = access;
+	worker->service = service;
 	worker->secrets = secrets;
 	worker->hasher = hasher;
 	worker->queue = user_queue_create(seed);
@@ -193,7 +194,7 @@ user_worker_ask(struct user_worker *worker, const struct client_key *client)
 	pthread_mutex_lock(&worker->thread.mutex);
 	enum user_result result = user_queue_ask(worker->queue, client,
 	    clock_mono_ms());
-	worker->counts.paused += result == USER_PAUSED;
+	counter_add(&worker->service->user_pins.paused, result == USER_PAUSED);
 	pthread_mutex_unlock(&worker->thread.mutex);
 	return result;
 }
@@ -217,16 +218,7 @@ user_worker_is_current(const struct user_worker *worker,
 	struct pin_record verifier;
 	uint64_t id;
 
-	return read_verifier(&verifier, &id, worker->access, job->number) ==
+	return read_verifier(&verifier, &id, worker->service, job->number) ==
 	    OK &&
 	    id == job->verifier;
-}
-
-struct pin_counts
-user_worker_counts(struct user_worker *worker)
-{
-	pthread_mutex_lock(&worker->thread.mutex);
-	const struct pin_counts counts = worker->counts;
-	pthread_mutex_unlock(&worker->thread.mutex);
-	return counts;
 }

@@ -14,20 +14,20 @@
 #define DOORS_USER_WORKER_H
 
 #include "doors/user_queue.h"
-#include "engine/access.h"
 #include "sec/hasher.h"
 #include "sec/seal.h"
+#include "service/service.h"
 
 struct user_worker;
 
 /*
  * Start the worker. All pointers must outlive it.
- * @param access get and submit are used.
+ * @param service get and submit are used.
  * @param hasher used by this worker alone; NULL: it hashes in its own thread.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status user_worker_start(struct user_worker **out,
-    const struct engine_access *access, const struct group_secrets *secrets,
+    struct service *service, const struct group_secrets *secrets,
     struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */
@@ -45,8 +45,5 @@ void user_worker_take(struct user_worker *worker, struct user_job *job);
  * threads must not call it: it reads the store. */
 bool user_worker_is_current(const struct user_worker *worker,
     const struct user_job *job);
-
-/* The results of all checks since the start. */
-struct pin_counts user_worker_counts(struct user_worker *worker);
 
 #endif

@@ -42,7 +42,7 @@ struct job {
 
 struct whois_door {
 	const struct query_env *env;
-	const struct engine_access *access;
+	struct service *service;
 	struct worker worker;
 	/* under the worker's mutex: */
 	struct ocn_queue queue;
@@ -65,20 +65,20 @@ on_first_node(void *arg, struct blob owner, const struct node *node)
 static enum status
 source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
-	const struct engine_access *access = arg;
+	struct service *service = arg;
 
-	return access->get(access->arg, owner, arena, out);
+	return service_get(service, owner, arena, out);
 }
 
 static enum status
 source_exists(void *arg, struct blob owner, bool *out)
 {
-	const struct engine_access *access = arg;
+	struct service *service = arg;
 	struct reason reason;
 
 	*out = false;
-	enum status status = access->walk(access->arg, owner, on_first_node,
-	    out, &reason);
+	enum status status = service_walk(service, owner, on_first_node, out,
+	    &reason);
 	return *out ? OK : status;
 }
 
@@ -103,9 +103,8 @@ next_job(struct whois_door *door)
 static enum status
 find_whois(struct job *job)
 {
-	struct engine_access access = *job->door->access;
 	const struct whois_source source = {
-		.arg = &access,
+		.arg = job->door->service,
 		.get = source_get,
 		.exists = source_exists,
 		.is_for_user = job->user.result == USER_RIGHT,
@@ -118,13 +117,8 @@ find_whois(struct job *job)
 static enum status
 find_history(struct job *job)
 {
-	const struct engine_access *access = job->door->access;
-	const struct history_source source = {
-		.arg = access->arg,
-		.of_number = access->past_of_number,
-		.last = access->past_last,
-		.get = access->get,
-	};
+	const struct history_source source = service_history(job->door
+								 ->service);
 
 	return history_find(&job->whois, &job->arena, &source,
 	    owner_blob(&job->owner), &job->reader);
@@ -133,8 +127,8 @@ find_history(struct job *job)
 static enum status
 find_free(struct job *job)
 {
-	const struct engine_access *access = job->door->access;
-	const struct image_version *version = access->pin(access->arg);
+	struct service *service = job->door->service;
+	const struct image_version *version = publish_pin(service->publish);
 	uint64_t random;
 
 	if (version == NULL)
@@ -142,7 +136,7 @@ find_free(struct job *job)
 	sec_random(&random, sizeof random);
 	free_find(&job->whois, &job->arena, version, owner_blob(&job->owner),
 	    job->transport == QUERY_TCP ? FREE_TCP : FREE_UDP, random);
-	access->unpin(access->arg, version);
+	publish_unpin(service->publish, version);
 	return OK;
 }
 
@@ -150,7 +144,7 @@ static enum status
 find(struct job *job)
 {
 	if (job->zone == QUERY_TABLES)
-		return tables_find(&job->whois, &job->arena, job->door->access,
+		return tables_find(&job->whois, &job->arena, job->door->service,
 		    owner_blob(&job->owner), &job->reader);
 	if (job->zone == QUERY_FREE)
 		return find_free(job);
@@ -319,12 +313,12 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 
 enum status
 whois_door_start(struct whois_door **out, const struct query_env *env,
-    const struct engine_access *access)
+    struct service *service)
 {
 	struct whois_door *door = xcalloc(1, sizeof *door);
 
 	door->env = env;
-	door->access = access;
+	door->service = service;
 	ocn_queue_init(&door->queue);
 	door->shares = ocn_shares_create(WHOIS_JOBS_MAX, 0);
 	if (worker_start(&door->worker, whois_thread, door) != OK) {

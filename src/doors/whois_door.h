@@ -18,10 +18,10 @@
 #define DOORS_WHOIS_DOOR_H
 
 #include "base/status.h"
-#include "engine/access.h"
 #include "net/net.h"
 #include "query/query.h"
 #include "query/query_counters.h"
+#include "service/service.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -40,11 +40,11 @@ struct whois_asker {
 
 /*
  * Start the thread.
- * @param env, access must outlive it.
+ * @param env, service must outlive it.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status whois_door_start(struct whois_door **out,
-    const struct query_env *env, const struct engine_access *access);
+    const struct query_env *env, struct service *service);
 
 /* Stop the thread. All queries must have been answered. NULL is allowed. */
 void whois_door_stop(struct whois_door *door);

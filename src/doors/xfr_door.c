@@ -64,9 +64,7 @@ TAILQ_HEAD(transfer_list, transfer);
 
 struct xfr_door {
 	const struct query_env *env;
-	const struct engine_access *access;
-	const struct xfr_source *source;
-	struct signer *signer;
+	struct service *service;
 	struct feed_source feed;
 	pthread_t id;
 	int wakeup; /* signalled when a transfer is queued */
@@ -74,11 +72,6 @@ struct xfr_door {
 	struct transfer_list transfers;
 	struct differences differences;
 	bool is_crowded; /* some transfers wait for a place */
-	struct {
-#define XFR_COUNTER(name, text) struct counter name;
-#include "doors/xfr.def"
-#undef XFR_COUNTER
-	} counters;
 	pthread_mutex_t mutex;
 	/* under the mutex: */
 	struct transfer_list queue; /* new ones */
@@ -111,21 +104,21 @@ image_used(const struct xfr_door *door)
 {
 	struct engine_status status;
 
-	door->access->status(door->access->arg, &status);
+	service_status(door->service, &status);
 	return status.usage.used;
 }
 
 static bool
 begin(struct transfer *transfer, const struct turn *turn)
 {
-	const struct engine_access *access = transfer->door->access;
+	struct service *service = transfer->door->service;
 
-	transfer->version = access->pin(access->arg);
+	transfer->version = publish_pin(service->publish);
 	if (transfer->version == NULL)
 		return false;
 	transfer->used = image_used(transfer->door);
 	transfer->config.version = transfer->version;
-	transfer->config.signing = access->signing(access->arg,
+	transfer->config.signing = engine_signing(service->engine,
 	    transfer->version);
 	transfer->xfr = xfr_create(&transfer->arena, &transfer->config);
 	if (transfer->xfr == NULL)
@@ -138,10 +131,10 @@ begin(struct transfer *transfer, const struct turn *turn)
 static void
 release_version(struct transfer *transfer)
 {
-	const struct engine_access *access = transfer->door->access;
+	struct service *service = transfer->door->service;
 
 	if (transfer->version != NULL)
-		access->unpin(access->arg, transfer->version);
+		publish_unpin(service->publish, transfer->version);
 	transfer->version = NULL;
 }
 
@@ -196,7 +189,7 @@ send_some(struct transfer *transfer, const struct turn *turn)
 	transfer->moved_ms = turn->now_ms;
 	transfer->start += (size_t)n;
 	transfer->bytes += (uint64_t)n;
-	counter_add(&transfer->door->counters.bytes, (uint64_t)n);
+	counter_add(&transfer->door->service->xfr.bytes, (uint64_t)n);
 	if (transfer->start < transfer->end)
 		return is_too_slow(transfer, turn) ? CUT_OFF : WAITS;
 	transfer->start = 0;
@@ -245,17 +238,17 @@ counter_of(struct xfr_door *door, enum xfr_kind kind)
 {
 	switch (kind) {
 	case XFR_CURRENT:
-		return &door->counters.current;
+		return &door->service->xfr.current;
 	case XFR_CHANGES:
-		return &door->counters.incremental;
+		return &door->service->xfr.incremental;
 	case XFR_HELD:
-		return &door->counters.held;
+		return &door->service->xfr.held;
 	case XFR_EVENTS:
-		return &door->counters.events;
+		return &door->service->xfr.events;
 	case XFR_FULL:
 		break;
 	}
-	return &door->counters.full;
+	return &door->service->xfr.full;
 }
 
 /* End a transfer, and return the connection to its query thread. */
@@ -265,7 +258,7 @@ finish(struct transfer *transfer, enum progress progress)
 	struct xfr_door *door = transfer->door;
 
 	if (progress == CUT_OFF)
-		counter_add(&door->counters.cut, 1);
+		counter_add(&door->service->xfr.cut, 1);
 	else
 		counter_add(counter_of(door, xfr_kind(transfer->xfr)), 1);
 	log_end(transfer, progress);
@@ -419,13 +412,13 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 	transfer->config = (struct xfr_config){
 		.message = m,
 		.apex = &env->apex,
-		.signer = transfer->door->signer,
+		.signer = &transfer->door->service->xfr_signer,
 		.feed = wanted->is_feed ? &transfer->door->feed : NULL,
 		.is_incremental = wanted->is_incremental,
 		.prefix = wanted->prefix,
 		.is_apart = wanted->is_apart,
 		.serial = wanted->client_serial,
-		.source = transfer->door->source,
+		.source = &transfer->door->service->source,
 		.differences = &transfer->door->differences,
 		.env = &env->tsig,
 		.tsig = signature.state,
@@ -470,18 +463,13 @@ xfr_door_take(struct xfr_door *door, const struct query_view *view,
 
 enum status
 xfr_door_start(struct xfr_door **out, const struct query_env *env,
-    const struct engine_access *access, const struct xfr_source *source,
-    const struct net_limits *limits, struct signer *signer)
+    struct service *service, const struct net_limits *limits)
 {
 	struct xfr_door *door = xcalloc(1, sizeof *door);
 
 	door->env = env;
-	door->access = access;
-	door->source = source;
-	door->signer = signer;
-	door->feed = (struct feed_source){ .arg = access->arg,
-		.last = access->past_last,
-		.after = access->past_after };
+	door->service = service;
+	door->feed = service_feed(service);
 	TAILQ_INIT(&door->transfers);
 	TAILQ_INIT(&door->queue);
 	door->write_ms = limits->tcp_write_ms;
@@ -535,14 +523,4 @@ xfr_door_stop(struct xfr_door *door)
 	differences_fini(&door->differences);
 	ocn_shares_destroy(door->shares);
 	free(door);
-}
-
-struct xfr_counters
-xfr_door_counters(const struct xfr_door *door)
-{
-	return (struct xfr_counters){
-#define XFR_COUNTER(name, text) .name = counter_read(&door->counters.name),
-#include "doors/xfr.def"
-#undef XFR_COUNTER
-	};
 }

@@ -18,9 +18,9 @@
 #define DOORS_XFR_DOOR_H
 
 #include "base/status.h"
-#include "engine/access.h"
 #include "net/net.h"
 #include "query/query.h"
+#include "service/service.h"
 #include "xfr/xfr.h"
 
 #include <stdbool.h>
@@ -40,22 +40,14 @@ enum {
 
 struct xfr_door;
 
-struct xfr_counters {
-#define XFR_COUNTER(name, text) uint64_t name;
-#include "doors/xfr.def"
-#undef XFR_COUNTER
-};
-
 /*
  * Start the thread.
- * @param env, access, source, signer must outlive it; of access, pin, unpin,
- * signing and status are used.
+ * @param env, service must outlive it.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status xfr_door_start(struct xfr_door **out,
-    const struct query_env *env, const struct engine_access *access,
-    const struct xfr_source *source, const struct net_limits *limits,
-    struct signer *signer);
+    const struct query_env *env, struct service *service,
+    const struct net_limits *limits);
 
 /* Change the limits. Any thread may call it. */
 void xfr_door_limit(struct xfr_door *door, const struct net_limits *limits);
@@ -76,8 +68,5 @@ void xfr_door_stop(struct xfr_door *door);
 MUST_CHECK bool xfr_door_take(struct xfr_door *door,
     const struct query_view *view, const struct net_origin *origin,
     struct blob in, const struct query_result *wanted);
-
-/* Get the counters. Any thread may call it. */
-struct xfr_counters xfr_door_counters(const struct xfr_door *door);
 
 #endif

@@ -3,7 +3,7 @@
  */
 #include "engine/fair_share.h"
 
-#include "engine/access.h"
+#include "engine/submission.h"
 
 #include <string.h>
 

@@ -11,7 +11,7 @@
 #ifndef ENGINE_REST_ENDING_H
 #define ENGINE_REST_ENDING_H
 
-#include "engine/access.h"
+#include "engine/submission.h"
 #include "state/identity.h"
 #include "state/replica.h"
 

@@ -5,7 +5,7 @@
 #ifndef ENGINE_SIGNING_CLOCK_H
 #define ENGINE_SIGNING_CLOCK_H
 
-#include "engine/access.h"
+#include "engine/submission.h"
 #include "state/identity.h"
 #include "state/replica.h"
 

@@ -23,12 +23,12 @@ enum { HISTORY_LEN_MAX = 64000 }; /* bytes of records: one message has room */
 
 struct history_source {
 	void *arg;
-	/* As engine_access.past_of_number does. */
+	/* As service_past_of_number does. */
 	enum status (*of_number)(void *arg, struct tn number, bool is_block,
 	    const char *ocn, past_take_fn *take, void *take_arg);
 	/* The last slot that the past has. */
 	uint64_t (*last)(void *arg);
-	/* As engine_access.get does. */
+	/* As service_get does. */
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
 	    struct node *out);
 };

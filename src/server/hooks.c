@@ -1,12 +1,12 @@
 /*
  * The engine's callbacks. Each passes a call on to another part of the server.
  * They run on the engine thread, but on the main thread while the engine opens.
- * server->writer is NULL until it is open.
+ * server->service.writer is NULL until it is open.
  */
 #include "server/hooks.h"
 
 #include "server/internal.h"
-#include "server/systemd.h"
+#include "service/systemd.h"
 #include "sys/log.h"
 
 #include <stdio.h>
@@ -18,10 +18,10 @@ on_publish(void *arg, const struct image_version *version,
 {
 	struct server *server = arg;
 
-	publish_set(server->publish, version, keyring);
-	if (server->writer != NULL)
-		engine_thread_refresh(server->writer);
-	notifier_on_publish(server->notifier, image_serial(version));
+	publish_set(server->service.publish, version, keyring);
+	if (server->service.writer != NULL)
+		engine_thread_refresh(server->service.writer);
+	notifier_on_publish(server->service.notifier, image_serial(version));
 }
 
 static void
@@ -29,7 +29,8 @@ on_applied(void *arg, uint64_t slot, uint32_t serial, struct blob value)
 {
 	struct server *server = arg;
 
-	changeset_cache_put(server->changesets.cache, slot, serial, value);
+	changeset_cache_put(server->service.changesets.cache, slot, serial,
+	    value);
 	past_thread_note(server->past_thread, slot);
 }
 
@@ -38,7 +39,8 @@ on_changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 {
 	struct server *server = arg;
 
-	return server->source.changeset(server->source.arg, slot, arena, value);
+	return server->service.source.changeset(server->service.source.arg,
+	    slot, arena, value);
 }
 
 static uint64_t
@@ -46,7 +48,7 @@ on_oldest(void *arg)
 {
 	struct server *server = arg;
 
-	return publish_oldest(server->publish);
+	return publish_oldest(server->service.publish);
 }
 
 static void
@@ -54,7 +56,7 @@ on_send(void *arg, uint32_t to, const struct paxos_message *message)
 {
 	struct server *server = arg;
 
-	group_send(server->group, to, message);
+	group_send(server->service.group, to, message);
 }
 
 static enum status
@@ -62,7 +64,7 @@ on_forward(void *arg, uint32_t to, uint64_t tag, const struct request *request)
 {
 	struct server *server = arg;
 
-	return group_forward(server->group, to, tag, request);
+	return group_forward(server->service.group, to, tag, request);
 }
 
 static void
@@ -70,7 +72,7 @@ on_fetch(void *arg, uint32_t from, uint64_t after_slot)
 {
 	struct server *server = arg;
 
-	group_fetch(server->group, from, after_slot);
+	group_fetch(server->service.group, from, after_slot);
 }
 
 static void
@@ -78,7 +80,7 @@ on_group(void *arg, const struct registrar_table *members)
 {
 	struct server *server = arg;
 
-	group_set_members(server->group, members);
+	group_set_members(server->service.group, members);
 }
 
 static void
@@ -86,9 +88,9 @@ on_standing(void *arg, enum engine_standing standing)
 {
 	struct server *server = arg;
 
-	publish_mode(server->publish,
+	publish_mode(server->service.publish,
 	    standing == ENGINE_CURRENT ? PUBLISH_OPEN : PUBLISH_SHUT);
-	notifier_wake(server->notifier);
+	notifier_wake(server->service.notifier);
 	if (standing == ENGINE_CURRENT)
 		log_event(LOG_SERVES_AGAIN, NULL, 0);
 	else
@@ -110,8 +112,8 @@ on_busy(void *arg)
 {
 	struct server *server = arg;
 
-	if (server->writer != NULL)
-		engine_thread_feed_watchdog(server->writer);
+	if (server->service.writer != NULL)
+		engine_thread_feed_watchdog(server->service.writer);
 }
 
 static void
@@ -122,7 +124,7 @@ on_progress(void *arg, const char *what)
 	char line[256];
 
 	log_event(LOG_PROGRESS, LOG_FIELDS(fields));
-	if (server->writer != NULL)
+	if (server->service.writer != NULL)
 		return; /* systemd shows "serving" */
 	snprintf(line, sizeof line, "STATUS=%s", what);
 	systemd_tell(line);
@@ -156,7 +158,8 @@ hooks_open(struct server *server, struct reason *reason)
 		.arg = server,
 	};
 
-	enum status status = engine_open(&server->engine, &config, reason);
+	enum status status = engine_open(&server->service.engine, &config,
+	    reason);
 	if (status == ERR_NEWER) {
 		const struct reason why = *reason;
 		reason_set(reason,
@@ -165,9 +168,10 @@ hooks_open(struct server *server, struct reason *reason)
 		    "or restore a backup that this version has made",
 		    why.text);
 	}
-	server->changesets.engine = server->engine;
+	server->service.changesets.engine = server->service.engine;
 	if (status == OK)
-		publish_set(server->publish, engine_version(server->engine),
-		    engine_keyring(server->engine));
+		publish_set(server->service.publish,
+		    engine_version(server->service.engine),
+		    engine_keyring(server->service.engine));
 	return status;
 }

@@ -5,7 +5,7 @@
 #include "server/past_thread.h"
 
 #include "base/xalloc.h"
-#include "server/group.h"
+#include "service/group.h"
 #include "sys/log.h"
 #include "sys/priority.h"
 #include "sys/worker.h"
@@ -140,7 +140,9 @@ fetch(struct past_thread *thread, struct reason *reason)
 		return status;
 	/* no peer has the older events: begin with our oldest slot */
 	thread->n_failed = 0;
-	uint64_t first = env->first_slot(env->arg);
+	struct journal_span kept;
+	journal_span(env->journal, 0, &kept);
+	uint64_t first = kept.first_slot;
 	const struct past_span span = { first, first - 1 };
 	const struct log_field fields[] = { log_number("slot", first) };
 	log_event(LOG_PAST_BEGINS, LOG_FIELDS(fields));

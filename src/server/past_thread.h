@@ -7,6 +7,7 @@
 #define SERVER_PAST_THREAD_H
 
 #include "base/status.h"
+#include "journal/journal.h"
 #include "state/key_use.h"
 #include "store/past.h"
 #include "xfr/xfr.h"
@@ -22,9 +23,7 @@ struct past_thread_env {
 	const struct xfr_source *source; /* of changesets */
 	struct group *group;             /* NULL: there are no others */
 	uint64_t applied_slot;
-	/* The oldest slot whose changeset is kept. */
-	uint64_t (*first_slot)(void *arg);
-	void *arg;
+	struct journal *journal;
 };
 
 /* Start the thread. @param env copied.

@@ -1,15 +1,15 @@
 /*
- * Compares the rows of a report (engine/usage.h) with the marks, and submits
+ * Compares the rows of a report (service/usage.h) with the marks, and submits
  * the differences as one request.
  */
 #include "server/pool_watch.h"
 
-#include "base/xalloc.h"
 #include "base/digits.h"
-#include "engine/usage.h"
+#include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "engine/submission.h"
 #include "registry/low_pool.h"
+#include "service/usage.h"
 #include "sys/clock.h"
 #include "sys/priority.h"
 #include "sys/worker.h"
@@ -24,7 +24,7 @@ enum {
 };
 
 struct pool_watch {
-	const struct engine_access *access;
+	struct service *service;
 	unsigned percent;
 	struct worker worker;
 	struct submission *submission; /* that the present count fills */
@@ -54,8 +54,8 @@ on_row(void *arg, const struct usage_row *row)
 		return OK;
 	uint64_t percent = n_free * 100 / row->figures[FIGURE_SIZE];
 	const struct owner owner = low_pool_owner(row->prefix);
-	enum status status = watch->access->get(watch->access->arg,
-	    owner_blob(&owner), arena, &mark);
+	enum status status = service_get(watch->service, owner_blob(&owner),
+	    arena, &mark);
 	if (status != OK)
 		return status;
 	bool is_marked = mark.rrsets.len > 0;
@@ -83,10 +83,10 @@ on_row(void *arg, const struct usage_row *row)
 static bool
 count_pools(struct pool_watch *watch, const struct engine_status *now)
 {
-	const struct engine_access *access = watch->access;
+	struct service *service = watch->service;
 	const struct usage_order order = { .is_for_pools = true };
 	const struct usage_sink sink = { watch, on_row, is_over };
-	const struct image_version *version = access->pin(access->arg);
+	const struct image_version *version = publish_pin(service->publish);
 	struct reason reason;
 
 	if (version == NULL)
@@ -96,9 +96,9 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	watch->submission = submission;
 	watch->changes = arena_alloc(&submission->arena,
 	    MARKS_MAX * sizeof *watch->changes);
-	enum status status = usage_report(access, version, &order, &sink,
+	enum status status = usage_report(service, version, &order, &sink,
 	    &reason);
-	access->unpin(access->arg, version);
+	publish_unpin(service->publish, version);
 	if (request->n_changes == 0) {
 		submission_destroy(submission);
 		return status == OK;
@@ -107,7 +107,7 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	request->actor.role = ROLE_REGISTRAR;
 	memcpy(request->actor.registrar, now->registrar, sizeof now->registrar);
 	request->changes = watch->changes;
-	access->submit(access->arg, submission);
+	engine_thread_submit(service->writer, submission);
 	return false;
 }
 
@@ -123,7 +123,7 @@ watch_main(void *arg)
 	    PAUSE_MS + PAUSE_FACTOR * spent_ms)) {
 		uint64_t began_ms = clock_thread_cpu_ms();
 		struct engine_status now;
-		watch->access->status(watch->access->arg, &now);
+		service_status(watch->service, &now);
 		if (now.slot_applied != counted_slot &&
 		    strcmp(now.leader, now.registrar) == 0 &&
 		    count_pools(watch, &now))
@@ -134,12 +134,12 @@ watch_main(void *arg)
 }
 
 enum status
-pool_watch_start(struct pool_watch **out, const struct engine_access *access,
+pool_watch_start(struct pool_watch **out, struct service *service,
     unsigned percent)
 {
 	struct pool_watch *watch = xcalloc(1, sizeof *watch);
 
-	watch->access = access;
+	watch->service = service;
 	watch->percent = percent;
 	if (worker_start(&watch->worker, watch_main, watch) != OK) {
 		free(watch);

@@ -8,18 +8,18 @@
 #ifndef SERVER_POOL_WATCH_H
 #define SERVER_POOL_WATCH_H
 
-#include "engine/access.h"
+#include "service/service.h"
 
 struct pool_watch;
 
 /*
  * Start the thread.
- * @param access must outlive the thread.
+ * @param service must outlive the thread.
  * @param percent a pool is low if less than this part of it is free.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status pool_watch_start(struct pool_watch **out,
-    const struct engine_access *access, unsigned percent);
+    struct service *service, unsigned percent);
 
 /* Stop the thread. NULL is allowed. */
 void pool_watch_stop(struct pool_watch *watch);

@@ -35,7 +35,7 @@ client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
 {
 	struct query_thread *own = arg;
 
-	counter_add(&own->counters.counters[QUERY_COUNTER_cookie], 1);
+	counter_add(&own->figures->queries.counters[QUERY_COUNTER_cookie], 1);
 	return net_origin_host(own->origin, out);
 }
 
@@ -48,9 +48,13 @@ client_pace(void *arg)
 	enum query_pace pace = rate_limit_count(own->server->rate_limit,
 	    &client, own->view.now_s);
 	if (pace == PACE_SLIP)
-		counter_add(&own->counters.counters[QUERY_COUNTER_slipped], 1);
+		counter_add(&own->figures->queries
+				 .counters[QUERY_COUNTER_slipped],
+		    1);
 	if (pace == PACE_DROP)
-		counter_add(&own->counters.counters[QUERY_COUNTER_dropped], 1);
+		counter_add(&own->figures->queries
+				 .counters[QUERY_COUNTER_dropped],
+		    1);
 	return pace;
 }
 
@@ -70,7 +74,7 @@ thread_start(void *arg, unsigned thread)
 		.keys = &own->cookie_keys, .address = client_address, .arg = own
 	};
 	own->cookie_day = UINT32_MAX;
-	own->reader = publish_register(own->server->publish);
+	own->reader = publish_register(own->server->service.publish);
 	/* the settings allow fewer threads than PUBLISH_READERS_MAX */
 	ensure(own->reader != NULL);
 	return own;
@@ -88,8 +92,9 @@ thread_stop(void *thread_arg)
 static uint64_t
 count_queries(const struct query_thread *own)
 {
-	return counter_read(&own->counters.counters[QUERY_COUNTER_udp]) +
-	    counter_read(&own->counters.counters[QUERY_COUNTER_tcp]);
+	return counter_read(&own->figures->queries
+				 .counters[QUERY_COUNTER_udp]) +
+	    counter_read(&own->figures->queries.counters[QUERY_COUNTER_tcp]);
 }
 
 static void
@@ -112,7 +117,7 @@ batch_begin_reading(void *thread_arg)
 		.proof = &own->proof,
 	};
 	if (own->view.version != NULL)
-		own->view.signing = engine_signing(own->server->engine,
+		own->view.signing = engine_signing(own->server->service.engine,
 		    own->view.version);
 	own->client.pace = rate_limit_is_on(own->server->rate_limit) ?
 	    client_pace :
@@ -120,7 +125,8 @@ batch_begin_reading(void *thread_arg)
 	if (own->cookie_day != cookie_last_day(own->view.now_s)) {
 		own->cookie_day = cookie_last_day(own->view.now_s);
 		cookie_keys_make(&own->cookie_keys,
-		    engine_secrets(own->server->engine), own->cookie_day);
+		    engine_secrets(own->server->service.engine),
+		    own->cookie_day);
 	}
 }
 
@@ -133,7 +139,8 @@ batch_end_reading(void *thread_arg)
 	publish_release(own->reader);
 	/* Each answer takes as long as its batch: they leave together. */
 	if (own->began_us != 0)
-		histogram_add(&own->answer_us, clock_mono_us() - own->began_us,
+		histogram_add(&own->figures->answer_us,
+		    clock_mono_us() - own->began_us,
 		    count_queries(own) - own->n_earlier);
 	own->began_us = 0;
 }
@@ -192,7 +199,7 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 {
 	const struct whois_asker asker = {
 		.view = &own->view,
-		.counters = &own->counters,
+		.counters = &own->figures->queries,
 		.users = own->server->users,
 	};
 	const struct blob query = { in, in_len };
@@ -267,8 +274,8 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
 	    in_len, out, cap, &result);
 	if (result.key != NULL)
-		key_use_note(own->server->key_use, &result.key->tsig.name,
-		    own->view.now_s * 1000);
+		key_use_note(own->server->service.key_use,
+		    &result.key->tsig.name, own->view.now_s * 1000);
 	if (result.wants_whois || result.wants_transfer) {
 		struct query_view view = own->view;
 		const struct cookie cookie = result.cookie;
@@ -285,7 +292,7 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 		len = query_answer(&own->server->query_env, &view, kind, in,
 		    in_len, out, cap, &result);
 	}
-	query_count(&own->counters, kind, &result, len);
+	query_count(&own->figures->queries, kind, &result, len);
 	if (result.rcode != RCODE_NOERROR &&
 	    (result.qtype == TYPE_AXFR || result.qtype == TYPE_IXFR))
 		log_refused_transfer(origin, result.rcode);

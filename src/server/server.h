@@ -7,13 +7,13 @@
  * Threads:
  *
  *	main       starts and stops the others, handles signals
- *	engine     calls the engine (server/engine_thread.h)
+ *	engine     calls the engine (service/engine_thread.h)
  *	store      writes decided changes to the database (store/store.h)
  *	query      `threads` of them: UDP, TCP, TLS (net, server/query_thread.h)
  *	whois      looks up whois data (doors/whois_door.h)
  *	metrics    gathers them for e164-web (doors/metrics_door.h)
  *	transfer   sends zones to secondaries (doors/xfr_door.h)
- *	notifier   sends NOTIFY (doors/notifier.h)
+ *	notifier   sends NOTIFY (service/notifier.h)
  *	reader     reads long UPDATE messages (doors/update_reader.h)
  *	PIN        checks PINs (doors/pin_worker.h)
  *	user       checks PINs of clients without a key (doors/user_worker.h)

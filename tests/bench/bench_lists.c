@@ -12,8 +12,8 @@
 #include "numgen.h"
 
 #include "base/check.h"
-#include "engine/usage.h"
 #include "dns/rdata.h"
+#include "service/usage.h"
 #include "store/past.h"
 #include "xfr/axfr.h"
 
@@ -133,23 +133,17 @@ list(const struct image_version *version, const struct selection *selection)
 	printf(" ms for %u numbers (goal: 10 ms)\n", n_records / 2 - 1);
 }
 
-static enum status
-walk_nothing(void *arg, struct blob top,
+enum status __wrap_service_walk(struct service *arg, struct blob top,
+    enum status (*each)(void *, struct blob, const struct node *),
+    void *each_arg, struct reason *why);
+
+enum status
+__wrap_service_walk(struct service *arg, struct blob top,
     enum status (*each)(void *, struct blob, const struct node *),
     void *each_arg, struct reason *why)
 {
 	(void)arg, (void)top, (void)each, (void)each_arg, (void)why;
 	return OK;
-}
-
-static enum status
-read_past(void *arg, uint64_t slot, past_take_fn *take, void *take_arg)
-{
-	const double start_ms = cpu_ms();
-
-	enum status status = past_after(arg, slot, take, take_arg);
-	printf("report, the ports alone: %.0f ms\n", cpu_ms() - start_ms);
-	return status;
 }
 
 static enum status
@@ -173,14 +167,12 @@ static void
 report(const struct image_version *version, struct past *past)
 {
 	uint64_t sums[FIGURE_COUNT] = { 0 };
-	const struct engine_access access = {
-		.arg = past, .walk = walk_nothing, .past_after = read_past
-	};
+	struct service service = { .past = past };
 	const struct usage_sink sink = { sums, add_up, never_over };
 	const struct usage_order order = { .after_slot = 0 };
 	const double start_ms = cpu_ms();
 
-	ensure(usage_report(&access, version, &order, &sink, &reason) == OK);
+	ensure(usage_report(&service, version, &order, &sink, &reason) == OK);
 	printf("report: %.0f ms for %llu numbers, %llu ports (goal: 2000 ms)\n",
 	    cpu_ms() - start_ms, (unsigned long long)sums[FIGURE_IN_USE],
 	    (unsigned long long)sums[FIGURE_PORTED_IN]);

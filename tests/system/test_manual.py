@@ -15,7 +15,7 @@ TABLES = {"src/cmd/commands.def": r'^COMMAND\("([^"]+)"',
           "src/record/cause.def": r'^CAUSE\((?!NONE)\w+, "([^"]+)"',
           "src/query/query.def": r"^QUERY_COUNTER\((\w+)",
           "src/net/net.def": r"^NET_COUNTER\((\w+)",
-          "src/doors/update.def": r"^UPDATE_COUNTER\((\w+)"}
+          "src/service/update.def": r"^UPDATE_COUNTER\((\w+)"}
 
 
 def page(name):
@@ -96,7 +96,7 @@ class Pages(unittest.TestCase):
         self.assert_items("e164ctl.8", ["net_" + name for name in
                                         table("src/net/net.def")])
         self.assert_items("e164ctl.8", ["update_" + name for name in
-                                        table("src/doors/update.def")])
+                                        table("src/service/update.def")])
         for path in ("src/sys/log.def", "src/record/cause.def"):
             for word in table(path):
                 self.assertRegex(page("e164d.8"),

@@ -1,10 +1,11 @@
 /*
- * The control socket from client to server, with a fake engine behind it.
+ * The control socket from client to server, with a real registrar's state
+ * behind it. The tests answer the submitted requests themselves.
  */
 #include "unit/unit.h"
 
-#include "unit/control/fake_engine.h"
-#include "unit/temp_dir.h"
+#include "unit/control/held.h"
+#include "unit/engine/home.h"
 
 #include "base/check.h"
 #include "control/client.h"
@@ -12,38 +13,53 @@
 #include "dns/rdata.h"
 #include "registry/key.h"
 #include "sec/sec.h"
+#include "service/service.h"
 
+#include <signal.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
 enum { HANG_S = 180, IN_FLIGHT_MAX = 16, REGION_LEN = 1 << 20 };
 
+static struct engine *engine; /* no test changes its state */
+static sigset_t stop_signal;  /* blocked in all threads */
+
 struct scene {
-	struct temp_dir dir;
-	struct settings settings;
-	struct fake_engine engine;
+	struct service service;
+	struct held held;
 	struct control *door;
 	struct arena arena;
 	struct image *image; /* of show_change; NULL: none */
 	void *region;
 };
 
+struct net_counters __wrap_net_counters(const struct net *net);
+
+/* This registrar has no network. */
+struct net_counters
+__wrap_net_counters(const struct net *net)
+{
+	(void)net;
+	return (struct net_counters){ 0 };
+}
+
 static int
 setup(void **state)
 {
 	struct scene *scene = calloc(1, sizeof *scene);
-	struct reason reason = { "" };
 
 	(void)alarm(HANG_S);
-	temp_dir_make(&scene->dir);
+	struct service *service = &scene->service;
+	service->settings = &settings;
+	service->engine = engine;
+	service->writer = engine_thread_create(service->engine);
+	service->publish = publish_create();
 	arena_init(&scene->arena);
-	snprintf(scene->settings.registrar, sizeof scene->settings.registrar,
-	    "r1");
-	snprintf(scene->settings.control, sizeof scene->settings.control,
-	    "%s/made/c.sock", scene->dir.path);
-	fake_engine_init(&scene->engine);
-	if (control_start(&scene->door, &scene->settings, &scene->engine.access,
-		&reason) != OK)
+	snprintf(settings.control, sizeof settings.control, "%s/made/c.sock",
+	    dir.path);
+	held_init(&scene->held);
+	if (control_start(&scene->door, &settings, &scene->service, &reason) !=
+	    OK)
 		return -1;
 	*state = scene;
 	return 0;
@@ -55,18 +71,20 @@ teardown(void **state)
 	struct scene *scene = *state;
 
 	/* a test that failed has requests left */
-	for (size_t i = 0; i < scene->engine.n_kept; i++) {
-		if (scene->engine.kept[i] != NULL)
-			fake_engine_return(&scene->engine, i, ERR_CLOSED, 0);
+	for (size_t i = 0; i < scene->held.n_kept; i++) {
+		if (scene->held.kept[i] != NULL)
+			held_return(&scene->held, i, ERR_CLOSED, 0);
 	}
 	if (scene->door != NULL)
 		control_stop(scene->door);
-	fake_engine_fini(&scene->engine);
+	held_fini(&scene->held);
+	publish_destroy(scene->service.publish);
+	engine_thread_stop(scene->service.writer);
+	engine_thread_destroy(scene->service.writer);
 	if (scene->image != NULL)
 		image_destroy(scene->image);
 	free(scene->region);
 	arena_fini(&scene->arena);
-	temp_dir_remove(&scene->dir);
 	free(scene);
 	return 0;
 }
@@ -75,28 +93,27 @@ static struct client *
 come_in(struct scene *scene)
 {
 	struct client *client = NULL;
-	struct reason reason = { "" };
 
-	assert_int_equal(client_connect(&client, scene->settings.control,
-			     &reason),
+	assert_int_equal(client_connect(&client,
+			     scene->service.settings->control, &reason),
 	    OK);
 	return client;
 }
 
 static enum status
 call(struct client *client, const char *json, struct json_message **reply,
-    struct reason *reason)
+    struct reason *why)
 {
 	struct json_message *message = NULL;
 
 	*reply = NULL;
-	*reason = (struct reason){ "" };
+	*why = (struct reason){ "" };
 	assert_int_equal(message_decode(&message,
 			     (struct blob){
 				 (const uint8_t *)json, strlen(json) },
-			     reason),
+			     why),
 	    OK);
-	enum status status = client_call(client, message, reply, reason);
+	enum status status = client_call(client, message, reply, why);
 	message_destroy(message);
 	return status;
 }
@@ -127,7 +144,6 @@ static void
 send_change(struct scene *scene, struct client *client, uint32_t tag)
 {
 	struct blob bytes;
-	struct reason reason;
 
 	make_change(scene, &bytes);
 	assert_int_equal(client_send_request(client, tag, bytes, &reason), OK);
@@ -138,7 +154,6 @@ static void
 send_offer(struct scene *scene, struct client *client, uint32_t tag)
 {
 	struct blob bytes;
-	struct reason reason;
 
 	make_change(scene, &bytes);
 	assert_int_equal(client_send_offer(client, tag, bytes, &reason), OK);
@@ -147,7 +162,6 @@ send_offer(struct scene *scene, struct client *client, uint32_t tag)
 static struct answer
 next_answer(struct client *client)
 {
-	struct reason reason = { "" };
 	struct frame frame;
 	struct answer answer;
 
@@ -163,7 +177,6 @@ expect_refused(struct scene *scene, const char *json, enum status status,
 {
 	struct client *client = come_in(scene);
 	struct json_message *reply = NULL;
-	struct reason reason;
 
 	assert_int_equal(call(client, json, &reply, &reason), status);
 	assert_string_equal(reason.text, words);
@@ -176,7 +189,6 @@ call_status__keys_and_values(void **state)
 {
 	struct client *client = come_in(*state);
 	struct json_message *reply = NULL;
-	struct reason reason;
 	uint64_t number = 0;
 
 	assert_int_equal(call(client, "{\"verb\":\"status\"}", &reply, &reason),
@@ -188,9 +200,9 @@ call_status__keys_and_values(void **state)
 	assert_true(message_number(reply, "serial", &number));
 	assert_int_equal(number, 42);
 	assert_true(message_number(reply, "slot_chosen", &number));
-	assert_int_equal(number, 9);
+	assert_int_equal(number, 1);
 	assert_true(message_number(reply, "slot_applied", &number));
-	assert_int_equal(number, 8);
+	assert_int_equal(number, 1);
 	assert_true(message_number(reply, "voters", &number));
 	assert_true(message_number(reply, "quorum", &number));
 	message_destroy(reply);
@@ -205,15 +217,15 @@ session_submit__lying_client__actor_of_the_socket(void **state)
 	struct client *client = come_in(scene);
 
 	send_change(scene, client, 77);
-	fake_engine_wait(&scene->engine, 1);
-	const struct request *request = &scene->engine.kept[0]->request;
+	held_wait(&scene->held, 1);
+	const struct request *request = &scene->held.kept[0]->request;
 	assert_int_equal(request->door, DOOR_CONTROL);
 	assert_int_equal(request->actor.role, ROLE_AUTHORITY);
 	assert_string_equal(request->actor.registrar, "r1");
 	assert_int_equal(request->actor.uid, getuid());
 	assert_int_equal(request->time_signed_s, 0);
 	assert_int_equal(request->n_changes, 1);
-	fake_engine_return(&scene->engine, 0, OK, 5);
+	held_return(&scene->held, 0, OK, 5);
 	struct answer answer = next_answer(client);
 	assert_int_equal(answer.tag, 77);
 	assert_int_equal(answer.status, OK);
@@ -232,15 +244,15 @@ session_submit__several__answers_by_tag(void **state)
 
 	for (uint32_t tag = 0; tag < 3; tag++)
 		send_change(scene, client, tag);
-	fake_engine_wait(&scene->engine, 3);
-	fake_engine_return(&scene->engine, 2, OK, 0);
+	held_wait(&scene->held, 3);
+	held_return(&scene->held, 2, OK, 0);
 	assert_int_equal(next_answer(client).tag, 2);
-	fake_engine_return(&scene->engine, 0, ERR_BUSY, 0);
+	held_return(&scene->held, 0, ERR_BUSY, 0);
 	struct answer answer = next_answer(client);
 	assert_int_equal(answer.tag, 0);
 	assert_int_equal(answer.status, ERR_BUSY);
 	assert_true(answer.reason.text[0] != '\0');
-	fake_engine_return(&scene->engine, 1, OK, 0);
+	held_return(&scene->held, 1, OK, 0);
 	assert_int_equal(next_answer(client).tag, 1);
 	client_close(client);
 }
@@ -254,20 +266,19 @@ session_submit__too_many__not_read(void **state)
 	struct client *client = come_in(scene);
 	struct client *other = come_in(scene);
 	struct json_message *reply = NULL;
-	struct reason reason;
 
 	for (uint32_t tag = 0; tag <= IN_FLIGHT_MAX; tag++)
 		send_change(scene, client, tag);
-	fake_engine_wait(&scene->engine, IN_FLIGHT_MAX);
+	held_wait(&scene->held, IN_FLIGHT_MAX);
 	/* another client is still served */
 	assert_int_equal(call(other, "{\"verb\":\"status\"}", &reply, &reason),
 	    OK);
 	message_destroy(reply);
-	assert_int_equal(fake_engine_count(&scene->engine), IN_FLIGHT_MAX);
-	fake_engine_return(&scene->engine, 0, OK, 0);
-	fake_engine_wait(&scene->engine, IN_FLIGHT_MAX + 1);
+	assert_int_equal(held_count(&scene->held), IN_FLIGHT_MAX);
+	held_return(&scene->held, 0, OK, 0);
+	held_wait(&scene->held, IN_FLIGHT_MAX + 1);
 	for (size_t i = 1; i <= IN_FLIGHT_MAX; i++)
-		fake_engine_return(&scene->engine, i, OK, 0);
+		held_return(&scene->held, i, OK, 0);
 	for (size_t i = 0; i <= IN_FLIGHT_MAX; i++)
 		(void)next_answer(client);
 	client_close(other);
@@ -295,7 +306,8 @@ show_change(struct scene *scene)
 	assert_int_equal(image_load(scene->image, (struct blob){ owner, 2 },
 			     &node),
 	    OK);
-	scene->engine.version = image_commit(scene->image, 5, 1);
+	publish_set(scene->service.publish, image_commit(scene->image, 5, 1),
+	    NULL);
 }
 
 /* Append two letters for each finding: whether it has records, whether it is
@@ -325,15 +337,12 @@ lookup_answer__names__a_finding_each(void **state)
 	char found[16] = "";
 	struct writer w = writer_make(found, sizeof found - 1);
 	const struct client_sink sink = { .arg = &w, .data = on_findings };
-	const struct blob names = blob_of_text("\2\0011\2\0012\12\11_registry");
-	struct reason reason;
+	const struct blob names =
+	    blob_of_text("\2\0011\2\0012\31\11_registry\4_key\11authority");
 
 	assert_int_equal(client_look_up(client, names, &sink, &reason),
 	    ERR_BUSY);
 	show_change(scene);
-	owner_set(&scene->engine.owners[0], blob_of_text("\11_registry"));
-	scene->engine.nodes[0].rrsets = blob_of_text("secret");
-	scene->engine.n_nodes = 1;
 	assert_int_equal(client_look_up(client, blob_of_text(""), &sink,
 			     &reason),
 	    OK);
@@ -362,7 +371,7 @@ take_request__offer_is_there__answered_without_slot(void **state)
 	assert_int_equal(answer.rcode, 0);
 	assert_int_equal(answer.slot, 5);
 	assert_int_equal(answer.n_changed, 0);
-	assert_int_equal(fake_engine_count(&scene->engine), 0);
+	assert_int_equal(held_count(&scene->held), 0);
 	client_close(client);
 }
 
@@ -375,8 +384,8 @@ take_request__no_offer__submitted(void **state)
 
 	show_change(scene);
 	send_change(scene, client, 3);
-	fake_engine_wait(&scene->engine, 1);
-	fake_engine_return(&scene->engine, 0, OK, 0);
+	held_wait(&scene->held, 1);
+	held_return(&scene->held, 0, OK, 0);
 	assert_int_equal(next_answer(client).slot, 100);
 	client_close(client);
 }
@@ -390,8 +399,8 @@ take_request__offer_is_not_there__submitted(void **state)
 	struct client *client = come_in(scene);
 
 	send_offer(scene, client, 3);
-	fake_engine_wait(&scene->engine, 1);
-	fake_engine_return(&scene->engine, 0, OK, 0);
+	held_wait(&scene->held, 1);
+	held_return(&scene->held, 0, OK, 0);
 	assert_int_equal(next_answer(client).slot, 100);
 	client_close(client);
 }
@@ -407,9 +416,9 @@ take_request__offer_behind_a_request__submitted(void **state)
 	show_change(scene);
 	send_change(scene, client, 1);
 	send_offer(scene, client, 2);
-	fake_engine_wait(&scene->engine, 2);
-	fake_engine_return(&scene->engine, 0, OK, 0);
-	fake_engine_return(&scene->engine, 1, OK, 0);
+	held_wait(&scene->held, 2);
+	held_return(&scene->held, 0, OK, 0);
+	held_return(&scene->held, 1, OK, 0);
 	(void)next_answer(client);
 	(void)next_answer(client);
 	client_close(client);
@@ -426,14 +435,14 @@ take_request__offer_after_no_change__waits(void **state)
 	show_change(scene);
 	send_change(scene, client, 1);
 	send_change(scene, client, 2);
-	fake_engine_wait(&scene->engine, 2);
-	fake_engine_return(&scene->engine, 0, OK, 0);
+	held_wait(&scene->held, 2);
+	held_return(&scene->held, 0, OK, 0);
 	assert_int_equal(next_answer(client).tag, 1);
 	send_offer(scene, client, 3);
-	fake_engine_return(&scene->engine, 1, OK, 0);
+	held_return(&scene->held, 1, OK, 0);
 	assert_int_equal(next_answer(client).tag, 2);
 	assert_int_equal(next_answer(client).slot, 5);
-	assert_int_equal(fake_engine_count(&scene->engine), 2);
+	assert_int_equal(held_count(&scene->held), 2);
 	client_close(client);
 }
 
@@ -446,13 +455,13 @@ session_close__with_requests_on_their_way__waited_for(void **state)
 
 	send_change(scene, client, 1);
 	send_change(scene, client, 2);
-	fake_engine_wait(&scene->engine, 2);
+	held_wait(&scene->held, 2);
 	client_close(client);
 	client = come_in(scene);
 	send_change(scene, client, 3);
-	fake_engine_wait(&scene->engine, 3);
+	held_wait(&scene->held, 3);
 	for (size_t i = 0; i < 3; i++)
-		fake_engine_return(&scene->engine, i, OK, 0);
+		held_return(&scene->held, i, OK, 0);
 	assert_int_equal(next_answer(client).tag, 3);
 	client_close(client);
 }
@@ -464,7 +473,6 @@ take_request__malformed__said(void **state)
 	static const uint8_t bytes[] = { 1, 2, 3 };
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
-	struct reason reason;
 
 	assert_int_equal(client_send_request(client, 9,
 			     (struct blob){ bytes, sizeof bytes }, &reason),
@@ -474,8 +482,8 @@ take_request__malformed__said(void **state)
 	assert_int_equal(answer.status, ERR_MALFORMED);
 	assert_true(answer.reason.text[0] != '\0');
 	send_change(scene, client, 10);
-	fake_engine_wait(&scene->engine, 1);
-	fake_engine_return(&scene->engine, 0, OK, 0);
+	held_wait(&scene->held, 1);
+	held_return(&scene->held, 0, OK, 0);
 	assert_int_equal(next_answer(client).tag, 10);
 	client_close(client);
 }
@@ -499,8 +507,7 @@ take_frame__not_the_protocol__closed(void **state)
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	char answer[4096];
 
-	memcpy(address.sun_path, scene->settings.control,
-	    strlen(scene->settings.control));
+	memcpy(address.sun_path, settings.control, strlen(settings.control));
 	for (size_t i = 0; i < sizeof inputs / sizeof inputs[0]; i++) {
 		int fd = socket(AF_UNIX, SOCK_STREAM, 0);
 		size_t len = 0;
@@ -519,7 +526,6 @@ take_frame__not_the_protocol__closed(void **state)
 	}
 	struct client *client = come_in(scene);
 	struct json_message *reply = NULL;
-	struct reason reason;
 	assert_int_equal(call(client, "{\"verb\":\"status\"}", &reply, &reason),
 	    OK);
 	message_destroy(reply);
@@ -570,7 +576,7 @@ session_call__bad_arguments__refused(void **state)
 	    ERR_BAD_VALUE, "an OCN has exactly 4 characters of 0-9 and A-Z");
 	expect_refused(scene, "{\"verb\":\"key-revoke\",\"name\":\"a\"}",
 	    ERR_NOT_FOUND, "no key of that name is in force");
-	assert_int_equal(fake_engine_count(&scene->engine), 0);
+	assert_int_equal(held_count(&scene->held), 0);
 }
 
 /* Without a version of the zone a long reply reports an error. */
@@ -581,7 +587,6 @@ job__no_version__busy(void **state)
 	struct client *client = come_in(scene);
 	const struct client_sink sink = { .arg = NULL };
 	struct json_message *message = message_create();
-	struct reason reason = { "" };
 
 	message_set_text(message, "verb", "export");
 	assert_int_equal(client_stream(client, message, &sink, &reason),
@@ -598,24 +603,24 @@ call_key_add__new_key__request_and_file(void **state)
 	struct client *client = come_in(scene);
 	struct json_message *sent = message_create();
 	struct json_message *reply = NULL;
-	struct reason reason = { "" };
 	struct key_record key;
 	struct frame frame;
 
+	show_change(scene); /* the call looks up the carrier in the zone */
 	message_set_text(sent, "verb", "key-add");
 	message_set_text(sent, "name", "acme.key");
 	message_set_text(sent, "role", "carrier");
 	message_set_text(sent, "ocn", "1510");
 	client_send_call(client, sent);
-	fake_engine_wait(&scene->engine, 1);
-	const struct request *request = &scene->engine.kept[0]->request;
+	held_wait(&scene->held, 1);
+	const struct request *request = &scene->held.kept[0]->request;
 	assert_int_equal(request->n_prereqs, 1);
 	assert_int_equal(request->n_changes, 3);
 	assert_int_equal(key_decode(&key, request->changes[1].rdata), OK);
 	assert_int_equal(key.role, ROLE_CARRIER);
 	assert_string_equal(key.ocn, "1510");
 	assert_int_equal(key.version, 1);
-	fake_engine_return(&scene->engine, 0, OK, 0);
+	held_return(&scene->held, 0, OK, 0);
 	assert_int_equal(client_next(client, &frame, &reason), OK);
 	assert_int_equal(client_reply(&frame, &reply, &reason), OK);
 	const char *file = message_text(reply, "file");
@@ -635,15 +640,14 @@ call_key_add__refused__no_file(void **state)
 	struct client *client = come_in(scene);
 	struct json_message *sent = message_create();
 	struct json_message *reply = NULL;
-	struct reason reason = { "" };
 	struct frame frame;
 
 	message_set_text(sent, "verb", "key-add");
 	message_set_text(sent, "name", "x");
 	message_set_text(sent, "role", "transfer");
 	client_send_call(client, sent);
-	fake_engine_wait(&scene->engine, 1);
-	fake_engine_return(&scene->engine, 0, OK, 8);
+	held_wait(&scene->held, 1);
+	held_return(&scene->held, 0, OK, 8);
 	assert_int_equal(client_next(client, &frame, &reason), OK);
 	assert_null(memmem(frame.payload.data, frame.payload.len, "secret", 6));
 	assert_int_equal(client_reply(&frame, &reply, &reason), ERR_REFUSED);
@@ -658,12 +662,11 @@ call_stop__asked__handed_on(void **state)
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
 	struct json_message *reply = NULL;
-	struct reason reason;
 
 	assert_int_equal(call(client, "{\"verb\":\"stop\"}", &reply, &reason),
 	    OK);
 	message_destroy(reply);
-	fake_engine_wait_stop(&scene->engine);
+	assert_int_equal(sigwaitinfo(&stop_signal, NULL), SIGTERM);
 	client_close(client);
 }
 
@@ -680,23 +683,21 @@ control_stop__requests_on_their_way__waits(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
-	struct reason reason = { "" };
 	struct frame frame;
 	pthread_t thread;
 
 	send_change(scene, client, 5);
-	fake_engine_wait(&scene->engine, 1);
+	held_wait(&scene->held, 1);
 	assert_int_equal(pthread_create(&thread, NULL, stop_door, scene->door),
 	    0);
 	scene->door = NULL;
-	fake_engine_return(&scene->engine, 0, OK, 0);
+	held_return(&scene->held, 0, OK, 0);
 	assert_int_equal(next_answer(client).tag, 5);
 	assert_int_equal(client_next(client, &frame, &reason), ERR_CLOSED);
 	pthread_join(thread, NULL);
-	assert_int_equal(access(scene->settings.control, F_OK), -1);
+	assert_int_equal(access(settings.control, F_OK), -1);
 	client_close(client);
-	assert_int_equal(client_connect(&client, scene->settings.control,
-			     &reason),
+	assert_int_equal(client_connect(&client, settings.control, &reason),
 	    ERR_NOT_RUNNING);
 }
 
@@ -706,13 +707,12 @@ control_start__socket__mode_and_lock(void **state)
 {
 	struct scene *scene = *state;
 	struct control *second = NULL;
-	struct reason reason = { "" };
 	struct stat info;
 
-	assert_int_equal(stat(scene->settings.control, &info), 0);
+	assert_int_equal(stat(settings.control, &info), 0);
 	assert_int_equal(info.st_mode & 0777, 0600);
-	assert_int_equal(control_start(&second, &scene->settings,
-			     &scene->engine.access, &reason),
+	assert_int_equal(control_start(&second, &settings, &scene->service,
+			     &reason),
 	    ERR_LOCKED);
 	assert_non_null(strstr(reason.text, "another process listens on"));
 	assert_null(second);
@@ -723,31 +723,27 @@ static void
 control_start__what_is_there__stale_or_foreign(void **state)
 {
 	struct scene *scene = *state;
-	struct settings settings = scene->settings;
+	struct settings other = settings;
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	struct control *door = NULL;
-	struct reason reason = { "" };
 
-	snprintf(settings.control, sizeof settings.control, "%s/stale",
-	    scene->dir.path);
-	memcpy(address.sun_path, settings.control, strlen(settings.control));
+	snprintf(other.control, sizeof other.control, "%s/stale", dir.path);
+	memcpy(address.sun_path, other.control, strlen(other.control));
 	int fd = socket(AF_UNIX, SOCK_STREAM, 0);
 	assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof address),
 	    0);
 	close(fd);
-	assert_int_equal(control_start(&door, &settings, &scene->engine.access,
-			     &reason),
+	assert_int_equal(control_start(&door, &other, &scene->service, &reason),
 	    OK);
 	control_stop(door);
 
-	FILE *file = fopen(settings.control, "w");
+	FILE *file = fopen(other.control, "w");
 	assert_non_null(file);
 	fclose(file);
-	assert_int_equal(control_start(&door, &settings, &scene->engine.access,
-			     &reason),
+	assert_int_equal(control_start(&door, &other, &scene->service, &reason),
 	    ERR_EXISTS);
 	assert_non_null(strstr(reason.text, "is not a socket"));
-	assert_int_equal(access(settings.control, F_OK), 0);
+	assert_int_equal(access(other.control, F_OK), 0);
 }
 
 int
@@ -779,7 +775,16 @@ main(void)
 	};
 #undef TEST
 
+	sigemptyset(&stop_signal);
+	sigaddset(&stop_signal, SIGTERM);
+	pthread_sigmask(SIG_BLOCK, &stop_signal, NULL);
 	if (sec_init() != OK)
 		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	home_make(42);
+	const struct engine_config config = home_config();
+	engine = home_open(&config);
+	int n_failed = cmocka_run_group_tests(tests, NULL, NULL);
+	engine_close(engine);
+	temp_dir_remove(&dir);
+	return n_failed;
 }

@@ -31,9 +31,13 @@ load(struct image *image, const char *owner, const char *txt)
 	assert_int_equal(image_load(image, blob_of_text(owner), &node), OK);
 }
 
+enum status __wrap_service_walk(struct service *arg, struct blob top,
+    enum status (*each)(void *, struct blob, const struct node *),
+    void *each_arg, struct reason *reason);
+
 /* The store has one short PIN, of +1234. */
-static enum status
-walk(void *arg, struct blob top,
+enum status
+__wrap_service_walk(struct service *arg, struct blob top,
     enum status (*each)(void *, struct blob, const struct node *),
     void *each_arg, struct reason *reason)
 {
@@ -66,7 +70,7 @@ note_holder(void *arg, struct blob number, struct blob ocn)
 static void
 pin_list_short__extension__holder_of_its_number(void **state)
 {
-	const struct engine_access access = { .walk = walk };
+	static struct service service;
 	void *region = aligned_alloc(8, REGION_LEN);
 	char holder[OCN_TEXT] = "";
 	struct writer w = writer_make(holder, OCN_LEN);
@@ -80,7 +84,7 @@ pin_list_short__extension__holder_of_its_number(void **state)
 	load(image, "\0011\0012\1*", "\10ocn=1510");
 	load(image, "\0011\0012\0013", "\10ocn=2000");
 	load(image, "\5_pool\0011", "\12digits=3-5");
-	assert_int_equal(pin_list_short(&access, image_commit(image, 1, 1),
+	assert_int_equal(pin_list_short(&service, image_commit(image, 1, 1),
 			     note_holder, &w, &reason),
 	    OK);
 	assert_string_equal(holder, "2000");

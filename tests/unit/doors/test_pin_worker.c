@@ -1,5 +1,5 @@
 /*
- * doors/pin_worker, with a fake engine.
+ * doors/pin_worker, with a disk that is as slow as a test wants.
  */
 #include "unit/unit.h"
 
@@ -21,9 +21,13 @@ static unsigned n_undone;
 static unsigned n_looks; /* reads of the store */
 static uint64_t slow_ms; /* time that each read takes */
 
+enum status __wrap_service_get(struct service *arg, struct blob owner,
+    struct arena *arena, struct node *out);
+
 /* The number has no PIN, but a count of wrong tries. */
-static enum status
-get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+enum status
+__wrap_service_get(struct service *arg, struct blob owner, struct arena *arena,
+    struct node *out)
 {
 	uint8_t rdata[TRIES_RDATA_LEN];
 	const struct record record = { .type = TYPE_TRIES_RECORD,
@@ -50,8 +54,12 @@ count(unsigned *n)
 	pthread_mutex_unlock(&mutex);
 }
 
-static void
-submit(void *arg, struct submission *submission)
+void __wrap_engine_thread_submit(struct engine_thread *arg,
+    struct submission *submission);
+
+void
+__wrap_engine_thread_submit(struct engine_thread *arg,
+    struct submission *submission)
 {
 	(void)arg;
 	(void)submission;
@@ -88,8 +96,7 @@ struct story {
 static int
 setup(void **state)
 {
-	static const struct engine_access access = { .get = get,
-		.submit = submit };
+	static struct service service;
 	static const struct group_secrets secrets = { .pepper = { 1 } };
 	static struct story story;
 
@@ -111,7 +118,7 @@ setup(void **state)
 	slow_ms = 0;
 	arena_init(&story.submission.arena);
 	*state = &story;
-	return pin_worker_start(&story.pool, &access, &secrets, &settings,
+	return pin_worker_start(&story.pool, &service, &secrets, &settings,
 	    NULL);
 }
 

@@ -39,6 +39,7 @@ static struct submission *kept; /* a list */
 static struct request seen;     /* of the last submission */
 
 static struct update_env env;
+static struct update_counters counters;
 static struct update_door *door;
 static struct keyring *keyring;
 static struct tsig_key key;
@@ -58,8 +59,12 @@ finish(struct submission *submission)
 	submission->done(submission);
 }
 
-static void
-submit(void *arg, struct submission *submission)
+void __wrap_engine_thread_submit(struct engine_thread *arg,
+    struct submission *submission);
+
+void
+__wrap_engine_thread_submit(struct engine_thread *arg,
+    struct submission *submission)
 {
 	(void)arg;
 	seen = submission->request;
@@ -173,11 +178,11 @@ setup(void **state)
 	env = (struct update_env){
 		.tsig = { .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN },
 		.hash = &hash_ops_sodium,
-		.submit = submit,
 	};
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);
 	assert_int_equal(update_reader_start(&env.reader), OK);
-	door = update_door_create(&env);
+	memset(&counters, 0, sizeof counters);
+	door = update_door_create(&env, &counters);
 	assert_int_equal(net_address_parse(&address, "127.0.0.1@1", &reason),
 	    OK);
 	memset((uint8_t *)&address.storage + 2, 0, 2); /* any port */
@@ -329,7 +334,6 @@ update_door__refused__rcode_and_words(void **state)
 static void
 update_door__repeat__first_result(void **state)
 {
-	struct update_counters counters = { 0 };
 
 	(void)state;
 	writer.rcode = RCODE_REFUSED;
@@ -338,8 +342,7 @@ update_door__repeat__first_result(void **state)
 	send_update();
 	assert_true(has_words(expect(RCODE_REFUSED, 0),
 	    cause_text(CAUSE_LIMIT)));
-	update_door_count(door, &counters);
-	assert_int_equal(counters.repeated, 1);
+	assert_int_equal(counter_read(&counters.repeated), 1);
 }
 
 /* Rule: a message with a wrong time gets NOTAUTH and BADTIME, signed (RFC 8945
@@ -390,7 +393,6 @@ update_door__not_decided__servfail(void **state)
 static void
 update_door__writer_stands_still__servfail_in_time(void **state)
 {
-	struct update_counters counters = { 0 };
 
 	(void)state;
 	writer.is_silent = true;
@@ -402,10 +404,9 @@ update_door__writer_stands_still__servfail_in_time(void **state)
 	writer.status = OK;
 	send_update();
 	expect(RCODE_NOERROR, 0);
-	update_door_count(door, &counters);
-	assert_int_equal(counters.received, 2);
-	assert_int_equal(counters.done, 1);
-	assert_int_equal(counters.undecided, 1);
+	assert_int_equal(counter_read(&counters.received), 2);
+	assert_int_equal(counter_read(&counters.done), 1);
+	assert_int_equal(counter_read(&counters.undecided), 1);
 }
 
 /* Rule: a long message gets the same answers as a short one. */
@@ -466,7 +467,6 @@ static void
 update_door__bad_signature__not_handed_in(void **state)
 {
 	uint8_t in[4096];
-	struct update_counters counters = { 0 };
 	struct mac_key *good = key.mac;
 
 	(void)state;
@@ -477,8 +477,7 @@ update_door__bad_signature__not_handed_in(void **state)
 	assert_true(recv(client, in, sizeof in, 0) > 0);
 	assert_int_equal(in[3] & 0xf, RCODE_NOTAUTH);
 	assert_int_equal(seen.n_changes, 0);
-	update_door_count(door, &counters);
-	assert_int_equal(counters.unverified, 1);
+	assert_int_equal(counter_read(&counters.unverified), 1);
 	mac_ops_openssl.release(key.mac);
 	key.mac = good;
 }

@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "engine/access.h"
+#include "engine/submission.h"
 #include "engine/fair_share.h"
 
 #include <string.h>

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "engine/access.h"
+#include "engine/submission.h"
 #include "engine/queue.h"
 
 enum { N = 5 };

@@ -1,0 +1,89 @@
+/*
+ * Connects the engine with the other registrars of the group: passes messages
+ * between the engine and cluster/peers.h.
+ *
+ *	engine thread    group_send, group_forward, ... --> peers
+ *	peers' thread    messages that arrive --> engine_task --> engine thread
+ *	stream threads   changesets that this registrar fetches --> engine_task
+ *	                 changesets and states that others fetch, and registrars
+ *	                 that join (group_serve.c)
+ */
+#ifndef SERVICE_GROUP_H
+#define SERVICE_GROUP_H
+
+#include "base/reason.h"
+#include "base/status.h"
+#include "cluster/peers.h"
+#include "engine/engine.h"
+#include "service/engine_thread.h"
+#include "settings/settings.h"
+#include "store/past.h"
+#include "xfr/xfr.h"
+
+struct group;
+struct service;
+
+/*
+ * Listen for other registrars at the setting listen.peer. Call it before
+ * engine_thread_start.
+ * @param service must outlive the group.
+ * @param out NULL if there is no such setting, which is enough for a group of
+ * one.
+ * @return OK; ERR_BAD_VALUE if the setting is missing or unusable; as tls_open
+ * and peers_open. With reason.
+ */
+MUST_CHECK enum status group_open(struct group **out, struct service *service,
+    struct reason *reason);
+
+/* Disconnect from all registrars. Call it after engine_thread_stop and before
+ * engine_close. NULL is allowed. */
+void group_close(struct group *group);
+
+/*
+ * Called by the engine, on the engine thread; struct engine_config describes
+ * them. If group is NULL, group_forward returns ERR_NOT_FOUND and the others do
+ * nothing.
+ */
+void group_send(struct group *group, uint32_t to,
+    const struct paxos_message *message);
+MUST_CHECK enum status group_forward(struct group *group, uint32_t to,
+    uint64_t tag, const struct request *request);
+void group_fetch(struct group *group, uint32_t from, uint64_t after_slot);
+void group_set_members(struct group *group,
+    const struct registrar_table *members);
+
+/*
+ * Fetch the events that the past lacks from any other registrar, and add them.
+ * Waits, so only the thread that follows the past calls it.
+ * @return OK; ERR_NOT_FOUND: there are no others; ERR_STALE: all say that they
+ * lack these events; ERR_TIMED_OUT: one may have them, try again. With reason.
+ */
+MUST_CHECK enum status group_fetch_past(struct group *group, struct past *past,
+    struct reason *reason);
+
+/* As peers_locate, peers_whereabouts and peers_software. Any thread may call
+ * them. If group is NULL, no registrar is known. */
+MUST_CHECK enum status group_locate(struct group *group, uint32_t registrar,
+    const struct net_address *address);
+bool group_address(struct group *group, uint32_t registrar,
+    struct net_address *out);
+struct software group_software(struct group *group, uint32_t registrar);
+
+/*
+ * Cut a registrar off: close its connections and make no new ones, until this
+ * is undone or it leaves the group. Any thread except the peers' thread may
+ * call it.
+ * @return OK; ERR_NOT_FOUND: it is not known; as cut_list_save, with reason: it
+ * is cut off until the next start only.
+ */
+MUST_CHECK enum status group_cut(struct group *group, uint32_t registrar,
+    bool is_cut, struct reason *reason);
+
+/* Is this registrar cut off? Any thread may call it. NULL is allowed. */
+bool group_is_cut(struct group *group, uint32_t registrar);
+
+/* Get the counters of the connections. Any thread may call it. NULL is
+ * allowed. */
+struct peers_counters group_counters(const struct group *group);
+
+#endif

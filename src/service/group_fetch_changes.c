@@ -1,0 +1,166 @@
+/*
+ * Fetches the changesets that this registrar has missed. The engine thread
+ * starts a fetch from one peer. The thread of the stream receives the
+ * changesets, and waits when too many are queued for the engine thread. If
+ * several peers in a row do not keep them any more, it fetches the whole state.
+ */
+#include "service/group_internal.h"
+
+#include "base/xalloc.h"
+#include "peer/pull.h"
+#include "state/copy_fetch.h"
+
+#include <stdlib.h>
+
+enum {
+	FETCHED_MAX = 16 * 1024 * 1024, /* bytes that wait for the writer */
+	TOO_LATE_MAX = 3, /* peers without the changesets, before the state is
+	                   * fetched */
+	DIVERGED_MAX = 3, /* changesets that do not follow from our state */
+};
+
+struct changes_fetch {
+	struct engine_task end; /* first member */
+	struct group *group;
+	uint32_t from;
+	uint64_t last_slot; /* as the peer names it; 0: it has not */
+	bool may_fetch_state;
+};
+
+/* Give a changeset to the engine, on the engine thread. */
+static void
+on_changeset(struct engine_task *task, struct engine *engine)
+{
+	struct peer_message *message = (struct peer_message *)task;
+	struct group *group = message->group;
+
+	if (engine != NULL) {
+		enum status status = engine_on_changeset(engine, message->from,
+		    (struct blob){ message->body, message->len });
+		if (status != OK && status != ERR_STALE)
+			peers_cut(group->peers, message->from,
+			    status_text(status));
+		pthread_mutex_lock(&group->mutex);
+		if (status == ERR_DIVERGED)
+			group->n_diverged++;
+		else if (status == OK)
+			group->n_diverged = 0;
+		pthread_mutex_unlock(&group->mutex);
+	}
+	pthread_mutex_lock(&group->mutex);
+	group->fetched_bytes -= message->len;
+	pthread_cond_broadcast(&group->drained);
+	pthread_mutex_unlock(&group->mutex);
+	free(message);
+}
+
+/* Queue a changeset for the engine thread; wait if it has too many. */
+static void
+queue_changeset(struct group *group, uint32_t from, struct blob value)
+{
+	struct peer_message *message = peer_message_create(group, from,
+	    PEER_CHANGESET, value);
+
+	message->task.run = on_changeset;
+	pthread_mutex_lock(&group->mutex);
+	while (group->fetched_bytes > FETCHED_MAX)
+		pthread_cond_wait(&group->drained, &group->mutex);
+	group->fetched_bytes += message->len;
+	pthread_mutex_unlock(&group->mutex);
+	engine_thread_post(group->service->writer, &message->task);
+}
+
+/*
+ * Note how a fetch ended, and decide whether the whole state is to be fetched.
+ * @param is_connected whether the stream to the peer can still be used.
+ * @param has_received whether it brought changesets.
+ * @param end the status that the peer reported.
+ */
+static bool
+must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
+    bool has_received, enum status end)
+{
+	struct group *group = fetch->group;
+
+	pthread_mutex_lock(&group->mutex);
+	if (has_received)
+		group->n_too_late = 0;
+	else if (end == ERR_NOT_FOUND)
+		group->n_too_late++;
+	/* changesets arrive again: a half-fetched state is of no use */
+	if (has_received && !group->is_fetching_state)
+		copy_fetch_forget(group->service->settings->state);
+	/* If several changesets in a row do not follow from our state, our last
+	 * slot is wrong: it came from a peer with damaged memory. */
+	bool is_wrong = is_connected && group->n_diverged >= DIVERGED_MAX;
+	bool must_fetch = fetch->may_fetch_state && !group->is_fetching_state &&
+	    (is_wrong ||
+		(end == ERR_NOT_FOUND && group->n_too_late >= TOO_LATE_MAX));
+	if (is_wrong)
+		group->n_diverged = 0;
+	group->is_fetching_state = group->is_fetching_state || must_fetch;
+	pthread_mutex_unlock(&group->mutex);
+	return must_fetch;
+}
+
+static void
+on_fetch_end(struct engine_task *task, struct engine *engine)
+{
+	struct changes_fetch *fetch = (struct changes_fetch *)task;
+
+	if (engine != NULL)
+		engine_on_fetch_end(engine, fetch->from, fetch->last_slot);
+	free(fetch);
+}
+
+/* Receive changesets. Runs on a thread of its own. After an error the engine
+ * tries the next peer. */
+static void
+receive_changesets(void *arg, enum status status, struct stream *stream,
+    const struct reason *reason)
+{
+	struct changes_fetch *fetch = arg;
+	struct group *group = fetch->group;
+	enum peer_frame type = PEER_CHANGESET;
+	struct pull_end last = { .status = OK };
+	bool has_received = false;
+	struct blob body;
+
+	(void)reason;
+	while (status == OK && type == PEER_CHANGESET) {
+		status = stream_receive(stream, &type, &body);
+		if (status != OK || type != PEER_CHANGESET)
+			break;
+		queue_changeset(group, fetch->from, body);
+		has_received = true;
+	}
+	if (status == OK && type == PEER_END)
+		status = pull_end_read(&last, body);
+	if (must_fetch_state(fetch, status == OK, has_received, last.status))
+		group_fetch_state(group, stream);
+	fetch->last_slot = last.chosen_slot;
+	engine_thread_post(group->service->writer, &fetch->end);
+}
+
+void
+group_fetch(struct group *group, uint32_t from, uint64_t after_slot)
+{
+	const struct pull pull = { .kind = PULL_SINCE_SLOT,
+		.value = after_slot };
+	uint8_t body[PULL_MAX];
+	struct writer w = writer_make(body, sizeof body);
+
+	if (group == NULL)
+		return;
+	pull_write(&w, &pull);
+	struct changes_fetch *fetch = xcalloc(1, sizeof *fetch);
+	*fetch = (struct changes_fetch){ .end = { .run = on_fetch_end },
+		.group = group,
+		.from = from,
+		.may_fetch_state = engine_may_fetch_state(group->service
+							      ->engine) };
+	if (peers_call(group->peers, from, PEER_PULL,
+		(struct blob){ body, writer_len(&w) }, receive_changesets,
+		fetch) != OK)
+		on_fetch_end(&fetch->end, group->service->engine);
+}

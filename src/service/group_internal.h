@@ -1,0 +1,98 @@
+/*
+ * Shared by the files group*.c: the state of the connections to other
+ * registrars, and messages on their way to the engine thread.
+ */
+#ifndef SERVICE_GROUP_INTERNAL_H
+#define SERVICE_GROUP_INTERNAL_H
+
+#include "cluster/peers.h"
+#include "service/engine_thread.h"
+#include "service/group.h"
+#include "service/service.h"
+#include "state/cut_list.h"
+
+#include <pthread.h>
+#include <semaphore.h>
+#include <stdbool.h>
+
+enum { REMOVED_MAX = 20 };
+
+_Static_assert((int)REGISTRARS_MAX + REMOVED_MAX <= (int)PEERS_MAX + 1,
+    "the peers have room for all registrars");
+
+/* A removed registrar that stays connected until it has been told. */
+struct removed_peer {
+	struct registrar registrar;
+	uint64_t until_ms; /* monotonic */
+};
+
+struct group {
+	struct service *service;
+	struct tls tls;
+	struct peers *peers;
+	pthread_mutex_t cutting; /* held while a registrar is cut off */
+	pthread_mutex_t mutex;
+	/* under the mutex: */
+	pthread_cond_t drained;         /* fetched_bytes has become less */
+	size_t message_bytes;           /* that wait for the engine thread */
+	size_t fetched_bytes;           /* of changesets that wait for it */
+	struct registrar_table members; /* only the engine thread changes it */
+	struct removed_peer removed[REMOVED_MAX];
+	unsigned n_removed;
+	unsigned n_too_late; /* registrars in a row that do not keep the
+	                      * changesets that are missing here */
+	unsigned n_diverged; /* changesets in a row that do not follow from our
+	                      * state */
+	bool is_fetching_state;
+	struct cut_list cut;
+};
+
+/* A message from a peer, to be processed on the engine thread. */
+struct peer_message {
+	struct engine_task task; /* first member */
+	struct group *group;
+	uint32_t from;
+	enum peer_frame type;
+	size_t len;
+	uint8_t body[];
+};
+
+/* Copy a message. The caller sets task.run. @return never NULL. */
+struct peer_message *peer_message_create(struct group *group, uint32_t from,
+    enum peer_frame type, struct blob body);
+
+/*
+ * Fetch the whole state over an open stream into the state directory, then have
+ * the server start again with it (group_fetch_state.c). Runs on the stream's
+ * thread.
+ */
+void group_fetch_state(struct group *group, struct stream *stream);
+
+/* Send what a peer asks for: the whole state, or changesets since a slot or a
+ * time. @return an error if the stream cannot go on. */
+MUST_CHECK enum status group_serve_pull(struct group *group,
+    struct stream *stream, struct blob request);
+
+/*
+ * Process a request to join the group: answer WELCOME, or END with the reason
+ * for the refusal (group_join.c).
+ * @return OK if the registrar was admitted; else close the stream.
+ */
+MUST_CHECK enum status group_admit(struct group *group, struct stream *stream,
+    const struct peer_call *call);
+
+/* Send the events after a slot, and END (group_past.c). @return as
+ * stream_send. */
+MUST_CHECK enum status group_send_past(struct group *group,
+    struct stream *stream, uint64_t after_slot);
+
+/* Wait until another thread has posted a semaphore, and destroy that
+ * (group_answer.c). */
+void group_wait(sem_t *is_done);
+
+/* Send the last frame of an answer. @param reason text, "" if status is OK.
+ * @return as stream_send. */
+MUST_CHECK enum status group_send_end(struct stream *stream, enum status status,
+    uint64_t chosen_slot, const char *reason);
+
+#endif

@@ -1,0 +1,128 @@
+/*
+ * Sends changesets or the whole state to another registrar. Runs on the thread
+ * of the stream, which reads the journal and the store while the engine thread
+ * goes on.
+ */
+#include "service/group_internal.h"
+
+#include "base/check.h"
+#include "peer/pull.h"
+#include "state/copy.h"
+
+/* --- changesets */
+
+/* Send the changesets of slots first to last. */
+static enum status
+send_changesets(const struct xfr_source *source, struct stream *stream,
+    uint64_t first, uint64_t last)
+{
+	struct arena arena;
+	enum status status = OK;
+
+	arena_init(&arena);
+	for (uint64_t slot = first; slot <= last && status == OK; slot++) {
+		struct blob value;
+		status = source->changeset(source->arg, slot, &arena, &value);
+		if (status == OK)
+			status = stream_send(stream, PEER_CHANGESET, value);
+		arena_reset(&arena);
+	}
+	arena_fini(&arena);
+	return status;
+}
+
+/* --- a whole state */
+
+static enum status
+put_frame(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	(void)reason;
+	return stream_send(arg, type, body);
+}
+
+/* Receipts are in the memory of the engine thread, so that thread copies them.
+ */
+struct receipts_task {
+	struct engine_task task; /* first member */
+	unsigned *at;
+	struct arena *arena;
+	struct blob *out;
+	enum status status;
+	sem_t is_done;
+};
+
+static void
+copy_receipts(struct engine_task *task, struct engine *engine)
+{
+	struct receipts_task *own = (struct receipts_task *)task;
+
+	if (engine != NULL)
+		engine_receipts(engine, own->at, own->arena, own->out);
+	own->status = engine != NULL ? OK : ERR_CLOSED;
+	sem_post(&own->is_done);
+}
+
+static enum status
+read_receipts(void *arg, unsigned *at, struct arena *arena, struct blob *out)
+{
+	const struct group *group = arg;
+	struct receipts_task own = { .task = { .run = copy_receipts },
+		.at = at,
+		.arena = arena,
+		.out = out };
+
+	sem_init(&own.is_done, 0, 0);
+	engine_thread_post(group->service->writer, &own.task);
+	group_wait(&own.is_done);
+	return own.status;
+}
+
+static enum status
+send_state(struct group *group, struct stream *stream,
+    const struct pull *wanted, const struct engine_status *now)
+{
+	const struct copy_source source = {
+		.store = engine_store(group->service->engine),
+		.history = &group->service->source,
+		.receipts = read_receipts,
+		.arg = group,
+		.slot = now->slot_applied,
+		.n_nodes = now->usage.names,
+		.wanted = *wanted,
+	};
+	struct reason reason = { "" };
+
+	enum status status = copy_send(&source, put_frame, stream, &reason);
+	return group_send_end(stream, status, now->slot_applied, reason.text);
+}
+
+enum status
+group_serve_pull(struct group *group, struct stream *stream,
+    struct blob request)
+{
+	const struct xfr_source *source = &group->service->source;
+	struct engine_status now;
+	struct pull pull;
+
+	enum status status = pull_read(&pull, request);
+	if (status != OK)
+		return status;
+	engine_thread_status(group->service->writer, &now);
+	if (pull.kind == PULL_STATE)
+		return send_state(group, stream, &pull, &now);
+	if (pull.kind == PULL_PAST)
+		return group_send_past(group, stream, pull.value);
+	uint64_t first = pull.value + 1;
+	if (pull.kind == PULL_SINCE_TIME &&
+	    !service_slot_at(group->service, pull.value, &first))
+		first = now.slot_applied + 1;
+	uint64_t last = now.slot_applied;
+	if (pull.last_slot != 0 && pull.last_slot < last)
+		last = pull.last_slot;
+	status = send_changesets(source, stream, first, last);
+	return group_send_end(stream, status, now.slot_applied,
+	    status == OK ?
+		"" :
+		"this registrar does not keep changesets that are so old");
+}

@@ -1,0 +1,62 @@
+/*
+ * Sends NOTIFY (RFC 1996) to secondaries as soon as the zone has changed: to
+ * those in the settings and, if the settings say so, to the name servers of the
+ * zone. A secondary gets the next message when it has answered the last one, so
+ * several changes may share a message. Without an answer the message is
+ * repeated, with longer and longer pauses. The notifier has a thread of its
+ * own.
+ */
+#ifndef SERVICE_NOTIFIER_H
+#define SERVICE_NOTIFIER_H
+
+#include "base/status.h"
+#include "dns/tsig.h"
+#include "engine/report.h"
+#include "service/publish.h"
+#include "settings/settings.h"
+
+#include <stdint.h>
+
+enum {
+	NOTIFIER_GAP_MS = 10,    /* between an answer and the next message */
+	NOTIFIER_RETRY_MS = 500, /* before the first repetition; doubles */
+	NOTIFIER_RETRY_MAX_MS = 60 * 1000,
+	NOTIFIER_SILENT =
+	    5, /* unanswered messages before a warning is logged */
+	NOTIFIER_TARGETS_MAX = ENGINE_SECONDARIES_MAX,
+	NOTIFIER_CHECK_MS = 2 * 1000, /* between two queries for the SOA */
+};
+
+struct notifier;
+
+/*
+ * Start the thread.
+ * @param apex, tsig, publish must outlive it.
+ * @param settings name the secondaries; copied.
+ * @return OK; ERR_BUSY if no thread can be made.
+ */
+MUST_CHECK enum status notifier_start(struct notifier **out,
+    const struct dname *apex, const struct tsig_env *tsig,
+    struct publish *publish, const struct settings *settings);
+
+/* Copy the list of secondaries from new settings. Any thread may call it. */
+void notifier_configure(struct notifier *notifier,
+    const struct settings *settings);
+
+/* A version with this serial was published. Any thread may call it. NULL is
+ * allowed. */
+void notifier_on_publish(struct notifier *notifier, uint32_t serial);
+
+/* Report the secondaries and their serials (service/secondary_check.h). Any
+ * thread may call it. NULL is allowed. @return how many. */
+size_t notifier_report(struct notifier *notifier,
+    struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
+
+/* The mode of publication has changed (publish_mode). Any thread may call it.
+ * NULL is allowed. */
+void notifier_wake(const struct notifier *notifier);
+
+/* Stop the thread. NULL is allowed. */
+void notifier_stop(struct notifier *notifier);
+
+#endif

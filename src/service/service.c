@@ -1,0 +1,207 @@
+/*
+ * Reads the state of the running registrar, wherever it is kept: in the image,
+ * the store, the journal or the past. Any thread may call these functions.
+ */
+#include "service/service.h"
+
+#include "record/payer.h"
+#include "record/scope.h"
+#include "sec/tls.h"
+
+#include <signal.h>
+#include <unistd.h>
+
+enum status
+service_get(struct service *service, struct blob owner, struct arena *arena,
+    struct node *out)
+{
+	if (owner_scope(owner) != SCOPE_PUBLIC) {
+		enum status status = store_get(engine_store(service->engine),
+		    owner, arena, out);
+		if (status == OK)
+			out->rrsets = payer_hide(out->rrsets);
+		return status;
+	}
+	const struct image_version *version = publish_pin(service->publish);
+	if (version == NULL)
+		return ERR_BUSY;
+	image_get_served(version, owner, arena, out);
+	publish_unpin(service->publish, version);
+	return OK;
+}
+
+struct walk {
+	enum status (*each)(void *each_arg, struct blob owner,
+	    const struct node *node);
+	void *each_arg;
+};
+
+static enum status
+walk_node(void *arg, struct blob owner, const struct node *node)
+{
+	const struct walk *walk = arg;
+	const struct node shown = { .rrsets = payer_hide(node->rrsets) };
+
+	return walk->each(walk->each_arg, owner, &shown);
+}
+
+enum status
+service_walk(struct service *service, struct blob top,
+    enum status (*each)(void *each_arg, struct blob owner,
+	const struct node *node),
+    void *each_arg, struct reason *reason)
+{
+	struct store *store = engine_store(service->engine);
+	/* wait until the store has what the published version shows */
+	const struct image_version *version = publish_pin(service->publish);
+
+	if (version == NULL)
+		return ERR_BUSY;
+	enum status status = store_wait_briefly(store, image_slot(version));
+	publish_unpin(service->publish, version);
+	if (store_has_failed(store, reason))
+		return ERR_IO;
+	if (status != OK) {
+		reason_set(reason,
+		    "the disk of the registrar is full: its last changes can "
+		    "be read when there is room");
+		return status;
+	}
+	struct walk walk = { each, each_arg };
+	return store_walk(store, top, walk_node, &walk, reason);
+}
+
+void
+service_status(struct service *service, struct engine_status *out)
+{
+	struct journal_span span;
+
+	engine_thread_status(service->writer, out);
+	out->slot_stored = store_position(engine_store(service->engine)).slot;
+	journal_span(engine_journal(service->engine), 0, &span);
+	out->slot_first = span.first_slot;
+	out->tls_pin[0] = '\0';
+	if (service->tls.context != NULL) {
+		const struct hash key = tls_own_key(&service->tls);
+		tls_pin_format(out->tls_pin, &key);
+	}
+}
+
+enum status
+service_changeset(struct service *service, uint64_t slot, struct arena *arena,
+    struct blob *value)
+{
+	return service->source.changeset(service->source.arg, slot, arena,
+	    value);
+}
+
+enum { PAST_MS = 3000 }; /* that a reader waits for the past */
+
+/* Wait until the past has caught up with the published version. */
+static enum status
+wait_for_past(const struct service *service)
+{
+	const struct image_version *version = publish_pin(service->publish);
+
+	if (version == NULL)
+		return ERR_BUSY;
+	uint64_t slot = image_slot(version);
+	publish_unpin(service->publish, version);
+	return past_wait(service->past, slot, PAST_MS) ? OK : ERR_BUSY;
+}
+
+enum status
+service_past_of_number(struct service *service, struct tn number, bool is_block,
+    const char *ocn, past_take_fn *take, void *take_arg)
+{
+	enum status status = wait_for_past(service);
+	return status != OK ? status :
+			      past_of_number(service->past, number, is_block,
+				  ocn, take, take_arg);
+}
+
+struct key_use *
+service_key_use(struct service *service)
+{
+	(void)wait_for_past(service);
+	return service->key_use;
+}
+
+uint64_t
+service_past_last(struct service *service)
+{
+	return past_span(service->past).last;
+}
+
+bool
+service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot)
+{
+	struct store *store = engine_store(service->engine);
+	struct engine_status now;
+
+	/* the index is in the store, which may be a few slots behind */
+	engine_thread_status(service->writer, &now);
+	(void)!store_wait_briefly(store, now.slot_applied);
+	return store_slot_at(store, time_ms, slot);
+}
+
+/* --- sources for the pure folders, which may not read a disk themselves */
+
+static enum status
+source_of_number(void *arg, struct tn number, bool is_block, const char *ocn,
+    past_take_fn *take, void *take_arg)
+{
+	return service_past_of_number(arg, number, is_block, ocn, take,
+	    take_arg);
+}
+
+static uint64_t
+source_last(void *arg)
+{
+	return service_past_last(arg);
+}
+
+static enum status
+source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	return service_get(arg, owner, arena, out);
+}
+
+static enum status
+source_after(void *arg, uint64_t slot, past_take_fn *take, void *take_arg)
+{
+	const struct service *service = arg;
+
+	return past_after(service->past, slot, take, take_arg);
+}
+
+struct history_source
+service_history(struct service *service)
+{
+	return (struct history_source){ .arg = service,
+		.of_number = source_of_number,
+		.last = source_last,
+		.get = source_get };
+}
+
+struct feed_source
+service_feed(struct service *service)
+{
+	return (struct feed_source){
+		.arg = service, .last = source_last, .after = source_after
+	};
+}
+
+/* --- signals for the main thread (server/server.c) */
+
+void
+service_stop(void)
+{
+	kill(getpid(), SIGTERM);
+}
+
+void
+service_restart(void)
+{
+	kill(getpid(), SIGUSR1);
+}

@@ -1,0 +1,145 @@
+/*
+ * The running registrar as the doors see it (control socket, UPDATE, transfers,
+ * whois). server/server.c starts its parts, and they outlive the doors.
+ *
+ * A door calls a part directly where one call does the job, for example
+ * engine_thread_submit(service->writer, ...) or publish_pin(service->publish).
+ * The functions here combine several parts. Any thread may call them.
+ */
+#ifndef SERVICE_SERVICE_H
+#define SERVICE_SERVICE_H
+
+#include "base/counter.h"
+#include "engine/engine.h"
+#include "query/history.h"
+#include "query/query_counters.h"
+#include "sec/sign.h"
+#include "service/changeset_source.h"
+#include "service/engine_thread.h"
+#include "service/group.h"
+#include "service/notifier.h"
+#include "service/publish.h"
+#include "service/reload.h"
+#include "state/copy.h"
+#include "state/key_use.h"
+#include "xfr/feed.h"
+
+struct update_counters {
+#define UPDATE_COUNTER(name, text) struct counter name;
+#include "service/update.def"
+#undef UPDATE_COUNTER
+};
+
+struct xfr_counters {
+#define XFR_COUNTER(name, text) struct counter name;
+#include "service/xfr.def"
+#undef XFR_COUNTER
+};
+
+/* Incremented under the mutex of the worker that checks the PINs. */
+struct pin_counters {
+	struct counter right;
+	struct counter wrong;
+	struct counter paused;
+};
+
+/* What one query thread counts. */
+struct thread_figures {
+	struct query_counters queries;
+	struct histogram answer_us;
+	struct update_counters update;
+	const struct signer *signer;
+};
+
+struct service {
+	const struct settings *settings;
+	struct reload reload;
+	/* Only the functions that engine/engine.h allows to any thread. */
+	struct engine *engine;
+	struct engine_thread *writer;
+	struct publish *publish;
+	struct changeset_source changesets;
+	struct xfr_source source; /* reads changesets */
+	struct past *past;
+	struct key_use *key_use;
+	struct group *group; /* NULL: there are no other registrars */
+	struct notifier *notifier;
+	struct net *net;
+	struct tls tls; /* for DNS over TLS */
+	struct sign_env sign_env;
+	struct signature_cache signatures;
+	struct signer xfr_signer;
+
+	/* counted by the doors: */
+	struct thread_figures *threads; /* settings->threads entries */
+	struct xfr_counters xfr;
+	struct pin_counters carrier_pins;
+	struct pin_counters user_pins;
+};
+
+/* Get a node of any scope, as of the last applied slot.
+ * @return OK (no records: rrsets.len 0); ERR_BUSY: there is no version yet;
+ * ERR_IO, ERR_DAMAGED. */
+enum status service_get(struct service *service, struct blob owner,
+    struct arena *arena, struct node *out);
+
+/* Visit all names of scope WHOIS or PRIVATE at or below top. Waits until the
+ * store has what the published version shows.
+ * @return as store_walk; ERR_BUSY: there is no version yet. */
+enum status service_walk(struct service *service, struct blob top,
+    enum status (*each)(void *each_arg, struct blob owner,
+	const struct node *node),
+    void *each_arg, struct reason *reason);
+
+/* Read the changeset of an applied slot.
+ * @return OK; ERR_NOT_FOUND (not kept any more), ERR_IO, ERR_DAMAGED. */
+enum status service_changeset(struct service *service, uint64_t slot,
+    struct arena *arena, struct blob *value);
+
+/* Find the first slot at or after a time. @return false: there is none. */
+bool service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot);
+
+/* Read the parts that have events of a number or block, the oldest first
+ * (store/past.h). Waits until the past has caught up with the published
+ * version.
+ * @param ocn only those that concern this carrier; "": all.
+ * @return OK; ERR_BUSY: that takes longer; ERR_IO, ERR_DAMAGED. */
+enum status service_past_of_number(struct service *service, struct tn number,
+    bool is_block, const char *ocn, past_take_fn *take, void *take_arg);
+
+/* Get the last slot that the past has. Does not wait. */
+uint64_t service_past_last(struct service *service);
+
+/* Make the sources of events for query/history.h and xfr/feed.h. */
+struct history_source service_history(struct service *service);
+struct feed_source service_feed(struct service *service);
+
+/* Get the days on which keys were last used. Waits a moment until they include
+ * the applied slots. */
+struct key_use *service_key_use(struct service *service);
+
+/* Give the frames of a backup to `put` (state/backup_file.h).
+ * @return OK; what `put` returned; others with reason. */
+MUST_CHECK enum status service_backup(struct service *service, copy_put_fn *put,
+    void *put_arg, struct reason *reason);
+
+/* Get the status as of the last decision. */
+void service_status(struct service *service, struct engine_status *out);
+
+/* Get the counters of queries and connections. @return how many. */
+size_t service_counters(struct service *service,
+    struct engine_counter out[ENGINE_COUNTERS_MAX]);
+
+/* Get the measurements for metrics. @param out zeroed by the caller. */
+void service_meters(struct service *service, struct engine_meters *out);
+
+/* Get the figures of DNSSEC. */
+void service_dnssec(struct service *service, struct engine_dnssec *out);
+
+/* Ask the server to stop, as SIGTERM does. */
+void service_stop(void);
+
+/* Ask the server to start again, with the state that was fetched. */
+void service_restart(void);
+
+#endif

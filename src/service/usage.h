@@ -1,0 +1,78 @@
+/*
+ * Counts how pools, blocks and carriers use their numbers, for `e164ctl report`
+ * (doc/operations.md explains the figures). Control clients and the tables of
+ * the doors call this, on their own threads.
+ *
+ * A row in a DATA frame:
+ *
+ *	0   1  enum usage_kind
+ *	1   8  prefix (e164/tn.h); 0 for a carrier
+ *	9   4  OCN; zeros: none
+ *	13  8  for each figure of usage.def
+ */
+#ifndef SERVICE_USAGE_H
+#define SERVICE_USAGE_H
+
+#include "image/numbers.h"
+#include "service/service.h"
+
+enum usage_kind {
+	USAGE_POOL,
+	USAGE_RANGE, /* the prefix that was asked for, inside a pool or block */
+	USAGE_BLOCK,
+	USAGE_CARRIER,
+	USAGE_KINDS
+};
+
+enum usage_figure {
+#define FIGURE(id, name) FIGURE_##id,
+#include "service/usage.def"
+#undef FIGURE
+	FIGURE_COUNT
+};
+
+enum { USAGE_ROW_LEN = 1 + 8 + OCN_LEN + 8 * FIGURE_COUNT }; /* bytes */
+
+/* The value of a figure that cannot be computed, because the length of the
+ * numbers is not known. */
+#define USAGE_UNKNOWN UINT64_MAX
+
+struct usage_row {
+	enum usage_kind kind;
+	struct tn prefix;
+	char ocn[OCN_TEXT]; /* the carrier, or the holder of the block; or "" */
+	uint64_t figures[FIGURE_COUNT];
+};
+
+struct usage_order {
+	struct selection selection;
+	bool is_for_pools; /* only the size and free numbers of pools matter */
+	uint64_t after_slot; /* count only ports after this slot ... */
+	uint64_t since_ms;   /* ... and from this time on */
+};
+
+struct usage_sink {
+	void *arg;
+	/* Take a row. Anything but OK ends the report with that status. */
+	enum status (*put)(void *arg, const struct usage_row *row);
+	bool (*is_over)(void *arg); /* whether to give up */
+};
+
+/*
+ * Give the rows of a report to a sink: pools and blocks in dialling order, then
+ * carriers. The event store (store/past.h) must have reached the version's
+ * slot.
+ * @return OK; ERR_CLOSED: the sink gave up; ERR_BUSY, ERR_IO, ERR_DAMAGED: the
+ * store or the past cannot be read.
+ */
+MUST_CHECK enum status usage_report(struct service *service,
+    const struct image_version *version, const struct usage_order *order,
+    const struct usage_sink *sink, struct reason *reason);
+
+/* Encode a row. */
+void usage_row_write(struct writer *w, const struct usage_row *row);
+
+/* Decode the next row. @return false: the bytes are no row. */
+bool usage_row_read(struct reader *r, struct usage_row *out);
+
+#endif
