@@ -139,6 +139,7 @@ hooks_open(struct server *server, struct reason *reason)
 		.registrar = settings->registrar,
 		.cache_bytes = settings->cache_bytes,
 		.image_bytes = settings->image_bytes,
+		.segment_len = settings->segment_bytes,
 		.ballast_bytes = settings->ballast_bytes,
 		.low_disk_bytes = settings->low_disk_bytes,
 		.guesses = settings->guesses,

@@ -49,6 +49,7 @@ struct settings {
 	uint64_t cache_bytes;   /* of Berkeley DB */
 	uint64_t image_bytes;   /* largest size of the image */
 	uint64_t journal_bytes; /* of changes that are not compressed */
+	uint64_t segment_bytes; /* of one file of the journal */
 	uint64_t archive_bytes; /* of compressed changes */
 	uint64_t keep_ms;
 	uint64_t ballast_bytes;  /* of a file that reserves disk space */

@@ -339,6 +339,7 @@ make_files(const struct joining *joining, struct reason *reason)
 		.files = &file_ops_system,
 		.hash = &hash_ops_sodium,
 		.registrar = joining->dir.identity.id,
+		.segment_len = joining->settings->segment_bytes,
 	};
 
 	memcpy(secrets.seal_key, given, SEAL_KEY_LEN);

@@ -24,6 +24,7 @@ offline_config(const struct settings *settings)
 		.registrar = settings->registrar,
 		.cache_bytes = settings->cache_bytes,
 		.image_bytes = settings->image_bytes,
+		.segment_len = settings->segment_bytes,
 		.fatal = on_fatal,
 	};
 }

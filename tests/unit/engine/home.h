@@ -34,9 +34,10 @@ home_make(uint32_t serial)
 	struct init_options options = { .serial = serial };
 
 	temp_dir_make(&dir);
-	settings = (struct settings){
-		.registrar = "r1", .n_dns = 1, .image_bytes = (uint64_t)1 << 30
-	};
+	settings = (struct settings){ .registrar = "r1",
+		.n_dns = 1,
+		.image_bytes = (uint64_t)1 << 30,
+		.segment_bytes = 6 << 20 };
 	snprintf(settings.state, sizeof settings.state, "%s",
 	    temp_dir_file(path, &dir, "r1"));
 	assert_int_equal(net_address_parse(&settings.dns[0], "127.0.0.1@5300",
@@ -56,6 +57,7 @@ home_config(void)
 		.state = settings.state,
 		.registrar = settings.registrar,
 		.image_bytes = settings.image_bytes,
+		.segment_len = settings.segment_bytes,
 		.fatal = on_fatal,
 	};
 }

@@ -12,7 +12,7 @@
 
 enum {
 	SEGMENT_LEN = 4 * 1024 * 1024,
-	NAMES = 90, /* the first segment of 64 MiB, and some small ones */
+	NAMES = 24, /* of 900 KB each: the first segment and four more */
 };
 
 static int
