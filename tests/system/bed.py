@@ -28,6 +28,7 @@ class Options:
     """Set by tests/system/run."""
     builddir = None
     is_long = False
+    defaults = {}  # settings that a registrar gets unless its test sets them
     top = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 
 
@@ -94,6 +95,18 @@ def _clean_up():
         subprocess.run([tool("umount"), "-l", path], check=False)
     for path in _dirs:
         shutil.rmtree(path, ignore_errors=True)
+
+
+def cpu_time():
+    """Seconds of CPU time that this process and its children have used."""
+    ticks = 0
+    for child in _children:
+        if child.returncode is None:  # else os.times() includes it
+            with contextlib.suppress(OSError), \
+                    open(f"/proc/{child.pid}/stat") as stat:
+                fields = stat.read().rpartition(")")[2].split()
+                ticks += sum(map(int, fields[11:15]))  # utime to cstime
+    return sum(os.times()[:4]) + ticks / os.sysconf("SC_CLK_TCK")
 
 
 def program(name):
@@ -189,8 +202,9 @@ def spawn_to(command, output):
 
 
 def until(what, condition, timeout=PATIENCE, child=None, log=None):
-    """Wait for a condition; the only place where tests wait for others."""
-    end = time.monotonic() + timeout
+    """Wait for a condition; the only place where tests wait for others. The
+    longer it takes, the less often it is tested: many start a process."""
+    began = time.monotonic()
     while True:
         value = condition()
         if value:
@@ -201,9 +215,10 @@ def until(what, condition, timeout=PATIENCE, child=None, log=None):
                 tail = "\n" + text.read()[-3000:]
         if child is not None and child.poll() is not None:
             raise Failure(f"{what}: ended with {child.returncode}{tail}")
-        if time.monotonic() > end:
+        waited = time.monotonic() - began
+        if waited > timeout:
             raise Failure(f"{what}: not within {timeout} s{tail}")
-        time.sleep(0.02)
+        time.sleep(min(max(0.02, waited / 20), 0.25))
 
 
 def stop(child, how=signal.SIGTERM, timeout=PATIENCE):
@@ -239,6 +254,13 @@ def fingerprint(directory):
     return found
 
 
+def with_defaults(settings):
+    """The text of settings, followed by the defaults that it does not set."""
+    return settings + "".join(
+        f"{name}: {value}\n" for name, value in Options.defaults.items()
+        if not re.search(f"^{name}:", settings, re.MULTILINE))
+
+
 class Registrar:
     """One e164d with its own directory, settings and ports."""
 
@@ -261,7 +283,7 @@ class Registrar:
                       f"listen:\n"
                       f"  dns: [{LOOPBACK}@{self.port}]\n"
                       f"  control: {self.directory}/control.sock\n"
-                      f"{extra}")
+                      f"{with_defaults(extra)}")
 
     def ctl(self, *words, expect=0, timeout=PATIENCE, **kwargs):
         """e164ctl --config ... words; the finished process."""
@@ -297,7 +319,8 @@ class Registrar:
 
     def hurry_hasher(self):
         """PINs are checked when nobody else wants the processor. Beside other
-        tests somebody always does."""
+        tests somebody always does, and a check that takes over a second is
+        abandoned. So the hasher gets priority."""
         pid = self.child.pid
         with open(f"/proc/{pid}/task/{pid}/children") as children:
             hashers = [int(child) for child in children.read().split()]
@@ -305,6 +328,8 @@ class Registrar:
             until("the hasher runs", lambda pid=hasher:
                   os.sched_getscheduler(pid) == os.SCHED_IDLE)
             os.sched_setscheduler(hasher, os.SCHED_OTHER, os.sched_param(0))
+            with contextlib.suppress(PermissionError):
+                os.setpriority(os.PRIO_PROCESS, hasher, -15)
 
     def is_alive(self):
         return self.child.poll() is None

@@ -83,7 +83,7 @@ class Host(bed.Registrar):
                       f"  dns: [{self.ip}@{DNS_PORT}]\n"
                       f"  control: {self.directory}/control.sock\n"
                       f"  peer: {self.ip}@{PEER_PORT}\n"
-                      f"threads: 1\n{extra}")
+                      f"threads: 1\n{bed.with_defaults(extra)}")
 
     def ctl(self, *words, expect=0, timeout=bed.PATIENCE, **kwargs):
         return bed.run([*self.inside, bed.program("e164ctl"), "--config",

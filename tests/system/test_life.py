@@ -214,7 +214,7 @@ class Reload(unittest.TestCase):
             out.write(f"registrar: r1\nstate: {self.registrar.state}\n"
                       f"listen:\n  dns: [{', '.join(addresses)}]\n"
                       f"  control: {self.registrar.directory}/control.sock\n"
-                      f"{extra}")
+                      f"{bed.with_defaults(extra)}")
 
     def test_under_load(self):
         """Addresses come and go, limits change: the address that stays loses

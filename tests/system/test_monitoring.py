@@ -365,8 +365,8 @@ class Outages(unittest.TestCase):
             found = metrics(registrar)
             room = int(found["e164d_disk_room_bytes"])
             bed.leave_room(disk, int(found["e164d_disk_free_bytes"]) - room +
-                           (16 << 20))
-            return room == 16 << 20
+                           (4 << 20))
+            return room == 4 << 20
         bed.until("little room", is_nearly_full)
         self.assertIn("changes stop after", self.outage(registrar, disk=1))
         bed.leave_room(disk, 1 << 20)

@@ -17,10 +17,10 @@ import hosts
 import journals
 import update_bed as ub
 
-SEGMENT = 64 << 20   # bytes: doc/disk-format.md
+SEGMENT = 8 << 20    # bytes
 TEXT = 60000         # bytes of a long record
 LATER = 900          # seconds: no signed request of before can be repeated
-SETTINGS = "journal: 0\narchive: 0\n"
+SETTINGS = f"segment: {SEGMENT}\njournal: 0\narchive: 0\n"
 NUMBER = "12015550000"
 
 
