@@ -1,6 +1,6 @@
 /*
  * How much a test tries. `make check` is for everyday work and takes a sample
- * of what repeats itself: seeds, faults, damaged inputs. With CHECK_ALL in the
+ * of what repeats itself: seeds, crashes, damaged inputs. With CHECK_ALL in the
  * environment, as contrib/check --all sets it, tests try everything.
  */
 #ifndef TESTS_THOROUGH_H
@@ -8,6 +8,8 @@
 
 #include <stdbool.h>
 #include <stdlib.h>
+
+enum { TEST_SKIPPED = 77 }; /* exit code, for automake */
 
 static inline bool
 is_thorough(void)

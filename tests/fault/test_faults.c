@@ -11,6 +11,7 @@
  * A site is the functions that led to a call. Of many calls from one site the
  * 1st, 2nd, 4th, 8th and so on fail. Allocations that an earlier story made
  * from the same site are left out. Without --all a sample is tried.
+ * Even that is thousands of processes, so everyday runs skip this test.
  * Threads race, so some faults never happen; if they are many, the test fails.
  */
 #include "life.h"
@@ -35,10 +36,9 @@
 #include <unistd.h>
 
 enum {
-	/* One fault in so many is tried; primes, so that no row of a table is
+	/* One fault in so many is tried; a prime, so that no row of a table is
 	 * always left out. */
-	SHARE_THOROUGH = 5,
-	SHARE = 31,
+	SHARE = 5,
 	MISSED_SHARE = 10, /* of the faults, one may not happen: threads race */
 	TRIED_MAX = 16 * 1024,  /* sites of allocations */
 	FAULTS_MAX = 16 * 1024, /* of a story */
@@ -452,15 +452,13 @@ is_tried(const struct site *site)
 static void
 add_faults(const struct site *site)
 {
-	const unsigned share = is_thorough() ? SHARE_THOROUGH : SHARE;
-
 	if (site->place == PLACE_MEMORY && is_tried(site))
 		return;
 	for (size_t row = 0; row < BREAKS; row++) {
 		if (breaks[row].call != site->call)
 			continue;
 		for (unsigned nth = 1; nth <= site->n_calls; nth *= 2) {
-			if (n_seen++ % share != 0 && !is_all)
+			if (n_seen++ % SHARE != 0 && !is_all)
 				continue;
 			if (n_faults == FAULTS_MAX)
 				abort();
@@ -572,6 +570,10 @@ main(int argc, char **argv)
 	bool is_good = true;
 	void *frame;
 
+	if (argc == 1 && !is_thorough()) {
+		puts("skipped: set CHECK_ALL=1, or name a story");
+		return TEST_SKIPPED;
+	}
 	for (int i = 1; i < argc; i++) {
 		if (strcmp(argv[i], "--all") == 0) {
 			is_all = true;

@@ -109,9 +109,10 @@ tests_fuzz_fuzz_naptr_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_control_SOURCES = tests/fuzz/fuzz_control.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_control_LDFLAGS = $(FUZZ_LINK)
 
+# a system call for every few bytes
 tests_fuzz_fuzz_tcp_SOURCES = tests/fuzz/fuzz_tcp.c tests/fuzz/scene.c \
 	tests/fuzz/scene.h $(FUZZ_COMMON)
-tests_fuzz_fuzz_tcp_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=10000
+tests_fuzz_fuzz_tcp_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=3000
 tests_fuzz_fuzz_tcp_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_peer_SOURCES = tests/fuzz/fuzz_peer.c $(FUZZ_COMMON)

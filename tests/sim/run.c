@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 enum {
-	SEEDS = 300,
+	SEEDS = 100,
 	SEEDS_THOROUGH = 2000,
 	/* after so many seeds no counter may be 0 */
 	COMPLETE_SEEDS = 1000,

@@ -5,6 +5,7 @@
  */
 #include "fixture.h"
 
+#include "thorough.h"
 #include "unit/journal/crashing.h"
 
 #include <fcntl.h>
@@ -69,8 +70,9 @@ journal_append__dead_at_each_call__acknowledged_is_there(void **state)
 	struct fixture *f = *state;
 	uint64_t promised = 0;
 	bool is_over = false;
+	const unsigned step = is_thorough() ? 1 : 5;
 
-	for (unsigned at = 1; !is_over; at++) {
+	for (unsigned at = 1; !is_over; at += step) {
 		arena_reset(&f->arena);
 		f->accepted_slot = 0;
 		crashing_begin(20 + at);
