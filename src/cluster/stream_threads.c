@@ -5,6 +5,7 @@
 #include "cluster/stream_threads.h"
 
 #include "cluster/peers.h"
+#include "sys/thread.h"
 #include "sys/wakeup.h"
 
 #include <string.h>
@@ -78,8 +79,8 @@ stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
 			.job = job,
 			.threads = threads };
 		if (thread->stop >= 0 &&
-		    pthread_create(&thread->thread, NULL, run_thread, thread) ==
-			0)
+		    thread_spawn(&thread->thread, "stream", run_thread,
+			thread) == 0)
 			status = OK;
 		else if (thread->stop >= 0)
 			close(thread->stop);

@@ -3,8 +3,6 @@ src_libdoors_a_SOURCES = \
 	src/doors/deferred.h \
 	src/doors/metrics_door.c \
 	src/doors/metrics_door.h \
-	src/doors/ocn_queue.c \
-	src/doors/ocn_queue.h \
 	src/doors/ocn_share.c \
 	src/doors/ocn_share.h \
 	src/doors/pin_worker.c \

@@ -1,5 +1,5 @@
 /*
- * A short queue of queries for metrics, and the thread that answers them.
+ * The jobs that answer queries for metrics.
  */
 #include "doors/metrics_door.h"
 
@@ -7,16 +7,16 @@
 #include "doors/deferred.h"
 #include "health/metrics.h"
 #include "health/metrics_message.h"
-#include "sys/worker.h"
+#include "sys/work_queue.h"
 
 #include <stdlib.h>
-#include <sys/queue.h>
 
-enum { JOBS_MAX = 64 }; /* that wait for the thread */
+enum { JOBS_MAX = 64 }; /* about so many may wait */
 
 struct job {
 	struct deferred deferred; /* first member */
-	STAILQ_ENTRY(job) entry;
+	struct work_item queued;
+	struct metrics_door *door;
 	struct net_ticket *ticket;
 	char *text;
 };
@@ -24,43 +24,19 @@ struct job {
 struct metrics_door {
 	struct service *service;
 	const char *state;
-	struct worker worker;
-	/* under the worker's mutex: */
-	STAILQ_HEAD(, job) jobs;
-	unsigned n_jobs;
+	struct work_queue *queue;
 };
 
-/* Wait for a job and remove it from the queue. NULL: the thread is to stop. */
-static struct job *
-next_job(struct metrics_door *door)
+static void
+gather(void *arg)
 {
-	struct job *job;
+	struct job *job = arg;
+	struct facts *facts = facts_gather(job->door->service,
+	    job->door->state);
 
-	pthread_mutex_lock(&door->worker.mutex);
-	while ((job = STAILQ_FIRST(&door->jobs)) == NULL &&
-	    worker_wait(&door->worker))
-		continue;
-	if (job != NULL) {
-		STAILQ_REMOVE_HEAD(&door->jobs, entry);
-		door->n_jobs--;
-	}
-	pthread_mutex_unlock(&door->worker.mutex);
-	return job;
-}
-
-static void *
-metrics_thread(void *arg)
-{
-	struct metrics_door *door = arg;
-	struct job *job;
-
-	while ((job = next_job(door)) != NULL) {
-		struct facts *facts = facts_gather(door->service, door->state);
-		job->text = metrics_format(facts);
-		free(facts);
-		net_post(job->ticket);
-	}
-	return NULL;
+	job->text = metrics_format(facts);
+	free(facts);
+	net_post(job->ticket);
 }
 
 /* Send the answer, on the query thread. */
@@ -84,40 +60,31 @@ bool
 metrics_door_take(struct metrics_door *door, const struct net_origin *origin,
     struct blob in)
 {
-	if (!net_origin_is_proxy(origin) || !metrics_is_query(in))
+	if (!net_origin_is_proxy(origin) || !metrics_is_query(in) ||
+	    work_queue_length(door->queue) >= JOBS_MAX)
 		return false;
 	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;
-	pthread_mutex_lock(&door->worker.mutex);
-	if (door->n_jobs < JOBS_MAX)
-		job->ticket = net_defer(origin, &job->deferred);
-	bool is_taken = job->ticket != NULL;
-	if (is_taken) {
-		STAILQ_INSERT_TAIL(&door->jobs, job, entry);
-		door->n_jobs++;
-		pthread_cond_signal(&door->worker.wake);
-	}
-	pthread_mutex_unlock(&door->worker.mutex);
-	if (!is_taken)
+	job->queued = (struct work_item){ .run = gather, .arg = job };
+	job->door = door;
+	job->ticket = net_defer(origin, &job->deferred);
+	if (job->ticket == NULL) {
 		free(job);
-	return is_taken;
+		return false;
+	}
+	work_queue_add(door->queue, &job->queued);
+	return true;
 }
 
-enum status
-metrics_door_start(struct metrics_door **out, struct service *service,
-    const char *state)
+struct metrics_door *
+metrics_door_start(struct service *service, const char *state)
 {
 	struct metrics_door *door = xcalloc(1, sizeof *door);
 
 	door->service = service;
 	door->state = state;
-	STAILQ_INIT(&door->jobs);
-	if (worker_start(&door->worker, metrics_thread, door) != OK) {
-		free(door);
-		return ERR_BUSY;
-	}
-	*out = door;
-	return OK;
+	door->queue = work_queue_create("metrics", WORK_NORMAL);
+	return door;
 }
 
 void
@@ -125,6 +92,6 @@ metrics_door_stop(struct metrics_door *door)
 {
 	if (door == NULL)
 		return;
-	worker_stop(&door->worker);
+	work_queue_destroy(door->queue);
 	free(door);
 }

@@ -1,7 +1,7 @@
 /*
  * Answers the query of e164-web for metrics (health/metrics_message.h). They
- * are read under locks and from files, so a thread of its own gathers them. It
- * also answers while the zone is not served.
+ * are read under locks and from files, so a worker gathers them. The door also
+ * answers while the zone is not served.
  */
 #ifndef DOORS_METRICS_DOOR_H
 #define DOORS_METRICS_DOOR_H
@@ -11,15 +11,11 @@
 
 struct metrics_door;
 
-/*
- * Start the thread.
- * @param service, state (the directory) must outlive it.
- * @return OK; ERR_BUSY if no thread can be made.
- */
-MUST_CHECK enum status metrics_door_start(struct metrics_door **out,
-    struct service *service, const char *state);
+/* Create the door. @param service, state (the directory) must outlive it. */
+struct metrics_door *metrics_door_start(struct service *service,
+    const char *state);
 
-/* Stop the thread. All queries must have been answered. NULL is allowed. */
+/* Free the door. All queries must have been answered. NULL is allowed. */
 void metrics_door_stop(struct metrics_door *door);
 
 /*

@@ -100,3 +100,13 @@ ocn_shares_give(struct ocn_shares *shares, const struct actor *actor,
 	share->messages--;
 	share->bytes -= (uint32_t)bytes;
 }
+
+uint64_t
+ocn_account(const struct actor *actor)
+{
+	uint64_t account = 0;
+
+	for (const char *c = actor->ocn; *c != '\0'; c++)
+		account = account << 8 | (uint8_t)*c;
+	return account << 8 | actor->role;
+}

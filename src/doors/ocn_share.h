@@ -11,6 +11,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 struct ocn_shares;
 
@@ -30,5 +31,9 @@ bool ocn_shares_take(struct ocn_shares *shares, const struct actor *actor,
 /* Give the room of a message back. @param bytes as in ocn_shares_take. */
 void ocn_shares_give(struct ocn_shares *shares, const struct actor *actor,
     size_t bytes);
+
+/* An actor's account in a work queue. Each OCN has one; the actors without an
+ * OCN have one for each role. */
+uint64_t ocn_account(const struct actor *actor);
 
 #endif

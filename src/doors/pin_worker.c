@@ -1,9 +1,10 @@
 /*
- * The thread that checks PINs, and its queue.
+ * The jobs that check PINs.
  */
 #include "doors/pin_worker.h"
 
 #include "base/xalloc.h"
+#include "doors/ocn_share.h"
 #include "registry/key.h"
 #include "registry/pin.h"
 #include "registry/tries.h"
@@ -12,7 +13,6 @@
 #include "sec/sec.h"
 #include "sys/clock.h"
 #include "sys/span.h"
-#include "sys/worker.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -32,8 +32,7 @@ struct pin_worker {
 	const struct group_secrets *secrets;
 	const struct settings *settings;
 	struct hasher *hasher;
-	struct worker thread;
-	struct ocn_queue queue; /* under the thread's mutex */
+	struct work_queue *queue;
 };
 
 /* --- checking PINs */
@@ -108,12 +107,10 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
 		verdict->finding = PIN_NOT_CHECKED;
 	else if (is_right)
 		verdict->finding = PIN_IS_RIGHT;
-	pthread_mutex_lock(&worker->thread.mutex);
 	counter_add(&worker->service->carrier_pins.paused, is_locked);
 	counter_add(&worker->service->carrier_pins.right, is_right);
 	counter_add(&worker->service->carrier_pins.wrong,
 	    status == OK && !is_locked && !is_right);
-	pthread_mutex_unlock(&worker->thread.mutex);
 	return status;
 }
 
@@ -189,7 +186,7 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 	pin->change->rdata = (struct blob){ rdata, CODE_RDATA_LEN };
 }
 
-/* --- the worker thread */
+/* --- the job */
 
 /* Tell whether the client will have got SERVFAIL in so many milliseconds. */
 static bool
@@ -246,74 +243,41 @@ return_unsubmitted(struct submission *submission, enum status status)
 	submission->done(submission);
 }
 
-/* Wait for a job and begin its turn. NULL: the worker is to stop. */
-static struct pin_job *
-begin_turn(struct pin_worker *worker)
+/* One turn of a job: check one PIN. After the last, submit the request. */
+static void
+run_turn(void *arg)
 {
-	struct pin_job *job = NULL;
+	struct pin_job *job = arg;
+	struct pin_worker *worker = job->worker;
+	enum status status = process_next(worker, job);
 
-	pthread_mutex_lock(&worker->thread.mutex);
-	while ((job = (struct pin_job *)ocn_queue_begin(&worker->queue)) ==
-		NULL &&
-	    worker_wait(&worker->thread))
-		continue;
-	pthread_mutex_unlock(&worker->thread.mutex);
-	return job;
-}
-
-/* End the turn. @return true if the queue is empty now. */
-static bool
-end_turn(struct pin_worker *worker, void (*end)(struct ocn_queue *queue))
-{
-	pthread_mutex_lock(&worker->thread.mutex);
-	end(&worker->queue);
-	bool is_empty = worker->queue.first == NULL;
-	pthread_mutex_unlock(&worker->thread.mutex);
-	return is_empty;
-}
-
-static void *
-worker_main(void *arg)
-{
-	struct pin_worker *worker = arg;
-	struct pin_job *job;
-
-	while ((job = begin_turn(worker)) != NULL) {
-		struct submission *submission = job->submission;
-		enum status status = process_next(worker, job);
-		/* a port code takes a microsecond, and needs no turn of its
-		 * own */
-		while (status == OK && job->n_done < job->pins->n &&
-		    job->pins->pins[job->n_done].class.kind == NAME_CODE)
-			status = process_next(worker, job);
-		if (status == OK && job->n_done < job->pins->n) {
-			end_turn(worker, ocn_queue_pause);
-			continue;
-		}
-		const struct pin_verdict *last = job->n_done == 0 ?
-		    NULL :
-		    job->pins->pins[job->n_done - 1].verdict;
-		bool is_unchecked = status == OK && last != NULL &&
-		    last->finding == PIN_NOT_CHECKED;
-		bool is_idle = end_turn(worker, ocn_queue_finish);
-		/* the job may be gone after either call */
-		if (status == OK)
-			engine_thread_submit(worker->service->writer,
-			    submission);
-		else
-			return_unsubmitted(submission, status);
-		if (is_unchecked && is_idle)
-			span_sleep(BATCH_MS);
+	/* a port code takes a microsecond, and needs no turn of its own */
+	while (status == OK && job->n_done < job->pins->n &&
+	    job->pins->pins[job->n_done].class.kind == NAME_CODE)
+		status = process_next(worker, job);
+	if (status != OK) {
+		return_unsubmitted(job->submission, status);
+		return;
 	}
-	return NULL;
+	if (job->n_done < job->pins->n) {
+		work_queue_yield(worker->queue);
+		return;
+	}
+	const struct pin_verdict *last = job->pins->pins[job->n_done - 1]
+					     .verdict;
+	bool must_wait = last != NULL && last->finding == PIN_NOT_CHECKED &&
+	    work_queue_length(worker->queue) == 1;
+	/* the job may be gone after this call */
+	engine_thread_submit(worker->service->writer, job->submission);
+	if (must_wait)
+		span_sleep(BATCH_MS);
 }
 
 /* --- for other threads */
 
-enum status
-pin_worker_start(struct pin_worker **out, struct service *service,
-    const struct group_secrets *secrets, const struct settings *settings,
-    struct hasher *hasher)
+struct pin_worker *
+pin_worker_start(struct service *service, const struct group_secrets *secrets,
+    const struct settings *settings, struct hasher *hasher)
 {
 	struct pin_worker *worker = xcalloc(1, sizeof *worker);
 
@@ -321,13 +285,8 @@ pin_worker_start(struct pin_worker **out, struct service *service,
 	worker->secrets = secrets;
 	worker->settings = settings;
 	worker->hasher = hasher;
-	ocn_queue_init(&worker->queue);
-	if (worker_start(&worker->thread, worker_main, worker) != OK) {
-		free(worker);
-		return ERR_BUSY;
-	}
-	*out = worker;
-	return OK;
+	worker->queue = work_queue_create("pin", WORK_NORMAL);
+	return worker;
 }
 
 void
@@ -335,29 +294,19 @@ pin_worker_stop(struct pin_worker *worker)
 {
 	if (worker == NULL)
 		return;
-	worker_stop(&worker->thread);
+	work_queue_destroy(worker->queue);
 	free(worker);
 }
 
-static bool
-add_job(struct pin_worker *worker, struct pin_job *job)
-{
-	pthread_mutex_lock(&worker->thread.mutex);
-	bool is_taken = !worker->thread.is_stopping;
-	if (is_taken) {
-		ocn_queue_add(&worker->queue, &job->queued,
-		    &job->submission->request.actor);
-		pthread_cond_signal(&worker->thread.wake);
-	}
-	pthread_mutex_unlock(&worker->thread.mutex);
-	return is_taken;
-}
-
-bool
+void
 pin_worker_take(struct pin_worker *worker, struct pin_job *job)
 {
+	job->worker = worker;
 	job->rounds = 1;
-	return add_job(worker, job);
+	job->queued = (struct work_item){ .run = run_turn,
+		.arg = job,
+		.account = ocn_account(&job->submission->request.actor) };
+	work_queue_add(worker->queue, &job->queued);
 }
 
 bool
@@ -367,5 +316,6 @@ pin_worker_again(struct pin_worker *worker, struct pin_job *job)
 		return false;
 	job->rounds++;
 	job->n_done = 0;
-	return add_job(worker, job);
+	work_queue_add(worker->queue, &job->queued);
+	return true;
 }

@@ -1,8 +1,7 @@
 /*
  * Checks and hashes PINs outside the query threads. One Argon2id hash takes
- * about 20 ms and 19 MiB, in a process of its own (sec/hasher.h). One worker
- * thread does it for all query threads; doors/ocn_queue.h shares it fairly
- * among the OCNs.
+ * about 20 ms and 19 MiB, in a process of its own (sec/hasher.h). One work
+ * queue serves all query threads, and the OCNs take turns in it, one PIN each.
  *
  * An OCN that has to wait after wrong PINs gets no hash: the request is passed
  * on as not checked, and the judge refuses it. A message that has waited for
@@ -19,11 +18,11 @@
 #ifndef DOORS_PIN_WORKER_H
 #define DOORS_PIN_WORKER_H
 
-#include "doors/ocn_queue.h"
 #include "sec/hasher.h"
 #include "sec/seal.h"
 #include "service/service.h"
 #include "settings/settings.h"
+#include "sys/work_queue.h"
 #include "update/pins.h"
 
 enum {
@@ -34,7 +33,8 @@ enum {
 /* A message with PINs. Belongs to the PIN worker from pin_worker_take until its
  * submission's done(). */
 struct pin_job {
-	struct ocn_job queued; /* first member */
+	struct work_item queued;
+	struct pin_worker *worker;
 	struct submission *submission;
 	struct update_pins *pins;
 	size_t n_done;     /* PINs checked in this round */
@@ -42,18 +42,15 @@ struct pin_job {
 	unsigned rounds;   /* how often its PINs have been checked */
 };
 
-struct pin_worker;
-
 /*
- * Start the worker. All pointers must outlive it.
+ * Create the worker. All pointers must outlive it.
  * @param service get and submit are used.
  * @param settings tell whether carriers may make keys for hmac-sha1.
- * @param hasher used by this worker alone; NULL: it hashes in its own thread.
- * @return OK; ERR_BUSY if no thread can be made.
+ * @param hasher used by this worker alone; NULL: it hashes in this process.
  */
-MUST_CHECK enum status pin_worker_start(struct pin_worker **out,
-    struct service *service, const struct group_secrets *secrets,
-    const struct settings *settings, struct hasher *hasher);
+struct pin_worker *pin_worker_start(struct service *service,
+    const struct group_secrets *secrets, const struct settings *settings,
+    struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void pin_worker_stop(struct pin_worker *worker);
@@ -62,15 +59,13 @@ void pin_worker_stop(struct pin_worker *worker);
  * Check the PINs of a message, then submit its request.
  * @param job submission, pins and since_ms are set. n_done counts PINs that
  * are checked already; at least one is left.
- * @return false if the worker is stopping; the job stays the caller's.
  */
-bool pin_worker_take(struct pin_worker *worker, struct pin_job *job);
+void pin_worker_take(struct pin_worker *worker, struct pin_job *job);
 
 /*
  * Check the PINs again, after the request came back with ERR_STALE: a PIN had
  * changed between the check and the judgement.
- * @return false if that has happened PIN_ROUNDS_MAX times, or if the worker is
- * stopping.
+ * @return false if that has happened PIN_ROUNDS_MAX times.
  */
 bool pin_worker_again(struct pin_worker *worker, struct pin_job *job);
 

@@ -642,11 +642,7 @@ submit_update(struct update *update)
 		return;
 	}
 	pins->since_ms = update->since_ms;
-	if (!pin_worker_take(door->env->pins, pins)) {
-		submission->status = ERR_BUSY;
-		memset(&submission->outcome, 0, sizeof submission->outcome);
-		on_decided(submission);
-	}
+	pin_worker_take(door->env->pins, pins);
 }
 
 /* The request comes back, on the thread that has decided it: only pass it on to

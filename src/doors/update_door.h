@@ -36,8 +36,8 @@ enum {
 };
 
 struct pin_worker;
-struct update_reader;
 struct user_worker;
+struct work_queue;
 
 /* Shared by the doors of all query threads; does not change. */
 struct update_env {
@@ -45,9 +45,9 @@ struct update_env {
 	struct tsig_env tsig;
 	const struct hash_ops *hash;
 	struct engine_thread *writer;
-	struct update_reader *reader; /* of long messages */
-	struct pin_worker *pins;      /* NULL: messages with PINs are refused */
-	struct user_worker *users;    /* set if pins is */
+	struct work_queue *reader; /* of long messages */
+	struct pin_worker *pins;   /* NULL: messages with PINs are refused */
+	struct user_worker *users; /* set if pins is */
 };
 
 struct update_door;

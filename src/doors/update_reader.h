@@ -1,8 +1,7 @@
 /*
  * Turns UPDATE messages into requests. A message of 64 KB can hold 4,500 names,
  * and takes as long as a thousand queries. So long messages are read by a
- * thread of their own, which all query threads share; the OCNs take turns
- * (doors/ocn_queue.h).
+ * worker, and the OCNs take turns.
  */
 #ifndef DOORS_UPDATE_READER_H
 #define DOORS_UPDATE_READER_H
@@ -32,17 +31,9 @@ struct update_reading {
 /* Read a message now. Any thread. */
 void update_reading_run(struct update_reading *reading);
 
-struct update_reader;
-
-/* Start the thread. @return OK; ERR_BUSY if no thread can be made. */
-MUST_CHECK enum status update_reader_start(struct update_reader **out);
-
-/* Stop the thread. It must have nothing to read. NULL is allowed. */
-void update_reader_stop(struct update_reader *reader);
-
-/* Read a long message on the reader's thread, then post its ticket. Any thread;
- * the reader owns *reading until then. */
-void update_reader_take(struct update_reader *reader,
+/* Read a long message on a worker, then post its ticket. Any thread; the queue
+ * owns *reading until then. */
+void update_reader_take(struct work_queue *queue,
     struct update_reading *reading);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * The thread that checks the PINs of users.
+ * Checks the PINs of users. They wait in a user_queue, which has its own order;
+ * one job of the work queue takes them from there.
  */
 #include "doors/user_worker.h"
 
@@ -9,8 +10,9 @@
 #include "sec/pin_hash.h"
 #include "sec/sec.h"
 #include "sys/clock.h"
-#include "sys/worker.h"
+#include "sys/work_queue.h"
 
+#include <pthread.h>
 #include <stdlib.h>
 
 enum {
@@ -22,8 +24,10 @@ struct user_worker {
 	struct service *service;
 	const struct group_secrets *secrets;
 	struct hasher *hasher;
-	struct worker thread;
-	struct user_queue *queue; /* under the thread's mutex */
+	struct work_queue *work;
+	struct work_item check;
+	pthread_mutex_t mutex;
+	struct user_queue *queue; /* under the mutex */
 };
 
 /* Read the verifier of a number. @param id out; 0: the number has none. */
@@ -45,7 +49,7 @@ read_verifier(struct pin_record *out, uint64_t *id, struct service *service,
 	return status;
 }
 
-/* --- the worker thread */
+/* --- the job */
 
 static enum user_result
 check_pin(struct user_worker *worker, struct user_job *job)
@@ -92,7 +96,7 @@ run_job(struct user_worker *worker, struct user_job *job)
 	unsigned n_wrong = 0;
 
 	job->result = check_pin(worker, job);
-	pthread_mutex_lock(&worker->thread.mutex);
+	pthread_mutex_lock(&worker->mutex);
 	counter_add(&worker->service->user_pins.right,
 	    job->result == USER_RIGHT);
 	counter_add(&worker->service->user_pins.wrong,
@@ -102,7 +106,7 @@ run_job(struct user_worker *worker, struct user_job *job)
 	else if (job->result == USER_WRONG && job->verifier != 0)
 		n_wrong = user_queue_wrong(worker->queue, job->verifier,
 		    clock_mono_ms());
-	pthread_mutex_unlock(&worker->thread.mutex);
+	pthread_mutex_unlock(&worker->mutex);
 	struct submission *report = n_wrong > 0 ? make_report(job, n_wrong) :
 						  NULL;
 	job->done(job);
@@ -110,58 +114,32 @@ run_job(struct user_worker *worker, struct user_job *job)
 		engine_thread_submit(worker->service->writer, report);
 }
 
-/* Wait for a job. @param is_late out: it has waited too long.
- * @return NULL: the worker is to stop. */
-static struct user_job *
-next_job(struct user_worker *worker, bool *is_late)
-{
-	uint64_t now_ms = clock_mono_ms();
-
-	pthread_mutex_lock(&worker->thread.mutex);
-	struct user_job *job = user_queue_older(worker->queue,
-	    now_ms > WAIT_MS ? now_ms - WAIT_MS : 0);
-	*is_late = job != NULL;
-	while (!*is_late && (job = user_queue_next(worker->queue)) == NULL &&
-	    worker_wait(&worker->thread))
-		continue;
-	pthread_mutex_unlock(&worker->thread.mutex);
-	return job;
-}
-
-static void *
-worker_main(void *arg)
+static void
+check_next(void *arg)
 {
 	struct user_worker *worker = arg;
-	struct user_job *job;
-	bool is_late;
+	const uint64_t now_ms = clock_mono_ms();
 
-	while ((job = next_job(worker, &is_late)) != NULL) {
-		if (is_late) {
-			job->done(job);
-			continue;
-		}
-		uint64_t began_ms = clock_mono_ms();
+	pthread_mutex_lock(&worker->mutex);
+	struct user_job *late = user_queue_older(worker->queue,
+	    now_ms > WAIT_MS ? now_ms - WAIT_MS : 0);
+	struct user_job *job = late == NULL ? user_queue_next(worker->queue) :
+					      NULL;
+	pthread_mutex_unlock(&worker->mutex);
+	if (late != NULL) {
+		work_queue_add(worker->work, &worker->check);
+		late->done(late);
+	} else if (job != NULL) {
+		work_queue_schedule(worker->work, &worker->check, TURN_MS);
 		run_job(worker, job);
-		uint64_t spent_ms = clock_mono_ms() - began_ms;
-		if (spent_ms < TURN_MS)
-			(void)worker_pause(&worker->thread,
-			    (unsigned)(TURN_MS - spent_ms));
 	}
-	return NULL;
 }
 
 /* --- for other threads */
 
-static void
-worker_destroy(struct user_worker *worker)
-{
-	user_queue_destroy(worker->queue);
-	free(worker);
-}
-
-enum status
-user_worker_start(struct user_worker **out, struct service *service,
-    const struct group_secrets *secrets, struct hasher *hasher)
+struct user_worker *
+user_worker_start(struct service *service, const struct group_secrets *secrets,
+    struct hasher *hasher)
 {
 	struct user_worker *worker = xcalloc(1, sizeof *worker);
 	uint64_t seed;
@@ -170,13 +148,11 @@ user_worker_start(struct user_worker **out, struct service *service,
 	worker->service = service;
 	worker->secrets = secrets;
 	worker->hasher = hasher;
+	worker->work = work_queue_create("user-pin", WORK_NORMAL);
+	worker->check = (struct work_item){ .run = check_next, .arg = worker };
+	pthread_mutex_init(&worker->mutex, NULL);
 	worker->queue = user_queue_create(seed);
-	if (worker_start(&worker->thread, worker_main, worker) != OK) {
-		worker_destroy(worker);
-		return ERR_BUSY;
-	}
-	*out = worker;
-	return OK;
+	return worker;
 }
 
 void
@@ -184,29 +160,31 @@ user_worker_stop(struct user_worker *worker)
 {
 	if (worker == NULL)
 		return;
-	worker_stop(&worker->thread);
-	worker_destroy(worker);
+	work_queue_destroy(worker->work);
+	pthread_mutex_destroy(&worker->mutex);
+	user_queue_destroy(worker->queue);
+	free(worker);
 }
 
 enum user_result
 user_worker_ask(struct user_worker *worker, const struct client_key *client)
 {
-	pthread_mutex_lock(&worker->thread.mutex);
+	pthread_mutex_lock(&worker->mutex);
 	enum user_result result = user_queue_ask(worker->queue, client,
 	    clock_mono_ms());
 	counter_add(&worker->service->user_pins.paused, result == USER_PAUSED);
-	pthread_mutex_unlock(&worker->thread.mutex);
+	pthread_mutex_unlock(&worker->mutex);
 	return result;
 }
 
 void
 user_worker_take(struct user_worker *worker, struct user_job *job)
 {
-	pthread_mutex_lock(&worker->thread.mutex);
+	pthread_mutex_lock(&worker->mutex);
 	struct user_job *dropped = user_queue_add(worker->queue, job,
 	    clock_mono_ms());
-	pthread_cond_signal(&worker->thread.wake);
-	pthread_mutex_unlock(&worker->thread.mutex);
+	pthread_mutex_unlock(&worker->mutex);
+	work_queue_add(worker->work, &worker->check);
 	if (dropped != NULL)
 		dropped->done(dropped);
 }

@@ -1,8 +1,8 @@
 /*
  * Checks the PINs of clients without a key, for queries and UPDATEs. It has a
- * thread, a queue (doors/user_queue.h) and a hashing process of its own, so
- * that strangers delay no carrier. It checks ten PINs a second: at that rate
- * three registrars let through one random PIN of 10 digits in ten years.
+ * queue (doors/user_queue.h) and a hashing process of its own, so that
+ * strangers delay no carrier. It checks ten PINs a second: at that rate three
+ * registrars let through one random PIN of 10 digits in ten years.
  *
  * A wrong PIN, a number without a PIN and a number that does not exist cost one
  * hash each and have the same result. The group hears of wrong PINs only after
@@ -21,14 +21,12 @@
 struct user_worker;
 
 /*
- * Start the worker. All pointers must outlive it.
+ * Create the worker. All pointers must outlive it.
  * @param service get and submit are used.
- * @param hasher used by this worker alone; NULL: it hashes in its own thread.
- * @return OK; ERR_BUSY if no thread can be made.
+ * @param hasher used by this worker alone; NULL: it hashes in this process.
  */
-MUST_CHECK enum status user_worker_start(struct user_worker **out,
-    struct service *service, const struct group_secrets *secrets,
-    struct hasher *hasher);
+struct user_worker *user_worker_start(struct service *service,
+    const struct group_secrets *secrets, struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void user_worker_stop(struct user_worker *worker);

@@ -1,5 +1,5 @@
 /*
- * A queue of whois queries, and the thread that looks up their data.
+ * The jobs that look up the data of whois queries.
  */
 #include "doors/whois_door.h"
 
@@ -7,15 +7,15 @@
 #include "base/xalloc.h"
 #include "doors/deferred.h"
 #include "doors/tables.h"
-#include "doors/ocn_queue.h"
 #include "doors/ocn_share.h"
 #include "doors/user_worker.h"
 #include "query/free.h"
 #include "query/history.h"
 #include "query/whois.h"
 #include "sec/sec.h"
-#include "sys/worker.h"
+#include "sys/work_queue.h"
 
+#include <pthread.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,19 +37,18 @@ struct job {
 	struct user_job user; /* pin.len 0: the query has no PIN */
 	enum status status;
 	struct whois whois;
-	struct ocn_job queued;
+	struct work_item queued;
 };
 
 struct whois_door {
 	const struct query_env *env;
 	struct service *service;
-	struct worker worker;
-	/* under the worker's mutex: */
-	struct ocn_queue queue;
-	struct ocn_shares *shares; /* of unanswered queries */
+	struct work_queue *queue;
+	pthread_mutex_t mutex;
+	struct ocn_shares *shares; /* of unanswered queries; under the mutex */
 };
 
-/* --- the whois thread */
+/* --- on a worker */
 
 static enum status
 on_first_node(void *arg, struct blob owner, const struct node *node)
@@ -80,24 +79,6 @@ source_exists(void *arg, struct blob owner, bool *out)
 	enum status status = service_walk(service, owner, on_first_node, out,
 	    &reason);
 	return *out ? OK : status;
-}
-
-/* Wait for a job and remove it from the queue. NULL: the thread is to stop. */
-static struct job *
-next_job(struct whois_door *door)
-{
-	struct ocn_job *queued;
-
-	pthread_mutex_lock(&door->worker.mutex);
-	while ((queued = ocn_queue_begin(&door->queue)) == NULL &&
-	    worker_wait(&door->worker))
-		continue;
-	if (queued != NULL)
-		ocn_queue_finish(&door->queue);
-	pthread_mutex_unlock(&door->worker.mutex);
-	if (queued == NULL)
-		return NULL;
-	return (void *)((char *)queued - offsetof(struct job, queued));
 }
 
 static enum status
@@ -151,36 +132,21 @@ find(struct job *job)
 	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
 }
 
-static void *
-whois_thread(void *arg)
+static void
+look_up(void *arg)
 {
-	struct whois_door *door = arg;
-	struct job *job;
+	struct job *job = arg;
 
-	while ((job = next_job(door)) != NULL) {
-		job->status = find(job);
-		job->whois.is_for_user = job->user.result == USER_RIGHT;
-		/* with another PIN the data may be those of the next user */
-		if (job->whois.is_for_user &&
-		    !user_worker_is_current(job->asker.users, &job->user))
-			job->status = ERR_STALE;
-		net_post(job->ticket);
-	}
-	return NULL;
+	job->status = find(job);
+	job->whois.is_for_user = job->user.result == USER_RIGHT;
+	/* with another PIN the data may be those of the next user */
+	if (job->whois.is_for_user &&
+	    !user_worker_is_current(job->asker.users, &job->user))
+		job->status = ERR_STALE;
+	net_post(job->ticket);
 }
 
 /* --- any thread */
-
-static void
-enqueue(struct job *job)
-{
-	struct whois_door *door = job->door;
-
-	pthread_mutex_lock(&door->worker.mutex);
-	ocn_queue_add(&door->queue, &job->queued, &job->asks);
-	pthread_cond_signal(&door->worker.wake);
-	pthread_mutex_unlock(&door->worker.mutex);
-}
 
 /* The answer for a PIN that is not right. @return ERR_BUSY: SERVFAIL. */
 static enum status
@@ -196,7 +162,7 @@ on_user_checked(struct user_job *user)
 	struct job *job = user->arg;
 
 	if (user->result == USER_RIGHT) {
-		enqueue(job);
+		work_queue_add(job->door->queue, &job->queued);
 		return;
 	}
 	if (refuse_user(&job->whois, user->result) == ERR_BUSY)
@@ -211,9 +177,9 @@ job_destroy(struct job *job)
 {
 	struct whois_door *door = job->door;
 
-	pthread_mutex_lock(&door->worker.mutex);
+	pthread_mutex_lock(&door->mutex);
 	ocn_shares_give(door->shares, &job->asks, 0);
-	pthread_mutex_unlock(&door->worker.mutex);
+	pthread_mutex_unlock(&door->mutex);
 	sec_wipe(job->message, job->message_len);
 	arena_fini(&job->arena);
 	free(job);
@@ -251,15 +217,18 @@ job_create(struct whois_door *door, const struct past_reader *reader)
 	else if (reader->ocn[0] != '\0')
 		asks.role = ROLE_CARRIER;
 	memcpy(asks.ocn, reader->ocn, sizeof asks.ocn);
-	pthread_mutex_lock(&door->worker.mutex);
+	pthread_mutex_lock(&door->mutex);
 	bool has_room = ocn_shares_take(door->shares, &asks, 0);
-	pthread_mutex_unlock(&door->worker.mutex);
+	pthread_mutex_unlock(&door->mutex);
 	if (!has_room)
 		return NULL;
 	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;
 	job->door = door;
 	job->asks = asks;
+	job->queued = (struct work_item){
+		.run = look_up, .arg = job, .account = ocn_account(&asks)
+	};
 	arena_init(&job->arena);
 	return job;
 }
@@ -296,7 +265,7 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 		return ERR_BUSY;
 	}
 	if (wanted->pin.len == 0) {
-		enqueue(job);
+		work_queue_add(job->door->queue, &job->queued);
 		return OK;
 	}
 	job->user = (struct user_job){ .client = client,
@@ -311,23 +280,18 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 
 /* --- start and stop */
 
-enum status
-whois_door_start(struct whois_door **out, const struct query_env *env,
+struct whois_door *
+whois_door_start(const char *name, const struct query_env *env,
     struct service *service)
 {
 	struct whois_door *door = xcalloc(1, sizeof *door);
 
 	door->env = env;
 	door->service = service;
-	ocn_queue_init(&door->queue);
+	door->queue = work_queue_create(name, WORK_NORMAL);
+	pthread_mutex_init(&door->mutex, NULL);
 	door->shares = ocn_shares_create(WHOIS_JOBS_MAX, 0);
-	if (worker_start(&door->worker, whois_thread, door) != OK) {
-		ocn_shares_destroy(door->shares);
-		free(door);
-		return ERR_BUSY;
-	}
-	*out = door;
-	return OK;
+	return door;
 }
 
 void
@@ -335,7 +299,8 @@ whois_door_stop(struct whois_door *door)
 {
 	if (door == NULL)
 		return;
-	worker_stop(&door->worker);
+	work_queue_destroy(door->queue);
+	pthread_mutex_destroy(&door->mutex);
 	ocn_shares_destroy(door->shares);
 	free(door);
 }

@@ -1,14 +1,14 @@
 /*
  * Queries that take longer: for whois data, for the history of a number, for
  * free numbers and for tables. They read the disk or search. So a query thread
- * does not answer them itself: it passes the query to another thread, and
- * answers when the data come back. There is a door with a thread for each of
- * the four kinds, so that no kind waits for the others. If too many queries
- * wait there, the answer is SERVFAIL. The OCNs share the room and take turns;
- * all queries without a key count as one more. A query with a PIN enters only
- * after doors/user_worker.h has found the PIN right.
+ * does not answer them itself: it passes the query to a worker, and answers
+ * when the data come back. There is a door with a work queue for each of the
+ * four kinds, so that no kind waits for the others. If too many queries wait
+ * there, the answer is SERVFAIL. The OCNs share the room and take turns; all
+ * queries without a key count as one more. A query with a PIN enters only after
+ * doors/user_worker.h has found the PIN right.
  *
- *	query thread                               whois thread
+ *	query thread                               worker
  *	query_answer: wants_whois
  *	whois_door_take: net_defer, queue -------> whois_find: store, image
  *	resume (doors/deferred.h) <-- net_post -----
@@ -39,14 +39,14 @@ struct whois_asker {
 };
 
 /*
- * Start the thread.
+ * Create a door.
+ * @param name of its work queue.
  * @param env, service must outlive it.
- * @return OK; ERR_BUSY if no thread can be made.
  */
-MUST_CHECK enum status whois_door_start(struct whois_door **out,
+struct whois_door *whois_door_start(const char *name,
     const struct query_env *env, struct service *service);
 
-/* Stop the thread. All queries must have been answered. NULL is allowed. */
+/* Free a door. All queries must have been answered. NULL is allowed. */
 void whois_door_stop(struct whois_door *door);
 
 /*

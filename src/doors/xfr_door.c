@@ -1,6 +1,6 @@
 /*
- * The transfer thread gives each transfer a turn, then waits until one of them
- * can go on.
+ * One job runs while there are transfers. It gives each a turn, then waits
+ * until one of them can go on.
  */
 #include "doors/xfr_door.h"
 
@@ -15,6 +15,7 @@
 #include "sys/wakeup.h"
 #include "sys/clock.h"
 #include "sys/log.h"
+#include "sys/work_queue.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -44,7 +45,7 @@ struct transfer {
 	struct actor asks;
 	bool has_room;
 	bool is_done;
-	/* used by the transfer thread alone: */
+	/* used by the job alone: */
 	int fd;
 	struct xfr *xfr;                     /* NULL: not begun yet */
 	const struct image_version *version; /* pinned; NULL: released */
@@ -66,9 +67,10 @@ struct xfr_door {
 	const struct query_env *env;
 	struct service *service;
 	struct feed_source feed;
-	pthread_t id;
+	struct work_queue *work;
+	struct work_item job;
 	int wakeup; /* signalled when a transfer is queued */
-	/* used by the transfer thread alone: */
+	/* used by the job alone: */
 	struct transfer_list transfers;
 	struct differences differences;
 	bool is_crowded; /* some transfers wait for a place */
@@ -79,7 +81,6 @@ struct xfr_door {
 	struct ocn_shares *shares;  /* those of carriers */
 	uint32_t write_ms;          /* tcp.write */
 	uint64_t end_ms;            /* when all transfers are cut off */
-	bool is_stopping;
 };
 
 /* Time and limits of one turn. */
@@ -97,7 +98,7 @@ enum progress {
 	CUT_OFF,
 };
 
-/* --- one transfer, in the transfer thread */
+/* --- one transfer, in the job */
 
 static size_t
 image_used(const struct xfr_door *door)
@@ -274,8 +275,8 @@ finish(struct transfer *transfer, enum progress progress)
 
 /* --- all of them */
 
-/* Fetch new transfers and limits. @return false if the thread is to stop. */
-static bool
+/* Fetch new transfers and limits. */
+static void
 prepare_turn(struct xfr_door *door, struct turn *turn)
 {
 	turn->now_ms = clock_mono_ms();
@@ -283,11 +284,9 @@ prepare_turn(struct xfr_door *door, struct turn *turn)
 	TAILQ_CONCAT(&door->transfers, &door->queue, entry);
 	turn->end_ms = door->end_ms;
 	turn->write_ms = door->write_ms;
-	bool is_stopping = door->is_stopping;
 	pthread_mutex_unlock(&door->mutex);
 	if (door->is_crowded && turn->write_ms > XFR_CROWDED_MS)
 		turn->write_ms = XFR_CROWDED_MS;
-	return !is_stopping;
 }
 
 /* Give a turn to the first XFR_ACTIVE_MAX transfers. One that ends in its turn
@@ -341,15 +340,19 @@ wait_for_clients(const struct xfr_door *door, bool is_ready)
 		wakeup_clear(door->wakeup);
 }
 
-static void *
-transfer_thread(void *arg)
+static void
+send_transfers(void *arg)
 {
 	struct xfr_door *door = arg;
 	struct turn turn;
 
-	while (prepare_turn(door, &turn))
-		wait_for_clients(door, take_turns(door, &turn));
-	return NULL;
+	for (;;) {
+		prepare_turn(door, &turn);
+		bool is_ready = take_turns(door, &turn);
+		if (TAILQ_EMPTY(&door->transfers))
+			return;
+		wait_for_clients(door, is_ready);
+	}
 }
 
 /* --- the query threads */
@@ -389,7 +392,9 @@ resume(struct deferred *deferred)
 	pthread_mutex_lock(&door->mutex);
 	TAILQ_INSERT_TAIL(&door->queue, transfer, entry);
 	pthread_mutex_unlock(&door->mutex);
+	/* the job may be running, or about to return, or neither */
 	wakeup_signal(door->wakeup);
+	work_queue_add(door->work, &door->job);
 }
 
 /* Keep the query, and the key that signs the transfer. */
@@ -476,13 +481,12 @@ xfr_door_start(struct xfr_door **out, const struct query_env *env,
 	door->end_ms = UINT64_MAX;
 	pthread_mutex_init(&door->mutex, NULL);
 	door->wakeup = wakeup_open();
-	if (door->wakeup < 0 ||
-	    pthread_create(&door->id, NULL, transfer_thread, door) != 0) {
-		if (door->wakeup >= 0)
-			close(door->wakeup);
+	if (door->wakeup < 0) {
 		free(door);
 		return ERR_BUSY;
 	}
+	door->work = work_queue_create("transfer", WORK_NORMAL);
+	door->job = (struct work_item){ .run = send_transfers, .arg = door };
 	door->shares = ocn_shares_create(XFR_CARRIERS_MAX, 0);
 	*out = door;
 	return OK;
@@ -512,12 +516,8 @@ xfr_door_stop(struct xfr_door *door)
 {
 	if (door == NULL)
 		return;
-	pthread_mutex_lock(&door->mutex);
+	work_queue_destroy(door->work);
 	require(door->n == 0);
-	door->is_stopping = true;
-	pthread_mutex_unlock(&door->mutex);
-	wakeup_signal(door->wakeup);
-	pthread_join(door->id, NULL);
 	close(door->wakeup);
 	pthread_mutex_destroy(&door->mutex);
 	differences_fini(&door->differences);

@@ -1,6 +1,6 @@
 /*
  * Zone transfers to secondaries (AXFR, RFC 5936; IXFR, RFC 1995). A query
- * thread lends the connection. One thread serves all transfers in turn, 64 KiB
+ * thread lends the connection. One worker serves all transfers in turn, 64 KiB
  * at a time, so a slow secondary delays no other.
  *
  * A transfer is cut off if the secondary reads nothing for the time that the
@@ -8,7 +8,7 @@
  * transfer keeps more than XFR_HELD_MAX bytes of old versions from being freed.
  * While other transfers wait for a place, the time is at most XFR_CROWDED_MS.
  *
- *	query thread                                transfer thread
+ *	query thread                                worker
  *	query_answer: wants_transfer
  *	xfr_door_take: net_lend
  *	resume: the connection is free, queue ----> xfr_step, send, ... in turn
@@ -41,9 +41,9 @@ enum {
 struct xfr_door;
 
 /*
- * Start the thread.
+ * Create the door.
  * @param env, service must outlive it.
- * @return OK; ERR_BUSY if no thread can be made.
+ * @return OK; ERR_BUSY if no file descriptor is free.
  */
 MUST_CHECK enum status xfr_door_start(struct xfr_door **out,
     const struct query_env *env, struct service *service,
@@ -56,7 +56,7 @@ void xfr_door_limit(struct xfr_door *door, const struct net_limits *limits);
  * Any thread may call it. NULL is allowed. */
 void xfr_door_end(struct xfr_door *door);
 
-/* Stop the thread. All transfers must have ended. NULL is allowed. */
+/* Free the door. All transfers must have ended. NULL is allowed. */
 void xfr_door_stop(struct xfr_door *door);
 
 /*

@@ -2,8 +2,8 @@
  * Keeps the past within bounds. Old segments of the journal go into the
  * archive; the oldest segments of the archive are removed once a copy of the
  * whole state holds their effect. So the store can always be made again, and
- * the results of signed requests are kept long enough. Runs in a thread of its
- * own, beside the engine's.
+ * the results of signed requests are kept long enough. Runs on a worker, beside
+ * the engine thread.
  *
  * Changes also expire, because they hold personal data of former users. A
  * segment ends when its first slot is a quarter of `keep` old. It is removed

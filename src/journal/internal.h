@@ -7,6 +7,7 @@
 #include "journal/journal.h"
 #include "journal/layout.h"
 #include "sys/parallel_sync.h"
+#include "sys/work_queue.h"
 
 #include <pthread.h>
 #include <stdbool.h>
@@ -237,25 +238,22 @@ MUST_CHECK enum status scan_tail(struct scan *scan, struct reason *reason);
 /* Close the file and free the memory, but not the index. */
 void scan_fini(struct scan *scan);
 
-/* --- spare.c: makes the next segment ahead of time, on a thread of its own */
+/* --- spare.c: makes the next segment ahead of time, on a worker */
 
 struct spare {
 	const struct journal_config *config;
-	pthread_t thread;
-	pthread_mutex_t lock;
-	pthread_cond_t changed;
-	bool is_started;
-	bool is_stopping;
-	uint32_t wanted;    /* segment to make; 0: none */
-	uint32_t ready;     /* segment that is made; 0: none */
-	size_t made_len;    /* bytes of the one that is being made */
-	enum status status; /* of the last attempt */
+	struct work_queue *queue;
+	struct work_item job;
+	pthread_mutex_t lock; /* for the next three */
+	uint32_t wanted;      /* segment to make; 0: none */
+	uint32_t ready;       /* segment that is made; 0: none */
+	size_t made_len;      /* bytes of the one that is being made */
+	enum status status;   /* of the last attempt; the job's while it runs */
 	struct reason reason;
 };
 
-/* Start the thread. @return OK, ERR_BUSY with reason. */
-MUST_CHECK enum status spare_start(struct spare *spare,
-    const struct journal_config *config, struct reason *reason);
+/* Initialise `spare`. @param config must outlive it. */
+void spare_start(struct spare *spare, const struct journal_config *config);
 
 /* Have this segment made. */
 void spare_want(struct spare *spare, uint32_t number);
@@ -271,7 +269,7 @@ size_t spare_lacks(struct spare *spare, uint32_t number);
 MUST_CHECK enum status spare_take(struct spare *spare, uint32_t number,
     struct reason *reason);
 
-/* Stop the thread and wait for its end. */
+/* Give up the segment that is being made. A zeroed `spare` is allowed. */
 void spare_stop(struct spare *spare);
 
 /* --- the journal itself */

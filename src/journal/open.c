@@ -287,10 +287,9 @@ open_all(struct journal *journal, struct opening *o, journal_replay_fn *replay,
 	if (archived != OK && archived != ERR_DAMAGED)
 		return archived;
 	status = repair(journal, o, reason);
-	if (status == OK)
-		status = spare_start(&journal->spare, o->config, reason);
 	if (status != OK)
 		return status;
+	spare_start(&journal->spare, o->config);
 	/* If an archived segment is damaged, older ones may still be good. Keep
 	 * them. */
 	if (archived == OK)

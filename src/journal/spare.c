@@ -5,8 +5,6 @@
  */
 #include "journal/internal.h"
 
-#include <string.h>
-
 /* Called by segment_make before each slice. */
 static bool
 must_stop(void *arg, size_t at)
@@ -15,67 +13,50 @@ must_stop(void *arg, size_t at)
 
 	pthread_mutex_lock(&spare->lock);
 	spare->made_len = at;
-	bool is_stopping = spare->is_stopping;
 	pthread_mutex_unlock(&spare->lock);
-	return is_stopping;
+	return work_queue_is_closed(spare->queue);
 }
 
-static void *
-run(void *arg)
+static void
+make_wanted(void *arg)
 {
 	struct spare *spare = arg;
 
 	pthread_mutex_lock(&spare->lock);
-	while (!spare->is_stopping) {
-		if (spare->wanted == 0) {
-			pthread_cond_wait(&spare->changed, &spare->lock);
-			continue;
-		}
-		uint32_t number = spare->wanted;
-		struct reason reason = { "" };
-		pthread_mutex_unlock(&spare->lock);
-		enum status status = segment_make(spare->config, number,
-		    must_stop, spare, &reason);
-		pthread_mutex_lock(&spare->lock);
-		spare->status = status;
-		spare->reason = reason;
-		spare->wanted = 0;
-		spare->made_len = 0;
-		if (status == OK)
-			spare->ready = number;
-		pthread_cond_broadcast(&spare->changed);
-	}
+	const uint32_t number = spare->wanted;
 	pthread_mutex_unlock(&spare->lock);
-	return NULL;
+	if (number == 0)
+		return;
+	spare->status = segment_make(spare->config, number, must_stop, spare,
+	    &spare->reason);
+	pthread_mutex_lock(&spare->lock);
+	if (spare->wanted == number)
+		spare->wanted = 0;
+	spare->made_len = 0;
+	if (spare->status == OK)
+		spare->ready = number;
+	pthread_mutex_unlock(&spare->lock);
 }
 
-enum status
-spare_start(struct spare *spare, const struct journal_config *config,
-    struct reason *reason)
+void
+spare_start(struct spare *spare, const struct journal_config *config)
 {
-	*spare = (struct spare){ .config = config };
+	*spare = (struct spare){ .config = config,
+		.queue = work_queue_create("segment", WORK_NORMAL),
+		.job = { .run = make_wanted, .arg = spare } };
 	pthread_mutex_init(&spare->lock, NULL);
-	pthread_cond_init(&spare->changed, NULL);
-	int error = pthread_create(&spare->thread, NULL, run, spare);
-	if (error != 0) {
-		reason_set(reason, "cannot start a thread: %s",
-		    strerror(error));
-		pthread_cond_destroy(&spare->changed);
-		pthread_mutex_destroy(&spare->lock);
-		return ERR_BUSY;
-	}
-	spare->is_started = true;
-	return OK;
 }
 
 void
 spare_want(struct spare *spare, uint32_t number)
 {
 	pthread_mutex_lock(&spare->lock);
-	if (spare->ready != number)
+	const bool is_new = spare->ready != number && spare->wanted != number;
+	if (is_new)
 		spare->wanted = number;
-	pthread_cond_broadcast(&spare->changed);
 	pthread_mutex_unlock(&spare->lock);
+	if (is_new)
+		work_queue_add(spare->queue, &spare->job);
 }
 
 void
@@ -100,37 +81,21 @@ spare_lacks(struct spare *spare, uint32_t number)
 enum status
 spare_take(struct spare *spare, uint32_t number, struct reason *reason)
 {
-	enum status status = OK;
-
-	pthread_mutex_lock(&spare->lock);
-	for (int attempt = 0; attempt < 2 && spare->ready != number;
-	     attempt++) {
-		if (spare->wanted != number) {
-			spare->wanted = number;
-			pthread_cond_broadcast(&spare->changed);
-		}
-		while (spare->wanted == number)
-			pthread_cond_wait(&spare->changed, &spare->lock);
+	for (int attempt = 0; attempt < 2; attempt++) {
+		spare_want(spare, number);
+		work_queue_wait(spare->queue);
+		if (spare->ready == number)
+			return OK;
 	}
-	if (spare->ready != number) {
-		status = spare->status;
-		*reason = spare->reason;
-	}
-	pthread_mutex_unlock(&spare->lock);
-	return status;
+	*reason = spare->reason;
+	return spare->status;
 }
 
 void
 spare_stop(struct spare *spare)
 {
-	if (!spare->is_started)
+	if (spare->queue == NULL)
 		return;
-	pthread_mutex_lock(&spare->lock);
-	spare->is_stopping = true;
-	pthread_cond_broadcast(&spare->changed);
-	pthread_mutex_unlock(&spare->lock);
-	pthread_join(spare->thread, NULL);
-	pthread_cond_destroy(&spare->changed);
+	work_queue_destroy(spare->queue);
 	pthread_mutex_destroy(&spare->lock);
-	spare->is_started = false;
 }

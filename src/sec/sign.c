@@ -8,6 +8,7 @@
 #include "base/xalloc.h"
 #include "dnssec/rrsig.h"
 #include "sec/sec.h"
+#include "sys/thread.h"
 
 #include <pthread.h>
 #include <sodium.h>
@@ -126,7 +127,7 @@ begin(void *arg, const struct sign_job *jobs, size_t n)
 	*work = (struct work){ .secrets = env->secrets, .jobs = jobs, .n = n };
 	/* if no thread can be made, the caller's does more */
 	while (work->n_others + 1 < n_threads &&
-	    pthread_create(&work->others[work->n_others], NULL, do_work,
+	    thread_spawn(&work->others[work->n_others], "sign", do_work,
 		work) == 0)
 		work->n_others++;
 	return work;

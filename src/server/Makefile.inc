@@ -13,8 +13,8 @@ src_libserver_a_SOURCES = \
 	src/server/server.h \
 	src/server/tls_port.c \
 	src/server/tls_port.h \
-	src/server/trim_thread.c \
-	src/server/trim_thread.h
+	src/server/trim_job.c \
+	src/server/trim_job.h
 
 sbin_PROGRAMS += e164d
 e164d_SOURCES = src/server/main.c

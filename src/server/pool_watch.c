@@ -11,8 +11,7 @@
 #include "registry/low_pool.h"
 #include "service/usage.h"
 #include "sys/clock.h"
-#include "sys/priority.h"
-#include "sys/worker.h"
+#include "sys/work_queue.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -26,7 +25,9 @@ enum {
 struct pool_watch {
 	struct service *service;
 	unsigned percent;
-	struct worker worker;
+	struct work_queue *queue;
+	struct work_item job;
+	uint64_t counted_slot;         /* the marks are right for this one */
 	struct submission *submission; /* that the present count fills */
 	struct request_rr *changes;    /* its MARKS_MAX */
 };
@@ -36,7 +37,7 @@ is_over(void *arg)
 {
 	struct pool_watch *watch = arg;
 
-	return !worker_pause(&watch->worker, 0);
+	return work_queue_is_closed(watch->queue);
 }
 
 static enum status
@@ -111,42 +112,33 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	return false;
 }
 
-static void *
-watch_main(void *arg)
+static void
+run_round(void *arg)
 {
 	struct pool_watch *watch = arg;
-	uint64_t counted_slot = 0;
-	unsigned spent_ms = 0;
+	const uint64_t began_ms = clock_thread_cpu_ms();
+	struct engine_status now;
 
-	priority_lower();
-	while (worker_pause(&watch->worker,
-	    PAUSE_MS + PAUSE_FACTOR * spent_ms)) {
-		uint64_t began_ms = clock_thread_cpu_ms();
-		struct engine_status now;
-		service_status(watch->service, &now);
-		if (now.slot_applied != counted_slot &&
-		    strcmp(now.leader, now.registrar) == 0 &&
-		    count_pools(watch, &now))
-			counted_slot = now.slot_applied;
-		spent_ms = (unsigned)(clock_thread_cpu_ms() - began_ms);
-	}
-	return NULL;
+	service_status(watch->service, &now);
+	if (now.slot_applied != watch->counted_slot &&
+	    strcmp(now.leader, now.registrar) == 0 && count_pools(watch, &now))
+		watch->counted_slot = now.slot_applied;
+	const unsigned spent_ms = (unsigned)(clock_thread_cpu_ms() - began_ms);
+	work_queue_schedule(watch->queue, &watch->job,
+	    PAUSE_MS + PAUSE_FACTOR * spent_ms);
 }
 
-enum status
-pool_watch_start(struct pool_watch **out, struct service *service,
-    unsigned percent)
+struct pool_watch *
+pool_watch_start(struct service *service, unsigned percent)
 {
 	struct pool_watch *watch = xcalloc(1, sizeof *watch);
 
 	watch->service = service;
 	watch->percent = percent;
-	if (worker_start(&watch->worker, watch_main, watch) != OK) {
-		free(watch);
-		return ERR_BUSY;
-	}
-	*out = watch;
-	return OK;
+	watch->queue = work_queue_create("pool-watch", WORK_BACKGROUND);
+	watch->job = (struct work_item){ .run = run_round, .arg = watch };
+	work_queue_schedule(watch->queue, &watch->job, PAUSE_MS);
+	return watch;
 }
 
 void
@@ -154,6 +146,6 @@ pool_watch_stop(struct pool_watch *watch)
 {
 	if (watch == NULL)
 		return;
-	worker_stop(&watch->worker);
+	work_queue_destroy(watch->queue);
 	free(watch);
 }

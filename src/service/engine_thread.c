@@ -8,6 +8,7 @@
 #include "sys/clock.h"
 #include "sys/log.h"
 #include "sys/span.h"
+#include "sys/thread.h"
 
 #include <pthread.h>
 #include <stdio.h>
@@ -240,7 +241,8 @@ engine_thread_create(struct engine *engine)
 enum status
 engine_thread_start(struct engine_thread *thread)
 {
-	if (pthread_create(&thread->id, NULL, engine_thread_main, thread) != 0)
+	if (thread_spawn(&thread->id, "engine", engine_thread_main, thread) !=
+	    0)
 		return ERR_BUSY;
 	thread->is_running = true;
 	return OK;

@@ -12,6 +12,7 @@
 #include "state/registrar_address.h"
 #include "sys/clock.h"
 #include "sys/log.h"
+#include "sys/thread.h"
 #include "sys/wakeup.h"
 #include "xfr/name_servers.h"
 #include "xfr/notify.h"
@@ -626,7 +627,8 @@ notifier_start(struct notifier **out, const struct dname *apex,
 	if (notifier->reader != NULL)
 		publish_sleep(notifier->reader);
 	if (notifier->wakeup < 0 || notifier->reader == NULL ||
-	    pthread_create(&notifier->id, NULL, notifier_main, notifier) != 0) {
+	    thread_spawn(&notifier->id, "notify", notifier_main, notifier) !=
+		0) {
 		notifier_destroy(notifier);
 		return ERR_BUSY;
 	}

@@ -20,9 +20,13 @@ src_libsys_a_SOURCES = \
 	src/sys/priority.h \
 	src/sys/span.c \
 	src/sys/span.h \
+	src/sys/thread.c \
+	src/sys/thread.h \
 	src/sys/tls.c \
 	src/sys/tls.h \
 	src/sys/wakeup.c \
 	src/sys/wakeup.h \
+	src/sys/work_queue.c \
+	src/sys/work_queue.h \
 	src/sys/worker.c \
 	src/sys/worker.h

@@ -1,54 +1,29 @@
 /*
- * Syncs two files at the same time. Between `begin` and `end` the fields `fd`
- * and `error` belong to the thread, otherwise to the caller.
+ * Syncs two files at the same time. While the job is queued, `fd` and `error`
+ * belong to it.
  */
 #include "sys/parallel_sync.h"
 
-#include "base/check.h"
 #include "base/xalloc.h"
+#include "sys/work_queue.h"
 
 #include <errno.h>
-#include <pthread.h>
-#include <semaphore.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 struct parallel_sync {
-	pthread_t thread;
-	bool is_running;
-	bool is_stopping;
-	sem_t begin;
-	sem_t end;
-	int fd;    /* to be synced by the thread */
-	int error; /* errno of that sync; 0: the file is durable */
+	struct work_queue *queue;
+	struct work_item job;
+	int fd;
+	int error; /* errno of the job's sync; 0: the file is durable */
 };
 
 static void
-wait_for(sem_t *sem)
-{
-	while (sem_wait(sem) != 0)
-		ensure(errno == EINTR);
-}
-
-static int
-sync_one(int fd)
-{
-	return fdatasync(fd) == 0 ? 0 : errno;
-}
-
-static void *
-run(void *arg)
+sync_other(void *arg)
 {
 	struct parallel_sync *sync = arg;
 
-	for (;;) {
-		wait_for(&sync->begin);
-		if (sync->is_stopping)
-			return NULL;
-		sync->error = sync_one(sync->fd);
-		(void)sem_post(&sync->end);
-	}
+	sync->error = fdatasync(sync->fd) == 0 ? 0 : errno;
 }
 
 struct parallel_sync *
@@ -56,9 +31,8 @@ parallel_sync_create(void)
 {
 	struct parallel_sync *sync = xcalloc(1, sizeof *sync);
 
-	ensure(sem_init(&sync->begin, 0, 0) == 0);
-	ensure(sem_init(&sync->end, 0, 0) == 0);
-	sync->is_running = pthread_create(&sync->thread, NULL, run, sync) == 0;
+	sync->queue = work_queue_create("sync", WORK_NORMAL);
+	sync->job = (struct work_item){ .run = sync_other, .arg = sync };
 	return sync;
 }
 
@@ -67,13 +41,7 @@ parallel_sync_destroy(struct parallel_sync *sync)
 {
 	if (sync == NULL)
 		return;
-	if (sync->is_running) {
-		sync->is_stopping = true;
-		(void)sem_post(&sync->begin);
-		(void)pthread_join(sync->thread, NULL);
-	}
-	(void)sem_destroy(&sync->begin);
-	(void)sem_destroy(&sync->end);
+	work_queue_destroy(sync->queue);
 	free(sync);
 }
 
@@ -81,13 +49,9 @@ int
 parallel_sync_files(struct parallel_sync *sync, int fd, int other)
 {
 	sync->fd = other;
-	if (sync->is_running)
-		(void)sem_post(&sync->begin);
-	int error = sync_one(fd);
-	if (sync->is_running)
-		wait_for(&sync->end);
-	else
-		sync->error = sync_one(other);
+	work_queue_add(sync->queue, &sync->job);
+	const int error = fdatasync(fd) == 0 ? 0 : errno;
+	work_queue_wait(sync->queue);
 	errno = error != 0 ? error : sync->error;
 	return errno == 0 ? 0 : -1;
 }

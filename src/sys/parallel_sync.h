@@ -1,18 +1,17 @@
 /*
  * Syncs two files at the same time, which takes little longer than one. The
- * second file is synced by a thread that waits for this. One thread at a time
- * may use a struct parallel_sync.
+ * second file is synced by a worker. One thread at a time may use a struct
+ * parallel_sync.
  */
 #ifndef SYS_PARALLEL_SYNC_H
 #define SYS_PARALLEL_SYNC_H
 
 struct parallel_sync;
 
-/* @return never NULL. If no thread can be started, files are synced one after
- * the other. */
+/* @return never NULL. */
 struct parallel_sync *parallel_sync_create(void);
 
-/* End the thread and free `sync`, which may be NULL. */
+/* Free `sync`, which may be NULL. */
 void parallel_sync_destroy(struct parallel_sync *sync);
 
 /*

@@ -5,6 +5,7 @@ by people and by programs."""
 import fcntl
 import json
 import os
+import pathlib
 import pty
 import re
 import select
@@ -17,6 +18,7 @@ import time
 import unittest
 
 import bed
+import group_bed
 import netns
 import wire
 
@@ -189,6 +191,45 @@ class CleanEnd(unittest.TestCase):
 
 
 class Threads(unittest.TestCase):
+    def test_idle(self):
+        """An idle member of a cluster with two query threads and every listener
+        has at most 12 threads. Each has a name that doc/architecture.md
+        explains."""
+        group = group_bed.Group(2)
+        self.addCleanup(group.stop)
+        one = group.members[1]
+        one.stop()
+        tls, proxy, secondary = (f"{bed.LOOPBACK}@{bed.free_port()}"
+                                 for _ in range(3))
+        one.write_config(f"  peer: {bed.LOOPBACK}@{one.peer_port}\n"
+                         f"  tls: [{tls}]\n  proxy: {proxy}\n"
+                         f"  status: {one.directory}/status.sock\n"
+                         f"secondaries: [{secondary}]\nthreads: 2\n")
+        one.start()
+        group.settle()
+        loops = ["e164d", "engine", "notify", "peers", "proxy", "query",
+                 "query", "store", "tls"]
+        has_tsan = b"__tsan_init" in pathlib.Path(
+            bed.program("e164d")).read_bytes()
+
+        def idle_names():
+            try:
+                names = [path.read_text().strip() for path in pathlib.Path(
+                    f"/proc/{one.child.pid}/task").glob("*/comm")]
+            except (FileNotFoundError, ProcessLookupError):
+                return None  # a spare worker has just exited
+            names = [name for name in names if name != "past"]
+            if has_tsan:
+                names.remove("e164d")  # it has a thread of its own
+            is_idle = len(names) <= 12 and not {"session", "stream"} & {*names}
+            return sorted(names) if is_idle else None
+        names = bed.until("at most 12 threads", idle_names)
+        self.assertEqual([name for name in names if name in loops], loops)
+        text = (pathlib.Path(__file__).parents[2] /
+                "doc/architecture.md").read_text()
+        for name in names:
+            self.assertIn(f"`{name}`", text[text.index("## Threads"):])
+
     @bed.slow
     def test_sixty_four(self):
         """Many more threads than cores: all start, answer and end."""

@@ -97,6 +97,7 @@ come_in(struct scene *scene)
 	assert_int_equal(client_connect(&client,
 			     scene->service.settings->control, &reason),
 	    OK);
+	control_accept(scene->door);
 	return client;
 }
 
@@ -515,6 +516,7 @@ take_frame__not_the_protocol__closed(void **state)
 		assert_int_equal(connect(fd, (struct sockaddr *)&address,
 				     sizeof address),
 		    0);
+		control_accept(scene->door);
 		assert_int_equal(send(fd, inputs[i].bytes, inputs[i].len, 0),
 		    inputs[i].len);
 		(void)shutdown(fd, SHUT_WR);

@@ -118,8 +118,8 @@ setup(void **state)
 	slow_ms = 0;
 	arena_init(&story.submission.arena);
 	*state = &story;
-	return pin_worker_start(&story.pool, &service, &secrets, &settings,
-	    NULL);
+	story.pool = pin_worker_start(&service, &secrets, &settings, NULL);
+	return 0;
 }
 
 static int
@@ -142,7 +142,7 @@ pin_worker_again__clock_is_behind__checked(void **state)
 
 	tries.wrong = TRIES_FREE + 1;
 	tries.last_ms = clock_wall_ms() + UINT64_C(3600) * 1000;
-	assert_true(pin_worker_take(story->pool, &story->job));
+	pin_worker_take(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(story->verdict.finding, PIN_NOT_CHECKED);
 	clock_pass(1000);
@@ -159,7 +159,7 @@ pin_worker_take__no_pin_at_all__as_a_wrong_one(void **state)
 	struct story *story = *state;
 
 	story->pins.pins[0].pin = (struct blob){ .data = NULL };
-	assert_true(pin_worker_take(story->pool, &story->job));
+	pin_worker_take(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(story->verdict.finding, PIN_IS_WRONG);
 	/* the verifier, the count at the number, and that of the OCN */
@@ -174,7 +174,7 @@ pin_worker_take__checked_too_late__given_up(void **state)
 	struct story *story = *state;
 
 	slow_ms = PIN_WAIT_MS;
-	assert_true(pin_worker_take(story->pool, &story->job));
+	pin_worker_take(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(n_submitted, 0);
 	assert_int_equal(story->submission.status, ERR_BUSY);
@@ -188,7 +188,7 @@ pin_worker_take__hardly_time_left__not_looked_at(void **state)
 	struct story *story = *state;
 
 	clock_pass(PIN_WAIT_MS - 1);
-	assert_true(pin_worker_take(story->pool, &story->job));
+	pin_worker_take(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(n_submitted, 0);
 	assert_int_equal(story->submission.status, ERR_BUSY);

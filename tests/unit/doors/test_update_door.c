@@ -180,7 +180,7 @@ setup(void **state)
 		.hash = &hash_ops_sodium,
 	};
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);
-	assert_int_equal(update_reader_start(&env.reader), OK);
+	env.reader = work_queue_create("update", WORK_NORMAL);
 	memset(&counters, 0, sizeof counters);
 	door = update_door_create(&env, &counters);
 	assert_int_equal(net_address_parse(&address, "127.0.0.1@1", &reason),
@@ -202,7 +202,7 @@ teardown(void **state)
 	(void)state;
 	close(client);
 	net_stop(net);
-	update_reader_stop(env.reader);
+	work_queue_destroy(env.reader);
 	update_door_destroy(door);
 	keyring_destroy(keyring);
 	mac_ops_openssl.release(key.mac);

@@ -90,7 +90,7 @@ spare_lacks__while_it_is_made__less_and_less(void **state)
 	(void)state;
 	sem_init(&arrived, 0, 0);
 	sem_init(&goes, 0, 0);
-	require(spare_start(&spare, &config, &reason) == OK);
+	spare_start(&spare, &config);
 	assert_int_equal(spare_lacks(&spare, NUMBER), config.segment_len);
 	spare_want(&spare, NUMBER);
 	for (size_t i = 0; i < SLICES; i++) {

@@ -1,0 +1,90 @@
+/*
+ * Calls trim_step again and again: at once while there is work, else every few
+ * seconds.
+ */
+#include "server/trim_job.h"
+
+#include "base/xalloc.h"
+#include "engine/trim.h"
+#include "sys/log.h"
+#include "sys/work_queue.h"
+
+#include <stdlib.h>
+
+enum {
+	IDLE_S = 5,   /* pause if there was nothing to do */
+	RETRY_S = 60, /* pause after a failure */
+};
+
+struct trim_job {
+	struct trim trim;
+	struct work_queue *queue;
+	struct work_item check; /* runs once */
+	struct work_item step;
+};
+
+static bool
+must_end(void *arg)
+{
+	struct trim_job *job = arg;
+
+	return work_queue_is_closed(job->queue);
+}
+
+static void
+run_check(void *arg)
+{
+	struct trim_job *job = arg;
+
+	engine_check_store(job->trim.engine, must_end, job);
+	work_queue_schedule(job->queue, &job->step, IDLE_S * 1000);
+}
+
+static void
+run_step(void *arg)
+{
+	struct trim_job *job = arg;
+	struct reason reason = { "" };
+	enum status status = trim_step(&job->trim, &reason);
+	unsigned pause_s = job->trim.is_waiting ? 1 : IDLE_S;
+
+	if (status == OK) {
+		pause_s = 0;
+	} else if (status != ERR_NOT_FOUND && status != ERR_CLOSED) {
+		log_reason(LOG_PAST_KEPT, reason.text);
+		pause_s = RETRY_S;
+	}
+	work_queue_schedule(job->queue, &job->step, pause_s * 1000);
+}
+
+struct trim_job *
+trim_job_start(struct engine *engine, const struct xfr_source *history,
+    struct past *past, const struct settings *settings)
+{
+	struct trim_job *job = xcalloc(1, sizeof *job);
+
+	job->trim = (struct trim){
+		.engine = engine,
+		.history = history,
+		.journal_bytes = settings->journal_bytes,
+		.archive_bytes = settings->archive_bytes,
+		.keep_ms = settings->keep_ms,
+		.past = past,
+		.must_end = must_end,
+		.arg = job,
+	};
+	job->queue = work_queue_create("trim", WORK_BACKGROUND);
+	job->check = (struct work_item){ .run = run_check, .arg = job };
+	job->step = (struct work_item){ .run = run_step, .arg = job };
+	work_queue_add(job->queue, &job->check);
+	return job;
+}
+
+void
+trim_job_stop(struct trim_job *job)
+{
+	if (job == NULL)
+		return;
+	work_queue_destroy(job->queue);
+	free(job);
+}
