@@ -121,10 +121,10 @@ link_next(struct link *link, enum peer_frame *type, struct blob *body)
 {
 	struct peer_head head;
 	size_t held = link->in.end - link->in.start;
-	const uint8_t *p = link->in.data + link->in.start;
 
 	if (held < PEER_HEAD)
 		return ERR_NOT_FOUND;
+	const uint8_t *p = link->in.data + link->in.start;
 	enum status status = peer_head_read(&head, p, link->most);
 	if (status != OK)
 		return status;

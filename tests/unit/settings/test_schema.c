@@ -135,11 +135,12 @@ settings_apply__some_differ__by_the_table(void **state)
 	assert_int_equal(taken.n + waiting.n, 0);
 	for (size_t i = 0; i < option_table_len; i++) {
 		static const char *const values[] = { "yes", "other", "/other",
-			"127.0.0.1@4242", "17", "777M", "2s", "json", "debug",
-			"192.0.2.1", "7d" };
+			"127.0.0.1@4242", "17", "777M", "8M", "2s", "json",
+			"debug", "192.0.2.1", "7d" };
 		const struct option *option = &option_table[i];
 		bool is_set = false;
-		for (size_t v = 0; v < 11 && !is_set; v++)
+		for (size_t v = 0;
+		     v < sizeof values / sizeof values[0] && !is_set; v++)
 			is_set = value_set(&loaded, option, values[v],
 				     &reason) == OK;
 		assert_true(is_set);
