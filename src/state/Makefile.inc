@@ -38,7 +38,7 @@ src_libstate_a_SOURCES = \
 	src/state/replica.h \
 	src/state/signing_table.c \
 	src/state/signing_table.h \
-	src/state/snapshot.c \
-	src/state/snapshot.h \
+	src/state/zone_cache.c \
+	src/state/zone_cache.h \
 	src/state/state_dir.c \
 	src/state/state_dir.h

@@ -16,7 +16,7 @@
  *	<state>/tls.pem        key by which other registrars know this one
  *	<state>/memory         what is remembered of them (state/peer_memory.h)
  *	<state>/cut            registrars that are cut off (state/cut_list.h)
- *	<state>/image          the image, for a quick start (state/snapshot.h)
+ *	<state>/image          the image, for a quick start (state/zone_cache.h)
  *	<state>/ballast        keeps room free for recovery on a full disk
  *	<state>/authority.key  key file of the first authority
  *

@@ -8,7 +8,7 @@
  * The writer is a forked child, as in Redis: copy-on-write gives it the image
  * of one slot, however large, while the engine goes on to the next.
  */
-#include "state/snapshot.h"
+#include "state/zone_cache.h"
 
 #include "base/check.h"
 #include "sec/hash.h"
@@ -57,7 +57,7 @@ add_piece(struct hash *chain, const void *data, size_t len)
 /* Make a head. @param out HEAD_LEN bytes. @param at the state that the image
  * shows. @param len of the image's memory. @param chain hash of it. */
 static void
-make_head(uint8_t *out, const struct snapshot *snapshot,
+make_head(uint8_t *out, const struct zone_cache *cache,
     const struct store_position *at, size_t len, const struct hash *chain)
 {
 	uint8_t keyed[SEAL_KEY_LEN + HEAD_LEN];
@@ -81,7 +81,7 @@ make_head(uint8_t *out, const struct snapshot *snapshot,
 	for (size_t i = 0; i < sizeof at->digest.lane / 8; i++)
 		write_u64(&w, at->digest.lane[i]);
 	ensure(!w.bad);
-	memcpy(keyed, snapshot->key, SEAL_KEY_LEN);
+	memcpy(keyed, cache->key, SEAL_KEY_LEN);
 	memcpy(keyed + SEAL_KEY_LEN, out, HEAD_LEN);
 	hash_ops_sodium.blake2b(&code, keyed, sizeof keyed);
 	sec_wipe(keyed, sizeof keyed);
@@ -92,10 +92,10 @@ make_head(uint8_t *out, const struct snapshot *snapshot,
 
 /* Read the image's memory. @param chain out: hash of it. */
 static enum status
-read_memory(struct snapshot *snapshot, int fd, const char *path, size_t len,
+read_memory(struct zone_cache *cache, int fd, const char *path, size_t len,
     struct hash *chain, struct reason *reason)
 {
-	uint8_t *region = snapshot->replica->region;
+	uint8_t *region = cache->replica->region;
 
 	for (size_t at = 0; at < len; at += PIECE_LEN) {
 		size_t want = len - at < PIECE_LEN ? len - at : PIECE_LEN;
@@ -150,10 +150,10 @@ head_position(const uint8_t head[HEAD_LEN])
  * @return OK; ERR_NOT_FOUND: the file is of no use for the store's slot, or was
  * written by another version of the program; others: it is damaged. */
 static enum status
-read_file(struct snapshot *snapshot, int fd, const char *path,
+read_file(struct zone_cache *cache, int fd, const char *path,
     struct store_position *at, struct reason *reason)
 {
-	struct replica *replica = snapshot->replica;
+	struct replica *replica = cache->replica;
 	uint8_t head[HEAD_LEN];
 	uint8_t wanted[HEAD_LEN];
 	struct hash chain = { { 0 } };
@@ -170,14 +170,14 @@ read_file(struct snapshot *snapshot, int fd, const char *path,
 	if (at->slot >= replica->at.slot || !store_is_whole(replica->store))
 		*at = replica->at;
 	/* Before reading it all, compare the head except for its hashes. */
-	make_head(wanted, snapshot, at, (size_t)len, &chain);
+	make_head(wanted, cache, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, CHAIN_AT) != 0 ||
 	    memcmp(head + SLOT_AT, wanted + SLOT_AT, CODE_AT - SLOT_AT) != 0)
 		return ERR_NOT_FOUND;
-	status = read_memory(snapshot, fd, path, (size_t)len, &chain, reason);
+	status = read_memory(cache, fd, path, (size_t)len, &chain, reason);
 	if (status != OK)
 		return status;
-	make_head(wanted, snapshot, at, (size_t)len, &chain);
+	make_head(wanted, cache, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, sizeof head) != 0)
 		return ERR_DAMAGED;
 	return image_adopt(&replica->image, replica->region,
@@ -185,19 +185,19 @@ read_file(struct snapshot *snapshot, int fd, const char *path,
 }
 
 bool
-snapshot_load(struct snapshot *snapshot, const struct journal_config *journal)
+zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 {
-	struct replica *replica = snapshot->replica;
+	struct replica *replica = cache->replica;
 	char path[STATE_FILE_MAX];
 	struct store_position at = { .slot = 0 };
 	struct reason reason = { "" };
 	uint64_t replayed = 0;
 
-	state_dir_file(path, snapshot->dir, "image");
+	state_dir_file(path, cache->dir, "image");
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 	if (fd < 0)
 		return false;
-	enum status status = read_file(snapshot, fd, path, &at, &reason);
+	enum status status = read_file(cache, fd, path, &at, &reason);
 	(void)close(fd);
 	if (status == OK && at.slot < replica->at.slot) {
 		status = image_replay(replica, journal, &at, &replayed,
@@ -210,8 +210,8 @@ snapshot_load(struct snapshot *snapshot, const struct journal_config *journal)
 		}
 	}
 	if (status == OK) {
-		snapshot->slot = at.slot;
-		snapshot->replay_len = replayed;
+		cache->slot = at.slot;
+		cache->replay_len = replayed;
 		return true;
 	}
 	replica->image = NULL;
@@ -246,9 +246,9 @@ write_at(int fd, const uint8_t *data, size_t len, size_t offset)
  * @param parent give up when this is no longer the parent process; 0: never.
  * @return 0 or an errno. */
 static int
-write_file(const struct snapshot *snapshot, int fd, pid_t parent)
+write_file(const struct zone_cache *cache, int fd, pid_t parent)
 {
-	const struct blob memory = image_memory(snapshot->replica->image);
+	const struct blob memory = image_memory(cache->replica->image);
 	struct hash chain = { { 0 } };
 	uint8_t head[HEAD_LEN];
 
@@ -262,92 +262,92 @@ write_file(const struct snapshot *snapshot, int fd, pid_t parent)
 			return error;
 		add_piece(&chain, memory.data + at, len);
 	}
-	make_head(head, snapshot, &snapshot->replica->at, memory.len, &chain);
+	make_head(head, cache, &cache->replica->at, memory.len, &chain);
 	return write_at(fd, head, sizeof head, 0);
 }
 
 void
-snapshot_cancel(struct snapshot *snapshot)
+zone_cache_cancel(struct zone_cache *cache)
 {
 	char path[STATE_FILE_MAX];
 
-	if (snapshot->writer != 0) {
-		(void)kill(snapshot->writer, SIGKILL);
-		(void)waitpid(snapshot->writer, NULL, 0);
+	if (cache->writer != 0) {
+		(void)kill(cache->writer, SIGKILL);
+		(void)waitpid(cache->writer, NULL, 0);
 	}
-	snapshot->writer = 0;
-	snapshot->new_slot = 0;
-	(void)unlink(state_dir_file(path, snapshot->dir, "image.new"));
+	cache->writer = 0;
+	cache->new_slot = 0;
+	(void)unlink(state_dir_file(path, cache->dir, "image.new"));
 }
 
 void
-snapshot_remove(struct snapshot *snapshot)
+zone_cache_remove(struct zone_cache *cache)
 {
 	char path[STATE_FILE_MAX];
 
-	snapshot_cancel(snapshot);
-	(void)unlink(state_dir_file(path, snapshot->dir, "image"));
-	snapshot->slot = 0;
-	snapshot->has_begun = false;
+	zone_cache_cancel(cache);
+	(void)unlink(state_dir_file(path, cache->dir, "image"));
+	cache->slot = 0;
+	cache->has_begun = false;
 }
 
 /* Log why image.new is of no use, and remove it. */
 static void
-give_up(struct snapshot *snapshot, const char *why)
+give_up(struct zone_cache *cache, const char *why)
 {
 	char path[STATE_FILE_MAX];
 	struct reason reason;
 
 	reason_set(&reason, "cannot write %s: %s",
-	    state_dir_file(path, snapshot->dir, "image.new"), why);
+	    state_dir_file(path, cache->dir, "image.new"), why);
 	log_reason(LOG_IMAGE_NOT_KEPT, reason.text);
-	snapshot_cancel(snapshot);
+	zone_cache_cancel(cache);
 }
 
 /* Create image.new for the present slot. It is always a new file, because the
  * writer of a killed process may still have the old one open.
  * @return its descriptor; -1: that failed, and is logged. */
 static int
-create_file(struct snapshot *snapshot)
+create_file(struct zone_cache *cache)
 {
 	char path[STATE_FILE_MAX];
 
-	snapshot_cancel(snapshot);
-	snapshot->new_slot = snapshot->replica->at.slot;
-	snapshot->replay_len = 0;
-	snapshot->has_begun = true;
-	int fd = open(state_dir_file(path, snapshot->dir, "image.new"),
+	zone_cache_cancel(cache);
+	cache->new_slot = cache->replica->at.slot;
+	cache->replay_len = 0;
+	cache->has_begun = true;
+	int fd = open(state_dir_file(path, cache->dir, "image.new"),
 	    O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0)
-		give_up(snapshot, strerror(errno));
+		give_up(cache, strerror(errno));
 	return fd;
 }
 
 void
-snapshot_on_slot(struct snapshot *snapshot, size_t len)
+zone_cache_on_slot(struct zone_cache *cache, size_t len)
 {
-	snapshot->replay_len += len +
-	    snapshot->replica->n_changed * REPLAY_NAME_BYTES;
+	cache->replay_len += len +
+	    cache->replica->n_changed * REPLAY_NAME_BYTES;
 }
 
 bool
-snapshot_is_due(const struct snapshot *snapshot)
+zone_cache_is_due(const struct zone_cache *cache)
 {
-	if (snapshot->new_slot != 0 || snapshot->replica->next.is_open)
+	if (cache->new_slot != 0 || cache->replica->next.is_open)
 		return false;
-	const size_t len = image_memory(snapshot->replica->image).len;
+	const size_t len = image_memory(cache->replica->image).len;
 	/* Without a file, all of the image counts as changed. */
-	const bool has_none = snapshot->slot == 0 && !snapshot->has_begun;
-	return snapshot->replay_len + (has_none ? len : 0) >=
-	    len / REPLAY_SHARE + SNAPSHOT_SLACK_LEN;
+	const bool has_none = cache->slot == 0 && !cache->has_begun;
+	return cache->replay_len + (has_none ? len : 0) >=
+	    len / REPLAY_SHARE + ZONE_CACHE_SLACK_LEN;
 }
 
 void
-snapshot_begin(struct snapshot *snapshot)
+zone_cache_begin(struct zone_cache *cache)
 {
 	const pid_t parent = getpid();
 
-	int fd = create_file(snapshot);
+	int fd = create_file(cache);
 	if (fd < 0)
 		return;
 	const pid_t child = fork();
@@ -356,71 +356,71 @@ snapshot_begin(struct snapshot *snapshot)
 		if (dup2(fd, 0) < 0)
 			_exit(errno);
 		closefrom(1);
-		_exit(write_file(snapshot, 0, parent));
+		_exit(write_file(cache, 0, parent));
 	}
 	if (child > 0)
-		snapshot->writer = child;
+		cache->writer = child;
 	else
-		give_up(snapshot, strerror(errno));
+		give_up(cache, strerror(errno));
 	(void)close(fd);
 }
 
 /* Collect the writer if it has ended. */
 static void
-reap_writer(struct snapshot *snapshot)
+reap_writer(struct zone_cache *cache)
 {
 	int how = 0;
 
-	const pid_t ended = waitpid(snapshot->writer, &how, WNOHANG);
+	const pid_t ended = waitpid(cache->writer, &how, WNOHANG);
 	if (ended == 0)
 		return;
-	snapshot->writer = 0;
+	cache->writer = 0;
 	if (ended < 0)
-		give_up(snapshot, strerror(errno));
+		give_up(cache, strerror(errno));
 	else if (WIFSIGNALED(how))
-		give_up(snapshot, "its writer was killed");
+		give_up(cache, "its writer was killed");
 	else if (WEXITSTATUS(how) != 0)
-		give_up(snapshot, strerror(WEXITSTATUS(how)));
+		give_up(cache, strerror(WEXITSTATUS(how)));
 }
 
 void
-snapshot_step(struct snapshot *snapshot)
+zone_cache_step(struct zone_cache *cache)
 {
 	char from[STATE_FILE_MAX];
 	char to[STATE_FILE_MAX];
 
-	if (snapshot->writer != 0)
-		reap_writer(snapshot);
-	if (snapshot->writer != 0 || snapshot->new_slot == 0 ||
-	    store_position(snapshot->replica->store).slot < snapshot->new_slot)
+	if (cache->writer != 0)
+		reap_writer(cache);
+	if (cache->writer != 0 || cache->new_slot == 0 ||
+	    store_position(cache->replica->store).slot < cache->new_slot)
 		return;
-	state_dir_file(from, snapshot->dir, "image.new");
-	state_dir_file(to, snapshot->dir, "image");
+	state_dir_file(from, cache->dir, "image.new");
+	state_dir_file(to, cache->dir, "image");
 	/* Exchange the files if possible. If a rename replaces a file, ext4
 	 * flushes the new one at once, and the journal's syncs wait for it. */
 	if (renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_EXCHANGE) != 0 &&
 	    rename(from, to) != 0) {
-		give_up(snapshot, strerror(errno));
+		give_up(cache, strerror(errno));
 		return;
 	}
-	snapshot->slot = snapshot->new_slot;
-	snapshot_cancel(snapshot); /* image.new is the old cache now */
+	cache->slot = cache->new_slot;
+	zone_cache_cancel(cache); /* image.new is the old cache now */
 }
 
 void
-snapshot_write(struct snapshot *snapshot)
+zone_cache_write(struct zone_cache *cache)
 {
-	struct replica *replica = snapshot->replica;
+	struct replica *replica = cache->replica;
 
-	if (snapshot->slot == replica->at.slot)
+	if (cache->slot == replica->at.slot)
 		return;
-	int fd = create_file(snapshot);
+	int fd = create_file(cache);
 	if (fd < 0)
 		return;
-	const int error = write_file(snapshot, fd, 0);
+	const int error = write_file(cache, fd, 0);
 	(void)close(fd);
 	if (error != 0)
-		give_up(snapshot, strerror(error));
+		give_up(cache, strerror(error));
 	else if (store_wait_briefly(replica->store, replica->at.slot) == OK)
-		snapshot_step(snapshot);
+		zone_cache_step(cache);
 }
