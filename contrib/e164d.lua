@@ -14,7 +14,7 @@ local types = {
 	[32] = "PULL", [33] = "JOIN",
 	[48] = "CHANGESET", [49] = "STATE", [50] = "NODES", [51] = "WELCOME",
 	[53] = "RECEIPTS",
-	[54] = "PAST",
+	[54] = "EVENTS",
 	[52] = "END",
 }
 local kinds = { "HELLO", "REMEMBER", "PREVOTE", "GRANTED", "PREPARE", "PROMISE",

@@ -4,13 +4,10 @@
 #include "base/check.h"
 #include "base/xalloc.h"
 #include "query/history.h"
-#include "sys/span.h"
 
 #include <stdlib.h>
 
 enum {
-	WAIT_MS = 10, /* between two looks for old ones */
-	WAIT_MAX_MS = 3000,
 	FRAME_BYTES = 64 * 1024, /* one event more than fits is no frame */
 };
 
@@ -80,21 +77,6 @@ send_history(struct service *service, const struct name_class *name,
 	return status;
 }
 
-/* Wait until the past has all slots that are applied now. */
-static enum status
-wait_for_past(struct service *service)
-{
-	struct engine_status now = { .serial = 0 };
-
-	service_status(service, &now);
-	for (unsigned ms = 0; ms < WAIT_MAX_MS; ms += WAIT_MS) {
-		if (service_past_last(service) >= now.slot_applied)
-			return OK;
-		span_sleep(WAIT_MS);
-	}
-	return ERR_BUSY;
-}
-
 /* Send all events after a slot. */
 static enum status
 send_since(struct service *service, const struct events_order *order,
@@ -102,10 +84,8 @@ send_since(struct service *service, const struct events_order *order,
 {
 	const struct changes_sink *sink = sending->sink;
 
-	enum status status = wait_for_past(service);
-	if (status == OK)
-		status = past_after(service->past, order->after_slot, take_part,
-		    sending);
+	enum status status = service_events_after(service, order->after_slot,
+	    take_part, sending);
 	return sink->is_over(sink->arg) ? ERR_CLOSED : status;
 }
 
@@ -126,9 +106,8 @@ events_read(struct service *service, const struct events_order *order,
 		status = send_since(service, order, &sending);
 	flush(&sending);
 	free(sending.room);
-	if (status == ERR_BUSY)
+	if (status == ERR_IO || status == ERR_DAMAGED)
 		reason_set(reason,
-		    "this registrar does not have all events yet: try again "
-		    "later, or ask another one");
+		    "this registrar cannot read its store: ask another one");
 	return status != OK ? status : sending.status;
 }

@@ -93,7 +93,7 @@ keys_list(struct service *service,
     struct reason *reason)
 {
 	struct key_walk walk = {
-		.each = each, .arg = arg, .use = service_key_use(service)
+		.each = each, .arg = arg, .use = service->key_use
 	};
 
 	return service_walk(service, key_top(), on_key, &walk, reason);

@@ -260,7 +260,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 static enum status
 make_keys(struct table *table)
 {
-	table->key_use = service_key_use(table->service);
+	table->key_use = table->service->key_use;
 	return walk(table, key_top(), on_key);
 }
 
@@ -358,7 +358,7 @@ make_slot(struct table *table)
 	while (low < high) {
 		uint64_t middle = low + (high - low) / 2;
 		uint64_t time_ms = 0;
-		enum status status = past_after(service->past, middle,
+		enum status status = service_events_after(service, middle,
 		    take_time, &time_ms);
 		if (status != OK)
 			return status;

@@ -58,6 +58,8 @@ struct engine_config {
 	uint64_t low_disk_bytes; /* with less free, ERR_FULL; 0: never */
 	bool is_sha1_allowed;    /* use TSIG keys for hmac-sha1 */
 	struct guesses_limit guesses;
+	struct key_use
+	    *key_use; /* notes the keys of applied slots; may be NULL */
 	/* Decide without other registrars: only for the first slot of a group,
 	 * and for `e164ctl recover`. */
 	bool votes_alone;

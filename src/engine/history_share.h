@@ -1,7 +1,7 @@
 /*
  * Counts how much history each carrier has caused lately. Events are kept for
- * ever (store/past.h), so a program that changes the same few numbers again and
- * again would fill the disks of all registrars. judge/share_rule.h sets the
+ * ever (store/store.h), so a program that changes the same few numbers again
+ * and again would fill the disks of all registrars. judge/share_rule.h sets the
  * limit.
  *
  * Each count loses a 24th every hour, so it stands for about one day. The

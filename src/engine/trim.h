@@ -1,21 +1,20 @@
 /*
  * Keeps the past within bounds. Old segments of the journal go into the
- * archive; the oldest segments of the archive are removed once a copy of the
- * whole state holds their effect. So the store can always be made again, and
+ * archive; the oldest segments of the archive are removed once a snapshot
+ * holds their effect. So the store can always be made again, and
  * the results of signed requests are kept long enough. Runs on a worker, beside
  * the engine thread.
  *
  * Changes also expire, because they hold personal data of former users. A
  * segment ends when its first slot is a quarter of `keep` old. It is removed
  * when its last slot is `keep` old. Before that, what its slots have deleted is
- * purged from the other files: the copy, the store and the image.
+ * purged from the other files: the snapshot, the store and the image.
  */
 #ifndef ENGINE_TRIM_H
 #define ENGINE_TRIM_H
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "store/past.h"
 #include "xfr/xfr.h"
 
 #include <stdbool.h>
@@ -29,21 +28,21 @@ struct trim {
 	uint64_t journal_bytes;      /* of segments that are not archived */
 	uint64_t archive_bytes;      /* the archive's bound */
 	uint64_t keep_ms;            /* age at which changes expire; 0: never */
-	struct past *past;           /* needs their events first */
-	bool (*must_end)(void *arg); /* asked while a copy is made */
+	bool (*must_end)(void *arg); /* asked while a snapshot is made */
 	void *arg;
-	/* about the present copy: */
+	/* about the present snapshot: */
 	bool is_known;
 	uint64_t copied_slot; /* 0: there is none */
 	uint64_t copy_len;    /* bytes on the disk */
+	uint64_t receipts_ms; /* time of its slot; 0: it has no receipts */
 	/* what this process has done: */
 	uint64_t purged_slot; /* only the journal has data deleted up to here */
 	bool is_waiting;      /* for the engine's next tick: call again soon */
 };
 
 /*
- * Do one thing that is due: archive a segment, make a copy, purge old data, or
- * remove a segment.
+ * Do one thing that is due: archive a segment, make a snapshot, purge old data,
+ * or remove a segment.
  * @return OK: call again; ERR_NOT_FOUND: nothing is due; ERR_IO, ERR_FULL,
  * ERR_DAMAGED with reason: nothing was lost, try again later; ERR_CLOSED:
  * must_end returned true.

@@ -30,8 +30,8 @@ archive_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config,
 {
 	char name[SEGMENT_NAME_CAP];
 
-	snprintf(out, JOURNAL_PATH_CAP, "%s/archive/%s.zst", config->directory,
-	    segment_name(name, number));
+	snprintf(out, JOURNAL_PATH_CAP, "%s/journal/archive/%s.zst",
+	    config->directory, segment_name(name, number));
 	return out;
 }
 
@@ -125,7 +125,8 @@ archive_open(int *fd, const struct journal_config *config, uint32_t number,
 	char from[JOURNAL_PATH_CAP];
 	char to[JOURNAL_PATH_CAP];
 
-	snprintf(to, sizeof to, "%s/archive/reading", config->directory);
+	snprintf(to, sizeof to, "%s/journal/archive/reading",
+	    config->directory);
 	enum status status = unpack(config, archive_path(from, config, number),
 	    fd, to, reason);
 	/* without a name, the file goes when its last descriptor is closed */
@@ -275,7 +276,8 @@ put_into_archive(const struct journal_config *config,
 	uint8_t block[BLOCK_LEN];
 	int fd = -1;
 
-	enum status status = subdirectory_make(config, "archive", reason);
+	enum status status = subdirectory_make(config, "journal/archive",
+	    reason);
 	if (status == OK)
 		status = segment_open(&fd, config, segment->number, reason);
 	if (status != OK)
@@ -342,7 +344,8 @@ drop_unpacked(struct journal *journal, uint32_t number)
 		(void)config->files->close(journal->files[i].fd);
 		journal->files[i].segment = 0;
 	}
-	snprintf(path, sizeof path, "%s/archive/reading", config->directory);
+	snprintf(path, sizeof path, "%s/journal/archive/reading",
+	    config->directory);
 	(void)config->files->unlink(path);
 	pthread_mutex_unlock(&journal->read_lock);
 }

@@ -65,7 +65,8 @@ subdirectory_make(const struct journal_config *config, const char *name,
 	snprintf(path, sizeof path, "%s/%s", config->directory, name);
 	if (mkdir(path, 0700) != 0 && errno != EEXIST)
 		return file_error(reason, "make", path);
-	return file_sync_directory(config->files, config->directory, reason);
+	*strrchr(path, '/') = '\0';
+	return file_sync_directory(config->files, path, reason);
 }
 
 /* Refuse at once if there is no room: to write until the disk is full would
@@ -210,7 +211,7 @@ segment_list(uint32_t **out, size_t *n, const struct journal_config *config,
 	size_t count = 0;
 
 	snprintf(path, sizeof path, "%s/%s", config->directory,
-	    place == SEGMENT_LIVE ? "journal" : "archive");
+	    place == SEGMENT_LIVE ? "journal" : "journal/archive");
 	DIR *directory = opendir(path);
 	if (directory == NULL)
 		return file_open_error(reason, path);

@@ -34,7 +34,8 @@ is_type(uint8_t type)
 	case PEER_WELCOME:
 	case PEER_END:
 	case PEER_RECEIPTS:
-	case PEER_PAST:
+	case PEER_EVENTS:
+	case PEER_FILE:
 		return true;
 	}
 	return false;

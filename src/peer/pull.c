@@ -18,6 +18,7 @@ pull_write(struct writer *w, const struct pull *pull)
 		write_bytes(w, pull->last.bytes, pull->last.len);
 	} else if (pull->names == PULL_ALL_NAMES) {
 		write_u8(w, PULL_ALL_LEN);
+		write_u64(w, pull->events_slot);
 	}
 	ensure(!w->bad);
 }
@@ -32,7 +33,8 @@ read_names(struct reader *r, struct pull *out)
 	uint8_t len = read_u8(r);
 	if (len == PULL_ALL_LEN) {
 		out->names = PULL_ALL_NAMES;
-		return true;
+		out->events_slot = read_u64(r);
+		return out->events_slot <= out->value;
 	}
 	struct blob last = { reader_take(r, len), len };
 	if (r->bad || !owner_is_valid(last))
@@ -63,7 +65,7 @@ pull_read(struct pull *out, struct blob body)
 	pull.last_slot = read_u64(&r);
 	if (kind == PULL_STATE && !read_names(&r, &pull))
 		return ERR_MALFORMED;
-	if (!reader_done(&r) || kind < PULL_SINCE_SLOT || kind > PULL_PAST ||
+	if (!reader_done(&r) || kind < PULL_SINCE_SLOT || kind > PULL_STATE ||
 	    (kind == PULL_STATE && !state_request_is_valid(&pull)))
 		return ERR_MALFORMED;
 	*out = pull;

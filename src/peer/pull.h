@@ -10,7 +10,8 @@
  *	           9  8  the newest slot of any name that has arrived, at least
  *	                 the slot above
  *	          17     missing: no names have arrived. Otherwise the last one:
- *	              1  its length, 18 the name; 255 without a name: all have
+ *	              1  its length, 18 the name; 255 without a name: all have;
+ *	                 then 8  the last slot whose events have arrived
  *
  *	CHANGESET        the value of a slot, as in the journal
  *
@@ -23,8 +24,7 @@
  *	                 up to this one; 255 without a name: all that are left
  *	                 the rest is names with their records (record/node.h)
  *
- *	PAST       0  8  the first slot that the sender's past covers
- *	           then for each request that had events
+ *	EVENTS     for each request that had events; only whole slots
  *	              8  slot,  2 place in it
  *	              4  length, then record/past_part.h
  *
@@ -32,10 +32,9 @@
  *	           1  8  last slot that the sender knows to be chosen
  *	           9     reason (judge/explanation.h)
  *
- * The answer to PULL_SINCE_SLOT and PULL_SINCE_TIME is CHANGESET ... END, that
- * to PULL_PAST is PAST ... END with the last slot that it covers, and that to
- * PULL_STATE is in peer/whole.h. END has the status NOT_FOUND if the sender
- * does not keep changesets that old.
+ * The answer to PULL_SINCE_SLOT and PULL_SINCE_TIME is CHANGESET ... END, and
+ * that to PULL_STATE is in peer/whole.h. END has the status NOT_FOUND if the
+ * sender does not keep changesets that old.
  */
 #ifndef PEER_PULL_H
 #define PEER_PULL_H
@@ -60,7 +59,6 @@ enum pull_kind {
 	PULL_SINCE_SLOT = 1, /* changesets after a slot */
 	PULL_SINCE_TIME = 2, /* changesets at or after a time */
 	PULL_STATE = 3,      /* a whole state; value 0: from its beginning */
-	PULL_PAST = 4,       /* events after a slot */
 };
 
 /* Names of a whole state that have arrived. */
@@ -76,6 +74,8 @@ struct pull {
 	uint64_t last_slot;
 	enum pull_names names; /* PULL_STATE */
 	struct owner last;
+	uint64_t
+	    events_slot; /* PULL_ALL_NAMES: events up to here have arrived */
 };
 
 struct pull_state {

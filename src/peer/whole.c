@@ -59,11 +59,21 @@ whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot)
 	return true;
 }
 
+void
+whole_event_write(struct writer *w, const struct past_part *part,
+    struct blob encoded)
+{
+	write_u64(w, part->slot);
+	write_u16(w, part->at);
+	write_u32(w, (uint32_t)encoded.len);
+	write_bytes(w, encoded.data, encoded.len);
+	ensure(!w->bad);
+}
+
 static enum status
 refuse(struct reason *reason, enum status status, const char *why)
 {
-	reason_set(reason, "the whole state that was received is wrong: %s",
-	    why);
+	reason_set(reason, "invalid snapshot: %s", why);
 	return status;
 }
 
@@ -194,6 +204,39 @@ take_nodes(struct whole *whole, struct blob body, struct reason *reason)
 	return OK;
 }
 
+/* --- events */
+
+static enum status
+take_events(struct whole *whole, struct blob body, struct reason *reason)
+{
+	const struct whole_sink *sink = whole->sink;
+	struct reader r = reader_make(body.data, body.len);
+	unsigned next_at = CHANGESET_PARTS_MAX; /* a frame begins a new slot */
+	enum status status = OK;
+
+	while (status == OK && reader_left(&r) > 0) {
+		struct past_part part;
+		const uint64_t slot = read_u64(&r);
+		const uint16_t at = read_u16(&r);
+		struct blob encoded = { .len = read_u32(&r) };
+		encoded.data = reader_take(&r, encoded.len);
+		if (r.bad || at >= CHANGESET_PARTS_MAX ||
+		    !past_part_decode(&part, encoded))
+			return refuse(reason, ERR_MALFORMED,
+			    "an event is damaged");
+		if (slot > whole->at.slot || slot < whole->events_slot ||
+		    (slot == whole->events_slot && at < next_at))
+			return refuse(reason, ERR_MALFORMED,
+			    "events are not in order");
+		part.slot = whole->events_slot = slot;
+		part.at = at;
+		next_at = at + 1u;
+		if (sink != NULL)
+			status = sink->events(sink->arg, &part);
+	}
+	return status;
+}
+
 /* --- changes */
 
 /* The slot as of which a name was sent. */
@@ -256,7 +299,7 @@ take_changeset(struct whole *whole, struct blob value, struct reason *reason)
 	for (size_t i = 0; i < n_parts; i++)
 		missing[i] = missing_changes(whole, &parts[i], header.slot);
 	whole->hash->blake2b(&whole->at.hash, value.data, value.len);
-	whole->at.slot = header.slot;
+	whole->at.slot = whole->events_slot = header.slot;
 	const struct whole_slot slot = { whole->at.hash, whole->digest, missing,
 		n_parts };
 	return sink == NULL ? OK : sink->slot(sink->arg, &header, &slot);
@@ -292,10 +335,14 @@ whole_take(struct whole *whole, enum peer_frame type, struct blob body,
 		return take_nodes(whole, body, reason);
 	if (whole->phase == WHOLE_SLOTS && type == PEER_CHANGESET)
 		return take_changeset(whole, body, reason);
-	if (whole->phase == WHOLE_SLOTS && type == PEER_RECEIPTS)
+	if (whole->phase == WHOLE_SLOTS && type == PEER_EVENTS)
+		return take_events(whole, body, reason);
+	if (whole->phase == WHOLE_SLOTS && type == PEER_RECEIPTS) {
+		whole->n_receipts += body.len / WHOLE_RECEIPT_LEN;
 		return body.len % WHOLE_RECEIPT_LEN == 0 ?
 		    OK :
 		    refuse(reason, ERR_MALFORMED, "a receipt is incomplete");
+	}
 	if (whole->phase == WHOLE_SLOTS && type == PEER_STATE)
 		return take_last(whole, body, reason);
 	return refuse(reason, ERR_MALFORMED, "its frames are not in order");
@@ -314,6 +361,7 @@ whole_rest(const struct whole *whole, struct pull *out)
 							     whole->at.slot;
 	if (whole->phase != WHOLE_NODES) {
 		out->names = PULL_ALL_NAMES;
+		out->events_slot = whole->events_slot;
 	} else if (newest != NULL) {
 		out->names = PULL_NAMES_TO;
 		out->last = newest->last;

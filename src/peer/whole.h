@@ -1,10 +1,12 @@
 /*
- * Transfer of a whole state to another registrar or to a file. The group does
- * not stop meanwhile, so ranges of names are read as of different slots. The
- * changesets at the end bring all of them to the same slot:
+ * A snapshot: the whole state, on its way to another registrar or into a file.
+ * The group does not stop meanwhile, so ranges of names are read as of
+ * different slots. The changesets at the end bring all of them to the same
+ * slot:
  *
  *	STATE          slot s, that of the first range
  *	NODES ...      names in owner order; each frame names its slot
+ *	EVENTS ...     all events up to slot s
  *	CHANGESET ...  slots s+1 to t; the receiver applies to each range only
  *	               what it lacks
  *	RECEIPTS ...   results of signed requests that may still be repeated
@@ -27,6 +29,7 @@
 #include "peer/frame.h"
 #include "peer/pull.h"
 #include "record/changeset.h"
+#include "record/past_part.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -51,6 +54,9 @@ struct whole_sink {
 	/* Each later slot, without changes that the names have already. */
 	enum status (*slot)(void *arg, const struct changeset_header *header,
 	    const struct whole_slot *slot);
+	/* Between names and later slots: each part with events, oldest
+	 * first. */
+	enum status (*events)(void *arg, const struct past_part *part);
 };
 
 /* The names after the last one of the row before, up to this one. */
@@ -75,8 +81,10 @@ struct whole {
 	struct whole_range *ranges;
 	size_t n_ranges;
 	size_t cap_ranges;
-	uint64_t last_slot; /* newest slot of a range */
+	uint64_t last_slot;   /* newest slot of a range */
+	uint64_t events_slot; /* all events up to this slot have come */
 	uint64_t n_nodes;
+	uint64_t n_receipts;
 	struct pull_state at; /* the last slot received; complete when DONE */
 	struct digest digest; /* of the state received so far */
 };
@@ -115,6 +123,14 @@ void whole_receipt_write(struct writer *w, const struct receipt *receipt,
 
 /* Read the next row. @return false at the end. */
 bool whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot);
+
+/* --- EVENTS */
+
+enum { WHOLE_EVENT_HEAD_LEN = 8 + 2 + 4 }; /* slot, place, length */
+
+/* Append a part. @param encoded as past_part_encode writes it. */
+void whole_event_write(struct writer *w, const struct past_part *part,
+    struct blob encoded);
 
 /* --- the sender: NODES */
 

@@ -9,13 +9,13 @@
 #include <string.h>
 
 void
-past_part_take(struct past_part *out, const struct changeset_header *header,
+past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
     const struct part *part, size_t at)
 {
 	require(at < CHANGESET_PARTS_MAX);
-	*out = (struct past_part){ .slot = header->slot,
+	*out = (struct past_part){ .slot = slot,
 		.at = (uint16_t)at,
-		.time_ms = header->time_ms,
+		.time_ms = time_ms,
 		.role = part->actor.role,
 		.key = part->actor.key,
 		.events = part->events };

@@ -1,5 +1,5 @@
 /*
- * One request in the past (store/past.h): the events of its part of the
+ * One request in the history (store/store.h): the events of its part of the
  * changeset, and its sender. Registrars send each other the
  * same bytes.
  *
@@ -36,8 +36,8 @@ struct past_part {
 typedef bool past_take_fn(void *arg, const struct past_part *part);
 
 /* Take what the past keeps of a part. @param out points into `part`. */
-void past_part_take(struct past_part *out,
-    const struct changeset_header *header, const struct part *part, size_t at);
+void past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
+    const struct part *part, size_t at);
 
 /* Encode all but slot and place. @return bytes in arena. */
 struct blob past_part_encode(struct arena *arena, const struct past_part *part);

@@ -3,8 +3,6 @@ src_libserver_a_SOURCES = \
 	src/server/hooks.c \
 	src/server/hooks.h \
 	src/server/internal.h \
-	src/server/past_thread.c \
-	src/server/past_thread.h \
 	src/server/pool_watch.c \
 	src/server/pool_watch.h \
 	src/server/query_thread.c \

@@ -31,7 +31,6 @@ on_applied(void *arg, uint64_t slot, uint32_t serial, struct blob value)
 
 	changeset_cache_put(server->service.changesets.cache, slot, serial,
 	    value);
-	past_thread_note(server->past_thread, slot);
 }
 
 static enum status
@@ -143,6 +142,7 @@ hooks_open(struct server *server, struct reason *reason)
 		.ballast_bytes = settings->ballast_bytes,
 		.low_disk_bytes = settings->low_disk_bytes,
 		.guesses = settings->guesses,
+		.key_use = server->service.key_use,
 		.is_sha1_allowed = settings->is_sha1_allowed,
 		.publish = on_publish,
 		.applied = on_applied,

@@ -59,7 +59,7 @@ run_step(void *arg)
 
 struct trim_job *
 trim_job_start(struct engine *engine, const struct xfr_source *history,
-    struct past *past, const struct settings *settings)
+    const struct settings *settings)
 {
 	struct trim_job *job = xcalloc(1, sizeof *job);
 
@@ -69,7 +69,6 @@ trim_job_start(struct engine *engine, const struct xfr_source *history,
 		.journal_bytes = settings->journal_bytes,
 		.archive_bytes = settings->archive_bytes,
 		.keep_ms = settings->keep_ms,
-		.past = past,
 		.must_end = must_end,
 		.arg = job,
 	};

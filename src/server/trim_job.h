@@ -8,15 +8,13 @@
 
 #include "engine/engine.h"
 #include "settings/settings.h"
-#include "store/past.h"
 #include "xfr/xfr.h"
 
 struct trim_job;
 
-/* Start the job. @param engine, history, past must outlive it. */
+/* Start the job. @param engine, history must outlive it. */
 struct trim_job *trim_job_start(struct engine *engine,
-    const struct xfr_source *history, struct past *past,
-    const struct settings *settings);
+    const struct xfr_source *history, const struct settings *settings);
 
 /* Stop the job. Returns soon: long work is given up. NULL is allowed. */
 void trim_job_stop(struct trim_job *job);

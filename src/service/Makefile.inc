@@ -15,7 +15,6 @@ src_libservice_a_SOURCES = \
 	src/service/group_fetch_state.c \
 	src/service/group_internal.h \
 	src/service/group_join.c \
-	src/service/group_past.c \
 	src/service/group_serve.c \
 	src/service/notifier.c \
 	src/service/notifier.h \

@@ -17,7 +17,6 @@
 #include "engine/engine.h"
 #include "service/engine_thread.h"
 #include "settings/settings.h"
-#include "store/past.h"
 #include "xfr/xfr.h"
 
 struct group;
@@ -51,15 +50,6 @@ MUST_CHECK enum status group_forward(struct group *group, uint32_t to,
 void group_fetch(struct group *group, uint32_t from, uint64_t after_slot);
 void group_set_members(struct group *group,
     const struct registrar_table *members);
-
-/*
- * Fetch the events that the past lacks from any other registrar, and add them.
- * Waits, so only the thread that follows the past calls it.
- * @return OK; ERR_NOT_FOUND: there are no others; ERR_STALE: all say that they
- * lack these events; ERR_TIMED_OUT: one may have them, try again. With reason.
- */
-MUST_CHECK enum status group_fetch_past(struct group *group, struct past *past,
-    struct reason *reason);
 
 /* As peers_locate, peers_whereabouts and peers_software. Any thread may call
  * them. If group is NULL, no registrar is known. */

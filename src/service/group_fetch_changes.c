@@ -8,7 +8,7 @@
 
 #include "base/xalloc.h"
 #include "peer/pull.h"
-#include "state/copy_fetch.h"
+#include "state/snapshot_fetch.h"
 
 #include <stdlib.h>
 
@@ -89,7 +89,7 @@ must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
 		group->n_too_late++;
 	/* changesets arrive again: a half-fetched state is of no use */
 	if (has_received && !group->is_fetching_state)
-		copy_fetch_forget(group->service->settings->state);
+		snapshot_fetch_forget(group->service->settings->state);
 	/* If several changesets in a row do not follow from our state, our last
 	 * slot is wrong: it came from a peer with damaged memory. */
 	bool is_wrong = is_connected && group->n_diverged >= DIVERGED_MAX;

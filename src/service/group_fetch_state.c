@@ -6,8 +6,8 @@
  */
 #include "service/group_internal.h"
 
-#include "state/copy_fetch.h"
-#include "state/copy_file.h"
+#include "state/snapshot_fetch.h"
+#include "state/snapshot_file.h"
 #include "state/state_dir.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -51,13 +51,13 @@ on_progress(void *arg, uint64_t n, uint64_t of)
 static void
 log_fetched(const char *state)
 {
-	struct pull_state at = { .slot = 0 };
+	struct snapshot_label label = { .made_s = 0 };
 	struct reason unused;
 	char path[STATE_FILE_MAX];
 
-	snprintf(path, sizeof path, "%s/copy.fetched", state);
-	(void)!copy_file_look(path, &at, &unused);
-	const struct log_field fields[] = { log_number("slot", at.slot) };
+	snprintf(path, sizeof path, "%s/snapshot.fetched", state);
+	(void)!snapshot_file_look(&label, path, &unused);
+	const struct log_field fields[] = { log_number("slot", label.at.slot) };
 	log_event(LOG_STATE_CAME, LOG_FIELDS(fields));
 }
 
@@ -66,13 +66,13 @@ group_fetch_state(struct group *group, struct stream *stream)
 {
 	const char *state = group->service->settings->state;
 	struct state_fetch own = { .stream = stream };
-	struct copy_fetch fetch = { .state = state,
+	struct snapshot_fetch fetch = { .state = state,
 		.ask = send_request,
 		.progress = on_progress,
 		.arg = &own };
 	struct reason reason = { "" };
 
-	enum status status = copy_fetch(&fetch, &reason);
+	enum status status = snapshot_fetch(&fetch, &reason);
 	if (status == OK) {
 		log_fetched(state);
 		service_restart();

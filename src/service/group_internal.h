@@ -81,11 +81,6 @@ MUST_CHECK enum status group_serve_pull(struct group *group,
 MUST_CHECK enum status group_admit(struct group *group, struct stream *stream,
     const struct peer_call *call);
 
-/* Send the events after a slot, and END (group_past.c). @return as
- * stream_send. */
-MUST_CHECK enum status group_send_past(struct group *group,
-    struct stream *stream, uint64_t after_slot);
-
 /* Wait until another thread has posted a semaphore, and destroy that
  * (group_answer.c). */
 void group_wait(sem_t *is_done);

@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "peer/pull.h"
-#include "state/copy.h"
+#include "state/snapshot_send.h"
 
 /* --- changesets */
 
@@ -82,7 +82,7 @@ static enum status
 send_state(struct group *group, struct stream *stream,
     const struct pull *wanted, const struct engine_status *now)
 {
-	const struct copy_source source = {
+	const struct snapshot_source source = {
 		.store = engine_store(group->service->engine),
 		.history = &group->service->source,
 		.receipts = read_receipts,
@@ -93,7 +93,7 @@ send_state(struct group *group, struct stream *stream,
 	};
 	struct reason reason = { "" };
 
-	enum status status = copy_send(&source, put_frame, stream, &reason);
+	enum status status = snapshot_send(&source, put_frame, stream, &reason);
 	return group_send_end(stream, status, now->slot_applied, reason.text);
 }
 
@@ -111,8 +111,7 @@ group_serve_pull(struct group *group, struct stream *stream,
 	engine_thread_status(group->service->writer, &now);
 	if (pull.kind == PULL_STATE)
 		return send_state(group, stream, &pull, &now);
-	if (pull.kind == PULL_PAST)
-		return group_send_past(group, stream, pull.value);
+
 	uint64_t first = pull.value + 1;
 	if (pull.kind == PULL_SINCE_TIME &&
 	    !service_slot_at(group->service, pull.value, &first))

@@ -95,42 +95,26 @@ service_changeset(struct service *service, uint64_t slot, struct arena *arena,
 	    value);
 }
 
-enum { PAST_MS = 3000 }; /* that a reader waits for the past */
-
-/* Wait until the past has caught up with the published version. */
-static enum status
-wait_for_past(const struct service *service)
+enum status
+service_events_after(struct service *service, uint64_t slot, past_take_fn *take,
+    void *take_arg)
 {
-	const struct image_version *version = publish_pin(service->publish);
-
-	if (version == NULL)
-		return ERR_BUSY;
-	uint64_t slot = image_slot(version);
-	publish_unpin(service->publish, version);
-	return past_wait(service->past, slot, PAST_MS) ? OK : ERR_BUSY;
+	return store_events_after(engine_store(service->engine), slot, take,
+	    take_arg);
 }
 
 enum status
 service_past_of_number(struct service *service, struct tn number, bool is_block,
     const char *ocn, past_take_fn *take, void *take_arg)
 {
-	enum status status = wait_for_past(service);
-	return status != OK ? status :
-			      past_of_number(service->past, number, is_block,
-				  ocn, take, take_arg);
-}
-
-struct key_use *
-service_key_use(struct service *service)
-{
-	(void)wait_for_past(service);
-	return service->key_use;
+	return store_events_of_number(engine_store(service->engine), number,
+	    is_block, ocn, take, take_arg);
 }
 
 uint64_t
 service_past_last(struct service *service)
 {
-	return past_span(service->past).last;
+	return store_last_slot(engine_store(service->engine));
 }
 
 bool
@@ -170,9 +154,7 @@ source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 static enum status
 source_after(void *arg, uint64_t slot, past_take_fn *take, void *take_arg)
 {
-	const struct service *service = arg;
-
-	return past_after(service->past, slot, take, take_arg);
+	return service_events_after(arg, slot, take, take_arg);
 }
 
 struct history_source

@@ -20,7 +20,7 @@
 #include "service/notifier.h"
 #include "service/publish.h"
 #include "service/reload.h"
-#include "state/copy.h"
+#include "state/snapshot_send.h"
 #include "state/key_use.h"
 #include "xfr/feed.h"
 
@@ -60,7 +60,6 @@ struct service {
 	struct publish *publish;
 	struct changeset_source changesets;
 	struct xfr_source source; /* reads changesets */
-	struct past *past;
 	struct key_use *key_use;
 	struct group *group; /* NULL: there are no other registrars */
 	struct notifier *notifier;
@@ -99,29 +98,23 @@ enum status service_changeset(struct service *service, uint64_t slot,
 /* Find the first slot at or after a time. @return false: there is none. */
 bool service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot);
 
-/* Read the parts that have events of a number or block, the oldest first
- * (store/past.h). Waits until the past has caught up with the published
- * version.
- * @param ocn only those that concern this carrier; "": all.
- * @return OK; ERR_BUSY: that takes longer; ERR_IO, ERR_DAMAGED. */
+/* Read events, as store_events_after and store_events_of_number do. */
+enum status service_events_after(struct service *service, uint64_t slot,
+    past_take_fn *take, void *take_arg);
 enum status service_past_of_number(struct service *service, struct tn number,
     bool is_block, const char *ocn, past_take_fn *take, void *take_arg);
 
-/* Get the last slot that the past has. Does not wait. */
+/* Get the last slot whose events can be read: the last one applied. */
 uint64_t service_past_last(struct service *service);
 
 /* Make the sources of events for query/history.h and xfr/feed.h. */
 struct history_source service_history(struct service *service);
 struct feed_source service_feed(struct service *service);
 
-/* Get the days on which keys were last used. Waits a moment until they include
- * the applied slots. */
-struct key_use *service_key_use(struct service *service);
-
-/* Give the frames of a backup to `put` (state/backup_file.h).
+/* Give the frames of a backup to `put` (state/snapshot_file.h).
  * @return OK; what `put` returned; others with reason. */
-MUST_CHECK enum status service_backup(struct service *service, copy_put_fn *put,
-    void *put_arg, struct reason *reason);
+MUST_CHECK enum status service_backup(struct service *service,
+    snapshot_put_fn *put, void *put_arg, struct reason *reason);
 
 /* Get the status as of the last decision. */
 void service_status(struct service *service, struct engine_status *out);

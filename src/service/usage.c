@@ -483,7 +483,7 @@ usage_report(struct service *service, const struct image_version *version,
 		status = service_walk(service, rest_top, count_rest, &census,
 		    reason);
 	if (status == OK && !order->is_for_pools)
-		status = past_after(service->past, order->after_slot,
+		status = service_events_after(service, order->after_slot,
 		    count_ports, &census);
 	if (status == OK && sink->is_over(sink->arg))
 		status = ERR_CLOSED;

@@ -60,10 +60,9 @@ struct usage_sink {
 
 /*
  * Give the rows of a report to a sink: pools and blocks in dialling order, then
- * carriers. The event store (store/past.h) must have reached the version's
- * slot.
- * @return OK; ERR_CLOSED: the sink gave up; ERR_BUSY, ERR_IO, ERR_DAMAGED: the
- * store or the past cannot be read.
+ * carriers. 
+ * @return OK; ERR_CLOSED: the sink gave up; ERR_IO, ERR_DAMAGED: the store
+ * cannot be read.
  */
 MUST_CHECK enum status usage_report(struct service *service,
     const struct image_version *version, const struct usage_order *order,

@@ -18,7 +18,7 @@
 #include "sec/sec.h"
 #include "sec/tls.h"
 #include "setup/offline.h"
-#include "state/copy_fetch.h"
+#include "state/snapshot_fetch.h"
 #include "state/registrar_address.h"
 #include "sys/span.h"
 
@@ -32,8 +32,8 @@ enum {
 };
 
 /* Files that an unfinished join leaves for the next attempt. */
-static const char *const kept_files[] = { "tls.pem", "copy", "copy.fetched",
-	"copy.fetched.new", "receipts", NULL };
+static const char *const kept_files[] = { "tls.pem", "snapshot",
+	"snapshot.fetched", "snapshot.fetched.new", NULL };
 
 struct joining {
 	const struct settings *settings;
@@ -85,7 +85,7 @@ open_directory(struct joining *joining, struct reason *reason)
 	struct identity identity = { .id = invitation->id,
 		.zone = invitation->zone };
 	char fetched[STATE_FILE_MAX];
-	char copy[STATE_FILE_MAX];
+	char adopted[STATE_FILE_MAX];
 
 	snprintf(identity.registrar, sizeof identity.registrar, "%s",
 	    settings->registrar);
@@ -99,10 +99,10 @@ open_directory(struct joining *joining, struct reason *reason)
 	if (status != OK)
 		return status;
 	/* An engine may have taken over the fetched state already. */
-	state_dir_file(fetched, &joining->dir, "copy.fetched");
-	state_dir_file(copy, &joining->dir, "copy");
+	state_dir_file(fetched, &joining->dir, "snapshot.fetched");
+	state_dir_file(adopted, &joining->dir, "snapshot");
 	if (access(fetched, F_OK) != 0)
-		(void)rename(copy, fetched);
+		(void)rename(adopted, fetched);
 	return OK;
 }
 
@@ -306,14 +306,14 @@ may_retry(enum status status)
 static enum status
 fetch_state(struct joining *joining, struct reason *reason)
 {
-	struct copy_fetch fetch = { .state = joining->dir.path,
+	struct snapshot_fetch fetch = { .state = joining->dir.path,
 		.ask = ask_for_state,
 		.progress = on_progress,
 		.arg = joining };
 	char line[REASON_CAP + 64];
 
 	for (int n_vain = 0;;) {
-		enum status status = copy_fetch(&fetch, reason);
+		enum status status = snapshot_fetch(&fetch, reason);
 		stream_close(joining->stream);
 		joining->stream = NULL;
 		bool has_come = fetch.n_frames > 0 && status != ERR_NOT_FOUND;
@@ -366,9 +366,9 @@ make_state(struct joining *joining, struct reason *reason)
 	if (status == ERR_DAMAGED || status == ERR_MALFORMED ||
 	    status == ERR_DIVERGED) {
 		/* Fetch it again next time. */
-		(void)unlink(state_dir_file(path, &joining->dir, "copy"));
+		(void)unlink(state_dir_file(path, &joining->dir, "snapshot"));
 		(void)unlink(state_dir_file(path, &joining->dir,
-		    "copy.fetched"));
+		    "snapshot.fetched"));
 	}
 	return status;
 }
@@ -381,7 +381,7 @@ join_in_directory(struct joining *joining, struct reason *reason)
 	enum status status = present_invitation(joining, reason);
 	if (status != OK)
 		return status;
-	state_dir_file(path, &joining->dir, "copy.fetched");
+	state_dir_file(path, &joining->dir, "snapshot.fetched");
 	if (access(path, F_OK) != 0)
 		status = fetch_state(joining, reason);
 	if (status != OK)

@@ -131,6 +131,7 @@ leave_group(const struct engine_config *config, struct state_dir *dir,
 	if (status != OK)
 		return status;
 	sec_random(identity.group, sizeof identity.group);
+	identity.lost[0] = '\0'; /* it has promised nothing in the new group */
 	return state_dir_set_identity(dir, &identity, reason);
 }
 
@@ -187,8 +188,7 @@ recover_alone(const struct settings *settings, const struct dname *zone,
 		status = recover_stay_alone(engine, n_removed, reason);
 		engine_close(engine);
 	}
-	if (status == OK)
-		status = state_dir_unmark_lost(&dir, reason);
+
 	state_dir_close(&dir);
 	return status;
 }

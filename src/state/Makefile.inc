@@ -1,15 +1,5 @@
 noinst_LIBRARIES += src/libstate.a
 src_libstate_a_SOURCES = \
-	src/state/backup_file.c \
-	src/state/backup_file.h \
-	src/state/backup_state.c \
-	src/state/backup_state.h \
-	src/state/copy.c \
-	src/state/copy.h \
-	src/state/copy_fetch.c \
-	src/state/copy_fetch.h \
-	src/state/copy_file.c \
-	src/state/copy_file.h \
 	src/state/cut_list.c \
 	src/state/cut_list.h \
 	src/state/identity.c \
@@ -24,8 +14,6 @@ src_libstate_a_SOURCES = \
 	src/state/members.h \
 	src/state/overlay.c \
 	src/state/overlay.h \
-	src/state/past_frames.c \
-	src/state/past_frames.h \
 	src/state/peer_memory.c \
 	src/state/peer_memory.h \
 	src/state/rebuild.c \
@@ -38,6 +26,12 @@ src_libstate_a_SOURCES = \
 	src/state/replica.h \
 	src/state/signing_table.c \
 	src/state/signing_table.h \
+	src/state/snapshot_fetch.c \
+	src/state/snapshot_fetch.h \
+	src/state/snapshot_file.c \
+	src/state/snapshot_file.h \
+	src/state/snapshot_send.c \
+	src/state/snapshot_send.h \
 	src/state/zone_cache.c \
 	src/state/zone_cache.h \
 	src/state/state_dir.c \

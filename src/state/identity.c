@@ -14,7 +14,7 @@
 enum {
 	/* Also covers the files of the state directory that have no version
 	 * of their own (doc/disk-format.md). */
-	STATE_FORMAT = 3,
+	STATE_FORMAT = 4,
 	GROUP_HEX_LEN = 2 * PEER_GROUP_LEN,
 };
 
@@ -36,6 +36,9 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 	if (identity->zone.n_digits > 0)
 		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
 		    "prefix %s\n", apex_digits(digits, &identity->zone));
+	if (identity->lost[0] != '\0')
+		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
+		    "lost %s\n", identity->lost);
 	const struct blob lines = { (const uint8_t *)text, (size_t)len };
 	len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
 	    "check %016llx\n", (unsigned long long)fnv_add(FNV_START, lines));
@@ -88,6 +91,8 @@ read_fields(struct identity *out, char *at)
 	snprintf(out->registrar, sizeof out->registrar, "%s", registrar);
 	out->id = (uint32_t)number;
 	const char *digits = take_line(&at, "prefix");
+	const char *lost = take_line(&at, "lost");
+	snprintf(out->lost, sizeof out->lost, "%s", lost != NULL ? lost : "");
 	return read_hex(out->group, PEER_GROUP_LEN, group) &&
 	    dname_parse(&out->zone, zone, strlen(zone), NULL) == OK &&
 	    apex_set_digits(&out->zone, digits != NULL ? digits : "") == OK;

@@ -14,14 +14,16 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { IDENTITY_CAP = 2048 }; /* bytes of the text, with NUL */
+enum { IDENTITY_CAP = 2560 }; /* bytes of the text, with NUL */
 
-/* Fixed by init or join. */
+/* Fixed by init or join, except for `lost`. */
 struct identity {
 	char registrar[64];
 	uint32_t id; /* in the group, never 0, never used twice */
 	uint8_t group[PEER_GROUP_LEN];
 	struct dname zone;
+	/* Why it may not vote any more, on one line; "": it may. */
+	char lost[REASON_CAP];
 };
 
 /* Make the text. @return its length without NUL. */

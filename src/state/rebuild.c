@@ -1,12 +1,12 @@
 /*
  * Opens the store or makes it again, in this order: take over a state that was
  * fetched from another registrar, check the journal, open the store, fill an
- * empty one from the copy. Used only while the engine opens.
+ * empty one from the snapshot. Used only while the engine opens.
  */
 #include "state/rebuild.h"
 
 #include "sec/hash.h"
-#include "state/copy_file.h"
+#include "state/snapshot_file.h"
 #include "state/replica.h"
 #include "state/state_dir.h"
 #include "sys/file.h"
@@ -30,29 +30,30 @@ rebuild_journal(const struct rebuild *rebuild)
 }
 
 /* Take over a state that was fetched from another registrar: begin the journal
- * anew after its slot, and make it the copy. */
+ * anew after its slot, and make it the snapshot. */
 static enum status
 adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 {
 	const struct journal_config config = rebuild_journal(rebuild);
 	char fetched[STATE_FILE_MAX];
-	char copy[STATE_FILE_MAX];
+	char snapshot[STATE_FILE_MAX];
 	char image[STATE_FILE_MAX];
-	struct pull_state at;
+	struct snapshot_label label;
 
-	state_dir_file(fetched, rebuild->dir, "copy.fetched");
-	state_dir_file(copy, rebuild->dir, "copy");
+	state_dir_file(fetched, rebuild->dir, "snapshot.fetched");
+	state_dir_file(snapshot, rebuild->dir, "snapshot");
 	if (file_is_missing(fetched))
 		return OK;
-	enum status status = copy_file_look(fetched, &at, reason);
+	enum status status = snapshot_file_look(&label, fetched, reason);
 	if (status == OK)
-		status = journal_leap(&config, at.slot, &at.hash, reason);
+		status = journal_leap(&config, label.at.slot, &label.at.hash,
+		    reason);
 	if (status != OK)
 		return status;
 	/* The old image has records of users who may be long gone. */
 	(void)unlink(state_dir_file(image, rebuild->dir, "image"));
 	(void)unlink(state_dir_file(image, rebuild->dir, "image.new"));
-	if (rename(fetched, copy) != 0) {
+	if (rename(fetched, snapshot) != 0) {
 		reason_set(reason, "cannot rename %s: %s", fetched,
 		    strerror(errno));
 		return ERR_IO;
@@ -74,24 +75,23 @@ check_journal(const struct rebuild *rebuild, uint64_t slot,
 	return status == OK ? journal_check(&config, slot, reason) : status;
 }
 
-/* Check that copy and journal together hold the whole state. */
+/* Check that snapshot and journal together hold the whole state. */
 static enum status
 check_sources(const struct rebuild *rebuild, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
-	struct pull_state at;
-	struct digest digest;
+	struct snapshot_label label;
 	struct reason unused;
 
-	state_dir_file(path, rebuild->dir, "copy");
+	state_dir_file(path, rebuild->dir, "snapshot");
 	if (file_is_missing(path))
 		return check_journal(rebuild, 0, reason);
-	enum status status = copy_file_look(path, &at, reason);
+	enum status status = snapshot_file_look(&label, path, reason);
 	if (status == OK)
-		status = copy_file_read(path, NULL, &digest, reason);
+		status = snapshot_file_read(path, NULL, reason);
 	if (status == OK)
-		return check_journal(rebuild, at.slot, reason);
-	/* The copy is damaged. Remove it if the journal alone is enough. */
+		return check_journal(rebuild, label.at.slot, reason);
+	/* The snapshot is damaged. Remove it if the journal alone is enough. */
 	if (check_journal(rebuild, 0, &unused) != OK)
 		return status;
 	if (unlink(path) == 0)
@@ -121,11 +121,11 @@ on_remove(void *arg, const char *why, struct reason *reason)
 	return OK;
 }
 
-/* --- fill an empty store from the copy */
+/* --- fill an empty store from the snapshot */
 
 struct filling {
 	struct store *store;
-	struct store_fill *fill; /* NULL: all names have been read */
+	struct store_fill *fill; /* NULL: names and events have been read */
 	struct store_position at;
 };
 
@@ -150,6 +150,15 @@ on_node(void *arg, struct blob owner, const struct node *node)
 	const struct filling *filling = arg;
 
 	store_fill(filling->fill, owner, node);
+	return OK;
+}
+
+static enum status
+on_events(void *arg, const struct past_part *part)
+{
+	const struct filling *filling = arg;
+
+	store_fill_events(filling->fill, part);
 	return OK;
 }
 
@@ -179,37 +188,41 @@ on_slot(void *arg, const struct changeset_header *header,
 	return OK;
 }
 
-/* @return OK; ERR_NOT_FOUND: there is no copy; others with reason. */
-static enum status
-fill_from_copy(const struct rebuild *rebuild, struct reason *reason)
+enum status
+rebuild_fill(struct store *store, const char *path, struct reason *reason)
 {
-	struct replica *replica = rebuild->replica;
-	struct filling filling = { .store = replica->store };
-	const struct whole_sink sink = { .arg = &filling,
+	struct filling filling = { .store = store };
+	const struct whole_sink state = { .arg = &filling,
 		.begin = on_begin,
 		.node = on_node,
+		.events = on_events,
 		.slot = on_slot };
-	char path[STATE_FILE_MAX];
-	struct digest digest;
+	struct snapshot_sink sink = { .state = &state };
 
-	state_dir_file(path, rebuild->dir, "copy");
+	enum status status = snapshot_file_read(path, &sink, reason);
+	/* A snapshot without changesets has its digest at the end only. */
+	filling.at.digest = sink.digest;
+	end_names(&filling);
+	if (status == OK)
+		store_fill_finish(store);
+	return status == ERR_NOT_FOUND ? ERR_DAMAGED : status;
+}
+
+/* @return OK; ERR_NOT_FOUND: there is no snapshot; others with reason. */
+static enum status
+fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
+{
+	struct replica *replica = rebuild->replica;
+	char path[STATE_FILE_MAX];
+
+	state_dir_file(path, rebuild->dir, "snapshot");
 	if (file_is_missing(path))
 		return ERR_NOT_FOUND;
-	rebuild->progress(rebuild->arg,
-	    "making the store from the copy of the whole state");
-	enum status status = copy_file_read(path, &sink, &digest, reason);
-	/* A copy without changesets has its digest at the end only. */
-	filling.at.digest = digest;
-	end_names(&filling);
-	if (status != OK) {
-		const struct reason why = *reason;
-		reason_set(reason, "%.200s cannot be used: %.200s", path,
-		    why.text);
-		return status == ERR_NOT_FOUND ? ERR_DAMAGED : status;
-	}
-	store_fill_finish(replica->store);
-	replica->at = store_position(replica->store);
-	return OK;
+	rebuild->progress(rebuild->arg, "making the store from the snapshot");
+	enum status status = rebuild_fill(replica->store, path, reason);
+	if (status == OK)
+		replica->at = store_position(replica->store);
+	return status;
 }
 
 /* --- open */
@@ -272,7 +285,7 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 	}
 	if (status != OK)
 		return status;
-	status = fill_from_copy(rebuild, reason);
+	status = fill_from_snapshot(rebuild, reason);
 	if (status == ERR_NOT_FOUND) {
 		rebuild->progress(rebuild->arg,
 		    "the store is empty: making it from the whole journal, "

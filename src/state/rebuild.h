@@ -1,6 +1,6 @@
 /*
  * Opens the store, and makes it again if it is missing, broken, or older than
- * the journal: first from the copy of the whole state, if there is one, then
+ * the journal: first from the snapshot, if there is one, then
  * from the journal. The process may end after any step: the next start then
  * finds the files as they were before the step, or as they are after it. Used
  * only while the engine opens.
@@ -18,6 +18,7 @@
 
 struct replica;
 struct state_dir;
+struct store;
 
 /* The store keeps a pointer to it, and calls `fatal`. */
 struct rebuild {
@@ -44,6 +45,14 @@ struct journal_config rebuild_journal(const struct rebuild *rebuild);
  * store cannot be made again, and nothing was changed; with reason.
  */
 MUST_CHECK enum status rebuild_store(struct rebuild *rebuild,
+    struct reason *reason);
+
+/*
+ * Fill an empty store from a snapshot or a backup.
+ * @return OK; as snapshot_file_read: close the store; the next store_open
+ * empties it.
+ */
+MUST_CHECK enum status rebuild_fill(struct store *store, const char *path,
     struct reason *reason);
 
 #endif

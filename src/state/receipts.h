@@ -108,4 +108,8 @@ bool receipts_find(void *arg, const struct receipt *wanted, struct receipt *out,
  * Any thread may call it. */
 uint64_t receipts_first_slot(struct store *store, uint64_t now_ms);
 
+/* Whether the receipts of a slot of this time may still be kept at now_ms. Any
+ * thread may call it. */
+bool receipts_are_kept(uint64_t slot_ms, uint64_t now_ms);
+
 #endif

@@ -20,6 +20,7 @@
 #include "record/changeset.h"
 #include "registry/registrar.h"
 #include "state/key_table.h"
+#include "state/key_use.h"
 #include "state/overlay.h"
 #include "state/receipts.h"
 #include "state/signing_table.h"
@@ -61,6 +62,7 @@ struct replica {
 	uint64_t members_slot; /* last change of members in this run */
 	uint64_t n_resting;    /* released numbers and blocks that rest */
 	struct receipts receipts;
+	struct key_use *key_use; /* may be NULL */
 };
 
 /*

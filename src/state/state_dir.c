@@ -22,8 +22,7 @@
 
 enum { REMOVE_FDS = 16 }; /* descriptors for removing a directory tree */
 
-static const char unfinished[] = "unfinished";
-static const char lost[] = "lost";
+static const char unfinished[] = "identity.new";
 static const char *const no_names = NULL; /* an empty list */
 
 char *
@@ -34,59 +33,76 @@ state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
 	return out;
 }
 
-/* A lock file does not count: a command makes it before anything else. */
 static bool
 is_empty(const char *path)
 {
 	DIR *dir = opendir(path);
-	const struct dirent *entry;
 	unsigned n = 0;
 
 	if (dir == NULL)
 		return errno == ENOENT;
-	while (n < 3 && (entry = readdir(dir)) != NULL)
-		n += strcmp(entry->d_name, "lock") != 0;
+	while (n < 3 && readdir(dir) != NULL)
+		n++;
 	closedir(dir);
 	return n <= 2; /* . and .. */
 }
 
-static enum status
-take_lock(struct state_dir *dir, int flags, struct reason *reason)
+/* Find the process that has locked a directory (proc(5)). @return 0:
+ * unknown. */
+static long
+lock_holder(int fd)
 {
-	char path[STATE_FILE_MAX];
-	char owner[32] = "";
+	FILE *locks = fopen("/proc/locks", "re");
+	struct stat info;
+	char line[256];
+	long holder = 0;
 
-	state_dir_file(path, dir, "lock");
-	int fd = open(path, O_RDWR | O_CLOEXEC | flags, 0600);
-	if (fd < 0 && errno == EROFS) {
-		reason_set(reason,
-		    "%s: %s: check the disk; under systemd, allow the "
-		    "directory with ReadWritePaths= in 'systemctl edit e164d'",
-		    path, strerror(EROFS));
+	if (locks == NULL)
+		return 0;
+	while (holder == 0 && fstat(fd, &info) == 0 &&
+	    fgets(line, sizeof line, locks) != NULL) {
+		uintmax_t inode;
+		long pid;
+		if (sscanf(line, "%*s FLOCK %*s %*s %ld %*x:%*x:%ju", &pid,
+			&inode) == 2 &&
+		    inode == info.st_ino)
+			holder = pid;
+	}
+	fclose(locks);
+	return holder;
+}
+
+static enum status
+take_lock(struct state_dir *dir, struct reason *reason)
+{
+	char holder[32] = "another process";
+
+	if (faccessat(AT_FDCWD, dir->path, W_OK, AT_EACCESS) != 0) {
+		reason_set(reason, "%s: %s%s", dir->path, strerror(errno),
+		    errno == EROFS ?
+			": check the disk; under systemd, allow the directory "
+			"with ReadWritePaths= in 'systemctl edit e164d'" :
+			"");
 		return ERR_IO;
 	}
+	int fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0) {
-		reason_set(reason, "%s: %s", path, strerror(errno));
-		if (errno == ENOSPC)
-			return ERR_FULL;
-		return errno == ENOENT ? ERR_DAMAGED : ERR_IO;
+		reason_set(reason, "%s: %s", dir->path, strerror(errno));
+		return ERR_IO;
 	}
-	if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
-		ssize_t n = pread(fd, owner, sizeof owner - 1, 0);
-		owner[n > 0 ? n : 0] = '\0';
-		owner[strcspn(owner, "\n")] = '\0';
-		reason_set(reason,
-		    "%s is in use by process %s: each registrar needs a state "
-		    "directory of its own",
-		    dir->path, owner[0] != '\0' ? owner : "(unknown)");
-		close(fd);
-		return ERR_LOCKED;
+	if (flock(fd, LOCK_EX | LOCK_NB) == 0) {
+		dir->lock_fd = fd;
+		return OK;
 	}
-	int len = snprintf(owner, sizeof owner, "%ld\n", (long)getpid());
-	if (ftruncate(fd, 0) != 0 || pwrite(fd, owner, (size_t)len, 0) != len)
-		owner[0] = '\0'; /* full disk: only the process id is missing */
-	dir->lock_fd = fd;
-	return OK;
+	const long pid = lock_holder(fd);
+	if (pid > 0)
+		snprintf(holder, sizeof holder, "process %ld", pid);
+	reason_set(reason,
+	    "%s is in use by %s: each registrar needs a state directory of its "
+	    "own",
+	    dir->path, holder);
+	close(fd);
+	return ERR_LOCKED;
 }
 
 static enum status
@@ -110,8 +126,7 @@ set_path(struct state_dir *dir, const char *path, struct reason *reason)
 static bool
 is_kept(const char *name, const char *const *kept)
 {
-	static const char *const always[] = { ".", "..", "lock", "identity",
-		unfinished, NULL };
+	static const char *const always[] = { ".", "..", unfinished, NULL };
 
 	for (const char *const *at = always; *at != NULL; at++) {
 		if (strcmp(name, *at) == 0)
@@ -131,7 +146,7 @@ remove_each(const char *path, const struct stat *info, int kind, struct FTW *at)
 	return remove(path);
 }
 
-/* Remove the files of an unfinished directory, except identity, lock and those
+/* Remove the files of an unfinished directory, except its identity and those
  * in `kept`. */
 static enum status
 remove_others(const struct state_dir *dir, const char *const *kept,
@@ -159,12 +174,17 @@ remove_others(const struct state_dir *dir, const char *const *kept,
 	return failed == 0 ? OK : ERR_IO;
 }
 
+/* Beside `identity`, the file is only the remains of a replacement. */
 static bool
-is_unfinished(const struct state_dir *dir)
+is_unfinished(const char *state)
 {
 	char path[STATE_FILE_MAX];
 
-	return access(state_dir_file(path, dir, unfinished), F_OK) == 0;
+	snprintf(path, sizeof path, "%s/%s", state, unfinished);
+	if (access(path, F_OK) != 0)
+		return false;
+	snprintf(path, sizeof path, "%s/identity", state);
+	return file_is_missing(path);
 }
 
 static enum status
@@ -180,21 +200,26 @@ make_directory(const char *path, struct reason *reason)
 	return error == ENOSPC ? ERR_FULL : ERR_IO;
 }
 
+/* Write the identity under its temporary name, durably. */
 static enum status
 mark_unfinished(const struct state_dir *dir, struct reason *reason)
 {
+	char text[IDENTITY_CAP];
 	char path[STATE_FILE_MAX];
+	const size_t len = identity_write(text, &dir->identity);
 
 	state_dir_file(path, dir, unfinished);
-	int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (fd < 0 || chmod(dir->path, 0700) != 0) {
-		reason_set(reason, "%s: %s", dir->path, strerror(errno));
-		if (fd >= 0)
-			close(fd);
-		return errno == ENOSPC ? ERR_FULL : ERR_IO;
-	}
-	close(fd);
-	return file_sync_directory(&file_ops_system, dir->path, reason);
+	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	errno = fd >= 0 ? ENOSPC : errno; /* a short write sets none */
+	enum status status = fd >= 0 && write(fd, text, len) == (ssize_t)len &&
+		fdatasync(fd) == 0 && chmod(dir->path, 0700) == 0 ?
+	    OK :
+	    file_error(reason, "write", path);
+	if (fd >= 0)
+		close(fd);
+	return status == OK ?
+	    file_sync_directory(&file_ops_system, dir->path, reason) :
+	    status;
 }
 
 enum status
@@ -212,9 +237,10 @@ state_dir_set_identity(struct state_dir *dir, const struct identity *identity,
 	return status;
 }
 
-/* Whether the directory was made for this identity. */
+/* Whether a file of the directory has this identity. */
 static bool
-has_identity(const struct state_dir *dir, const struct identity *identity)
+has_identity(const struct state_dir *dir, const char *name,
+    const struct identity *identity)
 {
 	char file[STATE_FILE_MAX];
 	char wanted[IDENTITY_CAP];
@@ -222,8 +248,8 @@ has_identity(const struct state_dir *dir, const struct identity *identity)
 	struct reason unused;
 	size_t len = 0;
 
-	return file_load(state_dir_file(file, dir, "identity"), text,
-		   sizeof text, &len, &unused) == OK &&
+	return file_load(state_dir_file(file, dir, name), text, sizeof text,
+		   &len, &unused) == OK &&
 	    len == identity_write(wanted, identity) &&
 	    memcmp(text, wanted, len) == 0;
 }
@@ -236,16 +262,16 @@ state_dir_resume(struct state_dir *out, const char *path,
 	enum status status = set_path(out, path, reason);
 	if (status != OK)
 		return status;
-	if (!is_unfinished(out) || !has_identity(out, identity)) {
+	if (!is_unfinished(path) || !has_identity(out, unfinished, identity)) {
 		reason_set(reason, "%s holds no unfinished join to go on with",
 		    path);
 		return ERR_NOT_FOUND;
 	}
 	out->identity = *identity;
-	status = take_lock(out, O_CREAT, reason);
+	status = take_lock(out, reason);
 	if (status != OK)
 		return status;
-	if (is_unfinished(out) && has_identity(out, identity)) {
+	if (is_unfinished(path) && has_identity(out, unfinished, identity)) {
 		status = remove_others(out, kept, reason);
 	} else {
 		reason_set(reason,
@@ -266,9 +292,9 @@ check_unused(const struct state_dir *dir, const struct identity *identity,
 {
 	char file[STATE_FILE_MAX];
 
-	if (is_unfinished(dir) || is_empty(dir->path))
+	if (is_unfinished(dir->path) || is_empty(dir->path))
 		return OK;
-	if (has_identity(dir, identity)) {
+	if (has_identity(dir, "identity", identity)) {
 		reason_set(reason,
 		    "%s has joined already, its state is in %s: start e164d",
 		    identity->registrar, dir->path);
@@ -293,23 +319,24 @@ state_dir_create(struct state_dir *out, const char *path,
     const struct identity *identity, struct reason *reason)
 {
 	enum status status = set_path(out, path, reason);
-	/* Look first: a foreign directory must not get a lock file. */
+
 	if (status == OK)
 		status = check_unused(out, identity, reason);
 	if (status == OK)
 		status = make_directory(path, reason);
 	if (status == OK)
-		status = take_lock(out, O_CREAT, reason);
+		status = take_lock(out, reason);
 	if (status != OK)
 		return status;
 	/* Look again: another command may have made a state meanwhile. */
 	status = check_unused(out, identity, reason);
-	if (status == OK)
-		status = mark_unfinished(out, reason);
+	/* Remove old files first: a resumed join must not take them for its
+	 * own. */
 	if (status == OK)
 		status = remove_others(out, &no_names, reason);
+	out->identity = *identity;
 	if (status == OK)
-		status = state_dir_set_identity(out, identity, reason);
+		status = mark_unfinished(out, reason);
 	if (status != OK)
 		state_dir_close(out);
 	return status;
@@ -318,9 +345,11 @@ state_dir_create(struct state_dir *out, const char *path,
 enum status
 state_dir_finish(const struct state_dir *dir, struct reason *reason)
 {
+	char from[STATE_FILE_MAX];
 	char path[STATE_FILE_MAX];
 
-	if (unlink(state_dir_file(path, dir, unfinished)) != 0) {
+	if (rename(state_dir_file(from, dir, unfinished),
+		state_dir_file(path, dir, "identity")) != 0) {
 		reason_set(reason, "%s: %s", path, strerror(errno));
 		return ERR_IO;
 	}
@@ -333,10 +362,8 @@ state_dir_discard(struct state_dir *dir)
 	char path[STATE_FILE_MAX];
 	struct reason unused;
 
-	(void)!remove_others(dir, &no_names, &unused);
-	unlink(state_dir_file(path, dir, "identity"));
-	unlink(state_dir_file(path, dir, "lock"));
-	unlink(state_dir_file(path, dir, unfinished));
+	if (remove_others(dir, &no_names, &unused) == OK)
+		unlink(state_dir_file(path, dir, unfinished));
 	state_dir_close(dir);
 }
 
@@ -351,7 +378,7 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 	enum status status = set_path(out, path, reason);
 	if (status != OK)
 		return status;
-	if (is_unfinished(out)) {
+	if (is_unfinished(path)) {
 		reason_set(reason,
 		    "the 'e164ctl init', 'join' or 'backup restore' that made "
 		    "%s did not finish: run the same command again",
@@ -388,36 +415,19 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 		    path, out->identity.registrar, registrar);
 		return ERR_FOREIGN;
 	}
-	/* Make a missing lock file again: the store has a lock of its own. */
-	return take_lock(out, O_CREAT, reason);
+	return take_lock(out, reason);
 }
 
 void
 state_dir_mark_lost(const struct state_dir *dir, const char *why)
 {
-	char path[STATE_FILE_MAX];
+	struct state_dir marked = *dir; /* other threads read the original */
+	struct identity identity = dir->identity;
 	struct reason unused;
 
-	(void)!file_replace(&file_ops_system, state_dir_file(path, dir, lost),
-	    why, strlen(why), 0600, &unused);
-}
-
-enum status
-state_dir_check_lost(const struct state_dir *dir, struct reason *reason)
-{
-	char path[STATE_FILE_MAX];
-	char why[sizeof reason->text];
-	size_t len = 0;
-
-	enum status status = file_load(state_dir_file(path, dir, lost), why,
-	    sizeof why, &len, reason);
-	if (status == ERR_NOT_FOUND)
-		return OK;
-	if (status == OK) {
-		reason_set(reason, "%.*s", (int)len, why);
-		status = ERR_STATE_LOST;
-	}
-	return status;
+	snprintf(identity.lost, sizeof identity.lost, "%.*s",
+	    (int)strcspn(why, "\n"), why);
+	(void)!state_dir_set_identity(&marked, &identity, &unused);
 }
 
 enum status
@@ -435,19 +445,6 @@ state_dir_secret(struct hash *out, const struct state_dir *dir,
 		hash_ops_sodium.blake2b(out, text, PEER_GROUP_LEN + len);
 	sec_wipe(text, sizeof text);
 	return status;
-}
-
-enum status
-state_dir_unmark_lost(const struct state_dir *dir, struct reason *reason)
-{
-	char path[STATE_FILE_MAX];
-
-	if (unlink(state_dir_file(path, dir, lost)) != 0 && errno != ENOENT) {
-		reason_set(reason, "cannot remove %s: %s", path,
-		    strerror(errno));
-		return ERR_IO;
-	}
-	return file_sync_directory(&file_ops_system, dir->path, reason);
 }
 
 void

@@ -2,23 +2,9 @@
  * The state directory: whose state it is, which process uses it, and whether
  * there is room.
  *
- *	<state>/identity       the registrar and its group: text, never changed
- *	<state>/lock           held by the process that uses the directory
- *	<state>/unfinished     exists until init, join or restore has finished
- *	<state>/lost           why this registrar may not vote any more: text
- *	<state>/secrets        the group's secrets, 0600
- *	<state>/journal/, mark Paxos (journal/journal.h)
- *	<state>/archive/       old segments of the journal
- *	<state>/store/         Berkeley DB (store/store.h)
- *	<state>/copy           the whole state, to make the store from
- *	<state>/copy.fetched   the same, fetched from another registrar
- *	<state>/receipts       fetched with it: results of signed requests
- *	<state>/tls.pem        key by which other registrars know this one
- *	<state>/memory         what is remembered of them (state/peer_memory.h)
- *	<state>/cut            registrars that are cut off (state/cut_list.h)
- *	<state>/image          the image, for a quick start (state/zone_cache.h)
- *	<state>/ballast        keeps room free for recovery on a full disk
- *	<state>/authority.key  key file of the first authority
+ * doc/disk-format.md lists its files. The process that uses it holds a lock on
+ * the directory itself. Until init, join or restore has finished, the file
+ * `identity` is called `identity.new`.
  *
  * A directory that belongs to another program, is in use, is damaged, or was
  * written by another version is refused with a reason, and not changed. One
@@ -72,7 +58,7 @@ MUST_CHECK enum status state_dir_resume(struct state_dir *out, const char *path,
 MUST_CHECK enum status state_dir_finish(const struct state_dir *dir,
     struct reason *reason);
 
-/* Replace the identity of an open directory, atomically.
+/* Replace the identity of a finished directory, atomically.
  * @return OK; ERR_IO, ERR_FULL with reason. */
 MUST_CHECK enum status state_dir_set_identity(struct state_dir *dir,
     const struct identity *identity, struct reason *reason);
@@ -94,16 +80,11 @@ MUST_CHECK enum status state_dir_open(struct state_dir *out, const char *path,
 void state_dir_close(struct state_dir *dir);
 
 /*
- * Note for all later starts that this registrar has lost promises and may not
- * vote. If the disk takes no file, the note is missing; the other registrars
- * still know. Invariant: E8.
+ * Note in the identity, for all later starts, that this registrar has lost
+ * promises and may not vote. If the disk takes no file, the note is missing;
+ * the other registrars still know. Invariant: E8.
  */
 void state_dir_mark_lost(const struct state_dir *dir, const char *why);
-
-/* Whether there is such a note.
- * @return OK: there is none; ERR_STATE_LOST, ERR_IO with reason. */
-MUST_CHECK enum status state_dir_check_lost(const struct state_dir *dir,
-    struct reason *reason);
 
 /*
  * A secret that only this registrar has, the same at each start in one group:
@@ -114,11 +95,6 @@ MUST_CHECK enum status state_dir_check_lost(const struct state_dir *dir,
  */
 MUST_CHECK enum status state_dir_secret(struct hash *out,
     const struct state_dir *dir, struct reason *reason);
-
-/* Remove the note: the registrar is in a new group, and has promised nothing
- * there. @return OK: durably; ERR_IO with reason. */
-MUST_CHECK enum status state_dir_unmark_lost(const struct state_dir *dir,
-    struct reason *reason);
 
 /* The path of a file in the directory. @return out, STATE_FILE_MAX bytes. */
 char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,

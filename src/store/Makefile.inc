@@ -2,11 +2,10 @@ noinst_LIBRARIES += src/libstore.a
 src_libstore_a_SOURCES = \
 	src/store/directory.c \
 	src/store/env.c \
+	src/store/events.c \
 	src/store/fill.c \
 	src/store/internal.h \
 	src/store/keeper.c \
-	src/store/past.c \
-	src/store/past.h \
 	src/store/past_index.c \
 	src/store/past_index.h \
 	src/store/past_rows.c \

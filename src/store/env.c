@@ -288,9 +288,15 @@ open_databases(struct store *store)
 	if (error == 0)
 		error = open_database(store, &store->serials, "serial.db",
 		    INDEX_PAGE, create);
+	if (error == 0)
+		error = open_database(store, &store->events, "events.db",
+		    INDEX_PAGE, create);
+	if (error == 0)
+		error = open_database(store, &store->runs, "index.db",
+		    INDEX_PAGE, create);
 	if (error == 0 && is_new)
 		error = expect_empty(store->records);
-	return error;
+	return error != 0 ? error : events_open(store);
 }
 
 enum status
@@ -307,9 +313,10 @@ int
 env_close(struct store *store)
 {
 	DB **databases[] = { &store->records, &store->meta, &store->times,
-		&store->serials };
+		&store->serials, &store->events, &store->runs };
 	int result = 0;
 
+	past_index_clear(&store->index);
 	for (size_t i = 0; i < sizeof databases / sizeof databases[0]; i++) {
 		DB *db = *databases[i];
 		if (db == NULL)

@@ -18,7 +18,8 @@ enum {
 
 struct store_fill {
 	struct store *store;
-	struct arena arena; /* of one node */
+	struct arena arena;  /* of one node */
+	struct batch *batch; /* events that are not written yet */
 	uint32_t *room;
 	size_t cap;  /* bytes */
 	size_t used; /* upper bound of the bytes in `room` */
@@ -72,6 +73,7 @@ store_fill_begin(struct store *store)
 	require(store->submitted.slot == 0);
 	directory_mark_broken(store);
 	fill->store = store;
+	fill->batch = batch_create();
 	arena_init(&fill->arena);
 	set_room(fill, FILL_LEN);
 	return fill;
@@ -102,10 +104,31 @@ store_fill(struct store_fill *fill, struct blob owner, const struct node *node)
 }
 
 void
+store_fill_events(struct store_fill *fill, const struct past_part *part)
+{
+	struct store *store = fill->store;
+	struct batch *batch = fill->batch;
+	DB_TXN *txn = NULL;
+
+	if (batch->len >= FILL_LEN &&
+	    batch->events[batch->n_events - 1].slot < part->slot) {
+		int error = store->env->txn_begin(store->env, NULL, &txn, 0);
+		if (error == 0)
+			error = events_write(store, txn, batch);
+		if (error == 0)
+			error = txn->commit(txn, 0);
+		if (error != 0)
+			env_fail(store, error, "write a copy");
+		batch_clear(batch);
+	}
+	batch_add_events(batch, part);
+}
+
+void
 store_fill_end(struct store_fill *fill, const struct store_position *position)
 {
 	struct store *store = fill->store;
-	struct batch *slot = batch_create();
+	struct batch *slot = fill->batch;
 
 	put_all(fill);
 	free(fill->room);

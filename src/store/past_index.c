@@ -109,39 +109,69 @@ past_index_note(struct past_index *index, const struct past_part *part)
 	}
 }
 
-static int
-write_run(struct past_entries *list, uint32_t run, DB *db, DB_TXN *txn)
+static void
+append_all(struct past_entries *list, const struct past_entries *more)
 {
+	for (size_t i = 0; i < more->n; i++)
+		append(list, more->at[i]);
+}
+
+void
+past_index_add(struct past_index *index, const struct past_index *more)
+{
+	append_all(&index->numbers, &more->numbers);
+	append_all(&index->blocks, &more->blocks);
+}
+
+/* Readers search the list meanwhile, so sort a copy. */
+static int
+write_run(const struct past_entries *waiting, uint32_t run, DB *db, DB_TXN *txn,
+    pthread_rwlock_t *lock)
+{
+	struct past_entries list = { .n = 0 };
 	uint8_t room[KEY_LEN];
 	uint8_t row[ROW_LEN];
 	int error = 0;
 
-	sort(list);
-	for (size_t i = 0; i < list->n && error == 0;) {
+	append_all(&list, waiting);
+	sort(&list);
+	for (size_t i = 0; i < list.n && error == 0;) {
 		struct writer w = writer_make(row, sizeof row);
 		struct past_entry last = { 0 };
 		do {
-			write_varint(&w, list->at[i].number - last.number);
-			write_varint(&w, list->at[i].carrier ^ last.carrier);
-			write_varint(&w, list->at[i].mark);
-			last = list->at[i++];
-		} while (run > 0 && i < list->n &&
+			write_varint(&w, list.at[i].number - last.number);
+			write_varint(&w, list.at[i].carrier ^ last.carrier);
+			write_varint(&w, list.at[i].mark);
+			last = list.at[i++];
+		} while (run > 0 && i < list.n &&
 		    writer_len(&w) + 3 * VARINT_MAX <= sizeof row);
 		DBT key = make_key(room, run, last);
 		DBT value = { .data = row, .size = (uint32_t)writer_len(&w) };
+		pthread_rwlock_wrlock(lock);
 		error = db->put(db, txn, &key, &value, 0);
+		pthread_rwlock_unlock(lock);
 	}
+	free(list.at);
 	return error;
 }
 
 int
-past_index_write(struct past_index *index, DB *db, DB_TXN *txn)
+past_index_write(struct past_index *index, uint64_t last_slot, DB *db,
+    DB_TXN *txn, pthread_rwlock_t *lock)
 {
-	int error = write_run(&index->blocks, 0, db, txn);
+	int error = write_run(&index->blocks, 0, db, txn, lock);
 
-	return error != 0 ?
-	    error :
-	    write_run(&index->numbers, index->n_runs + 1, db, txn);
+	if (error == 0)
+		error = write_run(&index->numbers, index->n_runs + 1, db, txn,
+		    lock);
+	if (error != 0)
+		return error;
+	pthread_rwlock_wrlock(lock);
+	index->n_runs += index->numbers.n > 0;
+	index->last_slot = last_slot;
+	past_index_clear(index);
+	pthread_rwlock_unlock(lock);
+	return 0;
 }
 
 void
@@ -155,7 +185,7 @@ past_index_clear(struct past_index *index)
 /* --- reading */
 
 int
-past_index_check(struct past_index *index, DB *db)
+past_index_check(const struct past_index *index, DB *db)
 {
 	uint8_t room[KEY_LEN];
 	DBT key = make_key(room, 0, (struct past_entry){ 0 });
@@ -167,11 +197,10 @@ past_index_check(struct past_index *index, DB *db)
 		return error;
 	error = cursor->get(cursor, &key, &nothing, DB_LAST);
 	(void)cursor->close(cursor);
-	if (error != DB_NOTFOUND)
-		return error;
-	index->n_runs = 0;
-	index->last_slot = 0;
-	return 0;
+	if (error == DB_NOTFOUND)
+		return index->last_slot == 0 ? 0 : DB_VERIFY_BAD;
+	return error == 0 && get_u32(room) != index->n_runs ? DB_VERIFY_BAD :
+							      error;
 }
 
 /* Add an entry if it has the wanted number and carrier; carrier 0: any. */
@@ -241,31 +270,50 @@ choose_slots(uint64_t *slots, const struct past_entries *found)
 	return found->n - first;
 }
 
-int
-past_index_find(uint64_t **slots, size_t *n, const struct past_index *index,
-    DB *db, struct tn number, bool is_block, const char *ocn)
+struct past_search
+past_search_begin(struct tn number, bool is_block, const char *ocn)
 {
-	const struct past_entries *waiting = is_block ? &index->blocks :
-							&index->numbers;
-	const uint32_t last_run = is_block ? 0 : index->n_runs;
-	const struct past_entry wanted = { .number = number_of(number),
-		.carrier = carrier_of(ocn) };
-	struct past_entries found = { .n = 0 };
+	return (struct past_search){ .wanted = { .number = number_of(number),
+					 .carrier = carrier_of(ocn) },
+		.is_block = is_block };
+}
+
+int
+past_search_runs(struct past_search *search, const struct past_index *index,
+    DB *db)
+{
+	const uint32_t last_run = search->is_block ? 0 : index->n_runs;
 	DBC *cursor = NULL;
 
 	int error = db->cursor(db, NULL, &cursor, 0);
-	for (uint32_t run = is_block ? 0 : 1; run <= last_run && error == 0;
-	     run++)
-		error = find_in_run(&found, cursor, run, wanted);
+	for (uint32_t run = search->is_block ? 0 : 1;
+	     run <= last_run && error == 0; run++)
+		error = find_in_run(&search->found, cursor, run,
+		    search->wanted);
 	if (cursor != NULL)
 		(void)cursor->close(cursor);
-	for (size_t i = 0; i < waiting->n; i++) {
-		if (waiting->at[i].number == wanted.number)
-			collect(&found, waiting->at[i], wanted);
-	}
-	sort(&found);
-	*slots = xcalloc(found.n + 1, sizeof **slots);
-	*n = choose_slots(*slots, &found);
-	free(found.at);
 	return error;
+}
+
+void
+past_search_waiting(struct past_search *search, const struct past_index *index)
+{
+	const struct past_entries *waiting = search->is_block ? &index->blocks :
+								&index->numbers;
+
+	for (size_t i = 0; i < waiting->n; i++) {
+		if (waiting->at[i].number == search->wanted.number)
+			collect(&search->found, waiting->at[i], search->wanted);
+	}
+}
+
+uint64_t *
+past_search_end(struct past_search *search, size_t *n)
+{
+	uint64_t *slots = xcalloc(search->found.n + 1, sizeof *slots);
+
+	sort(&search->found);
+	*n = choose_slots(slots, &search->found);
+	free(search->found.at);
+	return slots;
 }

@@ -28,6 +28,7 @@
 #include "record/past_part.h"
 
 #include <db.h>
+#include <pthread.h>
 
 enum { PAST_RUN = 128 * 1024 }; /* entries */
 
@@ -49,27 +50,52 @@ struct past_index {
 	struct past_entries blocks;
 };
 
-/* At a start: forget the runs if the database is empty, as it is after the loss
- * of its file. @return 0, or an error of Berkeley DB. */
-int past_index_check(struct past_index *index, DB *db);
+/* Check that the database ends with run n_runs. @return DB_VERIFY_BAD: it is of
+ * another time. */
+int past_index_check(const struct past_index *index, DB *db);
 
 /* Note the events of a part in memory. */
 void past_index_note(struct past_index *index, const struct past_part *part);
 
-/* Write the waiting entries as run n_runs + 1. After the commit the caller
- * counts the run, and calls past_index_clear. */
-int past_index_write(struct past_index *index, DB *db, DB_TXN *txn);
+/* Append the waiting entries of another index. */
+void past_index_add(struct past_index *index, const struct past_index *more);
+
+/*
+ * Move the waiting entries into the database. Only the thread that adds entries
+ * may call this.
+ * @param last_slot the index has all events up to this slot.
+ * @param lock guards index and database; taken for one row at a time.
+ */
+int past_index_write(struct past_index *index, uint64_t last_slot, DB *db,
+    DB_TXN *txn, pthread_rwlock_t *lock);
 
 /* Free the waiting entries. */
 void past_index_clear(struct past_index *index);
 
+/* A search for the slots of a number or block. */
+struct past_search {
+	struct past_entry wanted;
+	bool is_block;
+	struct past_entries found;
+};
+
+/* Begin a search.
+ * @param ocn only events that concern this carrier count; "": all. */
+struct past_search past_search_begin(struct tn number, bool is_block,
+    const char *ocn);
+
+/* Search the runs of an index, or its waiting entries. An entry may be found
+ * twice. */
+int past_search_runs(struct past_search *search, const struct past_index *index,
+    DB *db);
+void past_search_waiting(struct past_search *search,
+    const struct past_index *index);
+
 /*
- * Find the slots of a number or block. Between two changes of the holder only
- * the newest EVENTS_MINOR_MAX of each weight count.
- * @param ocn only events that concern this carrier count; "": all.
- * @param slots out, ascending; the caller frees them, also after an error.
+ * End a search. Between two changes of the holder only the newest
+ * EVENTS_MINOR_MAX of each weight count.
+ * @return n slots, ascending; the caller frees them.
  */
-int past_index_find(uint64_t **slots, size_t *n, const struct past_index *index,
-    DB *db, struct tn number, bool is_block, const char *ocn);
+uint64_t *past_search_end(struct past_search *search, size_t *n);
 
 #endif

@@ -88,8 +88,6 @@ unpack(struct row *row, struct arena *arena, struct blob value)
 	struct reader r = reader_make(value.data, value.len);
 	struct entry entry = { .slot = read_u64(&key) };
 
-	if (entry.slot == 0)
-		return true; /* the row that store/past.c keeps for itself */
 	if (read_u8(&r) != LAYOUT) {
 		entry.at = read_u16(&key);
 		entry.bytes = (struct blob){
@@ -145,6 +143,8 @@ seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
 	if (error == 0 || error == DB_NOTFOUND)
 		error = get_row(row, arena, cursor,
 		    error == 0 ? DB_PREV : DB_LAST);
+	if (error == DB_NOTFOUND) /* no row begins before this place */
+		error = get_row(row, arena, cursor, DB_FIRST);
 	while (error == 0 &&
 	    (row->n == 0 || is_before(&row->entries[row->n - 1], slot, at)))
 		error = get_row(row, arena, cursor, DB_NEXT);
@@ -175,6 +175,24 @@ past_rows_read(struct past_row *out, struct arena *arena, DB *db, uint64_t slot,
 		out->n++;
 	}
 	return error;
+}
+
+int
+past_rows_last(DB *db, uint64_t *slot)
+{
+	struct arena arena;
+	struct row row;
+	DBC *cursor;
+
+	int error = db->cursor(db, NULL, &cursor, 0);
+	if (error != 0)
+		return error;
+	arena_init(&arena);
+	error = get_row(&row, &arena, cursor, DB_LAST);
+	(void)cursor->close(cursor);
+	*slot = last_of(&row).slot;
+	arena_fini(&arena);
+	return error == DB_NOTFOUND ? 0 : error;
 }
 
 /* --- writing */
@@ -250,7 +268,8 @@ begin_row(struct row *row, const struct entry *first)
 
 /* The last row is filled up, so that rare events take as little room. */
 int
-past_rows_append(DB *db, DB_TXN *txn, const struct past_part *parts, size_t n)
+past_rows_append(DB *db, DB_TXN *txn, const struct past_encoded *parts,
+    size_t n)
 {
 	bool is_changed = false;
 	struct arena arena;
@@ -266,11 +285,9 @@ past_rows_append(DB *db, DB_TXN *txn, const struct past_part *parts, size_t n)
 	if (error == DB_NOTFOUND)
 		error = 0;
 	for (size_t i = 0; i < n && error == 0; i++) {
-		const struct entry last = last_of(&row);
+		struct reader r = reader_make(parts[i].bytes.data, TIME_LEN);
 		const struct entry entry = { parts[i].slot, parts[i].at,
-			parts[i].time_ms, past_part_encode(&arena, &parts[i]) };
-		if (!is_before(&last, entry.slot, entry.at))
-			continue;
+			read_u64(&r), parts[i].bytes };
 		if (!pack_entry(&row, &entry)) {
 			if (is_changed)
 				error = put_row(db, txn, &row);

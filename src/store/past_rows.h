@@ -1,5 +1,5 @@
 /*
- * The rows of past.db. Most parts have one event, and differ from an earlier
+ * The rows of events.db. Most parts have one event, and differ from an earlier
  * one only in its last digits. So a row has many parts, each written as its
  * difference. The key is the slot (8 bytes) and place (2) of the first part.
  *
@@ -31,10 +31,19 @@ struct past_row {
 	unsigned n;
 };
 
-/* Append parts, in ascending order. Those that are there already are passed
- * over. */
-int past_rows_append(DB *db, DB_TXN *txn, const struct past_part *parts,
+/* A part as past_part_encode writes it. */
+struct past_encoded {
+	uint64_t slot;
+	uint16_t at;
+	struct blob bytes;
+};
+
+/* Append parts, in ascending order. */
+int past_rows_append(DB *db, DB_TXN *txn, const struct past_encoded *parts,
     size_t n);
+
+/* Find the slot of the last part. @param slot out; 0: there is none. */
+int past_rows_last(DB *db, uint64_t *slot);
 
 /*
  * Read some parts, from a place in a slot on.

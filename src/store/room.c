@@ -24,7 +24,6 @@ enum {
 /* Berkeley DB has one set of functions for all environments of a process. */
 static atomic_int n_patient; /* stores whose writes may wait */
 static atomic_int n_waiting; /* writes that wait now */
-static _Thread_local bool is_impatient;
 
 static void
 pause_for_room(void)
@@ -41,7 +40,7 @@ wait_for_room(void)
 {
 	if ((errno != ENOSPC && errno != EDQUOT && errno != EMFILE &&
 		errno != ENFILE) ||
-	    atomic_load(&n_patient) == 0 || is_impatient)
+	    atomic_load(&n_patient) == 0)
 		return false;
 	pause_for_room();
 	return true;
@@ -111,12 +110,6 @@ void
 room_let_wait(bool may_wait)
 {
 	atomic_fetch_add(&n_patient, may_wait ? 1 : -1);
-}
-
-void
-room_set_impatient(bool is_on)
-{
-	is_impatient = is_on;
 }
 
 bool

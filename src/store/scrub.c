@@ -134,7 +134,7 @@ store_scrub(struct store *store, bool (*must_end)(void *arg), void *arg,
 {
 	/* A new page of an index has what its buffer had before. */
 	DB *const all[] = { store->records, store->meta, store->times,
-		store->serials };
+		store->serials, store->events, store->runs };
 	const size_t n = sizeof all / sizeof all[0];
 	db_pgno_t page = 0;
 	size_t i = 0;

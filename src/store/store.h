@@ -1,12 +1,14 @@
 /*
- * The store: all records, in Berkeley DB 5.3. It follows the journal on a
- * thread of its own, and is not synced: after a crash the journal replays what
- * it lacks. Queries never read it.
+ * The store: all records and events, in Berkeley DB 5.3. It follows the journal
+ * on a thread of its own, and is not synced: after a crash the journal replays
+ * what it lacks. Queries never read it.
  *
  *	records  owner -> RRsets (record/rrset.h)
  *	meta     applied slot, its time, serial, hash, digest; zone; format
  *	time     time of a slot -> slot
  *	serial   serial -> slot
+ *	events   slot -> what its requests did (record/past_part.h)
+ *	index    number, carrier -> slots with events
  *
  * The engine thread calls store_submit; functions that any thread may call say
  * so. If the store's own thread cannot write, it ends the process through the
@@ -20,6 +22,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "record/changeset.h"
+#include "record/past_part.h"
 #include "record/rrset.h"
 
 #include <stdbool.h>
@@ -92,7 +95,8 @@ void store_reject(struct store *store);
 struct store_position store_position(struct store *store);
 
 /*
- * Hand over the changes of the next slot. Waits while more than lag_max bytes
+ * Hand over the changes and events of the next slot. A slot without parts may
+ * skip others, as that of a restore does. Waits while more than lag_max bytes
  * wait to be written.
  * @param position after the slot. @param parts copied. Each change must fit the
  * records that it changes, or the process ends through `fatal`.
@@ -169,14 +173,16 @@ MUST_CHECK enum status store_copy(struct store *store,
 
 /*
  * Fill an empty store from a copy: store_fill_begin; store_fill for each node
- * in owner order; store_fill_end with the position of the first piece;
- * store_submit with the changes since then; store_fill_finish. If the process
- * ends before that, the next store_open empties the store. Errors end the
- * process through `fatal`. One thread makes all these calls.
+ * in owner order; store_fill_events for each part with events, oldest first;
+ * store_fill_end with the position of the first piece; store_submit with the
+ * changes since then; store_fill_finish. If the process ends before that, the
+ * next store_open empties the store. Errors end the process through `fatal`.
+ * One thread makes all these calls.
  */
 struct store_fill *store_fill_begin(struct store *store);
 void store_fill(struct store_fill *fill, struct blob owner,
     const struct node *node);
+void store_fill_events(struct store_fill *fill, const struct past_part *part);
 void store_fill_end(struct store_fill *fill,
     const struct store_position *position);
 void store_fill_finish(struct store *store);
@@ -206,6 +212,30 @@ bool store_is_whole(const struct store *store);
  */
 MUST_CHECK enum status store_scrub(struct store *store,
     bool (*must_end)(void *arg), void *arg, struct reason *reason);
+
+/* The last slot that was submitted. Any thread. */
+uint64_t store_last_slot(struct store *store);
+
+/*
+ * Read the parts with events after a slot, in order, up to store_last_slot.
+ * Includes those that wait to be written. Any thread.
+ * @param take called without a lock; may be slow.
+ * @return OK; ERR_IO; ERR_DAMAGED: the next store_open empties the store.
+ */
+MUST_CHECK enum status store_events_after(struct store *store, uint64_t slot,
+    past_take_fn *take, void *arg);
+
+/*
+ * Read the parts that have events of a number or block, the oldest first. They
+ * may have events of other numbers, too. Old events that no history shows
+ * (EVENTS_MINOR_MAX) may be left out. Any thread.
+ * @param ocn read only slots with such events that concern this carrier, so
+ * that the time tells it nothing of others; "": read all.
+ * @return OK, also if there are none; as store_events_after.
+ */
+MUST_CHECK enum status store_events_of_number(struct store *store,
+    struct tn number, bool is_block, const char *ocn, past_take_fn *take,
+    void *arg);
 
 /* Bytes of changes that wait to be written. Any thread. */
 size_t store_waiting(struct store *store);

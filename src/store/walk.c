@@ -246,6 +246,8 @@ store_load(struct store *store, store_walk_fn *each, void *arg,
 	}
 	if (status == ERR_DAMAGED)
 		directory_mark_broken(store);
+	if (status == OK)
+		status = events_check_pages(store, reason);
 	if (status == OK && !store->is_whole) {
 		store->is_whole = true;
 		running_mark(store);

@@ -47,6 +47,8 @@ batch_destroy(struct batch *batch)
 	free(batch->buckets);
 	free(batch->names);
 	free(batch->slots);
+	free(batch->events);
+	past_index_clear(&batch->index);
 	free(batch);
 }
 
@@ -59,6 +61,8 @@ batch_clear(struct batch *batch)
 	batch->n_names = 0;
 	batch->has_private = false;
 	batch->n_slots = 0;
+	batch->n_events = 0;
+	past_index_clear(&batch->index);
 	batch->len = 0;
 	batch->n_dense = 0;
 }

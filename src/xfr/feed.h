@@ -21,7 +21,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Access to the past (store/past.h). */
+/* Access to the events (store/store.h). */
 struct feed_source {
 	void *arg;
 	/* The last slot whose events are there. */

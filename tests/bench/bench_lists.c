@@ -1,12 +1,13 @@
 /*
- * bench_lists: the CPU time of a carrier's list and of a report in a large zone.
+ * bench_lists: the CPU time of a carrier's list and of a report in a large
+ * zone.
  *
  *	bench_lists [NUMBERS]	(default 10000000)
  *
  * The zone is the stock of numgen.h with its blocks. Each number has a caller's
  * name of its own. One in ten was ported to one of five carriers of its area.
  * SCAT holds 1,000 numbers that are spread evenly over the zone, which is the
- * worst case, and NEAR holds 1,000 neighbours. The past has the events of an
+ * worst case, and NEAR holds 1,000 neighbours. The store has the events of an
  * import of all numbers, and each port as a request of its own.
  */
 #include "numgen.h"
@@ -14,7 +15,6 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "service/usage.h"
-#include "store/past.h"
 #include "xfr/axfr.h"
 
 #include <glob.h>
@@ -55,11 +55,11 @@ load_name(struct image *image, struct owner owner, const char *ocn, uint64_t i)
 
 /* Load a block with its numbers, and add their events as one slot. */
 static void
-load_block(struct image *image, struct past *past, const struct stock *stock,
+load_block(struct image *image, struct store *store, const struct stock *stock,
     uint32_t slot)
 {
 	static struct past_event events[1000];
-	static struct past_part parts[1 + 1000];
+	static struct part parts[1 + 1000];
 	const struct block *b = &stock->b[slot - 1];
 	struct past_event event = { .kind = EVENT_ALLOCATED };
 	uint16_t n_parts = 1;
@@ -89,17 +89,15 @@ load_block(struct image *image, struct past *past, const struct stock *stock,
 			continue;
 		port.kind = EVENT_PORTED;
 		memcpy(port.from, event.to, OCN_TEXT);
-		parts[n_parts] = (struct past_part){ .slot = slot,
-			.at = n_parts,
-			.events = events_encode(&arena, &port, 1) };
+		parts[n_parts] = (struct part){ .events = events_encode(&arena,
+						    &port, 1) };
 		n_parts++;
 	}
 	load_name(image, numbers_owner(tn_prefix(event.number, 8), true),
 	    event.to, 0);
-	parts[0] = (struct past_part){ .slot = slot,
-		.events = events_encode(&arena, events, n) };
-	ensure(past_add(past, parts, n_parts, &(struct past_span){ 1, slot },
-		   &reason) == OK);
+	parts[0] = (struct part){ .events = events_encode(&arena, events, n) };
+	store_submit(store, &(struct store_position){ .slot = slot }, parts,
+	    n_parts);
 	arena_reset(&arena);
 }
 
@@ -146,6 +144,34 @@ __wrap_service_walk(struct service *arg, struct blob top,
 	return OK;
 }
 
+static struct store *events_store;
+
+enum status __wrap_service_events_after(struct service *service, uint64_t slot,
+    past_take_fn *take, void *arg);
+
+enum status
+__wrap_service_events_after(struct service *service, uint64_t slot,
+    past_take_fn *take, void *arg)
+{
+	(void)service;
+	return store_events_after(events_store, slot, take, arg);
+}
+
+static enum status
+on_remove(void *arg, const char *why, struct reason *unused)
+{
+	(void)arg, (void)why, (void)unused;
+	return OK;
+}
+
+static void
+on_fatal(void *arg, const char *why)
+{
+	(void)arg;
+	fprintf(stderr, "%s\n", why);
+	exit(1);
+}
+
 static enum status
 add_up(void *arg, const struct usage_row *row)
 {
@@ -164,10 +190,10 @@ never_over(void *arg)
 }
 
 static void
-report(const struct image_version *version, struct past *past)
+report(const struct image_version *version)
 {
 	uint64_t sums[FIGURE_COUNT] = { 0 };
-	struct service service = { .past = past };
+	struct service service = { .engine = NULL };
 	const struct usage_sink sink = { sums, add_up, never_over };
 	const struct usage_order order = { .after_slot = 0 };
 	const double start_ms = cpu_ms();
@@ -184,7 +210,6 @@ main(int argc, char **argv)
 	const uint64_t n = argc > 1 ? strtoull(argv[1], NULL, 10) : 10000000;
 	char directory[] = "/tmp/bench_lists.XXXXXX";
 	struct image *image = NULL;
-	struct past *past = NULL;
 	struct stock stock;
 	glob_t files;
 	void *region = mmap(NULL, IMAGE_MOST, PROT_READ | PROT_WRITE,
@@ -194,16 +219,21 @@ main(int argc, char **argv)
 	(void)madvise(region, IMAGE_MOST, MADV_HUGEPAGE);
 	ensure(image_create(&image, region, IMAGE_MOST) == OK);
 	ensure(mkdtemp(directory) != NULL && chdir(directory) == 0);
-	past = past_open(directory);
+	ensure(store_open(&events_store,
+		   &(struct store_config){ .directory = directory,
+		       .remove = on_remove,
+		       .fatal = on_fatal },
+		   &reason) == OK);
 	stock_init(&stock, n, 1);
 	image_begin(image);
 	for (uint32_t slot = 1; slot <= stock.nb; slot++)
-		load_block(image, past, &stock, slot);
+		load_block(image, events_store, &stock, slot);
+	store_wait(events_store, stock.nb);
 	const struct image_version *version = image_commit(image, stock.nb, 1);
 	list(version, &(struct selection){ .holder = "SCAT" });
 	list(version, &(struct selection){ .holder = "NEAR" });
-	report(version, past);
-	past_close(past);
+	report(version);
+	store_close(events_store);
 	ensure(glob("*", 0, NULL, &files) == 0);
 	for (size_t i = 0; i < files.gl_pathc; i++)
 		(void)unlink(files.gl_pathv[i]);

@@ -146,7 +146,7 @@ static unsigned n_tried;
 
 /* Keeps holes: most of Berkeley DB's log is zeroes. */
 static void
-copy_file(const char *from, const char *to)
+snapshot_file(const char *from, const char *to)
 {
 	static uint8_t room[1 << 16];
 	struct stat info;
@@ -195,7 +195,7 @@ copy_tree(const char *from, const char *to)
 		if (stat(a, &info) == 0 && S_ISDIR(info.st_mode))
 			copy_tree(a, b);
 		else
-			copy_file(a, b);
+			snapshot_file(a, b);
 	}
 	closedir(directory);
 }

@@ -22,7 +22,8 @@ static const struct hash_ops hash_ops = { easy_hash };
 /* Names and slots that were read so far. */
 struct seen {
 	struct owner last;
-	uint64_t slot; /* 0: nothing yet */
+	uint64_t slot;  /* 0: nothing yet */
+	uint64_t event; /* slot of the last part with events */
 	bool has_names;
 	bool has_slots;
 };
@@ -67,6 +68,18 @@ on_slot(void *arg, const struct changeset_header *header,
 	return OK;
 }
 
+static enum status
+on_events(void *arg, const struct past_part *part)
+{
+	struct seen *seen = arg;
+
+	FUZZ_CHECK(!seen->has_slots && part->slot != 0 &&
+	    part->slot <= seen->slot && part->slot >= seen->event);
+	FUZZ_CHECK(events_check(part->events));
+	seen->event = part->slot;
+	return OK;
+}
+
 /* After a lost connection the receiver can ask for the rest. */
 static void
 check_rest(const struct whole *whole)
@@ -88,7 +101,7 @@ static bool
 next_frame(struct reader *r, enum peer_frame *type, struct blob *body)
 {
 	static const enum peer_frame types[] = { PEER_STATE, PEER_NODES,
-		PEER_CHANGESET, PEER_RECEIPTS, PEER_END };
+		PEER_CHANGESET, PEER_RECEIPTS, PEER_EVENTS };
 
 	if (reader_left(r) < 3)
 		return false;
@@ -104,7 +117,8 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	struct seen seen = { .slot = 0 };
-	const struct whole_sink sink = { &seen, on_begin, on_node, on_slot };
+	const struct whole_sink sink = { &seen, on_begin, on_node, on_slot,
+		on_events };
 	struct reader r = reader_make(data, len);
 	struct reason reason = { "" };
 	struct arena kept;

@@ -235,14 +235,13 @@ def stop(child, how=signal.SIGTERM, timeout=PATIENCE):
 
 
 def fingerprint(directory):
-    """Every file below with its hash: equal means untouched. The file that
-    only serves as a lock is left out."""
+    """Every file below with its hash: equal means untouched."""
     found = {}
     for where, dirs, files in os.walk(directory):
         for name in dirs:
             path = os.path.join(where, name)
             found[os.path.relpath(path, directory)] = "directory"
-        for name in set(files) - {"lock"}:
+        for name in files:
             path = os.path.join(where, name)
             digest = hashlib.blake2b(digest_size=16)
             with open(path, "rb") as data:

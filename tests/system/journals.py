@@ -44,14 +44,14 @@ def segments(state):
     """Contents of a journal's segments, the oldest first."""
     for name in sorted({os.path.basename(path)[:8] for path in
                         glob.glob(f"{state}/journal/*.seg") +
-                        glob.glob(f"{state}/archive/*.seg.zst")}):
+                        glob.glob(f"{state}/journal/archive/*.seg.zst")}):
         try:
             with open(f"{state}/journal/{name}.seg", "rb") as file, mmap.mmap(
                     file.fileno(), 0, access=mmap.ACCESS_READ) as data:
                 yield data
         except FileNotFoundError:  # also when it was archived just now
             yield subprocess.run(
-                [bed.tool("zstd"), "-dc", f"{state}/archive/{name}.seg.zst"],
+                [bed.tool("zstd"), "-dc", f"{state}/journal/archive/{name}.seg.zst"],
                 stdout=subprocess.PIPE, check=True).stdout
 
 

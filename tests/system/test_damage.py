@@ -183,7 +183,8 @@ SERVES = {
     **{f"store: {name} damaged":
        (lambda c, name=name: c.put("store/" + name,
                                    c.size("store/" + name) // 2, b"x" * 600),
-        AGAIN) for name in ("records.db", "meta.db")},
+        AGAIN) for name in ("records.db", "meta.db", "events.db",
+                            "index.db")},
     "store: first page of records.db zero":
         (lambda c: c.put("store/records.db", 0, bytes(8192)), AGAIN),
     "store: records.db cut":
@@ -202,7 +203,6 @@ SERVES = {
                    ("image-ignored",)),
     "image: of another registrar": (lambda c: c.take(c.other, "image"), ()),
     "image: from an older time": (lambda c: c.take(c.older, "image"), ()),
-    "lock: deleted": (lambda c: c.remove("lock"), ()),
     "ballast: deleted": (lambda c: c.remove("ballast"), ()),
     "authority.key: deleted": (lambda c: c.remove("authority.key"), ()),
 }

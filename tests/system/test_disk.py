@@ -290,23 +290,3 @@ class Failing(unittest.TestCase):
         self.serves_on("EFBIG")
         resource.prlimit(*limit, before)
         self.recovers()
-
-    def test_history_at_the_start(self):
-        """The registrar starts without the history of numbers, and does not
-        remove it as damaged."""
-        one = self.registrar
-        bed.until("the history has the number", lambda: one.ctl(
-            "history", "12015550001", expect=None).returncode == 0)
-        one.kill()
-        kept = self.enterContext(open(f"{one.state}/past/past.db"))
-        one.child = bed.spawn(
-            [*self.strace("write,pwrite64", "EIO", "past/*"), "-D",
-             bed.program("e164d"), "--config", one.config], one.log)
-        one.ctl("wait", "--timeout", bed.PATIENCE)
-        bed.until("a change", lambda: self.allocate(2) == "NOERROR")
-        bed.until("the log says why", lambda: "past-late" in one.log_text(),
-                  child=one.child, log=one.log)
-        self.assertNotRegex(one.log_text(), r"\nBDB")
-        self.assertEqual(os.fstat(kept.fileno()).st_nlink, 1)
-        self.assertFalse(os.path.exists(f"{one.state}/past/damaged"))
-        one.kill()

@@ -489,7 +489,7 @@ class Latecomer(unittest.TestCase):
             ub.send(first.address, request)
         fourth = group.add("r4", "--mirror")
         # what a fetch leaves that ended just before its registrar began again
-        shutil.copy(f"{fourth.state}/copy", f"{second.state}/copy.fetched")
+        shutil.copy(f"{fourth.state}/snapshot", f"{second.state}/snapshot.fetched")
         second.start()
         group.settle()
         self.assertGreater(second.status()["slot_first"], 20)

@@ -88,7 +88,7 @@ class Broken(Case):
                            *words], new.log)
         self.assertTrue(line.is_held.wait(30))
         bed.until("what came is on the disk", lambda: os.path.getsize(
-            f"{new.state}/copy.fetched.new") > 100000)
+            f"{new.state}/snapshot.fetched.new") > 100000)
         bed.stop(child, bed.signal.SIGKILL)
         # not a registrar yet, and says so
         new.launch()
@@ -106,7 +106,7 @@ class Broken(Case):
         new, invitation = self.invite(line)
         words = ("join", "--mirror", "--invitation", invitation)
         new.ctl(*words)
-        open(f"{new.state}/unfinished", "w").close()
+        os.rename(f"{new.state}/identity", f"{new.state}/identity.new")
         line.passed.clear()
         new.ctl(*words)
         self.assertLess(sum(line.passed), 10000)
@@ -118,8 +118,8 @@ class Broken(Case):
         new, invitation = self.invite(line)
         words = ("join", "--mirror", "--invitation", invitation)
         new.ctl(*words)
-        open(f"{new.state}/unfinished", "w").close()
-        with open(f"{new.state}/copy", "r+b") as copy:
+        os.rename(f"{new.state}/identity", f"{new.state}/identity.new")
+        with open(f"{new.state}/snapshot", "r+b") as copy:
             copy.seek(os.path.getsize(copy.name) // 2)
             copy.write(bytes(100))
         done = new.ctl(*words, expect=1)
@@ -342,7 +342,7 @@ class Late(Case):
         self.first.ctl("pool", "open", 1201)
         fresh = self.group.add(next(self.names), "--mirror")
         # what a fetch leaves that ended just before its registrar began again
-        shutil.copy(f"{fresh.state}/copy", f"{other.state}/copy.fetched")
+        shutil.copy(f"{fresh.state}/snapshot", f"{other.state}/snapshot.fetched")
         other.start()
         line = relay.Relay(self.first.peer_port, most=self.whole * 3 // 4,
                            cuts=False)
@@ -351,9 +351,9 @@ class Late(Case):
                            "join", "--mirror", "--invitation", words], cut.log)
         self.assertTrue(line.is_held.wait(30))
         bed.until("what came is on the disk", lambda: os.path.getsize(
-            f"{cut.state}/copy.fetched.new") > 100000)
+            f"{cut.state}/snapshot.fetched.new") > 100000)
         bed.stop(child, bed.signal.SIGKILL)
-        shutil.copy(f"{cut.state}/copy.fetched.new", late.state)
+        shutil.copy(f"{cut.state}/snapshot.fetched.new", late.state)
         self.group.settle()
         numbers = self.first.status()["numbers"]
         self.first.stop()

@@ -108,7 +108,7 @@ class Keep(unittest.TestCase):
         self.wait_for_expiry(one, last)
         one.stop()
         self.assertEqual(files_with(one.state, "LATERONE"), set())
-        self.assertLessEqual({"copy", "image", "store/records.db"},
+        self.assertLessEqual({"snapshot", "image", "store/records.db"},
                              files_with(one.state, "STAYSPUT"))
         self.assertNotIn("store-rebuilt", one.log_text())
 

@@ -5,7 +5,6 @@ import os
 import pathlib
 import re
 import shutil
-import time
 import unittest
 
 import dns.message
@@ -103,31 +102,16 @@ class Group(unittest.TestCase):
                     "ported 5678>1510 authority"]
         self.assertEqual(events(first, number, key), expected)
         new = group.add(2)
-        bed.until("the past has come",
-                  lambda: events(new, number, key) == expected)
+        self.assertEqual(events(new, number, key), expected)
         new.kill()
         new.start()
         new.ctl("wait")
-        bed.until("it is still there",
-                  lambda: events(new, number, key) == expected)
-
-    @unittest.skipUnless(bed.Options.is_long, "waits for a minute")
-    def test_never_half_a_history(self):
-        """A registrar that lacks old events waits for the one that has them,
-        however long that is away."""
-        group = hosts.Network(1)
-        self.addCleanup(group.close)
-        first = group.members[0]
-        key = ub.authority(first)
-        made = ub.message(key)
-        made.add(".".join(reversed("12015920017")), 300, "TXT", "ocn=1510")
-        ub.send(first.address, made, "tcp")
-        new = group.add(2)
+        self.assertEqual(events(new, number, key), expected)
+        # the snapshot alone has them, too
         first.kill()
         new.kill()
-        shutil.rmtree(f"{new.state}/past")
+        shutil.rmtree(f"{new.state}/store")
         new.launch()
-        time.sleep(45)
-        self.assertNotIn("past-begins", new.log_text())
-        first.start()
-        bed.until("the past has come", lambda: events(new, "12015920017", key))
+        bed.until("it answers", lambda: new.ctl(
+            "history", number, expect=None).returncode == 0)
+        self.assertEqual(events(new, number, key), expected)

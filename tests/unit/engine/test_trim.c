@@ -4,7 +4,7 @@
  */
 #include "unit/engine/home.h"
 
-#include "state/copy_file.h"
+#include "state/snapshot_file.h"
 #include "engine/trim.h"
 
 #include <fcntl.h>
@@ -106,7 +106,7 @@ trim_step__long_journal__store_made_again(void **state)
 	struct engine_status before;
 	struct engine_status after;
 	struct journal_span span;
-	struct pull_state at;
+	struct snapshot_label label;
 
 	(void)state;
 	struct engine *engine = open_engine();
@@ -120,9 +120,10 @@ trim_step__long_journal__store_made_again(void **state)
 	assert_int_equal(span.first_slot, 1);
 	assert_int_equal(access(state_file(path, "journal/00000001.seg"), F_OK),
 	    -1);
-	assert_int_equal(copy_file_look(state_file(path, "copy"), &at, &reason),
+	assert_int_equal(snapshot_file_look(&label,
+			     state_file(path, "snapshot"), &reason),
 	    OK);
-	assert_int_equal(at.slot, 1 + NAMES);
+	assert_int_equal(label.at.slot, 1 + NAMES);
 	add_much(engine, NAMES);
 	engine_status(engine, &before);
 	engine_close(engine);
@@ -134,7 +135,7 @@ trim_step__long_journal__store_made_again(void **state)
 		assert_true(digest_equal(&after.digest, &before.digest));
 		engine_close(engine);
 		/* the second time from the archive alone */
-		(void)unlink(state_file(path, "copy"));
+		(void)unlink(state_file(path, "snapshot"));
 	}
 }
 

@@ -160,7 +160,7 @@ journal_open__archived_segment_gone__refused(void **state)
 	uint64_t last = f->journal->applied_slot;
 	unsigned n = archive_all(f, last, 0);
 	fixture_close(f);
-	snprintf(name, sizeof name, "archive/%08x.seg.zst", n);
+	snprintf(name, sizeof name, "journal/archive/%08x.seg.zst", n);
 	assert_int_equal(unlink(fixture_path(path, f, name)), 0);
 	assert_int_equal(fixture_open(f, last), ERR_STATE_LOST);
 	assert_non_null(strstr(f->reason.text, "is missing"));
@@ -176,7 +176,7 @@ journal_read__archive_damaged__said(void **state)
 
 	fixture_fill(f, SLOTS);
 	archive_all(f, f->journal->applied_slot, 0);
-	file_flip(f, "archive/00000001.seg.zst", 6000);
+	file_flip(f, "journal/archive/00000001.seg.zst", 6000);
 	arena_init(&arena);
 	assert_int_equal(journal_read(f->journal, 1, &arena, &value),
 	    ERR_DAMAGED);
@@ -199,7 +199,8 @@ static void
 journal_open__archive_unreadable__refused_and_there(void **state)
 {
 	struct fixture *f = *state;
-	static const char *const parts[] = { "/archive/", "/archive/00000001" };
+	static const char *const parts[] = { "/journal/archive/",
+		"/journal/archive/00000001" };
 	struct file_ops files = quick_files;
 
 	fixture_fill(f, SLOTS);
@@ -275,11 +276,11 @@ journal_open__archived_block_damaged__older_stay(void **state)
 	uint64_t last = f->journal->applied_slot;
 	archive_all(f, last, 0);
 	fixture_close(f);
-	file_flip(f, "archive/00000002.seg.zst", 20);
+	file_flip(f, "journal/archive/00000002.seg.zst", 20);
 	assert_int_equal(fixture_open(f, last), OK);
 	assert_true(first_slot(f) > 1);
 	fixture_close(f);
-	file_flip(f, "archive/00000002.seg.zst", 20);
+	file_flip(f, "journal/archive/00000002.seg.zst", 20);
 	assert_int_equal(fixture_open(f, last), OK);
 	assert_int_equal(first_slot(f), 1);
 }

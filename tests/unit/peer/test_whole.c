@@ -233,7 +233,7 @@ static void
 whole_take__ranges_of_three_slots__last_one(void **state)
 {
 	struct fixture *f = *state;
-	const struct whole_sink sink = { f, on_begin, on_node, on_slot };
+	const struct whole_sink sink = { f, on_begin, on_node, on_slot, NULL };
 
 	assert_int_equal(take_all(f, &sink), OK);
 	assert_int_equal(f->whole.phase, WHOLE_DONE);
@@ -300,6 +300,54 @@ whole_take__other_digest__diverged(void **state)
 	add_state(f, 3, &f->digest);
 	assert_int_equal(take_all(f, NULL), ERR_DIVERGED);
 	assert_non_null(strstr(f->reason.text, "digest of its slot"));
+}
+
+/* Add a frame with a part for each slot and place. */
+static void
+add_events(struct fixture *f, const unsigned (*places)[2], size_t n)
+{
+	const struct past_event event = { .kind = EVENT_KEY_MADE,
+		.to = "1510" };
+	struct writer w = writer_make(arena_alloc(&f->arena, 1024), 1024);
+
+	for (size_t i = 0; i < n; i++) {
+		const struct past_part part = { .slot = places[i][0],
+			.at = (uint16_t)places[i][1],
+			.events = events_encode(&f->arena, &event, 1) };
+		whole_event_write(&w, &part,
+		    past_part_encode(&f->arena, &part));
+	}
+	add(f, PEER_EVENTS, (struct blob){ w.start, writer_len(&w) });
+}
+
+/* Rule: events come once, in order, in whole slots, and only those of slots
+ * whose changesets do not follow. A broken transfer resumes behind them. */
+static void
+whole_take__events_out_of_order__refused(void **state)
+{
+	static const unsigned wrong[][2][2] = { { { 1, 1 }, { 1, 1 } },
+		{ { 1, 1 }, { 1, 0 } }, { { 0, 0 }, { 1, 0 } },
+		{ { 1, 0 }, { 2, 0 } } };
+	static const unsigned right[][2] = { { 1, 0 }, { 1, 5 } };
+	struct fixture *f = *state;
+	struct pull rest;
+
+	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+		f->n = 4; /* all names */
+		add_events(f, wrong[i], 2);
+		assert_int_equal(take_all(f, NULL), ERR_MALFORMED);
+	}
+	f->n = 4;
+	add_events(f, right, 2);
+	assert_int_equal(take_all(f, NULL), OK);
+	whole_rest(&f->whole, &rest);
+	assert_int_equal(rest.events_slot, 1);
+	add_events(f, (const unsigned[][2]){ { 1, 6 } }, 1);
+	assert_int_equal(take_all(f, NULL), ERR_MALFORMED);
+	f->n = 4;
+	add_slot(f, 2, (const unsigned[2]){ 0, 3 }, NULL, "x");
+	add_events(f, right, 1);
+	assert_int_equal(take_all(f, NULL), ERR_MALFORMED);
 }
 
 /* Rule: a state that broke off after any frame says what is missing. */
@@ -374,6 +422,9 @@ main(void)
 		    tear_down),
 		cmocka_unit_test_setup_teardown(
 		    whole_take__other_digest__diverged, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+		    whole_take__events_out_of_order__refused, set_up,
+		    tear_down),
 		cmocka_unit_test_setup_teardown(
 		    whole_rest__after_each_frame__what_is_missing, set_up,
 		    tear_down),

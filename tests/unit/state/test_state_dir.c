@@ -260,11 +260,11 @@ state_dir_resume__cut_off__named_files_there(void **state)
 	other.id++;
 	assert_int_equal(state_dir_resume(&opened, path, &other, kept, &reason),
 	    ERR_NOT_FOUND);
-	assert_int_equal(entries(path), 6);
+	assert_int_equal(entries(path), 4);
 	assert_int_equal(state_dir_resume(&opened, path, &identity, kept,
 			     &reason),
 	    OK);
-	assert_int_equal(entries(path), 4); /* identity, lock, unfinished */
+	assert_int_equal(entries(path), 2); /* identity.new, key */
 	assert_int_equal(opened.identity.id, identity.id);
 	assert_int_equal(state_dir_finish(&opened, &reason), OK);
 	state_dir_close(&opened);
@@ -294,7 +294,7 @@ state_dir_create__finished_meanwhile__state_stays(void **state)
 			    &reason) :
 			state_dir_create(&second, path, &identity, &reason),
 		    ERR_EXISTS);
-		assert_int_equal(entries(path), 3); /* identity, lock, store */
+		assert_int_equal(entries(path), 2); /* identity, store */
 		assert_int_equal(state_dir_open(&second, path, "r1", &reason),
 		    OK);
 		state_dir_discard(&second);
@@ -331,7 +331,7 @@ state_dir_create__made_meanwhile__state_stays(void **state)
 	is_overtaken = true;
 	assert_int_equal(state_dir_create(&late, path, &identity, &reason),
 	    ERR_EXISTS);
-	assert_int_equal(entries(path), 3); /* identity, lock, store */
+	assert_int_equal(entries(path), 2); /* identity, store */
 }
 
 /* Rule: discard leaves an empty directory, which can be used again. */
@@ -424,29 +424,20 @@ state_dir_make_ballast__asked_and_dropped__there_and_gone(void **state)
 	state_dir_close(&opened);
 }
 
-/* E8: the note of lost promises stays until it is removed. If it cannot be
- * removed, the caller is told: the next start would refuse the state. */
+/* E8: the note of lost promises is there at each later start. */
 static void
-state_dir_unmark_lost__condemned__free_or_said(void **state)
+state_dir_mark_lost__opened_again__noted(void **state)
 {
 	struct state_dir opened;
-	char file[STATE_FILE_MAX];
 
 	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
+	assert_string_equal(opened.identity.lost, "");
 	state_dir_mark_lost(&opened, "others remember more");
-	assert_int_equal(state_dir_check_lost(&opened, &reason),
-	    ERR_STATE_LOST);
-	assert_string_equal(reason.text, "others remember more");
-	for (int i = 0; i < 2; i++) {
-		assert_int_equal(state_dir_unmark_lost(&opened, &reason), OK);
-		assert_int_equal(state_dir_check_lost(&opened, &reason), OK);
-	}
-	/* a directory, which unlink does not remove */
-	assert_int_equal(mkdir(state_dir_file(file, &opened, "lost"), 0700), 0);
-	assert_int_equal(state_dir_unmark_lost(&opened, &reason), ERR_IO);
-	assert_non_null(strstr(reason.text, file));
+	state_dir_close(&opened);
+	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
+	assert_string_equal(opened.identity.lost, "others remember more");
 	state_dir_close(&opened);
 }
 
@@ -469,7 +460,7 @@ main(void)
 		CASE(state_dir_open__any_byte_changed__refused),
 		CASE(state_dir_open__other_format__refused),
 		CASE(state_dir_make_ballast__asked_and_dropped__there_and_gone),
-		CASE(state_dir_unmark_lost__condemned__free_or_said),
+		CASE(state_dir_mark_lost__opened_again__noted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,10 +1,10 @@
 /*
- * store/past: events by number and by slot, also after a restart.
+ * store/events: events by number and by slot, whether they wait for the writer
+ * or were written, also after a restart.
  */
 #include "unit/unit.h"
 
-#include "store/past.h"
-#include "store/past_index.h"
+#include "store/internal.h"
 #include "unit/temp_dir.h"
 
 #include <stdlib.h>
@@ -17,10 +17,64 @@
 struct fixture {
 	struct temp_dir dir;
 	char path[2 * TEMP_PATH_MAX];
-	struct past *past;
+	struct store *store;
+	unsigned n_removals;
 	struct arena arena;
 	char found[512]; /* "slot.place " of each part that was read */
 };
+
+static enum status
+on_remove(void *arg, const char *why, struct reason *reason)
+{
+	(void)why;
+	(void)reason;
+	((struct fixture *)arg)->n_removals++;
+	return OK;
+}
+
+static void
+on_fatal(void *arg, const char *why)
+{
+	(void)arg;
+	fprintf(stderr, "fatal: %s\n", why);
+	_exit(9);
+}
+
+static void
+open_store(struct fixture *f)
+{
+	const struct store_config config = { .directory = f->path,
+		.cache_len = 4 << 20,
+		.remove = on_remove,
+		.fatal = on_fatal,
+		.arg = f };
+	struct reason reason;
+
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_disable(); /* Berkeley DB leaks when its recovery fails */
+#endif
+	assert_int_equal(store_open(&f->store, &config, &reason), OK);
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_enable();
+#endif
+}
+
+/* Submit a slot whose parts have these events, from the carrier 1510. */
+static void
+submit(struct fixture *f, uint64_t slot, const struct blob *events, size_t n)
+{
+	struct store_position at = { .slot = slot - 1, .time_ms = slot * 1000 };
+	struct part parts[3];
+
+	if (store_last_slot(f->store) < at.slot)
+		store_submit(f->store, &at, NULL, 0);
+	for (size_t i = 0; i < n; i++)
+		parts[i] = (struct part){ .actor = { .role = ROLE_CARRIER,
+					      .ocn = "1510" },
+			.events = events[i] };
+	at.slot = slot;
+	store_submit(f->store, &at, parts, n);
+}
 
 static int
 set_up(void **state)
@@ -28,9 +82,9 @@ set_up(void **state)
 	struct fixture *f = calloc(1, sizeof *f);
 
 	temp_dir_make(&f->dir);
-	snprintf(f->path, sizeof f->path, "%s/past", f->dir.path);
+	snprintf(f->path, sizeof f->path, "%s/store", f->dir.path);
 	arena_init(&f->arena);
-	f->past = past_open(f->path);
+	open_store(f);
 	*state = f;
 	return 0;
 }
@@ -40,7 +94,7 @@ tear_down(void **state)
 {
 	struct fixture *f = *state;
 
-	past_close(f->past);
+	store_close(f->store);
 	arena_fini(&f->arena);
 	temp_dir_remove(&f->dir);
 	free(f);
@@ -56,10 +110,10 @@ number(const char *digits)
 	return tn;
 }
 
-/* Add a part with events of one or two numbers. */
-static void
-add(struct fixture *f, uint64_t slot, uint16_t at, const char *first,
-    const char *second, bool is_block)
+/* Encode the events of one or two numbers. */
+static struct blob
+events_of(struct fixture *f, const char *first, const char *second,
+    bool is_block)
 {
 	const struct past_event events[] = {
 		{ .kind = EVENT_ALLOCATED,
@@ -70,17 +124,16 @@ add(struct fixture *f, uint64_t slot, uint16_t at, const char *first,
 		    .number = number(second != NULL ? second : first),
 		    .to = "1510" },
 	};
-	const struct past_part part = { .slot = slot,
-		.at = at,
-		.time_ms = slot * 1000,
-		.role = ROLE_CARRIER,
-		.ocn = "1510",
-		.events = events_encode(&f->arena, events,
-		    second != NULL ? 2 : 1) };
-	const struct past_span span = { 1, slot };
-	struct reason reason;
 
-	assert_int_equal(past_add(f->past, &part, 1, &span, &reason), OK);
+	return events_encode(&f->arena, events, second != NULL ? 2 : 1);
+}
+
+static void
+add(struct fixture *f, uint64_t slot, const char *first, const char *second)
+{
+	const struct blob events = events_of(f, first, second, false);
+
+	submit(f, slot, &events, 1);
 }
 
 static bool
@@ -100,8 +153,8 @@ static const char *
 of_number(struct fixture *f, const char *digits, bool is_block)
 {
 	f->found[0] = '\0';
-	assert_int_equal(past_of_number(f->past, number(digits), is_block, "",
-			     take, f),
+	assert_int_equal(store_events_of_number(f->store, number(digits),
+			     is_block, "", take, f),
 	    OK);
 	return f->found;
 }
@@ -110,26 +163,23 @@ static const char *
 after(struct fixture *f, uint64_t slot)
 {
 	f->found[0] = '\0';
-	assert_int_equal(past_after(f->past, slot, take, f), OK);
+	assert_int_equal(store_events_after(f->store, slot, take, f), OK);
 	return f->found;
 }
 
 static void
 add_some(struct fixture *f)
 {
-	add(f, 3, 0, "12015550001", NULL, false);
-	add(f, 3, 1, "1201555", NULL, true);
-	add(f, 4, 0, "12015550002", "12015550001", false);
-	add(f, 900, 0, "1201555", "12015550001", false);
+	const struct blob both[] = { events_of(f, "12015550001", NULL, false),
+		events_of(f, "1201555", NULL, true) };
+
+	submit(f, 3, both, 2);
+	add(f, 4, "12015550002", "12015550001");
 }
 
 static void
-read__number__its_slots_in_order(void **state)
+expect_some(struct fixture *f)
 {
-	struct fixture *f = *state;
-
-	assert_string_equal(after(f, 0), "");
-	add_some(f);
 	/* a part in slot 3 about another name comes, too */
 	assert_string_equal(of_number(f, "12015550001", false),
 	    "3.0 3.1 4.0 900.0 ");
@@ -138,35 +188,29 @@ read__number__its_slots_in_order(void **state)
 	assert_string_equal(of_number(f, "1201555", false), "900.0 ");
 	assert_string_equal(of_number(f, "1201", false), "");
 	assert_string_equal(after(f, 3), "4.0 900.0 ");
+	assert_string_equal(after(f, UINT64_MAX), "");
 }
 
-/* A follower asks for the slots after the last one that it has seen. If it saw
- * half of a slot, it would miss the rest. */
+/* Rule: events can be read as soon as their slot is submitted, wherever they
+ * are. The writer is paused, so a reader that waited for it would hang. */
 static void
-after__slot_in_part__not_read(void **state)
+read__written_or_waiting__slots_in_order(void **state)
 {
 	struct fixture *f = *state;
-	const struct past_span span = { 1, 899 };
-	struct reason reason;
+	struct store_position at;
 
+	assert_string_equal(after(f, 0), "");
 	add_some(f);
-	assert_int_equal(past_add(f->past, NULL, 0, &span, &reason), OK);
-	assert_string_equal(after(f, 3), "4.0 ");
-}
-
-static void
-open__again__nothing_lost(void **state)
-{
-	struct fixture *f = *state;
-
-	add_some(f);
-	add_some(f); /* the same once more, as after a crash */
-	past_close(f->past);
-	f->past = past_open(f->path);
-	assert_int_equal(past_span(f->past).last, 900);
-	assert_string_equal(after(f, 0), "3.0 3.1 4.0 900.0 ");
-	assert_true(past_wait(f->past, 900, 0));
-	assert_false(past_wait(f->past, 901, 0));
+	store_wait(f->store, 4);
+	writer_pause(f->store, &at);
+	add(f, 900, "1201555", "12015550001");
+	expect_some(f);
+	writer_resume(f->store);
+	store_wait(f->store, 900);
+	expect_some(f);
+	store_close(f->store);
+	open_store(f);
+	expect_some(f);
 }
 
 enum { MANY = 6000, LONG_PART = 2000 };
@@ -210,28 +254,32 @@ take_nth(void *arg, const struct past_part *part)
 	return true;
 }
 
-/* Rows and runs end anywhere, also inside a slot; each part is read once. */
+/* Rows end anywhere, also inside a slot; each part is read once. */
 static void
 add__several_runs__all_found(void **state)
 {
 	struct fixture *f = *state;
-	struct reason reason;
 	unsigned n_read = 0;
 
 	_Static_assert(MANY / 30 * LONG_PART > 3 * PAST_RUN, "several runs");
-	for (unsigned i = 0; i < MANY; i += 5) {
-		struct past_part parts[5];
-		for (unsigned k = 0; k < 5; k++)
-			parts[k] = nth_part(&f->arena, i + k);
-		assert_int_equal(past_add(f->past, parts, 5,
-				     &(struct past_span){ 1, (i + 5) / 3 },
-				     &reason),
-		    OK);
+	for (unsigned i = 0; i < MANY; i += 3) {
+		struct blob events[3];
+		for (unsigned k = 0; k < 3; k++)
+			events[k] = nth_part(&f->arena, i + k).events;
+		submit(f, 1 + i / 3, events, 3);
+		if (i % 150 == 0)
+			store_wait(f->store, 1 + i / 3);
 		arena_reset(&f->arena);
 	}
-	past_close(f->past);
-	f->past = past_open(f->path);
-	assert_int_equal(past_after(f->past, 0, take_nth, &n_read), OK);
+	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	    OK);
+	assert_int_equal(n_read, MANY);
+	store_close(f->store);
+	open_store(f);
+	assert_in_range(f->store->index.n_runs, 2, 3);
+	n_read = 0;
+	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	    OK);
 	assert_int_equal(n_read, MANY);
 	for (unsigned k = 0; k < 2 * 999; k += 5) {
 		char wanted[sizeof f->found] = "";
@@ -255,49 +303,6 @@ count(void *arg, const struct past_part *part)
 	return true;
 }
 
-/* Berkeley DB leaks 296 bytes of its own when its recovery fails. */
-static struct past *
-open_damaged(const char *path)
-{
-#ifdef __SANITIZE_ADDRESS__
-	__lsan_disable();
-#endif
-	struct past *past = past_open(path);
-#ifdef __SANITIZE_ADDRESS__
-	__lsan_enable();
-#endif
-	return past;
-}
-
-/* The journal may no longer have the events, so the index must not take them
- * with it. */
-static void
-open__index_lost_or_damaged__made_again(void **state)
-{
-	struct fixture *f = *state;
-	char path[sizeof f->path + 32];
-	struct reason reason;
-	unsigned n = 0;
-
-	snprintf(path, sizeof path, "%s/index.db", f->path);
-	for (unsigned round = 0; round < 2; round++) {
-		for (unsigned i = 0; i <= PAST_RUN / LONG_PART; i++) {
-			struct past_part part = nth_part(&f->arena, 30 * n++);
-			const struct past_span span = { 1, part.slot };
-			assert_int_equal(past_add(f->past, &part, 1, &span,
-					     &reason),
-			    OK);
-		}
-		past_close(f->past);
-		assert_int_equal(round == 0 ? unlink(path) :
-					      truncate(path, 100),
-		    0);
-		f->past = round == 0 ? past_open(f->path) :
-				       open_damaged(f->path);
-		assert_string_equal(of_number(f, "10300007", false), "11.0 ");
-	}
-}
-
 /* Of each holder's time only the newest minor events are read. */
 static void
 of_number__many_changes__bounded(void **state)
@@ -306,9 +311,9 @@ of_number__many_changes__bounded(void **state)
 	unsigned n = 0;
 
 	for (unsigned slot = 1; slot <= 600; slot++)
-		add(f, slot, 0, slot % 300 == 1 ? "77" : "11", "77", false);
-	assert_int_equal(past_of_number(f->past, number("77"), false, "", count,
-			     &n),
+		add(f, slot, slot % 300 == 1 ? "77" : "11", "77");
+	assert_int_equal(store_events_of_number(f->store, number("77"), false,
+			     "", count, &n),
 	    OK);
 	assert_int_equal(n, 2 * (1 + EVENTS_MINOR_MAX));
 }
@@ -317,31 +322,20 @@ of_number__many_changes__bounded(void **state)
 static void
 add_event(struct fixture *f, uint64_t slot, struct past_event event)
 {
-	struct reason reason;
-
 	event.number = number("77");
-	const struct past_part part = { .slot = slot,
-		.role = ROLE_AUTHORITY,
-		.events = events_encode(&f->arena, &event, 1) };
-	assert_int_equal(past_add(f->past, &part, 1,
-			     &(struct past_span){ 1, slot }, &reason),
-	    OK);
+	const struct blob events = events_encode(&f->arena, &event, 1);
+	submit(f, slot, &events, 1);
 }
 
 /* Add so many events of other numbers that the index writes a run. */
 static void
 fill_run(struct fixture *f, uint64_t slot)
 {
-	struct reason reason;
-
 	for (unsigned i = 0; i <= PAST_RUN / LONG_PART; i++) {
-		struct past_part part = nth_part(&f->arena, 30 * i);
-		part.slot = slot + i;
-		assert_int_equal(past_add(f->past, &part, 1,
-				     &(struct past_span){ 1, part.slot },
-				     &reason),
-		    OK);
+		const struct past_part part = nth_part(&f->arena, 30 * i);
+		submit(f, slot + i, &part.events, 1);
 	}
+	store_wait(f->store, store_last_slot(f->store));
 }
 
 static unsigned
@@ -349,8 +343,8 @@ parts_read(struct fixture *f, bool is_block, const char *ocn)
 {
 	unsigned n = 0;
 
-	assert_int_equal(past_of_number(f->past, number("77"), is_block, ocn,
-			     count, &n),
+	assert_int_equal(store_events_of_number(f->store, number("77"),
+			     is_block, ocn, count, &n),
 	    OK);
 	return n;
 }
@@ -391,28 +385,57 @@ of_number__events_of_others__not_read(void **state)
 	}
 }
 
-/* Damage costs the past, which others have; it never keeps e164d from
- * starting. */
+/* Rule: a file of events that is missing, cut, or from an earlier time makes
+ * the store invalid as a whole. No history is ever served with a gap. */
 static void
-open__damaged__begins_anew(void **state)
+open__file_lost_or_old__store_emptied(void **state)
+{
+	static const char *const harms[] = { "rm events.db", "rm index.db",
+		"truncate -s 100 events.db", "mv events.old events.db",
+		"mv index.old index.db" };
+	struct fixture *f = *state;
+	char command[sizeof f->path + 128];
+
+	for (unsigned i = 0; i < sizeof harms / sizeof harms[0]; i++) {
+		add_some(f);
+		store_close(f->store);
+		snprintf(command, sizeof command,
+		    "cd %s && cp events.db events.old && cp index.db index.old",
+		    f->path);
+		assert_int_equal(system(command), 0);
+		open_store(f);
+		fill_run(f, 5);
+		store_close(f->store);
+		snprintf(command, sizeof command, "cd %s && %s", f->path,
+		    harms[i]);
+		assert_int_equal(system(command), 0);
+		open_store(f);
+		assert_int_equal(f->n_removals, i + 1);
+		assert_int_equal(store_last_slot(f->store), 0);
+	}
+}
+
+/* Rule: a store that is filled from a snapshot has the same events. */
+static void
+fill__several_runs__all_found(void **state)
 {
 	struct fixture *f = *state;
-	char path[sizeof f->path + 32];
+	struct store_fill *fill = store_fill_begin(f->store);
+	unsigned n_read = 0;
 
-	add_some(f);
-	past_close(f->past);
-	snprintf(path, sizeof path, "%s/past.db", f->path);
-	FILE *file = fopen(path, "r+");
-	assert_non_null(file);
-	for (int i = 0; i < 4096; i++)
-		fputc(0x5a, file);
-	fclose(file);
-	f->past = past_open(f->path);
-	assert_int_equal(past_span(f->past).last, 0);
-	snprintf(path, sizeof path, "%s/damaged/past.db", f->path);
-	assert_int_equal(access(path, R_OK), 0);
-	add_some(f);
-	assert_string_equal(after(f, 0), "3.0 3.1 4.0 900.0 ");
+	for (unsigned i = 0; i < MANY; i++) {
+		const struct past_part part = nth_part(&f->arena, i);
+		store_fill_events(fill, &part);
+		arena_reset(&f->arena);
+	}
+	store_fill_end(fill, &(struct store_position){ .slot = MANY });
+	store_fill_finish(f->store);
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	    OK);
+	assert_int_equal(n_read, MANY);
+	assert_string_equal(of_number(f, "10300007", false), "11.0 11.1 11.2 ");
 }
 
 int
@@ -420,14 +443,12 @@ main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
-		TEST(read__number__its_slots_in_order),
-		TEST(after__slot_in_part__not_read),
-		TEST(open__again__nothing_lost),
+		TEST(read__written_or_waiting__slots_in_order),
 		TEST(add__several_runs__all_found),
-		TEST(open__index_lost_or_damaged__made_again),
 		TEST(of_number__many_changes__bounded),
 		TEST(of_number__events_of_others__not_read),
-		TEST(open__damaged__begins_anew),
+		TEST(open__file_lost_or_old__store_emptied),
+		TEST(fill__several_runs__all_found),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,20 +1,19 @@
 /*
- * state/copy, state/copy_file: the fetch of a whole state breaks off after each
- * frame and goes on in another process, while changes go on.
+ * state/snapshot_send, state/snapshot_file: the fetch of a snapshot breaks off
+ * after each frame and goes on in another process, while changes go on.
  */
 #include "unit/engine/home.h"
 
-#include "state/copy.h"
-#include "state/copy_file.h"
+#include "state/snapshot_send.h"
+#include "state/snapshot_file.h"
 
 /* A name with so many records has a frame of its own. */
 enum { RECORDS = 5, NAMES = 5, SLOTS_MAX = 32 };
 
 static struct engine *engine;
 static struct arena arena;
-static struct blob slots[SLOTS_MAX];     /* changesets */
-static char path[2 * TEMP_PATH_MAX];     /* of the copy */
-static char receipts[2 * TEMP_PATH_MAX]; /* a file that is never made */
+static struct blob slots[SLOTS_MAX]; /* changesets */
+static char path[2 * TEMP_PATH_MAX]; /* of the snapshot */
 
 static void
 on_applied(void *arg, uint64_t slot, uint32_t serial, struct blob value)
@@ -32,8 +31,7 @@ setup(void **state)
 	(void)state;
 	arena_init(&arena);
 	home_make(1);
-	temp_dir_file(path, &dir, "copy");
-	temp_dir_file(receipts, &dir, "receipts");
+	temp_dir_file(path, &dir, "snapshot");
 	struct engine_config config = home_config();
 	config.applied = on_applied;
 	engine = home_open(&config);
@@ -61,7 +59,7 @@ changeset(void *arg, uint64_t slot, struct arena *unused, struct blob *value)
 
 /* A connection that breaks after one frame. */
 struct line {
-	struct copy_file *file;
+	struct snapshot_file *file;
 	unsigned n;
 };
 
@@ -71,7 +69,7 @@ put_one(void *arg, enum peer_frame type, struct blob body, struct reason *why)
 	struct line *line = arg;
 
 	return line->n++ > 0 ? ERR_CLOSED :
-			       copy_file_put(line->file, type, body, why);
+			       snapshot_file_put(line->file, type, body, why);
 }
 
 /* Make one attempt. @return whether the state is complete. */
@@ -79,38 +77,37 @@ static bool
 bring_one_frame(struct pull *rest)
 {
 	const struct xfr_source history = { .changeset = changeset };
-	struct copy_source source = { .store = engine_store(engine),
+	struct snapshot_source source = { .store = engine_store(engine),
 		.history = &history };
 	struct engine_status now;
 	struct line line = { .n = 0 };
 
-	assert_int_equal(copy_file_resume(&line.file, path, receipts, &reason),
-	    OK);
-	copy_file_rest(line.file, rest);
+	assert_int_equal(snapshot_file_resume(&line.file, path, &reason), OK);
+	snapshot_file_rest(line.file, rest);
 	engine_status(engine, &now);
 	source.wanted = *rest;
 	source.slot = now.slot_applied;
-	enum status status = copy_send(&source, put_one, &line, &reason);
+	enum status status = snapshot_send(&source, put_one, &line, &reason);
 	if (status != OK && status != ERR_CLOSED)
 		fail_msg("%s: %s", status_text(status), reason.text);
-	if (!copy_file_is_whole(line.file)) {
-		copy_file_suspend(line.file);
+	if (!snapshot_file_is_whole(line.file)) {
+		snapshot_file_suspend(line.file);
 		return false;
 	}
-	assert_int_equal(copy_file_finish(line.file, NULL, &reason), OK);
+	assert_int_equal(snapshot_file_finish(line.file, 0, &reason), OK);
 	return true;
 }
 
 /* Rule: what has come is not sent again, and all of it is one state in the
  * end. */
 static void
-copy_send__one_frame_each_time__whole_state(void **state)
+snapshot_send__one_frame_each_time__whole_state(void **state)
 {
 	static const char *const names[NAMES] = { "b", "d", "f", "h", "j" };
 	static const char *const more[] = { "a", "c", "e", "g", "i", "k" };
 	struct engine_status now;
-	struct pull_state at;
-	struct digest digest;
+	struct snapshot_label label;
+	struct snapshot_sink sink = { .state = NULL };
 	struct pull rest;
 	unsigned n = 0;
 
@@ -126,19 +123,19 @@ copy_send__one_frame_each_time__whole_state(void **state)
 	}
 	assert_true(n > NAMES + 2);
 	engine_status(engine, &now);
-	assert_int_equal(copy_file_look(path, &at, &reason), OK);
-	assert_int_equal(at.slot, now.slot_applied);
-	assert_int_equal(copy_file_read(path, NULL, &digest, &reason), OK);
-	assert_true(digest_equal(&digest, &now.digest));
+	assert_int_equal(snapshot_file_look(&label, path, &reason), OK);
+	assert_int_equal(label.at.slot, now.slot_applied);
+	assert_int_equal(snapshot_file_read(path, &sink, &reason), OK);
+	assert_true(digest_equal(&sink.digest, &now.digest));
 }
 
-/* Rule: a complete copy that only lacks its name is not fetched again. */
+/* Rule: a complete snapshot that only lacks its name is not fetched again. */
 static void
-copy_file_resume__all_but_its_name__whole(void **state)
+snapshot_file_resume__all_but_its_name__whole(void **state)
 {
 	char unfinished[2 * TEMP_PATH_MAX + 4];
-	struct copy_file *file = NULL;
-	struct pull_state at;
+	struct snapshot_file *file = NULL;
+	struct snapshot_label label;
 	struct pull rest;
 
 	(void)state;
@@ -146,27 +143,28 @@ copy_file_resume__all_but_its_name__whole(void **state)
 		continue;
 	snprintf(unfinished, sizeof unfinished, "%s.new", path);
 	assert_int_equal(rename(path, unfinished), 0);
-	assert_int_equal(copy_file_resume(&file, path, receipts, &reason), OK);
-	assert_true(copy_file_is_whole(file));
-	assert_int_equal(copy_file_finish(file, NULL, &reason), OK);
-	assert_int_equal(copy_file_look(path, &at, &reason), OK);
-	assert_int_equal(at.slot, 1);
+	assert_int_equal(snapshot_file_resume(&file, path, &reason), OK);
+	assert_true(snapshot_file_is_whole(file));
+	assert_int_equal(snapshot_file_finish(file, 0, &reason), OK);
+	assert_int_equal(snapshot_file_look(&label, path, &reason), OK);
+	assert_int_equal(label.at.slot, 1);
 }
 
-/* Rule: a registrar that cannot complete an unfinished copy says so before
+/* Rule: a registrar that cannot complete an unfinished snapshot says so before
  * it sends any of it. */
 static void
-copy_send__other_has_more__busy(void **state)
+snapshot_send__other_has_more__busy(void **state)
 {
 	const struct xfr_source history = { .changeset = changeset };
 	struct line line = { .n = 0 };
-	struct copy_source source = { .store = engine_store(engine),
+	struct snapshot_source source = { .store = engine_store(engine),
 		.history = &history,
 		.slot = 1,
 		.wanted = { .kind = PULL_STATE, .value = 1, .last_slot = 2 } };
 
 	(void)state;
-	assert_int_equal(copy_send(&source, put_one, &line, &reason), ERR_BUSY);
+	assert_int_equal(snapshot_send(&source, put_one, &line, &reason),
+	    ERR_BUSY);
 	assert_int_equal(line.n, 0);
 }
 
@@ -175,13 +173,14 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
-		    copy_send__one_frame_each_time__whole_state, setup,
+		    snapshot_send__one_frame_each_time__whole_state, setup,
 		    teardown),
 		cmocka_unit_test_setup_teardown(
-		    copy_file_resume__all_but_its_name__whole, setup, teardown),
-		cmocka_unit_test_setup_teardown(copy_send__other_has_more__busy,
-		    setup, teardown),
+		    snapshot_file_resume__all_but_its_name__whole, setup,
+		    teardown),
+		cmocka_unit_test_setup_teardown(
+		    snapshot_send__other_has_more__busy, setup, teardown),
 	};
 
-	return cmocka_run_group_tests_name("state/copy", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("state/snapshot", tests, NULL, NULL);
 }

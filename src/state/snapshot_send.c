@@ -1,7 +1,8 @@
 /*
- * Puts names, changesets and receipts into frames. Any thread may call it.
+ * Puts names, events, changesets and receipts into frames. Any thread may call
+ * it.
  */
-#include "state/copy.h"
+#include "state/snapshot_send.h"
 
 #include "base/check.h"
 #include "base/xalloc.h"
@@ -9,21 +10,24 @@
 #include "peer/whole.h"
 #include "record/node.h"
 #include "state/receipts.h"
+#include "state/snapshot_file.h"
+#include "sys/clock.h"
 
 #include <stdlib.h>
 
 enum {
-	FRAME_LEN = 256 * 1024, /* bytes of names in a frame, or one name */
+	FRAME_LEN = 256 *
+	    1024, /* bytes of a frame, give or take a name or a slot */
 	NAMES_MAX = PEER_BODY_MAX - WHOLE_HEAD_MAX,
 };
 
 struct copying {
-	const struct copy_source *source;
-	copy_put_fn *put;
+	const struct snapshot_source *source;
+	snapshot_put_fn *put;
 	void *arg;
 	struct reason *reason;
-	uint8_t *room;            /* of a frame of names */
-	size_t len;               /* bytes of names in it */
+	uint8_t *room;            /* of a frame: PEER_BODY_MAX bytes */
+	size_t len;               /* bytes of names or events in it */
 	struct owner last;        /* the last name in it */
 	struct store_position at; /* that these names show */
 	uint64_t first_slot;      /* of the first names; 0: none yet */
@@ -109,7 +113,7 @@ on_node(void *arg, struct blob owner, const struct node *node)
 static enum status
 put_all_names(struct copying *copying)
 {
-	const struct copy_source *source = copying->source;
+	const struct snapshot_source *source = copying->source;
 	const struct pull *wanted = &source->wanted;
 	const struct store_copy copy = {
 		.after = wanted->names == PULL_NAMES_TO ? &wanted->last : NULL,
@@ -118,12 +122,80 @@ put_all_names(struct copying *copying)
 		.arg = copying,
 	};
 
-	copying->room = xmalloc(PEER_BODY_MAX);
 	enum status status = store_copy(source->store, &copy, copying->reason);
-	if (status == OK)
-		status = put_names(copying, NULL);
-	free(copying->room);
-	return status;
+	return status == OK ? put_names(copying, NULL) : status;
+}
+
+/* --- events */
+
+_Static_assert(FRAME_LEN + CHANGESET_MAX <= PEER_BODY_MAX,
+    "the events of a slot are shorter than its changeset, and fit behind a "
+    "frame");
+
+struct event_copying {
+	struct copying *copying;
+	struct arena arena;
+	uint64_t slot; /* of the last part in the frame */
+	enum status status;
+};
+
+static void
+put_events(struct event_copying *events)
+{
+	struct copying *copying = events->copying;
+
+	events->status = copying->put(copying->arg, PEER_EVENTS,
+	    (struct blob){ copying->room, copying->len }, copying->reason);
+	copying->len = 0;
+}
+
+static bool
+on_part(void *arg, const struct past_part *part)
+{
+	struct event_copying *events = arg;
+	struct copying *copying = events->copying;
+
+	if (part->slot > copying->first_slot)
+		return false;
+	if (copying->len >= FRAME_LEN && part->slot > events->slot)
+		put_events(events);
+	struct writer w = writer_make(copying->room + copying->len,
+	    PEER_BODY_MAX - copying->len);
+	const struct blob encoded = past_part_encode(&events->arena, part);
+	if (WHOLE_EVENT_HEAD_LEN + encoded.len > PEER_BODY_MAX - copying->len) {
+		reason_set(copying->reason,
+		    "slot %llu has more events than fit into a message",
+		    (unsigned long long)part->slot);
+		events->status = ERR_TOO_LONG;
+		return false;
+	}
+	whole_event_write(&w, part, encoded);
+	arena_reset(&events->arena);
+	copying->len += writer_len(&w);
+	events->slot = part->slot;
+	return events->status == OK;
+}
+
+/* Put the events that no changeset of the snapshot has. */
+static enum status
+put_all_events(struct copying *copying)
+{
+	const struct snapshot_source *source = copying->source;
+	struct event_copying events = { .copying = copying };
+
+	arena_init(&events.arena);
+	enum status status = store_events_after(source->store,
+	    source->wanted.events_slot, on_part, &events);
+	arena_fini(&events.arena);
+	if (status != OK) {
+		reason_set(copying->reason,
+		    "the events cannot be read from the store: %s",
+		    status_text(status));
+		return status;
+	}
+	if (events.status == OK && copying->len > 0)
+		put_events(&events);
+	return events.status;
 }
 
 /* --- changesets */
@@ -171,7 +243,7 @@ static enum status
 put_receipts(struct copying *copying)
 {
 	const size_t most = FRAME_LEN / WHOLE_RECEIPT_LEN * WHOLE_RECEIPT_LEN;
-	const struct copy_source *source = copying->source;
+	const struct snapshot_source *source = copying->source;
 	enum status status = OK;
 	struct arena arena;
 	unsigned at = 0;
@@ -200,7 +272,7 @@ put_receipts(struct copying *copying)
 static enum status
 check_wanted(const struct copying *copying)
 {
-	const struct copy_source *source = copying->source;
+	const struct snapshot_source *source = copying->source;
 	struct arena arena;
 	struct blob value;
 
@@ -219,8 +291,8 @@ check_wanted(const struct copying *copying)
 }
 
 enum status
-copy_send(const struct copy_source *source, copy_put_fn *put, void *arg,
-    struct reason *reason)
+snapshot_send(const struct snapshot_source *source, snapshot_put_fn *put,
+    void *arg, struct reason *reason)
 {
 	struct copying copying = { .source = source,
 		.put = put,
@@ -236,13 +308,51 @@ copy_send(const struct copy_source *source, copy_put_fn *put, void *arg,
 		reason_set(reason, "the disk is full or has failed");
 		return status;
 	}
+	copying.room = xmalloc(PEER_BODY_MAX);
 	if (source->wanted.names == PULL_ALL_NAMES)
 		copying.at = store_position(source->store);
 	else
 		status = put_all_names(&copying);
 	if (status == OK)
+		status = put_all_events(&copying);
+	free(copying.room);
+	if (status == OK)
 		status = put_changesets(&copying);
 	if (status == OK)
 		status = put_receipts(&copying);
 	return status == OK ? put_state(&copying) : status;
+}
+
+struct saving {
+	struct snapshot_file *file;
+	bool (*must_end)(void *arg);
+	void *arg;
+};
+
+static enum status
+save_frame(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	const struct saving *saving = arg;
+
+	return saving->must_end != NULL && saving->must_end(saving->arg) ?
+	    ERR_CLOSED :
+	    snapshot_file_put(saving->file, type, body, reason);
+}
+
+enum status
+snapshot_save(const struct snapshot_source *source, const char *path,
+    bool (*must_end)(void *arg), void *arg, struct reason *reason)
+{
+	struct saving saving = { .must_end = must_end, .arg = arg };
+
+	enum status status = snapshot_file_create(&saving.file, path, reason);
+	if (status != OK)
+		return status;
+	status = snapshot_send(source, save_frame, &saving, reason);
+	if (status == OK)
+		return snapshot_file_finish(saving.file, clock_wall_ms() / 1000,
+		    reason);
+	snapshot_file_discard(saving.file);
+	return status;
 }

@@ -1,11 +1,11 @@
 /*
- * Reads the whole state out of the store, in the form of peer/whole.h, for
- * another registrar or for a file. First come the names, range by range, then
- * the changesets of the slots that were applied meanwhile. So the group goes
- * on, and memory is bounded. Any thread may call it.
+ * Reads a snapshot out of the store, in the form of peer/whole.h, for another
+ * registrar or for a file. First come the names, range by range, then the
+ * events, then the changesets of the slots that were applied meanwhile. So the
+ * cluster goes on, and memory is bounded. Any thread may call it.
  */
-#ifndef STATE_COPY_H
-#define STATE_COPY_H
+#ifndef STATE_SNAPSHOT_SEND_H
+#define STATE_SNAPSHOT_SEND_H
 
 #include "base/bytes.h"
 #include "base/reason.h"
@@ -17,7 +17,7 @@
 
 #include <stdint.h>
 
-struct copy_source {
+struct snapshot_source {
 	struct store *store;
 	const struct xfr_source *history; /* changesets of applied slots */
 	/* Get receipts, as receipts_write. NULL: the copy needs none. Anything
@@ -32,7 +32,7 @@ struct copy_source {
 };
 
 /* Take a frame. Anything but OK, with reason, ends the copy. */
-typedef enum status copy_put_fn(void *arg, enum peer_frame type,
+typedef enum status snapshot_put_fn(void *arg, enum peer_frame type,
     struct blob body, struct reason *reason);
 
 /*
@@ -42,7 +42,17 @@ typedef enum status copy_put_fn(void *arg, enum peer_frame type,
  * registrar's state; ERR_TOO_LONG: a name has more records than fit into a
  * frame; ERR_IO, ERR_DAMAGED; what `put` returned; with reason.
  */
-MUST_CHECK enum status copy_send(const struct copy_source *source,
-    copy_put_fn *put, void *arg, struct reason *reason);
+MUST_CHECK enum status snapshot_send(const struct snapshot_source *source,
+    snapshot_put_fn *put, void *arg, struct reason *reason);
+
+/*
+ * Write a snapshot into a file (state/snapshot_file.h).
+ * @param must_end asked for each frame; NULL: never.
+ * @return OK: it is durable; ERR_CLOSED: must_end returned true; as
+ * snapshot_send and snapshot_file_finish. After an error the old file remains.
+ */
+MUST_CHECK enum status snapshot_save(const struct snapshot_source *source,
+    const char *path, bool (*must_end)(void *arg), void *arg,
+    struct reason *reason);
 
 #endif

@@ -1,0 +1,429 @@
+/*
+ * Writes and reads snapshots. Both directions pass each frame through
+ * take_frame, so a file that was finished can be read. One thread.
+ */
+#include "state/snapshot_file.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "journal/packed.h"
+#include "sec/hash.h"
+#include "sec/sec.h"
+#include "state/identity.h"
+#include "state/receipts.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	LABEL_LEN = 512,
+	LABEL_HASHED = LABEL_LEN - HASH_LEN,
+	MAGIC_LEN = 7,
+	SNAPSHOT_VERSION = 1,
+	MARK_LEN = 1024 * 1024, /* bytes between two marks, which a process
+	                         * that is killed may lose */
+};
+
+const char *const snapshot_files[] = { "identity", "secrets", "tls.pem", NULL };
+enum { FILE_IDENTITY = 1 << 0, FILE_SECRETS = 1 << 1 }; /* bits of those */
+
+static const char magic[MAGIC_LEN + 1] = "e164snp";
+
+struct snapshot_file {
+	const char *path;
+	struct packed_writer *writer;
+	struct snapshot_sink *sink; /* NULL: none */
+	unsigned files; /* a bit for each of snapshot_files that has come */
+	struct identity identity;
+	struct whole whole;
+	struct arena kept;
+	struct arena passed;
+	uint64_t n_nodes; /* that will come, as the sender says */
+	size_t unmarked;  /* bytes since the last mark */
+};
+
+static struct snapshot_file *
+file_make(const char *path, struct packed_writer *writer,
+    struct snapshot_sink *sink)
+{
+	struct snapshot_file *file = xcalloc(1, sizeof *file);
+
+	arena_init(&file->kept);
+	arena_init(&file->passed);
+	file->path = arena_copy(&file->kept, path, strlen(path) + 1);
+	file->writer = writer;
+	file->sink = sink;
+	whole_init(&file->whole, &hash_ops_sodium,
+	    sink != NULL ? sink->state : NULL, &file->kept, &file->passed);
+	return file;
+}
+
+static void
+file_free(struct snapshot_file *file)
+{
+	arena_fini(&file->kept);
+	arena_fini(&file->passed);
+	free(file);
+}
+
+static enum status
+damaged(const char *path, const char *why, struct reason *reason)
+{
+	const struct reason words = *reason; /* `why` may point into it */
+
+	reason_set(reason, "%.200s is damaged: %.200s", path,
+	    why == reason->text ? words.text : why);
+	return ERR_DAMAGED;
+}
+
+/* --- frames and label */
+
+static enum status
+take_file(struct snapshot_file *file, struct blob body, struct reason *reason)
+{
+	struct reader r = reader_make(body.data, body.len);
+	struct blob name = { .len = read_u8(&r) };
+	char text[IDENTITY_CAP];
+	unsigned i = 0;
+
+	name.data = reader_take(&r, name.len);
+	while (!r.bad && snapshot_files[i] != NULL &&
+	    !blob_is(name, snapshot_files[i]))
+		i++;
+	/* each at most once, in the order of the list, and identity first */
+	if (r.bad || snapshot_files[i] == NULL || file->files >= 1u << i ||
+	    (file->files == 0 && i > 0))
+		return damaged(file->path, "it has an unexpected file", reason);
+	const struct blob content = { r.pos, reader_left(&r) };
+	file->files |= 1u << i;
+	if (1u << i == FILE_IDENTITY) {
+		if (content.len >= sizeof text)
+			return damaged(file->path, "its identity is too long",
+			    reason);
+		memcpy(text, content.data, content.len);
+		enum status status = identity_read(&file->identity, text,
+		    content.len, file->path, reason);
+		if (status != OK)
+			return status;
+	}
+	return file->sink == NULL || file->sink->file == NULL ?
+	    OK :
+	    file->sink->file(file->sink->arg, snapshot_files[i], content);
+}
+
+static enum status
+take_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	if (file->whole.phase == WHOLE_HEAD && type == PEER_FILE)
+		return take_file(file, body, reason);
+	if (file->files != 0 && (file->files & FILE_SECRETS) == 0)
+		return damaged(file->path, "it lacks the secrets", reason);
+	enum status status = whole_take(&file->whole, type, body, reason);
+	if (file->n_nodes == 0)
+		file->n_nodes = file->whole.at.n_nodes;
+	return status;
+}
+
+/* Make the label that belongs to the frames. */
+static void
+make_label(uint8_t out[LABEL_LEN], const struct snapshot_file *file,
+    uint64_t made_s)
+{
+	const struct dname *zone = &file->identity.zone;
+	struct writer w = writer_make(out, LABEL_HASHED);
+	struct pull_state at = file->whole.at;
+	struct hash hash;
+
+	at.n_nodes = file->whole.n_nodes;
+	memset(out, 0, LABEL_LEN);
+	write_bytes(&w, magic, MAGIC_LEN);
+	write_u8(&w, SNAPSHOT_VERSION);
+	write_u64(&w, made_s);
+	pull_state_write(&w, &at);
+	write_u64(&w, file->whole.n_receipts);
+	write_u8(&w, zone->n_digits);
+	write_u8(&w, zone->len);
+	write_bytes(&w, zone->bytes, zone->len);
+	ensure(!w.bad);
+	hash_ops_sodium.blake2b(&hash, out, LABEL_HASHED);
+	memcpy(out + LABEL_HASHED, hash.bytes, HASH_LEN);
+}
+
+static enum status
+read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
+    const char *path, struct reason *reason)
+{
+	struct dname *zone = &out->zone;
+	struct hash hash;
+
+	enum status status = packed_label(&file_ops_system, path, label,
+	    LABEL_LEN, reason);
+	if (status != OK && status != ERR_DAMAGED)
+		return status;
+	if (status != OK || memcmp(label, magic, MAGIC_LEN) != 0) {
+		reason_set(reason,
+		    "%.300s is damaged, or no snapshot or backup of e164d",
+		    path);
+		return ERR_DAMAGED;
+	}
+	hash_ops_sodium.blake2b(&hash, label, LABEL_HASHED);
+	if (memcmp(label + LABEL_HASHED, hash.bytes, HASH_LEN) != 0)
+		return damaged(path, "its label has a wrong hash", reason);
+	struct reader r = reader_make(label + MAGIC_LEN,
+	    LABEL_HASHED - MAGIC_LEN);
+	const uint8_t version = read_u8(&r);
+	if (version != SNAPSHOT_VERSION) {
+		reason_set_format(reason, path, version, SNAPSHOT_VERSION);
+		return ERR_NEWER;
+	}
+	*out = (struct snapshot_label){ .made_s = read_u64(&r) };
+	status = pull_state_read(&out->at,
+	    (struct blob){ reader_take(&r, PULL_STATE_LEN), PULL_STATE_LEN });
+	out->n_receipts = read_u64(&r);
+	zone->n_digits = read_u8(&r);
+	zone->len = read_u8(&r);
+	memcpy(zone->bytes, r.pos, zone->len);
+	if (status != OK ||
+	    (zone->len > 0 &&
+		(2 * zone->n_digits >= zone->len ||
+		    dname_check(zone->bytes, zone->len) != zone->len)))
+		return damaged(path, "its label is malformed", reason);
+	return OK;
+}
+
+/* --- reading */
+
+enum status
+snapshot_file_look(struct snapshot_label *out, const char *path,
+    struct reason *reason)
+{
+	uint8_t label[LABEL_LEN];
+
+	return read_label(out, label, path, reason);
+}
+
+/* Pass all frames of a file to `take`. Reading to the end makes zstd compare
+ * its checksum. */
+static enum status
+read_frames(struct packed_reader *packed, const char *path,
+    enum status (*take)(void *arg, enum peer_frame type, struct blob body,
+	struct reason *reason),
+    void *arg, struct reason *reason)
+{
+	uint8_t *body = xmalloc(PEER_BODY_MAX);
+	uint8_t bytes[PEER_HEAD];
+	struct peer_head head;
+	enum status status = OK;
+	size_t got = 0;
+
+	while (status == OK) {
+		status = packed_read(packed, bytes, sizeof bytes, &got, reason);
+		if (status != OK || got == 0)
+			break;
+		if (got != sizeof bytes ||
+		    peer_head_read(&head, bytes, PEER_BODY_MAX) != OK) {
+			status = damaged(path, "a frame is malformed", reason);
+			break;
+		}
+		status = packed_read(packed, body, head.len, &got, reason);
+		if (status == OK && got != head.len)
+			status = damaged(path, "it ends too early", reason);
+		if (status == OK)
+			status = take(arg, head.type,
+			    (struct blob){ body, got }, reason);
+		if (head.type == PEER_FILE)
+			sec_wipe(body, head.len);
+	}
+	free(body);
+	return status;
+}
+
+static enum status
+take_read(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	struct snapshot_file *file = arg;
+
+	enum status status = take_frame(file, type, body, reason);
+	return status == ERR_MALFORMED || status == ERR_DIVERGED ?
+	    damaged(file->path, reason->text, reason) :
+	    status;
+}
+
+enum status
+snapshot_file_read(const char *path, struct snapshot_sink *sink,
+    struct reason *reason)
+{
+	struct packed_reader *packed = NULL;
+	struct snapshot_label label = { .made_s = 0 };
+	uint8_t found[LABEL_LEN];
+	uint8_t wanted[LABEL_LEN];
+
+	enum status status = read_label(&label, found, path, reason);
+	if (status == OK)
+		status = packed_open(&packed, &file_ops_system, path, reason);
+	if (status != OK)
+		return status;
+	struct snapshot_file *file = file_make(path, NULL, sink);
+	status = read_frames(packed, path, take_read, file, reason);
+	packed_close(packed);
+	if (status == OK && !snapshot_file_is_whole(file))
+		status = damaged(path, "it ends too early", reason);
+	make_label(wanted, file, label.made_s);
+	if (status == OK && memcmp(found, wanted, LABEL_LEN) != 0)
+		status = damaged(path, "it has another file's label", reason);
+	if (sink != NULL)
+		sink->digest = file->whole.digest;
+	file_free(file);
+	return status;
+}
+
+static enum status
+take_receipts(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	struct reader r = reader_make(body.data, body.len);
+	struct receipt receipt;
+	uint64_t slot;
+
+	(void)reason;
+	while (type == PEER_RECEIPTS && whole_receipt_read(&r, &receipt, &slot))
+		receipts_add(arg, &receipt, NULL, slot);
+	return OK;
+}
+
+enum status
+snapshot_file_read_receipts(const char *path, struct receipts *receipts,
+    struct reason *reason)
+{
+	struct packed_reader *packed = NULL;
+
+	enum status status = packed_open(&packed, &file_ops_system, path,
+	    reason);
+	if (status != OK)
+		return status;
+	status = read_frames(packed, path, take_receipts, receipts, reason);
+	packed_close(packed);
+	return status;
+}
+
+/* --- writing */
+
+enum status
+snapshot_file_create(struct snapshot_file **out, const char *path,
+    struct reason *reason)
+{
+	struct packed_writer *writer = NULL;
+
+	enum status status = packed_create(&writer, &file_ops_system, path,
+	    LABEL_LEN, reason);
+	if (status == OK)
+		*out = file_make(path, writer, NULL);
+	return status;
+}
+
+enum status
+snapshot_file_resume(struct snapshot_file **out, const char *path,
+    struct reason *reason)
+{
+	struct packed_writer *writer = NULL;
+	struct packed_reader *reader = NULL;
+
+	if (packed_go_on(&writer, &file_ops_system, path, LABEL_LEN, reason) !=
+	    OK)
+		return snapshot_file_create(out, path, reason);
+	struct snapshot_file *file = file_make(path, writer, NULL);
+	enum status status = packed_open_unfinished(&reader, &file_ops_system,
+	    path, LABEL_LEN, reason);
+	if (status == OK) {
+		status = read_frames(reader, path, take_read, file, reason);
+		packed_close(reader);
+	}
+	if (status == OK) {
+		*out = file;
+		return OK;
+	}
+	snapshot_file_discard(file);
+	return snapshot_file_create(out, path, reason);
+}
+
+enum status
+snapshot_file_put(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	struct snapshot_file *file = arg;
+	uint8_t head[PEER_HEAD];
+
+	enum status status = take_frame(file, type, body, reason);
+	if (status != OK)
+		return status;
+	peer_head_write(head, type, body.len);
+	status = packed_write(file->writer, head, sizeof head, reason);
+	if (status == OK)
+		status = packed_write(file->writer, body.data, body.len,
+		    reason);
+	file->unmarked += sizeof head + body.len;
+	if (status != OK || file->unmarked < MARK_LEN)
+		return status;
+	file->unmarked = 0;
+	return packed_mark(file->writer, reason);
+}
+
+void
+snapshot_file_rest(const struct snapshot_file *file, struct pull *out)
+{
+	whole_rest(&file->whole, out);
+}
+
+void
+snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
+    uint64_t *of)
+{
+	*n = file->whole.n_nodes;
+	*of = file->n_nodes > *n ? file->n_nodes : *n;
+}
+
+bool
+snapshot_file_is_whole(const struct snapshot_file *file)
+{
+	return file->whole.phase == WHOLE_DONE;
+}
+
+enum status
+snapshot_file_finish(struct snapshot_file *file, uint64_t made_s,
+    struct reason *reason)
+{
+	uint8_t label[LABEL_LEN];
+	uint64_t len = 0;
+
+	if (!snapshot_file_is_whole(file)) {
+		enum status status = damaged(file->path, "it ends too early",
+		    reason);
+		snapshot_file_discard(file);
+		return status;
+	}
+	make_label(label, file, made_s);
+	enum status status = packed_finish(file->writer, label, &len, reason);
+	file_free(file);
+	return status;
+}
+
+void
+snapshot_file_discard(struct snapshot_file *file)
+{
+	packed_discard(file->writer);
+	file_free(file);
+}
+
+void
+snapshot_file_suspend(struct snapshot_file *file)
+{
+	struct reason unused;
+
+	/* what cannot be marked is fetched again */
+	if (file->unmarked > 0)
+		(void)!packed_mark(file->writer, &unused);
+	packed_leave(file->writer);
+	file_free(file);
+}

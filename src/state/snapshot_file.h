@@ -1,0 +1,121 @@
+/*
+ * A snapshot in a file: the frames of peer/whole.h, compressed
+ * (journal/packed.h). One format serves three purposes:
+ *
+ *	<state>/snapshot          with the journal after it, rebuilds the store
+ *	<state>/snapshot.fetched  from another registrar; the next start adopts it
+ *	a backup                  also has the registrar's identity and secrets
+ *
+ * A backup begins with a FILE frame for each of snapshot_files: the length of
+ * the name (1 byte), the name, the content. The label has 512 bytes:
+ *
+ *	  0   8  "e164snp", then the version, 1
+ *	  8   8  when it was made, seconds since 1970
+ *	 16  92  the last STATE (peer/pull.h), with the exact number of names
+ *	108   8  number of receipts
+ *	116   1  digits of the zone's prefix
+ *	117   1  length of the zone's name, 0 unless it is a backup; then the name
+ *	         in wire form, then zeros
+ *	480  32  BLAKE2b-256 of the bytes before
+ *
+ * Writer and reader verify each frame and the digest of the state, and a file
+ * gets its name only when it is complete. Each belongs to one thread.
+ */
+#ifndef STATE_SNAPSHOT_FILE_H
+#define STATE_SNAPSHOT_FILE_H
+
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "peer/frame.h"
+#include "peer/pull.h"
+#include "peer/whole.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The small files of the state directory that a backup has, if they exist. The
+ * list ends with NULL. */
+extern const char *const snapshot_files[];
+
+struct snapshot_label {
+	uint64_t made_s;
+	struct pull_state at;
+	uint64_t n_receipts;
+	struct dname zone; /* len 0: it is no backup */
+};
+
+struct snapshot_file;
+struct receipts;
+
+/* --- writing */
+
+/* Begin a file, mode 0600. @return OK; as packed_create. */
+MUST_CHECK enum status snapshot_file_create(struct snapshot_file **out,
+    const char *path, struct reason *reason);
+
+/* Go on with a file that was suspended, or whose process has ended. What it
+ * holds is read and verified again. If there is none, begin one.
+ * @return as snapshot_file_create. */
+MUST_CHECK enum status snapshot_file_resume(struct snapshot_file **out,
+    const char *path, struct reason *reason);
+
+/* Make the request for what is missing. */
+void snapshot_file_rest(const struct snapshot_file *file, struct pull *out);
+
+/* Add the next frame. A snapshot_put_fn whose arg is the struct snapshot_file.
+ * @return OK; as whole_take; ERR_IO, ERR_FULL with reason. */
+MUST_CHECK enum status snapshot_file_put(void *arg, enum peer_frame type,
+    struct blob body, struct reason *reason);
+
+/* How many names the file has, and about how many it will have. */
+void snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
+    uint64_t *of);
+
+/* Whether it has the last frame. */
+bool snapshot_file_is_whole(const struct snapshot_file *file);
+
+/* These three end the use of `file`. */
+
+/* Give the file its name. @param made_s for the label.
+ * @return OK: it is durable; ERR_DAMAGED: frames are missing; ERR_IO, ERR_FULL;
+ * with reason: it is removed. */
+MUST_CHECK enum status snapshot_file_finish(struct snapshot_file *file,
+    uint64_t made_s, struct reason *reason);
+/* Remove it. */
+void snapshot_file_discard(struct snapshot_file *file);
+/* Leave it for snapshot_file_resume. */
+void snapshot_file_suspend(struct snapshot_file *file);
+
+/* --- reading */
+
+/* Read the label. @return OK; ERR_NEWER: another version; ERR_NOT_FOUND,
+ * ERR_DAMAGED, ERR_IO; with reason. */
+MUST_CHECK enum status snapshot_file_look(struct snapshot_label *out,
+    const char *path, struct reason *reason);
+
+/* Receives the content. Anything but OK, with reason, ends the reading. */
+struct snapshot_sink {
+	const struct whole_sink *state; /* may be NULL */
+	/* May be NULL. @param name one of snapshot_files. @param content valid
+	 * until the call returns. */
+	enum status (*file)(void *arg, const char *name, struct blob content);
+	void *arg;
+	struct digest digest; /* out: of the state */
+};
+
+/*
+ * Read and verify a whole file.
+ * @param sink NULL: only verify.
+ * @return OK; as snapshot_file_look; what the sink returned.
+ */
+MUST_CHECK enum status snapshot_file_read(const char *path,
+    struct snapshot_sink *sink, struct reason *reason);
+
+/* Add the receipts of a file to the table. Only the checksums of zstd are
+ * verified. @return OK; ERR_NOT_FOUND, ERR_DAMAGED, ERR_IO with reason. */
+MUST_CHECK enum status snapshot_file_read_receipts(const char *path,
+    struct receipts *receipts, struct reason *reason);
+
+#endif
