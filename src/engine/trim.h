@@ -28,13 +28,13 @@ struct trim {
 	uint64_t journal_bytes;      /* of segments that are not archived */
 	uint64_t archive_bytes;      /* the archive's bound */
 	uint64_t keep_ms;            /* age at which changes expire; 0: never */
-	bool (*must_end)(void *arg); /* asked while a snapshot is made */
+	bool (*must_end)(void *arg); /* asked during long steps */
 	void *arg;
 	/* about the present snapshot: */
 	bool is_known;
 	uint64_t copied_slot; /* 0: there is none */
 	uint64_t copy_len;    /* bytes on the disk */
-	uint64_t receipts_ms; /* time of its slot; 0: it has no receipts */
+	uint64_t receipts_ms; /* of its slot; 0: it has no receipts */
 	/* what this process has done: */
 	uint64_t purged_slot; /* only the journal has data deleted up to here */
 	bool is_waiting;      /* for the engine's next tick: call again soon */

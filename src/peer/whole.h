@@ -54,8 +54,7 @@ struct whole_sink {
 	/* Each later slot, without changes that the names have already. */
 	enum status (*slot)(void *arg, const struct changeset_header *header,
 	    const struct whole_slot *slot);
-	/* Between names and later slots: each part with events, oldest
-	 * first. */
+	/* Before those slots: each part with events, oldest first. */
 	enum status (*events)(void *arg, const struct past_part *part);
 };
 

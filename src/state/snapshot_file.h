@@ -3,7 +3,7 @@
  * (journal/packed.h). One format serves three purposes:
  *
  *	<state>/snapshot          with the journal after it, rebuilds the store
- *	<state>/snapshot.fetched  from another registrar; the next start adopts it
+ *	<state>/snapshot.fetched  from a peer; the next start adopts it
  *	a backup                  also has the registrar's identity and secrets
  *
  * A backup begins with a FILE frame for each of snapshot_files: the length of
@@ -14,8 +14,8 @@
  *	 16  92  the last STATE (peer/pull.h), with the exact number of names
  *	108   8  number of receipts
  *	116   1  digits of the zone's prefix
- *	117   1  length of the zone's name, 0 unless it is a backup; then the name
- *	         in wire form, then zeros
+ *	117   1  length of the zone's name, 0 unless it is a backup; then
+ *	         the name in wire form, then zeros
  *	480  32  BLAKE2b-256 of the bytes before
  *
  * Writer and reader verify each frame and the digest of the state, and a file

@@ -3,10 +3,10 @@
  * that a start need not make it from the store name by name.
  *
  * The cache is written at a clean stop, and whenever the changes since the last
- * one amount to a quarter of the image plus ZONE_CACHE_SLACK_LEN. A child process
- * writes it to image.new while changes go on, and it replaces the old cache
- * once the store has its slot. A start uses the cache only if it is intact and
- * the journal leads from its slot to the store's.
+ * one amount to a quarter of the image plus ZONE_CACHE_SLACK_LEN. A child
+ * process writes it to image.new while changes go on, and it replaces the old
+ * cache once the store has its slot. A start uses the cache only if it is
+ * intact and the journal leads from its slot to the store's.
  *
  * The engine thread.
  */

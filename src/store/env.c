@@ -296,7 +296,7 @@ open_databases(struct store *store)
 		    INDEX_PAGE, create);
 	if (error == 0 && is_new)
 		error = expect_empty(store->records);
-	return error != 0 ? error : events_open(store);
+	return error;
 }
 
 enum status

@@ -322,9 +322,9 @@ class Pulls(unittest.TestCase):
         last = self.first.status()["slot_applied"]
         self.assertEqual(self.pull(
             self.first, peer_bed.WHOLE_STATE, last + 1, last + 1,
-            names=b"\xff"), ([], self.BUSY))
+            names=b"\xff" + bytes(8)), ([], self.BUSY))
         self.assertEqual(self.pull(
-            self.late, peer_bed.WHOLE_STATE, 1, 1, names=b"\xff"),
+            self.late, peer_bed.WHOLE_STATE, 1, 1, names=b"\xff" + bytes(8)),
             ([], self.NOT_FOUND))
 
 
