@@ -27,6 +27,4 @@ src_libsys_a_SOURCES = \
 	src/sys/wakeup.c \
 	src/sys/wakeup.h \
 	src/sys/work_queue.c \
-	src/sys/work_queue.h \
-	src/sys/worker.c \
-	src/sys/worker.h
+	src/sys/work_queue.h

@@ -218,7 +218,6 @@ class Threads(unittest.TestCase):
                     f"/proc/{one.child.pid}/task").glob("*/comm")]
             except (FileNotFoundError, ProcessLookupError):
                 return None  # a spare worker has just exited
-            names = [name for name in names if name != "past"]
             if has_tsan:
                 names.remove("e164d")  # it has a thread of its own
             is_idle = len(names) <= 12 and not {"session", "stream"} & {*names}
