@@ -26,6 +26,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -356,6 +357,7 @@ zone_cache_begin(struct zone_cache *cache)
 		if (dup2(fd, 0) < 0)
 			_exit(errno);
 		closefrom(1);
+		(void)prctl(PR_SET_NAME, "e164d-cache"); /* not "engine" */
 		_exit(write_file(cache, 0, parent));
 	}
 	if (child > 0)
