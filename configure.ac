@@ -44,6 +44,8 @@ E164D_CFLAGS([-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion d
 AS_IF([test "x$enable_developer" = xyes], [E164D_CFLAGS([-Werror])])
 sanitize=
 AS_IF([test "x$enable_asan" = xyes], [sanitize="$sanitize,address"])
+AS_IF([test "x$enable_asan" = xyes],
+  [AC_DEFINE([__SANITIZE_ADDRESS__], [1], [gcc defines it, clang does not.])])
 AS_IF([test "x$enable_ubsan" = xyes], [sanitize="$sanitize,undefined"])
 AS_IF([test "x$enable_tsan" = xyes], [sanitize="$sanitize,thread"])
 AS_IF([test "x$enable_fuzz" = xyes], [sanitize="$sanitize,fuzzer-no-link"])

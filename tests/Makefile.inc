@@ -15,5 +15,6 @@ check-unit:
 		tests/unit/* | tests/fuzz/*) programs="$$programs $$t" ;; \
 		esac; \
 	done; \
-	$(MAKE) $(AM_MAKEFLAGS) check TESTS="$$programs"
+	$(MAKE) $(AM_MAKEFLAGS) check TESTS="$$programs" \
+	    check_PROGRAMS="$$programs"
 .PHONY: check-unit

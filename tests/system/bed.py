@@ -20,6 +20,10 @@ LOOPBACK = "127.0.0.1"
 ZEROES = bytes(1 << 20)
 PATIENCE = 180  # s, for what has to come: the machine may be busy
 FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1"
+# What is there after contrib/packages --quick.
+QUICK_TOOLS = {"bash", "curl", "dig", "drill", "ip", "kdig", "knsupdate",
+               "mandoc", "mount", "nft", "nsenter", "nsupdate", "openssl",
+               "setpriv", "umount", "unshare"}
 # A build with AddressSanitizer would refuse to run with a preloaded library.
 os.environ.setdefault("ASAN_OPTIONS", "verify_asan_link_order=0")
 
@@ -28,12 +32,14 @@ class Options:
     """Set by tests/system/run."""
     builddir = None
     is_long = False
+    is_quick = False
     defaults = {}  # settings that a registrar gets unless its test sets them
     top = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 
 
 def slow(test):
-    """Mark a test or a class that takes long: `run --quick` leaves it out."""
+    """Mark a test or a class that `run --quick` leaves out: it needs much data,
+    waits for timeouts, or needs more than contrib/packages --quick."""
     test.is_slow = True
     return test
 
@@ -119,6 +125,9 @@ def program(name):
 
 def tool(name):
     """Path of somebody else's program, wherever Debian puts it."""
+    if Options.is_quick and name not in QUICK_TOOLS:
+        raise Failure(f"the quick run does not install {name}: mark the test "
+                      "@bed.slow")
     path = os.environ.get("PATH", "") + ":/usr/sbin:/sbin:/usr/local/sbin"
     found = shutil.which(name, path=path)
     if found is None:

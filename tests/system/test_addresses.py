@@ -16,6 +16,7 @@ def change(registrar, key, name):
     return ub.send(registrar.address, request).rcode
 
 
+@bed.slow
 class Moved(unittest.TestCase):
     def test_all_at_once(self):
         """Rule: after all registrars have got new addresses, the operator can
@@ -59,6 +60,7 @@ class Moved(unittest.TestCase):
         group.stop()
 
 
+@bed.slow
 class Translated(unittest.TestCase):
     def test_advertise(self):
         """Rule: a registrar behind NAT listens at one address and tells the

@@ -19,6 +19,7 @@ LAST_ROUND = 2**63 - 2
 TEN_YEARS_MS = 10 * 365 * 86400 * 1000
 
 
+@bed.slow
 class Attack(unittest.TestCase):
     """r1 and r2 are sound. Somebody has the key of r3."""
 
@@ -105,8 +106,6 @@ class Attack(unittest.TestCase):
             self.change()
         self.sound[0].ctl("remove", "r3", timeout=60)
 
-    @bed.slow
-    @bed.slow
     def test_i_lead_by_election(self):
         """The others have promised it their votes, and it decides nothing."""
         for one in self.sound:
@@ -123,7 +122,6 @@ class Attack(unittest.TestCase):
         self.while_lying(lie)
         self.change(60)
 
-    @bed.slow
     def test_last_round(self):
         """No ballot is above it."""
         for kind in peer_bed.HEARTBEAT, peer_bed.PREPARE, peer_bed.REFUSED:
@@ -135,7 +133,6 @@ class Attack(unittest.TestCase):
         self.change()
         self.assertLess(self.sound[0].status()["round"], 2**32)
 
-    @bed.slow
     def test_rounds_step_by_step(self):
         """It raises the rounds of one registrar in many steps, while the other
         is away. Once it is cut off, the two work together again."""
@@ -156,7 +153,6 @@ class Attack(unittest.TestCase):
         second.launch()
         self.change(60)
 
-    @bed.slow
     def test_take_my_state(self):
         """As leader it claims slots that only its whole state could bring."""
         source = peer_bed.Forgetful(self.group.members[2])
@@ -219,7 +215,6 @@ class Attack(unittest.TestCase):
                           hash=journals.blake2b(value))
         return answers
 
-    @bed.slow
     def test_value_that_nobody_can_apply(self):
         """It removes a record that is not there, at a private name."""
         owner = b"\x09_registry\x04_pin\x0b12015550000"
@@ -232,7 +227,6 @@ class Attack(unittest.TestCase):
         self.restart()
         self.change()
 
-    @bed.slow
     def test_value_of_the_future(self):
         """With it, every signed UPDATE would get BADTIME."""
         answers = self.propose(int(time.time() * 1000) + TEN_YEARS_MS)
@@ -241,14 +235,12 @@ class Attack(unittest.TestCase):
         self.restart()
         self.change()
 
-    @bed.slow
     def test_value_of_the_past(self):
         """With it, all changes would seem old enough to be deleted."""
         answers = self.propose(int(time.time() * 1000) - TEN_YEARS_MS)
         self.assertNotIn(peer_bed.ACCEPTED, answers)
         self.change()
 
-    @bed.slow
     def test_value_of_today(self):
         """The three before are refused for what they say, not for their form."""
         answers = self.propose(int(time.time() * 1000))
@@ -257,7 +249,6 @@ class Attack(unittest.TestCase):
 
     # --- the way out
 
-    @bed.slow
     def test_remove_with_a_bad_name_server(self):
         """Its record names a name server that no request may delete."""
         first = self.sound[0]

@@ -26,6 +26,7 @@ def inside(rng, prefix):
                             for _ in range(length - len(prefix)))
 
 
+@bed.slow
 class Blocks(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -247,6 +248,7 @@ def unescape(text):
     return out.decode("utf-8", "replace")
 
 
+@bed.slow
 class TakenBack(unittest.TestCase):
     """A registry is set up again from the zone that a secondary has."""
 

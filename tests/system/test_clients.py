@@ -103,6 +103,7 @@ class Clients(unittest.TestCase):
         self.assertEqual(wire.gist(answer)[0], wire.NOERROR)
         self.assertEqual(len(wire.gist(answer)[2]), 2)
 
+    @bed.slow
     def test_unbound_in_front(self):
         resolver = stock.Unbound(self.registrar.address).start()
         try:

@@ -167,6 +167,7 @@ class BashAtTerminal(Terminal):
         self.check_file()
 
 
+@bed.slow
 class Zsh(Terminal):
     shell = "zsh"
     arguments = ("-f",)

@@ -37,6 +37,7 @@ def started_with_file(rows):
     return registrar, path
 
 
+@bed.slow
 class Crash(unittest.TestCase):
     def import_killed(self, registrar, path, rng):
         """Start an import, kill the registrar in the middle of it."""
@@ -62,7 +63,6 @@ class Crash(unittest.TestCase):
                 client.wait()
         return client.returncode, errors.decode()
 
-    @bed.slow
     def test_killed_during_and_after_import(self):
         count = LONG if bed.Options.is_long else SHORT
         rng = random.Random(count)
@@ -94,7 +94,6 @@ class Crash(unittest.TestCase):
         self.assertEqual(rows_of(registrar.export("csv", export)), wanted)
         registrar.stop()
 
-    @bed.slow
     def test_killed_with_image_written_during_import(self):
         """The image from that file and the journal has every row that was
         served before the kill, and is the one that the store gives."""
@@ -224,6 +223,7 @@ class Crash(unittest.TestCase):
         registrar.stop()
 
 
+@bed.slow
 class Clock(unittest.TestCase):
     def set_name(self, registrar):
         """RCODE of a signed change."""

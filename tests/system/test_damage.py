@@ -208,6 +208,7 @@ SERVES = {
 }
 
 
+@bed.slow
 class Damage(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -270,7 +271,6 @@ class Damage(unittest.TestCase):
         self.assertIn("start", registrar.log_text())
         registrar.start()
 
-    @bed.slow
     # Berkeley DB does not free its memory after it has given up on a store.
     @unittest.mock.patch.dict(os.environ, LSAN_OPTIONS="detect_leaks=0")
     def test_serves(self):
@@ -316,7 +316,6 @@ class Damage(unittest.TestCase):
             self.assertEqual(text.read(), self.wanted)
         registrar.stop()
 
-    @bed.slow
     def test_refuses(self):
         """It does not start, says why, and has changed nothing."""
         for what, (damage, words) in REFUSES.items():

@@ -26,6 +26,7 @@ def allow_leaks(test):
 
 
 @unittest.skipUnless(os.getuid() == 0, "needs root, to mount a tmpfs")
+@bed.slow
 class Full(unittest.TestCase):
     def setUp(self):
         allow_leaks(self)

@@ -27,6 +27,7 @@ wait $recorder
 """
 
 
+@bed.slow
 class Dissector(unittest.TestCase):
     def read(self, directory, *options):
         """Lines of tshark, about our frames."""

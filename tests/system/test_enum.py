@@ -146,6 +146,7 @@ class Registrar(bed.Registrar):
         return bed.run([*self.namespace.enter, *command], **how)
 
 
+@bed.slow
 class Kamailio(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -225,6 +225,7 @@ class Writer(threading.Thread):
                 self.done.append(number)
 
 
+@bed.slow
 class Failures(Case):
     """One after the other, on one group."""
 
@@ -425,6 +426,7 @@ class Mirror(unittest.TestCase):
         group.stop()
 
 
+@bed.slow
 class Clock(unittest.TestCase):
     """One that is wrong is reported where it is."""
 

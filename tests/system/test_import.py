@@ -130,9 +130,11 @@ class Resume(unittest.TestCase):
     def test_tool_killed_csv(self):
         self.cut_tool("csv")
 
+    @bed.slow
     def test_tool_killed_psv(self):
         self.cut_tool("psv")
 
+    @bed.slow
     def test_tool_killed_zone(self):
         self.cut_tool("zone")
 
@@ -168,6 +170,7 @@ class Resume(unittest.TestCase):
         self.assertEqual(rows_there(self.registrar.ctl("import", path)),
                          (ROWS, ROWS))
 
+    @bed.slow
     def test_what_others_took_away_comes_back(self):
         """The registry is asked, not a record of what was done once."""
         self.registrar.ctl("pool", "open", "1201", "--rest", "0")
@@ -408,6 +411,7 @@ class Resume(unittest.TestCase):
             names = re.findall(r"^(long|[abc])\s", after.read(), re.M)
         self.assertEqual(names, ["a", "c"])
 
+    @bed.slow
     def test_served_after_the_second_run(self):
         lines = FORMS["psv"]()
         path = self.write(lines, "psv")
@@ -515,6 +519,7 @@ WHOIS = 50000      # numbers with whois data
 LONG_WHOIS = 1000000
 
 
+@bed.slow
 class Whois(unittest.TestCase):
     """Numbers with assignee, zip and location, there and back."""
 
@@ -629,6 +634,7 @@ class Carriers(unittest.TestCase):
         self.assertEqual(self.registrar.status()["slot_applied"],
                          before["slot_applied"])
 
+    @bed.slow
     def test_same_ocns_in_another_registry(self):
         """The OCNs follow from the names and the order of the file."""
         lines = [f"88{i:04d}|Carrier {i}\n" for i in range(3000)]

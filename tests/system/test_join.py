@@ -65,6 +65,7 @@ class Case(unittest.TestCase):
         self.group.members.remove(new)
 
 
+@bed.slow
 class Broken(Case):
     """doc/peer-protocol.md "Whole states": what came is not sent again."""
 
@@ -128,6 +129,7 @@ class Broken(Case):
         self.check_good(new)
 
 
+@bed.slow
 class Addresses(Case):
     def test_in_use(self):
         """Said before the invitation is used; nothing is left behind."""
@@ -147,6 +149,7 @@ class Addresses(Case):
         self.check_good(new)
 
 
+@bed.slow
 class Used(Case):
     """doc/operations.md "Add a registrar"."""
 

@@ -256,6 +256,7 @@ class Reload(unittest.TestCase):
                       f"  control: {self.registrar.directory}/control.sock\n"
                       f"{bed.with_defaults(extra)}")
 
+    @bed.slow
     def test_under_load(self):
         """Addresses come and go, limits change: the address that stays loses
         no query at all."""

@@ -134,6 +134,7 @@ class Image(unittest.TestCase):
         registrar.stop()
 
 
+@bed.slow
 class Exports(unittest.TestCase):
     def test_stalled(self):
         """Exports that nobody reads keep nobody from the list of keys."""

@@ -56,6 +56,7 @@ class Lists(unittest.TestCase):
                 sets[-1].add(tuple(fields))
         return lines[0].split()[6], sets
 
+    @bed.slow
     def test_ixfr_from_every_serial(self):
         """The difference leads from each earlier list to the present one, with
         inherited records, and with names that were derived before or after."""

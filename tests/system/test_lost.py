@@ -42,6 +42,7 @@ def is_lost(one):
     return done.returncode == 0 and json.loads(done.stdout)["problem"] != ""
 
 
+@bed.slow
 class Cloned(unittest.TestCase):
     """Two processes run with the identity of one registrar. Each may have voted
     for a change that the other has never seen, so neither votes any more. Both

@@ -191,6 +191,7 @@ class Examples(unittest.TestCase):
         self.assertIn("hostmaster." + bed.ZONE, "".join(said))
         self.assertEqual(self.children[0].wait(20), 0)
 
+    @bed.slow
     def test_e164ctl(self):
         """The examples that --help of each command gives, in the order of
         --help; so what begins a registry comes first and what ends it last.

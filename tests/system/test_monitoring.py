@@ -109,6 +109,7 @@ class Alone(unittest.TestCase):
         self.assertEqual(status, 200)
         return body.decode()
 
+    @bed.slow
     def test_good(self):
         self.assertRegex(turns(self.registrar), "^E164D OK - r1 serves .*, r1 "
                          "leads; no backup was ever made here")
@@ -134,6 +135,7 @@ class Alone(unittest.TestCase):
         self.assertEqual(code, 2)
         self.assertIn("does not answer in time", line)
 
+    @bed.slow
     def test_backup(self):
         note = pathlib.Path(self.registrar.state, "last-backup")
         self.addCleanup(note.unlink)
@@ -147,6 +149,7 @@ class Alone(unittest.TestCase):
             turns(self.registrar, backup=1)
         alerts_fire(self.scrape(), "E164dCheckWarning backup")
 
+    @bed.slow
     def test_format(self):
         """promtool accepts the metrics. Each row of the table gives a value,
         and e164-web has them all."""
@@ -199,6 +202,7 @@ class Alone(unittest.TestCase):
             self.assertEqual((answer.rcode(), answer.answer),
                              (dns.rcode.REFUSED, []))
 
+    @bed.slow
     def test_contrib(self):
         """The tests of the alerts pass. Alerts and dashboard have valid
         expressions, with metrics that exist."""
@@ -220,6 +224,7 @@ class Alone(unittest.TestCase):
                          - known, set())
 
 
+@bed.slow
 class Pins(unittest.TestCase):
     def test_counts(self):
         """Each PIN counts once, for its sender and its result."""
@@ -276,6 +281,7 @@ class Secondary(threading.Thread):
             self.socket.sendto(answer.to_wire(), sender)
 
 
+@bed.slow
 class Outages(unittest.TestCase):
     def outage(self, registrar, **levels):
         """Wait for the checks, then see the alerts fire. Returns the line."""
@@ -292,7 +298,6 @@ class Outages(unittest.TestCase):
                       for name, level in levels.items()))
         return line
 
-    @bed.slow
     def test_leader_killed_and_majority_gone(self):
         group = group_bed.Group(3)
         self.addCleanup(group.stop)
@@ -325,7 +330,6 @@ class Outages(unittest.TestCase):
         for one in group.members:
             turns(one)
 
-    @bed.slow
     def test_mirror_hangs(self):
         """Its connection stays open, but the leader misses its answers."""
         group = group_bed.Group(1)
@@ -374,7 +378,6 @@ class Outages(unittest.TestCase):
         bed.leave_room(disk, 2 << 30)
         turns(registrar)
 
-    @bed.slow
     def test_clock_off(self):
         """The clock of the leader jumps while it runs. Only that registrar
         reports it."""
@@ -424,7 +427,6 @@ class Outages(unittest.TestCase):
         registrar.ctl("dnssec", "resign")
         self.outage(registrar)
 
-    @bed.slow
     def test_secondary_stuck(self):
         """It stays behind, it is silent, it is ahead."""
         stuck, silent, ahead = Secondary(), Secondary(), Secondary()

@@ -76,6 +76,7 @@ class National(unittest.TestCase):
         done = self.registrar.ctl("pool", "open", "212", expect=1)
         self.assertIn("begin with +420", done.stderr)
 
+    @bed.slow
     def test_others_get_the_same_zone(self):
         """A file for a stock server, a carrier's list, a second registrar."""
         path = self.registrar.export(

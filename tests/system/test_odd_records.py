@@ -242,6 +242,7 @@ class OddRecords(unittest.TestCase):
                 self.assertLess(len(fleet.content(registrar.address, key)[1]),
                                 before + len(records))
 
+    @bed.slow
     def test_no_secondary_stops(self):
         network = netns.Alone()
         self.addCleanup(network.close)

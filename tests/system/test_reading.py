@@ -83,6 +83,7 @@ class Page(unittest.TestCase):
         registrar.stop()
 
 
+@bed.slow
 class Group(unittest.TestCase):
     def test_events_outlive_registrars(self):
         """The one that joins tells the same, also about slots that its own

@@ -15,6 +15,7 @@ def name(digits):
     return ".".join(reversed(digits)) + f".{bed.ZONE}."
 
 
+@bed.slow
 class Rest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -43,7 +44,6 @@ class Rest(unittest.TestCase):
                         str(self.registrar.port), name(digits), "TXT"])
         return {line.strip('"') for line in done.stdout.splitlines()}
 
-    @bed.slow
     def test_freed_on_the_day(self):
         """The leader frees what has rested long enough, also what was over
         long ago, and nothing else."""

@@ -170,6 +170,7 @@ class Table(Carriers):
     def test_nsupdate(self):
         self.check_row("nsupdate", 12010001000)
 
+    @bed.slow
     def test_knsupdate(self):
         self.check_row("knsupdate", 12010002000)
 
@@ -344,21 +345,22 @@ class Pins(Carriers):
         return codes
 
     @bed.slow
-    def test_ten_thousand_at_once(self):
-        """Ten thousand guesses sent at once, the right one among them, get as
+    def test_thousands_at_once(self):
+        """Thousands of guesses sent at once, the right one among them, get as
         far as one after the other: five cost nothing, the sixth begins the
         pause, and nobody looks at the others."""
         self.hold(12015000001, "900000")
+        count = 10000 if bed.Options.is_long else 2000
         wires = {}
-        for i in range(10000):
-            is_right = i > 5000 and i % 100 == 0
+        for i in range(count):
+            is_right = i > count / 2 and i % 100 == 0
             guess = self.guess("5678", 12015000001,
                                "900000" if is_right else 100000 + i)
             guess.id = i
             wires[i] = guess.to_wire()
         codes = collections.Counter(
             dns.rcode.to_text(code) for code in self.answers(wires).values())
-        self.assertEqual(codes, {"NXRRSET": 6, "REFUSED": 9994})
+        self.assertEqual(codes, {"NXRRSET": 6, "REFUSED": count - 6})
         self.assertEqual(self.texts(number(12015000001)), {"ocn=1510"})
         last = update_bed.send(self.registrar.address,
                                self.guess("5678", 12015000001, "900000"))

@@ -60,6 +60,7 @@ class Samples(unittest.TestCase):
                          {"README.md", "numbers.csv", "2015926696.csv",
                           "2015926696.zone", "plan.zone"})
 
+    @bed.slow
     def test_numbers_csv(self):
         self.registrar.ctl("import", sample("numbers.csv"))
         self.assertEqual(

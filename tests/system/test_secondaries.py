@@ -224,6 +224,7 @@ class SignedCountry(Country):
     is_signed = True
 
 
+@bed.slow
 class Others(Fleet):
     names = ("nsd", "knot", "bind")
 
@@ -266,6 +267,7 @@ class Others(Fleet):
         self.assertEqual(len(lines), len(records))
 
 
+@bed.slow
 class Stale(Fleet):
     names = ("nsd", "knot", "bind")
     serial = 1000
@@ -296,6 +298,7 @@ class Stale(Fleet):
         self.assertGreaterEqual(self.counters()["incremental"], 3)
 
 
+@bed.slow
 class Block(Fleet):
     def prepare(self, server):
         """The first transfer has a number, and nothing between it and the
@@ -323,6 +326,7 @@ class Block(Fleet):
                     server.address, query)), ours, (server.name, digits))
 
 
+@bed.slow
 class Redirection(Fleet):
     def test_area_code_moves(self):
         """RFC 6672: numbers of the old area code are answered as those of the new

@@ -70,6 +70,7 @@ class Notify(unittest.TestCase):
         manager.until("STOPPING=1")
         self.assertEqual(self.registrar.child.wait(bed.PATIENCE), 0)
 
+    @bed.slow
     def test_watchdog_under_load(self):
         """Many changes do not keep it from being said."""
         path = os.path.join(self.registrar.directory, "n.csv")
@@ -152,6 +153,7 @@ class Notify(unittest.TestCase):
         self.registrar.stop()
 
 
+@bed.slow
 class Unit(unittest.TestCase):
     def lines(self, key):
         with open(unit()) as text:

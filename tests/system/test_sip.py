@@ -52,6 +52,7 @@ CALLED = ('<recv request="INVITE"/>' + ANSWER.format(tag=";tag=[pid]") +
           ANSWER.format(tag=""))
 
 
+@bed.slow
 class Calls(unittest.TestCase):
     def setUp(self):
         self.registrar = test_enum.Registrar(test_enum.Namespace)
@@ -122,7 +123,6 @@ class Calls(unittest.TestCase):
         self.assertEqual(self.call(NUMBER, "127.0.0.9"), "403")
         self.assertEqual(self.call("5550123"), "484")
 
-    @bed.slow
     def test_the_next_route_is_tried(self):
         """Nobody answers at the first one."""
         self.registrar.ctl("import", self.write("two.zone", "".join(

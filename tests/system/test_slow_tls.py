@@ -11,6 +11,7 @@ HELLO = bytes.fromhex("160301020001") + bytes(200)  # of a ClientHello
 LIMIT_S = 5
 
 
+@bed.slow
 class Slow(unittest.TestCase):
     def test_handshake_has_a_limit(self):
         ports = [bed.free_port(), bed.free_port()]

@@ -180,6 +180,7 @@ class TcpClients(Base):
             return True
         return tcp.closed_within(0.25)
 
+    @bed.slow
     def test_idle_connection(self):
         """An idle connection is closed, not at once."""
         with wire.Tcp(self.address) as tcp:
@@ -206,6 +207,7 @@ class TcpClients(Base):
         self.serves()
 
 
+@bed.slow
 class SteadyReader(unittest.TestCase):
     def test_slow_but_steady_reader(self):
         """Who takes its answers slowly but steadily keeps its connection,

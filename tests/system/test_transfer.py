@@ -163,6 +163,7 @@ class Transfers(unittest.TestCase):
                 count += 1
             self.assertGreater(count, 5)
 
+    @bed.slow
     def test_stalled_secondaries(self):
         """50 that ask and take nothing: queries and another secondary do not
         notice, and they are cut off."""
@@ -183,6 +184,7 @@ class Transfers(unittest.TestCase):
         for connection in stalled:
             connection.close()
 
+    @bed.slow
     def test_more_stalled_than_places(self):
         """They may take nothing for a minute, but not while somebody else
         waits for a place."""
@@ -197,6 +199,7 @@ class Transfers(unittest.TestCase):
         for connection in stalled:
             connection.close()
 
+    @bed.slow
     def test_many_quick_ones_are_no_crowd(self):
         """Who pauses is not cut off because hundreds ask whether there is
         anything new: they need no place."""
@@ -219,6 +222,7 @@ class Transfers(unittest.TestCase):
         self.assertEqual(self.registrar.status()["xfr_cut"], 0)
         paused.close()
 
+    @bed.slow
     def test_stop_with_a_transfer(self):
         """One that takes nothing does not hold up the end."""
         self.fill(20000)
@@ -287,6 +291,7 @@ class Notify(unittest.TestCase):
                 crossed += 1
         self.assertLess(crossed, 2)
 
+    @bed.slow
     def test_until_answered(self):
         """Repeated until there is an answer, then no more; what changes in the
         meantime is told at once, many changes with few messages."""
@@ -328,8 +333,8 @@ class Notify(unittest.TestCase):
         self.silence(key.ring)
 
 
+@bed.slow
 class Source(unittest.TestCase):
-    @bed.slow
     def test_address_and_serials(self):
         """Rule: NOTIFY leaves from an address that the secondary knows as its
         primary (RFC 1996 3.10). status and log name a secondary that has a

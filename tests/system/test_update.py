@@ -25,7 +25,7 @@ def setUpModule():
     global registrar, key
     registrar = bed.Registrar()
     registrar.init("--ns", "ns1=127.0.0.1", "--serial", "100")
-    registrar.start()
+    registrar.start().hurry_hasher()
     key = ub.authority(registrar)
 
 
@@ -840,16 +840,21 @@ class Batches(Case):
         """Slots that so many updates take which are there at once."""
         before = registrar.status()["slot_applied"]
         registrar.child.send_signal(signal.SIGSTOP)
-        sockets = []
+        sent = {}
         for _ in range(count):
             request = ub.message(key)
             request.add(self.name(), 300, "TXT", "x")
-            sockets.append(socket.socket(socket.AF_INET, socket.SOCK_DGRAM))
-            sockets[-1].sendto(request.to_wire(), registrar.address)
+            one = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+            sent[one] = request.to_wire()
+            one.sendto(sent[one], registrar.address)
         registrar.child.send_signal(signal.SIGCONT)
-        for one in sockets:
+        for one, data in sent.items():
             one.settimeout(bed.PATIENCE)
-            self.assertEqual(one.recv(4096)[3] & 15, 0)
+            rcode = one.recv(4096)[3] & 15
+            if rcode == wire.SERVFAIL:  # a busy machine took too long
+                one.sendto(data, registrar.address)
+                rcode = one.recv(4096)[3] & 15
+            self.assertEqual(rcode, 0)
             one.close()
         return registrar.status()["slot_applied"] - before
 
@@ -982,6 +987,7 @@ class Races(unittest.TestCase):
                              [f'300 TXT "ocn={winner}"'])
         other.stop()
 
+    @bed.slow
     def test_dnsperf(self):
         """dnsperf -u: all done, none lost"""
         other = bed.Registrar()

@@ -10,6 +10,7 @@ import update_bed
 TRIES = 5  # SERVFAIL says: ask again; a busy machine hashes PINs slowly
 
 
+@bed.slow
 class Lines(unittest.TestCase):
     def test_every_block(self):
         """Each block of lines gets the answer that it is marked with."""

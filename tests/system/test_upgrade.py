@@ -83,6 +83,7 @@ class SameProtocol(unittest.TestCase):
         self.await_versions(new, old, new)
 
 
+@bed.slow
 class OtherProtocol(unittest.TestCase):
     def test_both_ends_log_the_refusal(self):
         """The test plays r2, with an older and a newer protocol."""
@@ -119,6 +120,7 @@ def with_journal_format(number):
     return change
 
 
+@bed.slow
 class OtherFormat(unittest.TestCase):
     def test_it_is_refused_with_advice(self):
         """Older or newer, whichever file it is. Nothing changes."""
@@ -154,6 +156,7 @@ class OtherFormat(unittest.TestCase):
         self.assertIn("1201", registrar.ctl("pool", "list").stdout)
 
 
+@bed.slow
 class NameServer(unittest.TestCase):
     def test_only_the_new_records_are_left(self):
         """Also if the name or the address stays the same."""

@@ -233,6 +233,7 @@ class Others(Users):
             seen.append((got.rcode, got.ede, got.message.answer, len(got.data)))
         return seen
 
+    @bed.slow
     def test_stranger(self):
         """A wrong PIN, the PIN of another number, no PIN set, no number: one
         answer. Each takes a turn, so none is quicker (tests/bench/run-events
