@@ -42,13 +42,15 @@ static const struct change ways[PLANTED_MISTAKES] = {
 	[PLANTED_TIME_NOT_CONFIRMED] = { "often", "lies" },
 };
 
-/* Mistakes that take hundreds of seeds to find: only a thorough run looks for
+/* Mistakes that take more than 50 seeds to find: only a thorough run looks for
  * them. */
 static const bool is_rare[PLANTED_MISTAKES] = {
 	[PLANTED_MARK_NOT_CHECKED] = true,
 	[PLANTED_TAGS_AGAIN] = true,
 	[PLANTED_REFUSED_WITHOUT_BALLOT] = true,
 	[PLANTED_ACCEPTED_AGAIN] = true,
+	[PLANTED_NEW_PROMISES_ONLY] = true,
+	[PLANTED_TIME_NOT_CONFIRMED] = true,
 };
 
 /* Is the seed good without the mistake? */

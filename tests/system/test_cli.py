@@ -523,6 +523,7 @@ class Settings(unittest.TestCase):
         self.assertIn("/nonexistent", done.stderr)
 
 
+@bed.slow
 class StateDirectories(unittest.TestCase):
     """Refused with words, and not a byte changed."""
 

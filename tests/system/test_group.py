@@ -127,6 +127,7 @@ class Together(Case):
         self.assertIn('+ 300 TXT "ocn=1510"', history)
         self.assertEqual(history.count("slot"), 1)
 
+    @bed.slow
     def test_pins_guessed_everywhere(self):
         """Guesses through all registrars at once count together, and one that
         is right comes too late everywhere."""

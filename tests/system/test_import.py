@@ -188,6 +188,7 @@ class Resume(unittest.TestCase):
         self.assertGreaterEqual(there, ROWS - 8 * BUNDLE)
         self.assertIn("CALLER 20000", self.registrar.ctl("show", gone).stdout)
 
+    @bed.slow
     def test_a_number_twice(self):
         """Nobody knows which row is right: nothing is imported; with
         --keep-going all but this number is."""
@@ -449,6 +450,7 @@ class AllOrNothing(unittest.TestCase):
              f"{reverse('1205')} 300 DNAME other.test.\n",
              f"{reverse('12065550100')} 300 CNAME other.test.\n"], "zone"))
 
+    @bed.slow
     def test_last_row_is_refused(self):
         self.prepare()
         before = self.registrar.status()["serial"]

@@ -89,7 +89,7 @@ class Broken(Case):
                            *words], new.log)
         self.assertTrue(line.is_held.wait(30))
         bed.until("what came is on the disk", lambda: os.path.getsize(
-            f"{new.state}/snapshot.fetched.new") > 100000)
+            f"{new.state}/snapshot.fetched.new") > self.whole // 2)
         bed.stop(child, bed.signal.SIGKILL)
         # not a registrar yet, and says so
         new.launch()
@@ -258,6 +258,7 @@ class Removed(unittest.TestCase):
         self.assertNotIn("event=removed", third.log_text())
 
 
+@bed.slow
 class Pulls(unittest.TestCase):
     """doc/peer-protocol.md "Calls", as a registrar asks that is a mirror."""
 

@@ -121,6 +121,7 @@ def pair(test, extra=""):
     return registrar
 
 
+@bed.slow
 class CleanEnd(unittest.TestCase):
     """All that was sent before the signal is answered."""
 

@@ -25,6 +25,7 @@ def records(path):
         return {line for line in text if " SOA " not in line}
 
 
+@bed.slow
 class Samples(unittest.TestCase):
     def setUp(self):
         self.registrar = self.running()
@@ -60,7 +61,6 @@ class Samples(unittest.TestCase):
                          {"README.md", "numbers.csv", "2015926696.csv",
                           "2015926696.zone", "plan.zone"})
 
-    @bed.slow
     def test_numbers_csv(self):
         self.registrar.ctl("import", sample("numbers.csv"))
         self.assertEqual(

@@ -134,6 +134,7 @@ class TcpClients(Base):
                 client.close()
         bed.until("TCP works again", self.tcp_works)
 
+    @bed.slow
     def test_slow_reader(self):
         """Who asks and does not read is dropped; others do not notice, and
         what waits for it is bounded."""

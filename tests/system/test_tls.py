@@ -166,6 +166,7 @@ class Carriers(unittest.TestCase):
         self.assertIn("ocn=5678", self.carrier(
             "5678", hosts.DNS_PORT, None, "show", number).stdout)
 
+    @bed.slow
     def test_port_with_a_pin_from_elsewhere(self):
         pin = pin_of(self.registrar)
         number = "12015550123"

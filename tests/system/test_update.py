@@ -499,6 +499,7 @@ class Refusals(Case):
 class Connections(Case):
     """Answers that come later, over TCP and UDP"""
 
+    @bed.slow
     def test_pipelined(self):
         """A connection has many on their way; each answered once"""
         messages = []
@@ -562,6 +563,7 @@ class Connections(Case):
         bed.until("the descriptors are back",
                   lambda: open_files() <= before + 2)
 
+    @bed.slow
     def test_stopping_answers_what_is_in_hand(self):
         """SIGTERM: what was taken in is decided and answered"""
         other = bed.Registrar()
@@ -806,6 +808,7 @@ class Limits(Case):
                 if data[2] >= 0x80:
                     sock.sendto(data, registrar.address)
 
+    @bed.slow
     def test_mutated_messages(self):
         """Bytes changed under the signature, or without one: an answer that
         is a message, and nothing changes, private things included"""
@@ -822,6 +825,7 @@ class Limits(Case):
         for what in ("slot_applied", "serial"):
             self.assertEqual(after[what], before[what], what)
 
+    @bed.slow
     def test_mutated_then_signed(self):
         """The same with a good signature: whatever they mean, an answer"""
         rng = random.Random(6)
@@ -944,6 +948,7 @@ class Reasons(Case):
 
 
 class Races(unittest.TestCase):
+    @bed.slow
     def test_two_nsupdates(self):
         """Two carriers after the same numbers: one winner each, the other
         YXDOMAIN"""

@@ -105,6 +105,7 @@ class Users(test_rules.Carriers):
 
 
 class Pin(Users):
+    @bed.slow
     def test_life_of_a_number(self):
         """The user reads, changes and moves it. The next user sees nothing of
         the one before."""

@@ -9,9 +9,18 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
+
+/* Begins a test that needs much data or many rounds. contrib/check without
+ * --all leaves it out; builds with sanitizers run it. */
+#define SLOW_TEST()                                                            \
+	do {                                                                   \
+		if (getenv("CHECK_QUICK") != NULL)                             \
+			skip();                                                \
+	} while (0)
 
 /* Two structs have the same in a member, which has no padding: the bytes
  * between members are nobody's. */

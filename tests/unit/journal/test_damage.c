@@ -129,6 +129,7 @@ journal_open__acknowledged_record_cut_everywhere__put_back(void **state)
 	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, false);
 
+	SLOW_TEST();
 	for (uint64_t at = r.begin; at < r.end; at++) {
 		put_back(f, &r, true);
 		cut_from(f, &r, at);
@@ -263,6 +264,7 @@ journal_open__unacknowledged_record_cut_everywhere__cut(void **state)
 	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, false);
 
+	SLOW_TEST();
 	cut_everywhere(f, &r);
 	free_note(&r);
 }
@@ -306,6 +308,7 @@ journal_open__flip_in_last_record__put_back(void **state)
 	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, false);
 
+	SLOW_TEST();
 	for (uint64_t at = r.begin; at < r.end; at++) {
 		put_back(f, &r, true);
 		file_flip(f, r.name, at);

@@ -284,6 +284,7 @@ undo__many_lines_for_a_large_slot__refused(void **state)
 	struct scene *scene = *state;
 	char name[32];
 
+	SLOW_TEST();
 	for (unsigned i = 0; i < 2000; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.%u.5.2.1.w", i % 10,
 		    i / 10 % 10, i / 100 % 10, i / 1000);

@@ -274,6 +274,7 @@ net_start_tls__many_refused__few_descriptors(void **state)
 	unsigned before = open_files();
 
 	(void)state;
+	SLOW_TEST();
 	assert_non_null(links);
 	for (int i = 0; i < N; i++)
 		dial(&links[i], net);

@@ -219,6 +219,7 @@ ixfr__random_changes__same_as_axfr(void **state)
 	unsigned n_incremental = 0;
 
 	(void)state;
+	SLOW_TEST();
 	for (unsigned round = 0; round < 300; round++) {
 		for (unsigned n = random_below(&random, 12); n > 0; n--)
 			change_at_random(&random);

@@ -246,6 +246,7 @@ static void
 axfr__large_zone__messages_are_filled(void **state)
 {
 	(void)state;
+	SLOW_TEST();
 	put_numbers(5000, 100);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	assert_int_equal(secondary.zone.n, 5002);
@@ -287,6 +288,7 @@ axfr__message_just_full__signature_fits(void **state)
 	unsigned one_message = 0;
 
 	(void)state;
+	SLOW_TEST();
 	has_edns = true;
 	memset(text, 'x', sizeof text - 1);
 	for (uint8_t owner[] = { 1, 'a' }; owner[1] <= 'e'; owner[1]++)
@@ -399,6 +401,7 @@ ixfr__large_slots__a_few_in_a_step(void **state)
 	uint8_t owner[] = { 1, 'a' };
 
 	(void)state;
+	SLOW_TEST();
 	put_numbers(4000, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	for (unsigned i = 0; i < RRSET_RECORDS_MAX; i++) {
@@ -430,6 +433,7 @@ ixfr__large_block_changes__sliced_and_shared(void **state)
 		{ "\5_pool\0010", "digits=5-6" } };
 
 	(void)state;
+	SLOW_TEST();
 	put_numbers(1000, 5);
 	set_txt(BLOB("\0010\1*"), "ocn=1510");
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);

@@ -117,6 +117,7 @@ static void
 rdata_format__all_bytes__read_back(void **state)
 {
 	(void)state;
+	SLOW_TEST();
 	for (size_t i = 0; i < RDATA_MAX; i++)
 		wire[i] = i % 255 == 0 ? 254 : (uint8_t)i;
 	assert_reads_back(TYPE_TXT, (struct blob){ wire, RDATA_MAX });
