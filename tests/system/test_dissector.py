@@ -5,6 +5,7 @@ import os
 import unittest
 
 import bed
+import peer_bed
 
 PROGRAM = "tests/unit/cluster/test_stream_open"  # registrars in one process
 SCRIPT = """
@@ -56,6 +57,6 @@ class Dissector(unittest.TestCase):
         self.assertIn("1", registrars)
         text = "\n".join(self.read(directory, "-O", "e164d"))
         self.assertIn("Type: GREETING (1)", text)
-        self.assertIn("Version of the protocol: 2", text)
+        self.assertIn(f"Version of the protocol: {peer_bed.VERSION}", text)
         self.assertRegex(text, r"Version of e164d: \d+\.\d+")
         self.assertNotIn("Lua Error", text)

@@ -88,8 +88,9 @@ class Broken(Case):
         child = bed.spawn([bed.program("e164ctl"), "--config", new.config,
                            *words], new.log)
         self.assertTrue(line.is_held.wait(30))
+        # it is compressed to a tenth there: this is half of the snapshot
         bed.until("what came is on the disk", lambda: os.path.getsize(
-            f"{new.state}/snapshot.fetched.new") > self.whole // 2)
+            f"{new.state}/snapshot.fetched.new") > self.whole // 20)
         bed.stop(child, bed.signal.SIGKILL)
         # not a registrar yet, and says so
         new.launch()
