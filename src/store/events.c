@@ -250,9 +250,10 @@ events_open(struct store *store)
 		error = past_rows_last(store->events, &last_slot);
 	if (error != 0)
 		return error;
-	/* a file of another time or registrar ends elsewhere */
+	/* A file of another time or registrar ends elsewhere, and an
+	 * interrupted fill has events but no position. */
 	struct reader r = reader_make(data, sizeof data);
-	if (read_u64(&r) != last_slot)
+	if (read_u64(&r) != last_slot || last_slot > store->applied.slot)
 		return DB_VERIFY_BAD;
 	store->index.last_slot = read_u64(&r);
 	store->index.n_runs = read_u32(&r);

@@ -7,7 +7,8 @@
 #include <string.h>
 
 enum {
-	LAYOUT = 1,
+	LAYOUT_LONG = 0,
+	LAYOUT_PACKED = 1,
 	ROW_LEN = 980,    /* bytes: four rows fill a page of 4 KiB */
 	PART_LEN = 900,   /* bytes: a longer part has a row of its own */
 	TIME_LEN = 8,     /* bytes at the start of an encoded part */
@@ -88,15 +89,15 @@ unpack(struct row *row, struct arena *arena, struct blob value)
 	struct reader r = reader_make(value.data, value.len);
 	struct entry entry = { .slot = read_u64(&key) };
 
-	if (read_u8(&r) != LAYOUT) {
+	const uint8_t layout = read_u8(&r);
+	if (!r.bad && layout == LAYOUT_LONG) {
 		entry.at = read_u16(&key);
-		entry.bytes = (struct blob){
-			arena_copy(arena, value.data, value.len), value.len
-		};
+		entry.bytes = arena_copy_blob(arena,
+		    (struct blob){ r.pos, reader_left(&r) });
 		row->entries[row->n++] = entry;
 		return true;
 	}
-	if (value.len > ROW_LEN)
+	if (layout != LAYOUT_PACKED || value.len > ROW_LEN)
 		return false;
 	row->len = value.len;
 	memcpy(row->packed, value.data, value.len);
@@ -241,15 +242,18 @@ pack_entry(struct row *row, const struct entry *entry)
 }
 
 static int
-put_row(DB *db, DB_TXN *txn, struct row *row)
+put_row(DB *db, DB_TXN *txn, struct row *row, struct arena *arena)
 {
 	const struct blob first = row->entries[0].bytes;
 	DBT key = { .data = row->key, .size = sizeof row->key };
 	DBT value = { .data = row->packed, .size = (uint32_t)row->len };
 
-	if (first.len > PART_LEN)
-		value = (DBT){ .data = (void *)(uintptr_t)first.data,
-			.size = (uint32_t)first.len };
+	if (first.len > PART_LEN) {
+		uint8_t *bytes = arena_alloc(arena, 1 + first.len);
+		bytes[0] = LAYOUT_LONG;
+		memcpy(bytes + 1, first.data, first.len);
+		value = (DBT){ .data = bytes, .size = (uint32_t)first.len + 1 };
+	}
 	return db->put(db, txn, &key, &value, 0);
 }
 
@@ -258,7 +262,7 @@ begin_row(struct row *row, const struct entry *first)
 {
 	write_key(row->key, first->slot, first->at);
 	row->n = 0;
-	row->packed[0] = LAYOUT;
+	row->packed[0] = LAYOUT_PACKED;
 	row->len = 1;
 	if (pack_entry(row, first))
 		return;
@@ -290,13 +294,13 @@ past_rows_append(DB *db, DB_TXN *txn, const struct past_encoded *parts,
 			read_u64(&r), parts[i].bytes };
 		if (!pack_entry(&row, &entry)) {
 			if (is_changed)
-				error = put_row(db, txn, &row);
+				error = put_row(db, txn, &row, &arena);
 			begin_row(&row, &entry);
 		}
 		is_changed = true;
 	}
 	if (error == 0 && is_changed)
-		error = put_row(db, txn, &row);
+		error = put_row(db, txn, &row, &arena);
 	arena_fini(&arena);
 	return error;
 }

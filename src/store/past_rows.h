@@ -10,7 +10,7 @@
  *	   how many bytes they share, how many follow, and these
  *
  * The bytes are those of record/past_part.h behind the time. A long part has a
- * row of its own, as record/past_part.h encodes it; its first byte is 0.
+ * row of its own: the layout 0, then the part as record/past_part.h encodes it.
  *
  * Functions return errors of Berkeley DB. The caller does the locking.
  */

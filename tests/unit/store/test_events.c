@@ -438,6 +438,45 @@ fill__several_runs__all_found(void **state)
 	assert_string_equal(of_number(f, "10300007", false), "11.0 11.1 11.2 ");
 }
 
+/* Rule: events behind the position make the store invalid, or a replay would
+ * add them twice. A fill leaves them so if a power failure takes BROKEN. */
+static void
+open__events_behind_position__store_emptied(void **state)
+{
+	struct fixture *f = *state;
+	struct store_fill *fill = store_fill_begin(f->store);
+	const struct past_part part = nth_part(&f->arena, 3);
+
+	store_fill_events(fill, &part);
+	store_fill_end(fill, &(struct store_position){ .slot = part.slot - 1 });
+	store_fill_finish(f->store);
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(f->n_removals, 1);
+	assert_string_equal(after(f, 0), "");
+}
+
+/* Rule: each part that a snapshot may have can be read again. Its time must not
+ * be taken for the layout of a row. */
+static void
+fill__long_part_of_any_time__read_again(void **state)
+{
+	struct fixture *f = *state;
+	struct store_fill *fill = store_fill_begin(f->store);
+	struct past_part part = nth_part(&f->arena, 0);
+	unsigned n = 0;
+
+	for (uint64_t byte = 0; byte < 3; byte++) {
+		part.slot = 1 + byte;
+		part.time_ms = byte << 56;
+		store_fill_events(fill, &part);
+	}
+	store_fill_end(fill, &(struct store_position){ .slot = part.slot });
+	store_fill_finish(f->store);
+	assert_int_equal(store_events_after(f->store, 0, count, &n), OK);
+	assert_int_equal(n, 3);
+}
+
 int
 main(void)
 {
@@ -449,6 +488,8 @@ main(void)
 		TEST(of_number__events_of_others__not_read),
 		TEST(open__file_lost_or_old__store_emptied),
 		TEST(fill__several_runs__all_found),
+		TEST(open__events_behind_position__store_emptied),
+		TEST(fill__long_part_of_any_time__read_again),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
