@@ -351,6 +351,8 @@ zone_cache_begin(struct zone_cache *cache)
 	int fd = create_file(cache);
 	if (fd < 0)
 		return;
+	/* If this process inherited SIG_IGN, waitpid would lose the result. */
+	(void)signal(SIGCHLD, SIG_DFL);
 	const pid_t child = fork();
 	if (child == 0) {
 		/* It must not keep the locks and sockets of a killed parent. */
