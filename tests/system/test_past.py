@@ -150,8 +150,7 @@ class Past(unittest.TestCase):
         self.group.settle()
         self.assertEqual(ub.records(new.address, self.owner(NUMBER), "TXT"),
                          ['300 TXT "ocn=1510"'])
-        bed.until("the past has come", lambda: "allocated" in new.ctl(
-            "history", NUMBER, expect=None).stdout)
+        self.assertIn("allocated", new.ctl("history", NUMBER).stdout)
 
     def test_5_secondary(self):
         """Nobody has told it anything yet. It gets the whole zone, then

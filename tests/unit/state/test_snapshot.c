@@ -4,11 +4,13 @@
  */
 #include "unit/engine/home.h"
 
+#include "sec/hash.h"
+#include "state/rebuild.h"
 #include "state/snapshot_send.h"
 #include "state/snapshot_file.h"
 
 /* A name with so many records has a frame of its own. */
-enum { RECORDS = 5, NAMES = 5, SLOTS_MAX = 32 };
+enum { RECORDS = 5, NAMES = 5, SLOTS_MAX = 64 };
 
 static struct engine *engine;
 static struct arena arena;
@@ -74,19 +76,16 @@ put_one(void *arg, enum peer_frame type, struct blob body, struct reason *why)
 
 /* Make one attempt. @return whether the state is complete. */
 static bool
-bring_one_frame(struct pull *rest)
+bring_one_frame(struct store *store, struct pull *rest)
 {
 	const struct xfr_source history = { .changeset = changeset };
-	struct snapshot_source source = { .store = engine_store(engine),
-		.history = &history };
-	struct engine_status now;
+	struct snapshot_source source = { .store = store, .history = &history };
 	struct line line = { .n = 0 };
 
 	assert_int_equal(snapshot_file_resume(&line.file, path, &reason), OK);
 	snapshot_file_rest(line.file, rest);
-	engine_status(engine, &now);
 	source.wanted = *rest;
-	source.slot = now.slot_applied;
+	source.slot = store_last_slot(store);
 	enum status status = snapshot_send(&source, put_one, &line, &reason);
 	if (status != OK && status != ERR_CLOSED)
 		fail_msg("%s: %s", status_text(status), reason.text);
@@ -114,7 +113,7 @@ snapshot_send__one_frame_each_time__whole_state(void **state)
 	(void)state;
 	for (unsigned i = 0; i < NAMES; i++)
 		home_add_long(engine, names[i], RECORDS);
-	while (!bring_one_frame(&rest)) {
+	while (!bring_one_frame(engine_store(engine), &rest)) {
 		/* a name before those that have come, and one after them */
 		if (rest.names != PULL_ALL_NAMES &&
 		    n < sizeof more / sizeof more[0])
@@ -129,6 +128,107 @@ snapshot_send__one_frame_each_time__whole_state(void **state)
 	assert_true(digest_equal(&sink.digest, &now.digest));
 }
 
+/* A slot has more than a third of a frame of them, so a frame fills up in the
+ * middle of a slot. */
+enum { EVENT_SLOTS = 12, EVENT_PARTS = 2000 };
+
+static enum status
+refuse_removal(void *arg, const char *why, struct reason *out)
+{
+	(void)arg;
+	reason_set(out, "%s", why);
+	return ERR_DAMAGED;
+}
+
+static struct store *
+open_store(const char *name)
+{
+	char directory[2 * TEMP_PATH_MAX];
+	const struct store_config config = {
+		.directory = temp_dir_file(directory, &dir, name),
+		.cache_len = 4 << 20,
+		.remove = refuse_removal,
+		.fatal = on_fatal,
+	};
+	struct store *store = NULL;
+
+	assert_int_equal(store_open(&store, &config, &reason), OK);
+	return store;
+}
+
+/* Decide a slot that has events, but changes no records. */
+static void
+add_events(struct store *store, struct store_position *at)
+{
+	static struct part parts[EVENT_PARTS];
+	const struct changeset_header header = { .slot = ++at->slot,
+		.time_ms = ++at->time_ms,
+		.previous = at->hash };
+	struct blob *value = &slots[at->slot];
+	char detail[32];
+
+	for (unsigned i = 0; i < EVENT_PARTS; i++) {
+		snprintf(detail, sizeof detail, "key.%u.%u.example",
+		    (unsigned)at->slot, i);
+		const struct past_event event = { .kind = EVENT_KEY_MADE,
+			.to = "1510",
+			.detail = blob_of_text(detail) };
+		parts[i].events = events_encode(&arena, &event, 1);
+	}
+	assert_int_equal(changeset_encode(&arena, value, &header, parts,
+			     EVENT_PARTS),
+	    OK);
+	hash_ops_sodium.blake2b(&at->hash, value->data, value->len);
+	store_submit(store, at, parts, EVENT_PARTS);
+}
+
+static bool
+append_part(void *arg, const struct past_part *part)
+{
+	whole_event_write(arg, part, past_part_encode(&arena, part));
+	return true;
+}
+
+static struct blob
+all_events(struct store *store)
+{
+	const size_t cap = 8 << 20;
+	struct writer w = writer_make(arena_alloc(&arena, cap), cap);
+
+	assert_int_equal(store_events_after(store, 0, append_part, &w), OK);
+	return (struct blob){ w.start, writer_len(&w) };
+}
+
+/* Rule: the receiver ends up with exactly the sender's events, whether they
+ * came in frames of their own or in the changesets that were chosen meanwhile.
+ */
+static void
+snapshot_send__one_frame_each_time__same_events(void **state)
+{
+	struct store *sender = open_store("sender");
+	struct store *receiver = open_store("receiver");
+	struct store_position at = { .slot = 0 };
+	unsigned n_resumed = 0; /* in the middle of the events */
+	struct pull rest;
+
+	(void)state;
+	while (at.slot < EVENT_SLOTS)
+		add_events(sender, &at);
+	for (unsigned n = 0; !bring_one_frame(sender, &rest); n++) {
+		n_resumed += rest.events_slot > 0 &&
+		    rest.events_slot < EVENT_SLOTS;
+		if (rest.events_slot < EVENT_SLOTS)
+			add_events(sender, &at);
+		assert_in_range(n, 0, 40);
+	}
+	assert_true(n_resumed >= 3);
+	assert_int_equal(rebuild_fill(receiver, path, &reason), OK);
+	assert_int_equal(store_last_slot(receiver), at.slot);
+	assert_true(blob_equal(all_events(receiver), all_events(sender)));
+	store_close(receiver);
+	store_close(sender);
+}
+
 /* Rule: a complete snapshot that only lacks its name is not fetched again. */
 static void
 snapshot_file_resume__all_but_its_name__whole(void **state)
@@ -139,7 +239,7 @@ snapshot_file_resume__all_but_its_name__whole(void **state)
 	struct pull rest;
 
 	(void)state;
-	while (!bring_one_frame(&rest))
+	while (!bring_one_frame(engine_store(engine), &rest))
 		continue;
 	snprintf(unfinished, sizeof unfinished, "%s.new", path);
 	assert_int_equal(rename(path, unfinished), 0);
@@ -172,6 +272,9 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+		    snapshot_send__one_frame_each_time__same_events, setup,
+		    teardown),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_send__one_frame_each_time__whole_state, setup,
 		    teardown),
