@@ -24,7 +24,7 @@ struct events_order {
 
 /*
  * Pass events to a sink.
- * @return OK; ERR_BUSY: the past is not complete yet; ERR_CLOSED if
+ * @return OK; ERR_CLOSED if
  * sink->is_over said so; what sink->put returned; ERR_IO, ERR_DAMAGED. With
  * reason.
  */

@@ -334,7 +334,7 @@ make_use(struct table *table)
 	    &reason);
 }
 
-/* --- from the past */
+/* --- from the events */
 
 static bool
 take_time(void *arg, const struct past_part *part)
@@ -343,8 +343,8 @@ take_time(void *arg, const struct past_part *part)
 	return false;
 }
 
-/* Search the slot after which the events of a day begin. The past is asked,
- * because the journal may not reach back so far. */
+/* Search the slot after which the events of a day begin. The events are
+ * searched, because the journal may not reach back so far. */
 static enum status
 make_slot(struct table *table)
 {

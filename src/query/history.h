@@ -26,7 +26,7 @@ struct history_source {
 	/* As service_past_of_number does. */
 	enum status (*of_number)(void *arg, struct tn number, bool is_block,
 	    const char *ocn, past_take_fn *take, void *take_arg);
-	/* The last slot that the past has. */
+	/* The last slot whose events can be read. */
 	uint64_t (*last)(void *arg);
 	/* As service_get does. */
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena,

@@ -2,7 +2,7 @@
  * Events: what a request did, in words of the registry. The judge makes them,
  * because it alone knows who held a number before and by which proof it was
  * ported. They are a piece of the request's part of the changeset
- * (record/changeset.h), and the store keeps them for ever (store/past.c).
+ * (record/changeset.h), and the store keeps them for ever (store/events.c).
  *
  * An event has no values: no PIN, no code, no data of a person.
  *

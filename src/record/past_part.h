@@ -35,7 +35,7 @@ struct past_part {
 /* Takes a part; its blobs are valid until it returns. @return false: stop. */
 typedef bool past_take_fn(void *arg, const struct past_part *part);
 
-/* Take what the past keeps of a part. @param out points into `part`. */
+/* Take what the store keeps of a part. @param out points into `part`. */
 void past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
     const struct part *part, size_t at);
 

@@ -1,6 +1,6 @@
 /*
  * Reads the state of the running registrar, wherever it is kept: in the image,
- * the store, the journal or the past. Any thread may call these functions.
+ * the store or the journal. Any thread may call these functions.
  */
 #include "service/service.h"
 

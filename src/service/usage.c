@@ -3,7 +3,7 @@
  * lie inside each other, so those around the current number are a stack. A
  * number counts in the innermost one, and a range adds its counts to the one
  * around it when the walk leaves it. The store then tells who held the resting
- * numbers, and the past tells the ports.
+ * numbers, and the events tell the ports.
  *
  * Numbers differ in length, and a short one takes the place of many long ones.
  * So "space" is measured in numbers of 15 digits, and converted at the end.
@@ -61,7 +61,7 @@ struct census {
 	uint32_t lengths;            /* bit n: a row has a prefix of n digits */
 	struct usage_row **carriers; /* OCNS of them, by OCN; most are NULL */
 	struct usage_row nobody;     /* takes the counts without a carrier */
-	unsigned n_parts;            /* that were read from the past */
+	unsigned n_parts;            /* whose events were read */
 };
 
 /* Make room for one more in an array of n items. */

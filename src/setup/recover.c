@@ -188,7 +188,6 @@ recover_alone(const struct settings *settings, const struct dname *zone,
 		status = recover_stay_alone(engine, n_removed, reason);
 		engine_close(engine);
 	}
-
 	state_dir_close(&dir);
 	return status;
 }

@@ -1,9 +1,9 @@
 /*
  * Opens the store, and makes it again if it is missing, broken, or older than
- * the journal: first from the snapshot, if there is one, then
- * from the journal. The process may end after any step: the next start then
- * finds the files as they were before the step, or as they are after it. Used
- * only while the engine opens.
+ * the journal: first from the snapshot, if there is one, then from the journal.
+ * The process may end after any step: the next start then finds the files as
+ * they were before the step, or as they are after it. Used only while the
+ * engine opens.
  */
 #ifndef STATE_REBUILD_H
 #define STATE_REBUILD_H

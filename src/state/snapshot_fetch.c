@@ -61,9 +61,12 @@ receive_frames(struct snapshot_fetch *fetch, struct snapshot_file *file,
 		}
 		if (type == PEER_END)
 			return pull_end_fault(body, reason);
-		status = type == PEER_FILE ?
-		    ERR_MALFORMED :
-		    snapshot_file_put(file, type, body, reason);
+		if (type == PEER_FILE) {
+			reason_set(reason,
+			    "invalid snapshot: only a backup has files");
+			return ERR_MALFORMED;
+		}
+		status = snapshot_file_put(file, type, body, reason);
 		fetch->n_frames++;
 		tell(fetch, file);
 	}

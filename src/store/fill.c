@@ -1,7 +1,7 @@
 /*
- * Fills a store from a copy. The names come in owner order and are written in
- * bulk into the empty store. Until the end the directory is marked as broken,
- * so that nobody uses half a store.
+ * Fills a store from a snapshot. The names come in owner order and are written
+ * in bulk into the empty store. Until the end the directory is marked as
+ * broken, so that nobody uses half a store.
  */
 #include "store/internal.h"
 
@@ -62,7 +62,7 @@ put_all(struct store_fill *fill)
 		error = txn->commit(txn, 0);
 	pthread_rwlock_unlock(&store->pages);
 	if (error != 0)
-		env_fail(store, error, "write a copy");
+		env_fail(store, error, "fill it from a snapshot");
 }
 
 struct store_fill *
@@ -118,7 +118,7 @@ store_fill_events(struct store_fill *fill, const struct past_part *part)
 		if (error == 0)
 			error = txn->commit(txn, 0);
 		if (error != 0)
-			env_fail(store, error, "write a copy");
+			env_fail(store, error, "fill it from a snapshot");
 		batch_clear(batch);
 	}
 	batch_add_events(batch, part);
@@ -144,7 +144,7 @@ store_fill_end(struct store_fill *fill, const struct store_position *position)
 	slot->position = *position;
 	int error = writer_write(store, slot);
 	if (error != 0)
-		env_fail(store, error, "write a copy");
+		env_fail(store, error, "fill it from a snapshot");
 	batch_destroy(slot);
 	pthread_mutex_lock(&store->lock);
 	store->submitted = *position;
@@ -160,7 +160,7 @@ store_fill_finish(struct store *store)
 	store_wait(store, store->submitted.slot);
 	int error = store->env->txn_checkpoint(store->env, 0, 0, DB_FORCE);
 	if (error != 0)
-		env_fail(store, error, "write a copy");
+		env_fail(store, error, "fill it from a snapshot");
 	if (directory_unmark_broken(store, &reason) != OK)
 		store->config.fatal(store->config.arg, reason.text);
 }

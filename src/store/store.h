@@ -4,7 +4,7 @@
  * what it lacks. Queries never read it.
  *
  *	records  owner -> RRsets (record/rrset.h)
- *	meta     applied slot, its time, serial, hash, digest; zone; format
+ *	meta     applied slot, its time, serial, hash, digest; last events
  *	time     time of a slot -> slot
  *	serial   serial -> slot
  *	events   slot -> what its requests did (record/past_part.h)
@@ -172,12 +172,12 @@ MUST_CHECK enum status store_copy(struct store *store,
     const struct store_copy *copy, struct reason *reason);
 
 /*
- * Fill an empty store from a copy: store_fill_begin; store_fill for each node
- * in owner order; store_fill_events for each part with events, oldest first;
- * store_fill_end with the position of the first piece; store_submit with the
- * changes since then; store_fill_finish. If the process ends before that, the
- * next store_open empties the store. Errors end the process through `fatal`.
- * One thread makes all these calls.
+ * Fill an empty store from a snapshot: store_fill_begin; store_fill for each
+ * node in owner order; store_fill_events for each part with events, oldest
+ * first; store_fill_end with the position of the first piece; store_submit with
+ * the changes since then; store_fill_finish. If the process ends before that,
+ * the next store_open empties the store. Errors end the process through
+ * `fatal`. One thread makes all these calls.
  */
 struct store_fill *store_fill_begin(struct store *store);
 void store_fill(struct store_fill *fill, struct blob owner,

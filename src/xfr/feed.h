@@ -75,7 +75,7 @@ void feed_init(struct feed *feed, const struct feed_source *source,
     const uint32_t *serial);
 
 /* Fill a message. @return FILL_LATER: it passed many events of others, call it
- * again; FILL_FAILED: the past cannot be read. */
+ * again; FILL_FAILED: the events cannot be read. */
 enum fill feed_fill(struct feed *feed, struct pack *pack);
 
 #endif
