@@ -307,7 +307,9 @@ class Damage(unittest.TestCase):
         os.truncate(registrar.log, 0)
         registrar.launch()
         self.assertEqual(registrar.child.wait(bed.PATIENCE), 1)
-        self.assertIn("event=ready", registrar.log_text())
+        # the check in the background may be quicker than the rest of the start
+        self.assertIn("reading the journal", registrar.log_text())
+        self.assertNotIn("image from the store", registrar.log_text())
         self.assertIn("checksum error", registrar.log_text())
         registrar.start()
         self.assertIn(*AGAIN, registrar.log_text())
