@@ -108,7 +108,7 @@ thread__slow_tcp_messages__udp_between(void **state)
 	sem_post(&are_all_here);
 	assert_int_equal(recv(udp, in, sizeof in, 0), 1);
 	for (int i = 0; i < CLIENTS; i++) {
-		assert_int_equal(recv(tcp[i], in, sizeof in, MSG_WAITALL), 3);
+		assert_int_equal(recv(tcp[i], in, 3, MSG_WAITALL), 3);
 		close(tcp[i]);
 	}
 	close(udp);
