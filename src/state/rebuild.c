@@ -213,9 +213,13 @@ static enum status
 fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
 {
 	struct replica *replica = rebuild->replica;
+	struct snapshot_label label;
 	char path[STATE_FILE_MAX];
 
 	state_dir_file(path, rebuild->dir, "snapshot");
+	if (snapshot_file_look(&label, path, reason) == ERR_DAMAGED &&
+	    check_sources(rebuild, reason) != OK)
+		return ERR_DAMAGED;
 	if (file_is_missing(path))
 		return ERR_NOT_FOUND;
 	rebuild->progress(rebuild->arg, "making the store from the snapshot");

@@ -137,6 +137,16 @@ trim_step__long_journal__store_made_again(void **state)
 		/* the second time from the archive alone */
 		(void)unlink(state_file(path, "snapshot"));
 	}
+	/* nor does a damaged snapshot stand in the way of a missing store */
+	fclose(fopen(state_file(path, "snapshot"), "w"));
+	char moved[STATE_FILE_MAX];
+	assert_int_equal(rename(state_file(path, "store"),
+			     state_file(moved, "moved")),
+	    0);
+	engine = open_engine();
+	engine_status(engine, &after);
+	assert_true(digest_equal(&after.digest, &before.digest));
+	engine_close(engine);
 }
 
 int
