@@ -74,6 +74,22 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="E164dLeaderChanges", instance="bad"}', value: 1}
+  - name: a follower is stuck
+    interval: 1m
+    input_series:
+      - {series: 'e164d_lag_seconds{instance="bad"}', values: 0+60x15}
+      - {series: 'e164d_lag_seconds{instance="good"}', values: 0 40 2x13}
+      - {series: 'e164d_forward_timeouts_total{instance="bad"}', values: 0+1x15}
+      - {series: 'e164d_forward_timeouts_total{instance="good"}', values: 0 50x14}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="E164dLags", instance="bad"}', value: 1}
+          - {labels: '{alertname="E164dForwardTimeouts", instance="bad"}', value: 1}
   - name: updates fail
     interval: 1m
     input_series:

@@ -37,6 +37,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees a new leader again and again"
           description: Look for slow disks, and for lost packets between the registrars.
+      - alert: E164dLags
+        expr: e164d_lag_seconds > 30
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has lacked a change for {{ $value | humanizeDuration }}"
+          description: Its answers may be stale. See its log, and whether its links pass large packets.
+      - alert: E164dForwardTimeouts
+        expr: increase(e164d_forward_timeouts_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Changes that {{ $labels.instance }} forwards to the leader keep timing out"
+          description: See whether the link to the leader passes large packets.
       - alert: E164dVersionsDiffer
         expr: count by (job) (count by (job, version) (e164d_info)) > 1
         for: 1h

@@ -25,12 +25,17 @@ struct engine_status {
 	uint32_t serial;
 	uint64_t slot_chosen;
 	uint64_t slot_applied;
+	/* Age of the oldest slot that is chosen or proposed, and not
+	 * applied. */
+	uint64_t lag_ms;
 	uint64_t slot_stored; /* in Berkeley DB */
 	uint64_t slot_first;  /* the oldest whose changeset is kept */
 	uint64_t time_ms;     /* of the last applied slot */
 	const char *role;     /* "voter", "mirror", "joining", "copying",
 	                       * "removed" */
 	char leader[REGISTRAR_NAME_MAX + 1]; /* "": none is known */
+	/* leads the others, but is not heard here; "": none */
+	char unheard_leader[REGISTRAR_NAME_MAX + 1];
 	unsigned voters;
 	unsigned quorum;
 	bool has_quorum; /* so many voters answer, this one included */
@@ -51,9 +56,11 @@ struct engine_status {
 	bool is_disk_full; /* is_paused, or a write has found no room */
 	bool can_write;    /* otherwise it does not know who leads */
 	unsigned leaderless_s;
-	uint64_t n_leaders; /* that it has seen since its start */
-	int64_t skew_ms;    /* the group's clock minus ours; 0: not known */
-	uint64_t ahead_ms;  /* the last slot is dated so far in the future */
+	uint64_t n_leaders;  /* that it has seen since its start */
+	int64_t skew_ms;     /* the group's clock minus ours; 0: not known */
+	uint64_t ahead_ms;   /* the last slot is dated so far in the future */
+	uint64_t n_timeouts; /* of requests that were forwarded to the leader */
+	uint64_t timeout_ms; /* the last of these; monotonic; 0: none */
 	uint64_t receipts;
 	uint64_t receipts_most;
 	uint64_t copied_ms; /* when the engine thread said this; monotonic */
@@ -83,6 +90,7 @@ struct engine_meters {
 struct engine_peer {
 	uint64_t applied_slot; /* as it last said */
 	uint64_t lag;          /* chosen slots that it has not applied */
+	uint64_t lag_ms;       /* age of the oldest of these */
 	bool is_leader;
 	bool is_near;    /* connected, or this registrar itself */
 	bool is_current; /* applied_slot is recent: the leader hears from all

@@ -37,7 +37,7 @@ struct submission {
 	/* the engine's: */
 	struct submission *next;
 	uint64_t since_ms; /* submitted; monotonic */
-	uint64_t tag;      /* names it in the leader's result */
+	uint64_t tag;      /* in the leader's result; 0: never forwarded */
 };
 
 /* Make an empty submission with a random id, for a request of the registrar

@@ -120,7 +120,7 @@ put_peers_lag(const struct page *page, const struct facts *f)
 	for (unsigned i = 0; i < f->group.members.n; i++) {
 		if (facts_is_in_force(f, i) && f->group.peers[i].is_current)
 			put_value(page, "peer", f->group.members.rows[i].name,
-			    (double)f->group.peers[i].lag);
+			    (double)f->group.peers[i].lag_ms / 1000);
 	}
 }
 
