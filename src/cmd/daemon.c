@@ -39,8 +39,8 @@ static void
 print_status(const struct json_message *reply)
 {
 	static const char *const texts[] = { "registrar", "zone", "role",
-		"leader", "largest_carrier", "head", "tls_pin", "version",
-		"problem" };
+		"leader", "backfill", "largest_carrier", "head", "tls_pin",
+		"version", "problem" };
 	static const char *const numbers[] = { "serial", "slot_chosen",
 		"slot_applied", "slot_stored", "slot_first", "voters", "quorum",
 		"numbers", "resting", "names", "records", "image_bytes",

@@ -2,6 +2,7 @@ noinst_LIBRARIES += src/libjournal.a
 src_libjournal_a_SOURCES = \
 	src/journal/append.c \
 	src/journal/archive.c \
+	src/journal/chunk.c \
 	src/journal/index.c \
 	src/journal/internal.h \
 	src/journal/journal.c \

@@ -361,14 +361,28 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 	struct segment *rows = journal->segments;
 	for (size_t i = 0; i < journal->n_segments; i++)
 		len += rows[i].packed_len;
+	for (size_t i = 0; i < journal->n_chunks; i++)
+		len += journal->chunks[i].len;
+	if (journal->n_chunks > 0) {
+		const uint64_t last = journal->chunks[journal->n_chunks - 1]
+					  .last;
+		const bool is_due = len > archive_len && last <= copied_slot;
+		if (is_due)
+			journal->forgotten_slot = last;
+		pthread_mutex_unlock(&journal->lock);
+		return is_due ? chunks_remove(journal, last, reason) :
+				ERR_NOT_FOUND;
+	}
 	/* the newest archived segment stays: an opening sees by it that none is
 	 * missing between archive and directory */
 	bool is_free = journal->n_segments > 2 && len > archive_len &&
 	    rows[0].packed_len != 0 && rows[1].packed_len != 0 &&
 	    rows[1].after_slot <= copied_slot;
 	uint32_t number = rows[0].number;
-	if (is_free)
+	if (is_free) {
 		memmove(rows, rows + 1, --journal->n_segments * sizeof *rows);
+		journal->forgotten_slot = rows[0].after_slot;
+	}
 	pthread_mutex_unlock(&journal->lock);
 	if (!is_free)
 		return ERR_NOT_FOUND;
@@ -384,13 +398,18 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 	pthread_mutex_lock(&journal->lock);
 	const size_t n = journal->n_segments;
 	*out = (struct journal_span){
-		.first_slot = journal->segments[0].after_slot + 1,
+		.first_slot = chunks_first_slot(journal),
+		.forgotten_slot = journal->forgotten_slot,
 		.live_len = journal->segments[n - 1].len,
 		.segment = journal->segments[n - 1].number,
 		.segment_first = journal->segments[n - 1].after_slot + 1,
 		.is_short = n < GUARD + 2 ||
 		    journal->segments[n - GUARD - 2].packed_len != 0,
 	};
+	for (size_t i = 0; i < journal->n_chunks; i++) {
+		out->oldest_end = journal->chunks[i].last;
+		out->archived_len += journal->chunks[i].len;
+	}
 	for (size_t i = 0; i + 1 < journal->n_segments; i++) {
 		const struct segment *segment = &journal->segments[i];
 		if (out->oldest_end == 0 &&

@@ -114,6 +114,39 @@ MUST_CHECK enum status archive_open(int *fd,
 /* Remove the files of segments older than the first of the journal. */
 void archive_drop_stale(const struct journal *journal);
 
+/* --- chunk.c: fetched slots from before the oldest segment */
+
+struct chunk {
+	uint64_t first;
+	uint64_t last;
+	uint64_t len; /* bytes of the file */
+};
+
+/* A chunk, unpacked. */
+struct loaded_chunk {
+	uint64_t last;       /* 0: none */
+	struct blob *values; /* the last slot first; in the arena */
+	struct arena arena;
+};
+
+/* Find the chunks that lead up to the oldest segment, and delete all others.
+ * @return OK; ERR_BUSY, ERR_IO with reason. */
+MUST_CHECK enum status chunks_open(struct journal *journal,
+    struct reason *reason);
+
+/* The oldest slot of chunks and segments. Under lock. */
+uint64_t chunks_first_slot(const struct journal *journal);
+
+/* Read a slot. A damaged chunk is deleted, and all older ones with it.
+ * @return OK; ERR_NOT_FOUND; ERR_BUSY, ERR_IO with reason. */
+MUST_CHECK enum status chunks_read(struct journal *journal, uint64_t slot,
+    struct arena *arena, struct blob *value, struct reason *reason);
+
+/* Delete the chunks that end at or before a slot. There must have been one.
+ * @return OK; ERR_BUSY, ERR_IO with reason. */
+MUST_CHECK enum status chunks_remove(struct journal *journal, uint64_t slot,
+    struct reason *reason);
+
 /* --- mark.c */
 
 /*
@@ -313,12 +346,16 @@ struct journal {
 	struct segment *segments; /* ascending; archived ones come first, the
 	                           * last is `current` */
 	size_t n_segments;
+	struct chunk *chunks; /* descending; any thread changes them */
+	size_t n_chunks;
+	uint64_t forgotten_slot; /* as in struct journal_span */
 	struct slot_index index; /* slots of the current segment */
 	uint64_t applied_slot;
 	/* readers', under read_lock */
 	pthread_mutex_t read_lock;
 	struct cached_index cached[CACHED_INDEXES];
 	struct cached_file files[CACHED_FILES];
+	struct loaded_chunk loaded;
 	uint64_t clock; /* counts uses of the caches */
 };
 

@@ -103,6 +103,8 @@ journal_close(struct journal *journal)
 	pthread_mutex_destroy(&journal->lock);
 	pthread_mutex_destroy(&journal->read_lock);
 	free(journal->segments);
+	free(journal->chunks);
+	arena_fini(&journal->loaded.arena);
 	free(journal->room);
 	free(journal->mark_room);
 	free(journal->directory);

@@ -29,6 +29,7 @@
 enum {
 	JOURNAL_SEGMENT_LEN = 64 * 1024 * 1024, /* bytes of a segment file */
 	JOURNAL_RECORD_MAX = 5 * 1024 * 1024,   /* bytes of one record */
+	JOURNAL_CHUNK_SLOTS = 16384,            /* of one journal_prepend */
 };
 
 struct journal;
@@ -160,6 +161,17 @@ MUST_CHECK enum status journal_walk(struct journal *journal, uint64_t first,
     uint64_t last, journal_replay_fn *each, void *arg, struct reason *reason);
 
 /*
+ * Add chosen slots before the journal's first one. They count as part of the
+ * archive. One other thread at a time may call this.
+ * @param last the slot of values[0]; the others follow in descending order.
+ * The caller has verified them.
+ * @return OK: durable; ERR_STALE: the journal no longer begins after `last`;
+ * ERR_IO, ERR_FULL, ERR_BUSY. With reason.
+ */
+MUST_CHECK enum status journal_prepend(struct journal *journal, uint64_t last,
+    const struct blob *values, size_t n, struct reason *reason);
+
+/*
  * Compress the oldest segment into the archive, if the store has all its slots.
  * One other thread may call this while the engine thread appends. Invariant:
  * J6.
@@ -172,8 +184,8 @@ MUST_CHECK enum status journal_archive(struct journal *journal,
     uint64_t stored_slot, uint64_t keep_len, struct reason *reason);
 
 /*
- * Remove the oldest segment from the archive, if the archive is too large. On
- * the same thread as journal_archive.
+ * Remove the oldest segment or chunk from the archive, if that is too large.
+ * On the same thread as journal_archive.
  * @param copied_slot there is a durable copy of the whole state at this slot.
  * @param archive_len bytes that the archive may take.
  * @return as journal_archive.
@@ -184,12 +196,14 @@ MUST_CHECK enum status journal_forget(struct journal *journal,
 /* How far back the journal reaches, its archive included. */
 struct journal_span {
 	uint64_t first_slot;
+	/* The last slot that journal_forget has removed since the opening. */
+	uint64_t forgotten_slot;
 	uint64_t live_len;     /* bytes of the segments that are not archived */
 	uint64_t archived_len; /* bytes of the archive on the disk */
 	uint64_t uncopied_len; /* bytes, uncompressed, of archived segments
 	                        * with slots after copied_slot */
-	/* The last slot in the segment that has first_slot; 0 if that is the
-	 * current segment. */
+	/* The last slot in the segment or chunk that has first_slot; 0 if that
+	 * is the current segment. */
 	uint64_t oldest_end;
 	uint32_t segment;       /* number of the current one */
 	uint64_t segment_first; /* its first slot, also if it has none yet */

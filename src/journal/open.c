@@ -286,7 +286,9 @@ open_all(struct journal *journal, struct opening *o, journal_replay_fn *replay,
 	enum status archived = add_archived(journal, reason);
 	if (archived != OK && archived != ERR_DAMAGED)
 		return archived;
-	status = repair(journal, o, reason);
+	status = chunks_open(journal, reason);
+	if (status == OK)
+		status = repair(journal, o, reason);
 	if (status != OK)
 		return status;
 	spare_start(&journal->spare, o->config);
@@ -380,6 +382,7 @@ journal_new(const struct journal_config *config)
 	if (config->segment_len == 0)
 		journal->config.segment_len = JOURNAL_SEGMENT_LEN;
 	journal->mark_room = xmalloc(MARK_HALF);
+	arena_init(&journal->loaded.arena);
 	journal->parallel_sync = parallel_sync_create();
 	pthread_mutex_init(&journal->lock, NULL);
 	pthread_mutex_init(&journal->read_lock, NULL);

@@ -251,8 +251,15 @@ read_slot(struct journal *journal, uint64_t slot, struct walk_file *file,
 {
 	struct location at = { 0 };
 
-	enum status status = locate(journal, slot, &at, reason);
-	if (status != OK)
+	pthread_mutex_lock(&journal->lock);
+	const bool is_in_chunk = slot <= journal->segments[0].after_slot;
+	pthread_mutex_unlock(&journal->lock);
+	enum status status = is_in_chunk ?
+	    chunks_read(journal, slot, arena, value, reason) :
+	    locate(journal, slot, &at, reason);
+	if (status == OK && is_in_chunk)
+		journal->config.hash->blake2b(hash, value->data, value->len);
+	if (status != OK || is_in_chunk)
 		return status;
 	if (file->fd < 0 || file->segment != at.segment) {
 		close_file(journal, file);

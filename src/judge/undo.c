@@ -151,6 +151,10 @@ read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	if (status == ERR_NOT_FOUND)
 		return refuse(undo,
 		    "it is too long ago, and not kept any more");
+	if (status == ERR_STALE)
+		return refuse(undo,
+		    "the leader is still fetching older changes from the "
+		    "other registrars: try again later");
 	if (status == ERR_BUSY || status == ERR_FULL)
 		return refuse(undo,
 		    "the journal cannot be read now: try again later");

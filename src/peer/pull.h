@@ -2,8 +2,8 @@
  * Fetching of changesets and whole states by a registrar that lags behind.
  *
  *	PULL       0  1  enum pull_kind
- *	           1  8  slot, or time in ms since 1970
- *	           9  8  last slot to send; 0: all that are chosen by now
+ *	           1  8  slot
+ *	           9  8  last slot to send; 0: all
  *	PULL for the rest of a whole state, after a transfer broke off
  *	           0  1  PULL_STATE
  *	           1  8  last slot whose changeset has arrived
@@ -32,7 +32,7 @@
  *	           1  8  last slot that the sender knows to be chosen
  *	           9     reason (judge/explanation.h)
  *
- * The answer to PULL_SINCE_SLOT and PULL_SINCE_TIME is CHANGESET ... END, and
+ * The answer to PULL_SINCE_SLOT and PULL_BACKWARDS is CHANGESET ... END, and
  * that to PULL_STATE is in peer/whole.h. END has the status NOT_FOUND if the
  * sender does not keep changesets that old.
  */
@@ -57,7 +57,7 @@ enum {
 
 enum pull_kind {
 	PULL_SINCE_SLOT = 1, /* changesets after a slot */
-	PULL_SINCE_TIME = 2, /* changesets at or after a time */
+	PULL_BACKWARDS = 2,  /* changesets from a slot down to slot 1 */
 	PULL_STATE = 3,      /* a whole state; value 0: from its beginning */
 };
 

@@ -38,8 +38,14 @@ on_changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 {
 	struct server *server = arg;
 
-	return server->service.source.changeset(server->service.source.arg,
-	    slot, arena, value);
+	enum status status = service_changeset(&server->service, slot, arena,
+	    value);
+	if (status != ERR_NOT_FOUND)
+		return status;
+	/* the slot may have arrived between the two calls */
+	return group_is_backfilling(server->service.group) ?
+	    ERR_STALE :
+	    service_changeset(&server->service, slot, arena, value);
 }
 
 static uint64_t

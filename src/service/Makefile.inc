@@ -11,6 +11,7 @@ src_libservice_a_SOURCES = \
 	src/service/group.c \
 	src/service/group.h \
 	src/service/group_answer.c \
+	src/service/group_backfill.c \
 	src/service/group_fetch_changes.c \
 	src/service/group_fetch_state.c \
 	src/service/group_internal.h \

@@ -484,6 +484,7 @@ group_close(struct group *group)
 {
 	if (group == NULL)
 		return;
+	work_queue_destroy(group->backfill.queue);
 	peers_close(group->peers);
 	tls_close(&group->tls);
 	destroy(group);

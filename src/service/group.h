@@ -34,6 +34,14 @@ struct service;
 MUST_CHECK enum status group_open(struct group **out, struct service *service,
     struct reason *reason);
 
+/* From now on, fetch in the background whatever slots of the retention period
+ * are missing before the journal's first one. NULL is allowed. */
+void group_start_backfill(struct group *group);
+
+/* Whether such slots are missing, and a peer may still send them. Any thread
+ * may call it. NULL is allowed. */
+bool group_is_backfilling(struct group *group);
+
 /* Disconnect from all registrars. Call it after engine_thread_stop and before
  * engine_close. NULL is allowed. */
 void group_close(struct group *group);

@@ -6,10 +6,12 @@
 #define SERVICE_GROUP_INTERNAL_H
 
 #include "cluster/peers.h"
+#include "engine/backfill.h"
 #include "service/engine_thread.h"
 #include "service/group.h"
 #include "service/service.h"
 #include "state/cut_list.h"
+#include "sys/work_queue.h"
 
 #include <pthread.h>
 #include <semaphore.h>
@@ -24,6 +26,26 @@ _Static_assert((int)REGISTRARS_MAX + REMOVED_MAX <= (int)PEERS_MAX + 1,
 struct removed_peer {
 	struct registrar registrar;
 	uint64_t until_ms; /* monotonic */
+};
+
+/* The state of group_backfill.c, under the group's mutex. */
+struct backfill_state {
+	struct work_queue *queue;
+	struct work_item job;
+	uint64_t due_ms;     /* monotonic; UINT64_MAX: a fetch is under way */
+	uint64_t limit_slot; /* it has expired, or the archive is full */
+	struct {
+		uint32_t registrar;
+		uint64_t slot;
+	} lacks[REGISTRARS_MAX]; /* in the order of the members */
+	/* The last fetch. Its thread uses these without the mutex. */
+	unsigned peer; /* row of the members */
+	uint32_t registrar;
+	char name[REGISTRAR_NAME_MAX + 1];
+	uint64_t wanted_slot;
+	uint64_t expired_ms;
+	unsigned n_failures; /* in a row */
+	struct backfill fetch;
 };
 
 struct group {
@@ -45,6 +67,7 @@ struct group {
 	                      * state */
 	bool is_fetching_state;
 	struct cut_list cut;
+	struct backfill_state backfill;
 };
 
 /* A message from a peer, to be processed on the engine thread. */
@@ -68,8 +91,8 @@ struct peer_message *peer_message_create(struct group *group, uint32_t from,
  */
 void group_fetch_state(struct group *group, struct stream *stream);
 
-/* Send what a peer asks for: the whole state, or changesets since a slot or a
- * time. @return an error if the stream cannot go on. */
+/* Send what a peer asks for: the whole state, or changesets.
+ * @return an error if the stream cannot go on. */
 MUST_CHECK enum status group_serve_pull(struct group *group,
     struct stream *stream, struct blob request);
 

@@ -11,16 +11,16 @@
 
 /* --- changesets */
 
-/* Send the changesets of slots first to last. */
+/* Send the changesets of n slots. @param step 1 or -1. */
 static enum status
 send_changesets(const struct xfr_source *source, struct stream *stream,
-    uint64_t first, uint64_t last)
+    uint64_t slot, uint64_t n, int step)
 {
 	struct arena arena;
 	enum status status = OK;
 
 	arena_init(&arena);
-	for (uint64_t slot = first; slot <= last && status == OK; slot++) {
+	for (; n > 0 && status == OK; n--, slot += (uint64_t)step) {
 		struct blob value;
 		status = source->changeset(source->arg, slot, &arena, &value);
 		if (status == OK)
@@ -112,16 +112,17 @@ group_serve_pull(struct group *group, struct stream *stream,
 	if (pull.kind == PULL_STATE)
 		return send_state(group, stream, &pull, &now);
 
-	uint64_t first = pull.value + 1;
-	if (pull.kind == PULL_SINCE_TIME &&
-	    !service_slot_at(group->service, pull.value, &first))
-		first = now.slot_applied + 1;
 	uint64_t last = now.slot_applied;
 	if (pull.last_slot != 0 && pull.last_slot < last)
 		last = pull.last_slot;
-	status = send_changesets(source, stream, first, last);
+	if (pull.kind == PULL_SINCE_SLOT)
+		status = send_changesets(source, stream, pull.value + 1,
+		    last > pull.value ? last - pull.value : 0, 1);
+	else if (pull.value > now.slot_applied)
+		status = ERR_BUSY;
+	else
+		status = send_changesets(source, stream, pull.value, pull.value,
+		    -1);
 	return group_send_end(stream, status, now.slot_applied,
-	    status == OK ?
-		"" :
-		"this registrar does not keep changesets that are so old");
+	    status == ERR_NOT_FOUND ? "it keeps no older changes" : "");
 }

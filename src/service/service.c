@@ -78,6 +78,7 @@ service_status(struct service *service, struct engine_status *out)
 
 	engine_thread_status(service->writer, out);
 	out->slot_stored = store_position(engine_store(service->engine)).slot;
+	out->is_backfilling = group_is_backfilling(service->group);
 	journal_span(engine_journal(service->engine), 0, &span);
 	out->slot_first = span.first_slot;
 	out->tls_pin[0] = '\0';
@@ -117,16 +118,52 @@ service_past_last(struct service *service)
 	return store_last_slot(engine_store(service->engine));
 }
 
+/* Whether a slot may be dated at or after a time. */
+static bool
+is_since(struct service *service, uint64_t slot, uint64_t time_ms)
+{
+	struct changeset_header header;
+	struct arena arena;
+	struct blob value;
+
+	arena_init(&arena);
+	/* An unreadable slot counts, so that its reader gets the error. */
+	const bool is_before = service_changeset(service, slot, &arena,
+				   &value) == OK &&
+	    changeset_peek(&header, value) == OK && header.time_ms < time_ms;
+	arena_fini(&arena);
+	return !is_before;
+}
+
 bool
 service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot)
 {
 	struct store *store = engine_store(service->engine);
 	struct engine_status now;
+	uint64_t first_known;
 
 	/* the index is in the store, which may be a few slots behind */
-	engine_thread_status(service->writer, &now);
+	service_status(service, &now);
 	(void)!store_wait_briefly(store, now.slot_applied);
-	return store_slot_at(store, time_ms, slot);
+	if (!store_slot_at(store, time_ms, slot)) {
+		*slot = now.slot_applied;
+		if (now.time_ms < time_ms)
+			return false;
+	} else if (store_slot_at(store, 0, &first_known) &&
+	    first_known < *slot) {
+		return true;
+	}
+	/* A store that was made from a snapshot knows no times before the
+	 * snapshot, so search the journal. */
+	uint64_t low = now.slot_first > 1 ? now.slot_first - 1 : 1;
+	while (low < *slot) {
+		const uint64_t middle = low + (*slot - low) / 2;
+		if (is_since(service, middle, time_ms))
+			*slot = middle;
+		else
+			low = middle + 1;
+	}
+	return true;
 }
 
 /* --- sources for the pure folders, which may not read a disk themselves */

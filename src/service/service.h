@@ -95,7 +95,8 @@ enum status service_walk(struct service *service, struct blob top,
 enum status service_changeset(struct service *service, uint64_t slot,
     struct arena *arena, struct blob *value);
 
-/* Find the first slot at or after a time. @return false: there is none. */
+/* Find the first slot at or after a time. If the journal does not reach back
+ * so far, this is a slot that it lacks. @return false: there is none. */
 bool service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot);
 
 /* Read events, as store_events_after and store_events_of_number do. */

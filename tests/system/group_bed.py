@@ -2,12 +2,14 @@
 
 import bed
 
+NO_BACKFILL = "archive: 0\n"  # settings: it keeps no changes from before it came
 
-def registrar(name):
+
+def registrar(name, settings=""):
     """One that can have peers; nothing is made yet."""
     made = bed.Registrar(name=name)
     made.peer_port = bed.free_port()
-    made.write_config(f"  peer: {bed.LOOPBACK}@{made.peer_port}\n")
+    made.write_config(f"  peer: {bed.LOOPBACK}@{made.peer_port}\n{settings}")
     return made
 
 
@@ -19,9 +21,9 @@ class Group:
         for number in range(1, size + 1):
             self.add(f"r{number}")
 
-    def add(self, name, *words):
+    def add(self, name, *words, settings=""):
         """One more, from invitation to in force."""
-        new = registrar(name)
+        new = registrar(name, settings)
         ns = f"ns{name[1:]}={bed.LOOPBACK}"
         if not self.members:
             new.init("--ns", ns)

@@ -483,7 +483,8 @@ class Latecomer(unittest.TestCase):
         group = group_bed.Group(1)
         first = group.members[0]
         key = ub.authority(first)
-        second, third = (group.add(name, "--mirror") for name in ("r2", "r3"))
+        second = group.add("r2", "--mirror", settings=group_bed.NO_BACKFILL)
+        third = group.add("r3", "--mirror")
         second.stop()
         third.stop()
         for number in range(20):

@@ -271,7 +271,8 @@ class Pulls(unittest.TestCase):
         cls.first = cls.group.members[0]
         for number in range(3):
             cls.first.ctl("pool", "open", 1200 + number)
-        cls.late = cls.group.add("r2", "--mirror")
+        cls.late = cls.group.add("r2", "--mirror",
+                                 settings=group_bed.NO_BACKFILL)
         cls.asks = cls.group.add("r3", "--mirror")
         for number in range(12):
             cls.first.ctl("pool", "open", 1300 + number)
@@ -301,26 +302,15 @@ class Pulls(unittest.TestCase):
                              last - 7)
         self.assertEqual([slot for slot, _ in got], [last - 8, last - 7])
 
-    def test_since_time(self):
-        """All from that moment on, whoever is asked."""
+    def test_backwards(self):
+        """As far as the sender has them; it says why it stops."""
         last = self.first.status()["slot_applied"]
-        known, _ = self.pull(self.first, peer_bed.SINCE_SLOT, last - 9)
-        for _, moment in known:
-            wanted = [one for one in known if one[1] >= moment]
-            for whom in (self.first, self.late):
-                self.assertEqual(self.pull(whom, peer_bed.SINCE_TIME, moment),
-                                 (wanted, self.OK))
-        got, end = self.pull(self.first, peer_bed.SINCE_TIME,
-                             known[-1][1] + 1)
-        self.assertEqual((got, end), ([], self.OK))
-
-    def test_never_less_than_asked_for(self):
-        """A registrar that joined later says that it lacks older changes."""
-        everything, end = self.pull(self.first, peer_bed.SINCE_TIME, 1)
-        self.assertEqual((everything[0][0], end), (1, self.OK))
-        for moment in (1, everything[0][1], everything[2][1]):
-            self.assertEqual(self.pull(self.late, peer_bed.SINCE_TIME,
-                                       moment), ([], self.NOT_FOUND))
+        for whom, status in ((self.first, self.OK), (self.late, self.NOT_FOUND)):
+            got, end = self.pull(whom, peer_bed.BACKWARDS, last)
+            self.assertEqual(([slot for slot, _ in got], end), (list(range(
+                last, whom.status()["slot_first"] - 1, -1)), status))
+        self.assertEqual(self.pull(self.first, peer_bed.BACKWARDS, last + 1),
+                         ([], self.BUSY))
 
     def test_rest_of_a_state(self):
         """From whom has got as far, and keeps what changed since."""
@@ -340,7 +330,8 @@ class Late(Case):
     def test_goes_on_with_what_it_has(self):
         """It has a part of the whole state of one that runs no more, and gets
         the rest of another one."""
-        late, other = (self.group.add(next(self.names), "--mirror")
+        late, other = (self.group.add(next(self.names), "--mirror",
+                                      settings=group_bed.NO_BACKFILL)
                        for _ in range(2))
         late.stop()
         other.stop()

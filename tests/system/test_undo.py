@@ -2,9 +2,11 @@
 
 import os
 import re
+import shutil
 import unittest
 
 import bed
+import group_bed
 import update_bed as ub
 
 NUMBER = "12015550101"
@@ -12,6 +14,59 @@ NUMBER = "12015550101"
 
 def name_of(number):
     return f"{'.'.join(reversed(number))}.{bed.ZONE}."
+
+
+class Backfill(unittest.TestCase):
+    def test_after_the_founder_is_replaced(self):
+        """A registrar fetches the changes from before its join. Until it has
+        them it says so, and afterwards it can pass them on and undo them."""
+        group = group_bed.Group(1)
+        self.addCleanup(group.stop)
+        first = group.members[0]
+        for ocn in ("1510", "6666"):
+            first.ctl("import", "-", "--format", "csv", "--take-over",
+                      input=f"number,ocn\n{NUMBER},{ocn}\n")
+        bad = first.status()["slot_applied"]
+        asked = ("changes", "--since", "2000-01-01", "--number", NUMBER)
+        changes = first.ctl(*asked).stdout
+
+        def await_backfill(one):
+            bed.until("the backfill", lambda: one.status()["slot_first"] == 1)
+            self.assertEqual(one.status()["backfill"], "complete")
+            self.assertEqual(one.ctl(*asked).stdout, changes)
+
+        second = group.add("r2", "--mirror")
+        await_backfill(second)
+        group.stop()
+        shutil.rmtree(f"{second.state}/journal/chunks")
+        second.launch()
+        bed.until("the start", lambda: second.ctl(
+            "status", expect=None).returncode == 0)
+        self.assertEqual(second.status()["backfill"], "running")
+        self.assertIn("still fetching", second.ctl(*asked, expect=1).stderr)
+        first.start()
+        await_backfill(second)
+
+        third = group_bed.registrar("r3")
+        third.ctl("join", "--invitation",
+                  first.ctl("invite", "r3").stdout.strip())
+        group.members.append(third.start())
+        await_backfill(third)
+        bed.until("a voter", lambda: third.status()["role"] == "voter")
+        third.ctl("remove", first.name)
+        group.members.remove(first)
+        self.assertIs(group.leader(), third)
+        first.stop()
+        # r3 can now fetch them only from r2, which has fetched them, too
+        third.stop()
+        shutil.rmtree(f"{third.state}/journal/chunks")
+        second.stop()
+        third.start()
+        self.assertIn("still fetching", third.ctl("undo", bad, expect=1).stderr)
+        second.start()
+        await_backfill(third)
+        third.ctl("undo", bad)
+        self.assertIn("1510", third.ctl("show", NUMBER).stdout)
 
 
 class Undo(unittest.TestCase):

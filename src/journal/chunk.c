@@ -1,0 +1,316 @@
+/*
+ * Chunks: slots from before the oldest segment, fetched from other registrars
+ * (engine/backfill.h). Each is a compressed file in journal/chunks/, named
+ * after its last slot.
+ *
+ *	label     0  8  first slot
+ *	          8  8  last slot
+ *	content   for each slot, the last one first:  4 length, then the value
+ *
+ * Chunks and segments together hold one range of slots without a gap. A chunk
+ * that does not join this range is deleted, so a crash needs no repair, and a
+ * damaged chunk is healed by fetching it again. The store is never rebuilt from
+ * chunks.
+ */
+#include "journal/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "journal/packed.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum { LABEL_LEN = 16, LENGTH_LEN = 4 };
+
+static char *
+chunk_path(char out[JOURNAL_PATH_CAP], const struct journal *journal,
+    uint64_t last)
+{
+	snprintf(out, JOURNAL_PATH_CAP, "%s/journal/chunks/%016" PRIx64 ".zst",
+	    journal->directory, last);
+	return out;
+}
+
+uint64_t
+chunks_first_slot(const struct journal *journal)
+{
+	return journal->n_chunks > 0 ?
+	    journal->chunks[journal->n_chunks - 1].first :
+	    journal->segments[0].after_slot + 1;
+}
+
+static void
+add(struct journal *journal, struct chunk chunk)
+{
+	journal->chunks = xrealloc(journal->chunks,
+	    (journal->n_chunks + 1) * sizeof chunk);
+	journal->chunks[journal->n_chunks++] = chunk;
+}
+
+/* The chunk that has a slot; n_chunks if there is none. Under lock. */
+static size_t
+find(const struct journal *journal, uint64_t slot)
+{
+	size_t low = 0;
+	size_t high = journal->n_chunks;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		if (journal->chunks[middle].first > slot)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low < journal->n_chunks && slot <= journal->chunks[low].last ?
+	    low :
+	    journal->n_chunks;
+}
+
+/* --- opening */
+
+/* Remove all files but the chunks in use. What cannot be removed now is removed
+ * by a later opening. */
+static void
+remove_strays(const struct journal *journal)
+{
+	char path[JOURNAL_PATH_CAP];
+	char *end = NULL;
+
+	*strrchr(chunk_path(path, journal, 0), '/') = '\0';
+	DIR *directory = opendir(path);
+	if (directory == NULL)
+		return;
+	for (struct dirent *e; (e = readdir(directory)) != NULL;) {
+		const uint64_t last = strtoull(e->d_name, &end, 16);
+		const size_t i = find(journal, last);
+		if (end == e->d_name ||
+		    (i < journal->n_chunks && journal->chunks[i].last == last &&
+			strcmp(end, ".zst") == 0))
+			continue;
+		snprintf(path, sizeof path, "%s/journal/chunks/%.40s",
+		    journal->directory, e->d_name);
+		(void)journal->config.files->unlink(path);
+	}
+	closedir(directory);
+}
+
+enum status
+chunks_open(struct journal *journal, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	uint8_t label[LABEL_LEN];
+	struct reason why;
+	struct stat info;
+
+	for (uint64_t last; (last = chunks_first_slot(journal) - 1) > 0;) {
+		enum status status = packed_label(journal->config.files,
+		    chunk_path(path, journal, last), label, sizeof label, &why);
+		if (status == ERR_NOT_FOUND || status == ERR_DAMAGED)
+			break;
+		if (status != OK) {
+			*reason = why;
+			return status;
+		}
+		struct reader r = reader_make(label, sizeof label);
+		const uint64_t first = read_u64(&r);
+		if (read_u64(&r) != last || first == 0 ||
+		    last - first >= JOURNAL_CHUNK_SLOTS)
+			break;
+		add(journal,
+		    (struct chunk){ first, last,
+			stat(path, &info) == 0 ? (uint64_t)info.st_size : 0 });
+	}
+	remove_strays(journal);
+	return OK;
+}
+
+/* --- adding and removing */
+
+static enum status
+write_chunk(const struct journal *journal, struct chunk *chunk,
+    const struct blob *values, struct reason *reason)
+{
+	struct packed_writer *file = NULL;
+	char path[JOURNAL_PATH_CAP];
+	uint8_t head[LABEL_LEN];
+	struct writer w;
+
+	enum status status = subdirectory_make(&journal->config,
+	    "journal/chunks", reason);
+	if (status == OK)
+		status = packed_create(&file, journal->config.files,
+		    chunk_path(path, journal, chunk->last), LABEL_LEN, reason);
+	if (status != OK)
+		return status;
+	for (size_t i = 0; i <= chunk->last - chunk->first && status == OK;
+	     i++) {
+		w = writer_make(head, LENGTH_LEN);
+		write_u32(&w, (uint32_t)values[i].len);
+		status = packed_write(file, head, LENGTH_LEN, reason);
+		if (status == OK)
+			status = packed_write(file, values[i].data,
+			    values[i].len, reason);
+	}
+	if (status != OK) {
+		packed_discard(file);
+		return status;
+	}
+	w = writer_make(head, sizeof head);
+	write_u64(&w, chunk->first);
+	write_u64(&w, chunk->last);
+	return packed_finish(file, head, &chunk->len, reason);
+}
+
+enum status
+journal_prepend(struct journal *journal, uint64_t last,
+    const struct blob *values, size_t n, struct reason *reason)
+{
+	struct chunk chunk = { .first = last + 1 - n, .last = last };
+	char path[JOURNAL_PATH_CAP];
+
+	require(n > 0 && n <= last && n <= JOURNAL_CHUNK_SLOTS);
+	enum status status = write_chunk(journal, &chunk, values, reason);
+	if (status != OK)
+		return status;
+	pthread_mutex_lock(&journal->lock);
+	const bool is_next = last + 1 == chunks_first_slot(journal) &&
+	    chunk.first > journal->forgotten_slot;
+	if (is_next)
+		add(journal, chunk);
+	pthread_mutex_unlock(&journal->lock);
+	if (is_next)
+		return OK;
+	(void)journal->config.files->unlink(chunk_path(path, journal, last));
+	reason_set(reason, "the journal's oldest slots were removed meanwhile");
+	return ERR_STALE;
+}
+
+static void
+unload(struct loaded_chunk *loaded)
+{
+	arena_fini(&loaded->arena);
+	arena_init(&loaded->arena);
+	loaded->last = 0;
+}
+
+/* Remove the chunks that end at or before a slot. Under read_lock. The files go
+ * first, or a chunk that is fetched again meanwhile could be deleted. */
+static enum status
+drop(struct journal *journal, uint64_t slot, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	enum status status = OK;
+
+	unload(&journal->loaded);
+	pthread_mutex_lock(&journal->lock);
+	while (status == OK && journal->n_chunks > 0 &&
+	    journal->chunks[journal->n_chunks - 1].last <= slot) {
+		const size_t n = journal->n_chunks;
+		chunk_path(path, journal, journal->chunks[n - 1].last);
+		pthread_mutex_unlock(&journal->lock);
+		if (journal->config.files->unlink(path) != 0 && errno != ENOENT)
+			status = file_error(reason, "remove", path);
+		pthread_mutex_lock(&journal->lock);
+		if (status == OK && journal->n_chunks == n)
+			journal->n_chunks--;
+	}
+	pthread_mutex_unlock(&journal->lock);
+	return status;
+}
+
+enum status
+chunks_remove(struct journal *journal, uint64_t slot, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	pthread_mutex_lock(&journal->read_lock);
+	enum status status = drop(journal, slot, reason);
+	pthread_mutex_unlock(&journal->read_lock);
+	*strrchr(chunk_path(path, journal, 0), '/') = '\0';
+	return status != OK ?
+	    status :
+	    file_sync_directory(journal->config.files, path, reason);
+}
+
+/* --- reading */
+
+static enum status
+read_value(struct packed_reader *file, struct arena *arena, struct blob *value,
+    struct reason *reason)
+{
+	uint8_t head[LENGTH_LEN];
+	size_t got = 0;
+
+	enum status status = packed_read(file, head, sizeof head, &got, reason);
+	if (status != OK)
+		return status;
+	struct reader r = reader_make(head, got);
+	const size_t len = read_u32(&r);
+	if (r.bad || len > JOURNAL_RECORD_MAX)
+		return ERR_DAMAGED;
+	uint8_t *data = arena_alloc(arena, len);
+	*value = (struct blob){ data, len };
+	status = packed_read(file, data, len, &got, reason);
+	return status == OK && got != len ? ERR_DAMAGED : status;
+}
+
+/* Unpack a chunk into memory. Under read_lock. */
+static enum status
+load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
+{
+	struct loaded_chunk *loaded = &journal->loaded;
+	const size_t n = (size_t)(chunk->last - chunk->first) + 1;
+	struct packed_reader *file = NULL;
+	char path[JOURNAL_PATH_CAP];
+	uint8_t behind;
+	size_t got = 0;
+
+	unload(loaded);
+	enum status status = packed_open(&file, journal->config.files,
+	    chunk_path(path, journal, chunk->last), reason);
+	if (status != OK)
+		return status;
+	loaded->values = arena_alloc(&loaded->arena, n * sizeof(struct blob));
+	for (size_t i = 0; i < n && status == OK; i++)
+		status = read_value(file, &loaded->arena, &loaded->values[i],
+		    reason);
+	/* zstd verifies its checksum at the end */
+	if (status == OK)
+		status = packed_read(file, &behind, 1, &got, reason);
+	packed_close(file);
+	if (status == OK && got == 0)
+		loaded->last = chunk->last;
+	return got != 0 ? ERR_DAMAGED : status;
+}
+
+enum status
+chunks_read(struct journal *journal, uint64_t slot, struct arena *arena,
+    struct blob *value, struct reason *reason)
+{
+	struct chunk chunk = { .last = 0 };
+	enum status status = OK;
+
+	pthread_mutex_lock(&journal->read_lock);
+	pthread_mutex_lock(&journal->lock);
+	const size_t i = find(journal, slot);
+	if (i < journal->n_chunks)
+		chunk = journal->chunks[i];
+	pthread_mutex_unlock(&journal->lock);
+	if (chunk.last != 0 && chunk.last != journal->loaded.last)
+		status = load(journal, &chunk, reason);
+	if (status == ERR_DAMAGED || status == ERR_NOT_FOUND)
+		status = drop(journal, chunk.last, reason);
+	if (status == OK && (chunk.last == 0 || journal->loaded.last == 0))
+		status = ERR_NOT_FOUND;
+	if (status == OK)
+		*value = arena_copy_blob(arena,
+		    journal->loaded.values[chunk.last - slot]);
+	pthread_mutex_unlock(&journal->read_lock);
+	return status;
+}
