@@ -1,8 +1,10 @@
 /*
- * `status`, `wait`, `reload`, `stop`: the registrar's state, and its process.
+ * `status`, `wait`, `clock`, `reload`, `stop`: the registrar's state, and its
+ * process.
  */
 #include "cmd/tool.h"
 
+#include "base/date.h"
 #include "sys/clock.h"
 #include "sys/span.h"
 
@@ -190,6 +192,39 @@ run_wait(const struct tool *tool)
 	if (!tool_is_over(tool))
 		return EXIT_USAGE;
 	return wait_ready(tool, slot, clock_mono_ms() + timeout_s * 1000);
+}
+
+static void
+print_clock(const struct json_message *reply)
+{
+	uint64_t time_ms = 0;
+	uint64_t system_ms = 0;
+	uint64_t probation_s = 0;
+	char text[TIME_TEXT];
+
+	(void)message_number(reply, "time_ms", &time_ms);
+	(void)message_number(reply, "system_ms", &system_ms);
+	(void)message_number(reply, "probation_s", &probation_s);
+	printf("time in use   %s\n", time_format(text, time_ms));
+	printf("system clock  %s\n", time_format(text, system_ms));
+	if (system_ms != time_ms)
+		puts("retention and aging wait: the system clock has jumped");
+	else if (probation_s > 0)
+		printf("retention and aging wait for %" PRIu64
+		       " more minutes\n",
+		    (probation_s + 59) / 60);
+}
+
+int
+run_clock_status(const struct tool *tool)
+{
+	return tool_report(tool, "clock", print_clock);
+}
+
+int
+run_clock_accept(const struct tool *tool)
+{
+	return tool_report(tool, "clock-accept", print_clock);
 }
 
 int

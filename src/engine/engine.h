@@ -137,6 +137,13 @@ void engine_close(struct engine *engine);
 MUST_CHECK enum status engine_load_receipts(struct engine *engine,
     struct reason *reason);
 
+/* Whether the time has gone back, so that engine_load_receipts must be called
+ * again. */
+bool engine_lacks_receipts(const struct engine *engine);
+
+/* The guard of the wall clock. Any thread may call it. */
+struct clock_guard *engine_clock_guard(struct engine *engine);
+
 /*
  * Read and check the whole store, unless the start has done so. Changes go on
  * meanwhile. A damaged store ends the process through config.fatal, and the

@@ -58,6 +58,7 @@ struct engine_status {
 	bool can_write;    /* otherwise it does not know who leads */
 	unsigned leaderless_s;
 	uint64_t n_leaders;  /* that it has seen since its start */
+	int64_t jump_ms; /* of the system clock; 0: none */
 	int64_t skew_ms;     /* the group's clock minus ours; 0: not known */
 	uint64_t ahead_ms;   /* the last slot is dated so far in the future */
 	uint64_t n_timeouts; /* of requests that were forwarded to the leader */

@@ -9,7 +9,6 @@
 #include "registry/rest.h"
 #include "sys/clock.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -100,7 +99,7 @@ rest_ending_next(struct rest_ending *ending, const struct replica *replica,
 		ending->refused.len = 0;
 	if (ending->n_max == 0 || ending->n_max > ENDED_MAX)
 		ending->n_max = ENDED_MAX;
-	struct submission *submission = submission_create();
+	struct submission *submission = submission_create_own(self->registrar);
 	struct request *request = &submission->request;
 	struct found found = { .ending = ending,
 		.arena = &submission->arena,
@@ -118,10 +117,6 @@ rest_ending_next(struct rest_ending *ending, const struct replica *replica,
 		submission_destroy(submission);
 		return status;
 	}
-	request->door = DOOR_CONTROL;
-	request->actor.role = ROLE_REGISTRAR;
-	snprintf(request->actor.registrar, sizeof request->actor.registrar,
-	    "%s", self->registrar);
 	request->changes = found.changes;
 	request->n_changes = found.n;
 	submission->done = on_done;

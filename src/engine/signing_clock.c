@@ -10,8 +10,6 @@
 #include "sys/clock.h"
 #include "sys/log.h"
 
-#include <stdio.h>
-
 enum {
 	STEP_NAMES = 10000, /* that a step signs anew; at least one bucket */
 	STEP_MS = 10 * 1000,
@@ -36,10 +34,7 @@ signing_clock_next(struct signing_clock *clock, const struct replica *replica,
 {
 	const struct signing *signing = signing_table_at(&replica->signing,
 	    replica->at.slot);
-	/* as the next slot will be dated */
-	uint32_t now = signing_tick_at(now_ms > replica->at.time_ms ?
-		now_ms :
-		replica->at.time_ms);
+	uint32_t now = signing_tick_at(now_ms);
 
 	if (signing == NULL || signing->clock == now ||
 	    clock_mono_ms() < clock->next_ms)
@@ -55,13 +50,9 @@ signing_clock_next(struct signing_clock *clock, const struct replica *replica,
 		.n_ticks = 1 +
 		    (uint32_t)((uint64_t)STEP_NAMES * SIGNING_ROUND /
 			(image_usage(replica->image).names + 1)) };
-	struct submission *submission = submission_create();
+	struct submission *submission = submission_create_own(self->registrar);
 	struct request *request = &submission->request;
 	signing_request(&submission->arena, request, &order);
-	request->door = DOOR_CONTROL;
-	request->actor.role = ROLE_REGISTRAR;
-	snprintf(request->actor.registrar, sizeof request->actor.registrar,
-	    "%s", self->registrar);
 	submission->done = on_done;
 	submission->arg = clock;
 	clock->is_behind = now > signing->clock + order.n_ticks;

@@ -20,7 +20,7 @@ struct signing_clock {
 /*
  * The next request to submit, or NULL. Call it about once a second while this
  * registrar leads.
- * @param now_ms the group's time.
+ * @param now_ms the time of the next slot.
  */
 struct submission *signing_clock_next(struct signing_clock *clock,
     const struct replica *replica, const struct identity *self,

@@ -4,6 +4,7 @@
 #include "base/xalloc.h"
 #include "sec/sec.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 struct submission *
@@ -14,6 +15,18 @@ submission_create(void)
 	arena_init(&submission->arena);
 	sec_random(&submission->request.id, sizeof submission->request.id);
 	submission->done = submission_destroy;
+	return submission;
+}
+
+struct submission *
+submission_create_own(const char *registrar)
+{
+	struct submission *submission = submission_create();
+	struct actor *actor = &submission->request.actor;
+
+	submission->request.door = DOOR_CONTROL;
+	actor->role = ROLE_REGISTRAR;
+	snprintf(actor->registrar, sizeof actor->registrar, "%s", registrar);
 	return submission;
 }
 

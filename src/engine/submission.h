@@ -44,6 +44,9 @@ struct submission {
  * itself. Its `done` is submission_destroy. @return never NULL. */
 struct submission *submission_create(void);
 
+/* The same, with the registrar of this name as the sender. */
+struct submission *submission_create_own(const char *registrar);
+
 /* Free a submission and its arena. */
 void submission_destroy(struct submission *submission);
 

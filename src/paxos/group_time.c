@@ -1,8 +1,9 @@
 /*
- * The group's time. The leader dates each slot, and these times never fall, so
- * one wrong clock could move the group's time ahead for good. Therefore a
+ * The group's time. The leader dates each slot, and these times do not fall, so
+ * one wrong clock could move the group's time far ahead. Therefore a
  * registrar with a wrong clock does not lead, and values with a wrong time are
- * refused.
+ * refused. The time may fall only while the last slot is far ahead of the
+ * clocks: that is the way back after all of them were wrong.
  */
 #include "paxos/internal.h"
 
@@ -51,20 +52,46 @@ paxos_clock_ms(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms)
 }
 
 bool
-clock_is_wrong(const struct step *step)
+paxos_clocks_agree(uint64_t a_ms, uint64_t b_ms)
 {
-	int64_t skew_ms = median_skew_ms(step->px, step->px->now_ms,
-	    step->wall_ms);
-
-	return skew_ms > PAXOS_SKEW_MS || skew_ms < -PAXOS_SKEW_MS;
+	return (a_ms > b_ms ? a_ms - b_ms : b_ms - a_ms) <= PAXOS_SKEW_MS;
 }
 
 bool
-paxos_time_is_ahead(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms,
+clock_is_wrong(const struct step *step)
+{
+	return !paxos_clocks_agree(step->wall_ms,
+	    paxos_clock_ms(step->px, step->px->now_ms, step->wall_ms));
+}
+
+bool
+paxos_others_agree(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms)
+{
+	unsigned n_others = 0;
+	unsigned n_agree = 0;
+
+	for (unsigned i = 0; i < px->membership.n_voters; i++) {
+		if (px->membership.voters[i] == px->registrar)
+			continue;
+		const struct paxos_peer *peer = paxos_peer_find(px,
+		    px->membership.voters[i]);
+		n_others++;
+		n_agree += peer != NULL && peer_answers(px, peer) &&
+		    paxos_clocks_agree(peer->clock_ms + now_ms, wall_ms);
+	}
+	return n_agree > n_others / 2;
+}
+
+bool
+paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms,
     uint64_t time_ms)
 {
 	uint64_t clock_ms = paxos_clock_ms(px, now_ms, wall_ms);
 
+	/* A leader that lies can date the last slot PAXOS_AHEAD_MS ahead. That
+	 * must not be enough to set the time back. */
+	if (time_ms < px->state.time_ms)
+		return px->state.time_ms <= clock_ms + 2 * PAXOS_AHEAD_MS;
 	/* The last slot's time has no margin: a leader could add the margin
 	 * again with each slot. */
 	return time_ms > px->state.time_ms && time_ms > clock_ms &&
@@ -75,6 +102,6 @@ bool
 clock_refuses(const struct step *step, uint64_t time_ms)
 {
 	return !PLANTED(CLOCK_BELIEVED) &&
-	    paxos_time_is_ahead(step->px, step->px->now_ms, step->wall_ms,
+	    paxos_time_is_wrong(step->px, step->px->now_ms, step->wall_ms,
 		time_ms);
 }

@@ -81,7 +81,7 @@ bool leader_is_live(const struct paxos *px, uint32_t except);
 /* Is our clock far off the median of the voters' clocks? */
 bool clock_is_wrong(const struct step *step);
 
-/* Is the time of a value too far ahead of the group's clock? */
+/* Is the time of a value wrong (paxos_time_is_wrong)? */
 bool clock_refuses(const struct step *step, uint64_t time_ms);
 
 /* --- proof.c */

@@ -145,7 +145,8 @@ guesses_find(struct guesses_record *out, struct blob rrsets, uint64_t now_ms)
 bool
 tries_is_old(const struct tries_record *tries, uint64_t now_ms)
 {
-	return tries->last_ms + (uint64_t)FORGET_DAYS * DAY_MS < now_ms;
+	return tries->last_ms + (uint64_t)FORGET_DAYS * DAY_MS < now_ms ||
+	    tries->last_ms > now_ms + 60 * MINUTE_MS;
 }
 
 uint64_t

@@ -101,7 +101,8 @@ void tries_find(struct tries_record *out, struct blob rrsets, const char *ocn,
 void guesses_find(struct guesses_record *out, struct blob rrsets,
     uint64_t now_ms);
 
-/* Whether the last wrong PIN is more than 30 days ago and does not count. */
+/* Whether the last wrong PIN is more than 30 days ago and does not count.
+ * Nor does one that a wrong clock has dated more than an hour ahead. */
 bool tries_is_old(const struct tries_record *tries, uint64_t now_ms);
 
 /* The pause after so many wrong PINs too many, at least 1: a minute, then twice

@@ -218,6 +218,9 @@ engine_thread_main(void *arg)
 			next_tick_ms = now_ms + TICK_MS;
 		}
 		take_turn(thread, &intake);
+		if (engine_lacks_receipts(thread->engine) &&
+		    !load_receipts(thread))
+			break;
 	}
 	hand_over(thread);
 	return NULL;

@@ -63,6 +63,7 @@ struct receipts {
 	size_t max;                    /* RECEIPTS_MAX, except in tests */
 	uint32_t *n_ocn;               /* entries of each entry.ocn */
 	size_t bytes;                  /* memory of the tables */
+	bool has_gap; /* the time went back: load the receipts again */
 };
 
 /* Start without receipts. */
@@ -72,8 +73,12 @@ void receipts_init(struct receipts *receipts);
 void receipts_fini(struct receipts *receipts);
 
 /* Set slot time, and forget what is too old then. Call this before judging at
- * that time. */
+ * that time. It goes back only if receipts_are_ahead, and sets has_gap then. */
 void receipts_advance(struct receipts *receipts, uint64_t now_ms);
+
+/* Whether slot time was so far beyond now_ms that a request may be in time then
+ * although its receipt is forgotten. */
+bool receipts_are_ahead(const struct receipts *receipts, uint64_t now_ms);
 
 /* Whether there is room for one more receipt of this actor. If not, its request
  * has to wait. */

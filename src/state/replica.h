@@ -157,9 +157,8 @@ MUST_CHECK enum status replica_apply(struct replica *replica, uint64_t slot,
  * Check a changeset that is proposed for a slot, before it is accepted.
  * @param out its header.
  * @return OK; as changeset_decode; ERR_BAD_VALUE: it is for another slot;
- * ERR_DIVERGED: it names our state but does not fit it, breaks a rule of
- * registry/soundness.h, or is dated before that state, so that all changes
- * would expire. Its maker lies or has damaged memory, or we have.
+ * ERR_DIVERGED: it names our state but does not fit it, or breaks a rule of
+ * registry/soundness.h. Its maker lies or has damaged memory, or we have.
  */
 MUST_CHECK enum status replica_check_value(const struct replica *replica,
     uint64_t slot, struct blob value, struct changeset_header *out);

@@ -5,6 +5,40 @@
 
 enum { TIME_KEY_LEN = 16 }; /* bytes: time, slot */
 
+static uint64_t
+get_u64(const uint8_t *data)
+{
+	struct reader r = reader_make(data, 8);
+
+	return read_u64(&r);
+}
+
+/* Delete the times after time_ms, so that slots still rise with their times.
+ * @param first in, out: lowered to the first slot that had such a time. */
+static int
+delete_later(DB *db, DB_TXN *txn, uint64_t time_ms, uint64_t *first)
+{
+	uint8_t data[TIME_KEY_LEN] = { 0 };
+	DBC *cursor = NULL;
+	DBT value = { .flags = DB_DBT_USERMEM };
+	DBT key = { .data = data,
+		.size = 8,
+		.ulen = sizeof data,
+		.flags = DB_DBT_USERMEM };
+
+	put_u64(data, time_ms + 1);
+	int error = db->cursor(db, txn, &cursor, 0);
+	if (error != 0)
+		return error;
+	error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
+	if (error == 0)
+		*first = get_u64(data + 8);
+	while (error == 0 && (error = cursor->del(cursor, 0)) == 0)
+		error = cursor->get(cursor, &key, &value, DB_NEXT);
+	const int closed = cursor->close(cursor);
+	return error == DB_NOTFOUND ? closed : error;
+}
+
 int
 slot_put(struct store *store, DB_TXN *txn, const struct pending_slot *slot)
 {
@@ -13,23 +47,22 @@ slot_put(struct store *store, DB_TXN *txn, const struct pending_slot *slot)
 	DBT key = { .data = time_key, .size = sizeof time_key };
 	DBT value = { 0 };
 
+	/* Slots from the future count as decided when the time went back. */
+	uint64_t first = slot->slot;
+	int error = slot->is_rewind ?
+	    delete_later(store->times, txn, slot->time_ms, &first) :
+	    0;
 	put_u64(time_key, slot->time_ms);
-	put_u64(time_key + 8, slot->slot);
-	int error = store->times->put(store->times, txn, &key, &value, 0);
+	put_u64(time_key + 8, first);
+	if (error == 0)
+		error = store->times->put(store->times, txn, &key, &value, 0);
 	if (error != 0 || !slot->is_new_serial)
 		return error;
+	put_u64(time_key + 8, slot->slot);
 	put_u32(serial_key, slot->serial);
 	key = (DBT){ .data = serial_key, .size = sizeof serial_key };
 	value = (DBT){ .data = time_key + 8, .size = 8 };
 	return store->serials->put(store->serials, txn, &key, &value, 0);
-}
-
-static uint64_t
-get_u64(const uint8_t *data)
-{
-	struct reader r = reader_make(data, 8);
-
-	return read_u64(&r);
 }
 
 /* Look into the database. Under `pages`. */

@@ -5,7 +5,16 @@
 
 #include "base/check.h"
 
+#include <stdatomic.h>
 #include <time.h>
+
+enum {
+	READ_MAX_US = 1000, /* to read both clocks; longer: we were preempted */
+	READ_TRIES = 10,
+};
+
+#define UNPINNED INT64_MIN
+static _Atomic int64_t pinned_offset_ms = UNPINNED;
 
 static uint64_t
 read_us(clockid_t id)
@@ -21,7 +30,31 @@ read_us(clockid_t id)
 uint64_t
 clock_wall_ms(void)
 {
-	return read_us(CLOCK_REALTIME) / 1000;
+	const int64_t offset_ms = pinned_offset_ms;
+
+	return offset_ms == UNPINNED ? read_us(CLOCK_REALTIME) / 1000 :
+				       clock_mono_ms() + (uint64_t)offset_ms;
+}
+
+int64_t
+clock_system_offset_ms(void)
+{
+	uint64_t mono_us;
+	uint64_t system_us;
+	unsigned n_tries = 0;
+
+	do {
+		mono_us = clock_mono_us();
+		system_us = read_us(CLOCK_REALTIME);
+	} while (clock_mono_us() - mono_us > READ_MAX_US &&
+	    ++n_tries < READ_TRIES);
+	return (int64_t)(system_us - mono_us) / 1000;
+}
+
+void
+clock_pin(int64_t offset_ms)
+{
+	pinned_offset_ms = offset_ms;
 }
 
 uint64_t

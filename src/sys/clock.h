@@ -6,9 +6,17 @@
 
 #include <stdint.h>
 
-/* Milliseconds since 1970 UTC, for the times of slots and log lines. This clock
- * jumps when somebody sets it. */
+/* Milliseconds since 1970 UTC, for all timestamps and expiry. It is the system
+ * clock, which jumps when somebody sets it, until clock_pin is called. */
 uint64_t clock_wall_ms(void);
+
+/* The system clock minus clock_mono_ms. It changes when somebody sets the
+ * system clock. */
+int64_t clock_system_offset_ms(void);
+
+/* From now on, clock_wall_ms is clock_mono_ms plus this offset in the whole
+ * process (engine/clock_guard.h). */
+void clock_pin(int64_t offset_ms);
 
 /* Milliseconds of a clock that never jumps, for limits and deadlines. It also
  * counts the time while the machine was suspended. */

@@ -1,5 +1,5 @@
 """kill -9 during and after an import loses nothing that was answered and
-leaves nothing that was not asked for; a wrong clock is not for ever."""
+leaves nothing that was not asked for."""
 
 import csv
 import os
@@ -7,11 +7,8 @@ import random
 import subprocess
 import unittest
 
-import dns.tsig
-
 import bed
 import numbers_bed as numbers
-import update_bed as ub
 
 SHORT, LONG = 100_000, 1_000_000  # numbers
 KILLS = 3                         # during the import
@@ -221,36 +218,3 @@ class Crash(unittest.TestCase):
         for name in printed:
             self.assertIn(name, there)
         registrar.stop()
-
-
-@bed.slow
-class Clock(unittest.TestCase):
-    def set_name(self, registrar):
-        """RCODE of a signed change."""
-        message = ub.message(ub.authority(registrar))
-        message.add("1.2.1", 300, "TXT", "cnam=ACME")
-        return ub.send(registrar.address, message).rcode
-
-    def test_change_from_the_future(self):
-        """A change made while the clock was years ahead: signed ones are
-        refused, the log says why, and `recover` is the way out."""
-        registrar = bed.Registrar()
-        registrar.init()
-        registrar.child = bed.spawn(
-            [bed.program("e164d"), "--config", registrar.config],
-            registrar.log, env={**os.environ, "FAKETIME": "+1000d",
-                                "LD_PRELOAD": bed.FAKETIME})
-        registrar.ctl("wait")
-        registrar.ctl("pool", "open", "+12")
-        registrar.stop()
-        registrar.start()
-        self.assertRaises(dns.tsig.PeerBadTime, self.set_name, registrar)
-        bed.until("the log says why", lambda: "event=slot-ahead" in
-                  registrar.log_text())
-        registrar.stop()
-        registrar.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
-        for _ in range(2):
-            registrar.start()
-            self.assertEqual(self.set_name(registrar), "NOERROR")
-            registrar.stop()
-        self.assertEqual(registrar.log_text().count("event=slot-ahead"), 1)

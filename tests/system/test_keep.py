@@ -59,6 +59,8 @@ class Keep(unittest.TestCase):
         return registrar.status()["slot_applied"]
 
     def wait_for_expiry(self, registrar, slot):
+        registrar.ctl("clock", "accept")
+
         def has_expired():
             time.sleep(0.5)  # it takes many seconds, and asking takes CPU
             return registrar.status()["slot_first"] > slot
@@ -90,6 +92,7 @@ class Keep(unittest.TestCase):
         # Nothing expires early, and nothing has to happen for the rest.
         self.clock.set(89 * DAY)
         self.start(one)
+        one.ctl("clock", "accept")
         bed.until("the segment ends", lambda: os.path.exists(
             f"{one.state}/journal/00000003.seg"))
         self.assertEqual(one.status()["slot_first"], 1)
@@ -135,6 +138,7 @@ class Keep(unittest.TestCase):
             self.start(member, wait=member is two)
         slot = self.assign(one, range(100), "STAYSPUT")
         self.clock.set(91 * DAY)
+        two.ctl("clock", "accept")
         for member in (one, two):
             self.wait_for_expiry(member, slot)
         self.start(away, wait=False)

@@ -233,7 +233,7 @@ class Examples(unittest.TestCase):
             self.run_line("e164ctl --config r1.yaml " + words)
         for words in ("status --json", "key list --json", "pool list --json",
                       "show 12015550123 --json", "show @ --json",
-                      "dnssec status --json"):
+                      "dnssec status --json", "clock status --json"):
             found |= set(keys(json.loads(
                 self.run_line("e164ctl --config r1.yaml " + words))))
         self.run_line("e164ctl --config r1.yaml stop")

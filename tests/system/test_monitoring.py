@@ -401,13 +401,13 @@ class Outages(unittest.TestCase):
             new = pathlib.Path(wrong.directory, "new")
             new.write_text(offset)
             new.rename(new.with_name("clock"))
-        set_clock("+60")
+        set_clock("+30")
         self.assertRegex(self.outage(wrong, clock=1), r"is \d\d s ahead of")
         for one in group.members:
             if one is not wrong:
                 turns(one)
         set_clock("-3600")
-        self.assertRegex(self.outage(wrong, clock=2), r"is 3\d\d\d s behind")
+        self.assertRegex(self.outage(wrong, clock=2), r"jumped 3\d+ s back")
         set_clock("+0")
         turns(wrong)
 

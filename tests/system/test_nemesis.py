@@ -451,6 +451,10 @@ class Nemesis(unittest.TestCase):
             time.sleep(self.random.uniform(0.5, 2))
             for one in wrong:
                 clocks[one].set(0)
+            for one in wrong:  # or a majority might come to use wrong ones
+                bed.until("the right time", lambda one=one: abs(json.loads(
+                    one.ctl("clock", "status", "--json", expect=None).stdout or
+                    '{"time_ms": 0}')["time_ms"] / 1000 - time.time()) < 600)
             time.sleep(self.random.uniform(0, 1))
         self.trouble(what)
         # a slot from the future would make every signature too old

@@ -101,6 +101,8 @@ class Past(unittest.TestCase):
         """How far back answers reach is said."""
         self.clock.set(LATER)
         type(self).offset = LATER
+        for one in self.group.members:
+            one.ctl("clock", "accept")
         for one in (self.first, self.second):
             first = bed.until("the oldest changes go", lambda one=one:
                               self.is_taken() and one.status()["slot_first"] >

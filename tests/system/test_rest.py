@@ -52,6 +52,7 @@ class Rest(unittest.TestCase):
             f'{name(digits)} 300 TXT "resting={day}"\n' for digits, day in
             ((old, "2020-01-31"), (new, "2999-12-31"))))
         self.assertEqual(self.texts(new), {"resting=2999-12-31"})
+        self.registrar.ctl("clock", "accept")
         deadline = time.monotonic() + bed.PATIENCE
         while self.texts(old) and time.monotonic() < deadline:
             time.sleep(0.2)
@@ -131,6 +132,8 @@ class Leaders(unittest.TestCase):
         digits = [f"1201555{i:04}" for i in range(1200)]
         other.ctl("import", "-", "--format", "zone", input="".join(
             f'{name(one)} 300 TXT "resting=2020-01-31"\n' for one in digits))
+        for one in group.members:
+            one.ctl("clock", "accept")
         leader.stop()
         bed.until("all are free", lambda: other.status()["resting"] == 0)
         self.assertEqual(other.status()["numbers"], 0)

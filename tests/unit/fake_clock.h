@@ -13,11 +13,25 @@
 static atomic_uint_fast64_t fake_clock_ms = UINT64_C(1800000000000);
 static atomic_uint_fast64_t fake_wall_off_ms; /* the wall clock, which jumps */
 static atomic_uint_fast64_t fake_look_ms;     /* that pass with each look */
+static atomic_int_fast64_t fake_pinned_ms;    /* the last clock_pin */
 
 uint64_t
 clock_wall_ms(void)
 {
 	return fake_clock_ms + fake_wall_off_ms;
+}
+
+int64_t
+clock_system_offset_ms(void)
+{
+	return (int64_t)fake_wall_off_ms;
+}
+
+/* It pins nothing, so that a test sees each jump as if it were accepted. */
+void
+clock_pin(int64_t offset_ms)
+{
+	fake_pinned_ms = offset_ms;
 }
 
 uint64_t

@@ -368,6 +368,7 @@ paxos_step__report_for_another_state__ignored(void **state)
 		.slot = 7,
 		.accepted = { .is_set = true,
 		    .slot = 8,
+		    .time_ms = WALL_MS,
 		    .value = { (const uint8_t *)"v", 1 } } };
 
 	(void)state;

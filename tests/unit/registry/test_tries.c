@@ -176,6 +176,17 @@ guesses_until_ms__limit_set__counts(void **state)
 	assert_true(guesses_until_ms(&guesses, limit) == 0);
 }
 
+/* Rule: a wrong clock does not lock a number until its time has come. */
+static void
+tries_is_old__dated_far_ahead__yes(void **state)
+{
+	const struct tries_record tries = { .last_ms = 2 * 3600 * 1000 };
+
+	(void)state;
+	assert_false(tries_is_old(&tries, 3600 * 1000));
+	assert_true(tries_is_old(&tries, 3600 * 1000 - 1));
+}
+
 int
 main(void)
 {
@@ -185,6 +196,7 @@ main(void)
 		cmocka_unit_test(guesses_until_ms__too_many__pauses),
 		cmocka_unit_test(guesses_find__another_day__none),
 		cmocka_unit_test(guesses_is_mark__powers_of_ten__yes),
+		cmocka_unit_test(tries_is_old__dated_far_ahead__yes),
 		cmocka_unit_test(owners__longest__fit),
 		cmocka_unit_test(guesses_until_ms__limit_set__counts),
 	};

@@ -103,17 +103,24 @@ receipts_advance__360_s_later__forgotten(void **state)
 	assert_int_equal(receipts.bytes, 0);
 }
 
-/* Rule: time never goes back; a jump ahead forgets everything. */
+/* Rule: a small step back is ignored; a jump ahead forgets everything; after a
+ * jump back, receipts are kept again, and the gap is known. */
 static void
 receipts_advance__jumps__sound(void **state)
 {
 	(void)state;
 	add(1, NOW_S, 5);
-	receipts_advance(&receipts, 1);
+	receipts_advance(&receipts, (NOW_S - 60) * UINT64_C(1000));
+	assert_int_equal(receipts.now_s, NOW_S);
 	assert_true(has(1, NOW_S, 5));
 	receipts_advance(&receipts, UINT64_C(1) << 50);
 	assert_false(has(1, NOW_S, 5));
 	assert_int_equal(receipts.bytes, 0);
+	assert_false(receipts.has_gap);
+	receipts_advance(&receipts, NOW_S * UINT64_C(1000));
+	add(2, NOW_S, 6);
+	assert_true(has(2, NOW_S, 6));
+	assert_true(receipts.has_gap);
 }
 
 /* Rule: no receipt is kept of a request that was not signed, or is too old

@@ -1,0 +1,22 @@
+/*
+ * The requests that the leader makes as time passes: it ends aging, moves the
+ * signing clock, and takes the time of slots back from the future. The engine
+ * thread.
+ */
+#ifndef ENGINE_CHORES_H
+#define ENGINE_CHORES_H
+
+#include "base/status.h"
+#include "engine/queue.h"
+
+struct engine;
+
+/*
+ * Make the requests that are due. Call it at each tick, after monitor_check.
+ * @param out gets them; the caller submits them, even after a failure.
+ * @return as rest_ending_next.
+ */
+MUST_CHECK enum status chores_find_due(struct engine *engine,
+    struct queue *out);
+
+#endif

@@ -1,0 +1,114 @@
+"""A wrong wall clock decides nothing irreversible, and is not for ever."""
+
+import json
+import os
+import time
+import unittest
+
+import dns.tsig
+
+import bed
+import group_bed
+import hosts
+import update_bed as ub
+
+YEAR = 365 * 86400
+
+
+def clock_check(registrar):
+    """The level of the check `clock`."""
+    done = registrar.ctl("check", "--json", expect=None)
+    return next(one["level"] for one in json.loads(done.stdout)["checks"]
+                if one["name"] == "clock")
+
+
+@bed.slow
+class Clock(unittest.TestCase):
+    def setUp(self):
+        self.clock = hosts.Clock()
+        self.group = group_bed.Group(3)
+        self.addCleanup(self.group.stop)
+        self.members = self.group.members
+        self.first = self.members[0]
+        self.key = ub.authority(self.first)
+
+    def restart(self, members):
+        for one in members:
+            one.stop()
+        for one in members:
+            one.child = bed.spawn(
+                [bed.program("e164d"), "--config", one.config], one.log,
+                env={**os.environ, **self.clock.env})
+        for one in members:
+            one.ctl("wait")
+
+    def checks_turn(self, level, members):
+        bed.until(f"the check is {level}", lambda: all(
+            clock_check(one) == level for one in members))
+
+    def change(self, name):
+        """The bytes of a signed change that succeeds only once."""
+        message = ub.message()
+        message.absent(name)
+        message.add(name, 300, "TXT", "here")
+        return ub.sign(message.to_wire(), self.key)
+
+    def send(self, data):
+        return ub.send_bytes(self.first.address, data).rcode
+
+    def assert_is_now(self, time_ms):
+        self.assertAlmostEqual(time_ms / 1000, time.time(), delta=3600)
+
+    def test_all_jump(self):
+        """The registrars keep their time until the clocks are back."""
+        self.restart(self.members)
+        day = time.strftime("%F", time.gmtime(time.time() + YEAR / 2))
+        self.first.ctl("import", "-", "--format", "zone", input=(
+            f'3.2.1.0.5.5.5.1.0.2.1 300 TXT "resting={day}"\n'))
+        for one in self.members:
+            one.ctl("clock", "accept")
+        self.clock.set(YEAR)
+        self.checks_turn(2, self.members)
+        time.sleep(4)  # to follow each other's clocks would take them 3 s
+        self.first.ctl("pool", "open", "12")
+        status = self.first.status()
+        self.assert_is_now(status["last_change_ms"])
+        self.assertEqual((status["resting"], status["slot_first"]), (1, 1))
+        self.assertEqual([clock_check(one) for one in self.members], [2] * 3)
+        self.clock.set(0)
+        self.checks_turn(0, self.members)
+
+        # One that starts with a wrong clock needs no operator.
+        self.clock.set(YEAR)
+        self.restart([self.first])
+        self.checks_turn(2, self.members)
+        self.clock.set(0)
+        self.checks_turn(0, self.members)
+
+    def test_change_from_the_future(self):
+        """All start a year ahead. Nothing expires, but a change gets that
+        date. `clock accept` is the way back, and the cluster stays."""
+        before = self.change("before")
+        self.assertEqual(self.send(before), "NOERROR")
+        self.first.ctl("import", "-", "--format", "zone", input=(
+            '3.2.1.0.5.5.5.1.0.2.1 300 TXT "resting=2020-01-31"\n'))
+        self.clock.set(YEAR)
+        self.restart(self.members)
+        self.first.ctl("pool", "open", "12")
+        self.clock.set(0)
+        self.checks_turn(2, self.members)
+        status = self.first.status()
+        self.assertEqual((status["resting"], status["slot_first"]), (1, 1))
+        self.assertRaises(dns.tsig.PeerBadTime, self.send, self.change("late"))
+        for one in self.members:
+            one.ctl("clock", "accept")
+        self.checks_turn(0, self.members)
+        self.assert_is_now(self.first.status()["last_change_ms"])
+
+        # A request that is sent again gets its first result.
+        after = self.change("after")
+        for message in (after, after, before):
+            self.assertEqual(self.send(message), "NOERROR")
+        self.assertEqual(self.first.status()["group"], status["group"])
+        self.restart(self.members)
+        self.assertEqual(self.send(after), "NOERROR")
