@@ -26,6 +26,7 @@ enum {
 	PIECE = 10000,    /* events fetched at once; one slot may have more */
 	PAUSE_S = 1,      /* between two looks for new events */
 	WAITS_MAX = 30,   /* such pauses, without --follow */
+	LAGS_MAX = 6,     /* fetches in a row that find the registrar behind */
 	PAUSE_MAX_S = 60, /* while the registrar does not answer */
 };
 
@@ -200,12 +201,31 @@ find_present(const struct tool *tool, uint64_t *slot, struct reason *reason)
 	return status;
 }
 
+/* Whether a fetch has failed because the registrar lacks the slot. */
+static bool
+is_beyond(const struct tool *tool, uint64_t slot, struct reason *reason)
+{
+	struct reason unused;
+	uint64_t last = 0;
+
+	if (find_present(tool, &last, &unused) != OK || slot <= last)
+		return false;
+	reason_set(reason,
+	    "slot %llu is beyond the last slot, %llu: try again if this "
+	    "registrar lags; otherwise the position is not from this "
+	    "registry's history: remove the place file, if any, and "
+	    "choose another --since",
+	    (unsigned long long)slot, (unsigned long long)last);
+	return true;
+}
+
 static int
 run(struct events_job *job)
 {
 	uint64_t slot = follower_begins_after(&job->follower, job->since_slot);
 	unsigned pause_s = PAUSE_S;
 	unsigned n_waits = 0;
+	unsigned n_lags = 0;
 
 	if (job->is_since_now && !job->follower.has_place) {
 		struct reason reason = { "" };
@@ -218,8 +238,13 @@ run(struct events_job *job)
 	for (;;) {
 		struct reason reason = { "" };
 		enum status status = fetch(job, slot, &reason);
+		n_lags = status == ERR_BUSY &&
+			is_beyond(job->tool, slot, &reason) ?
+		    n_lags + 1 :
+		    0;
 		if (status != OK &&
-		    (!job->is_following || !follower_is_passing(status)))
+		    (!job->is_following || n_lags > LAGS_MAX ||
+			!follower_is_passing(status)))
 			return tool_fail(status, &reason);
 		if (status != OK && pause_s == PAUSE_S)
 			(void)tool_fail(status, &reason); /* once */

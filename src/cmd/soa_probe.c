@@ -7,6 +7,7 @@
 #include "sys/span.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -43,4 +44,25 @@ soa_probe(uint32_t *serial, const struct net_address *server,
 	}
 	close(fd);
 	return has_come;
+}
+
+void
+soa_probe_secondaries(struct known_serials *out,
+    const struct settings *settings, const struct dname *zone)
+{
+	enum { WAIT_MS = 3000 };
+	char text[NET_ADDRESS_TEXT];
+
+	out->n = 0;
+	for (size_t i = 0; i < settings->n_secondaries; i++) {
+		const struct net_address *one = &settings->secondaries[i];
+		if (soa_probe(&out->serials[out->n], one, zone,
+			clock_mono_ms() + WAIT_MS))
+			out->n++;
+		else
+			fprintf(stderr,
+			    "warning: secondary %s does not tell its serial: "
+			    "let it fetch the whole zone when it is back\n",
+			    net_address_format(text, sizeof text, one));
+	}
 }

@@ -4,6 +4,7 @@
 
 #include "dns/name.h"
 #include "net/net.h"
+#include "setup/advance.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -15,5 +16,9 @@
  */
 bool soa_probe(uint32_t *serial, const struct net_address *server,
     const struct dname *zone, uint64_t end_ms);
+
+/* Ask the secondaries of the settings, and warn of those that do not answer. */
+void soa_probe_secondaries(struct known_serials *out,
+    const struct settings *settings, const struct dname *zone);
 
 #endif

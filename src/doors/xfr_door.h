@@ -63,7 +63,8 @@ void xfr_door_stop(struct xfr_door *door);
  * Start a transfer. Called by the query thread that has the query.
  * @param in the query; copied.
  * @param wanted the result of query_answer.
- * @return false if there are XFR_QUEUE_MAX transfers already.
+ * @return false if there are XFR_QUEUE_MAX transfers already, or if the
+ * client asks for events after a slot that this registrar does not have.
  */
 MUST_CHECK bool xfr_door_take(struct xfr_door *door,
     const struct query_view *view, const struct net_origin *origin,

@@ -1,7 +1,8 @@
 /*
  * First the group gets another id, so that its old members do not connect any
- * more. Then they are removed, each in a slot that this registrar decides
- * alone, and the serial rises, so that secondaries accept the new versions.
+ * more. Then the slot advances, and the serial with it. Last, the old members
+ * are removed, each in a slot that this registrar decides alone. Until then an
+ * interrupted recovery leaves a registrar without a quorum.
  * Offline, one thread.
  */
 #include "setup/recover.h"
@@ -67,7 +68,7 @@ set_state(struct engine *engine, const struct registrar *row,
 }
 
 static enum status
-raise_serial(struct engine *engine, struct reason *reason)
+raise_serial(struct engine *engine, uint32_t distance, struct reason *reason)
 {
 	struct submission submission = { .status = OK };
 	struct engine_status now;
@@ -90,7 +91,7 @@ raise_serial(struct engine *engine, struct reason *reason)
 		.rclass = CLASS_IN,
 		.ttl = rrset.ttl,
 		.rdata = soa_with_serial(&submission.arena, rdata,
-		    now.serial + RECOVER_SERIALS),
+		    serial_next(now.serial + distance - 1)),
 	};
 	submission.request.changes = &soa;
 	submission.request.n_changes = 1;
@@ -135,17 +136,51 @@ leave_group(const struct engine_config *config, struct state_dir *dir,
 	return state_dir_set_identity(dir, &identity, reason);
 }
 
-enum status
-recover_stay_alone(struct engine *engine, unsigned *n_removed,
+static enum status
+read_receipts(void *arg, unsigned *at, struct arena *arena, struct blob *out)
+{
+	engine_receipts(arg, at, arena, out);
+	return OK;
+}
+
+/* Decide the slot that was accepted last, which a client may have been told is
+ * durable, and advance. Receipts stay, so no signed request can be replayed. */
+static enum status
+advance(const struct engine_config *config, const struct state_dir *dir,
+    const struct known_serials *known, uint32_t *distance,
     struct reason *reason)
+{
+	struct engine *engine = NULL;
+
+	enum status status = offline_open(&engine, config, dir, reason);
+	if (status != OK)
+		return status;
+	const struct snapshot_source source = { .store = engine_store(engine),
+		.receipts = read_receipts,
+		.arg = engine };
+	/* The journal is dropped, so all of it must have been applied. */
+	status = engine_write_status(engine, reason);
+	if (status == OK) /* that slot may have removed this registrar */
+		status = check_member(engine, reason);
+	if (status == OK)
+		status = engine_load_receipts(engine, reason);
+	if (status == OK)
+		status = advance_store(source, dir, known, distance, reason);
+	engine_close(engine);
+	return status;
+}
+
+enum status
+recover_stay_alone(struct engine *engine, uint32_t distance,
+    unsigned *n_removed, struct reason *reason)
 {
 	const struct registrar_table members = *engine_members(engine);
 	uint32_t own_id = engine_identity(engine)->id;
 	const struct registrar *own = registrar_by_id(&members, own_id);
 
-	/* The slot that was accepted last is decided now, and it may have
-	 * removed this registrar. */
 	enum status status = check_member(engine, reason);
+	if (status == OK)
+		status = raise_serial(engine, distance, reason);
 	if (status == OK && own->record.state != REGISTRAR_VOTER)
 		status = set_state(engine, own, REGISTRAR_VOTER, false, reason);
 	*n_removed = 0;
@@ -159,16 +194,18 @@ recover_stay_alone(struct engine *engine, unsigned *n_removed,
 			    REGISTRAR_REMOVED, true, reason);
 		++*n_removed;
 	}
-	return status == OK ? raise_serial(engine, reason) : status;
+	return status;
 }
 
 enum status
 recover_alone(const struct settings *settings, const struct dname *zone,
-    unsigned *n_removed, struct reason *reason)
+    const struct known_serials *known, unsigned *n_removed,
+    struct reason *reason)
 {
 	struct engine_config config = offline_config(settings);
 	struct engine *engine = NULL;
 	struct state_dir dir;
+	uint32_t distance = 0;
 
 	enum status status = state_dir_open(&dir, settings->state,
 	    settings->registrar, reason);
@@ -183,9 +220,12 @@ recover_alone(const struct settings *settings, const struct dname *zone,
 	status = leave_group(&config, &dir, reason);
 	config.votes_alone = true;
 	if (status == OK)
+		status = advance(&config, &dir, known, &distance, reason);
+	if (status == OK)
 		status = offline_open(&engine, &config, &dir, reason);
 	if (status == OK) {
-		status = recover_stay_alone(engine, n_removed, reason);
+		status = recover_stay_alone(engine, distance, n_removed,
+		    reason);
 		engine_close(engine);
 	}
 	state_dir_close(&dir);

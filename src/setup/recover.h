@@ -9,17 +9,14 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "dns/name.h"
-#include "settings/settings.h"
+#include "setup/advance.h"
 
 #include <stdint.h>
 
-/* The serial rises by so much. It is then above every serial that the others
- * may have published without this registrar. */
-enum { RECOVER_SERIALS = 1 << 24 };
-
 /*
  * Make the registrar of settings->state the only member of a new group. What it
- * had not received from the others is lost. If this ends halfway, run it again.
+ * had not received from the others is lost, and so are the retained changes
+ * (advance.h). If this ends halfway, run it again.
  * @param zone that the operator has named; it has to be the registrar's.
  * @param n_removed out: number of other registrars in the old group.
  * @return OK: durable; ERR_REFUSED: another zone, or the registrar was removed
@@ -27,16 +24,18 @@ enum { RECOVER_SERIALS = 1 << 24 };
  * with reason.
  */
 MUST_CHECK enum status recover_alone(const struct settings *settings,
-    const struct dname *zone, unsigned *n_removed, struct reason *reason);
+    const struct dname *zone, const struct known_serials *known,
+    unsigned *n_removed, struct reason *reason);
 
 struct engine;
 
 /*
- * The last step of that: remove all other registrars, and raise the serial.
+ * The last step of that: raise the serial, and remove all other registrars.
  * @param engine opened with votes_alone, in a group with a new id.
+ * @param distance from advance_store.
  * @return as offline_decide.
  */
 MUST_CHECK enum status recover_stay_alone(struct engine *engine,
-    unsigned *n_removed, struct reason *reason);
+    uint32_t distance, unsigned *n_removed, struct reason *reason);
 
 #endif

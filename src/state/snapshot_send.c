@@ -78,6 +78,8 @@ on_piece(void *arg, const struct store_position *at)
 
 	if (copying->len > 0)
 		status = put_names(copying, &copying->last);
+	if (copying->source->renumbered != NULL)
+		at = copying->source->renumbered;
 	copying->at = *at;
 	if (status != OK || copying->first_slot != 0)
 		return status;

@@ -29,6 +29,9 @@ struct snapshot_source {
 	uint64_t n_nodes;   /* about how many names there are, for progress */
 	struct pull wanted; /* zeroed: everything; else the rest of a copy that
 	                     * another attempt has begun */
+	/* Stands for the position of the store, which must not change
+	 * meanwhile (setup/advance.h). Usually NULL. */
+	const struct store_position *renumbered;
 };
 
 /* Take a frame. Anything but OK, with reason, ends the copy. */

@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/digits.h"
 #include "record/scope.h"
+#include "record/soa.h"
 
 #include <string.h>
 
@@ -13,14 +14,12 @@ enum {
 	                          * more */
 };
 
-/* The slot that a client's serial stands for: the newest one that is not after
- * `last` and has these low 32 bits. */
-static uint64_t
-slot_of_serial(uint64_t last, uint32_t serial)
+bool
+feed_is_beyond(uint64_t last_slot, uint32_t serial)
 {
-	uint32_t behind = (uint32_t)last - serial;
-
-	return behind <= last ? last - behind : 0;
+	if (last_slot <= UINT32_MAX)
+		return serial > last_slot;
+	return serial != 0 && serial_newer(serial, (uint32_t)last_slot);
 }
 
 void
@@ -44,13 +43,12 @@ feed_init(struct feed *feed, const struct feed_source *source,
 		status = owner_push(&feed->top, name, strlen(name));
 	ensure(status == OK);
 	feed->end = &feed->first;
-	if (serial == NULL)
+	if (serial == NULL || *serial == 0)
 		return;
-	/* RFC 1982: a serial ahead of ours comes from a registrar that has
-	 * applied more */
-	uint32_t ahead = *serial - (uint32_t)feed->last_slot;
-	feed->is_current = ahead < UINT32_C(1) << 31;
-	feed->slot = slot_of_serial(feed->last_slot, *serial);
+	/* the newest slot up to ours that has these low 32 bits */
+	const uint32_t behind = (uint32_t)feed->last_slot - *serial;
+	feed->is_current = behind == 0;
+	feed->slot = behind <= feed->last_slot ? feed->last_slot - behind : 0;
 }
 
 /* --- reading */

@@ -65,6 +65,10 @@ struct feed {
 	struct feed_record **end;
 };
 
+/* Whether a client's serial stands for a slot after the last one. The caller
+ * refuses it: "nothing new" would make the client skip the events up to it. */
+bool feed_is_beyond(uint64_t last_slot, uint32_t serial);
+
 /*
  * Begin.
  * @param ocn of the carrier; "": all, for the authority.

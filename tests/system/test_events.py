@@ -79,6 +79,20 @@ class Follower(Events):
             self.assertEqual(sorted(set(got)), numbers)
             self.assertLessEqual(len(got), len(numbers) + 50)
 
+    def test_position_beyond_the_last_slot(self):
+        """It is an error for every reader. A follower keeps its position, and
+        goes on if the registrar was only behind."""
+        since = str(self.registrar.status()["slot_applied"] + 1)
+        for command in "events", "changes", "report":
+            self.assertIn("beyond the last slot", self.registrar.ctl(
+                command, "--since", int(since) + 999, expect=1).stderr)
+        child = self.follow("moved", since)
+        bed.until("the error", lambda: "beyond the last slot" in
+                  (self.dir / "log").read_text(), child=child)
+        for number in "12015950001", "12015950002":
+            self.change("1510", (name(number), "ocn=1510"))
+        bed.until("the event", lambda: "12015950002" in self.numbers("moved"))
+
     def test_since_now(self):
         """The first start fixes the place, also if no event comes."""
         for way, number in (("local", "12015940001"), ("dns", "12015940002")):

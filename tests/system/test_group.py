@@ -397,7 +397,8 @@ class Failures(Case):
         after = last.status()
         self.assertEqual((after["voters"], after["leader"]), (1, last.name))
         self.assertNotEqual(after["group"], before["group"])
-        self.assertGreater(after["serial"], before["serial"] + (1 << 24) - 1)
+        for one in "serial", "slot_first":
+            self.assertGreater(after[one], before[one] + (1 << 24) - 1)
         for number in numbers:
             self.assertEqual(self.holder(last, number),
                              ['300 TXT "ocn=1510"'])
