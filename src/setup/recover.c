@@ -131,8 +131,7 @@ leave_group(const struct engine_config *config, struct state_dir *dir,
 	engine_close(engine);
 	if (status != OK)
 		return status;
-	sec_random(identity.group, sizeof identity.group);
-	identity.lost[0] = '\0'; /* it has promised nothing in the new group */
+	identity_leave_group(&identity);
 	return state_dir_set_identity(dir, &identity, reason);
 }
 

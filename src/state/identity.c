@@ -4,7 +4,9 @@
  */
 #include "state/identity.h"
 
+#include "base/bytes.h"
 #include "base/fnv.h"
+#include "sec/sec.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -16,9 +18,26 @@ enum {
 	 * of their own (doc/disk-format.md). */
 	STATE_FORMAT = 4,
 	GROUP_HEX_LEN = 2 * PEER_GROUP_LEN,
+	REGISTRY_ID_LEN = 8,
 };
 
 static const char identity_word[] = "e164d state ";
+
+uint64_t
+identity_registry(const uint8_t group[PEER_GROUP_LEN])
+{
+	struct reader r = reader_make(group, REGISTRY_ID_LEN);
+
+	return read_u64(&r);
+}
+
+void
+identity_leave_group(struct identity *identity)
+{
+	sec_random(identity->group + REGISTRY_ID_LEN,
+	    PEER_GROUP_LEN - REGISTRY_ID_LEN);
+	identity->lost[0] = '\0';
+}
 
 size_t
 identity_write(char text[IDENTITY_CAP], const struct identity *identity)

@@ -26,6 +26,16 @@ struct identity {
 	char lost[REASON_CAP];
 };
 
+/*
+ * The id of the registry, which is the first half of its group id. `init` draws
+ * it, and it never changes: `recover` and a restore draw only the other half.
+ */
+uint64_t identity_registry(const uint8_t group[PEER_GROUP_LEN]);
+
+/* Turn an identity into that of a new group of the same registry. The old
+ * members cannot connect to it, and nothing was promised in it. */
+void identity_leave_group(struct identity *identity);
+
 /* Make the text. @return its length without NUL. */
 size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
 

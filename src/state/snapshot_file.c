@@ -19,7 +19,7 @@ enum {
 	LABEL_LEN = 512,
 	LABEL_HASHED = LABEL_LEN - HASH_LEN,
 	MAGIC_LEN = 7,
-	SNAPSHOT_VERSION = 1,
+	SNAPSHOT_VERSION = 2,
 	MARK_LEN = 1024 * 1024, /* bytes between two marks, which a process
 	                         * that is killed may lose */
 };
@@ -40,6 +40,7 @@ struct snapshot_file {
 	struct arena passed;
 	uint64_t n_nodes; /* that will come, as the sender says */
 	size_t unmarked;  /* bytes since the last mark */
+	bool lacks_quorum;
 };
 
 static struct snapshot_file *
@@ -142,6 +143,8 @@ make_label(uint8_t out[LABEL_LEN], const struct snapshot_file *file,
 	write_u64(&w, made_s);
 	pull_state_write(&w, &at);
 	write_u64(&w, file->whole.n_receipts);
+	write_u64(&w, identity_registry(file->identity.group));
+	write_u8(&w, file->lacks_quorum);
 	write_u8(&w, zone->n_digits);
 	write_u8(&w, zone->len);
 	write_bytes(&w, zone->bytes, zone->len);
@@ -181,6 +184,8 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 	status = pull_state_read(&out->at,
 	    (struct blob){ reader_take(&r, PULL_STATE_LEN), PULL_STATE_LEN });
 	out->n_receipts = read_u64(&r);
+	out->registry = read_u64(&r);
+	out->lacks_quorum = read_u8(&r) != 0;
 	zone->n_digits = read_u8(&r);
 	zone->len = read_u8(&r);
 	memcpy(zone->bytes, r.pos, zone->len);
@@ -270,6 +275,7 @@ snapshot_file_read(const char *path, struct snapshot_sink *sink,
 	packed_close(packed);
 	if (status == OK && !snapshot_file_is_whole(file))
 		status = damaged(path, "it ends too early", reason);
+	file->lacks_quorum = label.lacks_quorum;
 	make_label(wanted, file, label.made_s);
 	if (status == OK && memcmp(found, wanted, LABEL_LEN) != 0)
 		status = damaged(path, "it has another file's label", reason);
@@ -382,6 +388,12 @@ snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
 {
 	*n = file->whole.n_nodes;
 	*of = file->n_nodes > *n ? file->n_nodes : *n;
+}
+
+void
+snapshot_file_lacks_quorum(struct snapshot_file *file)
+{
+	file->lacks_quorum = true;
 }
 
 bool

@@ -9,12 +9,14 @@
  * A backup begins with a FILE frame for each of snapshot_files: the length of
  * the name (1 byte), the name, the content. The label has 512 bytes:
  *
- *	  0   8  "e164snp", then the version, 1
+ *	  0   8  "e164snp", then the version, 2
  *	  8   8  when it was made, seconds since 1970
  *	 16  92  the last STATE (peer/pull.h), with the exact number of names
  *	108   8  number of receipts
- *	116   1  digits of the zone's prefix
- *	117   1  length of the zone's name, 0 unless it is a backup; then
+ *	116   8  id of the registry (state/identity.h), 0 unless it is a backup
+ *	124   1  1: its registrar had no quorum, else 0
+ *	125   1  digits of the zone's prefix
+ *	126   1  length of the zone's name, 0 unless it is a backup; then
  *	         the name in wire form, then zeros
  *	480  32  BLAKE2b-256 of the bytes before
  *
@@ -43,6 +45,8 @@ struct snapshot_label {
 	uint64_t made_s;
 	struct pull_state at;
 	uint64_t n_receipts;
+	uint64_t registry;
+	bool lacks_quorum; /* so the cluster may have had later slots */
 	struct dname zone; /* len 0: it is no backup */
 };
 
@@ -72,6 +76,9 @@ MUST_CHECK enum status snapshot_file_put(void *arg, enum peer_frame type,
 /* How many names the file has, and about how many it will have. */
 void snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
     uint64_t *of);
+
+/* Note in the label that the registrar had no quorum. */
+void snapshot_file_lacks_quorum(struct snapshot_file *file);
 
 /* Whether it has the last frame. */
 bool snapshot_file_is_whole(const struct snapshot_file *file);

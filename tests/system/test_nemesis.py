@@ -792,7 +792,7 @@ class Recovery(Small):
         for other in others:
             other.kill()
         one.stop()
-        for count in itertools.count(1):
+        for count in itertools.count(1, 1 if bed.Options.is_long else 3):
             trace = [bed.tool("strace"), "-f", "-qq", "-o", os.devnull, "-e",
                      "trace=fdatasync,fsync", "-e", "inject=fdatasync,fsync:"
                      f"signal=SIGKILL:when={count}"]

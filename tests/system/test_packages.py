@@ -183,7 +183,9 @@ class CleanRoot(unittest.TestCase):
         self.sh("systemctl enable --now e164d e164d-backup.timer e164-web "
                 "e164-notify")
         # Type=notify: it serves when the command returns.
-        self.sh("e164ctl check; e164ctl dnssec enable")
+        self.assertIn("no backup has succeeded", self.sh("e164ctl check", 1))
+        self.sh("systemctl start e164d-backup; e164ctl check; "
+                "e164ctl dnssec enable")
         for server in ("@127.0.0.1", "@::1 +tcp"):
             self.assertIn("RRSIG", self.sh(
                 f"dig {server} +dnssec e164.example SOA"))
