@@ -156,8 +156,8 @@ warn_of_clock(struct json_message *out, const struct signing *signing)
 		    "them is wrong");
 }
 
-/* Find a name with a longer TTL than the timetable allows. The judge limits
- * those of numbers, so they are left out. */
+/* Find a name with a longer TTL than the timetable allows. Only delegations
+ * and addresses can have one (record/ttl.h), so numbers are left out. */
 static bool
 find_long_ttl(const struct image_version *version, struct owner *out)
 {

@@ -687,7 +687,17 @@ make_answer(struct update *update)
 		counter_add(&door->counters->repeated, 1);
 	if (outcome->rcode == RCODE_NOERROR) {
 		counter_add(&door->counters->done, 1);
-		return answer; /* only an undo has words then */
+		if (outcome->n_warnings > 0 &&
+		    submission->request.actor.role == ROLE_AUTHORITY) {
+			/* nsupdate shows no text, so the log gets it, too */
+			answer.words = outcome->warnings[0].reason.text;
+			const struct log_field fields[] = {
+				log_text("warning", answer.words),
+				log_number("count", outcome->n_warnings),
+			};
+			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
+		}
+		return answer;
 	}
 	counter_add(&door->counters->refused, 1);
 	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */

@@ -8,10 +8,8 @@
 
 #include "judge/judgement.h"
 
-enum { NUMBER_TTL_MAX = 900 }; /* seconds, at numbers and blocks */
-
 /*
- * Check the record's type and TTL for this kind of name, and a NAPTR for itself
+ * Check the record's type for this kind of name, and a NAPTR for itself
  * (enum/naptr.h).
  * @param at index of the change.
  * @return see judgement.h.

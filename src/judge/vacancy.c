@@ -2,7 +2,6 @@
 #include "judge/vacancy.h"
 
 #include "dns/rdata.h"
-#include "judge/change_rule.h"
 #include "judge/holder.h"
 #include "judge/lengths.h"
 
@@ -43,7 +42,7 @@ vacancy_accepts(const struct request_rr *rr)
 
 	if ((kind != NAME_NUMBER && kind != NAME_WHOIS_NUMBER) ||
 	    rr->rclass != CLASS_IN || rr->type != TYPE_TXT ||
-	    rr->ttl > NUMBER_TTL_MAX || !attribute_read(&attribute, rr->rdata))
+	    !attribute_read(&attribute, rr->rdata))
 		return false;
 	switch (attribute.id) {
 	case ATTRIBUTE_OCN:

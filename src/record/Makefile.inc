@@ -29,4 +29,6 @@ src_librecord_a_SOURCES = \
 	src/record/scope.h \
 	src/record/soa.c \
 	src/record/soa.h \
+	src/record/ttl.c \
+	src/record/ttl.h \
 	src/record/view.h

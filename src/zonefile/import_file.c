@@ -4,6 +4,7 @@
 #include "zonefile/import_file.h"
 
 #include "base/xalloc.h"
+#include "record/ttl.h"
 #include "zonefile/csv.h"
 #include "zonefile/psv.h"
 #include "zonefile/zone_read.h"
@@ -101,6 +102,7 @@ import_file_next(struct import_file *file, struct row *out, struct arena *arena,
 	enum status status = OK;
 
 	out->from[0] = '\0';
+	out->lowered = NULL;
 	switch (file->from.format) {
 	case IMPORT_CSV:
 		status = csv_read_row(out, arena, &file->header,
@@ -111,7 +113,10 @@ import_file_next(struct import_file *file, struct row *out, struct arena *arena,
 		    file->from.country, &file->record, &file->text, fault);
 		break;
 	case IMPORT_ZONE:
-		return zone_reader_next(file->zone, out, arena, fault);
+		status = zone_reader_next(file->zone, out, arena, fault);
+		if (status == OK)
+			out->lowered = ttl_lower(arena, &out->rrs[0]);
+		return status;
 	}
 	file->n_latin1 += status == OK && file->record.is_latin1;
 	return status;

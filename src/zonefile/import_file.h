@@ -45,7 +45,8 @@ MUST_CHECK enum status import_file_open(struct import_file **out,
 void import_file_close(struct import_file *file);
 
 /*
- * Read the next row.
+ * Read the next row. TTLs are lowered as the registry would lower them
+ * (record/ttl.h), so that the row can be compared with what it has stored.
  *
  * @param out has at least one record; all are in arena.
  * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next row

@@ -30,6 +30,7 @@ struct row {
 	/* column that each record comes from, from 1 */
 	uint32_t columns[ROW_RRS_MAX];
 	size_t n;
+	const char *lowered; /* the limit that its TTL exceeded, or NULL */
 };
 
 /* A fault of a file, and its place. */

@@ -40,7 +40,7 @@ main(int argc, char **argv)
 	stock_init(&s, n, seed);
 	static char obuf[1 << 20];
 	setvbuf(stdout, obuf, _IOFBF, sizeof obuf);
-	printf("$ORIGIN %s.\n$TTL 3600\n@ SOA ns1.%s. hostmaster.%s. 1 3600 "
+	printf("$ORIGIN %s.\n$TTL 900\n@ SOA ns1.%s. hostmaster.%s. 1 3600 "
 	       "900 1209600 300\n@ NS ns1\nns1 A %s\n",
 	    zone, zone, zone, ns);
 	for (uint32_t k = 0; k < s.nb; k++) {

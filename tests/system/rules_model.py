@@ -344,8 +344,9 @@ class Registry:
             if new not in ("released", "restored"):
                 refuse("no such status")
             return (self.release if new == "released" else self.restore)(actor, name)
-        if ttl > TTL_MAX and not self.force:
+        if ttl > TTL_MAX and actor != AUTHORITY:
             refuse(f"callers would follow it for {ttl} s after a port")
+        ttl = min(ttl, TTL_MAX)
         if rrtype == "TXT" and attribute == "ocn":
             return self.give(actor, name, ttl, new)
         if rrtype == "TXT" and attribute not in ATTRIBUTES and text[:2] != "x-" or \

@@ -665,6 +665,21 @@ class Carriers(unittest.TestCase):
         self.assertIn("ocn=1510", self.registrar.ctl("show", "772*").stdout)
         self.assertIn("ocn=V5OD", self.registrar.ctl("show", "773*").stdout)
 
+    def test_long_ttls_are_lowered(self):
+        """With a warning; and the same file again changes nothing."""
+        path = self.write("long.zone", [
+            "$TTL 86400\n@ SOA ns1 host 1 7200 900 604800 86400\n"
+            '*.7.7 TXT "ocn=1510"\n@ NS ns1\n'])
+        said = self.registrar.ctl("import", path).stderr
+        self.assertRegex(said, r"long.zone:2:1: warning: .*SOA.* 900 s")
+        self.assertRegex(said, r"long.zone:3:1: warning: .* 900 s")
+        zone = self.registrar.ctl("export", "--format", "zone").stdout
+        for line in r"900 IN SOA .* 900\n", '900 IN TXT "ocn', "86400 IN NS":
+            self.assertRegex(zone, line)
+        slot = self.registrar.status()["slot_applied"]
+        self.registrar.ctl("import", path)
+        self.assertEqual(self.registrar.status()["slot_applied"], slot)
+
     def test_a_prefix_twice(self):
         """Two carriers for one block: nobody knows which one is right."""
         done = self.registrar.ctl("import", self.write("c.psv", [

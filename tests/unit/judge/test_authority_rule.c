@@ -114,24 +114,47 @@ authority__force_at_a_number__taken_from_this_holder_alone(void **state)
 	}
 }
 
-/* Callers would follow a record for so long after a port. */
+/* Rule: whatever can affect a number's route has a TTL of 900 s at most, also
+ * if the authority insists. Delegations and glue keep theirs. */
 static void
-ttl__above_900__refused(void **state)
+ttl__above_its_limit__lowered(void **state)
 {
+	enum { WEEK = 604800 };
+	static const struct {
+		const char *name;
+		uint16_t type;
+		const char *text;
+		uint32_t ttl;
+	} rows[] = {
+		{ "3.2.1", TYPE_TXT, "cnam=A", 900 },
+		{ "*.7.7", TYPE_TXT, "ocn=1510", 900 },
+		{ "*", TYPE_TXT, "all", 900 },
+		{ "8.8", TYPE_CNAME, "target", 900 },
+		{ "target", TYPE_TXT, "x", 900 },
+		{ "6.6", TYPE_DNAME, "7.7", 900 },
+		{ "5.5", TYPE_NS, "ns", WEEK },
+		{ "5.5", TYPE_DS, "\1\1\15\11digest", WEEK },
+		{ "ns", TYPE_A, "\1\2\3\4", WEEK },
+		{ "1510._ocn", TYPE_TXT, "name=A", 86400 },
+		{ "3.2.1.w", TYPE_TXT, "zip=10027", 86400 },
+	};
 	struct scene *scene = *state;
 
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 901,
-	    scene_txt(scene, "cnam=A"));
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
-	scene_as(scene, "1510");
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 901,
-	    scene_txt(scene, "cnam=A"));
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 900,
-	    scene_txt(scene, "cnam=A"));
-	scene_change(scene, "1510._ocn", CLASS_IN, TYPE_TXT, 86400,
-	    scene_txt(scene, "name=A"));
-	scene_done(scene);
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		const uint16_t type = rows[i].type;
+		struct blob rdata = blob_of_text(rows[i].text);
+		if (type == TYPE_TXT)
+			rdata = scene_txt(scene, rows[i].text);
+		else if (type != TYPE_DS && type != TYPE_A)
+			rdata = scene_name(scene, rows[i].text);
+		if (i > 0)
+			insist(scene);
+		scene_change(scene, rows[i].name, CLASS_IN, type, WEEK, rdata);
+		scene_done(scene);
+		assert_int_equal(scene_ttl(scene, rows[i].name, type),
+		    rows[i].ttl);
+		assert_true(rows[i].ttl == WEEK || scene->out.n_warnings > 0);
+	}
 }
 
 int
@@ -144,7 +167,7 @@ main(void)
 		TEST(authority__takes_a_number__names_its_holder),
 		TEST(
 		    authority__force_at_a_number__taken_from_this_holder_alone),
-		TEST(ttl__above_900__refused),
+		TEST(ttl__above_its_limit__lowered),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

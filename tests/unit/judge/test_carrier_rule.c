@@ -368,7 +368,7 @@ number_in_own_block__same_message__gets_ocn(void **state)
 }
 
 /* Resolvers keep what a carrier wrote as long as it said, also when the number
- * is another's: a day at most. The authority knows what it does. */
+ * is another's. */
 static void
 ttl__of_a_carrier__900_s_at_most(void **state)
 {
@@ -380,10 +380,9 @@ ttl__of_a_carrier__900_s_at_most(void **state)
 	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 901, text);
 	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
 	assert_int_equal(scene_ttl(scene, "3.2.1", TYPE_TXT), 900);
-	scene_as_authority(scene);
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 604800, text);
+	scene_change(scene, "1510._ocn", CLASS_IN, TYPE_TXT, 86400,
+	    scene_txt(scene, "name=A"));
 	scene_done(scene);
-	assert_int_equal(scene->out.n_warnings, 1);
 }
 
 /* "change an attribute". */
@@ -663,8 +662,8 @@ keys__of_others__refused(void **state)
 	assert_true(scene_has_key(scene, "admin.1510", "1510", 1));
 }
 
-/* Names that a carrier gives its keys end in its OCN, so that it takes none that
- * the authority or another carrier will want. */
+/* Names that a carrier gives its keys end in its OCN, so that it takes none
+ * that the authority or another carrier will want. */
 static void
 keys__name_without_own_ocn__refused(void **state)
 {

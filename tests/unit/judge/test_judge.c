@@ -401,6 +401,31 @@ update__soa__newer_serial_only(void **state)
 	assert_int_equal(scene->fake.view.serial, 0x70000000);
 }
 
+static struct blob
+soa_with_minimum(struct scene *scene, uint32_t serial, uint32_t minimum)
+{
+	const struct blob soa = scene_soa(scene, "ns1", serial);
+	uint8_t *rdata = arena_copy(&scene->arena, soa.data, soa.len);
+
+	put_u32(rdata + soa.len - 4, minimum);
+	return (struct blob){ rdata, soa.len };
+}
+
+/* Rule: a denial, whose TTL comes from the SOA, is cached for 900 s at most. */
+static void
+update__soa__ttl_and_minimum_lowered(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_change(scene, "@", CLASS_IN, TYPE_SOA, 86400,
+	    soa_with_minimum(scene, 1000, 86400));
+	scene_done(scene);
+	assert_int_equal(scene->out.n_warnings, 1);
+	assert_int_equal(scene_ttl(scene, "@", TYPE_SOA), 900);
+	assert_true(scene_has(scene, "@", TYPE_SOA,
+	    soa_with_minimum(scene, 0, 900)));
+}
+
 /* R2: 3.4.2.3, 3.4.2.4: SOA and last NS of the apex are never deleted. */
 static void
 update__delete_apex__soa_and_ns_stay(void **state)
@@ -789,6 +814,7 @@ main(void)
 		TEST(update__cname__alone_or_not_at_all),
 		TEST(update__beside_cname_at_control__refused),
 		TEST(update__soa__newer_serial_only),
+		TEST(update__soa__ttl_and_minimum_lowered),
 		TEST(update__delete_apex__soa_and_ns_stay),
 		TEST(update__deletes__name_rrset_record),
 		TEST(judge__role__others_refused),

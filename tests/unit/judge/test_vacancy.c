@@ -174,10 +174,10 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 		assert_int_equal(vacancy_accepts(&scene->changes[i]),
 		    rows[i].is_plain);
 	}
-	scene->changes[0].ttl = 901;
+
 	scene->changes[1].rclass = CLASS_NONE;
 	scene->changes[2].type = TYPE_URI;
-	for (size_t i = 0; i < 3; i++)
+	for (size_t i = 1; i < 3; i++)
 		assert_false(vacancy_accepts(&scene->changes[i]));
 }
 
