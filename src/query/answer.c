@@ -302,7 +302,10 @@ answer_node(struct answer *a, const struct image_match *match)
 	/* RFC 4035 3.1.3.3: no closer name could have answered */
 	if (a->proof != NULL && match->kind == MATCH_WILDCARD)
 		proof_note_absent(a->proof, a->name.qname.owner);
-	if (a->on_demand != NULL) {
+	/* RFC 4592 erratum 5119: an NSEC is never synthesized. A resolver would
+	 * cache it as a link of the chain, and deny the names that it spans. */
+	if (a->on_demand != NULL &&
+	    (a->qtype != TYPE_NSEC || match->kind != MATCH_WILDCARD)) {
 		answer_on_demand(a, match);
 		return STEP_DONE;
 	}

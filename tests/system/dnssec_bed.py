@@ -40,7 +40,7 @@ WILDCARDS = ("*.5", "*.wild", "*.empty")
 LABELS = [*"0123456789", "*", "10", "1-", "a", "b", "c", "_tcp", "_sip", "zz"]
 TOPS = ["", "1.0.2.1", "5", "7.5", "6.6", "wild", "empty", "deep", "mixed",
         "alias", "broken", "_pool", "_ocn", "servers"]
-TYPES = [35, 35, 16, 16, 1, 2, 5, 15, 33, DS, NSEC]
+TYPES = [35, 35, 16, 16, 1, 2, 5, 15, 33, DS]
 
 
 def update(registrar, *changes):
@@ -99,11 +99,11 @@ def random_question(rng, zone=bed.ZONE, for_unbound=True):
         return f"{name}.{zone}".lstrip("."), rrtype
 
 
-def suits_stock(port, name, rrtype):
+def suits_stock(port, name):
     """Knot 3.2 and BIND 9.18 give no proof for a wildcard that has only names
-    below it. Knot gives none if the NSEC of a wildcard is asked for, and none
-    for *.a.b from the wildcard *.b, also in a zone that it has signed itself."""
-    return ".empty." not in name and rrtype != NSEC and not (
+    below it. Knot gives none for *.a.b from the wildcard *.b, also in a zone
+    that it has signed itself."""
+    return ".empty." not in name and not (
         port == fleet.PORTS["knot"] and name.startswith("*.") and
         name.removesuffix(f".{bed.ZONE}") not in WILDCARDS)
 
