@@ -109,6 +109,7 @@ is_tick(struct arena *arena, const struct part *part)
 	    after.clock < before.clock)
 		return false;
 	before.clock = after.clock;
+	before.inception_s = after.inception_s;
 	return blob_equal(signing_encode(arena, &before),
 	    signing_encode(arena, &after));
 }

@@ -10,12 +10,15 @@ struct rrsig_plan
 rrsig_plan(const struct signing *signing, const struct rrsig_set *set)
 {
 	uint32_t turn = timetable_turn(signing, timetable_bucket(set->owner));
+	/* RFC 4034 3.1.5: it wraps around */
+	uint32_t expiration_s = (turn + SIGNING_VALID) * SIGNING_TICK_S;
 
 	/* the parent may have the DS of either key */
 	if (set->owner.len == 0 && signing_is_key_type(set->type))
 		return (struct rrsig_plan){ signing->keys, signing->n_keys,
-			turn };
-	return (struct rrsig_plan){ timetable_key(signing, turn), 1, turn };
+			signing->inception_s, expiration_s };
+	return (struct rrsig_plan){ timetable_key(signing, turn), 1,
+		timetable_inception_s(turn), expiration_s };
 }
 
 size_t
@@ -92,8 +95,9 @@ count_labels(const uint8_t *name)
 
 struct blob
 rrsig_data_write(uint8_t *out, const struct dname *apex,
-    const struct rrsig_set *set, const struct signing_key *key, uint32_t turn)
+    const struct rrsig_set *set, const struct rrsig_plan *plan, unsigned which)
 {
+	const struct signing_key *key = &plan->keys[which];
 	uint8_t name[RRSIG_NAME_MAX] UNINITIALIZED;
 	size_t name_len = rrsig_name(name, apex, set->owner);
 	struct writer w = writer_make(out, rrsig_data_len(apex, set));
@@ -103,9 +107,8 @@ rrsig_data_write(uint8_t *out, const struct dname *apex,
 	write_u8(&w, SIGNING_ALGORITHM);
 	write_u8(&w, count_labels(name));
 	write_u32(&w, set->ttl);
-	/* RFC 4034 3.1.5: these wrap around */
-	write_u32(&w, (turn + SIGNING_VALID) * SIGNING_TICK_S);
-	write_u32(&w, (turn - SIGNING_BACKDATE) * SIGNING_TICK_S);
+	write_u32(&w, plan->expiration_s);
+	write_u32(&w, plan->inception_s);
 	write_u16(&w, key->tag);
 	write_bytes(&w, name + name_len - apex->len, apex->len);
 	for (size_t i = 0; i < set->n; i++) {

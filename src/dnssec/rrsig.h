@@ -39,11 +39,12 @@ struct rrsig_set {
 	size_t n;
 };
 
-/* The keys that sign an RRset, and the tick of their signatures. */
+/* The keys that sign an RRset, and the validity of their signatures. */
 struct rrsig_plan {
 	const struct signing_key *keys;
 	unsigned n_keys;
-	uint32_t turn;
+	uint32_t inception_s;
+	uint32_t expiration_s;
 };
 
 /* Find out how an RRset is signed. @param signing has keys. */
@@ -64,9 +65,10 @@ void rrsig_sort(struct rrsig_set *set);
 size_t rrsig_data_len(const struct dname *apex, const struct rrsig_set *set);
 
 /* Write the data for a sorted RRset.
- * @param out rrsig_data_len bytes. @return those bytes. */
+ * @param out rrsig_data_len bytes. @param which of the plan's keys.
+ * @return those bytes. */
 struct blob rrsig_data_write(uint8_t *out, const struct dname *apex,
-    const struct rrsig_set *set, const struct signing_key *key, uint32_t turn);
+    const struct rrsig_set *set, const struct rrsig_plan *plan, unsigned which);
 
 /* The part of the data that is the RRSIG's rdata without the signature. */
 static inline struct blob

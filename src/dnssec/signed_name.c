@@ -45,8 +45,7 @@ append_rrsigs(struct lister *lister, struct rrsig_set *set)
 		uint8_t *out = arena_alloc(lister->arena,
 		    rrsig_data_len(apex, set));
 		append(lister, TYPE_RRSIG, set->ttl,
-		    rrsig_data_write(out, apex, set, &plan.keys[i], plan.turn),
-		    &plan.keys[i]);
+		    rrsig_data_write(out, apex, set, &plan, i), &plan.keys[i]);
 	}
 }
 

@@ -81,7 +81,7 @@ put_rrsigs(struct proof *proof, const struct spot *spot, struct rrsig_set *set)
 	for (unsigned i = 0; i < plan.n_keys && !is_over(proof); i++) {
 		struct sign_job job = { .key = &plan.keys[i] };
 		job.data = rrsig_data_write(proof->data, proof->apex, set,
-		    job.key, plan.turn);
+		    &plan, i);
 		job.signature = put_record(proof, spot, TYPE_RRSIG,
 		    rrsig_front(job.data, proof->apex), RRSIG_SIGNATURE);
 		if (job.signature != NULL &&

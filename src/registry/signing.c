@@ -6,10 +6,10 @@
 #include "record/rrset.h"
 
 enum {
-	LAYOUT = 1,
+	LAYOUT = 2,
 	FLAG_LEAVING = 1,
 	FLAG_HURRIED = 2,
-	HEAD_LEN = 14,
+	HEAD_LEN = 18,
 	ORDER_HEAD_LEN = 5,
 	KEY_LEN = 9 + SIGNING_PUBLIC_LEN + SIGNING_DIGEST_LEN +
 	    SIGNING_SEALED_LEN,
@@ -94,6 +94,7 @@ signing_read(struct signing *out, struct blob rrsets)
 	read.clock = read_u32(&r);
 	read.none = read_u32(&r);
 	read.done = read_u32(&r);
+	read.inception_s = read_u32(&r);
 	while (reader_left(&r) > 0 && read.n_keys < SIGNING_KEYS_MAX)
 		key_read(&r, &read.keys[read.n_keys++]);
 	if (!reader_done(&r) || layout != LAYOUT || read.n_keys == 0 ||
@@ -117,6 +118,7 @@ signing_encode(struct arena *arena, const struct signing *signing)
 	write_u32(&w, signing->clock);
 	write_u32(&w, signing->none);
 	write_u32(&w, signing->done);
+	write_u32(&w, signing->inception_s);
 	for (unsigned i = 0; i < signing->n_keys; i++)
 		key_write(&w, &signing->keys[i]);
 	return (struct blob){ w.start, len };

@@ -6,12 +6,13 @@
  *
  * Times are ticks: seconds since 1970, divided by SIGNING_TICK_S.
  *
- *	0  1  layout, 1
+ *	0  1  layout, 2
  *	1  1  flags: 1 leaving, 2 hurried
  *	2  4  clock
  *	6  4  none
  *	10 4  done
- *	14    one key, or the old and the new one:
+ *	14 4  inception of the keys' signatures, in seconds
+ *	18    one key, or the old and the new one:
  *	      0   4    ready
  *	      4   4    seen
  *	      8   1    algorithm, 15
@@ -82,6 +83,8 @@ struct signing {
 	uint32_t clock;  /* never ahead of the time of the slot that set it */
 	uint32_t none;   /* when the parent had no DS any more; 0: not yet */
 	uint32_t done;   /* when the new key had signed all; 0: not yet */
+	/* of the signatures of DNSKEY, CDS and CDNSKEY; seconds since 1970 */
+	uint32_t inception_s;
 	struct signing_key keys[SIGNING_KEYS_MAX]; /* the old one first */
 };
 

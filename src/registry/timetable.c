@@ -254,14 +254,55 @@ carry_out(struct signing *signing, const struct signing_order *order,
 	never("an order without a rule");
 }
 
+/* Whether two states publish the same DNSKEY, CDS and CDNSKEY sets. No order
+ * both adds and removes a key. */
+static bool
+has_same_key_sets(const struct signing *a, const struct signing *b)
+{
+	const struct signing_key *of_a = timetable_parent_key(a);
+	const struct signing_key *of_b = timetable_parent_key(b);
+
+	return a->n_keys == b->n_keys && a->is_leaving == b->is_leaving &&
+	    (of_a != NULL && of_b != NULL ? of_a->tag == of_b->tag :
+					    of_a == of_b);
+}
+
+/*
+ * Date the signatures of the key sets. A parent ignores a CDS whose signature
+ * is not newer than the last one that it saw (RFC 7344 6.2), so the inception
+ * rises with every change, and at the apex's turn. It falls only if it would
+ * lie in the future, where validators would reject the whole zone.
+ */
+static void
+date_key_sets(struct signing *signing, bool is_changed)
+{
+	const uint32_t turn = timetable_turn(signing,
+	    timetable_bucket((struct blob){ .data = NULL }));
+	const uint32_t due_s = timetable_inception_s(is_changed ?
+		signing->clock :
+		turn);
+
+	signing->inception_s += is_changed;
+	if (signing->inception_s > signing->clock * SIGNING_TICK_S)
+		signing->inception_s = timetable_inception_s(signing->clock);
+	else if (signing->inception_s < due_s)
+		signing->inception_s = due_s;
+}
+
 enum status
 timetable_apply(struct signing *signing, const struct signing_order *order,
     uint32_t now, struct reason *reason)
 {
+	const struct signing before = *signing;
 	const char *refusal = carry_out(signing, order, now);
 
-	if (refusal == NULL)
-		return OK;
-	reason_set(reason, "%s", refusal);
-	return ERR_REFUSED;
+	if (refusal != NULL) {
+		reason_set(reason, "%s", refusal);
+		return ERR_REFUSED;
+	}
+	if (signing->n_keys > 0)
+		date_key_sets(signing,
+		    order->verb == SIGNING_RESIGN ||
+			!has_same_key_sets(&before, signing));
+	return OK;
 }

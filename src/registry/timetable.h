@@ -33,6 +33,14 @@ unsigned timetable_bucket(struct blob owner);
 /* The last tick at which a bucket had its turn: the time of its signatures. */
 uint32_t timetable_turn(const struct signing *signing, unsigned bucket);
 
+/* The inception of signatures that are made at a tick, seconds since 1970. It
+ * wraps around (RFC 4034 3.1.5). */
+static inline uint32_t
+timetable_inception_s(uint32_t turn)
+{
+	return (turn - SIGNING_BACKDATE) * SIGNING_TICK_S;
+}
+
 /* The key that makes the signatures of that tick, except those of the keys'
  * own records, which all keys make. */
 const struct signing_key *timetable_key(const struct signing *signing,

@@ -160,6 +160,7 @@ tick__time_jumps__stalls_or_goes_back(void **state)
 	assert_int_equal(give(SIGNING_ROLL, far), OK);
 	assert_int_equal(give(SIGNING_TICK, START), OK);
 	assert_int_equal(signing.clock, START);
+	assert_int_equal(signing.inception_s, timetable_inception_s(START));
 	assert_int_equal(signing.keys[1].ready, START + 1 + ZONE_AGE);
 }
 
@@ -178,6 +179,46 @@ enable__while_leaving__stays_signed(void **state)
 	assert_int_equal(signing.keys[0].tag, 1);
 }
 
+/* The DNSKEY, CDS and CDNSKEY sets, as a number. */
+static uint64_t
+key_sets(void)
+{
+	const struct signing_key *parent = timetable_parent_key(&signing);
+	uint64_t sets = signing.is_leaving;
+
+	for (unsigned i = 0; i < signing.n_keys; i++)
+		sets = sets << 16 | signing.keys[i].tag;
+	return sets << 16 | (parent != NULL ? parent->tag : 0);
+}
+
+/* RFC 7344 6.2: whatever the operator does, also within one tick, the inception
+ * never falls, and it rises with each change. It is never in the future. */
+static void
+inception__key_sets_change__rises(void **state)
+{
+	uint32_t last_s = signing.inception_s;
+	uint64_t last_sets = key_sets();
+	uint32_t now = START;
+	struct random random = random_make(1);
+
+	(void)state;
+	for (unsigned i = 0; i < 5000; i++) {
+		if (random_below(&random, 4) == 0) {
+			now += random_below(&random, 400);
+			catch_up(now);
+		} else {
+			(void)give(SIGNING_RESIGN + random_below(&random, 7),
+			    now);
+		}
+		if (signing.n_keys == 0)
+			continue;
+		assert_in_range(signing.inception_s,
+		    last_s + (key_sets() != last_sets), now * SIGNING_TICK_S);
+		last_s = signing.inception_s;
+		last_sets = key_sets();
+	}
+}
+
 #define CASE(name) cmocka_unit_test_setup(name, setup)
 
 int
@@ -189,6 +230,7 @@ main(void)
 		CASE(roll_now__rollover_under_way__hurries_it),
 		CASE(tick__time_jumps__stalls_or_goes_back),
 		CASE(enable__while_leaving__stays_signed),
+		CASE(inception__key_sets_change__rises),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
