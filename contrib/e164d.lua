@@ -94,7 +94,7 @@ peer.fields = fields
 -- the rest of the body is shown as it is
 local bodies = {
 	[1] = { "group", 16, "registrar", 4, "version", 1, "purpose", 1,
-	    "", 1 },
+	    "", 5 },
 	[2] = { "refusal", 1 },
 	[16] = { "kind", 1, "flags", 1, "incarnation", 8, "start", 8,
 	    "other", 8, "start_proof", 16, "applied", 8, "applied_hash", 32,

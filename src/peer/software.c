@@ -6,4 +6,4 @@
 _Static_assert(sizeof PACKAGE_VERSION <= SOFTWARE_VERSION_MAX + 1,
     "the greeting has room for the version");
 
-const struct software software_own = { PACKAGE_VERSION };
+const struct software software_own = { .version = PACKAGE_VERSION };

@@ -402,7 +402,8 @@ open_peers(struct group *group, struct reason *reason)
 		.removed = on_removed,
 	};
 	struct peer_self self = { .tls = &group->tls,
-		.registrar = identity->id };
+		.registrar = identity->id,
+		.settings = settings_fingerprint(settings) };
 	char path[SETTINGS_PATH_MAX + 16];
 
 	snprintf(path, sizeof path, "%s/tls.pem", settings->state);
@@ -507,7 +508,7 @@ group_address(struct group *group, uint32_t registrar, struct net_address *out)
 struct software
 group_software(struct group *group, uint32_t registrar)
 {
-	return group == NULL ? (struct software){ "" } :
+	return group == NULL ? (struct software){ .version = "" } :
 			       peers_software(group->peers, registrar);
 }
 

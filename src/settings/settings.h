@@ -103,4 +103,11 @@ struct settings_changes {
 void settings_apply(struct settings *now, const struct settings *loaded,
     struct settings_changes *applied, struct settings_changes *waiting);
 
+/* The settings that must be equal on all registrars, or a client's result would
+ * depend on which one leads or answers. */
+#define SETTINGS_SHARED "keep, pool-low, guesses and tsig.sha1"
+
+/* A hash of their values, never 0. Any thread may call it. */
+uint32_t settings_fingerprint(const struct settings *settings);
+
 #endif

@@ -363,3 +363,16 @@ value_set_defaults(struct settings *out)
 		ensure(status == OK);
 	}
 }
+
+uint32_t
+settings_fingerprint(const struct settings *settings)
+{
+	const uint64_t values[] = { settings->keep_ms, settings->pool_low,
+		settings->guesses.wrong, settings->guesses.percent,
+		settings->is_sha1_allowed };
+	uint64_t hash = 0;
+
+	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)
+		hash = (hash + values[i]) * UINT64_C(0x9e3779b97f4a7c15);
+	return (uint32_t)(hash >> 32) | 1;
+}

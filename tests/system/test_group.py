@@ -475,6 +475,17 @@ class Newcomer(unittest.TestCase):
         group.stop()
 
 
+class Settings(unittest.TestCase):
+    def test_check_names_who_differs(self):
+        """With another retention period, undo depends on who leads."""
+        group = group_bed.Group(1)
+        self.addCleanup(group.stop)
+        group.add("r2", "--mirror", settings="archive: 5G\n")
+        group.add("r3", "--mirror", settings="keep: 1d\n")
+        bed.until("the warning", lambda: "settings differ at r3," in
+                  group.members[0].ctl("check", expect=None).stdout)
+
+
 class Latecomer(unittest.TestCase):
     """One that was cut off for weeks comes back."""
 

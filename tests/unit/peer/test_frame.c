@@ -110,7 +110,7 @@ greeting_read__hostile_version__refused(void **state)
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 	body.len = GREETING_MAX + 1; /* longer than it says */
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
-	bytes[22]++; /* too long */
+	bytes[26]++; /* too long */
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 }
 
