@@ -130,7 +130,7 @@ on_progress(void *arg, const char *what)
 
 	log_event(LOG_PROGRESS, LOG_FIELDS(fields));
 	if (server->service.writer != NULL)
-		return; /* systemd shows "serving" */
+		return; /* systemd shows "running" */
 	snprintf(line, sizeof line, "STATUS=%s", what);
 	systemd_tell(line);
 }

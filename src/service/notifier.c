@@ -386,13 +386,16 @@ notify(struct notifier *notifier, struct secondary *secondary,
 	send_message(notifier, &secondary->address, bytes, len);
 }
 
-/* Ask a secondary for its SOA. */
+/* Ask a secondary for its SOA. If it is not catching up, NOTIFY is due
+ * again. */
 static void
 query_soa(struct notifier *notifier, struct secondary *secondary,
     uint64_t now_ms)
 {
 	uint8_t bytes[SOA_QUERY_MAX];
 
+	if (secondary_check_remind(&secondary->check, now_ms))
+		secondary->has_answered = false;
 	if (secondary_check_ask(&secondary->check, now_ms))
 		log_secondary(LOG_SECONDARY_SILENT, secondary, "no SOA");
 	sec_random(&secondary->check_id, sizeof secondary->check_id);
@@ -609,8 +612,7 @@ notifier_destroy(struct notifier *notifier)
 
 enum status
 notifier_start(struct notifier **out, const struct dname *apex,
-    const struct tsig_env *tsig, struct publish *publish,
-    const struct settings *settings)
+    const struct tsig_env *tsig, struct publish *publish)
 {
 	static const int families[SOCKETS] = { AF_INET, AF_INET6 };
 	struct notifier *notifier = xcalloc(1, sizeof *notifier);
@@ -618,7 +620,6 @@ notifier_start(struct notifier **out, const struct dname *apex,
 	notifier->apex = apex;
 	notifier->env = tsig;
 	pthread_mutex_init(&notifier->mutex, NULL);
-	configure(notifier, settings);
 	for (int i = 0; i < SOCKETS; i++)
 		notifier->fds[i] = socket(families[i],
 		    SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -643,6 +644,18 @@ notifier_configure(struct notifier *notifier, const struct settings *settings)
 	configure(notifier, settings);
 	pthread_mutex_unlock(&notifier->mutex);
 	notifier_wake(notifier);
+}
+
+void
+notifier_mute(struct notifier *notifier)
+{
+	if (notifier == NULL)
+		return;
+	pthread_mutex_lock(&notifier->mutex);
+	notifier->configured.n = 0;
+	notifier->wants_name_servers = false;
+	notifier->is_changed = true;
+	pthread_mutex_unlock(&notifier->mutex);
 }
 
 void

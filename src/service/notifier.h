@@ -2,9 +2,9 @@
  * Sends NOTIFY (RFC 1996) to secondaries as soon as the zone has changed: to
  * those in the settings and, if the settings say so, to the name servers of the
  * zone. A secondary gets the next message when it has answered the last one, so
- * several changes may share a message. Without an answer the message is
- * repeated, with longer and longer pauses. The notifier has a thread of its
- * own.
+ * several changes may share a message. The message is repeated with back-off
+ * until the secondary has answered it and has caught up. The notifier has a
+ * thread of its own.
  */
 #ifndef SERVICE_NOTIFIER_H
 #define SERVICE_NOTIFIER_H
@@ -30,18 +30,22 @@ enum {
 struct notifier;
 
 /*
- * Start the thread.
+ * Start the thread. It sends nothing before notifier_configure.
  * @param apex, tsig, publish must outlive it.
- * @param settings name the secondaries; copied.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status notifier_start(struct notifier **out,
     const struct dname *apex, const struct tsig_env *tsig,
-    struct publish *publish, const struct settings *settings);
+    struct publish *publish);
 
-/* Copy the list of secondaries from new settings. Any thread may call it. */
+/* Copy the list of secondaries from the settings. The server must be listening,
+ * because secondaries react at once. Any thread may call it. */
 void notifier_configure(struct notifier *notifier,
     const struct settings *settings);
+
+/* Forget the secondaries, before the server stops listening. NULL is
+ * allowed. */
+void notifier_mute(struct notifier *notifier);
 
 /* A version with this serial was published. Any thread may call it. NULL is
  * allowed. */

@@ -179,7 +179,7 @@ reload_run(struct reload *reload, char **text)
 		if (fclose(out) != 0)
 			status = ERR_FULL;
 	}
-	systemd_tell("READY=1\nSTATUS=serving");
+	systemd_tell("READY=1\nSTATUS=running");
 	pthread_mutex_unlock(&reload->mutex);
 	return status;
 }

@@ -35,7 +35,8 @@ secondary_check_update(struct secondary_check *check, uint32_t there,
 	require(now_ms > 0);
 	check->serial = there;
 	check->asked_ms = 0;
-	if (serial_newer(there, here)) {
+	/* RFC 1982 3.2: at a distance of 2^31, ours is not newer either. */
+	if (there != here && !serial_newer(here, there)) {
 		check->since_ms = 0;
 		if (check->ahead_ms == 0)
 			check->ahead_ms = now_ms;
@@ -70,6 +71,26 @@ secondary_check_ask(struct secondary_check *check, uint64_t now_ms)
 	if (now_ms - check->asked_ms >= SECONDARY_BEHIND_MS)
 		check->state = SECONDARY_SILENT;
 	return check->state != before;
+}
+
+bool
+secondary_check_remind(struct secondary_check *check, uint64_t now_ms)
+{
+	uint64_t since_ms = check->since_ms != 0 ? check->since_ms :
+						   check->asked_ms;
+	uint64_t last_ms = check->reminded_ms > since_ms ? check->reminded_ms :
+							   since_ms;
+	/* Waiting as long again as before doubles the interval. */
+	uint64_t pause_ms = last_ms - since_ms;
+
+	if (pause_ms < SECONDARY_REMIND_MS)
+		pause_ms = SECONDARY_REMIND_MS;
+	if (pause_ms > SECONDARY_REMIND_MAX_MS)
+		pause_ms = SECONDARY_REMIND_MAX_MS;
+	if (since_ms == 0 || now_ms < last_ms + pause_ms)
+		return false;
+	check->reminded_ms = now_ms;
+	return true;
 }
 
 size_t

@@ -19,6 +19,9 @@ enum {
 	/* It is ahead if it has a newer serial for so long. For a moment it may
 	 * have one that it got from another registrar of the group. */
 	SECONDARY_NEWER_MS = 5 * 1000,
+	/* Shortest and longest interval between two reminders. */
+	SECONDARY_REMIND_MS = 1000,
+	SECONDARY_REMIND_MAX_MS = 60 * 1000,
 };
 
 enum secondary_state {
@@ -33,11 +36,12 @@ enum secondary_state {
 
 struct secondary_check {
 	enum secondary_state state;
-	uint32_t serial;   /* of the secondary */
-	uint32_t awaited;  /* a serial that it lacked ... */
-	uint64_t since_ms; /* ... at this time; 0: it lacked none */
-	uint64_t ahead_ms; /* since when it is newer; 0: it is not */
-	uint64_t asked_ms; /* first query that got no serial; 0: none */
+	uint32_t serial;      /* of the secondary */
+	uint32_t awaited;     /* a serial that it lacked ... */
+	uint64_t since_ms;    /* ... at this time; 0: it lacked none */
+	uint64_t ahead_ms;    /* since when it is newer; 0: it is not */
+	uint64_t asked_ms;    /* first query that got no serial; 0: none */
+	uint64_t reminded_ms; /* time of the last reminder */
 };
 
 /* Name of a state, as in `status --json`. */
@@ -55,6 +59,15 @@ bool secondary_check_update(struct secondary_check *check, uint32_t there,
 /* Note that the secondary is asked for its serial. Parameter and result as
  * above. */
 bool secondary_check_ask(struct secondary_check *check, uint64_t now_ms);
+
+/*
+ * Decide whether to repeat a NOTIFY that the secondary has acknowledged. Its
+ * transfer may have failed, and it would then wait for the SOA's RETRY. It is
+ * reminded, with exponential back-off, while it lacks a serial or reports none.
+ * One that is ahead is not: it would ignore the NOTIFY. Call this before
+ * secondary_check_ask.
+ */
+bool secondary_check_remind(struct secondary_check *check, uint64_t now_ms);
 
 /* Write a query for the SOA of the zone. @param out SOA_QUERY_MAX bytes.
  * @return its length. */

@@ -115,7 +115,7 @@ class Notify(unittest.TestCase):
         os.unlink(os.path.join(self.registrar.state, "store", "RUNNING"))
         manager = Manager(self.path)
         self.start()
-        manager.until("STATUS=serving")
+        manager.until("STATUS=running")
         self.registrar.ctl("pool", "open", "1201")
         self.assertIn("checking the store", self.registrar.log_text())
         self.assertNotIn("STATUS=checking the store", manager.rest())

@@ -243,6 +243,12 @@ def notification(secondary):
             return data, sender
 
 
+def soa_answer(query, serial):
+    return (query[:2] + b"\x84\0\0\1\0\1" + query[8:] +
+            b"\xc0\x0c\0\6\0\1\0\0\0\0\0\x16\0\0" +
+            serial.to_bytes(4, "big") + bytes(16))
+
+
 class Notify(unittest.TestCase):
     """A socket that plays the secondary."""
 
@@ -277,19 +283,47 @@ class Notify(unittest.TestCase):
         answer = update_bed.send(self.registrar.address, message)
         self.assertEqual(answer.rcode, "NOERROR", answer)
 
+    def follow(self, serial, ring=None):
+        """Answer the next message as a secondary with this serial. Returns
+        whether it was a NOTIFY."""
+        data, sender = self.secondary.recvfrom(4096)
+        message = dns.message.from_wire(data, keyring=ring)
+        if message.opcode() == dns.opcode.NOTIFY:
+            self.answer(message, sender)
+            return True
+        self.secondary.sendto(soa_answer(data, serial), sender)
+        return False
+
     def silence(self, ring=None):
-        """It was answered and says no more; one message may have crossed the
-        answer. Unanswered there would be two in this time."""
-        end = time.monotonic() + 7
-        crossed = 0
-        while select.select([self.secondary], [], [],
-                            max(0, end - time.monotonic()))[0]:
-            data, sender = self.secondary.recvfrom(4096)
-            message = dns.message.from_wire(data, keyring=ring)
-            if message.opcode() == dns.opcode.NOTIFY:
-                self.answer(message, sender)
-                crossed += 1
-        self.assertLess(crossed, 2)
+        """A secondary that has answered and caught up is left alone, once the
+        messages that crossed its answers have arrived: for three polls."""
+        serial = self.registrar.status()["serial"]
+        heard = []
+        while heard[-3:] != [False] * 3:
+            heard.append(self.follow(serial, ring))
+            self.assertLess(heard.count(True), 4)
+
+    @bed.slow
+    def test_until_caught_up(self):
+        """A secondary that acknowledges NOTIFY but stays behind gets more."""
+        serial = self.registrar.status()["serial"]
+        heard = []
+        while heard.count(True) < 3:
+            heard.append(self.follow(serial - 1))
+            self.assertLess(len(heard), 12)
+
+    def test_not_before_listening(self):
+        """A registrar that cannot open its port announces nothing."""
+        self.registrar.stop()
+        while select.select([self.secondary], [], [], 0)[0]:
+            self.secondary.recv(4096)
+        with socket.socket(type=socket.SOCK_DGRAM) as other:
+            other.bind(self.registrar.address)
+            self.assertEqual(self.registrar.launch().child.wait(bed.PATIENCE),
+                             1)
+        self.assertFalse(select.select([self.secondary], [], [], 0)[0])
+        self.registrar.start()
+        self.hear()
 
     @bed.slow
     def test_until_answered(self):
@@ -361,9 +395,7 @@ class Source(unittest.TestCase):
                 answer = bytearray(query)
                 answer[2] |= 0x80
                 if query[2] >> 3 & 15 == 0:
-                    answer[7] = 1
-                    answer += (b"\xc0\x0c\0\6\0\1\0\0\0\0\0\x16\0\0" +
-                               (1000).to_bytes(4, "big") + bytes(16))
+                    answer = soa_answer(query, 1000)
                 secondary.sendto(answer, sender)
                 return registrar.status()["secondaries"] == [
                     {"address": address, "state": "newer", "serial": 1000}]

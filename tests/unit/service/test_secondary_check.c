@@ -5,6 +5,7 @@
 
 #include "service/secondary_check.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* Rule: a secondary is behind if it lacks a serial for a minute. One that
@@ -29,8 +30,8 @@ secondary_check_update__lacks_a_serial__behind_after_a_minute(void **state)
 	assert_int_equal(check.state, SECONDARY_CURRENT);
 }
 
-/* Rule: a serial that stays newer for five seconds is reported, in the arithmetic
- * of RFC 1982. */
+/* Rule: a serial that stays newer for five seconds is reported, in the
+ * arithmetic of RFC 1982. */
 static void
 secondary_check_update__newer_serial__newer(void **state)
 {
@@ -45,7 +46,8 @@ secondary_check_update__newer_serial__newer(void **state)
 	assert_int_equal(check.state, SECONDARY_CURRENT);
 }
 
-/* Rule: a secondary that is down, or answers SERVFAIL, does not stay current. */
+/* Rule: a secondary that is down, or answers SERVFAIL, does not stay
+ * current. */
 static void
 secondary_check_ask__no_serial_for_a_minute__silent(void **state)
 {
@@ -61,6 +63,46 @@ secondary_check_ask__no_serial_for_a_minute__silent(void **state)
 	assert_false(secondary_check_ask(&check, 80000));
 	assert_true(secondary_check_update(&check, 5, 5, 80001));
 	assert_int_equal(check.state, SECONDARY_CURRENT);
+}
+
+/* Poll every 2 s while our serial is 9. @param there 0: no answer. @return the
+ * seconds at which the secondary is reminded. */
+static const char *
+reminders(struct secondary_check *check, uint32_t there, unsigned from_s,
+    unsigned to_s)
+{
+	static char text[256];
+	size_t len = 0;
+
+	text[0] = '\0';
+	for (unsigned s = from_s; s < to_s; s += 2) {
+		if (secondary_check_remind(check, s * 1000))
+			len += (size_t)snprintf(text + len, sizeof text - len,
+			    " %u", s - from_s);
+		(void)secondary_check_ask(check, s * 1000);
+		if (there != 0)
+			(void)secondary_check_update(check, there, 9, s * 1000);
+	}
+	return text;
+}
+
+/* Rule: NOTIFY is repeated with back-off while a secondary is behind or has no
+ * zone, but not when it is current or ahead. */
+static void
+secondary_check_remind__behind__backs_off(void **state)
+{
+	struct secondary_check check = { .state = SECONDARY_UNKNOWN };
+	const char *doubling = " 2 4 8 16 32 64 124 184";
+
+	(void)state;
+	assert_string_equal(reminders(&check, 9, 2, 200), "");
+	assert_string_equal(reminders(&check, 8, 200, 400), doubling);
+	assert_string_equal(reminders(&check, 9, 400, 600), "");
+	assert_string_equal(reminders(&check, 0, 600, 800), doubling);
+	assert_string_equal(reminders(&check, 10, 800, 1000), "");
+	/* RFC 1982 3.2: this serial is neither older nor newer */
+	assert_string_equal(reminders(&check, 0x80000009, 1000, 1200), "");
+	assert_int_equal(check.state, SECONDARY_NEWER);
 }
 
 /* Rule: only the answer to our own query counts, and only with an SOA. */
@@ -99,6 +141,7 @@ main(void)
 		cmocka_unit_test(secondary_check_update__newer_serial__newer),
 		cmocka_unit_test(
 		    secondary_check_ask__no_serial_for_a_minute__silent),
+		cmocka_unit_test(secondary_check_remind__behind__backs_off),
 		cmocka_unit_test(soa_answer_read__other_messages__refused),
 	};
 
