@@ -15,11 +15,15 @@ edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 	out->flags = (uint16_t)ttl;
 	/* RFC 6891 6.2.3: values below 512 must be treated as 512 */
 	out->udp_size = class_ < EDNS_UDP_PLAIN ? EDNS_UDP_PLAIN : class_;
+	out->has_padding = false;
 	out->cookie = NULL;
 	while (reader_left(&r) > 0) {
 		const uint8_t *option = r.pos;
-		if (read_u16(&r) == EDNS_OPTION_COOKIE && out->cookie == NULL)
+		uint16_t code = read_u16(&r);
+		if (code == EDNS_OPTION_COOKIE && out->cookie == NULL)
 			out->cookie = option;
+		if (code == EDNS_OPTION_PADDING)
+			out->has_padding = true;
 		reader_take(&r, read_u16(&r));
 	}
 	return r.bad ? ERR_MALFORMED : OK;
@@ -59,4 +63,19 @@ edns_add_option(struct writer *w, uint16_t code, struct blob data)
 	if (!w->bad)
 		put_u16(w->start + EDNS_LEN - 2,
 		    (uint16_t)(writer_len(w) - EDNS_LEN));
+}
+
+void
+edns_pad(struct writer *w, size_t others)
+{
+	static const uint8_t zeros[EDNS_PAD_BLOCK];
+	size_t room = (size_t)(w->end - w->pos);
+	size_t len = others + writer_len(w) + EDNS_OPTION_HEAD;
+	size_t n = (EDNS_PAD_BLOCK - len % EDNS_PAD_BLOCK) % EDNS_PAD_BLOCK;
+
+	if (room < EDNS_OPTION_HEAD)
+		return;
+	room -= EDNS_OPTION_HEAD;
+	edns_add_option(w, EDNS_OPTION_PADDING,
+	    (struct blob){ zeros, n < room ? n : room });
 }

@@ -1,7 +1,7 @@
 /*
  * EDNS(0): the OPT pseudo record (RFC 6891) and extended errors (RFC 8914). Of
- * a client's options we use the PIN and the cookie, and ignore all others
- * (6.1.2).
+ * a client's options we use the PIN, the cookie and padding, and ignore all
+ * others (6.1.2).
  *
  *	0  1  owner: the root
  *	1  2  TYPE 41
@@ -27,12 +27,14 @@ enum {
 	EDNS_TEXT_MAX = 400,  /* bytes of text in an extended error */
 	EDNS_UDP_PLAIN = 512, /* bytes over UDP without EDNS (RFC 1035 4.2.1) */
 	EDNS_UDP_SIZE = 1232, /* our own: never fragmented on the way */
+	EDNS_PAD_BLOCK = 468, /* bytes; RFC 8467 4.1 */
 	EDNS_FLAG_DO = 0x8000,
 	EDNS_VERSION = 0,
-	EDNS_OPTION_HEAD = 4,    /* bytes of code and length */
-	EDNS_OPTION_COOKIE = 10, /* RFC 7873 4 */
-	EDNS_OPTION_ERROR = 15,  /* RFC 8914 2 */
-	EDNS_OPTION_PIN = 65164, /* local use, RFC 6891 9 */
+	EDNS_OPTION_HEAD = 4,     /* bytes of code and length */
+	EDNS_OPTION_COOKIE = 10,  /* RFC 7873 4 */
+	EDNS_OPTION_PADDING = 12, /* RFC 7830 3 */
+	EDNS_OPTION_ERROR = 15,   /* RFC 8914 2 */
+	EDNS_OPTION_PIN = 65164,  /* local use, RFC 6891 9 */
 };
 
 /* Codes of extended errors that we send (RFC 8914 4). */
@@ -51,6 +53,7 @@ struct edns {
 	uint8_t version;   /* if above EDNS_VERSION: answer BADVERS */
 	uint16_t flags;    /* EDNS_FLAG_DO, and any others */
 	uint16_t udp_size; /* bytes, at least EDNS_UDP_PLAIN (6.2.3) */
+	bool has_padding;
 	const uint8_t *cookie; /* the first such option, at its code; or NULL */
 };
 
@@ -77,5 +80,13 @@ void edns_write(struct writer *w, const struct edns *query, uint16_t rcode,
 /* Add an option to the OPT record that edns_write has written.
  * @param w begins with that record, and ends with it. */
 void edns_add_option(struct writer *w, uint16_t code, struct blob data);
+
+/*
+ * Add padding as the last option, so that the message is a multiple of
+ * EDNS_PAD_BLOCK bytes long, or as long as w allows.
+ * @param w as in edns_add_option.
+ * @param others bytes of the message outside the OPT record, its TSIG included.
+ */
+void edns_pad(struct writer *w, size_t others);
 
 #endif

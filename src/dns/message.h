@@ -59,6 +59,7 @@ struct message {
 	uint8_t qname_len; /* bytes of QNAME, which begins at MESSAGE_HEADER */
 	uint16_t qtype;
 	uint16_t qclass;
+	bool is_encrypted; /* it came over TLS; set after message_parse */
 	struct edns edns;
 	size_t tsig; /* offset of the TSIG record, the last one; 0: none */
 };
@@ -67,6 +68,14 @@ static inline unsigned
 message_opcode(const struct message *message)
 {
 	return (message->flags & FLAG_OPCODE) >> 11;
+}
+
+/* Whether to pad the answer (RFC 7830 4). In clear text that would only add
+ * to amplification (6). */
+static inline bool
+message_wants_padding(const struct message *message)
+{
+	return message->is_encrypted && message->edns.has_padding;
 }
 
 /* The question's name, uncompressed. qname_len must be above 0. */

@@ -31,6 +31,7 @@ reply_init(struct reply *reply, const struct message *query, uint8_t *out,
 	reply->cookie = NULL;
 	reply->flags = (uint16_t)(FLAG_QR |
 	    (query->flags & (FLAG_OPCODE | FLAG_RD | FLAG_CD)));
+	reply->tsig_len = 0;
 	memset(reply->counts, 0, sizeof reply->counts);
 	reply->names.n = 0;
 	if (query->edns.is_present)
@@ -322,6 +323,8 @@ finish_edns(struct reply *reply, uint16_t rcode, enum edns_error error,
 	if (reply->cookie != NULL)
 		edns_add_option(&w, EDNS_OPTION_COOKIE,
 		    (struct blob){ reply->cookie, COOKIE_LEN });
+	if (message_wants_padding(reply->query))
+		edns_pad(&w, reply->len + reply->tsig_len);
 	ensure(!w.bad);
 	reply->len += writer_len(&w);
 	reply->counts[SECTION_ADDITIONAL]++;

@@ -40,6 +40,7 @@ struct reply {
 	const struct message *query;
 	const uint8_t *cookie; /* COOKIE_LEN bytes for OPT; NULL: none */
 	uint16_t flags;        /* QR, AA, TC, ...; without the RCODE */
+	uint16_t tsig_len; /* bytes that will follow OPT; padding counts them */
 	uint16_t counts[SECTIONS];
 	struct reply_names names; /* empty until a record is compressed */
 };

@@ -146,6 +146,13 @@ tsig_write_error(struct writer *message, const struct tsig *request,
 		message->bad = true;
 }
 
+size_t
+tsig_error_room(const struct tsig *request)
+{
+	return (size_t)RECORD_FIXED + TSIG_FIXED + request->key.len +
+	    request->algorithm.len;
+}
+
 /* --- the MAC */
 
 /* Write a name in lower case. */
@@ -351,7 +358,8 @@ tsig_room(const struct tsig_state *state)
 {
 	const struct tsig_key *key = state->key;
 
-	size_t fixed = RECORD_FIXED + TSIG_FIXED + OTHER_TIME;
+	size_t fixed = RECORD_FIXED + TSIG_FIXED +
+	    (state->error == RCODE_BADTIME ? OTHER_TIME : 0);
 
 	return fixed + key->name.len + strlen(mac_name(key->algorithm)) + 2 +
 	    mac_len(key->algorithm);

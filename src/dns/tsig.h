@@ -98,7 +98,7 @@ MUST_CHECK enum status tsig_check(struct tsig_state *out,
  */
 MUST_CHECK bool tsig_check_time(struct tsig_state *state, uint64_t now_s);
 
-/* Most bytes that signing the answer adds to it. */
+/* Bytes that signing the answer adds to it; they depend on state->error. */
 size_t tsig_room(const struct tsig_state *state);
 
 /*
@@ -126,6 +126,9 @@ MUST_CHECK enum status tsig_sign_next(struct writer *message,
  */
 void tsig_write_error(struct writer *message, const struct tsig *request,
     uint16_t error);
+
+/* Bytes that tsig_write_error adds. */
+size_t tsig_error_room(const struct tsig *request);
 
 /*
  * Sign a request of our own.

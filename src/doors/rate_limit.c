@@ -1,6 +1,11 @@
 /*
  * A table of counts. Each is one word, so that one atomic operation changes it:
  * the second in its upper half, the answers of that second in the lower.
+ *
+ * The signatures that were seen are in Bloom filters, one for each span of
+ * their Time Signed. All bits of a signature are in one word. The top of the
+ * word says in which cycle through the filters they were set, so nothing needs
+ * clearing.
  */
 #include "doors/rate_limit.h"
 
@@ -14,13 +19,22 @@ enum {
 	    18,       /* 2 MiB, which are not touched while the limit is off */
 	IPV4_LEN = 3, /* bytes of a network */
 	IPV6_LEN = 7,
+	SPAN_S = 64,
+	FILTERS = 16,
+	FILTER_WORDS = 1 << 15, /* 4 MiB in all, touched only by signatures */
+	WORD_BITS = 48,         /* below the cycle */
+	MAC_BITS = 4,           /* that one signature sets */
 };
+
+_Static_assert((FILTERS - 1) * SPAN_S > 2 * TSIG_FUDGE_S,
+    "a filter is reused only when its signatures have expired");
 
 struct rate_limit {
 	_Atomic unsigned answers;
 	_Atomic unsigned slip;
 	uint64_t factor; /* of the hash; odd */
 	_Atomic uint64_t counts[1 << TABLE_BITS];
+	_Atomic uint64_t seen[FILTERS][FILTER_WORDS];
 };
 
 struct rate_limit *
@@ -49,6 +63,27 @@ bool
 rate_limit_is_on(const struct rate_limit *limit)
 {
 	return limit->answers > 0;
+}
+
+bool
+rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig)
+{
+	/* A MAC is as good as a keyed hash. */
+	const uint64_t span = tsig->time_signed_s / SPAN_S;
+	_Atomic uint64_t *word =
+	    &limit->seen[span % FILTERS][get_u16(tsig->mac) % FILTER_WORDS];
+	const uint64_t cycle = span / FILTERS << WORD_BITS;
+	uint64_t bits = cycle;
+
+	for (unsigned i = 0; i < MAC_BITS; i++)
+		bits |= UINT64_C(1) << tsig->mac[2 + i] % WORD_BITS;
+	uint64_t old = atomic_load(word);
+	uint64_t next;
+	do {
+		next = (old ^ cycle) >> WORD_BITS == 0 ? old | bits : bits;
+	} while (next != old &&
+	    !atomic_compare_exchange_weak(word, &old, next));
+	return next != old;
 }
 
 /* Add one to a count. @return the answers of this second, with this one. */

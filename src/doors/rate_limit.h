@@ -33,6 +33,13 @@ void rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip);
 /* Whether there is a limit. */
 bool rate_limit_is_on(const struct rate_limit *limit);
 
+/*
+ * Whether a message with a valid signature is exempt from the limit. It is so
+ * only once: whoever has captured it can replay it from a forged address for as
+ * long as its time is valid. Rarely a new message is mistaken for a replay.
+ */
+bool rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig);
+
 /* Count one answer to a client. @param now_s seconds of any clock. */
 enum query_pace rate_limit_count(struct rate_limit *limit,
     const struct client_key *client, uint64_t now_s);

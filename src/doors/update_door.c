@@ -81,6 +81,7 @@ struct update_door {
 struct arrival {
 	const struct net_origin *origin;
 	struct message message;
+	struct tsig_state *tsig; /* for the caller */
 	uint8_t *out;
 	size_t cap;
 };
@@ -289,14 +290,19 @@ refuse_unverified(struct update_door *door, const struct arrival *arrival,
 size_t
 update_door_take(struct update_door *door, const struct keyring *keyring,
     const struct net_origin *origin, const uint8_t *in, size_t in_len,
-    uint8_t *out, size_t cap)
+    uint8_t *out, size_t cap, struct tsig_state *tsig)
 {
-	struct arrival arrival = { .origin = origin, .out = out, .cap = cap };
+	struct arrival arrival = {
+		.origin = origin, .tsig = tsig, .out = out, .cap = cap
+	};
 
+	tsig->error = RCODE_BADKEY;
 	if (in_len < MESSAGE_HEADER || (in[2] & (FLAG_QR >> 8)) != 0)
 		return 0; /* responses are never answered */
 	counter_add(&door->counters->received, 1);
-	if (message_parse(&arrival.message, in, in_len) != OK)
+	enum status status = message_parse(&arrival.message, in, in_len);
+	arrival.message.is_encrypted = net_origin_is_tls(origin);
+	if (status != OK)
 		return write_answer(door->env, &arrival.message, NULL,
 		    refuse_unverified(door, &arrival, NULL, CAUSE_FORMAT,
 			cause_text(CAUSE_FORMAT)),
@@ -371,7 +377,7 @@ on_signed(struct update_door *door, const struct keyring *keyring,
 			"BADSIG: signed with another secret");
 		/* these answers are never signed (RFC 8945 5.3.2) */
 		size_t len = update_reply(m, &answer, arrival->out,
-		    arrival->cap, TSIG_LEN_MAX);
+		    arrival->cap, tsig_error_room(&tsig));
 		struct writer w = writer_make(arrival->out, arrival->cap);
 		w.pos += len;
 		tsig_write_error(&w, &tsig, state.error);
@@ -387,6 +393,7 @@ on_signed(struct update_door *door, const struct keyring *keyring,
 			      "BADTRUNC: too little of the MAC");
 		goto refused;
 	}
+	*arrival->tsig = state;
 	answer = bad_version;
 	if (m->edns.version <= EDNS_VERSION)
 		return on_verified(door, arrival, &state, key);

@@ -65,12 +65,14 @@ void update_door_destroy(struct update_door *door);
  * @param keyring the keys in force; NULL: none.
  * @param in in_len bytes.
  * @param out room for an answer, cap bytes, at least UPDATE_REPLY_MAX.
+ * @param tsig out: its error is RCODE_NOERROR if the message has a correct MAC.
+ * The time is not checked.
  * @return length of the answer; 0 if it comes later, or if the message gets
  * none.
  */
 size_t update_door_take(struct update_door *door, const struct keyring *keyring,
     const struct net_origin *origin, const uint8_t *in, size_t in_len,
-    uint8_t *out, size_t cap);
+    uint8_t *out, size_t cap, struct tsig_state *tsig);
 
 /* Answer SERVFAIL to updates that have waited for UPDATE_HELD_MS. The query
  * thread calls this several times a second while it has tickets. */

@@ -25,7 +25,6 @@ struct job {
 	struct whois_door *door;
 	struct whois_asker asker;
 	struct net_ticket *ticket;
-	enum query_transport transport;
 	enum query_zone zone;
 	struct owner owner;
 	struct past_reader reader;
@@ -116,7 +115,7 @@ find_free(struct job *job)
 		return ERR_BUSY;
 	sec_random(&random, sizeof random);
 	free_find(&job->whois, &job->arena, version, owner_blob(&job->owner),
-	    job->transport == QUERY_TCP ? FREE_TCP : FREE_UDP, random);
+	    job->asker.transport != QUERY_UDP ? FREE_TCP : FREE_UDP, random);
 	publish_unpin(service->publish, version);
 	return OK;
 }
@@ -191,16 +190,17 @@ resume(struct deferred *deferred)
 	struct job *job = (struct job *)deferred;
 	struct query_view view = *job->asker.view;
 	struct query_result result;
-	size_t cap = job->transport == QUERY_TCP ? NET_TCP_MAX : NET_UDP_ROOM;
+	size_t cap = job->asker.transport != QUERY_UDP ? NET_TCP_MAX :
+							 NET_UDP_ROOM;
 	uint8_t *out = arena_alloc(&job->arena, cap);
 
 	view.whois = &job->whois;
 	view.admitted = &job->cookie;
 	if (job->status != OK)
 		view.version = NULL; /* makes the answer SERVFAIL */
-	size_t len = query_answer(job->door->env, &view, job->transport,
+	size_t len = query_answer(job->door->env, &view, job->asker.transport,
 	    job->message, job->message_len, out, cap, &result);
-	query_count(job->asker.counters, job->transport, &result, len);
+	query_count(job->asker.counters, job->asker.transport, &result, len);
 	if (len > 0)
 		net_reply(job->ticket, out, len);
 	net_release(job->ticket);
@@ -251,8 +251,6 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 	if (job == NULL)
 		return ERR_BUSY;
 	job->asker = *asker;
-	job->transport = net_origin_transport(origin) == NET_TCP ? QUERY_TCP :
-								   QUERY_UDP;
 	job->zone = wanted->whois_zone;
 	job->owner = wanted->whois_owner;
 	job->reader = wanted->reader;

@@ -36,6 +36,7 @@ struct whois_asker {
 	const struct query_view *view; /* set while resume() runs */
 	struct query_counters *counters;
 	struct user_worker *users;
+	enum query_transport transport;
 };
 
 /*

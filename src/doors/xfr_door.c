@@ -460,6 +460,7 @@ xfr_door_take(struct xfr_door *door, const struct query_view *view,
 	transfer->door = door;
 	arena_init(&transfer->arena);
 	keep_query(transfer, view, in, wanted);
+	transfer->message.is_encrypted = net_origin_is_tls(origin);
 	if (take_room(transfer))
 		transfer->ticket = net_lend(origin, &transfer->deferred);
 	if (transfer->ticket != NULL)

@@ -100,6 +100,9 @@ struct net_service {
 /* The transport over which a message came. DNS over TLS counts as TCP. */
 enum net_transport net_origin_transport(const struct net_origin *origin);
 
+/* Whether the message came over TLS, to us or to a proxy. */
+bool net_origin_is_tls(const struct net_origin *origin);
+
 /* Whether nobody else can have read the message: it came over TLS, or between
  * two loopback addresses and not through a proxy. Costs a system call. */
 bool net_origin_is_private(const struct net_origin *origin);

@@ -275,6 +275,13 @@ client_of(const struct net_origin *origin, struct sockaddr_storage *out)
 }
 
 bool
+net_origin_is_tls(const struct net_origin *origin)
+{
+	return origin->transport == NET_TCP && origin->conn->relayed != NULL &&
+	    origin->conn->relayed->is_tls;
+}
+
+bool
 net_origin_is_private(const struct net_origin *origin)
 {
 	struct net_address client = { .len = 0 };

@@ -23,7 +23,8 @@ read_cookie(struct cookie *out, const struct query_view *view,
 
 enum admission
 admission_judge(const struct query_view *view, enum query_transport transport,
-    struct reply *reply, bool is_parsed, struct cookie *cookie, uint16_t *rcode)
+    struct reply *reply, bool is_parsed, const struct tsig_state *tsig,
+    struct cookie *cookie, uint16_t *rcode)
 {
 	const struct query_client *client = view->client;
 	enum query_pace pace = PACE_ANSWER;
@@ -35,7 +36,7 @@ admission_judge(const struct query_view *view, enum query_transport transport,
 			read_cookie(cookie, view, &reply->query->edns);
 		if (client->pace != NULL && transport == QUERY_UDP &&
 		    cookie->kind != COOKIE_VALID)
-			pace = client->pace(client->arg);
+			pace = client->pace(client->arg, tsig);
 	}
 	if (pace == PACE_DROP)
 		return NOT_ANSWERED;

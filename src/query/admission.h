@@ -21,11 +21,12 @@ enum admission {
  * against the limit. Call it before the name is looked up.
  * @param reply has no records yet; may get TC.
  * @param is_parsed false: the message is malformed, so its cookie is ignored.
+ * @param tsig the valid signature of the query, or NULL.
  * @param cookie out; must live until the reply is finished.
  * @param rcode in: that of the answer so far; out: with TURNED_AWAY.
  */
 enum admission admission_judge(const struct query_view *view,
     enum query_transport transport, struct reply *reply, bool is_parsed,
-    struct cookie *cookie, uint16_t *rcode);
+    const struct tsig_state *tsig, struct cookie *cookie, uint16_t *rcode);
 
 #endif

@@ -67,7 +67,7 @@ query_count(struct query_counters *counters, enum query_transport transport,
 {
 	struct counter *c = counters->counters;
 
-	counter_add(&c[transport == QUERY_TCP ? QUERY_COUNTER_tcp :
+	counter_add(&c[transport != QUERY_UDP ? QUERY_COUNTER_tcp :
 						QUERY_COUNTER_udp],
 	    1);
 	if (len == 0) {

@@ -43,10 +43,14 @@ signature_check(struct signature *out, const struct query_env *env,
 void
 signature_reserve(const struct signature *signature, struct reply *reply)
 {
-	if (signature->kind != SIGNATURE_GOOD &&
-	    signature->kind != SIGNATURE_LATE)
+	if (signature->kind == SIGNATURE_NONE)
 		return;
+	if (signature->kind == SIGNATURE_UNKNOWN) { /* sent only if it fits */
+		reply->tsig_len = (uint16_t)tsig_error_room(&signature->tsig);
+		return;
+	}
 	size_t room = tsig_room(&signature->state);
+	reply->tsig_len = (uint16_t)room;
 	size_t limit = reply->limit > room ? reply->limit - room : 0;
 	reply->limit = limit > reply->len ? limit : reply->len;
 }

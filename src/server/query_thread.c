@@ -39,22 +39,39 @@ client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
 	return net_origin_host(own->origin, out);
 }
 
+/* Name a client that is limited. Each thread does that once a second at most,
+ * so that a flood does not contend for the log's mutex. */
+static void
+log_limited(struct query_thread *own)
+{
+	char client[NET_ADDRESS_TEXT];
+
+	if (own->limited_s == own->view.now_s)
+		return;
+	own->limited_s = own->view.now_s;
+	const struct log_field fields[] = { log_text("client",
+	    net_origin_format(client, sizeof client, own->origin)) };
+	log_event(LOG_RATE_LIMITED, LOG_FIELDS(fields));
+}
+
 static enum query_pace
-client_pace(void *arg)
+client_pace(void *arg, const struct tsig_state *tsig)
 {
 	struct query_thread *own = arg;
-	const struct client_key client = net_origin_client(own->origin);
+	struct rate_limit *limit = own->server->rate_limit;
 
-	enum query_pace pace = rate_limit_count(own->server->rate_limit,
-	    &client, own->view.now_s);
-	if (pace == PACE_SLIP)
-		counter_add(&own->figures->queries
-				 .counters[QUERY_COUNTER_slipped],
-		    1);
-	if (pace == PACE_DROP)
-		counter_add(&own->figures->queries
-				 .counters[QUERY_COUNTER_dropped],
-		    1);
+	if (tsig != NULL && rate_limit_exempt(limit, tsig))
+		return PACE_ANSWER;
+	const struct client_key client = net_origin_client(own->origin);
+	enum query_pace pace = rate_limit_count(limit, &client,
+	    own->view.now_s);
+	if (pace == PACE_ANSWER)
+		return pace;
+	counter_add(&own->figures->queries
+			 .counters[pace == PACE_SLIP ? QUERY_COUNTER_slipped :
+						       QUERY_COUNTER_dropped],
+	    1);
+	log_limited(own);
 	return pace;
 }
 
@@ -178,6 +195,14 @@ thread_wake(void *thread_arg)
 	publish_wake(own->reader);
 }
 
+static enum query_transport
+transport_of(const struct net_origin *origin)
+{
+	if (net_origin_transport(origin) == NET_UDP)
+		return QUERY_UDP;
+	return net_origin_is_tls(origin) ? QUERY_TLS : QUERY_TCP;
+}
+
 /* A table for a key may take seconds, so the public's tables go another way. */
 static struct whois_door *
 door_for(const struct server *server, const struct query_result *wanted)
@@ -201,6 +226,7 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 		.view = &own->view,
 		.counters = &own->figures->queries,
 		.users = own->server->users,
+		.transport = transport_of(origin),
 	};
 	const struct blob query = { in, in_len };
 
@@ -244,14 +270,16 @@ static size_t
 answer_update(struct query_thread *own, const uint8_t *in, size_t in_len,
     uint8_t *out, size_t cap)
 {
+	struct tsig_state tsig;
 	size_t len = update_door_take(own->update, own->view.keyring,
-	    own->origin, in, in_len, out, cap);
+	    own->origin, in, in_len, out, cap, &tsig);
 
-	if (len > 0 && own->client.pace != NULL &&
-	    net_origin_transport(own->origin) == NET_UDP &&
-	    client_pace(own) == PACE_DROP)
-		return 0;
-	return len;
+	if (len == 0 || own->client.pace == NULL ||
+	    net_origin_transport(own->origin) != NET_UDP)
+		return len;
+	bool is_valid = tsig.error == RCODE_NOERROR &&
+	    tsig_check_time(&tsig, own->view.now_s);
+	return client_pace(own, is_valid ? &tsig : NULL) == PACE_DROP ? 0 : len;
 }
 
 static size_t
@@ -259,15 +287,13 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
     size_t in_len, uint8_t *out, size_t cap)
 {
 	struct query_thread *own = thread_arg;
-	enum query_transport kind = net_origin_transport(origin) == NET_TCP ?
-	    QUERY_TCP :
-	    QUERY_UDP;
+	enum query_transport kind = transport_of(origin);
 	struct query_result result UNINITIALIZED;
 
 	own->origin = origin;
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
 		return answer_update(own, in, in_len, out, cap);
-	if (kind == QUERY_TCP &&
+	if (kind != QUERY_UDP &&
 	    metrics_door_take(own->server->metrics, origin,
 		(struct blob){ in, in_len }))
 		return 0;

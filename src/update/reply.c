@@ -35,10 +35,11 @@ update_reply(const struct message *m, const struct update_answer *answer,
 	struct reply reply;
 
 	reply_init(&reply, m, out, cap, cap - room);
+	reply.tsig_len = (uint16_t)room;
 	/* RFC 6891 6.2.3: shorten the text to what the client can receive */
 	size_t rest = EDNS_LEN + room;
 	size_t limit = m->edns.udp_size > rest ? m->edns.udp_size - rest : 0;
-	if (limit < reply.limit)
+	if (limit < reply.limit && !m->is_encrypted)
 		reply.limit = limit > reply.len ? limit : reply.len;
 	return reply_finish_with_text(&reply, answer->rcode, error_of(answer),
 	    answer->words);

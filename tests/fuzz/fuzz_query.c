@@ -59,8 +59,9 @@ client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
 }
 
 static enum query_pace
-client_slips(void *arg)
+client_slips(void *arg, const struct tsig_state *tsig)
 {
+	(void)tsig;
 	(void)arg;
 	return PACE_SLIP;
 }

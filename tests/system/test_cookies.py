@@ -1,6 +1,7 @@
 """DNS cookies (RFC 7873, 9018) and the response rate limit."""
 
 import os
+import select
 import socket
 import struct
 import unittest
@@ -14,6 +15,7 @@ import dns.update
 
 import bed
 import group_bed
+import update_bed
 import wire
 
 CLIENT = b"a client"
@@ -169,6 +171,36 @@ class Limit(unittest.TestCase):
                 self.assertEqual((one.rcode(), bool(one.flags & dns.flags.TC)),
                                  (BADCOOKIE, False) if cookie else (0, True))
         self.assertTrue(is_valid(self.registrar, cookie_of(slipped[0])))
+
+    def test_signed(self):
+        """Messages with a valid TSIG are exempt, and replays of them are not.
+        The log names the limited client."""
+        self.limit("rate-limit: {answers: 1, slip: 0}")
+        key = update_bed.authority(self.registrar)
+        refused = update_bed.message(key, "other.example")
+        signed = query()
+        signed.use_tsig(key.ring)
+        with socket.socket(type=socket.SOCK_DGRAM) as one:
+            one.bind(("127.0.2.1", 0))
+            one.settimeout(bed.PATIENCE)
+            for message in (signed, refused):
+                for i in range(10):
+                    message.id = i
+                    message.use_tsig(key.ring)
+                    data = message.to_wire()
+                    one.sendto(data, self.registrar.address)
+                    one.recv(4096)
+                before = self.registrar.status()["query_dropped"]
+
+                def is_limited(data=data, before=before):
+                    for i in range(3):  # the MAC does not cover this id
+                        one.sendto(bytes([i]) + data[1:],
+                                   self.registrar.address)
+                    return self.registrar.status()["query_dropped"] > before \
+                        and "network of 127.0.2.1@" in self.registrar.log_text()
+                bed.until("replays are limited", is_limited)
+                while select.select([one], [], [], 0)[0]:
+                    one.recv(4096)
 
     def test_drop(self):
         """Answers, errors and refused updates are dropped and counted. A valid

@@ -3,11 +3,18 @@ machines that are not the registrar's own."""
 
 import json
 import os
+import socket
+import ssl
 import unittest
+
+import dns.edns
+import dns.message
+import dns.tsig
 
 import bed
 import hosts
 import test_enum
+import update_bed
 
 ELSEWHERE = "192.0.2.1"  # an address that is not loopback
 
@@ -73,6 +80,49 @@ class Tls(unittest.TestCase):
         self.assertIn("status: NOERROR", self.kdig(right, bed.ZONE, "SOA"))
         self.assertNotIn("status:", self.kdig(another(right), bed.ZONE,
                                               "SOA"))
+
+    def test_padding(self):
+        """Every kind of answer to a padded message is padded to 468 bytes, but
+        only over TLS."""
+        key = update_bed.authority(self.registrar)
+        wrong = dns.tsig.Key(key.name, b"another secret", key.algorithm)
+        self.registrar.ctl("pool", "open", "1201")
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE
+
+        def length(message, ring, is_padded, is_tls):
+            message.use_edns(0, payload=512, options=[
+                dns.edns.GenericOption(12, b"")] * is_padded)
+            if ring:
+                message.use_tsig(ring)
+            one = socket.create_connection(
+                (bed.LOOPBACK, self.registrar.tls_port) if is_tls else
+                self.registrar.address, bed.PATIENCE)
+            with context.wrap_socket(one) if is_tls else one as stream:
+                data = message.to_wire()
+                stream.sendall(len(data).to_bytes(2, "big") + data)
+                with stream.makefile("rb") as answers:
+                    n = int.from_bytes(answers.read(2), "big")
+                    self.assertEqual(len(answers.read(n)), n)
+                return n
+
+        ask = dns.message.make_query
+        for message, ring in (
+                (ask(bed.ZONE, "SOA"), None),
+                (ask("other.example", "SOA"), None),
+                (ask(bed.ZONE, "SOA"), key.ring),
+                (ask(bed.ZONE, "SOA"), wrong),
+                (ask(f"1.0.2.1.w.{bed.ZONE}", "TXT"), key.ring),
+                (ask(bed.ZONE, "AXFR"), key.ring),
+                (update_bed.message(), None),
+                (update_bed.message(), key.ring),
+                (update_bed.message(), wrong)):
+            with self.subTest(message=message.question, ring=ring):
+                plain = length(message, ring, False, True)
+                self.assertEqual(length(message, ring, True, False), plain)
+                self.assertEqual(length(message, ring, True, True),
+                                 -(-(plain + 4) // 468) * 468)
 
     def test_transfer_is_the_same(self):
         zones = []

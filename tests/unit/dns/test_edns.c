@@ -76,10 +76,37 @@ rcode_mnemonic__known_and_unknown__name_or_null(void **state)
 	assert_null(rcode_mnemonic(4095));
 }
 
+/* Rule: padding fills the block, but never exceeds the room. */
+static void
+edns_pad__any_length__block_or_limit(void **state)
+{
+	const struct edns query = { .is_present = true };
+	uint8_t bytes[2 * EDNS_PAD_BLOCK];
+
+	(void)state;
+	for (size_t others = 0; others <= EDNS_PAD_BLOCK; others++) {
+		size_t room = EDNS_LEN + others;
+		struct writer w = writer_make(bytes, sizeof bytes);
+		edns_write(&w, &query, 0, EDNS_ERROR_NONE, (struct blob){ 0 });
+		edns_pad(&w, others);
+		assert_int_equal((others + writer_len(&w)) % EDNS_PAD_BLOCK, 0);
+		assert_in_range(get_u16(bytes + EDNS_LEN - 2), EDNS_OPTION_HEAD,
+		    EDNS_OPTION_HEAD + EDNS_PAD_BLOCK - 1);
+
+		w = writer_make(bytes, room);
+		edns_write(&w, &query, 0, EDNS_ERROR_NONE, (struct blob){ 0 });
+		edns_pad(&w, EDNS_PAD_BLOCK - EDNS_LEN - 3); /* wants most */
+		assert_false(w.bad);
+		assert_int_equal(writer_len(&w),
+		    others < EDNS_OPTION_HEAD ? EDNS_LEN : room);
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(edns_pad__any_length__block_or_limit),
 		cmocka_unit_test(edns_read__small_size__512),
 		cmocka_unit_test(edns_read__options__lengths_checked),
 		cmocka_unit_test(edns_write__badvers_and_error__bytes),

@@ -85,12 +85,48 @@ rate_limit_count__clock_goes_back__still_limits(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
+/* Present 6,400 signatures of one second. @return how many are exempt. */
+static unsigned
+exempt(uint64_t time_s)
+{
+	struct tsig_state tsig = { .time_signed_s = time_s };
+	uint64_t random = 1;
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < 6400; i++) {
+		for (unsigned k = 0; k < 8; k++) {
+			random = random * 6364136223846793005u + 1;
+			tsig.mac[k] = (uint8_t)(random >> 56);
+		}
+		n += rate_limit_exempt(limit, &tsig);
+	}
+	return n;
+}
+
+/* Rule: a signature is exempt once. No other one that is valid at the same time
+ * makes the limit forget it, and expired ones take no space. */
+static void
+rate_limit_exempt__replayed__not_again(void **state)
+{
+	const uint64_t now_s = 1800000000;
+
+	(void)state;
+	assert_int_equal(exempt(now_s), 6400);
+	for (uint64_t s = 0; s <= 2 * TSIG_FUDGE_S; s += 50) {
+		(void)exempt(now_s + s);
+		(void)exempt(now_s - s);
+		assert_int_equal(exempt(now_s), 0);
+	}
+	assert_int_equal(exempt(now_s + 1024), 6400);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(rate_limit_count__above_the_limit__slips_and_drops),
 		TEST(rate_limit_count__networks__count_apart),
+		TEST(rate_limit_exempt__replayed__not_again),
 		TEST(rate_limit_count__clock_goes_back__still_limits),
 	};
 

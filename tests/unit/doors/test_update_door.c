@@ -115,7 +115,8 @@ answer(void *arg, const struct net_origin *origin, const uint8_t *in,
     size_t in_len, uint8_t *out, size_t cap)
 {
 	(void)arg;
-	return update_door_take(door, keyring, origin, in, in_len, out, cap);
+	return update_door_take(door, keyring, origin, in, in_len, out, cap,
+	    &(struct tsig_state){ .key = NULL });
 }
 
 static void
