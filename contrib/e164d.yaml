@@ -10,8 +10,8 @@ listen:
   # status: /run/e164d/status.sock  # reads only, for the group e164d
 
 # The settings below are optional. The values are the defaults, except for
-# advertise, secondaries and chaos. e164d.conf(5) says which of them 'e164ctl reload'
-# can change.
+# advertise, secondaries, tls and chaos. e164d.conf(5) says which of them
+# 'e164ctl reload' can change.
 # advertise: 203.0.113.7@7300  # where others reach listen.peer through NAT
 # secondaries: [192.0.2.1@53]  # DNS servers that get NOTIFY
 # log:
@@ -26,6 +26,9 @@ listen:
 # tcp:
 #   clients: 1024
 #   idle: 10s
+# tls:                # for listen.tls; default: a self-signed certificate
+#   certificate: /etc/e164d/fullchain.pem
+#   key: /etc/e164d/privkey.pem
 # rate-limit:
 #   answers: 0        # a second over UDP for one network; 0: no limit
 # chaos:

@@ -20,7 +20,7 @@ enum tls_use {
 
 /*
  * Make the key file, unless it exists.
- * @param name of the registrar, for people who look at the certificate.
+ * @param name of the registrar; the certificate's subjectAltName.
  * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
 MUST_CHECK enum status tls_file_make(const char *path, const char *name,
@@ -35,6 +35,36 @@ MUST_CHECK enum status tls_file_make(const char *path, const char *name,
 MUST_CHECK enum status tls_open(struct tls *out, const char *path,
     enum tls_use use, struct reason *reason);
 void tls_close(struct tls *tls);
+
+/* A certificate chain from a certificate authority, with its private key. */
+struct tls_chain;
+
+/*
+ * Load a chain from PEM files, the server's certificate first. An expired one
+ * is loaded, too.
+ * @param out for tls_set_chain or tls_chain_free; NULL if both paths are "".
+ * @param key "": it is in the file of the certificate.
+ * @return OK; ERR_IO, ERR_MALFORMED with reason.
+ */
+MUST_CHECK enum status tls_chain_load(struct tls_chain **out,
+    const char *certificate, const char *key, struct reason *reason);
+
+/* NULL is allowed. */
+void tls_chain_free(struct tls_chain *chain);
+
+/* When the server's certificate expires, in seconds since 1970; 0 for NULL. */
+uint64_t tls_chain_expiry_s(const struct tls_chain *chain);
+
+/*
+ * Present a chain in all later handshakes. Clients that ask for the server name
+ * "pinned.invalid", as those of tls_open_client do, still get the registrar's
+ * own key, so that their pin survives renewals.
+ * @param chain is consumed; NULL: all clients get the registrar's own key.
+ */
+void tls_set_chain(const struct tls *tls, struct tls_chain *chain);
+
+/* tls_chain_expiry_s of the chain in use; 0 also if tls is not open. */
+uint64_t tls_expiry_s(const struct tls *tls);
 
 /* Prepare TLS for a client of DNS over TLS. @param out as in tls_open. */
 void tls_open_client(struct tls *out);

@@ -12,12 +12,16 @@
 #include <openssl/ec.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { SERIAL_LEN = 16 }; /* bytes; RFC 5280 4.1.2.2: up to 20 */
+enum {
+	SERIAL_LEN = 16, /* bytes; RFC 5280 4.1.2.2: up to 20 */
+	ALT_NAME_MAX = 128,
+};
 
 /* Set a random positive serial number, so that two certificates with the
  * same name do not look the same to a client that remembers them. */
@@ -33,6 +37,22 @@ set_serial(X509 *certificate)
 	    BN_to_ASN1_INTEGER(number, X509_get_serialNumber(certificate)) !=
 		NULL;
 	BN_free(number);
+	return is_set;
+}
+
+/* Strict clients ignore the common name (RFC 8310 8.1). Addresses are left out:
+ * they change, and the certificate never does. */
+static bool
+set_alt_name(X509 *certificate, const char *name)
+{
+	char value[ALT_NAME_MAX];
+
+	snprintf(value, sizeof value, "DNS:%s", name);
+	X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL,
+	    NID_subject_alt_name, value);
+	bool is_set = extension != NULL &&
+	    X509_add_ext(certificate, extension, -1) == 1;
+	X509_EXTENSION_free(extension);
 	return is_set;
 }
 
@@ -54,6 +74,7 @@ certify(EVP_PKEY *key, const char *name)
 	    X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_UTF8,
 		(const unsigned char *)name, -1, -1, 0) == 1 &&
 	    X509_set_issuer_name(certificate, subject) == 1 &&
+	    set_alt_name(certificate, name) &&
 	    X509_set_pubkey(certificate, key) == 1 &&
 	    X509_sign(certificate, key, EVP_sha256()) > 0)
 		return certificate;

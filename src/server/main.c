@@ -3,7 +3,9 @@
  */
 #include "base/xalloc.h"
 #include "sec/sec.h"
+#include "sec/tls.h"
 #include "server/server.h"
+#include "sys/clock.h"
 #include "sys/file.h"
 #include "sys/log.h"
 
@@ -54,6 +56,31 @@ start_again(char **argv)
 	return EXIT_FAILURE;
 }
 
+/* Check the files that the settings name. An expired certificate is only a
+ * warning: it must not keep the registrar from starting. @return the exit
+ * code. */
+static int
+check_files(const struct settings *settings, const char *config)
+{
+	struct tls_chain *chain = NULL;
+	struct reason reason = { "" };
+
+	if (tls_chain_load(&chain, settings->tls_certificate, settings->tls_key,
+		&reason) != OK) {
+		fprintf(stderr, "%s: error: %s\n", config, reason.text);
+		return EXIT_FAILURE;
+	}
+	if (chain != NULL &&
+	    tls_chain_expiry_s(chain) <= clock_wall_ms() / 1000)
+		fprintf(stderr,
+		    "%s: warning: the certificate in %s has expired: renew "
+		    "it\n",
+		    config, settings->tls_certificate);
+	tls_chain_free(chain);
+	printf("%s: good\n", config);
+	return EXIT_SUCCESS;
+}
+
 static int
 run(const char *config, int is_check, char **argv)
 {
@@ -68,9 +95,9 @@ run(const char *config, int is_check, char **argv)
 		return EXIT_FAILURE;
 	}
 	if (is_check) {
+		int code = check_files(settings, config);
 		free(settings);
-		printf("%s: good\n", config);
-		return EXIT_SUCCESS;
+		return code;
 	}
 	if (sec_init() != OK) {
 		free(settings);

@@ -1,7 +1,7 @@
 /*
- * DNS over TLS uses the same key as the connections to other registrars. No
- * authority has signed it, so clients pin it (RFC 7858 4.2). The log has the
- * pin.
+ * DNS over TLS uses the same key as the connections to other registrars, and
+ * clients pin it (RFC 7858 4.2). The log has the pin. The operator may add a
+ * certificate chain for clients that authenticate by name (RFC 8310 8.1).
  */
 #include "server/tls_port.h"
 
@@ -30,13 +30,21 @@ tls_port_open(struct tls *tls, const struct settings *settings,
     struct reason *reason)
 {
 	char path[SETTINGS_PATH_MAX + 16];
+	struct tls_chain *chain = NULL;
 
 	if (settings->n_tls == 0)
 		return OK;
 	snprintf(path, sizeof path, "%s/tls.pem", settings->state);
 	/* the operator may have removed the file to get a new key */
 	enum status status = tls_file_make(path, settings->registrar, reason);
-	return status != OK ? status : tls_open(tls, path, TLS_FOR_DNS, reason);
+	if (status == OK)
+		status = tls_open(tls, path, TLS_FOR_DNS, reason);
+	if (status == OK)
+		status = tls_chain_load(&chain, settings->tls_certificate,
+		    settings->tls_key, reason);
+	if (status == OK)
+		tls_set_chain(tls, chain);
+	return status;
 }
 
 enum status

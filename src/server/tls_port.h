@@ -12,9 +12,10 @@
 #include "sys/tls.h"
 
 /*
- * Load the registrar's key, or make one. Does nothing without listen.tls.
+ * Load the registrar's key, or make one, and the operator's chain. Does nothing
+ * without listen.tls.
  * @param tls zero at first; to be given to tls_port_close after net_stop.
- * @return OK; as tls_file_make and tls_open, with reason.
+ * @return OK; as tls_file_make, tls_open and tls_chain_load, with reason.
  */
 MUST_CHECK enum status tls_port_open(struct tls *tls,
     const struct settings *settings, struct reason *reason);

@@ -5,6 +5,7 @@
 #include "service/reload.h"
 
 #include "base/xalloc.h"
+#include "sec/tls.h"
 #include "service/systemd.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -106,22 +107,46 @@ check_name(const struct settings *now, const struct settings *loaded,
 	return ERR_FOREIGN;
 }
 
-/* Apply addresses and limits, which can fail. @param next room for the new
- * settings. */
+/* Load the certificate again: a renewal keeps its path. An expired one must not
+ * replace another, but the one in use does not block a reload. */
+static enum status
+load_chain(struct tls_chain **out, const struct tls *tls,
+    const struct settings *next, struct reason *reason)
+{
+	enum status status = tls_chain_load(out, next->tls_certificate,
+	    next->tls_key, reason);
+	uint64_t expiry_s = tls_chain_expiry_s(*out);
+
+	if (*out == NULL || expiry_s > clock_wall_ms() / 1000 ||
+	    expiry_s == tls_expiry_s(tls))
+		return status;
+	reason_set(reason, "the certificate in %s has expired: renew it",
+	    next->tls_certificate);
+	return ERR_MALFORMED;
+}
+
+/* Apply addresses, limits and the certificate, which can fail. @param next room
+ * for the new settings. */
 static enum status
 try_settings(struct reload *reload, struct settings *next,
     const struct settings *loaded, struct settings_changes *taken,
     struct settings_changes *waiting, FILE *out)
 {
 	struct reason reason = { "" };
+	struct tls_chain *chain = NULL;
 
 	*next = *reload->settings;
 	settings_apply(next, loaded, taken, waiting);
 	enum status status = check_name(reload->settings, loaded, &reason);
+	if (status == OK && reload->tls->context != NULL)
+		status = load_chain(&chain, reload->tls, next, &reason);
 	if (status == OK)
 		status = net_change(reload->net, next->dns, next->n_dns,
 		    &next->tcp, &reason);
+	if (status == OK && reload->tls->context != NULL)
+		tls_set_chain(reload->tls, chain);
 	if (status != OK) {
+		tls_chain_free(chain);
 		log_reason(LOG_RELOAD_REFUSED, reason.text);
 		fprintf(out, "nothing changed: %s\n", reason.text);
 	} else if (reason.text[0] != '\0') {
@@ -138,6 +163,7 @@ reload_into(struct reload *reload, FILE *out, char **text)
 	struct settings_changes taken;
 	struct settings_changes waiting;
 	struct settings *loaded = xcalloc(2, sizeof *loaded);
+	const uint64_t expiry_s = tls_expiry_s(reload->tls);
 
 	enum status status = settings_load(loaded, reload->config, out);
 	if (status != OK) {
@@ -150,6 +176,8 @@ reload_into(struct reload *reload, FILE *out, char **text)
 	}
 	if (status == OK) {
 		settings_apply(reload->settings, loaded, &taken, &waiting);
+		if (tls_expiry_s(reload->tls) != expiry_s)
+			taken.paths[taken.n++] = "the certificate";
 		report_changes(out, &taken, &waiting);
 		log_choose(reload->settings->log_format,
 		    reload->settings->log_level);

@@ -16,6 +16,7 @@ struct reload {
 	struct settings *settings; /* in force */
 	const char *config;        /* path of the file */
 	struct net *net;
+	const struct tls *tls; /* not open without listen.tls */
 	/* Called when settings have changed. */
 	void (*on_change)(void *arg, const struct settings *settings);
 	void *arg;
@@ -31,8 +32,8 @@ void reload_fini(struct reload *reload);
  * @param text out: the result as lines for people, to be given to free; NULL if
  * there is no memory.
  * @return OK; after any other status nothing has changed: ERR_NOT_FOUND,
- * ERR_MALFORMED, ERR_IO (the file), ERR_EXISTS, ERR_REFUSED (an address),
- * ERR_FOREIGN (another registrar's name), ERR_FULL (no memory).
+ * ERR_MALFORMED, ERR_IO (the file, or the certificate), ERR_EXISTS, ERR_REFUSED
+ * (an address), ERR_FOREIGN (another registrar's name), ERR_FULL (no memory).
  */
 MUST_CHECK enum status reload_run(struct reload *reload, char **text);
 

@@ -29,6 +29,8 @@ struct settings {
 	size_t n_dns;
 	struct net_address tls[SETTINGS_ADDRESSES_MAX];
 	size_t n_tls;
+	char tls_certificate[SETTINGS_PATH_MAX]; /* "": the self-signed one */
+	char tls_key[SETTINGS_PATH_MAX];
 	struct net_address proxy;
 	bool has_proxy;
 	struct net_address peer;
@@ -84,7 +86,7 @@ unsigned settings_cores(void);
  * `listen.peer`. NULL: there is no listen.peer. */
 const struct net_address *settings_advertised(const struct settings *settings);
 
-enum { SETTINGS_CHANGES_MAX = 64 }; /* at least as many as options */
+enum { SETTINGS_CHANGES_MAX = 64 }; /* more than there are options */
 
 /* Paths of options that have changed. */
 struct settings_changes {

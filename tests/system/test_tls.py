@@ -13,6 +13,7 @@ import dns.tsig
 
 import bed
 import hosts
+import stock
 import test_enum
 import update_bed
 
@@ -136,6 +137,122 @@ class Tls(unittest.TestCase):
                           if "TSIG" not in line])
         self.assertGreater(len(zones[0]), 3)
         self.assertEqual(zones[0], zones[1])
+
+
+class StrictBind(stock.Bind):
+    """A secondary that authenticates its primary (RFC 9103)."""
+
+    def __init__(self, registrar, authority, name):
+        key = registrar.ctl("key", "add", name, "--role", "transfer").stdout
+        self.extra = (
+            f'{key}tls t {{ ca-file "{authority}"; '
+            f'remote-hostname "{name}"; }};\n'
+            f'zone "{bed.ZONE}" {{ type secondary; primaries {{ 127.0.0.1 '
+            f'port {registrar.tls_port} key "{name}" tls t; }}; }};\n')
+        super().__init__(None)
+
+    def settings(self):
+        return super().settings().partition('zone "')[0] + self.extra
+
+
+class Certificates(unittest.TestCase):
+    """Clients that authenticate the registrar by name."""
+
+    def setUp(self):
+        self.registrar = Registrar()
+        self.registrar.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(self.registrar.start().stop)
+        self.openssl("x509", "-in", "state/tls.pem", "-out", "r1.crt")
+        self.issue("root")
+        self.issue("middle", "root")
+
+    def path(self, name):
+        return f"{self.registrar.directory}/{name}"
+
+    def openssl(self, *words):
+        return bed.run([bed.tool("openssl"), *words],
+                       cwd=self.registrar.directory).stdout
+
+    def issue(self, name, issuer=None, days=30):
+        """Makes NAME.key, and NAME.crt with the issuer's certificate."""
+        self.openssl("req", "-new", "-newkey", "ec", "-pkeyopt",
+                     "ec_paramgen_curve:P-256", "-nodes", "-subj",
+                     f"/CN={name}", "-keyout", f"{name}.key", "-out", "csr",
+                     "-addext", f"subjectAltName=DNS:{name}" if "." in name
+                     else "basicConstraints=critical,CA:TRUE")
+        self.openssl("x509", "-req", "-in", "csr", "-copy_extensions", "copy",
+                     "-days", str(days), "-out", f"{name}.crt",
+                     *(["-CA", f"{issuer}.crt", "-CAkey", f"{issuer}.key"]
+                       if issuer else ["-key", f"{name}.key"]))
+        if issuer:
+            with open(self.path(f"{name}.crt"), "a") as out:
+                out.write(self.openssl("x509", "-in", f"{issuer}.crt"))
+
+    def configure(self, certificate, key):
+        self.registrar.write_config(
+            f"  tls: [127.0.0.1@{self.registrar.tls_port}]\n"
+            f"tls:\n  certificate: {self.path(certificate)}\n"
+            f"  key: {self.path(key)}\n")
+
+    def check_settings(self, expect):
+        return bed.run([bed.program("e164d"), "--config", self.registrar.config,
+                        "--check"], expect=expect).stderr
+
+    def is_trusted(self, authority, name):
+        return "status: NOERROR" in bed.run(
+            [bed.tool("kdig"), "@127.0.0.1", "-p", str(self.registrar.tls_port),
+             f"+tls-ca={self.path(authority)}", f"+tls-hostname={name}",
+             "+timeout=20", bed.ZONE, "SOA"], expect=None).stdout
+
+    def test_chain(self):
+        """A reload applies a chain and its renewal, and refuses bad files. The
+        pin stays valid."""
+        registrar, name = self.registrar, "ns1.example"
+        pin = pin_of(registrar)
+        self.assertTrue(self.is_trusted("r1.crt", "r1"))
+        self.assertFalse(self.is_trusted("r1.crt", "r2"))
+        self.issue(name, "middle", days=2)
+        self.configure(f"{name}.crt", f"{name}.key")
+        registrar.ctl("reload")
+        self.assertIn("certificate expires in",
+                      registrar.ctl("check", expect=None).stdout)
+        self.issue(name, "middle")
+        self.assertEqual(registrar.ctl("reload").stdout,
+                         "the certificate changed\n")
+        self.assertNotIn("certificate expires in",
+                         registrar.ctl("check", expect=None).stdout)
+        registrar.ctl("pool", "open", "1201")
+        bed.run([bed.program("e164ctl"), "--server",
+                 f"127.0.0.1@{registrar.tls_port}", "--tls", pin, "--key",
+                 self.path("state/authority.key"), "allocate", "12015550123",
+                 "--ocn", "1510", "--force"])
+
+        self.issue("old.example", "middle", days=-1)
+        for certificate, key, why, code in (
+                ("missing", "root.key", "missing: No such file", 1),
+                ("csr", "root.key", "must contain a certificate", 1),
+                (f"{name}.crt", "root.key", "key that matches", 1),
+                ("old.example.crt", "old.example.key", "has expired", 0)):
+            self.configure(certificate, key)
+            self.assertIn(why, self.check_settings(code))
+            self.assertIn(why, registrar.ctl("reload", expect=1).stderr)
+        self.assertTrue(self.is_trusted("root.crt", name))
+
+        registrar.stop()
+        registrar.start()  # an expired certificate does not stop the service
+        registrar.ctl("reload")
+        self.assertIn("certificate has expired",
+                      registrar.ctl("check", expect=2).stdout)
+
+    @bed.slow
+    def test_bind_transfers(self):
+        """With the registrar's own certificate, and with a chain."""
+        StrictBind(self.registrar, self.path("r1.crt"), "r1").start().stop()
+        self.issue("ns1.example", "middle")
+        self.configure("ns1.example.crt", "ns1.example.key")
+        self.registrar.ctl("reload")
+        StrictBind(self.registrar, self.path("root.crt"),
+                   "ns1.example").start().stop()
 
 
 class Elsewhere(unittest.TestCase):
