@@ -27,6 +27,7 @@ static uint8_t out[MESSAGE_MAX];
 static size_t longest;      /* message of the last transfer */
 static size_t longest_step; /* bytes of changesets that it read at most */
 static enum xfr_kind kind;
+static bool is_padded; /* queries are, over TLS */
 static bool has_edns;      /* queries do */
 static const char *secret; /* must not be in any message */
 static const char *holder; /* whose numbers; "" of all */
@@ -47,7 +48,7 @@ setup(void **state)
 	world_init(&world, 2026);
 	secondary = (struct secondary){ .serial = 0 };
 	secret = "a secret that nobody has";
-	has_edns = false;
+	has_edns = is_padded = false;
 	holder = "";
 	prefix = (struct tn){ 0 };
 	return 0;
@@ -97,6 +98,7 @@ transfer(struct secondary *to, uint16_t type)
 	snprintf(config.holder, sizeof config.holder, "%s", holder);
 	assert_int_equal(message_parse(&m, p.bytes, p.len), OK);
 	m.edns.is_present = has_edns;
+	m.edns.has_padding = m.is_encrypted = is_padded;
 	config.prefix = prefix;
 	config.message = &m;
 	config.tsig = (struct tsig_state){
@@ -120,6 +122,8 @@ transfer(struct secondary *to, uint16_t type)
 		if (result == XFR_WORKING || result == XFR_FAILED)
 			continue;
 		secondary_take(to, out, len);
+		if (is_padded && len < MESSAGE_MAX)
+			assert_int_equal(len % EDNS_PAD_BLOCK, 0);
 		assert_false(has_secret(out, len));
 		longest = len > longest ? len : longest;
 	}
@@ -279,7 +283,8 @@ axfr__rrset_above_64_kib__record_by_record(void **state)
 }
 
 /* A record that leaves no room for OPT and signature goes in the next message:
- * each length around the end of the first one. */
+ * each length around the end of the first one. Padding fills every message to a
+ * block, or to the limit. */
 static void
 axfr__message_just_full__signature_fits(void **state)
 {
@@ -301,6 +306,7 @@ axfr__message_just_full__signature_fits(void **state)
 		assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 		assert_int_equal(secondary.zone.n, 2 + 5 + 1);
 		one_message += secondary.n_messages == 1;
+		is_padded = !is_padded;
 	}
 	assert_in_range(one_message, 1, 399);
 }
