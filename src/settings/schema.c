@@ -166,5 +166,5 @@ option_suggest(char *out, const char *path)
 			copy_piece(out, sibling, len);
 		}
 	}
-	return found || suggest_elsewhere(out, name);
+	return suggest_elsewhere(out, name) || found;
 }

@@ -70,8 +70,8 @@ bool option_is_group(const char *path);
 size_t option_group_first(const char *path);
 
 /*
- * Suggest what an unknown path was meant to be: a similar name in the same
- * group, or an option of this name in another group.
+ * Suggest what an unknown path was meant to be: an option of this name in
+ * another group, else a similar name in the same group.
  * @param out OPTION_PATH_MAX bytes; gets a name in the same group, or a path.
  * @return false if there is no suggestion.
  */

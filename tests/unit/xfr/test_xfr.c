@@ -27,7 +27,7 @@ static uint8_t out[MESSAGE_MAX];
 static size_t longest;      /* message of the last transfer */
 static size_t longest_step; /* bytes of changesets that it read at most */
 static enum xfr_kind kind;
-static bool is_padded; /* queries are, over TLS */
+static bool is_padded;     /* queries are, over TLS */
 static bool has_edns;      /* queries do */
 static const char *secret; /* must not be in any message */
 static const char *holder; /* whose numbers; "" of all */
@@ -428,8 +428,8 @@ ixfr__large_slots__a_few_in_a_step(void **state)
 	check_content();
 }
 
-/* One change of a block or a pool alters many served names. They are compared in
- * slices, and only for the first secondary that asks. */
+/* One change of a block or a pool alters many served names. They are compared
+ * in slices, and only for the first secondary that asks. */
 static void
 ixfr__large_block_changes__sliced_and_shared(void **state)
 {
