@@ -228,6 +228,40 @@ run_clock_accept(const struct tool *tool)
 }
 
 int
+run_scrub(const struct tool *tool)
+{
+	enum { RESTART_MS = 300 * 1000 }; /* to rebuild a large store */
+	struct json_message *reply = NULL;
+	struct reason reason = { "" };
+	uint64_t until_ms = 0;
+	bool is_running = false;
+
+	if (!tool_is_plain(tool, NULL, NULL))
+		return EXIT_USAGE;
+	/* A restart forgets the request, so repeat it then. */
+	while (reply == NULL || !message_flag(reply, "done")) {
+		struct json_message *call = message_create();
+		message_set_text(call, "verb", "scrub");
+		message_set_flag(call, "start", !is_running);
+		message_destroy(reply);
+		reply = NULL;
+		enum status status = tool_call(tool, call, &reply, &reason);
+		message_destroy(call);
+		if (status == OK)
+			until_ms = clock_mono_ms() + RESTART_MS;
+		else if (clock_mono_ms() >= until_ms)
+			return tool_fail(status, &reason);
+		is_running = status == OK && message_flag(reply, "running");
+		span_sleep(WAIT_STEP_MS);
+	}
+	const char *text = message_text(reply, "text");
+	const bool is_damaged = message_flag(reply, "damaged");
+	puts(text != NULL && text[0] != '\0' ? text : "no damage found");
+	message_destroy(reply);
+	return is_damaged ? EXIT_REFUSED : EXIT_DONE;
+}
+
+int
 run_reload(const struct tool *tool)
 {
 	struct json_message *reply = NULL;

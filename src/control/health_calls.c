@@ -48,6 +48,25 @@ call_check(struct session *session, const struct json_message *message)
 }
 
 void
+call_scrub(struct session *session, const struct json_message *message)
+{
+	struct scrubber *scrubber = session->control->service->scrubber;
+	struct json_message *out = message_create();
+	struct scrub_report report;
+
+	if (message_flag(message, "start"))
+		scrubber_request(scrubber);
+	scrubber_report(scrubber, &report);
+	message_set_flag(out, "running", report.is_running);
+	message_set_flag(out, "done",
+	    !report.is_running && report.ended_ms != 0);
+	message_set_flag(out, "damaged", report.result > SCRUB_REPAIRED);
+	message_set_text(out, "text", report.text.text);
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+}
+
+void
 call_metrics(struct session *session, const struct json_message *message)
 {
 	struct facts *facts = gather(session);

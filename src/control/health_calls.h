@@ -14,4 +14,7 @@ void call_check(struct session *session, const struct json_message *message);
 /* Reply with the metrics in "text". */
 void call_metrics(struct session *session, const struct json_message *message);
 
+/* The call "scrub". */
+void call_scrub(struct session *session, const struct json_message *message);
+
 #endif

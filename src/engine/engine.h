@@ -21,6 +21,7 @@
 #include "registry/keyring.h"
 #include "registry/registrar.h"
 #include "sec/seal.h"
+#include "state/rebuild.h"
 #include "state/state_dir.h"
 #include "store/store.h"
 
@@ -63,6 +64,8 @@ struct engine_config {
 	/* Decide without other registrars: only for the first slot of a group,
 	 * and for `e164ctl recover`. */
 	bool votes_alone;
+	struct damage
+	    *damage; /* out: what engine_open has found; may be NULL */
 
 	/* Show readers a new version and the keys that go with it. */
 	void (*publish)(void *arg, const struct image_version *version,
@@ -129,13 +132,16 @@ void engine_close(struct engine *engine);
 
 /*
  * Read the receipts of the last minutes from the journal. Call it once, before
- * the first signed request; queries can be answered meanwhile. If the journal
- * is damaged, the process ends through config.fatal.
- * @return OK; ERR_BUSY, ERR_FULL, ERR_IO with reason: no file can be opened
- * now, or the disk is full or fails: call it again later.
+ * the first signed request; queries can be answered meanwhile.
+ * @return OK; ERR_DAMAGED: restart, which repairs the journal from a peer;
+ * ERR_BUSY, ERR_FULL, ERR_IO: no file can be opened now, the disk is full or
+ * fails, or damaged receipts have to expire: call it again later. With reason.
  */
 MUST_CHECK enum status engine_load_receipts(struct engine *engine,
     struct reason *reason);
+
+/* Whether engine_load_receipts has succeeded. Any thread. */
+bool engine_is_started(const struct engine *engine);
 
 /* Whether the time has gone back, so that engine_load_receipts must be called
  * again. */

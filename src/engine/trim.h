@@ -15,6 +15,7 @@
 
 #include "base/reason.h"
 #include "base/status.h"
+#include "state/snapshot_send.h"
 #include "xfr/xfr.h"
 
 #include <stdbool.h>
@@ -48,6 +49,24 @@ struct trim {
  * must_end returned true.
  */
 MUST_CHECK enum status trim_step(struct trim *trim, struct reason *reason);
+
+/* The next four run on the same thread as trim_step. */
+
+/* Write a new snapshot. @param receipts, arg as in struct snapshot_source.
+ * @return as snapshot_save. */
+MUST_CHECK enum status trim_write_snapshot(struct trim *trim,
+    snapshot_receipts_fn *receipts, void *arg, struct reason *reason);
+
+/* Ask the engine to end a segment at its next tick, if it is the current one.
+ * @return ERR_NOT_FOUND: it was asked; ERR_FULL with reason. */
+MUST_CHECK enum status trim_end_segment(struct trim *trim, uint32_t segment,
+    struct reason *reason);
+
+/* Ask the engine to remove the zone cache at its next tick. */
+void trim_remove_image(struct trim *trim);
+
+/* Whether a slot is known to be older than the retention period. */
+bool trim_is_expired(const struct trim *trim, uint64_t slot);
 
 /*
  * Do what trim_step has asked the engine thread for. That thread calls this.

@@ -15,7 +15,9 @@ src_libjournal_a_SOURCES = \
 	src/journal/packed.c \
 	src/journal/packed.h \
 	src/journal/slot_read.c \
+	src/journal/renew.c \
 	src/journal/scan.c \
 	src/journal/segment.c \
 	src/journal/spare.c \
-	src/journal/survey.c
+	src/journal/survey.c \
+	src/journal/verify.c

@@ -120,13 +120,13 @@ unpack(const struct journal_config *config, const char *from, int *fd,
 
 enum status
 archive_open(int *fd, const struct journal_config *config, uint32_t number,
-    struct reason *reason)
+    const char *name, struct reason *reason)
 {
 	char from[JOURNAL_PATH_CAP];
 	char to[JOURNAL_PATH_CAP];
 
-	snprintf(to, sizeof to, "%s/journal/archive/reading",
-	    config->directory);
+	snprintf(to, sizeof to, "%s/journal/archive/%s", config->directory,
+	    name);
 	enum status status = unpack(config, archive_path(from, config, number),
 	    fd, to, reason);
 	/* without a name, the file goes when its last descriptor is closed */
@@ -391,6 +391,49 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 	    archive_path(path, &journal->config, number), reason);
 }
 
+enum status
+journal_discard(struct journal *journal, uint32_t number, struct reason *reason)
+{
+	struct segment next = { .number = 0 };
+	uint64_t len = 0;
+	size_t n = 0;
+
+	pthread_mutex_lock(&journal->lock);
+	const uint32_t oldest = journal->segments[0].number;
+	while (n < journal->n_segments && journal->segments[n].number <= number)
+		n++;
+	if (n + 1 < journal->n_segments &&
+	    (!journal->state.is_accepted ||
+		journal->state.accepted_at.segment > number))
+		next = journal->segments[n];
+	pthread_mutex_unlock(&journal->lock);
+	if (n == 0)
+		return OK;
+	if (next.number == 0)
+		return ERR_NOT_FOUND;
+	/* A copy in the archive tells an opening that nothing is missing before
+	 * this segment. It stays live, as if it had been brought back. */
+	if (next.packed_len == 0) {
+		enum status status = put_into_archive(&journal->config, &next,
+		    &len, reason);
+		if (status != OK)
+			return status;
+	}
+	pthread_mutex_lock(&journal->read_lock);
+	pthread_mutex_lock(&journal->lock);
+	journal->n_chunks = 0;
+	journal->n_segments -= n;
+	memmove(journal->segments, journal->segments + n,
+	    journal->n_segments * sizeof *journal->segments);
+	pthread_mutex_unlock(&journal->lock);
+	chunks_remove_strays(journal);
+	pthread_mutex_unlock(&journal->read_lock);
+	for (uint32_t i = oldest; i <= number; i++)
+		drop_unpacked(journal, i);
+	archive_drop_before(&journal->config, next.number);
+	return OK;
+}
+
 void
 journal_span(struct journal *journal, uint64_t copied_slot,
     struct journal_span *out)
@@ -428,11 +471,10 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 /* --- segments that do not belong to the journal any more */
 
 void
-archive_drop_stale(const struct journal *journal)
+archive_drop_before(const struct journal_config *config, uint32_t first)
 {
 	static const enum segment_place places[] = { SEGMENT_LIVE,
 		SEGMENT_ARCHIVED };
-	const struct journal_config *config = &journal->config;
 	char path[JOURNAL_PATH_CAP];
 	struct reason unused;
 
@@ -443,8 +485,7 @@ archive_drop_stale(const struct journal *journal)
 		if (segment_list(&numbers, &n, config, places[place],
 			&unused) != OK)
 			continue;
-		for (size_t i = 0;
-		     i < n && numbers[i] < journal->segments[0].number; i++)
+		for (size_t i = 0; i < n && numbers[i] < first; i++)
 			(void)config->files->unlink(places[place] ==
 				    SEGMENT_LIVE ?
 				segment_path(path, config, numbers[i], "") :

@@ -74,24 +74,33 @@ find(const struct journal *journal, uint64_t slot)
 
 /* --- opening */
 
-/* Remove all files but the chunks in use. What cannot be removed now is removed
- * by a later opening. */
 static void
-remove_strays(const struct journal *journal)
+unload(struct loaded_chunk *loaded)
+{
+	arena_fini(&loaded->arena);
+	arena_init(&loaded->arena);
+	loaded->last = 0;
+}
+
+void
+chunks_remove_strays(struct journal *journal)
 {
 	char path[JOURNAL_PATH_CAP];
 	char *end = NULL;
 
+	unload(&journal->loaded);
 	*strrchr(chunk_path(path, journal, 0), '/') = '\0';
 	DIR *directory = opendir(path);
 	if (directory == NULL)
 		return;
 	for (struct dirent *e; (e = readdir(directory)) != NULL;) {
 		const uint64_t last = strtoull(e->d_name, &end, 16);
+		pthread_mutex_lock(&journal->lock);
 		const size_t i = find(journal, last);
-		if (end == e->d_name ||
-		    (i < journal->n_chunks && journal->chunks[i].last == last &&
-			strcmp(end, ".zst") == 0))
+		const bool is_used = i < journal->n_chunks &&
+		    journal->chunks[i].last == last;
+		pthread_mutex_unlock(&journal->lock);
+		if (end == e->d_name || (is_used && strcmp(end, ".zst") == 0))
 			continue;
 		snprintf(path, sizeof path, "%s/journal/chunks/%.40s",
 		    journal->directory, e->d_name);
@@ -126,7 +135,7 @@ chunks_open(struct journal *journal, struct reason *reason)
 		    (struct chunk){ first, last,
 			stat(path, &info) == 0 ? (uint64_t)info.st_size : 0 });
 	}
-	remove_strays(journal);
+	chunks_remove_strays(journal);
 	return OK;
 }
 
@@ -189,14 +198,6 @@ journal_prepend(struct journal *journal, uint64_t last,
 	(void)journal->config.files->unlink(chunk_path(path, journal, last));
 	reason_set(reason, "the journal's oldest slots were removed meanwhile");
 	return ERR_STALE;
-}
-
-static void
-unload(struct loaded_chunk *loaded)
-{
-	arena_fini(&loaded->arena);
-	arena_init(&loaded->arena);
-	loaded->last = 0;
 }
 
 /* Remove the chunks that end at or before a slot. Under read_lock. The files go
@@ -311,6 +312,35 @@ chunks_read(struct journal *journal, uint64_t slot, struct arena *arena,
 	if (status == OK)
 		*value = arena_copy_blob(arena,
 		    journal->loaded.values[chunk.last - slot]);
+	pthread_mutex_unlock(&journal->read_lock);
+	return status;
+}
+
+enum status
+journal_verify_chunk(struct journal *journal, uint64_t *slot,
+    struct reason *reason)
+{
+	struct chunk chunk = { .last = 0 };
+	char path[JOURNAL_PATH_CAP];
+
+	pthread_mutex_lock(&journal->read_lock);
+	pthread_mutex_lock(&journal->lock);
+	if (*slot > journal->segments[0].after_slot)
+		*slot = journal->segments[0].after_slot;
+	const size_t i = find(journal, *slot);
+	if (i < journal->n_chunks)
+		chunk = journal->chunks[i];
+	pthread_mutex_unlock(&journal->lock);
+	*slot = chunk.first - 1;
+	enum status status = chunk.last == 0 ? ERR_NOT_FOUND :
+					       load(journal, &chunk, reason);
+	if (chunk.last != 0 && status != OK && status != ERR_BUSY) {
+		(void)drop(journal, chunk.last, reason);
+		reason_set(reason, "%.300s is damaged",
+		    chunk_path(path, journal, chunk.last));
+		status = ERR_DAMAGED;
+	}
+	unload(&journal->loaded);
 	pthread_mutex_unlock(&journal->read_lock);
 	return status;
 }

@@ -105,14 +105,15 @@ MUST_CHECK enum status archive_block(struct block *out, uint64_t *archived_len,
     const struct journal_config *config, uint32_t number,
     struct reason *reason);
 
-/* Unpack an archived segment into a file without a name. @return OK;
+/* Unpack an archived segment into a file without a name. @param name that it
+ * has meanwhile. @return OK;
  * ERR_NOT_FOUND, ERR_DAMAGED, ERR_IO, ERR_FULL, ERR_BUSY with reason. */
 MUST_CHECK enum status archive_open(int *fd,
-    const struct journal_config *config, uint32_t number,
+    const struct journal_config *config, uint32_t number, const char *name,
     struct reason *reason);
 
 /* Remove the files of segments older than the first of the journal. */
-void archive_drop_stale(const struct journal *journal);
+void archive_drop_before(const struct journal_config *config, uint32_t first);
 
 /* --- chunk.c: fetched slots from before the oldest segment */
 
@@ -133,6 +134,10 @@ struct loaded_chunk {
  * @return OK; ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status chunks_open(struct journal *journal,
     struct reason *reason);
+
+/* Remove all files but the chunks in use; a later opening removes what cannot
+ * be removed now. Under read_lock, or while the journal opens. */
+void chunks_remove_strays(struct journal *journal);
 
 /* The oldest slot of chunks and segments. Under lock. */
 uint64_t chunks_first_slot(const struct journal *journal);
@@ -364,7 +369,7 @@ MUST_CHECK enum status journal_write(struct journal *journal,
     const struct entry *entries, unsigned n, struct reason *reason);
 
 /* append.c: begin anew behind a slot with a new incarnation. Older segments
- * stay on the disk; archive_drop_stale removes them. @return as
+ * stay on the disk; archive_drop_before removes them. @return as
  * journal_append. */
 MUST_CHECK enum status journal_begin_at(struct journal *journal, uint64_t slot,
     const struct hash *hash, struct reason *reason);

@@ -81,6 +81,21 @@ MUST_CHECK enum status journal_leap(const struct journal_config *config,
     uint64_t slot, const struct hash *hash, struct reason *reason);
 
 /*
+ * Replace a damaged journal by one that begins after a slot whose state was
+ * fetched from a peer. The old segments stay in journal/damaged/, in place of
+ * earlier ones. Call it before journal_open. Invariant: J8.
+ * @param hash of the slot's value.
+ * @param may_vote false if it is durable that this registrar never votes again.
+ * @return OK; ERR_STALE: the journal has decided a later slot, or this one
+ * differently; ERR_STATE_LOST: a promise or an accepted value may be missing,
+ * so call it again without the vote; ERR_NEWER, ERR_FOREIGN: nothing was
+ * changed by these; ERR_IO, ERR_FULL, ERR_BUSY; with reason.
+ */
+MUST_CHECK enum status journal_renew(const struct journal_config *config,
+    uint64_t slot, const struct hash *hash, bool may_vote,
+    struct reason *reason);
+
+/*
  * Called for each chosen slot, in order. `value` lives until it returns.
  * @return OK; anything else ends the walk with that status.
  */
@@ -192,6 +207,43 @@ MUST_CHECK enum status journal_archive(struct journal *journal,
  */
 MUST_CHECK enum status journal_forget(struct journal *journal,
     uint64_t copied_slot, uint64_t archive_len, struct reason *reason);
+
+/*
+ * Read one segment and check all its records. On the same thread as
+ * journal_archive.
+ * @param number in: read the newest segment before this one; UINT32_MAX: the
+ * current one. out: the one that was read.
+ * @return OK; ERR_NOT_FOUND: there is none; ERR_DAMAGED, also if the disk
+ * cannot read it; ERR_BUSY, ERR_FULL: try again later; with reason.
+ */
+MUST_CHECK enum status journal_verify(struct journal *journal, uint32_t *number,
+    struct reason *reason);
+
+/*
+ * The same for slots that journal_prepend has added. A damaged chunk is deleted
+ * with all older ones, to be fetched again.
+ * @param slot in: read the newest chunk up to this slot. out: the slot before
+ * that chunk.
+ */
+MUST_CHECK enum status journal_verify_chunk(struct journal *journal,
+    uint64_t *slot, struct reason *reason);
+
+/* Find the last slot whose value may be in a segment. Any thread.
+ * @return false: no segment follows it. */
+bool journal_segment_end(struct journal *journal, uint32_t number,
+    uint64_t *slot);
+
+/*
+ * Remove a damaged segment and all older ones. A durable snapshot must include
+ * its slots (J6). On the same thread as journal_archive.
+ * @return OK; ERR_NOT_FOUND: call it again when the next segment has ended, and
+ * the slots are known to be chosen; as journal_archive.
+ */
+MUST_CHECK enum status journal_discard(struct journal *journal, uint32_t number,
+    struct reason *reason);
+
+/* Remove what journal_renew has set aside. Any thread. */
+void journal_remove_damaged(struct journal *journal);
 
 /* How far back the journal reaches, its archive included. */
 struct journal_span {

@@ -110,8 +110,9 @@ struct block {
 	struct hash checksum; /* set by block_encode and block_decode */
 	struct journal_state state;
 	/* only in the mark */
-	uint32_t held_len;  /* bytes of the record behind the block, 0: none */
-	struct hash before; /* chain of the record before that one */
+	uint32_t held_len;   /* bytes of the record behind the block, 0: none */
+	struct hash before;  /* chain of the record before that one */
+	bool is_other_valid; /* set by mark_load: no newer half may be lost */
 };
 
 enum entry_kind {

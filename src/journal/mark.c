@@ -117,6 +117,7 @@ choose(struct block *out, uint8_t **held, uint8_t *halves,
 	if (newest < 0 || found[0] == ERR_NEWER || found[1] == ERR_NEWER)
 		return explain(config, found, halves, reason);
 	*out = blocks[newest];
+	out->is_other_valid = found[1 - newest] == OK;
 	if (out->held_len == 0)
 		return OK;
 	*held = xmalloc(out->held_len);

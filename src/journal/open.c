@@ -295,7 +295,8 @@ open_all(struct journal *journal, struct opening *o, journal_replay_fn *replay,
 	/* If an archived segment is damaged, older ones may still be good. Keep
 	 * them. */
 	if (archived == OK)
-		archive_drop_stale(journal);
+		archive_drop_before(&journal->config,
+		    journal->segments[0].number);
 	if (o->spare != 0 && !o->is_spare_dirty)
 		spare_have(&journal->spare, o->spare);
 	status = begin_incarnation(journal, is_chosen_by_store(o), reason);
@@ -430,7 +431,8 @@ journal_leap(const struct journal_config *config, uint64_t slot,
 	if (slot > durable.applied_slot) {
 		status = journal_begin_at(journal, slot, hash, reason);
 		if (status == OK)
-			archive_drop_stale(journal);
+			archive_drop_before(&journal->config,
+			    journal->segments[0].number);
 	}
 	journal_close(journal);
 	return status;

@@ -25,6 +25,7 @@ struct opening {
 	uint32_t spare;      /* number; 0: none */
 	bool is_spare_dirty; /* it has to be made again */
 	bool is_tail_torn;   /* a record was being written */
+	bool is_mark_wrong;  /* it is old, or of another journal */
 	struct scan scan;
 	struct slot_index index;
 };

@@ -77,7 +77,7 @@ cached_open(struct journal *journal, uint32_t number, int *fd,
 			(void)journal->config.files->close(cached->fd);
 		cached->segment = 0;
 		enum status status = archive_open(&cached->fd, &journal->config,
-		    number, reason);
+		    number, "reading", reason);
 		if (status != OK)
 			return status;
 		cached->segment = number;

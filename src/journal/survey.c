@@ -258,9 +258,7 @@ state_lost(const struct opening *o, struct reason *reason)
 	reason_set(reason,
 	    "acknowledged state is lost: the mark names record %llu, but the "
 	    "journal can be read to record %llu only (segment %s, offset "
-	    "%llu). "
-	    "This registrar must not vote again: remove it from the group and "
-	    "let it join anew",
+	    "%llu)",
 	    (unsigned long long)o->mark.state.sequence,
 	    (unsigned long long)o->scan.state.sequence,
 	    segment_name(name, o->scan.segment),
@@ -269,8 +267,9 @@ state_lost(const struct opening *o, struct reason *reason)
 }
 
 static enum status
-mark_differs(const struct opening *o, const char *how, struct reason *reason)
+mark_differs(struct opening *o, const char *how, struct reason *reason)
 {
+	o->is_mark_wrong = true;
 	reason_set(reason,
 	    "mark and journal do not belong together: the mark names record "
 	    "%llu, the journal has %llu%s",

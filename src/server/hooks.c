@@ -7,6 +7,7 @@
 
 #include "server/internal.h"
 #include "service/systemd.h"
+#include "state/repair.h"
 #include "sys/log.h"
 
 #include <stdio.h>
@@ -135,6 +136,41 @@ on_progress(void *arg, const char *what)
 	systemd_tell(line);
 }
 
+/* Open the engine. If the state is damaged, repair it from a peer first. */
+static enum status
+open_repaired(struct server *server, struct engine_config config,
+    struct reason *reason)
+{
+	struct service *service = &server->service;
+	struct damage damage = { .needs_peer = true };
+	enum status status = ERR_DAMAGED;
+
+	config.damage = &damage;
+	if (!repair_take_request(config.state, reason)) {
+		damage.needs_peer = false;
+		status = engine_open(&service->engine, &config, reason);
+	}
+	if (status == OK && damage.store.text[0] != '\0')
+		scrubber_note_repair(service->scrubber, damage.store.text);
+	if (status == OK || !damage.needs_peer)
+		return status;
+	const struct reason found = *reason;
+	const struct repair repair = { .state = config.state,
+		.registrar = config.registrar,
+		.segment_len = config.segment_len,
+		.is_rolled_back = damage.is_rolled_back,
+		.stop = server->signals };
+	if (repair_from_peers(&repair, reason) != OK)
+		return status;
+	/* The first attempt may have published slots that it replayed. */
+	publish_destroy(service->publish);
+	service->publish = publish_create();
+	status = engine_open(&service->engine, &config, reason);
+	if (status == OK)
+		scrubber_note_repair(service->scrubber, found.text);
+	return status;
+}
+
 enum status
 hooks_open(struct server *server, struct reason *reason)
 {
@@ -165,8 +201,7 @@ hooks_open(struct server *server, struct reason *reason)
 		.arg = server,
 	};
 
-	enum status status = engine_open(&server->service.engine, &config,
-	    reason);
+	enum status status = open_repaired(server, config, reason);
 	if (status == ERR_NEWER) {
 		const struct reason why = *reason;
 		reason_set(reason,

@@ -6,6 +6,7 @@
 
 #include "base/xalloc.h"
 #include "engine/trim.h"
+#include "sys/clock.h"
 #include "sys/log.h"
 #include "sys/work_queue.h"
 
@@ -18,6 +19,8 @@ enum {
 
 struct trim_job {
 	struct trim trim;
+	uint64_t trim_ms; /* when trim_step is due; monotonic */
+	struct scrubber *scrubber;
 	struct work_queue *queue;
 	struct work_item check; /* runs once */
 	struct work_item step;
@@ -37,13 +40,13 @@ run_check(void *arg)
 	struct trim_job *job = arg;
 
 	engine_check_store(job->trim.engine, must_end, job);
-	work_queue_schedule(job->queue, &job->step, IDLE_S * 1000);
+	job->trim_ms = clock_mono_ms() + IDLE_S * 1000;
+	work_queue_add(job->queue, &job->step);
 }
 
 static void
-run_step(void *arg)
+trim_once(struct trim_job *job)
 {
-	struct trim_job *job = arg;
 	struct reason reason = { "" };
 	enum status status = trim_step(&job->trim, &reason);
 	unsigned pause_s = job->trim.is_waiting ? 1 : IDLE_S;
@@ -54,24 +57,36 @@ run_step(void *arg)
 		log_reason(LOG_PAST_KEPT, reason.text);
 		pause_s = RETRY_S;
 	}
-	work_queue_schedule(job->queue, &job->step, pause_s * 1000);
+	job->trim_ms = clock_mono_ms() + pause_s * 1000;
+}
+
+static void
+run_step(void *arg)
+{
+	struct trim_job *job = arg;
+
+	if (clock_mono_ms() >= job->trim_ms)
+		trim_once(job);
+	const unsigned pause_ms = scrubber_step(job->scrubber, &job->trim);
+	work_queue_schedule(job->queue, &job->step,
+	    clock_mono_ms() >= job->trim_ms ? 0 : pause_ms);
 }
 
 struct trim_job *
-trim_job_start(struct engine *engine, const struct xfr_source *history,
-    const struct settings *settings)
+trim_job_start(struct service *service, const struct settings *settings)
 {
 	struct trim_job *job = xcalloc(1, sizeof *job);
 
 	job->trim = (struct trim){
-		.engine = engine,
-		.history = history,
+		.engine = service->engine,
+		.history = &service->source,
 		.journal_bytes = settings->journal_bytes,
 		.archive_bytes = settings->archive_bytes,
 		.keep_ms = settings->keep_ms,
 		.must_end = must_end,
 		.arg = job,
 	};
+	job->scrubber = service->scrubber;
 	job->queue = work_queue_create("trim", WORK_BACKGROUND);
 	job->check = (struct work_item){ .run = run_check, .arg = job };
 	job->step = (struct work_item){ .run = run_step, .arg = job };

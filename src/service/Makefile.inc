@@ -23,6 +23,8 @@ src_libservice_a_SOURCES = \
 	src/service/publish.h \
 	src/service/reload.c \
 	src/service/reload.h \
+	src/service/scrubber.c \
+	src/service/scrubber.h \
 	src/service/secondary_check.c \
 	src/service/secondary_check.h \
 	src/service/service.c \

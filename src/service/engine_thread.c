@@ -12,7 +12,9 @@
 
 #include <pthread.h>
 #include <stdio.h>
+#include <signal.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 enum {
 	TICK_MS = 1000,      /* between two calls of engine_tick */
@@ -188,8 +190,11 @@ load_receipts(struct engine_thread *thread)
 {
 	struct reason reason = { "" };
 	unsigned n_tries = 0;
+	enum status status;
 
-	while (engine_load_receipts(thread->engine, &reason) != OK) {
+	while ((status = engine_load_receipts(thread->engine, &reason)) != OK) {
+		if (status == ERR_DAMAGED)
+			kill(getpid(), SIGUSR1); /* as service_restart */
 		if (n_tries++ % LOG_TICKS == 0)
 			log_reason(LOG_START_DELAYED, reason.text);
 		if (!refuse_and_wait(thread, &reason))

@@ -84,4 +84,20 @@ bool group_is_cut(struct group *group, uint32_t registrar);
  * allowed. */
 struct peers_counters group_counters(const struct group *group);
 
+/*
+ * Find out in the background whether a member can supply slots `first` to
+ * `last`. It has to send them all, because its copy may be damaged. Any thread.
+ * @param member its place in the table of registrars.
+ * @param result gets ERR_BUSY, and then OK or ERR_NOT_FOUND. It must outlive
+ * the group.
+ * @return false: there is no such member.
+ */
+bool group_probe(struct group *group, unsigned member, uint64_t first,
+    uint64_t last, _Atomic int *result);
+
+/* A snapshot_receipts_fn whose arg is the struct service. It waits for the
+ * engine thread. */
+MUST_CHECK enum status group_read_receipts(void *arg, unsigned *at,
+    struct arena *arena, struct blob *out);
+
 #endif

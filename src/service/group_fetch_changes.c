@@ -164,3 +164,58 @@ group_fetch(struct group *group, uint32_t from, uint64_t after_slot)
 		fetch) != OK)
 		on_fetch_end(&fetch->end, group->service->engine);
 }
+
+/* --- whether a peer could supply slots */
+
+struct probe {
+	uint64_t n_missing; /* changesets */
+	_Atomic int *result;
+};
+
+static void
+count_changesets(void *arg, enum status status, struct stream *stream,
+    const struct reason *reason)
+{
+	struct probe *probe = arg;
+	enum peer_frame type;
+	struct blob body;
+
+	(void)reason;
+	while (status == OK && probe->n_missing > 0 &&
+	    stream_receive(stream, &type, &body) == OK &&
+	    type == PEER_CHANGESET)
+		probe->n_missing--;
+	*probe->result = probe->n_missing == 0 ? OK : ERR_NOT_FOUND;
+	free(probe);
+}
+
+bool
+group_probe(struct group *group, unsigned member, uint64_t first, uint64_t last,
+    _Atomic int *result)
+{
+	const struct pull pull = {
+		.kind = PULL_SINCE_SLOT, .value = first - 1, .last_slot = last
+	};
+	uint8_t body[PULL_MAX];
+	struct writer w = writer_make(body, sizeof body);
+
+	if (group == NULL)
+		return false;
+	pthread_mutex_lock(&group->mutex);
+	const uint32_t id = member < group->members.n ?
+	    group->members.rows[member].record.id :
+	    0;
+	pthread_mutex_unlock(&group->mutex);
+	if (id == 0)
+		return false;
+	pull_write(&w, &pull);
+	struct probe *probe = xmalloc(sizeof *probe);
+	*probe = (struct probe){ last - first + 1, result };
+	*result = ERR_BUSY;
+	if (id == engine_identity(group->service->engine)->id ||
+	    peers_call(group->peers, id, PEER_PULL,
+		(struct blob){ body, writer_len(&w) }, count_changesets,
+		probe) != OK)
+		count_changesets(probe, ERR_NOT_FOUND, NULL, NULL);
+	return true;
+}

@@ -63,17 +63,18 @@ copy_receipts(struct engine_task *task, struct engine *engine)
 	sem_post(&own->is_done);
 }
 
-static enum status
-read_receipts(void *arg, unsigned *at, struct arena *arena, struct blob *out)
+enum status
+group_read_receipts(void *arg, unsigned *at, struct arena *arena,
+    struct blob *out)
 {
-	const struct group *group = arg;
+	const struct service *service = arg;
 	struct receipts_task own = { .task = { .run = copy_receipts },
 		.at = at,
 		.arena = arena,
 		.out = out };
 
 	sem_init(&own.is_done, 0, 0);
-	engine_thread_post(group->service->writer, &own.task);
+	engine_thread_post(service->writer, &own.task);
 	group_wait(&own.is_done);
 	return own.status;
 }
@@ -85,8 +86,8 @@ send_state(struct group *group, struct stream *stream,
 	const struct snapshot_source source = {
 		.store = engine_store(group->service->engine),
 		.history = &group->service->source,
-		.receipts = read_receipts,
-		.arg = group,
+		.receipts = group_read_receipts,
+		.arg = group->service,
 		.slot = now->slot_applied,
 		.n_nodes = now->usage.names,
 		.wanted = *wanted,

@@ -20,6 +20,7 @@
 #include "service/notifier.h"
 #include "service/publish.h"
 #include "service/reload.h"
+#include "service/scrubber.h"
 #include "state/snapshot_send.h"
 #include "state/key_use.h"
 #include "xfr/feed.h"
@@ -63,6 +64,7 @@ struct service {
 	struct key_use *key_use;
 	struct group *group; /* NULL: there are no other registrars */
 	struct notifier *notifier;
+	struct scrubber *scrubber;
 	struct net *net;
 	struct tls tls; /* for DNS over TLS */
 	struct sign_env sign_env;
@@ -133,7 +135,7 @@ void service_dnssec(struct service *service, struct engine_dnssec *out);
 /* Ask the server to stop, as SIGTERM does. */
 void service_stop(void);
 
-/* Ask the server to start again, with the state that was fetched. */
+/* Ask the server to start again, to adopt a fetched state or for a repair. */
 void service_restart(void);
 
 #endif

@@ -22,6 +22,8 @@ src_libstate_a_SOURCES = \
 	src/state/receipts.h \
 	src/state/registrar_address.c \
 	src/state/registrar_address.h \
+	src/state/repair.c \
+	src/state/repair.h \
 	src/state/replica.c \
 	src/state/replica.h \
 	src/state/signing_table.c \

@@ -29,6 +29,14 @@ rebuild_journal(const struct rebuild *rebuild)
 	};
 }
 
+enum status
+rebuild_note(const struct rebuild *rebuild, enum status status)
+{
+	rebuild->damage->needs_peer = status == ERR_DAMAGED ||
+	    status == ERR_STATE_LOST || status == ERR_NOT_FOUND;
+	return status;
+}
+
 /* Take over a state that was fetched from another registrar: begin the journal
  * anew after its slot, and make it the snapshot. */
 static enum status
@@ -108,7 +116,8 @@ on_remove(void *arg, const char *why, struct reason *reason)
 
 	if (rebuild->is_superseded)
 		return OK;
-	enum status status = check_sources(rebuild, reason);
+	enum status status = rebuild_note(rebuild,
+	    check_sources(rebuild, reason));
 	if (status != OK) {
 		const struct reason also = *reason;
 		reason_set(reason,
@@ -118,6 +127,7 @@ on_remove(void *arg, const char *why, struct reason *reason)
 		return status;
 	}
 	log_reason(LOG_STORE_REBUILT, why);
+	reason_set(&rebuild->damage->store, "%s", why);
 	return OK;
 }
 
@@ -219,14 +229,14 @@ fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
 	state_dir_file(path, rebuild->dir, "snapshot");
 	if (snapshot_file_look(&label, path, reason) == ERR_DAMAGED &&
 	    check_sources(rebuild, reason) != OK)
-		return ERR_DAMAGED;
+		return rebuild_note(rebuild, ERR_DAMAGED);
 	if (file_is_missing(path))
 		return ERR_NOT_FOUND;
 	rebuild->progress(rebuild->arg, "making the store from the snapshot");
 	enum status status = rebuild_fill(replica->store, path, reason);
 	if (status == OK)
 		replica->at = store_position(replica->store);
-	return status;
+	return rebuild_note(rebuild, status);
 }
 
 /* --- open */
@@ -270,7 +280,7 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 	if (status == OK)
 		status = journal_check(&config, UINT64_MAX, reason);
 	if (status != OK)
-		return status;
+		return rebuild_note(rebuild, status);
 	if (state_dir_free(rebuild->dir) < rebuild->low_disk_bytes)
 		state_dir_drop_ballast(rebuild->dir);
 	rebuild->progress(rebuild->arg, "opening the store");
@@ -278,7 +288,7 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 	if (status == OK && replica->at.slot > 0) {
 		status = journal_reach(&config, replica->at.slot, reason);
 		if (status != ERR_NOT_FOUND)
-			return status;
+			return rebuild_note(rebuild, status);
 		/* The journal begins after the store's slot: a fetched state
 		 * was taken over. Begin with an empty store. */
 		rebuild->is_superseded = true;
@@ -296,6 +306,8 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 		    "which takes longer");
 		status = OK;
 	}
-	return status == OK ? journal_reach(&config, replica->at.slot, reason) :
-			      status;
+	return status != OK ?
+	    status :
+	    rebuild_note(rebuild,
+		journal_reach(&config, replica->at.slot, reason));
 }

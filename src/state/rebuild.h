@@ -20,6 +20,13 @@ struct replica;
 struct state_dir;
 struct store;
 
+/* The damage that an opening has found. */
+struct damage {
+	struct reason store; /* why it was rebuilt; "": it was not */
+	bool needs_peer;     /* the opening has failed; see state/repair.h */
+	bool is_rolled_back; /* the store is ahead of journal and mark */
+};
+
 /* The store keeps a pointer to it, and calls `fatal`. */
 struct rebuild {
 	const struct state_dir *dir;
@@ -31,12 +38,17 @@ struct rebuild {
 	void (*progress)(void *arg, const char *what);
 	/* The store has failed: must not return. */
 	void (*fatal)(void *arg, const char *why);
-	void *arg;          /* of both */
-	bool is_superseded; /* a fetched state has taken the store's place */
+	void *arg;             /* of both */
+	struct damage *damage; /* gets what is found */
+	bool is_superseded;    /* a fetched state has taken the store's place */
 };
 
 /* The configuration of the journal in the state directory. */
 struct journal_config rebuild_journal(const struct rebuild *rebuild);
+
+/* Note whether a result of reading journal or snapshot calls for a repair from
+ * a peer. @return status. */
+enum status rebuild_note(const struct rebuild *rebuild, enum status status);
 
 /*
  * Open the store, and make sure that the journal has all slots after it. The

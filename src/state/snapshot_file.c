@@ -249,7 +249,10 @@ take_read(void *arg, enum peer_frame type, struct blob body,
     struct reason *reason)
 {
 	struct snapshot_file *file = arg;
+	const struct snapshot_sink *sink = file->sink;
 
+	if (sink != NULL && sink->must_end != NULL && sink->must_end(sink->arg))
+		return ERR_CLOSED;
 	enum status status = take_frame(file, type, body, reason);
 	return status == ERR_MALFORMED || status == ERR_DIVERGED ?
 	    damaged(file->path, reason->text, reason) :

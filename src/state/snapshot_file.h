@@ -108,6 +108,8 @@ struct snapshot_sink {
 	/* May be NULL. @param name one of snapshot_files. @param content valid
 	 * until the call returns. */
 	enum status (*file)(void *arg, const char *name, struct blob content);
+	/* May be NULL. True ends the reading with ERR_CLOSED. */
+	bool (*must_end)(void *arg);
 	void *arg;
 	struct digest digest; /* out: of the state */
 };

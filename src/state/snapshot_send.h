@@ -17,13 +17,14 @@
 
 #include <stdint.h>
 
+/* Get receipts, as receipts_write. Anything but OK ends the copy. */
+typedef enum status snapshot_receipts_fn(void *arg, unsigned *at,
+    struct arena *arena, struct blob *out);
+
 struct snapshot_source {
 	struct store *store;
 	const struct xfr_source *history; /* changesets of applied slots */
-	/* Get receipts, as receipts_write. NULL: the copy needs none. Anything
-	 * but OK ends the copy. */
-	enum status (*receipts)(void *arg, unsigned *at, struct arena *arena,
-	    struct blob *out);
+	snapshot_receipts_fn *receipts;   /* NULL: the copy needs none */
 	void *arg;
 	uint64_t slot;      /* the copy shows this slot or a later one */
 	uint64_t n_nodes;   /* about how many names there are, for progress */

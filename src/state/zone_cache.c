@@ -11,6 +11,7 @@
 #include "state/zone_cache.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "sec/hash.h"
 #include "sec/seal.h"
 #include "sec/sec.h"
@@ -24,6 +25,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -55,15 +57,27 @@ add_piece(struct hash *chain, const void *data, size_t len)
 	hash_ops_sodium.blake2b(chain, pair, sizeof pair);
 }
 
+/* The keyed hash at the end of a head. */
+static struct hash
+head_code(const uint8_t *head, const uint8_t *key)
+{
+	uint8_t keyed[SEAL_KEY_LEN + HEAD_LEN] = { 0 };
+	struct hash code;
+
+	memcpy(keyed, key, SEAL_KEY_LEN);
+	memcpy(keyed + SEAL_KEY_LEN, head, CODE_AT);
+	hash_ops_sodium.blake2b(&code, keyed, sizeof keyed);
+	sec_wipe(keyed, sizeof keyed);
+	return code;
+}
+
 /* Make a head. @param out HEAD_LEN bytes. @param at the state that the image
  * shows. @param len of the image's memory. @param chain hash of it. */
 static void
 make_head(uint8_t *out, const struct zone_cache *cache,
     const struct store_position *at, size_t len, const struct hash *chain)
 {
-	uint8_t keyed[SEAL_KEY_LEN + HEAD_LEN];
 	char version[VERSION_LEN] = PACKAGE_VERSION;
-	struct hash code;
 
 	_Static_assert(sizeof PACKAGE_VERSION <= VERSION_LEN, "it fits");
 	memset(out, 0, HEAD_LEN);
@@ -82,10 +96,7 @@ make_head(uint8_t *out, const struct zone_cache *cache,
 	for (size_t i = 0; i < sizeof at->digest.lane / 8; i++)
 		write_u64(&w, at->digest.lane[i]);
 	ensure(!w.bad);
-	memcpy(keyed, cache->key, SEAL_KEY_LEN);
-	memcpy(keyed + SEAL_KEY_LEN, out, HEAD_LEN);
-	hash_ops_sodium.blake2b(&code, keyed, sizeof keyed);
-	sec_wipe(keyed, sizeof keyed);
+	const struct hash code = head_code(out, cache->key);
 	memcpy(out + CODE_AT, code.bytes, HASH_LEN);
 }
 
@@ -223,6 +234,33 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 		reason_set(&reason, "%s is %s", path, status_text(status));
 	log_reason(LOG_IMAGE_IGNORED, reason.text);
 	return false;
+}
+
+bool
+zone_cache_is_damaged(const char *path, const uint8_t *key)
+{
+	uint8_t head[HEAD_LEN] = { 0 };
+	struct hash chain = { { 0 } };
+	struct reason unused;
+	uint64_t len = 0;
+	size_t got = PIECE_LEN;
+
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	if (fd < 0)
+		return false;
+	uint8_t *piece = xmalloc(PIECE_LEN);
+	enum status status = read_head(head, &len, fd, path, &unused);
+	for (uint64_t at = 0; status == OK && at < len; at += PIECE_LEN) {
+		status = file_read_at(&file_ops_system, fd, path, piece,
+		    PIECE_LEN, HEAD_LEN + at, &got, &unused);
+		if (status == OK)
+			add_piece(&chain, piece, got);
+	}
+	free(piece);
+	(void)close(fd);
+	const struct hash code = head_code(head, key);
+	return status != OK || memcmp(head + CHAIN_AT, &chain, HASH_LEN) != 0 ||
+	    memcmp(head + CODE_AT, &code, HASH_LEN) != 0;
 }
 
 /* --- writing */

@@ -69,4 +69,8 @@ void zone_cache_remove(struct zone_cache *cache);
  * present slot. No candidate may be open. */
 void zone_cache_write(struct zone_cache *cache);
 
+/* Read a cache's file, and tell whether a hash is wrong. Any thread.
+ * @param key as in struct zone_cache. */
+bool zone_cache_is_damaged(const char *path, const uint8_t *key);
+
 #endif

@@ -20,6 +20,7 @@ src_libstore_a_SOURCES = \
 	src/store/store.h \
 	src/store/sum.c \
 	src/store/node_value.c \
+	src/store/verify.c \
 	src/store/walk.c \
 	src/store/write_batch.c \
 	src/store/writer.c

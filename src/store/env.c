@@ -14,8 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { INDEX_PAGE = 4096 }; /* bytes of a page of meta and indices */
-
 /* Berkeley DB builds pages in this memory, and writes their unused bytes, too.
  * They must not be old data of the process. In places it does not check
  * whether it got memory, so this must not fail. */

@@ -205,6 +205,16 @@ MUST_CHECK enum status store_load(struct store *store, store_walk_fn *each,
 bool store_is_whole(const struct store *store);
 
 /*
+ * Read the files of the databases, and check the checksum of every page.
+ * Changes go on meanwhile. Any thread.
+ * @param must_end may be NULL.
+ * @return OK; ERR_CLOSED: must_end returned true; ERR_DAMAGED, ERR_NOT_FOUND,
+ * ERR_BUSY, ERR_IO with reason.
+ */
+MUST_CHECK enum status store_verify(const struct store *store,
+    bool (*must_end)(void *arg), void *arg, struct reason *reason);
+
+/*
  * Remove from the files all remains of records that were deleted or replaced up
  * to the present store_position. It reads the whole store; changes go on
  * meanwhile. Any thread, one at a time.

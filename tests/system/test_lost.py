@@ -174,15 +174,12 @@ class Lost(Small):
             shutil.rmtree(one.state)
             shutil.copytree(path, one.state)
 
-    def refuse(self, some, *words):
-        """They do not start, and say why."""
+    @staticmethod
+    def start_without_vote(some):
         for one in some:
             one.launch()
         for one in some:
-            self.assertNotEqual(one.child.wait(bed.PATIENCE), 0)
-            text = one.log_text().splitlines()[-1]
-            for word in words:
-                self.assertIn(word, text)
+            bed.until("its warning", lambda one=one: is_lost(one))
 
     def start_old(self, some):
         """Each says that its state is lost, and never votes; unless it has got
@@ -224,11 +221,11 @@ class Lost(Small):
         damaged, old = self.group.members[3:]
         self.put_back(self.copy([old]))
         damaged.stop()
-        damage(damaged)
-        self.refuse([damaged], "acknowledged state is lost")
+        forget(damaged)
+        self.start_without_vote([damaged])
         lost = self.start_old([old])
         self.allocate_some()
-        for one in lost:
+        for one in damaged, *lost:
             one.stop()
         self.come_back([damaged, *lost])
         journals.replay(journals.merge(self.group.written()))
@@ -244,14 +241,15 @@ class Lost(Small):
         for one, hurt in zip(some, (damage, cut, forget)):
             one.stop()
             hurt(one)
-        self.refuse(some, "lost")
-        self.nothing_new()
-        self.assertTrue(ub.records(self.good.address,
-                                   ".".join(reversed(str(number))), "TXT"))
-        for one in some:
             done = one.ctl("recover", "--as-only-member",
                            input=bed.ZONE + "\n", expect=1)
             self.assertIn("lost", done.stderr)
+            if hurt is not forget:
+                forget(one)
+        self.start_without_vote(some)
+        self.nothing_new()
+        self.assertTrue(ub.records(self.good.address,
+                                   ".".join(reversed(str(number))), "TXT"))
         self.good.stop()
         self.good.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
         self.good.start()

@@ -1,0 +1,134 @@
+"""A flipped bit is found by a scrub or by the start, and is repaired from the
+registrar's other files or from a peer. Nothing acknowledged is lost, and the
+registrar keeps its vote unless the damage may hide a promise."""
+
+import glob
+import json
+import os
+import unittest
+
+import bed
+import group_bed
+
+
+def flip(path, offset):
+    with open(path, "r+b") as file:
+        file.seek(offset)
+        byte = file.read(1)[0]
+        file.seek(offset)
+        file.write(bytes([byte ^ 1]))
+
+
+def flip_change(one, text):
+    """Flip a bit of the change that has this text."""
+    for path in glob.glob(f"{one.state}/journal/*.seg"):
+        with open(path, "rb") as file:
+            offset = file.read(1 << 20).find(text.encode())
+        if offset >= 0:
+            return flip(path, offset)
+    raise bed.Failure(f"no change with {text}")
+
+
+def flip_middle(one, name):
+    path = os.path.join(one.state, name)
+    flip(path, os.path.getsize(path) // 2)
+
+
+def check(one):
+    """The level and the text of the check."""
+    checks = json.loads(one.ctl("check", "--json", expect=None).stdout)
+    found = next(row for row in checks["checks"] if row["name"] == "scrub")
+    return found["level"], found["text"]
+
+
+def add_keys(one, *names):
+    for name in names:
+        one.ctl("key", "add", name, "--role", "transfer")
+
+
+@bed.slow
+class Cluster(unittest.TestCase):
+    def setUp(self):
+        self.group = group_bed.Group(3)
+        self.addCleanup(lambda: [one.kill() for one in self.group.members])
+        self.first, _, self.one = self.group.members
+        add_keys(self.first, "flipme", "second", "third")
+        self.group.settle()
+
+    def assert_repaired(self, what):
+        self.assertRegex(self.one.ctl("scrub").stdout, what + ".*repaired")
+        self.assertEqual(check(self.one)[0], 1)
+        self.assertIn("no damage", self.one.ctl("scrub").stdout)
+        self.assertEqual(check(self.one), (0, ""))
+
+    def wait_for_history(self):
+        bed.until("all slots", lambda: self.one.status()["slot_first"] == 1)
+
+    def assert_votes(self):
+        """It has all changes again, and none is decided without it."""
+        self.wait_for_history()
+        self.one.ctl("changes", "--since", "1")
+        self.group.members[1].stop()
+        self.one.ctl("wait")
+        bed.until("a change", lambda: self.one.ctl(
+            "pool", "open", "1201", expect=None).returncode == 0)
+        self.group.settle()
+        self.assertIn("flipme", self.one.ctl("key", "list").stdout)
+
+    def test_running(self):
+        """Each file in turn."""
+        self.wait_for_history()
+        chunk, = glob.glob(f"{self.one.state}/journal/chunks/*")
+        flip_middle(self.one, chunk)
+        self.assert_repaired("chunks")
+        flip_middle(self.one, "snapshot")
+        self.assert_repaired("snapshot")
+        flip_middle(self.one, "image")
+        self.assert_repaired("image")
+        flip_change(self.one, "flipme")
+        self.assert_repaired("journal")
+        self.assertEqual(self.one.log_text().count("event=ready"), 1)
+        flip(f"{self.one.state}/store/time.db", 100)
+        self.assert_repaired("store")
+        self.assert_votes()
+
+    def test_stopped(self):
+        """The journal, and the store as well: only a peer has the state."""
+        self.one.stop()
+        flip_change(self.one, "flipme")
+        flip_middle(self.one, "store/records.db")
+        self.one.start()
+        self.assert_repaired("00000002.seg")
+        self.assert_votes()
+
+    def test_promise_may_be_lost(self):
+        """It follows without a vote, and check tells how to get that back."""
+        self.one.stop()
+        os.remove(f"{self.one.state}/mark")
+        self.one.launch()
+        bed.until("its warning", lambda: "e164ctl remove r3" in self.one.ctl(
+            "check", expect=None).stdout)
+        add_keys(self.first, "later")
+        self.group.settle()
+        self.assertFalse(self.one.status()["met"])
+
+
+@bed.slow
+class Alone(unittest.TestCase):
+    def test_destroys_nothing(self):
+        """The damaged segment stays, but no start needs it any more."""
+        one = bed.Registrar()
+        one.init("--ns", "ns1=127.0.0.1")
+        one.start()
+        add_keys(one, "flipme", "second")
+        self.assertIn("no damage", one.ctl("scrub").stdout)
+        flip_change(one, "flipme")
+        self.assertIn("e164ctl backup", one.ctl("scrub", expect=1).stdout)
+        self.assertEqual(check(one)[0], 1)
+        self.assertEqual(one.status()["slot_first"], 1)
+        one.stop()
+        flip_middle(one, "store/records.db")
+        one.launch()
+        bed.until("its start", lambda: "flipme" in one.ctl(
+            "key", "list", expect=None).stdout)
+        one.stop()
