@@ -209,6 +209,8 @@ class Certificates(unittest.TestCase):
         pin stays valid."""
         registrar, name = self.registrar, "ns1.example"
         pin = pin_of(registrar)
+        self.assertIn("DNS:r1\n",
+                      self.openssl("x509", "-in", "r1.crt", "-text"))
         self.assertTrue(self.is_trusted("r1.crt", "r1"))
         self.assertFalse(self.is_trusted("r1.crt", "r2"))
         self.issue(name, "middle", days=2)

@@ -2,6 +2,8 @@
 clients that do not take theirs, messages to secondaries."""
 
 import base64
+import contextlib
+import os
 import select
 import signal
 import socket
@@ -313,15 +315,28 @@ class Notify(unittest.TestCase):
             self.assertLess(len(heard), 12)
 
     def test_not_before_listening(self):
-        """A registrar that cannot open its port announces nothing."""
+        """A registrar announces nothing while its start is held up before it
+        listens: here, by a certificate that is a pipe."""
         self.registrar.stop()
         while select.select([self.secondary], [], [], 0)[0]:
             self.secondary.recv(4096)
-        with socket.socket(type=socket.SOCK_DGRAM) as other:
-            other.bind(self.registrar.address)
-            self.assertEqual(self.registrar.launch().child.wait(bed.PATIENCE),
-                             1)
-        self.assertFalse(select.select([self.secondary], [], [], 0)[0])
+        secondaries = f"secondaries: [{bed.LOOPBACK}@{self.port}]\n"
+        pipe = f"{self.registrar.directory}/pipe"
+        os.mkfifo(pipe)
+        self.registrar.write_config(
+            f"  tls: [{bed.LOOPBACK}@{bed.free_port()}]\n"
+            f"tls: {{certificate: {pipe}}}\n{secondaries}")
+        self.registrar.launch()
+
+        def open_pipe():
+            with contextlib.suppress(OSError):  # nobody reads it yet
+                return os.open(pipe, os.O_WRONLY | os.O_NONBLOCK)
+        writer = bed.until("it reads the certificate", open_pipe)
+        heard = select.select([self.secondary], [], [], 0.5)[0]
+        os.close(writer)
+        self.assertEqual(self.registrar.child.wait(bed.PATIENCE), 1)
+        self.assertFalse(heard)
+        self.registrar.write_config(secondaries)
         self.registrar.start()
         self.hear()
 
