@@ -112,6 +112,7 @@ is_ready(const struct json_message *reply, uint64_t slot)
 	const char *role = message_text(reply, "role");
 
 	return role != NULL && has_met_group(reply) && !has_problem(reply) &&
+	    !message_flag(reply, "expired") &&
 	    (strcmp(role, "voter") == 0 || strcmp(role, "mirror") == 0) &&
 	    message_number(reply, "slot_chosen", &chosen) &&
 	    message_number(reply, "slot_applied", &applied) &&

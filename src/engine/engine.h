@@ -44,8 +44,8 @@ struct engine;
 
 /* Whether this registrar's zone may be served. */
 enum engine_standing {
-	ENGINE_CURRENT, /* yes: it is a member, and has heard of a quorum */
-	ENGINE_EXPIRED, /* no: no quorum for longer than the SOA's EXPIRE */
+	ENGINE_CURRENT, /* yes: it is a member, and was up to date lately */
+	ENGINE_EXPIRED, /* no: not up to date for the SOA's EXPIRE */
 	ENGINE_REMOVED, /* no: it was removed from its group */
 };
 
@@ -95,7 +95,7 @@ struct engine_config {
 	/* The registrars of the group, after each change and about once a
 	 * second. May be NULL. */
 	void (*on_group)(void *arg, const struct registrar_table *members);
-	/* The standing has changed. May be NULL. */
+	/* The standing has changed; engine_open may call it. May be NULL. */
 	void (*on_standing)(void *arg, enum engine_standing standing);
 	/* The state is damaged, and the process has to end: must not return. */
 	void (*fatal)(void *arg, const char *why);

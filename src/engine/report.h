@@ -53,12 +53,12 @@ struct engine_status {
 	struct image_carrier largest; /* takes most; ocn "": nobody */
 	uint64_t started_ms;          /* wall clock */
 	char tls_pin[TLS_PIN_TEXT];   /* for clients of listen.tls; "": none */
-	bool is_expired; /* no quorum for the SOA's EXPIRE: answers SERVFAIL */
+	bool is_expired;   /* stale for the SOA's EXPIRE: answers SERVFAIL */
 	bool is_disk_full; /* is_paused, or a write has found no room */
 	bool can_write;    /* otherwise it does not know who leads */
 	unsigned leaderless_s;
 	uint64_t n_leaders;  /* that it has seen since its start */
-	int64_t jump_ms; /* of the system clock; 0: none */
+	int64_t jump_ms;     /* of the system clock; 0: none */
 	int64_t skew_ms;     /* the group's clock minus ours; 0: not known */
 	uint64_t ahead_ms;   /* the last slot is dated so far in the future */
 	uint64_t n_timeouts; /* of requests that were forwarded to the leader */

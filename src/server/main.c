@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 enum { EXIT_USAGE = 2 };
@@ -139,6 +140,8 @@ main(int argc, char **argv)
 	int is_check = 0;
 	int opt;
 
+	/* After start_again, the kernel would call the process "exe". */
+	(void)prctl(PR_SET_NAME, "e164d");
 	if (!file_open_standard())
 		return EXIT_FAILURE;
 	while ((opt = getopt_long(argc, argv, "c:", options, NULL)) != -1) {

@@ -517,6 +517,8 @@ class Latecomer(unittest.TestCase):
         bed.until("the start after it", lambda: "event=ready" in
                   third.log_text().partition("to restart with")[2])
         self.assertTrue(ub.records(third.address, "late19", "TXT"))
+        with open(f"/proc/{third.child.pid}/comm") as name:
+            self.assertEqual(name.read(), "e164d\n")
         first.start()
         fourth.start()
         request = ub.message(key)
