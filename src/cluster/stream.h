@@ -49,7 +49,7 @@ struct peer_target {
 struct stream_call {
 	const struct peer_self *self;
 	const struct peer_target *target;
-	enum peer_frame type; /* PEER_PULL or PEER_JOIN */
+	enum peer_frame type; /* one of the calls */
 	struct blob request;  /* its body; PEER_FIRST_MAX bytes at most */
 	int stop; /* a descriptor: when it is readable, the functions
 	           * return ERR_CLOSED; -1: none */

@@ -235,9 +235,10 @@ bool engine_may_fetch_state(const struct engine *engine);
  * believes a majority of the other voters; see standing_on_removed. */
 void engine_on_removed(struct engine *engine, uint32_t by);
 
-/* Let another registrar lead. @return false: this one does not lead, or is
- * alone. Otherwise call engine_run until engine_is_led. */
-bool engine_resign(struct engine *engine);
+/* Let another registrar lead. @param successor its id; 0: any.
+ * @return false: this one does not lead, or is alone. Otherwise call engine_run
+ * until engine_is_led. */
+bool engine_resign(struct engine *engine, uint32_t successor);
 
 /* Whether a leader is known. */
 bool engine_is_led(const struct engine *engine);

@@ -57,6 +57,7 @@ struct engine_status {
 	bool is_disk_full; /* is_paused, or a write has found no room */
 	bool can_write;    /* otherwise it does not know who leads */
 	unsigned leaderless_s;
+	uint64_t elected_ms; /* if this one leads: since when; monotonic */
 	uint64_t n_leaders;  /* that it has seen since its start */
 	int64_t jump_ms;     /* of the system clock; 0: none */
 	int64_t skew_ms;     /* the group's clock minus ours; 0: not known */
@@ -94,10 +95,10 @@ struct engine_peer {
 	uint64_t lag;          /* chosen slots that it has not applied */
 	uint64_t lag_ms;       /* age of the oldest of these */
 	bool is_leader;
-	bool is_near;    /* connected, or this registrar itself */
-	bool is_current; /* applied_slot is recent: the leader hears from all
+	bool is_near;       /* connected, or this registrar itself */
+	bool is_current;    /* applied_slot is recent: the leader hears from all
 	                  * registrars, the others only from the leader */
-	bool is_silent;  /* we lead, and it has not answered for some seconds */
+	uint64_t silent_ms; /* since its last answer; 0 unless we lead */
 };
 
 struct engine_group {

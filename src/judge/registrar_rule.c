@@ -96,6 +96,13 @@ step_fault(const struct registrar_table *table,
 		return "the group has as many registrars as it can have";
 	if (was_voter && !is_voter && voters == 1)
 		return "the last voter cannot go";
+	/* or it would fetch the whole state, and then wait for ever */
+	if (old->state == REGISTRAR_INVITED &&
+	    now->state == REGISTRAR_JOINING &&
+	    voters + registrar_count(table, REGISTRAR_JOINING) >=
+		REGISTRAR_VOTERS_MAX)
+		return "the group has as many voters as it can have: remove "
+		       "one, or join with --mirror";
 	if (!was_voter && is_voter && voters == REGISTRAR_VOTERS_MAX)
 		return "the group has as many voters as it can have";
 	return NULL;

@@ -134,11 +134,14 @@ election_on_resigned(struct step *step, const struct paxos_message *m)
 	    ballot_compare(px->leader_ballot, m->ballot) != 0)
 		return; /* we follow another leader by now */
 	px->leader = 0;
-	/* Stand one after another rather than all at once. A registrar that
-	 * lacks slots waits for its normal timeout: others can lead sooner. */
-	if (peer_ahead(px) == NULL)
-		px->next_ms = px->now_ms +
-		    (uint64_t)PAXOS_HEARTBEAT_MS * succession_rank(px, m->from);
+	/* A registrar that lacks slots waits for its normal timeout: others
+	 * can lead sooner. So do all but the successor, if one is named. */
+	if (peer_ahead(px) != NULL ||
+	    (m->nonce != 0 && m->nonce != px->registrar))
+		return;
+	/* Otherwise stand one after another rather than all at once. */
+	unsigned rank = m->nonce != 0 ? 0 : succession_rank(px, m->from);
+	px->next_ms = px->now_ms + (uint64_t)PAXOS_HEARTBEAT_MS * rank;
 }
 
 /* --- time */
@@ -167,7 +170,7 @@ continue_to_lead(struct step *step)
 	}
 	/* a removed leader finishes the slot that removed it, then resigns */
 	if (clock_is_wrong(step) || (!is_voter && paxos_is_settled(px))) {
-		leader_resign(step);
+		leader_resign(step, 0);
 		return;
 	}
 	leader_send_heartbeat(step);

@@ -137,8 +137,9 @@ void leader_step_down(struct step *step);
 void leader_send_heartbeat(struct step *step);
 
 /* Step down and ask the others to elect a leader now. Does nothing if we do not
- * lead, or are the only voter. */
-void leader_resign(struct step *step);
+ * lead, or are the only voter. @param successor stands first; 0: the next
+ * voter. */
+void leader_resign(struct step *step, uint32_t successor);
 
 /* Part of a long message has arrived from that registrar. */
 void leader_on_partial_message(struct step *step, uint32_t from);

@@ -94,7 +94,7 @@ leader_on_partial_message(struct step *step, uint32_t from)
 }
 
 /* Send a message with our ballot to all peers. */
-static void
+static struct paxos_message *
 broadcast(struct step *step, enum paxos_message_kind kind)
 {
 	const struct paxos *px = step->px;
@@ -107,6 +107,7 @@ broadcast(struct step *step, enum paxos_message_kind kind)
 	if (px->is_undecided && px->persisted >= px->vote_token)
 		m->slot = px->accepted.slot;
 	step_send_peers(step);
+	return m;
 }
 
 void
@@ -138,7 +139,7 @@ leader_on_busy(struct step *step)
 }
 
 void
-leader_resign(struct step *step)
+leader_resign(struct step *step, uint32_t successor)
 {
 	struct paxos *px = step->px;
 	bool is_alone = px->membership.n_voters == 1 &&
@@ -146,7 +147,7 @@ leader_resign(struct step *step)
 
 	if (px->role != PAXOS_LEADER || is_alone)
 		return;
-	broadcast(step, PAXOS_RESIGNED);
+	broadcast(step, PAXOS_RESIGNED)->nonce = successor;
 	leader_step_down(step);
 	/* Leave the others time to elect one of them, even if the message is
 	 * lost and they wait for the full timeout. */

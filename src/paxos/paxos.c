@@ -261,7 +261,7 @@ handle_event(struct step *step, const struct paxos_event *event)
 		leader_on_partial_message(step, event->from);
 		return OK;
 	case PAXOS_RESIGN:
-		leader_resign(step);
+		leader_resign(step, event->successor);
 		return OK;
 	case PAXOS_STUCK:
 		election_on_stuck(step);

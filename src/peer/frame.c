@@ -28,6 +28,7 @@ is_type(uint8_t type)
 	case PEER_RESULT:
 	case PEER_PULL:
 	case PEER_JOIN:
+	case PEER_TRANSFER:
 	case PEER_CHANGESET:
 	case PEER_STATE:
 	case PEER_NODES:

@@ -34,8 +34,9 @@ enum peer_frame {
 	PEER_REQUEST = 17, /* forwarded to the leader: peer/forward.h */
 	PEER_RESULT = 18,  /* of a forwarded request */
 	/* calls: the first frame of a stream */
-	PEER_PULL = 32, /* fetch changesets or a whole state: peer/pull.h */
-	PEER_JOIN = 33, /* join with an invitation: peer/join.h */
+	PEER_PULL = 32,     /* fetch changesets or a whole state: peer/pull.h */
+	PEER_JOIN = 33,     /* join with an invitation: peer/join.h */
+	PEER_TRANSFER = 34, /* of the leadership: 4 bytes, the successor's id */
 	/* answers to a call */
 	PEER_CHANGESET = 48, /* as in the journal */
 	PEER_STATE = 49,     /* head of a whole state */

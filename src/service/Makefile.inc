@@ -17,6 +17,7 @@ src_libservice_a_SOURCES = \
 	src/service/group_internal.h \
 	src/service/group_join.c \
 	src/service/group_serve.c \
+	src/service/group_transfer.c \
 	src/service/notifier.c \
 	src/service/notifier.h \
 	src/service/publish.c \

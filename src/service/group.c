@@ -363,7 +363,8 @@ group_set_members(struct group *group, const struct registrar_table *members)
 /* --- start and stop */
 
 /* Serve a stream that another registrar has opened: it fetches changesets or
- * the whole state, or joins the group. Runs on the thread of the stream. */
+ * the whole state, joins the group, or asks for another leader. Runs on the
+ * thread of the stream. */
 static void
 serve(void *arg, struct stream *stream, const struct peer_call *call)
 {
@@ -372,6 +373,8 @@ serve(void *arg, struct stream *stream, const struct peer_call *call)
 	struct blob request = call->request;
 	enum status status = OK;
 
+	if (type == PEER_TRANSFER)
+		status = group_serve_transfer(group, stream, request);
 	if (type == PEER_JOIN) {
 		status = group_admit(group, stream, call);
 		/* an admitted registrar goes on by fetching the state */

@@ -77,6 +77,17 @@ struct software group_software(struct group *group, uint32_t registrar);
 MUST_CHECK enum status group_cut(struct group *group, uint32_t registrar,
     bool is_cut, struct reason *reason);
 
+/*
+ * Make another voter the leader, and wait some seconds for that. Any thread
+ * that may wait can call it.
+ * @param wanted its id; 0: the leader chooses. @param leader out: who leads.
+ * @return OK: the successor has confirmed that it leads; with reason:
+ * ERR_REFUSED: it cannot lead now; ERR_NO_QUORUM; ERR_TIMED_OUT.
+ */
+MUST_CHECK enum status group_transfer(struct service *service,
+    const struct registrar_table *members, uint32_t wanted,
+    char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason);
+
 /* Is this registrar cut off? Any thread may call it. NULL is allowed. */
 bool group_is_cut(struct group *group, uint32_t registrar);
 

@@ -104,6 +104,11 @@ MUST_CHECK enum status group_serve_pull(struct group *group,
 MUST_CHECK enum status group_admit(struct group *group, struct stream *stream,
     const struct peer_call *call);
 
+/* Answer a request to transfer the leadership (group_transfer.c).
+ * @return as stream_send. */
+MUST_CHECK enum status group_serve_transfer(struct group *group,
+    struct stream *stream, struct blob request);
+
 /* Wait until another thread has posted a semaphore, and destroy that
  * (group_answer.c). */
 void group_wait(sem_t *is_done);

@@ -289,7 +289,10 @@ slow_down(struct world *world, struct random *luck, struct site *site)
 	if (site->state == SITE_UP && site->px.role == PAXOS_LEADER) {
 		count(world, COUNT_RESIGNATIONS);
 		(void)site_feed(world, site,
-		    &(struct paxos_event){ .kind = PAXOS_RESIGN });
+		    &(struct paxos_event){ .kind = PAXOS_RESIGN,
+			/* any id, or none */
+			.successor = (uint32_t)(site->px.state.slot %
+			    (world->plan->n_voters + 1)) });
 	}
 	world_plan(world, 1000000 + random_below(luck, APART_US),
 	    HAPPENS_REPAIR, REPAIR_DISK, site->id);

@@ -268,6 +268,44 @@ class Failures(Case):
                                        next(self.fresh)), "NOERROR")
         leader.start()
 
+    def test_1_leadership_transferred(self):
+        """From any registrar and under load; no change is lost."""
+        def transfer(at, *name):  # a busy machine may silence the successor
+            return bed.until("a transfer", lambda: at.ctl(
+                "transfer-leadership", *name, expect=None).stdout)
+        old = self.group.leader()
+        new, third = (one for one in self.group.members if one is not old)
+        writer = Writer(self, old)
+        writer.start()
+        try:
+            self.assertEqual(transfer(third, new.name), f"{new.name} leads\n")
+            self.assertIn(f"leader={new.name}", new.log_text())
+            self.assertEqual(transfer(new, old.name), f"{old.name} leads\n")
+            self.assertRegex(transfer(third), r"^r\d leads")
+        finally:
+            writer.is_over = True
+            writer.join()
+        self.check_all(writer.done[-50:])
+        third.kill()
+        self.addCleanup(third.start)
+        bed.until("a refusal", lambda: f"{third.name} does not answer" in
+                  new.ctl("transfer-leadership", third.name,
+                          expect=None).stderr)
+
+    def test_1_link_to_leader_down(self):
+        """`check` names the link, and does not blame the majority."""
+        r1, r2, r3 = self.group.members
+        r1.ctl("cut", "r2")
+        self.addCleanup(r1.ctl, "cut", "r2", "--undo")
+
+        def is_named():
+            if r3.status()["leader"] != "r1":
+                for name in ("r3", "r1"):  # r2 cannot hand over to r1
+                    r3.ctl("transfer-leadership", name, expect=None)
+            return "link between r2 and the leader r1 is down" in r2.ctl(
+                "check", expect=None).stdout
+        bed.until("the link", is_named)
+
     def test_2_behind_catches_up(self):
         late = next(one for one in self.group.members
                     if one is not self.group.leader())
@@ -374,10 +412,15 @@ class Failures(Case):
             one.kill()
         bed.until("silence", lambda: ub.rcode(last.address, "@", "SOA") ==
                   "SERVFAIL")
+        last.ctl("wait", "--timeout", 0, expect=4)
         for one in others:
             one.start()
         bed.until("answers", lambda: ub.rcode(last.address, "@", "SOA") ==
                   "NOERROR")
+        fields[2] = str(int(fields[2]) + 10)
+        message = ub.message(self.key)
+        message.replace("@", 3600, "SOA", " ".join(fields))
+        self.assertEqual(ub.send(last.address, message).rcode, "NOERROR")
 
 
     def test_7_majority_lost(self):
@@ -550,6 +593,25 @@ class Invitation(unittest.TestCase):
         done = other.ctl("join", "--invitation", invitation, expect=3)
         self.assertIn("made the invitation cannot be reached", done.stderr)
         group.stop()
+
+    def test_21st_voter(self):
+        """Open invitations count. A mirror is no voter, and cannot lead."""
+        group = group_bed.Group(1)
+        self.addCleanup(group.stop)
+        first = group.members[0]
+        group.add("r2", "--mirror")
+        for words, why in ((["r2"], "r2 is not a voter"),
+                           (["r3"], "no registrar of that name"),
+                           ([], "no other voter")):
+            self.assertIn(why, first.ctl("transfer-leadership", *words,
+                                         expect=1).stderr)
+        for number in (*range(3, 22), 21):
+            first.ctl("invite", f"r{number}")
+        self.assertIn("at most 20 voters",
+                      first.ctl("invite", "r22", expect=1).stderr)
+        first.ctl("remove", "r21")
+        first.ctl("invite", "r22")
+        first.ctl("invite", "r23", "--mirror")
 
     def test_made_anew(self):
         """Who did not hear whether it was made asks again."""

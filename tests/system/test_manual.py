@@ -45,7 +45,7 @@ def table(path):
 def verbs():
     """The commands that e164ctl --help lists, in its order."""
     text = bed.run([bed.program("e164ctl"), "--help"]).stdout
-    return re.findall(r"(?m)^  (\w+(?: \w+)?) {2,}\S",
+    return re.findall(r"(?m)^  ([\w-]+(?: \w+)?) {2,}\S",
                       text.split("\n\n")[2])
 
 

@@ -232,6 +232,27 @@ registrar_rule__group_full__invited_anew(void **state)
 	assert_int_equal(step(scene, name, next), 0);
 }
 
+/* Rule: a 21st voter is refused before it fetches the state. Registrars that
+ * are still joining count. */
+static void
+registrar_rule__21st_voter__cannot_join(void **state)
+{
+	struct scene *scene = *state;
+	char name[16];
+
+	begin_group(scene);
+	for (unsigned id = 2; id <= 21; id++) {
+		snprintf(name, sizeof name, "r%u", id);
+		assert_int_equal(step(scene, name,
+				     record(id, REGISTRAR_INVITED)),
+		    0);
+		assert_int_equal(step(scene, name,
+				     record(id, REGISTRAR_JOINING)),
+		    id <= 20 ? 0 : 5);
+	}
+	assert_int_equal(step(scene, name, record(21, REGISTRAR_COPYING)), 0);
+}
+
 /* R9: steps are taken one after the other, and the last voter stays. */
 static void
 registrar_rule__step_left_out__refused(void **state)
@@ -303,6 +324,7 @@ main(void)
 		TEST(registrar_rule__id_again__refused),
 		TEST(registrar_rule__group_full__invited_anew),
 		TEST(registrar_rule__step_left_out__refused),
+		TEST(registrar_rule__21st_voter__cannot_join),
 		TEST(registrar_rule__key_of_newcomer_changed__refused),
 		TEST(registrar_rule__deleted_or_two__refused),
 	};

@@ -441,10 +441,11 @@ group_submit(struct group *group, uint32_t registrar, const char *text)
 }
 
 void
-group_yield(struct group *group, uint32_t registrar)
+group_yield(struct group *group, uint32_t registrar, uint32_t successor)
 {
 	take(group, &group->registrars[registrar],
-	    (struct paxos_event){ .kind = PAXOS_RESIGN });
+	    (struct paxos_event){
+		.kind = PAXOS_RESIGN, .successor = successor });
 }
 
 void

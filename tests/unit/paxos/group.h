@@ -90,8 +90,8 @@ void group_run_until_ready(struct group *group, uint32_t registrar);
 /* Give the registrar a value for the next slot. */
 void group_submit(struct group *group, uint32_t registrar, const char *text);
 
-/* The registrar is to leave the lead. */
-void group_yield(struct group *group, uint32_t registrar);
+/* The registrar resigns. @param successor 0: any. */
+void group_yield(struct group *group, uint32_t registrar, uint32_t successor);
 
 /* Tell from here on. */
 void group_forget(struct group *group);

@@ -96,7 +96,7 @@ paxos_step__leader_resigns__next_voter_stands_at_once(void **state)
 	group_begin(&group, 3, 3);
 	group_run_until_ready(&group, 1);
 	group_forget(&group);
-	group_yield(&group, 1);
+	group_yield(&group, 1, 0);
 	group_run(&group, 10);
 	group_expect(&group,
 	    "1 leads no more\n"
@@ -123,9 +123,28 @@ paxos_step__leader_resigns_next_is_dead__another_leads(void **state)
 	group_begin(&group, 5, 5);
 	group_run_until_ready(&group, 4);
 	group_stop(&group, 5);
-	group_yield(&group, 4);
+	group_yield(&group, 4, 0);
 	group_run(&group, PAXOS_HEARTBEAT_MS + 10);
 	assert_true(paxos_ready(&group.registrars[1].px));
+}
+
+/*
+ * The leader names a successor, which leads at once. If that one is down, the
+ * others elect a leader as after a crash.
+ */
+static void
+paxos_step__leader_names_successor__it_leads(void **state)
+{
+	(void)state;
+	group_begin(&group, 5, 5);
+	group_run_until_ready(&group, 4);
+	group_yield(&group, 4, 2);
+	group_run(&group, 10);
+	assert_true(paxos_ready(&group.registrars[2].px));
+	group_stop(&group, 5);
+	group_yield(&group, 2, 5);
+	group_run(&group, 2 * PAXOS_WINDOW_MS);
+	assert_int_not_equal(paxos_leader(&group.registrars[2].px), 0);
 }
 
 /*
@@ -426,6 +445,7 @@ main(void)
 		    paxos_step__leader_resigns__next_voter_stands_at_once),
 		cmocka_unit_test(
 		    paxos_step__leader_resigns_next_is_dead__another_leads),
+		cmocka_unit_test(paxos_step__leader_names_successor__it_leads),
 		cmocka_unit_test(
 		    paxos_step__three_candidates__highest_ballot_leads),
 		cmocka_unit_test(paxos_step__back_after_a_pause__catches_up),

@@ -314,7 +314,7 @@ invitation_parse__damaged__refused(void **state)
 	struct reason reason = { "" };
 	text[5] = '*';
 	assert_int_equal(invitation_parse(&out, text, &reason), ERR_MALFORMED);
-	text[0] = 'B'; /* version 4 */
+	text[0] = 'Z'; /* a far later version */
 	text[5] = 'A';
 	assert_int_equal(invitation_parse(&out, text, &reason), ERR_NEWER);
 	/* any word may look like that */
