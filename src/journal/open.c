@@ -72,10 +72,10 @@ compare_with_store(const struct opening *o, struct reason *reason)
 	if (o->from_slot <= state->applied_slot)
 		return OK;
 	reason_set(reason,
-	    "acknowledged state is lost: the store has slot %llu, the journal "
-	    "ends at slot %llu",
-	    (unsigned long long)o->from_slot,
-	    (unsigned long long)state->applied_slot);
+	    "the journal has lost acknowledged records: it ends at slot %llu, "
+	    "and the store has slot %llu",
+	    (unsigned long long)state->applied_slot,
+	    (unsigned long long)o->from_slot);
 	return ERR_STATE_LOST;
 }
 

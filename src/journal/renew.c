@@ -203,7 +203,7 @@ renew(const struct renewal *r, uint64_t slot, const struct hash *hash,
 	if (slot < old->applied_slot ||
 	    (is_same_slot && memcmp(hash, &old->applied_hash, HASH_LEN) != 0)) {
 		reason_set(reason,
-		    "the fetched state lacks slot %llu of this registrar",
+		    "it lacks slot %llu, which this registrar has applied",
 		    (unsigned long long)old->applied_slot);
 		return ERR_STALE;
 	}

@@ -86,6 +86,9 @@ take_segment(struct opening *o, uint32_t number, enum status found,
 {
 	char name[SEGMENT_NAME_CAP];
 
+	/* The damaged block may have been the beginning. */
+	if (found == ERR_DAMAGED && o->n == 0)
+		return found;
 	if (found != OK || !block->is_beginning) {
 		enum status status = check_gap(o, number, reason);
 		if (status != OK)
@@ -256,9 +259,9 @@ state_lost(const struct opening *o, struct reason *reason)
 	char name[SEGMENT_NAME_CAP];
 
 	reason_set(reason,
-	    "acknowledged state is lost: the mark names record %llu, but the "
-	    "journal can be read to record %llu only (segment %s, offset "
-	    "%llu)",
+	    "the journal has lost acknowledged records: the mark names "
+	    "record %llu, but it can be read to record %llu only (segment %s, "
+	    "offset %llu)",
 	    (unsigned long long)o->mark.state.sequence,
 	    (unsigned long long)o->scan.state.sequence,
 	    segment_name(name, o->scan.segment),

@@ -12,6 +12,7 @@
 #include "registry/registrar_request.h"
 #include "sec/sec.h"
 #include "setup/offline.h"
+#include "state/repair.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -125,6 +126,10 @@ leave_group(const struct engine_config *config, struct state_dir *dir,
 	struct engine *engine = NULL;
 
 	enum status status = offline_open(&engine, config, dir, reason);
+	if (status != OK && config->damage->needs_peer &&
+	    repair_from_store(dir, config->segment_len, config->fatal,
+		reason) == OK)
+		status = offline_open(&engine, config, dir, reason);
 	if (status != OK)
 		return status;
 	status = check_member(engine, reason);
@@ -204,6 +209,7 @@ recover_alone(const struct settings *settings, const struct dname *zone,
 	struct engine_config config = offline_config(settings);
 	struct engine *engine = NULL;
 	struct state_dir dir;
+	struct damage damage = { .needs_peer = false };
 	uint32_t distance = 0;
 
 	enum status status = state_dir_open(&dir, settings->state,
@@ -216,6 +222,7 @@ recover_alone(const struct settings *settings, const struct dname *zone,
 		state_dir_close(&dir);
 		return ERR_REFUSED;
 	}
+	config.damage = &damage;
 	status = leave_group(&config, &dir, reason);
 	config.votes_alone = true;
 	if (status == OK)

@@ -10,9 +10,12 @@
 #include "state/cut_list.h"
 #include "state/peer_memory.h"
 #include "state/rebuild.h"
+#include "state/receipts.h"
 #include "state/registrar_address.h"
 #include "state/snapshot_fetch.h"
 #include "state/snapshot_file.h"
+#include "state/snapshot_send.h"
+#include "sys/clock.h"
 #include "sys/log.h"
 
 #include <poll.h>
@@ -197,9 +200,9 @@ repair_from_peers(const struct repair *repair, struct reason *reason)
 	status = peer_memory_load(&r.memory, &r.dir, &why);
 	if (status == OK && r.memory.n_contacts == 0) {
 		reason_set(reason,
-		    "%.280s. No other registrar is known that could repair "
-		    "this, and nothing was changed: see 'e164ctl explain "
-		    "damage-found'",
+		    "%.280s. No peer is known, and nothing was changed. Copy "
+		    "the state directory, then run 'e164ctl recover "
+		    "--as-only-member'; if that refuses, restore a backup",
 		    damage.text);
 		status = ERR_DAMAGED;
 	} else if (status == OK) {
@@ -212,5 +215,75 @@ repair_from_peers(const struct repair *repair, struct reason *reason)
 			    damage.text, why.text);
 	}
 	state_dir_close(&r.dir);
+	return status;
+}
+
+/* --- without a peer */
+
+static enum status
+keep_store(void *arg, const char *why, struct reason *reason)
+{
+	(void)arg;
+	reason_set(reason, "%s", why);
+	return ERR_DAMAGED;
+}
+
+/* Save the store as a snapshot, and begin a journal after it. */
+static enum status
+adopt_store(struct store *store, const struct state_dir *dir,
+    size_t segment_len, struct reason *reason)
+{
+	const struct journal_config config = rebuild_journal(&(struct rebuild){
+	    .dir = dir, .segment_len = segment_len });
+	const struct store_position at = store_position(store);
+	const struct snapshot_source source = { .store = store,
+		.slot = at.slot };
+	char path[STATE_FILE_MAX];
+
+	if (at.slot == 0) {
+		reason_set(reason, "it is empty");
+		return ERR_DAMAGED;
+	}
+	/* Only the journal has the receipts. */
+	if (receipts_are_kept(at.time_ms, clock_wall_ms())) {
+		reason_set(reason,
+		    "signed requests could still be repeated; run this again "
+		    "12 minutes after the last change");
+		return ERR_BUSY;
+	}
+	enum status status = snapshot_save(&source,
+	    state_dir_file(path, dir, "snapshot.fetched"), NULL, NULL, reason);
+	if (status == OK)
+		status = journal_renew(&config, at.slot, &at.hash, true,
+		    reason);
+	if (status == ERR_STALE || status == ERR_STATE_LOST)
+		(void)unlink(path);
+	return status;
+}
+
+enum status
+repair_from_store(const struct state_dir *dir, size_t segment_len,
+    void (*fatal)(void *arg, const char *why), struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+	const struct store_config config = {
+		.directory = state_dir_file(path, dir, "store"),
+		.remove = keep_store,
+		.fatal = fatal,
+	};
+	const struct reason damage = *reason;
+	struct reason why = { "" };
+	struct store *store = NULL;
+
+	enum status status = store_open(&store, &config, &why);
+	if (status == OK) {
+		status = adopt_store(store, dir, segment_len, &why);
+		store_close(store);
+	}
+	if (status != OK)
+		reason_set(reason,
+		    "%.250s; and the store cannot take the journal's place: "
+		    "%.170s",
+		    damage.text, why.text);
 	return status;
 }

@@ -10,6 +10,7 @@
 
 #include "base/reason.h"
 #include "base/status.h"
+#include "state/state_dir.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -28,6 +29,16 @@ struct repair {
  * @return OK: open the engine; others: journal and store are as they were.
  */
 MUST_CHECK enum status repair_from_peers(const struct repair *repair,
+    struct reason *reason);
+
+/*
+ * The same without a peer, for `e164ctl recover`: take the state from the store.
+ * That must be intact and have every slot that the mark names.
+ * @param fatal as in struct store_config. @param reason in and out, as above.
+ * @return as repair_from_peers.
+ */
+MUST_CHECK enum status repair_from_store(const struct state_dir *dir,
+    size_t segment_len, void (*fatal)(void *arg, const char *why),
     struct reason *reason);
 
 /* Ask the next start for a repair of damage that it would not see itself.

@@ -85,7 +85,7 @@ def shorten(count):
     return lambda c: os.truncate(c.path(SEGMENT), c.end() - count)
 
 
-LOST = ("acknowledged state is lost",)
+LOST = ("lost acknowledged records",)
 BROKEN = ("00000001.seg", "offset")
 AGAIN = ("made again from the journal",)
 

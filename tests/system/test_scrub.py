@@ -132,3 +132,24 @@ class Alone(unittest.TestCase):
         bed.until("its start", lambda: "flipme" in one.ctl(
             "key", "list", expect=None).stdout)
         one.stop()
+
+    def test_recovers_from_store(self):
+        """The start says what to do, and that loses nothing."""
+        one = bed.Registrar()
+        one.init("--ns", "ns1=127.0.0.1")
+        one.start()
+        add_keys(one, "flipme", "second")
+        one.stop()
+        flip_change(one, "flipme")
+        one.launch()
+        self.assertEqual(one.child.wait(bed.PATIENCE), 1)
+        self.assertIn("e164ctl recover", one.log_text())
+        recover = [bed.program("e164ctl"), "--config", one.config, "recover",
+                   "--as-only-member"]
+        self.assertIn("12 minutes", bed.run(
+            recover, input=bed.ZONE + "\n", expect=1).stderr)
+        bed.run(recover, input=bed.ZONE + "\n", env={
+            **os.environ, "LD_PRELOAD": bed.FAKETIME, "FAKETIME": "+15m"})
+        one.start()
+        self.assertRegex(one.ctl("key", "list").stdout, "(?s)flipme.*second")
+        one.stop()
