@@ -11,8 +11,6 @@
 
 #include <string.h>
 
-enum { CHUNK_LEN = 4 * 1024 * 1024 }; /* bytes; unpacked to read one slot */
-
 static enum status
 save(struct backfill *backfill, struct reason *reason)
 {
@@ -31,8 +29,8 @@ save(struct backfill *backfill, struct reason *reason)
 		return ERR_FULL;
 	}
 	backfill->room_bytes -= backfill->len;
-	return journal_prepend(backfill->journal, backfill->slot + backfill->n,
-	    backfill->values, backfill->n, reason);
+	return journal_prepend(backfill->journal, backfill->slot + 1,
+	    backfill->last, backfill->values, backfill->n, reason);
 }
 
 enum status
@@ -56,8 +54,8 @@ backfill_add(struct backfill *backfill, struct blob value,
 
 	hash_ops_sodium.blake2b(&hash, value.data, value.len);
 	if (memcmp(&hash, &backfill->hash, sizeof hash) != 0 ||
-	    changeset_peek(&header, value) != OK ||
-	    header.slot != backfill->slot) {
+	    changeset_peek(&header, value) != OK || header.slot == 0 ||
+	    header.slot > backfill->slot) {
 		reason_set(reason,
 		    "it has sent a wrong changeset for slot %llu",
 		    (unsigned long long)backfill->slot);
@@ -68,8 +66,10 @@ backfill_add(struct backfill *backfill, struct blob value,
 		backfill->is_at_limit = true;
 		return OK;
 	}
-	if (backfill->n == JOURNAL_CHUNK_SLOTS ||
-	    backfill->len + value.len > CHUNK_LEN ||
+	/* Only the end of a chunk can have skipped slots. */
+	if (header.slot < backfill->slot ||
+	    backfill->n == JOURNAL_CHUNK_SLOTS ||
+	    backfill->len + value.len > JOURNAL_CHUNK_LEN ||
 	    header.time_ms + backfill->keep_ms / 4 < backfill->newest_ms) {
 		enum status status = backfill_end(backfill, reason);
 		if (status != OK || backfill->is_at_limit)
@@ -80,11 +80,12 @@ backfill_add(struct backfill *backfill, struct blob value,
 		backfill->values = arena_alloc(&backfill->arena,
 		    JOURNAL_CHUNK_SLOTS * sizeof *backfill->values);
 		backfill->newest_ms = header.time_ms;
+		backfill->last = backfill->slot;
 	}
 	backfill->values[backfill->n++] = arena_copy_blob(&backfill->arena,
 	    value);
 	backfill->len += value.len;
 	backfill->hash = header.previous;
-	backfill->slot--;
+	backfill->slot = header.slot - 1;
 	return OK;
 }

@@ -40,11 +40,13 @@ struct backfill {
 	struct blob *values;
 	size_t n;
 	size_t len;         /* bytes */
+	uint64_t last;      /* its last slot */
 	uint64_t newest_ms; /* time of values[0] */
 };
 
 /*
- * Verify the changeset of backfill->slot and add it.
+ * Verify the changeset of backfill->slot and add it. If the hash names an
+ * earlier slot, those in between were skipped (setup/advance.h).
  * @param value not kept.
  * @return OK: add the next one, unless is_at_limit; ERR_DIVERGED: it is not
  * that changeset; as backfill_end. With reason.

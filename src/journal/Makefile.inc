@@ -14,6 +14,7 @@ src_libjournal_a_SOURCES = \
 	src/journal/opening.h \
 	src/journal/packed.c \
 	src/journal/packed.h \
+	src/journal/skip.c \
 	src/journal/slot_read.c \
 	src/journal/renew.c \
 	src/journal/scan.c \

@@ -364,9 +364,11 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 	for (size_t i = 0; i < journal->n_chunks; i++)
 		len += journal->chunks[i].len;
 	if (journal->n_chunks > 0) {
-		const uint64_t last = journal->chunks[journal->n_chunks - 1]
-					  .last;
-		const bool is_due = len > archive_len && last <= copied_slot;
+		const struct chunk
+		    *oldest = &journal->chunks[journal->n_chunks - 1];
+		const uint64_t last = oldest->last;
+		const bool is_due = len > archive_len &&
+		    chunk_top(oldest) <= copied_slot;
 		if (is_due)
 			journal->forgotten_slot = last;
 		pthread_mutex_unlock(&journal->lock);
@@ -450,7 +452,7 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 		    journal->segments[n - GUARD - 2].packed_len != 0,
 	};
 	for (size_t i = 0; i < journal->n_chunks; i++) {
-		out->oldest_end = journal->chunks[i].last;
+		out->oldest_end = chunk_top(&journal->chunks[i]);
 		out->archived_len += journal->chunks[i].len;
 	}
 	for (size_t i = 0; i + 1 < journal->n_segments; i++) {

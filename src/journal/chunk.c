@@ -1,11 +1,13 @@
 /*
  * Chunks: slots from before the oldest segment, fetched from other registrars
- * (engine/backfill.h). Each is a compressed file in journal/chunks/, named
- * after its last slot.
+ * (engine/backfill.h) or kept when the slot number advanced (setup/advance.h).
+ * Each is a compressed file in journal/chunks/, named after its last slot. It
+ * may end with slots that were skipped, which have no value.
  *
  *	label     0  8  first slot
- *	          8  8  last slot
- *	content   for each slot, the last one first:  4 length, then the value
+ *	          8  8  last slot that has a value
+ *	         16  8  as a check, the XOR of these two and the last slot
+ *	content   for each value, the last one first:  4 length, then the value
  *
  * Chunks and segments together hold one range of slots without a gap. A chunk
  * that does not join this range is deleted, so a crash needs no repair, and a
@@ -26,7 +28,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { LABEL_LEN = 16, LENGTH_LEN = 4 };
+enum { LABEL_LEN = 24, LENGTH_LEN = 4 };
 
 static char *
 chunk_path(char out[JOURNAL_PATH_CAP], const struct journal *journal,
@@ -70,6 +72,42 @@ find(const struct journal *journal, uint64_t slot)
 	return low < journal->n_chunks && slot <= journal->chunks[low].last ?
 	    low :
 	    journal->n_chunks;
+}
+
+uint64_t
+chunk_top(const struct chunk *chunk)
+{
+	return chunk->first + chunk->n - 1;
+}
+
+/* The chunk in which a slot was skipped; zeroed if there is none. */
+static struct chunk
+find_skipped(struct journal *journal, uint64_t slot)
+{
+	struct chunk chunk = { .last = 0 };
+
+	pthread_mutex_lock(&journal->lock);
+	const size_t i = find(journal, slot);
+	if (i < journal->n_chunks && slot > chunk_top(&journal->chunks[i]))
+		chunk = journal->chunks[i];
+	pthread_mutex_unlock(&journal->lock);
+	return chunk;
+}
+
+uint64_t
+journal_slot_before(struct journal *journal, uint64_t slot)
+{
+	const struct chunk chunk = find_skipped(journal, slot - 1);
+
+	return chunk.last != 0 ? chunk_top(&chunk) : slot - 1;
+}
+
+uint64_t
+journal_slot_after(struct journal *journal, uint64_t slot)
+{
+	const struct chunk chunk = find_skipped(journal, slot + 1);
+
+	return (chunk.last != 0 ? chunk.last : slot) + 1;
 }
 
 /* --- opening */
@@ -128,11 +166,13 @@ chunks_open(struct journal *journal, struct reason *reason)
 		}
 		struct reader r = reader_make(label, sizeof label);
 		const uint64_t first = read_u64(&r);
-		if (read_u64(&r) != last || first == 0 ||
-		    last - first >= JOURNAL_CHUNK_SLOTS)
+		const uint64_t top = read_u64(&r);
+		if (read_u64(&r) != (first ^ top ^ last) || first == 0 ||
+		    first > top || top > last ||
+		    top - first >= JOURNAL_CHUNK_SLOTS)
 			break;
 		add(journal,
-		    (struct chunk){ first, last,
+		    (struct chunk){ first, last, (size_t)(top - first) + 1,
 			stat(path, &info) == 0 ? (uint64_t)info.st_size : 0 });
 	}
 	chunks_remove_strays(journal);
@@ -141,8 +181,8 @@ chunks_open(struct journal *journal, struct reason *reason)
 
 /* --- adding and removing */
 
-static enum status
-write_chunk(const struct journal *journal, struct chunk *chunk,
+enum status
+chunk_write(const struct journal *journal, struct chunk *chunk,
     const struct blob *values, struct reason *reason)
 {
 	struct packed_writer *file = NULL;
@@ -157,8 +197,7 @@ write_chunk(const struct journal *journal, struct chunk *chunk,
 		    chunk_path(path, journal, chunk->last), LABEL_LEN, reason);
 	if (status != OK)
 		return status;
-	for (size_t i = 0; i <= chunk->last - chunk->first && status == OK;
-	     i++) {
+	for (size_t i = 0; i < chunk->n && status == OK; i++) {
 		w = writer_make(head, LENGTH_LEN);
 		write_u32(&w, (uint32_t)values[i].len);
 		status = packed_write(file, head, LENGTH_LEN, reason);
@@ -172,19 +211,21 @@ write_chunk(const struct journal *journal, struct chunk *chunk,
 	}
 	w = writer_make(head, sizeof head);
 	write_u64(&w, chunk->first);
-	write_u64(&w, chunk->last);
+	write_u64(&w, chunk_top(chunk));
+	write_u64(&w, chunk->first ^ chunk_top(chunk) ^ chunk->last);
 	return packed_finish(file, head, &chunk->len, reason);
 }
 
 enum status
-journal_prepend(struct journal *journal, uint64_t last,
+journal_prepend(struct journal *journal, uint64_t first, uint64_t last,
     const struct blob *values, size_t n, struct reason *reason)
 {
-	struct chunk chunk = { .first = last + 1 - n, .last = last };
+	struct chunk chunk = { .first = first, .last = last, .n = n };
 	char path[JOURNAL_PATH_CAP];
 
-	require(n > 0 && n <= last && n <= JOURNAL_CHUNK_SLOTS);
-	enum status status = write_chunk(journal, &chunk, values, reason);
+	require(first > 0 && n > 0 && n <= JOURNAL_CHUNK_SLOTS &&
+	    chunk_top(&chunk) <= last);
+	enum status status = chunk_write(journal, &chunk, values, reason);
 	if (status != OK)
 		return status;
 	pthread_mutex_lock(&journal->lock);
@@ -266,7 +307,7 @@ static enum status
 load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
 {
 	struct loaded_chunk *loaded = &journal->loaded;
-	const size_t n = (size_t)(chunk->last - chunk->first) + 1;
+	const size_t n = chunk->n;
 	struct packed_reader *file = NULL;
 	char path[JOURNAL_PATH_CAP];
 	uint8_t behind;
@@ -300,7 +341,7 @@ chunks_read(struct journal *journal, uint64_t slot, struct arena *arena,
 	pthread_mutex_lock(&journal->read_lock);
 	pthread_mutex_lock(&journal->lock);
 	const size_t i = find(journal, slot);
-	if (i < journal->n_chunks)
+	if (i < journal->n_chunks && slot <= chunk_top(&journal->chunks[i]))
 		chunk = journal->chunks[i];
 	pthread_mutex_unlock(&journal->lock);
 	if (chunk.last != 0 && chunk.last != journal->loaded.last)
@@ -311,7 +352,7 @@ chunks_read(struct journal *journal, uint64_t slot, struct arena *arena,
 		status = ERR_NOT_FOUND;
 	if (status == OK)
 		*value = arena_copy_blob(arena,
-		    journal->loaded.values[chunk.last - slot]);
+		    journal->loaded.values[chunk_top(&chunk) - slot]);
 	pthread_mutex_unlock(&journal->read_lock);
 	return status;
 }

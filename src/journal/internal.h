@@ -115,13 +115,17 @@ MUST_CHECK enum status archive_open(int *fd,
 /* Remove the files of segments older than the first of the journal. */
 void archive_drop_before(const struct journal_config *config, uint32_t first);
 
-/* --- chunk.c: fetched slots from before the oldest segment */
+/* --- chunk.c: slots from before the oldest segment */
 
 struct chunk {
 	uint64_t first;
 	uint64_t last;
+	size_t n;     /* slots with a value; those after them were skipped */
 	uint64_t len; /* bytes of the file */
 };
+
+/* The last slot of a chunk that has a value. */
+uint64_t chunk_top(const struct chunk *chunk);
 
 /* A chunk, unpacked. */
 struct loaded_chunk {
@@ -139,6 +143,11 @@ MUST_CHECK enum status chunks_open(struct journal *journal,
  * be removed now. Under read_lock, or while the journal opens. */
 void chunks_remove_strays(struct journal *journal);
 
+/* Write the file of a chunk, and set chunk->len. @param values descending.
+ * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason. */
+MUST_CHECK enum status chunk_write(const struct journal *journal,
+    struct chunk *chunk, const struct blob *values, struct reason *reason);
+
 /* The oldest slot of chunks and segments. Under lock. */
 uint64_t chunks_first_slot(const struct journal *journal);
 
@@ -151,6 +160,17 @@ MUST_CHECK enum status chunks_read(struct journal *journal, uint64_t slot,
  * @return OK; ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status chunks_remove(struct journal *journal, uint64_t slot,
     struct reason *reason);
+
+/* --- skip.c */
+
+/*
+ * Call this before the journal begins anew after `slot`. If `hash` is that of
+ * its last slot, the old slots are copied into chunks. One that cannot be read
+ * is left out, and all older ones with it.
+ * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason.
+ */
+MUST_CHECK enum status skip_keep_slots(struct journal *journal, uint64_t slot,
+    const struct hash *hash, struct reason *reason);
 
 /* --- mark.c */
 

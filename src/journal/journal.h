@@ -30,6 +30,7 @@ enum {
 	JOURNAL_SEGMENT_LEN = 64 * 1024 * 1024, /* bytes of a segment file */
 	JOURNAL_RECORD_MAX = 5 * 1024 * 1024,   /* bytes of one record */
 	JOURNAL_CHUNK_SLOTS = 16384,            /* of one journal_prepend */
+	JOURNAL_CHUNK_LEN = 4 * 1024 * 1024,    /* its bytes, roughly */
 };
 
 struct journal;
@@ -75,7 +76,10 @@ MUST_CHECK enum status journal_reach(const struct journal_config *config,
  * after it instead of learning slot by slot. Keeps what was promised, removes
  * all older records. Does nothing if the journal has the slot already. Call it
  * before journal_open. Invariant: J7.
- * @param hash of the slot's value. @return as journal_open.
+ * @param hash of the slot's value. If it is that of the journal's last slot,
+ * the numbers in between were skipped (setup/advance.h), and the old slots stay
+ * readable.
+ * @return as journal_open.
  */
 MUST_CHECK enum status journal_leap(const struct journal_config *config,
     uint64_t slot, const struct hash *hash, struct reason *reason);
@@ -159,12 +163,18 @@ MUST_CHECK enum status journal_end_segment(struct journal *journal,
 
 /*
  * Read the value of a chosen slot and check its hash. Any thread.
- * @return OK; ERR_NOT_FOUND: removed, or not yet known to be chosen;
+ * @return OK; ERR_NOT_FOUND: removed, skipped, or not yet known to be chosen;
  * ERR_DAMAGED; ERR_IO; ERR_BUSY, ERR_FULL (an archived segment is unpacked to
  * the disk): try again later.
  */
 MUST_CHECK enum status journal_read(struct journal *journal, uint64_t slot,
     struct arena *arena, struct blob *value);
+
+/* slot - 1, or the nearest slot below it that was not skipped. Any thread. */
+uint64_t journal_slot_before(struct journal *journal, uint64_t slot);
+
+/* slot + 1, or the nearest slot above it that was not skipped. Any thread. */
+uint64_t journal_slot_after(struct journal *journal, uint64_t slot);
 
 /*
  * Read the values of slots `first` to `last`, faster than one by one. Leaves
@@ -178,13 +188,14 @@ MUST_CHECK enum status journal_walk(struct journal *journal, uint64_t first,
 /*
  * Add chosen slots before the journal's first one. They count as part of the
  * archive. One other thread at a time may call this.
- * @param last the slot of values[0]; the others follow in descending order.
- * The caller has verified them.
+ * @param values of the n slots from `first` on, in descending order. The caller
+ * has verified them.
+ * @param last the slots after those n were skipped, up to this one.
  * @return OK: durable; ERR_STALE: the journal no longer begins after `last`;
  * ERR_IO, ERR_FULL, ERR_BUSY. With reason.
  */
-MUST_CHECK enum status journal_prepend(struct journal *journal, uint64_t last,
-    const struct blob *values, size_t n, struct reason *reason);
+MUST_CHECK enum status journal_prepend(struct journal *journal, uint64_t first,
+    uint64_t last, const struct blob *values, size_t n, struct reason *reason);
 
 /*
  * Compress the oldest segment into the archive, if the store has all its slots.

@@ -302,7 +302,8 @@ journal_walk(struct journal *journal, uint64_t first, uint64_t last,
 	if (first < span.first_slot)
 		first = span.first_slot;
 	arena_init(&arena);
-	for (uint64_t slot = first; slot <= last && status == OK; slot++) {
+	for (uint64_t slot = first; slot <= last && status == OK;
+	     slot = journal_slot_after(journal, slot)) {
 		struct blob value;
 		struct hash hash;
 		status = read_slot(journal, slot, &file, &arena, &value, &hash,

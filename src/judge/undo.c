@@ -136,6 +136,14 @@ refuse_unknown(struct undo *undo)
 		"authority can undo what others did");
 }
 
+static uint64_t
+slot_before(const struct undo *undo, uint64_t slot)
+{
+	const struct past_view *past = &undo->judgement->env->past;
+
+	return past->before != NULL ? past->before(past->arg, slot) : slot - 1;
+}
+
 /* Read a changeset. @param arena holds the parts. */
 static enum status
 read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
@@ -148,6 +156,10 @@ read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	if (past->changeset == NULL)
 		return refuse(undo, "the past is not known here");
 	enum status status = past->changeset(past->arg, slot, arena, &value);
+	if (status == ERR_NOT_FOUND && slot_before(undo, slot + 1) != slot)
+		return refuse(undo,
+		    "a recovery has skipped that slot: what it changed, if "
+		    "anything, is lost");
 	if (status == ERR_NOT_FOUND)
 		return refuse(undo,
 		    "it is too long ago, and not kept any more");
@@ -222,7 +234,8 @@ find_last(struct undo *undo, struct blob top)
 	    !judgement_acts_for(undo->judgement, holder.ocn))
 		return refuse_unknown(undo);
 	arena_init(&arena);
-	for (undo->slot = now - 1; undo->slot > 0; undo->slot--) {
+	for (undo->slot = slot_before(undo, now); undo->slot > 0;
+	     undo->slot = slot_before(undo, undo->slot)) {
 		const struct part *parts;
 		size_t n_parts = 0;
 		bool is_found = false;
@@ -468,8 +481,9 @@ go_back(struct undo *undo)
 	enum status status = OK;
 
 	arena_init(&arena);
-	for (uint64_t slot = undo->judgement->env->slot - 1;
-	     slot > undo->slot && status == OK; slot--) {
+	for (uint64_t slot = slot_before(undo, undo->judgement->env->slot);
+	     slot > undo->slot && status == OK;
+	     slot = slot_before(undo, slot)) {
 		const struct part *parts;
 		size_t n_parts = 0;
 		arena_reset(&arena);

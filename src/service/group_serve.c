@@ -6,26 +6,30 @@
 #include "service/group_internal.h"
 
 #include "base/check.h"
+#include "journal/journal.h"
 #include "peer/pull.h"
 #include "state/snapshot_send.h"
 
 /* --- changesets */
 
-/* Send the changesets of n slots. @param step 1 or -1. */
+/* Send the changesets of the slots from `slot` to `end`. */
 static enum status
-send_changesets(const struct xfr_source *source, struct stream *stream,
-    uint64_t slot, uint64_t n, int step)
+send_changesets(struct service *service, struct stream *stream, uint64_t slot,
+    uint64_t end, bool is_backwards)
 {
+	struct journal *journal = engine_journal(service->engine);
 	struct arena arena;
 	enum status status = OK;
 
 	arena_init(&arena);
-	for (; n > 0 && status == OK; n--, slot += (uint64_t)step) {
+	while (status == OK && (is_backwards ? slot >= end : slot <= end)) {
 		struct blob value;
-		status = source->changeset(source->arg, slot, &arena, &value);
+		status = service_changeset(service, slot, &arena, &value);
 		if (status == OK)
 			status = stream_send(stream, PEER_CHANGESET, value);
 		arena_reset(&arena);
+		slot = is_backwards ? journal_slot_before(journal, slot) :
+				      slot + 1;
 	}
 	arena_fini(&arena);
 	return status;
@@ -102,7 +106,7 @@ enum status
 group_serve_pull(struct group *group, struct stream *stream,
     struct blob request)
 {
-	const struct xfr_source *source = &group->service->source;
+	struct service *service = group->service;
 	struct engine_status now;
 	struct pull pull;
 
@@ -117,13 +121,15 @@ group_serve_pull(struct group *group, struct stream *stream,
 	if (pull.last_slot != 0 && pull.last_slot < last)
 		last = pull.last_slot;
 	if (pull.kind == PULL_SINCE_SLOT)
-		status = send_changesets(source, stream, pull.value + 1,
-		    last > pull.value ? last - pull.value : 0, 1);
+		status = send_changesets(service, stream, pull.value + 1, last,
+		    false);
 	else if (pull.value > now.slot_applied)
 		status = ERR_BUSY;
 	else
-		status = send_changesets(source, stream, pull.value, pull.value,
-		    -1);
+		status = send_changesets(service, stream,
+		    journal_slot_before(engine_journal(service->engine),
+			pull.value + 1),
+		    1, true);
 	return group_send_end(stream, status, now.slot_applied,
 	    status == ERR_NOT_FOUND ? "it keeps no older changes" : "");
 }

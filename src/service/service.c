@@ -126,6 +126,7 @@ is_since(struct service *service, uint64_t slot, uint64_t time_ms)
 	struct arena arena;
 	struct blob value;
 
+	slot = journal_slot_before(engine_journal(service->engine), slot + 1);
 	arena_init(&arena);
 	/* An unreadable slot counts, so that its reader gets the error. */
 	const bool is_before = service_changeset(service, slot, &arena,

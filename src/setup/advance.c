@@ -2,7 +2,6 @@
 #include "setup/advance.h"
 
 #include "record/soa.h"
-#include "sec/sec.h"
 #include "sys/clock.h"
 
 enum {
@@ -50,7 +49,6 @@ advance_store(struct snapshot_source source, const struct state_dir *dir,
 	struct store_position at = store_position(source.store);
 	*distance = advance_distance(&at, known, clock_wall_ms());
 	at.slot += *distance;
-	sec_random(&at.hash, sizeof at.hash);
 	source.renumbered = &at;
 	status = snapshot_save(&source,
 	    state_dir_file(path, dir, "snapshot.fetched"), NULL, NULL, reason);

@@ -162,7 +162,7 @@ advance(const struct engine_config *config, const struct state_dir *dir,
 	const struct snapshot_source source = { .store = engine_store(engine),
 		.receipts = read_receipts,
 		.arg = engine };
-	/* The journal is dropped, so all of it must have been applied. */
+	/* The old slots are never replayed, so all must have been applied. */
 	status = engine_write_status(engine, reason);
 	if (status == OK) /* that slot may have removed this registrar */
 		status = check_member(engine, reason);

@@ -15,8 +15,7 @@
 
 /*
  * Make the registrar of settings->state the only member of a new group. What it
- * had not received from the others is lost, and so are the retained changes
- * (advance.h). If this ends halfway, run it again.
+ * had not received from the others is lost. If this ends halfway, run it again.
  * @param zone that the operator has named; it has to be the registrar's.
  * @param n_removed out: number of other registrars in the old group.
  * @return OK: durable; ERR_REFUSED: another zone, or the registrar was removed

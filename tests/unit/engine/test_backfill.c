@@ -239,6 +239,100 @@ backfill_add__dead_at_each_call__continues(void **state)
 	}
 }
 
+enum { SKIP_TO = 1 << 30 };
+
+static void
+skip_to(struct fixture *f, uint64_t slot, const struct hash *hash)
+{
+	fixture_close(f);
+	assert_int_equal(journal_leap(&f->config, slot, hash, &f->reason), OK);
+	assert_int_equal(fixture_open(f, slot), OK);
+}
+
+/* The slots after LAST were skipped, up to this one. */
+static void
+expect_skipped(struct fixture *f, uint64_t last)
+{
+	struct blob value;
+
+	expect_from(f, 1);
+	assert_int_equal(journal_slot_after(f->journal, LAST), last + 1);
+	assert_int_equal(journal_slot_before(f->journal, last + 1), LAST);
+	assert_int_equal(journal_slot_before(f->journal, LAST), LAST - 1);
+	assert_int_equal(journal_read(f->journal, LAST + 1, &f->arena, &value),
+	    ERR_NOT_FOUND);
+}
+
+/* Rule: old slots survive any number of skips, and still expire. */
+static void
+journal_leap__same_hash__old_slots_stay(void **state)
+{
+	struct fixture *f = *state;
+
+	fill(f);
+	for (uint64_t slot = SKIP_TO; slot <= SKIP_TO + 1; slot++) {
+		skip_to(f, slot, &hashes[LAST]);
+		expect_skipped(f, slot);
+	}
+	for (uint64_t last = 10; last <= LAST; last += 10) {
+		assert_int_equal(span_of(f).oldest_end, last);
+		assert_int_equal(journal_forget(f->journal, last, 0,
+				     &f->reason),
+		    OK);
+	}
+	assert_int_equal(span_of(f).first_slot, SKIP_TO + 2);
+	assert_int_equal(span_of(f).forgotten_slot, SKIP_TO + 1);
+}
+
+/* Rule: a power failure at any call of a skip loses no old slot: neither an
+ * archived one, nor the last, which the journal shows only as accepted. */
+static void
+journal_leap__dead_at_each_call__old_slots_stay(void **state)
+{
+	enum { SLOTS = 120 };
+	struct fixture *f = *state;
+	struct journal_config config = f->config;
+	enum status status = ERR_IO;
+	struct hash hash;
+
+	fixture_fill(f, SLOTS);
+	assert_int_equal(journal_archive(f->journal, SLOTS - 1, 0, &f->reason),
+	    OK);
+	(void)slot_value(SLOTS, &hash);
+	config.files = &crashing_files;
+	for (unsigned at = 1; status != OK; at++) {
+		assert_true(at < 1000);
+		fixture_close(f);
+		crashing_begin(at);
+		crashing_die_at(at);
+		status = journal_leap(&config, SKIP_TO, &hash, &f->reason);
+		crashing_lose(LOSE_SOME);
+		assert_int_equal(fixture_open(f, UINT64_MAX), OK);
+		for (uint64_t slot = 1; slot < SLOTS; slot++)
+			fixture_expect_slot(f, slot);
+	}
+	fixture_expect_slot(f, SLOTS);
+	assert_int_equal(journal_slot_after(f->journal, SLOTS), SKIP_TO + 1);
+	assert_true(span_of(f).oldest_end < SLOTS); /* they expire in steps */
+}
+
+/* Rule: the hash chain leads across skipped slots. */
+static void
+backfill_add__earlier_slot__rest_was_skipped(void **state)
+{
+	struct fixture *f = *state;
+
+	skip_to(f, SKIP_TO, &hashes[1]);
+	struct backfill backfill = { .journal = f->journal,
+		.archive_bytes = 1 << 20,
+		.room_bytes = 1 << 20,
+		.slot = SKIP_TO,
+		.hash = hashes[LAST] };
+	assert_int_equal(backfill_add(&backfill, values[LAST], &f->reason), OK);
+	assert_int_equal(run(f, &backfill), OK);
+	expect_skipped(f, SKIP_TO);
+}
+
 #define TEST(name)                                                             \
 	cmocka_unit_test_setup_teardown(name, set_up, fixture_tear_down)
 
@@ -252,6 +346,11 @@ main(void)
 		TEST(journal_read__damaged_chunk__missing_until_fetched),
 		TEST(journal_leap__chunks__deleted),
 		TEST(backfill_add__dead_at_each_call__continues),
+		TEST(journal_leap__same_hash__old_slots_stay),
+		cmocka_unit_test_setup_teardown(
+		    journal_leap__dead_at_each_call__old_slots_stay,
+		    fixture_set_up, fixture_tear_down),
+		TEST(backfill_add__earlier_slot__rest_was_skipped),
 	};
 
 	return cmocka_run_group_tests_name("engine/backfill", tests, NULL,
