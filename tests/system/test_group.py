@@ -440,7 +440,7 @@ class Failures(Case):
         after = last.status()
         self.assertEqual((after["voters"], after["leader"]), (1, last.name))
         self.assertNotEqual(after["group"], before["group"])
-        for one in "serial", "slot_first":
+        for one in "serial", "slot_applied":
             self.assertGreater(after[one], before[one] + (1 << 24) - 1)
         for number in numbers:
             self.assertEqual(self.holder(last, number),

@@ -68,6 +68,34 @@ class Backfill(unittest.TestCase):
         third.ctl("undo", bad)
         self.assertIn("1510", third.ctl("show", NUMBER).stdout)
 
+    def test_after_recover(self):
+        """The changes from before stay, also if it is run twice, and reach a
+        registrar that joins. The skipped slots are passed over."""
+        group = group_bed.Group(1)
+        self.addCleanup(group.stop)
+        first = group.members[0]
+        for ocn in ("1510", "6666"):
+            first.ctl("import", "-", "--format", "csv", "--take-over",
+                      input=f"number,ocn\n{NUMBER},{ocn}\n")
+        bad = first.status()["slot_applied"]
+        before = first.ctl("changes", "--since", 0).stdout
+        first.stop()
+        for _ in range(2):
+            first.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
+        first.start()
+        second = group.add("r2", "--mirror")
+        bed.until("the backfill", lambda: second.status()["slot_first"] == 1)
+        for one in group.members:
+            for since in 0, "2000-01-01":
+                after = one.ctl("changes", "--since", since).stdout
+                self.assertEqual(after[:len(before)], before)
+            self.assertEqual(one.ctl("changes", "--since", bad + 99).stdout,
+                             after[len(before):])
+        self.assertIn("skipped", first.ctl("undo", bad + 99, expect=1).stderr)
+        first.ctl("undo", "--dry-run", f"+{NUMBER}")
+        first.ctl("undo", bad)
+        self.assertIn("1510", first.ctl("show", NUMBER).stdout)
+
 
 class Undo(unittest.TestCase):
     def setUp(self):
