@@ -32,8 +32,8 @@ MUST_CHECK enum status repair_from_peers(const struct repair *repair,
     struct reason *reason);
 
 /*
- * The same without a peer, for `e164ctl recover`: take the state from the store.
- * That must be intact and have every slot that the mark names.
+ * The same without a peer, for `e164ctl recover`: take the state from the
+ * store. That must be intact and have every slot that the mark names.
  * @param fatal as in struct store_config. @param reason in and out, as above.
  * @return as repair_from_peers.
  */
