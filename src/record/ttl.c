@@ -37,11 +37,14 @@ ttl_lower(struct arena *arena, struct request_rr *rr)
 		    "the SOA's TTL and minimum are limited to 900 s" :
 		    NULL;
 	if (rr->ttl <= ROUTE_TTL_MAX || rr->type == TYPE_NS ||
-	    rr->type == TYPE_DS || rr->type == TYPE_A || rr->type == TYPE_AAAA)
+	    rr->type == TYPE_DS)
 		return NULL;
 	const struct name_class class = name_classify(rr->owner);
-	if (class.scope == SCOPE_PSEUDO)
+	if (class.scope == SCOPE_PSEUDO || class.scope == SCOPE_PRIVATE)
 		return NULL; /* never cached; a port code's TTL is its life */
+	if ((rr->type == TYPE_A || rr->type == TYPE_AAAA) &&
+	    class.kind != NAME_NUMBER && class.kind != NAME_BLOCK)
+		return NULL;
 	if (class.scope == SCOPE_WHOIS || class.kind == NAME_OCN ||
 	    class.kind == NAME_POOL)
 		return lower(&rr->ttl, DAY_S) ?

@@ -5,7 +5,7 @@
  * SOA and NSEC records that deny a closer name (RFC 2308, RFC 8198). So the
  * limit applies to every record, with these exceptions:
  *
- *	NS, DS, A, AAAA                 no limit: delegations and glue
+ *	NS, DS; A and AAAA of hosts     no limit: delegations and glue
  *	carriers, pools, whois data     a day: no call is routed by them
  *
  * Nothing longer is stored, so whatever is derived from stored records keeps

@@ -128,6 +128,7 @@ ttl__above_its_limit__lowered(void **state)
 	} rows[] = {
 		{ "3.2.1", TYPE_TXT, "cnam=A", 900 },
 		{ "*.7.7", TYPE_TXT, "ocn=1510", 900 },
+		{ "4.7.7", TYPE_A, "\1\2\3\4", 900 }, /* no glue */
 		{ "*", TYPE_TXT, "all", 900 },
 		{ "8.8", TYPE_CNAME, "target", 900 },
 		{ "target", TYPE_TXT, "x", 900 },
@@ -155,6 +156,8 @@ ttl__above_its_limit__lowered(void **state)
 		    rows[i].ttl);
 		assert_true(rows[i].ttl == WEEK || scene->out.n_warnings > 0);
 	}
+	/* ocn=, which the registry has added with the TTL of the address */
+	assert_int_equal(scene_ttl(scene, "4.7.7", TYPE_TXT), 900);
 }
 
 int
