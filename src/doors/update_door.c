@@ -694,16 +694,17 @@ make_answer(struct update *update)
 		counter_add(&door->counters->repeated, 1);
 	if (outcome->rcode == RCODE_NOERROR) {
 		counter_add(&door->counters->done, 1);
-		if (outcome->n_warnings > 0 &&
-		    submission->request.actor.role == ROLE_AUTHORITY) {
-			/* nsupdate shows no text, so the log gets it, too */
-			answer.words = outcome->warnings[0].reason.text;
-			const struct log_field fields[] = {
-				log_text("warning", answer.words),
-				log_number("count", outcome->n_warnings),
-			};
+		/* The words of an undo sum up its warnings. */
+		if (outcome->n_warnings == 0 || answer.words[0] != '\0' ||
+		    submission->request.actor.role != ROLE_AUTHORITY)
+			return answer;
+		answer.words = outcome->warnings[0].reason.text;
+		const struct log_field fields[] = {
+			log_text("warning", answer.words),
+			log_number("count", outcome->n_warnings),
+		};
+		if (!outcome->is_dry) /* nsupdate does not show the words */
 			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
-		}
 		return answer;
 	}
 	counter_add(&door->counters->refused, 1);

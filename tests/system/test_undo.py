@@ -174,6 +174,18 @@ class Undo(unittest.TestCase):
         bed.run([bed.program("e164ctl"), *self.hint(done)])
         self.assertIn("300 cnam=BOB", self.texts())
 
+    def test_the_authority_learns_how_many_stay(self):
+        """Over DNS the count is all that it gets: no warning displaces it."""
+        numbers = "12010000001", "12010000002"
+        ub.nsupdate(self.registrar, [
+            f'update add {name_of(number)} 300 TXT "ocn=1510"'
+            for number in numbers], self.key("state/authority"))
+        slot = self.registrar.status()["slot_applied"]
+        for number in numbers:
+            self.by("1510", "set", number, "cnam=LATER")
+        self.assertIn("stay as they are: 2",
+                      self.by("state/authority", "undo", str(slot)).stderr)
+
     def test_by_nsupdate(self):
         self.by("1510", "allocate", NUMBER, "cnam=BOB")
         self.by("1510", "set", NUMBER, "cnam=EVE")

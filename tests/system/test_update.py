@@ -174,11 +174,14 @@ class Updates(Case):
         self.change(("delete", name))
 
     def test_long_ttl_is_lowered_and_logged(self):
-        name = self.name()
+        name, dry = self.name(), self.name()
+        self.change(("present", "_dryrun", "TXT", '"1"'),
+                    ("add", dry, 86400, "TXT", "x"))
         self.change(("add", name, 86400, "TXT", "x"))
         self.assertIn("900", self.at(name, "TXT")[0].split())
         bed.until("the warning", lambda: re.search(
             f"update-warning.*{name}.*900 s", registrar.log_text()))
+        self.assertNotRegex(registrar.log_text(), f"update-warning.*{dry}")
 
     def test_soa(self):
         """3.4.2.2: only a newer serial; 3.4.2.3, 4: it is not deleted"""
