@@ -101,6 +101,14 @@ sign_view(struct query_view *view)
 	view->proof = &proof;
 }
 
+static enum query_transport
+transport_of(uint8_t choice)
+{
+	if ((choice & 1) == 0)
+		return QUERY_UDP;
+	return (choice & 128) != 0 ? QUERY_TLS : QUERY_TCP;
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
@@ -110,9 +118,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 
 	if (len < 1)
 		return 0;
-	enum query_transport transport = (data[0] & 1) != 0 ? QUERY_TCP :
-							      QUERY_UDP;
-	size_t cap = transport == QUERY_TCP ? sizeof out :
+	enum query_transport transport = transport_of(data[0]);
+	size_t cap = transport != QUERY_UDP ? sizeof out :
 	    (data[0] & 2) != 0              ? QUERY_UDP_MAX :
 					      4096;
 	static const uint8_t rrsets[] = { 0, 16, 0, 0, 1, 44, 0, 1, 0, 4, 3,
@@ -149,7 +156,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		FUZZ_CHECK(!result.wants_whois);
 	}
 	if (result.wants_transfer) {
-		FUZZ_CHECK(n == 0 && transport == QUERY_TCP &&
+		FUZZ_CHECK(n == 0 && transport != QUERY_UDP &&
 		    view.keyring != NULL && view.version != NULL);
 		return 0;
 	}
@@ -160,10 +167,13 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	}
 	enum status parsed = message_parse(&query, data, len);
 	FUZZ_CHECK(n > 0);
-	FUZZ_CHECK(transport == QUERY_TCP || n <= udp_max(&query));
+	FUZZ_CHECK(transport != QUERY_UDP || n <= udp_max(&query));
+	if (transport == QUERY_TLS && parsed == OK && query.edns.has_padding)
+		FUZZ_CHECK(n % EDNS_PAD_BLOCK == 0 || n > cap - EDNS_PAD_BLOCK);
 	if (parsed != OK && message_parse_cookie_query(&query))
-		FUZZ_CHECK(n <=
-		    MESSAGE_HEADER + EDNS_LEN + EDNS_OPTION_HEAD + COOKIE_LEN);
+		FUZZ_CHECK(transport == QUERY_TLS ||
+		    n <= MESSAGE_HEADER + EDNS_LEN + EDNS_OPTION_HEAD +
+			    COOKIE_LEN);
 	else if (message_opcode(&query) == OPCODE_QUERY && parsed != OK)
 		FUZZ_CHECK(result.rcode == 1);
 	check_answer(&query, out, n);
