@@ -93,7 +93,7 @@ settings_apply(struct settings *now, const struct settings *loaded,
 {
 	applied->n = 0;
 	waiting->n = 0;
-	ensure(option_table_len <= SETTINGS_CHANGES_MAX);
+	ensure(option_table_len < SETTINGS_CHANGES_MAX);
 	for (size_t i = 0; i < option_table_len; i++) {
 		const struct option *option = &option_table[i];
 		if (is_same(now, loaded, option))
