@@ -88,10 +88,13 @@ paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms,
 {
 	uint64_t clock_ms = paxos_clock_ms(px, now_ms, wall_ms);
 
-	/* A leader that lies can date the last slot PAXOS_AHEAD_MS ahead. That
-	 * must not be enough to set the time back. */
+	/* The last slot must be ahead of our own clock, too: the median of two
+	 * is the earlier one, which may be a liar's. And a leader that lies can
+	 * date a slot PAXOS_AHEAD_MS ahead, which must not be enough. */
 	if (time_ms < px->state.time_ms)
-		return px->state.time_ms <= clock_ms + 2 * PAXOS_AHEAD_MS;
+		return px->state.time_ms <=
+		    (clock_ms > wall_ms ? clock_ms : wall_ms) +
+		    2 * PAXOS_AHEAD_MS;
 	/* The last slot's time has no margin: a leader could add the margin
 	 * again with each slot. */
 	return time_ms > px->state.time_ms && time_ms > clock_ms &&

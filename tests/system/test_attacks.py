@@ -56,6 +56,17 @@ class Attack(unittest.TestCase):
             one.stop()
             one.start()
 
+    @contextlib.contextmanager
+    def elected(self):
+        """The liar leads; yields a promise. The sound ones are cut off from
+        each other meanwhile, or they might elect one of themselves first."""
+        first, second = self.sound
+        bed.until("the same slot", lambda: first.status()["slot_applied"] ==
+                  second.status()["slot_applied"])
+        first.ctl("cut", "r2")
+        yield list(self.liar.lead().values())[0]
+        first.ctl("cut", "r2", "--undo")
+
     def while_lying(self, lie):
         """Call lie() again and again in the background, until the end."""
         is_over = threading.Event()
@@ -108,18 +119,13 @@ class Attack(unittest.TestCase):
 
     def test_i_lead_by_election(self):
         """The others have promised it their votes, and it decides nothing."""
-        for one in self.sound:
-            one.stop()
-        for one in self.sound:
-            one.launch()
-        self.liar.lead()
-
         def lie():
             for one in self.sound:
                 self.liar.say(one, peer_bed.HEARTBEAT, candidate=self.liar.id,
                               round=self.liar.round)
             time.sleep(0.1)
-        self.while_lying(lie)
+        with self.elected():
+            self.while_lying(lie)
         self.change(60)
 
     def test_last_round(self):
@@ -157,18 +163,14 @@ class Attack(unittest.TestCase):
         """As leader it claims slots that only its whole state could bring."""
         source = peer_bed.Forgetful(self.group.members[2])
         self.addCleanup(source.close)
-        for one in self.sound:
-            one.stop()
-        for one in self.sound:
-            one.launch()
-        self.liar.lead()
 
         def lie():
             for one in self.sound:
                 self.liar.say(one, peer_bed.HEARTBEAT, candidate=self.liar.id,
                               round=self.liar.round, applied=source.SLOT)
             time.sleep(0.1)
-        self.while_lying(lie)
+        with self.elected():
+            self.while_lying(lie)
         # On a busy machine it may lose the lead, and is not asked any more.
         end = time.time() + 10
         while len(source.asked) < 8 and time.time() < end:
@@ -196,23 +198,29 @@ class Attack(unittest.TestCase):
                 promise.applied_hash + digest +
                 struct.pack("!I", len(part)) + part)
 
-    def propose(self, time_ms, changes=()):
+    def propose(self, time_ms, changes=(), **fields):
         """Lead, and have both accept a value. @return their answers."""
-        for one in self.sound:
-            one.stop()
-        for one in self.sound:
-            one.launch()
-        promise = list(self.liar.lead().values())[0]
-        value = self.value(promise, time_ms, changes)
-        same = {"round": self.liar.round, "candidate": self.liar.id,
-                "slot": promise.applied + 1}
         answers = set()
-        for one in self.sound:
-            self.liar.say(one, peer_bed.ACCEPT, value=value, **same)
-            answers |= {said.kind for said in self.liar.hear(one, 0.3)}
-        for one in self.sound:
-            self.liar.say(one, peer_bed.CHOSEN, slot=promise.applied + 1,
-                          hash=journals.blake2b(value))
+        with self.elected() as promise:
+            value = self.value(promise, time_ms, changes)
+            slot = promise.applied + 1
+            fields.update(round=self.liar.round, candidate=self.liar.id)
+            for one in self.sound:
+                # Only the clock in an answer counts.
+                self.liar.say(one, peer_bed.REFUSED, **fields)
+                self.liar.say(one, peer_bed.ACCEPT, value=value, slot=slot,
+                              **fields)
+                # An unsound value gets no answer. This message does, and
+                # answers leave in order.
+                self.liar.say(one, peer_bed.PREPARE, **fields)
+
+                def has_answered(one=one, heard=set()):
+                    heard |= {said.kind for said in self.liar.hear(one)}
+                    return peer_bed.PROMISE in heard and heard
+                answers |= bed.until("an answer", has_answered)
+            for one in self.sound:
+                self.liar.say(one, peer_bed.CHOSEN, slot=slot,
+                              hash=journals.blake2b(value))
         return answers
 
     def test_value_that_nobody_can_apply(self):
@@ -236,8 +244,10 @@ class Attack(unittest.TestCase):
         self.change()
 
     def test_value_of_the_past(self):
-        """With it, all changes would seem old enough to be deleted."""
-        answers = self.propose(int(time.time() * 1000) - TEN_YEARS_MS)
+        """With it, all changes would seem old enough to be deleted. The
+        liar also claims that its clock shows that time."""
+        past_ms = int(time.time() * 1000) - TEN_YEARS_MS
+        answers = self.propose(past_ms, wall_ms=past_ms)
         self.assertNotIn(peer_bed.ACCEPTED, answers)
         self.change()
 
