@@ -208,6 +208,8 @@ class Examples(unittest.TestCase):
         self.run_line(lines.pop(0))
         self.run_line("e164d --config r1.yaml &")
         self.run_line("e164ctl --config r1.yaml wait")
+        self.registrar.child = self.children[0]
+        self.registrar.hurry_hasher()
         self.run_line("e164ctl --config r1.yaml import 2015926696.zone")
         for line in lines:
             with self.subTest(line):
