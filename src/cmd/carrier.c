@@ -34,6 +34,7 @@ enum {
 	CODE_LEN = 20, /* characters of a port code, 5 random bits each */
 	BECAME_MAX = 128,
 	WAIT_STEP_MS = 200,
+	DRIFT_MS = 5000,
 	INSIDE_MAX = 100000, /* names released before their block */
 };
 
@@ -653,6 +654,7 @@ static int
 rehearse_and_wait(struct job *job, const struct command_update *command)
 {
 	const uint64_t at_ms = job->order.at_ms;
+	const uint64_t offset_ms = clock_wall_ms() - clock_mono_ms();
 	char text[TIME_TEXT];
 
 	job->order.is_dry = job->is_rehearsal = true;
@@ -665,8 +667,10 @@ rehearse_and_wait(struct job *job, const struct command_update *command)
 	}
 	fprintf(stderr, "the dry run has passed; leave this running until %s\n",
 	    time_format(text, at_ms));
-	/* in short steps: the clock may be set, or the machine suspended */
-	while (clock_wall_ms() < at_ms)
+	/* Both clocks must agree, so that a jump cannot bring the change
+	 * forward. The monotonic one may drift a little. */
+	while (clock_wall_ms() < at_ms ||
+	    clock_mono_ms() + offset_ms + DRIFT_MS < at_ms)
 		span_sleep(WAIT_STEP_MS);
 	return EXIT_DONE;
 }

@@ -11,7 +11,12 @@
 void
 clock_guard_init(struct clock_guard *guard)
 {
+	const int64_t offset_ms = (int64_t)(clock_wall_ms() - clock_mono_ms());
+
 	*guard = (struct clock_guard){
+		.is_pinned = llabs(clock_system_offset_ms() - offset_ms) >
+		    CLOCK_STEP_MAX_MS,
+		.offset_ms = offset_ms,
 		.probation_end_ms = clock_mono_ms() + CLOCK_PROBATION_MS,
 	};
 	pthread_mutex_init(&guard->mutex, NULL);

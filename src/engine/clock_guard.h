@@ -43,7 +43,8 @@ struct clock_state {
 	bool is_confirmed;     /* trusted, on the word of an operator */
 };
 
-/* Begin the probation. The first update pins the clock. */
+/* Begin the probation. The first update pins the clock to the system clock,
+ * unless the process has inherited a time that is far from it. */
 void clock_guard_init(struct clock_guard *guard);
 
 /* Free the mutex. */

@@ -18,6 +18,9 @@
 
 enum { EXIT_USAGE = 2 };
 
+/* Takes the time in use through start_again, as for clock_pin. */
+#define CLOCK_VARIABLE "E164D_CLOCK_OFFSET"
+
 static const char usage_text[] =
     "usage: e164d --config FILE [--check]\n"
     "\n"
@@ -52,6 +55,11 @@ check_user(const struct settings *settings, struct reason *reason)
 static int
 start_again(char **argv)
 {
+	char offset_ms[24];
+
+	snprintf(offset_ms, sizeof offset_ms, "%lld",
+	    (long long)(clock_wall_ms() - clock_mono_ms()));
+	(void)setenv(CLOCK_VARIABLE, offset_ms, 1);
 	execv("/proc/self/exe", argv);
 	log_reason(LOG_START_FAILED, "cannot execute /proc/self/exe");
 	return EXIT_FAILURE;
@@ -105,6 +113,9 @@ run(const char *config, int is_check, char **argv)
 		fputs("e164d: cannot start libsodium\n", stderr);
 		return EXIT_FAILURE;
 	}
+	const char *offset_ms = getenv(CLOCK_VARIABLE);
+	if (offset_ms != NULL)
+		clock_pin(strtoll(offset_ms, NULL, 10));
 	server_block_signals();
 	log_choose(settings->log_format, settings->log_level);
 	const struct log_field fields[] = { log_text("version",

@@ -2,6 +2,9 @@
 
 import json
 import os
+import pathlib
+import signal
+import subprocess
 import time
 import unittest
 
@@ -22,11 +25,12 @@ def clock_check(registrar):
                 if one["name"] == "clock")
 
 
-@bed.slow
-class Clock(unittest.TestCase):
+class Base(unittest.TestCase):
+    size = 3
+
     def setUp(self):
         self.clock = hosts.Clock()
-        self.group = group_bed.Group(3)
+        self.group = group_bed.Group(self.size)
         self.addCleanup(self.group.stop)
         self.members = self.group.members
         self.first = self.members[0]
@@ -59,6 +63,9 @@ class Clock(unittest.TestCase):
     def assert_is_now(self, time_ms):
         self.assertAlmostEqual(time_ms / 1000, time.time(), delta=3600)
 
+
+@bed.slow
+class Cluster(Base):
     def test_all_jump(self):
         """The registrars keep their time until the clocks are back."""
         self.restart(self.members)
@@ -112,3 +119,54 @@ class Clock(unittest.TestCase):
         self.assertEqual(self.first.status()["group"], status["group"])
         self.restart(self.members)
         self.assertEqual(self.send(after), "NOERROR")
+
+
+@bed.slow
+class Alone(Base):
+    size = 1
+
+    def test_restarts_itself(self):
+        """It keeps its time, as after it has fetched or repaired its state."""
+        self.restart(self.members)
+        self.clock.set(YEAR)
+        self.checks_turn(2, self.members)
+        n_starts = self.first.log_text().count("event=ready")
+        self.first.child.send_signal(signal.SIGUSR1)
+        bed.until("the restart", lambda: self.first.log_text().count(
+            "event=ready") > n_starts)
+        self.first.ctl("pool", "open", "12")
+        self.assert_is_now(self.first.status()["last_change_ms"])
+        self.checks_turn(2, self.members)
+        self.clock.set(0)
+        self.checks_turn(0, self.members)
+
+    def test_1970_is_accepted(self):
+        """The operator's mistake can be taken back, also in a signed zone."""
+        self.first.ctl("dnssec", "enable")
+        self.clock.set(60 - int(time.time()))
+        self.restart(self.members)
+        self.first.ctl("clock", "accept")
+        bed.until("the time goes back", lambda:
+                  self.first.status()["last_change_ms"] < 1000 * YEAR)
+        self.clock.set(0)
+        self.first.ctl("clock", "accept")
+        self.first.ctl("dnssec", "resign")
+        self.restart(self.members)
+        self.assertEqual(self.send(self.change("after")), "NOERROR")
+
+    def test_scheduled_change(self):
+        """A jump of the client's clock does not bring --at forward."""
+        self.first.ctl("import", "-", "--format", "csv",
+                       input="number,ocn\n12015550123,1510\n")
+        log = f"{self.first.directory}/client.log"
+        client = bed.spawn(
+            [bed.program("e164ctl"), "--server", "%s@%d" % self.first.address,
+             "--key", f"{self.first.state}/authority.key", "port",
+             "12015550123", "--ocn", "5678", "--force", "--at", time.strftime(
+                 "%FT%TZ", time.gmtime(time.time() + YEAR / 2))],
+            log, env={**os.environ, **self.clock.env})
+        self.addCleanup(bed.stop, client)
+        bed.until("the dry run", lambda: "leave this running" in
+                  pathlib.Path(log).read_text(), log=log)
+        self.clock.set(YEAR)
+        self.assertRaises(subprocess.TimeoutExpired, client.wait, 2)
