@@ -47,6 +47,7 @@ class Host(bed.Registrar):
 
     def __init__(self, number):
         self.number = number
+        self.env = {}  # of e164d, at every start
         self.ip = f"{NET}.{number}"
         # who keeps the namespace, whether e164d runs or not
         self.holder = bed.spawn([bed.tool("unshare"), "--net", "sleep",
@@ -94,7 +95,7 @@ class Host(bed.Registrar):
         """nsenter becomes the program, so the process is e164d's."""
         self.child = bed.spawn([*self.inside, *before, bed.program("e164d"),
                                 "--config", self.config], self.pipe,
-                               env={**os.environ, **(env or {})})
+                               env={**os.environ, **self.env, **(env or {})})
         return self
 
     def log_text(self):
@@ -116,6 +117,10 @@ class Host(bed.Registrar):
         for other in others:
             rules += f"; add rule inet cut input ip saddr {other.ip} drop"
         self.run("nft", rules)
+
+    def drop_longer_than(self, size):
+        """Like a tunnel with a wrong MTU, until deaf_to() is called."""
+        self.run("nft", f"add rule inet cut input meta length > {size} drop")
 
 
 class Network:

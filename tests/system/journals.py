@@ -90,6 +90,19 @@ def entries_of(state):
             yield from entries
 
 
+def chunks(state):
+    """{slot: value} of the older slots that a registrar has fetched."""
+    values = {}
+    for path in glob.glob(f"{state}/journal/chunks/*.zst"):
+        cursor = Cursor(subprocess.run([bed.tool("zstd"), "-dc", path],
+                                       stdout=subprocess.PIPE,
+                                       check=True).stdout)
+        while cursor.at < len(cursor.data):
+            value = cursor.take(cursor.number(4))
+            values[struct.unpack_from("!Q", value, 8)[0]] = value
+    return values
+
+
 def read(state):
     """{slot: value} of what a registrar knows to be chosen."""
     values = {}
@@ -101,12 +114,14 @@ def read(state):
             accepted[body[20:52]] = body[52:]
         elif kind == CHOSEN:
             slot, = struct.unpack_from("!Q", body)
-            value = body[40:] or accepted[body[8:40]]
-            if blake2b(value) != body[8:40]:
+            value = body[40:] or accepted.get(body[8:40])
+            if value is None and not values:
+                continue  # accepted in a segment that is gone
+            if blake2b(value or b"") != body[8:40]:
                 raise Wrong(f"{state}: another value in slot {slot}")
             values[slot] = value
             accepted.clear()
-    return values
+    return chunks(state) | values
 
 
 def votes(state):

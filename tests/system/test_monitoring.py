@@ -514,7 +514,7 @@ class Rights(unittest.TestCase):
                              "src/control/calls.def").read_text()
         calls = [{"verb": verb} for verb in
                  set(re.findall(r'CALL\("([\w-]+)"', table)) -
-                 {"status", "check", "metrics", "peers", "get"}]
+                 {"status", "check", "metrics", "peers", "get", "clock"}]
         calls.append({"verb": "get", "names": ["3.2.1.0.5.5.5.1.0.2.1.w"]})
         for call in calls:
             self.assertIn(b"try sudo", self.send(1, json.dumps(call).encode()),

@@ -1,19 +1,22 @@
 """A group of real registrars while everything goes wrong: killed, stopped, cut
-off, with clocks that jump, disks that fail or fill, strangers who hold
-connections and logs that nobody reads. Clients claim, release and move
-the same few numbers and blocks through all of them meanwhile; afterwards their
-answers must be those of one registry (journals.py), the states equal, and a
-stock secondary has followed all the time."""
+off, with clocks that jump, disks that fail, fill or flip bits, links that drop
+large packets, strangers who hold connections and logs that nobody reads.
+Clients claim, release and move the same few numbers and blocks through all of
+them meanwhile; afterwards their answers must be those of one registry
+(journals.py), the states equal, and a stock secondary has followed all the
+time."""
 
 import collections
 import concurrent.futures
 import contextlib
 import fcntl
+import glob
 import itertools
 import json
 import os
 import random
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -42,6 +45,16 @@ ENOUGH = 20    # changes, to say that something was done
 SMALL_DISK = "low-disk: 32M\nballast: 8M\ncache: 8M\n"
 
 
+def flip_bit(path, rng):
+    """Somewhere before the zeroes that a preallocated file ends with."""
+    with open(path, "r+b") as file:
+        used = len(file.read().rstrip(b"\0"))
+        if used > 0:
+            at = rng.randrange(used)
+            byte = os.pread(file.fileno(), 1, at)[0]
+            os.pwrite(file.fileno(), bytes([byte ^ 1 << rng.randrange(8)]), at)
+
+
 class Client(threading.Thread):
     """Asks one thing after the other, now and then two registrars at once; the
     same bytes again, also elsewhere, when there is no clear answer, and later
@@ -61,6 +74,7 @@ class Client(threading.Thread):
                 self.ask()
                 if self.latest and self.random.random() < 0.3:
                     self.repeat(*self.random.choice(self.latest))
+                time.sleep(self.test.pause)
         except Exception as error:  # shown by the test
             self.error = error
 
@@ -169,6 +183,7 @@ class Nemesis(unittest.TestCase):
     seconds = 6  # of each trouble; --long: ten times that
     also = ()    # RCODEs after which another registrar is asked
     gone = ()    # registrars that were removed
+    pause = 0    # seconds that a client waits between requests
 
     @classmethod
     def setUpClass(cls):
@@ -236,7 +251,7 @@ class Nemesis(unittest.TestCase):
         done = sum(call.answer == "NOERROR"
                    for client in clients for _, call in client.calls)
         wanted = self.seconds * (10 if bed.Options.is_long else 1)
-        return spent > bed.PATIENCE or spent > wanted and done > ENOUGH
+        return spent > wanted + (0 if done > ENOUGH else bed.PATIENCE)
 
     def peace(self):
         self.group.heal()
@@ -611,6 +626,170 @@ class Changing(Nemesis):
         self.is_calm = True
         self.hurting.join()
         super().peace()
+
+
+@bed.slow
+class Accidents(Nemesis):
+    """One accident after the other, with an operator who knows only `check`: it
+    must report each outage, and be OK again afterwards. MINUTES=60 plays for an
+    hour, and adds the other troubles between the accidents."""
+
+    size = 3
+    seconds = 0
+    pause = 0.2
+    test_at_once = test_killed = test_stopped = test_cut = test_clocks = None
+    test_disk_fails = test_slow_lines = test_restarted_in_turn = None
+    test_every_query_is_answered = None
+
+    def setUp(self):
+        self.clock = hosts.Clock()  # one for all, like a shared NTP source
+        self.played = collections.Counter()
+        for one in self.group.members:
+            one.stop()
+            one.env = self.clock.env
+            one.start()
+
+    def others(self, one):
+        return [other for other in self.group.members if other is not one]
+
+    @staticmethod
+    def complaints(one):
+        """The checks that are not OK there: {name: text}."""
+        report = json.loads(one.ctl("check", "--json", expect=None).stdout)
+        return {check["name"]: check["text"] for check in report["checks"]
+                if check["level"] > 0}
+
+    def reported(self, where, *names):
+        """Wait until one of these registrars fails one of these checks."""
+        bed.until(f"{names} at {[one.name for one in where]}", lambda: any(
+            set(names) & set(self.complaints(one)) for one in where), 60,
+            log=where[0].log)
+
+    def all_is_well(self):
+        for one in self.group.members:
+            try:
+                bed.until("OK", lambda one=one: not self.complaints(one),
+                          log=one.log)
+            except bed.Failure as failure:
+                self.fail(f"{one.name}: {self.complaints(one)}: {failure}")
+
+    def crash(self, one):
+        with self.killed(one):
+            self.reported(self.others(one), "registrars")
+
+    def hang(self, one):
+        with self.asleep(one):
+            self.reported(self.others(one), "registrars")
+
+    def partition(self, one):
+        with self.cut_off(one):
+            self.reported([one], "majority")
+            self.reported(self.others(one), "registrars")
+
+    def disk_fills(self, one):
+        with self.full_disk(one):
+            self.reported([one], "disk")
+
+    def clocks_jump(self, _):
+        """Changes go on meanwhile, and are signed with the right time."""
+        self.clock.set(self.random.choice((-1, 1)) *
+                       self.random.choice((3600, 86400, 365 * 86400)))
+        try:
+            for one in self.group.members:
+                self.reported([one], "clock")
+            time.sleep(self.random.uniform(1, 3))
+        finally:
+            self.clock.set(0)
+
+    def large_packets_dropped(self, _):
+        leader = self.group.leader()
+        one = self.random.choice(self.others(leader))
+        one.drop_longer_than(1400)
+        path = f"{leader.directory}/long.zone"
+        with open(path, "w") as out:
+            for number in range(20):
+                out.write(f'long{number} 300 TXT "{next(self.ids):0200}"\n')
+        leader.ctl("import", "--format", "zone", "--take-over", path)
+        self.reported([one], "serving", "majority")
+        self.reported(self.others(one), "registrars")
+        self.group.heal()
+
+    def bit_flips(self, one):
+        """In any file that holds the state, while it runs or while it is down.
+        The bit may be in a part that nobody reads again."""
+        is_down = self.random.random() < 0.5
+        if is_down:
+            self.random.choice((one.kill, one.stop))()
+        kinds = [found for pattern in (
+            "journal/*.seg", "journal/archive/*", "journal/chunks/*",
+            "store/*.db", "store/log.*", "snapshot", "image", "mark")
+            if (found := glob.glob(f"{one.state}/{pattern}"))]
+        path = self.random.choice(self.random.choice(kinds))
+        with contextlib.suppress(FileNotFoundError):  # archived just now
+            flip_bit(path, self.random)
+
+        def is_lost():
+            status = one.ctl("status", "--json", expect=None).stdout
+            return status and json.loads(status)["problem"] != ""
+
+        def scrubbed():
+            if not one.is_alive():
+                one.launch()  # as systemd does
+            done = one.ctl("scrub", expect=None)
+            return done.stdout if done.returncode == 0 else is_lost() and "lost"
+        said = bed.until(f"a scrub of {path}", scrubbed, log=one.log)
+        if "repaired" in said:
+            self.played["repaired"] += 1
+            self.reported([one], "scrub")
+            self.assertIn("no damage", one.ctl("scrub").stdout)
+        if is_lost():
+            self.reported([one], "changes")
+            self.replace(one)
+
+    def replace(self, one):
+        """As doc/operations.md says: remove it, and let it join again."""
+        self.played["replaced"] += 1
+        other = self.random.choice(self.others(one))
+        other.ctl("remove", one.name)
+        bed.stop(one.child)
+        shutil.rmtree(one.state)
+        one.ctl("join", "--invitation",
+                other.ctl("invite", one.name).stdout.strip(),
+                "--ns", f"ns{one.number}={one.ip}")
+        one.start()
+
+    def test_each_is_reported(self):
+        minutes = float(os.environ.get("MINUTES", 0))
+        accidents = [self.crash, self.hang, self.partition, self.disk_fills,
+                     self.clocks_jump, self.large_packets_dropped,
+                     self.bit_flips, self.bit_flips]
+
+        def what():
+            for accident in self.random.sample(accidents, len(accidents)):
+                self.all_is_well()
+                accident(self.random.choice(self.group.members))
+                self.played[accident.__name__] += 1
+            if minutes > 0:
+                self.all_is_well()
+                self.hurt_some(2)
+        self.seconds = min(60 * minutes, 600)  # between two reckonings
+        end = time.monotonic() + 60 * minutes
+        while not self.played or time.monotonic() < end:
+            self.trouble(what)
+            if minutes > 0:
+                print("#", dict(self.played), flush=True)
+
+    def reckon(self, calls):
+        """Also, each registrar has the whole history again."""
+        self.all_is_well()
+        for one in self.group.members:
+            bed.until("all slots", lambda one=one:
+                      one.status()["slot_first"] == 1, log=one.log)
+            one.ctl("changes", "--since", 1, "--number", "12015550123")
+        super().reckon(calls)
+
+    def is_enough(self, clients, spent):
+        return bool(self.played) and super().is_enough(clients, spent)
 
 
 @bed.slow
