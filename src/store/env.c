@@ -248,6 +248,30 @@ load_position(struct store *store)
 	    DB_VERIFY_BAD;
 }
 
+/* Recovery ends the log at a damaged record. Pages that were written later are
+ * then ahead of it, and the next write of one would end the process. The page
+ * of the position is the newest, and begins with its log sequence number. */
+static int
+expect_log_complete(struct store *store)
+{
+	DB_MPOOLFILE *file = store->meta->get_mpf(store->meta);
+	DB_LOG_STAT *log = NULL;
+	db_pgno_t root = 1;
+	DB_LSN *page = NULL;
+
+	int error = store->env->log_stat(store->env, &log, 0);
+	if (error != 0)
+		return error;
+	const DB_LSN end = { log->st_cur_file, log->st_cur_offset };
+	free(log);
+	error = file->get(file, &root, NULL, 0, &page);
+	if (error != 0)
+		return error;
+	const bool is_ahead = log_compare(page, &end) >= 0;
+	error = file->put(file, page, DB_PRIORITY_UNCHANGED, 0);
+	return is_ahead ? DB_LOG_VERIFY_BAD : error;
+}
+
 /* Without a position there must be no records: otherwise meta.db was lost. */
 static int
 expect_empty(DB *db)
@@ -275,6 +299,8 @@ open_databases(struct store *store)
 	    DB_CREATE);
 	if (error == 0)
 		error = load_position(store);
+	if (error == 0)
+		error = expect_log_complete(store);
 	bool is_new = store->applied.slot == 0;
 	const uint32_t create = is_new ? DB_CREATE : 0;
 	if (error == 0)
