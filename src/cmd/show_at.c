@@ -31,18 +31,17 @@ struct asked {
 	bool is_json;
 	/* of blocks, by the length of their prefix; of the number at the end */
 	struct span spans[NUMBER_AT + 1];
-	struct span current; /* the one that counts */
-	uint64_t slot;       /* of the last event */
+	struct span *counted; /* those that counted, oldest first; owned */
+	size_t n_counted;
+	uint64_t slot; /* of the last event */
 	char time[FIELD_CAP];
 	unsigned n_printed;
 };
 
-/* The current span ends: print it if it was asked for. @param until "": it
- * still lasts. */
+/* Print a span if it was asked for. @param until "": it still lasts. */
 static void
-end_span(struct asked *asked, const char *until)
+print_span(struct asked *asked, const struct span *span, const char *until)
 {
-	const struct span *span = &asked->current;
 	const char *block = strchr(span->number, '*') != NULL ? span->number :
 								"";
 
@@ -76,12 +75,30 @@ end_slot(struct asked *asked)
 	while (span > asked->spans && span->holder[0] == '\0' &&
 	    span->rest[0] == '\0')
 		span--;
-	if (strcmp(span->holder, asked->current.holder) == 0 &&
-	    strcmp(span->number, asked->current.number) == 0)
+	const size_t n = asked->n_counted;
+	if (n > 0 && strcmp(span->holder, asked->counted[n - 1].holder) == 0 &&
+	    strcmp(span->number, asked->counted[n - 1].number) == 0)
 		return;
-	end_span(asked, asked->time);
-	asked->current = *span;
-	memcpy(asked->current.since, asked->time, FIELD_CAP);
+	asked->counted = xrealloc(asked->counted, (n + 1) * sizeof *span);
+	asked->counted[asked->n_counted++] = *span;
+	memcpy(asked->counted[n].since, asked->time, FIELD_CAP);
+}
+
+static void
+print_spans(struct asked *asked)
+{
+	struct span *spans = asked->counted;
+	const size_t n = asked->n_counted;
+
+	/* A wrong clock may have dated an event after the next one. */
+	for (size_t i = n; i > 1; i--) {
+		if (strcmp(spans[i - 2].since, spans[i - 1].since) > 0)
+			memcpy(spans[i - 2].since, spans[i - 1].since,
+			    FIELD_CAP);
+	}
+	for (size_t i = 0; i < n; i++)
+		print_span(asked, &spans[i],
+		    i + 1 < n ? spans[i + 1].since : "");
 }
 
 /* Events come oldest first. */
@@ -183,7 +200,7 @@ run_show_at(const struct tool *tool)
 	}
 	if (code == EXIT_DONE) {
 		end_slot(asked);
-		end_span(asked, "");
+		print_spans(asked);
 	}
 	if (code == EXIT_DONE && asked->n_printed == 0) {
 		fprintf(stderr, "%s: nobody held it at %s%s\n", asked->title,
@@ -192,6 +209,7 @@ run_show_at(const struct tool *tool)
 					   ", as far as the events tell");
 		code = EXIT_REFUSED;
 	}
+	free(asked->counted);
 	free(asked);
 	return code;
 }

@@ -154,16 +154,35 @@ class Alone(Base):
         self.restart(self.members)
         self.assertEqual(self.send(self.change("after")), "NOERROR")
 
+    def port(self, ocn):
+        self.first.ctl("import", "-", "--format", "csv", "--take-over",
+                       input=f"number,ocn\n12015550123,{ocn}\n")
+
+    def test_events_from_the_future(self):
+        """They keep their dates, but do not hide later events."""
+        self.port(1510)
+        self.clock.set(YEAR)
+        self.restart(self.members)
+        self.port(5678)
+        self.clock.set(0)
+        self.first.ctl("clock", "accept")
+        bed.until("the time goes back", lambda: self.first.status()[
+            "last_change_ms"] < 1000 * (time.time() + YEAR / 2))
+        self.port(9999)
+        day = time.strftime("%F", time.gmtime(time.time() + YEAR / 2))
+        self.assertEqual(json.loads(self.first.ctl(
+            "show", "12015550123", "--at", day, "--json").stdout)["holder"],
+            "9999")
+
     def test_scheduled_change(self):
         """A jump of the client's clock does not bring --at forward."""
-        self.first.ctl("import", "-", "--format", "csv",
-                       input="number,ocn\n12015550123,1510\n")
+        self.port(1510)
         log = f"{self.first.directory}/client.log"
+        at = time.strftime("%FT%TZ", time.gmtime(time.time() + YEAR / 2))
         client = bed.spawn(
             [bed.program("e164ctl"), "--server", "%s@%d" % self.first.address,
              "--key", f"{self.first.state}/authority.key", "port",
-             "12015550123", "--ocn", "5678", "--force", "--at", time.strftime(
-                 "%FT%TZ", time.gmtime(time.time() + YEAR / 2))],
+             "12015550123", "--ocn", "5678", "--force", "--at", at],
             log, env={**os.environ, **self.clock.env})
         self.addCleanup(bed.stop, client)
         bed.until("the dry run", lambda: "leave this running" in
