@@ -21,7 +21,7 @@ class Rest(unittest.TestCase):
     def setUpClass(cls):
         cls.registrar = bed.Registrar()
         cls.registrar.init("--ns", "ns1=127.0.0.1")
-        cls.registrar.start()
+        cls.registrar.start().hurry_hasher()
         cls.registrar.ctl("pool", "open", "1201", "--digits", "11")
         cls.files = {"user": ""}
         for ocn in ("1510", "5678"):
@@ -60,7 +60,7 @@ class Rest(unittest.TestCase):
         resting = self.registrar.status()["resting"]
         self.assertGreater(resting, 0)
         self.registrar.stop()
-        self.registrar.start()
+        self.registrar.start().hurry_hasher()
         self.assertEqual(self.registrar.status()["resting"], resting)
         allocate = 'update add {} 300 TXT "ocn=1510"'
         self.assertEqual(self.update("1510", allocate.format(name(old))),
