@@ -134,6 +134,12 @@ election_on_resigned(struct step *step, const struct paxos_message *m)
 	    ballot_compare(px->leader_ballot, m->ballot) != 0)
 		return; /* we follow another leader by now */
 	px->leader = 0;
+	if (PLANTED(SUCCESSOR_SKIPS_PREPARE) && m->nonce == px->registrar &&
+	    registrar_may_lead(px)) {
+		proposer_prepare(step);
+		for (unsigned i = 0; i < px->n_peers; i++)
+			px->peers[i].promised = px->ballot;
+	}
 	/* A registrar that lacks slots waits for its normal timeout: others
 	 * can lead sooner. So do all but the successor, if one is named. */
 	if (peer_ahead(px) != NULL ||
@@ -198,6 +204,14 @@ election_on_timeout(struct step *step)
 		/* promises are still arriving: repeat the PREPARE */
 		px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS;
 		proposer_send_prepare(step);
+		return;
+	}
+	/* Promises do not count while we lack slots (P10), and we may be unable
+	 * to fetch them. Each new ballot restarts the election timeout of the
+	 * voters, so let theirs expire first. */
+	if (px->role == PAXOS_PREPARING && peer_ahead(px) != NULL &&
+	    !PLANTED(NO_BACKOFF)) {
+		leader_step_down(step);
 		return;
 	}
 	start_prevote(step);

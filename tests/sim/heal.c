@@ -1,7 +1,7 @@
 /*
  * The second half of a run in liveness mode: a quorum is healed, the rest stays
- * dead or is cut off one way, and allocations must go on. Catches what never
- * does any harm and never comes to an end. See fault.h.
+ * dead, is cut off one way or cannot fetch slots, and allocations must go on.
+ * Catches what never does any harm and never comes to an end. See fault.h.
  */
 #include "fault.h"
 
@@ -127,7 +127,7 @@ leave_one(struct world *world, struct site *site, uint64_t healed)
 {
 	uint64_t self = UINT64_C(1) << site->id;
 
-	switch (chance(world, 3)) {
+	switch (chance(world, is_sound(site) ? 4 : 3)) {
 	case 0:
 		site->is_gone = true;
 		site_crash(world, site);
@@ -135,8 +135,13 @@ leave_one(struct world *world, struct site *site, uint64_t healed)
 	case 1:
 		network_cut(world, self, healed);
 		return;
-	default:
+	case 2:
 		network_cut(world, healed, self);
+		return;
+	default: /* it may win a pre-vote, but cannot lead */
+		heal_one(world, site);
+		site->cannot_fetch = true;
+		site->is_fast = true; /* so its ballots follow closely */
 		return;
 	}
 }
@@ -215,6 +220,19 @@ check_together(struct world *world, uint64_t slot)
 	faults->due_us = world->now_us + BOUND_US;
 }
 
+/* Force an election, now that those who cannot fetch may lack slots. */
+static void
+restart_leader(struct world *world)
+{
+	for (uint32_t id = 1; id <= world->n_sites; id++) {
+		struct site *site = world->sites[id];
+		if (site->state == SITE_UP && site->px.role == PAXOS_LEADER) {
+			site_crash(world, site);
+			heal_one(world, site);
+		}
+	}
+}
+
 bool
 faults_proved(struct world *world)
 {
@@ -232,6 +250,8 @@ faults_proved(struct world *world)
 	check_together(world, faults->proof->slot);
 	if (++faults->n_proofs == PROOFS)
 		count(world, COUNT_HEALED);
+	if (faults->n_proofs == PROOFS / 2)
+		restart_leader(world);
 	ask(world);
 	return faults->n_proofs >= PROOFS && faults->is_together;
 }

@@ -115,6 +115,8 @@ start_sync(struct world *world, struct site *site)
 		return;
 	site->n_syncing = site->n_steps;
 	uint32_t about_us = site->is_slow ? SLOW_SYNC_US : SYNC_US;
+	if (site->is_fast)
+		about_us = 2;
 	world_plan(world, about_us / 2 + chance(world, about_us), HAPPENS_SYNC,
 	    site->id, site->life);
 }
@@ -242,7 +244,8 @@ fetch(struct world *world, struct site *site, const struct paxos_output *output)
 	const struct paxos *px = &site->px;
 	uint32_t from = output->pull_from;
 
-	if (output->pull_slot <= slot || world->now_us < site->fetch_us)
+	if (output->pull_slot <= slot || world->now_us < site->fetch_us ||
+	    site->cannot_fetch)
 		return;
 	site->fetch_us = world->now_us + FETCH_AGAIN_US;
 	/* from any that has it: the one named may be down or cut off */

@@ -98,6 +98,8 @@ struct site {
 	bool is_damaged;     /* the disk has lost data */
 	bool is_rolled_back; /* the same, and nothing on the disk shows it */
 	bool is_gone;        /* never starts again */
+	bool is_fast;        /* its disk syncs at once */
+	bool cannot_fetch;   /* as behind a link with a wrong MTU */
 };
 
 struct world;

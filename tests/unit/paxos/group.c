@@ -403,7 +403,7 @@ run_1_ms(struct group *group)
 		r->late_ms += r->is_frozen;
 		if (!r->is_up || r->is_frozen)
 			continue;
-		if (r->pull_ms != 0 && r->pull_ms <= now_ms)
+		if (r->pull_ms != 0 && r->pull_ms <= now_ms && !r->cannot_pull)
 			pull(group, r);
 		if (r->deadline_ms <= now_ms)
 			take(group, r,

@@ -41,6 +41,7 @@ struct registrar {
 	enum paxos_fault fault;
 	bool is_up;
 	bool is_frozen;
+	bool cannot_pull;
 	uint64_t late_ms; /* how long its clock stood still */
 };
 

@@ -148,6 +148,25 @@ paxos_step__leader_names_successor__it_leads(void **state)
 }
 
 /*
+ * Registrar 1 lacks a slot and cannot fetch it. When the leader dies, it stands
+ * first, but no promise counts for it (P10). It must let another one stand.
+ */
+static void
+paxos_step__candidate_cannot_catch_up__another_leads(void **state)
+{
+	(void)state;
+	group_begin(&group, 5, 5);
+	group_run_until_ready(&group, 4);
+	group.registrars[1].cannot_pull = true;
+	group_cut(&group, 4, 1);
+	group_submit(&group, 4, "alpha");
+	group_run(&group, 10);
+	group_stop(&group, 4);
+	group_run_until_ready(&group, 2);
+	assert_int_equal(group.registrars[1].state.slot, 0);
+}
+
+/*
  * Three candidates at the same time. All get their pre-votes, and all prepare.
  * Acceptors refuse ballots below their promise, so the highest one wins.
  */
@@ -446,6 +465,8 @@ main(void)
 		cmocka_unit_test(
 		    paxos_step__leader_resigns_next_is_dead__another_leads),
 		cmocka_unit_test(paxos_step__leader_names_successor__it_leads),
+		cmocka_unit_test(
+		    paxos_step__candidate_cannot_catch_up__another_leads),
 		cmocka_unit_test(
 		    paxos_step__three_candidates__highest_ballot_leads),
 		cmocka_unit_test(paxos_step__back_after_a_pause__catches_up),
