@@ -20,12 +20,12 @@
 #include <string.h>
 
 enum {
-	/* A new leader stays so long. By then it has heard all voters, and a
-	 * registrar that keeps asking cannot stop the cluster. */
+	/* The minimum tenure of a leader. By then it has heard all voters, and
+	 * a registrar that keeps asking cannot stop the cluster. */
 	TENURE_MS = 2000,
-	BEHIND_MS = 1000, /* a successor may lag less */
+	BEHIND_MS = 1000, /* a voter with this lag cannot take over */
 	TRANSFER_MS = 10000,
-	STEP_MS = 100, /* between two questions */
+	STEP_MS = 100, /* between two attempts */
 };
 
 /* --- at the leader */
@@ -187,7 +187,7 @@ group_transfer(struct service *service, const struct registrar_table *members,
 {
 	const uint64_t end_ms = clock_mono_ms() + TRANSFER_MS;
 	struct engine_status now;
-	uint32_t first = 0; /* leader */
+	uint32_t first = 0; /* the leader when the command began */
 
 	do {
 		engine_thread_status(service->writer, &now);
@@ -196,6 +196,7 @@ group_transfer(struct service *service, const struct registrar_table *members,
 		if (row != NULL) {
 			uint32_t id = row->record.id;
 			first = first == 0 ? id : first;
+			/* without a name, any new leader is the successor */
 			enum status status = ask_leader(service, id,
 			    wanted == 0 && id != first ? id : wanted, reason);
 			snprintf(leader, sizeof now.leader, "%s", now.leader);
