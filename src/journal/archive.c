@@ -372,7 +372,7 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 		if (is_due)
 			journal->forgotten_slot = last;
 		pthread_mutex_unlock(&journal->lock);
-		return is_due ? chunks_remove(journal, last, reason) :
+		return is_due ? journal_discard_chunks(journal, last, reason) :
 				ERR_NOT_FOUND;
 	}
 	/* the newest archived segment stays: an opening sees by it that none is

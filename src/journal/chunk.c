@@ -10,9 +10,9 @@
  *	content   for each value, the last one first:  4 length, then the value
  *
  * Chunks and segments together hold one range of slots without a gap. A chunk
- * that does not join this range is deleted, so a crash needs no repair, and a
- * damaged chunk is healed by fetching it again. The store is never rebuilt from
- * chunks.
+ * that does not join this range is deleted, so a crash needs no repair. A
+ * damaged chunk stays until the scrub knows that a peer has its slots. The
+ * store is never rebuilt from chunks.
  */
 #include "journal/internal.h"
 
@@ -147,33 +147,71 @@ chunks_remove_strays(struct journal *journal)
 	closedir(directory);
 }
 
+/* Infer the slots of a chunk whose label is damaged from the name of the chunk
+ * before it. If that is wrong, the content does not fit and counts as
+ * damaged. */
+static enum status
+infer_slots(const struct journal *journal, struct chunk *chunk,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	uint64_t before = 0;
+
+	*strrchr(chunk_path(path, journal, 0), '/') = '\0';
+	DIR *directory = opendir(path);
+	if (directory == NULL)
+		return file_error(reason, "open", path);
+	for (struct dirent *e; (e = readdir(directory)) != NULL;) {
+		const uint64_t last = strtoull(e->d_name, NULL, 16);
+		if (last > before && last < chunk->last)
+			before = last;
+	}
+	closedir(directory);
+	chunk->first = before > 0 ? before + 1 : chunk->last;
+	chunk->n = chunk->last - chunk->first < JOURNAL_CHUNK_SLOTS ?
+	    (size_t)(chunk->last - chunk->first) + 1 :
+	    JOURNAL_CHUNK_SLOTS;
+	return OK;
+}
+
+/* @param chunk `last` is set. @return OK; ERR_NOT_FOUND; others with reason. */
+static enum status
+read_label(const struct journal *journal, struct chunk *chunk,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	uint8_t label[LABEL_LEN] = { 0 };
+	struct stat info;
+
+	enum status status = packed_label(journal->config.files,
+	    chunk_path(path, journal, chunk->last), label, sizeof label,
+	    reason);
+	if (status != OK && status != ERR_DAMAGED)
+		return status;
+	chunk->len = stat(path, &info) == 0 ? (uint64_t)info.st_size : 0;
+	struct reader r = reader_make(label, sizeof label);
+	const uint64_t first = read_u64(&r);
+	const uint64_t top = read_u64(&r);
+	if (read_u64(&r) != (first ^ top ^ chunk->last) || first == 0 ||
+	    first > top || top > chunk->last ||
+	    top - first >= JOURNAL_CHUNK_SLOTS)
+		return infer_slots(journal, chunk, reason);
+	chunk->first = first;
+	chunk->n = (size_t)(top - first) + 1;
+	return OK;
+}
+
 enum status
 chunks_open(struct journal *journal, struct reason *reason)
 {
-	char path[JOURNAL_PATH_CAP];
-	uint8_t label[LABEL_LEN];
-	struct reason why;
-	struct stat info;
-
 	for (uint64_t last; (last = chunks_first_slot(journal) - 1) > 0;) {
-		enum status status = packed_label(journal->config.files,
-		    chunk_path(path, journal, last), label, sizeof label, &why);
-		if (status == ERR_NOT_FOUND || status == ERR_DAMAGED)
+		struct chunk chunk = { .last = last };
+		enum status status = read_label(journal, &chunk, reason);
+		if (status == ERR_NOT_FOUND)
 			break;
-		if (status != OK) {
-			*reason = why;
+		if (status != OK)
 			return status;
-		}
-		struct reader r = reader_make(label, sizeof label);
-		const uint64_t first = read_u64(&r);
-		const uint64_t top = read_u64(&r);
-		if (read_u64(&r) != (first ^ top ^ last) || first == 0 ||
-		    first > top || top > last ||
-		    top - first >= JOURNAL_CHUNK_SLOTS)
-			break;
-		add(journal,
-		    (struct chunk){ first, last, (size_t)(top - first) + 1,
-			stat(path, &info) == 0 ? (uint64_t)info.st_size : 0 });
+		add(journal, chunk);
 	}
 	chunks_remove_strays(journal);
 	return OK;
@@ -241,14 +279,16 @@ journal_prepend(struct journal *journal, uint64_t first, uint64_t last,
 	return ERR_STALE;
 }
 
-/* Remove the chunks that end at or before a slot. Under read_lock. The files go
- * first, or a chunk that is fetched again meanwhile could be deleted. */
-static enum status
-drop(struct journal *journal, uint64_t slot, struct reason *reason)
+/* The files go first, or a chunk that is fetched again meanwhile could be
+ * deleted. */
+enum status
+journal_discard_chunks(struct journal *journal, uint64_t slot,
+    struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	enum status status = OK;
 
+	pthread_mutex_lock(&journal->read_lock);
 	unload(&journal->loaded);
 	pthread_mutex_lock(&journal->lock);
 	while (status == OK && journal->n_chunks > 0 &&
@@ -263,16 +303,6 @@ drop(struct journal *journal, uint64_t slot, struct reason *reason)
 			journal->n_chunks--;
 	}
 	pthread_mutex_unlock(&journal->lock);
-	return status;
-}
-
-enum status
-chunks_remove(struct journal *journal, uint64_t slot, struct reason *reason)
-{
-	char path[JOURNAL_PATH_CAP];
-
-	pthread_mutex_lock(&journal->read_lock);
-	enum status status = drop(journal, slot, reason);
 	pthread_mutex_unlock(&journal->read_lock);
 	*strrchr(chunk_path(path, journal, 0), '/') = '\0';
 	return status != OK ?
@@ -317,7 +347,7 @@ load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
 	enum status status = packed_open(&file, journal->config.files,
 	    chunk_path(path, journal, chunk->last), reason);
 	if (status != OK)
-		return status;
+		return status == ERR_NOT_FOUND ? ERR_DAMAGED : status;
 	loaded->values = arena_alloc(&loaded->arena, n * sizeof(struct blob));
 	for (size_t i = 0; i < n && status == OK; i++)
 		status = read_value(file, &loaded->arena, &loaded->values[i],
@@ -331,12 +361,21 @@ load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
 	return got != 0 ? ERR_DAMAGED : status;
 }
 
+static void
+explain(const struct journal *journal, const struct chunk *chunk,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	reason_set(reason, "%.300s is damaged",
+	    chunk_path(path, journal, chunk->last));
+}
+
 enum status
 chunks_read(struct journal *journal, uint64_t slot, struct arena *arena,
     struct blob *value, struct reason *reason)
 {
 	struct chunk chunk = { .last = 0 };
-	enum status status = OK;
 
 	pthread_mutex_lock(&journal->read_lock);
 	pthread_mutex_lock(&journal->lock);
@@ -344,12 +383,11 @@ chunks_read(struct journal *journal, uint64_t slot, struct arena *arena,
 	if (i < journal->n_chunks && slot <= chunk_top(&journal->chunks[i]))
 		chunk = journal->chunks[i];
 	pthread_mutex_unlock(&journal->lock);
-	if (chunk.last != 0 && chunk.last != journal->loaded.last)
+	enum status status = chunk.last != 0 ? OK : ERR_NOT_FOUND;
+	if (status == OK && chunk.last != journal->loaded.last)
 		status = load(journal, &chunk, reason);
-	if (status == ERR_DAMAGED || status == ERR_NOT_FOUND)
-		status = drop(journal, chunk.last, reason);
-	if (status == OK && (chunk.last == 0 || journal->loaded.last == 0))
-		status = ERR_NOT_FOUND;
+	if (status == ERR_DAMAGED)
+		explain(journal, &chunk, reason);
 	if (status == OK)
 		*value = arena_copy_blob(arena,
 		    journal->loaded.values[chunk_top(&chunk) - slot]);
@@ -362,7 +400,6 @@ journal_verify_chunk(struct journal *journal, uint64_t *slot,
     struct reason *reason)
 {
 	struct chunk chunk = { .last = 0 };
-	char path[JOURNAL_PATH_CAP];
 
 	pthread_mutex_lock(&journal->read_lock);
 	pthread_mutex_lock(&journal->lock);
@@ -376,9 +413,8 @@ journal_verify_chunk(struct journal *journal, uint64_t *slot,
 	enum status status = chunk.last == 0 ? ERR_NOT_FOUND :
 					       load(journal, &chunk, reason);
 	if (chunk.last != 0 && status != OK && status != ERR_BUSY) {
-		(void)drop(journal, chunk.last, reason);
-		reason_set(reason, "%.300s is damaged",
-		    chunk_path(path, journal, chunk.last));
+		explain(journal, &chunk, reason);
+		*slot = chunk.last;
 		status = ERR_DAMAGED;
 	}
 	unload(&journal->loaded);

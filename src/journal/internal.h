@@ -152,14 +152,9 @@ MUST_CHECK enum status chunk_write(const struct journal *journal,
 uint64_t chunks_first_slot(const struct journal *journal);
 
 /* Read a slot. A damaged chunk is deleted, and all older ones with it.
- * @return OK; ERR_NOT_FOUND; ERR_BUSY, ERR_IO with reason. */
+ * @return OK; ERR_NOT_FOUND; ERR_DAMAGED, ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status chunks_read(struct journal *journal, uint64_t slot,
     struct arena *arena, struct blob *value, struct reason *reason);
-
-/* Delete the chunks that end at or before a slot. There must have been one.
- * @return OK; ERR_BUSY, ERR_IO with reason. */
-MUST_CHECK enum status chunks_remove(struct journal *journal, uint64_t slot,
-    struct reason *reason);
 
 /* --- skip.c */
 

@@ -231,13 +231,20 @@ MUST_CHECK enum status journal_verify(struct journal *journal, uint32_t *number,
     struct reason *reason);
 
 /*
- * The same for slots that journal_prepend has added. A damaged chunk is deleted
- * with all older ones, to be fetched again.
+ * The same for slots that journal_prepend has added.
  * @param slot in: read the newest chunk up to this slot. out: the slot before
- * that chunk.
+ * that chunk; its last slot if it is damaged.
  */
 MUST_CHECK enum status journal_verify_chunk(struct journal *journal,
     uint64_t *slot, struct reason *reason);
+
+/*
+ * Delete the chunks that end at or before a slot. There must have been one. On
+ * the same thread as journal_archive.
+ * @return OK; ERR_BUSY, ERR_IO with reason.
+ */
+MUST_CHECK enum status journal_discard_chunks(struct journal *journal,
+    uint64_t slot, struct reason *reason);
 
 /* Find the last slot whose value may be in a segment. Any thread.
  * @return false: no segment follows it. */
@@ -253,8 +260,9 @@ bool journal_segment_end(struct journal *journal, uint32_t number,
 MUST_CHECK enum status journal_discard(struct journal *journal, uint32_t number,
     struct reason *reason);
 
-/* Remove what journal_renew has set aside. Any thread. */
-void journal_remove_damaged(struct journal *journal);
+/* Remove what journal_renew has set aside before this time (since 1970). Any
+ * thread. */
+void journal_remove_damaged(struct journal *journal, uint64_t before_ms);
 
 /* How far back the journal reaches, its archive included. */
 struct journal_span {

@@ -53,9 +53,14 @@ remove_damaged(const struct journal_config *config)
 }
 
 void
-journal_remove_damaged(struct journal *journal)
+journal_remove_damaged(struct journal *journal, uint64_t before_ms)
 {
-	remove_damaged(&journal->config);
+	char path[JOURNAL_PATH_CAP];
+	struct stat info;
+
+	if (stat(damaged_path(path, &journal->config), &info) == 0 &&
+	    (uint64_t)info.st_mtime * 1000 < before_ms)
+		remove_damaged(&journal->config);
 }
 
 /* Link the files of a directory into journal/damaged/. The next opening removes
@@ -79,6 +84,60 @@ set_aside(const struct journal_config *config, const char *name)
 	closedir(directory);
 }
 
+/* Search a segment for the head of a record that the mark should have named
+ * (J3). One head may be damaged, so the next one counts, too. */
+static enum status
+search_segment(struct renewal *r, uint32_t number, struct reason *reason)
+{
+	const uint64_t sequence = r->mark.state.sequence + 2;
+	const size_t len = SLICE_LEN + RECORD_HEAD_LEN;
+	char path[JOURNAL_PATH_CAP];
+	size_t got = len;
+	int fd = -1;
+
+	enum status status = segment_open(&fd, &r->config, number, reason);
+	if (status != OK)
+		return status;
+	uint8_t *data = xmalloc(len);
+	segment_path(path, &r->config, number, "");
+	for (uint64_t at = 0; status == OK && got == len; at += SLICE_LEN) {
+		status = file_read_at(r->config.files, fd, path, data, len, at,
+		    &got, reason);
+		for (size_t i = 0; status == OK && i + RECORD_HEAD_LEN <= got;
+		     i += RECORD_ALIGN) {
+			if (record_peek(data + i, sequence) != 0 ||
+			    record_peek(data + i, sequence + 1) != 0)
+				r->is_trusted = false;
+		}
+	}
+	free(data);
+	(void)r->config.files->close(fd);
+	return status;
+}
+
+/* A survey ends at the damage. Records beyond it may show that the mark is old.
+ * Those of an up-to-date mark end in its segment or the next; a spare
+ * follows. */
+static enum status
+look_beyond_damage(struct renewal *r, struct reason *reason)
+{
+	uint32_t *numbers = NULL;
+	size_t n = 0;
+
+	enum status status = segment_list(&numbers, &n, &r->config,
+	    SEGMENT_LIVE, reason);
+	if (status == ERR_NOT_FOUND)
+		return OK;
+	for (size_t i = 0; status == OK && i < n && r->is_trusted; i++) {
+		if (numbers[i] > r->mark.segment + 2)
+			r->is_trusted = false;
+		else if (numbers[i] >= r->mark.segment)
+			status = search_segment(r, numbers[i], reason);
+	}
+	free(numbers);
+	return status;
+}
+
 /* Read the mark, and the accepted value that it names. */
 static enum status
 read_remains(struct renewal *r, struct reason *reason)
@@ -98,6 +157,9 @@ read_remains(struct renewal *r, struct reason *reason)
 	r->is_trusted = r->mark.is_other_valid && !o.is_mark_wrong;
 	opening_fini(&o);
 	if (status == ERR_BUSY || status == ERR_NEWER || status == ERR_FOREIGN)
+		return status;
+	status = status == OK ? OK : look_beyond_damage(r, reason);
+	if (status != OK)
 		return status;
 	if (state->is_accepted &&
 	    value_read(&r->config, state->accepted_at, &state->accepted_hash,

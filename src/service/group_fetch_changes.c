@@ -8,6 +8,7 @@
 
 #include "base/xalloc.h"
 #include "peer/pull.h"
+#include "record/changeset.h"
 #include "state/snapshot_fetch.h"
 
 #include <stdlib.h>
@@ -168,24 +169,30 @@ group_fetch(struct group *group, uint32_t from, uint64_t after_slot)
 /* --- whether a peer could supply slots */
 
 struct probe {
-	uint64_t n_missing; /* changesets */
+	uint64_t first; /* slot */
 	_Atomic int *result;
 };
 
+/* Receive changesets backwards, as a backfill does. A peer ends the stream at
+ * the first one that it cannot read. */
 static void
-count_changesets(void *arg, enum status status, struct stream *stream,
+receive_probe(void *arg, enum status status, struct stream *stream,
     const struct reason *reason)
 {
+	struct changeset_header header = { .slot = UINT64_MAX };
 	struct probe *probe = arg;
 	enum peer_frame type;
 	struct blob body;
 
 	(void)reason;
-	while (status == OK && probe->n_missing > 0 &&
-	    stream_receive(stream, &type, &body) == OK &&
-	    type == PEER_CHANGESET)
-		probe->n_missing--;
-	*probe->result = probe->n_missing == 0 ? OK : ERR_NOT_FOUND;
+	while (status == OK && header.slot > probe->first) {
+		const uint64_t later = header.slot;
+		if (stream_receive(stream, &type, &body) != OK ||
+		    type != PEER_CHANGESET ||
+		    changeset_peek(&header, body) != OK || header.slot >= later)
+			status = ERR_NOT_FOUND;
+	}
+	*probe->result = status == OK ? OK : ERR_NOT_FOUND;
 	free(probe);
 }
 
@@ -193,9 +200,7 @@ bool
 group_probe(struct group *group, unsigned member, uint64_t first, uint64_t last,
     _Atomic int *result)
 {
-	const struct pull pull = {
-		.kind = PULL_SINCE_SLOT, .value = first - 1, .last_slot = last
-	};
+	const struct pull pull = { .kind = PULL_BACKWARDS, .value = last };
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
 
@@ -210,12 +215,12 @@ group_probe(struct group *group, unsigned member, uint64_t first, uint64_t last,
 		return false;
 	pull_write(&w, &pull);
 	struct probe *probe = xmalloc(sizeof *probe);
-	*probe = (struct probe){ last - first + 1, result };
+	*probe = (struct probe){ first, result };
 	*result = ERR_BUSY;
 	if (id == engine_identity(group->service->engine)->id ||
 	    peers_call(group->peers, id, PEER_PULL,
-		(struct blob){ body, writer_len(&w) }, count_changesets,
+		(struct blob){ body, writer_len(&w) }, receive_probe,
 		probe) != OK)
-		count_changesets(probe, ERR_NOT_FOUND, NULL, NULL);
+		receive_probe(probe, ERR_NOT_FOUND, NULL, NULL);
 	return true;
 }

@@ -44,8 +44,9 @@ struct pass {
 	struct reason damage; /* the first that was found; "": none */
 	uint32_t segment;     /* the last one read; then the newest damaged one,
 	                       * 0: none */
-	uint64_t last_slot;   /* that the damaged segment is needed for */
-	uint64_t chunk_slot;  /* the newest one of the chunks still to read */
+	uint64_t
+	    last_slot; /* that needs the damaged segment or chunk; 0: none */
+	uint64_t chunk_slot; /* the newest one of the chunks still to read */
 	bool is_snapshot_damaged;
 	unsigned n_asked; /* peers */
 };
@@ -239,8 +240,10 @@ read_chunk(struct scrubber *scrubber)
 	    &scrubber->pass.chunk_slot, &reason);
 	if (status == ERR_BUSY)
 		return give_up(scrubber, &reason);
-	if (status == ERR_DAMAGED)
+	if (status == ERR_DAMAGED) {
 		note_damage(scrubber, &reason);
+		scrubber->pass.last_slot = scrubber->pass.chunk_slot;
+	}
 	return status == OK ? 0 : enter(&scrubber->pass, PHASE_READ_FILES);
 }
 
@@ -331,9 +334,10 @@ write_snapshot(struct scrubber *scrubber, struct trim *trim)
 	    trim_write_snapshot(trim, group_read_receipts, service, &reason) !=
 		OK)
 		return give_up(scrubber, &reason);
-	if (pass->segment == 0)
+	if (pass->segment != 0)
+		scrubber->bypassed = pass->segment;
+	else if (pass->last_slot == 0)
 		return finish(scrubber, SCRUB_CLEAN, NULL);
-	scrubber->bypassed = pass->segment;
 	scrubber->offered = ERR_NOT_FOUND;
 	return enter(pass, PHASE_ASK_PEERS);
 }
@@ -360,14 +364,15 @@ ask_peers(struct scrubber *scrubber, struct trim *trim)
 {
 	struct service *service = scrubber->service;
 	struct pass *pass = &scrubber->pass;
+	struct journal *journal = engine_journal(service->engine);
 	struct journal_span span;
 	struct reason advice;
 
 	if (scrubber->offered == ERR_BUSY)
 		return WAIT_MS;
-	journal_span(engine_journal(service->engine), 0, &span);
-	const uint64_t first = first_retained(trim, span.first_slot,
-	    pass->last_slot);
+	journal_span(journal, 0, &span);
+	const uint64_t first = journal_slot_after(journal,
+	    first_retained(trim, span.first_slot, pass->last_slot) - 1);
 	if (scrubber->offered == OK || first > pass->last_slot)
 		return enter(pass, PHASE_DISCARD);
 	if (group_probe(service->group, pass->n_asked++, first, pass->last_slot,
@@ -384,28 +389,17 @@ ask_peers(struct scrubber *scrubber, struct trim *trim)
 static unsigned
 discard(struct scrubber *scrubber, struct trim *trim)
 {
+	struct journal *journal = engine_journal(trim->engine);
 	const uint32_t segment = scrubber->pass.segment;
 	struct reason reason = { "" };
 
-	enum status status = journal_discard(engine_journal(trim->engine),
-	    segment, &reason);
+	enum status status = segment != 0 ?
+	    journal_discard(journal, segment, &reason) :
+	    journal_discard_chunks(journal, scrubber->pass.last_slot, &reason);
 	if (status == ERR_NOT_FOUND)
 		return wait_for_engine(scrubber, trim, segment + 1);
 	return status == OK ? finish(scrubber, SCRUB_CLEAN, NULL) :
 			      give_up(scrubber, &reason);
-}
-
-/* Remove a journal that a start has set aside, once it adds no change that has
- * to be retained. */
-static void
-remove_set_aside(struct trim *trim)
-{
-	struct journal *journal = engine_journal(trim->engine);
-	struct journal_span span;
-
-	journal_span(journal, 0, &span);
-	if (span.first_slot == 1 || trim_is_expired(trim, span.first_slot))
-		journal_remove_damaged(journal);
 }
 
 unsigned
@@ -419,7 +413,6 @@ scrubber_step(struct scrubber *scrubber, struct trim *trim)
 	case PHASE_READ_CHUNKS:
 		return read_chunk(scrubber);
 	case PHASE_READ_FILES:
-		remove_set_aside(trim);
 		return read_files(scrubber, trim);
 	case PHASE_SNAPSHOT:
 		return write_snapshot(scrubber, trim);

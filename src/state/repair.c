@@ -69,6 +69,21 @@ repair_take_request(const char *state, struct reason *damage)
 	return unlink(path) == 0;
 }
 
+/* Give up the vote, durably, before the evidence is replaced. */
+static enum status
+give_up_vote(struct repairing *r, struct reason *reason)
+{
+	struct identity identity = r->dir.identity;
+
+	snprintf(identity.lost, sizeof identity.lost,
+	    "its journal was damaged and may have lost a promise, so it serves "
+	    "without a vote; to get the vote back, run 'e164ctl remove %s' and "
+	    "'e164ctl invite %s' on another registrar, and join again with an "
+	    "empty state directory",
+	    identity.registrar, identity.registrar);
+	return state_dir_set_identity(&r->dir, &identity, reason);
+}
+
 static enum status
 ask(void *arg, struct blob request, struct stream **out, struct reason *reason)
 {
@@ -86,6 +101,11 @@ ask(void *arg, struct blob request, struct stream **out, struct reason *reason)
 	registrar_address_unpack(&target.address, &r->peer->address);
 	enum status status = stream_open(&r->stream, &call, reason);
 	*out = r->stream;
+	/* Journal and mark agree, so any start would adopt the snapshot, and
+	 * with the old store the evidence would be gone. */
+	if (status == OK && r->repair->is_rolled_back &&
+	    r->dir.identity.lost[0] == '\0')
+		status = give_up_vote(r, reason);
 	return status;
 }
 
@@ -95,21 +115,6 @@ ignore_progress(void *arg, uint64_t n, uint64_t of)
 	(void)arg;
 	(void)n;
 	(void)of;
-}
-
-/* Give up the vote, durably, before the evidence is replaced. */
-static enum status
-give_up_vote(struct repairing *r, struct reason *reason)
-{
-	struct identity identity = r->dir.identity;
-
-	snprintf(identity.lost, sizeof identity.lost,
-	    "its journal was damaged and may have lost a promise, so it serves "
-	    "without a vote; to get the vote back, run 'e164ctl remove %s' and "
-	    "'e164ctl invite %s' on another registrar, and join again with an "
-	    "empty state directory",
-	    identity.registrar, identity.registrar);
-	return state_dir_set_identity(&r->dir, &identity, reason);
 }
 
 /* Begin a journal after the fetched snapshot, which the engine then adopts. */
@@ -200,8 +205,9 @@ repair_from_peers(const struct repair *repair, struct reason *reason)
 	status = peer_memory_load(&r.memory, &r.dir, &why);
 	if (status == OK && r.memory.n_contacts == 0) {
 		reason_set(reason,
-		    "%.280s. No peer is known, and nothing was changed. Copy "
-		    "the state directory, then run 'e164ctl recover "
+		    "%.250s. No peer is known, and nothing was changed. If "
+		    "other registrars run, replace this one. If not, copy the "
+		    "state directory, then run 'e164ctl recover "
 		    "--as-only-member'; if that refuses, restore a backup",
 		    damage.text);
 		status = ERR_DAMAGED;
@@ -210,8 +216,10 @@ repair_from_peers(const struct repair *repair, struct reason *reason)
 		status = try_peers(&r, &why);
 		if (status != OK)
 			reason_set(reason,
-			    "%.250s. No peer could repair this (%.120s): start "
-			    "the other registrars, then this one again",
+			    "%.230s. No peer could repair this (%.120s): start "
+			    "the other registrars, then this one again. If "
+			    "none "
+			    "starts, see 'e164ctl explain damage-found'",
 			    damage.text, why.text);
 	}
 	state_dir_close(&r.dir);

@@ -5,6 +5,7 @@ registrar keeps its vote unless the damage may hide a promise."""
 import glob
 import json
 import os
+import shutil
 import unittest
 
 import bed
@@ -111,6 +112,51 @@ class Cluster(unittest.TestCase):
         add_keys(self.first, "later")
         self.group.settle()
         self.assertFalse(self.one.status()["met"])
+
+    def test_rolled_back(self):
+        """Only the store shows that journal and mark are old. No fetched state
+        replaces it before the vote is given up."""
+        state, old = self.one.state, os.path.join(bed.scratch(), "old")
+        self.one.stop()
+        shutil.copytree(state, old)
+        self.one.start()
+        add_keys(self.first, "fourth", "fifth", "sixth")
+        self.group.settle()
+        self.one.stop()
+        shutil.rmtree(f"{state}/journal")
+        for name in "journal", "mark":
+            shutil.move(f"{old}/{name}", f"{state}/{name}")
+        os.mkdir(f"{state}/identity.new")  # it cannot give up the vote
+        self.one.launch()
+        self.assertEqual(self.one.child.wait(10 + bed.PATIENCE), 1)
+        self.assertFalse(os.path.exists(f"{state}/snapshot.fetched"))
+        os.rmdir(f"{state}/identity.new")
+        self.one.launch()
+        bed.until("its warning", lambda: "e164ctl remove r3" in self.one.ctl(
+            "check", expect=None).stdout)
+
+    def test_after_recover(self):
+        """Chunks that have no other copy stay. Healing crosses the skipped
+        slots."""
+        self.group.stop()
+        one = self.first
+        one.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
+        one.start()
+        chunk = max(glob.glob(f"{one.state}/journal/chunks/*"))
+        flip_middle(one, chunk)
+        self.assertIn("no peer has", one.ctl("scrub", expect=1).stdout)
+        flip_middle(one, chunk)
+        self.assertIn("no damage", one.ctl("scrub").stdout)
+        self.assertEqual(one.status()["slot_first"], 1)
+        self.group.members[1:] = []
+        self.one = self.group.add("r4")
+        self.wait_for_history()
+        add_keys(one, "recovered", "fifth", "sixth")
+        self.group.settle()
+        flip_change(one, "recovered")
+        self.one = one
+        self.assert_repaired("journal")
+        self.wait_for_history()
 
 
 @bed.slow

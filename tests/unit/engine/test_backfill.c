@@ -179,9 +179,10 @@ journal_forget__chunks__oldest_go_for_good(void **state)
 	expect_from(f, 21);
 }
 
-/* Rule: a damaged chunk is never served. It is dropped and fetched again. */
+/* Rule: a damaged chunk is never served. It may be the only copy, so it stays
+ * with the older ones until it is discarded. */
 static void
-journal_read__damaged_chunk__missing_until_fetched(void **state)
+journal_read__damaged_chunk__nothing_deleted(void **state)
 {
 	struct fixture *f = *state;
 	struct blob value;
@@ -189,15 +190,27 @@ journal_read__damaged_chunk__missing_until_fetched(void **state)
 	fill(f);
 	struct image_file file = image_file_load(f, MIDDLE);
 	for (size_t at = 0; at < file.len; at += 3) {
+		uint64_t slot = 20;
 		file_flip(f, MIDDLE, at);
 		reopen(f);
-		const bool is_harmless = journal_read(f->journal, 20, &f->arena,
-					     &value) == OK;
-		expect_from(f, is_harmless ? 1 : 21);
-		fill(f);
+		const enum status status = journal_read(f->journal, 20,
+		    &f->arena, &value);
+		assert_true(status == ERR_DAMAGED ||
+		    (status == OK && blob_equal(value, values[20])));
+		assert_int_equal(journal_verify_chunk(f->journal, &slot,
+				     &f->reason),
+		    status);
+		assert_int_equal(slot, status == OK ? 10 : 20);
 		image_file_restore(&file);
+		reopen(f);
+		expect_from(f, 1);
 	}
 	image_file_free(&file);
+	assert_int_equal(journal_discard_chunks(f->journal, 20, &f->reason),
+	    OK);
+	expect_from(f, 21);
+	fill(f);
+	expect_from(f, 1);
 }
 
 /* Rule: chunks that no longer join the journal are deleted. */
@@ -343,7 +356,7 @@ main(void)
 		TEST(backfill_add__forged_or_misplaced__refused),
 		TEST(backfill_add__limits__stops),
 		TEST(journal_forget__chunks__oldest_go_for_good),
-		TEST(journal_read__damaged_chunk__missing_until_fetched),
+		TEST(journal_read__damaged_chunk__nothing_deleted),
 		TEST(journal_leap__chunks__deleted),
 		TEST(backfill_add__dead_at_each_call__continues),
 		TEST(journal_leap__same_hash__old_slots_stay),

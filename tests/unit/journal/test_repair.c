@@ -138,8 +138,9 @@ journal_renew__records_damaged__promise_and_vote_kept(void **state)
 	assert_memory_equal(&f->durable.accepted.hash, &had.accepted_hash,
 	    HASH_LEN);
 	fixture_path(path, f, "journal/damaged/00000001.seg");
+	journal_remove_damaged(f->journal, 1);
 	assert_int_equal(access(path, F_OK), 0);
-	journal_remove_damaged(f->journal);
+	journal_remove_damaged(f->journal, UINT64_MAX);
 	assert_int_not_equal(access(path, F_OK), 0);
 }
 
@@ -177,7 +178,7 @@ journal_renew__mark_damaged_too__state_lost(void **state)
 	assert_int_equal(fixture_open(f, SLOTS + 5), OK);
 }
 
-/* J8: and an old mark. */
+/* J8: and an old mark, also if damage ends the records before it shows. */
 static void
 journal_renew__old_mark__state_lost(void **state)
 {
@@ -190,6 +191,8 @@ journal_renew__old_mark__state_lost(void **state)
 	fixture_close(f);
 	image_file_restore(&mark);
 	image_file_free(&mark);
+	assert_int_equal(renew(f, 5, true), ERR_STATE_LOST);
+	flip_segment(f, 1, BLOCK_LEN + 1);
 	assert_int_equal(renew(f, 5, true), ERR_STATE_LOST);
 }
 
