@@ -246,6 +246,10 @@ MUST_CHECK enum status journal_verify_chunk(struct journal *journal,
 MUST_CHECK enum status journal_discard_chunks(struct journal *journal,
     uint64_t slot, struct reason *reason);
 
+/* Check the blocks that every opening needs: those of the live segments and of
+ * the newest archived one. On the same thread as journal_archive. */
+bool journal_blocks_are_intact(struct journal *journal);
+
 /* Find the last slot whose value may be in a segment. Any thread.
  * @return false: no segment follows it. */
 bool journal_segment_end(struct journal *journal, uint32_t number,

@@ -24,27 +24,21 @@ find_before(struct journal *journal, uint32_t number, struct segment *out,
 	return n > 0;
 }
 
-/* Check the block of a segment, and open its file. */
 static enum status
-open_checked(const struct journal_config *config, const struct segment *segment,
-    struct block *block, int *fd, struct reason *reason)
+check_block(const struct journal_config *config, const struct segment *segment,
+    struct block *block, struct reason *reason)
 {
-	const uint32_t number = segment->number;
-	const bool is_live = segment->packed_len == 0;
 	char name[SEGMENT_NAME_CAP];
 
-	enum status status = is_live ?
-	    segment_block(block, config, number, reason) :
-	    archive_block(block, NULL, config, number, reason);
-	if (status != OK)
+	enum status status = segment->packed_len == 0 ?
+	    segment_block(block, config, segment->number, reason) :
+	    archive_block(block, NULL, config, segment->number, reason);
+	if (status != OK ||
+	    memcmp(&block->checksum, &segment->checksum, HASH_LEN) == 0)
 		return status;
-	if (memcmp(&block->checksum, &segment->checksum, HASH_LEN) != 0) {
-		reason_set(reason, "segment %s of the journal was replaced",
-		    segment_name(name, number));
-		return ERR_DAMAGED;
-	}
-	return is_live ? segment_open(fd, config, number, reason) :
-			 archive_open(fd, config, number, "verifying", reason);
+	reason_set(reason, "segment %s of the journal was replaced",
+	    segment_name(name, segment->number));
+	return ERR_DAMAGED;
 }
 
 static enum status
@@ -57,7 +51,12 @@ verify_segment(const struct journal_config *config,
 	struct scan scan;
 	int fd = -1;
 
-	enum status status = open_checked(config, segment, &block, &fd, reason);
+	enum status status = check_block(config, segment, &block, reason);
+	if (status == OK)
+		status = segment->packed_len == 0 ?
+		    segment_open(&fd, config, segment->number, reason) :
+		    archive_open(&fd, config, segment->number, "verifying",
+			reason);
 	if (status != OK)
 		return status;
 	scan_init(&scan, config, &block.state, &index);
@@ -91,6 +90,23 @@ journal_verify(struct journal *journal, uint32_t *number, struct reason *reason)
 	return status == OK || status == ERR_BUSY || status == ERR_FULL ?
 	    status :
 	    ERR_DAMAGED;
+}
+
+bool
+journal_blocks_are_intact(struct journal *journal)
+{
+	struct segment segment = { .number = UINT32_MAX };
+	struct reason unused;
+	struct block block;
+	uint64_t sequence;
+
+	while (segment.packed_len == 0 &&
+	    find_before(journal, segment.number, &segment, &sequence)) {
+		if (check_block(&journal->config, &segment, &block, &unused) !=
+		    OK)
+			return false;
+	}
+	return true;
 }
 
 bool

@@ -256,7 +256,9 @@ replace_store(struct scrubber *scrubber)
 
 	service_status(scrubber->service, &now);
 	if ((pass->is_snapshot_damaged ||
-		(pass->segment != 0 && pass->segment != scrubber->bypassed)) &&
+		(pass->segment != 0 && pass->segment != scrubber->bypassed) ||
+		!journal_blocks_are_intact(engine_journal(scrubber->service
+							      ->engine))) &&
 	    (now.voters < 2 || !now.has_quorum))
 		return finish(scrubber, SCRUB_AT_RISK,
 		    "the store is damaged, too, and no peer can repair it: do "
@@ -378,6 +380,11 @@ ask_peers(struct scrubber *scrubber, struct trim *trim)
 	if (group_probe(service->group, pass->n_asked++, first, pass->last_slot,
 		&scrubber->offered))
 		return WAIT_MS;
+	if (!journal_blocks_are_intact(journal))
+		return finish(scrubber, SCRUB_AT_RISK,
+		    "no peer has these slots, and the next start will need a "
+		    "repair: run 'e164ctl backup' now, then see 'e164ctl "
+		    "explain damage-found'");
 	reason_set(&advice,
 	    "no peer has slots %" PRIu64 " to %" PRIu64 ", so some of these "
 	    "changes cannot be listed or undone. The records are intact: run "

@@ -172,6 +172,11 @@ class Alone(unittest.TestCase):
         self.assertIn("e164ctl backup", one.ctl("scrub", expect=1).stdout)
         self.assertEqual(check(one)[0], 1)
         self.assertEqual(one.status()["slot_first"], 1)
+        # Every start reads the first block of each segment.
+        flip(f"{one.state}/journal/00000001.seg", 40)
+        self.assertIn("next start", one.ctl("scrub", expect=1).stdout)
+        self.assertEqual(check(one)[0], 2)
+        flip(f"{one.state}/journal/00000001.seg", 40)
         one.stop()
         flip_middle(one, "store/records.db")
         one.launch()

@@ -49,6 +49,8 @@ journal_verify__flipped_bit__found(void **state)
 		assert_int_equal(scrub(f), 0);
 		flip_segment(f, places[i].segment, places[i].offset);
 		assert_int_equal(scrub(f), places[i].segment);
+		assert_int_equal(journal_blocks_are_intact(f->journal),
+		    places[i].offset >= BLOCK_LEN);
 		flip_segment(f, places[i].segment, places[i].offset);
 	}
 	flip_segment(f, 1, BLOCK_LEN + 60);
