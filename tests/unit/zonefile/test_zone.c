@@ -24,7 +24,7 @@ static void
 zone_reader_next__owners_and_ttls(void **state)
 {
 	(void)state;
-	expect("$TTL 1h\n"
+	expect("$TTL 10m\n"
 	       "@ IN SOA a b 1 2 3 4 5\n"
 	       "   NS ns1\n"
 	       "ns1 300 IN A 192.0.2.1\n"
@@ -35,14 +35,14 @@ zone_reader_next__owners_and_ttls(void **state)
 	       "@ TXT b\n"
 	       "$ORIGIN example.\n"
 	       "e164 TXT c\n",
-	    "2: . 3600 SOA a.e164.example. b.e164.example. 1 2 3 4 5\n"
-	    "3: . 3600 NS ns1.e164.example.\n"
+	    "2: . 600 SOA a.e164.example. b.e164.example. 1 2 3 4 5\n"
+	    "3: . 600 NS ns1.e164.example.\n"
 	    "4: ns1. 300 A 192.0.2.1\n"
 	    "5: ns1. 400 A 192.0.2.2\n"
-	    "6: x. 3600 A 192.0.2.3\n"
-	    "8: 3.2.1. 3600 TXT \"a\"\n"
-	    "9: 2.1. 3600 TXT \"b\"\n"
-	    "11: . 3600 TXT \"c\"\nend\n");
+	    "6: x. 600 A 192.0.2.3\n"
+	    "8: 3.2.1. 600 TXT \"a\"\n"
+	    "9: 2.1. 600 TXT \"b\"\n"
+	    "11: . 600 TXT \"c\"\nend\n");
 }
 
 /* The same word is another name after a new $ORIGIN. */
