@@ -2,6 +2,7 @@ noinst_LIBRARIES += src/libstore.a
 src_libstore_a_SOURCES = \
 	src/store/directory.c \
 	src/store/env.c \
+	src/store/erase.c \
 	src/store/events.c \
 	src/store/fill.c \
 	src/store/internal.h \
@@ -14,7 +15,6 @@ src_libstore_a_SOURCES = \
 	src/store/node_read.c \
 	src/store/room.c \
 	src/store/running.c \
-	src/store/scrub.c \
 	src/store/slots.c \
 	src/store/store.c \
 	src/store/store.h \

@@ -220,7 +220,7 @@ MUST_CHECK enum status store_verify(const struct store *store,
  * meanwhile. Any thread, one at a time.
  * @return OK; ERR_CLOSED: must_end returned true; ERR_IO with reason.
  */
-MUST_CHECK enum status store_scrub(struct store *store,
+MUST_CHECK enum status store_erase_remains(struct store *store,
     bool (*must_end)(void *arg), void *arg, struct reason *reason);
 
 /* The last slot that was submitted. Any thread. */

@@ -67,7 +67,7 @@ find_remains(const uint8_t *page, size_t len, size_t *from, size_t *to)
 
 /* Under `pages`. @return 0; DB_PAGE_NOTFOUND behind the last page; an error. */
 static int
-scrub_page(DB *db, db_pgno_t number)
+clear_page(DB *db, db_pgno_t number)
 {
 	DB_MPOOLFILE *file = db->get_mpf(db);
 	uint8_t *page = NULL;
@@ -91,10 +91,10 @@ scrub_page(DB *db, db_pgno_t number)
 	return file->put(file, page, DB_PRIORITY_UNCHANGED, 0);
 }
 
-/* Scrub some pages between two transactions. The last one is made durable
+/* Clear some pages between two transactions. The last one is made durable
  * first, so that no recovery undoes it and needs the bytes again. */
 static int
-scrub_some(struct store *store, DB *db, db_pgno_t first)
+clear_some(struct store *store, DB *db, db_pgno_t first)
 {
 	struct store_position unused;
 
@@ -102,7 +102,7 @@ scrub_some(struct store *store, DB *db, db_pgno_t first)
 	int error = store->env->log_flush(store->env, NULL);
 	for (db_pgno_t i = 0; i < PAGES_AT_ONCE && error == 0; i++) {
 		pthread_rwlock_wrlock(&store->pages);
-		error = scrub_page(db, first + i);
+		error = clear_page(db, first + i);
 		pthread_rwlock_unlock(&store->pages);
 	}
 	writer_resume(store);
@@ -112,7 +112,7 @@ scrub_some(struct store *store, DB *db, db_pgno_t first)
 /* Remove all that the log has so far. Berkeley DB removes only whole files, so
  * fill the current one. Recovery may go back two checkpoints. */
 static int
-scrub_log(struct store *store)
+clear_log(struct store *store)
 {
 	DB_ENV *env = store->env;
 	struct store_position unused;
@@ -129,7 +129,7 @@ scrub_log(struct store *store)
 }
 
 enum status
-store_scrub(struct store *store, bool (*must_end)(void *arg), void *arg,
+store_erase_remains(struct store *store, bool (*must_end)(void *arg), void *arg,
     struct reason *reason)
 {
 	/* A new page of an index has what its buffer had before. */
@@ -142,7 +142,7 @@ store_scrub(struct store *store, bool (*must_end)(void *arg), void *arg,
 
 	writer_count_copy(store, 1);
 	while (i < n && error == 0 && !store->has_failed && !must_end(arg)) {
-		error = scrub_some(store, all[i], page);
+		error = clear_some(store, all[i], page);
 		page += PAGES_AT_ONCE;
 		if (error == DB_PAGE_NOTFOUND) {
 			error = 0;
@@ -152,7 +152,7 @@ store_scrub(struct store *store, bool (*must_end)(void *arg), void *arg,
 	}
 	writer_count_copy(store, -1);
 	if (i == n)
-		error = scrub_log(store);
+		error = clear_log(store);
 	if (error != 0)
 		env_fail(store, error, "remove old data");
 	enum status status = env_status(store, error, "remove old data",
