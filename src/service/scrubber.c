@@ -8,6 +8,7 @@
 #include "base/xalloc.h"
 #include "service/service.h"
 #include "state/snapshot_file.h"
+#include "state/state_dir.h"
 #include "state/zone_cache.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -44,8 +45,8 @@ struct pass {
 	struct reason damage; /* the first that was found; "": none */
 	uint32_t segment;     /* the last one read; then the newest damaged one,
 	                       * 0: none */
-	uint64_t
-	    last_slot; /* that needs the damaged segment or chunk; 0: none */
+	/* the last one that needs the damaged segment or chunk; 0: none */
+	uint64_t last_slot;
 	uint64_t chunk_slot; /* the newest one of the chunks still to read */
 	bool is_snapshot_damaged;
 	unsigned n_asked; /* peers */
@@ -280,6 +281,16 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 	struct reason reason = { "" };
 	char path[STATE_FILE_MAX];
 
+	enum status status = state_dir_verify(state, &reason);
+	if (status == ERR_BUSY)
+		return give_up(scrubber, &reason);
+	if (status != OK) {
+		note_damage(scrubber, &reason);
+		return finish(scrubber, SCRUB_AT_RISK,
+		    "the next start will fail: if you cannot correct the file, "
+		    "replace this registrar; without peers, first run 'e164ctl "
+		    "export'");
+	}
 	snprintf(path, sizeof path, "%s/image", state);
 	if (zone_cache_is_damaged(path, engine_secrets(engine)->seal_key)) {
 		reason_set(&reason, "%.300s is damaged", path);
@@ -287,7 +298,7 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 		trim_remove_image(trim);
 	}
 	snprintf(path, sizeof path, "%s/snapshot", state);
-	enum status status = snapshot_file_read(path, &sink, &reason);
+	status = snapshot_file_read(path, &sink, &reason);
 	if (status == ERR_BUSY || status == ERR_CLOSED)
 		return give_up(scrubber, &reason);
 	pass->is_snapshot_damaged = status != OK && status != ERR_NOT_FOUND;

@@ -10,6 +10,7 @@
  *	            the slots, that segment and the older ones are discarded,
  *	            and their slots are fetched again (engine/backfill.h).
  *	chunk       is discarded and fetched again on the same condition
+ *	keys        and the identity cannot be repaired, only reported
  *
  * None of this costs the vote: promises and accepted values are in memory, and
  * every new segment begins with them. The steps run in the trim job, because

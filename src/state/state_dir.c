@@ -5,7 +5,9 @@
 #include "state/state_dir.h"
 
 #include "sec/hash.h"
+#include "sec/seal.h"
 #include "sec/sec.h"
+#include "sec/tls.h"
 #include "sys/file.h"
 
 #include <dirent.h>
@@ -416,6 +418,34 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 		return ERR_FOREIGN;
 	}
 	return take_lock(out, reason);
+}
+
+enum status
+state_dir_verify(const char *path, struct reason *reason)
+{
+	char text[IDENTITY_CAP];
+	char file[STATE_FILE_MAX];
+	struct group_secrets secrets;
+	struct identity identity;
+	struct tls tls;
+	size_t len = 0;
+
+	snprintf(file, sizeof file, "%s/identity", path);
+	enum status status = file_load(file, text, sizeof text - 1, &len,
+	    reason);
+	if (status == OK)
+		status = identity_read(&identity, text, len, file, reason);
+	snprintf(file, sizeof file, "%s/secrets", path);
+	if (status == OK)
+		status = secrets_load(&secrets, file, reason);
+	sec_wipe(&secrets, sizeof secrets);
+	snprintf(file, sizeof file, "%s/tls.pem", path);
+	if (status != OK || access(file, F_OK) != 0)
+		return status;
+	status = tls_open(&tls, file, TLS_FOR_PEERS, reason);
+	if (status == OK)
+		tls_close(&tls);
+	return status;
 }
 
 void

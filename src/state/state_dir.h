@@ -76,6 +76,15 @@ void state_dir_discard(struct state_dir *dir);
 MUST_CHECK enum status state_dir_open(struct state_dir *out, const char *path,
     const char *registrar, struct reason *reason);
 
+/*
+ * Read the small files that every start needs: identity, secrets and, if there
+ * is one, tls.pem. Any thread.
+ * @return OK; ERR_BUSY: try again later; others: a start would fail; with
+ * reason.
+ */
+MUST_CHECK enum status state_dir_verify(const char *path,
+    struct reason *reason);
+
 /* Unlock. */
 void state_dir_close(struct state_dir *dir);
 

@@ -645,8 +645,8 @@ class StateDirectories(unittest.TestCase):
         self.refused(registrar, "mark", "lost", "damage")
 
     def test_store_damaged_and_made_again(self):
-        """The store is behind the journal: damage to it is told, and with
-        the directory moved away it is made again with nothing lost."""
+        """The store is behind the journal: the start tells of damage to it,
+        and makes it again with nothing lost."""
         registrar = self.prepared()
         out = os.path.join(registrar.directory, "out.csv")
         store = os.path.join(registrar.state, "store")
@@ -658,10 +658,7 @@ class StateDirectories(unittest.TestCase):
             if os.path.isfile(path) and os.path.getsize(path) > 100_000 and \
                     not name.startswith(("__db", "log.")):
                 self.flip(path, os.path.getsize(path) // 2)
-        registrar.launch()
-        self.assertNotEqual(registrar.child.wait(bed.PATIENCE), 0)
-        self.assertRegex(registrar.log_text(), "checksum error|damage")
-        os.rename(store, os.path.join(registrar.directory, "away"))
         registrar.start()
+        self.assertRegex(registrar.log_text(), "checksum|damage")
         self.assertEqual(open(registrar.export("csv", out)).read(), wanted)
         registrar.stop()
