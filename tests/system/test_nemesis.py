@@ -665,11 +665,19 @@ class Accidents(Nemesis):
             set(names) & set(self.complaints(one)) for one in where), 60,
             log=where[0].log)
 
+    def is_well(self, one):
+        """The operator takes note of a repair with another scrub. One can come
+        late: only a start after a crash reads the store's log."""
+        complaints = self.complaints(one)
+        if "is repaired" in complaints.get("scrub", ""):
+            self.played["repaired"] += 1
+            one.ctl("scrub", expect=None)
+        return not complaints
+
     def all_is_well(self):
         for one in self.group.members:
             try:
-                bed.until("OK", lambda one=one: not self.complaints(one),
-                          log=one.log)
+                bed.until("OK", lambda one=one: self.is_well(one), log=one.log)
             except bed.Failure as failure:
                 self.fail(f"{one.name}: {self.complaints(one)}: {failure}")
 
@@ -739,9 +747,7 @@ class Accidents(Nemesis):
             return done.stdout if done.returncode == 0 else is_lost() and "lost"
         said = bed.until(f"a scrub of {path}", scrubbed, log=one.log)
         if "repaired" in said:
-            self.played["repaired"] += 1
             self.reported([one], "scrub")
-            self.assertIn("no damage", one.ctl("scrub").stdout)
         if is_lost():
             self.reported([one], "changes")
             self.replace(one)
