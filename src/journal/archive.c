@@ -266,10 +266,9 @@ pack(struct packed_writer *file, const struct journal_config *config, int fd,
 	return status;
 }
 
-/* @param len out: bytes in the archive. */
-static enum status
-put_into_archive(const struct journal_config *config,
-    const struct segment *segment, uint64_t *len, struct reason *reason)
+enum status
+archive_put(const struct journal_config *config, const struct segment *segment,
+    uint64_t *len, struct reason *reason)
 {
 	struct packed_writer *file = NULL;
 	char path[JOURNAL_PATH_CAP];
@@ -317,7 +316,7 @@ journal_archive(struct journal *journal, uint64_t stored_slot,
 
 	if (!choose(journal, stored_slot, keep_len, &oldest))
 		return ERR_NOT_FOUND;
-	enum status status = put_into_archive(config, &oldest, &len, reason);
+	enum status status = archive_put(config, &oldest, &len, reason);
 	if (status != OK)
 		return status;
 	pthread_mutex_lock(&journal->lock);
@@ -416,8 +415,8 @@ journal_discard(struct journal *journal, uint32_t number, struct reason *reason)
 	/* A copy in the archive tells an opening that nothing is missing before
 	 * this segment. It stays live, as if it had been brought back. */
 	if (next.packed_len == 0) {
-		enum status status = put_into_archive(&journal->config, &next,
-		    &len, reason);
+		enum status status = archive_put(&journal->config, &next, &len,
+		    reason);
 		if (status != OK)
 			return status;
 	}

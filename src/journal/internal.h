@@ -99,11 +99,15 @@ MUST_CHECK enum status subdirectory_make(const struct journal_config *config,
 
 /* Read the block of an archived segment. @param archived_len out: bytes of the
  * compressed file; may be NULL. @return OK; ERR_NOT_FOUND, ERR_DAMAGED,
- * ERR_BUSY,
- * ERR_IO with reason. */
+ * ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status archive_block(struct block *out, uint64_t *archived_len,
     const struct journal_config *config, uint32_t number,
     struct reason *reason);
+
+/* Copy a live segment into the archive, durably. @param len out: bytes there.
+ * @return OK; ERR_DAMAGED, ERR_FULL, ERR_BUSY, ERR_IO with reason. */
+MUST_CHECK enum status archive_put(const struct journal_config *config,
+    const struct segment *segment, uint64_t *len, struct reason *reason);
 
 /* Unpack an archived segment into a file without a name. @param name that it
  * has meanwhile. @return OK;

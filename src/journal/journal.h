@@ -224,8 +224,9 @@ MUST_CHECK enum status journal_forget(struct journal *journal,
  * journal_archive.
  * @param number in: read the newest segment before this one; UINT32_MAX: the
  * current one. out: the one that was read.
- * @return OK; ERR_NOT_FOUND: there is none; ERR_DAMAGED, also if the disk
- * cannot read it; ERR_BUSY, ERR_FULL: try again later; with reason.
+ * @return OK: `reason` is empty, or names a damaged copy in the archive that
+ * was written again; ERR_NOT_FOUND: there is none; ERR_DAMAGED, also if the
+ * disk cannot read it; ERR_BUSY, ERR_FULL: try again later; with reason.
  */
 MUST_CHECK enum status journal_verify(struct journal *journal, uint32_t *number,
     struct reason *reason);

@@ -76,6 +76,24 @@ verify_segment(const struct journal_config *config,
 	return status;
 }
 
+/* A live segment may have a copy in the archive, whose block an opening needs.
+ * Write a damaged one again. @param reason set also after a repair. */
+static enum status
+mend_copy(const struct journal_config *config, const struct segment *segment,
+    struct reason *reason)
+{
+	struct reason why = { "" };
+	struct block block;
+	uint64_t len;
+
+	enum status status = archive_block(&block, NULL, config,
+	    segment->number, &why);
+	if (status != ERR_DAMAGED && status != ERR_NEWER)
+		return OK;
+	*reason = why;
+	return archive_put(config, segment, &len, reason);
+}
+
 enum status
 journal_verify(struct journal *journal, uint32_t *number, struct reason *reason)
 {
@@ -87,6 +105,10 @@ journal_verify(struct journal *journal, uint32_t *number, struct reason *reason)
 	*number = segment.number;
 	enum status status = verify_segment(&journal->config, &segment,
 	    sequence, reason);
+	if (status == OK)
+		reason->text[0] = '\0';
+	if (status == OK && segment.packed_len == 0)
+		status = mend_copy(&journal->config, &segment, reason);
 	return status == OK || status == ERR_BUSY || status == ERR_FULL ?
 	    status :
 	    ERR_DAMAGED;

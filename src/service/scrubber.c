@@ -219,6 +219,8 @@ read_journal(struct scrubber *scrubber)
 	switch (journal_verify(engine_journal(scrubber->service->engine),
 	    &pass->segment, &reason)) {
 	case OK:
+		if (reason.text[0] != '\0')
+			note_damage(scrubber, &reason);
 		return 0;
 	case ERR_NOT_FOUND:
 		pass->segment = 0;

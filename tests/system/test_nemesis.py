@@ -644,6 +644,7 @@ class Accidents(Nemesis):
     def setUp(self):
         self.clock = hosts.Clock()  # one for all, like a shared NTP source
         self.played = collections.Counter()
+        self.has_bad_log = set()
         for one in self.group.members:
             one.stop()
             one.env = self.clock.env
@@ -666,10 +667,12 @@ class Accidents(Nemesis):
             log=where[0].log)
 
     def is_well(self, one):
-        """The operator takes note of a repair with another scrub. One can come
-        late: only a start after a crash reads the store's log."""
+        """The operator takes note of a repair with another scrub. That of the
+        store's log comes late, because only a start reads it."""
         complaints = self.complaints(one)
-        if "is repaired" in complaints.get("scrub", ""):
+        if one in self.has_bad_log and re.match(
+                "store .*is repaired", complaints.get("scrub", "")):
+            self.has_bad_log.remove(one)
             self.played["repaired"] += 1
             one.ctl("scrub", expect=None)
         return not complaints
@@ -735,6 +738,8 @@ class Accidents(Nemesis):
         path = self.random.choice(self.random.choice(kinds))
         with contextlib.suppress(FileNotFoundError):  # archived just now
             flip_bit(path, self.random)
+        if "/log." in path:
+            self.has_bad_log.add(one)
 
         def is_lost():
             status = one.ctl("status", "--json", expect=None).stdout
@@ -747,7 +752,9 @@ class Accidents(Nemesis):
             return done.stdout if done.returncode == 0 else is_lost() and "lost"
         said = bed.until(f"a scrub of {path}", scrubbed, log=one.log)
         if "repaired" in said:
+            self.played["repaired"] += 1
             self.reported([one], "scrub")
+            self.assertIn("no damage", one.ctl("scrub").stdout)
         if is_lost():
             self.reported([one], "changes")
             self.replace(one)

@@ -87,6 +87,23 @@ journal_discard__damaged_segment__rest_stays(void **state)
 	assert_int_equal(scrub(f), 0);
 }
 
+/* Rule: the opening needs the archived copy that a discard leaves of the oldest
+ * segment, so a scrub repairs that, too. */
+static void
+journal_verify__damaged_copy__written_again(void **state)
+{
+	struct fixture *f = *state;
+	uint64_t end = 0;
+
+	fixture_fill(f, SLOTS);
+	assert_true(journal_segment_end(f->journal, 3, &end));
+	assert_int_equal(journal_discard(f->journal, 3, &f->reason), OK);
+	file_flip(f, "journal/archive/00000004.seg.zst", 100);
+	assert_int_equal(scrub(f), 0);
+	fixture_close(f);
+	assert_int_equal(fixture_open(f, end), OK);
+}
+
 static void
 promise_again(struct fixture *f)
 {
@@ -207,6 +224,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(journal_verify__flipped_bit__found),
 		TEST(journal_discard__damaged_segment__rest_stays),
+		TEST(journal_verify__damaged_copy__written_again),
 		TEST(journal_renew__records_damaged__promise_and_vote_kept),
 		TEST(journal_renew__accepted_value_damaged__state_lost),
 		TEST(journal_renew__mark_damaged_too__state_lost),
