@@ -208,6 +208,10 @@ class Unit(unittest.TestCase):
             full = re.sub(r"(?m)^# (  )?(?=[a-z-]+:( |$))", r"\1",
                           text.read())
         self.assertIn("\n  idle: 10s", full)
+        pem = os.path.join(bed.scratch(), "both.pem")
+        bed.run([bed.tool("openssl"), "req", "-x509", "-newkey", "ed25519",
+                 "-noenc", "-subj", "/CN=r1", "-keyout", pem, "-out", pem])
+        full = re.sub(r"/etc/e164d/\w+\.pem", pem, full)
         copy = os.path.join(bed.scratch(), "full.yaml")
         with open(copy, "w") as out:
             out.write(full)
