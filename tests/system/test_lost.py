@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import signal
+import time
 import unittest
 
 import bed
@@ -79,6 +80,7 @@ class Cloned(unittest.TestCase):
 
     def test_machine_copied(self):
         """The copy starts while the first one runs."""
+        time.sleep(2)  # or it may pass for two registrars that dial at once
         self.first.child.send_signal(signal.SIGSTOP)
         copy = self.copy()
         self.first.child.send_signal(signal.SIGCONT)
