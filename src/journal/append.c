@@ -139,9 +139,20 @@ make_durable(struct journal *journal, const struct append *append,
 	};
 
 	segment_path(path, &journal->config, append->segment.number, "");
-	enum status status = file_write_at(files, append->fd, path,
-	    journal->room, append->block_len + record_padded(append->len),
-	    append->offset, reason);
+	enum status status = OK;
+	/* The block of a beginning discards all older segments, so the record
+	 * with a renumbered value must be durable first (J7). */
+	if (append->is_beginning && append->state.is_accepted) {
+		status = file_write_at(files, append->fd, path, record,
+		    record_padded(append->len), BLOCK_LEN, reason);
+		if (status == OK &&
+		    file_sync(files, append->fd, path, reason) != OK)
+			return ERR_IO;
+	}
+	if (status == OK)
+		status = file_write_at(files, append->fd, path, journal->room,
+		    append->block_len + record_padded(append->len),
+		    append->offset, reason);
 	/* A short record leaves the end of a longer one in the mark. The first
 	 * two records of a segment clear both halves, so that no data outlive
 	 * their segment there. */
@@ -242,17 +253,20 @@ journal_write(struct journal *journal, const struct entry *entries, unsigned n,
 
 enum status
 journal_begin_at(struct journal *journal, uint64_t slot,
-    const struct hash *hash, struct reason *reason)
+    const struct hash *hash, const struct entry *accepted,
+    struct reason *reason)
 {
-	const struct entry entry = { .kind = ENTRY_INCARNATION,
-		.incarnation = journal->state.incarnation + 1 };
-	struct append append = { .entries = &entry,
+	struct entry entries[2] = { { .kind = ENTRY_INCARNATION,
+	    .incarnation = journal->state.incarnation + 1 } };
+	struct append append = { .entries = entries,
 		.n = 1,
 		.is_beginning = true,
 		.state = journal->state };
 
 	require(slot > journal->state.applied_slot);
-	/* a value that was accepted was for a slot that is decided by now */
+	if (accepted != NULL)
+		entries[append.n++] = *accepted;
+	/* the old value was for a slot that is decided or skipped by now */
 	append.state.is_accepted = false;
 	append.state.applied_slot = slot;
 	append.state.applied_hash = *hash;

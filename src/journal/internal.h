@@ -163,12 +163,12 @@ MUST_CHECK enum status chunks_read(struct journal *journal, uint64_t slot,
 /* --- skip.c */
 
 /*
- * Call this before the journal begins anew after `slot`. If `hash` is that of
- * its last slot, the old slots are copied into chunks. One that cannot be read
- * is left out, and all older ones with it.
- * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason.
+ * Begin the journal anew after `slot`. If `hash` is that of its last slot, the
+ * old slots are copied into chunks, and an accepted value is renumbered. A slot
+ * that cannot be read is left out, and all older ones with it.
+ * @return OK: durable; as journal_open.
  */
-MUST_CHECK enum status skip_keep_slots(struct journal *journal, uint64_t slot,
+MUST_CHECK enum status skip_to_slot(struct journal *journal, uint64_t slot,
     const struct hash *hash, struct reason *reason);
 
 /* --- mark.c */
@@ -389,9 +389,11 @@ MUST_CHECK enum status journal_write(struct journal *journal,
 
 /* append.c: begin anew behind a slot with a new incarnation. Older segments
  * stay on the disk; archive_drop_before removes them. @return as
- * journal_append. */
+ * journal_append.
+ * @param accepted for the next slot; NULL: none. */
 MUST_CHECK enum status journal_begin_at(struct journal *journal, uint64_t slot,
-    const struct hash *hash, struct reason *reason);
+    const struct hash *hash, const struct entry *accepted,
+    struct reason *reason);
 
 /* append.c: the entry for a write of paxos. */
 struct entry entry_of_write(const struct paxos_write *write);

@@ -429,9 +429,7 @@ journal_leap(const struct journal_config *config, uint64_t slot,
 	if (status != OK)
 		return status;
 	if (slot > durable.applied_slot) {
-		status = skip_keep_slots(journal, slot, hash, reason);
-		if (status == OK)
-			status = journal_begin_at(journal, slot, hash, reason);
+		status = skip_to_slot(journal, slot, hash, reason);
 		if (status == OK)
 			archive_drop_before(&journal->config,
 			    journal->segments[0].number);

@@ -2,11 +2,14 @@
  * Keeps the old slots when the slot number advances (setup/advance.h). Segments
  * cannot hold a gap, so their slots are copied into chunks before the journal
  * begins anew. Until then an opening deletes these chunks, so a crash needs no
- * repair. Runs before the engine starts.
+ * repair. A value that is accepted but not decided moves behind the gap. Runs
+ * before the engine starts.
  */
 #include "journal/internal.h"
 
 #include "base/xalloc.h"
+#include "record/changeset.h"
+#include "record/soa.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -74,8 +77,43 @@ copy_slots(struct journal *journal, uint64_t last, struct reason *reason)
 	return read;
 }
 
+/* Make the entry that accepts the undecided value for the slot after `slot`.
+ * The lost registrars may have used its serial, too, so that moves as far. */
+static enum status
+renumber(struct journal *journal, uint64_t slot, struct arena *arena,
+    struct entry *out, struct reason *reason)
+{
+	const struct journal_state *state = &journal->state;
+	struct changeset_header header;
+	const struct part *parts;
+	size_t n_parts;
+
+	*out = (struct entry){ .kind = ENTRY_ACCEPTED,
+		.slot = slot + 1,
+		.ballot = state->promised };
+	enum status status = value_read(&journal->config, state->accepted_at,
+	    &state->accepted_hash, arena, &out->value, &out->hash, reason);
+	if (status != OK)
+		return status;
+	status = changeset_decode(arena, &header, &parts, &n_parts, out->value);
+	if (status == OK) {
+		header.slot = out->slot;
+		header.serial = serial_next(header.serial +
+		    (uint32_t)(slot - state->applied_slot) - 1);
+		status = changeset_encode(arena, &out->value, &header, parts,
+		    n_parts);
+	}
+	if (status == OK)
+		journal->config.hash->blake2b(&out->hash, out->value.data,
+		    out->value.len);
+	else
+		reason_set(reason, "the changeset that was accepted last is %s",
+		    status_text(status));
+	return status;
+}
+
 enum status
-skip_keep_slots(struct journal *journal, uint64_t slot, const struct hash *hash,
+skip_to_slot(struct journal *journal, uint64_t slot, const struct hash *hash,
     struct reason *reason)
 {
 	const struct journal_state *state = &journal->state;
@@ -83,13 +121,24 @@ skip_keep_slots(struct journal *journal, uint64_t slot, const struct hash *hash,
 		.slot = state->applied_slot + 1,
 		.hash = *hash };
 	enum status status = OK;
+	struct entry accepted;
+	struct arena arena;
 
 	/* the journal learns of a decision only with its next record */
 	if (state->is_accepted && slot > chosen.slot &&
 	    memcmp(&state->accepted_hash, hash, sizeof *hash) == 0)
 		status = journal_write(journal, &chosen, 1, reason);
-	if (status == OK &&
-	    memcmp(&state->applied_hash, hash, sizeof *hash) == 0)
-		status = copy_slots(journal, slot, reason);
+	if (status != OK)
+		return status;
+	if (memcmp(&state->applied_hash, hash, sizeof *hash) != 0)
+		return journal_begin_at(journal, slot, hash, NULL, reason);
+	arena_init(&arena);
+	status = copy_slots(journal, slot, reason);
+	if (status == OK && state->is_accepted)
+		status = renumber(journal, slot, &arena, &accepted, reason);
+	if (status == OK)
+		status = journal_begin_at(journal, slot, hash,
+		    state->is_accepted ? &accepted : NULL, reason);
+	arena_fini(&arena);
 	return status;
 }

@@ -113,7 +113,8 @@ learner_on_applied(struct step *step, const struct paxos_event *event)
 	px->reported = (struct accepted){ 0 };
 	if (event->membership == NULL)
 		return;
-	require(event->membership->slot == px->state.slot);
+	/* lower if `recover` has renumbered the value */
+	require(event->membership->slot <= px->state.slot);
 	membership_set(px, event->membership);
 	/* Our messages name the new membership only when a restart would find
 	 * it again. */

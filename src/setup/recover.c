@@ -1,13 +1,16 @@
 /*
  * First the group gets another id, so that its old members do not connect any
- * more. Then the slot advances, and the serial with it. Last, the old members
- * are removed, each in a slot that this registrar decides alone. Until then an
- * interrupted recovery leaves a registrar without a quorum.
- * Offline, one thread.
+ * more. Then the slot advances, and the serial with it. The value that was
+ * accepted last may have been acknowledged, or the lost registrars may have
+ * chosen another one for its slot: it is decided in the first new slot. Last,
+ * the old members are removed, each in a slot that this registrar decides
+ * alone. Until then an interrupted recovery leaves a registrar without a
+ * quorum. Offline, one thread.
  */
 #include "setup/recover.h"
 
 #include "dns/rdata.h"
+#include "journal/journal.h"
 #include "record/soa.h"
 #include "registry/registrar_request.h"
 #include "sec/sec.h"
@@ -112,26 +115,38 @@ check_member(const struct engine *engine, struct reason *reason)
 	return ERR_REFUSED;
 }
 
+static uint64_t
+first_retained(struct engine *engine)
+{
+	struct journal_span span;
+
+	journal_span(engine_journal(engine), 0, &span);
+	return span.first_slot;
+}
+
 /*
  * Give the group another id before anything is decided alone: then the old
  * group never connects to a registrar that has done so, even if this ends
- * halfway. The engine is opened as a normal member here. One that votes alone
- * would decide at once what was accepted last.
+ * halfway.
  */
 static enum status
 leave_group(const struct engine_config *config, struct state_dir *dir,
-    struct reason *reason)
+    struct recovery *recovery, struct reason *reason)
 {
 	struct identity identity = dir->identity;
 	struct engine *engine = NULL;
 
 	enum status status = offline_open(&engine, config, dir, reason);
-	if (status != OK && config->damage->needs_peer &&
+	const bool is_renewed = status != OK && config->damage->needs_peer &&
 	    repair_from_store(dir, config->segment_len, config->fatal,
-		reason) == OK)
+		reason) == OK;
+	if (is_renewed)
 		status = offline_open(&engine, config, dir, reason);
 	if (status != OK)
 		return status;
+	recovery->first_slot = first_retained(engine);
+	if (is_renewed)
+		recovery->dropped_slot = recovery->first_slot - 1;
 	status = check_member(engine, reason);
 	engine_close(engine);
 	if (status != OK)
@@ -147,12 +162,12 @@ read_receipts(void *arg, unsigned *at, struct arena *arena, struct blob *out)
 	return OK;
 }
 
-/* Decide the slot that was accepted last, which a client may have been told is
- * durable, and advance. Receipts stay, so no signed request can be replayed. */
+/* Advance. Receipts stay, so no signed request can be replayed.
+ * @param old out: the position before. */
 static enum status
 advance(const struct engine_config *config, const struct state_dir *dir,
-    const struct known_serials *known, uint32_t *distance,
-    struct reason *reason)
+    const struct known_serials *known, struct engine_status *old,
+    uint32_t *distance, struct reason *reason)
 {
 	struct engine *engine = NULL;
 
@@ -164,8 +179,7 @@ advance(const struct engine_config *config, const struct state_dir *dir,
 		.arg = engine };
 	/* The old slots are never replayed, so all must have been applied. */
 	status = engine_write_status(engine, reason);
-	if (status == OK) /* that slot may have removed this registrar */
-		status = check_member(engine, reason);
+	engine_status(engine, old);
 	if (status == OK)
 		status = engine_load_receipts(engine, reason);
 	if (status == OK)
@@ -201,17 +215,47 @@ recover_stay_alone(struct engine *engine, uint32_t distance,
 	return status;
 }
 
+/* Only now the engine votes alone, so it decides the renumbered value while it
+ * opens. */
+static enum status
+go_on_alone(struct engine_config config, const struct state_dir *dir,
+    const struct engine_status *old, uint32_t distance,
+    struct recovery *recovery, struct reason *reason)
+{
+	struct engine *engine = NULL;
+	struct engine_status now;
+
+	config.votes_alone = true;
+	enum status status = offline_open(&engine, &config, dir, reason);
+	if (status != OK)
+		return status;
+	const uint64_t first = first_retained(engine);
+	const uint64_t gone = first <= old->slot_applied ? first - 1 :
+							   old->slot_applied;
+	if (gone >= recovery->first_slot)
+		recovery->dropped_slot = gone;
+	recovery->first_slot = first;
+	engine_status(engine, &now);
+	/* That value has raised the serial by the distance already. */
+	status = recover_stay_alone(engine,
+	    now.serial == old->serial ? distance : 1, &recovery->n_removed,
+	    reason);
+	engine_close(engine);
+	return status;
+}
+
 enum status
 recover_alone(const struct settings *settings, const struct dname *zone,
-    const struct known_serials *known, unsigned *n_removed,
+    const struct known_serials *known, struct recovery *out,
     struct reason *reason)
 {
 	struct engine_config config = offline_config(settings);
-	struct engine *engine = NULL;
+	struct engine_status old;
 	struct state_dir dir;
 	struct damage damage = { .needs_peer = false };
 	uint32_t distance = 0;
 
+	*out = (struct recovery){ 0 };
 	enum status status = state_dir_open(&dir, settings->state,
 	    settings->registrar, reason);
 	if (status != OK)
@@ -223,17 +267,11 @@ recover_alone(const struct settings *settings, const struct dname *zone,
 		return ERR_REFUSED;
 	}
 	config.damage = &damage;
-	status = leave_group(&config, &dir, reason);
-	config.votes_alone = true;
+	status = leave_group(&config, &dir, out, reason);
 	if (status == OK)
-		status = advance(&config, &dir, known, &distance, reason);
+		status = advance(&config, &dir, known, &old, &distance, reason);
 	if (status == OK)
-		status = offline_open(&engine, &config, &dir, reason);
-	if (status == OK) {
-		status = recover_stay_alone(engine, distance, n_removed,
-		    reason);
-		engine_close(engine);
-	}
+		status = go_on_alone(config, &dir, &old, distance, out, reason);
 	state_dir_close(&dir);
 	return status;
 }

@@ -13,18 +13,25 @@
 
 #include <stdint.h>
 
+struct recovery {
+	unsigned n_removed;  /* other registrars of the old group */
+	uint64_t first_slot; /* the oldest whose changes are retained */
+	/* Damage has cost the changes up to this slot; 0: none. It is also set
+	 * if a later step fails. */
+	uint64_t dropped_slot;
+};
+
 /*
  * Make the registrar of settings->state the only member of a new group. What it
  * had not received from the others is lost. If this ends halfway, run it again.
  * @param zone that the operator has named; it has to be the registrar's.
- * @param n_removed out: number of other registrars in the old group.
  * @return OK: durable; ERR_REFUSED: another zone, or the registrar was removed
  * from the group; ERR_LOCKED: it is running; as state_dir_open and engine_open;
  * with reason.
  */
 MUST_CHECK enum status recover_alone(const struct settings *settings,
     const struct dname *zone, const struct known_serials *known,
-    unsigned *n_removed, struct reason *reason);
+    struct recovery *out, struct reason *reason);
 
 struct engine;
 

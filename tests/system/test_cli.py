@@ -566,7 +566,7 @@ class StateDirectories(unittest.TestCase):
     def test_recover_looks_before_it_asks(self):
         """Nobody has to answer for what cannot be done anyway."""
         registrar = bed.Registrar()
-        for said in ("holds no registrar's state", "is in use by process"):
+        for said in ("holds no registrar's state", "is in use: stop e164d"):
             done = registrar.ctl("recover", "--as-only-member",
                                  input=bed.ZONE + "\n", expect=FAILED)
             self.assertIn(said, done.stderr)

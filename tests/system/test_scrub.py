@@ -195,12 +195,30 @@ class Alone(unittest.TestCase):
             "key", "list", expect=None).stdout)
         one.stop()
 
+    def test_recover_names_the_changes_that_it_drops(self):
+        """After the scrub no start needs the damaged segment."""
+        one = bed.Registrar()
+        one.init("--ns", "ns1=127.0.0.1")
+        one.start()
+        add_keys(one, "flipme", "second")
+        flip_change(one, "flipme")
+        one.ctl("scrub", expect=1)
+        one.stop()
+        first, second = (bed.run(
+            [bed.program("e164ctl"), "--config", one.config, "recover",
+             "--as-only-member"], input=bed.ZONE + "\n",
+            env={**os.environ, "LD_PRELOAD": bed.FAKETIME, "FAKETIME": later}
+        ).stderr for later in ("+15m", "+30m"))  # the receipts have expired
+        self.assertRegex(first, r"up to slot \d are no longer")
+        self.assertNotIn("warning", second)
+
     def test_recovers_from_store(self):
         """The start says what to do, and that loses nothing."""
         one = bed.Registrar()
         one.init("--ns", "ns1=127.0.0.1")
         one.start()
         add_keys(one, "flipme", "second")
+        last = one.status()["slot_applied"]
         one.stop()
         flip_change(one, "flipme")
         one.launch()
@@ -210,8 +228,9 @@ class Alone(unittest.TestCase):
                    "--as-only-member"]
         self.assertIn("12 minutes", bed.run(
             recover, input=bed.ZONE + "\n", expect=1).stderr)
-        bed.run(recover, input=bed.ZONE + "\n", env={
+        done = bed.run(recover, input=bed.ZONE + "\n", env={
             **os.environ, "LD_PRELOAD": bed.FAKETIME, "FAKETIME": "+15m"})
+        self.assertIn(f"up to slot {last} are no longer", done.stderr)
         one.start()
         self.assertRegex(one.ctl("key", "list").stdout, "(?s)flipme.*second")
         one.stop()

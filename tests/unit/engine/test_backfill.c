@@ -329,6 +329,46 @@ journal_leap__dead_at_each_call__old_slots_stay(void **state)
 	assert_true(span_of(f).oldest_end < SLOTS); /* they expire in steps */
 }
 
+/* Rule: a value that is only accepted moves behind the skipped slots, and a
+ * power failure at any call leaves it in one of the two places. */
+static void
+journal_leap__accepted_value__renumbered(void **state)
+{
+	struct fixture *f = *state;
+	struct journal_config config = f->config;
+	struct paxos_write write = { .kind = PAXOS_WRITE_ACCEPTED,
+		.slot = LAST + 1,
+		.ballot = { .round = 1, .registrar = 1 } };
+	const struct part part = { .door = DOOR_CONTROL,
+		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
+	struct changeset_header header = { .slot = LAST + 1, .time_ms = 77 };
+	enum status status = ERR_IO;
+
+	assert_int_equal(changeset_encode(&f->arena, &write.value, &header,
+			     &part, 1),
+	    OK);
+	hash_ops_sodium.blake2b(&write.hash, write.value.data, write.value.len);
+	assert_int_equal(journal_append(f->journal, &write, 1, &f->reason), OK);
+	config.files = &crashing_files;
+	for (unsigned i = 0, at = 0; status != OK || i < 500; i++) {
+		const uint64_t to = f->durable.applied_slot + SKIP_TO;
+		at = status == OK ? 1 : at + 1;
+		fixture_close(f);
+		crashing_begin(i);
+		crashing_die_at(at);
+		status = journal_leap(&config, to, &hashes[LAST], &f->reason);
+		crashing_lose(LOSE_SOME);
+		assert_int_equal(fixture_open(f, UINT64_MAX), OK);
+		assert_true(f->durable.accepted.is_set);
+		assert_int_equal(changeset_peek(&header,
+				     f->durable.accepted.value),
+		    OK);
+		assert_int_equal(header.slot, f->durable.applied_slot + 1);
+		assert_int_equal(header.time_ms, 77);
+	}
+	assert_true(header.slot > SKIP_TO);
+}
+
 /* Rule: the hash chain leads across skipped slots. */
 static void
 backfill_add__earlier_slot__rest_was_skipped(void **state)
@@ -360,6 +400,7 @@ main(void)
 		TEST(journal_leap__chunks__deleted),
 		TEST(backfill_add__dead_at_each_call__continues),
 		TEST(journal_leap__same_hash__old_slots_stay),
+		TEST(journal_leap__accepted_value__renumbered),
 		cmocka_unit_test_setup_teardown(
 		    journal_leap__dead_at_each_call__old_slots_stay,
 		    fixture_set_up, fixture_tear_down),

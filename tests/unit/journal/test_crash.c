@@ -206,7 +206,8 @@ journal_open__power_lost_after_block_alone__record_is_there(void **state)
 	assert_int_equal(fixture_open(f, 0), OK);
 	wait_for_spare(f);
 	crashing_die_at(SYNC); /* opened, written */
-	assert_int_equal(journal_begin_at(f->journal, 1, &hash, &f->reason),
+	assert_int_equal(journal_begin_at(f->journal, 1, &hash, NULL,
+			     &f->reason),
 	    ERR_IO);
 	segment_path(path, &f->config, f->journal->current.number + 1, "");
 	fixture_close(f);
