@@ -122,8 +122,8 @@ secrets_load(struct group_secrets *out, const char *path, struct reason *reason)
 	uint8_t want[32], have[32];
 
 	enum status status = private_file_load(text, sizeof text, path,
-	    "restore it from a backup: without it the keys of the registry "
-	    "cannot be read",
+	    "without it the keys of the registry cannot be read: replace this "
+	    "registrar, or restore a backup if it has no peers",
 	    reason);
 	if (status != OK)
 		return status;
@@ -148,8 +148,8 @@ secrets_load(struct group_secrets *out, const char *path, struct reason *reason)
 		*out = read;
 	else
 		reason_set(reason,
-		    "%s is damaged or not a file of secrets; restore it from "
-		    "a backup",
+		    "%s is damaged or not a file of secrets; replace this "
+		    "registrar, or restore a backup if it has no peers",
 		    path);
 	sec_wipe(&read, sizeof read);
 	return is_good ? OK : ERR_DAMAGED;

@@ -289,9 +289,8 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 	if (status != OK) {
 		note_damage(scrubber, &reason);
 		return finish(scrubber, SCRUB_AT_RISK,
-		    "the next start will fail: if you cannot correct the file, "
-		    "replace this registrar; without peers, first run 'e164ctl "
-		    "export'");
+		    "the next start will fail, so without peers run 'e164ctl "
+		    "export' now");
 	}
 	snprintf(path, sizeof path, "%s/image", state);
 	if (zone_cache_is_damaged(path, engine_secrets(engine)->seal_key)) {

@@ -144,7 +144,9 @@ identity_read(struct identity *out, char *text, size_t len, const char *path,
 	if (*at != '\n' || !read_fields(out, copy + (at + 1 - text)) ||
 	    identity_write(again, out) != len ||
 	    memcmp(again, text, len) != 0) {
-		reason_set(reason, "%s is damaged; restore it from a backup",
+		reason_set(reason,
+		    "%s is damaged; replace this registrar, or restore a "
+		    "backup if it has no peers",
 		    path);
 		return ERR_DAMAGED;
 	}
