@@ -346,8 +346,9 @@ class Late(Case):
         child = bed.spawn([bed.program("e164ctl"), "--config", cut.config,
                            "join", "--mirror", "--invitation", words], cut.log)
         self.assertTrue(line.is_held.wait(30))
+        # half of the snapshot, as above: less may have no complete frame
         bed.until("what came is on the disk", lambda: os.path.getsize(
-            f"{cut.state}/snapshot.fetched.new") > 100000)
+            f"{cut.state}/snapshot.fetched.new") > self.whole // 20)
         bed.stop(child, bed.signal.SIGKILL)
         shutil.copy(f"{cut.state}/snapshot.fetched.new", late.state)
         self.group.settle()
