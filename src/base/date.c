@@ -11,6 +11,15 @@ days_of_year(unsigned year)
 	return is_leap ? 366 : 365;
 }
 
+/* Days from the year 1 to the beginning of a year. */
+static unsigned
+days_before(unsigned year)
+{
+	unsigned n = year - 1;
+
+	return n * 365 + n / 4 - n / 100 + n / 400;
+}
+
 /* @param month 1 to 12. */
 static unsigned
 days_of_month(unsigned year, unsigned month)
@@ -84,16 +93,30 @@ read_digits(unsigned *out, const uint8_t *text, size_t n)
 }
 
 bool
-date_is_valid(struct blob text)
+date_parse(uint64_t *out_ms, struct blob text)
 {
 	unsigned year;
 	unsigned month;
 	unsigned day;
 
-	return text.len == DATE_LEN && text.data[4] == '-' &&
-	    text.data[7] == '-' && read_digits(&year, text.data, 4) &&
-	    read_digits(&month, text.data + 5, 2) &&
-	    read_digits(&day, text.data + 8, 2) && year >= YEAR_FIRST &&
-	    month >= 1 && month <= 12 && day >= 1 &&
-	    day <= days_of_month(year, month);
+	if (text.len != DATE_LEN || text.data[4] != '-' ||
+	    text.data[7] != '-' || !read_digits(&year, text.data, 4) ||
+	    !read_digits(&month, text.data + 5, 2) ||
+	    !read_digits(&day, text.data + 8, 2) || year < YEAR_FIRST ||
+	    month < 1 || month > 12 || day < 1 ||
+	    day > days_of_month(year, month))
+		return false;
+	while (month > 1)
+		day += days_of_month(year, --month);
+	day += days_before(year) - days_before(YEAR_FIRST);
+	*out_ms = (day - 1) * DAY_MS;
+	return true;
+}
+
+bool
+date_is_valid(struct blob text)
+{
+	uint64_t time_ms;
+
+	return date_parse(&time_ms, text);
 }

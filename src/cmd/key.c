@@ -111,6 +111,9 @@ call_key(const struct tool *tool, const char *verb,
 	const char *file = message_text(reply, "file");
 	if (file != NULL)
 		fputs(file, stdout);
+	const char *note = message_text(reply, "note");
+	if (note != NULL)
+		puts(note);
 	message_destroy(reply);
 	if (fflush(stdout) == 0)
 		return EXIT_DONE;
@@ -173,6 +176,7 @@ on_key(void *arg, struct blob payload)
 	const char *role = message_text(key, "role");
 	const char *ocn = message_text(key, "ocn");
 	const char *used = message_text(key, "last_used");
+	const char *creator = message_text(key, "creator");
 	if (name == NULL || role == NULL || ocn == NULL) {
 		status = ERR_MALFORMED;
 	} else if (list == NULL) {
@@ -186,6 +190,9 @@ on_key(void *arg, struct blob payload)
 		    is_limited ? " may " : "", is_limited ? may : "");
 		if (message_number(key, "until_ms", &number))
 			printf(" until %s", time_format(time, number));
+		if (creator != NULL)
+			printf(", made by %.*s", (int)strlen(creator) - 1,
+			    creator);
 		if (used != NULL)
 			printf(", last used %s\n", used);
 		else
@@ -198,6 +205,7 @@ on_key(void *arg, struct blob payload)
 		set_text(item, "algorithm", message_text(key, "algorithm"));
 		set_text(item, "may", message_text(key, "may"));
 		set_text(item, "last_used", used);
+		set_text(item, "creator", creator);
 		if (message_number(key, "until_ms", &number))
 			message_set_number(item, "until_ms", number);
 		if (message_number(key, "version", &number))

@@ -74,6 +74,10 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	if (key.until_ms != 0)
 		message_set_number(message, "until_ms", key.until_ms);
 	message_set_text(message, "ocn", key.ocn);
+	struct dname creator;
+	if (key_name(&creator, key.creator))
+		message_set_text(message, "creator",
+		    dname_format(text, sizeof text, &creator));
 	message_set_text(message, "algorithm", mac_name(key.algorithm));
 	message_set_number(message, "version", key.version);
 	message_set_number(message, "made_ms", key.made_ms);
@@ -367,7 +371,9 @@ call_key_revoke(struct session *session, const struct json_message *message)
 		key_revoke_request(arena, request, &name, before))) {
 		struct json_message *out = message_create();
 		sec_random(request->id.bytes, HASH_LEN);
-		(void)session_decide(session, pending, out);
+		const char *note = pending->submission.outcome.reason.text;
+		if (session_decide(session, pending, out) && note[0] != '\0')
+			message_set_text(out, "note", note);
 		session_reply(session, FRAME_REPLY, out);
 		message_destroy(out);
 	}

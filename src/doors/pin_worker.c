@@ -238,7 +238,8 @@ return_unsubmitted(struct submission *submission, enum status status)
 			"hmac-sha1 is old and needs the setting "
 			"'tsig.sha1: yes'" :
 			"a key is \"algorithm:secret\", such as hmac-sha256 "
-			"and base64 of 16 to 64 bytes");
+			"and base64 of 16 to 64 bytes; \"may=\" and \"until=\" "
+			"follow in records of their own");
 	}
 	submission->done(submission);
 }

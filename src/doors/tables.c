@@ -254,6 +254,11 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	/* an earlier day is about an earlier secret */
 	if (day >= key.made_ms / DAY_MS)
 		put_day(table, "used=", day * DAY_MS);
+	if (key_name(&name, key.creator)) {
+		dname_format(text, sizeof text, &name);
+		text[strlen(text) - 1] = '\0';
+		put_text(table, "creator=", text);
+	}
 	return OK;
 }
 

@@ -35,7 +35,7 @@ key_rule_actor(struct judgement *judgement)
 	    key.role == actor->role && strcmp(key.ocn, actor->ocn) == 0 &&
 	    (key.until_ms == 0 || judgement->env->now_ms < key.until_ms)) {
 		judgement->may = key.may;
-		judgement->key_until_ms = key.until_ms;
+		judgement->key = name;
 		return OK;
 	}
 	return judgement_refuse(judgement, 0, CAUSE_KEY_UNKNOWN,
@@ -92,7 +92,62 @@ put(struct judgement *judgement, struct draft_name *name, size_t at,
 	return draft_put(&judgement->draft, name, &record);
 }
 
-/* List a name that the OCN's administrators use for the first time. As names
+static enum status
+revoke_key(struct judgement *judgement, struct draft_name *name, size_t at,
+    struct key_record *key)
+{
+	key->state = KEY_REVOKED;
+	key->sealed = (struct blob){ .data = NULL };
+	return put(judgement, name, at, key);
+}
+
+/* A key's name as text, without the final dot. It lives in the arena. */
+static const char *
+name_text(struct judgement *judgement, struct blob owner)
+{
+	char *text = arena_alloc(judgement->arena, NAME_TEXT_MAX);
+	struct dname name;
+
+	if (!key_name(&name, owner))
+		return "?";
+	dname_format(text, NAME_TEXT_MAX, &name);
+	text[strlen(text) - 1] = '\0';
+	return text;
+}
+
+/* Find out whether a key was made by `ancestor`, directly or through other
+ * keys. No chain is longer than the OCN's list of names. */
+static enum status
+descends(bool *out, struct judgement *judgement, const struct draft_name *name,
+    const struct draft_name *ancestor)
+{
+	struct draft_name *creator;
+	struct key_record key;
+
+	*out = false;
+	for (size_t i = 0; i < RRSET_RECORDS_MAX && !*out; i++) {
+		if (key_read(&key, name->before.rrsets) != OK ||
+		    key.creator.len == 0)
+			break;
+		enum status status = draft_get(&creator, &judgement->draft,
+		    key.creator);
+		if (status != OK)
+			return status;
+		*out = creator == ancestor;
+		name = creator;
+	}
+	return OK;
+}
+
+/* The key that signed the request if it is a carrier's, else NULL. */
+static const struct draft_name *
+carrier_key(const struct judgement *judgement)
+{
+	return judgement->request->actor.role == ROLE_CARRIER ? judgement->key :
+								NULL;
+}
+
+/* List the name of a key that is made by UPDATE. As names
  * stay for ever, an OCN may only have so many. */
 static enum status
 list_name(struct judgement *judgement, size_t at, const char *ocn,
@@ -130,13 +185,110 @@ ends_in_ocn(struct blob owner, const char *ocn)
 	    dns_equal(label + 1, ocn, OCN_LEN);
 }
 
+/* Revoke a key of the OCN. @param key its present record. */
+static enum status
+change_delete(struct judgement *judgement, size_t at, struct draft_name *name,
+    struct key_record *key)
+{
+	const struct draft_name *actor = carrier_key(judgement);
+	bool is_ancestor = false;
+
+	enum status status = actor == NULL ?
+	    OK :
+	    descends(&is_ancestor, judgement, actor, name);
+	if (status != OK)
+		return status;
+	if (is_ancestor)
+		return judgement_refuse(judgement, at, CAUSE_NOT_AUTHORISED,
+		    "this key descends from %s, so it cannot revoke or rotate "
+		    "it: use another key, or ask the authority",
+		    name_text(judgement, name->owner));
+	return revoke_key(judgement, name, at, key);
+}
+
+/* Whoever rotates a key knows its new secret, so that key must not outlive the
+ * rotating one. */
+static enum status
+permit_rotation(struct judgement *judgement, size_t at,
+    const struct draft_name *name)
+{
+	const struct draft_name *actor = carrier_key(judgement);
+	bool is_descendant;
+
+	if (actor == NULL || actor == name)
+		return OK;
+	enum status status = descends(&is_descendant, judgement, name, actor);
+	if (status != OK || is_descendant)
+		return status;
+	return judgement_refuse(judgement, at, CAUSE_NOT_AUTHORISED,
+	    "a key rotates only itself and its descendants: revoke %s, and "
+	    "add it again in a second message",
+	    name_text(judgement, name->owner));
+}
+
+/* Put a key in force. If it was in force before the request, this is a
+ * rotation, which keeps its creator and its limits. A new key inherits the
+ * limits of its creator. */
+static enum status
+change_add(struct judgement *judgement, size_t at, struct draft_name *name,
+    uint32_t version, const char *ocn)
+{
+	const struct draft_name *actor = carrier_key(judgement);
+	struct key_record from = { .may = KEY_MAY_ALL };
+	struct key_record old;
+	struct key_record key;
+	enum status status;
+
+	if (key_decode(&key, judgement->request->changes[at].rdata) != OK)
+		return judgement_refuse(judgement, at, CAUSE_INVALID_VALUE,
+		    "no key");
+	if (key_read(&old, name->before.rrsets) == OK &&
+	    old.state == KEY_IN_FORCE) {
+		from = old;
+		status = permit_rotation(judgement, at, name);
+	} else {
+		if (actor != NULL &&
+		    key_read(&from, actor->before.rrsets) == OK)
+			from.creator = actor->owner;
+		status = list_name(judgement, at, ocn, name->owner);
+	}
+	key.version = version;
+	key.role = ROLE_CARRIER;
+	memcpy(key.ocn, ocn, sizeof key.ocn);
+	key.made_ms = judgement->env->now_ms;
+	key.may = from.may;
+	key.until_ms = from.until_ms;
+	key.creator = from.creator;
+	return status != OK ? status : put(judgement, name, at, &key);
+}
+
+/* Limit a key that this request has added. @param key its present record. */
+static enum status
+change_limit(struct judgement *judgement, size_t at, struct draft_name *name,
+    struct key_record *key)
+{
+	const struct draft_name *actor = carrier_key(judgement);
+	struct key_record own;
+
+	if (!key_set_limit(key, judgement->request->changes[at].rdata) ||
+	    (key->until_ms != 0 && key->until_ms <= judgement->env->now_ms))
+		return judgement_refuse(judgement, at, CAUSE_INVALID_VALUE,
+		    "expected may=read, may=change or may=all, and until= with "
+		    "a day in the future, such as 2036-03-31");
+	if (actor != NULL && key_read(&own, actor->before.rrsets) == OK &&
+	    !key_is_within(key, &own))
+		return judgement_refuse(judgement, at, CAUSE_NOT_AUTHORISED,
+		    "a key cannot grant more rights or a later expiry than it "
+		    "has itself");
+	return put(judgement, name, at, key);
+}
+
 enum status
 key_rule_change(struct judgement *judgement, size_t at)
 {
 	const struct request_rr *rr = &judgement->request->changes[at];
 	struct name_class class = name_classify(rr->owner);
 	struct key_record old = { .version = 0 };
-	struct key_record key;
 	struct draft_name *name;
 
 	require(class.kind == NAME_KEY);
@@ -150,15 +302,17 @@ key_rule_change(struct judgement *judgement, size_t at)
 	bool is_its = is_there && old.role == ROLE_CARRIER &&
 	    strcmp(old.ocn, class.ocn) == 0;
 	bool is_in_force = is_there && old.state == KEY_IN_FORCE;
-	if (rr->rclass != CLASS_IN) {
-		if (!is_in_force || !is_its)
-			return judgement_refuse(judgement, at,
-			    CAUSE_KEY_UNKNOWN, "%s has no such key in force",
-			    class.ocn);
-		old.state = KEY_REVOKED;
-		old.sealed = (struct blob){ .data = NULL };
-		return put(judgement, name, at, &old);
-	}
+	if (rr->rclass != CLASS_IN)
+		return is_in_force && is_its ?
+		    change_delete(judgement, at, name, &old) :
+		    judgement_refuse(judgement, at, CAUSE_KEY_UNKNOWN,
+			"%s has no such key in force", class.ocn);
+	if (rr->type == TYPE_TXT)
+		return is_in_force && is_its && name->is_written ?
+		    change_limit(judgement, at, name, &old) :
+		    judgement_refuse(judgement, at, CAUSE_INVALID_VALUE,
+			"may= and until= follow the key's new secret in the "
+			"same message");
 	/* a name stays with its first OCN: another's key must not come back as
 	 * ours */
 	if (is_in_force || (is_there && !is_its) || old.version == UINT32_MAX)
@@ -169,17 +323,116 @@ key_rule_change(struct judgement *judgement, size_t at)
 		    "the names of keys that %s makes end in .%s, for example "
 		    "admin.%s",
 		    class.ocn, class.ocn, class.ocn);
-	if (key_decode(&key, rr->rdata) != OK)
+	return change_add(judgement, at, name, old.version + 1, class.ocn);
+}
+
+/* Add a key to the answer's list. The events name those that do not fit. */
+static void
+report_revoked(struct judgement *judgement, struct blob owner)
+{
+	static const char more[] = ", ...";
+	struct reason *reason = &judgement->out->reason;
+	const struct reason list = *reason;
+	const char *name = name_text(judgement, owner);
+
+	size_t len = strlen(list.text);
+	if (len == 0)
+		reason_set(reason, "also revoked: %s", name);
+	else if (list.text[len - 1] == '.')
+		return; /* the list is full */
+	else if (len + 2 + strlen(name) + sizeof more <= REASON_CAP)
+		reason_set(reason, "%s, %s", list.text, name);
+	else
+		reason_set(reason, "%s%s", list.text, more);
+}
+
+/*
+ * Compare a key with its creator as the request leaves them, and revoke it if
+ * the creator is revoked. @param n_revoked counts that.
+ */
+static enum status
+follow_creator(size_t *n_revoked, struct judgement *judgement, size_t at,
+    struct blob owner)
+{
+	struct draft_name *name;
+	struct draft_name *creator_name;
+	struct key_record key;
+	struct key_record creator;
+
+	enum status status = draft_get(&name, &judgement->draft, owner);
+	if (status != OK || read_now(&key, judgement, name) != OK ||
+	    key.state != KEY_IN_FORCE || key.creator.len == 0)
+		return status;
+	status = draft_get(&creator_name, &judgement->draft, key.creator);
+	if (status != OK || read_now(&creator, judgement, creator_name) != OK)
+		return status;
+	if (creator.state == KEY_IN_FORCE)
+		return key_is_within(&key, &creator) ?
+		    OK :
+		    judgement_refuse(judgement, at, CAUSE_NOT_AUTHORISED,
+			"%s would have more rights or a later expiry than its "
+			"creator %s: limit or revoke it in the same message",
+			name_text(judgement, owner),
+			name_text(judgement, key.creator));
+	if (name->is_written)
 		return judgement_refuse(judgement, at, CAUSE_INVALID_VALUE,
-		    "no key");
-	key.version = old.version + 1;
-	key.role = ROLE_CARRIER;
-	memcpy(key.ocn, class.ocn, sizeof key.ocn);
-	key.until_ms = judgement->key_until_ms; /* no key outlives its maker */
-	key.made_ms = judgement->env->now_ms;
-	status = is_there ? OK :
-			    list_name(judgement, at, class.ocn, name->owner);
-	return status != OK ? status : put(judgement, name, at, &key);
+		    "%s would be revoked at once with its creator %s; to "
+		    "replace a secret, rotate the key",
+		    name_text(judgement, owner),
+		    name_text(judgement, key.creator));
+	++*n_revoked;
+	report_revoked(judgement, owner);
+	return revoke_key(judgement, name, at, &key);
+}
+
+/* Let all keys of an OCN follow their creators. Every key that has a creator is
+ * in the OCN's list. Each pass reaches at least one more generation. */
+static enum status
+follow_creators(struct judgement *judgement, size_t at, const char *ocn)
+{
+	struct draft_name *list;
+	struct owner owner;
+	size_t n_revoked = 1;
+
+	key_list_owner(&owner, ocn);
+	enum status status = draft_get(&list, &judgement->draft,
+	    owner_blob(&owner));
+	if (status != OK)
+		return status;
+	const struct draft_rrset *set = draft_find(&judgement->draft, list,
+	    TYPE_KEY_NAME_RECORD);
+	while (set != NULL && n_revoked > 0 && status == OK) {
+		n_revoked = 0;
+		if (carrier_key(judgement) != NULL)
+			status = judgement_charge(judgement, at, set->count);
+		for (const struct draft_record *entry = set->records;
+		     entry != NULL && status == OK; entry = entry->next) {
+			struct blob key = key_list_decode(entry->rdata);
+			if (key.len > 0)
+				status = follow_creator(&n_revoked, judgement,
+				    at, key);
+		}
+	}
+	return status;
+}
+
+enum status
+key_rule_cascade(struct judgement *judgement)
+{
+	enum status status = OK;
+	struct key_record key;
+
+	/* names that the loop touches are put in front of the list */
+	for (struct draft_name *name = judgement->draft.names;
+	     name != NULL && status == OK; name = name->next) {
+		if (name->is_written &&
+		    owner_is_at_or_below(name->owner, key_top()) &&
+		    read_now(&key, judgement, name) == OK &&
+		    key.role == ROLE_CARRIER)
+			status = follow_creators(judgement, name->change,
+			    key.ocn);
+	}
+	return status;
 }
 
 /* Whether the record takes a step that key_rule.h allows. */

@@ -11,7 +11,14 @@
  *	                                 same role and OCN
  *
  * So a revoked key never comes back, and of two requests that change a key at
- * the same time one wins. The engine thread calls this.
+ * the same time one wins.
+ *
+ * A key that a carrier's key made records that key as its creator. It has no
+ * more rights and no later expiry than its creator, is revoked with it, and
+ * cannot revoke or rotate its ancestors. A key in force therefore always has a
+ * creator in force, so the creator's name identifies it even though names are
+ * reused. Keys that the authority makes have no creator. The engine thread
+ * calls this.
  */
 #ifndef JUDGE_KEY_RULE_H
 #define JUDGE_KEY_RULE_H
@@ -26,11 +33,20 @@
 MUST_CHECK enum status key_rule_actor(struct judgement *judgement);
 
 /*
- * Apply a change at <key>._key.<ocn>._ocn: add a key or revoke it. Both in one
- * request give it another secret. prescan_check has passed the change.
+ * Apply a change at <key>._key.<ocn>._ocn: add a key, limit the key just added,
+ * or revoke a key. Revoking and adding in one request rotates the key.
+ * prescan_check has passed the change.
  * @return see judgement.h.
  */
 MUST_CHECK enum status key_rule_change(struct judgement *judgement, size_t at);
+
+/*
+ * Revoke the descendants of the keys that the request revokes, and name them in
+ * the outcome's reason. Refuse a request that leaves a key with more rights or
+ * a later expiry than its creator.
+ * @return see judgement.h.
+ */
+MUST_CHECK enum status key_rule_cascade(struct judgement *judgement);
 
 /*
  * Check the steps of all key records that the request changes.

@@ -4,6 +4,7 @@
 #include "registry/key.h"
 
 #include "base/check.h"
+#include "base/date.h"
 #include "dns/rdata.h"
 #include "record/attribute.h"
 
@@ -15,7 +16,7 @@ enum {
 	KEY_HEADER_LEN = 22, /* bytes before the sealed secret */
 };
 _Static_assert(KEY_RDATA_MAX ==
-	KEY_HEADER_LEN + KEY_SEALED_MAX + KEY_LIMITS_LEN,
+	KEY_HEADER_LEN + KEY_SEALED_MAX + KEY_LIMITS_LEN + OWNER_MAX,
     "room");
 
 static const uint8_t top[] = "\11_registry\4_key";
@@ -46,6 +47,23 @@ key_list_encode(uint8_t *out, struct blob key)
 	out[0] = KEY_LAYOUT;
 	memcpy(out + 1, key.data, key.len);
 	return 1 + key.len;
+}
+
+static bool
+is_key_owner(struct blob owner)
+{
+	struct dname name;
+
+	return owner_is_valid(owner) && key_name(&name, owner);
+}
+
+struct blob
+key_list_decode(struct blob rdata)
+{
+	if (rdata.len == 0)
+		return rdata;
+	struct blob key = { rdata.data + 1, rdata.len - 1 };
+	return is_key_owner(key) ? key : (struct blob){ .data = NULL };
 }
 
 enum status
@@ -100,7 +118,8 @@ is_sound(const struct key_record *key)
 	return key->version > 0 && state_is_known(key->state) &&
 	    role_has_key(key->role) && ocn_fits && key->may <= KEY_MAY_READ &&
 	    mac_len(key->algorithm) > 0 && key->sealed.len <= KEY_SEALED_MAX &&
-	    (key->sealed.len > 0) == (key->state == KEY_IN_FORCE);
+	    (key->sealed.len > 0) == (key->state == KEY_IN_FORCE) &&
+	    (key->creator.len == 0 || is_key_owner(key->creator));
 }
 
 size_t
@@ -121,7 +140,10 @@ key_encode(uint8_t *out, const struct key_record *key)
 	size_t len = KEY_HEADER_LEN + key->sealed.len;
 	out[len] = (uint8_t)key->may;
 	put_u64(out + len + 1, key->until_ms);
-	return len + KEY_LIMITS_LEN;
+	len += KEY_LIMITS_LEN;
+	if (key->creator.len > 0)
+		memcpy(out + len, key->creator.data, key->creator.len);
+	return len + key->creator.len;
 }
 
 enum status
@@ -143,6 +165,8 @@ key_decode(struct key_record *out, struct blob rdata)
 	key.sealed.data = reader_take(&r, key.sealed.len);
 	key.may = (enum key_may)read_u8(&r);
 	key.until_ms = read_u64(&r);
+	key.creator.len = reader_left(&r);
+	key.creator.data = reader_take(&r, key.creator.len);
 	if (!reader_done(&r) || !state_is_known(state) || !role_has_key(role))
 		return ERR_MALFORMED;
 	key.state = (enum key_state)state;
@@ -245,6 +269,7 @@ key_rotate_request(struct arena *arena, struct request *out,
 	memcpy(key->ocn, old.ocn, sizeof key->ocn);
 	key->may = old.may;
 	key->until_ms = old.until_ms;
+	key->creator = old.creator;
 	if (!is_sound(key))
 		return ERR_BAD_VALUE;
 	return replace_request(arena, out, name, key, before);
@@ -272,4 +297,53 @@ key_may_name(enum key_may may)
 	if (may == KEY_MAY_ALL)
 		return "all";
 	return may == KEY_MAY_CHANGE ? "change" : "read";
+}
+
+/* Get what follows a prefix in a TXT record of one string. */
+static bool
+value_after(struct blob *out, const char *prefix, struct blob txt)
+{
+	size_t at = 1 + strlen(prefix);
+
+	if (txt.len < at || txt.data[0] != txt.len - 1 ||
+	    memcmp(txt.data + 1, prefix, at - 1) != 0)
+		return false;
+	*out = (struct blob){ txt.data + at, txt.len - at };
+	return true;
+}
+
+bool
+key_is_limit(struct blob txt)
+{
+	struct blob value;
+
+	return value_after(&value, "may=", txt) ||
+	    value_after(&value, "until=", txt);
+}
+
+bool
+key_set_limit(struct key_record *key, struct blob txt)
+{
+	struct blob value;
+
+	/* the time 0 would mean never */
+	if (value_after(&value, "until=", txt))
+		return date_parse(&key->until_ms, value) && key->until_ms > 0;
+	if (!value_after(&value, "may=", txt))
+		return false;
+	for (enum key_may may = KEY_MAY_ALL; may <= KEY_MAY_READ; may++) {
+		if (blob_is(value, key_may_name(may))) {
+			key->may = may;
+			return true;
+		}
+	}
+	return false;
+}
+
+bool
+key_is_within(const struct key_record *key, const struct key_record *other)
+{
+	return key->may >= other->may &&
+	    (other->until_ms == 0 ||
+		(key->until_ms != 0 && key->until_ms <= other->until_ms));
 }

@@ -17,6 +17,7 @@
  * 	22  n  sealed secret
  * 	    1  enum key_may
  * 	    8  time when it ends, ms since 1970; 0: never
+ * 	    m  owner of its creator's record; empty if the authority made it
  */
 #ifndef REGISTRY_KEY_H
 #define REGISTRY_KEY_H
@@ -36,7 +37,7 @@ enum {
 	TYPE_KEY_RECORD = 65280, /* private use, RFC 6895 3.1 */
 	TYPE_KEY_NAME_RECORD = 65284,
 	KEY_SEALED_MAX = 128, /* bytes */
-	KEY_RDATA_MAX = 22 + KEY_SEALED_MAX + 1 + 8,
+	KEY_RDATA_MAX = 22 + KEY_SEALED_MAX + 1 + 8 + OWNER_MAX,
 };
 
 enum key_state {
@@ -44,7 +45,7 @@ enum key_state {
 	KEY_REVOKED = 2,
 };
 
-/* A key may have fewer rights than its role. */
+/* A key may have fewer rights than its role. Higher values allow less. */
 enum key_may {
 	KEY_MAY_ALL = 0,
 	KEY_MAY_CHANGE = 1, /* not release, port, give port codes, make keys */
@@ -62,9 +63,24 @@ struct key_record {
 	char ocn[OCN_TEXT]; /* of a carrier; else "" */
 	uint64_t made_ms;
 	enum key_may may;
-	uint64_t until_ms;  /* 0: it never ends */
-	struct blob sealed; /* points into the rdata it was read from */
+	uint64_t until_ms;   /* 0: it never ends */
+	struct blob sealed;  /* points into the rdata it was read from */
+	struct blob creator; /* so does this; len 0: the authority made it */
 };
+
+/* Whether the rdata of a TXT record begins with "may=" or "until=". */
+bool key_is_limit(struct blob txt);
+
+/*
+ * Set a key's rights or expiry from the rdata of a TXT record, such as
+ * "may=change" or "until=2027-03-31".
+ * @return false: it is malformed.
+ */
+bool key_set_limit(struct key_record *key, struct blob txt);
+
+/* Whether a key has no more rights and no later expiry than another. */
+bool key_is_within(const struct key_record *key,
+    const struct key_record *other);
 
 /*
  * Get the owner of a key's record. @param name key name, in any case.
@@ -92,6 +108,9 @@ void key_list_owner(struct owner *out, const char *ocn);
 /* Encode an entry of that list. @param key owner of the key's record.
  * @param out OWNER_MAX + 1 bytes. @return length, bytes. */
 size_t key_list_encode(uint8_t *out, struct blob key);
+
+/* The owner in an entry of that list; empty if the entry is malformed. */
+struct blob key_list_decode(struct blob rdata);
 
 /*
  * Encode a record, which must be one that key_decode accepts.

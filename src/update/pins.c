@@ -1,6 +1,6 @@
 /*
  * Takes secrets out of an UPDATE: TXT records with data at _pin.N, at _code.N
- * and below _key of an OCN.
+ * and below _key of an OCN. The limits of a key are no secrets, and stay.
  */
 #include "update/pins.h"
 
@@ -16,7 +16,8 @@ is_secret(const struct request_rr *rr, enum name_kind kind)
 {
 	return rr->rclass != CLASS_ANY && rr->type == TYPE_TXT &&
 	    rr->rdata.len > 0 && owner_scope(rr->owner) == SCOPE_PSEUDO &&
-	    name_classify(rr->owner).kind == kind;
+	    name_classify(rr->owner).kind == kind &&
+	    (kind != NAME_KEY || !key_is_limit(rr->rdata));
 }
 
 /* Port codes are used and set in the same way as PINs. */

@@ -321,9 +321,13 @@ class Screens(ConsoleTest):
         self.screen("company", "Now, by you", "admin.071a")
         self.assertNotIn("1510", page.text())
         self.assertNotIn("Not known", page.text())
-        page.press("Revoke admin.071a", "Revoke")
-        page.sees("admin.071a is revoked")
-        self.assertNotIn("admin.071a", self.registrar.ctl("key", "list").stdout)
+        page.sees("Change", "by admin.071a")
+        self.assertNotIn("Revoke", page.text())  # not its own creator
+        self.sign_in("071A", "company")
+        page.press("Revoke billing.071a", "Revoke")
+        page.sees("billing.071a is revoked")
+        self.assertNotIn("billing.071a",
+                         self.registrar.ctl("key", "list").stdout)
 
     def test_keyboard_alone(self):
         page = self.sign_in("1510")

@@ -491,6 +491,35 @@ class Keys(Carriers):
         self.assertEqual(answer.rcode, "REFUSED")
         self.assertIn("tsig.sha1", answer.reason)
 
+    def test_descendants(self):
+        """Limits arrive by UPDATE; a revocation names the keys that it ends."""
+        def add(signer, label, *limits):
+            secret = "c2VjcmV0IG9mIHNlY29uZCBhZG1pbg=="
+            made = update_bed.message(signer)
+            for text in (f"hmac-sha256:{secret}", *limits):
+                made.add(f"{label}.1510._key.1510._ocn.{bed.ZONE}.", 0, "TXT",
+                         f'"{text}"')
+            answer = update_bed.send(self.registrar.address, made)
+            self.assertEqual(answer.rcode, "NOERROR", answer.reason)
+            return update_bed.Key(f'key "{label}.1510" {{\n\talgorithm '
+                                  f'hmac-sha256;\n\tsecret "{secret}";\n}};\n')
+
+        admin = self.keys["1510"]
+        add(add(admin, "intern", "until=2999-03-31"), "billing", "may=read")
+        self.registrar.ctl("key", "rotate", "intern.1510")
+        self.assertRegex(self.registrar.ctl("key", "list").stdout,
+                         r"billing.1510 +carrier 1510 may read until "
+                         r"2999-03-31T00:00:00Z, made by intern.1510,")
+        self.assertEqual(
+            self.registrar.ctl("key", "revoke", "intern.1510").stdout,
+            "also revoked: billing.1510\n")
+        add(add(admin, "intern"), "billing")
+        made = update_bed.message(admin)
+        made.delete(f"intern.1510._key.1510._ocn.{bed.ZONE}.")
+        self.assertIn("also revoked: billing.1510",
+                      update_bed.send(self.registrar.address, made).reason)
+        self.assertNotIn("billing", self.registrar.ctl("key", "list").stdout)
+
     def test_add_use_revoke(self):
         own = f"second.1510._key.1510._ocn.{bed.ZONE}."
         secret = "c2VjcmV0IG9mIHNlY29uZCBhZG1pbg=="

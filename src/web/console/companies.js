@@ -16,20 +16,27 @@ function nameChange(ocn, name) {
 
 // The keys of a company, with buttons that revoke and add
 function keyList(ocn, keys) {
+	const descendants = ({ name }) =>
+		keys.filter(key => key.creator === name).flatMap(key => [key.name, ...descendants(key)]);
+	const also = key =>
+		descendants(key).length > 0
+			? ` So do the keys that were made with it: ${descendants(key).join(', ')}.`
+			: '';
 	const revoke = key =>
+		!descendants(key).includes(registry.me.key) &&
 		sure({
 			verb: 'Revoke',
 			object: key.name,
 			kind: 'danger',
 			needs: 'all',
-			text: 'It stops working at once, everywhere. You cannot take this back.',
+			text: `It stops working at once, everywhere.${also(key)} You cannot take this back.`,
 			act: () => orders.revokeKey(key),
 			done: `${key.name} is revoked.`,
 		});
 	const cells = key => [
 		html`<bdi>${key.name}</bdi>`,
 		RIGHTS[key.may] + (key.until ? `, until ${day(key.until)}` : ''),
-		day(key.made),
+		html`${day(key.made)}${key.creator && html` by <bdi>${key.creator}</bdi>`}`,
 		...(key.name === registry.me.key
 			? ['Now, by you', '']
 			: [key.used ? day(key.used) : 'Not known', revoke(key)]),
@@ -37,12 +44,22 @@ function keyList(ocn, keys) {
 	const addKey = () =>
 		ask(
 			'Add a key',
-			field({ label: 'Name', name: 'label', hint: 'Who or what uses it. Example: billing' }),
+			html`${[
+				{ label: 'Name', name: 'label', hint: 'Who or what uses it. Example: billing' },
+				{
+					label: 'May',
+					name: 'may',
+					options: Object.entries(RIGHTS),
+					value: 'change',
+					hint: 'Only Everything ports and releases numbers, and adds keys.',
+				},
+				{ label: 'Expires', name: 'until', type: 'date', hint: 'Optional' },
+			].map(field)}`,
 			'Add key',
-			async ({ label }) => {
-				const key = await orders.addKey(label.trim(), ocn);
+			async values => {
+				const key = await orders.addKey({ ...values, label: values.label.trim() }, ocn);
 				refresh();
-				return shownKey(key, 'Anybody who has it can change all numbers of the company.');
+				return shownKey(key, 'Anybody who has it can act for the company.');
 			},
 		);
 	return html`<h2>Keys</h2>
@@ -119,7 +136,7 @@ const addCompany = () =>
 			if (registry.companies.has(ocn))
 				throw new Refusal(`${registry.nameOfCompany(ocn)} has this OCN.`, 'ocn');
 			const key = await orders.addKey(
-				'admin',
+				{ label: 'admin' },
 				ocn,
 				[nameChange(ocn, values.name)],
 				[lacks(companyName(ocn))],

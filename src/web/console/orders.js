@@ -172,14 +172,14 @@ export const cancelCode = n => send([remove(`_code.${nameOf(n)}`, 'TXT')]);
 const keyOwner = (name, ocn) => `${name}._key.${registry.companyName(ocn)}`;
 
 // Make a key for a company, together with other changes. Returns name and text of its file.
-export async function addKey(label, ocn, changes = [], conditions = []) {
+export async function addKey({ label, may, until }, ocn, changes = [], conditions = []) {
 	if (!/^[a-z0-9-]{1,63}$/.test(label))
 		throw new Refusal('Use small letters, digits and hyphens.', 'label');
 	const name = `${label}.${ocn.toLowerCase()}`;
 	const secret = btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(32))));
-	await send([...changes, addText(keyOwner(name, ocn), `hmac-sha256:${secret}`, 0)], conditions, {
-		field: 'label',
-	});
+	const texts = [`hmac-sha256:${secret}`, may && `may=${may}`, until && `until=${until}`];
+	const added = texts.filter(Boolean).map(text => addText(keyOwner(name, ocn), text, 0));
+	await send([...changes, ...added], conditions, { field: 'label' });
 	return {
 		file: `${name}.key`,
 		text: `key "${name}." {\n\talgorithm hmac-sha256;\n\tsecret "${secret}";\n};\n`,

@@ -46,11 +46,26 @@ date_is_valid__texts__days_that_exist(void **state)
 		assert_false(date_is_valid(blob_of_text(bad[i])));
 }
 
+static void
+date_parse__formatted_day__its_beginning(void **state)
+{
+	char text[DATE_TEXT];
+	uint64_t time_ms = 1;
+
+	(void)state;
+	for (uint64_t day = 0; day < 160 * 365; day += 13) {
+		date_format(text, day * DAY_MS);
+		assert_true(date_parse(&time_ms, blob_of_text(text)));
+		assert_int_equal(time_ms, day * DAY_MS);
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(date_format__times__their_day),
+		cmocka_unit_test(date_parse__formatted_day__its_beginning),
 		cmocka_unit_test(date_is_valid__texts__days_that_exist),
 	};
 

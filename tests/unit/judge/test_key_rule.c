@@ -6,6 +6,7 @@
 #include "unit/judge/scene.h"
 
 #include "base/check.h"
+#include "base/date.h"
 #include "dns/name.h"
 #include "registry/genesis.h"
 #include "registry/key.h"
@@ -335,6 +336,262 @@ key_add_request__unsound__bad_value(void **state)
 	    ERR_BAD_VALUE);
 }
 
+/* --- keys that make keys; all of the OCN 1510 */
+
+static struct key_record
+key_of(struct scene *scene, const char *text)
+{
+	struct dname key_name = name(text);
+	struct key_record key;
+
+	assert_int_equal(key_read(&key, records_of(scene, &key_name)), OK);
+	return key;
+}
+
+static bool
+is_in_force(struct scene *scene, const char *text)
+{
+	return key_of(scene, text).state == KEY_IN_FORCE;
+}
+
+static void
+sign_with(struct scene *scene, const char *text)
+{
+	scene->request.actor = (struct actor){ .role = ROLE_CARRIER,
+		.ocn = "1510",
+		.key = name(text),
+		.key_version = key_of(scene, text).version };
+}
+
+/* Add a line about a key: a limit, or its deletion if that is NULL. */
+static void
+line(struct scene *scene, const char *key, const char *limit)
+{
+	char owner[128];
+
+	snprintf(owner, sizeof owner, "%s._key.1510._ocn", key);
+	if (limit == NULL)
+		scene_delete_name(scene, owner);
+	else
+		scene_add_txt(scene, owner, limit);
+}
+
+static void
+make(struct scene *scene, const char *creator, const char *key,
+    const char *limit)
+{
+	sign_with(scene, creator);
+	scene_add_key(scene, key, "1510");
+	if (limit != NULL)
+		line(scene, key, limit);
+	scene_done(scene);
+}
+
+static void
+rotate(struct scene *scene, const char *key)
+{
+	line(scene, key, NULL);
+	scene_add_key(scene, key, "1510");
+}
+
+/* admin made intern and other; intern, which expires, made billing; billing
+ * made robot. The actor is admin. */
+static int
+setup_family(void **state)
+{
+	struct scene *scene = scene_create();
+
+	scene_take_key(scene, "admin.1510", ROLE_CARRIER, "1510");
+	make(scene, "admin.1510", "other.1510", NULL);
+	make(scene, "admin.1510", "intern.1510", "until=1970-01-11");
+	make(scene, "intern.1510", "billing.1510", NULL);
+	make(scene, "billing.1510", "robot.1510", "may=change");
+	sign_with(scene, "admin.1510");
+	*state = scene;
+	return 0;
+}
+
+static void
+limits__of_a_new_key__within_its_creators(void **state)
+{
+	static const char *const bad[] = { "may=", "may=most", "until=soon",
+		"until=1970-01-01" };
+	struct scene *scene = *state;
+
+	assert_int_equal(key_of(scene, "robot.1510").may, KEY_MAY_CHANGE);
+	assert_int_equal(key_of(scene, "robot.1510").until_ms, 10 * DAY_MS);
+	sign_with(scene, "intern.1510");
+	scene_add_key(scene, "new.1510", "1510");
+	line(scene, "new.1510", "until=1970-01-12");
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+		scene_add_key(scene, "new.1510", "1510");
+		line(scene, "new.1510", bad[i]);
+		scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	}
+	line(scene, "robot.1510", "may=all"); /* without a secret */
+	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene->now_ms = 2 * DAY_MS;
+	scene_add_key(scene, "new.1510", "1510");
+	line(scene, "new.1510", "until=1970-01-02");
+	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	sign_with(scene, "robot.1510");
+	scene_add_key(scene, "new.1510", "1510");
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+}
+
+static void
+revoke__a_key__its_descendants_too(void **state)
+{
+	struct scene *scene = *state;
+
+	line(scene, "intern.1510", NULL);
+	scene_done(scene);
+	assert_string_equal(scene->out.reason.text,
+	    "also revoked: billing.1510, robot.1510");
+	assert_false(is_in_force(scene, "billing.1510"));
+	assert_false(is_in_force(scene, "robot.1510"));
+	assert_true(is_in_force(scene, "other.1510"));
+}
+
+/* The longest chain, against the order of the list. */
+static void
+revoke__a_long_chain__all_of_it(void **state)
+{
+	struct scene *scene = *state;
+	char creator[16] = "other.1510";
+	char key[16];
+
+	for (unsigned i = 96; i > 0; i--) {
+		snprintf(key, sizeof key, "k%02u.1510", i);
+		make(scene, creator, key, NULL);
+		memcpy(creator, key, sizeof creator);
+	}
+	line(scene, "admin.1510", NULL);
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	sign_with(scene, "admin.1510");
+	line(scene, "other.1510", NULL);
+	scene_done(scene);
+	assert_false(is_in_force(scene, key));
+	assert_non_null(strstr(scene->out.reason.text, ".1510, ..."));
+}
+
+static void
+revoke__an_ancestor__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	sign_with(scene, "billing.1510");
+	line(scene, "intern.1510", NULL);
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	line(scene, "admin.1510", NULL);
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	rotate(scene, "admin.1510");
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	/* nor does it escape by a key that it makes as it goes */
+	scene_add_key(scene, "heir.1510", "1510");
+	line(scene, "billing.1510", NULL);
+	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	/* or by the secret of a key that would outlive it */
+	rotate(scene, "other.1510");
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	line(scene, "other.1510", NULL);
+	scene_done(scene);
+}
+
+static void
+rotate__a_key__keeps_creator_limits_and_descendants(void **state)
+{
+	struct scene *scene = *state;
+
+	rotate(scene, "intern.1510");
+	rotate(scene, "robot.1510");
+	scene_done(scene);
+	assert_true(is_in_force(scene, "billing.1510"));
+	assert_int_equal(key_of(scene, "intern.1510").until_ms, 10 * DAY_MS);
+	assert_int_equal(key_of(scene, "robot.1510").may, KEY_MAY_CHANGE);
+	sign_with(scene, "billing.1510");
+	rotate(scene, "billing.1510");
+	scene_done(scene);
+	sign_with(scene, "admin.1510");
+	line(scene, "intern.1510", NULL);
+	scene_done(scene);
+	assert_false(is_in_force(scene, "robot.1510"));
+}
+
+static void
+rotate__other_limits__between_creator_and_descendants(void **state)
+{
+	struct scene *scene = *state;
+
+	rotate(scene, "billing.1510");
+	line(scene, "billing.1510", "until=1970-01-12");
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	rotate(scene, "billing.1510");
+	line(scene, "billing.1510", "may=read");
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	sign_with(scene, "intern.1510");
+	rotate(scene, "intern.1510");
+	line(scene, "intern.1510", "until=1970-01-12");
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	sign_with(scene, "admin.1510");
+	rotate(scene, "intern.1510");
+	line(scene, "intern.1510", "until=1970-01-12");
+	scene_done(scene);
+	assert_int_equal(key_of(scene, "intern.1510").until_ms, 11 * DAY_MS);
+}
+
+/* A name that is used again is another key, with other relatives. */
+static void
+revoke__a_reused_name__only_its_new_descendants(void **state)
+{
+	struct scene *scene = *state;
+
+	line(scene, "intern.1510", NULL);
+	scene_done(scene);
+	make(scene, "other.1510", "robot.1510", NULL);
+	make(scene, "robot.1510", "intern.1510", NULL);
+	assert_int_equal(key_of(scene, "intern.1510").until_ms, 0);
+	assert_false(is_in_force(scene, "billing.1510"));
+	line(scene, "intern.1510", NULL);
+	scene_done(scene);
+	assert_true(is_in_force(scene, "robot.1510"));
+	/* also a name that the authority used first */
+	scene_take_key(scene, "first.1510", ROLE_CARRIER, "1510");
+	line(scene, "first.1510", NULL);
+	scene_done(scene);
+	make(scene, "robot.1510", "first.1510", NULL);
+	line(scene, "robot.1510", NULL);
+	scene_done(scene);
+	assert_false(is_in_force(scene, "first.1510"));
+}
+
+static void
+carrier_key__made_by_the_authority__outlives_its_key(void **state)
+{
+	struct scene *scene = *state;
+	const struct actor control = scene->request.actor;
+	struct dname key_name = name("clerk.");
+	struct key_record key = carrier();
+	struct request lines;
+
+	key.role = ROLE_AUTHORITY;
+	key.ocn[0] = '\0';
+	key.until_ms = DAY_MS;
+	add_key(scene, &key_name, &key);
+	scene->request.actor.key = key_name;
+	scene->request.actor.key_version = 1;
+	scene_add_key(scene, "admin.1510", "1510");
+	scene_done(scene);
+	scene->request.actor = control;
+	assert_int_equal(key_revoke_request(&scene->arena, &lines, &key_name,
+			     records_of(scene, &key_name)),
+	    OK);
+	assert_int_equal(send_lines(scene, &lines), NOERROR);
+	assert_true(is_in_force(scene, "admin.1510"));
+	assert_int_equal(key_of(scene, "admin.1510").until_ms, 0);
+}
+
 static struct genesis_server
 server(const char *text, const char *address, uint8_t len)
 {
@@ -443,6 +700,8 @@ int
 main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define FAMILY(f)                                                              \
+	cmocka_unit_test_setup_teardown(f, setup_family, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(key_decode__round_trip_and_damage__checked),
 		cmocka_unit_test(key_owner__name__both_ways),
@@ -453,9 +712,18 @@ main(void)
 		TEST(key_rotate_request__in_force__next_version),
 		TEST(key__other_owner_while_in_force__refused),
 		TEST(key_add_request__unsound__bad_value),
+		FAMILY(limits__of_a_new_key__within_its_creators),
+		FAMILY(revoke__a_key__its_descendants_too),
+		FAMILY(revoke__a_long_chain__all_of_it),
+		FAMILY(revoke__an_ancestor__refused),
+		FAMILY(rotate__a_key__keeps_creator_limits_and_descendants),
+		FAMILY(rotate__other_limits__between_creator_and_descendants),
+		FAMILY(revoke__a_reused_name__only_its_new_descendants),
+		TEST(carrier_key__made_by_the_authority__outlives_its_key),
 		TEST(genesis_request__two_servers__whole_zone),
 		TEST(genesis_request__bad_options__bad_value),
 	};
+#undef FAMILY
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
