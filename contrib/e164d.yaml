@@ -29,7 +29,9 @@ listen:
 # tls:                # for listen.tls; default: a self-signed certificate
 #   certificate: /etc/e164d/fullchain.pem
 #   key: /etc/e164d/privkey.pem
+# allow-query: [192.0.2.0/24]  # who may query without a key; default: all
 # rate-limit:
 #   answers: 0        # a second over UDP for one network; 0: no limit
+#   signatures: 5000  # new DNSSEC signatures a second for one network
 # chaos:
 #   id-server: r1     # answer to: dig CH TXT id.server

@@ -87,7 +87,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} holds answers back"
-          description: Somebody forges addresses, or rate-limit.answers is too low for a real client.
+          description: Somebody forges addresses or walks the zone, or rate-limit is too low for a real client.
       - alert: E164dPinGuessing
         expr: >-
           rate(e164d_carrier_pin_checks_total{result="wrong"}[5m])

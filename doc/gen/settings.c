@@ -73,6 +73,7 @@ print_limits(const struct option *option)
 	case KIND_ADDRESSES:
 	case KIND_SECONDARIES:
 	case KIND_SOURCES:
+	case KIND_NETWORKS:
 		printf("At most %" PRIu64 " of them.\n", option->max);
 		break;
 	case KIND_NAME:

@@ -54,7 +54,9 @@ ask_part(struct my_number *my, const struct order *order, size_t part)
 	    &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
-	if (reply->rcode == RCODE_NOERROR || reply->rcode == RCODE_NXDOMAIN)
+	/* allow-query refuses the public part, but not those for the PIN */
+	if (reply->rcode == RCODE_NOERROR || reply->rcode == RCODE_NXDOMAIN ||
+	    (reply->rcode == RCODE_REFUSED && part == PART_PUBLIC))
 		return EXIT_DONE;
 	if (reply->rcode == RCODE_REFUSED)
 		snprintf(reply->text, sizeof reply->text, "%s",
@@ -120,8 +122,10 @@ show(const struct tool *tool, const struct order *order, struct my_number *my)
 	struct json_message *json = order->is_json ? message_create() : NULL;
 	if (json != NULL)
 		message_set_text(json, "subject", order->title);
-	for (size_t part = 0; part < PARTS; part++)
-		print_part(&my->replies[part].message, part, json);
+	for (size_t part = 0; part < PARTS; part++) {
+		if (my->replies[part].rcode != RCODE_REFUSED)
+			print_part(&my->replies[part].message, part, json);
+	}
 	if (json != NULL)
 		message_print(json, stdout);
 	message_destroy(json);

@@ -45,12 +45,3 @@ signer_end(struct signer *signer, struct sign_batch *batch)
 		    due.jobs[i].signature);
 	return true;
 }
-
-bool
-signer_sign(struct signer *signer, struct sign_job *jobs, size_t n, bool keeps)
-{
-	struct sign_batch batch = { .jobs = jobs, .n = n, .keeps = keeps };
-
-	signer_look_up(signer, &batch);
-	return signer_end(signer, &batch);
-}

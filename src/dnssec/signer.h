@@ -44,19 +44,12 @@ struct signer {
 	struct counter n_cached; /* found in the cache */
 };
 
-/*
- * Get signatures.
- * @param jobs are overwritten. @param keeps put new ones into the cache.
- * @return as sign_ops.sign.
- */
-MUST_CHECK bool signer_sign(struct signer *signer, struct sign_job *jobs,
-    size_t n, bool keeps);
-
-/* The same in three steps, for a caller that has other work meanwhile. */
+/* Signatures that are wanted: signer_look_up, perhaps signer_begin, then
+ * signer_end. The jobs are overwritten. */
 struct sign_batch {
 	struct sign_job *jobs; /* they and their data live until signer_end */
 	size_t n;
-	bool keeps;
+	bool keeps; /* put new signatures into the cache */
 	void *work; /* the signer's; NULL at first */
 };
 

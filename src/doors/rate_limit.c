@@ -2,7 +2,10 @@
  * A table of counts. Each is one word, so that one atomic operation changes it:
  * the second in its upper half, the answers of that second in the lower.
  *
- * The signatures that were seen are in Bloom filters, one for each span of
+ * A budget of DNSSEC signatures is one word too: the time up to which it is
+ * spent, in units of one signature (the generic cell rate algorithm).
+ *
+ * The TSIG signatures that were seen are in Bloom filters, one for each span of
  * their Time Signed. All bits of a signature are in one word. The top of the
  * word says in which cycle through the filters they were set, so nothing needs
  * clearing.
@@ -19,6 +22,8 @@ enum {
 	    18,       /* 2 MiB, which are not touched while the limit is off */
 	IPV4_LEN = 3, /* bytes of a network */
 	IPV6_LEN = 7,
+	IPV6_SITE_LEN = 6,
+	BUDGET_BITS = 16, /* 1 MiB, touched only in a signed zone */
 	SPAN_S = 64,
 	FILTERS = 16,
 	FILTER_WORDS = 1 << 15, /* 4 MiB in all, touched only by signatures */
@@ -32,8 +37,11 @@ _Static_assert((FILTERS - 1) * SPAN_S > 2 * TSIG_FUDGE_S,
 struct rate_limit {
 	_Atomic unsigned answers;
 	_Atomic unsigned slip;
+	_Atomic unsigned signatures;
 	uint64_t factor; /* of the hash; odd */
 	_Atomic uint64_t counts[1 << TABLE_BITS];
+	_Atomic uint64_t budgets[2][1 << BUDGET_BITS]; /* unproven, proven */
+	_Atomic uint64_t unproven_budget;
 	_Atomic uint64_t seen[FILTERS][FILTER_WORDS];
 };
 
@@ -53,8 +61,10 @@ rate_limit_destroy(struct rate_limit *limit)
 }
 
 void
-rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip)
+rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip,
+    unsigned signatures)
 {
+	limit->signatures = signatures;
 	limit->slip = slip;
 	limit->answers = answers;
 }
@@ -116,4 +126,41 @@ rate_limit_count(struct rate_limit *limit, const struct client_key *client,
 		return PACE_ANSWER;
 	return slip > 0 && (n - answers - 1) % slip == 0 ? PACE_SLIP :
 							   PACE_DROP;
+}
+
+/* Take one from a budget that refills at `rate` a second. */
+static bool
+spend(_Atomic uint64_t *budget, uint64_t rate, uint64_t now_s)
+{
+	const uint64_t full = now_s * rate;
+	const uint64_t empty = full + RATE_BURST_S * rate;
+	uint64_t old = atomic_load(budget);
+	uint64_t spent;
+
+	do {
+		/* Another thread may be a second ahead. A larger lead means
+		 * that the clock was set back, or the rate was lowered. */
+		spent = old < full || old > empty + rate ? full : old;
+		if (spent >= empty)
+			return false;
+	} while (!atomic_compare_exchange_weak(budget, &old, spent + 1));
+	return true;
+}
+
+bool
+rate_limit_sign(struct rate_limit *limit, const struct client_key *client,
+    bool is_proven, uint64_t now_s)
+{
+	const uint64_t rate = limit->signatures;
+	const uint64_t hash = client_key_prefix(client, IPV4_LEN,
+				  IPV6_SITE_LEN) *
+	    limit->factor;
+
+	if (rate == 0)
+		return true;
+	return spend(&limit->budgets[is_proven][hash >> (64 - BUDGET_BITS)],
+		   rate, now_s) &&
+	    (is_proven ||
+		spend(&limit->unproven_budget, RATE_UNPROVEN_FACTOR * rate,
+		    now_s));
 }

@@ -17,6 +17,8 @@ src_libnet_a_SOURCES = \
 	src/net/net.def \
 	src/net/net.h \
 	src/net/conns.c \
+	src/net/network.c \
+	src/net/network.h \
 	src/net/ports.c \
 	src/net/proxy.c \
 	src/net/proxy.h \

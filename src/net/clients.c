@@ -168,7 +168,7 @@ clients_limit(struct clients *clients, unsigned max, unsigned per_address)
 
 /* The key under which a larger network of the client is counted. */
 static struct client_key
-network_of(const struct client_key *key, unsigned level)
+larger_key(const struct client_key *key, unsigned level)
 {
 	struct client_key network = *key;
 
@@ -193,7 +193,7 @@ held(const struct clients *clients, const struct client_key *key)
 	unsigned most = clients->slots[find_slot(clients, key)].n;
 
 	for (unsigned i = 1; i < n_levels(key); i++) {
-		struct client_key network = network_of(key, i);
+		struct client_key network = larger_key(key, i);
 		unsigned n = clients->slots[find_slot(clients, &network)].n /
 		    levels[i].factor;
 		most = n > most ? n : most;
@@ -269,7 +269,7 @@ clients_enter(struct clients *clients, const struct client_key *key)
 	} else {
 		count(clients, key);
 		for (unsigned i = 1; i < n_levels(key); i++) {
-			struct client_key network = network_of(key, i);
+			struct client_key network = larger_key(key, i);
 			count(clients, &network);
 		}
 		clients->open++;
@@ -315,7 +315,7 @@ clients_leave(struct clients *clients, const struct client_key *key)
 	pthread_mutex_lock(&clients->lock);
 	uncount(clients, key);
 	for (unsigned i = 1; i < n_levels(key); i++) {
-		struct client_key network = network_of(key, i);
+		struct client_key network = larger_key(key, i);
 		uncount(clients, &network);
 	}
 	clients->open--;

@@ -6,22 +6,19 @@
 #include "base/check.h"
 #include "base/fnv.h"
 
-enum { BUCKETS = 1024 }; /* networks that share one count together */
-
 void
 guests_init(struct guests *guests)
 {
-	for (unsigned i = 0; i < GUEST_CLASSES; i++) {
+	*guests = (struct guests){ .n = { 0 } };
+	for (unsigned i = 0; i < GUEST_CLASSES; i++)
 		TAILQ_INIT(&guests->list[i]);
-		guests->n[i] = 0;
-	}
 }
 
 static unsigned
 bucket_of(const void *key, size_t len)
 {
 	return (unsigned)(fnv_add(FNV_START, (struct blob){ key, len }) >> 16) %
-	    BUCKETS;
+	    GUEST_BUCKETS;
 }
 
 static unsigned
@@ -43,8 +40,8 @@ struct guest *
 guests_replaced(const struct guests *guests, enum guest_class class_)
 {
 	const struct guest_list *list = &guests->list[class_];
-	uint16_t of_site[BUCKETS] = { 0 };
-	uint16_t of_client[BUCKETS] = { 0 };
+	uint16_t of_site[GUEST_BUCKETS] = { 0 };
+	uint16_t of_client[GUEST_BUCKETS] = { 0 };
 	struct guest *found = NULL;
 	struct guest *guest;
 	unsigned most = 0;
@@ -75,6 +72,25 @@ guests_enter(struct guests *guests, struct guest *guest,
 	guest->class_ = class_;
 	TAILQ_INSERT_TAIL(&guests->list[class_], guest, entry);
 	guests->n[class_]++;
+}
+
+bool
+guests_may_shake(struct guests *guests, const struct guest *guest,
+    enum guest_class class_, uint64_t now_ms)
+{
+	const bool is_expected = class_ == GUEST_EXPECTED;
+	const unsigned factor = is_expected ? GUEST_EXPECTED_FACTOR : 1;
+	struct guest_shakes *shakes = &guests->shakes[is_expected];
+	uint16_t *of_site = &shakes->of_site[site_of(guest)];
+
+	if (shakes->second != now_ms / 1000)
+		*shakes = (struct guest_shakes){ .second = now_ms / 1000 };
+	const bool is_modest = *of_site < factor * GUEST_SITE_SHAKES;
+	if (shakes->n >= factor * GUEST_SHAKES * (is_modest ? 2 : 1))
+		return false;
+	shakes->n++;
+	(*of_site)++;
+	return true;
 }
 
 void

@@ -3,7 +3,9 @@
  * the server has finished with. Each class has
  * GUESTS_MAX places. When they are taken, a new guest replaces another one: the
  * oldest of the network that has most places. So strangers cannot keep others
- * out, and cost a bounded amount of memory. Belongs to one event loop.
+ * out, and cost a bounded amount of memory. Their TLS handshakes are limited
+ * too, because a ClientHello is free to repeat and costly to answer. Belongs to
+ * one event loop.
  */
 #ifndef NET_GUESTS_H
 #define NET_GUESTS_H
@@ -12,7 +14,13 @@
 
 #include <sys/queue.h>
 
-enum { GUESTS_MAX = 100 }; /* of a class; net/descriptors.c counts them */
+enum {
+	GUESTS_MAX = 100,      /* of a class; net/descriptors.c counts them */
+	GUEST_BUCKETS = 1024,  /* networks that share one count together */
+	GUEST_SHAKES = 100,    /* handshakes a second; see guests_may_shake */
+	GUEST_SITE_SHAKES = 5, /* the same */
+	GUEST_EXPECTED_FACTOR = 5, /* expected guests get so many times both */
+};
 
 enum guest_class {
 	GUEST_SILENT,   /* has sent nothing */
@@ -34,9 +42,17 @@ struct guest {
 	void *owner;
 };
 
+/* The handshakes that a class has begun in one second. */
+struct guest_shakes {
+	uint64_t second;
+	unsigned n;
+	uint16_t of_site[GUEST_BUCKETS];
+};
+
 struct guests {
 	struct guest_list list[GUEST_CLASSES]; /* oldest first */
 	unsigned n[GUEST_CLASSES];
+	struct guest_shakes shakes[2]; /* of strangers, of expected guests */
 };
 
 /* Begin without guests. */
@@ -50,6 +66,19 @@ struct guest *guests_replaced(const struct guests *guests,
 /* Add a guest, whose key and owner are set. */
 void guests_enter(struct guests *guests, struct guest *guest,
     enum guest_class class_);
+
+/*
+ * Count the TLS handshake of a guest, before any work is spent on it. The first
+ * GUEST_SHAKES of a second go to whoever asks. As many again are reserved for
+ * networks (/24 or /48) that have had fewer than GUEST_SITE_SHAKES, so a flood
+ * from a few networks keeps no other out. Expected guests are counted
+ * separately, so no flood of strangers keeps them out.
+ * @param class_ the one that the guest is about to enter.
+ * @param now_ms monotonic.
+ * @return false: close the connection.
+ */
+bool guests_may_shake(struct guests *guests, const struct guest *guest,
+    enum guest_class class_, uint64_t now_ms);
 
 /* Remove a guest that has identified itself, or is closed. */
 void guests_leave(struct guests *guests, struct guest *guest);

@@ -35,8 +35,9 @@ struct answer {
 };
 
 /* Decide which records of DNSSEC the answer gets, after apex, version and reply
- * are set. @param signing NULL: the zone is not signed. */
-static inline void
+ * are set. @param signing NULL: the zone is not signed.
+ * @return whether the proof was begun. */
+static inline bool
 answer_prepare(struct answer *answer, const struct signing *signing,
     struct proof *proof)
 {
@@ -45,16 +46,18 @@ answer_prepare(struct answer *answer, const struct signing *signing,
 	answer->proof = NULL;
 	answer->on_demand = NULL;
 	if (signing == NULL)
-		return;
+		return false;
 	if (m->edns.is_present && (m->edns.flags & EDNS_FLAG_DO) != 0 &&
 	    m->qtype != TYPE_IXFR)
 		answer->proof = proof;
 	/* RFC 4035 3: a client that asks for these gets them without DO */
 	if (m->qtype == TYPE_NSEC || m->qtype == TYPE_RRSIG)
 		answer->on_demand = proof;
-	if (answer->proof != NULL || answer->on_demand != NULL)
-		proof_begin(proof, answer->apex, answer->version, signing,
-		    answer->reply);
+	if (answer->proof == NULL && answer->on_demand == NULL)
+		return false;
+	proof_begin(proof, answer->apex, answer->version, signing,
+	    answer->reply);
+	return true;
 }
 
 /*

@@ -27,6 +27,8 @@ proof_begin(struct proof *proof, const struct dname *apex,
 	proof->signing = signing;
 	proof->reply = reply;
 	proof->has_failed = false;
+	proof->payer = NULL;
+	proof->is_over_budget = false;
 	proof->n_nsecs = 0;
 }
 
@@ -71,6 +73,20 @@ put_record(struct proof *proof, const struct spot *spot, uint16_t type,
 	return NULL;
 }
 
+/* Charge the client for one signature. @return false: the proof has failed. */
+static bool
+charge(struct proof *proof)
+{
+	const struct query_client *payer = proof->payer;
+
+	if (payer == NULL || payer->may_sign == NULL ||
+	    payer->may_sign(payer->arg, proof->is_proven))
+		return true;
+	proof->is_over_budget = true;
+	proof->has_failed = true;
+	return false;
+}
+
 static void
 put_rrsigs(struct proof *proof, const struct spot *spot, struct rrsig_set *set)
 {
@@ -84,8 +100,14 @@ put_rrsigs(struct proof *proof, const struct spot *spot, struct rrsig_set *set)
 		    &plan, i);
 		job.signature = put_record(proof, spot, TYPE_RRSIG,
 		    rrsig_front(job.data, proof->apex), RRSIG_SIGNATURE);
-		if (job.signature != NULL &&
-		    !signer_sign(&proof->signer, &job, 1, true))
+		if (job.signature == NULL)
+			return;
+		struct sign_batch batch = {
+			.jobs = &job, .n = 1, .keeps = true
+		};
+		signer_look_up(&proof->signer, &batch);
+		if (batch.n > 0 && charge(proof) &&
+		    !signer_end(&proof->signer, &batch))
 			proof->has_failed = true;
 	}
 }
@@ -209,9 +231,12 @@ put_nsec(struct proof *proof, struct spot spot, struct blob owner)
 	if (is_over(proof))
 		return;
 	rdata = make_nsec(proof, owner);
-	if (put_record(proof, &spot, TYPE_NSEC, rdata, 0) == NULL ||
-	    (proof->reply->query->edns.flags & EDNS_FLAG_DO) == 0)
+	if (put_record(proof, &spot, TYPE_NSEC, rdata, 0) == NULL)
 		return;
+	if ((proof->reply->query->edns.flags & EDNS_FLAG_DO) == 0) {
+		(void)charge(proof); /* or a walk without DO would be free */
+		return;
+	}
 	if (spot.labels.len > 0 && start <= REPLY_POINTER_MAX) {
 		spot.labels.len = 0;
 		spot.offset = (uint16_t)start;

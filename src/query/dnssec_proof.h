@@ -13,6 +13,7 @@
 #include "dnssec/rrsig.h"
 #include "dnssec/signer.h"
 #include "image/image.h"
+#include "query/query.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -28,6 +29,9 @@ struct proof {
 	const struct signing *signing;
 	struct reply *reply;
 	bool has_failed; /* a signature cannot be made: answer SERVFAIL */
+	const struct query_client *payer; /* of new signatures; NULL: free */
+	bool is_proven;                   /* the payer's address */
+	bool is_over_budget;              /* that is why it has failed */
 	unsigned n_nsecs;
 	struct owner nsecs[PROOF_NSECS_MAX];
 	/* room for an RRset, and for the data that its signature covers */

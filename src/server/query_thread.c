@@ -1,7 +1,7 @@
 /*
  * Answers queries at once. UPDATEs, transfers and whois queries take longer:
- * they go to their doors, which answer later. All functions run on a query
- * thread.
+ * they go to their doors, which answer later. All functions but
+ * query_thread_configure run on a query thread.
  */
 #include "server/query_thread.h"
 
@@ -42,7 +42,7 @@ client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
 /* Name a client that is limited. Each thread does that once a second at most,
  * so that a flood does not contend for the log's mutex. */
 static void
-log_limited(struct query_thread *own)
+log_limited(struct query_thread *own, enum log_id event)
 {
 	char client[NET_ADDRESS_TEXT];
 
@@ -51,7 +51,7 @@ log_limited(struct query_thread *own)
 	own->limited_s = own->view.now_s;
 	const struct log_field fields[] = { log_text("client",
 	    net_origin_format(client, sizeof client, own->origin)) };
-	log_event(LOG_RATE_LIMITED, LOG_FIELDS(fields));
+	log_event(event, LOG_FIELDS(fields));
 }
 
 static enum query_pace
@@ -71,8 +71,64 @@ client_pace(void *arg, const struct tsig_state *tsig)
 			 .counters[pace == PACE_SLIP ? QUERY_COUNTER_slipped :
 						       QUERY_COUNTER_dropped],
 	    1);
-	log_limited(own);
+	log_limited(own, LOG_RATE_LIMITED);
 	return pace;
+}
+
+static bool
+client_is_allowed(void *arg)
+{
+	struct query_thread *own = arg;
+	uint8_t host[QUERY_ADDRESS_MAX];
+	const size_t len = net_origin_host(own->origin, host);
+
+	if (network_acl_has(&own->allow_query, (struct blob){ host, len }))
+		return true;
+	log_limited(own, LOG_QUERY_DENIED);
+	return false;
+}
+
+static bool
+client_may_sign(void *arg, bool is_proven)
+{
+	struct query_thread *own = arg;
+	const struct client_key client = net_origin_client(own->origin);
+
+	if (rate_limit_sign(own->server->rate_limit, &client, is_proven,
+		own->view.now_s))
+		return true;
+	counter_add(&own->figures->queries.counters[QUERY_COUNTER_over_budget],
+	    1);
+	if (is_proven)
+		log_limited(own, LOG_SIGNATURES_LIMITED);
+	return false;
+}
+
+void
+query_thread_configure(struct server *server, const struct settings *settings)
+{
+	rate_limit_set(server->rate_limit, settings->rate_answers,
+	    settings->rate_slip, settings->rate_signatures);
+	pthread_mutex_lock(&server->allow_query_mutex);
+	server->allow_query = settings->allow_query;
+	pthread_mutex_unlock(&server->allow_query_mutex);
+	server->limits_version++;
+}
+
+/* Adopt what query_thread_configure has set. */
+static void
+adopt_limits(struct query_thread *own)
+{
+	struct server *server = own->server;
+
+	own->limits_version = server->limits_version;
+	pthread_mutex_lock(&server->allow_query_mutex);
+	own->allow_query = server->allow_query;
+	pthread_mutex_unlock(&server->allow_query_mutex);
+	own->client.is_allowed = own->allow_query.is_set ? client_is_allowed :
+							   NULL;
+	own->client.pace = rate_limit_is_on(server->rate_limit) ? client_pace :
+								  NULL;
 }
 
 static void *
@@ -87,9 +143,10 @@ thread_start(void *arg, unsigned thread)
 	    thread == 0)
 		log_event(LOG_NOT_URGENT, NULL, 0);
 	own->server = server;
-	own->client = (struct query_client){
-		.keys = &own->cookie_keys, .address = client_address, .arg = own
-	};
+	own->client = (struct query_client){ .keys = &own->cookie_keys,
+		.address = client_address,
+		.may_sign = client_may_sign,
+		.arg = own };
 	own->cookie_day = UINT32_MAX;
 	own->reader = publish_register(own->server->service.publish);
 	/* the settings allow fewer threads than PUBLISH_READERS_MAX */
@@ -126,19 +183,20 @@ batch_begin_reading(void *thread_arg)
 	}
 	own->n_in_turn = 0;
 	own->turn_us = 0;
+	if (own->limits_version != own->server->limits_version)
+		adopt_limits(own);
 	own->view = (struct query_view){
 		.version = publish_acquire(own->reader),
 		.keyring = publish_keyring(own->reader),
 		.now_s = clock_wall_ms() / 1000,
 		.client = &own->client,
+		.is_guarded = own->client.pace != NULL ||
+		    own->client.is_allowed != NULL,
 		.proof = &own->proof,
 	};
 	if (own->view.version != NULL)
 		own->view.signing = engine_signing(own->server->service.engine,
 		    own->view.version);
-	own->client.pace = rate_limit_is_on(own->server->rate_limit) ?
-	    client_pace :
-	    NULL;
 	if (own->cookie_day != cookie_last_day(own->view.now_s)) {
 		own->cookie_day = cookie_last_day(own->view.now_s);
 		cookie_keys_make(&own->cookie_keys,

@@ -53,7 +53,7 @@ is_same(const struct settings *a, const struct settings *b,
 	const char *field_a = (const char *)a + option->offset;
 	const char *field_b = (const char *)b + option->offset;
 
-	if (option_is_list(option->kind))
+	if (option_size(option->kind) == 0)
 		return is_same_list(a, b, option);
 	if (is_text(option->kind))
 		return strcmp(field_a, field_b) == 0;
@@ -75,7 +75,7 @@ copy(struct settings *now, const struct settings *loaded,
 	char *to = (char *)now + option->offset;
 	const char *from = (const char *)loaded + option->offset;
 
-	if (!option_is_list(option->kind)) {
+	if (option_size(option->kind) > 0) {
 		memcpy(to, from, option_size(option->kind));
 		return;
 	}

@@ -126,6 +126,8 @@ load_option(struct loader *loader, const struct option *option,
 		    key, value);
 		return;
 	}
+	if (option->kind == KIND_NETWORKS) /* even if the list is empty */
+		loader->settings.allow_query.is_set = true;
 	for (const yaml_node_item_t *item = value->data.sequence.items.start;
 	     item < value->data.sequence.items.top; item++)
 		set_value(loader, option, key,

@@ -39,7 +39,7 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 
 static const struct {
 	const char *expected;
-	size_t size; /* of the field; 0: a list */
+	size_t size; /* of the field; 0: a list of addresses */
 } kinds[] = {
 	[KIND_NAME] = { "a name of letters, digits, '-' and '_'",
 	    SIZE_OF(registrar) },
@@ -52,6 +52,8 @@ static const struct {
 	[KIND_SECONDARIES] = { "a list of addresses such as [127.0.0.1@5401]",
 	    0 },
 	[KIND_SOURCES] = { "a list of addresses such as [192.0.2.1]", 0 },
+	[KIND_NETWORKS] = { "a list of networks such as [192.0.2.0/24]",
+	    sizeof(struct network_acl) },
 	[KIND_COUNT] = { "a number", sizeof(unsigned) },
 	[KIND_SIZE] = { "a size such as 48M or 2G", sizeof(uint64_t) },
 	[KIND_TIME] = { "a time such as 10s or 500ms", sizeof(uint32_t) },
@@ -76,13 +78,12 @@ option_expected(enum option_kind kind)
 bool
 option_is_list(enum option_kind kind)
 {
-	return kinds[kind].size == 0;
+	return kinds[kind].size == 0 || kind == KIND_NETWORKS;
 }
 
 size_t
 option_size(enum option_kind kind)
 {
-	require(!option_is_list(kind));
 	return kinds[kind].size;
 }
 

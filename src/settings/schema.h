@@ -17,6 +17,7 @@ enum option_kind {
 	KIND_ADDRESSES,   /* list of struct net_address, and its length */
 	KIND_SECONDARIES, /* the same, each with an optional key name */
 	KIND_SOURCES,     /* as KIND_ADDRESSES, but without ports */
+	KIND_NETWORKS,    /* struct network_acl */
 	KIND_COUNT,       /* unsigned */
 	KIND_SIZE,        /* uint64_t bytes: 48M, 2G */
 	KIND_TIME,        /* uint32_t milliseconds: 10s, 500ms */
@@ -55,7 +56,7 @@ const char *option_expected(enum option_kind kind);
 /* Tell whether values of this kind are lists. */
 bool option_is_list(enum option_kind kind);
 
-/* Size of the field of a kind that is no list, bytes. */
+/* Size of the field of a kind, bytes; 0: it is a list of addresses. */
 size_t option_size(enum option_kind kind);
 
 /* Find an option. NULL: there is none with this path. */

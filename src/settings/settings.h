@@ -7,6 +7,7 @@
 
 #include "base/status.h"
 #include "net/net.h"
+#include "net/network.h"
 #include "registry/tries.h"
 #include "sys/log.h"
 
@@ -59,6 +60,8 @@ struct settings {
 	struct net_limits tcp;
 	unsigned rate_answers; /* in a second for one network; 0: no limit */
 	unsigned rate_slip;
+	unsigned rate_signatures; /* in a second for one network; 0: no limit */
+	struct network_acl allow_query;
 	bool is_sha1_allowed; /* for TSIG keys */
 	unsigned pool_low;    /* percent */
 	struct guesses_limit guesses;

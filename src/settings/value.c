@@ -226,6 +226,21 @@ add_secondary(struct settings *out, const struct option *option,
 	return OK;
 }
 
+static enum status
+add_network(struct network_acl *acl, const struct option *option,
+    const char *text, struct reason *reason)
+{
+	if (acl->n == NETWORK_ACL_MAX) {
+		reason_set(reason, "'%s': at most %d networks are possible",
+		    option->path, NETWORK_ACL_MAX);
+		return ERR_BAD_VALUE;
+	}
+	if (!network_parse(&acl->networks[acl->n], text))
+		return refuse(option, text, reason);
+	acl->n++;
+	return OK;
+}
+
 /* Set a log format or level, whose names are those of sys/log.h. */
 static enum status
 set_word(void *field, const struct option *option, const char *text,
@@ -311,6 +326,8 @@ value_set(struct settings *out, const struct option *option, const char *text,
 		return add_secondary(out, option, text, reason);
 	case KIND_SOURCES:
 		return add_source(out, option, text, reason);
+	case KIND_NETWORKS:
+		return add_network(field, option, text, reason);
 	case KIND_COUNT:
 	case KIND_SIZE:
 	case KIND_TIME:

@@ -12,8 +12,6 @@ src_libweb_a_SOURCES = \
 	src/web/http_head.h \
 	src/web/http_server.c \
 	src/web/http_server.h \
-	src/web/network.c \
-	src/web/network.h \
 	src/web/rdap.c \
 	src/web/rdap.h \
 	src/web/site.c \

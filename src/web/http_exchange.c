@@ -452,7 +452,8 @@ may_monitor(struct http_exchange *exchange)
 	    net_address_is_loopback(&exchange->client);
 
 	for (unsigned i = 0; i < web->n_monitors && !may; i++)
-		may = network_has(&web->monitors[i], &exchange->client);
+		may = network_has(&web->monitors[i],
+		    net_address_host(&exchange->client));
 	if (!may)
 		refuse(exchange, 403,
 		    "--metrics-for does not name your address.");

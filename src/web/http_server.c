@@ -177,10 +177,10 @@ on_event(struct bufferevent *end, short what, void *arg)
 static bool
 is_same_host(const struct net_address *a, const struct net_address *b)
 {
-	const struct network host = { *a,
-		a->storage.ss_family == AF_INET6 ? 56 : 32 };
+	const struct network host = network_of(a,
+	    a->storage.ss_family == AF_INET6 ? 56 : 32);
 
-	return network_has(&host, b);
+	return network_has(&host, net_address_host(b));
 }
 
 /* Find a connection of the host that has more than half of all places, by the

@@ -5,7 +5,7 @@
 #define WEB_WEB_H
 
 #include "net/net.h"
-#include "web/network.h"
+#include "net/network.h"
 #include "web/upstream.h"
 
 #include <event2/event.h>

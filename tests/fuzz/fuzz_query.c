@@ -134,6 +134,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		.pace = (data[0] & 64) != 0 ? client_slips : NULL };
 	struct query_view view = {
 		.client = &client,
+		.is_guarded = client.pace != NULL,
 		.keyring = (data[0] & 16) != 0 ? scene_keyring() : NULL,
 		.now_s = SCENE_NOW_S,
 		.version = (data[0] & 4) != 0 ? NULL :

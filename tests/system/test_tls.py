@@ -71,6 +71,18 @@ class Tls(unittest.TestCase):
     def tearDown(self):
         self.registrar.stop()
 
+    def test_costly_key_exchange(self):
+        """A stranger cannot choose a slow group for the handshake."""
+        def shake(curve):
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname = False
+            context.verify_mode = ssl.CERT_NONE
+            context.set_ecdh_curve(curve)
+            context.wrap_socket(socket.create_connection(
+                (bed.LOOPBACK, self.registrar.tls_port), bed.PATIENCE)).close()
+        shake("prime256v1")
+        self.assertRaises(ssl.SSLError, shake, "secp521r1")
+
     def kdig(self, pin, *words):
         return bed.run([bed.tool("kdig"), "@127.0.0.1", "-p",
                         str(self.registrar.tls_port), "+tls",

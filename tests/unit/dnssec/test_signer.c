@@ -48,10 +48,10 @@ sign(unsigned first, unsigned n, bool keeps)
 			.signature = signatures[i] };
 	}
 	memset(signatures, 0, sizeof signatures);
-	if (n == 1)
-		return signer_sign(&signer, jobs, n, keeps);
 	struct sign_batch batch = { .jobs = jobs, .n = n, .keeps = keeps };
 	signer_look_up(&signer, &batch);
+	if (n == 1)
+		return signer_end(&signer, &batch);
 	signer_begin(&signer, &batch);
 	assert_non_null(batch.work);
 	return signer_end(&signer, &batch);

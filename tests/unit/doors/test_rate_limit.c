@@ -6,6 +6,7 @@
 #include "doors/rate_limit.h"
 #include "net/net.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static struct rate_limit *limit;
@@ -47,12 +48,12 @@ rate_limit_count__above_the_limit__slips_and_drops(void **state)
 {
 	(void)state;
 	assert_false(rate_limit_is_on(limit));
-	rate_limit_set(limit, 3, 2);
+	rate_limit_set(limit, 3, 2, 0);
 	assert_true(rate_limit_is_on(limit));
 	assert_string_equal(count("192.0.2.1", 100, 8), "aaasdsds");
-	rate_limit_set(limit, 3, 0);
+	rate_limit_set(limit, 3, 0, 0);
 	assert_string_equal(count("192.0.2.1", 101, 6), "aaaddd");
-	rate_limit_set(limit, 3, 1);
+	rate_limit_set(limit, 3, 1, 0);
 	assert_string_equal(count("192.0.2.1", 102, 6), "aaasss");
 }
 
@@ -61,7 +62,7 @@ static void
 rate_limit_count__networks__count_apart(void **state)
 {
 	(void)state;
-	rate_limit_set(limit, 1, 0);
+	rate_limit_set(limit, 1, 0, 0);
 	assert_string_equal(count("192.0.2.1", 100, 1), "a");
 	assert_string_equal(count("192.0.2.254", 100, 1), "d");
 	assert_string_equal(count("192.0.3.1", 100, 1), "a");
@@ -76,11 +77,62 @@ static void
 rate_limit_count__clock_goes_back__still_limits(void **state)
 {
 	(void)state;
-	rate_limit_set(limit, 2, 0);
+	rate_limit_set(limit, 2, 0, 0);
 	assert_string_equal(count("192.0.2.1", 100, 3), "aad");
 	assert_string_equal(count("192.0.2.1", 99, 1), "d");
 	assert_string_equal(count("192.0.2.1", 100, 1), "d");
 	assert_string_equal(count("192.0.2.1", 50, 3), "aad");
+}
+
+/* Ask for many signatures. @return how many are granted. */
+static unsigned
+sign(const char *host, bool is_proven, uint64_t now_s)
+{
+	struct net_address address;
+	unsigned n = 0;
+
+	assert_true(net_address_parse_host(&address, host, strlen(host)));
+	const struct client_key key = client_key_of(&address.storage);
+	for (unsigned i = 0; i < 1000; i++)
+		n += rate_limit_sign(limit, &key, is_proven, now_s);
+	return n;
+}
+
+/* Rule: a /24 or /48 gets a burst of signatures, and then the rate. Neither a
+ * clock that is set back nor a lower rate shuts it out. */
+static void
+rate_limit_sign__one_network__burst_then_rate(void **state)
+{
+	(void)state;
+	assert_int_equal(sign("192.0.2.1", true, 100), 1000);
+	rate_limit_set(limit, 0, 0, 3);
+	assert_int_equal(sign("192.0.2.1", true, 100), 3 * RATE_BURST_S);
+	assert_int_equal(sign("192.0.2.2", true, 102), 3 * 2);
+	assert_int_equal(sign("192.0.2.1", true, 101), 0);
+	assert_int_equal(sign("192.0.2.1", true, 50), 3 * RATE_BURST_S);
+	rate_limit_set(limit, 0, 0, 1);
+	assert_int_equal(sign("192.0.2.1", true, 50), RATE_BURST_S);
+	assert_int_equal(sign("2001:db8:1:100::1", true, 50), RATE_BURST_S);
+	assert_int_equal(sign("2001:db8:1:200::1", true, 50), 0);
+	assert_int_equal(sign("2001:db8:2::1", true, 50), RATE_BURST_S);
+}
+
+/* Rule: forged addresses get few signatures however many there are, and spend
+ * none of those that their owners get with a proof. */
+static void
+rate_limit_sign__forged_addresses__victim_served(void **state)
+{
+	char host[32];
+	unsigned n = 0;
+
+	(void)state;
+	rate_limit_set(limit, 0, 0, 1);
+	for (unsigned i = 0; i < 20; i++) {
+		snprintf(host, sizeof host, "192.0.%u.1", i);
+		n += sign(host, false, 100);
+	}
+	assert_int_equal(n, RATE_UNPROVEN_FACTOR * RATE_BURST_S);
+	assert_int_equal(sign("192.0.2.1", true, 100), RATE_BURST_S);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -127,6 +179,8 @@ main(void)
 		TEST(rate_limit_count__above_the_limit__slips_and_drops),
 		TEST(rate_limit_count__networks__count_apart),
 		TEST(rate_limit_exempt__replayed__not_again),
+		TEST(rate_limit_sign__one_network__burst_then_rate),
+		TEST(rate_limit_sign__forged_addresses__victim_served),
 		TEST(rate_limit_count__clock_goes_back__still_limits),
 	};
 

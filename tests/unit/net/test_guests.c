@@ -61,11 +61,58 @@ guests_replaced__many_networks_of_one_site__its_oldest(void **state)
 	assert_ptr_equal(guests_replaced(&guests, GUEST_SPEAKING), &one[2]);
 }
 
+/* Try n handshakes from one /48, each from another /56. @return how many may
+ * begin. */
+static unsigned
+shake(uint8_t site, enum guest_class class_, uint64_t now_ms, unsigned n)
+{
+	struct guest guest = { .key = { { site } } };
+	unsigned n_begun = 0;
+
+	for (unsigned i = 0; i < n; i++) {
+		guest.key.bytes[6] = (uint8_t)i;
+		n_begun += guests_may_shake(&guests, &guest, class_, now_ms);
+	}
+	return n_begun;
+}
+
+/* Rule: a flood from one network leaves handshakes for the others, and is
+ * forgotten in the next second. */
+static void
+guests_may_shake__one_network_floods__others_served(void **state)
+{
+	(void)state;
+	guests_init(&guests);
+	assert_int_equal(shake(1, GUEST_SPEAKING, 5000, 9999), GUEST_SHAKES);
+	assert_int_equal(shake(2, GUEST_SPEAKING, 5999, 99), GUEST_SITE_SHAKES);
+	assert_int_equal(shake(1, GUEST_SPEAKING, 6000, 9999), GUEST_SHAKES);
+}
+
+/* Rule: all strangers together are limited, and take nothing from expected
+ * guests, who have a limit of their own. */
+static void
+guests_may_shake__many_networks_flood__expected_served(void **state)
+{
+	unsigned n = 0;
+
+	(void)state;
+	guests_init(&guests);
+	for (uint8_t site = 1; site < 200; site++)
+		n += shake(site, GUEST_SPEAKING, 5000, 10);
+	assert_int_equal(n, 2 * GUEST_SHAKES);
+	assert_int_equal(shake(1, GUEST_EXPECTED, 5000, 9999),
+	    GUEST_EXPECTED_FACTOR * GUEST_SHAKES);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(guests_replaced__places_left__none),
+		cmocka_unit_test(
+		    guests_may_shake__one_network_floods__others_served),
+		cmocka_unit_test(
+		    guests_may_shake__many_networks_flood__expected_served),
 		cmocka_unit_test(
 		    guests_replaced__one_network_has_most__its_oldest),
 		cmocka_unit_test(

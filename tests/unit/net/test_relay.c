@@ -21,6 +21,20 @@
 static struct temp_dir dir;
 static struct tls tls; /* of both ends */
 
+bool __real_guests_may_shake(struct guests *guests, const struct guest *guest,
+    enum guest_class class_, uint64_t now_ms);
+bool __wrap_guests_may_shake(struct guests *guests, const struct guest *guest,
+    enum guest_class class_, uint64_t now_ms);
+
+/* For the limit on handshakes, time stands still. */
+bool
+__wrap_guests_may_shake(struct guests *guests, const struct guest *guest,
+    enum guest_class class_, uint64_t now_ms)
+{
+	(void)now_ms;
+	return __real_guests_may_shake(guests, guest, class_, 0);
+}
+
 static void *
 thread_start(void *arg, unsigned thread)
 {
@@ -226,6 +240,25 @@ net_start_tls__silent_clients__harmless(void **state)
 	net_stop(net);
 }
 
+/* Rule: a stranger's handshakes are limited; a known client's go on. */
+static void
+net_start_tls__many_handshakes__only_strangers_refused(void **state)
+{
+	struct net *net = start(&defaults);
+	const struct net_address address = net_bound_tls(net, 0);
+	struct link link;
+
+	(void)state;
+	for (int i = 0; i <= GUEST_SHAKES + 1; i++) {
+		if (i > GUEST_SHAKES)
+			net_trust(net, &address, 1);
+		raw_peer_begin(&link, &tls, &address);
+		assert_int_equal(raw_peer_shake(&link), i != GUEST_SHAKES);
+		link_close(&link);
+	}
+	net_stop(net);
+}
+
 static int
 set_up(void **state)
 {
@@ -276,6 +309,8 @@ net_start_tls__many_refused__few_descriptors(void **state)
 	(void)state;
 	SLOW_TEST();
 	assert_non_null(links);
+	const struct net_address own = net_bound_tls(net, 0);
+	net_trust(net, &own, 1); /* a stranger gets fewer handshakes */
 	for (int i = 0; i < N; i++)
 		dial(&links[i], net);
 	assert_in_range(open_files(), before + N,
@@ -294,6 +329,8 @@ main(void)
 		cmocka_unit_test(net_start_tls__many_long__all_answered),
 		cmocka_unit_test(net_start_tls__half_closed__answered),
 		cmocka_unit_test(net_start_tls__idle__ended),
+		cmocka_unit_test(
+		    net_start_tls__many_handshakes__only_strangers_refused),
 		cmocka_unit_test(net_stop__tls_client__answered),
 		cmocka_unit_test(net_start_tls__silent_clients__harmless),
 		cmocka_unit_test(net_start_tls__many_refused__few_descriptors),

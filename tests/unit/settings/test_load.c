@@ -124,6 +124,12 @@ static const struct {
 	    "      | ^^^^^\n"
 	    "f: error: 'state' is missing: directory with the state of "
 	    "the registrar\n" },
+	/* a network with too many bits */
+	{ HEAD "allow-query: [10.0.0.0/33]\n",
+	    "f:5:15: error: 'allow-query': expected a list of networks such as "
+	    "[192.0.2.0/24], found '10.0.0.0/33'\n"
+	    "    5 | allow-query: [10.0.0.0/33]\n"
+	    "      |               ^^^^^^^^^^^\n" },
 	/* an option of another group */
 	{ HEAD "dns: [1]\n",
 	    "f:5:1: error: unknown option 'dns'; did you mean 'listen.dns'?\n"

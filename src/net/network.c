@@ -1,0 +1,72 @@
+/*
+ * Reads and compares networks. See network.h.
+ */
+#include "net/network.h"
+
+#include "base/mix.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct network
+network_of(const struct net_address *address, unsigned bits)
+{
+	const struct blob host = net_address_host(address);
+	struct network network = { .len = (uint8_t)host.len,
+		.bits = (uint8_t)bits };
+
+	memcpy(network.bytes, host.data, host.len);
+	return network;
+}
+
+bool
+network_parse(struct network *out, const char *text)
+{
+	size_t len = strcspn(text, "/");
+	struct net_address address;
+	char *end = NULL;
+
+	if (!net_address_parse_host(&address, text, len))
+		return false;
+	*out = network_of(&address,
+	    8 * (unsigned)net_address_host(&address).len);
+	if (text[len] == '\0')
+		return true;
+	const char *digits = text + len + 1;
+	unsigned long bits = strtoul(digits, &end, 10);
+	if (*digits < '0' || *digits > '9' || *end != '\0' || bits > out->bits)
+		return false;
+	out->bits = (uint8_t)bits;
+	return true;
+}
+
+bool
+network_has(const struct network *network, struct blob host)
+{
+	const uint8_t *own = network->bytes;
+	unsigned whole = network->bits / 8u;
+	unsigned rest = network->bits % 8u;
+
+	return network->len == host.len && memcmp(own, host.data, whole) == 0 &&
+	    (rest == 0 || (own[whole] ^ host.data[whole]) >> (8 - rest) == 0);
+}
+
+bool
+network_acl_has(const struct network_acl *acl, struct blob host)
+{
+	for (unsigned i = 0; i < acl->n; i++) {
+		if (network_has(&acl->networks[i], host))
+			return true;
+	}
+	return false;
+}
+
+uint64_t
+network_host_hash(const struct net_address *address, uint64_t seed)
+{
+	struct blob host = net_address_host(address);
+
+	if (host.len > 56 / 8)
+		host.len = 56 / 8;
+	return mix_bytes(seed, host);
+}
