@@ -377,3 +377,19 @@ packed_close(struct packed_reader *file)
 	ZSTD_freeDCtx(file->zstd);
 	free(file);
 }
+
+/* --- in memory */
+
+bool
+packed_compress(void *out, size_t cap, size_t *len, struct blob data)
+{
+	*len = ZSTD_compress(out, cap, data.data, data.len, LEVEL);
+	return !ZSTD_isError(*len);
+}
+
+bool
+packed_expand(void *out, size_t cap, size_t *len, struct blob data)
+{
+	*len = ZSTD_decompress(out, cap, data.data, data.len);
+	return !ZSTD_isError(*len);
+}

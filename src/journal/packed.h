@@ -11,6 +11,7 @@
 #ifndef JOURNAL_PACKED_H
 #define JOURNAL_PACKED_H
 
+#include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
 #include "sys/file.h"
@@ -93,5 +94,14 @@ MUST_CHECK enum status packed_read(struct packed_reader *file, void *data,
 
 /* Close the file, and free `file`. */
 void packed_close(struct packed_reader *file);
+
+/* Compress data in memory. @param len out: bytes at `out`.
+ * @return false: they need more than `cap` bytes, or memory is short. */
+MUST_CHECK bool packed_compress(void *out, size_t cap, size_t *len,
+    struct blob data);
+
+/* The reverse. @return as packed_compress; false also for damaged data. */
+MUST_CHECK bool packed_expand(void *out, size_t cap, size_t *len,
+    struct blob data);
 
 #endif

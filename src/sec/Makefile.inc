@@ -2,6 +2,8 @@ noinst_LIBRARIES += src/libsec.a
 src_libsec_a_SOURCES = \
 	src/sec/cookie_keys.c \
 	src/sec/cookie_keys.h \
+	src/sec/envelope.c \
+	src/sec/envelope.h \
 	src/sec/hash.c \
 	src/sec/hash.h \
 	src/sec/hasher.c \

@@ -2,8 +2,8 @@
 #include "service/service.h"
 
 #include "base/xalloc.h"
+#include "registry/backup_key.h"
 #include "sec/sec.h"
-#include "state/snapshot_file.h"
 #include "sys/file.h"
 
 #include <stdio.h>
@@ -11,7 +11,7 @@
 #include <string.h>
 
 static enum status
-send_files(const char *state, snapshot_put_fn *put, void *put_arg,
+send_files(const char *state, struct backup_sender *sender,
     struct reason *reason)
 {
 	uint8_t *body = xmalloc(PEER_BODY_MAX);
@@ -30,7 +30,7 @@ send_files(const char *state, snapshot_put_fn *put, void *put_arg,
 		status = file_load(path, body + head, PEER_BODY_MAX - head,
 		    &len, reason);
 		if (status == OK)
-			status = put(put_arg, PEER_FILE,
+			status = backup_sender_put(sender, PEER_FILE,
 			    (struct blob){ body, head + len }, reason);
 		sec_wipe(body, head + len);
 	}
@@ -38,10 +38,34 @@ send_files(const char *state, snapshot_put_fn *put, void *put_arg,
 	return status;
 }
 
+static enum status
+create_sender(struct backup_sender **out, struct service *service,
+    const struct backup_order *order, struct reason *reason)
+{
+	struct arena arena;
+	struct node node;
+
+	arena_init(&arena);
+	enum status status = service_get(service, backup_key_owner, &arena,
+	    &node);
+	const uint8_t *key = status == OK ? backup_key_read(node.rrsets) : NULL;
+	if (key != NULL) {
+		status = backup_sender_create(out, order, key, reason);
+	} else {
+		reason_set(reason,
+		    "the public key for backups cannot be read: run 'e164ctl "
+		    "check', then 'e164ctl backup rekey'");
+		status = status == OK ? ERR_DAMAGED : status;
+	}
+	arena_fini(&arena);
+	return status;
+}
+
 enum status
-service_backup(struct service *service, snapshot_put_fn *put, void *put_arg,
+service_backup(struct service *service, const struct backup_order *order,
     struct reason *reason)
 {
+	struct backup_sender *sender = NULL;
 	struct engine_status now;
 
 	engine_thread_status(service->writer, &now);
@@ -64,8 +88,15 @@ service_backup(struct service *service, snapshot_put_fn *put, void *put_arg,
 		.slot = now.slot_applied,
 		.n_nodes = now.usage.names,
 	};
-	enum status status = send_files(service->settings->state, put, put_arg,
-	    reason);
-	return status == OK ? snapshot_send(&source, put, put_arg, reason) :
-			      status;
+	enum status status = create_sender(&sender, service, order, reason);
+	if (status != OK)
+		return status;
+	status = send_files(service->settings->state, sender, reason);
+	if (status == OK)
+		status = snapshot_send(&source, backup_sender_put, sender,
+		    reason);
+	if (status == OK)
+		status = backup_sender_finish(sender, !now.has_quorum, reason);
+	backup_sender_destroy(sender);
+	return status;
 }

@@ -21,6 +21,7 @@
 #include "service/publish.h"
 #include "service/reload.h"
 #include "service/scrubber.h"
+#include "state/backup_file.h"
 #include "state/snapshot_send.h"
 #include "state/key_use.h"
 #include "xfr/feed.h"
@@ -114,10 +115,10 @@ uint64_t service_past_last(struct service *service);
 struct history_source service_history(struct service *service);
 struct feed_source service_feed(struct service *service);
 
-/* Give the frames of a backup to `put` (state/snapshot_file.h).
- * @return OK; what `put` returned; others with reason. */
+/* Send a backup, encrypted to the cluster's public key.
+ * @return OK; what order->put returned; others with reason. */
 MUST_CHECK enum status service_backup(struct service *service,
-    snapshot_put_fn *put, void *put_arg, struct reason *reason);
+    const struct backup_order *order, struct reason *reason);
 
 /* Get the status as of the last decision. */
 void service_status(struct service *service, struct engine_status *out);

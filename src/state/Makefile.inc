@@ -1,5 +1,7 @@
 noinst_LIBRARIES += src/libstate.a
 src_libstate_a_SOURCES = \
+	src/state/backup_file.c \
+	src/state/backup_file.h \
 	src/state/cut_list.c \
 	src/state/cut_list.h \
 	src/state/identity.c \

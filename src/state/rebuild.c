@@ -6,7 +6,7 @@
 #include "state/rebuild.h"
 
 #include "sec/hash.h"
-#include "state/snapshot_file.h"
+#include "state/backup_file.h"
 #include "state/replica.h"
 #include "state/state_dir.h"
 #include "sys/file.h"
@@ -199,7 +199,8 @@ on_slot(void *arg, const struct changeset_header *header,
 }
 
 enum status
-rebuild_fill(struct store *store, const char *path, struct reason *reason)
+rebuild_fill(struct store *store, const char *path,
+    const struct envelope_key *key, struct reason *reason)
 {
 	struct filling filling = { .store = store };
 	const struct whole_sink state = { .arg = &filling,
@@ -209,7 +210,9 @@ rebuild_fill(struct store *store, const char *path, struct reason *reason)
 		.slot = on_slot };
 	struct snapshot_sink sink = { .state = &state };
 
-	enum status status = snapshot_file_read(path, &sink, reason);
+	enum status status = key != NULL ?
+	    backup_file_read(path, key, &sink, reason) :
+	    snapshot_file_read(path, &sink, reason);
 	/* A snapshot without changesets has its digest at the end only. */
 	filling.at.digest = sink.digest;
 	end_names(&filling);
@@ -233,7 +236,7 @@ fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
 	if (file_is_missing(path))
 		return ERR_NOT_FOUND;
 	rebuild->progress(rebuild->arg, "making the store from the snapshot");
-	enum status status = rebuild_fill(replica->store, path, reason);
+	enum status status = rebuild_fill(replica->store, path, NULL, reason);
 	if (status == OK)
 		replica->at = store_position(replica->store);
 	return rebuild_note(rebuild, status);

@@ -59,12 +59,15 @@ enum status rebuild_note(const struct rebuild *rebuild, enum status status);
 MUST_CHECK enum status rebuild_store(struct rebuild *rebuild,
     struct reason *reason);
 
+struct envelope_key;
+
 /*
  * Fill an empty store from a snapshot or a backup.
- * @return OK; as snapshot_file_read: close the store; the next store_open
+ * @param key of the backup; NULL: the file is a snapshot.
+ * @return OK; as backup_file_read: close the store; the next store_open
  * empties it.
  */
 MUST_CHECK enum status rebuild_fill(struct store *store, const char *path,
-    struct reason *reason);
+    const struct envelope_key *key, struct reason *reason);
 
 #endif

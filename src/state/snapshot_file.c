@@ -8,7 +8,6 @@
 #include "base/xalloc.h"
 #include "journal/packed.h"
 #include "sec/hash.h"
-#include "sec/sec.h"
 #include "state/identity.h"
 #include "state/receipts.h"
 
@@ -16,10 +15,11 @@
 #include <string.h>
 
 enum {
-	LABEL_LEN = 512,
+	LABEL_LEN = SNAPSHOT_LABEL_LEN,
 	LABEL_HASHED = LABEL_LEN - HASH_LEN,
+	LABEL_KEY_AT = 440,
 	MAGIC_LEN = 7,
-	SNAPSHOT_VERSION = 2,
+	SNAPSHOT_VERSION = 3,
 	MARK_LEN = 1024 * 1024, /* bytes between two marks, which a process
 	                         * that is killed may lose */
 };
@@ -31,8 +31,8 @@ static const char magic[MAGIC_LEN + 1] = "e164snp";
 
 struct snapshot_file {
 	const char *path;
-	struct packed_writer *writer;
-	struct snapshot_sink *sink; /* NULL: none */
+	struct packed_writer *writer; /* NULL: it only verifies */
+	struct snapshot_sink *sink;   /* NULL: none */
 	unsigned files; /* a bit for each of snapshot_files that has come */
 	struct identity identity;
 	struct whole whole;
@@ -40,7 +40,6 @@ struct snapshot_file {
 	struct arena passed;
 	uint64_t n_nodes; /* that will come, as the sender says */
 	size_t unmarked;  /* bytes since the last mark */
-	bool lacks_quorum;
 };
 
 static struct snapshot_file *
@@ -57,6 +56,12 @@ file_make(const char *path, struct packed_writer *writer,
 	whole_init(&file->whole, &hash_ops_sodium,
 	    sink != NULL ? sink->state : NULL, &file->kept, &file->passed);
 	return file;
+}
+
+struct snapshot_file *
+snapshot_file_verifier(const char *name, struct snapshot_sink *sink)
+{
+	return file_make(name, NULL, sink);
 }
 
 static void
@@ -126,29 +131,44 @@ take_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
 	return status;
 }
 
-/* Make the label that belongs to the frames. */
-static void
-make_label(uint8_t out[LABEL_LEN], const struct snapshot_file *file,
-    uint64_t made_s)
+enum status
+snapshot_file_describe(const struct snapshot_file *file,
+    struct snapshot_label *label, struct reason *reason)
 {
-	const struct dname *zone = &file->identity.zone;
-	struct writer w = writer_make(out, LABEL_HASHED);
-	struct pull_state at = file->whole.at;
+	if (!snapshot_file_is_whole(file))
+		return damaged(file->path, "it ends too early", reason);
+	label->at = file->whole.at;
+	label->at.n_nodes = file->whole.n_nodes;
+	label->n_receipts = file->whole.n_receipts;
+	label->registry = identity_registry(file->identity.group);
+	label->zone = file->identity.zone;
+	if (file->sink != NULL)
+		file->sink->digest = file->whole.digest;
+	return OK;
+}
+
+void
+snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
+    const struct snapshot_label *label)
+{
+	struct writer w = writer_make(out, LABEL_KEY_AT);
 	struct hash hash;
 
-	at.n_nodes = file->whole.n_nodes;
 	memset(out, 0, LABEL_LEN);
 	write_bytes(&w, magic, MAGIC_LEN);
 	write_u8(&w, SNAPSHOT_VERSION);
-	write_u64(&w, made_s);
-	pull_state_write(&w, &at);
-	write_u64(&w, file->whole.n_receipts);
-	write_u64(&w, identity_registry(file->identity.group));
-	write_u8(&w, file->lacks_quorum);
-	write_u8(&w, zone->n_digits);
-	write_u8(&w, zone->len);
-	write_bytes(&w, zone->bytes, zone->len);
+	write_u64(&w, label->made_s);
+	pull_state_write(&w, &label->at);
+	write_u64(&w, label->n_receipts);
+	write_u64(&w, label->registry);
+	write_u8(&w, label->lacks_quorum);
+	write_u8(&w, label->zone.n_digits);
+	write_u8(&w, label->zone.len);
+	write_bytes(&w, label->zone.bytes, label->zone.len);
 	ensure(!w.bad);
+	w = writer_make(out + LABEL_KEY_AT, LABEL_HASHED - LABEL_KEY_AT);
+	write_u64(&w, label->key_id);
+	write_bytes(&w, label->checksum.bytes, HASH_LEN);
 	hash_ops_sodium.blake2b(&hash, out, LABEL_HASHED);
 	memcpy(out + LABEL_HASHED, hash.bytes, HASH_LEN);
 }
@@ -189,6 +209,9 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 	zone->n_digits = read_u8(&r);
 	zone->len = read_u8(&r);
 	memcpy(zone->bytes, r.pos, zone->len);
+	r = reader_make(label + LABEL_KEY_AT, LABEL_HASHED - LABEL_KEY_AT);
+	out->key_id = read_u64(&r);
+	memcpy(out->checksum.bytes, r.pos, HASH_LEN);
 	if (status != OK ||
 	    (zone->len > 0 &&
 		(2 * zone->n_digits >= zone->len ||
@@ -237,18 +260,15 @@ read_frames(struct packed_reader *packed, const char *path,
 		if (status == OK)
 			status = take(arg, head.type,
 			    (struct blob){ body, got }, reason);
-		if (head.type == PEER_FILE)
-			sec_wipe(body, head.len);
 	}
 	free(body);
 	return status;
 }
 
-static enum status
-take_read(void *arg, enum peer_frame type, struct blob body,
-    struct reason *reason)
+enum status
+snapshot_file_take(struct snapshot_file *file, enum peer_frame type,
+    struct blob body, struct reason *reason)
 {
-	struct snapshot_file *file = arg;
 	const struct snapshot_sink *sink = file->sink;
 
 	if (sink != NULL && sink->must_end != NULL && sink->must_end(sink->arg))
@@ -257,6 +277,13 @@ take_read(void *arg, enum peer_frame type, struct blob body,
 	return status == ERR_MALFORMED || status == ERR_DIVERGED ?
 	    damaged(file->path, reason->text, reason) :
 	    status;
+}
+
+static enum status
+take_read(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	return snapshot_file_take(arg, type, body, reason);
 }
 
 enum status
@@ -276,14 +303,11 @@ snapshot_file_read(const char *path, struct snapshot_sink *sink,
 	struct snapshot_file *file = file_make(path, NULL, sink);
 	status = read_frames(packed, path, take_read, file, reason);
 	packed_close(packed);
-	if (status == OK && !snapshot_file_is_whole(file))
-		status = damaged(path, "it ends too early", reason);
-	file->lacks_quorum = label.lacks_quorum;
-	make_label(wanted, file, label.made_s);
+	if (status == OK)
+		status = snapshot_file_describe(file, &label, reason);
+	snapshot_label_write(wanted, &label);
 	if (status == OK && memcmp(found, wanted, LABEL_LEN) != 0)
 		status = damaged(path, "it has another file's label", reason);
-	if (sink != NULL)
-		sink->digest = file->whole.digest;
 	file_free(file);
 	return status;
 }
@@ -393,12 +417,6 @@ snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
 	*of = file->n_nodes > *n ? file->n_nodes : *n;
 }
 
-void
-snapshot_file_lacks_quorum(struct snapshot_file *file)
-{
-	file->lacks_quorum = true;
-}
-
 bool
 snapshot_file_is_whole(const struct snapshot_file *file)
 {
@@ -409,17 +427,17 @@ enum status
 snapshot_file_finish(struct snapshot_file *file, uint64_t made_s,
     struct reason *reason)
 {
-	uint8_t label[LABEL_LEN];
+	struct snapshot_label label = { .made_s = made_s };
+	uint8_t bytes[LABEL_LEN];
 	uint64_t len = 0;
 
-	if (!snapshot_file_is_whole(file)) {
-		enum status status = damaged(file->path, "it ends too early",
-		    reason);
+	enum status status = snapshot_file_describe(file, &label, reason);
+	if (status != OK) {
 		snapshot_file_discard(file);
 		return status;
 	}
-	make_label(label, file, made_s);
-	enum status status = packed_finish(file->writer, label, &len, reason);
+	snapshot_label_write(bytes, &label);
+	status = packed_finish(file->writer, bytes, &len, reason);
 	file_free(file);
 	return status;
 }
@@ -427,7 +445,8 @@ snapshot_file_finish(struct snapshot_file *file, uint64_t made_s,
 void
 snapshot_file_discard(struct snapshot_file *file)
 {
-	packed_discard(file->writer);
+	if (file->writer != NULL)
+		packed_discard(file->writer);
 	file_free(file);
 }
 

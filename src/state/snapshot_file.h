@@ -1,15 +1,15 @@
 /*
  * A snapshot in a file: the frames of peer/whole.h, compressed
- * (journal/packed.h). One format serves three purposes:
+ * (journal/packed.h). One format serves two purposes:
  *
  *	<state>/snapshot          with the journal after it, rebuilds the store
  *	<state>/snapshot.fetched  from a peer; the next start adopts it
- *	a backup                  also has the registrar's identity and secrets
  *
- * A backup begins with a FILE frame for each of snapshot_files: the length of
- * the name (1 byte), the name, the content. The label has 512 bytes:
+ * A backup (state/backup_file.h) has the same label and frames, but encrypts
+ * the frames. It begins with a FILE frame for each of snapshot_files: the
+ * length of the name (1 byte), the name, the content. The label has 512 bytes:
  *
- *	  0   8  "e164snp", then the version, 2
+ *	  0   8  "e164snp", then the version, 3
  *	  8   8  when it was made, seconds since 1970
  *	 16  92  the last STATE (peer/pull.h), with the exact number of names
  *	108   8  number of receipts
@@ -18,6 +18,8 @@
  *	125   1  digits of the zone's prefix
  *	126   1  length of the zone's name, 0 unless it is a backup; then
  *	         the name in wire form, then zeros
+ *	440   8  of a backup: the id of its key (sec/envelope.h)
+ *	448  32  of a backup: the checksum of its data
  *	480  32  BLAKE2b-256 of the bytes before
  *
  * Writer and reader verify each frame and the digest of the state, and a file
@@ -41,6 +43,8 @@
  * list ends with NULL. */
 extern const char *const snapshot_files[];
 
+enum { SNAPSHOT_LABEL_LEN = 512 };
+
 struct snapshot_label {
 	uint64_t made_s;
 	struct pull_state at;
@@ -48,6 +52,8 @@ struct snapshot_label {
 	uint64_t registry;
 	bool lacks_quorum; /* so the cluster may have had later slots */
 	struct dname zone; /* len 0: it is no backup */
+	uint64_t key_id;
+	struct hash checksum;
 };
 
 struct snapshot_file;
@@ -76,9 +82,6 @@ MUST_CHECK enum status snapshot_file_put(void *arg, enum peer_frame type,
 /* How many names the file has, and about how many it will have. */
 void snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
     uint64_t *of);
-
-/* Note in the label that the registrar had no quorum. */
-void snapshot_file_lacks_quorum(struct snapshot_file *file);
 
 /* Whether it has the last frame. */
 bool snapshot_file_is_whole(const struct snapshot_file *file);
@@ -126,5 +129,27 @@ MUST_CHECK enum status snapshot_file_read(const char *path,
  * verified. @return OK; ERR_NOT_FOUND, ERR_DAMAGED, ERR_IO with reason. */
 MUST_CHECK enum status snapshot_file_read_receipts(const char *path,
     struct receipts *receipts, struct reason *reason);
+
+/* --- frames that are stored in another way */
+
+/* Begin to verify frames. End with snapshot_file_discard.
+ * @param name for errors. @param sink NULL: none. */
+struct snapshot_file *snapshot_file_verifier(const char *name,
+    struct snapshot_sink *sink);
+
+/* Verify the next frame, and pass it to the sink.
+ * @return OK; ERR_DAMAGED, ERR_NEWER with reason; what the sink returned. */
+MUST_CHECK enum status snapshot_file_take(struct snapshot_file *file,
+    enum peer_frame type, struct blob body, struct reason *reason);
+
+/* After the last frame, set the fields of a label that follow from the frames,
+ * and the digest of the sink.
+ * @return OK; ERR_DAMAGED with reason: frames are missing. */
+MUST_CHECK enum status snapshot_file_describe(const struct snapshot_file *file,
+    struct snapshot_label *label, struct reason *reason);
+
+/* Encode a label. */
+void snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
+    const struct snapshot_label *label);
 
 #endif

@@ -277,6 +277,7 @@ class Registrar:
         self.name = name
         self.directory = directory or scratch()
         self.state = os.path.join(self.directory, "state")
+        self.backup_key = os.path.join(self.directory, "backup.key")
         self.config = os.path.join(self.directory, "e164.yaml")
         self.log = os.path.join(self.directory, "log")
         self.port = free_port()
@@ -299,7 +300,14 @@ class Registrar:
                     *map(str, words)], timeout, expect, **kwargs)
 
     def init(self, *words, expect=0):
-        return self.ctl("init", "--zone", self.zone, *words, expect=expect)
+        done = self.ctl("init", "--zone", self.zone, *words, expect=expect)
+        if done.returncode == 0:
+            self.move_backup_key()
+        return done
+
+    def move_backup_key(self):
+        """As init tells the operator; `check` warns until then."""
+        shutil.move(os.path.join(self.state, "backup.key"), self.backup_key)
 
     def launch(self):
         """Start without waiting."""

@@ -206,6 +206,7 @@ class Examples(unittest.TestCase):
         block = "".join(literals("e164ctl.8"))
         self.assertEqual(block.splitlines(), lines)
         self.run_line(lines.pop(0))
+        self.registrar.move_backup_key()
         self.run_line("e164d --config r1.yaml &")
         self.run_line("e164ctl --config r1.yaml wait")
         self.registrar.child = self.children[0]

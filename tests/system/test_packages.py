@@ -183,6 +183,8 @@ class CleanRoot(unittest.TestCase):
         self.sh("systemctl enable --now e164d e164d-backup.timer e164-web "
                 "e164-notify")
         # Type=notify: it serves when the command returns.
+        self.assertIn("backup.key", self.sh("e164ctl check", 1))
+        self.sh("mv /var/lib/e164d/backup.key /root")
         self.assertIn("no backup has succeeded", self.sh("e164ctl check", 1))
         self.sh("systemctl start e164d-backup; e164ctl check; "
                 "e164ctl dnssec enable")
@@ -279,7 +281,7 @@ class CleanRoot(unittest.TestCase):
                 "install -d -o e164d -g e164d -m 700 /srv/e164d; "
                 f"sed -i 's#^state: .*#state: /srv/e164d#' {SETTINGS}; "
                 "sudo -u e164d e164ctl backup restore /var/backups/e164d "
-                "--as-only-member")
+                "--as-only-member --private-key - </root/backup.key")
         self.sh("systemctl start e164d", 1)
         self.soon("journalctl -u e164d | grep ReadWritePaths")
         self.edit_unit("e164d", "doc/operations.md")

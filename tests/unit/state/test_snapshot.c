@@ -222,7 +222,7 @@ snapshot_send__one_frame_each_time__same_events(void **state)
 		assert_in_range(n, 0, 40);
 	}
 	assert_true(n_resumed >= 3);
-	assert_int_equal(rebuild_fill(receiver, path, &reason), OK);
+	assert_int_equal(rebuild_fill(receiver, path, NULL, &reason), OK);
 	assert_int_equal(store_last_slot(receiver), at.slot);
 	assert_true(blob_equal(all_events(receiver), all_events(sender)));
 	store_close(receiver);
