@@ -99,30 +99,22 @@ get_count(struct user_queue *queue, uint64_t key)
 	return count;
 }
 
-/* @param tries those that bring no pause. */
-static void
-count_try(struct count *count, uint32_t tries, uint64_t now_ms)
+void
+user_queue_charge(struct user_queue *queue, const struct client_key *client,
+    uint64_t now_ms)
 {
 	uint32_t day = (uint32_t)(now_ms / DAY_MS);
-	uint32_t minute = (uint32_t)(now_ms / MINUTE_MS);
-	uint32_t forgiven = (day - count->day) * (tries / FORGIVE_DAYS);
 
-	count->wrong -= forgiven < count->wrong ? forgiven : count->wrong;
-	count->day = day;
-	if (++count->wrong >= tries)
-		count->until_ms = now_ms +
-		    tries_pause_ms(count->wrong - tries + 1, DAY_MS);
-	count->recent = count->minute == minute ? count->recent + 1 : 1;
-	count->minute = minute;
-}
-
-void
-user_queue_right(struct user_queue *queue, const struct client_key *client)
-{
 	for (unsigned level = 0; level < LEVELS; level++) {
 		struct count *count = get_count(queue, key_of(client, level));
-		count->wrong -= count->wrong > 0;
-		count->until_ms = 0; /* there was no pause before this try */
+		uint32_t tries = levels[level].tries;
+		uint32_t forgiven = (day - count->day) * (tries / FORGIVE_DAYS);
+		count->wrong -= forgiven < count->wrong ? forgiven :
+							  count->wrong;
+		count->day = day;
+		if (++count->wrong >= tries)
+			count->until_ms = now_ms +
+			    tries_pause_ms(count->wrong - tries + 1, DAY_MS);
 	}
 }
 
@@ -141,18 +133,27 @@ user_queue_wrong(struct user_queue *queue, uint64_t verifier, uint64_t now_ms)
 
 /* --- jobs */
 
+static bool
+is_paused(struct user_queue *queue, const struct client_key *client,
+    uint64_t now_ms)
+{
+	for (unsigned level = 0; level < LEVELS; level++) {
+		uint64_t key = key_of(client, level);
+		const struct count *count = find_place(queue, key);
+		if (count->key == key && now_ms < count->until_ms)
+			return true;
+	}
+	return false;
+}
+
 enum user_result
 user_queue_ask(struct user_queue *queue, const struct client_key *client,
     uint64_t now_ms)
 {
 	const struct user_job *job;
 
-	for (unsigned level = 0; level < LEVELS; level++) {
-		uint64_t key = key_of(client, level);
-		const struct count *count = find_place(queue, key);
-		if (count->key == key && now_ms < count->until_ms)
-			return USER_PAUSED;
-	}
+	if (is_paused(queue, client, now_ms))
+		return USER_PAUSED;
 	uint64_t own = key_of(client, 0);
 	TAILQ_FOREACH(job, &queue->jobs, entry) {
 		if (key_of(&job->client, 0) == own)
@@ -176,6 +177,7 @@ take(struct user_queue *queue, struct user_job *job)
 struct user_job *
 user_queue_add(struct user_queue *queue, struct user_job *job, uint64_t now_ms)
 {
+	uint32_t minute = (uint32_t)(now_ms / MINUTE_MS);
 	bool is_eager = false;
 
 	job->result = user_queue_ask(queue, &job->client, now_ms);
@@ -184,7 +186,8 @@ user_queue_add(struct user_queue *queue, struct user_job *job, uint64_t now_ms)
 	for (unsigned level = 0; level < LEVELS; level++) {
 		struct count *count = get_count(queue,
 		    key_of(&job->client, level));
-		count_try(count, levels[level].tries, now_ms);
+		count->recent = count->minute == minute ? count->recent + 1 : 1;
+		count->minute = minute;
 		is_eager = is_eager || count->recent > USER_EAGER;
 	}
 	job->since_ms = now_ms;
@@ -204,13 +207,17 @@ user_queue_next(struct user_queue *queue)
 }
 
 struct user_job *
-user_queue_older(struct user_queue *queue, uint64_t time_ms)
+user_queue_unchecked(struct user_queue *queue, uint64_t now_ms)
 {
 	struct user_job *job;
 
 	TAILQ_FOREACH(job, &queue->jobs, entry) {
-		if (job->since_ms < time_ms)
-			break;
+		if (job->since_ms + USER_WAIT_MS < now_ms)
+			return take(queue, job);
+		if (is_paused(queue, &job->client, now_ms)) {
+			take(queue, job)->result = USER_PAUSED;
+			return job;
+		}
 	}
-	return take(queue, job);
+	return NULL;
 }

@@ -11,7 +11,7 @@
  * day forgives a fifth of the free tries.
  *
  * The newest job comes first: in a flood the oldest ones are given up anyway.
- * A network that keeps sending right PINs would always have the newest, so it
+ * A network that keeps sending PINs would always have the newest, so it
  * goes last after USER_EAGER tries in a minute.
  *
  * The counts have bounded memory; the lowest ones make room. All times are
@@ -30,6 +30,8 @@ enum {
 	USER_TRIES = 5,
 	USER_NETWORK_TRIES = 50,
 	USER_EAGER = 20,
+	USER_WAIT_MS =
+	    1000, /* then a job is dropped: an UPDATE has more to do */
 	USER_JOBS_MAX = 64, /* that wait; one of each client */
 };
 
@@ -71,7 +73,7 @@ void user_queue_destroy(struct user_queue *queue);
 enum user_result user_queue_ask(struct user_queue *queue,
     const struct client_key *client, uint64_t now_ms);
 
-/* Add a job and count its try. @return a job that has no place, this one or
+/* Add a job. @return a job that has no place, this one or
  * another, with its result set; NULL: none. */
 struct user_job *user_queue_add(struct user_queue *queue, struct user_job *job,
     uint64_t now_ms);
@@ -79,12 +81,15 @@ struct user_job *user_queue_add(struct user_queue *queue, struct user_job *job,
 /* Remove the job whose turn it is. @return NULL: the queue is empty. */
 struct user_job *user_queue_next(struct user_queue *queue);
 
-/* Remove a job that entered before a time. @return NULL: there is none. */
-struct user_job *user_queue_older(struct user_queue *queue, uint64_t time_ms);
+/* Remove a job that must not be checked: it has waited for USER_WAIT_MS, or a
+ * pause has begun meanwhile. Call this before user_queue_next.
+ * @return the job, with its result set; NULL: there is none. */
+struct user_job *user_queue_unchecked(struct user_queue *queue,
+    uint64_t now_ms);
 
-/* The client's PIN was right: take that try back. */
-void user_queue_right(struct user_queue *queue,
-    const struct client_key *client);
+/* Count a wrong PIN against the client and its network. */
+void user_queue_charge(struct user_queue *queue,
+    const struct client_key *client, uint64_t now_ms);
 
 /*
  * Note a wrong PIN for the holder, who hears of them once an hour.

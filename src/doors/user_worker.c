@@ -15,10 +15,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-enum {
-	TURN_MS = 100,  /* from the start of one check to the next */
-	WAIT_MS = 1000, /* then a job is given up: an UPDATE has more to do */
-};
+enum { TURN_MS = 100 }; /* from the start of one check to the next */
 
 struct user_worker {
 	struct service *service;
@@ -101,9 +98,9 @@ run_job(struct user_worker *worker, struct user_job *job)
 	    job->result == USER_RIGHT);
 	counter_add(&worker->service->user_pins.wrong,
 	    job->result == USER_WRONG);
-	if (job->result == USER_RIGHT)
-		user_queue_right(worker->queue, &job->client);
-	else if (job->result == USER_WRONG && job->verifier != 0)
+	if (job->result == USER_WRONG)
+		user_queue_charge(worker->queue, &job->client, clock_mono_ms());
+	if (job->result == USER_WRONG && job->verifier != 0)
 		n_wrong = user_queue_wrong(worker->queue, job->verifier,
 		    clock_mono_ms());
 	pthread_mutex_unlock(&worker->mutex);
@@ -121,14 +118,14 @@ check_next(void *arg)
 	const uint64_t now_ms = clock_mono_ms();
 
 	pthread_mutex_lock(&worker->mutex);
-	struct user_job *late = user_queue_older(worker->queue,
-	    now_ms > WAIT_MS ? now_ms - WAIT_MS : 0);
-	struct user_job *job = late == NULL ? user_queue_next(worker->queue) :
-					      NULL;
+	struct user_job *dropped = user_queue_unchecked(worker->queue, now_ms);
+	struct user_job *job = dropped == NULL ?
+	    user_queue_next(worker->queue) :
+	    NULL;
 	pthread_mutex_unlock(&worker->mutex);
-	if (late != NULL) {
+	if (dropped != NULL) {
 		work_queue_add(worker->work, &worker->check);
-		late->done(late);
+		dropped->done(dropped);
 	} else if (job != NULL) {
 		work_queue_schedule(worker->work, &worker->check, TURN_MS);
 		run_job(worker, job);

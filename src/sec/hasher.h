@@ -1,13 +1,12 @@
 /*
  * Computes Argon2id in a child process. Each hash maps 19 MiB of memory and
  * gives them back, and all threads of a process would wait for that. The child
- * only gets processor time that nobody else wants. After each hash it rests for
- * as long as the hash took, at most half of HASHER_PATIENCE_MS, so it takes
- * half of a processor.
+ * runs at normal priority, so PINs are checked on a busy machine, too. After
+ * each hash it rests for as long as the hash took, so it uses at most half of a
+ * processor.
  *
- * If the child gets no processor time for HASHER_PATIENCE_MS, this process
- * hashes itself; if it gets some, we wait. One thread at a time may use a
- * hasher.
+ * If the child has ended, this process hashes itself. One thread at a time may
+ * use a hasher.
  *
  *	this process                              its child
  *	hasher_run -- order (PIN mixed with the pepper, salt, cost) -->
@@ -22,10 +21,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-enum {
-	HASHER_INPUT_LEN = 32,
-	HASHER_PATIENCE_MS = 150,
-};
+enum { HASHER_INPUT_LEN = 32 };
 
 struct hasher_order {
 	uint8_t input[HASHER_INPUT_LEN];
@@ -50,8 +46,7 @@ void hasher_destroy(struct hasher *hasher);
 pid_t hasher_process(const struct hasher *hasher);
 
 /*
- * Compute a hash: in the child, or in this process if the child does not
- * answer.
+ * Compute a hash: in the child, or in this process if the child has ended.
  * @param hasher NULL: in this process.
  * @return OK; ERR_FULL: no memory now.
  */

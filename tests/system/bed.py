@@ -334,16 +334,12 @@ class Registrar:
             raise Failure(f"e164d ended with {code}\n{self.log_text()}")
 
     def hurry_hasher(self):
-        """PINs are checked when nobody else wants the processor. Beside other
-        tests somebody always does, and a check that takes over a second is
-        abandoned. So the hasher gets priority."""
+        """A check of a PIN that takes over a second is abandoned, and other
+        tests may overload the machine. So the hashers get priority."""
         pid = self.child.pid
         with open(f"/proc/{pid}/task/{pid}/children") as children:
             hashers = [int(child) for child in children.read().split()]
         for hasher in hashers:
-            until("the hasher runs", lambda pid=hasher:
-                  os.sched_getscheduler(pid) == os.SCHED_IDLE)
-            os.sched_setscheduler(hasher, os.SCHED_OTHER, os.sched_param(0))
             with contextlib.suppress(PermissionError):
                 os.setpriority(os.PRIO_PROCESS, hasher, -15)
 

@@ -50,8 +50,8 @@ try_pin(struct client_key key, bool is_right, uint64_t now_ms)
 	if (user_queue_add(queue, &job, now_ms) != NULL)
 		return false;
 	assert_ptr_equal(user_queue_next(queue), &job);
-	if (is_right)
-		user_queue_right(queue, &key);
+	if (!is_right)
+		user_queue_charge(queue, &key, now_ms);
 	return true;
 }
 
@@ -109,10 +109,46 @@ user_queue__flood__newest_first(void **state)
 	}
 	assert_int_equal(jobs[0].result, USER_BUSY);
 	assert_int_equal(user_queue_ask(queue, &jobs[5].client, 99), USER_BUSY);
-	assert_ptr_equal(user_queue_older(queue, 2), &jobs[1]);
-	assert_null(user_queue_older(queue, 2));
+	assert_ptr_equal(user_queue_unchecked(queue, USER_WAIT_MS + 2),
+	    &jobs[1]);
+	assert_null(user_queue_unchecked(queue, USER_WAIT_MS + 2));
 	for (unsigned i = USER_JOBS_MAX; i > 1; i--)
 		assert_ptr_equal(user_queue_next(queue), &jobs[i]);
+}
+
+/* A PIN that was dropped unchecked does not count. */
+static void
+user_queue__dropped_unchecked__no_pause(void **state)
+{
+	struct user_job job = { .client = client("10.0.", 1, ".1") };
+	uint64_t now_ms = 0;
+
+	(void)state;
+	for (unsigned i = 0; i < 2 * USER_NETWORK_TRIES; i++) {
+		assert_null(user_queue_add(queue, &job, now_ms));
+		now_ms += USER_WAIT_MS + 1;
+		assert_ptr_equal(user_queue_unchecked(queue, now_ms), &job);
+		assert_int_equal(job.result, USER_BUSY);
+	}
+	for (unsigned i = 0; i < USER_TRIES; i++)
+		assert_true(try_pin(job.client, false, now_ms));
+}
+
+/* Guesses that are queued before a pause begins do not escape it. */
+static void
+user_queue__pause_begins__waiting_job_not_checked(void **state)
+{
+	struct user_job job = { .client = client("10.0.0.", 200, "") };
+
+	(void)state;
+	assert_null(user_queue_add(queue, &job, 0));
+	for (unsigned i = 0; i < USER_NETWORK_TRIES; i++) {
+		const struct client_key other = client("10.0.0.", i, "");
+		assert_null(user_queue_unchecked(queue, 0));
+		user_queue_charge(queue, &other, 0);
+	}
+	assert_ptr_equal(user_queue_unchecked(queue, 0), &job);
+	assert_int_equal(job.result, USER_PAUSED);
 }
 
 /* A client cannot take every turn with the right PIN of its own number. */
@@ -150,6 +186,8 @@ main(void)
 		TEST(user_queue__wrong_pins__pauses_double),
 		TEST(user_queue__one_network__counted_together),
 		TEST(user_queue__flood__newest_first),
+		TEST(user_queue__dropped_unchecked__no_pause),
+		TEST(user_queue__pause_begins__waiting_job_not_checked),
 		TEST(user_queue__many_right_pins__others_first),
 		TEST(user_queue_wrong__many__once_an_hour),
 	};
