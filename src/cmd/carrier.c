@@ -597,7 +597,8 @@ make_pin(struct job *job)
 		sec_random(random, sizeof random);
 		for (size_t i = 0; i < PIN_USER_MIN; i++)
 			job->pin[i] = (char)('0' + random[i] % 10);
-	} while (pin_is_popular(blob_of_text(job->pin)));
+	} while (pin_weakness(blob_of_text(job->pin), job->order.subject.tn) !=
+	    NULL);
 	sec_wipe(random, sizeof random);
 	job->order.new_pin = job->pin;
 }

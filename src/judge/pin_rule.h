@@ -44,7 +44,7 @@ MUST_CHECK enum status pin_rule_check(struct judgement *judgement);
 
 /*
  * A number gets another holder with an ocn= of its own: pin_rule_void, and
- * count the port if its PIN was shown.
+ * tries_rule_port if its PIN was shown.
  * @return see judgement.h.
  */
 MUST_CHECK enum status pin_rule_port(struct judgement *judgement,

@@ -304,18 +304,29 @@ tries_rule_outside(struct judgement *judgement,
 }
 
 enum status
-tries_rule_port(struct judgement *judgement)
+tries_rule_port(struct judgement *judgement, struct blob number)
 {
-	struct guesses_record record;
+	uint64_t now_ms = judgement->env->now_ms;
+	struct guesses_record guesses;
+	struct tries_record tries;
 	struct draft_name *name;
+	struct owner owner;
 	struct blob records;
 
-	enum status status = guesses_name(&name, judgement);
+	tries_owner(&owner, number);
+	enum status status = draft_get(&name, &judgement->draft,
+	    owner_blob(&owner));
+	if (status != OK)
+		return status;
+	tries_find(&tries, name->before.rrsets, judgement->request->actor.ocn,
+	    now_ms);
+	status = guesses_name(&name, judgement);
 	if (status == OK)
 		status = records_now(&records, judgement, name);
 	if (status != OK)
 		return status;
-	guesses_find(&record, records, judgement->env->now_ms);
-	record.ported += record.ported < UINT32_MAX;
-	return put_guesses(judgement, name, &record);
+	guesses_find(&guesses, records, now_ms);
+	return guesses_refund(&guesses, &tries) ?
+	    put_guesses(judgement, name, &guesses) :
+	    OK;
 }

@@ -41,9 +41,11 @@ MUST_CHECK enum status tries_rule_wrong(struct judgement *judgement,
 MUST_CHECK enum status tries_rule_outside(struct judgement *judgement,
     const struct pin_verdict *verdict, struct draft_name *tries);
 
-/* The OCN takes over a number with its PIN. Such ports allow it some more wrong
- * PINs. @return see judgement.h. */
-MUST_CHECK enum status tries_rule_port(struct judgement *judgement);
+/* The OCN ports a number with its PIN: see guesses_refund. A right PIN alone is
+ * not enough: if its request were refused, the count at the number would stay,
+ * and could be refunded again. @return see judgement.h. */
+MUST_CHECK enum status tries_rule_port(struct judgement *judgement,
+    struct blob number);
 
 /* Whether the OCN had to wait already before this request, for the PIN of this
  * number. @return see judgement.h. */

@@ -42,40 +42,94 @@ repeats(struct blob pin, size_t n)
 	return true;
 }
 
-/* Whether each character follows the one before it; 0 follows 9. */
-static bool
-is_sequence(struct blob pin, int step)
+/* How many characters at the start of text also stand in a row in known,
+ * forwards or backwards. Case is ignored. */
+static size_t
+shared_len(struct blob text, const char *known)
 {
-	for (size_t i = 1; i < pin.len; i++) {
-		int from = pin.data[i - 1];
-		int to = pin.data[i];
-		if (to != from + step &&
-		    !(step == 1 && from == '9' && to == '0') &&
-		    !(step == -1 && from == '0' && to == '9'))
-			return false;
+	const size_t len = strlen(known);
+	size_t most = 0;
+
+	for (size_t at = 0; at < len; at++) {
+		size_t up = 0;
+		size_t down = 0;
+		while (up < text.len && at + up < len &&
+		    dns_equal(known + at + up, text.data + up, 1))
+			up++;
+		while (down < text.len && down <= at &&
+		    dns_equal(known + at - down, text.data + down, 1))
+			down++;
+		most = up > most ? up : most;
+		most = down > most ? down : most;
 	}
-	return true;
+	return most;
 }
 
-bool
-pin_is_popular(struct blob pin)
+/* Whether pin consists of common pieces and a few other characters. */
+static bool
+is_common(struct blob pin)
 {
-	/* from lists of passwords that were stolen and published */
-	static const char *const popular[] = { "112233", "123321", "123654",
-		"142536", "147258", "147852", "159357", "159753", "789456",
-		"123456a", "a123456", "abc123", "password", "passw0rd",
-		"qwerty", "qwertz", "azerty", "1q2w3e", "1qaz2wsx",
-		"iloveyou" };
+	enum { PIECE_MIN = 5, OTHERS_MAX = 4 };
+	/* Runs, keyboard patterns, and words from published lists of stolen
+	 * passwords. No PIN has a space, so no piece spans two of them. */
+	static const char common[] =
+	    "01234567890123456789 abcdefghijklmnopqrstuvwxyz "
+	    "11223344556677889900 "
+	    "123321 123654789 142536 147258369 147852369 159357 159753 "
+	    "789456123 "
+	    "102030405060 qwertyuiop qwertzuiop azertyuiop asdfghjkl zxcvbnm "
+	    "1q2w3e4r5t6y7u8i9o0p 1qaz2wsx3edc4rfv zaq12wsx qazwsxedcrfv "
+	    "qweasdzxc 123qwe abc123 abcd1234 a1b2c3d4e5 password passw0rd "
+	    "p@ssword p@ssw0rd passwort passcode iloveyou letmein welcome "
+	    "changeme administrator default secret trustno1 whatever hello "
+	    "sunshine princess football baseball basketball soccer liverpool "
+	    "monkey dragon master shadow superman batman spiderman starwars "
+	    "pokemon computer internet telephone mobile freedom chocolate "
+	    "butterfly summer winter michael jennifer jessica charlie";
+	size_t others = 0;
 
-	require(pin_is_valid(pin));
-	for (size_t n = 1; n <= 3; n++)
-		if (repeats(pin, n))
+	for (size_t at = 0; at < pin.len;) {
+		size_t len = shared_len((struct blob){ pin.data + at,
+					    pin.len - at },
+		    common);
+		others += len < PIECE_MIN;
+		at += len < PIECE_MIN ? 1 : len;
+	}
+	return others <= OTHERS_MAX && pin.len - others >= PIN_MIN;
+}
+
+/* Whether pin has PIN_MIN consecutive digits of the number, or all of a shorter
+ * one, whatever stands between them. */
+static bool
+has_number(struct blob pin, struct tn number)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	uint8_t own[PIN_MAX];
+	size_t len = tn_digits(digits, number);
+	size_t n = 0;
+
+	for (size_t i = 0; i < pin.len; i++)
+		if (pin.data[i] >= '0' && pin.data[i] <= '9')
+			own[n++] = pin.data[i];
+	for (size_t at = 0; at < n; at++) {
+		size_t shared = shared_len((struct blob){ own + at, n - at },
+		    digits);
+		if (shared >= PIN_MIN || shared == len)
 			return true;
-	for (size_t i = 0; i < sizeof popular / sizeof popular[0]; i++)
-		if (strlen(popular[i]) == pin.len &&
-		    dns_equal(popular[i], pin.data, pin.len))
-			return true;
-	return is_sequence(pin, 1) || is_sequence(pin, -1);
+	}
+	return false;
+}
+
+const char *
+pin_weakness(struct blob pin, struct tn number)
+{
+	require(pin_is_valid(pin) && tn_count(number) > 0);
+	if (has_number(pin, number))
+		return "this PIN contains part of the number: choose another";
+	bool is_easy = is_common(pin);
+	for (size_t n = 1; n <= pin.len / 2; n++)
+		is_easy = is_easy || repeats(pin, n);
+	return is_easy ? "this PIN is easy to guess: choose another" : NULL;
 }
 
 bool

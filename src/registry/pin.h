@@ -25,6 +25,7 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "dns/name.h"
+#include "e164/tn.h"
 #include "record/scope.h"
 
 #include <stdbool.h>
@@ -62,12 +63,14 @@ struct code_record {
 bool pin_is_valid(struct blob pin);
 
 /*
- * Whether many people choose this PIN, such as 123456, 121212 or 159753. A
- * carrier could try it at many numbers, so it is refused when it is set. An old
- * one still works.
+ * Check that a new PIN is not among an attacker's first guesses: it has no
+ * PIN_MIN consecutive digits of its number, does not repeat itself (121212),
+ * and is no common password or keyboard pattern with a few characters added
+ * (Password123). A weak PIN that is already set still works.
  * @param pin valid.
+ * @return NULL: it may be set; else the reason to refuse it.
  */
-bool pin_is_popular(struct blob pin);
+const char *pin_weakness(struct blob pin, struct tn number);
 
 /*
  * Take a port code "5678:CODE" apart. CODE has CODE_MIN to PIN_MAX printable

@@ -10,7 +10,7 @@
 
 enum {
 	TRIES_LAYOUT = 1,
-	GUESSES_LAYOUT = 1,
+	GUESSES_LAYOUT = 2,
 	MINUTE_MS = 60 * 1000,
 	HOUR_MS = 60 * MINUTE_MS,
 	DAY_MS = 24 * HOUR_MS,
@@ -18,7 +18,7 @@ enum {
 	MARK_STEP = 10,
 };
 _Static_assert(TRIES_RDATA_LEN == 1 + OCN_LEN + 4 + 8, "as drawn");
-_Static_assert(GUESSES_RDATA_LEN == 1 + 4 + 4 + 4 + 8, "as drawn");
+_Static_assert(GUESSES_RDATA_LEN == 1 + 4 + 4 + 8, "as drawn");
 
 static const uint8_t tries_top[] = "\11_registry\6_tries";
 
@@ -59,8 +59,7 @@ guesses_encode(uint8_t *out, const struct guesses_record *guesses)
 	out[0] = GUESSES_LAYOUT;
 	put_u32(out + 1, guesses->day);
 	put_u32(out + 5, guesses->wrong);
-	put_u32(out + 9, guesses->ported);
-	put_u64(out + 13, guesses->last_ms);
+	put_u64(out + 9, guesses->last_ms);
 }
 
 /* Read the first byte, the version of the layout. */
@@ -103,7 +102,6 @@ guesses_decode(struct guesses_record *out, struct blob rdata)
 		return status;
 	guesses.day = read_u32(&r);
 	guesses.wrong = read_u32(&r);
-	guesses.ported = read_u32(&r);
 	guesses.last_ms = read_u64(&r);
 	if (!reader_done(&r))
 		return ERR_MALFORMED;
@@ -170,32 +168,36 @@ tries_until_ms(const struct tries_record *tries)
 }
 
 static unsigned
-free_guesses(struct guesses_limit limit)
+free_guesses(unsigned limit)
 {
-	return limit.wrong != 0 ? limit.wrong : GUESSES_FREE;
+	return limit != 0 ? limit : GUESSES_FREE;
 }
 
 uint64_t
-guesses_until_ms(const struct guesses_record *guesses,
-    struct guesses_limit limit)
+guesses_until_ms(const struct guesses_record *guesses, unsigned limit)
 {
 	uint64_t midnight_ms = ((uint64_t)guesses->day + 1) * DAY_MS;
-	uint64_t percent = limit.percent != 0 ? limit.percent : GUESSES_PERCENT;
+	uint32_t free = free_guesses(limit);
 
-	require(percent < 100);
-	uint64_t free = guesses->ported * percent / (100 - percent);
-	if (free < free_guesses(limit))
-		free = free_guesses(limit);
 	if (guesses->wrong <= free)
 		return 0;
 	uint64_t until_ms = guesses->last_ms +
-	    tries_pause_ms(guesses->wrong - (uint32_t)free, HOUR_MS);
+	    tries_pause_ms(guesses->wrong - free, HOUR_MS);
 	return until_ms < midnight_ms ? until_ms : midnight_ms;
 }
 
 bool
-guesses_is_mark(const struct guesses_record *guesses,
-    struct guesses_limit limit)
+guesses_refund(struct guesses_record *guesses, const struct tries_record *tries)
+{
+	if (guesses->wrong == 0 || tries->wrong == 0 ||
+	    tries->last_ms / DAY_MS != guesses->day)
+		return false;
+	guesses->wrong--;
+	return true;
+}
+
+bool
+guesses_is_mark(const struct guesses_record *guesses, unsigned limit)
 {
 	uint64_t mark = free_guesses(limit);
 

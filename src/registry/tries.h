@@ -16,11 +16,10 @@
  *
  * At all numbers together, at <ocn>._guesses._registry, one record:
  *
- * 	 0  1  layout, 1
- * 	 1  4  day, since 1970, in UTC: the counts are about this day alone
+ * 	 0  1  layout, 2
+ * 	 1  4  day, since 1970, in UTC: the count is about this day alone
  * 	 5  4  wrong PINs
- * 	 9  4  numbers that the OCN has taken over with their PIN
- * 	13  8  time of the last wrong PIN, ms since 1970
+ * 	 9  8  time of the last wrong PIN, ms since 1970
  */
 #ifndef REGISTRY_TRIES_H
 #define REGISTRY_TRIES_H
@@ -37,18 +36,11 @@ enum {
 	TYPE_TRIES_RECORD = 65283, /* private use, RFC 6895 3.1 */
 	TYPE_GUESSES_RECORD = 65288,
 	TRIES_RDATA_LEN = 17,
-	GUESSES_RDATA_LEN = 21,
+	GUESSES_RDATA_LEN = 17,
 	TRIES_FREE = 5, /* wrong PINs at one number before the first pause */
 	GUESSES_FREE = 100,
-	GUESSES_PERCENT = 20,
 	/* between two events of a number about wrong PINs without a key */
 	TRIES_REPORT_MS = 3600 * 1000,
-};
-
-/* The pauses of an OCN begin when its wrong PINs of a day are above both. */
-struct guesses_limit {
-	unsigned wrong;   /* 0: GUESSES_FREE */
-	unsigned percent; /* of its tries, below 100; 0: GUESSES_PERCENT */
 };
 
 struct tries_record {
@@ -60,7 +52,6 @@ struct tries_record {
 struct guesses_record {
 	uint32_t day;
 	uint32_t wrong;
-	uint32_t ported;
 	uint64_t last_ms;
 };
 
@@ -120,14 +111,19 @@ uint64_t tries_until_ms(const struct tries_record *tries);
  * When the OCN may try a PIN of any number again. There is a pause of a minute
  * after a wrong PIN that is one too many; each further one doubles it, up to an
  * hour. All pauses end at midnight, UTC.
+ * @param limit wrong PINs a day without a pause; 0: GUESSES_FREE.
  * @return ms since 1970; 0: now.
  */
-uint64_t guesses_until_ms(const struct guesses_record *guesses,
-    struct guesses_limit limit);
+uint64_t guesses_until_ms(const struct guesses_record *guesses, unsigned limit);
+
+/* The OCN has ported a number with its PIN: take back its last wrong PIN at
+ * that number, if that counted today. So a corrected typo costs nothing, and a
+ * port earns nothing. @return false: there is nothing to take back. */
+bool guesses_refund(struct guesses_record *guesses,
+    const struct tries_record *tries);
 
 /* Whether the authority should hear of the last wrong PIN: it was the last free
  * one of the day, or ten times as many, and so on. */
-bool guesses_is_mark(const struct guesses_record *guesses,
-    struct guesses_limit limit);
+bool guesses_is_mark(const struct guesses_record *guesses, unsigned limit);
 
 #endif

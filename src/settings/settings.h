@@ -62,9 +62,9 @@ struct settings {
 	unsigned rate_slip;
 	unsigned rate_signatures; /* in a second for one network; 0: no limit */
 	struct network_acl allow_query;
-	bool is_sha1_allowed; /* for TSIG keys */
-	unsigned pool_low;    /* percent */
-	struct guesses_limit guesses;
+	bool is_sha1_allowed;   /* for TSIG keys */
+	unsigned pool_low;      /* percent */
+	unsigned guesses;       /* wrong PINs a day without a pause */
 	unsigned tsig_mac_min;  /* bytes that a truncated MAC must have */
 	char version_bind[256]; /* "": such queries are refused */
 	char id_server[256];    /* "": such queries are refused */

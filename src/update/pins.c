@@ -59,14 +59,14 @@ refuse(struct update_refusal *refusal, enum cause cause, const char *words)
 static enum status
 refuse_new(struct update_refusal *refusal, const struct update_pin *pin)
 {
-	const bool is_popular = pin->class.kind == NAME_PIN &&
+	const bool is_weak = pin->class.kind == NAME_PIN &&
 	    pin_is_valid(pin->pin);
 	char text[TN_TEXT_MAX];
 
 	refusal->cause = CAUSE_PIN_INVALID;
 	reason_set(&refusal->reason, "%s: %s", tn_format(text, pin->class.tn),
-	    is_popular ? "this PIN is easy to guess: choose another" :
-			 cause_text(refusal->cause));
+	    is_weak ? pin_weakness(pin->pin, pin->class.tn) :
+		      cause_text(refusal->cause));
 	return ERR_REFUSED;
 }
 
@@ -131,7 +131,8 @@ read_new(struct update_pin *out, const struct request_rr *rr)
 	if (out->class.kind == NAME_CODE)
 		return code_parse(out->class.ocn, &out->pin);
 	return out->class.kind == NAME_KEY ||
-	    (pin_is_valid(out->pin) && !pin_is_popular(out->pin));
+	    (pin_is_valid(out->pin) &&
+		pin_weakness(out->pin, out->class.tn) == NULL);
 }
 
 /* Replace each new secret among the changes by the record that is stored for

@@ -102,7 +102,7 @@ class Requests:
         return changes
 
     def new_pin(self, name):
-        return "pin", name, f"pin-{self.chance.randrange(10 ** 9):09d}"
+        return "pin", name, "pin-" + "".join(self.chance.choices("bcdfghjkmnpqrstvwxz", k=9))
 
     # --- kinds of requests
 

@@ -147,6 +147,9 @@ class Pin(Users):
         made = update(number, pin)
         made.add(f"_pin.{name(number)}", 0, "TXT", "1234567890")
         self.assertIn("easy to guess", self.ask(made).reason)
+        made = update(number, pin)
+        made.add(f"_pin.{name(number)}", 0, "TXT", f"jo{number[1:]}")
+        self.assertIn("part of the number", self.ask(made).reason)
 
     def test_number_in_a_block(self):
         """The block's whois data are not the user's. The first public record

@@ -276,35 +276,37 @@ guesses__at_many_numbers__pause(void **state)
 	scene_done(scene);
 }
 
-/* A carrier that takes many numbers over has wrong PINs, too: up to a fifth of
- * its tries. A right PIN that takes nothing over buys no guesses. */
+/* A port earns no guesses. It only takes back a wrong PIN at its own number, so
+ * corrected typos bring no pause. */
 static void
-guesses__with_many_ports__no_pause(void **state)
+guesses__many_ports__earn_nothing(void **state)
 {
 	struct scene *scene = *state;
-	enum { PORTS = (100 / GUESSES_PERCENT - 1) * (GUESSES_FREE + 1) };
-	char number[32];
 
-	scene_set_pin(scene, "3.2.1", 9);
-	scene_done(scene);
-	guess_everywhere(scene, GUESSES_FREE);
-	for (unsigned i = 0; i < PORTS; i++) {
-		name_number(number, i);
-		scene_as(scene, "1510");
-		scene_set_pin(scene, number, 9);
+	for (unsigned i = 0; i < 8 * GUESSES_FREE; i++) {
+		scene_as(scene, i % 2 == 0 ? "1510" : "5678");
+		scene_set_pin(scene, "3.2.1", 9);
 		scene_done(scene);
-		scene_as(scene, "5678");
-		scene_pin(scene, "3.2.1", true); /* takes nothing */
-		scene_done(scene);
-		scene_pin(scene, number, true);
-		scene_add_txt(scene, number, "ocn=5678");
+		scene_as(scene, i % 2 == 0 ? "5678" : "1510");
+		if (i % 4 == 0) {
+			scene_pin(scene, "3.2.1", false);
+			scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		}
+		scene_pin(scene, "3.2.1", true);
+		scene_add_txt(scene, "3.2.1",
+		    i % 2 == 0 ? "ocn=5678" : "ocn=1510");
 		scene_done(scene);
 	}
+	scene_set_pin(scene, "3.2.1", 9);
+	scene_set_pin(scene, "2.5.2.1", 9);
+	scene_done(scene);
+	guess_everywhere(scene, GUESSES_FREE);
+	scene_pin(scene, "2.5.2.1", true);
+	scene_add_txt(scene, "2.5.2.1", "ocn=5678");
+	scene_done(scene);
 	scene_pin(scene, "3.2.1", false);
 	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
-	scene_pin(scene, "3.2.1", false); /* it needs no pause */
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
-	scene_pin(scene, "3.2.1", true); /* one more than a fifth */
+	scene_pin(scene, "3.2.1", true);
 	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
 }
 
@@ -668,7 +670,7 @@ main(void)
 		TEST(tries__right_after_five__taken),
 		TEST(tries__of_others__nobody_waits),
 		TEST(guesses__at_many_numbers__pause),
-		TEST(guesses__with_many_ports__no_pause),
+		TEST(guesses__many_ports__earn_nothing),
 		TEST(tries__new_pin__forgotten),
 		TEST(tries__many_in_one_message__all_count),
 		TEST(tries__free_number__not_counted),

@@ -154,21 +154,27 @@ pin_owner__15_digits__fits(void **state)
 	assert_true(owner_is_valid(owner_blob(&owner)));
 }
 
-/* Rule: a new PIN is none that many people choose. */
+/* Rule: a new PIN is none that many people choose, and has no part of its
+ * number. */
 static void
-pin_is_popular__repeated_counted_known__yes(void **state)
+pin_weakness__common_or_with_the_number__refused(void **state)
 {
 	static const char *const yes[] = { "111111", "121212", "12312312",
 		"123456", "456789012", "987654", "109876", "abcdef", "159753",
-		"QWERTY" };
+		"QWERTY", "123456789x", "Password123", "password123456",
+		"1q2w3e4r5t", "1234554321", "4938249382", "!!iloveyou",
+		"admin12345", "2015550147", "550147", "x+1(201)555-0147x",
+		"my-pin-is-555-0147", "7410555102" };
 	static const char *const no[] = { "493821", "112358", "123457",
-		"121213", "fresh-pin-7", "123456789x" };
+		"121213", "fresh-pin-7", "4938217730", "50147x9",
+		"dragon-eats-7-pears" };
+	const struct tn number = tn_of_nibbles(0x12015550147, 11);
 
 	(void)state;
 	for (size_t i = 0; i < sizeof yes / sizeof yes[0]; i++)
-		assert_true(pin_is_popular(blob_of_text(yes[i])));
+		assert_non_null(pin_weakness(blob_of_text(yes[i]), number));
 	for (size_t i = 0; i < sizeof no / sizeof no[0]; i++)
-		assert_false(pin_is_popular(blob_of_text(no[i])));
+		assert_null(pin_weakness(blob_of_text(no[i]), number));
 }
 
 int
@@ -176,7 +182,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pin_is_valid__lengths_and_characters__6_to_64),
-		cmocka_unit_test(pin_is_popular__repeated_counted_known__yes),
+		cmocka_unit_test(
+		    pin_weakness__common_or_with_the_number__refused),
 		cmocka_unit_test(pin_decode__foreign_bytes__checked),
 		cmocka_unit_test(code_parse__forms__taken_apart),
 		cmocka_unit_test(code_decode__foreign_bytes__checked),

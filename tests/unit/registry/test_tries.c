@@ -37,7 +37,7 @@ tries_decode__foreign_bytes__checked(void **state)
 	    ERR_NEWER);
 }
 
-static const struct guesses_limit usual;
+static const unsigned usual = 0;
 
 /* Five wrong PINs are free, then the pause is a minute and doubles, up to 24
  * hours. */
@@ -60,8 +60,8 @@ tries_until_ms__more_and_more__doubles(void **state)
 	assert_true(tries_until_ms(&tries) == 1000 + UINT64_C(1440) * 60000);
 }
 
-/* As many wrong PINs a day as an honest carrier has are free: 100, or one for
- * four numbers that it took over. Then there are pauses of up to an hour, which
+/* As many wrong PINs a day as an honest carrier has are free: 100.
+ * Then there are pauses of up to an hour, which
  * end with the day. */
 static void
 guesses_until_ms__too_many__pauses(void **state)
@@ -79,12 +79,20 @@ guesses_until_ms__too_many__pauses(void **state)
 	}
 	guesses.last_ms = 3 * (uint64_t)DAY_MS - 1;
 	assert_true(guesses_until_ms(&guesses, usual) == 3 * (uint64_t)DAY_MS);
-	/* 250 wrong ones beside 1000 ports are a fifth of all tries */
-	guesses.ported = 1000;
-	guesses.wrong = 250;
-	assert_true(guesses_until_ms(&guesses, usual) == 0);
-	guesses.wrong = 251;
-	assert_true(guesses_until_ms(&guesses, usual) > 0);
+}
+
+/* A port takes back one wrong PIN of today at its number, and nothing else. */
+static void
+guesses_refund__wrong_pin_of_today__one_back(void **state)
+{
+	struct guesses_record guesses = { .day = 2, .wrong = 9 };
+	struct tries_record tries = { .wrong = 3, .last_ms = 2 * DAY_MS - 1 };
+
+	(void)state;
+	assert_false(guesses_refund(&guesses, &tries));
+	tries.last_ms++;
+	assert_true(guesses_refund(&guesses, &tries));
+	assert_int_equal(guesses.wrong, 8);
 }
 
 /* Counts of yesterday are over. */
@@ -92,7 +100,7 @@ static void
 guesses_find__another_day__none(void **state)
 {
 	const struct guesses_record today = {
-		.day = 1, .wrong = 7, .ported = 3, .last_ms = DAY_MS + 5
+		.day = 1, .wrong = 7, .last_ms = DAY_MS + 5
 	};
 	uint8_t rdata[GUESSES_RDATA_LEN];
 	const struct record record = { .type = TYPE_GUESSES_RECORD,
@@ -107,7 +115,6 @@ guesses_find__another_day__none(void **state)
 	assert_int_equal(rrsets_build(&arena, &rrsets, &record, 1), OK);
 	guesses_find(&found, rrsets, 2 * (uint64_t)DAY_MS - 1);
 	assert_int_equal(found.wrong, 7);
-	assert_int_equal(found.ported, 3);
 	assert_true(found.last_ms == today.last_ms);
 	guesses_find(&found, rrsets, 2 * (uint64_t)DAY_MS);
 	assert_int_equal(found.wrong, 0);
@@ -160,11 +167,11 @@ owners__longest__fit(void **state)
 	assert_int_equal(owner_scope(owner_blob(&owner)), SCOPE_PRIVATE);
 }
 
-/* Rule: an operator sets both numbers. */
+/* Rule: an operator sets the limit. */
 static void
 guesses_until_ms__limit_set__counts(void **state)
 {
-	const struct guesses_limit limit = { .wrong = 3, .percent = 50 };
+	const unsigned limit = 3;
 	struct guesses_record guesses = { .wrong = 3 };
 
 	(void)state;
@@ -172,8 +179,6 @@ guesses_until_ms__limit_set__counts(void **state)
 	assert_true(guesses_until_ms(&guesses, limit) == 0);
 	guesses.wrong++;
 	assert_true(guesses_until_ms(&guesses, limit) > 0);
-	guesses.ported = 4;
-	assert_true(guesses_until_ms(&guesses, limit) == 0);
 }
 
 /* Rule: a wrong clock does not lock a number until its time has come. */
@@ -194,6 +199,7 @@ main(void)
 		cmocka_unit_test(tries_decode__foreign_bytes__checked),
 		cmocka_unit_test(tries_until_ms__more_and_more__doubles),
 		cmocka_unit_test(guesses_until_ms__too_many__pauses),
+		cmocka_unit_test(guesses_refund__wrong_pin_of_today__one_back),
 		cmocka_unit_test(guesses_find__another_day__none),
 		cmocka_unit_test(guesses_is_mark__powers_of_ten__yes),
 		cmocka_unit_test(tries_is_old__dated_far_ahead__yes),
