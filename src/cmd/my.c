@@ -170,7 +170,7 @@ run_order(const struct tool *tool, struct order order)
 	if (order.pin_file == NULL)
 		order.pin_file = "-";
 	if (order.n_words > 0 || order.is_locking || order.ocn != NULL ||
-	    order.wants_pin || order.new_pin_file != NULL)
+	    order.cancels_code || order.wants_pin || order.new_pin_file != NULL)
 		return run_user_order(tool, &order);
 	struct my_number *my = xcalloc(1, sizeof *my);
 	int code = show(tool, &order, my);

@@ -28,6 +28,7 @@ static const struct option long_options[] = {
 	{ "new-pin-file", required_argument, NULL, 'n' },
 	{ "new-pin", no_argument, NULL, 'N' },
 	{ "code-for", required_argument, NULL, 'o' },
+	{ "cancel-code", no_argument, NULL, 'x' },
 	{ "lock", no_argument, NULL, 'l' },
 	{ "list", required_argument, NULL, 'L' },
 	{ "country", required_argument, NULL, 'C' },
@@ -122,6 +123,7 @@ order_parse(const struct tool *tool, struct order *out)
 		out->new_pin_file = opt == 'n' ? optarg : out->new_pin_file;
 		out->wants_pin = out->wants_pin || opt == 'N';
 		out->is_locking = out->is_locking || opt == 'l';
+		out->cancels_code = out->cancels_code || opt == 'x';
 		out->is_dry = out->is_dry || opt == 'd';
 		out->is_forced = out->is_forced || opt == 'f';
 		out->is_all = out->is_all || opt == 'a';

@@ -29,6 +29,7 @@ struct order {
 	const char *new_pin;      /* made for --new-pin */
 	bool wants_pin;           /* --new-pin */
 	bool is_locking;          /* --lock */
+	bool cancels_code;        /* --cancel-code */
 	bool is_dry;
 	bool is_forced; /* --force */
 	bool is_all;    /* --all: lock=all instead of lock=port */

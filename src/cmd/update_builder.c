@@ -480,11 +480,17 @@ builder_user(struct update_builder *builder, struct reason *reason)
 {
 	const struct order *order = builder->order;
 	struct dname owner = name_of(builder, "", "");
+	struct dname code = name_of(builder, "_code", "");
 
 	enum status status = add_pin(builder, SECTION_ANSWER, order->pin_file,
 	    reason);
 	if (status == OK)
 		status = add_attributes(builder, reason);
+	if (status == OK && order->cancels_code)
+		remote_add(builder->update, SECTION_AUTHORITY,
+		    &(struct remote_record){ .owner = &code,
+			.type = TYPE_TXT,
+			.class_ = CLASS_ANY });
 	if (status == OK && order->ocn != NULL)
 		status = add_new_code(builder, reason);
 	if (status == OK && order->is_locking)

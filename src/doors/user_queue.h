@@ -6,9 +6,9 @@
  * Wrong tries count for the client, never for the number: otherwise a stranger
  * could lock its user out. An IPv4 address or IPv6 /56 has USER_TRIES, its /24
  * or /48 ten times as many. Then each try brings a pause that doubles from a
- * minute to a day. A try counts when it enters the queue, so a flood uses up
- * its tries although few are checked. A right PIN takes its own try back. Each
- * day forgives a fifth of the free tries.
+ * minute to a day. Each day forgives a fifth of the free tries.
+ * Only a PIN that was checked and found wrong counts, so a subscriber whose
+ * request is dropped in a flood loses nothing.
  *
  * The newest job comes first: in a flood the oldest ones are given up anyway.
  * A network that keeps sending PINs would always have the newest, so it

@@ -45,6 +45,9 @@ MUST_CHECK enum status lock_rule_check(struct judgement *judgement);
 /* Whether a number had lock=port before the request, and does not rest. */
 bool lock_rule_is_port_locked(const struct draft_name *number);
 
+/* Whether a number has a lock now that it did not have before the request. */
+bool lock_rule_is_added(const struct draft_name *number);
+
 /* Refuse if the authority has frozen a number or block.
  * @param at index of the change. @return see judgement.h. */
 MUST_CHECK enum status lock_rule_frozen(struct judgement *judgement, size_t at,

@@ -5,6 +5,10 @@
  * or gets another holder. A carrier that shows the PIN or code of another's
  * number may port it. A block can have a port code, but no PIN.
  *
+ * A port code that the subscriber made with the PIN ends when the PIN is
+ * replaced or removed, or the number is locked. Any code ends when the number
+ * is reinstated.
+ *
  * The door checks a PIN against its verifier, because that takes long, and
  * sends a verdict. The verdict names the verifier that was checked; if the PIN
  * has changed since, the door must check again. A port code needs no such work:
@@ -37,7 +41,7 @@ MUST_CHECK enum status pin_rule_change(struct judgement *judgement, size_t at);
 
 /*
  * After all changes: check that the holder has set the PINs and codes. A new
- * PIN ends the counters of wrong ones.
+ * PIN ends the counters of wrong ones. Void the codes that the changes end.
  * @return see judgement.h.
  */
 MUST_CHECK enum status pin_rule_check(struct judgement *judgement);

@@ -37,6 +37,7 @@ struct undone {
 	struct draft_name *name;
 	struct undone *subject; /* its number or block; may be this one */
 	struct node node;       /* the records at the point reached so far */
+	bool is_replaced;       /* these records have changed since the slot */
 	/* only of a subject: */
 	const struct part *part; /* that changed it */
 	bool is_changed;         /* in the slot */
@@ -496,8 +497,8 @@ go_back(struct undo *undo)
 		return status;
 	/* a later change that was taken back does not count */
 	for (struct undone *one = undo->names; one != NULL; one = one->next) {
-		if (differs(one))
-			one->subject->is_changed_since = true;
+		one->is_replaced = differs(one);
+		one->subject->is_changed_since |= one->is_replaced;
 	}
 	for (size_t i = 0; i < undo->n_parts; i++)
 		note_proofs(undo, &undo->parts[i]);
@@ -606,8 +607,9 @@ write_name(struct undo *undo, struct undone *undone)
 		return OK;
 	draft_clear(draft, undone->name);
 	while (rrset_next(&rest, &rrset)) {
+		/* a later slot may have replaced it because it was stolen */
 		if (rrset.type == TYPE_PIN_RECORD &&
-		    is_pin_known(undone->subject))
+		    (undone->is_replaced || is_pin_known(undone->subject)))
 			continue;
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			const struct record record = { .type = rrset.type,

@@ -1,8 +1,8 @@
 /*
  * The user of a number needs no key. With the number's PIN, over TLS or
  * loopback, the user sets a new PIN, locks the number against ports, adds a
- * contact to its whois data, and gets a port code. Only PINs of
- * PIN_USER_MIN characters or more count, because everybody can try them.
+ * contact to its whois data, gets a port code, and cancels any code. Only PINs
+ * of PIN_USER_MIN characters or more count, because everybody can try them.
  *
  * The actor of such a request has ROLE_NONE. The engine thread calls this.
  */

@@ -5,6 +5,7 @@
 #include "dns/rdata.h"
 #include "query/transfer.h"
 #include "record/soa.h"
+#include "registry/pin.h"
 
 #include <string.h>
 
@@ -17,6 +18,7 @@ struct item {
 	uint16_t at;
 	unsigned order; /* of events in one part */
 	enum event_kind kind;
+	uint64_t code_until_ms; /* latest end of a carrier's code; else 0 */
 	struct blob txt;
 };
 
@@ -43,20 +45,21 @@ begins_user(const struct past_part *part, const struct past_event *event)
 	    (event->kind == EVENT_PIN_SET && part->role != ROLE_NONE);
 }
 
-/* Forget the events of the parts before this one. The list has the newest
- * first. */
+/* Forget the events of the parts before this one. A carrier's port code
+ * outlives a new PIN, so its event stays while the code may be valid. */
 static void
-forget_before(struct collecting *collecting, const struct past_part *part)
+forget_before(struct collecting *collecting, const struct past_part *part,
+    bool keeps_code)
 {
-	struct item **at = &collecting->items;
-
-	collecting->n = 0;
-	while (*at != NULL && (*at)->slot == part->slot &&
-	    (*at)->at == part->at) {
-		collecting->n++;
-		at = &(*at)->next;
+	for (struct item **at = &collecting->items; *at != NULL;) {
+		if (((*at)->slot == part->slot && (*at)->at == part->at) ||
+		    (keeps_code && part->time_ms < (*at)->code_until_ms)) {
+			at = &(*at)->next;
+			continue;
+		}
+		*at = (*at)->next;
+		collecting->n--;
 	}
-	*at = NULL;
 }
 
 static bool
@@ -77,7 +80,8 @@ take_part(void *arg, const struct past_part *part)
 			!past_event_concerns(&event, reader->ocn)))
 			continue;
 		if (is_user(reader) && begins_user(part, &event))
-			forget_before(collecting, part);
+			forget_before(collecting, part,
+			    event.kind == EVENT_PIN_SET);
 		size_t len = past_event_txt(txt, part, &event, reader);
 		struct item *item = arena_alloc(collecting->arena,
 		    sizeof *item);
@@ -88,6 +92,9 @@ take_part(void *arg, const struct past_part *part)
 			.kind = event.kind,
 			.txt = {
 			    arena_copy(collecting->arena, txt, len), len } };
+		if (event.kind == EVENT_CODE_GIVEN && part->role != ROLE_NONE)
+			item->code_until_ms = part->time_ms +
+			    CODE_TTL_MAX * UINT64_C(1000);
 		collecting->items = item;
 		collecting->n++;
 	}

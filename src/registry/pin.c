@@ -11,11 +11,11 @@
 
 enum {
 	PIN_LAYOUT = 1,
-	CODE_LAYOUT = 1,
+	CODE_LAYOUT = 2,
 };
 _Static_assert(PIN_RDATA_LEN == 1 + 4 + 4 + PIN_SALT_LEN + PIN_HASH_LEN,
     "as drawn");
-_Static_assert(CODE_RDATA_LEN == 1 + 8 + 8, "as drawn");
+_Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1, "as drawn");
 
 static const uint8_t long_mark[4] = { 'l', 'o', 'n', 'g' };
 static const uint8_t pin_top[] = "\11_registry\4_pin";
@@ -229,6 +229,7 @@ code_encode(uint8_t *out, const struct code_record *code)
 	out[0] = CODE_LAYOUT;
 	put_u64(out + 1, code->until_ms);
 	put_u64(out + 9, code->id);
+	out[17] = code->is_from_pin;
 }
 
 enum status
@@ -242,6 +243,7 @@ code_decode(struct code_record *out, struct blob rdata)
 		return layout > CODE_LAYOUT ? ERR_NEWER : ERR_MALFORMED;
 	code.until_ms = read_u64(&r);
 	code.id = read_u64(&r);
+	code.is_from_pin = read_u8(&r) != 0;
 	if (!reader_done(&r))
 		return ERR_MALFORMED;
 	*out = code;

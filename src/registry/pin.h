@@ -15,9 +15,10 @@
  *
  * Port code, at the same name, one record:
  *
- * 	 0  1  layout, 1
+ * 	 0  1  layout, 2
  * 	 1  8  time when it expires, ms since 1970
  * 	 9  8  id: a keyed hash of the gaining OCN and the code
+ * 	17  1  1 if the subscriber made it with the PIN, else 0
  */
 #ifndef REGISTRY_PIN_H
 #define REGISTRY_PIN_H
@@ -44,7 +45,7 @@ enum {
 	PIN_RDATA_LEN = 57,
 	CODE_MIN = 16,             /* characters; PIN_MAX at most */
 	CODE_TTL_MAX = 30 * 86400, /* seconds */
-	CODE_RDATA_LEN = 17,
+	CODE_RDATA_LEN = 18,
 };
 
 struct pin_record {
@@ -57,6 +58,7 @@ struct pin_record {
 struct code_record {
 	uint64_t until_ms;
 	uint64_t id;
+	bool is_from_pin;
 };
 
 /* Whether pin has PIN_MIN to PIN_MAX printable ASCII characters, no spaces. */

@@ -87,7 +87,7 @@ class Registry:
         self.records = {}  # name -> what was written there, and its ocn=
         self.rests = {}    # name -> the day on which its rest is over
         self.pins = {}     # number -> PIN
-        self.codes = {}    # name -> (OCN, port code)
+        self.codes = {}    # name -> (OCN, port code, whether made with the PIN)
         self.whois = {}    # name -> {attribute: text}
         self.pools = {}    # prefix -> {"pool", "digits", "block", "rest"}
         self.ocns = {}     # OCN -> its successor, or None
@@ -235,6 +235,7 @@ class Registry:
                 if change[0] in ("add", "delete", "undo"):
                     self.follow_lrn(change[1])
                     self.check_twins(change[1], before["records"].get(change[1], {}), change[0] == "undo")
+            self.void_codes(before, changes)
             if ("dryrun", "") in prereqs:
                 refuse("only tried", "NOERROR")
         except Refused as refused:
@@ -251,6 +252,20 @@ class Registry:
             if self.state_of(name, before) != self.state_of(name)}
         return "NOERROR", ""
 
+    def void_codes(self, before, changes):
+        """A code made with the PIN ends with that PIN, or with a lock. Any code
+        ends when its name is reinstated."""
+        for name, code in list(self.codes.items()):
+            old = before["records"].get(name, {}).get("TXT", (0, ()))[1]
+            is_locked = any(self.has_own(name, lock) and lock not in old
+                            for lock in ("lock=port", "lock=all"))
+            if code is not before["codes"].get(name):
+                if code[2] and is_locked:
+                    refuse("locked: its carrier gives out codes")
+            elif name in before["rests"] and name not in self.rests or code[2] and (
+                    is_locked or any(one[:2] == ("pin", name) for one in changes)):
+                del self.codes[name]
+
     def state_of(self, name, state=None):
         """All that undo compares and brings back."""
         state = state or vars(self)
@@ -260,7 +275,7 @@ class Registry:
     def check(self, actor, kind, name, *what):
         """One prerequisite."""
         if kind == "pin" and self.pins.get(name) == what[0] or \
-                kind == "code" and self.codes.get(name) == (actor, what[0]):
+                kind == "code" and self.codes.get(name, ())[:2] == (actor, what[0]):
             self.shown.add((kind, name))
         elif kind in ("pin", "code"):
             refuse("wrong, or there is none", "NXRRSET")
@@ -449,7 +464,8 @@ class Registry:
             refuse(f"{self.holder(name)} holds it")
         if any(self.is_frozen(one) for one in {name, *live}):
             refuse("the authority has frozen it")
-        if "code" not in secrets and any(self.has_own(one, "lock=port") for one in live):
+        if ("code" not in secrets or self.codes[name][2]) and \
+                any(self.has_own(one, "lock=port") for one in live):
             refuse("locked: only a port code moves it")
 
     def inside(self, top):
@@ -530,10 +546,10 @@ class Registry:
         self.do_secret(actor, name, self.pins, pin)
 
     def do_code(self, actor, name, code):
-        if actor == USER and "lock=port" in \
+        if code and actor == USER and "lock=port" in \
                 self.records.get(name, {}).get("TXT", (0, ()))[1]:
             refuse("locked: its carrier gives out codes")
-        self.do_secret(actor, name, self.codes, code and tuple(code.split(":")))
+        self.do_secret(actor, name, self.codes, code and (*code.split(":"), actor == USER))
 
     def do_secret(self, actor, name, secrets, secret):
         """By the holder, or the user who knows the PIN; also while it rests."""
@@ -578,7 +594,10 @@ class Registry:
         allocated = {name for name in names if not changed[name][0][0] and
                      self.holder(name) and not self.holder(self.around(name))}
         for name in {*names} - allocated:
-            self.revert(name, changed[name][0])
+            old, new = changed[name]
+            if self.pins.get(name) not in (old[2], new[2]):  # replaced since: perhaps stolen
+                old = *old[:2], None, old[3]
+            self.revert(name, old)
         for name, holder in holders.items():  # its secrets go with a holder
             if holder not in (None, self.last_holder(name)) and slot not in self.renamings:
                 self.codes.pop(name, None)

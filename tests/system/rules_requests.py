@@ -171,7 +171,7 @@ class Requests:
         name = self.chance.choice([name, *self.model.codes])
         right = self.model.codes.get(name, (None, None))
         actor, code = self.mostly(right[0], OCNS), self.mostly(right[1], CODES)
-        if (actor, code) != right:
+        if (actor, code) != right[:2]:
             self.wrong[name] += 1
             if self.wrong[name] > WRONG_MAX:
                 return None
@@ -195,7 +195,7 @@ class Requests:
         return USER, [("pin", name, right)], [pick([
             self.add(name, "lock=port"), self.add(name, "cnam=EVE"),
             ("delete", name, "TXT", "lock=port"), self.new_pin(name),
-            ("code", name, f"{pick(OCNS)}:{CODES[0]}"),
+            ("code", name, f"{pick(OCNS)}:{CODES[0]}"), ("code", name, None),
             ("whois", name, "contact=jo@example.org")])]
 
     def successor(self, _):

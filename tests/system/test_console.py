@@ -69,6 +69,8 @@ class Screens(ConsoleTest):
         self.screen("my-number-code", "Give it to Harbour Mobile")
         page.press("Done", "Lock this number", "Lock")
         self.screen("my-number-locked", "unlocks it when you ask")
+        page.press("Cancel the code", "Void the code")
+        page.sees("The code is cancelled")
         self.assertIn("lock=port", self.answer("12015550110"))
         page.press("Sign out")
         page.sees("It is not the PIN of your SIM card")

@@ -132,6 +132,15 @@ class Pin(Users):
         self.assertEqual(events(new), [("pin-set", "5678")])
         self.my(number, pin, expect=1)
 
+    def test_code_seen_and_cancelled(self):
+        """The carrier's code outlives a new PIN, so the subscriber must see it."""
+        number, _ = self.allocate()
+        code = self.ctl("1510", "code", number, "--for", "5678")
+        pin = self.ctl("1510", "set", number, "--new-pin")
+        self.assertIn("code-given", self.my(number, pin))
+        self.my(number, pin, "--cancel-code")
+        self.ctl("5678", "port", number, "--code", code, expect=1)
+
     def test_mistakes_of_a_user(self):
         """A contact is one that notices can reach, and a code is for a carrier
         that exists. A refusal of a PIN says why."""

@@ -1,4 +1,5 @@
 // The page of a number's user, who has its PIN and no key. The PIN is forgotten with the page.
+import { remove } from './dns.js';
 import { $, ask, day, facts, field, general, html, refresh, say, submitting } from './dom.js';
 import { readHistory } from './events.js';
 import * as orders from './orders.js';
@@ -89,6 +90,7 @@ async function show(page, n, pin) {
 		html`<p class="hint">Something is wrong? Tell ${name()}:
 			${contactLink(company.contact)}</p>`;
 	const tasks = resting ? [moveTask] : [lockTask, moveTask, pinTask, contactTask];
+	if (num.history.some(one => one.event === 'code-given')) tasks.push(cancelTask);
 	page.replaceChildren(html`<h1 tabindex="-1">${tel(n)}</h1>
 			<p>${lead} <button class="plain" @click=${() => refresh()}>Sign out</button></p>
 			${tasks.map(make => make(num, send, again))}
@@ -153,6 +155,21 @@ function moveTask(num, send) {
 		'Get a code',
 		!num.locks.length && move,
 	);
+}
+
+function cancelTask({ n, history }, send, again) {
+	const last = history.findLast(one => one.event === 'code-given');
+	const cancel = () =>
+		ask(
+			'Cancel the code?',
+			html`<p>Then no company can move your number with it.</p>`,
+			'Void the code',
+			async () => {
+				await send([remove(`_code.${nameOf(n)}`, 'TXT')]);
+				await again('The code is cancelled.');
+			},
+		);
+	return task('Port code', `The last one was made on ${day(last.time)}.`, 'Cancel the code', cancel);
 }
 
 function pinTask({ n, history }, send, again) {

@@ -119,7 +119,7 @@ code_decode__foreign_bytes__checked(void **state)
 					     (struct blob){ bytes, len }),
 			    ERR_MALFORMED);
 	}
-	bytes[0] = 2;
+	bytes[0]++;
 	assert_int_equal(code_decode(&code,
 			     (struct blob){ bytes, CODE_RDATA_LEN }),
 	    ERR_NEWER);
