@@ -1,9 +1,11 @@
 /*
- * The events of a request (record/event.h): what it has done to numbers, blocks
- * and keys. Their holders read them. Events follow from the draft and never
- * change what a request does. The engine thread calls this.
+ * The events of a transaction (record/event.h): what it has done to numbers,
+ * blocks and keys. They follow from the records before and after it, so the
+ * leader and every other registrar derive the same ones (verify.h). The leader
+ * adds what no record shows: wrong PINs, and the proof of a port. The engine
+ * thread calls this.
  *
- * One request makes at most one event of a kind for a number. A number that was
+ * A transaction has at most one event of a kind for a number. A number that was
  * allocated, ported or released has no event about the records that changed on
  * the way.
  */
@@ -11,6 +13,17 @@
 #define JUDGE_EVENTS_H
 
 #include "judge/judgement.h"
+
+/*
+ * Derive the events of a transaction. The result depends on nothing but the
+ * view and the records `before` and `now`. Any records are valid input.
+ * @param out in the draft's arena, sorted by number. A port has no proof.
+ * @param draft after lengths_begin; none of its names is decoded.
+ * @param changed the names whose records differ, in owner order.
+ * @return OK; the error of the view.
+ */
+MUST_CHECK enum status events_derive(struct past_events *out,
+    struct draft *draft, struct draft_name *const *changed, size_t n_changed);
 
 /*
  * Tell the holder of wrong PINs. This event stays although the request is
@@ -22,7 +35,7 @@ MUST_CHECK enum status events_wrong_pin(struct judgement *judgement,
     struct blob number, uint32_t tries);
 
 /*
- * After all rules: work out what the request has done.
+ * After all rules: derive the events of the request, and add their proofs.
  * @return see judgement.h.
  */
 MUST_CHECK enum status events_collect(struct judgement *judgement);

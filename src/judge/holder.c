@@ -21,7 +21,7 @@ attribute_now(const struct draft_name *name, enum attribute_id id,
     struct blob *value)
 {
 	if (!name->is_decoded)
-		return attribute_before(name, id, value);
+		return attribute_in(name->now.rrsets, id, value);
 	for (const struct draft_rrset *set = name->sets; set != NULL;
 	     set = set->next) {
 		if (set->type != TYPE_TXT)

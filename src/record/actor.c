@@ -107,3 +107,20 @@ actor_read(struct reader *r, struct actor *out)
 	out->uid = read_u32(r);
 	return !r->bad && actor_is_valid(out);
 }
+
+void
+actor_write_registrar(struct writer *w, struct blob name)
+{
+	require(name.len <= REGISTRAR_NAME_MAX);
+	write_u8(w, (uint8_t)name.len);
+	write_bytes(w, name.data, name.len);
+}
+
+bool
+actor_read_registrar(struct reader *r, struct blob *out)
+{
+	out->len = read_u8(r);
+	out->data = reader_take(r, out->len);
+	return !r->bad && out->len <= REGISTRAR_NAME_MAX &&
+	    registrar_is_valid((const char *)out->data, out->len);
+}

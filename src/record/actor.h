@@ -38,4 +38,9 @@ void actor_write(struct writer *w, const struct actor *actor);
  */
 bool actor_read(struct reader *r, struct actor *out);
 
+/* The same for the name of a registrar alone: its length, and the name.
+ * @param out points into the bytes that r reads. */
+void actor_write_registrar(struct writer *w, struct blob name);
+bool actor_read_registrar(struct reader *r, struct blob *out);
+
 #endif

@@ -25,9 +25,8 @@ is_printable(uint8_t c)
 
 /* --- writing */
 
-/* Whether both can share one list of numbers. */
-static bool
-is_alike(const struct past_event *a, const struct past_event *b)
+bool
+past_event_is_alike(const struct past_event *a, const struct past_event *b)
 {
 	return a->kind == b->kind && a->is_block == b->is_block &&
 	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&
@@ -91,7 +90,7 @@ events_encode(struct arena *arena, const struct past_event *events, size_t n)
 		struct tn before = { 0 };
 		end = i + 1;
 		while (end < n && end - i < UINT16_MAX &&
-		    is_alike(&events[i], &events[end]))
+		    past_event_is_alike(&events[i], &events[end]))
 			end++;
 		write_head(&w, &events[i], end - i);
 		for (size_t k = i; k < end; k++) {

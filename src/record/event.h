@@ -1,8 +1,8 @@
 /*
- * Events: what a request did, in words of the registry. The judge makes them,
- * because it alone knows who held a number before and by which proof it was
- * ported. They are a piece of the request's part of the changeset
- * (record/changeset.h), and the store keeps them for ever (store/events.c).
+ * Events: what a request did, in words of the registry. They follow from
+ * the change of the records (judge/events.h). They are a piece of the request's
+ * part of the changeset (record/changeset.h), and the store keeps them for ever
+ * (store/events.c).
  *
  * An event has no values: no PIN, no code, no data of a person.
  *
@@ -53,6 +53,11 @@ struct past_event {
 	struct blob detail;  /* printable ASCII, at most 255 bytes */
 };
 
+struct past_events {
+	struct past_event *all;
+	size_t n;
+};
+
 /* How much the reader of a history would miss an event. */
 enum event_weight {
 	WEIGHT_LOW, /* changed, pin-wrong */
@@ -64,6 +69,10 @@ enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
 
 /* The weight of a kind. It is stored on disk (store/past_index.h). */
 enum event_weight past_event_weight(enum event_kind kind);
+
+/* Whether two events differ at most in their numbers. */
+bool past_event_is_alike(const struct past_event *a,
+    const struct past_event *b);
 
 /* Encode events. @return bytes in arena; len 0 if n is 0. */
 struct blob events_encode(struct arena *arena, const struct past_event *events,

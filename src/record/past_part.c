@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/date.h"
 #include "base/digits.h"
+#include "record/actor.h"
 #include "record/attribute.h"
 
 #include <string.h>
@@ -18,6 +19,7 @@ past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
 		.time_ms = time_ms,
 		.role = part->actor.role,
 		.key = part->actor.key,
+		.proposer = part->proposer,
 		.events = part->events };
 	memcpy(out->ocn, part->actor.ocn, sizeof out->ocn);
 }
@@ -26,7 +28,8 @@ struct blob
 past_part_encode(struct arena *arena, const struct past_part *part)
 {
 	size_t ocn_len = strlen(part->ocn);
-	size_t len = 8 + 1 + 1 + ocn_len + 1 + part->key.len + part->events.len;
+	size_t len = 8 + 1 + 1 + ocn_len + 1 + part->key.len + 1 +
+	    part->proposer.len + part->events.len;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 
 	write_u64(&w, part->time_ms);
@@ -35,6 +38,7 @@ past_part_encode(struct arena *arena, const struct past_part *part)
 	write_bytes(&w, part->ocn, ocn_len);
 	write_u8(&w, part->key.len);
 	write_bytes(&w, part->key.bytes, part->key.len);
+	actor_write_registrar(&w, part->proposer);
 	write_bytes(&w, part->events.data, part->events.len);
 	ensure(!w.bad && writer_len(&w) == len);
 	return (struct blob){ w.start, len };
@@ -53,7 +57,8 @@ past_part_decode(struct past_part *out, struct blob data)
 	read_bytes(&r, part.ocn, ocn_len);
 	part.key.len = read_u8(&r);
 	read_bytes(&r, part.key.bytes, part.key.len);
-	if (r.bad || (ocn_len > 0 && !ocn_is_valid(blob_of_text(part.ocn))) ||
+	if (!actor_read_registrar(&r, &part.proposer) ||
+	    (ocn_len > 0 && !ocn_is_valid(blob_of_text(part.ocn))) ||
 	    (part.key.len > 0 &&
 		dname_check(part.key.bytes, part.key.len) != part.key.len))
 		return false;
@@ -161,6 +166,8 @@ past_event_txt(uint8_t out[EVENT_TXT_MAX], const struct past_part *part,
 		key[strlen(key) - 1] = '\0'; /* the dot of the root */
 		put_text(&w, "key", key);
 	}
+	if (part->proposer.len > 0)
+		put(&w, "registrar", part->proposer);
 	ensure(!w.bad);
 	return writer_len(&w);
 }

@@ -7,6 +7,7 @@
  *	8  1  role of the actor, enum role
  *	9  1  length of its OCN: 4 for a carrier, else 0; then the OCN
  *	   1  length of its key's name, 0 or 1..255; then that, in wire form
+ *	   1  length of the proposer's name, 0..63; then that
  *	      events, up to the end (record/event.h)
  *
  * Any thread may call these functions.
@@ -26,9 +27,10 @@ struct past_part {
 	uint64_t slot;
 	uint16_t at; /* place of the part in the slot */
 	uint64_t time_ms;
-	enum role role;     /* of the actor */
-	char ocn[OCN_TEXT]; /* of the actor; "": no carrier */
-	struct dname key;   /* len 0: none */
+	enum role role;       /* of the actor */
+	char ocn[OCN_TEXT];   /* of the actor; "": no carrier */
+	struct dname key;     /* len 0: none */
+	struct blob proposer; /* of the slot (record/changeset.h) */
 	struct blob events;
 };
 
@@ -42,7 +44,7 @@ void past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
 /* Encode all but slot and place. @return bytes in arena. */
 struct blob past_part_encode(struct arena *arena, const struct past_part *part);
 
-/* Decode and check them. @param out its events point into data; slot and place
+/* Decode and check them. @param out its blobs point into data; slot and place
  * are not set. @return false: malformed. */
 bool past_part_decode(struct past_part *out, struct blob data);
 

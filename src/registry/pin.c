@@ -161,6 +161,17 @@ pin_owner(struct owner *out, struct blob number)
 	out->len = (uint8_t)(TOP_LEN + number.len);
 }
 
+bool
+pin_number(struct blob *number, struct blob owner)
+{
+	const struct blob top = { pin_top, sizeof pin_top - 1 };
+
+	if (!owner_is_at_or_below(owner, top))
+		return false;
+	*number = (struct blob){ owner.data + top.len, owner.len - top.len };
+	return true;
+}
+
 void
 pin_encode(uint8_t *out, const struct pin_record *pin)
 {

@@ -87,6 +87,10 @@ bool code_parse(char ocn[OCN_TEXT], struct blob *text);
  */
 void pin_owner(struct owner *out, struct blob number);
 
+/* The reverse. @param number out, points into owner; it may be any name.
+ * @return false: the owner is not below _pin._registry. */
+bool pin_number(struct blob *number, struct blob owner);
+
 /* Encode. @param out PIN_RDATA_LEN bytes. */
 void pin_encode(uint8_t *out, const struct pin_record *pin);
 

@@ -154,14 +154,16 @@ MUST_CHECK enum status replica_apply(struct replica *replica, uint64_t slot,
     const struct hash *hash, struct blob value, struct reason *reason);
 
 /*
- * Check a changeset that is proposed for a slot, before it is accepted.
- * @param out its header.
+ * Check a changeset of another registrar, before it is accepted or learned.
+ * Only a changeset for the next slot can be checked in full.
+ * @param out its header. @param fault out: why ERR_DIVERGED; else NULL.
  * @return OK; as changeset_decode; ERR_BAD_VALUE: it is for another slot;
- * ERR_DIVERGED: it names our state but does not fit it, or breaks a rule of
- * registry/soundness.h. Its maker lies or has damaged memory, or we have.
+ * ERR_DIVERGED: it names our state and fails verify_parts. Its maker lies or
+ * has damaged memory, or we have.
  */
-MUST_CHECK enum status replica_check_value(const struct replica *replica,
-    uint64_t slot, struct blob value, struct changeset_header *out);
+MUST_CHECK enum status replica_check_value(struct replica *replica,
+    uint64_t slot, struct blob value, struct changeset_header *out,
+    const char **fault);
 
 /* Say how full the image is, and what the operator can do. */
 void replica_explain_full(const struct replica *replica, struct reason *reason);

@@ -45,6 +45,7 @@ static const char *const names[] = {
 	[FAULT_FLIP] = "flip",
 	[FAULT_SILENT] = "silent",
 	[FAULT_SPOIL] = "spoil",
+	[FAULT_HIDE] = "hide",
 	[FAULT_LIES] = "lies",
 };
 
@@ -67,6 +68,7 @@ static const uint8_t weights[FAULT_KINDS] = {
 	[FAULT_FLIP] = 1,
 	[FAULT_SILENT] = 1,
 	[FAULT_SPOIL] = 2,
+	[FAULT_HIDE] = 2,
 	[FAULT_LIES] = 8,
 };
 
@@ -122,7 +124,7 @@ may_lose(const struct world *world, const struct site *site)
 		const struct site *other = world->sites[id];
 		if (other != site && other->state != SITE_LOST &&
 		    !other->is_damaged && !other->is_spoilt &&
-		    !other->is_spoiling)
+		    !other->is_spoiling && !other->is_hiding)
 			sound |= mask_of(id);
 	}
 	return is_quorum(voters, sound);
@@ -361,6 +363,9 @@ strike(struct world *world, enum fault_kind kind, struct random *luck)
 		return;
 	case FAULT_SPOIL:
 		site->is_spoiling = may_lose(world, site);
+		return;
+	case FAULT_HIDE:
+		site->is_hiding |= may_lose(world, site);
 		return;
 	case FAULT_LIES:
 		world_plan(world, 1, HAPPENS_REPAIR, REPAIR_LIES,

@@ -28,6 +28,7 @@ enum fault_kind {
 	FAULT_FLIP,        /* a bit of the journal is flipped */
 	FAULT_SILENT,      /* journal and mark are old */
 	FAULT_SPOIL,       /* the state in memory is wrong */
+	FAULT_HIDE,        /* as leader, it omits events */
 	FAULT_LIES,        /* a registrar says what is not true */
 	FAULT_KINDS
 };

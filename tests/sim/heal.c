@@ -71,7 +71,7 @@ static bool
 is_sound(const struct site *site)
 {
 	return site->state != SITE_LOST && !site->is_damaged &&
-	    !site->is_spoilt && !site->is_spoiling;
+	    !site->is_spoilt && !site->is_spoiling && !site->is_hiding;
 }
 
 /* Mask of all voters, now and after the open values; 0: one of them cannot

@@ -30,6 +30,7 @@ static const struct mistake mistakes[PLANTED_MISTAKES] = {
 /* Options that help to find a mistake. */
 static const struct change ways[PLANTED_MISTAKES] = {
 	[PLANTED_CLOCK_BELIEVED] = { "often", "clock-jump" },
+	[PLANTED_EVENTS_BELIEVED] = { "often", "hide" },
 	[PLANTED_OLD_VERDICT] = { "asks", "ports" },
 	[PLANTED_MARK_NOT_CHECKED] = { "often", "rollback" },
 	[PLANTED_NO_PREVOTE] = { "mode", "liveness" },

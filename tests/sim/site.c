@@ -3,9 +3,11 @@
  */
 #include "site.h"
 
+#include "planted.h"
 #include "world.h"
 
 #include "base/check.h"
+#include "judge/verify.h"
 #include "peer/paxos_body.h"
 
 #include <string.h>
@@ -342,7 +344,7 @@ is_faulty(struct world *world, struct site *site,
 		site_lose(world, site, "a peer remembers more");
 		return true;
 	case PAXOS_DIVERGED:
-		if (!site->is_spoilt)
+		if (!site->is_spoilt && !site->is_hiding)
 			world_fail(world,
 			    "r%u is told that its state is "
 			    "another, and it is not",
@@ -384,6 +386,49 @@ step_once(struct world *world, struct site *site, struct paxos_event *event,
 	return site_burn(world, site) && keep_sends(world, site, output);
 }
 
+/* Whether the product's check refuses a value. No other values than those with
+ * omitted events may fail it. */
+static bool
+is_refused(struct world *world, struct site *site, const struct hash *hash)
+{
+	const struct value *value = value_find(&world->values, hash);
+	const struct verify_env env = { .view = &site->zone.fake.view };
+
+	if (PLANTED(EVENTS_BELIEVED) ||
+	    value->header.slot != site->zone.at.slot + 1 ||
+	    !digest_equal(&value->header.before, &site->zone.at.digest))
+		return false;
+	arena_reset(&world->scratch);
+	const char *fault = verify_parts(&world->scratch, &env, value->parts,
+	    value->n_parts);
+	if (fault == NULL)
+		return false;
+	if (!value->lacks_events)
+		world_fail(world, "r%u refuses a good value: %s", site->id,
+		    fault);
+	count(world, COUNT_HIDDEN);
+	return true;
+}
+
+/* Check the values of a message as engine/proposal.c does.
+ * @param copy room for a changed message. @return false: ignore it. */
+static bool
+check_values(struct world *world, struct site *site, struct paxos_event *event,
+    struct paxos_message *copy)
+{
+	const struct paxos_message *m = event->message;
+
+	if (event->kind != PAXOS_RECEIVE)
+		return true;
+	if (m->kind == PAXOS_ACCEPT && is_refused(world, site, &m->hash)) {
+		*copy = *m;
+		copy->digest.bytes[0] ^= 1;
+		event->message = copy;
+	}
+	return !m->accepted.is_set ||
+	    !is_refused(world, site, &m->accepted.hash);
+}
+
 /* Feed one event, and all that follow from it. */
 static bool
 carry_out(struct world *world, struct site *site,
@@ -394,6 +439,9 @@ carry_out(struct world *world, struct site *site,
 
 	do {
 		struct paxos_event next = *event;
+		struct paxos_message copy;
+		if (!check_values(world, site, &next, &copy))
+			return true;
 		if (!step_once(world, site, &next, &output))
 			return false;
 		is_again = output.is_again;

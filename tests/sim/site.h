@@ -95,6 +95,7 @@ struct site {
 	bool is_failing;     /* the next sync fails and crashes it */
 	bool is_spoiling;    /* the next slot spoils its state in memory */
 	bool is_spoilt;      /* its state in memory is wrong */
+	bool is_hiding;      /* it omits the events of its values */
 	bool is_damaged;     /* the disk has lost data */
 	bool is_rolled_back; /* the same, and nothing on the disk shows it */
 	bool is_gone;        /* never starts again */

@@ -18,6 +18,7 @@ struct value {
 	struct changeset_header header;
 	const struct part *parts;
 	size_t n_parts;
+	bool lacks_events; /* its leader has omitted some */
 	/* the operation of each part, for the checker */
 	unsigned ops[VALUE_PARTS_MAX];
 };

@@ -186,6 +186,7 @@ def parts(slot, value):
     cursor.take(2)
     count = cursor.number(2)
     cursor.take(84)
+    cursor.take(cursor.number(1))  # proposer
     for _ in range(count):
         end = cursor.number(4) + cursor.at
         cursor.take(1)

@@ -236,6 +236,8 @@ class Registry:
                     self.follow_lrn(change[1])
                     self.check_twins(change[1], before["records"].get(change[1], {}), change[0] == "undo")
             self.void_codes(before, changes)
+            for name in self.records.keys() - before["records"].keys() - self.rests.keys():
+                self.check_extensions(actor, name, before["records"])
             if ("dryrun", "") in prereqs:
                 refuse("only tried", "NOERROR")
         except Refused as refused:
@@ -328,6 +330,14 @@ class Registry:
                     self.own_ocn(top) and not self.acts_for(
                         self.holder(name) if actor == USER else actor, self.holder(top)):
                 refuse(f"{top} is not yours")
+
+    def check_extensions(self, actor, name, before):
+        """A new number turns no existing name into its extension, unless
+        their holder insists. One with a PIN or code is not new."""
+        if actor != AUTHORITY and not is_block(name) and self.own_ocn(name) and \
+                self.has_inside(name) and any(is_behind(one, name) for one in before) and \
+                not self.insists and all(shown != name for _, shown in self.shown):
+            refuse(f"{name} would get extensions")
 
     def check_twins(self, name, before, is_undo):
         """Callers' programs need all NAPTR in one order. An own one hides the

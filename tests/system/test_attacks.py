@@ -195,7 +195,7 @@ class Attack(unittest.TestCase):
                 b"".join(changes))
         return (struct.pack("!2sH4sQQ", last[:2], 1, last[4:8],
                             promise.applied + 1, time_ms) +
-                promise.applied_hash + digest +
+                promise.applied_hash + digest + b"\2r3" +
                 struct.pack("!I", len(part)) + part)
 
     def propose(self, time_ms, changes=(), **fields):
@@ -235,6 +235,16 @@ class Attack(unittest.TestCase):
         self.restart()
         self.change()
 
+    def test_value_without_events(self):
+        """It gives a number to a carrier, and nobody would hear of it."""
+        owner = b"".join(b"\1%c" % digit for digit in b"19995550000")
+        record = struct.pack("!HIHH", 16, 300, 1, 9) + b"\x08ocn=5678"
+        change = (bytes([len(owner)]) + owner + bytes(4) +
+                  struct.pack("!I", len(record)) + record)
+        answers = self.propose(int(time.time() * 1000), [change])
+        self.assertNotIn(peer_bed.ACCEPTED, answers)
+        self.change()
+
     def test_value_of_the_future(self):
         """With it, every signed UPDATE would get BADTIME."""
         answers = self.propose(int(time.time() * 1000) + TEN_YEARS_MS)
@@ -252,7 +262,7 @@ class Attack(unittest.TestCase):
         self.change()
 
     def test_value_of_today(self):
-        """The three before are refused for what they say, not for their form."""
+        """Those before are refused for what they say, not for their form."""
         answers = self.propose(int(time.time() * 1000))
         self.assertIn(peer_bed.ACCEPTED, answers)
         self.change()

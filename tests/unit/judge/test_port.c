@@ -103,6 +103,20 @@ port__number__extensions_go_along(void **state)
 	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
 }
 
+/* A port of the new number would take the other one along. */
+static void
+allocate__in_front_of_a_number__only_if_holder_insists(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as(scene, "1510");
+	set(scene, "5.8.7.5.2.1", "cnam=CUSTOMER");
+	scene_add_txt(scene, "8.7.5.2.1", "ocn=1510");
+	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_force(scene);
+	set(scene, "8.7.5.2.1", "ocn=1510");
+}
+
 /* A row of an import speaks for its own name only. */
 static void
 port__by_import__warns_of_numbers_that_stay(void **state)
@@ -148,6 +162,7 @@ main(void)
 		TEST(port__range_and_more__refused),
 		TEST(port__frozen_number_inside__refused),
 		TEST(port__number__extensions_go_along),
+		TEST(allocate__in_front_of_a_number__only_if_holder_insists),
 		TEST(port__by_import__warns_of_numbers_that_stay),
 		TEST(successor__writes_its_ocn__all_else_stays),
 	};

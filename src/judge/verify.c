@@ -1,0 +1,110 @@
+/*
+ * Applies the parts of a changeset to one draft, and compares their events with
+ * those that events_derive finds. The engine thread calls this.
+ */
+#include "judge/verify.h"
+
+#include "judge/events.h"
+#include "judge/lengths.h"
+#include "registry/soundness.h"
+
+#include <string.h>
+
+static const char unreadable[] = "our own state cannot be read";
+
+/* Read the next event that follows from records. */
+static bool
+next_derived(struct event_reader *reader, struct past_event *out)
+{
+	do {
+		if (!events_next(reader, out))
+			return false;
+	} while (out->kind == EVENT_PIN_WRONG);
+	if (out->kind == EVENT_PORTED)
+		out->detail.len = 0; /* the proof */
+	return true;
+}
+
+static bool
+are_same_events(struct blob ours, struct blob theirs)
+{
+	struct event_reader a;
+	struct event_reader b;
+	struct past_event x;
+	struct past_event y;
+
+	if (blob_equal(ours, theirs))
+		return true;
+	events_begin(&a, ours);
+	events_begin(&b, theirs);
+	while (next_derived(&a, &x)) {
+		if (!next_derived(&b, &y) || !past_event_is_alike(&x, &y) ||
+		    tn_compare(x.number, y.number) != 0)
+			return false;
+	}
+	return !next_derived(&b, &y);
+}
+
+/* Apply a part to the draft, and check it.
+ * @param registrars NULL, or a table that gets the changed registrars. */
+static const char *
+verify_part(struct draft *draft, struct registrar_table *registrars,
+    uint64_t slot, const struct part *part)
+{
+	struct draft_name **names = arena_alloc(draft->arena,
+	    part->n_changes * sizeof(struct draft_name *));
+	struct past_events events;
+
+	for (size_t i = 0; i < part->n_changes; i++) {
+		const struct name_change *change = &part->changes[i];
+		if (draft_get(&names[i], draft, change->owner) != OK)
+			return unreadable;
+		struct draft_name *name = names[i];
+		if (rrsets_patch(draft->arena, &name->now.rrsets,
+			name->before.rrsets, change->removed,
+			change->added) != OK)
+			return "a change does not fit the records";
+		const char *fault = soundness_fault(name->owner, &name->before,
+		    &name->now);
+		if (fault != NULL)
+			return fault;
+		if (registrars != NULL &&
+		    owner_is_at_or_below(name->owner, registrar_top()) &&
+		    !registrar_table_step(registrars, name->owner,
+			name->now.rrsets, slot))
+			return "the group could not go on after it";
+	}
+	if (events_derive(&events, draft, names, part->n_changes) != OK)
+		return unreadable;
+	if (!are_same_events(events_encode(draft->arena, events.all, events.n),
+		part->events))
+		return "its events do not follow from its changes";
+	for (size_t i = 0; i < part->n_changes; i++) {
+		names[i]->before = names[i]->now;
+		names[i]->rested.len = 0;
+	}
+	return NULL;
+}
+
+const char *
+verify_parts(struct arena *arena, const struct verify_env *env,
+    const struct part *parts, size_t n_parts)
+{
+	struct registrar_table *registrars = NULL;
+	const char *fault = NULL;
+	struct draft draft;
+	size_t n_changes = 0;
+
+	for (size_t i = 0; i < n_parts; i++)
+		n_changes += parts[i].n_changes;
+	draft_init(&draft, arena, env->view, n_changes);
+	lengths_begin(&draft, &(struct request){ .n_changes = 0 });
+	for (size_t i = 0; i < n_parts && fault == NULL; i++) {
+		if (registrars == NULL && env->registrars != NULL &&
+		    part_changes_below(&parts[i], registrar_top()))
+			registrars = arena_copy(arena, env->registrars,
+			    sizeof *registrars);
+		fault = verify_part(&draft, registrars, env->slot, &parts[i]);
+	}
+	return fault;
+}
