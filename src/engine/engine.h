@@ -89,6 +89,9 @@ struct engine_config {
 	 * tries again soon. */
 	enum status (*forward)(void *arg, uint32_t to, uint64_t tag,
 	    const struct request *request);
+	/* Tell the other registrars how many bytes this one may still write;
+	 * they call engine_on_disk. May be NULL. */
+	void (*send_disk)(void *arg, uint64_t free_bytes);
 	/* Fetch the changesets after this slot from a registrar. Give each to
 	 * engine_on_changeset, then call engine_on_fetch_end. May be NULL. */
 	void (*fetch)(void *arg, uint32_t from, uint64_t after_slot);
@@ -205,6 +208,9 @@ MUST_CHECK enum status engine_on_message(struct engine *engine,
 
 /* Part of a long message has come, and the rest is on its way. */
 void engine_on_partial_message(struct engine *engine, uint32_t registrar);
+
+/* Another registrar has reported how many bytes it may still write. */
+void engine_on_disk(struct engine *engine, uint32_t from, uint64_t free_bytes);
 
 /* The leader has answered a forwarded request.
  * @param result its status, outcome, slot and n_changed count. */

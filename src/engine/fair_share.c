@@ -7,6 +7,19 @@
 
 #include <string.h>
 
+static void
+note_sender(struct fair_share *fair_share, const struct actor *actor,
+    uint64_t now_ms)
+{
+	if (actor->role == ROLE_REGISTRAR)
+		return;
+	if (strcmp(fair_share->last_ocn, actor->ocn) != 0) {
+		memcpy(fair_share->last_ocn, actor->ocn, sizeof actor->ocn);
+		fair_share->others_until_ms = fair_share->last_until_ms;
+	}
+	fair_share->last_until_ms = now_ms + FAIR_SHARE_OTHERS_MS;
+}
+
 void
 fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
     uint64_t spent_ms, uint64_t now_ms)
@@ -14,6 +27,7 @@ fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
 	uint64_t paid_ms = now_ms;
 	size_t at = 0;
 
+	note_sender(fair_share, actor, now_ms);
 	/* Most requests take microseconds, and one in a hundred sees the clock
 	 * move. */
 	if (spent_ms == 0 || actor->role != ROLE_CARRIER)
@@ -30,10 +44,30 @@ fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
 			at = i;
 	}
 	memcpy(fair_share->carriers[at].ocn, actor->ocn, sizeof actor->ocn);
+	/* the debt before this request counts: one slow request is no abuse */
+	bool must_pause = paid_ms > now_ms + FAIR_SHARE_FREE_MS &&
+	    spent_ms >= FAIR_SHARE_SLOW_MS &&
+	    now_ms < fair_share->others_until_ms + spent_ms;
 	paid_ms += spent_ms * FAIR_SHARE_PART;
 	if (paid_ms > now_ms + FAIR_SHARE_DEBT_MS)
 		paid_ms = now_ms + FAIR_SHARE_DEBT_MS;
 	fair_share->carriers[at].paid_ms = paid_ms;
+	uint64_t resume_ms = now_ms + spent_ms * (FAIR_SHARE_PART - 1);
+	if (resume_ms > paid_ms)
+		resume_ms = paid_ms;
+	fair_share->carriers[at].resume_ms = must_pause ? resume_ms : 0;
+}
+
+bool
+fair_share_is_paused(const struct fair_share *fair_share,
+    const struct actor *actor, uint64_t now_ms)
+{
+	for (size_t i = 0; i < FAIR_SHARE_CARRIERS_MAX; i++) {
+		if (fair_share->carriers[i].resume_ms > now_ms &&
+		    strcmp(fair_share->carriers[i].ocn, actor->ocn) == 0)
+			return true;
+	}
+	return false;
 }
 
 bool

@@ -7,7 +7,12 @@
  * Each millisecond spent on a carrier's requests adds FAIR_SHARE_PART to its
  * debt, in milliseconds, and debt is paid off by the clock. So a carrier gets
  * about a quarter of the time while others wait, and all of it otherwise.
- * The engine thread.
+ *
+ * Yielding is not enough if single requests are slow: each request of the
+ * others would arrive while one of them runs. So a carrier that is over its
+ * budget is paused after a slow request, long enough to keep it to its share,
+ * and its requests are turned away unread. This happens only while others send
+ * requests, too. The engine thread.
  */
 #ifndef ENGINE_FAIR_SHARE_H
 #define ENGINE_FAIR_SHARE_H
@@ -19,22 +24,34 @@
 #include <stdint.h>
 
 enum {
-	FAIR_SHARE_PART = 4,          /* one carrier's part of the time: 1/4 */
-	FAIR_SHARE_FREE_MS = 1000,    /* debt with which it need not wait */
-	FAIR_SHARE_DEBT_MS = 10000,   /* debt does not grow beyond */
+	FAIR_SHARE_PART = 4,        /* one carrier's part of the time: 1/4 */
+	FAIR_SHARE_FREE_MS = 1000,  /* debt with which it need not wait */
+	FAIR_SHARE_DEBT_MS = 10000, /* debt does not grow beyond */
+	FAIR_SHARE_SLOW_MS = 25,    /* a request that others notice */
+	FAIR_SHARE_OTHERS_MS =
+	    2000, /* how long another client counts as active */
 	FAIR_SHARE_CARRIERS_MAX = 16, /* the one with least debt is forgotten */
 };
 
 struct fair_share {
 	struct {
 		char ocn[OCN_TEXT];
-		uint64_t paid_ms; /* when the debt is paid off; monotonic */
+		uint64_t paid_ms;   /* when the debt is paid off; monotonic */
+		uint64_t resume_ms; /* when its pause ends; monotonic */
 	} carriers[FAIR_SHARE_CARRIERS_MAX];
+	/* the sender of the last request; "": the authority or a subscriber */
+	char last_ocn[OCN_TEXT];
+	uint64_t last_until_ms;   /* it counts as active until then */
+	uint64_t others_until_ms; /* the same for the sender before it */
 };
 
-/* The requests of this actor took spent_ms. @param now_ms after that. */
+/* A request of this actor took spent_ms. @param now_ms after that. */
 void fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
     uint64_t spent_ms, uint64_t now_ms);
+
+/* Whether the requests of this actor are to be turned away now. */
+bool fair_share_is_paused(const struct fair_share *fair_share,
+    const struct actor *actor, uint64_t now_ms);
 
 /* Whether a request has to let others go first. */
 bool fair_share_yields(const struct fair_share *fair_share,

@@ -14,9 +14,11 @@ static void
 age(struct history_share *share, uint64_t now_ms)
 {
 	for (; share->hour < now_ms / HOUR_MS; share->hour++) {
-		for (size_t i = 0; i < HISTORY_SHARE_CARRIERS_MAX; i++)
-			share->carriers[i].bytes -= share->carriers[i].bytes /
-			    DAY_HOURS;
+		for (size_t i = 0; i < HISTORY_SHARE_CARRIERS_MAX; i++) {
+			struct daily_use *use = &share->carriers[i].use;
+			use->history_bytes -= use->history_bytes / DAY_HOURS;
+			use->written_bytes -= use->written_bytes / DAY_HOURS;
+		}
 	}
 }
 
@@ -29,7 +31,8 @@ place_of(const struct history_share *share, const char *ocn)
 	for (size_t i = 0; i < HISTORY_SHARE_CARRIERS_MAX; i++) {
 		if (memcmp(share->carriers[i].ocn, ocn, OCN_LEN) == 0)
 			return i;
-		if (share->carriers[i].bytes < share->carriers[least].bytes)
+		if (share->carriers[i].use.written_bytes <
+		    share->carriers[least].use.written_bytes)
 			least = i;
 	}
 	return least;
@@ -43,20 +46,20 @@ history_share_charge(struct history_share *share, const struct part *part,
 
 	if (part->actor.role != ROLE_CARRIER || part->events.len == 0)
 		return;
-	uint64_t bytes = history_share_bytes(share, ocn, now_ms);
+	struct daily_use use = history_share_use(share, ocn, now_ms);
 	size_t at = place_of(share, ocn);
+	use.history_bytes += PART_BYTES + COPIES * part->events.len;
+	use.written_bytes += part_len(part);
 	memcpy(share->carriers[at].ocn, ocn, OCN_LEN);
-	share->carriers[at].bytes = bytes + PART_BYTES +
-	    COPIES * part->events.len;
+	share->carriers[at].use = use;
 }
 
-uint64_t
-history_share_bytes(struct history_share *share, const char *ocn,
-    uint64_t now_ms)
+struct daily_use
+history_share_use(struct history_share *share, const char *ocn, uint64_t now_ms)
 {
 	age(share, now_ms);
 	size_t at = place_of(share, ocn);
 	return memcmp(share->carriers[at].ocn, ocn, OCN_LEN) == 0 ?
-	    share->carriers[at].bytes :
-	    0;
+	    share->carriers[at].use :
+	    (struct daily_use){ 0 };
 }

@@ -16,22 +16,27 @@
 
 enum { HISTORY_SHARE_CARRIERS_MAX = 32 }; /* the one with least is forgotten */
 
+/* What the changes of a carrier have taken in about a day. */
+struct daily_use {
+	uint64_t history_bytes; /* of disk, for their events */
+	uint64_t written_bytes; /* of changesets */
+};
+
 /* All zero is empty. */
 struct history_share {
 	struct {
 		char ocn[OCN_TEXT];
-		uint64_t bytes;
+		struct daily_use use;
 	} carriers[HISTORY_SHARE_CARRIERS_MAX];
 	uint64_t hour; /* of the monotonic clock, as of which they count */
 };
 
-/* Count the events of a part, if a carrier made it. @param now_ms monotonic. */
+/* Count a part, if a carrier made it. @param now_ms monotonic. */
 void history_share_charge(struct history_share *share, const struct part *part,
     uint64_t now_ms);
 
-/* Bytes of disk that the events of a carrier have taken in about a day.
- * @param now_ms monotonic. */
-uint64_t history_share_bytes(struct history_share *share, const char *ocn,
+/* The counts of a carrier. @param now_ms monotonic. */
+struct daily_use history_share_use(struct history_share *share, const char *ocn,
     uint64_t now_ms);
 
 #endif

@@ -15,6 +15,7 @@
  * private data they may take a part of the free disk, and so may the history
  * that its changes cause in a day (engine/history_share.h). The authority can
  * give a carrier another share: `share=30` at <ocn>._ocn is 30 percent of each.
+ * The disk is the smallest among the voters (engine/voter_disks.h).
  *
  * The registrar counts (image/holdings.h). For that, whois data name the
  * carrier that pays for them (record/payer.h). The engine thread calls this.

@@ -15,6 +15,7 @@
 #include "judge/private_names.h"
 #include "judge/release.h"
 #include "judge/rest.h"
+#include "judge/undo_past.h"
 #include "record/event.h"
 #include "registry/pin.h"
 #include "registry/rest.h"
@@ -25,9 +26,6 @@
 enum {
 	LABEL_ONE = 2,     /* bytes of a digit or an asterisk in an owner */
 	NAMES_A_WORK = 32, /* searched in a slot, for one of WORK_MAX */
-	/* A slot and a name take as long as so many bytes, however short. */
-	SLOT_BYTES = 1024,
-	NAME_BYTES = 64,
 };
 
 /* A name that is undone. A number is undone together with its whois data, its
@@ -45,19 +43,6 @@ struct undone {
 	bool is_changed_twice; /* by several requests of the slot */
 	struct blob proof; /* if that part has ported it (record/event.def) */
 	enum { STAYS, REVERTED, RELEASED } fate;
-};
-
-struct undo {
-	struct judgement *judgement;
-	uint64_t slot;
-	struct dname key;   /* of a whole slot: whose changes; len 0: those
-			     * without a key */
-	bool is_whole_slot; /* not only some names */
-	const struct part *parts;
-	size_t n_parts;
-	struct undone *names;
-	size_t n_staying;
-	size_t bytes; /* of changesets read so far */
 };
 
 bool
@@ -117,13 +102,6 @@ is_behind(struct blob subject, struct blob top)
 
 /* --- reading the past */
 
-static enum status
-refuse(struct undo *undo, const char *text)
-{
-	return judgement_refuse(undo->judgement, 0, CAUSE_UNDO, "slot %llu: %s",
-	    (unsigned long long)undo->slot, text);
-}
-
 /* The request names no change that the client may undo. A carrier always gets
  * the same words, or it could find out when another's PIN or whois data have
  * changed. */
@@ -135,58 +113,6 @@ refuse_unknown(struct undo *undo)
 		"there is no such change" :
 		"there is no such change, or somebody else made it; the "
 		"authority can undo what others did");
-}
-
-static uint64_t
-slot_before(const struct undo *undo, uint64_t slot)
-{
-	const struct past_view *past = &undo->judgement->env->past;
-
-	return past->before != NULL ? past->before(past->arg, slot) : slot - 1;
-}
-
-/* Read a changeset. @param arena holds the parts. */
-static enum status
-read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
-    const struct part **parts, size_t *n_parts)
-{
-	const struct past_view *past = &undo->judgement->env->past;
-	struct changeset_header header;
-	struct blob value;
-
-	if (past->changeset == NULL)
-		return refuse(undo, "the past is not known here");
-	enum status status = past->changeset(past->arg, slot, arena, &value);
-	if (status == ERR_NOT_FOUND && slot_before(undo, slot + 1) != slot)
-		return refuse(undo,
-		    "a recovery has skipped that slot: what it changed, if "
-		    "anything, is lost");
-	if (status == ERR_NOT_FOUND)
-		return refuse(undo,
-		    "it is too long ago, and not kept any more");
-	if (status == ERR_STALE)
-		return refuse(undo,
-		    "the leader is still fetching older changes from the "
-		    "other registrars: try again later");
-	if (status == ERR_BUSY || status == ERR_FULL)
-		return refuse(undo,
-		    "the journal cannot be read now: try again later");
-	/* The state is sound all the same, so the leader goes on. */
-	if (status != OK ||
-	    changeset_decode(arena, &header, parts, n_parts, value) != OK)
-		return refuse(undo,
-		    "the leader's journal cannot be read: its operator must "
-		    "check its log and its disk");
-	size_t cost = SLOT_BYTES;
-	for (size_t i = 0; i < *n_parts; i++)
-		cost += NAME_BYTES * (*parts)[i].n_changes;
-	/* the authority may keep others waiting */
-	if (cost < value.len || judgement_overrules(undo->judgement))
-		cost = value.len;
-	undo->bytes += cost;
-	return undo->bytes > UNDO_BYTES_MAX ?
-	    refuse(undo, "too much has changed since") :
-	    OK;
 }
 
 /* The records that an undo compares and brings back: no port code,
@@ -217,47 +143,56 @@ is_explicit(const struct name_change *change)
 	    own_records(change->owner, change->removed));
 }
 
+/* Find the holder of a number or block. The index misses changes of names that
+ * nobody holds, because they have no events: the authority reads all slots. */
+static enum status
+find_holder(struct holder *out, struct undo *undo, struct blob subject)
+{
+	enum status status = holder_find_at(out, &undo->judgement->draft,
+	    subject, BEFORE);
+
+	if (status == OK && out->ocn.len == 0 &&
+	    judgement_overrules(undo->judgement))
+		undo->is_indexed = false;
+	return status;
+}
+
+static enum status
+match_slot(struct undo_walk *walk, const struct part *parts, size_t n_parts)
+{
+	struct owner room;
+
+	for (size_t i = 0; i < n_parts; i++) {
+		for (size_t k = 0; k < parts[i].n_changes; k++) {
+			const struct name_change *change = &parts[i].changes[k];
+			walk->is_found = walk->is_found ||
+			    (is_explicit(change) &&
+				is_behind(undo_subject(&room, change->owner),
+				    walk->top));
+		}
+	}
+	return OK;
+}
+
 /* Find the last slot that changed the number or block. */
 static enum status
 find_last(struct undo *undo, struct blob top)
 {
-	const uint64_t now = undo->judgement->env->slot;
+	struct undo_walk walk = {
+		.undo = undo, .visit = match_slot, .top = top
+	};
+	const struct tn number = name_classify(top).tn;
 	struct holder holder;
-	struct owner room;
-	struct arena arena;
 
 	/* the time of the search would tell how long ago the change is */
-	enum status status = holder_find_at(&holder, &undo->judgement->draft,
-	    top, BEFORE);
+	enum status status = find_holder(&holder, undo, top);
 	if (status != OK)
 		return status;
 	if (holder.ocn.len > 0 && !judgement_overrules(undo->judgement) &&
 	    !judgement_acts_for(undo->judgement, holder.ocn))
 		return refuse_unknown(undo);
-	arena_init(&arena);
-	for (undo->slot = slot_before(undo, now); undo->slot > 0;
-	     undo->slot = slot_before(undo, undo->slot)) {
-		const struct part *parts;
-		size_t n_parts = 0;
-		bool is_found = false;
-		arena_reset(&arena);
-		status = read_slot(undo, undo->slot, &arena, &parts, &n_parts);
-		for (size_t i = 0; status == OK && i < n_parts; i++) {
-			for (size_t k = 0; k < parts[i].n_changes; k++) {
-				const struct name_change
-				    *change = &parts[i].changes[k];
-				is_found = is_found ||
-				    (is_explicit(change) &&
-					is_behind(undo_subject(&room,
-						      change->owner),
-					    top));
-			}
-		}
-		if (status != OK || is_found)
-			break;
-	}
-	arena_fini(&arena);
-	return status == OK && undo->slot == 0 ? refuse_unknown(undo) : status;
+	status = undo_walk_back(&walk, &number, 1);
+	return status == OK && !walk.is_found ? refuse_unknown(undo) : status;
 }
 
 /* --- what is asked for */
@@ -291,7 +226,7 @@ read_text(struct undo *undo, const struct request_rr *rr)
 		    undo->is_whole_slot ? ", and perhaps a key" :
 					  ", or 'last'");
 	if (slot == 0 || slot >= judgement->env->slot)
-		return refuse(undo, "there is no such slot yet");
+		return undo_refuse(undo, "there is no such slot yet");
 	return OK;
 }
 
@@ -391,7 +326,8 @@ find_subject(const struct undo *undo, struct blob subject)
 	return name == NULL ? NULL : name->undone;
 }
 
-/* Take one change back, if its name belongs to a subject that is undone. */
+/* Take one change back, if its name belongs to a subject that is undone.
+ * @return also ERR_DIVERGED: it does not lead to the records reached. */
 static enum status
 revert(struct undo *undo, const struct part *part,
     const struct name_change *change, bool is_since)
@@ -409,16 +345,18 @@ revert(struct undo *undo, const struct part *part,
 	    subject->name->change);
 	if (status != OK)
 		return status;
-	if (rrsets_patch(arena, &before.rrsets, undone->node.rrsets,
-		change->added, change->removed) != OK)
-		return refuse(undo,
-		    "the changes since do not lead to the present records");
+	undone->subject = subject;
+	status = rrsets_patch(arena, &before.rrsets,
+	    own_records(change->owner, undone->node.rrsets),
+	    own_records(change->owner, change->added),
+	    own_records(change->owner, change->removed));
+	if (status != OK)
+		return ERR_DIVERGED;
 	/* copy it: it may point into the changeset, which is freed */
 	before.rrsets.data = arena_copy(arena, before.rrsets.data,
 	    before.rrsets.len);
-	undone->subject = subject;
 	if (!is_since &&
-	    !blob_equal(own_records(change->owner, before.rrsets),
+	    !blob_equal(before.rrsets,
 		own_records(change->owner, undone->node.rrsets))) {
 		subject->is_changed = true;
 		subject->is_changed_twice |= part != subject->part;
@@ -476,23 +414,32 @@ differs(const struct undone *undone)
 }
 
 static enum status
+revert_later_slot(struct undo_walk *walk, const struct part *parts,
+    size_t n_parts)
+{
+	return revert_slot(walk->undo, parts, n_parts, true);
+}
+
+static enum status
 go_back(struct undo *undo)
 {
-	struct arena arena;
+	struct undo_walk walk = { .undo = undo, .visit = revert_later_slot };
 	enum status status = OK;
+	struct holder holder;
+	size_t n = 0;
+	size_t i = 0;
 
-	arena_init(&arena);
-	for (uint64_t slot = slot_before(undo, undo->judgement->env->slot);
-	     slot > undo->slot && status == OK;
-	     slot = slot_before(undo, slot)) {
-		const struct part *parts;
-		size_t n_parts = 0;
-		arena_reset(&arena);
-		status = read_slot(undo, slot, &arena, &parts, &n_parts);
-		if (status == OK)
-			status = revert_slot(undo, parts, n_parts, true);
+	for (struct undone *one = undo->names; one != NULL; one = one->next)
+		n++;
+	struct tn *numbers = arena_alloc(undo->judgement->arena,
+	    n * sizeof *numbers);
+	for (struct undone *one = undo->names;
+	     one != NULL && status == OK && undo->is_indexed; one = one->next) {
+		numbers[i++] = name_classify(one->name->owner).tn;
+		status = find_holder(&holder, undo, one->name->owner);
 	}
-	arena_fini(&arena);
+	if (status == OK)
+		status = undo_walk_back(&walk, numbers, i);
 	if (status != OK)
 		return status;
 	/* a later change that was taken back does not count */
@@ -500,9 +447,33 @@ go_back(struct undo *undo)
 		one->is_replaced = differs(one);
 		one->subject->is_changed_since |= one->is_replaced;
 	}
-	for (size_t i = 0; i < undo->n_parts; i++)
+	for (i = 0; i < undo->n_parts; i++)
 		note_proofs(undo, &undo->parts[i]);
 	return revert_slot(undo, undo->parts, undo->n_parts, false);
+}
+
+/* If the slots that the index names do not fit together, a change between them
+ * has no event, such as the end of an aging period: read all slots then. */
+static enum status
+find_earlier_records(struct undo *undo)
+{
+	enum status status = go_back(undo);
+
+	if (status == ERR_DIVERGED && undo->is_indexed) {
+		undo->is_indexed = false;
+		for (struct undone *one = undo->names; one != NULL;
+		     one = one->next)
+			*one = (struct undone){ .next = one->next,
+				.name = one->name,
+				.subject = one->subject,
+				.node = one->name->before,
+				.part = one->part };
+		status = go_back(undo);
+	}
+	if (status == ERR_DIVERGED)
+		return undo_refuse(undo,
+		    "the changes since do not lead to the present records");
+	return status;
 }
 
 /* --- the rules */
@@ -697,10 +668,19 @@ undo_apply(struct judgement *judgement)
 	const struct request *request = judgement->request;
 	const struct request_rr *first = &request->changes[0];
 	struct undo undo = { .judgement = judgement,
+		.bytes_left = judgement_overrules(judgement) ?
+		    UNDO_BYTES_MAX :
+		    UNDO_CARRIER_BYTES_MAX,
+		/* a forced undo must take back changes without events, too */
+		.is_indexed = !judgement_overrules(judgement) ||
+		    !judgement_forces(judgement),
 		.is_whole_slot = tn_count(name_classify(first->owner).tn) ==
 		    0 };
 
 	require(undo_is_wanted(request));
+	if (judgement->env->past.changeset == NULL)
+		return judgement_refuse(judgement, 0, CAUSE_UNDO,
+		    "the past is not known here");
 	for (size_t i = 1; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
 		if (undo.is_whole_slot ||
@@ -712,7 +692,7 @@ undo_apply(struct judgement *judgement)
 	}
 	enum status status = read_text(&undo, first);
 	if (status == OK)
-		status = read_slot(&undo, undo.slot, judgement->arena,
+		status = undo_read_slot(&undo, undo.slot, judgement->arena,
 		    &undo.parts, &undo.n_parts);
 	for (size_t i = 0; i < request->n_changes && status == OK; i++)
 		status = take_names(&undo,
@@ -724,6 +704,6 @@ undo_apply(struct judgement *judgement)
 		reason_set(&judgement->out->reason, UNDO_NOTHING);
 	if (status != OK || undo.names == NULL)
 		return status;
-	status = go_back(&undo);
+	status = find_earlier_records(&undo);
 	return status == OK ? undo_names(&undo) : status;
 }

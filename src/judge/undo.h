@@ -11,7 +11,10 @@
  *
  * The leader finds the earlier records in its own journal: it takes back each
  * change since that slot. So a client cannot forge them. The result is an
- * ordinary change, which the other registrars apply.
+ * ordinary change, which the other registrars apply. It reads only the slots
+ * that the index of events names for these numbers. It reads all slots if these
+ * do not fit together, or if the authority forces the undo or names a number
+ * without a holder, which has no events.
  *
  * Only the author of a change and the authority may undo it. If the name has
  * changed since, the undo is refused; an undo of a whole slot skips the name.
@@ -31,6 +34,7 @@
 enum {
 	/* bytes of changesets that one undo reads: some tenths of a second */
 	UNDO_BYTES_MAX = 256 * 1024 * 1024,
+	UNDO_CARRIER_BYTES_MAX = UNDO_BYTES_MAX / 8,
 };
 
 /* After the undo of a whole slot, the reason of the outcome tells of numbers

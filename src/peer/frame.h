@@ -33,6 +33,7 @@ enum peer_frame {
 	PEER_PAXOS = 16,   /* consensus: peer/paxos_body.h */
 	PEER_REQUEST = 17, /* forwarded to the leader: peer/forward.h */
 	PEER_RESULT = 18,  /* of a forwarded request */
+	PEER_DISK = 19,    /* 8 bytes: free space (engine/voter_disks.h) */
 	/* calls: the first frame of a stream */
 	PEER_PULL = 32,     /* fetch changesets or a whole state: peer/pull.h */
 	PEER_JOIN = 33,     /* join with an invitation: peer/join.h */

@@ -37,6 +37,21 @@ struct past_part {
 /* Takes a part; its blobs are valid until it returns. @return false: stop. */
 typedef bool past_take_fn(void *arg, const struct past_part *part);
 
+/*
+ * A search for the slots that may have changed some numbers or blocks: those
+ * with events of the same digits, or of a prefix of them.
+ */
+struct past_query {
+	const struct tn *numbers;
+	size_t n_numbers;
+	bool with_longer; /* also of longer numbers that begin with them */
+	uint64_t after;   /* only later slots */
+	size_t rows_max;  /* of the index; each takes some microseconds */
+	/* Takes the slots, the newest first. @return false: stop. */
+	bool (*take)(void *arg, uint64_t slot);
+	void *arg;
+};
+
 /* Take what the store keeps of a part. @param out points into `part`. */
 void past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
     const struct part *part, size_t at);

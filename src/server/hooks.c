@@ -74,6 +74,14 @@ on_forward(void *arg, uint32_t to, uint64_t tag, const struct request *request)
 }
 
 static void
+on_send_disk(void *arg, uint64_t free_bytes)
+{
+	struct server *server = arg;
+
+	group_send_disk(server->service.group, free_bytes);
+}
+
+static void
 on_fetch(void *arg, uint32_t from, uint64_t after_slot)
 {
 	struct server *server = arg;
@@ -194,6 +202,7 @@ hooks_open(struct server *server, struct reason *reason)
 		.forward = on_forward,
 		.fetch = on_fetch,
 		.on_group = on_group,
+		.send_disk = on_send_disk,
 		.on_standing = on_standing,
 		.fatal = on_fatal,
 		.busy = on_busy,

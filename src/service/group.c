@@ -139,6 +139,18 @@ on_paxos_message(const struct peer_message *message, struct engine *engine)
 	return status == OK ? engine_on_message(engine, &paxos) : status;
 }
 
+static enum status
+on_disk(const struct peer_message *message, struct engine *engine)
+{
+	struct reader r = reader_make(message->body, message->len);
+	const uint64_t free_bytes = read_u64(&r);
+
+	if (!reader_done(&r))
+		return ERR_MALFORMED;
+	engine_on_disk(engine, message->from, free_bytes);
+	return OK;
+}
+
 /* Process a message on the engine thread. A peer that sends nonsense is cut
  * off. @param engine NULL: the thread has ended, so only free the message. */
 static void
@@ -154,6 +166,8 @@ on_message(struct engine_task *task, struct engine *engine)
 		status = on_forwarded_request(message, engine);
 	else if (engine != NULL && message->type == PEER_RESULT)
 		status = on_result(message, engine);
+	else if (engine != NULL && message->type == PEER_DISK)
+		status = on_disk(message, engine);
 	if (status != OK)
 		peers_cut(group->peers, message->from, status_text(status));
 	pthread_mutex_lock(&group->mutex);
@@ -269,6 +283,21 @@ group_send(struct group *group, uint32_t to,
 	    (struct blob){ body, writer_len(&w) },
 	    is_steady ? PEER_STEADY : PEER_ONCE);
 	free(body);
+}
+
+void
+group_send_disk(struct group *group, uint64_t free_bytes)
+{
+	uint8_t body[sizeof free_bytes];
+
+	if (group == NULL)
+		return;
+	put_u64(body, free_bytes);
+	/* only this thread changes the members */
+	for (unsigned i = 0; i < group->members.n; i++)
+		(void)!peers_send(group->peers,
+		    group->members.rows[i].record.id, PEER_DISK,
+		    (struct blob){ body, sizeof body }, PEER_STEADY);
 }
 
 enum status

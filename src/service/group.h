@@ -55,6 +55,7 @@ void group_send(struct group *group, uint32_t to,
     const struct paxos_message *message);
 MUST_CHECK enum status group_forward(struct group *group, uint32_t to,
     uint64_t tag, const struct request *request);
+void group_send_disk(struct group *group, uint64_t free_bytes);
 void group_fetch(struct group *group, uint32_t from, uint64_t after_slot);
 void group_set_members(struct group *group,
     const struct registrar_table *members);

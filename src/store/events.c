@@ -157,6 +157,39 @@ store_events_of_number(struct store *store, struct tn number, bool is_block,
 	return read_status(store, error, &unused);
 }
 
+enum status
+store_find_slots(struct store *store, const struct past_query *query)
+{
+	struct past_scan scan;
+	struct reason unused;
+
+	past_scan_begin(&scan, query);
+	pthread_rwlock_rdlock(&store->pages);
+	uint32_t run = store->index.n_runs;
+	scan.unknown = store->index.last_slot;
+	int error = past_scan_run(&scan, store->runs, 0);
+	past_scan_waiting(&scan, &store->index);
+	pthread_mutex_lock(&store->lock);
+	if (store->writing != NULL)
+		past_scan_waiting(&scan, &store->writing->index);
+	past_scan_waiting(&scan, &store->filling->index);
+	pthread_mutex_unlock(&store->lock);
+	pthread_rwlock_unlock(&store->pages);
+	for (; error == 0 && scan.n_rows <= scan.rows_max; run--) {
+		if (run == 0)
+			scan.unknown = 0;
+		if (!past_scan_report(&scan, query) ||
+		    scan.unknown <= query->after)
+			break;
+		pthread_rwlock_rdlock(&store->pages);
+		error = past_scan_run(&scan, store->runs, run);
+		pthread_rwlock_unlock(&store->pages);
+	}
+	past_scan_end(&scan);
+	return scan.n_rows > scan.rows_max ? ERR_TOO_LONG :
+					     read_status(store, error, &unused);
+}
+
 /* --- writing */
 
 void

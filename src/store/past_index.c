@@ -215,6 +215,15 @@ collect(struct past_entries *found, struct past_entry entry,
 	append(found, entry);
 }
 
+/* Read the entry that follows `entry` in a row. */
+static void
+read_entry(struct reader *r, struct past_entry *entry)
+{
+	entry->number += read_varint(r);
+	entry->carrier ^= (uint32_t)read_varint(r);
+	entry->mark = read_varint(r);
+}
+
 static int
 find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
     struct past_entry wanted)
@@ -231,9 +240,7 @@ find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
 		struct reader r = reader_make(row, value.size);
 		struct past_entry entry = { 0 };
 		while (reader_left(&r) > 0) {
-			entry.number += read_varint(&r);
-			entry.carrier ^= (uint32_t)read_varint(&r);
-			entry.mark = read_varint(&r);
+			read_entry(&r, &entry);
 			if (r.bad)
 				return DB_VERIFY_BAD;
 			if (entry.number > wanted.number ||
@@ -316,4 +323,172 @@ past_search_end(struct past_search *search, size_t *n)
 	*n = choose_slots(slots, &search->found);
 	free(search->found.at);
 	return slots;
+}
+
+/* --- reading for an undo */
+
+static int
+compare_ranges(const void *left, const void *right)
+{
+	const struct past_range *a = left;
+	const struct past_range *b = right;
+
+	return (a->low > b->low) - (a->low < b->low);
+}
+
+void
+past_scan_begin(struct past_scan *scan, const struct past_query *query)
+{
+	struct past_range *ranges = xcalloc(query->n_numbers * TN_DIGITS_MAX +
+		1,
+	    sizeof *ranges);
+	size_t n = 0;
+
+	for (size_t i = 0; i < query->n_numbers; i++) {
+		const struct tn tn = query->numbers[i];
+		struct past_range range = { 0 };
+		for (unsigned len = 1; len <= TN_DIGITS_MAX; len++) {
+			if (len <= tn_count(tn)) {
+				range.low = number_of(tn_prefix(tn, len));
+				range.high = range.low;
+			} else if (query->with_longer) {
+				const unsigned bits = 4 * (len - tn_count(tn));
+				range.low = (uint64_t)len << 60 |
+				    tn_nibbles(tn, tn_count(tn)) << bits;
+				range.high = range.low + (UINT64_C(1) << bits) -
+				    1;
+			} else {
+				break;
+			}
+			ranges[n++] = range;
+		}
+	}
+	qsort(ranges, n, sizeof *ranges, compare_ranges);
+	*scan = (struct past_scan){ .ranges = ranges,
+		.after = query->after,
+		.unknown = UINT64_MAX,
+		.taken = UINT64_MAX,
+		.rows_max = query->rows_max };
+	for (size_t i = 0; i < n; i++) { /* merge those that overlap */
+		const size_t end = scan->n_ranges;
+		if (end == 0 || ranges[end - 1].high < ranges[i].low)
+			ranges[scan->n_ranges++] = ranges[i];
+		else if (ranges[end - 1].high < ranges[i].high)
+			ranges[end - 1].high = ranges[i].high;
+	}
+}
+
+void
+past_scan_end(struct past_scan *scan)
+{
+	free(scan->ranges);
+	free(scan->found.at);
+}
+
+/* Keep the slot of an entry if it is wanted.
+ * @return the first range that does not end before the entry, or n_ranges. */
+static size_t
+scan_entry(struct past_scan *scan, struct past_entry entry)
+{
+	struct past_entries *found = &scan->found;
+	const uint64_t slot = entry.mark / MARKS;
+	size_t low = 0;
+
+	for (size_t high = scan->n_ranges; low < high;) {
+		const size_t middle = low + (high - low) / 2;
+		if (scan->ranges[middle].high < entry.number)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	if (low < scan->n_ranges && scan->ranges[low].low <= entry.number &&
+	    slot > scan->after &&
+	    (found->n == 0 || found->at[found->n - 1].mark != slot))
+		append(found, (struct past_entry){ .mark = slot });
+	return low;
+}
+
+void
+past_scan_waiting(struct past_scan *scan, const struct past_index *index)
+{
+	const struct past_entries *lists[] = { &index->numbers,
+		&index->blocks };
+	const uint64_t first_mark = (scan->after + 1) * MARKS;
+	/* of all ranges with as many digits: it rules out most entries */
+	struct past_range spans[TN_DIGITS_MAX + 1] = { { 0, 0 } };
+
+	for (size_t i = 0; i < scan->n_ranges; i++) {
+		struct past_range *span = &spans[scan->ranges[i].low >> 60];
+		if (span->low == 0)
+			span->low = scan->ranges[i].low;
+		span->high = scan->ranges[i].high;
+	}
+	for (size_t i = 0; i < 2; i++) {
+		const struct past_entry *at = lists[i]->at;
+		/* they are in the order of their slots */
+		for (size_t k = lists[i]->n;
+		     k-- > 0 && at[k].mark >= first_mark;) {
+			const struct past_range
+			    *span = &spans[at[k].number >> 60];
+			if (at[k].number >= span->low &&
+			    at[k].number <= span->high)
+				(void)scan_entry(scan, at[k]);
+		}
+	}
+}
+
+int
+past_scan_run(struct past_scan *scan, DB *db, uint32_t run)
+{
+	uint8_t room[KEY_LEN];
+	uint8_t row[ROW_LEN];
+	DBT value = {
+		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
+	};
+	struct past_entry entry = { 0 };
+	DBC *cursor = NULL;
+	size_t at = 0;
+
+	int error = db->cursor(db, NULL, &cursor, 0);
+	while (error == 0 && at < scan->n_ranges &&
+	    ++scan->n_rows <= scan->rows_max) {
+		const uint64_t low = scan->ranges[at].low;
+		DBT key = make_key(room, run,
+		    (struct past_entry){ .number = low });
+		error = cursor->get(cursor, &key, &value,
+		    entry.number < low ? DB_SET_RANGE : DB_NEXT);
+		if (error != 0 || get_u32(room) != run)
+			break;
+		struct reader r = reader_make(row, value.size);
+		entry = (struct past_entry){ 0 };
+		while (reader_left(&r) > 0 && !r.bad) {
+			read_entry(&r, &entry);
+			at = scan_entry(scan, entry);
+			/* older runs end before each slot of this one */
+			if (run > 0 && entry.mark / MARKS <= scan->unknown)
+				scan->unknown = entry.mark / MARKS - 1;
+		}
+		error = r.bad ? DB_VERIFY_BAD : 0;
+	}
+	if (cursor != NULL)
+		(void)cursor->close(cursor);
+	return error == DB_NOTFOUND ? 0 : error;
+}
+
+bool
+past_scan_report(struct past_scan *scan, const struct past_query *query)
+{
+	struct past_entries *found = &scan->found;
+
+	sort(found);
+	while (found->n > 0 && found->at[found->n - 1].mark > scan->unknown) {
+		const uint64_t slot = found->at[--found->n].mark;
+		/* a batch that is being written may be in a run already */
+		if (slot >= scan->taken)
+			continue;
+		scan->taken = slot;
+		if (!query->take(query->arg, slot))
+			return false;
+	}
+	return true;
 }

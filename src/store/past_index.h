@@ -98,4 +98,34 @@ void past_search_waiting(struct past_search *search,
  */
 uint64_t *past_search_end(struct past_search *search, size_t *n);
 
+/* A search for a past_query. It reads one run at a time, the newest first, so
+ * its cost depends on the age of what it looks for. */
+struct past_scan {
+	struct past_range {
+		uint64_t low;
+		uint64_t high;
+	} * ranges; /* of numbers, sorted by `low` */
+	size_t n_ranges;
+	uint64_t after;   /* as in the query */
+	uint64_t unknown; /* the unread runs have no later slot */
+	uint64_t taken;   /* the last slot that was returned */
+	size_t n_rows;    /* read so far */
+	size_t rows_max;
+	struct past_entries found;
+};
+
+/* Begin a scan; free its memory. */
+void past_scan_begin(struct past_scan *scan, const struct past_query *query);
+void past_scan_end(struct past_scan *scan);
+
+/* Search the waiting entries of an index. */
+void past_scan_waiting(struct past_scan *scan, const struct past_index *index);
+
+/* Search a run. It stops early if n_rows exceeds rows_max. */
+int past_scan_run(struct past_scan *scan, DB *db, uint32_t run);
+
+/* Give the query the slots found that are later than `unknown`.
+ * @return false: it wants no more. */
+bool past_scan_report(struct past_scan *scan, const struct past_query *query);
+
 #endif

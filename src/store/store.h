@@ -247,6 +247,14 @@ MUST_CHECK enum status store_events_of_number(struct store *store,
     struct tn number, bool is_block, const char *ocn, past_take_fn *take,
     void *arg);
 
+/*
+ * Find the slots of a query in the index. Its `take` is called without a lock.
+ * Any thread.
+ * @return OK; ERR_TOO_LONG: rows_max was not enough; as store_events_after.
+ */
+MUST_CHECK enum status store_find_slots(struct store *store,
+    const struct past_query *query);
+
 /* Bytes of changes that wait to be written. Any thread. */
 size_t store_waiting(struct store *store);
 

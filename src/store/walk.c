@@ -202,11 +202,16 @@ store_waiting_below(struct store *store, struct blob top, struct arena *arena,
 	const struct batch *filling = store->filling;
 	size_t most = filling->n_names +
 	    (writing == NULL ? 0 : writing->n_names);
-	*out = arena_alloc(arena, most * sizeof **out);
-	size_t n = batch_list(filling, top, arena, *out);
+	/* not in the arena: a request may ask for thousands of blocks */
+	struct blob *names = xmalloc((most + 1) * sizeof *names);
+	size_t n = batch_list(filling, top, arena, names);
 	if (writing != NULL)
-		n += batch_list(writing, top, arena, *out + n);
+		n += batch_list(writing, top, arena, names + n);
 	pthread_mutex_unlock(&store->lock);
+	*out = arena_alloc(arena, n * sizeof *names);
+	for (size_t i = 0; i < n; i++)
+		(*out)[i] = names[i];
+	free(names);
 	return n;
 }
 

@@ -128,6 +128,39 @@ class Attack(unittest.TestCase):
             self.while_lying(lie)
         self.change(60)
 
+    def test_my_disk_is_full(self):
+        """Quotas follow the smallest disk, so that stops a bulk load. It does
+        not stop a carrier that writes little, and a report of 0 stops nobody."""
+        leader = self.group.leader()
+        leader.ctl("pool", "open", "1201")
+        keys = {ocn: ub.Key(leader.ctl(
+            "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
+            for ocn in ("1510", "5678")}
+        numbers = iter(range(12015550000, 12016000000))
+
+        def allocate(ocn, free):
+            """20 numbers with 58 kB of data."""
+            for one in self.sound:
+                self.liar.hear(one, 0.001)
+                self.liar.report_disk(one, free)
+            made = ub.message(keys[ocn])
+            for _ in range(20):
+                name = ".".join(reversed(str(next(numbers))))
+                made.add(name, 300, "TXT", f'"ocn={ocn}"')
+                made.add(name, 300, "TYPE37",
+                         "\\# 2900 0001000000" + os.urandom(2895).hex())
+            return ub.send(leader.address, made, "tcp", timeout=bed.PATIENCE)
+
+        for count in range(300):
+            answer = allocate("1510", 1)
+            if answer.rcode == "REFUSED":
+                break
+        self.assertIn("registrar r3 has little disk space", answer.reason)
+        self.assertGreater(count, 60)
+        for ocn, free in ("5678", 1), ("1510", 0):
+            bed.until("an allocation", lambda ocn=ocn, free=free:
+                      allocate(ocn, free).rcode == "NOERROR")
+
     def test_last_round(self):
         """No ballot is above it."""
         for kind in peer_bed.HEARTBEAT, peer_bed.PREPARE, peer_bed.REFUSED:

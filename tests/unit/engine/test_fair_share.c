@@ -107,12 +107,44 @@ fair_share_charge__many__least_forgotten(void **state)
 	expect(&fair_share, 100, "012345|");
 }
 
+/* Rule: slow requests pause a carrier that is over its budget, but only while
+ * somebody else needs the leader. Quick requests never do. */
+static void
+fair_share_is_paused__slow_requests__only_beside_others(void **state)
+{
+	struct fair_share fair_share = { .carriers = { { .paid_ms = 0 } } };
+	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
+	const struct actor two = { .role = ROLE_CARRIER, .ocn = "1510" };
+	const struct actor chore = { .role = ROLE_REGISTRAR };
+	uint64_t now_ms = 0;
+
+	(void)state;
+	while (now_ms < 60000) {
+		fair_share_charge(&fair_share, &chore, 0, now_ms);
+		fair_share_charge(&fair_share, &one, 100, now_ms += 100);
+		assert_false(fair_share_is_paused(&fair_share, &one, now_ms));
+	}
+	fair_share_charge(&fair_share, &two, 200, now_ms += 200);
+	assert_false(fair_share_is_paused(&fair_share, &two, now_ms));
+	fair_share_charge(&fair_share, &one, FAIR_SHARE_SLOW_MS - 1, now_ms);
+	assert_false(fair_share_is_paused(&fair_share, &one, now_ms));
+	fair_share_charge(&fair_share, &one, 100, now_ms += 100);
+	assert_true(fair_share_is_paused(&fair_share, &one, now_ms + 299));
+	assert_false(fair_share_is_paused(&fair_share, &two, now_ms));
+	assert_false(fair_share_is_paused(&fair_share, &one, now_ms + 300));
+	now_ms += FAIR_SHARE_OTHERS_MS;
+	fair_share_charge(&fair_share, &one, 100, now_ms += 100);
+	assert_false(fair_share_is_paused(&fair_share, &one, now_ms));
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(fair_share_take__much_time__others_first),
 		cmocka_unit_test(fair_share_charge__many__least_forgotten),
+		cmocka_unit_test(
+		    fair_share_is_paused__slow_requests__only_beside_others),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -21,16 +21,17 @@ charge(struct history_share *share, unsigned ocn, size_t len)
 
 /* Rule: a count is the carrier's own, and fades within days. */
 static void
-history_share_bytes__time_passes__less(void **state)
+history_share_use__time_passes__less(void **state)
 {
 	struct history_share share = { .hour = 0 };
 
 	(void)state;
 	charge(&share, 1510, LARGE);
-	uint64_t bytes = history_share_bytes(&share, "1510", 0);
+	uint64_t bytes = history_share_use(&share, "1510", 0).history_bytes;
 	assert_true(bytes >= LARGE);
-	assert_int_equal(history_share_bytes(&share, "5678", 0), 0);
-	assert_in_range(history_share_bytes(&share, "1510", 24 * HOUR_MS),
+	assert_int_equal(history_share_use(&share, "5678", 0).history_bytes, 0);
+	assert_in_range(history_share_use(&share, "1510", 24 * HOUR_MS)
+			    .history_bytes,
 	    bytes / 3, bytes / 2);
 }
 
@@ -44,14 +45,15 @@ history_share_charge__many__largest_kept(void **state)
 	charge(&share, 1510, LARGE);
 	for (unsigned ocn = 0; ocn < 1000; ocn++)
 		charge(&share, ocn, 10);
-	assert_true(history_share_bytes(&share, "1510", 0) >= LARGE);
+	assert_true(history_share_use(&share, "1510", 0).history_bytes >=
+	    LARGE);
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(history_share_bytes__time_passes__less),
+		cmocka_unit_test(history_share_use__time_passes__less),
 		cmocka_unit_test(history_share_charge__many__largest_kept),
 	};
 

@@ -321,6 +321,39 @@ undo__slots_do_not_fit__refused(void **state)
 	scene_expect(scene, REFUSED, CAUSE_UNDO);
 }
 
+/* Rule: an undo reads no slot that changed only other numbers. */
+static void
+undo__many_other_slots__not_read(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "3.2.1", "cnam=A");
+	for (unsigned i = 0; i < 20; i++)
+		set(scene, "7.5.2.1", i % 2 ? "cnam=B" : "cnam=C");
+	scene_add_txt(scene, "_undo.9.9.9.9", "last");
+	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	assert_int_equal(scene->n_slots_read, 0);
+	set(scene, "_undo.3.2.1", "last");
+	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
+	assert_in_range(scene->n_slots_read, 1, 2);
+}
+
+/* Rule: changes of a number without a holder have no events, but count. */
+static void
+undo__number_without_holder__later_change_seen(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	set(scene, "9.9.9.9", "cnam=A");
+	size_t slot = scene->n_slots;
+	set(scene, "9.9.9.9", "x-note=later");
+	undo(scene, "_undo.9.9.9.9", slot);
+	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	set(scene, "_undo.9.9.9.9", "last");
+	assert_false(scene_has_txt(scene, "9.9.9.9", "x-note=later"));
+}
+
 int
 main(void)
 {
@@ -328,6 +361,8 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(undo__edit__as_before),
 		TEST(undo__last__found),
+		TEST(undo__many_other_slots__not_read),
+		TEST(undo__number_without_holder__later_change_seen),
 		TEST(undo__changed_since__refused_unless_forced),
 		TEST(undo__anothers__refused),
 		TEST(undo__port__holder_and_route_as_before),

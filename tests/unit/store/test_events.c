@@ -338,6 +338,70 @@ fill_run(struct fixture *f, uint64_t slot)
 	store_wait(f->store, store_last_slot(f->store));
 }
 
+static bool
+take_slot(void *arg, uint64_t slot)
+{
+	struct fixture *f = arg;
+	char text[32];
+
+	snprintf(text, sizeof text, "%d ", (int)slot);
+	strcat(f->found, text);
+	return true;
+}
+
+static const char *
+slots_of(struct fixture *f, const char *digits, struct past_query query)
+{
+	const struct tn numbers[] = { number("999"), number(digits) };
+
+	query.numbers = numbers;
+	query.n_numbers = 2;
+	query.take = take_slot;
+	query.arg = f;
+	f->found[0] = '\0';
+	return store_find_slots(f->store, &query) == OK ? f->found : "failed";
+}
+
+/* Rule: the slots of a number and of its prefixes come newest first, from runs
+ * and from memory, and old runs are not read for a recent change. */
+static void
+find_slots__runs_and_waiting__newest_first(void **state)
+{
+	struct fixture *f = *state;
+	struct past_query query = { .rows_max = 20 };
+	uint64_t slot = 1;
+	char expected[64];
+	int at[3];
+
+	for (size_t i = 0; i < 3; i++) {
+		at[i] = (int)slot;
+		add(f, slot, "771", "8");
+		add_event(f, slot + 1,
+		    (struct past_event){ .kind = EVENT_CHANGED,
+			.is_block = true,
+			.to = "1510" });
+		add(f, slot + 2, "77123", NULL);
+		if (i < 2)
+			fill_run(f, slot + 3);
+		slot = store_last_slot(f->store) + 1;
+	}
+	assert_int_equal(f->store->index.n_runs, 2);
+	snprintf(expected, sizeof expected, "%d %d %d %d 2 1 ", at[2] + 1,
+	    at[2], at[1] + 1, at[1]);
+	assert_string_equal(slots_of(f, "771", query), expected);
+	query = (struct past_query){
+		.rows_max = 20, .with_longer = true, .after = (uint64_t)at[1]
+	};
+	snprintf(expected, sizeof expected, "%d %d %d %d %d ", at[2] + 2,
+	    at[2] + 1, at[2], at[1] + 2, at[1] + 1);
+	assert_string_equal(slots_of(f, "7712", query), expected);
+	query = (struct past_query){ .rows_max = 4, .after = (uint64_t)at[2] };
+	snprintf(expected, sizeof expected, "%d ", at[2] + 1);
+	assert_string_equal(slots_of(f, "771", query), expected);
+	query.after = 0;
+	assert_string_equal(slots_of(f, "771", query), "failed");
+}
+
 static unsigned
 parts_read(struct fixture *f, bool is_block, const char *ocn)
 {
@@ -485,6 +549,7 @@ main(void)
 		TEST(read__written_or_waiting__slots_in_order),
 		TEST(add__several_runs__all_found),
 		TEST(of_number__many_changes__bounded),
+		TEST(find_slots__runs_and_waiting__newest_first),
 		TEST(of_number__events_of_others__not_read),
 		TEST(open__file_lost_or_old__store_emptied),
 		TEST(fill__several_runs__all_found),
