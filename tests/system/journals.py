@@ -28,6 +28,11 @@ BEGINS_HERE = 2
 ACCEPTED, CHOSEN = 3, 4
 TXT = 16
 CARRIER = 2
+PIN_RECORD, PINS, KEYS = 65282, b"\11_registry\4_pin", b"\11_registry\4_key"
+# rows of src/record/event.def
+(ALLOCATED, PORTED, RELEASED, CHANGED, PIN_SET, _, LOCKED, UNLOCKED, _,
+ KEY_MADE, KEY_REVOKED) = range(11)
+MOVES = {ALLOCATED, PORTED, RELEASED}
 
 
 class Wrong(AssertionError):
@@ -179,6 +184,19 @@ class Part:
     signed: int
     rcode: str
     changes: list = field(default_factory=list)
+    events: list = field(default_factory=list)  # (kind, number or block)
+
+
+def alike_events(cursor):
+    """(kind, number or block) of events that stand together."""
+    kind, flags = cursor.number(1), cursor.number(1)
+    cursor.take(4 * bin(flags & 3).count("1"))  # from, to
+    cursor.take(cursor.number(1))               # detail
+    digits = ""
+    for _ in range(cursor.number(2)):
+        common, more = divmod(cursor.number(1), 16)
+        digits = digits[:common] + cursor.take((more + 1) // 2).hex()[:more]
+        yield kind, digits + "*" * (flags >> 2)
 
 
 def parts(slot, value):
@@ -202,7 +220,8 @@ def parts(slot, value):
             removed, added = (records_of_name(cursor.take(cursor.number(4)))
                               for _ in range(2))
             part.changes.append(Change(owner, removed, added))
-        cursor.at = end  # skip the events
+        while cursor.at < end:
+            part.events += alike_events(cursor)
         yield part
 
 
@@ -279,6 +298,41 @@ class Registry:
                     raise Wrong(f"slot {part.slot}: +{name} goes to {ocn}, "
                                 f"and there is {others}")
             self.holders[name] = ocn
+
+
+def check_events(values):
+    """No holder, PIN, lock or key changes without an event."""
+    registry = Registry()
+
+    def texts(records, front):
+        return {data for rrtype, _, data in records
+                if rrtype == TXT and data[1:].startswith(front)}
+
+    for part in (one for slot in sorted(values) for one in parts(slot, values[slot])):
+        ended = set()  # rests: nobody holds what loses its PIN with them
+        for change in part.changes:
+            registry.change(change)
+            if texts(change.removed, b"resting="):
+                ended.add(thing(change.owner).rstrip("*"))
+        for change in part.changes:
+            name, wanted = thing(change.owner), None
+            if change.owner.startswith(KEYS):
+                wanted = {KEY_MADE, KEY_REVOKED}
+            elif change.owner.startswith(PINS):
+                name = thing(change.owner[len(PINS):])
+                if any(record[0] == PIN_RECORD for record in change.added):
+                    wanted = {PIN_SET}
+                elif any(record[0] == PIN_RECORD for record in change.removed) and not any(
+                        name.startswith(top.rstrip("*")) for top in
+                        [*ended, *(top for kind, top in part.events if kind in MOVES)] if top):
+                    wanted = {CHANGED}
+            elif name and texts(change.removed, b"ocn=") != texts(change.added, b"ocn="):
+                wanted = MOVES
+            elif name and registry.holder(change.owner):
+                gone, new = (texts(side, b"lock=") for side in (change.removed, change.added))
+                wanted = {UNLOCKED} if gone - new else {LOCKED} if new - gone else None
+            if wanted and not any((kind, name) in part.events for kind in wanted):
+                raise Wrong(f"no event among {part.events} for {change}, slot {part.slot}")
 
 
 def merge(journals):

@@ -209,3 +209,67 @@ class Requests:
             return None
         return AUTHORITY, [], [("pool", self.prefix + "2", "digits",
                                 self.chance.choice([(n + 4, n + 4), (n + 3, n + 4)]))]
+
+
+DESK = "desk"  # a key of 1510 that may only change numbers
+
+
+class Thief:
+    """Knows the first PIN of a number of 1510, and has the key DESK and a key
+    of 5678. The number may be in a block, and shorter ones are possible."""
+
+    def __init__(self, chance, prefix):
+        self.chance, self.prefix = chance, prefix
+        self.number, self.shorter = prefix + "123", prefix + "12"
+        self.pin = f"stolen-{chance.randrange(10 ** 9):09d}"
+        self.slots = []  # of the requests that were done
+        shown = [("pin", self.number, self.pin)]
+        code = "5678:" + CODES[0]
+        # None of these moves the number yet.
+        self.preparations = [
+            lambda: (USER, shown, [("code", self.number, code)]),
+            lambda: (USER, shown, [("whois", self.number, "contact=eve@example.org")]),
+            lambda: (DESK, [], [self.add(self.number, "cnam=EVE")]),
+            lambda: (DESK, [], [("code", self.number, code)]),
+            lambda: (DESK, chance.choice([[], [FORCE]]), [
+                self.add(self.shorter, "ocn=1510"), ("pin", self.shorter, self.pin)])]
+        # A client without a key would pause the subscriber, who has its address.
+        self.attacks = self.preparations[2:] + [
+            lambda: (DESK, [], [("delete", self.number, "TXT", "lock=port")]),
+            lambda: (DESK, [], [("pin", self.number, self.pin)]),
+            lambda: (DESK, [], [self.add(self.number, "status=released")]),
+            lambda: ("5678", [], [self.add(self.number, "ocn=5678")]),
+            lambda: ("5678", [], [("undo", self.number, chance.choice(self.slots))]),
+            *[lambda: (DESK, [], [("undo", self.number, chance.choice(self.slots[-3:]))])] * 3]
+
+    @staticmethod
+    def add(name, text):
+        return "add", name, 300, "TXT", text
+
+    def opening(self):
+        n = len(self.prefix)
+        yield AUTHORITY, [], [("pool", self.prefix, *said) for said in (
+            ("pool", "open"), ("block", n + 1), ("digits", (n + 2, n + 4)))]
+        seller = self.chance.choice([DESK, DESK, "1510"])
+        if seller != DESK:
+            yield seller, [], [self.add(self.prefix + "1*", "ocn=1510")]
+        yield seller, [], [self.add(self.number, "ocn=1510"), ("pin", self.number, self.pin)]
+
+    def some(self, count, kinds):
+        return (self.chance.choice(kinds)() for _ in range(count))
+
+    def defense(self):
+        """The subscriber or its carrier sets a new PIN, and one of them locks
+        the number with it."""
+        pin = f"own-pin-{self.chance.randrange(10 ** 9):09d}"
+        actor = self.chance.choice([USER, "1510"])
+        shown = [("pin", self.number, self.pin)] if actor == USER else []
+        yield actor, shown, [("pin", self.number, pin)]
+        yield self.chance.choice([USER, "1510"]), [("pin", self.number, pin)], [
+            self.add(self.number, "lock=port")]
+
+    def ports(self):
+        """With every secret that the thief has ever known."""
+        for name in self.number, self.shorter:
+            for secret in ("pin", name, self.pin), ("code", name, CODES[0]):
+                yield "5678", [secret], [self.add(name, "ocn=5678")]

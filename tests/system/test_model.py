@@ -2,7 +2,10 @@
 agree on every RCODE, and on what queries get afterwards.
 
 Each story of 250 requests has a prefix and a seed of its own. STORIES=17-17
-in the environment plays only that one."""
+in the environment plays only that one.
+
+Thieves play stories of their own, which need no model: whatever they do, the
+number stays. The journal of all stories must have the events of its changes."""
 
 import collections
 import datetime
@@ -17,6 +20,7 @@ import dns.rdata
 import dns.rdatatype
 
 import bed
+import journals
 import rules_model
 import rules_requests
 import update_bed
@@ -163,3 +167,52 @@ class Agreement(unittest.TestCase):
             except AssertionError as failure:
                 raise bed.Failure("\n".join([f"story {story}", *told])) from failure
         print(f"# {dict(self.rcodes)}")
+        self.check_events()
+
+    def check_events(self):
+        self.registrar.stop()
+        journals.check_events(journals.read(self.registrar.state))
+
+    def play_thief(self, story, told):
+        """The thief prepares, the subscriber is warned, the thief goes on."""
+        def send(*request):
+            rcode = self.send(*request).rcode
+            self.rcodes[rcode] += 1
+            told.append(f"{rcode}: {request}")
+            if rcode == "NOERROR":
+                thief.slots.append(self.last_slot())
+            return rcode == "NOERROR"
+
+        thief = rules_requests.Thief(random.Random(story), str(2000 + story))
+        for request in thief.opening():
+            self.assertTrue(send(*request))
+        for request in thief.some(4, thief.preparations):
+            send(*request)
+        for request in thief.defense():
+            self.assertTrue(send(*request))
+        for request in thief.some(10, thief.attacks):
+            send(*request)
+        for request in thief.ports():
+            send(*request)
+            self.assertTrue(self.holds("1510", thief.number), "the number has moved")
+
+    def holds(self, ocn, number):
+        answer = wire.ask_udp(self.registrar.address, wire.query(owner(number)[:-1], "TXT"))
+        return f"ocn={ocn}".encode() in answer
+
+    @bed.slow
+    def test_thieves(self):
+        """No number moves after its subscriber has set a new PIN and locked it."""
+        self.keys[rules_requests.DESK] = update_bed.Key(self.registrar.ctl(
+            "key", "add", "desk.1510", "--role", "carrier", "--ocn", "1510",
+            "--may", "change").stdout)
+        stories = os.environ.get("STORIES", "1-30" if bed.Options.is_long else "1-10")
+        first, last = map(int, stories.split("-"))
+        for story in range(first, last + 1):
+            told = []
+            try:
+                self.play_thief(story, told)
+            except AssertionError as failure:
+                raise bed.Failure("\n".join([f"story {story}", *told])) from failure
+        print(f"# {dict(self.rcodes)}")
+        self.check_events()
