@@ -354,6 +354,20 @@ undo__number_without_holder__later_change_seen(void **state)
 	assert_false(scene_has_txt(scene, "9.9.9.9", "x-note=later"));
 }
 
+/* Rule: a new TTL of ocn= alone is a change that the index finds. */
+static void
+undo__last__only_ttl_changed(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "7.5.2.1", "ocn=1510");
+	scene_change(scene, "7.5.2.1", CLASS_IN, TYPE_TXT, 77,
+	    scene_txt(scene, "ocn=1510"));
+	scene_done(scene);
+	set(scene, "_undo.7.5.2.1", "last");
+	assert_int_equal(scene_ttl(scene, "7.5.2.1", TYPE_TXT), 300);
+}
+
 int
 main(void)
 {
@@ -361,6 +375,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(undo__edit__as_before),
 		TEST(undo__last__found),
+		TEST(undo__last__only_ttl_changed),
 		TEST(undo__many_other_slots__not_read),
 		TEST(undo__number_without_holder__later_change_seen),
 		TEST(undo__changed_since__refused_unless_forced),
