@@ -294,3 +294,27 @@ run_key_list(const struct tool *tool)
 	message_destroy(list);
 	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
 }
+
+int
+run_secrets_renew(const struct tool *tool)
+{
+	struct json_message *reply = NULL;
+	struct reason reason = { "" };
+	uint64_t version = 0;
+	uint64_t n_keys = 0;
+
+	if (!tool_is_plain(tool, NULL, NULL))
+		return EXIT_USAGE;
+	enum status status = tool_ask(tool, "secrets-renew", &reply, &reason);
+	if (status != OK)
+		return tool_fail(status, &reason);
+	(void)message_number(reply, "version", &version);
+	(void)message_number(reply, "keys", &n_keys);
+	printf("version %llu of the secrets can be read by:",
+	    (unsigned long long)version);
+	for (size_t i = 0; i < message_count(reply, "registrars"); i++)
+		printf(" %s", message_item(reply, "registrars", i));
+	printf("\nkeys sealed again: %llu\n", (unsigned long long)n_keys);
+	message_destroy(reply);
+	return EXIT_DONE;
+}

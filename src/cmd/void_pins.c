@@ -1,6 +1,6 @@
 /*
- * `pins void`: after the theft of a registrar's state, voids the PINs that the
- * thief could try one by one, and lists their numbers.
+ * `pins void`: after a theft, voids the PINs and port codes that the thief may
+ * know, and lists their numbers.
  */
 #include "cmd/tool.h"
 
@@ -8,6 +8,7 @@
 #include "judge/holder.h"
 #include "record/request.h"
 
+#include <getopt.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,13 +16,13 @@
 
 enum { AT_ONCE = 500 }; /* PINs in one request */
 
-struct short_pin {
-	struct owner number;
+struct pin_name {
+	struct owner owner; /* _pin.N or _code.N */
 	char ocn[OCN_TEXT]; /* "": nobody holds the number */
 };
 
-struct short_pins {
-	struct short_pin *pins; /* owned */
+struct pin_names {
+	struct pin_name *pins; /* owned */
 	size_t n;
 	size_t room;
 };
@@ -29,7 +30,7 @@ struct short_pins {
 static enum status
 on_number(void *arg, struct blob owner, const struct node *node)
 {
-	struct short_pins *list = arg;
+	struct pin_names *list = arg;
 	struct blob ocn = { .data = NULL };
 
 	if (list->n == list->room) {
@@ -40,31 +41,26 @@ on_number(void *arg, struct blob owner, const struct node *node)
 		list->pins = more;
 		list->room = room;
 	}
-	struct short_pin *pin = &list->pins[list->n++];
-	*pin = (struct short_pin){ .ocn = "" };
-	owner_set(&pin->number, owner);
+	struct pin_name *pin = &list->pins[list->n++];
+	*pin = (struct pin_name){ .ocn = "" };
+	owner_set(&pin->owner, owner);
 	if (attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) &&
 	    ocn.len == OCN_LEN)
 		memcpy(pin->ocn, ocn.data, OCN_LEN);
 	return OK;
 }
 
-/* Delete the PINs of n numbers. */
+/* Delete n PINs and port codes. */
 static enum status
-void_pins(const struct tool *tool, const struct short_pin *pins, size_t n,
+void_pins(const struct tool *tool, const struct pin_name *pins, size_t n,
     struct reason *reason)
 {
 	struct request_rr changes[AT_ONCE];
-	struct owner owners[AT_ONCE];
 	struct answer answer;
 
 	for (size_t i = 0; i < n; i++) {
-		owners[i] = pins[i].number;
-		enum status status = owner_push(&owners[i], "_pin", 4);
-		if (status != OK)
-			return status;
 		changes[i] = (struct request_rr){
-			.owner = owner_blob(&owners[i]),
+			.owner = owner_blob(&pins[i].owner),
 			.type = TYPE_TXT,
 			.rclass = CLASS_ANY
 		};
@@ -81,34 +77,56 @@ void_pins(const struct tool *tool, const struct short_pin *pins, size_t n,
 }
 
 static void
-print_pins(const struct short_pin *pins, size_t n)
+print_pins(const struct pin_name *pins, size_t n)
 {
 	char number[TN_TEXT_MAX];
 
-	for (size_t i = 0; i < n; i++)
-		printf("%s,%s\n",
-		    tn_format(number,
-			name_classify(owner_blob(&pins[i].number)).tn),
-		    pins[i].ocn);
+	for (size_t i = 0; i < n; i++) {
+		const struct blob owner = owner_blob(&pins[i].owner);
+		const struct name_class class =
+		    name_classify(owner_parent(owner));
+		printf("%s%s,%s,%s\n", tn_format(number, class.tn),
+		    class.kind == NAME_BLOCK ? "*" : "", pins[i].ocn,
+		    name_classify(owner).kind == NAME_CODE ? "code" : "pin");
+	}
 	fflush(stdout);
 }
 
 int
 run_pins_void(const struct tool *tool)
 {
-	struct short_pins list = { .pins = NULL };
+	static const struct option long_options[] = {
+		{ "since", required_argument, NULL, 's' },
+		{ "dry-run", no_argument, NULL, 'n' },
+		{ NULL, 0, NULL, 0 },
+	};
+	struct pin_names list = { .pins = NULL };
 	const struct client_sink sink = { .arg = &list, .node = on_number };
 	struct reason reason = { "" };
 	bool is_dry = false;
+	bool has_slot = false;
+	uint64_t slot = 0;
+	int opt;
 
-	if (!tool_is_plain(tool, "dry-run", &is_dry))
+	while ((opt = tool_option(tool, long_options)) != -1) {
+		if (opt == '?' ||
+		    (opt == 's' &&
+			!tool_option_number(tool, "since", &slot, 0,
+			    INT64_MAX)))
+			return EXIT_USAGE;
+		is_dry = is_dry || opt == 'n';
+		has_slot = has_slot || opt == 's';
+	}
+	if (!tool_is_over(tool))
 		return EXIT_USAGE;
 	struct json_message *call = message_create();
-	message_set_text(call, "verb", "short-pins");
+	message_set_text(call, "verb", "pins");
+	if (has_slot)
+		message_set_number(call, "slot", slot);
 	enum status status = tool_stream(tool, call, &sink, &reason);
 	message_destroy(call);
 	if (status == OK && list.n > 0)
-		puts("number,ocn");
+		puts("number,ocn,what");
 	for (size_t i = 0; i < list.n && status == OK; i += AT_ONCE) {
 		size_t n = list.n - i < AT_ONCE ? list.n - i : AT_ONCE;
 		if (!is_dry)

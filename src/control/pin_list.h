@@ -1,6 +1,6 @@
 /*
- * Lists numbers whose PIN is short. With a stolen state somebody can try all
- * short PINs, so the authority voids them. Any thread may call this.
+ * Lists the PINs and port codes that a thief may know, so that the authority
+ * can void them. Any thread may call this.
  */
 #ifndef CONTROL_PIN_LIST_H
 #define CONTROL_PIN_LIST_H
@@ -8,17 +8,19 @@
 #include "base/reason.h"
 #include "service/service.h"
 
-/* @param number its owner. @param ocn its holder. */
-typedef enum status pin_list_visitor(void *arg, struct blob number,
+/* @param owner _pin.N or _code.N. @param ocn the holder of N. */
+typedef enum status pin_list_visitor(void *arg, struct blob owner,
     struct blob ocn);
 
 /*
- * Visit each number with a PIN of fewer than PIN_USER_MIN characters.
+ * Visit each PIN and port code that was set after a slot, as the events tell.
  * @param version tells the holders.
+ * @param after_slot NULL: visit the PINs of fewer than PIN_USER_MIN characters
+ * instead, which a thief of the state can try one by one.
  * @return OK; what visit returned; as service_walk, with reason.
  */
-MUST_CHECK enum status pin_list_short(struct service *service,
-    const struct image_version *version, pin_list_visitor *visit, void *arg,
-    struct reason *reason);
+MUST_CHECK enum status pin_list(struct service *service,
+    const struct image_version *version, const uint64_t *after_slot,
+    pin_list_visitor *visit, void *arg, struct reason *reason);
 
 #endif

@@ -168,22 +168,39 @@ make_record(struct pin_worker *worker, struct submission *submission,
 	return OK;
 }
 
-/* Replace a port code by its id, which the judge compares. */
-static void
+/* Replace a port code by its id, which the judge compares. A code keeps the
+ * pepper that it was made with. */
+static enum status
 identify_code(struct pin_worker *worker, struct submission *submission,
     const struct update_pin *pin)
 {
-	const struct code_record code = { .id = code_id(pin->class.ocn,
-					      pin->pin, worker->secrets) };
+	const struct group_secrets *secrets = secrets_newest(worker->secrets);
+	struct code_record code;
+	struct owner owner;
+	struct node node;
 
-	if (pin->verdict != NULL) {
-		pin->verdict->finding = PIN_IS_CODE;
-		pin->verdict->verifier = code.id;
-		return;
+	if (pin->verdict == NULL) {
+		uint8_t *rdata = arena_alloc(&submission->arena,
+		    CODE_RDATA_LEN);
+		code = (struct code_record){ .id = code_id(pin->class.ocn,
+						 pin->pin, secrets),
+			.pepper_version = secrets->version };
+		code_encode(rdata, &code);
+		pin->change->rdata = (struct blob){ rdata, CODE_RDATA_LEN };
+		return OK;
 	}
-	uint8_t *rdata = arena_alloc(&submission->arena, CODE_RDATA_LEN);
-	code_encode(rdata, &code);
-	pin->change->rdata = (struct blob){ rdata, CODE_RDATA_LEN };
+	pin_owner(&owner, pin->verdict->number);
+	enum status status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
+	if (status != OK)
+		return status;
+	if (code_read(&code, node.rrsets) == OK)
+		secrets = secrets_find(worker->secrets, code.pepper_version);
+	if (secrets == NULL)
+		return ERR_DAMAGED;
+	pin->verdict->finding = PIN_IS_CODE;
+	pin->verdict->verifier = code_id(pin->class.ocn, pin->pin, secrets);
+	return OK;
 }
 
 /* --- the job */
@@ -205,7 +222,7 @@ process_next(struct pin_worker *worker, struct pin_job *job)
 	if (is_too_late(job, CHECK_MS))
 		return ERR_BUSY;
 	if (pin->class.kind == NAME_CODE)
-		identify_code(worker, job->submission, pin);
+		status = identify_code(worker, job->submission, pin);
 	else if (pin->verdict != NULL)
 		status = check_pin(worker, job, pin);
 	else
@@ -252,7 +269,7 @@ run_turn(void *arg)
 	struct pin_worker *worker = job->worker;
 	enum status status = process_next(worker, job);
 
-	/* a port code takes a microsecond, and needs no turn of its own */
+	/* a port code takes microseconds, and needs no turn of its own */
 	while (status == OK && job->n_done < job->pins->n &&
 	    job->pins->pins[job->n_done].class.kind == NAME_CODE)
 		status = process_next(worker, job);

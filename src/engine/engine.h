@@ -293,6 +293,10 @@ struct journal *engine_journal(struct engine *engine);
 const struct identity *engine_identity(const struct engine *engine);
 const struct group_secrets *engine_secrets(const struct engine *engine);
 
+/* The public wrapping key of this registrar, as derived from tls.pem:
+ * WRAPPING_KEY_LEN bytes. Any thread. */
+const uint8_t *engine_wrapping_key(const struct engine *engine);
+
 /* As state_dir_is_gone. Any thread may call it. */
 bool engine_is_state_gone(const struct engine *engine);
 

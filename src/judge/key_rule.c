@@ -453,7 +453,8 @@ is_step(const struct draft_name *name, const struct key_record *now)
 	    strcmp(now->ocn, old.ocn) == 0;
 	bool is_revoked = now->state == KEY_REVOKED &&
 	    now->version == old.version;
-	return is_same_owner && (is_next || is_revoked);
+	return is_same_owner &&
+	    (is_next || is_revoked || key_is_resealed(&old, now));
 }
 
 static enum status

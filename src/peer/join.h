@@ -20,7 +20,7 @@
  *	                 the rest is its record (registry/registrar.h), in state
  *	                 joining or copying, with the key of this connection
  *
- *	WELCOME    0 64  the group's secrets (sec/seal.h)
+ *	WELCOME    0 64  version 0 of the group's secrets (sec/seal.h)
  *	          64  8  slot in which the new registrar joined
  *
  * The answer to JOIN is WELCOME, or END (peer/pull.h) with a reason. After

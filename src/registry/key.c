@@ -7,6 +7,7 @@
 #include "base/date.h"
 #include "dns/rdata.h"
 #include "record/attribute.h"
+#include "registry/secrets.h"
 
 #include <string.h>
 
@@ -187,10 +188,8 @@ key_read(struct key_record *out, struct blob rrsets)
 	return status == OK ? key_decode(out, rdata) : status;
 }
 
-/* Make a request that replaces the records in `before` by key. Its prerequisite
- * refuses it if they have changed meanwhile. */
-static enum status
-replace_request(struct arena *arena, struct request *out,
+enum status
+key_replace_request(struct arena *arena, struct request *out,
     const struct dname *name, const struct key_record *key, struct blob before)
 {
 	struct owner owner;
@@ -247,7 +246,7 @@ key_add_request(struct arena *arena, struct request *out,
 	}
 	if (!is_sound(key))
 		return ERR_BAD_VALUE;
-	return replace_request(arena, out, name, key, before);
+	return key_replace_request(arena, out, name, key, before);
 }
 
 enum status
@@ -272,7 +271,7 @@ key_rotate_request(struct arena *arena, struct request *out,
 	key->creator = old.creator;
 	if (!is_sound(key))
 		return ERR_BAD_VALUE;
-	return replace_request(arena, out, name, key, before);
+	return key_replace_request(arena, out, name, key, before);
 }
 
 enum status
@@ -288,7 +287,7 @@ key_revoke_request(struct arena *arena, struct request *out,
 		return ERR_NOT_FOUND;
 	key.state = KEY_REVOKED;
 	key.sealed = (struct blob){ .data = NULL };
-	return replace_request(arena, out, name, &key, before);
+	return key_replace_request(arena, out, name, &key, before);
 }
 
 const char *
@@ -346,4 +345,19 @@ key_is_within(const struct key_record *key, const struct key_record *other)
 	return key->may >= other->may &&
 	    (other->until_ms == 0 ||
 		(key->until_ms != 0 && key->until_ms <= other->until_ms));
+}
+
+bool
+key_is_resealed(const struct key_record *old, const struct key_record *now)
+{
+	uint8_t was[KEY_RDATA_MAX];
+	uint8_t is[KEY_RDATA_MAX];
+	struct key_record same = *old;
+
+	if (old->state != KEY_IN_FORCE ||
+	    secrets_version_of(now->sealed) <= secrets_version_of(old->sealed))
+		return false;
+	same.sealed = now->sealed;
+	return blob_equal((struct blob){ was, key_encode(was, &same) },
+	    (struct blob){ is, key_encode(is, now) });
 }

@@ -131,6 +131,20 @@ MUST_CHECK enum status key_decode(struct key_record *out, struct blob rdata);
 MUST_CHECK enum status key_read(struct key_record *out, struct blob rrsets);
 
 /*
+ * Make a request that replaces the records in `before` by key. It has two
+ * changes, and one prerequisite, which fails if they have changed meanwhile.
+ * @return as key_owner.
+ */
+MUST_CHECK enum status key_replace_request(struct arena *arena,
+    struct request *out, const struct dname *name, const struct key_record *key,
+    struct blob before);
+
+/* Whether a key stays in force, and only newer secrets of the cluster seal
+ * it. */
+bool key_is_resealed(const struct key_record *old,
+    const struct key_record *now);
+
+/*
  * Make prerequisites and changes of a request that puts a key in force. If two
  * such requests are made at the same time, the judge refuses one.
  * @param out its prereqs, n_prereqs, changes, n_changes are set, in arena.

@@ -13,9 +13,9 @@ enum {
 	PIN_LAYOUT = 1,
 	CODE_LAYOUT = 2,
 };
-_Static_assert(PIN_RDATA_LEN == 1 + 4 + 4 + PIN_SALT_LEN + PIN_HASH_LEN,
+_Static_assert(PIN_RDATA_LEN == 1 + 4 + 4 + PIN_SALT_LEN + PIN_HASH_LEN + 4,
     "as drawn");
-_Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1, "as drawn");
+_Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1 + 4, "as drawn");
 
 static const uint8_t long_mark[4] = { 'l', 'o', 'n', 'g' };
 static const uint8_t pin_top[] = "\11_registry\4_pin";
@@ -181,6 +181,7 @@ pin_encode(uint8_t *out, const struct pin_record *pin)
 	put_u32(out + 5, pin->passes);
 	memcpy(out + 9, pin->salt, PIN_SALT_LEN);
 	memcpy(out + 9 + PIN_SALT_LEN, pin->hash, PIN_HASH_LEN);
+	put_u32(out + 9 + PIN_SALT_LEN + PIN_HASH_LEN, pin->pepper_version);
 }
 
 enum status
@@ -196,6 +197,7 @@ pin_decode(struct pin_record *out, struct blob rdata)
 	pin.passes = read_u32(&r);
 	read_bytes(&r, pin.salt, PIN_SALT_LEN);
 	read_bytes(&r, pin.hash, PIN_HASH_LEN);
+	pin.pepper_version = read_u32(&r);
 	if (!reader_done(&r) || pin.memory_kib == 0 || pin.passes == 0 ||
 	    pin_id(&pin) == 0)
 		return ERR_MALFORMED;
@@ -241,6 +243,7 @@ code_encode(uint8_t *out, const struct code_record *code)
 	put_u64(out + 1, code->until_ms);
 	put_u64(out + 9, code->id);
 	out[17] = code->is_from_pin;
+	put_u32(out + 18, code->pepper_version);
 }
 
 enum status
@@ -255,6 +258,7 @@ code_decode(struct code_record *out, struct blob rdata)
 	code.until_ms = read_u64(&r);
 	code.id = read_u64(&r);
 	code.is_from_pin = read_u8(&r) != 0;
+	code.pepper_version = read_u32(&r);
 	if (!reader_done(&r))
 		return ERR_MALFORMED;
 	*out = code;

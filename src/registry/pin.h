@@ -12,6 +12,7 @@
  * 	 9 16  salt; its first 8 bytes are the verifier's id, never 0; its
  * 	       last 4 are "long" if the PIN has PIN_USER_MIN characters or more
  * 	25 32  Argon2id of PIN and pepper
+ * 	57  4  version of the secrets that has this pepper
  *
  * Port code, at the same name, one record:
  *
@@ -19,6 +20,7 @@
  * 	 1  8  time when it expires, ms since 1970
  * 	 9  8  id: a keyed hash of the gaining OCN and the code
  * 	17  1  1 if the subscriber made it with the PIN, else 0
+ * 	18  4  version of the secrets whose pepper is the key
  */
 #ifndef REGISTRY_PIN_H
 #define REGISTRY_PIN_H
@@ -42,10 +44,10 @@ enum {
 	PIN_USER_MIN = 10,
 	PIN_SALT_LEN = 16,
 	PIN_HASH_LEN = 32,
-	PIN_RDATA_LEN = 57,
+	PIN_RDATA_LEN = 61,
 	CODE_MIN = 16,             /* characters; PIN_MAX at most */
 	CODE_TTL_MAX = 30 * 86400, /* seconds */
-	CODE_RDATA_LEN = 18,
+	CODE_RDATA_LEN = 22,
 };
 
 struct pin_record {
@@ -53,12 +55,14 @@ struct pin_record {
 	uint32_t passes;
 	uint8_t salt[PIN_SALT_LEN];
 	uint8_t hash[PIN_HASH_LEN];
+	uint32_t pepper_version;
 };
 
 struct code_record {
 	uint64_t until_ms;
 	uint64_t id;
 	bool is_from_pin;
+	uint32_t pepper_version;
 };
 
 /* Whether pin has PIN_MIN to PIN_MAX printable ASCII characters, no spaces. */

@@ -62,6 +62,7 @@ registrar_encode(uint8_t *out, const struct registrar_record *registrar)
 	write_bytes(&w, registrar->key.bytes, HASH_LEN);
 	registrar_address_write(&w, &registrar->peer);
 	registrar_address_write(&w, &registrar->server);
+	write_bytes(&w, registrar->wrapping_key, WRAPPING_KEY_LEN);
 	write_bytes(&w, registrar->server_name.bytes,
 	    registrar->server_name.len);
 	return writer_len(&w);
@@ -85,9 +86,10 @@ read_rest(struct reader *r, struct registrar_record *out)
 	if (!registrar_address_read(r, &out->peer) ||
 	    !registrar_address_read(r, &out->server))
 		return false;
+	read_bytes(r, out->wrapping_key, WRAPPING_KEY_LEN);
 	size_t len = reader_left(r);
-	if (len == 0)
-		return true;
+	if (r->bad || len == 0)
+		return !r->bad;
 	if (len > DNAME_MAX || dname_check(r->pos, len) != len)
 		return false;
 	out->server_name.len = (uint8_t)len;

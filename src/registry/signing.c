@@ -151,7 +151,7 @@ signing_order_read(struct signing_order *out, struct blob rdata)
 
 	out->n_ticks = read_u32(&r);
 	key_read(&r, &out->key);
-	if (!reader_done(&r) || verb < SIGNING_TICK || verb > SIGNING_DS_NONE)
+	if (!reader_done(&r) || verb < SIGNING_TICK || verb > SIGNING_RESEAL)
 		return false;
 	out->verb = (enum signing_verb)verb;
 	return true;

@@ -97,12 +97,14 @@ enum signing_verb {
 	SIGNING_DS_SEEN = 6,
 	SIGNING_DISABLE = 7,
 	SIGNING_DS_NONE = 8,
+	SIGNING_RESEAL = 9,
 };
 
 struct signing_order {
 	enum signing_verb verb;
-	uint32_t n_ticks;       /* TICK: the clock moves at most so far */
-	struct signing_key key; /* ENABLE, ROLL, ROLL_NOW: a new one */
+	uint32_t n_ticks; /* TICK: the clock moves at most so far */
+	/* ENABLE, ROLL, ROLL_NOW: a new one; RESEAL: one of the zone's */
+	struct signing_key key;
 };
 
 /* The name of the record. */

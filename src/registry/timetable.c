@@ -4,6 +4,8 @@
 #include "base/check.h"
 #include "base/fnv.h"
 
+#include <string.h>
+
 static uint32_t
 least(uint32_t a, uint32_t b)
 {
@@ -222,6 +224,19 @@ ds_none(struct signing *signing, uint32_t now)
 }
 
 static const char *
+reseal(struct signing *signing, const struct signing_key *key)
+{
+	for (unsigned i = 0; i < signing->n_keys; i++) {
+		struct signing_key *own = &signing->keys[i];
+		if (memcmp(own->public, key->public, sizeof own->public) == 0) {
+			memcpy(own->sealed, key->sealed, sizeof own->sealed);
+			return NULL;
+		}
+	}
+	return "the zone does not have that key any more";
+}
+
+static const char *
 carry_out(struct signing *signing, const struct signing_order *order,
     uint32_t now)
 {
@@ -250,6 +265,8 @@ carry_out(struct signing *signing, const struct signing_order *order,
 		return NULL;
 	case SIGNING_DS_NONE:
 		return ds_none(signing, now);
+	case SIGNING_RESEAL:
+		return reseal(signing, &order->key);
 	}
 	never("an order without a rule");
 }

@@ -16,6 +16,8 @@ src_libsec_a_SOURCES = \
 	src/sec/pin_hash.h \
 	src/sec/private_file.c \
 	src/sec/private_file.h \
+	src/sec/renewal.c \
+	src/sec/renewal.h \
 	src/sec/seal.c \
 	src/sec/seal.h \
 	src/sec/sec.c \

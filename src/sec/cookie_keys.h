@@ -1,7 +1,8 @@
 /*
- * The keys of DNS cookies. They follow from the secrets of the group and the
- * date. So all registrars accept each other's cookies, and change keys together
- * without a word. Any thread may call this; it takes no lock and no memory.
+ * The keys of DNS cookies. They follow from the newest secrets of the group and
+ * the date. So all registrars accept each other's cookies, and change keys
+ * together without a word. Any thread may call this; it takes no lock and no
+ * memory.
  */
 #ifndef SEC_COOKIE_KEYS_H
 #define SEC_COOKIE_KEYS_H

@@ -19,6 +19,9 @@ hash(uint8_t out[PIN_HASH_LEN], const struct pin_record *verifier,
 	struct hasher_order order = { .memory_kib = verifier->memory_kib,
 		.passes = verifier->passes };
 
+	secrets = secrets_find(secrets, verifier->pepper_version);
+	if (secrets == NULL)
+		return ERR_DAMAGED;
 	ensure(crypto_generichash(order.input, sizeof order.input, pin.data,
 		   pin.len, secrets->pepper, sizeof secrets->pepper) == 0);
 	memcpy(order.salt, verifier->salt, sizeof order.salt);
@@ -32,7 +35,8 @@ pin_verifier_make(struct pin_record *out, struct blob pin,
     const struct group_secrets *secrets, struct hasher *hasher)
 {
 	struct pin_record verifier = { .memory_kib = PIN_MEMORY_KIB,
-		.passes = PIN_PASSES };
+		.passes = PIN_PASSES,
+		.pepper_version = secrets_newest(secrets)->version };
 
 	do
 		sec_random(verifier.salt, sizeof verifier.salt);

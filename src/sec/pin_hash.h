@@ -25,7 +25,7 @@ enum {
 };
 
 /*
- * Make a verifier for a new PIN, with a new salt.
+ * Make a verifier for a new PIN, with a new salt and the newest pepper.
  * @param hasher the process that hashes; NULL: this one.
  * @return OK; ERR_FULL: no memory now.
  */
@@ -38,7 +38,7 @@ MUST_CHECK enum status pin_verifier_make(struct pin_record *out,
  * @param verifier NULL: the number has no PIN. Every PIN is wrong then, and
  * that takes as long to find out.
  * @return OK; ERR_FULL: no memory now; ERR_DAMAGED: the verifier exceeds the
- * limits above.
+ * limits above, or its version of the secrets is unknown.
  */
 MUST_CHECK enum status pin_verifier_check(bool *is_right,
     const struct pin_record *verifier, struct blob pin,
@@ -48,6 +48,7 @@ MUST_CHECK enum status pin_verifier_check(bool *is_right,
  * The id of a port code: 64 bits of BLAKE2b with the pepper as key. 64 bits are
  * enough: without the pepper one can only try codes, and attempts are counted.
  * @param ocn the carrier that may take over the number with this code.
+ * @param secrets the version whose pepper is used.
  */
 uint64_t code_id(const char *ocn, struct blob code,
     const struct group_secrets *secrets);

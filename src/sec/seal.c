@@ -9,6 +9,8 @@
  */
 #include "sec/seal.h"
 
+#include "base/xalloc.h"
+#include "registry/secrets.h"
 #include "sec/private_file.h"
 #include "sec/sec.h"
 #include "sys/file.h"
@@ -36,8 +38,25 @@ static const char heading[] = "e164d secrets ";
 void
 secrets_generate(struct group_secrets *out)
 {
+	*out = (struct group_secrets){ .version = 0 };
 	sec_random(out->seal_key, sizeof out->seal_key);
 	sec_random(out->pepper, sizeof out->pepper);
+}
+
+const struct group_secrets *
+secrets_newest(const struct group_secrets *secrets)
+{
+	while (secrets->newer != NULL)
+		secrets = secrets->newer;
+	return secrets;
+}
+
+const struct group_secrets *
+secrets_find(const struct group_secrets *secrets, uint32_t version)
+{
+	while (secrets != NULL && secrets->version != version)
+		secrets = secrets->newer;
+	return secrets;
 }
 
 /* Write the text of the file. @return its length. */
@@ -118,7 +137,7 @@ enum status
 secrets_load(struct group_secrets *out, const char *path, struct reason *reason)
 {
 	char text[FILE_CAP];
-	struct group_secrets read;
+	struct group_secrets read = { .version = 0 };
 	uint8_t want[32], have[32];
 
 	enum status status = private_file_load(text, sizeof text, path,
@@ -159,7 +178,9 @@ size_t
 secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
     const struct group_secrets *secrets)
 {
+	secrets = secrets_newest(secrets);
 	sec_random(out, crypto_secretbox_NONCEBYTES);
+	put_u32(out, secrets->version);
 	crypto_secretbox_easy(out + crypto_secretbox_NONCEBYTES, secret, len,
 	    out, secrets->seal_key);
 	return len + SEAL_EXTRA;
@@ -169,7 +190,9 @@ enum status
 secret_open(uint8_t *out, const uint8_t *sealed, size_t sealed_len,
     const struct group_secrets *secrets)
 {
-	if (sealed_len < SEAL_EXTRA)
+	secrets = secrets_find(secrets,
+	    secrets_version_of((struct blob){ sealed, sealed_len }));
+	if (secrets == NULL || sealed_len < SEAL_EXTRA)
 		return ERR_DAMAGED;
 	if (crypto_secretbox_open_easy(out,
 		sealed + crypto_secretbox_NONCEBYTES,
@@ -177,4 +200,21 @@ secret_open(uint8_t *out, const uint8_t *sealed, size_t sealed_len,
 		secrets->seal_key) != 0)
 		return ERR_DAMAGED;
 	return OK;
+}
+
+bool
+secret_reseal(uint8_t *out, struct blob sealed,
+    const struct group_secrets *secrets)
+{
+	if (sealed.len <= SEAL_EXTRA ||
+	    secrets_version_of(sealed) == secrets_newest(secrets)->version)
+		return false;
+	uint8_t *secret = xmalloc(sealed.len);
+	bool is_open = secret_open(secret, sealed.data, sealed.len, secrets) ==
+	    OK;
+	if (is_open)
+		(void)secret_seal(out, secret, sealed.len - SEAL_EXTRA,
+		    secrets);
+	sec_free(secret);
+	return is_open;
 }

@@ -6,9 +6,11 @@
 #ifndef SEC_SEAL_H
 #define SEC_SEAL_H
 
+#include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -18,14 +20,26 @@ enum {
 	SEAL_EXTRA = 40, /* bytes that sealing adds: nonce and tag */
 };
 
-/* The secrets of a group, in the file <state>/secrets. Wipe them after use. */
+/*
+ * One version of the secrets of a group. Version 0 is in <state>/secrets, and
+ * renewals append the others (sec/renewal.h). A version never changes and is
+ * not freed while the registrar runs, so readers need no lock. Wipe after use.
+ */
 struct group_secrets {
 	uint8_t seal_key[SEAL_KEY_LEN];
 	uint8_t pepper[PEPPER_LEN];
+	uint32_t version;
+	_Atomic(struct group_secrets *) newer; /* NULL: none */
 };
 
-/* Make secrets for a new group. */
+/* Make random secrets, as version 0. */
 void secrets_generate(struct group_secrets *out);
+
+/* Find the newest version, or a given one (NULL: unknown), at or after
+ * `secrets`. */
+const struct group_secrets *secrets_newest(const struct group_secrets *secrets);
+const struct group_secrets *secrets_find(const struct group_secrets *secrets,
+    uint32_t version);
 
 /*
  * Write the secrets to a file, or read them.
@@ -39,7 +53,8 @@ MUST_CHECK enum status secrets_load(struct group_secrets *out, const char *path,
     struct reason *reason);
 
 /*
- * Encrypt a secret. @param out `len` + SEAL_EXTRA bytes. @return how many.
+ * Encrypt a secret with the newest version, whose number begins the nonce.
+ * @param out `len` + SEAL_EXTRA bytes. @return how many.
  */
 size_t secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
     const struct group_secrets *secrets);
@@ -50,5 +65,12 @@ size_t secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
  */
 MUST_CHECK enum status secret_open(uint8_t *out, const uint8_t *sealed,
     size_t sealed_len, const struct group_secrets *secrets);
+
+/*
+ * Seal a secret again, with the newest version. @param out sealed.len bytes.
+ * @return false: that version has sealed it already, or it cannot be opened.
+ */
+MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
+    const struct group_secrets *secrets);
 
 #endif

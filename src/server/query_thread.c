@@ -197,11 +197,13 @@ batch_begin_reading(void *thread_arg)
 	if (own->view.version != NULL)
 		own->view.signing = engine_signing(own->server->service.engine,
 		    own->view.version);
-	if (own->cookie_day != cookie_last_day(own->view.now_s)) {
+	const struct group_secrets *secrets =
+	    secrets_newest(engine_secrets(own->server->service.engine));
+	if (own->cookie_day != cookie_last_day(own->view.now_s) ||
+	    own->cookie_secrets != secrets) {
 		own->cookie_day = cookie_last_day(own->view.now_s);
-		cookie_keys_make(&own->cookie_keys,
-		    engine_secrets(own->server->service.engine),
-		    own->cookie_day);
+		own->cookie_secrets = secrets;
+		cookie_keys_make(&own->cookie_keys, secrets, own->cookie_day);
 	}
 }
 

@@ -8,6 +8,7 @@
 #include "peer/join.h"
 #include "registry/registrar_request.h"
 #include "sec/hash.h"
+#include "sec/renewal.h"
 #include "sec/sec.h"
 
 #include <stdio.h>
@@ -109,6 +110,40 @@ on_decided(struct submission *submission)
 	sem_post(&((struct join_request *)submission)->is_done);
 }
 
+/* Give the registrar the renewed secrets in the slot that admits it, so that
+ * every state in which it is a member has its wrapped key. */
+static enum status
+add_wrapped_key(struct service *service, const struct join *join,
+    struct submission *submission)
+{
+	struct arena *arena = &submission->arena;
+	struct secrets_record record;
+	uint8_t wrapped[WRAPPED_KEY_LEN];
+	struct node node;
+
+	enum status status = service_get(service, secrets_owner, arena, &node);
+	if (status != OK)
+		return status;
+	if (!secrets_read(&record, node.rrsets))
+		return ERR_DAMAGED;
+	secrets_require(arena, &submission->request, node.rrsets);
+	if (record.version == 0)
+		return OK;
+	const struct group_secrets *newest =
+	    secrets_find(engine_secrets(service->engine), record.version);
+	if (newest == NULL) {
+		reason_set(&submission->outcome.reason,
+		    "the inviting registrar lacks the newest secrets; "
+		    "try again, or let another one invite");
+		return ERR_BUSY;
+	}
+	if (!renewal_wrap(wrapped, newest, join->record.wrapping_key))
+		return ERR_MALFORMED;
+	secrets_put_wrapped_key(arena, &submission->request, join->name,
+	    wrapped);
+	return OK;
+}
+
 /* Put the registrar into the group, and wait for the decision. */
 static enum status
 decide_join(struct group *group, const struct join *join,
@@ -129,6 +164,8 @@ decide_join(struct group *group, const struct join *join,
 	record.id = now->row->record.id;
 	enum status status = registrar_request(&submission->arena, request,
 	    &step);
+	if (status == OK)
+		status = add_wrapped_key(service, join, submission);
 	if (status != OK)
 		return status;
 	request->door = DOOR_CONTROL;
@@ -174,7 +211,7 @@ admit(struct group *group, const struct join *join,
 	return status;
 }
 
-/* Send the secrets of the group. */
+/* Send version 0 of the group's secrets. */
 static enum status
 send_welcome(const struct group *group, struct stream *stream, uint64_t slot)
 {

@@ -15,6 +15,7 @@
 #include "net/sockets.h"
 #include "peer/pull.h"
 #include "sec/hash.h"
+#include "sec/renewal.h"
 #include "sec/sec.h"
 #include "sec/tls.h"
 #include "setup/offline.h"
@@ -194,10 +195,16 @@ call(struct joining *joining, uint32_t id, enum peer_frame type,
 
 /* Make the record of this registrar for the group. */
 static enum status
-fill_record(struct registrar_record *out, const struct joining *joining)
+fill_record(struct registrar_record *out, const struct joining *joining,
+    struct reason *reason)
 {
 	const struct join_options *options = joining->options;
+	struct wrapping_key key;
 
+	enum status status = state_dir_wrapping_key(&key, &joining->dir,
+	    reason);
+	if (status != OK)
+		return status;
 	*out = (struct registrar_record){
 		.state = options->is_mirror ? REGISTRAR_COPYING :
 					      REGISTRAR_JOINING,
@@ -205,7 +212,9 @@ fill_record(struct registrar_record *out, const struct joining *joining)
 		.key = tls_own_key(&joining->tls),
 		.server_name = options->server_name,
 	};
-	enum status status = registrar_address_pack(&out->peer,
+	memcpy(out->wrapping_key, key.public, WRAPPING_KEY_LEN);
+	sec_wipe(&key, sizeof key);
+	status = registrar_address_pack(&out->peer,
 	    settings_advertised(joining->settings));
 	if (status == OK && options->server_name.len > 0)
 		status = registrar_address_pack(&out->server, &options->server);
@@ -246,7 +255,7 @@ present_invitation(struct joining *joining, struct reason *reason)
 
 	memcpy(join.secret, invitation->secret, sizeof join.secret);
 	memcpy(join.name, invitation->name, sizeof join.name);
-	enum status status = fill_record(&join.record, joining);
+	enum status status = fill_record(&join.record, joining, reason);
 	if (status != OK)
 		return status;
 	join_write(&w, &join);

@@ -28,6 +28,8 @@ src_libstate_a_SOURCES = \
 	src/state/repair.h \
 	src/state/replica.c \
 	src/state/replica.h \
+	src/state/secrets_table.c \
+	src/state/secrets_table.h \
 	src/state/signing_table.c \
 	src/state/signing_table.h \
 	src/state/snapshot_fetch.c \

@@ -23,6 +23,7 @@
 #include "state/key_use.h"
 #include "state/overlay.h"
 #include "state/receipts.h"
+#include "state/secrets_table.h"
 #include "state/signing_table.h"
 #include "store/store.h"
 
@@ -56,6 +57,7 @@ struct replica {
 	/* Loaded from the store by replica_load_tables, then kept up to date
 	 * with each slot. */
 	bool has_tables;
+	struct secrets_table secrets;
 	struct key_table keys;
 	struct signing_table signing;
 	struct registrar_table members;

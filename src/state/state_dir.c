@@ -5,6 +5,7 @@
 #include "state/state_dir.h"
 
 #include "sec/hash.h"
+#include "sec/renewal.h"
 #include "sec/seal.h"
 #include "sec/sec.h"
 #include "sec/tls.h"
@@ -460,20 +461,42 @@ state_dir_mark_lost(const struct state_dir *dir, const char *why)
 	(void)!state_dir_set_identity(&marked, &identity, &unused);
 }
 
-enum status
-state_dir_secret(struct hash *out, const struct state_dir *dir,
-    struct reason *reason)
+/* Hash tls.pem, after a prefix that sets the uses of the hash apart. */
+static enum status
+hash_own_key(struct hash *out, const struct state_dir *dir,
+    const uint8_t prefix[PEER_GROUP_LEN], struct reason *reason)
 {
-	uint8_t text[PEER_GROUP_LEN + 16 * 1024]; /* group and key */
+	uint8_t text[PEER_GROUP_LEN + 16 * 1024]; /* prefix and key */
 	char path[STATE_FILE_MAX];
 	size_t len = 0;
 
-	memcpy(text, dir->identity.group, PEER_GROUP_LEN);
+	memcpy(text, prefix, PEER_GROUP_LEN);
 	enum status status = file_load(state_dir_file(path, dir, "tls.pem"),
 	    text + PEER_GROUP_LEN, sizeof text - PEER_GROUP_LEN, &len, reason);
 	if (status == OK)
 		hash_ops_sodium.blake2b(out, text, PEER_GROUP_LEN + len);
 	sec_wipe(text, sizeof text);
+	return status;
+}
+
+enum status
+state_dir_secret(struct hash *out, const struct state_dir *dir,
+    struct reason *reason)
+{
+	return hash_own_key(out, dir, dir->identity.group, reason);
+}
+
+enum status
+state_dir_wrapping_key(struct wrapping_key *out, const struct state_dir *dir,
+    struct reason *reason)
+{
+	static const uint8_t prefix[PEER_GROUP_LEN] = "e164d wrapping";
+	struct hash seed;
+
+	enum status status = hash_own_key(&seed, dir, prefix, reason);
+	if (status == OK)
+		wrapping_key_derive(out, &seed);
+	sec_wipe(&seed, sizeof seed);
 	return status;
 }
 

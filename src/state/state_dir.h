@@ -105,6 +105,13 @@ void state_dir_mark_lost(const struct state_dir *dir, const char *why);
 MUST_CHECK enum status state_dir_secret(struct hash *out,
     const struct state_dir *dir, struct reason *reason);
 
+struct wrapping_key;
+
+/* The key that opens renewed secrets. It is derived from tls.pem too, and
+ * survives a restore or recovery. @return as state_dir_secret. */
+MUST_CHECK enum status state_dir_wrapping_key(struct wrapping_key *out,
+    const struct state_dir *dir, struct reason *reason);
+
 /* The path of a file in the directory. @return out, STATE_FILE_MAX bytes. */
 char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
     const char *name);

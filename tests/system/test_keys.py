@@ -321,7 +321,7 @@ class Signed(unittest.TestCase):
             made.add(f"_pin.{name_of(number)}.", 0, "TXT", f'"{pin}"')
         self.assertEqual(update_bed.send(registrar.address, made).rcode,
                          "NOERROR")
-        listed = f"number,ocn\n+{NUMBER},1510\n"
+        listed = f"number,ocn,what\n+{NUMBER},1510,pin\n"
         for words in (["--dry-run"], []):
             self.assertEqual(registrar.ctl("pins", "void", *words).stdout,
                              listed)

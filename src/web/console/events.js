@@ -53,6 +53,7 @@ const WORDS = {
 	'code-given': () => 'Port code made',
 	'pin-wrong': ({ tries }) => count(Number(tries), 'wrong PIN or code', 'wrong PINs or codes'),
 	'key-made': ({ name }) => `Key ${name} made`,
+	'key-resealed': ({ name }) => `Key ${name} encrypted again`,
 	'key-revoked': ({ name }) => `Key ${name} revoked`,
 	'pool-low': () => 'The pool has few free numbers left',
 };

@@ -68,7 +68,7 @@ note_holder(void *arg, struct blob number, struct blob ocn)
 /* Rule: an extension of a ported number has that number's holder, not the
  * block's. */
 static void
-pin_list_short__extension__holder_of_its_number(void **state)
+pin_list__extension__holder_of_its_number(void **state)
 {
 	static struct service service;
 	void *region = aligned_alloc(8, REGION_LEN);
@@ -84,7 +84,7 @@ pin_list_short__extension__holder_of_its_number(void **state)
 	load(image, "\0011\0012\1*", "\10ocn=1510");
 	load(image, "\0011\0012\0013", "\10ocn=2000");
 	load(image, "\5_pool\0011", "\12digits=3-5");
-	assert_int_equal(pin_list_short(&service, image_commit(image, 1, 1),
+	assert_int_equal(pin_list(&service, image_commit(image, 1, 1), NULL,
 			     note_holder, &w, &reason),
 	    OK);
 	assert_string_equal(holder, "2000");
@@ -97,8 +97,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    pin_list_short__extension__holder_of_its_number),
+		cmocka_unit_test(pin_list__extension__holder_of_its_number),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -287,6 +287,8 @@ registrar_rule__key_of_newcomer_changed__refused(void **state)
 	assert_int_equal(step(scene, "r2", other), 5);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);
 	assert_int_equal(step(scene, "r2", other), 0); /* its own matter now */
+	other.wrapping_key[0] = 1; /* a thief would read the next secrets */
+	assert_int_equal(step(scene, "r2", other), 5);
 }
 
 /* A record is never deleted, and nobody changes two in one request. */

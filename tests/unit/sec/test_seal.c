@@ -41,7 +41,8 @@ secrets_load__saved__same(void **state)
 	secrets_generate(&saved);
 	assert_int_equal(secrets_save(&saved, path, NULL), OK);
 	assert_int_equal(secrets_load(&loaded, path, NULL), OK);
-	assert_memory_equal(&saved, &loaded, sizeof saved);
+	assert_memory_equal(saved.seal_key, loaded.seal_key, SEAL_KEY_LEN);
+	assert_memory_equal(saved.pepper, loaded.pepper, PEPPER_LEN);
 	assert_int_equal(stat(path, &info), 0);
 	assert_int_equal(info.st_mode & 0777, 0600);
 }

@@ -1,0 +1,16 @@
+/*
+ * Rules about renewed secrets (registry/secrets.h). The registrar that makes a
+ * request may lag. So a renewal must be for the present members, and a key must
+ * be sealed with the newest secrets: a thief may have the older ones. The
+ * engine thread calls this.
+ */
+#ifndef JUDGE_SECRETS_RULE_H
+#define JUDGE_SECRETS_RULE_H
+
+#include "judge/judgement.h"
+
+/* Check a renewal and all newly sealed keys, after the draft is encoded.
+ * @return see judgement.h. */
+MUST_CHECK enum status secrets_rule_check(struct judgement *judgement);
+
+#endif

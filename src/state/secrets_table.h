@@ -1,0 +1,37 @@
+/*
+ * All versions of the cluster's secrets up to the applied state: version 0 from
+ * its file, and the others from the records of registry/secrets.h. The engine
+ * thread; any thread may read the versions.
+ */
+#ifndef STATE_SECRETS_TABLE_H
+#define STATE_SECRETS_TABLE_H
+
+#include "base/reason.h"
+#include "base/status.h"
+#include "record/changeset.h"
+#include "sec/renewal.h"
+#include "state/overlay.h"
+#include "state/state_dir.h"
+#include "store/store.h"
+
+struct secrets_table {
+	struct group_secrets first; /* version 0 */
+	struct wrapping_key key;
+	struct owner wrapped; /* the name of this registrar's */
+};
+
+/* Read the files. @return as secrets_load, state_dir_wrapping_key. */
+MUST_CHECK enum status secrets_table_open(struct secrets_table *table,
+    const struct state_dir *dir, struct reason *reason);
+
+/* Adopt the versions that the store has. If they cannot be opened, that is
+ * logged. @return OK; ERR_IO, ERR_DAMAGED with reason. */
+MUST_CHECK enum status secrets_table_load(struct secrets_table *table,
+    struct store *store, struct reason *reason);
+
+/* The same for a slot, before its keys are used.
+ * @param overlay has the private names as the slot leaves them. */
+void secrets_table_follow(struct secrets_table *table, const struct part *parts,
+    size_t n_parts, const struct overlay *overlay);
+
+#endif

@@ -1,0 +1,159 @@
+"""The recovery from a stolen state: new secrets, and the thief's PINs."""
+
+import base64
+import ctypes
+import ctypes.util
+import os
+import re
+import shutil
+import unittest
+
+import dns.message
+import dns.query
+import dns.rdatatype
+
+import bed
+import group_bed
+import journals
+import test_cookies
+import update_bed as ub
+
+A, B, C = "12015550101", "12015550102", "12015550103"
+PIN, CODE = "correct-horse-7731", "7KQ2M9XD04RTZ8VBN1HC"
+
+
+def name_of(number):
+    return ".".join(reversed(number)) + f".{bed.ZONE}."
+
+
+def opened_by_file(registrar, first_slot):
+    """How many TSIG secrets in the journal the file `secrets` opens."""
+    sodium = ctypes.CDLL(ctypes.util.find_library("sodium"))
+    with open(os.path.join(registrar.state, "secrets"), "rb") as file:
+        key = base64.b64decode(re.search(rb"seal-key (\S+)", file.read())[1])
+    # registry/key.h: a sealed secret of 32 bytes, behind its length
+    boxes = [found[1] for slot, value in journals.read(registrar.state).items()
+             if slot >= first_slot for part in journals.parts(slot, value)
+             for change in part.changes for _, _, data in change.added
+             for found in re.finditer(rb"(?s)(?=\0\x48(.{72}))", data)]
+    return sum(sodium.crypto_secretbox_open_easy(
+        ctypes.create_string_buffer(32), box[24:], ctypes.c_ulonglong(48),
+        box[:24], key) == 0 for box in boxes)
+
+
+class Secrets(unittest.TestCase):
+    def begin(self, size):
+        self.group = group_bed.Group(size)
+        self.addCleanup(self.group.stop)
+        self.r1 = self.group.members[0]
+        self.key = ub.authority(self.r1)
+        made = ub.message(self.key)
+        for number in A, B, C:
+            made.add(name_of(number), 300, "TXT", '"ocn=1510"')
+        self.assertEqual(ub.send(self.r1.address, made).rcode, "NOERROR")
+        self.gaining = ub.Key(self.r1.ctl("key", "add", "admin.5678", "--role",
+                                          "carrier", "--ocn", "5678").stdout)
+
+    def protect(self, number):
+        made = ub.message(self.key)
+        made.add("_pin." + name_of(number), 0, "TXT", f'"{PIN}"')
+        made.add("_code." + name_of(number), 3600, "TXT", f'"5678:{CODE}"')
+        self.assertEqual(ub.send(self.r1.address, made).rcode, "NOERROR")
+
+    def accepts(self, registrar, number):
+        """Whether the PIN and the code of a number are right."""
+        found = []
+        for label, secret in ("_pin.", PIN), ("_code.", CODE):
+            made = ub.message(self.gaining)
+            made.present(label + name_of(number), "TXT", f'"{secret}"')
+            found.append(ub.send(registrar.address, made).rcode == "NOERROR")
+        return found
+
+    def check(self, registrar):
+        """It has the keys, the peppers of A and B, and the key of DNSSEC."""
+        self.group.leader()
+        self.group.settle()
+        for number in A, B:
+            self.assertEqual(self.accepts(registrar, number), [True, True])
+        answer = test_cookies.ask(registrar, dns.message.make_query(
+            bed.ZONE, "SOA", want_dnssec=True))
+        self.assertIn(dns.rdatatype.RRSIG,
+                      [one.rdtype for one in answer.answer])
+        self.assertNotIn("secrets-unreadable", registrar.log_text())
+
+    def test_renew(self):
+        """Rule: the old secrets open no key after a renewal, and all that was
+        valid stays so, also after a crash and on a registrar that joins."""
+        self.begin(1)
+        r1 = self.r1
+        r1.ctl("dnssec", "enable")
+        self.protect(A)
+        cookie = test_cookies.cookie_of(test_cookies.ask(
+            r1, test_cookies.query(test_cookies.CLIENT)))
+        first = r1.status()["slot_applied"] + 1
+        self.assertIn("by: r1\nkeys sealed again: 3",
+                      r1.ctl("secrets", "renew").stdout)
+        self.assertFalse(test_cookies.is_valid(r1, cookie))
+        self.protect(B)
+        r1.ctl("secrets", "renew")
+        r1.ctl("key", "rotate", "authority")
+        r1.kill()
+        self.assertEqual(opened_by_file(r1, 1), 2)
+        self.assertEqual(opened_by_file(r1, first), 0)
+        r1.start()
+        self.check(r1)
+        self.assertIn("key-resealed", r1.ctl("events", "--since",
+                                             str(first)).stdout)
+        self.check(self.group.add("r2", "--mirror"))
+
+    def test_void_since(self):
+        """Rule: one command voids the PINs and codes set after a slot."""
+        self.begin(1)
+        self.protect(A)
+        slot = str(self.r1.status()["slot_applied"])
+        self.protect(B)
+        self.assertEqual(self.r1.ctl("pins", "void", "--since", slot).stdout,
+                         f"number,ocn,what\n+{B},1510,code\n+{B},1510,pin\n")
+        self.assertEqual(self.accepts(self.r1, A), [True, True])
+        self.assertEqual(self.accepts(self.r1, B), [False, False])
+        self.assertEqual(self.r1.ctl("pins", "void", "--since", "0",
+                                     "--dry-run").stdout.count(A), 2)
+        self.assertIn("the last slot is", self.r1.ctl(
+            "pins", "void", "--since", "9999", expect=1).stderr)
+
+    @bed.slow
+    def test_down_removed_recovered(self):
+        """Rule: a member that was down gets the secrets and a removed one does
+        not. They outlive a rebuild of the store, and a recovery."""
+        self.begin(4)
+        r1, _, down, stolen = self.group.members
+        r1.ctl("dnssec", "enable")
+        self.protect(A)
+        r1.ctl("remove", stolen.name)
+        stolen.kill()
+        self.group.leader()
+        down.kill()
+        self.group.leader()
+        self.assertIn("by: r1 r2 r3\n", r1.ctl("secrets", "renew").stdout)
+        self.protect(B)
+        r1.ctl("secrets", "renew")
+        down.start()
+        self.check(down)
+        self.group.stop()
+        shutil.rmtree(os.path.join(down.state, "store"))
+        down.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
+        down.start()
+        self.check(down)
+
+    def test_edited_key_file(self):
+        """Rule: a registrar that cannot open its wrapped key says so, and does
+        not replace the versions that it lacks."""
+        self.begin(1)
+        self.r1.ctl("secrets", "renew")
+        self.r1.stop()
+        with open(os.path.join(self.r1.state, "tls.pem"), "a") as file:
+            file.write("\n")
+        self.r1.start()
+        self.assertIn("secrets-unreadable", self.r1.log_text())
+        self.assertIn("put that file back",
+                      self.r1.ctl("secrets", "renew", expect=1).stderr)
