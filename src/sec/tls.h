@@ -36,6 +36,13 @@ MUST_CHECK enum status tls_open(struct tls *out, const char *path,
     enum tls_use use, struct reason *reason);
 void tls_close(struct tls *tls);
 
+struct ssl_ctx_st;
+
+/* Offer only cheap key exchanges. The client chooses the group, and OpenSSL's
+ * defaults include some that cost a hundred times as much.
+ * @return false: no memory. */
+MUST_CHECK bool tls_limit_groups(struct ssl_ctx_st *ssl);
+
 /* A certificate chain from a certificate authority, with its private key. */
 struct tls_chain;
 

@@ -4,6 +4,7 @@
 #include "web/certificate.h"
 
 #include "base/check.h"
+#include "sec/tls.h"
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -35,7 +36,7 @@ make_context(const struct certificate *certificate)
 {
 	SSL_CTX *tls = SSL_CTX_new(TLS_server_method());
 
-	if (tls == NULL)
+	if (tls == NULL || !tls_limit_groups(tls))
 		check_fail("memory", "a TLS context", __FILE__, __LINE__);
 	SSL_CTX_set_min_proto_version(tls, TLS1_2_VERSION);
 	SSL_CTX_set_options(tls, SSL_OP_NO_RENEGOTIATION);

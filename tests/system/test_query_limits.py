@@ -9,6 +9,7 @@ import dns.flags
 import dns.message
 import dns.query
 import dns.rcode
+import dns.tsig
 
 import bed
 import test_user
@@ -91,6 +92,21 @@ class Closed(Clients):
                 [outcome(self.over("tcp", query(*question), source))
                  for source in ("127.0.9.1", "127.0.9.2")],
                 [ANSWERED, stranger], question)
+
+    def test_no_way_around(self):
+        """Neither a PIN nor an invalid key opens the public records."""
+        number, pin = self.allocate()
+        other = test_user.name(self.allocate()[0])
+        self.configure("allow-query: []")
+        forged = query(other, "TXT")
+        forged.use_tsig(dns.tsig.Key("nobody", b"x" * 32))
+        probe = test_user.update(number, pin)
+        probe.present(other, "TXT", "ocn=5678")
+        for made in (test_user.query(other, pin), query(other, "ANY", "ANY"),
+                     query(bed.ZONE, "AXFR"), query(f"w.{bed.ZONE}", "NS"),
+                     probe):
+            self.assertEqual(self.send(made).rcode, "REFUSED", made)
+        self.assertRaises(dns.tsig.PeerBadKey, self.ask, forged)
 
     def test_tools_and_subscribers(self):
         """A carrier, a subscriber and the health check need no entry."""

@@ -459,6 +459,20 @@ class Limits(Played):
                       pathlib.Path(web.log).read_text())
         self.assertEqual(web.ask("/")[0], 200)
 
+    def test_costly_key_exchange(self):
+        """A stranger cannot choose a slow group for the handshake"""
+        files = certificate()
+        web = self.start("--certificate", files[0], "--private-key", files[1])
+
+        def shake(curve):
+            context = ssl.create_default_context(cafile=files[0])
+            context.check_hostname = False
+            context.set_ecdh_curve(curve)
+            context.wrap_socket(socket.create_connection(
+                (bed.LOOPBACK, web.port), bed.PATIENCE)).close()
+        shake("prime256v1")
+        self.assertRaises(ssl.SSLError, shake, "secp521r1")
+
     def test_renewal(self):
         """The old certificate serves until both new files are there"""
         files, new = certificate(), certificate()
