@@ -4,8 +4,12 @@
 #include "engine/fair_share.h"
 
 #include "engine/submission.h"
+#include "paxos/paxos.h"
 
 #include <string.h>
+
+_Static_assert((int)FAIR_SHARE_PAUSE_MS < PAXOS_IDLE_MS / 2,
+    "followers replace a leader that keeps their requests waiting");
 
 static void
 note_sender(struct fair_share *fair_share, const struct actor *actor,
@@ -52,22 +56,22 @@ fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
 	if (paid_ms > now_ms + FAIR_SHARE_DEBT_MS)
 		paid_ms = now_ms + FAIR_SHARE_DEBT_MS;
 	fair_share->carriers[at].paid_ms = paid_ms;
-	uint64_t resume_ms = now_ms + spent_ms * (FAIR_SHARE_PART - 1);
-	if (resume_ms > paid_ms)
-		resume_ms = paid_ms;
-	fair_share->carriers[at].resume_ms = must_pause ? resume_ms : 0;
+	uint64_t pause_ms = spent_ms * (FAIR_SHARE_PART - 1);
+	if (pause_ms > FAIR_SHARE_PAUSE_MS)
+		pause_ms = FAIR_SHARE_PAUSE_MS;
+	fair_share->carriers[at].resume_ms = must_pause ? now_ms + pause_ms : 0;
 }
 
-bool
-fair_share_is_paused(const struct fair_share *fair_share,
-    const struct actor *actor, uint64_t now_ms)
+uint64_t
+fair_share_resume_ms(const struct fair_share *fair_share,
+    const struct actor *actor)
 {
 	for (size_t i = 0; i < FAIR_SHARE_CARRIERS_MAX; i++) {
-		if (fair_share->carriers[i].resume_ms > now_ms &&
+		if (fair_share->carriers[i].resume_ms != 0 &&
 		    strcmp(fair_share->carriers[i].ocn, actor->ocn) == 0)
-			return true;
+			return fair_share->carriers[i].resume_ms;
 	}
-	return false;
+	return 0;
 }
 
 bool

@@ -10,9 +10,14 @@
  *
  * Yielding is not enough if single requests are slow: each request of the
  * others would arrive while one of them runs. So a carrier that is over its
- * budget is paused after a slow request, long enough to keep it to its share,
- * and its requests are turned away unread. This happens only while others send
- * requests, too. The engine thread.
+ * budget is paused after a slow request, long enough to keep it to its share.
+ * This happens only while others send requests, too. Its requests wait in their
+ * order, and the doors turn more away once its part of the queue is full
+ * (doors/ocn_share.h).
+ *
+ * Time is elapsed time, because others also wait while a request reads the
+ * disk. On a loaded machine that may delay an honest carrier, but never fails
+ * its requests. The engine thread.
  */
 #ifndef ENGINE_FAIR_SHARE_H
 #define ENGINE_FAIR_SHARE_H
@@ -24,12 +29,12 @@
 #include <stdint.h>
 
 enum {
-	FAIR_SHARE_PART = 4,        /* one carrier's part of the time: 1/4 */
-	FAIR_SHARE_FREE_MS = 1000,  /* debt with which it need not wait */
-	FAIR_SHARE_DEBT_MS = 10000, /* debt does not grow beyond */
-	FAIR_SHARE_SLOW_MS = 25,    /* a request that others notice */
-	FAIR_SHARE_OTHERS_MS =
-	    2000, /* how long another client counts as active */
+	FAIR_SHARE_PART = 4,          /* one carrier's part of the time: 1/4 */
+	FAIR_SHARE_FREE_MS = 1000,    /* debt with which it need not wait */
+	FAIR_SHARE_DEBT_MS = 10000,   /* debt does not grow beyond */
+	FAIR_SHARE_SLOW_MS = 25,      /* a request that others notice */
+	FAIR_SHARE_PAUSE_MS = 2000,   /* the longest pause */
+	FAIR_SHARE_OTHERS_MS = 2000,  /* another client counts as active */
 	FAIR_SHARE_CARRIERS_MAX = 16, /* the one with least debt is forgotten */
 };
 
@@ -49,9 +54,10 @@ struct fair_share {
 void fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
     uint64_t spent_ms, uint64_t now_ms);
 
-/* Whether the requests of this actor are to be turned away now. */
-bool fair_share_is_paused(const struct fair_share *fair_share,
-    const struct actor *actor, uint64_t now_ms);
+/* When the pause of this actor ends; monotonic. Not in the future if it has
+ * none. */
+uint64_t fair_share_resume_ms(const struct fair_share *fair_share,
+    const struct actor *actor);
 
 /* Whether a request has to let others go first. */
 bool fair_share_yields(const struct fair_share *fair_share,

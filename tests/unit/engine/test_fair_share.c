@@ -107,10 +107,17 @@ fair_share_charge__many__least_forgotten(void **state)
 	expect(&fair_share, 100, "012345|");
 }
 
+static bool
+is_paused(const struct fair_share *fair_share, const struct actor *actor,
+    uint64_t now_ms)
+{
+	return fair_share_resume_ms(fair_share, actor) > now_ms;
+}
+
 /* Rule: slow requests pause a carrier that is over its budget, but only while
  * somebody else needs the leader. Quick requests never do. */
 static void
-fair_share_is_paused__slow_requests__only_beside_others(void **state)
+fair_share_charge__slow_requests__only_beside_others(void **state)
 {
 	struct fair_share fair_share = { .carriers = { { .paid_ms = 0 } } };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
@@ -122,19 +129,24 @@ fair_share_is_paused__slow_requests__only_beside_others(void **state)
 	while (now_ms < 60000) {
 		fair_share_charge(&fair_share, &chore, 0, now_ms);
 		fair_share_charge(&fair_share, &one, 100, now_ms += 100);
-		assert_false(fair_share_is_paused(&fair_share, &one, now_ms));
+		assert_false(is_paused(&fair_share, &one, now_ms));
 	}
 	fair_share_charge(&fair_share, &two, 200, now_ms += 200);
-	assert_false(fair_share_is_paused(&fair_share, &two, now_ms));
+	assert_false(is_paused(&fair_share, &two, now_ms));
 	fair_share_charge(&fair_share, &one, FAIR_SHARE_SLOW_MS - 1, now_ms);
-	assert_false(fair_share_is_paused(&fair_share, &one, now_ms));
+	assert_false(is_paused(&fair_share, &one, now_ms));
 	fair_share_charge(&fair_share, &one, 100, now_ms += 100);
-	assert_true(fair_share_is_paused(&fair_share, &one, now_ms + 299));
-	assert_false(fair_share_is_paused(&fair_share, &two, now_ms));
-	assert_false(fair_share_is_paused(&fair_share, &one, now_ms + 300));
+	assert_true(is_paused(&fair_share, &one, now_ms + 299));
+	assert_false(is_paused(&fair_share, &two, now_ms));
+	assert_false(is_paused(&fair_share, &one, now_ms + 300));
 	now_ms += FAIR_SHARE_OTHERS_MS;
 	fair_share_charge(&fair_share, &one, 100, now_ms += 100);
-	assert_false(fair_share_is_paused(&fair_share, &one, now_ms));
+	assert_false(is_paused(&fair_share, &one, now_ms));
+	/* however slow the machine is, a pause is short */
+	fair_share_charge(&fair_share, &two, 0, now_ms);
+	fair_share_charge(&fair_share, &one, 30000, now_ms += 30000);
+	assert_int_equal(fair_share_resume_ms(&fair_share, &one),
+	    now_ms + FAIR_SHARE_PAUSE_MS);
 }
 
 int
@@ -144,7 +156,7 @@ main(void)
 		cmocka_unit_test(fair_share_take__much_time__others_first),
 		cmocka_unit_test(fair_share_charge__many__least_forgotten),
 		cmocka_unit_test(
-		    fair_share_is_paused__slow_requests__only_beside_others),
+		    fair_share_charge__slow_requests__only_beside_others),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
