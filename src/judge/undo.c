@@ -184,8 +184,12 @@ find_last(struct undo *undo, struct blob top)
 	const struct tn number = name_classify(top).tn;
 	struct holder holder;
 
+	/* the authority also writes names below a number, without events */
+	if (judgement_overrules(undo->judgement))
+		undo->is_indexed = false;
 	/* the time of the search would tell how long ago the change is */
-	enum status status = find_holder(&holder, undo, top);
+	enum status status = holder_find_at(&holder, &undo->judgement->draft,
+	    top, BEFORE);
 	if (status != OK)
 		return status;
 	if (holder.ocn.len > 0 && !judgement_overrules(undo->judgement) &&

@@ -13,8 +13,8 @@
  * change since that slot. So a client cannot forge them. The result is an
  * ordinary change, which the other registrars apply. It reads only the slots
  * that the index of events names for these numbers. It reads all slots if these
- * do not fit together, or if the authority forces the undo or names a number
- * without a holder, which has no events.
+ * do not fit together, or if the authority forces the undo, asks for "last" or
+ * names a number without a holder: some of its changes have no events.
  *
  * Only the author of a change and the authority may undo it. If the name has
  * changed since, the undo is refused; an undo of a whole slot skips the name.

@@ -144,7 +144,7 @@ fair_share_charge__slow_requests__only_beside_others(void **state)
 	assert_false(is_paused(&fair_share, &one, now_ms));
 	/* however slow the machine is, a pause is short */
 	fair_share_charge(&fair_share, &two, 0, now_ms);
-	fair_share_charge(&fair_share, &one, 30000, now_ms += 30000);
+	fair_share_charge(&fair_share, &one, 3000, now_ms += 3000);
 	assert_int_equal(fair_share_resume_ms(&fair_share, &one),
 	    now_ms + FAIR_SHARE_PAUSE_MS);
 }

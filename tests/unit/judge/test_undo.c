@@ -368,6 +368,34 @@ undo__last__only_ttl_changed(void **state)
 	assert_int_equal(scene_ttl(scene, "7.5.2.1", TYPE_TXT), 300);
 }
 
+/* Rule: an attribute whose name does not fit in an event still has an event,
+ * or the undo would take back the change before it. */
+static void
+undo__last__odd_attribute_name(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "3.2.1", "cnam=A");
+	set(scene, "3.2.1", "x-a,b=1");
+	set(scene, "_undo.3.2.1", "last");
+	assert_true(scene_has_txt(scene, "3.2.1", "cnam=A"));
+	assert_false(scene_has_txt(scene, "3.2.1", "x-a,b=1"));
+}
+
+/* Rule: a name below a number has no events, but may have the last change. */
+static void
+undo__last__name_below_number(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, "3.2.1", "cnam=A");
+	scene_as_authority(scene);
+	set(scene, "host.3.2.1", "text");
+	set(scene, "_undo.3.2.1", "last");
+	assert_true(scene_has_txt(scene, "3.2.1", "cnam=A"));
+	assert_false(scene_has_txt(scene, "host.3.2.1", "text"));
+}
+
 int
 main(void)
 {
@@ -376,6 +404,8 @@ main(void)
 		TEST(undo__edit__as_before),
 		TEST(undo__last__found),
 		TEST(undo__last__only_ttl_changed),
+		TEST(undo__last__odd_attribute_name),
+		TEST(undo__last__name_below_number),
 		TEST(undo__many_other_slots__not_read),
 		TEST(undo__number_without_holder__later_change_seen),
 		TEST(undo__changed_since__refused_unless_forced),
