@@ -16,8 +16,8 @@
  * (doors/ocn_share.h).
  *
  * Time is elapsed time, because others also wait while a request reads the
- * disk. On a loaded machine that may delay an honest carrier, but never fails
- * its requests. The engine thread.
+ * disk. On a loaded machine that may delay an honest carrier, so a pause is
+ * shorter than a door waits for an answer. The engine thread.
  */
 #ifndef ENGINE_FAIR_SHARE_H
 #define ENGINE_FAIR_SHARE_H
@@ -33,7 +33,7 @@ enum {
 	FAIR_SHARE_FREE_MS = 1000,    /* debt with which it need not wait */
 	FAIR_SHARE_DEBT_MS = 10000,   /* debt does not grow beyond */
 	FAIR_SHARE_SLOW_MS = 25,      /* a request that others notice */
-	FAIR_SHARE_PAUSE_MS = 2000,   /* the longest pause */
+	FAIR_SHARE_PAUSE_MS = 750,    /* at most: half of UPDATE_HELD_MS */
 	FAIR_SHARE_OTHERS_MS = 2000,  /* another client counts as active */
 	FAIR_SHARE_CARRIERS_MAX = 16, /* the one with least debt is forgotten */
 };
