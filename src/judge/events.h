@@ -7,7 +7,7 @@
  *
  * A transaction has at most one event of a kind for a number. A number that was
  * allocated, ported or released has no event about the records that changed on
- * the way.
+ * the way, except for its locks if the holder stays the same.
  */
 #ifndef JUDGE_EVENTS_H
 #define JUDGE_EVENTS_H

@@ -48,7 +48,7 @@ enum key_state {
 /* A key may have fewer rights than its role. Higher values allow less. */
 enum key_may {
 	KEY_MAY_ALL = 0,
-	KEY_MAY_CHANGE = 1, /* not release, port, give port codes, make keys */
+	KEY_MAY_CHANGE = 1, /* no release, port, unlock, port code or key */
 	KEY_MAY_READ = 2,
 };
 
