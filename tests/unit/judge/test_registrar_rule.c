@@ -6,6 +6,7 @@
 
 #include "registry/registrar_request.h"
 #include "record/scope.h"
+#include "registry/soundness.h"
 #include "unit/judge/scene.h"
 
 #include <string.h>
@@ -291,6 +292,23 @@ registrar_rule__key_of_newcomer_changed__refused(void **state)
 	assert_int_equal(step(scene, "r2", other), 5);
 }
 
+/* Rule: a leader that lies cannot swap a member's wrapping key by giving the
+ * name another id, and then the old one again. */
+static void
+soundness_fault__id_of_registrar_falls__fault(void **state)
+{
+	struct scene *scene = *state;
+	struct owner owner;
+
+	begin_group(scene);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(registrar_owner(&owner, "r1"), OK);
+	const struct node low = node_of(scene, "r1");
+	const struct node high = node_of(scene, "r2");
+	assert_null(soundness_fault(owner_blob(&owner), &low, &high));
+	assert_non_null(soundness_fault(owner_blob(&owner), &high, &low));
+}
+
 /* A record is never deleted, and nobody changes two in one request. */
 static void
 registrar_rule__deleted_or_two__refused(void **state)
@@ -328,6 +346,7 @@ main(void)
 		TEST(registrar_rule__step_left_out__refused),
 		TEST(registrar_rule__21st_voter__cannot_join),
 		TEST(registrar_rule__key_of_newcomer_changed__refused),
+		TEST(soundness_fault__id_of_registrar_falls__fault),
 		TEST(registrar_rule__deleted_or_two__refused),
 	};
 #undef TEST
