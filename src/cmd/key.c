@@ -231,37 +231,71 @@ read_keys(const struct tool *tool, struct json_message *list,
 	return status;
 }
 
-/* Rotate all keys. After an error go on with the others: somebody may have
- * their secrets. */
+/*
+ * Rotate a key of the list, unless it still has the secret that we gave it.
+ * @param done maps names to the versions that our rotations made.
+ * @param code out: set after an error. @return whether it has a new secret.
+ */
+static bool
+rotate_listed(const struct tool *tool, const struct json_message *key,
+    const char *algorithm, struct json_message *done, int *code)
+{
+	const struct key_options one = {
+		.name = message_text(key, "name"),
+		.algorithm = algorithm != NULL ? algorithm :
+						 message_text(key, "algorithm"),
+	};
+	uint64_t version = 0;
+	uint64_t ours = 0;
+
+	(void)message_number(key, "version", &version);
+	if (message_number(done, one.name, &ours) && ours == version)
+		return false;
+	int result = call_key(tool, "key-rotate", &one);
+	if (result != EXIT_DONE) {
+		fprintf(stderr, "e164ctl: %s keeps its secret\n", one.name);
+		*code = result;
+		return false;
+	}
+	message_set_number(done, one.name, version + 1);
+	return true;
+}
+
+/*
+ * Rotate all keys. After an error go on with the others: somebody may have
+ * their secrets. A thief can make keys with one that still awaits its turn, so
+ * list the keys again until a pass finds nothing to do.
+ */
 static int
 rotate_all(const struct tool *tool, const char *algorithm)
 {
-	struct json_message *list = message_create();
+	enum { PASSES_MAX = 10 };
+	struct json_message *done = message_create();
 	struct reason reason = { "" };
 	int code = EXIT_DONE;
+	size_t n_rotated = 1;
 
-	enum status status = read_keys(tool, list, &reason);
-	if (status != OK)
-		code = tool_fail(status, &reason);
-	size_t n = status == OK ? message_count(list, "keys") : 0;
-	for (size_t i = 0; i < n; i++) {
-		const struct json_message *key = message_member(list, "keys",
-		    i);
-		const struct key_options one = {
-			.name = message_text(key, "name"),
-			.algorithm = algorithm != NULL ?
-			    algorithm :
-			    message_text(key, "algorithm"),
-		};
-		int result = call_key(tool, "key-rotate", &one);
-		if (result != EXIT_DONE) {
-			fprintf(stderr, "e164ctl: %s keeps its secret\n",
-			    one.name);
-			code = result;
-		}
+	for (int pass = 0;
+	     pass < PASSES_MAX && n_rotated > 0 && code == EXIT_DONE; pass++) {
+		struct json_message *list = message_create();
+		enum status status = read_keys(tool, list, &reason);
+		if (status != OK)
+			code = tool_fail(status, &reason);
+		size_t n = status == OK ? message_count(list, "keys") : 0;
+		n_rotated = 0;
+		for (size_t i = 0; i < n; i++)
+			n_rotated += rotate_listed(tool,
+			    message_member(list, "keys", i), algorithm, done,
+			    &code);
+		message_destroy(list);
 	}
-	message_destroy(list);
-	return code;
+	message_destroy(done);
+	if (code != EXIT_DONE || n_rotated == 0)
+		return code;
+	fputs("e164ctl: somebody keeps making keys, and may still have one; "
+	      "block the clients at the firewall, and run the command again\n",
+	    stderr);
+	return EXIT_REFUSED;
 }
 
 int

@@ -3,9 +3,11 @@
 import base64
 import ctypes
 import ctypes.util
+import fcntl
 import os
 import re
 import shutil
+import subprocess
 import unittest
 
 import dns.message
@@ -120,6 +122,26 @@ class Secrets(unittest.TestCase):
                                      "--dry-run").stdout.count(A), 2)
         self.assertIn("the last slot is", self.r1.ctl(
             "pins", "void", "--since", "9999", expect=1).stderr)
+
+    def test_key_made_during_rotation(self):
+        """Rule: a key that is made while `key rotate --all` runs gets a new
+        secret too: a thief may have made it."""
+        self.begin(1)
+        slot = self.r1.status()["slot_applied"]
+        # a full pipe stops the command after its first key
+        source, sink = os.pipe()
+        os.write(sink, b"\n" * fcntl.fcntl(sink, fcntl.F_GETPIPE_SZ))
+        with subprocess.Popen(
+                [bed.program("e164ctl"), "--config", self.r1.config, "key",
+                 "rotate", "--all"], stdout=sink) as child, \
+                open(source) as output:
+            os.close(sink)
+            self.r1.ctl("wait", "--slot", slot + 1)
+            self.r1.ctl("key", "add", "late", "--role", "transfer")
+            files = output.read().strip()
+            self.assertEqual(child.wait(), 0)
+        self.assertIn("late", files)
+        self.assertEqual(files.count("secret "), 3)
 
     @bed.slow
     def test_down_removed_recovered(self):
