@@ -1,9 +1,9 @@
 /*
  * Locks of numbers and blocks, as TXT records.
  *
- * lock=port: the PIN does not port the number, but a port code of its holder
- * does. Setting it needs the PIN, from the user or from the holder on the
- * user's behalf. The holder removes it.
+ * lock=port: only the holder's port code for this number ports it; the PIN and
+ * the code of a block around it do not. Setting it needs the PIN, from the user
+ * or from the holder on the user's behalf. The holder removes it.
  *
  * lock=all: nobody but the authority changes anything. Only the authority sets
  * and removes it. At <ocn>._ocn it freezes all that the carrier holds, and the

@@ -474,9 +474,9 @@ class Registry:
             refuse(f"{self.holder(name)} holds it")
         if any(self.is_frozen(one) for one in {name, *live}):
             refuse("the authority has frozen it")
-        if ("code" not in secrets or self.codes[name][2]) and \
-                any(self.has_own(one, "lock=port") for one in live):
-            refuse("locked: only a port code moves it")
+        if any(self.has_own(one, "lock=port") and (
+                ("code", one) not in self.shown or self.codes[one][2]) for one in live):
+            refuse("locked: only its holder's port code for it moves it")
 
     def inside(self, top):
         """The names that go along with a name: they are in it and have its

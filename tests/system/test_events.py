@@ -167,17 +167,18 @@ class Notices(Events):
 
     @bed.slow
     def test_three_a_day(self):
-        """Failures do not count, and other messages do not hide a port."""
+        """Failures do not count, and other messages do not hide a port or a
+        port code."""
         url = self.gateway()
         sms = ("sms", "--allow", "+1", "--url")
         self.notify(*sms, url + "down", expect=1)
         self.notify(*sms, url, event="pin-wrong", by="outside")
         for event in ("pin-wrong", "pin-wrong", *["pin-set"] * 3, "ported",
-                      "ported"):
+                      "ported", "code-given"):
             self.notify(*sms, url, event=event, to="5678", **{"from": "1510"})
         sent = [json.loads(body) for _, body in self.posts]
         self.assertEqual([one["text"].split()[1] for one in sent],
-                         ["tried", "PIN", "PIN", "number"])
+                         ["tried", "PIN", "PIN", "number", "asked"])
         self.assertEqual({one["to"] for one in sent}, {"+12015550199"})
 
     def test_webhook_is_signed(self):

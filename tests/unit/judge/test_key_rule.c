@@ -499,6 +499,24 @@ revoke__an_ancestor__refused(void **state)
 	scene_done(scene);
 }
 
+/* An administrator who retires the first key would lose all the others. */
+static void
+revoke__itself_with_descendants__only_if_forced(void **state)
+{
+	struct scene *scene = *state;
+
+	sign_with(scene, "other.1510");
+	line(scene, "other.1510", NULL);
+	scene_done(scene);
+	sign_with(scene, "admin.1510");
+	line(scene, "admin.1510", NULL);
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_force(scene);
+	line(scene, "admin.1510", NULL);
+	scene_done(scene);
+	assert_false(is_in_force(scene, "robot.1510"));
+}
+
 static void
 rotate__a_key__keeps_creator_limits_and_descendants(void **state)
 {
@@ -716,6 +734,7 @@ main(void)
 		FAMILY(revoke__a_key__its_descendants_too),
 		FAMILY(revoke__a_long_chain__all_of_it),
 		FAMILY(revoke__an_ancestor__refused),
+		FAMILY(revoke__itself_with_descendants__only_if_forced),
 		FAMILY(rotate__a_key__keeps_creator_limits_and_descendants),
 		FAMILY(rotate__other_limits__between_creator_and_descendants),
 		FAMILY(revoke__a_reused_name__only_its_new_descendants),

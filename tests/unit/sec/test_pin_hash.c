@@ -127,7 +127,7 @@ code_id__anything_else__another(void **state)
 }
 
 /* Rule: the child process computes the same hash, at our priority. If it is
- * killed, this process does the work. */
+ * stopped, it is continued. If it is killed, this process does the work. */
 static void
 hasher_run__own_process__same_and_survived(void **state)
 {
@@ -143,6 +143,8 @@ hasher_run__own_process__same_and_survived(void **state)
 	assert_false(check(&verifier, BLOB("493822"), &secrets));
 	assert_int_equal(sched_getscheduler(hasher_process(hasher)),
 	    sched_getscheduler(0));
+	assert_int_equal(kill(hasher_process(hasher), SIGSTOP), 0);
+	assert_true(check(&verifier, BLOB("493821"), &secrets));
 	assert_int_equal(kill(hasher_process(hasher), SIGKILL), 0);
 	assert_true(check(&verifier, BLOB("493821"), &secrets));
 	assert_false(check(&verifier, BLOB("493822"), &secrets));
