@@ -380,6 +380,11 @@ follow_creator(size_t *n_revoked, struct judgement *judgement, size_t at,
 		    "replace a secret, rotate the key",
 		    name_text(judgement, owner),
 		    name_text(judgement, key.creator));
+	if (creator_name == carrier_key(judgement) && !judgement->insists)
+		return judgement_refuse(judgement, at, CAUSE_NOT_AUTHORISED,
+		    "this key would revoke itself and the keys that it made, "
+		    "such as %s: rotate it, or add the prerequisite _force",
+		    name_text(judgement, owner));
 	++*n_revoked;
 	report_revoked(judgement, owner);
 	return revoke_key(judgement, name, at, &key);

@@ -43,7 +43,8 @@ MUST_CHECK enum status key_rule_change(struct judgement *judgement, size_t at);
 /*
  * Revoke the descendants of the keys that the request revokes, and name them in
  * the outcome's reason. Refuse a request that leaves a key with more rights or
- * a later expiry than its creator.
+ * a later expiry than its creator, and one in which a key with descendants
+ * revokes itself without _force.
  * @return see judgement.h.
  */
 MUST_CHECK enum status key_rule_cascade(struct judgement *judgement);

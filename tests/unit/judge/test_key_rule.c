@@ -489,6 +489,7 @@ revoke__an_ancestor__refused(void **state)
 	rotate(scene, "admin.1510");
 	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
 	/* nor does it escape by a key that it makes as it goes */
+	scene_force(scene);
 	scene_add_key(scene, "heir.1510", "1510");
 	line(scene, "billing.1510", NULL);
 	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
@@ -579,6 +580,7 @@ revoke__a_reused_name__only_its_new_descendants(void **state)
 	line(scene, "first.1510", NULL);
 	scene_done(scene);
 	make(scene, "robot.1510", "first.1510", NULL);
+	scene_force(scene);
 	line(scene, "robot.1510", NULL);
 	scene_done(scene);
 	assert_false(is_in_force(scene, "first.1510"));
