@@ -8,6 +8,7 @@
 #include "sec/sec.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -17,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { SECOND_NS = 1000000000 };
+enum { SECOND_NS = 1000000000, WAKE_MS = 200 };
 
 struct hasher {
 	int fd; /* -1: the child has ended */
@@ -130,9 +131,13 @@ hasher_run(uint8_t out[PIN_HASH_LEN], struct hasher *hasher,
 	if (hasher == NULL || hasher->fd < 0)
 		return run_here(out, order);
 	if (send(hasher->fd, order, sizeof *order, MSG_NOSIGNAL) > 0) {
-		do
-			got = recv(hasher->fd, &answer, sizeof answer, 0);
-		while (got < 0 && errno == EINTR);
+		struct pollfd ready = { .fd = hasher->fd, .events = POLLIN };
+		int n;
+		/* a child that somebody has stopped would block all checks */
+		while ((n = poll(&ready, 1, WAKE_MS)) == 0 ||
+		    (n < 0 && errno == EINTR))
+			(void)kill(hasher->child, SIGCONT);
+		got = recv(hasher->fd, &answer, sizeof answer, MSG_DONTWAIT);
 	}
 	if (got != sizeof answer) {
 		end_child(hasher);

@@ -5,8 +5,8 @@
  * each hash it rests for as long as the hash took, so it uses at most half of a
  * processor.
  *
- * If the child has ended, this process hashes itself. One thread at a time may
- * use a hasher.
+ * A stopped child is continued. If it has ended, this process hashes itself.
+ * One thread at a time may use a hasher.
  *
  *	this process                              its child
  *	hasher_run -- order (PIN mixed with the pepper, salt, cost) -->

@@ -21,8 +21,7 @@ class Carriers(unittest.TestCase):
     def setUpClass(cls):
         cls.registrar = bed.Registrar(extra=cls.settings())
         cls.registrar.init("--ns", "ns1=127.0.0.1")
-        cls.registrar.start()
-        cls.hurry_hasher()
+        cls.registrar.start().hurry_hasher()
         cls.registrar.ctl("pool", "open", "+1201", "--rest", "0")
         cls.files = {ocn: cls.add_key(f"admin.{ocn}", ocn)
                      for ocn in ("1510", "5678")}
@@ -36,10 +35,6 @@ class Carriers(unittest.TestCase):
     @classmethod
     def tearDownClass(cls):
         cls.registrar.stop()
-
-    @classmethod
-    def hurry_hasher(cls):
-        cls.registrar.hurry_hasher()
 
     @classmethod
     def add_key(cls, name, ocn):
