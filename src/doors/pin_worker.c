@@ -5,6 +5,7 @@
 
 #include "base/xalloc.h"
 #include "doors/ocn_share.h"
+#include "judge/holder.h"
 #include "registry/key.h"
 #include "registry/pin.h"
 #include "registry/tries.h"
@@ -68,8 +69,13 @@ is_locked_out(bool *out, struct pin_worker *worker,
 	if (status != OK)
 		return status;
 	guesses_find(&guesses, node.rrsets, now_ms);
+	owner = ocn_owner(blob_of_text(actor->ocn));
+	status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
+	if (status != OK)
+		return status;
 	*out = now_ms < tries_until_ms(&tries) ||
-	    now_ms < guesses_until_ms(&guesses, worker->settings->guesses);
+	    now_ms < guesses_until_ms(&guesses, guesses_limit(node.rrsets));
 	return OK;
 }
 

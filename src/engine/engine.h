@@ -58,7 +58,6 @@ struct engine_config {
 	size_t segment_len;      /* of the journal; 0: its default */
 	uint64_t low_disk_bytes; /* with less free, ERR_FULL; 0: never */
 	bool is_sha1_allowed;    /* use TSIG keys for hmac-sha1 */
-	unsigned guesses;        /* wrong PINs a day without a pause */
 	struct key_use
 	    *key_use; /* notes the keys of applied slots; may be NULL */
 	/* Decide without other registrars: only for the first slot of a group,

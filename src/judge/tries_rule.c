@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "judge/events.h"
+#include "judge/holder.h"
 #include "registry/tries.h"
 
 #include <string.h>
@@ -30,6 +31,19 @@ guesses_name(struct draft_name **out, struct judgement *judgement)
 
 	guesses_owner(&owner, judgement->request->actor.ocn);
 	return draft_get(out, &judgement->draft, owner_blob(&owner));
+}
+
+/* The OCN's limit of wrong PINs a day. */
+static unsigned
+limit_of(struct judgement *judgement)
+{
+	const struct owner owner = ocn_owner(judgement_ocn(judgement));
+	const struct draft_name *carrier = draft_peek(&judgement->draft,
+	    owner_blob(&owner));
+
+	/* lock_rule_actor has read that name if the actor is a carrier */
+	return carrier == NULL ? GUESSES_FREE :
+				 guesses_limit(carrier->before.rrsets);
 }
 
 static enum status
@@ -152,7 +166,7 @@ wait_for_all(struct judgement *judgement, const struct pin_verdict *verdict)
 	if (status != OK)
 		return status;
 	guesses_find(&record, records, judgement->env->now_ms);
-	uint64_t until_ms = guesses_until_ms(&record, judgement->env->guesses);
+	uint64_t until_ms = guesses_until_ms(&record, limit_of(judgement));
 	if (judgement->env->now_ms >= until_ms)
 		return OK;
 	return judgement_refuse_name(judgement, 0, CAUSE_PIN_LOCKED,
@@ -213,7 +227,7 @@ tries_rule_had_to_wait(bool *out, struct judgement *judgement,
 	if (status != OK)
 		return status;
 	guesses_find(&guesses, name->before.rrsets, now_ms);
-	*out = now_ms < guesses_until_ms(&guesses, judgement->env->guesses);
+	*out = now_ms < guesses_until_ms(&guesses, limit_of(judgement));
 	return OK;
 }
 
@@ -245,7 +259,7 @@ count_guess(struct judgement *judgement)
 	guesses_find(&record, records, judgement->env->now_ms);
 	record.wrong += record.wrong < UINT32_MAX;
 	record.last_ms = judgement->env->now_ms;
-	if (guesses_is_mark(&record, judgement->env->guesses))
+	if (guesses_is_mark(&record, limit_of(judgement)))
 		out->guesses = record;
 	status = put_guesses(judgement, name, &record);
 	return status == OK ? keep(judgement, name) : status;

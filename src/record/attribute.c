@@ -23,6 +23,7 @@ enum value_kind {
 	VALUE_LENGTH, /* a number of digits */
 	VALUE_RANGE,  /* the same, or from one to another */
 	VALUE_PERCENT,
+	VALUE_GUESSES,
 	VALUE_DAYS, /* 0 to REST_DAYS_MAX */
 	VALUE_DATE, /* "2027-02-18" */
 	VALUE_LOCK, /* "port" or "all" */
@@ -270,6 +271,12 @@ share_read(unsigned *percent, struct blob value)
 }
 
 bool
+guesses_read(unsigned *out, struct blob value)
+{
+	return read_number(out, value, 1, 9999);
+}
+
+bool
 rest_days_read(unsigned *out, struct blob value)
 {
 	return read_number(out, value, 0, REST_DAYS_MAX);
@@ -291,6 +298,7 @@ value_fault(enum value_kind kind, struct blob value)
 {
 	struct digits_range range;
 	unsigned percent;
+	unsigned guesses;
 	unsigned days;
 
 	switch (kind) {
@@ -321,6 +329,8 @@ value_fault(enum value_kind kind, struct blob value)
 		    "1 to 16";
 	case VALUE_PERCENT:
 		return share_read(&percent, value) ? NULL : "1 to 100";
+	case VALUE_GUESSES:
+		return guesses_read(&guesses, value) ? NULL : "1 to 9999";
 	case VALUE_RANGE:
 		return pool_digits_read(&range, value) ?
 		    NULL :

@@ -122,6 +122,12 @@ bool pool_digits_read(struct digits_range *out, struct blob value);
  */
 bool share_read(unsigned *percent, struct blob value);
 
+/*
+ * Read the value of guesses=: a carrier's wrong PINs a day without a pause.
+ * @return false, with out unchanged, if it is something else.
+ */
+bool guesses_read(unsigned *out, struct blob value);
+
 enum {
 	REST_DAYS_DEFAULT = 45, /* if no pool has rest= */
 	REST_DAYS_MAX = 3650,

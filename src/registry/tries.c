@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "record/rrset.h"
+#include "record/attribute.h"
 
 #include <string.h>
 
@@ -167,22 +168,26 @@ tries_until_ms(const struct tries_record *tries)
 	    tries_pause_ms(tries->wrong - TRIES_FREE, DAY_MS);
 }
 
-static unsigned
-free_guesses(unsigned limit)
+unsigned
+guesses_limit(struct blob carrier)
 {
-	return limit != 0 ? limit : GUESSES_FREE;
+	unsigned limit = GUESSES_FREE;
+	struct blob value;
+
+	if (attribute_in(carrier, ATTRIBUTE_GUESSES, &value))
+		(void)guesses_read(&limit, value);
+	return limit;
 }
 
 uint64_t
 guesses_until_ms(const struct guesses_record *guesses, unsigned limit)
 {
 	uint64_t midnight_ms = ((uint64_t)guesses->day + 1) * DAY_MS;
-	uint32_t free = free_guesses(limit);
 
-	if (guesses->wrong <= free)
+	if (guesses->wrong <= limit)
 		return 0;
 	uint64_t until_ms = guesses->last_ms +
-	    tries_pause_ms(guesses->wrong - free, HOUR_MS);
+	    tries_pause_ms(guesses->wrong - limit, HOUR_MS);
 	return until_ms < midnight_ms ? until_ms : midnight_ms;
 }
 
@@ -199,7 +204,7 @@ guesses_refund(struct guesses_record *guesses, const struct tries_record *tries)
 bool
 guesses_is_mark(const struct guesses_record *guesses, unsigned limit)
 {
-	uint64_t mark = free_guesses(limit);
+	uint64_t mark = limit;
 
 	while (mark < guesses->wrong)
 		mark *= MARK_STEP;

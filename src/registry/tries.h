@@ -107,11 +107,15 @@ uint64_t tries_pause_ms(uint32_t too_many, uint64_t most_ms);
  */
 uint64_t tries_until_ms(const struct tries_record *tries);
 
+/* How many wrong PINs a day bring an OCN no pause: its guesses=, or else
+ * GUESSES_FREE. @param carrier the records at <ocn>._ocn. */
+unsigned guesses_limit(struct blob carrier);
+
 /*
  * When the OCN may try a PIN of any number again. There is a pause of a minute
  * after a wrong PIN that is one too many; each further one doubles it, up to an
  * hour. All pauses end at midnight, UTC.
- * @param limit wrong PINs a day without a pause; 0: GUESSES_FREE.
+ * @param limit from guesses_limit.
  * @return ms since 1970; 0: now.
  */
 uint64_t guesses_until_ms(const struct guesses_record *guesses, unsigned limit);

@@ -191,7 +191,6 @@ hooks_open(struct server *server, struct reason *reason)
 		.segment_len = settings->segment_bytes,
 		.ballast_bytes = settings->ballast_bytes,
 		.low_disk_bytes = settings->low_disk_bytes,
-		.guesses = settings->guesses,
 		.key_use = server->service.key_use,
 		.is_sha1_allowed = settings->is_sha1_allowed,
 		.publish = on_publish,

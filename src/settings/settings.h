@@ -8,7 +8,6 @@
 #include "base/status.h"
 #include "net/net.h"
 #include "net/network.h"
-#include "registry/tries.h"
 #include "sys/log.h"
 
 #include <stdbool.h>
@@ -64,7 +63,6 @@ struct settings {
 	struct network_acl allow_query;
 	bool is_sha1_allowed;   /* for TSIG keys */
 	unsigned pool_low;      /* percent */
-	unsigned guesses;       /* wrong PINs a day without a pause */
 	unsigned tsig_mac_min;  /* bytes that a truncated MAC must have */
 	char version_bind[256]; /* "": such queries are refused */
 	char id_server[256];    /* "": such queries are refused */
@@ -110,7 +108,7 @@ void settings_apply(struct settings *now, const struct settings *loaded,
 
 /* The settings that must be equal on all registrars, or a client's result would
  * depend on which one leads or answers. */
-#define SETTINGS_SHARED "keep, pool-low, guesses and tsig.sha1"
+#define SETTINGS_SHARED "keep, pool-low and tsig.sha1"
 
 /* A hash of their values, never 0. Any thread may call it. */
 uint32_t settings_fingerprint(const struct settings *settings);

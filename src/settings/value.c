@@ -385,7 +385,7 @@ uint32_t
 settings_fingerprint(const struct settings *settings)
 {
 	const uint64_t values[] = { settings->keep_ms, settings->pool_low,
-		settings->guesses, settings->is_sha1_allowed };
+		settings->is_sha1_allowed };
 	uint64_t hash = 0;
 
 	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)

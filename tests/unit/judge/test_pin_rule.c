@@ -276,6 +276,31 @@ guesses__at_many_numbers__pause(void **state)
 	scene_done(scene);
 }
 
+/* Only the authority raises the limit, and for one carrier. */
+static void
+guesses__limit_of_the_carrier__counts(void **state)
+{
+	struct scene *scene = *state;
+
+	guess_everywhere(scene, GUESSES_FREE + 1);
+	scene_add_txt(scene, "5678._ocn", "guesses=1000");
+	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	for (int is_own = 0; is_own <= 1; is_own++) {
+		scene_as_authority(scene);
+		scene_add_txt(scene, is_own ? "5678._ocn" : "1510._ocn",
+		    "guesses=1000");
+		scene_done(scene);
+		scene_as(scene, "5678");
+		scene_pin(scene, "3.2.1", true);
+		assert_int_equal(scene_send(scene), is_own ? NOERROR : REFUSED);
+	}
+	scene_delete(scene, "5678._ocn", TYPE_TXT,
+	    scene_txt(scene, "guesses=1000"));
+	scene_delete_name(scene, "5678._ocn");
+	(void)scene_send(scene);
+	assert_true(scene_has_txt(scene, "5678._ocn", "guesses=1000"));
+}
+
 /* A port earns no guesses. It only takes back a wrong PIN at its own number, so
  * corrected typos bring no pause. */
 static void
@@ -670,6 +695,7 @@ main(void)
 		TEST(tries__right_after_five__taken),
 		TEST(tries__of_others__nobody_waits),
 		TEST(guesses__at_many_numbers__pause),
+		TEST(guesses__limit_of_the_carrier__counts),
 		TEST(guesses__many_ports__earn_nothing),
 		TEST(tries__new_pin__forgotten),
 		TEST(tries__many_in_one_message__all_count),

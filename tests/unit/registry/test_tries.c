@@ -37,7 +37,7 @@ tries_decode__foreign_bytes__checked(void **state)
 	    ERR_NEWER);
 }
 
-static const unsigned usual = 0;
+static const unsigned usual = GUESSES_FREE;
 
 /* Five wrong PINs are free, then the pause is a minute and doubles, up to 24
  * hours. */
@@ -167,7 +167,7 @@ owners__longest__fit(void **state)
 	assert_int_equal(owner_scope(owner_blob(&owner)), SCOPE_PRIVATE);
 }
 
-/* Rule: an operator sets the limit. */
+/* Rule: the authority sets the limit. */
 static void
 guesses_until_ms__limit_set__counts(void **state)
 {
