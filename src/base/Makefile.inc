@@ -6,29 +6,22 @@ src_libbase_a_SOURCES = \
 	src/base/check.h \
 	src/base/check_fail.c \
 	src/base/compiler.h \
+	src/base/counter.c \
 	src/base/counter.h \
-	src/base/date.c \
-	src/base/date.h \
-	src/base/digits.h \
-	src/base/fnv.h \
 	src/base/hash.h \
-	src/base/histogram.c \
-	src/base/histogram.h \
 	src/base/list_sort.c \
 	src/base/list_sort.h \
 	src/base/mac.c \
 	src/base/mac.def \
 	src/base/mac.h \
-	src/base/mix.c \
-	src/base/mix.h \
+	src/base/quick_hash.c \
+	src/base/quick_hash.h \
 	src/base/reason.c \
 	src/base/reason.h \
-	src/base/spelling.c \
-	src/base/spelling.h \
-	src/base/varint.h \
-	src/base/xalloc.c \
-	src/base/xalloc.h \
 	src/base/status.c \
 	src/base/status.def \
 	src/base/status.h \
-	src/base/utf8.h
+	src/base/text.c \
+	src/base/text.h \
+	src/base/xalloc.c \
+	src/base/xalloc.h

@@ -3,7 +3,7 @@
  */
 #include "base/reason.h"
 
-#include "base/utf8.h"
+#include "base/text.h"
 
 #include <stdio.h>
 #include <string.h>

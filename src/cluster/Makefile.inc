@@ -5,13 +5,10 @@ src_libcluster_a_SOURCES = \
 	src/cluster/guest.c \
 	src/cluster/link.c \
 	src/cluster/link.h \
-	src/cluster/link_socket.c \
 	src/cluster/peer.c \
 	src/cluster/peers.c \
 	src/cluster/peers.def \
 	src/cluster/peers.h \
 	src/cluster/peers_state.h \
 	src/cluster/stream.c \
-	src/cluster/stream.h \
-	src/cluster/stream_threads.c \
-	src/cluster/stream_threads.h
+	src/cluster/stream.h

@@ -16,7 +16,7 @@
 #include "base/counter.h"
 #include "cluster/connection.h"
 #include "cluster/peers.h"
-#include "cluster/stream_threads.h"
+#include "cluster/stream.h"
 #include "net/guests.h"
 #include "net/listener.h"
 

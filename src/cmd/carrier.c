@@ -10,9 +10,9 @@
 #include "cmd/update_builder.h"
 
 #include "base/check.h"
-#include "base/date.h"
-#include "base/fnv.h"
-#include "dns/rcode.h"
+#include "base/text.h"
+#include "base/quick_hash.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "registry/pin.h"
 #include "sec/sec.h"

@@ -7,7 +7,7 @@
 #include "cmd/terminal.h"
 #include "cmd/tool.h"
 
-#include "base/date.h"
+#include "base/text.h"
 #include "control/changes_format.h"
 #include "record/cause.h"
 #include "registry/pin.h"

@@ -3,7 +3,7 @@
  */
 #include "cmd/command.h"
 
-#include "base/spelling.h"
+#include "base/text.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
  */
 #include "cmd/tool.h"
 
-#include "base/date.h"
+#include "base/text.h"
 #include "registry/signing.h"
 
 #include <getopt.h>

@@ -12,8 +12,8 @@
 #include "cmd/tool.h"
 
 #include "base/xalloc.h"
-#include "base/date.h"
-#include "dns/rcode.h"
+#include "base/text.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 
 #include <getopt.h>

@@ -6,8 +6,8 @@
 #include "cmd/terminal.h"
 #include "cmd/tool.h"
 
-#include "base/spelling.h"
-#include "dns/rcode.h"
+#include "base/text.h"
+#include "dns/message.h"
 #include "sys/log.h"
 
 #include <ctype.h>

@@ -10,7 +10,7 @@
 #define CMD_FOLLOWER_H
 
 #include "base/bytes.h"
-#include "base/date.h"
+#include "base/text.h"
 #include "cmd/tool.h"
 
 #include <stdbool.h>

@@ -6,7 +6,7 @@
 #include "base/xalloc.h"
 #include "cmd/past_line.h"
 #include "cmd/remote.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 
 #include <stdio.h>

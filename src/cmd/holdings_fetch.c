@@ -4,7 +4,7 @@
 #include "cmd/holdings_fetch.h"
 
 #include "base/xalloc.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "zonefile/carriers.h"
 
 #include <stdlib.h>

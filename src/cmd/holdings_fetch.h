@@ -6,7 +6,7 @@
 #define CMD_HOLDINGS_FETCH_H
 
 #include "cmd/remote.h"
-#include "image/numbers.h"
+#include "image/walk.h"
 #include "record/node.h"
 
 /* Takes a name with its records, which are valid until it returns. Any status

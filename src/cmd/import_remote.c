@@ -8,7 +8,7 @@
 #include "base/xalloc.h"
 #include "cmd/holdings_fetch.h"
 #include "cmd/importer.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "record/cause.h"
 

@@ -4,7 +4,7 @@
  */
 #include "cmd/tool.h"
 
-#include "base/date.h"
+#include "base/text.h"
 
 #include "record/attribute.h"
 #include "sys/clock.h"

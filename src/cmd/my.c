@@ -9,7 +9,7 @@
 #include "cmd/terminal.h"
 
 #include "base/xalloc.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "record/attribute.h"
 #include "sec/sec.h"

@@ -6,7 +6,7 @@
 #include "base/reason.h"
 #include "base/xalloc.h"
 #include "dns/rdata.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 #include "judge/holder.h"
 #include "zonefile/rdata_text.h"
 

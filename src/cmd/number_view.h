@@ -7,7 +7,7 @@
 #define CMD_NUMBER_VIEW_H
 
 #include "base/bytes.h"
-#include "base/date.h"
+#include "base/text.h"
 #include "cmd/terminal.h"
 #include "control/json_message.h"
 #include "dns/name.h"

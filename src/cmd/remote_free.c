@@ -11,7 +11,7 @@
 #include "base/xalloc.h"
 #include "cmd/holdings_fetch.h"
 #include "cmd/remote.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "record/attribute.h"
 #include "sec/sec.h"

@@ -8,7 +8,7 @@
 #include "cmd/tool.h"
 
 #include "base/xalloc.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "zonefile/rdata_text.h"
 

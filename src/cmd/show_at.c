@@ -7,7 +7,7 @@
 #include "cmd/show_at.h"
 
 #include "base/xalloc.h"
-#include "base/date.h"
+#include "base/text.h"
 
 #include <getopt.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  */
 #include "cmd/terminal.h"
 
-#include "base/utf8.h"
+#include "base/text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #include "cmd/tool.h"
 
 #include "base/check.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "judge/undo.h"
 #include "record/attribute.h"

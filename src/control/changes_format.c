@@ -4,10 +4,10 @@
 #include "control/changes_format.h"
 
 #include "base/check.h"
-#include "base/date.h"
+#include "base/text.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "record/actor.h"
+#include "record/request.h"
 #include "record/payer.h"
 #include "registry/key.h"
 #include "registry/pin.h"

@@ -11,7 +11,7 @@
  *	20  1  door
  *	21  2  RCODE
  *	23  2  cause
- *	25     actor (record/actor.h)
+ *	25     actor (record/request.h)
  *	    4  number of names, and for each of them:
  *	       1  length of the owner, and the owner
  *	       4  length of the removed records, and these (record/rrset.h)

@@ -3,7 +3,7 @@
  */
 #include "control/dnssec_calls.h"
 
-#include "base/date.h"
+#include "base/text.h"
 #include "control/internal.h"
 #include "dns/rdata.h"
 #include "record/soa.h"

@@ -4,7 +4,7 @@
 #include "control/json_message.h"
 
 #include "base/check.h"
-#include "base/utf8.h"
+#include "base/text.h"
 #include "base/xalloc.h"
 #include "sec/sec.h"
 

@@ -6,7 +6,7 @@
 #include "control/key_calls.h"
 
 #include "base/check.h"
-#include "base/date.h"
+#include "base/text.h"
 #include "control/internal.h"
 #include "dns/name.h"
 #include "dns/rdata.h"

@@ -4,7 +4,7 @@
  */
 #include "control/internal.h"
 
-#include "judge/lengths.h"
+#include "judge/pool_rule.h"
 #include "query/image_view.h"
 
 static bool

@@ -7,7 +7,7 @@
 
 #include "record/payer.h"
 #include "record/scope.h"
-#include "judge/already_present.h"
+#include "judge/import_check.h"
 
 /* The state that an offer is compared with. */
 struct offer_view {

@@ -29,7 +29,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "judge/judge.h"
-#include "judge/vacancy.h"
+#include "judge/import_check.h"
 #include "record/node.h"
 
 #include <stdbool.h>

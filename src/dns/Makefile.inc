@@ -8,9 +8,7 @@ src_libdns_a_SOURCES = \
 	src/dns/message.h \
 	src/dns/name.c \
 	src/dns/name.h \
-	src/dns/rcode.c \
 	src/dns/rcode.def \
-	src/dns/rcode.h \
 	src/dns/rdata.c \
 	src/dns/rdata.h \
 	src/dns/reply.c \

@@ -10,6 +10,26 @@
 #include "dns/name.h"
 #include "dns/rdata.h"
 
+#include <stddef.h>
+
+/*
+ * Names of response codes, from dns/rcode.def.
+ */
+
+const char *
+rcode_mnemonic(uint16_t rcode)
+{
+	switch (rcode) {
+#define RCODE(name, number)                                                    \
+	case number:                                                           \
+		return #name;
+#include "dns/rcode.def"
+#undef RCODE
+	default:
+		return NULL;
+	}
+}
+
 enum {
 	POINTER = 0xc0,     /* both upper bits of a compression pointer */
 	QUESTION_FIXED = 4, /* bytes of QTYPE and QCLASS */

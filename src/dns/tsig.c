@@ -16,7 +16,6 @@
 #include "base/check.h"
 #include "base/compiler.h"
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/rdata.h"
 
 enum {

@@ -4,8 +4,6 @@ src_libdnssec_a_SOURCES = \
 	src/dnssec/nsec.h \
 	src/dnssec/rrsig.c \
 	src/dnssec/rrsig.h \
-	src/dnssec/signature_cache.c \
-	src/dnssec/signature_cache.h \
 	src/dnssec/signed_name.c \
 	src/dnssec/signed_name.h \
 	src/dnssec/signer.c \

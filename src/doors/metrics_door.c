@@ -6,7 +6,6 @@
 #include "base/xalloc.h"
 #include "doors/deferred.h"
 #include "health/metrics.h"
-#include "health/metrics_message.h"
 #include "sys/work_queue.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /*
- * Answers the query of e164-web for metrics (health/metrics_message.h). They
+ * Answers the query of e164-web for metrics (health/metrics.h). They
  * are read under locks and from files, so a worker gathers them. The door also
  * answers while the zone is not served.
  */

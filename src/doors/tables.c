@@ -4,9 +4,9 @@
  */
 #include "doors/tables.h"
 
-#include "base/date.h"
+#include "base/text.h"
 #include "dns/rdata.h"
-#include "image/numbers.h"
+#include "image/walk.h"
 #include "judge/holder.h"
 #include "record/attribute.h"
 #include "registry/key.h"

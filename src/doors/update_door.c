@@ -24,7 +24,6 @@
 #include "base/counter.h"
 #include "base/xalloc.h"
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "sec/sec.h"
 #include "doors/deferred.h"
 #include "doors/pin_worker.h"

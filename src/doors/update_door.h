@@ -19,7 +19,7 @@
 #include "dns/tsig.h"
 #include "engine/submission.h"
 #include "net/net.h"
-#include "registry/keyring.h"
+#include "registry/key.h"
 #include "service/service.h"
 
 #include <stddef.h>

@@ -5,7 +5,7 @@
 #include "doors/user_queue.h"
 
 #include "base/check.h"
-#include "base/mix.h"
+#include "base/quick_hash.h"
 #include "base/xalloc.h"
 #include "registry/tries.h"
 

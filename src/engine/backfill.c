@@ -7,7 +7,7 @@
 
 #include "journal/journal.h"
 #include "record/changeset.h"
-#include "sec/hash.h"
+#include "sec/sec.h"
 
 #include <string.h>
 

@@ -7,7 +7,7 @@
 #define ENGINE_CHORES_H
 
 #include "base/status.h"
-#include "engine/queue.h"
+#include "engine/submission.h"
 
 struct engine;
 

@@ -18,7 +18,7 @@
 #include "engine/submission.h"
 #include "journal/journal.h"
 #include "paxos/paxos.h"
-#include "registry/keyring.h"
+#include "registry/key.h"
 #include "registry/registrar.h"
 #include "sec/seal.h"
 #include "state/rebuild.h"

@@ -22,7 +22,7 @@
 #ifndef ENGINE_FAIR_SHARE_H
 #define ENGINE_FAIR_SHARE_H
 
-#include "engine/queue.h"
+#include "engine/submission.h"
 #include "record/request.h"
 
 #include <stdbool.h>

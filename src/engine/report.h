@@ -6,12 +6,12 @@
 #define ENGINE_REPORT_H
 
 #include "base/hash.h"
-#include "base/histogram.h"
+#include "base/counter.h"
 #include "base/reason.h"
 #include "base/status.h"
 #include "image/image.h"
 #include "peer/frame.h"
-#include "peer/software.h"
+#include "peer/greeting.h"
 #include "registry/registrar.h"
 #include "registry/signing.h"
 #include "sec/tls.h"

@@ -2,7 +2,7 @@
 #include "engine/rest_ending.h"
 
 #include "base/check.h"
-#include "base/date.h"
+#include "base/text.h"
 #include "dns/rdata.h"
 #include "engine/submission.h"
 #include "record/attribute.h"

@@ -5,7 +5,8 @@
 #include "enum/naptr.h"
 
 #include "base/check.h"
-#include "enum/naptr_rule.h"
+#include "enum/enum_uri.h"
+#include "record/rrset.h"
 
 #include <string.h>
 
@@ -200,4 +201,278 @@ naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr,
 		return false;
 	out[len] = '\0';
 	return true;
+}
+
+/*
+ * The check of NAPTR records (enum/naptr.h has the rules). Each refusal names
+ * what some SIP server would not understand.
+ */
+
+enum {
+	NUMBERS_TRIED = 3, /* of each length that a block may have */
+	GROUPS_MAX = 6,    /* that Kamailio takes in a pattern */
+	REFERENCE_MAX = 5, /* the highest that Kamailio knows */
+};
+
+static bool
+is_graphic(struct blob text)
+{
+	for (size_t i = 0; i < text.len; i++) {
+		if (text.data[i] <= 0x20 || text.data[i] > 0x7e)
+			return false;
+	}
+	return true;
+}
+
+static bool
+has(struct blob text, char c)
+{
+	return memchr(text.data, c, text.len) != NULL;
+}
+
+/* Check the fields by themselves. @return NULL: they are good. */
+static const char *
+field_fault(const struct naptr *naptr)
+{
+	if (!blob_is(naptr->flags, "u"))
+		return "flags are not \"u\"";
+	if (naptr->replacement.len != 1)
+		return "replacement is not \".\"";
+	if (naptr->services.len < 5 ||
+	    memcmp(naptr->services.data, "E2U+", 4) != 0)
+		return "service does not begin with E2U+";
+	if (memchr(naptr->services.data + 4, '+', naptr->services.len - 4) !=
+	    NULL)
+		return "more than one service in a record";
+	if (naptr->regexp.len < 7)
+		return "regexp is shorter than 7 octets";
+	if (naptr->regexp.data[0] != '!')
+		return "the delimiter is not !";
+	if (!is_graphic(naptr->services) || !is_graphic(naptr->regexp))
+		return "other than printable ASCII without space";
+	if (has(naptr->regexp, '\'') || has(naptr->regexp, '"'))
+		return "a quotation mark: some SIP servers remove it";
+	return NULL;
+}
+
+/* Find a reference that some SIP servers read otherwise. */
+static const char *
+reference_fault(struct blob replacement)
+{
+	for (size_t i = 0; i + 1 < replacement.len; i++) {
+		if (replacement.data[i] != '\\')
+			continue;
+		i++;
+		if (replacement.data[i] > '0' + REFERENCE_MAX &&
+		    replacement.data[i] <= '9')
+			return "some SIP servers do not know \\6 to \\9";
+		if (i + 1 < replacement.len && replacement.data[i + 1] >= '0' &&
+		    replacement.data[i + 1] <= '9')
+			return "a digit behind a back reference: some SIP "
+			       "servers take both for one number";
+	}
+	return NULL;
+}
+
+/* Check pattern and replacement. @return NULL: they are good. */
+static const char *
+rule_fault(const struct naptr_rule *rule)
+{
+	/* Kamailio and FreeSWITCH split there, escaped or not */
+	if (has(rule->pattern, '!') || has(rule->replacement, '!'))
+		return "the delimiter ! inside a part";
+	if (has(rule->pattern, '|') && has(rule->replacement, '\\'))
+		return "alternatives (|) with a back reference: SIP servers "
+		       "choose differently";
+	if (rule->n_groups > GROUPS_MAX)
+		return "more than 6 groups in the pattern: some SIP servers "
+		       "refuse that";
+	return reference_fault(rule->replacement);
+}
+
+/* A record whose fields are right. */
+struct checked {
+	struct blob service; /* behind E2U+ */
+	const char *schemes; /* that the URI may have */
+	struct naptr_rule rule;
+};
+
+static enum status
+check_record(struct checked *out, struct blob rdata, struct reason *reason)
+{
+	struct naptr naptr;
+
+	const char *fault = naptr_read(&naptr, rdata) ? field_fault(&naptr) :
+							"not a NAPTR record";
+	if (fault == NULL) {
+		out->service = (struct blob){ naptr.services.data + 4,
+			naptr.services.len - 4 };
+		if (enumservice_find(&out->schemes, out->service, reason) !=
+			OK ||
+		    naptr_rule_make(&out->rule, naptr.regexp, reason) != OK)
+			return ERR_BAD_VALUE;
+		fault = rule_fault(&out->rule);
+	}
+	if (fault == NULL)
+		return OK;
+	reason_set(reason, "%s", fault);
+	return ERR_BAD_VALUE;
+}
+
+/* Apply the rule and check the URI. @return OK; ERR_NOT_FOUND: the pattern does
+ * not match; ERR_BAD_VALUE. */
+static enum status
+check_uri(const struct checked *checked, struct tn number,
+    struct reason *reason)
+{
+	uint8_t uri[NAPTR_URI_MAX];
+	size_t len = 0;
+
+	enum status status = naptr_rule_apply(uri, &len, &checked->rule, number,
+	    reason);
+	if (status != OK)
+		return status;
+	return enum_uri_check((struct blob){ uri, len }, checked->schemes,
+	    checked->service, number, reason);
+}
+
+enum status
+naptr_check_number(struct blob rdata, struct tn number, struct reason *reason)
+{
+	struct checked checked;
+
+	return check_record(&checked, rdata, reason) == OK &&
+		check_uri(&checked, number, reason) == OK ?
+	    OK :
+	    ERR_BAD_VALUE;
+}
+
+/* Check all three numbers of one length. @return OK: all match; ERR_NOT_FOUND:
+ * not all; ERR_BAD_VALUE. */
+static enum status
+check_length(const struct checked *checked, struct tn prefix, unsigned len,
+    struct reason *reason)
+{
+	static const unsigned digits[NUMBERS_TRIED] = { 0, 9, 5 };
+	enum status all = OK;
+
+	for (size_t i = 0; i < NUMBERS_TRIED; i++) {
+		struct tn number = prefix;
+		while (tn_count(number) < len && tn_push(&number, digits[i]))
+			continue;
+		enum status status = check_uri(checked, number, reason);
+		if (status == ERR_BAD_VALUE)
+			return status;
+		if (status != OK)
+			all = status;
+	}
+	return all;
+}
+
+enum status
+naptr_check_block(struct blob rdata, struct tn prefix, size_t *steps,
+    struct reason *reason)
+{
+	struct checked checked;
+	unsigned n = tn_count(prefix);
+	bool is_matched = false;
+
+	if (check_record(&checked, rdata, reason) != OK)
+		return ERR_BAD_VALUE;
+	/* a prefix of 15 digits has no longer numbers: try itself */
+	for (unsigned len = n < TN_DIGITS_MAX ? n + 1 : n; len <= TN_DIGITS_MAX;
+	     len++) {
+		enum status status = check_length(&checked, prefix, len,
+		    reason);
+		if (!checked.rule.takes_all)
+			*steps += NUMBERS_TRIED * checked.rule.compiled.n;
+		if (status == ERR_BAD_VALUE)
+			return status;
+		is_matched = is_matched || status == OK;
+	}
+	return is_matched ? OK : ERR_BAD_VALUE;
+}
+
+enum {
+	ANSWER_FIXED = 12 + 4 + 11, /* header, question's rest, OPT */
+	RECORD_FIXED = 12,          /* pointer, type, class, TTL, length */
+};
+
+/* Order and preference as one number, which sorts records. */
+static uint32_t
+rank(struct blob rdata)
+{
+	struct reader r = reader_make(rdata.data, rdata.len);
+
+	return read_u32(&r);
+}
+
+/* RFC 5483 4.3: clients choose differently between records of one order and
+ * preference. */
+static bool
+has_equal_ranks(const struct blob *rdatas, size_t n, struct reason *reason)
+{
+	for (size_t i = 0; i < n; i++) {
+		for (size_t j = 0; j < i; j++) {
+			if (rank(rdatas[j]) != rank(rdatas[i]))
+				continue;
+			reason_set(reason,
+			    "two NAPTR of order %u, preference "
+			    "%u",
+			    (unsigned)(rank(rdatas[i]) >> 16),
+			    (unsigned)(rank(rdatas[i]) & 0xffff));
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Asterisk looks only behind the colon, so it takes E2U+voicemsg:sip for
+ * E2U+sip. Such a record must come after the real one. */
+static bool
+hides_sip(const struct blob *rdatas, size_t n, struct reason *reason)
+{
+	struct naptr naptr;
+	uint32_t sip = UINT32_MAX;
+
+	for (size_t i = 0; i < n; i++) {
+		if (naptr_read(&naptr, rdatas[i]) && rank(rdatas[i]) < sip &&
+		    blob_is(naptr.services, "E2U+sip"))
+			sip = rank(rdatas[i]);
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (sip == UINT32_MAX || rank(rdatas[i]) > sip ||
+		    !naptr_read(&naptr, rdatas[i]))
+			continue;
+		struct blob services = naptr.services;
+		if (services.len <= 4 ||
+		    memcmp(services.data + services.len - 4, ":sip", 4) != 0)
+			continue;
+		reason_set(reason,
+		    "%.*s stands before E2U+sip: some SIP servers take both "
+		    "for sip and dial the first",
+		    (int)services.len, (const char *)services.data);
+		return true;
+	}
+	return false;
+}
+
+enum status
+naptr_check_set(const struct blob *rdatas, size_t n, size_t name_len,
+    struct reason *reason)
+{
+	size_t answer_len = ANSWER_FIXED + name_len;
+
+	require(n <= RRSET_RECORDS_MAX);
+	if (has_equal_ranks(rdatas, n, reason) || hides_sip(rdatas, n, reason))
+		return ERR_BAD_VALUE;
+	for (size_t i = 0; i < n; i++)
+		answer_len += RECORD_FIXED + rdatas[i].len;
+	if (answer_len <= NAPTR_RRSET_MAX)
+		return OK;
+	reason_set(reason,
+	    "an answer with all NAPTR has %zu octets, more "
+	    "than the %d that fit into a datagram everywhere",
+	    answer_len, NAPTR_RRSET_MAX);
+	return ERR_BAD_VALUE;
 }

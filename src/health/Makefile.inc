@@ -7,6 +7,4 @@ src_libhealth_a_SOURCES = \
 	src/health/facts.h \
 	src/health/metrics.c \
 	src/health/metrics.def \
-	src/health/metrics.h \
-	src/health/metrics_message.c \
-	src/health/metrics_message.h
+	src/health/metrics.h

@@ -2,7 +2,7 @@
 #include "image/holdings.h"
 
 #include "base/check.h"
-#include "base/mix.h"
+#include "base/quick_hash.h"
 
 #include <string.h>
 

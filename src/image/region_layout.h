@@ -17,7 +17,6 @@
 #include "image/holdings.h"
 #include "image/template.h"
 #include "image/image.h"
-#include "image/intern.h"
 #include "image/region.h"
 
 #include <stdint.h>

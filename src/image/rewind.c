@@ -11,7 +11,7 @@
 #include "image/rewind.h"
 
 #include "base/check.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 #include "image/decimal.h"
 #include "image/heritage.h"
 #include "image/place.h"

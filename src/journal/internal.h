@@ -295,7 +295,7 @@ MUST_CHECK enum status scan_tail(struct scan *scan, struct reason *reason);
 /* Close the file and free the memory, but not the index. */
 void scan_fini(struct scan *scan);
 
-/* --- spare.c: makes the next segment ahead of time, on a worker */
+/* --- segment.c: makes the next segment ahead of time, on a worker */
 
 struct spare {
 	const struct journal_config *config;
@@ -404,5 +404,38 @@ struct entry entry_of_write(const struct paxos_write *write);
 MUST_CHECK enum status value_read(const struct journal_config *config,
     struct location at, const struct hash *want, struct arena *arena,
     struct blob *value, struct hash *hash, struct reason *reason);
+
+/*
+ * The state of an opening, shared by survey.c, which reads, and open.c, which
+ * then writes.
+ */
+
+struct opening {
+	const struct journal_config *config;
+	uint64_t from_slot; /* as in journal_open */
+	struct block mark;
+	uint8_t *held; /* the record that the mark holds; NULL: none */
+	struct segment *segments;     /* those in use, ascending */
+	struct journal_state *states; /* before the first record of each */
+	size_t n;
+	uint32_t last_number;  /* of the files in the directory */
+	struct block archived; /* of the newest archived segment */
+	/* The segment that was made ahead of time: it has no valid block. */
+	uint32_t spare;      /* number; 0: none */
+	bool is_spare_dirty; /* it has to be made again */
+	bool is_tail_torn;   /* a record was being written */
+	bool is_mark_wrong;  /* it is old, or of another journal */
+	struct scan scan;
+	struct slot_index index;
+};
+
+/*
+ * Read the journal from the mark to the last record, and check it.
+ * @param o config and from_slot are set, the rest is zero. Call opening_fini
+ * afterwards in any case.
+ * @return as journal_open.
+ */
+MUST_CHECK enum status opening_survey(struct opening *o, struct reason *reason);
+void opening_fini(struct opening *o);
 
 #endif

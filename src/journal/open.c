@@ -9,7 +9,7 @@
  *	7 repair the end: remove a half written record, sync the rest
  *	8 write a record with a new incarnation
  */
-#include "journal/opening.h"
+#include "journal/internal.h"
 
 #include "base/check.h"
 #include "base/xalloc.h"

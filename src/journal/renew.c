@@ -12,7 +12,7 @@
  */
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "journal/opening.h"
+#include "journal/internal.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -8,7 +8,7 @@
  *	4 end       must agree with the mark
  */
 #include "base/xalloc.h"
-#include "journal/opening.h"
+#include "journal/internal.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,6 +6,7 @@
 #define JUDGE_HOLDER_H
 
 #include "judge/draft.h"
+#include "judge/judgement.h"
 #include "record/attribute.h"
 
 /* Before the request, or as the draft is now. */
@@ -44,7 +45,7 @@ bool holder_is_said_now(const struct draft_name *name);
 /*
  * Find the holder of a number or block: its own ocn=, else that of the
  * innermost block or number around it that has one. A number counts only if its
- * pool says that it is long enough (lengths.h). A rest ends the search.
+ * pool says that it is long enough (pool_rule.h). A rest ends the search.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return OK, also if nobody holds it; ERR_IO or ERR_DAMAGED if the view
  * failed.
@@ -68,5 +69,33 @@ bool holder_is(const struct holder *holder, struct blob ocn);
 
 /* The name <ocn>._ocn, which has the records about a carrier. */
 struct owner ocn_owner(struct blob ocn);
+
+/*
+ * Whois data and PINs inside a block, at numbers that have no public records.
+ * They belong to the block's holder, and go when it releases the block. Finding
+ * them means a walk through the store. The engine thread calls this.
+ */
+
+/* @param number owner of a number or smaller block. @return see judgement.h. */
+typedef enum status private_names_visitor(struct judgement *judgement,
+    struct blob number);
+
+/*
+ * Visit every number strictly inside a block that has whois data and gets its
+ * holder from this block: not from an ocn= of its own or a smaller block. A
+ * number that this slot changed may be visited twice.
+ * @param block or a number, for its extensions.
+ * @return see judgement.h; or what visit returned.
+ */
+MUST_CHECK enum status private_names_each_whois(struct judgement *judgement,
+    struct draft_name *block, private_names_visitor *visit);
+
+/*
+ * The same for those with a PIN or port code. Counters of wrong PINs at other
+ * numbers stay: anybody can make as many as they like, so a holder that had to
+ * remove them might be unable to release its block. They go when a PIN is set.
+ */
+MUST_CHECK enum status private_names_each_pin(struct judgement *judgement,
+    struct draft_name *block, private_names_visitor *visit);
 
 #endif

@@ -3,7 +3,7 @@
 #include "judge/rest.h"
 
 #include "base/check.h"
-#include "base/date.h"
+#include "base/text.h"
 #include "dns/rdata.h"
 #include "registry/rest.h"
 

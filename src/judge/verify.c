@@ -5,7 +5,7 @@
 #include "judge/verify.h"
 
 #include "judge/events.h"
-#include "judge/lengths.h"
+#include "judge/pool_rule.h"
 #include "registry/soundness.h"
 
 #include <string.h>

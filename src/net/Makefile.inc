@@ -5,10 +5,7 @@ src_libnet_a_SOURCES = \
 	src/net/buffer_pool.h \
 	src/net/clients.c \
 	src/net/clients.h \
-	src/net/conn_list.c \
-	src/net/conn_list.h \
-	src/net/descriptors.c \
-	src/net/descriptors.h \
+	src/net/conns.c \
 	src/net/guests.c \
 	src/net/guests.h \
 	src/net/listener.c \
@@ -16,10 +13,8 @@ src_libnet_a_SOURCES = \
 	src/net/net.c \
 	src/net/net.def \
 	src/net/net.h \
-	src/net/conns.c \
 	src/net/network.c \
 	src/net/network.h \
-	src/net/ports.c \
 	src/net/proxy.c \
 	src/net/proxy.h \
 	src/net/relay.c \

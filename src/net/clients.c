@@ -5,7 +5,7 @@
 #include "net/clients.h"
 
 #include "base/check.h"
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "base/xalloc.h"
 #include "sys/clock.h"
 

@@ -5,7 +5,7 @@
  */
 #include "net/thread_state.h"
 
-#include "net/conn_list.h"
+#include "net/tcp.h"
 #include "sys/log.h"
 #include "sys/span.h"
 

@@ -4,7 +4,7 @@
 #include "net/guests.h"
 
 #include "base/check.h"
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 
 void
 guests_init(struct guests *guests)

@@ -15,7 +15,7 @@
 #include <sys/queue.h>
 
 enum {
-	GUESTS_MAX = 100,      /* of a class; net/descriptors.c counts them */
+	GUESTS_MAX = 100,      /* of a class; net/sockets.c counts them */
 	GUEST_BUCKETS = 1024,  /* networks that share one count together */
 	GUEST_SHAKES = 100,    /* handshakes a second; see guests_may_shake */
 	GUEST_SITE_SHAKES = 5, /* the same */

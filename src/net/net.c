@@ -9,9 +9,8 @@
 #include "base/check.h"
 #include "base/xalloc.h"
 #include "net/clients.h"
-#include "net/descriptors.h"
-#include "net/relay.h"
 #include "net/sockets.h"
+#include "net/relay.h"
 #include "net/thread.h"
 #include "sys/log.h"
 

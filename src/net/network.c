@@ -3,7 +3,7 @@
  */
 #include "net/network.h"
 
-#include "base/mix.h"
+#include "base/quick_hash.h"
 
 #include <stdlib.h>
 #include <string.h>

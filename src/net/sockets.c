@@ -9,6 +9,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 enum {
@@ -216,4 +217,40 @@ sockets_is_wildcard(const struct net_address *address)
 	struct sockaddr_in in4;
 	memcpy(&in4, &address->storage, sizeof in4);
 	return in4.sin_addr.s_addr == htonl(INADDR_ANY);
+}
+
+/*
+ * How many TCP clients the limit of open files allows.
+ */
+
+/* Not for TCP clients: up to 800 descriptors of guests (net/guests.h, for TLS
+ * and for registrars), connections to registrars, listening sockets, the store,
+ * the journal, control clients, the log. */
+enum { RESERVED = 1024 };
+
+unsigned
+descriptors_for_clients(unsigned wanted, unsigned each)
+{
+	const rlim_t needed = RESERVED + (rlim_t)each * wanted;
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
+		return wanted;
+	if (limit.rlim_cur < needed) {
+		limit.rlim_cur = limit.rlim_max < needed ? limit.rlim_max :
+							   needed;
+		(void)setrlimit(RLIMIT_NOFILE, &limit);
+	}
+	if (limit.rlim_cur >= needed)
+		return wanted;
+	/* with a low limit, clients still get a quarter of it */
+	rlim_t left = limit.rlim_cur / 4;
+	if (limit.rlim_cur > RESERVED + left)
+		left = limit.rlim_cur - RESERVED;
+	unsigned clients = left > each ? (unsigned)(left / each) : 1;
+	const struct log_field fields[] = { log_number("clients", clients),
+		log_number("wanted", wanted),
+		log_number("limit", limit.rlim_cur) };
+	log_event(LOG_FEW_DESCRIPTORS, LOG_FIELDS(fields));
+	return clients;
 }

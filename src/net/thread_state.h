@@ -3,7 +3,7 @@
  * downwards only:
  *
  *	thread.c   the loop, orders from other threads, deferred answers
- *	ports.c    listening sockets
+ *	thread.c    listening sockets
  *	conns.c    TCP connections in the loop
  *	tcp.c, udp.c, ticket.c
  */
@@ -95,7 +95,7 @@ thread_wake(struct thread *thread)
 	thread->config.service->wake(thread->arg);
 }
 
-/* --- ports.c */
+/* --- thread.c */
 
 /*
  * Serve a bound socket from now on.

@@ -9,7 +9,7 @@
 #include "net/tcp.h"
 #include "net/udp.h"
 #include "sys/clock.h"
-#include "sys/wakeup.h"
+#include "sys/thread.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

@@ -12,7 +12,5 @@ src_libpeer_a_SOURCES = \
 	src/peer/paxos_body.h \
 	src/peer/pull.c \
 	src/peer/pull.h \
-	src/peer/software.c \
-	src/peer/software.h \
 	src/peer/whole.c \
 	src/peer/whole.h

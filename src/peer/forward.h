@@ -16,7 +16,7 @@
  *	        67  2  RCODE,                 69  2  cause
  *	        71  4  index of the refused change or prerequisite
  *	        75  4  number of warnings,    79  1  number of those sent here
- *	        80     reason, then the warnings (judge/explanation.h)
+ *	        80     reason, then the warnings (judge/judge.h)
  */
 #ifndef PEER_FORWARD_H
 #define PEER_FORWARD_H
@@ -26,7 +26,6 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "judge/explanation.h"
 #include "judge/judge.h"
 #include "record/request.h"
 

@@ -2,19 +2,18 @@ noinst_LIBRARIES += src/libquery.a
 src_libquery_a_SOURCES = \
 	src/query/admission.c \
 	src/query/admission.h \
-	src/query/prefetch.c \
 	src/query/answer.c \
 	src/query/answer.h \
 	src/query/chaos.c \
 	src/query/chaos.h \
+	src/query/dnssec_proof.c \
+	src/query/dnssec_proof.h \
 	src/query/free.c \
 	src/query/free.h \
 	src/query/history.c \
 	src/query/history.h \
 	src/query/image_view.c \
 	src/query/image_view.h \
-	src/query/dnssec_proof.c \
-	src/query/dnssec_proof.h \
 	src/query/qname.c \
 	src/query/qname.h \
 	src/query/query.c \
@@ -26,8 +25,6 @@ src_libquery_a_SOURCES = \
 	src/query/section.h \
 	src/query/signature.c \
 	src/query/signature.h \
-	src/query/successor.c \
-	src/query/successor.h \
 	src/query/transfer.c \
 	src/query/transfer.h \
 	src/query/whois.c \

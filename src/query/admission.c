@@ -3,7 +3,7 @@
  */
 #include "query/admission.h"
 
-#include "dns/rcode.h"
+#include "dns/message.h"
 
 static void
 read_cookie(struct cookie *out, const struct query_view *view,

@@ -12,7 +12,7 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/compiler.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "query/section.h"
 

@@ -6,7 +6,7 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "dns/name.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "query/query.h"
 

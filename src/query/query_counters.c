@@ -4,7 +4,7 @@
 #include "query/query_counters.h"
 
 #include "base/check.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 
 static const char *const names[QUERY_COUNTERS] = {

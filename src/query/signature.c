@@ -5,7 +5,6 @@
 
 #include "base/check.h"
 #include "dns/message.h"
-#include "dns/rcode.h"
 
 uint16_t
 signature_check(struct signature *out, const struct query_env *env,

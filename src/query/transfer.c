@@ -3,9 +3,9 @@
  */
 #include "query/transfer.h"
 
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
-#include "query/successor.h"
+#include "query/whois.h"
 #include "record/scope.h"
 #include "record/attribute.h"
 #include "record/soa.h"

@@ -1,7 +1,5 @@
 noinst_LIBRARIES += src/librecord.a
 src_librecord_a_SOURCES = \
-	src/record/actor.c \
-	src/record/actor.h \
 	src/record/attribute.c \
 	src/record/attribute.def \
 	src/record/attribute.h \
@@ -10,16 +8,15 @@ src_librecord_a_SOURCES = \
 	src/record/cause.h \
 	src/record/changeset.c \
 	src/record/changeset.h \
-	src/record/digest.c \
 	src/record/event.c \
 	src/record/event.def \
 	src/record/event.h \
 	src/record/node.c \
 	src/record/node.h \
-	src/record/payer.c \
-	src/record/payer.h \
 	src/record/past_part.c \
 	src/record/past_part.h \
+	src/record/payer.c \
+	src/record/payer.h \
 	src/record/request.c \
 	src/record/request.h \
 	src/record/rrset.c \

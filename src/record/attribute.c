@@ -4,8 +4,7 @@
 #include "record/attribute.h"
 
 #include "base/check.h"
-#include "base/date.h"
-#include "base/utf8.h"
+#include "base/text.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "record/rrset.h"

@@ -2,9 +2,8 @@
 #include "record/past_part.h"
 
 #include "base/check.h"
-#include "base/date.h"
-#include "base/digits.h"
-#include "record/actor.h"
+#include "base/text.h"
+#include "record/request.h"
 #include "record/attribute.h"
 
 #include <string.h>

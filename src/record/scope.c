@@ -5,7 +5,7 @@
 #include "record/scope.h"
 
 #include "base/check.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 
 #include <string.h>
 

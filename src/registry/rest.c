@@ -2,8 +2,8 @@
 #include "registry/rest.h"
 
 #include "base/check.h"
-#include "base/date.h"
-#include "e164/e164_name.h"
+#include "base/text.h"
+#include "e164/tn.h"
 #include "record/scope.h"
 
 const struct blob rest_top = { (const uint8_t *)"\11_registry\5_rest", 16 };

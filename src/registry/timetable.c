@@ -2,7 +2,7 @@
 #include "registry/timetable.h"
 
 #include "base/check.h"
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 
 #include <string.h>
 

@@ -1,21 +1,13 @@
 noinst_LIBRARIES += src/libsec.a
 src_libsec_a_SOURCES = \
-	src/sec/cookie_keys.c \
-	src/sec/cookie_keys.h \
 	src/sec/envelope.c \
 	src/sec/envelope.h \
-	src/sec/hash.c \
-	src/sec/hash.h \
 	src/sec/hasher.c \
 	src/sec/hasher.h \
 	src/sec/key_file.c \
 	src/sec/key_file.h \
-	src/sec/mac.c \
-	src/sec/mac.h \
 	src/sec/pin_hash.c \
 	src/sec/pin_hash.h \
-	src/sec/private_file.c \
-	src/sec/private_file.h \
 	src/sec/renewal.c \
 	src/sec/renewal.h \
 	src/sec/seal.c \

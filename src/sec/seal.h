@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
+#include "dns/cookie.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -72,5 +73,17 @@ MUST_CHECK enum status secret_open(uint8_t *out, const uint8_t *sealed,
  */
 MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
     const struct group_secrets *secrets);
+
+/*
+ * The keys of DNS cookies. They follow from the newest secrets of the group and
+ * the date. So all registrars accept each other's cookies, and change keys
+ * together without a word. Any thread may call this; it takes no lock and no
+ * memory.
+ */
+
+/* Make the keys of a day and of the day before. Wipe them after use.
+ * @param last_day as from cookie_last_day. */
+void cookie_keys_make(struct cookie_keys *out,
+    const struct group_secrets *secrets, uint32_t last_day);
 
 #endif

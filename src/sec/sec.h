@@ -5,6 +5,8 @@
 #ifndef SEC_SEC_H
 #define SEC_SEC_H
 
+#include "base/hash.h"
+#include "base/mac.h"
 #include "base/status.h"
 
 #include <stdbool.h>
@@ -26,5 +28,23 @@ void sec_wipe(void *data, size_t len);
 
 /* Wipe and free a block from malloc that may hold a secret. NULL is allowed. */
 void sec_free(void *data);
+
+/*
+ * BLAKE2b of libsodium for folders that do not depend on it. Any thread may
+ * call it.
+ */
+
+/* Call sec_init first. */
+extern const struct hash_ops hash_ops_sodium;
+
+/* SHA-256, for formats that prescribe it. */
+void hash_sha256(struct hash *out, const void *data, size_t len);
+
+/*
+ * HMAC of OpenSSL for folders that do not depend on it. Any thread may call it.
+ */
+
+/* Functions of OpenSSL. */
+extern const struct mac_ops mac_ops_openssl;
 
 #endif

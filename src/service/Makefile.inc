@@ -3,17 +3,12 @@ src_libservice_a_SOURCES = \
 	src/service/backup.c \
 	src/service/changeset_cache.c \
 	src/service/changeset_cache.h \
-	src/service/changeset_source.c \
-	src/service/changeset_source.h \
 	src/service/engine_thread.c \
 	src/service/engine_thread.h \
-	src/service/figures.c \
 	src/service/group.c \
 	src/service/group.h \
-	src/service/group_answer.c \
 	src/service/group_backfill.c \
-	src/service/group_fetch_changes.c \
-	src/service/group_fetch_state.c \
+	src/service/group_fetch.c \
 	src/service/group_internal.h \
 	src/service/group_join.c \
 	src/service/group_serve.c \

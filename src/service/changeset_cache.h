@@ -9,6 +9,7 @@
 
 #include "base/arena.h"
 #include "base/bytes.h"
+#include "xfr/xfr.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -39,5 +40,21 @@ bool changeset_cache_read(struct changeset_cache *cache, uint64_t slot,
  * have it. */
 bool changeset_cache_slot_of(struct changeset_cache *cache, uint32_t serial,
     uint64_t *slot);
+
+/*
+ * Past changesets, as transfers read them: from the cache, else from the
+ * journal. The slot of a serial comes from the cache, else from the index of
+ * the store. Any thread may use the source.
+ */
+
+struct engine;
+
+struct changeset_source {
+	struct changeset_cache *cache;
+	struct engine *engine;
+};
+
+/* Make a source that reads `from`, which must outlive it. */
+struct xfr_source changeset_source_for_xfr(struct changeset_source *from);
 
 #endif

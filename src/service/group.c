@@ -8,10 +8,10 @@
 #include "base/xalloc.h"
 #include "peer/forward.h"
 #include "peer/paxos_body.h"
-#include "sec/hash.h"
+#include "sec/sec.h"
 #include "sec/tls.h"
 #include "service/group_internal.h"
-#include "state/registrar_address.h"
+#include "state/members.h"
 #include "sys/clock.h"
 
 #include <stdio.h>

@@ -86,7 +86,7 @@ struct peer_message *peer_message_create(struct group *group, uint32_t from,
 
 /*
  * Fetch the whole state over an open stream into the state directory, then have
- * the server start again with it (group_fetch_state.c). Runs on the stream's
+ * the server start again with it (group_fetch.c). Runs on the stream's
  * thread.
  */
 void group_fetch_state(struct group *group, struct stream *stream);
@@ -110,7 +110,7 @@ MUST_CHECK enum status group_serve_transfer(struct group *group,
     struct stream *stream, struct blob request);
 
 /* Wait until another thread has posted a semaphore, and destroy that
- * (group_answer.c). */
+ * (group_serve.c). */
 void group_wait(sem_t *is_done);
 
 /* Send the last frame of an answer. @param reason text, "" if status is OK.

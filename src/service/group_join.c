@@ -6,10 +6,9 @@
 #include "service/group_internal.h"
 
 #include "peer/join.h"
-#include "registry/registrar_request.h"
-#include "sec/hash.h"
-#include "sec/renewal.h"
+#include "registry/registrar.h"
 #include "sec/sec.h"
+#include "sec/renewal.h"
 
 #include <stdio.h>
 #include <string.h>

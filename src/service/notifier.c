@@ -6,15 +6,13 @@
 #include "service/notifier.h"
 
 #include "base/xalloc.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "sec/sec.h"
 #include "service/secondary_check.h"
-#include "state/registrar_address.h"
+#include "state/members.h"
 #include "sys/clock.h"
 #include "sys/log.h"
 #include "sys/thread.h"
-#include "sys/wakeup.h"
-#include "xfr/name_servers.h"
 #include "xfr/notify.h"
 
 #include <errno.h>

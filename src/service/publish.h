@@ -20,7 +20,7 @@
 #define SERVICE_PUBLISH_H
 
 #include "image/image.h"
-#include "registry/keyring.h"
+#include "registry/key.h"
 
 #include <stdint.h>
 

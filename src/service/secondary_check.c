@@ -5,7 +5,6 @@
 
 #include "base/check.h"
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "record/soa.h"
 

@@ -14,7 +14,7 @@
 #include "query/history.h"
 #include "query/query_counters.h"
 #include "sec/sign.h"
-#include "service/changeset_source.h"
+#include "service/changeset_cache.h"
 #include "service/engine_thread.h"
 #include "service/group.h"
 #include "service/notifier.h"

@@ -13,7 +13,7 @@
 #ifndef SERVICE_USAGE_H
 #define SERVICE_USAGE_H
 
-#include "image/numbers.h"
+#include "image/walk.h"
 #include "service/service.h"
 
 enum usage_kind {

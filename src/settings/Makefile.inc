@@ -1,6 +1,5 @@
 noinst_LIBRARIES += src/libsettings.a
 src_libsettings_a_SOURCES = \
-	src/settings/apply.c \
 	src/settings/fault.c \
 	src/settings/fault.h \
 	src/settings/load.c \

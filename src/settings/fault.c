@@ -4,7 +4,7 @@
 #include "settings/fault.h"
 
 #include "base/reason.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 #include <stdarg.h>
 #include <stdbool.h>

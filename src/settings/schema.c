@@ -4,7 +4,7 @@
 #include "settings/schema.h"
 
 #include "base/check.h"
-#include "base/spelling.h"
+#include "base/text.h"
 #include "settings/settings.h"
 
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "settings/value.h"
 
 #include "base/check.h"
-#include "base/utf8.h"
+#include "base/text.h"
 #include "dns/name.h"
 
 #include <inttypes.h>

@@ -14,13 +14,12 @@
 #include "cluster/stream.h"
 #include "net/sockets.h"
 #include "peer/pull.h"
-#include "sec/hash.h"
-#include "sec/renewal.h"
 #include "sec/sec.h"
+#include "sec/renewal.h"
 #include "sec/tls.h"
 #include "setup/offline.h"
-#include "state/snapshot_fetch.h"
-#include "state/registrar_address.h"
+#include "state/snapshot_file.h"
+#include "state/members.h"
 #include "sys/span.h"
 
 #include <stdio.h>

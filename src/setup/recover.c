@@ -12,7 +12,7 @@
 #include "dns/rdata.h"
 #include "journal/journal.h"
 #include "record/soa.h"
-#include "registry/registrar_request.h"
+#include "registry/registrar.h"
 #include "sec/sec.h"
 #include "setup/offline.h"
 #include "state/repair.h"

@@ -6,8 +6,6 @@ src_libstate_a_SOURCES = \
 	src/state/cut_list.h \
 	src/state/identity.c \
 	src/state/identity.h \
-	src/state/image_replay.c \
-	src/state/image_replay.h \
 	src/state/key_table.c \
 	src/state/key_table.h \
 	src/state/key_use.c \
@@ -22,8 +20,6 @@ src_libstate_a_SOURCES = \
 	src/state/rebuild.h \
 	src/state/receipts.c \
 	src/state/receipts.h \
-	src/state/registrar_address.c \
-	src/state/registrar_address.h \
 	src/state/repair.c \
 	src/state/repair.h \
 	src/state/replica.c \
@@ -32,13 +28,11 @@ src_libstate_a_SOURCES = \
 	src/state/secrets_table.h \
 	src/state/signing_table.c \
 	src/state/signing_table.h \
-	src/state/snapshot_fetch.c \
-	src/state/snapshot_fetch.h \
 	src/state/snapshot_file.c \
 	src/state/snapshot_file.h \
 	src/state/snapshot_send.c \
 	src/state/snapshot_send.h \
-	src/state/zone_cache.c \
-	src/state/zone_cache.h \
 	src/state/state_dir.c \
-	src/state/state_dir.h
+	src/state/state_dir.h \
+	src/state/zone_cache.c \
+	src/state/zone_cache.h

@@ -5,7 +5,7 @@
 #include "state/identity.h"
 
 #include "base/bytes.h"
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "sec/sec.h"
 
 #include <stdbool.h>

@@ -8,7 +8,6 @@
 #include "base/check.h"
 #include "base/xalloc.h"
 #include "registry/key.h"
-#include "sec/mac.h"
 #include "sec/sec.h"
 #include "sys/log.h"
 

@@ -10,7 +10,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "record/changeset.h"
-#include "registry/keyring.h"
+#include "registry/key.h"
 #include "sec/seal.h"
 #include "state/overlay.h"
 #include "store/store.h"

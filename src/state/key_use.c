@@ -2,8 +2,8 @@
 #include "state/key_use.h"
 
 #include "base/xalloc.h"
-#include "base/date.h"
-#include "base/fnv.h"
+#include "base/text.h"
+#include "base/quick_hash.h"
 #include "state/state_dir.h"
 #include "sys/file.h"
 

@@ -4,7 +4,7 @@
 #include "state/overlay.h"
 
 #include "base/check.h"
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "dns/name.h"
 
 #include <stdint.h>

@@ -5,7 +5,7 @@
  */
 #include "state/rebuild.h"
 
-#include "sec/hash.h"
+#include "sec/sec.h"
 #include "state/backup_file.h"
 #include "state/replica.h"
 #include "state/state_dir.h"

@@ -31,6 +31,7 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
+#include "cluster/stream.h"
 #include "dns/name.h"
 #include "peer/frame.h"
 #include "peer/pull.h"
@@ -151,5 +152,37 @@ MUST_CHECK enum status snapshot_file_describe(const struct snapshot_file *file,
 /* Encode a label. */
 void snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
     const struct snapshot_label *label);
+
+/*
+ * Fetches the whole state of another registrar into the state directory, as
+ * snapshot.fetched, which the next start takes over. If the connection breaks
+ * or the process ends, what has come is kept, and the next attempt fetches the
+ * rest, from any registrar. One thread.
+ */
+
+struct snapshot_fetch {
+	const char *state; /* directory */
+	/* Send a request, the body of a PULL. @param out: gets the answer. */
+	enum status (*ask)(void *arg, struct blob request, struct stream **out,
+	    struct reason *reason);
+	/* So many of about `of` names have come; also called at the
+	 * beginning. */
+	void (*progress)(void *arg, uint64_t n, uint64_t of);
+	void *arg;         /* of both */
+	unsigned n_frames; /* out: that this attempt has brought */
+};
+
+/*
+ * Make one attempt.
+ * @return OK: snapshot.fetched is complete and durable. ERR_CLOSED,
+ * ERR_TIMED_OUT, ERR_BUSY, and what `ask` returns: what has come is kept, try
+ * again. All others: it is removed; after ERR_NOT_FOUND try again: nobody keeps
+ * the changesets any more that it needed. With reason.
+ */
+MUST_CHECK enum status snapshot_fetch(struct snapshot_fetch *fetch,
+    struct reason *reason);
+
+/* Remove what unfinished attempts have left. */
+void snapshot_fetch_forget(const char *state);
 
 #endif

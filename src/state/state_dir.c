@@ -4,10 +4,9 @@
  */
 #include "state/state_dir.h"
 
-#include "sec/hash.h"
+#include "sec/sec.h"
 #include "sec/renewal.h"
 #include "sec/seal.h"
-#include "sec/sec.h"
 #include "sec/tls.h"
 #include "sys/file.h"
 

@@ -13,6 +13,11 @@
 #ifndef STATE_ZONE_CACHE_H
 #define STATE_ZONE_CACHE_H
 
+#include "base/reason.h"
+#include "base/status.h"
+#include "journal/journal.h"
+#include "store/store.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -32,7 +37,7 @@ struct zone_cache {
 	const uint8_t *key; /* SEAL_KEY_LEN bytes: proves who wrote the file */
 	uint64_t slot;      /* that the file shows; 0: none, or not known */
 	/* What a start would have to replay after the newest file, complete or
-	 * not, in the bytes of image_replay.h. */
+	 * not, in the bytes of zone_cache.h. */
 	uint64_t replay_len;
 	bool has_begun;    /* a file, since the start or the last removal */
 	uint64_t new_slot; /* that image.new shows; 0: there is none */
@@ -72,5 +77,28 @@ void zone_cache_write(struct zone_cache *cache);
 /* Read a cache's file, and tell whether a hash is wrong. Any thread.
  * @param key as in struct zone_cache. */
 bool zone_cache_is_damaged(const char *path, const uint8_t *key);
+
+/*
+ * Brings an image from its file up to the slot of the store, with the slots
+ * that the journal has between the two. Used only while the engine opens.
+ */
+
+struct replica;
+
+/* The work of a replay is counted in bytes of changesets. Each changed name
+ * counts as so many more, because a group takes only a few bytes for it. */
+enum { REPLAY_NAME_BYTES = 64 };
+
+/*
+ * Change the replica's image until it shows replica->at. Changes no file.
+ * @param from the position that the image shows; its slot is below the store's.
+ * @param len out: the work that it was, in bytes.
+ * @return OK; otherwise the caller must discard the image. ERR_NOT_FOUND: the
+ * journal does not reach back so far; ERR_DIVERGED: the image is of another
+ * history; as journal_preview, image_apply, store_get; with reason.
+ */
+MUST_CHECK enum status image_replay(struct replica *replica,
+    const struct journal_config *journal, const struct store_position *from,
+    uint64_t *len, struct reason *reason);
 
 #endif

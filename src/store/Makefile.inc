@@ -7,19 +7,17 @@ src_libstore_a_SOURCES = \
 	src/store/fill.c \
 	src/store/internal.h \
 	src/store/keeper.c \
+	src/store/node_read.c \
+	src/store/node_value.c \
 	src/store/past_index.c \
 	src/store/past_index.h \
 	src/store/past_rows.c \
 	src/store/past_rows.h \
 	src/store/position.c \
-	src/store/node_read.c \
 	src/store/room.c \
-	src/store/running.c \
 	src/store/slots.c \
 	src/store/store.c \
 	src/store/store.h \
-	src/store/sum.c \
-	src/store/node_value.c \
 	src/store/verify.c \
 	src/store/walk.c \
 	src/store/write_batch.c \

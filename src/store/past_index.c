@@ -2,7 +2,7 @@
 #include "store/past_index.h"
 
 #include "base/xalloc.h"
-#include "base/varint.h"
+#include "base/bytes.h"
 
 #include <stdlib.h>
 #include <string.h>

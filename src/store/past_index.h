@@ -15,7 +15,7 @@
  *	          4 bits, the digits in the lowest ones
  *	       4  its carrier: the OCN as a number of base 36, plus 1; 0: none
  *	       8  its mark: slot * 4 + enum event_weight
- *	value     for each entry, in base/varint.h: its number less that
+ *	value     for each entry, in base/bytes.h: its number less that
  *	          of the entry before, its carrier XOR that of the entry
  *	          before, and its mark
  *

@@ -1,7 +1,7 @@
 /* The rows that past_rows.h draws. */
 #include "store/past_rows.h"
 
-#include "base/varint.h"
+#include "base/bytes.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,7 @@
  * one only in its last digits. So a row has many parts, each written as its
  * difference. The key is the slot (8 bytes) and place (2) of the first part.
  *
- *	1  layout, 1; then for each part, in numbers of base/varint.h:
+ *	1  layout, 1; then for each part, in numbers of base/bytes.h:
  *	   slot and time, each less that of the part before
  *	   place in the slot
  *	   which earlier part it begins like, counted backwards; 0: none

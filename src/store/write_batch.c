@@ -11,7 +11,7 @@
 #include "store/internal.h"
 
 #include "base/xalloc.h"
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "record/scope.h"
 
 #include <stdlib.h>

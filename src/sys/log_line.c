@@ -3,7 +3,7 @@
  */
 #include "sys/log_line.h"
 
-#include "base/utf8.h"
+#include "base/text.h"
 
 #include <inttypes.h>
 #include <stdio.h>

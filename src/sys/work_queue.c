@@ -7,9 +7,8 @@
 
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "sys/priority.h"
-#include "sys/span.h"
 #include "sys/thread.h"
+#include "sys/span.h"
 
 #include <stdlib.h>
 #include <unistd.h>

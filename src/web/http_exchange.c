@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "dns/message.h"
-#include "health/metrics_message.h"
+#include "health/metrics.h"
 #include "net/proxy.h"
 #include "web/site.h"
 

@@ -4,7 +4,7 @@
  * so that readers of HTTP never share a process with the group's secrets.
  */
 #include "base/check.h"
-#include "net/descriptors.h"
+#include "net/sockets.h"
 #include "net/listener.h"
 #include "sec/sec.h"
 #include "sec/tls.h"

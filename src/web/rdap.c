@@ -6,9 +6,8 @@
 
 #include "base/check.h"
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/rdata.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 
 #include <jansson.h>
 

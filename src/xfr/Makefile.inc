@@ -4,14 +4,10 @@ src_libxfr_a_SOURCES = \
 	src/xfr/axfr.h \
 	src/xfr/difference.c \
 	src/xfr/difference.h \
-	src/xfr/earlier.c \
-	src/xfr/earlier.h \
 	src/xfr/feed.c \
 	src/xfr/feed.h \
 	src/xfr/ixfr.c \
 	src/xfr/ixfr.h \
-	src/xfr/name_servers.c \
-	src/xfr/name_servers.h \
 	src/xfr/notify.c \
 	src/xfr/notify.h \
 	src/xfr/pack.c \

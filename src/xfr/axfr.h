@@ -9,7 +9,6 @@
 #define XFR_AXFR_H
 
 #include "base/arena.h"
-#include "image/numbers.h"
 #include "image/walk.h"
 #include "record/scope.h"
 #include "xfr/pack.h"

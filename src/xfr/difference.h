@@ -17,7 +17,7 @@
 #include "base/arena.h"
 #include "base/bytes.h"
 #include "base/list_sort.h"
-#include "image/numbers.h"
+#include "image/walk.h"
 #include "image/rewind.h"
 #include "registry/signing.h"
 

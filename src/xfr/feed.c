@@ -2,7 +2,7 @@
 #include "xfr/feed.h"
 
 #include "base/check.h"
-#include "base/digits.h"
+#include "base/text.h"
 #include "record/scope.h"
 #include "record/soa.h"
 

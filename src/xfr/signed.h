@@ -16,13 +16,36 @@
 
 #include "dnssec/signed_name.h"
 #include "dnssec/signer.h"
+#include "image/image.h"
 #include "image/walk.h"
-#include "xfr/earlier.h"
+#include "xfr/difference.h"
 #include "xfr/pack.h"
 #include "xfr/xfr.h"
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
+
+/*
+ * A signed zone as it was at an earlier serial. An IXFR has to remove exactly
+ * the old RRSIG and NSEC records, which are stored nowhere. So it makes them
+ * again, from the version that is served and its difference to that serial.
+ * Names that the difference does not list have the same records and NSEC in
+ * both zones. One thread at a time.
+ */
+
+struct earlier {
+	const struct image_version *version;
+	const struct difference *difference; /* complete; NULL: an AXFR */
+	struct signed_zone zone;             /* at the earlier serial */
+};
+
+/* Whether a name is listed. */
+bool earlier_has(const struct earlier *earlier, struct blob owner);
+
+/* Describe listed name number i as it was. @param next room for out->next. */
+void earlier_describe(const struct earlier *earlier, size_t i,
+    struct signed_name *out, struct owner *next);
 
 /* The next thing to send. */
 enum signed_stage {

@@ -5,7 +5,7 @@
 
 #include "base/arena.h"
 #include "base/check.h"
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "base/xalloc.h"
 
 #include <stdint.h>

@@ -4,7 +4,7 @@
  */
 #include "zonefile/csv.h"
 
-#include "base/utf8.h"
+#include "base/text.h"
 #include "base/xalloc.h"
 #include "dns/name.h"
 #include "dns/rdata.h"

@@ -8,7 +8,7 @@
 #include "zonefile/file_names.h"
 
 #include "base/xalloc.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 #include "record/scope.h"
 
 #include <stdlib.h>

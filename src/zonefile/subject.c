@@ -4,7 +4,7 @@
 #include "zonefile/subject.h"
 
 #include "base/check.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 
 #include <stdio.h>
 #include <string.h>

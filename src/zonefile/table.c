@@ -3,7 +3,7 @@
  */
 #include "zonefile/table.h"
 
-#include "base/utf8.h"
+#include "base/text.h"
 
 #include <stdbool.h>
 #include <string.h>

@@ -16,7 +16,7 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 #include "image/image.h"
 #include "record/changeset.h"
 #include "record/rrset.h"

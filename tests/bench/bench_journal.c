@@ -4,7 +4,6 @@
  * bench_journal [appends] [bytes of a value] [directory]
  */
 #include "journal/journal.h"
-#include "sec/hash.h"
 #include "sec/sec.h"
 
 #include <stdio.h>

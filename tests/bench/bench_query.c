@@ -11,7 +11,7 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 #include "image/image.h"
 #include "query/query.h"
 #include "record/rrset.h"

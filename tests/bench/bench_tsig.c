@@ -4,9 +4,7 @@
  */
 #include "base/check.h"
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/tsig.h"
-#include "sec/mac.h"
 #include "sec/sec.h"
 
 #include <stdio.h>

@@ -7,7 +7,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "paxos/paxos.h"
 
 #include <stdbool.h>

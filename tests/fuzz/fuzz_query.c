@@ -11,7 +11,7 @@
 #include "query/dnssec_proof.h"
 #include "query/query.h"
 #include "query/whois.h"
-#include "sec/hash.h"
+#include "sec/sec.h"
 
 #include <string.h>
 

@@ -7,7 +7,6 @@
 #include "fuzz/fuzz.h"
 
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/tsig.h"
 
 #include <string.h>

@@ -9,7 +9,7 @@
 #include "base/arena.h"
 #include "dns/rdata.h"
 #include "image/image.h"
-#include "registry/keyring.h"
+#include "registry/key.h"
 #include "record/rrset.h"
 
 #include <string.h>

@@ -6,7 +6,7 @@
 #define UNIT_QNAME_H
 
 #include "dns/name.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 #include "image/image.h"
 
 /* @param owner valid; kept by reference. */

@@ -1,7 +1,7 @@
 /* Days as text, and which of them exist. */
 #include "unit/unit.h"
 
-#include "base/date.h"
+#include "base/text.h"
 
 /* The text of a time is the day in UTC. */
 static void

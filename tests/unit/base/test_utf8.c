@@ -4,7 +4,7 @@
 #include "unit/unit.h"
 
 #include "base/reason.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 #include <string.h>
 

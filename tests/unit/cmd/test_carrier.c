@@ -9,12 +9,10 @@
 
 #include "base/check.h"
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "dns/tsig.h"
 #include "fake_server.h"
 #include "sec/key_file.h"
-#include "sec/mac.h"
 #include "sec/sec.h"
 #include "sec/tls.h"
 #include "sys/clock.h"

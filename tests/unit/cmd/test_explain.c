@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "base/spelling.h"
+#include "base/text.h"
 
 struct row {
 	const char *id;

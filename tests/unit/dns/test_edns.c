@@ -4,7 +4,7 @@
 #include "unit/unit.h"
 
 #include "dns/edns.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 
 /* RFC 6891 6.2.3: values lower than 512 MUST be treated as 512. */
 static void

@@ -4,7 +4,7 @@
 #include "unit/unit.h"
 
 #include "dns/name.h"
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/reply.h"
 #include "unit/packet.h"
 

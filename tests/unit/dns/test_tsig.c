@@ -5,9 +5,7 @@
 #include "unit/unit.h"
 
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/tsig.h"
-#include "sec/mac.h"
 #include "sec/sec.h"
 #include "unit/dns/tsig_vectors.h"
 #include "unit/packet.h"

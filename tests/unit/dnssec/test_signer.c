@@ -3,7 +3,6 @@
  */
 #include "unit/unit.h"
 
-#include "sec/hash.h"
 #include "sec/sec.h"
 #include "sec/sign.h"
 

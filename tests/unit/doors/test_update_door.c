@@ -4,10 +4,7 @@
 #include "unit/unit.h"
 
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/rdata.h"
-#include "sec/hash.h"
-#include "sec/mac.h"
 #include "sec/sec.h"
 #include "doors/deferred.h"
 #include "doors/update_door.h"

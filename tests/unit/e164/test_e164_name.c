@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 #include "unit/random.h"
 
 static struct tn

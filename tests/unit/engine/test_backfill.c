@@ -6,7 +6,7 @@
 
 #include "engine/backfill.h"
 #include "record/changeset.h"
-#include "sec/hash.h"
+#include "sec/sec.h"
 #include "unit/journal/crashing.h"
 
 #include <string.h>

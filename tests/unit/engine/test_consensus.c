@@ -5,7 +5,7 @@
 #include "unit/journal/fixture.h"
 
 #include "engine/consensus.h"
-#include "sec/hash.h"
+#include "sec/sec.h"
 
 #include <errno.h>
 

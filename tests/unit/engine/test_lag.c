@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "engine/lag.h"
+#include "engine/catch_up.h"
 
 /* Rule: a slot ages from when it was first known. Idle time is no lag. */
 static void

@@ -4,7 +4,6 @@
 #include "unit/unit.h"
 
 #include "engine/submission.h"
-#include "engine/queue.h"
 
 enum { N = 5 };
 

@@ -6,7 +6,6 @@
 
 #include "dns/message.h"
 #include "health/metrics.h"
-#include "health/metrics_message.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,6 @@
  */
 #include "fixture.h"
 
-#include "sec/hash.h"
 #include "sec/sec.h"
 
 #include <dirent.h>

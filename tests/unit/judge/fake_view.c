@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "e164/e164_name.h"
+#include "e164/tn.h"
 #include "record/scope.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 
 #include "unit/judge/scene.h"
 
-#include "judge/already_present.h"
+#include "judge/import_check.h"
 
 static int
 setup(void **state)

@@ -6,7 +6,7 @@
 #include "unit/judge/scene.h"
 
 #include "base/check.h"
-#include "base/date.h"
+#include "base/text.h"
 #include "dns/name.h"
 #include "registry/genesis.h"
 #include "registry/key.h"

@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "registry/registrar_request.h"
+#include "registry/registrar.h"
 #include "record/scope.h"
 #include "registry/soundness.h"
 #include "unit/judge/scene.h"

@@ -5,8 +5,8 @@
 
 #include "unit/judge/scene.h"
 
-#include "judge/lengths.h"
-#include "judge/vacancy.h"
+#include "judge/pool_rule.h"
+#include "judge/import_check.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "net/descriptors.h"
+#include "net/sockets.h"
 
 #include <sys/resource.h>
 

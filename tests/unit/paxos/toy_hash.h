@@ -4,7 +4,7 @@
 #ifndef UNIT_PAXOS_TOY_HASH_H
 #define UNIT_PAXOS_TOY_HASH_H
 
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "base/hash.h"
 
 #include <string.h>

@@ -6,7 +6,7 @@
 
 #include "peer/whole.h"
 #include "record/node.h"
-#include "sec/hash.h"
+#include "sec/sec.h"
 
 #include <stdlib.h>
 

@@ -6,7 +6,6 @@
 
 #include "base/arena.h"
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "record/rrset.h"
 #include "unit/packet.h"

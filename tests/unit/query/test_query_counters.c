@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "query/query_counters.h"
 

@@ -5,11 +5,9 @@
 #include "unit/unit.h"
 
 #include "dns/message.h"
-#include "dns/rcode.h"
 #include "dns/rdata.h"
 #include "query/query.h"
 #include "query/whois.h"
-#include "sec/mac.h"
 #include "sec/sec.h"
 #include "unit/packet.h"
 #include "unit/query/fixture.h"

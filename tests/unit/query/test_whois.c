@@ -7,7 +7,7 @@
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "query/whois.h"
-#include "registry/keyring.h"
+#include "registry/key.h"
 
 /* A state of a few names: text of one TXT record each. */
 struct line {

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "dns/rdata.h"
 #include "record/changeset.h"
 #include "unit/blob.h"

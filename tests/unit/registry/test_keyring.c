@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "registry/keyring.h"
+#include "registry/key.h"
 
 /* Not a real MAC: counts holders. */
 struct mac_key {

@@ -3,7 +3,6 @@
  */
 #include "unit/unit.h"
 
-#include "sec/mac.h"
 #include "sec/sec.h"
 
 #include <stdlib.h>

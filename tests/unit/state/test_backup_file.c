@@ -7,7 +7,7 @@
 #include "journal/packed.h"
 #include "registry/backup_key.h"
 #include "registry/soundness.h"
-#include "sec/hash.h"
+#include "sec/sec.h"
 #include "state/backup_file.h"
 #include "state/snapshot_send.h"
 

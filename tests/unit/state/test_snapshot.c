@@ -4,7 +4,7 @@
  */
 #include "unit/engine/home.h"
 
-#include "sec/hash.h"
+#include "sec/sec.h"
 #include "state/rebuild.h"
 #include "state/snapshot_send.h"
 #include "state/snapshot_file.h"

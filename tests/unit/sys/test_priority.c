@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "sys/priority.h"
+#include "sys/thread.h"
 
 /* Rule: a flood makes the thread ordinary at the first look. It stays so until
  * it has had a low load for a whole pause. */

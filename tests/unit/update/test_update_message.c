@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "dns/rcode.h"
+#include "dns/message.h"
 #include "dns/rdata.h"
 #include "unit/packet.h"
 #include "update/update.h"

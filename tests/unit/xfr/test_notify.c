@@ -8,7 +8,6 @@
 #include "unit/blob.h"
 #include "unit/packet.h"
 #include "unit/xfr/world.h"
-#include "xfr/name_servers.h"
 #include "xfr/notify.h"
 
 enum { ID = 0x4711 };

@@ -5,11 +5,9 @@
  */
 #include "unit/unit.h"
 
-#include "base/fnv.h"
+#include "base/quick_hash.h"
 #include "dns/rdata.h"
 #include "registry/timetable.h"
-#include "sec/hash.h"
-#include "sec/mac.h"
 #include "sec/sec.h"
 #include "unit/blob.h"
 #include "unit/packet.h"

@@ -5,9 +5,8 @@
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
-#include "image/numbers.h"
+#include "image/walk.h"
 #include "judge/holder.h"
-#include "sec/mac.h"
 #include "sec/sec.h"
 #include "unit/blob.h"
 #include "unit/packet.h"

@@ -1,0 +1,29 @@
+/* Multiplies by 2^64 / phi, and folds the high half into the low one. */
+#include "base/quick_hash.h"
+
+#include <string.h>
+
+enum { WORD = 8 /* bytes */ };
+
+static uint64_t
+mix(uint64_t sum, uint64_t word)
+{
+	sum = (sum ^ word) * UINT64_C(0x9e3779b97f4a7c15);
+	return sum ^ sum >> 32;
+}
+
+uint64_t
+mix_bytes(uint64_t sum, struct blob blob)
+{
+	uint64_t word = 0;
+	size_t at = 0;
+
+	for (; blob.len - at >= WORD; at += WORD) {
+		memcpy(&word, blob.data + at, WORD);
+		sum = mix(sum, word);
+	}
+	word = blob.len;
+	for (; at < blob.len; at++)
+		word = word << 8 | blob.data[at];
+	return mix(sum, word);
+}

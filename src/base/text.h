@@ -1,0 +1,143 @@
+/*
+ * Numbers as text, for the layers that must not call printf. Any thread may
+ * call it.
+ */
+#ifndef BASE_TEXT_H
+#define BASE_TEXT_H
+
+#include "base/bytes.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum { DIGITS_MAX = 20 }; /* of a 64-bit number */
+
+/* Write a number in decimal at the end of `room`, and return its digits. */
+static inline struct blob
+digits_of_number(uint8_t room[DIGITS_MAX], uint64_t number)
+{
+	size_t at = DIGITS_MAX;
+
+	do {
+		room[--at] = (uint8_t)('0' + number % 10);
+		number /= 10;
+	} while (number > 0);
+	return (struct blob){ room + at, DIGITS_MAX - at };
+}
+
+/*
+ * Validation of UTF-8 (RFC 3629 4).
+ */
+
+/*
+ * Length of the character at the start of data.
+ * @param left bytes at data, at least 1.
+ * @return 1..4; 0 if it is invalid: overlong, a surrogate or incomplete.
+ */
+static inline size_t
+utf8_length(const uint8_t *data, size_t left)
+{
+	uint8_t c = data[0];
+
+	if (c < 0x80)
+		return 1;
+	size_t len = c < 0xc2 ? 0 :
+	    c < 0xe0          ? 2 :
+	    c < 0xf0          ? 3 :
+	    c < 0xf5          ? 4 :
+				0;
+	if (len == 0 || len > left)
+		return 0;
+	for (size_t i = 1; i < len; i++) {
+		if ((data[i] & 0xc0) != 0x80)
+			return 0;
+	}
+	if ((c == 0xe0 && data[1] < 0xa0) || (c == 0xed && data[1] > 0x9f) ||
+	    (c == 0xf0 && data[1] < 0x90) || (c == 0xf4 && data[1] > 0x8f))
+		return 0;
+	return len;
+}
+
+/* Whether a text is UTF-8 without control characters, which include U+0080 to
+ * U+009F. */
+static inline bool
+utf8_is_text(const uint8_t *text, size_t len)
+{
+	for (size_t i = 0; i < len;) {
+		const uint8_t *c = text + i;
+		size_t step = utf8_length(c, len - i);
+		if (step == 0 || c[0] < 0x20 || c[0] == 0x7f ||
+		    (c[0] == 0xc2 && c[1] < 0xa0))
+			return false;
+		i += step;
+	}
+	return true;
+}
+
+/*
+ * As utf8_length, for text that people read in a log or terminal. Also returns
+ * 0 for control characters (U+0080 to U+009F, too) and for characters that end
+ * a line or change the direction of text (U+2028 to U+202E, U+2066 to U+2069):
+ * with those, text can be made to look like other text.
+ */
+static inline size_t
+utf8_printable_length(const uint8_t *data, size_t left)
+{
+	size_t len = utf8_length(data, left);
+
+	if (len == 1 && (data[0] < 0x20 || data[0] == 0x7f))
+		return 0;
+	if (len == 2 && data[0] == 0xc2 && data[1] < 0xa0)
+		return 0;
+	if (len == 3 && data[0] == 0xe2 &&
+	    ((data[1] == 0x80 && data[2] >= 0xa8 && data[2] <= 0xae) ||
+		(data[1] == 0x81 && data[2] >= 0xa6 && data[2] <= 0xa9)))
+		return 0;
+	return len;
+}
+
+/*
+ * Days of the calendar as text, in UTC. Any thread may call these functions.
+ */
+
+enum {
+	DATE_LEN = 10, /* characters: "2027-02-18" */
+	DATE_TEXT = DATE_LEN + 1,
+};
+
+#define DAY_MS UINT64_C(86400000)
+
+/* Write the day of a time; such texts sort by date.
+ * @param time_ms since 1970.
+ * @return out. */
+char *date_format(char out[DATE_TEXT], uint64_t time_ms);
+
+enum { TIME_TEXT = DATE_TEXT + 10 }; /* "2027-02-18T09:15:00Z" */
+
+/* Write a time as RFC 3339 has it. @return out. */
+char *time_format(char out[TIME_TEXT], uint64_t time_ms);
+
+/* Read a day as date_format writes it.
+ * @param out_ms its beginning, since 1970. @return false: there is no such
+ * day. */
+bool date_parse(uint64_t *out_ms, struct blob text);
+
+/* Whether text is a day that exists, from 1970 on. */
+bool date_is_valid(struct blob text);
+
+/*
+ * Distance between two words, to suggest the right one after a typing mistake.
+ */
+
+enum { SPELLING_MAX = 64 }; /* bytes; longer words are never suggested */
+
+/*
+ * Number of letters to insert, delete, replace or swap with their neighbour to
+ * turn one word into the other (Damerau and Levenshtein).
+ * @return SPELLING_MAX if a word is too long.
+ */
+unsigned spelling_distance(const char *a, size_t a_len, const char *b,
+    size_t b_len);
+
+#endif
