@@ -64,7 +64,7 @@ void pin_worker_take(struct pin_worker *worker, struct pin_job *job);
 
 /*
  * Check the PINs again, after the request came back with ERR_STALE: a PIN had
- * changed between the check and the judgement.
+ * changed between the check and the validation.
  * @return false if that has happened PIN_ROUNDS_MAX times.
  */
 bool pin_worker_again(struct pin_worker *worker, struct pin_job *job);

@@ -15,12 +15,12 @@
 #ifndef JUDGE_AUTHORITY_RULE_H
 #define JUDGE_AUTHORITY_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check each name that the request writes.
- * @return see judgement.h; OK for carriers.
+ * @return see validation.h; OK for carriers.
  */
-MUST_CHECK enum status authority_check(struct judgement *judgement);
+MUST_CHECK enum status authority_check(struct validation *validation);
 
 #endif

@@ -23,37 +23,37 @@
 #ifndef JUDGE_CARRIER_RULE_H
 #define JUDGE_CARRIER_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check that a client may test a name below w in a prerequisite: it must be the
  * carrier that holds the number or block. The holder is public, so a refusal
  * reveals nothing.
  * @param at index of the prerequisite.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status carrier_may_test(struct judgement *judgement, size_t at);
+MUST_CHECK enum status carrier_may_test(struct validation *validation, size_t at);
 
 /*
  * Before the changes are applied, check each name by itself: carriers write at
  * such names, and a block is not another's. Work below a block is done only
  * after this.
- * @return see judgement.h; OK for the authority.
+ * @return see validation.h; OK for the authority.
  */
-MUST_CHECK enum status carrier_permit(struct judgement *judgement);
+MUST_CHECK enum status carrier_permit(struct validation *validation);
 
 /*
  * After the changes are applied, check the holder, pool and block rules of each
  * name that the request changes.
- * @return see judgement.h; OK for the authority.
+ * @return see validation.h; OK for the authority.
  */
-MUST_CHECK enum status carrier_check(struct judgement *judgement);
+MUST_CHECK enum status carrier_check(struct validation *validation);
 
 /*
  * Refuse if others hold something above or below a number or block that nobody
- * holds. @return see judgement.h.
+ * holds. @return see validation.h.
  */
-MUST_CHECK enum status carrier_check_overlap(struct judgement *judgement,
+MUST_CHECK enum status carrier_check_overlap(struct validation *validation,
     struct draft_name *name);
 
 #endif

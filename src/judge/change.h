@@ -16,12 +16,12 @@
 #ifndef JUDGE_CHANGE_H
 #define JUDGE_CHANGE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Apply all changes. prescan_check has passed them.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status change_apply(struct judgement *judgement);
+MUST_CHECK enum status change_apply(struct validation *validation);
 
 #endif

@@ -6,23 +6,23 @@
 #ifndef JUDGE_CHANGE_RULE_H
 #define JUDGE_CHANGE_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check the record's type for this kind of name, and a NAPTR for itself
  * (enum/naptr.h).
  * @param at index of the change.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status change_rule_type(struct judgement *judgement,
+MUST_CHECK enum status change_rule_type(struct validation *validation,
     struct draft_name *name, size_t at);
 
 /*
  * Check the attribute in a TXT record: that it exists, belongs at such a name,
  * and has a valid value.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status change_rule_text(struct judgement *judgement,
+MUST_CHECK enum status change_rule_text(struct validation *validation,
     struct draft_name *name, size_t at);
 
 #endif

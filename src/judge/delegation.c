@@ -22,56 +22,56 @@ has_cut(const struct draft_name *name)
 }
 
 static enum status
-refuse_held(struct judgement *judgement, const struct draft_name *cut,
+refuse_held(struct validation *validation, const struct draft_name *cut,
     struct blob held)
 {
-	return judgement_refuse_name(judgement, cut->change, CAUSE_DELEGATED,
+	return validation_refuse_name(validation, cut->change, CAUSE_DELEGATED,
 	    cut->owner, "cannot be delegated, %s is held",
-	    judgement_name(judgement, held));
+	    validation_name(validation, held));
 }
 
 /* Refuse if the request itself leaves something held at or below the cut. */
 static enum status
-check_request(struct judgement *judgement, const struct draft_name *cut)
+check_request(struct validation *validation, const struct draft_name *cut)
 {
-	for (const struct draft_name *name = judgement->draft.names;
+	for (const struct draft_name *name = validation->draft.names;
 	     name != NULL; name = name->next) {
 		if (owner_is_at_or_below(name->owner, cut->owner) &&
 		    holder_is_said_now(name))
-			return refuse_held(judgement, cut, name->owner);
+			return refuse_held(validation, cut, name->owner);
 	}
 	return OK;
 }
 
 /* Refuse a new zone cut if anything is held at or below it. */
 static enum status
-check_below(struct judgement *judgement, const struct draft_name *cut)
+check_below(struct validation *validation, const struct draft_name *cut)
 {
-	const struct view *view = judgement->env->view;
+	const struct view *view = validation->env->view;
 	struct owner at = { .len = 0 };
 
-	enum status status = check_request(judgement, cut);
+	enum status status = check_request(validation, cut);
 	while (status == OK &&
 	    view->next_below(view->arg, cut->owner, owner_blob(&at), &at)) {
 		struct node node;
-		status = judgement_charge(judgement, cut->change, 1);
+		status = validation_charge(validation, cut->change, 1);
 		if (status != OK ||
-		    draft_peek(&judgement->draft, owner_blob(&at)) != NULL)
+		    draft_peek(&validation->draft, owner_blob(&at)) != NULL)
 			continue;
-		status = view->get(view->arg, owner_blob(&at), judgement->arena,
+		status = view->get(view->arg, owner_blob(&at), validation->arena,
 		    &node);
 		if (status == OK && holder_is_said_in(node.rrsets))
-			return refuse_held(judgement, cut, owner_blob(&at));
+			return refuse_held(validation, cut, owner_blob(&at));
 	}
 	return status;
 }
 
 /* Whether the request removes a delegation at or above the digits. */
 static bool
-is_taken_back(const struct judgement *judgement, struct blob digits)
+is_taken_back(const struct validation *validation, struct blob digits)
 {
 	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
-		const struct draft_name *name = draft_peek(&judgement->draft,
+		const struct draft_name *name = draft_peek(&validation->draft,
 		    digits);
 		if (name != NULL && had_cut(name) && !has_cut(name))
 			return true;
@@ -80,29 +80,29 @@ is_taken_back(const struct judgement *judgement, struct blob digits)
 }
 
 static enum status
-refuse_delegated(struct judgement *judgement, const struct draft_name *name)
+refuse_delegated(struct validation *validation, const struct draft_name *name)
 {
-	return judgement_refuse_name(judgement, name->change, CAUSE_DELEGATED,
+	return validation_refuse_name(validation, name->change, CAUSE_DELEGATED,
 	    name->owner, "is delegated to another registry");
 }
 
 /* Refuse a new holder, or a new rest, below a delegation. */
 static enum status
-check_above(struct judgement *judgement, struct draft_name *name)
+check_above(struct validation *validation, struct draft_name *name)
 {
-	const struct view *view = judgement->env->view;
+	const struct view *view = validation->env->view;
 	struct tn digits = draft_class(name)->tn;
 	size_t len = DIGIT_LABEL_LEN * (size_t)tn_count(digits);
 
 	ensure(len > 0 && len <= name->owner.len);
 	if (!view->is_delegated(view->arg, digits) ||
-	    is_taken_back(judgement, (struct blob){ name->owner.data, len }))
+	    is_taken_back(validation, (struct blob){ name->owner.data, len }))
 		return OK;
-	return refuse_delegated(judgement, name);
+	return refuse_delegated(validation, name);
 }
 
 static enum status
-check_name(struct judgement *judgement, struct draft_name *name)
+check_name(struct validation *validation, struct draft_name *name)
 {
 	enum name_kind kind = draft_class(name)->kind;
 
@@ -110,23 +110,23 @@ check_name(struct judgement *judgement, struct draft_name *name)
 		return OK;
 	/* only the authority changes a delegation, also inside a carrier's
 	 * block */
-	if (had_cut(name) && !judgement_overrules(judgement))
-		return refuse_delegated(judgement, name);
+	if (had_cut(name) && !validation_overrules(validation))
+		return refuse_delegated(validation, name);
 	if (has_cut(name) && !had_cut(name))
-		return check_below(judgement, name);
+		return check_below(validation, name);
 	bool is_new = holder_is_said_now(name) &&
 	    !holder_is_said_in(name->before.rrsets);
-	return is_new ? check_above(judgement, name) : OK;
+	return is_new ? check_above(validation, name) : OK;
 }
 
 enum status
-delegation_check(struct judgement *judgement)
+delegation_check(struct validation *validation)
 {
-	for (struct draft_name *name = judgement->draft.names; name != NULL;
+	for (struct draft_name *name = validation->draft.names; name != NULL;
 	     name = name->next) {
 		if (!name->is_named)
 			continue;
-		enum status status = check_name(judgement, name);
+		enum status status = check_name(validation, name);
 		if (status != OK)
 			return status;
 	}
@@ -136,70 +136,70 @@ delegation_check(struct judgement *judgement)
 /* The rules of delegation.h. The engine thread calls this. */
 
 static enum status
-refuse(struct judgement *judgement, const struct draft_name *name,
+refuse(struct validation *validation, const struct draft_name *name,
     const char *what)
 {
-	return judgement_refuse_name(judgement, name->change,
+	return validation_refuse_name(validation, name->change,
 	    CAUSE_TYPE_NOT_ALLOWED, name->owner, "DNAME: %s", what);
 }
 
 static enum status
-refuse_below(struct judgement *judgement, const struct draft_name *name,
+refuse_below(struct validation *validation, const struct draft_name *name,
     struct blob below)
 {
-	return judgement_refuse_name(judgement, name->change, CAUSE_DELEGATED,
+	return validation_refuse_name(validation, name->change, CAUSE_DELEGATED,
 	    name->owner, "cannot have a DNAME, %s is below it",
-	    judgement_name(judgement, below));
+	    validation_name(validation, below));
 }
 
 /* Refuse a DNAME with a name below it, after the request. */
 static enum status
-check_below_dname(struct judgement *judgement, const struct draft_name *name)
+check_below_dname(struct validation *validation, const struct draft_name *name)
 {
-	const struct view *view = judgement->env->view;
+	const struct view *view = validation->env->view;
 	struct owner at = { .len = 0 };
 
 	require(name->owner.len > 0); /* everything is below the apex */
-	for (const struct draft_name *other = judgement->draft.names;
+	for (const struct draft_name *other = validation->draft.names;
 	     other != NULL; other = other->next) {
 		if (other != name && draft_has_explicit(other) &&
 		    owner_scope(other->owner) == SCOPE_PUBLIC &&
 		    owner_is_at_or_below(other->owner, name->owner))
-			return refuse_below(judgement, name, other->owner);
+			return refuse_below(validation, name, other->owner);
 	}
 	while (view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
-		enum status status = judgement_charge(judgement, name->change,
+		enum status status = validation_charge(validation, name->change,
 		    1);
 		if (status != OK)
 			return status;
-		if (draft_peek(&judgement->draft, owner_blob(&at)) == NULL)
-			return refuse_below(judgement, name, owner_blob(&at));
+		if (draft_peek(&validation->draft, owner_blob(&at)) == NULL)
+			return refuse_below(validation, name, owner_blob(&at));
 	}
 	return OK;
 }
 
 static enum status
-check_owner(struct judgement *judgement, const struct draft_name *name)
+check_owner(struct validation *validation, const struct draft_name *name)
 {
 	struct rrset rrset;
 
 	if (name->owner.len == 0)
-		return refuse(judgement, name, "not at the apex");
+		return refuse(validation, name, "not at the apex");
 	struct blob label = owner_last_label(name->owner);
 	if (label.len == 1 && label.data[0] == '*')
-		return refuse(judgement, name, "not at a wildcard");
+		return refuse(validation, name, "not at a wildcard");
 	if (draft_has_type(name, TYPE_NS))
-		return refuse(judgement, name, "not beside NS");
+		return refuse(validation, name, "not beside NS");
 	return rrset_find(name->before.rrsets, TYPE_DNAME, &rrset) ?
 	    OK :
-	    check_below_dname(judgement, name);
+	    check_below_dname(validation, name);
 }
 
 /* Refuse a new name below a DNAME. */
 static enum status
-check_dname_above(struct judgement *judgement, const struct draft_name *name)
+check_dname_above(struct validation *validation, const struct draft_name *name)
 {
-	const struct view *view = judgement->env->view;
+	const struct view *view = validation->env->view;
 	struct draft_name *above;
 	struct tn digits = { 0 };
 	size_t digits_len = e164_name_read(&digits, name->owner.data,
@@ -210,23 +210,23 @@ check_dname_above(struct judgement *judgement, const struct draft_name *name)
 	for (struct blob owner = owner_parent(name->owner);
 	     owner.len > (is_cut ? 0 : digits_len);
 	     owner = owner_parent(owner)) {
-		enum status status = draft_get(&above, &judgement->draft,
+		enum status status = draft_get(&above, &validation->draft,
 		    owner);
 		if (status != OK)
 			return status;
 		if (draft_has_type(above, TYPE_DNAME))
-			return judgement_refuse_name(judgement, name->change,
+			return validation_refuse_name(validation, name->change,
 			    CAUSE_DELEGATED, name->owner,
 			    "is redirected by the DNAME at %s",
-			    judgement_name(judgement, owner));
+			    validation_name(validation, owner));
 	}
 	return OK;
 }
 
 enum status
-dname_rule_check(struct judgement *judgement)
+dname_rule_check(struct validation *validation)
 {
-	for (struct draft_name *name = judgement->draft.names; name != NULL;
+	for (struct draft_name *name = validation->draft.names; name != NULL;
 	     name = name->next) {
 		enum status status = OK;
 		if (!(name->is_named || name->is_taken_back) ||
@@ -234,10 +234,10 @@ dname_rule_check(struct judgement *judgement)
 		    owner_scope(name->owner) != SCOPE_PUBLIC)
 			continue;
 		if (draft_has_type(name, TYPE_DNAME))
-			status = check_owner(judgement, name);
+			status = check_owner(validation, name);
 		if (status == OK && name->owner.len > 0 &&
 		    name->before.rrsets.len == 0)
-			status = check_dname_above(judgement, name);
+			status = check_dname_above(validation, name);
 		if (status != OK)
 			return status;
 	}

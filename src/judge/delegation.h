@@ -8,13 +8,13 @@
 #ifndef JUDGE_DELEGATION_H
 #define JUDGE_DELEGATION_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check every name that the request changes, by the net effect.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status delegation_check(struct judgement *judgement);
+MUST_CHECK enum status delegation_check(struct validation *validation);
 
 /*
  * DNAME records (RFC 6672) redirect all names below their owner to another
@@ -25,8 +25,8 @@ MUST_CHECK enum status delegation_check(struct judgement *judgement);
 
 /*
  * Check every name that the request changes, by the net effect.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status dname_rule_check(struct judgement *judgement);
+MUST_CHECK enum status dname_rule_check(struct validation *validation);
 
 #endif

@@ -12,7 +12,7 @@
 #ifndef JUDGE_EVENTS_H
 #define JUDGE_EVENTS_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Derive the events of a transaction. The result depends on nothing but the
@@ -29,26 +29,26 @@ MUST_CHECK enum status events_derive(struct past_events *out,
  * Tell the holder of wrong PINs. This event stays although the request is
  * refused.
  * @param number its owner name. @param tries wrong ones in a row.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status events_wrong_pin(struct judgement *judgement,
+MUST_CHECK enum status events_wrong_pin(struct validation *validation,
     struct blob number, uint32_t tries);
 
 /*
  * After all rules: derive the events of the request, and add their proofs.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status events_collect(struct judgement *judgement);
+MUST_CHECK enum status events_collect(struct validation *validation);
 
 /*
  * Refuse what a limited key may not do (enum key_may). Call it after
  * events_collect.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status events_permit(struct judgement *judgement);
+MUST_CHECK enum status events_permit(struct validation *validation);
 
 /* The events as the part of the changeset has them; len 0: none.
  * @param is_done false: the request is refused, and only wrong PINs count. */
-struct blob events_of(struct judgement *judgement, bool is_done);
+struct blob events_of(struct validation *validation, bool is_done);
 
 #endif

@@ -179,7 +179,7 @@ static const struct blob pin_top = { (const uint8_t *)"\11_registry\4_pin",
 	15 };
 
 struct private_names_walk {
-	struct judgement *judgement;
+	struct validation *validation;
 	const struct draft_name *around; /* the block or number */
 	size_t top_len;                  /* owner bytes before the digits */
 	size_t prefix_len;               /* owner bytes of the block's prefix */
@@ -190,11 +190,11 @@ static enum status
 visit_owner(void *arg, struct blob owner)
 {
 	struct private_names_walk *walk = arg;
-	struct draft *draft = &walk->judgement->draft;
+	struct draft *draft = &walk->validation->draft;
 	struct draft_name *name;
 	struct holder holder;
 
-	enum status status = judgement_charge(walk->judgement,
+	enum status status = validation_charge(walk->validation,
 	    walk->around->change, WORK_PRIVATE_NAME);
 	if (status != OK)
 		return status;
@@ -215,16 +215,16 @@ visit_owner(void *arg, struct blob owner)
 	    (holder.by != NULL &&
 		holder.by->owner.len > walk->around->owner.len))
 		return OK;
-	return walk->visit(walk->judgement, name->owner);
+	return walk->visit(walk->validation, name->owner);
 }
 
 /* @param top whois_top or pin_top. */
 static enum status
-visit_below(struct judgement *judgement, struct draft_name *block,
+visit_below(struct validation *validation, struct draft_name *block,
     struct blob top, private_names_visitor *visit)
 {
-	const struct view *view = judgement->env->view;
-	struct private_names_walk walk = { .judgement = judgement,
+	const struct view *view = validation->env->view;
+	struct private_names_walk walk = { .validation = validation,
 		.visit = visit,
 		.around = block,
 		.top_len = top.len,
@@ -239,15 +239,15 @@ visit_below(struct judgement *judgement, struct draft_name *block,
 }
 
 enum status
-private_names_each_whois(struct judgement *judgement, struct draft_name *block,
+private_names_each_whois(struct validation *validation, struct draft_name *block,
     private_names_visitor *visit)
 {
-	return visit_below(judgement, block, whois_top, visit);
+	return visit_below(validation, block, whois_top, visit);
 }
 
 enum status
-private_names_each_pin(struct judgement *judgement, struct draft_name *block,
+private_names_each_pin(struct validation *validation, struct draft_name *block,
     private_names_visitor *visit)
 {
-	return visit_below(judgement, block, pin_top, visit);
+	return visit_below(validation, block, pin_top, visit);
 }

@@ -6,7 +6,7 @@
 #define JUDGE_HOLDER_H
 
 #include "judge/draft.h"
-#include "judge/judgement.h"
+#include "judge/validation.h"
 #include "record/attribute.h"
 
 /* Before the request, or as the draft is now. */
@@ -76,8 +76,8 @@ struct owner ocn_owner(struct blob ocn);
  * them means a walk through the store. The engine thread calls this.
  */
 
-/* @param number owner of a number or smaller block. @return see judgement.h. */
-typedef enum status private_names_visitor(struct judgement *judgement,
+/* @param number owner of a number or smaller block. @return see validation.h. */
+typedef enum status private_names_visitor(struct validation *validation,
     struct blob number);
 
 /*
@@ -85,9 +85,9 @@ typedef enum status private_names_visitor(struct judgement *judgement,
  * holder from this block: not from an ocn= of its own or a smaller block. A
  * number that this slot changed may be visited twice.
  * @param block or a number, for its extensions.
- * @return see judgement.h; or what visit returned.
+ * @return see validation.h; or what visit returned.
  */
-MUST_CHECK enum status private_names_each_whois(struct judgement *judgement,
+MUST_CHECK enum status private_names_each_whois(struct validation *validation,
     struct draft_name *block, private_names_visitor *visit);
 
 /*
@@ -95,7 +95,7 @@ MUST_CHECK enum status private_names_each_whois(struct judgement *judgement,
  * numbers stay: anybody can make as many as they like, so a holder that had to
  * remove them might be unable to release its block. They go when a PIN is set.
  */
-MUST_CHECK enum status private_names_each_pin(struct judgement *judgement,
+MUST_CHECK enum status private_names_each_pin(struct validation *validation,
     struct draft_name *block, private_names_visitor *visit);
 
 #endif

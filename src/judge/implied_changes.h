@@ -5,7 +5,7 @@
 #ifndef JUDGE_IMPLIED_CHANGES_H
 #define JUDGE_IMPLIED_CHANGES_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Editing a number never cuts off its calls by accident.
@@ -24,9 +24,9 @@
  * Check the numbers and blocks whose NAPTR records the request has changed, or
  * whose own route it has removed, after draft_encode_all. The engine
  * thread calls this.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status route_rule_check(struct judgement *judgement);
+MUST_CHECK enum status route_rule_check(struct validation *validation);
 
 /*
  * Look after every number and block that the request changed. All its changes
@@ -38,8 +38,8 @@ MUST_CHECK enum status route_rule_check(struct judgement *judgement);
  *   is delegated or an alias. So does a smaller block that a carrier makes.
  * - The NAPTR records of a name must fit together (naptr_check_set).
  *
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status implied_changes_apply(struct judgement *judgement);
+MUST_CHECK enum status implied_changes_apply(struct validation *validation);
 
 #endif

@@ -23,36 +23,36 @@
 #ifndef JUDGE_KEY_RULE_H
 #define JUDGE_KEY_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check that the client's key is in force, with the version, role and OCN that
  * the door saw. An UPDATE must have a key.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_actor(struct judgement *judgement);
+MUST_CHECK enum status key_rule_actor(struct validation *validation);
 
 /*
  * Apply a change at <key>._key.<ocn>._ocn: add a key, limit the key just added,
  * or revoke a key. Revoking and adding in one request rotates the key.
  * prescan_check has passed the change.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_change(struct judgement *judgement, size_t at);
+MUST_CHECK enum status key_rule_change(struct validation *validation, size_t at);
 
 /*
  * Revoke the descendants of the keys that the request revokes, and name them in
  * the outcome's reason. Refuse a request that leaves a key with more rights or
  * a later expiry than its creator, and one in which a key with descendants
  * revokes itself without _force.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_cascade(struct judgement *judgement);
+MUST_CHECK enum status key_rule_cascade(struct validation *validation);
 
 /*
  * Check the steps of all key records that the request changes.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_records(struct judgement *judgement);
+MUST_CHECK enum status key_rule_records(struct validation *validation);
 
 #endif

@@ -19,18 +19,18 @@
 #ifndef JUDGE_LOCK_RULE_H
 #define JUDGE_LOCK_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check that the client may add a lock.
  * @param at index of the change. @param value of lock=, valid.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_add(struct judgement *judgement,
+MUST_CHECK enum status lock_rule_add(struct validation *validation,
     struct draft_name *name, size_t at, struct blob value);
 
-/* Refuse the request of a frozen carrier. @return see judgement.h. */
-MUST_CHECK enum status lock_rule_actor(struct judgement *judgement);
+/* Refuse the request of a frozen carrier. @return see validation.h. */
+MUST_CHECK enum status lock_rule_actor(struct validation *validation);
 
 /* Whether the record is a lock, which no delete of a type or name removes. */
 bool lock_rule_is_lock(uint16_t type, struct blob rdata);
@@ -38,9 +38,9 @@ bool lock_rule_is_lock(uint16_t type, struct blob rdata);
 /*
  * Check that the authority has not frozen what a request changes: numbers and
  * blocks, their whois data, PINs and port codes.
- * @return see judgement.h; OK for the authority.
+ * @return see validation.h; OK for the authority.
  */
-MUST_CHECK enum status lock_rule_check(struct judgement *judgement);
+MUST_CHECK enum status lock_rule_check(struct validation *validation);
 
 /* Whether a number had lock=port before the request, and does not rest. */
 bool lock_rule_is_port_locked(const struct draft_name *number);
@@ -49,17 +49,17 @@ bool lock_rule_is_port_locked(const struct draft_name *number);
 bool lock_rule_is_added(const struct draft_name *number);
 
 /* Refuse if the authority has frozen a number or block.
- * @param at index of the change. @return see judgement.h. */
-MUST_CHECK enum status lock_rule_frozen(struct judgement *judgement, size_t at,
+ * @param at index of the change. @return see validation.h. */
+MUST_CHECK enum status lock_rule_frozen(struct validation *validation, size_t at,
     struct blob owner);
 
 /*
  * Check that no lock stops a carrier's port.
  * @param ported the number or block whose PIN or port code was shown.
  * @param name the same, or one that goes along with it.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_port(struct judgement *judgement,
+MUST_CHECK enum status lock_rule_port(struct validation *validation,
     const struct draft_name *ported, const struct draft_name *name);
 
 #endif

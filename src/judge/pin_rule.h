@@ -24,49 +24,49 @@
 #ifndef JUDGE_PIN_RULE_H
 #define JUDGE_PIN_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Take the verdicts of the request one after another, and count the wrong ones.
- * @return see judgement.h. If a PIN has changed since it was checked, the
+ * @return see validation.h. If a PIN has changed since it was checked, the
  * outcome is JUDGED_STALE, and nothing is counted.
  */
-MUST_CHECK enum status pin_rule_verdicts(struct judgement *judgement);
+MUST_CHECK enum status pin_rule_verdicts(struct validation *validation);
 
 /*
  * Apply a change at _pin.N or _code.N. prescan_check has passed it.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_change(struct judgement *judgement, size_t at);
+MUST_CHECK enum status pin_rule_change(struct validation *validation, size_t at);
 
 /*
  * After all changes: check that the holder has set the PINs and codes. A new
  * PIN ends the counters of wrong ones. Void the codes that the changes end.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_check(struct judgement *judgement);
+MUST_CHECK enum status pin_rule_check(struct validation *validation);
 
 /*
  * A number gets another holder with an ocn= of its own: pin_rule_void, and
  * tries_rule_port if its PIN was shown.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_port(struct judgement *judgement,
+MUST_CHECK enum status pin_rule_port(struct validation *validation,
     struct blob number);
 
 /*
  * Void the PIN, the port code and the counters of a number that gets another
  * holder. What this request sets stays.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_void(struct judgement *judgement,
+MUST_CHECK enum status pin_rule_void(struct validation *validation,
     struct blob number);
 
 /*
  * Remove all private records of a number that is released.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_forget(struct judgement *judgement,
+MUST_CHECK enum status pin_rule_forget(struct validation *validation,
     struct blob number);
 
 #endif

@@ -16,7 +16,7 @@
 
 #include "e164/tn.h"
 #include "judge/draft.h"
-#include "judge/judgement.h"
+#include "judge/validation.h"
 #include "record/attribute.h"
 #include "record/request.h"
 
@@ -67,29 +67,29 @@ enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */
  * Check that a carrier may allocate a name that nobody held: it is in an open
  * pool, and takes no more numbers than the pool allows.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status pool_rule_allocate(struct judgement *judgement,
+MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
     struct draft_name *name);
 
 /*
  * Check that a number or block may get records, whois data, a PIN or a code: it
  * has as many digits as numbers there have. One with records stays as it is.
  * @param at index of the change.
- * @return see judgement.h; OK if the authority insists.
+ * @return see validation.h; OK if the authority insists.
  */
-MUST_CHECK enum status pool_rule_length(struct judgement *judgement, size_t at,
+MUST_CHECK enum status pool_rule_length(struct validation *validation, size_t at,
     struct blob owner);
 
 /* Find out whether other numbers can be inside a name: it is a block, or a
  * number with extensions. With digits=10-13 those are the numbers of 10 to 12
- * digits. @return see judgement.h. */
+ * digits. @return see validation.h. */
 MUST_CHECK enum status pool_rule_has_inside(bool *out,
-    struct judgement *judgement, struct draft_name *name);
+    struct validation *validation, struct draft_name *name);
 
 /* Find out for how many days a number or block rests when it is released; 0: it
- * is free at once. @return see judgement.h. */
+ * is free at once. @return see validation.h. */
 MUST_CHECK enum status pool_rule_rest(unsigned *days,
-    struct judgement *judgement, struct tn tn);
+    struct validation *validation, struct tn tn);
 
 #endif

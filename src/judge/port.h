@@ -20,7 +20,7 @@
 #ifndef JUDGE_PORT_H
 #define JUDGE_PORT_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /* A port rewrites each name that it takes along, and the cluster decides
  * nothing else meanwhile. So it takes at most this many. */
@@ -29,8 +29,8 @@ enum { PORT_INSIDE_MAX = 25000 };
 /*
  * Follow each change of a holder. All changes of the request are applied by
  * then, so their net effect counts.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status port_apply(struct judgement *judgement);
+MUST_CHECK enum status port_apply(struct validation *validation);
 
 #endif

@@ -11,20 +11,20 @@
 #ifndef JUDGE_PREREQ_H
 #define JUDGE_PREREQ_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check that the client may test the names at all. The data play no part, so
  * that the answer tells nothing about them (RFC 3007 3).
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status prereq_permit(struct judgement *judgement);
+MUST_CHECK enum status prereq_permit(struct validation *validation);
 
 /*
  * Test all prerequisites, in the order of RFC 2136 3.2.5.
- * @return see judgement.h. A refusal has the RCODE FORMERR, NXDOMAIN, YXDOMAIN,
+ * @return see validation.h. A refusal has the RCODE FORMERR, NXDOMAIN, YXDOMAIN,
  * NXRRSET or YXRRSET.
  */
-MUST_CHECK enum status prereq_check(struct judgement *judgement);
+MUST_CHECK enum status prereq_check(struct validation *validation);
 
 #endif

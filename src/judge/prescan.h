@@ -6,12 +6,12 @@
 #ifndef JUDGE_PRESCAN_H
 #define JUDGE_PRESCAN_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check every change.
- * @return see judgement.h. A refusal has the RCODE FORMERR or REFUSED.
+ * @return see validation.h. A refusal has the RCODE FORMERR or REFUSED.
  */
-MUST_CHECK enum status prescan_check(struct judgement *judgement);
+MUST_CHECK enum status prescan_check(struct validation *validation);
 
 #endif

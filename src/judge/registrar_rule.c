@@ -27,10 +27,10 @@ is_step(enum registrar_state from, enum registrar_state to)
 
 /* Read the record as it is in the draft now, if it is the only one. */
 static bool
-read_now(struct judgement *judgement, struct draft_name *name,
+read_now(struct validation *validation, struct draft_name *name,
     struct registrar_record *out)
 {
-	const struct draft_rrset *set = draft_find(&judgement->draft, name,
+	const struct draft_rrset *set = draft_find(&validation->draft, name,
 	    TYPE_REGISTRAR_RECORD);
 
 	return set != NULL && set->count == 1 && name->sets == set &&
@@ -39,25 +39,25 @@ read_now(struct judgement *judgement, struct draft_name *name,
 }
 
 static enum status
-put(struct judgement *judgement, struct draft_name *name,
+put(struct validation *validation, struct draft_name *name,
     struct registrar_record *now)
 {
-	uint8_t *rdata = arena_alloc(judgement->arena, REGISTRAR_RDATA_MAX);
+	uint8_t *rdata = arena_alloc(validation->arena, REGISTRAR_RDATA_MAX);
 
-	now->slot = judgement->env->slot;
-	now->changed_ms = judgement->env->now_ms;
+	now->slot = validation->env->slot;
+	now->changed_ms = validation->env->now_ms;
 	const struct record record = { .type = TYPE_REGISTRAR_RECORD,
 		.rdata = { rdata, registrar_encode(rdata, now) } };
 	require(now->id > 0);
-	draft_clear(&judgement->draft, name);
-	return draft_put(&judgement->draft, name, &record);
+	draft_clear(&validation->draft, name);
+	return draft_put(&validation->draft, name, &record);
 }
 
 static enum status
-refuse(struct judgement *judgement, const struct draft_name *name,
+refuse(struct validation *validation, const struct draft_name *name,
     const char *why)
 {
-	return judgement_refuse(judgement, name->change, CAUSE_MEMBERSHIP, "%s",
+	return validation_refuse(validation, name->change, CAUSE_MEMBERSHIP, "%s",
 	    why);
 }
 
@@ -110,45 +110,45 @@ step_fault(const struct registrar_table *table,
 
 /* Check a step of a group that exists already. */
 static enum status
-check_step(struct judgement *judgement, const struct draft_name *name,
+check_step(struct validation *validation, const struct draft_name *name,
     const struct registrar_record *now)
 {
-	const struct registrar_table *table = judgement->env->registrars;
+	const struct registrar_table *table = validation->env->registrars;
 	struct registrar_record old = { .state = REGISTRAR_REMOVED };
 
 	if (table == NULL)
-		return refuse(judgement, name, "there is no group here");
+		return refuse(validation, name, "there is no group here");
 	if (name->before.rrsets.len > 0 &&
 	    registrar_read(&old, name->before.rrsets) != OK)
 		return ERR_DAMAGED;
 	const char *fault = step_fault(table, &old, now);
-	return fault == NULL ? OK : refuse(judgement, name, fault);
+	return fault == NULL ? OK : refuse(validation, name, fault);
 }
 
 enum status
-registrar_rule_apply(struct judgement *judgement)
+registrar_rule_apply(struct validation *validation)
 {
 	struct draft_name *changed = NULL;
 	struct registrar_record now;
 
-	for (struct draft_name *name = judgement->draft.names; name != NULL;
+	for (struct draft_name *name = validation->draft.names; name != NULL;
 	     name = name->next) {
 		if (!name->is_written ||
 		    !owner_is_at_or_below(name->owner, registrar_top()))
 			continue;
 		if (changed != NULL)
-			return refuse(judgement, name,
+			return refuse(validation, name,
 			    "one registrar at a time");
 		changed = name;
 	}
 	if (changed == NULL)
 		return OK;
-	if (!read_now(judgement, changed, &now))
-		return refuse(judgement, changed,
+	if (!read_now(validation, changed, &now))
+		return refuse(validation, changed,
 		    "a registrar's name has one "
 		    "registrar record, which is never deleted");
 	enum status status = OK;
-	if (judgement->request->door != DOOR_GENESIS)
-		status = check_step(judgement, changed, &now);
-	return status == OK ? put(judgement, changed, &now) : status;
+	if (validation->request->door != DOOR_GENESIS)
+		status = check_step(validation, changed, &now);
+	return status == OK ? put(validation, changed, &now) : status;
 }

@@ -13,13 +13,13 @@
 #ifndef JUDGE_REGISTRAR_RULE_H
 #define JUDGE_REGISTRAR_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Check the registrar record that the request changes, and write the slot and
  * its time into it. Call it before the draft is encoded.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status registrar_rule_apply(struct judgement *judgement);
+MUST_CHECK enum status registrar_rule_apply(struct validation *validation);
 
 #endif

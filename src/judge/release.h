@@ -6,7 +6,7 @@
 #define JUDGE_RELEASE_H
 
 #include "judge/holder.h"
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Whether a number or block may be released. It may not while other numbers of
@@ -18,9 +18,9 @@
  * Check that no number depends on a block or number that is to be released, and
  * that a block routes no calls unless the client insists.
  * @param holder of the name, which somebody holds.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status release_rule_check(struct judgement *judgement,
+MUST_CHECK enum status release_rule_check(struct validation *validation,
     struct draft_name *name, const struct holder *holder);
 
 /*
@@ -36,19 +36,19 @@ MUST_CHECK enum status release_rule_check(struct judgement *judgement,
  * If a carrier did not hold the name, nothing below it is removed. What stands
  * at the name may be from this request; carrier_check decides about it.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status release_apply(struct judgement *judgement,
+MUST_CHECK enum status release_apply(struct validation *validation,
     struct draft_name *name);
 
 /* Take a released name back: `status=restored`. Its last holder and the
- * authority may do so while it rests. @return see judgement.h. */
-MUST_CHECK enum status release_restore(struct judgement *judgement,
+ * authority may do so while it rests. @return see validation.h. */
+MUST_CHECK enum status release_restore(struct validation *validation,
     struct draft_name *name);
 
 /* Let a name rest until a day: the authority imports `resting=DATE` from the
- * zone of another registry. @return see judgement.h. */
-MUST_CHECK enum status release_import_rest(struct judgement *judgement,
+ * zone of another registry. @return see validation.h. */
+MUST_CHECK enum status release_import_rest(struct validation *validation,
     struct draft_name *name, struct blob date);
 
 /*
@@ -56,18 +56,18 @@ MUST_CHECK enum status release_import_rest(struct judgement *judgement,
  * if the name does not rest until that day. The leader does so on that day; the
  * authority may do so before, if it insists.
  * @param at index of the change.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status release_end_rest(struct judgement *judgement,
+MUST_CHECK enum status release_end_rest(struct validation *validation,
     struct draft_name *name, size_t at, struct blob date);
 
 /*
  * Call visit for each name that belongs to `name`, as above, and has or had
  * explicit records.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status release_each_below(struct judgement *judgement,
+MUST_CHECK enum status release_each_below(struct validation *validation,
     struct draft_name *name,
-    void (*visit)(struct judgement *judgement, struct draft_name *below));
+    void (*visit)(struct validation *validation, struct draft_name *below));
 
 #endif

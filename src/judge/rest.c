@@ -12,42 +12,42 @@
 enum { MARK_TTL = 300 }; /* of resting=, seconds */
 
 enum status
-rest_records(struct draft_name **out, struct judgement *judgement,
+rest_records(struct draft_name **out, struct validation *validation,
     const struct draft_name *name, struct blob date)
 {
 	struct owner owner;
 
 	if (date.len != DATE_LEN) /* stored before dates were checked */
-		return judgement_refuse_name(judgement, name->change,
+		return validation_refuse_name(validation, name->change,
 		    CAUSE_RESTING, name->owner,
 		    "its resting= is no day; the authority can delete that");
 	rest_owner(&owner, name->owner, date);
-	return draft_get(out, &judgement->draft, owner_blob(&owner));
+	return draft_get(out, &validation->draft, owner_blob(&owner));
 }
 
 /* Add an attribute. There is room: the name had none, or records that a client
  * could add to. */
 static enum status
-put_attribute(struct judgement *judgement, struct draft_name *name,
+put_attribute(struct validation *validation, struct draft_name *name,
     enum attribute_id id, struct blob value)
 {
-	const struct draft_rrset *set = draft_find(&judgement->draft, name,
+	const struct draft_rrset *set = draft_find(&validation->draft, name,
 	    TYPE_TXT);
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	size_t len = attribute_write(rdata, id, value);
 	const struct record record = { .type = TYPE_TXT,
 		.ttl = set == NULL ? MARK_TTL : set->ttl,
-		.rdata = { arena_copy(judgement->arena, rdata, len), len } };
+		.rdata = { arena_copy(validation->arena, rdata, len), len } };
 
-	enum status status = draft_put(&judgement->draft, name, &record);
+	enum status status = draft_put(&validation->draft, name, &record);
 	if (status != ERR_FULL)
 		return status;
-	return judgement_refuse_name(judgement, name->change, CAUSE_LIMIT,
+	return validation_refuse_name(validation, name->change, CAUSE_LIMIT,
 	    name->owner, "no room for its ocn=");
 }
 
 enum status
-rest_begin(struct judgement *judgement, struct draft_name *name,
+rest_begin(struct validation *validation, struct draft_name *name,
     struct blob ocn, struct blob date)
 {
 	struct draft_name *kept;
@@ -55,27 +55,27 @@ rest_begin(struct judgement *judgement, struct draft_name *name,
 
 	/* only a registrar that lies writes resting= beside a holder */
 	if (attribute_now(name, ATTRIBUTE_RESTING, &value))
-		return judgement_refuse_name(judgement, name->change,
+		return validation_refuse_name(validation, name->change,
 		    CAUSE_RESTING, name->owner,
 		    "it has a holder and resting=; the authority can delete "
 		    "that");
-	enum status status = rest_records(&kept, judgement, name, date);
+	enum status status = rest_records(&kept, validation, name, date);
 	if (status != OK)
 		return status;
-	draft_decode(&judgement->draft, name);
-	draft_decode(&judgement->draft, kept);
+	draft_decode(&validation->draft, name);
+	draft_decode(&validation->draft, kept);
 	kept->sets = name->sets;
 	kept->is_written = true;
 	name->sets = NULL;
 	name->is_written = true;
 	if (ocn.len > 0 && !attribute_now(kept, ATTRIBUTE_OCN, &value))
-		status = put_attribute(judgement, kept, ATTRIBUTE_OCN, ocn);
+		status = put_attribute(validation, kept, ATTRIBUTE_OCN, ocn);
 	else if (kept->sets == NULL) /* the leader has to find it */
-		status = put_attribute(judgement, kept, ATTRIBUTE_RESTING,
+		status = put_attribute(validation, kept, ATTRIBUTE_RESTING,
 		    date);
 	return status != OK ?
 	    status :
-	    put_attribute(judgement, name, ATTRIBUTE_RESTING, date);
+	    put_attribute(validation, name, ATTRIBUTE_RESTING, date);
 }
 
 /* Let rules see the records as older than this request. */
@@ -100,18 +100,18 @@ mark_old(struct draft_name *name)
 }
 
 enum status
-rest_lift(struct judgement *judgement, struct draft_name *name)
+rest_lift(struct validation *validation, struct draft_name *name)
 {
 	struct draft_name *kept;
 	struct blob date;
 
 	bool rests = attribute_now(name, ATTRIBUTE_RESTING, &date);
 	require(rests);
-	enum status status = rest_records(&kept, judgement, name, date);
+	enum status status = rest_records(&kept, validation, name, date);
 	if (status != OK)
 		return status;
-	draft_decode(&judgement->draft, name);
-	draft_decode(&judgement->draft, kept);
+	draft_decode(&validation->draft, name);
+	draft_decode(&validation->draft, kept);
 	name->sets = kept->sets;
 	name->is_written = true;
 	name->rested = kept->before.rrsets;
@@ -122,7 +122,7 @@ rest_lift(struct judgement *judgement, struct draft_name *name)
 }
 
 enum status
-rest_find_last(struct holder *holder, struct judgement *judgement,
+rest_find_last(struct holder *holder, struct validation *validation,
     struct draft_name *name)
 {
 	struct draft_name *kept;
@@ -131,65 +131,65 @@ rest_find_last(struct holder *holder, struct judgement *judgement,
 	if (!holder->rests || !holder->is_own ||
 	    !attribute_now(name, ATTRIBUTE_RESTING, &date))
 		return OK;
-	enum status status = rest_records(&kept, judgement, name, date);
+	enum status status = rest_records(&kept, validation, name, date);
 	if (status == OK)
 		(void)attribute_now(kept, ATTRIBUTE_OCN, &holder->ocn);
 	return status;
 }
 
 enum status
-rest_drop(struct judgement *judgement, struct draft_name *name)
+rest_drop(struct validation *validation, struct draft_name *name)
 {
 	struct draft_name *kept;
 	struct blob date;
 
 	if (!attribute_now(name, ATTRIBUTE_RESTING, &date))
 		return OK;
-	draft_clear(&judgement->draft, name);
+	draft_clear(&validation->draft, name);
 	if (date.len != DATE_LEN)
 		return OK; /* nothing was kept */
-	enum status status = rest_records(&kept, judgement, name, date);
+	enum status status = rest_records(&kept, validation, name, date);
 	if (status == OK)
-		draft_clear(&judgement->draft, kept);
+		draft_clear(&validation->draft, kept);
 	return status;
 }
 
 enum status
-rest_refuse(struct judgement *judgement, size_t at, struct blob owner)
+rest_refuse(struct validation *validation, size_t at, struct blob owner)
 {
 	enum name_kind kind = name_classify(owner).kind;
 	struct holder holder = { .by = NULL };
 	struct blob date;
 
 	if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
-	    holder_find_at(&holder, &judgement->draft, owner, NOW) != OK ||
+	    holder_find_at(&holder, &validation->draft, owner, NOW) != OK ||
 	    !holder.rests ||
 	    !attribute_now(holder.by, ATTRIBUTE_RESTING, &date))
-		return judgement_refuse_name(judgement, at, CAUSE_RESTING,
+		return validation_refuse_name(validation, at, CAUSE_RESTING,
 		    owner, "%s", cause_text(CAUSE_RESTING));
-	return judgement_refuse_name(judgement, at, CAUSE_RESTING, owner,
+	return validation_refuse_name(validation, at, CAUSE_RESTING, owner,
 	    "%s was released, and rests until %.*s; its last holder can "
 	    "restore it",
-	    holder.is_own ? "it" : judgement_name(judgement, holder.by->owner),
+	    holder.is_own ? "it" : validation_name(validation, holder.by->owner),
 	    (int)date.len, (const char *)date.data);
 }
 
 enum status
-rest_permit(struct judgement *judgement, struct draft_name *name, bool is_ocn)
+rest_permit(struct validation *validation, struct draft_name *name, bool is_ocn)
 {
 	struct holder holder;
 
 	/* only ocn= gives a name in a resting block a holder */
 	if (!is_ocn && !attribute_now(name, ATTRIBUTE_RESTING, &holder.ocn))
 		return OK;
-	enum status status = holder_find(&holder, &judgement->draft, name, NOW);
+	enum status status = holder_find(&holder, &validation->draft, name, NOW);
 	if (status != OK || !holder.rests)
 		return status;
 	bool may_take = is_ocn &&
-	    (judgement_forces(judgement) ||
+	    (validation_forces(validation) ||
 		(holder.is_own &&
-		    judgement_verdict(judgement, name->owner) != NULL));
+		    validation_verdict(validation, name->owner) != NULL));
 	if (!may_take)
-		return rest_refuse(judgement, name->change, name->owner);
-	return holder.is_own ? rest_lift(judgement, name) : OK;
+		return rest_refuse(validation, name->change, name->owner);
+	return holder.is_own ? rest_lift(validation, name) : OK;
 }

@@ -10,61 +10,61 @@
 #define JUDGE_REST_H
 
 #include "judge/holder.h"
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Let a name rest: move its records to the private name of the rest.
  * @param name of kind NAME_NUMBER or NAME_BLOCK, which does not rest.
  * @param ocn its holder, also if only a block said so; empty: not known.
  * @param date the day on which the rest is over.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status rest_begin(struct judgement *judgement,
+MUST_CHECK enum status rest_begin(struct validation *validation,
     struct draft_name *name, struct blob ocn, struct blob date);
 
 /*
  * Put the records back to a name that rests. Rules see them from then on as if
  * they had been there before the request.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status rest_lift(struct judgement *judgement,
+MUST_CHECK enum status rest_lift(struct validation *validation,
     struct draft_name *name);
 
 /*
  * Find who held a name last.
  * @param holder in: the name's holder. If the name itself rests, this becomes
  * its last holder.
- * @return see judgement.h.
+ * @return see validation.h.
  */
 MUST_CHECK enum status rest_find_last(struct holder *holder,
-    struct judgement *judgement, struct draft_name *name);
+    struct validation *validation, struct draft_name *name);
 
 /*
  * Before a change of records at a number or block: check that the name does not
  * rest. A carrier that shows the PIN or port code, and the authority if it
  * insists, write ocn= there all the same, which lifts the rest.
  * @param is_ocn the change adds an ocn=.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status rest_permit(struct judgement *judgement,
+MUST_CHECK enum status rest_permit(struct validation *validation,
     struct draft_name *name, bool is_ocn);
 
 /*
  * Get the private name that has the records of a name while it rests.
  * @param date value of its resting=.
- * @return see judgement.h.
+ * @return see validation.h.
  */
 MUST_CHECK enum status rest_records(struct draft_name **out,
-    struct judgement *judgement, const struct draft_name *name,
+    struct validation *validation, const struct draft_name *name,
     struct blob date);
 
 /* Remove what is kept of a name that rests, and the mark. @return see
- * judgement.h. */
-MUST_CHECK enum status rest_drop(struct judgement *judgement,
+ * validation.h. */
+MUST_CHECK enum status rest_drop(struct validation *validation,
     struct draft_name *name);
 
 /* Refuse a change because the name, or a block around it, rests. */
-MUST_CHECK enum status rest_refuse(struct judgement *judgement, size_t at,
+MUST_CHECK enum status rest_refuse(struct validation *validation, size_t at,
     struct blob owner);
 
 #endif

@@ -9,30 +9,30 @@
 #include <string.h>
 
 static enum status
-check_renewal(struct judgement *judgement, const struct draft_name *name)
+check_renewal(struct validation *validation, const struct draft_name *name)
 {
-	const struct registrar_table *members = judgement->env->registrars;
+	const struct registrar_table *members = validation->env->registrars;
 	struct secrets_record now;
 
 	if (members != NULL && secrets_read(&now, name->now.rrsets) &&
 	    now.members_slot == members->slot)
 		return OK;
-	return judgement_refuse(judgement, name->change, CAUSE_MEMBERSHIP,
+	return validation_refuse(validation, name->change, CAUSE_MEMBERSHIP,
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
 /* Look at the record in the view: secrets_owner must not join a sorted draft.
  */
 static enum status
-check_sealed(struct judgement *judgement, const struct draft_name *name,
+check_sealed(struct validation *validation, const struct draft_name *name,
     struct blob sealed)
 {
-	const struct view *view = judgement->env->view;
+	const struct view *view = validation->env->view;
 	struct secrets_record secrets;
 	struct node node;
 
 	enum status status = view->get(view->arg, secrets_owner,
-	    judgement->arena, &node);
+	    validation->arena, &node);
 	if (status != OK)
 		return status;
 	if (!secrets_read(&secrets, node.rrsets))
@@ -40,13 +40,13 @@ check_sealed(struct judgement *judgement, const struct draft_name *name,
 	if (secrets.version == 0 ||
 	    secrets.version == secrets_version_of(sealed))
 		return OK;
-	return judgement_refuse(judgement, name->change, CAUSE_OLD_SECRETS,
+	return validation_refuse(validation, name->change, CAUSE_OLD_SECRETS,
 	    "the key was not sealed with the cluster's newest secrets: try "
 	    "again");
 }
 
 static enum status
-check_tsig_key(struct judgement *judgement, const struct draft_name *name)
+check_tsig_key(struct validation *validation, const struct draft_name *name)
 {
 	struct key_record old;
 	struct key_record now;
@@ -56,11 +56,11 @@ check_tsig_key(struct judgement *judgement, const struct draft_name *name)
 	    (key_read(&old, name->before.rrsets) == OK &&
 		blob_equal(old.sealed, now.sealed)))
 		return OK;
-	return check_sealed(judgement, name, now.sealed);
+	return check_sealed(validation, name, now.sealed);
 }
 
 static enum status
-check_dnssec_keys(struct judgement *judgement, const struct draft_name *name)
+check_dnssec_keys(struct validation *validation, const struct draft_name *name)
 {
 	enum status status = OK;
 	struct signing old;
@@ -78,26 +78,26 @@ check_dnssec_keys(struct judgement *judgement, const struct draft_name *name)
 			    memcmp(old.keys[k].sealed, sealed.data,
 				sealed.len) != 0;
 		if (is_new)
-			status = check_sealed(judgement, name, sealed);
+			status = check_sealed(validation, name, sealed);
 	}
 	return status;
 }
 
 enum status
-secrets_rule_check(struct judgement *judgement)
+secrets_rule_check(struct validation *validation)
 {
 	enum status status = OK;
 
-	for (const struct draft_name *name = judgement->draft.names;
+	for (const struct draft_name *name = validation->draft.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (!name->is_written)
 			continue;
 		if (blob_equal(name->owner, secrets_owner))
-			status = check_renewal(judgement, name);
+			status = check_renewal(validation, name);
 		else if (blob_equal(name->owner, signing_owner))
-			status = check_dnssec_keys(judgement, name);
+			status = check_dnssec_keys(validation, name);
 		else if (owner_is_at_or_below(name->owner, key_top()))
-			status = check_tsig_key(judgement, name);
+			status = check_tsig_key(validation, name);
 	}
 	return status;
 }

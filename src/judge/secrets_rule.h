@@ -7,10 +7,10 @@
 #ifndef JUDGE_SECRETS_RULE_H
 #define JUDGE_SECRETS_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /* Check a renewal and all newly sealed keys, after the draft is encoded.
- * @return see judgement.h. */
-MUST_CHECK enum status secrets_rule_check(struct judgement *judgement);
+ * @return see validation.h. */
+MUST_CHECK enum status secrets_rule_check(struct validation *validation);
 
 #endif

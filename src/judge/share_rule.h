@@ -23,7 +23,7 @@
 #ifndef JUDGE_SHARE_RULE_H
 #define JUDGE_SHARE_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 enum {
 	/* Bytes of data. A number has 4 KiB in all. */
@@ -46,15 +46,15 @@ enum {
 /*
  * After the changes are applied: set the payer of whois data, and check all
  * limits.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status share_rule_apply(struct judgement *judgement);
+MUST_CHECK enum status share_rule_apply(struct validation *validation);
 
 /*
  * A number has got another holder, who pays for its whois data from now on.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status share_rule_port(struct judgement *judgement,
+MUST_CHECK enum status share_rule_port(struct validation *validation,
     struct blob number);
 
 #endif

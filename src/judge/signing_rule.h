@@ -7,9 +7,9 @@
 #ifndef JUDGE_SIGNING_RULE_H
 #define JUDGE_SIGNING_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
-/* Check and apply the rules, after change_apply. @return see judgement.h. */
-MUST_CHECK enum status signing_rule_apply(struct judgement *judgement);
+/* Check and apply the rules, after change_apply. @return see validation.h. */
+MUST_CHECK enum status signing_rule_apply(struct validation *validation);
 
 #endif

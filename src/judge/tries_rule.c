@@ -12,33 +12,33 @@
 
 /* The records of a name as the draft has them now. */
 static enum status
-records_now(struct blob *out, struct judgement *judgement,
+records_now(struct blob *out, struct validation *validation,
     struct draft_name *name)
 {
 	struct node node;
 
-	draft_decode(&judgement->draft, name);
-	enum status status = draft_encode(&node, &judgement->draft, name);
+	draft_decode(&validation->draft, name);
+	enum status status = draft_encode(&node, &validation->draft, name);
 	*out = node.rrsets;
 	return status;
 }
 
 /* The name that has the OCN's counts at all numbers. */
 static enum status
-guesses_name(struct draft_name **out, struct judgement *judgement)
+guesses_name(struct draft_name **out, struct validation *validation)
 {
 	struct owner owner;
 
-	guesses_owner(&owner, judgement->request->actor.ocn);
-	return draft_get(out, &judgement->draft, owner_blob(&owner));
+	guesses_owner(&owner, validation->request->actor.ocn);
+	return draft_get(out, &validation->draft, owner_blob(&owner));
 }
 
 /* The OCN's limit of wrong PINs a day. */
 static unsigned
-limit_of(struct judgement *judgement)
+limit_of(struct validation *validation)
 {
-	const struct owner owner = ocn_owner(judgement_ocn(judgement));
-	const struct draft_name *carrier = draft_peek(&judgement->draft,
+	const struct owner owner = ocn_owner(validation_ocn(validation));
+	const struct draft_name *carrier = draft_peek(&validation->draft,
 	    owner_blob(&owner));
 
 	/* lock_rule_actor has read that name if the actor is a carrier */
@@ -47,13 +47,13 @@ limit_of(struct judgement *judgement)
 }
 
 static enum status
-put(struct judgement *judgement, struct draft_name *name, uint16_t type,
+put(struct validation *validation, struct draft_name *name, uint16_t type,
     const uint8_t *rdata, size_t len)
 {
 	const struct record record = { .type = type,
-		.rdata = { arena_copy(judgement->arena, rdata, len), len } };
+		.rdata = { arena_copy(validation->arena, rdata, len), len } };
 
-	return draft_put(&judgement->draft, name, &record);
+	return draft_put(&validation->draft, name, &record);
 }
 
 /* The link to the record of the OCN whose last wrong PIN is oldest. */
@@ -79,11 +79,11 @@ oldest_tries(struct draft_rrset *set)
 /* Replace the OCN's count at a number, and drop those that are too old to
  * matter. A count of 0 is removed. */
 static enum status
-put_tries(struct judgement *judgement, struct draft_name *name,
+put_tries(struct validation *validation, struct draft_name *name,
     const struct tries_record *record)
 {
 	uint8_t rdata[TRIES_RDATA_LEN];
-	struct draft *draft = &judgement->draft;
+	struct draft *draft = &validation->draft;
 	struct draft_rrset *set = draft_find(draft, name, TYPE_TRIES_RECORD);
 
 	for (struct draft_record **at = set == NULL ? NULL : &set->records;
@@ -91,7 +91,7 @@ put_tries(struct judgement *judgement, struct draft_name *name,
 		struct tries_record old;
 		if (tries_decode(&old, (*at)->rdata) != OK ||
 		    strcmp(old.ocn, record->ocn) == 0 ||
-		    tries_is_old(&old, judgement->env->now_ms))
+		    tries_is_old(&old, validation->env->now_ms))
 			draft_unlink(name, set, at);
 		else
 			at = &(*at)->next;
@@ -102,225 +102,225 @@ put_tries(struct judgement *judgement, struct draft_name *name,
 	if (set != NULL && set->count >= RRSET_RECORDS_MAX)
 		draft_unlink(name, set, oldest_tries(set));
 	tries_encode(rdata, record);
-	return put(judgement, name, TYPE_TRIES_RECORD, rdata, sizeof rdata);
+	return put(validation, name, TYPE_TRIES_RECORD, rdata, sizeof rdata);
 }
 
 static enum status
-put_guesses(struct judgement *judgement, struct draft_name *name,
+put_guesses(struct validation *validation, struct draft_name *name,
     const struct guesses_record *record)
 {
 	uint8_t rdata[GUESSES_RDATA_LEN];
 
-	draft_clear(&judgement->draft, name);
+	draft_clear(&validation->draft, name);
 	guesses_encode(rdata, record);
-	return put(judgement, name, TYPE_GUESSES_RECORD, rdata, sizeof rdata);
+	return put(validation, name, TYPE_GUESSES_RECORD, rdata, sizeof rdata);
 }
 
 /* Keep the counts at a name even if the request is refused. */
 static enum status
-keep(struct judgement *judgement, struct draft_name *name)
+keep(struct validation *validation, struct draft_name *name)
 {
-	struct kept_tries **at = &judgement->kept_tries;
+	struct kept_tries **at = &validation->kept_tries;
 
 	while (*at != NULL &&
 	    owner_compare((*at)->tries->owner, name->owner) < 0)
 		at = &(*at)->next;
 	if (*at == NULL || (*at)->tries != name) {
-		struct kept_tries *new = arena_alloc(judgement->arena,
+		struct kept_tries *new = arena_alloc(validation->arena,
 		    sizeof *new);
 		new->tries = name;
 		new->next = *at;
 		*at = new;
 	}
-	return draft_encode(&(*at)->node, &judgement->draft, name);
+	return draft_encode(&(*at)->node, &validation->draft, name);
 }
 
 /* --- pauses */
 
 enum status
-tries_rule_refuse(struct judgement *judgement,
+tries_rule_refuse(struct validation *validation,
     const struct pin_verdict *verdict)
 {
-	return judgement_refuse_name(judgement, 0, CAUSE_PIN_WRONG,
+	return validation_refuse_name(validation, 0, CAUSE_PIN_WRONG,
 	    verdict->number, "%s", cause_text(CAUSE_PIN_WRONG));
 }
 
 static unsigned long long
-seconds_until(const struct judgement *judgement, uint64_t until_ms)
+seconds_until(const struct validation *validation, uint64_t until_ms)
 {
-	return (until_ms - judgement->env->now_ms + 999) / 1000;
+	return (until_ms - validation->env->now_ms + 999) / 1000;
 }
 
 /* Refuse if the OCN has to wait after wrong PINs at many numbers. */
 static enum status
-wait_for_all(struct judgement *judgement, const struct pin_verdict *verdict)
+wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
 {
-	const char *ocn = judgement->request->actor.ocn;
+	const char *ocn = validation->request->actor.ocn;
 	struct guesses_record record;
 	struct draft_name *name;
 	struct blob records;
 
-	enum status status = guesses_name(&name, judgement);
+	enum status status = guesses_name(&name, validation);
 	if (status == OK)
-		status = records_now(&records, judgement, name);
+		status = records_now(&records, validation, name);
 	if (status != OK)
 		return status;
-	guesses_find(&record, records, judgement->env->now_ms);
-	uint64_t until_ms = guesses_until_ms(&record, limit_of(judgement));
-	if (judgement->env->now_ms >= until_ms)
+	guesses_find(&record, records, validation->env->now_ms);
+	uint64_t until_ms = guesses_until_ms(&record, limit_of(validation));
+	if (validation->env->now_ms >= until_ms)
 		return OK;
-	return judgement_refuse_name(judgement, 0, CAUSE_PIN_LOCKED,
+	return validation_refuse_name(validation, 0, CAUSE_PIN_LOCKED,
 	    verdict->number,
 	    "%s gave %u wrong PINs today, at all numbers together; try again "
 	    "in %llu s, or port with a code",
-	    ocn, (unsigned)record.wrong, seconds_until(judgement, until_ms));
+	    ocn, (unsigned)record.wrong, seconds_until(validation, until_ms));
 }
 
 enum status
-tries_rule_wait(struct judgement *judgement, const struct pin_verdict *verdict,
+tries_rule_wait(struct validation *validation, const struct pin_verdict *verdict,
     struct draft_name *tries)
 {
 	struct tries_record record;
 	struct blob records;
 
-	enum status status = records_now(&records, judgement, tries);
+	enum status status = records_now(&records, validation, tries);
 	if (status != OK)
 		return status;
-	tries_find(&record, records, judgement->request->actor.ocn,
-	    judgement->env->now_ms);
+	tries_find(&record, records, validation->request->actor.ocn,
+	    validation->env->now_ms);
 	uint64_t until_ms = tries_until_ms(&record);
-	bool must_wait = judgement->env->now_ms < until_ms;
+	bool must_wait = validation->env->now_ms < until_ms;
 	/* The answer must not tell whether there is a code: a pause would. */
 	if (verdict->finding == PIN_IS_CODE)
-		return must_wait ? tries_rule_refuse(judgement, verdict) : OK;
+		return must_wait ? tries_rule_refuse(validation, verdict) : OK;
 	if (!must_wait)
-		return wait_for_all(judgement, verdict);
-	return judgement_refuse_name(judgement, 0, CAUSE_PIN_LOCKED,
+		return wait_for_all(validation, verdict);
+	return validation_refuse_name(validation, 0, CAUSE_PIN_LOCKED,
 	    verdict->number, "%u wrong PINs; try again in %llu s",
-	    (unsigned)record.wrong, seconds_until(judgement, until_ms));
+	    (unsigned)record.wrong, seconds_until(validation, until_ms));
 }
 
 enum status
-tries_rule_had_to_wait(bool *out, struct judgement *judgement,
+tries_rule_had_to_wait(bool *out, struct validation *validation,
     struct blob number)
 {
-	uint64_t now_ms = judgement->env->now_ms;
+	uint64_t now_ms = validation->env->now_ms;
 	struct guesses_record guesses;
 	struct tries_record tries;
 	struct draft_name *name;
 	struct owner owner;
 
 	*out = false;
-	if (judgement->request->actor.role != ROLE_CARRIER)
+	if (validation->request->actor.role != ROLE_CARRIER)
 		return OK;
 	tries_owner(&owner, number);
-	enum status status = draft_get(&name, &judgement->draft,
+	enum status status = draft_get(&name, &validation->draft,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	tries_find(&tries, name->before.rrsets, judgement->request->actor.ocn,
+	tries_find(&tries, name->before.rrsets, validation->request->actor.ocn,
 	    now_ms);
 	*out = now_ms < tries_until_ms(&tries);
 	if (*out)
 		return OK;
-	status = guesses_name(&name, judgement);
+	status = guesses_name(&name, validation);
 	if (status != OK)
 		return status;
 	guesses_find(&guesses, name->before.rrsets, now_ms);
-	*out = now_ms < guesses_until_ms(&guesses, limit_of(judgement));
+	*out = now_ms < guesses_until_ms(&guesses, limit_of(validation));
 	return OK;
 }
 
 /* --- counting */
 
 enum status
-tries_rule_right(struct judgement *judgement, struct draft_name *tries)
+tries_rule_right(struct validation *validation, struct draft_name *tries)
 {
 	struct tries_record none = { .wrong = 0 };
 
-	memcpy(none.ocn, judgement->request->actor.ocn, sizeof none.ocn);
-	return put_tries(judgement, tries, &none);
+	memcpy(none.ocn, validation->request->actor.ocn, sizeof none.ocn);
+	return put_tries(validation, tries, &none);
 }
 
 /* Add a wrong PIN to those of the OCN at all numbers. */
 static enum status
-count_guess(struct judgement *judgement)
+count_guess(struct validation *validation)
 {
-	struct outcome *out = judgement->out;
+	struct outcome *out = validation->out;
 	struct guesses_record record;
 	struct draft_name *name;
 	struct blob records;
 
-	enum status status = guesses_name(&name, judgement);
+	enum status status = guesses_name(&name, validation);
 	if (status == OK)
-		status = records_now(&records, judgement, name);
+		status = records_now(&records, validation, name);
 	if (status != OK)
 		return status;
-	guesses_find(&record, records, judgement->env->now_ms);
+	guesses_find(&record, records, validation->env->now_ms);
 	record.wrong += record.wrong < UINT32_MAX;
-	record.last_ms = judgement->env->now_ms;
-	if (guesses_is_mark(&record, limit_of(judgement)))
+	record.last_ms = validation->env->now_ms;
+	if (guesses_is_mark(&record, limit_of(validation)))
 		out->guesses = record;
-	status = put_guesses(judgement, name, &record);
-	return status == OK ? keep(judgement, name) : status;
+	status = put_guesses(validation, name, &record);
+	return status == OK ? keep(validation, name) : status;
 }
 
 enum status
-tries_rule_wrong(struct judgement *judgement, const struct pin_verdict *verdict,
+tries_rule_wrong(struct validation *validation, const struct pin_verdict *verdict,
     struct draft_name *tries)
 {
 	struct tries_record record;
 	struct blob records;
 
-	enum status status = records_now(&records, judgement, tries);
+	enum status status = records_now(&records, validation, tries);
 	if (status != OK)
 		return status;
-	tries_find(&record, records, judgement->request->actor.ocn,
-	    judgement->env->now_ms);
+	tries_find(&record, records, validation->request->actor.ocn,
+	    validation->env->now_ms);
 	record.wrong += record.wrong < UINT32_MAX;
-	record.last_ms = judgement->env->now_ms;
-	status = put_tries(judgement, tries, &record);
+	record.last_ms = validation->env->now_ms;
+	status = put_tries(validation, tries, &record);
 	if (status == OK)
-		status = keep(judgement, tries);
+		status = keep(validation, tries);
 	if (status == OK && verdict->finding != PIN_IS_CODE)
-		status = count_guess(judgement);
+		status = count_guess(validation);
 	if (status == OK && verdict->finding != PIN_IS_CODE &&
 	    (record.wrong == 1 || record.wrong >= TRIES_FREE))
-		status = events_wrong_pin(judgement, verdict->number,
+		status = events_wrong_pin(validation, verdict->number,
 		    record.wrong);
-	return status == OK ? tries_rule_refuse(judgement, verdict) : status;
+	return status == OK ? tries_rule_refuse(validation, verdict) : status;
 }
 
 enum status
-tries_rule_outside(struct judgement *judgement,
+tries_rule_outside(struct validation *validation,
     const struct pin_verdict *verdict, struct draft_name *tries)
 {
-	uint64_t now_ms = judgement->env->now_ms;
+	uint64_t now_ms = validation->env->now_ms;
 	struct tries_record record;
 	struct blob records;
 
-	enum status status = records_now(&records, judgement, tries);
+	enum status status = records_now(&records, validation, tries);
 	if (status != OK)
 		return status;
 	/* no OCN has small letters */
 	tries_find(&record, records, "user", now_ms);
 	if (record.wrong > 0 && now_ms < record.last_ms + TRIES_REPORT_MS)
-		return tries_rule_refuse(judgement, verdict);
-	record.wrong = (uint32_t)judgement->request->n_verdicts;
+		return tries_rule_refuse(validation, verdict);
+	record.wrong = (uint32_t)validation->request->n_verdicts;
 	record.last_ms = now_ms;
-	status = put_tries(judgement, tries, &record);
+	status = put_tries(validation, tries, &record);
 	if (status == OK)
-		status = keep(judgement, tries);
+		status = keep(validation, tries);
 	if (status == OK)
-		status = events_wrong_pin(judgement, verdict->number,
+		status = events_wrong_pin(validation, verdict->number,
 		    record.wrong);
-	return status == OK ? tries_rule_refuse(judgement, verdict) : status;
+	return status == OK ? tries_rule_refuse(validation, verdict) : status;
 }
 
 enum status
-tries_rule_port(struct judgement *judgement, struct blob number)
+tries_rule_port(struct validation *validation, struct blob number)
 {
-	uint64_t now_ms = judgement->env->now_ms;
+	uint64_t now_ms = validation->env->now_ms;
 	struct guesses_record guesses;
 	struct tries_record tries;
 	struct draft_name *name;
@@ -328,19 +328,19 @@ tries_rule_port(struct judgement *judgement, struct blob number)
 	struct blob records;
 
 	tries_owner(&owner, number);
-	enum status status = draft_get(&name, &judgement->draft,
+	enum status status = draft_get(&name, &validation->draft,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	tries_find(&tries, name->before.rrsets, judgement->request->actor.ocn,
+	tries_find(&tries, name->before.rrsets, validation->request->actor.ocn,
 	    now_ms);
-	status = guesses_name(&name, judgement);
+	status = guesses_name(&name, validation);
 	if (status == OK)
-		status = records_now(&records, judgement, name);
+		status = records_now(&records, validation, name);
 	if (status != OK)
 		return status;
 	guesses_find(&guesses, records, now_ms);
 	return guesses_refund(&guesses, &tries) ?
-	    put_guesses(judgement, name, &guesses) :
+	    put_guesses(validation, name, &guesses) :
 	    OK;
 }

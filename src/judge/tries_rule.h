@@ -14,46 +14,46 @@
 #ifndef JUDGE_TRIES_RULE_H
 #define JUDGE_TRIES_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 /*
  * Refuse a PIN or port code, right or wrong, if the OCN has to wait.
  * @param tries the name that has the counts of the number, or its port code.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status tries_rule_wait(struct judgement *judgement,
+MUST_CHECK enum status tries_rule_wait(struct validation *validation,
     const struct pin_verdict *verdict, struct draft_name *tries);
 
 /* The PIN or port code is right: forget the OCN's wrong ones at this number.
- * @return see judgement.h. */
-MUST_CHECK enum status tries_rule_right(struct judgement *judgement,
+ * @return see validation.h. */
+MUST_CHECK enum status tries_rule_right(struct validation *validation,
     struct draft_name *tries);
 
 /* It is wrong: count that.
- * @return ERR_REFUSED; see judgement.h. */
-MUST_CHECK enum status tries_rule_wrong(struct judgement *judgement,
+ * @return ERR_REFUSED; see validation.h. */
+MUST_CHECK enum status tries_rule_wrong(struct validation *validation,
     const struct pin_verdict *verdict, struct draft_name *tries);
 
 /* Clients without a key gave wrong PINs, one for each verdict of the request.
  * The holder hears of it once an hour. Nobody has to wait here: the doors count
  * for each client (doors/user_queue.h).
- * @return ERR_REFUSED; see judgement.h. */
-MUST_CHECK enum status tries_rule_outside(struct judgement *judgement,
+ * @return ERR_REFUSED; see validation.h. */
+MUST_CHECK enum status tries_rule_outside(struct validation *validation,
     const struct pin_verdict *verdict, struct draft_name *tries);
 
 /* The OCN ports a number with its PIN: see guesses_refund. A right PIN alone is
  * not enough: if its request were refused, the count at the number would stay,
- * and could be refunded again. @return see judgement.h. */
-MUST_CHECK enum status tries_rule_port(struct judgement *judgement,
+ * and could be refunded again. @return see validation.h. */
+MUST_CHECK enum status tries_rule_port(struct validation *validation,
     struct blob number);
 
 /* Whether the OCN had to wait already before this request, for the PIN of this
- * number. @return see judgement.h. */
+ * number. @return see validation.h. */
 MUST_CHECK enum status tries_rule_had_to_wait(bool *out,
-    struct judgement *judgement, struct blob number);
+    struct validation *validation, struct blob number);
 
 /* Refuse a wrong PIN or port code. @return ERR_REFUSED. */
-MUST_CHECK enum status tries_rule_refuse(struct judgement *judgement,
+MUST_CHECK enum status tries_rule_refuse(struct validation *validation,
     const struct pin_verdict *verdict);
 
 #endif

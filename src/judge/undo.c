@@ -107,8 +107,8 @@ is_behind(struct blob subject, struct blob top)
 static enum status
 refuse_unknown(struct undo *undo)
 {
-	return judgement_refuse(undo->judgement, 0, CAUSE_UNDO, "%s",
-	    judgement_overrules(undo->judgement) ?
+	return validation_refuse(undo->validation, 0, CAUSE_UNDO, "%s",
+	    validation_overrules(undo->validation) ?
 		"there is no such change" :
 		"there is no such change, or somebody else made it; the "
 		"authority can undo what others did");
@@ -147,11 +147,11 @@ is_explicit(const struct name_change *change)
 static enum status
 find_holder(struct holder *out, struct undo *undo, struct blob subject)
 {
-	enum status status = holder_find_at(out, &undo->judgement->draft,
+	enum status status = holder_find_at(out, &undo->validation->draft,
 	    subject, BEFORE);
 
 	if (status == OK && out->ocn.len == 0 &&
-	    judgement_overrules(undo->judgement))
+	    validation_overrules(undo->validation))
 		undo->is_indexed = false;
 	return status;
 }
@@ -184,15 +184,15 @@ find_last(struct undo *undo, struct blob top)
 	struct holder holder;
 
 	/* the authority also writes names below a number, without events */
-	if (judgement_overrules(undo->judgement))
+	if (validation_overrules(undo->validation))
 		undo->is_indexed = false;
 	/* the time of the search would tell how long ago the change is */
-	enum status status = holder_find_at(&holder, &undo->judgement->draft,
+	enum status status = holder_find_at(&holder, &undo->validation->draft,
 	    top, BEFORE);
 	if (status != OK)
 		return status;
-	if (holder.ocn.len > 0 && !judgement_overrules(undo->judgement) &&
-	    !judgement_acts_for(undo->judgement, holder.ocn))
+	if (holder.ocn.len > 0 && !validation_overrules(undo->validation) &&
+	    !validation_acts_for(undo->validation, holder.ocn))
 		return refuse_unknown(undo);
 	status = undo_walk_back(&walk, &number, 1);
 	return status == OK && !walk.is_found ? refuse_unknown(undo) : status;
@@ -204,12 +204,12 @@ find_last(struct undo *undo, struct blob top)
 static enum status
 read_text(struct undo *undo, const struct request_rr *rr)
 {
-	const struct judgement *judgement = undo->judgement;
+	const struct validation *validation = undo->validation;
 	struct blob text = { rr->rdata.data + 1, rr->rdata.len - 1 };
 	uint64_t slot = 0;
 	size_t n = 0;
 
-	undo->key = judgement->request->actor.key;
+	undo->key = validation->request->actor.key;
 	if (!undo->is_whole_slot && blob_is(text, "last"))
 		return find_last(undo, owner_parent(rr->owner));
 	for (; n < text.len && n < 18 && text.data[n] >= '0' &&
@@ -224,11 +224,11 @@ read_text(struct undo *undo, const struct request_rr *rr)
 		text.len - n - 1, NULL) != OK)
 		n = 0;
 	if (n == 0 || (n < text.len && !has_key))
-		return judgement_refuse(undo->judgement, 0, CAUSE_UNDO,
+		return validation_refuse(undo->validation, 0, CAUSE_UNDO,
 		    "expected the number of a slot%s",
 		    undo->is_whole_slot ? ", and perhaps a key" :
 					  ", or 'last'");
-	if (slot == 0 || slot >= judgement->env->slot)
+	if (slot == 0 || slot >= validation->env->slot)
 		return undo_refuse(undo, "there is no such slot yet");
 	return OK;
 }
@@ -238,9 +238,9 @@ read_text(struct undo *undo, const struct request_rr *rr)
 static bool
 may_undo(const struct undo *undo, const struct part *part)
 {
-	return judgement_overrules(undo->judgement) ||
+	return validation_overrules(undo->validation) ||
 	    (part->actor.role == ROLE_CARRIER &&
-		judgement_acts_for(undo->judgement,
+		validation_acts_for(undo->validation,
 		    blob_of_text(part->actor.ocn)));
 }
 
@@ -250,16 +250,16 @@ may_undo(const struct undo *undo, const struct part *part)
 static enum status
 take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 {
-	struct judgement *judgement = undo->judgement;
+	struct validation *validation = undo->validation;
 	struct draft_name *name;
 
-	enum status status = draft_get(&name, &judgement->draft, owner);
+	enum status status = draft_get(&name, &validation->draft, owner);
 	if (status != OK)
 		return status;
 	*out = name->undone;
 	if (*out != NULL)
 		return OK;
-	*out = arena_alloc(judgement->arena, sizeof **out);
+	*out = arena_alloc(validation->arena, sizeof **out);
 	**out = (struct undone){
 		.next = undo->names, .name = name, .node = name->before
 	};
@@ -267,7 +267,7 @@ take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	name->undone = *out;
 	name->is_taken_back = true;
 	name->change = at;
-	return judgement_charge(judgement, at, 1);
+	return validation_charge(validation, at, 1);
 }
 
 /* Whether to take back what this part has changed. A part that the client may
@@ -291,7 +291,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 
 	for (size_t i = 0; i < undo->n_parts; i++) {
 		const struct part *part = &undo->parts[i];
-		enum status status = judgement_charge(undo->judgement, at,
+		enum status status = validation_charge(undo->validation, at,
 		    part->n_changes / NAMES_A_WORK);
 		if (status != OK)
 			return status;
@@ -323,7 +323,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 static struct undone *
 find_subject(const struct undo *undo, struct blob subject)
 {
-	const struct draft_name *name = draft_peek(&undo->judgement->draft,
+	const struct draft_name *name = draft_peek(&undo->validation->draft,
 	    subject);
 
 	return name == NULL ? NULL : name->undone;
@@ -338,7 +338,7 @@ revert(struct undo *undo, const struct part *part,
 	struct owner room;
 	struct undone *subject = find_subject(undo,
 	    undo_subject(&room, change->owner));
-	struct arena *arena = undo->judgement->arena;
+	struct arena *arena = undo->validation->arena;
 	struct node before = { 0 };
 	struct undone *undone;
 
@@ -434,7 +434,7 @@ go_back(struct undo *undo)
 
 	for (struct undone *one = undo->names; one != NULL; one = one->next)
 		n++;
-	struct tn *numbers = arena_alloc(undo->judgement->arena,
+	struct tn *numbers = arena_alloc(undo->validation->arena,
 	    n * sizeof *numbers);
 	for (struct undone *one = undo->names;
 	     one != NULL && status == OK && undo->is_indexed; one = one->next) {
@@ -484,36 +484,36 @@ find_earlier_records(struct undo *undo)
 /* Check that the carrier may write at a number or block that it has changed
  * before. */
 static enum status
-check_holder(struct judgement *judgement, const struct undone *subject)
+check_holder(struct validation *validation, const struct undone *subject)
 {
 	struct draft_name *name = subject->name;
 	struct holder holder;
 
-	enum status status = holder_find(&holder, &judgement->draft, name,
+	enum status status = holder_find(&holder, &validation->draft, name,
 	    BEFORE);
 	if (status == OK)
-		status = rest_find_last(&holder, judgement, name);
+		status = rest_find_last(&holder, validation, name);
 	if (status != OK)
 		return status;
-	if (judgement_acts_for(judgement, holder.ocn))
-		return lock_rule_frozen(judgement, name->change, name->owner);
+	if (validation_acts_for(validation, holder.ocn))
+		return lock_rule_frozen(validation, name->change, name->owner);
 	if (holder.rests)
-		return rest_refuse(judgement, name->change, name->owner);
+		return rest_refuse(validation, name->change, name->owner);
 	if (holder.ocn.len > 0)
-		return judgement_refuse_name(judgement, name->change,
+		return validation_refuse_name(validation, name->change,
 		    CAUSE_NOT_HOLDER, name->owner, "%.*s holds it now",
 		    (int)holder.ocn.len, (const char *)holder.ocn.data);
 	if (subject->node.rrsets.len == 0)
-		return judgement_refuse_name(judgement, name->change,
+		return validation_refuse_name(validation, name->change,
 		    CAUSE_NOT_ALLOCATED, name->owner, "nobody holds it now");
-	return carrier_check_overlap(judgement, name);
+	return carrier_check_overlap(validation, name);
 }
 
 /* Decide the fate of a number or block. */
 static enum status
 decide(struct undo *undo, struct undone *subject)
 {
-	struct judgement *judgement = undo->judgement;
+	struct validation *validation = undo->validation;
 	struct draft_name *name = subject->name;
 	struct holder around;
 	struct blob ocn;
@@ -522,24 +522,24 @@ decide(struct undo *undo, struct undone *subject)
 		return OK;
 	if ((subject->is_changed_since || subject->is_changed_twice) &&
 	    undo->is_whole_slot) {
-		judgement_warn(judgement, name->change, name->owner,
+		validation_warn(validation, name->change, name->owner,
 		    "it has changed since, and stays as it is");
-		reason_set(&judgement->out->reason,
+		reason_set(&validation->out->reason,
 		    "numbers that have changed since, and stay as they are: "
 		    "%zu, such as %s",
-		    ++undo->n_staying, judgement_name(judgement, name->owner));
+		    ++undo->n_staying, validation_name(validation, name->owner));
 		return OK;
 	}
 	if (subject->is_changed_twice)
-		return judgement_refuse_name(judgement, name->change,
+		return validation_refuse_name(validation, name->change,
 		    CAUSE_UNDO, name->owner,
 		    "several requests changed it in slot %llu",
 		    (unsigned long long)undo->slot);
-	if (subject->is_changed_since && !judgement_forces(judgement))
-		return judgement_refuse_name(judgement, name->change,
+	if (subject->is_changed_since && !validation_forces(validation))
+		return validation_refuse_name(validation, name->change,
 		    CAUSE_UNDO, name->owner, "it has changed since slot %llu",
 		    (unsigned long long)undo->slot);
-	enum status status = holder_find_around(&around, &judgement->draft,
+	enum status status = holder_find_around(&around, &validation->draft,
 	    name, BEFORE);
 	if (status != OK)
 		return status;
@@ -547,9 +547,9 @@ decide(struct undo *undo, struct undone *subject)
 	bool is_allocation = subject->node.rrsets.len == 0 &&
 	    attribute_before(name, ATTRIBUTE_OCN, &ocn) && around.ocn.len == 0;
 	subject->fate = is_allocation ? RELEASED : REVERTED;
-	return judgement_overrules(judgement) ?
+	return validation_overrules(validation) ?
 	    OK :
-	    check_holder(judgement, subject);
+	    check_holder(validation, subject);
 }
 
 /* --- the changes */
@@ -571,7 +571,7 @@ is_pin_known(const struct undone *subject)
 static enum status
 write_name(struct undo *undo, struct undone *undone)
 {
-	struct draft *draft = &undo->judgement->draft;
+	struct draft *draft = &undo->validation->draft;
 	struct blob rest = own_records(undone->name->owner,
 	    undone->node.rrsets);
 	struct rrset rrset;
@@ -602,7 +602,7 @@ write_name(struct undo *undo, struct undone *undone)
 static enum status
 void_secrets(struct undo *undo, struct undone *subject)
 {
-	struct judgement *judgement = undo->judgement;
+	struct validation *validation = undo->validation;
 	struct draft_name *name = subject->name;
 	struct holder before;
 	struct holder now;
@@ -610,20 +610,20 @@ void_secrets(struct undo *undo, struct undone *subject)
 
 	if (subject->fate != REVERTED)
 		return OK;
-	enum status status = holder_find(&before, &judgement->draft, name,
+	enum status status = holder_find(&before, &validation->draft, name,
 	    BEFORE);
 	if (status == OK)
-		status = holder_find(&now, &judgement->draft, name, NOW);
+		status = holder_find(&now, &validation->draft, name, NOW);
 	if (status == OK)
-		status = rest_find_last(&now, judgement, name);
+		status = rest_find_last(&now, validation, name);
 	if (status != OK || before.ocn.len == 0 || holder_same(&before, &now) ||
 	    blob_is(subject->proof, "successor"))
 		return status;
-	status = pin_rule_void(judgement, name->owner);
+	status = pin_rule_void(validation, name->owner);
 	if (status == OK)
-		status = pool_rule_has_inside(&has_inside, judgement, name);
+		status = pool_rule_has_inside(&has_inside, validation, name);
 	if (status == OK && has_inside)
-		status = private_names_each_pin(judgement, name, pin_rule_void);
+		status = private_names_each_pin(validation, name, pin_rule_void);
 	return status;
 }
 
@@ -632,7 +632,7 @@ void_secrets(struct undo *undo, struct undone *subject)
 static enum status
 release(struct undo *undo, struct undone *subject)
 {
-	struct judgement *judgement = undo->judgement;
+	struct validation *validation = undo->validation;
 	struct draft_name *name = subject->name;
 	struct blob date;
 
@@ -641,10 +641,10 @@ release(struct undo *undo, struct undone *subject)
 	name->undone = NULL;
 	name->is_taken_back = false;
 	name->is_named = true;
-	enum status status = release_apply(judgement, name);
-	if (status == OK && judgement_forces(judgement) &&
+	enum status status = release_apply(validation, name);
+	if (status == OK && validation_forces(validation) &&
 	    attribute_now(name, ATTRIBUTE_RESTING, &date))
-		status = release_end_rest(judgement, name, name->change, date);
+		status = release_end_rest(validation, name, name->change, date);
 	return status;
 }
 
@@ -666,23 +666,23 @@ undo_names(struct undo *undo)
 }
 
 enum status
-undo_apply(struct judgement *judgement)
+undo_apply(struct validation *validation)
 {
-	const struct request *request = judgement->request;
+	const struct request *request = validation->request;
 	const struct request_rr *first = &request->changes[0];
-	struct undo undo = { .judgement = judgement,
-		.bytes_left = judgement_overrules(judgement) ?
+	struct undo undo = { .validation = validation,
+		.bytes_left = validation_overrules(validation) ?
 		    UNDO_BYTES_MAX :
 		    UNDO_CARRIER_BYTES_MAX,
 		/* a forced undo must take back changes without events, too */
-		.is_indexed = !judgement_overrules(judgement) ||
-		    !judgement_forces(judgement),
+		.is_indexed = !validation_overrules(validation) ||
+		    !validation_forces(validation),
 		.is_whole_slot = tn_count(name_classify(first->owner).tn) ==
 		    0 };
 
 	require(undo_is_wanted(request));
-	if (judgement->env->past.changeset == NULL)
-		return judgement_refuse(judgement, 0, CAUSE_UNDO,
+	if (validation->env->past.changeset == NULL)
+		return validation_refuse(validation, 0, CAUSE_UNDO,
 		    "the past is not known here");
 	for (size_t i = 1; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
@@ -690,12 +690,12 @@ undo_apply(struct judgement *judgement)
 		    name_classify(rr->owner).kind != NAME_UNDO ||
 		    tn_count(name_classify(rr->owner).tn) == 0 ||
 		    !blob_equal(rr->rdata, first->rdata))
-			return judgement_refuse(judgement, i, CAUSE_UNDO,
+			return validation_refuse(validation, i, CAUSE_UNDO,
 			    "an undo has a message of its own, for one slot");
 	}
 	enum status status = read_text(&undo, first);
 	if (status == OK)
-		status = undo_read_slot(&undo, undo.slot, judgement->arena,
+		status = undo_read_slot(&undo, undo.slot, validation->arena,
 		    &undo.parts, &undo.n_parts);
 	for (size_t i = 0; i < request->n_changes && status == OK; i++)
 		status = take_names(&undo,
@@ -704,7 +704,7 @@ undo_apply(struct judgement *judgement)
 			owner_parent(request->changes[i].owner),
 		    i);
 	if (status == OK && undo.names == NULL)
-		reason_set(&judgement->out->reason, UNDO_NOTHING);
+		reason_set(&validation->out->reason, UNDO_NOTHING);
 	if (status != OK || undo.names == NULL)
 		return status;
 	status = find_earlier_records(&undo);

@@ -29,7 +29,7 @@
 #ifndef JUDGE_UNDO_H
 #define JUDGE_UNDO_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 enum {
 	/* bytes of changesets that one undo reads: some tenths of a second */
@@ -44,7 +44,7 @@ enum {
 /* Whether the request is an undo: its first change is at _undo. */
 bool undo_is_wanted(const struct request *request);
 
-/* Make the changes of an undo. @return see judgement.h. */
-MUST_CHECK enum status undo_apply(struct judgement *judgement);
+/* Make the changes of an undo. @return see validation.h. */
+MUST_CHECK enum status undo_apply(struct validation *validation);
 
 #endif

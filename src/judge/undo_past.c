@@ -12,14 +12,14 @@ enum {
 enum status
 undo_refuse(struct undo *undo, const char *text)
 {
-	return judgement_refuse(undo->judgement, 0, CAUSE_UNDO, "slot %llu: %s",
+	return validation_refuse(undo->validation, 0, CAUSE_UNDO, "slot %llu: %s",
 	    (unsigned long long)undo->slot, text);
 }
 
 static uint64_t
 slot_before(const struct undo *undo, uint64_t slot)
 {
-	const struct past_view *past = &undo->judgement->env->past;
+	const struct past_view *past = &undo->validation->env->past;
 
 	return past->before != NULL ? past->before(past->arg, slot) : slot - 1;
 }
@@ -28,7 +28,7 @@ enum status
 undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
     const struct part **parts, size_t *n_parts)
 {
-	const struct past_view *past = &undo->judgement->env->past;
+	const struct past_view *past = &undo->validation->env->past;
 	struct changeset_header header;
 	struct blob value;
 
@@ -57,7 +57,7 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	for (size_t i = 0; i < *n_parts; i++)
 		cost += NAME_BYTES * (*parts)[i].n_changes;
 	/* the authority may keep others waiting */
-	if (cost < value.len || judgement_overrules(undo->judgement))
+	if (cost < value.len || validation_overrules(undo->validation))
 		cost = value.len;
 	if (cost > undo->bytes_left)
 		return undo_refuse(undo, "too much has changed since");
@@ -87,7 +87,7 @@ undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
     size_t n_numbers)
 {
 	struct undo *undo = walk->undo;
-	const struct judge_env *env = undo->judgement->env;
+	const struct judge_env *env = undo->validation->env;
 	const struct past_query query = { .numbers = numbers,
 		.n_numbers = n_numbers,
 		.with_longer = walk->top.len > 0,

@@ -4,10 +4,10 @@
 #ifndef JUDGE_UNDO_PAST_H
 #define JUDGE_UNDO_PAST_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 struct undo {
-	struct judgement *judgement;
+	struct validation *validation;
 	uint64_t slot;
 	struct dname key;   /* of a whole slot: whose changes; len 0: those
 			     * without a key */
@@ -34,12 +34,12 @@ struct undo_walk {
 /* Refuse the undo of undo->slot. @return ERR_REFUSED. */
 MUST_CHECK enum status undo_refuse(struct undo *undo, const char *text);
 
-/* Read a changeset. @param arena holds the parts. @return see judgement.h. */
+/* Read a changeset. @param arena holds the parts. @return see validation.h. */
 MUST_CHECK enum status undo_read_slot(struct undo *undo, uint64_t slot,
     struct arena *arena, const struct part **parts, size_t *n_parts);
 
 /* Visit the slots after undo->slot that may have changed the numbers.
- * @return what `visit` returned; see judgement.h. */
+ * @return what `visit` returned; see validation.h. */
 MUST_CHECK enum status undo_walk_back(struct undo_walk *walk,
     const struct tn *numbers, size_t n_numbers);
 

@@ -9,7 +9,7 @@
 #ifndef JUDGE_USER_RULE_H
 #define JUDGE_USER_RULE_H
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 #define USER_RULE_TEXT                                                         \
 	"a user shows the PIN of one number, and sets a new PIN, a port "      \
@@ -21,13 +21,13 @@
 bool user_rule_allows(const struct request_rr *rr, struct blob *number);
 
 /* Whether a user asks, and has shown a PIN. */
-bool user_rule_is_user(const struct judgement *judgement);
+bool user_rule_is_user(const struct validation *validation);
 
 /*
  * Check that a user may make each change: it is one of those above, at a number
  * whose PIN was shown.
- * @return see judgement.h.
+ * @return see validation.h.
  */
-MUST_CHECK enum status user_rule_permit(struct judgement *judgement);
+MUST_CHECK enum status user_rule_permit(struct validation *validation);
 
 #endif

@@ -172,7 +172,7 @@ class Unit(unittest.TestCase):
                          r"/etc/e164d/e164d\.yaml reload$")
 
     def test_exposure(self):
-        """systemd's own judgement: at most 2.0 of 10."""
+        """systemd's own validation: at most 2.0 of 10."""
         done = bed.run([bed.tool("systemd-analyze"), "security",
                         "--offline=true", "--no-pager", "--threshold=20",
                         unit()])

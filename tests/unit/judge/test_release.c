@@ -7,7 +7,7 @@
 #include "judge/port.h"
 #include "unit/judge/scene.h"
 
-#include "judge/judgement.h"
+#include "judge/validation.h"
 #include "registry/pin.h"
 #include "registry/tries.h"
 

@@ -3,12 +3,12 @@
  * the request, the draft of the state after it (draft.h), and the outcome, into
  * which refusals and warnings go. Only files of the judge include this header.
  *
- * The functions of the judge return OK, ERR_REFUSED (judgement_refuse has
+ * The functions of the judge return OK, ERR_REFUSED (validation_refuse has
  * filled the outcome), or the error with which the view failed. The engine
  * thread calls them.
  */
-#ifndef JUDGE_JUDGEMENT_H
-#define JUDGE_JUDGEMENT_H
+#ifndef JUDGE_VALIDATION_H
+#define JUDGE_VALIDATION_H
 
 #include "base/check.h"
 #include "judge/draft.h"
@@ -44,7 +44,7 @@ struct kept_tries {
 	struct node node; /* the records that stand there from now on */
 };
 
-struct judgement {
+struct validation {
 	struct arena *arena;
 	const struct judge_env *env;
 	const struct request *request;
@@ -69,12 +69,12 @@ struct judgement {
  * @param format, ... the reason for the client's operator.
  * @return ERR_REFUSED.
  */
-MUST_CHECK enum status judgement_refuse(struct judgement *judgement, size_t at,
+MUST_CHECK enum status validation_refuse(struct validation *validation, size_t at,
     enum cause cause, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
 /* The same with "NAME: " in front of the reason. */
-MUST_CHECK enum status judgement_refuse_name(struct judgement *judgement,
+MUST_CHECK enum status validation_refuse_name(struct validation *validation,
     size_t at, enum cause cause, struct blob name, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
@@ -83,12 +83,12 @@ MUST_CHECK enum status judgement_refuse_name(struct judgement *judgement,
  * request; if the authority insists, it only warns.
  * @return OK if the request goes on; ERR_REFUSED.
  */
-MUST_CHECK enum status judgement_object(struct judgement *judgement, size_t at,
+MUST_CHECK enum status validation_object(struct validation *validation, size_t at,
     enum cause cause, struct blob name, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
 /* Add a warning about a name to the outcome, whoever sent the request. */
-void judgement_warn(struct judgement *judgement, size_t at, struct blob name,
+void validation_warn(struct validation *validation, size_t at, struct blob name,
     const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 /*
@@ -97,15 +97,15 @@ void judgement_warn(struct judgement *judgement, size_t at, struct blob name,
  * @param at index of the change that causes the work.
  * @return OK; ERR_REFUSED above WORK_MAX.
  */
-MUST_CHECK enum status judgement_charge(struct judgement *judgement, size_t at,
+MUST_CHECK enum status validation_charge(struct validation *validation, size_t at,
     size_t work);
 
 /* Whether the authority or the registry itself asks: only the rules of DNS bind
  * them, not those of the registry. */
 static inline bool
-judgement_overrules(const struct judgement *judgement)
+validation_overrules(const struct validation *validation)
 {
-	enum role role = judgement->request->actor.role;
+	enum role role = validation->request->actor.role;
 
 	return role == ROLE_AUTHORITY || role == ROLE_REGISTRAR;
 }
@@ -113,35 +113,35 @@ judgement_overrules(const struct judgement *judgement)
 /* Whether the authority insists, so that rules of the registry only warn. A
  * carrier's _force is only a confirmation and lifts no rule. */
 static inline bool
-judgement_forces(const struct judgement *judgement)
+validation_forces(const struct validation *validation)
 {
-	enum role role = judgement->request->actor.role;
+	enum role role = validation->request->actor.role;
 
 	return role == ROLE_REGISTRAR ||
-	    (role == ROLE_AUTHORITY && judgement->insists);
+	    (role == ROLE_AUTHORITY && validation->insists);
 }
 
 /* The OCN for which the carrier's key acts. A client without such a key has
  * none, and so holds nothing. */
 static inline struct blob
-judgement_ocn(const struct judgement *judgement)
+validation_ocn(const struct validation *validation)
 {
-	const struct actor *actor = &judgement->request->actor;
+	const struct actor *actor = &validation->request->actor;
 
 	return blob_of_text(actor->role == ROLE_CARRIER ? actor->ocn : "");
 }
 
 /* Whether the carrier's key acts for an OCN: its own, or one that has it as
  * successor=. The successor of a successor does not. */
-bool judgement_acts_for(struct judgement *judgement, struct blob ocn);
+bool validation_acts_for(struct validation *validation, struct blob ocn);
 
 /* Whether the request may name what lies below _registry. */
 static inline bool
-judgement_is_inside(const struct judgement *judgement)
+validation_is_inside(const struct validation *validation)
 {
-	enum door door = judgement->request->door;
+	enum door door = validation->request->door;
 
-	return judgement_overrules(judgement) &&
+	return validation_overrules(validation) &&
 	    (door == DOOR_CONTROL || door == DOOR_GENESIS);
 }
 
@@ -150,15 +150,15 @@ judgement_is_inside(const struct judgement *judgement)
  * number, or NULL. Call it after pin_rule_verdicts.
  * @param number its owner name.
  */
-const struct pin_verdict *judgement_verdict(const struct judgement *judgement,
+const struct pin_verdict *validation_verdict(const struct validation *validation,
     struct blob number);
 
 /* Whether it showed the right PIN, or a port code. */
-bool judgement_has_pin(const struct judgement *judgement, struct blob number);
-bool judgement_has_code(const struct judgement *judgement, struct blob number);
+bool validation_has_pin(const struct validation *validation, struct blob number);
+bool validation_has_code(const struct validation *validation, struct blob number);
 
 /* A name as text for a reason: numbers and blocks as people write them, such as
  * +12015550123 or +1201555*. It lives in the arena. */
-const char *judgement_name(struct judgement *judgement, struct blob owner);
+const char *validation_name(struct validation *validation, struct blob owner);
 
 #endif

@@ -2,7 +2,7 @@
  * Refusals, warnings and the bound on work while one request is judged. The
  * engine thread calls this.
  */
-#include "judge/judgement.h"
+#include "judge/validation.h"
 
 #include "base/check.h"
 #include "judge/holder.h"
@@ -12,13 +12,13 @@
 
 /* @param name NULL: the reason is about no single name. */
 __attribute__((format(printf, 5, 0))) static enum status
-refuse(struct judgement *judgement, size_t at, enum cause cause,
+refuse(struct validation *validation, size_t at, enum cause cause,
     const struct blob *name, const char *format, va_list args)
 {
-	struct outcome *out = judgement->out;
+	struct outcome *out = validation->out;
 	struct reason reason;
 
-	const struct request *request = judgement->request;
+	const struct request *request = validation->request;
 
 	require(cause != CAUSE_NONE); /* which would mean success */
 	require(at == 0 || at < request->n_prereqs || at < request->n_changes);
@@ -30,30 +30,30 @@ refuse(struct judgement *judgement, size_t at, enum cause cause,
 		out->reason = reason;
 	else
 		reason_set(&out->reason, "%s: %s",
-		    judgement_name(judgement, *name), reason.text);
+		    validation_name(validation, *name), reason.text);
 	return ERR_REFUSED;
 }
 
 enum status
-judgement_refuse(struct judgement *judgement, size_t at, enum cause cause,
+validation_refuse(struct validation *validation, size_t at, enum cause cause,
     const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	enum status status = refuse(judgement, at, cause, NULL, format, args);
+	enum status status = refuse(validation, at, cause, NULL, format, args);
 	va_end(args);
 	return status;
 }
 
 enum status
-judgement_refuse_name(struct judgement *judgement, size_t at, enum cause cause,
+validation_refuse_name(struct validation *validation, size_t at, enum cause cause,
     struct blob name, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	enum status status = refuse(judgement, at, cause, &name, format, args);
+	enum status status = refuse(validation, at, cause, &name, format, args);
 	va_end(args);
 	return status;
 }
@@ -61,61 +61,61 @@ judgement_refuse_name(struct judgement *judgement, size_t at, enum cause cause,
 /* An import of a million lines may have as many warnings: all are counted, and
  * only those that are kept cost text. */
 __attribute__((format(printf, 4, 0))) static void
-warn(struct judgement *judgement, size_t at, struct blob name,
+warn(struct validation *validation, size_t at, struct blob name,
     const char *format, va_list args)
 {
-	struct outcome *out = judgement->out;
+	struct outcome *out = validation->out;
 
-	require(at < judgement->request->n_changes);
+	require(at < validation->request->n_changes);
 	if (out->n_warnings++ >= OUTCOME_WARNINGS_MAX)
 		return;
 	struct warning *warning = &out->warnings[out->n_warnings - 1];
 	struct reason reason;
 	reason_vset(&reason, format, args);
 	warning->change = at;
-	reason_set(&warning->reason, "%s: %s", judgement_name(judgement, name),
+	reason_set(&warning->reason, "%s: %s", validation_name(validation, name),
 	    reason.text);
 }
 
 void
-judgement_warn(struct judgement *judgement, size_t at, struct blob name,
+validation_warn(struct validation *validation, size_t at, struct blob name,
     const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	warn(judgement, at, name, format, args);
+	warn(validation, at, name, format, args);
 	va_end(args);
 }
 
 enum status
-judgement_object(struct judgement *judgement, size_t at, enum cause cause,
+validation_object(struct validation *validation, size_t at, enum cause cause,
     struct blob name, const char *format, ...)
 {
 	enum status status = OK;
 	va_list args;
 
 	va_start(args, format);
-	if (judgement_overrules(judgement) && judgement_forces(judgement))
-		warn(judgement, at, name, format, args);
+	if (validation_overrules(validation) && validation_forces(validation))
+		warn(validation, at, name, format, args);
 	else
-		status = refuse(judgement, at, cause, &name, format, args);
+		status = refuse(validation, at, cause, &name, format, args);
 	va_end(args);
-	if (status != OK && judgement_overrules(judgement)) {
-		struct reason why = judgement->out->reason;
-		reason_set(&judgement->out->reason,
+	if (status != OK && validation_overrules(validation)) {
+		struct reason why = validation->out->reason;
+		reason_set(&validation->out->reason,
 		    "%s; the authority may insist (--force)", why.text);
 	}
 	return status;
 }
 
 enum status
-judgement_charge(struct judgement *judgement, size_t at, size_t work)
+validation_charge(struct validation *validation, size_t at, size_t work)
 {
-	judgement->work += work;
-	if (judgement->work <= WORK_MAX)
+	validation->work += work;
+	if (validation->work <= WORK_MAX)
 		return OK;
-	return judgement_refuse(judgement, at, CAUSE_TOO_LARGE,
+	return validation_refuse(validation, at, CAUSE_TOO_LARGE,
 	    "too much work for one request: at most %d names may lie below "
 	    "what it changes, or %d with whois data or a PIN, and the patterns "
 	    "of NAPTR records at blocks count, too. Send fewer changes at once",
@@ -123,9 +123,9 @@ judgement_charge(struct judgement *judgement, size_t at, size_t work)
 }
 
 bool
-judgement_acts_for(struct judgement *judgement, struct blob ocn)
+validation_acts_for(struct validation *validation, struct blob ocn)
 {
-	struct blob own = judgement_ocn(judgement);
+	struct blob own = validation_ocn(validation);
 	struct draft_name *carrier;
 	struct blob successor;
 
@@ -134,25 +134,25 @@ judgement_acts_for(struct judgement *judgement, struct blob ocn)
 	if (blob_equal(own, ocn))
 		return true;
 	const struct owner owner = ocn_owner(ocn);
-	if (draft_get(&carrier, &judgement->draft, owner_blob(&owner)) != OK ||
+	if (draft_get(&carrier, &validation->draft, owner_blob(&owner)) != OK ||
 	    !attribute_before(carrier, ATTRIBUTE_SUCCESSOR, &successor) ||
 	    !blob_equal(successor, own))
 		return false;
-	judgement->predecessor = draft_class(carrier)->ocn;
+	validation->predecessor = draft_class(carrier)->ocn;
 	return true;
 }
 
 const char *
-judgement_name(struct judgement *judgement, struct blob owner)
+validation_name(struct validation *validation, struct blob owner)
 {
-	return owner_describe(arena_alloc(judgement->arena, NAME_TEXT_MAX),
-	    owner, judgement->env->apex);
+	return owner_describe(arena_alloc(validation->arena, NAME_TEXT_MAX),
+	    owner, validation->env->apex);
 }
 
 const struct pin_verdict *
-judgement_verdict(const struct judgement *judgement, struct blob number)
+validation_verdict(const struct validation *validation, struct blob number)
 {
-	const struct request *request = judgement->request;
+	const struct request *request = validation->request;
 
 	for (size_t i = 0; i < request->n_verdicts; i++) {
 		if (blob_equal(request->verdicts[i].number, number))
@@ -163,9 +163,9 @@ judgement_verdict(const struct judgement *judgement, struct blob number)
 
 /* Whether a verdict about the number is about a port code, or about a PIN. */
 static bool
-has_verdict(const struct judgement *judgement, struct blob number, bool is_code)
+has_verdict(const struct validation *validation, struct blob number, bool is_code)
 {
-	const struct request *request = judgement->request;
+	const struct request *request = validation->request;
 
 	for (size_t i = 0; i < request->n_verdicts; i++) {
 		const struct pin_verdict *verdict = &request->verdicts[i];
@@ -177,13 +177,13 @@ has_verdict(const struct judgement *judgement, struct blob number, bool is_code)
 }
 
 bool
-judgement_has_pin(const struct judgement *judgement, struct blob number)
+validation_has_pin(const struct validation *validation, struct blob number)
 {
-	return has_verdict(judgement, number, false);
+	return has_verdict(validation, number, false);
 }
 
 bool
-judgement_has_code(const struct judgement *judgement, struct blob number)
+validation_has_code(const struct validation *validation, struct blob number)
 {
-	return has_verdict(judgement, number, true);
+	return has_verdict(validation, number, true);
 }
