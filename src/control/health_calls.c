@@ -27,7 +27,7 @@ call_check(struct session *session, const struct json_message *message)
 	struct reason summary;
 
 	(void)message;
-	health_judge(findings, facts);
+	health_evaluate(findings, facts);
 	reason_set(&summary,
 	    "%s serves %" PRIu64 " numbers at serial %" PRIu32 ", %s leads",
 	    facts->status.registrar, facts->status.usage.numbers,

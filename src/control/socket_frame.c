@@ -4,7 +4,7 @@
 #include "control/socket_frame.h"
 
 #include "base/check.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 
 #include <string.h>
 

@@ -28,7 +28,7 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 #include "judge/import_check.h"
 #include "record/node.h"
 

@@ -689,7 +689,7 @@ make_answer(struct update *update)
 		return (struct update_answer){ RCODE_SERVFAIL,
 			CAUSE_NOT_DECIDED, general };
 	}
-	if (outcome->judged == JUDGED_REPEAT)
+	if (outcome->validated == VALIDATED_REPEAT)
 		counter_add(&door->counters->repeated, 1);
 	if (outcome->rcode == RCODE_NOERROR) {
 		counter_add(&door->counters->done, 1);
@@ -712,7 +712,7 @@ make_answer(struct update *update)
 		update->tsig.error = RCODE_BADTIME;
 	if (answer.words[0] == '\0')
 		answer.words = cause_text(outcome->cause);
-	if (outcome->judged != JUDGED_REPEAT) /* else it was logged before */
+	if (outcome->validated != VALIDATED_REPEAT) /* else it was logged before */
 		log_refused_update(update, outcome->cause, answer.words);
 	return answer;
 }

@@ -7,7 +7,7 @@
 
 #include "base/arena.h"
 #include "base/status.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 #include "record/request.h"
 
 #include <stdint.h>

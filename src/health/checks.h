@@ -27,7 +27,7 @@ struct health_finding {
 };
 
 /* Run all checks. */
-void health_judge(struct health_finding out[HEALTH_CHECKS],
+void health_evaluate(struct health_finding out[HEALTH_CHECKS],
     const struct facts *facts);
 
 #endif

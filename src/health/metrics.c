@@ -99,7 +99,7 @@ put_checks(const struct page *page, const struct facts *f)
 {
 	struct health_finding findings[HEALTH_CHECKS];
 
-	health_judge(findings, f);
+	health_evaluate(findings, f);
 	for (size_t i = 0; i < HEALTH_CHECKS; i++)
 		put_value(page, "check", findings[i].name, findings[i].level);
 }

@@ -29,7 +29,7 @@
 /*
  * Take the verdicts of the request one after another, and count the wrong ones.
  * @return see validation.h. If a PIN has changed since it was checked, the
- * outcome is JUDGED_STALE, and nothing is counted.
+ * outcome is VALIDATED_STALE, and nothing is counted.
  */
 MUST_CHECK enum status pin_rule_verdicts(struct validation *validation);
 

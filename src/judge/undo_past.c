@@ -87,7 +87,7 @@ undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
     size_t n_numbers)
 {
 	struct undo *undo = walk->undo;
-	const struct judge_env *env = undo->validation->env;
+	const struct rules_env *env = undo->validation->env;
 	const struct past_query query = { .numbers = numbers,
 		.n_numbers = n_numbers,
 		.with_longer = walk->top.len > 0,

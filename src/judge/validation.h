@@ -12,7 +12,7 @@
 
 #include "base/check.h"
 #include "judge/draft.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 #include "record/event.h"
 #include "registry/key.h"
 
@@ -46,7 +46,7 @@ struct kept_tries {
 
 struct validation {
 	struct arena *arena;
-	const struct judge_env *env;
+	const struct rules_env *env;
 	const struct request *request;
 	struct outcome *out;
 	struct draft draft;

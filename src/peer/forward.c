@@ -57,7 +57,7 @@ forward_result_write(struct writer *w, const struct forward_result *result)
 	write_u64(w, result->slot);
 	write_bytes(w, &result->hash, sizeof result->hash);
 	write_u32(w, result->n_changed);
-	write_u8(w, (uint8_t)outcome->judged);
+	write_u8(w, (uint8_t)outcome->validated);
 	write_u8(w, outcome->is_dry);
 	write_u64(w, outcome->slot);
 	write_u16(w, outcome->rcode);
@@ -73,7 +73,7 @@ forward_result_write(struct writer *w, const struct forward_result *result)
 static enum status
 read_outcome(struct reader *r, struct outcome *out)
 {
-	uint8_t judged = read_u8(r);
+	uint8_t validated = read_u8(r);
 	uint8_t is_dry = read_u8(r);
 
 	out->slot = read_u64(r);
@@ -82,10 +82,10 @@ read_outcome(struct reader *r, struct outcome *out)
 	out->at = read_u32(r);
 	out->n_warnings = read_u32(r);
 	size_t n_kept = read_u8(r);
-	if (judged > JUDGED_STALE || is_dry > 1 ||
+	if (validated > VALIDATED_STALE || is_dry > 1 ||
 	    n_kept > OUTCOME_WARNINGS_MAX || n_kept > out->n_warnings)
 		return ERR_MALFORMED;
-	out->judged = (enum judged)judged;
+	out->validated = (enum validated)validated;
 	out->is_dry = is_dry == 1;
 	out->cause = (enum cause)cause; /* cause_row checks the range */
 	reason_read(r, &out->reason);

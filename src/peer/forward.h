@@ -11,12 +11,12 @@
  *	         9  4  id of the leader; 0: unknown
  *	        13  8  slot that decided it,  21 32  hash of its value
  *	        53  4  number of names that it changed
- *	        57  1  enum judged,           58  1  1: a dry run
+ *	        57  1  enum validated,           58  1  1: a dry run
  *	        59  8  if it repeats a request: the slot of the first copy
  *	        67  2  RCODE,                 69  2  cause
  *	        71  4  index of the refused change or prerequisite
  *	        75  4  number of warnings,    79  1  number of those sent here
- *	        80     reason, then the warnings (judge/judge.h)
+ *	        80     reason, then the warnings (judge/rules.h)
  */
 #ifndef PEER_FORWARD_H
 #define PEER_FORWARD_H
@@ -26,7 +26,7 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 #include "record/request.h"
 
 #include <stddef.h>

@@ -30,7 +30,7 @@
  *
  *	END        0  1  status, as its index in base/status.def
  *	           1  8  last slot that the sender knows to be chosen
- *	           9     reason (judge/judge.h)
+ *	           9     reason (judge/rules.h)
  *
  * The answer to PULL_SINCE_SLOT and PULL_BACKWARDS is CHANGESET ... END, and
  * that to PULL_STATE is in peer/whole.h. END has the status NOT_FOUND if the
@@ -44,7 +44,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "dns/name.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 
 #include <stdint.h>
 

@@ -22,7 +22,7 @@ read_cookie(struct cookie *out, const struct query_view *view,
 }
 
 enum admission
-admission_judge(const struct query_view *view, enum query_transport transport,
+admission_decide(const struct query_view *view, enum query_transport transport,
     struct reply *reply, bool is_parsed, const struct tsig_state *tsig,
     struct cookie *cookie, uint16_t *rcode)
 {

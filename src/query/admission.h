@@ -25,7 +25,7 @@ enum admission {
  * @param cookie out; must live until the reply is finished.
  * @param rcode in: that of the answer so far; out: with TURNED_AWAY.
  */
-enum admission admission_judge(const struct query_view *view,
+enum admission admission_decide(const struct query_view *view,
     enum query_transport transport, struct reply *reply, bool is_parsed,
     const struct tsig_state *tsig, struct cookie *cookie, uint16_t *rcode);
 

@@ -109,7 +109,7 @@ is_allowed(const struct keyring_key *key, const struct query_result *result)
 }
 
 uint16_t
-transfer_judge(const struct message *m, const struct dname *apex,
+transfer_classify(const struct message *m, const struct dname *apex,
     const struct image_version *version, const struct keyring_key *key,
     enum query_transport transport, enum edns_error *error,
     struct query_result *result)

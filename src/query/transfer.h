@@ -26,7 +26,7 @@
  * @return RCODE_NOERROR: start the transfer if result->wants_transfer is set,
  * else answer with our SOA (IXFR over UDP); any other RCODE: refuse.
  */
-uint16_t transfer_judge(const struct message *m, const struct dname *apex,
+uint16_t transfer_classify(const struct message *m, const struct dname *apex,
     const struct image_version *version, const struct keyring_key *key,
     enum query_transport transport, enum edns_error *error,
     struct query_result *result);

@@ -18,7 +18,7 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 #include "record/changeset.h"
 #include "store/store.h"
 

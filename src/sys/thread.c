@@ -77,7 +77,7 @@ urgency_start(struct urgency *urgency, unsigned n_threads, unsigned n_cores)
 }
 
 bool
-urgency_judge(struct urgency *urgency, uint64_t now_ms, uint64_t cpu_ms)
+urgency_decide(struct urgency *urgency, uint64_t now_ms, uint64_t cpu_ms)
 {
 	const uint64_t all_ms = urgency->n_sharing * (cpu_ms - urgency->cpu_ms);
 
@@ -97,7 +97,7 @@ urgency_update(struct urgency *urgency)
 	const uint64_t now_ms = clock_mono_ms();
 	if (now_ms - urgency->look_ms < URGENCY_LOOK_MS)
 		return;
-	const bool is_on = urgency_judge(urgency, now_ms,
+	const bool is_on = urgency_decide(urgency, now_ms,
 	    clock_thread_cpu_ms());
 	if (is_on != urgency->is_on)
 		(void)set_urgent(urgency, is_on);

@@ -63,7 +63,7 @@ void urgency_update(struct urgency *urgency);
 
 /* The rule of urgency_update: note a look at both clocks.
  * @return whether the thread may be urgent until the next look. */
-bool urgency_judge(struct urgency *urgency, uint64_t now_ms, uint64_t cpu_ms);
+bool urgency_decide(struct urgency *urgency, uint64_t now_ms, uint64_t cpu_ms);
 
 /*
  * A descriptor with which one thread wakes another that waits in poll or in an

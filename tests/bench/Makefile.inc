@@ -76,13 +76,13 @@ EXTRA_PROGRAMS += tests/bench/bench_journal
 tests_bench_bench_journal_SOURCES = tests/bench/bench_journal.c
 
 # The cost of judging alone.
-EXTRA_PROGRAMS += tests/bench/bench_judge
-tests_bench_bench_judge_SOURCES = tests/bench/bench_judge.c \
+EXTRA_PROGRAMS += tests/bench/bench_rules
+tests_bench_bench_rules_SOURCES = tests/bench/bench_rules.c \
 	tests/unit/judge/fake_view.c tests/unit/judge/fake_view.h \
 	tests/unit/judge/scene.c tests/unit/judge/scene.h
-bench-judge: tests/bench/bench_judge
-	tests/bench/bench_judge
-.PHONY: bench-judge
+bench-rules: tests/bench/bench_rules
+	tests/bench/bench_rules
+.PHONY: bench-rules
 
 # The cost of a signature alone.
 EXTRA_PROGRAMS += tests/bench/bench_tsig

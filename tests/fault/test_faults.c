@@ -336,7 +336,7 @@ make_starts(void)
 
 /* Why a process should not have ended this way; NULL: it should. */
 static const char *
-judge(const struct fault *fault, int status, struct tally *tally)
+validate(const struct fault *fault, int status, struct tally *tally)
 {
 	int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 	const struct site *site = &fault->site;
@@ -410,7 +410,7 @@ run_fault(const struct story *story, const struct fault *fault,
 	prepare(&starts[story->start]);
 	plan_begin(state, fault);
 	int status = run_process(story->run);
-	const char *why = judge(fault, status, tally);
+	const char *why = validate(fault, status, tally);
 	if (why == NULL) {
 		plan_lose(loss, fault->nth);
 		status = run_process(life_check);

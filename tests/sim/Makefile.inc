@@ -7,7 +7,7 @@ SIM_SOURCES = \
 	tests/sim/journal_disk.c tests/sim/journal_disk.h \
 	tests/sim/liar.c \
 	tests/sim/network.c tests/sim/network.h \
-	tests/sim/site.c tests/sim/site.h tests/sim/site_judge.c \
+	tests/sim/site.c tests/sim/site.h tests/sim/site_rules.c \
 	tests/sim/site_life.c \
 	tests/sim/op.c tests/sim/op.h tests/sim/plan.c tests/sim/plan.h \
 	tests/sim/planted.def tests/sim/planted.h \

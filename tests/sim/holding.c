@@ -65,7 +65,7 @@ enum allowed { REFUSE, ALLOW, EITHER };
 /* Judge a request. EITHER: the registry may refuse it for reasons that this
  * model does not have, such as too many wrong PINs. */
 static enum allowed
-judge(const struct holding *holding, const struct op *op)
+validate(const struct holding *holding, const struct op *op)
 {
 	unsigned what = op->what;
 
@@ -161,7 +161,7 @@ void
 holding_decide(struct world *world, const struct op *op,
     const struct receipt *receipt)
 {
-	enum allowed allowed = judge(&world->holding, op);
+	enum allowed allowed = validate(&world->holding, op);
 	bool is_done = receipt->rcode == 0;
 	char text[128];
 

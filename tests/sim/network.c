@@ -26,7 +26,7 @@ packet_new(struct world *world, enum packet_kind kind, uint32_t from,
 	packet->client = 0;
 	packet->verdict = (struct verdict){ 0 };
 	packet->tag = 0;
-	packet->result = (struct result){ .judged = JUDGED };
+	packet->result = (struct result){ .validated = VALIDATED };
 	return packet;
 }
 

@@ -6,7 +6,7 @@
 #define SIM_NETWORK_H
 
 #include "paxos/paxos.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 
 #include "op.h"
 
@@ -28,7 +28,7 @@ enum packet_kind {
 
 /* Result of a request. */
 struct result {
-	enum judged judged;
+	enum validated validated;
 	uint16_t rcode;
 	uint64_t slot; /* apply this one before answering the client */
 };

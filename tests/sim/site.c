@@ -460,7 +460,7 @@ site_go_on(struct world *world, struct site *site)
 {
 	struct paxos_event submit;
 
-	while (site_judge(world, site, &submit)) {
+	while (site_validate(world, site, &submit)) {
 		if (!carry_out(world, site, &submit))
 			return false;
 	}

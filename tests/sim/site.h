@@ -140,7 +140,7 @@ uint64_t site_mono_ms(const struct world *world, const struct site *site);
 uint64_t site_wall_ms(const struct world *world, const struct site *site);
 void site_set_rate(struct world *world, struct site *site, int32_t ppm);
 
-/* --- site_judge.c: requests */
+/* --- site_rules.c: requests */
 
 /* Handle REQUEST or RESULT. */
 void site_ask(struct world *world, struct site *site,
@@ -148,7 +148,7 @@ void site_ask(struct world *world, struct site *site,
 
 /* If it is a leader that is ready: judge the waiting requests.
  * @return whether there is a SUBMIT to feed. */
-bool site_judge(struct world *world, struct site *site,
+bool site_validate(struct world *world, struct site *site,
     struct paxos_event *submit);
 
 /* A slot was applied: send the results of its requests, and answer clients that

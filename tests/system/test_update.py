@@ -70,7 +70,7 @@ class Prerequisites(Case):
                     ("add", self.there, 300, "TXT", "x"))
         self.missing = self.name()
 
-    def judged(self, *prereqs, expect="NOERROR"):
+    def validated(self, *prereqs, expect="NOERROR"):
         """The update is done exactly when the answer is NOERROR."""
         mark = self.name()
         self.change(*prereqs, ("add", mark, 60, "TXT", "done"),
@@ -80,54 +80,54 @@ class Prerequisites(Case):
 
     def test_rrset_exists(self):
         """3.2.1: value independent"""
-        self.judged(("present", self.there, "A"))
-        self.judged(("present", self.there, "MX"), expect="NXRRSET")
-        self.judged(("present", self.missing, "A"), expect="NXRRSET")
+        self.validated(("present", self.there, "A"))
+        self.validated(("present", self.there, "MX"), expect="NXRRSET")
+        self.validated(("present", self.missing, "A"), expect="NXRRSET")
 
     def test_rrset_exists_value(self):
         """3.2.3: exactly these records, in any order, TTL does not count"""
-        self.judged(("present", self.there, "A", "192.0.2.2", "192.0.2.1"))
-        self.judged(("present", self.there, "A", "192.0.2.1"),
+        self.validated(("present", self.there, "A", "192.0.2.2", "192.0.2.1"))
+        self.validated(("present", self.there, "A", "192.0.2.1"),
                     expect="NXRRSET")
-        self.judged(("present", self.there, "A", "192.0.2.1", "192.0.2.2",
+        self.validated(("present", self.there, "A", "192.0.2.1", "192.0.2.2",
                      "192.0.2.3"), expect="NXRRSET")
-        self.judged(("present", self.missing, "A", "192.0.2.1"),
+        self.validated(("present", self.missing, "A", "192.0.2.1"),
                     expect="NXRRSET")
 
     def test_rrset_does_not_exist(self):
         """3.2.2"""
-        self.judged(("absent", self.there, "MX"))
-        self.judged(("absent", self.missing, "A"))
-        self.judged(("absent", self.there, "A"), expect="YXRRSET")
+        self.validated(("absent", self.there, "MX"))
+        self.validated(("absent", self.missing, "A"))
+        self.validated(("absent", self.there, "A"), expect="YXRRSET")
 
     def test_name_in_use(self):
         """3.2.4; an empty non-terminal is not in use"""
-        self.judged(("present", self.there))
-        self.judged(("present", self.missing), expect="NXDOMAIN")
+        self.validated(("present", self.there))
+        self.validated(("present", self.missing), expect="NXDOMAIN")
         below = f"deep.{self.missing}"
         self.change(("add", below, 60, "TXT", "x"))
-        self.judged(("present", self.missing), expect="NXDOMAIN")
+        self.validated(("present", self.missing), expect="NXDOMAIN")
 
     def test_name_not_in_use(self):
         """3.2.5"""
-        self.judged(("absent", self.missing))
-        self.judged(("absent", self.there), expect="YXDOMAIN")
+        self.validated(("absent", self.missing))
+        self.validated(("absent", self.there), expect="YXDOMAIN")
 
     def test_wildcard_is_a_name_like_others(self):
         """3.2: a name that only a wildcard answers for is not in use"""
         top = self.name()
         self.change(("add", f"*.{top}", 60, "TXT", "x"))
         self.assertEqual(self.at(f"a.{top}", "TXT"), ['60 TXT "x"'])
-        self.judged(("absent", f"a.{top}"))
-        self.judged(("present", f"a.{top}"), expect="NXDOMAIN")
-        self.judged(("present", f"*.{top}"))
+        self.validated(("absent", f"a.{top}"))
+        self.validated(("present", f"a.{top}"), expect="NXDOMAIN")
+        self.validated(("present", f"*.{top}"))
 
     def test_case_does_not_count(self):
-        self.judged(("present", self.there.upper(), "A"))
-        self.judged(("absent", self.there.upper()), expect="YXDOMAIN")
+        self.validated(("present", self.there.upper(), "A"))
+        self.validated(("absent", self.there.upper()), expect="YXDOMAIN")
 
     def test_first_that_fails_decides(self):
-        self.judged(("present", self.there), ("absent", self.there),
+        self.validated(("present", self.there), ("absent", self.there),
                     ("present", self.missing), expect="YXDOMAIN")
 
     def test_prerequisites_alone(self):

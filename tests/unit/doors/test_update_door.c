@@ -25,7 +25,7 @@ static struct {
 	enum status status;
 	uint16_t rcode;
 	enum cause cause;
-	enum judged judged;
+	enum validated validated;
 	const char *reason;
 	bool is_silent; /* keeps it until release_kept; under the mutex */
 } writer;
@@ -50,7 +50,7 @@ finish(struct submission *submission)
 	submission->status = writer.status;
 	submission->outcome = (struct outcome){ .rcode = writer.rcode,
 		.cause = writer.cause,
-		.judged = writer.judged };
+		.validated = writer.validated };
 	if (writer.reason != NULL)
 		reason_set(&submission->outcome.reason, "%s", writer.reason);
 	submission->done(submission);
@@ -336,7 +336,7 @@ update_door__repeat__first_result(void **state)
 	(void)state;
 	writer.rcode = RCODE_REFUSED;
 	writer.cause = CAUSE_LIMIT;
-	writer.judged = JUDGED_REPEAT;
+	writer.validated = VALIDATED_REPEAT;
 	send_update();
 	assert_true(has_words(expect(RCODE_REFUSED, 0),
 	    cause_text(CAUSE_LIMIT)));
@@ -351,7 +351,7 @@ update_door__late__badtime(void **state)
 	(void)state;
 	writer.rcode = RCODE_NOTAUTH;
 	writer.cause = CAUSE_BAD_TIME;
-	writer.judged = JUDGED_LATE;
+	writer.validated = VALIDATED_LATE;
 	send_update();
 	expect(RCODE_NOTAUTH, RCODE_BADTIME);
 }

@@ -710,7 +710,7 @@ bulk__one_refused__nothing_done(void **state)
 
 /* A dry run is judged like the real one, and changes nothing. */
 static void
-dry_run__judged__nothing_changed(void **state)
+dry_run__validated__nothing_changed(void **state)
 {
 	struct scene *scene = *state;
 	uint32_t serial = scene->fake.view.serial;
@@ -933,7 +933,7 @@ main(void)
 		TEST(keys__of_others__refused),
 		TEST(keys__name_without_own_ocn__refused),
 		TEST(bulk__one_refused__nothing_done),
-		TEST(dry_run__judged__nothing_changed),
+		TEST(dry_run__validated__nothing_changed),
 		TEST(force__by_a_carrier__overrules_nothing),
 		TEST(authority__overrules),
 		TEST(allocate__number_above_others__refused),

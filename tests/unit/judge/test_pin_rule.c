@@ -420,7 +420,7 @@ verdict__not_checked__waits_or_again(void **state)
 	scene_pin(scene, "3.2.1", false);
 	scene->verdicts[0].finding = PIN_NOT_CHECKED;
 	(void)scene_send(scene);
-	assert_int_equal(scene->out.judged, JUDGED_STALE);
+	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene->out.part.n_changes, 0);
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), TRIES_FREE + 1);
 }
@@ -435,13 +435,13 @@ verdict__stale__checked_again(void **state)
 	scene_pin(scene, "3.2.1", true);
 	scene->verdicts[0].verifier++;
 	(void)scene_send(scene);
-	assert_int_equal(scene->out.judged, JUDGED_STALE);
+	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene->out.part.n_changes, 0);
 	scene_pin(scene, "1.5.2.1", false);
 	scene_pin(scene, "3.2.1", false);
 	scene->verdicts[1].verifier = 0;
 	(void)scene_send(scene);
-	assert_int_equal(scene->out.judged, JUDGED_STALE);
+	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene_tries(scene, "1.5.2.1", "5678"), 0);
 	/* "right" without a verifier is a door's lie */
 	scene_pin(scene, "1.5.2.1", true);

@@ -71,7 +71,7 @@ forward_read__written__same(void **state)
 static void
 assert_same_outcome(const struct outcome *a, const struct outcome *b)
 {
-	ASSERT_SAME(a, b, judged);
+	ASSERT_SAME(a, b, validated);
 	ASSERT_SAME(a, b, slot);
 	ASSERT_SAME(a, b, is_dry);
 	ASSERT_SAME(a, b, rcode);
@@ -92,7 +92,7 @@ forward_result_read__written__same(void **state)
 		.slot = 1000,
 		.hash = { { 1, 2 } },
 		.n_changed = 2,
-		.outcome = { .judged = JUDGED_REPEAT,
+		.outcome = { .validated = VALIDATED_REPEAT,
 		    .slot = 999,
 		    .rcode = 6,
 		    .cause = CAUSE_PREREQ_RRSET_MISSING,

@@ -12,7 +12,7 @@
 #include "world.h"
 
 #include "base/check.h"
-#include "judge/judge.h"
+#include "judge/rules.h"
 
 #include <string.h>
 
@@ -27,7 +27,7 @@ answer(struct world *world, struct site *site, const struct waiting *waiting)
 	packet->op = waiting->op;
 	packet->client = (uint32_t)(waiting - site->waiting);
 	packet->result = waiting->result;
-	if (waiting->result.judged != JUDGED_LATE)
+	if (waiting->result.validated != VALIDATED_LATE)
 		truth_answered(world, site, waiting->op, &waiting->result);
 	network_send(world, packet);
 }
@@ -84,7 +84,7 @@ settle(struct world *world, struct site *site)
 		if (waiting->op == NULL || !waiting->is_back ||
 		    waiting->result.slot > site->zone.at.slot)
 			continue;
-		if (waiting->result.judged == JUDGED_STALE) {
+		if (waiting->result.validated == VALIDATED_STALE) {
 			pass_on(world, site, waiting); /* with a new check */
 			continue;
 		}
@@ -198,24 +198,24 @@ put_aside(struct world *world, struct site *site, const struct asked *asked,
     const struct outcome *outcome)
 {
 	static const enum counted counted[] = {
-		[JUDGED_REPEAT] = COUNT_REPEATS,
-		[JUDGED_LATE] = COUNT_BAD_TIME,
-		[JUDGED_STALE] = COUNT_STALE,
+		[VALIDATED_REPEAT] = COUNT_REPEATS,
+		[VALIDATED_LATE] = COUNT_BAD_TIME,
+		[VALIDATED_STALE] = COUNT_STALE,
 	};
-	struct result result = { .judged = outcome->judged,
+	struct result result = { .validated = outcome->validated,
 		.rcode = outcome->rcode,
 		.slot = site->zone.at.slot };
 
-	if (outcome->judged == JUDGED_REPEAT)
+	if (outcome->validated == VALIDATED_REPEAT)
 		result.slot = outcome->slot;
-	count(world, counted[outcome->judged]);
+	count(world, counted[outcome->validated]);
 	send_back(world, site, asked, &result);
 }
 
 void
 site_decided(struct world *world, struct site *site, const struct value *value)
 {
-	struct result result = { .judged = JUDGED, .slot = value->header.slot };
+	struct result result = { .validated = VALIDATED, .slot = value->header.slot };
 	unsigned n = site->n_proposed;
 
 	site->n_proposed = 0;
@@ -252,12 +252,12 @@ take_part(struct batch *batch, struct site *site, struct outcome *outcome,
 }
 
 static void
-judge(struct world *world, struct site *site, struct batch *batch,
+validate(struct world *world, struct site *site, struct batch *batch,
     struct asked *asked)
 {
 	struct receipts receipts = { world, site, batch->time_ms };
 	struct registrar_table *registrars = NULL;
-	struct judge_env env = {
+	struct rules_env env = {
 		.view = &site->zone.fake.view,
 		.apex = op_apex(),
 		.now_ms = batch->time_ms,
@@ -281,8 +281,8 @@ judge(struct world *world, struct site *site, struct batch *batch,
 					      .verifier;
 	const struct request request = op_request(asked->op, &asked->verdict,
 	    &room);
-	require(judge_request(&world->scratch, &env, &request, &outcome) == OK);
-	if (outcome.judged == JUDGED)
+	require(rules_validate(&world->scratch, &env, &request, &outcome) == OK);
+	if (outcome.validated == VALIDATED)
 		take_part(batch, site, &outcome, asked);
 	else
 		put_aside(world, site, asked, &outcome);
@@ -333,7 +333,7 @@ propose(struct world *world, struct site *site, struct batch *batch,
 }
 
 bool
-site_judge(struct world *world, struct site *site, struct paxos_event *submit)
+site_validate(struct world *world, struct site *site, struct paxos_event *submit)
 {
 	uint64_t clock_ms = paxos_clock_ms(&site->px, site_mono_ms(world, site),
 	    site_wall_ms(world, site));
@@ -348,7 +348,7 @@ site_judge(struct world *world, struct site *site, struct paxos_event *submit)
 	zone_save(&world->before, &site->zone);
 	unsigned n = 0;
 	while (n < site->n_asked && batch.n < VALUE_PARTS_MAX)
-		judge(world, site, &batch, &site->asked[n++]);
+		validate(world, site, &batch, &site->asked[n++]);
 	site->n_asked -= n;
 	memmove(site->asked, site->asked + n,
 	    site->n_asked * sizeof *site->asked);

@@ -38,7 +38,7 @@ setup(void **state)
 
 /* init --serial starts the serial. */
 static void
-judge__genesis__serial_as_given(void **state)
+rules_validate__genesis__serial_as_given(void **state)
 {
 	struct scene *scene = *state;
 
@@ -473,7 +473,7 @@ update__deletes__name_rrset_record(void **state)
 
 /* The authority, registrars and carriers may change something; others not. */
 static void
-judge__role__others_refused(void **state)
+rules_validate__role__others_refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -490,7 +490,7 @@ judge__role__others_refused(void **state)
 
 /* The key is still in force at that version, with that role. */
 static void
-judge__key_not_in_force__refused(void **state)
+rules_validate__key_not_in_force__refused(void **state)
 {
 	struct scene *scene = *state;
 	struct actor *actor = &scene->request.actor;
@@ -510,26 +510,26 @@ judge__key_not_in_force__refused(void **state)
 
 /* An error of the view is returned. */
 static void
-judge__view_fails__status_passed_on(void **state)
+rules_validate__view_fails__status_passed_on(void **state)
 {
 	struct scene *scene = *state;
-	const struct judge_env env = { .view = &scene->fake.view,
+	const struct rules_env env = { .view = &scene->fake.view,
 		.apex = &scene->apex };
 
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
 	scene->fake.fail = ERR_IO;
-	assert_int_equal(judge_request(&scene->arena, &env, &scene->request,
+	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request,
 			     &scene->out),
 	    ERR_IO);
 	scene->fake.fail = ERR_DAMAGED;
-	assert_int_equal(judge_request(&scene->arena, &env, &scene->request,
+	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request,
 			     &scene->out),
 	    ERR_DAMAGED);
 }
 
 /* 100 records an RRset. */
 static void
-judge__101_records__refused(void **state)
+rules_validate__101_records__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -551,7 +551,7 @@ judge__101_records__refused(void **state)
 
 /* 100 types a name. */
 static void
-judge__101_types__refused(void **state)
+rules_validate__101_types__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -565,7 +565,7 @@ judge__101_types__refused(void **state)
 /* Rule: one change can replace all of a name, and one frame carry it to who
  * joins. */
 static void
-judge__name_too_long__refused(void **state)
+rules_validate__name_too_long__refused(void **state)
 {
 	static const uint8_t rdata[60000];
 	struct scene *scene = *state;
@@ -587,7 +587,7 @@ judge__name_too_long__refused(void **state)
 /* Rule: each RRset fits into an answer. BIND as a secondary takes no change
  * after a larger one. */
 static void
-judge__rrset_too_long__refused(void **state)
+rules_validate__rrset_too_long__refused(void **state)
 {
 	static uint8_t rdatas[3][30000] = { { 1 }, { 2 }, { 3 } };
 	struct scene *scene = *state;
@@ -602,7 +602,7 @@ judge__rrset_too_long__refused(void **state)
 
 /* 4 MiB a changeset; nothing is left of the changes. */
 static void
-judge__changes_too_large__refused(void **state)
+rules_validate__changes_too_large__refused(void **state)
 {
 	static uint8_t rdatas[80][60000];
 	struct scene *scene = *state;
@@ -622,7 +622,7 @@ judge__changes_too_large__refused(void **state)
 
 /* M5: The part: owner order, whole RRsets when the TTL changes, receipt. */
 static void
-judge__part__owner_order_and_receipt(void **state)
+rules_validate__part__owner_order_and_receipt(void **state)
 {
 	struct scene *scene = *state;
 
@@ -654,7 +654,7 @@ struct time_row {
 /* RFC 8945 5.2.3 against slot time, and a fudge counts 300 s at most. What is
  * too late is not recorded. */
 static void
-judge__time_signed__within_fudge(void **state)
+rules_validate__time_signed__within_fudge(void **state)
 {
 	enum { NOW_S = 10000, NOTAUTH = 9 };
 	static const struct time_row rows[] = {
@@ -680,8 +680,8 @@ judge__time_signed__within_fudge(void **state)
 		if (scene_send(scene) != rows[i].rcode)
 			fail_msg("row %zu: %d", i, scene->out.rcode);
 		bool is_late = rows[i].rcode != NOERROR;
-		assert_int_equal(scene->out.judged,
-		    is_late ? JUDGED_LATE : JUDGED);
+		assert_int_equal(scene->out.validated,
+		    is_late ? VALIDATED_LATE : VALIDATED);
 		assert_int_equal(scene->out.cause,
 		    is_late ? CAUSE_BAD_TIME : CAUSE_NONE);
 	}
@@ -705,7 +705,7 @@ find_refused(void *arg, const struct receipt *wanted, struct receipt *out,
 /* R7: A repeat gets the first result and changes nothing, also when
  * it is late by now; but not when its key is revoked, and only signed ones. */
 static void
-judge__repeat__first_result(void **state)
+rules_validate__repeat__first_result(void **state)
 {
 	struct scene *scene = *state;
 
@@ -714,28 +714,28 @@ judge__repeat__first_result(void **state)
 	scene->request.time_signed_s = 1;
 	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.judged, JUDGED_REPEAT);
+	assert_int_equal(scene->out.validated, VALIDATED_REPEAT);
 	assert_int_equal(scene->out.slot, 77);
 	assert_true(scene_is_empty(scene, "new"));
 	scene->request.id.bytes[1] = 1;
 	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.judged, JUDGED_REPEAT);
+	assert_int_equal(scene->out.validated, VALIDATED_REPEAT);
 	assert_int_equal(scene->out.cause, CAUSE_LIMIT);
 	scene->request.actor.key_version = 2;
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.judged, JUDGED);
+	assert_int_equal(scene->out.validated, VALIDATED);
 	assert_int_equal(scene->out.cause, CAUSE_KEY_UNKNOWN);
 	scene->request.actor.key_version = 1;
 	scene->request.time_signed_s = 0;
 	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.judged, JUDGED);
+	assert_int_equal(scene->out.validated, VALIDATED);
 }
 
 /* R1: A thousand numbers in one request are one request. */
 static void
-judge__bulk__all_or_nothing(void **state)
+rules_validate__bulk__all_or_nothing(void **state)
 {
 	struct scene *scene = *state;
 	char name[32];
@@ -761,7 +761,7 @@ judge__bulk__all_or_nothing(void **state)
 /* A refusal says which name it is about, also after more warnings than are
  * kept. */
 static void
-judge__refused_after_many_warnings__names_its_number(void **state)
+rules_validate__refused_after_many_warnings__names_its_number(void **state)
 {
 	struct scene *scene = *state;
 	char name[16];
@@ -799,7 +799,7 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(judge__genesis__serial_as_given),
+		TEST(rules_validate__genesis__serial_as_given),
 		TEST(prereq__without_value__table_of_3_2),
 		TEST(prereq__with_value__whole_rrset),
 		TEST(prereq__soa__serial_of_the_zone),
@@ -817,19 +817,19 @@ main(void)
 		TEST(update__soa__ttl_and_minimum_lowered),
 		TEST(update__delete_apex__soa_and_ns_stay),
 		TEST(update__deletes__name_rrset_record),
-		TEST(judge__role__others_refused),
-		TEST(judge__key_not_in_force__refused),
-		TEST(judge__view_fails__status_passed_on),
-		TEST(judge__101_records__refused),
-		TEST(judge__101_types__refused),
-		TEST(judge__name_too_long__refused),
-		TEST(judge__rrset_too_long__refused),
-		TEST(judge__changes_too_large__refused),
-		TEST(judge__part__owner_order_and_receipt),
-		TEST(judge__time_signed__within_fudge),
-		TEST(judge__repeat__first_result),
-		TEST(judge__bulk__all_or_nothing),
-		TEST(judge__refused_after_many_warnings__names_its_number),
+		TEST(rules_validate__role__others_refused),
+		TEST(rules_validate__key_not_in_force__refused),
+		TEST(rules_validate__view_fails__status_passed_on),
+		TEST(rules_validate__101_records__refused),
+		TEST(rules_validate__101_types__refused),
+		TEST(rules_validate__name_too_long__refused),
+		TEST(rules_validate__rrset_too_long__refused),
+		TEST(rules_validate__changes_too_large__refused),
+		TEST(rules_validate__part__owner_order_and_receipt),
+		TEST(rules_validate__time_signed__within_fudge),
+		TEST(rules_validate__repeat__first_result),
+		TEST(rules_validate__bulk__all_or_nothing),
+		TEST(rules_validate__refused_after_many_warnings__names_its_number),
 		cmocka_unit_test(serial__arithmetic__rfc1982),
 	};
 #undef TEST

@@ -1,8 +1,8 @@
 /*
- * The steps of the judge in their order (judge.h), and the part of the
+ * The steps of the judge in their order (rules.h), and the part of the
  * changeset that comes of them. The engine thread calls this.
  */
-#include "judge/judge.h"
+#include "judge/rules.h"
 
 #include "base/check.h"
 #include "judge/authority_rule.h"
@@ -43,7 +43,7 @@ check_receipt(struct validation *validation)
 	    !receipts->find(receipts->arg, &out->part.receipt, &receipt,
 		&out->slot))
 		return OK;
-	out->judged = JUDGED_REPEAT;
+	out->validated = VALIDATED_REPEAT;
 	if (receipt.rcode == 0)
 		return ERR_REFUSED; /* the first copy was done: end here */
 	return validation_refuse(validation, 0, (enum cause)receipt.cause, "%s",
@@ -66,7 +66,7 @@ check_time(struct validation *validation)
 	uint64_t off_s = signed_s > now_s ? signed_s - now_s : now_s - signed_s;
 	if (off_s <= fudge_s)
 		return OK;
-	validation->out->judged = JUDGED_LATE;
+	validation->out->validated = VALIDATED_LATE;
 	return validation_refuse(validation, 0, CAUSE_BAD_TIME,
 	    "signed %llu s %s, and %u s are allowed", (unsigned long long)off_s,
 	    signed_s > now_s ? "ahead" : "ago", (unsigned)fudge_s);
@@ -280,15 +280,15 @@ ensure_between_steps(const struct validation *validation, enum status status)
 
 	if (status == OK) {
 		ensure(out->cause == CAUSE_NONE && out->rcode == 0);
-		ensure(out->judged == JUDGED);
+		ensure(out->validated == VALIDATED);
 		ensure(validation->work <= WORK_MAX);
-	} else if (status == ERR_REFUSED && out->judged != JUDGED_REPEAT) {
+	} else if (status == ERR_REFUSED && out->validated != VALIDATED_REPEAT) {
 		ensure(out->cause != CAUSE_NONE && out->rcode != 0);
 	}
 }
 
 static enum status
-judge(struct validation *validation)
+validate(struct validation *validation)
 {
 	static enum status (*const steps[])(struct validation * validation) = {
 		key_rule_actor,
@@ -338,7 +338,7 @@ judge(struct validation *validation)
 }
 
 enum status
-judge_request(struct arena *arena, const struct judge_env *env,
+rules_validate(struct arena *arena, const struct rules_env *env,
     const struct request *request, struct outcome *out)
 {
 	struct validation validation = {
@@ -357,7 +357,7 @@ judge_request(struct arena *arena, const struct judge_env *env,
 			.time_signed_s = request->time_signed_s } } };
 	draft_init(&validation.draft, arena, env->view,
 	    request->n_changes + request->n_prereqs);
-	enum status status = judge(&validation);
+	enum status status = validate(&validation);
 	if (status == ERR_REFUSED) {
 		part_reduce(&validation);
 		status = OK;
@@ -374,7 +374,7 @@ judge_request(struct arena *arena, const struct judge_env *env,
 	return status;
 }
 
-/* The format of judge.h. Any thread may call this. */
+/* The format of rules.h. Any thread may call this. */
 
 void
 reason_write(struct writer *w, const struct reason *reason)

@@ -3,7 +3,7 @@
  * NAPTR and three TXT records each, over a zone in memory; then one NAPTR
  * check. Prints ns. BLAKE2b and encoding are not in it.
  *
- *	bench_judge [numbers]		default 200000
+ *	bench_rules [numbers]		default 200000
  */
 #include "base/check.h"
 #include "enum/naptr.h"
@@ -70,7 +70,7 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 		scene_add_txt(scene, block, "ocn=1510");
 	require(scene_send(scene) == 0);
 	for (unsigned i = 0; i < n; i += BATCH) {
-		const struct judge_env env = { .view = &scene->fake.view,
+		const struct rules_env env = { .view = &scene->fake.view,
 			.apex = &scene->apex };
 		for (unsigned j = 0; j < BATCH; j++)
 			add_number(scene,
@@ -79,7 +79,7 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 		arena_init(&arena);
 		scene->fake.n_gets = 0;
 		uint64_t start = now_ns();
-		if (judge_request(&arena, &env, &scene->request, &scene->out) !=
+		if (rules_validate(&arena, &env, &scene->request, &scene->out) !=
 			OK ||
 		    scene->out.rcode != 0)
 			never(scene->out.reason.text);

@@ -43,8 +43,8 @@
  * Holders' rights and pools do not bind the authority. All other rules do,
  * unless it insists (authority_rule.h).
  */
-#ifndef JUDGE_JUDGE_H
-#define JUDGE_JUDGE_H
+#ifndef JUDGE_RULES_H
+#define JUDGE_RULES_H
 
 #include "base/arena.h"
 #include "base/bytes.h"
@@ -116,7 +116,7 @@ struct shares_view {
 	void (*find)(void *arg, const char *ocn, struct carrier_use *out);
 };
 
-struct judge_env {
+struct rules_env {
 	const struct view *view; /* the state, earlier requests included */
 	const struct dname *apex;
 	uint64_t now_ms; /* the slot's time */
@@ -136,11 +136,11 @@ enum {
 };
 
 /* How the engine goes on with a judged request. */
-enum judged {
-	JUDGED,        /* put its part into the slot, also if it is refused */
-	JUDGED_REPEAT, /* answer with the result of its first copy */
-	JUDGED_LATE,   /* answer BADTIME; nothing is recorded */
-	JUDGED_STALE,  /* let the door check its PINs again: they changed */
+enum validated {
+	VALIDATED,        /* put its part into the slot, also if it is refused */
+	VALIDATED_REPEAT, /* answer with the result of its first copy */
+	VALIDATED_LATE,   /* answer BADTIME; nothing is recorded */
+	VALIDATED_STALE,  /* let the door check its PINs again: they changed */
 };
 
 struct warning {
@@ -149,8 +149,8 @@ struct warning {
 };
 
 struct outcome {
-	enum judged judged;
-	uint64_t slot;        /* of the first copy, for JUDGED_REPEAT */
+	enum validated validated;
+	uint64_t slot;        /* of the first copy, for VALIDATED_REPEAT */
 	bool is_dry;          /* a dry run: allowed, and nothing is changed */
 	uint16_t rcode;       /* RFC 1035 4.1.1, RFC 2136 2.2 */
 	enum cause cause;     /* CAUSE_NONE if it is done */
@@ -176,8 +176,8 @@ struct outcome {
  * @return OK, also if the request is refused; ERR_IO or ERR_DAMAGED if the view
  * failed: the state cannot be read, and the caller must stop deciding.
  */
-MUST_CHECK enum status judge_request(struct arena *arena,
-    const struct judge_env *env, const struct request *request,
+MUST_CHECK enum status rules_validate(struct arena *arena,
+    const struct rules_env *env, const struct request *request,
     struct outcome *out);
 
 /*
