@@ -16,11 +16,11 @@ is_never_over(void *arg)
 
 /* Take the next name of a LOOKUP, and write what the registry has there. */
 static enum status
-answer_name(struct service *service, struct draft *draft, struct reader *names,
+answer_name(struct service *service, struct write_set *write_set, struct reader *names,
     struct writer *w)
 {
 	struct finding finding = { .owner.len = read_u8(names) };
-	struct draft_name *name;
+	struct write_set_name *name;
 	enum status status = OK;
 
 	finding.owner.data = reader_take(names, finding.owner.len);
@@ -29,12 +29,12 @@ answer_name(struct service *service, struct draft *draft, struct reader *names,
 	/* private names look empty, and are not vacant */
 	const enum scope scope = owner_scope(finding.owner);
 	if (scope == SCOPE_WHOIS) {
-		status = service_get(service, finding.owner, draft->arena,
+		status = service_get(service, finding.owner, write_set->arena,
 		    &finding.node);
 	} else if (scope == SCOPE_PUBLIC &&
-	    (status = draft_get(&name, draft, finding.owner)) == OK) {
+	    (status = write_set_get(&name, write_set, finding.owner)) == OK) {
 		finding.node = name->before;
-		status = vacancy_find(&finding.vacancy, draft, name);
+		status = vacancy_find(&finding.vacancy, write_set, name);
 	}
 	if (status == OK)
 		finding_write(w, &finding);
@@ -47,18 +47,18 @@ lookup_fill(struct service *service, struct reader *names, struct writer *w)
 	const struct image_version *version = publish_pin(service->publish);
 	enum status status = OK;
 	struct image_view view;
-	struct draft draft;
+	struct write_set write_set;
 	struct arena arena;
 
 	if (version == NULL)
 		return ERR_BUSY;
 	arena_init(&arena);
 	image_view_init(&view, version, is_never_over, NULL);
-	draft_init(&draft, &arena, &view.view, 0);
-	lengths_begin(&draft, &(struct request){ .n_changes = 0 });
+	write_set_init(&write_set, &arena, &view.view, 0);
+	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
 	while (status == OK && !reader_done(names) &&
 	    writer_len(w) < LOOKUP_DATA_LEN)
-		status = answer_name(service, &draft, names, w);
+		status = answer_name(service, &write_set, names, w);
 	arena_fini(&arena);
 	publish_unpin(service->publish, version);
 	return status;

@@ -54,6 +54,6 @@ MUST_CHECK enum status carrier_check(struct validation *validation);
  * holds. @return see validation.h.
  */
 MUST_CHECK enum status carrier_check_overlap(struct validation *validation,
-    struct draft_name *name);
+    struct write_set_name *name);
 
 #endif

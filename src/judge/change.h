@@ -1,5 +1,5 @@
 /*
- * The update section (RFC 2136 3.4.2). Its changes are applied to the draft one
+ * The update section (RFC 2136 3.4.2). Its changes are applied to the write set one
  * after another, as at any DNS server, with these additions at names of the
  * registry:
  *

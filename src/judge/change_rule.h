@@ -15,7 +15,7 @@
  * @return see validation.h.
  */
 MUST_CHECK enum status change_rule_type(struct validation *validation,
-    struct draft_name *name, size_t at);
+    struct write_set_name *name, size_t at);
 
 /*
  * Check the attribute in a TXT record: that it exists, belongs at such a name,
@@ -23,6 +23,6 @@ MUST_CHECK enum status change_rule_type(struct validation *validation,
  * @return see validation.h.
  */
 MUST_CHECK enum status change_rule_text(struct validation *validation,
-    struct draft_name *name, size_t at);
+    struct write_set_name *name, size_t at);
 
 #endif

@@ -9,20 +9,20 @@
 enum { DIGIT_LABEL_LEN = 2 };
 
 static bool
-had_cut(const struct draft_name *name)
+had_cut(const struct write_set_name *name)
 {
 	return rrsets_have_cut(name->before.rrsets);
 }
 
 static bool
-has_cut(const struct draft_name *name)
+has_cut(const struct write_set_name *name)
 {
-	return draft_has_type(name, TYPE_NS) ||
-	    draft_has_type(name, TYPE_DNAME);
+	return write_set_has_type(name, TYPE_NS) ||
+	    write_set_has_type(name, TYPE_DNAME);
 }
 
 static enum status
-refuse_held(struct validation *validation, const struct draft_name *cut,
+refuse_held(struct validation *validation, const struct write_set_name *cut,
     struct blob held)
 {
 	return validation_refuse_name(validation, cut->change, CAUSE_DELEGATED,
@@ -32,9 +32,9 @@ refuse_held(struct validation *validation, const struct draft_name *cut,
 
 /* Refuse if the request itself leaves something held at or below the cut. */
 static enum status
-check_request(struct validation *validation, const struct draft_name *cut)
+check_request(struct validation *validation, const struct write_set_name *cut)
 {
-	for (const struct draft_name *name = validation->draft.names;
+	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (owner_is_at_or_below(name->owner, cut->owner) &&
 		    holder_is_said_now(name))
@@ -45,7 +45,7 @@ check_request(struct validation *validation, const struct draft_name *cut)
 
 /* Refuse a new zone cut if anything is held at or below it. */
 static enum status
-check_below(struct validation *validation, const struct draft_name *cut)
+check_below(struct validation *validation, const struct write_set_name *cut)
 {
 	const struct view *view = validation->env->view;
 	struct owner at = { .len = 0 };
@@ -56,7 +56,7 @@ check_below(struct validation *validation, const struct draft_name *cut)
 		struct node node;
 		status = validation_charge(validation, cut->change, 1);
 		if (status != OK ||
-		    draft_peek(&validation->draft, owner_blob(&at)) != NULL)
+		    write_set_peek(&validation->write_set, owner_blob(&at)) != NULL)
 			continue;
 		status = view->get(view->arg, owner_blob(&at), validation->arena,
 		    &node);
@@ -71,7 +71,7 @@ static bool
 is_taken_back(const struct validation *validation, struct blob digits)
 {
 	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
-		const struct draft_name *name = draft_peek(&validation->draft,
+		const struct write_set_name *name = write_set_peek(&validation->write_set,
 		    digits);
 		if (name != NULL && had_cut(name) && !has_cut(name))
 			return true;
@@ -80,7 +80,7 @@ is_taken_back(const struct validation *validation, struct blob digits)
 }
 
 static enum status
-refuse_delegated(struct validation *validation, const struct draft_name *name)
+refuse_delegated(struct validation *validation, const struct write_set_name *name)
 {
 	return validation_refuse_name(validation, name->change, CAUSE_DELEGATED,
 	    name->owner, "is delegated to another registry");
@@ -88,10 +88,10 @@ refuse_delegated(struct validation *validation, const struct draft_name *name)
 
 /* Refuse a new holder, or a new rest, below a delegation. */
 static enum status
-check_above(struct validation *validation, struct draft_name *name)
+check_above(struct validation *validation, struct write_set_name *name)
 {
 	const struct view *view = validation->env->view;
-	struct tn digits = draft_class(name)->tn;
+	struct tn digits = write_set_class(name)->tn;
 	size_t len = DIGIT_LABEL_LEN * (size_t)tn_count(digits);
 
 	ensure(len > 0 && len <= name->owner.len);
@@ -102,9 +102,9 @@ check_above(struct validation *validation, struct draft_name *name)
 }
 
 static enum status
-check_name(struct validation *validation, struct draft_name *name)
+check_name(struct validation *validation, struct write_set_name *name)
 {
-	enum name_kind kind = draft_class(name)->kind;
+	enum name_kind kind = write_set_class(name)->kind;
 
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 		return OK;
@@ -122,7 +122,7 @@ check_name(struct validation *validation, struct draft_name *name)
 enum status
 delegation_check(struct validation *validation)
 {
-	for (struct draft_name *name = validation->draft.names; name != NULL;
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
 	     name = name->next) {
 		if (!name->is_named)
 			continue;
@@ -136,7 +136,7 @@ delegation_check(struct validation *validation)
 /* The rules of delegation.h. The engine thread calls this. */
 
 static enum status
-refuse(struct validation *validation, const struct draft_name *name,
+refuse(struct validation *validation, const struct write_set_name *name,
     const char *what)
 {
 	return validation_refuse_name(validation, name->change,
@@ -144,7 +144,7 @@ refuse(struct validation *validation, const struct draft_name *name,
 }
 
 static enum status
-refuse_below(struct validation *validation, const struct draft_name *name,
+refuse_below(struct validation *validation, const struct write_set_name *name,
     struct blob below)
 {
 	return validation_refuse_name(validation, name->change, CAUSE_DELEGATED,
@@ -154,15 +154,15 @@ refuse_below(struct validation *validation, const struct draft_name *name,
 
 /* Refuse a DNAME with a name below it, after the request. */
 static enum status
-check_below_dname(struct validation *validation, const struct draft_name *name)
+check_below_dname(struct validation *validation, const struct write_set_name *name)
 {
 	const struct view *view = validation->env->view;
 	struct owner at = { .len = 0 };
 
 	require(name->owner.len > 0); /* everything is below the apex */
-	for (const struct draft_name *other = validation->draft.names;
+	for (const struct write_set_name *other = validation->write_set.names;
 	     other != NULL; other = other->next) {
-		if (other != name && draft_has_explicit(other) &&
+		if (other != name && write_set_has_explicit(other) &&
 		    owner_scope(other->owner) == SCOPE_PUBLIC &&
 		    owner_is_at_or_below(other->owner, name->owner))
 			return refuse_below(validation, name, other->owner);
@@ -172,14 +172,14 @@ check_below_dname(struct validation *validation, const struct draft_name *name)
 		    1);
 		if (status != OK)
 			return status;
-		if (draft_peek(&validation->draft, owner_blob(&at)) == NULL)
+		if (write_set_peek(&validation->write_set, owner_blob(&at)) == NULL)
 			return refuse_below(validation, name, owner_blob(&at));
 	}
 	return OK;
 }
 
 static enum status
-check_owner(struct validation *validation, const struct draft_name *name)
+check_owner(struct validation *validation, const struct write_set_name *name)
 {
 	struct rrset rrset;
 
@@ -188,7 +188,7 @@ check_owner(struct validation *validation, const struct draft_name *name)
 	struct blob label = owner_last_label(name->owner);
 	if (label.len == 1 && label.data[0] == '*')
 		return refuse(validation, name, "not at a wildcard");
-	if (draft_has_type(name, TYPE_NS))
+	if (write_set_has_type(name, TYPE_NS))
 		return refuse(validation, name, "not beside NS");
 	return rrset_find(name->before.rrsets, TYPE_DNAME, &rrset) ?
 	    OK :
@@ -197,10 +197,10 @@ check_owner(struct validation *validation, const struct draft_name *name)
 
 /* Refuse a new name below a DNAME. */
 static enum status
-check_dname_above(struct validation *validation, const struct draft_name *name)
+check_dname_above(struct validation *validation, const struct write_set_name *name)
 {
 	const struct view *view = validation->env->view;
-	struct draft_name *above;
+	struct write_set_name *above;
 	struct tn digits = { 0 };
 	size_t digits_len = e164_name_read(&digits, name->owner.data,
 	    name->owner.len);
@@ -210,11 +210,11 @@ check_dname_above(struct validation *validation, const struct draft_name *name)
 	for (struct blob owner = owner_parent(name->owner);
 	     owner.len > (is_cut ? 0 : digits_len);
 	     owner = owner_parent(owner)) {
-		enum status status = draft_get(&above, &validation->draft,
+		enum status status = write_set_get(&above, &validation->write_set,
 		    owner);
 		if (status != OK)
 			return status;
-		if (draft_has_type(above, TYPE_DNAME))
+		if (write_set_has_type(above, TYPE_DNAME))
 			return validation_refuse_name(validation, name->change,
 			    CAUSE_DELEGATED, name->owner,
 			    "is redirected by the DNAME at %s",
@@ -226,14 +226,14 @@ check_dname_above(struct validation *validation, const struct draft_name *name)
 enum status
 dname_rule_check(struct validation *validation)
 {
-	for (struct draft_name *name = validation->draft.names; name != NULL;
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
 	     name = name->next) {
 		enum status status = OK;
 		if (!(name->is_named || name->is_taken_back) ||
-		    !draft_has_explicit(name) ||
+		    !write_set_has_explicit(name) ||
 		    owner_scope(name->owner) != SCOPE_PUBLIC)
 			continue;
-		if (draft_has_type(name, TYPE_DNAME))
+		if (write_set_has_type(name, TYPE_DNAME))
 			status = check_owner(validation, name);
 		if (status == OK && name->owner.len > 0 &&
 		    name->before.rrsets.len == 0)

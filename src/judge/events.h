@@ -17,13 +17,13 @@
 /*
  * Derive the events of a transaction. The result depends on nothing but the
  * view and the records `before` and `now`. Any records are valid input.
- * @param out in the draft's arena, sorted by number. A port has no proof.
- * @param draft after lengths_begin; none of its names is decoded.
+ * @param out in the write set's arena, sorted by number. A port has no proof.
+ * @param write set after lengths_begin; none of its names is decoded.
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
  */
 MUST_CHECK enum status events_derive(struct past_events *out,
-    struct draft *draft, struct draft_name *const *changed, size_t n_changed);
+    struct write_set *write_set, struct write_set_name *const *changed, size_t n_changed);
 
 /*
  * Tell the holder of wrong PINs. This event stays although the request is

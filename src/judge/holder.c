@@ -8,7 +8,7 @@
 #include <string.h>
 
 bool
-attribute_before(const struct draft_name *name, enum attribute_id id,
+attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value)
 {
 	return attribute_in(name->rested.len > 0 ? name->rested :
@@ -17,16 +17,16 @@ attribute_before(const struct draft_name *name, enum attribute_id id,
 }
 
 bool
-attribute_now(const struct draft_name *name, enum attribute_id id,
+attribute_now(const struct write_set_name *name, enum attribute_id id,
     struct blob *value)
 {
 	if (!name->is_decoded)
 		return attribute_in(name->now.rrsets, id, value);
-	for (const struct draft_rrset *set = name->sets; set != NULL;
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
 	     set = set->next) {
 		if (set->type != TYPE_TXT)
 			continue;
-		for (const struct draft_record *record = set->records;
+		for (const struct write_set_record *record = set->records;
 		     record != NULL; record = record->next) {
 			if (attribute_is(record->rdata, id, value))
 				return true;
@@ -45,7 +45,7 @@ holder_is_said_in(struct blob rrsets)
 }
 
 bool
-holder_is_said_now(const struct draft_name *name)
+holder_is_said_now(const struct write_set_name *name)
 {
 	struct blob value;
 
@@ -56,10 +56,10 @@ holder_is_said_now(const struct draft_name *name)
 /* Whether the name itself says who holds it: a carrier, or nobody, because it
  * rests. */
 static bool
-says_holder(struct holder *out, const struct draft_name *name,
+says_holder(struct holder *out, const struct write_set_name *name,
     enum moment moment)
 {
-	bool (*find)(const struct draft_name *name, enum attribute_id id,
+	bool (*find)(const struct write_set_name *name, enum attribute_id id,
 	    struct blob *value) = moment == BEFORE ? attribute_before :
 						     attribute_now;
 	struct blob date;
@@ -72,17 +72,17 @@ says_holder(struct holder *out, const struct draft_name *name,
 
 /* Ask the number or the block with these digits who holds it. */
 static enum status
-ask_prefix(struct holder *out, struct draft *draft, struct blob digits,
+ask_prefix(struct holder *out, struct write_set *write_set, struct blob digits,
     bool is_block, enum moment moment)
 {
 	uint8_t owner[2 * TN_DIGITS_MAX + 2];
-	struct draft_name *name;
+	struct write_set_name *name;
 
 	require(digits.len <= 2 * TN_DIGITS_MAX);
 	memcpy(owner, digits.data, digits.len);
 	owner[digits.len] = 1;
 	owner[digits.len + 1] = '*';
-	enum status status = draft_get(&name, draft,
+	enum status status = write_set_get(&name, write_set,
 	    (struct blob){ owner, digits.len + (is_block ? 2 : 0) });
 	if (status == OK && says_holder(out, name, moment)) {
 		out->by = name;
@@ -92,10 +92,10 @@ ask_prefix(struct holder *out, struct draft *draft, struct blob digits,
 }
 
 enum status
-holder_find(struct holder *out, struct draft *draft, struct draft_name *name,
+holder_find(struct holder *out, struct write_set *write_set, struct write_set_name *name,
     enum moment moment)
 {
-	enum name_kind kind = draft_class(name)->kind;
+	enum name_kind kind = write_set_class(name)->kind;
 	struct blob digits = name->owner;
 
 	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
@@ -108,20 +108,20 @@ holder_find(struct holder *out, struct draft *draft, struct draft_name *name,
 		out->prefix_len = digits.len;
 		return OK;
 	}
-	return holder_find_around(out, draft, name, moment);
+	return holder_find_around(out, write_set, name, moment);
 }
 
 enum status
-holder_find_around(struct holder *out, struct draft *draft,
-    struct draft_name *name, enum moment moment)
+holder_find_around(struct holder *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment)
 {
-	const struct name_class *class = draft_class(name);
+	const struct name_class *class = write_set_class(name);
 	unsigned count = tn_count(class->tn);
-	uint32_t blocks = draft_wildcards(draft, name) & ~(1u << count);
+	uint32_t blocks = write_set_wildcards(write_set, name) & ~(1u << count);
 	uint32_t numbers;
 
 	*out = (struct holder){ .ocn = { .data = NULL } };
-	enum status status = lengths_of_numbers(&numbers, draft, class->tn);
+	enum status status = lengths_of_numbers(&numbers, write_set, class->tn);
 	if (class->kind == NAME_NUMBER)
 		numbers &= ~(1u << count);
 	for (unsigned n = count; n > 0 && status == OK && out->by == NULL;
@@ -129,21 +129,21 @@ holder_find_around(struct holder *out, struct draft *draft,
 		/* a digit takes two bytes of an owner */
 		struct blob digits = { name->owner.data, 2 * (size_t)n };
 		if ((blocks >> n & 1) != 0)
-			status = ask_prefix(out, draft, digits, true, moment);
+			status = ask_prefix(out, write_set, digits, true, moment);
 		if (status == OK && out->by == NULL && (numbers >> n & 1) != 0)
-			status = ask_prefix(out, draft, digits, false, moment);
+			status = ask_prefix(out, write_set, digits, false, moment);
 	}
 	return status;
 }
 
 enum status
-holder_find_at(struct holder *out, struct draft *draft, struct blob owner,
+holder_find_at(struct holder *out, struct write_set *write_set, struct blob owner,
     enum moment moment)
 {
-	struct draft_name *name;
+	struct write_set_name *name;
 
-	enum status status = draft_get(&name, draft, owner);
-	return status == OK ? holder_find(out, draft, name, moment) : status;
+	enum status status = write_set_get(&name, write_set, owner);
+	return status == OK ? holder_find(out, write_set, name, moment) : status;
 }
 
 bool
@@ -180,7 +180,7 @@ static const struct blob pin_top = { (const uint8_t *)"\11_registry\4_pin",
 
 struct private_names_walk {
 	struct validation *validation;
-	const struct draft_name *around; /* the block or number */
+	const struct write_set_name *around; /* the block or number */
 	size_t top_len;                  /* owner bytes before the digits */
 	size_t prefix_len;               /* owner bytes of the block's prefix */
 	private_names_visitor *visit;
@@ -190,8 +190,8 @@ static enum status
 visit_owner(void *arg, struct blob owner)
 {
 	struct private_names_walk *walk = arg;
-	struct draft *draft = &walk->validation->draft;
-	struct draft_name *name;
+	struct write_set *write_set = &walk->validation->write_set;
+	struct write_set_name *name;
 	struct holder holder;
 
 	enum status status = validation_charge(walk->validation,
@@ -205,9 +205,9 @@ visit_owner(void *arg, struct blob owner)
 	if (number.len <= walk->prefix_len ||
 	    (kind != NAME_NUMBER && kind != NAME_BLOCK))
 		return OK;
-	status = draft_get(&name, draft, number);
+	status = write_set_get(&name, write_set, number);
 	if (status == OK)
-		status = holder_find(&holder, draft, name, NOW);
+		status = holder_find(&holder, write_set, name, NOW);
 	if (status != OK || holder.prefix_len > walk->prefix_len)
 		return status;
 	/* the block *.N is inside the number N, and has as many digits */
@@ -220,7 +220,7 @@ visit_owner(void *arg, struct blob owner)
 
 /* @param top whois_top or pin_top. */
 static enum status
-visit_below(struct validation *validation, struct draft_name *block,
+visit_below(struct validation *validation, struct write_set_name *block,
     struct blob top, private_names_visitor *visit)
 {
 	const struct view *view = validation->env->view;
@@ -228,7 +228,7 @@ visit_below(struct validation *validation, struct draft_name *block,
 		.visit = visit,
 		.around = block,
 		.top_len = top.len,
-		.prefix_len = draft_digits(block).len };
+		.prefix_len = write_set_digits(block).len };
 	uint8_t owner[OWNER_MAX];
 
 	memcpy(owner, top.data, top.len);
@@ -239,14 +239,14 @@ visit_below(struct validation *validation, struct draft_name *block,
 }
 
 enum status
-private_names_each_whois(struct validation *validation, struct draft_name *block,
+private_names_each_whois(struct validation *validation, struct write_set_name *block,
     private_names_visitor *visit)
 {
 	return visit_below(validation, block, whois_top, visit);
 }
 
 enum status
-private_names_each_pin(struct validation *validation, struct draft_name *block,
+private_names_each_pin(struct validation *validation, struct write_set_name *block,
     private_names_visitor *visit)
 {
 	return visit_below(validation, block, pin_top, visit);

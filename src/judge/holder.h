@@ -1,15 +1,15 @@
 /*
- * Attributes of a name in the draft, and the holder of a number or block. The
+ * Attributes of a name in the write set, and the holder of a number or block. The
  * engine thread calls this.
  */
 #ifndef JUDGE_HOLDER_H
 #define JUDGE_HOLDER_H
 
-#include "judge/draft.h"
+#include "judge/write_set.h"
 #include "judge/validation.h"
 #include "record/attribute.h"
 
-/* Before the request, or as the draft is now. */
+/* Before the request, or as the write set is now. */
 enum moment { BEFORE, NOW };
 
 /* The carrier that holds a number or block, and the record that says so. */
@@ -19,7 +19,7 @@ struct holder {
 			    * rests (judge/rest.h) */
 	bool is_own;     /* the name itself says so, not only a block above
 			    * it */
-	struct draft_name *by; /* the name that says so, or NULL */
+	struct write_set_name *by; /* the name that says so, or NULL */
 	size_t prefix_len;     /* owner bytes of the digits that say so */
 };
 
@@ -27,12 +27,12 @@ struct holder {
  * Find the value of an attribute among the explicit records as they are now.
  * @return false, with value unchanged, if there is none.
  */
-bool attribute_now(const struct draft_name *name, enum attribute_id id,
+bool attribute_now(const struct write_set_name *name, enum attribute_id id,
     struct blob *value);
 
 /* The same among the records before the request. Records whose rest the request
  * has lifted count as if they had been there. */
-bool attribute_before(const struct draft_name *name, enum attribute_id id,
+bool attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value);
 
 /* Whether the records say that a number or block is not free: a carrier holds
@@ -40,7 +40,7 @@ bool attribute_before(const struct draft_name *name, enum attribute_id id,
 bool holder_is_said_in(struct blob rrsets);
 
 /* The same for a name as it is now. */
-bool holder_is_said_now(const struct draft_name *name);
+bool holder_is_said_now(const struct write_set_name *name);
 
 /*
  * Find the holder of a number or block: its own ocn=, else that of the
@@ -50,15 +50,15 @@ bool holder_is_said_now(const struct draft_name *name);
  * @return OK, also if nobody holds it; ERR_IO or ERR_DAMAGED if the view
  * failed.
  */
-MUST_CHECK enum status holder_find(struct holder *out, struct draft *draft,
-    struct draft_name *name, enum moment moment);
+MUST_CHECK enum status holder_find(struct holder *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment);
 
 /* The same for what is around a name, without the name itself. */
 MUST_CHECK enum status holder_find_around(struct holder *out,
-    struct draft *draft, struct draft_name *name, enum moment moment);
+    struct write_set *write_set, struct write_set_name *name, enum moment moment);
 
 /* Find the holder by the owner name. */
-MUST_CHECK enum status holder_find_at(struct holder *out, struct draft *draft,
+MUST_CHECK enum status holder_find_at(struct holder *out, struct write_set *write_set,
     struct blob owner, enum moment moment);
 
 /* Whether the same carrier holds both, or nobody holds either. */
@@ -88,7 +88,7 @@ typedef enum status private_names_visitor(struct validation *validation,
  * @return see validation.h; or what visit returned.
  */
 MUST_CHECK enum status private_names_each_whois(struct validation *validation,
-    struct draft_name *block, private_names_visitor *visit);
+    struct write_set_name *block, private_names_visitor *visit);
 
 /*
  * The same for those with a PIN or port code. Counters of wrong PINs at other
@@ -96,6 +96,6 @@ MUST_CHECK enum status private_names_each_whois(struct validation *validation,
  * remove them might be unable to release its block. They go when a PIN is set.
  */
 MUST_CHECK enum status private_names_each_pin(struct validation *validation,
-    struct draft_name *block, private_names_visitor *visit);
+    struct write_set_name *block, private_names_visitor *visit);
 
 #endif

@@ -22,7 +22,7 @@
 
 /*
  * Check the numbers and blocks whose NAPTR records the request has changed, or
- * whose own route it has removed, after draft_encode_all. The engine
+ * whose own route it has removed, after write_set_encode_all. The engine
  * thread calls this.
  * @return see validation.h.
  */

@@ -98,29 +98,29 @@ request_is_already_present(bool *out, struct arena *arena,
 /* Each test names the rule whose refusal it excludes. */
 
 enum status
-vacancy_find(struct vacancy *out, struct draft *draft, struct draft_name *name)
+vacancy_find(struct vacancy *out, struct write_set *write_set, struct write_set_name *name)
 {
-	const struct name_class *class = draft_class(name);
+	const struct name_class *class = write_set_class(name);
 	struct digits_range digits;
 	struct holder holder;
 
 	*out = (struct vacancy){ .is_vacant = false };
 	if (class->kind != NAME_NUMBER && class->kind != NAME_BLOCK)
 		return OK;
-	enum status status = holder_find(&holder, draft, name, BEFORE);
+	enum status status = holder_find(&holder, write_set, name, BEFORE);
 	if (status == OK)
-		status = lengths_find(&digits, draft, class->tn);
+		status = lengths_find(&digits, write_set, class->tn);
 	if (status != OK)
 		return status;
 	out->holder = holder.ocn;
 	out->is_vacant = class->kind == NAME_NUMBER &&
-	    !draft_has_explicit(name) &&
+	    !write_set_has_explicit(name) &&
 	    /* rest_permit */
 	    !holder.rests &&
 	    /* pool_rule_length; the work of port_apply for extensions */
 	    (digits.most == 0 || digits.most == tn_count(class->tn)) &&
 	    /* delegation_check, dname_rule_check */
-	    !draft->view->is_delegated(draft->view->arg, class->tn);
+	    !write_set->view->is_delegated(write_set->view->arg, class->tn);
 	return OK;
 }
 

@@ -7,7 +7,7 @@
 #define JUDGE_IMPORT_CHECK_H
 
 #include "base/status.h"
-#include "judge/draft.h"
+#include "judge/write_set.h"
 #include "record/request.h"
 #include "record/view.h"
 
@@ -39,7 +39,7 @@ MUST_CHECK enum status request_is_already_present(bool *out,
  *
  * Locks and quotas do not bind the authority. A rule that can refuse such a
  * request must be added here; test_vacancy compares both. Any thread may call
- * these functions, each with a draft of its own.
+ * these functions, each with a write set of its own.
  */
 
 struct vacancy {
@@ -52,12 +52,12 @@ struct vacancy {
 
 /*
  * Find out whether a name is vacant, and who holds it.
- * @param draft without changes; lengths_begin was called for it.
+ * @param write set without changes; lengths_begin was called for it.
  * @param name any public name.
  * @return OK; the error of the view.
  */
-MUST_CHECK enum status vacancy_find(struct vacancy *out, struct draft *draft,
-    struct draft_name *name);
+MUST_CHECK enum status vacancy_find(struct vacancy *out, struct write_set *write_set,
+    struct write_set_name *name);
 
 /* Whether a change adds a valid attribute that has no side effect, at a number
  * or its whois name. */

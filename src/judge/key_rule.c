@@ -12,7 +12,7 @@ key_rule_actor(struct validation *validation)
 {
 	const struct request *request = validation->request;
 	const struct actor *actor = &request->actor;
-	struct draft_name *name;
+	struct write_set_name *name;
 	struct owner owner;
 	struct key_record key;
 
@@ -26,7 +26,7 @@ key_rule_actor(struct validation *validation)
 	if (key_owner(&owner, &actor->key) != OK)
 		return validation_refuse(validation, 0, CAUSE_KEY_UNKNOWN,
 		    "no such key");
-	enum status status = draft_get(&name, &validation->draft,
+	enum status status = write_set_get(&name, &validation->write_set,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
@@ -47,7 +47,7 @@ enum { KEY_NAME_AT = 5 + 5 + 5 };
 
 /* Get the key's private name. NULL if that would be too long. */
 static enum status
-record_of(struct draft_name **out, struct validation *validation,
+record_of(struct write_set_name **out, struct validation *validation,
     struct blob owner)
 {
 	struct blob top = key_top();
@@ -62,15 +62,15 @@ record_of(struct draft_name **out, struct validation *validation,
 	memcpy(to.bytes + top.len, owner.data + KEY_NAME_AT,
 	    owner.len - KEY_NAME_AT);
 	to.len = (uint8_t)(top.len + owner.len - KEY_NAME_AT);
-	return draft_get(out, &validation->draft, owner_blob(&to));
+	return write_set_get(out, &validation->write_set, owner_blob(&to));
 }
 
-/* Read the record as it is in the draft now. */
+/* Read the record as it is in the write set now. */
 static enum status
 read_now(struct key_record *out, struct validation *validation,
-    struct draft_name *name)
+    struct write_set_name *name)
 {
-	const struct draft_rrset *set = draft_find(&validation->draft, name,
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
 	    TYPE_KEY_RECORD);
 
 	if (set == NULL)
@@ -79,7 +79,7 @@ read_now(struct key_record *out, struct validation *validation,
 }
 
 static enum status
-put(struct validation *validation, struct draft_name *name, size_t at,
+put(struct validation *validation, struct write_set_name *name, size_t at,
     struct key_record *key)
 {
 	uint8_t *rdata = arena_alloc(validation->arena, KEY_RDATA_MAX);
@@ -88,12 +88,12 @@ put(struct validation *validation, struct draft_name *name, size_t at,
 
 	require(key->version > 0); /* a revoked key must not come back */
 	name->change = at;
-	draft_clear(&validation->draft, name);
-	return draft_put(&validation->draft, name, &record);
+	write_set_clear(&validation->write_set, name);
+	return write_set_put(&validation->write_set, name, &record);
 }
 
 static enum status
-revoke_key(struct validation *validation, struct draft_name *name, size_t at,
+revoke_key(struct validation *validation, struct write_set_name *name, size_t at,
     struct key_record *key)
 {
 	key->state = KEY_REVOKED;
@@ -118,10 +118,10 @@ name_text(struct validation *validation, struct blob owner)
 /* Find out whether a key was made by `ancestor`, directly or through other
  * keys. No chain is longer than the OCN's list of names. */
 static enum status
-descends(bool *out, struct validation *validation, const struct draft_name *name,
-    const struct draft_name *ancestor)
+descends(bool *out, struct validation *validation, const struct write_set_name *name,
+    const struct write_set_name *ancestor)
 {
-	struct draft_name *creator;
+	struct write_set_name *creator;
 	struct key_record key;
 
 	*out = false;
@@ -129,7 +129,7 @@ descends(bool *out, struct validation *validation, const struct draft_name *name
 		if (key_read(&key, name->before.rrsets) != OK ||
 		    key.creator.len == 0)
 			break;
-		enum status status = draft_get(&creator, &validation->draft,
+		enum status status = write_set_get(&creator, &validation->write_set,
 		    key.creator);
 		if (status != OK)
 			return status;
@@ -140,7 +140,7 @@ descends(bool *out, struct validation *validation, const struct draft_name *name
 }
 
 /* The key that signed the request if it is a carrier's, else NULL. */
-static const struct draft_name *
+static const struct write_set_name *
 carrier_key(const struct validation *validation)
 {
 	return validation->request->actor.role == ROLE_CARRIER ? validation->key :
@@ -154,17 +154,17 @@ list_name(struct validation *validation, size_t at, const char *ocn,
     struct blob key)
 {
 	uint8_t *rdata = arena_alloc(validation->arena, OWNER_MAX + 1);
-	struct draft_name *list;
+	struct write_set_name *list;
 	struct owner owner;
 
 	key_list_owner(&owner, ocn);
-	enum status status = draft_get(&list, &validation->draft,
+	enum status status = write_set_get(&list, &validation->write_set,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
 	const struct record record = { .type = TYPE_KEY_NAME_RECORD,
 		.rdata = { rdata, key_list_encode(rdata, key) } };
-	status = draft_put(&validation->draft, list, &record);
+	status = write_set_put(&validation->write_set, list, &record);
 	if (status != ERR_FULL)
 		return status;
 	return validation_refuse(validation, at, CAUSE_LIMIT,
@@ -187,10 +187,10 @@ ends_in_ocn(struct blob owner, const char *ocn)
 
 /* Revoke a key of the OCN. @param key its present record. */
 static enum status
-change_delete(struct validation *validation, size_t at, struct draft_name *name,
+change_delete(struct validation *validation, size_t at, struct write_set_name *name,
     struct key_record *key)
 {
-	const struct draft_name *actor = carrier_key(validation);
+	const struct write_set_name *actor = carrier_key(validation);
 	bool is_ancestor = false;
 
 	enum status status = actor == NULL ?
@@ -210,9 +210,9 @@ change_delete(struct validation *validation, size_t at, struct draft_name *name,
  * rotating one. */
 static enum status
 permit_rotation(struct validation *validation, size_t at,
-    const struct draft_name *name)
+    const struct write_set_name *name)
 {
-	const struct draft_name *actor = carrier_key(validation);
+	const struct write_set_name *actor = carrier_key(validation);
 	bool is_descendant;
 
 	if (actor == NULL || actor == name)
@@ -230,10 +230,10 @@ permit_rotation(struct validation *validation, size_t at,
  * rotation, which keeps its creator and its limits. A new key inherits the
  * limits of its creator. */
 static enum status
-change_add(struct validation *validation, size_t at, struct draft_name *name,
+change_add(struct validation *validation, size_t at, struct write_set_name *name,
     uint32_t version, const char *ocn)
 {
-	const struct draft_name *actor = carrier_key(validation);
+	const struct write_set_name *actor = carrier_key(validation);
 	struct key_record from = { .may = KEY_MAY_ALL };
 	struct key_record old;
 	struct key_record key;
@@ -264,10 +264,10 @@ change_add(struct validation *validation, size_t at, struct draft_name *name,
 
 /* Limit a key that this request has added. @param key its present record. */
 static enum status
-change_limit(struct validation *validation, size_t at, struct draft_name *name,
+change_limit(struct validation *validation, size_t at, struct write_set_name *name,
     struct key_record *key)
 {
-	const struct draft_name *actor = carrier_key(validation);
+	const struct write_set_name *actor = carrier_key(validation);
 	struct key_record own;
 
 	if (!key_set_limit(key, validation->request->changes[at].rdata) ||
@@ -289,7 +289,7 @@ key_rule_change(struct validation *validation, size_t at)
 	const struct request_rr *rr = &validation->request->changes[at];
 	struct name_class class = name_classify(rr->owner);
 	struct key_record old = { .version = 0 };
-	struct draft_name *name;
+	struct write_set_name *name;
 
 	require(class.kind == NAME_KEY);
 	enum status status = record_of(&name, validation, rr->owner);
@@ -354,16 +354,16 @@ static enum status
 follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
     struct blob owner)
 {
-	struct draft_name *name;
-	struct draft_name *creator_name;
+	struct write_set_name *name;
+	struct write_set_name *creator_name;
 	struct key_record key;
 	struct key_record creator;
 
-	enum status status = draft_get(&name, &validation->draft, owner);
+	enum status status = write_set_get(&name, &validation->write_set, owner);
 	if (status != OK || read_now(&key, validation, name) != OK ||
 	    key.state != KEY_IN_FORCE || key.creator.len == 0)
 		return status;
-	status = draft_get(&creator_name, &validation->draft, key.creator);
+	status = write_set_get(&creator_name, &validation->write_set, key.creator);
 	if (status != OK || read_now(&creator, validation, creator_name) != OK)
 		return status;
 	if (creator.state == KEY_IN_FORCE)
@@ -395,22 +395,22 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
 static enum status
 follow_creators(struct validation *validation, size_t at, const char *ocn)
 {
-	struct draft_name *list;
+	struct write_set_name *list;
 	struct owner owner;
 	size_t n_revoked = 1;
 
 	key_list_owner(&owner, ocn);
-	enum status status = draft_get(&list, &validation->draft,
+	enum status status = write_set_get(&list, &validation->write_set,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	const struct draft_rrset *set = draft_find(&validation->draft, list,
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, list,
 	    TYPE_KEY_NAME_RECORD);
 	while (set != NULL && n_revoked > 0 && status == OK) {
 		n_revoked = 0;
 		if (carrier_key(validation) != NULL)
 			status = validation_charge(validation, at, set->count);
-		for (const struct draft_record *entry = set->records;
+		for (const struct write_set_record *entry = set->records;
 		     entry != NULL && status == OK; entry = entry->next) {
 			struct blob key = key_list_decode(entry->rdata);
 			if (key.len > 0)
@@ -428,7 +428,7 @@ key_rule_cascade(struct validation *validation)
 	struct key_record key;
 
 	/* names that the loop touches are put in front of the list */
-	for (struct draft_name *name = validation->draft.names;
+	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (name->is_written &&
 		    owner_is_at_or_below(name->owner, key_top()) &&
@@ -442,7 +442,7 @@ key_rule_cascade(struct validation *validation)
 
 /* Whether the record takes a step that key_rule.h allows. */
 static bool
-is_step(const struct draft_name *name, const struct key_record *now)
+is_step(const struct write_set_name *name, const struct key_record *now)
 {
 	struct key_record old;
 
@@ -463,7 +463,7 @@ is_step(const struct draft_name *name, const struct key_record *now)
 }
 
 static enum status
-check_record(struct validation *validation, const struct draft_name *name)
+check_record(struct validation *validation, const struct write_set_name *name)
 {
 	struct key_record now;
 
@@ -484,7 +484,7 @@ check_record(struct validation *validation, const struct draft_name *name)
 enum status
 key_rule_records(struct validation *validation)
 {
-	for (const struct draft_name *name = validation->draft.names;
+	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!name->is_written ||
 		    !owner_is_at_or_below(name->owner, key_top()))

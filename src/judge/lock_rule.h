@@ -27,7 +27,7 @@
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_add(struct validation *validation,
-    struct draft_name *name, size_t at, struct blob value);
+    struct write_set_name *name, size_t at, struct blob value);
 
 /* Refuse the request of a frozen carrier. @return see validation.h. */
 MUST_CHECK enum status lock_rule_actor(struct validation *validation);
@@ -43,10 +43,10 @@ bool lock_rule_is_lock(uint16_t type, struct blob rdata);
 MUST_CHECK enum status lock_rule_check(struct validation *validation);
 
 /* Whether a number had lock=port before the request, and does not rest. */
-bool lock_rule_is_port_locked(const struct draft_name *number);
+bool lock_rule_is_port_locked(const struct write_set_name *number);
 
 /* Whether a number has a lock now that it did not have before the request. */
-bool lock_rule_is_added(const struct draft_name *number);
+bool lock_rule_is_added(const struct write_set_name *number);
 
 /* Refuse if the authority has frozen a number or block.
  * @param at index of the change. @return see validation.h. */
@@ -60,6 +60,6 @@ MUST_CHECK enum status lock_rule_frozen(struct validation *validation, size_t at
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_port(struct validation *validation,
-    const struct draft_name *ported, const struct draft_name *name);
+    const struct write_set_name *ported, const struct write_set_name *name);
 
 #endif

@@ -15,7 +15,7 @@
 #define JUDGE_POOL_RULE_H
 
 #include "e164/tn.h"
-#include "judge/draft.h"
+#include "judge/write_set.h"
 #include "judge/validation.h"
 #include "record/attribute.h"
 #include "record/request.h"
@@ -29,20 +29,20 @@
  *
  * The search tries only prefix lengths that some pool has, so it is cheap
  * enough to run for every number. It sees the request's own changes of pools
- * only after draft_encode_all. The engine thread calls this.
+ * only after write_set_encode_all. The engine thread calls this.
  */
 
 /* Set draft->pool_lengths, for the pools that exist and those that the request
  * names. Call it before the other functions. */
-void lengths_begin(struct draft *draft, const struct request *request);
+void lengths_begin(struct write_set *write_set, const struct request *request);
 
 /*
  * Get the name of the pool with this prefix, which may have no records. It is
- * faster than draft_get if the last call for this length had the same prefix.
- * @return as draft_get.
+ * faster than write_set_get if the last call for this length had the same prefix.
+ * @return as write_set_get.
  */
-MUST_CHECK enum status lengths_pool(struct draft_name **out,
-    struct draft *draft, struct tn prefix);
+MUST_CHECK enum status lengths_pool(struct write_set_name **out,
+    struct write_set *write_set, struct tn prefix);
 
 /*
  * Find the digits of numbers that begin with a prefix.
@@ -50,7 +50,7 @@ MUST_CHECK enum status lengths_pool(struct draft_name **out,
  * @return OK; ERR_IO or ERR_DAMAGED if the view failed.
  */
 MUST_CHECK enum status lengths_find(struct digits_range *out,
-    struct draft *draft, struct tn prefix);
+    struct write_set *write_set, struct tn prefix);
 
 /*
  * Find the prefixes of a number that are long enough to be numbers themselves.
@@ -58,7 +58,7 @@ MUST_CHECK enum status lengths_find(struct digits_range *out,
  * has digits=.
  * @return as lengths_find.
  */
-MUST_CHECK enum status lengths_of_numbers(uint32_t *out, struct draft *draft,
+MUST_CHECK enum status lengths_of_numbers(uint32_t *out, struct write_set *write_set,
     struct tn tn);
 
 enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */
@@ -70,7 +70,7 @@ enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */
  * @return see validation.h.
  */
 MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
-    struct draft_name *name);
+    struct write_set_name *name);
 
 /*
  * Check that a number or block may get records, whois data, a PIN or a code: it
@@ -85,7 +85,7 @@ MUST_CHECK enum status pool_rule_length(struct validation *validation, size_t at
  * number with extensions. With digits=10-13 those are the numbers of 10 to 12
  * digits. @return see validation.h. */
 MUST_CHECK enum status pool_rule_has_inside(bool *out,
-    struct validation *validation, struct draft_name *name);
+    struct validation *validation, struct write_set_name *name);
 
 /* Find out for how many days a number or block rests when it is released; 0: it
  * is free at once. @return see validation.h. */

@@ -25,12 +25,12 @@ is_step(enum registrar_state from, enum registrar_state to)
 	return false;
 }
 
-/* Read the record as it is in the draft now, if it is the only one. */
+/* Read the record as it is in the write set now, if it is the only one. */
 static bool
-read_now(struct validation *validation, struct draft_name *name,
+read_now(struct validation *validation, struct write_set_name *name,
     struct registrar_record *out)
 {
-	const struct draft_rrset *set = draft_find(&validation->draft, name,
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
 	    TYPE_REGISTRAR_RECORD);
 
 	return set != NULL && set->count == 1 && name->sets == set &&
@@ -39,7 +39,7 @@ read_now(struct validation *validation, struct draft_name *name,
 }
 
 static enum status
-put(struct validation *validation, struct draft_name *name,
+put(struct validation *validation, struct write_set_name *name,
     struct registrar_record *now)
 {
 	uint8_t *rdata = arena_alloc(validation->arena, REGISTRAR_RDATA_MAX);
@@ -49,12 +49,12 @@ put(struct validation *validation, struct draft_name *name,
 	const struct record record = { .type = TYPE_REGISTRAR_RECORD,
 		.rdata = { rdata, registrar_encode(rdata, now) } };
 	require(now->id > 0);
-	draft_clear(&validation->draft, name);
-	return draft_put(&validation->draft, name, &record);
+	write_set_clear(&validation->write_set, name);
+	return write_set_put(&validation->write_set, name, &record);
 }
 
 static enum status
-refuse(struct validation *validation, const struct draft_name *name,
+refuse(struct validation *validation, const struct write_set_name *name,
     const char *why)
 {
 	return validation_refuse(validation, name->change, CAUSE_MEMBERSHIP, "%s",
@@ -110,7 +110,7 @@ step_fault(const struct registrar_table *table,
 
 /* Check a step of a group that exists already. */
 static enum status
-check_step(struct validation *validation, const struct draft_name *name,
+check_step(struct validation *validation, const struct write_set_name *name,
     const struct registrar_record *now)
 {
 	const struct registrar_table *table = validation->env->registrars;
@@ -128,10 +128,10 @@ check_step(struct validation *validation, const struct draft_name *name,
 enum status
 registrar_rule_apply(struct validation *validation)
 {
-	struct draft_name *changed = NULL;
+	struct write_set_name *changed = NULL;
 	struct registrar_record now;
 
-	for (struct draft_name *name = validation->draft.names; name != NULL;
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
 	     name = name->next) {
 		if (!name->is_written ||
 		    !owner_is_at_or_below(name->owner, registrar_top()))

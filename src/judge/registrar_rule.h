@@ -17,7 +17,7 @@
 
 /*
  * Check the registrar record that the request changes, and write the slot and
- * its time into it. Call it before the draft is encoded.
+ * its time into it. Call it before the write set is encoded.
  * @return see validation.h.
  */
 MUST_CHECK enum status registrar_rule_apply(struct validation *validation);

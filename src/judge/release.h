@@ -21,7 +21,7 @@
  * @return see validation.h.
  */
 MUST_CHECK enum status release_rule_check(struct validation *validation,
-    struct draft_name *name, const struct holder *holder);
+    struct write_set_name *name, const struct holder *holder);
 
 /*
  * Release a number or block: `status=released`. It rests, with its records, PIN
@@ -39,17 +39,17 @@ MUST_CHECK enum status release_rule_check(struct validation *validation,
  * @return see validation.h.
  */
 MUST_CHECK enum status release_apply(struct validation *validation,
-    struct draft_name *name);
+    struct write_set_name *name);
 
 /* Take a released name back: `status=restored`. Its last holder and the
  * authority may do so while it rests. @return see validation.h. */
 MUST_CHECK enum status release_restore(struct validation *validation,
-    struct draft_name *name);
+    struct write_set_name *name);
 
 /* Let a name rest until a day: the authority imports `resting=DATE` from the
  * zone of another registry. @return see validation.h. */
 MUST_CHECK enum status release_import_rest(struct validation *validation,
-    struct draft_name *name, struct blob date);
+    struct write_set_name *name, struct blob date);
 
 /*
  * End a rest: a delete of `resting=DATE`. All data of the name go. Does nothing
@@ -59,7 +59,7 @@ MUST_CHECK enum status release_import_rest(struct validation *validation,
  * @return see validation.h.
  */
 MUST_CHECK enum status release_end_rest(struct validation *validation,
-    struct draft_name *name, size_t at, struct blob date);
+    struct write_set_name *name, size_t at, struct blob date);
 
 /*
  * Call visit for each name that belongs to `name`, as above, and has or had
@@ -67,7 +67,7 @@ MUST_CHECK enum status release_end_rest(struct validation *validation,
  * @return see validation.h.
  */
 MUST_CHECK enum status release_each_below(struct validation *validation,
-    struct draft_name *name,
-    void (*visit)(struct validation *validation, struct draft_name *below));
+    struct write_set_name *name,
+    void (*visit)(struct validation *validation, struct write_set_name *below));
 
 #endif

@@ -12,8 +12,8 @@
 enum { MARK_TTL = 300 }; /* of resting=, seconds */
 
 enum status
-rest_records(struct draft_name **out, struct validation *validation,
-    const struct draft_name *name, struct blob date)
+rest_records(struct write_set_name **out, struct validation *validation,
+    const struct write_set_name *name, struct blob date)
 {
 	struct owner owner;
 
@@ -22,16 +22,16 @@ rest_records(struct draft_name **out, struct validation *validation,
 		    CAUSE_RESTING, name->owner,
 		    "its resting= is no day; the authority can delete that");
 	rest_owner(&owner, name->owner, date);
-	return draft_get(out, &validation->draft, owner_blob(&owner));
+	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
 /* Add an attribute. There is room: the name had none, or records that a client
  * could add to. */
 static enum status
-put_attribute(struct validation *validation, struct draft_name *name,
+put_attribute(struct validation *validation, struct write_set_name *name,
     enum attribute_id id, struct blob value)
 {
-	const struct draft_rrset *set = draft_find(&validation->draft, name,
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
 	    TYPE_TXT);
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	size_t len = attribute_write(rdata, id, value);
@@ -39,7 +39,7 @@ put_attribute(struct validation *validation, struct draft_name *name,
 		.ttl = set == NULL ? MARK_TTL : set->ttl,
 		.rdata = { arena_copy(validation->arena, rdata, len), len } };
 
-	enum status status = draft_put(&validation->draft, name, &record);
+	enum status status = write_set_put(&validation->write_set, name, &record);
 	if (status != ERR_FULL)
 		return status;
 	return validation_refuse_name(validation, name->change, CAUSE_LIMIT,
@@ -47,10 +47,10 @@ put_attribute(struct validation *validation, struct draft_name *name,
 }
 
 enum status
-rest_begin(struct validation *validation, struct draft_name *name,
+rest_begin(struct validation *validation, struct write_set_name *name,
     struct blob ocn, struct blob date)
 {
-	struct draft_name *kept;
+	struct write_set_name *kept;
 	struct blob value;
 
 	/* only a registrar that lies writes resting= beside a holder */
@@ -62,8 +62,8 @@ rest_begin(struct validation *validation, struct draft_name *name,
 	enum status status = rest_records(&kept, validation, name, date);
 	if (status != OK)
 		return status;
-	draft_decode(&validation->draft, name);
-	draft_decode(&validation->draft, kept);
+	write_set_decode(&validation->write_set, name);
+	write_set_decode(&validation->write_set, kept);
 	kept->sets = name->sets;
 	kept->is_written = true;
 	name->sets = NULL;
@@ -80,19 +80,19 @@ rest_begin(struct validation *validation, struct draft_name *name,
 
 /* Let rules see the records as older than this request. */
 static void
-mark_old(struct draft_name *name)
+mark_old(struct write_set_name *name)
 {
 	struct blob date;
 
-	for (struct draft_rrset *set = name->sets, *next; set != NULL;
+	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
 	     set = next) {
 		next = set->next; /* set goes with its last record */
-		for (struct draft_record **at = &set->records; *at != NULL;) {
+		for (struct write_set_record **at = &set->records; *at != NULL;) {
 			(*at)->is_added = false;
 			if (set->type == TYPE_TXT &&
 			    attribute_is((*at)->rdata, ATTRIBUTE_RESTING,
 				&date))
-				draft_unlink(name, set, at);
+				write_set_unlink(name, set, at);
 			else
 				at = &(*at)->next;
 		}
@@ -100,9 +100,9 @@ mark_old(struct draft_name *name)
 }
 
 enum status
-rest_lift(struct validation *validation, struct draft_name *name)
+rest_lift(struct validation *validation, struct write_set_name *name)
 {
-	struct draft_name *kept;
+	struct write_set_name *kept;
 	struct blob date;
 
 	bool rests = attribute_now(name, ATTRIBUTE_RESTING, &date);
@@ -110,8 +110,8 @@ rest_lift(struct validation *validation, struct draft_name *name)
 	enum status status = rest_records(&kept, validation, name, date);
 	if (status != OK)
 		return status;
-	draft_decode(&validation->draft, name);
-	draft_decode(&validation->draft, kept);
+	write_set_decode(&validation->write_set, name);
+	write_set_decode(&validation->write_set, kept);
 	name->sets = kept->sets;
 	name->is_written = true;
 	name->rested = kept->before.rrsets;
@@ -123,9 +123,9 @@ rest_lift(struct validation *validation, struct draft_name *name)
 
 enum status
 rest_find_last(struct holder *holder, struct validation *validation,
-    struct draft_name *name)
+    struct write_set_name *name)
 {
-	struct draft_name *kept;
+	struct write_set_name *kept;
 	struct blob date;
 
 	if (!holder->rests || !holder->is_own ||
@@ -138,19 +138,19 @@ rest_find_last(struct holder *holder, struct validation *validation,
 }
 
 enum status
-rest_drop(struct validation *validation, struct draft_name *name)
+rest_drop(struct validation *validation, struct write_set_name *name)
 {
-	struct draft_name *kept;
+	struct write_set_name *kept;
 	struct blob date;
 
 	if (!attribute_now(name, ATTRIBUTE_RESTING, &date))
 		return OK;
-	draft_clear(&validation->draft, name);
+	write_set_clear(&validation->write_set, name);
 	if (date.len != DATE_LEN)
 		return OK; /* nothing was kept */
 	enum status status = rest_records(&kept, validation, name, date);
 	if (status == OK)
-		draft_clear(&validation->draft, kept);
+		write_set_clear(&validation->write_set, kept);
 	return status;
 }
 
@@ -162,7 +162,7 @@ rest_refuse(struct validation *validation, size_t at, struct blob owner)
 	struct blob date;
 
 	if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
-	    holder_find_at(&holder, &validation->draft, owner, NOW) != OK ||
+	    holder_find_at(&holder, &validation->write_set, owner, NOW) != OK ||
 	    !holder.rests ||
 	    !attribute_now(holder.by, ATTRIBUTE_RESTING, &date))
 		return validation_refuse_name(validation, at, CAUSE_RESTING,
@@ -175,14 +175,14 @@ rest_refuse(struct validation *validation, size_t at, struct blob owner)
 }
 
 enum status
-rest_permit(struct validation *validation, struct draft_name *name, bool is_ocn)
+rest_permit(struct validation *validation, struct write_set_name *name, bool is_ocn)
 {
 	struct holder holder;
 
 	/* only ocn= gives a name in a resting block a holder */
 	if (!is_ocn && !attribute_now(name, ATTRIBUTE_RESTING, &holder.ocn))
 		return OK;
-	enum status status = holder_find(&holder, &validation->draft, name, NOW);
+	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
 	if (status != OK || !holder.rests)
 		return status;
 	bool may_take = is_ocn &&

@@ -20,7 +20,7 @@
  * @return see validation.h.
  */
 MUST_CHECK enum status rest_begin(struct validation *validation,
-    struct draft_name *name, struct blob ocn, struct blob date);
+    struct write_set_name *name, struct blob ocn, struct blob date);
 
 /*
  * Put the records back to a name that rests. Rules see them from then on as if
@@ -28,7 +28,7 @@ MUST_CHECK enum status rest_begin(struct validation *validation,
  * @return see validation.h.
  */
 MUST_CHECK enum status rest_lift(struct validation *validation,
-    struct draft_name *name);
+    struct write_set_name *name);
 
 /*
  * Find who held a name last.
@@ -37,7 +37,7 @@ MUST_CHECK enum status rest_lift(struct validation *validation,
  * @return see validation.h.
  */
 MUST_CHECK enum status rest_find_last(struct holder *holder,
-    struct validation *validation, struct draft_name *name);
+    struct validation *validation, struct write_set_name *name);
 
 /*
  * Before a change of records at a number or block: check that the name does not
@@ -47,21 +47,21 @@ MUST_CHECK enum status rest_find_last(struct holder *holder,
  * @return see validation.h.
  */
 MUST_CHECK enum status rest_permit(struct validation *validation,
-    struct draft_name *name, bool is_ocn);
+    struct write_set_name *name, bool is_ocn);
 
 /*
  * Get the private name that has the records of a name while it rests.
  * @param date value of its resting=.
  * @return see validation.h.
  */
-MUST_CHECK enum status rest_records(struct draft_name **out,
-    struct validation *validation, const struct draft_name *name,
+MUST_CHECK enum status rest_records(struct write_set_name **out,
+    struct validation *validation, const struct write_set_name *name,
     struct blob date);
 
 /* Remove what is kept of a name that rests, and the mark. @return see
  * validation.h. */
 MUST_CHECK enum status rest_drop(struct validation *validation,
-    struct draft_name *name);
+    struct write_set_name *name);
 
 /* Refuse a change because the name, or a block around it, rests. */
 MUST_CHECK enum status rest_refuse(struct validation *validation, size_t at,

@@ -76,7 +76,7 @@ check_time(struct validation *validation)
 static enum status
 read_pools(struct validation *validation)
 {
-	lengths_begin(&validation->draft, validation->request);
+	lengths_begin(&validation->write_set, validation->request);
 	return OK;
 }
 
@@ -108,7 +108,7 @@ _Static_assert(CHANGESET_HEADER_MAX + 2 * NODE_LEN_MAX < CHANGESET_MAX,
 /* Refuse an RRset that grows beyond what a message holds: nobody could ask for
  * it, and BIND as a secondary would stop. */
 static enum status
-check_rrsets(struct validation *validation, const struct draft_name *name)
+check_rrsets(struct validation *validation, const struct write_set_name *name)
 {
 	struct rrset now;
 
@@ -125,18 +125,18 @@ check_rrsets(struct validation *validation, const struct draft_name *name)
 	return OK;
 }
 
-/* Encode the names of the draft, and sort them: no later step changes a name,
+/* Encode the names of the write set, and sort them: no later step changes a name,
  * and events and changes are in owner order. A name above NODE_LEN_MAX could
  * not be deleted in one slot, nor copied to a registrar that joins. */
 static enum status
 encode_names(struct validation *validation)
 {
-	enum status status = draft_encode_all(&validation->draft);
+	enum status status = write_set_encode_all(&validation->write_set);
 
 	if (status != OK)
 		return status;
-	validation->draft.names = draft_sort(validation->draft.names);
-	for (const struct draft_name *name = validation->draft.names;
+	validation->write_set.names = write_set_sort(validation->write_set.names);
+	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (name->now.rrsets.len > NODE_LEN_MAX)
 			return validation_refuse_name(validation, name->change,
@@ -155,7 +155,7 @@ encode_names(struct validation *validation)
 /* --- the part of the changeset */
 
 static bool
-is_changed(const struct draft_name *name)
+is_changed(const struct write_set_name *name)
 {
 	return !blob_equal(name->before.rrsets, name->now.rrsets);
 }
@@ -164,7 +164,7 @@ is_changed(const struct draft_name *name)
 static enum status
 check_soundness(struct validation *validation)
 {
-	for (const struct draft_name *name = validation->draft.names;
+	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!is_changed(name))
 			continue;
@@ -178,7 +178,7 @@ check_soundness(struct validation *validation)
 }
 
 static struct name_change
-change_of(struct validation *validation, const struct draft_name *name)
+change_of(struct validation *validation, const struct write_set_name *name)
 {
 	struct name_change change = {
 		.owner = name->owner,
@@ -200,17 +200,17 @@ change_of(struct validation *validation, const struct draft_name *name)
 static enum status
 part_fill(struct validation *validation)
 {
-	const struct draft_name *first = validation->draft.names;
+	const struct write_set_name *first = validation->write_set.names;
 	struct outcome *out = validation->out;
 	size_t n = 0;
 
-	for (const struct draft_name *name = first; name != NULL;
+	for (const struct write_set_name *name = first; name != NULL;
 	     name = name->next)
 		n += is_changed(name);
 	struct name_change *changes = arena_alloc(validation->arena,
 	    n * sizeof *changes);
 	size_t i = 0;
-	for (const struct draft_name *name = first; name != NULL;
+	for (const struct write_set_name *name = first; name != NULL;
 	     name = name->next) {
 		if (!is_changed(name))
 			continue;
@@ -355,7 +355,7 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 		    .actor = request->actor,
 		    .receipt = { .id = request->id,
 			.time_signed_s = request->time_signed_s } } };
-	draft_init(&validation.draft, arena, env->view,
+	write_set_init(&validation.write_set, arena, env->view,
 	    request->n_changes + request->n_prereqs);
 	enum status status = validate(&validation);
 	if (status == ERR_REFUSED) {
@@ -368,7 +368,7 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	}
 	ensure(!out->is_dry || out->part.n_changes == 0);
 	out->work = request->n_prereqs + request->n_changes +
-	    validation.draft.n_names + validation.work;
+	    validation.write_set.n_names + validation.work;
 	out->part.receipt.rcode = out->rcode;
 	out->part.receipt.cause = (uint16_t)out->cause;
 	return status;

@@ -4,8 +4,8 @@
  * registrar. The leader calls it for each request of a slot, on the engine
  * thread.
  *
- * It works on a draft (draft.h): the names that the request touches, each
- * loaded once from the state. What differs in the draft at the end is the
+ * It works on a write set (write_set.h): the names that the request touches, each
+ * loaded once from the state. What differs in the write set at the end is the
  * request's part of the changeset. These steps run in this order, and the
  * first that refuses is the last. A request is done as a whole or not at all.
  *

@@ -9,7 +9,7 @@
 #include <string.h>
 
 static enum status
-check_renewal(struct validation *validation, const struct draft_name *name)
+check_renewal(struct validation *validation, const struct write_set_name *name)
 {
 	const struct registrar_table *members = validation->env->registrars;
 	struct secrets_record now;
@@ -21,10 +21,10 @@ check_renewal(struct validation *validation, const struct draft_name *name)
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
-/* Look at the record in the view: secrets_owner must not join a sorted draft.
+/* Look at the record in the view: secrets_owner must not join a sorted write set.
  */
 static enum status
-check_sealed(struct validation *validation, const struct draft_name *name,
+check_sealed(struct validation *validation, const struct write_set_name *name,
     struct blob sealed)
 {
 	const struct view *view = validation->env->view;
@@ -46,7 +46,7 @@ check_sealed(struct validation *validation, const struct draft_name *name,
 }
 
 static enum status
-check_tsig_key(struct validation *validation, const struct draft_name *name)
+check_tsig_key(struct validation *validation, const struct write_set_name *name)
 {
 	struct key_record old;
 	struct key_record now;
@@ -60,7 +60,7 @@ check_tsig_key(struct validation *validation, const struct draft_name *name)
 }
 
 static enum status
-check_dnssec_keys(struct validation *validation, const struct draft_name *name)
+check_dnssec_keys(struct validation *validation, const struct write_set_name *name)
 {
 	enum status status = OK;
 	struct signing old;
@@ -88,7 +88,7 @@ secrets_rule_check(struct validation *validation)
 {
 	enum status status = OK;
 
-	for (const struct draft_name *name = validation->draft.names;
+	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (!name->is_written)
 			continue;

@@ -9,7 +9,7 @@
 
 #include "judge/validation.h"
 
-/* Check a renewal and all newly sealed keys, after the draft is encoded.
+/* Check a renewal and all newly sealed keys, after the write set is encoded.
  * @return see validation.h. */
 MUST_CHECK enum status secrets_rule_check(struct validation *validation);
 

@@ -10,27 +10,27 @@
 
 /* --- reading and writing the counts */
 
-/* The records of a name as the draft has them now. */
+/* The records of a name as the write set has them now. */
 static enum status
 records_now(struct blob *out, struct validation *validation,
-    struct draft_name *name)
+    struct write_set_name *name)
 {
 	struct node node;
 
-	draft_decode(&validation->draft, name);
-	enum status status = draft_encode(&node, &validation->draft, name);
+	write_set_decode(&validation->write_set, name);
+	enum status status = write_set_encode(&node, &validation->write_set, name);
 	*out = node.rrsets;
 	return status;
 }
 
 /* The name that has the OCN's counts at all numbers. */
 static enum status
-guesses_name(struct draft_name **out, struct validation *validation)
+guesses_name(struct write_set_name **out, struct validation *validation)
 {
 	struct owner owner;
 
 	guesses_owner(&owner, validation->request->actor.ocn);
-	return draft_get(out, &validation->draft, owner_blob(&owner));
+	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
 /* The OCN's limit of wrong PINs a day. */
@@ -38,7 +38,7 @@ static unsigned
 limit_of(struct validation *validation)
 {
 	const struct owner owner = ocn_owner(validation_ocn(validation));
-	const struct draft_name *carrier = draft_peek(&validation->draft,
+	const struct write_set_name *carrier = write_set_peek(&validation->write_set,
 	    owner_blob(&owner));
 
 	/* lock_rule_actor has read that name if the actor is a carrier */
@@ -47,23 +47,23 @@ limit_of(struct validation *validation)
 }
 
 static enum status
-put(struct validation *validation, struct draft_name *name, uint16_t type,
+put(struct validation *validation, struct write_set_name *name, uint16_t type,
     const uint8_t *rdata, size_t len)
 {
 	const struct record record = { .type = type,
 		.rdata = { arena_copy(validation->arena, rdata, len), len } };
 
-	return draft_put(&validation->draft, name, &record);
+	return write_set_put(&validation->write_set, name, &record);
 }
 
 /* The link to the record of the OCN whose last wrong PIN is oldest. */
-static struct draft_record **
-oldest_tries(struct draft_rrset *set)
+static struct write_set_record **
+oldest_tries(struct write_set_rrset *set)
 {
-	struct draft_record **oldest = &set->records;
+	struct write_set_record **oldest = &set->records;
 	uint64_t oldest_ms = UINT64_MAX;
 
-	for (struct draft_record **at = &set->records; *at != NULL;
+	for (struct write_set_record **at = &set->records; *at != NULL;
 	     at = &(*at)->next) {
 		struct tries_record tries;
 		if (tries_decode(&tries, (*at)->rdata) != OK)
@@ -79,46 +79,46 @@ oldest_tries(struct draft_rrset *set)
 /* Replace the OCN's count at a number, and drop those that are too old to
  * matter. A count of 0 is removed. */
 static enum status
-put_tries(struct validation *validation, struct draft_name *name,
+put_tries(struct validation *validation, struct write_set_name *name,
     const struct tries_record *record)
 {
 	uint8_t rdata[TRIES_RDATA_LEN];
-	struct draft *draft = &validation->draft;
-	struct draft_rrset *set = draft_find(draft, name, TYPE_TRIES_RECORD);
+	struct write_set *write_set = &validation->write_set;
+	struct write_set_rrset *set = write_set_find(write_set, name, TYPE_TRIES_RECORD);
 
-	for (struct draft_record **at = set == NULL ? NULL : &set->records;
+	for (struct write_set_record **at = set == NULL ? NULL : &set->records;
 	     at != NULL && *at != NULL;) {
 		struct tries_record old;
 		if (tries_decode(&old, (*at)->rdata) != OK ||
 		    strcmp(old.ocn, record->ocn) == 0 ||
 		    tries_is_old(&old, validation->env->now_ms))
-			draft_unlink(name, set, at);
+			write_set_unlink(name, set, at);
 		else
 			at = &(*at)->next;
 	}
 	if (record->wrong == 0)
 		return OK;
-	set = draft_find(draft, name, TYPE_TRIES_RECORD);
+	set = write_set_find(write_set, name, TYPE_TRIES_RECORD);
 	if (set != NULL && set->count >= RRSET_RECORDS_MAX)
-		draft_unlink(name, set, oldest_tries(set));
+		write_set_unlink(name, set, oldest_tries(set));
 	tries_encode(rdata, record);
 	return put(validation, name, TYPE_TRIES_RECORD, rdata, sizeof rdata);
 }
 
 static enum status
-put_guesses(struct validation *validation, struct draft_name *name,
+put_guesses(struct validation *validation, struct write_set_name *name,
     const struct guesses_record *record)
 {
 	uint8_t rdata[GUESSES_RDATA_LEN];
 
-	draft_clear(&validation->draft, name);
+	write_set_clear(&validation->write_set, name);
 	guesses_encode(rdata, record);
 	return put(validation, name, TYPE_GUESSES_RECORD, rdata, sizeof rdata);
 }
 
 /* Keep the counts at a name even if the request is refused. */
 static enum status
-keep(struct validation *validation, struct draft_name *name)
+keep(struct validation *validation, struct write_set_name *name)
 {
 	struct kept_tries **at = &validation->kept_tries;
 
@@ -132,7 +132,7 @@ keep(struct validation *validation, struct draft_name *name)
 		new->next = *at;
 		*at = new;
 	}
-	return draft_encode(&(*at)->node, &validation->draft, name);
+	return write_set_encode(&(*at)->node, &validation->write_set, name);
 }
 
 /* --- pauses */
@@ -157,7 +157,7 @@ wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
 {
 	const char *ocn = validation->request->actor.ocn;
 	struct guesses_record record;
-	struct draft_name *name;
+	struct write_set_name *name;
 	struct blob records;
 
 	enum status status = guesses_name(&name, validation);
@@ -178,7 +178,7 @@ wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
 
 enum status
 tries_rule_wait(struct validation *validation, const struct pin_verdict *verdict,
-    struct draft_name *tries)
+    struct write_set_name *tries)
 {
 	struct tries_record record;
 	struct blob records;
@@ -207,14 +207,14 @@ tries_rule_had_to_wait(bool *out, struct validation *validation,
 	uint64_t now_ms = validation->env->now_ms;
 	struct guesses_record guesses;
 	struct tries_record tries;
-	struct draft_name *name;
+	struct write_set_name *name;
 	struct owner owner;
 
 	*out = false;
 	if (validation->request->actor.role != ROLE_CARRIER)
 		return OK;
 	tries_owner(&owner, number);
-	enum status status = draft_get(&name, &validation->draft,
+	enum status status = write_set_get(&name, &validation->write_set,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
@@ -234,7 +234,7 @@ tries_rule_had_to_wait(bool *out, struct validation *validation,
 /* --- counting */
 
 enum status
-tries_rule_right(struct validation *validation, struct draft_name *tries)
+tries_rule_right(struct validation *validation, struct write_set_name *tries)
 {
 	struct tries_record none = { .wrong = 0 };
 
@@ -248,7 +248,7 @@ count_guess(struct validation *validation)
 {
 	struct outcome *out = validation->out;
 	struct guesses_record record;
-	struct draft_name *name;
+	struct write_set_name *name;
 	struct blob records;
 
 	enum status status = guesses_name(&name, validation);
@@ -267,7 +267,7 @@ count_guess(struct validation *validation)
 
 enum status
 tries_rule_wrong(struct validation *validation, const struct pin_verdict *verdict,
-    struct draft_name *tries)
+    struct write_set_name *tries)
 {
 	struct tries_record record;
 	struct blob records;
@@ -293,7 +293,7 @@ tries_rule_wrong(struct validation *validation, const struct pin_verdict *verdic
 
 enum status
 tries_rule_outside(struct validation *validation,
-    const struct pin_verdict *verdict, struct draft_name *tries)
+    const struct pin_verdict *verdict, struct write_set_name *tries)
 {
 	uint64_t now_ms = validation->env->now_ms;
 	struct tries_record record;
@@ -323,12 +323,12 @@ tries_rule_port(struct validation *validation, struct blob number)
 	uint64_t now_ms = validation->env->now_ms;
 	struct guesses_record guesses;
 	struct tries_record tries;
-	struct draft_name *name;
+	struct write_set_name *name;
 	struct owner owner;
 	struct blob records;
 
 	tries_owner(&owner, number);
-	enum status status = draft_get(&name, &validation->draft,
+	enum status status = write_set_get(&name, &validation->write_set,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;

@@ -22,24 +22,24 @@
  * @return see validation.h.
  */
 MUST_CHECK enum status tries_rule_wait(struct validation *validation,
-    const struct pin_verdict *verdict, struct draft_name *tries);
+    const struct pin_verdict *verdict, struct write_set_name *tries);
 
 /* The PIN or port code is right: forget the OCN's wrong ones at this number.
  * @return see validation.h. */
 MUST_CHECK enum status tries_rule_right(struct validation *validation,
-    struct draft_name *tries);
+    struct write_set_name *tries);
 
 /* It is wrong: count that.
  * @return ERR_REFUSED; see validation.h. */
 MUST_CHECK enum status tries_rule_wrong(struct validation *validation,
-    const struct pin_verdict *verdict, struct draft_name *tries);
+    const struct pin_verdict *verdict, struct write_set_name *tries);
 
 /* Clients without a key gave wrong PINs, one for each verdict of the request.
  * The holder hears of it once an hour. Nobody has to wait here: the doors count
  * for each client (doors/user_queue.h).
  * @return ERR_REFUSED; see validation.h. */
 MUST_CHECK enum status tries_rule_outside(struct validation *validation,
-    const struct pin_verdict *verdict, struct draft_name *tries);
+    const struct pin_verdict *verdict, struct write_set_name *tries);
 
 /* The OCN ports a number with its PIN: see guesses_refund. A right PIN alone is
  * not enough: if its request were refused, the count at the number would stay,

@@ -31,7 +31,7 @@ enum {
  * PIN and its rest, or not at all. */
 struct undone {
 	struct undone *next;
-	struct draft_name *name;
+	struct write_set_name *name;
 	struct undone *subject; /* its number or block; may be this one */
 	struct node node;       /* the records at the point reached so far */
 	bool is_replaced;       /* these records have changed since the slot */
@@ -147,7 +147,7 @@ is_explicit(const struct name_change *change)
 static enum status
 find_holder(struct holder *out, struct undo *undo, struct blob subject)
 {
-	enum status status = holder_find_at(out, &undo->validation->draft,
+	enum status status = holder_find_at(out, &undo->validation->write_set,
 	    subject, BEFORE);
 
 	if (status == OK && out->ocn.len == 0 &&
@@ -187,7 +187,7 @@ find_last(struct undo *undo, struct blob top)
 	if (validation_overrules(undo->validation))
 		undo->is_indexed = false;
 	/* the time of the search would tell how long ago the change is */
-	enum status status = holder_find_at(&holder, &undo->validation->draft,
+	enum status status = holder_find_at(&holder, &undo->validation->write_set,
 	    top, BEFORE);
 	if (status != OK)
 		return status;
@@ -251,9 +251,9 @@ static enum status
 take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 {
 	struct validation *validation = undo->validation;
-	struct draft_name *name;
+	struct write_set_name *name;
 
-	enum status status = draft_get(&name, &validation->draft, owner);
+	enum status status = write_set_get(&name, &validation->write_set, owner);
 	if (status != OK)
 		return status;
 	*out = name->undone;
@@ -323,7 +323,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 static struct undone *
 find_subject(const struct undo *undo, struct blob subject)
 {
-	const struct draft_name *name = draft_peek(&undo->validation->draft,
+	const struct write_set_name *name = write_set_peek(&undo->validation->write_set,
 	    subject);
 
 	return name == NULL ? NULL : name->undone;
@@ -410,7 +410,7 @@ note_proofs(struct undo *undo, const struct part *part)
 static bool
 differs(const struct undone *undone)
 {
-	const struct draft_name *name = undone->name;
+	const struct write_set_name *name = undone->name;
 
 	return !blob_equal(own_records(name->owner, undone->node.rrsets),
 	    own_records(name->owner, name->before.rrsets));
@@ -486,10 +486,10 @@ find_earlier_records(struct undo *undo)
 static enum status
 check_holder(struct validation *validation, const struct undone *subject)
 {
-	struct draft_name *name = subject->name;
+	struct write_set_name *name = subject->name;
 	struct holder holder;
 
-	enum status status = holder_find(&holder, &validation->draft, name,
+	enum status status = holder_find(&holder, &validation->write_set, name,
 	    BEFORE);
 	if (status == OK)
 		status = rest_find_last(&holder, validation, name);
@@ -514,7 +514,7 @@ static enum status
 decide(struct undo *undo, struct undone *subject)
 {
 	struct validation *validation = undo->validation;
-	struct draft_name *name = subject->name;
+	struct write_set_name *name = subject->name;
 	struct holder around;
 	struct blob ocn;
 
@@ -539,7 +539,7 @@ decide(struct undo *undo, struct undone *subject)
 		return validation_refuse_name(validation, name->change,
 		    CAUSE_UNDO, name->owner, "it has changed since slot %llu",
 		    (unsigned long long)undo->slot);
-	enum status status = holder_find_around(&around, &validation->draft,
+	enum status status = holder_find_around(&around, &validation->write_set,
 	    name, BEFORE);
 	if (status != OK)
 		return status;
@@ -571,7 +571,7 @@ is_pin_known(const struct undone *subject)
 static enum status
 write_name(struct undo *undo, struct undone *undone)
 {
-	struct draft *draft = &undo->validation->draft;
+	struct write_set *write_set = &undo->validation->write_set;
 	struct blob rest = own_records(undone->name->owner,
 	    undone->node.rrsets);
 	struct rrset rrset;
@@ -579,7 +579,7 @@ write_name(struct undo *undo, struct undone *undone)
 
 	if (undone->subject->fate != REVERTED || !differs(undone))
 		return OK;
-	draft_clear(draft, undone->name);
+	write_set_clear(write_set, undone->name);
 	while (rrset_next(&rest, &rrset)) {
 		/* a later slot may have replaced it because it was stolen */
 		if (rrset.type == TYPE_PIN_RECORD &&
@@ -589,7 +589,7 @@ write_name(struct undo *undo, struct undone *undone)
 			const struct record record = { .type = rrset.type,
 				.ttl = rrset.ttl,
 				.rdata = rdata };
-			enum status status = draft_put(draft, undone->name,
+			enum status status = write_set_put(write_set, undone->name,
 			    &record);
 			ensure(status == OK); /* they were there before */
 		}
@@ -603,17 +603,17 @@ static enum status
 void_secrets(struct undo *undo, struct undone *subject)
 {
 	struct validation *validation = undo->validation;
-	struct draft_name *name = subject->name;
+	struct write_set_name *name = subject->name;
 	struct holder before;
 	struct holder now;
 	bool has_inside = false;
 
 	if (subject->fate != REVERTED)
 		return OK;
-	enum status status = holder_find(&before, &validation->draft, name,
+	enum status status = holder_find(&before, &validation->write_set, name,
 	    BEFORE);
 	if (status == OK)
-		status = holder_find(&now, &validation->draft, name, NOW);
+		status = holder_find(&now, &validation->write_set, name, NOW);
 	if (status == OK)
 		status = rest_find_last(&now, validation, name);
 	if (status != OK || before.ocn.len == 0 || holder_same(&before, &now) ||
@@ -633,7 +633,7 @@ static enum status
 release(struct undo *undo, struct undone *subject)
 {
 	struct validation *validation = undo->validation;
-	struct draft_name *name = subject->name;
+	struct write_set_name *name = subject->name;
 	struct blob date;
 
 	if (subject->fate != RELEASED)

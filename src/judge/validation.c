@@ -126,7 +126,7 @@ bool
 validation_acts_for(struct validation *validation, struct blob ocn)
 {
 	struct blob own = validation_ocn(validation);
-	struct draft_name *carrier;
+	struct write_set_name *carrier;
 	struct blob successor;
 
 	if (own.len == 0 || !ocn_is_valid(ocn))
@@ -134,11 +134,11 @@ validation_acts_for(struct validation *validation, struct blob ocn)
 	if (blob_equal(own, ocn))
 		return true;
 	const struct owner owner = ocn_owner(ocn);
-	if (draft_get(&carrier, &validation->draft, owner_blob(&owner)) != OK ||
+	if (write_set_get(&carrier, &validation->write_set, owner_blob(&owner)) != OK ||
 	    !attribute_before(carrier, ATTRIBUTE_SUCCESSOR, &successor) ||
 	    !blob_equal(successor, own))
 		return false;
-	validation->predecessor = draft_class(carrier)->ocn;
+	validation->predecessor = write_set_class(carrier)->ocn;
 	return true;
 }
 

@@ -1,6 +1,6 @@
 /*
  * One request while it is judged: what the files of the judge share. It holds
- * the request, the draft of the state after it (draft.h), and the outcome, into
+ * the request, the write set of the state after it (write_set.h), and the outcome, into
  * which refusals and warnings go. Only files of the judge include this header.
  *
  * The functions of the judge return OK, ERR_REFUSED (validation_refuse has
@@ -11,7 +11,7 @@
 #define JUDGE_VALIDATION_H
 
 #include "base/check.h"
-#include "judge/draft.h"
+#include "judge/write_set.h"
 #include "judge/rules.h"
 #include "record/event.h"
 #include "registry/key.h"
@@ -31,7 +31,7 @@ enum {
 struct pin_change {
 	struct pin_change *next;
 	struct blob number; /* owner N */
-	struct draft_name *pin;
+	struct write_set_name *pin;
 	uint16_t type; /* TYPE_PIN_RECORD or TYPE_CODE_RECORD */
 	size_t at;     /* index of the change */
 };
@@ -40,7 +40,7 @@ struct pin_change {
  * refused: otherwise guessing would be free. */
 struct kept_tries {
 	struct kept_tries *next;
-	struct draft_name *tries;
+	struct write_set_name *tries;
 	struct node node; /* the records that stand there from now on */
 };
 
@@ -49,10 +49,10 @@ struct validation {
 	const struct rules_env *env;
 	const struct request *request;
 	struct outcome *out;
-	struct draft draft;
+	struct write_set write_set;
 	uint32_t serial; /* the zone's, or the one that an SOA change set */
 	bool insists;    /* it has the prerequisite _force */
-	const struct draft_name *key; /* that signed it; NULL: none */
+	const struct write_set_name *key; /* that signed it; NULL: none */
 	enum key_may may;             /* of the key that signed it */
 	const char
 	    *predecessor; /* another OCN that the key acted for, or NULL */

@@ -1,5 +1,5 @@
 /*
- * Applies the parts of a changeset to one draft, and compares their events with
+ * Applies the parts of a changeset to one write set, and compares their events with
  * those that events_derive finds. The engine thread calls this.
  */
 #include "judge/verify.h"
@@ -45,22 +45,22 @@ are_same_events(struct blob ours, struct blob theirs)
 	return !next_derived(&b, &y);
 }
 
-/* Apply a part to the draft, and check it.
+/* Apply a part to the write set, and check it.
  * @param registrars NULL, or a table that gets the changed registrars. */
 static const char *
-verify_part(struct draft *draft, struct registrar_table *registrars,
+verify_part(struct write_set *write_set, struct registrar_table *registrars,
     uint64_t slot, const struct part *part)
 {
-	struct draft_name **names = arena_alloc(draft->arena,
-	    part->n_changes * sizeof(struct draft_name *));
+	struct write_set_name **names = arena_alloc(write_set->arena,
+	    part->n_changes * sizeof(struct write_set_name *));
 	struct past_events events;
 
 	for (size_t i = 0; i < part->n_changes; i++) {
 		const struct name_change *change = &part->changes[i];
-		if (draft_get(&names[i], draft, change->owner) != OK)
+		if (write_set_get(&names[i], write_set, change->owner) != OK)
 			return unreadable;
-		struct draft_name *name = names[i];
-		if (rrsets_patch(draft->arena, &name->now.rrsets,
+		struct write_set_name *name = names[i];
+		if (rrsets_patch(write_set->arena, &name->now.rrsets,
 			name->before.rrsets, change->removed,
 			change->added) != OK)
 			return "a change does not fit the records";
@@ -74,9 +74,9 @@ verify_part(struct draft *draft, struct registrar_table *registrars,
 			name->now.rrsets, slot))
 			return "the group could not go on after it";
 	}
-	if (events_derive(&events, draft, names, part->n_changes) != OK)
+	if (events_derive(&events, write_set, names, part->n_changes) != OK)
 		return unreadable;
-	if (!are_same_events(events_encode(draft->arena, events.all, events.n),
+	if (!are_same_events(events_encode(write_set->arena, events.all, events.n),
 		part->events))
 		return "its events do not follow from its changes";
 	for (size_t i = 0; i < part->n_changes; i++) {
@@ -92,19 +92,19 @@ verify_parts(struct arena *arena, const struct verify_env *env,
 {
 	struct registrar_table *registrars = NULL;
 	const char *fault = NULL;
-	struct draft draft;
+	struct write_set write_set;
 	size_t n_changes = 0;
 
 	for (size_t i = 0; i < n_parts; i++)
 		n_changes += parts[i].n_changes;
-	draft_init(&draft, arena, env->view, n_changes);
-	lengths_begin(&draft, &(struct request){ .n_changes = 0 });
+	write_set_init(&write_set, arena, env->view, n_changes);
+	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
 	for (size_t i = 0; i < n_parts && fault == NULL; i++) {
 		if (registrars == NULL && env->registrars != NULL &&
 		    part_changes_below(&parts[i], registrar_top()))
 			registrars = arena_copy(arena, env->registrars,
 			    sizeof *registrars);
-		fault = verify_part(&draft, registrars, env->slot, &parts[i]);
+		fault = verify_part(&write_set, registrars, env->slot, &parts[i]);
 	}
 	return fault;
 }

@@ -45,14 +45,14 @@ static struct vacancy
 find(struct scene *scene, const char *number)
 {
 	struct vacancy vacancy;
-	struct draft_name *name;
-	struct draft draft;
+	struct write_set_name *name;
+	struct write_set write_set;
 
-	draft_init(&draft, &scene->arena, &scene->fake.view, 1);
-	lengths_begin(&draft, &(struct request){ .n_changes = 0 });
-	assert_int_equal(draft_get(&name, &draft, scene_owner(scene, number)),
+	write_set_init(&write_set, &scene->arena, &scene->fake.view, 1);
+	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
+	assert_int_equal(write_set_get(&name, &write_set, scene_owner(scene, number)),
 	    OK);
-	assert_int_equal(vacancy_find(&vacancy, &draft, name), OK);
+	assert_int_equal(vacancy_find(&vacancy, &write_set, name), OK);
 	return vacancy;
 }
 
@@ -126,24 +126,24 @@ vacancy_find__kinds_of_names__only_plain_numbers(void **state)
 	assert_false(find(scene, "host").is_vacant);
 }
 
-/* Rule: a draft that caches pools gives each number its own pool's digits. */
+/* Rule: a write set that caches pools gives each number its own pool's digits. */
 static void
-vacancy_find__one_draft__each_pool_counts(void **state)
+vacancy_find__one_write_set__each_pool_counts(void **state)
 {
 	static const char *const numbers[] = { "2.2.2.4", "2.2.2.5",
 		"3.2.2.4" };
 	struct scene *scene = *state;
 	struct vacancy vacancy;
-	struct draft_name *name;
-	struct draft draft;
+	struct write_set_name *name;
+	struct write_set write_set;
 
-	draft_init(&draft, &scene->arena, &scene->fake.view, 1);
-	lengths_begin(&draft, &(struct request){ .n_changes = 0 });
+	write_set_init(&write_set, &scene->arena, &scene->fake.view, 1);
+	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
 	for (size_t i = 0; i < 3; i++) {
-		assert_int_equal(draft_get(&name, &draft,
+		assert_int_equal(write_set_get(&name, &write_set,
 				     scene_owner(scene, numbers[i])),
 		    OK);
-		assert_int_equal(vacancy_find(&vacancy, &draft, name), OK);
+		assert_int_equal(vacancy_find(&vacancy, &write_set, name), OK);
 		assert_int_equal(vacancy.is_vacant, i == 1);
 	}
 }
@@ -189,7 +189,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(vacancy_find__vacant__rules_accept),
 		TEST(vacancy_find__kinds_of_names__only_plain_numbers),
-		TEST(vacancy_find__one_draft__each_pool_counts),
+		TEST(vacancy_find__one_write_set__each_pool_counts),
 		TEST(vacancy_accepts__changes__only_plain_attributes),
 	};
 

@@ -1,18 +1,18 @@
 /*
- * The state as one request would leave it. The draft holds every name that the
+ * The state as one request would leave it. The write set holds every name that the
  * request touches, loaded once from the view, with its explicit records in
  * lists that can be changed. It knows no rules. All of it lies in one arena,
  * and the engine thread alone uses it.
  *
- *	draft -> buckets[hash] -> name -> name        found by owner
+ *	write set -> buckets[hash] -> name -> name        found by owner
  *	         names: every name touched, in any order
  *	name  -> before: records in the view
- *	         sets:   TXT -> record -> record      after draft_decode
+ *	         sets:   TXT -> record -> record      after write_set_decode
  *	                 NAPTR -> record
- *	         now:    records encoded again        after draft_encode_all
+ *	         now:    records encoded again        after write_set_encode_all
  */
-#ifndef JUDGE_DRAFT_H
-#define JUDGE_DRAFT_H
+#ifndef JUDGE_WRITE_SET_H
+#define JUDGE_WRITE_SET_H
 
 #include "base/arena.h"
 #include "base/bytes.h"
@@ -26,15 +26,15 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct draft_record {
-	struct draft_record *next;
+struct write_set_record {
+	struct write_set_record *next;
 	struct blob rdata;
 	bool is_added; /* by this request */
 };
 
-struct draft_rrset {
-	struct draft_rrset *next;
-	struct draft_record *records;
+struct write_set_rrset {
+	struct write_set_rrset *next;
+	struct write_set_record *records;
 	uint32_t ttl;
 	uint16_t type;
 	uint16_t count;
@@ -43,14 +43,14 @@ struct draft_rrset {
 struct prereq_set;
 struct undone;
 
-struct draft_name {
-	struct draft_name *chain; /* next in the same bucket */
-	struct draft_name *next;  /* next of all names */
+struct write_set_name {
+	struct write_set_name *chain; /* next in the same bucket */
+	struct write_set_name *next;  /* next of all names */
 	struct blob owner;
 	uint64_t hash;
 	struct node before;         /* what the view has there */
-	struct node now;            /* the same until draft_encode_all */
-	struct draft_rrset *sets;   /* explicit records, if is_decoded */
+	struct node now;            /* the same until write_set_encode_all */
+	struct write_set_rrset *sets;   /* explicit records, if is_decoded */
 	struct name_class class;    /* valid if is_classified */
 	struct blob rested;         /* records whose rest the request has
 				     * lifted (judge/rest.h) */
@@ -58,7 +58,7 @@ struct draft_name {
 				     * uses it */
 	struct undone *undone;      /* undo.c uses it */
 	/* the block or number whose port took this name along, or NULL */
-	const struct draft_name *ported_with;
+	const struct write_set_name *ported_with;
 	size_t change;      /* index of the last change that touched it */
 	uint32_t wildcards; /* of the view, if has_wildcards */
 	bool has_wildcards;
@@ -71,33 +71,33 @@ struct draft_name {
 };
 
 /* A pool that was used last; pool_rule.c keeps it. */
-struct draft_pool {
-	struct draft_name *name; /* NULL: none */
+struct write_set_pool {
+	struct write_set_name *name; /* NULL: none */
 	struct tn prefix;
 	struct blob rrsets;         /* that `digits` was read from */
 	struct digits_range digits; /* most 0: it has no digits= */
 };
 
-struct draft {
+struct write_set {
 	struct arena *arena;
 	const struct view *view;
-	struct draft_name **buckets;
+	struct write_set_name **buckets;
 	size_t n_buckets; /* a power of two */
 	size_t n_names;
-	struct draft_name *names;
+	struct write_set_name *names;
 	uint32_t pool_lengths; /* bit n: a pool may have a prefix of n digits */
-	struct draft_pool
+	struct write_set_pool
 	    pools[TN_DIGITS_MAX + 1]; /* by digits of the prefix */
 	bool has_new_wildcard; /* a name '*' got records that the view does not
 			    * have */
 };
 
 /*
- * Start an empty draft.
+ * Start an empty write set.
  * @param expected about how many names will be touched; a wrong guess costs
  * time only.
  */
-void draft_init(struct draft *draft, struct arena *arena,
+void write_set_init(struct write_set *write_set, struct arena *arena,
     const struct view *view, size_t expected);
 
 /*
@@ -105,16 +105,16 @@ void draft_init(struct draft *draft, struct arena *arena,
  * @param owner is copied.
  * @return OK; ERR_IO or ERR_DAMAGED if the view failed.
  */
-MUST_CHECK enum status draft_get(struct draft_name **out, struct draft *draft,
+MUST_CHECK enum status write_set_get(struct write_set_name **out, struct write_set *write_set,
     struct blob owner);
 
-/* As draft_get, for a name that is only read, and seldom exists.
+/* As write_set_get, for a name that is only read, and seldom exists.
  * @param out NULL: it has no records and was not touched. */
-MUST_CHECK enum status draft_look(struct draft_name **out, struct draft *draft,
+MUST_CHECK enum status write_set_lookup(struct write_set_name **out, struct write_set *write_set,
     struct blob owner);
 
 /* The name if it was touched before, else NULL. */
-struct draft_name *draft_peek(const struct draft *draft, struct blob owner);
+struct write_set_name *write_set_peek(const struct write_set *write_set, struct blob owner);
 
 /*
  * Find the blocks that may be above a number or block. Most prefixes have
@@ -122,24 +122,24 @@ struct draft_name *draft_peek(const struct draft *draft, struct blob owner);
  * @return bit n is set if '*' below the first n digits of the name may have
  * records, before the request or now.
  */
-uint32_t draft_wildcards(const struct draft *draft, struct draft_name *name);
+uint32_t write_set_wildcards(const struct write_set *write_set, struct write_set_name *name);
 
 /* The kind of the name, worked out at the first call. */
-const struct name_class *draft_class(struct draft_name *name);
+const struct name_class *write_set_class(struct write_set_name *name);
 
 /* Fill name->sets from the records before the request. Does nothing the second
  * time. */
-void draft_decode(struct draft *draft, struct draft_name *name);
+void write_set_decode(struct write_set *write_set, struct write_set_name *name);
 
 /* The RRset of a type as it is now, or NULL. Decodes the name. */
-struct draft_rrset *draft_find(struct draft *draft, struct draft_name *name,
+struct write_set_rrset *write_set_find(struct write_set *write_set, struct write_set_name *name,
     uint16_t type);
 
 /* Whether the name has explicit records now. */
-bool draft_has_explicit(const struct draft_name *name);
+bool write_set_has_explicit(const struct write_set_name *name);
 
 /* Whether the name has explicit records of a type now. */
-bool draft_has_type(const struct draft_name *name, uint16_t type);
+bool write_set_has_type(const struct write_set_name *name, uint16_t type);
 
 /*
  * Add a record. It replaces an equal one (RFC 2136 1.1.1), and its TTL becomes
@@ -148,47 +148,47 @@ bool draft_has_type(const struct draft_name *name, uint16_t type);
  * @return OK; ERR_FULL, with nothing changed, if the name has as many types or
  * records as it may have.
  */
-MUST_CHECK enum status draft_put(struct draft *draft, struct draft_name *name,
+MUST_CHECK enum status write_set_put(struct write_set *write_set, struct write_set_name *name,
     const struct record *record);
 
 /*
  * Remove one record.
  * @param at the link in set->records that points to it.
  */
-void draft_unlink(struct draft_name *name, struct draft_rrset *set,
-    struct draft_record **at);
+void write_set_unlink(struct write_set_name *name, struct write_set_rrset *set,
+    struct write_set_record **at);
 
 /* Remove the record that is equal to rdata, if there is one. */
-void draft_remove(struct draft *draft, struct draft_name *name, uint16_t type,
+void write_set_remove(struct write_set *write_set, struct write_set_name *name, uint16_t type,
     struct blob rdata);
 
 /* Remove an RRset, if there is one. */
-void draft_remove_type(struct draft *draft, struct draft_name *name,
+void write_set_remove_type(struct write_set *write_set, struct write_set_name *name,
     uint16_t type);
 
 /* Remove all explicit records. */
-void draft_clear(struct draft *draft, struct draft_name *name);
+void write_set_clear(struct write_set *write_set, struct write_set_name *name);
 
 /*
  * Encode the records of one name as they are now. The name does not change.
  * @return OK; ERR_FULL if they are too many.
  */
-MUST_CHECK enum status draft_encode(struct node *out, struct draft *draft,
-    const struct draft_name *name);
+MUST_CHECK enum status write_set_encode(struct node *out, struct write_set *write_set,
+    const struct write_set_name *name);
 
 /*
  * Encode all names that were changed, so that name->now is valid everywhere.
  * @return OK; ERR_FULL if a name has too many records.
  */
-MUST_CHECK enum status draft_encode_all(struct draft *draft);
+MUST_CHECK enum status write_set_encode_all(struct write_set *write_set);
 
 /*
  * Sort names, linked by `next`, into owner order.
  * @return the first.
  */
-struct draft_name *draft_sort(struct draft_name *names);
+struct write_set_name *write_set_sort(struct write_set_name *names);
 
 /* The digits of a number, or of the prefix of a block, in owner bytes. */
-struct blob draft_digits(struct draft_name *name);
+struct blob write_set_digits(struct write_set_name *name);
 
 #endif
