@@ -7,7 +7,7 @@
 #include "cmd/contacts.h"
 
 #include "cmd/history.h"
-#include "cmd/past_line.h"
+#include "cmd/history_line.h"
 #include "control/changes_format.h"
 #include "dns/rdata.h"
 #include "record/attribute.h"
@@ -104,14 +104,14 @@ static void
 on_event(void *arg, struct blob txt)
 {
 	struct search *search = arg;
-	uint64_t slot = past_line_slot(txt);
+	uint64_t slot = history_line_slot(txt);
 	char text[FIELD_CAP];
 
 	if (slot <= search->slots[search->n_slots - 1] ||
 	    search->n_slots == SLOTS_MAX)
 		return;
-	if (past_line_changes_holder(txt) ||
-	    strstr(past_line_field(text, sizeof text, txt, "what"),
+	if (history_line_changes_holder(txt) ||
+	    strstr(history_line_field(text, sizeof text, txt, "what"),
 		"contact") != NULL)
 		search->slots[search->n_slots++] = slot;
 }

@@ -7,7 +7,7 @@
  * for a slow command.
  */
 #include "cmd/follower.h"
-#include "cmd/past_line.h"
+#include "cmd/history_line.h"
 #include "cmd/remote.h"
 #include "cmd/tool.h"
 
@@ -58,7 +58,7 @@ struct events_job {
 static bool
 keep(struct piece *piece, struct blob txt)
 {
-	uint64_t slot = past_line_slot(txt);
+	uint64_t slot = history_line_slot(txt);
 
 	if (piece->n >= PIECE && slot != piece->slot) {
 		piece->is_full = true;
@@ -176,7 +176,7 @@ is_wanted(const struct events_job *job, struct blob txt)
 {
 	char time[TIME_TEXT];
 
-	return strcmp(past_line_field(time, sizeof time, txt, "time"),
+	return strcmp(history_line_field(time, sizeof time, txt, "time"),
 		   job->since_time) >= 0;
 }
 

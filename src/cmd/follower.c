@@ -2,7 +2,7 @@
 #include "cmd/follower.h"
 
 #include "cmd/contacts.h"
-#include "cmd/past_line.h"
+#include "cmd/history_line.h"
 #include "sys/clock.h"
 #include "sys/file.h"
 
@@ -193,7 +193,7 @@ bool
 follower_take(struct follower *follower, struct blob txt)
 {
 	char id[ID_CAP];
-	uint64_t slot = past_line_slot(txt);
+	uint64_t slot = history_line_slot(txt);
 
 	follower->k = slot == follower->slot ? follower->k + 1 : 1;
 	follower->slot = slot;
@@ -201,13 +201,13 @@ follower_take(struct follower *follower, struct blob txt)
 	    (slot == follower->done_slot && follower->k <= follower->done_k))
 		return true;
 	if (follower->command == NULL) {
-		past_line_print(txt, follower->is_json);
+		history_line_print(txt, follower->is_json);
 		fflush(stdout);
 		return true;
 	}
 	snprintf(id, sizeof id, "%" PRIu64 "-%" PRIu64, slot, follower->k);
 	struct json_message *message = message_create();
-	past_line_fill(message, txt);
+	history_line_fill(message, txt);
 	size_t len = 0;
 	message_set_text(message, "id", id);
 	bool is_good = follower->tool->server != NULL ||

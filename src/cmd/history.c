@@ -4,7 +4,7 @@
 #include "cmd/history.h"
 
 #include "base/xalloc.h"
-#include "cmd/past_line.h"
+#include "cmd/history_line.h"
 #include "cmd/remote.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
@@ -118,7 +118,7 @@ print(void *arg, struct blob txt)
 {
 	struct printing *printing = arg;
 
-	past_line_print(txt, printing->is_json);
+	history_line_print(txt, printing->is_json);
 	printing->n++;
 }
 

@@ -3,7 +3,7 @@
  * the PIN. cmd/carrier.c sends the user's changes.
  */
 #include "cmd/carrier.h"
-#include "cmd/past_line.h"
+#include "cmd/history_line.h"
 #include "cmd/pin_file.h"
 #include "cmd/remote.h"
 #include "cmd/terminal.h"
@@ -87,11 +87,11 @@ print_part(const struct message *m, size_t part, struct json_message *json)
 		if (rr.type != TYPE_TXT || txt.len == 0)
 			continue;
 		if (json != NULL) {
-			past_line_fill(message_append(json, parts[part].key),
+			history_line_fill(message_append(json, parts[part].key),
 			    txt);
 		} else if (part == PART_HISTORY) {
 			fputs("  ", stdout);
-			past_line_print(txt, false);
+			history_line_print(txt, false);
 		} else {
 			snprintf(text, sizeof text, "%.*s", (int)txt.len - 1,
 			    (const char *)txt.data + 1);

@@ -3,7 +3,7 @@
  * events, else from those of the longest block around it.
  */
 #include "cmd/history.h"
-#include "cmd/past_line.h"
+#include "cmd/history_line.h"
 #include "cmd/show_at.h"
 
 #include "base/xalloc.h"
@@ -109,23 +109,23 @@ take(void *arg, struct blob txt)
 	struct span span = { .holder = "" };
 	char text[FIELD_CAP];
 
-	if (!past_line_changes_holder(txt))
+	if (!history_line_changes_holder(txt))
 		return;
-	if (past_line_slot(txt) != asked->slot)
+	if (history_line_slot(txt) != asked->slot)
 		end_slot(asked);
-	asked->slot = past_line_slot(txt);
-	past_line_field(asked->time, FIELD_CAP, txt, "time");
-	past_line_field(span.number, FIELD_CAP, txt, "number");
-	if (strcmp(past_line_field(text, FIELD_CAP, txt, "event"),
+	asked->slot = history_line_slot(txt);
+	history_line_field(asked->time, FIELD_CAP, txt, "time");
+	history_line_field(span.number, FIELD_CAP, txt, "number");
+	if (strcmp(history_line_field(text, FIELD_CAP, txt, "event"),
 		"released") != 0)
-		past_line_field(span.holder, FIELD_CAP, txt, "to");
-	past_line_field(span.rest, FIELD_CAP, txt, "rest");
+		history_line_field(span.holder, FIELD_CAP, txt, "to");
+	history_line_field(span.rest, FIELD_CAP, txt, "rest");
 	size_t len = strcspn(span.number, "*");
 	if (len < NUMBER_AT)
 		asked->spans[span.number[len] == '*' ? len : NUMBER_AT] = span;
 	/* A rest outside of blocks ends without an event. It is over when
 	 * somebody takes a block there after its day. */
-	if (strcmp(past_line_field(text, FIELD_CAP, txt, "event"),
+	if (strcmp(history_line_field(text, FIELD_CAP, txt, "event"),
 		"allocated") != 0)
 		return;
 	for (size_t i = len + 1; i <= NUMBER_AT; i++) {

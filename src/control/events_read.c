@@ -15,7 +15,7 @@ struct sending {
 	const struct changes_sink *sink;
 	uint8_t *room;
 	struct writer w;
-	struct past_reader reader;
+	struct history_reader reader;
 	enum status status;
 };
 
@@ -41,18 +41,18 @@ send_txt(struct sending *sending, const uint8_t *txt, size_t len)
 }
 
 static bool
-take_part(void *arg, const struct past_part *part)
+take_part(void *arg, const struct history_entry *part)
 {
 	struct sending *sending = arg;
 	struct event_reader events;
-	struct past_event event;
+	struct history_event event;
 	uint8_t txt[EVENT_TXT_MAX];
 
 	events_begin(&events, part->events);
 	while (events_next(&events, &event)) {
 		if (event.kind < EVENT_KINDS)
 			send_txt(sending, txt,
-			    past_event_txt(txt, part, &event,
+			    history_event_txt(txt, part, &event,
 				&sending->reader));
 	}
 	return sending->status == OK &&

@@ -1,6 +1,6 @@
 /*
  * Reads events for the control socket, as the authority sees them. Each DATA
- * frame has the TXT rdata of some events (record/past_part.h), each behind its
+ * frame has the TXT rdata of some events (record/history_entry.h), each behind its
  * length of 2 bytes. Runs on the client's thread.
  */
 #ifndef CONTROL_EVENTS_READ_H
@@ -19,7 +19,7 @@ struct events_order {
 	struct name_class name; /* the history of this number or block; no
 	                         * digits: all events since a slot */
 	uint64_t after_slot;
-	bool wants_holder; /* as in struct past_reader */
+	bool wants_holder; /* as in struct history_reader */
 };
 
 /*

@@ -60,11 +60,11 @@ compare_settings(const void *left, const void *right)
 }
 
 static bool
-note_settings(void *arg, const struct past_part *part)
+note_settings(void *arg, const struct history_entry *part)
 {
 	struct pin_walk *walk = arg;
 	struct event_reader events;
-	struct past_event event;
+	struct history_event event;
 
 	events_begin(&events, part->events);
 	while (events_next(&events, &event)) {

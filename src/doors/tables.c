@@ -28,7 +28,7 @@ enum {
 struct table {
 	struct service *service;
 	const struct image_version *version;
-	const struct past_reader *reader;
+	const struct history_reader *reader;
 	struct arena *arena;
 	struct key_use *key_use; /* for the table of keys */
 	struct blob argument;
@@ -342,7 +342,7 @@ make_use(struct table *table)
 /* --- from the events */
 
 static bool
-take_time(void *arg, const struct past_part *part)
+take_time(void *arg, const struct history_entry *part)
 {
 	*(uint64_t *)arg = part->time_ms;
 	return false;
@@ -355,7 +355,7 @@ make_slot(struct table *table)
 {
 	struct service *service = table->service;
 	uint64_t low = 0;
-	uint64_t high = service_past_last(service);
+	uint64_t high = service_history_last(service);
 	char day[DATE_TEXT];
 
 	if (!date_is_valid(table->argument))
@@ -389,19 +389,19 @@ struct edits {
 };
 
 static bool
-take_edit(void *arg, const struct past_part *part)
+take_edit(void *arg, const struct history_entry *part)
 {
 	struct edits *edits = arg;
 	const struct table *table = edits->table;
 	struct event_reader events;
-	struct past_event event;
+	struct history_event event;
 
 	events_begin(&events, part->events);
 	while (events_next(&events, &event)) {
 		if (event.is_block != table->is_block ||
 		    tn_compare(event.number, table->number) != 0 ||
 		    !(table->reader->is_authority ||
-			past_event_concerns(&event, table->reader->ocn)))
+			history_event_concerns(&event, table->reader->ocn)))
 			continue;
 		if (event.kind == EVENT_ALLOCATED ||
 		    event.kind == EVENT_PORTED || event.kind == EVENT_RELEASED)
@@ -479,7 +479,7 @@ make_values(struct table *table)
 
 	if (tn_count(table->number) == 0)
 		return OK;
-	enum status status = service_past_of_number(service, table->number,
+	enum status status = service_history_of_number(service, table->number,
 	    table->is_block,
 	    table->reader->is_authority ? "" : table->reader->ocn, take_edit,
 	    &edits);
@@ -631,7 +631,7 @@ read_question(struct table *table, struct blob owner)
 
 enum status
 tables_find(struct whois *out, struct arena *arena, struct service *service,
-    struct blob owner, const struct past_reader *reader)
+    struct blob owner, const struct history_reader *reader)
 {
 	enum { TABLES = sizeof tables / sizeof tables[0] };
 	enum { CAP = PAGE_LEN + ROW_LEN_MAX };

@@ -23,6 +23,6 @@
  */
 MUST_CHECK enum status tables_find(struct whois *out, struct arena *arena,
     struct service *service, struct blob owner,
-    const struct past_reader *reader);
+    const struct history_reader *reader);
 
 #endif

@@ -27,7 +27,7 @@ struct job {
 	struct net_ticket *ticket;
 	enum query_zone zone;
 	struct owner owner;
-	struct past_reader reader;
+	struct history_reader reader;
 	struct cookie cookie;
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
@@ -208,7 +208,7 @@ resume(struct deferred *deferred)
 }
 
 static struct job *
-job_create(struct whois_door *door, const struct past_reader *reader)
+job_create(struct whois_door *door, const struct history_reader *reader)
 {
 	struct actor asks = { .role = ROLE_NONE };
 

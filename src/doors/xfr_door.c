@@ -452,7 +452,7 @@ xfr_door_take(struct xfr_door *door, const struct query_view *view,
     const struct query_result *wanted)
 {
 	if (wanted->is_feed && wanted->is_incremental &&
-	    feed_is_beyond(service_past_last(door->service),
+	    feed_is_beyond(service_history_last(door->service),
 		wanted->client_serial))
 		return false;
 	struct transfer *transfer = xcalloc(1, sizeof *transfer);

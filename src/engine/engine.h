@@ -73,7 +73,7 @@ struct engine_config {
 	 * until this returns. May be NULL. */
 	void (*applied)(void *arg, uint64_t slot, uint32_t serial,
 	    struct blob value);
-	/* Read the value of an applied slot, as past_view does (judge/rules.h).
+	/* Read the value of an applied slot, as history_view does (judge/rules.h).
 	 * NULL: from the journal, which may lack the last one. */
 	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
 	    struct blob *value);

@@ -22,7 +22,7 @@
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
  */
-MUST_CHECK enum status events_derive(struct past_events *out,
+MUST_CHECK enum status events_derive(struct history_events *out,
     struct write_set *write_set, struct write_set_name *const *changed, size_t n_changed);
 
 /*

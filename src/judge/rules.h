@@ -52,7 +52,7 @@
 #include "dns/tsig.h"
 #include "record/cause.h"
 #include "record/changeset.h"
-#include "record/past_part.h"
+#include "record/history_entry.h"
 #include "record/request.h"
 #include "record/view.h"
 #include "registry/registrar.h"
@@ -77,7 +77,7 @@ struct receipts_view {
 };
 
 /* The changesets of earlier slots, for undo.c. */
-struct past_view {
+struct history_view {
 	void *arg;
 	/*
 	 * Read the value of a slot. NULL, like find_slots, if the past is not
@@ -94,7 +94,7 @@ struct past_view {
 	uint64_t (*before)(void *arg, uint64_t slot);
 	/* Search the index of events. @return OK; ERR_TOO_LONG: rows_max was
 	 * not enough; ERR_IO, ERR_DAMAGED. */
-	enum status (*find_slots)(void *arg, const struct past_query *query);
+	enum status (*find_slots)(void *arg, const struct history_query *query);
 };
 
 /* Memory and disk space of this registrar that a carrier's records take, in
@@ -125,7 +125,7 @@ struct rules_env {
 	struct shares_view shares;
 	/* Up to the slot before this one. An undo must be the first request of
 	 * its slot. */
-	struct past_view past;
+	struct history_view history;
 	/* The group's registrars; NULL refuses every change of membership. */
 	const struct registrar_table *registrars;
 };

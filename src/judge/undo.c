@@ -14,7 +14,7 @@
 #include "judge/pool_rule.h"
 #include "judge/release.h"
 #include "judge/rest.h"
-#include "judge/undo_past.h"
+#include "judge/undo_history.h"
 #include "record/event.h"
 #include "registry/pin.h"
 #include "registry/rest.h"
@@ -390,7 +390,7 @@ note_proofs(struct undo *undo, const struct part *part)
 {
 	uint8_t owner[E164_NAME_MAX + LABEL_ONE];
 	struct event_reader reader;
-	struct past_event event;
+	struct history_event event;
 
 	events_begin(&reader, part->events);
 	while (events_next(&reader, &event)) {
@@ -681,7 +681,7 @@ undo_apply(struct validation *validation)
 		    0 };
 
 	require(undo_is_wanted(request));
-	if (validation->env->past.changeset == NULL)
+	if (validation->env->history.changeset == NULL)
 		return validation_refuse(validation, 0, CAUSE_UNDO,
 		    "the past is not known here");
 	for (size_t i = 1; i < request->n_changes; i++) {

@@ -57,7 +57,7 @@ struct validation {
 	const char
 	    *predecessor; /* another OCN that the key acted for, or NULL */
 	struct pin_change *pins;
-	struct past_events events;     /* from events_collect on */
+	struct history_events events;     /* from events_collect on */
 	struct happened *wrong_pins;   /* their events; events.c keeps them */
 	struct kept_tries *kept_tries; /* in owner order */
 	size_t work;                   /* done so far, at most WORK_MAX */

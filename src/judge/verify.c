@@ -14,7 +14,7 @@ static const char unreadable[] = "our own state cannot be read";
 
 /* Read the next event that follows from records. */
 static bool
-next_derived(struct event_reader *reader, struct past_event *out)
+next_derived(struct event_reader *reader, struct history_event *out)
 {
 	do {
 		if (!events_next(reader, out))
@@ -30,15 +30,15 @@ are_same_events(struct blob ours, struct blob theirs)
 {
 	struct event_reader a;
 	struct event_reader b;
-	struct past_event x;
-	struct past_event y;
+	struct history_event x;
+	struct history_event y;
 
 	if (blob_equal(ours, theirs))
 		return true;
 	events_begin(&a, ours);
 	events_begin(&b, theirs);
 	while (next_derived(&a, &x)) {
-		if (!next_derived(&b, &y) || !past_event_is_alike(&x, &y) ||
+		if (!next_derived(&b, &y) || !history_event_is_alike(&x, &y) ||
 		    tn_compare(x.number, y.number) != 0)
 			return false;
 	}
@@ -53,7 +53,7 @@ verify_part(struct write_set *write_set, struct registrar_table *registrars,
 {
 	struct write_set_name **names = arena_alloc(write_set->arena,
 	    part->n_changes * sizeof(struct write_set_name *));
-	struct past_events events;
+	struct history_events events;
 
 	for (size_t i = 0; i < part->n_changes; i++) {
 		const struct name_change *change = &part->changes[i];

@@ -26,7 +26,7 @@
  *
  *	EVENTS     for each request that had events; only whole slots
  *	              8  slot,  2 place in it
- *	              4  length, then record/past_part.h
+ *	              4  length, then record/history_entry.h
  *
  *	END        0  1  status, as its index in base/status.def
  *	           1  8  last slot that the sender knows to be chosen

@@ -60,7 +60,7 @@ whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot)
 }
 
 void
-whole_event_write(struct writer *w, const struct past_part *part,
+whole_event_write(struct writer *w, const struct history_entry *part,
     struct blob encoded)
 {
 	write_u64(w, part->slot);
@@ -215,13 +215,13 @@ take_events(struct whole *whole, struct blob body, struct reason *reason)
 	enum status status = OK;
 
 	while (status == OK && reader_left(&r) > 0) {
-		struct past_part part;
+		struct history_entry part;
 		const uint64_t slot = read_u64(&r);
 		const uint16_t at = read_u16(&r);
 		struct blob encoded = { .len = read_u32(&r) };
 		encoded.data = reader_take(&r, encoded.len);
 		if (r.bad || at >= CHANGESET_PARTS_MAX ||
-		    !past_part_decode(&part, encoded))
+		    !history_entry_decode(&part, encoded))
 			return refuse(reason, ERR_MALFORMED,
 			    "an event is damaged");
 		if (slot > whole->at.slot || slot < whole->events_slot ||

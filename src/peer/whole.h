@@ -29,7 +29,7 @@
 #include "peer/frame.h"
 #include "peer/pull.h"
 #include "record/changeset.h"
-#include "record/past_part.h"
+#include "record/history_entry.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -55,7 +55,7 @@ struct whole_sink {
 	enum status (*slot)(void *arg, const struct changeset_header *header,
 	    const struct whole_slot *slot);
 	/* Before those slots: each part with events, oldest first. */
-	enum status (*events)(void *arg, const struct past_part *part);
+	enum status (*events)(void *arg, const struct history_entry *part);
 };
 
 /* The names after the last one of the row before, up to this one. */
@@ -127,8 +127,8 @@ bool whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot);
 
 enum { WHOLE_EVENT_HEAD_LEN = 8 + 2 + 4 }; /* slot, place, length */
 
-/* Append a part. @param encoded as past_part_encode writes it. */
-void whole_event_write(struct writer *w, const struct past_part *part,
+/* Append a part. @param encoded as history_entry_encode writes it. */
+void whole_event_write(struct writer *w, const struct history_entry *part,
     struct blob encoded);
 
 /* --- the sender: NODES */

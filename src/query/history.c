@@ -24,7 +24,7 @@ struct item {
 
 struct collecting {
 	struct arena *arena;
-	const struct past_reader *reader;
+	const struct history_reader *reader;
 	struct tn number; /* whose events are read now */
 	bool is_block;
 	struct item *items;
@@ -32,23 +32,23 @@ struct collecting {
 };
 
 static bool
-is_user(const struct past_reader *reader)
+is_user(const struct history_reader *reader)
 {
 	return !reader->is_authority && reader->ocn[0] == '\0';
 }
 
 /* Whether the number may have another user after this event. */
 static bool
-begins_user(const struct past_part *part, const struct past_event *event)
+begins_user(const struct history_entry *part, const struct history_event *event)
 {
-	return past_event_was_free(event) || event->kind == EVENT_PORTED ||
+	return history_event_was_free(event) || event->kind == EVENT_PORTED ||
 	    (event->kind == EVENT_PIN_SET && part->role != ROLE_NONE);
 }
 
 /* Forget the events of the parts before this one. A carrier's port code
  * outlives a new PIN, so its event stays while the code may be valid. */
 static void
-forget_before(struct collecting *collecting, const struct past_part *part,
+forget_before(struct collecting *collecting, const struct history_entry *part,
     bool keeps_code)
 {
 	for (struct item **at = &collecting->items; *at != NULL;) {
@@ -63,12 +63,12 @@ forget_before(struct collecting *collecting, const struct past_part *part,
 }
 
 static bool
-take_part(void *arg, const struct past_part *part)
+take_part(void *arg, const struct history_entry *part)
 {
 	struct collecting *collecting = arg;
-	const struct past_reader *reader = collecting->reader;
+	const struct history_reader *reader = collecting->reader;
 	struct event_reader events;
-	struct past_event event;
+	struct history_event event;
 	uint8_t txt[EVENT_TXT_MAX];
 
 	events_begin(&events, part->events);
@@ -77,12 +77,12 @@ take_part(void *arg, const struct past_part *part)
 		    tn_compare(event.number, collecting->number) != 0 ||
 		    event.kind >= EVENT_KINDS ||
 		    (!reader->is_authority && !is_user(reader) &&
-			!past_event_concerns(&event, reader->ocn)))
+			!history_event_concerns(&event, reader->ocn)))
 			continue;
 		if (is_user(reader) && begins_user(part, &event))
 			forget_before(collecting, part,
 			    event.kind == EVENT_PIN_SET);
-		size_t len = past_event_txt(txt, part, &event, reader);
+		size_t len = history_event_txt(txt, part, &event, reader);
 		struct item *item = arena_alloc(collecting->arena,
 		    sizeof *item);
 		*item = (struct item){ .next = collecting->items,
@@ -123,10 +123,10 @@ thin_out(struct collecting *collecting, enum event_weight lightest)
 
 	for (const struct item *item = collecting->items; item != NULL;
 	     item = item->next)
-		n_minor += past_event_weight(item->kind) < WEIGHT_HOLDER;
+		n_minor += history_event_weight(item->kind) < WEIGHT_HOLDER;
 	for (struct item **at = &collecting->items;
 	     *at != NULL && n_minor > EVENTS_MINOR_MAX;) {
-		if (past_event_weight((*at)->kind) != lightest) {
+		if (history_event_weight((*at)->kind) != lightest) {
 			at = &(*at)->next;
 			continue;
 		}
@@ -139,7 +139,7 @@ thin_out(struct collecting *collecting, enum event_weight lightest)
 enum status
 history_list(struct arena *arena, struct blob **out, size_t *n,
     const struct history_source *source, const struct name_class *name,
-    const struct past_reader *reader)
+    const struct history_reader *reader)
 {
 	struct collecting collecting = { .arena = arena, .reader = reader };
 	const char *ocn = reader->is_authority ? "" : reader->ocn;
@@ -231,7 +231,7 @@ find_feed(struct whois *out, struct arena *arena,
 enum status
 history_find(struct whois *out, struct arena *arena,
     const struct history_source *source, struct blob owner,
-    const struct past_reader *reader)
+    const struct history_reader *reader)
 {
 	struct name_class class = name_classify(whois_subject(owner));
 	struct blob *txts = NULL;

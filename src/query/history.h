@@ -1,6 +1,6 @@
 /*
  * The history of a number, below h.<apex>: a TXT record for each event of the
- * number and of the blocks around it, the oldest first (record/past_part.h). A
+ * number and of the blocks around it, the oldest first (record/history_entry.h). A
  * carrier's key reads the events that concern its OCN; the authority reads all.
  * A number without such events looks like one that never existed. The user
  * reads the number's own events since a carrier last took it or set its PIN:
@@ -15,7 +15,7 @@
 #include "base/arena.h"
 #include "base/status.h"
 #include "query/whois.h"
-#include "record/past_part.h"
+#include "record/history_entry.h"
 
 #include <stdbool.h>
 
@@ -23,9 +23,9 @@ enum { HISTORY_LEN_MAX = 64000 }; /* bytes of records: one message has room */
 
 struct history_source {
 	void *arg;
-	/* As service_past_of_number does. */
+	/* As service_history_of_number does. */
 	enum status (*of_number)(void *arg, struct tn number, bool is_block,
-	    const char *ocn, past_take_fn *take, void *take_arg);
+	    const char *ocn, history_visit_fn *take, void *take_arg);
 	/* The last slot whose events can be read. */
 	uint64_t (*last)(void *arg);
 	/* As service_get does. */
@@ -41,7 +41,7 @@ struct history_source {
  */
 MUST_CHECK enum status history_find(struct whois *out, struct arena *arena,
     const struct history_source *source, struct blob owner,
-    const struct past_reader *reader);
+    const struct history_reader *reader);
 
 /*
  * The same as a list: TXT rdata of each event, in order. For the control
@@ -50,6 +50,6 @@ MUST_CHECK enum status history_find(struct whois *out, struct arena *arena,
  */
 MUST_CHECK enum status history_list(struct arena *arena, struct blob **out,
     size_t *n, const struct history_source *source,
-    const struct name_class *name, const struct past_reader *reader);
+    const struct name_class *name, const struct history_reader *reader);
 
 #endif

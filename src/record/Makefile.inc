@@ -13,8 +13,8 @@ src_librecord_a_SOURCES = \
 	src/record/event.h \
 	src/record/node.c \
 	src/record/node.h \
-	src/record/past_part.c \
-	src/record/past_part.h \
+	src/record/history_entry.c \
+	src/record/history_entry.h \
 	src/record/payer.c \
 	src/record/payer.h \
 	src/record/request.c \

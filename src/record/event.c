@@ -26,7 +26,7 @@ is_printable(uint8_t c)
 /* --- writing */
 
 bool
-past_event_is_alike(const struct past_event *a, const struct past_event *b)
+history_event_is_alike(const struct history_event *a, const struct history_event *b)
 {
 	return a->kind == b->kind && a->is_block == b->is_block &&
 	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&
@@ -45,7 +45,7 @@ write_detail(struct writer *w, struct blob detail)
 }
 
 static void
-write_head(struct writer *w, const struct past_event *event, size_t n)
+write_head(struct writer *w, const struct history_event *event, size_t n)
 {
 	uint8_t flags = (event->from[0] != '\0' ? HAS_FROM : 0) |
 	    (event->to[0] != '\0' ? HAS_TO : 0) |
@@ -79,7 +79,7 @@ write_number(struct writer *w, struct tn before, struct tn tn)
 }
 
 struct blob
-events_encode(struct arena *arena, const struct past_event *events, size_t n)
+events_encode(struct arena *arena, const struct history_event *events, size_t n)
 {
 	size_t cap = 0;
 
@@ -90,7 +90,7 @@ events_encode(struct arena *arena, const struct past_event *events, size_t n)
 		struct tn before = { 0 };
 		end = i + 1;
 		while (end < n && end - i < UINT16_MAX &&
-		    past_event_is_alike(&events[i], &events[end]))
+		    history_event_is_alike(&events[i], &events[end]))
 			end++;
 		write_head(&w, &events[i], end - i);
 		for (size_t k = i; k < end; k++) {
@@ -137,7 +137,7 @@ static bool
 read_head(struct event_reader *reader)
 {
 	struct reader *r = &reader->r;
-	struct past_event event = { .kind = (enum event_kind)read_u8(r) };
+	struct history_event event = { .kind = (enum event_kind)read_u8(r) };
 	uint8_t flags = read_u8(r);
 
 	if ((flags & ~FLAGS_ALL) != 0 ||
@@ -174,7 +174,7 @@ read_number(struct reader *r, struct tn *tn)
 }
 
 bool
-events_next(struct event_reader *reader, struct past_event *out)
+events_next(struct event_reader *reader, struct history_event *out)
 {
 	if (reader->n_left == 0 && reader_done(&reader->r))
 		return false;
@@ -201,7 +201,7 @@ bool
 events_check(struct blob events)
 {
 	struct event_reader reader;
-	struct past_event event;
+	struct history_event event;
 
 	events_begin(&reader, events);
 	while (events_next(&reader, &event))
@@ -210,13 +210,13 @@ events_check(struct blob events)
 }
 
 bool
-past_event_concerns(const struct past_event *event, const char *ocn)
+history_event_concerns(const struct history_event *event, const char *ocn)
 {
 	return strcmp(event->from, ocn) == 0 || strcmp(event->to, ocn) == 0;
 }
 
 enum event_weight
-past_event_weight(enum event_kind kind)
+history_event_weight(enum event_kind kind)
 {
 	switch (kind) {
 	case EVENT_ALLOCATED:
@@ -232,7 +232,7 @@ past_event_weight(enum event_kind kind)
 }
 
 bool
-past_event_was_free(const struct past_event *event)
+history_event_was_free(const struct history_event *event)
 {
 	return event->kind == EVENT_ALLOCATED && event->from[0] == '\0';
 }

@@ -44,7 +44,7 @@ enum event_kind {
  * An event concerns the carriers `from` and `to`, and nobody else but the
  * authority. If a number only changes, `to` is its holder.
  */
-struct past_event {
+struct history_event {
 	enum event_kind kind;
 	struct tn number;    /* without digits: none, as for keys */
 	bool is_block;       /* number is the prefix of a block */
@@ -53,8 +53,8 @@ struct past_event {
 	struct blob detail;  /* printable ASCII, at most 255 bytes */
 };
 
-struct past_events {
-	struct past_event *all;
+struct history_events {
+	struct history_event *all;
 	size_t n;
 };
 
@@ -67,21 +67,21 @@ enum event_weight {
 
 enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
 
-/* The weight of a kind. It is stored on disk (store/past_index.h). */
-enum event_weight past_event_weight(enum event_kind kind);
+/* The weight of a kind. It is stored on disk (store/history_index.h). */
+enum event_weight history_event_weight(enum event_kind kind);
 
 /* Whether two events differ at most in their numbers. */
-bool past_event_is_alike(const struct past_event *a,
-    const struct past_event *b);
+bool history_event_is_alike(const struct history_event *a,
+    const struct history_event *b);
 
 /* Encode events. @return bytes in arena; len 0 if n is 0. */
-struct blob events_encode(struct arena *arena, const struct past_event *events,
+struct blob events_encode(struct arena *arena, const struct history_event *events,
     size_t n);
 
 /* Reads encoded events one by one. */
 struct event_reader {
 	struct reader r;
-	struct past_event event; /* the last one */
+	struct history_event event; /* the last one */
 	unsigned n_left;         /* numbers that are left of its list */
 };
 
@@ -93,7 +93,7 @@ void events_begin(struct event_reader *reader, struct blob events);
  * @param out its detail points into the encoded events.
  * @return false at the end, or at malformed bytes: then reader->r.bad is set.
  */
-bool events_next(struct event_reader *reader, struct past_event *out);
+bool events_next(struct event_reader *reader, struct history_event *out);
 
 /* Skip the next events of the same list: they differ from the last one only
  * in their numbers. Quicker than events_next, and checks as much. */
@@ -102,12 +102,12 @@ void events_skip_alike(struct event_reader *reader);
 /* Whether the event allocates a number that nobody held. If a carrier takes one
  * of its own block or restores one, it is `from`, too, and the number may have
  * a user. */
-bool past_event_was_free(const struct past_event *event);
+bool history_event_was_free(const struct history_event *event);
 
 /* Whether bytes from a disk or a peer are events, at least one. */
 bool events_check(struct blob events);
 
 /* Whether the event concerns the carrier with this OCN. */
-bool past_event_concerns(const struct past_event *event, const char *ocn);
+bool history_event_concerns(const struct history_event *event, const char *ocn);
 
 #endif

@@ -60,7 +60,7 @@ trim_once(struct trim_job *job)
 	if (status == OK) {
 		pause_s = 0;
 	} else if (status != ERR_NOT_FOUND && status != ERR_CLOSED) {
-		log_reason(LOG_PAST_KEPT, reason.text);
+		log_reason(LOG_RETENTION_FAILED, reason.text);
 		pause_s = RETRY_S;
 	}
 	job->trim_ms = clock_mono_ms() + pause_s * 1000;

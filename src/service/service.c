@@ -98,7 +98,7 @@ service_changeset(struct service *service, uint64_t slot, struct arena *arena,
 }
 
 enum status
-service_events_after(struct service *service, uint64_t slot, past_take_fn *take,
+service_events_after(struct service *service, uint64_t slot, history_visit_fn *take,
     void *take_arg)
 {
 	return store_events_after(engine_store(service->engine), slot, take,
@@ -106,15 +106,15 @@ service_events_after(struct service *service, uint64_t slot, past_take_fn *take,
 }
 
 enum status
-service_past_of_number(struct service *service, struct tn number, bool is_block,
-    const char *ocn, past_take_fn *take, void *take_arg)
+service_history_of_number(struct service *service, struct tn number, bool is_block,
+    const char *ocn, history_visit_fn *take, void *take_arg)
 {
 	return store_events_of_number(engine_store(service->engine), number,
 	    is_block, ocn, take, take_arg);
 }
 
 uint64_t
-service_past_last(struct service *service)
+service_history_last(struct service *service)
 {
 	return store_last_slot(engine_store(service->engine));
 }
@@ -172,16 +172,16 @@ service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot)
 
 static enum status
 source_of_number(void *arg, struct tn number, bool is_block, const char *ocn,
-    past_take_fn *take, void *take_arg)
+    history_visit_fn *take, void *take_arg)
 {
-	return service_past_of_number(arg, number, is_block, ocn, take,
+	return service_history_of_number(arg, number, is_block, ocn, take,
 	    take_arg);
 }
 
 static uint64_t
 source_last(void *arg)
 {
-	return service_past_last(arg);
+	return service_history_last(arg);
 }
 
 static enum status
@@ -191,7 +191,7 @@ source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 }
 
 static enum status
-source_after(void *arg, uint64_t slot, past_take_fn *take, void *take_arg)
+source_after(void *arg, uint64_t slot, history_visit_fn *take, void *take_arg)
 {
 	return service_events_after(arg, slot, take, take_arg);
 }

@@ -104,12 +104,12 @@ bool service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot);
 
 /* Read events, as store_events_after and store_events_of_number do. */
 enum status service_events_after(struct service *service, uint64_t slot,
-    past_take_fn *take, void *take_arg);
-enum status service_past_of_number(struct service *service, struct tn number,
-    bool is_block, const char *ocn, past_take_fn *take, void *take_arg);
+    history_visit_fn *take, void *take_arg);
+enum status service_history_of_number(struct service *service, struct tn number,
+    bool is_block, const char *ocn, history_visit_fn *take, void *take_arg);
 
 /* Get the last slot whose events can be read: the last one applied. */
-uint64_t service_past_last(struct service *service);
+uint64_t service_history_last(struct service *service);
 
 /* Make the sources of events for query/history.h and xfr/feed.h. */
 struct history_source service_history(struct service *service);

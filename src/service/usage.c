@@ -401,7 +401,7 @@ count_rest(void *arg, struct blob owner, const struct node *node)
 }
 
 static void
-count_port(struct census *census, const struct past_event *port)
+count_port(struct census *census, const struct history_event *port)
 {
 	carrier_figures(census, port->to)[FIGURE_PORTED_IN]++;
 	carrier_figures(census, port->from)[FIGURE_PORTED_OUT]++;
@@ -424,12 +424,12 @@ count_port(struct census *census, const struct past_event *port)
 }
 
 static bool
-count_ports(void *arg, const struct past_part *part)
+count_ports(void *arg, const struct history_entry *part)
 {
 	struct census *census = arg;
 	const struct usage_order *order = census->order;
 	struct event_reader events;
-	struct past_event event;
+	struct history_event event;
 
 	if (part->slot > image_slot(census->version))
 		return false;

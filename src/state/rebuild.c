@@ -164,7 +164,7 @@ on_node(void *arg, struct blob owner, const struct node *node)
 }
 
 static enum status
-on_events(void *arg, const struct past_part *part)
+on_events(void *arg, const struct history_entry *part)
 {
 	const struct filling *filling = arg;
 

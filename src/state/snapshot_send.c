@@ -152,7 +152,7 @@ put_events(struct event_copying *events)
 }
 
 static bool
-on_part(void *arg, const struct past_part *part)
+on_part(void *arg, const struct history_entry *part)
 {
 	struct event_copying *events = arg;
 	struct copying *copying = events->copying;
@@ -163,7 +163,7 @@ on_part(void *arg, const struct past_part *part)
 		put_events(events);
 	struct writer w = writer_make(copying->room + copying->len,
 	    PEER_BODY_MAX - copying->len);
-	const struct blob encoded = past_part_encode(&events->arena, part);
+	const struct blob encoded = history_entry_encode(&events->arena, part);
 	if (WHOLE_EVENT_HEAD_LEN + encoded.len > PEER_BODY_MAX - copying->len) {
 		reason_set(copying->reason,
 		    "slot %llu has more events than fit into a message",

@@ -9,10 +9,10 @@ src_libstore_a_SOURCES = \
 	src/store/keeper.c \
 	src/store/node_read.c \
 	src/store/node_value.c \
-	src/store/past_index.c \
-	src/store/past_index.h \
-	src/store/past_rows.c \
-	src/store/past_rows.h \
+	src/store/history_index.c \
+	src/store/history_index.h \
+	src/store/history_rows.c \
+	src/store/history_rows.h \
 	src/store/position.c \
 	src/store/room.c \
 	src/store/slots.c \

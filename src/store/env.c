@@ -340,7 +340,7 @@ env_close(struct store *store)
 		&store->serials, &store->events, &store->runs };
 	int result = 0;
 
-	past_index_clear(&store->index);
+	history_index_clear(&store->index);
 	for (size_t i = 0; i < sizeof databases / sizeof databases[0]; i++) {
 		DB *db = *databases[i];
 		if (db == NULL)

@@ -3,8 +3,8 @@
  * writer adds them in the same transaction. A reader continues in the batches
  * where the database ends, so it never waits for the writer.
  *
- *	events.db   slot, place in it -> what requests did (past_rows.h)
- *	index.db    number, carrier -> slots (past_index.h)
+ *	events.db   slot, place in it -> what requests did (history_rows.h)
+ *	index.db    number, carrier -> slots (history_index.h)
  *	meta.db     "events" -> 8 last slot with events; 8 last slot and
  *	            4 last run of the index
  */
@@ -25,7 +25,7 @@ static char head_name[] = "events";
 
 /* Append the waiting parts from a place in a slot on. Under `lock`. */
 static int
-read_waiting(struct past_row *row, struct arena *arena,
+read_waiting(struct history_row *row, struct arena *arena,
     const struct batch *batch, uint64_t slot, uint16_t at)
 {
 	size_t low = 0;
@@ -34,17 +34,17 @@ read_waiting(struct past_row *row, struct arena *arena,
 
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
-		const struct past_encoded *one = &batch->events[middle];
+		const struct history_encoded *one = &batch->events[middle];
 		if (one->slot < slot || (one->slot == slot && one->at < at))
 			low = middle + 1;
 		else
 			high = middle;
 	}
 	for (size_t len = 0;
-	     low < end && row->n < PAST_ROW_PARTS && len < STORE_PAGE; low++) {
-		const struct past_encoded *one = &batch->events[low];
-		struct past_part *part = &row->parts[row->n++];
-		if (!past_part_decode(part, arena_copy_blob(arena, one->bytes)))
+	     low < end && row->n < HISTORY_ROW_ENTRIES && len < STORE_PAGE; low++) {
+		const struct history_encoded *one = &batch->events[low];
+		struct history_entry *part = &row->parts[row->n++];
+		if (!history_entry_decode(part, arena_copy_blob(arena, one->bytes)))
 			return DB_VERIFY_BAD;
 		part->slot = one->slot;
 		part->at = one->at;
@@ -53,14 +53,14 @@ read_waiting(struct past_row *row, struct arena *arena,
 	return row->n > 0 ? 0 : DB_NOTFOUND;
 }
 
-/* Read some parts, as past_rows_read does. A batch stays in place until the
+/* Read some parts, as history_rows_read does. A batch stays in place until the
  * database has all its events, so none can slip between the two. */
 static int
-read_row(struct past_row *row, struct arena *arena, struct store *store,
+read_row(struct history_row *row, struct arena *arena, struct store *store,
     uint64_t slot, uint16_t at)
 {
 	pthread_rwlock_rdlock(&store->pages);
-	int error = past_rows_read(row, arena, store->events, slot, at);
+	int error = history_rows_read(row, arena, store->events, slot, at);
 	if (error == DB_NOTFOUND) {
 		pthread_mutex_lock(&store->lock);
 		error = read_waiting(row, arena, store->writing, slot, at);
@@ -77,9 +77,9 @@ read_row(struct past_row *row, struct arena *arena, struct store *store,
  * so it may be slow. */
 static int
 read_slots(struct store *store, uint64_t first, uint64_t last,
-    past_take_fn *take, void *arg)
+    history_visit_fn *take, void *arg)
 {
-	struct past_row *row = xmalloc(sizeof *row);
+	struct history_row *row = xmalloc(sizeof *row);
 	uint64_t slot = first;
 	uint16_t at = 0;
 	struct arena arena;
@@ -122,7 +122,7 @@ store_last_slot(struct store *store)
 }
 
 enum status
-store_events_after(struct store *store, uint64_t slot, past_take_fn *take,
+store_events_after(struct store *store, uint64_t slot, history_visit_fn *take,
     void *arg)
 {
 	const uint64_t last = store_last_slot(store);
@@ -135,22 +135,22 @@ store_events_after(struct store *store, uint64_t slot, past_take_fn *take,
 
 enum status
 store_events_of_number(struct store *store, struct tn number, bool is_block,
-    const char *ocn, past_take_fn *take, void *arg)
+    const char *ocn, history_visit_fn *take, void *arg)
 {
-	struct past_search search = past_search_begin(number, is_block, ocn);
+	struct history_search search = history_search_begin(number, is_block, ocn);
 	struct reason unused;
 	size_t n;
 
 	pthread_rwlock_rdlock(&store->pages);
-	int error = past_search_runs(&search, &store->index, store->runs);
-	past_search_waiting(&search, &store->index);
+	int error = history_search_runs(&search, &store->index, store->runs);
+	history_search_waiting(&search, &store->index);
 	pthread_mutex_lock(&store->lock);
 	if (store->writing != NULL)
-		past_search_waiting(&search, &store->writing->index);
-	past_search_waiting(&search, &store->filling->index);
+		history_search_waiting(&search, &store->writing->index);
+	history_search_waiting(&search, &store->filling->index);
 	pthread_mutex_unlock(&store->lock);
 	pthread_rwlock_unlock(&store->pages);
-	uint64_t *slots = past_search_end(&search, &n);
+	uint64_t *slots = history_search_end(&search, &n);
 	for (size_t i = 0; i < n && error == 0; i++)
 		error = read_slots(store, slots[i], slots[i], take, arg);
 	free(slots);
@@ -158,34 +158,34 @@ store_events_of_number(struct store *store, struct tn number, bool is_block,
 }
 
 enum status
-store_find_slots(struct store *store, const struct past_query *query)
+store_find_slots(struct store *store, const struct history_query *query)
 {
-	struct past_scan scan;
+	struct history_scan scan;
 	struct reason unused;
 
-	past_scan_begin(&scan, query);
+	history_scan_begin(&scan, query);
 	pthread_rwlock_rdlock(&store->pages);
 	uint32_t run = store->index.n_runs;
 	scan.unknown = store->index.last_slot;
-	int error = past_scan_run(&scan, store->runs, 0);
-	past_scan_waiting(&scan, &store->index);
+	int error = history_scan_run(&scan, store->runs, 0);
+	history_scan_waiting(&scan, &store->index);
 	pthread_mutex_lock(&store->lock);
 	if (store->writing != NULL)
-		past_scan_waiting(&scan, &store->writing->index);
-	past_scan_waiting(&scan, &store->filling->index);
+		history_scan_waiting(&scan, &store->writing->index);
+	history_scan_waiting(&scan, &store->filling->index);
 	pthread_mutex_unlock(&store->lock);
 	pthread_rwlock_unlock(&store->pages);
 	for (; error == 0 && scan.n_rows <= scan.rows_max; run--) {
 		if (run == 0)
 			scan.unknown = 0;
-		if (!past_scan_report(&scan, query) ||
+		if (!history_scan_report(&scan, query) ||
 		    scan.unknown <= query->after)
 			break;
 		pthread_rwlock_rdlock(&store->pages);
-		error = past_scan_run(&scan, store->runs, run);
+		error = history_scan_run(&scan, store->runs, run);
 		pthread_rwlock_unlock(&store->pages);
 	}
-	past_scan_end(&scan);
+	history_scan_end(&scan);
 	return scan.n_rows > scan.rows_max ? ERR_TOO_LONG :
 					     read_status(store, error, &unused);
 }
@@ -193,7 +193,7 @@ store_find_slots(struct store *store, const struct past_query *query)
 /* --- writing */
 
 void
-batch_add_events(struct batch *batch, const struct past_part *part)
+batch_add_events(struct batch *batch, const struct history_entry *part)
 {
 	if (batch->n_events == batch->cap_events) {
 		batch->cap_events = batch->cap_events == 0 ?
@@ -202,11 +202,11 @@ batch_add_events(struct batch *batch, const struct past_part *part)
 		batch->events = xrealloc(batch->events,
 		    batch->cap_events * sizeof *batch->events);
 	}
-	const struct blob bytes = past_part_encode(&batch->arena, part);
-	batch->events[batch->n_events++] = (struct past_encoded){ part->slot,
+	const struct blob bytes = history_entry_encode(&batch->arena, part);
+	batch->events[batch->n_events++] = (struct history_encoded){ part->slot,
 		part->at, bytes };
 	batch->len += bytes.len + EVENT_EXTRA;
-	past_index_note(&batch->index, part);
+	history_index_note(&batch->index, part);
 }
 
 static int
@@ -228,7 +228,7 @@ put_head(struct store *store, DB_TXN *txn, uint64_t last_slot)
 int
 events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 {
-	struct past_index *index = &store->index;
+	struct history_index *index = &store->index;
 	int error = 0;
 
 	if (batch->n_events == 0)
@@ -240,18 +240,18 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 			len += batch->events[i + n++].bytes.len;
 		room_wait(store);
 		pthread_rwlock_wrlock(&store->pages);
-		error = past_rows_append(store->events, txn, batch->events + i,
+		error = history_rows_append(store->events, txn, batch->events + i,
 		    n);
 		pthread_rwlock_unlock(&store->pages);
 		i += n;
 	}
 	pthread_rwlock_wrlock(&store->pages);
-	past_index_add(index, &batch->index);
+	history_index_add(index, &batch->index);
 	pthread_rwlock_unlock(&store->pages);
 	const uint64_t last_slot = batch->events[batch->n_events - 1].slot;
-	if (error == 0 && index->numbers.n + index->blocks.n >= PAST_RUN) {
+	if (error == 0 && index->numbers.n + index->blocks.n >= HISTORY_RUN) {
 		room_wait(store);
-		error = past_index_write(index, last_slot, store->runs, txn,
+		error = history_index_write(index, last_slot, store->runs, txn,
 		    &store->pages);
 	}
 	return error != 0 ? error : put_head(store, txn, last_slot);
@@ -260,9 +260,9 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 /* --- opening and checking */
 
 static bool
-note_part(void *arg, const struct past_part *part)
+note_part(void *arg, const struct history_entry *part)
 {
-	past_index_note(arg, part);
+	history_index_note(arg, part);
 	return true;
 }
 
@@ -280,7 +280,7 @@ events_open(struct store *store)
 	if (error == DB_BUFFER_SMALL || (error == 0 && value.size != HEAD_LEN))
 		return DB_VERIFY_BAD;
 	if (error == 0 || error == DB_NOTFOUND)
-		error = past_rows_last(store->events, &last_slot);
+		error = history_rows_last(store->events, &last_slot);
 	if (error != 0)
 		return error;
 	/* A file of another time or registrar ends elsewhere, and an
@@ -290,7 +290,7 @@ events_open(struct store *store)
 		return DB_VERIFY_BAD;
 	store->index.last_slot = read_u64(&r);
 	store->index.n_runs = read_u32(&r);
-	error = past_index_check(&store->index, store->runs);
+	error = history_index_check(&store->index, store->runs);
 	return error != 0 ? error :
 			    read_slots(store, store->index.last_slot + 1,
 				last_slot, note_part, &store->index);

@@ -104,7 +104,7 @@ store_fill(struct store_fill *fill, struct blob owner, const struct node *node)
 }
 
 void
-store_fill_events(struct store_fill *fill, const struct past_part *part)
+store_fill_events(struct store_fill *fill, const struct history_entry *part)
 {
 	struct store *store = fill->store;
 	struct batch *batch = fill->batch;

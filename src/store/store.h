@@ -7,7 +7,7 @@
  *	meta     applied slot, its time, serial, hash, digest; last events
  *	time     time of a slot -> slot
  *	serial   serial -> slot
- *	events   slot -> what its requests did (record/past_part.h)
+ *	events   slot -> what its requests did (record/history_entry.h)
  *	index    number, carrier -> slots with events
  *
  * The engine thread calls store_submit; functions that any thread may call say
@@ -22,7 +22,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "record/changeset.h"
-#include "record/past_part.h"
+#include "record/history_entry.h"
 #include "record/rrset.h"
 
 #include <stdbool.h>
@@ -182,7 +182,7 @@ MUST_CHECK enum status store_copy(struct store *store,
 struct store_fill *store_fill_begin(struct store *store);
 void store_fill(struct store_fill *fill, struct blob owner,
     const struct node *node);
-void store_fill_events(struct store_fill *fill, const struct past_part *part);
+void store_fill_events(struct store_fill *fill, const struct history_entry *part);
 void store_fill_end(struct store_fill *fill,
     const struct store_position *position);
 void store_fill_finish(struct store *store);
@@ -233,7 +233,7 @@ uint64_t store_last_slot(struct store *store);
  * @return OK; ERR_IO; ERR_DAMAGED: the next store_open empties the store.
  */
 MUST_CHECK enum status store_events_after(struct store *store, uint64_t slot,
-    past_take_fn *take, void *arg);
+    history_visit_fn *take, void *arg);
 
 /*
  * Read the parts that have events of a number or block, the oldest first. They
@@ -244,7 +244,7 @@ MUST_CHECK enum status store_events_after(struct store *store, uint64_t slot,
  * @return OK, also if there are none; as store_events_after.
  */
 MUST_CHECK enum status store_events_of_number(struct store *store,
-    struct tn number, bool is_block, const char *ocn, past_take_fn *take,
+    struct tn number, bool is_block, const char *ocn, history_visit_fn *take,
     void *arg);
 
 /*
@@ -253,7 +253,7 @@ MUST_CHECK enum status store_events_of_number(struct store *store,
  * @return OK; ERR_TOO_LONG: rows_max was not enough; as store_events_after.
  */
 MUST_CHECK enum status store_find_slots(struct store *store,
-    const struct past_query *query);
+    const struct history_query *query);
 
 /* Bytes of changes that wait to be written. Any thread. */
 size_t store_waiting(struct store *store);

@@ -48,7 +48,7 @@ batch_destroy(struct batch *batch)
 	free(batch->names);
 	free(batch->slots);
 	free(batch->events);
-	past_index_clear(&batch->index);
+	history_index_clear(&batch->index);
 	free(batch);
 }
 
@@ -62,7 +62,7 @@ batch_clear(struct batch *batch)
 	batch->has_private = false;
 	batch->n_slots = 0;
 	batch->n_events = 0;
-	past_index_clear(&batch->index);
+	history_index_clear(&batch->index);
 	batch->len = 0;
 	batch->n_dense = 0;
 }

@@ -54,8 +54,8 @@ feed_init(struct feed *feed, const struct feed_source *source,
 /* --- reading */
 
 static void
-add_record(struct feed *feed, const struct past_part *part,
-    const struct past_event *event)
+add_record(struct feed *feed, const struct history_entry *part,
+    const struct history_event *event)
 {
 	struct feed_record *record = arena_alloc(feed->arena, sizeof *record);
 	uint8_t txt[EVENT_TXT_MAX];
@@ -72,7 +72,7 @@ add_record(struct feed *feed, const struct past_part *part,
 	record->owner = feed->top;
 	enum status status = owner_push(&record->owner, label, len);
 	ensure(status == OK);
-	record->txt.len = past_event_txt(txt, part, event, &feed->reader);
+	record->txt.len = history_event_txt(txt, part, event, &feed->reader);
 	record->txt.data = arena_copy(feed->arena, txt, record->txt.len);
 	feed->len += record->txt.len;
 	*feed->end = record;
@@ -80,11 +80,11 @@ add_record(struct feed *feed, const struct past_part *part,
 }
 
 static bool
-take_part(void *arg, const struct past_part *part)
+take_part(void *arg, const struct history_entry *part)
 {
 	struct feed *feed = arg;
 	struct event_reader events;
-	struct past_event event;
+	struct history_event event;
 
 	if (part->slot > feed->last_slot) {
 		feed->is_read = true;
@@ -102,7 +102,7 @@ take_part(void *arg, const struct past_part *part)
 	while (events_next(&events, &event)) {
 		if (event.kind < EVENT_KINDS &&
 		    (feed->reader.is_authority ||
-			past_event_concerns(&event, feed->reader.ocn)))
+			history_event_concerns(&event, feed->reader.ocn)))
 			add_record(feed, part, &event);
 	}
 	return true;

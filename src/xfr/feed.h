@@ -15,7 +15,7 @@
 #define XFR_FEED_H
 
 #include "base/arena.h"
-#include "record/past_part.h"
+#include "record/history_entry.h"
 #include "xfr/pack.h"
 
 #include <stdbool.h>
@@ -26,7 +26,7 @@ struct feed_source {
 	void *arg;
 	/* The last slot whose events are there. */
 	uint64_t (*last)(void *arg);
-	enum status (*after)(void *arg, uint64_t slot, past_take_fn *take,
+	enum status (*after)(void *arg, uint64_t slot, history_visit_fn *take,
 	    void *take_arg);
 };
 
@@ -48,7 +48,7 @@ struct feed_record {
 struct feed {
 	const struct feed_source *source;
 	struct arena *arena; /* of the records that were read */
-	struct past_reader reader;
+	struct history_reader reader;
 	struct owner top; /* the zone's name */
 	struct zone_soa soa;
 	bool is_incremental;

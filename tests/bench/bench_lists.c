@@ -58,10 +58,10 @@ static void
 load_block(struct image *image, struct store *store, const struct stock *stock,
     uint32_t slot)
 {
-	static struct past_event events[1000];
+	static struct history_event events[1000];
 	static struct part parts[1 + 1000];
 	const struct block *b = &stock->b[slot - 1];
-	struct past_event event = { .kind = EVENT_ALLOCATED };
+	struct history_event event = { .kind = EVENT_ALLOCATED };
 	uint16_t n_parts = 1;
 	size_t n = 0;
 	char digits[12];
@@ -74,7 +74,7 @@ load_block(struct image *image, struct store *store, const struct stock *stock,
 		e164(b->id, x, digits);
 		ensure(tn_parse(&event.number, digits, 11, NULL) == OK);
 		events[n++] = event;
-		struct past_event port = event;
+		struct history_event port = event;
 		if (i % (stock->n / LISTED) == 0)
 			strcpy(port.to, "SCAT");
 		else if (i <= LISTED)
@@ -147,11 +147,11 @@ __wrap_service_walk(struct service *arg, struct blob top,
 static struct store *events_store;
 
 enum status __wrap_service_events_after(struct service *service, uint64_t slot,
-    past_take_fn *take, void *arg);
+    history_visit_fn *take, void *arg);
 
 enum status
 __wrap_service_events_after(struct service *service, uint64_t slot,
-    past_take_fn *take, void *arg)
+    history_visit_fn *take, void *arg)
 {
 	(void)service;
 	return store_events_after(events_store, slot, take, arg);

@@ -69,7 +69,7 @@ on_slot(void *arg, const struct changeset_header *header,
 }
 
 static enum status
-on_events(void *arg, const struct past_part *part)
+on_events(void *arg, const struct history_entry *part)
 {
 	struct seen *seen = arg;
 

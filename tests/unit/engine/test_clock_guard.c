@@ -93,7 +93,7 @@ clock_guard_update__others_agree__followed(void **state)
 /* Rule: a lone registrar that started before its last slot follows the jump
  * that corrects this, and counts it as a start. */
 static void
-clock_guard_update__started_in_the_past__followed(void **state)
+clock_guard_update__started_in_the_history__followed(void **state)
 {
 	(void)state;
 	start(-50 * YEAR_MS);
@@ -112,7 +112,7 @@ main(void)
 		cmocka_unit_test(clock_guard_update__jump__not_followed),
 		cmocka_unit_test(clock_guard_update__others_agree__followed),
 		cmocka_unit_test(
-		    clock_guard_update__started_in_the_past__followed),
+		    clock_guard_update__started_in_the_history__followed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

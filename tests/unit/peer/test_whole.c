@@ -306,16 +306,16 @@ whole_take__other_digest__diverged(void **state)
 static void
 add_events(struct fixture *f, const unsigned (*places)[2], size_t n)
 {
-	const struct past_event event = { .kind = EVENT_KEY_MADE,
+	const struct history_event event = { .kind = EVENT_KEY_MADE,
 		.to = "1510" };
 	struct writer w = writer_make(arena_alloc(&f->arena, 1024), 1024);
 
 	for (size_t i = 0; i < n; i++) {
-		const struct past_part part = { .slot = places[i][0],
+		const struct history_entry part = { .slot = places[i][0],
 			.at = (uint16_t)places[i][1],
 			.events = events_encode(&f->arena, &event, 1) };
 		whole_event_write(&w, &part,
-		    past_part_encode(&f->arena, &part));
+		    history_entry_encode(&f->arena, &part));
 	}
 	add(f, PEER_EVENTS, (struct blob){ w.start, writer_len(&w) });
 }

@@ -170,7 +170,7 @@ add_events(struct store *store, struct store_position *at)
 	for (unsigned i = 0; i < EVENT_PARTS; i++) {
 		snprintf(detail, sizeof detail, "key.%u.%u.example",
 		    (unsigned)at->slot, i);
-		const struct past_event event = { .kind = EVENT_KEY_MADE,
+		const struct history_event event = { .kind = EVENT_KEY_MADE,
 			.to = "1510",
 			.detail = blob_of_text(detail) };
 		parts[i].events = events_encode(&arena, &event, 1);
@@ -183,9 +183,9 @@ add_events(struct store *store, struct store_position *at)
 }
 
 static bool
-append_part(void *arg, const struct past_part *part)
+append_part(void *arg, const struct history_entry *part)
 {
-	whole_event_write(arg, part, past_part_encode(&arena, part));
+	whole_event_write(arg, part, history_entry_encode(&arena, part));
 	return true;
 }
 

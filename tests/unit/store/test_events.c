@@ -115,7 +115,7 @@ static struct blob
 events_of(struct fixture *f, const char *first, const char *second,
     bool is_block)
 {
-	const struct past_event events[] = {
+	const struct history_event events[] = {
 		{ .kind = EVENT_ALLOCATED,
 		    .number = number(first),
 		    .is_block = is_block,
@@ -137,7 +137,7 @@ add(struct fixture *f, uint64_t slot, const char *first, const char *second)
 }
 
 static bool
-take(void *arg, const struct past_part *part)
+take(void *arg, const struct history_entry *part)
 {
 	struct fixture *f = arg;
 	char text[32];
@@ -216,22 +216,22 @@ read__written_or_waiting__slots_in_order(void **state)
 enum { MANY = 6000, LONG_PART = 2000 };
 
 /* Three parts a slot. Each 30th one is long, each 7th is about blocks. */
-static struct past_part
+static struct history_entry
 nth_part(struct arena *arena, unsigned i)
 {
 	size_t n = i % 30 == 0 ? LONG_PART : 1;
-	struct past_event *events = arena_alloc(arena, n * sizeof *events);
+	struct history_event *events = arena_alloc(arena, n * sizeof *events);
 	char digits[16];
 
 	for (size_t k = 0; k < n; k++) {
 		snprintf(digits, sizeof digits, "1%03u%04u", i % 999,
 		    (unsigned)k);
-		events[k] = (struct past_event){ .number = number(digits),
+		events[k] = (struct history_event){ .number = number(digits),
 			.is_block = i % 7 == 0 && n == 1,
 			.to = "1510" };
 		events[k].to[3] = (char)('0' + i % 10);
 	}
-	return (struct past_part){ .slot = 1 + i / 3,
+	return (struct history_entry){ .slot = 1 + i / 3,
 		.at = (uint16_t)(i % 3),
 		.time_ms = (1 + i / 3) * 1000,
 		.role = ROLE_CARRIER,
@@ -240,16 +240,16 @@ nth_part(struct arena *arena, unsigned i)
 }
 
 static bool
-take_nth(void *arg, const struct past_part *part)
+take_nth(void *arg, const struct history_entry *part)
 {
 	unsigned *i = arg;
 	struct arena arena;
 
 	arena_init(&arena);
-	struct past_part wanted = nth_part(&arena, (*i)++);
+	struct history_entry wanted = nth_part(&arena, (*i)++);
 	assert_true(part->slot == wanted.slot && part->at == wanted.at);
-	assert_true(blob_equal(past_part_encode(&arena, part),
-	    past_part_encode(&arena, &wanted)));
+	assert_true(blob_equal(history_entry_encode(&arena, part),
+	    history_entry_encode(&arena, &wanted)));
 	arena_fini(&arena);
 	return true;
 }
@@ -261,7 +261,7 @@ add__several_runs__all_found(void **state)
 	struct fixture *f = *state;
 	unsigned n_read = 0;
 
-	_Static_assert(MANY / 30 * LONG_PART > 3 * PAST_RUN, "several runs");
+	_Static_assert(MANY / 30 * LONG_PART > 3 * HISTORY_RUN, "several runs");
 	for (unsigned i = 0; i < MANY; i += 3) {
 		struct blob events[3];
 		for (unsigned k = 0; k < 3; k++)
@@ -296,7 +296,7 @@ add__several_runs__all_found(void **state)
 }
 
 static bool
-count(void *arg, const struct past_part *part)
+count(void *arg, const struct history_entry *part)
 {
 	(void)part;
 	++*(unsigned *)arg;
@@ -320,7 +320,7 @@ of_number__many_changes__bounded(void **state)
 
 /* Add a slot with one event of the number 77, or of the block. */
 static void
-add_event(struct fixture *f, uint64_t slot, struct past_event event)
+add_event(struct fixture *f, uint64_t slot, struct history_event event)
 {
 	event.number = number("77");
 	const struct blob events = events_encode(&f->arena, &event, 1);
@@ -331,8 +331,8 @@ add_event(struct fixture *f, uint64_t slot, struct past_event event)
 static void
 fill_run(struct fixture *f, uint64_t slot)
 {
-	for (unsigned i = 0; i <= PAST_RUN / LONG_PART; i++) {
-		const struct past_part part = nth_part(&f->arena, 30 * i);
+	for (unsigned i = 0; i <= HISTORY_RUN / LONG_PART; i++) {
+		const struct history_entry part = nth_part(&f->arena, 30 * i);
 		submit(f, slot + i, &part.events, 1);
 	}
 	store_wait(f->store, store_last_slot(f->store));
@@ -350,7 +350,7 @@ take_slot(void *arg, uint64_t slot)
 }
 
 static const char *
-slots_of(struct fixture *f, const char *digits, struct past_query query)
+slots_of(struct fixture *f, const char *digits, struct history_query query)
 {
 	const struct tn numbers[] = { number("999"), number(digits) };
 
@@ -368,7 +368,7 @@ static void
 find_slots__runs_and_waiting__newest_first(void **state)
 {
 	struct fixture *f = *state;
-	struct past_query query = { .rows_max = 20 };
+	struct history_query query = { .rows_max = 20 };
 	uint64_t slot = 1;
 	char expected[64];
 	int at[3];
@@ -377,7 +377,7 @@ find_slots__runs_and_waiting__newest_first(void **state)
 		at[i] = (int)slot;
 		add(f, slot, "771", "8");
 		add_event(f, slot + 1,
-		    (struct past_event){ .kind = EVENT_CHANGED,
+		    (struct history_event){ .kind = EVENT_CHANGED,
 			.is_block = true,
 			.to = "1510" });
 		add(f, slot + 2, "77123", NULL);
@@ -389,13 +389,13 @@ find_slots__runs_and_waiting__newest_first(void **state)
 	snprintf(expected, sizeof expected, "%d %d %d %d 2 1 ", at[2] + 1,
 	    at[2], at[1] + 1, at[1]);
 	assert_string_equal(slots_of(f, "771", query), expected);
-	query = (struct past_query){
+	query = (struct history_query){
 		.rows_max = 20, .with_longer = true, .after = (uint64_t)at[1]
 	};
 	snprintf(expected, sizeof expected, "%d %d %d %d %d ", at[2] + 2,
 	    at[2] + 1, at[2], at[1] + 2, at[1] + 1);
 	assert_string_equal(slots_of(f, "7712", query), expected);
-	query = (struct past_query){ .rows_max = 4, .after = (uint64_t)at[2] };
+	query = (struct history_query){ .rows_max = 4, .after = (uint64_t)at[2] };
 	snprintf(expected, sizeof expected, "%d ", at[2] + 1);
 	assert_string_equal(slots_of(f, "771", query), expected);
 	query.after = 0;
@@ -418,7 +418,7 @@ static void
 of_number__events_of_others__not_read(void **state)
 {
 	static const struct {
-		struct past_event event;
+		struct history_event event;
 		unsigned n;
 	} life[] = {
 		{ { .kind = EVENT_ALLOCATED, .to = "ZZZZ" }, 1 },
@@ -432,7 +432,7 @@ of_number__events_of_others__not_read(void **state)
 	uint64_t slot = 1;
 
 	for (size_t i = 0; i < sizeof life / sizeof life[0]; i++) {
-		struct past_event event = life[i].event;
+		struct history_event event = life[i].event;
 		for (unsigned k = 0; k < 2 * life[i].n; k++) {
 			event.is_block = k % 2;
 			add_event(f, slot++, event);
@@ -488,7 +488,7 @@ fill__several_runs__all_found(void **state)
 	unsigned n_read = 0;
 
 	for (unsigned i = 0; i < MANY; i++) {
-		const struct past_part part = nth_part(&f->arena, i);
+		const struct history_entry part = nth_part(&f->arena, i);
 		store_fill_events(fill, &part);
 		arena_reset(&f->arena);
 	}
@@ -509,7 +509,7 @@ open__events_behind_position__store_emptied(void **state)
 {
 	struct fixture *f = *state;
 	struct store_fill *fill = store_fill_begin(f->store);
-	const struct past_part part = nth_part(&f->arena, 3);
+	const struct history_entry part = nth_part(&f->arena, 3);
 
 	store_fill_events(fill, &part);
 	store_fill_end(fill, &(struct store_position){ .slot = part.slot - 1 });
@@ -527,7 +527,7 @@ fill__long_part_of_any_time__read_again(void **state)
 {
 	struct fixture *f = *state;
 	struct store_fill *fill = store_fill_begin(f->store);
-	struct past_part part = nth_part(&f->arena, 0);
+	struct history_entry part = nth_part(&f->arena, 0);
 	unsigned n = 0;
 
 	for (uint64_t byte = 0; byte < 3; byte++) {

@@ -1,5 +1,5 @@
-/* The runs that past_index.h draws. */
-#include "store/past_index.h"
+/* The runs that history_index.h draws. */
+#include "store/history_index.h"
 
 #include "base/xalloc.h"
 #include "base/bytes.h"
@@ -29,7 +29,7 @@ carrier_of(const char *ocn)
 }
 
 static void
-append(struct past_entries *list, struct past_entry entry)
+append(struct history_index_entries *list, struct history_index_entry entry)
 {
 	if (list->n == list->cap) {
 		list->cap = list->cap == 0 ? 64 : 2 * list->cap;
@@ -41,8 +41,8 @@ append(struct past_entries *list, struct past_entry entry)
 static int
 compare(const void *left, const void *right)
 {
-	const struct past_entry *a = left;
-	const struct past_entry *b = right;
+	const struct history_index_entry *a = left;
+	const struct history_index_entry *b = right;
 
 	if (a->number != b->number)
 		return a->number < b->number ? -1 : 1;
@@ -53,7 +53,7 @@ compare(const void *left, const void *right)
 
 /* Sort entries, and keep one of those that are equal. */
 static void
-sort(struct past_entries *list)
+sort(struct history_index_entries *list)
 {
 	size_t n = 1;
 
@@ -68,7 +68,7 @@ sort(struct past_entries *list)
 }
 
 static DBT
-make_key(uint8_t room[KEY_LEN], uint32_t run, struct past_entry entry)
+make_key(uint8_t room[KEY_LEN], uint32_t run, struct history_index_entry entry)
 {
 	put_u32(room, run);
 	put_u64(room + 4, entry.number);
@@ -83,20 +83,20 @@ make_key(uint8_t room[KEY_LEN], uint32_t run, struct past_entry entry)
 /* --- writing */
 
 void
-past_index_note(struct past_index *index, const struct past_part *part)
+history_index_note(struct history_index *index, const struct history_entry *part)
 {
 	struct event_reader events;
-	struct past_event event;
+	struct history_event event;
 
 	events_begin(&events, part->events);
 	while (events_next(&events, &event)) {
-		struct past_entries *list = event.is_block ? &index->blocks :
+		struct history_index_entries *list = event.is_block ? &index->blocks :
 							     &index->numbers;
 		const uint32_t from = carrier_of(event.from);
-		struct past_entry entry = { .number = number_of(event.number),
+		struct history_index_entry entry = { .number = number_of(event.number),
 			.carrier = carrier_of(event.to),
 			.mark = part->slot * MARKS +
-			    past_event_weight(event.kind) };
+			    history_event_weight(event.kind) };
 		if (tn_count(event.number) == 0)
 			continue;
 		/* the authority also reads events that concern no carrier */
@@ -110,14 +110,14 @@ past_index_note(struct past_index *index, const struct past_part *part)
 }
 
 static void
-append_all(struct past_entries *list, const struct past_entries *more)
+append_all(struct history_index_entries *list, const struct history_index_entries *more)
 {
 	for (size_t i = 0; i < more->n; i++)
 		append(list, more->at[i]);
 }
 
 void
-past_index_add(struct past_index *index, const struct past_index *more)
+history_index_add(struct history_index *index, const struct history_index *more)
 {
 	append_all(&index->numbers, &more->numbers);
 	append_all(&index->blocks, &more->blocks);
@@ -125,10 +125,10 @@ past_index_add(struct past_index *index, const struct past_index *more)
 
 /* Readers search the list meanwhile, so sort a copy. */
 static int
-write_run(const struct past_entries *waiting, uint32_t run, DB *db, DB_TXN *txn,
+write_run(const struct history_index_entries *waiting, uint32_t run, DB *db, DB_TXN *txn,
     pthread_rwlock_t *lock)
 {
-	struct past_entries list = { .n = 0 };
+	struct history_index_entries list = { .n = 0 };
 	uint8_t room[KEY_LEN];
 	uint8_t row[ROW_LEN];
 	int error = 0;
@@ -137,7 +137,7 @@ write_run(const struct past_entries *waiting, uint32_t run, DB *db, DB_TXN *txn,
 	sort(&list);
 	for (size_t i = 0; i < list.n && error == 0;) {
 		struct writer w = writer_make(row, sizeof row);
-		struct past_entry last = { 0 };
+		struct history_index_entry last = { 0 };
 		do {
 			write_varint(&w, list.at[i].number - last.number);
 			write_varint(&w, list.at[i].carrier ^ last.carrier);
@@ -156,7 +156,7 @@ write_run(const struct past_entries *waiting, uint32_t run, DB *db, DB_TXN *txn,
 }
 
 int
-past_index_write(struct past_index *index, uint64_t last_slot, DB *db,
+history_index_write(struct history_index *index, uint64_t last_slot, DB *db,
     DB_TXN *txn, pthread_rwlock_t *lock)
 {
 	int error = write_run(&index->blocks, 0, db, txn, lock);
@@ -169,26 +169,26 @@ past_index_write(struct past_index *index, uint64_t last_slot, DB *db,
 	pthread_rwlock_wrlock(lock);
 	index->n_runs += index->numbers.n > 0;
 	index->last_slot = last_slot;
-	past_index_clear(index);
+	history_index_clear(index);
 	pthread_rwlock_unlock(lock);
 	return 0;
 }
 
 void
-past_index_clear(struct past_index *index)
+history_index_clear(struct history_index *index)
 {
 	free(index->numbers.at);
 	free(index->blocks.at);
-	index->numbers = index->blocks = (struct past_entries){ .n = 0 };
+	index->numbers = index->blocks = (struct history_index_entries){ .n = 0 };
 }
 
 /* --- reading */
 
 int
-past_index_check(const struct past_index *index, DB *db)
+history_index_check(const struct history_index *index, DB *db)
 {
 	uint8_t room[KEY_LEN];
-	DBT key = make_key(room, 0, (struct past_entry){ 0 });
+	DBT key = make_key(room, 0, (struct history_index_entry){ 0 });
 	DBT nothing = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
 	DBC *cursor;
 
@@ -205,8 +205,8 @@ past_index_check(const struct past_index *index, DB *db)
 
 /* Add an entry if it has the wanted number and carrier; carrier 0: any. */
 static void
-collect(struct past_entries *found, struct past_entry entry,
-    struct past_entry wanted)
+collect(struct history_index_entries *found, struct history_index_entry entry,
+    struct history_index_entry wanted)
 {
 	if (entry.number != wanted.number ||
 	    (wanted.carrier != 0 && entry.carrier != wanted.carrier))
@@ -217,7 +217,7 @@ collect(struct past_entries *found, struct past_entry entry,
 
 /* Read the entry that follows `entry` in a row. */
 static void
-read_entry(struct reader *r, struct past_entry *entry)
+read_entry(struct reader *r, struct history_index_entry *entry)
 {
 	entry->number += read_varint(r);
 	entry->carrier ^= (uint32_t)read_varint(r);
@@ -225,8 +225,8 @@ read_entry(struct reader *r, struct past_entry *entry)
 }
 
 static int
-find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
-    struct past_entry wanted)
+find_in_run(struct history_index_entries *found, DBC *cursor, uint32_t run,
+    struct history_index_entry wanted)
 {
 	uint8_t room[KEY_LEN];
 	uint8_t row[ROW_LEN];
@@ -238,7 +238,7 @@ find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
 	int error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
 	while (error == 0 && get_u32(room) == run) {
 		struct reader r = reader_make(row, value.size);
-		struct past_entry entry = { 0 };
+		struct history_index_entry entry = { 0 };
 		while (reader_left(&r) > 0) {
 			read_entry(&r, &entry);
 			if (r.bad)
@@ -258,7 +258,7 @@ find_in_run(struct past_entries *found, DBC *cursor, uint32_t run,
 /* Choose the slots of sorted entries, from the newest to the oldest. A number
  * that changes all day must not make its history slow. @return how many. */
 static size_t
-choose_slots(uint64_t *slots, const struct past_entries *found)
+choose_slots(uint64_t *slots, const struct history_index_entries *found)
 {
 	size_t counts[MARKS] = { 0 };
 	size_t first = found->n;
@@ -277,16 +277,16 @@ choose_slots(uint64_t *slots, const struct past_entries *found)
 	return found->n - first;
 }
 
-struct past_search
-past_search_begin(struct tn number, bool is_block, const char *ocn)
+struct history_search
+history_search_begin(struct tn number, bool is_block, const char *ocn)
 {
-	return (struct past_search){ .wanted = { .number = number_of(number),
+	return (struct history_search){ .wanted = { .number = number_of(number),
 					 .carrier = carrier_of(ocn) },
 		.is_block = is_block };
 }
 
 int
-past_search_runs(struct past_search *search, const struct past_index *index,
+history_search_runs(struct history_search *search, const struct history_index *index,
     DB *db)
 {
 	const uint32_t last_run = search->is_block ? 0 : index->n_runs;
@@ -303,9 +303,9 @@ past_search_runs(struct past_search *search, const struct past_index *index,
 }
 
 void
-past_search_waiting(struct past_search *search, const struct past_index *index)
+history_search_waiting(struct history_search *search, const struct history_index *index)
 {
-	const struct past_entries *waiting = search->is_block ? &index->blocks :
+	const struct history_index_entries *waiting = search->is_block ? &index->blocks :
 								&index->numbers;
 
 	for (size_t i = 0; i < waiting->n; i++) {
@@ -315,7 +315,7 @@ past_search_waiting(struct past_search *search, const struct past_index *index)
 }
 
 uint64_t *
-past_search_end(struct past_search *search, size_t *n)
+history_search_end(struct history_search *search, size_t *n)
 {
 	uint64_t *slots = xcalloc(search->found.n + 1, sizeof *slots);
 
@@ -330,23 +330,23 @@ past_search_end(struct past_search *search, size_t *n)
 static int
 compare_ranges(const void *left, const void *right)
 {
-	const struct past_range *a = left;
-	const struct past_range *b = right;
+	const struct history_range *a = left;
+	const struct history_range *b = right;
 
 	return (a->low > b->low) - (a->low < b->low);
 }
 
 void
-past_scan_begin(struct past_scan *scan, const struct past_query *query)
+history_scan_begin(struct history_scan *scan, const struct history_query *query)
 {
-	struct past_range *ranges = xcalloc(query->n_numbers * TN_DIGITS_MAX +
+	struct history_range *ranges = xcalloc(query->n_numbers * TN_DIGITS_MAX +
 		1,
 	    sizeof *ranges);
 	size_t n = 0;
 
 	for (size_t i = 0; i < query->n_numbers; i++) {
 		const struct tn tn = query->numbers[i];
-		struct past_range range = { 0 };
+		struct history_range range = { 0 };
 		for (unsigned len = 1; len <= TN_DIGITS_MAX; len++) {
 			if (len <= tn_count(tn)) {
 				range.low = number_of(tn_prefix(tn, len));
@@ -364,7 +364,7 @@ past_scan_begin(struct past_scan *scan, const struct past_query *query)
 		}
 	}
 	qsort(ranges, n, sizeof *ranges, compare_ranges);
-	*scan = (struct past_scan){ .ranges = ranges,
+	*scan = (struct history_scan){ .ranges = ranges,
 		.after = query->after,
 		.unknown = UINT64_MAX,
 		.taken = UINT64_MAX,
@@ -379,7 +379,7 @@ past_scan_begin(struct past_scan *scan, const struct past_query *query)
 }
 
 void
-past_scan_end(struct past_scan *scan)
+history_scan_end(struct history_scan *scan)
 {
 	free(scan->ranges);
 	free(scan->found.at);
@@ -388,9 +388,9 @@ past_scan_end(struct past_scan *scan)
 /* Keep the slot of an entry if it is wanted.
  * @return the first range that does not end before the entry, or n_ranges. */
 static size_t
-scan_entry(struct past_scan *scan, struct past_entry entry)
+scan_entry(struct history_scan *scan, struct history_index_entry entry)
 {
-	struct past_entries *found = &scan->found;
+	struct history_index_entries *found = &scan->found;
 	const uint64_t slot = entry.mark / MARKS;
 	size_t low = 0;
 
@@ -404,31 +404,31 @@ scan_entry(struct past_scan *scan, struct past_entry entry)
 	if (low < scan->n_ranges && scan->ranges[low].low <= entry.number &&
 	    slot > scan->after &&
 	    (found->n == 0 || found->at[found->n - 1].mark != slot))
-		append(found, (struct past_entry){ .mark = slot });
+		append(found, (struct history_index_entry){ .mark = slot });
 	return low;
 }
 
 void
-past_scan_waiting(struct past_scan *scan, const struct past_index *index)
+history_scan_waiting(struct history_scan *scan, const struct history_index *index)
 {
-	const struct past_entries *lists[] = { &index->numbers,
+	const struct history_index_entries *lists[] = { &index->numbers,
 		&index->blocks };
 	const uint64_t first_mark = (scan->after + 1) * MARKS;
 	/* of all ranges with as many digits: it rules out most entries */
-	struct past_range spans[TN_DIGITS_MAX + 1] = { { 0, 0 } };
+	struct history_range spans[TN_DIGITS_MAX + 1] = { { 0, 0 } };
 
 	for (size_t i = 0; i < scan->n_ranges; i++) {
-		struct past_range *span = &spans[scan->ranges[i].low >> 60];
+		struct history_range *span = &spans[scan->ranges[i].low >> 60];
 		if (span->low == 0)
 			span->low = scan->ranges[i].low;
 		span->high = scan->ranges[i].high;
 	}
 	for (size_t i = 0; i < 2; i++) {
-		const struct past_entry *at = lists[i]->at;
+		const struct history_index_entry *at = lists[i]->at;
 		/* they are in the order of their slots */
 		for (size_t k = lists[i]->n;
 		     k-- > 0 && at[k].mark >= first_mark;) {
-			const struct past_range
+			const struct history_range
 			    *span = &spans[at[k].number >> 60];
 			if (at[k].number >= span->low &&
 			    at[k].number <= span->high)
@@ -438,14 +438,14 @@ past_scan_waiting(struct past_scan *scan, const struct past_index *index)
 }
 
 int
-past_scan_run(struct past_scan *scan, DB *db, uint32_t run)
+history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
 {
 	uint8_t room[KEY_LEN];
 	uint8_t row[ROW_LEN];
 	DBT value = {
 		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
 	};
-	struct past_entry entry = { 0 };
+	struct history_index_entry entry = { 0 };
 	DBC *cursor = NULL;
 	size_t at = 0;
 
@@ -454,13 +454,13 @@ past_scan_run(struct past_scan *scan, DB *db, uint32_t run)
 	    ++scan->n_rows <= scan->rows_max) {
 		const uint64_t low = scan->ranges[at].low;
 		DBT key = make_key(room, run,
-		    (struct past_entry){ .number = low });
+		    (struct history_index_entry){ .number = low });
 		error = cursor->get(cursor, &key, &value,
 		    entry.number < low ? DB_SET_RANGE : DB_NEXT);
 		if (error != 0 || get_u32(room) != run)
 			break;
 		struct reader r = reader_make(row, value.size);
-		entry = (struct past_entry){ 0 };
+		entry = (struct history_index_entry){ 0 };
 		while (reader_left(&r) > 0 && !r.bad) {
 			read_entry(&r, &entry);
 			at = scan_entry(scan, entry);
@@ -476,9 +476,9 @@ past_scan_run(struct past_scan *scan, DB *db, uint32_t run)
 }
 
 bool
-past_scan_report(struct past_scan *scan, const struct past_query *query)
+history_scan_report(struct history_scan *scan, const struct history_query *query)
 {
-	struct past_entries *found = &scan->found;
+	struct history_index_entries *found = &scan->found;
 
 	sort(found);
 	while (found->n > 0 && found->at[found->n - 1].mark > scan->unknown) {

@@ -1,6 +1,6 @@
 /* Reads earlier slots within the budget of one undo. The engine thread calls
  * this. */
-#include "judge/undo_past.h"
+#include "judge/undo_history.h"
 
 enum {
 	/* A slot and a name take as long as so many bytes, however short. */
@@ -19,20 +19,20 @@ undo_refuse(struct undo *undo, const char *text)
 static uint64_t
 slot_before(const struct undo *undo, uint64_t slot)
 {
-	const struct past_view *past = &undo->validation->env->past;
+	const struct history_view *history = &undo->validation->env->history;
 
-	return past->before != NULL ? past->before(past->arg, slot) : slot - 1;
+	return history->before != NULL ? history->before(history->arg, slot) : slot - 1;
 }
 
 enum status
 undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
     const struct part **parts, size_t *n_parts)
 {
-	const struct past_view *past = &undo->validation->env->past;
+	const struct history_view *history = &undo->validation->env->history;
 	struct changeset_header header;
 	struct blob value;
 
-	enum status status = past->changeset(past->arg, slot, arena, &value);
+	enum status status = history->changeset(history->arg, slot, arena, &value);
 	if (status == ERR_NOT_FOUND && slot_before(undo, slot + 1) != slot)
 		return undo_refuse(undo,
 		    "a recovery has skipped that slot: what it changed, if "
@@ -88,7 +88,7 @@ undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
 {
 	struct undo *undo = walk->undo;
 	const struct rules_env *env = undo->validation->env;
-	const struct past_query query = { .numbers = numbers,
+	const struct history_query query = { .numbers = numbers,
 		.n_numbers = n_numbers,
 		.with_longer = walk->top.len > 0,
 		.after = undo->slot,
@@ -99,7 +99,7 @@ undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
 
 	arena_init(&walk->arena);
 	if (undo->is_indexed) {
-		status = env->past.find_slots(env->past.arg, &query);
+		status = env->history.find_slots(env->history.arg, &query);
 	} else {
 		uint64_t slot = slot_before(undo, env->slot);
 		while (slot > query.after && walk_slot(walk, slot))

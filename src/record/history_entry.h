@@ -12,8 +12,8 @@
  *
  * Any thread may call these functions.
  */
-#ifndef RECORD_PAST_PART_H
-#define RECORD_PAST_PART_H
+#ifndef RECORD_HISTORY_ENTRY_H
+#define RECORD_HISTORY_ENTRY_H
 
 #include "base/arena.h"
 #include "base/bytes.h"
@@ -23,7 +23,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct past_part {
+struct history_entry {
 	uint64_t slot;
 	uint16_t at; /* place of the part in the slot */
 	uint64_t time_ms;
@@ -35,13 +35,13 @@ struct past_part {
 };
 
 /* Takes a part; its blobs are valid until it returns. @return false: stop. */
-typedef bool past_take_fn(void *arg, const struct past_part *part);
+typedef bool history_visit_fn(void *arg, const struct history_entry *part);
 
 /*
  * A search for the slots that may have changed some numbers or blocks: those
  * with events of the same digits, or of a prefix of them.
  */
-struct past_query {
+struct history_query {
 	const struct tn *numbers;
 	size_t n_numbers;
 	bool with_longer; /* also of longer numbers that begin with them */
@@ -53,18 +53,18 @@ struct past_query {
 };
 
 /* Take what the store keeps of a part. @param out points into `part`. */
-void past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
+void history_entry_take(struct history_entry *out, uint64_t slot, uint64_t time_ms,
     const struct part *part, size_t at);
 
 /* Encode all but slot and place. @return bytes in arena. */
-struct blob past_part_encode(struct arena *arena, const struct past_part *part);
+struct blob history_entry_encode(struct arena *arena, const struct history_entry *part);
 
 /* Decode and check them. @param out its blobs point into data; slot and place
  * are not set. @return false: malformed. */
-bool past_part_decode(struct past_part *out, struct blob data);
+bool history_entry_decode(struct history_entry *out, struct blob data);
 
 /* The reader of an event. Its text tells each reader only what it may know. */
-struct past_reader {
+struct history_reader {
 	bool is_authority;
 	char ocn[OCN_TEXT]; /* "": no carrier, but the user of the number */
 	bool wants_holder;  /* holder= in events without from= and to= */
@@ -78,7 +78,7 @@ enum { EVENT_TXT_MAX = 1024 }; /* bytes */
  * as keys are often named after people.
  * @return length, bytes.
  */
-size_t past_event_txt(uint8_t out[EVENT_TXT_MAX], const struct past_part *part,
-    const struct past_event *event, const struct past_reader *reader);
+size_t history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *part,
+    const struct history_event *event, const struct history_reader *reader);
 
 #endif

@@ -1,5 +1,5 @@
-/* The encoding that past_part.h draws, and events as text. */
-#include "record/past_part.h"
+/* The encoding that history_entry.h draws, and events as text. */
+#include "record/history_entry.h"
 
 #include "base/check.h"
 #include "base/text.h"
@@ -9,11 +9,11 @@
 #include <string.h>
 
 void
-past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
+history_entry_take(struct history_entry *out, uint64_t slot, uint64_t time_ms,
     const struct part *part, size_t at)
 {
 	require(at < CHANGESET_PARTS_MAX);
-	*out = (struct past_part){ .slot = slot,
+	*out = (struct history_entry){ .slot = slot,
 		.at = (uint16_t)at,
 		.time_ms = time_ms,
 		.role = part->actor.role,
@@ -24,7 +24,7 @@ past_part_take(struct past_part *out, uint64_t slot, uint64_t time_ms,
 }
 
 struct blob
-past_part_encode(struct arena *arena, const struct past_part *part)
+history_entry_encode(struct arena *arena, const struct history_entry *part)
 {
 	size_t ocn_len = strlen(part->ocn);
 	size_t len = 8 + 1 + 1 + ocn_len + 1 + part->key.len + 1 +
@@ -44,10 +44,10 @@ past_part_encode(struct arena *arena, const struct past_part *part)
 }
 
 bool
-past_part_decode(struct past_part *out, struct blob data)
+history_entry_decode(struct history_entry *out, struct blob data)
 {
 	struct reader r = reader_make(data.data, data.len);
-	struct past_part part = { .time_ms = read_u64(&r) };
+	struct history_entry part = { .time_ms = read_u64(&r) };
 
 	part.role = (enum role)read_u8(&r);
 	size_t ocn_len = read_u8(&r);
@@ -104,7 +104,7 @@ put_text(struct writer *w, const char *name, const char *value)
 }
 
 static void
-put_slot(struct writer *w, const struct past_part *part)
+put_slot(struct writer *w, const struct history_entry *part)
 {
 	uint8_t digits[DIGITS_MAX];
 	char time[TIME_TEXT];
@@ -114,7 +114,7 @@ put_slot(struct writer *w, const struct past_part *part)
 }
 
 static void
-put_number(struct writer *w, const struct past_event *event)
+put_number(struct writer *w, const struct history_event *event)
 {
 	char digits[TN_DIGITS_MAX + 2];
 
@@ -128,7 +128,7 @@ put_number(struct writer *w, const struct past_event *event)
 /* Name the actor. A client without a key is the user if it knew the PIN, and an
  * outsider if not. */
 static const char *
-name_actor(const struct past_part *part, enum event_kind kind)
+name_actor(const struct history_entry *part, enum event_kind kind)
 {
 	if (part->role == ROLE_NONE)
 		return kind == EVENT_PIN_WRONG ? "outside" : "user";
@@ -138,8 +138,8 @@ name_actor(const struct past_part *part, enum event_kind kind)
 }
 
 size_t
-past_event_txt(uint8_t out[EVENT_TXT_MAX], const struct past_part *part,
-    const struct past_event *event, const struct past_reader *reader)
+history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *part,
+    const struct history_event *event, const struct history_reader *reader)
 {
 	struct writer w = writer_make(out, EVENT_TXT_MAX);
 	const char *by = name_actor(part, event->kind);

@@ -1,10 +1,10 @@
 /*
  * Events as e164ctl prints them. They come as TXT rdata, from the control
  * socket as well as by DNS: a string `name=value` for each field
- * (record/past_part.h).
+ * (record/history_entry.h).
  */
-#ifndef CMD_PAST_LINE_H
-#define CMD_PAST_LINE_H
+#ifndef CMD_HISTORY_LINE_H
+#define CMD_HISTORY_LINE_H
 
 #include "base/bytes.h"
 #include "control/json_message.h"
@@ -14,19 +14,19 @@
 
 /* Get the value of a field. @param out cap bytes; "" if there is none.
  * @return out. */
-char *past_line_field(char *out, size_t cap, struct blob txt, const char *name);
+char *history_line_field(char *out, size_t cap, struct blob txt, const char *name);
 
 /* The slot of an event. */
-uint64_t past_line_slot(struct blob txt);
+uint64_t history_line_slot(struct blob txt);
 
 /* Whether the event is allocated, ported or released. */
-bool past_line_changes_holder(struct blob txt);
+bool history_line_changes_holder(struct blob txt);
 
 /* Print an event on one line, for people, or as a JSON object whose members are
  * all texts. */
-void past_line_print(struct blob txt, bool is_json);
+void history_line_print(struct blob txt, bool is_json);
 
 /* Add the fields to a JSON object. */
-void past_line_fill(struct json_message *message, struct blob txt);
+void history_line_fill(struct json_message *message, struct blob txt);
 
 #endif

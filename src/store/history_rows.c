@@ -1,5 +1,5 @@
-/* The rows that past_rows.h draws. */
-#include "store/past_rows.h"
+/* The rows that history_rows.h draws. */
+#include "store/history_rows.h"
 
 #include "base/bytes.h"
 
@@ -17,20 +17,20 @@ enum {
 
 /* A row with its parts unpacked. */
 struct row {
-	uint8_t key[PAST_KEY_LEN];
+	uint8_t key[HISTORY_KEY_LEN];
 	unsigned n;
 	struct entry {
 		uint64_t slot;
 		uint16_t at;
 		uint64_t time_ms;
-		struct blob bytes; /* record/past_part.h */
-	} entries[PAST_ROW_PARTS];
+		struct blob bytes; /* record/history_entry.h */
+	} entries[HISTORY_ROW_ENTRIES];
 	size_t len; /* of packed; ROW_LEN: nothing can be added */
 	uint8_t packed[ROW_LEN];
 };
 
 static void
-write_key(uint8_t out[PAST_KEY_LEN], uint64_t slot, uint16_t at)
+write_key(uint8_t out[HISTORY_KEY_LEN], uint64_t slot, uint16_t at)
 {
 	put_u64(out, slot);
 	put_u16(out + 8, at);
@@ -63,7 +63,7 @@ unpack_entry(struct row *row, struct arena *arena, struct reader *r)
 	uint64_t back = read_varint(r);
 	uint64_t n_shared = read_varint(r);
 	uint64_t n_own = read_varint(r);
-	if (r->bad || row->n == PAST_ROW_PARTS || back > row->n ||
+	if (r->bad || row->n == HISTORY_ROW_ENTRIES || back > row->n ||
 	    n_own > reader_left(r))
 		return false;
 	const struct blob *like = back > 0 ?
@@ -153,7 +153,7 @@ seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
 }
 
 int
-past_rows_read(struct past_row *out, struct arena *arena, DB *db, uint64_t slot,
+history_rows_read(struct history_row *out, struct arena *arena, DB *db, uint64_t slot,
     uint16_t at)
 {
 	struct row row;
@@ -166,10 +166,10 @@ past_rows_read(struct past_row *out, struct arena *arena, DB *db, uint64_t slot,
 	error = seek_row(&row, arena, cursor, slot, at);
 	(void)cursor->close(cursor);
 	for (unsigned i = 0; error == 0 && i < row.n; i++) {
-		struct past_part *part = &out->parts[out->n];
+		struct history_entry *part = &out->parts[out->n];
 		if (is_before(&row.entries[i], slot, at))
 			continue;
-		if (!past_part_decode(part, row.entries[i].bytes))
+		if (!history_entry_decode(part, row.entries[i].bytes))
 			return DB_VERIFY_BAD;
 		part->slot = row.entries[i].slot;
 		part->at = row.entries[i].at;
@@ -179,7 +179,7 @@ past_rows_read(struct past_row *out, struct arena *arena, DB *db, uint64_t slot,
 }
 
 int
-past_rows_last(DB *db, uint64_t *slot)
+history_rows_last(DB *db, uint64_t *slot)
 {
 	struct arena arena;
 	struct row row;
@@ -234,7 +234,7 @@ pack_entry(struct row *row, const struct entry *entry)
 	write_varint(&w, n_shared);
 	write_varint(&w, n_own);
 	write_bytes(&w, entry->bytes.data + TIME_LEN + n_shared, n_own);
-	if (w.bad || row->n == PAST_ROW_PARTS || entry->bytes.len > PART_LEN)
+	if (w.bad || row->n == HISTORY_ROW_ENTRIES || entry->bytes.len > PART_LEN)
 		return false;
 	row->len += writer_len(&w);
 	row->entries[row->n++] = *entry;
@@ -272,7 +272,7 @@ begin_row(struct row *row, const struct entry *first)
 
 /* The last row is filled up, so that rare events take as little room. */
 int
-past_rows_append(DB *db, DB_TXN *txn, const struct past_encoded *parts,
+history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *parts,
     size_t n)
 {
 	bool is_changed = false;

@@ -9,48 +9,48 @@
  *	   which earlier part it begins like, counted backwards; 0: none
  *	   how many bytes they share, how many follow, and these
  *
- * The bytes are those of record/past_part.h behind the time. A long part has a
- * row of its own: the layout 0, then the part as record/past_part.h encodes it.
+ * The bytes are those of record/history_entry.h behind the time. A long part has a
+ * row of its own: the layout 0, then the part as record/history_entry.h encodes it.
  *
  * Functions return errors of Berkeley DB. The caller does the locking.
  */
-#ifndef STORE_PAST_ROWS_H
-#define STORE_PAST_ROWS_H
+#ifndef STORE_HISTORY_ROWS_H
+#define STORE_HISTORY_ROWS_H
 
-#include "record/past_part.h"
+#include "record/history_entry.h"
 
 #include <db.h>
 
 enum {
-	PAST_KEY_LEN = 8 + 2,
-	PAST_ROW_PARTS = 128, /* in a row at most */
+	HISTORY_KEY_LEN = 8 + 2,
+	HISTORY_ROW_ENTRIES = 128, /* in a row at most */
 };
 
-struct past_row {
-	struct past_part parts[PAST_ROW_PARTS];
+struct history_row {
+	struct history_entry parts[HISTORY_ROW_ENTRIES];
 	unsigned n;
 };
 
-/* A part as past_part_encode writes it. */
-struct past_encoded {
+/* A part as history_entry_encode writes it. */
+struct history_encoded {
 	uint64_t slot;
 	uint16_t at;
 	struct blob bytes;
 };
 
 /* Append parts, in ascending order. */
-int past_rows_append(DB *db, DB_TXN *txn, const struct past_encoded *parts,
+int history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *parts,
     size_t n);
 
 /* Find the slot of the last part. @param slot out; 0: there is none. */
-int past_rows_last(DB *db, uint64_t *slot);
+int history_rows_last(DB *db, uint64_t *slot);
 
 /*
  * Read some parts, from a place in a slot on.
  * @param out at least one part; their events are in arena.
  * @return DB_NOTFOUND: there are no more.
  */
-int past_rows_read(struct past_row *out, struct arena *arena, DB *db,
+int history_rows_read(struct history_row *out, struct arena *arena, DB *db,
     uint64_t slot, uint16_t at);
 
 #endif

@@ -1,5 +1,5 @@
 /* Takes TXT rdata apart. It may come from a server that is not ours. */
-#include "cmd/past_line.h"
+#include "cmd/history_line.h"
 
 #include "cmd/terminal.h"
 
@@ -29,7 +29,7 @@ next_field(struct blob *txt, char name[STRING_CAP], const char **value)
 }
 
 char *
-past_line_field(char *out, size_t cap, struct blob txt, const char *wanted)
+history_line_field(char *out, size_t cap, struct blob txt, const char *wanted)
 {
 	char name[STRING_CAP];
 	const char *value;
@@ -43,26 +43,26 @@ past_line_field(char *out, size_t cap, struct blob txt, const char *wanted)
 }
 
 uint64_t
-past_line_slot(struct blob txt)
+history_line_slot(struct blob txt)
 {
 	char text[STRING_CAP];
 
-	return strtoull(past_line_field(text, sizeof text, txt, "slot"), NULL,
+	return strtoull(history_line_field(text, sizeof text, txt, "slot"), NULL,
 	    10);
 }
 
 bool
-past_line_changes_holder(struct blob txt)
+history_line_changes_holder(struct blob txt)
 {
 	char kind[STRING_CAP];
 
-	past_line_field(kind, sizeof kind, txt, "event");
+	history_line_field(kind, sizeof kind, txt, "event");
 	return strcmp(kind, "allocated") == 0 || strcmp(kind, "ported") == 0 ||
 	    strcmp(kind, "released") == 0;
 }
 
 void
-past_line_fill(struct json_message *message, struct blob txt)
+history_line_fill(struct json_message *message, struct blob txt)
 {
 	char name[STRING_CAP];
 	const char *value;
@@ -83,7 +83,7 @@ print_text(struct blob txt)
 	const char *value;
 
 	for (size_t i = 0; i < sizeof first / sizeof first[0]; i++) {
-		past_line_field(text, sizeof text, txt, first[i]);
+		history_line_field(text, sizeof text, txt, first[i]);
 		if (text[0] == '\0')
 			continue;
 		fputs(i == 0 ? "" : i == 1 ? "  slot " : "  ", stdout);
@@ -104,14 +104,14 @@ print_text(struct blob txt)
 }
 
 void
-past_line_print(struct blob txt, bool is_json)
+history_line_print(struct blob txt, bool is_json)
 {
 	if (!is_json) {
 		print_text(txt);
 		return;
 	}
 	struct json_message *message = message_create();
-	past_line_fill(message, txt);
+	history_line_fill(message, txt);
 	size_t len = 0;
 	char *line = message_encode(message, &len);
 	puts(line);

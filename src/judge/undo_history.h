@@ -1,8 +1,8 @@
 /*
  * How an undo (undo.h) reads earlier slots. The engine thread calls this.
  */
-#ifndef JUDGE_UNDO_PAST_H
-#define JUDGE_UNDO_PAST_H
+#ifndef JUDGE_UNDO_HISTORY_H
+#define JUDGE_UNDO_HISTORY_H
 
 #include "judge/validation.h"
 

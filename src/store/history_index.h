@@ -5,7 +5,7 @@
  *
  * Numbers come in any order, so one B-tree of them would read and write a page
  * for each event. Instead new entries wait in memory, and go to the end of
- * index.db as one sorted run of PAST_RUN or more (O'Neil et al.: "The
+ * index.db as one sorted run of HISTORY_RUN or more (O'Neil et al.: "The
  * log-structured merge-tree", 1996; without the merges). A look-up reads one
  * row of each run. Blocks are few, and each history asks for a dozen: all of
  * them are in run 0, one a row.
@@ -22,18 +22,18 @@
  * Functions return errors of Berkeley DB. The caller does the locking, and
  * notes the parts behind the last run again after a start.
  */
-#ifndef STORE_PAST_INDEX_H
-#define STORE_PAST_INDEX_H
+#ifndef STORE_HISTORY_INDEX_H
+#define STORE_HISTORY_INDEX_H
 
-#include "record/past_part.h"
+#include "record/history_entry.h"
 
 #include <db.h>
 #include <pthread.h>
 
-enum { PAST_RUN = 128 * 1024 }; /* entries */
+enum { HISTORY_RUN = 128 * 1024 }; /* entries */
 
-struct past_entries {
-	struct past_entry {
+struct history_index_entries {
+	struct history_index_entry {
 		uint64_t number;
 		uint32_t carrier;
 		uint64_t mark;
@@ -43,22 +43,22 @@ struct past_entries {
 };
 
 /* Begins as zeros. */
-struct past_index {
+struct history_index {
 	uint32_t n_runs;
 	uint64_t last_slot; /* the runs have all events up to this one */
-	struct past_entries numbers; /* that wait for their run */
-	struct past_entries blocks;
+	struct history_index_entries numbers; /* that wait for their run */
+	struct history_index_entries blocks;
 };
 
 /* Check that the database ends with run n_runs. @return DB_VERIFY_BAD: it is of
  * another time. */
-int past_index_check(const struct past_index *index, DB *db);
+int history_index_check(const struct history_index *index, DB *db);
 
 /* Note the events of a part in memory. */
-void past_index_note(struct past_index *index, const struct past_part *part);
+void history_index_note(struct history_index *index, const struct history_entry *part);
 
 /* Append the waiting entries of another index. */
-void past_index_add(struct past_index *index, const struct past_index *more);
+void history_index_add(struct history_index *index, const struct history_index *more);
 
 /*
  * Move the waiting entries into the database. Only the thread that adds entries
@@ -66,42 +66,42 @@ void past_index_add(struct past_index *index, const struct past_index *more);
  * @param last_slot the index has all events up to this slot.
  * @param lock guards index and database; taken for one row at a time.
  */
-int past_index_write(struct past_index *index, uint64_t last_slot, DB *db,
+int history_index_write(struct history_index *index, uint64_t last_slot, DB *db,
     DB_TXN *txn, pthread_rwlock_t *lock);
 
 /* Free the waiting entries. */
-void past_index_clear(struct past_index *index);
+void history_index_clear(struct history_index *index);
 
 /* A search for the slots of a number or block. */
-struct past_search {
-	struct past_entry wanted;
+struct history_search {
+	struct history_index_entry wanted;
 	bool is_block;
-	struct past_entries found;
+	struct history_index_entries found;
 };
 
 /* Begin a search.
  * @param ocn only events that concern this carrier count; "": all. */
-struct past_search past_search_begin(struct tn number, bool is_block,
+struct history_search history_search_begin(struct tn number, bool is_block,
     const char *ocn);
 
 /* Search the runs of an index, or its waiting entries. An entry may be found
  * twice. */
-int past_search_runs(struct past_search *search, const struct past_index *index,
+int history_search_runs(struct history_search *search, const struct history_index *index,
     DB *db);
-void past_search_waiting(struct past_search *search,
-    const struct past_index *index);
+void history_search_waiting(struct history_search *search,
+    const struct history_index *index);
 
 /*
  * End a search. Between two changes of the holder only the newest
  * EVENTS_MINOR_MAX of each weight count.
  * @return n slots, ascending; the caller frees them.
  */
-uint64_t *past_search_end(struct past_search *search, size_t *n);
+uint64_t *history_search_end(struct history_search *search, size_t *n);
 
-/* A search for a past_query. It reads one run at a time, the newest first, so
+/* A search for a history_query. It reads one run at a time, the newest first, so
  * its cost depends on the age of what it looks for. */
-struct past_scan {
-	struct past_range {
+struct history_scan {
+	struct history_range {
 		uint64_t low;
 		uint64_t high;
 	} * ranges; /* of numbers, sorted by `low` */
@@ -111,21 +111,21 @@ struct past_scan {
 	uint64_t taken;   /* the last slot that was returned */
 	size_t n_rows;    /* read so far */
 	size_t rows_max;
-	struct past_entries found;
+	struct history_index_entries found;
 };
 
 /* Begin a scan; free its memory. */
-void past_scan_begin(struct past_scan *scan, const struct past_query *query);
-void past_scan_end(struct past_scan *scan);
+void history_scan_begin(struct history_scan *scan, const struct history_query *query);
+void history_scan_end(struct history_scan *scan);
 
 /* Search the waiting entries of an index. */
-void past_scan_waiting(struct past_scan *scan, const struct past_index *index);
+void history_scan_waiting(struct history_scan *scan, const struct history_index *index);
 
 /* Search a run. It stops early if n_rows exceeds rows_max. */
-int past_scan_run(struct past_scan *scan, DB *db, uint32_t run);
+int history_scan_run(struct history_scan *scan, DB *db, uint32_t run);
 
 /* Give the query the slots found that are later than `unknown`.
  * @return false: it wants no more. */
-bool past_scan_report(struct past_scan *scan, const struct past_query *query);
+bool history_scan_report(struct history_scan *scan, const struct history_query *query);
 
 #endif
