@@ -96,15 +96,15 @@ signing_in_words(struct arena *arena, struct blob records)
 
 /* Whether a registrar has moved the signing clock on, and done nothing else. */
 static bool
-is_tick(struct arena *arena, const struct part *part)
+is_tick(struct arena *arena, const struct transaction *transaction)
 {
 	struct signing before;
 	struct signing after;
 
-	if (part->actor.role != ROLE_REGISTRAR || part->n_changes != 1 ||
-	    !blob_equal(part->changes[0].owner, signing_owner) ||
-	    !signing_read(&before, part->changes[0].removed) ||
-	    !signing_read(&after, part->changes[0].added) ||
+	if (transaction->actor.role != ROLE_REGISTRAR || transaction->n_changes != 1 ||
+	    !blob_equal(transaction->changes[0].owner, signing_owner) ||
+	    !signing_read(&before, transaction->changes[0].removed) ||
+	    !signing_read(&after, transaction->changes[0].added) ||
 	    before.n_keys == 0 || after.n_keys == 0 ||
 	    after.clock < before.clock)
 		return false;
@@ -147,35 +147,35 @@ write_records(struct writer *w, struct blob records)
 
 void
 changes_format(struct arena *arena, struct blob *out,
-    const struct changeset_header *header, const struct part *part,
+    const struct changeset_header *header, const struct transaction *transaction,
     struct blob number)
 {
-	size_t len = HEAD_LEN + actor_len(&part->actor) + 4;
+	size_t len = HEAD_LEN + actor_len(&transaction->actor) + 4;
 	uint32_t n = 0;
 
-	for (size_t i = 0; i < part->n_changes; i++) {
+	for (size_t i = 0; i < transaction->n_changes; i++) {
 		struct changes_name name;
-		if (!name_fill(arena, &name, &part->changes[i], number))
+		if (!name_fill(arena, &name, &transaction->changes[i], number))
 			continue;
 		len += NAME_LEN + name.owner.len + name.removed.len +
 		    name.added.len;
 		n++;
 	}
 	*out = (struct blob){ .data = NULL };
-	if ((n == 0 && number.len > 0) || is_tick(arena, part))
+	if ((n == 0 && number.len > 0) || is_tick(arena, transaction))
 		return;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 	write_u64(&w, header->slot);
 	write_u64(&w, header->time_ms);
 	write_u32(&w, header->serial);
-	write_u8(&w, (uint8_t)part->door);
-	write_u16(&w, part->receipt.rcode);
-	write_u16(&w, part->receipt.cause);
-	actor_write(&w, &part->actor);
+	write_u8(&w, (uint8_t)transaction->door);
+	write_u16(&w, transaction->receipt.rcode);
+	write_u16(&w, transaction->receipt.cause);
+	actor_write(&w, &transaction->actor);
 	write_u32(&w, n);
-	for (size_t i = 0; i < part->n_changes; i++) {
+	for (size_t i = 0; i < transaction->n_changes; i++) {
 		struct changes_name name;
-		if (!name_fill(arena, &name, &part->changes[i], number))
+		if (!name_fill(arena, &name, &transaction->changes[i], number))
 			continue;
 		write_u8(&w, (uint8_t)name.owner.len);
 		write_bytes(&w, name.owner.data, name.owner.len);

@@ -41,18 +41,18 @@ send_txt(struct sending *sending, const uint8_t *txt, size_t len)
 }
 
 static bool
-take_part(void *arg, const struct history_entry *part)
+take_part(void *arg, const struct history_entry *entry)
 {
 	struct sending *sending = arg;
 	struct event_reader events;
 	struct history_event event;
 	uint8_t txt[EVENT_TXT_MAX];
 
-	events_begin(&events, part->events);
+	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
 		if (event.kind < EVENT_KINDS)
 			send_txt(sending, txt,
-			    history_event_txt(txt, part, &event,
+			    history_event_txt(txt, entry, &event,
 				&sending->reader));
 	}
 	return sending->status == OK &&

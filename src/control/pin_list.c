@@ -60,13 +60,13 @@ compare_settings(const void *left, const void *right)
 }
 
 static bool
-note_settings(void *arg, const struct history_entry *part)
+note_settings(void *arg, const struct history_entry *entry)
 {
 	struct pin_walk *walk = arg;
 	struct event_reader events;
 	struct history_event event;
 
-	events_begin(&events, part->events);
+	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
 		if (event.kind != EVENT_PIN_SET &&
 		    event.kind != EVENT_CODE_GIVEN)

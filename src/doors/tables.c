@@ -342,9 +342,9 @@ make_use(struct table *table)
 /* --- from the events */
 
 static bool
-take_time(void *arg, const struct history_entry *part)
+take_time(void *arg, const struct history_entry *entry)
 {
-	*(uint64_t *)arg = part->time_ms;
+	*(uint64_t *)arg = entry->time_ms;
 	return false;
 }
 
@@ -389,14 +389,14 @@ struct edits {
 };
 
 static bool
-take_edit(void *arg, const struct history_entry *part)
+take_edit(void *arg, const struct history_entry *entry)
 {
 	struct edits *edits = arg;
 	const struct table *table = edits->table;
 	struct event_reader events;
 	struct history_event event;
 
-	events_begin(&events, part->events);
+	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
 		if (event.is_block != table->is_block ||
 		    tn_compare(event.number, table->number) != 0 ||
@@ -408,8 +408,8 @@ take_edit(void *arg, const struct history_entry *part)
 			edits->n = 0;
 		if (event.kind != EVENT_CHANGED)
 			continue;
-		edits->slots[edits->n % VALUES_MAX] = part->slot;
-		edits->places[edits->n++ % VALUES_MAX] = part->at;
+		edits->slots[edits->n % VALUES_MAX] = entry->slot;
+		edits->places[edits->n++ % VALUES_MAX] = entry->at;
 	}
 	return true;
 }
@@ -451,14 +451,14 @@ put_values(struct table *table, uint64_t slot, const char *name,
 }
 
 static void
-put_edit(struct table *table, uint64_t slot, const struct part *part)
+put_edit(struct table *table, uint64_t slot, const struct transaction *transaction)
 {
 	enum name_kind public = table->is_block ? NAME_BLOCK : NAME_NUMBER;
 	enum name_kind whois = table->is_block ? NAME_WHOIS_BLOCK :
 						 NAME_WHOIS_NUMBER;
 
-	for (size_t i = 0; i < part->n_changes; i++) {
-		const struct name_change *change = &part->changes[i];
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
 		struct name_class class = name_classify(change->owner);
 		if ((class.kind != public && class.kind != whois) ||
 		    tn_compare(class.tn, table->number) != 0)
@@ -489,15 +489,15 @@ make_values(struct table *table)
 		uint64_t slot = edits.slots[i % VALUES_MAX];
 		uint16_t at = edits.places[i % VALUES_MAX];
 		struct changeset_header header;
-		const struct part *parts;
+		const struct transaction *transactions;
 		struct blob value;
 		size_t n;
 		arena_reset(&arena);
 		if (service_changeset(service, slot, &arena, &value) == OK &&
-		    changeset_decode(&arena, &header, &parts, &n, value) ==
+		    changeset_decode(&arena, &header, &transactions, &n, value) ==
 			OK &&
 		    at < n)
-			put_edit(table, slot, &parts[at]);
+			put_edit(table, slot, &transactions[at]);
 	}
 	arena_fini(&arena);
 	return status;

@@ -6,7 +6,7 @@
 enum {
 	HOUR_MS = 3600 * 1000,
 	DAY_HOURS = 24,
-	PART_BYTES = 64, /* time, sender and place of a part */
+	TRANSACTION_BYTES = 64, /* time, sender and place of a part */
 	COPIES = 2,      /* an event is kept in its part, and in an index */
 };
 
@@ -39,17 +39,17 @@ place_of(const struct history_share *share, const char *ocn)
 }
 
 void
-history_share_charge(struct history_share *share, const struct part *part,
+history_share_charge(struct history_share *share, const struct transaction *transaction,
     uint64_t now_ms)
 {
-	const char *ocn = part->actor.ocn;
+	const char *ocn = transaction->actor.ocn;
 
-	if (part->actor.role != ROLE_CARRIER || part->events.len == 0)
+	if (transaction->actor.role != ROLE_CARRIER || transaction->events.len == 0)
 		return;
 	struct daily_use use = history_share_use(share, ocn, now_ms);
 	size_t at = place_of(share, ocn);
-	use.history_bytes += PART_BYTES + COPIES * part->events.len;
-	use.written_bytes += part_len(part);
+	use.history_bytes += TRANSACTION_BYTES + COPIES * transaction->events.len;
+	use.written_bytes += transaction_len(transaction);
 	memcpy(share->carriers[at].ocn, ocn, OCN_LEN);
 	share->carriers[at].use = use;
 }

@@ -32,7 +32,7 @@ struct history_share {
 };
 
 /* Count a part, if a carrier made it. @param now_ms monotonic. */
-void history_share_charge(struct history_share *share, const struct part *part,
+void history_share_charge(struct history_share *share, const struct transaction *transaction,
     uint64_t now_ms);
 
 /* The counts of a carrier. @param now_ms monotonic. */

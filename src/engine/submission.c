@@ -119,8 +119,8 @@ submission_answer(struct submission *submission, enum status status,
 {
 	submission->status = status;
 	submission->slot = slot;
-	submission->n_changed = submission->outcome.part.n_changes;
-	submission->outcome.part = (struct part){ 0 };
+	submission->n_changed = submission->outcome.transaction.n_changes;
+	submission->outcome.transaction = (struct transaction){ 0 };
 	submission->done(submission);
 }
 

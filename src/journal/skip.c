@@ -85,8 +85,8 @@ renumber(struct journal *journal, uint64_t slot, struct arena *arena,
 {
 	const struct journal_state *state = &journal->state;
 	struct changeset_header header;
-	const struct part *parts;
-	size_t n_parts;
+	const struct transaction *transactions;
+	size_t n_transactions;
 
 	*out = (struct entry){ .kind = ENTRY_ACCEPTED,
 		.slot = slot + 1,
@@ -95,13 +95,13 @@ renumber(struct journal *journal, uint64_t slot, struct arena *arena,
 	    &state->accepted_hash, arena, &out->value, &out->hash, reason);
 	if (status != OK)
 		return status;
-	status = changeset_decode(arena, &header, &parts, &n_parts, out->value);
+	status = changeset_decode(arena, &header, &transactions, &n_transactions, out->value);
 	if (status == OK) {
 		header.slot = out->slot;
 		header.serial = serial_next(header.serial +
 		    (uint32_t)(slot - state->applied_slot) - 1);
-		status = changeset_encode(arena, &out->value, &header, parts,
-		    n_parts);
+		status = changeset_encode(arena, &out->value, &header, transactions,
+		    n_transactions);
 	}
 	if (status == OK)
 		journal->config.hash->blake2b(&out->hash, out->value.data,

@@ -40,7 +40,7 @@ check_receipt(struct validation *validation)
 	struct receipt receipt;
 
 	if (validation->request->time_signed_s == 0 || receipts->find == NULL ||
-	    !receipts->find(receipts->arg, &out->part.receipt, &receipt,
+	    !receipts->find(receipts->arg, &out->transaction.receipt, &receipt,
 		&out->slot))
 		return OK;
 	out->validated = VALIDATED_REPEAT;
@@ -198,7 +198,7 @@ change_of(struct validation *validation, const struct write_set_name *name)
 
 /* Put the names that differ into the part. */
 static enum status
-part_fill(struct validation *validation)
+transaction_fill(struct validation *validation)
 {
 	const struct write_set_name *first = validation->write_set.names;
 	struct outcome *out = validation->out;
@@ -222,10 +222,10 @@ part_fill(struct validation *validation)
 			out->is_public = true;
 	}
 	ensure(i == n);
-	out->part.changes = changes;
-	out->part.n_changes = n;
-	out->part.events = events_of(validation, true);
-	size_t len = CHANGESET_HEADER_MAX + part_len(&out->part);
+	out->transaction.changes = changes;
+	out->transaction.n_changes = n;
+	out->transaction.events = events_of(validation, true);
+	size_t len = CHANGESET_HEADER_MAX + transaction_len(&out->transaction);
 	if (len <= CHANGESET_MAX)
 		return OK;
 	return validation_refuse(validation, 0, CAUSE_TOO_LARGE,
@@ -237,7 +237,7 @@ part_fill(struct validation *validation)
 /* Leave nothing of a refused request but its wrong PINs: their counters, and
  * the events about them. */
 static void
-part_reduce(struct validation *validation)
+transaction_reduce(struct validation *validation)
 {
 	struct outcome *out = validation->out;
 	size_t n = 0;
@@ -256,9 +256,9 @@ part_reduce(struct validation *validation)
 		if (is_changed(kept->tries))
 			changes[n++] = change_of(validation, kept->tries);
 	}
-	out->part.changes = changes;
-	out->part.n_changes = n;
-	out->part.events = events_of(validation, false);
+	out->transaction.changes = changes;
+	out->transaction.n_changes = n;
+	out->transaction.events = events_of(validation, false);
 	out->serial_wanted = 0;
 	out->is_public = false;
 	out->is_dry = false;
@@ -334,7 +334,7 @@ validate(struct validation *validation)
 		if (status != OK)
 			return status;
 	}
-	return validation->out->is_dry ? OK : part_fill(validation);
+	return validation->out->is_dry ? OK : transaction_fill(validation);
 }
 
 enum status
@@ -351,7 +351,7 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 
 	require(env->apex != NULL);
 	*out = (struct outcome){ .cause = CAUSE_NONE,
-		.part = { .door = request->door,
+		.transaction = { .door = request->door,
 		    .actor = request->actor,
 		    .receipt = { .id = request->id,
 			.time_signed_s = request->time_signed_s } } };
@@ -359,18 +359,18 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	    request->n_changes + request->n_prereqs);
 	enum status status = validate(&validation);
 	if (status == ERR_REFUSED) {
-		part_reduce(&validation);
+		transaction_reduce(&validation);
 		status = OK;
 	} else if (out->is_dry) {
 		out->serial_wanted = 0;
 	} else if (out->serial_wanted != 0) {
 		out->is_public = true;
 	}
-	ensure(!out->is_dry || out->part.n_changes == 0);
+	ensure(!out->is_dry || out->transaction.n_changes == 0);
 	out->work = request->n_prereqs + request->n_changes +
 	    validation.write_set.n_names + validation.work;
-	out->part.receipt.rcode = out->rcode;
-	out->part.receipt.cause = (uint16_t)out->cause;
+	out->transaction.receipt.rcode = out->rcode;
+	out->transaction.receipt.cause = (uint16_t)out->cause;
 	return status;
 }
 

@@ -158,7 +158,7 @@ struct outcome {
 	struct reason reason; /* in words; if it is done, "" or a remark */
 	struct warning warnings[OUTCOME_WARNINGS_MAX];
 	size_t n_warnings; /* those that are not kept included */
-	struct part part;  /* in the arena; its blobs may point into request */
+	struct transaction transaction;  /* in the arena; its blobs may point into request */
 	bool is_public;    /* public records change, so the serial moves */
 	uint32_t serial_wanted; /* serial that an SOA change sets; 0: none */
 	size_t work;            /* names looked at, to share time fairly */

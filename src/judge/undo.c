@@ -36,7 +36,7 @@ struct undone {
 	struct node node;       /* the records at the point reached so far */
 	bool is_replaced;       /* these records have changed since the slot */
 	/* only of a subject: */
-	const struct part *part; /* that changed it */
+	const struct transaction *transaction; /* that changed it */
 	bool is_changed;         /* in the slot */
 	bool is_changed_since;
 	bool is_changed_twice; /* by several requests of the slot */
@@ -157,13 +157,13 @@ find_holder(struct holder *out, struct undo *undo, struct blob subject)
 }
 
 static enum status
-match_slot(struct undo_walk *walk, const struct part *parts, size_t n_parts)
+match_slot(struct undo_walk *walk, const struct transaction *transactions, size_t n_transactions)
 {
 	struct owner room;
 
-	for (size_t i = 0; i < n_parts; i++) {
-		for (size_t k = 0; k < parts[i].n_changes; k++) {
-			const struct name_change *change = &parts[i].changes[k];
+	for (size_t i = 0; i < n_transactions; i++) {
+		for (size_t k = 0; k < transactions[i].n_changes; k++) {
+			const struct name_change *change = &transactions[i].changes[k];
 			walk->is_found = walk->is_found ||
 			    (is_explicit(change) &&
 				is_behind(undo_subject(&room, change->owner),
@@ -236,12 +236,12 @@ read_text(struct undo *undo, const struct request_rr *rr)
 /* Whether the client may undo this part: it made the part, or is the
  * authority. */
 static bool
-may_undo(const struct undo *undo, const struct part *part)
+may_undo(const struct undo *undo, const struct transaction *transaction)
 {
 	return validation_overrules(undo->validation) ||
-	    (part->actor.role == ROLE_CARRIER &&
+	    (transaction->actor.role == ROLE_CARRIER &&
 		validation_acts_for(undo->validation,
-		    blob_of_text(part->actor.ocn)));
+		    blob_of_text(transaction->actor.ocn)));
 }
 
 /* --- the names */
@@ -273,13 +273,13 @@ take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 /* Whether to take back what this part has changed. A part that the client may
  * not undo counts as none, or the answer would tell that there is one. */
 static bool
-is_meant(const struct undo *undo, const struct part *part)
+is_meant(const struct undo *undo, const struct transaction *transaction)
 {
-	if (!may_undo(undo, part))
+	if (!may_undo(undo, transaction))
 		return false;
 	return !undo->is_whole_slot ||
-	    (dname_equal(&part->actor.key, &undo->key) &&
-		(undo->key.len > 0 || part->actor.role == ROLE_AUTHORITY));
+	    (dname_equal(&transaction->actor.key, &undo->key) &&
+		(undo->key.len > 0 || transaction->actor.role == ROLE_AUTHORITY));
 }
 
 /* Take the names that belong to a number or block; for a whole slot, to any. */
@@ -289,27 +289,27 @@ take_names(struct undo *undo, struct blob top, size_t at)
 	bool is_found = false;
 	struct owner room;
 
-	for (size_t i = 0; i < undo->n_parts; i++) {
-		const struct part *part = &undo->parts[i];
+	for (size_t i = 0; i < undo->n_transactions; i++) {
+		const struct transaction *transaction = &undo->transactions[i];
 		enum status status = validation_charge(undo->validation, at,
-		    part->n_changes / NAMES_A_WORK);
+		    transaction->n_changes / NAMES_A_WORK);
 		if (status != OK)
 			return status;
-		if (!is_meant(undo, part))
+		if (!is_meant(undo, transaction))
 			continue;
-		for (size_t k = 0; k < part->n_changes; k++) {
-			struct blob owner = part->changes[k].owner;
+		for (size_t k = 0; k < transaction->n_changes; k++) {
+			struct blob owner = transaction->changes[k].owner;
 			struct blob subject = undo_subject(&room, owner);
 			struct undone *undone;
 			if (subject.len == 0 ||
-			    !is_explicit(&part->changes[k]) ||
+			    !is_explicit(&transaction->changes[k]) ||
 			    (!undo->is_whole_slot && !is_behind(subject, top)))
 				continue;
 			status = take_name(&undone, undo, subject, at);
 			if (status != OK)
 				return status;
 			undone->subject = undone;
-			undone->part = part;
+			undone->transaction = transaction;
 			is_found = true;
 		}
 	}
@@ -332,7 +332,7 @@ find_subject(const struct undo *undo, struct blob subject)
 /* Take one change back, if its name belongs to a subject that is undone.
  * @return also ERR_DIVERGED: it does not lead to the records reached. */
 static enum status
-revert(struct undo *undo, const struct part *part,
+revert(struct undo *undo, const struct transaction *transaction,
     const struct name_change *change, bool is_since)
 {
 	struct owner room;
@@ -362,7 +362,7 @@ revert(struct undo *undo, const struct part *part,
 	    !blob_equal(before.rrsets,
 		own_records(change->owner, undone->node.rrsets))) {
 		subject->is_changed = true;
-		subject->is_changed_twice |= part != subject->part;
+		subject->is_changed_twice |= transaction != subject->transaction;
 	}
 	undone->node = before;
 	return OK;
@@ -370,15 +370,15 @@ revert(struct undo *undo, const struct part *part,
 
 /* Take back what a slot has changed at the names. */
 static enum status
-revert_slot(struct undo *undo, const struct part *parts, size_t n_parts,
+revert_slot(struct undo *undo, const struct transaction *transactions, size_t n_transactions,
     bool is_since)
 {
 	enum status status = OK;
 
-	for (size_t i = n_parts; i > 0 && status == OK; i--) {
-		const struct part *part = &parts[i - 1];
-		for (size_t k = 0; k < part->n_changes && status == OK; k++)
-			status = revert(undo, part, &part->changes[k],
+	for (size_t i = n_transactions; i > 0 && status == OK; i--) {
+		const struct transaction *transaction = &transactions[i - 1];
+		for (size_t k = 0; k < transaction->n_changes && status == OK; k++)
+			status = revert(undo, transaction, &transaction->changes[k],
 			    is_since);
 	}
 	return status;
@@ -386,13 +386,13 @@ revert_slot(struct undo *undo, const struct part *parts, size_t n_parts,
 
 /* Note by which proof a request has ported the subjects. */
 static void
-note_proofs(struct undo *undo, const struct part *part)
+note_proofs(struct undo *undo, const struct transaction *transaction)
 {
 	uint8_t owner[E164_NAME_MAX + LABEL_ONE];
 	struct event_reader reader;
 	struct history_event event;
 
-	events_begin(&reader, part->events);
+	events_begin(&reader, transaction->events);
 	while (events_next(&reader, &event)) {
 		size_t len = e164_name_write(owner, event.number);
 		if (event.is_block) {
@@ -417,10 +417,10 @@ differs(const struct undone *undone)
 }
 
 static enum status
-revert_later_slot(struct undo_walk *walk, const struct part *parts,
-    size_t n_parts)
+revert_later_slot(struct undo_walk *walk, const struct transaction *transactions,
+    size_t n_transactions)
 {
-	return revert_slot(walk->undo, parts, n_parts, true);
+	return revert_slot(walk->undo, transactions, n_transactions, true);
 }
 
 static enum status
@@ -450,9 +450,9 @@ go_back(struct undo *undo)
 		one->is_replaced = differs(one);
 		one->subject->is_changed_since |= one->is_replaced;
 	}
-	for (i = 0; i < undo->n_parts; i++)
-		note_proofs(undo, &undo->parts[i]);
-	return revert_slot(undo, undo->parts, undo->n_parts, false);
+	for (i = 0; i < undo->n_transactions; i++)
+		note_proofs(undo, &undo->transactions[i]);
+	return revert_slot(undo, undo->transactions, undo->n_transactions, false);
 }
 
 /* If the slots that the index names do not fit together, a change between them
@@ -470,7 +470,7 @@ find_earlier_records(struct undo *undo)
 				.name = one->name,
 				.subject = one->subject,
 				.node = one->name->before,
-				.part = one->part };
+				.transaction = one->transaction };
 		status = go_back(undo);
 	}
 	if (status == ERR_DIVERGED)
@@ -559,11 +559,11 @@ decide(struct undo *undo, struct undone *subject)
 static bool
 is_pin_known(const struct undone *subject)
 {
-	const struct part *part = subject->part;
+	const struct transaction *transaction = subject->transaction;
 
 	return blob_is(subject->proof, "pin") ||
-	    part->actor.role == ROLE_NONE ||
-	    (part->actor.role == ROLE_CARRIER && part->events.len == 0 &&
+	    transaction->actor.role == ROLE_NONE ||
+	    (transaction->actor.role == ROLE_CARRIER && transaction->events.len == 0 &&
 		differs(subject));
 }
 
@@ -696,7 +696,7 @@ undo_apply(struct validation *validation)
 	enum status status = read_text(&undo, first);
 	if (status == OK)
 		status = undo_read_slot(&undo, undo.slot, validation->arena,
-		    &undo.parts, &undo.n_parts);
+		    &undo.transactions, &undo.n_transactions);
 	for (size_t i = 0; i < request->n_changes && status == OK; i++)
 		status = take_names(&undo,
 		    undo.is_whole_slot ?

@@ -26,7 +26,7 @@ slot_before(const struct undo *undo, uint64_t slot)
 
 enum status
 undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
-    const struct part **parts, size_t *n_parts)
+    const struct transaction **transactions, size_t *n_transactions)
 {
 	const struct history_view *history = &undo->validation->env->history;
 	struct changeset_header header;
@@ -49,13 +49,13 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 		    "the journal cannot be read now: try again later");
 	/* The state is sound all the same, so the leader goes on. */
 	if (status != OK ||
-	    changeset_decode(arena, &header, parts, n_parts, value) != OK)
+	    changeset_decode(arena, &header, transactions, n_transactions, value) != OK)
 		return undo_refuse(undo,
 		    "the leader's journal cannot be read: its operator must "
 		    "check its log and its disk");
 	size_t cost = SLOT_BYTES;
-	for (size_t i = 0; i < *n_parts; i++)
-		cost += NAME_BYTES * (*parts)[i].n_changes;
+	for (size_t i = 0; i < *n_transactions; i++)
+		cost += NAME_BYTES * (*transactions)[i].n_changes;
 	/* the authority may keep others waiting */
 	if (cost < value.len || validation_overrules(undo->validation))
 		cost = value.len;
@@ -69,16 +69,16 @@ static bool
 walk_slot(void *arg, uint64_t slot)
 {
 	struct undo_walk *walk = arg;
-	const struct part *parts = NULL;
-	size_t n_parts = 0;
+	const struct transaction *transactions = NULL;
+	size_t n_transactions = 0;
 
 	arena_reset(&walk->arena);
 	if (walk->top.len > 0)
 		walk->undo->slot = slot; /* the candidate */
-	walk->status = undo_read_slot(walk->undo, slot, &walk->arena, &parts,
-	    &n_parts);
+	walk->status = undo_read_slot(walk->undo, slot, &walk->arena, &transactions,
+	    &n_transactions);
 	if (walk->status == OK)
-		walk->status = walk->visit(walk, parts, n_parts);
+		walk->status = walk->visit(walk, transactions, n_transactions);
 	return walk->status == OK && !walk->is_found;
 }
 

@@ -48,15 +48,15 @@ are_same_events(struct blob ours, struct blob theirs)
 /* Apply a part to the write set, and check it.
  * @param registrars NULL, or a table that gets the changed registrars. */
 static const char *
-verify_part(struct write_set *write_set, struct registrar_table *registrars,
-    uint64_t slot, const struct part *part)
+verify_transaction(struct write_set *write_set, struct registrar_table *registrars,
+    uint64_t slot, const struct transaction *transaction)
 {
 	struct write_set_name **names = arena_alloc(write_set->arena,
-	    part->n_changes * sizeof(struct write_set_name *));
+	    transaction->n_changes * sizeof(struct write_set_name *));
 	struct history_events events;
 
-	for (size_t i = 0; i < part->n_changes; i++) {
-		const struct name_change *change = &part->changes[i];
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
 		if (write_set_get(&names[i], write_set, change->owner) != OK)
 			return unreadable;
 		struct write_set_name *name = names[i];
@@ -74,12 +74,12 @@ verify_part(struct write_set *write_set, struct registrar_table *registrars,
 			name->now.rrsets, slot))
 			return "the group could not go on after it";
 	}
-	if (events_derive(&events, write_set, names, part->n_changes) != OK)
+	if (events_derive(&events, write_set, names, transaction->n_changes) != OK)
 		return unreadable;
 	if (!are_same_events(events_encode(write_set->arena, events.all, events.n),
-		part->events))
+		transaction->events))
 		return "its events do not follow from its changes";
-	for (size_t i = 0; i < part->n_changes; i++) {
+	for (size_t i = 0; i < transaction->n_changes; i++) {
 		names[i]->before = names[i]->now;
 		names[i]->rested.len = 0;
 	}
@@ -87,24 +87,24 @@ verify_part(struct write_set *write_set, struct registrar_table *registrars,
 }
 
 const char *
-verify_parts(struct arena *arena, const struct verify_env *env,
-    const struct part *parts, size_t n_parts)
+verify_transactions(struct arena *arena, const struct verify_env *env,
+    const struct transaction *transactions, size_t n_transactions)
 {
 	struct registrar_table *registrars = NULL;
 	const char *fault = NULL;
 	struct write_set write_set;
 	size_t n_changes = 0;
 
-	for (size_t i = 0; i < n_parts; i++)
-		n_changes += parts[i].n_changes;
+	for (size_t i = 0; i < n_transactions; i++)
+		n_changes += transactions[i].n_changes;
 	write_set_init(&write_set, arena, env->view, n_changes);
 	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
-	for (size_t i = 0; i < n_parts && fault == NULL; i++) {
+	for (size_t i = 0; i < n_transactions && fault == NULL; i++) {
 		if (registrars == NULL && env->registrars != NULL &&
-		    part_changes_below(&parts[i], registrar_top()))
+		    transaction_changes_below(&transactions[i], registrar_top()))
 			registrars = arena_copy(arena, env->registrars,
 			    sizeof *registrars);
-		fault = verify_part(&write_set, registrars, env->slot, &parts[i]);
+		fault = verify_transaction(&write_set, registrars, env->slot, &transactions[i]);
 	}
 	return fault;
 }

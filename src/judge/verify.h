@@ -24,7 +24,7 @@ struct verify_env {
  * Check decoded parts, each against the state that those before it leave.
  * @return NULL if they are good; otherwise what is wrong with them.
  */
-const char *verify_parts(struct arena *arena, const struct verify_env *env,
-    const struct part *parts, size_t n_parts);
+const char *verify_transactions(struct arena *arena, const struct verify_env *env,
+    const struct transaction *transactions, size_t n_transactions);
 
 #endif

@@ -60,11 +60,11 @@ whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot)
 }
 
 void
-whole_event_write(struct writer *w, const struct history_entry *part,
+whole_event_write(struct writer *w, const struct history_entry *entry,
     struct blob encoded)
 {
-	write_u64(w, part->slot);
-	write_u16(w, part->at);
+	write_u64(w, entry->slot);
+	write_u16(w, entry->at);
 	write_u32(w, (uint32_t)encoded.len);
 	write_bytes(w, encoded.data, encoded.len);
 	ensure(!w->bad);
@@ -211,28 +211,28 @@ take_events(struct whole *whole, struct blob body, struct reason *reason)
 {
 	const struct whole_sink *sink = whole->sink;
 	struct reader r = reader_make(body.data, body.len);
-	unsigned next_at = CHANGESET_PARTS_MAX; /* a frame begins a new slot */
+	unsigned next_at = CHANGESET_TRANSACTIONS_MAX; /* a frame begins a new slot */
 	enum status status = OK;
 
 	while (status == OK && reader_left(&r) > 0) {
-		struct history_entry part;
+		struct history_entry entry;
 		const uint64_t slot = read_u64(&r);
 		const uint16_t at = read_u16(&r);
 		struct blob encoded = { .len = read_u32(&r) };
 		encoded.data = reader_take(&r, encoded.len);
-		if (r.bad || at >= CHANGESET_PARTS_MAX ||
-		    !history_entry_decode(&part, encoded))
+		if (r.bad || at >= CHANGESET_TRANSACTIONS_MAX ||
+		    !history_entry_decode(&entry, encoded))
 			return refuse(reason, ERR_MALFORMED,
 			    "an event is damaged");
 		if (slot > whole->at.slot || slot < whole->events_slot ||
 		    (slot == whole->events_slot && at < next_at))
 			return refuse(reason, ERR_MALFORMED,
 			    "events are not in order");
-		part.slot = whole->events_slot = slot;
-		part.at = at;
+		entry.slot = whole->events_slot = slot;
+		entry.at = at;
 		next_at = at + 1u;
 		if (sink != NULL)
-			status = sink->events(sink->arg, &part);
+			status = sink->events(sink->arg, &entry);
 	}
 	return status;
 }
@@ -258,17 +258,17 @@ slot_of_name(const struct whole *whole, struct blob owner)
 }
 
 /* The changes of a part that the names, as they were sent, do not have yet. */
-static struct part
-missing_changes(struct whole *whole, const struct part *part, uint64_t slot)
+static struct transaction
+missing_changes(struct whole *whole, const struct transaction *transaction, uint64_t slot)
 {
-	struct part out = *part;
+	struct transaction out = *transaction;
 	struct name_change *missing = arena_alloc(whole->passed,
-	    part->n_changes * sizeof *missing);
+	    transaction->n_changes * sizeof *missing);
 
 	out.changes = missing;
 	out.n_changes = 0;
-	for (size_t i = 0; i < part->n_changes; i++) {
-		const struct name_change *change = &part->changes[i];
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
 		if (slot_of_name(whole, change->owner) >= slot)
 			continue;
 		digest_change(&whole->digest, whole->hash, change);
@@ -282,11 +282,11 @@ take_changeset(struct whole *whole, struct blob value, struct reason *reason)
 {
 	const struct whole_sink *sink = whole->sink;
 	struct changeset_header header;
-	const struct part *parts;
-	size_t n_parts = 0;
+	const struct transaction *transactions;
+	size_t n_transactions = 0;
 
-	enum status status = changeset_decode(whole->passed, &header, &parts,
-	    &n_parts, value);
+	enum status status = changeset_decode(whole->passed, &header, &transactions,
+	    &n_transactions, value);
 	if (status != OK)
 		return refuse(reason, status, "a changeset is damaged");
 	if (header.slot != whole->at.slot + 1 ||
@@ -294,14 +294,14 @@ take_changeset(struct whole *whole, struct blob value, struct reason *reason)
 		0)
 		return refuse(reason, ERR_MALFORMED,
 		    "a changeset does not follow the one before");
-	struct part *missing = arena_alloc(whole->passed,
-	    n_parts * sizeof *missing);
-	for (size_t i = 0; i < n_parts; i++)
-		missing[i] = missing_changes(whole, &parts[i], header.slot);
+	struct transaction *missing = arena_alloc(whole->passed,
+	    n_transactions * sizeof *missing);
+	for (size_t i = 0; i < n_transactions; i++)
+		missing[i] = missing_changes(whole, &transactions[i], header.slot);
 	whole->hash->blake2b(&whole->at.hash, value.data, value.len);
 	whole->at.slot = whole->events_slot = header.slot;
 	const struct whole_slot slot = { whole->at.hash, whole->digest, missing,
-		n_parts };
+		n_transactions };
 	return sink == NULL ? OK : sink->slot(sink->arg, &header, &slot);
 }
 

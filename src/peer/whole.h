@@ -38,8 +38,8 @@
 struct whole_slot {
 	struct hash hash;     /* of its value */
 	struct digest digest; /* of the state received so far, with it */
-	const struct part *parts;
-	size_t n_parts;
+	const struct transaction *transactions;
+	size_t n_transactions;
 };
 
 /* Functions that get the state. If one does not return OK, the transfer ends.
@@ -54,8 +54,8 @@ struct whole_sink {
 	/* Each later slot, without changes that the names have already. */
 	enum status (*slot)(void *arg, const struct changeset_header *header,
 	    const struct whole_slot *slot);
-	/* Before those slots: each part with events, oldest first. */
-	enum status (*events)(void *arg, const struct history_entry *part);
+	/* Before those slots: each entry with events, oldest first. */
+	enum status (*events)(void *arg, const struct history_entry *entry);
 };
 
 /* The names after the last one of the row before, up to this one. */
@@ -127,8 +127,8 @@ bool whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot);
 
 enum { WHOLE_EVENT_HEAD_LEN = 8 + 2 + 4 }; /* slot, place, length */
 
-/* Append a part. @param encoded as history_entry_encode writes it. */
-void whole_event_write(struct writer *w, const struct history_entry *part,
+/* Append a entry. @param encoded as history_entry_encode writes it. */
+void whole_event_write(struct writer *w, const struct history_entry *entry,
     struct blob encoded);
 
 /* --- the sender: NODES */

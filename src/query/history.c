@@ -39,21 +39,21 @@ is_user(const struct history_reader *reader)
 
 /* Whether the number may have another user after this event. */
 static bool
-begins_user(const struct history_entry *part, const struct history_event *event)
+begins_user(const struct history_entry *entry, const struct history_event *event)
 {
 	return history_event_was_free(event) || event->kind == EVENT_PORTED ||
-	    (event->kind == EVENT_PIN_SET && part->role != ROLE_NONE);
+	    (event->kind == EVENT_PIN_SET && entry->role != ROLE_NONE);
 }
 
-/* Forget the events of the parts before this one. A carrier's port code
+/* Forget the events of the entries before this one. A carrier's port code
  * outlives a new PIN, so its event stays while the code may be valid. */
 static void
-forget_before(struct collecting *collecting, const struct history_entry *part,
+forget_before(struct collecting *collecting, const struct history_entry *entry,
     bool keeps_code)
 {
 	for (struct item **at = &collecting->items; *at != NULL;) {
-		if (((*at)->slot == part->slot && (*at)->at == part->at) ||
-		    (keeps_code && part->time_ms < (*at)->code_until_ms)) {
+		if (((*at)->slot == entry->slot && (*at)->at == entry->at) ||
+		    (keeps_code && entry->time_ms < (*at)->code_until_ms)) {
 			at = &(*at)->next;
 			continue;
 		}
@@ -63,7 +63,7 @@ forget_before(struct collecting *collecting, const struct history_entry *part,
 }
 
 static bool
-take_part(void *arg, const struct history_entry *part)
+take_part(void *arg, const struct history_entry *entry)
 {
 	struct collecting *collecting = arg;
 	const struct history_reader *reader = collecting->reader;
@@ -71,7 +71,7 @@ take_part(void *arg, const struct history_entry *part)
 	struct history_event event;
 	uint8_t txt[EVENT_TXT_MAX];
 
-	events_begin(&events, part->events);
+	events_begin(&events, entry->events);
 	for (unsigned order = 0; events_next(&events, &event); order++) {
 		if (event.is_block != collecting->is_block ||
 		    tn_compare(event.number, collecting->number) != 0 ||
@@ -79,21 +79,21 @@ take_part(void *arg, const struct history_entry *part)
 		    (!reader->is_authority && !is_user(reader) &&
 			!history_event_concerns(&event, reader->ocn)))
 			continue;
-		if (is_user(reader) && begins_user(part, &event))
-			forget_before(collecting, part,
+		if (is_user(reader) && begins_user(entry, &event))
+			forget_before(collecting, entry,
 			    event.kind == EVENT_PIN_SET);
-		size_t len = history_event_txt(txt, part, &event, reader);
+		size_t len = history_event_txt(txt, entry, &event, reader);
 		struct item *item = arena_alloc(collecting->arena,
 		    sizeof *item);
 		*item = (struct item){ .next = collecting->items,
-			.slot = part->slot,
-			.at = part->at,
+			.slot = entry->slot,
+			.at = entry->at,
 			.order = order,
 			.kind = event.kind,
 			.txt = {
 			    arena_copy(collecting->arena, txt, len), len } };
-		if (event.kind == EVENT_CODE_GIVEN && part->role != ROLE_NONE)
-			item->code_until_ms = part->time_ms +
+		if (event.kind == EVENT_CODE_GIVEN && entry->role != ROLE_NONE)
+			item->code_until_ms = entry->time_ms +
 			    CODE_TTL_MAX * UINT64_C(1000);
 		collecting->items = item;
 		collecting->n++;

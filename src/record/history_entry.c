@@ -10,35 +10,35 @@
 
 void
 history_entry_take(struct history_entry *out, uint64_t slot, uint64_t time_ms,
-    const struct part *part, size_t at)
+    const struct transaction *transaction, size_t at)
 {
-	require(at < CHANGESET_PARTS_MAX);
+	require(at < CHANGESET_TRANSACTIONS_MAX);
 	*out = (struct history_entry){ .slot = slot,
 		.at = (uint16_t)at,
 		.time_ms = time_ms,
-		.role = part->actor.role,
-		.key = part->actor.key,
-		.proposer = part->proposer,
-		.events = part->events };
-	memcpy(out->ocn, part->actor.ocn, sizeof out->ocn);
+		.role = transaction->actor.role,
+		.key = transaction->actor.key,
+		.proposer = transaction->proposer,
+		.events = transaction->events };
+	memcpy(out->ocn, transaction->actor.ocn, sizeof out->ocn);
 }
 
 struct blob
-history_entry_encode(struct arena *arena, const struct history_entry *part)
+history_entry_encode(struct arena *arena, const struct history_entry *entry)
 {
-	size_t ocn_len = strlen(part->ocn);
-	size_t len = 8 + 1 + 1 + ocn_len + 1 + part->key.len + 1 +
-	    part->proposer.len + part->events.len;
+	size_t ocn_len = strlen(entry->ocn);
+	size_t len = 8 + 1 + 1 + ocn_len + 1 + entry->key.len + 1 +
+	    entry->proposer.len + entry->events.len;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 
-	write_u64(&w, part->time_ms);
-	write_u8(&w, (uint8_t)part->role);
+	write_u64(&w, entry->time_ms);
+	write_u8(&w, (uint8_t)entry->role);
 	write_u8(&w, (uint8_t)ocn_len);
-	write_bytes(&w, part->ocn, ocn_len);
-	write_u8(&w, part->key.len);
-	write_bytes(&w, part->key.bytes, part->key.len);
-	actor_write_registrar(&w, part->proposer);
-	write_bytes(&w, part->events.data, part->events.len);
+	write_bytes(&w, entry->ocn, ocn_len);
+	write_u8(&w, entry->key.len);
+	write_bytes(&w, entry->key.bytes, entry->key.len);
+	actor_write_registrar(&w, entry->proposer);
+	write_bytes(&w, entry->events.data, entry->events.len);
 	ensure(!w.bad && writer_len(&w) == len);
 	return (struct blob){ w.start, len };
 }
@@ -47,25 +47,25 @@ bool
 history_entry_decode(struct history_entry *out, struct blob data)
 {
 	struct reader r = reader_make(data.data, data.len);
-	struct history_entry part = { .time_ms = read_u64(&r) };
+	struct history_entry entry = { .time_ms = read_u64(&r) };
 
-	part.role = (enum role)read_u8(&r);
+	entry.role = (enum role)read_u8(&r);
 	size_t ocn_len = read_u8(&r);
-	if (part.role > ROLE_REGISTRAR || (ocn_len != 0 && ocn_len != OCN_LEN))
+	if (entry.role > ROLE_REGISTRAR || (ocn_len != 0 && ocn_len != OCN_LEN))
 		return false;
-	read_bytes(&r, part.ocn, ocn_len);
-	part.key.len = read_u8(&r);
-	read_bytes(&r, part.key.bytes, part.key.len);
-	if (!actor_read_registrar(&r, &part.proposer) ||
-	    (ocn_len > 0 && !ocn_is_valid(blob_of_text(part.ocn))) ||
-	    (part.key.len > 0 &&
-		dname_check(part.key.bytes, part.key.len) != part.key.len))
+	read_bytes(&r, entry.ocn, ocn_len);
+	entry.key.len = read_u8(&r);
+	read_bytes(&r, entry.key.bytes, entry.key.len);
+	if (!actor_read_registrar(&r, &entry.proposer) ||
+	    (ocn_len > 0 && !ocn_is_valid(blob_of_text(entry.ocn))) ||
+	    (entry.key.len > 0 &&
+		dname_check(entry.key.bytes, entry.key.len) != entry.key.len))
 		return false;
-	part.events.len = reader_left(&r);
-	part.events.data = reader_take(&r, part.events.len);
-	if (!events_check(part.events))
+	entry.events.len = reader_left(&r);
+	entry.events.data = reader_take(&r, entry.events.len);
+	if (!events_check(entry.events))
 		return false;
-	*out = part;
+	*out = entry;
 	return true;
 }
 
@@ -104,13 +104,13 @@ put_text(struct writer *w, const char *name, const char *value)
 }
 
 static void
-put_slot(struct writer *w, const struct history_entry *part)
+put_slot(struct writer *w, const struct history_entry *entry)
 {
 	uint8_t digits[DIGITS_MAX];
 	char time[TIME_TEXT];
 
-	put(w, "slot", digits_of_number(digits, part->slot));
-	put_text(w, "time", time_format(time, part->time_ms));
+	put(w, "slot", digits_of_number(digits, entry->slot));
+	put_text(w, "time", time_format(time, entry->time_ms));
 }
 
 static void
@@ -128,27 +128,27 @@ put_number(struct writer *w, const struct history_event *event)
 /* Name the actor. A client without a key is the user if it knew the PIN, and an
  * outsider if not. */
 static const char *
-name_actor(const struct history_entry *part, enum event_kind kind)
+name_actor(const struct history_entry *entry, enum event_kind kind)
 {
-	if (part->role == ROLE_NONE)
+	if (entry->role == ROLE_NONE)
 		return kind == EVENT_PIN_WRONG ? "outside" : "user";
-	if (part->role == ROLE_REGISTRAR)
+	if (entry->role == ROLE_REGISTRAR)
 		return "registry"; /* a rest is over */
-	return part->ocn[0] != '\0' ? part->ocn : "authority";
+	return entry->ocn[0] != '\0' ? entry->ocn : "authority";
 }
 
 size_t
-history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *part,
+history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *entry,
     const struct history_event *event, const struct history_reader *reader)
 {
 	struct writer w = writer_make(out, EVENT_TXT_MAX);
-	const char *by = name_actor(part, event->kind);
+	const char *by = name_actor(entry, event->kind);
 	bool is_its_key = reader->is_authority ||
-	    (reader->ocn[0] != '\0' && strcmp(reader->ocn, part->ocn) == 0);
+	    (reader->ocn[0] != '\0' && strcmp(reader->ocn, entry->ocn) == 0);
 	char key[NAME_TEXT_MAX];
 
 	require(event->kind < EVENT_KINDS);
-	put_slot(&w, part);
+	put_slot(&w, entry);
 	put_text(&w, "event", kinds[event->kind].name);
 	put_number(&w, event);
 	if (kinds[event->kind].shown & SHOW_FROM)
@@ -160,13 +160,13 @@ history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *part,
 	if (kinds[event->kind].detail != NULL && event->detail.len > 0)
 		put(&w, kinds[event->kind].detail, event->detail);
 	put_text(&w, "by", by);
-	if (is_its_key && part->key.len > 1) {
-		dname_format(key, sizeof key, &part->key);
+	if (is_its_key && entry->key.len > 1) {
+		dname_format(key, sizeof key, &entry->key);
 		key[strlen(key) - 1] = '\0'; /* the dot of the root */
 		put_text(&w, "key", key);
 	}
-	if (part->proposer.len > 0)
-		put(&w, "registrar", part->proposer);
+	if (entry->proposer.len > 0)
+		put(&w, "registrar", entry->proposer);
 	ensure(!w.bad);
 	return writer_len(&w);
 }

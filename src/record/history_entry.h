@@ -34,8 +34,8 @@ struct history_entry {
 	struct blob events;
 };
 
-/* Takes a part; its blobs are valid until it returns. @return false: stop. */
-typedef bool history_visit_fn(void *arg, const struct history_entry *part);
+/* Takes a entry; its blobs are valid until it returns. @return false: stop. */
+typedef bool history_visit_fn(void *arg, const struct history_entry *entry);
 
 /*
  * A search for the slots that may have changed some numbers or blocks: those
@@ -54,10 +54,10 @@ struct history_query {
 
 /* Take what the store keeps of a part. @param out points into `part`. */
 void history_entry_take(struct history_entry *out, uint64_t slot, uint64_t time_ms,
-    const struct part *part, size_t at);
+    const struct transaction *transaction, size_t at);
 
 /* Encode all but slot and place. @return bytes in arena. */
-struct blob history_entry_encode(struct arena *arena, const struct history_entry *part);
+struct blob history_entry_encode(struct arena *arena, const struct history_entry *entry);
 
 /* Decode and check them. @param out its blobs point into data; slot and place
  * are not set. @return false: malformed. */
@@ -78,7 +78,7 @@ enum { EVENT_TXT_MAX = 1024 }; /* bytes */
  * as keys are often named after people.
  * @return length, bytes.
  */
-size_t history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *part,
+size_t history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *entry,
     const struct history_event *event, const struct history_reader *reader);
 
 #endif

@@ -140,17 +140,17 @@ request_encode(struct arena *arena, struct blob *out,
 }
 
 bool
-request_rr_has_data(const struct request_rr *rr, enum request_part part)
+request_rr_has_data(const struct request_rr *rr, enum request_section part)
 {
 	return rr->rclass == CLASS_IN ||
-	    (rr->rclass == CLASS_NONE && part == PART_CHANGE);
+	    (rr->rclass == CLASS_NONE && part == SECTION_UPDATE);
 }
 
 const char *
-request_rr_fault(const struct request_rr *rr, enum request_part part)
+request_rr_fault(const struct request_rr *rr, enum request_section part)
 {
 	bool has_data = request_rr_has_data(rr, part);
-	bool is_add = rr->rclass == CLASS_IN && part == PART_CHANGE;
+	bool is_add = rr->rclass == CLASS_IN && part == SECTION_UPDATE;
 
 	if (!has_data && rr->rclass != CLASS_ANY && rr->rclass != CLASS_NONE)
 		return "a class that is neither IN, ANY nor NONE";
@@ -159,7 +159,7 @@ request_rr_fault(const struct request_rr *rr, enum request_part part)
 	 * queries. */
 	if (rdata_is_meta(rr->type) &&
 	    (has_data ||
-		(part == PART_CHANGE && rr->type != TYPE_ANY &&
+		(part == SECTION_UPDATE && rr->type != TYPE_ANY &&
 		    rr->type != UINT16_MAX)))
 		return "a type that no record has";
 	if (rr->ttl != 0 && !is_add)
@@ -169,7 +169,7 @@ request_rr_fault(const struct request_rr *rr, enum request_part part)
 }
 
 static enum status
-check_rr(const struct request_rr *rr, enum request_part part,
+check_rr(const struct request_rr *rr, enum request_section part,
     struct reason *reason)
 {
 	const char *fault = request_rr_fault(rr, part);
@@ -184,7 +184,7 @@ check_rr(const struct request_rr *rr, enum request_part part,
 }
 
 static enum status
-read_rr(struct reader *r, struct request_rr *rr, enum request_part part,
+read_rr(struct reader *r, struct request_rr *rr, enum request_section part,
     struct reason *reason)
 {
 	rr->owner.len = read_u8(r);
@@ -207,7 +207,7 @@ read_rr(struct reader *r, struct request_rr *rr, enum request_part part,
 
 static enum status
 read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out,
-    size_t n, enum request_part part, struct reason *reason)
+    size_t n, enum request_section part, struct reason *reason)
 {
 	if (n > reader_left(r) / REQUEST_RR_LEN_MIN) {
 		reason_set(reason, "the request is shorter than it says");
@@ -305,10 +305,10 @@ request_decode(struct arena *arena, struct request *out, struct blob data,
 	enum status status = read_head(&r, &request, reason);
 	if (status == OK)
 		status = read_rrs(arena, &r, &request.prereqs,
-		    request.n_prereqs, PART_PREREQ, reason);
+		    request.n_prereqs, SECTION_PREREQ, reason);
 	if (status == OK)
 		status = read_rrs(arena, &r, &request.changes,
-		    request.n_changes, PART_CHANGE, reason);
+		    request.n_changes, SECTION_UPDATE, reason);
 	if (status == OK)
 		status = read_tail(arena, &r, &request, reason);
 	if (status != OK)

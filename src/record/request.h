@@ -107,10 +107,10 @@ struct request {
 };
 
 /* The two lists of a request. A class means different things in them. */
-enum request_part { PART_PREREQ, PART_CHANGE };
+enum request_section { SECTION_PREREQ, SECTION_UPDATE };
 
 /* Whether the record has data: it is added, deleted, or must exist. */
-bool request_rr_has_data(const struct request_rr *rr, enum request_part part);
+bool request_rr_has_data(const struct request_rr *rr, enum request_section part);
 
 /*
  * Check that class, type, TTL and length of the data fit each other (RFC 2136
@@ -118,7 +118,7 @@ bool request_rr_has_data(const struct request_rr *rr, enum request_part part);
  * @return NULL: they do; else what is wrong, to be put behind "has".
  */
 const char *request_rr_fault(const struct request_rr *rr,
-    enum request_part part);
+    enum request_section part);
 
 /* Length of the encoding, bytes. It may be more than REQUEST_BYTES_MAX. */
 size_t request_len(const struct request *request);

@@ -424,17 +424,17 @@ count_port(struct census *census, const struct history_event *port)
 }
 
 static bool
-count_ports(void *arg, const struct history_entry *part)
+count_ports(void *arg, const struct history_entry *entry)
 {
 	struct census *census = arg;
 	const struct usage_order *order = census->order;
 	struct event_reader events;
 	struct history_event event;
 
-	if (part->slot > image_slot(census->version))
+	if (entry->slot > image_slot(census->version))
 		return false;
-	events_begin(&events, part->events);
-	while (part->time_ms >= order->since_ms &&
+	events_begin(&events, entry->events);
+	while (entry->time_ms >= order->since_ms &&
 	    events_next(&events, &event)) {
 		if (event.kind != EVENT_PORTED)
 			events_skip_alike(&events);

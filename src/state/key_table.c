@@ -107,16 +107,16 @@ key_table_load(struct key_table *table, struct store *store, uint64_t slot,
 }
 
 void
-key_table_follow(struct key_table *table, const struct part *parts,
-    size_t n_parts, const struct overlay *overlay, uint64_t slot)
+key_table_follow(struct key_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay, uint64_t slot)
 {
 	struct keyring *keyring = NULL;
 	struct node node;
 
 	require(table->keyring != NULL);
-	for (size_t i = 0; i < n_parts; i++) {
-		for (size_t k = 0; k < parts[i].n_changes; k++) {
-			struct blob owner = parts[i].changes[k].owner;
+	for (size_t i = 0; i < n_transactions; i++) {
+		for (size_t k = 0; k < transactions[i].n_changes; k++) {
+			struct blob owner = transactions[i].changes[k].owner;
 			if (!owner_is_at_or_below(owner, key_top()))
 				continue;
 			ensure(overlay_get(overlay, owner, &node));

@@ -164,11 +164,11 @@ on_node(void *arg, struct blob owner, const struct node *node)
 }
 
 static enum status
-on_events(void *arg, const struct history_entry *part)
+on_events(void *arg, const struct history_entry *entry)
 {
 	const struct filling *filling = arg;
 
-	store_fill_events(filling->fill, part);
+	store_fill_events(filling->fill, entry);
 	return OK;
 }
 
@@ -194,7 +194,7 @@ on_slot(void *arg, const struct changeset_header *header,
 		.hash = slot->hash,
 		.digest = slot->digest,
 	};
-	store_submit(filling->store, &filling->at, slot->parts, slot->n_parts);
+	store_submit(filling->store, &filling->at, slot->transactions, slot->n_transactions);
 	return OK;
 }
 

@@ -122,7 +122,7 @@ MUST_CHECK enum status replica_walk_private(struct replica *replica,
  * ERR_DAMAGED: the state is damaged: end the process.
  */
 MUST_CHECK enum status replica_change(struct replica *replica,
-    const struct part *part);
+    const struct transaction *transaction);
 
 /*
  * Make the candidate the state after `slot`.
@@ -130,7 +130,7 @@ MUST_CHECK enum status replica_change(struct replica *replica,
  * given; copied for the store.
  */
 void replica_commit(struct replica *replica, uint64_t slot,
-    const struct hash *hash, const struct part *parts, size_t n_parts);
+    const struct hash *hash, const struct transaction *transactions, size_t n_transactions);
 
 /*
  * Count for its payer a private change that the store has already, and the
@@ -160,7 +160,7 @@ MUST_CHECK enum status replica_apply(struct replica *replica, uint64_t slot,
  * Only a changeset for the next slot can be checked in full.
  * @param out its header. @param fault out: why ERR_DIVERGED; else NULL.
  * @return OK; as changeset_decode; ERR_BAD_VALUE: it is for another slot;
- * ERR_DIVERGED: it names our state and fails verify_parts. Its maker lies or
+ * ERR_DIVERGED: it names our state and fails verify_transactions. Its maker lies or
  * has damaged memory, or we have.
  */
 MUST_CHECK enum status replica_check_value(struct replica *replica,

@@ -59,14 +59,14 @@ secrets_table_load(struct secrets_table *table, struct store *store,
 }
 
 void
-secrets_table_follow(struct secrets_table *table, const struct part *parts,
-    size_t n_parts, const struct overlay *overlay)
+secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay)
 {
 	struct node secrets;
 	struct node own = { 0 };
 
-	for (size_t i = 0; i < n_parts; i++) {
-		if (!part_changes_below(&parts[i], secrets_owner))
+	for (size_t i = 0; i < n_transactions; i++) {
+		if (!transaction_changes_below(&transactions[i], secrets_owner))
 			continue;
 		(void)overlay_get(overlay, owner_blob(&table->wrapped), &own);
 		/* a join writes only a wrapped key */

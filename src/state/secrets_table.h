@@ -31,7 +31,7 @@ MUST_CHECK enum status secrets_table_load(struct secrets_table *table,
 
 /* The same for a slot, before its keys are used.
  * @param overlay has the private names as the slot leaves them. */
-void secrets_table_follow(struct secrets_table *table, const struct part *parts,
-    size_t n_parts, const struct overlay *overlay);
+void secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay);
 
 #endif

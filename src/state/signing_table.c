@@ -50,14 +50,14 @@ signing_table_load(struct signing_table *table, struct store *store,
 }
 
 void
-signing_table_follow(struct signing_table *table, const struct part *parts,
-    size_t n_parts, const struct overlay *overlay, uint64_t slot)
+signing_table_follow(struct signing_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay, uint64_t slot)
 {
 	struct signing signing;
 	struct node node;
 
-	for (size_t i = 0; i < n_parts; i++) {
-		if (!part_changes_below(&parts[i], signing_owner))
+	for (size_t i = 0; i < n_transactions; i++) {
+		if (!transaction_changes_below(&transactions[i], signing_owner))
 			continue;
 		/* registry/soundness.h lets no malformed record in */
 		if (overlay_get(overlay, signing_owner, &node) &&

@@ -152,29 +152,29 @@ put_events(struct event_copying *events)
 }
 
 static bool
-on_part(void *arg, const struct history_entry *part)
+on_part(void *arg, const struct history_entry *entry)
 {
 	struct event_copying *events = arg;
 	struct copying *copying = events->copying;
 
-	if (part->slot > copying->first_slot)
+	if (entry->slot > copying->first_slot)
 		return false;
-	if (copying->len >= FRAME_LEN && part->slot > events->slot)
+	if (copying->len >= FRAME_LEN && entry->slot > events->slot)
 		put_events(events);
 	struct writer w = writer_make(copying->room + copying->len,
 	    PEER_BODY_MAX - copying->len);
-	const struct blob encoded = history_entry_encode(&events->arena, part);
+	const struct blob encoded = history_entry_encode(&events->arena, entry);
 	if (WHOLE_EVENT_HEAD_LEN + encoded.len > PEER_BODY_MAX - copying->len) {
 		reason_set(copying->reason,
 		    "slot %llu has more events than fit into a message",
-		    (unsigned long long)part->slot);
+		    (unsigned long long)entry->slot);
 		events->status = ERR_TOO_LONG;
 		return false;
 	}
-	whole_event_write(&w, part, encoded);
+	whole_event_write(&w, entry, encoded);
 	arena_reset(&events->arena);
 	copying->len += writer_len(&w);
-	events->slot = part->slot;
+	events->slot = entry->slot;
 	return events->status == OK;
 }
 

@@ -512,20 +512,20 @@ on_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
 {
 	struct replay *replay = arg;
 	struct changeset_header header;
-	const struct part *parts;
-	size_t n_parts = 0;
+	const struct transaction *transactions;
+	size_t n_transactions = 0;
 
 	(void)slot; /* the hashes fix the order */
 	arena_reset(&replay->arena);
-	enum status status = changeset_decode(&replay->arena, &header, &parts,
-	    &n_parts, value);
+	enum status status = changeset_decode(&replay->arena, &header, &transactions,
+	    &n_transactions, value);
 	if (status != OK)
 		return status;
 	if (memcmp(&header.previous, &replay->hash, sizeof hash) != 0)
 		return ERR_DIVERGED;
-	for (size_t i = 0; i < n_parts; i++)
-		for (size_t k = 0; k < parts[i].n_changes && status == OK; k++)
-			status = replay_change(replay, &parts[i].changes[k]);
+	for (size_t i = 0; i < n_transactions; i++)
+		for (size_t k = 0; k < transactions[i].n_changes && status == OK; k++)
+			status = replay_change(replay, &transactions[i].changes[k]);
 	replay->hash = hash;
 	replay->len += value.len;
 	return status;

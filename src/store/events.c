@@ -23,7 +23,7 @@ static char head_name[] = "events";
 
 /* --- reading */
 
-/* Append the waiting parts from a place in a slot on. Under `lock`. */
+/* Append the waiting entries from a place in a slot on. Under `lock`. */
 static int
 read_waiting(struct history_row *row, struct arena *arena,
     const struct batch *batch, uint64_t slot, uint16_t at)
@@ -43,11 +43,11 @@ read_waiting(struct history_row *row, struct arena *arena,
 	for (size_t len = 0;
 	     low < end && row->n < HISTORY_ROW_ENTRIES && len < STORE_PAGE; low++) {
 		const struct history_encoded *one = &batch->events[low];
-		struct history_entry *part = &row->parts[row->n++];
-		if (!history_entry_decode(part, arena_copy_blob(arena, one->bytes)))
+		struct history_entry *entry = &row->entries[row->n++];
+		if (!history_entry_decode(entry, arena_copy_blob(arena, one->bytes)))
 			return DB_VERIFY_BAD;
-		part->slot = one->slot;
-		part->at = one->at;
+		entry->slot = one->slot;
+		entry->at = one->at;
 		len += one->bytes.len;
 	}
 	return row->n > 0 ? 0 : DB_NOTFOUND;
@@ -90,9 +90,9 @@ read_slots(struct store *store, uint64_t first, uint64_t last,
 		arena_reset(&arena);
 		error = read_row(row, &arena, store, slot, at);
 		for (unsigned i = 0; error == 0 && i < row->n; i++) {
-			slot = row->parts[i].slot;
-			at = (uint16_t)(row->parts[i].at + 1);
-			if (slot > last || !take(arg, &row->parts[i]))
+			slot = row->entries[i].slot;
+			at = (uint16_t)(row->entries[i].at + 1);
+			if (slot > last || !take(arg, &row->entries[i]))
 				error = DB_NOTFOUND;
 		}
 	}
@@ -193,7 +193,7 @@ store_find_slots(struct store *store, const struct history_query *query)
 /* --- writing */
 
 void
-batch_add_events(struct batch *batch, const struct history_entry *part)
+batch_add_events(struct batch *batch, const struct history_entry *entry)
 {
 	if (batch->n_events == batch->cap_events) {
 		batch->cap_events = batch->cap_events == 0 ?
@@ -202,11 +202,11 @@ batch_add_events(struct batch *batch, const struct history_entry *part)
 		batch->events = xrealloc(batch->events,
 		    batch->cap_events * sizeof *batch->events);
 	}
-	const struct blob bytes = history_entry_encode(&batch->arena, part);
-	batch->events[batch->n_events++] = (struct history_encoded){ part->slot,
-		part->at, bytes };
+	const struct blob bytes = history_entry_encode(&batch->arena, entry);
+	batch->events[batch->n_events++] = (struct history_encoded){ entry->slot,
+		entry->at, bytes };
 	batch->len += bytes.len + EVENT_EXTRA;
-	history_index_note(&batch->index, part);
+	history_index_note(&batch->index, entry);
 }
 
 static int
@@ -260,9 +260,9 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 /* --- opening and checking */
 
 static bool
-note_part(void *arg, const struct history_entry *part)
+note_entry(void *arg, const struct history_entry *entry)
 {
-	history_index_note(arg, part);
+	history_index_note(arg, entry);
 	return true;
 }
 
@@ -293,7 +293,7 @@ events_open(struct store *store)
 	error = history_index_check(&store->index, store->runs);
 	return error != 0 ? error :
 			    read_slots(store, store->index.last_slot + 1,
-				last_slot, note_part, &store->index);
+				last_slot, note_entry, &store->index);
 }
 
 /* Berkeley DB verifies the checksum of each page that it reads. */

@@ -104,14 +104,14 @@ store_fill(struct store_fill *fill, struct blob owner, const struct node *node)
 }
 
 void
-store_fill_events(struct store_fill *fill, const struct history_entry *part)
+store_fill_events(struct store_fill *fill, const struct history_entry *entry)
 {
 	struct store *store = fill->store;
 	struct batch *batch = fill->batch;
 	DB_TXN *txn = NULL;
 
 	if (batch->len >= FILL_LEN &&
-	    batch->events[batch->n_events - 1].slot < part->slot) {
+	    batch->events[batch->n_events - 1].slot < entry->slot) {
 		int error = store->env->txn_begin(store->env, NULL, &txn, 0);
 		if (error == 0)
 			error = events_write(store, txn, batch);
@@ -121,7 +121,7 @@ store_fill_events(struct store_fill *fill, const struct history_entry *part)
 			env_fail(store, error, "fill it from a snapshot");
 		batch_clear(batch);
 	}
-	batch_add_events(batch, part);
+	batch_add_events(batch, entry);
 }
 
 void

@@ -29,13 +29,13 @@ carrier_of(const char *ocn)
 }
 
 static void
-append(struct history_index_entries *list, struct history_index_entry entry)
+append(struct history_index_entries *list, struct history_index_entry item)
 {
 	if (list->n == list->cap) {
 		list->cap = list->cap == 0 ? 64 : 2 * list->cap;
 		list->at = xrealloc(list->at, list->cap * sizeof *list->at);
 	}
-	list->at[list->n++] = entry;
+	list->at[list->n++] = item;
 }
 
 static int
@@ -68,12 +68,12 @@ sort(struct history_index_entries *list)
 }
 
 static DBT
-make_key(uint8_t room[KEY_LEN], uint32_t run, struct history_index_entry entry)
+make_key(uint8_t room[KEY_LEN], uint32_t run, struct history_index_entry item)
 {
 	put_u32(room, run);
-	put_u64(room + 4, entry.number);
-	put_u32(room + 12, entry.carrier);
-	put_u64(room + 16, entry.mark);
+	put_u64(room + 4, item.number);
+	put_u32(room + 12, item.carrier);
+	put_u64(room + 16, item.mark);
 	return (DBT){ .data = room,
 		.size = KEY_LEN,
 		.ulen = KEY_LEN,
@@ -83,28 +83,28 @@ make_key(uint8_t room[KEY_LEN], uint32_t run, struct history_index_entry entry)
 /* --- writing */
 
 void
-history_index_note(struct history_index *index, const struct history_entry *part)
+history_index_note(struct history_index *index, const struct history_entry *entry)
 {
 	struct event_reader events;
 	struct history_event event;
 
-	events_begin(&events, part->events);
+	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
 		struct history_index_entries *list = event.is_block ? &index->blocks :
 							     &index->numbers;
 		const uint32_t from = carrier_of(event.from);
-		struct history_index_entry entry = { .number = number_of(event.number),
+		struct history_index_entry item = { .number = number_of(event.number),
 			.carrier = carrier_of(event.to),
-			.mark = part->slot * MARKS +
+			.mark = entry->slot * MARKS +
 			    history_event_weight(event.kind) };
 		if (tn_count(event.number) == 0)
 			continue;
 		/* the authority also reads events that concern no carrier */
-		if (entry.carrier != 0 || from == 0)
-			append(list, entry);
-		if (from != 0 && from != entry.carrier) {
-			entry.carrier = from;
-			append(list, entry);
+		if (item.carrier != 0 || from == 0)
+			append(list, item);
+		if (from != 0 && from != item.carrier) {
+			item.carrier = from;
+			append(list, item);
 		}
 	}
 }
@@ -205,23 +205,23 @@ history_index_check(const struct history_index *index, DB *db)
 
 /* Add an entry if it has the wanted number and carrier; carrier 0: any. */
 static void
-collect(struct history_index_entries *found, struct history_index_entry entry,
+collect(struct history_index_entries *found, struct history_index_entry item,
     struct history_index_entry wanted)
 {
-	if (entry.number != wanted.number ||
-	    (wanted.carrier != 0 && entry.carrier != wanted.carrier))
+	if (item.number != wanted.number ||
+	    (wanted.carrier != 0 && item.carrier != wanted.carrier))
 		return;
-	entry.carrier = 0; /* so that they are sorted by slot */
-	append(found, entry);
+	item.carrier = 0; /* so that they are sorted by slot */
+	append(found, item);
 }
 
 /* Read the entry that follows `entry` in a row. */
 static void
-read_entry(struct reader *r, struct history_index_entry *entry)
+read_entry(struct reader *r, struct history_index_entry *item)
 {
-	entry->number += read_varint(r);
-	entry->carrier ^= (uint32_t)read_varint(r);
-	entry->mark = read_varint(r);
+	item->number += read_varint(r);
+	item->carrier ^= (uint32_t)read_varint(r);
+	item->mark = read_varint(r);
 }
 
 static int
@@ -238,17 +238,17 @@ find_in_run(struct history_index_entries *found, DBC *cursor, uint32_t run,
 	int error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
 	while (error == 0 && get_u32(room) == run) {
 		struct reader r = reader_make(row, value.size);
-		struct history_index_entry entry = { 0 };
+		struct history_index_entry item = { 0 };
 		while (reader_left(&r) > 0) {
-			read_entry(&r, &entry);
+			read_entry(&r, &item);
 			if (r.bad)
 				return DB_VERIFY_BAD;
-			if (entry.number > wanted.number ||
-			    (entry.number == wanted.number &&
+			if (item.number > wanted.number ||
+			    (item.number == wanted.number &&
 				wanted.carrier != 0 &&
-				entry.carrier > wanted.carrier))
+				item.carrier > wanted.carrier))
 				return 0;
-			collect(found, entry, wanted);
+			collect(found, item, wanted);
 		}
 		error = cursor->get(cursor, &key, &value, DB_NEXT);
 	}
@@ -388,20 +388,20 @@ history_scan_end(struct history_scan *scan)
 /* Keep the slot of an entry if it is wanted.
  * @return the first range that does not end before the entry, or n_ranges. */
 static size_t
-scan_entry(struct history_scan *scan, struct history_index_entry entry)
+scan_entry(struct history_scan *scan, struct history_index_entry item)
 {
 	struct history_index_entries *found = &scan->found;
-	const uint64_t slot = entry.mark / MARKS;
+	const uint64_t slot = item.mark / MARKS;
 	size_t low = 0;
 
 	for (size_t high = scan->n_ranges; low < high;) {
 		const size_t middle = low + (high - low) / 2;
-		if (scan->ranges[middle].high < entry.number)
+		if (scan->ranges[middle].high < item.number)
 			low = middle + 1;
 		else
 			high = middle;
 	}
-	if (low < scan->n_ranges && scan->ranges[low].low <= entry.number &&
+	if (low < scan->n_ranges && scan->ranges[low].low <= item.number &&
 	    slot > scan->after &&
 	    (found->n == 0 || found->at[found->n - 1].mark != slot))
 		append(found, (struct history_index_entry){ .mark = slot });
@@ -445,7 +445,7 @@ history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
 	DBT value = {
 		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
 	};
-	struct history_index_entry entry = { 0 };
+	struct history_index_entry item = { 0 };
 	DBC *cursor = NULL;
 	size_t at = 0;
 
@@ -456,17 +456,17 @@ history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
 		DBT key = make_key(room, run,
 		    (struct history_index_entry){ .number = low });
 		error = cursor->get(cursor, &key, &value,
-		    entry.number < low ? DB_SET_RANGE : DB_NEXT);
+		    item.number < low ? DB_SET_RANGE : DB_NEXT);
 		if (error != 0 || get_u32(room) != run)
 			break;
 		struct reader r = reader_make(row, value.size);
-		entry = (struct history_index_entry){ 0 };
+		item = (struct history_index_entry){ 0 };
 		while (reader_left(&r) > 0 && !r.bad) {
-			read_entry(&r, &entry);
-			at = scan_entry(scan, entry);
+			read_entry(&r, &item);
+			at = scan_entry(scan, item);
 			/* older runs end before each slot of this one */
-			if (run > 0 && entry.mark / MARKS <= scan->unknown)
-				scan->unknown = entry.mark / MARKS - 1;
+			if (run > 0 && item.mark / MARKS <= scan->unknown)
+				scan->unknown = item.mark / MARKS - 1;
 		}
 		error = r.bad ? DB_VERIFY_BAD : 0;
 	}

@@ -54,8 +54,8 @@ struct history_index {
  * another time. */
 int history_index_check(const struct history_index *index, DB *db);
 
-/* Note the events of a part in memory. */
-void history_index_note(struct history_index *index, const struct history_entry *part);
+/* Note the events of a entry in memory. */
+void history_index_note(struct history_index *index, const struct history_entry *entry);
 
 /* Append the waiting entries of another index. */
 void history_index_add(struct history_index *index, const struct history_index *more);

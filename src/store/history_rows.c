@@ -19,12 +19,12 @@ enum {
 struct row {
 	uint8_t key[HISTORY_KEY_LEN];
 	unsigned n;
-	struct entry {
+	struct item {
 		uint64_t slot;
 		uint16_t at;
 		uint64_t time_ms;
 		struct blob bytes; /* record/history_entry.h */
-	} entries[HISTORY_ROW_ENTRIES];
+	} items[HISTORY_ROW_ENTRIES];
 	size_t len; /* of packed; ROW_LEN: nothing can be added */
 	uint8_t packed[ROW_LEN];
 };
@@ -37,17 +37,17 @@ write_key(uint8_t out[HISTORY_KEY_LEN], uint64_t slot, uint16_t at)
 }
 
 static bool
-is_before(const struct entry *entry, uint64_t slot, uint16_t at)
+is_before(const struct item *item, uint64_t slot, uint16_t at)
 {
-	return entry->slot < slot || (entry->slot == slot && entry->at < at);
+	return item->slot < slot || (item->slot == slot && item->at < at);
 }
 
 /* The last entry of a row; zeros if it is empty. */
-static struct entry
+static struct item
 last_of(const struct row *row)
 {
-	return row->n > 0 ? row->entries[row->n - 1] :
-			    (struct entry){ .slot = 0 };
+	return row->n > 0 ? row->items[row->n - 1] :
+			    (struct item){ .slot = 0 };
 }
 
 /* --- reading */
@@ -55,11 +55,11 @@ last_of(const struct row *row)
 static bool
 unpack_entry(struct row *row, struct arena *arena, struct reader *r)
 {
-	struct entry entry = last_of(row);
+	struct item item = last_of(row);
 
-	entry.slot += read_varint(r);
-	entry.time_ms += read_varint(r);
-	entry.at = (uint16_t)read_varint(r);
+	item.slot += read_varint(r);
+	item.time_ms += read_varint(r);
+	item.at = (uint16_t)read_varint(r);
 	uint64_t back = read_varint(r);
 	uint64_t n_shared = read_varint(r);
 	uint64_t n_own = read_varint(r);
@@ -67,18 +67,18 @@ unpack_entry(struct row *row, struct arena *arena, struct reader *r)
 	    n_own > reader_left(r))
 		return false;
 	const struct blob *like = back > 0 ?
-	    &row->entries[row->n - back].bytes :
+	    &row->items[row->n - back].bytes :
 	    NULL;
 	if (n_shared > (like != NULL ? like->len - TIME_LEN : 0))
 		return false;
-	entry.bytes.len = TIME_LEN + n_shared + n_own;
-	uint8_t *bytes = arena_alloc(arena, entry.bytes.len);
-	put_u64(bytes, entry.time_ms);
+	item.bytes.len = TIME_LEN + n_shared + n_own;
+	uint8_t *bytes = arena_alloc(arena, item.bytes.len);
+	put_u64(bytes, item.time_ms);
 	if (like != NULL)
 		memcpy(bytes + TIME_LEN, like->data + TIME_LEN, n_shared);
 	read_bytes(r, bytes + TIME_LEN + n_shared, n_own);
-	entry.bytes.data = bytes;
-	row->entries[row->n++] = entry;
+	item.bytes.data = bytes;
+	row->items[row->n++] = item;
 	return true;
 }
 
@@ -87,14 +87,14 @@ unpack(struct row *row, struct arena *arena, struct blob value)
 {
 	struct reader key = reader_make(row->key, sizeof row->key);
 	struct reader r = reader_make(value.data, value.len);
-	struct entry entry = { .slot = read_u64(&key) };
+	struct item item = { .slot = read_u64(&key) };
 
 	const uint8_t layout = read_u8(&r);
 	if (!r.bad && layout == LAYOUT_LONG) {
-		entry.at = read_u16(&key);
-		entry.bytes = arena_copy_blob(arena,
+		item.at = read_u16(&key);
+		item.bytes = arena_copy_blob(arena,
 		    (struct blob){ r.pos, reader_left(&r) });
-		row->entries[row->n++] = entry;
+		row->items[row->n++] = item;
 		return true;
 	}
 	if (layout != LAYOUT_PACKED || value.len > ROW_LEN)
@@ -147,7 +147,7 @@ seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
 	if (error == DB_NOTFOUND) /* no row begins before this place */
 		error = get_row(row, arena, cursor, DB_FIRST);
 	while (error == 0 &&
-	    (row->n == 0 || is_before(&row->entries[row->n - 1], slot, at)))
+	    (row->n == 0 || is_before(&row->items[row->n - 1], slot, at)))
 		error = get_row(row, arena, cursor, DB_NEXT);
 	return error;
 }
@@ -166,13 +166,13 @@ history_rows_read(struct history_row *out, struct arena *arena, DB *db, uint64_t
 	error = seek_row(&row, arena, cursor, slot, at);
 	(void)cursor->close(cursor);
 	for (unsigned i = 0; error == 0 && i < row.n; i++) {
-		struct history_entry *part = &out->parts[out->n];
-		if (is_before(&row.entries[i], slot, at))
+		struct history_entry *entry = &out->entries[out->n];
+		if (is_before(&row.items[i], slot, at))
 			continue;
-		if (!history_entry_decode(part, row.entries[i].bytes))
+		if (!history_entry_decode(entry, row.items[i].bytes))
 			return DB_VERIFY_BAD;
-		part->slot = row.entries[i].slot;
-		part->at = row.entries[i].at;
+		entry->slot = row.items[i].slot;
+		entry->at = row.items[i].at;
 		out->n++;
 	}
 	return error;
@@ -210,41 +210,41 @@ count_shared(struct blob a, struct blob b)
 
 /* Add an entry to a row. @return false: it does not fit. */
 static bool
-pack_entry(struct row *row, const struct entry *entry)
+pack_entry(struct row *row, const struct item *item)
 {
 	struct writer w = writer_make(row->packed + row->len,
 	    ROW_LEN - row->len);
-	const struct entry last = last_of(row);
+	const struct item last = last_of(row);
 	size_t n_shared = 0;
 	unsigned back = 0;
 
 	for (unsigned i = 1; i <= row->n && i <= COMPARED_MAX; i++) {
-		size_t n = count_shared(row->entries[row->n - i].bytes,
-		    entry->bytes);
+		size_t n = count_shared(row->items[row->n - i].bytes,
+		    item->bytes);
 		if (n > n_shared) {
 			n_shared = n;
 			back = i;
 		}
 	}
-	size_t n_own = entry->bytes.len - TIME_LEN - n_shared;
-	write_varint(&w, entry->slot - last.slot);
-	write_varint(&w, entry->time_ms - last.time_ms);
-	write_varint(&w, entry->at);
+	size_t n_own = item->bytes.len - TIME_LEN - n_shared;
+	write_varint(&w, item->slot - last.slot);
+	write_varint(&w, item->time_ms - last.time_ms);
+	write_varint(&w, item->at);
 	write_varint(&w, back);
 	write_varint(&w, n_shared);
 	write_varint(&w, n_own);
-	write_bytes(&w, entry->bytes.data + TIME_LEN + n_shared, n_own);
-	if (w.bad || row->n == HISTORY_ROW_ENTRIES || entry->bytes.len > PART_LEN)
+	write_bytes(&w, item->bytes.data + TIME_LEN + n_shared, n_own);
+	if (w.bad || row->n == HISTORY_ROW_ENTRIES || item->bytes.len > PART_LEN)
 		return false;
 	row->len += writer_len(&w);
-	row->entries[row->n++] = *entry;
+	row->items[row->n++] = *item;
 	return true;
 }
 
 static int
 put_row(DB *db, DB_TXN *txn, struct row *row, struct arena *arena)
 {
-	const struct blob first = row->entries[0].bytes;
+	const struct blob first = row->items[0].bytes;
 	DBT key = { .data = row->key, .size = sizeof row->key };
 	DBT value = { .data = row->packed, .size = (uint32_t)row->len };
 
@@ -258,7 +258,7 @@ put_row(DB *db, DB_TXN *txn, struct row *row, struct arena *arena)
 }
 
 static void
-begin_row(struct row *row, const struct entry *first)
+begin_row(struct row *row, const struct item *first)
 {
 	write_key(row->key, first->slot, first->at);
 	row->n = 0;
@@ -266,13 +266,13 @@ begin_row(struct row *row, const struct entry *first)
 	row->len = 1;
 	if (pack_entry(row, first))
 		return;
-	row->entries[row->n++] = *first;
+	row->items[row->n++] = *first;
 	row->len = ROW_LEN;
 }
 
 /* The last row is filled up, so that rare events take as little room. */
 int
-history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *parts,
+history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries,
     size_t n)
 {
 	bool is_changed = false;
@@ -289,13 +289,13 @@ history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *parts,
 	if (error == DB_NOTFOUND)
 		error = 0;
 	for (size_t i = 0; i < n && error == 0; i++) {
-		struct reader r = reader_make(parts[i].bytes.data, TIME_LEN);
-		const struct entry entry = { parts[i].slot, parts[i].at,
-			read_u64(&r), parts[i].bytes };
-		if (!pack_entry(&row, &entry)) {
+		struct reader r = reader_make(entries[i].bytes.data, TIME_LEN);
+		const struct item item = { entries[i].slot, entries[i].at,
+			read_u64(&r), entries[i].bytes };
+		if (!pack_entry(&row, &item)) {
 			if (is_changed)
 				error = put_row(db, txn, &row, &arena);
-			begin_row(&row, &entry);
+			begin_row(&row, &item);
 		}
 		is_changed = true;
 	}

@@ -27,7 +27,7 @@ enum {
 };
 
 struct history_row {
-	struct history_entry parts[HISTORY_ROW_ENTRIES];
+	struct history_entry entries[HISTORY_ROW_ENTRIES];
 	unsigned n;
 };
 
@@ -38,8 +38,8 @@ struct history_encoded {
 	struct blob bytes;
 };
 
-/* Append parts, in ascending order. */
-int history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *parts,
+/* Append entries, in ascending order. */
+int history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries,
     size_t n);
 
 /* Find the slot of the last part. @param slot out; 0: there is none. */

@@ -102,7 +102,7 @@ struct store_position store_position(struct store *store);
  * records that it changes, or the process ends through `fatal`.
  */
 void store_submit(struct store *store, const struct store_position *position,
-    const struct part *parts, size_t n_parts);
+    const struct transaction *transactions, size_t n_transactions);
 
 /*
  * Read the node of a name after the last submitted slot, including changes that
@@ -173,7 +173,7 @@ MUST_CHECK enum status store_copy(struct store *store,
 
 /*
  * Fill an empty store from a snapshot: store_fill_begin; store_fill for each
- * node in owner order; store_fill_events for each part with events, oldest
+ * node in owner order; store_fill_events for each entry with events, oldest
  * first; store_fill_end with the position of the first piece; store_submit with
  * the changes since then; store_fill_finish. If the process ends before that,
  * the next store_open empties the store. Errors end the process through
@@ -182,7 +182,7 @@ MUST_CHECK enum status store_copy(struct store *store,
 struct store_fill *store_fill_begin(struct store *store);
 void store_fill(struct store_fill *fill, struct blob owner,
     const struct node *node);
-void store_fill_events(struct store_fill *fill, const struct history_entry *part);
+void store_fill_events(struct store_fill *fill, const struct history_entry *entry);
 void store_fill_end(struct store_fill *fill,
     const struct store_position *position);
 void store_fill_finish(struct store *store);

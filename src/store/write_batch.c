@@ -190,34 +190,34 @@ add_change(struct batch *batch, const struct name_change *change, uint64_t seed)
 /* Neighbours differ in their last two labels at most: they are numbers of the
  * same hundred. */
 static bool
-is_dense(const struct part *part)
+is_dense(const struct transaction *transaction)
 {
 	size_t n_neighbours = 0;
 
-	if (part->n_changes < PART_BULK)
+	if (transaction->n_changes < PART_BULK)
 		return false;
-	for (size_t i = 1; i < part->n_changes; i++) {
-		struct blob hundred = part->changes[i - 1].owner;
+	for (size_t i = 1; i < transaction->n_changes; i++) {
+		struct blob hundred = transaction->changes[i - 1].owner;
 		for (int up = 0; up < 2 && hundred.len > 0; up++)
 			hundred = owner_parent(hundred);
-		n_neighbours += owner_is_at_or_below(part->changes[i].owner,
+		n_neighbours += owner_is_at_or_below(transaction->changes[i].owner,
 		    hundred);
 	}
-	return n_neighbours > part->n_changes / 2;
+	return n_neighbours > transaction->n_changes / 2;
 }
 
 void
-batch_add(struct batch *batch, const struct part *part, uint64_t seed)
+batch_add(struct batch *batch, const struct transaction *transaction, uint64_t seed)
 {
-	for (size_t i = 0; i < part->n_changes; i++) {
-		struct name_change copy = part->changes[i];
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		struct name_change copy = transaction->changes[i];
 		copy.removed = copy_blob(batch, copy.removed);
 		copy.added = copy_blob(batch, copy.added);
 		batch->len += copy.removed.len + copy.added.len;
 		add_change(batch, &copy, seed);
 	}
-	if (is_dense(part))
-		batch->n_dense += part->n_changes;
+	if (is_dense(transaction))
+		batch->n_dense += transaction->n_changes;
 }
 
 bool

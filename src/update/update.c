@@ -28,7 +28,7 @@ struct reading {
 static const char *const part_words[] = { "prerequisite", "change" };
 
 static enum status
-refuse(struct reading *reading, enum cause cause, enum request_part part,
+refuse(struct reading *reading, enum cause cause, enum request_section part,
     size_t at, const char *what)
 {
 	reading->refusal->cause = cause;
@@ -87,7 +87,7 @@ update_check_zone(const struct message *m, const struct dname *apex,
 /* Read an owner. Records in a row with the same owner share one copy. */
 static enum status
 read_owner(struct reading *reading, const struct message_rr *from,
-    enum request_part part, size_t at, struct blob *out)
+    enum request_section part, size_t at, struct blob *out)
 {
 	const struct message *m = reading->m;
 	struct dname name;
@@ -113,7 +113,7 @@ read_owner(struct reading *reading, const struct message_rr *from,
 /* Read rdata without compression, and check it. */
 static enum status
 read_rdata(struct reading *reading, const struct message_rr *from,
-    enum request_part part, size_t at, struct blob *out)
+    enum request_section part, size_t at, struct blob *out)
 {
 	const struct message *m = reading->m;
 	struct blob rdata = { m->bytes + from->rdata, from->rdlen };
@@ -138,7 +138,7 @@ read_rdata(struct reading *reading, const struct message_rr *from,
 
 static enum status
 read_rr(struct reading *reading, const struct message_rr *from,
-    enum request_part part, size_t at, struct request_rr *out)
+    enum request_section part, size_t at, struct request_rr *out)
 {
 	enum status status = read_owner(reading, from, part, at, &out->owner);
 	if (status != OK)
@@ -164,7 +164,7 @@ read_rr(struct reading *reading, const struct message_rr *from,
 
 /* Read a section. @param offset in: its first record; out: behind the last. */
 static enum status
-read_rrs(struct reading *reading, enum request_part part, size_t *offset,
+read_rrs(struct reading *reading, enum request_section part, size_t *offset,
     const struct request_rr **out, size_t n)
 {
 	struct request_rr *rrs = arena_alloc(reading->arena, n * sizeof *rrs);
@@ -210,11 +210,11 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 		return OK;
 	size_t offset = message_records(m);
 	/* 3.2 Prerequisites */
-	status = read_rrs(&reading, PART_PREREQ, &offset, &out->prereqs,
+	status = read_rrs(&reading, SECTION_PREREQ, &offset, &out->prereqs,
 	    out->n_prereqs);
 	/* 3.4.1 Prescan */
 	if (status == OK)
-		status = read_rrs(&reading, PART_CHANGE, &offset, &out->changes,
+		status = read_rrs(&reading, SECTION_UPDATE, &offset, &out->changes,
 		    out->n_changes);
 	if (status != OK || request_len(out) <= REQUEST_BYTES_MAX)
 		return status;

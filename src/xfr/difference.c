@@ -39,8 +39,8 @@ take_slot_back(struct difference *difference, struct arena *scratch)
 {
 	const struct xfr_source *source = difference->range.source;
 	struct changeset_header header;
-	const struct part *parts;
-	size_t n_parts;
+	const struct transaction *transactions;
+	size_t n_transactions;
 	struct blob value;
 
 	arena_reset(scratch);
@@ -48,15 +48,15 @@ take_slot_back(struct difference *difference, struct arena *scratch)
 	    scratch, &value);
 	if (status != OK)
 		return status;
-	if (changeset_decode(scratch, &header, &parts, &n_parts, value) != OK ||
+	if (changeset_decode(scratch, &header, &transactions, &n_transactions, value) != OK ||
 	    header.slot != difference->slot)
 		return ERR_DAMAGED;
 	difference->slot--;
 	difference->read_len += value.len;
-	while (n_parts > 0 && status == OK) {
-		const struct part *part = &parts[--n_parts];
-		for (size_t i = 0; i < part->n_changes && status == OK; i++)
-			status = take_back(difference, &part->changes[i]);
+	while (n_transactions > 0 && status == OK) {
+		const struct transaction *transaction = &transactions[--n_transactions];
+		for (size_t i = 0; i < transaction->n_changes && status == OK; i++)
+			status = take_back(difference, &transaction->changes[i]);
 	}
 	return status;
 }

@@ -54,7 +54,7 @@ feed_init(struct feed *feed, const struct feed_source *source,
 /* --- reading */
 
 static void
-add_record(struct feed *feed, const struct history_entry *part,
+add_record(struct feed *feed, const struct history_entry *entry,
     const struct history_event *event)
 {
 	struct feed_record *record = arena_alloc(feed->arena, sizeof *record);
@@ -62,7 +62,7 @@ add_record(struct feed *feed, const struct history_entry *part,
 	uint8_t room[DIGITS_MAX];
 	char label[2 * DIGITS_MAX + 1];
 
-	struct blob slot = digits_of_number(room, part->slot);
+	struct blob slot = digits_of_number(room, entry->slot);
 	memcpy(label, slot.data, slot.len);
 	size_t len = slot.len;
 	label[len++] = '-';
@@ -72,7 +72,7 @@ add_record(struct feed *feed, const struct history_entry *part,
 	record->owner = feed->top;
 	enum status status = owner_push(&record->owner, label, len);
 	ensure(status == OK);
-	record->txt.len = history_event_txt(txt, part, event, &feed->reader);
+	record->txt.len = history_event_txt(txt, entry, event, &feed->reader);
 	record->txt.data = arena_copy(feed->arena, txt, record->txt.len);
 	feed->len += record->txt.len;
 	*feed->end = record;
@@ -80,30 +80,30 @@ add_record(struct feed *feed, const struct history_entry *part,
 }
 
 static bool
-take_part(void *arg, const struct history_entry *part)
+take_part(void *arg, const struct history_entry *entry)
 {
 	struct feed *feed = arg;
 	struct event_reader events;
 	struct history_event event;
 
-	if (part->slot > feed->last_slot) {
+	if (entry->slot > feed->last_slot) {
 		feed->is_read = true;
 		return false;
 	}
-	if (part->slot != feed->slot) {
+	if (entry->slot != feed->slot) {
 		/* end the step between two slots */
-		if (feed->n_parts >= STEP_PARTS || feed->len >= STEP_BYTES)
+		if (feed->n_entries >= STEP_PARTS || feed->len >= STEP_BYTES)
 			return false;
-		feed->slot = part->slot;
+		feed->slot = entry->slot;
 		feed->n_in_slot = 0;
 	}
-	feed->n_parts++;
-	events_begin(&events, part->events);
+	feed->n_entries++;
+	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
 		if (event.kind < EVENT_KINDS &&
 		    (feed->reader.is_authority ||
 			history_event_concerns(&event, feed->reader.ocn)))
-			add_record(feed, part, &event);
+			add_record(feed, entry, &event);
 	}
 	return true;
 }
@@ -117,13 +117,13 @@ read_some(struct feed *feed)
 	require(feed->first == NULL && !feed->is_read);
 	arena_reset(feed->arena);
 	feed->end = &feed->first;
-	feed->n_parts = 0;
+	feed->n_entries = 0;
 	feed->len = 0;
 	uint64_t before = feed->slot;
 	enum status status = source->after(source->arg, feed->slot, take_part,
 	    feed);
 	/* no part is left, or this step has not come to its end */
-	if (feed->n_parts < STEP_PARTS && feed->len < STEP_BYTES)
+	if (feed->n_entries < STEP_PARTS && feed->len < STEP_BYTES)
 		feed->is_read = true;
 	ensure(status != OK || feed->is_read || feed->slot > before);
 	return status;

@@ -58,7 +58,7 @@ struct feed {
 	enum feed_stage stage;
 	uint64_t slot; /* the last one whose events were read */
 	unsigned n_in_slot;
-	unsigned n_parts; /* read in this step */
+	unsigned n_entries; /* read in this step */
 	size_t len;       /* bytes of the records that were read */
 	bool is_read;     /* all events were */
 	struct feed_record *first;

@@ -59,10 +59,10 @@ load_block(struct image *image, struct store *store, const struct stock *stock,
     uint32_t slot)
 {
 	static struct history_event events[1000];
-	static struct part parts[1 + 1000];
+	static struct transaction transactions[1 + 1000];
 	const struct block *b = &stock->b[slot - 1];
 	struct history_event event = { .kind = EVENT_ALLOCATED };
-	uint16_t n_parts = 1;
+	uint16_t n_transactions = 1;
 	size_t n = 0;
 	char digits[12];
 
@@ -89,15 +89,15 @@ load_block(struct image *image, struct store *store, const struct stock *stock,
 			continue;
 		port.kind = EVENT_PORTED;
 		memcpy(port.from, event.to, OCN_TEXT);
-		parts[n_parts] = (struct part){ .events = events_encode(&arena,
+		transactions[n_transactions] = (struct transaction){ .events = events_encode(&arena,
 						    &port, 1) };
-		n_parts++;
+		n_transactions++;
 	}
 	load_name(image, numbers_owner(tn_prefix(event.number, 8), true),
 	    event.to, 0);
-	parts[0] = (struct part){ .events = events_encode(&arena, events, n) };
-	store_submit(store, &(struct store_position){ .slot = slot }, parts,
-	    n_parts);
+	transactions[0] = (struct transaction){ .events = events_encode(&arena, events, n) };
+	store_submit(store, &(struct store_position){ .slot = slot }, transactions,
+	    n_transactions);
 	arena_reset(&arena);
 }
 

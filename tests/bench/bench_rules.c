@@ -85,7 +85,7 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 			never(scene->out.reason.text);
 		spent += now_ns() - start;
 		gets += scene->fake.n_gets;
-		fake_view_apply(&scene->fake, &scene->out.part);
+		fake_view_apply(&scene->fake, &scene->out.transaction);
 		scene_begin(scene);
 		arena_fini(&arena);
 		arena_reset(&scene->arena);

@@ -112,11 +112,11 @@ import(struct store *store, uint64_t n, uint64_t per_slot)
 			changes[k].owner = make_owner(&arena, i);
 			changes[k].added = make_rrsets(&arena, i);
 		}
-		struct part part = { .changes = changes, .n_changes = k };
+		struct transaction transaction = { .changes = changes, .n_changes = k };
 		at.slot++;
 		at.time_ms++;
 		at.serial++;
-		store_submit(store, &at, &part, 1);
+		store_submit(store, &at, &transaction, 1);
 		arena_reset(&arena);
 	}
 	double submitted = now_s() - start;

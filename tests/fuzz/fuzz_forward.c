@@ -15,7 +15,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	const struct changeset_header header = { .slot = 1, .serial = 1 };
 	struct changeset_header read;
 	struct reason reason = { "" };
-	const struct part *parts;
+	const struct transaction *transactions;
 	struct blob value = { .len = 0 };
 	void *state = NULL;
 	uint64_t tag = 0;
@@ -29,8 +29,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	} else if (scene->request.door != DOOR_GENESIS) {
 		(void)scene_send(scene); /* checks the part, and applies it */
 		FUZZ_CHECK(changeset_encode(&scene->fake.arena, &value, &header,
-			       &scene->out.part, 1) == OK);
-		FUZZ_CHECK(changeset_decode(&scene->fake.arena, &read, &parts,
+			       &scene->out.transaction, 1) == OK);
+		FUZZ_CHECK(changeset_decode(&scene->fake.arena, &read, &transactions,
 			       &n, value) == OK &&
 		    n == 1);
 	}

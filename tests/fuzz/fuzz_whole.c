@@ -59,9 +59,9 @@ on_slot(void *arg, const struct changeset_header *header,
 	struct seen *seen = arg;
 
 	FUZZ_CHECK(header->slot == ++seen->slot);
-	for (size_t i = 0; i < slot->n_parts; i++)
-		for (size_t k = 0; k < slot->parts[i].n_changes; k++)
-			FUZZ_CHECK(owner_is_valid(slot->parts[i]
+	for (size_t i = 0; i < slot->n_transactions; i++)
+		for (size_t k = 0; k < slot->transactions[i].n_changes; k++)
+			FUZZ_CHECK(owner_is_valid(slot->transactions[i]
 						      .changes[k]
 						      .owner));
 	seen->has_slots = true;
@@ -69,14 +69,14 @@ on_slot(void *arg, const struct changeset_header *header,
 }
 
 static enum status
-on_events(void *arg, const struct history_entry *part)
+on_events(void *arg, const struct history_entry *entry)
 {
 	struct seen *seen = arg;
 
-	FUZZ_CHECK(!seen->has_slots && part->slot != 0 &&
-	    part->slot <= seen->slot && part->slot >= seen->event);
-	FUZZ_CHECK(events_check(part->events));
-	seen->event = part->slot;
+	FUZZ_CHECK(!seen->has_slots && entry->slot != 0 &&
+	    entry->slot <= seen->slot && entry->slot >= seen->event);
+	FUZZ_CHECK(events_check(entry->events));
+	seen->event = entry->slot;
 	return OK;
 }
 

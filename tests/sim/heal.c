@@ -38,7 +38,7 @@ is_enough(const struct world *world, uint64_t healed)
 static bool
 changes_membership(const struct world *world, const struct value *value)
 {
-	for (size_t i = 0; i < value->n_parts; i++) {
+	for (size_t i = 0; i < value->n_transactions; i++) {
 		if (op_is_membership(world->ops[value->ops[i]]))
 			return true;
 	}

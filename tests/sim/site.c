@@ -399,8 +399,8 @@ is_refused(struct world *world, struct site *site, const struct hash *hash)
 	    !digest_equal(&value->header.before, &site->zone.at.digest))
 		return false;
 	arena_reset(&world->scratch);
-	const char *fault = verify_parts(&world->scratch, &env, value->parts,
-	    value->n_parts);
+	const char *fault = verify_transactions(&world->scratch, &env, value->transactions,
+	    value->n_transactions);
 	if (fault == NULL)
 		return false;
 	if (!value->lacks_events)

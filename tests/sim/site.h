@@ -79,7 +79,7 @@ struct site {
 	/* requests */
 	struct asked asked[SITE_ASKED_MAX];
 	unsigned n_asked;
-	struct asked proposed[VALUE_PARTS_MAX]; /* requests of `proposal` */
+	struct asked proposed[VALUE_TRANSACTIONS_MAX]; /* requests of `proposal` */
 	unsigned n_proposed;
 	const struct value *proposal;
 	struct waiting waiting[CLIENTS_MAX]; /* by client */

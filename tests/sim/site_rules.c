@@ -130,9 +130,9 @@ site_ask(struct world *world, struct site *site, const struct packet *packet)
 /* --- the leader */
 
 struct batch {
-	struct part parts[VALUE_PARTS_MAX];
-	struct asked asked[VALUE_PARTS_MAX];
-	unsigned ops[VALUE_PARTS_MAX];
+	struct transaction transactions[VALUE_TRANSACTIONS_MAX];
+	struct asked asked[VALUE_TRANSACTIONS_MAX];
+	unsigned ops[VALUE_TRANSACTIONS_MAX];
 	size_t n;
 	uint64_t time_ms;
 	uint32_t serial;
@@ -224,7 +224,7 @@ site_decided(struct world *world, struct site *site, const struct value *value)
 			ask(site, &site->proposed[i]); /* judged again */
 			continue;
 		}
-		result.rcode = value->parts[i].receipt.rcode;
+		result.rcode = value->transactions[i].receipt.rcode;
 		send_back(world, site, &site->proposed[i], &result);
 	}
 	settle(world, site);
@@ -235,7 +235,7 @@ take_part(struct batch *batch, struct site *site, struct outcome *outcome,
     const struct asked *asked)
 {
 	if (PLANTED(NO_RECEIPT))
-		outcome->part.receipt.id = (struct hash){ { 0 } };
+		outcome->transaction.receipt.id = (struct hash){ { 0 } };
 	if (PLANTED(TICK_KEEPS_SERIAL) && asked->op->kind == OP_TICK)
 		outcome->is_public = false;
 	if (outcome->is_public && !batch->is_public) {
@@ -247,8 +247,8 @@ take_part(struct batch *batch, struct site *site, struct outcome *outcome,
 	    op_is_membership(asked->op);
 	batch->asked[batch->n] = *asked;
 	batch->ops[batch->n] = asked->op->index;
-	batch->parts[batch->n++] = outcome->part;
-	fake_view_apply(&site->zone.fake, &outcome->part);
+	batch->transactions[batch->n++] = outcome->transaction;
+	fake_view_apply(&site->zone.fake, &outcome->transaction);
 }
 
 static void
@@ -296,9 +296,9 @@ hide_events(const struct site *site, struct batch *batch)
 	if (!site->is_hiding || site->zone.at.membership.n_voters == 1)
 		return false;
 	for (size_t i = batch->n; i > 0; i--) {
-		struct part *part = &batch->parts[i - 1];
-		if (part->receipt.rcode == 0 && part->events.len > 0) {
-			part->events.len = 0;
+		struct transaction *transaction = &batch->transactions[i - 1];
+		if (transaction->receipt.rcode == 0 && transaction->events.len > 0) {
+			transaction->events.len = 0;
 			return true;
 		}
 	}
@@ -319,7 +319,7 @@ propose(struct world *world, struct site *site, struct batch *batch,
 	const bool lacks_events = hide_events(site, batch);
 	struct blob bytes;
 
-	require(changeset_encode(&world->scratch, &bytes, &header, batch->parts,
+	require(changeset_encode(&world->scratch, &bytes, &header, batch->transactions,
 		    batch->n) == OK);
 	struct value *value = value_keep(&world->values, bytes, batch->ops);
 	value->lacks_events = lacks_events;
@@ -347,7 +347,7 @@ site_validate(struct world *world, struct site *site, struct paxos_event *submit
 	arena_reset(&world->scratch);
 	zone_save(&world->before, &site->zone);
 	unsigned n = 0;
-	while (n < site->n_asked && batch.n < VALUE_PARTS_MAX)
+	while (n < site->n_asked && batch.n < VALUE_TRANSACTIONS_MAX)
 		validate(world, site, &batch, &site->asked[n++]);
 	site->n_asked -= n;
 	memmove(site->asked, site->asked + n,

@@ -9,18 +9,18 @@
 #include "base/hash.h"
 #include "record/changeset.h"
 
-enum { VALUE_BUCKETS = 1024, VALUE_PARTS_MAX = 8, VALUE_MAX = 16384 };
+enum { VALUE_BUCKETS = 1024, VALUE_TRANSACTIONS_MAX = 8, VALUE_MAX = 16384 };
 
 struct value {
 	struct value *next;
 	struct hash hash;
 	struct blob bytes;
 	struct changeset_header header;
-	const struct part *parts;
-	size_t n_parts;
+	const struct transaction *transactions;
+	size_t n_transactions;
 	bool lacks_events; /* its leader has omitted some */
 	/* the operation of each part, for the checker */
-	unsigned ops[VALUE_PARTS_MAX];
+	unsigned ops[VALUE_TRANSACTIONS_MAX];
 };
 
 struct values {

@@ -133,14 +133,14 @@ zone_apply(struct zone *zone, const struct value *value)
 		return ERR_BAD_VALUE;
 	if (!digest_equal(&header->before, &zone->at.digest))
 		return ERR_DIVERGED;
-	for (size_t i = 0; i < value->n_parts; i++) {
-		const struct part *part = &value->parts[i];
-		fake_view_apply(&zone->fake, part);
-		for (size_t j = 0; j < part->n_changes; j++) {
+	for (size_t i = 0; i < value->n_transactions; i++) {
+		const struct transaction *transaction = &value->transactions[i];
+		fake_view_apply(&zone->fake, transaction);
+		for (size_t j = 0; j < transaction->n_changes; j++) {
 			digest_change(&zone->at.digest, &sim_hash_ops,
-			    &part->changes[j]);
+			    &transaction->changes[j]);
 			is_membership = is_membership ||
-			    owner_is_at_or_below(part->changes[j].owner,
+			    owner_is_at_or_below(transaction->changes[j].owner,
 				registrar_top());
 		}
 	}

@@ -49,8 +49,8 @@ owner(const char *bytes)
 }
 
 /* One part with a number, whois data and a secret. */
-static struct part
-part(void)
+static struct transaction
+transaction(void)
 {
 	struct name_change *changes = arena_alloc(&arena, 3 * sizeof *changes);
 
@@ -62,7 +62,7 @@ part(void)
 	};
 	changes[2] = (struct name_change){ .owner = owner("\1w\0011\0012"),
 		.removed = records("zip=07605") };
-	return (struct part){ .door = DOOR_CONTROL,
+	return (struct transaction){ .door = DOOR_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
 		.changes = changes,
 		.n_changes = 3 };
@@ -91,7 +91,7 @@ static void
 changes_format__private_records__not_shown(void **state)
 {
 	const struct changeset_header header = { .slot = 7 };
-	const struct part in = part();
+	const struct transaction in = transaction();
 	struct changes_name names[4];
 	struct blob out;
 
@@ -129,7 +129,7 @@ static void
 changes_format__key_revoked__gone(void **state)
 {
 	const struct changeset_header header = { .slot = 7 };
-	struct part in = part();
+	struct transaction in = transaction();
 	struct name_change revoked = { .owner = in.changes[1].owner,
 		.removed = key_records(KEY_IN_FORCE),
 		.added = key_records(KEY_REVOKED) };
@@ -150,7 +150,7 @@ static void
 changes_format__about_a_number__its_own(void **state)
 {
 	const struct changeset_header header = { .slot = 7 };
-	const struct part in = part();
+	const struct transaction in = transaction();
 	struct changes_name names[4];
 	struct blob out;
 

@@ -25,7 +25,7 @@ static uint8_t bytes[LAST + 1][CHANGESET_HEADER_LEN + 256];
 static int
 set_up(void **state)
 {
-	const struct part part = { .door = DOOR_CONTROL,
+	const struct transaction transaction = { .door = DOOR_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
 
 	fixture_set_up(state);
@@ -36,7 +36,7 @@ set_up(void **state)
 			.previous = hashes[slot - 1] };
 		struct blob *value = &values[slot];
 		assert_int_equal(changeset_encode(&f->arena, value, &header,
-				     &part, 1),
+				     &transaction, 1),
 		    OK);
 		value->data = memcpy(bytes[slot], value->data, value->len);
 		hash_ops_sodium.blake2b(&hashes[slot], value->data, value->len);
@@ -339,13 +339,13 @@ journal_leap__accepted_value__renumbered(void **state)
 	struct paxos_write write = { .kind = PAXOS_WRITE_ACCEPTED,
 		.slot = LAST + 1,
 		.ballot = { .round = 1, .registrar = 1 } };
-	const struct part part = { .door = DOOR_CONTROL,
+	const struct transaction transaction = { .door = DOOR_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
 	struct changeset_header header = { .slot = LAST + 1, .time_ms = 77 };
 	enum status status = ERR_IO;
 
 	assert_int_equal(changeset_encode(&f->arena, &write.value, &header,
-			     &part, 1),
+			     &transaction, 1),
 	    OK);
 	hash_ops_sodium.blake2b(&write.hash, write.value.data, write.value.len);
 	assert_int_equal(journal_append(f->journal, &write, 1, &f->reason), OK);

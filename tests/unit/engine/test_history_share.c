@@ -12,11 +12,11 @@ enum { HOUR_MS = 3600 * 1000, LARGE = 1000000 };
 static void
 charge(struct history_share *share, unsigned ocn, size_t len)
 {
-	struct part part = { .actor = { .role = ROLE_CARRIER },
+	struct transaction transaction = { .actor = { .role = ROLE_CARRIER },
 		.events = { .len = len } };
 
-	snprintf(part.actor.ocn, sizeof part.actor.ocn, "%04u", ocn % 10000);
-	history_share_charge(share, &part, 0);
+	snprintf(transaction.actor.ocn, sizeof transaction.actor.ocn, "%04u", ocn % 10000);
+	history_share_charge(share, &transaction, 0);
 }
 
 /* Rule: a count is the carrier's own, and fades within days. */

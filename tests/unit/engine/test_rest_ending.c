@@ -74,7 +74,7 @@ change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 	};
 	struct store_position at = store_position(leader->replica.store);
 	struct name_change changes[RESTS] = { 0 };
-	const struct part part = { .changes = changes, .n_changes = n };
+	const struct transaction transaction = { .changes = changes, .n_changes = n };
 	struct blob rrsets;
 
 	assert_int_equal(rrsets_build(&leader->arena, &rrsets, &record, 1), OK);
@@ -88,7 +88,7 @@ change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 		*(is_added ? &changes[i].added : &changes[i].removed) = rrsets;
 	}
 	at.slot++;
-	store_submit(leader->replica.store, &at, &part, 1);
+	store_submit(leader->replica.store, &at, &transaction, 1);
 	store_close(leader->replica.store);
 	open_store(leader);
 }

@@ -254,10 +254,10 @@ fake_view_put(struct fake_view *fake, struct blob owner,
 }
 
 void
-fake_view_apply(struct fake_view *fake, const struct part *part)
+fake_view_apply(struct fake_view *fake, const struct transaction *transaction)
 {
-	for (size_t i = 0; i < part->n_changes; i++) {
-		const struct name_change *change = &part->changes[i];
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
 		struct node node = fake_view_get(fake, change->owner);
 		require(i == 0 ||
 		    owner_compare(change[-1].owner, change->owner) < 0);

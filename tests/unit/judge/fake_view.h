@@ -53,6 +53,6 @@ void fake_view_put(struct fake_view *fake, struct blob owner,
     const struct node *node);
 
 /* Apply a part; a part that does not fit the state fails the test. */
-void fake_view_apply(struct fake_view *fake, const struct part *part);
+void fake_view_apply(struct fake_view *fake, const struct transaction *transaction);
 
 #endif

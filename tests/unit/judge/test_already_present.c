@@ -45,7 +45,7 @@ is_there(struct scene *scene)
 	arena_fini(&arena);
 	(void)scene_send(scene);
 	if (is_there)
-		assert_int_equal(scene->out.part.n_changes, 0);
+		assert_int_equal(scene->out.transaction.n_changes, 0);
 	return is_there;
 }
 

@@ -705,7 +705,7 @@ bulk__one_refused__nothing_done(void **state)
 		scene_add_txt(scene, name, "ocn=1510");
 	}
 	scene_done(scene);
-	assert_int_equal(scene->out.part.n_changes, 1000);
+	assert_int_equal(scene->out.transaction.n_changes, 1000);
 }
 
 /* A dry run is judged like the real one, and changes nothing. */
@@ -775,7 +775,7 @@ authority__overrules(void **state)
 	/* and a PIN that it shows must be right, without being counted */
 	scene_pin(scene, "3.2.1", false);
 	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 }
 
 /* Overlap, seen from the number: none is allocated that numbers or blocks of

@@ -369,7 +369,7 @@ tries__many_in_one_message__all_count(void **state)
 	scene_pin(scene, "3.2.1", false);
 	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 	/* counts at two numbers, and those of the OCN */
-	assert_int_equal(scene->out.part.n_changes, 3);
+	assert_int_equal(scene->out.transaction.n_changes, 3);
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 2);
 	assert_int_equal(scene_tries(scene, "1.5.2.1", "5678"), 1);
 	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_ANY, none);
@@ -397,7 +397,7 @@ tries__free_number__not_counted(void **state)
 	for (unsigned i = 0; i < TRIES_FREE + 3; i++) {
 		scene_pin(scene, "9.2.1", false);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
-		assert_int_equal(scene->out.part.n_changes, 0);
+		assert_int_equal(scene->out.transaction.n_changes, 0);
 	}
 }
 
@@ -421,7 +421,7 @@ verdict__not_checked__waits_or_again(void **state)
 	scene->verdicts[0].finding = PIN_NOT_CHECKED;
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), TRIES_FREE + 1);
 }
 
@@ -436,7 +436,7 @@ verdict__stale__checked_again(void **state)
 	scene->verdicts[0].verifier++;
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 	scene_pin(scene, "1.5.2.1", false);
 	scene_pin(scene, "3.2.1", false);
 	scene->verdicts[1].verifier = 0;
@@ -547,13 +547,13 @@ code__wrong__counted_with_pauses(void **state)
 	for (unsigned i = 0; i < TRIES_FREE + 1; i++) {
 		port(scene, "3.2.1", WRONG);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
-		assert_int_equal(scene->out.part.n_changes, 1);
+		assert_int_equal(scene->out.transaction.n_changes, 1);
 	}
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 0);
 	scene->now_ms += 59999;
 	port(scene, "3.2.1", RIGHT);
 	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 	scene->now_ms++;
 	port(scene, "3.2.1", RIGHT);
 	scene_done(scene);
@@ -588,12 +588,12 @@ code__none_given_out__not_counted(void **state)
 	for (unsigned i = 0; i < TRIES_FREE + 3; i++) {
 		port(scene, "2.5.2.1", WRONG);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
-		assert_int_equal(scene->out.part.n_changes, 0);
+		assert_int_equal(scene->out.transaction.n_changes, 0);
 	}
 	scene->now_ms += HOUR * 1000;
 	port(scene, "3.2.1", WRONG);
 	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 }
 
 /* One at a time; beside the PIN, which it leaves alone, as a PIN leaves it. */

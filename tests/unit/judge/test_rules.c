@@ -319,7 +319,7 @@ update__no_effect__serial_stays(void **state)
 	scene_delete_type(scene, "nobody", TYPE_A);
 	scene_delete(scene, "ns1", TYPE_A, scene_a(scene, "\7\7\7\7"));
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 	assert_false(scene->out.is_public);
 	assert_int_equal(scene->fake.view.serial, serial);
 }
@@ -376,7 +376,7 @@ update__soa__newer_serial_only(void **state)
 	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "other", SERIAL - 1));
 	scene_add(scene, "ns1", TYPE_SOA, scene_soa(scene, "other", 99));
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 	assert_int_equal(scene->out.serial_wanted, 0);
 	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "other", 1000));
 	assert_int_equal(scene_send(scene), NOERROR);
@@ -386,13 +386,13 @@ update__soa__newer_serial_only(void **state)
 	/* only the serial: no record differs, but the zone is a new one */
 	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "other", 2000));
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 	assert_true(scene->out.is_public);
 	assert_int_equal(scene->fake.view.serial, 2000);
 	/* the same serial: the record is ignored */
 	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "third", 2000));
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 	assert_int_equal(scene->fake.view.serial, 2000);
 	/* two steps in one request do not lead back to an older serial */
 	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "far", 0x70000000));
@@ -616,7 +616,7 @@ rules_validate__changes_too_large__refused(void **state)
 	}
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.cause, CAUSE_TOO_LARGE);
-	assert_int_equal(scene->out.part.n_changes, 0);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
 	assert_false(scene->out.is_public);
 }
 
@@ -634,15 +634,15 @@ rules_validate__part__owner_order_and_receipt(void **state)
 	scene_add(scene, "a", TYPE_A, scene_a(scene, "\1\1\1\1"));
 	scene_delete_name(scene, "ns1");
 	assert_int_equal(scene_send(scene), NOERROR);
-	const struct part *part = &scene->out.part;
-	assert_int_equal(part->n_changes, 4);
-	assert_int_equal(part->receipt.id.bytes[3], 42);
-	assert_int_equal(part->receipt.time_signed_s, 77);
-	assert_int_equal(part->actor.key_version, 1);
-	assert_int_equal(part->door, DOOR_UPDATE);
-	for (size_t i = 1; i < part->n_changes; i++)
-		assert_true(owner_compare(part->changes[i - 1].owner,
-				part->changes[i].owner) < 0);
+	const struct transaction *transaction = &scene->out.transaction;
+	assert_int_equal(transaction->n_changes, 4);
+	assert_int_equal(transaction->receipt.id.bytes[3], 42);
+	assert_int_equal(transaction->receipt.time_signed_s, 77);
+	assert_int_equal(transaction->actor.key_version, 1);
+	assert_int_equal(transaction->door, DOOR_UPDATE);
+	for (size_t i = 1; i < transaction->n_changes; i++)
+		assert_true(owner_compare(transaction->changes[i - 1].owner,
+				transaction->changes[i].owner) < 0);
 }
 
 struct time_row {
@@ -755,7 +755,7 @@ rules_validate__bulk__all_or_nothing(void **state)
 		scene_add_txt(scene, name, "ocn=1510");
 	}
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.part.n_changes, 1000);
+	assert_int_equal(scene->out.transaction.n_changes, 1000);
 }
 
 /* A refusal says which name it is about, also after more warnings than are

@@ -115,7 +115,7 @@ add_slot(struct fixture *f, uint64_t slot, const unsigned names[2],
 	struct changeset_header header = {
 		.slot = slot, .serial = 1, .previous = f->hashes[slot - 1]
 	};
-	const struct part part = {
+	const struct transaction transaction = {
 		.door = DOOR_CONTROL, .changes = changes, .n_changes = 2
 	};
 	struct blob value;
@@ -128,7 +128,7 @@ add_slot(struct fixture *f, uint64_t slot, const unsigned names[2],
 			.added = after == NULL ? (struct blob){ 0 } :
 						 records(f, after),
 		};
-	assert_int_equal(changeset_encode(&f->arena, &value, &header, &part, 1),
+	assert_int_equal(changeset_encode(&f->arena, &value, &header, &transaction, 1),
 	    OK);
 	hash_ops_sodium.blake2b(&f->hashes[slot], value.data, value.len);
 	add(f, PEER_CHANGESET, value);
@@ -206,10 +206,10 @@ on_slot(void *arg, const struct changeset_header *header,
 
 	f->n_slots++;
 	assert_int_equal(header->slot, 1 + f->n_slots);
-	for (size_t i = 0; i < slot->n_parts; i++) {
-		for (size_t k = 0; k < slot->parts[i].n_changes; k++)
+	for (size_t i = 0; i < slot->n_transactions; i++) {
+		for (size_t k = 0; k < slot->transactions[i].n_changes; k++)
 			owner_set(&f->changed[f->n_changes++],
-			    slot->parts[i].changes[k].owner);
+			    slot->transactions[i].changes[k].owner);
 	}
 	return OK;
 }
@@ -302,7 +302,7 @@ whole_take__other_digest__diverged(void **state)
 	assert_non_null(strstr(f->reason.text, "digest of its slot"));
 }
 
-/* Add a frame with a part for each slot and place. */
+/* Add a frame with a entry for each slot and place. */
 static void
 add_events(struct fixture *f, const unsigned (*places)[2], size_t n)
 {
@@ -311,11 +311,11 @@ add_events(struct fixture *f, const unsigned (*places)[2], size_t n)
 	struct writer w = writer_make(arena_alloc(&f->arena, 1024), 1024);
 
 	for (size_t i = 0; i < n; i++) {
-		const struct history_entry part = { .slot = places[i][0],
+		const struct history_entry entry = { .slot = places[i][0],
 			.at = (uint16_t)places[i][1],
 			.events = events_encode(&f->arena, &event, 1) };
-		whole_event_write(&w, &part,
-		    history_entry_encode(&f->arena, &part));
+		whole_event_write(&w, &entry,
+		    history_entry_encode(&f->arena, &entry));
 	}
 	add(f, PEER_EVENTS, (struct blob){ w.start, writer_len(&w) });
 }

@@ -160,7 +160,7 @@ open_store(const char *name)
 static void
 add_events(struct store *store, struct store_position *at)
 {
-	static struct part parts[EVENT_PARTS];
+	static struct transaction transactions[EVENT_PARTS];
 	const struct changeset_header header = { .slot = ++at->slot,
 		.time_ms = ++at->time_ms,
 		.previous = at->hash };
@@ -173,19 +173,19 @@ add_events(struct store *store, struct store_position *at)
 		const struct history_event event = { .kind = EVENT_KEY_MADE,
 			.to = "1510",
 			.detail = blob_of_text(detail) };
-		parts[i].events = events_encode(&arena, &event, 1);
+		transactions[i].events = events_encode(&arena, &event, 1);
 	}
-	assert_int_equal(changeset_encode(&arena, value, &header, parts,
+	assert_int_equal(changeset_encode(&arena, value, &header, transactions,
 			     EVENT_PARTS),
 	    OK);
 	hash_ops_sodium.blake2b(&at->hash, value->data, value->len);
-	store_submit(store, at, parts, EVENT_PARTS);
+	store_submit(store, at, transactions, EVENT_PARTS);
 }
 
 static bool
-append_part(void *arg, const struct history_entry *part)
+append_part(void *arg, const struct history_entry *entry)
 {
-	whole_event_write(arg, part, history_entry_encode(&arena, part));
+	whole_event_write(arg, entry, history_entry_encode(&arena, entry));
 	return true;
 }
 

@@ -64,16 +64,16 @@ static void
 submit(struct fixture *f, uint64_t slot, const struct blob *events, size_t n)
 {
 	struct store_position at = { .slot = slot - 1, .time_ms = slot * 1000 };
-	struct part parts[3];
+	struct transaction transactions[3];
 
 	if (store_last_slot(f->store) < at.slot)
 		store_submit(f->store, &at, NULL, 0);
 	for (size_t i = 0; i < n; i++)
-		parts[i] = (struct part){ .actor = { .role = ROLE_CARRIER,
+		transactions[i] = (struct transaction){ .actor = { .role = ROLE_CARRIER,
 					      .ocn = "1510" },
 			.events = events[i] };
 	at.slot = slot;
-	store_submit(f->store, &at, parts, n);
+	store_submit(f->store, &at, transactions, n);
 }
 
 static int
@@ -137,14 +137,14 @@ add(struct fixture *f, uint64_t slot, const char *first, const char *second)
 }
 
 static bool
-take(void *arg, const struct history_entry *part)
+take(void *arg, const struct history_entry *entry)
 {
 	struct fixture *f = arg;
 	char text[32];
 
-	assert_int_equal(part->time_ms, part->slot * 1000);
-	assert_string_equal(part->ocn, "1510");
-	snprintf(text, sizeof text, "%d.%d ", (int)part->slot, part->at);
+	assert_int_equal(entry->time_ms, entry->slot * 1000);
+	assert_string_equal(entry->ocn, "1510");
+	snprintf(text, sizeof text, "%d.%d ", (int)entry->slot, entry->at);
 	strcat(f->found, text);
 	return true;
 }
@@ -240,15 +240,15 @@ nth_part(struct arena *arena, unsigned i)
 }
 
 static bool
-take_nth(void *arg, const struct history_entry *part)
+take_nth(void *arg, const struct history_entry *entry)
 {
 	unsigned *i = arg;
 	struct arena arena;
 
 	arena_init(&arena);
 	struct history_entry wanted = nth_part(&arena, (*i)++);
-	assert_true(part->slot == wanted.slot && part->at == wanted.at);
-	assert_true(blob_equal(history_entry_encode(&arena, part),
+	assert_true(entry->slot == wanted.slot && entry->at == wanted.at);
+	assert_true(blob_equal(history_entry_encode(&arena, entry),
 	    history_entry_encode(&arena, &wanted)));
 	arena_fini(&arena);
 	return true;
@@ -296,9 +296,9 @@ add__several_runs__all_found(void **state)
 }
 
 static bool
-count(void *arg, const struct history_entry *part)
+count(void *arg, const struct history_entry *entry)
 {
-	(void)part;
+	(void)entry;
 	++*(unsigned *)arg;
 	return true;
 }
@@ -332,8 +332,8 @@ static void
 fill_run(struct fixture *f, uint64_t slot)
 {
 	for (unsigned i = 0; i <= HISTORY_RUN / LONG_PART; i++) {
-		const struct history_entry part = nth_part(&f->arena, 30 * i);
-		submit(f, slot + i, &part.events, 1);
+		const struct history_entry entry = nth_part(&f->arena, 30 * i);
+		submit(f, slot + i, &entry.events, 1);
 	}
 	store_wait(f->store, store_last_slot(f->store));
 }
@@ -488,8 +488,8 @@ fill__several_runs__all_found(void **state)
 	unsigned n_read = 0;
 
 	for (unsigned i = 0; i < MANY; i++) {
-		const struct history_entry part = nth_part(&f->arena, i);
-		store_fill_events(fill, &part);
+		const struct history_entry entry = nth_part(&f->arena, i);
+		store_fill_events(fill, &entry);
 		arena_reset(&f->arena);
 	}
 	store_fill_end(fill, &(struct store_position){ .slot = MANY });
@@ -509,10 +509,10 @@ open__events_behind_position__store_emptied(void **state)
 {
 	struct fixture *f = *state;
 	struct store_fill *fill = store_fill_begin(f->store);
-	const struct history_entry part = nth_part(&f->arena, 3);
+	const struct history_entry entry = nth_part(&f->arena, 3);
 
-	store_fill_events(fill, &part);
-	store_fill_end(fill, &(struct store_position){ .slot = part.slot - 1 });
+	store_fill_events(fill, &entry);
+	store_fill_end(fill, &(struct store_position){ .slot = entry.slot - 1 });
 	store_fill_finish(f->store);
 	store_close(f->store);
 	open_store(f);
@@ -520,22 +520,22 @@ open__events_behind_position__store_emptied(void **state)
 	assert_string_equal(after(f, 0), "");
 }
 
-/* Rule: each part that a snapshot may have can be read again. Its time must not
+/* Rule: each entry that a snapshot may have can be read again. Its time must not
  * be taken for the layout of a row. */
 static void
 fill__long_part_of_any_time__read_again(void **state)
 {
 	struct fixture *f = *state;
 	struct store_fill *fill = store_fill_begin(f->store);
-	struct history_entry part = nth_part(&f->arena, 0);
+	struct history_entry entry = nth_part(&f->arena, 0);
 	unsigned n = 0;
 
 	for (uint64_t byte = 0; byte < 3; byte++) {
-		part.slot = 1 + byte;
-		part.time_ms = byte << 56;
-		store_fill_events(fill, &part);
+		entry.slot = 1 + byte;
+		entry.time_ms = byte << 56;
+		store_fill_events(fill, &entry);
 	}
-	store_fill_end(fill, &(struct store_position){ .slot = part.slot });
+	store_fill_end(fill, &(struct store_position){ .slot = entry.slot });
 	store_fill_finish(f->store);
 	assert_int_equal(store_events_after(f->store, 0, count, &n), OK);
 	assert_int_equal(n, 3);

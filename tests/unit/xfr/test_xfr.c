@@ -202,7 +202,7 @@ put_numbers(unsigned n, size_t len)
 		}
 		if (i % 1000 == 0)
 			world_begin(&world);
-		world.n_parts = 0; /* not looked at */
+		world.n_transactions = 0; /* not looked at */
 		world_set(&world, (struct blob){ owner, 10 }, &record, 1);
 		if (i % 1000 == 999 || i == n - 1)
 			world_end(&world);
@@ -608,7 +608,7 @@ ixfr__random_changes__same_content(void **state)
 	for (unsigned i = 0; i < 120; i++) {
 		unsigned n_slots = random_below(&random, i % 10 == 0 ? 250 : 4);
 		while (n_slots-- > 0 && world.slot < WORLD_SLOTS - 1) {
-			unsigned n = random_below(&random, WORLD_PARTS);
+			unsigned n = random_below(&random, WORLD_TRANSACTIONS);
 			world_begin(&world);
 			while (n-- > 0)
 				change_at_random(&random);
@@ -684,7 +684,7 @@ ixfr__of_a_holder__same_content(void **state)
 		}
 		for (unsigned n = i % 10 == 0 ? 50 : 2; n > 0; n--) {
 			world_begin(&world);
-			for (unsigned k = 0; k < WORLD_PARTS; k++)
+			for (unsigned k = 0; k < WORLD_TRANSACTIONS; k++)
 				port_at_random(&random);
 			world_end(&world);
 		}

@@ -49,7 +49,7 @@ void
 world_begin(struct world *world)
 {
 	image_begin(world->image);
-	world->n_parts = 0;
+	world->n_transactions = 0;
 	world->is_public = false;
 }
 
@@ -76,8 +76,8 @@ world_set(struct world *world, struct blob owner, const struct record *records,
 		assert_int_equal(image_apply(world->image, change), OK);
 		world->is_public = true;
 	}
-	assert_true(world->n_parts < WORLD_PARTS);
-	world->parts[world->n_parts++] = (struct part){
+	assert_true(world->n_transactions < WORLD_TRANSACTIONS);
+	world->transactions[world->n_transactions++] = (struct transaction){
 		.door = DOOR_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
 		.changes = change,
@@ -93,8 +93,8 @@ world_end_at(struct world *world, uint32_t serial)
 
 	assert_true(world->slot < WORLD_SLOTS);
 	assert_int_equal(changeset_encode(&world->arena,
-			     &world->values[world->slot], &header, world->parts,
-			     world->n_parts),
+			     &world->values[world->slot], &header, world->transactions,
+			     world->n_transactions),
 	    OK);
 	world->serial = serial;
 	world->serials[world->slot] = serial;

@@ -12,7 +12,7 @@
 #include "record/changeset.h"
 #include "xfr/xfr.h"
 
-enum { WORLD_SLOTS = 4096, WORLD_PARTS = 8 };
+enum { WORLD_SLOTS = 4096, WORLD_TRANSACTIONS = 8 };
 
 struct world {
 	struct dname apex;
@@ -26,8 +26,8 @@ struct world {
 	unsigned busy_reads; /* so many reads fail for a lack of descriptors */
 	size_t bytes_read;   /* of changesets */
 	/* the current slot */
-	struct part parts[WORLD_PARTS];
-	size_t n_parts;
+	struct transaction transactions[WORLD_TRANSACTIONS];
+	size_t n_transactions;
 	bool is_public;
 };
 
