@@ -1,6 +1,6 @@
 /*
  * Explains to a person why something was refused or failed. The function that
- * finds the reason fills it in, and the door of the request prints it.
+ * finds the reason fills it in, and the handler of the request prints it.
  */
 #ifndef BASE_REASON_H
 #define BASE_REASON_H

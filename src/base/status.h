@@ -1,5 +1,5 @@
 /*
- * Result codes of all functions that can fail. The door of a request maps them
+ * Result codes of all functions that can fail. The handler of a request maps them
  * to its own: an RCODE of DNS, an answer of the control socket, an exit code.
  */
 #ifndef BASE_STATUS_H

@@ -33,7 +33,7 @@ struct listing {
 	uint64_t n;     /* requests printed */
 };
 
-static const char *const doors[] = { "init", "control", "update", "console" };
+static const char *const channels[] = { "init", "control", "update", "console" };
 
 /* Name a TSIG key, a registrar, or a user of a registrar's machine. */
 static void
@@ -179,7 +179,7 @@ print_head(struct listing *listing, struct json_message *json,
 	if (json == NULL) {
 		printf("%s  slot %" PRIu64 "  ", when, changes->slot);
 		terminal_plain(&listing->out, actor);
-		printf(" (%s)%s%s\n", doors[changes->door],
+		printf(" (%s)%s%s\n", channels[changes->channel],
 		    changes->rcode == 0 ? "" : "  refused: ",
 		    changes->rcode == 0 ? "" : result);
 		return;
@@ -188,7 +188,7 @@ print_head(struct listing *listing, struct json_message *json,
 	message_set_number(json, "slot", changes->slot);
 	message_set_number(json, "serial", changes->serial);
 	message_set_text(json, "by", actor);
-	message_set_text(json, "door", doors[changes->door]);
+	message_set_text(json, "channel", channels[changes->channel]);
 	message_set_text(json, "result", result);
 	message_set_list(json, "names");
 }

@@ -162,7 +162,7 @@ importer_request(struct importer *importer, struct blob *out,
 {
 	struct arena *arena = &importer->request_arena;
 	struct request request = {
-		.door = DOOR_CONTROL, .changes = rrs, .n_changes = n
+		.channel = CHANNEL_CONTROL, .changes = rrs, .n_changes = n
 	};
 	struct row_range rows = { 0, 0 };
 

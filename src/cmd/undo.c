@@ -133,7 +133,7 @@ static int
 ask_local(struct undo_job *job, const struct request_rr *prereqs,
     size_t n_prereqs, const struct request_rr *change)
 {
-	struct request request = { .door = DOOR_CONTROL,
+	struct request request = { .channel = CHANNEL_CONTROL,
 		.actor.role = ROLE_AUTHORITY,
 		.prereqs = prereqs,
 		.n_prereqs = n_prereqs,

@@ -168,7 +168,7 @@ changes_format(struct arena *arena, struct blob *out,
 	write_u64(&w, header->slot);
 	write_u64(&w, header->time_ms);
 	write_u32(&w, header->serial);
-	write_u8(&w, (uint8_t)transaction->door);
+	write_u8(&w, (uint8_t)transaction->channel);
 	write_u16(&w, transaction->receipt.rcode);
 	write_u16(&w, transaction->receipt.cause);
 	actor_write(&w, &transaction->actor);
@@ -192,12 +192,12 @@ changes_parse(struct reader *r, struct request_changes *out)
 	out->slot = read_u64(r);
 	out->time_ms = read_u64(r);
 	out->serial = read_u32(r);
-	unsigned door = read_u8(r);
+	unsigned channel = read_u8(r);
 	out->rcode = read_u16(r);
 	out->cause = read_u16(r);
-	if (r->bad || door > DOOR_CONSOLE || !actor_read(r, &out->actor))
+	if (r->bad || channel > CHANNEL_CONSOLE || !actor_read(r, &out->actor))
 		return ERR_MALFORMED;
-	out->door = (enum door)door;
+	out->channel = (enum channel)channel;
 	out->n_names = read_u32(r);
 	return r->bad ? ERR_MALFORMED : OK;
 }

@@ -8,7 +8,7 @@
  *	 0  8  slot
  *	 8  8  time of the slot, ms since 1970
  *	16  4  serial after the slot
- *	20  1  door
+ *	20  1  channel
  *	21  2  RCODE
  *	23  2  cause
  *	25     actor (record/request.h)
@@ -33,7 +33,7 @@ struct request_changes {
 	uint64_t slot;
 	uint64_t time_ms;
 	uint32_t serial;
-	enum door door;
+	enum channel channel;
 	uint16_t rcode;
 	uint16_t cause;
 	struct actor actor;

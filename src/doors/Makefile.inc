@@ -1,8 +1,8 @@
 noinst_LIBRARIES += src/libdoors.a
 src_libdoors_a_SOURCES = \
 	src/doors/deferred.h \
-	src/doors/metrics_door.c \
-	src/doors/metrics_door.h \
+	src/doors/metrics_handler.c \
+	src/doors/metrics_handler.h \
 	src/doors/ocn_share.c \
 	src/doors/ocn_share.h \
 	src/doors/pin_worker.c \
@@ -11,15 +11,15 @@ src_libdoors_a_SOURCES = \
 	src/doors/rate_limit.h \
 	src/doors/tables.c \
 	src/doors/tables.h \
-	src/doors/update_door.c \
-	src/doors/update_door.h \
+	src/doors/update_handler.c \
+	src/doors/update_handler.h \
 	src/doors/update_reader.c \
 	src/doors/update_reader.h \
 	src/doors/user_queue.c \
 	src/doors/user_queue.h \
 	src/doors/user_worker.c \
 	src/doors/user_worker.h \
-	src/doors/whois_door.c \
-	src/doors/whois_door.h \
-	src/doors/xfr_door.c \
-	src/doors/xfr_door.h
+	src/doors/whois_handler.c \
+	src/doors/whois_handler.h \
+	src/doors/xfr_handler.c \
+	src/doors/xfr_handler.h

@@ -1,5 +1,5 @@
 /*
- * Shares the room of a door among the OCNs. An OCN may use as much as half of
+ * Shares the room of a handler among the OCNs. An OCN may use as much as half of
  * what is free. So there is always room for another one, however many carriers
  * send without end: four of them leave a third free (Choudhury, Hahne: "Dynamic
  * queue length thresholds", 1998). The caller does the locking.

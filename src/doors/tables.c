@@ -1,5 +1,5 @@
 /*
- * The tables of tables.h: a function for each. The thread of a whois door calls
+ * The tables of tables.h: a function for each. The thread of a whois handler calls
  * this.
  */
 #include "doors/tables.h"

@@ -81,7 +81,7 @@ make_report(const struct user_job *job, size_t n_wrong)
 	for (size_t i = 0; i < n; i++)
 		verdicts[i] = (struct pin_verdict){ number, job->verifier,
 			PIN_IS_WRONG };
-	submission->request.door = DOOR_UPDATE;
+	submission->request.channel = CHANNEL_UPDATE;
 	submission->request.verdicts = verdicts;
 	submission->request.n_verdicts = n;
 	return submission;

@@ -31,7 +31,7 @@ struct user_worker *user_worker_start(struct service *service,
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void user_worker_stop(struct user_worker *worker);
 
-/* As user_queue_ask. Doors ask first, so that a flood takes no room in them. */
+/* As user_queue_ask. Handlers ask first, so that a flood takes no room in them. */
 enum user_result user_worker_ask(struct user_worker *worker,
     const struct client_key *client);
 

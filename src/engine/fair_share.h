@@ -12,12 +12,12 @@
  * others would arrive while one of them runs. So a carrier that is over its
  * budget is paused after a slow request, long enough to keep it to its share.
  * This happens only while others send requests, too. Its requests wait in their
- * order, and the doors turn more away once its part of the queue is full
+ * order, and the handlers turn more away once its part of the queue is full
  * (doors/ocn_share.h).
  *
  * Time is elapsed time, because others also wait while a request reads the
  * disk. On a loaded machine that may delay an honest carrier, so a pause is
- * shorter than a door waits for an answer. The engine thread.
+ * shorter than a handler waits for an answer. The engine thread.
  */
 #ifndef ENGINE_FAIR_SHARE_H
 #define ENGINE_FAIR_SHARE_H

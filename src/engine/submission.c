@@ -27,7 +27,7 @@ submission_create_own(const char *registrar)
 	struct submission *submission = submission_create();
 	struct actor *actor = &submission->request.actor;
 
-	submission->request.door = DOOR_CONTROL;
+	submission->request.channel = CHANNEL_CONTROL;
 	actor->role = ROLE_REGISTRAR;
 	snprintf(actor->registrar, sizeof actor->registrar, "%s", registrar);
 	return submission;

@@ -13,11 +13,11 @@
 #include <stdint.h>
 
 /*
- * A request on its way through the engine. It belongs to the door until it is
- * submitted, then to the engine until `done` is called, then to the door again.
+ * A request on its way through the engine. It belongs to the handler until it is
+ * submitted, then to the engine until `done` is called, then to the handler again.
  */
 struct submission {
-	struct arena arena; /* the door's: holds the request and its blobs */
+	struct arena arena; /* the handler's: holds the request and its blobs */
 	struct request request;
 	/*
 	 * out: OK: judged, and its slot is chosen and applied. Not decided, or
@@ -31,9 +31,9 @@ struct submission {
 	uint64_t slot;          /* out, if OK: the slot that decided it */
 	size_t n_changed;       /* out, if OK: names whose records changed */
 	/* Called once, on the engine's thread or from within submit. It may
-	 * only hand the submission over to the door's own thread. */
+	 * only hand the submission over to the handler's own thread. */
 	void (*done)(struct submission *submission);
-	void *arg;         /* the door's */
+	void *arg;         /* the handler's */
 	bool is_forwarded; /* by another registrar: decide it here, or answer
 	                    * ERR_NOT_LEADER */
 	/* the engine's: */
@@ -83,7 +83,7 @@ struct submission *queue_take_tag(struct queue *queue, uint64_t tag);
 void queue_push_all(struct queue *queue, struct queue *from);
 
 /*
- * Answer a request: give it back to its door.
+ * Answer a request: give it back to its handler.
  * @param slot that decided it; 0: none did.
  */
 void submission_answer(struct submission *submission, enum status status,

@@ -18,7 +18,7 @@ key_rule_actor(struct validation *validation)
 
 	if (actor->key.len == 0) {
 		/* users have none: see check_role */
-		if (request->door != DOOR_UPDATE || actor->role == ROLE_NONE)
+		if (request->channel != CHANNEL_UPDATE || actor->role == ROLE_NONE)
 			return OK;
 		return validation_refuse(validation, 0, CAUSE_NOT_AUTHORISED,
 		    "an update without a key");

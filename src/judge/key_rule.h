@@ -27,7 +27,7 @@
 
 /*
  * Check that the client's key is in force, with the version, role and OCN that
- * the door saw. An UPDATE must have a key.
+ * the channel saw. An UPDATE must have a key.
  * @return see validation.h.
  */
 MUST_CHECK enum status key_rule_actor(struct validation *validation);

@@ -9,9 +9,9 @@
  * replaced or removed, or the number is locked. Any code ends when the number
  * is reinstated.
  *
- * The door checks a PIN against its verifier, because that takes long, and
+ * The channel checks a PIN against its verifier, because that takes long, and
  * sends a verdict. The verdict names the verifier that was checked; if the PIN
- * has changed since, the door must check again. A port code needs no such work:
+ * has changed since, the channel must check again. A port code needs no such work:
  * the verdict has its hash, and the judge compares.
  *
  * Wrong PINs are counted at numbers that somebody holds: otherwise anybody

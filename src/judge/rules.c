@@ -351,7 +351,7 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 
 	require(env->apex != NULL);
 	*out = (struct outcome){ .cause = CAUSE_NONE,
-		.transaction = { .door = request->door,
+		.transaction = { .channel = request->channel,
 		    .actor = request->actor,
 		    .receipt = { .id = request->id,
 			.time_signed_s = request->time_signed_s } } };

@@ -9,7 +9,7 @@
  * request's part of the changeset. These steps run in this order, and the
  * first that refuses is the last. A request is done as a whole or not at all.
  *
- *	key_rule_actor         the key is in force, as the door saw it
+ *	key_rule_actor         the key is in force, as the channel saw it
  *	check_receipt          a repeated request gets its first result
  *	check_time             RFC 8945 5.2.3, against the slot's time
  *	check_role             the role may change something
@@ -140,7 +140,7 @@ enum validated {
 	VALIDATED,        /* put its part into the slot, also if it is refused */
 	VALIDATED_REPEAT, /* answer with the result of its first copy */
 	VALIDATED_LATE,   /* answer BADTIME; nothing is recorded */
-	VALIDATED_STALE,  /* let the door check its PINs again: they changed */
+	VALIDATED_STALE,  /* let the channel check its PINs again: they changed */
 };
 
 struct warning {

@@ -139,10 +139,10 @@ bool validation_acts_for(struct validation *validation, struct blob ocn);
 static inline bool
 validation_is_inside(const struct validation *validation)
 {
-	enum door door = validation->request->door;
+	enum channel channel = validation->request->channel;
 
 	return validation_overrules(validation) &&
-	    (door == DOOR_CONTROL || door == DOOR_GENESIS);
+	    (channel == CHANNEL_CONTROL || channel == CHANNEL_GENESIS);
 }
 
 /*

@@ -25,7 +25,7 @@ struct listener {
 
 /*
  * Bind and listen.
- * @param listener the caller has set take, arg and shortage.door.
+ * @param listener the caller has set take, arg and shortage.listener.
  * @param address port 0 chooses a free port, which is written back.
  * @return OK; ERR_EXISTS (address in use), ERR_REFUSED (not allowed), ERR_IO,
  * with reason.
@@ -35,7 +35,7 @@ MUST_CHECK enum status listener_open(struct listener *listener,
     struct reason *reason);
 
 /* Accept connections at a socket that listens already. The caller has set take,
- * arg and shortage.door. @param fd closed by listener_close. */
+ * arg and shortage.listener. @param fd closed by listener_close. */
 void listener_start(struct listener *listener, struct event_base *base, int fd);
 
 /* Accept the connections that the kernel already holds, then close. */

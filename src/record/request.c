@@ -16,7 +16,7 @@
 
 enum {
 	REQUEST_VERSION = 1,
-	/* version, door, time signed, id, two counts */
+	/* version, channel, time signed, id, two counts */
 	REQUEST_HEAD_LEN = 1 + 1 + 8 + HASH_LEN + 2 + 2,
 	/* length of owner, type, class, TTL, length of rdata */
 	REQUEST_RR_LEN_MIN = 1 + 2 + 2 + 4 + 2,
@@ -118,14 +118,14 @@ request_encode(struct arena *arena, struct blob *out,
 	    request->n_changes > REQUEST_RRS_MAX ||
 	    request->n_verdicts > REQUEST_VERDICTS_MAX)
 		return ERR_TOO_LONG;
-	require(request->door <= DOOR_CONSOLE);
+	require(request->channel <= CHANNEL_CONSOLE);
 	size_t len = request_len(request);
 	if (len > REQUEST_BYTES_MAX)
 		return ERR_TOO_LONG;
 
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 	write_u8(&w, REQUEST_VERSION);
-	write_u8(&w, (uint8_t)request->door);
+	write_u8(&w, (uint8_t)request->channel);
 	write_u64(&w, request->time_signed_s);
 	write_bytes(&w, request->id.bytes, HASH_LEN);
 	write_u16(&w, (uint16_t)request->n_prereqs);
@@ -270,19 +270,19 @@ static enum status
 read_head(struct reader *r, struct request *out, struct reason *reason)
 {
 	uint8_t version = read_u8(r);
-	uint8_t door = read_u8(r);
+	uint8_t channel = read_u8(r);
 
 	if (!r->bad && version != REQUEST_VERSION) {
 		reason_set(reason, "version %u of the request is not known",
 		    (unsigned)version);
 		return ERR_MALFORMED;
 	}
-	out->door = (enum door)door;
+	out->channel = (enum channel)channel;
 	out->time_signed_s = read_u64(r);
 	read_bytes(r, out->id.bytes, HASH_LEN);
 	out->n_prereqs = read_u16(r);
 	out->n_changes = read_u16(r);
-	if (door > DOOR_CONSOLE || !actor_read(r, &out->actor)) {
+	if (channel > CHANNEL_CONSOLE || !actor_read(r, &out->actor)) {
 		reason_set(reason, "the start of the request is malformed");
 		return ERR_MALFORMED;
 	}

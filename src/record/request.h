@@ -29,11 +29,11 @@ enum role {
 };
 
 /* Where a request came in. */
-enum door {
-	DOOR_GENESIS = 0, /* e164ctl init */
-	DOOR_CONTROL = 1, /* the control socket */
-	DOOR_UPDATE = 2,  /* DNS UPDATE */
-	DOOR_CONSOLE = 3,
+enum channel {
+	CHANNEL_GENESIS = 0, /* e164ctl init */
+	CHANNEL_CONTROL = 1, /* the control socket */
+	CHANNEL_UPDATE = 2,  /* DNS UPDATE */
+	CHANNEL_CONSOLE = 3,
 };
 
 enum {
@@ -89,7 +89,7 @@ struct pin_verdict {
 };
 
 struct request {
-	enum door door;
+	enum channel channel;
 	struct actor actor;
 	struct hash id;         /* a repeated request has the same id */
 	uint64_t time_signed_s; /* 0: not signed (control socket) */

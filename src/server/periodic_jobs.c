@@ -202,7 +202,7 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 		submission_destroy(submission);
 		return status == OK;
 	}
-	request->door = DOOR_CONTROL;
+	request->channel = CHANNEL_CONTROL;
 	request->actor.role = ROLE_REGISTRAR;
 	memcpy(request->actor.registrar, now->registrar, sizeof now->registrar);
 	request->changes = watch->changes;

@@ -1,6 +1,6 @@
 /*
  * Answers queries at once. UPDATEs, transfers and whois queries take longer:
- * they go to their doors, which answer later. All functions but
+ * they go to their handlers, which answer later. All functions but
  * query_thread_configure run on a query thread.
  */
 #include "server/query_thread.h"
@@ -263,8 +263,8 @@ transport_of(const struct net_origin *origin)
 }
 
 /* A table for a key may take seconds, so the public's tables go another way. */
-static struct whois_door *
-door_for(const struct server *server, const struct query_result *wanted)
+static struct whois_handler *
+handler_for(const struct server *server, const struct query_result *wanted)
 {
 	if (wanted->whois_zone == QUERY_TABLES)
 		return wanted->key != NULL ? server->tables : server->frees;
@@ -274,8 +274,8 @@ door_for(const struct server *server, const struct query_result *wanted)
 						     server->whois;
 }
 
-/* Pass a query to the door that answers it later.
- * @return as whois_door_take. */
+/* Pass a query to the handler that answers it later.
+ * @return as whois_handler_accept. */
 static enum status
 answer_later(struct query_thread *own, const struct net_origin *origin,
     const uint8_t *in, size_t in_len, const struct query_result *wanted,
@@ -292,11 +292,11 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 	if (wanted->key != NULL)
 		net_origin_trust(origin);
 	if (wanted->wants_transfer)
-		return xfr_door_take(own->server->xfr, &own->view, origin,
+		return xfr_handler_accept(own->server->xfr, &own->view, origin,
 			   query, wanted) ?
 		    OK :
 		    ERR_BUSY;
-	return whois_door_take(door_for(own->server, wanted), &asker, origin,
+	return whois_handler_accept(handler_for(own->server, wanted), &asker, origin,
 	    query, wanted, refusal);
 }
 
@@ -330,7 +330,7 @@ answer_update(struct query_thread *own, const uint8_t *in, size_t in_len,
     uint8_t *out, size_t cap)
 {
 	struct tsig_state tsig;
-	size_t len = update_door_take(own->update, own->view.keyring,
+	size_t len = update_handler_accept(own->update, own->view.keyring,
 	    own->origin, in, in_len, out, cap, &tsig);
 
 	if (len == 0 || own->client.pace == NULL ||
@@ -353,7 +353,7 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
 		return answer_update(own, in, in_len, out, cap);
 	if (kind != QUERY_UDP &&
-	    metrics_door_take(own->server->metrics, origin,
+	    metrics_handler_accept(own->server->metrics, origin,
 		(struct blob){ in, in_len }))
 		return 0;
 	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
@@ -399,7 +399,7 @@ thread_tick(void *thread_arg)
 {
 	struct query_thread *own = thread_arg;
 
-	update_door_tick(own->update);
+	update_handler_tick(own->update);
 }
 
 struct net_service

@@ -167,7 +167,7 @@ decide_join(struct group *group, const struct join *join,
 		status = add_wrapped_key(service, join, submission);
 	if (status != OK)
 		return status;
-	request->door = DOOR_CONTROL;
+	request->channel = CHANNEL_CONTROL;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
 	snprintf(request->actor.registrar, sizeof request->actor.registrar,
 	    "%s", group->service->settings->registrar);

@@ -1,8 +1,8 @@
 /*
- * The running registrar as the doors see it (control socket, UPDATE, transfers,
- * whois). server/server.c starts its parts, and they outlive the doors.
+ * The running registrar as the handlers see it (control socket, UPDATE, transfers,
+ * whois). server/server.c starts its parts, and they outlive the handlers.
  *
- * A door calls a part directly where one call does the job, for example
+ * A handler calls a part directly where one call does the job, for example
  * engine_thread_submit(service->writer, ...) or publish_pin(service->publish).
  * The functions here combine several parts. Any thread may call them.
  */
@@ -72,7 +72,7 @@ struct service {
 	struct signature_cache signatures;
 	struct signer xfr_signer;
 
-	/* counted by the doors: */
+	/* counted by the handlers: */
 	struct thread_figures *threads; /* settings->threads entries */
 	struct xfr_counters xfr;
 	struct pin_counters carrier_pins;

@@ -1,7 +1,7 @@
 /*
  * Counts how pools, blocks and carriers use their numbers, for `e164ctl report`
  * (doc/operations.md explains the figures). Control clients and the tables of
- * the doors call this, on their own threads.
+ * the handlers call this, on their own threads.
  *
  * A row in a DATA frame:
  *

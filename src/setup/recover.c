@@ -28,7 +28,7 @@ decide(struct engine *engine, struct submission *submission,
 	struct request *request = &submission->request;
 
 	/* The judge allows a new group more than others. */
-	request->door = DOOR_GENESIS;
+	request->channel = CHANNEL_GENESIS;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
 	snprintf(request->actor.registrar, sizeof request->actor.registrar,
 	    "%s", engine_identity(engine)->registrar);

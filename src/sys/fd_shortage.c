@@ -11,7 +11,7 @@
 void
 fd_shortage_failed(struct fd_shortage *shortage, int error)
 {
-	const struct log_field fields[] = { log_text("door", shortage->door),
+	const struct log_field fields[] = { log_text("listener", shortage->listener),
 		log_text("reason", strerror(error)) };
 
 	if (fd_shortage_count(shortage, clock_mono_ms()))
@@ -23,7 +23,7 @@ fd_shortage_passed(struct fd_shortage *shortage)
 {
 	if (shortage->n == 0) /* the usual case: save the look at the clock */
 		return;
-	const struct log_field fields[] = { log_text("door", shortage->door),
+	const struct log_field fields[] = { log_text("listener", shortage->listener),
 		log_number("count",
 		    fd_shortage_end(shortage, clock_mono_ms())) };
 	if (shortage->n == 0)

@@ -14,7 +14,7 @@
 enum { SHORTAGE_CALM_MS = 1000 };
 
 struct fd_shortage {
-	const char *door; /* what the log calls the place, "DNS over TCP" */
+	const char *listener; /* what the log calls the place, "DNS over TCP" */
 	uint64_t n;       /* failed attempts since it began; 0: no shortage */
 	uint64_t last_ms; /* time of the last of them, monotonic clock */
 };

@@ -15,7 +15,7 @@ check_request(struct arena *arena, struct request *request)
 	struct blob bytes = { 0 };
 	struct reason reason = { "" };
 
-	request->door = DOOR_UPDATE;
+	request->channel = CHANNEL_UPDATE;
 	FUZZ_CHECK(request_encode(arena, &bytes, request) == OK);
 	FUZZ_CHECK(request_decode(arena, &again, bytes, &reason) == OK);
 	FUZZ_CHECK(again.n_prereqs == request->n_prereqs);

@@ -80,9 +80,9 @@ sign_zone(void)
 {
 	static const char *const cuts[] = { "w", "h", "free" };
 	struct scene *scene = fixed.scene;
-	const enum door door = scene->request.door;
+	const enum channel channel = scene->request.channel;
 
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	scene->now_ms = EPOCH_MS - TICKS_BEHIND * SIGNING_TICK_S * 1000;
 	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++)
 		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
@@ -90,7 +90,7 @@ sign_zone(void)
 	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_ORDER,
 	    0, order_of(SIGNING_ENABLE));
 	require(scene_send(scene) == 0);
-	scene->request.door = door;
+	scene->request.channel = channel;
 	fixed.tick = order_of(SIGNING_TICK);
 }
 
@@ -247,7 +247,7 @@ op_make(struct op *op, struct arena *arena)
 
 	make_lines(op, arena, &prereqs, &changes);
 	*request = (struct request){
-		.door = op->carrier == 0 ? DOOR_CONTROL : DOOR_UPDATE,
+		.channel = op->carrier == 0 ? CHANNEL_CONTROL : CHANNEL_UPDATE,
 		.actor = fixed.actors[op->carrier],
 		.time_signed_s = op->signed_s,
 		.fudge_s = FUDGE_MAX_S,

@@ -1,6 +1,6 @@
 /*
  * Operations that clients request: on a few numbers, on two blocks around most
- * of them, on the signing clock of DNSSEC, and on the membership. Each is one request, as a door makes it.
+ * of them, on the signing clock of DNSSEC, and on the membership. Each is one request, as a handler makes it.
  *
  *	block 0 has the numbers 0 to 3, block 1 the numbers 4 to 7; 8 and 9 are
  *	in no block; number 10 is for the test of a healed quorum
@@ -54,7 +54,7 @@ struct op {
 	struct receipt receipt;
 };
 
-/* Result of checking the PIN of an OP_PORT at a door. */
+/* Result of checking the PIN of an OP_PORT at a handler. */
 struct verdict {
 	uint64_t verifier;
 	bool is_right;
@@ -68,10 +68,10 @@ void op_zone(struct zone *out);
  * pin and time. @param arena of the run. */
 void op_make(struct op *op, struct arena *arena);
 
-/* Check the PIN as a door does, with this registrar's state. */
+/* Check the PIN as a handler does, with this registrar's state. */
 struct verdict op_check_pin(const struct op *op, const struct zone *zone);
 
-/* The request with a door's verdict. @param room for the verdict. */
+/* The request with a handler's verdict. @param room for the verdict. */
 struct request op_request(const struct op *op, const struct verdict *verdict,
     struct pin_verdict *room);
 

@@ -38,8 +38,8 @@ struct held {
 struct asked {
 	struct op *op;
 	struct verdict verdict;
-	uint32_t door; /* registrar that took the request from the client */
-	uint64_t tag;  /* of the door */
+	uint32_t handler; /* registrar that took the request from the client */
+	uint64_t tag;  /* of the handler */
 };
 
 /* A client's request that was forwarded to the leader. */

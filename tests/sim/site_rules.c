@@ -16,7 +16,7 @@
 
 #include <string.h>
 
-/* --- doors */
+/* --- handlers */
 
 static void
 answer(struct world *world, struct site *site, const struct waiting *waiting)
@@ -53,7 +53,7 @@ static void
 pass_on(struct world *world, struct site *site, struct waiting *waiting)
 {
 	struct asked asked = {
-		.op = waiting->op, .door = site->id, .tag = ++site->last_tag
+		.op = waiting->op, .handler = site->id, .tag = ++site->last_tag
 	};
 	uint32_t leader = paxos_leader(&site->px);
 
@@ -111,7 +111,7 @@ void
 site_ask(struct world *world, struct site *site, const struct packet *packet)
 {
 	const struct asked asked = { .op = packet->op,
-		.door = packet->from,
+		.handler = packet->from,
 		.tag = packet->tag,
 		.verdict = packet->verdict };
 
@@ -185,7 +185,7 @@ send_back(struct world *world, struct site *site, const struct asked *asked,
     const struct result *result)
 {
 	struct packet *packet = packet_new(world, PACKET_RESULT, site->id,
-	    asked->door);
+	    asked->handler);
 
 	packet->tag = asked->tag;
 	packet->result = *result;

@@ -83,7 +83,7 @@ class Descriptors(unittest.TestCase):
         for _ in range(5):
             control.append(socket.socket(socket.AF_UNIX))
             control[-1].connect(registrar.directory + "/control.sock")
-        # whichever door comes too late says so
+        # whichever handler comes too late says so
         bed.until("no descriptors", lambda: "event=descriptors " in
                   registrar.log_text(), log=registrar.log)
         bed.until("a second without spinning", lambda: is_calm(
@@ -91,7 +91,7 @@ class Descriptors(unittest.TestCase):
         self.assertEqual(wire.gist(wire.ask_udp(
             registrar.address, wire.query(bed.ZONE, "SOA")))[0],
             wire.NOERROR)
-        told = re.findall(r'event=descriptors .* door="([^"]*)"',
+        told = re.findall(r'event=descriptors .* handler="([^"]*)"',
                           registrar.log_text())
         self.assertEqual(sorted(told), sorted(set(told)), "said again")
         for one in clients + control:

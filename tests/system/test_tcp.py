@@ -1,4 +1,4 @@
-"""RFC 7766 and hostile clients: everybody is answered or shown the door, and
+"""RFC 7766 and hostile clients: everybody is answered or shown the handler, and
 nobody keeps others waiting."""
 
 import os

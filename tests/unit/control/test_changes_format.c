@@ -62,7 +62,7 @@ transaction(void)
 	};
 	changes[2] = (struct name_change){ .owner = owner("\1w\0011\0012"),
 		.removed = records("zip=07605") };
-	return (struct transaction){ .door = DOOR_CONTROL,
+	return (struct transaction){ .channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
 		.changes = changes,
 		.n_changes = 3 };

@@ -103,7 +103,7 @@ home_add_long(struct engine *engine, const char *name, size_t n)
 	}
 	arena_init(&submission.arena);
 	submission.request = (struct request){
-		.door = DOOR_CONTROL,
+		.channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
 		.changes = rrs,
 		.n_changes = n,

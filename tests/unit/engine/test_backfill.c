@@ -25,7 +25,7 @@ static uint8_t bytes[LAST + 1][CHANGESET_HEADER_LEN + 256];
 static int
 set_up(void **state)
 {
-	const struct transaction transaction = { .door = DOOR_CONTROL,
+	const struct transaction transaction = { .channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
 
 	fixture_set_up(state);
@@ -339,7 +339,7 @@ journal_leap__accepted_value__renumbered(void **state)
 	struct paxos_write write = { .kind = PAXOS_WRITE_ACCEPTED,
 		.slot = LAST + 1,
 		.ballot = { .round = 1, .registrar = 1 } };
-	const struct transaction transaction = { .door = DOOR_CONTROL,
+	const struct transaction transaction = { .channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
 	struct changeset_header header = { .slot = LAST + 1, .time_ms = 77 };
 	enum status status = ERR_IO;

@@ -18,7 +18,7 @@ setup(void **state)
 {
 	struct scene *scene = scene_create();
 
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	scene->request.actor = (struct actor){ .role = ROLE_AUTHORITY,
 		.registrar = "r1" };
 	*state = scene;

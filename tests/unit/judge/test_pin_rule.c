@@ -254,7 +254,7 @@ guesses__at_many_numbers__pause(void **state)
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
-	/* the door saves the hash while that is so */
+	/* the handler saves the hash while that is so */
 	scene_pin(scene, "3.2.1", false);
 	scene->verdicts[0].finding = PIN_NOT_CHECKED;
 	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
@@ -443,7 +443,7 @@ verdict__stale__checked_again(void **state)
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene_tries(scene, "1.5.2.1", "5678"), 0);
-	/* "right" without a verifier is a door's lie */
+	/* "right" without a verifier is a handler's lie */
 	scene_pin(scene, "1.5.2.1", true);
 	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 }

@@ -97,7 +97,7 @@ step(struct scene *scene, const char *name, struct registrar_record now)
 	assert_int_equal(registrar_request(&scene->arena, &scene->request,
 			     &how),
 	    OK);
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	return scene_send(scene);
 }
 
@@ -108,7 +108,7 @@ begin_group(struct scene *scene)
 	const struct registrar_record first = record(1, REGISTRAR_VOTER);
 	uint8_t rdata[REGISTRAR_RDATA_MAX];
 
-	scene->request.door = DOOR_GENESIS;
+	scene->request.channel = CHANNEL_GENESIS;
 	scene_add(scene, "r1._registrar._registry", TYPE_REGISTRAR_RECORD,
 	    (struct blob){ rdata, registrar_encode(rdata, &first) });
 	scene_add(scene, "@", TYPE_NS, scene_name(scene, "ns1"));
@@ -319,10 +319,10 @@ registrar_rule__deleted_or_two__refused(void **state)
 	uint8_t rdata[2][REGISTRAR_RDATA_MAX];
 
 	begin_group(scene);
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	scene_delete_name(scene, "r1._registrar._registry");
 	assert_int_equal(scene_send(scene), 5);
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	scene_add(scene, "r2._registrar._registry", TYPE_REGISTRAR_RECORD,
 	    (struct blob){ rdata[0], registrar_encode(rdata[0], &two) });
 	scene_add(scene, "r3._registrar._registry", TYPE_REGISTRAR_RECORD,

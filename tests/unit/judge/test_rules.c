@@ -20,7 +20,7 @@ setup(void **state)
 	struct scene *scene = scene_create();
 	struct actor actor = scene->request.actor;
 
-	scene->request.door = DOOR_GENESIS;
+	scene->request.channel = CHANNEL_GENESIS;
 	scene->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
 	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "update", SERIAL));
 	scene_add(scene, "@", TYPE_NS, scene_name(scene, "ns1"));
@@ -31,7 +31,7 @@ setup(void **state)
 	scene_add_txt(scene, "3.2.1", "cnam=ACME");
 	require(scene_send(scene) == 0);
 	scene->request.actor = actor;
-	scene->request.door = DOOR_UPDATE;
+	scene->request.channel = CHANNEL_UPDATE;
 	*state = scene;
 	return 0;
 }
@@ -278,11 +278,11 @@ prescan__reserved_names__refused(void **state)
 			fail_msg("taken: %s", names[i]);
 		assert_int_equal(scene->out.cause, CAUSE_RESERVED_NAME);
 	}
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	scene_add_txt(scene, "x._registry", "x-a=b");
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_false(scene->out.is_public);
-	scene->request.door = DOOR_CONSOLE;
+	scene->request.channel = CHANNEL_CONSOLE;
 	scene_add_txt(scene, "x._registry", "x-a=b");
 	assert_int_equal(scene_send(scene), REFUSED);
 }
@@ -355,7 +355,7 @@ update__beside_cname_at_control__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	scene_add(scene, "alias", TYPE_A, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.cause, CAUSE_CNAME_CONFLICT);
@@ -639,7 +639,7 @@ rules_validate__part__owner_order_and_receipt(void **state)
 	assert_int_equal(transaction->receipt.id.bytes[3], 42);
 	assert_int_equal(transaction->receipt.time_signed_s, 77);
 	assert_int_equal(transaction->actor.key_version, 1);
-	assert_int_equal(transaction->door, DOOR_UPDATE);
+	assert_int_equal(transaction->channel, CHANNEL_UPDATE);
 	for (size_t i = 1; i < transaction->n_changes; i++)
 		assert_true(owner_compare(transaction->changes[i - 1].owner,
 				transaction->changes[i].owner) < 0);

@@ -14,7 +14,7 @@ send_changes(struct scene *scene, const struct request *made, enum cause cause)
 {
 	for (size_t i = 0; i < made->n_changes; i++)
 		scene->changes[scene->request.n_changes++] = made->changes[i];
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	scene_expect(scene, cause == CAUSE_NONE ? NOERROR : REFUSED, cause);
 }
 

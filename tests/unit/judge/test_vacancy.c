@@ -64,7 +64,7 @@ rehearse(struct scene *scene, const char *number, struct blob holder)
 	char name[32];
 	char text[32];
 
-	scene->request.door = DOOR_CONTROL;
+	scene->request.channel = CHANNEL_CONTROL;
 	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "1"));
 	if (holder.len > 0) {

@@ -39,7 +39,7 @@ forward_read__written__same(void **state)
 		    .ttl = 300,
 		    .rdata = BYTES("\10ocn=1510") },
 	};
-	struct request in = { .door = DOOR_UPDATE,
+	struct request in = { .channel = CHANNEL_UPDATE,
 		.changes = changes,
 		.n_changes = 1,
 		.actor = { .role = ROLE_AUTHORITY } };
@@ -54,7 +54,7 @@ forward_read__written__same(void **state)
 	assert_int_equal(forward_write(&arena, &body, 77, &in), OK);
 	assert_int_equal(forward_read(&arena, &tag, &out, body, &reason), OK);
 	assert_int_equal(tag, 77);
-	assert_int_equal(out.door, DOOR_UPDATE);
+	assert_int_equal(out.channel, CHANNEL_UPDATE);
 	assert_int_equal(out.n_changes, 1);
 	assert_true(blob_equal(out.changes[0].rdata, changes[0].rdata));
 	body.len--;
@@ -82,7 +82,7 @@ assert_same_outcome(const struct outcome *a, const struct outcome *b)
 	ASSERT_SAME(a, b, n_warnings);
 }
 
-/* Rule: a result has all that the door needs for its answer. */
+/* Rule: a result has all that the handler needs for its answer. */
 static void
 forward_result_read__written__same(void **state)
 {

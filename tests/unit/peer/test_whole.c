@@ -116,7 +116,7 @@ add_slot(struct fixture *f, uint64_t slot, const unsigned names[2],
 		.slot = slot, .serial = 1, .previous = f->hashes[slot - 1]
 	};
 	const struct transaction transaction = {
-		.door = DOOR_CONTROL, .changes = changes, .n_changes = 2
+		.channel = CHANNEL_CONTROL, .changes = changes, .n_changes = 2
 	};
 	struct blob value;
 

@@ -31,7 +31,7 @@ static const struct request_rr sample_changes[] = {
 };
 
 static const struct request sample = {
-	.door = DOOR_UPDATE,
+	.channel = CHANNEL_UPDATE,
 	.actor = { .role = ROLE_CARRIER,
 	    .ocn = "1510",
 	    .key = { .len = 5, .bytes = "\3key" },
@@ -111,7 +111,7 @@ request_decode__encoded__same_fields(void **state)
 	assert_int_equal(request_decode(*state, &got, encode(state, &sample),
 			     NULL),
 	    OK);
-	assert_int_equal(got.door, DOOR_UPDATE);
+	assert_int_equal(got.channel, CHANNEL_UPDATE);
 	assert_int_equal(got.actor.role, ROLE_CARRIER);
 	assert_string_equal(got.actor.ocn, "1510");
 	assert_true(dname_equal(&got.actor.key, &sample.actor.key));
@@ -130,7 +130,7 @@ request_decode__encoded__same_fields(void **state)
 static void
 request_decode__empty__same(void **state)
 {
-	struct request empty = { .door = DOOR_GENESIS,
+	struct request empty = { .channel = CHANNEL_GENESIS,
 		.actor = { .role = ROLE_REGISTRAR } };
 	struct blob data = encode(state, &empty);
 	struct request got;
@@ -287,7 +287,7 @@ request_decode__bad_head__malformed(void **state)
 	} cases[] = {
 		{ 0, 0 }, /* version */
 		{ 0, 2 },
-		{ 1, 4 },    /* door */
+		{ 1, 4 },    /* handler */
 		{ 42, 255 }, /* prerequisites: more than there are */
 		{ 44, 255 }, /* changes */
 		{ 46, 5 },   /* role */

@@ -1,6 +1,6 @@
 /*
  * update: RFC 2136 as far as the message alone decides. Messages go through
- * message_parse first, as they do at the door.
+ * message_parse first, as they do at the handler.
  */
 #include "unit/unit.h"
 
@@ -54,7 +54,7 @@ read_packet(void)
 {
 	static struct message m;
 
-	request = (struct request){ .door = DOOR_UPDATE };
+	request = (struct request){ .channel = CHANNEL_UPDATE };
 	refusal = (struct update_refusal){ .cause = CAUSE_NONE };
 	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
 	return update_read(&arena, &request, &m, &apex, &refusal);

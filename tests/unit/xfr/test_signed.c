@@ -130,7 +130,7 @@ give_order(enum signing_verb verb, uint32_t n_ticks)
 	rrsets_diff(&world.arena, before, after, &change->removed,
 	    &change->added);
 	world_begin(&world);
-	world.transactions[world.n_transactions++] = (struct transaction){ .door = DOOR_CONTROL,
+	world.transactions[world.n_transactions++] = (struct transaction){ .channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
 		.changes = change,
 		.n_changes = 1 };

@@ -78,7 +78,7 @@ world_set(struct world *world, struct blob owner, const struct record *records,
 	}
 	assert_true(world->n_transactions < WORLD_TRANSACTIONS);
 	world->transactions[world->n_transactions++] = (struct transaction){
-		.door = DOOR_CONTROL,
+		.channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
 		.changes = change,
 		.n_changes = 1,

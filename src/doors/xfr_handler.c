@@ -2,7 +2,7 @@
  * One job runs while there are transfers. It gives each a turn, then waits
  * until one of them can go on.
  */
-#include "doors/xfr_door.h"
+#include "doors/xfr_handler.h"
 
 #include "base/check.h"
 #include "base/counter.h"
@@ -34,7 +34,7 @@ enum {
 
 struct transfer {
 	struct deferred deferred; /* first member */
-	struct xfr_door *door;
+	struct xfr_handler *handler;
 	struct net_ticket *ticket;
 	TAILQ_ENTRY(transfer) entry;
 	char client[NET_ADDRESS_TEXT];
@@ -63,7 +63,7 @@ struct transfer {
 
 TAILQ_HEAD(transfer_list, transfer);
 
-struct xfr_door {
+struct xfr_handler {
 	const struct query_env *env;
 	struct service *service;
 	struct feed_source feed;
@@ -101,23 +101,23 @@ enum progress {
 /* --- one transfer, in the job */
 
 static size_t
-image_used(const struct xfr_door *door)
+image_used(const struct xfr_handler *handler)
 {
 	struct engine_status status;
 
-	service_status(door->service, &status);
+	service_status(handler->service, &status);
 	return status.usage.used;
 }
 
 static bool
 begin(struct transfer *transfer, const struct turn *turn)
 {
-	struct service *service = transfer->door->service;
+	struct service *service = transfer->handler->service;
 
 	transfer->version = publish_pin(service->publish);
 	if (transfer->version == NULL)
 		return false;
-	transfer->used = image_used(transfer->door);
+	transfer->used = image_used(transfer->handler);
 	transfer->config.version = transfer->version;
 	transfer->config.signing = engine_signing(service->engine,
 	    transfer->version);
@@ -132,7 +132,7 @@ begin(struct transfer *transfer, const struct turn *turn)
 static void
 release_version(struct transfer *transfer)
 {
-	struct service *service = transfer->door->service;
+	struct service *service = transfer->handler->service;
 
 	if (transfer->version != NULL)
 		publish_unpin(service->publish, transfer->version);
@@ -148,7 +148,7 @@ fill(struct transfer *transfer, const struct turn *turn)
 
 	/* The pinned version keeps old data alive while the zone changes. */
 	if (transfer->version != NULL && transfer->end == 0 &&
-	    image_used(transfer->door) > transfer->used + XFR_HELD_MAX)
+	    image_used(transfer->handler) > transfer->used + XFR_HELD_MAX)
 		return CUT_OFF;
 	enum xfr_result result = xfr_step(transfer->xfr, clock_wall_ms() / 1000,
 	    to + TCP_PREFIX, &len);
@@ -190,7 +190,7 @@ send_some(struct transfer *transfer, const struct turn *turn)
 	transfer->moved_ms = turn->now_ms;
 	transfer->start += (size_t)n;
 	transfer->bytes += (uint64_t)n;
-	counter_add(&transfer->door->service->xfr.bytes, (uint64_t)n);
+	counter_add(&transfer->handler->service->xfr.bytes, (uint64_t)n);
 	if (transfer->start < transfer->end)
 		return is_too_slow(transfer, turn) ? CUT_OFF : WAITS;
 	transfer->start = 0;
@@ -235,33 +235,33 @@ log_end(const struct transfer *transfer, enum progress progress)
 }
 
 static struct counter *
-counter_of(struct xfr_door *door, enum xfr_kind kind)
+counter_of(struct xfr_handler *handler, enum xfr_kind kind)
 {
 	switch (kind) {
 	case XFR_CURRENT:
-		return &door->service->xfr.current;
+		return &handler->service->xfr.current;
 	case XFR_CHANGES:
-		return &door->service->xfr.incremental;
+		return &handler->service->xfr.incremental;
 	case XFR_HELD:
-		return &door->service->xfr.held;
+		return &handler->service->xfr.held;
 	case XFR_EVENTS:
-		return &door->service->xfr.events;
+		return &handler->service->xfr.events;
 	case XFR_FULL:
 		break;
 	}
-	return &door->service->xfr.full;
+	return &handler->service->xfr.full;
 }
 
 /* End a transfer, and return the connection to its query thread. */
 static void
 finish(struct transfer *transfer, enum progress progress)
 {
-	struct xfr_door *door = transfer->door;
+	struct xfr_handler *handler = transfer->handler;
 
 	if (progress == CUT_OFF)
-		counter_add(&door->service->xfr.cut, 1);
+		counter_add(&handler->service->xfr.cut, 1);
 	else
-		counter_add(counter_of(door, xfr_kind(transfer->xfr)), 1);
+		counter_add(counter_of(handler, xfr_kind(transfer->xfr)), 1);
 	log_end(transfer, progress);
 	release_version(transfer);
 	xfr_destroy(transfer->xfr);
@@ -277,24 +277,24 @@ finish(struct transfer *transfer, enum progress progress)
 
 /* Fetch new transfers and limits. */
 static void
-prepare_turn(struct xfr_door *door, struct turn *turn)
+prepare_turn(struct xfr_handler *handler, struct turn *turn)
 {
 	turn->now_ms = clock_mono_ms();
-	pthread_mutex_lock(&door->mutex);
-	TAILQ_CONCAT(&door->transfers, &door->queue, entry);
-	turn->end_ms = door->end_ms;
-	turn->write_ms = door->write_ms;
-	pthread_mutex_unlock(&door->mutex);
-	if (door->is_crowded && turn->write_ms > XFR_CROWDED_MS)
+	pthread_mutex_lock(&handler->mutex);
+	TAILQ_CONCAT(&handler->transfers, &handler->queue, entry);
+	turn->end_ms = handler->end_ms;
+	turn->write_ms = handler->write_ms;
+	pthread_mutex_unlock(&handler->mutex);
+	if (handler->is_crowded && turn->write_ms > XFR_CROWDED_MS)
 		turn->write_ms = XFR_CROWDED_MS;
 }
 
 /* Give a turn to the first XFR_ACTIVE_MAX transfers. One that ends in its turn
  * leaves its place to the next. @return true if one can go on at once. */
 static bool
-take_turns(struct xfr_door *door, const struct turn *turn)
+take_turns(struct xfr_handler *handler, const struct turn *turn)
 {
-	struct transfer *transfer = TAILQ_FIRST(&door->transfers);
+	struct transfer *transfer = TAILQ_FIRST(&handler->transfers);
 	bool is_ready = false;
 
 	for (unsigned n = 0; n < XFR_ACTIVE_MAX && transfer != NULL;) {
@@ -303,29 +303,29 @@ take_turns(struct xfr_door *door, const struct turn *turn)
 		transfer->is_waiting = progress == WAITS;
 		is_ready = is_ready || !transfer->is_waiting;
 		if (progress == DONE || progress == CUT_OFF) {
-			TAILQ_REMOVE(&door->transfers, transfer, entry);
+			TAILQ_REMOVE(&handler->transfers, transfer, entry);
 			finish(transfer, progress);
 		} else {
 			n++;
 		}
 		transfer = next;
 	}
-	door->is_crowded = transfer != NULL;
+	handler->is_crowded = transfer != NULL;
 	return is_ready;
 }
 
 /* Wait until a client reads, a transfer is queued, or limits are to be checked.
  * @param is_ready do not wait, only look. */
 static void
-wait_for_clients(const struct xfr_door *door, bool is_ready)
+wait_for_clients(const struct xfr_handler *handler, bool is_ready)
 {
 	struct pollfd fds[1 + XFR_ACTIVE_MAX];
 	struct transfer *waiting[1 + XFR_ACTIVE_MAX];
 	struct transfer *t;
 	nfds_t n = 1;
 
-	fds[0] = (struct pollfd){ .fd = door->wakeup, .events = POLLIN };
-	TAILQ_FOREACH(t, &door->transfers, entry) {
+	fds[0] = (struct pollfd){ .fd = handler->wakeup, .events = POLLIN };
+	TAILQ_FOREACH(t, &handler->transfers, entry) {
 		if (!t->is_waiting || n > XFR_ACTIVE_MAX)
 			continue;
 		waiting[n] = t;
@@ -337,21 +337,21 @@ wait_for_clients(const struct xfr_door *door, bool is_ready)
 	for (nfds_t i = 1; i < n; i++)
 		waiting[i]->is_waiting = fds[i].revents == 0;
 	if ((fds[0].revents & POLLIN) != 0)
-		wakeup_clear(door->wakeup);
+		wakeup_clear(handler->wakeup);
 }
 
 static void
 send_transfers(void *arg)
 {
-	struct xfr_door *door = arg;
+	struct xfr_handler *handler = arg;
 	struct turn turn;
 
 	for (;;) {
-		prepare_turn(door, &turn);
-		bool is_ready = take_turns(door, &turn);
-		if (TAILQ_EMPTY(&door->transfers))
+		prepare_turn(handler, &turn);
+		bool is_ready = take_turns(handler, &turn);
+		if (TAILQ_EMPTY(&handler->transfers))
 			return;
-		wait_for_clients(door, is_ready);
+		wait_for_clients(handler, is_ready);
 	}
 }
 
@@ -360,14 +360,14 @@ send_transfers(void *arg)
 static void
 transfer_destroy(struct transfer *transfer)
 {
-	struct xfr_door *door = transfer->door;
+	struct xfr_handler *handler = transfer->handler;
 
-	pthread_mutex_lock(&door->mutex);
-	door->n -= transfer->has_room;
+	pthread_mutex_lock(&handler->mutex);
+	handler->n -= transfer->has_room;
 	if (transfer->has_room && transfer->asks.role == ROLE_CARRIER)
-		ocn_shares_give(door->shares, &transfer->asks, 0);
-	pthread_mutex_unlock(&door->mutex);
-	door->env->tsig.mac->release(transfer->key.mac);
+		ocn_shares_give(handler->shares, &transfer->asks, 0);
+	pthread_mutex_unlock(&handler->mutex);
+	handler->env->tsig.mac->release(transfer->key.mac);
 	arena_fini(&transfer->arena);
 	free(transfer);
 }
@@ -378,7 +378,7 @@ static void
 resume(struct deferred *deferred)
 {
 	struct transfer *transfer = (struct transfer *)deferred;
-	struct xfr_door *door = transfer->door;
+	struct xfr_handler *handler = transfer->handler;
 
 	if (!transfer->is_done)
 		transfer->fd = net_lent_socket(transfer->ticket);
@@ -389,12 +389,12 @@ resume(struct deferred *deferred)
 	}
 	net_ticket_format(transfer->client, sizeof transfer->client,
 	    transfer->ticket);
-	pthread_mutex_lock(&door->mutex);
-	TAILQ_INSERT_TAIL(&door->queue, transfer, entry);
-	pthread_mutex_unlock(&door->mutex);
+	pthread_mutex_lock(&handler->mutex);
+	TAILQ_INSERT_TAIL(&handler->queue, transfer, entry);
+	pthread_mutex_unlock(&handler->mutex);
 	/* the job may be running, or about to return, or neither */
-	wakeup_signal(door->wakeup);
-	work_queue_add(door->work, &door->job);
+	wakeup_signal(handler->wakeup);
+	work_queue_add(handler->work, &handler->job);
 }
 
 /* Keep the query, and the key that signs the transfer. */
@@ -402,7 +402,7 @@ static void
 keep_query(struct transfer *transfer, const struct query_view *view,
     struct blob in, const struct query_result *wanted)
 {
-	const struct query_env *env = transfer->door->env;
+	const struct query_env *env = transfer->handler->env;
 	struct message *m = &transfer->message;
 	struct signature signature;
 
@@ -417,14 +417,14 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 	transfer->config = (struct xfr_config){
 		.message = m,
 		.apex = &env->apex,
-		.signer = &transfer->door->service->xfr_signer,
-		.feed = wanted->is_feed ? &transfer->door->feed : NULL,
+		.signer = &transfer->handler->service->xfr_signer,
+		.feed = wanted->is_feed ? &transfer->handler->feed : NULL,
 		.is_incremental = wanted->is_incremental,
 		.prefix = wanted->prefix,
 		.is_apart = wanted->is_apart,
 		.serial = wanted->client_serial,
-		.source = &transfer->door->service->source,
-		.differences = &transfer->door->differences,
+		.source = &transfer->handler->service->source,
+		.differences = &transfer->handler->differences,
 		.env = &env->tsig,
 		.tsig = signature.state,
 	};
@@ -435,29 +435,29 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 static bool
 take_room(struct transfer *transfer)
 {
-	struct xfr_door *door = transfer->door;
+	struct xfr_handler *handler = transfer->handler;
 
-	pthread_mutex_lock(&door->mutex);
-	transfer->has_room = door->n < XFR_QUEUE_MAX &&
+	pthread_mutex_lock(&handler->mutex);
+	transfer->has_room = handler->n < XFR_QUEUE_MAX &&
 	    (transfer->asks.role != ROLE_CARRIER ||
-		ocn_shares_take(door->shares, &transfer->asks, 0));
-	door->n += transfer->has_room;
-	pthread_mutex_unlock(&door->mutex);
+		ocn_shares_take(handler->shares, &transfer->asks, 0));
+	handler->n += transfer->has_room;
+	pthread_mutex_unlock(&handler->mutex);
 	return transfer->has_room;
 }
 
 bool
-xfr_door_take(struct xfr_door *door, const struct query_view *view,
+xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
     const struct net_origin *origin, struct blob in,
     const struct query_result *wanted)
 {
 	if (wanted->is_feed && wanted->is_incremental &&
-	    feed_is_beyond(service_history_last(door->service),
+	    feed_is_beyond(service_history_last(handler->service),
 		wanted->client_serial))
 		return false;
 	struct transfer *transfer = xcalloc(1, sizeof *transfer);
 	transfer->deferred.resume = resume;
-	transfer->door = door;
+	transfer->handler = handler;
 	arena_init(&transfer->arena);
 	keep_query(transfer, view, in, wanted);
 	transfer->message.is_encrypted = net_origin_is_tls(origin);
@@ -472,60 +472,60 @@ xfr_door_take(struct xfr_door *door, const struct query_view *view,
 /* --- start and stop */
 
 enum status
-xfr_door_start(struct xfr_door **out, const struct query_env *env,
+xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
     struct service *service, const struct net_limits *limits)
 {
-	struct xfr_door *door = xcalloc(1, sizeof *door);
+	struct xfr_handler *handler = xcalloc(1, sizeof *handler);
 
-	door->env = env;
-	door->service = service;
-	door->feed = service_feed(service);
-	TAILQ_INIT(&door->transfers);
-	TAILQ_INIT(&door->queue);
-	door->write_ms = limits->tcp_write_ms;
-	door->end_ms = UINT64_MAX;
-	pthread_mutex_init(&door->mutex, NULL);
-	door->wakeup = wakeup_open();
-	if (door->wakeup < 0) {
-		free(door);
+	handler->env = env;
+	handler->service = service;
+	handler->feed = service_feed(service);
+	TAILQ_INIT(&handler->transfers);
+	TAILQ_INIT(&handler->queue);
+	handler->write_ms = limits->tcp_write_ms;
+	handler->end_ms = UINT64_MAX;
+	pthread_mutex_init(&handler->mutex, NULL);
+	handler->wakeup = wakeup_open();
+	if (handler->wakeup < 0) {
+		free(handler);
 		return ERR_BUSY;
 	}
-	door->work = work_queue_create("transfer", WORK_NORMAL);
-	door->job = (struct work_item){ .run = send_transfers, .arg = door };
-	door->shares = ocn_shares_create(XFR_CARRIERS_MAX, 0);
-	*out = door;
+	handler->work = work_queue_create("transfer", WORK_NORMAL);
+	handler->job = (struct work_item){ .run = send_transfers, .arg = handler };
+	handler->shares = ocn_shares_create(XFR_CARRIERS_MAX, 0);
+	*out = handler;
 	return OK;
 }
 
 void
-xfr_door_limit(struct xfr_door *door, const struct net_limits *limits)
+xfr_handler_limit(struct xfr_handler *handler, const struct net_limits *limits)
 {
-	pthread_mutex_lock(&door->mutex);
-	door->write_ms = limits->tcp_write_ms;
-	pthread_mutex_unlock(&door->mutex);
+	pthread_mutex_lock(&handler->mutex);
+	handler->write_ms = limits->tcp_write_ms;
+	pthread_mutex_unlock(&handler->mutex);
 }
 
 void
-xfr_door_end(struct xfr_door *door)
+xfr_handler_end(struct xfr_handler *handler)
 {
-	if (door == NULL)
+	if (handler == NULL)
 		return;
-	pthread_mutex_lock(&door->mutex);
-	door->end_ms = clock_mono_ms() + XFR_END_MS;
-	pthread_mutex_unlock(&door->mutex);
-	wakeup_signal(door->wakeup);
+	pthread_mutex_lock(&handler->mutex);
+	handler->end_ms = clock_mono_ms() + XFR_END_MS;
+	pthread_mutex_unlock(&handler->mutex);
+	wakeup_signal(handler->wakeup);
 }
 
 void
-xfr_door_stop(struct xfr_door *door)
+xfr_handler_stop(struct xfr_handler *handler)
 {
-	if (door == NULL)
+	if (handler == NULL)
 		return;
-	work_queue_destroy(door->work);
-	require(door->n == 0);
-	close(door->wakeup);
-	pthread_mutex_destroy(&door->mutex);
-	differences_fini(&door->differences);
-	ocn_shares_destroy(door->shares);
-	free(door);
+	work_queue_destroy(handler->work);
+	require(handler->n == 0);
+	close(handler->wakeup);
+	pthread_mutex_destroy(&handler->mutex);
+	differences_fini(&handler->differences);
+	ocn_shares_destroy(handler->shares);
+	free(handler);
 }

@@ -1,7 +1,7 @@
 /*
  * The jobs that look up the data of whois queries.
  */
-#include "doors/whois_door.h"
+#include "doors/whois_handler.h"
 
 #include "base/arena.h"
 #include "base/xalloc.h"
@@ -22,7 +22,7 @@
 
 struct job {
 	struct deferred deferred; /* first member */
-	struct whois_door *door;
+	struct whois_handler *handler;
 	struct whois_asker asker;
 	struct net_ticket *ticket;
 	enum query_zone zone;
@@ -39,7 +39,7 @@ struct job {
 	struct work_item queued;
 };
 
-struct whois_door {
+struct whois_handler {
 	const struct query_env *env;
 	struct service *service;
 	struct work_queue *queue;
@@ -84,7 +84,7 @@ static enum status
 find_whois(struct job *job)
 {
 	const struct whois_source source = {
-		.arg = job->door->service,
+		.arg = job->handler->service,
 		.get = source_get,
 		.exists = source_exists,
 		.is_for_user = job->user.result == USER_RIGHT,
@@ -97,7 +97,7 @@ find_whois(struct job *job)
 static enum status
 find_history(struct job *job)
 {
-	const struct history_source source = service_history(job->door
+	const struct history_source source = service_history(job->handler
 								 ->service);
 
 	return history_find(&job->whois, &job->arena, &source,
@@ -107,7 +107,7 @@ find_history(struct job *job)
 static enum status
 find_free(struct job *job)
 {
-	struct service *service = job->door->service;
+	struct service *service = job->handler->service;
 	const struct image_version *version = publish_pin(service->publish);
 	uint64_t random;
 
@@ -124,7 +124,7 @@ static enum status
 find(struct job *job)
 {
 	if (job->zone == QUERY_TABLES)
-		return tables_find(&job->whois, &job->arena, job->door->service,
+		return tables_find(&job->whois, &job->arena, job->handler->service,
 		    owner_blob(&job->owner), &job->reader);
 	if (job->zone == QUERY_FREE)
 		return find_free(job);
@@ -161,7 +161,7 @@ on_user_checked(struct user_job *user)
 	struct job *job = user->arg;
 
 	if (user->result == USER_RIGHT) {
-		work_queue_add(job->door->queue, &job->queued);
+		work_queue_add(job->handler->queue, &job->queued);
 		return;
 	}
 	if (refuse_user(&job->whois, user->result) == ERR_BUSY)
@@ -174,11 +174,11 @@ on_user_checked(struct user_job *user)
 static void
 job_destroy(struct job *job)
 {
-	struct whois_door *door = job->door;
+	struct whois_handler *handler = job->handler;
 
-	pthread_mutex_lock(&door->mutex);
-	ocn_shares_give(door->shares, &job->asks, 0);
-	pthread_mutex_unlock(&door->mutex);
+	pthread_mutex_lock(&handler->mutex);
+	ocn_shares_give(handler->shares, &job->asks, 0);
+	pthread_mutex_unlock(&handler->mutex);
 	sec_wipe(job->message, job->message_len);
 	arena_fini(&job->arena);
 	free(job);
@@ -198,7 +198,7 @@ resume(struct deferred *deferred)
 	view.admitted = &job->cookie;
 	if (job->status != OK)
 		view.version = NULL; /* makes the answer SERVFAIL */
-	size_t len = query_answer(job->door->env, &view, job->asker.transport,
+	size_t len = query_answer(job->handler->env, &view, job->asker.transport,
 	    job->message, job->message_len, out, cap, &result);
 	query_count(job->asker.counters, job->asker.transport, &result, len);
 	if (len > 0)
@@ -208,7 +208,7 @@ resume(struct deferred *deferred)
 }
 
 static struct job *
-job_create(struct whois_door *door, const struct history_reader *reader)
+job_create(struct whois_handler *handler, const struct history_reader *reader)
 {
 	struct actor asks = { .role = ROLE_NONE };
 
@@ -217,14 +217,14 @@ job_create(struct whois_door *door, const struct history_reader *reader)
 	else if (reader->ocn[0] != '\0')
 		asks.role = ROLE_CARRIER;
 	memcpy(asks.ocn, reader->ocn, sizeof asks.ocn);
-	pthread_mutex_lock(&door->mutex);
-	bool has_room = ocn_shares_take(door->shares, &asks, 0);
-	pthread_mutex_unlock(&door->mutex);
+	pthread_mutex_lock(&handler->mutex);
+	bool has_room = ocn_shares_take(handler->shares, &asks, 0);
+	pthread_mutex_unlock(&handler->mutex);
 	if (!has_room)
 		return NULL;
 	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;
-	job->door = door;
+	job->handler = handler;
 	job->asks = asks;
 	job->queued = (struct work_item){
 		.run = look_up, .arg = job, .account = ocn_account(&asks)
@@ -234,7 +234,7 @@ job_create(struct whois_door *door, const struct history_reader *reader)
 }
 
 enum status
-whois_door_take(struct whois_door *door, const struct whois_asker *asker,
+whois_handler_accept(struct whois_handler *handler, const struct whois_asker *asker,
     const struct net_origin *origin, struct blob in,
     const struct query_result *wanted, struct whois *refusal)
 {
@@ -247,7 +247,7 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 		if (result != USER_WAITS)
 			return refuse_user(refusal, result);
 	}
-	struct job *job = job_create(door, &wanted->reader);
+	struct job *job = job_create(handler, &wanted->reader);
 	if (job == NULL)
 		return ERR_BUSY;
 	job->asker = *asker;
@@ -263,7 +263,7 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 		return ERR_BUSY;
 	}
 	if (wanted->pin.len == 0) {
-		work_queue_add(job->door->queue, &job->queued);
+		work_queue_add(job->handler->queue, &job->queued);
 		return OK;
 	}
 	job->user = (struct user_job){ .client = client,
@@ -278,27 +278,27 @@ whois_door_take(struct whois_door *door, const struct whois_asker *asker,
 
 /* --- start and stop */
 
-struct whois_door *
-whois_door_start(const char *name, const struct query_env *env,
+struct whois_handler *
+whois_handler_start(const char *name, const struct query_env *env,
     struct service *service)
 {
-	struct whois_door *door = xcalloc(1, sizeof *door);
+	struct whois_handler *handler = xcalloc(1, sizeof *handler);
 
-	door->env = env;
-	door->service = service;
-	door->queue = work_queue_create(name, WORK_NORMAL);
-	pthread_mutex_init(&door->mutex, NULL);
-	door->shares = ocn_shares_create(WHOIS_JOBS_MAX, 0);
-	return door;
+	handler->env = env;
+	handler->service = service;
+	handler->queue = work_queue_create(name, WORK_NORMAL);
+	pthread_mutex_init(&handler->mutex, NULL);
+	handler->shares = ocn_shares_create(WHOIS_JOBS_MAX, 0);
+	return handler;
 }
 
 void
-whois_door_stop(struct whois_door *door)
+whois_handler_stop(struct whois_handler *handler)
 {
-	if (door == NULL)
+	if (handler == NULL)
 		return;
-	work_queue_destroy(door->queue);
-	pthread_mutex_destroy(&door->mutex);
-	ocn_shares_destroy(door->shares);
-	free(door);
+	work_queue_destroy(handler->queue);
+	pthread_mutex_destroy(&handler->mutex);
+	ocn_shares_destroy(handler->shares);
+	free(handler);
 }

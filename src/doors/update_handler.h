@@ -1,19 +1,19 @@
 /*
  * DNS UPDATE (RFC 2136, RFC 8945 5.2). Checks the signature of a message, turns
  * the message into a request, submits it, and answers when the group has
- * decided it. The door itself refuses a message that is wrong whatever the zone
- * holds. Each query thread has a door of its own.
+ * decided it. The handler itself refuses a message that is wrong whatever the zone
+ * holds. Each query thread has a handler of its own.
  *
  *	query thread                                   engine thread
- *	update_door_take: parse, TSIG, room,
+ *	update_handler_accept: parse, TSIG, room,
  *	    read (doors/update_reader.h),
  *	    net_defer, submit ---------------------->  judge, slot durable
  *	              '--> doors/pin_worker.h --^
  *	resume (doors/deferred.h) <-- net_post --------  done
  *	    reply, sign, net_reply
  */
-#ifndef DOORS_UPDATE_DOOR_H
-#define DOORS_UPDATE_DOOR_H
+#ifndef DOORS_UPDATE_HANDLER_H
+#define DOORS_UPDATE_HANDLER_H
 
 #include "base/hash.h"
 #include "dns/tsig.h"
@@ -39,7 +39,7 @@ struct pin_worker;
 struct user_worker;
 struct work_queue;
 
-/* Shared by the doors of all query threads; does not change. */
+/* Shared by the handlers of all query threads; does not change. */
 struct update_env {
 	struct dname apex;
 	struct tsig_env tsig;
@@ -50,18 +50,18 @@ struct update_env {
 	struct user_worker *users; /* set if pins is */
 };
 
-struct update_door;
+struct update_handler;
 
-/* Make the door of a query thread. @param env, counters must outlive it.
+/* Make the handler of a query thread. @param env, counters must outlive it.
  * @return never NULL. */
-struct update_door *update_door_create(const struct update_env *env,
+struct update_handler *update_handler_create(const struct update_env *env,
     struct update_counters *counters);
 
 /* All updates must have been answered. NULL is allowed. */
-void update_door_destroy(struct update_door *door);
+void update_handler_destroy(struct update_handler *handler);
 
 /*
- * Process a message of opcode UPDATE, on the query thread of the door.
+ * Process a message of opcode UPDATE, on the query thread of the handler.
  * @param keyring the keys in force; NULL: none.
  * @param in in_len bytes.
  * @param out room for an answer, cap bytes, at least UPDATE_REPLY_MAX.
@@ -70,12 +70,12 @@ void update_door_destroy(struct update_door *door);
  * @return length of the answer; 0 if it comes later, or if the message gets
  * none.
  */
-size_t update_door_take(struct update_door *door, const struct keyring *keyring,
+size_t update_handler_accept(struct update_handler *handler, const struct keyring *keyring,
     const struct net_origin *origin, const uint8_t *in, size_t in_len,
     uint8_t *out, size_t cap, struct tsig_state *tsig);
 
 /* Answer SERVFAIL to updates that have waited for UPDATE_HELD_MS. The query
  * thread calls this several times a second while it has tickets. */
-void update_door_tick(struct update_door *door);
+void update_handler_tick(struct update_handler *handler);
 
 #endif

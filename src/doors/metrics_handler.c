@@ -1,7 +1,7 @@
 /*
  * The jobs that answer queries for metrics.
  */
-#include "doors/metrics_door.h"
+#include "doors/metrics_handler.h"
 
 #include "base/xalloc.h"
 #include "doors/deferred.h"
@@ -15,12 +15,12 @@ enum { JOBS_MAX = 64 }; /* about so many may wait */
 struct job {
 	struct deferred deferred; /* first member */
 	struct work_item queued;
-	struct metrics_door *door;
+	struct metrics_handler *handler;
 	struct net_ticket *ticket;
 	char *text;
 };
 
-struct metrics_door {
+struct metrics_handler {
 	struct service *service;
 	const char *state;
 	struct work_queue *queue;
@@ -30,8 +30,8 @@ static void
 gather(void *arg)
 {
 	struct job *job = arg;
-	struct facts *facts = facts_gather(job->door->service,
-	    job->door->state);
+	struct facts *facts = facts_gather(job->handler->service,
+	    job->handler->state);
 
 	job->text = metrics_format(facts);
 	free(facts);
@@ -56,41 +56,41 @@ resume(struct deferred *deferred)
 }
 
 bool
-metrics_door_take(struct metrics_door *door, const struct net_origin *origin,
+metrics_handler_accept(struct metrics_handler *handler, const struct net_origin *origin,
     struct blob in)
 {
 	if (!net_origin_is_proxy(origin) || !metrics_is_query(in) ||
-	    work_queue_length(door->queue) >= JOBS_MAX)
+	    work_queue_length(handler->queue) >= JOBS_MAX)
 		return false;
 	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;
 	job->queued = (struct work_item){ .run = gather, .arg = job };
-	job->door = door;
+	job->handler = handler;
 	job->ticket = net_defer(origin, &job->deferred);
 	if (job->ticket == NULL) {
 		free(job);
 		return false;
 	}
-	work_queue_add(door->queue, &job->queued);
+	work_queue_add(handler->queue, &job->queued);
 	return true;
 }
 
-struct metrics_door *
-metrics_door_start(struct service *service, const char *state)
+struct metrics_handler *
+metrics_handler_start(struct service *service, const char *state)
 {
-	struct metrics_door *door = xcalloc(1, sizeof *door);
+	struct metrics_handler *handler = xcalloc(1, sizeof *handler);
 
-	door->service = service;
-	door->state = state;
-	door->queue = work_queue_create("metrics", WORK_NORMAL);
-	return door;
+	handler->service = service;
+	handler->state = state;
+	handler->queue = work_queue_create("metrics", WORK_NORMAL);
+	return handler;
 }
 
 void
-metrics_door_stop(struct metrics_door *door)
+metrics_handler_stop(struct metrics_handler *handler)
 {
-	if (door == NULL)
+	if (handler == NULL)
 		return;
-	work_queue_destroy(door->queue);
-	free(door);
+	work_queue_destroy(handler->queue);
+	free(handler);
 }

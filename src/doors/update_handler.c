@@ -2,7 +2,7 @@
  * The life of a DNS UPDATE. Read the functions from "a message arrives" to "the
  * answer": they stand in the order in which a message meets them.
  *
- *	update_door_take   parse the message
+ *	update_handler_accept   parse the message
  *	on_signed          check its signature
  *	on_unsigned        refuse it, unless the user of a number shows a PIN
  *	on_verified        take room for it, and have it read
@@ -18,7 +18,7 @@
  *
  * The file is long because it follows one message from its start to its end.
  */
-#include "doors/update_door.h"
+#include "doors/update_handler.h"
 
 #include "base/check.h"
 #include "base/counter.h"
@@ -41,14 +41,14 @@
 
 enum {
 	SPARES_MAX = 128, /* kept for later updates */
-	LOG_MAX = 2000,   /* refusals that a door logs in LOG_SPAN_S */
+	LOG_MAX = 2000,   /* refusals that a handler logs in LOG_SPAN_S */
 };
 
 /* An update that the group has not decided yet. */
 struct update {
 	struct deferred deferred; /* first member */
 	struct submission submission;
-	struct update_door *door;
+	struct update_handler *handler;
 	struct net_ticket *ticket;
 	TAILQ_ENTRY(update) entry; /* in unanswered or spares */
 	uint64_t since_ms;
@@ -64,7 +64,7 @@ struct update {
 
 TAILQ_HEAD(update_list, update);
 
-struct update_door {
+struct update_handler {
 	const struct update_env *env;
 	struct update_list unanswered; /* oldest first */
 	struct update_list spares;     /* not in use */
@@ -90,11 +90,11 @@ _Static_assert((int)UPDATE_REPLY_MAX <= (int)NET_UDP_ROOM,
 _Static_assert(UPDATE_REPLY_MAX >= 512 + TSIG_LEN_MAX,
     "there is room for every answer");
 
-static size_t on_unsigned(struct update_door *door,
+static size_t on_unsigned(struct update_handler *handler,
     const struct arrival *arrival);
-static size_t on_signed(struct update_door *door, const struct keyring *keyring,
+static size_t on_signed(struct update_handler *handler, const struct keyring *keyring,
     const struct arrival *arrival);
-static size_t on_verified(struct update_door *door,
+static size_t on_verified(struct update_handler *handler,
     const struct arrival *arrival, struct tsig_state *tsig,
     const struct keyring_key *key);
 static void on_read(struct deferred *deferred);
@@ -105,54 +105,54 @@ static void resume(struct deferred *deferred);
 
 /* --- start and stop */
 
-struct update_door *
-update_door_create(const struct update_env *env,
+struct update_handler *
+update_handler_create(const struct update_env *env,
     struct update_counters *counters)
 {
-	struct update_door *door = xcalloc(1, sizeof *door);
+	struct update_handler *handler = xcalloc(1, sizeof *handler);
 
-	door->env = env;
-	door->counters = counters;
-	TAILQ_INIT(&door->unanswered);
-	TAILQ_INIT(&door->spares);
-	door->shares = ocn_shares_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
-	door->pin_shares = ocn_shares_create(UPDATE_PIN_MESSAGES_MAX,
+	handler->env = env;
+	handler->counters = counters;
+	TAILQ_INIT(&handler->unanswered);
+	TAILQ_INIT(&handler->spares);
+	handler->shares = ocn_shares_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
+	handler->pin_shares = ocn_shares_create(UPDATE_PIN_MESSAGES_MAX,
 	    UPDATE_BYTES_MAX);
-	return door;
+	return handler;
 }
 
 void
-update_door_destroy(struct update_door *door)
+update_handler_destroy(struct update_handler *handler)
 {
 	struct update *update;
 
-	if (door == NULL)
+	if (handler == NULL)
 		return;
-	require(TAILQ_EMPTY(&door->unanswered));
-	while ((update = TAILQ_FIRST(&door->spares)) != NULL) {
-		TAILQ_REMOVE(&door->spares, update, entry);
+	require(TAILQ_EMPTY(&handler->unanswered));
+	while ((update = TAILQ_FIRST(&handler->spares)) != NULL) {
+		TAILQ_REMOVE(&handler->spares, update, entry);
 		arena_fini(&update->submission.arena);
 		free(update);
 	}
-	ocn_shares_destroy(door->shares);
-	ocn_shares_destroy(door->pin_shares);
-	free(door);
+	ocn_shares_destroy(handler->shares);
+	ocn_shares_destroy(handler->pin_shares);
+	free(handler);
 }
 
 /* --- memory of an update */
 
 static struct update *
-update_create(struct update_door *door)
+update_create(struct update_handler *handler)
 {
-	struct update *update = TAILQ_FIRST(&door->spares);
+	struct update *update = TAILQ_FIRST(&handler->spares);
 
 	if (update != NULL) {
-		TAILQ_REMOVE(&door->spares, update, entry);
-		door->n_spares--;
+		TAILQ_REMOVE(&handler->spares, update, entry);
+		handler->n_spares--;
 		return update;
 	}
 	update = xcalloc(1, sizeof *update);
-	update->door = door;
+	update->handler = handler;
 	arena_init(&update->submission.arena);
 	return update;
 }
@@ -160,7 +160,7 @@ update_create(struct update_door *door)
 static void
 update_destroy(struct update *update)
 {
-	struct update_door *door = update->door;
+	struct update_handler *handler = update->handler;
 	struct update_pins *pins = update->reading.pins.pins;
 
 	/* leave no PIN in memory; it points into our own copy of the message */
@@ -171,23 +171,23 @@ update_destroy(struct update *update)
 	}
 	update->reading.pins.pins = NULL;
 	if (update->key.mac != NULL)
-		door->env->tsig.mac->release(update->key.mac);
+		handler->env->tsig.mac->release(update->key.mac);
 	update->key.mac = NULL;
 	const struct actor *actor = &update->submission.request.actor;
 	if (update->has_pin_room)
-		ocn_shares_give(door->pin_shares, actor, update->bytes);
+		ocn_shares_give(handler->pin_shares, actor, update->bytes);
 	if (update->bytes > 0)
-		ocn_shares_give(door->shares, actor, update->bytes);
+		ocn_shares_give(handler->shares, actor, update->bytes);
 	update->has_pin_room = false;
 	update->bytes = 0;
-	if (door->n_spares == SPARES_MAX) {
+	if (handler->n_spares == SPARES_MAX) {
 		arena_fini(&update->submission.arena);
 		free(update);
 		return;
 	}
 	arena_reset(&update->submission.arena);
-	TAILQ_INSERT_HEAD(&door->spares, update, entry);
-	door->n_spares++;
+	TAILQ_INSERT_HEAD(&handler->spares, update, entry);
+	handler->n_spares++;
 }
 
 /* --- log */
@@ -213,11 +213,11 @@ log_refusal(enum log_id id, const struct dname *key, const char *client,
 /* Log a refusal of a known key. Above LOG_MAX, refusals are only counted: a
  * program that runs wild must not fill the disk. */
 static void
-log_refused(struct update_door *door, const struct dname *key,
+log_refused(struct update_handler *handler, const struct dname *key,
     const char *client, enum cause cause, const char *text)
 {
 	uint64_t now_ms = clock_mono_ms();
-	uint64_t n_dropped = log_limit_end(&door->logged, now_ms);
+	uint64_t n_dropped = log_limit_end(&handler->logged, now_ms);
 
 	if (n_dropped > 0) {
 		const struct log_field fields[] = {
@@ -227,7 +227,7 @@ log_refused(struct update_door *door, const struct dname *key,
 		};
 		log_event(LOG_REPEATED, LOG_FIELDS(fields));
 	}
-	if (log_limit_take(&door->logged, LOG_MAX, now_ms))
+	if (log_limit_take(&handler->logged, LOG_MAX, now_ms))
 		log_refusal(LOG_UPDATE_REFUSED, key, client, cause, text);
 }
 
@@ -239,7 +239,7 @@ log_refused_update(const struct update *update, enum cause cause,
 
 	net_ticket_format(client, sizeof client, update->ticket);
 	if (update->is_signed)
-		log_refused(update->door, &update->key.name, client, cause,
+		log_refused(update->handler, &update->key.name, client, cause,
 		    text);
 	else
 		log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, cause, text);
@@ -270,13 +270,13 @@ write_answer(const struct update_env *env, const struct message *m,
  * carrier with a wrong key or program will ask. The log itself limits how many
  * lines strangers can cause. */
 static struct update_answer
-refuse_unverified(struct update_door *door, const struct arrival *arrival,
+refuse_unverified(struct update_handler *handler, const struct arrival *arrival,
     const struct dname *key, enum cause cause, const char *text)
 {
 	char client[NET_ADDRESS_TEXT];
 
-	counter_add(cause == CAUSE_FORMAT ? &door->counters->malformed :
-					    &door->counters->unverified,
+	counter_add(cause == CAUSE_FORMAT ? &handler->counters->malformed :
+					    &handler->counters->unverified,
 	    1);
 	log_refusal(LOG_UPDATE_UNVERIFIED, key,
 	    net_origin_format(client, sizeof client, arrival->origin), cause,
@@ -287,7 +287,7 @@ refuse_unverified(struct update_door *door, const struct arrival *arrival,
 /* --- a message arrives */
 
 size_t
-update_door_take(struct update_door *door, const struct keyring *keyring,
+update_handler_accept(struct update_handler *handler, const struct keyring *keyring,
     const struct net_origin *origin, const uint8_t *in, size_t in_len,
     uint8_t *out, size_t cap, struct tsig_state *tsig)
 {
@@ -298,23 +298,23 @@ update_door_take(struct update_door *door, const struct keyring *keyring,
 	tsig->error = RCODE_BADKEY;
 	if (in_len < MESSAGE_HEADER || (in[2] & (FLAG_QR >> 8)) != 0)
 		return 0; /* responses are never answered */
-	counter_add(&door->counters->received, 1);
+	counter_add(&handler->counters->received, 1);
 	enum status status = message_parse(&arrival.message, in, in_len);
 	arrival.message.is_encrypted = net_origin_is_tls(origin);
 	if (status != OK)
-		return write_answer(door->env, &arrival.message, NULL,
-		    refuse_unverified(door, &arrival, NULL, CAUSE_FORMAT,
+		return write_answer(handler->env, &arrival.message, NULL,
+		    refuse_unverified(handler, &arrival, NULL, CAUSE_FORMAT,
 			cause_text(CAUSE_FORMAT)),
 		    out, cap);
-	return arrival.message.tsig == 0 ? on_unsigned(door, &arrival) :
-					   on_signed(door, keyring, &arrival);
+	return arrival.message.tsig == 0 ? on_unsigned(handler, &arrival) :
+					   on_signed(handler, keyring, &arrival);
 }
 
 static const struct update_answer bad_version = { .rcode = RCODE_BADVERS,
 	.words = "" };
 
 static size_t
-on_unsigned(struct update_door *door, const struct arrival *arrival)
+on_unsigned(struct update_handler *handler, const struct arrival *arrival)
 {
 	struct update_refusal refusal = { .cause = CAUSE_NOT_SIGNED };
 	const struct message *m = &arrival->message;
@@ -324,17 +324,17 @@ on_unsigned(struct update_door *door, const struct arrival *arrival)
 	if (m->edns.version <= EDNS_VERSION && m->len <= UPDATE_SHORT_MAX &&
 	    m->counts[SECTION_ANSWER] > 0 &&
 	    net_origin_is_private(arrival->origin))
-		return on_verified(door, arrival, NULL, NULL);
+		return on_verified(handler, arrival, NULL, NULL);
 	if (m->edns.version > EDNS_VERSION) {
-		counter_add(&door->counters->unverified, 1);
+		counter_add(&handler->counters->unverified, 1);
 	} else {
-		if (update_check_zone(m, &door->env->apex, &refusal) == OK)
+		if (update_check_zone(m, &handler->env->apex, &refusal) == OK)
 			reason_set(&refusal.reason, "%s",
 			    cause_text(refusal.cause));
-		answer = refuse_unverified(door, arrival, NULL, refusal.cause,
+		answer = refuse_unverified(handler, arrival, NULL, refusal.cause,
 		    refusal.reason.text);
 	}
-	return write_answer(door->env, m, NULL, answer, arrival->out,
+	return write_answer(handler->env, m, NULL, answer, arrival->out,
 	    arrival->cap);
 }
 
@@ -344,7 +344,7 @@ on_unsigned(struct update_door *door, const struct arrival *arrival)
  * the judge: a repeated message gets its first result, however late it comes.
  */
 static size_t
-on_signed(struct update_door *door, const struct keyring *keyring,
+on_signed(struct update_handler *handler, const struct keyring *keyring,
     const struct arrival *arrival)
 {
 	const struct message *m = &arrival->message;
@@ -355,21 +355,21 @@ on_signed(struct update_door *door, const struct keyring *keyring,
 	const struct keyring_key *key = NULL;
 
 	if (tsig_read(&tsig, m->bytes, m->len, m->tsig) != OK) {
-		answer = refuse_unverified(door, arrival, NULL, CAUSE_FORMAT,
+		answer = refuse_unverified(handler, arrival, NULL, CAUSE_FORMAT,
 		    "the TSIG record is malformed");
 		goto refused;
 	}
 	key = keyring_find(keyring, &tsig.key);
-	if (tsig_check(&state, &door->env->tsig, m, &tsig,
+	if (tsig_check(&state, &handler->env->tsig, m, &tsig,
 		key != NULL ? &key->tsig : NULL) != OK) {
-		answer = refuse_unverified(door, arrival, &tsig.key,
+		answer = refuse_unverified(handler, arrival, &tsig.key,
 		    CAUSE_FORMAT,
 		    "its MAC is longer than the algorithm's, or shorter than "
 		    "half of it");
 		goto refused;
 	}
 	if (state.error == RCODE_BADKEY || state.error == TSIG_BADSIG) {
-		answer = refuse_unverified(door, arrival, &tsig.key,
+		answer = refuse_unverified(handler, arrival, &tsig.key,
 		    CAUSE_BAD_SIGNATURE,
 		    state.error == RCODE_BADKEY ?
 			"BADKEY: no such key is in force" :
@@ -386,7 +386,7 @@ on_signed(struct update_door *door, const struct keyring *keyring,
 	/* the judge takes a time of 0 for "not signed": refuse it here */
 	if (state.error == RCODE_BADTRUNC || state.time_signed_s == 0) {
 		bool is_late = !tsig_check_time(&state, clock_wall_ms() / 1000);
-		answer = refuse_unverified(door, arrival, &tsig.key,
+		answer = refuse_unverified(handler, arrival, &tsig.key,
 		    is_late ? CAUSE_BAD_TIME : CAUSE_BAD_SIGNATURE,
 		    is_late ? cause_text(CAUSE_BAD_TIME) :
 			      "BADTRUNC: too little of the MAC");
@@ -395,9 +395,9 @@ on_signed(struct update_door *door, const struct keyring *keyring,
 	*arrival->tsig = state;
 	answer = bad_version;
 	if (m->edns.version <= EDNS_VERSION)
-		return on_verified(door, arrival, &state, key);
+		return on_verified(handler, arrival, &state, key);
 refused:
-	return write_answer(door->env, m, signer, answer, arrival->out,
+	return write_answer(handler->env, m, signer, answer, arrival->out,
 	    arrival->cap);
 }
 
@@ -425,7 +425,7 @@ static void
 keep_message(struct update *update, const struct arrival *arrival,
     const struct tsig_state *tsig)
 {
-	const struct update_env *env = update->door->env;
+	const struct update_env *env = update->handler->env;
 	struct message message = arrival->message;
 
 	message.bytes = arena_copy(&update->submission.arena, message.bytes,
@@ -453,7 +453,7 @@ take_room(struct update *update, const struct message *m)
 {
 	size_t bytes = update_read_room(m);
 
-	if (!ocn_shares_take(update->door->shares,
+	if (!ocn_shares_take(update->handler->shares,
 		&update->submission.request.actor, bytes))
 		return false;
 	update->bytes = bytes;
@@ -465,7 +465,7 @@ static bool
 take_pin_room(struct update *update)
 {
 	if (update->reading.pins.pins != NULL)
-		update->has_pin_room = ocn_shares_take(update->door->pin_shares,
+		update->has_pin_room = ocn_shares_take(update->handler->pin_shares,
 		    &update->submission.request.actor, update->bytes);
 	return update->reading.pins.pins == NULL || update->has_pin_room;
 }
@@ -479,21 +479,21 @@ defer_answer(struct update *update, const struct net_origin *origin)
 		return false;
 	update->is_answered = false;
 	update->since_ms = clock_mono_ms();
-	TAILQ_INSERT_TAIL(&update->door->unanswered, update, entry);
+	TAILQ_INSERT_TAIL(&update->handler->unanswered, update, entry);
 	return true;
 }
 
 /* Count a refusal. @return the answer. */
 static struct update_answer
-refuse(struct update_door *door, const struct update_refusal *refusal)
+refuse(struct update_handler *handler, const struct update_refusal *refusal)
 {
 	if (refusal->cause == CAUSE_NOT_DECIDED)
-		counter_add(&door->counters->undecided, 1);
+		counter_add(&handler->counters->undecided, 1);
 	else if (refusal->cause == CAUSE_PIN_WRONG ||
 	    refusal->cause == CAUSE_PIN_LOCKED)
-		counter_add(&door->counters->unverified, 1);
+		counter_add(&handler->counters->unverified, 1);
 	else
-		counter_add(&door->counters->malformed, 1);
+		counter_add(&handler->counters->malformed, 1);
 	return (struct update_answer){ cause_rcode(refusal->cause),
 		refusal->cause, refusal->reason.text };
 }
@@ -531,7 +531,7 @@ post_user(struct user_job *job)
 static const struct update_refusal *
 check_user(struct update *update, const struct net_origin *origin)
 {
-	struct user_worker *users = update->door->env->users;
+	struct user_worker *users = update->handler->env->users;
 	const struct update_pin *pin = &update->reading.pins.pins->pins[0];
 	const struct client_key client = net_origin_client(origin);
 
@@ -575,30 +575,30 @@ read_later(struct update *update, const struct net_origin *origin)
 		return &no_room;
 	update->deferred.resume = on_read;
 	update->reading.ticket = update->ticket;
-	update_reader_take(update->door->env->reader, &update->reading);
+	update_reader_take(update->handler->env->reader, &update->reading);
 	return NULL;
 }
 
 /* Make a request of a message with a good signature, and submit it. @param
  * tsig, key NULL: the user of a number may have sent it. */
 static size_t
-on_verified(struct update_door *door, const struct arrival *arrival,
+on_verified(struct update_handler *handler, const struct arrival *arrival,
     struct tsig_state *tsig, const struct keyring_key *key)
 {
 	const struct message *m = &arrival->message;
 	const struct update_refusal *refusal = &no_room;
-	struct update *update = update_create(door);
+	struct update *update = update_create(handler);
 	struct request *request = &update->submission.request;
 	char client[NET_ADDRESS_TEXT];
 
-	*request = (struct request){ .door = DOOR_UPDATE };
+	*request = (struct request){ .channel = CHANNEL_UPDATE };
 	update->is_signed = tsig != NULL;
 	if (tsig != NULL) {
 		net_origin_trust(arrival->origin);
 		request->time_signed_s = tsig->time_signed_s;
 		request->fudge_s = tsig->fudge_s;
 		keyring_actor(&request->actor, key);
-		set_request_id(&request->id, door->env, key, tsig);
+		set_request_id(&request->id, handler->env, key, tsig);
 	} else {
 		sec_random(&request->id, sizeof request->id);
 	}
@@ -614,15 +614,15 @@ on_verified(struct update_door *door, const struct arrival *arrival,
 		return 0;
 	struct update_answer answer;
 	if (tsig == NULL) {
-		answer = refuse_unverified(door, arrival, NULL, refusal->cause,
+		answer = refuse_unverified(handler, arrival, NULL, refusal->cause,
 		    refusal->reason.text);
 	} else {
-		answer = refuse(door, refusal);
-		log_refused(door, &tsig->key->name,
+		answer = refuse(handler, refusal);
+		log_refused(handler, &tsig->key->name,
 		    net_origin_format(client, sizeof client, arrival->origin),
 		    answer.cause, answer.words);
 	}
-	size_t len = write_answer(door->env, m, tsig, answer, arrival->out,
+	size_t len = write_answer(handler->env, m, tsig, answer, arrival->out,
 	    arrival->cap);
 	update_destroy(update);
 	return len;
@@ -635,7 +635,7 @@ on_verified(struct update_door *door, const struct arrival *arrival,
 static void
 submit_update(struct update *update)
 {
-	struct update_door *door = update->door;
+	struct update_handler *handler = update->handler;
 	struct submission *submission = &update->submission;
 	struct pin_job *pins = &update->reading.pins;
 
@@ -644,11 +644,11 @@ submit_update(struct update *update)
 	submission->done = on_decided;
 	submission->arg = update;
 	if (pins->pins == NULL || pins->n_done == pins->pins->n) {
-		engine_thread_submit(door->env->writer, submission);
+		engine_thread_submit(handler->env->writer, submission);
 		return;
 	}
 	pins->since_ms = update->since_ms;
-	pin_worker_take(door->env->pins, pins);
+	pin_worker_take(handler->env->pins, pins);
 }
 
 /* The request comes back, on the thread that has decided it: only pass it on to
@@ -662,7 +662,7 @@ on_decided(struct submission *submission)
 
 	if (submission->status == ERR_STALE && pins->pins != NULL &&
 	    update->is_signed &&
-	    pin_worker_again(update->door->env->pins, pins))
+	    pin_worker_again(update->handler->env->pins, pins))
 		return;
 	net_post(update->ticket);
 }
@@ -675,7 +675,7 @@ make_answer(struct update *update)
 {
 	const struct submission *submission = &update->submission;
 	const struct outcome *outcome = &submission->outcome;
-	struct update_door *door = update->door;
+	struct update_handler *handler = update->handler;
 	struct update_answer answer = { outcome->rcode, outcome->cause,
 		outcome->reason.text };
 
@@ -683,16 +683,16 @@ make_answer(struct update *update)
 		/* The reason may name a path: it is for the log. The client
 		 * gets a general text. */
 		const char *general = status_text(submission->status);
-		counter_add(&door->counters->undecided, 1);
+		counter_add(&handler->counters->undecided, 1);
 		log_refused_update(update, CAUSE_NOT_DECIDED,
 		    answer.words[0] != '\0' ? answer.words : general);
 		return (struct update_answer){ RCODE_SERVFAIL,
 			CAUSE_NOT_DECIDED, general };
 	}
 	if (outcome->validated == VALIDATED_REPEAT)
-		counter_add(&door->counters->repeated, 1);
+		counter_add(&handler->counters->repeated, 1);
 	if (outcome->rcode == RCODE_NOERROR) {
-		counter_add(&door->counters->done, 1);
+		counter_add(&handler->counters->done, 1);
 		/* The words of an undo sum up its warnings. */
 		if (outcome->n_warnings == 0 || answer.words[0] != '\0' ||
 		    submission->request.actor.role != ROLE_AUTHORITY)
@@ -706,7 +706,7 @@ make_answer(struct update *update)
 			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
 		return answer;
 	}
-	counter_add(&door->counters->refused, 1);
+	counter_add(&handler->counters->refused, 1);
 	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */
 	if (outcome->cause == CAUSE_BAD_TIME)
 		update->tsig.error = RCODE_BADTIME;
@@ -720,14 +720,14 @@ make_answer(struct update *update)
 static void
 send_answer(struct update *update, struct update_answer answer)
 {
-	struct update_door *door = update->door;
+	struct update_handler *handler = update->handler;
 
-	TAILQ_REMOVE(&door->unanswered, update, entry);
+	TAILQ_REMOVE(&handler->unanswered, update, entry);
 	update->is_answered = true;
-	size_t len = write_answer(door->env, &update->reading.message,
-	    update->is_signed ? &update->tsig : NULL, answer, door->out,
-	    sizeof door->out);
-	net_reply(update->ticket, door->out, len);
+	size_t len = write_answer(handler->env, &update->reading.message,
+	    update->is_signed ? &update->tsig : NULL, answer, handler->out,
+	    sizeof handler->out);
+	net_reply(update->ticket, handler->out, len);
 }
 
 /* Another thread is done with a message: submit it, or refuse it. */
@@ -747,7 +747,7 @@ on_read(struct deferred *deferred)
 		refusal = &no_room;
 	}
 	if (!update->is_answered) {
-		struct update_answer answer = refuse(update->door, refusal);
+		struct update_answer answer = refuse(update->handler, refusal);
 		log_refused_update(update, answer.cause, answer.words);
 		send_answer(update, answer);
 	}
@@ -785,15 +785,15 @@ resume(struct deferred *deferred)
 }
 
 void
-update_door_tick(struct update_door *door)
+update_handler_tick(struct update_handler *handler)
 {
 	static const char text[] = "not decided in time: try again";
 	uint64_t now_ms = clock_mono_ms();
 	struct update *update;
 
-	while ((update = TAILQ_FIRST(&door->unanswered)) != NULL &&
+	while ((update = TAILQ_FIRST(&handler->unanswered)) != NULL &&
 	    now_ms - update->since_ms >= UPDATE_HELD_MS) {
-		counter_add(&door->counters->undecided, 1);
+		counter_add(&handler->counters->undecided, 1);
 		log_refused_update(update, CAUSE_NOT_DECIDED, text);
 		send_answer(update,
 		    (struct update_answer){

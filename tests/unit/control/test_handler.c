@@ -27,7 +27,7 @@ static sigset_t stop_signal;  /* blocked in all threads */
 struct scene {
 	struct service service;
 	struct held held;
-	struct control *door;
+	struct control *handler;
 	struct arena arena;
 	struct image *image; /* of show_change; NULL: none */
 	void *region;
@@ -58,7 +58,7 @@ setup(void **state)
 	snprintf(settings.control, sizeof settings.control, "%s/made/c.sock",
 	    dir.path);
 	held_init(&scene->held);
-	if (control_start(&scene->door, &settings, &scene->service, &reason) !=
+	if (control_start(&scene->handler, &settings, &scene->service, &reason) !=
 	    OK)
 		return -1;
 	*state = scene;
@@ -75,8 +75,8 @@ teardown(void **state)
 		if (scene->held.kept[i] != NULL)
 			held_return(&scene->held, i, ERR_CLOSED, 0);
 	}
-	if (scene->door != NULL)
-		control_stop(scene->door);
+	if (scene->handler != NULL)
+		control_stop(scene->handler);
 	held_fini(&scene->held);
 	publish_destroy(scene->service.publish);
 	engine_thread_stop(scene->service.writer);
@@ -97,7 +97,7 @@ come_in(struct scene *scene)
 	assert_int_equal(client_connect(&client,
 			     scene->service.settings->control, &reason),
 	    OK);
-	control_accept(scene->door);
+	control_accept(scene->handler);
 	return client;
 }
 
@@ -131,7 +131,7 @@ make_change(struct scene *scene, struct blob *bytes)
 		.rclass = CLASS_IN,
 		.ttl = 300,
 		.rdata = { txt, sizeof txt } };
-	struct request request = { .door = DOOR_UPDATE,
+	struct request request = { .channel = CHANNEL_UPDATE,
 		.changes = &rr,
 		.n_changes = 1,
 		.time_signed_s = 5,
@@ -220,7 +220,7 @@ session_submit__lying_client__actor_of_the_socket(void **state)
 	send_change(scene, client, 77);
 	held_wait(&scene->held, 1);
 	const struct request *request = &scene->held.kept[0]->request;
-	assert_int_equal(request->door, DOOR_CONTROL);
+	assert_int_equal(request->channel, CHANNEL_CONTROL);
 	assert_int_equal(request->actor.role, ROLE_AUTHORITY);
 	assert_string_equal(request->actor.registrar, "r1");
 	assert_int_equal(request->actor.uid, getuid());
@@ -516,7 +516,7 @@ take_frame__not_the_protocol__closed(void **state)
 		assert_int_equal(connect(fd, (struct sockaddr *)&address,
 				     sizeof address),
 		    0);
-		control_accept(scene->door);
+		control_accept(scene->handler);
 		assert_int_equal(send(fd, inputs[i].bytes, inputs[i].len, 0),
 		    inputs[i].len);
 		(void)shutdown(fd, SHUT_WR);
@@ -673,7 +673,7 @@ call_stop__asked__handed_on(void **state)
 }
 
 static void *
-stop_door(void *arg)
+stop_handler(void *arg)
 {
 	control_stop(arg);
 	return NULL;
@@ -690,9 +690,9 @@ control_stop__requests_on_their_way__waits(void **state)
 
 	send_change(scene, client, 5);
 	held_wait(&scene->held, 1);
-	assert_int_equal(pthread_create(&thread, NULL, stop_door, scene->door),
+	assert_int_equal(pthread_create(&thread, NULL, stop_handler, scene->handler),
 	    0);
-	scene->door = NULL;
+	scene->handler = NULL;
 	held_return(&scene->held, 0, OK, 0);
 	assert_int_equal(next_answer(client).tag, 5);
 	assert_int_equal(client_next(client, &frame, &reason), ERR_CLOSED);
@@ -727,7 +727,7 @@ control_start__what_is_there__stale_or_foreign(void **state)
 	struct scene *scene = *state;
 	struct settings other = settings;
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
-	struct control *door = NULL;
+	struct control *handler = NULL;
 
 	snprintf(other.control, sizeof other.control, "%s/stale", dir.path);
 	memcpy(address.sun_path, other.control, strlen(other.control));
@@ -735,14 +735,14 @@ control_start__what_is_there__stale_or_foreign(void **state)
 	assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof address),
 	    0);
 	close(fd);
-	assert_int_equal(control_start(&door, &other, &scene->service, &reason),
+	assert_int_equal(control_start(&handler, &other, &scene->service, &reason),
 	    OK);
-	control_stop(door);
+	control_stop(handler);
 
 	FILE *file = fopen(other.control, "w");
 	assert_non_null(file);
 	fclose(file);
-	assert_int_equal(control_start(&door, &other, &scene->service, &reason),
+	assert_int_equal(control_start(&handler, &other, &scene->service, &reason),
 	    ERR_EXISTS);
 	assert_non_null(strstr(reason.text, "is not a socket"));
 	assert_int_equal(access(other.control, F_OK), 0);

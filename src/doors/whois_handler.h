@@ -2,7 +2,7 @@
  * Queries that take longer: for whois data, for the history of a number, for
  * free numbers and for tables. They read the disk or search. So a query thread
  * does not answer them itself: it passes the query to a worker, and answers
- * when the data come back. There is a door with a work queue for each of the
+ * when the data come back. There is a handler with a work queue for each of the
  * four kinds, so that no kind waits for the others. If too many queries wait
  * there, the answer is SERVFAIL. The OCNs share the room and take turns; all
  * queries without a key count as one more. A query with a PIN enters only after
@@ -10,12 +10,12 @@
  *
  *	query thread                               worker
  *	query_answer: wants_whois
- *	whois_door_take: net_defer, queue -------> whois_find: store, image
+ *	whois_handler_accept: net_defer, queue -------> whois_find: store, image
  *	resume (doors/deferred.h) <-- net_post -----
  *	    query_answer with the data, net_reply
  */
-#ifndef DOORS_WHOIS_DOOR_H
-#define DOORS_WHOIS_DOOR_H
+#ifndef DOORS_WHOIS_HANDLER_H
+#define DOORS_WHOIS_HANDLER_H
 
 #include "base/status.h"
 #include "net/net.h"
@@ -26,10 +26,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries of a door */
+enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries of a handler */
 
 struct user_worker;
-struct whois_door;
+struct whois_handler;
 
 /* The parts of the query thread that the answer needs; they must outlive it. */
 struct whois_asker {
@@ -40,15 +40,15 @@ struct whois_asker {
 };
 
 /*
- * Create a door.
+ * Create a handler.
  * @param name of its work queue.
  * @param env, service must outlive it.
  */
-struct whois_door *whois_door_start(const char *name,
+struct whois_handler *whois_handler_start(const char *name,
     const struct query_env *env, struct service *service);
 
-/* Free a door. All queries must have been answered. NULL is allowed. */
-void whois_door_stop(struct whois_door *door);
+/* Free a handler. All queries must have been answered. NULL is allowed. */
+void whois_handler_stop(struct whois_handler *handler);
 
 /*
  * Answer a query later. Called by the query thread that has it.
@@ -57,7 +57,7 @@ void whois_door_stop(struct whois_door *door);
  * @param refusal out, with ERR_REFUSED: the data for query_answer.
  * @return OK; ERR_REFUSED; ERR_BUSY: too many queries are unanswered.
  */
-MUST_CHECK enum status whois_door_take(struct whois_door *door,
+MUST_CHECK enum status whois_handler_accept(struct whois_handler *handler,
     const struct whois_asker *asker, const struct net_origin *origin,
     struct blob in, const struct query_result *wanted, struct whois *refusal);
 

@@ -1,5 +1,5 @@
 /*
- * doors/update_door, between a real query thread and a fake engine thread.
+ * doors/update_handler, between a real query thread and a fake engine thread.
  */
 #include "unit/unit.h"
 
@@ -7,7 +7,7 @@
 #include "dns/rdata.h"
 #include "sec/sec.h"
 #include "doors/deferred.h"
-#include "doors/update_door.h"
+#include "doors/update_handler.h"
 #include "doors/update_reader.h"
 #include "sys/clock.h"
 #include "unit/packet.h"
@@ -37,7 +37,7 @@ static struct request seen;     /* of the last submission */
 
 static struct update_env env;
 static struct update_counters counters;
-static struct update_door *door;
+static struct update_handler *handler;
 static struct keyring *keyring;
 static struct tsig_key key;
 static struct net *net;
@@ -112,7 +112,7 @@ answer(void *arg, const struct net_origin *origin, const uint8_t *in,
     size_t in_len, uint8_t *out, size_t cap)
 {
 	(void)arg;
-	return update_door_take(door, keyring, origin, in, in_len, out, cap,
+	return update_handler_accept(handler, keyring, origin, in, in_len, out, cap,
 	    &(struct tsig_state){ .key = NULL });
 }
 
@@ -130,7 +130,7 @@ static void
 tick(void *arg)
 {
 	(void)arg;
-	update_door_tick(door);
+	update_handler_tick(handler);
 }
 
 static const struct net_service service = { .thread_start = thread_start,
@@ -180,7 +180,7 @@ setup(void **state)
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);
 	env.reader = work_queue_create("update", WORK_NORMAL);
 	memset(&counters, 0, sizeof counters);
-	door = update_door_create(&env, &counters);
+	handler = update_handler_create(&env, &counters);
 	assert_int_equal(net_address_parse(&address, "127.0.0.1@1", &reason),
 	    OK);
 	memset((uint8_t *)&address.storage + 2, 0, 2); /* any port */
@@ -201,7 +201,7 @@ teardown(void **state)
 	close(client);
 	net_stop(net);
 	work_queue_destroy(env.reader);
-	update_door_destroy(door);
+	update_handler_destroy(handler);
 	keyring_destroy(keyring);
 	mac_ops_openssl.release(key.mac);
 	return 0;
@@ -301,12 +301,12 @@ has_words(struct blob message, const char *words)
 
 /* Rule: the request has the actor, the time and the changes of the message. */
 static void
-update_door__done__noerror(void **state)
+update_handler__done__noerror(void **state)
 {
 	(void)state;
 	send_update();
 	expect(RCODE_NOERROR, 0);
-	assert_int_equal(seen.door, DOOR_UPDATE);
+	assert_int_equal(seen.channel, CHANNEL_UPDATE);
 	assert_int_equal(seen.actor.role, ROLE_CARRIER);
 	assert_string_equal(seen.actor.ocn, "1510");
 	assert_int_equal(seen.actor.key_version, 3);
@@ -317,7 +317,7 @@ update_door__done__noerror(void **state)
 
 /* Rule: a refusal has its reason as an extended error (RFC 8914). */
 static void
-update_door__refused__rcode_and_words(void **state)
+update_handler__refused__rcode_and_words(void **state)
 {
 	(void)state;
 	writer.rcode = RCODE_YXDOMAIN;
@@ -330,7 +330,7 @@ update_door__refused__rcode_and_words(void **state)
 /* Rule: a repeated message gets the cause of its first result, without the
  * reason, which is not stored. */
 static void
-update_door__repeat__first_result(void **state)
+update_handler__repeat__first_result(void **state)
 {
 
 	(void)state;
@@ -346,7 +346,7 @@ update_door__repeat__first_result(void **state)
 /* Rule: a message with a wrong time gets NOTAUTH and BADTIME, signed (RFC 8945
  * 5.2.3). */
 static void
-update_door__late__badtime(void **state)
+update_handler__late__badtime(void **state)
 {
 	(void)state;
 	writer.rcode = RCODE_NOTAUTH;
@@ -359,7 +359,7 @@ update_door__late__badtime(void **state)
 /* Rule: a message signed at time 0 is refused with BADTIME. The judge takes 0
  * for "not signed", and would accept the message at any time. */
 static void
-update_door__signed_at_0__badtime(void **state)
+update_handler__signed_at_0__badtime(void **state)
 {
 	(void)state;
 	memset(&seen, 0, sizeof seen);
@@ -370,7 +370,7 @@ update_door__signed_at_0__badtime(void **state)
 
 /* Rule: an undecided update gets SERVFAIL. The reason goes to the log only. */
 static void
-update_door__not_decided__servfail(void **state)
+update_handler__not_decided__servfail(void **state)
 {
 	static const enum status failures[] = { ERR_FULL, ERR_BUSY,
 		ERR_NO_QUORUM, ERR_CLOSED };
@@ -389,7 +389,7 @@ update_door__not_decided__servfail(void **state)
 /* Rule: after 1.5 s an update gets SERVFAIL, before the client gives up at 2 s.
  * A later decision is not sent. */
 static void
-update_door__writer_stands_still__servfail_in_time(void **state)
+update_handler__writer_stands_still__servfail_in_time(void **state)
 {
 
 	(void)state;
@@ -409,7 +409,7 @@ update_door__writer_stands_still__servfail_in_time(void **state)
 
 /* Rule: a long message gets the same answers as a short one. */
 static void
-update_door__long_message__read_and_answered(void **state)
+update_handler__long_message__read_and_answered(void **state)
 {
 	(void)state;
 	send_long_update(TYPE_TXT);
@@ -445,7 +445,7 @@ has_no_room(void)
 /* Rule: a carrier that has sent too much is refused before its messages are
  * read. */
 static void
-update_door__too_much_of_one_carrier__refused_unread(void **state)
+update_handler__too_much_of_one_carrier__refused_unread(void **state)
 {
 	unsigned n = 0;
 
@@ -462,7 +462,7 @@ update_door__too_much_of_one_carrier__refused_unread(void **state)
 
 /* Rule: a wrong secret gets BADSIG, unsigned, and nothing is submitted. */
 static void
-update_door__bad_signature__not_handed_in(void **state)
+update_handler__bad_signature__not_handed_in(void **state)
 {
 	uint8_t in[4096];
 	struct mac_key *good = key.mac;
@@ -484,7 +484,7 @@ update_door__bad_signature__not_handed_in(void **state)
 
 /* Rule: a key that only reads has no share, so it gets no room at all. */
 static void
-update_door__key_only_reads__not_submitted(void **state)
+update_handler__key_only_reads__not_submitted(void **state)
 {
 	(void)state;
 	teardown(NULL);
@@ -499,17 +499,17 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		CASE(update_door__done__noerror),
-		CASE(update_door__refused__rcode_and_words),
-		CASE(update_door__repeat__first_result),
-		CASE(update_door__late__badtime),
-		CASE(update_door__signed_at_0__badtime),
-		CASE(update_door__not_decided__servfail),
-		CASE(update_door__writer_stands_still__servfail_in_time),
-		CASE(update_door__long_message__read_and_answered),
-		CASE(update_door__too_much_of_one_carrier__refused_unread),
-		CASE(update_door__bad_signature__not_handed_in),
-		CASE(update_door__key_only_reads__not_submitted),
+		CASE(update_handler__done__noerror),
+		CASE(update_handler__refused__rcode_and_words),
+		CASE(update_handler__repeat__first_result),
+		CASE(update_handler__late__badtime),
+		CASE(update_handler__signed_at_0__badtime),
+		CASE(update_handler__not_decided__servfail),
+		CASE(update_handler__writer_stands_still__servfail_in_time),
+		CASE(update_handler__long_message__read_and_answered),
+		CASE(update_handler__too_much_of_one_carrier__refused_unread),
+		CASE(update_handler__bad_signature__not_handed_in),
+		CASE(update_handler__key_only_reads__not_submitted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -10,12 +10,12 @@
  *
  *	query thread                                worker
  *	query_answer: wants_transfer
- *	xfr_door_take: net_lend
+ *	xfr_handler_accept: net_lend
  *	resume: the connection is free, queue ----> xfr_step, send, ... in turn
  *	resume: net_release <-- net_post -----------  done, or cut off
  */
-#ifndef DOORS_XFR_DOOR_H
-#define DOORS_XFR_DOOR_H
+#ifndef DOORS_XFR_HANDLER_H
+#define DOORS_XFR_HANDLER_H
 
 #include "base/status.h"
 #include "net/net.h"
@@ -38,26 +38,26 @@ enum {
 	XFR_HELD_MAX = 512 * 1024 * 1024,
 };
 
-struct xfr_door;
+struct xfr_handler;
 
 /*
- * Create the door.
+ * Create the handler.
  * @param env, service must outlive it.
  * @return OK; ERR_BUSY if no file descriptor is free.
  */
-MUST_CHECK enum status xfr_door_start(struct xfr_door **out,
+MUST_CHECK enum status xfr_handler_start(struct xfr_handler **out,
     const struct query_env *env, struct service *service,
     const struct net_limits *limits);
 
 /* Change the limits. Any thread may call it. */
-void xfr_door_limit(struct xfr_door *door, const struct net_limits *limits);
+void xfr_handler_limit(struct xfr_handler *handler, const struct net_limits *limits);
 
 /* Cut off all transfers that are not done in XFR_END_MS, and all later ones.
  * Any thread may call it. NULL is allowed. */
-void xfr_door_end(struct xfr_door *door);
+void xfr_handler_end(struct xfr_handler *handler);
 
-/* Free the door. All transfers must have ended. NULL is allowed. */
-void xfr_door_stop(struct xfr_door *door);
+/* Free the handler. All transfers must have ended. NULL is allowed. */
+void xfr_handler_stop(struct xfr_handler *handler);
 
 /*
  * Start a transfer. Called by the query thread that has the query.
@@ -66,7 +66,7 @@ void xfr_door_stop(struct xfr_door *door);
  * @return false if there are XFR_QUEUE_MAX transfers already, or if the
  * client asks for events after a slot that this registrar does not have.
  */
-MUST_CHECK bool xfr_door_take(struct xfr_door *door,
+MUST_CHECK bool xfr_handler_accept(struct xfr_handler *handler,
     const struct query_view *view, const struct net_origin *origin,
     struct blob in, const struct query_result *wanted);
 
