@@ -13,12 +13,12 @@ is_step(enum registrar_state from, enum registrar_state to)
 	case REGISTRAR_INVITED:
 		return from == REGISTRAR_REMOVED;
 	case REGISTRAR_JOINING:
-	case REGISTRAR_COPYING:
+	case REGISTRAR_SYNCING:
 		return from == REGISTRAR_INVITED;
 	case REGISTRAR_VOTER:
 		return from == REGISTRAR_JOINING;
 	case REGISTRAR_MIRROR:
-		return from == REGISTRAR_COPYING;
+		return from == REGISTRAR_SYNCING;
 	case REGISTRAR_REMOVED:
 		return from != REGISTRAR_REMOVED;
 	}
@@ -68,7 +68,7 @@ is_other_newcomer(const struct registrar_record *old,
     const struct registrar_record *now)
 {
 	bool is_newcomer = old->state == REGISTRAR_JOINING ||
-	    old->state == REGISTRAR_COPYING;
+	    old->state == REGISTRAR_SYNCING;
 
 	return is_newcomer && now->state != REGISTRAR_REMOVED &&
 	    memcmp(&old->key, &now->key, sizeof old->key) != 0;

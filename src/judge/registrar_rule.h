@@ -4,9 +4,9 @@
  * request:
  *
  *	none, removed -> invited -> joining -> voter  -> removed
- *	                        '-> copying -> mirror --'
+ *	                        '-> syncing -> mirror --'
  *
- * An invited, joining or copying registrar may be removed, too. One request
+ * An invited, joining or syncing registrar may be removed, too. One request
  * changes one registrar, so the voters of two successive slots differ by one at
  * most. The engine thread calls this.
  */

@@ -12,5 +12,5 @@ src_libpeer_a_SOURCES = \
 	src/peer/paxos_body.h \
 	src/peer/pull.c \
 	src/peer/pull.h \
-	src/peer/whole.c \
-	src/peer/whole.h
+	src/peer/snapshot_stream.c \
+	src/peer/snapshot_stream.h

@@ -200,7 +200,7 @@ join_read(struct join *out, struct blob body)
 	if (status != OK)
 		return status;
 	if (join.record.state != REGISTRAR_JOINING &&
-	    join.record.state != REGISTRAR_COPYING)
+	    join.record.state != REGISTRAR_SYNCING)
 		return ERR_MALFORMED;
 	*out = join;
 	return OK;

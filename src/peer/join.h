@@ -18,7 +18,7 @@
  *	JOIN       0 32  secret
  *	          32  1  bytes of the name,  33  the name
  *	                 the rest is its record (registry/registrar.h), in state
- *	                 joining or copying, with the key of this connection
+ *	                 joining or syncing, with the key of this connection
  *
  *	WELCOME    0 64  version 0 of the group's secrets (sec/seal.h)
  *	          64  8  slot in which the new registrar joined

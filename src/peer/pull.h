@@ -33,7 +33,7 @@
  *	           9     reason (judge/rules.h)
  *
  * The answer to PULL_SINCE_SLOT and PULL_BACKWARDS is CHANGESET ... END, and
- * that to PULL_STATE is in peer/whole.h. END has the status NOT_FOUND if the
+ * that to PULL_STATE is in peer/snapshot_stream.h. END has the status NOT_FOUND if the
  * sender does not keep changesets that old.
  */
 #ifndef PEER_PULL_H

@@ -111,7 +111,7 @@ registrar_decode(struct registrar_record *out, struct blob rdata)
 	unsigned state = read_u8(&r);
 	record.id = read_u32(&r);
 	if (r.bad || record.id == 0 || state < REGISTRAR_VOTER ||
-	    state > REGISTRAR_COPYING)
+	    state > REGISTRAR_SYNCING)
 		return ERR_MALFORMED;
 	record.state = (enum registrar_state)state;
 	if (!read_rest(&r, &record))
@@ -267,8 +267,8 @@ registrar_state_name(enum registrar_state state)
 		return "invited";
 	case REGISTRAR_JOINING:
 		return "joining";
-	case REGISTRAR_COPYING:
-		return "copying";
+	case REGISTRAR_SYNCING:
+		return "syncing";
 	case REGISTRAR_REMOVED:
 		break;
 	}

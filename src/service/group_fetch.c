@@ -48,7 +48,7 @@ on_progress(void *arg, uint64_t n, uint64_t of)
 	fetch->next_ms = now_ms + PROGRESS_MS;
 	const struct log_field fields[] = { log_number("names", n),
 		log_number("of", of) };
-	log_event(LOG_STATE_COMES, LOG_FIELDS(fields));
+	log_event(LOG_SNAPSHOT_REQUESTED, LOG_FIELDS(fields));
 }
 
 static void
@@ -61,11 +61,11 @@ log_fetched(const char *state)
 	snprintf(path, sizeof path, "%s/snapshot.fetched", state);
 	(void)!snapshot_file_look(&label, path, &unused);
 	const struct log_field fields[] = { log_number("slot", label.at.slot) };
-	log_event(LOG_STATE_CAME, LOG_FIELDS(fields));
+	log_event(LOG_SNAPSHOT_RECEIVED, LOG_FIELDS(fields));
 }
 
 void
-group_fetch_state(struct group *group, struct stream *stream)
+group_fetch_snapshot(struct group *group, struct stream *stream)
 {
 	const char *state = group->service->settings->state;
 	struct state_fetch own = { .stream = stream };
@@ -81,7 +81,7 @@ group_fetch_state(struct group *group, struct stream *stream)
 		service_restart();
 		return;
 	}
-	log_reason(LOG_STATE_NOT_CAME,
+	log_reason(LOG_SNAPSHOT_FAILED,
 	    reason.text[0] != '\0' ? reason.text : status_text(status));
 	pthread_mutex_lock(&group->mutex);
 	group->is_fetching_state = false;
@@ -220,7 +220,7 @@ receive_changesets(void *arg, enum status status, struct stream *stream,
 	if (status == OK && type == PEER_END)
 		status = pull_end_read(&last, body);
 	if (must_fetch_state(fetch, status == OK, has_received, last.status))
-		group_fetch_state(group, stream);
+		group_fetch_snapshot(group, stream);
 	fetch->last_slot = last.chosen_slot;
 	engine_thread_post(group->service->writer, &fetch->end);
 }

@@ -89,7 +89,7 @@ struct peer_message *peer_message_create(struct group *group, uint32_t from,
  * the server start again with it (group_fetch.c). Runs on the stream's
  * thread.
  */
-void group_fetch_state(struct group *group, struct stream *stream);
+void group_fetch_snapshot(struct group *group, struct stream *stream);
 
 /* Send what a peer asks for: the whole state, or changesets.
  * @return an error if the stream cannot go on. */

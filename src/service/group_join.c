@@ -56,11 +56,11 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 {
 	const struct registrar_record *now = &join->record;
 
-	if (was->state != REGISTRAR_JOINING && was->state != REGISTRAR_COPYING)
+	if (was->state != REGISTRAR_JOINING && was->state != REGISTRAR_SYNCING)
 		return "it has joined already, and was running; if its state "
 		       "is lost, remove it from the group and invite it again";
 	if (was->state != now->state)
-		return was->state == REGISTRAR_COPYING ?
+		return was->state == REGISTRAR_SYNCING ?
 		    "it began to join as a mirror: use --mirror again" :
 		    "it began to join as a voter: leave out --mirror";
 	if (!dname_equal(&was->server_name, &now->server_name) ||

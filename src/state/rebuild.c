@@ -182,7 +182,7 @@ end_names(struct filling *filling)
 
 static enum status
 on_slot(void *arg, const struct changeset_header *header,
-    const struct whole_slot *slot)
+    const struct snapshot_slot *slot)
 {
 	struct filling *filling = arg;
 
@@ -203,7 +203,7 @@ rebuild_fill(struct store *store, const char *path,
     const struct envelope_key *key, struct reason *reason)
 {
 	struct filling filling = { .store = store };
-	const struct whole_sink state = { .arg = &filling,
+	const struct snapshot_stream_sink state = { .arg = &filling,
 		.begin = on_begin,
 		.node = on_node,
 		.events = on_events,

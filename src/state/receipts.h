@@ -97,7 +97,7 @@ void receipts_add(struct receipts *receipts, const struct receipt *receipt,
 void receipts_remove(struct receipts *receipts, const struct receipt *receipt);
 
 /*
- * Copy the receipts of some seconds in the form of peer/whole.h, for a
+ * Copy the receipts of some seconds in the form of peer/snapshot_stream.h, for a
  * registrar that fetches the whole state.
  * @param at in, out: begins with 0; RECEIPT_SECONDS: there are no more.
  */

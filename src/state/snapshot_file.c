@@ -41,7 +41,7 @@ struct snapshot_file {
 	struct snapshot_sink *sink;   /* NULL: none */
 	unsigned files; /* a bit for each of snapshot_files that has come */
 	struct identity identity;
-	struct whole whole;
+	struct snapshot_stream parser;
 	struct arena kept;
 	struct arena passed;
 	uint64_t n_nodes; /* that will come, as the sender says */
@@ -59,7 +59,7 @@ file_make(const char *path, struct packed_writer *writer,
 	file->path = arena_copy(&file->kept, path, strlen(path) + 1);
 	file->writer = writer;
 	file->sink = sink;
-	whole_init(&file->whole, &hash_ops_sodium,
+	snapshot_stream_init(&file->parser, &hash_ops_sodium,
 	    sink != NULL ? sink->state : NULL, &file->kept, &file->passed);
 	return file;
 }
@@ -127,13 +127,13 @@ static enum status
 take_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
     struct reason *reason)
 {
-	if (file->whole.phase == WHOLE_HEAD && type == PEER_FILE)
+	if (file->parser.phase == SNAPSHOT_HEAD && type == PEER_FILE)
 		return take_file(file, body, reason);
 	if (file->files != 0 && (file->files & FILE_SECRETS) == 0)
 		return damaged(file->path, "it lacks the secrets", reason);
-	enum status status = whole_take(&file->whole, type, body, reason);
+	enum status status = snapshot_stream_feed(&file->parser, type, body, reason);
 	if (file->n_nodes == 0)
-		file->n_nodes = file->whole.at.n_nodes;
+		file->n_nodes = file->parser.at.n_nodes;
 	return status;
 }
 
@@ -141,15 +141,15 @@ enum status
 snapshot_file_describe(const struct snapshot_file *file,
     struct snapshot_label *label, struct reason *reason)
 {
-	if (!snapshot_file_is_whole(file))
+	if (!snapshot_file_is_complete(file))
 		return damaged(file->path, "it ends too early", reason);
-	label->at = file->whole.at;
-	label->at.n_nodes = file->whole.n_nodes;
-	label->n_receipts = file->whole.n_receipts;
+	label->at = file->parser.at;
+	label->at.n_nodes = file->parser.n_nodes;
+	label->n_receipts = file->parser.n_receipts;
 	label->registry = identity_registry(file->identity.group);
 	label->zone = file->identity.zone;
 	if (file->sink != NULL)
-		file->sink->digest = file->whole.digest;
+		file->sink->digest = file->parser.digest;
 	return OK;
 }
 
@@ -327,7 +327,7 @@ take_receipts(void *arg, enum peer_frame type, struct blob body,
 	uint64_t slot;
 
 	(void)reason;
-	while (type == PEER_RECEIPTS && whole_receipt_read(&r, &receipt, &slot))
+	while (type == PEER_RECEIPTS && snapshot_receipt_read(&r, &receipt, &slot))
 		receipts_add(arg, &receipt, NULL, slot);
 	return OK;
 }
@@ -410,23 +410,23 @@ snapshot_file_put(void *arg, enum peer_frame type, struct blob body,
 }
 
 void
-snapshot_file_rest(const struct snapshot_file *file, struct pull *out)
+snapshot_file_remaining(const struct snapshot_file *file, struct pull *out)
 {
-	whole_rest(&file->whole, out);
+	snapshot_stream_remaining(&file->parser, out);
 }
 
 void
 snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
     uint64_t *of)
 {
-	*n = file->whole.n_nodes;
+	*n = file->parser.n_nodes;
 	*of = file->n_nodes > *n ? file->n_nodes : *n;
 }
 
 bool
-snapshot_file_is_whole(const struct snapshot_file *file)
+snapshot_file_is_complete(const struct snapshot_file *file)
 {
-	return file->whole.phase == WHOLE_DONE;
+	return file->parser.phase == SNAPSHOT_DONE;
 }
 
 enum status
@@ -498,7 +498,7 @@ ask(const struct snapshot_fetch *fetch, const struct snapshot_file *file,
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
 
-	snapshot_file_rest(file, &rest);
+	snapshot_file_remaining(file, &rest);
 	pull_write(&w, &rest);
 	return fetch->ask(fetch->arg, (struct blob){ body, writer_len(&w) },
 	    stream, reason);
@@ -510,7 +510,7 @@ receive_frames(struct snapshot_fetch *fetch, struct snapshot_file *file,
 {
 	enum status status = OK;
 
-	while (status == OK && !snapshot_file_is_whole(file)) {
+	while (status == OK && !snapshot_file_is_complete(file)) {
 		enum peer_frame type;
 		struct blob body;
 		status = stream_receive(stream, &type, &body);
@@ -547,7 +547,7 @@ snapshot_fetch(struct snapshot_fetch *fetch, struct reason *reason)
 		return status;
 	tell(fetch, file);
 	/* A process may have ended between the last frame and the renaming. */
-	if (snapshot_file_is_whole(file))
+	if (snapshot_file_is_complete(file))
 		return snapshot_file_finish(file, clock_wall_ms() / 1000,
 		    reason);
 	status = ask(fetch, file, &stream, reason);

@@ -1,5 +1,5 @@
 /*
- * A snapshot in a file: the frames of peer/whole.h, compressed
+ * A snapshot in a file: the frames of peer/snapshot_stream.h, compressed
  * (journal/packed.h). One format serves two purposes:
  *
  *	<state>/snapshot          with the journal after it, rebuilds the store
@@ -35,7 +35,7 @@
 #include "dns/name.h"
 #include "peer/frame.h"
 #include "peer/pull.h"
-#include "peer/whole.h"
+#include "peer/snapshot_stream.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -73,10 +73,10 @@ MUST_CHECK enum status snapshot_file_resume(struct snapshot_file **out,
     const char *path, struct reason *reason);
 
 /* Make the request for what is missing. */
-void snapshot_file_rest(const struct snapshot_file *file, struct pull *out);
+void snapshot_file_remaining(const struct snapshot_file *file, struct pull *out);
 
 /* Add the next frame. A snapshot_put_fn whose arg is the struct snapshot_file.
- * @return OK; as whole_take; ERR_IO, ERR_FULL with reason. */
+ * @return OK; as snapshot_stream_feed; ERR_IO, ERR_FULL with reason. */
 MUST_CHECK enum status snapshot_file_put(void *arg, enum peer_frame type,
     struct blob body, struct reason *reason);
 
@@ -85,7 +85,7 @@ void snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
     uint64_t *of);
 
 /* Whether it has the last frame. */
-bool snapshot_file_is_whole(const struct snapshot_file *file);
+bool snapshot_file_is_complete(const struct snapshot_file *file);
 
 /* These three end the use of `file`. */
 
@@ -108,7 +108,7 @@ MUST_CHECK enum status snapshot_file_look(struct snapshot_label *out,
 
 /* Receives the content. Anything but OK, with reason, ends the reading. */
 struct snapshot_sink {
-	const struct whole_sink *state; /* may be NULL */
+	const struct snapshot_stream_sink *state; /* may be NULL */
 	/* May be NULL. @param name one of snapshot_files. @param content valid
 	 * until the call returns. */
 	enum status (*file)(void *arg, const char *name, struct blob content);

@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/xalloc.h"
 #include "peer/pull.h"
-#include "peer/whole.h"
+#include "peer/snapshot_stream.h"
 #include "record/node.h"
 #include "state/receipts.h"
 #include "state/snapshot_file.h"
@@ -18,10 +18,10 @@
 enum {
 	FRAME_LEN = 256 *
 	    1024, /* bytes of a frame, give or take a name or a slot */
-	NAMES_MAX = PEER_BODY_MAX - WHOLE_HEAD_MAX,
+	NAMES_MAX = PEER_BODY_MAX - SNAPSHOT_HEAD_MAX,
 };
 
-struct copying {
+struct snapshot_sender {
 	const struct snapshot_source *source;
 	snapshot_put_fn *put;
 	void *arg;
@@ -34,23 +34,23 @@ struct copying {
 };
 
 static enum status
-put_state(struct copying *copying)
+put_state(struct snapshot_sender *sender)
 {
-	const struct store_position *at = &copying->at;
+	const struct store_position *at = &sender->at;
 	const struct pull_state state = {
 		.slot = at->slot,
 		.hash = at->hash,
 		.digest = digest_hash(&at->digest),
 		.time_ms = at->time_ms,
 		.serial = at->serial,
-		.n_nodes = copying->source->n_nodes,
+		.n_nodes = sender->source->n_nodes,
 	};
 	uint8_t body[PULL_STATE_LEN];
 	struct writer w = writer_make(body, sizeof body);
 
 	pull_state_write(&w, &state);
-	return copying->put(copying->arg, PEER_STATE,
-	    (struct blob){ body, writer_len(&w) }, copying->reason);
+	return sender->put(sender->arg, PEER_STATE,
+	    (struct blob){ body, writer_len(&w) }, sender->reason);
 }
 
 /* --- names */
@@ -58,74 +58,74 @@ put_state(struct copying *copying)
 /* Put the frame of names. @param last the frame has all names up to this one;
  * NULL: it has the rest of them. */
 static enum status
-put_names(struct copying *copying, const struct owner *last)
+put_names(struct snapshot_sender *sender, const struct owner *last)
 {
-	uint8_t *names = copying->room + WHOLE_HEAD_MAX;
-	uint8_t *body = whole_head_write(names, copying->at.slot, last);
-	size_t len = (size_t)(names - body) + copying->len;
+	uint8_t *names = sender->room + SNAPSHOT_HEAD_MAX;
+	uint8_t *body = snapshot_head_write(names, sender->at.slot, last);
+	size_t len = (size_t)(names - body) + sender->len;
 
-	copying->len = 0;
-	return copying->put(copying->arg, PEER_NODES,
-	    (struct blob){ body, len }, copying->reason);
+	sender->len = 0;
+	return sender->put(sender->arg, PEER_NODES,
+	    (struct blob){ body, len }, sender->reason);
 }
 
 /* The names that follow show another slot. */
 static enum status
 on_piece(void *arg, const struct store_position *at)
 {
-	struct copying *copying = arg;
+	struct snapshot_sender *sender = arg;
 	enum status status = OK;
 
-	if (copying->len > 0)
-		status = put_names(copying, &copying->last);
-	if (copying->source->renumbered != NULL)
-		at = copying->source->renumbered;
-	copying->at = *at;
-	if (status != OK || copying->first_slot != 0)
+	if (sender->len > 0)
+		status = put_names(sender, &sender->last);
+	if (sender->source->renumbered != NULL)
+		at = sender->source->renumbered;
+	sender->at = *at;
+	if (status != OK || sender->first_slot != 0)
 		return status;
-	copying->first_slot = at->slot;
-	return put_state(copying);
+	sender->first_slot = at->slot;
+	return put_state(sender);
 }
 
 static enum status
 on_node(void *arg, struct blob owner, const struct node *node)
 {
-	struct copying *copying = arg;
+	struct snapshot_sender *sender = arg;
 	size_t len = node_len(owner, node);
 	enum status status = OK;
 
 	if (len > NAMES_MAX) {
-		reason_set(copying->reason,
+		reason_set(sender->reason,
 		    "a name has more records than fit into a message");
 		return ERR_TOO_LONG;
 	}
-	if (copying->len > 0 && copying->len + len > FRAME_LEN)
-		status = put_names(copying, &copying->last);
-	struct writer w = writer_make(copying->room + WHOLE_HEAD_MAX +
-		copying->len,
-	    NAMES_MAX - copying->len);
+	if (sender->len > 0 && sender->len + len > FRAME_LEN)
+		status = put_names(sender, &sender->last);
+	struct writer w = writer_make(sender->room + SNAPSHOT_HEAD_MAX +
+		sender->len,
+	    NAMES_MAX - sender->len);
 	node_write(&w, owner, node);
 	ensure(!w.bad);
-	copying->len += len;
-	owner_set(&copying->last, owner);
+	sender->len += len;
+	owner_set(&sender->last, owner);
 	return status;
 }
 
 /* Put all names, or those after the last one that was fetched before. */
 static enum status
-put_all_names(struct copying *copying)
+put_all_names(struct snapshot_sender *sender)
 {
-	const struct snapshot_source *source = copying->source;
+	const struct snapshot_source *source = sender->source;
 	const struct pull *wanted = &source->wanted;
 	const struct store_copy copy = {
 		.after = wanted->names == PULL_NAMES_TO ? &wanted->last : NULL,
 		.piece = on_piece,
 		.each = on_node,
-		.arg = copying,
+		.arg = sender,
 	};
 
-	enum status status = store_copy(source->store, &copy, copying->reason);
-	return status == OK ? put_names(copying, NULL) : status;
+	enum status status = store_copy(source->store, &copy, sender->reason);
+	return status == OK ? put_names(sender, NULL) : status;
 }
 
 /* --- events */
@@ -134,68 +134,68 @@ _Static_assert(FRAME_LEN + CHANGESET_MAX <= PEER_BODY_MAX,
     "the events of a slot are shorter than its changeset, and fit behind a "
     "frame");
 
-struct event_copying {
-	struct copying *copying;
+struct event_sender {
+	struct snapshot_sender *sender;
 	struct arena arena;
 	uint64_t slot; /* of the last part in the frame */
 	enum status status;
 };
 
 static void
-put_events(struct event_copying *events)
+put_events(struct event_sender *events)
 {
-	struct copying *copying = events->copying;
+	struct snapshot_sender *sender = events->sender;
 
-	events->status = copying->put(copying->arg, PEER_EVENTS,
-	    (struct blob){ copying->room, copying->len }, copying->reason);
-	copying->len = 0;
+	events->status = sender->put(sender->arg, PEER_EVENTS,
+	    (struct blob){ sender->room, sender->len }, sender->reason);
+	sender->len = 0;
 }
 
 static bool
 on_part(void *arg, const struct history_entry *entry)
 {
-	struct event_copying *events = arg;
-	struct copying *copying = events->copying;
+	struct event_sender *events = arg;
+	struct snapshot_sender *sender = events->sender;
 
-	if (entry->slot > copying->first_slot)
+	if (entry->slot > sender->first_slot)
 		return false;
-	if (copying->len >= FRAME_LEN && entry->slot > events->slot)
+	if (sender->len >= FRAME_LEN && entry->slot > events->slot)
 		put_events(events);
-	struct writer w = writer_make(copying->room + copying->len,
-	    PEER_BODY_MAX - copying->len);
+	struct writer w = writer_make(sender->room + sender->len,
+	    PEER_BODY_MAX - sender->len);
 	const struct blob encoded = history_entry_encode(&events->arena, entry);
-	if (WHOLE_EVENT_HEAD_LEN + encoded.len > PEER_BODY_MAX - copying->len) {
-		reason_set(copying->reason,
+	if (SNAPSHOT_EVENT_HEAD_LEN + encoded.len > PEER_BODY_MAX - sender->len) {
+		reason_set(sender->reason,
 		    "slot %llu has more events than fit into a message",
 		    (unsigned long long)entry->slot);
 		events->status = ERR_TOO_LONG;
 		return false;
 	}
-	whole_event_write(&w, entry, encoded);
+	snapshot_event_write(&w, entry, encoded);
 	arena_reset(&events->arena);
-	copying->len += writer_len(&w);
+	sender->len += writer_len(&w);
 	events->slot = entry->slot;
 	return events->status == OK;
 }
 
 /* Put the events that no changeset of the snapshot has. */
 static enum status
-put_all_events(struct copying *copying)
+put_all_events(struct snapshot_sender *sender)
 {
-	const struct snapshot_source *source = copying->source;
-	struct event_copying events = { .copying = copying };
+	const struct snapshot_source *source = sender->source;
+	struct event_sender events = { .sender = sender };
 
 	arena_init(&events.arena);
 	enum status status = store_events_after(source->store,
 	    source->wanted.events_slot, on_part, &events);
 	arena_fini(&events.arena);
 	if (status != OK) {
-		reason_set(copying->reason,
+		reason_set(sender->reason,
 		    "the events cannot be read from the store: %s",
 		    status_text(status));
 		return status;
 	}
-	if (events.status == OK && copying->len > 0)
+	if (events.status == OK && sender->len > 0)
 		put_events(&events);
 	return events.status;
 }
@@ -203,14 +203,14 @@ put_all_events(struct copying *copying)
 /* --- changesets */
 
 static enum status
-read_changeset(const struct copying *copying, uint64_t slot,
+read_changeset(const struct snapshot_sender *sender, uint64_t slot,
     struct arena *arena, struct blob *out)
 {
-	const struct xfr_source *history = copying->source->history;
+	const struct xfr_source *history = sender->source->history;
 
 	enum status status = history->changeset(history->arg, slot, arena, out);
 	if (status != OK)
-		reason_set(copying->reason,
+		reason_set(sender->reason,
 		    "the changes of slot %llu cannot be read: %s",
 		    (unsigned long long)slot, status_text(status));
 	return status;
@@ -218,19 +218,19 @@ read_changeset(const struct copying *copying, uint64_t slot,
 
 /* Put the changesets of the slots that were applied while names were read. */
 static enum status
-put_changesets(struct copying *copying)
+put_changesets(struct snapshot_sender *sender)
 {
 	struct arena arena;
 	enum status status = OK;
 
 	arena_init(&arena);
-	for (uint64_t slot = copying->first_slot + 1;
-	     slot <= copying->at.slot && status == OK; slot++) {
+	for (uint64_t slot = sender->first_slot + 1;
+	     slot <= sender->at.slot && status == OK; slot++) {
 		struct blob value;
-		status = read_changeset(copying, slot, &arena, &value);
+		status = read_changeset(sender, slot, &arena, &value);
 		if (status == OK)
-			status = copying->put(copying->arg, PEER_CHANGESET,
-			    value, copying->reason);
+			status = sender->put(sender->arg, PEER_CHANGESET,
+			    value, sender->reason);
 		arena_reset(&arena);
 	}
 	arena_fini(&arena);
@@ -242,10 +242,10 @@ put_changesets(struct copying *copying)
 /* Call this when the last slot is fixed: receipts that are added later belong
  * to later slots. */
 static enum status
-put_receipts(struct copying *copying)
+put_receipts(struct snapshot_sender *sender)
 {
-	const size_t most = FRAME_LEN / WHOLE_RECEIPT_LEN * WHOLE_RECEIPT_LEN;
-	const struct snapshot_source *source = copying->source;
+	const size_t most = FRAME_LEN / SNAPSHOT_RECEIPT_LEN * SNAPSHOT_RECEIPT_LEN;
+	const struct snapshot_source *source = sender->source;
 	enum status status = OK;
 	struct arena arena;
 	unsigned at = 0;
@@ -258,8 +258,8 @@ put_receipts(struct copying *copying)
 		status = source->receipts(source->arg, &at, &arena, &rest);
 		while (status == OK && rest.len > 0) {
 			size_t len = rest.len < most ? rest.len : most;
-			status = copying->put(copying->arg, PEER_RECEIPTS,
-			    (struct blob){ rest.data, len }, copying->reason);
+			status = sender->put(sender->arg, PEER_RECEIPTS,
+			    (struct blob){ rest.data, len }, sender->reason);
 			rest.data += len;
 			rest.len -= len;
 		}
@@ -272,21 +272,21 @@ put_receipts(struct copying *copying)
 /* Check that this registrar can continue the copy that another attempt has
  * begun, before any name is sent. */
 static enum status
-check_wanted(const struct copying *copying)
+check_wanted(const struct snapshot_sender *sender)
 {
-	const struct snapshot_source *source = copying->source;
+	const struct snapshot_source *source = sender->source;
 	struct arena arena;
 	struct blob value;
 
 	if (source->wanted.last_slot > source->slot) {
-		reason_set(copying->reason,
+		reason_set(sender->reason,
 		    "this registrar has not applied that slot yet");
 		return ERR_BUSY;
 	}
 	if (source->wanted.value == 0 || source->wanted.value == source->slot)
 		return OK;
 	arena_init(&arena);
-	enum status status = read_changeset(copying, source->wanted.value + 1,
+	enum status status = read_changeset(sender, source->wanted.value + 1,
 	    &arena, &value);
 	arena_fini(&arena);
 	return status;
@@ -296,13 +296,13 @@ enum status
 snapshot_send(const struct snapshot_source *source, snapshot_put_fn *put,
     void *arg, struct reason *reason)
 {
-	struct copying copying = { .source = source,
+	struct snapshot_sender sender = { .source = source,
 		.put = put,
 		.arg = arg,
 		.reason = reason,
 		.first_slot = source->wanted.value };
 
-	enum status status = check_wanted(&copying);
+	enum status status = check_wanted(&sender);
 	if (status != OK)
 		return status;
 	status = store_wait_briefly(source->store, source->slot);
@@ -310,19 +310,19 @@ snapshot_send(const struct snapshot_source *source, snapshot_put_fn *put,
 		reason_set(reason, "the disk is full or has failed");
 		return status;
 	}
-	copying.room = xmalloc(PEER_BODY_MAX);
+	sender.room = xmalloc(PEER_BODY_MAX);
 	if (source->wanted.names == PULL_ALL_NAMES)
-		copying.at = store_position(source->store);
+		sender.at = store_position(source->store);
 	else
-		status = put_all_names(&copying);
+		status = put_all_names(&sender);
 	if (status == OK)
-		status = put_all_events(&copying);
-	free(copying.room);
+		status = put_all_events(&sender);
+	free(sender.room);
 	if (status == OK)
-		status = put_changesets(&copying);
+		status = put_changesets(&sender);
 	if (status == OK)
-		status = put_receipts(&copying);
-	return status == OK ? put_state(&copying) : status;
+		status = put_receipts(&sender);
+	return status == OK ? put_state(&sender) : status;
 }
 
 struct saving {

@@ -1,5 +1,5 @@
 /*
- * Reads a snapshot out of the store, in the form of peer/whole.h, for another
+ * Reads a snapshot out of the store, in the form of peer/snapshot_stream.h, for another
  * registrar or for a file. First come the names, range by range, then the
  * events, then the changesets of the slots that were applied meanwhile. So the
  * cluster goes on, and memory is bounded. Any thread may call it.

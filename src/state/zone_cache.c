@@ -179,7 +179,7 @@ read_file(struct zone_cache *cache, int fd, const char *path,
 	/* A replay reads the store. If that must be checked first, the image is
 	 * made from it in the same pass. */
 	*at = head_position(head);
-	if (at->slot >= replica->at.slot || !store_is_whole(replica->store))
+	if (at->slot >= replica->at.slot || !store_is_complete(replica->store))
 		*at = replica->at;
 	/* Before reading it all, compare the head except for its hashes. */
 	make_head(wanted, cache, at, (size_t)len, &chain);
@@ -232,7 +232,7 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 		return false;
 	if (reason.text[0] == '\0')
 		reason_set(&reason, "%s is %s", path, status_text(status));
-	log_reason(LOG_IMAGE_IGNORED, reason.text);
+	log_reason(LOG_ZONE_CACHE_IGNORED, reason.text);
 	return false;
 }
 
@@ -339,7 +339,7 @@ give_up(struct zone_cache *cache, const char *why)
 
 	reason_set(&reason, "cannot write %s: %s",
 	    state_dir_file(path, cache->dir, "image.new"), why);
-	log_reason(LOG_IMAGE_NOT_KEPT, reason.text);
+	log_reason(LOG_ZONE_CACHE_NOT_SAVED, reason.text);
 	zone_cache_cancel(cache);
 }
 

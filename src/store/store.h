@@ -202,7 +202,7 @@ MUST_CHECK enum status store_load(struct store *store, store_walk_fn *each,
  * The earlier process has closed the store, or it ended between two writes of
  * pages and the system has been running ever since. Same thread as store_load.
  */
-bool store_is_whole(const struct store *store);
+bool store_is_complete(const struct store *store);
 
 /*
  * Read the files of the databases, and check the checksum of every page.

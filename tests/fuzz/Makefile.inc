@@ -25,7 +25,7 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_tcp \
 	tests/fuzz/fuzz_tsig \
 	tests/fuzz/fuzz_update \
-	tests/fuzz/fuzz_whole \
+	tests/fuzz/fuzz_snapshot \
 	tests/fuzz/fuzz_zone
 FUZZ_COMMON = tests/fuzz/fuzz.h
 check_PROGRAMS += $(FUZZ_ENTRIES)
@@ -126,8 +126,8 @@ tests_fuzz_fuzz_forward_SOURCES = tests/fuzz/fuzz_forward.c $(SCENE) \
 tests_fuzz_fuzz_forward_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=2000
 tests_fuzz_fuzz_forward_LDFLAGS = $(FUZZ_LINK)
 
-tests_fuzz_fuzz_whole_SOURCES = tests/fuzz/fuzz_whole.c $(FUZZ_COMMON)
-tests_fuzz_fuzz_whole_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_snapshot_SOURCES = tests/fuzz/fuzz_snapshot.c $(FUZZ_COMMON)
+tests_fuzz_fuzz_snapshot_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_link_SOURCES = tests/fuzz/fuzz_link.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_link_LDFLAGS = $(FUZZ_LINK)

@@ -23,7 +23,7 @@ enum packet_kind {
 	PACKET_ANSWER,  /* to a client */
 	PACKET_FETCH,   /* send me the values from this slot on */
 	PACKET_VALUES,  /* answer to FETCH */
-	PACKET_WHOLE,   /* the same: a whole state */
+	PACKET_SNAPSHOT,   /* the same: a whole state */
 };
 
 /* Result of a request. */
@@ -50,7 +50,7 @@ struct packet {
 			const struct value *values[FETCHED_MAX];
 			unsigned n;
 		} fetched;
-		const struct saved_zone *whole;
+		const struct saved_zone *snapshot;
 	} body;
 };
 

@@ -262,17 +262,17 @@ fetch(struct world *world, struct site *site, const struct paxos_output *output)
 
 /* Send a whole state instead of changesets. */
 static void
-give_whole(struct world *world, struct site *site, uint32_t to)
+send_snapshot(struct world *world, struct site *site, uint32_t to)
 {
-	struct saved_zone *whole = arena_alloc(&world->arena, sizeof *whole);
-	struct packet *answer = packet_new(world, PACKET_WHOLE, site->id, to);
+	struct saved_zone *snapshot = arena_alloc(&world->arena, sizeof *snapshot);
+	struct packet *answer = packet_new(world, PACKET_SNAPSHOT, site->id, to);
 
-	*whole = (struct saved_zone){ .at = site->zone.at,
+	*snapshot = (struct saved_zone){ .at = site->zone.at,
 		.names = arena_copy(&world->arena, site->zone.fake.names,
-		    site->zone.fake.n * sizeof *whole->names),
+		    site->zone.fake.n * sizeof *snapshot->names),
 		.n = site->zone.fake.n,
 		.n_stars = site->zone.fake.n_stars };
-	answer->body.whole = whole;
+	answer->body.snapshot = snapshot;
 	network_send(world, answer);
 }
 
@@ -286,7 +286,7 @@ give_fetched(struct world *world, struct site *site,
 	if (slot <= at && !site->is_spoilt &&
 	    (slot < site->first_slot ||
 		(at - slot > FAR_BEHIND && chance(world, 2) == 0))) {
-		give_whole(world, site, packet->from);
+		send_snapshot(world, site, packet->from);
 		return;
 	}
 	struct packet *answer = packet_new(world, PACKET_VALUES, site->id,
@@ -517,8 +517,8 @@ site_receive(struct world *world, struct site *site, struct packet *packet)
 	case PACKET_VALUES:
 		take_fetched(world, site, packet);
 		return;
-	case PACKET_WHOLE:
-		site_take_whole(world, site, packet->body.whole);
+	case PACKET_SNAPSHOT:
+		site_install_snapshot(world, site, packet->body.snapshot);
 		return;
 	case PACKET_ANSWER:
 		return;

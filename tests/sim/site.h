@@ -117,8 +117,8 @@ void site_start(struct world *world, struct site *site);
 
 /* Replace its state by a whole state that was fetched, if that is possible
  * now. */
-void site_take_whole(struct world *world, struct site *site,
-    const struct saved_zone *whole);
+void site_install_snapshot(struct world *world, struct site *site,
+    const struct saved_zone *snapshot);
 
 /* Crash the process or machine now. */
 void site_crash(struct world *world, struct site *site);

@@ -256,22 +256,22 @@ site_start(struct world *world, struct site *site)
 }
 
 void
-site_take_whole(struct world *world, struct site *site,
-    const struct saved_zone *whole)
+site_install_snapshot(struct world *world, struct site *site,
+    const struct saved_zone *snapshot)
 {
 	struct paxos_durable durable;
 
 	/* all that it has promised must be durable before */
-	if (whole->at.slot <= site->zone.at.slot || site->n_steps > 0 ||
+	if (snapshot->at.slot <= site->zone.at.slot || site->n_steps > 0 ||
 	    site->n_held > 0 || site->disk.journal != NULL)
 		return;
-	disk_begin_at(&site->disk, whole->at.slot, &whole->at.hash);
+	disk_begin_at(&site->disk, snapshot->at.slot, &snapshot->at.hash);
 	disk_tell(&site->disk, &world->values, &durable);
 	durable.registrar = site->id;
-	zone_restore(&site->zone, whole);
+	zone_restore(&site->zone, snapshot);
 	zone_save(&site->store, &site->zone);
 	site->n_memories = paxos_memories(&site->px, site->memories);
-	site->first_slot = whole->at.slot + 1;
+	site->first_slot = snapshot->at.slot + 1;
 	site->is_spoilt = false;
 	count(world, COUNT_CAUGHT_UP);
 	begin(world, site, &durable);

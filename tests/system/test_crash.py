@@ -109,7 +109,7 @@ class Crash(unittest.TestCase):
         registrar.kill()
         bed.stop(client)
         registrar.start()
-        self.assertNotIn("event=image-ignored", registrar.log_text())
+        self.assertNotIn("event=zone-cache-ignored", registrar.log_text())
         found = rows_of(registrar.export("csv", export))
         self.assertGreaterEqual(len(found), served)
         self.assertEqual(registrar.status()["numbers"], len(found))

@@ -556,7 +556,7 @@ class Latecomer(unittest.TestCase):
         fourth.stop()
         third.launch()
         bed.until("the whole state",
-                  lambda: "event=state-came" in third.log_text())
+                  lambda: "event=snapshot-received" in third.log_text())
         bed.until("the start after it", lambda: "event=ready" in
                   third.log_text().partition("to restart with")[2])
         self.assertTrue(ub.records(third.address, "late19", "TXT"))

@@ -136,7 +136,7 @@ class Past(unittest.TestCase):
         """Nobody has the changes that it lacks: it gets the state."""
         self.group.heal()
         bed.until("the whole state",
-                  lambda: "event=state-came" in self.late.log_text())
+                  lambda: "event=snapshot-received" in self.late.log_text())
         self.late.ctl("wait")
         self.group.settle()
         self.assertTrue(ub.records(self.late.address, "1._pool", "TXT"))

@@ -358,7 +358,7 @@ class Late(Case):
         late.launch()
         bed.until("the start after it", lambda: "event=ready" in
                   late.log_text().partition("to restart with")[2])
-        there = re.search(r"event=state-comes .*names=(\d+)", late.log_text())
+        there = re.search(r"event=snapshot-requested .*names=(\d+)", late.log_text())
         self.assertGreater(int(there[1]), NUMBERS // 10)
         self.assertEqual(late.status()["numbers"], numbers)
         self.first.start()

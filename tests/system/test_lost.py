@@ -125,7 +125,7 @@ class WrongHistory(unittest.TestCase):
             open_pool(prefix)
         wrong.launch()
         bed.until("a start with the fetched state", lambda: re.search(
-            "event=state-came.*event=ready", wrong.log_text(), re.S), 60)
+            "event=snapshot-received.*event=ready", wrong.log_text(), re.S), 60)
         group.settle()
 
 

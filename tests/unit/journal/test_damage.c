@@ -111,7 +111,7 @@ put_back(struct fixture *f, const struct last_record *r, bool is_marked)
 
 /* Expect that every record is found, in two openings. */
 static void
-expect_whole(struct fixture *f)
+expect_snapshot(struct fixture *f)
 {
 	for (int i = 0; i < 2; i++) {
 		arena_reset(&f->arena);
@@ -133,7 +133,7 @@ journal_open__acknowledged_record_cut_everywhere__put_back(void **state)
 	for (uint64_t at = r.begin; at < r.end; at++) {
 		put_back(f, &r, true);
 		cut_from(f, &r, at);
-		expect_whole(f);
+		expect_snapshot(f);
 	}
 	free_note(&r);
 }
@@ -312,7 +312,7 @@ journal_open__flip_in_last_record__put_back(void **state)
 	for (uint64_t at = r.begin; at < r.end; at++) {
 		put_back(f, &r, true);
 		file_flip(f, r.name, at);
-		expect_whole(f);
+		expect_snapshot(f);
 	}
 	free_note(&r);
 }
@@ -540,7 +540,7 @@ journal_open__journal_older_than_mark__state_lost(void **state)
 	image_file_restore(&two);
 	expect_refused(f, ERR_STATE_LOST, ERR_STATE_LOST, "lost");
 	image_file_restore(&one);
-	expect_whole(f);
+	expect_snapshot(f);
 	image_file_free(&one);
 	image_file_free(&two);
 }

@@ -186,7 +186,7 @@ registrar_request__shared_address__stays(void **state)
 	begin_group(scene);
 	two.server.bytes[3] = 1; /* as r1 */
 	assert_int_equal(step(scene, "r2", two), 0);
-	two.state = REGISTRAR_COPYING;
+	two.state = REGISTRAR_SYNCING;
 	assert_int_equal(step(scene, "r2", two), 0);
 	two.state = REGISTRAR_MIRROR;
 	assert_int_equal(step(scene, "r2", two), 0);
@@ -251,7 +251,7 @@ registrar_rule__21st_voter__cannot_join(void **state)
 				     record(id, REGISTRAR_JOINING)),
 		    id <= 20 ? 0 : 5);
 	}
-	assert_int_equal(step(scene, name, record(21, REGISTRAR_COPYING)), 0);
+	assert_int_equal(step(scene, name, record(21, REGISTRAR_SYNCING)), 0);
 }
 
 /* R9: steps are taken one after the other, and the last voter stays. */

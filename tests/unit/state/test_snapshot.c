@@ -83,13 +83,13 @@ bring_one_frame(struct store *store, struct pull *rest)
 	struct line line = { .n = 0 };
 
 	assert_int_equal(snapshot_file_resume(&line.file, path, &reason), OK);
-	snapshot_file_rest(line.file, rest);
+	snapshot_file_remaining(line.file, rest);
 	source.wanted = *rest;
 	source.slot = store_last_slot(store);
 	enum status status = snapshot_send(&source, put_one, &line, &reason);
 	if (status != OK && status != ERR_CLOSED)
 		fail_msg("%s: %s", status_text(status), reason.text);
-	if (!snapshot_file_is_whole(line.file)) {
+	if (!snapshot_file_is_complete(line.file)) {
 		snapshot_file_suspend(line.file);
 		return false;
 	}
@@ -185,7 +185,7 @@ add_events(struct store *store, struct store_position *at)
 static bool
 append_part(void *arg, const struct history_entry *entry)
 {
-	whole_event_write(arg, entry, history_entry_encode(&arena, entry));
+	snapshot_event_write(arg, entry, history_entry_encode(&arena, entry));
 	return true;
 }
 
@@ -244,7 +244,7 @@ snapshot_file_resume__all_but_its_name__whole(void **state)
 	snprintf(unfinished, sizeof unfinished, "%s.new", path);
 	assert_int_equal(rename(path, unfinished), 0);
 	assert_int_equal(snapshot_file_resume(&file, path, &reason), OK);
-	assert_true(snapshot_file_is_whole(file));
+	assert_true(snapshot_file_is_complete(file));
 	assert_int_equal(snapshot_file_finish(file, 0, &reason), OK);
 	assert_int_equal(snapshot_file_look(&label, path, &reason), OK);
 	assert_int_equal(label.at.slot, 1);

@@ -5,7 +5,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "peer/whole.h"
+#include "peer/snapshot_stream.h"
 #include "record/node.h"
 
 #include <string.h>
@@ -54,7 +54,7 @@ on_node(void *arg, struct blob owner, const struct node *node)
 
 static enum status
 on_slot(void *arg, const struct changeset_header *header,
-    const struct whole_slot *slot)
+    const struct snapshot_slot *slot)
 {
 	struct seen *seen = arg;
 
@@ -82,14 +82,14 @@ on_events(void *arg, const struct history_entry *entry)
 
 /* After a lost connection the receiver can ask for the rest. */
 static void
-check_rest(const struct whole *whole)
+check_rest(const struct snapshot_stream *parser)
 {
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
 	struct pull rest;
 	struct pull read;
 
-	whole_rest(whole, &rest);
+	snapshot_stream_remaining(parser, &rest);
 	pull_write(&w, &rest);
 	FUZZ_CHECK(pull_read(&read, (struct blob){ body, writer_len(&w) }) ==
 	    OK);
@@ -117,28 +117,28 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	struct seen seen = { .slot = 0 };
-	const struct whole_sink sink = { &seen, on_begin, on_node, on_slot,
+	const struct snapshot_stream_sink sink = { &seen, on_begin, on_node, on_slot,
 		on_events };
 	struct reader r = reader_make(data, len);
 	struct reason reason = { "" };
 	struct arena kept;
 	struct arena passed;
-	struct whole whole;
+	struct snapshot_stream parser;
 	enum status status = OK;
 	enum peer_frame type;
 	struct blob body;
 
 	arena_init(&kept);
 	arena_init(&passed);
-	whole_init(&whole, &hash_ops, &sink, &kept, &passed);
+	snapshot_stream_init(&parser, &hash_ops, &sink, &kept, &passed);
 	while (status == OK && next_frame(&r, &type, &body)) {
-		status = whole_take(&whole, type, body, &reason);
+		status = snapshot_stream_feed(&parser, type, body, &reason);
 		if (status == OK)
-			check_rest(&whole);
+			check_rest(&parser);
 		else
 			FUZZ_CHECK(reason.text[0] != '\0');
 	}
-	FUZZ_CHECK(whole.phase != WHOLE_DONE || whole.at.slot == seen.slot);
+	FUZZ_CHECK(parser.phase != SNAPSHOT_DONE || parser.at.slot == seen.slot);
 	arena_fini(&kept);
 	arena_fini(&passed);
 	return 0;

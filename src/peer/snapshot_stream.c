@@ -1,7 +1,7 @@
 /*
  * Receives a whole state frame by frame, and verifies it.
  */
-#include "peer/whole.h"
+#include "peer/snapshot_stream.h"
 
 #include "base/check.h"
 #include "record/node.h"
@@ -9,16 +9,16 @@
 #include <string.h>
 
 void
-whole_init(struct whole *whole, const struct hash_ops *hash,
-    const struct whole_sink *sink, struct arena *kept, struct arena *passed)
+snapshot_stream_init(struct snapshot_stream *parser, const struct hash_ops *hash,
+    const struct snapshot_stream_sink *sink, struct arena *kept, struct arena *passed)
 {
-	*whole = (struct whole){
+	*parser = (struct snapshot_stream){
 		.hash = hash, .sink = sink, .kept = kept, .passed = passed
 	};
 }
 
 uint8_t *
-whole_head_write(uint8_t *end, uint64_t slot, const struct owner *last)
+snapshot_head_write(uint8_t *end, uint64_t slot, const struct owner *last)
 {
 	size_t len = last == NULL ? 0 : last->len;
 	uint8_t *out = end - (8 + 1 + len);
@@ -33,26 +33,26 @@ whole_head_write(uint8_t *end, uint64_t slot, const struct owner *last)
 }
 
 void
-whole_receipt_write(struct writer *w, const struct receipt *receipt,
+snapshot_receipt_write(struct writer *w, const struct receipt *receipt,
     uint64_t slot)
 {
 	write_u64(w, receipt->time_signed_s);
 	write_u64(w, slot);
 	write_u16(w, receipt->rcode);
 	write_u16(w, receipt->cause);
-	write_bytes(w, receipt->id.bytes, WHOLE_RECEIPT_ID);
+	write_bytes(w, receipt->id.bytes, SNAPSHOT_RECEIPT_ID);
 	ensure(!w->bad);
 }
 
 bool
-whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot)
+snapshot_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot)
 {
 	struct receipt receipt = { .time_signed_s = read_u64(r) };
 
 	*slot = read_u64(r);
 	receipt.rcode = read_u16(r);
 	receipt.cause = read_u16(r);
-	read_bytes(r, receipt.id.bytes, WHOLE_RECEIPT_ID);
+	read_bytes(r, receipt.id.bytes, SNAPSHOT_RECEIPT_ID);
 	if (r->bad)
 		return false;
 	*out = receipt;
@@ -60,7 +60,7 @@ whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot)
 }
 
 void
-whole_event_write(struct writer *w, const struct history_entry *entry,
+snapshot_event_write(struct writer *w, const struct history_entry *entry,
     struct blob encoded)
 {
 	write_u64(w, entry->slot);
@@ -80,52 +80,52 @@ refuse(struct reason *reason, enum status status, const char *why)
 /* --- names */
 
 static enum status
-take_first(struct whole *whole, struct blob body, struct reason *reason)
+take_first(struct snapshot_stream *parser, struct blob body, struct reason *reason)
 {
-	const struct whole_sink *sink = whole->sink;
+	const struct snapshot_stream_sink *sink = parser->sink;
 
-	if (pull_state_read(&whole->at, body) != OK)
+	if (pull_state_read(&parser->at, body) != OK)
 		return refuse(reason, ERR_MALFORMED, "its head is damaged");
-	whole->phase = WHOLE_NODES;
-	return sink == NULL ? OK : sink->begin(sink->arg, &whole->at);
+	parser->phase = SNAPSHOT_NODES;
+	return sink == NULL ? OK : sink->begin(sink->arg, &parser->at);
 }
 
-static struct whole_range *
-newest_range(const struct whole *whole)
+static struct snapshot_range *
+newest_range(const struct snapshot_stream *parser)
 {
-	return whole->n_ranges == 0 ? NULL :
-				      &whole->ranges[whole->n_ranges - 1];
+	return parser->n_ranges == 0 ? NULL :
+				      &parser->ranges[parser->n_ranges - 1];
 }
 
 static void
-add_range(struct whole *whole, const struct whole_range *range)
+add_range(struct snapshot_stream *parser, const struct snapshot_range *range)
 {
-	struct whole_range *newest = newest_range(whole);
+	struct snapshot_range *newest = newest_range(parser);
 
 	if (newest != NULL && newest->slot == range->slot) {
 		newest->last = range->last;
 		return;
 	}
-	if (whole->n_ranges == whole->cap_ranges) {
-		size_t cap = whole->cap_ranges == 0 ? 16 :
-						      2 * whole->cap_ranges;
-		struct whole_range *more = arena_alloc(whole->kept,
+	if (parser->n_ranges == parser->cap_ranges) {
+		size_t cap = parser->cap_ranges == 0 ? 16 :
+						      2 * parser->cap_ranges;
+		struct snapshot_range *more = arena_alloc(parser->kept,
 		    cap * sizeof *more);
-		if (whole->n_ranges > 0)
-			memcpy(more, whole->ranges,
-			    whole->n_ranges * sizeof *more);
-		whole->ranges = more;
-		whole->cap_ranges = cap;
+		if (parser->n_ranges > 0)
+			memcpy(more, parser->ranges,
+			    parser->n_ranges * sizeof *more);
+		parser->ranges = more;
+		parser->cap_ranges = cap;
 	}
-	whole->ranges[whole->n_ranges++] = *range;
+	parser->ranges[parser->n_ranges++] = *range;
 }
 
 /* Read the head of NODES. @param is_end out: no names follow after this
  * frame. */
 static enum status
-read_range(struct reader *r, struct whole_range *out, bool *is_end)
+read_range(struct reader *r, struct snapshot_range *out, bool *is_end)
 {
-	struct whole_range range = { .slot = read_u64(r) };
+	struct snapshot_range range = { .slot = read_u64(r) };
 	uint8_t len = read_u8(r);
 
 	*is_end = len == PULL_ALL_LEN;
@@ -144,10 +144,10 @@ read_range(struct reader *r, struct whole_range *out, bool *is_end)
  * @param before the last name of the frame before. @param last of the range, or
  * NULL. */
 static enum status
-take_names(struct whole *whole, struct reader *r, struct owner *before,
+take_names(struct snapshot_stream *parser, struct reader *r, struct owner *before,
     const struct owner *last, struct reason *reason)
 {
-	const struct whole_sink *sink = whole->sink;
+	const struct snapshot_stream_sink *sink = parser->sink;
 	struct blob owner;
 	struct node node;
 
@@ -158,14 +158,14 @@ take_names(struct whole *whole, struct reader *r, struct owner *before,
 		if (status != OK || node.rrsets.len == 0)
 			return refuse(reason, ERR_MALFORMED,
 			    "a name is damaged");
-		if ((whole->n_ranges + whole->n_nodes > 0 &&
+		if ((parser->n_ranges + parser->n_nodes > 0 &&
 			owner_compare(owner, owner_blob(before)) <= 0) ||
 		    (last != NULL &&
 			owner_compare(owner, owner_blob(last)) > 0))
 			return refuse(reason, ERR_MALFORMED,
 			    "names are not in order");
-		digest_node(&whole->digest, whole->hash, owner, &node);
-		whole->n_nodes++;
+		digest_node(&parser->digest, parser->hash, owner, &node);
+		parser->n_nodes++;
 		owner_set(before, owner);
 		if (sink != NULL)
 			status = sink->node(sink->arg, owner, &node);
@@ -175,41 +175,41 @@ take_names(struct whole *whole, struct reader *r, struct owner *before,
 }
 
 static enum status
-take_nodes(struct whole *whole, struct blob body, struct reason *reason)
+take_nodes(struct snapshot_stream *parser, struct blob body, struct reason *reason)
 {
 	struct reader r = reader_make(body.data, body.len);
-	const struct whole_range *newest = newest_range(whole);
+	const struct snapshot_range *newest = newest_range(parser);
 	struct owner before = { 0 };
-	struct whole_range range;
+	struct snapshot_range range;
 	bool is_end = false;
 
 	if (newest != NULL)
 		before = newest->last;
-	uint64_t slot = newest != NULL ? newest->slot : whole->at.slot;
+	uint64_t slot = newest != NULL ? newest->slot : parser->at.slot;
 	if (read_range(&r, &range, &is_end) != OK || range.slot < slot)
 		return refuse(reason, ERR_MALFORMED,
 		    "a range of names is damaged");
-	enum status status = take_names(whole, &r, &before,
+	enum status status = take_names(parser, &r, &before,
 	    is_end ? NULL : &range.last, reason);
 	if (status != OK)
 		return status;
 	/* the next frame begins after the end of this range */
-	if (!is_end && whole->n_nodes > 0 &&
+	if (!is_end && parser->n_nodes > 0 &&
 	    owner_compare(owner_blob(&range.last), owner_blob(&before)) < 0)
 		return refuse(reason, ERR_MALFORMED, "ranges overlap");
-	add_range(whole, &range);
-	whole->last_slot = range.slot;
+	add_range(parser, &range);
+	parser->last_slot = range.slot;
 	if (is_end)
-		whole->phase = WHOLE_SLOTS;
+		parser->phase = SNAPSHOT_SLOTS;
 	return OK;
 }
 
 /* --- events */
 
 static enum status
-take_events(struct whole *whole, struct blob body, struct reason *reason)
+take_events(struct snapshot_stream *parser, struct blob body, struct reason *reason)
 {
-	const struct whole_sink *sink = whole->sink;
+	const struct snapshot_stream_sink *sink = parser->sink;
 	struct reader r = reader_make(body.data, body.len);
 	unsigned next_at = CHANGESET_TRANSACTIONS_MAX; /* a frame begins a new slot */
 	enum status status = OK;
@@ -224,11 +224,11 @@ take_events(struct whole *whole, struct blob body, struct reason *reason)
 		    !history_entry_decode(&entry, encoded))
 			return refuse(reason, ERR_MALFORMED,
 			    "an event is damaged");
-		if (slot > whole->at.slot || slot < whole->events_slot ||
-		    (slot == whole->events_slot && at < next_at))
+		if (slot > parser->at.slot || slot < parser->events_slot ||
+		    (slot == parser->events_slot && at < next_at))
 			return refuse(reason, ERR_MALFORMED,
 			    "events are not in order");
-		entry.slot = whole->events_slot = slot;
+		entry.slot = parser->events_slot = slot;
 		entry.at = at;
 		next_at = at + 1u;
 		if (sink != NULL)
@@ -241,127 +241,127 @@ take_events(struct whole *whole, struct blob body, struct reason *reason)
 
 /* The slot as of which a name was sent. */
 static uint64_t
-slot_of_name(const struct whole *whole, struct blob owner)
+slot_of_name(const struct snapshot_stream *parser, struct blob owner)
 {
 	size_t low = 0;
-	size_t high = whole->n_ranges - 1; /* has all names that are left */
+	size_t high = parser->n_ranges - 1; /* has all names that are left */
 
 	while (low < high) {
 		size_t middle = low + (high - low) / 2;
-		const struct whole_range *range = &whole->ranges[middle];
+		const struct snapshot_range *range = &parser->ranges[middle];
 		if (owner_compare(owner, owner_blob(&range->last)) <= 0)
 			high = middle;
 		else
 			low = middle + 1;
 	}
-	return whole->ranges[low].slot;
+	return parser->ranges[low].slot;
 }
 
 /* The changes of a part that the names, as they were sent, do not have yet. */
 static struct transaction
-missing_changes(struct whole *whole, const struct transaction *transaction, uint64_t slot)
+missing_changes(struct snapshot_stream *parser, const struct transaction *transaction, uint64_t slot)
 {
 	struct transaction out = *transaction;
-	struct name_change *missing = arena_alloc(whole->passed,
+	struct name_change *missing = arena_alloc(parser->passed,
 	    transaction->n_changes * sizeof *missing);
 
 	out.changes = missing;
 	out.n_changes = 0;
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
-		if (slot_of_name(whole, change->owner) >= slot)
+		if (slot_of_name(parser, change->owner) >= slot)
 			continue;
-		digest_change(&whole->digest, whole->hash, change);
+		digest_change(&parser->digest, parser->hash, change);
 		missing[out.n_changes++] = *change;
 	}
 	return out;
 }
 
 static enum status
-take_changeset(struct whole *whole, struct blob value, struct reason *reason)
+take_changeset(struct snapshot_stream *parser, struct blob value, struct reason *reason)
 {
-	const struct whole_sink *sink = whole->sink;
+	const struct snapshot_stream_sink *sink = parser->sink;
 	struct changeset_header header;
 	const struct transaction *transactions;
 	size_t n_transactions = 0;
 
-	enum status status = changeset_decode(whole->passed, &header, &transactions,
+	enum status status = changeset_decode(parser->passed, &header, &transactions,
 	    &n_transactions, value);
 	if (status != OK)
 		return refuse(reason, status, "a changeset is damaged");
-	if (header.slot != whole->at.slot + 1 ||
-	    memcmp(&header.previous, &whole->at.hash, sizeof header.previous) !=
+	if (header.slot != parser->at.slot + 1 ||
+	    memcmp(&header.previous, &parser->at.hash, sizeof header.previous) !=
 		0)
 		return refuse(reason, ERR_MALFORMED,
 		    "a changeset does not follow the one before");
-	struct transaction *missing = arena_alloc(whole->passed,
+	struct transaction *missing = arena_alloc(parser->passed,
 	    n_transactions * sizeof *missing);
 	for (size_t i = 0; i < n_transactions; i++)
-		missing[i] = missing_changes(whole, &transactions[i], header.slot);
-	whole->hash->blake2b(&whole->at.hash, value.data, value.len);
-	whole->at.slot = whole->events_slot = header.slot;
-	const struct whole_slot slot = { whole->at.hash, whole->digest, missing,
+		missing[i] = missing_changes(parser, &transactions[i], header.slot);
+	parser->hash->blake2b(&parser->at.hash, value.data, value.len);
+	parser->at.slot = parser->events_slot = header.slot;
+	const struct snapshot_slot slot = { parser->at.hash, parser->digest, missing,
 		n_transactions };
 	return sink == NULL ? OK : sink->slot(sink->arg, &header, &slot);
 }
 
 static enum status
-take_last(struct whole *whole, struct blob body, struct reason *reason)
+take_last(struct snapshot_stream *parser, struct blob body, struct reason *reason)
 {
-	const struct hash digest = digest_hash(&whole->digest);
+	const struct hash digest = digest_hash(&parser->digest);
 	struct pull_state last;
 
 	if (pull_state_read(&last, body) != OK ||
-	    last.slot < whole->last_slot || last.slot != whole->at.slot ||
-	    memcmp(&last.hash, &whole->at.hash, sizeof last.hash) != 0)
+	    last.slot < parser->last_slot || last.slot != parser->at.slot ||
+	    memcmp(&last.hash, &parser->at.hash, sizeof last.hash) != 0)
 		return refuse(reason, ERR_MALFORMED,
 		    "changesets are missing at its end");
 	if (memcmp(&last.digest, &digest, sizeof digest) != 0)
 		return refuse(reason, ERR_DIVERGED,
 		    "its records do not have the digest of its slot");
-	whole->at = last;
-	whole->phase = WHOLE_DONE;
+	parser->at = last;
+	parser->phase = SNAPSHOT_DONE;
 	return OK;
 }
 
 enum status
-whole_take(struct whole *whole, enum peer_frame type, struct blob body,
+snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type, struct blob body,
     struct reason *reason)
 {
-	arena_reset(whole->passed);
-	if (whole->phase == WHOLE_HEAD && type == PEER_STATE)
-		return take_first(whole, body, reason);
-	if (whole->phase == WHOLE_NODES && type == PEER_NODES)
-		return take_nodes(whole, body, reason);
-	if (whole->phase == WHOLE_SLOTS && type == PEER_CHANGESET)
-		return take_changeset(whole, body, reason);
-	if (whole->phase == WHOLE_SLOTS && type == PEER_EVENTS)
-		return take_events(whole, body, reason);
-	if (whole->phase == WHOLE_SLOTS && type == PEER_RECEIPTS) {
-		whole->n_receipts += body.len / WHOLE_RECEIPT_LEN;
-		return body.len % WHOLE_RECEIPT_LEN == 0 ?
+	arena_reset(parser->passed);
+	if (parser->phase == SNAPSHOT_HEAD && type == PEER_STATE)
+		return take_first(parser, body, reason);
+	if (parser->phase == SNAPSHOT_NODES && type == PEER_NODES)
+		return take_nodes(parser, body, reason);
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_CHANGESET)
+		return take_changeset(parser, body, reason);
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_EVENTS)
+		return take_events(parser, body, reason);
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_RECEIPTS) {
+		parser->n_receipts += body.len / SNAPSHOT_RECEIPT_LEN;
+		return body.len % SNAPSHOT_RECEIPT_LEN == 0 ?
 		    OK :
 		    refuse(reason, ERR_MALFORMED, "a receipt is incomplete");
 	}
-	if (whole->phase == WHOLE_SLOTS && type == PEER_STATE)
-		return take_last(whole, body, reason);
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_STATE)
+		return take_last(parser, body, reason);
 	return refuse(reason, ERR_MALFORMED, "its frames are not in order");
 }
 
 void
-whole_rest(const struct whole *whole, struct pull *out)
+snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull *out)
 {
-	const struct whole_range *newest = newest_range(whole);
+	const struct snapshot_range *newest = newest_range(parser);
 
 	*out = (struct pull){ .kind = PULL_STATE };
-	if (whole->phase == WHOLE_HEAD)
+	if (parser->phase == SNAPSHOT_HEAD)
 		return;
-	out->value = whole->at.slot;
-	out->last_slot = whole->last_slot > whole->at.slot ? whole->last_slot :
-							     whole->at.slot;
-	if (whole->phase != WHOLE_NODES) {
+	out->value = parser->at.slot;
+	out->last_slot = parser->last_slot > parser->at.slot ? parser->last_slot :
+							     parser->at.slot;
+	if (parser->phase != SNAPSHOT_NODES) {
 		out->names = PULL_ALL_NAMES;
-		out->events_slot = whole->events_slot;
+		out->events_slot = parser->events_slot;
 	} else if (newest != NULL) {
 		out->names = PULL_NAMES_TO;
 		out->last = newest->last;

@@ -19,8 +19,8 @@
  * other by their hashes, and that the result has the digest of slot t. It
  * remembers only one row for each slot at which ranges were read.
  */
-#ifndef PEER_WHOLE_H
-#define PEER_WHOLE_H
+#ifndef PEER_SNAPSHOT_STREAM_H
+#define PEER_SNAPSHOT_STREAM_H
 
 #include "base/arena.h"
 #include "base/hash.h"
@@ -35,7 +35,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct whole_slot {
+struct snapshot_slot {
 	struct hash hash;     /* of its value */
 	struct digest digest; /* of the state received so far, with it */
 	const struct transaction *transactions;
@@ -44,7 +44,7 @@ struct whole_slot {
 
 /* Functions that get the state. If one does not return OK, the transfer ends.
  * Blobs are valid until the call returns. */
-struct whole_sink {
+struct snapshot_stream_sink {
 	void *arg;
 	/* First: the slot of the first range. */
 	enum status (*begin)(void *arg, const struct pull_state *first);
@@ -53,31 +53,31 @@ struct whole_sink {
 	    const struct node *node);
 	/* Each later slot, without changes that the names have already. */
 	enum status (*slot)(void *arg, const struct changeset_header *header,
-	    const struct whole_slot *slot);
+	    const struct snapshot_slot *slot);
 	/* Before those slots: each entry with events, oldest first. */
 	enum status (*events)(void *arg, const struct history_entry *entry);
 };
 
 /* The names after the last one of the row before, up to this one. */
-struct whole_range {
+struct snapshot_range {
 	struct owner last;
 	uint64_t slot;
 };
 
-enum whole_phase {
-	WHOLE_HEAD, /* expects the first STATE */
-	WHOLE_NODES,
-	WHOLE_SLOTS, /* has all names */
-	WHOLE_DONE,
+enum snapshot_phase {
+	SNAPSHOT_HEAD, /* expects the first STATE */
+	SNAPSHOT_NODES,
+	SNAPSHOT_SLOTS, /* has all names */
+	SNAPSHOT_DONE,
 };
 
-struct whole {
+struct snapshot_stream {
 	const struct hash_ops *hash;
-	const struct whole_sink *sink;
-	enum whole_phase phase;
+	const struct snapshot_stream_sink *sink;
+	enum snapshot_phase phase;
 	struct arena *kept;   /* ranges */
 	struct arena *passed; /* reset at each frame */
-	struct whole_range *ranges;
+	struct snapshot_range *ranges;
 	size_t n_ranges;
 	size_t cap_ranges;
 	uint64_t last_slot;   /* newest slot of a range */
@@ -93,19 +93,19 @@ struct whole {
  * @param sink NULL: only verify. @param kept, passed two empty arenas of the
  * caller, which must live as long as *whole.
  */
-void whole_init(struct whole *whole, const struct hash_ops *hash,
-    const struct whole_sink *sink, struct arena *kept, struct arena *passed);
+void snapshot_stream_init(struct snapshot_stream *parser, const struct hash_ops *hash,
+    const struct snapshot_stream_sink *sink, struct arena *kept, struct arena *passed);
 
 /*
- * Take the next frame, until whole->phase is WHOLE_DONE.
+ * Take the next frame, until whole->phase is SNAPSHOT_DONE.
  * @return OK; ERR_MALFORMED or ERR_NEWER; ERR_DIVERGED if the complete state
  * has the wrong digest; all with reason; and errors of the sink.
  */
-MUST_CHECK enum status whole_take(struct whole *whole, enum peer_frame type,
+MUST_CHECK enum status snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type,
     struct blob body, struct reason *reason);
 
 /* Make the request for the frames that are missing. Receipts are sent again. */
-void whole_rest(const struct whole *whole, struct pull *out);
+void snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull *out);
 
 /* --- RECEIPTS: any number of rows
  *
@@ -114,37 +114,37 @@ void whole_rest(const struct whole *whole, struct pull *out);
  *	16 2  RCODE,  18 2  cause
  *	20 12 start of the request's id
  */
-enum { WHOLE_RECEIPT_LEN = 32, WHOLE_RECEIPT_ID = 12 };
+enum { SNAPSHOT_RECEIPT_LEN = 32, SNAPSHOT_RECEIPT_ID = 12 };
 
 /* Append a row. */
-void whole_receipt_write(struct writer *w, const struct receipt *receipt,
+void snapshot_receipt_write(struct writer *w, const struct receipt *receipt,
     uint64_t slot);
 
 /* Read the next row. @return false at the end. */
-bool whole_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot);
+bool snapshot_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot);
 
 /* --- EVENTS */
 
-enum { WHOLE_EVENT_HEAD_LEN = 8 + 2 + 4 }; /* slot, place, length */
+enum { SNAPSHOT_EVENT_HEAD_LEN = 8 + 2 + 4 }; /* slot, place, length */
 
 /* Append a entry. @param encoded as history_entry_encode writes it. */
-void whole_event_write(struct writer *w, const struct history_entry *entry,
+void snapshot_event_write(struct writer *w, const struct history_entry *entry,
     struct blob encoded);
 
 /* --- the sender: NODES */
 
 enum {
 	/* slot, length of a name, the name */
-	WHOLE_HEAD_MAX = 8 + 1 + OWNER_MAX,
+	SNAPSHOT_HEAD_MAX = 8 + 1 + OWNER_MAX,
 };
 
 /*
  * Write the head of a NODES frame in front of its names.
- * @param end where the names begin, with room for WHOLE_HEAD_MAX bytes before.
+ * @param end where the names begin, with room for SNAPSHOT_HEAD_MAX bytes before.
  * @param last name of the range; NULL: the frame has all names that are left.
  * @return where the head begins.
  */
-uint8_t *whole_head_write(uint8_t *end, uint64_t slot,
+uint8_t *snapshot_head_write(uint8_t *end, uint64_t slot,
     const struct owner *last);
 
 #endif

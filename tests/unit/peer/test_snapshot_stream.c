@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "peer/whole.h"
+#include "peer/snapshot_stream.h"
 #include "record/node.h"
 #include "sec/sec.h"
 
@@ -28,7 +28,7 @@ struct fixture {
 	size_t n;
 	struct digest digest; /* after slot 3 */
 	struct hash hashes[5];
-	struct whole whole;
+	struct snapshot_stream parser;
 	struct reason reason;
 	/* what the sink saw */
 	unsigned n_names;
@@ -87,8 +87,8 @@ add_names(struct fixture *f, uint64_t slot, unsigned from, unsigned to,
     const char *const *texts)
 {
 	uint8_t *room = arena_alloc(&f->arena, 4096);
-	struct writer w = writer_make(room + WHOLE_HEAD_MAX,
-	    4096 - WHOLE_HEAD_MAX);
+	struct writer w = writer_make(room + SNAPSHOT_HEAD_MAX,
+	    4096 - SNAPSHOT_HEAD_MAX);
 	struct owner last;
 
 	for (unsigned i = from; i < to; i++) {
@@ -99,11 +99,11 @@ add_names(struct fixture *f, uint64_t slot, unsigned from, unsigned to,
 			node_write(&w, name(f, i), &node);
 	}
 	owner_set(&last, name(f, to - 1));
-	uint8_t *body = whole_head_write(room + WHOLE_HEAD_MAX, slot,
+	uint8_t *body = snapshot_head_write(room + SNAPSHOT_HEAD_MAX, slot,
 	    to == NAMES ? NULL : &last);
 	add(f, PEER_NODES,
 	    (struct blob){ body,
-		writer_len(&w) + (size_t)(room + WHOLE_HEAD_MAX - body) });
+		writer_len(&w) + (size_t)(room + SNAPSHOT_HEAD_MAX - body) });
 }
 
 /* Two names change from one text to another. */
@@ -200,7 +200,7 @@ on_node(void *arg, struct blob owner, const struct node *node)
 
 static enum status
 on_slot(void *arg, const struct changeset_header *header,
-    const struct whole_slot *slot)
+    const struct snapshot_slot *slot)
 {
 	struct fixture *f = arg;
 
@@ -216,29 +216,29 @@ on_slot(void *arg, const struct changeset_header *header,
 
 /* Feed all frames. @return what the first refusal says. */
 static enum status
-take_all(struct fixture *f, const struct whole_sink *sink)
+take_all(struct fixture *f, const struct snapshot_stream_sink *sink)
 {
 	enum status status = OK;
 
 	arena_reset(&f->kept);
-	whole_init(&f->whole, &hash_ops_sodium, sink, &f->kept, &f->passed);
+	snapshot_stream_init(&f->parser, &hash_ops_sodium, sink, &f->kept, &f->passed);
 	for (size_t i = 0; i < f->n && status == OK; i++)
-		status = whole_take(&f->whole, f->frames[i].type,
+		status = snapshot_stream_feed(&f->parser, f->frames[i].type,
 		    f->frames[i].body, &f->reason);
 	return status;
 }
 
 /* One state, though it was read while it changed. */
 static void
-whole_take__ranges_of_three_slots__last_one(void **state)
+snapshot_stream_feed__ranges_of_three_slots__last_one(void **state)
 {
 	struct fixture *f = *state;
-	const struct whole_sink sink = { f, on_begin, on_node, on_slot, NULL };
+	const struct snapshot_stream_sink sink = { f, on_begin, on_node, on_slot, NULL };
 
 	assert_int_equal(take_all(f, &sink), OK);
-	assert_int_equal(f->whole.phase, WHOLE_DONE);
-	assert_int_equal(f->whole.at.slot, 3);
-	assert_true(digest_equal(&f->whole.digest, &f->digest));
+	assert_int_equal(f->parser.phase, SNAPSHOT_DONE);
+	assert_int_equal(f->parser.at.slot, 3);
+	assert_true(digest_equal(&f->parser.digest, &f->digest));
 	assert_int_equal(f->n_names, 4);
 	assert_int_equal(f->n_slots, 2);
 	/* of slot 2 only name 0, of slot 3 only name 1: the rest shows them */
@@ -249,7 +249,7 @@ whole_take__ranges_of_three_slots__last_one(void **state)
 
 /* Frames left out, doubled or exchanged are never a whole state. */
 static void
-whole_take__frame_missing_or_moved__refused(void **state)
+snapshot_stream_feed__frame_missing_or_moved__refused(void **state)
 {
 	struct fixture *f = *state;
 	struct frame all[FRAMES_MAX];
@@ -259,7 +259,7 @@ whole_take__frame_missing_or_moved__refused(void **state)
 	for (size_t i = 0; i < n; i++) {
 		memmove(f->frames + i, all + i + 1, (n - i - 1) * sizeof *all);
 		f->n = n - 1;
-		if (take_all(f, NULL) == OK && f->whole.phase == WHOLE_DONE)
+		if (take_all(f, NULL) == OK && f->parser.phase == SNAPSHOT_DONE)
 			fail_msg("frame %zu is not missed", i);
 		memcpy(f->frames, all, sizeof all);
 		memcpy(f->frames + i + 1, all + i, (n - i) * sizeof *all);
@@ -273,7 +273,7 @@ whole_take__frame_missing_or_moved__refused(void **state)
 /* Every flipped bit is seen, by the digest at the latest; but for the slot of a
  * range in which nothing changed. */
 static void
-whole_take__each_bit_of_names_flipped__refused(void **state)
+snapshot_stream_feed__each_bit_of_names_flipped__refused(void **state)
 {
 	struct fixture *f = *state;
 
@@ -291,7 +291,7 @@ whole_take__each_bit_of_names_flipped__refused(void **state)
 
 /* Rule: a state with another digest than its last STATE is refused. */
 static void
-whole_take__other_digest__diverged(void **state)
+snapshot_stream_feed__other_digest__diverged(void **state)
 {
 	struct fixture *f = *state;
 
@@ -314,7 +314,7 @@ add_events(struct fixture *f, const unsigned (*places)[2], size_t n)
 		const struct history_entry entry = { .slot = places[i][0],
 			.at = (uint16_t)places[i][1],
 			.events = events_encode(&f->arena, &event, 1) };
-		whole_event_write(&w, &entry,
+		snapshot_event_write(&w, &entry,
 		    history_entry_encode(&f->arena, &entry));
 	}
 	add(f, PEER_EVENTS, (struct blob){ w.start, writer_len(&w) });
@@ -323,7 +323,7 @@ add_events(struct fixture *f, const unsigned (*places)[2], size_t n)
 /* Rule: events come once, in order, in whole slots, and only those of slots
  * whose changesets do not follow. A broken transfer resumes behind them. */
 static void
-whole_take__events_out_of_order__refused(void **state)
+snapshot_stream_feed__events_out_of_order__refused(void **state)
 {
 	static const unsigned wrong[][2][2] = { { { 1, 1 }, { 1, 1 } },
 		{ { 1, 1 }, { 1, 0 } }, { { 0, 0 }, { 1, 0 } },
@@ -340,7 +340,7 @@ whole_take__events_out_of_order__refused(void **state)
 	f->n = 4;
 	add_events(f, right, 2);
 	assert_int_equal(take_all(f, NULL), OK);
-	whole_rest(&f->whole, &rest);
+	snapshot_stream_remaining(&f->parser, &rest);
 	assert_int_equal(rest.events_slot, 1);
 	add_events(f, (const unsigned[][2]){ { 1, 6 } }, 1);
 	assert_int_equal(take_all(f, NULL), ERR_MALFORMED);
@@ -352,7 +352,7 @@ whole_take__events_out_of_order__refused(void **state)
 
 /* Rule: a state that broke off after any frame says what is missing. */
 static void
-whole_rest__after_each_frame__what_is_missing(void **state)
+snapshot_stream_remaining__after_each_frame__what_is_missing(void **state)
 {
 	static const struct {
 		uint64_t value;
@@ -373,7 +373,7 @@ whole_rest__after_each_frame__what_is_missing(void **state)
 
 	for (f->n = 0; f->n < sizeof rest / sizeof rest[0]; f->n++) {
 		assert_int_equal(take_all(f, NULL), OK);
-		whole_rest(&f->whole, &out);
+		snapshot_stream_remaining(&f->parser, &out);
 		assert_int_equal(out.value, rest[f->n].value);
 		assert_int_equal(out.last_slot, rest[f->n].last_slot);
 		assert_int_equal(out.names, rest[f->n].names);
@@ -386,7 +386,7 @@ whole_rest__after_each_frame__what_is_missing(void **state)
 /* Rule: who goes on later gets what has happened since, also behind the newest
  * slot that names show. */
 static void
-whole_take__went_on_later__last_slot(void **state)
+snapshot_stream_feed__went_on_later__last_slot(void **state)
 {
 	static const char *const after[NAMES] = { "x", NULL, "x", "x", "x",
 		NULL };
@@ -403,8 +403,8 @@ whole_take__went_on_later__last_slot(void **state)
 	add_slot(f, 4, (const unsigned[2]){ 2, 4 }, "o", "x");
 	add_state(f, 4, &digest);
 	assert_int_equal(take_all(f, NULL), OK);
-	assert_int_equal(f->whole.phase, WHOLE_DONE);
-	assert_int_equal(f->whole.at.slot, 4);
+	assert_int_equal(f->parser.phase, SNAPSHOT_DONE);
+	assert_int_equal(f->parser.at.slot, 4);
 }
 
 int
@@ -412,24 +412,24 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
-		    whole_take__ranges_of_three_slots__last_one, set_up,
+		    snapshot_stream_feed__ranges_of_three_slots__last_one, set_up,
 		    tear_down),
 		cmocka_unit_test_setup_teardown(
-		    whole_take__frame_missing_or_moved__refused, set_up,
+		    snapshot_stream_feed__frame_missing_or_moved__refused, set_up,
 		    tear_down),
 		cmocka_unit_test_setup_teardown(
-		    whole_take__each_bit_of_names_flipped__refused, set_up,
+		    snapshot_stream_feed__each_bit_of_names_flipped__refused, set_up,
 		    tear_down),
 		cmocka_unit_test_setup_teardown(
-		    whole_take__other_digest__diverged, set_up, tear_down),
+		    snapshot_stream_feed__other_digest__diverged, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    whole_take__events_out_of_order__refused, set_up,
+		    snapshot_stream_feed__events_out_of_order__refused, set_up,
 		    tear_down),
 		cmocka_unit_test_setup_teardown(
-		    whole_rest__after_each_frame__what_is_missing, set_up,
+		    snapshot_stream_remaining__after_each_frame__what_is_missing, set_up,
 		    tear_down),
 		cmocka_unit_test_setup_teardown(
-		    whole_take__went_on_later__last_slot, set_up, tear_down),
+		    snapshot_stream_feed__went_on_later__last_slot, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests_name("peer/whole", tests, NULL, NULL);
