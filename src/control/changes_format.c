@@ -169,8 +169,8 @@ changes_format(struct arena *arena, struct blob *out,
 	write_u64(&w, header->time_ms);
 	write_u32(&w, header->serial);
 	write_u8(&w, (uint8_t)transaction->channel);
-	write_u16(&w, transaction->receipt.rcode);
-	write_u16(&w, transaction->receipt.cause);
+	write_u16(&w, transaction->cached_reply.rcode);
+	write_u16(&w, transaction->cached_reply.cause);
 	actor_write(&w, &transaction->actor);
 	write_u32(&w, n);
 	for (size_t i = 0; i < transaction->n_changes; i++) {

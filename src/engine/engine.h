@@ -139,15 +139,15 @@ void engine_close(struct engine *engine);
  * ERR_BUSY, ERR_FULL, ERR_IO: no file can be opened now, the disk is full or
  * fails, or damaged receipts have to expire: call it again later. With reason.
  */
-MUST_CHECK enum status engine_load_receipts(struct engine *engine,
+MUST_CHECK enum status engine_load_reply_cache(struct engine *engine,
     struct reason *reason);
 
-/* Whether engine_load_receipts has succeeded. Any thread. */
+/* Whether engine_load_reply_cache has succeeded. Any thread. */
 bool engine_is_started(const struct engine *engine);
 
-/* Whether the time has gone back, so that engine_load_receipts must be called
+/* Whether the time has gone back, so that engine_load_reply_cache must be called
  * again. */
-bool engine_lacks_receipts(const struct engine *engine);
+bool engine_lacks_reply_cache(const struct engine *engine);
 
 /* The guard of the wall clock. Any thread may call it. */
 struct clock_guard *engine_clock_guard(struct engine *engine);
@@ -274,8 +274,8 @@ void engine_meters(const struct engine *engine, struct engine_meters *out);
 void engine_group(const struct engine *engine, struct engine_group *out);
 
 /* Copy receipts for a registrar that fetches the whole state: see
- * receipts_write. */
-void engine_receipts(const struct engine *engine, unsigned *at,
+ * reply_cache_write. */
+void engine_reply_cache(const struct engine *engine, unsigned *at,
     struct arena *arena, struct blob *out);
 
 /* The keys and signing clock of a version that the caller may read; they live

@@ -64,8 +64,8 @@ struct engine_status {
 	uint64_t ahead_ms;   /* the last slot is dated so far in the future */
 	uint64_t n_timeouts; /* of requests that were forwarded to the leader */
 	uint64_t timeout_ms; /* the last of these; monotonic; 0: none */
-	uint64_t receipts;
-	uint64_t receipts_most;
+	uint64_t reply_cache;
+	uint64_t reply_cache_max;
 	uint64_t copied_ms; /* when the engine thread said this; monotonic */
 };
 

@@ -35,7 +35,7 @@ struct trim {
 	bool is_known;
 	uint64_t copied_slot; /* 0: there is none */
 	uint64_t copy_len;    /* bytes on the disk */
-	uint64_t receipts_ms; /* of its slot; 0: it has no receipts */
+	uint64_t reply_cache_ms; /* of its slot; 0: it has no receipts */
 	/* what this process has done: */
 	uint64_t purged_slot; /* only the journal has data deleted up to here */
 	bool is_waiting;      /* for the engine's next tick: call again soon */
@@ -55,7 +55,7 @@ MUST_CHECK enum status trim_step(struct trim *trim, struct reason *reason);
 /* Write a new snapshot. @param receipts, arg as in struct snapshot_source.
  * @return as snapshot_save. */
 MUST_CHECK enum status trim_write_snapshot(struct trim *trim,
-    snapshot_receipts_fn *receipts, void *arg, struct reason *reason);
+    snapshot_reply_cache_fn *reply_cache, void *arg, struct reason *reason);
 
 /* Ask the engine to end a segment at its next tick, if it is the current one.
  * @return ERR_NOT_FOUND: it was asked; ERR_FULL with reason. */

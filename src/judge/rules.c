@@ -33,21 +33,21 @@
 
 /* A byte-identical copy of a request gets the result of the first one. */
 static enum status
-check_receipt(struct validation *validation)
+check_cached_reply(struct validation *validation)
 {
-	const struct receipts_view *receipts = &validation->env->receipts;
+	const struct reply_cache_view *reply_cache = &validation->env->reply_cache;
 	struct outcome *out = validation->out;
-	struct receipt receipt;
+	struct cached_reply cached_reply;
 
-	if (validation->request->time_signed_s == 0 || receipts->find == NULL ||
-	    !receipts->find(receipts->arg, &out->transaction.receipt, &receipt,
+	if (validation->request->time_signed_s == 0 || reply_cache->find == NULL ||
+	    !reply_cache->find(reply_cache->arg, &out->transaction.cached_reply, &cached_reply,
 		&out->slot))
 		return OK;
 	out->validated = VALIDATED_REPEAT;
-	if (receipt.rcode == 0)
+	if (cached_reply.rcode == 0)
 		return ERR_REFUSED; /* the first copy was done: end here */
-	return validation_refuse(validation, 0, (enum cause)receipt.cause, "%s",
-	    cause_text((enum cause)receipt.cause));
+	return validation_refuse(validation, 0, (enum cause)cached_reply.cause, "%s",
+	    cause_text((enum cause)cached_reply.cause));
 }
 
 /* RFC 8945 5.2.3: the time signed must be within the fudge of our time. The
@@ -292,7 +292,7 @@ validate(struct validation *validation)
 {
 	static enum status (*const steps[])(struct validation * validation) = {
 		key_rule_actor,
-		check_receipt,
+		check_cached_reply,
 		check_time,
 		check_role,
 		lock_rule_actor,
@@ -353,7 +353,7 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	*out = (struct outcome){ .cause = CAUSE_NONE,
 		.transaction = { .channel = request->channel,
 		    .actor = request->actor,
-		    .receipt = { .id = request->id,
+		    .cached_reply = { .id = request->id,
 			.time_signed_s = request->time_signed_s } } };
 	write_set_init(&validation.write_set, arena, env->view,
 	    request->n_changes + request->n_prereqs);
@@ -369,8 +369,8 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	ensure(!out->is_dry || out->transaction.n_changes == 0);
 	out->work = request->n_prereqs + request->n_changes +
 	    validation.write_set.n_names + validation.work;
-	out->transaction.receipt.rcode = out->rcode;
-	out->transaction.receipt.cause = (uint16_t)out->cause;
+	out->transaction.cached_reply.rcode = out->rcode;
+	out->transaction.cached_reply.cause = (uint16_t)out->cause;
 	return status;
 }
 

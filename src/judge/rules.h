@@ -10,7 +10,7 @@
  * first that refuses is the last. A request is done as a whole or not at all.
  *
  *	key_rule_actor         the key is in force, as the channel saw it
- *	check_receipt          a repeated request gets its first result
+ *	check_cached_reply          a repeated request gets its first result
  *	check_time             RFC 8945 5.2.3, against the slot's time
  *	check_role             the role may change something
  *	lock_rule_actor        the authority has not frozen the carrier
@@ -64,7 +64,7 @@
 enum { OUTCOME_WARNINGS_MAX = 16 }; /* more are counted, but not kept */
 
 /* Results of earlier requests. */
-struct receipts_view {
+struct reply_cache_view {
 	void *arg;
 	/*
 	 * Find the receipt with the id and time signed of `wanted`. NULL if no
@@ -72,8 +72,8 @@ struct receipts_view {
 	 * @param slot out: the slot that decided the request.
 	 * @return false if there is none, or no longer.
 	 */
-	bool (*find)(void *arg, const struct receipt *wanted,
-	    struct receipt *out, uint64_t *slot);
+	bool (*find)(void *arg, const struct cached_reply *wanted,
+	    struct cached_reply *out, uint64_t *slot);
 };
 
 /* The changesets of earlier slots, for undo.c. */
@@ -121,7 +121,7 @@ struct rules_env {
 	const struct dname *apex;
 	uint64_t now_ms; /* the slot's time */
 	uint64_t slot;   /* number of the slot that is being filled */
-	struct receipts_view receipts;
+	struct reply_cache_view reply_cache;
 	struct shares_view shares;
 	/* Up to the slot before this one. An undo must be the first request of
 	 * its slot. */
@@ -132,7 +132,7 @@ struct rules_env {
 
 enum {
 	FUDGE_MAX_S = TSIG_FUDGE_S, /* a client cannot ask for more */
-	RECEIPT_KEPT_S = 360,       /* after the time signed, in slot time */
+	REPLY_CACHE_RETENTION_S = 360,       /* after the time signed, in slot time */
 };
 
 /* How the engine goes on with a judged request. */

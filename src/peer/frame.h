@@ -44,7 +44,7 @@ enum peer_frame {
 	PEER_NODES = 50,     /* names of a whole state */
 	PEER_WELCOME = 51,   /* to a registrar that has joined */
 	PEER_END = 52,       /* end of the answer, or an error */
-	PEER_RECEIPTS = 53,  /* results of recent signed requests */
+	PEER_REPLY_CACHE = 53,  /* results of recent signed requests */
 	PEER_EVENTS = 54,    /* of a whole state */
 	PEER_FILE = 55,      /* only in a backup: state/snapshot_file.h */
 };

@@ -33,29 +33,29 @@ snapshot_head_write(uint8_t *end, uint64_t slot, const struct owner *last)
 }
 
 void
-snapshot_receipt_write(struct writer *w, const struct receipt *receipt,
+snapshot_cached_reply_write(struct writer *w, const struct cached_reply *cached_reply,
     uint64_t slot)
 {
-	write_u64(w, receipt->time_signed_s);
+	write_u64(w, cached_reply->time_signed_s);
 	write_u64(w, slot);
-	write_u16(w, receipt->rcode);
-	write_u16(w, receipt->cause);
-	write_bytes(w, receipt->id.bytes, SNAPSHOT_RECEIPT_ID);
+	write_u16(w, cached_reply->rcode);
+	write_u16(w, cached_reply->cause);
+	write_bytes(w, cached_reply->id.bytes, SNAPSHOT_CACHED_REPLY_ID);
 	ensure(!w->bad);
 }
 
 bool
-snapshot_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot)
+snapshot_cached_reply_read(struct reader *r, struct cached_reply *out, uint64_t *slot)
 {
-	struct receipt receipt = { .time_signed_s = read_u64(r) };
+	struct cached_reply cached_reply = { .time_signed_s = read_u64(r) };
 
 	*slot = read_u64(r);
-	receipt.rcode = read_u16(r);
-	receipt.cause = read_u16(r);
-	read_bytes(r, receipt.id.bytes, SNAPSHOT_RECEIPT_ID);
+	cached_reply.rcode = read_u16(r);
+	cached_reply.cause = read_u16(r);
+	read_bytes(r, cached_reply.id.bytes, SNAPSHOT_CACHED_REPLY_ID);
 	if (r->bad)
 		return false;
-	*out = receipt;
+	*out = cached_reply;
 	return true;
 }
 
@@ -337,9 +337,9 @@ snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type, struc
 		return take_changeset(parser, body, reason);
 	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_EVENTS)
 		return take_events(parser, body, reason);
-	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_RECEIPTS) {
-		parser->n_receipts += body.len / SNAPSHOT_RECEIPT_LEN;
-		return body.len % SNAPSHOT_RECEIPT_LEN == 0 ?
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_REPLY_CACHE) {
+		parser->n_cached_replies += body.len / SNAPSHOT_CACHED_REPLY_LEN;
+		return body.len % SNAPSHOT_CACHED_REPLY_LEN == 0 ?
 		    OK :
 		    refuse(reason, ERR_MALFORMED, "a receipt is incomplete");
 	}

@@ -83,7 +83,7 @@ struct snapshot_stream {
 	uint64_t last_slot;   /* newest slot of a range */
 	uint64_t events_slot; /* all events up to this slot have come */
 	uint64_t n_nodes;
-	uint64_t n_receipts;
+	uint64_t n_cached_replies;
 	struct pull_state at; /* the last slot received; complete when DONE */
 	struct digest digest; /* of the state received so far */
 };
@@ -114,14 +114,14 @@ void snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull
  *	16 2  RCODE,  18 2  cause
  *	20 12 start of the request's id
  */
-enum { SNAPSHOT_RECEIPT_LEN = 32, SNAPSHOT_RECEIPT_ID = 12 };
+enum { SNAPSHOT_CACHED_REPLY_LEN = 32, SNAPSHOT_CACHED_REPLY_ID = 12 };
 
 /* Append a row. */
-void snapshot_receipt_write(struct writer *w, const struct receipt *receipt,
+void snapshot_cached_reply_write(struct writer *w, const struct cached_reply *cached_reply,
     uint64_t slot);
 
 /* Read the next row. @return false at the end. */
-bool snapshot_receipt_read(struct reader *r, struct receipt *out, uint64_t *slot);
+bool snapshot_cached_reply_read(struct reader *r, struct cached_reply *out, uint64_t *slot);
 
 /* --- EVENTS */
 

@@ -186,13 +186,13 @@ refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 
 /* @return false: the thread is to stop. */
 static bool
-load_receipts(struct engine_thread *thread)
+load_reply_cache(struct engine_thread *thread)
 {
 	struct reason reason = { "" };
 	unsigned n_tries = 0;
 	enum status status;
 
-	while ((status = engine_load_receipts(thread->engine, &reason)) != OK) {
+	while ((status = engine_load_reply_cache(thread->engine, &reason)) != OK) {
 		if (status == ERR_DAMAGED)
 			kill(getpid(), SIGUSR1); /* as service_restart */
 		if (n_tries++ % LOG_TICKS == 0)
@@ -210,7 +210,7 @@ engine_thread_main(void *arg)
 	struct intake intake = { .is_stopping = false };
 	uint64_t next_tick_ms = 0;
 
-	if (!load_receipts(thread))
+	if (!load_reply_cache(thread))
 		return NULL;
 	while (!intake.is_stopping || !engine_is_idle(thread->engine)) {
 		intake = wait_for_work(thread,
@@ -223,8 +223,8 @@ engine_thread_main(void *arg)
 			next_tick_ms = now_ms + TICK_MS;
 		}
 		take_turn(thread, &intake);
-		if (engine_lacks_receipts(thread->engine) &&
-		    !load_receipts(thread))
+		if (engine_lacks_reply_cache(thread->engine) &&
+		    !load_reply_cache(thread))
 			break;
 	}
 	hand_over(thread);

@@ -107,9 +107,9 @@ struct peers_counters group_counters(const struct group *group);
 bool group_probe(struct group *group, unsigned member, uint64_t first,
     uint64_t last, _Atomic int *result);
 
-/* A snapshot_receipts_fn whose arg is the struct service. It waits for the
+/* A snapshot_reply_cache_fn whose arg is the struct service. It waits for the
  * engine thread. */
-MUST_CHECK enum status group_read_receipts(void *arg, unsigned *at,
+MUST_CHECK enum status group_read_reply_cache(void *arg, unsigned *at,
     struct arena *arena, struct blob *out);
 
 #endif

@@ -74,7 +74,7 @@ put_frame(void *arg, enum peer_frame type, struct blob body,
 
 /* Receipts are in the memory of the engine thread, so that thread copies them.
  */
-struct receipts_task {
+struct reply_cache_task {
 	struct engine_task task; /* first member */
 	unsigned *at;
 	struct arena *arena;
@@ -84,22 +84,22 @@ struct receipts_task {
 };
 
 static void
-copy_receipts(struct engine_task *task, struct engine *engine)
+copy_reply_cache(struct engine_task *task, struct engine *engine)
 {
-	struct receipts_task *own = (struct receipts_task *)task;
+	struct reply_cache_task *own = (struct reply_cache_task *)task;
 
 	if (engine != NULL)
-		engine_receipts(engine, own->at, own->arena, own->out);
+		engine_reply_cache(engine, own->at, own->arena, own->out);
 	own->status = engine != NULL ? OK : ERR_CLOSED;
 	sem_post(&own->is_done);
 }
 
 enum status
-group_read_receipts(void *arg, unsigned *at, struct arena *arena,
+group_read_reply_cache(void *arg, unsigned *at, struct arena *arena,
     struct blob *out)
 {
 	const struct service *service = arg;
-	struct receipts_task own = { .task = { .run = copy_receipts },
+	struct reply_cache_task own = { .task = { .run = copy_reply_cache },
 		.at = at,
 		.arena = arena,
 		.out = out };
@@ -117,7 +117,7 @@ send_state(struct group *group, struct stream *stream,
 	const struct snapshot_source source = {
 		.store = engine_store(group->service->engine),
 		.history = &group->service->source,
-		.receipts = group_read_receipts,
+		.reply_cache = group_read_reply_cache,
 		.arg = group->service,
 		.slot = now->slot_applied,
 		.n_nodes = now->usage.names,

@@ -345,7 +345,7 @@ write_snapshot(struct scrubber *scrubber, struct trim *trim)
 		    pass->last_slot))
 		return wait_for_engine(scrubber, trim, pass->segment);
 	if ((pass->is_snapshot_damaged || pass->segment > scrubber->bypassed) &&
-	    trim_write_snapshot(trim, group_read_receipts, service, &reason) !=
+	    trim_write_snapshot(trim, group_read_reply_cache, service, &reason) !=
 		OK)
 		return give_up(scrubber, &reason);
 	if (pass->segment != 0)

@@ -156,9 +156,9 @@ leave_group(const struct engine_config *config, struct state_dir *dir,
 }
 
 static enum status
-read_receipts(void *arg, unsigned *at, struct arena *arena, struct blob *out)
+read_reply_cache(void *arg, unsigned *at, struct arena *arena, struct blob *out)
 {
-	engine_receipts(arg, at, arena, out);
+	engine_reply_cache(arg, at, arena, out);
 	return OK;
 }
 
@@ -175,13 +175,13 @@ advance(const struct engine_config *config, const struct state_dir *dir,
 	if (status != OK)
 		return status;
 	const struct snapshot_source source = { .store = engine_store(engine),
-		.receipts = read_receipts,
+		.reply_cache = read_reply_cache,
 		.arg = engine };
 	/* The old slots are never replayed, so all must have been applied. */
 	status = engine_write_status(engine, reason);
 	engine_status(engine, old);
 	if (status == OK)
-		status = engine_load_receipts(engine, reason);
+		status = engine_load_reply_cache(engine, reason);
 	if (status == OK)
 		status = advance_store(source, dir, known, distance, reason);
 	engine_close(engine);

@@ -18,8 +18,8 @@ src_libstate_a_SOURCES = \
 	src/state/peer_memory.h \
 	src/state/rebuild.c \
 	src/state/rebuild.h \
-	src/state/receipts.c \
-	src/state/receipts.h \
+	src/state/reply_cache.c \
+	src/state/reply_cache.h \
 	src/state/repair.c \
 	src/state/repair.h \
 	src/state/replica.c \

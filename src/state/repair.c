@@ -10,7 +10,7 @@
 #include "state/cut_list.h"
 #include "state/peer_memory.h"
 #include "state/rebuild.h"
-#include "state/receipts.h"
+#include "state/reply_cache.h"
 #include "state/members.h"
 #include "state/snapshot_file.h"
 #include "state/snapshot_send.h"
@@ -252,7 +252,7 @@ adopt_store(struct store *store, const struct state_dir *dir,
 		return ERR_DAMAGED;
 	}
 	/* Only the journal has the receipts. */
-	if (receipts_are_kept(at.time_ms, clock_wall_ms())) {
+	if (reply_cache_is_kept(at.time_ms, clock_wall_ms())) {
 		reason_set(reason,
 		    "signed requests could still be repeated; run this again "
 		    "12 minutes after the last change");

@@ -22,7 +22,7 @@
 #include "state/key_table.h"
 #include "state/key_use.h"
 #include "state/overlay.h"
-#include "state/receipts.h"
+#include "state/reply_cache.h"
 #include "state/secrets_table.h"
 #include "state/signing_table.h"
 #include "store/store.h"
@@ -63,7 +63,7 @@ struct replica {
 	struct registrar_table members;
 	uint64_t members_slot; /* last change of members in this run */
 	uint64_t n_resting;    /* released numbers and blocks that rest */
-	struct receipts receipts;
+	struct reply_cache reply_cache;
 	struct key_use *key_use; /* may be NULL */
 };
 

@@ -10,7 +10,7 @@
 #include "peer/pull.h"
 #include "sec/sec.h"
 #include "state/identity.h"
-#include "state/receipts.h"
+#include "state/reply_cache.h"
 #include "state/state_dir.h"
 #include "sys/clock.h"
 
@@ -145,7 +145,7 @@ snapshot_file_describe(const struct snapshot_file *file,
 		return damaged(file->path, "it ends too early", reason);
 	label->at = file->parser.at;
 	label->at.n_nodes = file->parser.n_nodes;
-	label->n_receipts = file->parser.n_receipts;
+	label->n_cached_replies = file->parser.n_cached_replies;
 	label->registry = identity_registry(file->identity.group);
 	label->zone = file->identity.zone;
 	if (file->sink != NULL)
@@ -165,7 +165,7 @@ snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
 	write_u8(&w, SNAPSHOT_VERSION);
 	write_u64(&w, label->made_s);
 	pull_state_write(&w, &label->at);
-	write_u64(&w, label->n_receipts);
+	write_u64(&w, label->n_cached_replies);
 	write_u64(&w, label->registry);
 	write_u8(&w, label->lacks_quorum);
 	write_u8(&w, label->zone.n_digits);
@@ -209,7 +209,7 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 	*out = (struct snapshot_label){ .made_s = read_u64(&r) };
 	status = pull_state_read(&out->at,
 	    (struct blob){ reader_take(&r, PULL_STATE_LEN), PULL_STATE_LEN });
-	out->n_receipts = read_u64(&r);
+	out->n_cached_replies = read_u64(&r);
 	out->registry = read_u64(&r);
 	out->lacks_quorum = read_u8(&r) != 0;
 	zone->n_digits = read_u8(&r);
@@ -319,21 +319,21 @@ snapshot_file_read(const char *path, struct snapshot_sink *sink,
 }
 
 static enum status
-take_receipts(void *arg, enum peer_frame type, struct blob body,
+take_reply_cache(void *arg, enum peer_frame type, struct blob body,
     struct reason *reason)
 {
 	struct reader r = reader_make(body.data, body.len);
-	struct receipt receipt;
+	struct cached_reply cached_reply;
 	uint64_t slot;
 
 	(void)reason;
-	while (type == PEER_RECEIPTS && snapshot_receipt_read(&r, &receipt, &slot))
-		receipts_add(arg, &receipt, NULL, slot);
+	while (type == PEER_REPLY_CACHE && snapshot_cached_reply_read(&r, &cached_reply, &slot))
+		reply_cache_add(arg, &cached_reply, NULL, slot);
 	return OK;
 }
 
 enum status
-snapshot_file_read_receipts(const char *path, struct receipts *receipts,
+snapshot_file_read_reply_cache(const char *path, struct reply_cache *reply_cache,
     struct reason *reason)
 {
 	struct packed_reader *packed = NULL;
@@ -342,7 +342,7 @@ snapshot_file_read_receipts(const char *path, struct receipts *receipts,
 	    reason);
 	if (status != OK)
 		return status;
-	status = read_frames(packed, path, take_receipts, receipts, reason);
+	status = read_frames(packed, path, take_reply_cache, reply_cache, reason);
 	packed_close(packed);
 	return status;
 }

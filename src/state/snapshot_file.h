@@ -49,7 +49,7 @@ enum { SNAPSHOT_LABEL_LEN = 512 };
 struct snapshot_label {
 	uint64_t made_s;
 	struct pull_state at;
-	uint64_t n_receipts;
+	uint64_t n_cached_replies;
 	uint64_t registry;
 	bool lacks_quorum; /* so the cluster may have had later slots */
 	struct dname zone; /* len 0: it is no backup */
@@ -58,7 +58,7 @@ struct snapshot_label {
 };
 
 struct snapshot_file;
-struct receipts;
+struct reply_cache;
 
 /* --- writing */
 
@@ -128,8 +128,8 @@ MUST_CHECK enum status snapshot_file_read(const char *path,
 
 /* Add the receipts of a file to the table. Only the checksums of zstd are
  * verified. @return OK; ERR_NOT_FOUND, ERR_DAMAGED, ERR_IO with reason. */
-MUST_CHECK enum status snapshot_file_read_receipts(const char *path,
-    struct receipts *receipts, struct reason *reason);
+MUST_CHECK enum status snapshot_file_read_reply_cache(const char *path,
+    struct reply_cache *reply_cache, struct reason *reason);
 
 /* --- frames that are stored in another way */
 

@@ -9,7 +9,7 @@
 #include "peer/pull.h"
 #include "peer/snapshot_stream.h"
 #include "record/node.h"
-#include "state/receipts.h"
+#include "state/reply_cache.h"
 #include "state/snapshot_file.h"
 #include "sys/clock.h"
 
@@ -242,23 +242,23 @@ put_changesets(struct snapshot_sender *sender)
 /* Call this when the last slot is fixed: receipts that are added later belong
  * to later slots. */
 static enum status
-put_receipts(struct snapshot_sender *sender)
+put_reply_cache(struct snapshot_sender *sender)
 {
-	const size_t most = FRAME_LEN / SNAPSHOT_RECEIPT_LEN * SNAPSHOT_RECEIPT_LEN;
+	const size_t most = FRAME_LEN / SNAPSHOT_CACHED_REPLY_LEN * SNAPSHOT_CACHED_REPLY_LEN;
 	const struct snapshot_source *source = sender->source;
 	enum status status = OK;
 	struct arena arena;
 	unsigned at = 0;
 
-	if (source->receipts == NULL)
+	if (source->reply_cache == NULL)
 		return OK;
 	arena_init(&arena);
-	while (status == OK && at < RECEIPT_SECONDS) {
+	while (status == OK && at < REPLY_CACHE_SECONDS) {
 		struct blob rest;
-		status = source->receipts(source->arg, &at, &arena, &rest);
+		status = source->reply_cache(source->arg, &at, &arena, &rest);
 		while (status == OK && rest.len > 0) {
 			size_t len = rest.len < most ? rest.len : most;
-			status = sender->put(sender->arg, PEER_RECEIPTS,
+			status = sender->put(sender->arg, PEER_REPLY_CACHE,
 			    (struct blob){ rest.data, len }, sender->reason);
 			rest.data += len;
 			rest.len -= len;
@@ -321,7 +321,7 @@ snapshot_send(const struct snapshot_source *source, snapshot_put_fn *put,
 	if (status == OK)
 		status = put_changesets(&sender);
 	if (status == OK)
-		status = put_receipts(&sender);
+		status = put_reply_cache(&sender);
 	return status == OK ? put_state(&sender) : status;
 }
 

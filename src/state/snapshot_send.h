@@ -17,14 +17,14 @@
 
 #include <stdint.h>
 
-/* Get receipts, as receipts_write. Anything but OK ends the copy. */
-typedef enum status snapshot_receipts_fn(void *arg, unsigned *at,
+/* Get receipts, as reply_cache_write. Anything but OK ends the copy. */
+typedef enum status snapshot_reply_cache_fn(void *arg, unsigned *at,
     struct arena *arena, struct blob *out);
 
 struct snapshot_source {
 	struct store *store;
 	const struct xfr_source *history; /* changesets of applied slots */
-	snapshot_receipts_fn *receipts;   /* NULL: the copy needs none */
+	snapshot_reply_cache_fn *reply_cache;   /* NULL: the copy needs none */
 	void *arg;
 	uint64_t slot;      /* the copy shows this slot or a later one */
 	uint64_t n_nodes;   /* about how many names there are, for progress */

@@ -101,7 +101,7 @@ static bool
 next_frame(struct reader *r, enum peer_frame *type, struct blob *body)
 {
 	static const enum peer_frame types[] = { PEER_STATE, PEER_NODES,
-		PEER_CHANGESET, PEER_RECEIPTS, PEER_EVENTS };
+		PEER_CHANGESET, PEER_REPLY_CACHE, PEER_EVENTS };
 
 	if (reader_left(r) < 3)
 		return false;

@@ -139,9 +139,9 @@ carry_out(struct holding *holding, const struct op *op)
 
 static void
 count_result(struct world *world, const struct op *op,
-    const struct receipt *receipt)
+    const struct cached_reply *cached_reply)
 {
-	bool is_done = receipt->rcode == 0;
+	bool is_done = cached_reply->rcode == 0;
 
 	if (op->kind == OP_PORT && is_done)
 		count(world, COUNT_PORTS);
@@ -151,18 +151,18 @@ count_result(struct world *world, const struct op *op,
 		count(world, COUNT_VOTERS_ADDED);
 	if (op->kind == OP_REMOVE && is_done)
 		count(world, COUNT_VOTERS_REMOVED);
-	if (receipt->cause == CAUSE_PIN_WRONG)
+	if (cached_reply->cause == CAUSE_PIN_WRONG)
 		count(world, COUNT_WRONG_PINS);
-	if (receipt->cause == CAUSE_OVERLAP)
+	if (cached_reply->cause == CAUSE_OVERLAP)
 		count(world, COUNT_OVERLAPS);
 }
 
 void
 holding_decide(struct world *world, const struct op *op,
-    const struct receipt *receipt)
+    const struct cached_reply *cached_reply)
 {
 	enum allowed allowed = validate(&world->holding, op);
-	bool is_done = receipt->rcode == 0;
+	bool is_done = cached_reply->rcode == 0;
 	char text[128];
 
 	if ((allowed == ALLOW && !is_done) || (allowed == REFUSE && is_done))
@@ -170,10 +170,10 @@ holding_decide(struct world *world, const struct op *op,
 		    "the registry %s (%s), by the rules it is "
 		    "%s: %s",
 		    is_done ? "does" : "refuses",
-		    cause_text((enum cause)receipt->cause),
+		    cause_text((enum cause)cached_reply->cause),
 		    is_done ? "refused" : "done",
 		    op_text(text, sizeof text, op));
-	count_result(world, op, receipt);
+	count_result(world, op, cached_reply);
 	if (is_done)
 		carry_out(&world->holding, op);
 }

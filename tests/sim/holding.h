@@ -18,6 +18,6 @@ struct world;
 
 /* Judge a request, and compare with the registry's receipt. */
 void holding_decide(struct world *world, const struct op *op,
-    const struct receipt *receipt);
+    const struct cached_reply *cached_reply);
 
 #endif

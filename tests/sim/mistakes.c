@@ -107,7 +107,7 @@ can_shrink(const char *directory)
 	char why[WHY_MAX];
 	struct plan plan;
 
-	planted = PLANTED_NO_RECEIPT;
+	planted = PLANTED_NO_CACHED_REPLY;
 	(void)runs_plan(&runs, &plan, 1);
 	bool has_failed = !world_run(&plan, counters, why);
 	uint64_t events = shrink(&plan);

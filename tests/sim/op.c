@@ -267,9 +267,9 @@ op_apex(void)
 }
 
 unsigned
-op_of_receipt(const struct receipt *receipt)
+op_of_cached_reply(const struct cached_reply *cached_reply)
 {
-	struct reader r = reader_make(receipt->id.bytes, 4);
+	struct reader r = reader_make(cached_reply->id.bytes, 4);
 
 	return read_u32(&r);
 }

@@ -50,8 +50,8 @@ struct op {
 	uint64_t slot;  /* that decided it; 0: none yet */
 	bool is_done;   /* decided, and not refused */
 	/* its receipt, the same at every registrar that applied the slot */
-	uint64_t receipt_slot; /* 0: none */
-	struct receipt receipt;
+	uint64_t cached_reply_slot; /* 0: none */
+	struct cached_reply cached_reply;
 };
 
 /* Result of checking the PIN of an OP_PORT at a handler. */
@@ -79,7 +79,7 @@ struct request op_request(const struct op *op, const struct verdict *verdict,
 const struct dname *op_apex(void);
 
 /* Index of the operation with this receipt; 0: none. */
-unsigned op_of_receipt(const struct receipt *receipt);
+unsigned op_of_cached_reply(const struct cached_reply *cached_reply);
 
 /* Does it change the membership? */
 static inline bool

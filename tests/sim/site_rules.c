@@ -140,25 +140,25 @@ struct batch {
 	bool has_membership;
 };
 
-struct receipts {
+struct reply_cache {
 	const struct world *world;
 	const struct site *site;
 	uint64_t now_ms;
 };
 
 static bool
-find_receipt(void *arg, const struct receipt *wanted, struct receipt *out,
+find_cached_reply(void *arg, const struct cached_reply *wanted, struct cached_reply *out,
     uint64_t *slot)
 {
-	const struct receipts *receipts = arg;
-	const struct op *op = receipts->world->ops[op_of_receipt(wanted)];
+	const struct reply_cache *reply_cache = arg;
+	const struct op *op = reply_cache->world->ops[op_of_cached_reply(wanted)];
 
-	if (op->receipt_slot == 0 ||
-	    op->receipt_slot > receipts->site->zone.at.slot ||
-	    receipts->now_ms / 1000 > op->signed_s + RECEIPT_KEPT_S)
+	if (op->cached_reply_slot == 0 ||
+	    op->cached_reply_slot > reply_cache->site->zone.at.slot ||
+	    reply_cache->now_ms / 1000 > op->signed_s + REPLY_CACHE_RETENTION_S)
 		return false;
-	*out = op->receipt;
-	*slot = op->receipt_slot;
+	*out = op->cached_reply;
+	*slot = op->cached_reply_slot;
 	return true;
 }
 
@@ -224,7 +224,7 @@ site_decided(struct world *world, struct site *site, const struct value *value)
 			ask(site, &site->proposed[i]); /* judged again */
 			continue;
 		}
-		result.rcode = value->transactions[i].receipt.rcode;
+		result.rcode = value->transactions[i].cached_reply.rcode;
 		send_back(world, site, &site->proposed[i], &result);
 	}
 	settle(world, site);
@@ -234,8 +234,8 @@ static void
 take_part(struct batch *batch, struct site *site, struct outcome *outcome,
     const struct asked *asked)
 {
-	if (PLANTED(NO_RECEIPT))
-		outcome->transaction.receipt.id = (struct hash){ { 0 } };
+	if (PLANTED(NO_CACHED_REPLY))
+		outcome->transaction.cached_reply.id = (struct hash){ { 0 } };
 	if (PLANTED(TICK_KEEPS_SERIAL) && asked->op->kind == OP_TICK)
 		outcome->is_public = false;
 	if (outcome->is_public && !batch->is_public) {
@@ -255,14 +255,14 @@ static void
 validate(struct world *world, struct site *site, struct batch *batch,
     struct asked *asked)
 {
-	struct receipts receipts = { world, site, batch->time_ms };
+	struct reply_cache reply_cache = { world, site, batch->time_ms };
 	struct registrar_table *registrars = NULL;
 	struct rules_env env = {
 		.view = &site->zone.fake.view,
 		.apex = op_apex(),
 		.now_ms = batch->time_ms,
 		.slot = site->zone.at.slot + 1,
-		.receipts = { &receipts, find_receipt },
+		.reply_cache = { &reply_cache, find_cached_reply },
 	};
 	struct pin_verdict room;
 	struct outcome outcome;
@@ -297,7 +297,7 @@ hide_events(const struct site *site, struct batch *batch)
 		return false;
 	for (size_t i = batch->n; i > 0; i--) {
 		struct transaction *transaction = &batch->transactions[i - 1];
-		if (transaction->receipt.rcode == 0 && transaction->events.len > 0) {
+		if (transaction->cached_reply.rcode == 0 && transaction->events.len > 0) {
 			transaction->events.len = 0;
 			return true;
 		}

@@ -242,7 +242,7 @@ class Race(Carriers):
                                       ("REFUSED", "NOERROR")})
 
 
-class Receipts(Carriers):
+class ReplyCache(Carriers):
     """A byte-identical repeat gets the first result."""
 
     def request(self, ocn, digits, *, truncate=None):

@@ -622,7 +622,7 @@ rules_validate__changes_too_large__refused(void **state)
 
 /* M5: The part: owner order, whole RRsets when the TTL changes, receipt. */
 static void
-rules_validate__part__owner_order_and_receipt(void **state)
+rules_validate__part__owner_order_and_cached_reply(void **state)
 {
 	struct scene *scene = *state;
 
@@ -636,8 +636,8 @@ rules_validate__part__owner_order_and_receipt(void **state)
 	assert_int_equal(scene_send(scene), NOERROR);
 	const struct transaction *transaction = &scene->out.transaction;
 	assert_int_equal(transaction->n_changes, 4);
-	assert_int_equal(transaction->receipt.id.bytes[3], 42);
-	assert_int_equal(transaction->receipt.time_signed_s, 77);
+	assert_int_equal(transaction->cached_reply.id.bytes[3], 42);
+	assert_int_equal(transaction->cached_reply.time_signed_s, 77);
 	assert_int_equal(transaction->actor.key_version, 1);
 	assert_int_equal(transaction->channel, CHANNEL_UPDATE);
 	for (size_t i = 1; i < transaction->n_changes; i++)
@@ -688,7 +688,7 @@ rules_validate__time_signed__within_fudge(void **state)
 }
 
 static bool
-find_refused(void *arg, const struct receipt *wanted, struct receipt *out,
+find_refused(void *arg, const struct cached_reply *wanted, struct cached_reply *out,
     uint64_t *slot)
 {
 	(void)arg;
@@ -709,7 +709,7 @@ rules_validate__repeat__first_result(void **state)
 {
 	struct scene *scene = *state;
 
-	scene->receipts.find = find_refused;
+	scene->reply_cache.find = find_refused;
 	scene->request.id.bytes[0] = 42;
 	scene->request.time_signed_s = 1;
 	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
@@ -825,7 +825,7 @@ main(void)
 		TEST(rules_validate__name_too_long__refused),
 		TEST(rules_validate__rrset_too_long__refused),
 		TEST(rules_validate__changes_too_large__refused),
-		TEST(rules_validate__part__owner_order_and_receipt),
+		TEST(rules_validate__part__owner_order_and_cached_reply),
 		TEST(rules_validate__time_signed__within_fudge),
 		TEST(rules_validate__repeat__first_result),
 		TEST(rules_validate__bulk__all_or_nothing),

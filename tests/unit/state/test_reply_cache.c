@@ -3,20 +3,20 @@
  */
 #include "unit/unit.h"
 
-#include "state/receipts.h"
+#include "state/reply_cache.h"
 
 #include <string.h>
 
 enum { NOW_S = 1000000 };
 
-static struct receipts receipts;
+static struct reply_cache reply_cache;
 
 static int
 setup(void **state)
 {
 	(void)state;
-	receipts_init(&receipts);
-	receipts_advance(&receipts, NOW_S * UINT64_C(1000));
+	reply_cache_init(&reply_cache);
+	reply_cache_advance(&reply_cache, NOW_S * UINT64_C(1000));
 	return 0;
 }
 
@@ -24,33 +24,33 @@ static int
 teardown(void **state)
 {
 	(void)state;
-	receipts_fini(&receipts);
+	reply_cache_fini(&reply_cache);
 	return 0;
 }
 
 /* Receipt number i of a second. */
-static struct receipt
+static struct cached_reply
 make(uint32_t i, uint64_t second)
 {
-	struct receipt receipt = { .time_signed_s = second,
+	struct cached_reply cached_reply = { .time_signed_s = second,
 		.rcode = (uint16_t)(i % 11),
 		.cause = (uint16_t)(i % 17) };
 
 	for (size_t k = 0; k < HASH_LEN; k += 4) {
 		uint32_t word = (i + 1) * 2654435761u + (uint32_t)k;
-		memcpy(receipt.id.bytes + k, &word, sizeof word);
+		memcpy(cached_reply.id.bytes + k, &word, sizeof word);
 	}
-	return receipt;
+	return cached_reply;
 }
 
 static bool
 has(uint32_t i, uint64_t second, uint64_t slot)
 {
-	struct receipt wanted = make(i, second);
-	struct receipt found;
+	struct cached_reply wanted = make(i, second);
+	struct cached_reply found;
 	uint64_t at = 0;
 
-	if (!receipts_find(&receipts, &wanted, &found, &at))
+	if (!reply_cache_find(&reply_cache, &wanted, &found, &at))
 		return false;
 	assert_int_equal(found.rcode, i % 11);
 	assert_int_equal(found.cause, i % 17);
@@ -61,21 +61,21 @@ has(uint32_t i, uint64_t second, uint64_t slot)
 static void
 add(uint32_t i, uint64_t second, uint64_t slot)
 {
-	struct receipt receipt = make(i, second);
+	struct cached_reply cached_reply = make(i, second);
 
-	receipts_add(&receipts, &receipt, NULL, slot);
+	reply_cache_add(&reply_cache, &cached_reply, NULL, slot);
 }
 
 /* Rule: a receipt is found with its result and slot; nothing else is found. */
 static void
-receipts_find__many__each_found(void **state)
+reply_cache_find__many__each_found(void **state)
 {
 	enum { N = 20000 };
 
 	(void)state;
 	for (uint32_t i = 0; i < N; i++)
 		add(i, NOW_S - i % 7, 500 + i / 100);
-	assert_int_equal(receipts.n, N);
+	assert_int_equal(reply_cache.n, N);
 	for (uint32_t i = 0; i < N; i++) {
 		assert_true(has(i, NOW_S - i % 7, 500 + i / 100));
 		assert_false(has(i + N, NOW_S - i % 7, 0));
@@ -86,61 +86,61 @@ receipts_find__many__each_found(void **state)
 /* Rule: a receipt is kept until 360 s of slot time after the time signed,
  * whatever the fudge. */
 static void
-receipts_advance__360_s_later__forgotten(void **state)
+reply_cache_advance__360_s_later__forgotten(void **state)
 {
 	(void)state;
 	add(1, NOW_S - 300, 5);
 	add(2, NOW_S + 300, 5);
-	receipts_advance(&receipts, (NOW_S + 60) * UINT64_C(1000));
+	reply_cache_advance(&reply_cache, (NOW_S + 60) * UINT64_C(1000));
 	assert_true(has(1, NOW_S - 300, 5));
-	receipts_advance(&receipts, (NOW_S + 61) * UINT64_C(1000));
+	reply_cache_advance(&reply_cache, (NOW_S + 61) * UINT64_C(1000));
 	assert_false(has(1, NOW_S - 300, 5));
-	receipts_advance(&receipts, (NOW_S + 660) * UINT64_C(1000));
+	reply_cache_advance(&reply_cache, (NOW_S + 660) * UINT64_C(1000));
 	assert_true(has(2, NOW_S + 300, 5));
-	receipts_advance(&receipts, (NOW_S + 661) * UINT64_C(1000));
+	reply_cache_advance(&reply_cache, (NOW_S + 661) * UINT64_C(1000));
 	assert_false(has(2, NOW_S + 300, 5));
-	assert_int_equal(receipts.n, 0);
-	assert_int_equal(receipts.bytes, 0);
+	assert_int_equal(reply_cache.n, 0);
+	assert_int_equal(reply_cache.bytes, 0);
 }
 
 /* Rule: a small step back is ignored; a jump ahead forgets everything; after a
  * jump back, receipts are kept again, and the gap is known. */
 static void
-receipts_advance__jumps__sound(void **state)
+reply_cache_advance__jumps__sound(void **state)
 {
 	(void)state;
 	add(1, NOW_S, 5);
-	receipts_advance(&receipts, (NOW_S - 60) * UINT64_C(1000));
-	assert_int_equal(receipts.now_s, NOW_S);
+	reply_cache_advance(&reply_cache, (NOW_S - 60) * UINT64_C(1000));
+	assert_int_equal(reply_cache.now_s, NOW_S);
 	assert_true(has(1, NOW_S, 5));
-	receipts_advance(&receipts, UINT64_C(1) << 50);
+	reply_cache_advance(&reply_cache, UINT64_C(1) << 50);
 	assert_false(has(1, NOW_S, 5));
-	assert_int_equal(receipts.bytes, 0);
-	assert_false(receipts.has_gap);
-	receipts_advance(&receipts, NOW_S * UINT64_C(1000));
+	assert_int_equal(reply_cache.bytes, 0);
+	assert_false(reply_cache.has_gap);
+	reply_cache_advance(&reply_cache, NOW_S * UINT64_C(1000));
 	add(2, NOW_S, 6);
 	assert_true(has(2, NOW_S, 6));
-	assert_true(receipts.has_gap);
+	assert_true(reply_cache.has_gap);
 }
 
 /* Rule: no receipt is kept of a request that was not signed, or is too old
  * or too far ahead. */
 static void
-receipts_add__outside_of_the_window__not_kept(void **state)
+reply_cache_add__outside_of_the_window__not_kept(void **state)
 {
 	(void)state;
 	add(1, 0, 5);
 	add(1, NOW_S - 361, 5);
 	add(1, NOW_S + 301, 5);
-	assert_int_equal(receipts.n, 0);
+	assert_int_equal(reply_cache.n, 0);
 	add(1, NOW_S - 360, 5);
 	add(1, NOW_S + 300, 5);
-	assert_int_equal(receipts.n, 2);
+	assert_int_equal(reply_cache.n, 2);
 }
 
 /* Rule: when a batch is dropped, its receipts go, and others stay. */
 static void
-receipts_remove__half__other_half_stays(void **state)
+reply_cache_remove__half__other_half_stays(void **state)
 {
 	enum { N = 3000 };
 
@@ -148,11 +148,11 @@ receipts_remove__half__other_half_stays(void **state)
 	for (uint32_t i = 0; i < N; i++)
 		add(i, NOW_S, i);
 	for (uint32_t i = 0; i < N; i += 2) {
-		struct receipt receipt = make(i, NOW_S);
-		receipts_remove(&receipts, &receipt);
-		receipts_remove(&receipts, &receipt);
+		struct cached_reply cached_reply = make(i, NOW_S);
+		reply_cache_remove(&reply_cache, &cached_reply);
+		reply_cache_remove(&reply_cache, &cached_reply);
 	}
-	assert_int_equal(receipts.n, N / 2);
+	assert_int_equal(reply_cache.n, N / 2);
 	for (uint32_t i = 0; i < N; i++)
 		assert_int_equal(has(i, NOW_S, i), i % 2 == 1);
 	/* they can be added again */
@@ -165,7 +165,7 @@ receipts_remove__half__other_half_stays(void **state)
 /* Rule: at 20,000 requests a second of one carrier, a receipt takes at most
  * 24 bytes once its second is over. */
 static void
-receipts__20000_a_second__memory_bounded(void **state)
+reply_cache__20000_a_second__memory_bounded(void **state)
 {
 	enum { SECONDS = 400, RATE = 20000 };
 	const struct actor carrier = { .role = ROLE_CARRIER, .ocn = "1510" };
@@ -173,18 +173,18 @@ receipts__20000_a_second__memory_bounded(void **state)
 
 	(void)state;
 	for (uint64_t s = 0; s < SECONDS; s++) {
-		receipts_advance(&receipts, (NOW_S + s) * 1000);
+		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {
-			struct receipt receipt = make(i++, NOW_S + s);
-			receipts_add(&receipts, &receipt, &carrier, s);
+			struct cached_reply cached_reply = make(i++, NOW_S + s);
+			reply_cache_add(&reply_cache, &cached_reply, &carrier, s);
 		}
 	}
 	/* 361 seconds of them */
-	assert_int_equal(receipts.n, 361 * RATE);
-	assert_true(receipts.bytes <= receipts.n * 24);
-	assert_true(receipts_has_room(&receipts, &carrier));
-	print_message("%zu receipts in %zu MB\n", receipts.n,
-	    receipts.bytes / 1000000);
+	assert_int_equal(reply_cache.n, 361 * RATE);
+	assert_true(reply_cache.bytes <= reply_cache.n * 24);
+	assert_true(reply_cache_has_room(&reply_cache, &carrier));
+	print_message("%zu receipts in %zu MB\n", reply_cache.n,
+	    reply_cache.bytes / 1000000);
 	assert_true(has(i - 1, NOW_S + SECONDS - 1, SECONDS - 1));
 	assert_true(has(i - 361 * RATE, NOW_S + SECONDS - 361, SECONDS - 361));
 	assert_false(has(i - 361 * RATE - 1, NOW_S + SECONDS - 362, 0));
@@ -194,7 +194,7 @@ receipts__20000_a_second__memory_bounded(void **state)
  * At 26,000 a second (scaled down by 1,000 here) they would fill the tables;
  * others still have room, and later this carrier has, too. */
 static void
-receipts_has_room__one_ocn_floods__room_for_others(void **state)
+reply_cache_has_room__one_ocn_floods__room_for_others(void **state)
 {
 	enum { SECONDS = 700, RATE = 26 };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
@@ -203,33 +203,33 @@ receipts_has_room__one_ocn_floods__room_for_others(void **state)
 	uint32_t i = 0;
 
 	(void)state;
-	receipts.max = RECEIPTS_MAX / 1000;
+	reply_cache.max = REPLY_CACHE_MAX / 1000;
 	for (uint64_t s = 0; s < SECONDS; s++) {
-		receipts_advance(&receipts, (NOW_S + s) * 1000);
+		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {
-			struct receipt receipt = make(i++, NOW_S + s + 300);
-			if (receipts_has_room(&receipts, &one))
-				receipts_add(&receipts, &receipt, &one, s);
+			struct cached_reply cached_reply = make(i++, NOW_S + s + 300);
+			if (reply_cache_has_room(&reply_cache, &one))
+				reply_cache_add(&reply_cache, &cached_reply, &one, s);
 		}
-		assert_true(receipts_has_room(&receipts, &two));
-		assert_true(receipts_has_room(&receipts, &authority));
+		assert_true(reply_cache_has_room(&reply_cache, &two));
+		assert_true(reply_cache_has_room(&reply_cache, &authority));
 	}
-	assert_in_range(receipts.n, receipts.max * 3 / 4,
-	    receipts.max * 4 / 5 + 1);
+	assert_in_range(reply_cache.n, reply_cache.max * 3 / 4,
+	    reply_cache.max * 4 / 5 + 1);
 	/* removed and expired receipts give their room back */
-	while (receipts_has_room(&receipts, &one)) {
-		struct receipt receipt = make(i++, NOW_S + SECONDS);
-		receipts_add(&receipts, &receipt, &one, 1);
+	while (reply_cache_has_room(&reply_cache, &one)) {
+		struct cached_reply cached_reply = make(i++, NOW_S + SECONDS);
+		reply_cache_add(&reply_cache, &cached_reply, &one, 1);
 	}
-	struct receipt last = make(i++, NOW_S + SECONDS);
-	receipts_add(&receipts, &last, &one, 1);
-	receipts_remove(&receipts, &last);
-	receipts_advance(&receipts, (NOW_S + SECONDS + 10) * UINT64_C(1000));
-	assert_true(receipts_has_room(&receipts, &one));
-	receipts_advance(&receipts, (NOW_S + 2 * SECONDS) * UINT64_C(1000));
-	assert_int_equal(receipts.n, 0);
+	struct cached_reply last = make(i++, NOW_S + SECONDS);
+	reply_cache_add(&reply_cache, &last, &one, 1);
+	reply_cache_remove(&reply_cache, &last);
+	reply_cache_advance(&reply_cache, (NOW_S + SECONDS + 10) * UINT64_C(1000));
+	assert_true(reply_cache_has_room(&reply_cache, &one));
+	reply_cache_advance(&reply_cache, (NOW_S + 2 * SECONDS) * UINT64_C(1000));
+	assert_int_equal(reply_cache.n, 0);
 	for (uint32_t k = 0; k < 1 << 16; k++)
-		assert_int_equal(receipts.n_ocn[k], 0);
+		assert_int_equal(reply_cache.n_ocn[k], 0);
 }
 
 int
@@ -237,13 +237,13 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(receipts_find__many__each_found),
-		TEST(receipts_advance__360_s_later__forgotten),
-		TEST(receipts_advance__jumps__sound),
-		TEST(receipts_add__outside_of_the_window__not_kept),
-		TEST(receipts_remove__half__other_half_stays),
-		TEST(receipts__20000_a_second__memory_bounded),
-		TEST(receipts_has_room__one_ocn_floods__room_for_others),
+		TEST(reply_cache_find__many__each_found),
+		TEST(reply_cache_advance__360_s_later__forgotten),
+		TEST(reply_cache_advance__jumps__sound),
+		TEST(reply_cache_add__outside_of_the_window__not_kept),
+		TEST(reply_cache_remove__half__other_half_stays),
+		TEST(reply_cache__20000_a_second__memory_bounded),
+		TEST(reply_cache_has_room__one_ocn_floods__room_for_others),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
