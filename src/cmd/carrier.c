@@ -45,7 +45,7 @@ struct job {
 	char code[CODE_LEN + 1];    /* the port code that was made, or "" */
 	char pin[PIN_USER_MIN + 1]; /* the same for a PIN */
 	char became[BECAME_MAX];    /* what a released name is now, or "" */
-	char resting[DATE_TEXT]; /* the day on which its rest is over, or "" */
+	char aging[DATE_TEXT]; /* the day on which its rest is over, or "" */
 	unsigned n_inside;       /* names released before their block */
 	struct remote remote;
 	bool is_rehearsal;  /* the dry run of --at: print only refusals */
@@ -96,8 +96,8 @@ print_result(const struct job *job, const struct remote_reply *reply,
 			message_set_text(out, "code", job->code);
 		if (has_pin)
 			message_set_text(out, "pin", job->pin);
-		if (job->resting[0] != '\0')
-			message_set_text(out, "resting", job->resting);
+		if (job->aging[0] != '\0')
+			message_set_text(out, "aging", job->aging);
 		message_print(out, stdout);
 		message_destroy(out);
 	} else if (!is_done) {
@@ -194,11 +194,11 @@ find_what_became(struct job *job)
 	int code = query(job, &owner, TYPE_TXT, reply);
 	if (code != EXIT_DONE)
 		return code;
-	if (remote_attribute(reply, ATTRIBUTE_RESTING, &value) &&
+	if (remote_attribute(reply, ATTRIBUTE_AGING_UNTIL, &value) &&
 	    date_is_valid(value)) {
 		char day[DATE_TEXT + 2];
-		memcpy(job->resting, value.data, value.len);
-		format_day(day, sizeof day, job->resting);
+		memcpy(job->aging, value.data, value.len);
+		format_day(day, sizeof day, job->aging);
 		snprintf(job->became, sizeof job->became, "rests until %s",
 		    day);
 	} else if (remote_attribute(reply, ATTRIBUTE_OCN, &value) &&
@@ -617,7 +617,7 @@ run_one(struct job *job, const struct command_update *command, size_t i)
 	if (order->wants_pin)
 		make_pin(job);
 	job->became[0] = '\0';
-	job->resting[0] = '\0';
+	job->aging[0] = '\0';
 	job->n_inside = 0;
 	return command != NULL ? run_update(job, command) :
 				 run_unset_update(job);

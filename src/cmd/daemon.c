@@ -45,7 +45,7 @@ print_status(const struct json_message *reply)
 		"version", "problem" };
 	static const char *const numbers[] = { "serial", "slot_chosen",
 		"slot_applied", "slot_stored", "slot_first", "voters", "quorum",
-		"numbers", "resting", "names", "records", "image_bytes",
+		"numbers", "aging", "names", "records", "image_bytes",
 		"image_most", "largest_memory", "largest_private", "uptime_s",
 		"dnssec_oldest_age_s", "dnssec_expires_in_s",
 		"dnssec_signatures_made", "dnssec_cache_entries" };

@@ -169,13 +169,13 @@ note_attribute(struct number_view *view, enum number_view_part part,
 		    (int)value.len, (const char *)value.data);
 	/* the name itself comes before the blocks around it */
 	if (part == PART_WHOIS || view->ocn[0] != '\0' ||
-	    view->resting[0] != '\0')
+	    view->aging[0] != '\0')
 		return;
 	if (attribute_is(rdata, ATTRIBUTE_OCN, &value) && ocn_is_valid(value))
 		memcpy(view->ocn, value.data, OCN_LEN);
-	if (attribute_is(rdata, ATTRIBUTE_RESTING, &value) &&
+	if (attribute_is(rdata, ATTRIBUTE_AGING_UNTIL, &value) &&
 	    date_is_valid(value))
-		memcpy(view->resting, value.data, DATE_LEN);
+		memcpy(view->aging, value.data, DATE_LEN);
 }
 
 /* Note the URI that a caller dials: that of the first NAPTR record, by order
@@ -336,8 +336,8 @@ print_number(const struct number_view *view, const struct terminal *out)
 {
 	struct reason text;
 
-	if (view->resting[0] != '\0')
-		reason_set(&text, "nobody, it rests until %s", view->resting);
+	if (view->aging[0] != '\0')
+		reason_set(&text, "nobody, it rests until %s", view->aging);
 	else if (view->ocn[0] == '\0')
 		reason_set(&text, "nobody");
 	else
@@ -397,7 +397,7 @@ print_json(struct number_view *view)
 	message_set_text(view->json, "answer", words[answer_find(view)]);
 	if (view->ocn[0] != '\0')
 		message_set_text(view->json, "holder", view->ocn);
-	message_set_text(view->json, "resting", view->resting);
+	message_set_text(view->json, "aging", view->aging);
 	if (is_dialled(view))
 		message_set_text(view->json, "dials", view->dials);
 	if (view->cut[0] != '\0')

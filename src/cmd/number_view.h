@@ -43,7 +43,7 @@ struct number_view {
 	bool is_number;           /* a number or block, which has a holder */
 	char ocn[OCN_TEXT];       /* of the holder; "" if none was found */
 	/* the day on which its rest ends; "" if it does not rest */
-	char resting[DATE_TEXT];
+	char aging[DATE_TEXT];
 	char carrier[256]; /* the holder's name; "" if unknown */
 	bool has[PART_COUNT];
 	struct digits_range digits; /* of numbers there; 0: no pool says it */

@@ -19,7 +19,7 @@
 		(const uint8_t *)"\11pool=open", 10                            \
 	}
 
-enum { ATTRIBUTES_MAX = 4 }; /* pool=, digits=, block= and rest= */
+enum { ATTRIBUTES_MAX = 4 }; /* pool=, digits=, block= and aging= */
 enum { VALUE_MAX = 16 };     /* bytes of an option's value */
 
 /* Add or delete attributes of the pool whose prefix is `text`. The first one is
@@ -80,7 +80,7 @@ static const struct {
 	{ ATTRIBUTE_DIGITS,
 	    "--digits: expected a number of digits such as 11, or 10-13" },
 	{ ATTRIBUTE_BLOCK, "--block: expected a number of digits, 1 to 16" },
-	{ ATTRIBUTE_REST, "--rest: expected a number of days, 0 to 3650" },
+	{ ATTRIBUTE_AGING, "--aging: expected a number of days, 0 to 3650" },
 };
 
 /* Write an attribute of a pool. @return false: it cannot have this value. */
@@ -106,7 +106,7 @@ run_pool_open(const struct tool *tool)
 	static const struct option options[] = {
 		{ "digits", required_argument, NULL, 0 },
 		{ "block", required_argument, NULL, 1 },
-		{ "rest", required_argument, NULL, 2 },
+		{ "aging", required_argument, NULL, 2 },
 		{ NULL, 0, NULL, 0 },
 	};
 	uint8_t bytes[ATTRIBUTES_MAX][ATTRIBUTE_RDATA_MAX];

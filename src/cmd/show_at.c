@@ -119,7 +119,7 @@ take(void *arg, struct blob txt)
 	if (strcmp(history_line_field(text, FIELD_CAP, txt, "event"),
 		"released") != 0)
 		history_line_field(span.holder, FIELD_CAP, txt, "to");
-	history_line_field(span.rest, FIELD_CAP, txt, "rest");
+	history_line_field(span.rest, FIELD_CAP, txt, "aging");
 	size_t len = strcspn(span.number, "*");
 	if (len < NUMBER_AT)
 		asked->spans[span.number[len] == '*' ? len : NUMBER_AT] = span;

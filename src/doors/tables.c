@@ -10,7 +10,7 @@
 #include "judge/holder.h"
 #include "record/attribute.h"
 #include "registry/key.h"
-#include "registry/rest.h"
+#include "registry/aging.h"
 #include "service/usage.h"
 #include "state/key_use.h"
 
@@ -185,7 +185,7 @@ make_pools(struct table *table)
 		put_attribute(table, "pool=", records, ATTRIBUTE_POOL);
 		put_attribute(table, "digits=", records, ATTRIBUTE_DIGITS);
 		put_attribute(table, "block=", records, ATTRIBUTE_BLOCK);
-		put_attribute(table, "rest=", records, ATTRIBUTE_REST);
+		put_attribute(table, "aging=", records, ATTRIBUTE_AGING);
 		for (unsigned n = tn_count(class.tn); n > 0 && place.len == 0;
 		     n--)
 			(void)attribute_in(block_records(table, class.tn, n),
@@ -270,14 +270,14 @@ make_keys(struct table *table)
 }
 
 static enum status
-on_rest(void *arg, struct blob owner, const struct node *node)
+on_aging(void *arg, struct blob owner, const struct node *node)
 {
 	struct table *table = arg;
 	struct owner subject;
 	struct blob date;
 	struct blob ocn;
 
-	if (!rest_read(&subject, &date, owner) ||
+	if (!aging_read(&subject, &date, owner) ||
 	    !attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) ||
 	    !may_read(table, ocn) || !begin_row(table))
 		return table->is_full ? ERR_FULL : OK;
@@ -289,9 +289,9 @@ on_rest(void *arg, struct blob owner, const struct node *node)
 }
 
 static enum status
-make_resting(struct table *table)
+make_aging(struct table *table)
 {
-	return walk(table, rest_top, on_rest);
+	return walk(table, aging_top, on_aging);
 }
 
 /* --- the use of numbers */
@@ -312,7 +312,7 @@ on_usage(void *arg, const struct usage_row *row)
 	put_count(table, "used=",
 	    figures[FIGURE_IN_USE] +
 		(in_blocks == USAGE_UNKNOWN ? 0 : in_blocks));
-	put_count(table, "resting=", figures[FIGURE_RESTING]);
+	put_count(table, "aging-until=", figures[FIGURE_AGING]);
 	if (in_blocks == USAGE_UNKNOWN)
 		return OK;
 	put_count(table, "size=", figures[FIGURE_SIZE]);
@@ -578,7 +578,7 @@ static const struct {
 	{ "blocks", FOR_ALL, make_blocks },
 	{ "group", FOR_ALL, make_group },
 	{ "keys", FOR_KEYS, make_keys },
-	{ "resting", FOR_KEYS, make_resting },
+	{ "aging", FOR_KEYS, make_aging },
 	{ "slot", FOR_KEYS, make_slot },
 	{ "values", FOR_KEYS, make_values },
 	{ "use", FOR_AUTHORITY, make_use },

@@ -27,7 +27,7 @@ chores_find_due(struct engine *engine, struct queue *out)
 		queue_append(out, own);
 	if (!clock->is_trusted)
 		return OK;
-	enum status status = rest_ending_next(&engine->rest_ending, replica,
+	enum status status = aging_expiry_next(&engine->aging_expiry, replica,
 	    self, &own);
 	if (own != NULL)
 		queue_append(out, own);

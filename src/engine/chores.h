@@ -14,7 +14,7 @@ struct engine;
 /*
  * Make the requests that are due. Call it at each tick, after monitor_check.
  * @param out gets them; the caller submits them, even after a failure.
- * @return as rest_ending_next.
+ * @return as aging_expiry_next.
  */
 MUST_CHECK enum status chores_find_due(struct engine *engine,
     struct queue *out);

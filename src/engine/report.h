@@ -49,7 +49,7 @@ struct engine_status {
 	struct hash hash; /* of the changeset of slot_applied */
 	struct digest digest;
 	struct image_usage usage;
-	uint64_t resting;             /* released numbers and blocks */
+	uint64_t aging;             /* released numbers and blocks */
 	struct image_carrier largest; /* takes most; ocn "": nobody */
 	uint64_t started_ms;          /* wall clock */
 	char tls_pin[TLS_PIN_TEXT];   /* for clients of listen.tls; "": none */

@@ -23,9 +23,9 @@ enum {
 	HOLDING_BUCKETS = 256,
 	/* Added for each name: an estimate of its share of the tree's nodes. */
 	HOLDING_NAME_BYTES = 64,
-	/* Charged to the last holder of a resting number, whose records have no
+	/* Charged to the last holder of a aging number, whose records have no
 	 * ocn=. */
-	HOLDING_REST_BYTES = 96,
+	HOLDING_AGING_BYTES = 96,
 };
 
 struct holding {
@@ -33,7 +33,7 @@ struct holding {
 	char ocn[OCN_LEN];
 	uint64_t bytes;
 	uint64_t private_bytes; /* of records that are in the store alone */
-	uint64_t n_resting;     /* names that the carrier held last */
+	uint64_t n_aging;     /* names that the carrier held last */
 };
 
 struct holdings {

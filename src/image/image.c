@@ -260,7 +260,7 @@ describe(const struct image *image, const struct holding *holding)
 {
 	struct image_carrier out = {
 		.bytes = part_of(image,
-		    holding->bytes + holding->n_resting * HOLDING_REST_BYTES),
+		    holding->bytes + holding->n_aging * HOLDING_AGING_BYTES),
 		.private_bytes = holding->private_bytes,
 	};
 
@@ -290,7 +290,7 @@ image_largest_carrier(const struct image *image)
 
 enum status
 image_count_private(struct image *image, struct blob ocn, int64_t bytes,
-    int resting)
+    int aging)
 {
 	require(ocn.len == OCN_LEN);
 	uint32_t ref = holdings_get(&image->holdings, &image->region,
@@ -303,7 +303,7 @@ image_count_private(struct image *image, struct blob ocn, int64_t bytes,
 		holding->private_bytes = 0;
 	else
 		holding->private_bytes += (uint64_t)bytes;
-	if (resting > 0 || holding->n_resting > 0)
-		holding->n_resting += (uint64_t)(int64_t)resting;
+	if (aging > 0 || holding->n_aging > 0)
+		holding->n_aging += (uint64_t)(int64_t)aging;
 	return OK;
 }

@@ -227,7 +227,7 @@ note_attribute(struct splitter *s, struct blob rdata)
 		s->ocn = attribute.value;
 		memcpy(&s->head.holder, s->ocn.data, OCN_LEN);
 	} else if (attribute.id == ATTRIBUTE_OCN ||
-	    attribute.id == ATTRIBUTE_RESTING) {
+	    attribute.id == ATTRIBUTE_AGING_UNTIL) {
 		if (s->head.holder == 0)
 			s->head.holder = TEMPLATE_NOBODY;
 	} else if (attribute.id == ATTRIBUTE_ROUTE) {

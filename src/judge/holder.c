@@ -11,7 +11,7 @@ bool
 attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value)
 {
-	return attribute_in(name->rested.len > 0 ? name->rested :
+	return attribute_in(name->aged.len > 0 ? name->aged :
 						   name->before.rrsets,
 	    id, value);
 }
@@ -41,7 +41,7 @@ holder_is_said_in(struct blob rrsets)
 	struct blob value;
 
 	return attribute_in(rrsets, ATTRIBUTE_OCN, &value) ||
-	    attribute_in(rrsets, ATTRIBUTE_RESTING, &value);
+	    attribute_in(rrsets, ATTRIBUTE_AGING_UNTIL, &value);
 }
 
 bool
@@ -50,7 +50,7 @@ holder_is_said_now(const struct write_set_name *name)
 	struct blob value;
 
 	return attribute_now(name, ATTRIBUTE_OCN, &value) ||
-	    attribute_now(name, ATTRIBUTE_RESTING, &value);
+	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value);
 }
 
 /* Whether the name itself says who holds it: a carrier, or nobody, because it
@@ -66,8 +66,8 @@ says_holder(struct holder *out, const struct write_set_name *name,
 
 	if (find(name, ATTRIBUTE_OCN, &out->ocn))
 		return true;
-	out->rests = find(name, ATTRIBUTE_RESTING, &date);
-	return out->rests;
+	out->ages = find(name, ATTRIBUTE_AGING_UNTIL, &date);
+	return out->ages;
 }
 
 /* Ask the number or the block with these digits who holds it. */

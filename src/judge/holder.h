@@ -15,8 +15,8 @@ enum moment { BEFORE, NOW };
 /* The carrier that holds a number or block, and the record that says so. */
 struct holder {
 	struct blob ocn; /* empty if nobody holds it */
-	bool rests;      /* it has no holder because it, or a block above it,
-			    * rests (judge/rest.h) */
+	bool ages;      /* it has no holder because it, or a block above it,
+			    * rests (judge/aging_rule.h) */
 	bool is_own;     /* the name itself says so, not only a block above
 			    * it */
 	struct write_set_name *by; /* the name that says so, or NULL */

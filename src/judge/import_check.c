@@ -115,8 +115,8 @@ vacancy_find(struct vacancy *out, struct write_set *write_set, struct write_set_
 	out->holder = holder.ocn;
 	out->is_vacant = class->kind == NAME_NUMBER &&
 	    !write_set_has_explicit(name) &&
-	    /* rest_permit */
-	    !holder.rests &&
+	    /* aging_permit */
+	    !holder.ages &&
 	    /* pool_rule_length; the work of port_apply for extensions */
 	    (digits.most == 0 || digits.most == tn_count(class->tn)) &&
 	    /* delegation_check, dname_rule_check */

@@ -5,7 +5,7 @@
  *	pool=open        carriers may allocate numbers
  *	digits=10-13     numbers have 10 to 13 digits; digits=11 is 11-11
  *	block=7          the prefix of a carrier's block has 7 digits or more
- *	rest=45          a released number rests for so many days (judge/rest.h)
+ *	aging=45          a released number rests for so many days (judge/aging_rule.h)
  *
  * For each attribute, the longest prefix that has it decides. So one block, or
  * one number that is too short, cannot take a whole pool. The engine thread
@@ -89,7 +89,7 @@ MUST_CHECK enum status pool_rule_has_inside(bool *out,
 
 /* Find out for how many days a number or block rests when it is released; 0: it
  * is free at once. @return see validation.h. */
-MUST_CHECK enum status pool_rule_rest(unsigned *days,
+MUST_CHECK enum status pool_rule_aging(unsigned *days,
     struct validation *validation, struct tn tn);
 
 #endif

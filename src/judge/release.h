@@ -25,7 +25,7 @@ MUST_CHECK enum status release_rule_check(struct validation *validation,
 
 /*
  * Release a number or block: `status=released`. It rests, with its records, PIN
- * and whois data (judge/rest.h), or they go at once if its pool has rest=0. A
+ * and whois data (judge/aging_rule.h), or they go at once if its pool has aging=0. A
  * smaller block in a block of its holder does not rest, as the larger one
  * answers there again.
  *
@@ -46,19 +46,19 @@ MUST_CHECK enum status release_apply(struct validation *validation,
 MUST_CHECK enum status release_restore(struct validation *validation,
     struct write_set_name *name);
 
-/* Let a name rest until a day: the authority imports `resting=DATE` from the
+/* Let a name rest until a day: the authority imports `aging-until=DATE` from the
  * zone of another registry. @return see validation.h. */
-MUST_CHECK enum status release_import_rest(struct validation *validation,
+MUST_CHECK enum status release_import_aging(struct validation *validation,
     struct write_set_name *name, struct blob date);
 
 /*
- * End a rest: a delete of `resting=DATE`. All data of the name go. Does nothing
+ * End a rest: a delete of `aging-until=DATE`. All data of the name go. Does nothing
  * if the name does not rest until that day. The leader does so on that day; the
  * authority may do so before, if it insists.
  * @param at index of the change.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_end_rest(struct validation *validation,
+MUST_CHECK enum status release_end_aging(struct validation *validation,
     struct write_set_name *name, size_t at, struct blob date);
 
 /*

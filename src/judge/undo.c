@@ -13,11 +13,11 @@
 #include "judge/pin_rule.h"
 #include "judge/pool_rule.h"
 #include "judge/release.h"
-#include "judge/rest.h"
+#include "judge/aging_rule.h"
 #include "judge/undo_history.h"
 #include "record/event.h"
 #include "registry/pin.h"
-#include "registry/rest.h"
+#include "registry/aging.h"
 #include "registry/tries.h"
 
 #include <string.h>
@@ -68,7 +68,7 @@ undo_subject(struct owner *room, struct blob owner)
 	struct tn tn;
 	size_t at = 0;
 
-	if (rest_read(room, &date, owner))
+	if (aging_read(room, &date, owner))
 		return owner_blob(room);
 	if (owner_is_at_or_below(owner, whois_top))
 		at = whois_top.len;
@@ -492,13 +492,13 @@ check_holder(struct validation *validation, const struct undone *subject)
 	enum status status = holder_find(&holder, &validation->write_set, name,
 	    BEFORE);
 	if (status == OK)
-		status = rest_find_last(&holder, validation, name);
+		status = aging_find_last(&holder, validation, name);
 	if (status != OK)
 		return status;
 	if (validation_acts_for(validation, holder.ocn))
 		return lock_rule_frozen(validation, name->change, name->owner);
-	if (holder.rests)
-		return rest_refuse(validation, name->change, name->owner);
+	if (holder.ages)
+		return aging_refuse(validation, name->change, name->owner);
 	if (holder.ocn.len > 0)
 		return validation_refuse_name(validation, name->change,
 		    CAUSE_NOT_HOLDER, name->owner, "%.*s holds it now",
@@ -615,7 +615,7 @@ void_secrets(struct undo *undo, struct undone *subject)
 	if (status == OK)
 		status = holder_find(&now, &validation->write_set, name, NOW);
 	if (status == OK)
-		status = rest_find_last(&now, validation, name);
+		status = aging_find_last(&now, validation, name);
 	if (status != OK || before.ocn.len == 0 || holder_same(&before, &now) ||
 	    blob_is(subject->proof, "successor"))
 		return status;
@@ -643,8 +643,8 @@ release(struct undo *undo, struct undone *subject)
 	name->is_named = true;
 	enum status status = release_apply(validation, name);
 	if (status == OK && validation_forces(validation) &&
-	    attribute_now(name, ATTRIBUTE_RESTING, &date))
-		status = release_end_rest(validation, name, name->change, date);
+	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+		status = release_end_aging(validation, name, name->change, date);
 	return status;
 }
 

@@ -81,7 +81,7 @@ verify_transaction(struct write_set *write_set, struct registrar_table *registra
 		return "its events do not follow from its changes";
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		names[i]->before = names[i]->now;
-		names[i]->rested.len = 0;
+		names[i]->aged.len = 0;
 	}
 	return NULL;
 }

@@ -52,8 +52,8 @@ struct write_set_name {
 	struct node now;            /* the same until write_set_encode_all */
 	struct write_set_rrset *sets;   /* explicit records, if is_decoded */
 	struct name_class class;    /* valid if is_classified */
-	struct blob rested;         /* records whose rest the request has
-				     * lifted (judge/rest.h) */
+	struct blob aged;         /* records whose rest the request has
+				     * lifted (judge/aging_rule.h) */
 	struct prereq_set *prereqs; /* RRsets that prerequisites named; prereq.c
 				     * uses it */
 	struct undone *undone;      /* undo.c uses it */

@@ -12,7 +12,7 @@
 #include "query/section.h"
 #include "record/scope.h"
 #include "registry/key.h"
-#include "registry/rest.h"
+#include "registry/aging.h"
 
 #include <string.h>
 
@@ -37,11 +37,11 @@ holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
 
 	enum status status = source->get(source->arg, owner, arena, &node);
 	struct blob records = node.rrsets;
-	if (status == OK && attribute_in(records, ATTRIBUTE_RESTING, &value) &&
+	if (status == OK && attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value) &&
 	    date_is_valid(value)) {
 		struct owner kept;
 		*is_over = true;
-		rest_owner(&kept, owner, value);
+		aging_owner(&kept, owner, value);
 		node = (struct node){ 0 };
 		status = source->get(source->arg, owner_blob(&kept), arena,
 		    &node);

@@ -23,7 +23,7 @@ enum value_kind {
 	VALUE_RANGE,  /* the same, or from one to another */
 	VALUE_PERCENT,
 	VALUE_GUESSES,
-	VALUE_DAYS, /* 0 to REST_DAYS_MAX */
+	VALUE_DAYS, /* 0 to AGING_DAYS_MAX */
 	VALUE_DATE, /* "2027-02-18" */
 	VALUE_LOCK, /* "port" or "all" */
 };
@@ -276,9 +276,9 @@ guesses_read(unsigned *out, struct blob value)
 }
 
 bool
-rest_days_read(unsigned *out, struct blob value)
+aging_days_read(unsigned *out, struct blob value)
 {
-	return read_number(out, value, 0, REST_DAYS_MAX);
+	return read_number(out, value, 0, AGING_DAYS_MAX);
 }
 
 static bool
@@ -335,7 +335,7 @@ value_fault(enum value_kind kind, struct blob value)
 		    NULL :
 		    "a number of digits such as 11, or 10-13";
 	case VALUE_DAYS:
-		return rest_days_read(&days, value) ?
+		return aging_days_read(&days, value) ?
 		    NULL :
 		    "a number of days from 0 to 3650";
 	case VALUE_DATE:

@@ -129,15 +129,15 @@ bool share_read(unsigned *percent, struct blob value);
 bool guesses_read(unsigned *out, struct blob value);
 
 enum {
-	REST_DAYS_DEFAULT = 45, /* if no pool has rest= */
-	REST_DAYS_MAX = 3650,
+	AGING_DAYS_DEFAULT = 45, /* if no pool has aging= */
+	AGING_DAYS_MAX = 3650,
 };
 
 /*
- * Read the value of rest=: how many days released numbers rest.
+ * Read the value of aging=: how many days released numbers rest.
  * @return false, with out unchanged, if it is something else.
  */
-bool rest_days_read(unsigned *out, struct blob value);
+bool aging_days_read(unsigned *out, struct blob value);
 
 /* Whether value is an OCN: exactly 4 characters of [0-9A-Z]. */
 bool ocn_is_valid(struct blob value);

@@ -80,7 +80,7 @@ registrar_address_read(struct reader *r, struct registrar_address *out)
 }
 
 static bool
-read_rest(struct reader *r, struct registrar_record *out)
+read_aging(struct reader *r, struct registrar_record *out)
 {
 	out->slot = read_u64(r);
 	out->changed_ms = read_u64(r);
@@ -114,7 +114,7 @@ registrar_decode(struct registrar_record *out, struct blob rdata)
 	    state > REGISTRAR_SYNCING)
 		return ERR_MALFORMED;
 	record.state = (enum registrar_state)state;
-	if (!read_rest(&r, &record))
+	if (!read_aging(&r, &record))
 		return ERR_MALFORMED;
 	*out = record;
 	return OK;

@@ -2,7 +2,7 @@
  * One walk over the image counts all numbers. Pools and blocks are ranges that
  * lie inside each other, so those around the current number are a stack. A
  * number counts in the innermost one, and a range adds its counts to the one
- * around it when the walk leaves it. The store then tells who held the resting
+ * around it when the walk leaves it. The store then tells who held the aging
  * numbers, and the events tell the ports.
  *
  * Numbers differ in length, and a short one takes the place of many long ones.
@@ -14,7 +14,7 @@
 #include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "judge/holder.h"
-#include "registry/rest.h"
+#include "registry/aging.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,7 +33,7 @@ struct range {
 	bool is_shown;
 	/* about the innermost block that it is, or lies in: */
 	bool has_block;
-	bool is_resting;
+	bool is_aging;
 	char holder[OCN_TEXT];
 	/* while the walk is inside it: */
 	size_t at;           /* its place among the shown rows */
@@ -42,7 +42,7 @@ struct range {
 	bool is_extension;   /* it begins with a number, which took its space */
 	uint64_t taken;      /* space of numbers and blocks in it */
 	uint64_t in_blocks;  /* space without records in blocks with a holder */
-	uint64_t rest_space; /* the same in blocks that rest */
+	uint64_t aging_space; /* the same in blocks that rest */
 };
 
 struct census {
@@ -191,7 +191,7 @@ enter_range(struct census *census, const struct range *new)
 		range->digits = around->digits;
 	if (!range->has_block) {
 		range->has_block = around->has_block;
-		range->is_resting = around->is_resting;
+		range->is_aging = around->is_aging;
 		memcpy(range->holder, around->holder, OCN_TEXT);
 	}
 	if (range->row.kind == USAGE_RANGE)
@@ -225,9 +225,9 @@ fill_row(struct census *census, const struct range *range, uint64_t blank)
 	}
 	row->figures[FIGURE_SIZE] = space_of(len) / unit;
 	row->figures[FIGURE_IN_BLOCKS] = range->in_blocks / unit;
-	row->figures[FIGURE_RESTING] += range->rest_space / unit;
-	if (range->is_resting)
-		row->figures[FIGURE_RESTING] += blank / unit;
+	row->figures[FIGURE_AGING] += range->aging_space / unit;
+	if (range->is_aging)
+		row->figures[FIGURE_AGING] += blank / unit;
 	else if (range->has_block && row->kind != USAGE_BLOCK)
 		row->figures[FIGURE_IN_BLOCKS] += blank / unit;
 	else
@@ -254,12 +254,12 @@ leave_range(struct census *census)
 		around->longest = range->longest;
 	around->taken += range->taken;
 	around->in_blocks += range->in_blocks;
-	around->rest_space += range->rest_space;
+	around->aging_space += range->aging_space;
 	if (range->row.kind != USAGE_BLOCK)
 		return;
 	around->taken += blank;
-	if (range->is_resting)
-		around->rest_space += blank;
+	if (range->is_aging)
+		around->aging_space += blank;
 	else
 		around->in_blocks += blank;
 }
@@ -295,8 +295,8 @@ count_block(struct census *census, struct tn tn)
 
 	if (attribute_in(records, ATTRIBUTE_OCN, &value) && ocn_is_valid(value))
 		memcpy(block.holder, value.data, OCN_LEN);
-	else if (attribute_in(records, ATTRIBUTE_RESTING, &value))
-		block.is_resting = true;
+	else if (attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value))
+		block.is_aging = true;
 	else
 		return;
 	memcpy(block.row.ocn, block.holder, OCN_TEXT);
@@ -319,8 +319,8 @@ count_number(struct census *census, const struct image_number *number)
 	}
 	if (number->holder == NULL &&
 	    attribute_in(records_of(census, numbers_owner(number->tn, false)),
-		ATTRIBUTE_RESTING, &date)) {
-		range->row.figures[FIGURE_RESTING]++;
+		ATTRIBUTE_AGING_UNTIL, &date)) {
+		range->row.figures[FIGURE_AGING]++;
 		return;
 	}
 	const char *holder = number->holder != NULL ? number->holder :
@@ -379,16 +379,16 @@ first_row(const struct census *census, struct tn tn)
 	return low;
 }
 
-/* Count a resting number for its last holder. */
+/* Count a aging number for its last holder. */
 static enum status
-count_rest(void *arg, struct blob owner, const struct node *node)
+count_aging(void *arg, struct blob owner, const struct node *node)
 {
 	struct census *census = arg;
 	struct owner subject;
 	struct blob date;
 	struct blob ocn;
 
-	if (!rest_read(&subject, &date, owner) ||
+	if (!aging_read(&subject, &date, owner) ||
 	    !attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) ||
 	    !ocn_is_valid(ocn))
 		return OK;
@@ -396,7 +396,7 @@ count_rest(void *arg, struct blob owner, const struct node *node)
 	if (class.kind == NAME_NUMBER &&
 	    tn_is_prefix(census->order->selection.prefix, class.tn))
 		carrier_figures(census,
-		    (const char *)ocn.data)[FIGURE_RESTING]++;
+		    (const char *)ocn.data)[FIGURE_AGING]++;
 	return OK;
 }
 
@@ -458,7 +458,7 @@ put_row(const struct census *census, struct usage_row *row)
 	if (row->kind == USAGE_CARRIER)
 		figures[FIGURE_SIZE] = figures[FIGURE_FREE] == USAGE_UNKNOWN ?
 		    USAGE_UNKNOWN :
-		    figures[FIGURE_IN_USE] + figures[FIGURE_RESTING] +
+		    figures[FIGURE_IN_USE] + figures[FIGURE_AGING] +
 			figures[FIGURE_FREE];
 	return census->sink->put(census->sink->arg, row);
 }
@@ -480,7 +480,7 @@ usage_report(struct service *service, const struct image_version *version,
 	(void)carrier_figures(&census, order->selection.holder);
 	enum status status = count_image(&census);
 	if (status == OK && !order->is_for_pools)
-		status = service_walk(service, rest_top, count_rest, &census,
+		status = service_walk(service, aging_top, count_aging, &census,
 		    reason);
 	if (status == OK && !order->is_for_pools)
 		status = service_events_after(service, order->after_slot,

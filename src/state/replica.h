@@ -39,7 +39,7 @@ struct candidate {
 	                         * replica_begin resets it at the end */
 	struct overlay overlay;         /* whois and private names */
 	struct candidate_payer *payers; /* of private records that changed */
-	int64_t more_rests;             /* that began, less those that ended */
+	int64_t more_aging;             /* that began, less those that ended */
 	struct digest digest;
 	uint64_t time_ms; /* of the slot */
 	uint32_t serial;
@@ -62,7 +62,7 @@ struct replica {
 	struct signing_table signing;
 	struct registrar_table members;
 	uint64_t members_slot; /* last change of members in this run */
-	uint64_t n_resting;    /* released numbers and blocks that rest */
+	uint64_t n_aging;    /* released numbers and blocks that rest */
 	struct reply_cache reply_cache;
 	struct key_use *key_use; /* may be NULL */
 };

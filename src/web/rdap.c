@@ -143,7 +143,7 @@ make_status(const json_t *attributes)
 {
 	const char *lock = NULL;
 
-	if (value_of(attributes, "resting", 0) != NULL)
+	if (value_of(attributes, "aging-until", 0) != NULL)
 		return json_pack("[ss]", "inactive", "redemption period");
 	json_t *status = json_pack("[s]", "active");
 	for (size_t i = 0; (lock = value_of(attributes, "lock", i)) != NULL;
@@ -159,7 +159,7 @@ static json_t *
 make_domain(const struct dname *name, struct tn number,
     const json_t *attributes)
 {
-	const char *free_on = value_of(attributes, "resting", 0);
+	const char *free_on = value_of(attributes, "aging-until", 0);
 	const char *ocn = value_of(attributes, "ocn", 0);
 	char text[NAME_TEXT_MAX];
 	char handle[TN_TEXT_MAX];
@@ -269,7 +269,7 @@ on_number(struct rdap *rdap, struct blob answers, struct evbuffer *out)
 		       &apex)) {
 		rdap->domain = make_domain(&rdap->name, number, attributes);
 		add_query(out, ASK_HOLDER, &holder);
-	} else if (value_of(attributes, "resting", 0) != NULL) {
+	} else if (value_of(attributes, "aging-until", 0) != NULL) {
 		status = finish(out, 200,
 		    make_domain(&rdap->name, number, attributes));
 	} else {

@@ -102,7 +102,7 @@ make_fixed(void)
 	fixed.scene = scene_create();
 	make_names();
 	scene_add_txt(fixed.scene, "1201555._pool", "pool=open");
-	scene_add_txt(fixed.scene, "1201555._pool", "rest=0");
+	scene_add_txt(fixed.scene, "1201555._pool", "aging=0");
 	require(scene_send(fixed.scene) == 0);
 	sign_zone();
 	fixed.actors[0] = (struct actor){ .role = ROLE_REGISTRAR,

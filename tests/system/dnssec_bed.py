@@ -69,7 +69,7 @@ def number_changes(rng):
 def fill(registrar, rng, count):
     """Put ODD and some numbers into the zone."""
     registrar.ctl("pool", "open", registrar.status()["prefix"] or "1",
-                  "--rest", "0")
+                  "--aging", "0")
     for name, rrtype, text in ODD:
         rcode = update(registrar, ("add", name, 300, rrtype, text))
         if rcode != "NOERROR":

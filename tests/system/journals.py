@@ -312,7 +312,7 @@ def check_events(values):
         ended = set()  # rests: nobody holds what loses its PIN with them
         for change in part.changes:
             registry.change(change)
-            if texts(change.removed, b"resting="):
+            if texts(change.removed, b"aging-until="):
                 ended.add(thing(change.owner).rstrip("*"))
         for change in part.changes:
             name, wanted = thing(change.owner), None

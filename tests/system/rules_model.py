@@ -89,7 +89,7 @@ class Registry:
         self.pins = {}     # number -> PIN
         self.codes = {}    # name -> (OCN, port code, whether made with the PIN)
         self.whois = {}    # name -> {attribute: text}
-        self.pools = {}    # prefix -> {"pool", "digits", "block", "rest"}
+        self.pools = {}    # prefix -> {"pool", "digits", "block", "aging"}
         self.ocns = {}     # OCN -> its successor, or None
         self.today = today
         self.renamings = set()  # slots in which a successor wrote its OCN
@@ -181,7 +181,7 @@ class Registry:
     def answer(self, name):
         """The records that a query gets: own ones, and inherited ones."""
         if name in self.rests:
-            return {"TXT": (MARK_TTL, frozenset({f"resting={self.rests[name]}"}))}
+            return {"TXT": (MARK_TTL, frozenset({f"aging-until={self.rests[name]}"}))}
         own = self.own(name)
         top = self.source(name)
         if top is None or own and self.holder(name) != self.holder(top):
@@ -518,7 +518,7 @@ class Registry:
         if is_block(name) and "NAPTR" in self.answer(name) and not self.insists:
             refuse("it routes calls: insist")
         self.check_unused(name)
-        days = self.said(name, "rest")
+        days = self.said(name, "aging")
         days = REST_DEFAULT if days is None else days
         if days == 0:
             self.forget(name)

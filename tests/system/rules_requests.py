@@ -51,7 +51,7 @@ class Requests:
         for digit, digits in zip("012", [(n + 2, n + 2), (n + 1, n + 3), None]):
             pool, ocn = self.prefix + digit, pick(OCNS)
             said = {"pool": "open", "block": n, "digits": digits,
-                    "rest": pick([None, 0, 7])}
+                    "aging": pick([None, 0, 7])}
             yield AUTHORITY, [], [("pool", pool, what, one) for what, one
                                   in said.items() if one is not None]
             block = pool + pick(["*", "0*"])

@@ -71,7 +71,7 @@ class Cluster(Base):
         self.restart(self.members)
         day = time.strftime("%F", time.gmtime(time.time() + YEAR / 2))
         self.first.ctl("import", "-", "--format", "zone", input=(
-            f'3.2.1.0.5.5.5.1.0.2.1 300 TXT "resting={day}"\n'))
+            f'3.2.1.0.5.5.5.1.0.2.1 300 TXT "aging-until={day}"\n'))
         for one in self.members:
             one.ctl("clock", "accept")
         self.clock.set(YEAR)
@@ -80,7 +80,7 @@ class Cluster(Base):
         self.first.ctl("pool", "open", "12")
         status = self.first.status()
         self.assert_is_now(status["last_change_ms"])
-        self.assertEqual((status["resting"], status["slot_first"]), (1, 1))
+        self.assertEqual((status["aging"], status["slot_first"]), (1, 1))
         self.assertEqual([clock_check(one) for one in self.members], [2] * 3)
         self.clock.set(0)
         self.checks_turn(0, self.members)
@@ -98,14 +98,14 @@ class Cluster(Base):
         before = self.change("before")
         self.assertEqual(self.send(before), "NOERROR")
         self.first.ctl("import", "-", "--format", "zone", input=(
-            '3.2.1.0.5.5.5.1.0.2.1 300 TXT "resting=2020-01-31"\n'))
+            '3.2.1.0.5.5.5.1.0.2.1 300 TXT "aging-until=2020-01-31"\n'))
         self.clock.set(YEAR)
         self.restart(self.members)
         self.first.ctl("pool", "open", "12")
         self.clock.set(0)
         self.checks_turn(2, self.members)
         status = self.first.status()
-        self.assertEqual((status["resting"], status["slot_first"]), (1, 1))
+        self.assertEqual((status["aging"], status["slot_first"]), (1, 1))
         self.assertRaises(dns.tsig.PeerBadTime, self.send, self.change("late"))
         for one in self.members:
             one.ctl("clock", "accept")

@@ -26,7 +26,7 @@ class Screens(ConsoleTest):
         for name, number, *words in (
                 ("answer", "(201) 555-0123", "First Telephone", "In use",
                  "noc@first.example", "Hackensack", "+1 201 555 0000 – 9999"),
-                ("resting", "001 201 555 0199", "Resting", "It rests until"),
+                ("aging", "001 201 555 0199", "Aging", "It rests until"),
                 ("free", "sip:+12015566001@host1", "company can take it"),
                 ("wrong", "555-0105", "This is not a whole number"),
                 ("letters", "4.930555123E9", "Write it without letters"),
@@ -128,10 +128,10 @@ class Screens(ConsoleTest):
         self.assertNotIn("pbx", self.answer("12015550282", "NAPTR"))
         page.press("Release")
         page.fill(again="10")
-        page.press("Release", "Resting")
-        self.screen("numbers-resting", "10 of ", "Rests until")
+        page.press("Release", "Aging")
+        self.screen("numbers-aging", "10 of ", "Rests until")
         page.press("+1 201 555 0281")
-        self.screen("number-resting", "you can take it back")
+        self.screen("number-aging", "you can take it back")
         page.press("Take it back")
         page.sees("is back as it was")
         page.press("Our numbers")
@@ -456,7 +456,7 @@ class Screens(ConsoleTest):
 
     def test_holders_follow_from_events(self):
         """A number leaves its block, rests, and falls back; the block moves"""
-        events = [dict(zip(("time", "event", "number", "to", "rest"), row))
+        events = [dict(zip(("time", "event", "number", "to", "aging"), row))
                   for row in (
                       ("2020-01-01T08", "allocated", "12*", "A"),
                       ("2021-01-01T08", "ported", "123", "B"),

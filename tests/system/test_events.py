@@ -237,7 +237,7 @@ class History(Events):
                 expect=expect).stdout or "{}")
 
         number = "12025560017"
-        self.registrar.ctl("pool", "open", "1202", "--rest", "45")
+        self.registrar.ctl("pool", "open", "1202", "--aging", "45")
         taken = step("*." + name("1202556"), "ocn=1510")
         ported = step(name(number), "ocn=5678")
         released = step(name(number), "status=released")
@@ -263,7 +263,7 @@ class History(Events):
                                       expect=expect).stdout
 
         number = "12035560017"
-        self.registrar.ctl("pool", "open", "1203", "--rest", "45")
+        self.registrar.ctl("pool", "open", "1203", "--aging", "45")
         self.ctl("1510", "allocate", "1203556*")
         self.ctl("1510", "allocate", number)
         self.ctl("1510", "release", number)

@@ -93,7 +93,7 @@ class Free(unittest.TestCase):
                              [f"+{pool}1999", f"+{pool}3000"])
 
     def test_own_block(self):
-        """Numbers in use, ported away or resting are not offered."""
+        """Numbers in use, ported away or aging are not offered."""
         key = os.path.join(self.registrar.directory, "own.key")
         with open(key, "w") as out:
             out.write(self.ctl("key", "add", "own", "--role", "carrier",

@@ -173,7 +173,7 @@ class Resume(unittest.TestCase):
     @bed.slow
     def test_what_others_took_away_comes_back(self):
         """The registry is asked, not a record of what was done once."""
-        self.registrar.ctl("pool", "open", "1201", "--rest", "0")
+        self.registrar.ctl("pool", "open", "1201", "--aging", "0")
         lines = FORMS["csv"]()
         path = self.write(lines, "csv")
         self.registrar.ctl("import", path)

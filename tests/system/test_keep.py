@@ -72,7 +72,7 @@ class Keep(unittest.TestCase):
         one = group_bed.registrar("r1")
         one.init("--ns", "ns1=127.0.0.1")
         self.start(one)
-        one.ctl("pool", "open", "1201", "--digits", "11", "--rest", "0")
+        one.ctl("pool", "open", "1201", "--digits", "11", "--aging", "0")
         self.assign(one, range(2000), "FORMERLY")
         # whois data that are longer than a page of the store
         one.ctl("import", "-", "--format", "zone", input="".join(

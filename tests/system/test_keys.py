@@ -416,7 +416,7 @@ class Signed(unittest.TestCase):
         self.assertRegex(
             said, rf"^\{spelled(number)} rests until \d+ [A-Z][a-z][a-z] 20\d\d\n$")
         said = self.remote("other.key", "show", number).stdout
-        self.assertRegex(said, r'"resting=20\d\d-\d\d-\d\d"\n$')
+        self.assertRegex(said, r'"aging-until=20\d\d-\d\d-\d\d"\n$')
         done = self.remote(mine, "allocate", number, expect=1)
         self.assertIn("rests", done.stderr)
         self.remote(mine, "restore", number, expect=1)
@@ -510,13 +510,13 @@ class Signed(unittest.TestCase):
                          r"1\n$")
         self.remote(mine, "restore", block, number)
         self.assertIn("cnam=OWN", self.remote(mine, "show", number).stdout)
-        self.registrar.ctl("pool", "open", "1201592", "--rest", "0")
+        self.registrar.ctl("pool", "open", "1201592", "--aging", "0")
         said = self.remote(mine, "release", number).stdout
         self.assertEqual(said, f"{spelled(number)} is held with its block "
                          "alone, by 1510\n")
         said = self.remote(mine, "release", block, "--force").stdout
         self.assertEqual(said, f"+{block} is free\n")
-        self.registrar.ctl("pool", "open", "1201592", "--rest", "45")
+        self.registrar.ctl("pool", "open", "1201592", "--aging", "45")
 
     def test_options_of_other_commands_are_refused(self):
         """Not passed over: somebody believes that a PIN is set."""

@@ -29,7 +29,7 @@ from rules_model import AUTHORITY, USER
 
 STORY_LENGTH = 250
 TYPES = "TXT", "NAPTR", "URI", "LOC"
-DAY = re.compile(rb"(?<=resting=).*")  # midnight may pass during the test
+DAY = re.compile(rb"(?<=aging=).*")  # midnight may pass during the test
 
 
 def owner(name, front="", top=""):

@@ -190,7 +190,7 @@ class Nemesis(unittest.TestCase):
         cls.group = hosts.Network(cls.size, SMALL_DISK + "secondaries: "
                                   f"[{hosts.CLIENTS}@{fleet.PORTS['nsd']}]\n")
         first = cls.group.members[0]
-        first.ctl("pool", "open", "1201", "--rest", "0")
+        first.ctl("pool", "open", "1201", "--aging", "0")
         cls.keys = {ocn: ub.Key(first.ctl(
             "key", "add", f"k{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
             for ocn in OCNS}
@@ -834,7 +834,7 @@ class Written(Small):
     def setUp(self):
         super().setUp()
         first = self.group.members[0]
-        first.ctl("pool", "open", "1201", "--rest", "0")
+        first.ctl("pool", "open", "1201", "--aging", "0")
         self.calls = []
         for name, ocn in (("7", "1510"), ("8", "5678")):
             key = ub.Key(first.ctl("key", "add", f"k{ocn}", "--role",

@@ -22,7 +22,7 @@ class Carriers(unittest.TestCase):
         cls.registrar = bed.Registrar(extra=cls.settings())
         cls.registrar.init("--ns", "ns1=127.0.0.1")
         cls.registrar.start().hurry_hasher()
-        cls.registrar.ctl("pool", "open", "+1201", "--rest", "0")
+        cls.registrar.ctl("pool", "open", "+1201", "--aging", "0")
         cls.files = {ocn: cls.add_key(f"admin.{ocn}", ocn)
                      for ocn in ("1510", "5678")}
         cls.keys = {ocn: update_bed.Key.of_file(path)

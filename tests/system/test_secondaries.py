@@ -34,7 +34,7 @@ class Fleet(unittest.TestCase):
         path = f"{self.registrar.directory}/secondary.key"
         self.key = update_bed.Key.of_file(path)
         self.authority = update_bed.authority(self.registrar)
-        self.registrar.ctl("pool", "open", "1", "--rest", "0")
+        self.registrar.ctl("pool", "open", "1", "--aging", "0")
         self.servers = []
         for name in self.names:
             server = fleet.Server(name, path)

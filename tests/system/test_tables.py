@@ -52,7 +52,7 @@ class Tables(unittest.TestCase):
             for name in ("registrars", "use"):
                 self.assertEqual(self.table(name, key), "REFUSED")
         for key in (None, "transfer"):
-            for name in ("keys", "resting", "1.values", "2020-01-01.slot"):
+            for name in ("keys", "aging", "1.values", "2020-01-01.slot"):
                 self.assertEqual(self.table(name, key), "REFUSED")
         self.assertEqual([row.split()[0] for row in self.table("keys", "1510")],
                          ["name=admin.1510"])
@@ -69,8 +69,8 @@ class Tables(unittest.TestCase):
         for key in ("1510", "5678"):
             self.assertEqual(self.table(values, key), [])
         self.add("5678", (name, "status=released"))
-        self.assertIn("number=12015920001", self.table("resting", "5678")[0])
-        self.assertEqual(self.table("resting", "1510"), [])
+        self.assertIn("number=12015920001", self.table("aging", "5678")[0])
+        self.assertEqual(self.table("aging", "1510"), [])
         self.assertEqual(self.table("2020-01-01.slot", "1510"), ["slot=0"])
         self.assertNotEqual(self.table("2999-01-01.slot", "1510"), ["slot=0"])
 

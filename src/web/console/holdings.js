@@ -15,7 +15,7 @@ class Row {
 	rules = [];
 	isLocked = false;
 	isFrozen = false;
-	resting = ''; // until this day
+	aging = ''; // until this day
 	block = undefined; // the row of the innermost block around it
 	changed = 0; // time of its last event
 	from = ''; // the company from which it was ported in
@@ -58,7 +58,7 @@ function need(n) {
 
 function arrange() {
 	rows = [...byNumber.values()]
-		.filter(row => row.ocn || row.resting)
+		.filter(row => row.ocn || row.aging)
 		.sort((a, b) => (a.n < b.n ? -1 : 1));
 	const around = []; // the innermost last
 	for (const row of rows) {
@@ -103,9 +103,9 @@ function inTurn(act) {
 
 // Bring the rows up to date. A long list calls `onFirst` as soon as `rows` has its beginning.
 export const update = inTurn(async onFirst => {
-	const [, resting] = await Promise.all([readList(onFirst), registry.readTable('resting')]);
-	for (const row of rows) row.resting = '';
-	for (const { number, until } of resting) need(number).resting = until;
+	const [, aging] = await Promise.all([readList(onFirst), registry.readTable('aging')]);
+	for (const row of rows) row.aging = '';
+	for (const { number, until } of aging) need(number).aging = until;
 	arrange();
 });
 

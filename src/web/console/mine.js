@@ -62,7 +62,7 @@ async function read(n, pin) {
 
 async function show(page, n, pin) {
 	const num = await read(n, pin);
-	const { company, resting } = num;
+	const { company, aging } = num;
 	const send = (changes, name) =>
 		registry
 			.send(changes, [registry.hasText(`_pin.${nameOf(n)}`, pin)], {
@@ -82,14 +82,14 @@ async function show(page, n, pin) {
 		['ZIP code', value(num.zip)],
 		['Place', value(num.location)],
 	]);
-	const lead = resting
-		? `This number was given back. Until ${day(resting)} you can move it to another company.`
+	const lead = aging
+		? `This number was given back. Until ${day(aging)} you can move it to another company.`
 		: html`${name()} serves this number.`;
 	const help =
 		company?.contact &&
 		html`<p class="hint">Something is wrong? Tell ${name()}:
 			${contactLink(company.contact)}</p>`;
-	const tasks = resting ? [moveTask] : [lockTask, moveTask, pinTask, contactTask];
+	const tasks = aging ? [moveTask] : [lockTask, moveTask, pinTask, contactTask];
 	if (num.history.some(one => one.event === 'code-given')) tasks.push(cancelTask);
 	page.replaceChildren(html`<h1 tabindex="-1">${tel(n)}</h1>
 			<p>${lead} <button class="plain" @click=${() => refresh()}>Sign out</button></p>

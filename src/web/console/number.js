@@ -77,10 +77,10 @@ async function usesOf(n) {
 	};
 }
 
-function about({ n, ocn, resting, block, isOurs }, history) {
+function about({ n, ocn, aging, block, isOurs }, history) {
 	const taker = isOurs && registry.me.ocn ? 'you' : 'its last company';
-	if (resting)
-		return `Released. It rests until ${day(resting)}. Until then ${taker} can take it back.`;
+	if (aging)
+		return `Released. It rests until ${day(aging)}. Until then ${taker} can take it back.`;
 	if (!ocn) return 'Nobody has this number.';
 	if (!isOurs)
 		return html`${who(ocn)} has it. With its PIN or a port code you can
@@ -142,7 +142,7 @@ function actions(num) {
 	const restore = pressing(() =>
 		orders.restore(n).then(() => refresh(`${spell(n)} is back as it was.`)),
 	);
-	if (num.resting) return [code, button('Take it back', restore, 'change', 'main')];
+	if (num.aging) return [code, button('Take it back', restore, 'change', 'main')];
 	return (
 		num.ocn && [
 			locks.includes('port') &&

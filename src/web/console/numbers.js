@@ -31,7 +31,7 @@ const FILTERS = {
 	own: ['Own route', row => !isBlock(row.n) && row.hasOwnRoute],
 	ported: ['Ported in', row => row.from],
 	locked: ['Locked', row => row.isLocked || row.isFrozen],
-	rests: ['Resting', row => row.resting],
+	rests: ['Aging', row => row.aging],
 };
 
 // It is kept while one looks at a number.
@@ -65,7 +65,7 @@ function finder(text) {
 }
 
 function stateOf(row) {
-	if (row.resting) return state('rests', `Rests until ${day(row.resting)}`);
+	if (row.aging) return state('rests', `Rests until ${day(row.aging)}`);
 	if (row.isFrozen || row.isLocked) return state('locked', row.isFrozen ? 'Frozen' : 'Locked');
 	if (isBlock(row.n)) return sizeOf(row.n) ? `Block of ${figure(sizeOf(row.n))}` : 'Block';
 	return row.from && html`From <bdi>${registry.nameOfCompany(row.from)}</bdi>`;
@@ -74,7 +74,7 @@ function stateOf(row) {
 const ownValue = (row, name) => (row[name] === row.block?.[name] ? '' : row[name]);
 
 function cellsOf(row) {
-	const route = routeOf(callRule(row.rules), row.n) || (row.resting || row.lrn ? '' : 'No route');
+	const route = routeOf(callRule(row.rules), row.n) || (row.aging || row.lrn ? '' : 'No route');
 	const name = row.cnam || (isBlock(row.n) ? row.location : '');
 	return html`<span role="gridcell">
 			<a tabindex="-1" href=${'#/numbers/' + row.n}>${tel(row.n, row.block?.n)}</a></span>
@@ -344,6 +344,6 @@ function save(rows) {
 	saveFile('numbers.csv', writeCsv([['number', 'ocn', 'naptr_sip', ...names], ...lines]));
 	say(
 		`${count(lines.length, 'line')} saved in numbers.csv.` +
-			(lines.length < rows.length ? ' Resting numbers are left out.' : ''),
+			(lines.length < rows.length ? ' Aging numbers are left out.' : ''),
 	);
 }

@@ -104,13 +104,13 @@ function readingsOf(secret) {
 // Move a number to this company, with values. One that is here already counts as done, so a list
 // can be sent again; it gets the values only if it has no route. Returns whether it was here.
 export async function port({ n, secret }, values) {
-	const { ocn, resting, locks } = await attributesOf(n);
+	const { ocn, aging, locks } = await attributesOf(n);
 	const changes = changesOf({ n }, values);
 	if (ocn === registry.me.ocn) {
 		if (changes.length && !(await hasRoute(n))) await send(changes);
 		return true;
 	}
-	if (!ocn && !resting) throw new Refusal('No company has this number. Check its digits.');
+	if (!ocn && !aging) throw new Refusal('No company has this number. Check its digits.');
 	if (!secret) throw new Refusal('Write the PIN or port code after the number.');
 	const readings = readingsOf(secret.replace(/\s/g, ''));
 	if (!readings.length) throw new Refusal('A PIN has 6 to 64 letters, digits or signs.');

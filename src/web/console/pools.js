@@ -72,7 +72,7 @@ const openPool = () =>
 			},
 			{
 				label: 'Days of rest',
-				name: 'rest',
+				name: 'aging',
 				type: 'number',
 				value: 45,
 				hint: 'How long a released number rests before another company can take it',
@@ -86,9 +86,9 @@ const openPool = () =>
 			if (!/^\d+(-\d+)?$/.test(digits) || parseInt(digits) <= prefix.length)
 				throw new Refusal(`Write a length from ${prefix.length + 1} to 15.`, 'digits');
 			if (!/^\d+$/.test(rest))
-				throw new Refusal('Write a number of days. 0 is no rest.', 'rest');
+				throw new Refusal('Write a number of days. 0 is no rest.', 'aging');
 			await registry.send(
-				['pool=open', `digits=${digits}`, `rest=${rest}`].map(one =>
+				['pool=open', `digits=${digits}`, `aging=${rest}`].map(one =>
 					addText(poolName(prefix), one, TTL),
 				),
 			);
@@ -112,12 +112,12 @@ const switcher = (prefix, isOpen) =>
 async function useOf(prefix) {
 	const rows = await registry.readTable(`${prefix}.use`);
 	const holders = rows.filter(row => row.ocn);
-	const [used, resting] = ['used', 'resting'].map(name =>
+	const [used, aging] = ['used', 'aging'].map(name =>
 		holders.reduce((sum, row) => sum + Number(row[name]), 0),
 	);
 	const size = sizeOf(`${prefix}*`) || undefined;
-	const free = size && String(size - used - resting);
-	return { size, used, resting, free, ...rows.find(row => row.prefix === prefix), holders };
+	const free = size && String(size - used - aging);
+	return { size, used, aging, free, ...rows.find(row => row.prefix === prefix), holders };
 }
 
 export async function pools() {
@@ -126,20 +126,20 @@ export async function pools() {
 	const uses = new Map(rows.map(row => [row.prefix, row]));
 	for (const { prefix } of all) if (!uses.has(prefix)) uses.set(prefix, await useOf(prefix));
 	function cells({ prefix, location, pool: word }) {
-		const { size, used, resting, free } = uses.get(prefix);
+		const { size, used, aging, free } = uses.get(prefix);
 		const isOpen = word === 'open';
 		return [
 			html`<a href=${'#/pools/' + prefix}>${tel(prefix)}</a>`,
 			html`<bdi>${location}</bdi>`,
 			share(used, size),
 			free ? figure(free) : 'Not known',
-			figure(resting),
+			figure(aging),
 			isOpen && forecast(free, perDay(prefix)),
 			isOpen ? 'Open' : 'Closed',
 			switcher(prefix, isOpen),
 		];
 	}
-	const heads = ['Prefix', 'Place', 'In use', 'Free', 'Resting', 'Full', 'State', ''];
+	const heads = ['Prefix', 'Place', 'In use', 'Free', 'Aging', 'Full', 'State', ''];
 	const none = 'No pool yet. Companies take numbers from pools: open the first one.';
 	return html`<div class="tools"><h1>Pools</h1>
 			<button class="main" data-write @click=${openPool}>Open a pool</button>
@@ -150,7 +150,7 @@ export async function pools() {
 }
 
 export async function pool(query, prefix) {
-	const { size, free, resting, holders } = await useOf(prefix);
+	const { size, free, aging, holders } = await useOf(prefix);
 	holders.sort((a, b) => b.used - a.used);
 	const place = registry.poolRule(prefix, 'location');
 	const cells = ({ ocn, used }) => [who(ocn), figure(used), size && share(used, size)];
@@ -158,7 +158,7 @@ export async function pool(query, prefix) {
 	return html`<p class="back"><a href="#/pools">Pools</a></p>
 		<h1>${tel(`${prefix}*`)}</h1>
 		<p class="hint">${place && html`<bdi>${place}</bdi>.`}
-			${free && `${figure(free)} free,`} ${figure(resting)} resting.
+			${free && `${figure(free)} free,`} ${figure(aging)} aging.
 			Released numbers rest for ${registry.restDays(prefix)} days.</p>
 		${table('Who has the numbers', heads, holders, cells, 'No company has a number here yet.')}`;
 }

@@ -36,9 +36,9 @@ export function home(query) {
 	return page;
 }
 
-async function stateOf(n, { ocn, resting }) {
+async function stateOf(n, { ocn, aging }) {
 	if (ocn) return ['used', 'In use'];
-	if (resting) return ['rests', 'Resting', `It was given back. It rests until ${day(resting)}.`];
+	if (aging) return ['rests', 'Aging', `It was given back. It rests until ${day(aging)}.`];
 	if ((await freeNumbers(n)).includes(n))
 		return ['free', 'Free', 'A telephone company can take it.'];
 	return ['none', 'Not listed', 'No company has it here, and it is in no open pool.'];

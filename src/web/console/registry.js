@@ -138,7 +138,7 @@ export function nameOfCompany(ocn) {
 export const poolRule = (n, name) =>
 	pools.findLast(pool => n.startsWith(pool.prefix) && pool[name])?.[name];
 
-export const restDays = n => Number(poolRule(n, 'rest') ?? 45);
+export const restDays = n => Number(poolRule(n, 'aging') ?? 45);
 
 // ---- changes
 

@@ -71,7 +71,7 @@ says_holder(struct blob rrsets, struct blob *out)
 {
 	if (attribute_in(rrsets, ATTRIBUTE_OCN, out))
 		return true;
-	if (!attribute_in(rrsets, ATTRIBUTE_RESTING, out))
+	if (!attribute_in(rrsets, ATTRIBUTE_AGING_UNTIL, out))
 		return false;
 	*out = blob_of_text("-");
 	return true;

@@ -14,7 +14,7 @@ setup(void **state)
 
 	scene_add_txt(scene, "1._pool", "pool=open");
 	scene_add_txt(scene, "1._pool", "block=1");
-	scene_add_txt(scene, "1._pool", "rest=0");
+	scene_add_txt(scene, "1._pool", "aging=0");
 	scene_add(scene, "2.1", TYPE_NS, scene_name(scene, "ns.2.1"));
 	scene_add(scene, "ns.2.1", TYPE_A, scene_a(scene, "\1\2\3\4"));
 	scene_add_txt(scene, "5.3.1", "ocn=1510");
@@ -121,7 +121,7 @@ release__below_a_delegation__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add(scene, "1.4.1", TYPE_NS, scene_name(scene, "ns1"));
-	scene_add_txt(scene, "1._pool", "rest=45");
+	scene_add_txt(scene, "1._pool", "aging=45");
 	expect(scene, NOERROR);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "2.1.4.1", "status=released");

@@ -69,7 +69,7 @@ put(struct scene *scene, const char *name, const char *text)
 /* A released number is not offered while it rests, nor one in a block that
  * does. */
 static void
-free_numbers_find__resting__passed(void **state)
+free_numbers_find__aging__passed(void **state)
 {
 	put(*state, "1.2.1", "ocn=1510");
 	put(*state, "*.2.2.1", "ocn=1510");
@@ -355,7 +355,7 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(free_numbers_find__resting__passed),
+		TEST(free_numbers_find__aging__passed),
 		TEST(free_numbers_find__empty_pool__lowest),
 		TEST(free_numbers_find__numbers__between_them),
 		TEST(free_numbers_find__block_with_holder__passed),

@@ -64,12 +64,12 @@ lock_port__port__by_code_only(void **state)
 
 /* While the number rests, its user takes it along with the PIN alone. */
 static void
-lock_port__resting__pin_ports(void **state)
+lock_port__aging__pin_ports(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "rest=45");
+	scene_add_txt(scene, "12._pool", "aging=45");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	lock_port(scene);
@@ -232,7 +232,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(lock_port__without_pin__refused),
 		TEST(lock_port__port__by_code_only),
-		TEST(lock_port__resting__pin_ports),
+		TEST(lock_port__aging__pin_ports),
 		TEST(lock__deletes__only_by_its_text),
 		TEST(lock_all__number__only_the_authority),
 		TEST(lock_all__block__inherited),

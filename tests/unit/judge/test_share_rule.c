@@ -8,7 +8,7 @@
 
 #include "judge/share_rule.h"
 #include "record/payer.h"
-#include "registry/rest.h"
+#include "registry/aging.h"
 
 enum { MIB = 1 << 20 };
 
@@ -118,7 +118,7 @@ payer__whois__holder_pays(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 }
 
-/* A resting number counts for its last holder. Otherwise a carrier could take
+/* A aging number counts for its last holder. Otherwise a carrier could take
  * and release numbers until nothing is free. */
 static void
 payer__rest__last_holder_pays(void **state)
@@ -127,7 +127,7 @@ payer__rest__last_holder_pays(void **state)
 	unsigned n = 0;
 
 	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "rest=45");
+	scene_add_txt(scene, "12._pool", "aging=45");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1", "status=released");
@@ -135,7 +135,7 @@ payer__rest__last_holder_pays(void **state)
 	for (size_t i = 0; i < scene->fake.n; i++) {
 		const struct fake_name *name = &scene->fake.names[i];
 		struct blob payer;
-		if (!owner_is_at_or_below(name->owner, rest_top))
+		if (!owner_is_at_or_below(name->owner, aging_top))
 			continue;
 		assert_true(payer_find(&payer, name->node.rrsets));
 		assert_true(blob_equal(payer, blob_of_text("1510")));
@@ -259,7 +259,7 @@ static void
 use_up(struct scene *scene)
 {
 	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "rest=45");
+	scene_add_txt(scene, "12._pool", "aging=45");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene->is_used = true;

@@ -12,7 +12,7 @@ setup(void **state)
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "rest=45");
+	scene_add_txt(scene, "12._pool", "aging=45");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene->is_modest = true;

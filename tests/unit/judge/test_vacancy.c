@@ -163,7 +163,7 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 		{ "9", "lrn=12", false },
 		{ "9", "zip=07605", false },
 		{ "9", "status=released", false },
-		{ "9", "resting=2030-01-01", false },
+		{ "9", "aging-until=2030-01-01", false },
 		{ "9", "no attribute", false },
 		{ "*.9", "ocn=1510", false },
 	};

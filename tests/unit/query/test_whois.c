@@ -23,7 +23,7 @@ static const struct line lines[] = {
 	{ "1 9 8 *", "ocn=9999", true },
 	{ "1 9 1 5", "ocn=1510", false }, /* ported out of 1 9 * */
 	{ "1 9 6 *", "ocn=3000", false },
-	{ "1 9 4", "resting=2027-02-18", false },
+	{ "1 9 4", "aging-until=2027-02-18", false },
 	{ "_registry _rest 2027-02-18 194", "ocn=4000", false },
 	{ "w 1 5 5", "zip=07605", false },
 	{ "w 1 9 4", "zip=4", false },
@@ -165,7 +165,7 @@ whois_find__anothers_number_in_block__nothing(void **state)
 /* The data of a released number are its last holder's while it rests, and not
  * those of the holder of a block around it. */
 static void
-whois_find__resting__last_holder(void **state)
+whois_find__aging__last_holder(void **state)
 {
 	(void)state;
 	struct whois whois = find("w 1 9 4");
@@ -262,7 +262,7 @@ main(void)
 		cmocka_unit_test(whois_find__exact__records_and_holder),
 		cmocka_unit_test(whois_find__no_own_data__those_of_the_block),
 		cmocka_unit_test(whois_find__anothers_number_in_block__nothing),
-		cmocka_unit_test(whois_find__resting__last_holder),
+		cmocka_unit_test(whois_find__aging__last_holder),
 		cmocka_unit_test(whois_find__changes_hands__one_moment),
 		cmocka_unit_test(whois_find__holder__innermost_block),
 		cmocka_unit_test(whois_may_read__roles__holder_and_authority),

@@ -127,7 +127,7 @@ copies_find__copies_above_a_number__only_they(void **state)
 		{ "1256", 300, "ocn=C", true },
 		{ "1256*", 300, "ocn=C", true },
 		{ "12567", 300, "ocn=A", false },
-		{ "126", 300, "resting=2027-01-01", false },
+		{ "126", 300, "aging-until=2027-01-01", false },
 		{ "126*", 300, "ocn=A",
 		    true }, /* the block goes on behind it */
 		{ "13*", 300, "ocn=A", false },
@@ -190,7 +190,7 @@ static void
 draw(struct file *file, struct random *random, const char *prefix)
 {
 	static const char *const holders[] = { "ocn=1510", "ocn=1510",
-		"ocn=1510", "ocn=1510", "ocn=2000", "resting=2027-01-01" };
+		"ocn=1510", "ocn=1510", "ocn=2000", "aging-until=2027-01-01" };
 	static const char *const texts[] = { "cnam=A", "cnam=B", "lrn=12",
 		"route=own", "1E2U+sip", "2E2U+sip", "1E2U+sms", "3E2U+sms" };
 	const bool is_longest = strlen(prefix) == 4;

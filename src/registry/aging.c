@@ -1,15 +1,15 @@
 /* Names of rests. */
-#include "registry/rest.h"
+#include "registry/aging.h"
 
 #include "base/check.h"
 #include "base/text.h"
 #include "e164/tn.h"
 #include "record/scope.h"
 
-const struct blob rest_top = { (const uint8_t *)"\11_registry\5_rest", 16 };
+const struct blob aging_top = { (const uint8_t *)"\11_registry\6_aging", 17 };
 
 void
-rest_owner(struct owner *out, struct blob subject, struct blob date)
+aging_owner(struct owner *out, struct blob subject, struct blob date)
 {
 	struct name_class class = name_classify(subject);
 	char digits[TN_DIGITS_MAX + 1];
@@ -19,7 +19,7 @@ rest_owner(struct owner *out, struct blob subject, struct blob date)
 	require(date.len == DATE_LEN);
 	if (class.kind == NAME_BLOCK)
 		digits[n++] = '*';
-	owner_set(out, rest_top);
+	owner_set(out, aging_top);
 	enum status status = owner_push(out, date.data, date.len);
 	if (status == OK)
 		status = owner_push(out, digits, n);
@@ -27,12 +27,12 @@ rest_owner(struct owner *out, struct blob subject, struct blob date)
 }
 
 bool
-rest_read(struct owner *subject, struct blob *date, struct blob owner)
+aging_read(struct owner *subject, struct blob *date, struct blob owner)
 {
 	struct tn tn = { 0 };
 
-	if (!owner_is_at_or_below(owner, rest_top) ||
-	    owner_labels(owner) != owner_labels(rest_top) + 2)
+	if (!owner_is_at_or_below(owner, aging_top) ||
+	    owner_labels(owner) != owner_labels(aging_top) + 2)
 		return false;
 	struct blob digits = owner_last_label(owner);
 	*date = owner_last_label(owner_parent(owner));

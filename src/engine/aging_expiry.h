@@ -1,5 +1,5 @@
 /*
- * The leader ends rests whose day has come (registry/rest.h), by requests that
+ * The leader ends rests whose day has come (registry/aging.h), by requests that
  * are judged and decided like all others. The names of rests sort by their day,
  * so it reads only those that are over, and one more. A new leader, or one that
  * was away for months, finds the same names.
@@ -8,8 +8,8 @@
  * the one to blame is alone. The leader passes over it, so that it holds up no
  * others, and tries it again every hour. The engine thread.
  */
-#ifndef ENGINE_REST_ENDING_H
-#define ENGINE_REST_ENDING_H
+#ifndef ENGINE_AGING_EXPIRY_H
+#define ENGINE_AGING_EXPIRY_H
 
 #include "engine/submission.h"
 #include "state/identity.h"
@@ -18,7 +18,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct rest_ending {
+struct aging_expiry {
 	uint64_t next_ms;  /* look again then; monotonic */
 	unsigned n_max;    /* rests in the next request; 0: the most */
 	bool is_under_way; /* a request of ours waits */
@@ -35,7 +35,7 @@ struct rest_ending {
  * @param out NULL: nothing is to be done now.
  * @return OK; as store_walk: the store cannot be read.
  */
-MUST_CHECK enum status rest_ending_next(struct rest_ending *ending,
+MUST_CHECK enum status aging_expiry_next(struct aging_expiry *ending,
     const struct replica *replica, const struct identity *self,
     struct submission **out);
 

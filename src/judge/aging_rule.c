@@ -1,27 +1,27 @@
 /* The moves between a name and the private name of its rest. The engine thread
  * calls this. */
-#include "judge/rest.h"
+#include "judge/aging_rule.h"
 
 #include "base/check.h"
 #include "base/text.h"
 #include "dns/rdata.h"
-#include "registry/rest.h"
+#include "registry/aging.h"
 
 #include <string.h>
 
-enum { MARK_TTL = 300 }; /* of resting=, seconds */
+enum { MARK_TTL = 300 }; /* of aging-until=, seconds */
 
 enum status
-rest_records(struct write_set_name **out, struct validation *validation,
+aging_records(struct write_set_name **out, struct validation *validation,
     const struct write_set_name *name, struct blob date)
 {
 	struct owner owner;
 
 	if (date.len != DATE_LEN) /* stored before dates were checked */
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_RESTING, name->owner,
-		    "its resting= is no day; the authority can delete that");
-	rest_owner(&owner, name->owner, date);
+		    CAUSE_AGING, name->owner,
+		    "its aging-until= is no day; the authority can delete that");
+	aging_owner(&owner, name->owner, date);
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
@@ -47,19 +47,19 @@ put_attribute(struct validation *validation, struct write_set_name *name,
 }
 
 enum status
-rest_begin(struct validation *validation, struct write_set_name *name,
+aging_begin(struct validation *validation, struct write_set_name *name,
     struct blob ocn, struct blob date)
 {
 	struct write_set_name *kept;
 	struct blob value;
 
-	/* only a registrar that lies writes resting= beside a holder */
-	if (attribute_now(name, ATTRIBUTE_RESTING, &value))
+	/* only a registrar that lies writes aging-until= beside a holder */
+	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value))
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_RESTING, name->owner,
-		    "it has a holder and resting=; the authority can delete "
+		    CAUSE_AGING, name->owner,
+		    "it has a holder and aging-until=; the authority can delete "
 		    "that");
-	enum status status = rest_records(&kept, validation, name, date);
+	enum status status = aging_records(&kept, validation, name, date);
 	if (status != OK)
 		return status;
 	write_set_decode(&validation->write_set, name);
@@ -71,11 +71,11 @@ rest_begin(struct validation *validation, struct write_set_name *name,
 	if (ocn.len > 0 && !attribute_now(kept, ATTRIBUTE_OCN, &value))
 		status = put_attribute(validation, kept, ATTRIBUTE_OCN, ocn);
 	else if (kept->sets == NULL) /* the leader has to find it */
-		status = put_attribute(validation, kept, ATTRIBUTE_RESTING,
+		status = put_attribute(validation, kept, ATTRIBUTE_AGING_UNTIL,
 		    date);
 	return status != OK ?
 	    status :
-	    put_attribute(validation, name, ATTRIBUTE_RESTING, date);
+	    put_attribute(validation, name, ATTRIBUTE_AGING_UNTIL, date);
 }
 
 /* Let rules see the records as older than this request. */
@@ -90,7 +90,7 @@ mark_old(struct write_set_name *name)
 		for (struct write_set_record **at = &set->records; *at != NULL;) {
 			(*at)->is_added = false;
 			if (set->type == TYPE_TXT &&
-			    attribute_is((*at)->rdata, ATTRIBUTE_RESTING,
+			    attribute_is((*at)->rdata, ATTRIBUTE_AGING_UNTIL,
 				&date))
 				write_set_unlink(name, set, at);
 			else
@@ -100,21 +100,21 @@ mark_old(struct write_set_name *name)
 }
 
 enum status
-rest_lift(struct validation *validation, struct write_set_name *name)
+aging_cancel(struct validation *validation, struct write_set_name *name)
 {
 	struct write_set_name *kept;
 	struct blob date;
 
-	bool rests = attribute_now(name, ATTRIBUTE_RESTING, &date);
-	require(rests);
-	enum status status = rest_records(&kept, validation, name, date);
+	bool ages = attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
+	require(ages);
+	enum status status = aging_records(&kept, validation, name, date);
 	if (status != OK)
 		return status;
 	write_set_decode(&validation->write_set, name);
 	write_set_decode(&validation->write_set, kept);
 	name->sets = kept->sets;
 	name->is_written = true;
-	name->rested = kept->before.rrsets;
+	name->aged = kept->before.rrsets;
 	kept->sets = NULL;
 	kept->is_written = true;
 	mark_old(name);
@@ -122,40 +122,40 @@ rest_lift(struct validation *validation, struct write_set_name *name)
 }
 
 enum status
-rest_find_last(struct holder *holder, struct validation *validation,
+aging_find_last(struct holder *holder, struct validation *validation,
     struct write_set_name *name)
 {
 	struct write_set_name *kept;
 	struct blob date;
 
-	if (!holder->rests || !holder->is_own ||
-	    !attribute_now(name, ATTRIBUTE_RESTING, &date))
+	if (!holder->ages || !holder->is_own ||
+	    !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
 		return OK;
-	enum status status = rest_records(&kept, validation, name, date);
+	enum status status = aging_records(&kept, validation, name, date);
 	if (status == OK)
 		(void)attribute_now(kept, ATTRIBUTE_OCN, &holder->ocn);
 	return status;
 }
 
 enum status
-rest_drop(struct validation *validation, struct write_set_name *name)
+aging_drop(struct validation *validation, struct write_set_name *name)
 {
 	struct write_set_name *kept;
 	struct blob date;
 
-	if (!attribute_now(name, ATTRIBUTE_RESTING, &date))
+	if (!attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
 		return OK;
 	write_set_clear(&validation->write_set, name);
 	if (date.len != DATE_LEN)
 		return OK; /* nothing was kept */
-	enum status status = rest_records(&kept, validation, name, date);
+	enum status status = aging_records(&kept, validation, name, date);
 	if (status == OK)
 		write_set_clear(&validation->write_set, kept);
 	return status;
 }
 
 enum status
-rest_refuse(struct validation *validation, size_t at, struct blob owner)
+aging_refuse(struct validation *validation, size_t at, struct blob owner)
 {
 	enum name_kind kind = name_classify(owner).kind;
 	struct holder holder = { .by = NULL };
@@ -163,11 +163,11 @@ rest_refuse(struct validation *validation, size_t at, struct blob owner)
 
 	if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
 	    holder_find_at(&holder, &validation->write_set, owner, NOW) != OK ||
-	    !holder.rests ||
-	    !attribute_now(holder.by, ATTRIBUTE_RESTING, &date))
-		return validation_refuse_name(validation, at, CAUSE_RESTING,
-		    owner, "%s", cause_text(CAUSE_RESTING));
-	return validation_refuse_name(validation, at, CAUSE_RESTING, owner,
+	    !holder.ages ||
+	    !attribute_now(holder.by, ATTRIBUTE_AGING_UNTIL, &date))
+		return validation_refuse_name(validation, at, CAUSE_AGING,
+		    owner, "%s", cause_text(CAUSE_AGING));
+	return validation_refuse_name(validation, at, CAUSE_AGING, owner,
 	    "%s was released, and rests until %.*s; its last holder can "
 	    "restore it",
 	    holder.is_own ? "it" : validation_name(validation, holder.by->owner),
@@ -175,21 +175,21 @@ rest_refuse(struct validation *validation, size_t at, struct blob owner)
 }
 
 enum status
-rest_permit(struct validation *validation, struct write_set_name *name, bool is_ocn)
+aging_permit(struct validation *validation, struct write_set_name *name, bool is_ocn)
 {
 	struct holder holder;
 
-	/* only ocn= gives a name in a resting block a holder */
-	if (!is_ocn && !attribute_now(name, ATTRIBUTE_RESTING, &holder.ocn))
+	/* only ocn= gives a name in a aging block a holder */
+	if (!is_ocn && !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &holder.ocn))
 		return OK;
 	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
-	if (status != OK || !holder.rests)
+	if (status != OK || !holder.ages)
 		return status;
 	bool may_take = is_ocn &&
 	    (validation_forces(validation) ||
 		(holder.is_own &&
 		    validation_verdict(validation, name->owner) != NULL));
 	if (!may_take)
-		return rest_refuse(validation, name->change, name->owner);
-	return holder.is_own ? rest_lift(validation, name) : OK;
+		return aging_refuse(validation, name->change, name->owner);
+	return holder.is_own ? aging_cancel(validation, name) : OK;
 }

@@ -1,16 +1,16 @@
 /*
  * Released numbers and blocks rest for some days before anybody gets them
- * (judge/rest.h). The zone says until when, and a private name keeps what was
+ * (judge/aging_rule.h). The zone says until when, and a private name keeps what was
  * there:
  *
- *	N                                      TXT "resting=2027-02-18"
- *	12015550123.2027-02-18._rest._registry records of N, with its last ocn=
+ *	N                                      TXT "aging-until=2027-02-18"
+ *	12015550123.2027-02-18._aging._registry records of N, with its last ocn=
  *
  * Names of rests sort by their day, so those that are over come first. Any
  * thread may call these functions.
  */
-#ifndef REGISTRY_REST_H
-#define REGISTRY_REST_H
+#ifndef REGISTRY_AGING_H
+#define REGISTRY_AGING_H
 
 #include "base/bytes.h"
 #include "dns/name.h"
@@ -18,13 +18,13 @@
 #include <stdbool.h>
 
 /* The name below which all rests are. */
-extern const struct blob rest_top;
+extern const struct blob aging_top;
 
 /*
  * The private name of a rest.
  * @param subject owner of the number or block. @param date a valid date.
  */
-void rest_owner(struct owner *out, struct blob subject, struct blob date);
+void aging_owner(struct owner *out, struct blob subject, struct blob date);
 
 /*
  * Find out which rest a private name is about.
@@ -32,6 +32,6 @@ void rest_owner(struct owner *out, struct blob subject, struct blob date);
  * into owner.
  * @return false: it is not the name of a rest.
  */
-bool rest_read(struct owner *subject, struct blob *date, struct blob owner);
+bool aging_read(struct owner *subject, struct blob *date, struct blob owner);
 
 #endif

@@ -1,13 +1,13 @@
 /*
- * A released number or block rests (registry/rest.h): for some days it answers
+ * A released number or block rests (registry/aging.h): for some days it answers
  * nothing, and nobody else gets it. What was there is kept, so that its last
  * holder can take it back, and its user can take it to another carrier.
  *
  * Names with other labels below a number (_sip._tcp.N) stay where they are
  * until the rest is over. The engine thread calls this.
  */
-#ifndef JUDGE_REST_H
-#define JUDGE_REST_H
+#ifndef JUDGE_AGING_RULE_H
+#define JUDGE_AGING_RULE_H
 
 #include "judge/holder.h"
 #include "judge/validation.h"
@@ -19,7 +19,7 @@
  * @param date the day on which the rest is over.
  * @return see validation.h.
  */
-MUST_CHECK enum status rest_begin(struct validation *validation,
+MUST_CHECK enum status aging_begin(struct validation *validation,
     struct write_set_name *name, struct blob ocn, struct blob date);
 
 /*
@@ -27,7 +27,7 @@ MUST_CHECK enum status rest_begin(struct validation *validation,
  * they had been there before the request.
  * @return see validation.h.
  */
-MUST_CHECK enum status rest_lift(struct validation *validation,
+MUST_CHECK enum status aging_cancel(struct validation *validation,
     struct write_set_name *name);
 
 /*
@@ -36,7 +36,7 @@ MUST_CHECK enum status rest_lift(struct validation *validation,
  * its last holder.
  * @return see validation.h.
  */
-MUST_CHECK enum status rest_find_last(struct holder *holder,
+MUST_CHECK enum status aging_find_last(struct holder *holder,
     struct validation *validation, struct write_set_name *name);
 
 /*
@@ -46,25 +46,25 @@ MUST_CHECK enum status rest_find_last(struct holder *holder,
  * @param is_ocn the change adds an ocn=.
  * @return see validation.h.
  */
-MUST_CHECK enum status rest_permit(struct validation *validation,
+MUST_CHECK enum status aging_permit(struct validation *validation,
     struct write_set_name *name, bool is_ocn);
 
 /*
  * Get the private name that has the records of a name while it rests.
- * @param date value of its resting=.
+ * @param date value of its aging-until=.
  * @return see validation.h.
  */
-MUST_CHECK enum status rest_records(struct write_set_name **out,
+MUST_CHECK enum status aging_records(struct write_set_name **out,
     struct validation *validation, const struct write_set_name *name,
     struct blob date);
 
 /* Remove what is kept of a name that rests, and the mark. @return see
  * validation.h. */
-MUST_CHECK enum status rest_drop(struct validation *validation,
+MUST_CHECK enum status aging_drop(struct validation *validation,
     struct write_set_name *name);
 
 /* Refuse a change because the name, or a block around it, rests. */
-MUST_CHECK enum status rest_refuse(struct validation *validation, size_t at,
+MUST_CHECK enum status aging_refuse(struct validation *validation, size_t at,
     struct blob owner);
 
 #endif

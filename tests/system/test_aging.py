@@ -49,25 +49,25 @@ class Rest(unittest.TestCase):
         long ago, and nothing else."""
         old, new = "12015550301", "12015550302"
         self.registrar.ctl("import", "-", "--format", "zone", input="".join(
-            f'{name(digits)} 300 TXT "resting={day}"\n' for digits, day in
+            f'{name(digits)} 300 TXT "aging-until={day}"\n' for digits, day in
             ((old, "2020-01-31"), (new, "2999-12-31"))))
-        self.assertEqual(self.texts(new), {"resting=2999-12-31"})
+        self.assertEqual(self.texts(new), {"aging-until=2999-12-31"})
         self.registrar.ctl("clock", "accept")
         deadline = time.monotonic() + bed.PATIENCE
         while self.texts(old) and time.monotonic() < deadline:
             time.sleep(0.2)
         self.assertEqual(self.texts(old), set())
-        resting = self.registrar.status()["resting"]
-        self.assertGreater(resting, 0)
+        aging = self.registrar.status()["aging"]
+        self.assertGreater(aging, 0)
         self.registrar.stop()
         self.registrar.start().hurry_hasher()
-        self.assertEqual(self.registrar.status()["resting"], resting)
+        self.assertEqual(self.registrar.status()["aging"], aging)
         allocate = 'update add {} 300 TXT "ocn=1510"'
         self.assertEqual(self.update("1510", allocate.format(name(old))),
                          "NOERROR")
         self.assertEqual(self.update("1510", allocate.format(name(new))),
                          "REFUSED")
-        self.assertEqual(self.texts(new), {"resting=2999-12-31"})
+        self.assertEqual(self.texts(new), {"aging-until=2999-12-31"})
 
     def test_whois_data_are_the_last_holders(self):
         """Nobody else reads them while the number rests, not even the holder of
@@ -131,9 +131,9 @@ class Leaders(unittest.TestCase):
         other = next(one for one in group.members if one is not leader)
         digits = [f"1201555{i:04}" for i in range(1200)]
         other.ctl("import", "-", "--format", "zone", input="".join(
-            f'{name(one)} 300 TXT "resting=2020-01-31"\n' for one in digits))
+            f'{name(one)} 300 TXT "aging-until=2020-01-31"\n' for one in digits))
         for one in group.members:
             one.ctl("clock", "accept")
         leader.stop()
-        bed.until("all are free", lambda: other.status()["resting"] == 0)
+        bed.until("all are free", lambda: other.status()["aging"] == 0)
         self.assertEqual(other.status()["numbers"], 0)

@@ -1,11 +1,11 @@
 /*
- * engine/rest_ending: the leader frees every number whose day has come, also if
+ * engine/aging_expiry: the leader frees every number whose day has come, also if
  * the judge refuses to free one of them.
  */
 #include "unit/unit.h"
 
-#include "engine/rest_ending.h"
-#include "registry/rest.h"
+#include "engine/aging_expiry.h"
+#include "registry/aging.h"
 #include "unit/temp_dir.h"
 
 #include <stdlib.h>
@@ -35,7 +35,7 @@ struct leader {
 	char path[2 * TEMP_PATH_MAX];
 	struct arena arena;
 	struct replica replica; /* only its store */
-	struct rest_ending ending;
+	struct aging_expiry ending;
 	bool is_over[RESTS];
 	unsigned n_requests;
 };
@@ -80,7 +80,7 @@ change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 	assert_int_equal(rrsets_build(&leader->arena, &rrsets, &record, 1), OK);
 	for (unsigned i = 0; i < n; i++) {
 		struct owner owner;
-		rest_owner(&owner, subject(leader, which[i]),
+		aging_owner(&owner, subject(leader, which[i]),
 		    blob_of_text("2020-01-31"));
 		changes[i].owner = (struct blob){ arena_copy(&leader->arena,
 						      owner.bytes, owner.len),
@@ -134,7 +134,7 @@ run(struct leader *leader, const bool refused[RESTS])
 	for (leader->n_requests = 0;; leader->n_requests++) {
 		unsigned which[RESTS];
 		bool is_refused = false;
-		assert_int_equal(rest_ending_next(&leader->ending,
+		assert_int_equal(aging_expiry_next(&leader->ending,
 				     &leader->replica, &self, &next),
 		    OK);
 		leader->ending.next_ms = 0; /* no pause */

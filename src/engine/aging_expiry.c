@@ -1,12 +1,12 @@
 /* Finds rests that are over, and makes the requests. The engine thread. */
-#include "engine/rest_ending.h"
+#include "engine/aging_expiry.h"
 
 #include "base/check.h"
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "engine/submission.h"
 #include "record/attribute.h"
-#include "registry/rest.h"
+#include "registry/aging.h"
 #include "sys/clock.h"
 
 #include <stdlib.h>
@@ -20,10 +20,10 @@ enum {
 
 /* The judge has refused a request: find the rest to blame, or pass over it. */
 static void
-on_refused(struct rest_ending *ending, size_t n_rests, uint64_t now_ms)
+on_refused(struct aging_expiry *ending, size_t n_aging, uint64_t now_ms)
 {
-	if (n_rests > 1) {
-		ending->n_max = (unsigned)(n_rests / 2);
+	if (n_aging > 1) {
+		ending->n_max = (unsigned)(n_aging / 2);
 		return;
 	}
 	if (ending->refused.len == 0)
@@ -34,7 +34,7 @@ on_refused(struct rest_ending *ending, size_t n_rests, uint64_t now_ms)
 static void
 on_done(struct submission *submission)
 {
-	struct rest_ending *ending = submission->arg;
+	struct aging_expiry *ending = submission->arg;
 	uint64_t now_ms = clock_mono_ms();
 
 	ending->is_under_way = false;
@@ -49,7 +49,7 @@ on_done(struct submission *submission)
 
 /* Names of rests that are over. */
 struct found {
-	struct rest_ending *ending;
+	struct aging_expiry *ending;
 	struct arena *arena;
 	struct request_rr *changes;
 	unsigned n;
@@ -59,7 +59,7 @@ struct found {
 
 /* Delete the mark of one rest; ERR_CLOSED ends the walk. */
 static enum status
-take_rest(void *arg, struct blob owner, const struct node *node)
+note_aging(void *arg, struct blob owner, const struct node *node)
 {
 	struct found *found = arg;
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
@@ -67,7 +67,7 @@ take_rest(void *arg, struct blob owner, const struct node *node)
 	struct blob date;
 
 	(void)node;
-	if (!rest_read(&subject, &date, owner) ||
+	if (!aging_read(&subject, &date, owner) ||
 	    blob_compare(owner, owner_blob(&found->ending->refused)) <= 0)
 		return OK;
 	if (found->n == found->n_max ||
@@ -75,7 +75,7 @@ take_rest(void *arg, struct blob owner, const struct node *node)
 		return ERR_CLOSED;
 	if (found->n == 0)
 		owner_set(&found->ending->first, owner);
-	size_t len = attribute_write(rdata, ATTRIBUTE_RESTING, date);
+	size_t len = attribute_write(rdata, ATTRIBUTE_AGING_UNTIL, date);
 	found->changes[found->n++] = (struct request_rr){
 		.owner = { arena_copy(found->arena, subject.bytes, subject.len),
 		    subject.len },
@@ -87,7 +87,7 @@ take_rest(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-rest_ending_next(struct rest_ending *ending, const struct replica *replica,
+aging_expiry_next(struct aging_expiry *ending, const struct replica *replica,
     const struct identity *self, struct submission **out)
 {
 	struct reason reason = { "" };
@@ -107,7 +107,7 @@ rest_ending_next(struct rest_ending *ending, const struct replica *replica,
 	found.changes = arena_alloc(found.arena,
 	    found.n_max * sizeof *found.changes);
 	date_format(found.today, clock_wall_ms());
-	enum status status = store_walk(replica->store, rest_top, take_rest,
+	enum status status = store_walk(replica->store, aging_top, note_aging,
 	    &found, &reason);
 	if (status == ERR_CLOSED)
 		status = OK;

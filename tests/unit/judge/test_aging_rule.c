@@ -8,7 +8,7 @@
 
 #include "judge/validation.h"
 #include "registry/pin.h"
-#include "registry/rest.h"
+#include "registry/aging.h"
 
 #define UNTIL "1970-02-15" /* 45 days after the first */
 
@@ -43,13 +43,13 @@ is_kept(struct scene *scene, const char *name)
 {
 	struct owner owner;
 
-	rest_owner(&owner, scene_owner(scene, name), blob_of_text(UNTIL));
+	aging_owner(&owner, scene_owner(scene, name), blob_of_text(UNTIL));
 	return fake_view_get(&scene->fake, owner_blob(&owner)).rrsets.len > 0;
 }
 
 /* Send the request with which the leader ends a rest. */
 static void
-end_rest(struct scene *scene, const char *name, const char *text)
+end_aging(struct scene *scene, const char *name, const char *text)
 {
 	struct actor actor = scene->request.actor;
 
@@ -68,7 +68,7 @@ release__number__rests(void **state)
 	struct scene *scene = *state;
 
 	release(scene, "3.2.1");
-	assert_true(scene_has_txt(scene, "3.2.1", "resting=" UNTIL));
+	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=" UNTIL));
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 1);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 0);
 	assert_true(scene_has_pin(scene, "3.2.1"));
@@ -76,27 +76,27 @@ release__number__rests(void **state)
 	assert_true(is_kept(scene, "3.2.1"));
 	/* a second time is a slip */
 	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 }
 
-/* rest= of the innermost pool counts; 0 is none. */
+/* aging= of the innermost pool counts; 0 is none. */
 static void
 release__pools_say_how_long__innermost_counts(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "rest=10");
-	scene_add_txt(scene, "124._pool", "rest=0");
+	scene_add_txt(scene, "12._pool", "aging=10");
+	scene_add_txt(scene, "124._pool", "aging=0");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	release(scene, "3.2.1");
-	assert_true(scene_has_txt(scene, "3.2.1", "resting=1970-01-11"));
+	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=1970-01-11"));
 	scene_as(scene, "5678");
 	release(scene, "4.2.1");
 	assert_true(scene_is_empty(scene, "4.2.1"));
 	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "rest=ten");
+	scene_add_txt(scene, "12._pool", "aging=ten");
 	scene_send(scene);
 	assert_int_equal(scene->out.n_warnings > 0 ||
 		scene->out.rcode == REFUSED,
@@ -112,7 +112,7 @@ restore__by_the_last_holder__as_it_was(void **state)
 	release(scene, "3.2.1");
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "3.2.1", "status=restored");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1", "status=restored");
 	scene_done(scene);
@@ -134,7 +134,7 @@ restore__by_the_last_holder__as_it_was(void **state)
 /* The old user's callers do not meet a new one, whoever asks: its last holder,
  * another carrier, or the authority by mistake. */
 static void
-resting__changes__refused(void **state)
+aging__changes__refused(void **state)
 {
 	static const char *const texts[] = { "ocn=1510", "ocn=5678", "cnam=X",
 		"status=assigned" };
@@ -150,18 +150,18 @@ resting__changes__refused(void **state)
 			scene_as(scene, ocns[i]);
 		for (size_t j = 0; j < 4; j++) {
 			scene_add_txt(scene, "3.2.1", texts[j]);
-			scene_expect(scene, REFUSED, CAUSE_RESTING);
+			scene_expect(scene, REFUSED, CAUSE_AGING);
 		}
 		scene_delete_name(scene, "3.2.1");
-		scene_expect(scene, REFUSED, CAUSE_RESTING);
+		scene_expect(scene, REFUSED, CAUSE_AGING);
 		scene_add(scene, "3.2.1", TYPE_NAPTR,
 		    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
-		scene_expect(scene, REFUSED, CAUSE_RESTING);
+		scene_expect(scene, REFUSED, CAUSE_AGING);
 		scene_delete(scene, "3.2.1", TYPE_TXT,
-		    scene_txt(scene, "resting=" UNTIL));
-		scene_expect(scene, REFUSED, CAUSE_RESTING);
+		    scene_txt(scene, "aging-until=" UNTIL));
+		scene_expect(scene, REFUSED, CAUSE_AGING);
 	}
-	assert_true(scene_has_txt(scene, "3.2.1", "resting=" UNTIL));
+	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=" UNTIL));
 	/* the authority may insist */
 	scene_force(scene);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
@@ -175,7 +175,7 @@ resting__changes__refused(void **state)
 /* `prereq nxdomain` asks whether something is written there: a rest does not
  * count, so the answer is REFUSED, not YXDOMAIN. */
 static void
-resting__prerequisites__nothing_is_there(void **state)
+aging__prerequisites__nothing_is_there(void **state)
 {
 	struct scene *scene = *state;
 
@@ -185,12 +185,12 @@ resting__prerequisites__nothing_is_there(void **state)
 	scene_as(scene, "5678");
 	scene_prereq(scene, "3.2.1", CLASS_NONE, TYPE_ANY, none);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 }
 
 /* The user has left the carrier, and takes the number along with the PIN. */
 static void
-resting__port_with_pin__as_if_in_use(void **state)
+aging__port_with_pin__as_if_in_use(void **state)
 {
 	struct scene *scene = *state;
 
@@ -215,7 +215,7 @@ resting__port_with_pin__as_if_in_use(void **state)
 
 /* Or with a code of the last holder; nobody else gives one out. */
 static void
-resting__port_with_code__by_the_last_holder(void **state)
+aging__port_with_code__by_the_last_holder(void **state)
 {
 	struct scene *scene = *state;
 
@@ -236,7 +236,7 @@ resting__port_with_code__by_the_last_holder(void **state)
 /* In a block the rule is the same, whoever had the number. The block's holder
  * has no right to it before the day; then it is the block's again. */
 static void
-resting__in_a_block__then_the_blocks(void **state)
+aging__in_a_block__then_the_blocks(void **state)
 {
 	struct scene *scene = *state;
 
@@ -245,14 +245,14 @@ resting__in_a_block__then_the_blocks(void **state)
 	scene_set_pin(scene, "1.5.2.1", 9);
 	scene_done(scene);
 	release(scene, "1.5.2.1"); /* it had no records */
-	assert_true(scene_has_txt(scene, "1.5.2.1", "resting=" UNTIL));
+	assert_true(scene_has_txt(scene, "1.5.2.1", "aging-until=" UNTIL));
 	/* no route of the block answers for it, nor its holder */
 	assert_int_equal(scene_count(scene, "1.5.2.1", TYPE_NAPTR), 0);
 	assert_int_equal(scene_count(scene, "1.5.2.1", TYPE_TXT), 1);
 	scene_add_txt(scene, "1.5.2.1", "cnam=NEW");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene->now_ms = 45 * day_ms;
-	end_rest(scene, "1.5.2.1", "resting=" UNTIL);
+	end_aging(scene, "1.5.2.1", "aging-until=" UNTIL);
 	assert_true(scene_is_empty(scene, "1.5.2.1"));
 	assert_false(scene_has_pin(scene, "1.5.2.1"));
 	assert_false(is_kept(scene, "1.5.2.1"));
@@ -270,19 +270,19 @@ end__on_the_day__all_goes(void **state)
 
 	release(scene, "3.2.1");
 	scene->now_ms = 45 * day_ms - 1;
-	end_rest(scene, "3.2.1", "resting=" UNTIL);
-	assert_int_equal(scene->out.cause, CAUSE_RESTING);
+	end_aging(scene, "3.2.1", "aging-until=" UNTIL);
+	assert_int_equal(scene->out.cause, CAUSE_AGING);
 	scene->now_ms = 45 * day_ms;
-	end_rest(scene, "3.2.1", "resting=1970-02-14");
+	end_aging(scene, "3.2.1", "aging-until=1970-02-14");
 	assert_int_equal(scene->out.rcode, NOERROR);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
-	end_rest(scene, "3.2.1", "resting=" UNTIL);
+	end_aging(scene, "3.2.1", "aging-until=" UNTIL);
 	assert_int_equal(scene->out.rcode, NOERROR);
 	assert_true(scene_is_empty(scene, "3.2.1"));
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	assert_false(is_kept(scene, "3.2.1"));
-	end_rest(scene, "3.2.1", "resting=" UNTIL); /* again: nothing to do */
+	end_aging(scene, "3.2.1", "aging-until=" UNTIL); /* again: nothing to do */
 	assert_int_equal(scene->out.rcode, NOERROR);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
@@ -299,34 +299,34 @@ end__early__authority_insists(void **state)
 	scene_as_authority(scene);
 	scene_force(scene);
 	scene_delete(scene, "3.2.1", TYPE_TXT,
-	    scene_txt(scene, "resting=" UNTIL));
+	    scene_txt(scene, "aging-until=" UNTIL));
 	scene_done(scene);
 	assert_true(scene_is_empty(scene, "3.2.1"));
 }
 
-/* Nobody takes a number of a resting block, its last holder neither; and nobody
+/* Nobody takes a number of a aging block, its last holder neither; and nobody
  * but its last holder takes a block around what rests. */
 static void
-resting__block__numbers_inside_and_blocks_around(void **state)
+aging__block__numbers_inside_and_blocks_around(void **state)
 {
 	struct scene *scene = *state;
 
 	scene->is_modest = true;
 	release(scene, "*.5.2.1");
-	assert_true(scene_has_txt(scene, "*.5.2.1", "resting=" UNTIL));
+	assert_true(scene_has_txt(scene, "*.5.2.1", "aging-until=" UNTIL));
 	for (unsigned i = 0; i < 2; i++) {
 		scene_as(scene, i == 0 ? "1510" : "5678");
 		scene_add_txt(scene, "1.5.2.1", "ocn=1510");
 		assert_int_equal(scene_send(scene), REFUSED);
 		scene_add_txt(scene, "*.1.5.2.1",
 		    i == 0 ? "ocn=1510" : "ocn=5678");
-		scene_expect(scene, REFUSED, CAUSE_RESTING);
+		scene_expect(scene, REFUSED, CAUSE_AGING);
 		scene_add_txt(scene, "1.5.2.1", "cnam=X");
-		scene_expect(scene, REFUSED, CAUSE_RESTING);
+		scene_expect(scene, REFUSED, CAUSE_AGING);
 	}
 	scene_as_authority(scene);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "*.5.2.1", "status=restored");
 	scene_done(scene);
@@ -335,9 +335,9 @@ resting__block__numbers_inside_and_blocks_around(void **state)
 	release(scene, "1.7.2.1");
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "*.7.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_add_txt(scene, "9.1.7.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "*.7.2.1", "ocn=1510");
 	scene_done(scene);
@@ -410,7 +410,7 @@ release__smaller_block__larger_one_answers(void **state)
 /* The authority gives a block to another carrier. What its old holder had
  * released goes along; what a third one had last does not. */
 static void
-resting__block_ported__last_holder_follows(void **state)
+aging__block_ported__last_holder_follows(void **state)
 {
 	struct scene *scene = *state;
 
@@ -431,10 +431,10 @@ resting__block_ported__last_holder_follows(void **state)
 	assert_false(scene_has_pin(scene, "1.5.2.1"));
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "1.5.2.1", "status=restored");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "2.5.2.1", "status=restored");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_add_txt(scene, "1.5.2.1", "status=restored");
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
@@ -442,39 +442,39 @@ resting__block_ported__last_holder_follows(void **state)
 }
 
 /* The authority imports the zone of another registry: what rests there rests
- * here, and goes on the same day. Nobody else writes resting=. */
+ * here, and goes on the same day. Nobody else writes aging-until=. */
 static void
-resting__imported__rests(void **state)
+aging__imported__rests(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_add_txt(scene, "3.2.1", "resting=" UNTIL);
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_add_txt(scene, "3.2.1", "aging-until=" UNTIL);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_as_authority(scene);
-	scene_add_txt(scene, "3.2.1", "resting=" UNTIL);
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_add_txt(scene, "3.2.1", "aging-until=" UNTIL);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	for (unsigned i = 0; i < 2; i++) { /* the second changes nothing */
-		scene_add_txt(scene, "9.2.1", "resting=" UNTIL);
+		scene_add_txt(scene, "9.2.1", "aging-until=" UNTIL);
 		scene_done(scene);
 		assert_true(is_kept(scene, "9.2.1"));
 	}
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_add_txt(scene, "9.2.1", "status=restored");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene->now_ms = 45 * day_ms;
-	end_rest(scene, "9.2.1", "resting=" UNTIL);
+	end_aging(scene, "9.2.1", "aging-until=" UNTIL);
 	assert_true(scene_is_empty(scene, "9.2.1"));
 	assert_false(is_kept(scene, "9.2.1"));
 }
 
 /* The registry finds a rest by its day, and ends it then. */
 static void
-resting__imported_without_a_day__refused(void **state)
+aging__imported_without_a_day__refused(void **state)
 {
-	static const char *const texts[] = { "resting=tomorrow",
-		"resting=", "resting=2027-02-30", "resting=2027-2-3" };
+	static const char *const texts[] = { "aging-until=tomorrow",
+		"aging-until=", "aging-until=2027-02-30", "aging-until=2027-2-3" };
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
@@ -516,7 +516,7 @@ release__behind_a_ported_number__refused(void **state)
 	scene->request.actor = (struct actor){ .role = ROLE_NONE };
 	scene_pin(scene, "2.1.5.2.1", true);
 	scene_add_txt(scene, "2.1.5.2.1", "lock=port");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 	/* elsewhere in the block both are done */
 	scene_as(scene, "1510");
 	scene_set_pin(scene, "3.5.2.1", 9);
@@ -539,19 +539,19 @@ release__with_deletes__rests(void **state)
 	scene_add_txt(scene, "3.2.1", "status=released");
 	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
 	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.2.1", "resting=" UNTIL));
+	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=" UNTIL));
 	assert_true(is_kept(scene, "3.2.1"));
 	scene_delete_name(scene, "3.2.1"); /* in the next one */
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 }
 
 /* Such a record can be older than the rule. It stops no leader, and the authority
  * gets rid of it. */
 static void
-resting__stored_without_a_day__can_be_deleted(void **state)
+aging__stored_without_a_day__can_be_deleted(void **state)
 {
-	static const char *const texts[] = { "resting=tomorrow",
-		"resting=2027-02-30" };
+	static const char *const texts[] = { "aging-until=tomorrow",
+		"aging-until=2027-02-30" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < 2; i++) {
@@ -564,7 +564,7 @@ resting__stored_without_a_day__can_be_deleted(void **state)
 		fake_view_put(&scene->fake, scene_owner(scene, "9.2.1"), &node);
 		scene_as(scene, "1510");
 		scene_add_txt(scene, "9.2.1", "status=restored");
-		scene_expect(scene, REFUSED, CAUSE_RESTING);
+		scene_expect(scene, REFUSED, CAUSE_AGING);
 		scene_as_authority(scene);
 		scene_delete(scene, "9.2.1", TYPE_TXT, record.rdata);
 		scene_done(scene);
@@ -572,14 +572,14 @@ resting__stored_without_a_day__can_be_deleted(void **state)
 	}
 }
 
-/* resting= is plain text at a name that is neither number nor block. */
+/* aging-until= is plain text at a name that is neither number nor block. */
 static void
 rest__text_at_another_name__means_nothing(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
-	scene_add_txt(scene, "x.7.2.1", "resting=" UNTIL);
+	scene_add_txt(scene, "x.7.2.1", "aging-until=" UNTIL);
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "*.7.2.1", "ocn=1510");
@@ -591,12 +591,12 @@ rest__text_at_another_name__means_nothing(void **state)
 
 /* Rule: a state that only a liar can make ends no leader. */
 static void
-release__holder_and_resting__refused(void **state)
+release__holder_and_aging__refused(void **state)
 {
 	struct scene *scene = *state;
 	const struct record records[] = {
 		{ TYPE_TXT, 300, scene_txt(scene, "ocn=1510") },
-		{ TYPE_TXT, 300, scene_txt(scene, "resting=2020-01-01") },
+		{ TYPE_TXT, 300, scene_txt(scene, "aging-until=2020-01-01") },
 	};
 	struct node node = { 0 };
 
@@ -604,7 +604,7 @@ release__holder_and_resting__refused(void **state)
 	    OK);
 	fake_view_put(&scene->fake, scene_owner(scene, "3.2.1"), &node);
 	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_RESTING);
+	scene_expect(scene, REFUSED, CAUSE_AGING);
 }
 
 int
@@ -615,25 +615,25 @@ main(void)
 		TEST(release__number__rests),
 		TEST(release__pools_say_how_long__innermost_counts),
 		TEST(restore__by_the_last_holder__as_it_was),
-		TEST(resting__changes__refused),
-		TEST(resting__prerequisites__nothing_is_there),
-		TEST(resting__port_with_pin__as_if_in_use),
-		TEST(resting__port_with_code__by_the_last_holder),
-		TEST(resting__in_a_block__then_the_blocks),
+		TEST(aging__changes__refused),
+		TEST(aging__prerequisites__nothing_is_there),
+		TEST(aging__port_with_pin__as_if_in_use),
+		TEST(aging__port_with_code__by_the_last_holder),
+		TEST(aging__in_a_block__then_the_blocks),
 		TEST(end__on_the_day__all_goes),
 		TEST(end__early__authority_insists),
-		TEST(resting__block__numbers_inside_and_blocks_around),
+		TEST(aging__block__numbers_inside_and_blocks_around),
 		TEST(release__block_in_use__refused),
 		TEST(release__smaller_block__larger_one_answers),
 		TEST(release__number_with_extensions__refused),
-		TEST(resting__block_ported__last_holder_follows),
-		TEST(resting__imported__rests),
-		TEST(resting__imported_without_a_day__refused),
+		TEST(aging__block_ported__last_holder_follows),
+		TEST(aging__imported__rests),
+		TEST(aging__imported_without_a_day__refused),
 		TEST(release__behind_a_ported_number__refused),
 		TEST(release__with_deletes__rests),
-		TEST(resting__stored_without_a_day__can_be_deleted),
+		TEST(aging__stored_without_a_day__can_be_deleted),
 		TEST(rest__text_at_another_name__means_nothing),
-		TEST(release__holder_and_resting__refused),
+		TEST(release__holder_and_aging__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
