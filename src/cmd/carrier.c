@@ -760,10 +760,10 @@ run_unset(const struct tool *tool)
 }
 
 int
-run_restore(const struct tool *tool)
+run_reinstate(const struct tool *tool)
 {
-	static const struct command_update command = { .build = builder_restore,
-		.done = "restored" };
+	static const struct command_update command = { .build = builder_reinstate,
+		.done = "reinstated" };
 
 	return run(tool, &command);
 }

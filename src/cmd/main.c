@@ -83,7 +83,7 @@ run_remote(const struct globals *globals, const struct command *command,
 		    "the authority's key is authority.key in the state "
 		    "directory\n",
 		    command->verb);
-		if (command->run == run_restore)
+		if (command->run == run_reinstate)
 			fputs("to restore a backup, use 'backup restore'\n",
 			    stderr);
 		return EXIT_USAGE;

@@ -1,6 +1,6 @@
 /*
  * An order: the arguments of `allocate`, `port`, `code`, `set`, `unset`,
- * `release`, `restore`, `lock`, `unlock` and `my`.
+ * `release`, `reinstate`, `lock`, `unlock` and `my`.
  */
 #ifndef CMD_ORDER_H
 #define CMD_ORDER_H

@@ -259,10 +259,10 @@ add_attribute(struct update_builder *builder, const char *word,
 		return ERR_BAD_VALUE;
 	}
 	if (attribute_is_release(&attribute) ||
-	    attribute_is_restore(&attribute)) {
+	    attribute_is_reinstate(&attribute)) {
 		reason_set(reason,
 		    "use 'e164ctl release' to give a number or block back, and "
-		    "'e164ctl restore' to take it back");
+		    "'e164ctl reinstate' to take it back");
 		return ERR_BAD_VALUE;
 	}
 	const char *top = top_of(builder->order, &attribute);
@@ -454,9 +454,9 @@ builder_release(struct update_builder *builder, struct reason *reason)
 }
 
 enum status
-builder_restore(struct update_builder *builder, struct reason *reason)
+builder_reinstate(struct update_builder *builder, struct reason *reason)
 {
-	return add_status(builder, "status=restored", reason);
+	return add_status(builder, "status=reinstated", reason);
 }
 
 static const char *

@@ -34,7 +34,7 @@ builder_fn builder_port;
 builder_fn builder_code; /* order->code is the new port code */
 builder_fn builder_set;
 builder_fn builder_release;
-builder_fn builder_restore;
+builder_fn builder_reinstate;
 builder_fn builder_lock;
 builder_fn builder_unlock;
 builder_fn builder_user; /* of `my`; order->code as for builder_code */

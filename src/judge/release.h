@@ -41,9 +41,9 @@ MUST_CHECK enum status release_rule_check(struct validation *validation,
 MUST_CHECK enum status release_apply(struct validation *validation,
     struct write_set_name *name);
 
-/* Take a released name back: `status=restored`. Its last holder and the
+/* Take a released name back: `status=reinstated`. Its last holder and the
  * authority may do so while it rests. @return see validation.h. */
-MUST_CHECK enum status release_restore(struct validation *validation,
+MUST_CHECK enum status release_reinstate(struct validation *validation,
     struct write_set_name *name);
 
 /* Let a name rest until a day: the authority imports `aging-until=DATE` from the

@@ -15,7 +15,7 @@ enum value_kind {
 	VALUE_OCN,
 	VALUE_ASCII, /* printable ASCII */
 	VALUE_DIGITS,
-	VALUE_STATUS, /* one of statuses[], "released" or "restored" */
+	VALUE_STATUS, /* one of statuses[], "released" or "reinstated" */
 	VALUE_TEXT,   /* UTF-8 without control characters */
 	VALUE_OPEN,   /* "open" */
 	VALUE_OWN,    /* "own" */
@@ -54,7 +54,7 @@ static const char *const statuses[] = { "available", "reserved", "assigned",
 	"aging", "administrative" };
 
 static const char released[] = "released";
-static const char restored[] = "restored";
+static const char reinstated[] = "reinstated";
 
 static const unsigned places[] = {
 	[NAME_NUMBER] = AT_NUMBER,
@@ -288,7 +288,7 @@ is_status(struct blob value)
 		if (blob_is(value, statuses[i]))
 			return true;
 	}
-	return blob_is(value, released) || blob_is(value, restored);
+	return blob_is(value, released) || blob_is(value, reinstated);
 }
 
 /* @return NULL: the value is good; else what a good one looks like. */
@@ -311,7 +311,7 @@ value_fault(enum value_kind kind, struct blob value)
 		return is_status(value) ?
 		    NULL :
 		    "available, reserved, "
-		    "assigned, aging, administrative, released or restored";
+		    "assigned, aging, administrative, released or reinstated";
 	case VALUE_TEXT:
 		return utf8_is_text(value.data, value.len) ?
 		    NULL :
@@ -402,10 +402,10 @@ attribute_is_release(const struct attribute *attribute)
 }
 
 bool
-attribute_is_restore(const struct attribute *attribute)
+attribute_is_reinstate(const struct attribute *attribute)
 {
 	return attribute->id == ATTRIBUTE_STATUS &&
-	    blob_is(attribute->value, restored);
+	    blob_is(attribute->value, reinstated);
 }
 
 size_t

@@ -90,8 +90,8 @@ MUST_CHECK enum status attribute_check(const struct attribute *attribute,
 /* Whether it is `status=released`, which releases a number; never stored. */
 bool attribute_is_release(const struct attribute *attribute);
 
-/* Whether it is `status=restored`, which takes it back; never stored. */
-bool attribute_is_restore(const struct attribute *attribute);
+/* Whether it is `status=reinstated`, which takes it back; never stored. */
+bool attribute_is_reinstate(const struct attribute *attribute);
 
 /* Whether `pool=value` opens the pool. The authority may store other values. */
 bool pool_is_open(struct blob value);

@@ -366,7 +366,7 @@ class Registry:
     def do_add(self, actor, name, ttl, rrtype, text):
         attribute, _, new = text.partition("=")
         if rrtype == "TXT" and attribute == "status":
-            if new not in ("released", "restored"):
+            if new not in ("released", "reinstated"):
                 refuse("no such status")
             return (self.release if new == "released" else self.restore)(actor, name)
         if ttl > TTL_MAX and actor != AUTHORITY:

@@ -147,7 +147,7 @@ class Requests:
 
     def restore(self, name):
         name = self.chance.choice([name, *self.model.rests])
-        return self.actor(name), [], [("add", name, 300, "TXT", "status=restored")]
+        return self.actor(name), [], [("add", name, 300, "TXT", "status=reinstated")]
 
     def whois(self, name):
         return self.actor(name), [], [("whois", name, self.chance.choice(

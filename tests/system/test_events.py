@@ -270,7 +270,7 @@ class History(Events):
         self.change("1510", ("*." + name("12035560"), "ocn=1510"))
         self.assertIn("block +12035560*", holder("12035560018"))
         holder(number, expect=1)
-        self.ctl("1510", "restore", number)
+        self.ctl("1510", "reinstate", number)
         self.assertIn("1510 held it, since", holder(number))
 
     @bed.slow

@@ -419,8 +419,8 @@ class Signed(unittest.TestCase):
         self.assertRegex(said, r'"aging-until=20\d\d-\d\d-\d\d"\n$')
         done = self.remote(mine, "allocate", number, expect=1)
         self.assertIn("rests", done.stderr)
-        self.remote(mine, "restore", number, expect=1)
-        self.assertEqual(self.remote("other.key", "restore", number).stdout,
+        self.remote(mine, "reinstate", number, expect=1)
+        self.assertEqual(self.remote("other.key", "reinstate", number).stdout,
                          f"{spelled(number)} is restored\n")
         self.assertIn("ocn=5678", self.remote("other.key", "show",
                                               number).stdout)
@@ -508,7 +508,7 @@ class Signed(unittest.TestCase):
         said = self.remote(mine, "release", block, "--force").stdout
         self.assertRegex(said, rf"^\+{re.escape(block)} rests until .*, too: "
                          r"1\n$")
-        self.remote(mine, "restore", block, number)
+        self.remote(mine, "reinstate", block, number)
         self.assertIn("cnam=OWN", self.remote(mine, "show", number).stdout)
         self.registrar.ctl("pool", "open", "1201592", "--aging", "0")
         said = self.remote(mine, "release", number).stdout

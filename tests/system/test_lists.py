@@ -70,7 +70,7 @@ class Lists(unittest.TestCase):
                 ("1510", "set 120155500* cnam=INNER"),
                 ("1510", "release 12015550003"),
                 ("1510", "release 1201555* --force"),
-                ("1510", "restore 1201555*")):
+                ("1510", "reinstate 1201555*")):
             lists.append(self.transfer("AXFR"))
             self.by(who, words)
             _, (now,) = self.transfer("AXFR")

@@ -83,7 +83,7 @@ export const release = (all, ocn) =>
 		],
 	);
 
-export const restore = n => send([addText(nameOf(n), 'status=restored')]);
+export const restore = n => send([addText(nameOf(n), 'status=reinstated')]);
 export const undo = ({ number, slot }) => send([addText(`_undo.${nameOf(number)}`, slot, 0)]);
 export const unlock = n => send([removeText(nameOf(n), 'lock=port')]);
 

@@ -111,10 +111,10 @@ restore__by_the_last_holder__as_it_was(void **state)
 
 	release(scene, "3.2.1");
 	scene_as(scene, "5678");
-	scene_add_txt(scene, "3.2.1", "status=restored");
+	scene_add_txt(scene, "3.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1", "status=restored");
+	scene_add_txt(scene, "3.2.1", "status=reinstated");
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1510"));
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
@@ -122,11 +122,11 @@ restore__by_the_last_holder__as_it_was(void **state)
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
 	assert_false(is_kept(scene, "3.2.1"));
 	assert_true(scene_has_pin(scene, "3.2.1"));
-	scene_add_txt(scene, "3.2.1", "status=restored");
+	scene_add_txt(scene, "3.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
 	/* and in the message that has released it */
 	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_add_txt(scene, "3.2.1", "status=restored");
+	scene_add_txt(scene, "3.2.1", "status=reinstated");
 	scene_done(scene);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
 }
@@ -328,7 +328,7 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
 	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_as(scene, "1510");
-	scene_add_txt(scene, "*.5.2.1", "status=restored");
+	scene_add_txt(scene, "*.5.2.1", "status=reinstated");
 	scene_done(scene);
 	scene_add_txt(scene, "1.7.2.1", "ocn=1510");
 	scene_done(scene);
@@ -366,8 +366,8 @@ release__block_in_use__refused(void **state)
 	scene_force(scene);
 	release(scene, "*.5.2.1");
 	assert_int_equal(scene_count(scene, "*.5.2.1", TYPE_NAPTR), 0);
-	scene_add_txt(scene, "*.5.2.1", "status=restored");
-	scene_add_txt(scene, "1.5.2.1", "status=restored");
+	scene_add_txt(scene, "*.5.2.1", "status=reinstated");
+	scene_add_txt(scene, "1.5.2.1", "status=reinstated");
 	scene_done(scene);
 	assert_int_equal(scene_count(scene, "*.5.2.1", TYPE_NAPTR), 1);
 	assert_true(scene_has_txt(scene, "1.5.2.1", "cnam=BOB"));
@@ -430,12 +430,12 @@ aging__block_ported__last_holder_follows(void **state)
 	scene_done(scene);
 	assert_false(scene_has_pin(scene, "1.5.2.1"));
 	scene_as(scene, "1510");
-	scene_add_txt(scene, "1.5.2.1", "status=restored");
+	scene_add_txt(scene, "1.5.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene_as(scene, "5678");
-	scene_add_txt(scene, "2.5.2.1", "status=restored");
+	scene_add_txt(scene, "2.5.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, CAUSE_AGING);
-	scene_add_txt(scene, "1.5.2.1", "status=restored");
+	scene_add_txt(scene, "1.5.2.1", "status=reinstated");
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
 	assert_true(scene_has_txt(scene, "1.5.2.1", "cnam=ONE"));
@@ -461,7 +461,7 @@ aging__imported__rests(void **state)
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, CAUSE_AGING);
-	scene_add_txt(scene, "9.2.1", "status=restored");
+	scene_add_txt(scene, "9.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, CAUSE_AGING);
 	scene->now_ms = 45 * day_ms;
 	end_aging(scene, "9.2.1", "aging-until=" UNTIL);
@@ -502,7 +502,7 @@ release__behind_a_ported_number__refused(void **state)
 	scene_add_txt(scene, "2.1.5.2.1", "status=released");
 	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
 	scene_add_txt(scene, "2.1.5.2.1", "status=released");
-	scene_add_txt(scene, "2.1.5.2.1", "status=restored");
+	scene_add_txt(scene, "2.1.5.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
 	/* as the user of such a number */
 	scene->request.actor = (struct actor){ .role = ROLE_NONE };
@@ -563,7 +563,7 @@ aging__stored_without_a_day__can_be_deleted(void **state)
 		    OK);
 		fake_view_put(&scene->fake, scene_owner(scene, "9.2.1"), &node);
 		scene_as(scene, "1510");
-		scene_add_txt(scene, "9.2.1", "status=restored");
+		scene_add_txt(scene, "9.2.1", "status=reinstated");
 		scene_expect(scene, REFUSED, CAUSE_AGING);
 		scene_as_authority(scene);
 		scene_delete(scene, "9.2.1", TYPE_TXT, record.rdata);

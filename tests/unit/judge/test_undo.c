@@ -224,10 +224,10 @@ undo__restore__can_be_restored_again(void **state)
 	struct scene *scene = *state;
 
 	set(scene, "3.2.1", "status=released");
-	set(scene, "3.2.1", "status=restored");
+	set(scene, "3.2.1", "status=reinstated");
 	undo(scene, "_undo.3.2.1", scene->n_slots);
 	scene_done(scene);
-	set(scene, "3.2.1", "status=restored");
+	set(scene, "3.2.1", "status=reinstated");
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
 }
 
