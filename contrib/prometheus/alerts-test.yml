@@ -166,8 +166,8 @@ tests:
   - name: PINs are guessed
     interval: 1m
     input_series:
-      - {series: 'e164d_user_pin_checks_total{instance="bad", result="wrong"}', values: 0+20x20}
-      - {series: 'e164d_user_pin_checks_total{instance="good", result="wrong"}', values: 0+2x20}
+      - {series: 'e164d_subscriber_pin_checks_total{instance="bad", result="wrong"}', values: 0+20x20}
+      - {series: 'e164d_subscriber_pin_checks_total{instance="good", result="wrong"}', values: 0+2x20}
       - {series: 'e164d_carrier_pin_checks_total{instance="bad", result="wrong"}', values: 0+20x20}
       - {series: 'e164d_carrier_pin_checks_total{instance="good", result="wrong"}', values: 0+2x20}
     promql_expr_test:

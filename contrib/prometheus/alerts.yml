@@ -91,7 +91,7 @@ groups:
       - alert: E164dPinGuessing
         expr: >-
           rate(e164d_carrier_pin_checks_total{result="wrong"}[5m])
-          + rate(e164d_user_pin_checks_total{result="wrong"}[5m]) > 0.5
+          + rate(e164d_subscriber_pin_checks_total{result="wrong"}[5m]) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -43,7 +43,7 @@ struct job {
 	const struct tool *tool;
 	struct order order;
 	char code[CODE_LEN + 1];    /* the port code that was made, or "" */
-	char pin[PIN_USER_MIN + 1]; /* the same for a PIN */
+	char pin[PIN_SUBSCRIBER_MIN + 1]; /* the same for a PIN */
 	char became[BECAME_MAX];    /* what a released name is now, or "" */
 	char aging[DATE_TEXT]; /* the day on which its rest is over, or "" */
 	unsigned n_inside;       /* names released before their block */
@@ -591,11 +591,11 @@ make_code(struct job *job)
 static void
 make_pin(struct job *job)
 {
-	uint32_t random[PIN_USER_MIN];
+	uint32_t random[PIN_SUBSCRIBER_MIN];
 
 	do {
 		sec_random(random, sizeof random);
-		for (size_t i = 0; i < PIN_USER_MIN; i++)
+		for (size_t i = 0; i < PIN_SUBSCRIBER_MIN; i++)
 			job->pin[i] = (char)('0' + random[i] % 10);
 	} while (pin_weakness(blob_of_text(job->pin), job->order.subject.tn) !=
 	    NULL);
@@ -612,7 +612,7 @@ run_one(struct job *job, const struct command_update *command, size_t i)
 	order_select(&job->order, i);
 	if (command != NULL &&
 	    (command->build == builder_code ||
-		(command->build == builder_user && order->ocn != NULL)))
+		(command->build == builder_subscriber && order->ocn != NULL)))
 		make_code(job);
 	if (order->wants_pin)
 		make_pin(job);
@@ -708,10 +708,10 @@ run(const struct tool *tool, const struct command_update *command)
 }
 
 int
-run_user_order(const struct tool *tool, const struct order *order)
+run_subscriber_order(const struct tool *tool, const struct order *order)
 {
-	static const struct command_update command = { builder_user, "changed",
-		RCODE_NXRRSET, USER_WRONG_PIN };
+	static const struct command_update command = { builder_subscriber, "changed",
+		RCODE_NXRRSET, SUBSCRIBER_WRONG_PIN };
 
 	return run_order(tool, order, &command);
 }

@@ -6,11 +6,11 @@
 
 #include "cmd/order.h"
 
-#define USER_WRONG_PIN                                                         \
+#define SUBSCRIBER_WRONG_PIN                                                         \
 	"the PIN is wrong, or has fewer than 10 characters; your carrier can " \
 	"set a new one"
 
 /* Make the changes of `my`, with the PIN and no key. @return the exit code. */
-int run_user_order(const struct tool *tool, const struct order *order);
+int run_subscriber_order(const struct tool *tool, const struct order *order);
 
 #endif

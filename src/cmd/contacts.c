@@ -158,7 +158,7 @@ read_slot(struct search *search, uint64_t slot)
 
 /* The present records are read first, so that the history explains them. */
 static enum status
-add_user(struct search *search, struct json_message *event)
+add_subscriber(struct search *search, struct json_message *event)
 {
 	char name[NAME_TEXT_MAX];
 	struct dname apex;
@@ -219,7 +219,7 @@ contacts_add(const struct tool *tool, struct json_message *event, uint64_t slot,
 	if (ocn == NULL)
 		ocn = message_text(event, "holder");
 	arena_init(&search.arena);
-	enum status status = add_user(&search, event);
+	enum status status = add_subscriber(&search, event);
 	if (status == OK)
 		status = add_carrier(&search, event, "carrier", ocn,
 		    ATTRIBUTE_NAME);

@@ -62,7 +62,7 @@ ask_part(struct my_number *my, const struct order *order, size_t part)
 		snprintf(reply->text, sizeof reply->text, "%s",
 		    reply->error == EDNS_ERROR_BLOCKED ?
 			"too many wrong PINs from this address: try later" :
-			USER_WRONG_PIN);
+			SUBSCRIBER_WRONG_PIN);
 	remote_print_refusal(order->title, reply);
 	return remote_exit_code(reply);
 }
@@ -171,7 +171,7 @@ run_order(const struct tool *tool, struct order order)
 		order.pin_file = "-";
 	if (order.n_words > 0 || order.is_locking || order.ocn != NULL ||
 	    order.cancels_code || order.wants_pin || order.new_pin_file != NULL)
-		return run_user_order(tool, &order);
+		return run_subscriber_order(tool, &order);
 	struct my_number *my = xcalloc(1, sizeof *my);
 	int code = show(tool, &order, my);
 	remote_close(&my->remote);

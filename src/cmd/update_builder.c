@@ -476,7 +476,7 @@ builder_lock(struct update_builder *builder, struct reason *reason)
 }
 
 enum status
-builder_user(struct update_builder *builder, struct reason *reason)
+builder_subscriber(struct update_builder *builder, struct reason *reason)
 {
 	const struct order *order = builder->order;
 	struct dname owner = name_of(builder, "", "");

@@ -37,7 +37,7 @@ builder_fn builder_release;
 builder_fn builder_reinstate;
 builder_fn builder_lock;
 builder_fn builder_unlock;
-builder_fn builder_user; /* of `my`; order->code as for builder_code */
+builder_fn builder_subscriber; /* of `my`; order->code as for builder_code */
 
 /* Ask for a dry run, in which the registrar judges the request but changes
  * nothing: prerequisite `_dryrun.Z TXT "1"`. Call this before the other

@@ -15,10 +15,10 @@ src_libdoors_a_SOURCES = \
 	src/doors/update_handler.h \
 	src/doors/update_reader.c \
 	src/doors/update_reader.h \
-	src/doors/user_queue.c \
-	src/doors/user_queue.h \
-	src/doors/user_worker.c \
-	src/doors/user_worker.h \
+	src/doors/subscriber_queue.c \
+	src/doors/subscriber_queue.h \
+	src/doors/subscriber_worker.c \
+	src/doors/subscriber_worker.h \
 	src/doors/whois_handler.c \
 	src/doors/whois_handler.h \
 	src/doors/xfr_handler.c \

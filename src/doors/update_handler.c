@@ -7,7 +7,7 @@
  *	on_unsigned        refuse it, unless the user of a number shows a PIN
  *	on_verified        take room for it, and have it read
  *	on_read            a long message was read by another thread
- *	on_user_checked    another thread has checked the PIN of a user
+ *	on_subscriber_checked    another thread has checked the PIN of a user
  *	submit_update      pass the request to the engine thread
  *	on_decided         the engine thread returns it
  *	resume             the query thread answers
@@ -29,7 +29,7 @@
 #include "doors/pin_worker.h"
 #include "doors/update_reader.h"
 #include "doors/ocn_share.h"
-#include "doors/user_worker.h"
+#include "doors/subscriber_worker.h"
 #include "sys/clock.h"
 #include "sys/log.h"
 #include "sys/log_limit.h"
@@ -59,7 +59,7 @@ struct update {
 	bool is_signed;                /* tsig and key are set */
 	struct tsig_state tsig;
 	struct tsig_key key;
-	struct user_job user; /* if it is not signed */
+	struct subscriber_job subscriber; /* if it is not signed */
 };
 
 TAILQ_HEAD(update_list, update);
@@ -98,7 +98,7 @@ static size_t on_verified(struct update_handler *handler,
     const struct arrival *arrival, struct tsig_state *tsig,
     const struct keyring_key *key);
 static void on_read(struct deferred *deferred);
-static void on_user_checked(struct deferred *deferred);
+static void on_subscriber_checked(struct deferred *deferred);
 static void submit_update(struct update *update);
 static void on_decided(struct submission *submission);
 static void resume(struct deferred *deferred);
@@ -505,7 +505,7 @@ static const struct update_refusal read_only = { .cause = CAUSE_NOT_AUTHORISED,
 
 /* The refusal for a user's PIN. NULL: there is none. */
 static const struct update_refusal *
-user_refusal(enum user_result result)
+subscriber_refusal(enum subscriber_result result)
 {
 	static const struct update_refusal wrong = { .cause = CAUSE_PIN_WRONG,
 		.reason = { "the PIN or port code is wrong, or none is set" } };
@@ -513,40 +513,40 @@ user_refusal(enum user_result result)
 		.reason = {
 		    "too many wrong PINs from this address: try later" } };
 
-	if (result == USER_WRONG)
+	if (result == SUBSCRIBER_WRONG)
 		return &wrong;
-	if (result == USER_PAUSED)
+	if (result == SUBSCRIBER_PAUSED)
 		return &paused;
-	return result == USER_BUSY ? &no_room : NULL;
+	return result == SUBSCRIBER_BUSY ? &no_room : NULL;
 }
 
 static void
-post_user(struct user_job *job)
+post_subscriber(struct subscriber_job *job)
 {
 	net_post(job->arg);
 }
 
-/* Have the PIN of a user checked, and go on in on_user_checked. @return as
+/* Have the PIN of a user checked, and go on in on_subscriber_checked. @return as
  * read_now. */
 static const struct update_refusal *
-check_user(struct update *update, const struct net_origin *origin)
+check_subscriber(struct update *update, const struct net_origin *origin)
 {
-	struct user_worker *users = update->handler->env->users;
+	struct subscriber_worker *subscribers = update->handler->env->subscribers;
 	const struct update_pin *pin = &update->reading.pins.pins->pins[0];
 	const struct client_key client = net_origin_client(origin);
 
-	enum user_result result = user_worker_ask(users, &client);
-	if (result != USER_WAITS)
-		return user_refusal(result);
+	enum subscriber_result result = subscriber_worker_ask(subscribers, &client);
+	if (result != SUBSCRIBER_WAITS)
+		return subscriber_refusal(result);
 	if (!defer_answer(update, origin))
 		return &no_room;
-	update->deferred.resume = on_user_checked;
-	update->user = (struct user_job){ .client = client,
+	update->deferred.resume = on_subscriber_checked;
+	update->subscriber = (struct subscriber_job){ .client = client,
 		.number = pin->verdict->number,
 		.pin = pin->pin,
-		.done = post_user,
+		.done = post_subscriber,
 		.arg = update->ticket };
-	user_worker_take(users, &update->user);
+	subscriber_worker_take(subscribers, &update->subscriber);
 	return NULL;
 }
 
@@ -559,7 +559,7 @@ read_now(struct update *update, const struct net_origin *origin)
 	if (update->reading.refusal.cause != CAUSE_NONE)
 		return &update->reading.refusal;
 	if (!update->is_signed)
-		return check_user(update, origin);
+		return check_subscriber(update, origin);
 	if (!take_pin_room(update) || !defer_answer(update, origin))
 		return &no_room;
 	submit_update(update);
@@ -756,10 +756,10 @@ on_read(struct deferred *deferred)
 }
 
 static void
-on_user_checked(struct deferred *deferred)
+on_subscriber_checked(struct deferred *deferred)
 {
 	struct update *update = (struct update *)deferred;
-	const struct update_refusal *refusal = user_refusal(update->user
+	const struct update_refusal *refusal = subscriber_refusal(update->subscriber
 								.result);
 	struct pin_job *pins = &update->reading.pins;
 
@@ -767,7 +767,7 @@ on_user_checked(struct deferred *deferred)
 		update->reading.refusal = *refusal;
 	} else {
 		pins->pins->pins[0].verdict->finding = PIN_IS_RIGHT;
-		pins->pins->pins[0].verdict->verifier = update->user.verifier;
+		pins->pins->pins[0].verdict->verifier = update->subscriber.verifier;
 		pins->n_done = 1;
 	}
 	on_read(deferred);

@@ -36,7 +36,7 @@ enum {
 };
 
 struct pin_worker;
-struct user_worker;
+struct subscriber_worker;
 struct work_queue;
 
 /* Shared by the handlers of all query threads; does not change. */
@@ -47,7 +47,7 @@ struct update_env {
 	struct engine_thread *writer;
 	struct work_queue *reader; /* of long messages */
 	struct pin_worker *pins;   /* NULL: messages with PINs are refused */
-	struct user_worker *users; /* set if pins is */
+	struct subscriber_worker *subscribers; /* set if pins is */
 };
 
 struct update_handler;

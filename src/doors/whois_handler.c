@@ -8,7 +8,7 @@
 #include "doors/deferred.h"
 #include "doors/tables.h"
 #include "doors/ocn_share.h"
-#include "doors/user_worker.h"
+#include "doors/subscriber_worker.h"
 #include "query/free.h"
 #include "query/history.h"
 #include "query/whois.h"
@@ -33,7 +33,7 @@ struct job {
 	uint8_t *message;
 	size_t message_len;
 	struct actor asks;    /* only role and OCN */
-	struct user_job user; /* pin.len 0: the query has no PIN */
+	struct subscriber_job subscriber; /* pin.len 0: the query has no PIN */
 	enum status status;
 	struct whois whois;
 	struct work_item queued;
@@ -87,7 +87,7 @@ find_whois(struct job *job)
 		.arg = job->handler->service,
 		.get = source_get,
 		.exists = source_exists,
-		.is_for_user = job->user.result == USER_RIGHT,
+		.is_for_subscriber = job->subscriber.result == SUBSCRIBER_RIGHT,
 	};
 
 	return whois_find(&job->whois, &job->arena, &source,
@@ -137,10 +137,10 @@ look_up(void *arg)
 	struct job *job = arg;
 
 	job->status = find(job);
-	job->whois.is_for_user = job->user.result == USER_RIGHT;
+	job->whois.is_for_subscriber = job->subscriber.result == SUBSCRIBER_RIGHT;
 	/* with another PIN the data may be those of the next user */
-	if (job->whois.is_for_user &&
-	    !user_worker_is_current(job->asker.users, &job->user))
+	if (job->whois.is_for_subscriber &&
+	    !subscriber_worker_is_current(job->asker.subscribers, &job->subscriber))
 		job->status = ERR_STALE;
 	net_post(job->ticket);
 }
@@ -149,22 +149,22 @@ look_up(void *arg)
 
 /* The answer for a PIN that is not right. @return ERR_BUSY: SERVFAIL. */
 static enum status
-refuse_user(struct whois *out, enum user_result result)
+refuse_subscriber(struct whois *out, enum subscriber_result result)
 {
-	*out = (struct whois){ .is_paused = result == USER_PAUSED };
-	return result == USER_BUSY ? ERR_BUSY : ERR_REFUSED;
+	*out = (struct whois){ .is_paused = result == SUBSCRIBER_PAUSED };
+	return result == SUBSCRIBER_BUSY ? ERR_BUSY : ERR_REFUSED;
 }
 
 static void
-on_user_checked(struct user_job *user)
+on_subscriber_checked(struct subscriber_job *subscriber)
 {
-	struct job *job = user->arg;
+	struct job *job = subscriber->arg;
 
-	if (user->result == USER_RIGHT) {
+	if (subscriber->result == SUBSCRIBER_RIGHT) {
 		work_queue_add(job->handler->queue, &job->queued);
 		return;
 	}
-	if (refuse_user(&job->whois, user->result) == ERR_BUSY)
+	if (refuse_subscriber(&job->whois, subscriber->result) == ERR_BUSY)
 		job->status = ERR_BUSY;
 	net_post(job->ticket);
 }
@@ -241,11 +241,11 @@ whois_handler_accept(struct whois_handler *handler, const struct whois_asker *as
 	const struct client_key client = net_origin_client(origin);
 
 	if (wanted->pin.len > 0) {
-		enum user_result result = net_origin_is_private(origin) ?
-		    user_worker_ask(asker->users, &client) :
-		    USER_WRONG;
-		if (result != USER_WAITS)
-			return refuse_user(refusal, result);
+		enum subscriber_result result = net_origin_is_private(origin) ?
+		    subscriber_worker_ask(asker->subscribers, &client) :
+		    SUBSCRIBER_WRONG;
+		if (result != SUBSCRIBER_WAITS)
+			return refuse_subscriber(refusal, result);
 	}
 	struct job *job = job_create(handler, &wanted->reader);
 	if (job == NULL)
@@ -266,13 +266,13 @@ whois_handler_accept(struct whois_handler *handler, const struct whois_asker *as
 		work_queue_add(job->handler->queue, &job->queued);
 		return OK;
 	}
-	job->user = (struct user_job){ .client = client,
+	job->subscriber = (struct subscriber_job){ .client = client,
 		.number = whois_subject(owner_blob(&job->owner)),
 		.pin = { job->message + (wanted->pin.data - in.data),
 		    wanted->pin.len },
-		.done = on_user_checked,
+		.done = on_subscriber_checked,
 		.arg = job };
-	user_worker_take(asker->users, &job->user);
+	subscriber_worker_take(asker->subscribers, &job->subscriber);
 	return OK;
 }
 

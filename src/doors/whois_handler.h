@@ -6,7 +6,7 @@
  * four kinds, so that no kind waits for the others. If too many queries wait
  * there, the answer is SERVFAIL. The OCNs share the room and take turns; all
  * queries without a key count as one more. A query with a PIN enters only after
- * doors/user_worker.h has found the PIN right.
+ * doors/subscriber_worker.h has found the PIN right.
  *
  *	query thread                               worker
  *	query_answer: wants_whois
@@ -28,14 +28,14 @@
 
 enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries of a handler */
 
-struct user_worker;
+struct subscriber_worker;
 struct whois_handler;
 
 /* The parts of the query thread that the answer needs; they must outlive it. */
 struct whois_asker {
 	const struct query_view *view; /* set while resume() runs */
 	struct query_counters *counters;
-	struct user_worker *users;
+	struct subscriber_worker *subscribers;
 	enum query_transport transport;
 };
 

@@ -83,7 +83,7 @@ struct engine_meters {
 	struct histogram commit_us;
 	struct histogram write_us;
 	struct pin_counts carrier_pins;
-	struct pin_counts user_pins;
+	struct pin_counts subscriber_pins;
 	uint64_t disk_room; /* bytes that may be written before changes stop */
 	uint64_t journal_bytes;
 	uint64_t archive_bytes;

@@ -23,7 +23,7 @@
 #include "judge/secrets_rule.h"
 #include "judge/share_rule.h"
 #include "judge/signing_rule.h"
-#include "judge/user_rule.h"
+#include "judge/subscriber_rule.h"
 #include "registry/signing.h"
 #include "registry/soundness.h"
 
@@ -92,7 +92,7 @@ check_role(struct validation *validation)
 	case ROLE_CARRIER:
 		return OK;
 	case ROLE_NONE:
-		if (user_rule_is_user(validation))
+		if (subscriber_rule_is_subscriber(validation))
 			return OK;
 		break;
 	case ROLE_TRANSFER:

@@ -303,7 +303,7 @@ tries_rule_outside(struct validation *validation,
 	if (status != OK)
 		return status;
 	/* no OCN has small letters */
-	tries_find(&record, records, "user", now_ms);
+	tries_find(&record, records, "anon", now_ms);
 	if (record.wrong > 0 && now_ms < record.last_ms + TRIES_REPORT_MS)
 		return tries_rule_refuse(validation, verdict);
 	record.wrong = (uint32_t)validation->request->n_verdicts;

@@ -36,7 +36,7 @@ MUST_CHECK enum status tries_rule_wrong(struct validation *validation,
 
 /* Clients without a key gave wrong PINs, one for each verdict of the request.
  * The holder hears of it once an hour. Nobody has to wait here: the channels count
- * for each client (channels/user_queue.h).
+ * for each client (channels/subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h. */
 MUST_CHECK enum status tries_rule_outside(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *tries);

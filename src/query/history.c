@@ -32,14 +32,14 @@ struct collecting {
 };
 
 static bool
-is_user(const struct history_reader *reader)
+is_subscriber(const struct history_reader *reader)
 {
 	return !reader->is_authority && reader->ocn[0] == '\0';
 }
 
 /* Whether the number may have another user after this event. */
 static bool
-begins_user(const struct history_entry *entry, const struct history_event *event)
+begins_subscriber(const struct history_entry *entry, const struct history_event *event)
 {
 	return history_event_was_free(event) || event->kind == EVENT_PORTED ||
 	    (event->kind == EVENT_PIN_SET && entry->role != ROLE_NONE);
@@ -76,10 +76,10 @@ take_part(void *arg, const struct history_entry *entry)
 		if (event.is_block != collecting->is_block ||
 		    tn_compare(event.number, collecting->number) != 0 ||
 		    event.kind >= EVENT_KINDS ||
-		    (!reader->is_authority && !is_user(reader) &&
+		    (!reader->is_authority && !is_subscriber(reader) &&
 			!history_event_concerns(&event, reader->ocn)))
 			continue;
-		if (is_user(reader) && begins_user(entry, &event))
+		if (is_subscriber(reader) && begins_subscriber(entry, &event))
 			forget_before(collecting, entry,
 			    event.kind == EVENT_PIN_SET);
 		size_t len = history_event_txt(txt, entry, &event, reader);
@@ -152,7 +152,7 @@ history_list(struct arena *arena, struct blob **out, size_t *n,
 		    take_part, &collecting);
 		n_digits--; /* a block is longer than its prefix */
 	}
-	if (is_user(reader))
+	if (is_subscriber(reader))
 		n_digits = 0; /* blocks are the business of carriers */
 	collecting.is_block = true;
 	for (unsigned i = 1; i <= n_digits && status == OK; i++) {

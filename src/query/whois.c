@@ -134,7 +134,7 @@ find_once(struct whois *out, struct arena *arena,
 		return status;
 	out->rrsets = node.rrsets;
 	out->exists = node.rrsets.len > 0;
-	if (source->is_for_user)
+	if (source->is_for_subscriber)
 		return OK;
 	if (!out->exists &&
 	    (kind == NAME_WHOIS_NUMBER || kind == NAME_WHOIS_BLOCK))
@@ -174,7 +174,7 @@ whois_may_read(const struct keyring_key *key, const struct whois *whois)
 	if (whois->is_made)
 		return !whois->is_refused;
 	if (key == NULL)
-		return whois->is_for_user;
+		return whois->is_for_subscriber;
 	switch (key->role) {
 	case ROLE_AUTHORITY:
 		return true;

@@ -131,7 +131,7 @@ static const char *
 name_actor(const struct history_entry *entry, enum event_kind kind)
 {
 	if (entry->role == ROLE_NONE)
-		return kind == EVENT_PIN_WRONG ? "outside" : "user";
+		return kind == EVENT_PIN_WRONG ? "outside" : "subscriber";
 	if (entry->role == ROLE_REGISTRAR)
 		return "registry"; /* a rest is over */
 	return entry->ocn[0] != '\0' ? entry->ocn : "authority";

@@ -10,7 +10,7 @@
  * 	 1  4  memory, KiB
  * 	 5  4  passes
  * 	 9 16  salt; its first 8 bytes are the verifier's id, never 0; its
- * 	       last 4 are "long" if the PIN has PIN_USER_MIN characters or more
+ * 	       last 4 are "long" if the PIN has PIN_SUBSCRIBER_MIN characters or more
  * 	25 32  Argon2id of PIN and pepper
  * 	57  4  version of the secrets that has this pepper
  *
@@ -41,7 +41,7 @@ enum {
 	PIN_MAX = 64,
 	/* Shortest PIN that a user may use without a key. A thief of the state
 	 * cannot try all PINs of this length. */
-	PIN_USER_MIN = 10,
+	PIN_SUBSCRIBER_MIN = 10,
 	PIN_SALT_LEN = 16,
 	PIN_HASH_LEN = 32,
 	PIN_RDATA_LEN = 61,

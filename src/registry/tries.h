@@ -11,7 +11,7 @@
  * 	 5  4  wrong ones since the last right one
  * 	 9  8  time of the last wrong one, ms since 1970
  *
- * A record with "user" as its OCN brings no pause. It says when the holder last
+ * A record with "anon" as its OCN brings no pause. It says when the holder last
  * heard of wrong PINs from clients without a key.
  *
  * At all numbers together, at <ocn>._guesses._registry, one record:

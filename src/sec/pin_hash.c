@@ -41,7 +41,7 @@ pin_verifier_make(struct pin_record *out, struct blob pin,
 	do
 		sec_random(verifier.salt, sizeof verifier.salt);
 	while (pin_id(&verifier) == 0 || pin_is_long(&verifier));
-	if (pin.len >= PIN_USER_MIN)
+	if (pin.len >= PIN_SUBSCRIBER_MIN)
 		pin_mark_long(&verifier);
 	enum status status = hash(verifier.hash, &verifier, pin, secrets,
 	    hasher);

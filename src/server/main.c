@@ -37,7 +37,7 @@ static const char usage_text[] =
 /* Refuse a state directory of another user: files that this process made in it
  * could not be read by that user later. */
 static enum status
-check_user(const struct settings *settings, struct reason *reason)
+check_subscriber(const struct settings *settings, struct reason *reason)
 {
 	char identity[SETTINGS_PATH_MAX + 16];
 
@@ -123,7 +123,7 @@ run(const char *config, int is_check, char **argv)
 		log_text("registrar", settings->registrar),
 		log_text("settings", config) };
 	log_event(LOG_STARTING, LOG_FIELDS(fields));
-	enum status status = check_user(settings, &reason);
+	enum status status = check_subscriber(settings, &reason);
 	bool must_restart = false;
 	if (status == OK)
 		status = server_run(settings, config, &must_restart, &reason);

@@ -284,7 +284,7 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 	const struct whois_asker asker = {
 		.view = &own->view,
 		.counters = &own->figures->queries,
-		.users = own->server->users,
+		.subscribers = own->server->subscribers,
 		.transport = transport_of(origin),
 	};
 	const struct blob query = { in, in_len };

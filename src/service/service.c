@@ -293,7 +293,7 @@ service_meters(struct service *service, struct engine_meters *out)
 		histogram_merge(&out->answer_us,
 		    &service->threads[t].answer_us);
 	out->carrier_pins = read_pins(&service->carrier_pins);
-	out->user_pins = read_pins(&service->user_pins);
+	out->subscriber_pins = read_pins(&service->subscriber_pins);
 }
 
 static void

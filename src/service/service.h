@@ -76,7 +76,7 @@ struct service {
 	struct thread_figures *threads; /* settings->threads entries */
 	struct xfr_counters xfr;
 	struct pin_counters carrier_pins;
-	struct pin_counters user_pins;
+	struct pin_counters subscriber_pins;
 };
 
 /* Get a node of any scope, as of the last applied slot.

@@ -101,9 +101,9 @@ take_checks(struct arena *arena, struct request *request, size_t n_checks,
 		struct update_pin pin = { .pin = string_of(&from[i]),
 			.verdict = verdict,
 			.class = name_classify(from[i].owner) };
-		bool is_user = request->actor.role == ROLE_NONE;
+		bool is_subscriber = request->actor.role == ROLE_NONE;
 		if (!pin_is_valid(pin.pin) ||
-		    (is_user && pin.pin.len < PIN_USER_MIN))
+		    (is_subscriber && pin.pin.len < PIN_SUBSCRIBER_MIN))
 			pin.pin = (struct blob){ .data = NULL };
 		memcpy(pin.class.ocn, request->actor.ocn, sizeof pin.class.ocn);
 		append(out, &pin);

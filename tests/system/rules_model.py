@@ -8,7 +8,7 @@ clear here. The model does not count wrong PINs, and its rests never end.
 
 import datetime
 
-AUTHORITY, USER = "authority", "user"  # every other actor is an OCN
+AUTHORITY, USER = "authority", "subscriber"  # every other actor is an OCN
 CALLS = {"sip", "pstn", "voice", "h323", "iax"}
 ROUTING = {"NAPTR", "CERT", "URI"}
 ATTRIBUTES = {"cnam", "otc", "lrn", "route", "lock", "location"}

@@ -12,15 +12,15 @@ import threading
 import time
 
 import bed
-import test_user
+import test_subscriber
 import update_bed as ub
 import wire
-from test_user import name
+from test_subscriber import name
 
 NOTIFY = os.path.join(bed.Options.top, "contrib/notify/e164-notify")
 
 
-class Events(test_user.Users):
+class Events(test_subscriber.Users):
     def setUp(self):
         self.dir = pathlib.Path(bed.scratch())
 
@@ -108,7 +108,7 @@ class Follower(Events):
 
 
 class Notices(Events):
-    EVENT = {"time": "T", "event": "pin-set", "by": "user",
+    EVENT = {"time": "T", "event": "pin-set", "by": "subscriber",
              "number": "12015920017", "contact": "+12015550199, +8821234567"}
 
     def test_user_hears_of_thief(self):

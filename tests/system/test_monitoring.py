@@ -21,7 +21,7 @@ import dns.rrset
 import bed
 import group_bed
 import hosts
-import test_user
+import test_subscriber
 import test_web
 import update_bed
 
@@ -247,7 +247,7 @@ class Pins(unittest.TestCase):
             made.present(f"_pin.{name}", "TXT", pin)
             return made
         for sender, make in (("carrier", as_carrier), ("user", lambda pin:
-                             test_user.update(number, pin))):
+                             test_subscriber.update(number, pin))):
             rcodes = [update_bed.send(registrar.address, make(pin), "tcp").rcode
                       for pin in [right] + [f"wrong-pin-{n}" for n in range(9)]]
             wanted = [rcodes.count(one)
@@ -465,7 +465,7 @@ class Rights(unittest.TestCase):
                            "12015550123,1510,sip:a@example.com,Secret Name\n")
         cls.csv.chmod(0o644)
         cls.registrar.ctl("import", cls.csv,
-                          env={**os.environ, "SUDO_USER": "alice"})
+                          env={**os.environ, "SUDO_SUBSCRIBER": "alice"})
 
     def as_reader(self, *words, expect=0, group=None):
         group = os.stat(self.path).st_gid if group is None else group
@@ -535,9 +535,9 @@ class Rights(unittest.TestCase):
         """`changes` names who has run sudo, for requests and for calls."""
         uid = os.getuid()
         self.registrar.ctl("key", "add", "x", "--role", "transfer",
-                           env={**os.environ, "SUDO_USER": "b ob" + "x" * 99})
+                           env={**os.environ, "SUDO_SUBSCRIBER": "b ob" + "x" * 99})
         self.registrar.ctl("pool", "open", "1401",
-                           env={**os.environ, "SUDO_USER": ""})
+                           env={**os.environ, "SUDO_SUBSCRIBER": ""})
         by = [json.loads(line)["by"] for line in self.registrar.ctl(
             "changes", "--since", 0, "--json").stdout.splitlines()]
         self.assertEqual(by[-3:], [f"alice (uid {uid}) at r1",

@@ -12,7 +12,7 @@ import dns.rcode
 import dns.tsig
 
 import bed
-import test_user
+import test_subscriber
 import update_bed as ub
 
 PROHIBITED = ("REFUSED", [18])
@@ -35,7 +35,7 @@ def query(name=NS1, rrtype="A", rrclass="IN", key=None, **more):
     return made
 
 
-class Clients(test_user.Users):
+class Clients(test_subscriber.Users):
     """Clients with any address of 127/8, over each transport."""
 
     @classmethod
@@ -96,13 +96,13 @@ class Closed(Clients):
     def test_no_way_around(self):
         """Neither a PIN nor an invalid key opens the public records."""
         number, pin = self.allocate()
-        other = test_user.name(self.allocate()[0])
+        other = test_subscriber.name(self.allocate()[0])
         self.configure("allow-query: []")
         forged = query(other, "TXT")
         forged.use_tsig(dns.tsig.Key("nobody", b"x" * 32))
-        probe = test_user.update(number, pin)
+        probe = test_subscriber.update(number, pin)
         probe.present(other, "TXT", "ocn=5678")
-        for made in (test_user.query(other, pin), query(other, "ANY", "ANY"),
+        for made in (test_subscriber.query(other, pin), query(other, "ANY", "ANY"),
                      query(bed.ZONE, "AXFR"), query(f"w.{bed.ZONE}", "NS"),
                      probe):
             self.assertEqual(self.send(made).rcode, "REFUSED", made)

@@ -43,7 +43,7 @@ export async function number(query, n) {
 		one => one.number === n && (one.event === 'code-given' || isMove(one)),
 	);
 	const detailOf = event =>
-		event === last && !isMove(last) && last.by !== 'user'
+		event === last && !isMove(last) && last.by !== 'subscriber'
 			? { button: canceller(n) }
 			: valuesIn(event, num, edits, set);
 	return html`${way(n)}

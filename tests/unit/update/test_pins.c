@@ -110,9 +110,9 @@ update_take_pins__prerequisite__becomes_verdict(void **state)
 	assert_true(blob_equal(pins->pins[0].pin, BLOB("493821")));
 	assert_true(pins->is_private);
 	/* without a key it is too short: strangers could guess it */
-	struct request of_user = { .prereqs = rrs, .n_prereqs = 1 };
+	struct request of_subscriber = { .prereqs = rrs, .n_prereqs = 1 };
 	struct update_pins *short_ones = NULL;
-	assert_int_equal(update_take_pins(&arena, &of_user, &short_ones,
+	assert_int_equal(update_take_pins(&arena, &of_subscriber, &short_ones,
 			     &refusal),
 	    OK);
 	assert_int_equal(short_ones->pins[0].pin.len, 0);

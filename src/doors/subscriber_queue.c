@@ -2,7 +2,7 @@
  * A list of jobs, and a table of counts. A key has WAYS places in the table,
  * as in the cache of a processor.
  */
-#include "doors/user_queue.h"
+#include "doors/subscriber_queue.h"
 
 #include "base/check.h"
 #include "base/quick_hash.h"
@@ -26,7 +26,7 @@ static const struct {
 	unsigned ipv4_len; /* bytes */
 	unsigned ipv6_len;
 	uint32_t tries;
-} levels[LEVELS] = { { 4, 7, USER_TRIES }, { 3, 6, USER_NETWORK_TRIES } };
+} levels[LEVELS] = { { 4, 7, SUBSCRIBER_TRIES }, { 3, 6, SUBSCRIBER_NETWORK_TRIES } };
 
 struct count {
 	uint64_t key;      /* of a client, a network or a verifier; 0: free */
@@ -37,19 +37,19 @@ struct count {
 	uint32_t recent; /* tries in that minute */
 };
 
-TAILQ_HEAD(user_jobs, user_job);
+TAILQ_HEAD(subscriber_jobs, subscriber_job);
 
-struct user_queue {
-	struct user_jobs jobs;
+struct subscriber_queue {
+	struct subscriber_jobs jobs;
 	unsigned n_jobs;
 	uint64_t seed;
 	struct count counts[SETS][WAYS];
 };
 
-struct user_queue *
-user_queue_create(uint64_t seed)
+struct subscriber_queue *
+subscriber_queue_create(uint64_t seed)
 {
-	struct user_queue *queue = xcalloc(1, sizeof *queue);
+	struct subscriber_queue *queue = xcalloc(1, sizeof *queue);
 
 	TAILQ_INIT(&queue->jobs);
 	queue->seed = seed;
@@ -57,7 +57,7 @@ user_queue_create(uint64_t seed)
 }
 
 void
-user_queue_destroy(struct user_queue *queue)
+subscriber_queue_destroy(struct subscriber_queue *queue)
 {
 	require(queue->n_jobs == 0);
 	free(queue);
@@ -74,7 +74,7 @@ key_of(const struct client_key *client, unsigned level)
 
 /* The count of a key, or else the one that would make room for it. */
 static struct count *
-find_place(struct user_queue *queue, uint64_t key)
+find_place(struct subscriber_queue *queue, uint64_t key)
 {
 	const struct blob bytes = { (const uint8_t *)&key, sizeof key };
 	struct count *set = queue->counts[mix_bytes(queue->seed, bytes) % SETS];
@@ -90,7 +90,7 @@ find_place(struct user_queue *queue, uint64_t key)
 }
 
 static struct count *
-get_count(struct user_queue *queue, uint64_t key)
+get_count(struct subscriber_queue *queue, uint64_t key)
 {
 	struct count *count = find_place(queue, key);
 
@@ -100,7 +100,7 @@ get_count(struct user_queue *queue, uint64_t key)
 }
 
 void
-user_queue_charge(struct user_queue *queue, const struct client_key *client,
+subscriber_queue_charge(struct subscriber_queue *queue, const struct client_key *client,
     uint64_t now_ms)
 {
 	uint32_t day = (uint32_t)(now_ms / DAY_MS);
@@ -119,7 +119,7 @@ user_queue_charge(struct user_queue *queue, const struct client_key *client,
 }
 
 unsigned
-user_queue_wrong(struct user_queue *queue, uint64_t verifier, uint64_t now_ms)
+subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier, uint64_t now_ms)
 {
 	struct count *count = get_count(queue, verifier);
 	unsigned wrong = ++count->wrong;
@@ -134,7 +134,7 @@ user_queue_wrong(struct user_queue *queue, uint64_t verifier, uint64_t now_ms)
 /* --- jobs */
 
 static bool
-is_paused(struct user_queue *queue, const struct client_key *client,
+is_paused(struct subscriber_queue *queue, const struct client_key *client,
     uint64_t now_ms)
 {
 	for (unsigned level = 0; level < LEVELS; level++) {
@@ -146,76 +146,76 @@ is_paused(struct user_queue *queue, const struct client_key *client,
 	return false;
 }
 
-enum user_result
-user_queue_ask(struct user_queue *queue, const struct client_key *client,
+enum subscriber_result
+subscriber_queue_ask(struct subscriber_queue *queue, const struct client_key *client,
     uint64_t now_ms)
 {
-	const struct user_job *job;
+	const struct subscriber_job *job;
 
 	if (is_paused(queue, client, now_ms))
-		return USER_PAUSED;
+		return SUBSCRIBER_PAUSED;
 	uint64_t own = key_of(client, 0);
 	TAILQ_FOREACH(job, &queue->jobs, entry) {
 		if (key_of(&job->client, 0) == own)
-			return USER_BUSY;
+			return SUBSCRIBER_BUSY;
 	}
-	return USER_WAITS;
+	return SUBSCRIBER_WAITS;
 }
 
-/* Remove a job. It is USER_BUSY unless somebody checks it. */
-static struct user_job *
-take(struct user_queue *queue, struct user_job *job)
+/* Remove a job. It is SUBSCRIBER_BUSY unless somebody checks it. */
+static struct subscriber_job *
+take(struct subscriber_queue *queue, struct subscriber_job *job)
 {
 	if (job == NULL)
 		return NULL;
 	TAILQ_REMOVE(&queue->jobs, job, entry);
 	queue->n_jobs--;
-	job->result = USER_BUSY;
+	job->result = SUBSCRIBER_BUSY;
 	return job;
 }
 
-struct user_job *
-user_queue_add(struct user_queue *queue, struct user_job *job, uint64_t now_ms)
+struct subscriber_job *
+subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job, uint64_t now_ms)
 {
 	uint32_t minute = (uint32_t)(now_ms / MINUTE_MS);
 	bool is_eager = false;
 
-	job->result = user_queue_ask(queue, &job->client, now_ms);
-	if (job->result != USER_WAITS)
+	job->result = subscriber_queue_ask(queue, &job->client, now_ms);
+	if (job->result != SUBSCRIBER_WAITS)
 		return job;
 	for (unsigned level = 0; level < LEVELS; level++) {
 		struct count *count = get_count(queue,
 		    key_of(&job->client, level));
 		count->recent = count->minute == minute ? count->recent + 1 : 1;
 		count->minute = minute;
-		is_eager = is_eager || count->recent > USER_EAGER;
+		is_eager = is_eager || count->recent > SUBSCRIBER_EAGER;
 	}
 	job->since_ms = now_ms;
 	if (is_eager)
 		TAILQ_INSERT_TAIL(&queue->jobs, job, entry);
 	else
 		TAILQ_INSERT_HEAD(&queue->jobs, job, entry);
-	if (++queue->n_jobs <= USER_JOBS_MAX)
+	if (++queue->n_jobs <= SUBSCRIBER_JOBS_MAX)
 		return NULL;
-	return take(queue, TAILQ_LAST(&queue->jobs, user_jobs));
+	return take(queue, TAILQ_LAST(&queue->jobs, subscriber_jobs));
 }
 
-struct user_job *
-user_queue_next(struct user_queue *queue)
+struct subscriber_job *
+subscriber_queue_next(struct subscriber_queue *queue)
 {
 	return take(queue, TAILQ_FIRST(&queue->jobs));
 }
 
-struct user_job *
-user_queue_unchecked(struct user_queue *queue, uint64_t now_ms)
+struct subscriber_job *
+subscriber_queue_unchecked(struct subscriber_queue *queue, uint64_t now_ms)
 {
-	struct user_job *job;
+	struct subscriber_job *job;
 
 	TAILQ_FOREACH(job, &queue->jobs, entry) {
-		if (job->since_ms + USER_WAIT_MS < now_ms)
+		if (job->since_ms + SUBSCRIBER_WAIT_MS < now_ms)
 			return take(queue, job);
 		if (is_paused(queue, &job->client, now_ms)) {
-			take(queue, job)->result = USER_PAUSED;
+			take(queue, job)->result = SUBSCRIBER_PAUSED;
 			return job;
 		}
 	}

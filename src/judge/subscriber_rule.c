@@ -1,11 +1,11 @@
-/* The rules of user_rule.h. The engine thread calls this. */
-#include "judge/user_rule.h"
+/* The rules of subscriber_rule.h. The engine thread calls this. */
+#include "judge/subscriber_rule.h"
 
 #include "dns/rdata.h"
 #include "record/attribute.h"
 
 bool
-user_rule_is_user(const struct validation *validation)
+subscriber_rule_is_subscriber(const struct validation *validation)
 {
 	const struct request *request = validation->request;
 
@@ -24,7 +24,7 @@ is_attribute(const struct request_rr *rr, enum attribute_id id)
 }
 
 bool
-user_rule_allows(const struct request_rr *rr, struct blob *number)
+subscriber_rule_allows(const struct request_rr *rr, struct blob *number)
 {
 	enum name_kind kind = name_classify(rr->owner).kind;
 
@@ -47,17 +47,17 @@ user_rule_allows(const struct request_rr *rr, struct blob *number)
 }
 
 enum status
-user_rule_permit(struct validation *validation)
+subscriber_rule_permit(struct validation *validation)
 {
 	const struct request *request = validation->request;
 
 	for (size_t i = 0; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
 		struct blob number;
-		if (!user_rule_allows(rr, &number) ||
+		if (!subscriber_rule_allows(rr, &number) ||
 		    !validation_has_pin(validation, number))
 			return validation_refuse_name(validation, i,
-			    CAUSE_NOT_AUTHORISED, rr->owner, USER_RULE_TEXT);
+			    CAUSE_NOT_AUTHORISED, rr->owner, SUBSCRIBER_RULE_TEXT);
 	}
 	return OK;
 }

@@ -1,8 +1,8 @@
 /*
- * Checks the PINs of users. They wait in a user_queue, which has its own order;
+ * Checks the PINs of users. They wait in a subscriber_queue, which has its own order;
  * one job of the work queue takes them from there.
  */
-#include "doors/user_worker.h"
+#include "doors/subscriber_worker.h"
 
 #include "base/xalloc.h"
 #include "engine/submission.h"
@@ -17,14 +17,14 @@
 
 enum { TURN_MS = 100 }; /* from the start of one check to the next */
 
-struct user_worker {
+struct subscriber_worker {
 	struct service *service;
 	const struct group_secrets *secrets;
 	struct hasher *hasher;
 	struct work_queue *work;
 	struct work_item check;
 	pthread_mutex_t mutex;
-	struct user_queue *queue; /* under the mutex */
+	struct subscriber_queue *queue; /* under the mutex */
 };
 
 /* Read the verifier of a number. @param id out; 0: the number has none. */
@@ -48,8 +48,8 @@ read_verifier(struct pin_record *out, uint64_t *id, struct service *service,
 
 /* --- the job */
 
-static enum user_result
-check_pin(struct user_worker *worker, struct user_job *job)
+static enum subscriber_result
+check_pin(struct subscriber_worker *worker, struct subscriber_job *job)
 {
 	struct pin_record verifier;
 	bool is_right = false;
@@ -61,14 +61,14 @@ check_pin(struct user_worker *worker, struct user_job *job)
 		    job->verifier != 0 ? &verifier : NULL, job->pin,
 		    worker->secrets, worker->hasher);
 	if (status != OK)
-		return USER_BUSY;
-	return is_right ? USER_RIGHT : USER_WRONG;
+		return SUBSCRIBER_BUSY;
+	return is_right ? SUBSCRIBER_RIGHT : SUBSCRIBER_WRONG;
 }
 
 /* Make a request that has nothing but wrong PINs. The judge refuses it, and
  * makes the event pin-wrong of them. */
 static struct submission *
-make_report(const struct user_job *job, size_t n_wrong)
+make_report(const struct subscriber_job *job, size_t n_wrong)
 {
 	struct submission *submission = submission_create();
 	size_t n = n_wrong < REQUEST_VERDICTS_MAX ? n_wrong :
@@ -88,20 +88,20 @@ make_report(const struct user_job *job, size_t n_wrong)
 }
 
 static void
-run_job(struct user_worker *worker, struct user_job *job)
+run_job(struct subscriber_worker *worker, struct subscriber_job *job)
 {
 	unsigned n_wrong = 0;
 
 	job->result = check_pin(worker, job);
 	pthread_mutex_lock(&worker->mutex);
-	counter_add(&worker->service->user_pins.right,
-	    job->result == USER_RIGHT);
-	counter_add(&worker->service->user_pins.wrong,
-	    job->result == USER_WRONG);
-	if (job->result == USER_WRONG)
-		user_queue_charge(worker->queue, &job->client, clock_mono_ms());
-	if (job->result == USER_WRONG && job->verifier != 0)
-		n_wrong = user_queue_wrong(worker->queue, job->verifier,
+	counter_add(&worker->service->subscriber_pins.right,
+	    job->result == SUBSCRIBER_RIGHT);
+	counter_add(&worker->service->subscriber_pins.wrong,
+	    job->result == SUBSCRIBER_WRONG);
+	if (job->result == SUBSCRIBER_WRONG)
+		subscriber_queue_charge(worker->queue, &job->client, clock_mono_ms());
+	if (job->result == SUBSCRIBER_WRONG && job->verifier != 0)
+		n_wrong = subscriber_queue_wrong(worker->queue, job->verifier,
 		    clock_mono_ms());
 	pthread_mutex_unlock(&worker->mutex);
 	struct submission *report = n_wrong > 0 ? make_report(job, n_wrong) :
@@ -114,13 +114,13 @@ run_job(struct user_worker *worker, struct user_job *job)
 static void
 check_next(void *arg)
 {
-	struct user_worker *worker = arg;
+	struct subscriber_worker *worker = arg;
 	const uint64_t now_ms = clock_mono_ms();
 
 	pthread_mutex_lock(&worker->mutex);
-	struct user_job *dropped = user_queue_unchecked(worker->queue, now_ms);
-	struct user_job *job = dropped == NULL ?
-	    user_queue_next(worker->queue) :
+	struct subscriber_job *dropped = subscriber_queue_unchecked(worker->queue, now_ms);
+	struct subscriber_job *job = dropped == NULL ?
+	    subscriber_queue_next(worker->queue) :
 	    NULL;
 	pthread_mutex_unlock(&worker->mutex);
 	if (dropped != NULL) {
@@ -134,51 +134,51 @@ check_next(void *arg)
 
 /* --- for other threads */
 
-struct user_worker *
-user_worker_start(struct service *service, const struct group_secrets *secrets,
+struct subscriber_worker *
+subscriber_worker_start(struct service *service, const struct group_secrets *secrets,
     struct hasher *hasher)
 {
-	struct user_worker *worker = xcalloc(1, sizeof *worker);
+	struct subscriber_worker *worker = xcalloc(1, sizeof *worker);
 	uint64_t seed;
 
 	sec_random(&seed, sizeof seed);
 	worker->service = service;
 	worker->secrets = secrets;
 	worker->hasher = hasher;
-	worker->work = work_queue_create("user-pin", WORK_NORMAL);
+	worker->work = work_queue_create("subscriber-pin", WORK_NORMAL);
 	worker->check = (struct work_item){ .run = check_next, .arg = worker };
 	pthread_mutex_init(&worker->mutex, NULL);
-	worker->queue = user_queue_create(seed);
+	worker->queue = subscriber_queue_create(seed);
 	return worker;
 }
 
 void
-user_worker_stop(struct user_worker *worker)
+subscriber_worker_stop(struct subscriber_worker *worker)
 {
 	if (worker == NULL)
 		return;
 	work_queue_destroy(worker->work);
 	pthread_mutex_destroy(&worker->mutex);
-	user_queue_destroy(worker->queue);
+	subscriber_queue_destroy(worker->queue);
 	free(worker);
 }
 
-enum user_result
-user_worker_ask(struct user_worker *worker, const struct client_key *client)
+enum subscriber_result
+subscriber_worker_ask(struct subscriber_worker *worker, const struct client_key *client)
 {
 	pthread_mutex_lock(&worker->mutex);
-	enum user_result result = user_queue_ask(worker->queue, client,
+	enum subscriber_result result = subscriber_queue_ask(worker->queue, client,
 	    clock_mono_ms());
-	counter_add(&worker->service->user_pins.paused, result == USER_PAUSED);
+	counter_add(&worker->service->subscriber_pins.paused, result == SUBSCRIBER_PAUSED);
 	pthread_mutex_unlock(&worker->mutex);
 	return result;
 }
 
 void
-user_worker_take(struct user_worker *worker, struct user_job *job)
+subscriber_worker_take(struct subscriber_worker *worker, struct subscriber_job *job)
 {
 	pthread_mutex_lock(&worker->mutex);
-	struct user_job *dropped = user_queue_add(worker->queue, job,
+	struct subscriber_job *dropped = subscriber_queue_add(worker->queue, job,
 	    clock_mono_ms());
 	pthread_mutex_unlock(&worker->mutex);
 	work_queue_add(worker->work, &worker->check);
@@ -187,8 +187,8 @@ user_worker_take(struct user_worker *worker, struct user_job *job)
 }
 
 bool
-user_worker_is_current(const struct user_worker *worker,
-    const struct user_job *job)
+subscriber_worker_is_current(const struct subscriber_worker *worker,
+    const struct subscriber_job *job)
 {
 	struct pin_record verifier;
 	uint64_t id;

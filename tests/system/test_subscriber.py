@@ -46,7 +46,7 @@ def update(number, pin, text="contact=jo@example.org"):
     return made
 
 
-class Users(test_rules.Carriers):
+class Subscribers(test_rules.Carriers):
     """Clients come through listen.proxy, so each has an address of its own."""
 
     count = itertools.count(1)
@@ -104,7 +104,7 @@ class Users(test_rules.Carriers):
             got := self.ask(made, *args)).rcode != "SERVFAIL" and got)
 
 
-class Pin(Users):
+class Pin(Subscribers):
     @bed.slow
     def test_life_of_a_number(self):
         """The user reads, changes and moves it. The next user sees nothing of
@@ -121,8 +121,8 @@ class Pin(Users):
         self.ctl("1510", "unlock", number)
         pin = self.my(number, pin, "--new-pin")
         self.assertEqual(events(pin), [
-            ("pin-set", "1510"), ("changed", "user"), ("locked", "user"),
-            ("unlocked", "1510"), ("pin-set", "user")])
+            ("pin-set", "1510"), ("changed", "subscriber"), ("locked", "subscriber"),
+            ("unlocked", "1510"), ("pin-set", "subscriber")])
         self.assertNotIn("admin", self.my(number, pin))
         pin = self.ctl("1510", "set", number, "--new-pin")
         self.assertEqual(events(pin), [("pin-set", "1510")])
@@ -141,7 +141,7 @@ class Pin(Users):
         self.my(number, pin, "--cancel-code")
         self.ctl("5678", "port", number, "--code", code, expect=1)
 
-    def test_mistakes_of_a_user(self):
+    def test_mistakes_of_a_subscriber(self):
         """A contact is one that notices can reach, and a code is for a carrier
         that exists. A refusal of a PIN says why."""
         number, pin = self.allocate()
@@ -233,7 +233,7 @@ class Pin(Users):
         self.assertIn("expected a loopback", public.init(expect=1).stderr)
 
 
-class Others(Users):
+class Others(Subscribers):
     """A carrier or stranger gets the same bytes, whatever others have."""
 
     def look(self, number, rrtype="TXT"):
@@ -325,7 +325,7 @@ class Others(Users):
         self.assertIn("zip=07030", self.ctl("1510", "show", number))
 
 
-class Keys(Users):
+class Keys(Subscribers):
     def listed(self, key):
         return next(one for one in json.loads(self.registrar.ctl(
             "key", "list", "--json").stdout)["keys"] if one["name"] == key + ".")

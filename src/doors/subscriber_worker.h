@@ -1,6 +1,6 @@
 /*
  * Checks the PINs of clients without a key, for queries and UPDATEs. It has a
- * queue (doors/user_queue.h) and a hashing process of its own, so that
+ * queue (doors/subscriber_queue.h) and a hashing process of its own, so that
  * strangers delay no carrier. It checks ten PINs a second: at that rate three
  * registrars let through one random PIN of 10 digits in ten years.
  *
@@ -10,38 +10,38 @@
  *
  * Any thread may call the functions.
  */
-#ifndef DOORS_USER_WORKER_H
-#define DOORS_USER_WORKER_H
+#ifndef DOORS_SUBSCRIBER_WORKER_H
+#define DOORS_SUBSCRIBER_WORKER_H
 
-#include "doors/user_queue.h"
+#include "doors/subscriber_queue.h"
 #include "sec/hasher.h"
 #include "sec/seal.h"
 #include "service/service.h"
 
-struct user_worker;
+struct subscriber_worker;
 
 /*
  * Create the worker. All pointers must outlive it.
  * @param service get and submit are used.
  * @param hasher used by this worker alone; NULL: it hashes in this process.
  */
-struct user_worker *user_worker_start(struct service *service,
+struct subscriber_worker *subscriber_worker_start(struct service *service,
     const struct group_secrets *secrets, struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */
-void user_worker_stop(struct user_worker *worker);
+void subscriber_worker_stop(struct subscriber_worker *worker);
 
-/* As user_queue_ask. Handlers ask first, so that a flood takes no room in them. */
-enum user_result user_worker_ask(struct user_worker *worker,
+/* As subscriber_queue_ask. Handlers ask first, so that a flood takes no room in them. */
+enum subscriber_result subscriber_worker_ask(struct subscriber_worker *worker,
     const struct client_key *client);
 
 /* Check a PIN. job->done is called once, on any thread, perhaps before this
  * function returns. */
-void user_worker_take(struct user_worker *worker, struct user_job *job);
+void subscriber_worker_take(struct subscriber_worker *worker, struct subscriber_job *job);
 
 /* Tell whether the number of a finished job still has the same PIN. Query
  * threads must not call it: it reads the store. */
-bool user_worker_is_current(const struct user_worker *worker,
-    const struct user_job *job);
+bool subscriber_worker_is_current(const struct subscriber_worker *worker,
+    const struct subscriber_job *job);
 
 #endif

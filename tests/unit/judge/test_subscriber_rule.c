@@ -1,6 +1,6 @@
 /*
  * A user without a key, who shows the PIN of a number, does what is said in
- * user_rule.h there, and nothing else.
+ * subscriber_rule.h there, and nothing else.
  */
 #include "unit/unit.h"
 
@@ -21,7 +21,7 @@ setup(void **state)
 
 /* All of it in one message. */
 static void
-user__with_pin__may(void **state)
+subscriber__with_pin__may(void **state)
 {
 	struct scene *scene = *state;
 
@@ -195,7 +195,7 @@ pin__replaced_since__undo_does_not_revive_it(void **state)
 
 /* A thief with the PIN cannot get around the lock. */
 static void
-user__locked__no_code_and_no_unlock(void **state)
+subscriber__locked__no_code_and_no_unlock(void **state)
 {
 	struct scene *scene = *state;
 
@@ -217,7 +217,7 @@ user__locked__no_code_and_no_unlock(void **state)
 
 /* Nothing without the right PIN, nothing at other numbers, nothing else. */
 static void
-user__anything_else__refused(void **state)
+subscriber__anything_else__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -254,7 +254,7 @@ user__anything_else__refused(void **state)
 /* A user whose carrier has released the number gets a code and takes it
  * along. */
 static void
-user__aging__gets_a_code(void **state)
+subscriber__aging__gets_a_code(void **state)
 {
 	struct scene *scene = *state;
 
@@ -279,7 +279,7 @@ user__aging__gets_a_code(void **state)
  * may be wrong, and gets a refusal: nobody looks for the OCN of such a
  * client. */
 static void
-user__tests_whois_data__refused(void **state)
+subscriber__tests_whois_data__refused(void **state)
 {
 	static const char *const names[] = { "3.2.1.w", "*.5.2.1.w",
 		"9.2.1.w" };
@@ -294,7 +294,7 @@ user__tests_whois_data__refused(void **state)
 
 /* Strangers cannot lock the user out, and write to the state once an hour. */
 static void
-user__after_wrong_pins__does_not_wait(void **state)
+subscriber__after_wrong_pins__does_not_wait(void **state)
 {
 	struct scene *scene = *state;
 
@@ -313,18 +313,18 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(user__with_pin__may),
+		TEST(subscriber__with_pin__may),
 		TEST(code__new_pin_or_lock__void),
 		TEST(code__of_the_carrier__stays_until_cancelled),
 		TEST(code__number_reinstated__void),
 		TEST(code__locked_extension__refused),
 		TEST(code__of_a_block__takes_no_locked_number),
 		TEST(pin__replaced_since__undo_does_not_revive_it),
-		TEST(user__locked__no_code_and_no_unlock),
-		TEST(user__anything_else__refused),
-		TEST(user__after_wrong_pins__does_not_wait),
-		TEST(user__aging__gets_a_code),
-		TEST(user__tests_whois_data__refused),
+		TEST(subscriber__locked__no_code_and_no_unlock),
+		TEST(subscriber__anything_else__refused),
+		TEST(subscriber__after_wrong_pins__does_not_wait),
+		TEST(subscriber__aging__gets_a_code),
+		TEST(subscriber__tests_whois_data__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
