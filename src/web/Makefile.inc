@@ -27,7 +27,7 @@ src_libweb_a_SOURCES = \
 CONSOLE = \
 	src/web/console/app.js \
 	src/web/console/certificate.js \
-	src/web/console/companies.js \
+	src/web/console/carriers.js \
 	src/web/console/console.css \
 	src/web/console/csv.js \
 	src/web/console/dns.js \

@@ -2,7 +2,7 @@
 
 Blocks of 10,000 numbers belong to 200 carriers of very different sizes. Some
 numbers have been ported to another carrier: 60 % one by one, and 40 % in runs
-of 10 to 200, as those of a company are. The same sizes give the same country.
+of 10 to 200, as those of a carrier are. The same sizes give the same country.
 """
 
 import bisect

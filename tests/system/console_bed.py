@@ -1,4 +1,4 @@
-"""A group of three with companies and numbers, e164-web, and a browser."""
+"""A group of three with carriers and numbers, e164-web, and a browser."""
 
 import os
 import pathlib
@@ -12,7 +12,7 @@ from test_web import Web
 
 PIN = "4938217730"
 HOSTILE = "<img src=x onerror=alert(1)>"
-COMPANIES = {
+CARRIERS = {
     "1510": ("First Telephone", "noc@first.example"),
     "5678": ("Harbour Mobile", "porting@harbour.example"),
     "2207": ("شركة الاتصالات المتحدة", "noc@united.example"),
@@ -75,7 +75,7 @@ class ConsoleTest(unittest.TestCase):
     @classmethod
     def fill_registry(cls):
         cls.registrar.ctl("pool", "open", "1201556", "--digits", "11")
-        for ocn, (name, contact) in COMPANIES.items():
+        for ocn, (name, contact) in CARRIERS.items():
             cls.keys[ocn] = cls.add_key(f"admin.{ocn}")
             coded = "".join(f"\\{byte:03}" for byte in name.encode())
             cls.add(f"{ocn}._ocn.{bed.ZONE}.", f"name={coded}",

@@ -1,5 +1,5 @@
 """The web console in a real browser, against a group of three: as a stranger,
-a user, a company and the authority, and while things go wrong."""
+a user, a carrier and the authority, and while things go wrong."""
 
 import json
 import pathlib
@@ -27,7 +27,7 @@ class Screens(ConsoleTest):
                 ("answer", "(201) 555-0123", "First Telephone", "In use",
                  "noc@first.example", "Hackensack", "+1 201 555 0000 – 9999"),
                 ("aging", "001 201 555 0199", "Aging", "It rests until"),
-                ("free", "sip:+12015566001@host1", "company can take it"),
+                ("free", "sip:+12015566001@host1", "carrier can take it"),
                 ("wrong", "555-0105", "This is not a whole number"),
                 ("letters", "4.930555123E9", "Write it without letters"),
                 ("zero", "+49 030 555123", "whether the 0 belongs"),
@@ -55,16 +55,16 @@ class Screens(ConsoleTest):
         page.press("Change PIN")
         page.fill(pin="7711882993", twice="7711882993")
         page.press("Change PIN", "Get a code")
-        for typed, answer in (("nowhere", "No company has this name"),
-                              ("e", "companies match"),
+        for typed, answer in (("nowhere", "No carrier has this name"),
+                              ("e", "carriers match"),
                               ("first telephone", "has the number now")):
-            page.fill(company=typed)
+            page.fill(carrier=typed)
             page.press("Get the code")
             page.sees(answer)
         self.assertIn("Harbour Mobile (5678)", page.run(
-            "[...document.querySelector('[name=company]').list.options]"
+            "[...document.querySelector('[name=carrier]').list.options]"
             ".map(one => one.value)"))
-        page.fill(company="harbour m")
+        page.fill(carrier="harbour m")
         page.press("Get the code")
         self.screen("my-number-code", "Give it to Harbour Mobile")
         page.press("Done", "Lock this number", "Lock")
@@ -75,7 +75,7 @@ class Screens(ConsoleTest):
         page.press("Sign out")
         page.sees("It is not the PIN of your SIM card")
         self.sign_in("1510", "port-out")
-        page.fill(lines="201 555 0110", company="Harbour Mobile (5678)")
+        page.fill(lines="201 555 0110", carrier="Harbour Mobile (5678)")
         page.press("Make codes")
         page.sees("0 codes", "Its user has locked it")
         page.open("numbers/12015550110")
@@ -102,12 +102,12 @@ class Screens(ConsoleTest):
         self.assertEqual(page.run("localStorage.length + sessionStorage.length"
                                   " + document.cookie.length"), 0)
         page.run("setTimeout(() => document.querySelector('.me .plain').click())")
-        page.sees("Who serves this number?", "For telephone companies")
+        page.sees("Who serves this number?", "For telephone carriers")
         self.assertIsNone(self.call("registry", "m.me"))
 
-    # --- a company
+    # --- a carrier
 
-    def test_company_lists_numbers(self):
+    def test_carrier_lists_numbers(self):
         page = self.sign_in("1510")
         page.until("the days", "document.querySelector('.when')?.innerText")
         self.screen("numbers", "Block of 10,000", "sip:{number}@gw.first.example",
@@ -195,7 +195,7 @@ class Screens(ConsoleTest):
         page.choose_file(self.keys["1510"])
         page.sees("This is not a certificate")
         page.choose_file(certificate("5678"))
-        page.sees("names neither this number nor its company")
+        page.sees("names neither this number nor its carrier")
         page.choose_file(certificate("1510"))
         self.screen("number-certificate", "All numbers of First Telephone",
                     "+1 201 555 7100 to +1 201 555 7109")
@@ -230,11 +230,11 @@ class Screens(ConsoleTest):
         page.press("Set PIN", "Set PIN")
         pin = self.secret()
         page.press("Done", "Port code")
-        page.fill(company="1510")
+        page.fill(carrier="1510")
         page.press("Make the code")
         withdrawn = self.secret()
         page.press("Done", "Withdraw the port code", "Withdraw", "Port out")
-        page.fill(lines="609 555 0142\n+1 609 555 0143\n12015550100", company="1510")
+        page.fill(lines="609 555 0142\n+1 609 555 0143\n12015550100", carrier="1510")
         page.press("Make codes")
         self.screen("port-out", "2 codes for First Telephone",
                     "First Telephone has this number")
@@ -246,7 +246,7 @@ class Screens(ConsoleTest):
         codes = f"{codes[:-9]} {codes[-9:]}".lower()
 
         self.sign_in("1510", "port-in")
-        self.screen("port-in-empty", "Move numbers of other companies")
+        self.screen("port-in-empty", "Move numbers of other carriers")
         page.fill(lines=f"{codes}(609) 555-0144 493821\n+1 609 555 0145")
         page.press("Port in")
         page.sees("Without a route, calls to these numbers fail")
@@ -270,7 +270,7 @@ class Screens(ConsoleTest):
         page.press("Numbers", "Ported in")
         page.sees("3 of ", "From Harbour Mobile")
         page.open("held?n=16095550144&on=2020-03-03")
-        self.screen("held-company", "no record that you held", "with its PIN")
+        self.screen("held-carrier", "no record that you held", "with its PIN")
 
         self.sign_in("authority")
         page.fill(number="609 555 0144")
@@ -312,20 +312,20 @@ class Screens(ConsoleTest):
         page.choose_file(export)
         page.sees("New 0", "Changed 0", "Refused 0")
 
-    def test_company_and_keys(self):
-        page = self.sign_in("071A", "company")
+    def test_carrier_and_keys(self):
+        page = self.sign_in("071A", "carrier")
         page.fill(site="https://rural.example")
         page.press("Save", "Add a key")
         page.fill(label="billing")
         page.press("Add key", "Save billing.071a.key")
-        self.screen("company-key", "It is not shown again")
-        self.sign_in(page.saved("billing.071a.key"), "company")
-        self.screen("company", "Now, by you", "admin.071a")
+        self.screen("carrier-key", "It is not shown again")
+        self.sign_in(page.saved("billing.071a.key"), "carrier")
+        self.screen("carrier", "Now, by you", "admin.071a")
         self.assertNotIn("1510", page.text())
         self.assertNotIn("Not known", page.text())
         page.sees("Change", "by admin.071a")
         self.assertNotIn("Revoke", page.text())  # not its own creator
-        self.sign_in("071A", "company")
+        self.sign_in("071A", "carrier")
         page.press("Revoke billing.071a", "Revoke")
         page.sees("billing.071a is revoked")
         self.assertNotIn("billing.071a",
@@ -358,12 +358,12 @@ class Screens(ConsoleTest):
         page.sees("1 number taken", "+1 201 556 4110")
 
     def test_hostile_names(self):
-        page = self.sign_in("authority", "companies")
-        page.press("Add a company")
+        page = self.sign_in("authority", "carriers")
+        page.press("Add a carrier")
         page.fill(ocn="evil", name=HOSTILE)
         page.press("Add and make its first key", "Save admin.evil.key")
         self.sign_in(page.saved("admin.evil.key"))
-        self.screen("numbers-empty", "Your company has no numbers yet", HOSTILE)
+        self.screen("numbers-empty", "Your carrier has no numbers yet", HOSTILE)
         self.add(name_of("12015565000"), "ocn=EVIL", f"cnam={HOSTILE}")
         self.add(f"evil._ocn.{bed.ZONE}.", "contact=javascript:alert(1)")
         for address in ("numbers", "?q=12015565000", "held?n=12015565000",
@@ -404,9 +404,9 @@ class Screens(ConsoleTest):
         for last in "012":
             self.add(name_of(f"1201556700{last}"), "ocn=9031", by="9031")
         self.add(name_of("12015567000"), "cnam=YOUR BANK", by="9031")
-        page = self.sign_in("authority", "companies")
+        page = self.sign_in("authority", "carriers")
         page.press("Freeze Quick VoIP", "Freeze")
-        self.screen("companies", "abuse@quick.example 3 Frozen")
+        self.screen("carriers", "abuse@quick.example 3 Frozen")
         with self.assertRaisesRegex(bed.Failure, "frozen"):
             self.add(name_of("12015567003"), "ocn=9031", by="9031")
         page.press("Changes")
@@ -422,7 +422,7 @@ class Screens(ConsoleTest):
         page.press("Unfreeze +1 201 555 0105", "Unfreeze")
         page.sees("is unfrozen")
         self.sign_in("9031")
-        self.screen("numbers-frozen", "The authority has frozen your company")
+        self.screen("numbers-frozen", "The authority has frozen your carrier")
 
     def test_new_national_registry(self):
         """From nothing to a number, in a zone that stands for +420"""
@@ -436,9 +436,9 @@ class Screens(ConsoleTest):
         self.screen("pools-empty", "No pool yet")
         page.press("Open a pool")
         page.fill(prefix="+420 222 33", digits="12")
-        page.press("Open pool", "Companies")
-        self.screen("companies-empty", "No company yet")
-        page.press("Add a company")
+        page.press("Open pool", "Carriers")
+        self.screen("carriers-empty", "No carrier yet")
+        page.press("Add a carrier")
         page.fill(ocn="PRAG", name="Pražská")
         page.press("Add and make its first key", "Save admin.prag.key")
         self.sign_in(page.saved("admin.prag.key"), "get", web)
@@ -470,8 +470,8 @@ class Screens(ConsoleTest):
             ("A", "2020-01"), ("B", "2021-01"), (None, "2023-01"),
             ("C", "2023-02"), ("D", "2024-01")])
 
-    def test_company_sees_its_part_of_the_holders(self):
-        """Company A knows its partners on the day of a port, and no longer"""
+    def test_carrier_sees_its_part_of_the_holders(self):
+        """Carrier A knows its partners on the day of a port, and no longer"""
         def holders(on, now, *rows):
             events = json.dumps([
                 dict(zip(("time", "number", "from", "to"), row), event="ported")
@@ -602,7 +602,7 @@ class Failures(ConsoleTest):
         size = 3000 if bed.Options.is_long else 120
         page = self.sign_in("5678", "port-out")
         page.fill(lines="\n".join(str(16095551000 + i) for i in range(size)),
-                  company="1510")
+                  carrier="1510")
         page.press("Make codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
         self.sign_in("1510", "port-in")

@@ -1,6 +1,6 @@
 // Chooses the page for the address, draws the head and the notice, and knows the keys that work
 // everywhere. doc/web.md lists the modules.
-import { companies, company } from './companies.js';
+import { carriers, carrier } from './carriers.js';
 import { $, ask, day, html, say } from './dom.js';
 import { get } from './get.js';
 import { importFile } from './import.js';
@@ -31,9 +31,9 @@ const PAGES = new Map(
 		held: ['Who held a number?', held, 'staff', 'Look up'],
 		pools: ['Pools', pools, 'authority', 'Pools'],
 		'pools/': ['Pool', pool, 'authority'],
-		companies: ['Companies', companies, 'authority', 'Companies'],
+		carriers: ['Carriers', carriers, 'authority', 'Carriers'],
 		changes: ['Changes', changes, 'staff', 'Changes'],
-		company: ['Our company', company, 'carrier', 'Company'],
+		carrier: ['Our carrier', carrier, 'carrier', 'Carrier'],
 		registrars: ['Registrars', registrars, 'authority', 'Registrars'],
 	}),
 );
@@ -97,7 +97,7 @@ function rights() {
 	const { key, ocn, may, until } = registry.me;
 	const all = ocn
 		? [
-				'Read the numbers of the company',
+				'Read the numbers of the carrier',
 				'Change them, and take free numbers',
 				'Port and release numbers, add and revoke keys',
 			]

@@ -84,7 +84,7 @@ export function checkCertificate(certificate, { n, ocn }, now) {
 	const covers = ([first, last]) => first <= edge('0', first) && edge('9', first) <= last;
 	if (!certificate.ocns.includes(ocn) && !certificate.ranges.some(covers))
 		throw refusal(
-			`“${certificate.subject}” names neither this number nor its company, ${ocn}.`,
+			`“${certificate.subject}” names neither this number nor its carrier, ${ocn}.`,
 		);
 	if (!(certificate.until > now))
 		throw refusal(`This certificate expired on ${day(certificate.until)}.`);

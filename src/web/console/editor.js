@@ -112,7 +112,7 @@ export function editor(num, notes, onPoint) {
 		@submit=${send} @reset=${discard} @keydown=${onKey}>
 		<h2>Everybody sees</h2>
 		${names.filter(name => !isPrivate(name, n)).map(row)}
-		<h2>Only ${registry.me.ocn ? 'you' : 'its company'}, its user and the authority see</h2>
+		<h2>Only ${registry.me.ocn ? 'you' : 'its carrier'}, its user and the authority see</h2>
 		${names.filter(name => isPrivate(name, n)).map(row)}
 		${general()}
 		<div class="bar" hidden></div>

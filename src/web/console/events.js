@@ -2,7 +2,7 @@
 // them.
 import { count, day } from './dom.js';
 import * as registry from './registry.js';
-import { isBlock, nameOfCompany } from './registry.js';
+import { isBlock, nameOfCarrier } from './registry.js';
 import { KINDS } from './values.js';
 
 const eventsIn = records =>
@@ -39,12 +39,12 @@ const labelOf = what =>
 	what;
 
 const WORDS = {
-	allocated: ({ to, by }) => `${by === to ? 'Taken by' : 'Given to'} ${nameOfCompany(to)}`,
+	allocated: ({ to, by }) => `${by === to ? 'Taken by' : 'Given to'} ${nameOfCarrier(to)}`,
 	ported: ({ from, to, proof }) =>
-		`Ported from ${nameOfCompany(from)} to ${nameOfCompany(to)}${PROOFS[proof] ?? ''}`,
+		`Ported from ${nameOfCarrier(from)} to ${nameOfCarrier(to)}${PROOFS[proof] ?? ''}`,
 	released: ({ from, rest }) =>
 		from
-			? `Released by ${nameOfCompany(from)}${rest ? `, to rest until ${day(rest)}` : ''}`
+			? `Released by ${nameOfCarrier(from)}${rest ? `, to rest until ${day(rest)}` : ''}`
 			: 'Its rest is over',
 	changed: ({ what = 'ocn' }) => `Changed: ${what.split(',').map(labelOf).join(', ')}`,
 	locked: ({ lock }) => (lock === 'all' ? 'Frozen' : 'Locked'),
@@ -60,7 +60,7 @@ const WORDS = {
 export const inWords = event => WORDS[event.event]?.(event) ?? event.event;
 
 export const actorOf = ({ key, by }) =>
-	key ?? { user: 'its user', outside: 'somebody without a key' }[by] ?? nameOfCompany(by);
+	key ?? { user: 'its user', outside: 'somebody without a key' }[by] ?? nameOfCarrier(by);
 
 export const isMove = ({ event }) => ['allocated', 'ported', 'released'].includes(event);
 export const canUndo = event => isMove(event) || /changed|locked/.test(event.event);
@@ -85,16 +85,16 @@ export function holdersOf(history) {
 	return spans;
 }
 
-// The companies that held a number on a day, in order. `own` is the company that asks, or nothing
-// for the authority. A company does not see a number move between others. So it is sure of its own
-// times, and of the other company of a port on the day of that port.
+// The carriers that held a number on a day, in order. `own` is the carrier that asks, or nothing
+// for the authority. A carrier does not see a number move between others. So it is sure of its own
+// times, and of the other carrier of a port on the day of that port.
 export function holdersOn(on, spans, { own, ocnNow }) {
 	const ocns = [];
 	const add = ocn => ocn && ocn !== ocns.at(-1) && ocns.push(ocn);
 	for (const { ocn, from, to, event } of spans) {
 		const begins = from.startsWith(on);
 		if (from.slice(0, 10) > on || to?.slice(0, 10) < on) continue;
-		// The company got a block, but this number had left the block before.
+		// The carrier got a block, but this number had left the block before.
 		if (own && ocn === own && !to && isBlock(event.number) && ocnNow !== own) continue;
 		if (own && begins && !isBlock(event.number)) add(event.from);
 		if (!own || ocn === own || begins) add(ocn);

@@ -1,4 +1,4 @@
-// The numbers and blocks of the company that is signed in. The first reading is a transfer of the
+// The numbers and blocks of the carrier that is signed in. The first reading is a transfer of the
 // whole list; later ones fetch the differences.
 import { eventsAfter, isMove } from './events.js';
 import * as registry from './registry.js';
@@ -18,7 +18,7 @@ class Row {
 	aging = ''; // until this day
 	block = undefined; // the row of the innermost block around it
 	changed = 0; // time of its last event
-	from = ''; // the company from which it was ported in
+	from = ''; // the carrier from which it was ported in
 	constructor(n) {
 		this.n = n;
 	}
@@ -76,7 +76,7 @@ async function readList(onFirst) {
 	let isWhole = false;
 	let name, row;
 	serial = undefined; // after a transfer that breaks off, the next one begins anew
-	for await (const records of registry.transfer(registry.companyName(registry.me.ocn), known)) {
+	for await (const records of registry.transfer(registry.carrierName(registry.me.ocn), known)) {
 		const wasWhole = isWhole;
 		for (const record of records) {
 			const isSoa = record.type === 'SOA';
@@ -109,7 +109,7 @@ export const update = inTurn(async onFirst => {
 	arrange();
 });
 
-// Learn from the company's events when each row was changed, and where it came from.
+// Learn from the carrier's events when each row was changed, and where it came from.
 export const updateDates = inTurn(async () => {
 	const dated = byNumber;
 	let last = slot;

@@ -79,7 +79,7 @@ function parse(rows) {
 			if (cells.slice(heads.length).some(Boolean))
 				throw new Refusal('It has more cells than the first line.');
 			if (cell('ocn') && cell('ocn') !== registry.me.ocn)
-				throw new Refusal(`It names another company, ${cell('ocn')}.`);
+				throw new Refusal(`It names another carrier, ${cell('ocn')}.`);
 			const twin = seen.get(line.n);
 			if (twin) twin.why = line.why = `Lines ${twin.at} and ${line.at} have the same number.`;
 			seen.set(line.n, line);

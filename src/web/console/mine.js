@@ -3,7 +3,7 @@ import { remove } from './dns.js';
 import { $, ask, day, facts, field, general, html, refresh, say, submitting } from './dom.js';
 import { readHistory } from './events.js';
 import * as orders from './orders.js';
-import { chosenCompany, companyField, contactLink, historyList, shownCode } from './parts.js';
+import { chosenCarrier, carrierField, contactLink, historyList, shownCode } from './parts.js';
 import * as registry from './registry.js';
 import { Refusal, nameOf } from './registry.js';
 import { tel, wholeNumber } from './tel.js';
@@ -29,7 +29,7 @@ export function mine() {
 	const hint = 'Your telephone company gave it to you. It is not the PIN of your SIM card.';
 	const page = html`<div><h1>My number</h1>
 		<p>See what is stored about your number. Lock it, or get a code to move it to another
-			company.</p>
+			carrier.</p>
 		<form class="mine" @submit=${enter}>
 			${field({ label: 'Telephone number', name: 'number', type: 'tel', 'data-find': true })}
 			${field({ label: 'PIN', name: 'pin', type: 'password', hint })}
@@ -48,7 +48,7 @@ async function read(n, pin) {
 	const [history, found] = await Promise.all([
 		readHistory(n, pin),
 		orders.attributesOf(n),
-		registry.readCompanies(),
+		registry.readCarriers(),
 	]);
 	return {
 		...found,
@@ -56,13 +56,13 @@ async function read(n, pin) {
 		n,
 		history,
 		contacts: registry.valuesIn(whois, 'contact'),
-		company: registry.companies.get(found.ocn),
+		carrier: registry.carriers.get(found.ocn),
 	};
 }
 
 async function show(page, n, pin) {
 	const num = await read(n, pin);
-	const { company, aging } = num;
+	const { carrier, aging } = num;
 	const send = (changes, name) =>
 		registry
 			.send(changes, [registry.hasText(`_pin.${nameOf(n)}`, pin)], {
@@ -73,22 +73,22 @@ async function show(page, n, pin) {
 				throw refusal.rcode === 'NXRRSET' ? new Refusal(WRONG_PIN) : refusal;
 			});
 	const again = (news, next = pin) => show(page, n, next).then(() => say(news));
-	const name = () => html`<bdi>${company?.name ?? num.ocn}</bdi>`;
+	const name = () => html`<bdi>${carrier?.name ?? num.ocn}</bdi>`;
 	const value = (text, hint) =>
 		html`<bdi>${text ?? 'None'}</bdi> <span class="hint">${hint}</span>`;
 	const stored = facts([
 		['Caller name', value(num.cnam, 'Shown to the people you call')],
-		['User', value(num.assignee, 'Only you, your company and the authority see it')],
+		['User', value(num.assignee, 'Only you, your carrier and the authority see it')],
 		['ZIP code', value(num.zip)],
 		['Place', value(num.location)],
 	]);
 	const lead = aging
-		? `This number was given back. Until ${day(aging)} you can move it to another company.`
+		? `This number was given back. Until ${day(aging)} you can move it to another carrier.`
 		: html`${name()} serves this number.`;
 	const help =
-		company?.contact &&
+		carrier?.contact &&
 		html`<p class="hint">Something is wrong? Tell ${name()}:
-			${contactLink(company.contact)}</p>`;
+			${contactLink(carrier.contact)}</p>`;
 	const tasks = aging ? [moveTask] : [lockTask, moveTask, pinTask, contactTask];
 	if (num.history.some(one => one.event === 'code-given')) tasks.push(cancelTask);
 	page.replaceChildren(html`<h1 tabindex="-1">${tel(n)}</h1>
@@ -135,20 +135,20 @@ function lockTask({ n, locks }, send, again) {
 function moveTask(num, send) {
 	const move = () =>
 		ask(
-			'Move to another company',
+			'Move to another carrier',
 			html`<p>Choose your new telephone company. You get a code for it. Give the code to
-				that company, and it moves your number.</p>
-				${companyField('New company', num.ocn)}`,
+				that carrier, and it moves your number.</p>
+				${carrierField('New carrier', num.ocn)}`,
 			'Get the code',
-			async ({ company }) => {
-				const ocn = chosenCompany(company, num.ocn);
+			async ({ carrier }) => {
+				const ocn = chosenCarrier(carrier, num.ocn);
 				const code = orders.newCode();
 				await send([orders.codeChange(num.n, ocn, code)]);
 				return shownCode(code, ocn);
 			},
 		);
 	return task(
-		'Move to another company',
+		'Move to another carrier',
 		num.locks.length
 			? 'This is not possible while the number is locked.'
 			: 'You keep the number.',
@@ -162,7 +162,7 @@ function cancelTask({ n, history }, send, again) {
 	const cancel = () =>
 		ask(
 			'Cancel the code?',
-			html`<p>Then no company can move your number with it.</p>`,
+			html`<p>Then no carrier can move your number with it.</p>`,
 			'Void the code',
 			async () => {
 				await send([remove(`_code.${nameOf(n)}`, 'TXT')]);

@@ -7,8 +7,8 @@ import { map } from './map.js';
 import { listAddress, near, restNote } from './numbers.js';
 import * as orders from './orders.js';
 import {
-	chosenCompany,
-	companyField,
+	chosenCarrier,
+	carrierField,
 	historyList,
 	numberLink,
 	shownCode,
@@ -38,7 +38,7 @@ export async function number(query, n) {
 	}
 	await showPoint(num.values.point || num.inherited.point);
 	const { form, set } = num.ocn && num.isOurs ? editor(num, notes, showPoint) : {};
-	// A code that the user has made is not the company's to withdraw.
+	// A code that the user has made is not the carrier's to withdraw.
 	const last = history.findLast(
 		one => one.number === n && (one.event === 'code-given' || isMove(one)),
 	);
@@ -61,7 +61,7 @@ export async function number(query, n) {
 		</div>`;
 }
 
-// For a block of the company: how many of its numbers do not use a value
+// For a block of the carrier: how many of its numbers do not use a value
 async function usesOf(n) {
 	if (!isBlock(n) || !registry.me.ocn) return {};
 	await holdings.update();
@@ -78,7 +78,7 @@ async function usesOf(n) {
 }
 
 function about({ n, ocn, aging, block, isOurs }, history) {
-	const taker = isOurs && registry.me.ocn ? 'you' : 'its last company';
+	const taker = isOurs && registry.me.ocn ? 'you' : 'its last carrier';
 	if (aging)
 		return `Released. It rests until ${day(aging)}. Until then ${taker} can take it back.`;
 	if (!ocn) return 'Nobody has this number.';
@@ -162,7 +162,7 @@ function actions(num) {
 					object: spell(n),
 					look: '',
 					text: isFrozen
-						? 'Its company can change, move and release it again.'
+						? 'Its carrier can change, move and release it again.'
 						: 'Nobody else can change, move or release it until you unfreeze it. Calls go on.',
 					act: () => freeze(n, !isFrozen),
 					done: `${spell(n)} is ${isFrozen ? 'unfrozen' : 'frozen'}.`,
@@ -190,15 +190,15 @@ const canceller = n =>
 
 const askCode = num =>
 	ask(
-		'Port code for another company',
-		html`<p>With it the other company moves ${tel(num.n)} to itself, once.
+		'Port code for another carrier',
+		html`<p>With it the other carrier moves ${tel(num.n)} to itself, once.
 				An earlier code becomes void.</p>
 			<p class="wrong" hidden=${!num.locks.includes('port')}>Its user has locked this number.
 				A code moves it all the same: ask the user first.</p>
-			${companyField('Company', num.ocn)}`,
+			${carrierField('Carrier', num.ocn)}`,
 		'Make the code',
-		async ({ company }) => {
-			const ocn = chosenCompany(company, num.ocn);
+		async ({ carrier }) => {
+			const ocn = chosenCarrier(carrier, num.ocn);
 			const code = orders.newCode();
 			await registry.send([orders.codeChange(num.n, ocn, code)]);
 			refresh();

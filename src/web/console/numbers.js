@@ -1,4 +1,4 @@
-// The list of the company's numbers and blocks, and what can be done with many of them at once.
+// The list of the carrier's numbers and blocks, and what can be done with many of them at once.
 import { writeCsv } from './csv.js';
 import {
 	$,
@@ -68,7 +68,7 @@ function stateOf(row) {
 	if (row.aging) return state('rests', `Rests until ${day(row.aging)}`);
 	if (row.isFrozen || row.isLocked) return state('locked', row.isFrozen ? 'Frozen' : 'Locked');
 	if (isBlock(row.n)) return sizeOf(row.n) ? `Block of ${figure(sizeOf(row.n))}` : 'Block';
-	return row.from && html`From <bdi>${registry.nameOfCompany(row.from)}</bdi>`;
+	return row.from && html`From <bdi>${registry.nameOfCarrier(row.from)}</bdi>`;
 }
 
 const ownValue = (row, name) => (row[name] === row.block?.[name] ? '' : row[name]);
@@ -117,7 +117,7 @@ export async function numbers(query) {
 			unlisted() ||
 			(holdings.rows.length
 				? html`No number fits. ${plain('Show all', () => set({ q: '', kind: 'all' }))}`
-				: html`Your company has no numbers yet. <a href="#/get">Get numbers</a> or
+				: html`Your carrier has no numbers yet. <a href="#/get">Get numbers</a> or
 					<a href="#/port-in">port some in</a>.`),
 		onOpen: row => (location.hash = '#/numbers/' + row.n),
 		onChoice: summary,
@@ -238,7 +238,7 @@ function unlisted() {
 	return (
 		isNumber &&
 		html`This number has no row of its own. It may be in one of your blocks, or another
-			company may have it. ${numberLink(n, `Open ${spell(n)}`)}`
+			carrier may have it. ${numberLink(n, `Open ${spell(n)}`)}`
 	);
 }
 

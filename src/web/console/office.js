@@ -1,5 +1,5 @@
 // Pages that look at the registry as a whole: who held a number, what was changed, how the
-// registrars are. A company sees its own part of the first two.
+// registrars are. A carrier sees its own part of the first two.
 import {
 	$,
 	ask,
@@ -90,10 +90,10 @@ function holders(n, on, spans, ocnNow) {
 			(span.event.number === n ? '' : `, in the block ${spell(span.event.number)}`),
 	];
 	const none = own
-		? 'Your company has never held this number.'
+		? 'Your carrier has never held this number.'
 		: 'The registry knows no holder of this number.';
 	const limit = own
-		? 'A company sees its own part of the history. The numbering authority sees all holders.'
+		? 'A carrier sees its own part of the history. The numbering authority sees all holders.'
 		: 'The registry knows nothing of the time before a number came into it.';
 	return [
 		html`${isBefore ? 'The registry has no record of' : subject} ${tel(n)} on ${day(on)}`,
@@ -154,7 +154,7 @@ function undoButton(name, events, what) {
 		ask(
 			`Undo ${count(events.length, 'change')}?`,
 			html`<p>${what}.</p>
-				<p>A number gets back its earlier values and its earlier company. One that was taken
+				<p>A number gets back its earlier values and its earlier carrier. One that was taken
 					is released. A number that has changed since stays as it is.</p>`,
 			'Undo',
 			undo,
@@ -166,7 +166,7 @@ export async function changes(query) {
 	const on = dayIn(query);
 	const [{ all, isCut }] = await Promise.all([
 		readDay(on, matcher(query.get('q') ?? '')),
-		registry.readCompanies(),
+		registry.readCarriers(),
 	]);
 	const cells = event => [
 		event.time.slice(11, 19),

@@ -12,9 +12,9 @@ export async function attributesOf(n) {
 	return { ...registry.fieldsOf(texts), locks: registry.valuesIn(texts, 'lock') };
 }
 
-export async function readCompany(ocn) {
+export async function readCarrier(ocn) {
 	const [records, links] = await Promise.all(
-		['TXT', 'URI'].map(type => registry.read(registry.companyName(ocn), type)),
+		['TXT', 'URI'].map(type => registry.read(registry.carrierName(ocn), type)),
 	);
 	const texts = registry.textsOf(records);
 	return {
@@ -67,8 +67,8 @@ export async function take(all) {
 		const { ocn } = await attributesOf(all[0]);
 		throw new Refusal(
 			ocn === registry.me.ocn
-				? 'Your company has it already.'
-				: `${registry.nameOfCompany(ocn) ?? 'Somebody'} was faster. Choose another one.`,
+				? 'Your carrier has it already.'
+				: `${registry.nameOfCarrier(ocn) ?? 'Somebody'} was faster. Choose another one.`,
 		);
 	}
 }
@@ -87,7 +87,7 @@ export const restore = n => send([addText(nameOf(n), 'status=reinstated')]);
 export const undo = ({ number, slot }) => send([addText(`_undo.${nameOf(number)}`, slot, 0)]);
 export const unlock = n => send([removeText(nameOf(n), 'lock=port')]);
 
-// Freeze or unfreeze the number, block or company at a name.
+// Freeze or unfreeze the number, block or carrier at a name.
 export const freeze = (owner, isOn) => send([(isOn ? addText : removeText)(owner, 'lock=all')]);
 
 const CODE_MIN = 16; // characters; a PIN may have as many
@@ -101,7 +101,7 @@ function readingsOf(secret) {
 	return [...readings, ...(secret.length >= CODE_MIN ? [['code', secret]] : []), ['pin', secret]];
 }
 
-// Move a number to this company, with values. One that is here already counts as done, so a list
+// Move a number to this carrier, with values. One that is here already counts as done, so a list
 // can be sent again; it gets the values only if it has no route. Returns whether it was here.
 export async function port({ n, secret }, values) {
 	const { ocn, aging, locks } = await attributesOf(n);
@@ -110,14 +110,14 @@ export async function port({ n, secret }, values) {
 		if (changes.length && !(await hasRoute(n))) await send(changes);
 		return true;
 	}
-	if (!ocn && !aging) throw new Refusal('No company has this number. Check its digits.');
+	if (!ocn && !aging) throw new Refusal('No carrier has this number. Check its digits.');
 	if (!secret) throw new Refusal('Write the PIN or port code after the number.');
 	const readings = readingsOf(secret.replace(/\s/g, ''));
 	if (!readings.length) throw new Refusal('A PIN has 6 to 64 letters, digits or signs.');
 	const isPin = readings[0][0] === 'pin';
 	if (isPin && locks.includes('port'))
 		throw new Refusal(
-			'Its user has locked the number. Only a port code of its company moves it.',
+			'Its user has locked the number. Only a port code of its carrier moves it.',
 		);
 	for (const [kind, text] of readings)
 		try {
@@ -131,7 +131,7 @@ export async function port({ n, secret }, values) {
 	throw new Refusal(
 		isPin
 			? 'The PIN is wrong, or the number has none. After 5 wrong ones you have to wait.'
-			: 'The code is wrong, used, replaced, too old, or for another company.',
+			: 'The code is wrong, used, replaced, too old, or for another carrier.',
 	);
 }
 
@@ -169,9 +169,9 @@ export function codeChange(n, ocn, code) {
 
 export const cancelCode = n => send([remove(`_code.${nameOf(n)}`, 'TXT')]);
 
-const keyOwner = (name, ocn) => `${name}._key.${registry.companyName(ocn)}`;
+const keyOwner = (name, ocn) => `${name}._key.${registry.carrierName(ocn)}`;
 
-// Make a key for a company, together with other changes. Returns name and text of its file.
+// Make a key for a carrier, together with other changes. Returns name and text of its file.
 export async function addKey({ label, may, until }, ocn, changes = [], conditions = []) {
 	if (!/^[a-z0-9-]{1,63}$/.test(label))
 		throw new Refusal('Use small letters, digits and hyphens.', 'label');

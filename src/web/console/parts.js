@@ -1,4 +1,4 @@
-// Parts of pages that know the registry: companies, codes, keys, histories.
+// Parts of pages that know the registry: carriers, codes, keys, histories.
 import { ask, copy, field, figure, html, minute, refresh, saveFile, table, wrong } from './dom.js';
 import { actorOf, inWords } from './events.js';
 import { codesEnd } from './orders.js';
@@ -7,7 +7,7 @@ import { spell, tel } from './tel.js';
 
 export const who = ocn =>
 	ocn
-		? html`<bdi>${registry.nameOfCompany(ocn)}</bdi> <span class="code">${ocn}</span>`
+		? html`<bdi>${registry.nameOfCarrier(ocn)}</bdi> <span class="code">${ocn}</span>`
 		: 'Nobody';
 
 export const state = (look, word) => html`<span class=${`state ${look}`}>${word}</span>`;
@@ -33,38 +33,38 @@ export async function authorityLink() {
 	);
 }
 
-const companyText = ocn => `${registry.companies.get(ocn).name ?? ocn} (${ocn})`;
+const carrierText = ocn => `${registry.carriers.get(ocn).name ?? ocn} (${ocn})`;
 
-// A field that suggests all companies but one while a person types. chosenCompany reads it.
-export function companyField(label, except) {
-	const suggestions = [...registry.companies.keys()]
+// A field that suggests all carriers but one while a person types. chosenCarrier reads it.
+export function carrierField(label, except) {
+	const suggestions = [...registry.carriers.keys()]
 		.filter(ocn => ocn !== except)
-		.map(companyText)
+		.map(carrierText)
 		.sort((a, b) => a.localeCompare(b));
-	return field({ label, name: 'company', hint: 'Type a part of its name, or its OCN', suggestions });
+	return field({ label, name: 'carrier', hint: 'Type a part of its name, or its OCN', suggestions });
 }
 
-// The OCN of the one company that a text names: by its OCN, its name, or a part of that.
-export function chosenCompany(text, except) {
+// The OCN of the one carrier that a text names: by its OCN, its name, or a part of that.
+export function chosenCarrier(text, except) {
 	const plain = text => text.trim().replace(/\s+/g, ' ').toLowerCase();
 	const typed = plain(text);
-	if (!typed) throw new registry.Refusal('Choose the company that gets the number.', 'company');
-	const all = [...registry.companies.keys()];
+	if (!typed) throw new registry.Refusal('Choose the carrier that gets the number.', 'carrier');
+	const all = [...registry.carriers.keys()];
 	const found =
 		[
 			ocn => plain(ocn) === typed,
-			ocn => plain(registry.companies.get(ocn).name ?? ocn) === typed,
-			ocn => plain(companyText(ocn)).includes(typed),
+			ocn => plain(registry.carriers.get(ocn).name ?? ocn) === typed,
+			ocn => plain(carrierText(ocn)).includes(typed),
 		]
 			.map(matches => all.filter(matches))
 			.find(some => some.length) ?? [];
 	if (found.length === 1 && found[0] !== except) return found[0];
 	const why = !found.length
-		? 'No company has this name or OCN.'
+		? 'No carrier has this name or OCN.'
 		: found.length > 1
-			? `${figure(found.length)} companies match. Choose one from the list.`
-			: 'This company has the number now. Choose the new one.';
-	throw new registry.Refusal(why, 'company');
+			? `${figure(found.length)} carriers match. Choose one from the list.`
+			: 'This carrier has the number now. Choose the new one.';
+	throw new registry.Refusal(why, 'carrier');
 }
 
 // A code in groups of four. A copy of it has no spaces.
@@ -81,7 +81,7 @@ export const shownSecret = (
 export const shownCode = (code, ocn) =>
 	shownSecret(
 		code,
-		html`Give it to ${who(ocn)}. It works once, for that company only, until ${codesEnd()}.`,
+		html`Give it to ${who(ocn)}. It works once, for that carrier only, until ${codesEnd()}.`,
 	);
 
 export const shownKey = (

@@ -20,7 +20,7 @@ function share(part, size) {
 	return bar;
 }
 
-// How many numbers a day companies have lately taken from each pool, less those they released
+// How many numbers a day carriers have lately taken from each pool, less those they released
 async function trends(all) {
 	const begin = registry.now() - TREND_DAYS * DAY_MS;
 	const taken = new Map(all.map(one => [one.prefix, 0]));
@@ -75,7 +75,7 @@ const openPool = () =>
 				name: 'aging',
 				type: 'number',
 				value: 45,
-				hint: 'How long a released number rests before another company can take it',
+				hint: 'How long a released number rests before another carrier can take it',
 			},
 		].map(field),
 		'Open pool',
@@ -101,14 +101,14 @@ const switcher = (prefix, isOpen) =>
 		verb: isOpen ? 'Close' : 'Open',
 		object: `pool ${spell(prefix)}`,
 		text: isOpen
-			? 'Companies keep their numbers. Nobody can take new ones, unless a larger pool is open.'
-			: 'Every company can take numbers from it.',
+			? 'Carriers keep their numbers. Nobody can take new ones, unless a larger pool is open.'
+			: 'Every carrier can take numbers from it.',
 		act: () =>
 			registry.send([(isOpen ? removeText : addText)(poolName(prefix), 'pool=open', TTL)]),
 		done: `The pool is ${isOpen ? 'closed' : 'open'}.`,
 	});
 
-// The figures of one pool, and of the companies in it. The registrar sums up open pools only.
+// The figures of one pool, and of the carriers in it. The registrar sums up open pools only.
 async function useOf(prefix) {
 	const rows = await registry.readTable(`${prefix}.use`);
 	const holders = rows.filter(row => row.ocn);
@@ -140,13 +140,13 @@ export async function pools() {
 		];
 	}
 	const heads = ['Prefix', 'Place', 'In use', 'Free', 'Aging', 'Full', 'State', ''];
-	const none = 'No pool yet. Companies take numbers from pools: open the first one.';
+	const none = 'No pool yet. Carriers take numbers from pools: open the first one.';
 	return html`<div class="tools"><h1>Pools</h1>
 			<button class="main" data-write @click=${openPool}>Open a pool</button>
 		</div>
 		${table('Pools', heads, all, cells, none)}
 		<p class="hint more" hidden=${!all.length}>
-			“Full” assumes that companies go on as in the last ${TREND_DAYS} days.</p>`;
+			“Full” assumes that carriers go on as in the last ${TREND_DAYS} days.</p>`;
 }
 
 export async function pool(query, prefix) {
@@ -160,5 +160,5 @@ export async function pool(query, prefix) {
 		<p class="hint">${place && html`<bdi>${place}</bdi>.`}
 			${free && `${figure(free)} free,`} ${figure(aging)} aging.
 			Released numbers rest for ${registry.restDays(prefix)} days.</p>
-		${table('Who has the numbers', heads, holders, cells, 'No company has a number here yet.')}`;
+		${table('Who has the numbers', heads, holders, cells, 'No carrier has a number here yet.')}`;
 }

@@ -15,7 +15,7 @@ import {
 } from './dom.js';
 import * as holdings from './holdings.js';
 import * as orders from './orders.js';
-import { chosenCompany, companyField, failures, grouped, numberLink, who } from './parts.js';
+import { chosenCarrier, carrierField, failures, grouped, numberLink, who } from './parts.js';
 import * as registry from './registry.js';
 import { Refusal } from './registry.js';
 import { inSteps } from './steps.js';
@@ -144,12 +144,12 @@ export function portIn(query) {
 			name: 'route',
 			spellcheck: 'false',
 			hint:
-				'A port ends the route of the old company. ' + 'Example: sip:{number}@pbx.example',
+				'A port ends the route of the old carrier. ' + 'Example: sip:{number}@pbx.example',
 		},
 		{ label: 'Routing number', name: 'lrn', type: 'tel', hint: 'LRN, if you use one' },
 	];
 	const page = html`<div><h1>Port in</h1>
-		<p>Move numbers of other companies to yours. Their users give you a PIN or a port code.</p>
+		<p>Move numbers of other carriers to yours. Their users give you a PIN or a port code.</p>
 		<div class="beside">
 			<form class="port" @submit=${send}>
 				${fields.map(field)}${general()}
@@ -164,7 +164,7 @@ export function portIn(query) {
 	return (kept.in = page);
 }
 
-const made = {}; // codes by number and company: a list that is sent again keeps them
+const made = {}; // codes by number and carrier: a list that is sent again keeps them
 
 async function setCodes(items, ocn) {
 	if (items.some(({ n }) => holdings.rowOf(n)?.isLocked))
@@ -175,14 +175,14 @@ async function setCodes(items, ocn) {
 		const holder =
 			items.length === 1 && refusal.rcode && (await orders.attributesOf(items[0].n)).ocn;
 		if (!holder || holder === registry.me.ocn) throw refusal;
-		throw new Refusal(`${registry.nameOfCompany(holder)} has this number.`);
+		throw new Refusal(`${registry.nameOfCarrier(holder)} has this number.`);
 	}
 }
 
 export async function portOut(query) {
 	const numbers = given(query);
 	if (kept.out && !numbers.length) return kept.out;
-	await registry.readCompanies();
+	await registry.readCarriers();
 	function read(line) {
 		try {
 			return numberOrBlock(line);
@@ -190,10 +190,10 @@ export async function portOut(query) {
 			throw new Refusal(`${line}: ${refusal.message}`, 'lines');
 		}
 	}
-	const make = submitting(async ({ lines, company }) => {
+	const make = submitting(async ({ lines, carrier }) => {
 		const all = new Set(linesOf(lines.replace(/[,;]/g, '\n')).map(read));
 		if (!all.size) throw new Refusal('Write at least one number.', 'lines');
-		const ocn = chosenCompany(company, registry.me.ocn);
+		const ocn = chosenCarrier(carrier, registry.me.ocn);
 		await holdings.update();
 		const items = [...all].map(n => ({ n, code: (made[`${n} ${ocn}`] ??= orders.newCode()) }));
 		const { done, failed } = await inSteps('Making codes', items, some => setCodes(some, ocn));
@@ -213,10 +213,10 @@ export async function portOut(query) {
 		value: numbers.map(written).join('\n'),
 	});
 	const page = html`<div><h1>Port out</h1>
-		<p>Make codes with which another company moves numbers from yours.</p>
+		<p>Make codes with which another carrier moves numbers from yours.</p>
 		<div class="beside">
 			<form class="port" @submit=${make}>
-				${lines}${companyField('New company', registry.me.ocn)}${general()}
+				${lines}${carrierField('New carrier', registry.me.ocn)}${general()}
 				<p class="buttons"><button class="main" data-write="all">Make codes</button></p>
 				<p class="hint">A number has one code: a new one voids an earlier one. You can
 					withdraw a code in the history of its number.</p>
@@ -233,7 +233,7 @@ function codes(items) {
 	const all = () => copy(items.map(({ n, code }) => `+${n}\t${code}`).join('\n'));
 	const save = () =>
 		saveFile('port-codes.csv', items.map(({ n, code }) => `+${n},${code}\n`).join(''));
-	return html`<p>Give them to the other company. A number stays yours until that company ports it
+	return html`<p>Give them to the other carrier. A number stays yours until that carrier ports it
 			in. Each code works once, until ${orders.codesEnd()}. They are gone from this page when
 			you sign out.</p>
 		${table('Port codes', ['Number', 'Code'], items, cells)}

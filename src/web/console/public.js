@@ -1,6 +1,6 @@
 // Pages for everybody: who serves a number, and signing in with a key.
 import { $, count, day, facts, field, html, refresh, say, submitting, whenShown } from './dom.js';
-import { attributesOf, freeNumbers, readCompany } from './orders.js';
+import { attributesOf, freeNumbers, readCarrier } from './orders.js';
 import { authorityLink, contactLink, state } from './parts.js';
 import * as registry from './registry.js';
 import { spell, tel, wholeNumber } from './tel.js';
@@ -28,9 +28,9 @@ export function home(query) {
 		<div id="answer" aria-live="polite"></div>
 		<p class="ways"><a href="#/my-number">My number</a>
 			<span>See what is stored about your number, lock it, or move it to another
-				company.</span></p>
+				carrier.</span></p>
 		<p class="ways" hidden=${!!registry.me}><a href="#/sign-in">Sign in</a>
-			<span>For telephone companies and the numbering authority.</span></p>`;
+			<span>For telephone carriers and the numbering authority.</span></p>`;
 	const [form, place] = [$('form', page), $('#answer', page)];
 	if (asked) whenShown(() => form.requestSubmit());
 	return page;
@@ -41,13 +41,13 @@ async function stateOf(n, { ocn, aging }) {
 	if (aging) return ['rests', 'Aging', `It was given back. It rests until ${day(aging)}.`];
 	if ((await freeNumbers(n)).includes(n))
 		return ['free', 'Free', 'A telephone company can take it.'];
-	return ['none', 'Not listed', 'No company has it here, and it is in no open pool.'];
+	return ['none', 'Not listed', 'No carrier has it here, and it is in no open pool.'];
 }
 
 async function answer(n) {
 	const [found, blocks] = await Promise.all([attributesOf(n), blocksAround(n)]);
 	const [look, word, more] = await stateOf(n, found);
-	const { name, contacts, site } = found.ocn ? await readCompany(found.ocn) : {};
+	const { name, contacts, site } = found.ocn ? await readCarrier(found.ocn) : {};
 	const place = blocks.findLast(block => block.location)?.location;
 	const block = blocks.findLast(one => one.ocn);
 	const nobody =
@@ -55,7 +55,7 @@ async function answer(n) {
 	const list = facts([
 		contacts?.length && ['Contact', contacts.map(one => html`<div>${contactLink(one)}</div>`)],
 		site && ['Website', html`<a href=${site[2]} rel="noreferrer"><bdi>${site[2]}</bdi></a>`],
-		found.ocn && ['Company code', found.ocn],
+		found.ocn && ['Carrier code', found.ocn],
 		['Place', html`<bdi>${place ?? 'Not known'}</bdi>`],
 		block && ['Block', tel(block.number)],
 		registry.me && ['Earlier', html`<a href=${`#/held?n=${n}`}>Who held this number?</a>`],
@@ -96,11 +96,11 @@ export async function signIn() {
 		hint: 'Choose the file, or drop it here. Example: admin.1510.key',
 	});
 	const roles = facts([
-		['Company', 'Change the numbers of the company, take free numbers, add and revoke keys'],
-		['Authority', 'Open pools, make the first key of a company, freeze and undo'],
+		['Carrier', 'Change the numbers of the carrier, take free numbers, add and revoke keys'],
+		['Authority', 'Open pools, make the first key of a carrier, freeze and undo'],
 	]);
 	return html`<h1>Sign in</h1>
-		<p>You sign in with the key file of your company. There is no account and no password.</p>
+		<p>You sign in with the key file of your carrier. There is no account and no password.</p>
 		<form class="key" @change=${take} @dragover=${over} @dragleave=${over} @drop=${drop}>
 			${input}
 		</form>
@@ -108,6 +108,6 @@ export async function signIn() {
 			window, load the page anew or sign out.</p>
 		<h2>What a key may do</h2>${roles}
 		<h2>Get a key</h2>
-		<p>Ask another administrator of your company. The first key of a company comes from the
+		<p>Ask another administrator of your carrier. The first key of a carrier comes from the
 			numbering authority: ${await authorityLink()}</p>`;
 }

@@ -20,7 +20,7 @@ export let zone = ''; // with a dot at its end
 export let apexDigits = ''; // all numbers of a national zone begin with them
 export let me = null; // { role, ocn, key, may, until }
 export let pools = []; // { prefix, pool, digits, block, rest, location }, outer ones first
-export let companies = new Map(); // by OCN: { ocn, name, contact, lock }
+export let carriers = new Map(); // by OCN: { ocn, name, contact, lock }
 
 // The time of the registrar. The clock of this computer may be wrong.
 export const now = () => Date.now() + line.ahead * 1000;
@@ -42,7 +42,7 @@ export const numberOf = name =>
 		.reverse()
 		.join('');
 
-export const companyName = ocn => `${ocn}._ocn.${zone}`;
+export const carrierName = ocn => `${ocn}._ocn.${zone}`;
 
 // ---- questions
 
@@ -123,14 +123,14 @@ export async function readPools() {
 	return pools;
 }
 
-export async function readCompanies() {
-	companies = new Map((await readTable('carriers')).map(one => [one.ocn, one]));
-	return [...companies.values()];
+export async function readCarriers() {
+	carriers = new Map((await readTable('carriers')).map(one => [one.ocn, one]));
+	return [...carriers.values()];
 }
 
 // A name in another script is isolated, so that it does not turn its sentence around.
-export function nameOfCompany(ocn) {
-	const name = companies.get(ocn)?.name ?? ocn;
+export function nameOfCarrier(ocn) {
+	const name = carriers.get(ocn)?.name ?? ocn;
 	return /[\u0590-\uffff]/.test(name) ? `\u2068${name}\u2069` : name;
 }
 
@@ -150,8 +150,8 @@ export const hasText = (name, text) => has(name, 'TXT', [[text]]);
 function sentence(reason) {
 	const text = reason
 		.replace(/^(\S+: )+/, '')
-		.replace(/\bcarrier\b/g, 'company')
-		.replace(/^\w{4}(?= holds)/, nameOfCompany);
+		.replace(/\bcarrier\b/g, 'carrier')
+		.replace(/^\w{4}(?= holds)/, nameOfCarrier);
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
@@ -173,7 +173,7 @@ export async function obstacle() {
 	const [group] = await readTable('group');
 	const closed = 'Changes are not possible right now. Reading works.';
 	if (group.changes === 'frozen')
-		return 'The authority has frozen your company. Reading works, and calls go on.';
+		return 'The authority has frozen your carrier. Reading works, and calls go on.';
 	if (group.changes === 'yes') return '';
 	const why =
 		group.changes === 'paused'
@@ -197,7 +197,7 @@ export async function signIn(file) {
 	const [{ role, ocn }] = await readTable('whoami', signed);
 	if (role === 'transfer')
 		throw new Refusal('This key is for servers that copy the registry. Choose another file.');
-	const [keys] = await Promise.all([readTable('keys', signed), readCompanies()]);
+	const [keys] = await Promise.all([readTable('keys', signed), readCarriers()]);
 	const name = key.name.slice(0, -1);
 	const { may, until } = keys.find(one => one.name === name) ?? {};
 	[line, me] = [signed, { role, ocn, key: name, may, until }];

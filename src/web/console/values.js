@@ -38,7 +38,7 @@ export const readWhois = async (n, pin) =>
 async function readRecords(n) {
 	const whois = readWhois(n).catch(refusal => {
 		if (refusal.rcode !== 'REFUSED') throw refusal;
-		return null; // it is another company's
+		return null; // it is another carrier's
 	});
 	const ofType = async type => [
 		type,

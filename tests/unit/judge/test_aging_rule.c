@@ -373,7 +373,7 @@ release__block_in_use__refused(void **state)
 	assert_true(scene_has_txt(scene, "1.5.2.1", "cnam=BOB"));
 }
 
-/* So is a company's number while its extensions have records. */
+/* So is a carrier's number while its extensions have records. */
 static void
 release__number_with_extensions__refused(void **state)
 {

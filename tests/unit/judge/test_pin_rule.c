@@ -195,7 +195,7 @@ tries__right_after_five__taken(void **state)
 }
 
 /* However many wrong PINs other OCNs give, and however many OCNs: this one may
- * try. Otherwise a company could keep a number from ever being ported. */
+ * try. Otherwise a carrier could keep a number from ever being ported. */
 static void
 tries__of_others__nobody_waits(void **state)
 {

@@ -1,20 +1,20 @@
-// A company's own page, and the authority's list of all companies.
+// A carrier's own page, and the authority's list of all carriers.
 import { add, lacks, remove } from './dns.js';
 import { $, ask, day, field, figure, general, html, refresh, submitting, table } from './dom.js';
 import * as orders from './orders.js';
 import { contactLink, shownKey, state, sure } from './parts.js';
 import * as registry from './registry.js';
-import { Refusal, addText, companyName } from './registry.js';
+import { Refusal, addText, carrierName } from './registry.js';
 
 const TTL = 3600;
 const RIGHTS = { all: 'Everything', change: 'Change', read: 'Read' };
 
 function nameChange(ocn, name) {
-	if (!name.trim()) throw new Refusal('Write the name of the company.', 'name');
-	return addText(companyName(ocn), `name=${name.trim()}`, TTL);
+	if (!name.trim()) throw new Refusal('Write the name of the carrier.', 'name');
+	return addText(carrierName(ocn), `name=${name.trim()}`, TTL);
 }
 
-// The keys of a company, with buttons that revoke and add
+// The keys of a carrier, with buttons that revoke and add
 function keyList(ocn, keys) {
 	const descendants = ({ name }) =>
 		keys.filter(key => key.creator === name).flatMap(key => [key.name, ...descendants(key)]);
@@ -59,7 +59,7 @@ function keyList(ocn, keys) {
 			async values => {
 				const key = await orders.addKey({ ...values, label: values.label.trim() }, ocn);
 				refresh();
-				return shownKey(key, 'Anybody who has it can act for the company.');
+				return shownKey(key, 'Anybody who has it can act for the carrier.');
 			},
 		);
 	return html`<h2>Keys</h2>
@@ -68,12 +68,12 @@ function keyList(ocn, keys) {
 		<p class="buttons"><button data-write="all" @click=${addKey}>Add a key</button></p>`;
 }
 
-async function companyPage(ocn, heading) {
+async function carrierPage(ocn, heading) {
 	const [{ name, contacts, site }, keys] = await Promise.all([
-		orders.readCompany(ocn),
+		orders.readCarrier(ocn),
 		registry.readTable('keys'),
 	]);
-	const owner = companyName(ocn);
+	const owner = carrierName(ocn);
 	const save = submitting(async values => {
 		const link = values.site.trim();
 		if (link && !/^https?:\/\/[!-~]+$/.test(link))
@@ -86,7 +86,7 @@ async function companyPage(ocn, heading) {
 				link && add(owner, 'URI', [10, 1, link], TTL),
 			].filter(Boolean),
 		);
-		await registry.readCompanies();
+		await registry.readCarriers();
 		refresh('Saved. Everybody sees it now.');
 	});
 	const fields = [
@@ -112,19 +112,19 @@ async function companyPage(ocn, heading) {
 		</div>`;
 }
 
-export const company = () => companyPage(registry.me.ocn, html`<h1>Our company</h1>`);
+export const carrier = () => carrierPage(registry.me.ocn, html`<h1>Our carrier</h1>`);
 
 // ---- the authority
 
-const addCompany = () =>
+const addCarrier = () =>
 	ask(
-		'Add a company',
+		'Add a carrier',
 		[
 			field({
 				label: 'OCN',
 				name: 'ocn',
 				maxlength: 4,
-				hint: 'Company code: 4 digits or capital letters. Example: 5678',
+				hint: 'Carrier code: 4 digits or capital letters. Example: 5678',
 			}),
 			field({ label: 'Name', name: 'name', dir: 'auto' }),
 		],
@@ -133,16 +133,16 @@ const addCompany = () =>
 			const ocn = values.ocn.toUpperCase();
 			if (!/^[0-9A-Z]{4}$/.test(ocn))
 				throw new Refusal('An OCN has 4 digits or capital letters.', 'ocn');
-			if (registry.companies.has(ocn))
-				throw new Refusal(`${registry.nameOfCompany(ocn)} has this OCN.`, 'ocn');
+			if (registry.carriers.has(ocn))
+				throw new Refusal(`${registry.nameOfCarrier(ocn)} has this OCN.`, 'ocn');
 			const key = await orders.addKey(
 				{ label: 'admin' },
 				ocn,
 				[nameChange(ocn, values.name)],
-				[lacks(companyName(ocn))],
+				[lacks(carrierName(ocn))],
 			);
 			refresh();
-			return shownKey(key, 'The company signs in with it: send it in a safe way.');
+			return shownKey(key, 'The carrier signs in with it: send it in a safe way.');
 		},
 	);
 
@@ -152,9 +152,9 @@ const freezer = ({ ocn, name = ocn, lock }) =>
 		object: name,
 		kind: lock ? 'main' : 'danger',
 		text: lock
-			? 'The company can change its numbers again.'
+			? 'The carrier can change its numbers again.'
 			: 'Its keys change nothing any more, and its numbers cannot move. Calls go on.',
-		act: () => orders.freeze(companyName(ocn), !lock),
+		act: () => orders.freeze(carrierName(ocn), !lock),
 		done: `${name} is ${lock ? 'unfrozen' : 'frozen'}.`,
 	});
 
@@ -162,13 +162,13 @@ const freezer = ({ ocn, name = ocn, lock }) =>
 const countOf = ({ used, size }) =>
 	size ? figure(used) : used > 0 ? `${figure(used)} and blocks` : 'Blocks';
 
-export async function companies(query) {
-	const all = await registry.readCompanies();
-	const one = registry.companies.get(query.get('ocn'));
+export async function carriers(query) {
+	const all = await registry.readCarriers();
+	const one = registry.carriers.get(query.get('ocn'));
 	if (one)
-		return companyPage(
+		return carrierPage(
 			one.ocn,
-			html`<p class="back"><a href="#/companies">Companies</a></p>
+			html`<p class="back"><a href="#/carriers">Carriers</a></p>
 				<h1><bdi>${one.name}</bdi> <span class="code">${one.ocn}</span></h1>`,
 		);
 	const used = new Map((await registry.readTable('use')).map(row => [row.ocn, countOf(row)]));
@@ -178,7 +178,7 @@ export async function companies(query) {
 		row.contact && contactLink(row.contact),
 		used.get(row.ocn) ?? '0',
 		row.lock ? state('locked', 'Frozen') : 'Active',
-		html`<a href=${`#/companies?ocn=${row.ocn}`} aria-label=${`Keys of ${row.name}`}>Keys</a>
+		html`<a href=${`#/carriers?ocn=${row.ocn}`} aria-label=${`Keys of ${row.name}`}>Keys</a>
 			${freezer(row)}`,
 	];
 	function filter(text) {
@@ -187,22 +187,22 @@ export async function companies(query) {
 		);
 		place.replaceChildren(
 			table(
-				'Companies',
+				'Carriers',
 				['OCN', 'Name', 'Contact', 'Numbers', 'State', ''],
 				found,
 				cells,
-				all.length ? 'No company fits.' : 'No company yet.',
+				all.length ? 'No carrier fits.' : 'No carrier yet.',
 			),
 		);
 	}
 	function onInput({ target }) {
-		history.replaceState(null, '', `#/companies?q=${encodeURIComponent(target.value)}`);
+		history.replaceState(null, '', `#/carriers?q=${encodeURIComponent(target.value)}`);
 		filter(target.value);
 	}
-	const page = html`<div class="tools"><h1>Companies</h1>
+	const page = html`<div class="tools"><h1>Carriers</h1>
 			<input id="q" name="q" type="search" aria-label="Find by name or OCN" data-find
 				placeholder="Name or OCN" value=${query.get('q')} @input=${onInput}>
-			<button class="main" data-write @click=${addCompany}>Add a company</button>
+			<button class="main" data-write @click=${addCarrier}>Add a carrier</button>
 		</div>
 		<div id="found"></div>`;
 	const place = $('#found', page);
