@@ -3,8 +3,8 @@ src_libdoors_a_SOURCES = \
 	src/doors/deferred.h \
 	src/doors/metrics_handler.c \
 	src/doors/metrics_handler.h \
-	src/doors/ocn_share.c \
-	src/doors/ocn_share.h \
+	src/doors/ocn_quota.c \
+	src/doors/ocn_quota.h \
 	src/doors/pin_worker.c \
 	src/doors/pin_worker.h \
 	src/doors/rate_limit.c \

@@ -4,7 +4,7 @@
 #include "doors/pin_worker.h"
 
 #include "base/xalloc.h"
-#include "doors/ocn_share.h"
+#include "doors/ocn_quota.h"
 #include "judge/holder.h"
 #include "registry/key.h"
 #include "registry/pin.h"

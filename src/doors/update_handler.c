@@ -28,7 +28,7 @@
 #include "doors/deferred.h"
 #include "doors/pin_worker.h"
 #include "doors/update_reader.h"
-#include "doors/ocn_share.h"
+#include "doors/ocn_quota.h"
 #include "doors/subscriber_worker.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -69,8 +69,8 @@ struct update_handler {
 	struct update_list unanswered; /* oldest first */
 	struct update_list spares;     /* not in use */
 	unsigned n_spares;
-	struct ocn_shares *shares;
-	struct ocn_shares *pin_shares;
+	struct ocn_quotas *quotas;
+	struct ocn_quotas *pin_quotas;
 	struct update_counters *counters;
 	struct log_limit logged;
 	uint8_t out[UPDATE_REPLY_MAX];
@@ -115,8 +115,8 @@ update_handler_create(const struct update_env *env,
 	handler->counters = counters;
 	TAILQ_INIT(&handler->unanswered);
 	TAILQ_INIT(&handler->spares);
-	handler->shares = ocn_shares_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
-	handler->pin_shares = ocn_shares_create(UPDATE_PIN_MESSAGES_MAX,
+	handler->quotas = ocn_quotas_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
+	handler->pin_quotas = ocn_quotas_create(UPDATE_PIN_MESSAGES_MAX,
 	    UPDATE_BYTES_MAX);
 	return handler;
 }
@@ -134,8 +134,8 @@ update_handler_destroy(struct update_handler *handler)
 		arena_fini(&update->submission.arena);
 		free(update);
 	}
-	ocn_shares_destroy(handler->shares);
-	ocn_shares_destroy(handler->pin_shares);
+	ocn_quotas_destroy(handler->quotas);
+	ocn_quotas_destroy(handler->pin_quotas);
 	free(handler);
 }
 
@@ -175,9 +175,9 @@ update_destroy(struct update *update)
 	update->key.mac = NULL;
 	const struct actor *actor = &update->submission.request.actor;
 	if (update->has_pin_room)
-		ocn_shares_give(handler->pin_shares, actor, update->bytes);
+		ocn_quotas_give(handler->pin_quotas, actor, update->bytes);
 	if (update->bytes > 0)
-		ocn_shares_give(handler->shares, actor, update->bytes);
+		ocn_quotas_give(handler->quotas, actor, update->bytes);
 	update->has_pin_room = false;
 	update->bytes = 0;
 	if (handler->n_spares == SPARES_MAX) {
@@ -453,7 +453,7 @@ take_room(struct update *update, const struct message *m)
 {
 	size_t bytes = update_read_room(m);
 
-	if (!ocn_shares_take(update->handler->shares,
+	if (!ocn_quotas_take(update->handler->quotas,
 		&update->submission.request.actor, bytes))
 		return false;
 	update->bytes = bytes;
@@ -465,7 +465,7 @@ static bool
 take_pin_room(struct update *update)
 {
 	if (update->reading.pins.pins != NULL)
-		update->has_pin_room = ocn_shares_take(update->handler->pin_shares,
+		update->has_pin_room = ocn_quotas_take(update->handler->pin_quotas,
 		    &update->submission.request.actor, update->bytes);
 	return update->reading.pins.pins == NULL || update->has_pin_room;
 }

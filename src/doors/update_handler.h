@@ -28,7 +28,7 @@
 enum {
 	UPDATE_HELD_MS = 1500, /* then SERVFAIL: clients give up after 2 s */
 	/* room for undecided requests at one query thread; the OCNs share it
-	 * (doors/ocn_share.h) */
+	 * (doors/ocn_quota.h) */
 	UPDATE_MESSAGES_MAX = NET_TICKETS_MAX,
 	UPDATE_BYTES_MAX = 64 * 1024 * 1024,
 	/* of them, messages with PINs: more cannot be checked in time */

@@ -7,7 +7,7 @@
 #include "base/xalloc.h"
 #include "doors/deferred.h"
 #include "doors/tables.h"
-#include "doors/ocn_share.h"
+#include "doors/ocn_quota.h"
 #include "doors/subscriber_worker.h"
 #include "query/free.h"
 #include "query/history.h"
@@ -44,7 +44,7 @@ struct whois_handler {
 	struct service *service;
 	struct work_queue *queue;
 	pthread_mutex_t mutex;
-	struct ocn_shares *shares; /* of unanswered queries; under the mutex */
+	struct ocn_quotas *quotas; /* of unanswered queries; under the mutex */
 };
 
 /* --- on a worker */
@@ -177,7 +177,7 @@ job_destroy(struct job *job)
 	struct whois_handler *handler = job->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	ocn_shares_give(handler->shares, &job->asks, 0);
+	ocn_quotas_give(handler->quotas, &job->asks, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	sec_wipe(job->message, job->message_len);
 	arena_fini(&job->arena);
@@ -218,7 +218,7 @@ job_create(struct whois_handler *handler, const struct history_reader *reader)
 		asks.role = ROLE_CARRIER;
 	memcpy(asks.ocn, reader->ocn, sizeof asks.ocn);
 	pthread_mutex_lock(&handler->mutex);
-	bool has_room = ocn_shares_take(handler->shares, &asks, 0);
+	bool has_room = ocn_quotas_take(handler->quotas, &asks, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	if (!has_room)
 		return NULL;
@@ -288,7 +288,7 @@ whois_handler_start(const char *name, const struct query_env *env,
 	handler->service = service;
 	handler->queue = work_queue_create(name, WORK_NORMAL);
 	pthread_mutex_init(&handler->mutex, NULL);
-	handler->shares = ocn_shares_create(WHOIS_JOBS_MAX, 0);
+	handler->quotas = ocn_quotas_create(WHOIS_JOBS_MAX, 0);
 	return handler;
 }
 
@@ -299,6 +299,6 @@ whois_handler_stop(struct whois_handler *handler)
 		return;
 	work_queue_destroy(handler->queue);
 	pthread_mutex_destroy(&handler->mutex);
-	ocn_shares_destroy(handler->shares);
+	ocn_quotas_destroy(handler->quotas);
 	free(handler);
 }

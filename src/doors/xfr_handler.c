@@ -11,7 +11,7 @@
 #include "net/tcp.h"
 #include "query/signature.h"
 #include "doors/deferred.h"
-#include "doors/ocn_share.h"
+#include "doors/ocn_quota.h"
 #include "sys/thread.h"
 #include "sys/clock.h"
 #include "sys/log.h"
@@ -78,7 +78,7 @@ struct xfr_handler {
 	/* under the mutex: */
 	struct transfer_list queue; /* new ones */
 	unsigned n;                 /* all transfers */
-	struct ocn_shares *shares;  /* those of carriers */
+	struct ocn_quotas *quotas;  /* those of carriers */
 	uint32_t write_ms;          /* tcp.write */
 	uint64_t end_ms;            /* when all transfers are cut off */
 };
@@ -365,7 +365,7 @@ transfer_destroy(struct transfer *transfer)
 	pthread_mutex_lock(&handler->mutex);
 	handler->n -= transfer->has_room;
 	if (transfer->has_room && transfer->asks.role == ROLE_CARRIER)
-		ocn_shares_give(handler->shares, &transfer->asks, 0);
+		ocn_quotas_give(handler->quotas, &transfer->asks, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	handler->env->tsig.mac->release(transfer->key.mac);
 	arena_fini(&transfer->arena);
@@ -440,7 +440,7 @@ take_room(struct transfer *transfer)
 	pthread_mutex_lock(&handler->mutex);
 	transfer->has_room = handler->n < XFR_QUEUE_MAX &&
 	    (transfer->asks.role != ROLE_CARRIER ||
-		ocn_shares_take(handler->shares, &transfer->asks, 0));
+		ocn_quotas_take(handler->quotas, &transfer->asks, 0));
 	handler->n += transfer->has_room;
 	pthread_mutex_unlock(&handler->mutex);
 	return transfer->has_room;
@@ -492,7 +492,7 @@ xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
 	}
 	handler->work = work_queue_create("transfer", WORK_NORMAL);
 	handler->job = (struct work_item){ .run = send_transfers, .arg = handler };
-	handler->shares = ocn_shares_create(XFR_CARRIERS_MAX, 0);
+	handler->quotas = ocn_quotas_create(XFR_CARRIERS_MAX, 0);
 	*out = handler;
 	return OK;
 }
@@ -526,6 +526,6 @@ xfr_handler_stop(struct xfr_handler *handler)
 	close(handler->wakeup);
 	pthread_mutex_destroy(&handler->mutex);
 	differences_fini(&handler->differences);
-	ocn_shares_destroy(handler->shares);
+	ocn_quotas_destroy(handler->quotas);
 	free(handler);
 }

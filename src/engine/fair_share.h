@@ -13,7 +13,7 @@
  * budget is paused after a slow request, long enough to keep it to its share.
  * This happens only while others send requests, too. Its requests wait in their
  * order, and the handlers turn more away once its part of the queue is full
- * (doors/ocn_share.h).
+ * (doors/ocn_quota.h).
  *
  * Time is elapsed time, because others also wait while a request reads the
  * disk. On a loaded machine that may delay an honest carrier, so a pause is

@@ -1,6 +1,6 @@
 /*
  * The free disk space of the other voters. Every registrar stores every change,
- * so quotas (judge/share_rule.h) must fit the smallest disk. Each registrar
+ * so quotas (judge/quota_rule.h) must fit the smallest disk. Each registrar
  * reports its space to all others once a second, so a new leader knows it.
  *
  * A report cannot be verified, and one voter must not be able to stop the

@@ -21,7 +21,7 @@
 #include "judge/prescan.h"
 #include "judge/registrar_rule.h"
 #include "judge/secrets_rule.h"
-#include "judge/share_rule.h"
+#include "judge/quota_rule.h"
 #include "judge/signing_rule.h"
 #include "judge/subscriber_rule.h"
 #include "registry/signing.h"
@@ -312,7 +312,7 @@ validate(struct validation *validation)
 		authority_check,
 		delegation_check,
 		dname_rule_check,
-		share_rule_apply,
+		quota_rule_apply,
 		registrar_rule_apply,
 		signing_rule_apply,
 		encode_names,

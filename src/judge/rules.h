@@ -28,7 +28,7 @@
  *	authority_check        whom the authority gives a number to
  *	delegation_check       nothing is held below a delegated prefix
  *	dname_rule_check       nothing is held below a redirected prefix
- *	share_rule_apply       no carrier takes the room of the others
+ *	quota_rule_apply       no carrier takes the room of the others
  *	registrar_rule_apply   steps of a registrar's membership
  *	signing_rule_apply     keys and clock of DNSSEC; DS only at a cut
  *	encode_names           limits on the records of a name
@@ -110,7 +110,7 @@ struct carrier_use {
 };
 
 /* The use that carriers make of this registrar. */
-struct shares_view {
+struct quotas_view {
 	void *arg;
 	/* NULL: nobody is refused because of its share. */
 	void (*find)(void *arg, const char *ocn, struct carrier_use *out);
@@ -122,7 +122,7 @@ struct rules_env {
 	uint64_t now_ms; /* the slot's time */
 	uint64_t slot;   /* number of the slot that is being filled */
 	struct reply_cache_view reply_cache;
-	struct shares_view shares;
+	struct quotas_view quotas;
 	/* Up to the slot before this one. An undo must be the first request of
 	 * its slot. */
 	struct history_view history;

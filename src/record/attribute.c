@@ -264,7 +264,7 @@ read_number(unsigned *out, struct blob value, unsigned least, unsigned most)
 }
 
 bool
-share_read(unsigned *percent, struct blob value)
+quota_read(unsigned *percent, struct blob value)
 {
 	return read_number(percent, value, 1, 100);
 }
@@ -327,7 +327,7 @@ value_fault(enum value_kind kind, struct blob value)
 		    NULL :
 		    "1 to 16";
 	case VALUE_PERCENT:
-		return share_read(&percent, value) ? NULL : "1 to 100";
+		return quota_read(&percent, value) ? NULL : "1 to 100";
 	case VALUE_GUESSES:
 		return guesses_read(&guesses, value) ? NULL : "1 to 9999";
 	case VALUE_RANGE:

@@ -117,10 +117,10 @@ bool digits_range_read(struct digits_range *out, struct blob value);
 bool pool_digits_read(struct digits_range *out, struct blob value);
 
 /*
- * Read the value of share=, which is 1 to 100.
+ * Read the value of quota=, which is 1 to 100.
  * @return false, with percent unchanged, if it is something else.
  */
-bool share_read(unsigned *percent, struct blob value);
+bool quota_read(unsigned *percent, struct blob value);
 
 /*
  * Read the value of guesses=: a carrier's wrong PINs a day without a pause.

@@ -1,6 +1,6 @@
 /*
  * The payer of a private name: the carrier for whose share of the disk its
- * records count (judge/share_rule.h). Whois data and port codes have a record
+ * records count (judge/quota_rule.h). Whois data and port codes have a record
  * that names it, which nobody outside the registry sees:
  *
  *	0 4  OCN

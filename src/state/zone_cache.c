@@ -42,7 +42,7 @@ enum {
 	SLOT_AT = CHAIN_AT + HASH_LEN,
 	CODE_AT = HEAD_LEN - HASH_LEN,
 	PIECE_LEN = 1 << 20, /* written or read at once */
-	REPLAY_SHARE = 4, /* a start replays up to 1/4 of the image's length */
+	REPLAY_FRACTION = 4, /* a start replays up to 1/4 of the image's length */
 };
 
 static const uint8_t MAGIC[MAGIC_LEN] = "e164img\2";
@@ -378,7 +378,7 @@ zone_cache_is_due(const struct zone_cache *cache)
 	/* Without a file, all of the image counts as changed. */
 	const bool has_none = cache->slot == 0 && !cache->has_begun;
 	return cache->replay_len + (has_none ? len : 0) >=
-	    len / REPLAY_SHARE + ZONE_CACHE_SLACK_LEN;
+	    len / REPLAY_FRACTION + ZONE_CACHE_SLACK_LEN;
 }
 
 void

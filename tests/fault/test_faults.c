@@ -38,8 +38,8 @@
 enum {
 	/* One fault in so many is tried; a prime, so that no row of a table is
 	 * always left out. */
-	SHARE = 5,
-	MISSED_SHARE = 10, /* of the faults, one may not happen: threads race */
+	QUOTA = 5,
+	MISSED_FRACTION = 10, /* of the faults, one may not happen: threads race */
 	TRIED_MAX = 16 * 1024,  /* sites of allocations */
 	FAULTS_MAX = 16 * 1024, /* of a story */
 	JOBS_MAX = 64,
@@ -458,7 +458,7 @@ add_faults(const struct site *site)
 		if (breaks[row].call != site->call)
 			continue;
 		for (unsigned nth = 1; nth <= site->n_calls; nth *= 2) {
-			if (n_seen++ % SHARE != 0 && !is_all)
+			if (n_seen++ % QUOTA != 0 && !is_all)
 				continue;
 			if (n_faults == FAULTS_MAX)
 				abort();
@@ -527,7 +527,7 @@ run_story(const struct story *story)
 		add_faults(&sites[i]);
 	run_jobs(story, &tally);
 	bool is_good = tally.bad == 0 &&
-	    tally.missed * MISSED_SHARE <= tally.fired && tally.fired > 0;
+	    tally.missed * MISSED_FRACTION <= tally.fired && tally.fired > 0;
 	printf("%s %s: %u faults: %u went on, %u ended with a reason, %u were "
 	       "ended; %u never happened\n",
 	    is_good ? "ok" : "not ok", story->name, tally.fired, tally.went_on,

@@ -27,7 +27,7 @@ urgency_decide__flood__ordinary_until_calm(void **state)
 
 /* Rule: threads that share a processor leave a third of it free together. */
 static void
-urgency_decide__many_on_one_core__each_has_a_share(void **state)
+urgency_decide__many_on_one_core__each_has_a_quota(void **state)
 {
 	struct urgency urgency = { .is_allowed = true, .n_sharing = 16 };
 
@@ -44,7 +44,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(urgency_decide__flood__ordinary_until_calm),
 		cmocka_unit_test(
-		    urgency_decide__many_on_one_core__each_has_a_share),
+		    urgency_decide__many_on_one_core__each_has_a_quota),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,20 +1,20 @@
 /*
  * Counts how much history each carrier has caused lately. Events are kept for
  * ever (store/store.h), so a program that changes the same few numbers again
- * and again would fill the disks of all registrars. judge/share_rule.h sets the
+ * and again would fill the disks of all registrars. judge/quota_rule.h sets the
  * limit.
  *
  * Each count loses a 24th every hour, so it stands for about one day. The
  * counts are the leader's own: a new leader begins at 0. The engine thread.
  */
-#ifndef ENGINE_HISTORY_SHARE_H
-#define ENGINE_HISTORY_SHARE_H
+#ifndef ENGINE_HISTORY_QUOTA_H
+#define ENGINE_HISTORY_QUOTA_H
 
 #include "record/changeset.h"
 
 #include <stdint.h>
 
-enum { HISTORY_SHARE_CARRIERS_MAX = 32 }; /* the one with least is forgotten */
+enum { HISTORY_QUOTA_CARRIERS_MAX = 32 }; /* the one with least is forgotten */
 
 /* What the changes of a carrier have taken in about a day. */
 struct daily_use {
@@ -23,20 +23,20 @@ struct daily_use {
 };
 
 /* All zero is empty. */
-struct history_share {
+struct history_quota {
 	struct {
 		char ocn[OCN_TEXT];
 		struct daily_use use;
-	} carriers[HISTORY_SHARE_CARRIERS_MAX];
+	} carriers[HISTORY_QUOTA_CARRIERS_MAX];
 	uint64_t hour; /* of the monotonic clock, as of which they count */
 };
 
 /* Count a part, if a carrier made it. @param now_ms monotonic. */
-void history_share_charge(struct history_share *share, const struct transaction *transaction,
+void history_quota_charge(struct history_quota *quota, const struct transaction *transaction,
     uint64_t now_ms);
 
 /* The counts of a carrier. @param now_ms monotonic. */
-struct daily_use history_share_use(struct history_share *share, const char *ocn,
+struct daily_use history_quota_use(struct history_quota *quota, const char *ocn,
     uint64_t now_ms);
 
 #endif

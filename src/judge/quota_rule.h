@@ -9,19 +9,19 @@
  *	a block      BLOCK_DATA_MAX, and WHOIS_DATA_MAX of whois data
  *	<ocn>._ocn   BLOCK_DATA_MAX
  *
- * All of a carrier's public records may take SHARE_IMAGE times as much of the
+ * All of a carrier's public records may take QUOTA_IMAGE times as much of the
  * image as is free. So the one that takes most is refused first, some room is
  * always left for the others, and nobody needs to set anything. With its
  * private data they may take a part of the free disk, and so may the history
- * that its changes cause in a day (engine/history_share.h). The authority can
- * give a carrier another share: `share=30` at <ocn>._ocn is 30 percent of each.
+ * that its changes cause in a day (engine/history_quota.h). The authority can
+ * give a carrier another share: `quota=30` at <ocn>._ocn is 30 percent of each.
  * The disk is the smallest among the voters (engine/voter_disks.h).
  *
  * The registrar counts (image/holdings.h). For that, whois data name the
  * carrier that pays for them (record/payer.h). The engine thread calls this.
  */
-#ifndef JUDGE_SHARE_RULE_H
-#define JUDGE_SHARE_RULE_H
+#ifndef JUDGE_QUOTA_RULE_H
+#define JUDGE_QUOTA_RULE_H
 
 #include "judge/validation.h"
 
@@ -34,13 +34,13 @@ enum {
 	BLOCK_DATA_MAX = 4096,
 	/* A carrier may take four times the free memory: four fifths of all, if
 	 * it is alone. */
-	SHARE_IMAGE = 4,
-	SHARE_DISK = 4,     /* a quarter of what is free: the store, its log and
+	QUOTA_IMAGE = 4,
+	QUOTA_DISK = 4,     /* a quarter of what is free: the store, its log and
 			  * the copy take several times the data */
-	SHARE_HISTORY = 16, /* a 16th of the free disk a day */
+	QUOTA_HISTORY = 16, /* a 16th of the free disk a day */
 	/* Above so many shares a carrier replaces no records either: equal ones
 	 * take memory once, and different ones of the same length do not. */
-	SHARE_REPLACE = 2,
+	QUOTA_REPLACE = 2,
 };
 
 /*
@@ -48,13 +48,13 @@ enum {
  * limits.
  * @return see validation.h.
  */
-MUST_CHECK enum status share_rule_apply(struct validation *validation);
+MUST_CHECK enum status quota_rule_apply(struct validation *validation);
 
 /*
  * A number has got another holder, who pays for its whois data from now on.
  * @return see validation.h.
  */
-MUST_CHECK enum status share_rule_port(struct validation *validation,
+MUST_CHECK enum status quota_rule_port(struct validation *validation,
     struct blob number);
 
 #endif

@@ -1,5 +1,5 @@
-/* The rules of share_rule.h. The engine thread calls this. */
-#include "judge/share_rule.h"
+/* The rules of quota_rule.h. The engine thread calls this. */
+#include "judge/quota_rule.h"
 
 #include "base/check.h"
 #include "judge/holder.h"
@@ -39,7 +39,7 @@ set_payer(struct validation *validation, struct write_set_name *whois)
 }
 
 enum status
-share_rule_port(struct validation *validation, struct blob number)
+quota_rule_port(struct validation *validation, struct blob number)
 {
 	struct owner owner;
 	struct write_set_name *whois;
@@ -109,7 +109,7 @@ data_len_before(const struct write_set_name *name)
 
 /* The share that the authority gave the carrier, in percent; 0: none. */
 static enum status
-find_share(unsigned *percent, struct validation *validation, const char *ocn)
+find_quota(unsigned *percent, struct validation *validation, const char *ocn)
 {
 	struct write_set_name *name;
 	const struct owner owner = ocn_owner(blob_of_text(ocn));
@@ -118,8 +118,8 @@ find_share(unsigned *percent, struct validation *validation, const char *ocn)
 	*percent = 0;
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner_blob(&owner));
-	if (status == OK && attribute_now(name, ATTRIBUTE_SHARE, &value))
-		(void)share_read(percent, value);
+	if (status == OK && attribute_now(name, ATTRIBUTE_QUOTA, &value))
+		(void)quota_read(percent, value);
 	return status;
 }
 
@@ -132,9 +132,9 @@ struct growth {
 
 /* Refuse if the carrier takes more than its share of memory or disk.
  * @param most what it may take if the authority has said nothing.
- * @param whole what `share=` is a part of. */
+ * @param whole what `quota=` is a part of. */
 static enum status
-check_share(struct validation *validation, const char *ocn,
+check_quota(struct validation *validation, const char *ocn,
     const struct growth *growth, const char *what, uint64_t taken,
     uint64_t most, uint64_t whole)
 {
@@ -143,14 +143,14 @@ check_share(struct validation *validation, const char *ocn,
 	/* a carrier that takes so little is within any share */
 	if (taken <= most && taken <= whole / 100)
 		return OK;
-	enum status status = find_share(&percent, validation, ocn);
+	enum status status = find_quota(&percent, validation, ocn);
 	if (status != OK)
 		return status;
 	if (percent > 0)
 		most = whole / 100 * percent;
-	if (taken / (growth->bytes > 0 ? 1 : SHARE_REPLACE) <= most)
+	if (taken / (growth->bytes > 0 ? 1 : QUOTA_REPLACE) <= most)
 		return OK;
-	return validation_refuse(validation, growth->at, CAUSE_SHARE,
+	return validation_refuse(validation, growth->at, CAUSE_QUOTA,
 	    "the records of %s take %llu MiB of %s, and the rest is for "
 	    "others; delete something, or ask the authority for a larger share "
 	    "(released numbers count until their rest is over)",
@@ -166,12 +166,12 @@ check_history(struct validation *validation, const char *ocn, size_t at,
 
 	if (use->history_bytes <= use->disk_free / 100)
 		return OK;
-	enum status status = find_share(&percent, validation, ocn);
+	enum status status = find_quota(&percent, validation, ocn);
 	uint64_t most = percent > 0 ? use->disk_free / 100 * percent :
-				      use->disk_free / SHARE_HISTORY;
+				      use->disk_free / QUOTA_HISTORY;
 	if (status != OK || use->history_bytes <= most)
 		return status;
-	return validation_refuse(validation, at, CAUSE_SHARE,
+	return validation_refuse(validation, at, CAUSE_QUOTA,
 	    "the changes of %s have added %llu KiB to the history in a day, "
 	    "and the rest is for others; wait for an hour, or ask the "
 	    "authority for a larger share",
@@ -182,26 +182,26 @@ static enum status
 check_growth(struct validation *validation, const char *ocn,
     const struct growth *public, const struct growth *private)
 {
-	const struct shares_view *shares = &validation->env->shares;
+	const struct quotas_view *quotas = &validation->env->quotas;
 	struct carrier_use use;
 	enum status status = OK;
 
-	if (shares->find == NULL ||
+	if (quotas->find == NULL ||
 	    validation->request->actor.role != ROLE_CARRIER ||
 	    (!public->is_added && !private->is_added))
 		return OK;
-	shares->find(shares->arg, ocn, &use);
+	quotas->find(quotas->arg, ocn, &use);
 	/* the disk has the public records, too */
 	const struct growth both = { .bytes = public->bytes + private->bytes,
 		.at = private->is_added ? private->at : public->at };
 	if (public->is_added)
-		status = check_share(validation, ocn, public, "memory",
-		    use.image_bytes, use.image_free * SHARE_IMAGE,
+		status = check_quota(validation, ocn, public, "memory",
+		    use.image_bytes, use.image_free * QUOTA_IMAGE,
 		    use.image_most);
 	if (status != OK)
 		return status;
-	status = check_share(validation, ocn, &both, "disk", use.disk_bytes,
-	    use.disk_free / SHARE_DISK, use.disk_free);
+	status = check_quota(validation, ocn, &both, "disk", use.disk_bytes,
+	    use.disk_free / QUOTA_DISK, use.disk_free);
 	if (status == OK)
 		status = check_history(validation, ocn, both.at, &use);
 	if (status == ERR_REFUSED && use.disk_of != NULL) {
@@ -241,7 +241,7 @@ gives_code(const struct validation *validation)
 }
 
 enum status
-share_rule_apply(struct validation *validation)
+quota_rule_apply(struct validation *validation)
 {
 	struct growth public = { .bytes = 0 };
 	struct growth private = { .is_added = gives_code(validation) };

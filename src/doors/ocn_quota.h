@@ -4,8 +4,8 @@
  * send without end: four of them leave a third free (Choudhury, Hahne: "Dynamic
  * queue length thresholds", 1998). The caller does the locking.
  */
-#ifndef DOORS_OCN_SHARE_H
-#define DOORS_OCN_SHARE_H
+#ifndef DOORS_OCN_QUOTA_H
+#define DOORS_OCN_QUOTA_H
 
 #include "record/request.h"
 
@@ -13,23 +13,23 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct ocn_shares;
+struct ocn_quotas;
 
 /* @param messages, bytes the room for all together. @return never NULL. */
-struct ocn_shares *ocn_shares_create(size_t messages, size_t bytes);
+struct ocn_quotas *ocn_quotas_create(size_t messages, size_t bytes);
 
 /* All room must have been given back. NULL is allowed. */
-void ocn_shares_destroy(struct ocn_shares *shares);
+void ocn_quotas_destroy(struct ocn_quotas *quotas);
 
 /*
  * Take room for a message. Actors without an OCN may use all that is free.
  * @return false if there is too little; nothing is taken.
  */
-bool ocn_shares_take(struct ocn_shares *shares, const struct actor *actor,
+bool ocn_quotas_take(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes);
 
-/* Give the room of a message back. @param bytes as in ocn_shares_take. */
-void ocn_shares_give(struct ocn_shares *shares, const struct actor *actor,
+/* Give the room of a message back. @param bytes as in ocn_quotas_take. */
+void ocn_quotas_give(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes);
 
 /* An actor's account in a work queue. Each OCN has one; the actors without an

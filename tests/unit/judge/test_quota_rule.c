@@ -1,12 +1,12 @@
 /*
- * Shares (judge/share_rule.h): how much a name may have, who pays for whois
+ * Shares (judge/quota_rule.h): how much a name may have, who pays for whois
  * data, and who is refused when room gets scarce.
  */
 #include "unit/unit.h"
 
 #include "unit/judge/scene.h"
 
-#include "judge/share_rule.h"
+#include "judge/quota_rule.h"
 #include "record/payer.h"
 #include "registry/aging.h"
 
@@ -147,7 +147,7 @@ payer__rest__last_holder_pays(void **state)
 /* A carrier that takes too much memory adds nothing more, but can delete,
  * release and replace; whois data are on disk, and not affected. */
 static void
-share__memory_used_up__nothing_more(void **state)
+quota__memory_used_up__nothing_more(void **state)
 {
 	struct scene *scene = *state;
 
@@ -160,9 +160,9 @@ share__memory_used_up__nothing_more(void **state)
 	scene_done(scene);
 	scene->use.image_bytes++;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	scene_add_txt(scene, "3.2.1", "x-more=1");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	scene_add_txt(scene, "3.2.1", "cnam=EMCA");
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
@@ -178,7 +178,7 @@ share__memory_used_up__nothing_more(void **state)
 
 /* The same for the disk, which has whois data, public records and rests. */
 static void
-share__disk_used_up__no_more_whois_data(void **state)
+quota__disk_used_up__no_more_whois_data(void **state)
 {
 	struct scene *scene = *state;
 
@@ -188,16 +188,16 @@ share__disk_used_up__no_more_whois_data(void **state)
 		.disk_bytes = 25 * MIB + 1,
 		.disk_free = 100 * MIB };
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	scene_delete_name(scene, "3.2.1.w");
 	scene_done(scene);
 }
 
 /* A carrier that has caused much history adds nothing, and can still delete. */
 static void
-share__much_history__has_to_wait(void **state)
+quota__much_history__has_to_wait(void **state)
 {
 	struct scene *scene = *state;
 
@@ -208,27 +208,27 @@ share__much_history__has_to_wait(void **state)
 	scene_done(scene);
 	scene->use.history_bytes++;
 	scene_add_txt(scene, "3.2.1", "cnam=B");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	scene_delete_name(scene, "3.2.1.w");
 	scene_done(scene);
 	scene_as_authority(scene);
-	scene_add_txt(scene, "1510._ocn", "share=10");
+	scene_add_txt(scene, "1510._ocn", "quota=10");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1", "cnam=B");
 	scene_done(scene);
 }
 
-/* share= is the authority's word: more, or less, than others have. */
+/* quota= is the authority's word: more, or less, than others have. */
 static void
-share__given_by_the_authority__counts(void **state)
+quota__given_by_the_authority__counts(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_add_txt(scene, "1510._ocn", "share=100");
+	scene_add_txt(scene, "1510._ocn", "quota=100");
 	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
 	scene_as_authority(scene);
-	scene_add_txt(scene, "1510._ocn", "share=90");
+	scene_add_txt(scene, "1510._ocn", "quota=90");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene->is_used = true;
@@ -239,19 +239,19 @@ share__given_by_the_authority__counts(void **state)
 	scene_done(scene);
 	scene->use.image_bytes = 91 * MIB;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	scene_as_authority(scene);
-	scene_add_txt(scene, "1510._ocn", "share=5");
+	scene_add_txt(scene, "1510._ocn", "quota=5");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene->use.image_bytes = 6 * MIB;
 	scene->use.image_free = 90 * MIB;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	/* no delete of the carrier removes it */
 	scene_delete_name(scene, "1510._ocn");
 	scene_done(scene);
-	assert_true(scene_has_txt(scene, "1510._ocn", "share=5"));
+	assert_true(scene_has_txt(scene, "1510._ocn", "quota=5"));
 }
 
 /* Let numbers rest, and let 1510 be just above its share of the memory. */
@@ -272,7 +272,7 @@ use_up(struct scene *scene)
 /* A release works although its mark is longer than the records were. It pays
  * for nothing else: the records are kept. */
 static void
-share__release__works_and_frees_nothing(void **state)
+quota__release__works_and_frees_nothing(void **state)
 {
 	struct scene *scene = *state;
 
@@ -283,12 +283,12 @@ share__release__works_and_frees_nothing(void **state)
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1", "status=released");
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 }
 
 /* Records that an undo brings back count like new ones. */
 static void
-share__undo_of_a_delete__refused(void **state)
+quota__undo_of_a_delete__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -296,20 +296,20 @@ share__undo_of_a_delete__refused(void **state)
 	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
 	scene_done(scene);
 	scene_add_txt(scene, "_undo.3.2.1", "last");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 }
 
 /* Equal records share their memory, so a carrier could fill it by replacing
  * them with different ones of the same length. */
 static void
-share__used_twice__nothing_replaced(void **state)
+quota__used_twice__nothing_replaced(void **state)
 {
 	struct scene *scene = *state;
 
 	use_up(scene);
 	scene->use.image_free = 10 * MIB;
 	scene_add_txt(scene, "3.2.1", "cnam=EMCA");
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1", "status=released");
@@ -342,7 +342,7 @@ payer__port_code__giver_pays_until_it_is_used(void **state)
 	scene->use = (struct carrier_use){ .disk_bytes = MIB,
 		.disk_free = MIB };
 	scene_set_code(scene, "2.5.2.1", 77, 3600);
-	scene_expect(scene, REFUSED, CAUSE_SHARE);
+	scene_expect(scene, REFUSED, CAUSE_QUOTA);
 	scene->is_used = false;
 	scene_as(scene, "5678");
 	scene_code(scene, "1.5.2.1", 77);
@@ -361,13 +361,13 @@ main(void)
 		TEST(limit__too_much_from_before__can_be_deleted),
 		TEST(payer__whois__holder_pays),
 		TEST(payer__rest__last_holder_pays),
-		TEST(share__memory_used_up__nothing_more),
-		TEST(share__disk_used_up__no_more_whois_data),
-		TEST(share__much_history__has_to_wait),
-		TEST(share__given_by_the_authority__counts),
-		TEST(share__release__works_and_frees_nothing),
-		TEST(share__undo_of_a_delete__refused),
-		TEST(share__used_twice__nothing_replaced),
+		TEST(quota__memory_used_up__nothing_more),
+		TEST(quota__disk_used_up__no_more_whois_data),
+		TEST(quota__much_history__has_to_wait),
+		TEST(quota__given_by_the_authority__counts),
+		TEST(quota__release__works_and_frees_nothing),
+		TEST(quota__undo_of_a_delete__refused),
+		TEST(quota__used_twice__nothing_replaced),
 		TEST(payer__no_room_for_it__refused),
 		TEST(payer__port_code__giver_pays_until_it_is_used),
 	};
