@@ -8,7 +8,7 @@
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "record/request.h"
-#include "record/payer.h"
+#include "record/account.h"
 #include "registry/key.h"
 #include "registry/pin.h"
 #include "record/scope.h"
@@ -132,9 +132,9 @@ name_fill(struct arena *arena, struct changes_name *out,
 		out->added = without_secret(change->added);
 		return true;
 	}
-	out->removed = payer_hide(change->removed);
-	out->added = payer_hide(change->added);
-	/* leave it out if only the payer has changed */
+	out->removed = account_hide(change->removed);
+	out->added = account_hide(change->added);
+	/* leave it out if only the account has changed */
 	return out->removed.len + out->added.len > 0;
 }
 

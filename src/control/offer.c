@@ -5,7 +5,7 @@
  */
 #include "control/internal.h"
 
-#include "record/payer.h"
+#include "record/account.h"
 #include "record/scope.h"
 #include "judge/import_check.h"
 
@@ -33,7 +33,7 @@ offer_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 		return ERR_IO;
 	enum status status = store_read(offer->reader, owner, arena, out);
 	if (status == OK)
-		out->rrsets = payer_hide(out->rrsets);
+		out->rrsets = account_hide(out->rrsets);
 	return status;
 }
 

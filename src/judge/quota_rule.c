@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "judge/holder.h"
-#include "record/payer.h"
+#include "record/account.h"
 #include "registry/pin.h"
 
 #include <string.h>
@@ -21,21 +21,21 @@ whois_subject(struct blob owner)
 /* Let the holder pay for whois data. If none are left, or nobody holds the
  * number, nobody pays. */
 static enum status
-set_payer(struct validation *validation, struct write_set_name *whois)
+set_account(struct validation *validation, struct write_set_name *whois)
 {
 	struct write_set *write_set = &validation->write_set;
 	struct holder holder;
 
-	write_set_remove_type(write_set, whois, TYPE_PAYER_RECORD);
+	write_set_remove_type(write_set, whois, TYPE_ACCOUNT_RECORD);
 	if (!write_set_has_explicit(whois))
 		return OK;
 	enum status status = holder_find_at(&holder, write_set,
 	    whois_subject(whois->owner), NOW);
 	if (status != OK || holder.ocn.len != OCN_LEN)
 		return status;
-	const struct record payer = { .type = TYPE_PAYER_RECORD,
+	const struct record account = { .type = TYPE_ACCOUNT_RECORD,
 		.rdata = holder.ocn };
-	return write_set_put(write_set, whois, &payer);
+	return write_set_put(write_set, whois, &account);
 }
 
 enum status
@@ -49,7 +49,7 @@ quota_rule_port(struct validation *validation, struct blob number)
 	owner.len = (uint8_t)(owner.len + number.len);
 	enum status status = write_set_lookup(&whois, &validation->write_set,
 	    owner_blob(&owner));
-	return status == OK && whois != NULL ? set_payer(validation, whois) :
+	return status == OK && whois != NULL ? set_account(validation, whois) :
 					       status;
 }
 
@@ -81,7 +81,7 @@ data_len(const struct write_set_name *name, bool *is_added)
 	*is_added = false;
 	for (const struct write_set_rrset *set = name->sets; set != NULL;
 	     set = set->next) {
-		if (set->type == TYPE_PAYER_RECORD)
+		if (set->type == TYPE_ACCOUNT_RECORD)
 			continue;
 		for (const struct write_set_record *record = set->records;
 		     record != NULL; record = record->next) {
@@ -100,7 +100,7 @@ data_len_before(const struct write_set_name *name)
 	struct rrset rrset;
 	size_t len = 0;
 
-	while (rrset_next(&rest, &rrset) && rrset.type != TYPE_PAYER_RECORD)
+	while (rrset_next(&rest, &rrset) && rrset.type != TYPE_ACCOUNT_RECORD)
 		len += rrset.rdatas.len - (size_t)rrset.count * RDATA_HEAD_LEN;
 	return len;
 }
@@ -258,7 +258,7 @@ quota_rule_apply(struct validation *validation)
 		bool is_whois = kind == NAME_WHOIS_NUMBER ||
 		    kind == NAME_WHOIS_BLOCK;
 		enum status status = is_whois && name->is_named ?
-		    set_payer(validation, name) :
+		    set_account(validation, name) :
 		    OK;
 		if (status != OK)
 			return status;

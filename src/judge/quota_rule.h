@@ -18,7 +18,7 @@
  * The disk is the smallest among the voters (engine/voter_disks.h).
  *
  * The registrar counts (image/holdings.h). For that, whois data name the
- * carrier that pays for them (record/payer.h). The engine thread calls this.
+ * carrier that pays for them (record/account.h). The engine thread calls this.
  */
 #ifndef JUDGE_QUOTA_RULE_H
 #define JUDGE_QUOTA_RULE_H
@@ -44,7 +44,7 @@ enum {
 };
 
 /*
- * After the changes are applied: set the payer of whois data, and check all
+ * After the changes are applied: set the account of whois data, and check all
  * limits.
  * @return see validation.h.
  */

@@ -27,7 +27,7 @@ proof_begin(struct proof *proof, const struct dname *apex,
 	proof->signing = signing;
 	proof->reply = reply;
 	proof->has_failed = false;
-	proof->payer = NULL;
+	proof->account = NULL;
 	proof->is_over_budget = false;
 	proof->n_nsecs = 0;
 }
@@ -77,10 +77,10 @@ put_record(struct proof *proof, const struct spot *spot, uint16_t type,
 static bool
 charge(struct proof *proof)
 {
-	const struct query_client *payer = proof->payer;
+	const struct query_client *account = proof->account;
 
-	if (payer == NULL || payer->may_sign == NULL ||
-	    payer->may_sign(payer->arg, proof->is_proven))
+	if (account == NULL || account->may_sign == NULL ||
+	    account->may_sign(account->arg, proof->is_proven))
 		return true;
 	proof->is_over_budget = true;
 	proof->has_failed = true;

@@ -29,8 +29,8 @@ struct proof {
 	const struct signing *signing;
 	struct reply *reply;
 	bool has_failed; /* a signature cannot be made: answer SERVFAIL */
-	const struct query_client *payer; /* of new signatures; NULL: free */
-	bool is_proven;                   /* the payer's address */
+	const struct query_client *account; /* of new signatures; NULL: free */
+	bool is_proven;                   /* the account's address */
 	bool is_over_budget;              /* that is why it has failed */
 	unsigned n_nsecs;
 	struct owner nsecs[PROOF_NSECS_MAX];

@@ -15,8 +15,8 @@ src_librecord_a_SOURCES = \
 	src/record/node.h \
 	src/record/history_entry.c \
 	src/record/history_entry.h \
-	src/record/payer.c \
-	src/record/payer.h \
+	src/record/account.c \
+	src/record/account.h \
 	src/record/request.c \
 	src/record/request.h \
 	src/record/rrset.c \

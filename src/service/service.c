@@ -5,7 +5,7 @@
 #include "service/service.h"
 
 #include "base/check.h"
-#include "record/payer.h"
+#include "record/account.h"
 #include "record/scope.h"
 #include "sec/tls.h"
 
@@ -20,7 +20,7 @@ service_get(struct service *service, struct blob owner, struct arena *arena,
 		enum status status = store_get(engine_store(service->engine),
 		    owner, arena, out);
 		if (status == OK)
-			out->rrsets = payer_hide(out->rrsets);
+			out->rrsets = account_hide(out->rrsets);
 		return status;
 	}
 	const struct image_version *version = publish_pin(service->publish);
@@ -41,7 +41,7 @@ static enum status
 walk_node(void *arg, struct blob owner, const struct node *node)
 {
 	const struct walk *walk = arg;
-	const struct node shown = { .rrsets = payer_hide(node->rrsets) };
+	const struct node shown = { .rrsets = account_hide(node->rrsets) };
 
 	return walk->each(walk->each_arg, owner, &shown);
 }

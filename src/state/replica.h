@@ -31,14 +31,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct candidate_payer;
+struct candidate_account;
 
 /* The state after the next slot, while it is made. */
 struct candidate {
 	struct arena arena;             /* overlay and parts; whoever called
 	                         * replica_begin resets it at the end */
 	struct overlay overlay;         /* whois and private names */
-	struct candidate_payer *payers; /* of private records that changed */
+	struct candidate_account *accounts; /* of private records that changed */
 	int64_t more_aging;             /* that began, less those that ended */
 	struct digest digest;
 	uint64_t time_ms; /* of the slot */
@@ -133,7 +133,7 @@ void replica_commit(struct replica *replica, uint64_t slot,
     const struct hash *hash, const struct transaction *transactions, size_t n_transactions);
 
 /*
- * Count for its payer a private change that the store has already, and the
+ * Count for its account a private change that the store has already, and the
  * image not yet. Give the changes newest first.
  * @return OK; ERR_DIVERGED: it did not lead to the store's records; as
  * store_get.

@@ -7,7 +7,7 @@
 #include "unit/judge/scene.h"
 
 #include "judge/quota_rule.h"
-#include "record/payer.h"
+#include "record/account.h"
 #include "registry/aging.h"
 
 enum { MIB = 1 << 20 };
@@ -77,42 +77,42 @@ limit__too_much_from_before__can_be_deleted(void **state)
 }
 
 static void
-assert_payer(struct scene *scene, const char *name, const char *ocn)
+assert_account(struct scene *scene, const char *name, const char *ocn)
 {
 	struct node node = fake_view_get(&scene->fake,
 	    scene_owner(scene, name));
-	struct blob payer;
+	struct blob account;
 
 	if (ocn == NULL) {
-		assert_false(payer_find(&payer, node.rrsets));
+		assert_false(account_find(&account, node.rrsets));
 		return;
 	}
-	assert_true(payer_find(&payer, node.rrsets));
-	assert_true(blob_equal(payer, blob_of_text(ocn)));
+	assert_true(account_find(&account, node.rrsets));
+	assert_true(blob_equal(account, blob_of_text(ocn)));
 }
 
 /* The holder pays for whois data, whoever writes them, and from a port on the
  * new one. */
 static void
-payer__whois__holder_pays(void **state)
+account__whois__holder_pays(void **state)
 {
 	struct scene *scene = *state;
 
-	assert_payer(scene, "3.2.1.w", "1510");
+	assert_account(scene, "3.2.1.w", "1510");
 	scene_add_txt(scene, "1.5.2.1.w", "assignee=In Block");
 	scene_done(scene);
-	assert_payer(scene, "1.5.2.1.w", "1510");
+	assert_account(scene, "1.5.2.1.w", "1510");
 	scene_as_authority(scene);
 	scene_add_txt(scene, "4.2.1.w", "assignee=Her");
 	scene_add_txt(scene, "9.2.1.w", "assignee=Nobody's");
 	scene_done(scene);
-	assert_payer(scene, "4.2.1.w", "5678");
-	assert_payer(scene, "9.2.1.w", NULL);
+	assert_account(scene, "4.2.1.w", "5678");
+	assert_account(scene, "9.2.1.w", NULL);
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_done(scene);
-	assert_payer(scene, "3.2.1.w", "5678");
+	assert_account(scene, "3.2.1.w", "5678");
 	scene_delete_name(scene, "3.2.1.w");
 	scene_done(scene);
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
@@ -121,7 +121,7 @@ payer__whois__holder_pays(void **state)
 /* A aging number counts for its last holder. Otherwise a carrier could take
  * and release numbers until nothing is free. */
 static void
-payer__rest__last_holder_pays(void **state)
+account__rest__last_holder_pays(void **state)
 {
 	struct scene *scene = *state;
 	unsigned n = 0;
@@ -134,11 +134,11 @@ payer__rest__last_holder_pays(void **state)
 	scene_done(scene);
 	for (size_t i = 0; i < scene->fake.n; i++) {
 		const struct fake_name *name = &scene->fake.names[i];
-		struct blob payer;
+		struct blob account;
 		if (!owner_is_at_or_below(name->owner, aging_top))
 			continue;
-		assert_true(payer_find(&payer, name->node.rrsets));
-		assert_true(blob_equal(payer, blob_of_text("1510")));
+		assert_true(account_find(&account, name->node.rrsets));
+		assert_true(blob_equal(account, blob_of_text("1510")));
 		n++;
 	}
 	assert_int_equal(n, 1);
@@ -316,9 +316,9 @@ quota__used_twice__nothing_replaced(void **state)
 	scene_done(scene);
 }
 
-/* A name without room for its payer ends the request, not the leader. */
+/* A name without room for its account ends the request, not the leader. */
 static void
-payer__no_room_for_it__refused(void **state)
+account__no_room_for_it__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -331,13 +331,13 @@ payer__no_room_for_it__refused(void **state)
 
 /* A block has millions of numbers, and each can have a port code. */
 static void
-payer__port_code__giver_pays_until_it_is_used(void **state)
+account__port_code__giver_pays_until_it_is_used(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_set_code(scene, "1.5.2.1", 77, 3600);
 	scene_done(scene);
-	assert_payer(scene, "1.5.2.1._pin._registry", "1510");
+	assert_account(scene, "1.5.2.1._pin._registry", "1510");
 	scene->is_used = true;
 	scene->use = (struct carrier_use){ .disk_bytes = MIB,
 		.disk_free = MIB };
@@ -359,8 +359,8 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(limit__number_and_whois__four_kib),
 		TEST(limit__too_much_from_before__can_be_deleted),
-		TEST(payer__whois__holder_pays),
-		TEST(payer__rest__last_holder_pays),
+		TEST(account__whois__holder_pays),
+		TEST(account__rest__last_holder_pays),
 		TEST(quota__memory_used_up__nothing_more),
 		TEST(quota__disk_used_up__no_more_whois_data),
 		TEST(quota__much_history__has_to_wait),
@@ -368,8 +368,8 @@ main(void)
 		TEST(quota__release__works_and_frees_nothing),
 		TEST(quota__undo_of_a_delete__refused),
 		TEST(quota__used_twice__nothing_replaced),
-		TEST(payer__no_room_for_it__refused),
-		TEST(payer__port_code__giver_pays_until_it_is_used),
+		TEST(account__no_room_for_it__refused),
+		TEST(account__port_code__giver_pays_until_it_is_used),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

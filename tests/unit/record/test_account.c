@@ -1,8 +1,8 @@
-/* The payer of private names (record/payer.h). */
+/* The account of private names (record/account.h). */
 #include "unit/unit.h"
 
 #include "base/arena.h"
-#include "record/payer.h"
+#include "record/account.h"
 #include "record/rrset.h"
 #include "dns/rdata.h"
 
@@ -14,15 +14,15 @@
 		}                                                              \
 	}
 
-/* The record that names the payer counts, else ocn=; readers see neither more
+/* The record that names the account counts, else ocn=; readers see neither more
  * nor less than the other records. */
 static void
-payer__found_and_hidden(void **state)
+account__found_and_hidden(void **state)
 {
 	static const struct record zip = RECORD(TYPE_TXT, "\11zip=07605");
 	static const struct record ocn = RECORD(TYPE_TXT, "\10ocn=5678");
-	static const struct record payer = RECORD(TYPE_PAYER_RECORD, "1510");
-	const struct record all[] = { zip, ocn, payer };
+	static const struct record account = RECORD(TYPE_ACCOUNT_RECORD, "1510");
+	const struct record all[] = { zip, ocn, account };
 	struct blob rrsets;
 	struct blob without;
 	struct blob found;
@@ -31,18 +31,18 @@ payer__found_and_hidden(void **state)
 	(void)state;
 	arena_init(&arena);
 	assert_int_equal(rrsets_build(&arena, &rrsets, all, 3), OK);
-	assert_true(payer_find(&found, rrsets));
+	assert_true(account_find(&found, rrsets));
 	assert_memory_equal(found.data, "1510", 4);
 	assert_int_equal(rrsets_build(&arena, &without, all, 2), OK);
-	assert_true(blob_equal(payer_hide(rrsets), without));
-	assert_true(blob_equal(payer_hide(without), without));
-	assert_true(payer_find(&found, without));
+	assert_true(blob_equal(account_hide(rrsets), without));
+	assert_true(blob_equal(account_hide(without), without));
+	assert_true(account_find(&found, without));
 	assert_memory_equal(found.data, "5678", 4);
 	assert_int_equal(rrsets_build(&arena, &rrsets, all, 1), OK);
-	assert_false(payer_find(&found, rrsets));
-	assert_false(payer_find(&found, (struct blob){ .data = NULL }));
-	assert_int_equal(rrsets_build(&arena, &rrsets, &payer, 1), OK);
-	assert_int_equal(payer_hide(rrsets).len, 0);
+	assert_false(account_find(&found, rrsets));
+	assert_false(account_find(&found, (struct blob){ .data = NULL }));
+	assert_int_equal(rrsets_build(&arena, &rrsets, &account, 1), OK);
+	assert_int_equal(account_hide(rrsets).len, 0);
 	arena_fini(&arena);
 }
 
@@ -50,7 +50,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(payer__found_and_hidden),
+		cmocka_unit_test(account__found_and_hidden),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,5 @@
-/* The payer of a private name. */
-#include "record/payer.h"
+/* The account of a private name. */
+#include "record/account.h"
 
 #include "dns/rdata.h"
 #include "record/attribute.h"
@@ -7,12 +7,12 @@
 #include "record/scope.h"
 
 bool
-payer_find(struct blob *ocn, struct blob rrsets)
+account_find(struct blob *ocn, struct blob rrsets)
 {
 	struct rrset rrset;
 	struct blob rdata;
 
-	if (rrset_only(rrsets, TYPE_PAYER_RECORD, ocn) == OK)
+	if (rrset_only(rrsets, TYPE_ACCOUNT_RECORD, ocn) == OK)
 		return ocn->len == OCN_LEN;
 	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
 		return false;
@@ -24,14 +24,14 @@ payer_find(struct blob *ocn, struct blob rrsets)
 }
 
 struct blob
-payer_hide(struct blob rrsets)
+account_hide(struct blob rrsets)
 {
 	struct blob rest = rrsets;
 	size_t len = 0; /* of the RRsets in front of it */
 	struct rrset rrset;
 
 	while (rrset_next(&rest, &rrset)) {
-		if (rrset.type == TYPE_PAYER_RECORD)
+		if (rrset.type == TYPE_ACCOUNT_RECORD)
 			return (struct blob){ rrsets.data, len };
 		len = rrsets.len - rest.len;
 	}

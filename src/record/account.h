@@ -1,5 +1,5 @@
 /*
- * The payer of a private name: the carrier for whose share of the disk its
+ * The account of a private name: the carrier for whose share of the disk its
  * records count (judge/quota_rule.h). Whois data and port codes have a record
  * that names it, which nobody outside the registry sees:
  *
@@ -8,8 +8,8 @@
  * Other private names that keep a carrier's records have its ocn= among them.
  * Any thread may call these functions.
  */
-#ifndef RECORD_PAYER_H
-#define RECORD_PAYER_H
+#ifndef RECORD_ACCOUNT_H
+#define RECORD_ACCOUNT_H
 
 #include "base/bytes.h"
 
@@ -17,16 +17,16 @@
 
 /* Private use, RFC 6895 3.1. Higher than all types that clients can write at
  * whois names, so that it comes last. */
-enum { TYPE_PAYER_RECORD = 65287 };
+enum { TYPE_ACCOUNT_RECORD = 65287 };
 
 /*
- * Find the payer of a name.
+ * Find the account of a name.
  * @param ocn out: OCN_LEN characters.
  * @return false: its records count for nobody.
  */
-bool payer_find(struct blob *ocn, struct blob rrsets);
+bool account_find(struct blob *ocn, struct blob rrsets);
 
-/* The records without the one that names the payer. */
-struct blob payer_hide(struct blob rrsets);
+/* The records without the one that names the account. */
+struct blob account_hide(struct blob rrsets);
 
 #endif
