@@ -11,7 +11,7 @@
 #include "record/attribute.h"
 #include "registry/key.h"
 #include "registry/aging.h"
-#include "service/usage.h"
+#include "service/utilization.h"
 #include "state/key_use.h"
 
 #include <stdio.h>
@@ -297,23 +297,23 @@ make_aging(struct table *table)
 /* --- the use of numbers */
 
 static enum status
-on_usage(void *arg, const struct usage_row *row)
+on_utilization(void *arg, const struct utilization_row *row)
 {
 	struct table *table = arg;
 	const uint64_t *figures = row->figures;
-	bool is_carrier = row->kind == USAGE_CARRIER;
+	bool is_carrier = row->kind == UTILIZATION_CARRIER;
 	uint64_t in_blocks =
 	    figures[is_carrier ? FIGURE_FREE : FIGURE_IN_BLOCKS];
 
-	if (row->kind == USAGE_BLOCK || !begin_row(table))
+	if (row->kind == UTILIZATION_BLOCK || !begin_row(table))
 		return OK;
 	put_number(table, "prefix=", row->prefix, false);
 	put_text(table, "ocn=", row->ocn);
 	put_count(table, "used=",
 	    figures[FIGURE_IN_USE] +
-		(in_blocks == USAGE_UNKNOWN ? 0 : in_blocks));
+		(in_blocks == UTILIZATION_UNKNOWN ? 0 : in_blocks));
 	put_count(table, "aging-until=", figures[FIGURE_AGING]);
-	if (in_blocks == USAGE_UNKNOWN)
+	if (in_blocks == UTILIZATION_UNKNOWN)
 		return OK;
 	put_count(table, "size=", figures[FIGURE_SIZE]);
 	if (!is_carrier)
@@ -328,14 +328,14 @@ is_page_full(void *arg)
 }
 
 static enum status
-make_use(struct table *table)
+make_utilization(struct table *table)
 {
-	const struct usage_order order = { .selection.prefix = table->number,
+	const struct utilization_query order = { .selection.prefix = table->number,
 		.after_slot = image_slot(table->version) }; /* no ports */
-	const struct usage_sink sink = { table, on_usage, is_page_full };
+	const struct utilization_sink sink = { table, on_utilization, is_page_full };
 	struct reason reason;
 
-	return usage_report(table->service, table->version, &order, &sink,
+	return utilization_report(table->service, table->version, &order, &sink,
 	    &reason);
 }
 
@@ -581,7 +581,7 @@ static const struct {
 	{ "aging", FOR_KEYS, make_aging },
 	{ "slot", FOR_KEYS, make_slot },
 	{ "values", FOR_KEYS, make_values },
-	{ "use", FOR_AUTHORITY, make_use },
+	{ "use", FOR_AUTHORITY, make_utilization },
 	{ "registrars", FOR_AUTHORITY, make_registrars },
 };
 

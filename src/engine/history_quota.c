@@ -15,7 +15,7 @@ age(struct history_quota *quota, uint64_t now_ms)
 {
 	for (; quota->hour < now_ms / HOUR_MS; quota->hour++) {
 		for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
-			struct daily_use *use = &quota->carriers[i].use;
+			struct daily_usage *use = &quota->carriers[i].use;
 			use->history_bytes -= use->history_bytes / DAY_HOURS;
 			use->written_bytes -= use->written_bytes / DAY_HOURS;
 		}
@@ -46,7 +46,7 @@ history_quota_charge(struct history_quota *quota, const struct transaction *tran
 
 	if (transaction->actor.role != ROLE_CARRIER || transaction->events.len == 0)
 		return;
-	struct daily_use use = history_quota_use(quota, ocn, now_ms);
+	struct daily_usage use = history_quota_usage(quota, ocn, now_ms);
 	size_t at = place_of(quota, ocn);
 	use.history_bytes += TRANSACTION_BYTES + COPIES * transaction->events.len;
 	use.written_bytes += transaction_len(transaction);
@@ -54,12 +54,12 @@ history_quota_charge(struct history_quota *quota, const struct transaction *tran
 	quota->carriers[at].use = use;
 }
 
-struct daily_use
-history_quota_use(struct history_quota *quota, const char *ocn, uint64_t now_ms)
+struct daily_usage
+history_quota_usage(struct history_quota *quota, const char *ocn, uint64_t now_ms)
 {
 	age(quota, now_ms);
 	size_t at = place_of(quota, ocn);
 	return memcmp(quota->carriers[at].ocn, ocn, OCN_LEN) == 0 ?
 	    quota->carriers[at].use :
-	    (struct daily_use){ 0 };
+	    (struct daily_usage){ 0 };
 }

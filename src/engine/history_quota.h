@@ -17,7 +17,7 @@
 enum { HISTORY_QUOTA_CARRIERS_MAX = 32 }; /* the one with least is forgotten */
 
 /* What the changes of a carrier have taken in about a day. */
-struct daily_use {
+struct daily_usage {
 	uint64_t history_bytes; /* of disk, for their events */
 	uint64_t written_bytes; /* of changesets */
 };
@@ -26,7 +26,7 @@ struct daily_use {
 struct history_quota {
 	struct {
 		char ocn[OCN_TEXT];
-		struct daily_use use;
+		struct daily_usage use;
 	} carriers[HISTORY_QUOTA_CARRIERS_MAX];
 	uint64_t hour; /* of the monotonic clock, as of which they count */
 };
@@ -36,7 +36,7 @@ void history_quota_charge(struct history_quota *quota, const struct transaction 
     uint64_t now_ms);
 
 /* The counts of a carrier. @param now_ms monotonic. */
-struct daily_use history_quota_use(struct history_quota *quota, const char *ocn,
+struct daily_usage history_quota_usage(struct history_quota *quota, const char *ocn,
     uint64_t now_ms);
 
 #endif

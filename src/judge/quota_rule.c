@@ -160,7 +160,7 @@ check_quota(struct validation *validation, const char *ocn,
 /* Refuse if the carrier's changes have caused too much history lately. */
 static enum status
 check_history(struct validation *validation, const char *ocn, size_t at,
-    const struct carrier_use *use)
+    const struct carrier_usage *use)
 {
 	unsigned percent;
 
@@ -183,7 +183,7 @@ check_growth(struct validation *validation, const char *ocn,
     const struct growth *public, const struct growth *private)
 {
 	const struct quotas_view *quotas = &validation->env->quotas;
-	struct carrier_use use;
+	struct carrier_usage use;
 	enum status status = OK;
 
 	if (quotas->find == NULL ||

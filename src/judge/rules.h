@@ -99,7 +99,7 @@ struct history_view {
 
 /* Memory and disk space of this registrar that a carrier's records take, in
  * bytes. */
-struct carrier_use {
+struct carrier_usage {
 	uint64_t image_bytes; /* public records, in memory */
 	uint64_t image_free;
 	uint64_t image_most;
@@ -113,7 +113,7 @@ struct carrier_use {
 struct quotas_view {
 	void *arg;
 	/* NULL: nobody is refused because of its share. */
-	void (*find)(void *arg, const char *ocn, struct carrier_use *out);
+	void (*find)(void *arg, const char *ocn, struct carrier_usage *out);
 };
 
 struct rules_env {

@@ -10,7 +10,7 @@
 #include "engine/submission.h"
 #include "engine/trim.h"
 #include "registry/low_pool.h"
-#include "service/usage.h"
+#include "service/utilization.h"
 #include "sys/clock.h"
 #include "sys/log.h"
 #include "sys/work_queue.h"
@@ -110,7 +110,7 @@ trim_job_stop(struct trim_job *job)
 }
 
 /*
- * Compares the rows of a report (service/usage.h) with the marks, and submits
+ * Compares the rows of a report (service/utilization.h) with the marks, and submits
  * the differences as one request.
  */
 
@@ -139,7 +139,7 @@ is_over(void *arg)
 }
 
 static enum status
-on_row(void *arg, const struct usage_row *row)
+on_row(void *arg, const struct utilization_row *row)
 {
 	struct pool_watch *watch = arg;
 	struct request *request = &watch->submission->request;
@@ -148,7 +148,7 @@ on_row(void *arg, const struct usage_row *row)
 	uint8_t room[DIGITS_MAX];
 	struct node mark;
 
-	if (row->kind != USAGE_POOL || n_free == USAGE_UNKNOWN ||
+	if (row->kind != UTILIZATION_POOL || n_free == UTILIZATION_UNKNOWN ||
 	    request->n_changes == MARKS_MAX)
 		return OK;
 	uint64_t percent = n_free * 100 / row->figures[FIGURE_SIZE];
@@ -183,8 +183,8 @@ static bool
 count_pools(struct pool_watch *watch, const struct engine_status *now)
 {
 	struct service *service = watch->service;
-	const struct usage_order order = { .is_for_pools = true };
-	const struct usage_sink sink = { watch, on_row, is_over };
+	const struct utilization_query order = { .is_for_pools = true };
+	const struct utilization_sink sink = { watch, on_row, is_over };
 	const struct image_version *version = publish_pin(service->publish);
 	struct reason reason;
 
@@ -195,7 +195,7 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	watch->submission = submission;
 	watch->changes = arena_alloc(&submission->arena,
 	    MARKS_MAX * sizeof *watch->changes);
-	enum status status = usage_report(service, version, &order, &sink,
+	enum status status = utilization_report(service, version, &order, &sink,
 	    &reason);
 	publish_unpin(service->publish, version);
 	if (request->n_changes == 0) {

@@ -28,7 +28,7 @@ src_libservice_a_SOURCES = \
 	src/service/systemd.c \
 	src/service/systemd.h \
 	src/service/update.def \
-	src/service/usage.c \
-	src/service/usage.def \
-	src/service/usage.h \
+	src/service/utilization.c \
+	src/service/utilization.def \
+	src/service/utilization.h \
 	src/service/xfr.def

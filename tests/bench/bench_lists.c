@@ -14,7 +14,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "service/usage.h"
+#include "service/utilization.h"
 #include "xfr/axfr.h"
 
 #include <glob.h>
@@ -173,11 +173,11 @@ on_fatal(void *arg, const char *why)
 }
 
 static enum status
-add_up(void *arg, const struct usage_row *row)
+add_up(void *arg, const struct utilization_row *row)
 {
 	uint64_t *sums = arg;
 
-	for (size_t i = 0; row->kind == USAGE_CARRIER && i < FIGURE_COUNT; i++)
+	for (size_t i = 0; row->kind == UTILIZATION_CARRIER && i < FIGURE_COUNT; i++)
 		sums[i] += row->figures[i];
 	return OK;
 }
@@ -194,11 +194,11 @@ report(const struct image_version *version)
 {
 	uint64_t sums[FIGURE_COUNT] = { 0 };
 	struct service service = { .engine = NULL };
-	const struct usage_sink sink = { sums, add_up, never_over };
-	const struct usage_order order = { .after_slot = 0 };
+	const struct utilization_sink sink = { sums, add_up, never_over };
+	const struct utilization_query order = { .after_slot = 0 };
 	const double start_ms = cpu_ms();
 
-	ensure(usage_report(&service, version, &order, &sink, &reason) == OK);
+	ensure(utilization_report(&service, version, &order, &sink, &reason) == OK);
 	printf("report: %.0f ms for %llu numbers, %llu ports (goal: 2000 ms)\n",
 	    cpu_ms() - start_ms, (unsigned long long)sums[FIGURE_IN_USE],
 	    (unsigned long long)sums[FIGURE_PORTED_IN]);

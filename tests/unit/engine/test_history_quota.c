@@ -21,16 +21,16 @@ charge(struct history_quota *quota, unsigned ocn, size_t len)
 
 /* Rule: a count is the carrier's own, and fades within days. */
 static void
-history_quota_use__time_passes__less(void **state)
+history_quota_usage__time_passes__less(void **state)
 {
 	struct history_quota quota = { .hour = 0 };
 
 	(void)state;
 	charge(&quota, 1510, LARGE);
-	uint64_t bytes = history_quota_use(&quota, "1510", 0).history_bytes;
+	uint64_t bytes = history_quota_usage(&quota, "1510", 0).history_bytes;
 	assert_true(bytes >= LARGE);
-	assert_int_equal(history_quota_use(&quota, "5678", 0).history_bytes, 0);
-	assert_in_range(history_quota_use(&quota, "1510", 24 * HOUR_MS)
+	assert_int_equal(history_quota_usage(&quota, "5678", 0).history_bytes, 0);
+	assert_in_range(history_quota_usage(&quota, "1510", 24 * HOUR_MS)
 			    .history_bytes,
 	    bytes / 3, bytes / 2);
 }
@@ -45,7 +45,7 @@ history_quota_charge__many__largest_kept(void **state)
 	charge(&quota, 1510, LARGE);
 	for (unsigned ocn = 0; ocn < 1000; ocn++)
 		charge(&quota, ocn, 10);
-	assert_true(history_quota_use(&quota, "1510", 0).history_bytes >=
+	assert_true(history_quota_usage(&quota, "1510", 0).history_bytes >=
 	    LARGE);
 }
 
@@ -53,7 +53,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(history_quota_use__time_passes__less),
+		cmocka_unit_test(history_quota_usage__time_passes__less),
 		cmocka_unit_test(history_quota_charge__many__largest_kept),
 	};
 

@@ -152,7 +152,7 @@ quota__memory_used_up__nothing_more(void **state)
 	struct scene *scene = *state;
 
 	scene->is_used = true;
-	scene->use = (struct carrier_use){ .image_bytes = 80 * MIB,
+	scene->use = (struct carrier_usage){ .image_bytes = 80 * MIB,
 		.image_free = 20 * MIB,
 		.image_most = 100 * MIB,
 		.disk_free = MIB };
@@ -183,7 +183,7 @@ quota__disk_used_up__no_more_whois_data(void **state)
 	struct scene *scene = *state;
 
 	scene->is_used = true;
-	scene->use = (struct carrier_use){ .image_free = 100 * MIB,
+	scene->use = (struct carrier_usage){ .image_free = 100 * MIB,
 		.image_most = 100 * MIB,
 		.disk_bytes = 25 * MIB + 1,
 		.disk_free = 100 * MIB };
@@ -202,7 +202,7 @@ quota__much_history__has_to_wait(void **state)
 	struct scene *scene = *state;
 
 	scene->is_used = true;
-	scene->use = (struct carrier_use){ .disk_free = 160 * MIB,
+	scene->use = (struct carrier_usage){ .disk_free = 160 * MIB,
 		.history_bytes = 10 * MIB };
 	scene_add_txt(scene, "3.2.1", "cnam=A");
 	scene_done(scene);
@@ -232,7 +232,7 @@ quota__given_by_the_authority__counts(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene->is_used = true;
-	scene->use = (struct carrier_use){ .image_bytes = 89 * MIB,
+	scene->use = (struct carrier_usage){ .image_bytes = 89 * MIB,
 		.image_free = MIB,
 		.image_most = 100 * MIB };
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
@@ -263,7 +263,7 @@ use_up(struct scene *scene)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene->is_used = true;
-	scene->use = (struct carrier_use){ .image_bytes = 81 * MIB,
+	scene->use = (struct carrier_usage){ .image_bytes = 81 * MIB,
 		.image_free = 19 * MIB,
 		.image_most = 100 * MIB,
 		.disk_free = MIB };
@@ -339,7 +339,7 @@ account__port_code__giver_pays_until_it_is_used(void **state)
 	scene_done(scene);
 	assert_account(scene, "1.5.2.1._pin._registry", "1510");
 	scene->is_used = true;
-	scene->use = (struct carrier_use){ .disk_bytes = MIB,
+	scene->use = (struct carrier_usage){ .disk_bytes = MIB,
 		.disk_free = MIB };
 	scene_set_code(scene, "2.5.2.1", 77, 3600);
 	scene_expect(scene, REFUSED, CAUSE_QUOTA);

@@ -5,56 +5,56 @@
  *
  * A row in a DATA frame:
  *
- *	0   1  enum usage_kind
+ *	0   1  enum utilization_kind
  *	1   8  prefix (e164/tn.h); 0 for a carrier
  *	9   4  OCN; zeros: none
- *	13  8  for each figure of usage.def
+ *	13  8  for each figure of utilization.def
  */
-#ifndef SERVICE_USAGE_H
-#define SERVICE_USAGE_H
+#ifndef SERVICE_UTILIZATION_H
+#define SERVICE_UTILIZATION_H
 
 #include "image/walk.h"
 #include "service/service.h"
 
-enum usage_kind {
-	USAGE_POOL,
-	USAGE_RANGE, /* the prefix that was asked for, inside a pool or block */
-	USAGE_BLOCK,
-	USAGE_CARRIER,
-	USAGE_KINDS
+enum utilization_kind {
+	UTILIZATION_POOL,
+	UTILIZATION_RANGE, /* the prefix that was asked for, inside a pool or block */
+	UTILIZATION_BLOCK,
+	UTILIZATION_CARRIER,
+	UTILIZATION_KINDS
 };
 
-enum usage_figure {
+enum utilization_figure {
 #define FIGURE(id, name) FIGURE_##id,
-#include "service/usage.def"
+#include "service/utilization.def"
 #undef FIGURE
 	FIGURE_COUNT
 };
 
-enum { USAGE_ROW_LEN = 1 + 8 + OCN_LEN + 8 * FIGURE_COUNT }; /* bytes */
+enum { UTILIZATION_ROW_LEN = 1 + 8 + OCN_LEN + 8 * FIGURE_COUNT }; /* bytes */
 
 /* The value of a figure that cannot be computed, because the length of the
  * numbers is not known. */
-#define USAGE_UNKNOWN UINT64_MAX
+#define UTILIZATION_UNKNOWN UINT64_MAX
 
-struct usage_row {
-	enum usage_kind kind;
+struct utilization_row {
+	enum utilization_kind kind;
 	struct tn prefix;
 	char ocn[OCN_TEXT]; /* the carrier, or the holder of the block; or "" */
 	uint64_t figures[FIGURE_COUNT];
 };
 
-struct usage_order {
+struct utilization_query {
 	struct selection selection;
 	bool is_for_pools; /* only the size and free numbers of pools matter */
 	uint64_t after_slot; /* count only ports after this slot ... */
 	uint64_t since_ms;   /* ... and from this time on */
 };
 
-struct usage_sink {
+struct utilization_sink {
 	void *arg;
 	/* Take a row. Anything but OK ends the report with that status. */
-	enum status (*put)(void *arg, const struct usage_row *row);
+	enum status (*put)(void *arg, const struct utilization_row *row);
 	bool (*is_over)(void *arg); /* whether to give up */
 };
 
@@ -64,14 +64,14 @@ struct usage_sink {
  * @return OK; ERR_CLOSED: the sink gave up; ERR_IO, ERR_DAMAGED: the store
  * cannot be read.
  */
-MUST_CHECK enum status usage_report(struct service *service,
-    const struct image_version *version, const struct usage_order *order,
-    const struct usage_sink *sink, struct reason *reason);
+MUST_CHECK enum status utilization_report(struct service *service,
+    const struct image_version *version, const struct utilization_query *order,
+    const struct utilization_sink *sink, struct reason *reason);
 
 /* Encode a row. */
-void usage_row_write(struct writer *w, const struct usage_row *row);
+void utilization_row_write(struct writer *w, const struct utilization_row *row);
 
 /* Decode the next row. @return false: the bytes are no row. */
-bool usage_row_read(struct reader *r, struct usage_row *out);
+bool utilization_row_read(struct reader *r, struct utilization_row *out);
 
 #endif

@@ -1,11 +1,11 @@
 /*
  * `report`: prints how pools, blocks and carriers use their numbers. The
- * registrar counts (service/usage.h); rows are printed as they arrive.
+ * registrar counts (service/utilization.h); rows are printed as they arrive.
  */
 #include "cmd/tool.h"
 
 #include "record/attribute.h"
-#include "service/usage.h"
+#include "service/utilization.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -14,11 +14,11 @@
 
 enum format { FORMAT_TABLE, FORMAT_CSV, FORMAT_JSON };
 
-static const char *const kind_names[USAGE_KINDS] = { "pool", "range", "block",
+static const char *const kind_names[UTILIZATION_KINDS] = { "pool", "range", "block",
 	"carrier" };
 static const char *const figure_names[FIGURE_COUNT] = {
 #define FIGURE(id, name) name,
-#include "service/usage.def"
+#include "service/utilization.def"
 #undef FIGURE
 };
 
@@ -53,7 +53,7 @@ print_head(struct printer *printer)
 }
 
 static void
-print_row(struct printer *printer, const struct usage_row *row)
+print_row(struct printer *printer, const struct utilization_row *row)
 {
 	static const char *const unknown[] = { "?", "", "null" };
 	const char *none = printer->format == FORMAT_TABLE ? "-" : "";
@@ -67,7 +67,7 @@ print_row(struct printer *printer, const struct usage_row *row)
 	for (size_t i = 0; i < FIGURE_COUNT; i++) {
 		snprintf(texts[i], sizeof texts[i], "%" PRIu64,
 		    row->figures[i]);
-		figures[i] = row->figures[i] == USAGE_UNKNOWN ?
+		figures[i] = row->figures[i] == UTILIZATION_UNKNOWN ?
 		    unknown[printer->format] :
 		    texts[i];
 	}
@@ -98,10 +98,10 @@ static enum status
 on_rows(void *arg, struct blob payload)
 {
 	struct reader r = reader_make(payload.data, payload.len);
-	struct usage_row row;
+	struct utilization_row row;
 
 	while (!reader_done(&r)) {
-		if (!usage_row_read(&r, &row))
+		if (!utilization_row_read(&r, &row))
 			return ERR_MALFORMED;
 		print_row(arg, &row);
 	}
