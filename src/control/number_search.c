@@ -1,5 +1,5 @@
 /*
- * Runs judge/free_numbers.h over a version of the image.
+ * Runs judge/available_numbers.h over a version of the image.
  */
 #include "control/number_search.h"
 
@@ -7,11 +7,11 @@
 
 enum status
 number_search(struct json_message *out, const struct image_version *version,
-    const struct free_numbers_query *order, number_search_over_fn *is_over,
+    const struct available_numbers_query *order, number_search_over_fn *is_over,
     void *arg, struct reason *reason)
 {
 	struct image_view view;
-	struct free_numbers found;
+	struct available_numbers found;
 	struct arena arena;
 	struct arena work;
 	char number[TN_TEXT_MAX];
@@ -19,7 +19,7 @@ number_search(struct json_message *out, const struct image_version *version,
 	arena_init(&arena);
 	arena_init(&work);
 	image_view_init(&view, version, is_over, arg);
-	enum status status = free_numbers_find(&found, &arena, &work,
+	enum status status = available_numbers_find(&found, &arena, &work,
 	    &view.view, order, reason);
 	message_set_list(out, "numbers");
 	for (size_t i = 0; i < found.n && status == OK; i++)

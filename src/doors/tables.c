@@ -303,7 +303,7 @@ on_utilization(void *arg, const struct utilization_row *row)
 	const uint64_t *figures = row->figures;
 	bool is_carrier = row->kind == UTILIZATION_CARRIER;
 	uint64_t in_blocks =
-	    figures[is_carrier ? FIGURE_FREE : FIGURE_IN_BLOCKS];
+	    figures[is_carrier ? FIGURE_AVAILABLE : FIGURE_IN_BLOCKS];
 
 	if (row->kind == UTILIZATION_BLOCK || !begin_row(table))
 		return OK;
@@ -317,7 +317,7 @@ on_utilization(void *arg, const struct utilization_row *row)
 		return OK;
 	put_count(table, "size=", figures[FIGURE_SIZE]);
 	if (!is_carrier)
-		put_count(table, "free=", figures[FIGURE_FREE]);
+		put_count(table, "free=", figures[FIGURE_AVAILABLE]);
 	return OK;
 }
 

@@ -9,7 +9,7 @@
 #include "doors/tables.h"
 #include "doors/ocn_quota.h"
 #include "doors/subscriber_worker.h"
-#include "query/free.h"
+#include "query/available.h"
 #include "query/history.h"
 #include "query/whois.h"
 #include "sec/sec.h"
@@ -114,8 +114,8 @@ find_free(struct job *job)
 	if (version == NULL)
 		return ERR_BUSY;
 	sec_random(&random, sizeof random);
-	free_find(&job->whois, &job->arena, version, owner_blob(&job->owner),
-	    job->asker.transport != QUERY_UDP ? FREE_TCP : FREE_UDP, random);
+	available_find(&job->whois, &job->arena, version, owner_blob(&job->owner),
+	    job->asker.transport != QUERY_UDP ? AVAILABLE_TCP : AVAILABLE_UDP, random);
 	publish_unpin(service->publish, version);
 	return OK;
 }
@@ -126,7 +126,7 @@ find(struct job *job)
 	if (job->zone == QUERY_TABLES)
 		return tables_find(&job->whois, &job->arena, job->handler->service,
 		    owner_blob(&job->owner), &job->reader);
-	if (job->zone == QUERY_FREE)
+	if (job->zone == QUERY_AVAILABLE)
 		return find_free(job);
 	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
 }

@@ -42,7 +42,7 @@ limit_of(struct validation *validation)
 	    owner_blob(&owner));
 
 	/* lock_rule_actor has read that name if the actor is a carrier */
-	return carrier == NULL ? GUESSES_FREE :
+	return carrier == NULL ? GUESSES_ALLOWANCE :
 				 guesses_limit(carrier->before.rrsets);
 }
 
@@ -285,7 +285,7 @@ tries_rule_wrong(struct validation *validation, const struct pin_verdict *verdic
 	if (status == OK && verdict->finding != PIN_IS_CODE)
 		status = count_guess(validation);
 	if (status == OK && verdict->finding != PIN_IS_CODE &&
-	    (record.wrong == 1 || record.wrong >= TRIES_FREE))
+	    (record.wrong == 1 || record.wrong >= TRIES_ALLOWANCE))
 		status = events_wrong_pin(validation, verdict->number,
 		    record.wrong);
 	return status == OK ? tries_rule_refuse(validation, verdict) : status;

@@ -8,8 +8,8 @@ src_libquery_a_SOURCES = \
 	src/query/chaos.h \
 	src/query/dnssec_proof.c \
 	src/query/dnssec_proof.h \
-	src/query/free.c \
-	src/query/free.h \
+	src/query/available.c \
+	src/query/available.h \
 	src/query/history.c \
 	src/query/history.h \
 	src/query/image_view.c \

@@ -41,7 +41,7 @@ is_subscriber(const struct history_reader *reader)
 static bool
 begins_subscriber(const struct history_entry *entry, const struct history_event *event)
 {
-	return history_event_was_free(event) || event->kind == EVENT_PORTED ||
+	return history_event_was_available(event) || event->kind == EVENT_PORTED ||
 	    (event->kind == EVENT_PIN_SET && entry->role != ROLE_NONE);
 }
 

@@ -32,7 +32,7 @@ enum query_zone {
 	QUERY_ZONE,    /* the public zone itself */
 	QUERY_WHOIS,   /* at or below w.<apex> */
 	QUERY_HISTORY, /* h.<apex> */
-	QUERY_FREE,    /* free.<apex> */
+	QUERY_AVAILABLE,    /* free.<apex> */
 	QUERY_TABLES,  /* e164d, in class CHAOS (doors/tables.h) */
 };
 

@@ -232,7 +232,7 @@ history_event_weight(enum event_kind kind)
 }
 
 bool
-history_event_was_free(const struct history_event *event)
+history_event_was_available(const struct history_event *event)
 {
 	return event->kind == EVENT_ALLOCATED && event->from[0] == '\0';
 }

@@ -102,7 +102,7 @@ void events_skip_alike(struct event_reader *reader);
 /* Whether the event allocates a number that nobody held. If a carrier takes one
  * of its own block or restores one, it is `from`, too, and the number may have
  * a user. */
-bool history_event_was_free(const struct history_event *event);
+bool history_event_was_available(const struct history_event *event);
 
 /* Whether bytes from a disk or a peer are events, at least one. */
 bool events_check(struct blob events);

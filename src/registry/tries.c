@@ -162,16 +162,16 @@ tries_pause_ms(uint32_t too_many, uint64_t most_ms)
 uint64_t
 tries_until_ms(const struct tries_record *tries)
 {
-	if (tries->wrong <= TRIES_FREE)
+	if (tries->wrong <= TRIES_ALLOWANCE)
 		return 0;
 	return tries->last_ms +
-	    tries_pause_ms(tries->wrong - TRIES_FREE, DAY_MS);
+	    tries_pause_ms(tries->wrong - TRIES_ALLOWANCE, DAY_MS);
 }
 
 unsigned
 guesses_limit(struct blob carrier)
 {
-	unsigned limit = GUESSES_FREE;
+	unsigned limit = GUESSES_ALLOWANCE;
 	struct blob value;
 
 	if (attribute_in(carrier, ATTRIBUTE_GUESSES, &value))

@@ -37,8 +37,8 @@ enum {
 	TYPE_GUESSES_RECORD = 65288,
 	TRIES_RDATA_LEN = 17,
 	GUESSES_RDATA_LEN = 17,
-	TRIES_FREE = 5, /* wrong PINs at one number before the first pause */
-	GUESSES_FREE = 100,
+	TRIES_ALLOWANCE = 5, /* wrong PINs at one number before the first pause */
+	GUESSES_ALLOWANCE = 100,
 	/* between two events of a number about wrong PINs without a key */
 	TRIES_REPORT_MS = 3600 * 1000,
 };
@@ -101,14 +101,14 @@ bool tries_is_old(const struct tries_record *tries, uint64_t now_ms);
 uint64_t tries_pause_ms(uint32_t too_many, uint64_t most_ms);
 
 /*
- * When the OCN may try a PIN of this number again. After TRIES_FREE wrong ones
+ * When the OCN may try a PIN of this number again. After TRIES_ALLOWANCE wrong ones
  * there is a pause of a minute; each further one doubles it, up to 24 hours.
  * @return ms since 1970; 0: now.
  */
 uint64_t tries_until_ms(const struct tries_record *tries);
 
 /* How many wrong PINs a day bring an OCN no pause: its guesses=, or else
- * GUESSES_FREE. @param carrier the records at <ocn>._ocn. */
+ * GUESSES_ALLOWANCE. @param carrier the records at <ocn>._ocn. */
 unsigned guesses_limit(struct blob carrier);
 
 /*

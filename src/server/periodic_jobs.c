@@ -144,7 +144,7 @@ on_row(void *arg, const struct utilization_row *row)
 	struct pool_watch *watch = arg;
 	struct request *request = &watch->submission->request;
 	struct arena *arena = &watch->submission->arena;
-	uint64_t n_free = row->figures[FIGURE_FREE];
+	uint64_t n_free = row->figures[FIGURE_AVAILABLE];
 	uint8_t room[DIGITS_MAX];
 	struct node mark;
 

@@ -268,7 +268,7 @@ handler_for(const struct server *server, const struct query_result *wanted)
 {
 	if (wanted->whois_zone == QUERY_TABLES)
 		return wanted->key != NULL ? server->tables : server->frees;
-	if (wanted->whois_zone == QUERY_FREE)
+	if (wanted->whois_zone == QUERY_AVAILABLE)
 		return server->frees;
 	return wanted->whois_zone == QUERY_HISTORY ? server->pasts :
 						     server->whois;

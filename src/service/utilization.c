@@ -219,8 +219,8 @@ fill_row(struct utilization *utilization, const struct range *range, uint64_t bl
 	if (digits < len) {
 		row->figures[FIGURE_SIZE] = UTILIZATION_UNKNOWN;
 		row->figures[FIGURE_IN_BLOCKS] = UTILIZATION_UNKNOWN;
-		row->figures[FIGURE_FREE] = UTILIZATION_UNKNOWN;
-		of_holder[FIGURE_FREE] = UTILIZATION_UNKNOWN;
+		row->figures[FIGURE_AVAILABLE] = UTILIZATION_UNKNOWN;
+		of_holder[FIGURE_AVAILABLE] = UTILIZATION_UNKNOWN;
 		return;
 	}
 	row->figures[FIGURE_SIZE] = space_of(len) / unit;
@@ -231,9 +231,9 @@ fill_row(struct utilization *utilization, const struct range *range, uint64_t bl
 	else if (range->has_block && row->kind != UTILIZATION_BLOCK)
 		row->figures[FIGURE_IN_BLOCKS] += blank / unit;
 	else
-		row->figures[FIGURE_FREE] = blank / unit;
-	if (of_holder[FIGURE_FREE] != UTILIZATION_UNKNOWN)
-		of_holder[FIGURE_FREE] += row->figures[FIGURE_FREE];
+		row->figures[FIGURE_AVAILABLE] = blank / unit;
+	if (of_holder[FIGURE_AVAILABLE] != UTILIZATION_UNKNOWN)
+		of_holder[FIGURE_AVAILABLE] += row->figures[FIGURE_AVAILABLE];
 }
 
 static void
@@ -456,10 +456,10 @@ put_row(const struct utilization *utilization, struct utilization_row *row)
 	if (holder[0] != '\0' && strcmp(holder, row->ocn) != 0)
 		return OK;
 	if (row->kind == UTILIZATION_CARRIER)
-		figures[FIGURE_SIZE] = figures[FIGURE_FREE] == UTILIZATION_UNKNOWN ?
+		figures[FIGURE_SIZE] = figures[FIGURE_AVAILABLE] == UTILIZATION_UNKNOWN ?
 		    UTILIZATION_UNKNOWN :
 		    figures[FIGURE_IN_USE] + figures[FIGURE_AGING] +
-			figures[FIGURE_FREE];
+			figures[FIGURE_AVAILABLE];
 	return utilization->sink->put(utilization->sink->arg, row);
 }
 

@@ -199,7 +199,7 @@ class Pools(Events):
         """To the authority alone, and again only after it has recovered."""
         def lows():
             events = self.registrar.ctl("events", "--json").stdout.splitlines()
-            return [(one["pool"], one["free"]) for one in map(json.loads, events)
+            return [(one["pool"], one["available"]) for one in map(json.loads, events)
                     if one["event"] == "pool-low"]
 
         def change(pool, numbers, text="ocn=1510"):

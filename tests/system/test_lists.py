@@ -129,5 +129,5 @@ class Lists(unittest.TestCase):
         self.by(None, "pool open 1302555")
         self.by(None, "pool open 1399")
         rows = json.loads(self.by(None, "report 13 --json"))["rows"]
-        self.assertEqual([row["free"] for row in rows], [9999, None, 0])
+        self.assertEqual([row["available"] for row in rows], [9999, None, 0])
         self.assertRegex(self.by(None, "report"), r"\npool +1399 +- +\? +0 ")

@@ -65,7 +65,7 @@ static void
 number_search__nobody_waits__closed(void **state)
 {
 	void *region = aligned_alloc(64, REGION);
-	struct free_numbers_query order = { .digits = 5, .count = 1000 };
+	struct available_numbers_query order = { .digits = 5, .count = 1000 };
 	struct reason reason = { "" };
 	unsigned n_looks = 0;
 

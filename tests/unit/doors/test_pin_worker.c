@@ -140,7 +140,7 @@ pin_worker_again__clock_is_behind__checked(void **state)
 {
 	struct story *story = *state;
 
-	tries.wrong = TRIES_FREE + 1;
+	tries.wrong = TRIES_ALLOWANCE + 1;
 	tries.last_ms = clock_wall_ms() + UINT64_C(3600) * 1000;
 	pin_worker_take(story->pool, &story->job);
 	wait_for(1);

@@ -154,7 +154,7 @@ tries__pause__doubles(void **state)
 	uint64_t pause_s = 60;
 
 	scene_as(scene, "5678");
-	for (unsigned i = 0; i < TRIES_FREE; i++) {
+	for (unsigned i = 0; i < TRIES_ALLOWANCE; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 	}
@@ -162,7 +162,7 @@ tries__pause__doubles(void **state)
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 		assert_int_equal(scene_tries(scene, "3.2.1", "5678"),
-		    TRIES_FREE + i + 1);
+		    TRIES_ALLOWANCE + i + 1);
 		scene->now_ms += pause_s * 1000 - 1;
 		scene_pin(scene, "3.2.1", true);
 		scene_add_txt(scene, "3.2.1", "ocn=5678");
@@ -185,7 +185,7 @@ tries__right_after_five__taken(void **state)
 	struct scene *scene = *state;
 
 	scene_as(scene, "5678");
-	for (unsigned i = 0; i < TRIES_FREE; i++) {
+	for (unsigned i = 0; i < TRIES_ALLOWANCE; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 	}
@@ -237,7 +237,7 @@ guess_everywhere(struct scene *scene, unsigned n)
 		scene_pin(scene, number, false);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 		assert_int_equal(scene->out.guesses.wrong,
-		    i + 1 == GUESSES_FREE ? GUESSES_FREE : 0);
+		    i + 1 == GUESSES_ALLOWANCE ? GUESSES_ALLOWANCE : 0);
 	}
 }
 
@@ -250,7 +250,7 @@ guesses__at_many_numbers__pause(void **state)
 
 	scene_set_code(scene, "3.2.1", RIGHT, HOUR);
 	scene_done(scene);
-	guess_everywhere(scene, GUESSES_FREE + 1);
+	guess_everywhere(scene, GUESSES_ALLOWANCE + 1);
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
@@ -282,7 +282,7 @@ guesses__limit_of_the_carrier__counts(void **state)
 {
 	struct scene *scene = *state;
 
-	guess_everywhere(scene, GUESSES_FREE + 1);
+	guess_everywhere(scene, GUESSES_ALLOWANCE + 1);
 	scene_add_txt(scene, "5678._ocn", "guesses=1000");
 	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
 	for (int is_own = 0; is_own <= 1; is_own++) {
@@ -308,7 +308,7 @@ guesses__many_ports__earn_nothing(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < 8 * GUESSES_FREE; i++) {
+	for (unsigned i = 0; i < 8 * GUESSES_ALLOWANCE; i++) {
 		scene_as(scene, i % 2 == 0 ? "1510" : "5678");
 		scene_set_pin(scene, "3.2.1", 9);
 		scene_done(scene);
@@ -325,7 +325,7 @@ guesses__many_ports__earn_nothing(void **state)
 	scene_set_pin(scene, "3.2.1", 9);
 	scene_set_pin(scene, "2.5.2.1", 9);
 	scene_done(scene);
-	guess_everywhere(scene, GUESSES_FREE);
+	guess_everywhere(scene, GUESSES_ALLOWANCE);
 	scene_pin(scene, "2.5.2.1", true);
 	scene_add_txt(scene, "2.5.2.1", "ocn=5678");
 	scene_done(scene);
@@ -342,7 +342,7 @@ tries__new_pin__forgotten(void **state)
 	struct scene *scene = *state;
 
 	scene_as(scene, "5678");
-	for (unsigned i = 0; i < TRIES_FREE + 1; i++) {
+	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 	}
@@ -394,7 +394,7 @@ tries__free_number__not_counted(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < TRIES_FREE + 3; i++) {
+	for (unsigned i = 0; i < TRIES_ALLOWANCE + 3; i++) {
 		scene_pin(scene, "9.2.1", false);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 0);
@@ -409,7 +409,7 @@ verdict__not_checked__waits_or_again(void **state)
 	struct scene *scene = *state;
 
 	scene_as(scene, "5678");
-	for (unsigned i = 0; i < TRIES_FREE + 1; i++) {
+	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 	}
@@ -422,7 +422,7 @@ verdict__not_checked__waits_or_again(void **state)
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), TRIES_FREE + 1);
+	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), TRIES_ALLOWANCE + 1);
 }
 
 /* A verdict for a verifier that is no more is void, and nothing counts. */
@@ -544,7 +544,7 @@ code__wrong__counted_with_pauses(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < TRIES_FREE + 1; i++) {
+	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
 		port(scene, "3.2.1", WRONG);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 1);
@@ -565,7 +565,7 @@ code__new_one__wrong_ones_forgotten(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < TRIES_FREE + 1; i++) {
+	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
 		port(scene, "3.2.1", WRONG);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 	}
@@ -585,7 +585,7 @@ code__none_given_out__not_counted(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < TRIES_FREE + 3; i++) {
+	for (unsigned i = 0; i < TRIES_ALLOWANCE + 3; i++) {
 		port(scene, "2.5.2.1", WRONG);
 		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 0);

@@ -37,7 +37,7 @@ tries_decode__foreign_bytes__checked(void **state)
 	    ERR_NEWER);
 }
 
-static const unsigned usual = GUESSES_FREE;
+static const unsigned usual = GUESSES_ALLOWANCE;
 
 /* Five wrong PINs are free, then the pause is a minute and doubles, up to 24
  * hours. */
@@ -49,10 +49,10 @@ tries_until_ms__more_and_more__doubles(void **state)
 	struct tries_record tries = { .ocn = "1510", .last_ms = 1000 };
 
 	(void)state;
-	for (tries.wrong = 0; tries.wrong <= TRIES_FREE; tries.wrong++)
+	for (tries.wrong = 0; tries.wrong <= TRIES_ALLOWANCE; tries.wrong++)
 		assert_true(tries_until_ms(&tries) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
-		tries.wrong = (uint32_t)(TRIES_FREE + 1 + i);
+		tries.wrong = (uint32_t)(TRIES_ALLOWANCE + 1 + i);
 		assert_true(tries_until_ms(&tries) ==
 		    1000 + minutes[i] * 60000);
 	}
@@ -70,7 +70,7 @@ guesses_until_ms__too_many__pauses(void **state)
 	struct guesses_record guesses = { .day = 2, .last_ms = 2 * DAY_MS };
 
 	(void)state;
-	guesses.wrong = GUESSES_FREE;
+	guesses.wrong = GUESSES_ALLOWANCE;
 	assert_true(guesses_until_ms(&guesses, usual) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
 		guesses.wrong++;

@@ -4,8 +4,8 @@
  * at a random place, so that carriers that ask at the same time get different
  * ones, and a record "more" is among them. A longer prefix shows the others.
  */
-#ifndef QUERY_FREE_H
-#define QUERY_FREE_H
+#ifndef QUERY_AVAILABLE_H
+#define QUERY_AVAILABLE_H
 
 #include "base/arena.h"
 #include "base/status.h"
@@ -16,9 +16,9 @@
 #include <stdint.h>
 
 enum {
-	FREE_UDP = 10,     /* numbers in an answer over UDP */
-	FREE_TCP = 1000,   /* over TCP */
-	FREE_WORK = 10000, /* names that are looked at for one query */
+	AVAILABLE_UDP = 10,     /* numbers in an answer over UDP */
+	AVAILABLE_TCP = 1000,   /* over TCP */
+	AVAILABLE_WORK = 10000, /* names that are looked at for one query */
 };
 
 /*
@@ -27,7 +27,7 @@ enum {
  * none is below it. @param owner at or below free. @param most how many.
  * @param random chooses the place.
  */
-void free_find(struct whois *out, struct arena *arena,
+void available_find(struct whois *out, struct arena *arena,
     const struct image_version *version, struct blob owner, size_t most,
     uint64_t random);
 

@@ -13,7 +13,7 @@
  * taken values ascend, and those between them are free. Any thread may call
  * this.
  */
-#include "judge/free_numbers.h"
+#include "judge/available_numbers.h"
 
 #include "base/check.h"
 #include "dns/name.h"
@@ -27,7 +27,7 @@
 struct search {
 	const struct view *view;
 	struct arena *work;
-	struct free_numbers *out;
+	struct available_numbers *out;
 	size_t count;           /* numbers wanted */
 	unsigned digits;        /* of the numbers in the present pool */
 	unsigned prefix_digits; /* that all of them have in common */
@@ -84,7 +84,7 @@ value_number(uint64_t value, unsigned digits)
 static void
 find_up_to(struct search *search, uint64_t value)
 {
-	struct free_numbers *out = search->out;
+	struct available_numbers *out = search->out;
 
 	while (search->next < value && out->n < search->count)
 		out->numbers[out->n++] = value_number(search->next++,
@@ -237,7 +237,7 @@ search_below(struct search *search, struct tn prefix)
 }
 
 /* The most common length of numbers below the prefix, in digits; 0 if there are
- * none. Looks at the first FREE_SAMPLE_NAMES names only. If two lengths are
+ * none. Looks at the first AVAILABLE_SAMPLE_NAMES names only. If two lengths are
  * equally common, returns the longer. */
 static unsigned
 usual_digits(const struct view *view, struct tn prefix)
@@ -247,7 +247,7 @@ usual_digits(const struct view *view, struct tn prefix)
 	struct owner at = { .len = 0 };
 	unsigned found = 0;
 
-	for (unsigned i = 0; i < FREE_SAMPLE_NAMES &&
+	for (unsigned i = 0; i < AVAILABLE_SAMPLE_NAMES &&
 	     view->next_below(view->arg, owner_blob(&top), owner_blob(&at),
 		 &at);
 	     i++) {
@@ -350,7 +350,7 @@ pools_of(struct tn *pools, size_t *n, struct search *search, struct tn prefix)
 			return status;
 		if (!is_open)
 			continue;
-		search->out->is_cut = *n == FREE_POOLS_MAX;
+		search->out->is_cut = *n == AVAILABLE_POOLS_MAX;
 		if (search->out->is_cut)
 			return OK;
 		pools[(*n)++] = class.tn;
@@ -382,7 +382,7 @@ pools_sort(struct tn *pools, size_t n)
 /* --- search */
 
 static enum status
-check_query(const struct free_numbers_query *query, struct reason *reason)
+check_query(const struct available_numbers_query *query, struct reason *reason)
 {
 	if (query->digits > TN_DIGITS_MAX ||
 	    (query->digits > 0 && query->digits < tn_count(query->prefix))) {
@@ -393,9 +393,9 @@ check_query(const struct free_numbers_query *query, struct reason *reason)
 		    query->digits);
 		return ERR_BAD_VALUE;
 	}
-	if (query->count == 0 || query->count > FREE_NUMBERS_MAX) {
+	if (query->count == 0 || query->count > AVAILABLE_NUMBERS_MAX) {
 		reason_set(reason, "1 to %d numbers can be found at a time",
-		    FREE_NUMBERS_MAX);
+		    AVAILABLE_NUMBERS_MAX);
 		return ERR_BAD_VALUE;
 	}
 	return OK;
@@ -403,7 +403,7 @@ check_query(const struct free_numbers_query *query, struct reason *reason)
 
 /* Say why nothing was found. */
 static enum status
-explain_none(struct search *search, const struct free_numbers_query *query,
+explain_none(struct search *search, const struct available_numbers_query *query,
     size_t n_pools, size_t n_unknown, struct reason *reason)
 {
 	char prefix[TN_TEXT_MAX];
@@ -432,7 +432,7 @@ explain_none(struct search *search, const struct free_numbers_query *query,
 		reason_set(reason,
 		    "no number is free in %d open pools at %s, "
 		    "and there are more: ask for a longer prefix",
-		    FREE_POOLS_MAX, prefix);
+		    AVAILABLE_POOLS_MAX, prefix);
 	else
 		reason_set(reason, "no number is free in the open pools at %s",
 		    prefix);
@@ -440,9 +440,9 @@ explain_none(struct search *search, const struct free_numbers_query *query,
 }
 
 enum status
-free_numbers_find(struct free_numbers *out, struct arena *arena,
+available_numbers_find(struct available_numbers *out, struct arena *arena,
     struct arena *work, const struct view *view,
-    const struct free_numbers_query *query, struct reason *reason)
+    const struct available_numbers_query *query, struct reason *reason)
 {
 	struct search search = {
 		.view = view, .work = work, .out = out, .count = query->count
@@ -450,13 +450,13 @@ free_numbers_find(struct free_numbers *out, struct arena *arena,
 	size_t n_pools = 0;
 	size_t n_unknown = 0;
 
-	*out = (struct free_numbers){ .n = 0 };
+	*out = (struct available_numbers){ .n = 0 };
 	enum status status = check_query(query, reason);
 	if (status != OK)
 		return status;
 	out->numbers = arena_alloc(arena,
 	    query->count * sizeof out->numbers[0]);
-	struct tn *pools = arena_alloc(arena, FREE_POOLS_MAX * sizeof pools[0]);
+	struct tn *pools = arena_alloc(arena, AVAILABLE_POOLS_MAX * sizeof pools[0]);
 	status = pools_of(pools, &n_pools, &search, query->prefix);
 	n_pools = pools_sort(pools, n_pools);
 	out->pools = pools;

@@ -12,8 +12,8 @@
  * If the caller does not say how many digits the numbers have, the numbers in
  * the pool show it, or those near it. Any thread may call this.
  */
-#ifndef JUDGE_FREE_NUMBERS_H
-#define JUDGE_FREE_NUMBERS_H
+#ifndef JUDGE_AVAILABLE_NUMBERS_H
+#define JUDGE_AVAILABLE_NUMBERS_H
 
 #include "base/arena.h"
 #include "base/reason.h"
@@ -26,20 +26,20 @@
 #include <stddef.h>
 
 enum {
-	FREE_NUMBERS_MAX = 10000, /* numbers that one search returns */
-	FREE_POOLS_MAX = 1000,    /* open pools that one search looks at */
-	FREE_SAMPLE_NAMES = 1000, /* names that it reads to see how long numbers
+	AVAILABLE_NUMBERS_MAX = 10000, /* numbers that one search returns */
+	AVAILABLE_POOLS_MAX = 1000,    /* open pools that one search looks at */
+	AVAILABLE_SAMPLE_NAMES = 1000, /* names that it reads to see how long numbers
 				   * are */
 };
 
-struct free_numbers_query {
+struct available_numbers_query {
 	struct tn prefix; /* with which the numbers begin */
 	unsigned digits;  /* of the numbers, 1 to 15; 0: as usual in each
 			   * pool */
-	size_t count;     /* at most so many numbers, 1 to FREE_NUMBERS_MAX */
+	size_t count;     /* at most so many numbers, 1 to AVAILABLE_NUMBERS_MAX */
 };
 
-struct free_numbers {
+struct available_numbers {
 	struct tn *numbers; /* in the arena, in dialling order */
 	size_t n;
 	const struct tn *pools; /* or the prefix, if it is inside of one */
@@ -47,7 +47,7 @@ struct free_numbers {
 	/* The length that a sample of the only pool has shown, or 0. A later
 	 * search in that pool is quicker with it. */
 	unsigned sampled_digits;
-	bool is_cut; /* more than FREE_POOLS_MAX open pools begin with the
+	bool is_cut; /* more than AVAILABLE_POOLS_MAX open pools begin with the
 		      * prefix, so others may have free numbers, too */
 };
 
@@ -59,8 +59,8 @@ struct free_numbers {
  * @return OK with at least one number; ERR_NOT_FOUND; ERR_BAD_VALUE if the
  * query is out of range; ERR_IO or ERR_DAMAGED if the view failed.
  */
-MUST_CHECK enum status free_numbers_find(struct free_numbers *out,
+MUST_CHECK enum status available_numbers_find(struct available_numbers *out,
     struct arena *arena, struct arena *work, const struct view *view,
-    const struct free_numbers_query *query, struct reason *reason);
+    const struct available_numbers_query *query, struct reason *reason);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "unit/judge/scene.h"
 
-#include "judge/free_numbers.h"
+#include "judge/available_numbers.h"
 
 static int
 setup(void **state)
@@ -32,10 +32,10 @@ static void
 expect(struct scene *scene, const char *prefix, unsigned digits, size_t count,
     const char *want)
 {
-	const struct free_numbers_query order = {
+	const struct available_numbers_query order = {
 		.prefix = tn(prefix), .digits = digits, .count = count
 	};
-	struct free_numbers found = { .n = 0 };
+	struct available_numbers found = { .n = 0 };
 	struct reason reason = { "" };
 	struct arena arena;
 	struct arena work;
@@ -44,7 +44,7 @@ expect(struct scene *scene, const char *prefix, unsigned digits, size_t count,
 
 	arena_init(&arena);
 	arena_init(&work);
-	enum status status = free_numbers_find(&found, &arena, &work,
+	enum status status = available_numbers_find(&found, &arena, &work,
 	    &scene->fake.view, &order, &reason);
 	assert_true((status == OK) == (found.n > 0));
 	for (size_t i = 0; i < found.n; i++) {
@@ -69,7 +69,7 @@ put(struct scene *scene, const char *name, const char *text)
 /* A released number is not offered while it rests, nor one in a block that
  * does. */
 static void
-free_numbers_find__aging__passed(void **state)
+available_numbers_find__aging__passed(void **state)
 {
 	put(*state, "1.2.1", "ocn=1510");
 	put(*state, "*.2.2.1", "ocn=1510");
@@ -81,7 +81,7 @@ free_numbers_find__aging__passed(void **state)
 
 /* The lowest first, and no more than asked for. */
 static void
-free_numbers_find__empty_pool__lowest(void **state)
+available_numbers_find__empty_pool__lowest(void **state)
 {
 	expect(*state, "12", 4, 3, "1200 1201 1202");
 	expect(*state, "12", 3, 100, "120 121 122 123 124 125 126 127 128 129");
@@ -90,7 +90,7 @@ free_numbers_find__empty_pool__lowest(void **state)
 
 /* A number with any record is taken, also by the authority alone. */
 static void
-free_numbers_find__numbers__between_them(void **state)
+available_numbers_find__numbers__between_them(void **state)
 {
 	struct scene *scene = *state;
 
@@ -104,7 +104,7 @@ free_numbers_find__numbers__between_them(void **state)
 
 /* Inside a block with a holder nothing is free, wherever the search begins. */
 static void
-free_numbers_find__block_with_holder__passed(void **state)
+available_numbers_find__block_with_holder__passed(void **state)
 {
 	struct scene *scene = *state;
 
@@ -123,7 +123,7 @@ free_numbers_find__block_with_holder__passed(void **state)
 
 /* A block that nobody holds (a location) takes nothing. */
 static void
-free_numbers_find__block_without_holder__counts_not(void **state)
+available_numbers_find__block_without_holder__counts_not(void **state)
 {
 	struct scene *scene = *state;
 
@@ -134,7 +134,7 @@ free_numbers_find__block_without_holder__counts_not(void **state)
 
 /* A number that longer names begin with is not offered. */
 static void
-free_numbers_find__longer_names__not_offered(void **state)
+available_numbers_find__longer_names__not_offered(void **state)
 {
 	struct scene *scene = *state;
 
@@ -147,7 +147,7 @@ free_numbers_find__longer_names__not_offered(void **state)
 
 /* Nor are numbers that begin with a held one. */
 static void
-free_numbers_find__shorter_number_held__passed(void **state)
+available_numbers_find__shorter_number_held__passed(void **state)
 {
 	struct scene *scene = *state;
 
@@ -161,7 +161,7 @@ free_numbers_find__shorter_number_held__passed(void **state)
 
 /* Delegated numbers are not free. */
 static void
-free_numbers_find__delegated__passed(void **state)
+available_numbers_find__delegated__passed(void **state)
 {
 	struct scene *scene = *state;
 
@@ -175,7 +175,7 @@ free_numbers_find__delegated__passed(void **state)
 
 /* Inside a pool, around one, around several, and where there is none. */
 static void
-free_numbers_find__pools__at_around_below(void **state)
+available_numbers_find__pools__at_around_below(void **state)
 {
 	struct scene *scene = *state;
 
@@ -199,7 +199,7 @@ free_numbers_find__pools__at_around_below(void **state)
 
 /* Without --digits: as most numbers of the pool; of two lengths the longer. */
 static void
-free_numbers_find__digits_not_given__as_in_the_pool(void **state)
+available_numbers_find__digits_not_given__as_in_the_pool(void **state)
 {
 	struct scene *scene = *state;
 
@@ -216,7 +216,7 @@ free_numbers_find__digits_not_given__as_in_the_pool(void **state)
 
 /* The authority may store a digits= that no number can have: it is ignored. */
 static void
-free_numbers_find__pool_says_16_digits__ignored(void **state)
+available_numbers_find__pool_says_16_digits__ignored(void **state)
 {
 	struct scene *scene = *state;
 
@@ -229,7 +229,7 @@ free_numbers_find__pool_says_16_digits__ignored(void **state)
 
 /* An empty pool is like its neighbours, but not like another country. */
 static void
-free_numbers_find__digits_not_given_and_pool_empty__as_near_it(void **state)
+available_numbers_find__digits_not_given_and_pool_empty__as_near_it(void **state)
 {
 	struct scene *scene = *state;
 
@@ -249,7 +249,7 @@ free_numbers_find__digits_not_given_and_pool_empty__as_near_it(void **state)
 
 /* A pool with nothing left says so. */
 static void
-free_numbers_find__full__said(void **state)
+available_numbers_find__full__said(void **state)
 {
 	struct scene *scene = *state;
 	char name[] = "0.2.1";
@@ -266,7 +266,7 @@ free_numbers_find__full__said(void **state)
 
 /* Numbers of 15 digits, the most there are. */
 static void
-free_numbers_find__15_digits__found(void **state)
+available_numbers_find__15_digits__found(void **state)
 {
 	expect(*state, "12999999999999", 15, 2,
 	    "129999999999990 129999999999991");
@@ -275,23 +275,23 @@ free_numbers_find__15_digits__found(void **state)
 
 /* Lengths and counts that cannot be. */
 static void
-free_numbers_find__out_of_range__refused(void **state)
+available_numbers_find__out_of_range__refused(void **state)
 {
-	static const struct free_numbers_query orders[] = {
+	static const struct available_numbers_query orders[] = {
 		{ .digits = 16, .count = 1 },
 		{ .digits = 1, .count = 1 },
 		{ .digits = 5, .count = 0 },
-		{ .digits = 5, .count = FREE_NUMBERS_MAX + 1 },
+		{ .digits = 5, .count = AVAILABLE_NUMBERS_MAX + 1 },
 	};
 	struct scene *scene = *state;
-	struct free_numbers found;
+	struct available_numbers found;
 	struct reason reason;
 
 	for (size_t i = 0; i < sizeof orders / sizeof orders[0]; i++) {
-		struct free_numbers_query order = orders[i];
+		struct available_numbers_query order = orders[i];
 		order.prefix = tn("12");
 		reason.text[0] = '\0';
-		assert_int_equal(free_numbers_find(&found, &scene->arena,
+		assert_int_equal(available_numbers_find(&found, &scene->arena,
 				     &scene->arena, &scene->fake.view, &order,
 				     &reason),
 		    ERR_BAD_VALUE);
@@ -301,19 +301,19 @@ free_numbers_find__out_of_range__refused(void **state)
 
 /* An error of the view is returned. */
 static void
-free_numbers_find__view_fails__its_status(void **state)
+available_numbers_find__view_fails__its_status(void **state)
 {
 	struct scene *scene = *state;
-	const struct free_numbers_query order = {
+	const struct available_numbers_query order = {
 		.prefix = tn("12"), .digits = 4, .count = 1
 	};
-	struct free_numbers found;
+	struct available_numbers found;
 	struct reason reason;
 	struct arena work;
 
 	arena_init(&work);
 	scene->fake.fail = ERR_IO;
-	assert_int_equal(free_numbers_find(&found, &scene->arena, &work,
+	assert_int_equal(available_numbers_find(&found, &scene->arena, &work,
 			     &scene->fake.view, &order, &reason),
 	    ERR_IO);
 	arena_fini(&work);
@@ -321,28 +321,28 @@ free_numbers_find__view_fails__its_status(void **state)
 
 /* More pools than are looked at: said, with and without numbers. */
 static void
-free_numbers_find__many_pools__cut_and_said(void **state)
+available_numbers_find__many_pools__cut_and_said(void **state)
 {
 	struct scene *scene = *state;
-	const struct free_numbers_query order = {
-		.prefix = tn("9"), .digits = 5, .count = FREE_NUMBERS_MAX
+	const struct available_numbers_query order = {
+		.prefix = tn("9"), .digits = 5, .count = AVAILABLE_NUMBERS_MAX
 	};
-	struct free_numbers found = { .n = 0 };
+	struct available_numbers found = { .n = 0 };
 	struct reason reason = { "" };
 	struct arena work;
 	char name[32];
 
 	arena_init(&work);
-	for (unsigned i = 0; i <= FREE_POOLS_MAX; i++) {
+	for (unsigned i = 0; i <= AVAILABLE_POOLS_MAX; i++) {
 		snprintf(name, sizeof name, "%u._pool", 90000 + i);
 		put(scene, name, "pool=open");
-		if (i + 2 <= FREE_POOLS_MAX)
+		if (i + 2 <= AVAILABLE_POOLS_MAX)
 			continue;
-		assert_int_equal(free_numbers_find(&found, &scene->arena, &work,
+		assert_int_equal(available_numbers_find(&found, &scene->arena, &work,
 				     &scene->fake.view, &order, &reason),
 		    OK);
-		assert_int_equal(found.n, FREE_POOLS_MAX);
-		assert_true(found.is_cut == (i == FREE_POOLS_MAX));
+		assert_int_equal(found.n, AVAILABLE_POOLS_MAX);
+		assert_true(found.is_cut == (i == AVAILABLE_POOLS_MAX));
 	}
 	arena_fini(&work);
 	expect(scene, "9", 4, 10,
@@ -355,24 +355,24 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(free_numbers_find__aging__passed),
-		TEST(free_numbers_find__empty_pool__lowest),
-		TEST(free_numbers_find__numbers__between_them),
-		TEST(free_numbers_find__block_with_holder__passed),
-		TEST(free_numbers_find__block_without_holder__counts_not),
-		TEST(free_numbers_find__longer_names__not_offered),
-		TEST(free_numbers_find__shorter_number_held__passed),
-		TEST(free_numbers_find__delegated__passed),
-		TEST(free_numbers_find__pools__at_around_below),
-		TEST(free_numbers_find__digits_not_given__as_in_the_pool),
-		TEST(free_numbers_find__pool_says_16_digits__ignored),
+		TEST(available_numbers_find__aging__passed),
+		TEST(available_numbers_find__empty_pool__lowest),
+		TEST(available_numbers_find__numbers__between_them),
+		TEST(available_numbers_find__block_with_holder__passed),
+		TEST(available_numbers_find__block_without_holder__counts_not),
+		TEST(available_numbers_find__longer_names__not_offered),
+		TEST(available_numbers_find__shorter_number_held__passed),
+		TEST(available_numbers_find__delegated__passed),
+		TEST(available_numbers_find__pools__at_around_below),
+		TEST(available_numbers_find__digits_not_given__as_in_the_pool),
+		TEST(available_numbers_find__pool_says_16_digits__ignored),
 		TEST(
-		    free_numbers_find__digits_not_given_and_pool_empty__as_near_it),
-		TEST(free_numbers_find__full__said),
-		TEST(free_numbers_find__many_pools__cut_and_said),
-		TEST(free_numbers_find__15_digits__found),
-		TEST(free_numbers_find__out_of_range__refused),
-		TEST(free_numbers_find__view_fails__its_status),
+		    available_numbers_find__digits_not_given_and_pool_empty__as_near_it),
+		TEST(available_numbers_find__full__said),
+		TEST(available_numbers_find__many_pools__cut_and_said),
+		TEST(available_numbers_find__15_digits__found),
+		TEST(available_numbers_find__out_of_range__refused),
+		TEST(available_numbers_find__view_fails__its_status),
 	};
 #undef TEST
 

@@ -6,7 +6,7 @@
  * The unused numbers of an own block are those that the carrier's list lacks.
  * It also lacks those that rest or were ported away, so each is looked up.
  */
-#include "cmd/remote_free.h"
+#include "cmd/remote_available.h"
 
 #include "base/xalloc.h"
 #include "cmd/holdings_fetch.h"
@@ -25,7 +25,7 @@
 enum { QUERIES_MAX = 20000, TRIED_MAX = 10 * 1000 * 1000 };
 
 struct search {
-	const struct free_wanted *wanted;
+	const struct available_wanted *wanted;
 	struct json_message *found;
 	struct remote remote;
 	struct remote_message m;
@@ -46,7 +46,7 @@ is_enough(const struct search *search)
 }
 
 static bool
-is_wanted(const struct free_wanted *wanted, const char *digits)
+is_wanted(const struct available_wanted *wanted, const char *digits)
 {
 	return (wanted->digits == 0 || strlen(digits) == wanted->digits) &&
 	    (wanted->like == NULL || fnmatch(wanted->like, digits, 0) == 0);
@@ -302,7 +302,7 @@ look_in_block(struct search *search, struct tn prefix, struct reason *reason)
 }
 
 enum status
-remote_free(const struct tool *tool, const struct free_wanted *wanted,
+remote_available(const struct tool *tool, const struct available_wanted *wanted,
     struct json_message *found, struct reason *reason)
 {
 	struct search *search = xcalloc(1, sizeof *search);

@@ -1,4 +1,4 @@
-"""`e164ctl free`: what it prints can be allocated, what it leaves out cannot."""
+"""`e164ctl available`: what it prints can be allocated, what it leaves out cannot."""
 
 import json
 import os
@@ -38,29 +38,29 @@ class Free(unittest.TestCase):
     def tearDownClass(cls):
         cls.registrar.stop()
 
-    def free(self, *words, expect=0):
-        return self.ctl("free", *words, expect=expect)
+    def available(self, *words, expect=0):
+        return self.ctl("available", *words, expect=expect)
 
     def test_lowest_first(self):
-        self.assertEqual(self.free(POOL, "--count", 3).stdout.split(),
+        self.assertEqual(self.available(POOL, "--count", 3).stdout.split(),
                          ["+12015920000", "+12015920002", "+12015920003"])
-        self.assertEqual(len(self.free(POOL).stdout.split()), 10)
+        self.assertEqual(len(self.available(POOL).stdout.split()), 10)
 
     def test_inside_a_block_nothing_is_free(self):
-        found = self.free(POOL, "--count", 150).stdout.split()
+        found = self.available(POOL, "--count", 150).stdout.split()
         self.assertIn("+12015920099", found)
         self.assertNotIn("+12015920100", found)
         self.assertNotIn("+12015920199", found)
         self.assertIn("+12015920200", found)
-        self.assertIn("block", self.free("12015920155", expect=1).stderr)
+        self.assertIn("block", self.available("12015920155", expect=1).stderr)
 
     def test_nearly_full(self):
-        self.assertEqual(self.free("130150").stdout.split(),
+        self.assertEqual(self.available("130150").stdout.split(),
                          ["+" + number for number in HOLES])
-        self.assertEqual(self.free("1301503", "--json").stdout,
+        self.assertEqual(self.available("1301503", "--json").stdout,
                          '{\n  "numbers": [\n    "+13015031415"\n  ]\n}\n')
         self.assertIn("no number is free",
-                      self.free("1301504", expect=1).stderr)
+                      self.available("1301504", expect=1).stderr)
 
     def remote(self, *words, expect=0):
         return bed.run([bed.program("e164ctl"), "--server",
@@ -75,7 +75,7 @@ class Free(unittest.TestCase):
     def test_nearly_full_by_dns(self):
         """Full thousands count as one name, so one query finds all holes."""
         self.assertEqual(self.dig("130150"), list(HOLES))
-        self.assertEqual(self.remote("free", "130", "--like", "*15"),
+        self.assertEqual(self.remote("available", "130", "--like", "*15"),
                          ["+13015031415"])
 
     def test_random_place(self):
@@ -89,7 +89,7 @@ class Free(unittest.TestCase):
             self.ctl("import", "-", "--format", "csv", input="number,ocn\n" +
                      "".join(f"{pool}{i:04},1510\n" for i in range(3000)
                              if i != 1999))
-            self.assertEqual(self.free(pool, "--count", 2).stdout.split(),
+            self.assertEqual(self.available(pool, "--count", 2).stdout.split(),
                              [f"+{pool}1999", f"+{pool}3000"])
 
     def test_own_block(self):
@@ -98,7 +98,7 @@ class Free(unittest.TestCase):
         with open(key, "w") as out:
             out.write(self.ctl("key", "add", "own", "--role", "carrier",
                                "--ocn", "2020").stdout)
-        own = ("--key", key, "free", "120159201*", "--own")
+        own = ("--key", key, "available", "120159201*", "--own")
         self.remote(*own, expect=1)  # nothing tells the length yet
         self.ctl("import", "-", "--format", "csv", "--take-over",
                  input="number,ocn\n12015920100,2020\n12015920101,1510\n"
@@ -108,25 +108,25 @@ class Free(unittest.TestCase):
         self.assertEqual(self.remote(*own, "--count", "8"), [
             f"+120159201{i:02}" for i in (*range(3, 10), 20)])
         self.assertEqual(self.remote(*own, "--like", "*77"), ["+12015920177"])
-        self.remote("--key", key, "free", POOL, "--own", expect=1)
+        self.remote("--key", key, "available", POOL, "--own", expect=1)
 
     def test_shorter_than_several_pools(self):
-        found = self.free("1", "--count", 10000).stdout.split()
+        found = self.available("1", "--count", 10000).stdout.split()
         self.assertIn("+13015031415", found)
         self.assertIn("+12015929999", found)
         self.assertEqual(found, sorted(set(found)))
 
     def test_length_has_to_be_said(self):
-        self.assertIn("--digits", self.free("44", expect=1).stderr)
+        self.assertIn("--digits", self.available("44", expect=1).stderr)
         self.assertEqual(
-            self.free("44", "--digits", 12, "--count", 1).stdout.split(),
+            self.available("44", "--digits", 12, "--count", 1).stdout.split(),
             ["+440000000000"])
         self.assertEqual(
-            self.free("+44 20", "--digits", 12, "--count", 1).stdout.split(),
+            self.available("+44 20", "--digits", 12, "--count", 1).stdout.split(),
             ["+442000000000"])
 
     def test_no_pool(self):
-        done = self.free("999", expect=1)
+        done = self.available("999", expect=1)
         self.assertIn("no pool is open at +999", done.stderr)
         self.assertEqual(done.stdout, "")
 
@@ -134,9 +134,9 @@ class Free(unittest.TestCase):
         for words in ((), ("12", "13"), ("x",), (POOL, "--count", "0"),
                       (POOL, "--count", "ten"), (POOL, "--digits", "16"),
                       (POOL, "--count", "10001")):
-            self.free(*words, expect=2)
+            self.available(*words, expect=2)
         self.assertIn("have 7 to 15, not 5",
-                      self.free(POOL, "--digits", 5, expect=1).stderr)
+                      self.available(POOL, "--digits", 5, expect=1).stderr)
 
     def test_what_is_printed_can_be_allocated(self):
         """By a carrier, with stock nsupdate; and then it is free no more."""
@@ -145,7 +145,7 @@ class Free(unittest.TestCase):
             out.write(self.ctl("key", "add", "carrier", "--role", "carrier",
                                "--ocn", "1510").stdout)
         part = POOL + "9"
-        number = json.loads(self.free(
+        number = json.loads(self.available(
             part, "--count", 1, "--digits", 11, "--json").stdout)[
             "numbers"][0][1:]
         owner = ".".join(reversed(number)) + "." + bed.ZONE
@@ -154,5 +154,5 @@ class Free(unittest.TestCase):
             f"zone {bed.ZONE}\nprereq nxdomain {owner}\n"
             f'update add {owner} 300 TXT "ocn=1510"\nsend\n'))
         self.assertNotIn("+" + number,
-                         self.free(part, "--digits", 11).stdout.split())
+                         self.available(part, "--digits", 11).stdout.split())
         self.assertIn("holder 1510", self.ctl("show", number).stdout)

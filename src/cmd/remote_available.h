@@ -1,8 +1,8 @@
 /*
- * `free` with --server: queries <prefix>.free.<zone> (query/free.h).
+ * `free` with --server: queries <prefix>.free.<zone> (query/available.h).
  */
-#ifndef CMD_REMOTE_FREE_H
-#define CMD_REMOTE_FREE_H
+#ifndef CMD_REMOTE_AVAILABLE_H
+#define CMD_REMOTE_AVAILABLE_H
 
 #include "base/reason.h"
 #include "base/status.h"
@@ -12,7 +12,7 @@
 
 #include <stdint.h>
 
-struct free_wanted {
+struct available_wanted {
 	struct tn prefix;
 	uint64_t count;
 	uint64_t digits;  /* 0: numbers of any length */
@@ -24,8 +24,8 @@ struct free_wanted {
  * Add the numbers to the list "numbers" of a message.
  * @return OK; ERR_NOT_FOUND: none is free; as remote_ask; with reason.
  */
-MUST_CHECK enum status remote_free(const struct tool *tool,
-    const struct free_wanted *wanted, struct json_message *found,
+MUST_CHECK enum status remote_available(const struct tool *tool,
+    const struct available_wanted *wanted, struct json_message *found,
     struct reason *reason);
 
 #endif

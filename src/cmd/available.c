@@ -1,24 +1,24 @@
 /*
  * `free`: lists numbers that a carrier may allocate now.
  */
-#include "cmd/remote_free.h"
+#include "cmd/remote_available.h"
 #include "cmd/tool.h"
 
-#include "judge/free_numbers.h"
+#include "judge/available_numbers.h"
 
 #include <getopt.h>
 #include <stdbool.h>
 #include <stdio.h>
 
-enum { FREE_COUNT = 10 }; /* without --count */
+enum { AVAILABLE_COUNT = 10 }; /* without --count */
 
-struct free_options {
-	struct free_wanted wanted;
+struct available_options {
+	struct available_wanted wanted;
 	bool is_json;
 };
 
 static int
-parse_options(const struct tool *tool, struct free_options *out)
+parse_options(const struct tool *tool, struct available_options *out)
 {
 	static const struct option long_options[] = {
 		{ "count", required_argument, NULL, 'c' },
@@ -42,7 +42,7 @@ parse_options(const struct tool *tool, struct free_options *out)
 			out->wanted.like = optarg;
 		if (opt == 'c' &&
 		    !tool_option_number(tool, "count", &out->wanted.count, 1,
-			FREE_NUMBERS_MAX))
+			AVAILABLE_NUMBERS_MAX))
 			return EXIT_USAGE;
 		if (opt == 'd' &&
 		    !tool_option_number(tool, "digits", &out->wanted.digits, 1,
@@ -68,7 +68,7 @@ on_numbers(void *arg, struct blob payload)
 }
 
 static enum status
-ask(const struct tool *tool, const struct free_options *options,
+ask(const struct tool *tool, const struct available_options *options,
     struct json_message **found, struct reason *reason)
 {
 	const struct client_sink sink = { .arg = found, .data = on_numbers };
@@ -76,7 +76,7 @@ ask(const struct tool *tool, const struct free_options *options,
 	char digits[TN_DIGITS_MAX + 1];
 
 	(void)tn_digits(digits, options->wanted.prefix);
-	message_set_text(call, "verb", "free");
+	message_set_text(call, "verb", "available");
 	message_set_text(call, "prefix", digits);
 	message_set_number(call, "digits", options->wanted.digits);
 	message_set_number(call, "count", options->wanted.count);
@@ -86,9 +86,9 @@ ask(const struct tool *tool, const struct free_options *options,
 }
 
 int
-run_free(const struct tool *tool)
+run_available(const struct tool *tool)
 {
-	struct free_options options = { .wanted.count = FREE_COUNT };
+	struct available_options options = { .wanted.count = AVAILABLE_COUNT };
 	struct json_message *found = NULL;
 	struct reason reason = { "" };
 
@@ -103,7 +103,7 @@ run_free(const struct tool *tool)
 	if (tool->server != NULL) {
 		found = message_create();
 		message_set_list(found, "numbers");
-		status = remote_free(tool, &options.wanted, found, &reason);
+		status = remote_available(tool, &options.wanted, found, &reason);
 	} else {
 		status = ask(tool, &options, &found, &reason);
 	}

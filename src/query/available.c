@@ -2,18 +2,18 @@
  * Looks at the whole prefix first. If that has too many free numbers, or too
  * many names, it goes on with random longer prefixes.
  */
-#include "query/free.h"
+#include "query/available.h"
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "judge/free_numbers.h"
+#include "judge/available_numbers.h"
 #include "query/image_view.h"
 
 #include <string.h>
 
 enum {
 	STEPS_MAX = 10, /* longer prefixes that are tried */
-	STEP_WORK = FREE_WORK / 2 / STEPS_MAX, /* names for each of them */
+	STEP_WORK = AVAILABLE_WORK / 2 / STEPS_MAX, /* names for each of them */
 };
 
 struct looking {
@@ -21,7 +21,7 @@ struct looking {
 	const struct image_version *version;
 	size_t most;
 	unsigned digits; /* of the numbers; 0: as the pool says */
-	struct free_numbers found;
+	struct available_numbers found;
 	bool has_more;
 };
 
@@ -37,12 +37,12 @@ is_used_up(void *arg)
 }
 
 /* Find numbers below a prefix. @param work names that may be looked at.
- * @return ERR_CLOSED: that was not enough; as free_numbers_find. */
+ * @return ERR_CLOSED: that was not enough; as available_numbers_find. */
 static enum status
-look_below(struct looking *looking, struct free_numbers *out, struct tn prefix,
+look_below(struct looking *looking, struct available_numbers *out, struct tn prefix,
     size_t work)
 {
-	const struct free_numbers_query query = { .prefix = prefix,
+	const struct available_numbers_query query = { .prefix = prefix,
 		.digits = looking->digits,
 		.count = looking->most + 1 };
 	size_t n_checks = 1 + work / 256;
@@ -52,7 +52,7 @@ look_below(struct looking *looking, struct free_numbers *out, struct tn prefix,
 
 	arena_init(&room);
 	image_view_init(&view, looking->version, is_used_up, &n_checks);
-	enum status status = free_numbers_find(out, looking->arena, &room,
+	enum status status = available_numbers_find(out, looking->arena, &room,
 	    &view.view, &query, &unused);
 	arena_fini(&room);
 	return view.is_cancelled ? ERR_CLOSED : status;
@@ -64,7 +64,7 @@ look_at_random(struct looking *looking, struct tn prefix, uint64_t random)
 {
 	for (unsigned i = 0; i < STEPS_MAX; i++, random /= 10) {
 		struct tn longer = prefix;
-		struct free_numbers found;
+		struct available_numbers found;
 		if (!tn_push(&longer, (unsigned)(random % 10)))
 			return;
 		enum status status = look_below(looking, &found, longer,
@@ -85,7 +85,7 @@ look_at_random(struct looking *looking, struct tn prefix, uint64_t random)
 static struct blob
 make_txts(struct looking *looking)
 {
-	const struct free_numbers *found = &looking->found;
+	const struct available_numbers *found = &looking->found;
 	size_t n = found->n < looking->most ? found->n : looking->most;
 	size_t count = n + looking->has_more;
 	size_t len = RRSET_HEAD_LEN +
@@ -131,7 +131,7 @@ read_prefix(struct tn *out, struct blob owner)
 }
 
 void
-free_find(struct whois *out, struct arena *arena,
+available_find(struct whois *out, struct arena *arena,
     const struct image_version *version, struct blob owner, size_t most,
     uint64_t random)
 {
@@ -144,7 +144,7 @@ free_find(struct whois *out, struct arena *arena,
 	if (!read_prefix(&prefix, owner))
 		return;
 	enum status status = look_below(&looking, &looking.found, prefix,
-	    FREE_WORK / 2);
+	    AVAILABLE_WORK / 2);
 	if (status == ERR_CLOSED)
 		looking.found.n = 0;
 	looking.digits = looking.found.sampled_digits;
