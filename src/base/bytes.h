@@ -103,7 +103,7 @@ reader_done(const struct reader *r)
 
 /* Step over len bytes. @return where they are, or NULL on error. */
 static inline const uint8_t *
-reader_take(struct reader *r, size_t len)
+reader_advance(struct reader *r, size_t len)
 {
 	if (r->bad || (size_t)(r->end - r->pos) < len) {
 		r->bad = true;
@@ -118,7 +118,7 @@ reader_take(struct reader *r, size_t len)
 static inline uint8_t
 read_u8(struct reader *r)
 {
-	const uint8_t *p = reader_take(r, 1);
+	const uint8_t *p = reader_advance(r, 1);
 	return p == NULL ? 0 : p[0];
 }
 
@@ -139,14 +139,14 @@ get_u32(const uint8_t *p)
 static inline uint16_t
 read_u16(struct reader *r)
 {
-	const uint8_t *p = reader_take(r, 2);
+	const uint8_t *p = reader_advance(r, 2);
 	return p == NULL ? 0 : get_u16(p);
 }
 
 static inline uint32_t
 read_u32(struct reader *r)
 {
-	const uint8_t *p = reader_take(r, 4);
+	const uint8_t *p = reader_advance(r, 4);
 	return p == NULL ? 0 : get_u32(p);
 }
 
@@ -161,7 +161,7 @@ read_u64(struct reader *r)
 static inline void
 read_bytes(struct reader *r, void *out, size_t len)
 {
-	const uint8_t *p = reader_take(r, len);
+	const uint8_t *p = reader_advance(r, len);
 	if (len == 0)
 		return;
 	if (p == NULL)
@@ -173,7 +173,7 @@ read_bytes(struct reader *r, void *out, size_t len)
 /* Reserve len bytes. @return where to write them, or NULL if there is no
  * room. */
 static inline uint8_t *
-writer_take(struct writer *w, size_t len)
+writer_advance(struct writer *w, size_t len)
 {
 	if (w->bad || (size_t)(w->end - w->pos) < len) {
 		w->bad = true;
@@ -188,7 +188,7 @@ writer_take(struct writer *w, size_t len)
 static inline void
 write_u8(struct writer *w, uint8_t v)
 {
-	uint8_t *p = writer_take(w, 1);
+	uint8_t *p = writer_advance(w, 1);
 	if (p != NULL)
 		p[0] = v;
 }
@@ -220,7 +220,7 @@ put_u64(uint8_t *p, uint64_t v)
 static inline void
 write_u16(struct writer *w, uint16_t v)
 {
-	uint8_t *p = writer_take(w, 2);
+	uint8_t *p = writer_advance(w, 2);
 	if (p != NULL)
 		put_u16(p, v);
 }
@@ -228,7 +228,7 @@ write_u16(struct writer *w, uint16_t v)
 static inline void
 write_u32(struct writer *w, uint32_t v)
 {
-	uint8_t *p = writer_take(w, 4);
+	uint8_t *p = writer_advance(w, 4);
 	if (p != NULL)
 		put_u32(p, v);
 }
@@ -236,7 +236,7 @@ write_u32(struct writer *w, uint32_t v)
 static inline void
 write_u64(struct writer *w, uint64_t v)
 {
-	uint8_t *p = writer_take(w, 8);
+	uint8_t *p = writer_advance(w, 8);
 	if (p != NULL)
 		put_u64(p, v);
 }
@@ -244,7 +244,7 @@ write_u64(struct writer *w, uint64_t v)
 static inline void
 write_bytes(struct writer *w, const void *data, size_t len)
 {
-	uint8_t *p = writer_take(w, len);
+	uint8_t *p = writer_advance(w, len);
 	if (p != NULL && len > 0)
 		memcpy(p, data, len);
 }

@@ -83,7 +83,7 @@ take_frame(void *arg, struct blob payload)
 
 	while (reader_left(&r) > 0) {
 		struct blob txt = { .len = read_u16(&r) };
-		txt.data = reader_take(&r, txt.len);
+		txt.data = reader_advance(&r, txt.len);
 		if (txt.data == NULL)
 			return ERR_MALFORMED;
 		if (!keep(arg, txt))
@@ -250,7 +250,7 @@ run(struct events_job *job)
 			(void)tool_fail(status, &reason); /* once */
 		for (size_t i = 0; i < job->piece.n && status == OK; i++) {
 			if (is_wanted(job, job->piece.txts[i]) &&
-			    !follower_take(&job->follower, job->piece.txts[i]))
+			    !follower_feed(&job->follower, job->piece.txts[i]))
 				return EXIT_REFUSED;
 		}
 		if (status == OK)

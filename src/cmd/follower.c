@@ -190,7 +190,7 @@ follower_is_passing(enum status status)
 }
 
 bool
-follower_take(struct follower *follower, struct blob txt)
+follower_feed(struct follower *follower, struct blob txt)
 {
 	char id[ID_CAP];
 	uint64_t slot = history_line_slot(txt);

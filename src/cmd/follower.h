@@ -45,6 +45,6 @@ bool follower_is_passing(enum status status);
 
 /* Process an event, unless that was done before. All events of its slot must
  * come, in order. @return false after printing an error: stop. */
-bool follower_take(struct follower *follower, struct blob txt);
+bool follower_feed(struct follower *follower, struct blob txt);
 
 #endif

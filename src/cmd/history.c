@@ -28,7 +28,7 @@ take_frame(void *arg, struct blob payload)
 
 	while (reader_left(&r) > 0) {
 		struct blob txt = { .len = read_u16(&r) };
-		txt.data = reader_take(&r, txt.len);
+		txt.data = reader_advance(&r, txt.len);
 		if (txt.data == NULL)
 			return ERR_MALFORMED;
 		taking->take(taking->arg, txt);

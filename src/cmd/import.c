@@ -28,7 +28,7 @@ check_options(const struct tool *tool, const struct importer *importer)
 	if (importer->insists && tool->server != NULL)
 		return tool_usage(tool,
 		    "--force is for the authority, on a registrar");
-	if (importer->insists && !importer->takes_over &&
+	if (importer->insists && !importer->is_port &&
 	    !importer->is_deleting)
 		return tool_usage(tool,
 		    "--force also takes numbers from their holders: add "
@@ -43,7 +43,7 @@ check_options(const struct tool *tool, const struct importer *importer)
 		return tool_usage(tool,
 		    "with --server: expected a CSV file with the carrier's own "
 		    "numbers");
-	if (tool->server != NULL && importer->takes_over)
+	if (tool->server != NULL && importer->is_port)
 		return tool_usage(tool,
 		    "--take-over is for the authority: a carrier takes numbers "
 		    "over with 'e164ctl port'");
@@ -76,7 +76,7 @@ parse_options(const struct tool *tool, struct importer *out)
 			return EXIT_USAGE;
 		format = opt == 'f' ? optarg : format;
 		out->keeps_going = out->keeps_going || opt == 'k';
-		out->takes_over = out->takes_over || opt == 't';
+		out->is_port = out->is_port || opt == 't';
 		out->insists = out->insists || opt == 'F';
 		out->is_dry = out->is_dry || opt == 'd';
 		out->is_deleting = out->is_deleting || opt == 'x';
@@ -410,7 +410,7 @@ print_effects(const struct importer *importer)
 	static const char *const texts[] = {
 		[EFFECT_ADD] = "add",
 		[EFFECT_CHANGE] = "change",
-		[EFFECT_TAKE] = "take from another holder",
+		[EFFECT_ALLOCATE] = "take from another holder",
 		[EFFECT_RELEASE] = "release",
 		[EFFECT_NONE] = "leave as it is",
 	};

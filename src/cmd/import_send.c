@@ -110,7 +110,7 @@ say_from(struct importer *importer, const struct bundle *bundle, uint32_t row,
 
 	if (rr == NULL || importer->source.format == IMPORT_ZONE)
 		return 0;
-	if (importer->takes_over) {
+	if (importer->is_port) {
 		*out = take_from(arena, rr->owner, anybody);
 		return 1;
 	}

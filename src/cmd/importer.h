@@ -28,7 +28,7 @@ enum {
 enum import_effect {
 	EFFECT_ADD,
 	EFFECT_CHANGE,
-	EFFECT_TAKE, /* from another holder */
+	EFFECT_ALLOCATE, /* from another holder */
 	EFFECT_RELEASE,
 	EFFECT_NONE,
 	EFFECTS
@@ -48,7 +48,7 @@ struct importer {
 	struct carriers *carriers;
 	struct dname apex;
 	bool keeps_going;  /* --keep-going */
-	bool takes_over;   /* --take-over */
+	bool is_port;   /* --take-over */
 	bool is_dry;       /* --dry-run */
 	bool rehearses;    /* a dry run may precede the real one */
 	bool is_rehearsal; /* that dry run is under way */

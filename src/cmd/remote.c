@@ -454,7 +454,7 @@ read_identity(struct remote *out, const struct remote_reply *reply)
 	struct reader r = reader_make(m->bytes + rr.rdata, rr.rdlen);
 	while (reader_left(&r) > 0) {
 		size_t len = read_u8(&r);
-		struct blob string = { reader_take(&r, len), len };
+		struct blob string = { reader_advance(&r, len), len };
 		if (string.data == NULL)
 			return false;
 		read_value(string, "zone=", zone, sizeof zone);

@@ -206,7 +206,7 @@ static bool
 read_records(struct reader *r, struct blob *out)
 {
 	out->len = read_u32(r);
-	out->data = reader_take(r, out->len);
+	out->data = reader_advance(r, out->len);
 	return !r->bad && rrsets_check(*out) == OK;
 }
 
@@ -216,7 +216,7 @@ changes_next(struct reader *r, struct changes_name *out)
 	if (reader_done(r))
 		return ERR_NOT_FOUND;
 	out->owner.len = read_u8(r);
-	out->owner.data = reader_take(r, out->owner.len);
+	out->owner.data = reader_advance(r, out->owner.len);
 	if (r->bad || !owner_is_valid(out->owner) ||
 	    !read_records(r, &out->removed) || !read_records(r, &out->added))
 		return ERR_MALFORMED;

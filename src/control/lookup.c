@@ -23,7 +23,7 @@ answer_name(struct service *service, struct write_set *write_set, struct reader 
 	struct write_set_name *name;
 	enum status status = OK;
 
-	finding.owner.data = reader_take(names, finding.owner.len);
+	finding.owner.data = reader_advance(names, finding.owner.len);
 	if (names->bad || !owner_is_valid(finding.owner))
 		return ERR_MALFORMED;
 	/* private names look empty, and are not vacant */

@@ -98,6 +98,6 @@ finding_read(struct reader *r, struct finding *out)
 {
 	out->vacancy.is_vacant = read_u8(r) != 0;
 	out->vacancy.holder.len = read_u8(r);
-	out->vacancy.holder.data = reader_take(r, out->vacancy.holder.len);
+	out->vacancy.holder.data = reader_advance(r, out->vacancy.holder.len);
 	return node_read(r, &out->owner, &out->node) == OK ? OK : ERR_MALFORMED;
 }

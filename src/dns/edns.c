@@ -24,7 +24,7 @@ edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 			out->cookie = option;
 		if (code == EDNS_OPTION_PADDING)
 			out->has_padding = true;
-		reader_take(&r, read_u16(&r));
+		reader_advance(&r, read_u16(&r));
 	}
 	return r.bad ? ERR_MALFORMED : OK;
 }
@@ -35,7 +35,7 @@ edns_write(struct writer *w, const struct edns *query, uint16_t rcode,
 {
 	uint32_t ttl = (uint32_t)(rcode >> 4) << 24 |
 	    (uint32_t)EDNS_VERSION << 16 | (query->flags & EDNS_FLAG_DO);
-	uint8_t *fixed = writer_take(w, EDNS_LEN);
+	uint8_t *fixed = writer_advance(w, EDNS_LEN);
 
 	if (fixed == NULL)
 		return;

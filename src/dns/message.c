@@ -80,7 +80,7 @@ skip_owner(const struct message *m, struct reader *r)
 		}
 		wire_len += 1u + len;
 		r->bad = r->bad || len > LABEL_MAX || wire_len > DNAME_MAX;
-		reader_take(r, len);
+		reader_advance(r, len);
 	}
 }
 
@@ -105,12 +105,12 @@ read_record(struct message *m, struct reader *r, enum message_section section)
 	const uint8_t *owner = r->pos;
 
 	skip_owner(m, r);
-	const uint8_t *fixed = reader_take(r, RECORD_FIXED);
+	const uint8_t *fixed = reader_advance(r, RECORD_FIXED);
 	if (fixed == NULL)
 		return ERR_MALFORMED;
 	uint16_t type = get_u16(fixed);
 	struct blob rdata = { .len = get_u16(fixed + 8) };
-	rdata.data = reader_take(r, rdata.len);
+	rdata.data = reader_advance(r, rdata.len);
 	if (r->bad)
 		return ERR_MALFORMED;
 	if (section != SECTION_ADDITIONAL)
@@ -196,7 +196,7 @@ message_rr_at(const struct message *m, size_t offset, struct message_rr *out)
 	out->ttl = read_u32(&r);
 	out->rdlen = read_u16(&r);
 	out->rdata = (size_t)(r.pos - m->bytes);
-	reader_take(&r, out->rdlen);
+	reader_advance(&r, out->rdlen);
 	ensure(!r.bad);
 	return (size_t)(r.pos - m->bytes);
 }
@@ -213,7 +213,7 @@ message_option(const struct message *message, uint16_t code)
 	while (reader_left(&r) > 0) {
 		uint16_t found = read_u16(&r);
 		size_t len = read_u16(&r);
-		const uint8_t *data = reader_take(&r, len);
+		const uint8_t *data = reader_advance(&r, len);
 		if (found == code)
 			return (struct blob){ data, len };
 	}

@@ -163,7 +163,7 @@ len_svc_params(struct blob data)
 	while (reader_left(&r) > 0) {
 		int key = read_u16(&r);
 		uint16_t len = read_u16(&r);
-		(void)reader_take(&r, len);
+		(void)reader_advance(&r, len);
 		if (key <= last_key)
 			return FIELD_BAD;
 		last_key = key;

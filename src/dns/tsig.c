@@ -75,11 +75,11 @@ tsig_read(struct tsig *out, const uint8_t *message, size_t len, size_t offset)
 	out->time_signed_s = read_time(&r);
 	out->fudge_s = read_u16(&r);
 	out->mac.len = read_u16(&r);
-	out->mac.data = reader_take(&r, out->mac.len);
+	out->mac.data = reader_advance(&r, out->mac.len);
 	out->original_id = read_u16(&r);
 	out->error = read_u16(&r);
 	out->other.len = read_u16(&r);
-	out->other.data = reader_take(&r, out->other.len);
+	out->other.data = reader_advance(&r, out->other.len);
 	return reader_done(&r) ? OK : ERR_MALFORMED;
 }
 
@@ -158,7 +158,7 @@ tsig_error_room(const struct tsig *request)
 static void
 write_canonical(struct writer *w, const struct dname *name)
 {
-	uint8_t *p = writer_take(w, name->len);
+	uint8_t *p = writer_advance(w, name->len);
 
 	if (p == NULL)
 		return;

@@ -65,7 +65,7 @@ quota_of(struct ocn_quotas *quotas, const struct actor *actor)
 }
 
 bool
-ocn_quotas_take(struct ocn_quotas *quotas, const struct actor *actor,
+ocn_quotas_acquire(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes)
 {
 	struct quota *quota = quota_of(quotas, actor);
@@ -87,7 +87,7 @@ ocn_quotas_take(struct ocn_quotas *quotas, const struct actor *actor,
 }
 
 void
-ocn_quotas_give(struct ocn_quotas *quotas, const struct actor *actor,
+ocn_quotas_release(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes)
 {
 	struct quota *quota = quota_of(quotas, actor);

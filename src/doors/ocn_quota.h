@@ -25,11 +25,11 @@ void ocn_quotas_destroy(struct ocn_quotas *quotas);
  * Take room for a message. Actors without an OCN may use all that is free.
  * @return false if there is too little; nothing is taken.
  */
-bool ocn_quotas_take(struct ocn_quotas *quotas, const struct actor *actor,
+bool ocn_quotas_acquire(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes);
 
-/* Give the room of a message back. @param bytes as in ocn_quotas_take. */
-void ocn_quotas_give(struct ocn_quotas *quotas, const struct actor *actor,
+/* Give the room of a message back. @param bytes as in ocn_quotas_acquire. */
+void ocn_quotas_release(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes);
 
 /* An actor's account in a work queue. Each OCN has one; the actors without an

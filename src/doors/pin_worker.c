@@ -323,7 +323,7 @@ pin_worker_stop(struct pin_worker *worker)
 }
 
 void
-pin_worker_take(struct pin_worker *worker, struct pin_job *job)
+pin_worker_submit(struct pin_worker *worker, struct pin_job *job)
 {
 	job->worker = worker;
 	job->rounds = 1;

@@ -9,7 +9,7 @@
  * take the same way, but cost next to nothing.
  *
  *	query thread                worker                        engine thread
- *	pin_worker_take -> reads verifiers and counts of tries,
+ *	pin_worker_submit -> reads verifiers and counts of tries,
  *	                   fills in verdicts, submits ----------> judge
  *	                          ^---- ERR_STALE: pin_worker_again --'
  *
@@ -30,7 +30,7 @@ enum {
 	PIN_WAIT_MS = 1400, /* less than UPDATE_HELD_MS */
 };
 
-/* A message with PINs. Belongs to the PIN worker from pin_worker_take until its
+/* A message with PINs. Belongs to the PIN worker from pin_worker_submit until its
  * submission's done(). */
 struct pin_job {
 	struct work_item queued;
@@ -60,7 +60,7 @@ void pin_worker_stop(struct pin_worker *worker);
  * @param job submission, pins and since_ms are set. n_done counts PINs that
  * are checked already; at least one is left.
  */
-void pin_worker_take(struct pin_worker *worker, struct pin_job *job);
+void pin_worker_submit(struct pin_worker *worker, struct pin_job *job);
 
 /*
  * Check the PINs again, after the request came back with ERR_STALE: a PIN had

@@ -175,7 +175,7 @@ subscriber_worker_ask(struct subscriber_worker *worker, const struct client_key 
 }
 
 void
-subscriber_worker_take(struct subscriber_worker *worker, struct subscriber_job *job)
+subscriber_worker_submit(struct subscriber_worker *worker, struct subscriber_job *job)
 {
 	pthread_mutex_lock(&worker->mutex);
 	struct subscriber_job *dropped = subscriber_queue_add(worker->queue, job,

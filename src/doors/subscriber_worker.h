@@ -37,7 +37,7 @@ enum subscriber_result subscriber_worker_ask(struct subscriber_worker *worker,
 
 /* Check a PIN. job->done is called once, on any thread, perhaps before this
  * function returns. */
-void subscriber_worker_take(struct subscriber_worker *worker, struct subscriber_job *job);
+void subscriber_worker_submit(struct subscriber_worker *worker, struct subscriber_job *job);
 
 /* Tell whether the number of a finished job still has the same PIN. Query
  * threads must not call it: it reads the store. */

@@ -419,7 +419,7 @@ read_string(struct reader *r)
 {
 	size_t len = read_u8(r);
 
-	return (struct blob){ reader_take(r, len), len };
+	return (struct blob){ reader_advance(r, len), len };
 }
 
 /* Add a row for each attribute and each NAPTR rule among a name's own

@@ -175,9 +175,9 @@ update_destroy(struct update *update)
 	update->key.mac = NULL;
 	const struct actor *actor = &update->submission.request.actor;
 	if (update->has_pin_room)
-		ocn_quotas_give(handler->pin_quotas, actor, update->bytes);
+		ocn_quotas_release(handler->pin_quotas, actor, update->bytes);
 	if (update->bytes > 0)
-		ocn_quotas_give(handler->quotas, actor, update->bytes);
+		ocn_quotas_release(handler->quotas, actor, update->bytes);
 	update->has_pin_room = false;
 	update->bytes = 0;
 	if (handler->n_spares == SPARES_MAX) {
@@ -227,7 +227,7 @@ log_refused(struct update_handler *handler, const struct dname *key,
 		};
 		log_event(LOG_REPEATED, LOG_FIELDS(fields));
 	}
-	if (log_limit_take(&handler->logged, LOG_MAX, now_ms))
+	if (log_limit_admit(&handler->logged, LOG_MAX, now_ms))
 		log_refusal(LOG_UPDATE_REFUSED, key, client, cause, text);
 }
 
@@ -453,7 +453,7 @@ take_room(struct update *update, const struct message *m)
 {
 	size_t bytes = update_read_room(m);
 
-	if (!ocn_quotas_take(update->handler->quotas,
+	if (!ocn_quotas_acquire(update->handler->quotas,
 		&update->submission.request.actor, bytes))
 		return false;
 	update->bytes = bytes;
@@ -465,7 +465,7 @@ static bool
 take_pin_room(struct update *update)
 {
 	if (update->reading.pins.pins != NULL)
-		update->has_pin_room = ocn_quotas_take(update->handler->pin_quotas,
+		update->has_pin_room = ocn_quotas_acquire(update->handler->pin_quotas,
 		    &update->submission.request.actor, update->bytes);
 	return update->reading.pins.pins == NULL || update->has_pin_room;
 }
@@ -546,7 +546,7 @@ check_subscriber(struct update *update, const struct net_origin *origin)
 		.pin = pin->pin,
 		.done = post_subscriber,
 		.arg = update->ticket };
-	subscriber_worker_take(subscribers, &update->subscriber);
+	subscriber_worker_submit(subscribers, &update->subscriber);
 	return NULL;
 }
 
@@ -575,7 +575,7 @@ read_later(struct update *update, const struct net_origin *origin)
 		return &no_room;
 	update->deferred.resume = on_read;
 	update->reading.ticket = update->ticket;
-	update_reader_take(update->handler->env->reader, &update->reading);
+	update_reader_submit(update->handler->env->reader, &update->reading);
 	return NULL;
 }
 
@@ -648,7 +648,7 @@ submit_update(struct update *update)
 		return;
 	}
 	pins->since_ms = update->since_ms;
-	pin_worker_take(handler->env->pins, pins);
+	pin_worker_submit(handler->env->pins, pins);
 }
 
 /* The request comes back, on the thread that has decided it: only pass it on to

@@ -33,7 +33,7 @@ void update_reading_run(struct update_reading *reading);
 
 /* Read a long message on a worker, then post its ticket. Any thread; the queue
  * owns *reading until then. */
-void update_reader_take(struct work_queue *queue,
+void update_reader_submit(struct work_queue *queue,
     struct update_reading *reading);
 
 #endif

@@ -177,7 +177,7 @@ job_destroy(struct job *job)
 	struct whois_handler *handler = job->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	ocn_quotas_give(handler->quotas, &job->asks, 0);
+	ocn_quotas_release(handler->quotas, &job->asks, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	sec_wipe(job->message, job->message_len);
 	arena_fini(&job->arena);
@@ -218,7 +218,7 @@ job_create(struct whois_handler *handler, const struct history_reader *reader)
 		asks.role = ROLE_CARRIER;
 	memcpy(asks.ocn, reader->ocn, sizeof asks.ocn);
 	pthread_mutex_lock(&handler->mutex);
-	bool has_room = ocn_quotas_take(handler->quotas, &asks, 0);
+	bool has_room = ocn_quotas_acquire(handler->quotas, &asks, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	if (!has_room)
 		return NULL;
@@ -272,7 +272,7 @@ whois_handler_accept(struct whois_handler *handler, const struct whois_asker *as
 		    wanted->pin.len },
 		.done = on_subscriber_checked,
 		.arg = job };
-	subscriber_worker_take(asker->subscribers, &job->subscriber);
+	subscriber_worker_submit(asker->subscribers, &job->subscriber);
 	return OK;
 }
 

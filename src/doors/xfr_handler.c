@@ -365,7 +365,7 @@ transfer_destroy(struct transfer *transfer)
 	pthread_mutex_lock(&handler->mutex);
 	handler->n -= transfer->has_room;
 	if (transfer->has_room && transfer->asks.role == ROLE_CARRIER)
-		ocn_quotas_give(handler->quotas, &transfer->asks, 0);
+		ocn_quotas_release(handler->quotas, &transfer->asks, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	handler->env->tsig.mac->release(transfer->key.mac);
 	arena_fini(&transfer->arena);
@@ -440,7 +440,7 @@ take_room(struct transfer *transfer)
 	pthread_mutex_lock(&handler->mutex);
 	transfer->has_room = handler->n < XFR_QUEUE_MAX &&
 	    (transfer->asks.role != ROLE_CARRIER ||
-		ocn_quotas_take(handler->quotas, &transfer->asks, 0));
+		ocn_quotas_acquire(handler->quotas, &transfer->asks, 0));
 	handler->n += transfer->has_room;
 	pthread_mutex_unlock(&handler->mutex);
 	return transfer->has_room;

@@ -95,7 +95,7 @@ fair_share_take(const struct fair_share *fair_share, struct queue *queue,
 {
 	struct submission *submission;
 
-	while ((submission = queue_take(queue)) != NULL &&
+	while ((submission = queue_pop(queue)) != NULL &&
 	    fair_share_yields(fair_share, submission, now_ms))
 		queue_append(aside, submission);
 	return submission;

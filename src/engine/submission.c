@@ -67,7 +67,7 @@ queue_push(struct queue *queue, struct submission *submission)
 }
 
 struct submission *
-queue_take(struct queue *queue)
+queue_pop(struct queue *queue)
 {
 	struct submission *submission = queue->first;
 
@@ -81,7 +81,7 @@ queue_take(struct queue *queue)
 }
 
 struct submission *
-queue_take_tag(struct queue *queue, uint64_t tag)
+queue_remove_tag(struct queue *queue, uint64_t tag)
 {
 	struct submission *before = NULL;
 	struct submission *at = queue->first;
@@ -91,7 +91,7 @@ queue_take_tag(struct queue *queue, uint64_t tag)
 		at = at->next;
 	}
 	if (at == NULL || before == NULL)
-		return at == NULL ? NULL : queue_take(queue);
+		return at == NULL ? NULL : queue_pop(queue);
 	before->next = at->next;
 	if (queue->last == at)
 		queue->last = before;
@@ -129,7 +129,7 @@ queue_refuse(struct queue *queue, enum status status, const char *why)
 {
 	struct submission *submission;
 
-	while ((submission = queue_take(queue)) != NULL) {
+	while ((submission = queue_pop(queue)) != NULL) {
 		memset(&submission->outcome, 0, sizeof submission->outcome);
 		reason_set(&submission->outcome.reason, "%s", why);
 		submission_answer(submission, status, 0);

@@ -74,10 +74,10 @@ void queue_append(struct queue *queue, struct submission *submission);
 void queue_push(struct queue *queue, struct submission *submission);
 
 /* Take out the first. @return NULL if the queue is empty. */
-struct submission *queue_take(struct queue *queue);
+struct submission *queue_pop(struct queue *queue);
 
 /* Take out the one with this tag. @return NULL if there is none. */
-struct submission *queue_take_tag(struct queue *queue, uint64_t tag);
+struct submission *queue_remove_tag(struct queue *queue, uint64_t tag);
 
 /* Put all of `from` at the beginning, in their order; empties `from`. */
 void queue_push_all(struct queue *queue, struct queue *from);

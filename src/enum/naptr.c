@@ -15,7 +15,7 @@ read_string(struct reader *r)
 {
 	size_t len = read_u8(r);
 
-	return (struct blob){ reader_take(r, len), r->bad ? 0 : len };
+	return (struct blob){ reader_advance(r, len), r->bad ? 0 : len };
 }
 
 bool
@@ -29,7 +29,7 @@ naptr_read(struct naptr *out, struct blob rdata)
 	out->services = read_string(&r);
 	out->regexp = read_string(&r);
 	out->replacement.len = reader_left(&r);
-	out->replacement.data = reader_take(&r, out->replacement.len);
+	out->replacement.data = reader_advance(&r, out->replacement.len);
 	return !r.bad && out->replacement.len > 0;
 }
 

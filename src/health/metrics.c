@@ -213,7 +213,7 @@ bool
 metrics_answer_read(struct writer *w, struct blob message)
 {
 	struct reader r = reader_make(message.data, message.len);
-	const uint8_t *head = reader_take(&r, sizeof answer - 1);
+	const uint8_t *head = reader_advance(&r, sizeof answer - 1);
 	size_t rdlen = read_u16(&r);
 
 	if (r.bad || memcmp(head, answer, sizeof answer - 1) != 0 ||
@@ -221,7 +221,7 @@ metrics_answer_read(struct writer *w, struct blob message)
 		return false;
 	while (reader_left(&r) > 0) {
 		size_t len = read_u8(&r);
-		const uint8_t *string = reader_take(&r, len);
+		const uint8_t *string = reader_advance(&r, len);
 		if (r.bad)
 			return false;
 		write_bytes(w, string, len);

@@ -343,7 +343,7 @@ template_split(struct arena *arena, struct template_parts *out,
 	s.body = writer_make(arena_alloc(arena, tables + cap), tables + cap);
 	s.values = writer_make(arena_alloc(arena, cap), cap);
 	template_digits_set(&s.digits, tn);
-	(void)writer_take(&s.body, tables);
+	(void)writer_advance(&s.body, tables);
 	for (; rrset_next(&rrsets, &rrset); entry_at += sizeof s.entry)
 		put_rrset(&s, rrset, entry_at);
 	ensure(s.key_at == tables && !s.body.bad && !s.values.bad);

@@ -54,7 +54,7 @@ begin_segment(struct journal *journal, struct append *append,
 		.state = append->state,
 	};
 
-	enum status status = spare_take(&journal->spare, number, reason);
+	enum status status = spare_claim(&journal->spare, number, reason);
 	if (status == OK)
 		status = segment_open(&append->fd, &journal->config, number,
 		    reason);

@@ -323,7 +323,7 @@ size_t spare_lacks(struct spare *spare, uint32_t number);
 
 /* Wait until this segment is made. @return OK; as segment_make: call it again
  * later. */
-MUST_CHECK enum status spare_take(struct spare *spare, uint32_t number,
+MUST_CHECK enum status spare_claim(struct spare *spare, uint32_t number,
     struct reason *reason);
 
 /* Give up the segment that is being made. A zeroed `spare` is allowed. */

@@ -157,7 +157,7 @@ block_decode(struct block *out, const uint8_t *data, enum block_kind kind,
 	if (memcmp(block.checksum.bytes, data + BLOCK_CHECKSUM_AT, HASH_LEN) !=
 	    0)
 		return ERR_DAMAGED;
-	if (memcmp(reader_take(&r, MAGIC_LEN), magics[kind], MAGIC_LEN) != 0)
+	if (memcmp(reader_advance(&r, MAGIC_LEN), magics[kind], MAGIC_LEN) != 0)
 		return ERR_DAMAGED;
 	if (read_u32(&r) != JOURNAL_FORMAT)
 		return ERR_NEWER;
@@ -304,7 +304,7 @@ read_fields(struct reader *r, struct entry *entry)
 	}
 	read_hash(r, &entry->hash);
 	entry->value.len = reader_left(r);
-	entry->value.data = reader_take(r, entry->value.len);
+	entry->value.data = reader_advance(r, entry->value.len);
 	return !r->bad;
 }
 
@@ -315,7 +315,7 @@ entry_next(struct reader *entries, struct entry *out)
 		return ERR_NOT_FOUND;
 	uint32_t head = read_u32(entries);
 	size_t len = read_u32(entries);
-	const uint8_t *data = reader_take(entries, len);
+	const uint8_t *data = reader_advance(entries, len);
 	unsigned kind = head >> 24;
 	if (entries->bad || (head & 0xffffff) != 0 ||
 	    kind < ENTRY_INCARNATION || kind > ENTRY_CHOSEN)

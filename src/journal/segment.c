@@ -314,7 +314,7 @@ spare_lacks(struct spare *spare, uint32_t number)
 }
 
 enum status
-spare_take(struct spare *spare, uint32_t number, struct reason *reason)
+spare_claim(struct spare *spare, uint32_t number, struct reason *reason)
 {
 	for (int attempt = 0; attempt < 2; attempt++) {
 		spare_want(spare, number);

@@ -68,7 +68,7 @@ check_below(struct validation *validation, const struct write_set_name *cut)
 
 /* Whether the request removes a delegation at or above the digits. */
 static bool
-is_taken_back(const struct validation *validation, struct blob digits)
+is_reverted(const struct validation *validation, struct blob digits)
 {
 	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
 		const struct write_set_name *name = write_set_peek(&validation->write_set,
@@ -96,7 +96,7 @@ check_above(struct validation *validation, struct write_set_name *name)
 
 	ensure(len > 0 && len <= name->owner.len);
 	if (!view->is_delegated(view->arg, digits) ||
-	    is_taken_back(validation, (struct blob){ name->owner.data, len }))
+	    is_reverted(validation, (struct blob){ name->owner.data, len }))
 		return OK;
 	return refuse_delegated(validation, name);
 }
@@ -229,7 +229,7 @@ dname_rule_check(struct validation *validation)
 	for (struct write_set_name *name = validation->write_set.names; name != NULL;
 	     name = name->next) {
 		enum status status = OK;
-		if (!(name->is_named || name->is_taken_back) ||
+		if (!(name->is_named || name->is_reverted) ||
 		    !write_set_has_explicit(name) ||
 		    owner_scope(name->owner) != SCOPE_PUBLIC)
 			continue;

@@ -251,7 +251,7 @@ quota_rule_apply(struct validation *validation)
 	for (struct write_set_name *name = validation->write_set.names; name != NULL;
 	     name = name->next) {
 		if (!name->is_written ||
-		    (!name->is_named && !name->is_taken_back) ||
+		    (!name->is_named && !name->is_reverted) ||
 		    is_released(name))
 			continue;
 		enum name_kind kind = write_set_class(name)->kind;

@@ -390,7 +390,7 @@ void
 reason_read(struct reader *r, struct reason *out)
 {
 	size_t len = read_u16(r);
-	const uint8_t *text = reader_take(r, len);
+	const uint8_t *text = reader_advance(r, len);
 
 	out->text[0] = '\0';
 	if (text != NULL)

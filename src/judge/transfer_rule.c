@@ -187,7 +187,7 @@ take_param(struct reader *r, uint16_t *key, struct blob *value)
 {
 	*key = read_u16(r);
 	value->len = read_u16(r);
-	value->data = reader_take(r, value->len);
+	value->data = reader_advance(r, value->len);
 	return !r->bad;
 }
 
@@ -229,7 +229,7 @@ alpn_is_good(struct blob value)
 
 	while (reader_left(&r) > 0) {
 		size_t len = read_u8(&r);
-		(void)reader_take(&r, len);
+		(void)reader_advance(&r, len);
 		if (r.bad || len == 0)
 			return false;
 	}

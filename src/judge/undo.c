@@ -265,7 +265,7 @@ take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	};
 	undo->names = *out;
 	name->undone = *out;
-	name->is_taken_back = true;
+	name->is_reverted = true;
 	name->change = at;
 	return validation_charge(validation, at, 1);
 }
@@ -639,7 +639,7 @@ release(struct undo *undo, struct undone *subject)
 	if (subject->fate != RELEASED)
 		return OK;
 	name->undone = NULL;
-	name->is_taken_back = false;
+	name->is_reverted = false;
 	name->is_named = true;
 	enum status status = release_apply(validation, name);
 	if (status == OK && validation_forces(validation) &&

@@ -65,7 +65,7 @@ struct write_set_name {
 	bool is_decoded;
 	bool is_written;      /* sets may differ from before */
 	bool is_named;        /* a change of the request is at this name */
-	bool is_taken_back;   /* by an undo */
+	bool is_reverted;   /* by an undo */
 	bool is_holder_known; /* a prerequisite names its holder */
 	bool is_classified;
 };

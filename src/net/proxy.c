@@ -63,7 +63,7 @@ proxy_header_read(struct net_client *client, struct blob header)
 	client->is_proxy = false;
 	if (proxy_header_len(header) != header.len)
 		return false;
-	reader_take(&r, SIGNATURE_LEN);
+	reader_advance(&r, SIGNATURE_LEN);
 	uint8_t command = read_u8(&r);
 	unsigned family = read_u8(&r) >> 4;
 	read_u16(&r);
@@ -72,7 +72,7 @@ proxy_header_read(struct net_client *client, struct blob header)
 		return client->is_proxy;
 	if (family != FAMILY_IPV4 && family != FAMILY_IPV6)
 		return false;
-	const uint8_t *addresses = reader_take(&r,
+	const uint8_t *addresses = reader_advance(&r,
 	    family == FAMILY_IPV4 ? 2 * 4 : 2 * 16);
 	if (addresses == NULL)
 		return false;
@@ -85,7 +85,7 @@ proxy_header_read(struct net_client *client, struct blob header)
 	while (reader_left(&r) > 0) {
 		uint8_t type = read_u8(&r);
 		size_t len = read_u16(&r);
-		const uint8_t *value = reader_take(&r, len);
+		const uint8_t *value = reader_advance(&r, len);
 		if (value != NULL && type == OPTION_TLS &&
 		    len >= OPTION_TLS_MIN)
 			client->is_tls = (value[0] & CLIENT_TLS) != 0;

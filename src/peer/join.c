@@ -103,7 +103,7 @@ static bool
 read_name(struct reader *r, char out[REGISTRAR_NAME_MAX + 1])
 {
 	size_t len = read_u8(r);
-	const uint8_t *name = reader_take(r, len);
+	const uint8_t *name = reader_advance(r, len);
 
 	if (name == NULL || len == 0 || len > REGISTRAR_NAME_MAX ||
 	    memchr(name, 0, len) != NULL)

@@ -36,7 +36,7 @@ read_names(struct reader *r, struct pull *out)
 		out->events_slot = read_u64(r);
 		return out->events_slot <= out->value;
 	}
-	struct blob last = { reader_take(r, len), len };
+	struct blob last = { reader_advance(r, len), len };
 	if (r->bad || !owner_is_valid(last))
 		return false;
 	out->names = PULL_NAMES_TO;

@@ -131,7 +131,7 @@ read_range(struct reader *r, struct snapshot_range *out, bool *is_end)
 	*is_end = len == PULL_ALL_LEN;
 	if (!*is_end) {
 		struct blob last = { .len = len };
-		last.data = reader_take(r, len);
+		last.data = reader_advance(r, len);
 		if (r->bad || !owner_is_valid(last))
 			return ERR_MALFORMED;
 		owner_set(&range.last, last);
@@ -219,7 +219,7 @@ take_events(struct snapshot_stream *parser, struct blob body, struct reason *rea
 		const uint64_t slot = read_u64(&r);
 		const uint16_t at = read_u16(&r);
 		struct blob encoded = { .len = read_u32(&r) };
-		encoded.data = reader_take(&r, encoded.len);
+		encoded.data = reader_advance(&r, encoded.len);
 		if (r.bad || at >= CHANGESET_TRANSACTIONS_MAX ||
 		    !history_entry_decode(&entry, encoded))
 			return refuse(reason, ERR_MALFORMED,

@@ -116,7 +116,7 @@ chaos_answer(const struct query_env *env, uint64_t slot,
 	write_u16(&w, TYPE_TXT);
 	write_u16(&w, CLASS_CH);
 	write_u32(&w, 0);
-	uint8_t *rdlen = writer_take(&w, 2);
+	uint8_t *rdlen = writer_advance(&w, 2);
 	size_t before = writer_len(&w);
 	write_text(&w, env, slot, key, query);
 	size_t len = writer_len(&w) - before;

@@ -65,7 +65,7 @@ put_record(struct proof *proof, const struct spot *spot, uint16_t type,
 	write_u32(&w, spot->ttl);
 	write_u16(&w, (uint16_t)(front.len + n_more));
 	write_bytes(&w, front.data, front.len);
-	uint8_t *more = writer_take(&w, n_more);
+	uint8_t *more = writer_advance(&w, n_more);
 	if (!w.bad && reply_take(reply, spot->section, type, 1, writer_len(&w)))
 		return more;
 	if (spot->section != SECTION_ADDITIONAL)

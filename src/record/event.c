@@ -114,7 +114,7 @@ events_begin(struct event_reader *reader, struct blob events)
 static bool
 read_ocn(struct reader *r, char out[OCN_TEXT])
 {
-	const uint8_t *ocn = reader_take(r, OCN_LEN);
+	const uint8_t *ocn = reader_advance(r, OCN_LEN);
 
 	if (ocn == NULL || !ocn_is_valid((struct blob){ ocn, OCN_LEN }))
 		return false;
@@ -146,7 +146,7 @@ read_head(struct event_reader *reader)
 		return false;
 	event.is_block = (flags & IS_BLOCK) != 0;
 	event.detail.len = read_u8(r);
-	event.detail.data = reader_take(r, event.detail.len);
+	event.detail.data = reader_advance(r, event.detail.len);
 	reader->n_left = read_u16(r);
 	reader->event = event;
 	return !r->bad && reader->n_left > 0 && is_text(event.detail);

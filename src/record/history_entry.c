@@ -9,7 +9,7 @@
 #include <string.h>
 
 void
-history_entry_take(struct history_entry *out, uint64_t slot, uint64_t time_ms,
+history_entry_make(struct history_entry *out, uint64_t slot, uint64_t time_ms,
     const struct transaction *transaction, size_t at)
 {
 	require(at < CHANGESET_TRANSACTIONS_MAX);
@@ -62,7 +62,7 @@ history_entry_decode(struct history_entry *out, struct blob data)
 		dname_check(entry.key.bytes, entry.key.len) != entry.key.len))
 		return false;
 	entry.events.len = reader_left(&r);
-	entry.events.data = reader_take(&r, entry.events.len);
+	entry.events.data = reader_advance(&r, entry.events.len);
 	if (!events_check(entry.events))
 		return false;
 	*out = entry;

@@ -53,7 +53,7 @@ struct history_query {
 };
 
 /* Take what the store keeps of a part. @param out points into `part`. */
-void history_entry_take(struct history_entry *out, uint64_t slot, uint64_t time_ms,
+void history_entry_make(struct history_entry *out, uint64_t slot, uint64_t time_ms,
     const struct transaction *transaction, size_t at);
 
 /* Encode all but slot and place. @return bytes in arena. */

@@ -30,9 +30,9 @@ node_read(struct reader *r, struct blob *owner, struct node *out)
 	struct blob name;
 	struct node node = { 0 };
 	name.len = read_u8(r);
-	name.data = reader_take(r, name.len);
+	name.data = reader_advance(r, name.len);
 	node.rrsets.len = read_u32(r);
-	node.rrsets.data = reader_take(r, node.rrsets.len);
+	node.rrsets.data = reader_advance(r, node.rrsets.len);
 	if (r->bad || !owner_is_valid(name) || rrsets_check(node.rrsets) != OK)
 		return ERR_MALFORMED;
 	*owner = name;
@@ -61,6 +61,6 @@ node_served_read(struct reader *r, struct blob *owner, struct node *out)
 	if (status != OK)
 		return status;
 	out->inherited.len = read_u32(r);
-	out->inherited.data = reader_take(r, out->inherited.len);
+	out->inherited.data = reader_advance(r, out->inherited.len);
 	return r->bad ? ERR_MALFORMED : rrsets_check(out->inherited);
 }

@@ -188,12 +188,12 @@ read_rr(struct reader *r, struct request_rr *rr, enum request_section part,
     struct reason *reason)
 {
 	rr->owner.len = read_u8(r);
-	rr->owner.data = reader_take(r, rr->owner.len);
+	rr->owner.data = reader_advance(r, rr->owner.len);
 	rr->type = read_u16(r);
 	rr->rclass = read_u16(r);
 	rr->ttl = read_u32(r);
 	rr->rdata.len = read_u16(r);
-	rr->rdata.data = reader_take(r, rr->rdata.len);
+	rr->rdata.data = reader_advance(r, rr->rdata.len);
 	if (r->bad) {
 		reason_set(reason, "the request ends inside a record");
 		return ERR_MALFORMED;
@@ -227,7 +227,7 @@ static bool
 read_verdict(struct reader *r, struct pin_verdict *verdict)
 {
 	verdict->number.len = read_u8(r);
-	verdict->number.data = reader_take(r, verdict->number.len);
+	verdict->number.data = reader_advance(r, verdict->number.len);
 	verdict->verifier = read_u64(r);
 	uint8_t finding = read_u8(r);
 	verdict->finding = (enum pin_finding)finding;
@@ -436,7 +436,7 @@ bool
 actor_read_registrar(struct reader *r, struct blob *out)
 {
 	out->len = read_u8(r);
-	out->data = reader_take(r, out->len);
+	out->data = reader_advance(r, out->len);
 	return !r->bad && out->len <= REGISTRAR_NAME_MAX &&
 	    registrar_is_valid((const char *)out->data, out->len);
 }

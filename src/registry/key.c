@@ -164,11 +164,11 @@ key_decode(struct key_record *out, struct blob rdata)
 	read_bytes(&r, key.ocn, OCN_LEN);
 	key.made_ms = read_u64(&r);
 	key.sealed.len = read_u16(&r);
-	key.sealed.data = reader_take(&r, key.sealed.len);
+	key.sealed.data = reader_advance(&r, key.sealed.len);
 	key.may = (enum key_may)read_u8(&r);
 	key.until_ms = read_u64(&r);
 	key.creator.len = reader_left(&r);
-	key.creator.data = reader_take(&r, key.creator.len);
+	key.creator.data = reader_advance(&r, key.creator.len);
 	if (!reader_done(&r) || !state_is_known(state) || !role_has_key(role))
 		return ERR_MALFORMED;
 	key.state = (enum key_state)state;

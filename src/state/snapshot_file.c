@@ -98,7 +98,7 @@ take_file(struct snapshot_file *file, struct blob body, struct reason *reason)
 	char text[IDENTITY_CAP];
 	unsigned i = 0;
 
-	name.data = reader_take(&r, name.len);
+	name.data = reader_advance(&r, name.len);
 	while (!r.bad && snapshot_files[i] != NULL &&
 	    !blob_is(name, snapshot_files[i]))
 		i++;
@@ -208,7 +208,7 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 	}
 	*out = (struct snapshot_label){ .made_s = read_u64(&r) };
 	status = pull_state_read(&out->at,
-	    (struct blob){ reader_take(&r, PULL_STATE_LEN), PULL_STATE_LEN });
+	    (struct blob){ reader_advance(&r, PULL_STATE_LEN), PULL_STATE_LEN });
 	out->n_cached_replies = read_u64(&r);
 	out->registry = read_u64(&r);
 	out->lacks_quorum = read_u8(&r) != 0;

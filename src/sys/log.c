@@ -181,7 +181,7 @@ log_event(enum log_id id, const struct log_field *fields, size_t n_fields)
 	bool is_written = rows[id].level <= state.level;
 	if (is_written && rows[id].from == FROM_STRANGER) {
 		report_limited(id, now_ms);
-		is_written = log_limit_take(&state.limits[id], LOG_BURST,
+		is_written = log_limit_admit(&state.limits[id], LOG_BURST,
 		    now_ms);
 	}
 	if (is_written) {

@@ -168,7 +168,7 @@ take_new(struct arena *arena, struct request *request, struct update_pins *out,
 }
 
 enum status
-update_take_pins(struct arena *arena, struct request *request,
+update_extract_pins(struct arena *arena, struct request *request,
     struct update_pins **out, struct update_refusal *refusal)
 {
 	size_t n_checks = count(request->prereqs, request->n_prereqs, NAME_PIN);

@@ -45,7 +45,7 @@ struct update_pins {
  * @param out in arena, points into the message; NULL: there are no secrets.
  * @return OK; ERR_REFUSED with refusal: a malformed new one, or too many.
  */
-MUST_CHECK enum status update_take_pins(struct arena *arena,
+MUST_CHECK enum status update_extract_pins(struct arena *arena,
     struct request *request, struct update_pins **out,
     struct update_refusal *refusal);
 

@@ -151,7 +151,7 @@ read_rr(struct reading *reading, const struct message_rr *from,
 	const char *fault = request_rr_fault(out, part);
 	if (fault != NULL)
 		return refuse(reading, CAUSE_FORMAT, part, at, fault);
-	/* update_take_pins makes records of other types there, clients may
+	/* update_extract_pins makes records of other types there, clients may
 	 * not */
 	if (from->type != TYPE_TXT && from->type != TYPE_ANY &&
 	    owner_scope(out->owner) == SCOPE_PSEUDO)

@@ -216,7 +216,7 @@ on_renewal(int fd, short what, void *arg)
 	enum status status = certificate_load(&program->certificate,
 	    &program->web.tls, &reason);
 	if (status == OK)
-		log_reason(LOG_CERTIFICATE_TAKEN, program->certificate.chain);
+		log_reason(LOG_CERTIFICATE_RELOADED, program->certificate.chain);
 	bool is_bad = status != OK && status != ERR_NOT_FOUND;
 	if (is_bad && !program->is_renewal_bad)
 		log_reason(LOG_CERTIFICATE_BAD, reason.text);

@@ -45,7 +45,7 @@ add_strings(json_t *attributes, struct reader r)
 {
 	while (reader_left(&r) > 0) {
 		size_t len = read_u8(&r);
-		const char *text = (const char *)reader_take(&r, len);
+		const char *text = (const char *)reader_advance(&r, len);
 		const char *sign = text == NULL ? NULL : memchr(text, '=', len);
 		if (sign == NULL)
 			return;
@@ -70,7 +70,7 @@ read_attributes(struct blob answers, enum question id)
 
 	do {
 		size_t len = read_u16(&r);
-		const uint8_t *bytes = reader_take(&r, len);
+		const uint8_t *bytes = reader_advance(&r, len);
 		if (bytes == NULL || len < MESSAGE_HEADER ||
 		    message_parse(&answer, bytes, len) != OK)
 			return NULL;

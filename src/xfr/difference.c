@@ -35,7 +35,7 @@ take_back(struct difference *difference, const struct name_change *change)
 }
 
 static enum status
-take_slot_back(struct difference *difference, struct arena *scratch)
+revert_slot(struct difference *difference, struct arena *scratch)
 {
 	const struct xfr_source *source = difference->range.source;
 	struct changeset_header header;
@@ -63,7 +63,7 @@ take_slot_back(struct difference *difference, struct arena *scratch)
 
 /* @return OK: all are taken back; ERR_BUSY: there are more; an error. */
 static enum status
-take_slots_back(struct difference *difference, struct arena *scratch)
+revert_slots(struct difference *difference, struct arena *scratch)
 {
 	const size_t pause_len = difference->read_len + DIFFERENCE_STEP_BYTES;
 
@@ -74,7 +74,7 @@ take_slots_back(struct difference *difference, struct arena *scratch)
 		if (n == DIFFERENCE_STEP_SLOTS ||
 		    difference->read_len >= pause_len)
 			return ERR_BUSY;
-		enum status status = take_slot_back(difference, scratch);
+		enum status status = revert_slot(difference, scratch);
 		if (status != OK)
 			return status;
 	}
@@ -281,7 +281,7 @@ difference_step(struct differences *all, struct difference *difference)
 	if (difference->status != ERR_BUSY)
 		return difference->status;
 	arena_init(&scratch);
-	enum status status = take_slots_back(difference, &scratch);
+	enum status status = revert_slots(difference, &scratch);
 	if (status == OK)
 		status = list_names(difference, &scratch);
 	arena_fini(&scratch);

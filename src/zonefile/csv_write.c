@@ -155,13 +155,13 @@ add_naptr(struct csv_pending *row, struct blob rdata, bool has_lrn)
 	static const char lrn[] = "E2U+pstn:tel";
 	struct reader r = reader_make(rdata.data, rdata.len);
 
-	(void)reader_take(&r, 4);
-	(void)reader_take(&r, read_u8(&r));
+	(void)reader_advance(&r, 4);
+	(void)reader_advance(&r, read_u8(&r));
 	size_t service_len = read_u8(&r);
-	const uint8_t *service = reader_take(&r, service_len);
+	const uint8_t *service = reader_advance(&r, service_len);
 	struct blob regexp;
 	regexp.len = read_u8(&r);
-	regexp.data = reader_take(&r, regexp.len);
+	regexp.data = reader_advance(&r, regexp.len);
 	if (r.bad)
 		return false;
 	if (has_lrn && service_len == sizeof lrn - 1 &&

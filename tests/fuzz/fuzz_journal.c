@@ -187,7 +187,7 @@ make_files(uint8_t mode, const uint8_t *data, size_t len)
 		size_t at = read_u16(&r);
 		size_t n = read_u8(&r);
 		n = n < reader_left(&r) ? n : reader_left(&r);
-		const uint8_t *piece = reader_take(&r, n);
+		const uint8_t *piece = reader_advance(&r, n);
 		if (r.bad || at + n > SEGMENT_LEN)
 			continue;
 		memcpy(bytes[file] + at, piece, n);

@@ -109,7 +109,7 @@ next_frame(struct reader *r, enum peer_frame *type, struct blob *body)
 	body->len = read_u16(r);
 	if (body->len > reader_left(r))
 		body->len = reader_left(r);
-	body->data = reader_take(r, body->len);
+	body->data = reader_advance(r, body->len);
 	return true;
 }
 

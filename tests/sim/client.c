@@ -80,11 +80,11 @@ static struct op *
 next_op(struct world *world)
 {
 	static const uint8_t kinds[] = {
-		OP_TAKE,
-		OP_TAKE,
-		OP_TAKE,
-		OP_TAKE,
-		OP_TAKE,
+		OP_ALLOCATE,
+		OP_ALLOCATE,
+		OP_ALLOCATE,
+		OP_ALLOCATE,
+		OP_ALLOCATE,
 		OP_RELEASE,
 		OP_RELEASE,
 		OP_RELEASE,
@@ -95,12 +95,12 @@ next_op(struct world *world)
 		OP_PORT,
 		OP_PORT,
 		OP_PORT,
-		OP_TAKE_BLOCK,
-		OP_TAKE_BLOCK,
+		OP_ALLOCATE_BLOCK,
+		OP_ALLOCATE_BLOCK,
 		OP_RELEASE_BLOCK,
 		OP_TICK,
 	};
-	static const uint8_t ports[] = { OP_TAKE, OP_SET_PIN, OP_SET_PIN,
+	static const uint8_t ports[] = { OP_ALLOCATE, OP_SET_PIN, OP_SET_PIN,
 		OP_PORT, OP_PORT };
 
 	if (world->plan->is_porting)
@@ -109,7 +109,7 @@ next_op(struct world *world)
 		    1 + chance(world, CARRIERS), chance(world, 2),
 		    1 + chance(world, PINS));
 	enum op_kind kind = (enum op_kind)kinds[chance(world, sizeof kinds)];
-	bool is_block = kind == OP_TAKE_BLOCK || kind == OP_RELEASE_BLOCK;
+	bool is_block = kind == OP_ALLOCATE_BLOCK || kind == OP_RELEASE_BLOCK;
 
 	/* It comes from any registrar, as from leaders that are deposed. */
 	if (kind == OP_TICK)

@@ -176,7 +176,7 @@ ask(struct world *world)
 	struct faults *faults = &world->faults;
 	bool is_held = world->holding.numbers[LAST_NUMBER] != 0;
 
-	faults->proof = client_op(world, is_held ? OP_RELEASE : OP_TAKE, 1,
+	faults->proof = client_op(world, is_held ? OP_RELEASE : OP_ALLOCATE, 1,
 	    LAST_NUMBER, 0);
 	faults->proof_us = world->now_us;
 	client_send(world, PROVER, faults->proof);

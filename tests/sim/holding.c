@@ -34,7 +34,7 @@ holder(const struct holding *holding, unsigned number)
 }
 
 static bool
-may_take_block(const struct holding *holding, const struct op *op)
+may_allocate_block(const struct holding *holding, const struct op *op)
 {
 	if (holding->blocks[op->what] != 0)
 		return false;
@@ -70,14 +70,14 @@ validate(const struct holding *holding, const struct op *op)
 	unsigned what = op->what;
 
 	switch (op->kind) {
-	case OP_TAKE:
+	case OP_ALLOCATE:
 		return holding->numbers[what] == 0 &&
 			(block_holder(holding, what) == 0 ||
 			    block_holder(holding, what) == op->carrier) ?
 		    ALLOW :
 		    REFUSE;
-	case OP_TAKE_BLOCK:
-		return may_take_block(holding, op) ? ALLOW : REFUSE;
+	case OP_ALLOCATE_BLOCK:
+		return may_allocate_block(holding, op) ? ALLOW : REFUSE;
 	case OP_RELEASE:
 	case OP_SET:
 	case OP_SET_PIN:
@@ -106,11 +106,11 @@ carry_out(struct holding *holding, const struct op *op)
 	unsigned what = op->what;
 
 	switch (op->kind) {
-	case OP_TAKE:
+	case OP_ALLOCATE:
 	case OP_SET:
 		holding->numbers[what] = op->carrier;
 		return;
-	case OP_TAKE_BLOCK:
+	case OP_ALLOCATE_BLOCK:
 		holding->blocks[what] = op->carrier;
 		return;
 	case OP_RELEASE:
@@ -145,7 +145,7 @@ count_result(struct world *world, const struct op *op,
 
 	if (op->kind == OP_PORT && is_done)
 		count(world, COUNT_PORTS);
-	if (op->kind == OP_TAKE_BLOCK && is_done)
+	if (op->kind == OP_ALLOCATE_BLOCK && is_done)
 		count(world, COUNT_BLOCKS);
 	if (op->kind == OP_VOTER && is_done)
 		count(world, COUNT_VOTERS_ADDED);

@@ -98,7 +98,7 @@ wait_for_spare(struct journal_disk *disk)
 
 	if (journal_wants(disk->journal) == 0)
 		return;
-	require(spare_take(&disk->journal->spare,
+	require(spare_claim(&disk->journal->spare,
 		    disk->journal->current.number + 1, &reason) == OK);
 }
 

@@ -196,11 +196,11 @@ make_lines(const struct op *op, struct arena *arena,
 	struct blob ocn = fixed.ocn[op->carrier];
 
 	switch (op->kind) {
-	case OP_TAKE:
+	case OP_ALLOCATE:
 		line(prereqs, number, CLASS_NONE, TYPE_ANY, nothing);
 		line(changes, number, CLASS_IN, TYPE_TXT, ocn);
 		return;
-	case OP_TAKE_BLOCK:
+	case OP_ALLOCATE_BLOCK:
 		line(prereqs, block, CLASS_NONE, TYPE_ANY, nothing);
 		line(changes, block, CLASS_IN, TYPE_TXT, ocn);
 		return;
@@ -310,8 +310,8 @@ char *
 op_text(char *out, size_t cap, const struct op *op)
 {
 	static const char *const texts[] = {
-		[OP_TAKE] = "takes number",
-		[OP_TAKE_BLOCK] = "takes block",
+		[OP_ALLOCATE] = "takes number",
+		[OP_ALLOCATE_BLOCK] = "takes block",
 		[OP_RELEASE] = "releases number",
 		[OP_RELEASE_BLOCK] = "releases block",
 		[OP_SET] = "sets an attribute of number",

@@ -23,8 +23,8 @@ enum {
 };
 
 enum op_kind {
-	OP_TAKE, /* allocate a number */
-	OP_TAKE_BLOCK,
+	OP_ALLOCATE, /* allocate a number */
+	OP_ALLOCATE_BLOCK,
 	OP_RELEASE,
 	OP_RELEASE_BLOCK,
 	OP_SET, /* an attribute */

@@ -21,7 +21,7 @@ flood(struct ocn_quotas *quotas, unsigned n, size_t bytes)
 	const struct actor actor = carrier(n);
 	unsigned taken = 0;
 
-	while (ocn_quotas_take(quotas, &actor, bytes))
+	while (ocn_quotas_acquire(quotas, &actor, bytes))
 		taken++;
 	return taken;
 }
@@ -42,7 +42,7 @@ ocn_quotas__many_ocns_flood__others_taken(void **state)
 		taken += own;
 	}
 	assert_true(taken < 4096);
-	while (ocn_quotas_take(quotas, &authority, 100))
+	while (ocn_quotas_acquire(quotas, &authority, 100))
 		taken++;
 	assert_int_equal(taken, 4096);
 	ocn_quotas_destroy(quotas);
@@ -58,9 +58,9 @@ ocn_quotas__long_messages__limited_by_bytes(void **state)
 
 	(void)state;
 	assert_int_equal(flood(quotas, 0, 100), 10);
-	assert_false(ocn_quotas_take(quotas, &first, 100));
-	ocn_quotas_give(quotas, &first, 100);
-	assert_true(ocn_quotas_take(quotas, &first, 100));
+	assert_false(ocn_quotas_acquire(quotas, &first, 100));
+	ocn_quotas_release(quotas, &first, 100);
+	assert_true(ocn_quotas_acquire(quotas, &first, 100));
 	ocn_quotas_destroy(quotas);
 }
 

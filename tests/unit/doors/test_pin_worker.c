@@ -142,7 +142,7 @@ pin_worker_again__clock_is_behind__checked(void **state)
 
 	tries.wrong = TRIES_ALLOWANCE + 1;
 	tries.last_ms = clock_wall_ms() + UINT64_C(3600) * 1000;
-	pin_worker_take(story->pool, &story->job);
+	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(story->verdict.finding, PIN_NOT_CHECKED);
 	clock_pass(1000);
@@ -154,12 +154,12 @@ pin_worker_again__clock_is_behind__checked(void **state)
 /* Rule: a try that is counted as wrong has cost a hash, also if its text cannot
  * be a PIN. Otherwise counts could be caused cheaply at every number. */
 static void
-pin_worker_take__no_pin_at_all__as_a_wrong_one(void **state)
+pin_worker_submit__no_pin_at_all__as_a_wrong_one(void **state)
 {
 	struct story *story = *state;
 
 	story->pins.pins[0].pin = (struct blob){ .data = NULL };
-	pin_worker_take(story->pool, &story->job);
+	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(story->verdict.finding, PIN_IS_WRONG);
 	/* the verifier, the count at the number, and that of the OCN */
@@ -169,12 +169,12 @@ pin_worker_take__no_pin_at_all__as_a_wrong_one(void **state)
 /* Rule: if checking a PIN took so long that the client has got SERVFAIL, the
  * request is not submitted. */
 static void
-pin_worker_take__checked_too_late__given_up(void **state)
+pin_worker_submit__checked_too_late__given_up(void **state)
 {
 	struct story *story = *state;
 
 	slow_ms = PIN_WAIT_MS;
-	pin_worker_take(story->pool, &story->job);
+	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(n_submitted, 0);
 	assert_int_equal(story->submission.status, ERR_BUSY);
@@ -183,12 +183,12 @@ pin_worker_take__checked_too_late__given_up(void **state)
 /* Rule: a PIN that cannot be checked in the time that is left is not checked at
  * all. Otherwise, in a flood, every check would end too late. */
 static void
-pin_worker_take__hardly_time_left__not_looked_at(void **state)
+pin_worker_submit__hardly_time_left__not_looked_at(void **state)
 {
 	struct story *story = *state;
 
 	clock_pass(PIN_WAIT_MS - 1);
-	pin_worker_take(story->pool, &story->job);
+	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(n_submitted, 0);
 	assert_int_equal(story->submission.status, ERR_BUSY);
@@ -202,9 +202,9 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		CASE(pin_worker_again__clock_is_behind__checked),
-		CASE(pin_worker_take__no_pin_at_all__as_a_wrong_one),
-		CASE(pin_worker_take__checked_too_late__given_up),
-		CASE(pin_worker_take__hardly_time_left__not_looked_at),
+		CASE(pin_worker_submit__no_pin_at_all__as_a_wrong_one),
+		CASE(pin_worker_submit__checked_too_late__given_up),
+		CASE(pin_worker_submit__hardly_time_left__not_looked_at),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

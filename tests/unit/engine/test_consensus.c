@@ -55,7 +55,7 @@ take(struct consensus *consensus, const struct paxos_event *event)
 	answer = 0;
 	enum status status = event == NULL ?
 	    consensus_retry(consensus, &chosen, &reason) :
-	    consensus_take(consensus, event, &chosen, &reason);
+	    consensus_receive(consensus, event, &chosen, &reason);
 	assert_int_equal(status, OK);
 	return chosen;
 }
@@ -124,7 +124,7 @@ prepare(uint64_t round)
 /* P8, E13: a promise that the full disk did not take is not sent; it is when the
  * disk has room. Until then the registrar is silent. */
 static void
-consensus_take__disk_full__promise_waits_for_room(void **state)
+consensus_receive__disk_full__promise_waits_for_room(void **state)
 {
 	struct consensus consensus;
 
@@ -148,7 +148,7 @@ consensus_take__disk_full__promise_waits_for_room(void **state)
 /* Rule: a fetched value that the full disk did not take is kept, although the
  * caller's copy is gone, and handed out when it is durable. */
 static void
-consensus_take__disk_full__fetched_value_kept(void **state)
+consensus_receive__disk_full__fetched_value_kept(void **state)
 {
 	struct fixture *f = *state;
 	struct consensus consensus;
@@ -183,7 +183,7 @@ consensus_take__disk_full__fetched_value_kept(void **state)
 /* Rule: after a failed sync nothing is written or sent until the next start,
  * and the process goes on. */
 static void
-consensus_take__sync_failed__silent_for_good(void **state)
+consensus_receive__sync_failed__silent_for_good(void **state)
 {
 	struct consensus consensus;
 
@@ -205,9 +205,9 @@ main(void)
 	cmocka_unit_test_setup_teardown(function, fixture_set_up,              \
 	    fixture_tear_down)
 	const struct CMUnitTest tests[] = {
-		TEST(consensus_take__disk_full__promise_waits_for_room),
-		TEST(consensus_take__disk_full__fetched_value_kept),
-		TEST(consensus_take__sync_failed__silent_for_good),
+		TEST(consensus_receive__disk_full__promise_waits_for_room),
+		TEST(consensus_receive__disk_full__fetched_value_kept),
+		TEST(consensus_receive__sync_failed__silent_for_good),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

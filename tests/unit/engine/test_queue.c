@@ -27,8 +27,8 @@ assert_tags(struct queue *queue, const char *tags)
 {
 	assert_int_equal(queue->n, strlen(tags));
 	for (; *tags != '\0'; tags++)
-		assert_int_equal(queue_take(queue)->tag, *tags - '0');
-	assert_null(queue_take(queue));
+		assert_int_equal(queue_pop(queue)->tag, *tags - '0');
+	assert_null(queue_pop(queue));
 	assert_int_equal(queue->n, 0);
 }
 
@@ -51,15 +51,15 @@ queue_push_all__two__older_in_front(void **state)
 
 /* Rule: a request can be taken out anywhere, and the others keep their order. */
 static void
-queue_take_tag__each_place__rest_in_order(void **state)
+queue_remove_tag__each_place__rest_in_order(void **state)
 {
 	static const char *const rests[] = { "234", "134", "124", "123" };
 
 	(void)state;
 	for (unsigned i = 0; i < 4; i++) {
 		struct queue queue = filled(0, 4);
-		assert_null(queue_take_tag(&queue, 9));
-		assert_ptr_equal(queue_take_tag(&queue, i + 1), &all[i]);
+		assert_null(queue_remove_tag(&queue, 9));
+		assert_ptr_equal(queue_remove_tag(&queue, i + 1), &all[i]);
 		assert_int_equal(queue.n, 3);
 		queue_append(&queue, &all[4]);
 		char rest[8];
@@ -74,7 +74,7 @@ queue_push__taken__first_again(void **state)
 	struct queue queue = filled(0, 1);
 
 	(void)state;
-	struct submission *taken = queue_take(&queue);
+	struct submission *taken = queue_pop(&queue);
 	queue_push(&queue, taken);
 	queue_append(&queue, &all[1]);
 	all[1].tag = 2;
@@ -86,7 +86,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(queue_push_all__two__older_in_front),
-		cmocka_unit_test(queue_take_tag__each_place__rest_in_order),
+		cmocka_unit_test(queue_remove_tag__each_place__rest_in_order),
 		cmocka_unit_test(queue_push__taken__first_again),
 	};
 

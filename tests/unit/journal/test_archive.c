@@ -297,7 +297,7 @@ journal_archive__dead_at_each_call__nothing_missing(void **state)
 	fixture_close(f);
 	for (unsigned at = 1; !is_over; at++) {
 		assert_int_equal(fixture_open(f, last), OK);
-		assert_int_equal(spare_take(&f->journal->spare,
+		assert_int_equal(spare_claim(&f->journal->spare,
 				     f->journal->current.number + 1,
 				     &f->reason),
 		    OK);
@@ -447,7 +447,7 @@ end_segment(struct fixture *f)
 {
 	const uint32_t number = f->journal->current.number;
 
-	enum status status = spare_take(&f->journal->spare, number + 1,
+	enum status status = spare_claim(&f->journal->spare, number + 1,
 	    &f->reason);
 	return status != OK ?
 	    status :

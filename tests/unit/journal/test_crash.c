@@ -43,7 +43,7 @@ run(struct fixture *f, uint64_t from_slot, unsigned steps)
 static void
 wait_for_spare(struct fixture *f)
 {
-	assert_int_equal(spare_take(&f->journal->spare,
+	assert_int_equal(spare_claim(&f->journal->spare,
 			     f->journal->current.number + 1, &f->reason),
 	    OK);
 }

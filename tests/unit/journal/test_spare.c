@@ -100,7 +100,7 @@ spare_lacks__while_it_is_made__less_and_less(void **state)
 		sem_post(&goes);
 	}
 	sem_post(&goes); /* the whole file is synced once more */
-	assert_int_equal(spare_take(&spare, NUMBER, &reason), OK);
+	assert_int_equal(spare_claim(&spare, NUMBER, &reason), OK);
 	assert_int_equal(spare_lacks(&spare, NUMBER), 0);
 	/* the one after it has not been begun */
 	assert_int_equal(spare_lacks(&spare, NUMBER + 1), config.segment_len);

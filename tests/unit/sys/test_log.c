@@ -190,14 +190,14 @@ log_limit__many__burst_then_counted(void **state)
 
 	(void)state;
 	for (unsigned i = 0; i < 9; i++)
-		assert_true(log_limit_take(&limit, 9, 5000));
+		assert_true(log_limit_admit(&limit, 9, 5000));
 	for (unsigned i = 0; i < 7; i++)
-		assert_false(log_limit_take(&limit, 9, 5001));
+		assert_false(log_limit_admit(&limit, 9, 5001));
 	assert_int_equal(log_limit_end(&limit, 5000 + LOG_SPAN_S * 1000 - 1),
 	    0);
 	assert_int_equal(log_limit_end(&limit, 5000 + LOG_SPAN_S * 1000), 7);
 	assert_int_equal(log_limit_end(&limit, 5000 + LOG_SPAN_S * 1000), 0);
-	assert_true(log_limit_take(&limit, 9, 5000 + LOG_SPAN_S * 1000));
+	assert_true(log_limit_admit(&limit, 9, 5000 + LOG_SPAN_S * 1000));
 }
 
 /* Rule: each format and level has the name that the settings use. */

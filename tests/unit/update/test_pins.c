@@ -52,7 +52,7 @@ teardown(void **state)
 
 /* A request without any is left alone. */
 static void
-update_take_pins__none__untouched(void **state)
+update_extract_pins__none__untouched(void **state)
 {
 	/* "none is there" (RFC 2136 2.4.3) shows no PIN, so it is not wrong */
 	const struct request_rr rrs[] = {
@@ -67,7 +67,7 @@ update_take_pins__none__untouched(void **state)
 	struct update_pins *pins = NULL;
 
 	(void)state;
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    OK);
 	assert_null(pins);
 	assert_ptr_equal(request.prereqs, rrs);
@@ -77,7 +77,7 @@ update_take_pins__none__untouched(void **state)
 /* A PIN among the prerequisites becomes a verdict that is still to be filled
  * in. A malformed one counts as wrong and gets no other answer. */
 static void
-update_take_pins__prerequisite__becomes_verdict(void **state)
+update_extract_pins__prerequisite__becomes_verdict(void **state)
 {
 	const struct request_rr rrs[] = {
 		{ PIN_N, TYPE_TXT, CLASS_IN, 0,
@@ -98,7 +98,7 @@ update_take_pins__prerequisite__becomes_verdict(void **state)
 	struct update_pins *pins = NULL;
 
 	(void)state;
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    OK);
 	assert_int_equal(request.n_prereqs, 1);
 	assert_int_equal(request.prereqs[0].type, TYPE_ANY);
@@ -112,7 +112,7 @@ update_take_pins__prerequisite__becomes_verdict(void **state)
 	/* without a key it is too short: strangers could guess it */
 	struct request of_subscriber = { .prereqs = rrs, .n_prereqs = 1 };
 	struct update_pins *short_ones = NULL;
-	assert_int_equal(update_take_pins(&arena, &of_subscriber, &short_ones,
+	assert_int_equal(update_extract_pins(&arena, &of_subscriber, &short_ones,
 			     &refusal),
 	    OK);
 	assert_int_equal(short_ones->pins[0].pin.len, 0);
@@ -122,7 +122,7 @@ update_take_pins__prerequisite__becomes_verdict(void **state)
 
 /* M11: a new PIN among the changes becomes a record without data. */
 static void
-update_take_pins__change__becomes_record(void **state)
+update_extract_pins__change__becomes_record(void **state)
 {
 	const struct request_rr rrs[] = {
 		{ N, TYPE_TXT, CLASS_IN, 300, BLOB("\10ocn=5678") },
@@ -137,7 +137,7 @@ update_take_pins__change__becomes_record(void **state)
 	struct update_pins *pins = NULL;
 
 	(void)state;
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    OK);
 	assert_int_equal(request.n_changes, 3);
 	assert_int_equal(request.changes[0].type, TYPE_TXT);
@@ -154,7 +154,7 @@ update_take_pins__change__becomes_record(void **state)
 /* M11: a port code is taken out as a PIN is, with the OCN that uses it or that
  * the holder names. Only port codes may be sent in clear text. */
 static void
-update_take_pins__port_code__with_its_ocn(void **state)
+update_extract_pins__port_code__with_its_ocn(void **state)
 {
 	const struct request_rr rrs[] = {
 		{ CODE_N, TYPE_TXT, CLASS_IN, 0,
@@ -179,7 +179,7 @@ update_take_pins__port_code__with_its_ocn(void **state)
 	struct update_pins *pins = NULL;
 
 	(void)state;
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    OK);
 	assert_int_equal(pins->n, 2);
 	assert_false(pins->is_private);
@@ -196,10 +196,10 @@ update_take_pins__port_code__with_its_ocn(void **state)
 	}
 	assert_string_equal(pins->pins[0].class.ocn, "5678");
 	assert_string_equal(pins->pins[1].class.ocn, "9ABC");
-	assert_int_equal(update_take_pins(&arena, &both, &pins, &refusal), OK);
+	assert_int_equal(update_extract_pins(&arena, &both, &pins, &refusal), OK);
 	assert_true(pins->is_private);
 	request.changes = rrs; /* without an OCN */
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
 	assert_int_equal(refusal.cause, CAUSE_PIN_INVALID);
 	assert_non_null(strstr(refusal.reason.text, "OCN:"));
@@ -208,7 +208,7 @@ update_take_pins__port_code__with_its_ocn(void **state)
 /* A malformed new PIN, a delete that names the PIN, and too many are
  * refused. */
 static void
-update_take_pins__bad_ones__refused(void **state)
+update_extract_pins__bad_ones__refused(void **state)
 {
 	struct request_rr rrs[17];
 	struct request request = { .changes = rrs, .n_changes = 1 };
@@ -219,22 +219,22 @@ update_take_pins__bad_ones__refused(void **state)
 		rrs[i] = (struct request_rr){ PIN_N, TYPE_TXT, CLASS_IN, 0,
 			BLOB("\5"
 			     "49382") };
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
 	assert_int_equal(refusal.cause, CAUSE_PIN_INVALID);
 	assert_non_null(strstr(refusal.reason.text, "+123: "));
 	rrs[0] = (struct request_rr){ PIN_N, TYPE_TXT, CLASS_NONE, 0,
 		BLOB("\6"
 		     "493821") };
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
 	assert_int_equal(refusal.cause, CAUSE_PIN_INVALID);
 	request = (struct request){ .prereqs = rrs + 1, .n_prereqs = 16 };
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    OK);
 	rrs[0].rclass = CLASS_IN;
 	request = (struct request){ .prereqs = rrs, .n_prereqs = 17 };
-	assert_int_equal(update_take_pins(&arena, &request, &pins, &refusal),
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
 	assert_int_equal(refusal.cause, CAUSE_LIMIT);
 }
@@ -244,11 +244,11 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(update_take_pins__none__untouched),
-		TEST(update_take_pins__prerequisite__becomes_verdict),
-		TEST(update_take_pins__change__becomes_record),
-		TEST(update_take_pins__port_code__with_its_ocn),
-		TEST(update_take_pins__bad_ones__refused),
+		TEST(update_extract_pins__none__untouched),
+		TEST(update_extract_pins__prerequisite__becomes_verdict),
+		TEST(update_extract_pins__change__becomes_record),
+		TEST(update_extract_pins__port_code__with_its_ocn),
+		TEST(update_extract_pins__bad_ones__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -270,7 +270,7 @@ update_read__form__formerr(void **state)
 	}
 }
 
-/* update_take_pins writes records of private types at the names of PINs. A
+/* update_extract_pins writes records of private types at the names of PINs. A
  * message may not have such records. */
 static void
 update_read__pseudo_name_not_text__refused(void **state)
