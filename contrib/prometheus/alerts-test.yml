@@ -140,8 +140,8 @@ tests:
   - name: the disk fills
     interval: 1m
     input_series:
-      - {series: 'e164d_disk_room_bytes{instance="bad"}', values: 1000-1x70}
-      - {series: 'e164d_disk_room_bytes{instance="good"}', values: 2000-1x70}
+      - {series: 'e164d_disk_headroom_bytes{instance="bad"}', values: 1000-1x70}
+      - {series: 'e164d_disk_headroom_bytes{instance="good"}', values: 2000-1x70}
     promql_expr_test:
       - expr: *firing
         eval_time: 30m

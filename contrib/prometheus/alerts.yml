@@ -75,12 +75,12 @@ groups:
           summary: "Writes take more than 0.1 s on {{ $labels.instance }}"
           description: Find out what else keeps that disk busy.
       - alert: E164dDiskFills
-        expr: predict_linear(e164d_disk_room_bytes[6h], 24 * 3600) < 0
+        expr: predict_linear(e164d_disk_headroom_bytes[6h], 24 * 3600) < 0
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "At this rate changes stop on {{ $labels.instance }} within a day"
-          description: Make room on the disk of its state.
+          description: Make space on the disk of its state.
       - alert: E164dRateLimited
         expr: sum without (action) (rate(e164d_rate_limited_total[5m])) > 1
         for: 10m

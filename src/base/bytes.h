@@ -171,7 +171,7 @@ read_bytes(struct reader *r, void *out, size_t len)
 }
 
 /* Reserve len bytes. @return where to write them, or NULL if there is no
- * room. */
+ * space. */
 static inline uint8_t *
 writer_advance(struct writer *w, size_t len)
 {
@@ -193,7 +193,7 @@ write_u8(struct writer *w, uint8_t v)
 		p[0] = v;
 }
 
-/* Encode v at p, which must have room; for lengths that are known later. */
+/* Encode v at p, which must have space; for lengths that are known later. */
 static inline void
 put_u16(uint8_t *p, uint16_t v)
 {

@@ -18,7 +18,7 @@ static const struct {
 enum { ROWS = sizeof rows / sizeof rows[0] };
 
 #define MAC(code, number, len, name)                                           \
-	_Static_assert((len) <= MAC_MAX, "room for " name);
+	_Static_assert((len) <= MAC_MAX, "space for " name);
 #include "base/mac.def"
 #undef MAC
 

@@ -22,7 +22,7 @@ enum {
 
 /* --- buffers */
 
-/* Make room for `len` bytes at the end. @return where they go. */
+/* Make space for `len` bytes at the end. @return where they go. */
 static uint8_t *
 reserve(struct pipe_buffer *buffer, size_t len)
 {

@@ -73,7 +73,7 @@ bundle_reset(struct bundle *bundle)
 }
 
 bool
-bundle_has_room(const struct bundle *bundle)
+bundle_has_space(const struct bundle *bundle)
 {
 	return bundle->n_rows < bundle->size.rows &&
 	    bundle->n_rrs + ROW_RRS_MAX <= bundle->size.rrs &&
@@ -98,7 +98,7 @@ bundle_add(struct bundle *bundle, const struct row *row)
 {
 	const uint32_t at = bundle->n_rows;
 
-	require(bundle_has_room(bundle) && row->n > 0);
+	require(bundle_has_space(bundle) && row->n > 0);
 	bundle->name_first[at] = at > 0 &&
 		blob_equal(row->rrs[0].owner, bundle_last_name(bundle)) ?
 	    bundle->name_first[at - 1] :

@@ -74,7 +74,7 @@ void bundle_destroy(struct bundle *bundle);
 void bundle_reset(struct bundle *bundle);
 
 /* Whether another row fits. */
-bool bundle_has_room(const struct bundle *bundle);
+bool bundle_has_space(const struct bundle *bundle);
 
 /* Append a row. Its blobs must lie in bundle->arena. */
 void bundle_add(struct bundle *bundle, const struct row *row);

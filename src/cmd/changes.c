@@ -27,7 +27,7 @@ enum { ACTOR_TEXT = NAME_TEXT_MAX + REGISTRAR_NAME_MAX + 32 };
 struct listing {
 	struct terminal out;
 	struct dname apex;
-	char *rdata; /* RDATA_TEXT_MAX bytes of room */
+	char *rdata; /* RDATA_TEXT_MAX bytes of space */
 	bool is_json;
 	uint64_t first; /* oldest slot whose changes the registrar keeps */
 	uint64_t n;     /* requests printed */

@@ -25,7 +25,7 @@ struct exchange_server {
 };
 
 struct exchange_answer {
-	uint8_t *bytes; /* room for NET_TCP_MAX */
+	uint8_t *bytes; /* space for NET_TCP_MAX */
 	size_t len;     /* out: bytes of the message */
 	/* Called for each message. @return true to receive another one. NULL:
 	 * the answer is one message. */

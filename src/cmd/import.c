@@ -286,7 +286,7 @@ fill_bundle(struct importer *importer, struct bundle *bundle)
 {
 	struct row row;
 
-	while (bundle_has_room(bundle)) {
+	while (bundle_has_space(bundle)) {
 		struct row_fault fault = { .path = NULL };
 		enum status status = import_file_next(importer->file, &row,
 		    &bundle->arena, &fault);

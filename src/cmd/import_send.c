@@ -31,8 +31,8 @@ static const struct import_wait {
 	const char *begin;
 	const char *end;
 } waits[] = {
-	{ ERR_FULL, 3600, "the import waits until there is room",
-	    "there is room again" },
+	{ ERR_FULL, 3600, "the import waits until there is space",
+	    "there is space again" },
 	{ ERR_NO_QUORUM, 60, "the import waits for one",
 	    "there is a majority again" },
 };
@@ -94,7 +94,7 @@ take_from(struct arena *arena, struct blob number, struct blob ocn)
  * number or block. With --take-over that is any carrier. Otherwise it is the
  * one in the column 'from', and the holders of the file's blocks around the
  * row.
- * @param out has room for ROW_TAKES_MAX.
+ * @param out has space for ROW_TAKES_MAX.
  * @return how many.
  */
 static size_t
@@ -132,7 +132,7 @@ say_from(struct importer *importer, const struct bundle *bundle, uint32_t row,
 /*
  * Find the new carriers that some changes give numbers to. A dry run adds their
  * records to its request, because they have not been made.
- * @param out room for carriers->n_rrs. @return how many.
+ * @param out space for carriers->n_rrs. @return how many.
  */
 static size_t
 find_needed_carriers(struct import_carriers *carriers,

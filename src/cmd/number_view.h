@@ -65,7 +65,7 @@ struct number_view {
 	struct terminal body;      /* writes into `text` */
 	char *text;
 	size_t text_len;
-	char *rdata; /* RDATA_TEXT_MAX bytes of room */
+	char *rdata; /* RDATA_TEXT_MAX bytes of space */
 };
 
 enum number_view_form { VIEW_TEXT, VIEW_JSON };

@@ -20,7 +20,7 @@ soa_probe(uint32_t *serial, const struct net_address *server,
 	const struct sockaddr *to = (const struct sockaddr *)&server->storage;
 	const struct timeval limit = span_timeval(AGAIN_MS);
 	uint8_t query[SOA_QUERY_MAX];
-	uint8_t answer[NET_UDP_ROOM];
+	uint8_t answer[NET_UDP_SPACE];
 	bool has_come = false;
 	uint16_t id;
 

@@ -24,7 +24,7 @@ struct pin_name {
 struct pin_names {
 	struct pin_name *pins; /* owned */
 	size_t n;
-	size_t room;
+	size_t space;
 };
 
 static enum status
@@ -33,13 +33,13 @@ on_number(void *arg, struct blob owner, const struct node *node)
 	struct pin_names *list = arg;
 	struct blob ocn = { .data = NULL };
 
-	if (list->n == list->room) {
-		size_t room = list->room == 0 ? AT_ONCE : 2 * list->room;
-		void *more = realloc(list->pins, room * sizeof *list->pins);
+	if (list->n == list->space) {
+		size_t space = list->space == 0 ? AT_ONCE : 2 * list->space;
+		void *more = realloc(list->pins, space * sizeof *list->pins);
 		if (more == NULL)
 			return ERR_FULL;
 		list->pins = more;
-		list->room = room;
+		list->space = space;
 	}
 	struct pin_name *pin = &list->pins[list->n++];
 	*pin = (struct pin_name){ .ocn = "" };

@@ -21,7 +21,7 @@ enum { BUFFER_BYTES = 512 * 1024 }; /* at first */
 struct client {
 	int fd;
 	uint8_t *buffer;
-	size_t room;
+	size_t space;
 	size_t len;  /* bytes read */
 	size_t used; /* of them, returned by client_next */
 };
@@ -39,8 +39,8 @@ client_connect(struct client **out, const char *path, struct reason *reason)
 		return ERR_IO;
 	}
 	memcpy(address.sun_path, path, strlen(path));
-	client->room = BUFFER_BYTES;
-	client->buffer = xmalloc(client->room);
+	client->space = BUFFER_BYTES;
+	client->buffer = xmalloc(client->space);
 	client->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	if (client->fd >= 0 &&
 	    connect(client->fd, (struct sockaddr *)&address, sizeof address) ==
@@ -172,9 +172,9 @@ client_send_offer(struct client *client, uint32_t tag, struct blob request,
 	return send_tagged(client, FRAME_OFFER, tag, request, reason);
 }
 
-/* Make room in the buffer for at least one more byte. */
+/* Make space in the buffer for at least one more byte. */
 static void
-make_room(struct client *client)
+make_space(struct client *client)
 {
 	if (client->used > 0) {
 		memmove(client->buffer, client->buffer + client->used,
@@ -182,14 +182,14 @@ make_room(struct client *client)
 		client->len -= client->used;
 		client->used = 0;
 	}
-	if (client->len < client->room)
+	if (client->len < client->space)
 		return;
 	/* this ends: frame_parse refuses frames longer than FRAME_MAX */
-	uint8_t *larger = xmalloc(client->room * 2);
+	uint8_t *larger = xmalloc(client->space * 2);
 	memcpy(larger, client->buffer, client->len);
 	sec_free(client->buffer); /* a reply may contain a key */
 	client->buffer = larger;
-	client->room *= 2;
+	client->space *= 2;
 }
 
 enum status
@@ -209,9 +209,9 @@ client_next(struct client *client, struct frame *out, struct reason *reason)
 			client->used += used;
 			return OK;
 		}
-		make_room(client);
+		make_space(client);
 		ssize_t n = recv(client->fd, client->buffer + client->len,
-		    client->room - client->len, 0);
+		    client->space - client->len, 0);
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n <= 0)

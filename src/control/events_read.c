@@ -13,7 +13,7 @@ enum {
 
 struct sending {
 	const struct changes_sink *sink;
-	uint8_t *room;
+	uint8_t *space;
 	struct writer w;
 	struct history_reader reader;
 	enum status status;
@@ -26,8 +26,8 @@ flush(struct sending *sending)
 
 	if (len > 0 && sending->status == OK)
 		sending->status = sending->sink->put(sending->sink->arg,
-		    (struct blob){ sending->room, len });
-	sending->w = writer_make(sending->room, FRAME_BYTES);
+		    (struct blob){ sending->space, len });
+	sending->w = writer_make(sending->space, FRAME_BYTES);
 }
 
 static void
@@ -98,14 +98,14 @@ events_read(struct service *service, const struct events_order *order,
 		    .wants_holder = order->wants_holder } };
 	enum status status;
 
-	sending.room = xmalloc(FRAME_BYTES);
-	sending.w = writer_make(sending.room, FRAME_BYTES);
+	sending.space = xmalloc(FRAME_BYTES);
+	sending.w = writer_make(sending.space, FRAME_BYTES);
 	if (tn_count(order->name.tn) > 0)
 		status = send_history(service, &order->name, &sending);
 	else
 		status = send_since(service, order, &sending);
 	flush(&sending);
-	free(sending.room);
+	free(sending.space);
 	if (status == ERR_IO || status == ERR_DAMAGED)
 		reason_set(reason,
 		    "this registrar cannot read its store: ask another one");

@@ -38,7 +38,7 @@ frame_parse(struct frame *out, struct blob data, size_t max, size_t *used)
 
 _Static_assert(OUTCOME_WARNINGS_MAX *(6 + REASON_CAP) + REASON_CAP + 64 <
 	ANSWER_MAX,
-    "an OUTCOME has room for all warnings");
+    "an OUTCOME has space for all warnings");
 
 void
 answer_write(struct writer *w, const struct answer *answer)

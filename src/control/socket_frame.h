@@ -89,7 +89,7 @@ struct answer {
 	struct warning warnings[OUTCOME_WARNINGS_MAX];
 };
 
-/* Write the payload of an OUTCOME. @param w has room for ANSWER_MAX bytes. */
+/* Write the payload of an OUTCOME. @param w has space for ANSWER_MAX bytes. */
 void answer_write(struct writer *w, const struct answer *answer);
 
 /* Read the payload of an OUTCOME. @return OK; ERR_MALFORMED. */

@@ -69,13 +69,13 @@ void
 edns_pad(struct writer *w, size_t others)
 {
 	static const uint8_t zeros[EDNS_PAD_BLOCK];
-	size_t room = (size_t)(w->end - w->pos);
+	size_t space = (size_t)(w->end - w->pos);
 	size_t len = others + writer_len(w) + EDNS_OPTION_HEAD;
 	size_t n = (EDNS_PAD_BLOCK - len % EDNS_PAD_BLOCK) % EDNS_PAD_BLOCK;
 
-	if (room < EDNS_OPTION_HEAD)
+	if (space < EDNS_OPTION_HEAD)
 		return;
-	room -= EDNS_OPTION_HEAD;
+	space -= EDNS_OPTION_HEAD;
 	edns_add_option(w, EDNS_OPTION_PADDING,
-	    (struct blob){ zeros, n < room ? n : room });
+	    (struct blob){ zeros, n < space ? n : space });
 }

@@ -40,21 +40,21 @@ static enum status
 read_question(struct message *m)
 {
 	const uint8_t *name = m->bytes + MESSAGE_HEADER;
-	size_t room = m->len - MESSAGE_HEADER;
+	size_t space = m->len - MESSAGE_HEADER;
 	size_t pos = 0;
 
 	/* Digits first: here the next position does not wait for a load. */
-	while (pos < room && name[pos] == 1)
+	while (pos < space && name[pos] == 1)
 		pos += 2;
 	/* This refuses compression pointers, too: nothing stands before QNAME
 	 * that one could point to. */
-	while (pos < room && name[pos] != 0) {
+	while (pos < space && name[pos] != 0) {
 		if (name[pos] > LABEL_MAX)
 			return ERR_MALFORMED;
 		pos += 1u + name[pos];
 	}
 	pos++;
-	if (pos > DNAME_MAX || pos + QUESTION_FIXED > room)
+	if (pos > DNAME_MAX || pos + QUESTION_FIXED > space)
 		return ERR_MALFORMED;
 	m->qname_len = (uint8_t)pos;
 	m->qtype = get_u16(name + pos);

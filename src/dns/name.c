@@ -178,7 +178,7 @@ dname_parse(struct dname *out, const char *text, size_t len,
 
 /* Write one byte of a label as text. Escape everything but letters, digits,
  * "-", "_", "*" and "/": Knot DNS refuses other characters in its zone files.
- * @param out room for ESCAPE_LEN. @return number of characters written. */
+ * @param out space for ESCAPE_LEN. @return number of characters written. */
 static size_t
 format_byte(char *out, uint8_t c)
 {
@@ -302,7 +302,7 @@ owner_add_digits(uint8_t bytes[OWNER_MAX], size_t len, const struct dname *apex)
 	    !find_digits((struct blob){ bytes, len }, &at))
 		return len;
 	const size_t more = digits_of_apex(digits, apex);
-	/* there is room, because the apex has these labels, too */
+	/* there is space, because the apex has these labels, too */
 	ensure(len + more <= OWNER_MAX);
 	memmove(bytes + at + more, bytes + at, len - at);
 	memcpy(bytes + at, digits, more);

@@ -319,7 +319,7 @@ rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type,
 	if (rest.len > 0)
 		return ERR_MALFORMED;
 	if (w.bad)
-		return ERR_NO_ROOM;
+		return ERR_NO_SPACE;
 	*out_len = writer_len(&w);
 	return OK;
 }

@@ -90,7 +90,7 @@ MUST_CHECK enum status rdata_check(uint16_t type, struct blob rdata,
  * @param out_len out: bytes written.
  * @param offset, len of the rdata in the message.
  * @return OK; ERR_MALFORMED (answer FORMERR), also for types that
- * rdata_is_meta; ERR_NO_ROOM.
+ * rdata_is_meta; ERR_NO_SPACE.
  */
 MUST_CHECK enum status rdata_read(uint8_t *out, size_t cap, size_t *out_len,
     uint16_t type, const uint8_t *message, size_t message_len, size_t offset,

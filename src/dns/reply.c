@@ -15,7 +15,7 @@ enum {
 	POINTER = 0xc0, /* both upper bits of a compression pointer */
 	QUESTION_FIXED = 4,
 	HOPS_MAX = 128, /* pointers in a row; we write far fewer */
-	COOKIE_ROOM = EDNS_OPTION_HEAD + COOKIE_LEN,
+	COOKIE_SPACE = EDNS_OPTION_HEAD + COOKIE_LEN,
 };
 
 void
@@ -49,9 +49,9 @@ void
 reply_set_cookie(struct reply *reply, const uint8_t *cookie)
 {
 	require(reply->query->edns.is_present &&
-	    reply->limit >= reply->len + COOKIE_ROOM);
+	    reply->limit >= reply->len + COOKIE_SPACE);
 	reply->cookie = cookie;
-	reply->limit -= COOKIE_ROOM;
+	reply->limit -= COOKIE_SPACE;
 }
 
 /* Do we compress the names in rdata of this type? */
@@ -71,7 +71,7 @@ reply_compresses(uint16_t type)
 }
 
 size_t
-reply_room(const struct reply *reply, uint16_t type)
+reply_space(const struct reply *reply, uint16_t type)
 {
 	size_t end = reply_compresses(type) ? reply->cap : reply->limit;
 
@@ -310,15 +310,15 @@ static void
 finish_edns(struct reply *reply, uint16_t rcode, enum edns_error error,
     const char *text)
 {
-	size_t room = reply->limit + EDNS_LEN - reply->len;
+	size_t space = reply->limit + EDNS_LEN - reply->len;
 	struct blob blob = { .data = (const uint8_t *)text };
 
-	if (room < EDNS_LEN + EDNS_ERROR_LEN)
+	if (space < EDNS_LEN + EDNS_ERROR_LEN)
 		error = EDNS_ERROR_NONE;
 	else if (error != EDNS_ERROR_NONE)
-		blob.len = text_len(text, room - EDNS_LEN - EDNS_ERROR_LEN);
+		blob.len = text_len(text, space - EDNS_LEN - EDNS_ERROR_LEN);
 	struct writer w = writer_make(reply_tail(reply),
-	    reply->cookie != NULL ? room + COOKIE_ROOM : room);
+	    reply->cookie != NULL ? space + COOKIE_SPACE : space);
 	edns_write(&w, &reply->query->edns, rcode, error, blob);
 	if (reply->cookie != NULL)
 		edns_add_option(&w, EDNS_OPTION_COOKIE,

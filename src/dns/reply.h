@@ -3,10 +3,10 @@
  * query. The caller writes records at the tail, with pointers as owners and
  * uncompressed names in their rdata. reply_take compresses those names in place
  * (RFC 1035 4.1.4, only in types that RFC 3597 4 allows) and counts the
- * records. Room for the OPT record is kept free.
+ * records. Space for the OPT record is kept free.
  *
  *	bytes                         len        limit            cap
- *	|header|question|records ......|..tail....|.OPT.|..working room..|
+ *	|header|question|records ......|..tail....|.OPT.|..working space..|
  */
 #ifndef DNS_REPLY_H
 #define DNS_REPLY_H
@@ -54,7 +54,7 @@ struct reply {
 void reply_init(struct reply *reply, const struct message *query, uint8_t *out,
     size_t cap, size_t max);
 
-/* Keep room for a cookie, which reply_finish writes. Call it before any record
+/* Keep space for a cookie, which reply_finish writes. Call it before any record
  * is added; the query must have EDNS. @param cookie must live until then. */
 void reply_set_cookie(struct reply *reply, const uint8_t *cookie);
 
@@ -67,7 +67,7 @@ reply_tail(const struct reply *reply)
 
 /* Bytes that may be written at the tail for records of this type. If reply_take
  * will compress them, that is more than may be sent. */
-size_t reply_room(const struct reply *reply, uint16_t type);
+size_t reply_space(const struct reply *reply, uint16_t type);
 
 /*
  * Add count records of one type, len bytes that were just written at the tail,
@@ -94,7 +94,7 @@ bool reply_names_equal(const struct reply *reply, size_t a, size_t b);
  * Finish the answer: write counts, flags and RCODE, and OPT if the query had
  * it.
  * @param rcode may be above 15. @param error extended error or EDNS_ERROR_NONE;
- * left out if the query had no EDNS or there is no room.
+ * left out if the query had no EDNS or there is no space.
  * @return length of the message in bytes.
  */
 size_t reply_finish(struct reply *reply, uint16_t rcode, enum edns_error error);

@@ -31,7 +31,7 @@ enum {
 
 _Static_assert(TSIG_LEN_MAX >= DNAME_MAX + RECORD_FIXED + TSIG_FIXED +
 	    ALGORITHM_MAX + MAC_MAX + OTHER_TIME,
-    "room for every record of ours");
+    "space for every record of ours");
 
 enum mac_form { MAC_VARIABLES, MAC_TIMERS };
 
@@ -98,7 +98,7 @@ message_id(const struct writer *message)
 }
 
 /* Append a TSIG record. @return false, with nothing changed: there is no
- * room. */
+ * space. */
 static bool
 put_record(struct writer *message, const struct tsig *tsig)
 {
@@ -146,7 +146,7 @@ tsig_write_error(struct writer *message, const struct tsig *request,
 }
 
 size_t
-tsig_error_room(const struct tsig *request)
+tsig_error_space(const struct tsig *request)
 {
 	return (size_t)RECORD_FIXED + TSIG_FIXED + request->key.len +
 	    request->algorithm.len;
@@ -353,7 +353,7 @@ set_algorithm(struct dname *out, enum mac_algorithm algorithm)
 }
 
 size_t
-tsig_room(const struct tsig_state *state)
+tsig_space(const struct tsig_state *state)
 {
 	const struct tsig_key *key = state->key;
 
@@ -386,8 +386,8 @@ sign(struct writer *message, const struct tsig_env *env, enum mac_form form,
 	size_t len = writer_len(message);
 
 	require(!message->bad && len >= MESSAGE_HEADER);
-	if ((size_t)(message->end - message->pos) < tsig_room(state))
-		return ERR_NO_ROOM;
+	if ((size_t)(message->end - message->pos) < tsig_space(state))
+		return ERR_NO_SPACE;
 	memcpy(m.header, message->start, MESSAGE_HEADER);
 	m.rest = (struct blob){ message->start + MESSAGE_HEADER,
 		len - MESSAGE_HEADER };

@@ -99,7 +99,7 @@ MUST_CHECK enum status tsig_check(struct tsig_state *out,
 MUST_CHECK bool tsig_check_time(struct tsig_state *state, uint64_t now_s);
 
 /* Bytes that signing the answer adds to it; they depend on state->error. */
-size_t tsig_room(const struct tsig_state *state);
+size_t tsig_space(const struct tsig_state *state);
 
 /*
  * Sign the answer to a request whose MAC was right (5.3), so with the error
@@ -107,7 +107,7 @@ size_t tsig_room(const struct tsig_state *state);
  * @param message the answer from its header on. @param state of the request;
  * gets the answer's MAC, for tsig_sign_next.
  * @param now_s seconds since 1970.
- * @return OK; ERR_NO_ROOM if tsig_room bytes are not free; nothing was written.
+ * @return OK; ERR_NO_SPACE if tsig_space bytes are not free; nothing was written.
  */
 MUST_CHECK enum status tsig_sign_reply(struct writer *message,
     const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
@@ -121,19 +121,19 @@ MUST_CHECK enum status tsig_sign_next(struct writer *message,
  * Append the unsigned TSIG record of an error (RFC 8945 5.3.2): key, algorithm
  * and times of the request, and no MAC.
  * @param message the answer from its header on; gets its sticky error if there
- * is no room.
+ * is no space.
  * @param request TSIG of the request. @param error RCODE_BADKEY or TSIG_BADSIG.
  */
 void tsig_write_error(struct writer *message, const struct tsig *request,
     uint16_t error);
 
 /* Bytes that tsig_write_error adds. */
-size_t tsig_error_room(const struct tsig *request);
+size_t tsig_error_space(const struct tsig *request);
 
 /*
  * Sign a request of our own.
  * @param state out, for tsig_check_reply; points to key.
- * @return OK; ERR_NO_ROOM, with nothing written.
+ * @return OK; ERR_NO_SPACE, with nothing written.
  */
 MUST_CHECK enum status tsig_sign_request(struct writer *message,
     const struct tsig_env *env, const struct tsig_key *key,

@@ -69,16 +69,16 @@ ocn_quotas_acquire(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes)
 {
 	struct quota *quota = quota_of(quotas, actor);
-	struct quota *room = &quotas->free;
+	struct quota *space = &quotas->free;
 
-	if (room->messages == 0 || bytes > room->bytes)
+	if (space->messages == 0 || bytes > space->bytes)
 		return false;
 	if (quota != NULL &&
-	    (quota->messages >= room->messages / 2 ||
-		quota->bytes + bytes > room->bytes / 2))
+	    (quota->messages >= space->messages / 2 ||
+		quota->bytes + bytes > space->bytes / 2))
 		return false;
-	room->messages--;
-	room->bytes -= (uint32_t)bytes;
+	space->messages--;
+	space->bytes -= (uint32_t)bytes;
 	if (quota != NULL) {
 		quota->messages++;
 		quota->bytes += (uint32_t)bytes;

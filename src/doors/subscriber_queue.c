@@ -72,7 +72,7 @@ key_of(const struct client_key *client, unsigned level)
 	    levels[level].ipv6_len);
 }
 
-/* The count of a key, or else the one that would make room for it. */
+/* The count of a key, or else the one that would make space for it. */
 static struct count *
 find_place(struct subscriber_queue *queue, uint64_t key)
 {

@@ -14,7 +14,7 @@
  * A network that keeps sending PINs would always have the newest, so it
  * goes last after SUBSCRIBER_EAGER tries in a minute.
  *
- * The counts have bounded memory; the lowest ones make room. All times are
+ * The counts have bounded memory; the lowest ones make space. All times are
  * monotonic. The caller does the locking.
  */
 #ifndef DOORS_SUBSCRIBER_QUEUE_H

@@ -31,7 +31,7 @@ struct subscriber_worker *subscriber_worker_start(struct service *service,
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void subscriber_worker_stop(struct subscriber_worker *worker);
 
-/* As subscriber_queue_ask. Handlers ask first, so that a flood takes no room in them. */
+/* As subscriber_queue_ask. Handlers ask first, so that a flood takes no space in them. */
 enum subscriber_result subscriber_worker_ask(struct subscriber_worker *worker,
     const struct client_key *client);
 

@@ -144,7 +144,7 @@ block_records(struct table *table, struct tn number, unsigned n)
 	return records_at(table, &owner);
 }
 
-/* Go to the next name below top, while the page has room. */
+/* Go to the next name below top, while the page has space. */
 static bool
 next_name(const struct table *table, const char *top, struct owner *at)
 {

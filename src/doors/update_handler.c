@@ -5,15 +5,15 @@
  *	update_handler_accept   parse the message
  *	on_signed          check its signature
  *	on_unsigned        refuse it, unless the user of a number shows a PIN
- *	on_verified        take room for it, and have it read
+ *	on_verified        take space for it, and have it read
  *	on_read            a long message was read by another thread
  *	on_subscriber_checked    another thread has checked the PIN of a user
  *	submit_update      pass the request to the engine thread
  *	on_decided         the engine thread returns it
  *	resume             the query thread answers
  *
- * Undecided updates are bounded, and the OCNs share the room. Messages with
- * PINs take long, so they have a smaller room besides. An update without room
+ * Undecided updates are bounded, and the OCNs share the space. Messages with
+ * PINs take long, so they have a smaller space besides. An update without space
  * gets SERVFAIL at once. All of it runs on the query thread, except on_decided.
  *
  * The file is long because it follows one message from its start to its end.
@@ -52,8 +52,8 @@ struct update {
 	struct net_ticket *ticket;
 	TAILQ_ENTRY(update) entry; /* in unanswered or spares */
 	uint64_t since_ms;
-	size_t bytes; /* of room that it has; 0: none */
-	bool has_pin_room;
+	size_t bytes; /* of space that it has; 0: none */
+	bool has_pin_space;
 	bool is_answered;
 	struct update_reading reading; /* the answer needs its message, too */
 	bool is_signed;                /* tsig and key are set */
@@ -76,7 +76,7 @@ struct update_handler {
 	uint8_t out[UPDATE_REPLY_MAX];
 };
 
-/* A message as it arrived, and room for its answer. */
+/* A message as it arrived, and space for its answer. */
 struct arrival {
 	const struct net_origin *origin;
 	struct message message;
@@ -85,10 +85,10 @@ struct arrival {
 	size_t cap;
 };
 
-_Static_assert((int)UPDATE_REPLY_MAX <= (int)NET_UDP_ROOM,
+_Static_assert((int)UPDATE_REPLY_MAX <= (int)NET_UDP_SPACE,
     "an answer fits into a UDP message");
 _Static_assert(UPDATE_REPLY_MAX >= 512 + TSIG_LEN_MAX,
-    "there is room for every answer");
+    "there is space for every answer");
 
 static size_t on_unsigned(struct update_handler *handler,
     const struct arrival *arrival);
@@ -174,11 +174,11 @@ update_destroy(struct update *update)
 		handler->env->tsig.mac->release(update->key.mac);
 	update->key.mac = NULL;
 	const struct actor *actor = &update->submission.request.actor;
-	if (update->has_pin_room)
+	if (update->has_pin_space)
 		ocn_quotas_release(handler->pin_quotas, actor, update->bytes);
 	if (update->bytes > 0)
 		ocn_quotas_release(handler->quotas, actor, update->bytes);
-	update->has_pin_room = false;
+	update->has_pin_space = false;
 	update->bytes = 0;
 	if (handler->n_spares == SPARES_MAX) {
 		arena_fini(&update->submission.arena);
@@ -254,15 +254,15 @@ write_answer(const struct update_env *env, const struct message *m,
     struct tsig_state *tsig, struct update_answer answer, uint8_t *out,
     size_t cap)
 {
-	size_t room = tsig == NULL ? 0 : tsig_room(tsig);
-	size_t len = update_reply(m, &answer, out, cap, room);
+	size_t space = tsig == NULL ? 0 : tsig_space(tsig);
+	size_t len = update_reply(m, &answer, out, cap, space);
 
 	if (tsig == NULL)
 		return len;
 	struct writer w = writer_make(out, cap);
 	w.pos += len;
 	ensure(tsig_sign_reply(&w, &env->tsig, tsig, clock_wall_ms() / 1000) ==
-	    OK); /* update_reply has left the room for it */
+	    OK); /* update_reply has left the space for it */
 	return writer_len(&w);
 }
 
@@ -376,7 +376,7 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 			"BADSIG: signed with another secret");
 		/* these answers are never signed (RFC 8945 5.3.2) */
 		size_t len = update_reply(m, &answer, arrival->out,
-		    arrival->cap, tsig_error_room(&tsig));
+		    arrival->cap, tsig_error_space(&tsig));
 		struct writer w = writer_make(arrival->out, arrival->cap);
 		w.pos += len;
 		tsig_write_error(&w, &tsig, state.error);
@@ -445,13 +445,13 @@ keep_message(struct update *update, const struct arrival *arrival,
 	update->tsig.key = &update->key;
 }
 
-/* Take room for a message, before any work is done for it. update_destroy gives
- * the room back. @return false if too many updates are undecided, in all or of
+/* Take space for a message, before any work is done for it. update_destroy gives
+ * the space back. @return false if too many updates are undecided, in all or of
  * this OCN. */
 static bool
-take_room(struct update *update, const struct message *m)
+take_space(struct update *update, const struct message *m)
 {
-	size_t bytes = update_read_room(m);
+	size_t bytes = update_read_space(m);
 
 	if (!ocn_quotas_acquire(update->handler->quotas,
 		&update->submission.request.actor, bytes))
@@ -460,14 +460,14 @@ take_room(struct update *update, const struct message *m)
 	return true;
 }
 
-/* The same for a message that has PINs; others need no such room. */
+/* The same for a message that has PINs; others need no such space. */
 static bool
-take_pin_room(struct update *update)
+take_pin_space(struct update *update)
 {
 	if (update->reading.pins.pins != NULL)
-		update->has_pin_room = ocn_quotas_acquire(update->handler->pin_quotas,
+		update->has_pin_space = ocn_quotas_acquire(update->handler->pin_quotas,
 		    &update->submission.request.actor, update->bytes);
-	return update->reading.pins.pins == NULL || update->has_pin_room;
+	return update->reading.pins.pins == NULL || update->has_pin_space;
 }
 
 /* Defer the answer. @return false: too many are deferred. */
@@ -498,7 +498,7 @@ refuse(struct update_handler *handler, const struct update_refusal *refusal)
 		refusal->cause, refusal->reason.text };
 }
 
-static const struct update_refusal no_room = { .cause = CAUSE_NOT_DECIDED,
+static const struct update_refusal no_space = { .cause = CAUSE_NOT_DECIDED,
 	.reason = { "too many changes at the same time: try again" } };
 static const struct update_refusal read_only = { .cause = CAUSE_NOT_AUTHORISED,
 	.reason = { "this key may only read" } };
@@ -517,7 +517,7 @@ subscriber_refusal(enum subscriber_result result)
 		return &wrong;
 	if (result == SUBSCRIBER_PAUSED)
 		return &paused;
-	return result == SUBSCRIBER_BUSY ? &no_room : NULL;
+	return result == SUBSCRIBER_BUSY ? &no_space : NULL;
 }
 
 static void
@@ -539,7 +539,7 @@ check_subscriber(struct update *update, const struct net_origin *origin)
 	if (result != SUBSCRIBER_WAITS)
 		return subscriber_refusal(result);
 	if (!defer_answer(update, origin))
-		return &no_room;
+		return &no_space;
 	update->deferred.resume = on_subscriber_checked;
 	update->subscriber = (struct subscriber_job){ .client = client,
 		.number = pin->verdict->number,
@@ -560,8 +560,8 @@ read_now(struct update *update, const struct net_origin *origin)
 		return &update->reading.refusal;
 	if (!update->is_signed)
 		return check_subscriber(update, origin);
-	if (!take_pin_room(update) || !defer_answer(update, origin))
-		return &no_room;
+	if (!take_pin_space(update) || !defer_answer(update, origin))
+		return &no_space;
 	submit_update(update);
 	return NULL;
 }
@@ -572,7 +572,7 @@ static const struct update_refusal *
 read_later(struct update *update, const struct net_origin *origin)
 {
 	if (!defer_answer(update, origin))
-		return &no_room;
+		return &no_space;
 	update->deferred.resume = on_read;
 	update->reading.ticket = update->ticket;
 	update_reader_submit(update->handler->env->reader, &update->reading);
@@ -586,7 +586,7 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
     struct tsig_state *tsig, const struct keyring_key *key)
 {
 	const struct message *m = &arrival->message;
-	const struct update_refusal *refusal = &no_room;
+	const struct update_refusal *refusal = &no_space;
 	struct update *update = update_create(handler);
 	struct request *request = &update->submission.request;
 	char client[NET_ADDRESS_TEXT];
@@ -603,8 +603,8 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 		sec_random(&request->id, sizeof request->id);
 	}
 	if (key != NULL && key->only_reads) {
-		refusal = &read_only; /* it would take room, and a slot */
-	} else if (take_room(update, m)) {
+		refusal = &read_only; /* it would take space, and a slot */
+	} else if (take_space(update, m)) {
 		keep_message(update, arrival, tsig);
 		refusal = m->len > UPDATE_SHORT_MAX ?
 		    read_later(update, arrival->origin) :
@@ -740,11 +740,11 @@ on_read(struct deferred *deferred)
 	/* a client that was told SERVFAIL must not find the change made later
 	 */
 	if (!update->is_answered && refusal->cause == CAUSE_NONE) {
-		if (take_pin_room(update)) {
+		if (take_pin_space(update)) {
 			submit_update(update);
 			return;
 		}
-		refusal = &no_room;
+		refusal = &no_space;
 	}
 	if (!update->is_answered) {
 		struct update_answer answer = refuse(update->handler, refusal);

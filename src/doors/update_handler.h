@@ -5,7 +5,7 @@
  * holds. Each query thread has a handler of its own.
  *
  *	query thread                                   engine thread
- *	update_handler_accept: parse, TSIG, room,
+ *	update_handler_accept: parse, TSIG, space,
  *	    read (doors/update_reader.h),
  *	    net_defer, submit ---------------------->  judge, slot durable
  *	              '--> doors/pin_worker.h --^
@@ -27,7 +27,7 @@
 
 enum {
 	UPDATE_HELD_MS = 1500, /* then SERVFAIL: clients give up after 2 s */
-	/* room for undecided requests at one query thread; the OCNs share it
+	/* space for undecided requests at one query thread; the OCNs share it
 	 * (doors/ocn_quota.h) */
 	UPDATE_MESSAGES_MAX = NET_TICKETS_MAX,
 	UPDATE_BYTES_MAX = 64 * 1024 * 1024,
@@ -64,7 +64,7 @@ void update_handler_destroy(struct update_handler *handler);
  * Process a message of opcode UPDATE, on the query thread of the handler.
  * @param keyring the keys in force; NULL: none.
  * @param in in_len bytes.
- * @param out room for an answer, cap bytes, at least UPDATE_REPLY_MAX.
+ * @param out space for an answer, cap bytes, at least UPDATE_REPLY_MAX.
  * @param tsig out: its error is RCODE_NOERROR if the message has a correct MAC.
  * The time is not checked.
  * @return length of the answer; 0 if it comes later, or if the message gets

@@ -191,7 +191,7 @@ resume(struct deferred *deferred)
 	struct query_view view = *job->asker.view;
 	struct query_result result;
 	size_t cap = job->asker.transport != QUERY_UDP ? NET_TCP_MAX :
-							 NET_UDP_ROOM;
+							 NET_UDP_SPACE;
 	uint8_t *out = arena_alloc(&job->arena, cap);
 
 	view.whois = &job->whois;
@@ -218,9 +218,9 @@ job_create(struct whois_handler *handler, const struct history_reader *reader)
 		asks.role = ROLE_CARRIER;
 	memcpy(asks.ocn, reader->ocn, sizeof asks.ocn);
 	pthread_mutex_lock(&handler->mutex);
-	bool has_room = ocn_quotas_acquire(handler->quotas, &asks, 0);
+	bool has_space = ocn_quotas_acquire(handler->quotas, &asks, 0);
 	pthread_mutex_unlock(&handler->mutex);
-	if (!has_room)
+	if (!has_space)
 		return NULL;
 	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;

@@ -4,7 +4,7 @@
  * does not answer them itself: it passes the query to a worker, and answers
  * when the data come back. There is a handler with a work queue for each of the
  * four kinds, so that no kind waits for the others. If too many queries wait
- * there, the answer is SERVFAIL. The OCNs share the room and take turns; all
+ * there, the answer is SERVFAIL. The OCNs share the space and take turns; all
  * queries without a key count as one more. A query with a PIN enters only after
  * doors/subscriber_worker.h has found the PIN right.
  *

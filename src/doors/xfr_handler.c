@@ -43,7 +43,7 @@ struct transfer {
 	struct message message;
 	struct tsig_key key;
 	struct actor asks;
-	bool has_room;
+	bool has_space;
 	bool is_done;
 	/* used by the job alone: */
 	int fd;
@@ -363,8 +363,8 @@ transfer_destroy(struct transfer *transfer)
 	struct xfr_handler *handler = transfer->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	handler->n -= transfer->has_room;
-	if (transfer->has_room && transfer->asks.role == ROLE_CARRIER)
+	handler->n -= transfer->has_space;
+	if (transfer->has_space && transfer->asks.role == ROLE_CARRIER)
 		ocn_quotas_release(handler->quotas, &transfer->asks, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	handler->env->tsig.mac->release(transfer->key.mac);
@@ -433,17 +433,17 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 }
 
 static bool
-take_room(struct transfer *transfer)
+take_space(struct transfer *transfer)
 {
 	struct xfr_handler *handler = transfer->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	transfer->has_room = handler->n < XFR_QUEUE_MAX &&
+	transfer->has_space = handler->n < XFR_QUEUE_MAX &&
 	    (transfer->asks.role != ROLE_CARRIER ||
 		ocn_quotas_acquire(handler->quotas, &transfer->asks, 0));
-	handler->n += transfer->has_room;
+	handler->n += transfer->has_space;
 	pthread_mutex_unlock(&handler->mutex);
-	return transfer->has_room;
+	return transfer->has_space;
 }
 
 bool
@@ -461,7 +461,7 @@ xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
 	arena_init(&transfer->arena);
 	keep_query(transfer, view, in, wanted);
 	transfer->message.is_encrypted = net_origin_is_tls(origin);
-	if (take_room(transfer))
+	if (take_space(transfer))
 		transfer->ticket = net_lend(origin, &transfer->deferred);
 	if (transfer->ticket != NULL)
 		return true;

@@ -24,11 +24,11 @@ save(struct backfill *backfill, struct reason *reason)
 		return OK;
 	}
 	/* New changes come first: leave them as much as the old ones take. */
-	if (backfill->room_bytes < len + backfill->len) {
+	if (backfill->space_bytes < len + backfill->len) {
 		reason_set(reason, "the disk has too little free space");
 		return ERR_FULL;
 	}
-	backfill->room_bytes -= backfill->len;
+	backfill->space_bytes -= backfill->len;
 	return journal_prepend(backfill->journal, backfill->slot + 1,
 	    backfill->last, backfill->values, backfill->n, reason);
 }

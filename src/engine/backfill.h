@@ -28,7 +28,7 @@ struct journal;
 struct backfill {
 	/* Set by the caller, who zeroes the rest: */
 	struct journal *journal;
-	uint64_t room_bytes;    /* free on the disk */
+	uint64_t space_bytes;    /* free on the disk */
 	uint64_t archive_bytes; /* the archive's bound */
 	uint64_t keep_ms;       /* the retention period */
 	uint64_t expired_ms;    /* changes before this time have expired */

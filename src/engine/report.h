@@ -54,7 +54,7 @@ struct engine_status {
 	uint64_t started_ms;          /* wall clock */
 	char tls_pin[TLS_PIN_TEXT];   /* for clients of listen.tls; "": none */
 	bool is_expired;   /* stale for the SOA's EXPIRE: answers SERVFAIL */
-	bool is_disk_full; /* is_paused, or a write has found no room */
+	bool is_disk_full; /* is_paused, or a write has found no space */
 	bool can_write;    /* otherwise it does not know who leads */
 	unsigned leaderless_s;
 	uint64_t elected_ms; /* if this one leads: since when; monotonic */
@@ -84,7 +84,7 @@ struct engine_meters {
 	struct histogram write_us;
 	struct pin_counts carrier_pins;
 	struct pin_counts subscriber_pins;
-	uint64_t disk_room; /* bytes that may be written before changes stop */
+	uint64_t disk_space; /* bytes that may be written before changes stop */
 	uint64_t journal_bytes;
 	uint64_t archive_bytes;
 };

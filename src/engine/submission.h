@@ -22,7 +22,7 @@ struct submission {
 	/*
 	 * out: OK: judged, and its slot is chosen and applied. Not decided, or
 	 * not known: ERR_NO_QUORUM; ERR_BUSY: too many requests wait; ERR_FULL:
-	 * the disk is full, try later; ERR_NO_ROOM: the image is full;
+	 * the disk is full, try later; ERR_NO_SPACE: the image is full;
 	 * ERR_CLOSED: the registrar stops, or was removed. ERR_STALE: the PIN
 	 * was changed while it was checked, check it again.
 	 */

@@ -1,7 +1,7 @@
 /*
  * Compiles a pattern in one pass and without recursion. Open groups are on a
  * stack. An alternative or repetition moves the steps that it governs up by one
- * to make room for a split in front of them; jumps are relative, so they stay
+ * to make space for a split in front of them; jumps are relative, so they stay
  * right.
  */
 #include "enum/ere.h"
@@ -53,7 +53,7 @@ emit(struct compiler *c, enum ere_op op, uint8_t arg)
 	return OK;
 }
 
-/* Make room for one step at `at`. */
+/* Make space for one step at `at`. */
 static enum status
 open_at(struct compiler *c, int16_t at)
 {
@@ -505,7 +505,7 @@ struct search {
 
 /* Follow a way through the steps that take no character, preferred branches
  * first, and list the steps where it then waits for one. Each step is visited
- * once and only a split adds a way, so the stack has room. */
+ * once and only a split adds a way, so the stack has space. */
 static void
 follow(struct search *s, struct ways *ways, const struct way *start, size_t pos)
 {

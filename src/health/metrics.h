@@ -30,7 +30,7 @@ bool metrics_is_query(struct blob message);
 /* Write the answer. @param w gets its sticky error if the text does not fit. */
 void metrics_answer_write(struct writer *w, const char *text);
 
-/* Read the text of an answer. @param w has room for as many bytes as the
+/* Read the text of an answer. @param w has space for as many bytes as the
  * message has. @return false: the message is something else. */
 bool metrics_answer_read(struct writer *w, struct blob message);
 

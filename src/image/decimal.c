@@ -239,7 +239,7 @@ decimal_drop(struct region *region, uint32_t ref)
 }
 
 /* Give a group so many words, and move the groups behind it. The node's block
- * must have room. */
+ * must have space. */
 static void
 resize(struct decimal *node, enum group group, unsigned units)
 {

@@ -41,14 +41,14 @@ image_create(struct image **out, void *region, size_t cap)
 
 	require((uintptr_t)region % REGION_UNIT == 0);
 	if (cap < sizeof *image)
-		return ERR_NO_ROOM;
+		return ERR_NO_SPACE;
 	region_init(&image->region, sizeof *image, cap);
 	image->holdings = (struct holdings){ .bytes = 0 };
 	image->candidate = 0;
 	uint32_t ref = region_alloc_kept(&image->region,
 	    sizeof(struct image_version));
 	if (ref == 0 || intern_init(&image->intern, &image->region) != OK)
-		return ERR_NO_ROOM;
+		return ERR_NO_SPACE;
 	struct image_version *version = version_at(image, ref);
 	*version = (struct image_version){ .self = ref };
 	image->current = ref;

@@ -64,7 +64,7 @@ struct region {
 	uint32_t empty_top;  /* top of an empty image */
 	uint32_t is_open;    /* a candidate is open */
 	uint32_t is_bulk;    /* it is the first one of an empty image */
-	uint32_t is_full;    /* it ran out of room and can only be aborted */
+	uint32_t is_full;    /* it ran out of space and can only be aborted */
 	uint64_t generation; /* of the candidate; it may change nodes that have
 			      * the same */
 	uint64_t free_units; /* in the lists below */
@@ -111,7 +111,7 @@ uint32_t region_class_units(unsigned class);
 
 /*
  * Allocate a block for the candidate. It is not cleared.
- * @return 0 if there is no room; is_full is set then.
+ * @return 0 if there is no space; is_full is set then.
  */
 uint32_t region_alloc(struct region *region, size_t bytes);
 
@@ -129,7 +129,7 @@ void region_retire(struct region *region, uint32_t ref, size_t bytes);
 
 /*
  * Add to a list.
- * @return false if there is no room; is_full is set then.
+ * @return false if there is no space; is_full is set then.
  */
 bool ref_list_push(struct region *region, struct ref_list *list,
     enum ref_kind kind, uint32_t ref, unsigned class);

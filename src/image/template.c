@@ -205,10 +205,10 @@ attribute_len(struct blob rdata)
 {
 	if (rdata.len < 3 || rdata.data[0] != rdata.len - 1)
 		return 0;
-	size_t room = rdata.len - 1 < ATTRIBUTE_MAX + 1 ? rdata.len - 1 :
+	size_t space = rdata.len - 1 < ATTRIBUTE_MAX + 1 ? rdata.len - 1 :
 							  ATTRIBUTE_MAX + 1;
 	const uint8_t *name = rdata.data + 1;
-	const uint8_t *equals = memchr(name, '=', room);
+	const uint8_t *equals = memchr(name, '=', space);
 	if (equals == NULL || is_shared(name, (size_t)(equals - name)))
 		return 0;
 	return (size_t)(equals - name) + 1;

@@ -175,7 +175,7 @@ void template_digits_set(struct template_digits *digits, struct tn tn);
  * Write the rdata of one record.
  * @param step, values in: where the record begins; out: where the next one
  * does.
- * @param out room for template_rrset.fixed and the values.
+ * @param out space for template_rrset.fixed and the values.
  * @return the end of what was written.
  */
 uint8_t *template_write(const uint8_t **step, const uint8_t **values,

@@ -7,7 +7,7 @@
  * mark then.
  *
  * struct journal changes only when a record is durable. So an append that finds
- * no room leaves the journal as it was, and the next one writes over its rest.
+ * no space leaves the journal as it was, and the next one writes over its rest.
  * After a failed sync nothing is appended any more: the kernel may have dropped
  * the data, and another sync would report success.
  */
@@ -60,7 +60,7 @@ begin_segment(struct journal *journal, struct append *append,
 		    reason);
 	if (status != OK)
 		return status;
-	block_encode(journal->room, &block, journal->config.hash);
+	block_encode(journal->space, &block, journal->config.hash);
 	append->segment = segment_of_block(&block, 0);
 	append->offset = 0;
 	append->block_len = BLOCK_LEN;
@@ -82,9 +82,9 @@ find_place(struct journal *journal, struct append *append,
 		    padded);
 		return ERR_TOO_LONG;
 	}
-	if (BLOCK_LEN + padded > journal->room_cap) {
-		journal->room_cap = BLOCK_LEN + padded;
-		journal->room = xrealloc(journal->room, journal->room_cap);
+	if (BLOCK_LEN + padded > journal->space_cap) {
+		journal->space_cap = BLOCK_LEN + padded;
+		journal->space = xrealloc(journal->space, journal->space_cap);
 	}
 	if (append->is_beginning || journal->is_segment_begun ||
 	    journal->offset + padded > journal->current.len)
@@ -103,7 +103,7 @@ encode(struct journal *journal, struct append *append)
 	struct journal_state *state = &append->state;
 
 	append->before = state->chain;
-	record_encode(journal->room + append->block_len, append->entries,
+	record_encode(journal->space + append->block_len, append->entries,
 	    append->n, ++state->sequence, &append->before, &state->chain,
 	    journal->config.hash);
 	for (unsigned i = 0; i < append->n; i++) {
@@ -128,7 +128,7 @@ make_durable(struct journal *journal, const struct append *append,
     struct reason *reason)
 {
 	const struct file_ops *files = journal->config.files;
-	const uint8_t *record = journal->room + append->block_len;
+	const uint8_t *record = journal->space + append->block_len;
 	char path[JOURNAL_PATH_CAP];
 	struct block mark = {
 		.kind = BLOCK_MARK,
@@ -150,7 +150,7 @@ make_durable(struct journal *journal, const struct append *append,
 			return ERR_IO;
 	}
 	if (status == OK)
-		status = file_write_at(files, append->fd, path, journal->room,
+		status = file_write_at(files, append->fd, path, journal->space,
 		    append->block_len + record_padded(append->len),
 		    append->offset, reason);
 	/* A short record leaves the end of a longer one in the mark. The first
@@ -159,19 +159,19 @@ make_durable(struct journal *journal, const struct append *append,
 	if (status == OK && append->segment.number > FIRST_SEGMENT &&
 	    append->state.sequence <= append->segment.sequence + 2)
 		status = mark_wipe(journal->mark_fd, &journal->config,
-		    append->state.sequence, journal->mark_room, reason);
+		    append->state.sequence, journal->mark_space, reason);
 	if (status != OK)
 		return status;
 	if (append->block_len > 0 || append->len > MARK_HELD_MAX) {
 		if (file_sync(files, append->fd, path, reason) != OK)
 			return ERR_IO;
 		return mark_write(journal->mark_fd, &journal->config, &mark,
-		    NULL, journal->mark_room, reason);
+		    NULL, journal->mark_space, reason);
 	}
 	mark.held_len = (uint32_t)append->len;
 	mark.before = append->before;
 	status = mark_put(journal->mark_fd, &journal->config, &mark, record,
-	    journal->mark_room, reason);
+	    journal->mark_space, reason);
 	if (status != OK ||
 	    files->sync_both(journal->parallel_sync, append->fd,
 		journal->mark_fd) == 0)

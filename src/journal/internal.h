@@ -195,21 +195,21 @@ MUST_CHECK enum status mark_open(int *fd, const struct journal_config *config,
  * Write one half of the mark, without a sync. The other half, which names the
  * record before, stays.
  * @param record that the mark is to hold, block->held_len bytes.
- * @param room MARK_HALF bytes to work in.
+ * @param space MARK_HALF bytes to work in.
  * @return OK; ERR_IO, ERR_FULL with reason.
  */
 MUST_CHECK enum status mark_put(int fd, const struct journal_config *config,
-    const struct block *block, const uint8_t *record, uint8_t *room,
+    const struct block *block, const uint8_t *record, uint8_t *space,
     struct reason *reason);
 
 /* Clear the record in the half that is written next, without a sync.
  * @param sequence of the record that it will name. @return as mark_put. */
 MUST_CHECK enum status mark_wipe(int fd, const struct journal_config *config,
-    uint64_t sequence, uint8_t *room, struct reason *reason);
+    uint64_t sequence, uint8_t *space, struct reason *reason);
 
 /* The same as mark_put, with a sync. @return as mark_put. */
 MUST_CHECK enum status mark_write(int fd, const struct journal_config *config,
-    const struct block *block, const uint8_t *record, uint8_t *room,
+    const struct block *block, const uint8_t *record, uint8_t *space,
     struct reason *reason);
 
 /* --- index.c: where the value of each slot is */
@@ -248,10 +248,10 @@ struct scan {
 	int fd;           /* -1: none */
 	uint64_t offset;  /* of the next record */
 	uint64_t last_at; /* of the last one; 0: none in this segment */
-	uint8_t *room;    /* a window of the file */
-	size_t room_cap;
-	uint64_t room_at; /* offset of the window */
-	size_t room_len;
+	uint8_t *space;    /* a window of the file */
+	size_t space_cap;
+	uint64_t space_at; /* offset of the window */
+	size_t space_len;
 	/* the record that the mark holds, in case the file does not have it */
 	uint8_t *held; /* NULL: none */
 	size_t held_len;
@@ -353,9 +353,9 @@ struct journal {
 	int mark_fd;
 	struct segment current;
 	uint64_t offset; /* of the next record */
-	uint8_t *room;   /* for one block and one record */
-	size_t room_cap;
-	uint8_t *mark_room; /* MARK_HALF bytes */
+	uint8_t *space;   /* for one block and one record */
+	size_t space_cap;
+	uint8_t *mark_space; /* MARK_HALF bytes */
 	struct parallel_sync *parallel_sync;
 	bool is_failed; /* writing has ended for good */
 	/* The next segment may have a block already, written by an append that

@@ -105,8 +105,8 @@ journal_close(struct journal *journal)
 	free(journal->segments);
 	free(journal->chunks);
 	arena_fini(&journal->loaded.arena);
-	free(journal->room);
-	free(journal->mark_room);
+	free(journal->space);
+	free(journal->mark_space);
 	free(journal->directory);
 	free(journal);
 }

@@ -132,7 +132,7 @@ MUST_CHECK enum status journal_preview(const struct journal_config *config,
  * @return OK; ERR_NOT_FOUND: no journal; ERR_STATE_LOST, ERR_DAMAGED: this
  * registrar must not vote, and nothing was changed; ERR_NEWER; ERR_FOREIGN: the
  * journal of another registrar; ERR_IO; ERR_FULL, ERR_BUSY: try again when
- * there is room or a file descriptor; what `replay` returned. With reason.
+ * there is space or a file descriptor; what `replay` returned. With reason.
  */
 MUST_CHECK enum status journal_open(struct journal **out,
     const struct journal_config *config, struct arena *arena,
@@ -142,7 +142,7 @@ MUST_CHECK enum status journal_open(struct journal **out,
 /*
  * Append the writes of one step as one record, and sync it. Invariants: J1-J4.
  * @return OK: all is durable.
- * ERR_FULL (no room on the disk), ERR_BUSY (no file descriptor or memory):
+ * ERR_FULL (no space on the disk), ERR_BUSY (no file descriptor or memory):
  * nothing is acknowledged and the journal is as it was. Send none of the step's
  * messages that wait for its writes. Append the same writes again later: paxos
  * counts on them.
@@ -154,7 +154,7 @@ MUST_CHECK enum status journal_append(struct journal *journal,
     const struct paxos_write *writes, unsigned n_writes, struct reason *reason);
 
 /*
- * Begin the next segment, although this one has room. Its first record is a
+ * Begin the next segment, although this one has space. Its first record is a
  * new incarnation, as if a start had failed before its first message. Does
  * nothing if the journal has left that segment already.
  * @return as journal_append; ERR_BUSY also while the next file is being made.

@@ -172,39 +172,39 @@ mark_open(int *fd, const struct journal_config *config, struct reason *reason)
 
 enum status
 mark_put(int fd, const struct journal_config *config, const struct block *block,
-    const uint8_t *record, uint8_t *room, struct reason *reason)
+    const uint8_t *record, uint8_t *space, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	struct block copy = *block;
 	uint64_t half = block->state.sequence & 1;
 
 	require(block->held_len <= MARK_HELD_MAX);
-	block_encode(room, &copy, config->hash);
+	block_encode(space, &copy, config->hash);
 	if (block->held_len > 0)
-		memcpy(room + BLOCK_LEN, record, block->held_len);
-	return file_write_at(config->files, fd, mark_path(path, config), room,
+		memcpy(space + BLOCK_LEN, record, block->held_len);
+	return file_write_at(config->files, fd, mark_path(path, config), space,
 	    BLOCK_LEN + block->held_len, half * MARK_HALF, reason);
 }
 
 enum status
 mark_wipe(int fd, const struct journal_config *config, uint64_t sequence,
-    uint8_t *room, struct reason *reason)
+    uint8_t *space, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 
-	memset(room, 0, MARK_HELD_MAX);
-	return file_write_at(config->files, fd, mark_path(path, config), room,
+	memset(space, 0, MARK_HELD_MAX);
+	return file_write_at(config->files, fd, mark_path(path, config), space,
 	    MARK_HELD_MAX, (sequence & 1) * MARK_HALF + BLOCK_LEN, reason);
 }
 
 enum status
 mark_write(int fd, const struct journal_config *config,
-    const struct block *block, const uint8_t *record, uint8_t *room,
+    const struct block *block, const uint8_t *record, uint8_t *space,
     struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 
-	enum status status = mark_put(fd, config, block, record, room, reason);
+	enum status status = mark_put(fd, config, block, record, space, reason);
 	if (status != OK)
 		return status;
 	return file_sync(config->files, fd, mark_path(path, config), reason) ==

@@ -237,7 +237,7 @@ repair(const struct journal *journal, const struct opening *o,
 	 * the same bytes: then a crash in between cannot damage it. */
 	if (o->mark.state.sequence == journal->state.sequence)
 		return mark_write(journal->mark_fd, o->config, &o->mark,
-		    o->held, journal->mark_room, reason);
+		    o->held, journal->mark_space, reason);
 	struct block mark = {
 		.kind = BLOCK_MARK,
 		.registrar = o->config->registrar,
@@ -246,7 +246,7 @@ repair(const struct journal *journal, const struct opening *o,
 		.state = journal->state,
 	};
 	return mark_write(journal->mark_fd, o->config, &mark, NULL,
-	    journal->mark_room, reason);
+	    journal->mark_space, reason);
 }
 
 /* --- 8 a new incarnation */
@@ -382,7 +382,7 @@ journal_new(const struct journal_config *config)
 	journal->config.directory = journal->directory;
 	if (config->segment_len == 0)
 		journal->config.segment_len = JOURNAL_SEGMENT_LEN;
-	journal->mark_room = xmalloc(MARK_HALF);
+	journal->mark_space = xmalloc(MARK_HALF);
 	arena_init(&journal->loaded.arena);
 	journal->parallel_sync = parallel_sync_create();
 	pthread_mutex_init(&journal->lock, NULL);

@@ -49,15 +49,15 @@ scan_file(struct scan *scan, const struct segment *segment, int fd)
 	close_segment(scan);
 	size_t cap = segment->len < JOURNAL_RECORD_MAX ? segment->len :
 							 JOURNAL_RECORD_MAX;
-	if (cap > scan->room_cap) {
-		scan->room = xrealloc(scan->room, cap);
-		scan->room_cap = cap;
+	if (cap > scan->space_cap) {
+		scan->space = xrealloc(scan->space, cap);
+		scan->space_cap = cap;
 	}
 	scan->segment = segment->number;
 	scan->len = segment->len;
 	scan->offset = BLOCK_LEN;
 	scan->last_at = 0;
-	scan->room_len = 0;
+	scan->space_len = 0;
 	scan->fd = fd;
 	watch(scan);
 }
@@ -84,23 +84,23 @@ read_window(struct scan *scan, uint64_t offset, size_t len, uint8_t **data,
 	char path[JOURNAL_PATH_CAP];
 	size_t got = 0;
 
-	if (scan->room_len > 0 && offset >= scan->room_at &&
-	    offset + len <= scan->room_at + scan->room_len) {
-		*data = scan->room + (offset - scan->room_at);
+	if (scan->space_len > 0 && offset >= scan->space_at &&
+	    offset + len <= scan->space_at + scan->space_len) {
+		*data = scan->space + (offset - scan->space_at);
 		return OK;
 	}
 	size_t want = len > READ_LEN ? len : READ_LEN;
 	if (want > scan->len - offset)
 		want = scan->len - offset;
 	enum status status = file_read_at(scan->config->files, scan->fd,
-	    segment_path(path, scan->config, scan->segment, ""), scan->room,
+	    segment_path(path, scan->config, scan->segment, ""), scan->space,
 	    want, offset, &got, reason);
 	if (status != OK)
 		return status;
-	memset(scan->room + got, 0, want - got);
-	scan->room_at = offset;
-	scan->room_len = want;
-	*data = scan->room;
+	memset(scan->space + got, 0, want - got);
+	scan->space_at = offset;
+	scan->space_len = want;
+	*data = scan->space;
 	return OK;
 }
 
@@ -254,7 +254,7 @@ scan_tail(struct scan *scan, struct reason *reason)
 	bool is_torn = false;
 	uint64_t at = scan->offset;
 
-	scan->room_len = 0;
+	scan->space_len = 0;
 	while (at < scan->len) {
 		uint8_t *data = NULL;
 		size_t len = scan->len - at;
@@ -279,8 +279,8 @@ void
 scan_fini(struct scan *scan)
 {
 	close_segment(scan);
-	free(scan->room);
-	scan->room = NULL;
+	free(scan->space);
+	scan->space = NULL;
 }
 
 /*

@@ -69,10 +69,10 @@ subdirectory_make(const struct journal_config *config, const char *name,
 	return file_sync_directory(config->files, path, reason);
 }
 
-/* Refuse at once if there is no room: to write until the disk is full would
- * take the last room from others, too. */
+/* Refuse at once if there is no space: to write until the disk is full would
+ * take the last space from others, too. */
 static enum status
-check_room(const struct journal_config *config, struct reason *reason)
+check_space(const struct journal_config *config, struct reason *reason)
 {
 	struct statvfs disk;
 
@@ -80,7 +80,7 @@ check_room(const struct journal_config *config, struct reason *reason)
 	    (uint64_t)disk.f_bavail * disk.f_frsize >= config->segment_len)
 		return OK; /* an unknown size is found out by writing */
 	reason_set(reason,
-	    "%s has too little room for a new segment of the journal: %llu "
+	    "%s has too little space for a new segment of the journal: %llu "
 	    "bytes "
 	    "are free, %zu are needed",
 	    config->directory,
@@ -101,7 +101,7 @@ segment_make(const struct journal_config *config, uint32_t number,
 	segment_path(temporary, config, number, ".new");
 	segment_path(path, config, number, "");
 	(void)files->unlink(temporary);
-	enum status status = check_room(config, reason);
+	enum status status = check_space(config, reason);
 	if (status != OK)
 		return status;
 	int fd = files->open(temporary, O_RDWR | O_CREAT | O_EXCL, 0600);

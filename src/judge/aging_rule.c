@@ -25,7 +25,7 @@ aging_records(struct write_set_name **out, struct validation *validation,
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
-/* Add an attribute. There is room: the name had none, or records that a client
+/* Add an attribute. There is space: the name had none, or records that a client
  * could add to. */
 static enum status
 put_attribute(struct validation *validation, struct write_set_name *name,
@@ -43,7 +43,7 @@ put_attribute(struct validation *validation, struct write_set_name *name,
 	if (status != ERR_FULL)
 		return status;
 	return validation_refuse_name(validation, name->change, CAUSE_LIMIT,
-	    name->owner, "no room for its ocn=");
+	    name->owner, "no space for its ocn=");
 }
 
 enum status

@@ -10,7 +10,7 @@
  *	<ocn>._ocn   BLOCK_DATA_MAX
  *
  * All of a carrier's public records may take QUOTA_IMAGE times as much of the
- * image as is free. So the one that takes most is refused first, some room is
+ * image as is free. So the one that takes most is refused first, some space is
  * always left for the others, and nobody needs to set anything. With its
  * private data they may take a part of the free disk, and so may the history
  * that its changes cause in a day (engine/history_quota.h). The authority can

@@ -118,7 +118,7 @@ check_rrsets(struct validation *validation, const struct write_set_name *name)
 			continue;
 		return validation_refuse_name(validation, name->change,
 		    CAUSE_LIMIT, name->owner,
-		    "%zu bytes of records of one type, but a message has room "
+		    "%zu bytes of records of one type, but a message has space "
 		    "for %d",
 		    len, RRSET_SENT_MAX);
 	}
@@ -381,7 +381,7 @@ reason_write(struct writer *w, const struct reason *reason)
 {
 	size_t len = strlen(reason->text);
 
-	require(len < REASON_CAP); /* the reader has no more room */
+	require(len < REASON_CAP); /* the reader has no more space */
 	write_u16(w, (uint16_t)len);
 	write_bytes(w, reason->text, len);
 }

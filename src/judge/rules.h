@@ -28,7 +28,7 @@
  *	authority_check        whom the authority gives a number to
  *	delegation_check       nothing is held below a delegated prefix
  *	dname_rule_check       nothing is held below a redirected prefix
- *	quota_rule_apply       no carrier takes the room of the others
+ *	quota_rule_apply       no carrier takes the space of the others
  *	registrar_rule_apply   steps of a registrar's membership
  *	signing_rule_apply     keys and clock of DNSSEC; DS only at a cut
  *	encode_names           limits on the records of a name

@@ -56,11 +56,11 @@ undo_is_wanted(const struct request *request)
 /*
  * The number or block that a name is about: the name itself or one below it,
  * its whois data, its PIN, its rest.
- * @param room the result may point into it.
+ * @param space the result may point into it.
  * @return empty: it is about none.
  */
 static struct blob
-undo_subject(struct owner *room, struct blob owner)
+undo_subject(struct owner *space, struct blob owner)
 {
 	const struct blob pin_top = blob_of_text("\11_registry\4_pin");
 	struct blob subject = { .data = NULL };
@@ -68,8 +68,8 @@ undo_subject(struct owner *room, struct blob owner)
 	struct tn tn;
 	size_t at = 0;
 
-	if (aging_read(room, &date, owner))
-		return owner_blob(room);
+	if (aging_read(space, &date, owner))
+		return owner_blob(space);
 	if (owner_is_at_or_below(owner, whois_top))
 		at = whois_top.len;
 	if (owner_is_at_or_below(owner, pin_top))
@@ -159,14 +159,14 @@ find_holder(struct holder *out, struct undo *undo, struct blob subject)
 static enum status
 match_slot(struct undo_walk *walk, const struct transaction *transactions, size_t n_transactions)
 {
-	struct owner room;
+	struct owner space;
 
 	for (size_t i = 0; i < n_transactions; i++) {
 		for (size_t k = 0; k < transactions[i].n_changes; k++) {
 			const struct name_change *change = &transactions[i].changes[k];
 			walk->is_found = walk->is_found ||
 			    (is_explicit(change) &&
-				is_behind(undo_subject(&room, change->owner),
+				is_behind(undo_subject(&space, change->owner),
 				    walk->top));
 		}
 	}
@@ -287,7 +287,7 @@ static enum status
 take_names(struct undo *undo, struct blob top, size_t at)
 {
 	bool is_found = false;
-	struct owner room;
+	struct owner space;
 
 	for (size_t i = 0; i < undo->n_transactions; i++) {
 		const struct transaction *transaction = &undo->transactions[i];
@@ -299,7 +299,7 @@ take_names(struct undo *undo, struct blob top, size_t at)
 			continue;
 		for (size_t k = 0; k < transaction->n_changes; k++) {
 			struct blob owner = transaction->changes[k].owner;
-			struct blob subject = undo_subject(&room, owner);
+			struct blob subject = undo_subject(&space, owner);
 			struct undone *undone;
 			if (subject.len == 0 ||
 			    !is_explicit(&transaction->changes[k]) ||
@@ -335,9 +335,9 @@ static enum status
 revert(struct undo *undo, const struct transaction *transaction,
     const struct name_change *change, bool is_since)
 {
-	struct owner room;
+	struct owner space;
 	struct undone *subject = find_subject(undo,
-	    undo_subject(&room, change->owner));
+	    undo_subject(&space, change->owner));
 	struct arena *arena = undo->validation->arena;
 	struct node before = { 0 };
 	struct undone *undone;

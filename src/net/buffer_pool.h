@@ -37,7 +37,7 @@ void pool_init(struct pool *pool, size_t max);
 void pool_fini(struct pool *pool);
 
 /*
- * Take an empty buffer with room for at least `need` bytes.
+ * Take an empty buffer with space for at least `need` bytes.
  * @param need at most POOL_BUFFER_MAX.
  * @return to be given to pool_put; NULL: the limit is reached, or no memory.
  */

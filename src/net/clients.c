@@ -213,7 +213,7 @@ count(struct clients *clients, const struct client_key *key)
 /* --- known clients */
 
 static struct known *
-known_place(struct clients *clients, const struct client_key *key)
+known_slot(struct clients *clients, const struct client_key *key)
 {
 	const struct blob bytes = { key->bytes, sizeof key->bytes };
 
@@ -223,7 +223,7 @@ known_place(struct clients *clients, const struct client_key *key)
 static bool
 is_known(struct clients *clients, const struct client_key *key)
 {
-	const struct known *known = known_place(clients, key);
+	const struct known *known = known_slot(clients, key);
 
 	return known->until_ms > clock_mono_ms() &&
 	    memcmp(&known->key, key, sizeof *key) == 0;
@@ -233,7 +233,7 @@ void
 clients_remember(struct clients *clients, const struct client_key *key,
     uint64_t until_ms)
 {
-	struct known *known = known_place(clients, key);
+	struct known *known = known_slot(clients, key);
 
 	pthread_mutex_lock(&clients->lock);
 	if (known->until_ms != UINT64_MAX)

@@ -205,7 +205,7 @@ conns_on_limits(int fd, short what, void *arg)
  * one of a client that has many, or one with an unfinished message.
  * @return as clients_enter. */
 static enum status
-make_place(struct thread *thread, const struct client_key *key)
+make_slot(struct thread *thread, const struct client_key *key)
 {
 	enum status status = clients_enter(thread->config.clients, key);
 
@@ -250,7 +250,7 @@ conns_admit(struct thread *thread, int fd,
 {
 	struct client_key key = client_key_of(client);
 
-	enum status status = make_place(thread, &key);
+	enum status status = make_slot(thread, &key);
 	if (status != OK) {
 		log_refused(client, status);
 		counter_add(&thread->counters.tcp.refused, 1);

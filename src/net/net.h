@@ -23,7 +23,7 @@ struct tls;
 enum net_transport { NET_UDP, NET_TCP };
 
 enum {
-	NET_UDP_ROOM = 4096,   /* bytes for making a UDP answer */
+	NET_UDP_SPACE = 4096,   /* bytes for making a UDP answer */
 	NET_UDP_IN = 65536,    /* bytes of a received datagram: an UPDATE may
 	                       * be as long as a datagram can be */
 	NET_TCP_MAX = 65535,   /* bytes of a message over TCP */
@@ -79,7 +79,7 @@ struct net_service {
 	/* The messages that answer() gets next, so that they can be looked up
 	 * together. Inside a batch. May be NULL. */
 	void (*expect)(void *thread_arg, const struct blob *messages, size_t n);
-	/* Answer one message. @param cap NET_TCP_MAX over TCP, NET_UDP_ROOM
+	/* Answer one message. @param cap NET_TCP_MAX over TCP, NET_UDP_SPACE
 	 * over UDP; the callee decides how much of that it may send.
 	 * @return bytes of the answer; 0: none, or none yet. */
 	size_t (*answer)(void *thread_arg, const struct net_origin *origin,
@@ -160,7 +160,7 @@ void net_post(struct net_ticket *ticket);
 /*
  * Send the deferred answer. At most once for each ticket, on its thread, in
  * resume() or tick(). Does nothing if the client is gone.
- * @param len bytes at out; over UDP at most NET_UDP_ROOM.
+ * @param len bytes at out; over UDP at most NET_UDP_SPACE.
  */
 void net_reply(struct net_ticket *ticket, const uint8_t *out, size_t len);
 

@@ -30,11 +30,11 @@ enum {
 	OUT_MIN = 16 * 1024,
 };
 
-_Static_assert(TCP_OUT_CAP >= 2 * 64 * 1024, "room for the largest answer");
+_Static_assert(TCP_OUT_CAP >= 2 * 64 * 1024, "space for the largest answer");
 _Static_assert((int)POOL_BUFFER_MAX >= (int)TCP_OUT_CAP,
     "output fits into a buffer");
 _Static_assert((int)TCP_READ_MAX > (int)COPY_MAX,
-    "room to read behind a beginning");
+    "space to read behind a beginning");
 
 enum io { IO_OK, IO_AGAIN, IO_ENDED, IO_FAILED };
 
@@ -205,7 +205,7 @@ flush_waiting(struct conn *conn, uint64_t now_ms)
 	return io;
 }
 
-/* Append an empty buffer with room for `len` bytes to the answers that wait.
+/* Append an empty buffer with space for `len` bytes to the answers that wait.
  * @return NULL: no memory. */
 static struct buffer *
 add_buffer(struct conn *conn, size_t len)
@@ -245,12 +245,12 @@ send_answers(struct conn *conn, size_t len, uint64_t now_ms)
 /* --- input */
 
 static enum io
-receive(struct conn *conn, uint8_t *to, size_t room, size_t *len)
+receive(struct conn *conn, uint8_t *to, size_t space, size_t *len)
 {
 	ssize_t n;
 
 	do
-		n = recv(conn->fd, to, room, MSG_DONTWAIT);
+		n = recv(conn->fd, to, space, MSG_DONTWAIT);
 	while (n < 0 && errno == EINTR);
 	if (n > 0) {
 		*len = (size_t)n;
@@ -302,7 +302,7 @@ keep_rest(struct conn *conn, const struct input *input)
 		conn->in = NULL;
 		return IO_OK;
 	}
-	/* room for the whole message, or at least for one more byte */
+	/* space for the whole message, or at least for one more byte */
 	size_t need = frame_len(rest, len);
 	need = need > len ? need : len + 1;
 	if (kept == NULL || kept->cap < need) {
@@ -451,12 +451,12 @@ conn_stop(struct conn *conn)
 
 /*
  * The lists of connections, and which of them must be closed: one that is over
- * a time limit, or one that makes room for a new client. Each list is in the
+ * a time limit, or one that makes space for a new client. Each list is in the
  * order of its times, so it is enough to look at the first entries.
  */
 
 enum {
-	/* A connection makes room when it has used so much of its time limit:
+	/* A connection makes space when it has used so much of its time limit:
 	 * a hundredth while idle, a tenth with an unfinished message. */
 	IDLE_PART = 100,
 	UNFINISHED_PART = 10,

@@ -37,7 +37,7 @@ enum {
 	TCP_DRAIN_FACTOR = 8,     /* all answers must be read within so many
 	                           * times tcp_write_ms */
 	TCP_CROWD_FACTOR = 2,     /* a client that has more than so many times
-	                           * the connections of a new one makes room */
+	                           * the connections of a new one makes space */
 	TCP_POOL_MAX = 64 * 1024 * 1024, /* bytes of buffers for all */
 };
 
@@ -175,7 +175,7 @@ struct conn *tcp_expired(struct tcp *tcp, uint64_t now_ms);
 
 /*
  * Find the connection that has been idle longest, and for at least a hundredth
- * of the idle limit. The caller may close it to make room.
+ * of the idle limit. The caller may close it to make space.
  * @param is_known the new client is known; a stranger does not replace a known
  * client. @return NULL: none.
  */
@@ -190,7 +190,7 @@ struct conn *tcp_longest_unfinished(struct tcp *tcp, bool is_known,
 
 /*
  * Find a connection of a client that has more than TCP_CROWD_FACTOR times as
- * many as a new client would have. The caller may close it to make room,
+ * many as a new client would have. The caller may close it to make space,
  * whatever it is doing. Only the oldest connections of each list are looked at.
  * @param newcomer the new client, not yet counted. @return NULL: none.
  */

@@ -65,7 +65,7 @@ bool udp_arrived_at(struct sockaddr_storage *out, const struct msghdr *header);
 /*
  * Queue a deferred answer, to be sent together with others by udp_flush. Not
  * inside answer().
- * @param len at most NET_UDP_ROOM.
+ * @param len at most NET_UDP_SPACE.
  */
 void udp_queue(struct udp *udp, const struct udp_target *target,
     const uint8_t *out, size_t len);

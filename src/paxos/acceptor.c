@@ -43,10 +43,10 @@ acceptor_accept(struct step *step, struct ballot ballot,
 	ensure(ballot_compare(ballot, px->promised) >= 0);
 	/* P3: one value in one ballot for one slot */
 	ensure(!old->is_set || ballot_compare(ballot, old->ballot) > 0);
-	ensure(value.len > 0 && value.len <= px->room_len);
+	ensure(value.len > 0 && value.len <= px->space_len);
 	/* the caller's value is gone after the step */
-	if (value.data != px->room[0])
-		memcpy(px->room[0], value.data, value.len);
+	if (value.data != px->space[0])
+		memcpy(px->space[0], value.data, value.len);
 	px->promised = ballot;
 	px->accepted = (struct accepted){
 		.is_set = true,
@@ -54,7 +54,7 @@ acceptor_accept(struct step *step, struct ballot ballot,
 		.ballot = ballot,
 		.hash = *hash,
 		.digest = px->state.digest,
-		.value = { px->room[0], value.len },
+		.value = { px->space[0], value.len },
 	};
 	learner_write_chosen(step);
 	return step_write(step,

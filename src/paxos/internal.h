@@ -50,7 +50,7 @@ bool membership_is_valid(const struct paxos_membership *membership);
 void membership_set(struct paxos *px,
     const struct paxos_membership *membership);
 
-/* Find a registrar, or add it. @return NULL: there is no room for it. */
+/* Find a registrar, or add it. @return NULL: there is no space for it. */
 struct paxos_peer *peer_find_or_add(struct paxos *px, uint32_t registrar);
 
 /* The peer that has applied most, if that is more than we have; else NULL.

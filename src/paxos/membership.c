@@ -8,8 +8,8 @@
 
 #include <assert.h>
 
-/* room for all other members, and for one registrar that we do not know yet */
-static_assert(PAXOS_VOTERS_MAX < PAXOS_PEERS_MAX, "no room for learners");
+/* space for all other members, and for one registrar that we do not know yet */
+static_assert(PAXOS_VOTERS_MAX < PAXOS_PEERS_MAX, "no space for learners");
 
 static bool
 has_id(const uint32_t *ids, unsigned n, uint32_t id)

@@ -27,7 +27,7 @@ start_is_valid(const struct paxos_start *start)
 	return !accepted->is_set ||
 	    (accepted->slot == durable->applied_slot + 1 &&
 		accepted->value.len > 0 &&
-		accepted->value.len <= start->room_len &&
+		accepted->value.len <= start->space_len &&
 		ballot_compare(accepted->ballot, durable->promised) <= 0);
 }
 
@@ -41,7 +41,7 @@ on_start(struct step *step, const struct paxos_event *event)
 	if (!start_is_valid(start))
 		return ERR_BAD_VALUE;
 	require(start->state.slot == durable->applied_slot);
-	require(start->room[0] != start->room[1]);
+	require(start->space[0] != start->space[1]);
 	require(start->nonce != 0 && start->hash != NULL);
 	*px = (struct paxos){
 		.registrar = durable->registrar,
@@ -56,14 +56,14 @@ on_start(struct step *step, const struct paxos_event *event)
 		.promised = durable->promised,
 		.state = start->state,
 		.accepted = durable->accepted,
-		.room = { start->room[0], start->room[1] },
-		.room_len = start->room_len,
+		.space = { start->space[0], start->space[1] },
+		.space_len = start->space_len,
 		.hello_ms = UINT64_MAX,
 	};
 	if (px->accepted.is_set) {
-		memcpy(px->room[0], px->accepted.value.data,
+		memcpy(px->space[0], px->accepted.value.data,
 		    px->accepted.value.len);
-		px->accepted.value.data = px->room[0];
+		px->accepted.value.data = px->space[0];
 	}
 	membership_set(px, start->membership);
 	handshake_start(step, start);
@@ -178,7 +178,7 @@ on_submit(struct step *step, const struct paxos_event *event)
 		return ERR_NOT_LEADER;
 	if (!paxos_ready(px))
 		return ERR_BUSY;
-	if (event->value.len > px->room_len)
+	if (event->value.len > px->space_len)
 		return ERR_TOO_LONG;
 	if (clock_refuses(step, event->time_ms)) {
 		leader_step_down(step);
@@ -308,12 +308,12 @@ check_state(const struct paxos *px)
 	 * its ballot */
 	if (accepted->is_set) {
 		ensure(accepted->slot == next);
-		ensure(accepted->value.data == px->room[0]);
+		ensure(accepted->value.data == px->space[0]);
 		ensure(ballot_compare(accepted->ballot, px->promised) <= 0);
 	}
 	if (reported->is_set) {
 		ensure(reported->slot == next);
-		ensure(reported->value.data == px->room[1]);
+		ensure(reported->value.data == px->space[1]);
 	}
 
 	/* a registrar that lost its promises never votes again (P11) */

@@ -16,7 +16,7 @@ report_is_valid(const struct paxos *px, const struct paxos_message *m)
 	return !report->is_set ||
 	    (report->slot == m->slot + 1 &&
 		ballot_compare(report->ballot, m->ballot) <= 0 &&
-		report->value.len > 0 && report->value.len <= px->room_len);
+		report->value.len > 0 && report->value.len <= px->space_len);
 }
 
 /* ACCEPT: for our next slot, it follows the value that we have applied, and is
@@ -26,7 +26,7 @@ proposal_is_valid(const struct paxos *px, const struct paxos_message *m)
 {
 	const struct accepted *accepted = &px->accepted;
 
-	if (m->slot == 0 || m->value.len == 0 || m->value.len > px->room_len)
+	if (m->slot == 0 || m->value.len == 0 || m->value.len > px->space_len)
 		return false;
 	if (m->slot != px->state.slot + 1)
 		return true;

@@ -152,10 +152,10 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 	 * to be proposed. */
 	if (best->is_set && ballot_compare(report->ballot, best->ballot) <= 0)
 		return;
-	ensure(report->value.len <= px->room_len);
+	ensure(report->value.len <= px->space_len);
 	*best = *report;
-	memcpy(px->room[1], report->value.data, report->value.len);
-	best->value.data = px->room[1];
+	memcpy(px->space[1], report->value.data, report->value.len);
+	best->value.data = px->space[1];
 }
 
 /* --- phase 2: votes */

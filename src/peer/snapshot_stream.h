@@ -140,7 +140,7 @@ enum {
 
 /*
  * Write the head of a NODES frame in front of its names.
- * @param end where the names begin, with room for SNAPSHOT_HEAD_MAX bytes before.
+ * @param end where the names begin, with space for SNAPSHOT_HEAD_MAX bytes before.
  * @param last name of the range; NULL: the frame has all names that are left.
  * @return where the head begins.
  */

@@ -64,15 +64,15 @@ wildcard_of(struct owner *out, const struct answer *a,
 		    a->apex);
 }
 
-/* The name that has the records of a match. @param room for a wildcard. */
+/* The name that has the records of a match. @param space for a wildcard. */
 static struct blob
 source_of(const struct answer *a, const struct image_match *match,
-    struct owner *room)
+    struct owner *space)
 {
 	if (match->kind != MATCH_WILDCARD)
 		return owner_front(a->name.qname.owner, match->encloser_labels);
-	wildcard_of(room, a, match);
-	return owner_blob(room);
+	wildcard_of(space, a, match);
+	return owner_blob(space);
 }
 
 /* Write an RRset of a match, and its signatures if they are wanted.
@@ -82,12 +82,12 @@ put_rrset(struct answer *a, enum message_section section,
     const struct image_match *match, const struct image_rrset *rrset,
     uint16_t owner)
 {
-	struct owner room UNINITIALIZED;
+	struct owner space UNINITIALIZED;
 
 	if (!section_put(a->reply, section, rrset, owner))
 		reply_truncate(a->reply);
 	else if (a->proof != NULL)
-		proof_sign(a->proof, section, source_of(a, match, &room), rrset,
+		proof_sign(a->proof, section, source_of(a, match, &space), rrset,
 		    owner);
 	return !is_truncated(a);
 }
@@ -111,11 +111,11 @@ put_negative(struct answer *a, uint16_t zone)
 static void
 put_no_data(struct answer *a, const struct image_match *match)
 {
-	struct owner room UNINITIALIZED;
+	struct owner space UNINITIALIZED;
 
 	put_negative(a, apex_offset(a));
 	if (a->proof != NULL)
-		proof_note(a->proof, source_of(a, match, &room));
+		proof_note(a->proof, source_of(a, match, &space));
 }
 
 /* RFC 4035 3.1.3.2: neither the name nor a wildcard has records. */
@@ -253,7 +253,7 @@ redirect(struct answer *a, const struct image_match *match,
 	}
 	size_t start = reply->len;
 	struct writer w = writer_make(reply_tail(reply),
-	    reply_room(reply, TYPE_CNAME));
+	    reply_space(reply, TYPE_CNAME));
 	write_u16(&w, (uint16_t)(0xc000 | a->owner));
 	write_u16(&w, TYPE_CNAME);
 	write_u16(&w, CLASS_IN);
@@ -274,8 +274,8 @@ redirect(struct answer *a, const struct image_match *match,
 static void
 answer_on_demand(struct answer *a, const struct image_match *match)
 {
-	struct owner room;
-	const struct blob source = source_of(a, match, &room);
+	struct owner space;
+	const struct blob source = source_of(a, match, &space);
 	struct image_rrset rrset UNINITIALIZED;
 	uint32_t cursor = 0;
 

@@ -48,13 +48,13 @@ look_below(struct looking *looking, struct available_numbers *out, struct tn pre
 	size_t n_checks = 1 + work / 256;
 	struct image_view view;
 	struct reason unused;
-	struct arena room;
+	struct arena space;
 
-	arena_init(&room);
+	arena_init(&space);
 	image_view_init(&view, looking->version, is_used_up, &n_checks);
-	enum status status = available_numbers_find(out, looking->arena, &room,
+	enum status status = available_numbers_find(out, looking->arena, &space,
 	    &view.view, &query, &unused);
-	arena_fini(&room);
+	arena_fini(&space);
 	return view.is_cancelled ? ERR_CLOSED : status;
 }
 

@@ -110,7 +110,7 @@ chaos_answer(const struct query_env *env, uint64_t slot,
 {
 	const struct message *query = reply->query;
 	struct writer w = writer_make(reply_tail(reply),
-	    reply_room(reply, TYPE_TXT));
+	    reply_space(reply, TYPE_TXT));
 
 	write_u16(&w, 0xc000 | MESSAGE_HEADER);
 	write_u16(&w, TYPE_TXT);

@@ -48,7 +48,7 @@ apex_offset(const struct proof *proof)
 /*
  * Add a record whose rdata begins with `front`.
  * @param n_more bytes of rdata that the caller writes behind it.
- * @return where these are; NULL: there is no room.
+ * @return where these are; NULL: there is no space.
  */
 static uint8_t *
 put_record(struct proof *proof, const struct spot *spot, uint16_t type,
@@ -56,7 +56,7 @@ put_record(struct proof *proof, const struct spot *spot, uint16_t type,
 {
 	struct reply *reply = proof->reply;
 	struct writer w = writer_make(reply_tail(reply),
-	    reply_room(reply, type));
+	    reply_space(reply, type));
 
 	write_bytes(&w, spot->labels.data, spot->labels.len);
 	write_u16(&w, (uint16_t)(POINTER | spot->offset));

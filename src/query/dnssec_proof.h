@@ -4,7 +4,7 @@
  * the authority section, so they are noted during the look-up and written after
  * it. Query threads call this. It allocates nothing.
  *
- * A function that finds no room truncates the reply, and later ones do nothing.
+ * A function that finds no space truncates the reply, and later ones do nothing.
  */
 #ifndef QUERY_DNSSEC_PROOF_H
 #define QUERY_DNSSEC_PROOF_H
@@ -34,7 +34,7 @@ struct proof {
 	bool is_over_budget;              /* that is why it has failed */
 	unsigned n_nsecs;
 	struct owner nsecs[PROOF_NSECS_MAX];
-	/* room for an RRset, and for the data that its signature covers */
+	/* space for an RRset, and for the data that its signature covers */
 	uint8_t records[MESSAGE_MAX];
 	uint8_t data[MESSAGE_MAX + (RRSIG_SET_MAX + 1) * RRSIG_NAME_MAX];
 };
@@ -46,7 +46,7 @@ void proof_begin(struct proof *proof, const struct dname *apex,
 
 /*
  * Add the RRSIGs of an RRset. In the additional section they are left out if
- * there is no room.
+ * there is no space.
  * @param owner the name that has the records: for a wildcard its own.
  * @param tn, offset as for section_put.
  */

@@ -19,7 +19,7 @@
 
 #include <stdbool.h>
 
-enum { HISTORY_LEN_MAX = 64000 }; /* bytes of records: one message has room */
+enum { HISTORY_LEN_MAX = 64000 }; /* bytes of records: one message has space */
 
 struct history_source {
 	void *arg;

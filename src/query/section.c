@@ -22,7 +22,7 @@ static size_t
 emit(struct reply *reply, const struct image_rrset *rrset, uint16_t owner)
 {
 	return image_emit(rrset, owner, reply_tail(reply),
-	    reply_room(reply, rrset->type));
+	    reply_space(reply, rrset->type));
 }
 
 bool
@@ -51,7 +51,7 @@ section_put_negative(struct reply *reply, const struct image_version *version,
 	}
 	return reply_take(reply, SECTION_AUTHORITY, TYPE_SOA, 1, len) ?
 	    OK :
-	    ERR_NO_ROOM;
+	    ERR_NO_SPACE;
 }
 
 /* Write the addresses of the name at offset. @return false: one did not fit. */

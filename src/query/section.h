@@ -29,7 +29,7 @@ MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
  * its own and MINIMUM.
  * @param owner offset of the zone's name: the apex or the whois zone.
  * @param ttl_max the TTL is at most so long, seconds.
- * @return OK; ERR_NO_ROOM: it does not fit, set TC; ERR_NOT_FOUND: the image
+ * @return OK; ERR_NO_SPACE: it does not fit, set TC; ERR_NOT_FOUND: the image
  * has no SOA, answer SERVFAIL.
  */
 MUST_CHECK enum status section_put_negative(struct reply *reply,

@@ -45,12 +45,12 @@ signature_reserve(const struct signature *signature, struct reply *reply)
 	if (signature->kind == SIGNATURE_NONE)
 		return;
 	if (signature->kind == SIGNATURE_UNKNOWN) { /* sent only if it fits */
-		reply->tsig_len = (uint16_t)tsig_error_room(&signature->tsig);
+		reply->tsig_len = (uint16_t)tsig_error_space(&signature->tsig);
 		return;
 	}
-	size_t room = tsig_room(&signature->state);
-	reply->tsig_len = (uint16_t)room;
-	size_t limit = reply->limit > room ? reply->limit - room : 0;
+	size_t space = tsig_space(&signature->state);
+	reply->tsig_len = (uint16_t)space;
+	size_t limit = reply->limit > space ? reply->limit - space : 0;
 	reply->limit = limit > reply->len ? limit : reply->len;
 }
 
@@ -86,7 +86,7 @@ signature_finish(struct signature *signature, const struct query_env *env,
 		break;
 	}
 	w.pos += len;
-	/* signature_reserve has reserved the room */
+	/* signature_reserve has reserved the space */
 	ensure(tsig_sign_reply(&w, &env->tsig, &signature->state,
 		   view->now_s) == OK);
 	return writer_len(&w);

@@ -34,7 +34,7 @@ uint16_t signature_check(struct signature *out, const struct query_env *env,
     const struct query_view *view, const struct message *m);
 
 /*
- * Reserve room in the answer for its signature. Header, question and signature
+ * Reserve space in the answer for its signature. Header, question and signature
  * are sent even if that is longer than the client's limit (RFC 8945 5.3).
  */
 void signature_reserve(const struct signature *signature, struct reply *reply);

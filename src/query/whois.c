@@ -196,7 +196,7 @@ static bool
 put_rrset(struct reply *reply, const struct rrset *rrset)
 {
 	struct writer w = writer_make(reply_tail(reply),
-	    reply_room(reply, rrset->type));
+	    reply_space(reply, rrset->type));
 	bool is_chaos = reply->query->qclass == CLASS_CH;
 	struct blob rest = rrset->rdatas;
 	struct blob rdata;

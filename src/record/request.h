@@ -56,7 +56,7 @@ struct actor {
 /*
  * Say at which registrar a local user is, and which person that is. They share
  * a field, which every version can read. No name of a registrar has an '@'.
- * @param person "": not known. It is cut to the room that is left, and
+ * @param person "": not known. It is cut to the space that is left, and
  * characters that the field does not allow become '?'.
  */
 void actor_set_place(struct actor *actor, const char *person,

@@ -1,6 +1,6 @@
 /*
  * Building, patching and comparing the records of a name. All three merge
- * sorted lists. The result is written once, into room for the longest possible
+ * sorted lists. The result is written once, into space for the longest possible
  * one. RFC 2136 1.1 (duplicates), RFC 2181 5.2, 8 (TTLs).
  */
 #include "record/rrset.h"
@@ -13,7 +13,7 @@
 #include <stddef.h>
 #include <string.h>
 
-/* An encoding that is being written. Callers provide enough room. */
+/* An encoding that is being written. Callers provide enough space. */
 struct builder {
 	uint8_t *start;
 	uint8_t *pos;
@@ -24,12 +24,12 @@ struct builder {
 };
 
 static struct builder
-builder_make(struct arena *arena, size_t room)
+builder_make(struct arena *arena, size_t space)
 {
-	uint8_t *start = arena_alloc(arena, room);
+	uint8_t *start = arena_alloc(arena, space);
 
 	return (struct builder){
-		.start = start, .pos = start, .end = start + room
+		.start = start, .pos = start, .end = start + space
 	};
 }
 
@@ -174,11 +174,11 @@ rrsets_build(struct arena *arena, struct blob *out,
 {
 	struct item *items = arena_alloc(arena, n * sizeof *items);
 	struct record *plain = NULL; /* copy in which SOAs have serial 0 */
-	size_t room = 0;
+	size_t space = 0;
 
 	for (size_t i = 0; i < n; i++) {
 		require(records[i].rdata.len <= RDATA_MAX);
-		room += RRSET_HEAD_LEN + RDATA_HEAD_LEN + records[i].rdata.len;
+		space += RRSET_HEAD_LEN + RDATA_HEAD_LEN + records[i].rdata.len;
 		if (records[i].type == TYPE_SOA && plain == NULL)
 			plain = arena_copy(arena, records, n * sizeof *plain);
 	}
@@ -192,7 +192,7 @@ rrsets_build(struct arena *arena, struct blob *out,
 		items[i].next = i + 1 < n ? &items[i + 1] : NULL;
 	}
 
-	struct builder b = builder_make(arena, room);
+	struct builder b = builder_make(arena, space);
 	const struct item *sorted = n == 0 ?
 	    NULL :
 	    list_sort(items, offsetof(struct item, next), compare_items);

@@ -19,7 +19,7 @@ enum {
 };
 _Static_assert(KEY_RDATA_MAX ==
 	KEY_HEADER_LEN + KEY_SEALED_MAX + KEY_LIMITS_LEN + OWNER_MAX,
-    "room");
+    "space");
 
 static const uint8_t top[] = "\11_registry\4_key";
 enum { TOP_LEN = sizeof top - 1 };
@@ -367,14 +367,14 @@ key_is_resealed(const struct key_record *old, const struct key_record *now)
  * A sorted table of keys in an arena of its own.
  */
 
-enum { KEYRING_FIRST = 16 }; /* room of a new table, in keys */
+enum { KEYRING_FIRST = 16 }; /* space of a new table, in keys */
 
 struct keyring {
 	struct arena arena; /* also holds this struct */
 	const struct mac_ops *mac;
 	struct keyring_key **keys; /* sorted by name */
 	size_t n;
-	size_t room;
+	size_t space;
 };
 
 /* Order of the table: by length, then by bytes, without case. */
@@ -416,15 +416,15 @@ search(const struct keyring *keyring, const struct dname *name, size_t *at)
 }
 
 static void
-grow(struct keyring *keyring, size_t room)
+grow(struct keyring *keyring, size_t space)
 {
 	struct keyring_key **keys = arena_alloc(&keyring->arena,
-	    room * sizeof *keys);
+	    space * sizeof *keys);
 
 	if (keyring->n > 0)
 		memcpy(keys, keyring->keys, keyring->n * sizeof *keys);
 	keyring->keys = keys;
-	keyring->room = room;
+	keyring->space = space;
 }
 
 struct keyring *
@@ -473,8 +473,8 @@ keyring_put(struct keyring *keyring, const struct keyring_key *key)
 		keyring->keys[at] = copy;
 		return;
 	}
-	if (keyring->n == keyring->room)
-		grow(keyring, keyring->room * 2);
+	if (keyring->n == keyring->space)
+		grow(keyring, keyring->space * 2);
 	memmove(&keyring->keys[at + 1], &keyring->keys[at],
 	    (keyring->n - at) * sizeof *keyring->keys);
 	keyring->keys[at] = copy;

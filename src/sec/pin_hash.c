@@ -10,7 +10,7 @@
 #include <string.h>
 
 _Static_assert(PIN_SALT_LEN == crypto_pwhash_SALTBYTES, "as libsodium's");
-_Static_assert((int)PIN_HASH_LEN >= (int)crypto_pwhash_BYTES_MIN, "room");
+_Static_assert((int)PIN_HASH_LEN >= (int)crypto_pwhash_BYTES_MIN, "space");
 
 static enum status
 hash(uint8_t out[PIN_HASH_LEN], const struct pin_record *verifier,

@@ -17,7 +17,7 @@ _Static_assert(WRAPPED_KEY_LEN == crypto_box_SEALBYTES + SEAL_KEY_LEN &&
 	WRAPPING_KEY_LEN == crypto_box_PUBLICKEYBYTES &&
 	HASH_LEN == crypto_box_SEEDBYTES,
     "lengths of libsodium");
-_Static_assert((SECRETS_KEPT + 1) * ENTRY_LEN < RDATA_SENT_MAX, "room");
+_Static_assert((SECRETS_KEPT + 1) * ENTRY_LEN < RDATA_SENT_MAX, "space");
 
 void
 wrapping_key_derive(struct wrapping_key *out, const struct hash *seed)

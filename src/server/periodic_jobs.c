@@ -145,7 +145,7 @@ on_row(void *arg, const struct utilization_row *row)
 	struct request *request = &watch->submission->request;
 	struct arena *arena = &watch->submission->arena;
 	uint64_t n_free = row->figures[FIGURE_AVAILABLE];
-	uint8_t room[DIGITS_MAX];
+	uint8_t space[DIGITS_MAX];
 	struct node mark;
 
 	if (row->kind != UTILIZATION_POOL || n_free == UTILIZATION_UNKNOWN ||
@@ -170,7 +170,7 @@ on_row(void *arg, const struct utilization_row *row)
 	};
 	if (is_marked)
 		return OK;
-	const struct blob digits = digits_of_number(room, n_free);
+	const struct blob digits = digits_of_number(space, n_free);
 	uint8_t *txt = arena_alloc(arena, 1 + digits.len);
 	txt[0] = (uint8_t)digits.len;
 	memcpy(txt + 1, digits.data, digits.len);

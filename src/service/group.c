@@ -185,11 +185,11 @@ on_receive(void *arg, uint32_t from, enum peer_frame type, struct blob body)
 	size_t len = sizeof(struct peer_message) + body.len;
 
 	pthread_mutex_lock(&group->mutex);
-	bool has_room = group->message_bytes + len <= WAITING_MAX;
-	if (has_room)
+	bool has_space = group->message_bytes + len <= WAITING_MAX;
+	if (has_space)
 		group->message_bytes += len;
 	pthread_mutex_unlock(&group->mutex);
-	if (!has_room)
+	if (!has_space)
 		return;
 	struct peer_message *message = peer_message_create(group, from, type,
 	    body);

@@ -188,7 +188,7 @@ begin_fetch(struct group *group, const struct engine_status *now)
 	const struct pull pull = { .kind = PULL_BACKWARDS,
 		.value = state->wanted_slot };
 	struct reason reason = { "" };
-	struct engine_meters meters = { .disk_room = 0 };
+	struct engine_meters meters = { .disk_space = 0 };
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
 
@@ -196,7 +196,7 @@ begin_fetch(struct group *group, const struct engine_status *now)
 	pull_write(&w, &pull);
 	state->fetch = (struct backfill){
 		.journal = engine_journal(group->service->engine),
-		.room_bytes = meters.disk_room,
+		.space_bytes = meters.disk_space,
 		.archive_bytes = settings->archive_bytes,
 		.keep_ms = settings->keep_ms,
 		.expired_ms = state->expired_ms,

@@ -20,7 +20,7 @@
 enum { REMOVED_MAX = 20 };
 
 _Static_assert((int)REGISTRARS_MAX + REMOVED_MAX <= (int)PEERS_MAX + 1,
-    "the peers have room for all registrars");
+    "the peers have space for all registrars");
 
 /* A removed registrar that stays connected until it has been told. */
 struct removed_peer {

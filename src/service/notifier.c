@@ -273,8 +273,8 @@ send_message(const struct notifier *notifier, const struct net_address *address,
 	struct registrar_address source;
 	union {
 		struct cmsghdr align;
-		uint8_t room[CMSG_SPACE(sizeof(struct in6_pktinfo))];
-	} control = { .room = { 0 } };
+		uint8_t space[CMSG_SPACE(sizeof(struct in6_pktinfo))];
+	} control = { .space = { 0 } };
 	struct iovec data = { bytes, len };
 	struct msghdr message = { .msg_name = &to.storage,
 		.msg_namelen = to.len,
@@ -286,7 +286,7 @@ send_message(const struct notifier *notifier, const struct net_address *address,
 		struct in6_pktinfo in6 = { .ipi6_ifindex = 0 };
 		bool is_v4 = source.len == sizeof in4.ipi_spec_dst;
 		size_t info_len = is_v4 ? sizeof in4 : sizeof in6;
-		message.msg_control = control.room;
+		message.msg_control = control.space;
 		message.msg_controllen = CMSG_SPACE(info_len);
 		struct cmsghdr *head = CMSG_FIRSTHDR(&message);
 		head->cmsg_level = is_v4 ? IPPROTO_IP : IPPROTO_IPV6;

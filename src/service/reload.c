@@ -125,7 +125,7 @@ load_chain(struct tls_chain **out, const struct tls *tls,
 	return ERR_MALFORMED;
 }
 
-/* Apply addresses, limits and the certificate, which can fail. @param next room
+/* Apply addresses, limits and the certificate, which can fail. @param next space
  * for the new settings. */
 static enum status
 try_settings(struct reload *reload, struct settings *next,

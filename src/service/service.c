@@ -65,7 +65,7 @@ service_walk(struct service *service, struct blob top,
 	if (status != OK) {
 		reason_set(reason,
 		    "the disk of the registrar is full: its last changes can "
-		    "be read when there is room");
+		    "be read when there is space");
 		return status;
 	}
 	struct walk walk = { each, each_arg };

@@ -64,7 +64,7 @@ struct utilization {
 	unsigned n_parts;            /* whose events were read */
 };
 
-/* Make room for one more in an array of n items. */
+/* Make space for one more in an array of n items. */
 static void *
 grow(void *items, size_t n, size_t item_len)
 {

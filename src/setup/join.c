@@ -394,7 +394,7 @@ join_in_directory(struct joining *joining, struct reason *reason)
 		status = fetch_state(joining, reason);
 	if (status != OK)
 		return status;
-	stream_close(joining->stream); /* make room for others that join */
+	stream_close(joining->stream); /* make space for others that join */
 	joining->stream = NULL;
 	tell(joining,
 	    "the whole state has come; making store and image from it");

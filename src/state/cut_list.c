@@ -36,7 +36,7 @@ cut_list_set(struct cut_list *list, uint32_t registrar, bool is_cut,
 		if (one != registrar && registrar_by_id(members, one) != NULL)
 			list->registrars[n++] = one;
 	}
-	/* there is room: the others are members, and this one is, too */
+	/* there is space: the others are members, and this one is, too */
 	if (is_cut && n < REGISTRARS_MAX)
 		list->registrars[n++] = registrar;
 	list->n = n;

@@ -41,7 +41,7 @@ size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
 
 /*
  * Read the text.
- * @param text len bytes, less than IDENTITY_CAP, and room for a NUL.
+ * @param text len bytes, less than IDENTITY_CAP, and space for a NUL.
  * @param path of the file, for the reason.
  * @return OK; ERR_FOREIGN: it is no file of e164d; ERR_NEWER: another version
  * of e164d wrote it; ERR_DAMAGED; with reason.

@@ -13,7 +13,7 @@
 
 enum {
 	PLACES = 131072,
-	PROBES = 32, /* if all of them are taken, the oldest makes room */
+	PROBES = 32, /* if all of them are taken, the oldest makes space */
 	DAY_BITS = 16,
 };
 

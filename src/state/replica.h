@@ -69,7 +69,7 @@ struct replica {
 
 /*
  * Reserve address space for the image.
- * @param len bytes. @return OK; ERR_NO_ROOM with reason.
+ * @param len bytes. @return OK; ERR_NO_SPACE with reason.
  */
 MUST_CHECK enum status replica_init(struct replica *replica, size_t len,
     struct reason *reason);
@@ -118,7 +118,7 @@ MUST_CHECK enum status replica_walk_private(struct replica *replica,
 
 /*
  * Change the candidate.
- * @return OK; ERR_FULL: the image has no room: abort; ERR_DIVERGED, ERR_IO,
+ * @return OK; ERR_FULL: the image has no space: abort; ERR_DIVERGED, ERR_IO,
  * ERR_DAMAGED: the state is damaged: end the process.
  */
 MUST_CHECK enum status replica_change(struct replica *replica,

@@ -170,7 +170,7 @@ ocn_hash(const struct actor *actor)
 }
 
 bool
-reply_cache_has_room(const struct reply_cache *reply_cache, const struct actor *actor)
+reply_cache_has_space(const struct reply_cache *reply_cache, const struct actor *actor)
 {
 	const uint16_t ocn = ocn_hash(actor);
 

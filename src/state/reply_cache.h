@@ -32,7 +32,7 @@ enum {
 	REPLY_CACHE_SECONDS = 1024,
 	REPLY_CACHE_MAX = 1 << 24, /* in memory: 370 MB */
 	/* One OCN may have so many times what is free: four fifths if it is
-	 * alone. So it never uses up the room of the others. */
+	 * alone. So it never uses up the space of the others. */
 	REPLY_CACHE_FRACTION = 4,
 };
 _Static_assert(REPLY_CACHE_SECONDS > 2 * FUDGE_MAX_S + REPLY_CACHE_RETENTION_S,
@@ -80,9 +80,9 @@ void reply_cache_advance(struct reply_cache *reply_cache, uint64_t now_ms);
  * although its receipt is forgotten. */
 bool reply_cache_is_ahead(const struct reply_cache *reply_cache, uint64_t now_ms);
 
-/* Whether there is room for one more receipt of this actor. If not, its request
+/* Whether there is space for one more receipt of this actor. If not, its request
  * has to wait. */
-bool reply_cache_has_room(const struct reply_cache *reply_cache,
+bool reply_cache_has_space(const struct reply_cache *reply_cache,
     const struct actor *actor);
 
 /*

@@ -26,7 +26,7 @@ struct snapshot_sender {
 	snapshot_put_fn *put;
 	void *arg;
 	struct reason *reason;
-	uint8_t *room;            /* of a frame: PEER_BODY_MAX bytes */
+	uint8_t *space;            /* of a frame: PEER_BODY_MAX bytes */
 	size_t len;               /* bytes of names or events in it */
 	struct owner last;        /* the last name in it */
 	struct store_position at; /* that these names show */
@@ -60,7 +60,7 @@ put_state(struct snapshot_sender *sender)
 static enum status
 put_names(struct snapshot_sender *sender, const struct owner *last)
 {
-	uint8_t *names = sender->room + SNAPSHOT_HEAD_MAX;
+	uint8_t *names = sender->space + SNAPSHOT_HEAD_MAX;
 	uint8_t *body = snapshot_head_write(names, sender->at.slot, last);
 	size_t len = (size_t)(names - body) + sender->len;
 
@@ -101,7 +101,7 @@ on_node(void *arg, struct blob owner, const struct node *node)
 	}
 	if (sender->len > 0 && sender->len + len > FRAME_LEN)
 		status = put_names(sender, &sender->last);
-	struct writer w = writer_make(sender->room + SNAPSHOT_HEAD_MAX +
+	struct writer w = writer_make(sender->space + SNAPSHOT_HEAD_MAX +
 		sender->len,
 	    NAMES_MAX - sender->len);
 	node_write(&w, owner, node);
@@ -147,7 +147,7 @@ put_events(struct event_sender *events)
 	struct snapshot_sender *sender = events->sender;
 
 	events->status = sender->put(sender->arg, PEER_EVENTS,
-	    (struct blob){ sender->room, sender->len }, sender->reason);
+	    (struct blob){ sender->space, sender->len }, sender->reason);
 	sender->len = 0;
 }
 
@@ -161,7 +161,7 @@ on_part(void *arg, const struct history_entry *entry)
 		return false;
 	if (sender->len >= FRAME_LEN && entry->slot > events->slot)
 		put_events(events);
-	struct writer w = writer_make(sender->room + sender->len,
+	struct writer w = writer_make(sender->space + sender->len,
 	    PEER_BODY_MAX - sender->len);
 	const struct blob encoded = history_entry_encode(&events->arena, entry);
 	if (SNAPSHOT_EVENT_HEAD_LEN + encoded.len > PEER_BODY_MAX - sender->len) {
@@ -310,14 +310,14 @@ snapshot_send(const struct snapshot_source *source, snapshot_put_fn *put,
 		reason_set(reason, "the disk is full or has failed");
 		return status;
 	}
-	sender.room = xmalloc(PEER_BODY_MAX);
+	sender.space = xmalloc(PEER_BODY_MAX);
 	if (source->wanted.names == PULL_ALL_NAMES)
 		sender.at = store_position(source->store);
 	else
 		status = put_all_names(&sender);
 	if (status == OK)
 		status = put_all_events(&sender);
-	free(sender.room);
+	free(sender.space);
 	if (status == OK)
 		status = put_changesets(&sender);
 	if (status == OK)

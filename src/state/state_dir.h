@@ -1,6 +1,6 @@
 /*
  * The state directory: whose state it is, which process uses it, and whether
- * there is room.
+ * there is space.
  *
  * doc/disk-format.md lists its files. The process that uses it holds a lock on
  * the directory itself. Until init, join or restore has finished, the file
@@ -129,10 +129,10 @@ bool state_dir_make_ballast(const struct state_dir *dir, uint64_t len);
 
 /* If less than len bytes are free, cut the ballast file to half of len: the
  * store still has to write what was accepted. The program that fills the disk
- * may take that room, so the other half stays for the next start. */
+ * may take that space, so the other half stays for the next start. */
 void state_dir_halve_ballast(const struct state_dir *dir, uint64_t len);
 
-/* Remove the ballast file, so that recovery has room. */
+/* Remove the ballast file, so that recovery has space. */
 void state_dir_drop_ballast(const struct state_dir *dir);
 
 #endif

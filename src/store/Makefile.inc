@@ -14,7 +14,7 @@ src_libstore_a_SOURCES = \
 	src/store/history_rows.c \
 	src/store/history_rows.h \
 	src/store/position.c \
-	src/store/room.c \
+	src/store/space.c \
 	src/store/slots.c \
 	src/store/store.c \
 	src/store/store.h \

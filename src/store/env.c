@@ -189,7 +189,7 @@ open_environment(struct store *store)
 	if (error == 0)
 		error = db_env_set_func_realloc(xrealloc);
 	if (error == 0)
-		error = room_init();
+		error = space_init();
 	if (error == 0)
 		error = db_env_create(&store->env, 0);
 	if (error != 0) {

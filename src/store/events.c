@@ -238,7 +238,7 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 		size_t len = 0;
 		while (i + n < batch->n_events && len < 4 * STORE_PAGE)
 			len += batch->events[i + n++].bytes.len;
-		room_wait(store);
+		space_wait(store);
 		pthread_rwlock_wrlock(&store->pages);
 		error = history_rows_append(store->events, txn, batch->events + i,
 		    n);
@@ -250,7 +250,7 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 	pthread_rwlock_unlock(&store->pages);
 	const uint64_t last_slot = batch->events[batch->n_events - 1].slot;
 	if (error == 0 && index->numbers.n + index->blocks.n >= HISTORY_RUN) {
-		room_wait(store);
+		space_wait(store);
 		error = history_index_write(index, last_slot, store->runs, txn,
 		    &store->pages);
 	}

@@ -20,23 +20,23 @@ struct store_fill {
 	struct store *store;
 	struct arena arena;  /* of one node */
 	struct batch *batch; /* events that are not written yet */
-	uint32_t *room;
+	uint32_t *space;
 	size_t cap;  /* bytes */
-	size_t used; /* upper bound of the bytes in `room` */
+	size_t used; /* upper bound of the bytes in `space` */
 	DBT bulk;
 	void *at; /* state of Berkeley DB's macros */
 };
 
 static void
-set_room(struct store_fill *fill, size_t len)
+set_space(struct store_fill *fill, size_t len)
 {
 	if (len > fill->cap) {
-		free(fill->room);
+		free(fill->space);
 		fill->cap = (len + 3) / 4 * 4;
-		fill->room = xmalloc(fill->cap);
+		fill->space = xmalloc(fill->cap);
 	}
 	fill->used = 0;
-	fill->bulk = (DBT){ .data = fill->room,
+	fill->bulk = (DBT){ .data = fill->space,
 		.ulen = (uint32_t)fill->cap,
 		.flags = DB_DBT_USERMEM | DB_DBT_BULK };
 	DB_MULTIPLE_WRITE_INIT(fill->at, &fill->bulk);
@@ -75,7 +75,7 @@ store_fill_begin(struct store *store)
 	fill->store = store;
 	fill->batch = batch_create();
 	arena_init(&fill->arena);
-	set_room(fill, FILL_LEN);
+	set_space(fill, FILL_LEN);
 	return fill;
 }
 
@@ -91,7 +91,7 @@ store_fill(struct store_fill *fill, struct blob owner, const struct node *node)
 	size_t len = owner.len + value.len + FILL_EXTRA;
 	if (fill->used + len > fill->cap) {
 		put_all(fill);
-		set_room(fill, len);
+		set_space(fill, len);
 	}
 	DB_MULTIPLE_KEY_RESERVE_NEXT(fill->at, &fill->bulk, key, owner.len,
 	    data, value.len);
@@ -131,7 +131,7 @@ store_fill_end(struct store_fill *fill, const struct store_position *position)
 	struct batch *slot = fill->batch;
 
 	put_all(fill);
-	free(fill->room);
+	free(fill->space);
 	arena_fini(&fill->arena);
 	free(fill);
 	batch_add_slot(slot,

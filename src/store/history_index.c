@@ -68,13 +68,13 @@ sort(struct history_index_entries *list)
 }
 
 static DBT
-make_key(uint8_t room[KEY_LEN], uint32_t run, struct history_index_entry item)
+make_key(uint8_t space[KEY_LEN], uint32_t run, struct history_index_entry item)
 {
-	put_u32(room, run);
-	put_u64(room + 4, item.number);
-	put_u32(room + 12, item.carrier);
-	put_u64(room + 16, item.mark);
-	return (DBT){ .data = room,
+	put_u32(space, run);
+	put_u64(space + 4, item.number);
+	put_u32(space + 12, item.carrier);
+	put_u64(space + 16, item.mark);
+	return (DBT){ .data = space,
 		.size = KEY_LEN,
 		.ulen = KEY_LEN,
 		.flags = DB_DBT_USERMEM };
@@ -129,7 +129,7 @@ write_run(const struct history_index_entries *waiting, uint32_t run, DB *db, DB_
     pthread_rwlock_t *lock)
 {
 	struct history_index_entries list = { .n = 0 };
-	uint8_t room[KEY_LEN];
+	uint8_t space[KEY_LEN];
 	uint8_t row[ROW_LEN];
 	int error = 0;
 
@@ -145,7 +145,7 @@ write_run(const struct history_index_entries *waiting, uint32_t run, DB *db, DB_
 			last = list.at[i++];
 		} while (run > 0 && i < list.n &&
 		    writer_len(&w) + 3 * VARINT_MAX <= sizeof row);
-		DBT key = make_key(room, run, last);
+		DBT key = make_key(space, run, last);
 		DBT value = { .data = row, .size = (uint32_t)writer_len(&w) };
 		pthread_rwlock_wrlock(lock);
 		error = db->put(db, txn, &key, &value, 0);
@@ -187,8 +187,8 @@ history_index_clear(struct history_index *index)
 int
 history_index_check(const struct history_index *index, DB *db)
 {
-	uint8_t room[KEY_LEN];
-	DBT key = make_key(room, 0, (struct history_index_entry){ 0 });
+	uint8_t space[KEY_LEN];
+	DBT key = make_key(space, 0, (struct history_index_entry){ 0 });
 	DBT nothing = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
 	DBC *cursor;
 
@@ -199,7 +199,7 @@ history_index_check(const struct history_index *index, DB *db)
 	(void)cursor->close(cursor);
 	if (error == DB_NOTFOUND)
 		return index->last_slot == 0 ? 0 : DB_VERIFY_BAD;
-	return error == 0 && get_u32(room) != index->n_runs ? DB_VERIFY_BAD :
+	return error == 0 && get_u32(space) != index->n_runs ? DB_VERIFY_BAD :
 							      error;
 }
 
@@ -228,15 +228,15 @@ static int
 find_in_run(struct history_index_entries *found, DBC *cursor, uint32_t run,
     struct history_index_entry wanted)
 {
-	uint8_t room[KEY_LEN];
+	uint8_t space[KEY_LEN];
 	uint8_t row[ROW_LEN];
-	DBT key = make_key(room, run, wanted);
+	DBT key = make_key(space, run, wanted);
 	DBT value = {
 		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
 	};
 
 	int error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
-	while (error == 0 && get_u32(room) == run) {
+	while (error == 0 && get_u32(space) == run) {
 		struct reader r = reader_make(row, value.size);
 		struct history_index_entry item = { 0 };
 		while (reader_left(&r) > 0) {
@@ -440,7 +440,7 @@ history_scan_waiting(struct history_scan *scan, const struct history_index *inde
 int
 history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
 {
-	uint8_t room[KEY_LEN];
+	uint8_t space[KEY_LEN];
 	uint8_t row[ROW_LEN];
 	DBT value = {
 		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
@@ -453,11 +453,11 @@ history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
 	while (error == 0 && at < scan->n_ranges &&
 	    ++scan->n_rows <= scan->rows_max) {
 		const uint64_t low = scan->ranges[at].low;
-		DBT key = make_key(room, run,
+		DBT key = make_key(space, run,
 		    (struct history_index_entry){ .number = low });
 		error = cursor->get(cursor, &key, &value,
 		    item.number < low ? DB_SET_RANGE : DB_NEXT);
-		if (error != 0 || get_u32(room) != run)
+		if (error != 0 || get_u32(space) != run)
 			break;
 		struct reader r = reader_make(row, value.size);
 		item = (struct history_index_entry){ 0 };

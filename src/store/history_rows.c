@@ -270,7 +270,7 @@ begin_row(struct row *row, const struct item *first)
 	row->len = ROW_LEN;
 }
 
-/* The last row is filled up, so that rare events take as little room. */
+/* The last row is filled up, so that rare events take as little space. */
 int
 history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries,
     size_t n)

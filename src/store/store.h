@@ -263,16 +263,16 @@ size_t store_waiting(struct store *store);
 bool store_is_behind(struct store *store);
 
 /* Whether a full batch of bulk changes waits for the writer. An import should
- * pause then: a start after a crash stays quick, and other changes have room
+ * pause then: a start after a crash stays quick, and other changes have space
  * before the store is behind. Any thread. */
 bool store_has_bulk_waiting(struct store *store);
 
-/* Wait until this slot is written, also if that takes until the disk has room.
+/* Wait until this slot is written, also if that takes until the disk has space.
  * A store that has failed ends the wait. Any thread. */
 void store_wait(struct store *store, uint64_t slot);
 
 /* The same for somebody who cannot wait that long. @return OK; ERR_FULL: the
- * disk has no room for it now; ERR_IO: the store has failed. */
+ * disk has no space for it now; ERR_IO: the store has failed. */
 MUST_CHECK enum status store_wait_briefly(struct store *store, uint64_t slot);
 
 /* Find the first slot at or after a time. @return false: there is none. Any

@@ -26,21 +26,21 @@ struct walk {
 	struct blob top;
 	struct owner next;  /* where the next bulk read begins */
 	uint8_t next_extra; /* 1: behind that name, 0: with it */
-	void *room;
-	uint32_t room_len;
+	void *space;
+	uint32_t space_len;
 	struct arena arena;
-	struct found *found; /* by the last bulk read; in room and arena */
+	struct found *found; /* by the last bulk read; in space and arena */
 	bool is_over;
 	store_piece_fn *piece; /* for store_copy; NULL: no pieces */
 	struct load *load;     /* for store_load; NULL: no sum */
 };
 
 static void
-set_room(struct walk *walk, uint32_t len)
+set_space(struct walk *walk, uint32_t len)
 {
-	free(walk->room);
-	walk->room = xmalloc(len);
-	walk->room_len = len;
+	free(walk->space);
+	walk->space = xmalloc(len);
+	walk->space_len = len;
 }
 
 /* Read nodes from walk->next on. */
@@ -60,8 +60,8 @@ read_bulk(struct walk *walk, DBT *value)
 		.flags = DB_DBT_USERMEM,
 	};
 	*value = (DBT){
-		.data = walk->room,
-		.ulen = walk->room_len,
+		.data = walk->space,
+		.ulen = walk->space_len,
 		.flags = DB_DBT_USERMEM,
 	};
 	int error = db->cursor(db, NULL, &cursor, DB_CURSOR_BULK);
@@ -157,12 +157,12 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 	enum status status = OK;
 
 	arena_init(&walk->arena);
-	set_room(walk, BULK_LEN);
+	set_space(walk, BULK_LEN);
 	while (status == OK && !walk->is_over) {
 		struct store_position at;
 		int error = read_piece(walk, &at);
-		if (error == DB_BUFFER_SMALL && walk->room_len < BULK_MAX) {
-			set_room(walk, walk->room_len * 2);
+		if (error == DB_BUFFER_SMALL && walk->space_len < BULK_MAX) {
+			set_space(walk, walk->space_len * 2);
 			continue;
 		}
 		if (error == DB_NOTFOUND && !store->has_failed)
@@ -179,7 +179,7 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 			status = each(arg, found->owner, &found->node);
 	}
 	arena_fini(&walk->arena);
-	free(walk->room);
+	free(walk->space);
 	return status;
 }
 

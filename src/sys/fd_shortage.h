@@ -1,7 +1,7 @@
 /*
  * Logs that no clients can be accepted, because file descriptors or memory are
  * used up. Accepting is tried again all the time, so the log gets one line when
- * the shortage begins and one when it is over. A client that leaves makes room
+ * the shortage begins and one when it is over. A client that leaves makes space
  * for one other: the shortage is over only when no attempt has failed for a
  * second. One thread for each struct fd_shortage.
  */

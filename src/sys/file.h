@@ -50,7 +50,7 @@ bool file_is_missing(const char *path);
 /*
  * Describe a system call that has just failed: "cannot OPEN PATH: ERROR".
  * @param doing a verb, such as "open".
- * @return what errno means to the caller: ERR_FULL (no room on the disk);
+ * @return what errno means to the caller: ERR_FULL (no space on the disk);
  * ERR_BUSY (no file descriptor or memory now, try again later); ERR_IO
  * (anything else).
  */
@@ -104,7 +104,7 @@ MUST_CHECK enum status file_replace(const struct file_ops *ops,
 
 /*
  * Read a small file whole.
- * @param cap room at `data`, bytes. @param len out: bytes read.
+ * @param cap space at `data`, bytes. @param len out: bytes read.
  * @return OK; ERR_NOT_FOUND, ERR_TOO_LONG (more than `cap`), ERR_BUSY, ERR_IO
  * with reason.
  */

@@ -95,7 +95,7 @@ set_look(struct log_look look)
 	if (state.fd != STDERR_FILENO || isatty(STDERR_FILENO) != 1)
 		return;
 	/* A write to a terminal that was stopped waits, even if poll has said
-	 * that there is room. O_NONBLOCK on stderr itself would affect the
+	 * that there is space. O_NONBLOCK on stderr itself would affect the
 	 * other programs on this terminal. */
 	int fd = open("/proc/self/fd/2",
 	    O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
@@ -114,7 +114,7 @@ log_choose(enum log_format format, enum log_level level)
 	pthread_mutex_unlock(&state.mutex);
 }
 
-/* Whether stderr takes a line in time. A pipe that says so has room for
+/* Whether stderr takes a line in time. A pipe that says so has space for
  * PIPE_BUF bytes, which is a whole line. */
 static bool
 takes_line(enum log_id id)

@@ -12,7 +12,7 @@
 
 enum {
 	VALUE_MAX = 1000, /* bytes of one value as written */
-	END_ROOM = 16, /* bytes kept for closing quotes, a brace, the newline */
+	END_SPACE = 16, /* bytes kept for closing quotes, a brace, the newline */
 };
 
 static const char *const format_names[] = { "auto", "text", "keyvalue",
@@ -59,9 +59,9 @@ put_word(struct buffer *out, const char *text)
 }
 
 static bool
-has_room(const struct buffer *out, size_t len)
+has_space(const struct buffer *out, size_t len)
 {
-	return len + END_ROOM <= LOG_LINE_CAP - out->len;
+	return len + END_SPACE <= LOG_LINE_CAP - out->len;
 }
 
 /* Add a text that may come from a stranger. @param is_quoted it stands between
@@ -74,7 +74,7 @@ put_clean(struct buffer *out, const char *text, bool is_quoted)
 
 	while (left > 0) {
 		size_t len = utf8_printable_length((const uint8_t *)text, left);
-		if (out->len + 4 > end || !has_room(out, 4)) {
+		if (out->len + 4 > end || !has_space(out, 4)) {
 			put_word(out, "...");
 			return;
 		}
@@ -129,7 +129,7 @@ put_sentence(struct buffer *out, const struct log_line *line, bool is_quoted)
 {
 	const char *c = line->text;
 
-	while (*c != '\0' && has_room(out, 4)) {
+	while (*c != '\0' && has_space(out, 4)) {
 		size_t len = *c == '{' ? strcspn(c + 1, "}") : 0;
 		const struct log_field *field = len == 0 ?
 		    NULL :
@@ -202,7 +202,7 @@ put_key(struct buffer *out, const char *key, bool is_json)
 static void
 put_field(struct buffer *out, const struct log_field *field, bool is_json)
 {
-	if (!has_room(out, strlen(field->key) + 32))
+	if (!has_space(out, strlen(field->key) + 32))
 		return;
 	put_key(out, field->key, is_json);
 	if (field->text == NULL) {

@@ -181,7 +181,7 @@ read_rrs(struct reading *reading, enum request_section part, size_t *offset,
 }
 
 size_t
-update_read_room(const struct message *m)
+update_read_space(const struct message *m)
 {
 	size_t n = (size_t)m->counts[SECTION_ANSWER] +
 	    m->counts[SECTION_AUTHORITY];
@@ -253,14 +253,14 @@ error_of(const struct update_answer *answer)
 
 size_t
 update_reply(const struct message *m, const struct update_answer *answer,
-    uint8_t *out, size_t cap, size_t room)
+    uint8_t *out, size_t cap, size_t space)
 {
 	struct reply reply;
 
-	reply_init(&reply, m, out, cap, cap - room);
-	reply.tsig_len = (uint16_t)room;
+	reply_init(&reply, m, out, cap, cap - space);
+	reply.tsig_len = (uint16_t)space;
 	/* RFC 6891 6.2.3: shorten the text to what the client can receive */
-	size_t rest = EDNS_LEN + room;
+	size_t rest = EDNS_LEN + space;
 	size_t limit = m->edns.udp_size > rest ? m->edns.udp_size - rest : 0;
 	if (limit < reply.limit && !m->is_encrypted)
 		reply.limit = limit > reply.len ? limit : reply.len;

@@ -40,7 +40,7 @@ MUST_CHECK enum status update_check_zone(const struct message *m,
 /* Upper bound of the memory for an update: the message, and what update_read
  * takes from the arena.
  * @param m well formed. */
-size_t update_read_room(const struct message *m);
+size_t update_read_space(const struct message *m);
 
 /*
  * Read prerequisites and changes of an UPDATE message. Checks the zone section
@@ -66,11 +66,11 @@ struct update_answer {
  * Write the answer (3.8): ID, opcode and zone section of the request. A client
  * that sent EDNS also gets the reason for a refusal (RFC 8914).
  * @param m the request; only header, question and EDNS are used.
- * @param out cap bytes, at least 512. @param room bytes to leave free behind
+ * @param out cap bytes, at least 512. @param space bytes to leave free behind
  * the answer, for its TSIG.
  * @return length of the answer, bytes.
  */
 size_t update_reply(const struct message *m, const struct update_answer *answer,
-    uint8_t *out, size_t cap, size_t room);
+    uint8_t *out, size_t cap, size_t space);
 
 #endif

@@ -208,9 +208,9 @@ find_greedy(const struct web *web)
 	return n > web->n_clients / 2 ? candidate : NULL;
 }
 
-/* Make room for one more client. @return false: all places stay taken. */
+/* Make space for one more client. @return false: all places stay taken. */
 static bool
-make_room(struct web *web, const struct net_address *address)
+make_space(struct web *web, const struct net_address *address)
 {
 	struct visitor *visitor = TAILQ_FIRST(&web->clients);
 
@@ -246,7 +246,7 @@ http_server_take(void *arg, int fd, const struct net_address *address)
 	struct web *web = arg;
 	int yes = 1;
 
-	if (!make_room(web, address)) {
+	if (!make_space(web, address)) {
 		close(fd);
 		return;
 	}

@@ -1,7 +1,7 @@
 /*
  * Takes the connections of clients, and hands each to HTTP/1.1 or HTTP/2. There
  * are WEB_CLIENTS_MAX at most. When all places are taken, the client that has
- * been idle for the longest time makes room for a new one; a handshake and an
+ * been idle for the longest time makes space for a new one; a handshake and an
  * unfinished head count as idle. If all are busy, a host that has most of the
  * places gives one up. The thread that runs the loop.
  */

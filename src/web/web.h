@@ -34,7 +34,7 @@ enum {
 };
 
 /* The share of one host, over all its connections. Without it one host could
- * take all descriptors or all room for bodies. Hosts with the same hash count
+ * take all descriptors or all space for bodies. Hosts with the same hash count
  * together. */
 struct web_host {
 	unsigned

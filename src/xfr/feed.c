@@ -59,14 +59,14 @@ add_record(struct feed *feed, const struct history_entry *entry,
 {
 	struct feed_record *record = arena_alloc(feed->arena, sizeof *record);
 	uint8_t txt[EVENT_TXT_MAX];
-	uint8_t room[DIGITS_MAX];
+	uint8_t space[DIGITS_MAX];
 	char label[2 * DIGITS_MAX + 1];
 
-	struct blob slot = digits_of_number(room, entry->slot);
+	struct blob slot = digits_of_number(space, entry->slot);
 	memcpy(label, slot.data, slot.len);
 	size_t len = slot.len;
 	label[len++] = '-';
-	struct blob count = digits_of_number(room, ++feed->n_in_slot);
+	struct blob count = digits_of_number(space, ++feed->n_in_slot);
 	memcpy(label + len, count.data, count.len);
 	len += count.len;
 	record->owner = feed->top;

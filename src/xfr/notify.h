@@ -54,7 +54,7 @@ struct ns_address {
 
 /*
  * Find them.
- * @param out room for cap addresses; more are left out. @param arena for
+ * @param out space for cap addresses; more are left out. @param arena for
  * temporary data. @return how many were written; all are different.
  */
 size_t name_servers_find(struct ns_address *out, size_t cap,

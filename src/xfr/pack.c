@@ -71,7 +71,7 @@ shared_labels(const struct pack *pack, struct blob owner)
  * Write the labels that the last name did not have, the deepest first. The
  * caller writes the pointer behind them.
  * @param parent out: offset for that pointer.
- * @return false: no room; nothing has changed.
+ * @return false: no space; nothing has changed.
  */
 static bool
 put_labels(struct pack *pack, struct blob owner, uint16_t *parent)

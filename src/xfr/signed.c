@@ -189,7 +189,7 @@ is_incremental(const struct signed_xfr *xfr)
 
 /* --- a pass */
 
-/* Describe a name as the version has it. @param next room for out->next. */
+/* Describe a name as the version has it. @param next space for out->next. */
 static void
 describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out,
     struct owner *next)

@@ -43,7 +43,7 @@ struct earlier {
 /* Whether a name is listed. */
 bool earlier_has(const struct earlier *earlier, struct blob owner);
 
-/* Describe listed name number i as it was. @param next room for out->next. */
+/* Describe listed name number i as it was. @param next space for out->next. */
 void earlier_describe(const struct earlier *earlier, size_t i,
     struct signed_name *out, struct owner *next);
 

@@ -55,7 +55,7 @@ bool file_names_get(const struct file_names *names, struct blob owner,
     uint64_t *value);
 
 /* Get the values of the blocks around a number or block, the smallest first.
- * @param out has room for TN_DIGITS_MAX. @return how many there are. */
+ * @param out has space for TN_DIGITS_MAX. @return how many there are. */
 unsigned file_names_around(const struct file_names *names, struct blob owner,
     uint64_t *out);
 

@@ -42,7 +42,7 @@ bool name_parse(struct dname *out, const struct word *word,
 /*
  * Convert the data of a record to wire form.
  *
- * @param out 65535 bytes of room.
+ * @param out 65535 bytes of space.
  * @param text one line without comments and parentheses; it is destroyed.
  * @param origin origin of relative names.
  * @return OK; ERR_MALFORMED with reason.

@@ -44,7 +44,7 @@ struct row_fault {
 };
 
 /*
- * Append a record to a row, which must have room. Owner and data are copied to
+ * Append a record to a row, which must have space. Owner and data are copied to
  * the arena.
  */
 void row_add(struct row *row, struct arena *arena, struct blob owner,

@@ -16,7 +16,7 @@ enum { SIP_NAPTR_MAX = 64 + 255 }; /* bytes of its data */
  * Write the data of such a record: order 100, preference 10, service E2U+sip,
  * flag "u".
  *
- * @param out SIP_NAPTR_MAX bytes of room.
+ * @param out SIP_NAPTR_MAX bytes of space.
  * @param text a sip: or sips: URI, in which \1 is the number; or a whole
  * regular expression that begins with '!'.
  * @return OK; ERR_BAD_VALUE with reason.

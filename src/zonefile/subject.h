@@ -53,7 +53,7 @@ struct owner subject_owner(struct subject subject, const char *label,
 
 /*
  * Make one of its names in a zone; label and top as for subject_owner.
- * @return the root name "." if the zone's name leaves no room; servers refuse
+ * @return the root name "." if the zone's name leaves no space; servers refuse
  * that.
  */
 struct dname subject_name(struct subject subject, const char *label,

@@ -19,7 +19,7 @@ struct zone_writer {
 	struct dname apex;
 	uint32_t serial;  /* for the SOA */
 	uint64_t records; /* records written */
-	char *line;       /* room for a record */
+	char *line;       /* space for a record */
 };
 
 /* Write $ORIGIN. @return OK; ERR_IO without memory. */

@@ -19,7 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CONNECTIONS = 1024, LATENCIES = 1 << 22, ROOM = 4096 };
+enum { CONNECTIONS = 1024, LATENCIES = 1 << 22, SPACE = 4096 };
 
 static uint32_t *latency_us;
 
@@ -141,7 +141,7 @@ main(int argc, char **argv)
 		if (poll(fds, (nfds_t)n, 100) <= 0)
 			continue;
 		for (int i = 0; i < n; i++) {
-			char in[ROOM];
+			char in[SPACE];
 			if (fds[i].revents == 0)
 				continue;
 			/* an answer is small and comes in one piece */

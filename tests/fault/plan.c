@@ -298,7 +298,7 @@ is_lacking(int error)
 
 /* A call with a path that fails in no other way than by an error. */
 static bool
-path_fails(const char *path, enum fault_call call, bool needs_room)
+path_fails(const char *path, enum fault_call call, bool needs_space)
 {
 	if (!is_ours(path) || !plan->is_armed)
 		return false;
@@ -306,7 +306,7 @@ path_fails(const char *path, enum fault_call call, bool needs_room)
 	bool is_now = is_due(place_of(path), call);
 	if (is_now)
 		errno = error_of(plan->fault.kind);
-	bool fails = is_now || (needs_room && is_lacking(ENOSPC)) ||
+	bool fails = is_now || (needs_space && is_lacking(ENOSPC)) ||
 	    (call == CALL_OPEN && is_lacking(EMFILE));
 	pthread_mutex_unlock(&guard);
 	return fails;
@@ -533,14 +533,14 @@ read(int fd, void *data, size_t len)
 static bool
 has_bytes(int fd, const uint8_t *data, size_t len, off_t offset)
 {
-	static uint8_t room[1 << 16];
+	static uint8_t space[1 << 16];
 
 	if (len >= ZEROES_MIN && is_zero(data, len) && is_hole(fd, len, offset))
 		return true;
 	while (len > 0) {
-		size_t n = len < sizeof room ? len : sizeof room;
-		if (syscall(SYS_pread64, fd, room, n, offset) != (long)n ||
-		    memcmp(room, data, n) != 0)
+		size_t n = len < sizeof space ? len : sizeof space;
+		if (syscall(SYS_pread64, fd, space, n, offset) != (long)n ||
+		    memcmp(space, data, n) != 0)
 			return false;
 		data += n;
 		len -= n;

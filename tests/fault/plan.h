@@ -41,7 +41,7 @@ enum fault_call {
 
 enum fault_kind {
 	KIND_EIO,    /* once */
-	KIND_FULL,   /* ENOSPC for a while, for every call that needs room */
+	KIND_FULL,   /* ENOSPC for a while, for every call that needs space */
 	KIND_FDS,    /* EMFILE, once */
 	KIND_NO_FDS, /* EMFILE for a while, for every open */
 	KIND_SHORT,  /* half of it is written, and the result says so */

@@ -1,7 +1,7 @@
 /*
  * Faults: every system call and allocation of a registrar's engine and of
  * Berkeley DB fails once, in each story of a registrar's life. Errors for lack
- * of room or of file descriptors also last. Then the power fails, or not. After
+ * of space or of file descriptors also last. Then the power fails, or not. After
  * a start without faults, everything that was acknowledged is there, and
  * nothing that nobody asked for (J4). A process that cannot go on says why and
  * ends.
@@ -148,7 +148,7 @@ static unsigned n_tried;
 static void
 snapshot_file(const char *from, const char *to)
 {
-	static uint8_t room[1 << 16];
+	static uint8_t space[1 << 16];
 	struct stat info;
 	int in = open(from, O_RDONLY);
 	int out = open(to, O_WRONLY | O_CREAT | O_TRUNC, 0600);
@@ -161,10 +161,10 @@ snapshot_file(const char *from, const char *to)
 		off_t end = lseek(in, at, SEEK_HOLE);
 		while (at < end) {
 			size_t want = (size_t)(end - at);
-			if (want > sizeof room)
-				want = sizeof room;
-			ssize_t n = pread(in, room, want, at);
-			if (n <= 0 || pwrite(out, room, (size_t)n, at) != n)
+			if (want > sizeof space)
+				want = sizeof space;
+			ssize_t n = pread(in, space, want, at);
+			if (n <= 0 || pwrite(out, space, (size_t)n, at) != n)
 				abort();
 			at += n;
 		}

@@ -16,7 +16,7 @@
 enum {
 	MESSAGE_LEN = 12,
 	MESSAGES_MAX = 200,
-	ROOM = 4,
+	SPACE = 4,
 	WALL_MS = 1000000000,
 	MAIL_MAX = 64,
 	TRIES = 400, /* timeouts until 1 must have decided something */
@@ -25,7 +25,7 @@ enum {
 struct scene {
 	struct paxos px;
 	struct paxos_output out;
-	uint8_t room[2][ROOM];
+	uint8_t space[2][SPACE];
 	uint64_t now_ms;
 	struct paxos_message mail[MAIL_MAX]; /* to 2 */
 	unsigned n_mail;
@@ -201,8 +201,8 @@ start(struct scene *s)
 	const struct paxos_start how = { .durable = &durable,
 		.membership = &three,
 		.state = { .slot = 7, .time_ms = WALL_MS },
-		.room = { s->room[0], s->room[1] },
-		.room_len = ROOM,
+		.space = { s->space[0], s->space[1] },
+		.space_len = SPACE,
 		.nonce = 77,
 		.hash = &hash_ops,
 		.secret = { { 42 } } };

@@ -1,5 +1,5 @@
 /*
- * The whole query path: the first byte chooses transport, room, whether there
+ * The whole query path: the first byte chooses transport, space, whether there
  * is an image, and keys and whois data; the rest is a message. What comes out
  * must be a message that our own strict parser takes, with the ID that was
  * asked, no longer than the client allows; silence only where the rules say so.

@@ -83,15 +83,15 @@ check_answer(struct tsig_state *client, const struct writer *w,
 
 /* Check that a signature that does not fit is not written in part. */
 static void
-check_room(const struct message *m, const struct tsig_state *state)
+check_space(const struct message *m, const struct tsig_state *state)
 {
 	uint8_t out[OUT_CAP];
 	struct tsig_state copy = *state;
 	struct writer w = begin_answer(m, out);
 	size_t len = writer_len(&w);
 
-	w.end = w.pos + tsig_room(state) - 1;
-	FUZZ_CHECK(tsig_sign_reply(&w, &env, &copy, NOW_S) == ERR_NO_ROOM);
+	w.end = w.pos + tsig_space(state) - 1;
+	FUZZ_CHECK(tsig_sign_reply(&w, &env, &copy, NOW_S) == ERR_NO_SPACE);
 	FUZZ_CHECK(writer_len(&w) == len && !w.bad && out[11] == 0);
 }
 
@@ -103,11 +103,11 @@ answer_signed(const struct message *m, struct tsig_state *state)
 	struct writer w = begin_answer(m, out);
 	size_t before = writer_len(&w);
 
-	check_room(m, state);
+	check_space(m, state);
 	bool is_timely = tsig_check_time(state, NOW_S);
 	FUZZ_CHECK(is_timely == (state->error != RCODE_BADTIME));
 	FUZZ_CHECK(tsig_sign_reply(&w, &env, state, NOW_S) == OK);
-	FUZZ_CHECK(writer_len(&w) - before <= tsig_room(state));
+	FUZZ_CHECK(writer_len(&w) - before <= tsig_space(state));
 	check_answer(&client, &w, state);
 	state->error = RCODE_NOERROR;
 	w = begin_answer(m, out);
@@ -132,7 +132,7 @@ answer_unsigned(const struct message *m, const struct tsig *request,
 
 /* Check that the writer is marked bad if an error does not fit. */
 static void
-check_error_room(const struct message *m, const struct tsig *request)
+check_error_space(const struct message *m, const struct tsig *request)
 {
 	uint8_t out[OUT_CAP];
 	struct writer w = begin_answer(m, out);
@@ -191,7 +191,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	if (state.error == RCODE_BADKEY || state.error == TSIG_BADSIG) {
 		FUZZ_CHECK(state.mac_full_len == 0);
 		answer_unsigned(&m, &tsig, state.error);
-		check_error_room(&m, &tsig);
+		check_error_space(&m, &tsig);
 	} else {
 		answer_signed(&m, &state);
 	}

@@ -292,16 +292,16 @@ op_check_pin(const struct op *op, const struct zone *zone)
 
 struct request
 op_request(const struct op *op, const struct verdict *verdict,
-    struct pin_verdict *room)
+    struct pin_verdict *space)
 {
 	struct request request = op->request;
 
 	if (op->kind != OP_PORT)
 		return request;
-	*room = (struct pin_verdict){ .number = fixed.numbers[op->what],
+	*space = (struct pin_verdict){ .number = fixed.numbers[op->what],
 		.verifier = verdict->verifier,
 		.finding = verdict->is_right ? PIN_IS_RIGHT : PIN_IS_WRONG };
-	request.verdicts = room;
+	request.verdicts = space;
 	request.n_verdicts = 1;
 	return request;
 }

@@ -71,9 +71,9 @@ void op_make(struct op *op, struct arena *arena);
 /* Check the PIN as a handler does, with this registrar's state. */
 struct verdict op_check_pin(const struct op *op, const struct zone *zone);
 
-/* The request with a handler's verdict. @param room for the verdict. */
+/* The request with a handler's verdict. @param space for the verdict. */
 struct request op_request(const struct op *op, const struct verdict *verdict,
-    struct pin_verdict *room);
+    struct pin_verdict *space);
 
 /* Apex of the zone. */
 const struct dname *op_apex(void);

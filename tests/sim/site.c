@@ -16,7 +16,7 @@ enum {
 	SYNC_US = 200,
 	SLOW_SYNC_US = 1500 * 1000,
 	FULL_US = 1000 *
-	    1000, /* until a full disk has room, or twice as long */
+	    1000, /* until a full disk has space, or twice as long */
 	FETCH_AGAIN_US = 60 * 1000,
 	FAR_BEHIND = 40,  /* slots; such a registrar may get a whole state */
 	BUSY_ONE_OF = 8,  /* one timeout in 8 is a BUSY instead */
@@ -72,11 +72,11 @@ static void
 translate(struct world *world, uint32_t from, struct paxos_message *out,
     const struct paxos_message *message)
 {
-	uint8_t room[CONSENSUS_HEAD + VALUE_MAX];
-	struct writer w = writer_make(room, sizeof room);
+	uint8_t space[CONSENSUS_HEAD + VALUE_MAX];
+	struct writer w = writer_make(space, sizeof space);
 
 	consensus_write(&w, message);
-	const struct blob body = { room, writer_len(&w) };
+	const struct blob body = { space, writer_len(&w) };
 	if (w.bad || consensus_read(out, from, body, &sim_hash_ops) != OK)
 		world_fail(world, "r%u sends a message that nobody reads",
 		    (unsigned)from);
@@ -150,7 +150,7 @@ site_synced(struct world *world, struct site *site)
 	uint64_t token = 0;
 
 	if (site->is_full) {
-		/* It is silent until there is room, then writes the same. */
+		/* It is silent until there is space, then writes the same. */
 		count(world, COUNT_FULL_DISKS);
 		site->is_full = false;
 		site->paused_us = world->now_us + FULL_US +
@@ -411,7 +411,7 @@ is_refused(struct world *world, struct site *site, const struct hash *hash)
 }
 
 /* Check the values of a message as engine/proposal.c does.
- * @param copy room for a changed message. @return false: ignore it. */
+ * @param copy space for a changed message. @return false: ignore it. */
 static bool
 check_values(struct world *world, struct site *site, struct paxos_event *event,
     struct paxos_message *copy)

@@ -62,7 +62,7 @@ struct site {
 	enum site_state state;
 	uint32_t life; /* number of crashes so far */
 	struct paxos px;
-	uint8_t room[2][VALUE_MAX];
+	uint8_t space[2][VALUE_MAX];
 	struct zone zone;
 	struct saved_zone store;                       /* durable */
 	struct paxos_memory memories[PAXOS_PEERS_MAX]; /* durable */
@@ -91,7 +91,7 @@ struct site {
 	/* faults */
 	unsigned fuse;       /* crashes after so many actions; 0: never */
 	bool is_slow;        /* the disk is slow */
-	bool is_full;        /* the next sync waits until the disk has room */
+	bool is_full;        /* the next sync waits until the disk has space */
 	bool is_failing;     /* the next sync fails and crashes it */
 	bool is_spoiling;    /* the next slot spoils its state in memory */
 	bool is_spoilt;      /* its state in memory is wrong */

@@ -264,7 +264,7 @@ validate(struct world *world, struct site *site, struct batch *batch,
 		.slot = site->zone.at.slot + 1,
 		.reply_cache = { &reply_cache, find_cached_reply },
 	};
-	struct pin_verdict room;
+	struct pin_verdict space;
 	struct outcome outcome;
 
 	if (op_is_membership(asked->op) &&
@@ -280,7 +280,7 @@ validate(struct world *world, struct site *site, struct batch *batch,
 		asked->verdict.verifier = op_check_pin(asked->op, &site->zone)
 					      .verifier;
 	const struct request request = op_request(asked->op, &asked->verdict,
-	    &room);
+	    &space);
 	require(rules_validate(&world->scratch, &env, &request, &outcome) == OK);
 	if (outcome.validated == VALIDATED)
 		take_part(batch, site, &outcome, asked);

@@ -70,7 +70,7 @@ def disk(size=1 << 30):
     return path
 
 
-def leave_room(path, left):
+def leave_space(path, left):
     """Make the disk larger or smaller, until so many bytes are free."""
     def resized():
         info = os.statvfs(path)

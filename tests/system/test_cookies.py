@@ -99,7 +99,7 @@ class Cookies(unittest.TestCase):
             head, records = wire.sections(exchange(self.r1, message))
             self.assertEqual((head["rcode"], records[0]), (wire.FORMERR, []))
 
-    def test_it_takes_room(self):
+    def test_it_takes_space(self):
         """An answer that fits only without the cookie is truncated."""
         path = os.path.join(self.r1.directory, "long.zone")
         with open(path, "w") as out:

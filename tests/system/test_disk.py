@@ -1,5 +1,5 @@
 """A disk that fills: queries go on, changes are refused in words, nothing that
-was answered is lost, and with room again it goes on. A small tmpfs stands for
+was answered is lost, and with space again it goes on. A small tmpfs stands for
 the disk; mounting it needs root."""
 
 import csv
@@ -61,14 +61,14 @@ class Full(unittest.TestCase):
                                os.path.getsize(self.big) + free - left)
 
     def start_import(self):
-        """(process, what it said): until it waits for room or has ended."""
+        """(process, what it said): until it waits for space or has ended."""
         child = subprocess.Popen(
             [bed.program("e164ctl"), "--config", self.registrar.config,
              "import", self.path], stderr=subprocess.PIPE, text=True)
         said = ""
         for line in child.stderr:
             said += line
-            if "waits until there is room" in line:
+            if "waits until there is space" in line:
                 return child, said
         child.wait()
         return child, said
@@ -84,7 +84,7 @@ class Full(unittest.TestCase):
 
     def test_watermark(self):
         """Below low-disk changes are refused and queries answered; with
-        room again changes are taken, without a restart."""
+        space again changes are taken, without a restart."""
         self.begin("32M")
         before = self.numbers()
         self.fill(20 << 20)
@@ -98,7 +98,7 @@ class Full(unittest.TestCase):
         self.assertTrue(self.answers())
         self.assertEqual(self.numbers(), before)
         os.remove(self.big)
-        bed.until("room", lambda: self.registrar.ctl(
+        bed.until("space", lambda: self.registrar.ctl(
             "pool", "open", "1201", expect=None).returncode == 0)
         self.registrar.kill()
         self.registrar.start()
@@ -106,9 +106,9 @@ class Full(unittest.TestCase):
         self.registrar.stop()
 
     def test_low_disk_below_the_cache(self):
-        """What the cache holds has room too, whatever low-disk says: changes
+        """What the cache holds has space too, whatever low-disk says: changes
         are refused before the disk is full. An import waits, and goes on by
-        itself when there is room."""
+        itself when there is space."""
         self.begin("1M", cache="40M")
         with open(self.path, "w") as out:
             out.write(numbers.CSV_HEADER)
@@ -116,18 +116,18 @@ class Full(unittest.TestCase):
         self.fill(48 << 20)
         child, said = self.start_import()
         self.assertIn("nearly full", said)
-        self.assertIn("waits until there is room", said)
+        self.assertIn("waits until there is space", said)
         self.assertTrue(self.registrar.is_alive())
         self.assertTrue(self.answers())
         self.assertIsNone(child.poll())
         os.remove(self.big)
         said = child.communicate(timeout=bed.PATIENCE)[1]
         self.assertEqual(child.returncode, 0, said)
-        self.assertIn("there is room again", said)
+        self.assertIn("there is space again", said)
         self.assertGreaterEqual(len(self.numbers()), 60000)
         self.registrar.stop()
 
-    def test_no_room_at_all(self):
+    def test_no_space_at_all(self):
         """The disk fills to the last byte while an import runs, faster than
         any watermark: the registrar answers queries, and after a kill it
         starts again with all that was answered."""
@@ -167,17 +167,17 @@ class Full(unittest.TestCase):
         bed.until("the history has the import", lambda: one.ctl(
             "history", number, expect=None).returncode == 0)
         bed.until("half of the ballast is free", lambda:
-                  bed.leave_room(self.directory, 0) or
+                  bed.leave_space(self.directory, 0) or
                   os.path.getsize(f"{one.state}/ballast") == 4 << 20)
         for end in (one.stop, one.kill):
-            bed.leave_room(self.directory, 0)  # another program takes that, too
+            bed.leave_space(self.directory, 0)  # another program takes that, too
             end()
             one.launch()
             bed.until("status says why", lambda: "space" in one.ctl(
                 "status", expect=None).stdout, child=one.child, log=one.log)
             self.assertTrue(self.answers())
-        bed.leave_room(self.directory, 200 << 20)
-        bed.until("room", lambda: one.ctl("pool", "open", "1201",
+        bed.leave_space(self.directory, 200 << 20)
+        bed.until("space", lambda: one.ctl("pool", "open", "1201",
                                           expect=None).returncode == 0)
         self.assertEqual(len(self.numbers()), 1000)
         one.stop()
@@ -255,7 +255,7 @@ class Failing(unittest.TestCase):
         self.assertEqual(self.allocate(3), "SERVFAIL")
         self.assertIn("ocn=1510", str(fleet.content(one.address, self.key)))
         one.ctl("key", "list", expect=None)  # must not hang
-        self.load(1, expect=None)  # must not wait for room
+        self.load(1, expect=None)  # must not wait for space
         bed.until("status says why", lambda: os.strerror(getattr(errno, error))
                   in one.ctl("status", expect=None).stdout)
 

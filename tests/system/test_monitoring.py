@@ -184,7 +184,7 @@ class Alone(unittest.TestCase):
                        "e164d_journal_write_seconds_sum",
                        'e164d_numbers{state="in_use"}'):
             self.assertGreater(after[series], before[series], series)
-        for series in ("e164d_resident_memory_bytes", "e164d_disk_room_bytes",
+        for series in ("e164d_resident_memory_bytes", "e164d_disk_headroom_bytes",
                        'e164d_journal_bytes{part="journal"}'):
             self.assertGreater(after[series], 1 << 20, series)
         self.assertNotRegex(" ".join(after), r"1201|example|127\.0")
@@ -367,15 +367,15 @@ class Outages(unittest.TestCase):
 
         def is_nearly_full():  # what the journal needs may change meanwhile
             found = metrics(registrar)
-            room = int(found["e164d_disk_room_bytes"])
-            bed.leave_room(disk, int(found["e164d_disk_free_bytes"]) - room +
+            space = int(found["e164d_disk_headroom_bytes"])
+            bed.leave_space(disk, int(found["e164d_disk_free_bytes"]) - space +
                            (4 << 20))
-            return room == 4 << 20
-        bed.until("little room", is_nearly_full)
+            return space == 4 << 20
+        bed.until("little space", is_nearly_full)
         self.assertIn("changes stop after", self.outage(registrar, disk=1))
-        bed.leave_room(disk, 1 << 20)
-        self.assertIn("make room", self.outage(registrar, disk=2))
-        bed.leave_room(disk, 2 << 30)
+        bed.leave_space(disk, 1 << 20)
+        self.assertIn("make space", self.outage(registrar, disk=2))
+        bed.leave_space(disk, 2 << 30)
         turns(registrar)
 
     def test_clock_off(self):

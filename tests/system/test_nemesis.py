@@ -331,9 +331,9 @@ class Nemesis(unittest.TestCase):
     @contextlib.contextmanager
     def full_disk(self, one):
         """Below low-disk, or to the last byte."""
-        bed.leave_room(one.directory, self.random.choice((0, 20 << 20)))
+        bed.leave_space(one.directory, self.random.choice((0, 20 << 20)))
         yield
-        bed.leave_room(one.directory, 1 << 30)
+        bed.leave_space(one.directory, 1 << 30)
 
     @contextlib.contextmanager
     def crowded(self, one):
@@ -1013,12 +1013,12 @@ class Recovery(Small):
 @bed.slow
 class FullDisk(Small):
     """One disk is full, be it the leader's: changes go on through the others,
-    and with room again it is as if nothing had been."""
+    and with space again it is as if nothing had been."""
 
     def test_leader_first(self):
         leader = self.group.leader()
         others = [one for one in self.group.members if one is not leader]
-        bed.leave_room(leader.directory, 20 << 20)
+        bed.leave_space(leader.directory, 20 << 20)
         bed.until("another leads",
                   lambda: others[0].status()["leader"] in
                   [one.name for one in others], 10)
@@ -1026,11 +1026,11 @@ class FullDisk(Small):
             for one in others:
                 self.assertEqual(self.allocate(one), "NOERROR")
         self.assertEqual(self.allocate(leader), "SERVFAIL")
-        bed.leave_room(leader.directory, 0)
+        bed.leave_space(leader.directory, 0)
         for one in others * 50:
             self.assertEqual(self.allocate(one), "NOERROR")
         self.assertTrue(leader.is_alive())
-        bed.leave_room(leader.directory, 1 << 30)
+        bed.leave_space(leader.directory, 1 << 30)
         bed.until("a change through it", lambda: self.allocate(leader) ==
                   "NOERROR", 20)
         self.group.settle()

@@ -98,7 +98,7 @@ class Notify(unittest.TestCase):
             while True:
                 with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as other:
                     other.sendto(b"x", socket.MSG_DONTWAIT, self.path)
-        time.sleep(1.5)  # the next WATCHDOG=1 finds no room
+        time.sleep(1.5)  # the next WATCHDOG=1 finds no space
         self.registrar.ctl("pool", "open", "1201")
         manager.socket.close()
         self.registrar.stop()
@@ -234,7 +234,7 @@ class Unit(unittest.TestCase):
         self.assertEqual(used - allowed - {"execve"}, set())
 
     def test_sandbox(self):
-        """A life writes only where ProtectSystem=strict leaves room, opens
+        """A life writes only where ProtectSystem=strict leaves space, opens
         only sockets of RestrictAddressFamilies, and maps nothing that can be
         written and executed."""
         self.calls_of_a_life()

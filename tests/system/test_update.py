@@ -661,7 +661,7 @@ class Limits(Case):
             most = left - fixed
             text = min(most - 1, 255)
             if 0 < most - 1 - text < fixed + 12:
-                text -= fixed + 12  # leave room for a last one
+                text -= fixed + 12  # leave space for a last one
             data = bytes([text]) + (b"%08d" % count).ljust(text, b"x")[:text]
             body += owner + struct.pack("!HHIH", 16, 1, 60, len(data)) + data
             left = length - len(self.head(0)) - tsig - len(body)

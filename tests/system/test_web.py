@@ -430,7 +430,7 @@ class Limits(Played):
                     int(re.search(r"\ne164_web_clients (\d+)", got)[1]), 512)
 
     def test_greedy_host(self):
-        """One host takes neither all room for bodies, nor all descriptors for
+        """One host takes neither all space for bodies, nor all descriptors for
         calls to the registrar"""
         web = self.start()
         self.listener.listen(256)

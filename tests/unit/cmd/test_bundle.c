@@ -137,23 +137,23 @@ bundle_row_at__record_of_a_range__its_row(void **state)
 
 /* The numbers of rows and of bytes are limited. */
 static void
-bundle_has_room__limits(void **state)
+bundle_has_space__limits(void **state)
 {
 	struct bundle *bundle = *state;
 	struct row row = { .path = "f", .n = 1 };
 
 	bundle_reset(bundle);
 	for (size_t i = 0; i < bundle_usual.rows; i++) {
-		assert_true(bundle_has_room(bundle));
+		assert_true(bundle_has_space(bundle));
 		bundle_add(bundle, &row);
 	}
-	assert_false(bundle_has_room(bundle));
+	assert_false(bundle_has_space(bundle));
 	bundle_reset(bundle);
 	row.rrs[0].rdata.len = bundle_usual.bytes;
 	bundle_add(bundle, &row);
-	assert_false(bundle_has_room(bundle));
+	assert_false(bundle_has_space(bundle));
 	bundle_reset(bundle);
-	assert_true(bundle_has_room(bundle));
+	assert_true(bundle_has_space(bundle));
 }
 
 /* Halves end between two names. A single name that is too large is divided. */
@@ -225,7 +225,7 @@ main(void)
 		TEST(bundle_split__halves),
 		TEST(bundle_split__rows_of_a_name__together),
 		TEST(bundle_row_at__record_of_a_range__its_row),
-		TEST(bundle_has_room__limits),
+		TEST(bundle_has_space__limits),
 		TEST(bundle_move_last__last_name__moves),
 	};
 #undef TEST

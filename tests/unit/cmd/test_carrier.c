@@ -164,7 +164,7 @@ run(int (*command)(const struct tool *tool), const char *verb, const char *host,
     const char *const *words, char said[1024])
 {
 	char *argv[ARGS_MAX] = { NULL };
-	char room[ARGS_MAX][2 * TEMP_PATH_MAX];
+	char space[ARGS_MAX][2 * TEMP_PATH_MAX];
 	char text[NET_ADDRESS_TEXT];
 	struct net_address address;
 	char path[2 * TEMP_PATH_MAX];
@@ -172,12 +172,12 @@ run(int (*command)(const struct tool *tool), const char *verb, const char *host,
 		.tls = tls_pinned != NULL ? &tls : NULL };
 	int argc = 0;
 
-	snprintf(room[argc], sizeof room[0], "%s", verb);
-	argv[argc] = room[argc];
+	snprintf(space[argc], sizeof space[0], "%s", verb);
+	argv[argc] = space[argc];
 	argc++;
 	for (; *words != NULL; words++, argc++) {
-		snprintf(room[argc], sizeof room[0], "%s", *words);
-		argv[argc] = room[argc];
+		snprintf(space[argc], sizeof space[0], "%s", *words);
+		argv[argc] = space[argc];
 	}
 	fake_server_start(&server);
 	snprintf(text, sizeof text, "%s%s", host != NULL ? host : "127.0.0.1",

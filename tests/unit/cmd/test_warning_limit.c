@@ -23,7 +23,7 @@ warning_limit_allows__same_kind__three(void **state)
 	assert_int_equal(limit.n_printed, 5);
 }
 
-/* Warnings of more kinds than there is room for are not printed. */
+/* Warnings of more kinds than there is space for are not printed. */
 static void
 warning_limit_allows__many_kinds__bounded(void **state)
 {

@@ -76,7 +76,7 @@ rcode_mnemonic__known_and_unknown__name_or_null(void **state)
 	assert_null(rcode_mnemonic(4095));
 }
 
-/* Rule: padding fills the block, but never exceeds the room. */
+/* Rule: padding fills the block, but never exceeds the space. */
 static void
 edns_pad__any_length__block_or_limit(void **state)
 {
@@ -85,7 +85,7 @@ edns_pad__any_length__block_or_limit(void **state)
 
 	(void)state;
 	for (size_t others = 0; others <= EDNS_PAD_BLOCK; others++) {
-		size_t room = EDNS_LEN + others;
+		size_t space = EDNS_LEN + others;
 		struct writer w = writer_make(bytes, sizeof bytes);
 		edns_write(&w, &query, 0, EDNS_ERROR_NONE, (struct blob){ 0 });
 		edns_pad(&w, others);
@@ -93,12 +93,12 @@ edns_pad__any_length__block_or_limit(void **state)
 		assert_in_range(get_u16(bytes + EDNS_LEN - 2), EDNS_OPTION_HEAD,
 		    EDNS_OPTION_HEAD + EDNS_PAD_BLOCK - 1);
 
-		w = writer_make(bytes, room);
+		w = writer_make(bytes, space);
 		edns_write(&w, &query, 0, EDNS_ERROR_NONE, (struct blob){ 0 });
 		edns_pad(&w, EDNS_PAD_BLOCK - EDNS_LEN - 3); /* wants most */
 		assert_false(w.bad);
 		assert_int_equal(writer_len(&w),
-		    others < EDNS_OPTION_HEAD ? EDNS_LEN : room);
+		    others < EDNS_OPTION_HEAD ? EDNS_LEN : space);
 	}
 }
 

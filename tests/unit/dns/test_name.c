@@ -323,9 +323,9 @@ dname_format__any_bytes__reads_back(void **state)
 	}
 }
 
-/* Rule: the longest text fits NAME_TEXT_MAX; less room cuts. */
+/* Rule: the longest text fits NAME_TEXT_MAX; less space cuts. */
 static void
-dname_format__little_room__cut(void **state)
+dname_format__little_space__cut(void **state)
 {
 	struct dname name;
 	char text[NAME_TEXT_MAX];
@@ -796,7 +796,7 @@ main(void)
 		cmocka_unit_test(dname_parse__broken__malformed),
 		cmocka_unit_test(dname_parse__limits__too_long_above),
 		cmocka_unit_test(dname_format__any_bytes__reads_back),
-		cmocka_unit_test(dname_format__little_room__cut),
+		cmocka_unit_test(dname_format__little_space__cut),
 		cmocka_unit_test(dname_format__unusual_characters__escaped),
 		cmocka_unit_test(dname_equal__case__only_ascii_letters),
 		cmocka_unit_test(

@@ -424,9 +424,9 @@ rdata_read__name_ends_behind_rdata__malformed(void **state)
 	    ERR_MALFORMED);
 }
 
-/* Rule: too little room is told, not overrun. */
+/* Rule: too little space is told, not overrun. */
 static void
-rdata_read__little_room__no_room(void **state)
+rdata_read__little_space__no_space(void **state)
 {
 	static const uint8_t message[] = NAMES "\0\7\xc0\0";
 	uint8_t out[8];
@@ -436,7 +436,7 @@ rdata_read__little_room__no_room(void **state)
 	for (size_t cap = 0; cap < 8; cap++)
 		assert_int_equal(rdata_read(out, cap, &len, TYPE_MX, message,
 				     12, 8, 4),
-		    cap < 8 ? ERR_NO_ROOM : OK);
+		    cap < 8 ? ERR_NO_SPACE : OK);
 	assert_int_equal(rdata_read(out, 8, &len, TYPE_MX, message, 12, 8, 4),
 	    OK);
 }
@@ -549,7 +549,7 @@ main(void)
 		cmocka_unit_test(rdata_check__random_bytes__ends),
 		cmocka_unit_test(rdata_read__compressed__expanded_or_refused),
 		cmocka_unit_test(rdata_read__name_ends_behind_rdata__malformed),
-		cmocka_unit_test(rdata_read__little_room__no_room),
+		cmocka_unit_test(rdata_read__little_space__no_space),
 		cmocka_unit_test(rdata_read__every_layout__same_bytes),
 		cmocka_unit_test(rdata_equal__case_differs__only_in_names),
 		cmocka_unit_test(

@@ -139,8 +139,8 @@ reply_take__over_the_limit__nothing_added(void **state)
 	begin(512);
 	r.limit = r.len + 18;
 	size_t before = r.len;
-	assert_true(reply_room(&r, NS) > 1000);
-	assert_int_equal(reply_room(&r, TXT), 18);
+	assert_true(reply_space(&r, NS) > 1000);
+	assert_int_equal(reply_space(&r, TXT), 18);
 	size_t len = put_ns(0, "ns12.e164.example.");
 	assert_false(reply_take(&r, SECTION_ANSWER, NS, 1, len));
 	assert_int_equal(r.len, before);
@@ -218,7 +218,7 @@ reply_finish__full_answer__opt_without_error(void **state)
 	packet_query(&query, "e164.example.", TXT);
 	packet_opt(&query, 512, 0, NULL, 0);
 	begin(512);
-	rdata.len = reply_room(&r, TXT) - 12;
+	rdata.len = reply_space(&r, TXT) - 12;
 	size_t len = put(0, TXT, &rdata);
 	assert_true(reply_take(&r, SECTION_ANSWER, TXT, 1, len));
 	len = reply_finish(&r, RCODE_NOERROR, EDNS_ERROR_PROHIBITED);

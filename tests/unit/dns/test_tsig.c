@@ -182,9 +182,9 @@ tsig_write_error__badkey__unsigned(void **state)
 	assert_true(dname_equal(&answer.algorithm, &query.algorithm));
 }
 
-/* No room: the message is left as it was. */
+/* No space: the message is left as it was. */
 static void
-tsig_write_error__no_room__message_unchanged(void **state)
+tsig_write_error__no_space__message_unchanged(void **state)
 {
 	struct tsig query;
 	uint8_t out[30] = { 0 };
@@ -276,7 +276,7 @@ tsig_sign_reply__as_dnspython__same_mac(void **state)
 		assert_int_equal(tsig_sign_reply(&w, &env, &f.state, T + 5),
 		    OK);
 		have.len = writer_len(&w);
-		assert_true(have.len - before <= tsig_room(&f.state));
+		assert_true(have.len - before <= tsig_space(&f.state));
 		parse(&have);
 		assert_int_equal(have.m.counts[SECTION_ADDITIONAL], 1);
 		assert_int_equal(have.tsig.mac.len, want.tsig.mac.len);
@@ -606,9 +606,9 @@ tsig_sign_reply__truncated_request__mac_as_it_came(void **state)
 	mac_ops_openssl.release(f.key.mac);
 }
 
-/* No room: the message is left as it was. */
+/* No space: the message is left as it was. */
 static void
-tsig_sign_reply__no_room__message_unchanged(void **state)
+tsig_sign_reply__no_space__message_unchanged(void **state)
 {
 	static struct fixture f;
 	static uint8_t out[CAP];
@@ -620,7 +620,7 @@ tsig_sign_reply__no_room__message_unchanged(void **state)
 	struct writer w = answer_to(&f, out, f.m.tsig + 40);
 	struct tsig_state before;
 	memcpy(&before, &f.state, sizeof before); /* with its padding */
-	assert_int_equal(tsig_sign_reply(&w, &env, &f.state, T), ERR_NO_ROOM);
+	assert_int_equal(tsig_sign_reply(&w, &env, &f.state, T), ERR_NO_SPACE);
 	assert_int_equal(writer_len(&w), f.m.tsig);
 	assert_false(w.bad);
 	assert_int_equal(out[11], 0);
@@ -674,7 +674,7 @@ main(void)
 		cmocka_unit_test(tsig_read__record__fields),
 		cmocka_unit_test(tsig_read__broken__malformed),
 		cmocka_unit_test(tsig_write_error__badkey__unsigned),
-		cmocka_unit_test(tsig_write_error__no_room__message_unchanged),
+		cmocka_unit_test(tsig_write_error__no_space__message_unchanged),
 		cmocka_unit_test(tsig_check__others_requests__good),
 		cmocka_unit_test(tsig_check__id_changed_on_the_way__good),
 		cmocka_unit_test(tsig_check__unknown_key__badkey),
@@ -689,7 +689,7 @@ main(void)
 		cmocka_unit_test(tsig_sign_reply__badtime__other_data),
 		cmocka_unit_test(
 		    tsig_sign_reply__truncated_request__mac_as_it_came),
-		cmocka_unit_test(tsig_sign_reply__no_room__message_unchanged),
+		cmocka_unit_test(tsig_sign_reply__no_space__message_unchanged),
 		cmocka_unit_test(tsig_sign_next__as_dnspython__same_mac),
 		cmocka_unit_test(tsig_check_reply__others__refused),
 	};

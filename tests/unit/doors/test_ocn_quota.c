@@ -1,5 +1,5 @@
 /*
- * doors/ocn_quota: carriers that send without end leave room for others.
+ * doors/ocn_quota: carriers that send without end leave space for others.
  */
 #include "unit/unit.h"
 
@@ -48,7 +48,7 @@ ocn_quotas__many_ocns_flood__others_taken(void **state)
 	ocn_quotas_destroy(quotas);
 }
 
-/* Rule: long messages count by their bytes, and room that was given back can be
+/* Rule: long messages count by their bytes, and space that was given back can be
  * taken again. */
 static void
 ocn_quotas__long_messages__limited_by_bytes(void **state)

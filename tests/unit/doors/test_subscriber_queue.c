@@ -95,7 +95,7 @@ subscriber_queue__one_network__counted_together(void **state)
 	assert_int_equal(n[3], 90);
 }
 
-/* The newest job is next, the oldest makes room, and a client has one. */
+/* The newest job is next, the oldest makes space, and a client has one. */
 static void
 subscriber_queue__flood__newest_first(void **state)
 {

@@ -421,10 +421,10 @@ update_handler__long_message__read_and_answered(void **state)
 	assert_int_equal(seen.n_changes, 0);
 }
 
-/* Whether the last message was refused for lack of room. An unsigned message
+/* Whether the last message was refused for lack of space. An unsigned message
  * follows it, and is answered at once. */
 static bool
-has_no_room(void)
+has_no_space(void)
 {
 	static const char words[] = "too many changes at the same time";
 	static uint8_t in[4096];
@@ -453,10 +453,10 @@ update_handler__too_much_of_one_carrier__refused_unread(void **state)
 	writer.is_silent = true;
 	do
 		send_long_update(TYPE_TXT);
-	while (!has_no_room() && ++n < 100);
+	while (!has_no_space() && ++n < 100);
 	assert_in_range(n, 1, 99);
 	send_long_update(TYPE_AXFR);
-	assert_true(has_no_room());
+	assert_true(has_no_space());
 	release_kept();
 }
 
@@ -482,7 +482,7 @@ update_handler__bad_signature__not_handed_in(void **state)
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
-/* Rule: a key that only reads has no share, so it gets no room at all. */
+/* Rule: a key that only reads has no share, so it gets no space at all. */
 static void
 update_handler__key_only_reads__not_submitted(void **state)
 {

@@ -64,7 +64,7 @@ begin(const struct fixture *f)
 
 	return (struct backfill){ .journal = f->journal,
 		.archive_bytes = 1 << 20,
-		.room_bytes = 1 << 20,
+		.space_bytes = 1 << 20,
 		.keep_ms = KEEP_MS,
 		.slot = slot,
 		.hash = hashes[slot] };
@@ -140,7 +140,7 @@ backfill_add__limits__stops(void **state)
 	struct fixture *f = *state;
 	struct backfill backfill = begin(f);
 
-	backfill.room_bytes = 15 * values[1].len;
+	backfill.space_bytes = 15 * values[1].len;
 	assert_int_equal(run(f, &backfill), ERR_FULL);
 	expect_from(f, LAST + 1);
 	backfill = begin(f);
@@ -378,7 +378,7 @@ backfill_add__earlier_slot__rest_was_skipped(void **state)
 	skip_to(f, SKIP_TO, &hashes[1]);
 	struct backfill backfill = { .journal = f->journal,
 		.archive_bytes = 1 << 20,
-		.room_bytes = 1 << 20,
+		.space_bytes = 1 << 20,
 		.slot = SKIP_TO,
 		.hash = hashes[LAST] };
 	assert_int_equal(backfill_add(&backfill, values[LAST], &f->reason), OK);

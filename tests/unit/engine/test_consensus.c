@@ -1,6 +1,6 @@
 /*
  * consensus: a registrar whose disk is full. Nothing leaves that is not
- * durable, and everything goes on when there is room.
+ * durable, and everything goes on when there is space.
  */
 #include "unit/journal/fixture.h"
 
@@ -17,7 +17,7 @@ static enum paxos_message_kind answer; /* last sent; 0: none */
 static uint64_t nonce;                 /* of its HELLO */
 
 static ssize_t
-write_if_room(int fd, const void *data, size_t len, off_t offset)
+write_if_space(int fd, const void *data, size_t len, off_t offset)
 {
 	if (!is_full)
 		return pwrite(fd, data, len, offset);
@@ -79,11 +79,11 @@ start(struct consensus *consensus, struct fixture *f,
     const struct paxos_membership *membership)
 {
 	static struct file_ops files;
-	static uint8_t room[2 * VALUE_MAX];
+	static uint8_t space[2 * VALUE_MAX];
 	struct paxos_event event = consensus_event(PAXOS_START);
 
 	files = quick_files;
-	files.pwrite = write_if_room;
+	files.pwrite = write_if_space;
 	files.sync_both = sync_both;
 	f->config.files = &files;
 	is_full = false;
@@ -92,8 +92,8 @@ start(struct consensus *consensus, struct fixture *f,
 	struct paxos_start with = {
 		.durable = &f->durable,
 		.membership = membership,
-		.room = { room, room + VALUE_MAX },
-		.room_len = VALUE_MAX,
+		.space = { space, space + VALUE_MAX },
+		.space_len = VALUE_MAX,
 		.nonce = 7,
 		.hash = &hash_ops_sodium,
 	};
@@ -122,9 +122,9 @@ prepare(uint64_t round)
 }
 
 /* P8, E13: a promise that the full disk did not take is not sent; it is when the
- * disk has room. Until then the registrar is silent. */
+ * disk has space. Until then the registrar is silent. */
 static void
-consensus_receive__disk_full__promise_waits_for_room(void **state)
+consensus_receive__disk_full__promise_waits_for_space(void **state)
 {
 	struct consensus consensus;
 
@@ -205,7 +205,7 @@ main(void)
 	cmocka_unit_test_setup_teardown(function, fixture_set_up,              \
 	    fixture_tear_down)
 	const struct CMUnitTest tests[] = {
-		TEST(consensus_receive__disk_full__promise_waits_for_room),
+		TEST(consensus_receive__disk_full__promise_waits_for_space),
 		TEST(consensus_receive__disk_full__fetched_value_kept),
 		TEST(consensus_receive__sync_failed__silent_for_good),
 	};

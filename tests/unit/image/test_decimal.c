@@ -184,11 +184,11 @@ region_class__all_sizes__fit(void **state)
 	(void)state;
 	for (size_t bytes = 1; bytes < 3 * CAP; bytes += 1 + bytes / 97) {
 		unsigned class = region_class(bytes);
-		size_t room = (size_t)region_class_units(class) * REGION_UNIT;
+		size_t space = (size_t)region_class_units(class) * REGION_UNIT;
 		assert_true(class >= last && class < REGION_CLASSES);
-		assert_true(room >= bytes);
-		assert_true(room < bytes + REGION_UNIT ||
-		    room - bytes <= bytes / 8);
+		assert_true(space >= bytes);
+		assert_true(space < bytes + REGION_UNIT ||
+		    space - bytes <= bytes / 8);
 		assert_true(class == 0 ||
 		    (size_t)region_class_units(class - 1) * REGION_UNIT <
 			bytes);

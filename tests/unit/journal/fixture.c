@@ -68,13 +68,13 @@ fixture_tear_down(void **state)
 struct blob
 slot_value(uint64_t slot, struct hash *hash)
 {
-	static _Thread_local uint8_t room[2048];
+	static _Thread_local uint8_t space[2048];
 	size_t len = 1 + slot * 37 % 700;
 
 	for (size_t i = 0; i < len; i++)
-		room[i] = (uint8_t)(slot * 131 + i * 7 + 1);
-	hash_ops_sodium.blake2b(hash, room, len);
-	return (struct blob){ room, len };
+		space[i] = (uint8_t)(slot * 131 + i * 7 + 1);
+	hash_ops_sodium.blake2b(hash, space, len);
+	return (struct blob){ space, len };
 }
 
 static enum status

@@ -237,12 +237,12 @@ journal_append__larger_than_segment__too_long(void **state)
 	assert_int_equal(fixture_promise(f), OK);
 }
 
-static atomic_int room; /* writes until the disk is full */
+static atomic_int space; /* writes until the disk is full */
 
 static ssize_t
-write_if_room(int fd, const void *data, size_t len, off_t offset)
+write_if_space(int fd, const void *data, size_t len, off_t offset)
 {
-	if (atomic_fetch_sub(&room, 1) > 0)
+	if (atomic_fetch_sub(&space, 1) > 0)
 		return pwrite(fd, data, len, offset);
 	errno = ENOSPC;
 	return -1;
@@ -251,11 +251,11 @@ write_if_room(int fd, const void *data, size_t len, off_t offset)
 /*
  * Rule: a full disk leaves the journal as it was, whichever write fails: to the
  * segment, to the mark, or to a new segment. The same writes can be appended
- * when there is room. Also after a restart nothing that was appended is
+ * when there is space. Also after a restart nothing that was appended is
  * missing.
  */
 static void
-journal_append__disk_full__goes_on_when_there_is_room(void **state)
+journal_append__disk_full__goes_on_when_there_is_space(void **state)
 {
 	enum { ROUNDS = 600 };
 	struct fixture *f = *state;
@@ -263,16 +263,16 @@ journal_append__disk_full__goes_on_when_there_is_room(void **state)
 	unsigned n_full = 0;
 
 	files = quick_files;
-	files.pwrite = write_if_room;
+	files.pwrite = write_if_space;
 	f->config.files = &files;
-	atomic_store(&room, INT_MAX);
+	atomic_store(&space, INT_MAX);
 	assert_int_equal(fixture_open(f, 0), OK);
 	assert_int_equal(fixture_promise(f), OK);
 	for (int i = 1; i <= ROUNDS; i++) {
 		const uint64_t before = f->journal->state.sequence;
-		atomic_store(&room, i % 5);
+		atomic_store(&space, i % 5);
 		enum status status = fixture_accept(f);
-		atomic_store(&room, INT_MAX);
+		atomic_store(&space, INT_MAX);
 		if (status == OK)
 			continue;
 		assert_int_equal(status, ERR_FULL);
@@ -376,7 +376,7 @@ main(void)
 		TEST(journal_read__not_chosen__not_found),
 		TEST(journal_append__chosen_with_value__kept),
 		TEST(journal_append__larger_than_segment__too_long),
-		TEST(journal_append__disk_full__goes_on_when_there_is_room),
+		TEST(journal_append__disk_full__goes_on_when_there_is_space),
 		TEST(journal_append__every_length__read_back),
 	};
 

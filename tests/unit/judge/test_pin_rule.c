@@ -210,7 +210,7 @@ tries__of_others__nobody_waits(void **state)
 		assert_int_equal(scene_tries(scene, "3.2.1", ocn), 1);
 		scene->now_ms++;
 	}
-	/* the oldest counts made room */
+	/* the oldest counts made space */
 	assert_int_equal(scene_tries(scene, "3.2.1", "0000"), 0);
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", true);

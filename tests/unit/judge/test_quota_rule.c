@@ -1,6 +1,6 @@
 /*
  * Shares (judge/quota_rule.h): how much a name may have, who pays for whois
- * data, and who is refused when room gets scarce.
+ * data, and who is refused when space gets scarce.
  */
 #include "unit/unit.h"
 
@@ -316,9 +316,9 @@ quota__used_twice__nothing_replaced(void **state)
 	scene_done(scene);
 }
 
-/* A name without room for its account ends the request, not the leader. */
+/* A name without space for its account ends the request, not the leader. */
 static void
-account__no_room_for_it__refused(void **state)
+account__no_space_for_it__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -368,7 +368,7 @@ main(void)
 		TEST(quota__release__works_and_frees_nothing),
 		TEST(quota__undo_of_a_delete__refused),
 		TEST(quota__used_twice__nothing_replaced),
-		TEST(account__no_room_for_it__refused),
+		TEST(account__no_space_for_it__refused),
 		TEST(account__port_code__giver_pays_until_it_is_used),
 	};
 #undef TEST

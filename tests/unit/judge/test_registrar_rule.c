@@ -213,7 +213,7 @@ registrar_rule__id_again__refused(void **state)
 	assert_int_equal(step(scene, "r2", record(3, REGISTRAR_INVITED)), 0);
 }
 
-/* An invitation may be made anew, also the last one that there is room for. */
+/* An invitation may be made anew, also the last one that there is space for. */
 static void
 registrar_rule__group_full__invited_anew(void **state)
 {

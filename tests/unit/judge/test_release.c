@@ -299,7 +299,7 @@ release__own_block_again_and_again__too_large(void **state)
 }
 
 /* M12. Trying a pattern with numbers of every length costs as much as walking
- * over many names, and a message has room for more than a thousand: refused
+ * over many names, and a message has space for more than a thousand: refused
  * before it takes a second. One record after the other is as good as ever. */
 static void
 naptr__long_patterns_at_a_block__too_large(void **state)

@@ -192,7 +192,7 @@ pool_take__limit__null_until_put_back(void **state)
 	a = pool_take(&pool, POOL_BUFFER_MAX);
 	assert_non_null(a);
 	pool_put(&pool, a);
-	/* what lies unused makes room for other sizes */
+	/* what lies unused makes space for other sizes */
 	a = pool_take(&pool, 60 * 1024);
 	assert_non_null(a);
 	assert_int_equal(pool.busy, a->cap + b->cap + small->cap);

@@ -447,7 +447,7 @@ conn_turn__peer_gone__closes(void **state)
 	hang_up(&peer);
 }
 
-/* Rule: the connection that has been idle longest makes room for a new one, but
+/* Rule: the connection that has been idle longest makes space for a new one, but
  * not one that is at work or has only just connected. */
 static void
 tcp_longest_idle__idle_for_long__that_one(void **state)
@@ -483,7 +483,7 @@ tcp_longest_idle__known_client__not_for_strangers(void **state)
 }
 
 /* Rule: half messages from many networks do not keep others out: the oldest one
- * makes room, a new one does not. */
+ * makes space, a new one does not. */
 static void
 tcp_longest_unfinished__half_messages__oldest(void **state)
 {
@@ -504,7 +504,7 @@ tcp_longest_unfinished__half_messages__oldest(void **state)
 	hang_up(&b);
 }
 
-/* Rule: a client that has many makes room for one that has few, also when all
+/* Rule: a client that has many makes space for one that has few, also when all
  * its connections are at work. One that has as many as others does not. */
 static void
 tcp_crowding__one_has_many__its_oldest(void **state)

@@ -276,8 +276,8 @@ group_start(struct group *group, uint32_t registrar)
 	struct paxos_start start = {
 		.durable = &r->disk,
 		.membership = &r->membership,
-		.room = { r->room[0], r->room[1] },
-		.room_len = GROUP_VALUE_MAX,
+		.space = { r->space[0], r->space[1] },
+		.space_len = GROUP_VALUE_MAX,
 		.nonce = ++r->disk.incarnation,
 		.hash = &toy_hash_ops,
 	};

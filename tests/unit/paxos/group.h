@@ -35,7 +35,7 @@ struct registrar {
 	struct page log[GROUP_SLOTS];
 	struct paxos_membership membership;
 	struct paxos_state state;
-	uint8_t room[2][GROUP_VALUE_MAX];
+	uint8_t space[2][GROUP_VALUE_MAX];
 	uint64_t deadline_ms;
 	uint64_t pull_ms; /* when missing values arrive; 0: never */
 	enum paxos_fault fault;

@@ -10,12 +10,12 @@
 
 #include <stdbool.h>
 
-enum { ROOM = 16, SELF = 1, WALL_MS = 1000000, NONCE = 99 };
+enum { SPACE = 16, SELF = 1, WALL_MS = 1000000, NONCE = 99 };
 
 struct seat {
 	struct paxos px;
 	struct paxos_output out; /* of the last step */
-	uint8_t room[2][ROOM];
+	uint8_t space[2][SPACE];
 	uint64_t now_ms;
 	int64_t clock_ms; /* how far its wall clock is ahead */
 };

@@ -653,7 +653,7 @@ paxos_step__clock_jumps_ahead__value_not_taken(void **state)
 	set_up(state);
 	lead();
 	submit.time_ms--;
-	submit.value.len = ROOM + 1;
+	submit.value.len = SPACE + 1;
 	assert_int_equal(step(submit), ERR_TOO_LONG);
 	submit.value.len = 1;
 	assert_int_equal(step(submit), OK);

@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { STORY_CAP = 2048, ROOM = 16 };
+enum { STORY_CAP = 2048, SPACE = 16 };
 
 struct story {
 	struct paxos px;
@@ -19,7 +19,7 @@ struct story {
 	char text[STORY_CAP];
 	size_t len;
 	unsigned n_chosen; /* by the last step */
-	uint8_t room[2][ROOM];
+	uint8_t space[2][SPACE];
 };
 
 __attribute__((format(printf, 2, 3))) static void
@@ -109,8 +109,8 @@ start(struct story *story, const struct paxos_durable *durable)
 		.membership = &alone,
 		.state = { .slot = durable->applied_slot,
 		    .hash = durable->applied_hash },
-		.room = { story->room[0], story->room[1] },
-		.room_len = ROOM,
+		.space = { story->space[0], story->space[1] },
+		.space_len = SPACE,
 		.nonce = 1,
 		.hash = &toy_hash_ops,
 	};
@@ -317,7 +317,7 @@ paxos_step__impossible_state__bad_value(void **state)
 		    .accepted = { .is_set = true,
 			.slot = 4,
 			.ballot = { 5, 1 },
-			.value = { (const uint8_t *)"", ROOM + 1 } } },
+			.value = { (const uint8_t *)"", SPACE + 1 } } },
 	};
 
 	(void)state;
@@ -376,7 +376,7 @@ live(struct paxos_durable *disk, char *chosen, unsigned *seed)
 {
 	struct story story = { 0 };
 	char value[2] = "";
-	uint8_t kept[ROOM];
+	uint8_t kept[SPACE];
 
 	if (disk->accepted.is_set) {
 		memcpy(kept, disk->accepted.value.data,
@@ -409,7 +409,7 @@ live(struct paxos_durable *disk, char *chosen, unsigned *seed)
 		assert_int_equal(submit(&story, value), OK);
 	}
 	if (disk->accepted.is_set) {
-		static uint8_t platter[ROOM];
+		static uint8_t platter[SPACE];
 		memcpy(platter, disk->accepted.value.data,
 		    disk->accepted.value.len);
 		disk->accepted.value.data = platter;

@@ -10,7 +10,7 @@
 #include "peer/pull.h"
 #include "unit/blob.h"
 
-static uint8_t room[FORWARD_RESULT_MAX];
+static uint8_t space[FORWARD_RESULT_MAX];
 
 /* Every prefix of a body, and the body with a byte more, is malformed. */
 #define ASSERT_EXACT(read, out, body)                                          \
@@ -100,7 +100,7 @@ forward_result_read__written__same(void **state)
 		    .reason = { "why" },
 		    .n_warnings = 20 } };
 	static struct forward_result out;
-	struct writer w = writer_make(room, sizeof room);
+	struct writer w = writer_make(space, sizeof space);
 
 	(void)state;
 	for (size_t i = 0; i < OUTCOME_WARNINGS_MAX; i++) {
@@ -109,8 +109,8 @@ forward_result_read__written__same(void **state)
 	}
 	memset(in.outcome.reason.text, 'r', REASON_CAP - 1);
 	forward_result_write(&w, &in);
-	struct blob body = { room, writer_len(&w) };
-	assert_int_equal(body.len, sizeof room); /* the longest there is */
+	struct blob body = { space, writer_len(&w) };
+	assert_int_equal(body.len, sizeof space); /* the longest there is */
 	assert_int_equal(forward_result_read(&out, body), OK);
 	ASSERT_SAME(&in, &out, tag);
 	ASSERT_SAME(&in, &out, status);
@@ -131,11 +131,11 @@ forward_result_read__failed__status(void **state)
 		.tag = 5, .status = ERR_NOT_LEADER, .leader = 2
 	};
 	static struct forward_result out;
-	struct writer w = writer_make(room, sizeof room);
+	struct writer w = writer_make(space, sizeof space);
 
 	(void)state;
 	forward_result_write(&w, &in);
-	struct blob body = { room, writer_len(&w) };
+	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(forward_result_read(&out, body), OK);
 	assert_int_equal(out.status, ERR_NOT_LEADER);
 	assert_int_equal(out.leader, 2);
@@ -151,18 +151,18 @@ pull_read__foreign__checked(void **state)
 		.kind = PULL_SINCE_SLOT, .value = 41, .last_slot = 50
 	};
 	struct pull out = { .value = 0 };
-	struct writer w = writer_make(room, sizeof room);
+	struct writer w = writer_make(space, sizeof space);
 
 	(void)state;
 	pull_write(&w, &in);
-	struct blob body = { room, writer_len(&w) };
+	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(body.len, 17);
 	assert_int_equal(pull_read(&out, body), OK);
 	assert_int_equal(out.kind, PULL_SINCE_SLOT);
 	assert_int_equal(out.value, 41);
 	assert_int_equal(out.last_slot, 50);
 	ASSERT_EXACT(pull_read, &out, body);
-	room[0] = 5;
+	space[0] = 5;
 	assert_int_equal(pull_read(&out, body), ERR_MALFORMED);
 }
 
@@ -204,20 +204,20 @@ pull_read__rest_of_a_state__checked(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		uint8_t again[PULL_MAX];
-		struct writer w = writer_make(room, PULL_MAX);
+		struct writer w = writer_make(space, PULL_MAX);
 		struct writer same = writer_make(again, sizeof again);
 		pull_write(&w, &cases[i]);
-		const struct blob body = { room, writer_len(&w) };
+		const struct blob body = { space, writer_len(&w) };
 		assert_int_equal(pull_read(&out, body), OK);
 		pull_write(&same, &out);
 		assert_true(blob_equal(body,
 		    (struct blob){ again, writer_len(&same) }));
 	}
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
-		struct writer w = writer_make(room, PULL_MAX);
+		struct writer w = writer_make(space, PULL_MAX);
 		pull_write(&w, &wrong[i]);
 		assert_int_equal(pull_read(&out,
-				     (struct blob){ room, writer_len(&w) }),
+				     (struct blob){ space, writer_len(&w) }),
 		    ERR_MALFORMED);
 	}
 }
@@ -235,18 +235,18 @@ pull_state_read__written__same(void **state)
 	struct pull_state out;
 	struct pull_end end = { ERR_NOT_FOUND, 77, { "too long ago" } };
 	struct pull_end end_out;
-	struct writer w = writer_make(room, sizeof room);
+	struct writer w = writer_make(space, sizeof space);
 
 	(void)state;
 	pull_state_write(&w, &in);
-	struct blob body = { room, writer_len(&w) };
+	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(body.len, PULL_STATE_LEN);
 	assert_int_equal(pull_state_read(&out, body), OK);
 	assert_int_equal(out.slot, 9);
 	assert_memory_equal(&out.digest, &in.digest, sizeof in.digest);
 	assert_int_equal(out.n_nodes, 5);
 	ASSERT_EXACT(pull_state_read, &out, body);
-	w = writer_make(room, sizeof room);
+	w = writer_make(space, sizeof space);
 	pull_end_write(&w, &end);
 	body.len = writer_len(&w);
 	assert_int_equal(pull_end_read(&end_out, body), OK);
@@ -333,20 +333,20 @@ join_read__foreign__checked(void **state)
 		    .id = 4,
 		    .peer = invitation.address } };
 	struct join out;
-	struct writer w = writer_make(room, sizeof room);
+	struct writer w = writer_make(space, sizeof space);
 
 	(void)state;
 	join_write(&w, &in);
-	struct blob body = { room, writer_len(&w) };
+	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(join_read(&out, body), OK);
 	assert_memory_equal(out.secret, in.secret, sizeof in.secret);
 	assert_string_equal(out.name, "r4");
 	assert_int_equal(out.record.id, 4);
 	for (size_t cut = 0; cut < body.len; cut++)
-		assert_int_equal(join_read(&out, (struct blob){ room, cut }),
+		assert_int_equal(join_read(&out, (struct blob){ space, cut }),
 		    ERR_MALFORMED);
 	in.record.state = REGISTRAR_VOTER;
-	w = writer_make(room, sizeof room);
+	w = writer_make(space, sizeof space);
 	join_write(&w, &in);
 	assert_int_equal(join_read(&out, body), ERR_MALFORMED);
 }
@@ -357,11 +357,11 @@ welcome_read__written__same(void **state)
 {
 	struct welcome in = { .secrets = { 1, 2, 3 }, .slot = 12 };
 	struct welcome out;
-	struct writer w = writer_make(room, sizeof room);
+	struct writer w = writer_make(space, sizeof space);
 
 	(void)state;
 	welcome_write(&w, &in);
-	struct blob body = { room, writer_len(&w) };
+	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(welcome_read(&out, body), OK);
 	assert_memory_equal(out.secrets, in.secrets, sizeof in.secrets);
 	assert_int_equal(out.slot, 12);

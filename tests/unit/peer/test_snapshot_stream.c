@@ -86,8 +86,8 @@ static void
 add_names(struct fixture *f, uint64_t slot, unsigned from, unsigned to,
     const char *const *texts)
 {
-	uint8_t *room = arena_alloc(&f->arena, 4096);
-	struct writer w = writer_make(room + SNAPSHOT_HEAD_MAX,
+	uint8_t *space = arena_alloc(&f->arena, 4096);
+	struct writer w = writer_make(space + SNAPSHOT_HEAD_MAX,
 	    4096 - SNAPSHOT_HEAD_MAX);
 	struct owner last;
 
@@ -99,11 +99,11 @@ add_names(struct fixture *f, uint64_t slot, unsigned from, unsigned to,
 			node_write(&w, name(f, i), &node);
 	}
 	owner_set(&last, name(f, to - 1));
-	uint8_t *body = snapshot_head_write(room + SNAPSHOT_HEAD_MAX, slot,
+	uint8_t *body = snapshot_head_write(space + SNAPSHOT_HEAD_MAX, slot,
 	    to == NAMES ? NULL : &last);
 	add(f, PEER_NODES,
 	    (struct blob){ body,
-		writer_len(&w) + (size_t)(room + SNAPSHOT_HEAD_MAX - body) });
+		writer_len(&w) + (size_t)(space + SNAPSHOT_HEAD_MAX - body) });
 }
 
 /* Two names change from one text to another. */

@@ -771,7 +771,7 @@ query_answer__all_names__within_limit(void **state)
 	}
 }
 
-/* RFC 9471 3.1: a referral without all glue below the cut says TC; with room
+/* RFC 9471 3.1: a referral without all glue below the cut says TC; with space
  * it has all. */
 static void
 query_answer__glue_does_not_fit__tc(void **state)

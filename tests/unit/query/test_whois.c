@@ -51,7 +51,7 @@ owner_of(const char *text)
 }
 
 static enum status
-fake_get(void *arg, struct blob owner, struct arena *room, struct node *out)
+fake_get(void *arg, struct blob owner, struct arena *space, struct node *out)
 {
 	struct owner moving = owner_of("w 1 5 5");
 
@@ -71,7 +71,7 @@ fake_get(void *arg, struct blob owner, struct arena *room, struct node *out)
 		struct record record = { .type = TYPE_TXT,
 			.ttl = 300,
 			.rdata = { rdata, rdata[0] + 1u } };
-		return rrsets_build(room,
+		return rrsets_build(space,
 		    lines[i].is_derived ? &out->inherited : &out->rrsets,
 		    &record, 1);
 	}

@@ -182,7 +182,7 @@ reply_cache__20000_a_second__memory_bounded(void **state)
 	/* 361 seconds of them */
 	assert_int_equal(reply_cache.n, 361 * RATE);
 	assert_true(reply_cache.bytes <= reply_cache.n * 24);
-	assert_true(reply_cache_has_room(&reply_cache, &carrier));
+	assert_true(reply_cache_has_space(&reply_cache, &carrier));
 	print_message("%zu receipts in %zu MB\n", reply_cache.n,
 	    reply_cache.bytes / 1000000);
 	assert_true(has(i - 1, NOW_S + SECONDS - 1, SECONDS - 1));
@@ -192,9 +192,9 @@ reply_cache__20000_a_second__memory_bounded(void **state)
 
 /* Rule: a carrier that signs 300 s ahead leaves receipts for eleven minutes.
  * At 26,000 a second (scaled down by 1,000 here) they would fill the tables;
- * others still have room, and later this carrier has, too. */
+ * others still have space, and later this carrier has, too. */
 static void
-reply_cache_has_room__one_ocn_floods__room_for_others(void **state)
+reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 {
 	enum { SECONDS = 700, RATE = 26 };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
@@ -208,16 +208,16 @@ reply_cache_has_room__one_ocn_floods__room_for_others(void **state)
 		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {
 			struct cached_reply cached_reply = make(i++, NOW_S + s + 300);
-			if (reply_cache_has_room(&reply_cache, &one))
+			if (reply_cache_has_space(&reply_cache, &one))
 				reply_cache_add(&reply_cache, &cached_reply, &one, s);
 		}
-		assert_true(reply_cache_has_room(&reply_cache, &two));
-		assert_true(reply_cache_has_room(&reply_cache, &authority));
+		assert_true(reply_cache_has_space(&reply_cache, &two));
+		assert_true(reply_cache_has_space(&reply_cache, &authority));
 	}
 	assert_in_range(reply_cache.n, reply_cache.max * 3 / 4,
 	    reply_cache.max * 4 / 5 + 1);
-	/* removed and expired receipts give their room back */
-	while (reply_cache_has_room(&reply_cache, &one)) {
+	/* removed and expired receipts give their space back */
+	while (reply_cache_has_space(&reply_cache, &one)) {
 		struct cached_reply cached_reply = make(i++, NOW_S + SECONDS);
 		reply_cache_add(&reply_cache, &cached_reply, &one, 1);
 	}
@@ -225,7 +225,7 @@ reply_cache_has_room__one_ocn_floods__room_for_others(void **state)
 	reply_cache_add(&reply_cache, &last, &one, 1);
 	reply_cache_remove(&reply_cache, &last);
 	reply_cache_advance(&reply_cache, (NOW_S + SECONDS + 10) * UINT64_C(1000));
-	assert_true(reply_cache_has_room(&reply_cache, &one));
+	assert_true(reply_cache_has_space(&reply_cache, &one));
 	reply_cache_advance(&reply_cache, (NOW_S + 2 * SECONDS) * UINT64_C(1000));
 	assert_int_equal(reply_cache.n, 0);
 	for (uint32_t k = 0; k < 1 << 16; k++)
@@ -243,7 +243,7 @@ main(void)
 		TEST(reply_cache_add__outside_of_the_window__not_kept),
 		TEST(reply_cache_remove__half__other_half_stays),
 		TEST(reply_cache__20000_a_second__memory_bounded),
-		TEST(reply_cache_has_room__one_ocn_floods__room_for_others),
+		TEST(reply_cache_has_space__one_ocn_floods__space_for_others),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

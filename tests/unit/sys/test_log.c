@@ -231,7 +231,7 @@ read_all(int fd)
 }
 
 /*
- * Rule: a reader that stops reading stops nobody. Lines that find no room are
+ * Rule: a reader that stops reading stops nobody. Lines that find no space are
  * dropped and counted, and lines are whole.
  */
 static void

@@ -192,7 +192,7 @@ put_numbers(unsigned n, size_t len)
 	memset(text, 'x', sizeof text);
 	text[len] = '\0';
 	for (unsigned i = 0; i < n; i++) {
-		char digits[12]; /* room for any %u */
+		char digits[12]; /* space for any %u */
 		uint8_t owner[10];
 		struct record record = txt(buffer, text, 300);
 		snprintf(digits, sizeof digits, "%05u", i);
@@ -281,7 +281,7 @@ axfr__rrset_above_64_kib__record_by_record(void **state)
 	assert_int_equal(secondary.n_messages, 5);
 }
 
-/* A record that leaves no room for OPT and signature goes in the next message:
+/* A record that leaves no space for OPT and signature goes in the next message:
  * each length around the end of the first one. Padding fills every message to a
  * block, or to the limit. */
 static void

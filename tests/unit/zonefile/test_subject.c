@@ -87,10 +87,10 @@ subject_parse__neither_number_nor_prefix__reason(void **state)
 	}
 }
 
-/* If the zone's name leaves no room for numbers, the result is the root
+/* If the zone's name leaves no space for numbers, the result is the root
  * name. */
 static void
-subject_name__zone_without_room__root(void **state)
+subject_name__zone_without_space__root(void **state)
 {
 	struct dname large = { .len = 0 };
 	struct subject subject;
@@ -117,7 +117,7 @@ main(void)
 		cmocka_unit_test(
 		    subject_parse__neither_number_nor_prefix__reason),
 		cmocka_unit_test(subject_spell__country_code_1__groups),
-		cmocka_unit_test(subject_name__zone_without_room__root),
+		cmocka_unit_test(subject_name__zone_without_space__root),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,8 +1,8 @@
 /*
  * Lets writes of Berkeley DB wait while the disk is full. After a failed write
  * it cannot go on, and the process would have to end. Waiting harms nobody:
- * queries are answered from memory, and without room no changes are decided. So
- * a write that finds no room, or no file descriptor, is repeated until it
+ * queries are answered from memory, and without space no changes are decided. So
+ * a write that finds no space, or no file descriptor, is repeated until it
  * succeeds.
  */
 #include "store/internal.h"
@@ -18,7 +18,7 @@
 
 enum {
 	RETRY_MS = 100,
-	WRITE_ROOM = 4 * 1024 * 1024, /* bytes that room_wait waits for */
+	WRITE_SPACE = 4 * 1024 * 1024, /* bytes that space_wait waits for */
 };
 
 /* Berkeley DB has one set of functions for all environments of a process. */
@@ -26,7 +26,7 @@ static atomic_int n_patient; /* stores whose writes may wait */
 static atomic_int n_waiting; /* writes that wait now */
 
 static void
-pause_for_room(void)
+pause_for_space(void)
 {
 	atomic_fetch_add(&n_waiting, 1);
 	span_sleep(RETRY_MS);
@@ -36,13 +36,13 @@ pause_for_room(void)
 /* After a failed call: wait, if it may succeed later. @return whether to repeat
  * it. */
 static bool
-wait_for_room(void)
+wait_for_space(void)
 {
 	if ((errno != ENOSPC && errno != EDQUOT && errno != EMFILE &&
 		errno != ENFILE) ||
 	    atomic_load(&n_patient) == 0)
 		return false;
-	pause_for_room();
+	pause_for_space();
 	return true;
 }
 
@@ -58,7 +58,7 @@ patient_open(const char *path, int flags, ...)
 	va_end(args);
 	do
 		fd = open(path, flags, mode);
-	while (fd < 0 && wait_for_room());
+	while (fd < 0 && wait_for_space());
 	return fd;
 }
 
@@ -70,7 +70,7 @@ patient_write(int fd, const void *data, size_t len)
 	running_begin_write(len);
 	do
 		n = write(fd, data, len);
-	while (n < 0 && wait_for_room());
+	while (n < 0 && wait_for_space());
 	running_end_write(len, n == (ssize_t)len);
 	return n;
 }
@@ -85,19 +85,19 @@ patient_pwrite(int fd, const void *data, size_t len, off_t offset)
 	do {
 		n = pwrite(fd, data, len, offset);
 		/* Leave no half page at the end of the file: the process may
-		 * end before there is room for the other half. */
+		 * end before there is space for the other half. */
 		if (n > 0 && (size_t)n < len && fstat(fd, &info) == 0 &&
 		    info.st_size == offset + n && ftruncate(fd, offset) == 0) {
 			errno = ENOSPC;
 			n = -1;
 		}
-	} while (n < 0 && wait_for_room());
+	} while (n < 0 && wait_for_space());
 	running_end_write(len, n == (ssize_t)len);
 	return n;
 }
 
 int
-room_init(void)
+space_init(void)
 {
 	int error = db_env_set_func_open(patient_open);
 
@@ -107,31 +107,31 @@ room_init(void)
 }
 
 void
-room_let_wait(bool may_wait)
+space_let_wait(bool may_wait)
 {
 	atomic_fetch_add(&n_patient, may_wait ? 1 : -1);
 }
 
 bool
-room_is_lacking(void)
+space_is_lacking(void)
 {
 	return atomic_load(&n_waiting) > 0;
 }
 
 void
-room_wait(const struct store *store)
+space_wait(const struct store *store)
 {
 	struct statvfs disk;
 
 	/* a file system that has no limit says that it has 0 blocks */
 	while (atomic_load(&n_patient) > 0 &&
 	    statvfs(store->directory, &disk) == 0 && disk.f_blocks > 0 &&
-	    (uint64_t)disk.f_bavail * disk.f_frsize < WRITE_ROOM)
-		pause_for_room();
+	    (uint64_t)disk.f_bavail * disk.f_frsize < WRITE_SPACE)
+		pause_for_space();
 }
 
 bool
-room_is_enough(const struct store *store)
+space_is_enough(const struct store *store)
 {
 	struct statvfs disk;
 
