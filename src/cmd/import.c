@@ -1,6 +1,6 @@
 /*
  * `import`: checks a file (importer.h), then sends its records to
- * the registry, several requests at a time. Memory: IMPORT_WINDOW + 1 bundles,
+ * the registry, several requests at a time. Memory: IMPORT_WINDOW + 1 batches,
  * and up to 32 bytes for each number and block of the file.
  */
 #include "cmd/importer.h"
@@ -17,7 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { REHEARSAL_ARENA_MAX = 2 * 1024 * 1024 }; /* bytes of one bundle */
+enum { REHEARSAL_ARENA_MAX = 2 * 1024 * 1024 }; /* bytes of one batch */
 
 /* Check that the options go with each other and with the format. */
 static int
@@ -168,18 +168,18 @@ load_carriers(struct importer *importer)
 
 /* ---------------------------------------------------------------- the loop */
 
-/* Find an unused bundle other than `filled`; wait for answers until there is
+/* Find an unused batch other than `filled`; wait for answers until there is
  * one.
  * @return NULL if the import has failed. */
-static struct bundle *
-free_bundle(struct importer *importer, const struct bundle *filled)
+static struct row_batch *
+free_batch(struct importer *importer, const struct row_batch *filled)
 {
 	while (importer->n_sent >= IMPORT_WINDOW && importer->failure == OK)
 		importer_receive(importer);
 	for (size_t i = 0; i <= IMPORT_WINDOW; i++) {
-		if (!importer->bundles[i]->is_in_flight &&
-		    importer->bundles[i] != filled)
-			return importer->bundles[i];
+		if (!importer->batches[i]->is_in_flight &&
+		    importer->batches[i] != filled)
+			return importer->batches[i];
 	}
 	return NULL; /* the import has failed */
 }
@@ -206,18 +206,18 @@ keep_soa(struct importer *importer, const struct row *row)
 /* Remove earlier rows of a faulty line's name; take_row skips the later
  * ones. */
 static void
-remove_name(struct importer *importer, struct bundle *bundle,
+remove_name(struct importer *importer, struct row_batch *batch,
     const struct row_fault *fault)
 {
 	importer->faulty_name = fault->owner;
-	if (fault->owner.len > 0 && bundle->n_rows > 0 &&
-	    blob_equal(bundle_last_name(bundle), owner_blob(&fault->owner)))
-		importer->n_skipped += bundle_remove_last(bundle);
+	if (fault->owner.len > 0 && batch->n_rows > 0 &&
+	    blob_equal(row_batch_last_name(batch), owner_blob(&fault->owner)))
+		importer->n_skipped += row_batch_remove_last(batch);
 }
 
 /* The file replaces the route that naptr_sip= made before. */
 static void
-remove_old_route(struct importer *importer, struct bundle *bundle,
+remove_old_route(struct importer *importer, struct row_batch *batch,
     struct row *row)
 {
 	for (size_t i = 0; i < row->n; i++) {
@@ -226,7 +226,7 @@ remove_old_route(struct importer *importer, struct bundle *bundle,
 		    row->n == ROW_RRS_MAX ||
 		    !file_names_has(&importer->rerouted, rr->owner))
 			continue;
-		row_add_removal(row, &bundle->arena, rr->owner, NULL,
+		row_add_removal(row, &batch->arena, rr->owner, NULL,
 		    row->columns[i]);
 		row->rrs[row->n - 1].rclass = CLASS_NONE;
 		return;
@@ -235,7 +235,7 @@ remove_old_route(struct importer *importer, struct bundle *bundle,
 
 /* Release the number or block of a row. */
 static void
-add_release(struct bundle *bundle, const struct row *row)
+add_release(struct row_batch *batch, const struct row *row)
 {
 	const struct name_class class = name_classify(row->rrs[row->n - 1]
 							  .owner);
@@ -244,15 +244,15 @@ add_release(struct bundle *bundle, const struct row *row)
 	const struct owner owner = subject_owner(subject, "", "");
 	struct row release = { .path = row->path, .line = row->line };
 
-	enum status status = row_add_attribute(&release, &bundle->arena,
+	enum status status = row_add_attribute(&release, &batch->arena,
 	    owner_blob(&owner), ROW_TTL, "status", blob_of_text("released"),
 	    row->columns[0]);
 	ensure(status == OK);
-	bundle_add(bundle, &release);
+	row_batch_add(batch, &release);
 }
 
 static void
-take_row(struct importer *importer, struct bundle *bundle, struct row *row)
+take_row(struct importer *importer, struct row_batch *batch, struct row *row)
 {
 	const struct blob name = row->rrs[row->n - 1].owner;
 
@@ -273,32 +273,32 @@ take_row(struct importer *importer, struct bundle *bundle, struct row *row)
 	}
 	importer->faulty_name.len = 0;
 	if (importer->source.format == IMPORT_CSV)
-		remove_old_route(importer, bundle, row);
+		remove_old_route(importer, batch, row);
 	if (importer->is_deleting)
-		add_release(bundle, row);
+		add_release(batch, row);
 	else if (!keep_soa(importer, row))
-		bundle_add(bundle, row);
+		row_batch_add(batch, row);
 }
 
-/* Fill a bundle with rows. @return false at the end of the file. */
+/* Fill a batch with rows. @return false at the end of the file. */
 static bool
-fill_bundle(struct importer *importer, struct bundle *bundle)
+fill_batch(struct importer *importer, struct row_batch *batch)
 {
 	struct row row;
 
-	while (bundle_has_space(bundle)) {
+	while (row_batch_has_space(batch)) {
 		struct row_fault fault = { .path = NULL };
 		enum status status = import_file_next(importer->file, &row,
-		    &bundle->arena, &fault);
+		    &batch->arena, &fault);
 		if (status == OK) {
-			take_row(importer, bundle, &row);
+			take_row(importer, batch, &row);
 			/* the rows that a rehearsal skips take memory, too */
 			if (importer->is_rehearsal && !importer->is_atomic &&
-			    bundle->arena.total > REHEARSAL_ARENA_MAX)
+			    batch->arena.total > REHEARSAL_ARENA_MAX)
 				break;
 		} else if (status == ERR_MALFORMED) {
 			/* the first pass has reported it */
-			remove_name(importer, bundle, &fault);
+			remove_name(importer, batch, &fault);
 		} else {
 			if (status != ERR_NOT_FOUND)
 				importer_fault(importer, &fault);
@@ -309,52 +309,52 @@ fill_bundle(struct importer *importer, struct bundle *bundle)
 	return true;
 }
 
-/* Ask the registry for what a full bundle still needs, and send it. */
+/* Ask the registry for what a full batch still needs, and send it. */
 static void
-finish_bundle(struct importer *importer, struct bundle *bundle)
+finish_batch(struct importer *importer, struct row_batch *batch)
 {
-	bundle_close(bundle);
-	if (!bundle_next(bundle)) {
-		bundle_reset(bundle);
+	row_batch_close(batch);
+	if (!row_batch_next(batch)) {
+		row_batch_reset(batch);
 		return;
 	}
 	enum status status = importer->is_dry && !importer->is_rehearsal ?
-	    importer_compare(importer, bundle) :
+	    importer_compare(importer, batch) :
 	    OK;
-	if (status == OK && bundle->has_removals)
-		status = importer_complete_removals(importer, bundle);
+	if (status == OK && batch->has_removals)
+		status = importer_complete_removals(importer, batch);
 	if (status != OK) {
 		importer_fail(importer, status);
 		return;
 	}
-	importer_send(importer, bundle);
+	importer_send(importer, batch);
 }
 
 static void
 run_loop(struct importer *importer)
 {
-	struct bundle *bundle = free_bundle(importer, NULL);
+	struct row_batch *batch = free_batch(importer, NULL);
 
-	while (bundle != NULL) {
-		struct bundle *next = NULL;
-		bool has_more = fill_bundle(importer, bundle);
+	while (batch != NULL) {
+		struct row_batch *next = NULL;
+		bool has_more = fill_batch(importer, batch);
 		if (has_more && importer->is_atomic) {
-			importer_divide(importer, bundle);
+			importer_divide(importer, batch);
 			break;
 		}
 		struct import_file_progress at =
 		    import_file_progress(importer->file);
 		if (has_more)
-			next = free_bundle(importer, bundle);
+			next = free_batch(importer, batch);
 		if (importer->failure != OK || importer->is_stopped)
 			break;
 		if (has_more)
-			bundle_move_last(bundle, next);
-		bundle->end_bytes = at.bytes;
-		finish_bundle(importer, bundle);
+			row_batch_move_last(batch, next);
+		batch->end_bytes = at.bytes;
+		finish_batch(importer, batch);
 		progress_show(&importer->progress, importer->n_durable,
-		    bundle->end_bytes, at.size);
-		bundle = next;
+		    batch->end_bytes, at.size);
+		batch = next;
 	}
 	while (importer->n_sent > 0)
 		importer_receive(importer);
@@ -530,7 +530,7 @@ static void
 rehearse(struct importer *importer)
 {
 	if (importer->undecided.n == 0 ||
-	    (importer->n_bundles < 2 && importer->ocns.n_rrs == 0))
+	    (importer->n_batches < 2 && importer->ocns.n_rrs == 0))
 		return;
 	importer->is_dry = importer->is_rehearsal = true;
 	send_file(importer);
@@ -545,11 +545,11 @@ importer_open(struct importer *importer)
 	enum status status = OK;
 
 	for (size_t i = 0; i <= IMPORT_WINDOW; i++)
-		importer->bundles[i] = bundle_create(i == 0 &&
+		importer->batches[i] = row_batch_create(i == 0 &&
 			    importer->is_atomic ?
-			&bundle_whole :
-			importer->tool->server != NULL ? &bundle_message :
-							 &bundle_usual);
+			&row_batch_whole :
+			importer->tool->server != NULL ? &row_batch_message :
+							 &row_batch_usual);
 	if (strcmp(importer->source.path, "-") == 0)
 		status = keep_standard_input(&importer->reason);
 	if (status == OK && importer->tool->server != NULL) {
@@ -580,7 +580,7 @@ importer_close(struct importer *importer)
 	file_names_clear(&importer->undecided);
 	import_remote_close(importer->remote);
 	for (size_t i = 0; i <= IMPORT_WINDOW; i++)
-		bundle_destroy(importer->bundles[i]);
+		row_batch_destroy(importer->batches[i]);
 	arena_fini(&importer->request_arena);
 	arena_fini(&importer->soa_arena);
 	arena_fini(&importer->ocns.arena);

@@ -171,7 +171,7 @@ import_remote_slots(struct import_remote *remote, uint64_t *first,
 /* Write the rows into the message. @return false: a name does not fit below
  * the zone's. */
 static bool
-write_rows(struct import_remote *remote, const struct bundle *bundle,
+write_rows(struct import_remote *remote, const struct row_batch *batch,
     bool is_dry)
 {
 	static const uint8_t yes[] = { 1, '1' };
@@ -179,7 +179,7 @@ write_rows(struct import_remote *remote, const struct bundle *bundle,
 	const struct dname *zone = &remote->remote.zone;
 	struct dname name;
 	size_t n = 0;
-	const struct request_rr *rrs = bundle_rrs(bundle, &n);
+	const struct request_rr *rrs = row_batch_rrs(batch, &n);
 
 	remote_begin(&remote->message, OPCODE_UPDATE, zone, TYPE_SOA, CLASS_IN);
 	if (is_dry) {
@@ -207,13 +207,13 @@ write_rows(struct import_remote *remote, const struct bundle *bundle,
 /* Find the row whose number stands in front of a refusal's text. @param at out:
  * its first record, as in struct answer. @return false: there is none. */
 static bool
-find_refused(const struct bundle *bundle, const char *text, uint32_t *at)
+find_refused(const struct row_batch *batch, const char *text, uint32_t *at)
 {
-	const struct row_range *rows = &bundle->current;
+	const struct row_range *rows = &batch->current;
 
 	for (uint32_t i = rows->from; i < rows->to; i++) {
 		const struct name_class class =
-		    name_classify(bundle->rrs[bundle->first[i]].owner);
+		    name_classify(batch->rrs[batch->first[i]].owner);
 		char title[SUBJECT_TEXT];
 		(void)subject_format(title,
 		    (struct subject){ class.tn,
@@ -222,7 +222,7 @@ find_refused(const struct bundle *bundle, const char *text, uint32_t *at)
 		size_t len = strlen(title);
 		if (strncmp(text, title, len) != 0 || text[len] != ':')
 			continue;
-		*at = bundle->first[i] - bundle->first[rows->from];
+		*at = batch->first[i] - batch->first[rows->from];
 		return true;
 	}
 	return false;
@@ -231,7 +231,7 @@ find_refused(const struct bundle *bundle, const char *text, uint32_t *at)
 /* The answer as the control socket would give it. */
 static struct answer
 answer_of(const struct import_remote *remote, uint32_t tag,
-    const struct bundle *bundle)
+    const struct row_batch *batch)
 {
 	const struct remote_reply *reply = &remote->reply;
 	struct answer answer = {
@@ -242,25 +242,25 @@ answer_of(const struct import_remote *remote, uint32_t tag,
 	if (reply->rcode == RCODE_SERVFAIL)
 		answer.status = ERR_NO_QUORUM;
 	else if (reply->rcode != RCODE_NOERROR &&
-	    !find_refused(bundle, reply->text, &answer.at))
+	    !find_refused(batch, reply->text, &answer.at))
 		answer.cause = CAUSE_TOO_LARGE; /* divide, to find the row */
 	return answer;
 }
 
 void
 import_remote_send(struct import_remote *remote, uint32_t tag,
-    const struct bundle *bundle, bool is_dry)
+    const struct row_batch *batch, bool is_dry)
 {
 	struct answer *answer = &remote->answers[remote->n_answers++];
 	struct reason reason = { "" };
 
 	require(remote->n_answers <= IMPORT_WINDOW + 1);
-	enum status status = write_rows(remote, bundle, is_dry) ?
+	enum status status = write_rows(remote, batch, is_dry) ?
 	    remote_ask(&remote->remote, &remote->message, &remote->reply,
 		&reason) :
 	    ERR_TOO_LONG;
 	if (status == OK)
-		*answer = answer_of(remote, tag, bundle);
+		*answer = answer_of(remote, tag, batch);
 	else
 		*answer = (struct answer){
 			.tag = tag, .status = status, .reason = reason

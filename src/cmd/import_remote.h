@@ -5,7 +5,7 @@
 #ifndef CMD_IMPORT_REMOTE_H
 #define CMD_IMPORT_REMOTE_H
 
-#include "cmd/bundle.h"
+#include "cmd/row_batch.h"
 #include "cmd/tool.h"
 #include "control/socket_frame.h"
 
@@ -41,10 +41,10 @@ MUST_CHECK enum status import_remote_get(struct import_remote *remote,
 void import_remote_slots(struct import_remote *remote, uint64_t *first,
     uint64_t *last);
 
-/* Send the current rows of a bundle. The answer waits for import_remote_next.
+/* Send the current rows of a batch. The answer waits for import_remote_next.
  */
 void import_remote_send(struct import_remote *remote, uint32_t tag,
-    const struct bundle *bundle, bool is_dry);
+    const struct row_batch *batch, bool is_dry);
 
 /* The oldest answer that waits. There must be one. */
 struct answer import_remote_next(struct import_remote *remote);

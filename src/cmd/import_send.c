@@ -1,5 +1,5 @@
 /*
- * Sends bundles and handles the answers. A refusal names one record: its row is
+ * Sends batches and handles the answers. A refusal names one record: its row is
  * reported and left out together with the other rows of its name, and the rest
  * is sent again. A request that is too large for one changeset is divided.
  */
@@ -98,13 +98,13 @@ take_from(struct arena *arena, struct blob number, struct blob ocn)
  * @return how many.
  */
 static size_t
-say_from(struct importer *importer, const struct bundle *bundle, uint32_t row,
+say_from(struct importer *importer, const struct row_batch *batch, uint32_t row,
     struct request_rr *out)
 {
 	struct arena *arena = &importer->request_arena;
 	const struct blob anybody = { .len = 0 };
 	struct blob ocn;
-	const struct request_rr *rr = bundle_ocn(bundle, row, &ocn);
+	const struct request_rr *rr = row_batch_ocn(batch, row, &ocn);
 	uint64_t around[TN_DIGITS_MAX];
 	size_t n = 0;
 
@@ -114,9 +114,9 @@ say_from(struct importer *importer, const struct bundle *bundle, uint32_t row,
 		*out = take_from(arena, rr->owner, anybody);
 		return 1;
 	}
-	if (bundle->from[row][0] != '\0')
+	if (batch->from[row][0] != '\0')
 		out[n++] = take_from(arena, rr->owner,
-		    blob_of_text(bundle->from[row]));
+		    blob_of_text(batch->from[row]));
 	unsigned n_around = file_names_around(&importer->blocks, rr->owner,
 	    around);
 	for (unsigned i = 0; i < n_around; i++) {
@@ -158,7 +158,7 @@ find_needed_carriers(struct import_carriers *carriers,
 
 enum status
 importer_request(struct importer *importer, struct blob *out,
-    const struct request_rr *rrs, size_t n, const struct bundle *bundle)
+    const struct request_rr *rrs, size_t n, const struct row_batch *batch)
 {
 	struct arena *arena = &importer->request_arena;
 	struct request request = {
@@ -166,8 +166,8 @@ importer_request(struct importer *importer, struct blob *out,
 	};
 	struct row_range rows = { 0, 0 };
 
-	if (bundle != NULL)
-		rows = bundle->current;
+	if (batch != NULL)
+		rows = batch->current;
 	arena_reset(arena);
 	struct request_rr *prereqs = arena_alloc(arena,
 	    (2 + (size_t)(rows.to - rows.from) * ROW_TAKES_MAX) *
@@ -179,9 +179,9 @@ importer_request(struct importer *importer, struct blob *out,
 	if (importer->source.format == IMPORT_ZONE || importer->insists)
 		prereqs[request.n_prereqs++] = switch_on("\6_force");
 	for (uint32_t i = rows.from; i < rows.to; i++)
-		request.n_prereqs += say_from(importer, bundle, i,
+		request.n_prereqs += say_from(importer, batch, i,
 		    prereqs + request.n_prereqs);
-	if (importer->is_dry && bundle != NULL && importer->ocns.n_rrs > 0) {
+	if (importer->is_dry && batch != NULL && importer->ocns.n_rrs > 0) {
 		struct request_rr *all = arena_alloc(arena,
 		    (n + importer->ocns.n_rrs) * sizeof *all);
 		memcpy(all, rrs, n * sizeof *all);
@@ -201,10 +201,10 @@ importer_request(struct importer *importer, struct blob *out,
 }
 
 void
-importer_divide(struct importer *importer, struct bundle *bundle)
+importer_divide(struct importer *importer, struct row_batch *batch)
 {
 	if (!importer->is_atomic) {
-		bundle_split(bundle);
+		row_batch_split(batch);
 		return;
 	}
 	reason_set(&importer->reason,
@@ -214,27 +214,27 @@ importer_divide(struct importer *importer, struct bundle *bundle)
 }
 
 static void
-send_current(struct importer *importer, struct bundle *bundle)
+send_current(struct importer *importer, struct row_batch *batch)
 {
 	struct blob bytes;
 	uint32_t tag = 0;
 	size_t n = 0;
 
-	while (importer->bundles[tag] != bundle)
+	while (importer->batches[tag] != batch)
 		tag++;
 	if (importer->remote != NULL) {
-		import_remote_send(importer->remote, tag, bundle,
+		import_remote_send(importer->remote, tag, batch,
 		    importer->is_dry);
 		return;
 	}
-	const struct request_rr *rrs = bundle_rrs(bundle, &n);
-	enum status status = importer_request(importer, &bytes, rrs, n, bundle);
+	const struct request_rr *rrs = row_batch_rrs(batch, &n);
+	enum status status = importer_request(importer, &bytes, rrs, n, batch);
 	if (status == ERR_TOO_LONG && importer->is_atomic) {
-		importer_divide(importer, bundle);
+		importer_divide(importer, batch);
 		return;
 	}
 	if (status == OK)
-		status = importer->is_dry || bundle->has_removals ?
+		status = importer->is_dry || batch->has_removals ?
 		    client_send_request(importer->client, tag, bytes,
 			&importer->reason) :
 		    client_send_offer(importer->client, tag, bytes,
@@ -244,28 +244,28 @@ send_current(struct importer *importer, struct bundle *bundle)
 }
 
 void
-importer_send(struct importer *importer, struct bundle *bundle)
+importer_send(struct importer *importer, struct row_batch *batch)
 {
-	bundle->is_in_flight = true;
+	batch->is_in_flight = true;
 	importer->n_sent++;
-	send_current(importer, bundle);
+	send_current(importer, batch);
 }
 
-/* `current` is finished: send the next range, or release the bundle. */
+/* `current` is finished: send the next range, or release the batch. */
 static void
-bundle_continue(struct importer *importer, struct bundle *bundle)
+row_batch_continue(struct importer *importer, struct row_batch *batch)
 {
 	if (importer->failure == OK && !importer->is_stopped &&
-	    bundle_next(bundle)) {
-		send_current(importer, bundle);
+	    row_batch_next(batch)) {
+		send_current(importer, batch);
 		return;
 	}
 	importer->n_sent--;
-	bundle_reset(bundle);
+	row_batch_reset(batch);
 }
 
 static void
-print_warnings(struct importer *importer, const struct bundle *bundle,
+print_warnings(struct importer *importer, const struct row_batch *batch,
     const struct answer *answer)
 {
 	for (size_t i = 0; i < answer->n_kept; i++) {
@@ -273,34 +273,34 @@ print_warnings(struct importer *importer, const struct bundle *bundle,
 		if (!warning_limit_allows(&importer->warning_limit,
 			answer->warnings[i].reason.text))
 			continue;
-		uint32_t row = bundle_row_at(bundle, answer->warnings[i].change,
+		uint32_t row = row_batch_row_at(batch, answer->warnings[i].change,
 		    &column);
 		progress_clear(&importer->progress);
 		fprintf(stderr, "%s:%" PRIu64 ":%u: warning: %s\n",
-		    bundle->paths[row], bundle->lines[row], (unsigned)column,
+		    batch->paths[row], batch->lines[row], (unsigned)column,
 		    answer->warnings[i].reason.text);
 	}
 	importer->n_warnings += answer->n_warnings;
 }
 
 static void
-on_refusal(struct importer *importer, struct bundle *bundle,
+on_refusal(struct importer *importer, struct row_batch *batch,
     const struct answer *answer)
 {
 	struct row_fault fault;
 
 	if (answer->cause == CAUSE_TOO_LARGE &&
-	    bundle->current.to - bundle->current.from > 1) {
-		importer_divide(importer, bundle);
+	    batch->current.to - batch->current.from > 1) {
+		importer_divide(importer, batch);
 		return;
 	}
-	uint32_t row = bundle_row_at(bundle, answer->at, &fault.column);
-	fault.path = bundle->paths[row];
-	fault.line = bundle->lines[row];
+	uint32_t row = row_batch_row_at(batch, answer->at, &fault.column);
+	fault.path = batch->paths[row];
+	fault.line = batch->lines[row];
 	tool_refusal(&fault.reason, answer);
 	importer_fault(importer, &fault);
 	if (importer->keeps_going)
-		importer->n_skipped += bundle_leave_out(bundle, row) - 1;
+		importer->n_skipped += row_batch_leave_out(batch, row) - 1;
 	else
 		importer->is_stopped = true;
 }
@@ -348,53 +348,53 @@ importer_waits(struct importer *importer, unsigned n_tries,
 /* The registrar could not decide on a request. @return true if it was sent
  * again. */
 static bool
-on_undecided(struct importer *importer, struct bundle *bundle,
+on_undecided(struct importer *importer, struct row_batch *batch,
     const struct answer *answer)
 {
 	if (answer->status == ERR_TOO_LONG &&
-	    bundle->current.to - bundle->current.from > 1) {
-		importer_divide(importer, bundle);
+	    batch->current.to - batch->current.from > 1) {
+		importer_divide(importer, batch);
 		return false;
 	}
-	if (!importer_waits(importer, bundle->n_tries, answer)) {
+	if (!importer_waits(importer, batch->n_tries, answer)) {
 		if (importer->failure == OK)
 			importer->reason = answer->reason;
 		importer_fail(importer, answer->status);
 		return false;
 	}
-	bundle->n_tries++;
-	send_current(importer, bundle);
+	batch->n_tries++;
+	send_current(importer, batch);
 	return true;
 }
 
 /* Count the rows of a range that is now durable. */
 static void
-count_range(struct importer *importer, const struct bundle *bundle,
+count_range(struct importer *importer, const struct row_batch *batch,
     const struct answer *answer)
 {
-	uint32_t n_rows = bundle->current.to - bundle->current.from;
+	uint32_t n_rows = batch->current.to - batch->current.from;
 	size_t n_records = 0;
 
 	for (uint32_t i = 0; importer->is_dry && i < n_rows; i++)
-		importer_count(importer, bundle, bundle->current.from + i);
-	(void)bundle_rrs(bundle, &n_records);
+		importer_count(importer, batch, batch->current.from + i);
+	(void)row_batch_rrs(batch, &n_records);
 	importer->n_records += n_records;
 	importer->n_durable += n_rows;
 	if (answer->n_changed > 0)
 		return;
 	importer->n_present += n_rows;
 	progress_skip(&importer->progress, n_rows, importer->n_durable,
-	    bundle->end_bytes);
+	    batch->end_bytes);
 }
 
 static void
 on_answer(struct importer *importer, const struct answer *answer)
 {
-	struct bundle *bundle = importer->bundles[answer->tag];
+	struct row_batch *batch = importer->batches[answer->tag];
 
 	if (answer->status != OK) {
-		if (!on_undecided(importer, bundle, answer))
-			bundle_continue(importer, bundle);
+		if (!on_undecided(importer, batch, answer))
+			row_batch_continue(importer, batch);
 		return;
 	}
 	if (answer->n_changed > 0)
@@ -405,12 +405,12 @@ on_answer(struct importer *importer, const struct answer *answer)
 	    (importer->first_slot == 0 || answer->slot < importer->first_slot))
 		importer->first_slot = answer->slot;
 	if (answer->rcode != 0) {
-		on_refusal(importer, bundle, answer);
+		on_refusal(importer, batch, answer);
 	} else if (!importer->is_rehearsal) {
-		print_warnings(importer, bundle, answer);
-		count_range(importer, bundle, answer);
+		print_warnings(importer, batch, answer);
+		count_range(importer, batch, answer);
 	}
-	bundle_continue(importer, bundle);
+	row_batch_continue(importer, batch);
 }
 
 void
@@ -426,7 +426,7 @@ importer_receive(struct importer *importer)
 		    &importer->reason);
 	if (status == OK &&
 	    (answer.tag > IMPORT_WINDOW ||
-		!importer->bundles[answer.tag]->is_in_flight)) {
+		!importer->batches[answer.tag]->is_in_flight)) {
 		reason_set(&importer->reason,
 		    "e164d answered what was not "
 		    "asked");
@@ -443,13 +443,13 @@ importer_receive(struct importer *importer)
 }
 
 void
-importer_count(struct importer *importer, const struct bundle *bundle,
+importer_count(struct importer *importer, const struct row_batch *batch,
     uint32_t row)
 {
 	const struct name_class class =
-	    name_classify(bundle->rrs[bundle->first[row]].owner);
+	    name_classify(batch->rrs[batch->first[row]].owner);
 	struct import_effects *effects = &importer
-					      ->effects[bundle->effects[row]];
+					      ->effects[batch->effects[row]];
 
 	if (effects->n < IMPORT_EXAMPLES && tn_count(class.tn) > 0)
 		(void)subject_format(effects->examples[effects->n],

@@ -7,7 +7,7 @@
 #ifndef CMD_IMPORTER_H
 #define CMD_IMPORTER_H
 
-#include "cmd/bundle.h"
+#include "cmd/row_batch.h"
 #include "cmd/import_carriers.h"
 #include "cmd/import_remote.h"
 #include "cmd/progress.h"
@@ -18,7 +18,7 @@
 #include "zonefile/import_file.h"
 
 enum {
-	IMPORT_WINDOW = 8, /* bundles that may wait for an answer */
+	IMPORT_WINDOW = 8, /* batches that may wait for an answer */
 	/* faults that are printed; the others are only counted */
 	IMPORT_FAULTS_MAX = 1000,
 	IMPORT_EXAMPLES = 3, /* names that a dry run prints of each kind */
@@ -58,8 +58,8 @@ struct importer {
 	struct progress progress;
 	struct arena request_arena;
 	/* one more, which is being filled */
-	struct bundle *bundles[IMPORT_WINDOW + 1];
-	unsigned n_sent; /* bundles that wait for an answer */
+	struct row_batch *batches[IMPORT_WINDOW + 1];
+	unsigned n_sent; /* batches that wait for an answer */
 	/* found by the first pass, for the second one */
 	bool is_checked;
 	struct copies copies;       /* derived records of a zone */
@@ -70,7 +70,7 @@ struct importer {
 	struct file_names undecided; /* those that are rehearsed */
 	struct import_carriers ocns;
 	struct import_effects effects[EFFECTS];
-	uint64_t n_bundles; /* that the file fills */
+	uint64_t n_batches; /* that the file fills */
 	uint64_t n_rows;    /* of the file, without wrong ones */
 	/* name of the last faulty line; len 0: none */
 	struct owner faulty_name;
@@ -116,31 +116,31 @@ MUST_CHECK enum status importer_open_file(struct importer *importer);
 void importer_check(struct importer *importer);
 
 /*
- * Compare the rows of a bundle with the registry and find their effects. In
+ * Compare the rows of a batch with the registry and find their effects. In
  * the first pass, print which numbers another carrier holds.
  * @return OK; otherwise importer->reason is set.
  */
 MUST_CHECK enum status importer_compare(struct importer *importer,
-    struct bundle *bundle);
+    struct row_batch *batch);
 
 /*
- * Complete the records of a bundle that remove an attribute: give them its
+ * Complete the records of a batch that remove an attribute: give them its
  * present value. @return OK; otherwise importer->reason is set.
  */
 MUST_CHECK enum status importer_complete_removals(struct importer *importer,
-    struct bundle *bundle);
+    struct row_batch *batch);
 
 /*
  * Encode a request that adds records.
  *
  * @param out in the request arena, valid until the next call.
- * @param bundle has the records in its current rows; NULL if they do not come
+ * @param batch has the records in its current rows; NULL if they do not come
  * from rows.
  * @return OK; otherwise importer->reason is set.
  */
 MUST_CHECK enum status importer_request(struct importer *importer,
     struct blob *out, const struct request_rr *rrs, size_t n,
-    const struct bundle *bundle);
+    const struct row_batch *batch);
 
 /* Find the carriers that the file gives numbers to and the registry does not
  * know, and print a warning for each. */
@@ -154,13 +154,13 @@ void importer_make_carriers(struct importer *importer);
 bool importer_waits(struct importer *importer, unsigned n_tries,
     const struct answer *answer);
 
-/* Send the first range of a closed bundle. The bundle is in flight until all
+/* Send the first range of a closed batch. The batch is in flight until all
  * its ranges have been answered. */
-void importer_send(struct importer *importer, struct bundle *bundle);
+void importer_send(struct importer *importer, struct row_batch *batch);
 
 /* The current rows are too much for one request: divide them, or end an import
  * that must not be divided. */
-void importer_divide(struct importer *importer, struct bundle *bundle);
+void importer_divide(struct importer *importer, struct row_batch *batch);
 
 /* Wait for one answer and handle it. */
 void importer_receive(struct importer *importer);
@@ -169,7 +169,7 @@ void importer_receive(struct importer *importer);
 void importer_set_soa(struct importer *importer);
 
 /* Count the effect that importer_compare has found for a row. */
-void importer_count(struct importer *importer, const struct bundle *bundle,
+void importer_count(struct importer *importer, const struct row_batch *batch,
     uint32_t row);
 
 #endif

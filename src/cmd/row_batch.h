@@ -1,5 +1,5 @@
 /*
- * Rows of an import file on their way to the registry. A bundle is sent as one
+ * Rows of an import file on their way to the registry. A batch is sent as one
  * request. After a refusal the rest of it is sent as several, each a range of
  * its rows.
  *
@@ -12,10 +12,10 @@
  * name as a whole, and would judge its first part as if that were everything.
  * Only a name that is too large for one request is divided.
  *
- * An import with --atomic has one bundle with all rows, which is never divided.
+ * An import with --atomic has one batch with all rows, which is never divided.
  */
-#ifndef CMD_BUNDLE_H
-#define CMD_BUNDLE_H
+#ifndef CMD_ROW_BATCH_H
+#define CMD_ROW_BATCH_H
 
 #include "base/arena.h"
 #include "record/request.h"
@@ -25,25 +25,25 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* How much a bundle holds. */
-struct bundle_size {
+/* How much a batch holds. */
+struct row_batch_size {
 	uint32_t rows;
 	uint32_t rrs;
 	size_t bytes; /* of owners and data */
 };
 
-extern const struct bundle_size bundle_usual;
-extern const struct bundle_size bundle_whole;   /* all that a request holds */
-extern const struct bundle_size bundle_message; /* for a DNS message */
+extern const struct row_batch_size row_batch_usual;
+extern const struct row_batch_size row_batch_whole;   /* all that a request holds */
+extern const struct row_batch_size row_batch_message; /* for a DNS message */
 
 struct row_range {
 	uint32_t from;
 	uint32_t to; /* one past the last row */
 };
 
-struct bundle {
+struct row_batch {
 	struct arena arena; /* holds the rows' owners and data */
-	struct bundle_size size;
+	struct row_batch_size size;
 	struct request_rr *rrs;
 	uint32_t *columns; /* of each record */
 	size_t n_rrs;
@@ -64,65 +64,65 @@ struct bundle {
 	uint32_t n_tries; /* how often `current` was sent again */
 };
 
-/* Make an empty bundle. Without memory the process ends. */
-struct bundle *bundle_create(const struct bundle_size *size);
+/* Make an empty batch. Without memory the process ends. */
+struct row_batch *row_batch_create(const struct row_batch_size *size);
 
 /* NULL is allowed. */
-void bundle_destroy(struct bundle *bundle);
+void row_batch_destroy(struct row_batch *batch);
 
-/* Empty a bundle. */
-void bundle_reset(struct bundle *bundle);
+/* Empty a batch. */
+void row_batch_reset(struct row_batch *batch);
 
 /* Whether another row fits. */
-bool bundle_has_space(const struct bundle *bundle);
+bool row_batch_has_space(const struct row_batch *batch);
 
-/* Append a row. Its blobs must lie in bundle->arena. */
-void bundle_add(struct bundle *bundle, const struct row *row);
+/* Append a row. Its blobs must lie in batch->arena. */
+void row_batch_add(struct row_batch *batch, const struct row *row);
 
 /* Name of the last row: the owner of its first record. */
-struct blob bundle_last_name(const struct bundle *bundle);
+struct blob row_batch_last_name(const struct row_batch *batch);
 
 /* Remove all rows of the last name. @return how many rows were removed. */
-uint32_t bundle_remove_last(struct bundle *bundle);
+uint32_t row_batch_remove_last(struct row_batch *batch);
 
 /*
- * Move the rows of the last name to the empty bundle `next`, because the file
- * may have more rows of this name. Does nothing if the bundle has no other
+ * Move the rows of the last name to the empty batch `next`, because the file
+ * may have more rows of this name. Does nothing if the batch has no other
  * name.
  */
-void bundle_move_last(struct bundle *bundle, struct bundle *next);
+void row_batch_move_last(struct row_batch *batch, struct row_batch *next);
 
 /* Make all rows one range that is to be sent. */
-void bundle_close(struct bundle *bundle);
+void row_batch_close(struct row_batch *batch);
 
 /* Take the next range from the stack as `current`. @return false if there is
  * none. */
-bool bundle_next(struct bundle *bundle);
+bool row_batch_next(struct row_batch *batch);
 
 /*
  * Replace `current`, which has more than one row, by two ranges of about half
  * its size.
  */
-void bundle_split(struct bundle *bundle);
+void row_batch_split(struct row_batch *batch);
 
 /*
  * Send `current` again without one of its rows and the other rows of that name.
  * @return number of rows that are left out.
  */
-uint32_t bundle_leave_out(struct bundle *bundle, uint32_t row);
+uint32_t row_batch_leave_out(struct row_batch *batch, uint32_t row);
 
 /* Row that record `at` of `current` belongs to. The first record of the range
  * is 0.
  * @param column out: where the record stands in its line. */
-uint32_t bundle_row_at(const struct bundle *bundle, size_t at,
+uint32_t row_batch_row_at(const struct row_batch *batch, size_t at,
     uint32_t *column);
 
 /* Records of `current`. @param n out: their number. */
-const struct request_rr *bundle_rrs(const struct bundle *bundle, size_t *n);
+const struct request_rr *row_batch_rrs(const struct row_batch *batch, size_t *n);
 
 /* Find the OCN that a row gives its number or block to. @return its record, or
  * NULL. */
-const struct request_rr *bundle_ocn(const struct bundle *bundle, uint32_t row,
+const struct request_rr *row_batch_ocn(const struct row_batch *batch, uint32_t row,
     struct blob *ocn);
 
 #endif
