@@ -43,7 +43,7 @@ enum {
 struct engine;
 
 /* Whether this registrar's zone may be served. */
-enum engine_standing {
+enum engine_membership_state {
 	ENGINE_CURRENT, /* yes: it is a member, and was up to date lately */
 	ENGINE_EXPIRED, /* no: not up to date for the SOA's EXPIRE */
 	ENGINE_REMOVED, /* no: it was removed from its group */
@@ -98,7 +98,7 @@ struct engine_config {
 	 * second. May be NULL. */
 	void (*on_group)(void *arg, const struct registrar_table *members);
 	/* The standing has changed; engine_open may call it. May be NULL. */
-	void (*on_standing)(void *arg, enum engine_standing standing);
+	void (*on_membership_state)(void *arg, enum engine_membership_state membership_state);
 	/* The state is damaged, and the process has to end: must not return. */
 	void (*fatal)(void *arg, const char *why);
 	/* Called now and then during long work: the thread is alive. May be
@@ -237,7 +237,7 @@ void engine_on_fetch_end(struct engine *engine, uint32_t from,
 bool engine_may_fetch_state(const struct engine *engine);
 
 /* Registrar `by` says that this one was removed from the group. The engine
- * believes a majority of the other voters; see standing_on_removed. */
+ * believes a majority of the other voters; see membership_state_on_removed. */
 void engine_on_removed(struct engine *engine, uint32_t by);
 
 /* Let another registrar lead. @param successor its id; 0: any.

@@ -98,17 +98,17 @@ on_group(void *arg, const struct registrar_table *members)
 }
 
 static void
-on_standing(void *arg, enum engine_standing standing)
+on_membership_state(void *arg, enum engine_membership_state membership_state)
 {
 	struct server *server = arg;
 
 	publish_mode(server->service.publish,
-	    standing == ENGINE_CURRENT ? PUBLISH_OPEN : PUBLISH_SHUT);
+	    membership_state == ENGINE_CURRENT ? PUBLISH_OPEN : PUBLISH_SHUT);
 	notifier_wake(server->service.notifier);
-	if (standing == ENGINE_CURRENT)
+	if (membership_state == ENGINE_CURRENT)
 		log_event(LOG_SERVES_AGAIN, NULL, 0);
 	else
-		log_event(standing == ENGINE_EXPIRED ? LOG_EXPIRED :
+		log_event(membership_state == ENGINE_EXPIRED ? LOG_EXPIRED :
 						       LOG_REMOVED,
 		    NULL, 0);
 }
@@ -202,7 +202,7 @@ hooks_open(struct server *server, struct reason *reason)
 		.fetch = on_fetch,
 		.on_group = on_group,
 		.send_disk = on_send_disk,
-		.on_standing = on_standing,
+		.on_membership_state = on_membership_state,
 		.fatal = on_fatal,
 		.busy = on_busy,
 		.progress = on_progress,

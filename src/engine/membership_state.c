@@ -2,7 +2,7 @@
  * Removal from the group, and expiry of the zone (RFC 1035 3.3.13). The engine
  * thread.
  */
-#include "engine/standing.h"
+#include "engine/membership_state.h"
 
 #include "dns/rdata.h"
 #include "record/soa.h"
@@ -12,24 +12,24 @@
 static const uint64_t EXPIRE_MAX_MS = (uint64_t)7 * 86400 * 1000;
 
 enum status
-standing_load(struct standing *standing, const struct state_dir *dir,
+membership_state_load(struct membership_state *membership_state, const struct state_dir *dir,
     struct reason *reason)
 {
-	struct peer_memory *memory = &standing->memory;
+	struct peer_memory *memory = &membership_state->memory;
 	uint64_t now_ms = clock_wall_ms();
 
 	enum status status = peer_memory_load(memory, dir, reason);
 	if (memory->quorum_ms > now_ms) /* the clock was wrong, then or now */
 		memory->quorum_ms = now_ms;
-	standing->wall_ms = now_ms - clock_mono_ms();
+	membership_state->wall_ms = now_ms - clock_mono_ms();
 	return status;
 }
 
 void
-standing_save(struct standing *standing, const struct consensus *consensus,
+membership_state_save(struct membership_state *membership_state, const struct consensus *consensus,
     const struct registrar_table *members, const struct state_dir *dir)
 {
-	struct peer_memory *memory = &standing->memory;
+	struct peer_memory *memory = &membership_state->memory;
 
 	if (consensus->px.registrar != 0) /* Paxos was started */
 		memory->n = paxos_memories(&consensus->px, memory->rows);
@@ -45,45 +45,45 @@ standing_save(struct standing *standing, const struct consensus *consensus,
 }
 
 bool
-standing_is_removed(const struct standing *standing,
+membership_state_is_removed(const struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar)
 {
-	return standing->memory.is_removed ||
+	return membership_state->memory.is_removed ||
 	    registrar_by_id(members, registrar) == NULL;
 }
 
 static bool
-has_said_removed(const struct standing *standing, uint32_t registrar)
+has_said_removed(const struct membership_state *membership_state, uint32_t registrar)
 {
-	for (unsigned i = 0; i < standing->n_removed_by; i++) {
-		if (standing->removed_by[i] == registrar)
+	for (unsigned i = 0; i < membership_state->n_removed_by; i++) {
+		if (membership_state->removed_by[i] == registrar)
 			return true;
 	}
 	return false;
 }
 
 bool
-standing_on_removed(struct standing *standing,
+membership_state_on_removed(struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar, uint32_t by)
 {
 	unsigned n_others = 0;
 	unsigned n_say = 0;
 
-	if (standing->n_removed_by == PAXOS_PEERS_MAX)
-		standing->n_removed_by = 0; /* they will say it again */
-	if (!has_said_removed(standing, by))
-		standing->removed_by[standing->n_removed_by++] = by;
+	if (membership_state->n_removed_by == PAXOS_PEERS_MAX)
+		membership_state->n_removed_by = 0; /* they will say it again */
+	if (!has_said_removed(membership_state, by))
+		membership_state->removed_by[membership_state->n_removed_by++] = by;
 	for (unsigned i = 0; i < members->n; i++) {
 		const struct registrar_record *other = &members->rows[i].record;
 		if (other->state != REGISTRAR_VOTER || other->id == registrar)
 			continue;
 		n_others++;
-		n_say += has_said_removed(standing, other->id);
+		n_say += has_said_removed(membership_state, other->id);
 	}
-	unsigned enough = standing->now == ENGINE_EXPIRED ? 1 :
+	unsigned enough = membership_state->now == ENGINE_EXPIRED ? 1 :
 							    n_others / 2 + 1;
-	standing->memory.is_removed |= n_say >= enough;
-	return standing->memory.is_removed;
+	membership_state->memory.is_removed |= n_say >= enough;
+	return membership_state->memory.is_removed;
 }
 
 /* How long the zone may be served without news of a quorum: EXPIRE of its SOA
@@ -108,34 +108,34 @@ expire_ms(const struct replica *replica)
 /* Whether this registrar has all slots that the leader has. Under load one is
  * always on its way, so those of the last update are enough. */
 static bool
-has_caught_up(struct standing *standing, const struct consensus *consensus,
+has_caught_up(struct membership_state *membership_state, const struct consensus *consensus,
     uint64_t applied_slot)
 {
 	bool is_led = consensus_leader(consensus) != 0;
-	uint64_t earlier = standing->missing_slot;
+	uint64_t earlier = membership_state->missing_slot;
 
-	standing->missing_slot = is_led ? consensus->newest_slot : 0;
+	membership_state->missing_slot = is_led ? consensus->newest_slot : 0;
 	return (is_led && consensus->newest_slot <= applied_slot) ||
 	    (earlier != 0 && earlier <= applied_slot);
 }
 
-static enum engine_standing
-find_standing(struct standing *standing, const struct replica *replica,
+static enum engine_membership_state
+find_membership_state(struct membership_state *membership_state, const struct replica *replica,
     const struct consensus *consensus, uint32_t registrar)
 {
-	struct peer_memory *memory = &standing->memory;
+	struct peer_memory *memory = &membership_state->memory;
 	uint64_t now_ms = clock_wall_ms();
 	uint64_t wall_ms = now_ms - clock_mono_ms();
 
 	/* If the wall clock was set, the time of the last quorum moves
 	 * along. */
 	if (memory->quorum_ms != 0)
-		memory->quorum_ms += wall_ms - standing->wall_ms;
-	standing->wall_ms = wall_ms;
-	if (standing_is_removed(standing, &replica->members, registrar))
+		memory->quorum_ms += wall_ms - membership_state->wall_ms;
+	membership_state->wall_ms = wall_ms;
+	if (membership_state_is_removed(membership_state, &replica->members, registrar))
 		return ENGINE_REMOVED;
 	/* A registrar without others is a quorum, even if it cannot write. */
-	if (has_caught_up(standing, consensus, replica->at.slot) ||
+	if (has_caught_up(membership_state, consensus, replica->at.slot) ||
 	    replica->members.n == 1) {
 		memory->quorum_ms = now_ms;
 		return ENGINE_CURRENT;
@@ -146,20 +146,20 @@ find_standing(struct standing *standing, const struct replica *replica,
 		    replica->at.time_ms :
 		    now_ms;
 	/* A longer EXPIRE among the missing slots does not end the expiry. */
-	return standing->now == ENGINE_EXPIRED ||
+	return membership_state->now == ENGINE_EXPIRED ||
 		now_ms > memory->quorum_ms + expire_ms(replica) ?
 	    ENGINE_EXPIRED :
 	    ENGINE_CURRENT;
 }
 
 void
-standing_update(struct standing *standing, const struct replica *replica,
+membership_state_update(struct membership_state *membership_state, const struct replica *replica,
     const struct consensus *consensus, uint32_t registrar,
     const struct engine_config *config)
 {
-	enum engine_standing before = standing->now;
+	enum engine_membership_state before = membership_state->now;
 
-	standing->now = find_standing(standing, replica, consensus, registrar);
-	if (standing->now != before && config->on_standing != NULL)
-		config->on_standing(config->arg, standing->now);
+	membership_state->now = find_membership_state(membership_state, replica, consensus, registrar);
+	if (membership_state->now != before && config->on_membership_state != NULL)
+		config->on_membership_state(config->arg, membership_state->now);
 }
