@@ -6,7 +6,7 @@ src_libstore_a_SOURCES = \
 	src/store/events.c \
 	src/store/fill.c \
 	src/store/internal.h \
-	src/store/keeper.c \
+	src/store/checkpointer.c \
 	src/store/node_read.c \
 	src/store/node_value.c \
 	src/store/history_index.c \

@@ -1,5 +1,5 @@
 /*
- * The keeper: a periodic job that writes changed pages a few at a time, and
+ * The checkpointer: a periodic job that writes changed pages a few at a time, and
  * makes checkpoints, so that recovery takes little time and the log stays
  * short.
  */
@@ -13,7 +13,7 @@ static void
 run_round(void *arg)
 {
 	struct store *store = arg;
-	struct keeper *keeper = &store->keeper;
+	struct checkpointer *checkpointer = &store->checkpointer;
 	DB_ENV *env = store->env;
 	int n_written = 0;
 
@@ -23,26 +23,26 @@ run_round(void *arg)
 	if (store->has_failed)
 		return;
 	int error = env->memp_trickle(env, TRICKLE_PERCENT, &n_written);
-	keeper->n_quiet = slot == keeper->slot ? keeper->n_quiet + 1 : 0;
-	keeper->slot = slot;
+	checkpointer->n_quiet = slot == checkpointer->slot ? checkpointer->n_quiet + 1 : 0;
+	checkpointer->slot = slot;
 	/* When nothing has changed for some rounds, a checkpoint disturbs
 	 * nobody, and the next start has nothing to recover. 0, 0: if anything
 	 * was written since the last one. */
-	bool is_now = keeper->n_quiet == QUIET_ROUNDS;
+	bool is_now = checkpointer->n_quiet == QUIET_ROUNDS;
 	if (error == 0)
 		error = env->txn_checkpoint(env, is_now ? 0 : CHECKPOINT_KB,
 		    is_now ? 0 : CHECKPOINT_MIN, 0);
 	if (error != 0)
 		env_fail(store, error, "make a checkpoint");
-	work_queue_schedule(keeper->queue, &keeper->job, KEEPER_MS);
+	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);
 }
 
 void
-keeper_start(struct store *store)
+checkpointer_start(struct store *store)
 {
-	struct keeper *keeper = &store->keeper;
+	struct checkpointer *checkpointer = &store->checkpointer;
 
-	keeper->queue = work_queue_create("checkpoint", WORK_BACKGROUND);
-	keeper->job = (struct work_item){ .run = run_round, .arg = store };
-	work_queue_schedule(keeper->queue, &keeper->job, KEEPER_MS);
+	checkpointer->queue = work_queue_create("checkpoint", WORK_BACKGROUND);
+	checkpointer->job = (struct work_item){ .run = run_round, .arg = store };
+	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);
 }
