@@ -234,11 +234,11 @@ describe(struct json_message *out, struct service *service)
 	set_keys(out, signing);
 	set_steps(out, signing);
 	warn_of_clock(out, signing);
-	const struct image_version *version = publish_pin(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->publish);
 	if (version == NULL)
 		return;
 	warn_of_zone(out, version, &status.apex);
-	publish_unpin(service->publish, version);
+	publish_release_shared(service->publish, version);
 }
 
 /* Have the group carry out an order. @return false: out has the error. */

@@ -44,7 +44,7 @@ answer_name(struct service *service, struct write_set *write_set, struct reader 
 enum status
 lookup_fill(struct service *service, struct reader *names, struct writer *w)
 {
-	const struct image_version *version = publish_pin(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->publish);
 	enum status status = OK;
 	struct image_view view;
 	struct write_set write_set;
@@ -60,6 +60,6 @@ lookup_fill(struct service *service, struct reader *names, struct writer *w)
 	    writer_len(w) < LOOKUP_DATA_LEN)
 		status = answer_name(service, &write_set, names, w);
 	arena_fini(&arena);
-	publish_unpin(service->publish, version);
+	publish_release_shared(service->publish, version);
 	return status;
 }

@@ -43,7 +43,7 @@ offer_is_present(struct session *session, const struct request *request,
 {
 	struct service *service = session->control->service;
 	struct offer_view offer = { .service = service,
-		.version = publish_pin(service->publish) };
+		.version = publish_acquire_shared(service->publish) };
 	const struct view view = { .arg = &offer, .get = offer_get };
 	struct arena arena;
 	bool is_present = false;
@@ -59,6 +59,6 @@ offer_is_present(struct session *session, const struct request *request,
 		store_read_end(offer.reader);
 	answer->slot = image_slot(offer.version);
 	arena_fini(&arena);
-	publish_unpin(service->publish, offer.version);
+	publish_release_shared(service->publish, offer.version);
 	return is_present;
 }

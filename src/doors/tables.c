@@ -649,7 +649,7 @@ tables_find(struct whois *out, struct arena *arena, struct service *service,
 	    (!reader->is_authority && rank < tables[i].readers);
 	if (out->is_refused)
 		return OK;
-	table.version = publish_pin(service->publish);
+	table.version = publish_acquire_shared(service->publish);
 	if (table.version == NULL)
 		return ERR_BUSY;
 	table.out = writer_make(arena_alloc(arena, CAP), CAP);
@@ -657,7 +657,7 @@ tables_find(struct whois *out, struct arena *arena, struct service *service,
 	write_u32(&table.out, 0); /* TTL */
 	write_u16(&table.out, 0); /* the count of rows */
 	enum status status = tables[i].make(&table);
-	publish_unpin(service->publish, table.version);
+	publish_release_shared(service->publish, table.version);
 	put_u16(table.out.start + RRSET_HEAD_LEN - 2, table.n_rows);
 	if (table.n_rows > 0)
 		out->rrsets = (struct blob){ table.out.start,

@@ -108,7 +108,7 @@ static enum status
 find_free(struct job *job)
 {
 	struct service *service = job->handler->service;
-	const struct image_version *version = publish_pin(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->publish);
 	uint64_t random;
 
 	if (version == NULL)
@@ -116,7 +116,7 @@ find_free(struct job *job)
 	sec_random(&random, sizeof random);
 	available_find(&job->whois, &job->arena, version, owner_blob(&job->owner),
 	    job->asker.transport != QUERY_UDP ? AVAILABLE_TCP : AVAILABLE_UDP, random);
-	publish_unpin(service->publish, version);
+	publish_release_shared(service->publish, version);
 	return OK;
 }
 

@@ -114,7 +114,7 @@ begin(struct transfer *transfer, const struct turn *turn)
 {
 	struct service *service = transfer->handler->service;
 
-	transfer->version = publish_pin(service->publish);
+	transfer->version = publish_acquire_shared(service->publish);
 	if (transfer->version == NULL)
 		return false;
 	transfer->used = image_used(transfer->handler);
@@ -135,7 +135,7 @@ release_version(struct transfer *transfer)
 	struct service *service = transfer->handler->service;
 
 	if (transfer->version != NULL)
-		publish_unpin(service->publish, transfer->version);
+		publish_release_shared(service->publish, transfer->version);
 	transfer->version = NULL;
 }
 

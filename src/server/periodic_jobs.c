@@ -185,7 +185,7 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	struct service *service = watch->service;
 	const struct utilization_query order = { .is_for_pools = true };
 	const struct utilization_sink sink = { watch, on_row, is_over };
-	const struct image_version *version = publish_pin(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->publish);
 	struct reason reason;
 
 	if (version == NULL)
@@ -197,7 +197,7 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	    MARKS_MAX * sizeof *watch->changes);
 	enum status status = utilization_report(service, version, &order, &sink,
 	    &reason);
-	publish_unpin(service->publish, version);
+	publish_release_shared(service->publish, version);
 	if (request->n_changes == 0) {
 		submission_destroy(submission);
 		return status == OK;

@@ -128,7 +128,7 @@ find_pin(struct publish *publish, const struct image_version *version)
 }
 
 const struct image_version *
-publish_pin(struct publish *publish)
+publish_acquire_shared(struct publish *publish)
 {
 	pthread_mutex_lock(&publish->mutex);
 	const struct image_version *version = atomic_load(&publish->current);
@@ -144,7 +144,7 @@ publish_pin(struct publish *publish)
 }
 
 void
-publish_unpin(struct publish *publish, const struct image_version *version)
+publish_release_shared(struct publish *publish, const struct image_version *version)
 {
 	pthread_mutex_lock(&publish->mutex);
 	struct pin *pin = find_pin(publish, version);

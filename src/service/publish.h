@@ -47,11 +47,11 @@ void publish_mode(struct publish *publish, enum publish_mode mode);
  * calls this. */
 uint64_t publish_oldest(struct publish *publish);
 
-/* Get the published version and keep it until publish_unpin. NULL: none is
+/* Get the published version and keep it until publish_release_shared. NULL: none is
  * published, or too many are pinned. Any thread may call it, registered or
  * not. */
-const struct image_version *publish_pin(struct publish *publish);
-void publish_unpin(struct publish *publish,
+const struct image_version *publish_acquire_shared(struct publish *publish);
+void publish_release_shared(struct publish *publish,
     const struct image_version *version);
 
 enum { PUBLISH_READERS_MAX = 260 };

@@ -23,11 +23,11 @@ service_get(struct service *service, struct blob owner, struct arena *arena,
 			out->rrsets = account_hide(out->rrsets);
 		return status;
 	}
-	const struct image_version *version = publish_pin(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->publish);
 	if (version == NULL)
 		return ERR_BUSY;
 	image_get_served(version, owner, arena, out);
-	publish_unpin(service->publish, version);
+	publish_release_shared(service->publish, version);
 	return OK;
 }
 
@@ -54,12 +54,12 @@ service_walk(struct service *service, struct blob top,
 {
 	struct store *store = engine_store(service->engine);
 	/* wait until the store has what the published version shows */
-	const struct image_version *version = publish_pin(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->publish);
 
 	if (version == NULL)
 		return ERR_BUSY;
 	enum status status = store_wait_briefly(store, image_slot(version));
-	publish_unpin(service->publish, version);
+	publish_release_shared(service->publish, version);
 	if (store_has_failed(store, reason))
 		return ERR_IO;
 	if (status != OK) {
@@ -313,7 +313,7 @@ service_dnssec(struct service *service, struct engine_dnssec *out)
 	count_signatures(out, &service->xfr_signer);
 	for (unsigned t = 0; t < service->settings->threads; t++)
 		count_signatures(out, service->threads[t].signer);
-	const struct image_version *version = publish_pin(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->publish);
 	if (version == NULL)
 		return;
 	const struct signing *signing = engine_signing(service->engine,
@@ -328,5 +328,5 @@ service_dnssec(struct service *service, struct engine_dnssec *out)
 		out->oldest_s = oldest * SIGNING_TICK_S;
 		out->expires_s = (oldest + SIGNING_VALID) * SIGNING_TICK_S;
 	}
-	publish_unpin(service->publish, version);
+	publish_release_shared(service->publish, version);
 }

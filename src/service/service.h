@@ -3,7 +3,7 @@
  * whois). server/server.c starts its parts, and they outlive the handlers.
  *
  * A handler calls a part directly where one call does the job, for example
- * engine_thread_submit(service->writer, ...) or publish_pin(service->publish).
+ * engine_thread_submit(service->writer, ...) or publish_acquire_shared(service->publish).
  * The functions here combine several parts. Any thread may call them.
  */
 #ifndef SERVICE_SERVICE_H

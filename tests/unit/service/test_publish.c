@@ -150,21 +150,21 @@ publish_acquire__writer_beside__whole_versions(void **state)
 
 /* Rule: a pinned version reads the same until it is unpinned. */
 static void
-publish_pin__many_later_versions__unchanged(void **state)
+publish_acquire_shared__many_later_versions__unchanged(void **state)
 {
 	struct fixture *f = *state;
 
 	put_round(f, 1);
 	put_round(f, 2);
-	const struct image_version *pinned = publish_pin(f->publish);
-	assert_ptr_equal(publish_pin(f->publish), pinned);
+	const struct image_version *pinned = publish_acquire_shared(f->publish);
+	assert_ptr_equal(publish_acquire_shared(f->publish), pinned);
 	for (uint32_t round = 3; round < ROUNDS; round++)
 		put_round(f, round);
 	assert_true(publish_oldest(f->publish) <= 2);
 	assert_int_equal(read_round(pinned), 2);
-	publish_unpin(f->publish, pinned);
+	publish_release_shared(f->publish, pinned);
 	assert_true(publish_oldest(f->publish) <= 2);
-	publish_unpin(f->publish, pinned);
+	publish_release_shared(f->publish, pinned);
 	assert_int_equal(publish_oldest(f->publish), ROUNDS - 1);
 }
 
@@ -194,11 +194,11 @@ publish_oldest__reader_awake_and_asleep__held_and_not(void **state)
 
 /* Rule: before the first version is published, nothing can be pinned. */
 static void
-publish_pin__nothing_published__null(void **state)
+publish_acquire_shared__nothing_published__null(void **state)
 {
 	struct fixture *f = *state;
 
-	assert_null(publish_pin(f->publish));
+	assert_null(publish_acquire_shared(f->publish));
 }
 
 int
@@ -207,9 +207,9 @@ main(void)
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
 		CASE(publish_acquire__writer_beside__whole_versions),
-		CASE(publish_pin__many_later_versions__unchanged),
+		CASE(publish_acquire_shared__many_later_versions__unchanged),
 		CASE(publish_oldest__reader_awake_and_asleep__held_and_not),
-		CASE(publish_pin__nothing_published__null),
+		CASE(publish_acquire_shared__nothing_published__null),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
