@@ -21,7 +21,7 @@ local kinds = { "HELLO", "REMEMBER", "PREVOTE", "GRANTED", "PREPARE", "PROMISE",
 	"ACCEPT", "ACCEPTED", "REFUSED", "DIFFERS", "BEHIND", "CHOSEN",
 	"HEARTBEAT", "HEARD", "RESIGNED" }
 local purposes = { "messages", "a call" }
-local refusals = { "another group", "unknown key", "another version",
+local refusals = { "another cluster", "unknown key", "another version",
 	"not now", "removed" }
 local pulls = { "since slot", "backwards", "whole state" }
 
@@ -32,7 +32,7 @@ local f = {
 	len = ProtoField.uint32("e164d.len", "Bytes of the body"),
 	version = ProtoField.uint8("e164d.version", "Version of the protocol"),
 	type = ProtoField.uint8("e164d.type", "Type", base.DEC, types),
-	group = ProtoField.bytes("e164d.group", "Group"),
+	cluster = ProtoField.bytes("e164d.cluster", "Cluster"),
 	registrar = ProtoField.uint32("e164d.registrar", "Registrar"),
 	purpose = ProtoField.uint8("e164d.purpose", "For", base.DEC, purposes),
 	software = ProtoField.string("e164d.software", "Version of e164d"),
@@ -93,7 +93,7 @@ peer.fields = fields
 -- type -> fields of the body in order, with their bytes; "" is not shown,
 -- the rest of the body is shown as it is
 local bodies = {
-	[1] = { "group", 16, "registrar", 4, "version", 1, "purpose", 1,
+	[1] = { "cluster", 16, "registrar", 4, "version", 1, "purpose", 1,
 	    "", 5 },
 	[2] = { "refusal", 1 },
 	[16] = { "kind", 1, "flags", 1, "incarnation", 8, "start", 8,

@@ -1,7 +1,7 @@
 /*
  * Frames over TLS over TCP. Memory for a frame grows with the bytes that
  * arrive: a peer that only announces a long frame does not make us allocate it.
- * Frames may contain the group's secrets, so buffers are wiped when freed.
+ * Frames may contain the cluster's secrets, so buffers are wiped when freed.
  */
 #include "cluster/link.h"
 

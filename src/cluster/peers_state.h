@@ -5,7 +5,7 @@
  *
  *	peers.c       the thread, and the functions for other threads
  *	guest.c       accepted connections, until it is known whose they are
- *	peer.c        the registrars of the group, and the connections to them
+ *	peer.c        the registrars of the cluster, and the connections to them
  *	connection.c  one connection
  *
  * A thread that needs both mutexes locks that of struct peers first.
@@ -31,13 +31,13 @@ enum {
 
 /* Where the address of a registrar is known from. */
 enum whereabouts {
-	BY_GROUP,    /* the group's state */
+	BY_CLUSTER,    /* the cluster's state */
 	BY_OPERATOR, /* peers_locate */
 	BY_VISIT,    /* it connected from there, with its key */
 	WHEREABOUTS
 };
 
-/* One registrar of the group. */
+/* One registrar of the cluster. */
 struct peer {
 	struct peers *peers;
 	struct connection *dialling; /* not greeted yet; NULL: none */
@@ -108,8 +108,8 @@ void guests_close(struct peers *peers);
 /* --- peer.c */
 
 /*
- * The registrar of the group that has this id and key.
- * @param status out: OK; ERR_REFUSED: not in the group; ERR_BUSY: it was cut
+ * The registrar of the cluster that has this id and key.
+ * @param status out: OK; ERR_REFUSED: not in the cluster; ERR_BUSY: it was cut
  * off a moment ago.
  * @return NULL unless OK.
  */
@@ -124,7 +124,7 @@ void peer_up(struct peer *peer, struct connection *connection,
 /* Close the registrar's connections, and refuse new ones for a while. */
 void peer_cut(struct peer *peer, const char *why);
 
-/* Follow the group's table: connect to new registrars, drop removed ones. */
+/* Follow the cluster's table: connect to new registrars, drop removed ones. */
 void peers_apply(struct peers *peers);
 
 /* Dial the registrars that peers_locate has given a new address. */

@@ -32,7 +32,7 @@ struct stream;
 /* How this registrar identifies itself. */
 struct peer_self {
 	const struct tls *tls;
-	uint8_t group[PEER_GROUP_LEN];
+	uint8_t cluster[PEER_CLUSTER_LEN];
 	uint32_t registrar; /* own id; 0: none yet, it wants to join */
 	uint32_t settings;  /* as in struct software */
 };
@@ -62,8 +62,8 @@ struct stream_call {
  * without struct peers (e164ctl join); others use peers_call.
  * @param call only `stop` is kept.
  * @return OK, to be given to stream_close; ERR_NOT_RUNNING (no answer at that
- * address), ERR_FOREIGN (another key or group), ERR_REFUSED (it does not know
- * us), ERR_STALE (it says that we were removed from the group), ERR_BUSY (it
+ * address), ERR_FOREIGN (another key or cluster), ERR_REFUSED (it does not know
+ * us), ERR_STALE (it says that we were removed from the cluster), ERR_BUSY (it
  * has too many streams), ERR_NEWER (another version), ERR_TIMED_OUT,
  * ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
  */
@@ -107,7 +107,7 @@ MUST_CHECK enum status stream_receive(struct stream *stream,
 
 enum stream_kind {
 	STREAM_OWN,       /* this registrar has opened it */
-	STREAM_OF_PEER,   /* another registrar of the group */
+	STREAM_OF_PEER,   /* another registrar of the cluster */
 	STREAM_OF_JOINER, /* a registrar that wants to join */
 	STREAM_KINDS
 };

@@ -64,7 +64,7 @@ command_list(FILE *out)
 	    "\n"
 	    "exit code: 0 done, 1 refused or failed, 2 wrong usage, 3 e164d is "
 	    "not running,\n"
-	    "           4 no majority of the group answers\n",
+	    "           4 no majority of the cluster answers\n",
 	    out);
 }
 

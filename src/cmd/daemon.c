@@ -84,7 +84,7 @@ run_status(const struct tool *tool)
  * tell it that its state is too old. If they are silent, it serves after
  * MEET_S. */
 static bool
-has_met_group(const struct json_message *reply)
+has_met_cluster(const struct json_message *reply)
 {
 	uint64_t uptime_s = 0;
 
@@ -111,7 +111,7 @@ is_ready(const struct json_message *reply, uint64_t slot)
 	uint64_t applied = 0;
 	const char *role = message_text(reply, "role");
 
-	return role != NULL && has_met_group(reply) && !has_problem(reply) &&
+	return role != NULL && has_met_cluster(reply) && !has_problem(reply) &&
 	    !message_flag(reply, "expired") &&
 	    (strcmp(role, "voter") == 0 || strcmp(role, "mirror") == 0) &&
 	    message_number(reply, "slot_chosen", &chosen) &&
@@ -127,12 +127,12 @@ explain_not_ready(const struct json_message *reply)
 	const char *leader = message_text(reply, "leader");
 
 	if (role != NULL && strcmp(role, "removed") == 0)
-		return "was removed from its group";
+		return "was removed from its cluster";
 	if (has_problem(reply))
 		return "does not vote or takes no changes: see 'problem' in "
 		       "'e164ctl status'";
 	if (leader == NULL || leader[0] == '\0')
-		return "does not hear a majority of its group";
+		return "does not hear a majority of its cluster";
 	return "has not applied the slot yet";
 }
 

@@ -1,5 +1,5 @@
 /*
- * Groups the records of a transfer by name.
+ * Clusters the records of a transfer by name.
  */
 #include "cmd/holdings_fetch.h"
 

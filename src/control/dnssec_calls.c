@@ -148,7 +148,7 @@ warn_of_clock(struct json_message *out, const struct signing *signing)
 		    "registrars, then run 'e164ctl dnssec resign'");
 	else if (now > signing->clock + BEHIND_TICKS)
 		message_append_text(out, "warnings",
-		    "the signing clock is more than an hour behind: the group "
+		    "the signing clock is more than an hour behind: the cluster "
 		    "has no majority, or catches up");
 	else if (signing->clock > now + BEHIND_TICKS)
 		message_append_text(out, "warnings",
@@ -241,7 +241,7 @@ describe(struct json_message *out, struct service *service)
 	publish_release_shared(service->publish, version);
 }
 
-/* Have the group carry out an order. @return false: out has the error. */
+/* Have the cluster carry out an order. @return false: out has the error. */
 static bool
 give_order(struct session *session, enum signing_verb verb,
     struct json_message *out)

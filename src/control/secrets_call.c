@@ -20,7 +20,7 @@ enum { KEYS_AT_ONCE = 1000 }; /* in one request */
 struct renewal {
 	struct session *session;
 	struct service *service;
-	const struct group_secrets *known;
+	const struct cluster_secrets *known;
 	struct json_message *out;
 	struct pending *pending; /* the next request */
 	struct request_rr prereqs[KEYS_AT_ONCE];
@@ -55,7 +55,7 @@ decide(struct renewal *renewal)
  * joins. */
 static bool
 put_wrapped_keys(struct renewal *renewal, const struct registrar_table *members,
-    const struct group_secrets *fresh)
+    const struct cluster_secrets *fresh)
 {
 	struct submission *submission = &renewal->pending->submission;
 	uint8_t wrapped[WRAPPED_KEY_LEN];
@@ -101,9 +101,9 @@ hand_out(struct renewal *renewal)
 {
 	struct submission *submission = &renewal->pending->submission;
 	struct arena *arena = &submission->arena;
-	struct engine_group *group = arena_alloc(arena, sizeof *group);
+	struct engine_cluster *cluster = arena_alloc(arena, sizeof *cluster);
 	struct secrets_record record;
-	struct group_secrets fresh;
+	struct cluster_secrets fresh;
 	struct node node;
 
 	enum status status = service_get(renewal->service, secrets_owner, arena,
@@ -112,15 +112,15 @@ hand_out(struct renewal *renewal)
 		status = ERR_DAMAGED;
 	if (status != OK)
 		return fail(renewal, status, status_text(status));
-	engine_thread_group(renewal->service->writer, group);
-	if (!check_own_key(renewal, &group->members))
+	engine_thread_cluster(renewal->service->writer, cluster);
+	if (!check_own_key(renewal, &cluster->members))
 		return false;
 	secrets_generate(&fresh);
 	fresh.version = ++record.version;
-	record.members_slot = group->members.slot;
+	record.members_slot = cluster->members.slot;
 	record.list = renewal_list(arena, renewal->known, &fresh);
 	secrets_put_record(arena, &submission->request, &record);
-	bool is_made = put_wrapped_keys(renewal, &group->members, &fresh);
+	bool is_made = put_wrapped_keys(renewal, &cluster->members, &fresh);
 	sec_wipe(&fresh, sizeof fresh);
 	message_set_number(renewal->out, "version", record.version);
 	if (!is_made || !decide(renewal))

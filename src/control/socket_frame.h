@@ -77,7 +77,7 @@ MUST_CHECK enum status frame_parse(struct frame *out, struct blob data,
 /* The result of a request. */
 struct answer {
 	uint32_t tag;
-	enum status status; /* OK: the group decided; see rcode */
+	enum status status; /* OK: the cluster decided; see rcode */
 	uint16_t rcode;
 	uint16_t cause;
 	uint32_t at;

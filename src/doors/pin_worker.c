@@ -30,7 +30,7 @@ enum {
 
 struct pin_worker {
 	struct service *service;
-	const struct group_secrets *secrets;
+	const struct cluster_secrets *secrets;
 	const struct settings *settings;
 	struct hasher *hasher;
 	struct work_queue *queue;
@@ -180,7 +180,7 @@ static enum status
 identify_code(struct pin_worker *worker, struct submission *submission,
     const struct update_pin *pin)
 {
-	const struct group_secrets *secrets = secrets_newest(worker->secrets);
+	const struct cluster_secrets *secrets = secrets_newest(worker->secrets);
 	struct code_record code;
 	struct owner owner;
 	struct node node;
@@ -300,7 +300,7 @@ run_turn(void *arg)
 /* --- for other threads */
 
 struct pin_worker *
-pin_worker_start(struct service *service, const struct group_secrets *secrets,
+pin_worker_start(struct service *service, const struct cluster_secrets *secrets,
     const struct settings *settings, struct hasher *hasher)
 {
 	struct pin_worker *worker = xcalloc(1, sizeof *worker);

@@ -49,7 +49,7 @@ struct pin_job {
  * @param hasher used by this worker alone; NULL: it hashes in this process.
  */
 struct pin_worker *pin_worker_start(struct service *service,
-    const struct group_secrets *secrets, const struct settings *settings,
+    const struct cluster_secrets *secrets, const struct settings *settings,
     struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */

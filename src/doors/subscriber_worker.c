@@ -19,7 +19,7 @@ enum { TURN_MS = 100 }; /* from the start of one check to the next */
 
 struct subscriber_worker {
 	struct service *service;
-	const struct group_secrets *secrets;
+	const struct cluster_secrets *secrets;
 	struct hasher *hasher;
 	struct work_queue *work;
 	struct work_item check;
@@ -135,7 +135,7 @@ check_next(void *arg)
 /* --- for other threads */
 
 struct subscriber_worker *
-subscriber_worker_start(struct service *service, const struct group_secrets *secrets,
+subscriber_worker_start(struct service *service, const struct cluster_secrets *secrets,
     struct hasher *hasher)
 {
 	struct subscriber_worker *worker = xcalloc(1, sizeof *worker);

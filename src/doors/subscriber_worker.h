@@ -5,7 +5,7 @@
  * registrars let through one random PIN of 10 digits in ten years.
  *
  * A wrong PIN, a number without a PIN and a number that does not exist cost one
- * hash each and have the same result. The group hears of wrong PINs only after
+ * hash each and have the same result. The cluster hears of wrong PINs only after
  * the client has its result, and once an hour for a number.
  *
  * Any thread may call the functions.
@@ -26,7 +26,7 @@ struct subscriber_worker;
  * @param hasher used by this worker alone; NULL: it hashes in this process.
  */
 struct subscriber_worker *subscriber_worker_start(struct service *service,
-    const struct group_secrets *secrets, struct hasher *hasher);
+    const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void subscriber_worker_stop(struct subscriber_worker *worker);

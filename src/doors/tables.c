@@ -503,7 +503,7 @@ make_values(struct table *table)
 	return status;
 }
 
-/* --- the group */
+/* --- the cluster */
 
 /* Whether the reader can change something now. */
 static const char *
@@ -525,7 +525,7 @@ changes_text(struct table *table, const struct engine_status *status)
 }
 
 static enum status
-make_group(struct table *table)
+make_cluster(struct table *table)
 {
 	struct engine_status status;
 
@@ -545,13 +545,13 @@ make_group(struct table *table)
 static enum status
 make_registrars(struct table *table)
 {
-	struct engine_group *group = arena_alloc(table->arena, sizeof *group);
+	struct engine_cluster *cluster = arena_alloc(table->arena, sizeof *cluster);
 
-	memset(group, 0, sizeof *group);
-	engine_thread_group(table->service->writer, group);
-	for (unsigned i = 0; i < group->members.n; i++) {
-		const struct registrar *row = &group->members.rows[i];
-		const struct engine_peer *peer = &group->peers[i];
+	memset(cluster, 0, sizeof *cluster);
+	engine_thread_cluster(table->service->writer, cluster);
+	for (unsigned i = 0; i < cluster->members.n; i++) {
+		const struct registrar *row = &cluster->members.rows[i];
+		const struct engine_peer *peer = &cluster->peers[i];
 		if (!begin_row(table))
 			continue;
 		put_text(table, "name=", row->name);
@@ -576,7 +576,7 @@ static const struct {
 	{ "carriers", FOR_ALL, make_carriers },
 	{ "pools", FOR_ALL, make_pools },
 	{ "blocks", FOR_ALL, make_blocks },
-	{ "group", FOR_ALL, make_group },
+	{ "cluster", FOR_ALL, make_cluster },
 	{ "keys", FOR_KEYS, make_keys },
 	{ "aging", FOR_KEYS, make_aging },
 	{ "slot", FOR_KEYS, make_slot },

@@ -1,6 +1,6 @@
 /*
  * Tables of a registrar: what a client cannot learn by asking for names of the
- * zone, such as the list of pools, its own keys, or the state of the group.
+ * zone, such as the list of pools, its own keys, or the state of the cluster.
  * doc/reading.md lists them.
  *
  *	[after-ROWS.][ARGUMENT.]TABLE.e164d CH TXT

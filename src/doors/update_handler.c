@@ -44,7 +44,7 @@ enum {
 	LOG_MAX = 2000,   /* refusals that a handler logs in LOG_SPAN_S */
 };
 
-/* An update that the group has not decided yet. */
+/* An update that the cluster has not decided yet. */
 struct update {
 	struct deferred deferred; /* first member */
 	struct submission submission;
@@ -402,7 +402,7 @@ refused:
 }
 
 /*
- * Set the id by which the group recognises a repeated message. It is made from
+ * Set the id by which the cluster recognises a repeated message. It is made from
  * the whole MAC, so it does not depend on how much of the MAC was sent.
  */
 static void
@@ -628,7 +628,7 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 	return len;
 }
 
-/* --- the group decides */
+/* --- the cluster decides */
 
 /* Pass the request to the engine thread, through the PIN worker if it has
  * PINs. */

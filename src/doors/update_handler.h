@@ -1,6 +1,6 @@
 /*
  * DNS UPDATE (RFC 2136, RFC 8945 5.2). Checks the signature of a message, turns
- * the message into a request, submits it, and answers when the group has
+ * the message into a request, submits it, and answers when the cluster has
  * decided it. The handler itself refuses a message that is wrong whatever the zone
  * holds. Each query thread has a handler of its own.
  *

@@ -46,7 +46,7 @@ struct engine;
 enum engine_membership_state {
 	ENGINE_CURRENT, /* yes: it is a member, and was up to date lately */
 	ENGINE_EXPIRED, /* no: not up to date for the SOA's EXPIRE */
-	ENGINE_REMOVED, /* no: it was removed from its group */
+	ENGINE_REMOVED, /* no: it was removed from its cluster */
 };
 
 struct engine_config {
@@ -60,7 +60,7 @@ struct engine_config {
 	bool is_sha1_allowed;    /* use TSIG keys for hmac-sha1 */
 	struct key_use
 	    *key_use; /* notes the keys of applied slots; may be NULL */
-	/* Decide without other registrars: only for the first slot of a group,
+	/* Decide without other registrars: only for the first slot of a cluster,
 	 * and for `e164ctl recover`. */
 	bool votes_alone;
 	struct damage
@@ -94,9 +94,9 @@ struct engine_config {
 	/* Fetch the changesets after this slot from a registrar. Give each to
 	 * engine_on_changeset, then call engine_on_fetch_end. May be NULL. */
 	void (*fetch)(void *arg, uint32_t from, uint64_t after_slot);
-	/* The registrars of the group, after each change and about once a
+	/* The registrars of the cluster, after each change and about once a
 	 * second. May be NULL. */
-	void (*on_group)(void *arg, const struct registrar_table *members);
+	void (*on_cluster)(void *arg, const struct registrar_table *members);
 	/* The standing has changed; engine_open may call it. May be NULL. */
 	void (*on_membership_state)(void *arg, enum engine_membership_state membership_state);
 	/* The state is damaged, and the process has to end: must not return. */
@@ -114,7 +114,7 @@ struct engine_config {
  * Open a registrar's state: recover, check and replay it.
  * @return OK; as state_dir_open, store_open, journal_open, with reason;
  * ERR_DIVERGED: journal and store do not belong together; ERR_REFUSED: this
- * registrar was removed from its group. After a failure nothing that was
+ * registrar was removed from its cluster. After a failure nothing that was
  * acknowledged has changed.
  */
 MUST_CHECK enum status engine_open(struct engine **out,
@@ -179,7 +179,7 @@ void engine_run(struct engine *engine);
 /* When to call engine_run next, if there is no input before; monotonic. */
 uint64_t engine_deadline(const struct engine *engine);
 
-/* Look after disk, memory and group. Call it about once a second, and
+/* Look after disk, memory and cluster. Call it about once a second, and
  * engine_run after it. */
 void engine_tick(struct engine *engine);
 
@@ -236,7 +236,7 @@ void engine_on_fetch_end(struct engine *engine, uint32_t from,
  * not while it is in a quorum of connected voters that have shown no more. */
 bool engine_may_fetch_state(const struct engine *engine);
 
-/* Registrar `by` says that this one was removed from the group. The engine
+/* Registrar `by` says that this one was removed from the cluster. The engine
  * believes a majority of the other voters; see membership_state_on_removed. */
 void engine_on_removed(struct engine *engine, uint32_t by);
 
@@ -248,7 +248,7 @@ bool engine_resign(struct engine *engine, uint32_t successor);
 /* Whether a leader is known. */
 bool engine_is_led(const struct engine *engine);
 
-/* Whether this registrar was removed from its group, which is for good. */
+/* Whether this registrar was removed from its cluster, which is for good. */
 bool engine_is_removed(const struct engine *engine);
 
 /* Whether the engine can still write to its journal.
@@ -264,14 +264,14 @@ void engine_set_address(struct engine *engine,
 
 /* --- what others may see */
 
-/* Where the state is, and how the group is. */
+/* Where the state is, and how the cluster is. */
 void engine_status(const struct engine *engine, struct engine_status *out);
 
 /* Add what the engine measures. Any thread may call it. */
 void engine_meters(const struct engine *engine, struct engine_meters *out);
 
-/* Update a picture of the group. @param out zeroed before the first call. */
-void engine_group(const struct engine *engine, struct engine_group *out);
+/* Update a picture of the cluster. @param out zeroed before the first call. */
+void engine_cluster(const struct engine *engine, struct engine_cluster *out);
 
 /* Copy receipts for a registrar that fetches the whole state: see
  * reply_cache_write. */
@@ -290,7 +290,7 @@ const struct keyring *engine_keyring(const struct engine *engine);
 struct store *engine_store(struct engine *engine);
 struct journal *engine_journal(struct engine *engine);
 const struct identity *engine_identity(const struct engine *engine);
-const struct group_secrets *engine_secrets(const struct engine *engine);
+const struct cluster_secrets *engine_secrets(const struct engine *engine);
 
 /* The public wrapping key of this registrar, as derived from tls.pem:
  * WRAPPING_KEY_LEN bytes. Any thread. */

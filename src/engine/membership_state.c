@@ -1,5 +1,5 @@
 /*
- * Removal from the group, and expiry of the zone (RFC 1035 3.3.13). The engine
+ * Removal from the cluster, and expiry of the zone (RFC 1035 3.3.13). The engine
  * thread.
  */
 #include "engine/membership_state.h"

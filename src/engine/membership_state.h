@@ -1,5 +1,5 @@
 /*
- * Whether this registrar still belongs to its group, and whether its zone is
+ * Whether this registrar still belongs to its cluster, and whether its zone is
  * recent enough to be served. A registrar that was removed while it was down
  * cannot learn this from the log, as nobody sends it slots any more: other
  * registrars tell it. The engine thread.

@@ -1,5 +1,5 @@
 /*
- * What a registrar reports about itself: its status, its group and its
+ * What a registrar reports about itself: its status, its cluster and its
  * measurements. service/service.h has the functions that fill these structs.
  */
 #ifndef ENGINE_REPORT_H
@@ -21,7 +21,7 @@
 struct engine_status {
 	char registrar[REGISTRAR_NAME_MAX + 1];
 	struct dname apex;
-	uint8_t group[PEER_GROUP_LEN];
+	uint8_t cluster[PEER_CLUSTER_LEN];
 	uint32_t serial;
 	uint64_t slot_chosen;
 	uint64_t slot_applied;
@@ -41,7 +41,7 @@ struct engine_status {
 	unsigned quorum;
 	bool has_quorum; /* so many voters answer, this one included */
 	bool is_met;     /* a quorum has confirmed what this one promised */
-	bool is_settled; /* a quorum has applied the group's last change */
+	bool is_settled; /* a quorum has applied the cluster's last change */
 	uint64_t round;  /* of the promised ballot */
 	/* why this registrar does not vote, or takes no changes; "": it does */
 	char problem[REASON_CAP];
@@ -60,7 +60,7 @@ struct engine_status {
 	uint64_t elected_ms; /* if this one leads: since when; monotonic */
 	uint64_t n_leaders;  /* that it has seen since its start */
 	int64_t jump_ms;     /* of the system clock; 0: none */
-	int64_t skew_ms;     /* the group's clock minus ours; 0: not known */
+	int64_t skew_ms;     /* the cluster's clock minus ours; 0: not known */
 	uint64_t ahead_ms;   /* the last slot is dated so far in the future */
 	uint64_t n_timeouts; /* of requests that were forwarded to the leader */
 	uint64_t timeout_ms; /* the last of these; monotonic; 0: none */
@@ -101,7 +101,7 @@ struct engine_peer {
 	uint64_t silent_ms; /* since its last answer; 0 unless we lead */
 };
 
-struct engine_group {
+struct engine_cluster {
 	struct registrar_table members;
 	struct engine_peer peers[REGISTRARS_MAX]; /* in the order of members */
 };

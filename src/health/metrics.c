@@ -107,9 +107,9 @@ put_checks(const struct page *page, const struct facts *f)
 static void
 put_peers_up(const struct page *page, const struct facts *f)
 {
-	for (unsigned i = 0; i < f->group.members.n; i++) {
+	for (unsigned i = 0; i < f->cluster.members.n; i++) {
 		if (facts_is_in_force(f, i))
-			put_value(page, "peer", f->group.members.rows[i].name,
+			put_value(page, "peer", f->cluster.members.rows[i].name,
 			    facts_is_up(f, i));
 	}
 }
@@ -117,10 +117,10 @@ put_peers_up(const struct page *page, const struct facts *f)
 static void
 put_peers_lag(const struct page *page, const struct facts *f)
 {
-	for (unsigned i = 0; i < f->group.members.n; i++) {
-		if (facts_is_in_force(f, i) && f->group.peers[i].is_current)
-			put_value(page, "peer", f->group.members.rows[i].name,
-			    (double)f->group.peers[i].lag_ms / 1000);
+	for (unsigned i = 0; i < f->cluster.members.n; i++) {
+		if (facts_is_in_force(f, i) && f->cluster.peers[i].is_current)
+			put_value(page, "peer", f->cluster.members.rows[i].name,
+			    (double)f->cluster.peers[i].lag_ms / 1000);
 	}
 }
 

@@ -74,7 +74,7 @@ is_other_newcomer(const struct registrar_record *old,
 	    memcmp(&old->key, &now->key, sizeof old->key) != 0;
 }
 
-/* Reason why the group does not allow the step, or NULL. */
+/* Reason why the cluster does not allow the step, or NULL. */
 static const char *
 step_fault(const struct registrar_table *table,
     const struct registrar_record *old, const struct registrar_record *now)
@@ -93,7 +93,7 @@ step_fault(const struct registrar_table *table,
 	if (now->state == REGISTRAR_INVITED && now->id <= table->last_id)
 		return "no id of a registrar is used twice";
 	if (old->state == REGISTRAR_REMOVED && table->n == REGISTRARS_MAX)
-		return "the group has as many registrars as it can have";
+		return "the cluster has as many registrars as it can have";
 	if (was_voter && !is_voter && voters == 1)
 		return "the last voter cannot go";
 	/* or it would fetch the whole state, and then wait for ever */
@@ -101,14 +101,14 @@ step_fault(const struct registrar_table *table,
 	    now->state == REGISTRAR_JOINING &&
 	    voters + registrar_count(table, REGISTRAR_JOINING) >=
 		REGISTRAR_VOTERS_MAX)
-		return "the group has as many voters as it can have: remove "
+		return "the cluster has as many voters as it can have: remove "
 		       "one, or join with --mirror";
 	if (!was_voter && is_voter && voters == REGISTRAR_VOTERS_MAX)
-		return "the group has as many voters as it can have";
+		return "the cluster has as many voters as it can have";
 	return NULL;
 }
 
-/* Check a step of a group that exists already. */
+/* Check a step of a cluster that exists already. */
 static enum status
 check_step(struct validation *validation, const struct write_set_name *name,
     const struct registrar_record *now)
@@ -117,7 +117,7 @@ check_step(struct validation *validation, const struct write_set_name *name,
 	struct registrar_record old = { .state = REGISTRAR_REMOVED };
 
 	if (table == NULL)
-		return refuse(validation, name, "there is no group here");
+		return refuse(validation, name, "there is no cluster here");
 	if (name->before.rrsets.len > 0 &&
 	    registrar_read(&old, name->before.rrsets) != OK)
 		return ERR_DAMAGED;

@@ -126,7 +126,7 @@ struct rules_env {
 	/* Up to the slot before this one. An undo must be the first request of
 	 * its slot. */
 	struct history_view history;
-	/* The group's registrars; NULL refuses every change of membership. */
+	/* The cluster's registrars; NULL refuses every change of membership. */
 	const struct registrar_table *registrars;
 };
 

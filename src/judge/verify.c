@@ -72,7 +72,7 @@ verify_transaction(struct write_set *write_set, struct registrar_table *registra
 		    owner_is_at_or_below(name->owner, registrar_top()) &&
 		    !registrar_table_step(registrars, name->owner,
 			name->now.rrsets, slot))
-			return "the group could not go on after it";
+			return "the cluster could not go on after it";
 	}
 	if (events_derive(&events, write_set, names, transaction->n_changes) != OK)
 		return unreadable;

@@ -2,7 +2,7 @@ noinst_LIBRARIES += src/libpaxos.a
 src_libpaxos_a_SOURCES = \
 	src/paxos/acceptor.c \
 	src/paxos/election.c \
-	src/paxos/group_time.c \
+	src/paxos/cluster_time.c \
 	src/paxos/handshake.c \
 	src/paxos/internal.h \
 	src/paxos/leader.c \

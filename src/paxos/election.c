@@ -60,7 +60,7 @@ start_prevote(struct step *step)
 			m->ballot = px->leader_ballot;
 		step_send_voters(step, 0);
 	}
-	prepare_if_elected(step); /* a group of one needs no answer */
+	prepare_if_elected(step); /* a cluster of one needs no answer */
 }
 
 void

@@ -76,7 +76,7 @@ bool registrar_may_lead(const struct paxos *px);
  * it ourselves. */
 bool leader_is_live(const struct paxos *px, uint32_t except);
 
-/* --- group_time.c */
+/* --- cluster_time.c */
 
 /* Is our clock far off the median of the voters' clocks? */
 bool clock_is_wrong(const struct step *step);

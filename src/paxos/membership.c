@@ -1,5 +1,5 @@
 /*
- * The members of the group, what is known of each, and quorums of them. A
+ * The members of the cluster, what is known of each, and quorums of them. A
  * quorum is always one of the voters in force for the slot in question (P9).
  */
 #include "paxos/internal.h"

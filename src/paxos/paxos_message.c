@@ -42,7 +42,7 @@ message_is_valid(const struct paxos *px, const struct paxos_message *m)
 {
 	if (m->from == 0 || m->from == px->registrar)
 		return false;
-	/* all of these rise by one: no group gets near the end of their
+	/* all of these rise by one: no cluster gets near the end of their
 	 * range */
 	if (m->applied_slot >= PAXOS_COUNT_MAX || m->slot >= PAXOS_COUNT_MAX ||
 	    m->ballot.round >= PAXOS_COUNT_MAX ||

@@ -106,7 +106,7 @@ is_accepted(const struct paxos *px, const struct hash *hash)
  * May a value with a wrong time be proposed again? Registrars accept it only if
  * their clocks agree with it, so one that lies, or has a wrong clock, may
  * report such a value. If two report it, or we have accepted it ourselves, the
- * clocks of the group have been corrected since.
+ * clocks of the cluster have been corrected since.
  */
 static bool
 is_confirmed(struct step *step, const struct accepted *report)
@@ -141,7 +141,7 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 		return;
 	bool is_wanted = !px->is_undecided && is_for_our_state(px, report);
 	/* The value may be chosen, so we cannot pass over it. Nor may we spoil
-	 * the group's time: go on without this promise. */
+	 * the cluster's time: go on without this promise. */
 	if (is_wanted && clock_refuses(step, report->time_ms) &&
 	    !is_confirmed(step, report))
 		return;

@@ -22,7 +22,7 @@ enum {
 	PEER_HEAD = 8,                   /* bytes */
 	PEER_BODY_MAX = 5 * 1024 * 1024, /* bytes; fits the longest changeset */
 	PEER_FIRST_MAX = 4096, /* bytes of a body from an unknown sender */
-	PEER_GROUP_LEN = 16,   /* bytes of a group id */
+	PEER_CLUSTER_LEN = 16,   /* bytes of a cluster id */
 };
 
 enum peer_frame {

@@ -85,7 +85,7 @@ invitation_format(char out[INVITATION_TEXT],
 	char prefix[APEX_DIGITS_CAP];
 
 	write_u8(&w, PEER_VERSION);
-	write_bytes(&w, invitation->group, sizeof invitation->group);
+	write_bytes(&w, invitation->cluster, sizeof invitation->cluster);
 	write_u32(&w, invitation->id);
 	write_bytes(&w, invitation->secret, sizeof invitation->secret);
 	write_bytes(&w, &invitation->key, sizeof invitation->key);
@@ -133,7 +133,7 @@ read_zone(struct reader *r, struct dname *out)
 static bool
 read_invitation(struct reader *r, struct invitation *out)
 {
-	read_bytes(r, out->group, sizeof out->group);
+	read_bytes(r, out->cluster, sizeof out->cluster);
 	out->id = read_u32(r);
 	read_bytes(r, out->secret, sizeof out->secret);
 	read_bytes(r, &out->key, sizeof out->key);
@@ -159,7 +159,7 @@ invitation_parse(struct invitation *out, const char *text,
 	if (n > 0 && bytes[0] != PEER_VERSION) {
 		reason_set(reason,
 		    "this is not an invitation, or another version of e164d "
-		    "made it: install the version that the group runs");
+		    "made it: install the version that the cluster runs");
 		return ERR_NEWER;
 	}
 	struct reader r = reader_make(bytes, n);

@@ -1,11 +1,11 @@
 /*
- * Joining a group. `e164ctl invite` prints an invitation, which an operator
+ * Joining a cluster. `e164ctl invite` prints an invitation, which an operator
  * carries to the new registrar. It says which registrar to connect to, and
  * allows the new one to join once.
  *
  *	invitation, as base64url (RFC 4648 5) without padding:
  *	           0  1  PEER_VERSION (peer/greeting.h)
- *	           1 16  id of the group
+ *	           1 16  id of the cluster
  *	          17  4  id of the new registrar
  *	          21 32  secret of this invitation
  *	          53 32  hash of the inviting registrar's key
@@ -20,7 +20,7 @@
  *	                 the rest is its record (registry/registrar.h), in state
  *	                 joining or syncing, with the key of this connection
  *
- *	WELCOME    0 64  version 0 of the group's secrets (sec/seal.h)
+ *	WELCOME    0 64  version 0 of the cluster's secrets (sec/seal.h)
  *	          64  8  slot in which the new registrar joined
  *
  * The answer to JOIN is WELCOME, or END (peer/pull.h) with a reason. After
@@ -43,14 +43,14 @@
 enum {
 	INVITATION_SECRET_LEN = 32, /* bytes */
 	INVITATION_TEXT = 600,      /* most bytes of the text, with NUL */
-	GROUP_SECRETS_LEN = 64,
+	CLUSTER_SECRETS_LEN = 64,
 	JOIN_MAX = INVITATION_SECRET_LEN + 1 + REGISTRAR_NAME_MAX +
 	    REGISTRAR_RDATA_MAX, /* most bytes of a JOIN */
-	WELCOME_LEN = GROUP_SECRETS_LEN + 8,
+	WELCOME_LEN = CLUSTER_SECRETS_LEN + 8,
 };
 
 struct invitation {
-	uint8_t group[PEER_GROUP_LEN];
+	uint8_t cluster[PEER_CLUSTER_LEN];
 	uint32_t id;
 	uint8_t secret[INVITATION_SECRET_LEN];
 	struct hash key;
@@ -75,7 +75,7 @@ struct join {
 };
 
 struct welcome {
-	uint8_t secrets[GROUP_SECRETS_LEN];
+	uint8_t secrets[CLUSTER_SECRETS_LEN];
 	uint64_t slot;
 };
 

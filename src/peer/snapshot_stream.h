@@ -1,6 +1,6 @@
 /*
  * A snapshot: the whole state, on its way to another registrar or into a file.
- * The group does not stop meanwhile, so ranges of names are read as of
+ * The cluster does not stop meanwhile, so ranges of names are read as of
  * different slots. The changesets at the end bring all of them to the same
  * slot:
  *

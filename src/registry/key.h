@@ -3,7 +3,7 @@
  * _key._registry; their names are the key names, relative to the root. A
  * revoked key stays as a record without a secret, so that its version is not
  * used again. A new secret gets a new version. The secret is sealed with the
- * group's key (sec/seal.h); this folder never sees it in clear text. Any thread
+ * cluster's key (sec/seal.h); this folder never sees it in clear text. Any thread
  * may call these functions.
  *
  * 	 0  1  layout, 1

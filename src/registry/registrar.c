@@ -1,5 +1,5 @@
 /*
- * Encoding of registrar records, and the table of a group's registrars.
+ * Encoding of registrar records, and the table of a cluster's registrars.
  */
 #include "registry/registrar.h"
 

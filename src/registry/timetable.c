@@ -89,7 +89,7 @@ wait_begins(uint32_t now)
 	return now + 1;
 }
 
-/* The group's time has gone back, after `e164ctl clock accept`. Waits that
+/* The cluster's time has gone back, after `e164ctl clock accept`. Waits that
  * began in the future begin now. */
 static void
 go_back(struct signing *signing, uint32_t now)

@@ -1,6 +1,6 @@
 /*
  * PINs of numbers. The state has a verifier for each PIN: Argon2id (RFC 9106,
- * 19 MiB, 2 passes) over a hash of the PIN with the group's secret pepper. A
+ * 19 MiB, 2 passes) over a hash of the PIN with the cluster's secret pepper. A
  * thief of the state without the pepper cannot try PINs. One check takes some
  * 20 ms, so query threads and the engine thread must not do it.
  *
@@ -30,7 +30,7 @@ enum {
  * @return OK; ERR_FULL: no memory now.
  */
 MUST_CHECK enum status pin_verifier_make(struct pin_record *out,
-    struct blob pin, const struct group_secrets *secrets,
+    struct blob pin, const struct cluster_secrets *secrets,
     struct hasher *hasher);
 
 /*
@@ -42,7 +42,7 @@ MUST_CHECK enum status pin_verifier_make(struct pin_record *out,
  */
 MUST_CHECK enum status pin_verifier_check(bool *is_right,
     const struct pin_record *verifier, struct blob pin,
-    const struct group_secrets *secrets, struct hasher *hasher);
+    const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /*
  * The id of a port code: 64 bits of BLAKE2b with the pepper as key. 64 bits are
@@ -51,6 +51,6 @@ MUST_CHECK enum status pin_verifier_check(bool *is_right,
  * @param secrets the version whose pepper is used.
  */
 uint64_t code_id(const char *ocn, struct blob code,
-    const struct group_secrets *secrets);
+    const struct cluster_secrets *secrets);
 
 #endif

@@ -27,14 +27,14 @@ wrapping_key_derive(struct wrapping_key *out, const struct hash *seed)
 }
 
 bool
-renewal_wrap(uint8_t out[WRAPPED_KEY_LEN], const struct group_secrets *version,
+renewal_wrap(uint8_t out[WRAPPED_KEY_LEN], const struct cluster_secrets *version,
     const uint8_t to[WRAPPING_KEY_LEN])
 {
 	return crypto_box_seal(out, version->seal_key, SEAL_KEY_LEN, to) == 0;
 }
 
 static void
-entry_write(struct writer *w, const struct group_secrets *one)
+entry_write(struct writer *w, const struct cluster_secrets *one)
 {
 	write_u32(w, one->version);
 	write_bytes(w, one->seal_key, SEAL_KEY_LEN);
@@ -42,14 +42,14 @@ entry_write(struct writer *w, const struct group_secrets *one)
 }
 
 struct blob
-renewal_list(struct arena *arena, const struct group_secrets *known,
-    const struct group_secrets *fresh)
+renewal_list(struct arena *arena, const struct cluster_secrets *known,
+    const struct cluster_secrets *fresh)
 {
 	const size_t cap = (size_t)SECRETS_KEPT * ENTRY_LEN;
 	uint8_t *plain = xmalloc(cap);
 	struct writer w = writer_make(plain, cap);
 
-	for (const struct group_secrets *one = known->newer;
+	for (const struct cluster_secrets *one = known->newer;
 	     one != NULL && one->version < fresh->version; one = one->newer) {
 		if (fresh->version - one->version < SECRETS_KEPT)
 			entry_write(&w, one);
@@ -64,13 +64,13 @@ renewal_list(struct arena *arena, const struct group_secrets *known,
 
 /* Ignore versions above the record's: a thief could plant one, and we would
  * keep it in place of the one that the next renewal makes. */
-static struct group_secrets *
-append_entries(struct group_secrets *last, struct blob plain, uint32_t newest)
+static struct cluster_secrets *
+append_entries(struct cluster_secrets *last, struct blob plain, uint32_t newest)
 {
 	struct reader r = reader_make(plain.data, plain.len);
 
 	while (reader_left(&r) >= ENTRY_LEN) {
-		struct group_secrets *one = xcalloc(1, sizeof *one);
+		struct cluster_secrets *one = xcalloc(1, sizeof *one);
 		one->version = read_u32(&r);
 		read_bytes(&r, one->seal_key, SEAL_KEY_LEN);
 		read_bytes(&r, one->pepper, PEPPER_LEN);
@@ -85,12 +85,12 @@ append_entries(struct group_secrets *last, struct blob plain, uint32_t newest)
 }
 
 bool
-renewal_adopt(struct group_secrets *known, const struct secrets_record *record,
+renewal_adopt(struct cluster_secrets *known, const struct secrets_record *record,
     struct blob wrapped, const struct wrapping_key *key)
 {
-	struct group_secrets opener = { .version = record->version };
+	struct cluster_secrets opener = { .version = record->version };
 	const struct blob list = record->list;
-	struct group_secrets *last = known;
+	struct cluster_secrets *last = known;
 
 	while (last->newer != NULL)
 		last = last->newer;
@@ -111,10 +111,10 @@ renewal_adopt(struct group_secrets *known, const struct secrets_record *record,
 }
 
 void
-renewal_forget(struct group_secrets *known)
+renewal_forget(struct cluster_secrets *known)
 {
 	while (known->newer != NULL) {
-		struct group_secrets *one = known->newer;
+		struct cluster_secrets *one = known->newer;
 		known->newer = one->newer;
 		sec_free(one);
 	}

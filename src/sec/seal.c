@@ -1,5 +1,5 @@
 /*
- * The secrets of a group, and the encryption of TSIG secrets with them. The
+ * The secrets of a cluster, and the encryption of TSIG secrets with them. The
  * file is text, so that people can copy it by hand:
  *
  *	e164d secrets 1
@@ -37,23 +37,23 @@ enum { SECRETS_FORMAT = 1 };
 static const char heading[] = "e164d secrets ";
 
 void
-secrets_generate(struct group_secrets *out)
+secrets_generate(struct cluster_secrets *out)
 {
-	*out = (struct group_secrets){ .version = 0 };
+	*out = (struct cluster_secrets){ .version = 0 };
 	sec_random(out->seal_key, sizeof out->seal_key);
 	sec_random(out->pepper, sizeof out->pepper);
 }
 
-const struct group_secrets *
-secrets_newest(const struct group_secrets *secrets)
+const struct cluster_secrets *
+secrets_newest(const struct cluster_secrets *secrets)
 {
 	while (secrets->newer != NULL)
 		secrets = secrets->newer;
 	return secrets;
 }
 
-const struct group_secrets *
-secrets_find(const struct group_secrets *secrets, uint32_t version)
+const struct cluster_secrets *
+secrets_find(const struct cluster_secrets *secrets, uint32_t version)
 {
 	while (secrets != NULL && secrets->version != version)
 		secrets = secrets->newer;
@@ -62,7 +62,7 @@ secrets_find(const struct group_secrets *secrets, uint32_t version)
 
 /* Write the text of the file. @return its length. */
 static size_t
-secrets_write(char text[FILE_CAP], const struct group_secrets *secrets)
+secrets_write(char text[FILE_CAP], const struct cluster_secrets *secrets)
 {
 	char key[64], pepper[64], check[64];
 	uint8_t sum[32];
@@ -84,7 +84,7 @@ secrets_write(char text[FILE_CAP], const struct group_secrets *secrets)
 }
 
 enum status
-secrets_save(const struct group_secrets *secrets, const char *path,
+secrets_save(const struct cluster_secrets *secrets, const char *path,
     struct reason *reason)
 {
 	char text[FILE_CAP];
@@ -135,10 +135,10 @@ read_line(const char **at, const char *word, uint8_t out[32])
 }
 
 enum status
-secrets_load(struct group_secrets *out, const char *path, struct reason *reason)
+secrets_load(struct cluster_secrets *out, const char *path, struct reason *reason)
 {
 	char text[FILE_CAP];
-	struct group_secrets read = { .version = 0 };
+	struct cluster_secrets read = { .version = 0 };
 	uint8_t want[32], have[32];
 
 	enum status status = private_file_load(text, sizeof text, path,
@@ -177,7 +177,7 @@ secrets_load(struct group_secrets *out, const char *path, struct reason *reason)
 
 size_t
 secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
-    const struct group_secrets *secrets)
+    const struct cluster_secrets *secrets)
 {
 	secrets = secrets_newest(secrets);
 	sec_random(out, crypto_secretbox_NONCEBYTES);
@@ -189,7 +189,7 @@ secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
 
 enum status
 secret_open(uint8_t *out, const uint8_t *sealed, size_t sealed_len,
-    const struct group_secrets *secrets)
+    const struct cluster_secrets *secrets)
 {
 	secrets = secrets_find(secrets,
 	    secrets_version_of((struct blob){ sealed, sealed_len }));
@@ -205,7 +205,7 @@ secret_open(uint8_t *out, const uint8_t *sealed, size_t sealed_len,
 
 bool
 secret_reseal(uint8_t *out, struct blob sealed,
-    const struct group_secrets *secrets)
+    const struct cluster_secrets *secrets)
 {
 	if (sealed.len <= SEAL_EXTRA ||
 	    secrets_version_of(sealed) == secrets_newest(secrets)->version)
@@ -237,7 +237,7 @@ siphash(uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len,
 }
 
 void
-cookie_keys_make(struct cookie_keys *out, const struct group_secrets *secrets,
+cookie_keys_make(struct cookie_keys *out, const struct cluster_secrets *secrets,
     uint32_t last_day)
 {
 	out->siphash = siphash;

@@ -1,6 +1,6 @@
 /*
  * Encryption of the TSIG secrets in the state, with a key that all registrars
- * of the group have (crypto_secretbox of libsodium). Any thread may call these
+ * of the cluster have (crypto_secretbox of libsodium). Any thread may call these
  * functions.
  */
 #ifndef SEC_SEAL_H
@@ -22,24 +22,24 @@ enum {
 };
 
 /*
- * One version of the secrets of a group. Version 0 is in <state>/secrets, and
+ * One version of the secrets of a cluster. Version 0 is in <state>/secrets, and
  * renewals append the others (sec/renewal.h). A version never changes and is
  * not freed while the registrar runs, so readers need no lock. Wipe after use.
  */
-struct group_secrets {
+struct cluster_secrets {
 	uint8_t seal_key[SEAL_KEY_LEN];
 	uint8_t pepper[PEPPER_LEN];
 	uint32_t version;
-	_Atomic(struct group_secrets *) newer; /* NULL: none */
+	_Atomic(struct cluster_secrets *) newer; /* NULL: none */
 };
 
 /* Make random secrets, as version 0. */
-void secrets_generate(struct group_secrets *out);
+void secrets_generate(struct cluster_secrets *out);
 
 /* Find the newest version, or a given one (NULL: unknown), at or after
  * `secrets`. */
-const struct group_secrets *secrets_newest(const struct group_secrets *secrets);
-const struct group_secrets *secrets_find(const struct group_secrets *secrets,
+const struct cluster_secrets *secrets_newest(const struct cluster_secrets *secrets);
+const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets,
     uint32_t version);
 
 /*
@@ -48,9 +48,9 @@ const struct group_secrets *secrets_find(const struct group_secrets *secrets,
  * read it); ERR_NEWER (another format); ERR_IO, ERR_FULL, ERR_BUSY; with
  * reason.
  */
-MUST_CHECK enum status secrets_save(const struct group_secrets *secrets,
+MUST_CHECK enum status secrets_save(const struct cluster_secrets *secrets,
     const char *path, struct reason *reason);
-MUST_CHECK enum status secrets_load(struct group_secrets *out, const char *path,
+MUST_CHECK enum status secrets_load(struct cluster_secrets *out, const char *path,
     struct reason *reason);
 
 /*
@@ -58,24 +58,24 @@ MUST_CHECK enum status secrets_load(struct group_secrets *out, const char *path,
  * @param out `len` + SEAL_EXTRA bytes. @return how many.
  */
 size_t secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
-    const struct group_secrets *secrets);
+    const struct cluster_secrets *secrets);
 
 /*
  * Decrypt a sealed secret. @param out sealed_len - SEAL_EXTRA bytes.
- * @return OK; ERR_DAMAGED: it was changed, or sealed by another group.
+ * @return OK; ERR_DAMAGED: it was changed, or sealed by another cluster.
  */
 MUST_CHECK enum status secret_open(uint8_t *out, const uint8_t *sealed,
-    size_t sealed_len, const struct group_secrets *secrets);
+    size_t sealed_len, const struct cluster_secrets *secrets);
 
 /*
  * Seal a secret again, with the newest version. @param out sealed.len bytes.
  * @return false: that version has sealed it already, or it cannot be opened.
  */
 MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
-    const struct group_secrets *secrets);
+    const struct cluster_secrets *secrets);
 
 /*
- * The keys of DNS cookies. They follow from the newest secrets of the group and
+ * The keys of DNS cookies. They follow from the newest secrets of the cluster and
  * the date. So all registrars accept each other's cookies, and change keys
  * together without a word. Any thread may call this; it takes no lock and no
  * memory.
@@ -84,6 +84,6 @@ MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
 /* Make the keys of a day and of the day before. Wipe them after use.
  * @param last_day as from cookie_last_day. */
 void cookie_keys_make(struct cookie_keys *out,
-    const struct group_secrets *secrets, uint32_t last_day);
+    const struct cluster_secrets *secrets, uint32_t last_day);
 
 #endif

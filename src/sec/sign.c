@@ -29,7 +29,7 @@ _Static_assert(SIGNING_DIGEST_LEN == crypto_hash_sha256_BYTES, "digest");
 
 void
 sign_key_generate(struct signing_key *out, const struct dname *apex,
-    const struct group_secrets *secrets)
+    const struct cluster_secrets *secrets)
 {
 	uint8_t private[crypto_sign_SECRETKEYBYTES];
 	uint8_t named[RRSIG_NAME_MAX + SIGNING_DNSKEY_LEN];
@@ -47,7 +47,7 @@ sign_key_generate(struct signing_key *out, const struct dname *apex,
 /* Open a private key. libsodium's has the public key as its second half. */
 static bool
 key_open(uint8_t out[crypto_sign_SECRETKEYBYTES], const struct signing_key *key,
-    const struct group_secrets *secrets)
+    const struct cluster_secrets *secrets)
 {
 	return secret_open(out, key->sealed, sizeof key->sealed, secrets) ==
 	    OK &&
@@ -57,7 +57,7 @@ key_open(uint8_t out[crypto_sign_SECRETKEYBYTES], const struct signing_key *key,
 
 bool
 sign_key_is_usable(const struct signing_key *key,
-    const struct group_secrets *secrets)
+    const struct cluster_secrets *secrets)
 {
 	uint8_t private[crypto_sign_SECRETKEYBYTES];
 	bool is_usable = key_open(private, key, secrets);
@@ -68,7 +68,7 @@ sign_key_is_usable(const struct signing_key *key,
 
 /* Jobs that threads share. */
 struct work {
-	const struct group_secrets *secrets;
+	const struct cluster_secrets *secrets;
 	const struct sign_job *jobs;
 	size_t n;
 	atomic_size_t next;

@@ -38,7 +38,7 @@ void tls_close(struct tls *tls);
 
 struct ssl_ctx_st;
 
-/* Offer only cheap key exchanges. The client chooses the group, and OpenSSL's
+/* Offer only cheap key exchanges. The client chooses the cluster, and OpenSSL's
  * defaults include some that cost a hundred times as much.
  * @return false: no memory. */
 MUST_CHECK bool tls_limit_groups(struct ssl_ctx_st *ssl);

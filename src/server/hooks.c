@@ -44,7 +44,7 @@ on_changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 	if (status != ERR_NOT_FOUND)
 		return status;
 	/* the slot may have arrived between the two calls */
-	return group_is_backfilling(server->service.group) ?
+	return cluster_is_backfilling(server->service.cluster) ?
 	    ERR_STALE :
 	    service_changeset(&server->service, slot, arena, value);
 }
@@ -62,7 +62,7 @@ on_send(void *arg, uint32_t to, const struct paxos_message *message)
 {
 	struct server *server = arg;
 
-	group_send(server->service.group, to, message);
+	cluster_send(server->service.cluster, to, message);
 }
 
 static enum status
@@ -70,7 +70,7 @@ on_forward(void *arg, uint32_t to, uint64_t tag, const struct request *request)
 {
 	struct server *server = arg;
 
-	return group_forward(server->service.group, to, tag, request);
+	return cluster_forward(server->service.cluster, to, tag, request);
 }
 
 static void
@@ -78,7 +78,7 @@ on_send_disk(void *arg, uint64_t free_bytes)
 {
 	struct server *server = arg;
 
-	group_send_disk(server->service.group, free_bytes);
+	cluster_send_disk(server->service.cluster, free_bytes);
 }
 
 static void
@@ -86,15 +86,15 @@ on_fetch(void *arg, uint32_t from, uint64_t after_slot)
 {
 	struct server *server = arg;
 
-	group_fetch(server->service.group, from, after_slot);
+	cluster_fetch(server->service.cluster, from, after_slot);
 }
 
 static void
-on_group(void *arg, const struct registrar_table *members)
+on_cluster(void *arg, const struct registrar_table *members)
 {
 	struct server *server = arg;
 
-	group_set_members(server->service.group, members);
+	cluster_set_members(server->service.cluster, members);
 }
 
 static void
@@ -200,7 +200,7 @@ hooks_open(struct server *server, struct reason *reason)
 		.send = on_send,
 		.forward = on_forward,
 		.fetch = on_fetch,
-		.on_group = on_group,
+		.on_cluster = on_cluster,
 		.send_disk = on_send_disk,
 		.on_membership_state = on_membership_state,
 		.fatal = on_fatal,
@@ -214,7 +214,7 @@ hooks_open(struct server *server, struct reason *reason)
 		const struct reason why = *reason;
 		reason_set(reason,
 		    "%.300s. Nothing was changed. To use this version instead, "
-		    "move the state directory away, then join the group again "
+		    "move the state directory away, then join the cluster again "
 		    "or restore a backup that this version has made",
 		    why.text);
 	}

@@ -196,7 +196,7 @@ batch_begin_reading(void *thread_arg)
 	if (own->view.version != NULL)
 		own->view.signing = engine_signing(own->server->service.engine,
 		    own->view.version);
-	const struct group_secrets *secrets =
+	const struct cluster_secrets *secrets =
 	    secrets_newest(engine_secrets(own->server->service.engine));
 	if (own->cookie_day != cookie_last_day(own->view.now_s) ||
 	    own->cookie_secrets != secrets) {

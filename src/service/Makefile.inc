@@ -5,14 +5,14 @@ src_libservice_a_SOURCES = \
 	src/service/changeset_cache.h \
 	src/service/engine_thread.c \
 	src/service/engine_thread.h \
-	src/service/group.c \
-	src/service/group.h \
-	src/service/group_backfill.c \
-	src/service/group_fetch.c \
-	src/service/group_internal.h \
-	src/service/group_join.c \
-	src/service/group_serve.c \
-	src/service/group_transfer.c \
+	src/service/cluster.c \
+	src/service/cluster.h \
+	src/service/cluster_backfill.c \
+	src/service/cluster_fetch.c \
+	src/service/cluster_internal.h \
+	src/service/cluster_join.c \
+	src/service/cluster_serve.c \
+	src/service/cluster_transfer.c \
 	src/service/notifier.c \
 	src/service/notifier.h \
 	src/service/publish.c \

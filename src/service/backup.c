@@ -71,7 +71,7 @@ service_backup(struct service *service, const struct backup_order *order,
 	engine_thread_status(service->writer, &now);
 	if (now.role != NULL && strcmp(now.role, "removed") == 0) {
 		reason_set(reason,
-		    "this registrar was removed from its group, so its state "
+		    "this registrar was removed from its cluster, so its state "
 		    "is old: use another one");
 		return ERR_REFUSED;
 	}

@@ -39,7 +39,7 @@ struct engine_thread {
 	bool has_watchdog;
 	uint64_t watchdog_ms;        /* when to feed it next; monotonic */
 	struct engine_status status; /* copy under the mutex */
-	struct engine_group group;   /* copy under the mutex */
+	struct engine_cluster cluster;   /* copy under the mutex */
 };
 
 /* Work that has arrived since the last turn. */
@@ -86,7 +86,7 @@ engine_thread_refresh(struct engine_thread *thread)
 	status.copied_ms = clock_mono_ms();
 	pthread_mutex_lock(&thread->mutex);
 	thread->status = status;
-	engine_group(thread->engine, &thread->group);
+	engine_cluster(thread->engine, &thread->cluster);
 	pthread_mutex_unlock(&thread->mutex);
 }
 
@@ -124,7 +124,7 @@ next_turn_ms(const struct engine_thread *thread, uint64_t next_tick_ms)
 	return next_tick_ms < until_ms ? next_tick_ms : until_ms;
 }
 
-/* Let another registrar lead before this one stops. Otherwise the group could
+/* Let another registrar lead before this one stops. Otherwise the cluster could
  * make no changes until an election timeout. */
 static void
 hand_over(struct engine_thread *thread)
@@ -310,10 +310,10 @@ engine_thread_status(struct engine_thread *thread, struct engine_status *out)
 }
 
 void
-engine_thread_group(struct engine_thread *thread, struct engine_group *out)
+engine_thread_cluster(struct engine_thread *thread, struct engine_cluster *out)
 {
 	pthread_mutex_lock(&thread->mutex);
-	*out = thread->group;
+	*out = thread->cluster;
 	pthread_mutex_unlock(&thread->mutex);
 }
 

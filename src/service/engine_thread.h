@@ -44,7 +44,7 @@ void engine_thread_submit(struct engine_thread *thread,
  * recently. Call it during long work, on the engine thread. */
 void engine_thread_feed_watchdog(struct engine_thread *thread);
 
-/* Update what engine_thread_status and engine_thread_group return. Call it on
+/* Update what engine_thread_status and engine_thread_cluster return. Call it on
  * the engine thread before a change is answered: its client may ask at once. */
 void engine_thread_refresh(struct engine_thread *thread);
 
@@ -52,9 +52,9 @@ void engine_thread_refresh(struct engine_thread *thread);
 void engine_thread_status(struct engine_thread *thread,
     struct engine_status *out);
 
-/* Get the group as of the last decision. Any thread may call it. */
-void engine_thread_group(struct engine_thread *thread,
-    struct engine_group *out);
+/* Get the cluster as of the last decision. Any thread may call it. */
+void engine_thread_cluster(struct engine_thread *thread,
+    struct engine_cluster *out);
 
 /* Decide what is queued, let another registrar lead, and stop the thread if it
  * was started. After that the caller may use the engine. Other threads may

@@ -58,7 +58,7 @@ struct scrubber {
 	struct pass pass;
 	uint64_t due_ms;     /* monotonic */
 	uint32_t bypassed;   /* no start needs this damaged segment; 0: none */
-	_Atomic int offered; /* result of group_probe */
+	_Atomic int offered; /* result of cluster_probe */
 	/* under the mutex: */
 	pthread_mutex_t mutex;
 	struct scrub_report report;
@@ -345,7 +345,7 @@ write_snapshot(struct scrubber *scrubber, struct trim *trim)
 		    pass->last_slot))
 		return wait_for_engine(scrubber, trim, pass->segment);
 	if ((pass->is_snapshot_damaged || pass->segment > scrubber->bypassed) &&
-	    trim_write_snapshot(trim, group_read_reply_cache, service, &reason) !=
+	    trim_write_snapshot(trim, cluster_read_reply_cache, service, &reason) !=
 		OK)
 		return give_up(scrubber, &reason);
 	if (pass->segment != 0)
@@ -389,7 +389,7 @@ ask_peers(struct scrubber *scrubber, struct trim *trim)
 	    first_retained(trim, span.first_slot, pass->last_slot) - 1);
 	if (scrubber->offered == OK || first > pass->last_slot)
 		return enter(pass, PHASE_DISCARD);
-	if (group_probe(service->group, pass->n_asked++, first, pass->last_slot,
+	if (cluster_probe(service->cluster, pass->n_asked++, first, pass->last_slot,
 		&scrubber->offered))
 		return WAIT_MS;
 	if (!journal_blocks_are_intact(journal))

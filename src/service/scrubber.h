@@ -48,7 +48,7 @@ struct scrub_report {
 /* Create a scrubber. @param service must outlive it. @return never NULL. */
 struct scrubber *scrubber_create(struct service *service);
 
-/* Free it, after group_close. NULL is allowed. */
+/* Free it, after cluster_close. NULL is allowed. */
 void scrubber_destroy(struct scrubber *scrubber);
 
 /* Report damage that the start has repaired. */

@@ -17,7 +17,7 @@ enum {
 	/* A secondary is behind if it lacks a serial that is so old. */
 	SECONDARY_BEHIND_MS = 60 * 1000,
 	/* It is ahead if it has a newer serial for so long. For a moment it may
-	 * have one that it got from another registrar of the group. */
+	 * have one that it got from another registrar of the cluster. */
 	SECONDARY_NEWER_MS = 5 * 1000,
 	/* Shortest and longest interval between two reminders. */
 	SECONDARY_REMIND_MS = 1000,

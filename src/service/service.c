@@ -79,7 +79,7 @@ service_status(struct service *service, struct engine_status *out)
 
 	engine_thread_status(service->writer, out);
 	out->slot_stored = store_position(engine_store(service->engine)).slot;
-	out->is_backfilling = group_is_backfilling(service->group);
+	out->is_backfilling = cluster_is_backfilling(service->cluster);
 	journal_span(engine_journal(service->engine), 0, &span);
 	out->slot_first = span.first_slot;
 	out->tls_pin[0] = '\0';
@@ -269,7 +269,7 @@ service_counters(struct service *service,
 	add_counter(out, &n, "xfr_" #name, counter_read(&service->xfr.name));
 #include "service/xfr.def"
 #undef XFR_COUNTER
-	struct peers_counters peers = group_counters(service->group);
+	struct peers_counters peers = cluster_counters(service->cluster);
 #define PEERS_COUNTER(name, text)                                              \
 	add_counter(out, &n, "peers_" #name, peers.name);
 #include "cluster/peers.def"

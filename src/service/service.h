@@ -16,7 +16,7 @@
 #include "sec/sign.h"
 #include "service/changeset_cache.h"
 #include "service/engine_thread.h"
-#include "service/group.h"
+#include "service/cluster.h"
 #include "service/notifier.h"
 #include "service/publish.h"
 #include "service/reload.h"
@@ -63,7 +63,7 @@ struct service {
 	struct changeset_source changesets;
 	struct xfr_source source; /* reads changesets */
 	struct key_use *key_use;
-	struct group *group; /* NULL: there are no other registrars */
+	struct cluster *cluster; /* NULL: there are no other registrars */
 	struct notifier *notifier;
 	struct scrubber *scrubber;
 	struct net *net;

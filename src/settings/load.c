@@ -31,11 +31,11 @@ struct loader {
 	struct faults faults;
 	yaml_document_t document;
 	size_t seen[SEEN_MAX];       /* line of each option; 0: none yet */
-	size_t seen_group[SEEN_MAX]; /* the same for groups, by the index of
+	size_t seen_cluster[SEEN_MAX]; /* the same for clusters, by the index of
 	                              * their first option */
 };
 
-/* The place of a text. For a group or list, where it begins. */
+/* The place of a text. For a cluster or list, where it begins. */
 static struct place
 place_of(const yaml_node_t *node)
 {
@@ -69,7 +69,7 @@ report_form(struct loader *loader, const char *path, const char *expected,
     const yaml_node_t *key, const yaml_node_t *value)
 {
 	const char *quote = "";
-	const char *found = "a group of options";
+	const char *found = "a cluster of options";
 
 	if (is_empty(value)) {
 		found = "nothing";
@@ -134,13 +134,13 @@ load_option(struct loader *loader, const struct option *option,
 }
 
 /*
- * Find the option or group that a key names.
- * @param group path of the group in which the key is.
- * @param path out: OPTION_PATH_MAX bytes. @param option out: NULL for a group.
+ * Find the option or cluster that a key names.
+ * @param cluster path of the cluster in which the key is.
+ * @param path out: OPTION_PATH_MAX bytes. @param option out: NULL for a cluster.
  * @return false after an error, which is reported.
  */
 static bool
-find_key(struct loader *loader, const char *group, const yaml_node_t *key,
+find_key(struct loader *loader, const char *cluster, const yaml_node_t *key,
     char *path, const struct option **option)
 {
 	const struct place place = place_of(key);
@@ -151,12 +151,12 @@ find_key(struct loader *loader, const char *group, const yaml_node_t *key,
 		    "expected the name of an option");
 		return false;
 	}
-	int len = snprintf(path, OPTION_PATH_MAX, "%s%s%s", group,
-	    group[0] != '\0' ? "." : "", text_of(key));
+	int len = snprintf(path, OPTION_PATH_MAX, "%s%s%s", cluster,
+	    cluster[0] != '\0' ? "." : "", text_of(key));
 	bool is_name = len < OPTION_PATH_MAX &&
 	    strchr(text_of(key), '.') == NULL;
 	*option = is_name ? option_find(path) : NULL;
-	if (*option == NULL && !(is_name && option_is_group(path))) {
+	if (*option == NULL && !(is_name && option_is_cluster(path))) {
 		bool is_near = is_name && option_suggest(near, path);
 		fault_print(&loader->faults, place,
 		    "unknown option '%.60s'%s%s%s", text_of(key),
@@ -166,7 +166,7 @@ find_key(struct loader *loader, const char *group, const yaml_node_t *key,
 	}
 	size_t *seen = *option != NULL ?
 	    &loader->seen[*option - option_table] :
-	    &loader->seen_group[option_group_first(path)];
+	    &loader->seen_cluster[option_cluster_first(path)];
 	if (*seen != 0) {
 		fault_print(&loader->faults, place,
 		    "'%s' appears twice, first in line %zu", path, *seen);
@@ -176,9 +176,9 @@ find_key(struct loader *loader, const char *group, const yaml_node_t *key,
 	return true;
 }
 
-/* Read a group of options. @param group its path; "" for the whole file. */
+/* Read a cluster of options. @param cluster its path; "" for the whole file. */
 static void
-load_group(struct loader *loader, const char *group, const yaml_node_t *map)
+load_cluster(struct loader *loader, const char *cluster, const yaml_node_t *map)
 {
 	yaml_document_t *document = &loader->document;
 
@@ -190,14 +190,14 @@ load_group(struct loader *loader, const char *group, const yaml_node_t *map)
 		    pair->value);
 		char path[OPTION_PATH_MAX];
 		const struct option *option;
-		if (!find_key(loader, group, key, path, &option))
+		if (!find_key(loader, cluster, key, path, &option))
 			continue;
 		if (option != NULL)
 			load_option(loader, option, key, value);
 		else if (value->type == YAML_MAPPING_NODE)
-			load_group(loader, path, value);
+			load_cluster(loader, path, value);
 		else if (!is_empty(value))
-			report_form(loader, path, "a group of options", key,
+			report_form(loader, path, "a cluster of options", key,
 			    value);
 	}
 }
@@ -254,7 +254,7 @@ load_root(struct loader *loader)
 	const yaml_node_t *root = yaml_document_get_root_node(document);
 
 	if (root != NULL && root->type == YAML_MAPPING_NODE)
-		load_group(loader, "", root);
+		load_cluster(loader, "", root);
 	else if (root != NULL && !is_empty(root))
 		fault_print(&loader->faults, place_of(root),
 		    "expected options such as 'registrar: r1'");

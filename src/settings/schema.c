@@ -98,7 +98,7 @@ option_find(const char *path)
 }
 
 size_t
-option_group_first(const char *path)
+option_cluster_first(const char *path)
 {
 	size_t len = strlen(path);
 	size_t i = 0;
@@ -111,9 +111,9 @@ option_group_first(const char *path)
 }
 
 bool
-option_is_group(const char *path)
+option_is_cluster(const char *path)
 {
-	return option_group_first(path) < option_table_len;
+	return option_cluster_first(path) < option_table_len;
 }
 
 static void
@@ -125,7 +125,7 @@ copy_piece(char *out, const char *text, size_t len)
 	out[len] = '\0';
 }
 
-/* Find an option or group of this name in another group. */
+/* Find an option or cluster of this name in another cluster. */
 static bool
 suggest_elsewhere(char *out, const char *name)
 {
@@ -137,7 +137,7 @@ suggest_elsewhere(char *out, const char *name)
 			return true;
 		}
 	}
-	if (option_find(name) == NULL && !option_is_group(name))
+	if (option_find(name) == NULL && !option_is_cluster(name))
 		return false;
 	copy_piece(out, name, strlen(name));
 	return true;
@@ -147,8 +147,8 @@ bool
 option_suggest(char *out, const char *path)
 {
 	const char *dot = strrchr(path, '.');
-	size_t group_len = dot == NULL ? 0 : (size_t)(dot + 1 - path);
-	const char *name = path + group_len;
+	size_t cluster_len = dot == NULL ? 0 : (size_t)(dot + 1 - path);
+	const char *name = path + cluster_len;
 	size_t name_len = strlen(name);
 	unsigned best = 1 + (unsigned)name_len / 3;
 	bool found = false;
@@ -156,8 +156,8 @@ option_suggest(char *out, const char *path)
 	if (name_len == 0)
 		return false;
 	for (size_t i = 0; i < option_table_len; i++) {
-		const char *sibling = option_table[i].path + group_len;
-		if (strncmp(option_table[i].path, path, group_len) != 0)
+		const char *sibling = option_table[i].path + cluster_len;
+		if (strncmp(option_table[i].path, path, cluster_len) != 0)
 			continue;
 		size_t len = strcspn(sibling, ".");
 		unsigned far = spelling_distance(name, name_len, sibling, len);

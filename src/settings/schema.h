@@ -62,18 +62,18 @@ size_t option_size(enum option_kind kind);
 /* Find an option. NULL: there is none with this path. */
 const struct option *option_find(const char *path);
 
-/* Tell whether a path names a group of options, such as "listen". "" is the
- * group of all options. */
-bool option_is_group(const char *path);
+/* Tell whether a path names a cluster of options, such as "listen". "" is the
+ * cluster of all options. */
+bool option_is_cluster(const char *path);
 
-/* Get the index of the first option of a group; option_table_len if there is no
- * such group. */
-size_t option_group_first(const char *path);
+/* Get the index of the first option of a cluster; option_table_len if there is no
+ * such cluster. */
+size_t option_cluster_first(const char *path);
 
 /*
  * Suggest what an unknown path was meant to be: an option of this name in
- * another group, else a similar name in the same group.
- * @param out OPTION_PATH_MAX bytes; gets a name in the same group, or a path.
+ * another cluster, else a similar name in the same cluster.
+ * @param out OPTION_PATH_MAX bytes; gets a name in the same cluster, or a path.
  * @return false if there is no suggestion.
  */
 bool option_suggest(char *out, const char *path);

@@ -1,9 +1,9 @@
 /*
- * The steps of a join: directory and TLS key; the invitation for the group's
+ * The steps of a join: directory and TLS key; the invitation for the cluster's
  * secrets; the whole state; and an engine that makes store and image from it,
  * as after every fetch of a whole state.
  *
- * An invitation is good for one key. So from the moment at which the group may
+ * An invitation is good for one key. So from the moment at which the cluster may
  * know our key, everything is kept until the join has finished: whoever
  * presents the invitation with the same key again gets the same answer.
  * Offline, one thread.
@@ -42,7 +42,7 @@ struct joining {
 	struct tls tls;
 	struct stream *stream;
 	struct welcome welcome;
-	bool is_known; /* the group may know our key: keep it */
+	bool is_known; /* the cluster may know our key: keep it */
 };
 
 static void
@@ -89,7 +89,7 @@ open_directory(struct joining *joining, struct reason *reason)
 
 	snprintf(identity.registrar, sizeof identity.registrar, "%s",
 	    settings->registrar);
-	memcpy(identity.group, invitation->group, sizeof identity.group);
+	memcpy(identity.cluster, invitation->cluster, sizeof identity.cluster);
 	enum status status = state_dir_resume(&joining->dir, settings->state,
 	    &identity, kept_files, reason);
 	joining->is_known = status == OK;
@@ -187,12 +187,12 @@ call(struct joining *joining, uint32_t id, enum peer_frame type,
 		.request = request,
 		.stop = -1 };
 
-	memcpy(self.group, invitation->group, sizeof self.group);
+	memcpy(self.cluster, invitation->cluster, sizeof self.cluster);
 	registrar_address_unpack(&target.address, &invitation->address);
 	return stream_open(&joining->stream, &how, reason);
 }
 
-/* Make the record of this registrar for the group. */
+/* Make the record of this registrar for the cluster. */
 static enum status
 fill_record(struct registrar_record *out, const struct joining *joining,
     struct reason *reason)
@@ -236,7 +236,7 @@ receive_welcome(struct joining *joining, struct reason *reason)
 				      ERR_MALFORMED;
 }
 
-/* Whether a failure means that the group has not stored our key. */
+/* Whether a failure means that the cluster has not stored our key. */
 static bool
 is_turned_away(enum status status)
 {
@@ -340,7 +340,7 @@ static enum status
 make_files(const struct joining *joining, struct reason *reason)
 {
 	const uint8_t *given = joining->welcome.secrets;
-	struct group_secrets secrets;
+	struct cluster_secrets secrets;
 	char path[STATE_FILE_MAX];
 	const struct journal_config journal = {
 		.directory = joining->dir.path,
@@ -405,7 +405,7 @@ join_in_directory(struct joining *joining, struct reason *reason)
 }
 
 enum status
-join_group(const struct settings *settings, const struct join_options *options,
+join_cluster(const struct settings *settings, const struct join_options *options,
     struct reason *reason)
 {
 	struct joining joining = { .settings = settings, .options = options };

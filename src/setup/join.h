@@ -1,6 +1,6 @@
 /*
- * Makes a new registrar join a group: `e164ctl join`, before its first start.
- * Presents the invitation to the registrar that made it, gets the group's
+ * Makes a new registrar join a cluster: `e164ctl join`, before its first start.
+ * Presents the invitation to the registrar that made it, gets the cluster's
  * secrets, and fetches the whole state into a new state directory. Offline, one
  * thread.
  */
@@ -29,13 +29,13 @@ struct join_options {
 };
 
 /*
- * Make the state directory settings->state for a new member of the group. If
+ * Make the state directory settings->state for a new member of the cluster. If
  * this ends early, call it again with the same options, and it goes on.
  * @return OK: all is durable, and e164d can be started; ERR_BAD_VALUE: settings
  * and invitation do not belong together; ERR_REFUSED: the invitation is not
  * valid any more; as state_dir_create and stream_open; with reason.
  */
-MUST_CHECK enum status join_group(const struct settings *settings,
+MUST_CHECK enum status join_cluster(const struct settings *settings,
     const struct join_options *options, struct reason *reason);
 
 #endif

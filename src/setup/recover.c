@@ -1,5 +1,5 @@
 /*
- * First the group gets another id, so that its old members do not connect any
+ * First the cluster gets another id, so that its old members do not connect any
  * more. Then the slot advances, and the serial with it. The value that was
  * accepted last may have been acknowledged, or the lost registrars may have
  * chosen another one for its slot: it is decided in the first new slot. Last,
@@ -27,7 +27,7 @@ decide(struct engine *engine, struct submission *submission,
 {
 	struct request *request = &submission->request;
 
-	/* The judge allows a new group more than others. */
+	/* The judge allows a new cluster more than others. */
 	request->channel = CHANNEL_GENESIS;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
 	snprintf(request->actor.registrar, sizeof request->actor.registrar,
@@ -110,7 +110,7 @@ check_member(const struct engine *engine, struct reason *reason)
 	if (!engine_is_removed(engine))
 		return OK;
 	reason_set(reason,
-	    "this registrar was removed from its group, so its state is old: "
+	    "this registrar was removed from its cluster, so its state is old: "
 	    "use another registrar");
 	return ERR_REFUSED;
 }
@@ -125,12 +125,12 @@ first_retained(struct engine *engine)
 }
 
 /*
- * Give the group another id before anything is decided alone: then the old
- * group never connects to a registrar that has done so, even if this ends
+ * Give the cluster another id before anything is decided alone: then the old
+ * cluster never connects to a registrar that has done so, even if this ends
  * halfway.
  */
 static enum status
-leave_group(const struct engine_config *config, struct state_dir *dir,
+leave_cluster(const struct engine_config *config, struct state_dir *dir,
     struct recovery *recovery, struct reason *reason)
 {
 	struct identity identity = dir->identity;
@@ -151,7 +151,7 @@ leave_group(const struct engine_config *config, struct state_dir *dir,
 	engine_close(engine);
 	if (status != OK)
 		return status;
-	identity_leave_group(&identity);
+	identity_leave_cluster(&identity);
 	return state_dir_set_identity(dir, &identity, reason);
 }
 
@@ -267,7 +267,7 @@ recover_alone(const struct settings *settings, const struct dname *zone,
 		return ERR_REFUSED;
 	}
 	config.damage = &damage;
-	status = leave_group(&config, &dir, out, reason);
+	status = leave_cluster(&config, &dir, out, reason);
 	if (status == OK)
 		status = advance(&config, &dir, known, &old, &distance, reason);
 	if (status == OK)

@@ -1,6 +1,6 @@
 /*
- * The last resort when a majority of a group is lost for good: one registrar
- * goes on alone, as a new group with the state that it has. `e164ctl recover`.
+ * The last resort when a majority of a cluster is lost for good: one registrar
+ * goes on alone, as a new cluster with the state that it has. `e164ctl recover`.
  * Offline, one thread.
  */
 #ifndef SETUP_RECOVER_H
@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 struct recovery {
-	unsigned n_removed;  /* other registrars of the old group */
+	unsigned n_removed;  /* other registrars of the old cluster */
 	uint64_t first_slot; /* the oldest whose changes are retained */
 	/* Damage has cost the changes up to this slot; 0: none. It is also set
 	 * if a later step fails. */
@@ -22,11 +22,11 @@ struct recovery {
 };
 
 /*
- * Make the registrar of settings->state the only member of a new group. What it
+ * Make the registrar of settings->state the only member of a new cluster. What it
  * had not received from the others is lost. If this ends halfway, run it again.
  * @param zone that the operator has named; it has to be the registrar's.
  * @return OK: durable; ERR_REFUSED: another zone, or the registrar was removed
- * from the group; ERR_LOCKED: it is running; as state_dir_open and engine_open;
+ * from the cluster; ERR_LOCKED: it is running; as state_dir_open and engine_open;
  * with reason.
  */
 MUST_CHECK enum status recover_alone(const struct settings *settings,
@@ -37,7 +37,7 @@ struct engine;
 
 /*
  * The last step of that: raise the serial, and remove all other registrars.
- * @param engine opened with votes_alone, in a group with a new id.
+ * @param engine opened with votes_alone, in a cluster with a new id.
  * @param distance from advance_store.
  * @return as offline_decide.
  */

@@ -2,7 +2,7 @@
  * The registrars that the operator has cut off from this one: `e164ctl cut`.
  * The file <state>/cut has a line with the id of each. Ids are never used
  * again, so a line means nothing after its registrar was removed from the
- * group. Any thread.
+ * cluster. Any thread.
  */
 #ifndef STATE_CUT_LIST_H
 #define STATE_CUT_LIST_H
@@ -23,7 +23,7 @@ struct cut_list {
 /* Is this registrar cut off? */
 bool cut_list_has(const struct cut_list *list, uint32_t registrar);
 
-/* Add a registrar, or take it out. Registrars that have left the group are
+/* Add a registrar, or take it out. Registrars that have left the cluster are
  * taken out, too. */
 void cut_list_set(struct cut_list *list, uint32_t registrar, bool is_cut,
     const struct registrar_table *members);

@@ -17,25 +17,25 @@ enum {
 	/* Also covers the files of the state directory that have no version
 	 * of their own (doc/disk-format.md). */
 	STATE_FORMAT = 5,
-	GROUP_HEX_LEN = 2 * PEER_GROUP_LEN,
+	CLUSTER_HEX_LEN = 2 * PEER_CLUSTER_LEN,
 	REGISTRY_ID_LEN = 8,
 };
 
 static const char identity_word[] = "e164d state ";
 
 uint64_t
-identity_registry(const uint8_t group[PEER_GROUP_LEN])
+identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN])
 {
-	struct reader r = reader_make(group, REGISTRY_ID_LEN);
+	struct reader r = reader_make(cluster, REGISTRY_ID_LEN);
 
 	return read_u64(&r);
 }
 
 void
-identity_leave_group(struct identity *identity)
+identity_leave_cluster(struct identity *identity)
 {
-	sec_random(identity->group + REGISTRY_ID_LEN,
-	    PEER_GROUP_LEN - REGISTRY_ID_LEN);
+	sec_random(identity->cluster + REGISTRY_ID_LEN,
+	    PEER_CLUSTER_LEN - REGISTRY_ID_LEN);
 	identity->lost[0] = '\0';
 }
 
@@ -43,14 +43,14 @@ size_t
 identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 {
 	char zone[NAME_TEXT_MAX];
-	char group[GROUP_HEX_LEN + 1];
+	char cluster[CLUSTER_HEX_LEN + 1];
 	char digits[APEX_DIGITS_CAP];
 
-	for (size_t i = 0; i < PEER_GROUP_LEN; i++)
-		snprintf(group + 2 * i, 3, "%02x", identity->group[i]);
+	for (size_t i = 0; i < PEER_CLUSTER_LEN; i++)
+		snprintf(cluster + 2 * i, 3, "%02x", identity->cluster[i]);
 	int len = snprintf(text, IDENTITY_CAP,
-	    "%s%d\nregistrar %s\nid %u\ngroup %s\nzone %s\n", identity_word,
-	    STATE_FORMAT, identity->registrar, identity->id, group,
+	    "%s%d\nregistrar %s\nid %u\ncluster %s\nzone %s\n", identity_word,
+	    STATE_FORMAT, identity->registrar, identity->id, cluster,
 	    dname_format(zone, sizeof zone, &identity->zone));
 	if (identity->zone.n_digits > 0)
 		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
@@ -99,8 +99,8 @@ read_fields(struct identity *out, char *at)
 {
 	const char *registrar = take_line(&at, "registrar");
 	const char *id = registrar ? take_line(&at, "id") : NULL;
-	const char *group = id ? take_line(&at, "group") : NULL;
-	const char *zone = group ? take_line(&at, "zone") : NULL;
+	const char *cluster = id ? take_line(&at, "cluster") : NULL;
+	const char *zone = cluster ? take_line(&at, "zone") : NULL;
 
 	if (zone == NULL || strlen(registrar) >= sizeof out->registrar)
 		return false;
@@ -112,7 +112,7 @@ read_fields(struct identity *out, char *at)
 	const char *digits = take_line(&at, "prefix");
 	const char *lost = take_line(&at, "lost");
 	snprintf(out->lost, sizeof out->lost, "%s", lost != NULL ? lost : "");
-	return read_hex(out->group, PEER_GROUP_LEN, group) &&
+	return read_hex(out->cluster, PEER_CLUSTER_LEN, cluster) &&
 	    dname_parse(&out->zone, zone, strlen(zone), NULL) == OK &&
 	    apex_set_digits(&out->zone, digits != NULL ? digits : "") == OK;
 }

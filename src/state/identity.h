@@ -19,22 +19,22 @@ enum { IDENTITY_CAP = 2560 }; /* bytes of the text, with NUL */
 /* Fixed by init or join, except for `lost`. */
 struct identity {
 	char registrar[64];
-	uint32_t id; /* in the group, never 0, never used twice */
-	uint8_t group[PEER_GROUP_LEN];
+	uint32_t id; /* in the cluster, never 0, never used twice */
+	uint8_t cluster[PEER_CLUSTER_LEN];
 	struct dname zone;
 	/* Why it may not vote any more, on one line; "": it may. */
 	char lost[REASON_CAP];
 };
 
 /*
- * The id of the registry, which is the first half of its group id. `init` draws
+ * The id of the registry, which is the first half of its cluster id. `init` draws
  * it, and it never changes: `recover` and a restore draw only the other half.
  */
-uint64_t identity_registry(const uint8_t group[PEER_GROUP_LEN]);
+uint64_t identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN]);
 
-/* Turn an identity into that of a new group of the same registry. The old
+/* Turn an identity into that of a new cluster of the same registry. The old
  * members cannot connect to it, and nothing was promised in it. */
-void identity_leave_group(struct identity *identity);
+void identity_leave_cluster(struct identity *identity);
 
 /* Make the text. @return its length without NUL. */
 size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);

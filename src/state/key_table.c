@@ -47,7 +47,7 @@ open_secret(const struct key_table *table, const struct dname *name,
 	    secret_open(secret, key->sealed.data, key->sealed.len,
 		table->secrets) != OK) {
 		log_unusable(name,
-		    "was not sealed with this group's secrets: it is not used; "
+		    "was not sealed with this cluster's secrets: it is not used; "
 		    "restore the right secrets file, or revoke the key and "
 		    "make another");
 		return 0;

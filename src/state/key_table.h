@@ -24,7 +24,7 @@ struct old_keyring;
 struct key_table {
 	struct keyring *keyring; /* NULL: not loaded yet */
 	struct old_keyring *old; /* replaced ones, newest first */
-	const struct group_secrets *secrets;
+	const struct cluster_secrets *secrets;
 	bool is_sha1_allowed;
 };
 

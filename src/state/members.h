@@ -1,5 +1,5 @@
 /*
- * The registrars of the group, as the applied state has them: a table that is
+ * The registrars of the cluster, as the applied state has them: a table that is
  * loaded from the store at the start and then kept up to date with each slot.
  * It tells Paxos who votes, and the server whom to connect to. The engine
  * thread.

@@ -96,7 +96,7 @@ ask(void *arg, struct blob request, struct stream **out, struct reason *reason)
 		.request = request,
 		.stop = r->repair->stop };
 
-	memcpy(self.group, r->dir.identity.group, sizeof self.group);
+	memcpy(self.cluster, r->dir.identity.cluster, sizeof self.cluster);
 	registrar_address_unpack(&target.address, &r->peer->address);
 	enum status status = stream_open(&r->stream, &call, reason);
 	*out = r->stream;

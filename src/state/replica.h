@@ -1,5 +1,5 @@
 /*
- * This registrar's copy of the state that the group decides on: the state
+ * This registrar's copy of the state that the cluster decides on: the state
  * machine of Lamport 2001, 3. Each slot of the log changes it once, in order.
  *
  *	replica_begin -> replica_change ... -> replica_commit   the next slot

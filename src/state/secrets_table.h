@@ -15,7 +15,7 @@
 #include "store/store.h"
 
 struct secrets_table {
-	struct group_secrets first; /* version 0 */
+	struct cluster_secrets first; /* version 0 */
 	struct wrapping_key key;
 	struct owner wrapped; /* the name of this registrar's */
 };

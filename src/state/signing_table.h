@@ -26,7 +26,7 @@ struct signing_entry;
 
 struct signing_table {
 	_Atomic(struct signing_entry *) newest; /* NULL: not loaded yet */
-	const struct group_secrets *secrets;
+	const struct cluster_secrets *secrets;
 };
 
 /*

@@ -146,7 +146,7 @@ snapshot_file_describe(const struct snapshot_file *file,
 	label->at = file->parser.at;
 	label->at.n_nodes = file->parser.n_nodes;
 	label->n_cached_replies = file->parser.n_cached_replies;
-	label->registry = identity_registry(file->identity.group);
+	label->registry = identity_registry(file->identity.cluster);
 	label->zone = file->identity.zone;
 	if (file->sink != NULL)
 		file->sink->digest = file->parser.digest;

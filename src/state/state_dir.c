@@ -393,7 +393,7 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 		reason_set(reason,
 		    "%s holds no registrar's state: run 'e164ctl init' for a "
 		    "new "
-		    "group, or 'e164ctl join' with an invitation to an "
+		    "cluster, or 'e164ctl join' with an invitation to an "
 		    "existing "
 		    "one",
 		    path);
@@ -425,7 +425,7 @@ state_dir_verify(const char *path, struct reason *reason)
 {
 	char text[IDENTITY_CAP];
 	char file[STATE_FILE_MAX];
-	struct group_secrets secrets;
+	struct cluster_secrets secrets;
 	struct identity identity;
 	struct tls tls;
 	size_t len = 0;
@@ -463,17 +463,17 @@ state_dir_mark_lost(const struct state_dir *dir, const char *why)
 /* Hash tls.pem, after a prefix that sets the uses of the hash apart. */
 static enum status
 hash_own_key(struct hash *out, const struct state_dir *dir,
-    const uint8_t prefix[PEER_GROUP_LEN], struct reason *reason)
+    const uint8_t prefix[PEER_CLUSTER_LEN], struct reason *reason)
 {
-	uint8_t text[PEER_GROUP_LEN + 16 * 1024]; /* prefix and key */
+	uint8_t text[PEER_CLUSTER_LEN + 16 * 1024]; /* prefix and key */
 	char path[STATE_FILE_MAX];
 	size_t len = 0;
 
-	memcpy(text, prefix, PEER_GROUP_LEN);
+	memcpy(text, prefix, PEER_CLUSTER_LEN);
 	enum status status = file_load(state_dir_file(path, dir, "tls.pem"),
-	    text + PEER_GROUP_LEN, sizeof text - PEER_GROUP_LEN, &len, reason);
+	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN, &len, reason);
 	if (status == OK)
-		hash_ops_sodium.blake2b(out, text, PEER_GROUP_LEN + len);
+		hash_ops_sodium.blake2b(out, text, PEER_CLUSTER_LEN + len);
 	sec_wipe(text, sizeof text);
 	return status;
 }
@@ -482,14 +482,14 @@ enum status
 state_dir_secret(struct hash *out, const struct state_dir *dir,
     struct reason *reason)
 {
-	return hash_own_key(out, dir, dir->identity.group, reason);
+	return hash_own_key(out, dir, dir->identity.cluster, reason);
 }
 
 enum status
 state_dir_wrapping_key(struct wrapping_key *out, const struct state_dir *dir,
     struct reason *reason)
 {
-	static const uint8_t prefix[PEER_GROUP_LEN] = "e164d wrapping";
+	static const uint8_t prefix[PEER_CLUSTER_LEN] = "e164d wrapping";
 	struct hash seed;
 
 	enum status status = hash_own_key(&seed, dir, prefix, reason);

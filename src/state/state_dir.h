@@ -96,7 +96,7 @@ void state_dir_close(struct state_dir *dir);
 void state_dir_mark_lost(const struct state_dir *dir, const char *why);
 
 /*
- * A secret that only this registrar has, the same at each start in one group:
+ * A secret that only this registrar has, the same at each start in one cluster:
  * with it the registrar recognises its own earlier messages (paxos.h). It is
  * derived from tls.pem.
  * @return OK; ERR_NOT_FOUND: the registrar has no key, as it never had others;

@@ -3,7 +3,7 @@
  * without the file the next start takes longer, no more. So the file is not
  * synced; the check at the start finds one that a power cut left unfinished.
  * The file becomes the process's memory, so it counts only with a code that
- * nobody can make without the group's secret. The engine thread.
+ * nobody can make without the cluster's secret. The engine thread.
  *
  * The writer is a forked child, as in Redis: copy-on-write gives it the image
  * of one slot, however large, while the engine goes on to the next.

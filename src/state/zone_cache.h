@@ -86,7 +86,7 @@ bool zone_cache_is_damaged(const char *path, const uint8_t *key);
 struct replica;
 
 /* The work of a replay is counted in bytes of changesets. Each changed name
- * counts as so many more, because a group takes only a few bytes for it. */
+ * counts as so many more, because a cluster takes only a few bytes for it. */
 enum { REPLAY_NAME_BYTES = 64 };
 
 /*

@@ -1,7 +1,7 @@
 /*
  * The program e164-web: serves the web console, and passes DNS messages between
  * browsers and a registrar. It has no key of the registry and decides nothing,
- * so that readers of HTTP never share a process with the group's secrets.
+ * so that readers of HTTP never share a process with the cluster's secrets.
  */
 #include "base/check.h"
 #include "net/sockets.h"

@@ -15,7 +15,7 @@ EXTRA_DIST += \
 	tests/bench/updload.c
 dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates \
 	tests/bench/run-transfers tests/bench/run-events \
-	tests/bench/run-console tests/bench/run-group tests/bench/run-block \
+	tests/bench/run-console tests/bench/run-cluster tests/bench/run-block \
 	tests/bench/run-country tests/bench/run-dnssec \
 	tests/bench/run-restart tests/bench/run-soak
 
@@ -35,7 +35,7 @@ bench-lists: tests/bench/bench_lists
 
 bench: all
 	$(srcdir)/tests/bench/run-country --builddir $(builddir)
-	$(srcdir)/tests/bench/run-group --builddir $(builddir)
+	$(srcdir)/tests/bench/run-cluster --builddir $(builddir)
 	$(srcdir)/tests/bench/run-block --builddir $(builddir)
 	$(MAKE) $(AM_MAKEFLAGS) bench-lists
 	$(srcdir)/tests/bench/run --builddir $(builddir)
@@ -50,15 +50,15 @@ bench-country: all
 	$(srcdir)/tests/bench/run-country --builddir $(builddir)
 bench-dnssec: all
 	$(srcdir)/tests/bench/run-dnssec --builddir $(builddir)
-bench-group: all
-	$(srcdir)/tests/bench/run-group --builddir $(builddir)
+bench-cluster: all
+	$(srcdir)/tests/bench/run-cluster --builddir $(builddir)
 bench-updates: all
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 bench-transfers: all
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 bench-soak: all
 	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
-.PHONY: bench bench-country bench-dnssec bench-group bench-image bench-soak \
+.PHONY: bench bench-country bench-dnssec bench-cluster bench-image bench-soak \
 	bench-transfers bench-updates
 
 EXTRA_PROGRAMS += tests/bench/bench_store

@@ -1,5 +1,5 @@
 /*
- * Requests that a member of the group forwards, in its own words: it may name
+ * Requests that a member of the cluster forwards, in its own words: it may name
  * any sender and any rights. They are refused with a reason, or judged. What the
  * judge decides fits the state, and a changeset can carry it.
  */

@@ -17,7 +17,7 @@
 enum { PATTERN_MAX = 80 }; /* bytes that are also given to the C library */
 
 /*
- * POSIX: leftmost, then longest. Groups are ours to set as we like. The C
+ * POSIX: leftmost, then longest. Clusters are ours to set as we like. The C
  * library finds +1232 in (1|^.*$2|3){2,3}: anchors are compared only at the
  * ends of a pattern.
  */

@@ -1,5 +1,5 @@
 /*
- * Messages of Paxos as a member of the group sends them that lies. Registrar 1
+ * Messages of Paxos as a member of the cluster sends them that lies. Registrar 1
  * runs, 2 answers as it should, and the input is what 3 says. Each message takes
  * MESSAGE_LEN bytes, which choose values near those that matter. Whatever 3 has
  * said, 1 is sound, its promise has not leapt, and once 3 is silent 1 leads and

@@ -19,7 +19,7 @@ enum {
 void
 plan_make(struct plan *plan, uint64_t seed, bool large)
 {
-	/* most groups have three or five voters */
+	/* most clusters have three or five voters */
 	static const uint8_t sizes[] = { 1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5,
 		5, 5, 6, 7, 7 };
 	struct random luck = random_make(seed ^ UINT64_C(0x5eed));

@@ -21,7 +21,7 @@ struct plan {
 	uint32_t luck; /* second seed, for everything but the faults */
 	enum mode mode;
 	unsigned n_voters;   /* at the beginning */
-	unsigned voters_max; /* that the group may grow to */
+	unsigned voters_max; /* that the cluster may grow to */
 	unsigned n_clients;
 	bool is_porting;   /* they mostly set PINs and port numbers */
 	uint64_t n_events; /* at least */

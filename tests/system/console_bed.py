@@ -6,7 +6,7 @@ import unittest
 
 import bed
 import browser
-import group_bed
+import cluster_bed
 import update_bed as ub
 from test_web import Web
 
@@ -56,9 +56,9 @@ class ConsoleTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.group = group_bed.Group()
-        cls.addClassCleanup(cls.group.stop)
-        cls.registrar = cls.group.members[0]
+        cls.cluster = cluster_bed.Cluster()
+        cls.addClassCleanup(cls.cluster.stop)
+        cls.registrar = cls.cluster.members[0]
         cls.web = Web(cls.registrar)
         cls.addClassCleanup(bed.stop, cls.web.child)
         cls.keys = {"authority": f"{cls.registrar.state}/authority.key"}

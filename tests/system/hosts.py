@@ -124,7 +124,7 @@ class Host(bed.Registrar):
 
 
 class Network:
-    """The hosts r1 to rN, all in one group, and a place for clients."""
+    """The hosts r1 to rN, all in one cluster, and a place for clients."""
 
     def __init__(self, size, settings=""):
         if os.geteuid() != 0:

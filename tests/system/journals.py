@@ -379,16 +379,16 @@ def request_id(message):
 
 
 def compare(done, calls):
-    """All parts in order against pairs (group of names, call of a client): each
-    was done between question and answer, if at all. {group: {name: holder}}"""
-    by_id = {call.id: (group, call) for group, call in calls}
+    """All parts in order against pairs (cluster of names, call of a client): each
+    was done between question and answer, if at all. {cluster: {name: holder}}"""
+    by_id = {call.id: (cluster, call) for cluster, call in calls}
     holders = collections.defaultdict(dict)
     latest = 0  # when a call that is before this one began
     for part in done:
         if part.id not in by_id:
             continue
-        group, call = by_id.pop(part.id)
-        answer = clerk.decide(holders[group], call)
+        cluster, call = by_id.pop(part.id)
+        answer = clerk.decide(holders[cluster], call)
         if answer != part.rcode:
             raise Wrong(f"slot {part.slot}: {part.rcode}, and {answer} is "
                         f"right for {call}")

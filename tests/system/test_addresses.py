@@ -5,7 +5,7 @@ import subprocess
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import relay
 import update_bed as ub
 
@@ -21,16 +21,16 @@ class Moved(unittest.TestCase):
     def test_all_at_once(self):
         """Rule: after all registrars have got new addresses, the operator can
         tell each where the others are, and changes go on."""
-        group = group_bed.Group(3)
-        with open(f"{group.members[0].state}/authority.key") as file:
+        cluster = cluster_bed.Cluster(3)
+        with open(f"{cluster.members[0].state}/authority.key") as file:
             key = ub.Key(file.read())
-        group.stop()
-        for one in group.members:
+        cluster.stop()
+        for one in cluster.members:
             one.peer_port = bed.free_port()
             one.write_config(f"  peer: {bed.LOOPBACK}@{one.peer_port}\n")
         now = {one: f"{bed.LOOPBACK}@{one.peer_port}"
-               for one in group.members}
-        for one in group.members:
+               for one in cluster.members}
+        for one in cluster.members:
             one.launch()  # the first one is told while the others are down
             bed.until("e164d", lambda: one.ctl(
                 "peers", expect=None).returncode == 0)
@@ -40,16 +40,16 @@ class Moved(unittest.TestCase):
             for other, address in now.items():
                 if other is not one:
                     self.assertIn(f"{address} ", said)
-        for one in group.members:
+        for one in cluster.members:
             bed.until(f"a change at {one.name}", lambda: change(
                 one, key, f"moved-{one.name}") == "NOERROR", timeout=30)
-        group.settle()
-        group.stop()
+        cluster.settle()
+        cluster.stop()
 
     def test_wrong_words(self):
         """Rule: a name or address that cannot be right is refused."""
-        group = group_bed.Group(1)
-        first = group.members[0]
+        cluster = cluster_bed.Cluster(1)
+        first = cluster.members[0]
         for words, code, said in (
                 ("r2", 2, "expected NAME=ADDRESS@PORT"),
                 ("r2=10.0.0.2", 2, "port is missing"),
@@ -57,7 +57,7 @@ class Moved(unittest.TestCase):
                 ("r1=10.0.0.2@7300", 1, "other registrars")):
             done = first.ctl("peers", words, expect=code)
             self.assertIn(said, done.stderr)
-        group.stop()
+        cluster.stop()
 
 
 @bed.slow
@@ -73,7 +73,7 @@ class Translated(unittest.TestCase):
                            f"advertise: {bed.LOOPBACK}@{line.port}\n")
         first.init("--ns", "ns1=203.0.113.7")
         first.start()
-        new = group_bed.registrar("r2")
+        new = cluster_bed.registrar("r2")
         new.ctl("join", "--ns", "ns2=203.0.113.8", "--invitation",
                 first.ctl("invite", "r2").stdout.strip())
         new.start()

@@ -5,7 +5,7 @@ import time
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import update_bed
 
 PIN = "4938217730"
@@ -125,14 +125,14 @@ class Leaders(unittest.TestCase):
     @bed.slow
     def test_next_leader_frees(self):
         """What the leader did not free any more, the next one does."""
-        group = group_bed.Group(3)
-        self.addCleanup(group.stop)
-        leader = group.leader()
-        other = next(one for one in group.members if one is not leader)
+        cluster = cluster_bed.Cluster(3)
+        self.addCleanup(cluster.stop)
+        leader = cluster.leader()
+        other = next(one for one in cluster.members if one is not leader)
         digits = [f"1201555{i:04}" for i in range(1200)]
         other.ctl("import", "-", "--format", "zone", input="".join(
             f'{name(one)} 300 TXT "aging-until=2020-01-31"\n' for one in digits))
-        for one in group.members:
+        for one in cluster.members:
             one.ctl("clock", "accept")
         leader.stop()
         bed.until("all are free", lambda: other.status()["aging"] == 0)

@@ -1,4 +1,4 @@
-"""A registrar of the group lies, or its key was stolen. Changes may wait while
+"""A registrar of the cluster lies, or its key was stolen. Changes may wait while
 it is connected; the others serve, start again, and can cut it off."""
 
 import contextlib
@@ -10,7 +10,7 @@ import time
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import journals
 import peer_bed
 import update_bed as ub
@@ -24,9 +24,9 @@ class Attack(unittest.TestCase):
     """r1 and r2 are sound. Somebody has the key of r3."""
 
     def setUp(self):
-        self.group = group_bed.Group(3)
-        self.addCleanup(self.group.stop)
-        self.sound, stolen = self.group.members[:2], self.group.members[2]
+        self.cluster = cluster_bed.Cluster(3)
+        self.addCleanup(self.cluster.stop)
+        self.sound, stolen = self.cluster.members[:2], self.cluster.members[2]
         self.key = ub.authority(self.sound[0])
         self.count = 0
         stolen.stop()
@@ -131,7 +131,7 @@ class Attack(unittest.TestCase):
     def test_my_disk_is_full(self):
         """Quotas follow the smallest disk, so that stops a bulk load. It does
         not stop a carrier that writes little, and a report of 0 stops nobody."""
-        leader = self.group.leader()
+        leader = self.cluster.leader()
         leader.ctl("pool", "open", "1201")
         keys = {ocn: ub.Key(leader.ctl(
             "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
@@ -194,7 +194,7 @@ class Attack(unittest.TestCase):
 
     def test_take_my_state(self):
         """As leader it claims slots that only its whole state could bring."""
-        source = peer_bed.Forgetful(self.group.members[2])
+        source = peer_bed.Forgetful(self.cluster.members[2])
         self.addCleanup(source.close)
 
         def lie():
@@ -311,7 +311,7 @@ class Attack(unittest.TestCase):
             change for slot in sorted(values)
             for part in journals.parts(slot, values[slot])
             for change in part.changes if change.owner == owner][-1].added
-        self.group.settle()
+        self.cluster.settle()
         slot = first.status()["slot_applied"] + 1
         # registry/registrar.h: the slot is at 6, the name at 124
         new = (old[:6] + struct.pack("!Q", slot) + old[14:124] +
@@ -329,7 +329,7 @@ class Attack(unittest.TestCase):
         """It works at once, without a majority, and after a restart."""
         first, second = self.sound
         self.assertTrue(self.liar.say(first, peer_bed.HELLO))
-        call = peer_bed.Call(first, self.group.members[2])
+        call = peer_bed.Call(first, self.cluster.members[2])
         self.addCleanup(call.line.close)
         self.assertEqual(call.pull(peer_bed.SINCE_SLOT)[-1][0], peer_bed.END)
         second.stop()

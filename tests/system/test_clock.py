@@ -11,7 +11,7 @@ import unittest
 import dns.tsig
 
 import bed
-import group_bed
+import cluster_bed
 import hosts
 import update_bed as ub
 
@@ -30,9 +30,9 @@ class Base(unittest.TestCase):
 
     def setUp(self):
         self.clock = hosts.Clock()
-        self.group = group_bed.Group(self.size)
-        self.addCleanup(self.group.stop)
-        self.members = self.group.members
+        self.cluster = cluster_bed.Cluster(self.size)
+        self.addCleanup(self.cluster.stop)
+        self.members = self.cluster.members
         self.first = self.members[0]
         self.key = ub.authority(self.first)
 
@@ -116,7 +116,7 @@ class Cluster(Base):
         after = self.change("after")
         for message in (after, after, before):
             self.assertEqual(self.send(message), "NOERROR")
-        self.assertEqual(self.first.status()["group"], status["group"])
+        self.assertEqual(self.first.status()["cluster"], status["cluster"])
         self.restart(self.members)
         self.assertEqual(self.send(after), "NOERROR")
 

@@ -584,7 +584,7 @@ class Failures(ConsoleTest):
         """Reading works, and the page says once why nothing else does"""
         page = self.sign_in("1510", "numbers/12015550123")
         page.fill(cnam="WAITS")
-        for one in self.group.members[1:]:
+        for one in self.cluster.members[1:]:
             one.kill()
         self.screen("number-majority", "Changes are not possible right now")
         page.until("the button is off", "document.querySelector('.main').disabled")
@@ -592,7 +592,7 @@ class Failures(ConsoleTest):
         self.screen("numbers-majority", "Block of 10,000")
         self.sign_in("authority", "registrars")
         self.screen("registrars-majority", "1 of 3 answer", "Reading works")
-        for one in self.group.members[1:]:
+        for one in self.cluster.members[1:]:
             one.start()
         self.wait_for_majority()
         page.press("Pools", "Open a pool")

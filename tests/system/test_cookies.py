@@ -14,7 +14,7 @@ import dns.rcode
 import dns.update
 
 import bed
-import group_bed
+import cluster_bed
 import update_bed
 import wire
 
@@ -62,20 +62,20 @@ def is_valid(registrar, cookie, source=bed.LOOPBACK):
 class Cookies(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.group = group_bed.Group(2)
-        cls.addClassCleanup(cls.group.stop)
-        cls.r1, cls.r2 = cls.group.members
+        cls.cluster = cluster_bed.Cluster(2)
+        cls.addClassCleanup(cls.cluster.stop)
+        cls.r1, cls.r2 = cls.cluster.members
 
-    def test_group_shares_them(self):
+    def test_cluster_shares_them(self):
         """Each registrar accepts the cookie of another one, from the address
-        that got it. Another group does not."""
+        that got it. Another cluster does not."""
         answer = ask(self.r1, query(CLIENT))
         cookie = cookie_of(answer)
         self.assertEqual((len(answer.answer), cookie[:9]), (1, CLIENT + b"\1"))
         self.assertTrue(is_valid(self.r1, cookie))
         self.assertTrue(is_valid(self.r2, cookie))
         self.assertFalse(is_valid(self.r2, cookie, "127.0.0.2"))
-        other = group_bed.Group(1)
+        other = cluster_bed.Cluster(1)
         self.addCleanup(other.stop)
         self.assertFalse(is_valid(other.members[0], cookie))
 

@@ -26,7 +26,7 @@ NUMBER = "12015550000"
 
 @bed.slow
 class Past(unittest.TestCase):
-    """One after the other, on one group. r3 and a secondary know only the time
+    """One after the other, on one cluster. r3 and a secondary know only the time
     before the first segment was full."""
 
     @classmethod
@@ -39,9 +39,9 @@ class Past(unittest.TestCase):
                                  lambda: real_time() + cls.offset)):
             patch.start()
             cls.addClassCleanup(patch.stop)
-        cls.group = hosts.Network(3, SETTINGS)
-        cls.addClassCleanup(cls.group.close)
-        cls.first, cls.second, cls.late = cls.group.members
+        cls.cluster = hosts.Network(3, SETTINGS)
+        cls.addClassCleanup(cls.cluster.close)
+        cls.first, cls.second, cls.late = cls.cluster.members
         cls.key = ub.authority(cls.first)
         cls.update(("add", cls.owner(NUMBER), 300, "TXT", "ocn=1510"))
         path = f"{cls.first.directory}/secondary.key"
@@ -50,10 +50,10 @@ class Past(unittest.TestCase):
                                     "transfer").stdout)
         cls.transfer_key = ub.Key.of_file(path)
         cls.nsd = fleet.Server("nsd", path)
-        cls.nsd.follow(cls.group.members, hosts.CLIENTS)
+        cls.nsd.follow(cls.cluster.members, hosts.CLIENTS)
         cls.nsd.start()
-        cls.group.split([cls.late])
-        cls.group.leader()
+        cls.cluster.split([cls.late])
+        cls.cluster.leader()
         cls.fill(3 * SEGMENT)
 
     @staticmethod
@@ -101,7 +101,7 @@ class Past(unittest.TestCase):
         """How far back answers reach is said."""
         self.clock.set(LATER)
         type(self).offset = LATER
-        for one in self.group.members:
+        for one in self.cluster.members:
             one.ctl("clock", "accept")
         for one in (self.first, self.second):
             first = bed.until("the oldest changes go", lambda one=one:
@@ -134,22 +134,22 @@ class Past(unittest.TestCase):
 
     def test_3_cut_off_comes_back(self):
         """Nobody has the changes that it lacks: it gets the state."""
-        self.group.heal()
+        self.cluster.heal()
         bed.until("the whole state",
                   lambda: "event=snapshot-received" in self.late.log_text())
         self.late.ctl("wait")
-        self.group.settle()
+        self.cluster.settle()
         self.assertTrue(ub.records(self.late.address, "1._pool", "TXT"))
         # it votes: without it there is no quorum
-        self.group.split([self.second])
+        self.cluster.split([self.second])
         bed.until("a change by the two", self.is_taken)
-        self.group.heal()
-        self.group.settle()
+        self.cluster.heal()
+        self.cluster.settle()
 
     def test_4_joins(self):
-        new = self.group.add(4)
+        new = self.cluster.add(4)
         bed.until("a voter", lambda: new.status()["role"] == "voter")
-        self.group.settle()
+        self.cluster.settle()
         self.assertEqual(ub.records(new.address, self.owner(NUMBER), "TXT"),
                          ['300 TXT "ocn=1510"'])
         self.assertIn("allocated", new.ctl("history", NUMBER).stdout)
@@ -159,9 +159,9 @@ class Past(unittest.TestCase):
         differences again."""
         def taken(kind):
             return sum(one.status()[f"xfr_{kind}"]
-                       for one in self.group.members)
+                       for one in self.cluster.members)
         before = taken("full")
-        for one in self.group.members:  # it hears of the zone at once
+        for one in self.cluster.members:  # it hears of the zone at once
             one.write_config(f"{SETTINGS}secondaries: [{hosts.CLIENTS}@"
                              f"{self.nsd.address[1]}]\n")
             one.ctl("reload")

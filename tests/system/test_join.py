@@ -10,7 +10,7 @@ import struct
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import peer_bed
 import relay
 import update_bed as ub
@@ -32,8 +32,8 @@ def fill(registrar, count):
 class Case(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.group = group_bed.Group(1)
-        cls.first = cls.group.members[0]
+        cls.cluster = cluster_bed.Cluster(1)
+        cls.first = cls.cluster.members[0]
         fill(cls.first, NUMBERS)
         cls.names = iter(f"r{i}" for i in range(2, 99))
         # what a whole state needs on the wire
@@ -45,24 +45,24 @@ class Case(unittest.TestCase):
 
     @classmethod
     def tearDownClass(cls):
-        cls.group.stop()
+        cls.cluster.stop()
 
     @classmethod
     def invite(cls, line):
         """Somebody new, and an invitation that leads through the relay."""
-        new = group_bed.registrar(next(cls.names))
+        new = cluster_bed.registrar(next(cls.names))
         text = cls.first.ctl("invite", new.name).stdout.strip()
         return new, line.through(text)
 
     def check_good(self, new):
         """It has everything, and follows."""
         new.start()
-        self.group.members.append(new)
-        self.group.settle()
+        self.cluster.members.append(new)
+        self.cluster.settle()
         self.assertEqual(new.status()["numbers"],
                          self.first.status()["numbers"])
         new.stop()
-        self.group.members.remove(new)
+        self.cluster.members.remove(new)
 
 
 @bed.slow
@@ -134,7 +134,7 @@ class Broken(Case):
 class Addresses(Case):
     def test_in_use(self):
         """Said before the invitation is used; nothing is left behind."""
-        new = group_bed.registrar(next(self.names))
+        new = cluster_bed.registrar(next(self.names))
         invitation = self.first.ctl("invite", new.name).stdout.strip()
         words = ("join", "--mirror", "--invitation", invitation)
         for port, kind in ((new.peer_port, socket.SOCK_STREAM),
@@ -169,7 +169,7 @@ class Used(Case):
 
     def test_good_for_the_first_only(self):
         new, words = self.cut_off("--mirror")
-        thief = group_bed.registrar(new.name)
+        thief = cluster_bed.registrar(new.name)
         done = thief.ctl(*words, expect=1)
         self.assertIn("used already", done.stderr)
         new.ctl(*words)
@@ -182,7 +182,7 @@ class Used(Case):
         self.assertIn("used already", done.stderr)
 
     def test_as_it_was(self):
-        """It is in the group as it came first."""
+        """It is in the cluster as it came first."""
         new, words = self.cut_off("--mirror")
         done = new.ctl(*words[:-1], expect=1)
         self.assertIn("--mirror", done.stderr)
@@ -215,16 +215,16 @@ class Removed(unittest.TestCase):
     """A registrar that is removed while it is down cannot fetch that slot."""
 
     def setUp(self):
-        self.group = group_bed.Group(3)
+        self.cluster = cluster_bed.Cluster(3)
 
     def tearDown(self):
-        self.group.stop()
+        self.cluster.stop()
 
     def answer(self, registrar):
         return ub.rcode(registrar.address, "@", "SOA")
 
     def test_told_when_it_is_back(self):
-        first, second, gone = self.group.members
+        first, second, gone = self.cluster.members
         gone.stop()
         first.ctl("remove", gone.name)
         for one in (first, second):  # they let it in for some seconds else
@@ -239,18 +239,18 @@ class Removed(unittest.TestCase):
             bed.stop(gone.child, bed.signal.SIGKILL)
             gone.launch()
             self.assertNotEqual(gone.child.wait(20), 0)
-            self.assertIn("was removed from its group", gone.log_text())
-            for one in self.group.alive():
+            self.assertIn("was removed from its cluster", gone.log_text())
+            for one in self.cluster.alive():
                 one.stop()
 
     def test_one_liar_is_not_enough(self):
-        first, second, third = self.group.members
+        first, second, third = self.cluster.members
         first.stop()
         second.stop()
         liar = peer_bed.Liar(first)
         for _ in range(3):
             self.assertTrue(liar.told.acquire(timeout=30))
-        bed.until("it is in the log", lambda: "removed from the group" in
+        bed.until("it is in the log", lambda: "removed from the cluster" in
                   third.log_text())
         self.assertEqual(third.status()["role"], "voter")
         self.assertEqual(self.answer(third), "NOERROR")
@@ -267,21 +267,21 @@ class Pulls(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.group = group_bed.Group(1)
-        cls.first = cls.group.members[0]
+        cls.cluster = cluster_bed.Cluster(1)
+        cls.first = cls.cluster.members[0]
         for number in range(3):
             cls.first.ctl("pool", "open", 1200 + number)
-        cls.late = cls.group.add("r2", "--mirror",
-                                 settings=group_bed.NO_BACKFILL)
-        cls.asks = cls.group.add("r3", "--mirror")
+        cls.late = cls.cluster.add("r2", "--mirror",
+                                 settings=cluster_bed.NO_BACKFILL)
+        cls.asks = cls.cluster.add("r3", "--mirror")
         for number in range(12):
             cls.first.ctl("pool", "open", 1300 + number)
-        cls.group.settle()
+        cls.cluster.settle()
         cls.asks.stop()
 
     @classmethod
     def tearDownClass(cls):
-        cls.group.stop()
+        cls.cluster.stop()
 
     def pull(self, whom, *words, **more):
         """Slots and times of what comes, and the status at the end."""
@@ -330,13 +330,13 @@ class Late(Case):
     def test_goes_on_with_what_it_has(self):
         """It has a part of the whole state of one that runs no more, and gets
         the rest of another one."""
-        late, other = (self.group.add(next(self.names), "--mirror",
-                                      settings=group_bed.NO_BACKFILL)
+        late, other = (self.cluster.add(next(self.names), "--mirror",
+                                      settings=cluster_bed.NO_BACKFILL)
                        for _ in range(2))
         late.stop()
         other.stop()
         self.first.ctl("pool", "open", 1201)
-        fresh = self.group.add(next(self.names), "--mirror")
+        fresh = self.cluster.add(next(self.names), "--mirror")
         # what a fetch leaves that ended just before its registrar began again
         shutil.copy(f"{fresh.state}/snapshot", f"{other.state}/snapshot.fetched")
         other.start()
@@ -351,7 +351,7 @@ class Late(Case):
             f"{cut.state}/snapshot.fetched.new") > self.whole // 20)
         bed.stop(child, bed.signal.SIGKILL)
         shutil.copy(f"{cut.state}/snapshot.fetched.new", late.state)
-        self.group.settle()
+        self.cluster.settle()
         numbers = self.first.status()["numbers"]
         self.first.stop()
         fresh.stop()
@@ -362,4 +362,4 @@ class Late(Case):
         self.assertGreater(int(there[1]), NUMBERS // 10)
         self.assertEqual(late.status()["numbers"], numbers)
         self.first.start()
-        self.group.settle()
+        self.cluster.settle()

@@ -7,7 +7,7 @@ import time
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import hosts
 
 DAY = 86400
@@ -69,7 +69,7 @@ class Keep(unittest.TestCase):
     @bed.slow
     def test_former_users_leave_every_file(self):
         self.clock = hosts.Clock()
-        one = group_bed.registrar("r1")
+        one = cluster_bed.registrar("r1")
         one.init("--ns", "ns1=127.0.0.1")
         self.start(one)
         one.ctl("pool", "open", "1201", "--digits", "11", "--aging", "0")
@@ -126,14 +126,14 @@ class Keep(unittest.TestCase):
         one.stop()
 
     @unittest.skipUnless(bed.Options.is_long, "only with --long")
-    def test_group_with_a_registrar_that_was_away(self):
+    def test_cluster_with_a_registrar_that_was_away(self):
         """It fetches the whole state, and keeps nothing old either."""
         self.clock = hosts.Clock()
-        group = group_bed.Group()
-        one, two, away = group.members
+        cluster = cluster_bed.Cluster()
+        one, two, away = cluster.members
         self.assign(one, range(100), "FORMERLY")
-        group.settle()
-        group.stop()
+        cluster.settle()
+        cluster.stop()
         for member in (one, two):
             self.start(member, wait=member is two)
         slot = self.assign(one, range(100), "STAYSPUT")
@@ -144,15 +144,15 @@ class Keep(unittest.TestCase):
         self.start(away, wait=False)
         away.ctl("wait", "--slot", slot)
         self.assign(away, [1], "NEWCOMER")
-        group.settle()
+        cluster.settle()
         self.assertEqual([member.status()["problem"]
-                          for member in group.members], [""] * 3)
+                          for member in cluster.members], [""] * 3)
         self.assertEqual(away.status()["head"], one.status()["head"])
-        for member in group.members:
+        for member in cluster.members:
             member.kill()
             self.assertEqual(files_with(member.state, "FORMERLY"), set())
-        for member in group.members:
+        for member in cluster.members:
             self.start(member, wait=member is away)
         self.assign(away, [2], "NEWCOMER")
-        group.settle()
-        group.stop()
+        cluster.settle()
+        cluster.stop()

@@ -18,7 +18,7 @@ import time
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import netns
 import wire
 
@@ -196,9 +196,9 @@ class Threads(unittest.TestCase):
         """An idle member of a cluster with two query threads and every listener
         has at most 12 threads. Each has a name that doc/architecture.md
         explains."""
-        group = group_bed.Group(2)
-        self.addCleanup(group.stop)
-        one = group.members[1]
+        cluster = cluster_bed.Cluster(2)
+        self.addCleanup(cluster.stop)
+        one = cluster.members[1]
         one.stop()
         tls, proxy, secondary = (f"{bed.LOOPBACK}@{bed.free_port()}"
                                  for _ in range(3))
@@ -207,7 +207,7 @@ class Threads(unittest.TestCase):
                          f"  status: {one.directory}/status.sock\n"
                          f"secondaries: [{secondary}]\nthreads: 2\n")
         one.start()
-        group.settle()
+        cluster.settle()
         loops = ["e164d", "engine", "notify", "peers", "proxy", "query",
                  "query", "store", "tls"]
         has_tsan = b"__tsan_init" in pathlib.Path(

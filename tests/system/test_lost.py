@@ -1,5 +1,5 @@
 """Who has lost what it promised never votes again under its id; the
-group goes on without it, and the machine comes back as a new registrar."""
+cluster goes on without it, and the machine comes back as a new registrar."""
 
 import glob
 import json
@@ -11,7 +11,7 @@ import time
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import journals
 import update_bed as ub
 from test_nemesis import Small
@@ -50,11 +50,11 @@ class Cloned(unittest.TestCase):
     go on answering."""
 
     def setUp(self):
-        self.group = group_bed.Group(3)
-        self.first = self.group.members[2]
+        self.cluster = cluster_bed.Cluster(3)
+        self.first = self.cluster.members[2]
 
     def copy(self):
-        copy = group_bed.registrar(self.first.name)
+        copy = cluster_bed.registrar(self.first.name)
         shutil.copytree(self.first.state, copy.state)
         return copy
 
@@ -93,11 +93,11 @@ class WrongHistory(unittest.TestCase):
     decide next does not follow from that, so it fetches the whole state."""
 
     def test_heals(self):
-        group = group_bed.Group(3)
-        self.addCleanup(lambda: [one.kill() for one in group.members])
-        *others, wrong = group.members
-        group.settle()
-        group.stop()
+        cluster = cluster_bed.Cluster(3)
+        self.addCleanup(lambda: [one.kill() for one in cluster.members])
+        *others, wrong = cluster.members
+        cluster.settle()
+        cluster.stop()
         before = {one: os.path.join(bed.scratch(), "old") for one in others}
         for one, path in before.items():
             shutil.copytree(one.state, path)
@@ -112,10 +112,10 @@ class WrongHistory(unittest.TestCase):
             bed.until("a change", lambda: others[0].ctl(
                 "pool", "open", prefix, expect=None).returncode == 0)
 
-        start(group.members)
+        start(cluster.members)
         open_pool("1201")
-        group.settle()
-        group.stop()
+        cluster.settle()
+        cluster.stop()
         for one, path in before.items():
             shutil.rmtree(one.state)
             shutil.copytree(path, one.state)
@@ -126,7 +126,7 @@ class WrongHistory(unittest.TestCase):
         wrong.launch()
         bed.until("a start with the fetched state", lambda: re.search(
             "event=snapshot-received.*event=ready", wrong.log_text(), re.S), 60)
-        group.settle()
+        cluster.settle()
 
 
 class Lost(Small):
@@ -134,7 +134,7 @@ class Lost(Small):
 
     def setUp(self):
         super().setUp()
-        self.good = self.group.members[0]
+        self.good = self.cluster.members[0]
 
     def allocate_some(self, count=10):
         for _ in range(count):
@@ -144,7 +144,7 @@ class Lost(Small):
     def copy(self, some):
         """Their directories as they were before they voted for one of the
         others."""
-        self.group.settle()
+        self.cluster.settle()
         old = {}
         slots = {}
         for one in some:
@@ -154,10 +154,10 @@ class Lost(Small):
             shutil.copytree(one.state, old[one])
         for one in some:
             one.start()
-        others = [one.number for one in self.group.members if one not in some]
+        others = [one.number for one in self.cluster.members if one not in some]
 
         def have_voted():
-            leader = self.group.leader()
+            leader = self.cluster.leader()
             if leader in some:  # the next one takes the lead
                 leader.stop()
                 leader.start()
@@ -166,7 +166,7 @@ class Lost(Small):
                            slot, number in journals.votes(one.state).items())
                        for one in some)
         bed.until("their votes", have_voted)
-        self.group.settle()
+        self.cluster.settle()
         return old
 
     @staticmethod
@@ -210,17 +210,17 @@ class Lost(Small):
         """As new ones."""
         for one in some:
             self.good.ctl("remove", one.name)
-            self.group.members.remove(one)
+            self.cluster.members.remove(one)
         for number in range(6, 6 + len(some)):
-            self.group.add(number)
+            self.cluster.add(number)
         self.assertEqual(self.good.status()["voters"], 5)
         self.allocate_some()
-        self.group.settle()
+        self.cluster.settle()
 
     @bed.slow
     def test_minority(self):
         """One is damaged, one has an old copy."""
-        damaged, old = self.group.members[3:]
+        damaged, old = self.cluster.members[3:]
         self.put_back(self.copy([old]))
         damaged.stop()
         forget(damaged)
@@ -230,16 +230,16 @@ class Lost(Small):
         for one in damaged, *lost:
             one.stop()
         self.come_back([damaged, *lost])
-        journals.replay(journals.merge(self.group.written()))
+        journals.replay(journals.merge(self.cluster.written()))
 
     @bed.slow
     def test_majority_damaged(self):
         """Nothing is decided any more, what is known is served; one that is
         whole goes on alone when told to."""
         self.allocate_some()
-        self.group.settle()
+        self.cluster.settle()
         number = next(self.numbers) - 1
-        some = self.group.members[2:]
+        some = self.cluster.members[2:]
         for one, hurt in zip(some, (damage, cut, forget)):
             one.stop()
             hurt(one)
@@ -261,14 +261,14 @@ class Lost(Small):
     def test_majority_old(self):
         """They would be enough to begin again from there. The others remember,
         and it does not help that these are gone the next time."""
-        some = self.group.members[2:]
+        some = self.cluster.members[2:]
         self.put_back(self.copy(some))
         lost = self.start_old(some)
         journals.replay(journals.merge({one.name: journals.read(one.state)
-                                        for one in self.group.members}))
+                                        for one in self.cluster.members}))
         if len(lost) == len(some):
             self.nothing_new()
-        for one in self.group.members:
+        for one in self.cluster.members:
             one.stop()
         if not lost:
             return
@@ -285,5 +285,5 @@ class Lost(Small):
         self.allocate_some()
 
     def nothing_new(self, some=None):
-        for one in some or self.group.members[:2]:
+        for one in some or self.cluster.members[:2]:
             self.assertEqual(self.allocate(one), "SERVFAIL")

@@ -6,7 +6,7 @@ import re
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 
 PAGES = ("e164d.8", "e164ctl.8", "e164d.conf.5")
 TABLES = {"src/cmd/commands.def": r'^COMMAND\("([^"]+)"',
@@ -141,7 +141,7 @@ class Examples(unittest.TestCase):
     """The lines under EXAMPLES, in a directory with the files they name."""
 
     def setUp(self):
-        self.registrar = group_bed.registrar("r1")
+        self.registrar = cluster_bed.registrar("r1")
         self.directory = self.registrar.directory
         self.children = []
         os.rename(self.registrar.config, os.path.join(self.directory,
@@ -150,9 +150,9 @@ class Examples(unittest.TestCase):
         for name in ("numbers.csv", "2015926696.zone"):
             with open(os.path.join(bed.Options.top, "zones", name)) as given:
                 self.write(name, given.read())
-        os.rename(group_bed.registrar("r2").config,
+        os.rename(cluster_bed.registrar("r2").config,
                   os.path.join(self.directory, "r2.yaml"))
-        os.rename(group_bed.registrar("r1").config,
+        os.rename(cluster_bed.registrar("r1").config,
                   os.path.join(self.directory, "spare.yaml"))
         self.write("list.txt", "12015930200\n+1 201 593 0201\n")
         self.write("pin.txt", "493821\n")

@@ -19,7 +19,7 @@ import dns.rcode
 import dns.rrset
 
 import bed
-import group_bed
+import cluster_bed
 import hosts
 import test_subscriber
 import test_web
@@ -61,7 +61,7 @@ def turns(registrar, **levels):
             return None
         code, line = check(registrar)
         if set(re.findall(r"\[(\w+)\] ", line)) != set(levels):
-            return None  # a busy machine may have cost the group its leader
+            return None  # a busy machine may have cost the cluster its leader
         return line if code == max(levels.values(), default=0) else None
     line = bed.until(f"checks {levels}", has_turned, log=registrar.log)
     assert re.fullmatch("E164D (OK|WARNING|CRITICAL) - .*\n", line), line
@@ -217,7 +217,7 @@ class Alone(unittest.TestCase):
                   "expr": target["expr"].replace("$__rate_interval", "1m")}
                  for panel in panels["panels"] for target in panel["targets"]]
         path = pathlib.Path(bed.scratch(), "rules.yml")
-        path.write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
+        path.write_text(json.dumps({"clusters": [{"name": "a", "rules": rules}]}))
         promtool("check", "rules", path)
         known = {series.partition("{")[0] for series in samples(self.scrape())}
         self.assertEqual(set(re.findall(r"e164d_\w+", alerts + str(rules)))
@@ -289,7 +289,7 @@ class Outages(unittest.TestCase):
         wanted = {f'e164d_check{{check="{name}"}} {level}'
                   for name, level in levels.items()}
 
-        def scraped():  # a busy machine may cost the group its leader
+        def scraped():  # a busy machine may cost the cluster its leader
             text = registrar.ctl("metrics").stdout
             return text if wanted == set(re.findall(
                 r"(?m)^e164d_check\{.* [12]$", text)) else None
@@ -299,14 +299,14 @@ class Outages(unittest.TestCase):
         return line
 
     def test_leader_killed_and_majority_gone(self):
-        group = group_bed.Group(3)
-        self.addCleanup(group.stop)
-        for one in group.members:
+        cluster = cluster_bed.Cluster(3)
+        self.addCleanup(cluster.stop)
+        for one in cluster.members:
             test_web.proxy_address(one)
-        for one in group.members:
+        for one in cluster.members:
             turns(one)
-        first = group.leader()
-        second, last = (one for one in group.members if one is not first)
+        first = cluster.leader()
+        second, last = (one for one in cluster.members if one is not first)
         web = test_web.Web(first)
         self.addCleanup(bed.stop, web.child)
         leaders = metrics(last)["e164d_leader_changes_total"]
@@ -327,21 +327,21 @@ class Outages(unittest.TestCase):
                          r"than 2 of 3 .*; \[registrars\]")
         first.start()
         second.start()
-        for one in group.members:
+        for one in cluster.members:
             turns(one)
 
     def test_mirror_hangs(self):
         """Its connection stays open, but the leader misses its answers."""
-        group = group_bed.Group(1)
-        self.addCleanup(group.stop)
-        mirror = group.add("r2", "--mirror")
+        cluster = cluster_bed.Cluster(1)
+        self.addCleanup(cluster.stop)
+        mirror = cluster.add("r2", "--mirror")
         turns(mirror)
         mirror.child.send_signal(signal.SIGSTOP)
         try:
-            self.outage(group.members[0], registrars=1)
+            self.outage(cluster.members[0], registrars=1)
         finally:
             mirror.child.send_signal(signal.SIGCONT)
-        turns(group.members[0])
+        turns(cluster.members[0])
 
     def test_queries_get_no_answer(self):
         """The settings name an address at which the registrar does not listen:
@@ -381,9 +381,9 @@ class Outages(unittest.TestCase):
     def test_clock_off(self):
         """The clock of the leader jumps while it runs. Only that registrar
         reports it."""
-        group = group_bed.Group(3)
-        self.addCleanup(group.stop)
-        for one in group.members:
+        cluster = cluster_bed.Cluster(3)
+        self.addCleanup(cluster.stop)
+        for one in cluster.members:
             clock = pathlib.Path(one.directory, "clock")
             clock.write_text("+0")
             one.stop()
@@ -395,7 +395,7 @@ class Outages(unittest.TestCase):
                      "FAKETIME_DONT_FAKE_MONOTONIC": "1",
                      "FAKETIME_FORCE_MONOTONIC_FIX": "0"})
             turns(one)
-        wrong = group.leader()
+        wrong = cluster.leader()
 
         def set_clock(offset):
             new = pathlib.Path(wrong.directory, "new")
@@ -403,7 +403,7 @@ class Outages(unittest.TestCase):
             new.rename(new.with_name("clock"))
         set_clock("+30")
         self.assertRegex(self.outage(wrong, clock=1), r"is \d\d s ahead of")
-        for one in group.members:
+        for one in cluster.members:
             if one is not wrong:
                 turns(one)
         set_clock("-3600")
@@ -505,7 +505,7 @@ class Rights(unittest.TestCase):
 
     @as_root
     def test_stranger(self):
-        self.assertIn("only the members of its group",
+        self.assertIn("only the members of its cluster",
                       self.as_reader("check", expect=3, group=NOBODY).stdout)
 
     def test_all_else_is_refused(self):

@@ -4,7 +4,7 @@ import random
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import stock
 import update_bed as ub
 import wire
@@ -21,7 +21,7 @@ def name_of(digits):
 class National(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.registrar = group_bed.registrar("r1")
+        cls.registrar = cluster_bed.registrar("r1")
         cls.registrar.zone = ZONE
         cls.registrar.init("--prefix", "420")
         cls.registrar.start()
@@ -83,7 +83,7 @@ class National(unittest.TestCase):
             "zone", f"{self.registrar.directory}/out.zone")
         nsd = stock.Nsd(path, ZONE).start()
         self.addCleanup(nsd.stop)
-        second = group_bed.registrar("r2")
+        second = cluster_bed.registrar("r2")
         second.zone = ZONE
         second.ctl("join", "--mirror", "--invitation",
                    self.registrar.ctl("invite", "r2").stdout.strip())

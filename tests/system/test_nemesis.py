@@ -1,4 +1,4 @@
-"""A group of real registrars while everything goes wrong: killed, stopped, cut
+"""A cluster of real registrars while everything goes wrong: killed, stopped, cut
 off, with clocks that jump, disks that fail, fill or flip bits, links that drop
 large packets, strangers who hold connections and logs that nobody reads.
 Clients claim, release and move the same few numbers and blocks through all of
@@ -36,7 +36,7 @@ import wire
 from clerk import Call
 
 OCNS = ("1510", "5678", "ACME")
-GROUPS = 12    # blocks +1201555000 to +1201555011, three numbers in each
+CLUSTERS = 12    # blocks +1201555000 to +1201555011, three numbers in each
 CLIENTS = 9
 ANSWERS = ("NOERROR", "YXDOMAIN", "NXRRSET", "REFUSED")
 TRIES = 4      # as stock clients do, with the same bytes
@@ -64,7 +64,7 @@ class Client(threading.Thread):
         super().__init__(daemon=True)
         self.test = test
         self.random = random.Random(seed)
-        self.calls = []   # (group, Call)
+        self.calls = []   # (cluster, Call)
         self.latest = collections.deque(maxlen=LATEST)  # (message, bytes, RCODE)
         self.error = None
 
@@ -80,13 +80,13 @@ class Client(threading.Thread):
 
     def ask(self):
         pick = self.random.choice
-        group = self.random.randrange(GROUPS)
+        cluster = self.random.randrange(CLUSTERS)
         name = pick("123*")
         kind = pick(("claim", "claim", "release", "move"))
         if kind == "move" and name == "*":
             kind = "release"
         call = Call(kind, pick(OCNS), name, pick(OCNS))
-        made = self.message(group, call)
+        made = self.message(cluster, call)
         data = made.to_wire()
         call.id = journals.request_id(made)
         call.began = time.monotonic()
@@ -96,7 +96,7 @@ class Client(threading.Thread):
                 call.ended = time.monotonic()
                 self.latest.append((made, data, call.answer))
                 break
-        self.calls.append((group, call))
+        self.calls.append((cluster, call))
 
     def repeat(self, made, data, before):
         rcode = self.send(made, data)
@@ -105,7 +105,7 @@ class Client(threading.Thread):
 
     def send(self, made, data, count=1):
         """To so many registrars at the same moment; their clear answer."""
-        some = self.random.sample(self.test.group.members, count)
+        some = self.random.sample(self.test.cluster.members, count)
         with concurrent.futures.ThreadPoolExecutor(count) as pool:
             rcodes = set(pool.map(
                 lambda one: self.exchange(one, made, data), some))
@@ -127,12 +127,12 @@ class Client(threading.Thread):
         except (dns.tsig.BadTime, dns.tsig.PeerBadTime):
             return "NOTAUTH"  # whose clock is wrong, is not believed
 
-    def message(self, group, call):
+    def message(self, cluster, call):
         by = "authority" if call.kind == "move" else call.client
         made = ub.message(self.test.keys[by])
         # or two might be one request
         ub.renumber(made, next(self.test.ids) % 65536)
-        owner = self.test.owner(group, call.name)
+        owner = self.test.owner(cluster, call.name)
         if call.kind == "claim":
             made.absent(owner)
             made.add(owner, 300, "TXT", f'"ocn={call.client}"')
@@ -187,9 +187,9 @@ class Nemesis(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.group = hosts.Network(cls.size, SMALL_DISK + "secondaries: "
+        cls.cluster = hosts.Network(cls.size, SMALL_DISK + "secondaries: "
                                   f"[{hosts.CLIENTS}@{fleet.PORTS['nsd']}]\n")
-        first = cls.group.members[0]
+        first = cls.cluster.members[0]
         first.ctl("pool", "open", "1201", "--aging", "0")
         cls.keys = {ocn: ub.Key(first.ctl(
             "key", "add", f"k{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
@@ -199,10 +199,10 @@ class Nemesis(unittest.TestCase):
         with open(path, "w") as out:
             out.write(first.ctl("key", "add", "secondary", "--role",
                                 "transfer").stdout)
-        cls.group.settle()  # all know the keys
+        cls.cluster.settle()  # all know the keys
         cls.keys["secondary"] = ub.Key.of_file(path)
         cls.nsd = fleet.Server("nsd", path)
-        cls.nsd.follow(cls.group.members, hosts.CLIENTS)
+        cls.nsd.follow(cls.cluster.members, hosts.CLIENTS)
         cls.nsd.start()
         cls.round = itertools.count()
         cls.ids = itertools.count()
@@ -210,10 +210,10 @@ class Nemesis(unittest.TestCase):
     @classmethod
     def tearDownClass(cls):
         cls.nsd.stop()
-        cls.group.close()
+        cls.cluster.close()
 
-    def owner(self, group, name):
-        prefix = f"1201{self.offset:03}{group:03}"
+    def owner(self, cluster, name):
+        prefix = f"1201{self.offset:03}{cluster:03}"
         return ".".join(reversed([*prefix, name]))
 
     def trouble(self, what):
@@ -231,7 +231,7 @@ class Nemesis(unittest.TestCase):
             try:
                 while not self.is_enough(clients, time.monotonic() - began):
                     what()
-            finally:  # also when it fails: others go on with the group
+            finally:  # also when it fails: others go on with the cluster
                 self.peace()
             time.sleep(1)
         finally:
@@ -254,33 +254,33 @@ class Nemesis(unittest.TestCase):
         return spent > wanted + (0 if done > ENOUGH else bed.PATIENCE)
 
     def peace(self):
-        self.group.heal()
-        for one in self.group.members:
+        self.cluster.heal()
+        for one in self.cluster.members:
             if one.is_alive():
                 one.child.send_signal(signal.SIGCONT)
             else:
                 one.start()
 
     def reckon(self, calls):
-        self.group.settle()
+        self.cluster.settle()
         done = journals.replay(journals.merge(
-            self.group.written() |
+            self.cluster.written() |
             {one.name: journals.read(one.state) for one in self.gone}))
         holders = journals.compare(done, calls)
         done = sum(call.answer == "NOERROR" for _, call in calls)
         self.assertGreater(done, ENOUGH, "hardly anything was done")
-        for group in range(GROUPS):
+        for cluster in range(CLUSTERS):
             for name in "123*":  # a number without a holder shows its block's
-                holder = holders[group].get(name, holders[group].get("*"))
-                texts = ub.records(self.group.members[0].address,
-                                   self.owner(group, name), "TXT")
+                holder = holders[cluster].get(name, holders[cluster].get("*"))
+                texts = ub.records(self.cluster.members[0].address,
+                                   self.owner(cluster, name), "TXT")
                 self.assertEqual(texts, [f'300 TXT "ocn={holder}"']
                                  if holder else [])
         self.check_secondary()
 
     def check_secondary(self):
         """By differences from one registrar and another it came to the same."""
-        one = self.random.choice(self.group.members)
+        one = self.random.choice(self.cluster.members)
         key = self.keys["secondary"]
         bed.until("NSD has the same zone", lambda: self.nsd.content(key) ==
                   fleet.content(one.address, key), log=self.nsd.log)
@@ -288,19 +288,19 @@ class Nemesis(unittest.TestCase):
     def some(self, most=None):
         """A minority, at random."""
         most = most or (self.size - 1) // 2
-        return self.random.sample(self.group.members,
+        return self.random.sample(self.cluster.members,
                                   self.random.randint(1, most))
 
     def leader(self):
         """Whom one that is up calls so; else anybody."""
-        for one in self.random.sample(self.group.members, self.size):
+        for one in self.random.sample(self.cluster.members, self.size):
             done = one.ctl("status", "--json", expect=None)
             if done.returncode == 0:
                 name = json.loads(done.stdout)["leader"]
-                for other in self.group.members:
+                for other in self.cluster.members:
                     if other.name == name:
                         return other
-        return self.random.choice(self.group.members)
+        return self.random.choice(self.cluster.members)
 
     # --- troubles of one registrar, from begin to end
 
@@ -312,9 +312,9 @@ class Nemesis(unittest.TestCase):
 
     @contextlib.contextmanager
     def cut_off(self, one):
-        self.group.split([one])
+        self.cluster.split([one])
         yield
-        self.group.heal()
+        self.cluster.heal()
 
     @contextlib.contextmanager
     def asleep(self, one):
@@ -369,7 +369,7 @@ class Nemesis(unittest.TestCase):
 
     def hurt_some(self, least, *kinds):
         """Several at once, each in a trouble of its own."""
-        doomed = self.random.sample(self.group.members,
+        doomed = self.random.sample(self.cluster.members,
                                     self.random.randint(least, self.size))
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(lambda one: self.hurt(one, *kinds), doomed))
@@ -381,7 +381,7 @@ class Nemesis(unittest.TestCase):
     def test_every_query_is_answered(self):
         """Disks that fill, strangers who hold connections and logs that nobody
         reads keep no registrar from answering."""
-        callers = [Caller(one.address) for one in self.group.members]
+        callers = [Caller(one.address) for one in self.cluster.members]
         for caller in callers:
             caller.start()
         try:
@@ -399,7 +399,7 @@ class Nemesis(unittest.TestCase):
         """kill -9 of some, of the leader, of all at once."""
         def what():
             doomed = self.random.choice((
-                self.some(), [self.leader()], self.group.members))
+                self.some(), [self.leader()], self.cluster.members))
             for one in doomed:
                 one.kill()
             time.sleep(self.random.choice((0, 0.3, 1.5)))
@@ -426,19 +426,19 @@ class Nemesis(unittest.TestCase):
         def what():
             kind = self.random.choice(("some", "leader", "deaf", "flap"))
             if kind == "some":
-                self.group.split(self.some())
+                self.cluster.split(self.some())
             elif kind == "leader":
-                self.group.split([self.leader()])
+                self.cluster.split([self.leader()])
             elif kind == "deaf":
                 for one in self.some():
-                    one.deaf_to([peer for peer in self.group.members
+                    one.deaf_to([peer for peer in self.cluster.members
                                  if peer is not one])
             else:
                 for _ in range(5):
-                    self.group.split(self.some())
+                    self.cluster.split(self.some())
                     time.sleep(0.2)
             time.sleep(self.random.choice((0.5, 1.5, 3)))
-            self.group.heal()
+            self.cluster.heal()
             time.sleep(self.random.uniform(0, 1))
         self.trouble(what)
 
@@ -448,7 +448,7 @@ class Nemesis(unittest.TestCase):
         (BADTIME) and does not lead; the slots keep the time of the others."""
         self.also = ("NOTAUTH",)
         clocks = {}
-        for one in self.group.members:
+        for one in self.cluster.members:
             one.stop()
             clocks[one] = hosts.Clock()
             one.launch(env=clocks[one].env)
@@ -473,9 +473,9 @@ class Nemesis(unittest.TestCase):
             time.sleep(self.random.uniform(0, 1))
         self.trouble(what)
         # a slot from the future would make every signature too old
-        for i, one in enumerate(self.group.members):
+        for i, one in enumerate(self.cluster.members):
             made = ub.message(self.keys["authority"])
-            made.add(self.owner(GROUPS + i, "1"), 300, "TXT", '"ocn=1510"')
+            made.add(self.owner(CLUSTERS + i, "1"), 300, "TXT", '"ocn=1510"')
             self.assertEqual(ub.send(one.address, made).rcode, "NOERROR")
 
     def test_disk_fails(self):
@@ -495,7 +495,7 @@ class Nemesis(unittest.TestCase):
     def test_slow_lines(self):
         """What is long takes seconds, and leaders die meanwhile: an import
         through another registrar goes on to its end."""
-        for one in self.group.members:
+        for one in self.cluster.members:
             one.run("tc", *"qdisc add dev eth0 root tbf rate 8mbit burst 32kbit"
                     " latency 400ms".split())
             self.addCleanup(one.run, "tc", *"qdisc del dev eth0 root".split())
@@ -503,7 +503,7 @@ class Nemesis(unittest.TestCase):
 
         def what():
             leader = self.leader()
-            other = self.random.choice([one for one in self.group.members
+            other = self.random.choice([one for one in self.cluster.members
                                         if one is not leader])
             path, said = (f"{other.directory}/{name}"
                           for name in ("long.zone", "said"))
@@ -521,7 +521,7 @@ class Nemesis(unittest.TestCase):
 
     def test_restarted_in_turn(self):
         """An upgrade: one after the other is stopped and started."""
-        turn = itertools.cycle(self.group.members)
+        turn = itertools.cycle(self.cluster.members)
 
         def what():
             one = next(turn)
@@ -555,20 +555,20 @@ class Changing(Nemesis):
         self.is_calm = False
         self.hurting = threading.Thread(target=self.hurt_one_by_one,
                                         daemon=True)
-        self.numbers = itertools.count(len(self.group.members) + 1)
+        self.numbers = itertools.count(len(self.cluster.members) + 1)
 
     def check_secondary(self):
         """It knows only the first registrars, and they may be gone."""
 
     def hurt_one_by_one(self):
         while not self.is_calm:
-            self.hurt(self.random.choice(self.group.members))
+            self.hurt(self.random.choice(self.cluster.members))
             time.sleep(self.random.uniform(0.5, 2))
 
     def ask(self, *words):
         """Somebody who can do it, whoever is hurt just now."""
         def done():
-            one = self.random.choice([one for one in self.group.members
+            one = self.random.choice([one for one in self.cluster.members
                                       if one.name != words[-1]])
             found = one.ctl(*words, expect=None)
             return found if found.returncode == 0 else None
@@ -577,7 +577,7 @@ class Changing(Nemesis):
     def remove(self, one):
         """For good; asked again it may have happened already."""
         def is_gone():
-            helper = self.random.choice([other for other in self.group.members
+            helper = self.random.choice([other for other in self.cluster.members
                                          if other is not one])
             helper.ctl("remove", one.name, expect=None)
             names = [row["name"] for row in
@@ -601,18 +601,18 @@ class Changing(Nemesis):
         new.launch()
         bed.until("a voter", lambda: '"voter"' in new.ctl(
             "status", "--json", expect=None).stdout, 60)
-        self.group.members.append(new)
+        self.cluster.members.append(new)
 
     def test_members_change(self):
         def what():
             if not self.hurting.is_alive():
                 self.hurting.start()
-            if len(self.group.members) < 4:
+            if len(self.cluster.members) < 4:
                 self.join()
                 return
             gone = self.random.choice((self.leader(), self.some()[0]))
             self.remove(gone)
-            self.group.members.remove(gone)
+            self.cluster.members.remove(gone)
             self.gone.append(gone)
         self.gone = []
         try:
@@ -645,13 +645,13 @@ class Accidents(Nemesis):
         self.clock = hosts.Clock()  # one for all, like a shared NTP source
         self.played = collections.Counter()
         self.has_bad_log = set()
-        for one in self.group.members:
+        for one in self.cluster.members:
             one.stop()
             one.env = self.clock.env
             one.start()
 
     def others(self, one):
-        return [other for other in self.group.members if other is not one]
+        return [other for other in self.cluster.members if other is not one]
 
     @staticmethod
     def complaints(one):
@@ -678,7 +678,7 @@ class Accidents(Nemesis):
         return not complaints
 
     def all_is_well(self):
-        for one in self.group.members:
+        for one in self.cluster.members:
             try:
                 bed.until("OK", lambda one=one: self.is_well(one), log=one.log)
             except bed.Failure as failure:
@@ -706,14 +706,14 @@ class Accidents(Nemesis):
         self.clock.set(self.random.choice((-1, 1)) *
                        self.random.choice((3600, 86400, 365 * 86400)))
         try:
-            for one in self.group.members:
+            for one in self.cluster.members:
                 self.reported([one], "clock")
             time.sleep(self.random.uniform(1, 3))
         finally:
             self.clock.set(0)
 
     def large_packets_dropped(self, _):
-        leader = self.group.leader()
+        leader = self.cluster.leader()
         one = self.random.choice(self.others(leader))
         one.drop_longer_than(1400)
         path = f"{leader.directory}/long.zone"
@@ -723,7 +723,7 @@ class Accidents(Nemesis):
         leader.ctl("import", "--format", "zone", "--take-over", path)
         self.reported([one], "serving", "majority")
         self.reported(self.others(one), "registrars")
-        self.group.heal()
+        self.cluster.heal()
 
     def bit_flips(self, one):
         """In any file that holds the state, while it runs or while it is down.
@@ -780,7 +780,7 @@ class Accidents(Nemesis):
         def what():
             for accident in self.random.sample(accidents, len(accidents)):
                 self.all_is_well()
-                accident(self.random.choice(self.group.members))
+                accident(self.random.choice(self.cluster.members))
                 self.played[accident.__name__] += 1
             if minutes > 0:
                 self.all_is_well()
@@ -795,7 +795,7 @@ class Accidents(Nemesis):
     def reckon(self, calls):
         """Also, each registrar has the whole history again."""
         self.all_is_well()
-        for one in self.group.members:
+        for one in self.cluster.members:
             bed.until("all slots", lambda one=one:
                       one.status()["slot_first"] == 1, log=one.log)
             one.ctl("changes", "--since", 1, "--number", "12015550123")
@@ -812,9 +812,9 @@ class Small(unittest.TestCase):
     size = 3
 
     def setUp(self):
-        self.group = hosts.Network(self.size, SMALL_DISK)
-        self.addCleanup(self.group.close)
-        self.key = ub.authority(self.group.members[0])
+        self.cluster = hosts.Network(self.size, SMALL_DISK)
+        self.addCleanup(self.cluster.close)
+        self.key = ub.authority(self.cluster.members[0])
         self.numbers = itertools.count(12015550000)
 
     def allocate(self, one, timeout=10):
@@ -833,7 +833,7 @@ class Written(Small):
 
     def setUp(self):
         super().setUp()
-        first = self.group.members[0]
+        first = self.cluster.members[0]
         first.ctl("pool", "open", "1201", "--aging", "0")
         self.calls = []
         for name, ocn in (("7", "1510"), ("8", "5678")):
@@ -847,7 +847,7 @@ class Written(Small):
             call.ended = time.monotonic()
             call.id = journals.request_id(made)
             self.calls.append((0, call))
-        self.found = self.group.written()
+        self.found = self.cluster.written()
 
     @staticmethod
     def owner(name):
@@ -927,7 +927,7 @@ class Synced(Small):
     def test_quorum_synced_before_noerror(self):
         traces = {}
         tracers = []
-        for one in self.group.members:
+        for one in self.cluster.members:
             traces[one.name] = os.path.join(one.directory, "trace")
             tracers.append(bed.spawn(
                 [bed.tool("strace"), "-f", "-qq", "-ttt", "-T", "-y", "-e",
@@ -940,7 +940,7 @@ class Synced(Small):
             began = time.time()
             done = self.allocate(one) == "NOERROR"
             return (began, time.time()) if done else None
-        for one in self.group.members * 3:
+        for one in self.cluster.members * 3:
             time.sleep(0.5)  # what the last one left to write is written
             windows.append(bed.until("an allocation",
                                      lambda one=one: allocated(one)))
@@ -956,9 +956,9 @@ class Unreachable(Small):
     def test_catches_up_from_others(self):
         """Who has fallen behind hears the leader and cannot connect to it: the
         others have the changes, too."""
-        leader = self.group.leader()
-        late, other = [one for one in self.group.members if one is not leader]
-        self.group.split([late])
+        leader = self.cluster.leader()
+        late, other = [one for one in self.cluster.members if one is not leader]
+        self.cluster.split([late])
         time.sleep(3)  # old connections are given up
         for _ in range(10):
             self.assertEqual(self.allocate(other), "NOERROR")
@@ -969,17 +969,17 @@ class Unreachable(Small):
         wanted = other.status()["slot_applied"]
         bed.until("it has caught up", lambda:
                   late.status()["slot_applied"] >= wanted, 8)
-        self.group.heal()
+        self.cluster.heal()
 
 
 @bed.slow
 class Recovery(Small):
     def test_recover_killed_anywhere(self):
-        """Either it is still in its group, with what that has decided, or it is
+        """Either it is still in its cluster, with what that has decided, or it is
         in another one."""
-        one, *others = self.group.members
+        one, *others = self.cluster.members
         self.assertEqual(self.allocate(one), "NOERROR")
-        self.group.settle()
+        self.cluster.settle()
         before = one.status()
         for other in others:
             other.kill()
@@ -1001,10 +1001,10 @@ class Recovery(Small):
             one.stop()
             if done.returncode == 0:
                 break
-            if after["group"] == before["group"]:
+            if after["cluster"] == before["cluster"]:
                 self.assertEqual(after["digest"], before["digest"],
                                  f"killed at sync {count}")
-        self.assertNotEqual(after["group"], before["group"])
+        self.assertNotEqual(after["cluster"], before["cluster"])
         self.assertGreater(count, 3)
         one.start()
         self.assertEqual(self.allocate(one), "NOERROR")
@@ -1016,8 +1016,8 @@ class FullDisk(Small):
     and with space again it is as if nothing had been."""
 
     def test_leader_first(self):
-        leader = self.group.leader()
-        others = [one for one in self.group.members if one is not leader]
+        leader = self.cluster.leader()
+        others = [one for one in self.cluster.members if one is not leader]
         bed.leave_space(leader.directory, 20 << 20)
         bed.until("another leads",
                   lambda: others[0].status()["leader"] in
@@ -1033,4 +1033,4 @@ class FullDisk(Small):
         bed.leave_space(leader.directory, 1 << 30)
         bed.until("a change through it", lambda: self.allocate(leader) ==
                   "NOERROR", 20)
-        self.group.settle()
+        self.cluster.settle()

@@ -84,13 +84,13 @@ class Page(unittest.TestCase):
 
 
 @bed.slow
-class Group(unittest.TestCase):
+class Cluster(unittest.TestCase):
     def test_events_outlive_registrars(self):
         """The one that joins tells the same, also about slots that its own
         journal never had; and so does one that was killed."""
-        group = hosts.Network(1)
-        self.addCleanup(group.close)
-        first = group.members[0]
+        cluster = hosts.Network(1)
+        self.addCleanup(cluster.close)
+        first = cluster.members[0]
         key = ub.authority(first)
         number = "12015920017"
         first.ctl("pool", "open", "1201592", "--digits", "11")
@@ -102,7 +102,7 @@ class Group(unittest.TestCase):
         expected = ["allocated 1510", "ported 1510>5678 authority",
                     "ported 5678>1510 authority"]
         self.assertEqual(events(first, number, key), expected)
-        new = group.add(2)
+        new = cluster.add(2)
         self.assertEqual(events(new, number, key), expected)
         new.kill()
         new.start()

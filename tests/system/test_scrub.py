@@ -9,7 +9,7 @@ import shutil
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 
 
 def flip(path, offset):
@@ -50,11 +50,11 @@ def add_keys(one, *names):
 @bed.slow
 class Cluster(unittest.TestCase):
     def setUp(self):
-        self.group = group_bed.Group(3)
-        self.addCleanup(lambda: [one.kill() for one in self.group.members])
-        self.first, _, self.one = self.group.members
+        self.cluster = cluster_bed.Cluster(3)
+        self.addCleanup(lambda: [one.kill() for one in self.cluster.members])
+        self.first, _, self.one = self.cluster.members
         add_keys(self.first, "flipme", "second", "third")
-        self.group.settle()
+        self.cluster.settle()
 
     def assert_repaired(self, what):
         self.assertRegex(self.one.ctl("scrub").stdout, what + ".*repaired")
@@ -69,11 +69,11 @@ class Cluster(unittest.TestCase):
         """It has all changes again, and none is decided without it."""
         self.wait_for_history()
         self.one.ctl("changes", "--since", "1")
-        self.group.members[1].stop()
+        self.cluster.members[1].stop()
         self.one.ctl("wait")
         bed.until("a change", lambda: self.one.ctl(
             "pool", "open", "1201", expect=None).returncode == 0)
-        self.group.settle()
+        self.cluster.settle()
         self.assertIn("flipme", self.one.ctl("key", "list").stdout)
 
     def test_running(self):
@@ -110,7 +110,7 @@ class Cluster(unittest.TestCase):
         bed.until("its warning", lambda: "e164ctl remove r3" in self.one.ctl(
             "check", expect=None).stdout)
         add_keys(self.first, "later")
-        self.group.settle()
+        self.cluster.settle()
         self.assertFalse(self.one.status()["met"])
 
     def test_rolled_back(self):
@@ -121,7 +121,7 @@ class Cluster(unittest.TestCase):
         shutil.copytree(state, old)
         self.one.start()
         add_keys(self.first, "fourth", "fifth", "sixth")
-        self.group.settle()
+        self.cluster.settle()
         self.one.stop()
         shutil.rmtree(f"{state}/journal")
         for name in "journal", "mark":
@@ -138,7 +138,7 @@ class Cluster(unittest.TestCase):
     def test_after_recover(self):
         """Chunks that have no other copy stay. Healing crosses the skipped
         slots."""
-        self.group.stop()
+        self.cluster.stop()
         one = self.first
         one.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
         one.start()
@@ -148,11 +148,11 @@ class Cluster(unittest.TestCase):
         flip_middle(one, chunk)
         self.assertIn("no damage", one.ctl("scrub").stdout)
         self.assertEqual(one.status()["slot_first"], 1)
-        self.group.members[1:] = []
-        self.one = self.group.add("r4")
+        self.cluster.members[1:] = []
+        self.one = self.cluster.add("r4")
         self.wait_for_history()
         add_keys(one, "recovered", "fifth", "sixth")
-        self.group.settle()
+        self.cluster.settle()
         flip_change(one, "recovered")
         self.one = one
         self.assert_repaired("journal")
@@ -163,7 +163,7 @@ class Cluster(unittest.TestCase):
 class Alone(unittest.TestCase):
     def test_small_files(self):
         """They cannot be repaired, and the next start would need them."""
-        one = group_bed.Group(1).members[0]
+        one = cluster_bed.Cluster(1).members[0]
         for name in "identity", "secrets", "tls.pem":
             flip(f"{one.state}/{name}", 100)
             self.assertIn(name, one.ctl("scrub", expect=1).stdout)

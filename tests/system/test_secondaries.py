@@ -7,7 +7,7 @@ import unittest
 
 import bed
 import fleet
-import group_bed
+import cluster_bed
 import netns
 import update_bed
 import wire
@@ -350,15 +350,15 @@ class Redirection(Fleet):
 
 
 @bed.slow
-class Group(unittest.TestCase):
+class Cluster(unittest.TestCase):
     """Three registrars, and secondaries that have all of them as primaries."""
 
     def setUp(self):
         network = netns.Alone()
         self.addCleanup(network.close)
-        self.group = group_bed.Group(3)
-        self.addCleanup(self.group.stop)
-        first = self.group.members[0]
+        self.cluster = cluster_bed.Cluster(3)
+        self.addCleanup(self.cluster.stop)
+        first = self.cluster.members[0]
         self.authority = update_bed.authority(first)
         path = f"{first.directory}/secondary.key"
         with open(path, "w") as out:
@@ -367,12 +367,12 @@ class Group(unittest.TestCase):
         self.key = update_bed.Key.of_file(path)
         aims = ", ".join(f"{bed.LOOPBACK}@{fleet.PORTS[name]}"
                          for name in fleet.SECONDARIES)
-        for member in self.group.members:
+        for member in self.cluster.members:
             member.write_config(
                 f"  peer: {bed.LOOPBACK}@{member.peer_port}\n"
                 f"secondaries: [{aims}]\n")
             member.ctl("reload")
-        ports = [member.port for member in self.group.members]
+        ports = [member.port for member in self.cluster.members]
         self.servers = []
         for name in fleet.SECONDARIES:
             self.servers.append(fleet.Server(name, path, ports).start())
@@ -389,10 +389,10 @@ class Group(unittest.TestCase):
 
     def follow(self, count, base):
         """Changes through all who are there; then all have the same."""
-        alive = self.group.alive()
+        alive = self.cluster.alive()
         for i in range(count):
             self.update(alive[i % len(alive)], f"1201{base + i}", "ocn=1510")
-        self.group.settle()
+        self.cluster.settle()
         serial, ours = fleet.content(alive[0].address, self.key)
         for other in alive[1:]:
             self.assertEqual(fleet.content(other.address, self.key),
@@ -407,10 +407,10 @@ class Group(unittest.TestCase):
         """At the same serial all registrars have the same zone; when one is
         killed, the leader at that, all go on by IXFR with the others."""
         self.follow(60, 1000)
-        self.group.leader().kill()
-        before = [one.status() for one in self.group.alive()]
+        self.cluster.leader().kill()
+        before = [one.status() for one in self.cluster.alive()]
         self.follow(60, 2000)
-        after = [one.status() for one in self.group.alive()]
+        after = [one.status() for one in self.cluster.alive()]
 
         def grown(counter):
             return sum(now[counter] - then[counter]

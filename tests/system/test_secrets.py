@@ -15,7 +15,7 @@ import dns.query
 import dns.rdatatype
 
 import bed
-import group_bed
+import cluster_bed
 import journals
 import test_cookies
 import update_bed as ub
@@ -45,9 +45,9 @@ def opened_by_file(registrar, first_slot):
 
 class Secrets(unittest.TestCase):
     def begin(self, size):
-        self.group = group_bed.Group(size)
-        self.addCleanup(self.group.stop)
-        self.r1 = self.group.members[0]
+        self.cluster = cluster_bed.Cluster(size)
+        self.addCleanup(self.cluster.stop)
+        self.r1 = self.cluster.members[0]
         self.key = ub.authority(self.r1)
         made = ub.message(self.key)
         for number in A, B, C:
@@ -73,8 +73,8 @@ class Secrets(unittest.TestCase):
 
     def check(self, registrar):
         """It has the keys, the peppers of A and B, and the key of DNSSEC."""
-        self.group.leader()
-        self.group.settle()
+        self.cluster.leader()
+        self.cluster.settle()
         for number in A, B:
             self.assertEqual(self.accepts(registrar, number), [True, True])
         answer = test_cookies.ask(registrar, dns.message.make_query(
@@ -106,7 +106,7 @@ class Secrets(unittest.TestCase):
         self.check(r1)
         self.assertIn("key-resealed", r1.ctl("events", "--since",
                                              str(first)).stdout)
-        self.check(self.group.add("r2", "--mirror"))
+        self.check(self.cluster.add("r2", "--mirror"))
 
     def test_void_since(self):
         """Rule: one command voids the PINs and codes set after a slot."""
@@ -148,20 +148,20 @@ class Secrets(unittest.TestCase):
         """Rule: a member that was down gets the secrets and a removed one does
         not. They outlive a rebuild of the store, and a recovery."""
         self.begin(4)
-        r1, _, down, stolen = self.group.members
+        r1, _, down, stolen = self.cluster.members
         r1.ctl("dnssec", "enable")
         self.protect(A)
         r1.ctl("remove", stolen.name)
         stolen.kill()
-        self.group.leader()
+        self.cluster.leader()
         down.kill()
-        self.group.leader()
+        self.cluster.leader()
         self.assertIn("by: r1 r2 r3\n", r1.ctl("secrets", "renew").stdout)
         self.protect(B)
         r1.ctl("secrets", "renew")
         down.start()
         self.check(down)
-        self.group.stop()
+        self.cluster.stop()
         shutil.rmtree(os.path.join(down.state, "store"))
         down.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
         down.start()

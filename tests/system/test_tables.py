@@ -48,7 +48,7 @@ class Tables(unittest.TestCase):
 
     def test_readers(self):
         for key in (None, "transfer", "1510"):
-            self.assertEqual(self.table("group", key), ["changes=yes"])
+            self.assertEqual(self.table("cluster", key), ["changes=yes"])
             for name in ("registrars", "use"):
                 self.assertEqual(self.table(name, key), "REFUSED")
         for key in (None, "transfer"):

@@ -16,7 +16,7 @@ import dns.opcode
 import dns.rdatatype
 
 import bed
-import group_bed
+import cluster_bed
 import netns
 import update_bed
 import wire
@@ -477,20 +477,20 @@ class NameServers(unittest.TestCase):
 
 
 class Alone(unittest.TestCase):
-    """A registrar that has heard nothing of its group for too long."""
+    """A registrar that has heard nothing of its cluster for too long."""
 
     def test_secondaries_are_not_forgotten(self):
         """Settings that are read while it serves nothing count as soon as it
         serves again."""
-        group = group_bed.Group(2)
-        self.addCleanup(group.stop)
-        here, other = group.members
+        cluster = cluster_bed.Cluster(2)
+        self.addCleanup(cluster.stop)
+        here, other = cluster.members
         message = update_bed.message(update_bed.authority(here))
         message.replace("@", 3600, "SOA", f"update.{bed.ZONE}. "
                         f"hostmaster.{bed.ZONE}. 100 3600 900 2 300")
         self.assertEqual(update_bed.send(here.address, message).rcode,
                          "NOERROR")
-        group.settle()
+        cluster.settle()
         other.kill()
         bed.until("silence", lambda: update_bed.rcode(
             here.address, "@", "SOA") == "SERVFAIL")

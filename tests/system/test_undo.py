@@ -6,7 +6,7 @@ import shutil
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import update_bed as ub
 
 NUMBER = "12015550101"
@@ -20,9 +20,9 @@ class Backfill(unittest.TestCase):
     def test_after_the_founder_is_replaced(self):
         """A registrar fetches the changes from before its join. Until it has
         them it says so, and afterwards it can pass them on and undo them."""
-        group = group_bed.Group(1)
-        self.addCleanup(group.stop)
-        first = group.members[0]
+        cluster = cluster_bed.Cluster(1)
+        self.addCleanup(cluster.stop)
+        first = cluster.members[0]
         for ocn in ("1510", "6666"):
             first.ctl("import", "-", "--format", "csv", "--take-over",
                       input=f"number,ocn\n{NUMBER},{ocn}\n")
@@ -35,9 +35,9 @@ class Backfill(unittest.TestCase):
             self.assertEqual(one.status()["backfill"], "complete")
             self.assertEqual(one.ctl(*asked).stdout, changes)
 
-        second = group.add("r2", "--mirror")
+        second = cluster.add("r2", "--mirror")
         await_backfill(second)
-        group.stop()
+        cluster.stop()
         shutil.rmtree(f"{second.state}/journal/chunks")
         second.launch()
         bed.until("the start", lambda: second.ctl(
@@ -47,15 +47,15 @@ class Backfill(unittest.TestCase):
         first.start()
         await_backfill(second)
 
-        third = group_bed.registrar("r3")
+        third = cluster_bed.registrar("r3")
         third.ctl("join", "--invitation",
                   first.ctl("invite", "r3").stdout.strip())
-        group.members.append(third.start())
+        cluster.members.append(third.start())
         await_backfill(third)
         bed.until("a voter", lambda: third.status()["role"] == "voter")
         third.ctl("remove", first.name)
-        group.members.remove(first)
-        self.assertIs(group.leader(), third)
+        cluster.members.remove(first)
+        self.assertIs(cluster.leader(), third)
         first.stop()
         # r3 can now fetch them only from r2, which has fetched them, too
         third.stop()
@@ -71,9 +71,9 @@ class Backfill(unittest.TestCase):
     def test_after_recover(self):
         """The changes from before stay, also if it is run twice, and reach a
         registrar that joins. The skipped slots are passed over."""
-        group = group_bed.Group(1)
-        self.addCleanup(group.stop)
-        first = group.members[0]
+        cluster = cluster_bed.Cluster(1)
+        self.addCleanup(cluster.stop)
+        first = cluster.members[0]
         for ocn in ("1510", "6666"):
             first.ctl("import", "-", "--format", "csv", "--take-over",
                       input=f"number,ocn\n{NUMBER},{ocn}\n")
@@ -83,9 +83,9 @@ class Backfill(unittest.TestCase):
         for _ in range(2):
             first.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
         first.start()
-        second = group.add("r2", "--mirror")
+        second = cluster.add("r2", "--mirror")
         bed.until("the backfill", lambda: second.status()["slot_first"] == 1)
-        for one in group.members:
+        for one in cluster.members:
             for since in 0, "2000-01-01":
                 after = one.ctl("changes", "--since", since).stdout
                 self.assertEqual(after[:len(before)], before)

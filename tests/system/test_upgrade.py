@@ -7,7 +7,7 @@ import shutil
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import peer_bed
 import test_monitoring
 
@@ -33,13 +33,13 @@ def other_build():
 class SameProtocol(unittest.TestCase):
     def work(self):
         """Each running registrar takes a change, and all have the same zone."""
-        for one in self.group.alive():
+        for one in self.cluster.alive():
             self.n_numbers += 1
             bed.run([bed.program("e164ctl"), "--server", "%s@%d" % one.address,
                      "--key", self.key, "allocate",
                      f"1201555{self.n_numbers:04}", "cnam=BOB"])
-        self.group.settle()
-        zones = {one.ctl("export").stdout for one in self.group.alive()}
+        self.cluster.settle()
+        zones = {one.ctl("export").stdout for one in self.cluster.alive()}
         self.assertEqual(len(zones), 1)
         self.assertEqual(zones.pop().count("cnam=BOB"), self.n_numbers)
 
@@ -51,7 +51,7 @@ class SameProtocol(unittest.TestCase):
         self.work()
 
     def await_versions(self, *versions):
-        r1 = self.group.members[0]
+        r1 = self.cluster.members[0]
         bed.until(f"versions {versions}", lambda: versions == tuple(
             line.split()[4] for line in r1.ctl("peers").stdout.splitlines()), 30)
 
@@ -59,9 +59,9 @@ class SameProtocol(unittest.TestCase):
     def test_one_registrar_at_a_time_and_back(self):
         """The cluster takes changes throughout. `peers` shows the versions,
         and `check` warns while they differ."""
-        self.group = group_bed.Group(3)
-        self.addCleanup(self.group.stop)
-        r1, r2, r3 = self.group.members
+        self.cluster = cluster_bed.Cluster(3)
+        self.addCleanup(self.cluster.stop)
+        r1, r2, r3 = self.cluster.members
         r1.ctl("pool", "open", "1201")
         self.n_numbers = 0
         self.key = os.path.join(bed.scratch(), "key")
@@ -87,9 +87,9 @@ class SameProtocol(unittest.TestCase):
 class OtherProtocol(unittest.TestCase):
     def test_both_ends_log_the_refusal(self):
         """The test plays r2, with an older and a newer protocol."""
-        group = group_bed.Group(2)
-        self.addCleanup(group.stop)
-        r1, r2 = group.members
+        cluster = cluster_bed.Cluster(2)
+        self.addCleanup(cluster.stop)
+        r1, r2 = cluster.members
         r2.stop()
         for version in peer_bed.VERSION - 1, peer_bed.VERSION + 1:
             line, answer = peer_bed.greet(r1, r2, "9.9", version)

@@ -460,7 +460,7 @@ class Limits(Played):
         self.assertEqual(web.ask("/")[0], 200)
 
     def test_costly_key_exchange(self):
-        """A stranger cannot choose a slow group for the handshake"""
+        """A stranger cannot choose a slow cluster for the handshake"""
         files = certificate()
         web = self.start("--certificate", files[0], "--private-key", files[1])
 

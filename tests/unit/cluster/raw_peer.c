@@ -106,7 +106,7 @@ raw_peer_greet(struct link *link, uint32_t registrar, enum peer_purpose purpose)
 		.purpose = purpose };
 	uint8_t frame[PEER_HEAD + GREETING_MAX];
 
-	memcpy(greeting.group, peer_end_group, sizeof greeting.group);
+	memcpy(greeting.cluster, peer_end_cluster, sizeof greeting.cluster);
 	peer_head_write(frame, PEER_GREETING, GREETING_LEN);
 	greeting_write(frame + PEER_HEAD, &greeting);
 	(void)raw_peer_send(link, frame, PEER_HEAD + GREETING_LEN);

@@ -25,7 +25,7 @@ bool raw_peer_send(struct link *link, const void *data, size_t len);
 /* Wait for len bytes as they come. @return false: the other end has ended. */
 bool raw_peer_read(struct link *link, void *data, size_t len);
 
-/* Greet as that registrar of the group of all tests. */
+/* Greet as that registrar of the cluster of all tests. */
 void raw_peer_greet(struct link *link, uint32_t registrar,
     enum peer_purpose purpose);
 

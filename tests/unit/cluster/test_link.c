@@ -8,7 +8,7 @@
 #include <fcntl.h>
 #include <malloc.h>
 
-static const char secret[] = "the secret of the group";
+static const char secret[] = "the secret of the cluster";
 static unsigned n_leaks; /* blocks that were given up with the secret in them */
 
 void __real_free(void *data);

@@ -226,7 +226,7 @@ peers_call__too_many__busy(void **state)
 			     take_all, &seen[PEERS_CALLS_MAX]),
 	    ERR_BUSY);
 	struct peer_self self = { .tls = &ends[0].tls, .registrar = 1 };
-	memcpy(self.group, peer_end_group, sizeof self.group);
+	memcpy(self.cluster, peer_end_cluster, sizeof self.cluster);
 	struct stream_call call = { .self = &self,
 		.type = PEER_PULL,
 		.target = &ends[1].entry.target,

@@ -18,7 +18,7 @@ answer_joiner(struct peer_end *end, struct stream *stream,
 	assert_int_equal(stream_send(stream, PEER_WELCOME, call->request), OK);
 }
 
-/* Rule: a registrar that is not in the group may only ask to join. */
+/* Rule: a registrar that is not in the cluster may only ask to join. */
 static void
 stream_open__stranger__may_join_only(void **state)
 {
@@ -32,7 +32,7 @@ stream_open__stranger__may_join_only(void **state)
 	peer_ends_open(ends, 2);
 	ends[0].serve = answer_joiner;
 	struct peer_self self = { .tls = &ends[1].tls };
-	memcpy(self.group, peer_end_group, sizeof self.group);
+	memcpy(self.cluster, peer_end_cluster, sizeof self.cluster);
 	struct stream_call call = { .self = &self,
 		.type = PEER_PULL,
 		.target = &ends[0].entry.target,
@@ -67,7 +67,7 @@ stream_open__wrong_one__refused(void **state)
 		.self = &self, .type = PEER_PULL, .target = &target, .stop = -1
 	};
 	assert_int_equal(stream_open(&stream, &call, &reason), ERR_FOREIGN);
-	assert_non_null(strstr(reason.text, "group"));
+	assert_non_null(strstr(reason.text, "cluster"));
 	target.key = ends[2].entry.target.key;
 	assert_int_equal(stream_open(&stream, &call, &reason), ERR_FOREIGN);
 	assert_non_null(strstr(reason.text, "key"));

@@ -33,7 +33,7 @@ from_hex(uint8_t *out, const char *hex)
 static enum cookie_kind
 ask(const char *key, const char *option, const char *address, uint64_t now_s)
 {
-	static const struct group_secrets unused;
+	static const struct cluster_secrets unused;
 	struct cookie_keys keys;
 	uint8_t bytes[2][64];
 
@@ -137,9 +137,9 @@ cookie_answer__lengths__checked(void **state)
 }
 
 static struct cookie
-answer_of_group(uint8_t group, struct blob option, uint64_t now_s)
+answer_of_cluster(uint8_t cluster, struct blob option, uint64_t now_s)
 {
-	const struct group_secrets secrets = { .pepper = { group } };
+	const struct cluster_secrets secrets = { .pepper = { cluster } };
 	struct cookie_keys keys;
 	struct cookie out;
 
@@ -148,26 +148,26 @@ answer_of_group(uint8_t group, struct blob option, uint64_t now_s)
 	return out;
 }
 
-/* Rule: a cookie stays valid when the keys change at midnight, in its own group
+/* Rule: a cookie stays valid when the keys change at midnight, in its own cluster
  * only. No key comes again. */
 static void
 cookie_keys_make__midnight__cookies_stay_valid(void **state)
 {
 	const uint64_t midnight_s = 20000 * (uint64_t)COOKIE_DAY_S;
-	const struct group_secrets secrets = { .pepper = { 1 } };
+	const struct cluster_secrets secrets = { .pepper = { 1 } };
 	struct cookie_keys keys[2];
 
 	(void)state;
 	for (uint64_t made_s = midnight_s - 3900; made_s < midnight_s + 600;
 	     made_s += 100) {
-		const struct cookie made = answer_of_group(1,
+		const struct cookie made = answer_of_cluster(1,
 		    blob_of_text("a client"), made_s);
 		const struct blob option = { made.bytes, COOKIE_LEN };
-		assert_int_equal(answer_of_group(1, option, made_s - 300).kind,
+		assert_int_equal(answer_of_cluster(1, option, made_s - 300).kind,
 		    COOKIE_VALID);
-		assert_int_equal(answer_of_group(1, option, made_s + 3600).kind,
+		assert_int_equal(answer_of_cluster(1, option, made_s + 3600).kind,
 		    COOKIE_VALID);
-		assert_int_equal(answer_of_group(2, option, made_s).kind,
+		assert_int_equal(answer_of_cluster(2, option, made_s).kind,
 		    COOKIE_INVALID);
 	}
 	cookie_keys_make(&keys[0], &secrets, 20000);

@@ -8,7 +8,7 @@
 
 enum { JOBS = 200, SETS = 64, DATA_LEN = SIGNING_PUBLIC_LEN + 4 };
 
-static struct group_secrets secrets;
+static struct cluster_secrets secrets;
 static struct sign_env env = { .secrets = &secrets, .n_threads = 3 };
 static struct signing_key key;
 static struct signature_set sets[SETS];
@@ -96,7 +96,7 @@ cache__torn_entry__signed_again(void **state)
 	assert_int_equal(counter_read(&signer.n_cached), 0);
 }
 
-/* Rule: a key signs only with its group's secrets and its own public key. */
+/* Rule: a key signs only with its cluster's secrets and its own public key. */
 static void
 sign__foreign_key__fails(void **state)
 {

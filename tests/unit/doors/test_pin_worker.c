@@ -97,7 +97,7 @@ static int
 setup(void **state)
 {
 	static struct service service;
-	static const struct group_secrets secrets = { .pepper = { 1 } };
+	static const struct cluster_secrets secrets = { .pepper = { 1 } };
 	static struct story story;
 
 	story = (struct story){

@@ -1,5 +1,5 @@
 /*
- * A registrar r1 that is a group of its own, in a directory of its own, and
+ * A registrar r1 that is a cluster of its own, in a directory of its own, and
  * requests to its engine: what tests of whole engines begin with.
  */
 #ifndef ENGINE_HOME_H
@@ -45,7 +45,7 @@ home_make(uint32_t serial)
 	    OK);
 	assert_int_equal(dname_parse(&options.zone, "e164.example.", 13, NULL),
 	    OK);
-	if (init_group(&settings, &options, &reason) != OK)
+	if (init_cluster(&settings, &options, &reason) != OK)
 		fail_msg("%s", reason.text);
 }
 

@@ -73,7 +73,7 @@ receive(struct consensus *consensus, struct paxos_message message)
 	assert_null(take(consensus, &event));
 }
 
-/* Start registrar 3 in the group of these voters and this learner. */
+/* Start registrar 3 in the cluster of these voters and this learner. */
 static void
 start(struct consensus *consensus, struct fixture *f,
     const struct paxos_membership *membership)

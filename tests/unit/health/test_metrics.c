@@ -34,10 +34,10 @@ metrics_format__histogram__cumulative(void **state)
 	free(text);
 }
 
-/* Rule: the metrics of the largest group take at most half a message, no name
+/* Rule: the metrics of the largest cluster take at most half a message, no name
  * can break a line, and a message that is cut is refused. */
 static void
-metrics_answer_read__largest_group__same_text(void **state)
+metrics_answer_read__largest_cluster__same_text(void **state)
 {
 	static uint8_t wire[MESSAGE_MAX / 2];
 	static uint8_t back[MESSAGE_MAX];
@@ -45,13 +45,13 @@ metrics_answer_read__largest_group__same_text(void **state)
 	struct message parsed;
 
 	(void)state;
-	f.group.members.n = REGISTRARS_MAX;
+	f.cluster.members.n = REGISTRARS_MAX;
 	for (unsigned i = 0; i < REGISTRARS_MAX; i++) {
-		struct registrar *row = &f.group.members.rows[i];
+		struct registrar *row = &f.cluster.members.rows[i];
 		memset(row->name, 'x', REGISTRAR_NAME_MAX);
 		memcpy(row->name, "\"\n\\", 3);
 		row->record.state = REGISTRAR_VOTER;
-		f.group.peers[i].is_current = true;
+		f.cluster.peers[i].is_current = true;
 	}
 	char *text = metrics_format(&f);
 	assert_non_null(strstr(text, "{peer=\"?\?\?xx"));
@@ -73,7 +73,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(metrics_format__histogram__cumulative),
-		cmocka_unit_test(metrics_answer_read__largest_group__same_text),
+		cmocka_unit_test(metrics_answer_read__largest_cluster__same_text),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

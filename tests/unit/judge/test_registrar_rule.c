@@ -1,5 +1,5 @@
 /*
- * registrar, registrar_rule, membership: the members of the group.
+ * registrar, registrar_rule, membership: the members of the cluster.
  * The rules of a record's life are in judge/registrar_rule.h.
  */
 #include "unit/unit.h"
@@ -101,9 +101,9 @@ step(struct scene *scene, const char *name, struct registrar_record now)
 	return scene_send(scene);
 }
 
-/* The first registrar of a group, as init makes it. */
+/* The first registrar of a cluster, as init makes it. */
 static void
-begin_group(struct scene *scene)
+begin_cluster(struct scene *scene)
 {
 	const struct registrar_record first = record(1, REGISTRAR_VOTER);
 	uint8_t rdata[REGISTRAR_RDATA_MAX];
@@ -154,7 +154,7 @@ registrar_request__life__zone_follows(void **state)
 {
 	struct scene *scene = *state;
 
-	begin_group(scene);
+	begin_cluster(scene);
 	unsigned before = scene_count(scene, "@", TYPE_NS);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
@@ -183,7 +183,7 @@ registrar_request__shared_address__stays(void **state)
 	struct scene *scene = *state;
 	struct registrar_record two = record(2, REGISTRAR_INVITED);
 
-	begin_group(scene);
+	begin_cluster(scene);
 	two.server.bytes[3] = 1; /* as r1 */
 	assert_int_equal(step(scene, "r2", two), 0);
 	two.state = REGISTRAR_SYNCING;
@@ -203,7 +203,7 @@ registrar_rule__id_again__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	begin_group(scene);
+	begin_cluster(scene);
 	assert_int_equal(step(scene, "r2", record(1, REGISTRAR_INVITED)), 5);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_REMOVED)), 0);
@@ -215,12 +215,12 @@ registrar_rule__id_again__refused(void **state)
 
 /* An invitation may be made anew, also the last one that there is space for. */
 static void
-registrar_rule__group_full__invited_anew(void **state)
+registrar_rule__cluster_full__invited_anew(void **state)
 {
 	struct scene *scene = *state;
 	char name[16];
 
-	begin_group(scene);
+	begin_cluster(scene);
 	for (unsigned id = 2; id <= REGISTRARS_MAX; id++) {
 		snprintf(name, sizeof name, "r%u", id);
 		assert_int_equal(step(scene, name,
@@ -241,7 +241,7 @@ registrar_rule__21st_voter__cannot_join(void **state)
 	struct scene *scene = *state;
 	char name[16];
 
-	begin_group(scene);
+	begin_cluster(scene);
 	for (unsigned id = 2; id <= 21; id++) {
 		snprintf(name, sizeof name, "r%u", id);
 		assert_int_equal(step(scene, name,
@@ -260,7 +260,7 @@ registrar_rule__step_left_out__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	begin_group(scene);
+	begin_cluster(scene);
 	assert_int_equal(step(scene, "r1", record(1, REGISTRAR_REMOVED)), 5);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 5);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
@@ -278,7 +278,7 @@ registrar_rule__key_of_newcomer_changed__refused(void **state)
 	struct scene *scene = *state;
 	struct registrar_record other = record(2, REGISTRAR_JOINING);
 
-	begin_group(scene);
+	begin_cluster(scene);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
 	other.key.bytes[0] ^= 1;
@@ -300,7 +300,7 @@ soundness_fault__id_of_registrar_falls__fault(void **state)
 	struct scene *scene = *state;
 	struct owner owner;
 
-	begin_group(scene);
+	begin_cluster(scene);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
 	assert_int_equal(registrar_owner(&owner, "r1"), OK);
 	const struct node low = node_of(scene, "r1");
@@ -318,7 +318,7 @@ registrar_rule__deleted_or_two__refused(void **state)
 	struct scene *scene = *state;
 	uint8_t rdata[2][REGISTRAR_RDATA_MAX];
 
-	begin_group(scene);
+	begin_cluster(scene);
 	scene->request.channel = CHANNEL_CONTROL;
 	scene_delete_name(scene, "r1._registrar._registry");
 	assert_int_equal(scene_send(scene), 5);
@@ -342,7 +342,7 @@ main(void)
 		TEST(registrar_request__life__zone_follows),
 		TEST(registrar_request__shared_address__stays),
 		TEST(registrar_rule__id_again__refused),
-		TEST(registrar_rule__group_full__invited_anew),
+		TEST(registrar_rule__cluster_full__invited_anew),
 		TEST(registrar_rule__step_left_out__refused),
 		TEST(registrar_rule__21st_voter__cannot_join),
 		TEST(registrar_rule__key_of_newcomer_changed__refused),

@@ -1,5 +1,5 @@
 /*
- * paxos: candidate and leader. test_group has whole stories.
+ * paxos: candidate and leader. test_cluster has whole stories.
  */
 #include "unit/unit.h"
 
@@ -554,7 +554,7 @@ paxos_step__report_from_the_future__promise_not_counted(void **state)
 	assert_false(is_sent(PAXOS_ACCEPT));
 }
 
-/* Rule: if two voters report that value, the clocks of the group have been
+/* Rule: if two voters report that value, the clocks of the cluster have been
  * corrected since, and it is proposed again. */
 static void
 paxos_step__two_report_from_the_future__proposed(void **state)
@@ -620,7 +620,7 @@ paxos_step__clock_off__does_not_lead(void **state)
 	}
 }
 
-/* Rule: the leader uses the group's time, whatever its own clock says: receipts
+/* Rule: the leader uses the cluster's time, whatever its own clock says: receipts
  * and PINs depend on it. */
 static void
 paxos_clock_ms__own_clock_jumps__the_others_count(void **state)
@@ -661,7 +661,7 @@ paxos_step__clock_jumps_ahead__value_not_taken(void **state)
 }
 
 /* Rule: a leader that hears no quorum takes no fresh value, even before it
- * steps down: it does not know the group's time. */
+ * steps down: it does not know the cluster's time. */
 static void
 paxos_step__no_quorum_heard__value_not_taken(void **state)
 {

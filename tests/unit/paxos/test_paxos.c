@@ -1,5 +1,5 @@
 /*
- * paxos: a group with one voter. Each step is recorded as "event -> writes;
+ * paxos: a cluster with one voter. Each step is recorded as "event -> writes;
  * chosen value; role".
  */
 #include "unit/paxos/toy_hash.h"

@@ -257,7 +257,7 @@ pull_state_read__written__same(void **state)
 }
 
 static const struct invitation invitation = {
-	.group = "0123456789abcde",
+	.cluster = "0123456789abcde",
 	.id = 4,
 	.secret = { 0xfb, 0xff },
 	.key = { { 9 } },
@@ -283,7 +283,7 @@ invitation_parse__carried__same(void **state)
 		assert_null(strpbrk(text + 1, " +/=\n"));
 		strcat(text, "\n");
 		assert_int_equal(invitation_parse(&out, text, &reason), OK);
-		ASSERT_SAME(&in, &out, group);
+		ASSERT_SAME(&in, &out, cluster);
 		ASSERT_SAME(&in, &out, id);
 		ASSERT_SAME(&in, &out, secret);
 		ASSERT_SAME(&in, &out, key);

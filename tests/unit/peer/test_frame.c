@@ -55,7 +55,7 @@ peer_head_read__foreign__refused(void **state)
 static void
 greeting_read__foreign__checked(void **state)
 {
-	struct greeting in = { .group = "0123456789abcde",
+	struct greeting in = { .cluster = "0123456789abcde",
 		.registrar = 7,
 		.purpose = PEER_FOR_CALL };
 	struct greeting out = { .registrar = 0 };
@@ -65,7 +65,7 @@ greeting_read__foreign__checked(void **state)
 	(void)state;
 	greeting_write(bytes, &in);
 	assert_int_equal(greeting_read(&out, body), OK);
-	assert_memory_equal(out.group, in.group, sizeof in.group);
+	assert_memory_equal(out.cluster, in.cluster, sizeof in.cluster);
 	assert_int_equal(out.registrar, 7);
 	assert_int_equal(out.purpose, PEER_FOR_CALL);
 	body.len--;

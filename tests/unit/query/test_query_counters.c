@@ -17,7 +17,7 @@ value(enum query_counter counter)
 
 /* Rule: a message counts once by transport, RCODE and QTYPE. */
 static void
-query_count__answers__each_group_once(void **state)
+query_count__answers__each_cluster_once(void **state)
 {
 	const struct query_result good = { RCODE_NOERROR, TYPE_NAPTR, true };
 	const struct query_result bad = { RCODE_FORMERR, 0, false };
@@ -61,7 +61,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(query_count__answers__each_group_once),
+		cmocka_unit_test(query_count__answers__each_cluster_once),
 		cmocka_unit_test(query_counter_name__all__differ),
 	};
 

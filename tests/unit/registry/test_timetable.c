@@ -148,7 +148,7 @@ roll_now__rollover_under_way__hurries_it(void **state)
 }
 
 /* Rule: the clock does not follow a jump of more than 28 days by itself. It
- * does follow the group's time back, and no wait is longer then than anew. */
+ * does follow the cluster's time back, and no wait is longer then than anew. */
 static void
 tick__time_jumps__stalls_or_goes_back(void **state)
 {

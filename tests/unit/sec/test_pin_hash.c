@@ -12,7 +12,7 @@
 #include <signal.h>
 #include <string.h>
 
-static struct group_secrets secrets;
+static struct cluster_secrets secrets;
 static struct hasher *hasher; /* NULL: hashed in this process */
 
 static int
@@ -25,7 +25,7 @@ setup(void **state)
 
 static bool
 check(const struct pin_record *verifier, struct blob pin,
-    const struct group_secrets *by)
+    const struct cluster_secrets *by)
 {
 	bool is_right = true;
 
@@ -36,11 +36,11 @@ check(const struct pin_record *verifier, struct blob pin,
 }
 
 /* Rule: only the right PIN is accepted, and only with the pepper of the
- * group. Two verifiers of one PIN differ. */
+ * cluster. Two verifiers of one PIN differ. */
 static void
 pin_verifier_check__right_and_wrong(void **state)
 {
-	struct group_secrets other = secrets;
+	struct cluster_secrets other = secrets;
 	struct pin_record verifier;
 	struct pin_record again;
 
@@ -109,11 +109,11 @@ pin_verifier_check__too_costly__damaged(void **state)
 	assert_false(is_right);
 }
 
-/* Rule: the id depends on code, OCN and group. */
+/* Rule: the id depends on code, OCN and cluster. */
 static void
 code_id__anything_else__another(void **state)
 {
-	struct group_secrets other = secrets;
+	struct cluster_secrets other = secrets;
 	struct blob code = BLOB("7Q2M-XK90-11ZP-0G");
 
 	(void)state;

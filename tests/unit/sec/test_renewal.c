@@ -9,7 +9,7 @@
 #include "unit/blob.h"
 
 static struct arena arena;
-static struct group_secrets member, other; /* both begin with version 0 */
+static struct cluster_secrets member, other; /* both begin with version 0 */
 static struct wrapping_key member_key, other_key;
 static struct secrets_record record;
 static uint8_t wrapped[WRAPPED_KEY_LEN];
@@ -38,7 +38,7 @@ teardown(void **state)
 }
 
 static bool
-adopt(struct group_secrets *known, const struct wrapping_key *key)
+adopt(struct cluster_secrets *known, const struct wrapping_key *key)
 {
 	return renewal_adopt(known, &record,
 	    (struct blob){ wrapped, sizeof wrapped }, key);
@@ -47,7 +47,7 @@ adopt(struct group_secrets *known, const struct wrapping_key *key)
 static void
 renew(void)
 {
-	struct group_secrets fresh;
+	struct cluster_secrets fresh;
 
 	secrets_generate(&fresh);
 	fresh.version = ++record.version;
@@ -108,7 +108,7 @@ renewal_adopt__planted_version__ignored(void **state)
 	uint8_t plain[2][4 + SEAL_KEY_LEN + PEPPER_LEN] = { { 0, 0, 0, 1 },
 		{ 0, 0, 0, 2 } };
 	uint8_t list[sizeof plain + SEAL_EXTRA];
-	const struct group_secrets thief = { .version = 1 };
+	const struct cluster_secrets thief = { .version = 1 };
 
 	(void)state;
 	record = (struct secrets_record){

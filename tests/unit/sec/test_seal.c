@@ -34,7 +34,7 @@ teardown(void **state)
 static void
 secrets_load__saved__same(void **state)
 {
-	struct group_secrets saved, loaded;
+	struct cluster_secrets saved, loaded;
 	struct stat info;
 
 	(void)state;
@@ -51,7 +51,7 @@ secrets_load__saved__same(void **state)
 static void
 secrets_load__any_byte_changed__damaged(void **state)
 {
-	struct group_secrets saved, loaded;
+	struct cluster_secrets saved, loaded;
 	char text[512];
 
 	(void)state;
@@ -75,7 +75,7 @@ secrets_load__any_byte_changed__damaged(void **state)
 static void
 secrets_load__readable_by_others__damaged(void **state)
 {
-	struct group_secrets saved, loaded;
+	struct cluster_secrets saved, loaded;
 	struct reason reason = { "" };
 
 	(void)state;
@@ -90,7 +90,7 @@ secrets_load__readable_by_others__damaged(void **state)
 static void
 secrets_load__no_file__not_found(void **state)
 {
-	struct group_secrets loaded;
+	struct cluster_secrets loaded;
 
 	(void)state;
 	assert_int_equal(secrets_load(&loaded, path, NULL), ERR_NOT_FOUND);
@@ -101,7 +101,7 @@ static void
 secret_open__changed_or_other_key__damaged(void **state)
 {
 	static const uint8_t secret[32] = "0123456789abcdef0123456789abcde";
-	struct group_secrets ours, other;
+	struct cluster_secrets ours, other;
 	uint8_t sealed[sizeof secret + SEAL_EXTRA];
 	uint8_t opened[sizeof secret];
 

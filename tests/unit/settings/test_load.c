@@ -130,7 +130,7 @@ static const struct {
 	    "[192.0.2.0/24], found '10.0.0.0/33'\n"
 	    "    5 | allow-query: [10.0.0.0/33]\n"
 	    "      |               ^^^^^^^^^^^\n" },
-	/* an option of another group */
+	/* an option of another cluster */
 	{ HEAD "dns: [1]\n",
 	    "f:5:1: error: unknown option 'dns'; did you mean 'listen.dns'?\n"
 	    "    5 | dns: [1]\n"
@@ -145,7 +145,7 @@ static const struct {
 	    "f:5:1: error: unknown option 'tcp.idle'\n"
 	    "    5 | tcp.idle: 10s\n"
 	    "      | ^^^^^^^^\n" },
-	/* repeated options and groups */
+	/* repeated options and clusters */
 	{ HEAD "threads: 1\nthreads: 2\n",
 	    "f:6:1: error: 'threads' appears twice, first in line 5\n"
 	    "    6 | threads: 2\n"
@@ -160,12 +160,12 @@ static const struct {
 	    "    5 | threads: [1]\n"
 	    "      |          ^\n" },
 	{ HEAD "threads: {a: 1}\n",
-	    "f:5:10: error: 'threads': expected a number, found a group of "
+	    "f:5:10: error: 'threads': expected a number, found a cluster of "
 	    "options\n"
 	    "    5 | threads: {a: 1}\n"
 	    "      |          ^\n" },
 	{ HEAD "tcp: 5\n",
-	    "f:5:6: error: 'tcp': expected a group of options, found '5'\n"
+	    "f:5:6: error: 'tcp': expected a cluster of options, found '5'\n"
 	    "    5 | tcp: 5\n"
 	    "      |      ^\n" },
 	{ HEAD "secondaries: 127.0.0.1@5401\n",
@@ -184,7 +184,7 @@ static const struct {
 	    "    1 | - a\n"
 	    "      | ^\n"
 	    "f: error: 'registrar' is missing: name of this registrar in its "
-	    "group: letters, digits, '-' and '_'\n"
+	    "cluster: letters, digits, '-' and '_'\n"
 	    "f: error: 'state' is missing: directory with the state of "
 	    "the registrar\n"
 	    "f: error: 'listen.dns' is missing: where to answer DNS over UDP "

@@ -22,16 +22,16 @@ option_table__all_rows__have_help_and_own_path(void **state)
 	}
 }
 
-/* Rule: the first letters of a group are not a group. */
+/* Rule: the first letters of a cluster are not a cluster. */
 static void
-option_is_group__names__whole_ones_only(void **state)
+option_is_cluster__names__whole_ones_only(void **state)
 {
 	(void)state;
-	assert_true(option_is_group("listen"));
-	assert_true(option_is_group(""));
-	assert_false(option_is_group("list"));
-	assert_false(option_is_group("listen.dns"));
-	assert_int_equal(option_group_first("nothing"), option_table_len);
+	assert_true(option_is_cluster("listen"));
+	assert_true(option_is_cluster(""));
+	assert_false(option_is_cluster("list"));
+	assert_false(option_is_cluster("listen.dns"));
+	assert_int_equal(option_cluster_first("nothing"), option_table_len);
 }
 
 static void
@@ -43,8 +43,8 @@ expect_suggestion(const char *path, const char *want)
 	assert_string_equal(near, want);
 }
 
-/* Rule: a similar name in the same group is suggested, else the same name in
- * another group. */
+/* Rule: a similar name in the same cluster is suggested, else the same name in
+ * another cluster. */
 static void
 option_suggest__misspelt__nearest(void **state)
 {
@@ -190,7 +190,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 		    option_table__all_rows__have_help_and_own_path),
-		cmocka_unit_test(option_is_group__names__whole_ones_only),
+		cmocka_unit_test(option_is_cluster__names__whole_ones_only),
 		cmocka_unit_test(option_suggest__misspelt__nearest),
 		cmocka_unit_test(
 		    value_set_defaults__nothing_given__as_in_the_table),

@@ -12,7 +12,7 @@ static const struct registrar_table members = {
 };
 
 /* Rule: a registrar that is cut off stays so after a restart, until that is
- * undone or it leaves the group. */
+ * undone or it leaves the cluster. */
 static void
 cut_list_save__loaded__same(void **state)
 {

@@ -7,7 +7,7 @@
 #include "sec/sign.h"
 #include "state/signing_table.h"
 
-static struct group_secrets secrets;
+static struct cluster_secrets secrets;
 static struct signing_table table = { .secrets = &secrets };
 
 /* A slot sets the clock. @param clock 0: the zone is not signed any more. */

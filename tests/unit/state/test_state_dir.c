@@ -53,7 +53,7 @@ some_identity(void)
 {
 	struct identity identity = { .registrar = "r1", .id = 7 };
 
-	memset(identity.group, 0xa5, sizeof identity.group);
+	memset(identity.cluster, 0xa5, sizeof identity.cluster);
 	assert_int_equal(dname_parse(&identity.zone, "e164.example.", 13, NULL),
 	    OK);
 	return identity;
@@ -120,8 +120,8 @@ state_dir_open__created__same_identity(void **state)
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
 	assert_string_equal(opened.identity.registrar, "r1");
 	assert_int_equal(opened.identity.id, 7);
-	assert_memory_equal(opened.identity.group, identity.group,
-	    PEER_GROUP_LEN);
+	assert_memory_equal(opened.identity.cluster, identity.cluster,
+	    PEER_CLUSTER_LEN);
 	assert_true(dname_equal(&opened.identity.zone, &identity.zone));
 	assert_int_equal(stat(path, &info), 0);
 	assert_int_equal(info.st_mode & 0777, 0700);

@@ -54,7 +54,7 @@ subject_parse__what_people_type__one_title(void **state)
 }
 
 static void
-subject_spell__country_code_1__groups(void **state)
+subject_spell__country_code_1__clusters(void **state)
 {
 	static const char *const texts[] = { "+1 201 555 0123", "+1201555012",
 		"+120155501234", "+12015550123*", "+49305551234" };
@@ -116,7 +116,7 @@ main(void)
 		cmocka_unit_test(subject_parse__what_people_type__one_title),
 		cmocka_unit_test(
 		    subject_parse__neither_number_nor_prefix__reason),
-		cmocka_unit_test(subject_spell__country_code_1__groups),
+		cmocka_unit_test(subject_spell__country_code_1__clusters),
 		cmocka_unit_test(subject_name__zone_without_space__root),
 	};
 

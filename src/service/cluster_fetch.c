@@ -4,7 +4,7 @@
  * is written to a file beside the one in use, and the server starts again with
  * it. Runs on the stream's thread.
  */
-#include "service/group_internal.h"
+#include "service/cluster_internal.h"
 
 #include "base/xalloc.h"
 #include "peer/pull.h"
@@ -65,9 +65,9 @@ log_fetched(const char *state)
 }
 
 void
-group_fetch_snapshot(struct group *group, struct stream *stream)
+cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream)
 {
-	const char *state = group->service->settings->state;
+	const char *state = cluster->service->settings->state;
 	struct state_fetch own = { .stream = stream };
 	struct snapshot_fetch fetch = { .state = state,
 		.ask = send_request,
@@ -83,9 +83,9 @@ group_fetch_snapshot(struct group *group, struct stream *stream)
 	}
 	log_reason(LOG_SNAPSHOT_FAILED,
 	    reason.text[0] != '\0' ? reason.text : status_text(status));
-	pthread_mutex_lock(&group->mutex);
-	group->is_fetching_state = false;
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_lock(&cluster->mutex);
+	cluster->is_fetching_state = false;
+	pthread_mutex_unlock(&cluster->mutex);
 }
 
 /*
@@ -104,7 +104,7 @@ enum {
 
 struct changes_fetch {
 	struct engine_task end; /* first member */
-	struct group *group;
+	struct cluster *cluster;
 	uint32_t from;
 	uint64_t last_slot; /* as the peer names it; 0: it has not */
 	bool may_fetch_state;
@@ -115,42 +115,42 @@ static void
 on_changeset(struct engine_task *task, struct engine *engine)
 {
 	struct peer_message *message = (struct peer_message *)task;
-	struct group *group = message->group;
+	struct cluster *cluster = message->cluster;
 
 	if (engine != NULL) {
 		enum status status = engine_on_changeset(engine, message->from,
 		    (struct blob){ message->body, message->len });
 		if (status != OK && status != ERR_STALE)
-			peers_cut(group->peers, message->from,
+			peers_cut(cluster->peers, message->from,
 			    status_text(status));
-		pthread_mutex_lock(&group->mutex);
+		pthread_mutex_lock(&cluster->mutex);
 		if (status == ERR_DIVERGED)
-			group->n_diverged++;
+			cluster->n_diverged++;
 		else if (status == OK)
-			group->n_diverged = 0;
-		pthread_mutex_unlock(&group->mutex);
+			cluster->n_diverged = 0;
+		pthread_mutex_unlock(&cluster->mutex);
 	}
-	pthread_mutex_lock(&group->mutex);
-	group->fetched_bytes -= message->len;
-	pthread_cond_broadcast(&group->drained);
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_lock(&cluster->mutex);
+	cluster->fetched_bytes -= message->len;
+	pthread_cond_broadcast(&cluster->drained);
+	pthread_mutex_unlock(&cluster->mutex);
 	free(message);
 }
 
 /* Queue a changeset for the engine thread; wait if it has too many. */
 static void
-queue_changeset(struct group *group, uint32_t from, struct blob value)
+queue_changeset(struct cluster *cluster, uint32_t from, struct blob value)
 {
-	struct peer_message *message = peer_message_create(group, from,
+	struct peer_message *message = peer_message_create(cluster, from,
 	    PEER_CHANGESET, value);
 
 	message->task.run = on_changeset;
-	pthread_mutex_lock(&group->mutex);
-	while (group->fetched_bytes > FETCHED_MAX)
-		pthread_cond_wait(&group->drained, &group->mutex);
-	group->fetched_bytes += message->len;
-	pthread_mutex_unlock(&group->mutex);
-	engine_thread_post(group->service->writer, &message->task);
+	pthread_mutex_lock(&cluster->mutex);
+	while (cluster->fetched_bytes > FETCHED_MAX)
+		pthread_cond_wait(&cluster->drained, &cluster->mutex);
+	cluster->fetched_bytes += message->len;
+	pthread_mutex_unlock(&cluster->mutex);
+	engine_thread_post(cluster->service->writer, &message->task);
 }
 
 /*
@@ -163,26 +163,26 @@ static bool
 must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
     bool has_received, enum status end)
 {
-	struct group *group = fetch->group;
+	struct cluster *cluster = fetch->cluster;
 
-	pthread_mutex_lock(&group->mutex);
+	pthread_mutex_lock(&cluster->mutex);
 	if (has_received)
-		group->n_too_late = 0;
+		cluster->n_too_late = 0;
 	else if (end == ERR_NOT_FOUND)
-		group->n_too_late++;
+		cluster->n_too_late++;
 	/* changesets arrive again: a half-fetched state is of no use */
-	if (has_received && !group->is_fetching_state)
-		snapshot_fetch_forget(group->service->settings->state);
+	if (has_received && !cluster->is_fetching_state)
+		snapshot_fetch_forget(cluster->service->settings->state);
 	/* If several changesets in a row do not follow from our state, our last
 	 * slot is wrong: it came from a peer with damaged memory. */
-	bool is_wrong = is_connected && group->n_diverged >= DIVERGED_MAX;
-	bool must_fetch = fetch->may_fetch_state && !group->is_fetching_state &&
+	bool is_wrong = is_connected && cluster->n_diverged >= DIVERGED_MAX;
+	bool must_fetch = fetch->may_fetch_state && !cluster->is_fetching_state &&
 	    (is_wrong ||
-		(end == ERR_NOT_FOUND && group->n_too_late >= TOO_LATE_MAX));
+		(end == ERR_NOT_FOUND && cluster->n_too_late >= TOO_LATE_MAX));
 	if (is_wrong)
-		group->n_diverged = 0;
-	group->is_fetching_state = group->is_fetching_state || must_fetch;
-	pthread_mutex_unlock(&group->mutex);
+		cluster->n_diverged = 0;
+	cluster->is_fetching_state = cluster->is_fetching_state || must_fetch;
+	pthread_mutex_unlock(&cluster->mutex);
 	return must_fetch;
 }
 
@@ -203,7 +203,7 @@ receive_changesets(void *arg, enum status status, struct stream *stream,
     const struct reason *reason)
 {
 	struct changes_fetch *fetch = arg;
-	struct group *group = fetch->group;
+	struct cluster *cluster = fetch->cluster;
 	enum peer_frame type = PEER_CHANGESET;
 	struct pull_end last = { .status = OK };
 	bool has_received = false;
@@ -214,38 +214,38 @@ receive_changesets(void *arg, enum status status, struct stream *stream,
 		status = stream_receive(stream, &type, &body);
 		if (status != OK || type != PEER_CHANGESET)
 			break;
-		queue_changeset(group, fetch->from, body);
+		queue_changeset(cluster, fetch->from, body);
 		has_received = true;
 	}
 	if (status == OK && type == PEER_END)
 		status = pull_end_read(&last, body);
 	if (must_fetch_state(fetch, status == OK, has_received, last.status))
-		group_fetch_snapshot(group, stream);
+		cluster_fetch_snapshot(cluster, stream);
 	fetch->last_slot = last.chosen_slot;
-	engine_thread_post(group->service->writer, &fetch->end);
+	engine_thread_post(cluster->service->writer, &fetch->end);
 }
 
 void
-group_fetch(struct group *group, uint32_t from, uint64_t after_slot)
+cluster_fetch(struct cluster *cluster, uint32_t from, uint64_t after_slot)
 {
 	const struct pull pull = { .kind = PULL_SINCE_SLOT,
 		.value = after_slot };
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
 
-	if (group == NULL)
+	if (cluster == NULL)
 		return;
 	pull_write(&w, &pull);
 	struct changes_fetch *fetch = xcalloc(1, sizeof *fetch);
 	*fetch = (struct changes_fetch){ .end = { .run = on_fetch_end },
-		.group = group,
+		.cluster = cluster,
 		.from = from,
-		.may_fetch_state = engine_may_fetch_state(group->service
+		.may_fetch_state = engine_may_fetch_state(cluster->service
 							      ->engine) };
-	if (peers_call(group->peers, from, PEER_PULL,
+	if (peers_call(cluster->peers, from, PEER_PULL,
 		(struct blob){ body, writer_len(&w) }, receive_changesets,
 		fetch) != OK)
-		on_fetch_end(&fetch->end, group->service->engine);
+		on_fetch_end(&fetch->end, cluster->service->engine);
 }
 
 /* --- whether a peer could supply slots */
@@ -279,28 +279,28 @@ receive_probe(void *arg, enum status status, struct stream *stream,
 }
 
 bool
-group_probe(struct group *group, unsigned member, uint64_t first, uint64_t last,
+cluster_probe(struct cluster *cluster, unsigned member, uint64_t first, uint64_t last,
     _Atomic int *result)
 {
 	const struct pull pull = { .kind = PULL_BACKWARDS, .value = last };
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
 
-	if (group == NULL)
+	if (cluster == NULL)
 		return false;
-	pthread_mutex_lock(&group->mutex);
-	const uint32_t id = member < group->members.n ?
-	    group->members.rows[member].record.id :
+	pthread_mutex_lock(&cluster->mutex);
+	const uint32_t id = member < cluster->members.n ?
+	    cluster->members.rows[member].record.id :
 	    0;
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_unlock(&cluster->mutex);
 	if (id == 0)
 		return false;
 	pull_write(&w, &pull);
 	struct probe *probe = xmalloc(sizeof *probe);
 	*probe = (struct probe){ first, result };
 	*result = ERR_BUSY;
-	if (id == engine_identity(group->service->engine)->id ||
-	    peers_call(group->peers, id, PEER_PULL,
+	if (id == engine_identity(cluster->service->engine)->id ||
+	    peers_call(cluster->peers, id, PEER_PULL,
 		(struct blob){ body, writer_len(&w) }, receive_probe,
 		probe) != OK)
 		receive_probe(probe, ERR_NOT_FOUND, NULL, NULL);

@@ -1,27 +1,27 @@
 /*
- * Carries out the duties that paxos.h lists, for a whole group.
+ * Carries out the duties that paxos.h lists, for a whole cluster.
  */
-#include "unit/paxos/group.h"
+#include "unit/paxos/cluster.h"
 
 #include "unit/paxos/toy_hash.h"
 #include "unit/unit.h"
 
 #include <stdlib.h>
 
-static void take(struct group *group, struct registrar *r,
+static void take(struct cluster *cluster, struct registrar *r,
     struct paxos_event event);
 
 __attribute__((format(printf, 2, 3))) static void
-tell(struct group *group, const char *format, ...)
+tell(struct cluster *cluster, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	int n = vsnprintf(group->story + group->len,
-	    GROUP_STORY_CAP - group->len, format, args);
+	int n = vsnprintf(cluster->story + cluster->len,
+	    CLUSTER_STORY_CAP - cluster->len, format, args);
 	va_end(args);
-	assert_true(n >= 0 && (size_t)n < GROUP_STORY_CAP - group->len);
-	group->len += (size_t)n;
+	assert_true(n >= 0 && (size_t)n < CLUSTER_STORY_CAP - cluster->len);
+	cluster->len += (size_t)n;
 }
 
 /* A simple hash of a text and what was before it; never 0. */
@@ -88,7 +88,7 @@ kind_text(enum paxos_message_kind kind)
 }
 
 static void
-tell_writes(struct group *group, const struct registrar *r,
+tell_writes(struct cluster *cluster, const struct registrar *r,
     const struct paxos_output *out)
 {
 	for (unsigned i = 0; i < out->n_writes; i++) {
@@ -96,71 +96,71 @@ tell_writes(struct group *group, const struct registrar *r,
 		unsigned long long slot = w->slot;
 		if (w->kind == PAXOS_WRITE_CHOSEN)
 			continue;
-		tell(group, "%u writes: ", r->px.registrar);
+		tell(cluster, "%u writes: ", r->px.registrar);
 		if (w->kind == PAXOS_WRITE_PROMISE)
-			tell(group, "promised ");
+			tell(cluster, "promised ");
 		else
-			tell(group, "accepted slot %llu \"%.*s\" in ", slot,
+			tell(cluster, "accepted slot %llu \"%.*s\" in ", slot,
 			    (int)w->value.len, (const char *)w->value.data);
-		tell(group, "%llu.%u\n", (unsigned long long)w->ballot.round,
+		tell(cluster, "%llu.%u\n", (unsigned long long)w->ballot.round,
 		    w->ballot.registrar);
 	}
 }
 
 static void
-tell_message(struct group *group, const struct paxos_message *m)
+tell_message(struct cluster *cluster, const struct paxos_message *m)
 {
 	unsigned long long slot = m->slot;
 
-	tell(group, ": %s", kind_text(m->kind));
+	tell(cluster, ": %s", kind_text(m->kind));
 	if (m->ballot.round != 0 && m->kind != PAXOS_CHOSEN &&
 	    m->kind != PAXOS_PREVOTE_GRANTED)
-		tell(group, " %llu.%u", (unsigned long long)m->ballot.round,
+		tell(cluster, " %llu.%u", (unsigned long long)m->ballot.round,
 		    m->ballot.registrar);
 	if (m->kind == PAXOS_PROMISE)
-		tell(group, ", applied %llu", slot);
+		tell(cluster, ", applied %llu", slot);
 	else if (m->kind >= PAXOS_ACCEPT && m->kind != PAXOS_REFUSED &&
 	    m->kind != PAXOS_RESIGNED)
-		tell(group, ", slot %llu", slot);
+		tell(cluster, ", slot %llu", slot);
 	if (m->value.len > 0)
-		tell(group, " \"%.*s\"", (int)m->value.len,
+		tell(cluster, " \"%.*s\"", (int)m->value.len,
 		    (const char *)m->value.data);
 	if (m->accepted.is_set)
-		tell(group, ", accepted \"%.*s\" in %llu.%u",
+		tell(cluster, ", accepted \"%.*s\" in %llu.%u",
 		    (int)m->accepted.value.len,
 		    (const char *)m->accepted.value.data,
 		    (unsigned long long)m->accepted.ballot.round,
 		    m->accepted.ballot.registrar);
-	tell(group, "\n");
+	tell(cluster, "\n");
 }
 
 static void
-tell_sends(struct group *group, const struct paxos_output *out)
+tell_sends(struct cluster *cluster, const struct paxos_output *out)
 {
 	for (unsigned i = 0; i < out->n_messages; i++) {
 		const struct paxos_message *m = &out->messages[i];
 		if (kind_text(m->kind) == NULL)
 			continue;
-		tell(group, "%u to", m->from);
+		tell(cluster, "%u to", m->from);
 		for (unsigned j = 0; j < out->n_sends; j++) {
 			if (out->sends[j].message == i)
-				tell(group, " %u", out->sends[j].to);
+				tell(cluster, " %u", out->sends[j].to);
 		}
-		tell_message(group, m);
+		tell_message(cluster, m);
 	}
 }
 
 static void
-post(struct group *group, const struct paxos_output *out)
+post(struct cluster *cluster, const struct paxos_output *out)
 {
 	for (unsigned i = 0; i < out->n_sends; i++) {
 		const struct paxos_message
 		    *m = &out->messages[out->sends[i].message];
 		uint32_t to = out->sends[i].to;
-		assert_true(group->n_letters < GROUP_LETTERS);
-		struct letter *letter = &group->letters[group->n_letters++];
+		assert_true(cluster->n_letters < CLUSTER_LETTERS);
+		struct letter *letter = &cluster->letters[cluster->n_letters++];
 		*letter = (struct letter){
-			.message = *m, .to = to, .at_ms = group->now_ms + 1
+			.message = *m, .to = to, .at_ms = cluster->now_ms + 1
 		};
 		if (m->value.len > 0)
 			memcpy(letter->value, m->value.data, m->value.len);
@@ -207,13 +207,13 @@ change_members(struct paxos_membership *now, const char *text, uint64_t slot)
 
 /* @param text of the value that is chosen. */
 static void
-apply(struct group *group, struct registrar *r, uint64_t slot,
+apply(struct cluster *cluster, struct registrar *r, uint64_t slot,
     const struct hash *hash, const char *text)
 {
 	struct page *page = &r->log[slot];
-	struct page *first = &group->chosen[slot];
+	struct page *first = &cluster->chosen[slot];
 
-	assert_true(slot < GROUP_SLOTS);
+	assert_true(slot < CLUSTER_SLOTS);
 	snprintf(page->text, sizeof page->text, "%s", text);
 	page->hash = *hash;
 	if (first->text[0] == '\0')
@@ -223,68 +223,68 @@ apply(struct group *group, struct registrar *r, uint64_t slot,
 	r->state = (struct paxos_state){ .slot = slot,
 		.hash = *hash,
 		.digest = mix(&r->state.digest, text, strlen(text)) };
-	tell(group, "%u applies slot %llu \"%s\"\n", r->px.registrar,
+	tell(cluster, "%u applies slot %llu \"%s\"\n", r->px.registrar,
 	    (unsigned long long)slot, text);
 	struct paxos_membership *now = &r->membership;
 	bool is_changed = change_members(now, text, slot);
-	take(group, r,
+	take(cluster, r,
 	    (struct paxos_event){ .kind = PAXOS_APPLIED,
 		.state = r->state,
 		.membership = is_changed ? now : NULL });
 }
 
 static void
-take(struct group *group, struct registrar *r, struct paxos_event event)
+take(struct cluster *cluster, struct registrar *r, struct paxos_event event)
 {
 	struct paxos_output out;
-	char text[GROUP_VALUE_MAX + 1] = "";
+	char text[CLUSTER_VALUE_MAX + 1] = "";
 	struct paxos_event persisted = { .kind = PAXOS_PERSISTED };
 	enum paxos_role role = r->px.role;
 
-	event.now_ms = event.wall_ms = group->now_ms - r->late_ms;
-	event.chance = group->chance[r->disk.registrar];
+	event.now_ms = event.wall_ms = cluster->now_ms - r->late_ms;
+	event.chance = cluster->chance[r->disk.registrar];
 	assert_int_equal(paxos_step(&r->px, &event, &out), OK);
 	r->fault = out.fault;
 	r->deadline_ms = out.deadline_ms;
 	if (out.pull_slot != 0 && r->pull_ms == 0)
 		r->pull_ms = event.now_ms + 2;
 	if (r->px.role == PAXOS_LEADER && role != PAXOS_LEADER)
-		tell(group, "%u leads\n", r->px.registrar);
+		tell(cluster, "%u leads\n", r->px.registrar);
 	if (r->px.role != PAXOS_LEADER && role == PAXOS_LEADER)
-		tell(group, "%u leads no more\n", r->px.registrar);
-	tell_writes(group, r, &out);
-	tell_sends(group, &out);
+		tell(cluster, "%u leads no more\n", r->px.registrar);
+	tell_writes(cluster, r, &out);
+	tell_sends(cluster, &out);
 	write_down(r, &out);
-	post(group, &out);
+	post(cluster, &out);
 	if (out.n_chosen > 0)
 		memcpy(text, out.chosen[0].value.data, out.chosen[0].value.len);
 	if (out.n_writes > 0) {
 		persisted.token = out.writes[out.n_writes - 1].token;
-		take(group, r, persisted);
+		take(cluster, r, persisted);
 	}
 	if (out.n_chosen > 0)
-		apply(group, r, out.chosen[0].slot, &out.chosen[0].hash, text);
+		apply(cluster, r, out.chosen[0].slot, &out.chosen[0].hash, text);
 	if (out.is_again)
-		take(group, r, event);
+		take(cluster, r, event);
 }
 
 void
-group_start(struct group *group, uint32_t registrar)
+cluster_start(struct cluster *cluster, uint32_t registrar)
 {
-	struct registrar *r = &group->registrars[registrar];
+	struct registrar *r = &cluster->registrars[registrar];
 	char accepted[sizeof r->accepted];
 	struct paxos_start start = {
 		.durable = &r->disk,
 		.membership = &r->membership,
 		.space = { r->space[0], r->space[1] },
-		.space_len = GROUP_VALUE_MAX,
+		.space_len = CLUSTER_VALUE_MAX,
 		.nonce = ++r->disk.incarnation,
 		.hash = &toy_hash_ops,
 	};
 
 	memcpy(accepted, r->accepted, sizeof accepted);
 	r->disk.accepted.value.data = (const uint8_t *)accepted;
-	r->membership = group->first;
+	r->membership = cluster->first;
 	r->state = (struct paxos_state){ 0 };
 	for (uint64_t slot = 1; slot <= r->disk.applied_slot; slot++) {
 		const struct page *page = &r->log[slot];
@@ -298,86 +298,86 @@ group_start(struct group *group, uint32_t registrar)
 	r->px = (struct paxos){ 0 };
 	r->is_up = true;
 	r->pull_ms = 0;
-	take(group, r,
+	take(cluster, r,
 	    (struct paxos_event){ .kind = PAXOS_START, .start = &start });
 }
 
 void
-group_stop(struct group *group, uint32_t registrar)
+cluster_stop(struct cluster *cluster, uint32_t registrar)
 {
-	group->registrars[registrar].is_up = false;
+	cluster->registrars[registrar].is_up = false;
 }
 
 void
-group_freeze(struct group *group, uint32_t registrar)
+cluster_freeze(struct cluster *cluster, uint32_t registrar)
 {
-	group->registrars[registrar].is_frozen = true;
+	cluster->registrars[registrar].is_frozen = true;
 }
 
 void
-group_thaw(struct group *group, uint32_t registrar)
+cluster_thaw(struct cluster *cluster, uint32_t registrar)
 {
-	group->registrars[registrar].is_frozen = false;
+	cluster->registrars[registrar].is_frozen = false;
 }
 
 void
-group_begin(struct group *group, unsigned n, unsigned n_voters)
+cluster_begin(struct cluster *cluster, unsigned n, unsigned n_voters)
 {
-	struct paxos_membership *first = &group->first;
+	struct paxos_membership *first = &cluster->first;
 
-	*group = (struct group){ .now_ms = 1000 };
+	*cluster = (struct cluster){ .now_ms = 1000 };
 	for (unsigned i = 1; i <= n; i++) {
-		group->chance[i] = i * 50;
+		cluster->chance[i] = i * 50;
 		if (i <= n_voters)
 			first->voters[first->n_voters++] = i;
 		else
 			first->learners[first->n_learners++] = i;
-		group->registrars[i].disk.registrar = i;
+		cluster->registrars[i].disk.registrar = i;
 	}
 	for (unsigned i = 1; i <= n; i++)
-		group_start(group, i);
+		cluster_start(cluster, i);
 }
 
 void
-group_cut(struct group *group, uint32_t one, uint32_t other)
+cluster_cut(struct cluster *cluster, uint32_t one, uint32_t other)
 {
-	group->is_cut[one][other] = group->is_cut[other][one] = true;
+	cluster->is_cut[one][other] = cluster->is_cut[other][one] = true;
 }
 
 void
-group_mend(struct group *group, uint32_t one, uint32_t other)
+cluster_mend(struct cluster *cluster, uint32_t one, uint32_t other)
 {
-	group->is_cut[one][other] = group->is_cut[other][one] = false;
+	cluster->is_cut[one][other] = cluster->is_cut[other][one] = false;
 }
 
 static void
-deliver(struct group *group, struct letter letter)
+deliver(struct cluster *cluster, struct letter letter)
 {
-	struct registrar *r = &group->registrars[letter.to];
+	struct registrar *r = &cluster->registrars[letter.to];
 	struct paxos_message *m = &letter.message;
 
-	if (!r->is_up || r->is_frozen || group->is_cut[m->from][letter.to])
+	if (!r->is_up || r->is_frozen || cluster->is_cut[m->from][letter.to])
 		return;
 	m->value.data = (const uint8_t *)letter.value;
 	m->accepted.value.data = (const uint8_t *)letter.reported;
-	take(group, r,
+	take(cluster, r,
 	    (struct paxos_event){ .kind = PAXOS_RECEIVE, .message = m });
 }
 
 /* Fetch all missing values from the first peer that has the next slot. */
 static void
-pull(struct group *group, struct registrar *r)
+pull(struct cluster *cluster, struct registrar *r)
 {
 	r->pull_ms = 0;
-	for (unsigned i = 1; i <= GROUP_MAX; i++) {
-		const struct registrar *peer = &group->registrars[i];
+	for (unsigned i = 1; i <= CLUSTER_MAX; i++) {
+		const struct registrar *peer = &cluster->registrars[i];
 		if (!peer->is_up || peer->is_frozen ||
-		    group->is_cut[i][r->px.registrar])
+		    cluster->is_cut[i][r->px.registrar])
 			continue;
 		while (peer->state.slot > r->state.slot) {
 			uint64_t slot = r->state.slot + 1;
 			const struct page *page = &peer->log[slot];
-			take(group, r,
+			take(cluster, r,
 			    (struct paxos_event){ .kind = PAXOS_LEARNT,
 				.slot = slot,
 				.hash = page->hash,
@@ -388,76 +388,76 @@ pull(struct group *group, struct registrar *r)
 }
 
 static void
-run_1_ms(struct group *group)
+run_1_ms(struct cluster *cluster)
 {
-	group->now_ms++;
-	for (unsigned n = group->n_letters; n > 0; n--) {
-		struct letter letter = group->letters[0];
-		memmove(group->letters, group->letters + 1,
-		    --group->n_letters * sizeof letter);
-		deliver(group, letter);
+	cluster->now_ms++;
+	for (unsigned n = cluster->n_letters; n > 0; n--) {
+		struct letter letter = cluster->letters[0];
+		memmove(cluster->letters, cluster->letters + 1,
+		    --cluster->n_letters * sizeof letter);
+		deliver(cluster, letter);
 	}
-	for (uint32_t i = 1; i <= GROUP_MAX; i++) {
-		struct registrar *r = &group->registrars[i];
-		uint64_t now_ms = group->now_ms - r->late_ms;
+	for (uint32_t i = 1; i <= CLUSTER_MAX; i++) {
+		struct registrar *r = &cluster->registrars[i];
+		uint64_t now_ms = cluster->now_ms - r->late_ms;
 		r->late_ms += r->is_frozen;
 		if (!r->is_up || r->is_frozen)
 			continue;
 		if (r->pull_ms != 0 && r->pull_ms <= now_ms && !r->cannot_pull)
-			pull(group, r);
+			pull(cluster, r);
 		if (r->deadline_ms <= now_ms)
-			take(group, r,
+			take(cluster, r,
 			    (struct paxos_event){ .kind = PAXOS_TIMEOUT });
 	}
 }
 
 void
-group_run(struct group *group, uint64_t ms)
+cluster_run(struct cluster *cluster, uint64_t ms)
 {
 	while (ms-- > 0)
-		run_1_ms(group);
+		run_1_ms(cluster);
 }
 
 void
-group_run_until_ready(struct group *group, uint32_t registrar)
+cluster_run_until_ready(struct cluster *cluster, uint32_t registrar)
 {
-	const struct paxos *px = &group->registrars[registrar].px;
+	const struct paxos *px = &cluster->registrars[registrar].px;
 
 	for (int ms = 0; ms < 3000 && !paxos_ready(px); ms++)
-		run_1_ms(group);
+		run_1_ms(cluster);
 	assert_true(paxos_ready(px));
 }
 
 void
-group_submit(struct group *group, uint32_t registrar, const char *text)
+cluster_submit(struct cluster *cluster, uint32_t registrar, const char *text)
 {
-	struct registrar *r = &group->registrars[registrar];
+	struct registrar *r = &cluster->registrars[registrar];
 
-	take(group, r,
+	take(cluster, r,
 	    (struct paxos_event){ .kind = PAXOS_SUBMIT,
 		.hash = mix(&r->state.hash, text, strlen(text)),
 		.value = { (const uint8_t *)text, strlen(text) },
-		.time_ms = group->now_ms });
+		.time_ms = cluster->now_ms });
 }
 
 void
-group_yield(struct group *group, uint32_t registrar, uint32_t successor)
+cluster_yield(struct cluster *cluster, uint32_t registrar, uint32_t successor)
 {
-	take(group, &group->registrars[registrar],
+	take(cluster, &cluster->registrars[registrar],
 	    (struct paxos_event){
 		.kind = PAXOS_RESIGN, .successor = successor });
 }
 
 void
-group_forget(struct group *group)
+cluster_forget(struct cluster *cluster)
 {
-	group->len = 0;
-	group->story[0] = '\0';
+	cluster->len = 0;
+	cluster->story[0] = '\0';
 }
 
 void
-group_expect(struct group *group, const char *story)
+cluster_expect(struct cluster *cluster, const char *story)
 {
-	assert_string_equal(group->story, story);
-	group_forget(group);
+	assert_string_equal(cluster->story, story);
+	cluster_forget(cluster);
 }

@@ -1,11 +1,11 @@
-"""Groups on slow lines and with slow disks. The same one leads all the time; on
+"""Clusters on slow lines and with slow disks. The same one leads all the time; on
 a busy machine, which can keep it silent for longer, in one of some tries."""
 
 import os
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import hosts
 
 TRIES = 3
@@ -17,14 +17,14 @@ class SlowLines(unittest.TestCase):
 
     def test_import(self):
         """Its heartbeats wait behind a megabyte; it is heard all the same."""
-        group = hosts.Network(3)
-        self.addCleanup(group.close)
-        for one in group.members:
+        cluster = hosts.Network(3)
+        self.addCleanup(cluster.close)
+        for one in cluster.members:
             one.run("tc", *"qdisc add dev eth0 root tbf rate 8mbit burst 32kbit"
                     " latency 400ms".split())
 
         def leads_on(prefix):
-            leader = group.leader()
+            leader = cluster.leader()
             path = f"{leader.directory}/numbers.csv"
             with open(path, "w") as out:
                 out.write("number,ocn,naptr_sip\n" + "".join(
@@ -32,9 +32,9 @@ class SlowLines(unittest.TestCase):
                     f"sip:+{prefix}{i:07}@gateway.carrier.example\n"
                     for i in range(30000)))
             leader.ctl("import", path)
-            return group.leader() is leader
+            return cluster.leader() is leader
         self.assertTrue(any(leads_on(1303 + i) for i in range(TRIES)))
-        group.settle()
+        cluster.settle()
 
 
 @bed.slow
@@ -52,16 +52,16 @@ class SlowDisks(unittest.TestCase):
 
     def test_members_change(self):
         """One joins, votes, and is removed."""
-        group = group_bed.Group(3)
-        self.addCleanup(lambda: [one.kill() for one in group.members])
-        first = group.members[0]
-        for one in group.members:
+        cluster = cluster_bed.Cluster(3)
+        self.addCleanup(lambda: [one.kill() for one in cluster.members])
+        first = cluster.members[0]
+        for one in cluster.members:
             self.slow_down(one)
 
         def leads_on(name):
-            leader = group.leader()
+            leader = cluster.leader()
             invitation = first.ctl("invite", name).stdout.strip()
-            new = group_bed.registrar(name)
+            new = cluster_bed.registrar(name)
             new.ctl("join", "--invitation", invitation)
             new.launch()
             self.slow_down(new)
@@ -70,5 +70,5 @@ class SlowDisks(unittest.TestCase):
             first.ctl("remove", name)
             new.kill()
             self.assertIn("event=disk-slow", leader.log_text())
-            return group.leader() is leader
+            return cluster.leader() is leader
         self.assertTrue(any(leads_on(f"r{4 + i}") for i in range(TRIES)))

@@ -1,14 +1,14 @@
 /*
- * Shared by the files group*.c: the state of the connections to other
+ * Shared by the files cluster*.c: the state of the connections to other
  * registrars, and messages on their way to the engine thread.
  */
-#ifndef SERVICE_GROUP_INTERNAL_H
-#define SERVICE_GROUP_INTERNAL_H
+#ifndef SERVICE_CLUSTER_INTERNAL_H
+#define SERVICE_CLUSTER_INTERNAL_H
 
 #include "cluster/peers.h"
 #include "engine/backfill.h"
 #include "service/engine_thread.h"
-#include "service/group.h"
+#include "service/cluster.h"
 #include "service/service.h"
 #include "state/cut_list.h"
 #include "sys/work_queue.h"
@@ -28,7 +28,7 @@ struct removed_peer {
 	uint64_t until_ms; /* monotonic */
 };
 
-/* The state of group_backfill.c, under the group's mutex. */
+/* The state of cluster_backfill.c, under the cluster's mutex. */
 struct backfill_state {
 	struct work_queue *queue;
 	struct work_item job;
@@ -48,7 +48,7 @@ struct backfill_state {
 	struct backfill fetch;
 };
 
-struct group {
+struct cluster {
 	struct service *service;
 	struct tls tls;
 	struct peers *peers;
@@ -73,7 +73,7 @@ struct group {
 /* A message from a peer, to be processed on the engine thread. */
 struct peer_message {
 	struct engine_task task; /* first member */
-	struct group *group;
+	struct cluster *cluster;
 	uint32_t from;
 	enum peer_frame type;
 	size_t len;
@@ -81,41 +81,41 @@ struct peer_message {
 };
 
 /* Copy a message. The caller sets task.run. @return never NULL. */
-struct peer_message *peer_message_create(struct group *group, uint32_t from,
+struct peer_message *peer_message_create(struct cluster *cluster, uint32_t from,
     enum peer_frame type, struct blob body);
 
 /*
  * Fetch the whole state over an open stream into the state directory, then have
- * the server start again with it (group_fetch.c). Runs on the stream's
+ * the server start again with it (cluster_fetch.c). Runs on the stream's
  * thread.
  */
-void group_fetch_snapshot(struct group *group, struct stream *stream);
+void cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream);
 
 /* Send what a peer asks for: the whole state, or changesets.
  * @return an error if the stream cannot go on. */
-MUST_CHECK enum status group_serve_pull(struct group *group,
+MUST_CHECK enum status cluster_serve_pull(struct cluster *cluster,
     struct stream *stream, struct blob request);
 
 /*
- * Process a request to join the group: answer WELCOME, or END with the reason
- * for the refusal (group_join.c).
+ * Process a request to join the cluster: answer WELCOME, or END with the reason
+ * for the refusal (cluster_join.c).
  * @return OK if the registrar was admitted; else close the stream.
  */
-MUST_CHECK enum status group_admit(struct group *group, struct stream *stream,
+MUST_CHECK enum status cluster_admit(struct cluster *cluster, struct stream *stream,
     const struct peer_call *call);
 
-/* Answer a request to transfer the leadership (group_transfer.c).
+/* Answer a request to transfer the leadership (cluster_transfer.c).
  * @return as stream_send. */
-MUST_CHECK enum status group_serve_transfer(struct group *group,
+MUST_CHECK enum status cluster_serve_transfer(struct cluster *cluster,
     struct stream *stream, struct blob request);
 
 /* Wait until another thread has posted a semaphore, and destroy that
- * (group_serve.c). */
-void group_wait(sem_t *is_done);
+ * (cluster_serve.c). */
+void cluster_wait(sem_t *is_done);
 
 /* Send the last frame of an answer. @param reason text, "" if status is OK.
  * @return as stream_send. */
-MUST_CHECK enum status group_send_end(struct stream *stream, enum status status,
+MUST_CHECK enum status cluster_send_end(struct stream *stream, enum status status,
     uint64_t chosen_slot, const char *reason);
 
 #endif

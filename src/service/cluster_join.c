@@ -3,7 +3,7 @@
  * the first key that uses it. A registrar with that key may try again until it
  * has the whole state. Runs on the thread of the stream.
  */
-#include "service/group_internal.h"
+#include "service/cluster_internal.h"
 
 #include "peer/join.h"
 #include "registry/registrar.h"
@@ -15,7 +15,7 @@
 
 /* --- checks */
 
-/* Present state of the group, and of the name that the newcomer has. */
+/* Present state of the cluster, and of the name that the newcomer has. */
 struct present_state {
 	struct registrar_table table;
 	const struct registrar *row; /* in table; NULL: no such name */
@@ -26,11 +26,11 @@ static enum status
 read_state(struct service *service, struct present_state *now, const char *name,
     struct arena *arena)
 {
-	struct engine_group *group = arena_alloc(arena, sizeof *group);
+	struct engine_cluster *cluster = arena_alloc(arena, sizeof *cluster);
 	struct owner owner;
 
-	engine_thread_group(service->writer, group);
-	now->table = group->members;
+	engine_thread_cluster(service->writer, cluster);
+	now->table = cluster->members;
 	now->row = registrar_find(&now->table, name);
 	enum status status = registrar_owner(&owner, name);
 	if (status != OK)
@@ -58,7 +58,7 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 
 	if (was->state != REGISTRAR_JOINING && was->state != REGISTRAR_SYNCING)
 		return "it has joined already, and was running; if its state "
-		       "is lost, remove it from the group and invite it again";
+		       "is lost, remove it from the cluster and invite it again";
 	if (was->state != now->state)
 		return was->state == REGISTRAR_SYNCING ?
 		    "it began to join as a mirror: use --mirror again" :
@@ -90,7 +90,7 @@ join_error(const struct registrar *row, const struct join *join,
 	if (row->record.state != REGISTRAR_INVITED)
 		return "the invitation was used already, by another machine or "
 		       "with a state directory that is gone; remove the "
-		       "registrar from the group and invite it again";
+		       "registrar from the cluster and invite it again";
 	if (!sec_equal(&secret, &row->record.key, sizeof secret))
 		return "the secret of the invitation is wrong";
 	return NULL;
@@ -128,7 +128,7 @@ add_wrapped_key(struct service *service, const struct join *join,
 	secrets_require(arena, &submission->request, node.rrsets);
 	if (record.version == 0)
 		return OK;
-	const struct group_secrets *newest =
+	const struct cluster_secrets *newest =
 	    secrets_find(engine_secrets(service->engine), record.version);
 	if (newest == NULL) {
 		reason_set(&submission->outcome.reason,
@@ -143,17 +143,17 @@ add_wrapped_key(struct service *service, const struct join *join,
 	return OK;
 }
 
-/* Put the registrar into the group, and wait for the decision. */
+/* Put the registrar into the cluster, and wait for the decision. */
 static enum status
-decide_join(struct group *group, const struct join *join,
+decide_join(struct cluster *cluster, const struct join *join,
     const struct present_state *now, struct join_request *own)
 {
-	struct service *service = group->service;
+	struct service *service = cluster->service;
 	struct submission *submission = &own->submission;
 	struct request *request = &submission->request;
 	struct registrar_record record = join->record;
 	const struct registrar_step step = {
-		.apex = &engine_identity(group->service->engine)->zone,
+		.apex = &engine_identity(cluster->service->engine)->zone,
 		.table = &now->table,
 		.name = join->name,
 		.before = now->node.rrsets,
@@ -170,19 +170,19 @@ decide_join(struct group *group, const struct join *join,
 	request->channel = CHANNEL_CONTROL;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
 	snprintf(request->actor.registrar, sizeof request->actor.registrar,
-	    "%s", group->service->settings->registrar);
+	    "%s", cluster->service->settings->registrar);
 	sec_random(&request->id, sizeof request->id);
 	sem_init(&own->is_done, 0, 0);
 	submission->done = on_decided;
 	engine_thread_submit(service->writer, submission);
-	group_wait(&own->is_done);
+	cluster_wait(&own->is_done);
 	return submission->status;
 }
 
-/* Try once to admit a registrar, from the present state of the group.
+/* Try once to admit a registrar, from the present state of the cluster.
  * @param slot out: the slot in which it joined. */
 static enum status
-admit(struct group *group, const struct join *join,
+admit(struct cluster *cluster, const struct join *join,
     const struct peer_call *call, uint64_t *slot, struct reason *reason)
 {
 	struct join_request own = { .submission.status = OK };
@@ -191,14 +191,14 @@ admit(struct group *group, const struct join *join,
 	const char *error = NULL;
 
 	arena_init(&submission->arena);
-	enum status status = read_state(group->service, &now, join->name,
+	enum status status = read_state(cluster->service, &now, join->name,
 	    &submission->arena);
 	if (status == OK)
 		error = join_error(now.row, join, call);
 	if (status == OK && error == NULL && was_admitted(now.row, join)) {
 		*slot = now.row->record.slot;
 	} else if (status == OK && error == NULL) {
-		status = decide_join(group, join, &now, &own);
+		status = decide_join(cluster, join, &now, &own);
 		*slot = submission->slot;
 		*reason = submission->outcome.reason;
 	}
@@ -210,11 +210,11 @@ admit(struct group *group, const struct join *join,
 	return status;
 }
 
-/* Send version 0 of the group's secrets. */
+/* Send version 0 of the cluster's secrets. */
 static enum status
-send_welcome(const struct group *group, struct stream *stream, uint64_t slot)
+send_welcome(const struct cluster *cluster, struct stream *stream, uint64_t slot)
 {
-	const struct group_secrets *secrets = engine_secrets(group->service
+	const struct cluster_secrets *secrets = engine_secrets(cluster->service
 								 ->engine);
 	struct welcome welcome = { .slot = slot };
 	uint8_t body[WELCOME_LEN];
@@ -231,7 +231,7 @@ send_welcome(const struct group *group, struct stream *stream, uint64_t slot)
 }
 
 enum status
-group_admit(struct group *group, struct stream *stream,
+cluster_admit(struct cluster *cluster, struct stream *stream,
     const struct peer_call *call)
 {
 	struct reason reason = { "" };
@@ -241,13 +241,13 @@ group_admit(struct group *group, struct stream *stream,
 	enum status status = join_read(&join, call->request);
 	if (status != OK)
 		return status;
-	status = admit(group, &join, call, &slot, &reason);
+	status = admit(cluster, &join, call, &slot, &reason);
 	/* An earlier try of the same registrar may have been decided while this
 	 * one was checked: then it succeeds now. */
 	if (status == ERR_REFUSED)
-		status = admit(group, &join, call, &slot, &reason);
+		status = admit(cluster, &join, call, &slot, &reason);
 	if (status == OK)
-		return send_welcome(group, stream, slot);
-	enum status sent = group_send_end(stream, status, 0, reason.text);
+		return send_welcome(cluster, stream, slot);
+	enum status sent = cluster_send_end(stream, status, 0, reason.text);
 	return sent == OK ? ERR_REFUSED : sent;
 }

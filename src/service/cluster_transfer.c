@@ -7,7 +7,7 @@
  * the successor itself answers that it leads. Runs on the thread of the control
  * client, and at a remote leader on that of the stream.
  */
-#include "service/group_internal.h"
+#include "service/cluster_internal.h"
 
 #include "base/xalloc.h"
 #include "peer/pull.h"
@@ -47,7 +47,7 @@ resign(struct engine_task *task, struct engine *engine)
 
 /* Whether member i can take over. @param reason out: why not. */
 static bool
-can_lead(const struct engine_group *view, unsigned i, struct reason *reason)
+can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 {
 	const struct registrar *row = &view->members.rows[i];
 	const struct engine_peer *peer = &view->peers[i];
@@ -72,7 +72,7 @@ can_lead(const struct engine_group *view, unsigned i, struct reason *reason)
 /* Choose the voter with the most slots. @param wanted 0: any but the leader.
  * @return its id; 0 with reason: none can take over. */
 static uint32_t
-choose_successor(const struct engine_group *view, uint32_t wanted,
+choose_successor(const struct engine_cluster *view, uint32_t wanted,
     struct reason *reason)
 {
 	uint64_t least_lag = UINT64_MAX;
@@ -110,8 +110,8 @@ hand_over(struct service *service, uint32_t wanted, struct reason *reason)
 		return OK;
 	if (now.voters > 1 && clock_mono_ms() < now.elected_ms + TENURE_MS)
 		return ERR_BUSY;
-	struct engine_group *view = xcalloc(1, sizeof *view);
-	engine_thread_group(service->writer, view);
+	struct engine_cluster *view = xcalloc(1, sizeof *view);
+	engine_thread_cluster(service->writer, view);
 	uint32_t successor = choose_successor(view, wanted, reason);
 	free(view);
 	if (successor == 0)
@@ -123,7 +123,7 @@ hand_over(struct service *service, uint32_t wanted, struct reason *reason)
 }
 
 enum status
-group_serve_transfer(struct group *group, struct stream *stream,
+cluster_serve_transfer(struct cluster *cluster, struct stream *stream,
     struct blob request)
 {
 	struct reader r = reader_make(request.data, request.len);
@@ -131,9 +131,9 @@ group_serve_transfer(struct group *group, struct stream *stream,
 	uint32_t wanted = read_u32(&r);
 
 	enum status status = reader_done(&r) ?
-	    hand_over(group->service, wanted, &reason) :
+	    hand_over(cluster->service, wanted, &reason) :
 	    ERR_MALFORMED;
-	return group_send_end(stream, status, 0,
+	return cluster_send_end(stream, status, 0,
 	    status == ERR_REFUSED ? reason.text : "");
 }
 
@@ -172,17 +172,17 @@ ask_leader(struct service *service, uint32_t leader, uint32_t wanted,
 		return hand_over(service, wanted, reason);
 	write_u32(&w, wanted);
 	sem_init(&question.is_done, 0, 0);
-	if (peers_call(service->group->peers, leader, PEER_TRANSFER,
+	if (peers_call(service->cluster->peers, leader, PEER_TRANSFER,
 		(struct blob){ body, sizeof body }, receive_answer,
 		&question) != OK)
 		sem_post(&question.is_done);
-	group_wait(&question.is_done);
+	cluster_wait(&question.is_done);
 	*reason = question.answer.reason;
 	return question.answer.status;
 }
 
 enum status
-group_transfer(struct service *service, const struct registrar_table *members,
+cluster_transfer(struct service *service, const struct registrar_table *members,
     uint32_t wanted, char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason)
 {
 	const uint64_t end_ms = clock_mono_ms() + TRANSFER_MS;

@@ -1,10 +1,10 @@
 /*
- * Lists the registrars of the group, invites and removes them. A request is
- * made from the present state of the group. Its prerequisites make the leader
+ * Lists the registrars of the cluster, invites and removes them. A request is
+ * made from the present state of the cluster. Its prerequisites make the leader
  * refuse it if that state has changed meanwhile. The secret of an invitation is
  * sent in one reply and is stored nowhere.
  */
-#include "control/group_calls.h"
+#include "control/cluster_calls.h"
 
 #include "base/xalloc.h"
 #include "control/dnssec_calls.h"
@@ -18,15 +18,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Get the present state of the group. The caller frees it. */
-static struct engine_group *
-read_group(const struct session *session)
+/* Get the present state of the cluster. The caller frees it. */
+static struct engine_cluster *
+read_cluster(const struct session *session)
 {
 	struct service *service = session->control->service;
-	struct engine_group *group = xcalloc(1, sizeof *group);
+	struct engine_cluster *cluster = xcalloc(1, sizeof *cluster);
 
-	engine_thread_group(service->writer, group);
-	return group;
+	engine_thread_cluster(service->writer, cluster);
+	return cluster;
 }
 
 /* Add the version that a registrar runs, if it is known. */
@@ -38,7 +38,7 @@ set_version(struct json_message *item, struct service *service,
 		message_set_text(item, "version", PACKAGE_VERSION);
 		return;
 	}
-	const struct software software = group_software(service->group,
+	const struct software software = cluster_software(service->cluster,
 	    row->record.id);
 	if (software.version[0] != '\0')
 		message_set_text(item, "version", software.version);
@@ -48,14 +48,14 @@ void
 call_peers(struct session *session, const struct json_message *message)
 {
 	struct service *service = session->control->service;
-	struct engine_group *group = read_group(session);
+	struct engine_cluster *cluster = read_cluster(session);
 	struct json_message *out = message_create();
 
 	(void)message;
 	message_set_list(out, "peers");
-	for (unsigned i = 0; i < group->members.n; i++) {
-		const struct registrar *row = &group->members.rows[i];
-		const struct engine_peer *peer = &group->peers[i];
+	for (unsigned i = 0; i < cluster->members.n; i++) {
+		const struct registrar *row = &cluster->members.rows[i];
+		const struct engine_peer *peer = &cluster->peers[i];
 		struct json_message *item = message_append(out, "peers");
 		message_set_text(item, "name", row->name);
 		message_set_number(item, "id", row->record.id);
@@ -66,7 +66,7 @@ call_peers(struct session *session, const struct json_message *message)
 			char text[NET_ADDRESS_TEXT];
 			registrar_address_unpack(&address, &row->record.peer);
 			/* another registrar may have moved since */
-			(void)group_address(service->group, row->record.id,
+			(void)cluster_address(service->cluster, row->record.id,
 			    &address);
 			message_set_text(item, "address",
 			    net_address_format(text, sizeof text, &address));
@@ -77,14 +77,14 @@ call_peers(struct session *session, const struct json_message *message)
 		message_set_flag(item, "connected", peer->is_near);
 		message_set_flag(item, "cut",
 
-		    group_is_cut(service->group, row->record.id));
+		    cluster_is_cut(service->cluster, row->record.id));
 		message_set_flag(item, "current", peer->is_current);
 		message_set_number(item, "slot_applied", peer->applied_slot);
 		message_set_number(item, "lag", peer->lag);
 	}
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);
-	free(group);
+	free(cluster);
 }
 
 void
@@ -93,20 +93,20 @@ call_locate(struct session *session, const struct json_message *message)
 	struct service *service = session->control->service;
 	const char *name = message_text(message, "name");
 	const char *text = message_text(message, "address");
-	struct engine_group *group = read_group(session);
+	struct engine_cluster *cluster = read_cluster(session);
 	struct net_address address;
 	struct reason reason = { "" };
 
 	const struct registrar *row = name == NULL ?
 	    NULL :
-	    registrar_find(&group->members, name);
+	    registrar_find(&cluster->members, name);
 	if (text == NULL || net_address_parse(&address, text, &reason) != OK) {
 		session_refuse(session, ERR_BAD_VALUE,
 		    text == NULL ? "expected an address" : reason.text);
 	} else if (row == NULL) {
 		session_refuse(session, ERR_NOT_FOUND,
-		    "the group has no registrar of that name");
-	} else if (group_locate(service->group, row->record.id, &address) !=
+		    "the cluster has no registrar of that name");
+	} else if (cluster_locate(service->cluster, row->record.id, &address) !=
 	    OK) {
 		session_refuse(session, ERR_NOT_FOUND,
 		    "this registrar does not connect to that one; give names "
@@ -116,7 +116,7 @@ call_locate(struct session *session, const struct json_message *message)
 		session_reply(session, FRAME_REPLY, out);
 		message_destroy(out);
 	}
-	free(group);
+	free(cluster);
 }
 
 void
@@ -124,20 +124,20 @@ call_cut(struct session *session, const struct json_message *message)
 {
 	struct service *service = session->control->service;
 	const char *name = message_text(message, "name");
-	struct engine_group *group = read_group(session);
+	struct engine_cluster *cluster = read_cluster(session);
 	struct reason reason = { "" };
 
 	const struct registrar *row = name == NULL ?
 	    NULL :
-	    registrar_find(&group->members, name);
+	    registrar_find(&cluster->members, name);
 	if (row == NULL) {
 		session_refuse(session, ERR_NOT_FOUND,
-		    "the group has no registrar of that name");
+		    "the cluster has no registrar of that name");
 	} else if (strcmp(name, session->control->settings->registrar) == 0) {
 		session_refuse(session, ERR_BAD_VALUE,
 		    "that is this registrar: run the command on the others");
 	} else {
-		enum status status = group_cut(service->group, row->record.id,
+		enum status status = cluster_cut(service->cluster, row->record.id,
 		    !message_flag(message, "undo"), &reason);
 		struct json_message *out = message_create();
 		if (status != OK)
@@ -145,7 +145,7 @@ call_cut(struct session *session, const struct json_message *message)
 		session_reply(session, FRAME_REPLY, out);
 		message_destroy(out);
 	}
-	free(group);
+	free(cluster);
 }
 
 void
@@ -153,18 +153,18 @@ call_transfer_leadership(struct session *session,
     const struct json_message *message)
 {
 	const char *name = message_text(message, "name");
-	struct engine_group *group = read_group(session);
+	struct engine_cluster *cluster = read_cluster(session);
 	struct json_message *out = message_create();
 	char leader[REGISTRAR_NAME_MAX + 1];
-	struct reason reason = { "the group has no registrar of that name" };
+	struct reason reason = { "the cluster has no registrar of that name" };
 	enum status status = ERR_NOT_FOUND;
 
 	const struct registrar *row = name == NULL ?
 	    NULL :
-	    registrar_find(&group->members, name);
+	    registrar_find(&cluster->members, name);
 	if (name == NULL || row != NULL)
-		status = group_transfer(session->control->service,
-		    &group->members, row == NULL ? 0 : row->record.id, leader,
+		status = cluster_transfer(session->control->service,
+		    &cluster->members, row == NULL ? 0 : row->record.id, leader,
 		    &reason);
 	if (status == OK)
 		message_set_text(out, "leader", leader);
@@ -172,7 +172,7 @@ call_transfer_leadership(struct session *session,
 		message_set_error(out, status, reason.text);
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);
-	free(group);
+	free(cluster);
 }
 
 /*
@@ -182,7 +182,7 @@ call_transfer_leadership(struct session *session,
  * @return true if the change was made.
  */
 static bool
-change_registrar(struct session *session, const struct engine_group *group,
+change_registrar(struct session *session, const struct engine_cluster *cluster,
     const char *name, const struct registrar_record *now, bool is_record_only,
     struct json_message *out)
 {
@@ -195,7 +195,7 @@ change_registrar(struct session *session, const struct engine_group *group,
 
 	service_status(service, &status_now);
 	struct registrar_step step = { .apex = &status_now.apex,
-		.table = &group->members,
+		.table = &cluster->members,
 		.name = name,
 		.now = now,
 		.is_record_only = is_record_only };
@@ -253,27 +253,27 @@ call_invite(struct session *session, const struct json_message *message)
 {
 	struct service *service = session->control->service;
 	const char *name = message_text(message, "name");
-	struct engine_group *group = read_group(session);
+	struct engine_cluster *cluster = read_cluster(session);
 	struct registrar_record now = { .state = REGISTRAR_INVITED,
-		.id = group->members.last_id + 1 };
+		.id = cluster->members.last_id + 1 };
 	struct invitation invitation = { .id = now.id };
 	struct json_message *out = message_create();
 	char text[INVITATION_TEXT];
 	struct engine_status status;
 	struct owner owner;
 
-	const struct registrar *own = registrar_find(&group->members,
+	const struct registrar *own = registrar_find(&cluster->members,
 	    session->control->settings->registrar);
 	const char *error = name == NULL ||
 		registrar_owner(&owner, name) != OK ?
 	    "expected a name of 1 to 63 characters" :
-	    invite_error(&group->members, own, name,
+	    invite_error(&cluster->members, own, name,
 		message_flag(message, "mirror"));
 	if (error != NULL) {
 		message_set_error(out, ERR_BAD_VALUE, error);
 	} else {
 		service_status(service, &status);
-		memcpy(invitation.group, status.group, PEER_GROUP_LEN);
+		memcpy(invitation.cluster, status.cluster, PEER_CLUSTER_LEN);
 		invitation.key = own->record.key;
 		invitation.address = own->record.peer;
 		invitation.zone = status.apex;
@@ -281,7 +281,7 @@ call_invite(struct session *session, const struct json_message *message)
 		sec_random(invitation.secret, sizeof invitation.secret);
 		hash_ops_sodium.blake2b(&now.key, invitation.secret,
 		    sizeof invitation.secret);
-		if (change_registrar(session, group, name, &now, false, out))
+		if (change_registrar(session, cluster, name, &now, false, out))
 			message_set_text(out, "invitation",
 			    invitation_format(text, &invitation));
 	}
@@ -289,7 +289,7 @@ call_invite(struct session *session, const struct json_message *message)
 	message_destroy(out);
 	sec_wipe(text, sizeof text);
 	sec_wipe(&invitation, sizeof invitation);
-	free(group);
+	free(cluster);
 }
 
 /* --- name server */
@@ -321,15 +321,15 @@ read_server(struct genesis_server *out, const struct session *session,
 void
 call_name_server(struct session *session, const struct json_message *message)
 {
-	struct engine_group *group = read_group(session);
-	const struct registrar *own = registrar_find(&group->members,
+	struct engine_cluster *cluster = read_cluster(session);
+	const struct registrar *own = registrar_find(&cluster->members,
 	    session->control->settings->registrar);
 	struct genesis_server server;
 	struct reason reason = { "" };
 
 	if (own == NULL) {
 		session_refuse(session, ERR_REFUSED,
-		    "this registrar is not in the group");
+		    "this registrar is not in the cluster");
 	} else if (read_server(&server, session, message, &reason) != OK) {
 		session_refuse(session, ERR_BAD_VALUE, reason.text);
 	} else {
@@ -337,12 +337,12 @@ call_name_server(struct session *session, const struct json_message *message)
 		now.server_name = server.name;
 		now.server = server.address;
 		struct json_message *out = message_create();
-		(void)change_registrar(session, group, own->name, &now, false,
+		(void)change_registrar(session, cluster, own->name, &now, false,
 		    out);
 		session_reply(session, FRAME_REPLY, out);
 		message_destroy(out);
 	}
-	free(group);
+	free(cluster);
 }
 
 /* --- remove */
@@ -361,24 +361,24 @@ void
 call_remove(struct session *session, const struct json_message *message)
 {
 	const char *name = message_text(message, "name");
-	struct engine_group *group = read_group(session);
+	struct engine_cluster *cluster = read_cluster(session);
 	const struct registrar *row = name == NULL ?
 	    NULL :
-	    registrar_find(&group->members, name);
+	    registrar_find(&cluster->members, name);
 
 	if (row == NULL) {
 		session_refuse(session, ERR_NOT_FOUND,
-		    "the group has no registrar of that name");
+		    "the cluster has no registrar of that name");
 	} else {
 		struct registrar_record now = row->record;
 		now.state = REGISTRAR_REMOVED;
 		struct json_message *out = message_create();
-		if (!change_registrar(session, group, row->name, &now, false,
+		if (!change_registrar(session, cluster, row->name, &now, false,
 			out) &&
 		    is_refused(out)) {
 			struct json_message *first = out;
 			out = message_create();
-			if (change_registrar(session, group, row->name, &now,
+			if (change_registrar(session, cluster, row->name, &now,
 				true, out))
 				message_set_text(out, "zone_error",
 				    message_text(first, "error"));
@@ -388,5 +388,5 @@ call_remove(struct session *session, const struct json_message *message)
 		session_reply(session, FRAME_REPLY, out);
 		message_destroy(out);
 	}
-	free(group);
+	free(cluster);
 }

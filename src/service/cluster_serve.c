@@ -3,7 +3,7 @@
  * of the stream, which reads the journal and the store while the engine thread
  * goes on.
  */
-#include "service/group_internal.h"
+#include "service/cluster_internal.h"
 
 #include "base/check.h"
 #include "journal/journal.h"
@@ -16,7 +16,7 @@
  */
 
 void
-group_wait(sem_t *is_done)
+cluster_wait(sem_t *is_done)
 {
 	while (sem_wait(is_done) != 0)
 		continue; /* a signal */
@@ -24,7 +24,7 @@ group_wait(sem_t *is_done)
 }
 
 enum status
-group_send_end(struct stream *stream, enum status status, uint64_t chosen_slot,
+cluster_send_end(struct stream *stream, enum status status, uint64_t chosen_slot,
     const char *reason)
 {
 	struct pull_end end = { .status = status, .chosen_slot = chosen_slot };
@@ -95,7 +95,7 @@ copy_reply_cache(struct engine_task *task, struct engine *engine)
 }
 
 enum status
-group_read_reply_cache(void *arg, unsigned *at, struct arena *arena,
+cluster_read_reply_cache(void *arg, unsigned *at, struct arena *arena,
     struct blob *out)
 {
 	const struct service *service = arg;
@@ -106,19 +106,19 @@ group_read_reply_cache(void *arg, unsigned *at, struct arena *arena,
 
 	sem_init(&own.is_done, 0, 0);
 	engine_thread_post(service->writer, &own.task);
-	group_wait(&own.is_done);
+	cluster_wait(&own.is_done);
 	return own.status;
 }
 
 static enum status
-send_state(struct group *group, struct stream *stream,
+send_state(struct cluster *cluster, struct stream *stream,
     const struct pull *wanted, const struct engine_status *now)
 {
 	const struct snapshot_source source = {
-		.store = engine_store(group->service->engine),
-		.history = &group->service->source,
-		.reply_cache = group_read_reply_cache,
-		.arg = group->service,
+		.store = engine_store(cluster->service->engine),
+		.history = &cluster->service->source,
+		.reply_cache = cluster_read_reply_cache,
+		.arg = cluster->service,
 		.slot = now->slot_applied,
 		.n_nodes = now->usage.names,
 		.wanted = *wanted,
@@ -126,23 +126,23 @@ send_state(struct group *group, struct stream *stream,
 	struct reason reason = { "" };
 
 	enum status status = snapshot_send(&source, put_frame, stream, &reason);
-	return group_send_end(stream, status, now->slot_applied, reason.text);
+	return cluster_send_end(stream, status, now->slot_applied, reason.text);
 }
 
 enum status
-group_serve_pull(struct group *group, struct stream *stream,
+cluster_serve_pull(struct cluster *cluster, struct stream *stream,
     struct blob request)
 {
-	struct service *service = group->service;
+	struct service *service = cluster->service;
 	struct engine_status now;
 	struct pull pull;
 
 	enum status status = pull_read(&pull, request);
 	if (status != OK)
 		return status;
-	engine_thread_status(group->service->writer, &now);
+	engine_thread_status(cluster->service->writer, &now);
 	if (pull.kind == PULL_STATE)
-		return send_state(group, stream, &pull, &now);
+		return send_state(cluster, stream, &pull, &now);
 
 	uint64_t last = now.slot_applied;
 	if (pull.last_slot != 0 && pull.last_slot < last)
@@ -157,6 +157,6 @@ group_serve_pull(struct group *group, struct stream *stream,
 		    journal_slot_before(engine_journal(service->engine),
 			pull.value + 1),
 		    1, true);
-	return group_send_end(stream, status, now.slot_applied,
+	return cluster_send_end(stream, status, now.slot_applied,
 	    status == ERR_NOT_FOUND ? "it keeps no older changes" : "");
 }

@@ -11,7 +11,7 @@ import threading
 import unittest
 
 import bed
-import group_bed
+import cluster_bed
 import update_bed as ub
 
 
@@ -24,12 +24,12 @@ class Case(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.group = group_bed.Group(3)
-        cls.key = ub.authority(cls.group.members[0])
+        cls.cluster = cluster_bed.Cluster(3)
+        cls.key = ub.authority(cls.cluster.members[0])
 
     @classmethod
     def tearDownClass(cls):
-        cls.group.stop()
+        cls.cluster.stop()
 
     def allocate(self, registrar, number, ocn="1510", timeout=bed.PATIENCE):
         """What the registrar says; None without an answer."""
@@ -50,12 +50,12 @@ class Together(Case):
 
     def test_each_takes_changes_and_shows_its_own(self):
         """NOERROR means visible in the answering registrar's DNS."""
-        for registrar in self.group.members * 5:
+        for registrar in self.cluster.members * 5:
             number = next(self.fresh)
             self.assertEqual(self.allocate(registrar, number), "NOERROR")
             self.assertEqual(self.holder(registrar, number),
                              ['300 TXT "ocn=1510"'])
-        self.group.settle()
+        self.cluster.settle()
 
     def test_one_number_three_claims_one_holder(self):
         for _ in range(30):
@@ -66,7 +66,7 @@ class Together(Case):
                 got[registrar.name] = self.allocate(
                     registrar, number, f"000{registrar.name[1]}")
             threads = [threading.Thread(target=claim, args=(one,))
-                       for one in self.group.members]
+                       for one in self.cluster.members]
             for thread in threads:
                 thread.start()
             for thread in threads:
@@ -74,15 +74,15 @@ class Together(Case):
             self.assertEqual(sorted(got.values()),
                              ["NOERROR", "YXDOMAIN", "YXDOMAIN"])
             winner = next(name for name in got if got[name] == "NOERROR")
-            self.group.settle()
-            for registrar in self.group.members:
+            self.cluster.settle()
+            for registrar in self.cluster.members:
                 self.assertEqual(self.holder(registrar, number),
                                  [f'300 TXT "ocn=000{winner[1]}"'])
 
     def test_control_requests_go_to_the_leader(self):
         """Import and keys through one who does not lead."""
-        leader = self.group.leader()
-        other = next(one for one in self.group.members if one is not leader)
+        leader = self.cluster.leader()
+        other = next(one for one in self.cluster.members if one is not leader)
         path = f"{other.directory}/numbers.csv"
         with open(path, "w") as out:
             out.write("number,ocn\n" + "".join(
@@ -90,26 +90,26 @@ class Together(Case):
         other.ctl("import", path)
         made = ub.Key(other.ctl("key", "add", "k1", "--role", "carrier",
                                 "--ocn", "1510").stdout)
-        for registrar in self.group.members: # good everywhere at once
+        for registrar in self.cluster.members: # good everywhere at once
             message = ub.message(made)
             message.add(owner(13035550001), 300, "TXT", '"cnam=ACME"')
             self.assertEqual(ub.send(registrar.address, message).rcode,
                              "NOERROR")
-        self.group.settle()
+        self.cluster.settle()
         self.assertEqual(leader.status()["numbers"],
                          other.status()["numbers"])
 
     def test_changes_of_the_past(self):
         """Who changed what, the same from each, without secrets."""
-        first, other, _ = self.group.members
+        first, other, _ = self.cluster.members
         before = first.status()["slot_applied"]
         number = next(self.fresh)
         self.assertEqual(self.allocate(other, number), "NOERROR")
         self.assertEqual(self.allocate(other, number), "YXDOMAIN")
         made = first.ctl("key", "add", "k2", "--role", "transfer").stdout
-        self.group.settle()
+        self.cluster.settle()
         told = [one.ctl("changes", "--since", before, "--json").stdout
-                for one in self.group.members]
+                for one in self.cluster.members]
         self.assertEqual(len(set(told)), 1)
         lines = [json.loads(line) for line in told[0].splitlines()]
         self.assertEqual([line["result"] for line in lines],
@@ -131,11 +131,11 @@ class Together(Case):
     def test_pins_guessed_everywhere(self):
         """Guesses through all registrars at once count together, and one that
         is right comes too late everywhere."""
-        first = self.group.members[0]
+        first = self.cluster.members[0]
         keys = {ocn: ub.Key(first.ctl("key", "add", f"p{ocn}", "--role",
                                       "carrier", "--ocn", ocn).stdout)
                 for ocn in ("1510", "5678")}
-        self.group.settle()
+        self.cluster.settle()
         number = next(self.fresh)
         self.assertEqual(self.allocate(first, number), "NOERROR")
         made = ub.message(keys["1510"])
@@ -147,7 +147,7 @@ class Together(Case):
             made.present(f"_pin.{owner(number)}", "TXT",
                          f'"{pin or 100000 + i}"')
             made.add(owner(number), 300, "TXT", '"ocn=5678"')
-            return ub.send(self.group.members[i % 3].address, made).rcode
+            return ub.send(self.cluster.members[i % 3].address, made).rcode
         with concurrent.futures.ThreadPoolExecutor(9) as pool:
             codes = list(pool.map(guess, range(30)))
         self.assertLessEqual(set(codes), {"NXRRSET", "REFUSED", "SERVFAIL"})
@@ -158,11 +158,11 @@ class Together(Case):
 
     def test_port_code_of_another(self):
         """Given out at one registrar, shown at the others."""
-        first = self.group.members[0]
+        first = self.cluster.members[0]
         keys = {ocn: ub.Key(first.ctl("key", "add", f"c{ocn}", "--role",
                                       "carrier", "--ocn", ocn).stdout)
                 for ocn in ("1510", "5678")}
-        for other in self.group.members[1:]:
+        for other in self.cluster.members[1:]:
             number = next(self.fresh)
             self.assertEqual(self.allocate(first, number), "NOERROR")
             made = ub.message(keys["1510"])
@@ -177,15 +177,15 @@ class Together(Case):
 
     def test_zone_names_all(self):
         """The membership slot carries NS and addresses."""
-        for registrar in self.group.members:
+        for registrar in self.cluster.members:
             self.assertEqual(
                 [line.split()[2] for line in
                  ub.records(registrar.address, "@", "NS")],
                 [f"ns{i}.{bed.ZONE}." for i in (1, 2, 3)])
 
     def test_status(self):
-        leader = self.group.leader()
-        for registrar in self.group.members:
+        leader = self.cluster.leader()
+        for registrar in self.cluster.members:
             status = registrar.status()
             self.assertEqual(status["role"], "voter")
             self.assertEqual(status["leader"], leader.name)
@@ -194,15 +194,15 @@ class Together(Case):
 
     def test_peers(self):
         """A registrar does not report a silent peer as behind."""
-        leader = self.group.leader()
+        leader = self.cluster.leader()
         for _ in range(3):
             self.assertEqual(self.allocate(leader, next(self.fresh)),
                              "NOERROR")
-        self.group.settle()
+        self.cluster.settle()
         bed.until("word from all", lambda: "behind" not in
                   leader.ctl("peers").stdout)
         self.assertNotIn("not known", leader.ctl("peers").stdout)
-        for registrar in self.group.members:
+        for registrar in self.cluster.members:
             if registrar is not leader:
                 said = registrar.ctl("peers").stdout
                 self.assertNotIn("behind", said)
@@ -228,19 +228,19 @@ class Writer(threading.Thread):
 
 @bed.slow
 class Failures(Case):
-    """One after the other, on one group."""
+    """One after the other, on one cluster."""
 
     def check_all(self, numbers):
-        self.group.settle()
-        for registrar in self.group.alive():
+        self.cluster.settle()
+        for registrar in self.cluster.alive():
             for number in numbers:
                 self.assertEqual(self.holder(registrar, number),
                                  ['300 TXT "ocn=1510"'],
                                  f"{number} at {registrar.name}")
 
     def test_1_leader_killed_under_load(self):
-        leader = self.group.leader()
-        others = [one for one in self.group.members if one is not leader]
+        leader = self.cluster.leader()
+        others = [one for one in self.cluster.members if one is not leader]
         writers = [Writer(self, one) for one in others]
         for writer in writers:
             writer.start()
@@ -260,11 +260,11 @@ class Failures(Case):
 
     def test_1_leader_stopped(self):
         """Another one leads before it ends: nobody waits for a window."""
-        leader = self.group.leader()
+        leader = self.cluster.leader()
         leader.stop()
         last_words = leader.log_text().rpartition("event=stopping")[2]
         self.assertIn("event=leader", last_words)
-        self.assertEqual(self.allocate(self.group.alive()[0],
+        self.assertEqual(self.allocate(self.cluster.alive()[0],
                                        next(self.fresh)), "NOERROR")
         leader.start()
 
@@ -273,8 +273,8 @@ class Failures(Case):
         def transfer(at, *name):  # a busy machine may silence the successor
             return bed.until("a transfer", lambda: at.ctl(
                 "transfer-leadership", *name, expect=None).stdout)
-        old = self.group.leader()
-        new, third = (one for one in self.group.members if one is not old)
+        old = self.cluster.leader()
+        new, third = (one for one in self.cluster.members if one is not old)
         writer = Writer(self, old)
         writer.start()
         try:
@@ -294,7 +294,7 @@ class Failures(Case):
 
     def test_1_link_to_leader_down(self):
         """`check` names the link, and does not blame the majority."""
-        r1, r2, r3 = self.group.members
+        r1, r2, r3 = self.cluster.members
         r1.ctl("cut", "r2")
         self.addCleanup(r1.ctl, "cut", "r2", "--undo")
 
@@ -307,14 +307,14 @@ class Failures(Case):
         bed.until("the link", is_named)
 
     def test_2_behind_catches_up(self):
-        late = next(one for one in self.group.members
-                    if one is not self.group.leader())
+        late = next(one for one in self.cluster.members
+                    if one is not self.cluster.leader())
         late.kill()
         numbers = [next(self.fresh) for _ in range(200)]
         for number in numbers:
-            self.assertEqual(self.allocate(self.group.leader()
+            self.assertEqual(self.allocate(self.cluster.leader()
                                            if number % 50 == 0 else
-                                           self.group.alive()[0], number),
+                                           self.cluster.alive()[0], number),
                              "NOERROR")
         late.start()
         self.check_all(numbers)
@@ -322,7 +322,7 @@ class Failures(Case):
     def test_3_a_minority_refuses_and_answers(self):
         """SERVFAIL, exit code 4, and queries go on."""
         number = next(self.fresh)
-        last, *others = self.group.members
+        last, *others = self.cluster.members
         self.assertEqual(self.allocate(last, number), "NOERROR")
         for one in others:
             one.kill()
@@ -331,13 +331,13 @@ class Failures(Case):
         self.assertEqual(self.holder(last, number), ['300 TXT "ocn=1510"'])
         for one in others:
             one.start()
-        self.group.leader()
+        self.cluster.leader()
         self.assertEqual(self.allocate(last, next(self.fresh)), "NOERROR")
         self.check_all([number])
 
     def test_3_import_waits_for_a_majority(self):
         """What was not decided is sent again, and the import goes on."""
-        last, *others = self.group.members
+        last, *others = self.cluster.members
         path, said = (f"{last.directory}/{name}" for name in ("csv", "said"))
         with open(path, "w") as out:
             out.write("number,ocn\n" + "".join(
@@ -359,30 +359,30 @@ class Failures(Case):
     def test_4_all_killed_at_once(self):
         numbers = [next(self.fresh) for _ in range(20)]
         for number in numbers:
-            self.assertEqual(self.allocate(self.group.members[0], number),
+            self.assertEqual(self.allocate(self.cluster.members[0], number),
                              "NOERROR")
-        for one in self.group.members:
+        for one in self.cluster.members:
             one.kill()
-        for one in self.group.members:
+        for one in self.cluster.members:
             one.start()
-        self.group.leader()
+        self.cluster.leader()
         self.check_all(numbers)
 
     def test_5_one_joins_one_goes(self):
         """While changes go on: it is never quite where the leader is."""
-        writers = [Writer(self, one) for one in self.group.members * 3]
+        writers = [Writer(self, one) for one in self.cluster.members * 3]
         for writer in writers:
             writer.start()
-        new = self.group.add("r4")
+        new = self.cluster.add("r4")
         bed.until("a voter", lambda: new.status()["role"] == "voter")
         for writer in writers:
             writer.is_over = True
         for writer in writers:
             writer.join()
         self.assertEqual(new.status()["voters"], 4)
-        gone = self.group.members[1]
+        gone = self.cluster.members[1]
         new.ctl("remove", gone.name)
-        self.group.members.remove(gone)
+        self.cluster.members.remove(gone)
         self.assertEqual(new.status()["voters"], 3)
         number = next(self.fresh)
         self.assertEqual(self.allocate(new, number), "NOERROR")
@@ -396,18 +396,18 @@ class Failures(Case):
         gone.stop()
         gone.launch()
         self.assertNotEqual(gone.child.wait(bed.PATIENCE), 0)
-        self.assertIn("was removed from its group", gone.log_text())
+        self.assertIn("was removed from its cluster", gone.log_text())
 
 
     def test_6_long_alone_says_nothing(self):
         """As a secondary: the SOA's expire, here 2 s; and all is well again."""
-        last, *others = self.group.members
+        last, *others = self.cluster.members
         fields = ub.records(last.address, "@", "SOA")[0].split()[2:]
         fields[2] = str(int(fields[2]) + 10)
         message = ub.message(self.key)
         message.replace("@", 3600, "SOA", " ".join(fields[:5] + ["2", "300"]))
         self.assertEqual(ub.send(last.address, message).rcode, "NOERROR")
-        self.group.settle()
+        self.cluster.settle()
         for one in others:
             one.kill()
         bed.until("silence", lambda: ub.rcode(last.address, "@", "SOA") ==
@@ -427,19 +427,19 @@ class Failures(Case):
         """One goes on alone with what it has; the others are strangers."""
         numbers = [next(self.fresh) for _ in range(5)]
         for number in numbers:
-            self.assertEqual(self.allocate(self.group.members[0], number),
+            self.assertEqual(self.allocate(self.cluster.members[0], number),
                              "NOERROR")
-        self.group.settle()
-        last, *others = self.group.members
+        self.cluster.settle()
+        last, *others = self.cluster.members
         before = last.status()
-        for one in self.group.members:
+        for one in self.cluster.members:
             one.kill()
         last.ctl("recover", "--as-only-member", input="example\n", expect=1)
         last.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
         last.start()
         after = last.status()
         self.assertEqual((after["voters"], after["leader"]), (1, last.name))
-        self.assertNotEqual(after["group"], before["group"])
+        self.assertNotEqual(after["cluster"], before["cluster"])
         for one in "serial", "slot_applied":
             self.assertGreater(after[one], before[one] + (1 << 24) - 1)
         for number in numbers:
@@ -452,23 +452,23 @@ class Failures(Case):
         for one in others:
             if one.is_alive():
                 one.kill()
-        self.group.members = [last]
+        self.cluster.members = [last]
 
 
 class Mirror(unittest.TestCase):
     """One that follows and does not vote."""
 
     def test_mirror(self):
-        group = group_bed.Group(1)
-        mirror = group.add("r2", "--mirror")
+        cluster = cluster_bed.Cluster(1)
+        mirror = cluster.add("r2", "--mirror")
         status = mirror.status()
         self.assertEqual((status["role"], status["voters"]), ("mirror", 1))
         case = Together("test_status")
-        case.key = ub.authority(group.members[0])
+        case.key = ub.authority(cluster.members[0])
         number = next(Case.fresh)
         self.assertEqual(case.allocate(mirror, number), "NOERROR")
         self.assertTrue(case.holder(mirror, number))
-        group.stop()
+        cluster.stop()
 
 
 @bed.slow
@@ -476,8 +476,8 @@ class Clock(unittest.TestCase):
     """One that is wrong is reported where it is."""
 
     def test_off(self):
-        group = group_bed.Group(3)
-        one = next(one for one in group.members if one is not group.leader())
+        cluster = cluster_bed.Cluster(3)
+        one = next(one for one in cluster.members if one is not cluster.leader())
         one.stop()
         one.child = bed.spawn(
             [bed.program("e164d"), "--config", one.config], one.log,
@@ -486,7 +486,7 @@ class Clock(unittest.TestCase):
                  "FAKETIME_FORCE_MONOTONIC_FIX": "0"})
         bed.until("word of it", lambda: "event=clock-off" in one.log_text())
         self.assertRegex(one.log_text(), "clock is 3[56][0-9]+ s ahead of")
-        group.stop()
+        cluster.stop()
 
 
 class Newcomer(unittest.TestCase):
@@ -495,8 +495,8 @@ class Newcomer(unittest.TestCase):
     def test_repeat_before_it_came(self):
         """R7, also when it leads a moment later: it knows what was answered
         before it joined."""
-        group = group_bed.Group(1)
-        first = group.members[0]
+        cluster = cluster_bed.Cluster(1)
+        first = cluster.members[0]
         key = ub.authority(first)
         request = ub.message(key)
         request.absent("once")
@@ -507,26 +507,26 @@ class Newcomer(unittest.TestCase):
             return ub.Answer(ub.exchange(registrar.address, data), key.ring,
                              request.mac).rcode
         self.assertEqual(answer(first), "NOERROR")
-        new = group.add("r2")
+        new = cluster.add("r2")
         bed.until("a voter", lambda: new.status()["role"] == "voter")
         new.ctl("remove", first.name)
-        group.members.remove(first)
-        self.assertIs(group.leader(), new)
+        cluster.members.remove(first)
+        self.assertIs(cluster.leader(), new)
         # the same bytes: judged again they would be refused, YXDOMAIN
         self.assertEqual(answer(new), "NOERROR")
         first.stop()
-        group.stop()
+        cluster.stop()
 
 
 class Settings(unittest.TestCase):
     def test_check_names_who_differs(self):
         """With another retention period, undo depends on who leads."""
-        group = group_bed.Group(1)
-        self.addCleanup(group.stop)
-        group.add("r2", "--mirror", settings="archive: 5G\n")
-        group.add("r3", "--mirror", settings="keep: 1d\n")
+        cluster = cluster_bed.Cluster(1)
+        self.addCleanup(cluster.stop)
+        cluster.add("r2", "--mirror", settings="archive: 5G\n")
+        cluster.add("r3", "--mirror", settings="keep: 1d\n")
         bed.until("the warning", lambda: "settings differ at r3," in
-                  group.members[0].ctl("check", expect=None).stdout)
+                  cluster.members[0].ctl("check", expect=None).stdout)
 
 
 class Latecomer(unittest.TestCase):
@@ -535,22 +535,22 @@ class Latecomer(unittest.TestCase):
     @bed.slow
     def test_nobody_keeps_what_it_lacks(self):
         """r2 has only a state from after r3 went; r3 gets it, and goes on."""
-        group = group_bed.Group(1)
-        first = group.members[0]
+        cluster = cluster_bed.Cluster(1)
+        first = cluster.members[0]
         key = ub.authority(first)
-        second = group.add("r2", "--mirror", settings=group_bed.NO_BACKFILL)
-        third = group.add("r3", "--mirror")
+        second = cluster.add("r2", "--mirror", settings=cluster_bed.NO_BACKFILL)
+        third = cluster.add("r3", "--mirror")
         second.stop()
         third.stop()
         for number in range(20):
             request = ub.message(key)
             request.add(f"late{number}", 300, "TXT", "x")
             ub.send(first.address, request)
-        fourth = group.add("r4", "--mirror")
+        fourth = cluster.add("r4", "--mirror")
         # what a fetch leaves that ended just before its registrar began again
         shutil.copy(f"{fourth.state}/snapshot", f"{second.state}/snapshot.fetched")
         second.start()
-        group.settle()
+        cluster.settle()
         self.assertGreater(second.status()["slot_first"], 20)
         first.stop()
         fourth.stop()
@@ -567,24 +567,24 @@ class Latecomer(unittest.TestCase):
         request = ub.message(key)
         request.add("late", 300, "TXT", "x")
         self.assertEqual(ub.send(third.address, request).rcode, "NOERROR")
-        group.settle()
-        group.stop()
+        cluster.settle()
+        cluster.stop()
 
 
 class Invitation(unittest.TestCase):
     """Good once, for one name."""
 
     def test_used_or_wrong(self):
-        group = group_bed.Group(1)
-        first = group.members[0]
+        cluster = cluster_bed.Cluster(1)
+        first = cluster.members[0]
         invitation = first.ctl("invite", "r2").stdout.strip()
         self.assertIn("not joined yet", first.ctl("peers").stdout)
-        other = group_bed.registrar("r3")
+        other = cluster_bed.registrar("r3")
         done = other.ctl("join", "--invitation", invitation, expect=1)
         self.assertIn("r2", done.stderr)
-        new = group_bed.registrar("r2")
+        new = cluster_bed.registrar("r2")
         new.ctl("join", "--invitation", invitation)
-        again = group_bed.registrar("r2")
+        again = cluster_bed.registrar("r2")
         done = again.ctl("join", "--invitation", invitation, expect=1)
         self.assertIn("used already", done.stderr)
         first.ctl("join", "--invitation", invitation[:-9], expect=2)
@@ -592,14 +592,14 @@ class Invitation(unittest.TestCase):
         first.stop()
         done = other.ctl("join", "--invitation", invitation, expect=3)
         self.assertIn("made the invitation cannot be reached", done.stderr)
-        group.stop()
+        cluster.stop()
 
     def test_21st_voter(self):
         """Open invitations count. A mirror is no voter, and cannot lead."""
-        group = group_bed.Group(1)
-        self.addCleanup(group.stop)
-        first = group.members[0]
-        group.add("r2", "--mirror")
+        cluster = cluster_bed.Cluster(1)
+        self.addCleanup(cluster.stop)
+        first = cluster.members[0]
+        cluster.add("r2", "--mirror")
         for words, why in ((["r2"], "r2 is not a voter"),
                            (["r3"], "no registrar of that name"),
                            ([], "no other voter")):
@@ -615,14 +615,14 @@ class Invitation(unittest.TestCase):
 
     def test_made_anew(self):
         """Who did not hear whether it was made asks again."""
-        group = group_bed.Group(1)
-        first = group.members[0]
+        cluster = cluster_bed.Cluster(1)
+        first = cluster.members[0]
         old, good = [first.ctl("invite", "r2").stdout.strip()
                      for _ in range(2)]
-        new = group_bed.registrar("r2")
+        new = cluster_bed.registrar("r2")
         done = new.ctl("join", "--invitation", old, expect=1)
         self.assertIn("invited again", done.stderr)
         new.ctl("join", "--invitation", good)
         done = first.ctl("invite", "r2", expect=1)
         self.assertIn("remove it first", done.stderr)
-        group.stop()
+        cluster.stop()

@@ -1,12 +1,12 @@
 /*
- * paxos: stories of whole groups, recorded as group.h says. Read them in order
+ * paxos: stories of whole clusters, recorded as cluster.h says. Read them in order
  * to learn the protocol; doc/consensus.md explains why it is safe.
  */
 #include "unit/unit.h"
 
-#include "unit/paxos/group.h"
+#include "unit/paxos/cluster.h"
 
-static struct group group;
+static struct cluster cluster;
 
 /*
  * P9, P10. Election and first value. 1 holds a pre-vote, which changes no
@@ -19,9 +19,9 @@ static void
 paxos_step__first_leader__prevote_prepare_propose(void **state)
 {
 	(void)state;
-	group_begin(&group, 3, 3);
-	group_run_until_ready(&group, 1);
-	group_expect(&group,
+	cluster_begin(&cluster, 3, 3);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_expect(&cluster,
 	    "1 to 2 3: PREVOTE\n"
 	    "2 to 1: GRANTED\n"
 	    "3 to 1: GRANTED\n"
@@ -32,9 +32,9 @@ paxos_step__first_leader__prevote_prepare_propose(void **state)
 	    "3 writes: promised 1.1\n"
 	    "3 to 1: PROMISE 1.1, applied 0\n"
 	    "1 leads\n");
-	group_submit(&group, 1, "alpha");
-	group_run(&group, 10);
-	group_expect(&group,
+	cluster_submit(&cluster, 1, "alpha");
+	cluster_run(&cluster, 10);
+	cluster_expect(&cluster,
 	    "1 writes: accepted slot 1 \"alpha\" in 1.1\n"
 	    "1 to 2 3: ACCEPT 1.1, slot 1 \"alpha\"\n"
 	    "2 writes: accepted slot 1 \"alpha\" in 1.1\n"
@@ -56,20 +56,20 @@ static void
 paxos_step__leader_dies_undecided__value_is_proposed_again(void **state)
 {
 	(void)state;
-	group_begin(&group, 3, 3);
-	group_run_until_ready(&group, 1);
-	group_forget(&group);
-	group_cut(&group, 1, 3);
-	group_submit(&group, 1, "alpha");
-	group_run(&group, 1);
-	group_stop(&group, 1);
-	group_expect(&group,
+	cluster_begin(&cluster, 3, 3);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_forget(&cluster);
+	cluster_cut(&cluster, 1, 3);
+	cluster_submit(&cluster, 1, "alpha");
+	cluster_run(&cluster, 1);
+	cluster_stop(&cluster, 1);
+	cluster_expect(&cluster,
 	    "1 writes: accepted slot 1 \"alpha\" in 1.1\n"
 	    "1 to 2 3: ACCEPT 1.1, slot 1 \"alpha\"\n"
 	    "2 writes: accepted slot 1 \"alpha\" in 1.1\n"
 	    "2 to 1: ACCEPTED 1.1, slot 1\n");
-	group_run_until_ready(&group, 2);
-	group_expect(&group,
+	cluster_run_until_ready(&cluster, 2);
+	cluster_expect(&cluster,
 	    "2 to 1 3: PREVOTE\n"
 	    "3 to 2: GRANTED\n"
 	    "2 writes: promised 2.2\n"
@@ -93,12 +93,12 @@ static void
 paxos_step__leader_resigns__next_voter_stands_at_once(void **state)
 {
 	(void)state;
-	group_begin(&group, 3, 3);
-	group_run_until_ready(&group, 1);
-	group_forget(&group);
-	group_yield(&group, 1, 0);
-	group_run(&group, 10);
-	group_expect(&group,
+	cluster_begin(&cluster, 3, 3);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_forget(&cluster);
+	cluster_yield(&cluster, 1, 0);
+	cluster_run(&cluster, 10);
+	cluster_expect(&cluster,
 	    "1 leads no more\n"
 	    "1 to 2 3: RESIGNED 1.1\n"
 	    "2 to 1 3: PREVOTE\n"
@@ -120,12 +120,12 @@ static void
 paxos_step__leader_resigns_next_is_dead__another_leads(void **state)
 {
 	(void)state;
-	group_begin(&group, 5, 5);
-	group_run_until_ready(&group, 4);
-	group_stop(&group, 5);
-	group_yield(&group, 4, 0);
-	group_run(&group, PAXOS_HEARTBEAT_MS + 10);
-	assert_true(paxos_ready(&group.registrars[1].px));
+	cluster_begin(&cluster, 5, 5);
+	cluster_run_until_ready(&cluster, 4);
+	cluster_stop(&cluster, 5);
+	cluster_yield(&cluster, 4, 0);
+	cluster_run(&cluster, PAXOS_HEARTBEAT_MS + 10);
+	assert_true(paxos_ready(&cluster.registrars[1].px));
 }
 
 /*
@@ -136,15 +136,15 @@ static void
 paxos_step__leader_names_successor__it_leads(void **state)
 {
 	(void)state;
-	group_begin(&group, 5, 5);
-	group_run_until_ready(&group, 4);
-	group_yield(&group, 4, 2);
-	group_run(&group, 10);
-	assert_true(paxos_ready(&group.registrars[2].px));
-	group_stop(&group, 5);
-	group_yield(&group, 2, 5);
-	group_run(&group, 2 * PAXOS_WINDOW_MS);
-	assert_int_not_equal(paxos_leader(&group.registrars[2].px), 0);
+	cluster_begin(&cluster, 5, 5);
+	cluster_run_until_ready(&cluster, 4);
+	cluster_yield(&cluster, 4, 2);
+	cluster_run(&cluster, 10);
+	assert_true(paxos_ready(&cluster.registrars[2].px));
+	cluster_stop(&cluster, 5);
+	cluster_yield(&cluster, 2, 5);
+	cluster_run(&cluster, 2 * PAXOS_WINDOW_MS);
+	assert_int_not_equal(paxos_leader(&cluster.registrars[2].px), 0);
 }
 
 /*
@@ -155,15 +155,15 @@ static void
 paxos_step__candidate_cannot_catch_up__another_leads(void **state)
 {
 	(void)state;
-	group_begin(&group, 5, 5);
-	group_run_until_ready(&group, 4);
-	group.registrars[1].cannot_pull = true;
-	group_cut(&group, 4, 1);
-	group_submit(&group, 4, "alpha");
-	group_run(&group, 10);
-	group_stop(&group, 4);
-	group_run_until_ready(&group, 2);
-	assert_int_equal(group.registrars[1].state.slot, 0);
+	cluster_begin(&cluster, 5, 5);
+	cluster_run_until_ready(&cluster, 4);
+	cluster.registrars[1].cannot_pull = true;
+	cluster_cut(&cluster, 4, 1);
+	cluster_submit(&cluster, 4, "alpha");
+	cluster_run(&cluster, 10);
+	cluster_stop(&cluster, 4);
+	cluster_run_until_ready(&cluster, 2);
+	assert_int_equal(cluster.registrars[1].state.slot, 0);
 }
 
 /*
@@ -174,10 +174,10 @@ static void
 paxos_step__three_candidates__highest_ballot_leads(void **state)
 {
 	(void)state;
-	group_begin(&group, 3, 3);
-	group.chance[2] = group.chance[3] = group.chance[1];
-	group_run_until_ready(&group, 3);
-	group_expect(&group,
+	cluster_begin(&cluster, 3, 3);
+	cluster.chance[2] = cluster.chance[3] = cluster.chance[1];
+	cluster_run_until_ready(&cluster, 3);
+	cluster_expect(&cluster,
 	    "1 to 2 3: PREVOTE\n"
 	    "2 to 1 3: PREVOTE\n"
 	    "3 to 1 2: PREVOTE\n"
@@ -214,22 +214,22 @@ static void
 paxos_step__back_after_a_pause__catches_up(void **state)
 {
 	(void)state;
-	group_begin(&group, 3, 3);
-	group_run_until_ready(&group, 1);
-	group_stop(&group, 3);
-	group_submit(&group, 1, "alpha");
-	group_run(&group, 10);
-	group_submit(&group, 1, "beta");
-	group_run(&group, 10);
-	group_forget(&group);
-	group_start(&group, 3);
-	group_run(&group, 400);
-	group_expect(&group,
+	cluster_begin(&cluster, 3, 3);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_stop(&cluster, 3);
+	cluster_submit(&cluster, 1, "alpha");
+	cluster_run(&cluster, 10);
+	cluster_submit(&cluster, 1, "beta");
+	cluster_run(&cluster, 10);
+	cluster_forget(&cluster);
+	cluster_start(&cluster, 3);
+	cluster_run(&cluster, 400);
+	cluster_expect(&cluster,
 	    "3 applies slot 1 \"alpha\"\n"
 	    "3 applies slot 2 \"beta\"\n");
-	group_submit(&group, 1, "gamma");
-	group_run(&group, 10);
-	group_expect(&group,
+	cluster_submit(&cluster, 1, "gamma");
+	cluster_run(&cluster, 10);
+	cluster_expect(&cluster,
 	    "1 writes: accepted slot 3 \"gamma\" in 1.1\n"
 	    "1 to 2 3: ACCEPT 1.1, slot 3 \"gamma\"\n"
 	    "2 writes: accepted slot 3 \"gamma\" in 1.1\n"
@@ -252,21 +252,21 @@ static void
 paxos_step__voter_added__promises_of_the_new_quorum(void **state)
 {
 	(void)state;
-	group_begin(&group, 4, 2);
-	group_run_until_ready(&group, 1);
-	group_forget(&group);
-	group_submit(&group, 1, "+3");
-	group_run_until_ready(&group, 1);
-	group_expect(&group,
+	cluster_begin(&cluster, 4, 2);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_forget(&cluster);
+	cluster_submit(&cluster, 1, "+3");
+	cluster_run_until_ready(&cluster, 1);
+	cluster_expect(&cluster,
 	    "1 writes: accepted slot 1 \"+3\" in 1.1\n"
 	    "1 to 2: ACCEPT 1.1, slot 1 \"+3\"\n"
 	    "2 writes: accepted slot 1 \"+3\" in 1.1\n"
 	    "2 to 1: ACCEPTED 1.1, slot 1\n"
 	    "1 to 2 3 4: CHOSEN, slot 1\n"
 	    "1 applies slot 1 \"+3\"\n");
-	group_submit(&group, 1, "+4");
-	group_run_until_ready(&group, 1);
-	group_expect(&group,
+	cluster_submit(&cluster, 1, "+4");
+	cluster_run_until_ready(&cluster, 1);
+	cluster_expect(&cluster,
 	    "1 writes: accepted slot 2 \"+4\" in 1.1\n"
 	    "1 to 2 3: ACCEPT 1.1, slot 2 \"+4\"\n"
 	    "2 applies slot 1 \"+3\"\n"
@@ -295,12 +295,12 @@ static void
 paxos_step__leader_removed__steps_down_when_settled(void **state)
 {
 	(void)state;
-	group_begin(&group, 3, 3);
-	group_run_until_ready(&group, 1);
-	group_forget(&group);
-	group_submit(&group, 1, "-1");
-	group_run_until_ready(&group, 2);
-	group_expect(&group,
+	cluster_begin(&cluster, 3, 3);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_forget(&cluster);
+	cluster_submit(&cluster, 1, "-1");
+	cluster_run_until_ready(&cluster, 2);
+	cluster_expect(&cluster,
 	    "1 writes: accepted slot 1 \"-1\" in 1.1\n"
 	    "1 to 2 3: ACCEPT 1.1, slot 1 \"-1\"\n"
 	    "2 writes: accepted slot 1 \"-1\" in 1.1\n"
@@ -331,14 +331,14 @@ static void
 paxos_step__leader_cut_off__its_value_gives_way(void **state)
 {
 	(void)state;
-	group_begin(&group, 3, 3);
-	group_run_until_ready(&group, 1);
-	group_forget(&group);
-	group_cut(&group, 1, 2);
-	group_cut(&group, 1, 3);
-	group_submit(&group, 1, "alpha");
-	group_run_until_ready(&group, 2);
-	group_expect(&group,
+	cluster_begin(&cluster, 3, 3);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_forget(&cluster);
+	cluster_cut(&cluster, 1, 2);
+	cluster_cut(&cluster, 1, 3);
+	cluster_submit(&cluster, 1, "alpha");
+	cluster_run_until_ready(&cluster, 2);
+	cluster_expect(&cluster,
 	    "1 writes: accepted slot 1 \"alpha\" in 1.1\n"
 	    "1 to 2 3: ACCEPT 1.1, slot 1 \"alpha\"\n"
 	    "1 leads no more\n"
@@ -349,12 +349,12 @@ paxos_step__leader_cut_off__its_value_gives_way(void **state)
 	    "3 writes: promised 2.2\n"
 	    "3 to 2: PROMISE 2.2, applied 0\n"
 	    "2 leads\n");
-	group_submit(&group, 2, "beta");
-	group_run(&group, 10);
-	group_mend(&group, 1, 2);
-	group_mend(&group, 1, 3);
-	group_run(&group, 1500);
-	group_expect(&group,
+	cluster_submit(&cluster, 2, "beta");
+	cluster_run(&cluster, 10);
+	cluster_mend(&cluster, 1, 2);
+	cluster_mend(&cluster, 1, 3);
+	cluster_run(&cluster, 1500);
+	cluster_expect(&cluster,
 	    "2 writes: accepted slot 1 \"beta\" in 2.2\n"
 	    "2 to 1 3: ACCEPT 2.2, slot 1 \"beta\"\n"
 	    "3 writes: accepted slot 1 \"beta\" in 2.2\n"
@@ -380,22 +380,22 @@ static void
 paxos_step__old_promises_after_a_change__do_not_lead(void **state)
 {
 	(void)state;
-	group_begin(&group, 5, 3);
-	group_cut(&group, 1, 3);
-	group_run_until_ready(&group, 1);
-	group_freeze(&group, 1);
-	group.chance[3] = 0;
-	group.chance[2] = 200;
-	group_run_until_ready(&group, 3);
-	group_submit(&group, 3, "+4");
-	group_run_until_ready(&group, 3);
-	group_forget(&group);
-	group_thaw(&group, 1);
+	cluster_begin(&cluster, 5, 3);
+	cluster_cut(&cluster, 1, 3);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_freeze(&cluster, 1);
+	cluster.chance[3] = 0;
+	cluster.chance[2] = 200;
+	cluster_run_until_ready(&cluster, 3);
+	cluster_submit(&cluster, 3, "+4");
+	cluster_run_until_ready(&cluster, 3);
+	cluster_forget(&cluster);
+	cluster_thaw(&cluster, 1);
 	/* 1 believes in further slots only if 2, its quorum, has named one */
-	group.registrars[1].px.peers[0].applied_slot = 1;
-	group_submit(&group, 3, "+5");
-	group_run_until_ready(&group, 3);
-	group_expect(&group,
+	cluster.registrars[1].px.peers[0].applied_slot = 1;
+	cluster_submit(&cluster, 3, "+5");
+	cluster_run_until_ready(&cluster, 3);
+	cluster_expect(&cluster,
 	    "3 writes: accepted slot 2 \"+5\" in 2.3\n"
 	    "3 to 1 2 4: ACCEPT 2.3, slot 2 \"+5\"\n"
 	    "2 writes: accepted slot 2 \"+5\" in 2.3\n"
@@ -410,22 +410,22 @@ paxos_step__old_promises_after_a_change__do_not_lead(void **state)
 	    "3 applies slot 2 \"+5\"\n"
 	    "1 applies slot 1 \"+4\"\n"
 	    "1 to 3 4: PREPARE 1.1\n");
-	group_cut(&group, 3, 2);
-	group_cut(&group, 3, 5);
-	group_submit(&group, 3, "alpha");
-	group_run(&group, 1);
-	group_stop(&group, 3);
-	group_expect(&group,
+	cluster_cut(&cluster, 3, 2);
+	cluster_cut(&cluster, 3, 5);
+	cluster_submit(&cluster, 3, "alpha");
+	cluster_run(&cluster, 1);
+	cluster_stop(&cluster, 3);
+	cluster_expect(&cluster,
 	    "3 writes: accepted slot 3 \"alpha\" in 2.3\n"
 	    "3 to 1 2 4 5: ACCEPT 2.3, slot 3 \"alpha\"\n"
 	    "4 applies slot 2 \"+5\"\n"
 	    "4 to 1: REFUSED 2.3\n"
 	    "4 writes: accepted slot 3 \"alpha\" in 2.3\n"
 	    "4 to 3: ACCEPTED 2.3, slot 3\n");
-	group_run(&group, PAXOS_WINDOW_MS);
-	group_forget(&group);
-	group_run_until_ready(&group, 1);
-	group_expect(&group,
+	cluster_run(&cluster, PAXOS_WINDOW_MS);
+	cluster_forget(&cluster);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_expect(&cluster,
 	    "1 to 2 3 4 5: PREVOTE\n"
 	    "2 to 1: GRANTED\n"
 	    "4 to 1: GRANTED\n"

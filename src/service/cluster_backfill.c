@@ -7,7 +7,7 @@
  * The thread of the stream receives the changesets. It inherits the low
  * priority of the job, and never waits for the engine thread.
  */
-#include "service/group_internal.h"
+#include "service/cluster_internal.h"
 
 #include "engine/backfill.h"
 #include "peer/pull.h"
@@ -34,10 +34,10 @@ enum {
  * @return 0: none is missing, or no connected peer has it.
  */
 static uint64_t
-find_missing(struct group *group, unsigned *peer)
+find_missing(struct cluster *cluster, unsigned *peer)
 {
-	const struct backfill_state *state = &group->backfill;
-	struct engine *engine = group->service->engine;
+	const struct backfill_state *state = &cluster->backfill;
+	struct engine *engine = cluster->service->engine;
 	bool has_peers = false;
 	bool has_answer = false;
 	struct journal_span span;
@@ -47,9 +47,9 @@ find_missing(struct group *group, unsigned *peer)
 	*peer = REGISTRARS_MAX;
 	if (slot <= span.forgotten_slot || slot <= state->limit_slot)
 		return 0;
-	for (unsigned k = 0; k < group->members.n; k++) {
-		const unsigned i = (state->peer + 1 + k) % group->members.n;
-		const struct registrar *row = &group->members.rows[i];
+	for (unsigned k = 0; k < cluster->members.n; k++) {
+		const unsigned i = (state->peer + 1 + k) % cluster->members.n;
+		const struct registrar *row = &cluster->members.rows[i];
 		const uint32_t id = row->record.id;
 		if (id == engine_identity(engine)->id ||
 		    row->record.state == REGISTRAR_INVITED)
@@ -58,7 +58,7 @@ find_missing(struct group *group, unsigned *peer)
 		if (state->lacks[i].registrar == id &&
 		    state->lacks[i].slot == slot) {
 			has_answer = true;
-		} else if (peers_software(group->peers, id).version[0] !=
+		} else if (peers_software(cluster->peers, id).version[0] !=
 		    '\0') {
 			*peer = i;
 			return slot;
@@ -68,29 +68,29 @@ find_missing(struct group *group, unsigned *peer)
 }
 
 bool
-group_is_backfilling(struct group *group)
+cluster_is_backfilling(struct cluster *cluster)
 {
 	unsigned peer;
 
-	if (group == NULL)
+	if (cluster == NULL)
 		return false;
-	pthread_mutex_lock(&group->mutex);
-	const bool is_missing = find_missing(group, &peer) != 0;
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_lock(&cluster->mutex);
+	const bool is_missing = find_missing(cluster, &peer) != 0;
+	pthread_mutex_unlock(&cluster->mutex);
 	return is_missing;
 }
 
 /* Note how a fetch has ended. */
 static void
-end_fetch(struct group *group, enum status status, const struct reason *reason)
+end_fetch(struct cluster *cluster, enum status status, const struct reason *reason)
 {
-	struct backfill_state *state = &group->backfill;
+	struct backfill_state *state = &cluster->backfill;
 	const bool is_lacking = status == ERR_NOT_FOUND ||
 	    status == ERR_DIVERGED;
 	const bool has_failed = status != OK && status != ERR_NOT_FOUND;
 	struct journal_span span;
 
-	journal_span(engine_journal(group->service->engine), 0, &span);
+	journal_span(engine_journal(cluster->service->engine), 0, &span);
 	const struct log_field fields[] = { log_text("peer", state->name),
 		log_number("slot", span.first_slot),
 		log_text("reason",
@@ -101,7 +101,7 @@ end_fetch(struct group *group, enum status status, const struct reason *reason)
 		log_event(LOG_BACKFILL_FAILED, LOG_FIELDS(fields));
 	else if (!has_failed && span.first_slot <= state->wanted_slot)
 		log_event(LOG_BACKFILLED, LOG_FIELDS(fields));
-	pthread_mutex_lock(&group->mutex);
+	pthread_mutex_lock(&cluster->mutex);
 	if (!has_failed && state->fetch.is_at_limit)
 		state->limit_slot = span.first_slot - 1;
 	if (is_lacking) {
@@ -115,7 +115,7 @@ end_fetch(struct group *group, enum status status, const struct reason *reason)
 	state->due_ms = !has_failed ?
 	    0 :
 	    clock_mono_ms() + ((uint64_t)RETRY_MS << state->n_failures);
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_unlock(&cluster->mutex);
 }
 
 static enum status
@@ -146,8 +146,8 @@ static void
 on_stream(void *arg, enum status status, struct stream *stream,
     const struct reason *failure)
 {
-	struct group *group = arg;
-	struct backfill *fetch = &group->backfill.fetch;
+	struct cluster *cluster = arg;
+	struct backfill *fetch = &cluster->backfill.fetch;
 	struct reason reason = { "" };
 
 	if (status == OK)
@@ -155,7 +155,7 @@ on_stream(void *arg, enum status status, struct stream *stream,
 	else
 		reason = *failure;
 	const enum status saved = backfill_end(fetch, &reason);
-	end_fetch(group, saved != OK ? saved : status, &reason);
+	end_fetch(cluster, saved != OK ? saved : status, &reason);
 }
 
 /* Get the hash of the slot before the journal's first one. */
@@ -181,10 +181,10 @@ find_hash(struct service *service, uint64_t slot,
 }
 
 static void
-begin_fetch(struct group *group, const struct engine_status *now)
+begin_fetch(struct cluster *cluster, const struct engine_status *now)
 {
-	const struct settings *settings = group->service->settings;
-	struct backfill_state *state = &group->backfill;
+	const struct settings *settings = cluster->service->settings;
+	struct backfill_state *state = &cluster->backfill;
 	const struct pull pull = { .kind = PULL_BACKWARDS,
 		.value = state->wanted_slot };
 	struct reason reason = { "" };
@@ -192,49 +192,49 @@ begin_fetch(struct group *group, const struct engine_status *now)
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
 
-	engine_meters(group->service->engine, &meters);
+	engine_meters(cluster->service->engine, &meters);
 	pull_write(&w, &pull);
 	state->fetch = (struct backfill){
-		.journal = engine_journal(group->service->engine),
+		.journal = engine_journal(cluster->service->engine),
 		.space_bytes = meters.disk_space,
 		.archive_bytes = settings->archive_bytes,
 		.keep_ms = settings->keep_ms,
 		.expired_ms = state->expired_ms,
 		.slot = pull.value
 	};
-	enum status status = find_hash(group->service, pull.value, now,
+	enum status status = find_hash(cluster->service, pull.value, now,
 	    &state->fetch.hash);
 	if (status == OK)
-		status = peers_call(group->peers, state->registrar, PEER_PULL,
-		    (struct blob){ body, writer_len(&w) }, on_stream, group);
+		status = peers_call(cluster->peers, state->registrar, PEER_PULL,
+		    (struct blob){ body, writer_len(&w) }, on_stream, cluster);
 	else
 		reason_set(&reason, "this registrar cannot read that slot");
 	if (status != OK)
-		end_fetch(group, ERR_BUSY, &reason);
+		end_fetch(cluster, ERR_BUSY, &reason);
 }
 
 static void
 run_job(void *arg)
 {
-	struct group *group = arg;
-	struct backfill_state *state = &group->backfill;
-	const uint64_t keep_ms = group->service->settings->keep_ms;
+	struct cluster *cluster = arg;
+	struct backfill_state *state = &cluster->backfill;
+	const uint64_t keep_ms = cluster->service->settings->keep_ms;
 	const uint64_t wall_ms = clock_wall_ms();
 	const uint64_t expired_ms = wall_ms > keep_ms ? wall_ms - keep_ms : 0;
 	struct engine_status now;
 	unsigned peer;
 
-	engine_thread_status(group->service->writer, &now);
-	pthread_mutex_lock(&group->mutex);
+	engine_thread_status(cluster->service->writer, &now);
+	pthread_mutex_lock(&cluster->mutex);
 	/* the clock was ahead when it reached the limit */
 	if (expired_ms < state->expired_ms)
 		state->limit_slot = 0;
-	const uint64_t slot = find_missing(group, &peer);
+	const uint64_t slot = find_missing(cluster, &peer);
 	const bool is_due = peer < REGISTRARS_MAX &&
-	    clock_mono_ms() >= state->due_ms && !group->is_fetching_state &&
+	    clock_mono_ms() >= state->due_ms && !cluster->is_fetching_state &&
 	    now.slot_chosen <= now.slot_applied + LAG_MAX;
 	if (is_due) {
-		const struct registrar *row = &group->members.rows[peer];
+		const struct registrar *row = &cluster->members.rows[peer];
 		snprintf(state->name, sizeof state->name, "%s", row->name);
 		state->registrar = row->record.id;
 		state->peer = peer;
@@ -242,20 +242,20 @@ run_job(void *arg)
 		state->expired_ms = expired_ms;
 		state->due_ms = UINT64_MAX;
 	}
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_unlock(&cluster->mutex);
 	if (is_due)
-		begin_fetch(group, &now);
+		begin_fetch(cluster, &now);
 	work_queue_schedule(state->queue, &state->job,
 	    slot != 0 ? BUSY_MS : IDLE_MS);
 }
 
 void
-group_start_backfill(struct group *group)
+cluster_start_backfill(struct cluster *cluster)
 {
-	if (group == NULL)
+	if (cluster == NULL)
 		return;
-	struct backfill_state *state = &group->backfill;
+	struct backfill_state *state = &cluster->backfill;
 	state->queue = work_queue_create("backfill", WORK_BACKGROUND);
-	state->job = (struct work_item){ .run = run_job, .arg = group };
+	state->job = (struct work_item){ .run = run_job, .arg = cluster };
 	work_queue_add(state->queue, &state->job);
 }

@@ -1,4 +1,4 @@
-"""Groups of registrars on loopback."""
+"""Clusters of registrars on loopback."""
 
 import bed
 
@@ -13,7 +13,7 @@ def registrar(name, settings=""):
     return made
 
 
-class Group:
+class Cluster:
     """r1, r2, ...: the first makes the zone, the others are invited."""
 
     def __init__(self, size=3):

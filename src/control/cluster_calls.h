@@ -1,9 +1,9 @@
 /*
- * Calls of the control socket about the registrars of the group. They run on
+ * Calls of the control socket about the registrars of the cluster. They run on
  * the client's thread.
  */
-#ifndef CONTROL_GROUP_CALLS_H
-#define CONTROL_GROUP_CALLS_H
+#ifndef CONTROL_CLUSTER_CALLS_H
+#define CONTROL_CLUSTER_CALLS_H
 
 struct json_message;
 struct session;

@@ -3,14 +3,14 @@
  * engine thread are bounded: above WAITING_MAX a new one is dropped, as if it
  * had been lost on the network.
  */
-#include "service/group.h"
+#include "service/cluster.h"
 
 #include "base/xalloc.h"
 #include "peer/forward.h"
 #include "peer/paxos_body.h"
 #include "sec/sec.h"
 #include "sec/tls.h"
-#include "service/group_internal.h"
+#include "service/cluster_internal.h"
 #include "state/members.h"
 #include "sys/clock.h"
 
@@ -24,13 +24,13 @@ enum {
 };
 
 struct peer_message *
-peer_message_create(struct group *group, uint32_t from, enum peer_frame type,
+peer_message_create(struct cluster *cluster, uint32_t from, enum peer_frame type,
     struct blob body)
 {
 	struct peer_message *message = xmalloc(sizeof *message + body.len);
 
 	*message = (struct peer_message){
-		.group = group, .from = from, .type = type, .len = body.len
+		.cluster = cluster, .from = from, .type = type, .len = body.len
 	};
 	if (body.len > 0)
 		memcpy(message->body, body.data, body.len);
@@ -41,7 +41,7 @@ peer_message_create(struct group *group, uint32_t from, enum peer_frame type,
 
 struct forwarded_request {
 	struct submission submission; /* first member */
-	struct group *group;
+	struct cluster *cluster;
 	uint32_t from;
 	uint64_t tag;
 };
@@ -67,7 +67,7 @@ on_forwarded_decided(struct submission *submission)
 	forward_result_write(&w, result);
 	/* if the result is lost, the peer forwards the request again, and its
 	 * receipt gives the same result */
-	(void)!peers_send(forwarded->group->peers, forwarded->from, PEER_RESULT,
+	(void)!peers_send(forwarded->cluster->peers, forwarded->from, PEER_RESULT,
 	    (struct blob){ body, writer_len(&w) }, PEER_ONCE);
 	arena_fini(&submission->arena);
 	free(forwarded);
@@ -82,7 +82,7 @@ on_forwarded_request(const struct peer_message *message, struct engine *engine)
 	struct submission *submission = &forwarded->submission;
 	struct arena *arena = &submission->arena;
 	arena_init(arena);
-	forwarded->group = message->group;
+	forwarded->cluster = message->cluster;
 	forwarded->from = message->from;
 	submission->done = on_forwarded_decided;
 	submission->is_forwarded = true;
@@ -91,7 +91,7 @@ on_forwarded_request(const struct peer_message *message, struct engine *engine)
 	};
 	enum status status = forward_read(arena, &forwarded->tag,
 	    &submission->request, body, &reason);
-	/* only `e164ctl init` makes the request that begins a group */
+	/* only `e164ctl init` makes the request that begins a cluster */
 	if (status == OK && submission->request.channel == CHANNEL_GENESIS)
 		status = ERR_REFUSED;
 	if (status != OK) {
@@ -157,7 +157,7 @@ static void
 on_message(struct engine_task *task, struct engine *engine)
 {
 	struct peer_message *message = (struct peer_message *)task;
-	struct group *group = message->group;
+	struct cluster *cluster = message->cluster;
 	enum status status = OK;
 
 	if (engine != NULL && message->type == PEER_PAXOS)
@@ -169,10 +169,10 @@ on_message(struct engine_task *task, struct engine *engine)
 	else if (engine != NULL && message->type == PEER_DISK)
 		status = on_disk(message, engine);
 	if (status != OK)
-		peers_cut(group->peers, message->from, status_text(status));
-	pthread_mutex_lock(&group->mutex);
-	group->message_bytes -= sizeof *message + message->len;
-	pthread_mutex_unlock(&group->mutex);
+		peers_cut(cluster->peers, message->from, status_text(status));
+	pthread_mutex_lock(&cluster->mutex);
+	cluster->message_bytes -= sizeof *message + message->len;
+	pthread_mutex_unlock(&cluster->mutex);
 	free(message);
 }
 
@@ -181,20 +181,20 @@ on_message(struct engine_task *task, struct engine *engine)
 static void
 on_receive(void *arg, uint32_t from, enum peer_frame type, struct blob body)
 {
-	struct group *group = arg;
+	struct cluster *cluster = arg;
 	size_t len = sizeof(struct peer_message) + body.len;
 
-	pthread_mutex_lock(&group->mutex);
-	bool has_space = group->message_bytes + len <= WAITING_MAX;
+	pthread_mutex_lock(&cluster->mutex);
+	bool has_space = cluster->message_bytes + len <= WAITING_MAX;
 	if (has_space)
-		group->message_bytes += len;
-	pthread_mutex_unlock(&group->mutex);
+		cluster->message_bytes += len;
+	pthread_mutex_unlock(&cluster->mutex);
 	if (!has_space)
 		return;
-	struct peer_message *message = peer_message_create(group, from, type,
+	struct peer_message *message = peer_message_create(cluster, from, type,
 	    body);
 	message->task.run = on_message;
-	engine_thread_post(group->service->writer, &message->task);
+	engine_thread_post(cluster->service->writer, &message->task);
 }
 
 struct peer_event {
@@ -215,14 +215,14 @@ run_event(struct engine_task *task, struct engine *engine)
 
 /* Call handler(engine, registrar) on the engine thread, if it still runs. */
 static void
-post_event(struct group *group, uint32_t registrar,
+post_event(struct cluster *cluster, uint32_t registrar,
     void (*handler)(struct engine *engine, uint32_t registrar))
 {
 	struct peer_event *event = xcalloc(1, sizeof *event);
 
 	*event = (struct peer_event){ { .run = run_event }, handler,
 		registrar };
-	engine_thread_post(group->service->writer, &event->task);
+	engine_thread_post(cluster->service->writer, &event->task);
 }
 
 static void
@@ -249,70 +249,70 @@ on_removed(void *arg, uint32_t by)
 	post_event(arg, by, engine_on_removed);
 }
 
-/* Tell whether a registrar was removed from the group. Ids are never used
+/* Tell whether a registrar was removed from the cluster. Ids are never used
  * again, so one that was given out and is not in the table was removed. */
 static bool
 is_removed(void *arg, uint32_t registrar)
 {
-	struct group *group = arg;
+	struct cluster *cluster = arg;
 
-	pthread_mutex_lock(&group->mutex);
-	bool is_gone = registrar != 0 && registrar <= group->members.last_id &&
-	    registrar_by_id(&group->members, registrar) == NULL;
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_lock(&cluster->mutex);
+	bool is_gone = registrar != 0 && registrar <= cluster->members.last_id &&
+	    registrar_by_id(&cluster->members, registrar) == NULL;
+	pthread_mutex_unlock(&cluster->mutex);
 	return is_gone;
 }
 
 /* --- what the engine calls, on the engine thread */
 
 void
-group_send(struct group *group, uint32_t to,
+cluster_send(struct cluster *cluster, uint32_t to,
     const struct paxos_message *message)
 {
 	size_t len = consensus_len(message);
 	bool is_steady = message->kind == PAXOS_HEARTBEAT ||
 	    message->kind == PAXOS_HEARD;
 
-	if (group == NULL)
+	if (cluster == NULL)
 		return;
 	uint8_t *body = xmalloc(len);
 	struct writer w = writer_make(body, len);
 	consensus_write(&w, message);
 	/* Paxos repeats a lost message if it still matters */
-	(void)!peers_send(group->peers, to, PEER_PAXOS,
+	(void)!peers_send(cluster->peers, to, PEER_PAXOS,
 	    (struct blob){ body, writer_len(&w) },
 	    is_steady ? PEER_STEADY : PEER_ONCE);
 	free(body);
 }
 
 void
-group_send_disk(struct group *group, uint64_t free_bytes)
+cluster_send_disk(struct cluster *cluster, uint64_t free_bytes)
 {
 	uint8_t body[sizeof free_bytes];
 
-	if (group == NULL)
+	if (cluster == NULL)
 		return;
 	put_u64(body, free_bytes);
 	/* only this thread changes the members */
-	for (unsigned i = 0; i < group->members.n; i++)
-		(void)!peers_send(group->peers,
-		    group->members.rows[i].record.id, PEER_DISK,
+	for (unsigned i = 0; i < cluster->members.n; i++)
+		(void)!peers_send(cluster->peers,
+		    cluster->members.rows[i].record.id, PEER_DISK,
 		    (struct blob){ body, sizeof body }, PEER_STEADY);
 }
 
 enum status
-group_forward(struct group *group, uint32_t to, uint64_t tag,
+cluster_forward(struct cluster *cluster, uint32_t to, uint64_t tag,
     const struct request *request)
 {
 	struct arena arena;
 	struct blob body;
 
-	if (group == NULL)
+	if (cluster == NULL)
 		return ERR_NOT_FOUND;
 	arena_init(&arena);
 	enum status status = forward_write(&arena, &body, tag, request);
 	if (status == OK)
-		status = peers_send(group->peers, to, PEER_REQUEST, body,
+		status = peers_send(cluster->peers, to, PEER_REQUEST, body,
 		    PEER_ONCE);
 	arena_fini(&arena);
 	return status;
@@ -321,34 +321,34 @@ group_forward(struct group *group, uint32_t to, uint64_t tag,
 /* Note which registrars are not in the new table any more, and forget those
  * that were removed REMOVED_MS ago. */
 static void
-note_removed(struct group *group, const struct registrar_table *members)
+note_removed(struct cluster *cluster, const struct registrar_table *members)
 {
 	uint64_t now_ms = clock_mono_ms();
 	unsigned n = 0;
 
-	for (unsigned i = 0; i < group->n_removed; i++) {
-		if (group->removed[i].until_ms > now_ms)
-			group->removed[n++] = group->removed[i];
+	for (unsigned i = 0; i < cluster->n_removed; i++) {
+		if (cluster->removed[i].until_ms > now_ms)
+			cluster->removed[n++] = cluster->removed[i];
 	}
-	for (unsigned i = 0; i < group->members.n; i++) {
-		const struct registrar *row = &group->members.rows[i];
+	for (unsigned i = 0; i < cluster->members.n; i++) {
+		const struct registrar *row = &cluster->members.rows[i];
 		if (registrar_by_id(members, row->record.id) == NULL &&
 		    n < REMOVED_MAX)
-			group->removed[n++] = (struct removed_peer){ *row,
+			cluster->removed[n++] = (struct removed_peer){ *row,
 				now_ms + REMOVED_MS };
 	}
-	group->n_removed = n;
+	cluster->n_removed = n;
 }
 
 /* Fill in the entry of a registrar that can be connected. @return 1, or 0 if it
  * has no address yet or is cut off. */
 static size_t
-add_entry(const struct group *group, struct peer_entry *entry,
+add_entry(const struct cluster *cluster, struct peer_entry *entry,
     const struct registrar *row)
 {
 	if (row->record.state == REGISTRAR_INVITED ||
 	    row->record.peer.len == 0 ||
-	    cut_list_has(&group->cut, row->record.id))
+	    cut_list_has(&cluster->cut, row->record.id))
 		return 0;
 	*entry = (struct peer_entry){ .registrar = row->record.id };
 	entry->target.key = row->record.key;
@@ -360,71 +360,71 @@ add_entry(const struct group *group, struct peer_entry *entry,
 /* Have the peers connect to the members that are not cut off. The caller holds
  * the mutex. */
 static void
-follow(struct group *group)
+follow(struct cluster *cluster)
 {
 	struct peer_entry entries[REGISTRARS_MAX + REMOVED_MAX];
-	const struct registrar_table *members = &group->members;
+	const struct registrar_table *members = &cluster->members;
 	size_t n = 0;
 
 	for (unsigned i = 0; i < members->n; i++)
-		n += add_entry(group, &entries[n], &members->rows[i]);
-	for (unsigned i = 0; i < group->n_removed; i++)
-		n += add_entry(group, &entries[n],
-		    &group->removed[i].registrar);
-	peers_follow(group->peers, entries, n);
+		n += add_entry(cluster, &entries[n], &members->rows[i]);
+	for (unsigned i = 0; i < cluster->n_removed; i++)
+		n += add_entry(cluster, &entries[n],
+		    &cluster->removed[i].registrar);
+	peers_follow(cluster->peers, entries, n);
 }
 
 void
-group_set_members(struct group *group, const struct registrar_table *members)
+cluster_set_members(struct cluster *cluster, const struct registrar_table *members)
 {
-	if (group == NULL)
+	if (cluster == NULL)
 		return;
-	pthread_mutex_lock(&group->mutex);
-	if (group->members.slot != members->slot ||
-	    group->members.n != members->n || group->n_removed != 0) {
-		note_removed(group, members);
-		group->members = *members;
-		follow(group);
+	pthread_mutex_lock(&cluster->mutex);
+	if (cluster->members.slot != members->slot ||
+	    cluster->members.n != members->n || cluster->n_removed != 0) {
+		note_removed(cluster, members);
+		cluster->members = *members;
+		follow(cluster);
 	}
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_unlock(&cluster->mutex);
 }
 
 /* --- start and stop */
 
 /* Serve a stream that another registrar has opened: it fetches changesets or
- * the whole state, joins the group, or asks for another leader. Runs on the
+ * the whole state, joins the cluster, or asks for another leader. Runs on the
  * thread of the stream. */
 static void
 serve(void *arg, struct stream *stream, const struct peer_call *call)
 {
-	struct group *group = arg;
+	struct cluster *cluster = arg;
 	enum peer_frame type = call->type;
 	struct blob request = call->request;
 	enum status status = OK;
 
 	if (type == PEER_TRANSFER)
-		status = group_serve_transfer(group, stream, request);
+		status = cluster_serve_transfer(cluster, stream, request);
 	if (type == PEER_JOIN) {
-		status = group_admit(group, stream, call);
+		status = cluster_admit(cluster, stream, call);
 		/* an admitted registrar goes on by fetching the state */
 		if (status == OK)
 			status = stream_receive(stream, &type, &request);
 	}
 	while (status == OK && type == PEER_PULL) {
-		status = group_serve_pull(group, stream, request);
+		status = cluster_serve_pull(cluster, stream, request);
 		if (status == OK)
 			status = stream_receive(stream, &type, &request);
 	}
 }
 
 static enum status
-open_peers(struct group *group, struct reason *reason)
+open_peers(struct cluster *cluster, struct reason *reason)
 {
-	const struct settings *settings = group->service->settings;
-	const struct identity *identity = engine_identity(group->service
+	const struct settings *settings = cluster->service->settings;
+	const struct identity *identity = engine_identity(cluster->service
 							      ->engine);
 	const struct peers_service service = {
-		.arg = group,
+		.arg = cluster,
 		.receive = on_receive,
 		.up = on_up,
 		.down = on_down,
@@ -433,54 +433,54 @@ open_peers(struct group *group, struct reason *reason)
 		.is_removed = is_removed,
 		.removed = on_removed,
 	};
-	struct peer_self self = { .tls = &group->tls,
+	struct peer_self self = { .tls = &cluster->tls,
 		.registrar = identity->id,
 		.settings = settings_fingerprint(settings) };
 	char path[SETTINGS_PATH_MAX + 16];
 
 	snprintf(path, sizeof path, "%s/tls.pem", settings->state);
 	/* No other registrar knows the key of one that is alone. */
-	enum status status = engine_members(group->service->engine)->n == 1 ?
+	enum status status = engine_members(cluster->service->engine)->n == 1 ?
 	    tls_file_make(path, settings->registrar, reason) :
 	    OK;
 	if (status == OK)
-		status = tls_open(&group->tls, path, TLS_FOR_PEERS, reason);
+		status = tls_open(&cluster->tls, path, TLS_FOR_PEERS, reason);
 	if (status != OK)
 		return status;
-	memcpy(self.group, identity->group, sizeof self.group);
-	status = peers_open(&group->peers, &settings->peer, &self, &service,
+	memcpy(self.cluster, identity->cluster, sizeof self.cluster);
+	status = peers_open(&cluster->peers, &settings->peer, &self, &service,
 	    reason);
 	if (status != OK) {
-		tls_close(&group->tls);
+		tls_close(&cluster->tls);
 		return status;
 	}
-	const struct hash key = tls_own_key(&group->tls);
-	const struct net_address bound = peers_bound(group->peers);
+	const struct hash key = tls_own_key(&cluster->tls);
+	const struct net_address bound = peers_bound(cluster->peers);
 	struct registrar_address address;
 	status = registrar_address_pack(&address,
 	    settings->has_advertise ? &settings->advertise : &bound);
 	if (status == OK)
-		engine_set_address(group->service->engine, &address, &key);
+		engine_set_address(cluster->service->engine, &address, &key);
 	return OK;
 }
 
 static void
-destroy(struct group *group)
+destroy(struct cluster *cluster)
 {
-	pthread_cond_destroy(&group->drained);
-	pthread_mutex_destroy(&group->cutting);
-	pthread_mutex_destroy(&group->mutex);
-	free(group);
+	pthread_cond_destroy(&cluster->drained);
+	pthread_mutex_destroy(&cluster->cutting);
+	pthread_mutex_destroy(&cluster->mutex);
+	free(cluster);
 }
 
 enum status
-group_open(struct group **out, struct service *service, struct reason *reason)
+cluster_open(struct cluster **out, struct service *service, struct reason *reason)
 {
 	*out = NULL;
 	if (!service->settings->has_peer &&
 	    engine_members(service->engine)->n > 1) {
 		reason_set(reason,
-		    "the group has other registrars, but the setting "
+		    "the cluster has other registrars, but the setting "
 		    "listen.peer is missing: set the address where they reach "
 		    "this one");
 		return ERR_BAD_VALUE;
@@ -494,88 +494,88 @@ group_open(struct group **out, struct service *service, struct reason *reason)
 		    "set listen.peer to another address, or set advertise");
 		return ERR_BAD_VALUE;
 	}
-	struct group *group = xcalloc(1, sizeof *group);
-	group->service = service;
-	pthread_mutex_init(&group->mutex, NULL);
-	pthread_mutex_init(&group->cutting, NULL);
-	pthread_cond_init(&group->drained, NULL);
-	enum status status = cut_list_load(&group->cut,
+	struct cluster *cluster = xcalloc(1, sizeof *cluster);
+	cluster->service = service;
+	pthread_mutex_init(&cluster->mutex, NULL);
+	pthread_mutex_init(&cluster->cutting, NULL);
+	pthread_cond_init(&cluster->drained, NULL);
+	enum status status = cut_list_load(&cluster->cut,
 	    service->settings->state, reason);
 	if (status == OK)
-		status = open_peers(group, reason);
+		status = open_peers(cluster, reason);
 	if (status != OK) {
-		destroy(group);
+		destroy(cluster);
 		return status;
 	}
-	group_set_members(group, engine_members(service->engine));
-	*out = group;
+	cluster_set_members(cluster, engine_members(service->engine));
+	*out = cluster;
 	return OK;
 }
 
 void
-group_close(struct group *group)
+cluster_close(struct cluster *cluster)
 {
-	if (group == NULL)
+	if (cluster == NULL)
 		return;
-	work_queue_destroy(group->backfill.queue);
-	peers_close(group->peers);
-	tls_close(&group->tls);
-	destroy(group);
+	work_queue_destroy(cluster->backfill.queue);
+	peers_close(cluster->peers);
+	tls_close(&cluster->tls);
+	destroy(cluster);
 }
 
 enum status
-group_locate(struct group *group, uint32_t registrar,
+cluster_locate(struct cluster *cluster, uint32_t registrar,
     const struct net_address *address)
 {
-	return group == NULL ? ERR_NOT_FOUND :
-			       peers_locate(group->peers, registrar, address);
+	return cluster == NULL ? ERR_NOT_FOUND :
+			       peers_locate(cluster->peers, registrar, address);
 }
 
 bool
-group_address(struct group *group, uint32_t registrar, struct net_address *out)
+cluster_address(struct cluster *cluster, uint32_t registrar, struct net_address *out)
 {
-	return group != NULL && peers_whereabouts(group->peers, registrar, out);
+	return cluster != NULL && peers_whereabouts(cluster->peers, registrar, out);
 }
 
 struct software
-group_software(struct group *group, uint32_t registrar)
+cluster_software(struct cluster *cluster, uint32_t registrar)
 {
-	return group == NULL ? (struct software){ .version = "" } :
-			       peers_software(group->peers, registrar);
+	return cluster == NULL ? (struct software){ .version = "" } :
+			       peers_software(cluster->peers, registrar);
 }
 
 enum status
-group_cut(struct group *group, uint32_t registrar, bool is_cut,
+cluster_cut(struct cluster *cluster, uint32_t registrar, bool is_cut,
     struct reason *reason)
 {
-	if (group == NULL)
+	if (cluster == NULL)
 		return ERR_NOT_FOUND;
-	pthread_mutex_lock(&group->cutting);
-	pthread_mutex_lock(&group->mutex);
-	cut_list_set(&group->cut, registrar, is_cut, &group->members);
-	const struct cut_list list = group->cut;
-	follow(group);
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_lock(&cluster->cutting);
+	pthread_mutex_lock(&cluster->mutex);
+	cut_list_set(&cluster->cut, registrar, is_cut, &cluster->members);
+	const struct cut_list list = cluster->cut;
+	follow(cluster);
+	pthread_mutex_unlock(&cluster->mutex);
 	enum status status = cut_list_save(&list,
-	    group->service->settings->state, reason);
-	pthread_mutex_unlock(&group->cutting);
+	    cluster->service->settings->state, reason);
+	pthread_mutex_unlock(&cluster->cutting);
 	return status;
 }
 
 bool
-group_is_cut(struct group *group, uint32_t registrar)
+cluster_is_cut(struct cluster *cluster, uint32_t registrar)
 {
-	if (group == NULL)
+	if (cluster == NULL)
 		return false;
-	pthread_mutex_lock(&group->mutex);
-	bool is_cut = cut_list_has(&group->cut, registrar);
-	pthread_mutex_unlock(&group->mutex);
+	pthread_mutex_lock(&cluster->mutex);
+	bool is_cut = cut_list_has(&cluster->cut, registrar);
+	pthread_mutex_unlock(&cluster->mutex);
 	return is_cut;
 }
 
 struct peers_counters
-group_counters(const struct group *group)
+cluster_counters(const struct cluster *cluster)
 {
-	return group == NULL ? (struct peers_counters){ 0 } :
-			       peers_counters(group->peers);
+	return cluster == NULL ? (struct peers_counters){ 0 } :
+			       peers_counters(cluster->peers);
 }
