@@ -113,7 +113,7 @@ is_ready(const struct json_message *reply, uint64_t slot)
 
 	return role != NULL && has_met_cluster(reply) && !has_problem(reply) &&
 	    !message_flag(reply, "expired") &&
-	    (strcmp(role, "voter") == 0 || strcmp(role, "mirror") == 0) &&
+	    (strcmp(role, "voter") == 0 || strcmp(role, "learner") == 0) &&
 	    message_number(reply, "slot_chosen", &chosen) &&
 	    message_number(reply, "slot_applied", &applied) &&
 	    applied >= chosen && applied >= slot;

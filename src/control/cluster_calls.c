@@ -221,11 +221,11 @@ change_registrar(struct session *session, const struct engine_cluster *cluster,
 /*
  * Reason to refuse an invitation, or NULL.
  * @param own this registrar, which the new one will contact.
- * @param is_mirror the new one will not vote.
+ * @param is_learner the new one will not vote.
  */
 static const char *
 invite_error(const struct registrar_table *members, const struct registrar *own,
-    const char *name, bool is_mirror)
+    const char *name, bool is_learner)
 {
 	const struct registrar *old = registrar_find(members, name);
 
@@ -240,11 +240,11 @@ invite_error(const struct registrar_table *members, const struct registrar *own,
 	unsigned n_voters = registrar_count(members, REGISTRAR_VOTER) +
 	    registrar_count(members, REGISTRAR_JOINING) +
 	    registrar_count(members, REGISTRAR_INVITED) - (old != NULL);
-	if (!is_mirror && n_voters >= REGISTRAR_VOTERS_MAX)
+	if (!is_learner && n_voters >= REGISTRAR_VOTERS_MAX)
 		return "a cluster has at most 20 voters, open invitations "
 		       "included: remove a voter or an unused invitation "
 		       "('e164ctl peers' lists them), or invite and join with "
-		       "--mirror";
+		       "--learner";
 	return NULL;
 }
 
@@ -268,7 +268,7 @@ call_invite(struct session *session, const struct json_message *message)
 		registrar_owner(&owner, name) != OK ?
 	    "expected a name of 1 to 63 characters" :
 	    invite_error(&cluster->members, own, name,
-		message_flag(message, "mirror"));
+		message_flag(message, "learner"));
 	if (error != NULL) {
 		message_set_error(out, ERR_BAD_VALUE, error);
 	} else {

@@ -9,7 +9,7 @@ struct json_message;
 struct session;
 
 /* The calls "peers", "locate" (name, address), "cut" (name, undo),
- * "transfer-leadership" (name, if any), "invite" (name, mirror), "name-server"
+ * "transfer-leadership" (name, if any), "invite" (name, learner), "name-server"
  * (name, address) and "remove" (name). */
 void call_peers(struct session *session, const struct json_message *message);
 void call_locate(struct session *session, const struct json_message *message);

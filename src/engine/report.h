@@ -32,7 +32,7 @@ struct engine_status {
 	uint64_t slot_first;  /* the oldest whose changeset is kept */
 	bool is_backfilling;  /* older ones are still to be fetched */
 	uint64_t time_ms;     /* of the last applied slot */
-	const char *role;     /* "voter", "mirror", "joining", "syncing",
+	const char *role;     /* "voter", "learner", "joining", "syncing",
 	                       * "removed" */
 	char leader[REGISTRAR_NAME_MAX + 1]; /* "": none is known */
 	/* leads the others, but is not heard here; "": none */

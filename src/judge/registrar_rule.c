@@ -17,7 +17,7 @@ is_step(enum registrar_state from, enum registrar_state to)
 		return from == REGISTRAR_INVITED;
 	case REGISTRAR_VOTER:
 		return from == REGISTRAR_JOINING;
-	case REGISTRAR_MIRROR:
+	case REGISTRAR_LEARNER:
 		return from == REGISTRAR_SYNCING;
 	case REGISTRAR_REMOVED:
 		return from != REGISTRAR_REMOVED;
@@ -102,7 +102,7 @@ step_fault(const struct registrar_table *table,
 	    voters + registrar_count(table, REGISTRAR_JOINING) >=
 		REGISTRAR_VOTERS_MAX)
 		return "the cluster has as many voters as it can have: remove "
-		       "one, or join with --mirror";
+		       "one, or join with --learner";
 	if (!was_voter && is_voter && voters == REGISTRAR_VOTERS_MAX)
 		return "the cluster has as many voters as it can have";
 	return NULL;

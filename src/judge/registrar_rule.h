@@ -4,7 +4,7 @@
  * request:
  *
  *	none, removed -> invited -> joining -> voter  -> removed
- *	                        '-> syncing -> mirror --'
+ *	                        '-> syncing -> learner --'
  *
  * An invited, joining or syncing registrar may be removed, too. One request
  * changes one registrar, so the voters of two successive slots differ by one at

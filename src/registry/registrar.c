@@ -261,8 +261,8 @@ registrar_state_name(enum registrar_state state)
 	switch (state) {
 	case REGISTRAR_VOTER:
 		return "voter";
-	case REGISTRAR_MIRROR:
-		return "mirror";
+	case REGISTRAR_LEARNER:
+		return "learner";
 	case REGISTRAR_INVITED:
 		return "invited";
 	case REGISTRAR_JOINING:
@@ -300,7 +300,7 @@ is_server(const struct registrar_record *record)
 {
 	return record->server_name.len > 0 &&
 	    (record->state == REGISTRAR_VOTER ||
-		record->state == REGISTRAR_MIRROR);
+		record->state == REGISTRAR_LEARNER);
 }
 
 /* Whether the zone must keep an address because another registrar has it, too:

@@ -61,8 +61,8 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 		       "is lost, remove it from the cluster and invite it again";
 	if (was->state != now->state)
 		return was->state == REGISTRAR_SYNCING ?
-		    "it began to join as a mirror: use --mirror again" :
-		    "it began to join as a voter: leave out --mirror";
+		    "it began to join as a learner: use --learner again" :
+		    "it began to join as a voter: leave out --learner";
 	if (!dname_equal(&was->server_name, &now->server_name) ||
 	    !registrar_address_equal(&was->server, &now->server))
 		return "it began to join with another --ns: use the same again";

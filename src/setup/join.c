@@ -205,7 +205,7 @@ fill_record(struct registrar_record *out, const struct joining *joining,
 	if (status != OK)
 		return status;
 	*out = (struct registrar_record){
-		.state = options->is_mirror ? REGISTRAR_SYNCING :
+		.state = options->is_learner ? REGISTRAR_SYNCING :
 					      REGISTRAR_JOINING,
 		.id = options->invitation.id,
 		.key = tls_own_key(&joining->tls),

@@ -455,19 +455,19 @@ class Failures(Case):
         self.cluster.members = [last]
 
 
-class Mirror(unittest.TestCase):
+class Learner(unittest.TestCase):
     """One that follows and does not vote."""
 
-    def test_mirror(self):
+    def test_learner(self):
         cluster = cluster_bed.Cluster(1)
-        mirror = cluster.add("r2", "--mirror")
-        status = mirror.status()
-        self.assertEqual((status["role"], status["voters"]), ("mirror", 1))
+        learner = cluster.add("r2", "--learner")
+        status = learner.status()
+        self.assertEqual((status["role"], status["voters"]), ("learner", 1))
         case = Together("test_status")
         case.key = ub.authority(cluster.members[0])
         number = next(Case.fresh)
-        self.assertEqual(case.allocate(mirror, number), "NOERROR")
-        self.assertTrue(case.holder(mirror, number))
+        self.assertEqual(case.allocate(learner, number), "NOERROR")
+        self.assertTrue(case.holder(learner, number))
         cluster.stop()
 
 
@@ -523,8 +523,8 @@ class Settings(unittest.TestCase):
         """With another retention period, undo depends on who leads."""
         cluster = cluster_bed.Cluster(1)
         self.addCleanup(cluster.stop)
-        cluster.add("r2", "--mirror", settings="archive: 5G\n")
-        cluster.add("r3", "--mirror", settings="keep: 1d\n")
+        cluster.add("r2", "--learner", settings="archive: 5G\n")
+        cluster.add("r3", "--learner", settings="keep: 1d\n")
         bed.until("the warning", lambda: "settings differ at r3," in
                   cluster.members[0].ctl("check", expect=None).stdout)
 
@@ -538,15 +538,15 @@ class Latecomer(unittest.TestCase):
         cluster = cluster_bed.Cluster(1)
         first = cluster.members[0]
         key = ub.authority(first)
-        second = cluster.add("r2", "--mirror", settings=cluster_bed.NO_BACKFILL)
-        third = cluster.add("r3", "--mirror")
+        second = cluster.add("r2", "--learner", settings=cluster_bed.NO_BACKFILL)
+        third = cluster.add("r3", "--learner")
         second.stop()
         third.stop()
         for number in range(20):
             request = ub.message(key)
             request.add(f"late{number}", 300, "TXT", "x")
             ub.send(first.address, request)
-        fourth = cluster.add("r4", "--mirror")
+        fourth = cluster.add("r4", "--learner")
         # what a fetch leaves that ended just before its registrar began again
         shutil.copy(f"{fourth.state}/snapshot", f"{second.state}/snapshot.fetched")
         second.start()
@@ -595,11 +595,11 @@ class Invitation(unittest.TestCase):
         cluster.stop()
 
     def test_21st_voter(self):
-        """Open invitations count. A mirror is no voter, and cannot lead."""
+        """Open invitations count. A learner is no voter, and cannot lead."""
         cluster = cluster_bed.Cluster(1)
         self.addCleanup(cluster.stop)
         first = cluster.members[0]
-        cluster.add("r2", "--mirror")
+        cluster.add("r2", "--learner")
         for words, why in ((["r2"], "r2 is not a voter"),
                            (["r3"], "no registrar of that name"),
                            ([], "no other voter")):
@@ -611,7 +611,7 @@ class Invitation(unittest.TestCase):
                       first.ctl("invite", "r22", expect=1).stderr)
         first.ctl("remove", "r21")
         first.ctl("invite", "r22")
-        first.ctl("invite", "r23", "--mirror")
+        first.ctl("invite", "r23", "--learner")
 
     def test_made_anew(self):
         """Who did not hear whether it was made asks again."""

@@ -39,7 +39,7 @@ class Case(unittest.TestCase):
         # what a whole state needs on the wire
         line = relay.Relay(cls.first.peer_port)
         new, invitation = cls.invite(line)
-        new.ctl("join", "--mirror", "--invitation", invitation)
+        new.ctl("join", "--learner", "--invitation", invitation)
         line.close()
         cls.whole = sum(line.passed)
 
@@ -73,7 +73,7 @@ class Broken(Case):
         """Begun anew it would never end: each connection brings a quarter."""
         line = relay.Relay(self.first.peer_port, most=self.whole // 4)
         new, invitation = self.invite(line)
-        done = new.ctl("join", "--mirror", "--invitation", invitation)
+        done = new.ctl("join", "--learner", "--invitation", invitation)
         self.assertIn("continuing", done.stderr)
         self.assertGreaterEqual(len(line.passed), 4)
         self.assertLess(sum(line.passed), self.whole * 3 // 2)
@@ -84,7 +84,7 @@ class Broken(Case):
         line = relay.Relay(self.first.peer_port, most=self.whole * 3 // 4,
                            cuts=False)
         new, invitation = self.invite(line)
-        words = ("join", "--mirror", "--invitation", invitation)
+        words = ("join", "--learner", "--invitation", invitation)
         child = bed.spawn([bed.program("e164ctl"), "--config", new.config,
                            *words], new.log)
         self.assertTrue(line.is_held.wait(30))
@@ -106,7 +106,7 @@ class Broken(Case):
         """Store and image are there, and nobody said so yet."""
         line = relay.Relay(self.first.peer_port)
         new, invitation = self.invite(line)
-        words = ("join", "--mirror", "--invitation", invitation)
+        words = ("join", "--learner", "--invitation", invitation)
         new.ctl(*words)
         os.rename(f"{new.state}/identity", f"{new.state}/identity.new")
         line.passed.clear()
@@ -118,7 +118,7 @@ class Broken(Case):
         """What came can no longer be read: it comes again."""
         line = relay.Relay(self.first.peer_port)
         new, invitation = self.invite(line)
-        words = ("join", "--mirror", "--invitation", invitation)
+        words = ("join", "--learner", "--invitation", invitation)
         new.ctl(*words)
         os.rename(f"{new.state}/identity", f"{new.state}/identity.new")
         with open(f"{new.state}/snapshot", "r+b") as copy:
@@ -136,7 +136,7 @@ class Addresses(Case):
         """Said before the invitation is used; nothing is left behind."""
         new = cluster_bed.registrar(next(self.names))
         invitation = self.first.ctl("invite", new.name).stdout.strip()
-        words = ("join", "--mirror", "--invitation", invitation)
+        words = ("join", "--learner", "--invitation", invitation)
         for port, kind in ((new.peer_port, socket.SOCK_STREAM),
                            (new.port, socket.SOCK_DGRAM)):
             with socket.socket(socket.AF_INET, kind) as other:
@@ -168,7 +168,7 @@ class Used(Case):
         return new, words
 
     def test_good_for_the_first_only(self):
-        new, words = self.cut_off("--mirror")
+        new, words = self.cut_off("--learner")
         thief = cluster_bed.registrar(new.name)
         done = thief.ctl(*words, expect=1)
         self.assertIn("used already", done.stderr)
@@ -183,15 +183,15 @@ class Used(Case):
 
     def test_as_it_was(self):
         """It is in the cluster as it came first."""
-        new, words = self.cut_off("--mirror")
+        new, words = self.cut_off("--learner")
         done = new.ctl(*words[:-1], expect=1)
-        self.assertIn("--mirror", done.stderr)
+        self.assertIn("--learner", done.stderr)
         new.ctl(*words)
         self.check_good(new)
 
     def test_inviter_away(self):
         """The command says that it may be run again, and it may."""
-        new, words = self.cut_off("--mirror")
+        new, words = self.cut_off("--learner")
         self.first.stop()
         done = new.ctl(*words, expect=None)
         self.assertNotEqual(done.returncode, 0)
@@ -201,12 +201,12 @@ class Used(Case):
         self.check_good(new)
 
     def test_removed_meanwhile(self):
-        new, words = self.cut_off("--mirror")
+        new, words = self.cut_off("--learner")
         self.first.ctl("remove", new.name)
         done = new.ctl(*words, expect=1)
         self.assertIn("invite", done.stderr)
         text = self.first.ctl("invite", new.name).stdout.strip()
-        new.ctl("join", "--mirror", "--invitation", text)
+        new.ctl("join", "--learner", "--invitation", text)
         self.check_good(new)
 
 
@@ -261,7 +261,7 @@ class Removed(unittest.TestCase):
 
 @bed.slow
 class Pulls(unittest.TestCase):
-    """doc/peer-protocol.md "Calls", as a registrar asks that is a mirror."""
+    """doc/peer-protocol.md "Calls", as a registrar asks that is a learner."""
 
     OK, NOT_FOUND, BUSY = 0, 6, 9  # base/status.def
 
@@ -271,9 +271,9 @@ class Pulls(unittest.TestCase):
         cls.first = cls.cluster.members[0]
         for number in range(3):
             cls.first.ctl("pool", "open", 1200 + number)
-        cls.late = cls.cluster.add("r2", "--mirror",
+        cls.late = cls.cluster.add("r2", "--learner",
                                  settings=cluster_bed.NO_BACKFILL)
-        cls.asks = cls.cluster.add("r3", "--mirror")
+        cls.asks = cls.cluster.add("r3", "--learner")
         for number in range(12):
             cls.first.ctl("pool", "open", 1300 + number)
         cls.cluster.settle()
@@ -330,13 +330,13 @@ class Late(Case):
     def test_goes_on_with_what_it_has(self):
         """It has a part of the whole state of one that runs no more, and gets
         the rest of another one."""
-        late, other = (self.cluster.add(next(self.names), "--mirror",
+        late, other = (self.cluster.add(next(self.names), "--learner",
                                       settings=cluster_bed.NO_BACKFILL)
                        for _ in range(2))
         late.stop()
         other.stop()
         self.first.ctl("pool", "open", 1201)
-        fresh = self.cluster.add(next(self.names), "--mirror")
+        fresh = self.cluster.add(next(self.names), "--learner")
         # what a fetch leaves that ended just before its registrar began again
         shutil.copy(f"{fresh.state}/snapshot", f"{other.state}/snapshot.fetched")
         other.start()
@@ -344,7 +344,7 @@ class Late(Case):
                            cuts=False)
         cut, words = self.invite(line)
         child = bed.spawn([bed.program("e164ctl"), "--config", cut.config,
-                           "join", "--mirror", "--invitation", words], cut.log)
+                           "join", "--learner", "--invitation", words], cut.log)
         self.assertTrue(line.is_held.wait(30))
         # half of the snapshot, as above: less may have no complete frame
         bed.until("what came is on the disk", lambda: os.path.getsize(

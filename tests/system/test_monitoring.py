@@ -330,17 +330,17 @@ class Outages(unittest.TestCase):
         for one in cluster.members:
             turns(one)
 
-    def test_mirror_hangs(self):
+    def test_learner_hangs(self):
         """Its connection stays open, but the leader misses its answers."""
         cluster = cluster_bed.Cluster(1)
         self.addCleanup(cluster.stop)
-        mirror = cluster.add("r2", "--mirror")
-        turns(mirror)
-        mirror.child.send_signal(signal.SIGSTOP)
+        learner = cluster.add("r2", "--learner")
+        turns(learner)
+        learner.child.send_signal(signal.SIGSTOP)
         try:
             self.outage(cluster.members[0], registrars=1)
         finally:
-            mirror.child.send_signal(signal.SIGCONT)
+            learner.child.send_signal(signal.SIGCONT)
         turns(cluster.members[0])
 
     def test_queries_get_no_answer(self):

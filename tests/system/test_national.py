@@ -85,7 +85,7 @@ class National(unittest.TestCase):
         self.addCleanup(nsd.stop)
         second = cluster_bed.registrar("r2")
         second.zone = ZONE
-        second.ctl("join", "--mirror", "--invitation",
+        second.ctl("join", "--learner", "--invitation",
                    self.registrar.ctl("invite", "r2").stdout.strip())
         second.start()
         self.addCleanup(second.stop)

@@ -106,7 +106,7 @@ class Secrets(unittest.TestCase):
         self.check(r1)
         self.assertIn("key-resealed", r1.ctl("events", "--since",
                                              str(first)).stdout)
-        self.check(self.cluster.add("r2", "--mirror"))
+        self.check(self.cluster.add("r2", "--learner"))
 
     def test_void_since(self):
         """Rule: one command voids the PINs and codes set after a slot."""

@@ -35,7 +35,7 @@ class Backfill(unittest.TestCase):
             self.assertEqual(one.status()["backfill"], "complete")
             self.assertEqual(one.ctl(*asked).stdout, changes)
 
-        second = cluster.add("r2", "--mirror")
+        second = cluster.add("r2", "--learner")
         await_backfill(second)
         cluster.stop()
         shutil.rmtree(f"{second.state}/journal/chunks")
@@ -83,7 +83,7 @@ class Backfill(unittest.TestCase):
         for _ in range(2):
             first.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
         first.start()
-        second = cluster.add("r2", "--mirror")
+        second = cluster.add("r2", "--learner")
         bed.until("the backfill", lambda: second.status()["slot_first"] == 1)
         for one in cluster.members:
             for since in 0, "2000-01-01":

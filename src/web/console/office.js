@@ -217,7 +217,7 @@ export async function changes(query) {
 
 // ---- registrars
 
-const ROLES = { voter: 'Decides', mirror: 'Keeps a copy' };
+const ROLES = { voter: 'Decides', learner: 'Keeps a copy' };
 
 export async function registrars() {
 	const [all, [group]] = await Promise.all(

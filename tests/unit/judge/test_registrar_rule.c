@@ -120,7 +120,7 @@ static void
 registrar_decode__round_trip_and_damage__checked(void **state)
 {
 	uint8_t rdata[REGISTRAR_RDATA_MAX + 1] = { 0 };
-	struct registrar_record in = record(2, REGISTRAR_MIRROR);
+	struct registrar_record in = record(2, REGISTRAR_LEARNER);
 	struct registrar_record out;
 	struct owner owner;
 
@@ -188,7 +188,7 @@ registrar_request__shared_address__stays(void **state)
 	assert_int_equal(step(scene, "r2", two), 0);
 	two.state = REGISTRAR_SYNCING;
 	assert_int_equal(step(scene, "r2", two), 0);
-	two.state = REGISTRAR_MIRROR;
+	two.state = REGISTRAR_LEARNER;
 	assert_int_equal(step(scene, "r2", two), 0);
 	assert_int_equal(scene_count(scene, "update", TYPE_A), 1);
 	two.state = REGISTRAR_REMOVED;
@@ -267,7 +267,7 @@ registrar_rule__step_left_out__refused(void **state)
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 5);
 	assert_int_equal(step(scene, "r2", record(3, REGISTRAR_JOINING)), 5);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_MIRROR)), 5);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_LEARNER)), 5);
 }
 
 /* R9: an invitation is good for one key, also when two come with it at the same
