@@ -26,7 +26,7 @@
 #include <stdbool.h>
 
 enum {
-	CUTS_MAX = 8, /* that wait for the peers' thread; more are forgotten */
+	FENCES_MAX = 8, /* that wait for the peers' thread; more are forgotten */
 };
 
 /* Where the address of a registrar is known from. */
@@ -60,8 +60,8 @@ struct peer {
 	uint64_t dropped;
 };
 
-/* An order of peers_cut. */
-struct cut {
+/* An order of peers_fence. */
+struct fence {
 	uint32_t registrar;
 	struct reason why;
 };
@@ -93,8 +93,8 @@ struct peers {
 	size_t n_wanted;
 	bool is_changed;
 	bool is_closing;
-	struct cut cuts[CUTS_MAX];
-	size_t n_cuts;
+	struct fence fences[FENCES_MAX];
+	size_t n_fences;
 };
 
 /* --- guest.c */
@@ -122,7 +122,7 @@ void peer_up(struct peer *peer, struct connection *connection,
     const struct software *software);
 
 /* Close the registrar's connections, and refuse new ones for a while. */
-void peer_cut(struct peer *peer, const char *why);
+void peer_fence(struct peer *peer, const char *why);
 
 /* Follow the cluster's table: connect to new registrars, drop removed ones. */
 void peers_apply(struct peers *peers);

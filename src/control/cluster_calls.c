@@ -75,9 +75,9 @@ call_peers(struct session *session, const struct json_message *message)
 		    session->control->settings->registrar);
 		message_set_flag(item, "leader", peer->is_leader);
 		message_set_flag(item, "connected", peer->is_near);
-		message_set_flag(item, "cut",
+		message_set_flag(item, "fenced",
 
-		    cluster_is_cut(service->cluster, row->record.id));
+		    cluster_is_fenced(service->cluster, row->record.id));
 		message_set_flag(item, "current", peer->is_current);
 		message_set_number(item, "slot_applied", peer->applied_slot);
 		message_set_number(item, "lag", peer->lag);
@@ -120,7 +120,7 @@ call_locate(struct session *session, const struct json_message *message)
 }
 
 void
-call_cut(struct session *session, const struct json_message *message)
+call_fence(struct session *session, const struct json_message *message)
 {
 	struct service *service = session->control->service;
 	const char *name = message_text(message, "name");
@@ -137,7 +137,7 @@ call_cut(struct session *session, const struct json_message *message)
 		session_refuse(session, ERR_BAD_VALUE,
 		    "that is this registrar: run the command on the others");
 	} else {
-		enum status status = cluster_cut(service->cluster, row->record.id,
+		enum status status = cluster_fence(service->cluster, row->record.id,
 		    !message_flag(message, "undo"), &reason);
 		struct json_message *out = message_create();
 		if (status != OK)

@@ -8,12 +8,12 @@
 struct json_message;
 struct session;
 
-/* The calls "peers", "locate" (name, address), "cut" (name, undo),
+/* The calls "peers", "locate" (name, address), "fence" (name, undo),
  * "transfer-leadership" (name, if any), "invite" (name, learner), "name-server"
  * (name, address) and "remove" (name). */
 void call_peers(struct session *session, const struct json_message *message);
 void call_locate(struct session *session, const struct json_message *message);
-void call_cut(struct session *session, const struct json_message *message);
+void call_fence(struct session *session, const struct json_message *message);
 void call_transfer_leadership(struct session *session,
     const struct json_message *message);
 void call_invite(struct session *session, const struct json_message *message);

@@ -229,7 +229,7 @@ log_end(const struct transfer *transfer, enum progress progress)
 	};
 
 	if (progress == CUT_OFF)
-		log_event(LOG_TRANSFER_CUT, LOG_FIELDS(fields));
+		log_event(LOG_TRANSFER_ABORTED, LOG_FIELDS(fields));
 	else if (xfr_kind(transfer->xfr) == XFR_FULL)
 		log_event(LOG_TRANSFER_FULL, LOG_FIELDS(fields));
 }

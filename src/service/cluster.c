@@ -169,7 +169,7 @@ on_message(struct engine_task *task, struct engine *engine)
 	else if (engine != NULL && message->type == PEER_DISK)
 		status = on_disk(message, engine);
 	if (status != OK)
-		peers_cut(cluster->peers, message->from, status_text(status));
+		peers_fence(cluster->peers, message->from, status_text(status));
 	pthread_mutex_lock(&cluster->mutex);
 	cluster->message_bytes -= sizeof *message + message->len;
 	pthread_mutex_unlock(&cluster->mutex);
@@ -348,7 +348,7 @@ add_entry(const struct cluster *cluster, struct peer_entry *entry,
 {
 	if (row->record.state == REGISTRAR_INVITED ||
 	    row->record.peer.len == 0 ||
-	    cut_list_has(&cluster->cut, row->record.id))
+	    fence_list_has(&cluster->fence, row->record.id))
 		return 0;
 	*entry = (struct peer_entry){ .registrar = row->record.id };
 	entry->target.key = row->record.key;
@@ -499,7 +499,7 @@ cluster_open(struct cluster **out, struct service *service, struct reason *reaso
 	pthread_mutex_init(&cluster->mutex, NULL);
 	pthread_mutex_init(&cluster->cutting, NULL);
 	pthread_cond_init(&cluster->drained, NULL);
-	enum status status = cut_list_load(&cluster->cut,
+	enum status status = fence_list_load(&cluster->fence,
 	    service->settings->state, reason);
 	if (status == OK)
 		status = open_peers(cluster, reason);
@@ -545,30 +545,30 @@ cluster_software(struct cluster *cluster, uint32_t registrar)
 }
 
 enum status
-cluster_cut(struct cluster *cluster, uint32_t registrar, bool is_cut,
+cluster_fence(struct cluster *cluster, uint32_t registrar, bool is_cut,
     struct reason *reason)
 {
 	if (cluster == NULL)
 		return ERR_NOT_FOUND;
 	pthread_mutex_lock(&cluster->cutting);
 	pthread_mutex_lock(&cluster->mutex);
-	cut_list_set(&cluster->cut, registrar, is_cut, &cluster->members);
-	const struct cut_list list = cluster->cut;
+	fence_list_set(&cluster->fence, registrar, is_cut, &cluster->members);
+	const struct fence_list list = cluster->fence;
 	follow(cluster);
 	pthread_mutex_unlock(&cluster->mutex);
-	enum status status = cut_list_save(&list,
+	enum status status = fence_list_save(&list,
 	    cluster->service->settings->state, reason);
 	pthread_mutex_unlock(&cluster->cutting);
 	return status;
 }
 
 bool
-cluster_is_cut(struct cluster *cluster, uint32_t registrar)
+cluster_is_fenced(struct cluster *cluster, uint32_t registrar)
 {
 	if (cluster == NULL)
 		return false;
 	pthread_mutex_lock(&cluster->mutex);
-	bool is_cut = cut_list_has(&cluster->cut, registrar);
+	bool is_cut = fence_list_has(&cluster->fence, registrar);
 	pthread_mutex_unlock(&cluster->mutex);
 	return is_cut;
 }

@@ -72,10 +72,10 @@ struct software cluster_software(struct cluster *cluster, uint32_t registrar);
  * Cut a registrar off: close its connections and make no new ones, until this
  * is undone or it leaves the cluster. Any thread except the peers' thread may
  * call it.
- * @return OK; ERR_NOT_FOUND: it is not known; as cut_list_save, with reason: it
+ * @return OK; ERR_NOT_FOUND: it is not known; as fence_list_save, with reason: it
  * is cut off until the next start only.
  */
-MUST_CHECK enum status cluster_cut(struct cluster *cluster, uint32_t registrar,
+MUST_CHECK enum status cluster_fence(struct cluster *cluster, uint32_t registrar,
     bool is_cut, struct reason *reason);
 
 /*
@@ -90,7 +90,7 @@ MUST_CHECK enum status cluster_transfer(struct service *service,
     char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason);
 
 /* Is this registrar cut off? Any thread may call it. NULL is allowed. */
-bool cluster_is_cut(struct cluster *cluster, uint32_t registrar);
+bool cluster_is_fenced(struct cluster *cluster, uint32_t registrar);
 
 /* Get the counters of the connections. Any thread may call it. NULL is
  * allowed. */

@@ -121,7 +121,7 @@ on_changeset(struct engine_task *task, struct engine *engine)
 		enum status status = engine_on_changeset(engine, message->from,
 		    (struct blob){ message->body, message->len });
 		if (status != OK && status != ERR_STALE)
-			peers_cut(cluster->peers, message->from,
+			peers_fence(cluster->peers, message->from,
 			    status_text(status));
 		pthread_mutex_lock(&cluster->mutex);
 		if (status == ERR_DIVERGED)

@@ -10,7 +10,7 @@
 #include "service/engine_thread.h"
 #include "service/cluster.h"
 #include "service/service.h"
-#include "state/cut_list.h"
+#include "state/fence_list.h"
 #include "sys/work_queue.h"
 
 #include <pthread.h>
@@ -66,7 +66,7 @@ struct cluster {
 	unsigned n_diverged; /* changesets in a row that do not follow from our
 	                      * state */
 	bool is_fetching_state;
-	struct cut_list cut;
+	struct fence_list fence;
 	struct backfill_state backfill;
 };
 

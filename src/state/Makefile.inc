@@ -2,8 +2,8 @@ noinst_LIBRARIES += src/libstate.a
 src_libstate_a_SOURCES = \
 	src/state/backup_file.c \
 	src/state/backup_file.h \
-	src/state/cut_list.c \
-	src/state/cut_list.h \
+	src/state/fence_list.c \
+	src/state/fence_list.h \
 	src/state/identity.c \
 	src/state/identity.h \
 	src/state/key_table.c \

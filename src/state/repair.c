@@ -7,7 +7,7 @@
 
 #include "cluster/stream.h"
 #include "sec/tls.h"
-#include "state/cut_list.h"
+#include "state/fence_list.h"
 #include "state/peer_memory.h"
 #include "state/rebuild.h"
 #include "state/reply_cache.h"
@@ -31,7 +31,7 @@ struct repairing {
 	const struct repair *repair;
 	struct state_dir dir;
 	struct peer_memory memory;
-	struct cut_list cut;
+	struct fence_list fence;
 	struct tls tls;
 	const struct peer_contact *peer; /* that is being asked */
 	struct stream *stream;
@@ -168,7 +168,7 @@ try_peers(struct repairing *r, struct reason *reason)
 	enum status status = ERR_NOT_FOUND;
 	char path[STATE_FILE_MAX];
 
-	enum status opened = cut_list_load(&r->cut, r->dir.path, reason);
+	enum status opened = fence_list_load(&r->fence, r->dir.path, reason);
 	if (opened == OK)
 		opened = tls_open(&r->tls,
 		    state_dir_file(path, &r->dir, "tls.pem"), TLS_FOR_PEERS,
@@ -182,7 +182,7 @@ try_peers(struct repairing *r, struct reason *reason)
 		for (size_t i = 0; i < r->memory.n_contacts && status != OK;
 		     i++) {
 			r->peer = &r->memory.contacts[i];
-			if (!cut_list_has(&r->cut, r->peer->registrar))
+			if (!fence_list_has(&r->fence, r->peer->registrar))
 				status = try_peer(r, reason);
 		}
 	}

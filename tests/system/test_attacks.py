@@ -63,9 +63,9 @@ class Attack(unittest.TestCase):
         first, second = self.sound
         bed.until("the same slot", lambda: first.status()["slot_applied"] ==
                   second.status()["slot_applied"])
-        first.ctl("cut", "r2")
+        first.ctl("fence", "r2")
         yield list(self.liar.lead().values())[0]
-        first.ctl("cut", "r2", "--undo")
+        first.ctl("fence", "r2", "--undo")
 
     def while_lying(self, lie):
         """Call lie() again and again in the background, until the end."""
@@ -188,7 +188,7 @@ class Attack(unittest.TestCase):
             return any(said.kind == peer_bed.PROMISE
                        for said in self.liar.hear(first))
         bed.until("the promise", is_promised)
-        first.ctl("cut", "r3")
+        first.ctl("fence", "r3")
         second.launch()
         self.change(60)
 
@@ -210,7 +210,7 @@ class Attack(unittest.TestCase):
             time.sleep(0.1)
         self.assertNotIn(peer_bed.WHOLE_STATE, source.asked)
         for one in self.sound:
-            one.ctl("cut", "r3")
+            one.ctl("fence", "r3")
         self.change()
         for one in self.sound:
             one.ctl("wait")
@@ -325,7 +325,7 @@ class Attack(unittest.TestCase):
         self.assertIn("stay in the zone", first.ctl("remove", "r3").stderr)
         self.assertNotIn("r3", first.ctl("peers").stdout)
 
-    def test_cut(self):
+    def test_fence(self):
         """It works at once, without a majority, and after a restart."""
         first, second = self.sound
         self.assertTrue(self.liar.say(first, peer_bed.HELLO))
@@ -333,7 +333,7 @@ class Attack(unittest.TestCase):
         self.addCleanup(call.line.close)
         self.assertEqual(call.pull(peer_bed.SINCE_SLOT)[-1][0], peer_bed.END)
         second.stop()
-        first.ctl("cut", "r3")
+        first.ctl("fence", "r3")
         bed.until("the end of the line", lambda: not self.liar.say(
             first, peer_bed.HELLO))
         # Over a call that stayed open, a thief would get the new keys.
@@ -343,11 +343,11 @@ class Attack(unittest.TestCase):
         first.launch()
         second.start()
         peers = json.loads(first.ctl("peers", "--json").stdout)["peers"]
-        self.assertEqual([one["name"] for one in peers if one["cut"]], ["r3"])
+        self.assertEqual([one["name"] for one in peers if one["fenced"]], ["r3"])
         self.assertFalse(self.liar.say(first, peer_bed.HELLO))
         self.assertTrue(self.liar.say(second, peer_bed.HELLO))
         self.change()
-        first.ctl("cut", "r3", "--undo")
+        first.ctl("fence", "r3", "--undo")
         bed.until("the line", lambda: self.liar.say(first, peer_bed.HELLO))
-        done = first.ctl("cut", "r1", expect=1)
+        done = first.ctl("fence", "r1", expect=1)
         self.assertIn("on the others", done.stderr)

@@ -295,8 +295,8 @@ class Failures(Case):
     def test_1_link_to_leader_down(self):
         """`check` names the link, and does not blame the majority."""
         r1, r2, r3 = self.cluster.members
-        r1.ctl("cut", "r2")
-        self.addCleanup(r1.ctl, "cut", "r2", "--undo")
+        r1.ctl("fence", "r2")
+        self.addCleanup(r1.ctl, "fence", "r2", "--undo")
 
         def is_named():
             if r3.status()["leader"] != "r1":

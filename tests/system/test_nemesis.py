@@ -421,7 +421,7 @@ class Nemesis(unittest.TestCase):
             time.sleep(self.random.uniform(0, 1))
         self.trouble(what)
 
-    def test_cut(self):
+    def test_fence(self):
         """Partitions: any minority, the leader alone, one way, flapping."""
         def what():
             kind = self.random.choice(("some", "leader", "deaf", "flap"))
@@ -547,7 +547,7 @@ class Changing(Nemesis):
 
     size = 3
     seconds = 12
-    test_at_once = test_killed = test_stopped = test_cut = test_clocks = None
+    test_at_once = test_killed = test_stopped = test_fence = test_clocks = None
     test_disk_fails = test_slow_lines = test_restarted_in_turn = None
     test_every_query_is_answered = None
 
@@ -637,7 +637,7 @@ class Accidents(Nemesis):
     size = 3
     seconds = 0
     pause = 0.2
-    test_at_once = test_killed = test_stopped = test_cut = test_clocks = None
+    test_at_once = test_killed = test_stopped = test_fence = test_clocks = None
     test_disk_fails = test_slow_lines = test_restarted_in_turn = None
     test_every_query_is_answered = None
 

@@ -339,7 +339,7 @@ cluster_begin(struct cluster *cluster, unsigned n, unsigned n_voters)
 }
 
 void
-cluster_cut(struct cluster *cluster, uint32_t one, uint32_t other)
+cluster_fence(struct cluster *cluster, uint32_t one, uint32_t other)
 {
 	cluster->is_cut[one][other] = cluster->is_cut[other][one] = true;
 }

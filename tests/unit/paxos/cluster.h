@@ -79,7 +79,7 @@ void cluster_freeze(struct cluster *cluster, uint32_t registrar);
 void cluster_thaw(struct cluster *cluster, uint32_t registrar);
 
 /* Nothing passes between the two any more, or again. */
-void cluster_cut(struct cluster *cluster, uint32_t one, uint32_t other);
+void cluster_fence(struct cluster *cluster, uint32_t one, uint32_t other);
 void cluster_mend(struct cluster *cluster, uint32_t one, uint32_t other);
 
 /* Let time pass; messages arrive, deadlines are met. */

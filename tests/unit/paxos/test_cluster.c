@@ -59,7 +59,7 @@ paxos_step__leader_dies_undecided__value_is_proposed_again(void **state)
 	cluster_begin(&cluster, 3, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_forget(&cluster);
-	cluster_cut(&cluster, 1, 3);
+	cluster_fence(&cluster, 1, 3);
 	cluster_submit(&cluster, 1, "alpha");
 	cluster_run(&cluster, 1);
 	cluster_stop(&cluster, 1);
@@ -158,7 +158,7 @@ paxos_step__candidate_cannot_catch_up__another_leads(void **state)
 	cluster_begin(&cluster, 5, 5);
 	cluster_run_until_ready(&cluster, 4);
 	cluster.registrars[1].cannot_pull = true;
-	cluster_cut(&cluster, 4, 1);
+	cluster_fence(&cluster, 4, 1);
 	cluster_submit(&cluster, 4, "alpha");
 	cluster_run(&cluster, 10);
 	cluster_stop(&cluster, 4);
@@ -334,8 +334,8 @@ paxos_step__leader_cut_off__its_value_gives_way(void **state)
 	cluster_begin(&cluster, 3, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_forget(&cluster);
-	cluster_cut(&cluster, 1, 2);
-	cluster_cut(&cluster, 1, 3);
+	cluster_fence(&cluster, 1, 2);
+	cluster_fence(&cluster, 1, 3);
 	cluster_submit(&cluster, 1, "alpha");
 	cluster_run_until_ready(&cluster, 2);
 	cluster_expect(&cluster,
@@ -381,7 +381,7 @@ paxos_step__old_promises_after_a_change__do_not_lead(void **state)
 {
 	(void)state;
 	cluster_begin(&cluster, 5, 3);
-	cluster_cut(&cluster, 1, 3);
+	cluster_fence(&cluster, 1, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_freeze(&cluster, 1);
 	cluster.chance[3] = 0;
@@ -410,8 +410,8 @@ paxos_step__old_promises_after_a_change__do_not_lead(void **state)
 	    "3 applies slot 2 \"+5\"\n"
 	    "1 applies slot 1 \"+4\"\n"
 	    "1 to 3 4: PREPARE 1.1\n");
-	cluster_cut(&cluster, 3, 2);
-	cluster_cut(&cluster, 3, 5);
+	cluster_fence(&cluster, 3, 2);
+	cluster_fence(&cluster, 3, 5);
 	cluster_submit(&cluster, 3, "alpha");
 	cluster_run(&cluster, 1);
 	cluster_stop(&cluster, 3);

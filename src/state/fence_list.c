@@ -1,7 +1,7 @@
 /*
- * Reads and writes the file `cut`.
+ * Reads and writes the file `fenced`.
  */
-#include "state/cut_list.h"
+#include "state/fence_list.h"
 
 #include "base/check.h"
 #include "state/state_dir.h"
@@ -15,7 +15,7 @@
 enum { TEXT_CAP = REGISTRARS_MAX * 11 + 1 };
 
 bool
-cut_list_has(const struct cut_list *list, uint32_t registrar)
+fence_list_has(const struct fence_list *list, uint32_t registrar)
 {
 	for (size_t i = 0; i < list->n; i++) {
 		if (list->registrars[i] == registrar)
@@ -25,7 +25,7 @@ cut_list_has(const struct cut_list *list, uint32_t registrar)
 }
 
 void
-cut_list_set(struct cut_list *list, uint32_t registrar, bool is_cut,
+fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
     const struct registrar_table *members)
 {
 	size_t n = 0;
@@ -51,7 +51,7 @@ path_of(char out[STATE_FILE_MAX], const char *state)
 
 /* Read the lines. @return false: one is not the id of a registrar. */
 static bool
-read_lines(struct cut_list *out, const char *at)
+read_lines(struct fence_list *out, const char *at)
 {
 	while (*at != '\0') {
 		char *end;
@@ -66,13 +66,13 @@ read_lines(struct cut_list *out, const char *at)
 }
 
 enum status
-cut_list_load(struct cut_list *out, const char *state, struct reason *reason)
+fence_list_load(struct fence_list *out, const char *state, struct reason *reason)
 {
 	char text[TEXT_CAP] = "";
 	char path[STATE_FILE_MAX];
 	size_t len = 0;
 
-	*out = (struct cut_list){ .n = 0 };
+	*out = (struct fence_list){ .n = 0 };
 	enum status status = file_load(path_of(path, state), text,
 	    sizeof text - 1, &len, reason);
 	if (status == ERR_NOT_FOUND)
@@ -82,14 +82,14 @@ cut_list_load(struct cut_list *out, const char *state, struct reason *reason)
 	if (status == OK && read_lines(out, text))
 		return OK;
 	reason_set(reason,
-	    "%s is damaged: remove it, start again, and run 'e164ctl cut' for "
+	    "%s is damaged: remove it, start again, and run 'e164ctl fence' for "
 	    "each registrar that was cut off",
 	    path);
 	return ERR_DAMAGED;
 }
 
 enum status
-cut_list_save(const struct cut_list *list, const char *state,
+fence_list_save(const struct fence_list *list, const char *state,
     struct reason *reason)
 {
 	char text[TEXT_CAP];
