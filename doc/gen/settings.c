@@ -1,5 +1,5 @@
 /*
- * Settings (settings/settings.def) as mdoc.
+ * Settings (settings/conf.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SETTINGS_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the units */
+#define CONF_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the units */
 
 /* Options before the command. */
 struct globals {
@@ -121,7 +121,7 @@ static int
 run_command(const struct globals *globals, int argc, char **argv)
 {
 	const char *config = globals->config;
-	struct tool where = { .settings = NULL };
+	struct tool where = { .conf = NULL };
 	int words = 0;
 	const struct command *command = command_find(argc, argv, &words);
 
@@ -137,29 +137,29 @@ run_command(const struct globals *globals, int argc, char **argv)
 		return run_remote(globals, command, words, argc, argv);
 	if (command->way == WAY_NOTHING)
 		return run_with(&where, command, words, argc, argv);
-	if (config == NULL && !file_is_missing(SETTINGS_DEFAULT_PATH))
-		config = SETTINGS_DEFAULT_PATH;
+	if (config == NULL && !file_is_missing(CONF_DEFAULT_PATH))
+		config = CONF_DEFAULT_PATH;
 	if (config == NULL) {
 		fputs("e164ctl: --config FILE is missing; it goes before the "
 		      "command\n"
-		      "the default, " SETTINGS_DEFAULT_PATH ", does not exist\n"
+		      "the default, " CONF_DEFAULT_PATH ", does not exist\n"
 		      "try 'e164ctl --help'\n",
 		    stderr);
 		return EXIT_USAGE;
 	}
-	struct settings *settings = xcalloc(1, sizeof *settings);
-	if (settings_load(settings, config, stderr) != OK) {
+	struct conf *conf = xcalloc(1, sizeof *conf);
+	if (conf_load(conf, config, stderr) != OK) {
 		if (command->run == run_reload)
 			fputs("nothing changed: the registrar keeps its "
 			      "settings\n",
 			    stderr);
-		free(settings);
+		free(conf);
 		return EXIT_REFUSED;
 	}
-	where.settings = settings;
+	where.conf = conf;
 	where.config = config;
 	int code = run_with(&where, command, words, argc, argv);
-	free(settings);
+	free(conf);
 	return code;
 }
 

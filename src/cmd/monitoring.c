@@ -117,7 +117,7 @@ make_outage(const char *what, const char *action)
 /* Ask for the SOA at each address of listen.dns, and add the result to the
  * reply. The control socket also works while the query threads hang. */
 static void
-add_queries(struct json_message *reply, const struct settings *settings,
+add_queries(struct json_message *reply, const struct conf *conf,
     uint64_t end_ms)
 {
 	char address[NET_ADDRESS_TEXT];
@@ -128,14 +128,14 @@ add_queries(struct json_message *reply, const struct settings *settings,
 	/* The first check is `serving`. */
 	if (level_of(reply, 0) != HEALTH_OK || !tool_read_apex(&zone, reply))
 		return;
-	for (size_t i = 0; i < settings->n_dns && text.text[0] == '\0'; i++) {
-		if (!soa_probe(&serial, &settings->dns[i], &zone, end_ms))
+	for (size_t i = 0; i < conf->n_dns && text.text[0] == '\0'; i++) {
+		if (!soa_probe(&serial, &conf->dns[i], &zone, end_ms))
 			reason_set(&text,
 			    "queries get no answer at %s: reload e164d if "
 			    "listen.dns has changed, else look at the firewall "
 			    "and restart it",
 			    net_address_format(address, sizeof address,
-				&settings->dns[i]));
+				&conf->dns[i]));
 	}
 	struct json_message *check = message_append(reply, "checks");
 	message_set_text(check, "name", "queries");
@@ -210,7 +210,7 @@ run_check(const struct tool *tool)
 	enum status status = tool_ask(tool, "check", &reply, &reason);
 	alarm(0);
 	if (status == OK) {
-		add_queries(reply, tool->settings, end_ms);
+		add_queries(reply, tool->conf, end_ms);
 	} else if (status == ERR_NOT_RUNNING || status == ERR_CLOSED) {
 		reply = make_outage(reason.text, "start it, and read its log");
 	} else {

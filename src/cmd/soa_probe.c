@@ -48,14 +48,14 @@ soa_probe(uint32_t *serial, const struct net_address *server,
 
 void
 soa_probe_secondaries(struct known_serials *out,
-    const struct settings *settings, const struct dname *zone)
+    const struct conf *conf, const struct dname *zone)
 {
 	enum { WAIT_MS = 3000 };
 	char text[NET_ADDRESS_TEXT];
 
 	out->n = 0;
-	for (size_t i = 0; i < settings->n_secondaries; i++) {
-		const struct net_address *one = &settings->secondaries[i];
+	for (size_t i = 0; i < conf->n_secondaries; i++) {
+		const struct net_address *one = &conf->secondaries[i];
 		if (soa_probe(&out->serials[out->n], one, zone,
 			clock_mono_ms() + WAIT_MS))
 			out->n++;

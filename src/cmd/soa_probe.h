@@ -19,6 +19,6 @@ bool soa_probe(uint32_t *serial, const struct net_address *server,
 
 /* Ask the secondaries of the settings, and warn of those that do not answer. */
 void soa_probe_secondaries(struct known_serials *out,
-    const struct settings *settings, const struct dname *zone);
+    const struct conf *conf, const struct dname *zone);
 
 #endif

@@ -12,7 +12,7 @@
 #include "dns/name.h"
 #include "e164/tn.h"
 #include "record/scope.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -33,7 +33,7 @@ enum exit_code {
 
 /* A run of a command. */
 struct tool {
-	const struct settings *settings; /* NULL if the command needs none */
+	const struct conf *conf; /* NULL if the command needs none */
 	const char *config;              /* path of the settings, or NULL */
 	const struct net_address
 	    *server;            /* registrar to ask by DNS; NULL: none */

@@ -72,7 +72,7 @@ call_peers(struct session *session, const struct json_message *message)
 			    net_address_format(text, sizeof text, &address));
 		}
 		set_version(item, service, row,
-		    session->control->settings->registrar);
+		    session->control->conf->registrar);
 		message_set_flag(item, "leader", peer->is_leader);
 		message_set_flag(item, "connected", peer->is_near);
 		message_set_flag(item, "fenced",
@@ -133,7 +133,7 @@ call_fence(struct session *session, const struct json_message *message)
 	if (row == NULL) {
 		session_refuse(session, ERR_NOT_FOUND,
 		    "the cluster has no registrar of that name");
-	} else if (strcmp(name, session->control->settings->registrar) == 0) {
+	} else if (strcmp(name, session->control->conf->registrar) == 0) {
 		session_refuse(session, ERR_BAD_VALUE,
 		    "that is this registrar: run the command on the others");
 	} else {
@@ -263,7 +263,7 @@ call_invite(struct session *session, const struct json_message *message)
 	struct owner owner;
 
 	const struct registrar *own = registrar_find(&cluster->members,
-	    session->control->settings->registrar);
+	    session->control->conf->registrar);
 	const char *error = name == NULL ||
 		registrar_owner(&owner, name) != OK ?
 	    "expected a name of 1 to 63 characters" :
@@ -323,7 +323,7 @@ call_name_server(struct session *session, const struct json_message *message)
 {
 	struct engine_cluster *cluster = read_cluster(session);
 	const struct registrar *own = registrar_find(&cluster->members,
-	    session->control->settings->registrar);
+	    session->control->conf->registrar);
 	struct genesis_server server;
 	struct reason reason = { "" };
 

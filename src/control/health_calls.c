@@ -14,7 +14,7 @@ static struct facts *
 gather(const struct session *session)
 {
 	return facts_gather(session->control->service,
-	    session->control->settings->state);
+	    session->control->conf->state);
 }
 
 void

@@ -323,7 +323,7 @@ read_algorithm(struct session *session, const struct json_message *message,
 		    "hmac-sha512 or hmac-sha224");
 		return false;
 	}
-	if (*out == MAC_SHA1 && !session->control->settings->is_sha1_allowed) {
+	if (*out == MAC_SHA1 && !session->control->conf->is_sha1_allowed) {
 		session_refuse(session, ERR_BAD_VALUE,
 		    "hmac-sha1 is old and needs the setting 'tsig.sha1: yes'");
 		return false;

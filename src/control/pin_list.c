@@ -22,8 +22,8 @@ struct pin_walk {
 	void *arg;
 	size_t top_len; /* bytes of an owner in front of the number */
 	bool wants_short;
-	struct setting *settings; /* owned; sorted before the walk */
-	size_t n_settings;
+	struct setting *conf; /* owned; sorted before the walk */
+	size_t n_conf;
 	size_t cap;
 };
 
@@ -49,7 +49,7 @@ has_none(void *arg, struct blob owner, bool *out)
 }
 
 static int
-compare_settings(const void *left, const void *right)
+compare_conf(const void *left, const void *right)
 {
 	const struct setting *a = left;
 	const struct setting *b = right;
@@ -60,7 +60,7 @@ compare_settings(const void *left, const void *right)
 }
 
 static bool
-note_settings(void *arg, const struct history_entry *entry)
+note_conf(void *arg, const struct history_entry *entry)
 {
 	struct pin_walk *walk = arg;
 	struct event_reader events;
@@ -71,12 +71,12 @@ note_settings(void *arg, const struct history_entry *entry)
 		if (event.kind != EVENT_PIN_SET &&
 		    event.kind != EVENT_CODE_GIVEN)
 			continue;
-		if (walk->n_settings == walk->cap) {
+		if (walk->n_conf == walk->cap) {
 			walk->cap = 2 * walk->cap + 64;
-			walk->settings = xrealloc(walk->settings,
-			    walk->cap * sizeof *walk->settings);
+			walk->conf = xrealloc(walk->conf,
+			    walk->cap * sizeof *walk->conf);
 		}
-		walk->settings[walk->n_settings++] = (struct setting){
+		walk->conf[walk->n_conf++] = (struct setting){
 			event.number.packed, event.is_block,
 			event.kind == EVENT_CODE_GIVEN
 		};
@@ -91,9 +91,9 @@ was_set(const struct pin_walk *walk, struct blob number, bool is_code)
 	const struct setting wanted = { class.tn.packed,
 		class.kind == NAME_BLOCK, is_code };
 
-	return walk->n_settings > 0 &&
-	    bsearch(&wanted, walk->settings, walk->n_settings, sizeof wanted,
-		compare_settings) != NULL;
+	return walk->n_conf > 0 &&
+	    bsearch(&wanted, walk->conf, walk->n_conf, sizeof wanted,
+		compare_conf) != NULL;
 }
 
 /* @param label "_pin" or "_code". */
@@ -164,13 +164,13 @@ pin_list(struct service *service, const struct image_version *version,
 	}
 	if (after_slot != NULL)
 		status = service_events_after(service, *after_slot,
-		    note_settings, &walk);
-	if (walk.n_settings > 0)
-		qsort(walk.settings, walk.n_settings, sizeof *walk.settings,
-		    compare_settings);
+		    note_conf, &walk);
+	if (walk.n_conf > 0)
+		qsort(walk.conf, walk.n_conf, sizeof *walk.conf,
+		    compare_conf);
 	if (status == OK)
 		status = service_walk(service, owner_blob(&top), visit_number,
 		    &walk, reason);
-	free(walk.settings);
+	free(walk.conf);
 	return status;
 }

@@ -31,7 +31,7 @@ enum {
 struct pin_worker {
 	struct service *service;
 	const struct cluster_secrets *secrets;
-	const struct settings *settings;
+	const struct conf *conf;
 	struct hasher *hasher;
 	struct work_queue *queue;
 };
@@ -138,7 +138,7 @@ seal_key(struct pin_worker *worker, struct submission *submission,
 	    (const char *)pin->pin.data, pin->pin.len);
 	/* checked here because the judge does not know the settings */
 	if (status == OK && file.algorithm == MAC_SHA1 &&
-	    !worker->settings->is_sha1_allowed)
+	    !worker->conf->is_sha1_allowed)
 		status = ERR_REFUSED;
 	if (status == OK) {
 		key.algorithm = file.algorithm;
@@ -301,13 +301,13 @@ run_turn(void *arg)
 
 struct pin_worker *
 pin_worker_start(struct service *service, const struct cluster_secrets *secrets,
-    const struct settings *settings, struct hasher *hasher)
+    const struct conf *conf, struct hasher *hasher)
 {
 	struct pin_worker *worker = xcalloc(1, sizeof *worker);
 
 	worker->service = service;
 	worker->secrets = secrets;
-	worker->settings = settings;
+	worker->conf = conf;
 	worker->hasher = hasher;
 	worker->queue = work_queue_create("pin", WORK_NORMAL);
 	return worker;

@@ -21,7 +21,7 @@
 #include "sec/hasher.h"
 #include "sec/seal.h"
 #include "service/service.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 #include "sys/work_queue.h"
 #include "update/pins.h"
 
@@ -49,7 +49,7 @@ struct pin_job {
  * @param hasher used by this worker alone; NULL: it hashes in this process.
  */
 struct pin_worker *pin_worker_start(struct service *service,
-    const struct cluster_secrets *secrets, const struct settings *settings,
+    const struct cluster_secrets *secrets, const struct conf *conf,
     struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */

@@ -182,17 +182,17 @@ open_repaired(struct server *server, struct engine_config config,
 enum status
 hooks_open(struct server *server, struct reason *reason)
 {
-	const struct settings *settings = server->settings;
+	const struct conf *conf = server->conf;
 	const struct engine_config config = {
-		.state = settings->state,
-		.registrar = settings->registrar,
-		.cache_bytes = settings->cache_bytes,
-		.image_bytes = settings->image_bytes,
-		.segment_len = settings->segment_bytes,
-		.ballast_bytes = settings->ballast_bytes,
-		.low_disk_bytes = settings->low_disk_bytes,
+		.state = conf->state,
+		.registrar = conf->registrar,
+		.cache_bytes = conf->cache_bytes,
+		.image_bytes = conf->image_bytes,
+		.segment_len = conf->segment_bytes,
+		.ballast_bytes = conf->ballast_bytes,
+		.low_disk_bytes = conf->low_disk_bytes,
 		.key_use = server->service.key_use,
-		.is_sha1_allowed = settings->is_sha1_allowed,
+		.is_sha1_allowed = conf->is_sha1_allowed,
 		.publish = on_publish,
 		.applied = on_applied,
 		.changeset = on_changeset,

@@ -37,12 +37,12 @@ static const char usage_text[] =
 /* Refuse a state directory of another user: files that this process made in it
  * could not be read by that user later. */
 static enum status
-check_subscriber(const struct settings *settings, struct reason *reason)
+check_subscriber(const struct conf *conf, struct reason *reason)
 {
-	char identity[SETTINGS_PATH_MAX + 16];
+	char identity[CONF_PATH_MAX + 16];
 
-	snprintf(identity, sizeof identity, "%s/identity", settings->state);
-	enum status status = file_check_owner(settings->state, reason);
+	snprintf(identity, sizeof identity, "%s/identity", conf->state);
+	enum status status = file_check_owner(conf->state, reason);
 	if (status == OK)
 		status = file_check_owner(identity, reason);
 	if (status == OK && geteuid() == 0)
@@ -69,12 +69,12 @@ start_again(char **argv)
  * warning: it must not keep the registrar from starting. @return the exit
  * code. */
 static int
-check_files(const struct settings *settings, const char *config)
+check_files(const struct conf *conf, const char *config)
 {
 	struct tls_chain *chain = NULL;
 	struct reason reason = { "" };
 
-	if (tls_chain_load(&chain, settings->tls_certificate, settings->tls_key,
+	if (tls_chain_load(&chain, conf->tls_certificate, conf->tls_key,
 		&reason) != OK) {
 		fprintf(stderr, "%s: error: %s\n", config, reason.text);
 		return EXIT_FAILURE;
@@ -84,7 +84,7 @@ check_files(const struct settings *settings, const char *config)
 		fprintf(stderr,
 		    "%s: warning: the certificate in %s has expired: renew "
 		    "it\n",
-		    config, settings->tls_certificate);
+		    config, conf->tls_certificate);
 	tls_chain_free(chain);
 	printf("%s: good\n", config);
 	return EXIT_SUCCESS;
@@ -93,23 +93,23 @@ check_files(const struct settings *settings, const char *config)
 static int
 run(const char *config, int is_check, char **argv)
 {
-	struct settings *settings = xcalloc(1, sizeof *settings);
+	struct conf *conf = xcalloc(1, sizeof *conf);
 	struct reason reason = { "" };
 
-	if (settings_load(settings, config, stderr) != OK) {
+	if (conf_load(conf, config, stderr) != OK) {
 		if (!is_check)
 			log_reason(LOG_START_FAILED,
 			    "the settings are not valid");
-		free(settings);
+		free(conf);
 		return EXIT_FAILURE;
 	}
 	if (is_check) {
-		int code = check_files(settings, config);
-		free(settings);
+		int code = check_files(conf, config);
+		free(conf);
 		return code;
 	}
 	if (sec_init() != OK) {
-		free(settings);
+		free(conf);
 		fputs("e164d: cannot start libsodium\n", stderr);
 		return EXIT_FAILURE;
 	}
@@ -117,20 +117,20 @@ run(const char *config, int is_check, char **argv)
 	if (offset_ms != NULL)
 		clock_pin(strtoll(offset_ms, NULL, 10));
 	server_block_signals();
-	log_choose(settings->log_format, settings->log_level);
+	log_choose(conf->log_format, conf->log_level);
 	const struct log_field fields[] = { log_text("version",
 						PACKAGE_VERSION),
-		log_text("registrar", settings->registrar),
-		log_text("settings", config) };
+		log_text("registrar", conf->registrar),
+		log_text("config", config) };
 	log_event(LOG_STARTING, LOG_FIELDS(fields));
-	enum status status = check_subscriber(settings, &reason);
+	enum status status = check_subscriber(conf, &reason);
 	bool must_restart = false;
 	if (status == OK)
-		status = server_run(settings, config, &must_restart, &reason);
+		status = server_run(conf, config, &must_restart, &reason);
 	if (status != OK)
 		log_reason(LOG_START_FAILED,
 		    reason.text[0] != '\0' ? reason.text : status_text(status));
-	free(settings);
+	free(conf);
 	if (status == OK && must_restart)
 		return start_again(argv);
 	return status == OK ? EXIT_SUCCESS : EXIT_FAILURE;

@@ -79,16 +79,16 @@ run_step(void *arg)
 }
 
 struct trim_job *
-trim_job_start(struct service *service, const struct settings *settings)
+trim_job_start(struct service *service, const struct conf *conf)
 {
 	struct trim_job *job = xcalloc(1, sizeof *job);
 
 	job->trim = (struct trim){
 		.engine = service->engine,
 		.history = &service->source,
-		.journal_bytes = settings->journal_bytes,
-		.archive_bytes = settings->archive_bytes,
-		.keep_ms = settings->keep_ms,
+		.journal_bytes = conf->journal_bytes,
+		.archive_bytes = conf->archive_bytes,
+		.keep_ms = conf->keep_ms,
 		.must_end = must_end,
 		.arg = job,
 	};

@@ -8,13 +8,13 @@
 #define SERVER_PERIODIC_JOBS_H
 
 #include "service/service.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 struct trim_job;
 
 /* Start the job. @param service must outlive it. */
 struct trim_job *trim_job_start(struct service *service,
-    const struct settings *settings);
+    const struct conf *conf);
 
 /* Stop the job. Returns soon: long work is given up. NULL is allowed. */
 void trim_job_stop(struct trim_job *job);

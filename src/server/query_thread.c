@@ -104,12 +104,12 @@ client_may_sign(void *arg, bool is_proven)
 }
 
 void
-query_thread_configure(struct server *server, const struct settings *settings)
+query_thread_configure(struct server *server, const struct conf *conf)
 {
-	rate_limit_set(server->rate_limit, settings->rate_answers,
-	    settings->rate_slip, settings->rate_signatures);
+	rate_limit_set(server->rate_limit, conf->rate_answers,
+	    conf->rate_slip, conf->rate_signatures);
 	pthread_mutex_lock(&server->allow_query_mutex);
-	server->allow_query = settings->allow_query;
+	server->allow_query = conf->allow_query;
 	pthread_mutex_unlock(&server->allow_query_mutex);
 	server->limits_version++;
 }
@@ -136,9 +136,9 @@ thread_start(void *arg, unsigned thread)
 	struct server *server = arg;
 	struct query_thread *own = &server->query_threads[thread];
 
-	if (server->settings->is_urgent &&
-	    !urgency_start(&own->urgency, server->settings->threads,
-		settings_cores()) &&
+	if (server->conf->is_urgent &&
+	    !urgency_start(&own->urgency, server->conf->threads,
+		conf_cores()) &&
 	    thread == 0)
 		log_event(LOG_NOT_URGENT, NULL, 0);
 	own->server = server;

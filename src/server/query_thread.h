@@ -7,7 +7,7 @@
 #include "net/net.h"
 
 struct server;
-struct settings;
+struct conf;
 
 /* Make the functions that net calls on the query threads. @param server must
  * outlive them, and must have its query_threads before net_start. */
@@ -16,6 +16,6 @@ struct net_service query_thread_service(struct server *server);
 /* Pass allow-query and the rate limits on to the query threads, which apply
  * them from their next batch. Any thread. */
 void query_thread_configure(struct server *server,
-    const struct settings *settings);
+    const struct conf *conf);
 
 #endif

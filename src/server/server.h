@@ -11,7 +11,7 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 #include <stdbool.h>
 
@@ -24,7 +24,7 @@
  * was fetched from another registrar: start the program again.
  * @return OK after a clean stop; else the reason why it could not start.
  */
-MUST_CHECK enum status server_run(struct settings *settings, const char *config,
+MUST_CHECK enum status server_run(struct conf *conf, const char *config,
     bool *must_restart, struct reason *reason);
 
 /* Block the signals that server_run waits for. */

@@ -11,7 +11,7 @@
 #include <stdio.h>
 
 static void
-log_ready(const struct tls *tls, const struct settings *settings)
+log_ready(const struct tls *tls, const struct conf *conf)
 {
 	char list[NET_ADDRESSES_TEXT];
 	char pin[TLS_PIN_TEXT];
@@ -19,29 +19,29 @@ log_ready(const struct tls *tls, const struct settings *settings)
 	const struct hash key = tls_own_key(tls);
 	const struct log_field fields[] = {
 		log_text("tls",
-		    net_addresses_format(list, settings->tls, settings->n_tls)),
+		    net_addresses_format(list, conf->tls, conf->n_tls)),
 		log_text("pin", tls_pin_format(pin, &key))
 	};
 	log_event(LOG_TLS_READY, LOG_FIELDS(fields));
 }
 
 enum status
-tls_port_open(struct tls *tls, const struct settings *settings,
+tls_port_open(struct tls *tls, const struct conf *conf,
     struct reason *reason)
 {
-	char path[SETTINGS_PATH_MAX + 16];
+	char path[CONF_PATH_MAX + 16];
 	struct tls_chain *chain = NULL;
 
-	if (settings->n_tls == 0)
+	if (conf->n_tls == 0)
 		return OK;
-	snprintf(path, sizeof path, "%s/tls.pem", settings->state);
+	snprintf(path, sizeof path, "%s/tls.pem", conf->state);
 	/* the operator may have removed the file to get a new key */
-	enum status status = tls_file_make(path, settings->registrar, reason);
+	enum status status = tls_file_make(path, conf->registrar, reason);
 	if (status == OK)
 		status = tls_open(tls, path, TLS_FOR_DNS, reason);
 	if (status == OK)
-		status = tls_chain_load(&chain, settings->tls_certificate,
-		    settings->tls_key, reason);
+		status = tls_chain_load(&chain, conf->tls_certificate,
+		    conf->tls_key, reason);
 	if (status == OK)
 		tls_set_chain(tls, chain);
 	return status;
@@ -49,14 +49,14 @@ tls_port_open(struct tls *tls, const struct settings *settings,
 
 enum status
 tls_port_start(const struct tls *tls, struct net *net,
-    const struct settings *settings, struct reason *reason)
+    const struct conf *conf, struct reason *reason)
 {
-	if (settings->n_tls == 0)
+	if (conf->n_tls == 0)
 		return OK;
-	enum status status = net_start_tls(net, settings->tls, settings->n_tls,
+	enum status status = net_start_tls(net, conf->tls, conf->n_tls,
 	    tls, reason);
 	if (status == OK)
-		log_ready(tls, settings);
+		log_ready(tls, conf);
 	return status;
 }
 

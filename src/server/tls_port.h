@@ -8,7 +8,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "net/net.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 #include "sys/tls.h"
 
 /*
@@ -18,12 +18,12 @@
  * @return OK; as tls_file_make, tls_open and tls_chain_load, with reason.
  */
 MUST_CHECK enum status tls_port_open(struct tls *tls,
-    const struct settings *settings, struct reason *reason);
+    const struct conf *conf, struct reason *reason);
 void tls_port_close(struct tls *tls);
 
 /* Start to listen. Does nothing without listen.tls. @return as net_start_tls.
  * */
 MUST_CHECK enum status tls_port_start(const struct tls *tls, struct net *net,
-    const struct settings *settings, struct reason *reason);
+    const struct conf *conf, struct reason *reason);
 
 #endif

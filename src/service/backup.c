@@ -15,7 +15,7 @@ send_files(const char *state, struct backup_sender *sender,
     struct reason *reason)
 {
 	uint8_t *body = xmalloc(PEER_BODY_MAX);
-	char path[SETTINGS_PATH_MAX + 32];
+	char path[CONF_PATH_MAX + 32];
 	enum status status = OK;
 
 	for (const char *const *name = snapshot_files;
@@ -79,7 +79,7 @@ service_backup(struct service *service, const struct backup_order *order,
 		reason_set(reason,
 		    "the state in %.200s was removed or moved: back up another "
 		    "registrar, or save the numbers with 'e164ctl export'",
-		    service->settings->state);
+		    service->conf->state);
 		return ERR_REFUSED;
 	}
 	const struct snapshot_source source = {
@@ -91,7 +91,7 @@ service_backup(struct service *service, const struct backup_order *order,
 	enum status status = create_sender(&sender, service, order, reason);
 	if (status != OK)
 		return status;
-	status = send_files(service->settings->state, sender, reason);
+	status = send_files(service->conf->state, sender, reason);
 	if (status == OK)
 		status = snapshot_send(&source, backup_sender_put, sender,
 		    reason);

@@ -420,7 +420,7 @@ serve(void *arg, struct stream *stream, const struct peer_call *call)
 static enum status
 open_peers(struct cluster *cluster, struct reason *reason)
 {
-	const struct settings *settings = cluster->service->settings;
+	const struct conf *conf = cluster->service->conf;
 	const struct identity *identity = engine_identity(cluster->service
 							      ->engine);
 	const struct peers_service service = {
@@ -435,20 +435,20 @@ open_peers(struct cluster *cluster, struct reason *reason)
 	};
 	struct peer_self self = { .tls = &cluster->tls,
 		.registrar = identity->id,
-		.settings = settings_fingerprint(settings) };
-	char path[SETTINGS_PATH_MAX + 16];
+		.conf = conf_fingerprint(conf) };
+	char path[CONF_PATH_MAX + 16];
 
-	snprintf(path, sizeof path, "%s/tls.pem", settings->state);
+	snprintf(path, sizeof path, "%s/tls.pem", conf->state);
 	/* No other registrar knows the key of one that is alone. */
 	enum status status = engine_members(cluster->service->engine)->n == 1 ?
-	    tls_file_make(path, settings->registrar, reason) :
+	    tls_file_make(path, conf->registrar, reason) :
 	    OK;
 	if (status == OK)
 		status = tls_open(&cluster->tls, path, TLS_FOR_PEERS, reason);
 	if (status != OK)
 		return status;
 	memcpy(self.cluster, identity->cluster, sizeof self.cluster);
-	status = peers_open(&cluster->peers, &settings->peer, &self, &service,
+	status = peers_open(&cluster->peers, &conf->peer, &self, &service,
 	    reason);
 	if (status != OK) {
 		tls_close(&cluster->tls);
@@ -458,7 +458,7 @@ open_peers(struct cluster *cluster, struct reason *reason)
 	const struct net_address bound = peers_bound(cluster->peers);
 	struct registrar_address address;
 	status = registrar_address_pack(&address,
-	    settings->has_advertise ? &settings->advertise : &bound);
+	    conf->has_advertise ? &conf->advertise : &bound);
 	if (status == OK)
 		engine_set_address(cluster->service->engine, &address, &key);
 	return OK;
@@ -477,7 +477,7 @@ enum status
 cluster_open(struct cluster **out, struct service *service, struct reason *reason)
 {
 	*out = NULL;
-	if (!service->settings->has_peer &&
+	if (!service->conf->has_peer &&
 	    engine_members(service->engine)->n > 1) {
 		reason_set(reason,
 		    "the cluster has other registrars, but the setting "
@@ -485,10 +485,10 @@ cluster_open(struct cluster **out, struct service *service, struct reason *reaso
 		    "this one");
 		return ERR_BAD_VALUE;
 	}
-	if (!service->settings->has_peer)
+	if (!service->conf->has_peer)
 		return OK;
 	if (!registrar_address_is_specified(
-		settings_advertised(service->settings))) {
+		conf_advertised(service->conf))) {
 		reason_set(reason,
 		    "other registrars cannot reach this one at 0.0.0.0 or ::; "
 		    "set listen.peer to another address, or set advertise");
@@ -500,7 +500,7 @@ cluster_open(struct cluster **out, struct service *service, struct reason *reaso
 	pthread_mutex_init(&cluster->cutting, NULL);
 	pthread_cond_init(&cluster->drained, NULL);
 	enum status status = fence_list_load(&cluster->fence,
-	    service->settings->state, reason);
+	    service->conf->state, reason);
 	if (status == OK)
 		status = open_peers(cluster, reason);
 	if (status != OK) {
@@ -557,7 +557,7 @@ cluster_fence(struct cluster *cluster, uint32_t registrar, bool is_cut,
 	follow(cluster);
 	pthread_mutex_unlock(&cluster->mutex);
 	enum status status = fence_list_save(&list,
-	    cluster->service->settings->state, reason);
+	    cluster->service->conf->state, reason);
 	pthread_mutex_unlock(&cluster->cutting);
 	return status;
 }

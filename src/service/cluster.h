@@ -16,7 +16,7 @@
 #include "cluster/peers.h"
 #include "engine/engine.h"
 #include "service/engine_thread.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 #include "xfr/xfr.h"
 
 struct cluster;

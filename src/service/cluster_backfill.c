@@ -183,7 +183,7 @@ find_hash(struct service *service, uint64_t slot,
 static void
 begin_fetch(struct cluster *cluster, const struct engine_status *now)
 {
-	const struct settings *settings = cluster->service->settings;
+	const struct conf *conf = cluster->service->conf;
 	struct backfill_state *state = &cluster->backfill;
 	const struct pull pull = { .kind = PULL_BACKWARDS,
 		.value = state->wanted_slot };
@@ -197,8 +197,8 @@ begin_fetch(struct cluster *cluster, const struct engine_status *now)
 	state->fetch = (struct backfill){
 		.journal = engine_journal(cluster->service->engine),
 		.space_bytes = meters.disk_space,
-		.archive_bytes = settings->archive_bytes,
-		.keep_ms = settings->keep_ms,
+		.archive_bytes = conf->archive_bytes,
+		.keep_ms = conf->keep_ms,
 		.expired_ms = state->expired_ms,
 		.slot = pull.value
 	};
@@ -218,7 +218,7 @@ run_job(void *arg)
 {
 	struct cluster *cluster = arg;
 	struct backfill_state *state = &cluster->backfill;
-	const uint64_t keep_ms = cluster->service->settings->keep_ms;
+	const uint64_t keep_ms = cluster->service->conf->keep_ms;
 	const uint64_t wall_ms = clock_wall_ms();
 	const uint64_t expired_ms = wall_ms > keep_ms ? wall_ms - keep_ms : 0;
 	struct engine_status now;

@@ -67,7 +67,7 @@ log_fetched(const char *state)
 void
 cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream)
 {
-	const char *state = cluster->service->settings->state;
+	const char *state = cluster->service->conf->state;
 	struct state_fetch own = { .stream = stream };
 	struct snapshot_fetch fetch = { .state = state,
 		.ask = send_request,
@@ -172,7 +172,7 @@ must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
 		cluster->n_too_late++;
 	/* changesets arrive again: a half-fetched state is of no use */
 	if (has_received && !cluster->is_fetching_state)
-		snapshot_fetch_forget(cluster->service->settings->state);
+		snapshot_fetch_forget(cluster->service->conf->state);
 	/* If several changesets in a row do not follow from our state, our last
 	 * slot is wrong: it came from a peer with damaged memory. */
 	bool is_wrong = is_connected && cluster->n_diverged >= DIVERGED_MAX;

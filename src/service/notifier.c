@@ -32,7 +32,7 @@ enum {
 
 struct secondary {
 	struct net_address address;
-	char key[sizeof((struct settings *)0)->secondary_keys[0]];
+	char key[sizeof((struct conf *)0)->secondary_keys[0]];
 	uint32_t serial;        /* in the last message */
 	bool has_answered;      /* that message */
 	unsigned n_unanswered;  /* messages since the last answer */
@@ -52,7 +52,7 @@ struct secondaries {
 
 /* Addresses of this machine from which messages may leave. */
 struct sources {
-	struct net_address list[SETTINGS_ADDRESSES_MAX];
+	struct net_address list[CONF_ADDRESSES_MAX];
 	size_t n;
 	bool is_notify_from; /* else they are those of listen.dns */
 };
@@ -85,24 +85,24 @@ struct notifier {
 /* --- the list of secondaries */
 
 static void
-configure(struct notifier *notifier, const struct settings *settings)
+configure(struct notifier *notifier, const struct conf *conf)
 {
 	struct secondaries *configured = &notifier->configured;
 
-	*configured = (struct secondaries){ .n = settings->n_secondaries };
+	*configured = (struct secondaries){ .n = conf->n_secondaries };
 	for (size_t i = 0; i < configured->n; i++) {
-		configured->list[i].address = settings->secondaries[i];
-		memcpy(configured->list[i].key, settings->secondary_keys[i],
+		configured->list[i].address = conf->secondaries[i];
+		memcpy(configured->list[i].key, conf->secondary_keys[i],
 		    sizeof configured->list[i].key);
 	}
-	bool has_sources = settings->n_notify_from > 0;
+	bool has_sources = conf->n_notify_from > 0;
 	struct sources *sources = &notifier->configured_sources;
 	sources->is_notify_from = has_sources;
-	sources->n = has_sources ? settings->n_notify_from : settings->n_dns;
+	sources->n = has_sources ? conf->n_notify_from : conf->n_dns;
 	memcpy(sources->list,
-	    has_sources ? settings->notify_from : settings->dns,
+	    has_sources ? conf->notify_from : conf->dns,
 	    sources->n * sizeof sources->list[0]);
-	notifier->wants_name_servers = settings->is_notifying_ns;
+	notifier->wants_name_servers = conf->is_notifying_ns;
 	notifier->is_changed = true;
 }
 
@@ -527,7 +527,7 @@ wait_for_answers(struct notifier *notifier, int timeout_ms)
  * set to true if the settings have changed. @return false if the thread is to
  * stop. */
 static bool
-read_settings(struct notifier *notifier, struct secondaries *configured,
+read_conf(struct notifier *notifier, struct secondaries *configured,
     bool *is_changed)
 {
 	pthread_mutex_lock(&notifier->mutex);
@@ -560,7 +560,7 @@ notifier_main(void *arg)
 	uint32_t serial = 0;
 	bool is_changed = false;
 
-	while (read_settings(notifier, configured, &is_changed)) {
+	while (read_conf(notifier, configured, &is_changed)) {
 		int timeout_ms = -1;
 		publish_wake(notifier->reader);
 		const struct image_version
@@ -636,10 +636,10 @@ notifier_start(struct notifier **out, const struct dname *apex,
 }
 
 void
-notifier_configure(struct notifier *notifier, const struct settings *settings)
+notifier_configure(struct notifier *notifier, const struct conf *conf)
 {
 	pthread_mutex_lock(&notifier->mutex);
-	configure(notifier, settings);
+	configure(notifier, conf);
 	pthread_mutex_unlock(&notifier->mutex);
 	notifier_wake(notifier);
 }

@@ -13,7 +13,7 @@
 #include "dns/tsig.h"
 #include "engine/report.h"
 #include "service/publish.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 #include <stdint.h>
 
@@ -41,7 +41,7 @@ MUST_CHECK enum status notifier_start(struct notifier **out,
 /* Copy the list of secondaries from the settings. The server must be listening,
  * because secondaries react at once. Any thread may call it. */
 void notifier_configure(struct notifier *notifier,
-    const struct settings *settings);
+    const struct conf *conf);
 
 /* Forget the secondaries, before the server stops listening. NULL is
  * allowed. */

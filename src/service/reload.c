@@ -35,7 +35,7 @@ reload_fini(struct reload *reload)
 
 /* Write the names of settings with commas, or "nothing". */
 static const char *
-list_format(char out[LIST_CAP], const struct settings_changes *changes)
+list_format(char out[LIST_CAP], const struct conf_changes *changes)
 {
 	size_t len = 0;
 
@@ -51,8 +51,8 @@ list_format(char out[LIST_CAP], const struct settings_changes *changes)
 }
 
 static void
-report_changes(FILE *out, const struct settings_changes *taken,
-    const struct settings_changes *waiting)
+report_changes(FILE *out, const struct conf_changes *taken,
+    const struct conf_changes *waiting)
 {
 	char list[LIST_CAP];
 	const struct log_field done[] = { log_text("changes",
@@ -71,7 +71,7 @@ report_changes(FILE *out, const struct settings_changes *taken,
 	}
 }
 
-/* Log the errors that settings_load has printed. Below each error it prints the
+/* Log the errors that conf_load has printed. Below each error it prints the
  * line and a caret, which are left out. */
 static void
 log_errors(const char *text)
@@ -94,7 +94,7 @@ log_errors(const char *text)
 /* Refuse another name for the registrar: its state directory belongs to the old
  * name, so the next start would fail. */
 static enum status
-check_name(const struct settings *now, const struct settings *loaded,
+check_name(const struct conf *now, const struct conf *loaded,
     struct reason *reason)
 {
 	if (strcmp(now->registrar, loaded->registrar) == 0 ||
@@ -111,7 +111,7 @@ check_name(const struct settings *now, const struct settings *loaded,
  * replace another, but the one in use does not block a reload. */
 static enum status
 load_chain(struct tls_chain **out, const struct tls *tls,
-    const struct settings *next, struct reason *reason)
+    const struct conf *next, struct reason *reason)
 {
 	enum status status = tls_chain_load(out, next->tls_certificate,
 	    next->tls_key, reason);
@@ -128,16 +128,16 @@ load_chain(struct tls_chain **out, const struct tls *tls,
 /* Apply addresses, limits and the certificate, which can fail. @param next space
  * for the new settings. */
 static enum status
-try_settings(struct reload *reload, struct settings *next,
-    const struct settings *loaded, struct settings_changes *taken,
-    struct settings_changes *waiting, FILE *out)
+try_conf(struct reload *reload, struct conf *next,
+    const struct conf *loaded, struct conf_changes *taken,
+    struct conf_changes *waiting, FILE *out)
 {
 	struct reason reason = { "" };
 	struct tls_chain *chain = NULL;
 
-	*next = *reload->settings;
-	settings_apply(next, loaded, taken, waiting);
-	enum status status = check_name(reload->settings, loaded, &reason);
+	*next = *reload->conf;
+	conf_apply(next, loaded, taken, waiting);
+	enum status status = check_name(reload->conf, loaded, &reason);
 	if (status == OK && reload->tls->context != NULL)
 		status = load_chain(&chain, reload->tls, next, &reason);
 	if (status == OK)
@@ -160,28 +160,28 @@ try_settings(struct reload *reload, struct settings *next,
 static enum status
 reload_into(struct reload *reload, FILE *out, char **text)
 {
-	struct settings_changes taken;
-	struct settings_changes waiting;
-	struct settings *loaded = xcalloc(2, sizeof *loaded);
+	struct conf_changes taken;
+	struct conf_changes waiting;
+	struct conf *loaded = xcalloc(2, sizeof *loaded);
 	const uint64_t expiry_s = tls_expiry_s(reload->tls);
 
-	enum status status = settings_load(loaded, reload->config, out);
+	enum status status = conf_load(loaded, reload->config, out);
 	if (status != OK) {
 		fputs("nothing changed\n", out);
 		if (fflush(out) == 0)
 			log_errors(*text);
 	} else {
-		status = try_settings(reload, &loaded[1], loaded, &taken,
+		status = try_conf(reload, &loaded[1], loaded, &taken,
 		    &waiting, out);
 	}
 	if (status == OK) {
-		settings_apply(reload->settings, loaded, &taken, &waiting);
+		conf_apply(reload->conf, loaded, &taken, &waiting);
 		if (tls_expiry_s(reload->tls) != expiry_s)
 			taken.paths[taken.n++] = "the certificate";
 		report_changes(out, &taken, &waiting);
-		log_choose(reload->settings->log_format,
-		    reload->settings->log_level);
-		reload->on_change(reload->arg, reload->settings);
+		log_choose(reload->conf->log_format,
+		    reload->conf->log_level);
+		reload->on_change(reload->arg, reload->conf);
 	}
 	free(loaded);
 	return status;

@@ -7,18 +7,18 @@
 
 #include "base/status.h"
 #include "net/net.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 #include <pthread.h>
 
 struct reload {
 	pthread_mutex_t mutex;
-	struct settings *settings; /* in force */
+	struct conf *conf; /* in force */
 	const char *config;        /* path of the file */
 	struct net *net;
 	const struct tls *tls; /* not open without listen.tls */
 	/* Called when settings have changed. */
-	void (*on_change)(void *arg, const struct settings *settings);
+	void (*on_change)(void *arg, const struct conf *conf);
 	void *arg;
 };
 

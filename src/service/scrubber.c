@@ -276,7 +276,7 @@ static unsigned
 read_files(struct scrubber *scrubber, struct trim *trim)
 {
 	struct engine *engine = scrubber->service->engine;
-	const char *state = scrubber->service->settings->state;
+	const char *state = scrubber->service->conf->state;
 	struct snapshot_sink sink = { .must_end = trim->must_end,
 		.arg = trim->arg };
 	struct pass *pass = &scrubber->pass;

@@ -248,7 +248,7 @@ service_counters(struct service *service,
 
 	for (int i = 0; i < QUERY_COUNTERS; i++) {
 		uint64_t sum = 0;
-		for (unsigned t = 0; t < service->settings->threads; t++)
+		for (unsigned t = 0; t < service->conf->threads; t++)
 			sum += counter_read(&service->threads[t]
 						 .queries.counters[i]);
 		add_counter(out, &n, query_counter_name((enum query_counter)i),
@@ -260,7 +260,7 @@ service_counters(struct service *service,
 #undef NET_COUNTER
 #define UPDATE_COUNTER(name, text)                                             \
 	add_counter(out, &n, "update_" #name, 0);                              \
-	for (unsigned t = 0; t < service->settings->threads; t++)              \
+	for (unsigned t = 0; t < service->conf->threads; t++)              \
 		out[n - 1]                                                     \
 		    .value += counter_read(&service->threads[t].update.name);
 #include "service/update.def"
@@ -289,7 +289,7 @@ void
 service_meters(struct service *service, struct engine_meters *out)
 {
 	engine_meters(service->engine, out);
-	for (unsigned t = 0; t < service->settings->threads; t++)
+	for (unsigned t = 0; t < service->conf->threads; t++)
 		histogram_merge(&out->answer_us,
 		    &service->threads[t].answer_us);
 	out->carrier_pins = read_pins(&service->carrier_pins);
@@ -311,7 +311,7 @@ service_dnssec(struct service *service, struct engine_dnssec *out)
 		.cache_most = service->signatures.n_sets * SIGNATURE_WAYS,
 	};
 	count_signatures(out, &service->xfr_signer);
-	for (unsigned t = 0; t < service->settings->threads; t++)
+	for (unsigned t = 0; t < service->conf->threads; t++)
 		count_signatures(out, service->threads[t].signer);
 	const struct image_version *version = publish_acquire_shared(service->publish);
 	if (version == NULL)

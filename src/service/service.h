@@ -54,7 +54,7 @@ struct thread_figures {
 };
 
 struct service {
-	const struct settings *settings;
+	const struct conf *conf;
 	struct reload reload;
 	/* Only the functions that engine/engine.h allows to any thread. */
 	struct engine *engine;

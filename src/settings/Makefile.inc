@@ -5,7 +5,7 @@ src_libsettings_a_SOURCES = \
 	src/settings/load.c \
 	src/settings/schema.c \
 	src/settings/schema.h \
-	src/settings/settings.def \
-	src/settings/settings.h \
+	src/settings/conf.def \
+	src/settings/conf.h \
 	src/settings/value.c \
 	src/settings/value.h

@@ -1,12 +1,12 @@
 /*
  * Loads the settings file. libyaml makes a tree of keys and values with their
- * places; settings.def tells what they mean. All errors are found at once,
+ * places; conf.def tells what they mean. All errors are found at once,
  * unless the syntax of YAML is wrong.
  *
  * Parts of YAML that a settings file does not need are refused: tags, several
  * documents, tabs for indentation, encodings other than UTF-8, large files.
  */
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 #include "base/check.h"
 #include "base/reason.h"
@@ -27,7 +27,7 @@ enum {
 };
 
 struct loader {
-	struct settings settings;
+	struct conf conf;
 	struct faults faults;
 	yaml_document_t document;
 	size_t seen[SEEN_MAX];       /* line of each option; 0: none yet */
@@ -106,7 +106,7 @@ set_value(struct loader *loader, const struct option *option,
 	else if (strlen(text_of(value)) != value->data.scalar.length)
 		fault_print(&loader->faults, place_of(value),
 		    "'%s': a NUL character is not allowed", option->path);
-	else if (value_set(&loader->settings, option, text_of(value),
+	else if (value_set(&loader->conf, option, text_of(value),
 		     &reason) != OK)
 		fault_print(&loader->faults, place_of(value), "%s",
 		    reason.text);
@@ -126,7 +126,7 @@ load_option(struct loader *loader, const struct option *option,
 		return;
 	}
 	if (option->kind == KIND_NETWORKS) /* even if the list is empty */
-		loader->settings.allow_query.is_set = true;
+		loader->conf.allow_query.is_set = true;
 	for (const yaml_node_item_t *item = value->data.sequence.items.start;
 	     item < value->data.sequence.items.top; item++)
 		set_value(loader, option, key,
@@ -214,7 +214,7 @@ check_required(struct loader *loader)
 			    option_table[i].help);
 	}
 	size_t dns = (size_t)(option_find("listen.dns") - option_table);
-	if (loader->seen[dns] != 0 && loader->settings.n_dns == 0 &&
+	if (loader->seen[dns] != 0 && loader->conf.n_dns == 0 &&
 	    loader->faults.n == 0)
 		fault_print(&loader->faults,
 		    (struct place){ loader->seen[dns], 1, 1 },
@@ -365,7 +365,7 @@ fail:
 }
 
 enum status
-settings_load(struct settings *out, const char *path, FILE *errors)
+conf_load(struct conf *out, const char *path, FILE *errors)
 {
 	enum status status = OK;
 	size_t len = 0;
@@ -383,14 +383,14 @@ settings_load(struct settings *out, const char *path, FILE *errors)
 		.text = text + bom,
 		.len = len - bom,
 		.out = errors };
-	value_set_defaults(&loader->settings);
+	value_set_defaults(&loader->conf);
 	if (check_characters(loader))
 		load_text(loader);
 	fault_summary(&loader->faults);
 	if (loader->faults.n > 0)
 		status = ERR_MALFORMED;
 	else
-		*out = loader->settings;
+		*out = loader->conf;
 	free(loader);
 	free(text);
 	return status;
@@ -401,16 +401,16 @@ settings_load(struct settings *out, const char *path, FILE *errors)
  * while the registrar runs.
  */
 
-_Static_assert(sizeof((struct settings *)0)->version_bind ==
-	sizeof((struct settings *)0)->id_server,
+_Static_assert(sizeof((struct conf *)0)->version_bind ==
+	sizeof((struct conf *)0)->id_server,
     "texts have one size");
-_Static_assert(sizeof((struct settings *)0)->state ==
-	sizeof((struct settings *)0)->control,
+_Static_assert(sizeof((struct conf *)0)->state ==
+	sizeof((struct conf *)0)->control,
     "paths have one size");
 
 /* Tell whether two lists have the same items in the same order. */
 static bool
-is_same_list(const struct settings *a, const struct settings *b,
+is_same_list(const struct conf *a, const struct conf *b,
     const struct option *option)
 {
 	const struct net_address *list_a = (const void *)((const char *)a +
@@ -440,7 +440,7 @@ is_text(enum option_kind kind)
 }
 
 static bool
-is_same(const struct settings *a, const struct settings *b,
+is_same(const struct conf *a, const struct conf *b,
     const struct option *option)
 {
 	const char *field_a = (const char *)a + option->offset;
@@ -462,7 +462,7 @@ is_same(const struct settings *a, const struct settings *b,
 }
 
 static void
-copy(struct settings *now, const struct settings *loaded,
+copy(struct conf *now, const struct conf *loaded,
     const struct option *option)
 {
 	char *to = (char *)now + option->offset;
@@ -481,17 +481,17 @@ copy(struct settings *now, const struct settings *loaded,
 }
 
 void
-settings_apply(struct settings *now, const struct settings *loaded,
-    struct settings_changes *applied, struct settings_changes *waiting)
+conf_apply(struct conf *now, const struct conf *loaded,
+    struct conf_changes *applied, struct conf_changes *waiting)
 {
 	applied->n = 0;
 	waiting->n = 0;
-	ensure(option_table_len < SETTINGS_CHANGES_MAX);
+	ensure(option_table_len < CONF_CHANGES_MAX);
 	for (size_t i = 0; i < option_table_len; i++) {
 		const struct option *option = &option_table[i];
 		if (is_same(now, loaded, option))
 			continue;
-		struct settings_changes *list = option->when == AT_RELOAD ?
+		struct conf_changes *list = option->when == AT_RELOAD ?
 		    applied :
 		    waiting;
 		list->paths[list->n++] = option->path;

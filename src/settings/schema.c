@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 #include <string.h>
 
@@ -13,16 +13,16 @@
 
 const struct option option_table[] = {
 #define OPTION(path, kind, field, companion, fallback, min, max, when, help)   \
-	{ path, KIND_##kind, offsetof(struct settings, field),                 \
-		offsetof(struct settings, companion), fallback, min, max,      \
+	{ path, KIND_##kind, offsetof(struct conf, field),                 \
+		offsetof(struct conf, companion), fallback, min, max,      \
 		AT_##when, help },
-#include "settings/settings.def"
+#include "settings/conf.def"
 #undef OPTION
 };
 
 const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 
-#define SIZE_OF(field) sizeof((struct settings *)0)->field
+#define SIZE_OF(field) sizeof((struct conf *)0)->field
 
 /* The parser writes through offsets, so only this check finds a number whose
  * field has the wrong type. */
@@ -34,7 +34,7 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 		FITS(KIND_##kind, field, KIND_TIME, uint32_t) &&               \
 		FITS(KIND_##kind, field, KIND_SWITCH, bool),                   \
 	    path ": the field needs the type that enum option_kind names");
-#include "settings/settings.def"
+#include "settings/conf.def"
 #undef OPTION
 
 static const struct {
@@ -43,8 +43,8 @@ static const struct {
 } kinds[] = {
 	[KIND_NAME] = { "a name of letters, digits, '-' and '_'",
 	    SIZE_OF(registrar) },
-	[KIND_PATH] = { "a path", SETTINGS_PATH_MAX },
-	[KIND_SOCKET] = { "a path", SETTINGS_PATH_MAX },
+	[KIND_PATH] = { "a path", CONF_PATH_MAX },
+	[KIND_SOCKET] = { "a path", CONF_PATH_MAX },
 	[KIND_ADDRESS] = { "an address such as 127.0.0.1@7300",
 	    sizeof(struct net_address) },
 	[KIND_ADDRESSES] = { "a list of addresses such as [127.0.0.1@5300]",

@@ -1,5 +1,5 @@
 /*
- * The table of all options (settings.def), with look-up by path and suggestions
+ * The table of all options (conf.def), with look-up by path and suggestions
  * for misspelt ones. Any thread may call the functions.
  */
 #ifndef SETTINGS_SCHEMA_H
@@ -11,7 +11,7 @@
 
 enum option_kind {
 	KIND_NAME,        /* char[64]: letters, digits, '-', '_' */
-	KIND_PATH,        /* char[SETTINGS_PATH_MAX] */
+	KIND_PATH,        /* char[CONF_PATH_MAX] */
 	KIND_SOCKET,      /* the same, short enough for a Unix socket */
 	KIND_ADDRESS,     /* struct net_address, and a flag */
 	KIND_ADDRESSES,   /* list of struct net_address, and its length */
@@ -37,7 +37,7 @@ enum { OPTION_PATH_MAX = 64 }; /* bytes of a path with its NUL */
 struct option {
 	const char *path; /* "listen.dns" */
 	enum option_kind kind;
-	size_t offset;        /* of the field in struct settings */
+	size_t offset;        /* of the field in struct conf */
 	size_t companion;     /* of its length or flag; else as offset */
 	const char *fallback; /* default; NULL: required; "": unset */
 	uint64_t min;

@@ -140,7 +140,7 @@ parse_address(struct net_address *out, const struct option *option,
 		reason_set(reason, "'%s': %s", option->path, why.text);
 		return ERR_BAD_VALUE;
 	}
-	if (option->offset == offsetof(struct settings, proxy) &&
+	if (option->offset == offsetof(struct conf, proxy) &&
 	    !net_address_is_loopback(out)) {
 		reason_set(reason,
 		    "'%s': expected a loopback address, such as "
@@ -159,9 +159,9 @@ add_address(struct net_address *list, size_t *n, const struct option *option,
 	struct net_address address;
 
 	memset(&address, 0, sizeof address);
-	if (*n >= SETTINGS_ADDRESSES_MAX) {
+	if (*n >= CONF_ADDRESSES_MAX) {
 		reason_set(reason, "'%s': at most %d addresses are possible",
-		    option->path, SETTINGS_ADDRESSES_MAX);
+		    option->path, CONF_ADDRESSES_MAX);
 		return ERR_BAD_VALUE;
 	}
 	enum status status = parse_address(&address, option, text, reason);
@@ -181,7 +181,7 @@ add_address(struct net_address *list, size_t *n, const struct option *option,
 
 /* Parse an address without a port, and append it to notify-from. */
 static enum status
-add_source(struct settings *out, const struct option *option, const char *text,
+add_source(struct conf *out, const struct option *option, const char *text,
     struct reason *reason)
 {
 	char address[128];
@@ -195,7 +195,7 @@ add_source(struct settings *out, const struct option *option, const char *text,
 
 /* Parse "address@port" or "address@port KEYNAME", and append it. */
 static enum status
-add_secondary(struct settings *out, const struct option *option,
+add_secondary(struct conf *out, const struct option *option,
     const char *text, struct reason *reason)
 {
 	char address[128];
@@ -265,7 +265,7 @@ _Static_assert(sizeof(enum log_level) == sizeof(unsigned) &&
     "set_word writes both");
 
 static enum status
-set_number(struct settings *out, const struct option *option, const char *text,
+set_number(struct conf *out, const struct option *option, const char *text,
     struct reason *reason)
 {
 	void *field = (char *)out + option->offset;
@@ -302,7 +302,7 @@ set_switch(void *field, const struct option *option, const char *text,
 }
 
 enum status
-value_set(struct settings *out, const struct option *option, const char *text,
+value_set(struct conf *out, const struct option *option, const char *text,
     struct reason *reason)
 {
 	void *field = (char *)out + option->offset;
@@ -345,15 +345,15 @@ value_set(struct settings *out, const struct option *option, const char *text,
 }
 
 const struct net_address *
-settings_advertised(const struct settings *settings)
+conf_advertised(const struct conf *conf)
 {
-	if (!settings->has_peer)
+	if (!conf->has_peer)
 		return NULL;
-	return settings->has_advertise ? &settings->advertise : &settings->peer;
+	return conf->has_advertise ? &conf->advertise : &conf->peer;
 }
 
 unsigned
-settings_cores(void)
+conf_cores(void)
 {
 	cpu_set_t allowed;
 	const long n = sched_getaffinity(0, sizeof allowed, &allowed) == 0 ?
@@ -364,7 +364,7 @@ settings_cores(void)
 }
 
 void
-value_set_defaults(struct settings *out)
+value_set_defaults(struct conf *out)
 {
 	memset(out, 0, sizeof *out);
 	for (size_t i = 0; i < option_table_len; i++) {
@@ -372,7 +372,7 @@ value_set_defaults(struct settings *out)
 		if (option->fallback == NULL || option->fallback[0] == '\0')
 			continue;
 		if (strcmp(option->fallback, "cores") == 0) {
-			out->threads = settings_cores();
+			out->threads = conf_cores();
 			continue;
 		}
 		enum status status = value_set(out, option, option->fallback,
@@ -382,10 +382,10 @@ value_set_defaults(struct settings *out)
 }
 
 uint32_t
-settings_fingerprint(const struct settings *settings)
+conf_fingerprint(const struct conf *conf)
 {
-	const uint64_t values[] = { settings->keep_ms, settings->pool_low,
-		settings->is_sha1_allowed };
+	const uint64_t values[] = { conf->keep_ms, conf->pool_low,
+		conf->is_sha1_allowed };
 	uint64_t hash = 0;
 
 	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)

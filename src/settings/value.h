@@ -1,5 +1,5 @@
 /*
- * Converts the text of a value into a field of struct settings, and checks it
+ * Converts the text of a value into a field of struct conf, and checks it
  * against the limits of its option. Any thread may call the functions.
  */
 #ifndef SETTINGS_VALUE_H
@@ -8,7 +8,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "settings/schema.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 /*
  * Set an option, or add an item to it if it is a list.
@@ -16,10 +16,10 @@
  * @param text the value as written in the file.
  * @return OK; ERR_BAD_VALUE with reason ("expected ..., found ...").
  */
-MUST_CHECK enum status value_set(struct settings *out,
+MUST_CHECK enum status value_set(struct conf *out,
     const struct option *option, const char *text, struct reason *reason);
 
 /* Set all options to their defaults. Required ones become empty. */
-void value_set_defaults(struct settings *out);
+void value_set_defaults(struct conf *out);
 
 #endif

@@ -17,7 +17,7 @@
 #ifndef SETUP_ADVANCE_H
 #define SETUP_ADVANCE_H
 
-#include "settings/settings.h"
+#include "settings/conf.h"
 #include "state/snapshot_send.h"
 #include "state/state_dir.h"
 
@@ -25,7 +25,7 @@ enum { ADVANCE_MIN = 1 << 24, ADVANCE_TICK_MS = 10 };
 
 /* Serials of the secondaries, and of an earlier restore. */
 struct known_serials {
-	uint32_t serials[SETTINGS_ADDRESSES_MAX + 1];
+	uint32_t serials[CONF_ADDRESSES_MAX + 1];
 	size_t n;
 };
 

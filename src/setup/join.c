@@ -36,7 +36,7 @@ static const char *const kept_files[] = { "tls.pem", "snapshot",
 	"snapshot.fetched", "snapshot.fetched.new", NULL };
 
 struct joining {
-	const struct settings *settings;
+	const struct conf *conf;
 	const struct join_options *options;
 	struct state_dir dir;
 	struct tls tls;
@@ -55,17 +55,17 @@ tell(const struct joining *joining, const char *what)
 }
 
 static enum status
-check_settings(const struct settings *settings,
+check_conf(const struct conf *conf,
     const struct invitation *invitation, struct reason *reason)
 {
-	if (strcasecmp(settings->registrar, invitation->name) != 0) {
+	if (strcasecmp(conf->registrar, invitation->name) != 0) {
 		reason_set(reason,
 		    "the invitation is for registrar '%s', the settings say "
 		    "'%s'",
-		    invitation->name, settings->registrar);
+		    invitation->name, conf->registrar);
 		return ERR_BAD_VALUE;
 	}
-	const struct net_address *own = settings_advertised(settings);
+	const struct net_address *own = conf_advertised(conf);
 	if (own != NULL && registrar_address_is_specified(own))
 		return OK;
 	reason_set(reason,
@@ -80,7 +80,7 @@ check_settings(const struct settings *settings,
 static enum status
 open_directory(struct joining *joining, struct reason *reason)
 {
-	const struct settings *settings = joining->settings;
+	const struct conf *conf = joining->conf;
 	const struct invitation *invitation = &joining->options->invitation;
 	struct identity identity = { .id = invitation->id,
 		.zone = invitation->zone };
@@ -88,13 +88,13 @@ open_directory(struct joining *joining, struct reason *reason)
 	char adopted[STATE_FILE_MAX];
 
 	snprintf(identity.registrar, sizeof identity.registrar, "%s",
-	    settings->registrar);
+	    conf->registrar);
 	memcpy(identity.cluster, invitation->cluster, sizeof identity.cluster);
-	enum status status = state_dir_resume(&joining->dir, settings->state,
+	enum status status = state_dir_resume(&joining->dir, conf->state,
 	    &identity, kept_files, reason);
 	joining->is_known = status == OK;
 	if (status == ERR_NOT_FOUND)
-		return state_dir_create(&joining->dir, settings->state,
+		return state_dir_create(&joining->dir, conf->state,
 		    &identity, reason);
 	if (status != OK)
 		return status;
@@ -134,18 +134,18 @@ try_listen(enum net_transport transport, const struct net_address *addresses,
 }
 
 static enum status
-try_addresses(const struct settings *settings, struct reason *reason)
+try_addresses(const struct conf *conf, struct reason *reason)
 {
-	enum status status = try_listen(NET_TCP, &settings->peer, 1, reason);
+	enum status status = try_listen(NET_TCP, &conf->peer, 1, reason);
 
 	if (status == OK)
-		status = try_listen(NET_UDP, settings->dns, settings->n_dns,
+		status = try_listen(NET_UDP, conf->dns, conf->n_dns,
 		    reason);
 	if (status == OK)
-		status = try_listen(NET_TCP, settings->dns, settings->n_dns,
+		status = try_listen(NET_TCP, conf->dns, conf->n_dns,
 		    reason);
 	if (status == OK)
-		status = try_listen(NET_TCP, settings->tls, settings->n_tls,
+		status = try_listen(NET_TCP, conf->tls, conf->n_tls,
 		    reason);
 	return status;
 }
@@ -159,9 +159,9 @@ make_directory(struct joining *joining, struct reason *reason)
 	if (status != OK)
 		return status;
 	state_dir_file(path, &joining->dir, "tls.pem");
-	status = try_addresses(joining->settings, reason);
+	status = try_addresses(joining->conf, reason);
 	if (status == OK)
-		status = tls_file_make(path, joining->settings->registrar,
+		status = tls_file_make(path, joining->conf->registrar,
 		    reason);
 	if (status == OK)
 		status = tls_open(&joining->tls, path, TLS_FOR_PEERS, reason);
@@ -214,7 +214,7 @@ fill_record(struct registrar_record *out, const struct joining *joining,
 	memcpy(out->wrapping_key, key.public, WRAPPING_KEY_LEN);
 	sec_wipe(&key, sizeof key);
 	status = registrar_address_pack(&out->peer,
-	    settings_advertised(joining->settings));
+	    conf_advertised(joining->conf));
 	if (status == OK && options->server_name.len > 0)
 		status = registrar_address_pack(&out->server, &options->server);
 	out->server.port = 0;
@@ -347,7 +347,7 @@ make_files(const struct joining *joining, struct reason *reason)
 		.files = &file_ops_system,
 		.hash = &hash_ops_sodium,
 		.registrar = joining->dir.identity.id,
-		.segment_len = joining->settings->segment_bytes,
+		.segment_len = joining->conf->segment_bytes,
 	};
 
 	memcpy(secrets.seal_key, given, SEAL_KEY_LEN);
@@ -362,8 +362,8 @@ make_files(const struct joining *joining, struct reason *reason)
 static enum status
 make_state(struct joining *joining, struct reason *reason)
 {
-	const struct settings *settings = joining->settings;
-	const struct engine_config config = offline_config(settings);
+	const struct conf *conf = joining->conf;
+	const struct engine_config config = offline_config(conf);
 	struct engine *engine = NULL;
 	char path[STATE_FILE_MAX];
 
@@ -405,12 +405,12 @@ join_in_directory(struct joining *joining, struct reason *reason)
 }
 
 enum status
-join_cluster(const struct settings *settings, const struct join_options *options,
+join_cluster(const struct conf *conf, const struct join_options *options,
     struct reason *reason)
 {
-	struct joining joining = { .settings = settings, .options = options };
+	struct joining joining = { .conf = conf, .options = options };
 
-	enum status status = check_settings(settings, &options->invitation,
+	enum status status = check_conf(conf, &options->invitation,
 	    reason);
 	if (status == OK)
 		status = make_directory(&joining, reason);

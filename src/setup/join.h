@@ -10,7 +10,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "peer/join.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -35,7 +35,7 @@ struct join_options {
  * and invitation do not belong together; ERR_REFUSED: the invitation is not
  * valid any more; as state_dir_create and stream_open; with reason.
  */
-MUST_CHECK enum status join_cluster(const struct settings *settings,
+MUST_CHECK enum status join_cluster(const struct conf *conf,
     const struct join_options *options, struct reason *reason);
 
 #endif

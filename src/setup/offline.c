@@ -17,14 +17,14 @@ on_fatal(void *arg, const char *why)
 }
 
 struct engine_config
-offline_config(const struct settings *settings)
+offline_config(const struct conf *conf)
 {
 	return (struct engine_config){
-		.state = settings->state,
-		.registrar = settings->registrar,
-		.cache_bytes = settings->cache_bytes,
-		.image_bytes = settings->image_bytes,
-		.segment_len = settings->segment_bytes,
+		.state = conf->state,
+		.registrar = conf->registrar,
+		.cache_bytes = conf->cache_bytes,
+		.image_bytes = conf->image_bytes,
+		.segment_len = conf->segment_bytes,
 		.fatal = on_fatal,
 	};
 }

@@ -6,14 +6,14 @@
 #define SETUP_OFFLINE_H
 
 #include "engine/engine.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 /*
  * Make the engine's configuration. If the state is damaged, the process ends
  * with a reason on stderr.
  * @param settings has to live as long as the result, which points into it.
  */
-struct engine_config offline_config(const struct settings *settings);
+struct engine_config offline_config(const struct conf *conf);
 
 /* Open an engine. The lock of the directory stays the caller's.
  * @return as engine_open_dir, with reason. */

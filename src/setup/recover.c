@@ -245,19 +245,19 @@ go_on_alone(struct engine_config config, const struct state_dir *dir,
 }
 
 enum status
-recover_alone(const struct settings *settings, const struct dname *zone,
+recover_alone(const struct conf *conf, const struct dname *zone,
     const struct known_serials *known, struct recovery *out,
     struct reason *reason)
 {
-	struct engine_config config = offline_config(settings);
+	struct engine_config config = offline_config(conf);
 	struct engine_status old;
 	struct state_dir dir;
 	struct damage damage = { .needs_peer = false };
 	uint32_t distance = 0;
 
 	*out = (struct recovery){ 0 };
-	enum status status = state_dir_open(&dir, settings->state,
-	    settings->registrar, reason);
+	enum status status = state_dir_open(&dir, conf->state,
+	    conf->registrar, reason);
 	if (status != OK)
 		return status;
 	if (!dname_equal(zone, &dir.identity.zone)) {

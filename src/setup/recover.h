@@ -29,7 +29,7 @@ struct recovery {
  * from the cluster; ERR_LOCKED: it is running; as state_dir_open and engine_open;
  * with reason.
  */
-MUST_CHECK enum status recover_alone(const struct settings *settings,
+MUST_CHECK enum status recover_alone(const struct conf *conf,
     const struct dname *zone, const struct known_serials *known,
     struct recovery *out, struct reason *reason);
 

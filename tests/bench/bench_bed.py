@@ -93,8 +93,8 @@ def on_cpu(cpu, command):
 
 
 class PinnedNsd(stock.Nsd):
-    def settings(self):
-        return super().settings().replace(
+    def conf(self):
+        return super().conf().replace(
             "server-count: 1\n", "server-count: 1\n  tcp-count: 500\n"
             "  tcp-query-count: 0\n  minimal-responses: yes\n")
 
@@ -103,8 +103,8 @@ class PinnedNsd(stock.Nsd):
 
 
 class PinnedKnot(stock.Knot):
-    def settings(self):
-        return super().settings().replace(
+    def conf(self):
+        return super().conf().replace(
             "udp-workers: 1\n", "udp-workers: 1\n  tcp-max-clients: 1000\n"
             "  tcp-io-timeout: 2000\n")
 

@@ -21,7 +21,7 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_psv \
 	tests/fuzz/fuzz_query \
 	tests/fuzz/fuzz_request \
-	tests/fuzz/fuzz_settings \
+	tests/fuzz/fuzz_conf \
 	tests/fuzz/fuzz_tcp \
 	tests/fuzz/fuzz_tsig \
 	tests/fuzz/fuzz_update \
@@ -96,8 +96,8 @@ tests_fuzz_fuzz_zone_SOURCES = tests/fuzz/fuzz_zone.c $(FUZZ_INTAKE)
 tests_fuzz_fuzz_zone_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=4000
 tests_fuzz_fuzz_zone_LDFLAGS = $(FUZZ_LINK)
 
-tests_fuzz_fuzz_settings_SOURCES = tests/fuzz/fuzz_settings.c $(FUZZ_COMMON)
-tests_fuzz_fuzz_settings_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_conf_SOURCES = tests/fuzz/fuzz_conf.c $(FUZZ_COMMON)
+tests_fuzz_fuzz_conf_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_journal_SOURCES = tests/fuzz/fuzz_journal.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_journal_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=6000

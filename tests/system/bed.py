@@ -262,11 +262,11 @@ def fingerprint(directory):
     return found
 
 
-def with_defaults(settings):
+def with_defaults(conf):
     """The text of settings, followed by the defaults that it does not set."""
-    return settings + "".join(
+    return conf + "".join(
         f"{name}: {value}\n" for name, value in Options.defaults.items()
-        if not re.search(f"^{name}:", settings, re.MULTILINE))
+        if not re.search(f"^{name}:", conf, re.MULTILINE))
 
 
 class Registrar:

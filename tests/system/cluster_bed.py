@@ -5,11 +5,11 @@ import bed
 NO_BACKFILL = "archive: 0\n"  # settings: it keeps no changes from before it came
 
 
-def registrar(name, settings=""):
+def registrar(name, conf=""):
     """One that can have peers; nothing is made yet."""
     made = bed.Registrar(name=name)
     made.peer_port = bed.free_port()
-    made.write_config(f"  peer: {bed.LOOPBACK}@{made.peer_port}\n{settings}")
+    made.write_config(f"  peer: {bed.LOOPBACK}@{made.peer_port}\n{conf}")
     return made
 
 
@@ -21,9 +21,9 @@ class Cluster:
         for number in range(1, size + 1):
             self.add(f"r{number}")
 
-    def add(self, name, *words, settings=""):
+    def add(self, name, *words, conf=""):
         """One more, from invitation to in force."""
-        new = registrar(name, settings)
+        new = registrar(name, conf)
         ns = f"ns{name[1:]}={bed.LOOPBACK}"
         if not self.members:
             new.init("--ns", ns)

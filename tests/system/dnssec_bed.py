@@ -175,8 +175,8 @@ class Validator(stock.Unbound):
         self.extra = extra
         super().__init__(authorities[0], zone)
 
-    def settings(self):
-        return super().settings().replace(
+    def conf(self):
+        return super().conf().replace(
             '  module-config: "iterator"\n',
             f'  trust-anchor: "{self.ds}"\n  val-log-level: 2\n'
             "  aggressive-nsec: no\n  harden-below-nxdomain: no\n"

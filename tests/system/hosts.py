@@ -126,7 +126,7 @@ class Host(bed.Registrar):
 class Network:
     """The hosts r1 to rN, all in one cluster, and a place for clients."""
 
-    def __init__(self, size, settings=""):
+    def __init__(self, size, conf=""):
         if os.geteuid() != 0:
             raise unittest.SkipTest("needs root for networks of its own")
         self.alone = netns.Alone()
@@ -134,14 +134,14 @@ class Network:
         ip("link", "set", "br0", "up")
         for address in (CLIENTS, STRANGER):
             ip("address", "add", f"{address}/24", "dev", "br0")
-        self.settings = settings
+        self.conf = conf
         self.members = []
         for number in range(1, size + 1):
             self.add(number)
 
     def add(self, number):
         new = Host(number)
-        new.write_config(self.settings)
+        new.write_config(self.conf)
         ns = f"ns{number}={new.ip}"
         if not self.members:
             new.init("--ns", ns)

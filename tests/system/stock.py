@@ -18,10 +18,10 @@ class Stock:
         self.log = os.path.join(self.directory, "out")
         self.config = os.path.join(self.directory, "conf")
         with open(self.config, "w") as out:
-            out.write(self.settings())
+            out.write(self.conf())
         self.child = None
 
-    def settings(self):
+    def conf(self):
         raise NotImplementedError
 
     def command(self):
@@ -44,7 +44,7 @@ class Stock:
 
 
 class Nsd(Stock):
-    def settings(self):
+    def conf(self):
         d = self.directory
         return f"""server:
   ip-address: {bed.LOOPBACK}@{self.port}
@@ -71,7 +71,7 @@ zone:
 
 
 class Knot(Stock):
-    def settings(self):
+    def conf(self):
         return f"""server:
   rundir: "{self.directory}"
   listen: {bed.LOOPBACK}@{self.port}
@@ -97,7 +97,7 @@ zone:
 
 
 class Bind(Stock):
-    def settings(self):
+    def conf(self):
         d = self.directory
         return f"""controls {{}};
 options {{
@@ -120,7 +120,7 @@ class Unbound(Stock):
         self.authority = authority
         super().__init__(None, zone)
 
-    def settings(self):
+    def conf(self):
         host, port = self.authority
         return f"""server:
   directory: "{self.directory}"

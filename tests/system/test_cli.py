@@ -406,7 +406,7 @@ class Verbs(unittest.TestCase):
         for verb in ("add", "list", "rotate", "revoke"):
             self.assertIn(f"e164ctl --config FILE key {verb}", done.stdout)
 
-    def test_explain_needs_no_settings(self):
+    def test_explain_needs_no_conf(self):
         """Its usage does not ask for a settings file that it does not read."""
         done = bed.run([bed.program("e164ctl"), "explain", "--help"])
         self.assertIn("usage: e164ctl explain [ID]", done.stdout)
@@ -491,7 +491,7 @@ class Life(unittest.TestCase):
         first.stop()
 
 
-class Settings(unittest.TestCase):
+class Conf(unittest.TestCase):
     def check(self, text, expect):
         directory = bed.scratch()
         path = write(directory, "e164.yaml", text)

@@ -518,13 +518,13 @@ class Newcomer(unittest.TestCase):
         cluster.stop()
 
 
-class Settings(unittest.TestCase):
+class Conf(unittest.TestCase):
     def test_check_names_who_differs(self):
         """With another retention period, undo depends on who leads."""
         cluster = cluster_bed.Cluster(1)
         self.addCleanup(cluster.stop)
-        cluster.add("r2", "--learner", settings="archive: 5G\n")
-        cluster.add("r3", "--learner", settings="keep: 1d\n")
+        cluster.add("r2", "--learner", conf="archive: 5G\n")
+        cluster.add("r3", "--learner", conf="keep: 1d\n")
         bed.until("the warning", lambda: "settings differ at r3," in
                   cluster.members[0].ctl("check", expect=None).stdout)
 
@@ -538,7 +538,7 @@ class Latecomer(unittest.TestCase):
         cluster = cluster_bed.Cluster(1)
         first = cluster.members[0]
         key = ub.authority(first)
-        second = cluster.add("r2", "--learner", settings=cluster_bed.NO_BACKFILL)
+        second = cluster.add("r2", "--learner", conf=cluster_bed.NO_BACKFILL)
         third = cluster.add("r3", "--learner")
         second.stop()
         third.stop()

@@ -133,8 +133,8 @@ class Limit(unittest.TestCase):
         cls.registrar.init("--ns", "ns1=127.0.0.1")
         cls.addClassCleanup(cls.registrar.start().stop)
 
-    def limit(self, settings):
-        self.registrar.write_config(f"threads: 1\n{settings}\n")
+    def limit(self, conf):
+        self.registrar.write_config(f"threads: 1\n{conf}\n")
         self.registrar.ctl("reload")
 
     def flood(self, message):

@@ -132,9 +132,9 @@ class Registrar(bed.Registrar):
         super().__init__(**kwargs)
         self.namespace = namespace_of(self.directory)
         with open(self.config) as text:
-            settings = text.read()
+            conf = text.read()
         with open(self.config, "w") as out:
-            out.write(re.sub(r"dns: \[.*\]", f"dns: [{DNS}]", settings))
+            out.write(re.sub(r"dns: \[.*\]", f"dns: [{DNS}]", conf))
 
     def launch(self):
         self.child = bed.spawn(

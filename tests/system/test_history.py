@@ -20,7 +20,7 @@ import update_bed as ub
 SEGMENT = 8 << 20    # bytes
 TEXT = 60000         # bytes of a long record
 LATER = 900          # seconds: no signed request of before can be repeated
-SETTINGS = f"segment: {SEGMENT}\njournal: 0\narchive: 0\n"
+CONF = f"segment: {SEGMENT}\njournal: 0\narchive: 0\n"
 NUMBER = "12015550000"
 
 
@@ -39,7 +39,7 @@ class Past(unittest.TestCase):
                                  lambda: real_time() + cls.offset)):
             patch.start()
             cls.addClassCleanup(patch.stop)
-        cls.cluster = hosts.Network(3, SETTINGS)
+        cls.cluster = hosts.Network(3, CONF)
         cls.addClassCleanup(cls.cluster.close)
         cls.first, cls.second, cls.late = cls.cluster.members
         cls.key = ub.authority(cls.first)
@@ -162,7 +162,7 @@ class Past(unittest.TestCase):
                        for one in self.cluster.members)
         before = taken("full")
         for one in self.cluster.members:  # it hears of the zone at once
-            one.write_config(f"{SETTINGS}secondaries: [{hosts.CLIENTS}@"
+            one.write_config(f"{CONF}secondaries: [{hosts.CLIENTS}@"
                              f"{self.nsd.address[1]}]\n")
             one.ctl("reload")
         for kind in ("full", "incremental"):

@@ -272,7 +272,7 @@ class Pulls(unittest.TestCase):
         for number in range(3):
             cls.first.ctl("pool", "open", 1200 + number)
         cls.late = cls.cluster.add("r2", "--learner",
-                                 settings=cluster_bed.NO_BACKFILL)
+                                 conf=cluster_bed.NO_BACKFILL)
         cls.asks = cls.cluster.add("r3", "--learner")
         for number in range(12):
             cls.first.ctl("pool", "open", 1300 + number)
@@ -331,7 +331,7 @@ class Late(Case):
         """It has a part of the whole state of one that runs no more, and gets
         the rest of another one."""
         late, other = (self.cluster.add(next(self.names), "--learner",
-                                      settings=cluster_bed.NO_BACKFILL)
+                                      conf=cluster_bed.NO_BACKFILL)
                        for _ in range(2))
         late.stop()
         other.stop()

@@ -10,7 +10,7 @@ import cluster_bed
 
 PAGES = ("e164d.8", "e164ctl.8", "e164d.conf.5")
 TABLES = {"src/cmd/commands.def": r'^COMMAND\("([^"]+)"',
-          "src/settings/settings.def": r'^OPTION\("([^"]+)"',
+          "src/settings/conf.def": r'^OPTION\("([^"]+)"',
           "src/sys/log.def": r'^EVENT\(\w+, "([^"]+)"',
           "src/record/cause.def": r'^CAUSE\((?!NONE)\w+, "([^"]+)"',
           "src/query/query.def": r"^QUERY_COUNTER\((\w+)",
@@ -90,7 +90,7 @@ class Pages(unittest.TestCase):
     def test_tables(self):
         """Every command, setting and counter has its entry."""
         self.assert_items("e164ctl.8", table("src/cmd/commands.def"))
-        self.assert_items("e164d.conf.5", table("src/settings/settings.def"))
+        self.assert_items("e164d.conf.5", table("src/settings/conf.def"))
         self.assert_items("e164ctl.8", ["query_" + name for name in
                                         table("src/query/query.def")])
         self.assert_items("e164ctl.8", ["net_" + name for name in
@@ -217,7 +217,7 @@ class Examples(unittest.TestCase):
                 self.run_line(line)
         self.assertEqual(self.children[0].wait(20), 0)
 
-    def test_settings(self):
+    def test_conf(self):
         blocks = literals("e164d.conf.5")
         self.assertEqual(len(blocks), 2)
         for n, block in enumerate(blocks):

@@ -80,7 +80,7 @@ class TcpServer(socketserver.ThreadingTCPServer):
         """A secondary that has refused a zone resets the connection."""
 
 
-def settings(kind, zones):
+def conf(kind, zones):
     """Files of a secondary of all these zones."""
     if kind == "nsd":
         return {"nsd.conf": f"""server:
@@ -160,7 +160,7 @@ def is_served(kind, i):
 class OddRecords(unittest.TestCase):
     def start(self, kind, zones):
         directory = bed.scratch()
-        for path, text in settings(kind, zones).items():
+        for path, text in conf(kind, zones).items():
             with open(f"{directory}/{path}", "w") as out:
                 out.write(text)
         if kind == "pdns":

@@ -11,7 +11,7 @@ import bed
 import debian_bed
 import test_web
 
-SETTINGS = "/etc/e164d/e164d.yaml"
+CONF = "/etc/e164d/e164d.yaml"
 FILES = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
 KEPT = "/var/backups/e164d\n/var/lib/e164d\n"
 INSTALL = "apt-get install -y --no-install-recommends"
@@ -39,7 +39,7 @@ class Contents(unittest.TestCase):
             "e164-web": ("usr/sbin/e164-web",
                          "usr/share/man/man8/e164-web.8.gz",
                          "lib/systemd/system/e164-web.service"),
-            "e164d": ("usr/sbin/e164d", SETTINGS[1:],
+            "e164d": ("usr/sbin/e164d", CONF[1:],
                       "usr/share/man/man5/e164d.conf.5.gz",
                       "usr/share/doc/e164d/operations.md",
                       "usr/share/doc/e164d/examples/sip/kamailio.cfg",
@@ -89,7 +89,7 @@ class CleanRoot(unittest.TestCase):
         self.sh("install -d -o e164d /run/e164d")
         child = bed.spawn([*self.enter, "setpriv", "--reuid=e164d",
                            "--regid=e164d", "--init-groups", "/usr/sbin/e164d",
-                           "--config", SETTINGS], f"{self.root}/tmp/log")
+                           "--config", CONF], f"{self.root}/tmp/log")
         self.addCleanup(bed.stop, child)
         self.sh("e164ctl wait")
 
@@ -102,7 +102,7 @@ class CleanRoot(unittest.TestCase):
             "e164d 700\n" * 2)
         self.sh("e164-web --version")
         port = bed.free_port()
-        self.sh(f"sed -i 's/dns: .*/dns: [127.0.0.1@{port}]/' {SETTINGS}")
+        self.sh(f"sed -i 's/dns: .*/dns: [127.0.0.1@{port}]/' {CONF}")
         self.sh(as_user + "e164ctl init --zone e164.example")
         self.start()
         self.sh("e164ctl pool open 1201")
@@ -115,7 +115,7 @@ class CleanRoot(unittest.TestCase):
         self.install(2)
         self.sh("e164ctl stop")
         self.start()
-        self.assertIn(str(port), self.sh(f"cat {SETTINGS}"))
+        self.assertIn(str(port), self.sh(f"cat {CONF}"))
         self.assertIn("1201", self.sh("e164ctl pool list"))
         self.sh("e164ctl stop")
 
@@ -176,7 +176,7 @@ class CleanRoot(unittest.TestCase):
 
     def begin(self):
         self.sh("sed -i 's/@5300/@53/g; s/# proxy:/proxy:/; "
-                f"s/# status:/status:/' {SETTINGS}")
+                f"s/# status:/status:/' {CONF}")
         init = "e164ctl init --zone e164.example --ns ns1=127.0.0.1"
         self.assertIn("sudo -u e164d", self.sh(f"{init} 2>&1", 1))
         self.sh(f"sudo -u e164d {init}")
@@ -194,9 +194,9 @@ class CleanRoot(unittest.TestCase):
         self.soon("curl -s localhost:8080/metrics | grep -x 'e164d_up 1'")
 
     def reload(self):
-        self.sh(f"echo 'nonsense: 1' >>{SETTINGS}")
+        self.sh(f"echo 'nonsense: 1' >>{CONF}")
         self.sh("systemctl reload e164d", 1)
-        self.sh(f"sed -i '$d; s/dns: \\[/&127.0.0.2@53, /' {SETTINGS}")
+        self.sh(f"sed -i '$d; s/dns: \\[/&127.0.0.2@53, /' {CONF}")
         self.sh("systemctl reload e164d; dig @127.0.0.2 e164.example SOA")
 
     def watch_as_nagios(self):
@@ -247,7 +247,7 @@ class CleanRoot(unittest.TestCase):
                   "https://numbers.example/healthz")
 
     def be_urgent(self):
-        self.sh(f"echo 'urgent: yes' >>{SETTINGS}; systemctl restart e164d")
+        self.sh(f"echo 'urgent: yes' >>{CONF}; systemctl restart e164d")
         self.soon("journalctl -u e164d | grep not-urgent")
         self.edit_unit("e164d", "doc/scaling.md")
         if self.sh("prlimit --rtprio=1 echo raised", None) == "":
@@ -279,7 +279,7 @@ class CleanRoot(unittest.TestCase):
     def restore_to_another_disk(self):
         self.sh("systemctl stop e164d; "
                 "install -d -o e164d -g e164d -m 700 /srv/e164d; "
-                f"sed -i 's#^state: .*#state: /srv/e164d#' {SETTINGS}; "
+                f"sed -i 's#^state: .*#state: /srv/e164d#' {CONF}; "
                 "sudo -u e164d e164ctl backup restore /var/backups/e164d "
                 "--as-only-member --private-key - </root/backup.key")
         self.sh("systemctl start e164d", 1)

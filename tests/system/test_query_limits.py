@@ -39,13 +39,13 @@ class Clients(test_subscriber.Users):
     """Clients with any address of 127/8, over each transport."""
 
     @classmethod
-    def settings(cls):
+    def conf(cls):
         cls.tls_port = bed.free_port()
-        cls.listen = f"{super().settings()}  tls: [127.0.0.1@{cls.tls_port}]\n"
+        cls.listen = f"{super().conf()}  tls: [127.0.0.1@{cls.tls_port}]\n"
         return cls.listen
 
-    def configure(self, settings):
-        self.registrar.write_config(f"{self.listen}{settings}\n")
+    def configure(self, conf):
+        self.registrar.write_config(f"{self.listen}{conf}\n")
         self.registrar.ctl("reload")
 
     def over(self, transport, made, source):

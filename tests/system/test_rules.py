@@ -19,7 +19,7 @@ class Carriers(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.registrar = bed.Registrar(extra=cls.settings())
+        cls.registrar = bed.Registrar(extra=cls.conf())
         cls.registrar.init("--ns", "ns1=127.0.0.1")
         cls.registrar.start().hurry_hasher()
         cls.registrar.ctl("pool", "open", "+1201", "--aging", "0")
@@ -29,7 +29,7 @@ class Carriers(unittest.TestCase):
                     for ocn, path in cls.files.items()}
 
     @classmethod
-    def settings(cls):
+    def conf(cls):
         return ""
 
     @classmethod

@@ -200,7 +200,7 @@ class Unit(unittest.TestCase):
                 state = os.stat(os.path.join(root, "var/lib/e164d"))
                 self.assertEqual(state.st_mode & 0o777, 0o700)
 
-    def test_settings(self):
+    def test_conf(self):
         """The sample is good as it is, and with all its comments taken
         off."""
         path = os.path.join(CONTRIB, "e164d.yaml")

@@ -52,7 +52,7 @@ class Subscribers(test_rules.Carriers):
     count = itertools.count(1)
 
     @classmethod
-    def settings(cls):
+    def conf(cls):
         cls.proxy = (bed.LOOPBACK, bed.free_port())
         return "  proxy: {}@{}\n".format(*cls.proxy)
 

@@ -163,8 +163,8 @@ class StrictBind(stock.Bind):
             f'port {registrar.tls_port} key "{name}" tls t; }}; }};\n')
         super().__init__(None)
 
-    def settings(self):
-        return super().settings().partition('zone "')[0] + self.extra
+    def conf(self):
+        return super().conf().partition('zone "')[0] + self.extra
 
 
 class Certificates(unittest.TestCase):
@@ -206,7 +206,7 @@ class Certificates(unittest.TestCase):
             f"tls:\n  certificate: {self.path(certificate)}\n"
             f"  key: {self.path(key)}\n")
 
-    def check_settings(self, expect):
+    def check_conf(self, expect):
         return bed.run([bed.program("e164d"), "--config", self.registrar.config,
                         "--check"], expect=expect).stderr
 
@@ -248,7 +248,7 @@ class Certificates(unittest.TestCase):
                 (f"{name}.crt", "root.key", "key that matches", 1),
                 ("old.example.crt", "old.example.key", "has expired", 0)):
             self.configure(certificate, key)
-            self.assertIn(why, self.check_settings(code))
+            self.assertIn(why, self.check_conf(code))
             self.assertIn(why, registrar.ctl("reload", expect=1).stderr)
         self.assertTrue(self.is_trusted("root.crt", name))
 
@@ -275,9 +275,9 @@ class Elsewhere(unittest.TestCase):
     def test_pins_travel_over_tls_only(self):
         registrar = Registrar(ELSEWHERE)
         with open(registrar.config) as text:
-            settings = text.read()
+            conf = text.read()
         with open(registrar.config, "w") as text:
-            text.write(settings.replace("dns: [127.0.0.1", "dns: [" +
+            text.write(conf.replace("dns: [127.0.0.1", "dns: [" +
                                         ELSEWHERE))
         space = test_enum.Namespace(registrar.directory)
         bed.run([*space.enter, bed.tool("ip"), "address", "add",
@@ -310,9 +310,9 @@ class Carriers(unittest.TestCase):
         self.registrar, = self.network.members
         self.registrar.stop()
         with open(self.registrar.config) as text:
-            settings = text.read()
+            conf = text.read()
         with open(self.registrar.config, "w") as text:
-            text.write(settings.replace(
+            text.write(conf.replace(
                 "listen:\n",
                 f"listen:\n  tls: [{self.registrar.ip}@{TLS_PORT}]\n"))
         self.registrar.start()

@@ -1107,8 +1107,8 @@ class BindWithKey(stock.Bind):
         self.by = by
         super().__init__(zone_file)
 
-    def settings(self):
-        return super().settings().replace(
+    def conf(self):
+        return super().conf().replace(
             f'file "{self.zone_file}";', f'file "{self.zone_file}"; '
             f'allow-update {{ key "{self.by.name}"; }};') + (
             f'key "{self.by.name}" {{ algorithm {self.by.algorithm}; '

@@ -50,15 +50,15 @@ setup(void **state)
 
 	(void)alarm(HANG_S);
 	struct service *service = &scene->service;
-	service->settings = &settings;
+	service->conf = &conf;
 	service->engine = engine;
 	service->writer = engine_thread_create(service->engine);
 	service->publish = publish_create();
 	arena_init(&scene->arena);
-	snprintf(settings.control, sizeof settings.control, "%s/made/c.sock",
+	snprintf(conf.control, sizeof conf.control, "%s/made/c.sock",
 	    dir.path);
 	held_init(&scene->held);
-	if (control_start(&scene->handler, &settings, &scene->service, &reason) !=
+	if (control_start(&scene->handler, &conf, &scene->service, &reason) !=
 	    OK)
 		return -1;
 	*state = scene;
@@ -95,7 +95,7 @@ come_in(struct scene *scene)
 	struct client *client = NULL;
 
 	assert_int_equal(client_connect(&client,
-			     scene->service.settings->control, &reason),
+			     scene->service.conf->control, &reason),
 	    OK);
 	control_accept(scene->handler);
 	return client;
@@ -508,7 +508,7 @@ take_frame__not_the_protocol__closed(void **state)
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	char answer[4096];
 
-	memcpy(address.sun_path, settings.control, strlen(settings.control));
+	memcpy(address.sun_path, conf.control, strlen(conf.control));
 	for (size_t i = 0; i < sizeof inputs / sizeof inputs[0]; i++) {
 		int fd = socket(AF_UNIX, SOCK_STREAM, 0);
 		size_t len = 0;
@@ -697,9 +697,9 @@ control_stop__requests_on_their_way__waits(void **state)
 	assert_int_equal(next_answer(client).tag, 5);
 	assert_int_equal(client_next(client, &frame, &reason), ERR_CLOSED);
 	pthread_join(thread, NULL);
-	assert_int_equal(access(settings.control, F_OK), -1);
+	assert_int_equal(access(conf.control, F_OK), -1);
 	client_close(client);
-	assert_int_equal(client_connect(&client, settings.control, &reason),
+	assert_int_equal(client_connect(&client, conf.control, &reason),
 	    ERR_NOT_RUNNING);
 }
 
@@ -711,9 +711,9 @@ control_start__socket__mode_and_lock(void **state)
 	struct control *second = NULL;
 	struct stat info;
 
-	assert_int_equal(stat(settings.control, &info), 0);
+	assert_int_equal(stat(conf.control, &info), 0);
 	assert_int_equal(info.st_mode & 0777, 0600);
-	assert_int_equal(control_start(&second, &settings, &scene->service,
+	assert_int_equal(control_start(&second, &conf, &scene->service,
 			     &reason),
 	    ERR_LOCKED);
 	assert_non_null(strstr(reason.text, "another process listens on"));
@@ -725,7 +725,7 @@ static void
 control_start__what_is_there__stale_or_foreign(void **state)
 {
 	struct scene *scene = *state;
-	struct settings other = settings;
+	struct conf other = conf;
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	struct control *handler = NULL;
 

@@ -15,7 +15,7 @@ static const struct blob number = { (const uint8_t *)"\0011\0012", 4 };
 static struct tries_record tries; /* of the only carrier */
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t came = PTHREAD_COND_INITIALIZER;
-static const struct settings settings;
+static const struct conf conf;
 static unsigned n_submitted;
 static unsigned n_undone;
 static unsigned n_looks; /* reads of the store */
@@ -118,7 +118,7 @@ setup(void **state)
 	slow_ms = 0;
 	arena_init(&story.submission.arena);
 	*state = &story;
-	story.pool = pin_worker_start(&service, &secrets, &settings, NULL);
+	story.pool = pin_worker_start(&service, &secrets, &conf, NULL);
 	return 0;
 }
 

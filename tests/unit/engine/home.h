@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 static struct temp_dir dir;
-static struct settings settings;
+static struct conf conf;
 static struct reason reason;
 
 static inline void
@@ -34,18 +34,18 @@ home_make(uint32_t serial)
 	struct init_options options = { .serial = serial };
 
 	temp_dir_make(&dir);
-	settings = (struct settings){ .registrar = "r1",
+	conf = (struct conf){ .registrar = "r1",
 		.n_dns = 1,
 		.image_bytes = (uint64_t)1 << 30,
 		.segment_bytes = 6 << 20 };
-	snprintf(settings.state, sizeof settings.state, "%s",
+	snprintf(conf.state, sizeof conf.state, "%s",
 	    temp_dir_file(path, &dir, "r1"));
-	assert_int_equal(net_address_parse(&settings.dns[0], "127.0.0.1@5300",
+	assert_int_equal(net_address_parse(&conf.dns[0], "127.0.0.1@5300",
 			     NULL),
 	    OK);
 	assert_int_equal(dname_parse(&options.zone, "e164.example.", 13, NULL),
 	    OK);
-	if (init_cluster(&settings, &options, &reason) != OK)
+	if (init_cluster(&conf, &options, &reason) != OK)
 		fail_msg("%s", reason.text);
 }
 
@@ -54,10 +54,10 @@ static inline struct engine_config
 home_config(void)
 {
 	return (struct engine_config){
-		.state = settings.state,
-		.registrar = settings.registrar,
-		.image_bytes = settings.image_bytes,
-		.segment_len = settings.segment_bytes,
+		.state = conf.state,
+		.registrar = conf.registrar,
+		.image_bytes = conf.image_bytes,
+		.segment_len = conf.segment_bytes,
 		.fatal = on_fatal,
 	};
 }

@@ -81,7 +81,7 @@ trim_all(struct engine *engine)
 static char *
 state_file(char out[STATE_FILE_MAX], const char *name)
 {
-	snprintf(out, STATE_FILE_MAX, "%s/%s", settings.state, name);
+	snprintf(out, STATE_FILE_MAX, "%s/%s", conf.state, name);
 	return out;
 }
 

@@ -3,12 +3,12 @@
  */
 #include "unit/unit.h"
 
-#include "settings/settings.h"
+#include "settings/conf.h"
 #include "unit/temp_dir.h"
 
 #define HEAD "registrar: r1\nstate: /s\nlisten:\n  dns: [127.0.0.1@5300]\n"
 
-static struct settings loaded;
+static struct conf loaded;
 
 static enum status
 load_bytes(const void *text, size_t len, char **said)
@@ -21,7 +21,7 @@ load_bytes(const void *text, size_t len, char **said)
 	assert_int_equal(fclose(file), 0);
 	FILE *errors = open_memstream(said, &said_len);
 	assert_non_null(errors);
-	enum status status = settings_load(&loaded, "f", errors);
+	enum status status = conf_load(&loaded, "f", errors);
 	fclose(errors);
 	return status;
 }
@@ -52,7 +52,7 @@ expect_said(const char *text, size_t len, const char *want)
 
 /* Rule: a valid file sets the options that it names. */
 static void
-settings_load__example__all_fields(void **state)
+conf_load__example__all_fields(void **state)
 {
 	char text[64];
 
@@ -83,7 +83,7 @@ settings_load__example__all_fields(void **state)
 
 /* Rule: words and numbers that are special in YAML are plain text. */
 static void
-settings_load__yaml_words__are_text(void **state)
+conf_load__yaml_words__are_text(void **state)
 {
 	(void)state;
 	expect_good("registrar: no\nstate: 0x10\n"
@@ -97,7 +97,7 @@ settings_load__yaml_words__are_text(void **state)
 
 /* Rule: a byte order mark, CRLF and block lists are valid. */
 static void
-settings_load__bom_and_crlf__good(void **state)
+conf_load__bom_and_crlf__good(void **state)
 {
 	(void)state;
 	expect_good("\xef\xbb\xbfregistrar: r1\r\nstate: /s\r\n"
@@ -268,7 +268,7 @@ static const struct {
 
 /* Rule: all errors of a file are reported, with their place and what to do. */
 static void
-settings_load__bad_files__exact_words(void **state)
+conf_load__bad_files__exact_words(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof bad_files / sizeof bad_files[0]; i++)
@@ -278,7 +278,7 @@ settings_load__bad_files__exact_words(void **state)
 
 /* Rule: control characters are refused. */
 static void
-settings_load__control_characters__malformed(void **state)
+conf_load__control_characters__malformed(void **state)
 {
 	static const char nul[] = "state: a\0b\n";
 
@@ -291,7 +291,7 @@ settings_load__control_characters__malformed(void **state)
 
 /* Rule: the path of a Unix socket has at most 107 bytes. */
 static void
-settings_load__long_socket_path__refused(void **state)
+conf_load__long_socket_path__refused(void **state)
 {
 	char text[512];
 	char path[120];
@@ -310,7 +310,7 @@ settings_load__long_socket_path__refused(void **state)
 /* Rule: a file that is too large is refused. Of many errors, some are only
  * counted. */
 static void
-settings_load__huge_and_full_of_faults__bounded(void **state)
+conf_load__huge_and_full_of_faults__bounded(void **state)
 {
 	static char text[300 * 1024];
 	char *said = NULL;
@@ -334,14 +334,14 @@ settings_load__huge_and_full_of_faults__bounded(void **state)
 
 /* Rule: a missing file has another status than an invalid one. */
 static void
-settings_load__no_file__not_found(void **state)
+conf_load__no_file__not_found(void **state)
 {
 	char *said = NULL;
 	size_t len = 0;
 	FILE *errors = open_memstream(&said, &len);
 
 	(void)state;
-	assert_int_equal(settings_load(&loaded, "nowhere/f", errors),
+	assert_int_equal(conf_load(&loaded, "nowhere/f", errors),
 	    ERR_NOT_FOUND);
 	fclose(errors);
 	assert_string_equal(said,
@@ -354,15 +354,15 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(settings_load__example__all_fields),
-		cmocka_unit_test(settings_load__yaml_words__are_text),
-		cmocka_unit_test(settings_load__bom_and_crlf__good),
-		cmocka_unit_test(settings_load__bad_files__exact_words),
-		cmocka_unit_test(settings_load__control_characters__malformed),
-		cmocka_unit_test(settings_load__long_socket_path__refused),
+		cmocka_unit_test(conf_load__example__all_fields),
+		cmocka_unit_test(conf_load__yaml_words__are_text),
+		cmocka_unit_test(conf_load__bom_and_crlf__good),
+		cmocka_unit_test(conf_load__bad_files__exact_words),
+		cmocka_unit_test(conf_load__control_characters__malformed),
+		cmocka_unit_test(conf_load__long_socket_path__refused),
 		cmocka_unit_test(
-		    settings_load__huge_and_full_of_faults__bounded),
-		cmocka_unit_test(settings_load__no_file__not_found),
+		    conf_load__huge_and_full_of_faults__bounded),
+		cmocka_unit_test(conf_load__no_file__not_found),
 	};
 
 	return cmocka_run_group_tests(tests, temp_dir_enter, temp_dir_leave);

@@ -4,7 +4,7 @@
 #include "unit/unit.h"
 
 #include "settings/schema.h"
-#include "settings/settings.h"
+#include "settings/conf.h"
 #include "settings/value.h"
 
 #include <stdbool.h>
@@ -65,7 +65,7 @@ option_suggest__misspelt__nearest(void **state)
 static void
 value_set_defaults__nothing_given__as_in_the_table(void **state)
 {
-	static struct settings s;
+	static struct conf s;
 
 	(void)state;
 	value_set_defaults(&s);
@@ -86,7 +86,7 @@ value_set_defaults__nothing_given__as_in_the_table(void **state)
 static void
 value_set__sizes_and_times__units_and_limits(void **state)
 {
-	static struct settings s;
+	static struct conf s;
 	struct reason why = { "" };
 
 	(void)state;
@@ -120,18 +120,18 @@ value_set__sizes_and_times__units_and_limits(void **state)
 /* Rule: a reload changes only the options that can change, and names the
  * others. */
 static void
-settings_apply__some_differ__by_the_table(void **state)
+conf_apply__some_differ__by_the_table(void **state)
 {
-	static struct settings now;
-	static struct settings loaded;
-	struct settings_changes taken;
-	struct settings_changes waiting;
+	static struct conf now;
+	static struct conf loaded;
+	struct conf_changes taken;
+	struct conf_changes waiting;
 	struct reason reason;
 
 	(void)state;
 	value_set_defaults(&now);
 	value_set_defaults(&loaded);
-	settings_apply(&now, &loaded, &taken, &waiting);
+	conf_apply(&now, &loaded, &taken, &waiting);
 	assert_int_equal(taken.n + waiting.n, 0);
 	for (size_t i = 0; i < option_table_len; i++) {
 		static const char *const values[] = { "yes", "other", "/other",
@@ -144,12 +144,12 @@ settings_apply__some_differ__by_the_table(void **state)
 			is_set = value_set(&loaded, option, values[v],
 				     &reason) == OK;
 		assert_true(is_set);
-		settings_apply(&now, &loaded, &taken, &waiting);
+		conf_apply(&now, &loaded, &taken, &waiting);
 		size_t n_before = waiting.n;
 		if (option->when == AT_RELOAD) {
 			assert_int_equal(taken.n, 1);
 			assert_string_equal(taken.paths[0], option->path);
-			settings_apply(&now, &loaded, &taken, &waiting);
+			conf_apply(&now, &loaded, &taken, &waiting);
 			assert_int_equal(taken.n, 0);
 			assert_int_equal(waiting.n, n_before);
 		} else {
@@ -164,12 +164,12 @@ settings_apply__some_differ__by_the_table(void **state)
 
 /* Rule: a list has changed if an address, a key or the order has. */
 static void
-settings_apply__secondaries__keys_count(void **state)
+conf_apply__secondaries__keys_count(void **state)
 {
-	static struct settings now;
-	static struct settings loaded;
-	struct settings_changes taken;
-	struct settings_changes waiting;
+	static struct conf now;
+	static struct conf loaded;
+	struct conf_changes taken;
+	struct conf_changes waiting;
 	const struct option *option = option_find("secondaries");
 	struct reason reason;
 
@@ -179,7 +179,7 @@ settings_apply__secondaries__keys_count(void **state)
 	assert_int_equal(value_set(&now, option, "::1@53 a.key", &reason), OK);
 	assert_int_equal(value_set(&loaded, option, "::1@53 b.key", &reason),
 	    OK);
-	settings_apply(&now, &loaded, &taken, &waiting);
+	conf_apply(&now, &loaded, &taken, &waiting);
 	assert_int_equal(taken.n, 1);
 	assert_string_equal(now.secondary_keys[0], "b.key");
 }
@@ -195,8 +195,8 @@ main(void)
 		cmocka_unit_test(
 		    value_set_defaults__nothing_given__as_in_the_table),
 		cmocka_unit_test(value_set__sizes_and_times__units_and_limits),
-		cmocka_unit_test(settings_apply__some_differ__by_the_table),
-		cmocka_unit_test(settings_apply__secondaries__keys_count),
+		cmocka_unit_test(conf_apply__some_differ__by_the_table),
+		cmocka_unit_test(conf_apply__secondaries__keys_count),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

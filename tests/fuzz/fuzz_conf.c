@@ -4,7 +4,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "settings/settings.h"
+#include "settings/conf.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -15,7 +15,7 @@
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	static struct settings settings;
+	static struct conf conf;
 	char path[64];
 	char *said = NULL;
 	size_t said_len = 0;
@@ -25,7 +25,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	FUZZ_CHECK(fd >= 0 && out != NULL);
 	FUZZ_CHECK(write(fd, data, len) == (ssize_t)len);
 	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
-	enum status status = settings_load(&settings, path, out);
+	enum status status = conf_load(&conf, path, out);
 	FUZZ_CHECK(fclose(out) == 0);
 	FUZZ_CHECK((status == OK) == (said_len == 0));
 	for (size_t i = 0; i < said_len; i++)

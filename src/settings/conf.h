@@ -1,9 +1,9 @@
 /*
- * Settings of e164d and e164ctl. They come from one YAML file. settings.def
+ * Settings of e164d and e164ctl. They come from one YAML file. conf.def
  * lists all options; the parser, the checks and the manual are made from it.
  */
-#ifndef SETTINGS_SETTINGS_H
-#define SETTINGS_SETTINGS_H
+#ifndef SETTINGS_CONF_H
+#define SETTINGS_CONF_H
 
 #include "base/status.h"
 #include "net/net.h"
@@ -16,32 +16,32 @@
 #include <stdio.h>
 
 enum {
-	SETTINGS_ADDRESSES_MAX = NET_ADDRESSES_MAX,
-	SETTINGS_PATH_MAX = 1024,
+	CONF_ADDRESSES_MAX = NET_ADDRESSES_MAX,
+	CONF_PATH_MAX = 1024,
 };
 
-struct settings {
+struct conf {
 	char registrar[64];
-	char state[SETTINGS_PATH_MAX];   /* directory */
-	char control[SETTINGS_PATH_MAX]; /* socket path */
-	char status[SETTINGS_PATH_MAX];  /* socket path; "": none */
-	struct net_address dns[SETTINGS_ADDRESSES_MAX];
+	char state[CONF_PATH_MAX];   /* directory */
+	char control[CONF_PATH_MAX]; /* socket path */
+	char status[CONF_PATH_MAX];  /* socket path; "": none */
+	struct net_address dns[CONF_ADDRESSES_MAX];
 	size_t n_dns;
-	struct net_address tls[SETTINGS_ADDRESSES_MAX];
+	struct net_address tls[CONF_ADDRESSES_MAX];
 	size_t n_tls;
-	char tls_certificate[SETTINGS_PATH_MAX]; /* "": the self-signed one */
-	char tls_key[SETTINGS_PATH_MAX];
+	char tls_certificate[CONF_PATH_MAX]; /* "": the self-signed one */
+	char tls_key[CONF_PATH_MAX];
 	struct net_address proxy;
 	bool has_proxy;
 	struct net_address peer;
 	bool has_peer;
 	struct net_address advertise;
 	bool has_advertise;
-	struct net_address secondaries[SETTINGS_ADDRESSES_MAX];
-	char secondary_keys[SETTINGS_ADDRESSES_MAX][256]; /* "": sign nothing */
+	struct net_address secondaries[CONF_ADDRESSES_MAX];
+	char secondary_keys[CONF_ADDRESSES_MAX][256]; /* "": sign nothing */
 	size_t n_secondaries;
 	/* NOTIFY leaves from one of these; the ports have no meaning */
-	struct net_address notify_from[SETTINGS_ADDRESSES_MAX];
+	struct net_address notify_from[CONF_ADDRESSES_MAX];
 	size_t n_notify_from;
 	bool is_notifying_ns; /* notify the name servers of the zone, too */
 	enum log_format log_format;
@@ -76,22 +76,22 @@ struct settings {
  * @param errors where to print, such as stderr.
  * @return OK; ERR_NOT_FOUND, ERR_MALFORMED, ERR_IO.
  */
-MUST_CHECK enum status settings_load(struct settings *out, const char *path,
+MUST_CHECK enum status conf_load(struct conf *out, const char *path,
     FILE *errors);
 
 /* Count the cores on which the calling thread may run: 1 to 256. It is the
  * default of `threads`. Any thread. */
-unsigned settings_cores(void);
+unsigned conf_cores(void);
 
 /* Get the address at which other registrars reach this one: `advertise`, else
  * `listen.peer`. NULL: there is no listen.peer. */
-const struct net_address *settings_advertised(const struct settings *settings);
+const struct net_address *conf_advertised(const struct conf *conf);
 
-enum { SETTINGS_CHANGES_MAX = 64 }; /* more than there are options */
+enum { CONF_CHANGES_MAX = 64 }; /* more than there are options */
 
 /* Paths of options that have changed. */
-struct settings_changes {
-	const char *paths[SETTINGS_CHANGES_MAX];
+struct conf_changes {
+	const char *paths[CONF_CHANGES_MAX];
 	size_t n;
 };
 
@@ -103,14 +103,14 @@ struct settings_changes {
  * @param applied out: options that have changed.
  * @param waiting out: options that differ, but need a restart.
  */
-void settings_apply(struct settings *now, const struct settings *loaded,
-    struct settings_changes *applied, struct settings_changes *waiting);
+void conf_apply(struct conf *now, const struct conf *loaded,
+    struct conf_changes *applied, struct conf_changes *waiting);
 
 /* The settings that must be equal on all registrars, or a client's result would
  * depend on which one leads or answers. */
-#define SETTINGS_SHARED "keep, pool-low and tsig.sha1"
+#define CONF_SHARED "keep, pool-low and tsig.sha1"
 
 /* A hash of their values, never 0. Any thread may call it. */
-uint32_t settings_fingerprint(const struct settings *settings);
+uint32_t conf_fingerprint(const struct conf *conf);
 
 #endif
