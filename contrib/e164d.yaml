@@ -20,7 +20,7 @@ listen:
 # threads: 2          # query threads; default: one for each core
 # urgent: yes         # queries interrupt all other work: doc/scaling.md
 # cache: 48M          # of the database
-# keep: 90d           # old changes, and with them the data of former users
+# retention: 90d           # old changes, and with them the data of former users
 # ballast: 64M        # disk space reserved for recovery
 # low-disk: 64M       # with less free space, changes are refused
 # tcp:

@@ -70,7 +70,7 @@ backfill_add(struct backfill *backfill, struct blob value,
 	if (header.slot < backfill->slot ||
 	    backfill->n == JOURNAL_CHUNK_SLOTS ||
 	    backfill->len + value.len > JOURNAL_CHUNK_LEN ||
-	    header.time_ms + backfill->keep_ms / 4 < backfill->newest_ms) {
+	    header.time_ms + backfill->retention_ms / 4 < backfill->newest_ms) {
 		enum status status = backfill_end(backfill, reason);
 		if (status != OK || backfill->is_at_limit)
 			return status;

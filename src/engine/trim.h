@@ -6,8 +6,8 @@
  * the engine thread.
  *
  * Changes also expire, because they hold personal data of former users. A
- * segment ends when its first slot is a quarter of `keep` old. It is removed
- * when its last slot is `keep` old. Before that, what its slots have deleted is
+ * segment ends when its first slot is a quarter of `retention` old. It is removed
+ * when its last slot is `retention` old. Before that, what its slots have deleted is
  * purged from the other files: the snapshot, the store and the image.
  */
 #ifndef ENGINE_TRIM_H
@@ -28,7 +28,7 @@ struct trim {
 	const struct xfr_source *history; /* changesets of applied slots */
 	uint64_t journal_bytes;      /* of segments that are not archived */
 	uint64_t archive_bytes;      /* the archive's bound */
-	uint64_t keep_ms;            /* age at which changes expire; 0: never */
+	uint64_t retention_ms;            /* age at which changes expire; 0: never */
 	bool (*must_end)(void *arg); /* asked during long steps */
 	void *arg;
 	/* about the present snapshot: */

@@ -88,7 +88,7 @@ trim_job_start(struct service *service, const struct conf *conf)
 		.history = &service->source,
 		.journal_bytes = conf->journal_bytes,
 		.archive_bytes = conf->archive_bytes,
-		.keep_ms = conf->keep_ms,
+		.retention_ms = conf->retention_ms,
 		.must_end = must_end,
 		.arg = job,
 	};

@@ -1,6 +1,6 @@
 /*
  * A periodic job that compresses and deletes old changesets, as the settings
- * `journal`, `archive` and `keep` say (engine/trim.h). It runs at low priority.
+ * `journal`, `archive` and `retention` say (engine/trim.h). It runs at low priority.
  * First it checks the store, unless the start has done that. It also runs the
  * steps of scrubs (service/scrubber.h).
  */

@@ -198,7 +198,7 @@ begin_fetch(struct cluster *cluster, const struct engine_status *now)
 		.journal = engine_journal(cluster->service->engine),
 		.space_bytes = meters.disk_space,
 		.archive_bytes = conf->archive_bytes,
-		.keep_ms = conf->keep_ms,
+		.retention_ms = conf->retention_ms,
 		.expired_ms = state->expired_ms,
 		.slot = pull.value
 	};
@@ -218,9 +218,9 @@ run_job(void *arg)
 {
 	struct cluster *cluster = arg;
 	struct backfill_state *state = &cluster->backfill;
-	const uint64_t keep_ms = cluster->service->conf->keep_ms;
+	const uint64_t retention_ms = cluster->service->conf->retention_ms;
 	const uint64_t wall_ms = clock_wall_ms();
-	const uint64_t expired_ms = wall_ms > keep_ms ? wall_ms - keep_ms : 0;
+	const uint64_t expired_ms = wall_ms > retention_ms ? wall_ms - retention_ms : 0;
 	struct engine_status now;
 	unsigned peer;
 

@@ -53,7 +53,7 @@ struct conf {
 	uint64_t journal_bytes; /* of changes that are not compressed */
 	uint64_t segment_bytes; /* of one file of the journal */
 	uint64_t archive_bytes; /* of compressed changes */
-	uint64_t keep_ms;
+	uint64_t retention_ms;
 	uint64_t ballast_bytes;  /* of a file that reserves disk space */
 	uint64_t low_disk_bytes; /* with less free, updates are refused */
 	struct net_limits tcp;

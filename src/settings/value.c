@@ -384,7 +384,7 @@ value_set_defaults(struct conf *out)
 uint32_t
 conf_fingerprint(const struct conf *conf)
 {
-	const uint64_t values[] = { conf->keep_ms, conf->pool_low,
+	const uint64_t values[] = { conf->retention_ms, conf->pool_low,
 		conf->is_sha1_allowed };
 	uint64_t hash = 0;
 

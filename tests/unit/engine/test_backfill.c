@@ -14,7 +14,7 @@
 
 enum {
 	LAST = 30,    /* the journal begins after it */
-	KEEP_MS = 36, /* slot n has time n, so a chunk has 10 slots */
+	RETENTION_MS = 36, /* slot n has time n, so a chunk has 10 slots */
 };
 
 static const char MIDDLE[] = "journal/chunks/0000000000000014.zst";
@@ -65,7 +65,7 @@ begin(const struct fixture *f)
 	return (struct backfill){ .journal = f->journal,
 		.archive_bytes = 1 << 20,
 		.space_bytes = 1 << 20,
-		.keep_ms = KEEP_MS,
+		.retention_ms = RETENTION_MS,
 		.slot = slot,
 		.hash = hashes[slot] };
 }
