@@ -18,7 +18,7 @@ listen:
 #   format: auto      # text on a terminal, else keyvalue; or json
 #   level: info       # error, warning, info, debug
 # threads: 2          # query threads; default: one for each core
-# urgent: yes         # queries interrupt all other work: doc/scaling.md
+# realtime: yes         # queries interrupt all other work: doc/scaling.md
 # cache: 48M          # of the database
 # retention: 90d           # old changes, and with them the data of former users
 # ballast: 64M        # disk space reserved for recovery

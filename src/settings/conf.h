@@ -47,7 +47,7 @@ struct conf {
 	enum log_format log_format;
 	enum log_level log_level;
 	unsigned threads;       /* query threads */
-	bool is_urgent;         /* they may have real-time priority */
+	bool is_realtime;         /* they may have real-time priority */
 	uint64_t cache_bytes;   /* of Berkeley DB */
 	uint64_t image_bytes;   /* largest size of the image */
 	uint64_t journal_bytes; /* of changes that are not compressed */

@@ -57,50 +57,50 @@ priority_lower(void)
 
 /* @return false: the system refuses it. */
 static bool
-set_urgent(struct urgency *urgency, bool is_on)
+set_realtime(struct realtime *realtime, bool is_on)
 {
 	const struct sched_param level = { .sched_priority = is_on ? 1 : 0 };
 	const int policy = is_on ? SCHED_FIFO : SCHED_OTHER;
 
 	if (sched_setscheduler(0, policy | SCHED_RESET_ON_FORK, &level) != 0)
 		return false;
-	urgency->is_on = is_on;
+	realtime->is_on = is_on;
 	return true;
 }
 
 bool
-urgency_start(struct urgency *urgency, unsigned n_threads, unsigned n_cores)
+realtime_start(struct realtime *realtime, unsigned n_threads, unsigned n_cores)
 {
-	urgency->n_sharing = (n_threads + n_cores - 1) / n_cores;
-	urgency->is_allowed = set_urgent(urgency, true);
-	return urgency->is_allowed;
+	realtime->n_sharing = (n_threads + n_cores - 1) / n_cores;
+	realtime->is_allowed = set_realtime(realtime, true);
+	return realtime->is_allowed;
 }
 
 bool
-urgency_decide(struct urgency *urgency, uint64_t now_ms, uint64_t cpu_ms)
+realtime_decide(struct realtime *realtime, uint64_t now_ms, uint64_t cpu_ms)
 {
-	const uint64_t all_ms = urgency->n_sharing * (cpu_ms - urgency->cpu_ms);
+	const uint64_t all_ms = realtime->n_sharing * (cpu_ms - realtime->cpu_ms);
 
-	if (3 * all_ms > 2 * (now_ms - urgency->look_ms))
-		urgency->pause_end_ms = now_ms +
-		    (uint64_t)urgency->n_sharing * URGENCY_PAUSE_MS;
-	urgency->look_ms = now_ms;
-	urgency->cpu_ms = cpu_ms;
-	return now_ms >= urgency->pause_end_ms;
+	if (3 * all_ms > 2 * (now_ms - realtime->look_ms))
+		realtime->pause_end_ms = now_ms +
+		    (uint64_t)realtime->n_sharing * REALTIME_PAUSE_MS;
+	realtime->look_ms = now_ms;
+	realtime->cpu_ms = cpu_ms;
+	return now_ms >= realtime->pause_end_ms;
 }
 
 void
-urgency_update(struct urgency *urgency)
+realtime_update(struct realtime *realtime)
 {
-	if (!urgency->is_allowed)
+	if (!realtime->is_allowed)
 		return;
 	const uint64_t now_ms = clock_mono_ms();
-	if (now_ms - urgency->look_ms < URGENCY_LOOK_MS)
+	if (now_ms - realtime->look_ms < REALTIME_LOOK_MS)
 		return;
-	const bool is_on = urgency_decide(urgency, now_ms,
+	const bool is_on = realtime_decide(realtime, now_ms,
 	    clock_thread_cpu_ms());
-	if (is_on != urgency->is_on)
-		(void)set_urgent(urgency, is_on);
+	if (is_on != realtime->is_on)
+		(void)set_realtime(realtime, is_on);
 }
 
 /*

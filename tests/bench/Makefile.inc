@@ -41,7 +41,7 @@ bench: all
 	$(srcdir)/tests/bench/run --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
-	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d,tmpfs --urgent
+	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d,tmpfs --realtime
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)

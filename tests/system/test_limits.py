@@ -30,27 +30,27 @@ def is_calm(pid):
     return cpu_s(pid) - before < 0.25
 
 
-class Urgent(unittest.TestCase):
+class Realtime(unittest.TestCase):
     def test_flood_ends_real_time_priority(self):
-        """With the setting urgent a query thread interrupts all others, but not
+        """With the setting realtime a query thread interrupts all others, but not
         while a client keeps it busy."""
         if not bed.Options.is_long:
             self.skipTest("only with --long: the flood disturbs other tests")
-        registrar = bed.Registrar(extra="threads: 1\nurgent: yes\n")
+        registrar = bed.Registrar(extra="threads: 1\nrealtime: yes\n")
         registrar.init("--ns", "ns1=127.0.0.1")
         self.addCleanup(registrar.start().stop)
-        if "not-urgent" in registrar.log_text():
+        if "realtime-refused" in registrar.log_text():
             self.skipTest("the system refuses real-time priority")
 
-        def n_urgent():
+        def n_realtime():
             return sum(os.sched_getscheduler(int(thread)) & os.SCHED_FIFO
                        for thread in os.listdir(
                            f"/proc/{registrar.child.pid}/task"))
 
-        def is_urgent_again():
+        def is_realtime_again():
             wire.ask_udp(registrar.address, wire.query(bed.ZONE, "SOA"), 1)
-            return n_urgent() == 1
-        bed.until("one urgent thread", is_urgent_again)
+            return n_realtime() == 1
+        bed.until("one realtime thread", is_realtime_again)
         queries = f"{registrar.directory}/queries"
         with open(queries, "w") as out:
             out.write(f"{bed.ZONE} SOA\n")
@@ -60,9 +60,9 @@ class Urgent(unittest.TestCase):
              "-y", update_bed.authority(registrar).for_dnsperf()],
             f"{registrar.directory}/flood")
         self.addCleanup(bed.stop, flood)
-        bed.until("no urgent thread", lambda: n_urgent() == 0)
+        bed.until("no realtime thread", lambda: n_realtime() == 0)
         bed.stop(flood)
-        bed.until("one urgent thread again", is_urgent_again)
+        bed.until("one realtime thread again", is_realtime_again)
 
 
 class Descriptors(unittest.TestCase):

@@ -164,7 +164,7 @@ class CleanRoot(unittest.TestCase):
         self.port_with_pin_and_notice()
         self.back_up()
         self.serve_https()
-        self.be_urgent()
+        self.be_realtime()
         self.come_back_after("KILL", "signal")
         self.come_back_after("STOP", "watchdog")
         self.upgrade()
@@ -246,9 +246,9 @@ class CleanRoot(unittest.TestCase):
         self.soon("curl -fk --resolve numbers.example:443:127.0.0.1 "
                   "https://numbers.example/healthz")
 
-    def be_urgent(self):
-        self.sh(f"echo 'urgent: yes' >>{CONF}; systemctl restart e164d")
-        self.soon("journalctl -u e164d | grep not-urgent")
+    def be_realtime(self):
+        self.sh(f"echo 'realtime: yes' >>{CONF}; systemctl restart e164d")
+        self.soon("journalctl -u e164d | grep realtime-refused")
         self.edit_unit("e164d", "doc/scaling.md")
         if self.sh("prlimit --rtprio=1 echo raised", None) == "":
             # This machine lets nobody raise the limit: a capability stands in.
