@@ -25,10 +25,10 @@ check_options(const struct tool *tool, const struct importer *importer)
 {
 	const struct import_source *source = &importer->source;
 
-	if (importer->insists && tool->server != NULL)
+	if (importer->forces && tool->server != NULL)
 		return tool_usage(tool,
 		    "--force is for the authority, on a registrar");
-	if (importer->insists && !importer->is_port &&
+	if (importer->forces && !importer->is_port &&
 	    !importer->is_deleting)
 		return tool_usage(tool,
 		    "--force also takes numbers from their holders: add "
@@ -77,7 +77,7 @@ parse_options(const struct tool *tool, struct importer *out)
 		format = opt == 'f' ? optarg : format;
 		out->keeps_going = out->keeps_going || opt == 'k';
 		out->is_port = out->is_port || opt == 't';
-		out->insists = out->insists || opt == 'F';
+		out->forces = out->forces || opt == 'F';
 		out->is_dry = out->is_dry || opt == 'd';
 		out->is_deleting = out->is_deleting || opt == 'x';
 		out->is_atomic = out->is_atomic || opt == 'a';

@@ -176,7 +176,7 @@ importer_request(struct importer *importer, struct blob *out,
 	if (importer->is_dry)
 		prereqs[request.n_prereqs++] = switch_on("\7_dryrun");
 	/* a zone file may come from a registry with other rules */
-	if (importer->source.format == IMPORT_ZONE || importer->insists)
+	if (importer->source.format == IMPORT_ZONE || importer->forces)
 		prereqs[request.n_prereqs++] = switch_on("\6_force");
 	for (uint32_t i = rows.from; i < rows.to; i++)
 		request.n_prereqs += say_from(importer, batch, i,

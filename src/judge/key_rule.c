@@ -380,7 +380,7 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
 		    "replace a secret, rotate the key",
 		    name_text(validation, owner),
 		    name_text(validation, key.creator));
-	if (creator_name == carrier_key(validation) && !validation->insists)
+	if (creator_name == carrier_key(validation) && !validation->forces)
 		return validation_refuse(validation, at, CAUSE_NOT_AUTHORISED,
 		    "this key would revoke itself and the keys that it made, "
 		    "such as %s: rotate it, or add the prerequisite _force",

@@ -51,7 +51,7 @@ struct validation {
 	struct outcome *out;
 	struct write_set write_set;
 	uint32_t serial; /* the zone's, or the one that an SOA change set */
-	bool insists;    /* it has the prerequisite _force */
+	bool forces;    /* it has the prerequisite _force */
 	const struct write_set_name *key; /* that signed it; NULL: none */
 	enum key_may may;             /* of the key that signed it */
 	const char
@@ -118,7 +118,7 @@ validation_forces(const struct validation *validation)
 	enum role role = validation->request->actor.role;
 
 	return role == ROLE_REGISTRAR ||
-	    (role == ROLE_AUTHORITY && validation->insists);
+	    (role == ROLE_AUTHORITY && validation->forces);
 }
 
 /* The OCN for which the carrier's key acts. A client without such a key has
