@@ -2,7 +2,7 @@ noinst_LIBRARIES += src/libcluster.a
 src_libcluster_a_SOURCES = \
 	src/cluster/connection.c \
 	src/cluster/connection.h \
-	src/cluster/guest.c \
+	src/cluster/unauth_peer.c \
 	src/cluster/link.c \
 	src/cluster/link.h \
 	src/cluster/peer.c \

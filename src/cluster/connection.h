@@ -12,7 +12,7 @@
 
 #include "base/hash.h"
 #include "cluster/link.h"
-#include "net/guests.h"
+#include "net/unauth.h"
 
 #include <event2/event.h>
 #include <event2/event_struct.h>
@@ -63,9 +63,9 @@ struct connection {
 	/* The owner's: */
 	struct peers *peers;
 	struct peer *peer;  /* peer.c: the registrar at the other end */
-	uint32_t registrar; /* guest.c: the id in its greeting; 0: none */
-	bool has_greeted;   /* guest.c: its request comes next */
-	struct guest guest; /* guest.c */
+	uint32_t registrar; /* unauth_peer.c: the id in its greeting; 0: none */
+	bool has_greeted;   /* unauth_peer.c: its request comes next */
+	struct unauth_conn unauth; /* unauth_peer.c */
 };
 
 /* Called by libevent with the connection as argument. */

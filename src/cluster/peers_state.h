@@ -4,7 +4,7 @@
  * go downwards only:
  *
  *	peers.c       the thread, and the functions for other threads
- *	guest.c       accepted connections, until it is known whose they are
+ *	unauth_peer.c       accepted connections, until it is known whose they are
  *	peer.c        the registrars of the cluster, and the connections to them
  *	connection.c  one connection
  *
@@ -17,7 +17,7 @@
 #include "cluster/connection.h"
 #include "cluster/peers.h"
 #include "cluster/stream.h"
-#include "net/guests.h"
+#include "net/unauth.h"
 #include "net/listener.h"
 
 #include <event2/event.h>
@@ -75,7 +75,7 @@ struct peers {
 	struct event order_event;
 	int wakeup; /* for orders from other threads */
 	pthread_t thread;
-	struct guests guests; /* their owners are struct connection */
+	struct unauth_table unauth_table; /* their owners are struct connection */
 	struct stream_threads threads;
 	struct peer peer[PEERS_MAX];
 	/* The counters of peers.def that the peers' thread increments: */
@@ -97,13 +97,13 @@ struct peers {
 	size_t n_fences;
 };
 
-/* --- guest.c */
+/* --- unauth_peer.c */
 
 /* A connection was accepted: struct listener calls this with struct peers. */
-void guest_accept(void *arg, int fd, const struct net_address *client);
+void unauth_peer_accept(void *arg, int fd, const struct net_address *client);
 
 /* Close all accepted connections that are not greeted yet. */
-void guests_close(struct peers *peers);
+void unauth_table_close(struct peers *peers);
 
 /* --- peer.c */
 

@@ -6,8 +6,8 @@ src_libnet_a_SOURCES = \
 	src/net/clients.c \
 	src/net/clients.h \
 	src/net/conns.c \
-	src/net/guests.c \
-	src/net/guests.h \
+	src/net/unauth.c \
+	src/net/unauth.h \
 	src/net/listener.c \
 	src/net/listener.h \
 	src/net/net.c \

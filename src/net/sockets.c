@@ -223,7 +223,7 @@ sockets_is_wildcard(const struct net_address *address)
  * How many TCP clients the limit of open files allows.
  */
 
-/* Not for TCP clients: up to 800 descriptors of guests (net/guests.h, for TLS
+/* Not for TCP clients: up to 800 descriptors of guests (net/unauth.h, for TLS
  * and for registrars), connections to registrars, listening sockets, the store,
  * the journal, control clients, the log. */
 enum { RESERVED = 1024 };

@@ -339,18 +339,18 @@ class Nemesis(unittest.TestCase):
     def crowded(self, one):
         """More connections than it takes, from a stranger, idle ones and half
         messages."""
-        guests = []
+        unauth_table = []
         for i in range(1100):
-            guests.append(socket.socket())
-            guests[-1].setblocking(False)
-            guests[-1].bind((hosts.STRANGER, 0))
-            guests[-1].connect_ex(one.address)
+            unauth_table.append(socket.socket())
+            unauth_table[-1].setblocking(False)
+            unauth_table[-1].bind((hosts.STRANGER, 0))
+            unauth_table[-1].connect_ex(one.address)
             if i % 2 == 0:
                 with contextlib.suppress(OSError):  # not connected yet
-                    guests[-1].send(b"\0\x40half a message")
+                    unauth_table[-1].send(b"\0\x40half a message")
         yield
-        for guest in guests:
-            guest.close()
+        for unauth in unauth_table:
+            unauth.close()
 
     @contextlib.contextmanager
     def unread_log(self, one):

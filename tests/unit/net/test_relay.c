@@ -5,7 +5,7 @@
  */
 #include "unit/unit.h"
 
-#include "net/guests.h"
+#include "net/unauth.h"
 #include "net/net.h"
 #include "sec/tls.h"
 #include "sys/log.h"
@@ -21,18 +21,18 @@
 static struct temp_dir dir;
 static struct tls tls; /* of both ends */
 
-bool __real_guests_may_shake(struct guests *guests, const struct guest *guest,
-    enum guest_class class_, uint64_t now_ms);
-bool __wrap_guests_may_shake(struct guests *guests, const struct guest *guest,
-    enum guest_class class_, uint64_t now_ms);
+bool __real_unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+    enum unauth_class class_, uint64_t now_ms);
+bool __wrap_unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+    enum unauth_class class_, uint64_t now_ms);
 
 /* For the limit on handshakes, time stands still. */
 bool
-__wrap_guests_may_shake(struct guests *guests, const struct guest *guest,
-    enum guest_class class_, uint64_t now_ms)
+__wrap_unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+    enum unauth_class class_, uint64_t now_ms)
 {
 	(void)now_ms;
-	return __real_guests_may_shake(guests, guest, class_, 0);
+	return __real_unauth_table_may_shake(unauth_table, unauth, class_, 0);
 }
 
 static void *
@@ -249,11 +249,11 @@ net_start_tls__many_handshakes__only_strangers_refused(void **state)
 	struct link link;
 
 	(void)state;
-	for (int i = 0; i <= GUEST_SHAKES + 1; i++) {
-		if (i > GUEST_SHAKES)
+	for (int i = 0; i <= UNAUTH_SHAKES + 1; i++) {
+		if (i > UNAUTH_SHAKES)
 			net_trust(net, &address, 1);
 		raw_peer_begin(&link, &tls, &address);
-		assert_int_equal(raw_peer_shake(&link), i != GUEST_SHAKES);
+		assert_int_equal(raw_peer_shake(&link), i != UNAUTH_SHAKES);
 		link_close(&link);
 	}
 	net_stop(net);
@@ -296,11 +296,11 @@ open_files(void)
 }
 
 /* Rule: clients that are refused have a second to read that, but only
- * GUESTS_MAX of them at a time: they must not use up the descriptors. */
+ * UNAUTH_MAX of them at a time: they must not use up the descriptors. */
 static void
 net_start_tls__many_refused__few_descriptors(void **state)
 {
-	enum { N = 2 * GUESTS_MAX, FOR_ONE = 2, OTHERS = 20 };
+	enum { N = 2 * UNAUTH_MAX, FOR_ONE = 2, OTHERS = 20 };
 	const struct net_limits limits = { .tcp_clients = 1 };
 	struct net *net = start(&limits);
 	struct link *links = calloc(N, sizeof *links);
@@ -314,7 +314,7 @@ net_start_tls__many_refused__few_descriptors(void **state)
 	for (int i = 0; i < N; i++)
 		dial(&links[i], net);
 	assert_in_range(open_files(), before + N,
-	    before + N + FOR_ONE * GUESTS_MAX + OTHERS);
+	    before + N + FOR_ONE * UNAUTH_MAX + OTHERS);
 	for (int i = 0; i < N; i++)
 		link_close(&links[i]);
 	free(links);

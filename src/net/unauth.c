@@ -1,0 +1,101 @@
+/*
+ * Places for connections that have not identified themselves yet.
+ */
+#include "net/unauth.h"
+
+#include "base/check.h"
+#include "base/quick_hash.h"
+
+void
+unauth_table_init(struct unauth_table *unauth_table)
+{
+	*unauth_table = (struct unauth_table){ .n = { 0 } };
+	for (unsigned i = 0; i < UNAUTH_CLASSES; i++)
+		TAILQ_INIT(&unauth_table->list[i]);
+}
+
+static unsigned
+bucket_of(const void *key, size_t len)
+{
+	return (unsigned)(fnv_add(FNV_START, (struct blob){ key, len }) >> 16) %
+	    UNAUTH_BUCKETS;
+}
+
+static unsigned
+client_of(const struct unauth_conn *unauth)
+{
+	return bucket_of(&unauth->key, sizeof unauth->key);
+}
+
+/* A stranger may have all addresses of an IPv4 /24 or an IPv6 /48. */
+static unsigned
+site_of(const struct unauth_conn *unauth)
+{
+	uint64_t site = client_key_prefix(&unauth->key, 3, 6);
+
+	return bucket_of(&site, sizeof site);
+}
+
+struct unauth_conn *
+unauth_table_replaced(const struct unauth_table *unauth_table, enum unauth_class class_)
+{
+	const struct unauth_list *list = &unauth_table->list[class_];
+	uint16_t of_site[UNAUTH_BUCKETS] = { 0 };
+	uint16_t of_client[UNAUTH_BUCKETS] = { 0 };
+	struct unauth_conn *found = NULL;
+	struct unauth_conn *unauth;
+	unsigned most = 0;
+
+	if (unauth_table->n[class_] < UNAUTH_MAX)
+		return NULL;
+	TAILQ_FOREACH(unauth, list, entry) {
+		of_site[site_of(unauth)]++;
+		of_client[client_of(unauth)]++;
+	}
+	TAILQ_FOREACH(unauth, list, entry) {
+		/* first the site with most, then its client with most */
+		unsigned n = of_site[site_of(unauth)];
+		n = n * UNAUTH_MAX + of_client[client_of(unauth)];
+		if (n > most) {
+			most = n;
+			found = unauth;
+		}
+	}
+	return found;
+}
+
+void
+unauth_table_enter(struct unauth_table *unauth_table, struct unauth_conn *unauth,
+    enum unauth_class class_)
+{
+	require(unauth_table->n[class_] < UNAUTH_MAX);
+	unauth->class_ = class_;
+	TAILQ_INSERT_TAIL(&unauth_table->list[class_], unauth, entry);
+	unauth_table->n[class_]++;
+}
+
+bool
+unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+    enum unauth_class class_, uint64_t now_ms)
+{
+	const bool is_expected = class_ == UNAUTH_EXPECTED;
+	const unsigned factor = is_expected ? UNAUTH_EXPECTED_FACTOR : 1;
+	struct unauth_shakes *shakes = &unauth_table->shakes[is_expected];
+	uint16_t *of_site = &shakes->of_site[site_of(unauth)];
+
+	if (shakes->second != now_ms / 1000)
+		*shakes = (struct unauth_shakes){ .second = now_ms / 1000 };
+	const bool is_modest = *of_site < factor * UNAUTH_SITE_SHAKES;
+	if (shakes->n >= factor * UNAUTH_SHAKES * (is_modest ? 2 : 1))
+		return false;
+	shakes->n++;
+	(*of_site)++;
+	return true;
+}
+
+void
+unauth_table_leave(struct unauth_table *unauth_table, struct unauth_conn *unauth)
+{
+	TAILQ_REMOVE(&unauth_table->list[unauth->class_], unauth, entry);
+	unauth_table->n[unauth->class_]--;
+}

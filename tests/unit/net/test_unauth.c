@@ -1,0 +1,123 @@
+/*
+ * net/guests: places for connections that have not identified themselves.
+ */
+#include "unit/unit.h"
+
+#include "net/unauth.h"
+
+static struct unauth_table unauth_table;
+static struct unauth_conn one[UNAUTH_MAX + 1];
+
+static void
+enter(struct unauth_conn *unauth, uint8_t network, enum unauth_class class_)
+{
+	*unauth = (struct unauth_conn){ .key = { { network } } };
+	unauth_table_enter(&unauth_table, unauth, class_);
+}
+
+/* Rule: no guest is replaced while there are free places. */
+static void
+unauth_table_replaced__places_left__none(void **state)
+{
+	(void)state;
+	unauth_table_init(&unauth_table);
+	for (unsigned i = 0; i < UNAUTH_MAX; i++) {
+		assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SILENT));
+		enter(&one[i], 1, UNAUTH_SILENT);
+	}
+	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SILENT), &one[0]);
+	/* silent ones take no place from those that speak */
+	assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING));
+	unauth_table_leave(&unauth_table, &one[7]);
+	assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SILENT));
+}
+
+/* Rule: the network with most places gives one up, its oldest, also when
+ * another network has an older one. */
+static void
+unauth_table_replaced__one_network_has_most__its_oldest(void **state)
+{
+	(void)state;
+	unauth_table_init(&unauth_table);
+	enter(&one[0], 1, UNAUTH_SPEAKING);
+	enter(&one[1], 2, UNAUTH_SPEAKING);
+	for (unsigned i = 2; i < UNAUTH_MAX; i++)
+		enter(&one[i], 3, UNAUTH_SPEAKING);
+	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING), &one[2]);
+}
+
+/* Rule: a stranger gains nothing by using another /64 of its /48 each time. */
+static void
+unauth_table_replaced__many_networks_of_one_site__its_oldest(void **state)
+{
+	(void)state;
+	unauth_table_init(&unauth_table);
+	enter(&one[0], 1, UNAUTH_SPEAKING);
+	enter(&one[1], 1, UNAUTH_SPEAKING);
+	for (unsigned i = 2; i < UNAUTH_MAX; i++) {
+		enter(&one[i], 3, UNAUTH_SPEAKING);
+		one[i].key.bytes[6] = (uint8_t)i;
+	}
+	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING), &one[2]);
+}
+
+/* Try n handshakes from one /48, each from another /56. @return how many may
+ * begin. */
+static unsigned
+shake(uint8_t site, enum unauth_class class_, uint64_t now_ms, unsigned n)
+{
+	struct unauth_conn unauth = { .key = { { site } } };
+	unsigned n_begun = 0;
+
+	for (unsigned i = 0; i < n; i++) {
+		unauth.key.bytes[6] = (uint8_t)i;
+		n_begun += unauth_table_may_shake(&unauth_table, &unauth, class_, now_ms);
+	}
+	return n_begun;
+}
+
+/* Rule: a flood from one network leaves handshakes for the others, and is
+ * forgotten in the next second. */
+static void
+unauth_table_may_shake__one_network_floods__others_served(void **state)
+{
+	(void)state;
+	unauth_table_init(&unauth_table);
+	assert_int_equal(shake(1, UNAUTH_SPEAKING, 5000, 9999), UNAUTH_SHAKES);
+	assert_int_equal(shake(2, UNAUTH_SPEAKING, 5999, 99), UNAUTH_SITE_SHAKES);
+	assert_int_equal(shake(1, UNAUTH_SPEAKING, 6000, 9999), UNAUTH_SHAKES);
+}
+
+/* Rule: all strangers together are limited, and take nothing from expected
+ * guests, who have a limit of their own. */
+static void
+unauth_table_may_shake__many_networks_flood__expected_served(void **state)
+{
+	unsigned n = 0;
+
+	(void)state;
+	unauth_table_init(&unauth_table);
+	for (uint8_t site = 1; site < 200; site++)
+		n += shake(site, UNAUTH_SPEAKING, 5000, 10);
+	assert_int_equal(n, 2 * UNAUTH_SHAKES);
+	assert_int_equal(shake(1, UNAUTH_EXPECTED, 5000, 9999),
+	    UNAUTH_EXPECTED_FACTOR * UNAUTH_SHAKES);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(unauth_table_replaced__places_left__none),
+		cmocka_unit_test(
+		    unauth_table_may_shake__one_network_floods__others_served),
+		cmocka_unit_test(
+		    unauth_table_may_shake__many_networks_flood__expected_served),
+		cmocka_unit_test(
+		    unauth_table_replaced__one_network_has_most__its_oldest),
+		cmocka_unit_test(
+		    unauth_table_replaced__many_networks_of_one_site__its_oldest),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
