@@ -19,8 +19,8 @@ src_libweb_a_SOURCES = \
 	src/web/site.h \
 	src/web/upstream.c \
 	src/web/upstream.h \
-	src/web/visitor.c \
-	src/web/visitor.h \
+	src/web/http_client.c \
+	src/web/http_client.h \
 	src/web/web.h
 
 # The assembler puts the console's files into site.o.

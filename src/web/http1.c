@@ -16,7 +16,7 @@
 enum state { HEAD, BODY, ANSWER };
 
 struct http1 {
-	struct visitor *visitor;
+	struct http_client *http_client;
 	enum state state;
 	struct http_exchange exchange; /* except in HEAD */
 	uint64_t left; /* bytes of the body that have not come */
@@ -66,14 +66,14 @@ static void
 send_head(struct http1 *http1)
 {
 	const struct http_exchange *exchange = &http1->exchange;
-	struct evbuffer *output = bufferevent_get_output(http1->visitor->end);
+	struct evbuffer *output = bufferevent_get_output(http1->http_client->end);
 	bool has_body = exchange->status != 304;
 
 	http1->is_head_sent = true;
 	http1->is_chunked = has_body &&
 	    (!exchange->is_whole || exchange->is_broken);
 	http1->is_last |= http1->left > 0 || exchange->request.must_close ||
-	    http1->visitor->has_ended;
+	    http1->http_client->has_ended;
 	evbuffer_add_printf(output, "HTTP/1.1 %u %s\r\n", exchange->status,
 	    reason_of(exchange->status));
 	for (unsigned i = 0; i < exchange->n_headers; i++)
@@ -93,7 +93,7 @@ send_head(struct http1 *http1)
 static bool
 is_behind(const struct http1 *http1)
 {
-	return visitor_queued(http1->visitor) >= EXCHANGE_HELD_MAX;
+	return http_client_queued(http1->http_client) >= EXCHANGE_HELD_MAX;
 }
 
 /* Move the answer's body to the client, as far as it reads. */
@@ -101,7 +101,7 @@ static void
 send_body(struct http1 *http1)
 {
 	struct http_exchange *exchange = &http1->exchange;
-	struct evbuffer *output = bufferevent_get_output(http1->visitor->end);
+	struct evbuffer *output = bufferevent_get_output(http1->http_client->end);
 	size_t len = evbuffer_get_length(exchange->out);
 
 	if (exchange->request.method == REQUEST_HEAD) {
@@ -122,20 +122,20 @@ send_body(struct http1 *http1)
 static void
 end_answer(struct http1 *http1)
 {
-	struct visitor *visitor = http1->visitor;
+	struct http_client *http_client = http1->http_client;
 	bool is_last = http1->is_last || http1->exchange.is_broken ||
-	    visitor->has_ended;
+	    http_client->has_ended;
 
 	if (http1->is_chunked && !http1->exchange.is_broken &&
 	    http1->exchange.request.method != REQUEST_HEAD)
-		evbuffer_add_printf(bufferevent_get_output(visitor->end),
+		evbuffer_add_printf(bufferevent_get_output(http_client->end),
 		    "0\r\n\r\n");
 	exchange_fini(&http1->exchange);
 	http1->state = HEAD;
-	bufferevent_enable(visitor->end, EV_READ);
-	visitor_on_idle(visitor);
+	bufferevent_enable(http_client->end, EV_READ);
+	http_client_on_idle(http_client);
 	if (is_last)
-		visitor_finish(visitor);
+		http_client_finish(http_client);
 	else if (!http1->is_working)
 		http1_on_input(http1);
 }
@@ -162,8 +162,8 @@ begin(struct http1 *http1, const struct http_head *request)
 	struct http_exchange *exchange = &http1->exchange;
 
 	memset(exchange, 0, sizeof *exchange);
-	exchange->web = http1->visitor->web;
-	exchange->client = http1->visitor->address;
+	exchange->web = http1->http_client->web;
+	exchange->client = http1->http_client->address;
 	exchange->on_answer = on_answer;
 	exchange->arg = http1;
 	exchange->request = *request;
@@ -173,7 +173,7 @@ begin(struct http1 *http1, const struct http_head *request)
 	http1->is_head_sent = false;
 	http1->is_last = request->status != 0;
 	http1->has_begun = false;
-	visitor_on_busy(http1->visitor);
+	http_client_on_busy(http1->http_client);
 	exchange_begin(exchange);
 }
 
@@ -192,14 +192,14 @@ read_head(struct http1 *http1, struct evbuffer *input)
 	    (const char *)evbuffer_pullup(input, (ev_ssize_t)len), len);
 	if (used == 0) {
 		if (!http1->has_begun)
-			visitor_on_begun(http1->visitor);
+			http_client_on_begun(http1->http_client);
 		http1->has_begun = true;
 		return false;
 	}
 	evbuffer_drain(input, used);
 	begin(http1, &request);
 	if (http1->state == BODY && request.wants_continue && http1->left > 0)
-		evbuffer_add_printf(bufferevent_get_output(http1->visitor->end),
+		evbuffer_add_printf(bufferevent_get_output(http1->http_client->end),
 		    "HTTP/1.1 100 Continue\r\n\r\n");
 	return true;
 }
@@ -228,7 +228,7 @@ read_body(struct http1 *http1, struct evbuffer *input)
 							   http1->left;
 		http1->left -= len;
 		exchange_add_body(&http1->exchange, piece.iov_base, len);
-		if (!http1->visitor->is_over)
+		if (!http1->http_client->is_over)
 			evbuffer_drain(input, len);
 	}
 	if (http1->state != BODY)
@@ -241,18 +241,18 @@ read_body(struct http1 *http1, struct evbuffer *input)
 void
 http1_on_input(struct http1 *http1)
 {
-	struct visitor *visitor = http1->visitor;
-	struct evbuffer *input = bufferevent_get_input(visitor->end);
+	struct http_client *http_client = http1->http_client;
+	struct evbuffer *input = bufferevent_get_input(http_client->end);
 	bool goes_on = true;
 
 	http1->is_working = true;
-	while (goes_on && http1->state != ANSWER && !visitor->is_over)
+	while (goes_on && http1->state != ANSWER && !http_client->is_over)
 		goes_on = http1->state == HEAD ? read_head(http1, input) :
 						 read_body(http1, input);
 	http1->is_working = false;
 	/* The next request waits. libevent would call this again and again. */
 	if (http1->state == ANSWER && evbuffer_get_length(input) > 0)
-		bufferevent_disable(visitor->end, EV_READ);
+		bufferevent_disable(http_client->end, EV_READ);
 }
 
 void
@@ -263,11 +263,11 @@ http1_on_sent(struct http1 *http1)
 }
 
 struct http1 *
-http1_open(struct visitor *visitor)
+http1_open(struct http_client *http_client)
 {
 	struct http1 *http1 = xcalloc(1, sizeof *http1);
 
-	http1->visitor = visitor;
+	http1->http_client = http_client;
 	return http1;
 }
 

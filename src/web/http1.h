@@ -5,10 +5,10 @@
 #ifndef WEB_HTTP1_H
 #define WEB_HTTP1_H
 
-#include "web/visitor.h"
+#include "web/http_client.h"
 
 /* Begin. @return to be given to http1_close. */
-struct http1 *http1_open(struct visitor *visitor);
+struct http1 *http1_open(struct http_client *http_client);
 
 /* Give up the requests that are under way. NULL is allowed. */
 void http1_close(struct http1 *http1);

@@ -33,7 +33,7 @@ struct stream {
 };
 
 struct http2 {
-	struct visitor *visitor;
+	struct http_client *http_client;
 	nghttp2_session *session;
 	LIST_HEAD(, stream) streams;
 	bool is_working; /* nghttp2 runs */
@@ -45,8 +45,8 @@ struct http2 {
 static void
 send_frames(struct http2 *http2)
 {
-	struct visitor *visitor = http2->visitor;
-	struct evbuffer *output = bufferevent_get_output(visitor->end);
+	struct http_client *http_client = http2->http_client;
+	struct evbuffer *output = bufferevent_get_output(http_client->end);
 	const uint8_t *data;
 
 	if (http2->is_working)
@@ -61,7 +61,7 @@ send_frames(struct http2 *http2)
 	http2->is_working = false;
 	if (nghttp2_session_want_read(http2->session) == 0 &&
 	    nghttp2_session_want_write(http2->session) == 0)
-		visitor_finish(visitor);
+		http_client_finish(http_client);
 }
 
 /* The client's window stays closed: end the stream, which would keep a
@@ -179,12 +179,12 @@ on_begin(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
 	struct stream *stream = xcalloc(1, sizeof *stream);
 	stream->http2 = http2;
 	stream->id = frame->hd.stream_id;
-	stream->exchange.web = http2->visitor->web;
-	stream->exchange.client = http2->visitor->address;
+	stream->exchange.web = http2->http_client->web;
+	stream->exchange.client = http2->http_client->address;
 	stream->exchange.on_answer = on_answer;
 	stream->exchange.arg = stream;
 	exchange_init(&stream->exchange);
-	event_assign(&stream->stall, http2->visitor->web->base, -1, 0, on_stall,
+	event_assign(&stream->stall, http2->http_client->web->base, -1, 0, on_stall,
 	    stream);
 	LIST_INSERT_HEAD(&http2->streams, stream, entry);
 	return nghttp2_session_set_stream_user_data(session, stream->id,
@@ -220,7 +220,7 @@ on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
 		return 0;
 	if (!stream->has_begun) {
 		stream->has_begun = true;
-		visitor_on_busy(http2->visitor);
+		http_client_on_busy(http2->http_client);
 		http_head_end(&stream->exchange.request);
 		exchange_begin(&stream->exchange);
 	}
@@ -283,7 +283,7 @@ on_close(nghttp2_session *session, int32_t id, uint32_t code, void *arg)
 	if (stream == NULL)
 		return 0;
 	if (stream->has_begun)
-		visitor_on_idle(http2->visitor);
+		http_client_on_idle(http2->http_client);
 	free_stream(stream);
 	return 0;
 }
@@ -293,8 +293,8 @@ on_close(nghttp2_session *session, int32_t id, uint32_t code, void *arg)
 bool
 http2_on_input(struct http2 *http2)
 {
-	struct visitor *visitor = http2->visitor;
-	struct evbuffer *input = bufferevent_get_input(visitor->end);
+	struct http_client *http_client = http2->http_client;
+	struct evbuffer *input = bufferevent_get_input(http_client->end);
 	size_t len = evbuffer_get_length(input);
 	const uint8_t *data = evbuffer_pullup(input, -1);
 
@@ -315,7 +315,7 @@ http2_on_sent(struct http2 *http2)
 }
 
 struct http2 *
-http2_open(struct visitor *visitor)
+http2_open(struct http_client *http_client)
 {
 	const nghttp2_settings_entry settings[] = {
 		{ NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, STREAMS_MAX },
@@ -326,7 +326,7 @@ http2_open(struct visitor *visitor)
 
 	if (nghttp2_session_callbacks_new(&callbacks) != 0)
 		check_fail("memory", "HTTP/2", __FILE__, __LINE__);
-	http2->visitor = visitor;
+	http2->http_client = http_client;
 	nghttp2_session_callbacks_set_on_begin_headers_callback(callbacks,
 	    on_begin);
 	nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);

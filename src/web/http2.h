@@ -5,10 +5,10 @@
 #ifndef WEB_HTTP2_H
 #define WEB_HTTP2_H
 
-#include "web/visitor.h"
+#include "web/http_client.h"
 
 /* Begin. @return to be given to http2_close. */
-struct http2 *http2_open(struct visitor *visitor);
+struct http2 *http2_open(struct http_client *http_client);
 
 /* Give up the requests that are under way. NULL is allowed. */
 void http2_close(struct http2 *http2);

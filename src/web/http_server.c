@@ -27,17 +27,17 @@ enum {
 };
 
 static void
-close_visitor(struct visitor *visitor)
+close_http_client(struct http_client *http_client)
 {
-	struct web *web = visitor->web;
+	struct web *web = http_client->web;
 
-	http1_close(visitor->http1);
-	http2_close(visitor->http2);
-	TAILQ_REMOVE(&web->clients, visitor, entry);
+	http1_close(http_client->http1);
+	http2_close(http_client->http2);
+	TAILQ_REMOVE(&web->clients, http_client, entry);
 	web->n_clients--;
-	event_del(&visitor->deadline);
-	bufferevent_free(visitor->end);
-	free(visitor);
+	event_del(&http_client->deadline);
+	bufferevent_free(http_client->end);
+	free(http_client);
 	if (web->is_ending && web->n_clients == 0)
 		event_base_loopbreak(web->base);
 }
@@ -45,25 +45,25 @@ close_visitor(struct visitor *visitor)
 void
 http_server_close(struct web *web, bool is_idle_only)
 {
-	struct visitor *visitor = TAILQ_FIRST(&web->clients);
+	struct http_client *http_client = TAILQ_FIRST(&web->clients);
 
-	while (visitor != NULL) {
-		struct visitor *next = TAILQ_NEXT(visitor, entry);
-		if (!is_idle_only || visitor_is_idle(visitor))
-			close_visitor(visitor);
-		visitor = next;
+	while (http_client != NULL) {
+		struct http_client *next = TAILQ_NEXT(http_client, entry);
+		if (!is_idle_only || http_client_is_idle(http_client))
+			close_http_client(http_client);
+		http_client = next;
 	}
 }
 
 /* Everything was sent. If we closed now and the client had sent more, it would
  * lose our answer: end our side only, and read on for a moment. */
 static void
-end_side(struct visitor *visitor)
+end_side(struct http_client *http_client)
 {
-	struct ssl_st *ssl = bufferevent_openssl_get_ssl(visitor->end);
+	struct ssl_st *ssl = bufferevent_openssl_get_ssl(http_client->end);
 
-	if (visitor->has_ended) {
-		close_visitor(visitor);
+	if (http_client->has_ended) {
+		close_http_client(http_client);
 		return;
 	}
 	if (ssl != NULL) {
@@ -71,106 +71,106 @@ end_side(struct visitor *visitor)
 		if (SSL_shutdown(ssl) < 0)
 			ERR_clear_error();
 	}
-	shutdown(bufferevent_getfd(visitor->end), SHUT_WR);
-	visitor_set_deadline(visitor, LINGER_S);
+	shutdown(bufferevent_getfd(http_client->end), SHUT_WR);
+	http_client_set_deadline(http_client, LINGER_S);
 }
 
 static void
 on_deadline(int fd, short what, void *arg)
 {
-	struct visitor *visitor = arg;
+	struct http_client *http_client = arg;
 
 	(void)fd;
 	(void)what;
-	if (visitor->is_over || visitor->http1 == NULL ||
-	    !http1_on_late(visitor->http1))
-		close_visitor(visitor);
+	if (http_client->is_over || http_client->http1 == NULL ||
+	    !http1_on_late(http_client->http1))
+		close_http_client(http_client);
 }
 
 /* HTTP/2 by ALPN, or because the client begins with its preface (RFC 9113 3.3,
  * 3.4). @return false: not known yet. */
 static bool
-choose_protocol(struct visitor *visitor)
+choose_protocol(struct http_client *http_client)
 {
 	static const char preface[] = "PRI";
-	struct ssl_st *ssl = bufferevent_openssl_get_ssl(visitor->end);
+	struct ssl_st *ssl = bufferevent_openssl_get_ssl(http_client->end);
 	const unsigned char *protocol = NULL;
 	char first[sizeof preface - 1];
 	unsigned len = 0;
 
-	if (visitor->http1 != NULL || visitor->http2 != NULL)
+	if (http_client->http1 != NULL || http_client->http2 != NULL)
 		return true;
 	if (ssl != NULL)
 		SSL_get0_alpn_selected(ssl, &protocol, &len);
-	if (evbuffer_copyout(bufferevent_get_input(visitor->end), first,
+	if (evbuffer_copyout(bufferevent_get_input(http_client->end), first,
 		sizeof first) < (ev_ssize_t)sizeof first)
 		return false;
 	if ((len == 2 && memcmp(protocol, "h2", 2) == 0) ||
 	    memcmp(first, preface, sizeof first) == 0)
-		visitor->http2 = http2_open(visitor);
+		http_client->http2 = http2_open(http_client);
 	else
-		visitor->http1 = http1_open(visitor);
+		http_client->http1 = http1_open(http_client);
 	return true;
 }
 
 static void
 on_read(struct bufferevent *end, void *arg)
 {
-	struct visitor *visitor = arg;
+	struct http_client *http_client = arg;
 	struct evbuffer *input = bufferevent_get_input(end);
 
-	if (visitor->is_over)
+	if (http_client->is_over)
 		evbuffer_drain(input, evbuffer_get_length(input));
-	else if (!choose_protocol(visitor))
+	else if (!choose_protocol(http_client))
 		return;
-	else if (visitor->http1 != NULL)
-		http1_on_input(visitor->http1);
-	else if (!http2_on_input(visitor->http2))
-		close_visitor(visitor);
+	else if (http_client->http1 != NULL)
+		http1_on_input(http_client->http1);
+	else if (!http2_on_input(http_client->http2))
+		close_http_client(http_client);
 }
 
 static void
 on_written(struct bufferevent *end, void *arg)
 {
-	struct visitor *visitor = arg;
+	struct http_client *http_client = arg;
 
 	(void)end;
-	if (visitor->is_over) {
+	if (http_client->is_over) {
 		/* This may be about an earlier answer. */
-		if (visitor_queued(visitor) == 0)
-			end_side(visitor);
-	} else if (visitor->http2 != NULL)
-		http2_on_sent(visitor->http2);
-	else if (visitor->http1 != NULL)
-		http1_on_sent(visitor->http1);
+		if (http_client_queued(http_client) == 0)
+			end_side(http_client);
+	} else if (http_client->http2 != NULL)
+		http2_on_sent(http_client->http2);
+	else if (http_client->http1 != NULL)
+		http1_on_sent(http_client->http1);
 }
 
 /* The handshake is complete, if there is one. */
 static void
-begin(struct visitor *visitor)
+begin(struct http_client *http_client)
 {
 	const struct timeval stall = { .tv_sec = WEB_STALL_S };
 
-	bufferevent_set_timeouts(visitor->end, NULL, &stall);
-	bufferevent_enable(visitor->end, EV_READ | EV_WRITE);
-	visitor_set_deadline(visitor, WEB_REQUEST_S);
+	bufferevent_set_timeouts(http_client->end, NULL, &stall);
+	bufferevent_enable(http_client->end, EV_READ | EV_WRITE);
+	http_client_set_deadline(http_client, WEB_REQUEST_S);
 }
 
 static void
 on_event(struct bufferevent *end, short what, void *arg)
 {
-	struct visitor *visitor = arg;
+	struct http_client *http_client = arg;
 
 	if ((what & BEV_EVENT_CONNECTED) != 0) {
-		begin(visitor);
-	} else if ((what & BEV_EVENT_EOF) != 0 && !visitor_is_idle(visitor)) {
+		begin(http_client);
+	} else if ((what & BEV_EVENT_EOF) != 0 && !http_client_is_idle(http_client)) {
 		/* It may still read its answer. */
-		visitor->has_ended = true;
+		http_client->has_ended = true;
 		bufferevent_enable(end, EV_WRITE);
-		if (visitor->n_busy == 0)
-			visitor_finish(visitor);
+		if (http_client->n_busy == 0)
+			http_client_finish(http_client);
 	} else {
-		close_visitor(visitor);
+		close_http_client(http_client);
 	}
 }
 
@@ -185,24 +185,24 @@ is_same_host(const struct net_address *a, const struct net_address *b)
 
 /* Find a connection of the host that has more than half of all places, by the
  * majority vote of Boyer and Moore. @return NULL: no host has so many. */
-static struct visitor *
+static struct http_client *
 find_greedy(const struct web *web)
 {
-	struct visitor *candidate = NULL;
-	struct visitor *visitor;
+	struct http_client *candidate = NULL;
+	struct http_client *http_client;
 	unsigned lead = 0;
 	unsigned n = 0;
 
-	TAILQ_FOREACH(visitor, &web->clients, entry) {
+	TAILQ_FOREACH(http_client, &web->clients, entry) {
 		if (lead == 0)
-			candidate = visitor;
-		if (is_same_host(&candidate->address, &visitor->address))
+			candidate = http_client;
+		if (is_same_host(&candidate->address, &http_client->address))
 			lead++;
 		else
 			lead--;
 	}
-	TAILQ_FOREACH(visitor, &web->clients, entry) {
-		if (is_same_host(&candidate->address, &visitor->address))
+	TAILQ_FOREACH(http_client, &web->clients, entry) {
+		if (is_same_host(&candidate->address, &http_client->address))
 			n++;
 	}
 	return n > web->n_clients / 2 ? candidate : NULL;
@@ -212,18 +212,18 @@ find_greedy(const struct web *web)
 static bool
 make_space(struct web *web, const struct net_address *address)
 {
-	struct visitor *visitor = TAILQ_FIRST(&web->clients);
+	struct http_client *http_client = TAILQ_FIRST(&web->clients);
 
 	if (web->n_clients < WEB_CLIENTS_MAX)
 		return true;
-	while (visitor != NULL && !visitor_is_idle(visitor))
-		visitor = TAILQ_NEXT(visitor, entry);
-	if (visitor == NULL) {
-		visitor = find_greedy(web);
-		if (visitor == NULL || is_same_host(&visitor->address, address))
+	while (http_client != NULL && !http_client_is_idle(http_client))
+		http_client = TAILQ_NEXT(http_client, entry);
+	if (http_client == NULL) {
+		http_client = find_greedy(web);
+		if (http_client == NULL || is_same_host(&http_client->address, address))
 			return false;
 	}
-	close_visitor(visitor);
+	close_http_client(http_client);
 	return true;
 }
 
@@ -251,20 +251,20 @@ http_server_take(void *arg, int fd, const struct net_address *address)
 		return;
 	}
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-	struct visitor *visitor = xcalloc(1, sizeof *visitor);
-	visitor->web = web;
-	visitor->address = *address;
-	visitor->end = make_end(web, fd);
-	if (visitor->end == NULL)
+	struct http_client *http_client = xcalloc(1, sizeof *http_client);
+	http_client->web = web;
+	http_client->address = *address;
+	http_client->end = make_end(web, fd);
+	if (http_client->end == NULL)
 		check_fail("memory", "a connection", __FILE__, __LINE__);
-	TAILQ_INSERT_TAIL(&web->clients, visitor, entry);
+	TAILQ_INSERT_TAIL(&web->clients, http_client, entry);
 	web->n_clients++;
-	event_assign(&visitor->deadline, web->base, -1, 0, on_deadline,
-	    visitor);
-	bufferevent_setcb(visitor->end, on_read, on_written, on_event, visitor);
-	bufferevent_setwatermark(visitor->end, EV_READ, 0, INPUT_MAX);
-	bufferevent_setwatermark(visitor->end, EV_WRITE, REFILL_AT, 0);
-	visitor_set_deadline(visitor, WEB_REQUEST_S);
+	event_assign(&http_client->deadline, web->base, -1, 0, on_deadline,
+	    http_client);
+	bufferevent_setcb(http_client->end, on_read, on_written, on_event, http_client);
+	bufferevent_setwatermark(http_client->end, EV_READ, 0, INPUT_MAX);
+	bufferevent_setwatermark(http_client->end, EV_WRITE, REFILL_AT, 0);
+	http_client_set_deadline(http_client, WEB_REQUEST_S);
 	if (web->tls == NULL)
-		begin(visitor);
+		begin(http_client);
 }

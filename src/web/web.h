@@ -42,7 +42,7 @@ struct web_host {
 	size_t body_bytes;
 };
 
-struct visitor;
+struct http_client;
 struct ssl_ctx_st;
 
 struct web {
@@ -57,7 +57,7 @@ struct web {
 	const char *directory;  /* of the console's files; NULL: built in */
 	const char *tiles;      /* address of map tiles; NULL: none */
 	struct ssl_ctx_st *tls; /* for new connections; NULL: clear HTTP */
-	TAILQ_HEAD(visitor_list, visitor) clients; /* longest idle one first */
+	TAILQ_HEAD(http_client_list, http_client) clients; /* longest idle one first */
 	unsigned n_clients;
 	struct web_host hosts[WEB_HOSTS];
 	uint64_t seed;     /* of their hash */

@@ -2,8 +2,8 @@
  * The connection of one client, as both protocols see it. http_server.h makes
  * and closes it. The thread that runs the loop.
  */
-#ifndef WEB_VISITOR_H
-#define WEB_VISITOR_H
+#ifndef WEB_HTTP_CLIENT_H
+#define WEB_HTTP_CLIENT_H
 
 #include "web/web.h"
 
@@ -13,9 +13,9 @@
 struct http1;
 struct http2;
 
-struct visitor {
+struct http_client {
 	struct web *web;
-	TAILQ_ENTRY(visitor) entry;
+	TAILQ_ENTRY(http_client) entry;
 	struct net_address address;
 	struct bufferevent *end;
 	struct event deadline; /* while it is idle, or ends */
@@ -27,21 +27,21 @@ struct visitor {
 };
 
 /* Whether the client misses nothing if the connection is closed now. */
-bool visitor_is_idle(const struct visitor *visitor);
+bool http_client_is_idle(const struct http_client *http_client);
 
 /* End the connection after so many seconds, unless a request comes first. */
-void visitor_set_deadline(struct visitor *visitor, time_t s);
+void http_client_set_deadline(struct http_client *http_client, time_t s);
 
 /* The first bytes of a request have come; its head is complete; it was
  * answered. */
-void visitor_on_begun(struct visitor *visitor);
-void visitor_on_busy(struct visitor *visitor);
-void visitor_on_idle(struct visitor *visitor);
+void http_client_on_begun(struct http_client *http_client);
+void http_client_on_busy(struct http_client *http_client);
+void http_client_on_idle(struct http_client *http_client);
 
 /* Send what is queued, then end the connection. */
-void visitor_finish(struct visitor *visitor);
+void http_client_finish(struct http_client *http_client);
 
 /* Bytes that are queued for the client. */
-size_t visitor_queued(const struct visitor *visitor);
+size_t http_client_queued(const struct http_client *http_client);
 
 #endif
