@@ -1,5 +1,5 @@
 /*
- * Events (sys/log.def) and causes (record/cause.def) as mdoc.
+ * Events (sys/log.def) and causes (record/error_code.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 
@@ -46,13 +46,13 @@ print_events(void)
 }
 
 void
-print_causes(void)
+print_error_codes(void)
 {
 	puts(".Bl -tag -width Ds");
-#define CAUSE(code, id, rcode, text, meaning, action)                          \
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                          \
 	if (rcode != 0)                                                        \
 		print_row(id, "RCODE " #rcode, text, meaning, action);
-#include "record/cause.def"
-#undef CAUSE
+#include "record/error_code.def"
+#undef ERROR_CODE
 	puts(".El");
 }

@@ -51,7 +51,7 @@ void print_checks(void);
 void print_metrics(void);
 void print_events(void);
 void print_number_events(void);
-void print_causes(void);
+void print_error_codes(void);
 void print_bash(void);
 void print_zsh_verbs(void);
 void print_zsh_cases(void);

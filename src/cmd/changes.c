@@ -9,7 +9,7 @@
 
 #include "base/text.h"
 #include "control/changes_format.h"
-#include "record/cause.h"
+#include "record/error_code.h"
 #include "registry/pin.h"
 #include "registry/tries.h"
 #include "record/scope.h"
@@ -170,7 +170,7 @@ print_head(struct listing *listing, struct json_message *json,
 {
 	const char *result = changes->rcode == 0 ?
 	    "done" :
-	    cause_id((enum cause)changes->cause);
+	    error_code_id((enum error_code)changes->error_code);
 	char when[TIME_TEXT];
 	char actor[ACTOR_TEXT];
 

@@ -1,6 +1,6 @@
 /*
  * `explain`: what the ids in the log and in refusals mean. They come from the
- * tables of events (sys/log.def) and causes (record/cause.def); no registrar
+ * tables of events (sys/log.def) and causes (record/error_code.def); no registrar
  * is asked.
  */
 #include "cmd/terminal.h"
@@ -34,10 +34,10 @@ static const struct topic topics[] = {
 	{ id, LOG_LEVEL_##level, 0, text, meaning, action },
 #include "sys/log.def"
 #undef EVENT
-#define CAUSE(code, id, rcode, text, meaning, action)                          \
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                          \
 	{ id, (enum log_level)NOT_AN_EVENT, rcode, text, meaning, action },
-#include "record/cause.def"
-#undef CAUSE
+#include "record/error_code.def"
+#undef ERROR_CODE
 };
 
 enum { TOPICS = sizeof topics / sizeof topics[0] };
@@ -110,7 +110,7 @@ static void
 fill(struct json_message *out, const struct topic *topic)
 {
 	message_set_text(out, "id", topic->id);
-	message_set_text(out, "kind", is_event(topic) ? "event" : "cause");
+	message_set_text(out, "kind", is_event(topic) ? "event" : "error");
 	message_set_text(out, is_event(topic) ? "level" : "rcode",
 	    topic_class(topic));
 	message_set_text(out, "text", topic->text);

@@ -10,7 +10,7 @@
 #include "cmd/importer.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
-#include "record/cause.h"
+#include "record/error_code.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -243,7 +243,7 @@ answer_of(const struct import_remote *remote, uint32_t tag,
 		answer.status = ERR_NO_QUORUM;
 	else if (reply->rcode != RCODE_NOERROR &&
 	    !find_refused(batch, reply->text, &answer.at))
-		answer.cause = CAUSE_TOO_LARGE; /* divide, to find the row */
+		answer.error_code = ERROR_CODE_TOO_LARGE; /* divide, to find the row */
 	return answer;
 }
 

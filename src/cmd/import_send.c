@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "record/cause.h"
+#include "record/error_code.h"
 #include "record/attribute.h"
 #include "sec/sec.h"
 
@@ -289,7 +289,7 @@ on_refusal(struct importer *importer, struct row_batch *batch,
 {
 	struct row_fault fault;
 
-	if (answer->cause == CAUSE_TOO_LARGE &&
+	if (answer->error_code == ERROR_CODE_TOO_LARGE &&
 	    batch->current.to - batch->current.from > 1) {
 		importer_divide(importer, batch);
 		return;

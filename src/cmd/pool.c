@@ -4,7 +4,7 @@
 #include "cmd/tool.h"
 
 #include "dns/rdata.h"
-#include "record/cause.h"
+#include "record/error_code.h"
 #include "record/attribute.h"
 #include "record/scope.h"
 #include "zonefile/row.h"
@@ -61,7 +61,7 @@ change_pool(const struct tool *tool, const char *text, uint16_t rclass,
 		    rclass == CLASS_IN ? "open" : "closed");
 		return EXIT_DONE;
 	}
-	if (answer.cause == CAUSE_PREREQ_RRSET_MISSING) {
+	if (answer.error_code == ERROR_CODE_PREREQ_RRSET_MISSING) {
 		fprintf(stderr,
 		    "e164ctl: there is no pool %s; 'e164ctl pool list' "
 		    "shows them\n",
@@ -91,13 +91,13 @@ write_attribute(uint8_t *rdata, size_t *len, enum attribute_id id,
 	struct blob value = blob_of_text(text);
 	struct attribute attribute;
 	struct reason reason;
-	enum cause cause;
+	enum error_code error_code;
 
 	if (value.len > VALUE_MAX)
 		return false;
 	*len = attribute_write(rdata, id, value);
 	return attribute_read(&attribute, (struct blob){ rdata, *len }) &&
-	    attribute_check(&attribute, NAME_POOL, &cause, &reason) == OK;
+	    attribute_check(&attribute, NAME_POOL, &error_code, &reason) == OK;
 }
 
 int

@@ -207,10 +207,10 @@ builder_unset_naptr(struct update_builder *builder,
 static bool
 is_known_at(const struct attribute *attribute, enum name_kind kind)
 {
-	enum cause cause;
+	enum error_code error_code;
 
-	return attribute_check(attribute, kind, &cause, NULL) == OK ||
-	    cause != CAUSE_UNKNOWN_ATTRIBUTE;
+	return attribute_check(attribute, kind, &error_code, NULL) == OK ||
+	    error_code != ERROR_CODE_UNKNOWN_ATTRIBUTE;
 }
 
 /* Where an attribute belongs: "w" for whois data, "" for the number or block

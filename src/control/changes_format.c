@@ -170,7 +170,7 @@ changes_format(struct arena *arena, struct blob *out,
 	write_u32(&w, header->serial);
 	write_u8(&w, (uint8_t)transaction->channel);
 	write_u16(&w, transaction->cached_reply.rcode);
-	write_u16(&w, transaction->cached_reply.cause);
+	write_u16(&w, transaction->cached_reply.error_code);
 	actor_write(&w, &transaction->actor);
 	write_u32(&w, n);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
@@ -194,7 +194,7 @@ changes_parse(struct reader *r, struct request_changes *out)
 	out->serial = read_u32(r);
 	unsigned channel = read_u8(r);
 	out->rcode = read_u16(r);
-	out->cause = read_u16(r);
+	out->error_code = read_u16(r);
 	if (r->bad || channel > CHANNEL_CONSOLE || !actor_read(r, &out->actor))
 		return ERR_MALFORMED;
 	out->channel = (enum channel)channel;

@@ -35,7 +35,7 @@ struct request_changes {
 	uint32_t serial;
 	enum channel channel;
 	uint16_t rcode;
-	uint16_t cause;
+	uint16_t error_code;
 	struct actor actor;
 	uint32_t n_names;
 };

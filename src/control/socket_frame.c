@@ -47,7 +47,7 @@ answer_write(struct writer *w, const struct answer *answer)
 	write_u32(w, answer->tag);
 	write_u8(w, (uint8_t) - (int)answer->status);
 	write_u16(w, answer->rcode);
-	write_u16(w, answer->cause);
+	write_u16(w, answer->error_code);
 	write_u32(w, answer->at);
 	write_u64(w, answer->slot);
 	write_u32(w, answer->n_changed);
@@ -67,7 +67,7 @@ answer_read(struct answer *out, struct blob payload)
 	out->tag = read_u32(&r);
 	uint8_t status = read_u8(&r);
 	out->rcode = read_u16(&r);
-	out->cause = read_u16(&r);
+	out->error_code = read_u16(&r);
 	out->at = read_u32(&r);
 	out->slot = read_u64(&r);
 	out->n_changed = read_u32(&r);

@@ -79,7 +79,7 @@ struct answer {
 	uint32_t tag;
 	enum status status; /* OK: the cluster decided; see rcode */
 	uint16_t rcode;
-	uint16_t cause;
+	uint16_t error_code;
 	uint32_t at;
 	uint64_t slot;
 	uint32_t n_changed;  /* names; 0: the state had all of it already */

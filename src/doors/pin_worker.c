@@ -254,8 +254,8 @@ return_unsubmitted(struct submission *submission, enum status status)
 	if (status == ERR_MALFORMED || status == ERR_UNSUPPORTED ||
 	    status == ERR_REFUSED) {
 		submission->status = OK;
-		outcome->cause = CAUSE_INVALID_VALUE;
-		outcome->rcode = cause_rcode(outcome->cause);
+		outcome->error_code = ERROR_CODE_INVALID_VALUE;
+		outcome->rcode = error_code_rcode(outcome->error_code);
 		reason_set(&outcome->reason, "%s",
 		    status == ERR_REFUSED ?
 			"hmac-sha1 is old and needs the setting "

@@ -196,14 +196,14 @@ update_destroy(struct update *update)
  * */
 static void
 log_refusal(enum log_id id, const struct dname *key, const char *client,
-    enum cause cause, const char *text)
+    enum error_code error_code, const char *text)
 {
 	char name[NAME_TEXT_MAX] = "no key";
 	const struct log_field fields[] = {
 		log_text("key",
 		    key == NULL ? name : dname_format(name, sizeof name, key)),
 		log_text("client", client),
-		log_text("cause", cause_id(cause)),
+		log_text("error", error_code_id(error_code)),
 		log_text("reason", text),
 	};
 
@@ -214,7 +214,7 @@ log_refusal(enum log_id id, const struct dname *key, const char *client,
  * program that runs wild must not fill the disk. */
 static void
 log_refused(struct update_handler *handler, const struct dname *key,
-    const char *client, enum cause cause, const char *text)
+    const char *client, enum error_code error_code, const char *text)
 {
 	uint64_t now_ms = clock_mono_ms();
 	uint64_t n_dropped = log_limit_end(&handler->logged, now_ms);
@@ -228,21 +228,21 @@ log_refused(struct update_handler *handler, const struct dname *key,
 		log_event(LOG_REPEATED, LOG_FIELDS(fields));
 	}
 	if (log_limit_admit(&handler->logged, LOG_MAX, now_ms))
-		log_refusal(LOG_UPDATE_REFUSED, key, client, cause, text);
+		log_refusal(LOG_UPDATE_REFUSED, key, client, error_code, text);
 }
 
 static void
-log_refused_update(const struct update *update, enum cause cause,
+log_refused_update(const struct update *update, enum error_code error_code,
     const char *text)
 {
 	char client[NET_ADDRESS_TEXT];
 
 	net_ticket_format(client, sizeof client, update->ticket);
 	if (update->is_signed)
-		log_refused(update->handler, &update->key.name, client, cause,
+		log_refused(update->handler, &update->key.name, client, error_code,
 		    text);
 	else
-		log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, cause, text);
+		log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, error_code, text);
 }
 
 /* --- writing answers */
@@ -271,17 +271,17 @@ write_answer(const struct update_env *env, const struct message *m,
  * lines strangers can cause. */
 static struct update_answer
 refuse_unverified(struct update_handler *handler, const struct arrival *arrival,
-    const struct dname *key, enum cause cause, const char *text)
+    const struct dname *key, enum error_code error_code, const char *text)
 {
 	char client[NET_ADDRESS_TEXT];
 
-	counter_add(cause == CAUSE_FORMAT ? &handler->counters->malformed :
+	counter_add(error_code == ERROR_CODE_FORMAT ? &handler->counters->malformed :
 					    &handler->counters->unverified,
 	    1);
 	log_refusal(LOG_UPDATE_UNVERIFIED, key,
-	    net_origin_format(client, sizeof client, arrival->origin), cause,
+	    net_origin_format(client, sizeof client, arrival->origin), error_code,
 	    text);
-	return (struct update_answer){ cause_rcode(cause), cause, text };
+	return (struct update_answer){ error_code_rcode(error_code), error_code, text };
 }
 
 /* --- a message arrives */
@@ -303,8 +303,8 @@ update_handler_accept(struct update_handler *handler, const struct keyring *keyr
 	arrival.message.is_encrypted = net_origin_is_tls(origin);
 	if (status != OK)
 		return write_answer(handler->env, &arrival.message, NULL,
-		    refuse_unverified(handler, &arrival, NULL, CAUSE_FORMAT,
-			cause_text(CAUSE_FORMAT)),
+		    refuse_unverified(handler, &arrival, NULL, ERROR_CODE_FORMAT,
+			error_code_text(ERROR_CODE_FORMAT)),
 		    out, cap);
 	return arrival.message.tsig == 0 ? on_unsigned(handler, &arrival) :
 					   on_signed(handler, keyring, &arrival);
@@ -316,7 +316,7 @@ static const struct update_answer bad_version = { .rcode = RCODE_BADVERS,
 static size_t
 on_unsigned(struct update_handler *handler, const struct arrival *arrival)
 {
-	struct update_refusal refusal = { .cause = CAUSE_NOT_SIGNED };
+	struct update_refusal refusal = { .error_code = ERROR_CODE_NOT_SIGNED };
 	const struct message *m = &arrival->message;
 	struct update_answer answer = bad_version;
 
@@ -330,8 +330,8 @@ on_unsigned(struct update_handler *handler, const struct arrival *arrival)
 	} else {
 		if (update_check_zone(m, &handler->env->apex, &refusal) == OK)
 			reason_set(&refusal.reason, "%s",
-			    cause_text(refusal.cause));
-		answer = refuse_unverified(handler, arrival, NULL, refusal.cause,
+			    error_code_text(refusal.error_code));
+		answer = refuse_unverified(handler, arrival, NULL, refusal.error_code,
 		    refusal.reason.text);
 	}
 	return write_answer(handler->env, m, NULL, answer, arrival->out,
@@ -355,7 +355,7 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 	const struct keyring_key *key = NULL;
 
 	if (tsig_read(&tsig, m->bytes, m->len, m->tsig) != OK) {
-		answer = refuse_unverified(handler, arrival, NULL, CAUSE_FORMAT,
+		answer = refuse_unverified(handler, arrival, NULL, ERROR_CODE_FORMAT,
 		    "the TSIG record is malformed");
 		goto refused;
 	}
@@ -363,14 +363,14 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 	if (tsig_check(&state, &handler->env->tsig, m, &tsig,
 		key != NULL ? &key->tsig : NULL) != OK) {
 		answer = refuse_unverified(handler, arrival, &tsig.key,
-		    CAUSE_FORMAT,
+		    ERROR_CODE_FORMAT,
 		    "its MAC is longer than the algorithm's, or shorter than "
 		    "half of it");
 		goto refused;
 	}
 	if (state.error == RCODE_BADKEY || state.error == TSIG_BADSIG) {
 		answer = refuse_unverified(handler, arrival, &tsig.key,
-		    CAUSE_BAD_SIGNATURE,
+		    ERROR_CODE_BAD_SIGNATURE,
 		    state.error == RCODE_BADKEY ?
 			"BADKEY: no such key is in force" :
 			"BADSIG: signed with another secret");
@@ -387,8 +387,8 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 	if (state.error == RCODE_BADTRUNC || state.time_signed_s == 0) {
 		bool is_late = !tsig_check_time(&state, clock_wall_ms() / 1000);
 		answer = refuse_unverified(handler, arrival, &tsig.key,
-		    is_late ? CAUSE_BAD_TIME : CAUSE_BAD_SIGNATURE,
-		    is_late ? cause_text(CAUSE_BAD_TIME) :
+		    is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_BAD_SIGNATURE,
+		    is_late ? error_code_text(ERROR_CODE_BAD_TIME) :
 			      "BADTRUNC: too little of the MAC");
 		goto refused;
 	}
@@ -487,29 +487,29 @@ defer_answer(struct update *update, const struct net_origin *origin)
 static struct update_answer
 refuse(struct update_handler *handler, const struct update_refusal *refusal)
 {
-	if (refusal->cause == CAUSE_NOT_DECIDED)
+	if (refusal->error_code == ERROR_CODE_NOT_DECIDED)
 		counter_add(&handler->counters->undecided, 1);
-	else if (refusal->cause == CAUSE_PIN_WRONG ||
-	    refusal->cause == CAUSE_PIN_LOCKED)
+	else if (refusal->error_code == ERROR_CODE_PIN_WRONG ||
+	    refusal->error_code == ERROR_CODE_PIN_LOCKED)
 		counter_add(&handler->counters->unverified, 1);
 	else
 		counter_add(&handler->counters->malformed, 1);
-	return (struct update_answer){ cause_rcode(refusal->cause),
-		refusal->cause, refusal->reason.text };
+	return (struct update_answer){ error_code_rcode(refusal->error_code),
+		refusal->error_code, refusal->reason.text };
 }
 
-static const struct update_refusal no_space = { .cause = CAUSE_NOT_DECIDED,
+static const struct update_refusal no_space = { .error_code = ERROR_CODE_NOT_DECIDED,
 	.reason = { "too many changes at the same time: try again" } };
-static const struct update_refusal read_only = { .cause = CAUSE_NOT_AUTHORISED,
+static const struct update_refusal read_only = { .error_code = ERROR_CODE_NOT_AUTHORISED,
 	.reason = { "this key may only read" } };
 
 /* The refusal for a user's PIN. NULL: there is none. */
 static const struct update_refusal *
 subscriber_refusal(enum subscriber_result result)
 {
-	static const struct update_refusal wrong = { .cause = CAUSE_PIN_WRONG,
+	static const struct update_refusal wrong = { .error_code = ERROR_CODE_PIN_WRONG,
 		.reason = { "the PIN or port code is wrong, or none is set" } };
-	static const struct update_refusal paused = { .cause = CAUSE_PIN_LOCKED,
+	static const struct update_refusal paused = { .error_code = ERROR_CODE_PIN_LOCKED,
 		.reason = {
 		    "too many wrong PINs from this address: try later" } };
 
@@ -556,7 +556,7 @@ static const struct update_refusal *
 read_now(struct update *update, const struct net_origin *origin)
 {
 	update_reading_run(&update->reading);
-	if (update->reading.refusal.cause != CAUSE_NONE)
+	if (update->reading.refusal.error_code != ERROR_CODE_NONE)
 		return &update->reading.refusal;
 	if (!update->is_signed)
 		return check_subscriber(update, origin);
@@ -614,13 +614,13 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 		return 0;
 	struct update_answer answer;
 	if (tsig == NULL) {
-		answer = refuse_unverified(handler, arrival, NULL, refusal->cause,
+		answer = refuse_unverified(handler, arrival, NULL, refusal->error_code,
 		    refusal->reason.text);
 	} else {
 		answer = refuse(handler, refusal);
 		log_refused(handler, &tsig->key->name,
 		    net_origin_format(client, sizeof client, arrival->origin),
-		    answer.cause, answer.words);
+		    answer.error_code, answer.words);
 	}
 	size_t len = write_answer(handler->env, m, tsig, answer, arrival->out,
 	    arrival->cap);
@@ -676,7 +676,7 @@ make_answer(struct update *update)
 	const struct submission *submission = &update->submission;
 	const struct outcome *outcome = &submission->outcome;
 	struct update_handler *handler = update->handler;
-	struct update_answer answer = { outcome->rcode, outcome->cause,
+	struct update_answer answer = { outcome->rcode, outcome->error_code,
 		outcome->reason.text };
 
 	if (submission->status != OK) {
@@ -684,10 +684,10 @@ make_answer(struct update *update)
 		 * gets a general text. */
 		const char *general = status_text(submission->status);
 		counter_add(&handler->counters->undecided, 1);
-		log_refused_update(update, CAUSE_NOT_DECIDED,
+		log_refused_update(update, ERROR_CODE_NOT_DECIDED,
 		    answer.words[0] != '\0' ? answer.words : general);
 		return (struct update_answer){ RCODE_SERVFAIL,
-			CAUSE_NOT_DECIDED, general };
+			ERROR_CODE_NOT_DECIDED, general };
 	}
 	if (outcome->validated == VALIDATED_REPEAT)
 		counter_add(&handler->counters->repeated, 1);
@@ -708,12 +708,12 @@ make_answer(struct update *update)
 	}
 	counter_add(&handler->counters->refused, 1);
 	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */
-	if (outcome->cause == CAUSE_BAD_TIME)
+	if (outcome->error_code == ERROR_CODE_BAD_TIME)
 		update->tsig.error = RCODE_BADTIME;
 	if (answer.words[0] == '\0')
-		answer.words = cause_text(outcome->cause);
+		answer.words = error_code_text(outcome->error_code);
 	if (outcome->validated != VALIDATED_REPEAT) /* else it was logged before */
-		log_refused_update(update, outcome->cause, answer.words);
+		log_refused_update(update, outcome->error_code, answer.words);
 	return answer;
 }
 
@@ -739,7 +739,7 @@ on_read(struct deferred *deferred)
 
 	/* a client that was told SERVFAIL must not find the change made later
 	 */
-	if (!update->is_answered && refusal->cause == CAUSE_NONE) {
+	if (!update->is_answered && refusal->error_code == ERROR_CODE_NONE) {
 		if (take_pin_space(update)) {
 			submit_update(update);
 			return;
@@ -748,7 +748,7 @@ on_read(struct deferred *deferred)
 	}
 	if (!update->is_answered) {
 		struct update_answer answer = refuse(update->handler, refusal);
-		log_refused_update(update, answer.cause, answer.words);
+		log_refused_update(update, answer.error_code, answer.words);
 		send_answer(update, answer);
 	}
 	net_release(update->ticket);
@@ -794,9 +794,9 @@ update_handler_tick(struct update_handler *handler)
 	while ((update = TAILQ_FIRST(&handler->unanswered)) != NULL &&
 	    now_ms - update->since_ms >= UPDATE_HELD_MS) {
 		counter_add(&handler->counters->undecided, 1);
-		log_refused_update(update, CAUSE_NOT_DECIDED, text);
+		log_refused_update(update, ERROR_CODE_NOT_DECIDED, text);
 		send_answer(update,
 		    (struct update_answer){
-			RCODE_SERVFAIL, CAUSE_NOT_DECIDED, text });
+			RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, text });
 	}
 }

@@ -19,7 +19,7 @@ aging_records(struct write_set_name **out, struct validation *validation,
 
 	if (date.len != DATE_LEN) /* stored before dates were checked */
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_AGING, name->owner,
+		    ERROR_CODE_AGING, name->owner,
 		    "its aging-until= is no day; the authority can delete that");
 	aging_owner(&owner, name->owner, date);
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
@@ -42,7 +42,7 @@ put_attribute(struct validation *validation, struct write_set_name *name,
 	enum status status = write_set_put(&validation->write_set, name, &record);
 	if (status != ERR_FULL)
 		return status;
-	return validation_refuse_name(validation, name->change, CAUSE_LIMIT,
+	return validation_refuse_name(validation, name->change, ERROR_CODE_LIMIT,
 	    name->owner, "no space for its ocn=");
 }
 
@@ -56,7 +56,7 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 	/* only a registrar that lies writes aging-until= beside a holder */
 	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value))
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_AGING, name->owner,
+		    ERROR_CODE_AGING, name->owner,
 		    "it has a holder and aging-until=; the authority can delete "
 		    "that");
 	enum status status = aging_records(&kept, validation, name, date);
@@ -165,9 +165,9 @@ aging_refuse(struct validation *validation, size_t at, struct blob owner)
 	    holder_find_at(&holder, &validation->write_set, owner, NOW) != OK ||
 	    !holder.ages ||
 	    !attribute_now(holder.by, ATTRIBUTE_AGING_UNTIL, &date))
-		return validation_refuse_name(validation, at, CAUSE_AGING,
-		    owner, "%s", cause_text(CAUSE_AGING));
-	return validation_refuse_name(validation, at, CAUSE_AGING, owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_AGING,
+		    owner, "%s", error_code_text(ERROR_CODE_AGING));
+	return validation_refuse_name(validation, at, ERROR_CODE_AGING, owner,
 	    "%s was released, and rests until %.*s; its last holder can "
 	    "restore it",
 	    holder.is_own ? "it" : validation_name(validation, holder.by->owner),

@@ -25,7 +25,7 @@ static enum status
 refuse_held(struct validation *validation, const struct write_set_name *cut,
     struct blob held)
 {
-	return validation_refuse_name(validation, cut->change, CAUSE_DELEGATED,
+	return validation_refuse_name(validation, cut->change, ERROR_CODE_DELEGATED,
 	    cut->owner, "cannot be delegated, %s is held",
 	    validation_name(validation, held));
 }
@@ -82,7 +82,7 @@ is_reverted(const struct validation *validation, struct blob digits)
 static enum status
 refuse_delegated(struct validation *validation, const struct write_set_name *name)
 {
-	return validation_refuse_name(validation, name->change, CAUSE_DELEGATED,
+	return validation_refuse_name(validation, name->change, ERROR_CODE_DELEGATED,
 	    name->owner, "is delegated to another registry");
 }
 
@@ -140,14 +140,14 @@ refuse(struct validation *validation, const struct write_set_name *name,
     const char *what)
 {
 	return validation_refuse_name(validation, name->change,
-	    CAUSE_TYPE_NOT_ALLOWED, name->owner, "DNAME: %s", what);
+	    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "DNAME: %s", what);
 }
 
 static enum status
 refuse_below(struct validation *validation, const struct write_set_name *name,
     struct blob below)
 {
-	return validation_refuse_name(validation, name->change, CAUSE_DELEGATED,
+	return validation_refuse_name(validation, name->change, ERROR_CODE_DELEGATED,
 	    name->owner, "cannot have a DNAME, %s is below it",
 	    validation_name(validation, below));
 }
@@ -216,7 +216,7 @@ check_dname_above(struct validation *validation, const struct write_set_name *na
 			return status;
 		if (write_set_has_type(above, TYPE_DNAME))
 			return validation_refuse_name(validation, name->change,
-			    CAUSE_DELEGATED, name->owner,
+			    ERROR_CODE_DELEGATED, name->owner,
 			    "is redirected by the DNAME at %s",
 			    validation_name(validation, owner));
 	}

@@ -130,7 +130,7 @@ vacancy_accepts(const struct request_rr *rr)
 	const enum name_kind kind = name_classify(rr->owner).kind;
 	struct attribute attribute;
 	struct reason reason;
-	enum cause cause;
+	enum error_code error_code;
 
 	if ((kind != NAME_NUMBER && kind != NAME_WHOIS_NUMBER) ||
 	    rr->rclass != CLASS_IN || rr->type != TYPE_TXT ||
@@ -145,7 +145,7 @@ vacancy_accepts(const struct request_rr *rr)
 	case ATTRIBUTE_ZIP:
 	case ATTRIBUTE_LOCATION:
 		/* change_rule_text */
-		return attribute_check(&attribute, kind, &cause, &reason) == OK;
+		return attribute_check(&attribute, kind, &error_code, &reason) == OK;
 	default:
 		return false;
 	}

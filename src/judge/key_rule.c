@@ -20,11 +20,11 @@ key_rule_actor(struct validation *validation)
 		/* users have none: see check_role */
 		if (request->channel != CHANNEL_UPDATE || actor->role == ROLE_NONE)
 			return OK;
-		return validation_refuse(validation, 0, CAUSE_NOT_AUTHORISED,
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
 		    "an update without a key");
 	}
 	if (key_owner(&owner, &actor->key) != OK)
-		return validation_refuse(validation, 0, CAUSE_KEY_UNKNOWN,
+		return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN,
 		    "no such key");
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner_blob(&owner));
@@ -38,7 +38,7 @@ key_rule_actor(struct validation *validation)
 		validation->key = name;
 		return OK;
 	}
-	return validation_refuse(validation, 0, CAUSE_KEY_UNKNOWN,
+	return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN,
 	    "the key is not in force as it was when the request came");
 }
 
@@ -167,7 +167,7 @@ list_name(struct validation *validation, size_t at, const char *ocn,
 	status = write_set_put(&validation->write_set, list, &record);
 	if (status != ERR_FULL)
 		return status;
-	return validation_refuse(validation, at, CAUSE_LIMIT,
+	return validation_refuse(validation, at, ERROR_CODE_LIMIT,
 	    "%s has given %d keys a name: use that of a revoked one again", ocn,
 	    RRSET_RECORDS_MAX);
 }
@@ -199,7 +199,7 @@ change_delete(struct validation *validation, size_t at, struct write_set_name *n
 	if (status != OK)
 		return status;
 	if (is_ancestor)
-		return validation_refuse(validation, at, CAUSE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
 		    "this key descends from %s, so it cannot revoke or rotate "
 		    "it: use another key, or ask the authority",
 		    name_text(validation, name->owner));
@@ -220,7 +220,7 @@ permit_rotation(struct validation *validation, size_t at,
 	enum status status = descends(&is_descendant, validation, name, actor);
 	if (status != OK || is_descendant)
 		return status;
-	return validation_refuse(validation, at, CAUSE_NOT_AUTHORISED,
+	return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
 	    "a key rotates only itself and its descendants: revoke %s, and "
 	    "add it again in a second message",
 	    name_text(validation, name->owner));
@@ -240,7 +240,7 @@ change_add(struct validation *validation, size_t at, struct write_set_name *name
 	enum status status;
 
 	if (key_decode(&key, validation->request->changes[at].rdata) != OK)
-		return validation_refuse(validation, at, CAUSE_INVALID_VALUE,
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 		    "no key");
 	if (key_read(&old, name->before.rrsets) == OK &&
 	    old.state == KEY_IN_FORCE) {
@@ -272,12 +272,12 @@ change_limit(struct validation *validation, size_t at, struct write_set_name *na
 
 	if (!key_set_limit(key, validation->request->changes[at].rdata) ||
 	    (key->until_ms != 0 && key->until_ms <= validation->env->now_ms))
-		return validation_refuse(validation, at, CAUSE_INVALID_VALUE,
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 		    "expected may=read, may=change or may=all, and until= with "
 		    "a day in the future, such as 2036-03-31");
 	if (actor != NULL && key_read(&own, actor->before.rrsets) == OK &&
 	    !key_is_within(key, &own))
-		return validation_refuse(validation, at, CAUSE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
 		    "a key cannot grant more rights or a later expiry than it "
 		    "has itself");
 	return put(validation, name, at, key);
@@ -296,7 +296,7 @@ key_rule_change(struct validation *validation, size_t at)
 	if (status != OK)
 		return status;
 	if (name == NULL)
-		return validation_refuse(validation, at, CAUSE_INVALID_VALUE,
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 		    "the name of the key is too long");
 	bool is_there = read_now(&old, validation, name) == OK;
 	bool is_its = is_there && old.role == ROLE_CARRIER &&
@@ -305,21 +305,21 @@ key_rule_change(struct validation *validation, size_t at)
 	if (rr->rclass != CLASS_IN)
 		return is_in_force && is_its ?
 		    change_delete(validation, at, name, &old) :
-		    validation_refuse(validation, at, CAUSE_KEY_UNKNOWN,
+		    validation_refuse(validation, at, ERROR_CODE_KEY_UNKNOWN,
 			"%s has no such key in force", class.ocn);
 	if (rr->type == TYPE_TXT)
 		return is_in_force && is_its && name->is_written ?
 		    change_limit(validation, at, name, &old) :
-		    validation_refuse(validation, at, CAUSE_INVALID_VALUE,
+		    validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 			"may= and until= follow the key's new secret in the "
 			"same message");
 	/* a name stays with its first OCN: another's key must not come back as
 	 * ours */
 	if (is_in_force || (is_there && !is_its) || old.version == UINT32_MAX)
-		return validation_refuse(validation, at, CAUSE_KEY_EXISTS,
+		return validation_refuse(validation, at, ERROR_CODE_KEY_EXISTS,
 		    "there is a key of that name, or was one of another");
 	if (!is_there && !ends_in_ocn(rr->owner, class.ocn))
-		return validation_refuse(validation, at, CAUSE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
 		    "the names of keys that %s makes end in .%s, for example "
 		    "admin.%s",
 		    class.ocn, class.ocn, class.ocn);
@@ -369,19 +369,19 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
 	if (creator.state == KEY_IN_FORCE)
 		return key_is_within(&key, &creator) ?
 		    OK :
-		    validation_refuse(validation, at, CAUSE_NOT_AUTHORISED,
+		    validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
 			"%s would have more rights or a later expiry than its "
 			"creator %s: limit or revoke it in the same message",
 			name_text(validation, owner),
 			name_text(validation, key.creator));
 	if (name->is_written)
-		return validation_refuse(validation, at, CAUSE_INVALID_VALUE,
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 		    "%s would be revoked at once with its creator %s; to "
 		    "replace a secret, rotate the key",
 		    name_text(validation, owner),
 		    name_text(validation, key.creator));
 	if (creator_name == carrier_key(validation) && !validation->forces)
-		return validation_refuse(validation, at, CAUSE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
 		    "this key would revoke itself and the keys that it made, "
 		    "such as %s: rotate it, or add the prerequisite _force",
 		    name_text(validation, owner));
@@ -471,12 +471,12 @@ check_record(struct validation *validation, const struct write_set_name *name)
 		return OK;
 	if (key_read(&now, name->now.rrsets) != OK)
 		return validation_refuse(validation, name->change,
-		    CAUSE_INVALID_VALUE,
+		    ERROR_CODE_INVALID_VALUE,
 		    "a key's name has one key record, which is revoked but "
 		    "never deleted");
 	if (!is_step(name, &now))
 		return validation_refuse(validation, name->change,
-		    CAUSE_KEY_EXISTS,
+		    ERROR_CODE_KEY_EXISTS,
 		    "the key was changed by somebody else meanwhile");
 	return OK;
 }

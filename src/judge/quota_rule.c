@@ -150,7 +150,7 @@ check_quota(struct validation *validation, const char *ocn,
 		most = whole / 100 * percent;
 	if (taken / (growth->bytes > 0 ? 1 : QUOTA_REPLACE) <= most)
 		return OK;
-	return validation_refuse(validation, growth->at, CAUSE_QUOTA,
+	return validation_refuse(validation, growth->at, ERROR_CODE_QUOTA,
 	    "the records of %s take %llu MiB of %s, and the rest is for "
 	    "others; delete something, or ask the authority for a larger share "
 	    "(released numbers count until their rest is over)",
@@ -171,7 +171,7 @@ check_history(struct validation *validation, const char *ocn, size_t at,
 				      use->disk_free / QUOTA_HISTORY;
 	if (status != OK || use->history_bytes <= most)
 		return status;
-	return validation_refuse(validation, at, CAUSE_QUOTA,
+	return validation_refuse(validation, at, ERROR_CODE_QUOTA,
 	    "the changes of %s have added %llu KiB to the history in a day, "
 	    "and the rest is for others; wait for an hour, or ask the "
 	    "authority for a larger share",
@@ -268,7 +268,7 @@ quota_rule_apply(struct validation *validation)
 		size_t len = data_len(name, &is_added);
 		if (name->is_named && is_added && len > data_max(kind))
 			return validation_refuse_name(validation, name->change,
-			    CAUSE_LIMIT, name->owner,
+			    ERROR_CODE_LIMIT, name->owner,
 			    "%zu bytes of data, but %zu is the most there", len,
 			    data_max(kind));
 		struct growth *growth = is_whois ? &private : &public;

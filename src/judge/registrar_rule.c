@@ -57,7 +57,7 @@ static enum status
 refuse(struct validation *validation, const struct write_set_name *name,
     const char *why)
 {
-	return validation_refuse(validation, name->change, CAUSE_MEMBERSHIP, "%s",
+	return validation_refuse(validation, name->change, ERROR_CODE_MEMBERSHIP, "%s",
 	    why);
 }
 

@@ -46,8 +46,8 @@ check_cached_reply(struct validation *validation)
 	out->validated = VALIDATED_REPEAT;
 	if (cached_reply.rcode == 0)
 		return ERR_REFUSED; /* the first copy was done: end here */
-	return validation_refuse(validation, 0, (enum cause)cached_reply.cause, "%s",
-	    cause_text((enum cause)cached_reply.cause));
+	return validation_refuse(validation, 0, (enum error_code)cached_reply.error_code, "%s",
+	    error_code_text((enum error_code)cached_reply.error_code));
 }
 
 /* RFC 8945 5.2.3: the time signed must be within the fudge of our time. The
@@ -67,7 +67,7 @@ check_time(struct validation *validation)
 	if (off_s <= fudge_s)
 		return OK;
 	validation->out->validated = VALIDATED_LATE;
-	return validation_refuse(validation, 0, CAUSE_BAD_TIME,
+	return validation_refuse(validation, 0, ERROR_CODE_BAD_TIME,
 	    "signed %llu s %s, and %u s are allowed", (unsigned long long)off_s,
 	    signed_s > now_s ? "ahead" : "ago", (unsigned)fudge_s);
 }
@@ -84,7 +84,7 @@ static enum status
 check_role(struct validation *validation)
 {
 	if (validation->may == KEY_MAY_READ)
-		return validation_refuse(validation, 0, CAUSE_NOT_AUTHORISED,
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
 		    "this key may only read");
 	switch (validation->request->actor.role) {
 	case ROLE_AUTHORITY:
@@ -98,7 +98,7 @@ check_role(struct validation *validation)
 	case ROLE_TRANSFER:
 		break;
 	}
-	return validation_refuse(validation, 0, CAUSE_NOT_AUTHORISED,
+	return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
 	    "this key may only read");
 }
 
@@ -117,7 +117,7 @@ check_rrsets(struct validation *validation, const struct write_set_name *name)
 		if (len <= RRSET_SENT_MAX)
 			continue;
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_LIMIT, name->owner,
+		    ERROR_CODE_LIMIT, name->owner,
 		    "%zu bytes of records of one type, but a message has space "
 		    "for %d",
 		    len, RRSET_SENT_MAX);
@@ -140,7 +140,7 @@ encode_names(struct validation *validation)
 	     name != NULL; name = name->next) {
 		if (name->now.rrsets.len > NODE_LEN_MAX)
 			return validation_refuse_name(validation, name->change,
-			    CAUSE_LIMIT, name->owner,
+			    ERROR_CODE_LIMIT, name->owner,
 			    "%zu bytes of records, more than %d",
 			    name->now.rrsets.len, NODE_LEN_MAX);
 		/* no message carries a private name, such as that of a rest */
@@ -172,7 +172,7 @@ check_soundness(struct validation *validation)
 		    &name->now);
 		if (fault != NULL)
 			return validation_refuse_name(validation, name->change,
-			    CAUSE_INVALID_VALUE, name->owner, "%s", fault);
+			    ERROR_CODE_INVALID_VALUE, name->owner, "%s", fault);
 	}
 	return OK;
 }
@@ -228,7 +228,7 @@ transaction_fill(struct validation *validation)
 	size_t len = CHANGESET_HEADER_MAX + transaction_len(&out->transaction);
 	if (len <= CHANGESET_MAX)
 		return OK;
-	return validation_refuse(validation, 0, CAUSE_TOO_LARGE,
+	return validation_refuse(validation, 0, ERROR_CODE_TOO_LARGE,
 	    "%zu bytes of changes at %zu names, more than %d: send fewer "
 	    "changes at once, or port smaller blocks one after the other",
 	    len, n, CHANGESET_MAX);
@@ -279,11 +279,11 @@ ensure_between_steps(const struct validation *validation, enum status status)
 	const struct outcome *out = validation->out;
 
 	if (status == OK) {
-		ensure(out->cause == CAUSE_NONE && out->rcode == 0);
+		ensure(out->error_code == ERROR_CODE_NONE && out->rcode == 0);
 		ensure(out->validated == VALIDATED);
 		ensure(validation->work <= WORK_MAX);
 	} else if (status == ERR_REFUSED && out->validated != VALIDATED_REPEAT) {
-		ensure(out->cause != CAUSE_NONE && out->rcode != 0);
+		ensure(out->error_code != ERROR_CODE_NONE && out->rcode != 0);
 	}
 }
 
@@ -328,7 +328,7 @@ validate(struct validation *validation)
 		enum status status = steps[i](validation);
 		/* the registry cannot add a record of its own to a name */
 		if (status == ERR_FULL)
-			status = validation_refuse(validation, 0, CAUSE_LIMIT,
+			status = validation_refuse(validation, 0, ERROR_CODE_LIMIT,
 			    "a name would have too many records");
 		ensure_between_steps(validation, status);
 		if (status != OK)
@@ -350,7 +350,7 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	};
 
 	require(env->apex != NULL);
-	*out = (struct outcome){ .cause = CAUSE_NONE,
+	*out = (struct outcome){ .error_code = ERROR_CODE_NONE,
 		.transaction = { .channel = request->channel,
 		    .actor = request->actor,
 		    .cached_reply = { .id = request->id,
@@ -370,7 +370,7 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	out->work = request->n_prereqs + request->n_changes +
 	    validation.write_set.n_names + validation.work;
 	out->transaction.cached_reply.rcode = out->rcode;
-	out->transaction.cached_reply.cause = (uint16_t)out->cause;
+	out->transaction.cached_reply.error_code = (uint16_t)out->error_code;
 	return status;
 }
 

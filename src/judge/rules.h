@@ -50,7 +50,7 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "dns/tsig.h"
-#include "record/cause.h"
+#include "record/error_code.h"
 #include "record/changeset.h"
 #include "record/history_entry.h"
 #include "record/request.h"
@@ -153,7 +153,7 @@ struct outcome {
 	uint64_t slot;        /* of the first copy, for VALIDATED_REPEAT */
 	bool is_dry;          /* a dry run: allowed, and nothing is changed */
 	uint16_t rcode;       /* RFC 1035 4.1.1, RFC 2136 2.2 */
-	enum cause cause;     /* CAUSE_NONE if it is done */
+	enum error_code error_code;     /* ERROR_CODE_NONE if it is done */
 	size_t at;            /* index of the prerequisite or change refused */
 	struct reason reason; /* in words; if it is done, "" or a remark */
 	struct warning warnings[OUTCOME_WARNINGS_MAX];

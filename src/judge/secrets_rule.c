@@ -17,7 +17,7 @@ check_renewal(struct validation *validation, const struct write_set_name *name)
 	if (members != NULL && secrets_read(&now, name->now.rrsets) &&
 	    now.members_slot == members->slot)
 		return OK;
-	return validation_refuse(validation, name->change, CAUSE_MEMBERSHIP,
+	return validation_refuse(validation, name->change, ERROR_CODE_MEMBERSHIP,
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
@@ -40,7 +40,7 @@ check_sealed(struct validation *validation, const struct write_set_name *name,
 	if (secrets.version == 0 ||
 	    secrets.version == secrets_version_of(sealed))
 		return OK;
-	return validation_refuse(validation, name->change, CAUSE_OLD_SECRETS,
+	return validation_refuse(validation, name->change, ERROR_CODE_OLD_SECRETS,
 	    "the key was not sealed with the cluster's newest secrets: try "
 	    "again");
 }

@@ -141,8 +141,8 @@ enum status
 tries_rule_refuse(struct validation *validation,
     const struct pin_verdict *verdict)
 {
-	return validation_refuse_name(validation, 0, CAUSE_PIN_WRONG,
-	    verdict->number, "%s", cause_text(CAUSE_PIN_WRONG));
+	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_WRONG,
+	    verdict->number, "%s", error_code_text(ERROR_CODE_PIN_WRONG));
 }
 
 static unsigned long long
@@ -169,7 +169,7 @@ wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
 	uint64_t until_ms = guesses_until_ms(&record, limit_of(validation));
 	if (validation->env->now_ms >= until_ms)
 		return OK;
-	return validation_refuse_name(validation, 0, CAUSE_PIN_LOCKED,
+	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
 	    verdict->number,
 	    "%s gave %u wrong PINs today, at all numbers together; try again "
 	    "in %llu s, or port with a code",
@@ -195,7 +195,7 @@ tries_rule_wait(struct validation *validation, const struct pin_verdict *verdict
 		return must_wait ? tries_rule_refuse(validation, verdict) : OK;
 	if (!must_wait)
 		return wait_for_all(validation, verdict);
-	return validation_refuse_name(validation, 0, CAUSE_PIN_LOCKED,
+	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
 	    verdict->number, "%u wrong PINs; try again in %llu s",
 	    (unsigned)record.wrong, seconds_until(validation, until_ms));
 }

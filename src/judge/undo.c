@@ -107,7 +107,7 @@ is_behind(struct blob subject, struct blob top)
 static enum status
 refuse_unknown(struct undo *undo)
 {
-	return validation_refuse(undo->validation, 0, CAUSE_UNDO, "%s",
+	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "%s",
 	    validation_overrules(undo->validation) ?
 		"there is no such change" :
 		"there is no such change, or somebody else made it; the "
@@ -224,7 +224,7 @@ read_text(struct undo *undo, const struct request_rr *rr)
 		text.len - n - 1, NULL) != OK)
 		n = 0;
 	if (n == 0 || (n < text.len && !has_key))
-		return validation_refuse(undo->validation, 0, CAUSE_UNDO,
+		return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO,
 		    "expected the number of a slot%s",
 		    undo->is_whole_slot ? ", and perhaps a key" :
 					  ", or 'last'");
@@ -501,11 +501,11 @@ check_holder(struct validation *validation, const struct undone *subject)
 		return aging_refuse(validation, name->change, name->owner);
 	if (holder.ocn.len > 0)
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_NOT_HOLDER, name->owner, "%.*s holds it now",
+		    ERROR_CODE_NOT_HOLDER, name->owner, "%.*s holds it now",
 		    (int)holder.ocn.len, (const char *)holder.ocn.data);
 	if (subject->node.rrsets.len == 0)
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_NOT_ALLOCATED, name->owner, "nobody holds it now");
+		    ERROR_CODE_NOT_ALLOCATED, name->owner, "nobody holds it now");
 	return carrier_check_overlap(validation, name);
 }
 
@@ -532,12 +532,12 @@ decide(struct undo *undo, struct undone *subject)
 	}
 	if (subject->is_changed_twice)
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_UNDO, name->owner,
+		    ERROR_CODE_UNDO, name->owner,
 		    "several requests changed it in slot %llu",
 		    (unsigned long long)undo->slot);
 	if (subject->is_changed_since && !validation_forces(validation))
 		return validation_refuse_name(validation, name->change,
-		    CAUSE_UNDO, name->owner, "it has changed since slot %llu",
+		    ERROR_CODE_UNDO, name->owner, "it has changed since slot %llu",
 		    (unsigned long long)undo->slot);
 	enum status status = holder_find_around(&around, &validation->write_set,
 	    name, BEFORE);
@@ -682,7 +682,7 @@ undo_apply(struct validation *validation)
 
 	require(undo_is_wanted(request));
 	if (validation->env->history.changeset == NULL)
-		return validation_refuse(validation, 0, CAUSE_UNDO,
+		return validation_refuse(validation, 0, ERROR_CODE_UNDO,
 		    "the past is not known here");
 	for (size_t i = 1; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
@@ -690,7 +690,7 @@ undo_apply(struct validation *validation)
 		    name_classify(rr->owner).kind != NAME_UNDO ||
 		    tn_count(name_classify(rr->owner).tn) == 0 ||
 		    !blob_equal(rr->rdata, first->rdata))
-			return validation_refuse(validation, i, CAUSE_UNDO,
+			return validation_refuse(validation, i, ERROR_CODE_UNDO,
 			    "an undo has a message of its own, for one slot");
 	}
 	enum status status = read_text(&undo, first);

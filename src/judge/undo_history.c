@@ -12,7 +12,7 @@ enum {
 enum status
 undo_refuse(struct undo *undo, const char *text)
 {
-	return validation_refuse(undo->validation, 0, CAUSE_UNDO, "slot %llu: %s",
+	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "slot %llu: %s",
 	    (unsigned long long)undo->slot, text);
 }
 

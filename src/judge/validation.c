@@ -12,7 +12,7 @@
 
 /* @param name NULL: the reason is about no single name. */
 __attribute__((format(printf, 5, 0))) static enum status
-refuse(struct validation *validation, size_t at, enum cause cause,
+refuse(struct validation *validation, size_t at, enum error_code error_code,
     const struct blob *name, const char *format, va_list args)
 {
 	struct outcome *out = validation->out;
@@ -20,10 +20,10 @@ refuse(struct validation *validation, size_t at, enum cause cause,
 
 	const struct request *request = validation->request;
 
-	require(cause != CAUSE_NONE); /* which would mean success */
+	require(error_code != ERROR_CODE_NONE); /* which would mean success */
 	require(at == 0 || at < request->n_prereqs || at < request->n_changes);
-	out->cause = cause;
-	out->rcode = cause_rcode(cause);
+	out->error_code = error_code;
+	out->rcode = error_code_rcode(error_code);
 	out->at = at;
 	reason_vset(&reason, format, args);
 	if (name == NULL)
@@ -35,25 +35,25 @@ refuse(struct validation *validation, size_t at, enum cause cause,
 }
 
 enum status
-validation_refuse(struct validation *validation, size_t at, enum cause cause,
+validation_refuse(struct validation *validation, size_t at, enum error_code error_code,
     const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	enum status status = refuse(validation, at, cause, NULL, format, args);
+	enum status status = refuse(validation, at, error_code, NULL, format, args);
 	va_end(args);
 	return status;
 }
 
 enum status
-validation_refuse_name(struct validation *validation, size_t at, enum cause cause,
+validation_refuse_name(struct validation *validation, size_t at, enum error_code error_code,
     struct blob name, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	enum status status = refuse(validation, at, cause, &name, format, args);
+	enum status status = refuse(validation, at, error_code, &name, format, args);
 	va_end(args);
 	return status;
 }
@@ -89,7 +89,7 @@ validation_warn(struct validation *validation, size_t at, struct blob name,
 }
 
 enum status
-validation_object(struct validation *validation, size_t at, enum cause cause,
+validation_object(struct validation *validation, size_t at, enum error_code error_code,
     struct blob name, const char *format, ...)
 {
 	enum status status = OK;
@@ -99,7 +99,7 @@ validation_object(struct validation *validation, size_t at, enum cause cause,
 	if (validation_overrules(validation) && validation_forces(validation))
 		warn(validation, at, name, format, args);
 	else
-		status = refuse(validation, at, cause, &name, format, args);
+		status = refuse(validation, at, error_code, &name, format, args);
 	va_end(args);
 	if (status != OK && validation_overrules(validation)) {
 		struct reason why = validation->out->reason;
@@ -115,7 +115,7 @@ validation_charge(struct validation *validation, size_t at, size_t work)
 	validation->work += work;
 	if (validation->work <= WORK_MAX)
 		return OK;
-	return validation_refuse(validation, at, CAUSE_TOO_LARGE,
+	return validation_refuse(validation, at, ERROR_CODE_TOO_LARGE,
 	    "too much work for one request: at most %d names may lie below "
 	    "what it changes, or %d with whois data or a PIN, and the patterns "
 	    "of NAPTR records at blocks count, too. Send fewer changes at once",

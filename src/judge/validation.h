@@ -70,12 +70,12 @@ struct validation {
  * @return ERR_REFUSED.
  */
 MUST_CHECK enum status validation_refuse(struct validation *validation, size_t at,
-    enum cause cause, const char *format, ...)
+    enum error_code error_code, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
 /* The same with "NAME: " in front of the reason. */
 MUST_CHECK enum status validation_refuse_name(struct validation *validation,
-    size_t at, enum cause cause, struct blob name, const char *format, ...)
+    size_t at, enum error_code error_code, struct blob name, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
 /*
@@ -84,7 +84,7 @@ MUST_CHECK enum status validation_refuse_name(struct validation *validation,
  * @return OK if the request goes on; ERR_REFUSED.
  */
 MUST_CHECK enum status validation_object(struct validation *validation, size_t at,
-    enum cause cause, struct blob name, const char *format, ...)
+    enum error_code error_code, struct blob name, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
 /* Add a warning about a name to the outcome, whoever sent the request. */

@@ -61,7 +61,7 @@ forward_result_write(struct writer *w, const struct forward_result *result)
 	write_u8(w, outcome->is_dry);
 	write_u64(w, outcome->slot);
 	write_u16(w, outcome->rcode);
-	write_u16(w, (uint16_t)outcome->cause);
+	write_u16(w, (uint16_t)outcome->error_code);
 	write_u32(w, (uint32_t)outcome->at);
 	write_u32(w, (uint32_t)outcome->n_warnings);
 	write_u8(w, (uint8_t)n_kept);
@@ -78,7 +78,7 @@ read_outcome(struct reader *r, struct outcome *out)
 
 	out->slot = read_u64(r);
 	out->rcode = read_u16(r);
-	uint16_t cause = read_u16(r);
+	uint16_t error_code = read_u16(r);
 	out->at = read_u32(r);
 	out->n_warnings = read_u32(r);
 	size_t n_kept = read_u8(r);
@@ -87,7 +87,7 @@ read_outcome(struct reader *r, struct outcome *out)
 		return ERR_MALFORMED;
 	out->validated = (enum validated)validated;
 	out->is_dry = is_dry == 1;
-	out->cause = (enum cause)cause; /* cause_row checks the range */
+	out->error_code = (enum error_code)error_code; /* error_code_row checks the range */
 	reason_read(r, &out->reason);
 	warnings_read(r, out->warnings, n_kept);
 	return reader_done(r) ? OK : ERR_MALFORMED;

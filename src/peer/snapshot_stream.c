@@ -39,7 +39,7 @@ snapshot_cached_reply_write(struct writer *w, const struct cached_reply *cached_
 	write_u64(w, cached_reply->time_signed_s);
 	write_u64(w, slot);
 	write_u16(w, cached_reply->rcode);
-	write_u16(w, cached_reply->cause);
+	write_u16(w, cached_reply->error_code);
 	write_bytes(w, cached_reply->id.bytes, SNAPSHOT_CACHED_REPLY_ID);
 	ensure(!w->bad);
 }
@@ -51,7 +51,7 @@ snapshot_cached_reply_read(struct reader *r, struct cached_reply *out, uint64_t 
 
 	*slot = read_u64(r);
 	cached_reply.rcode = read_u16(r);
-	cached_reply.cause = read_u16(r);
+	cached_reply.error_code = read_u16(r);
 	read_bytes(r, cached_reply.id.bytes, SNAPSHOT_CACHED_REPLY_ID);
 	if (r->bad)
 		return false;

@@ -3,9 +3,9 @@ src_librecord_a_SOURCES = \
 	src/record/attribute.c \
 	src/record/attribute.def \
 	src/record/attribute.h \
-	src/record/cause.c \
-	src/record/cause.def \
-	src/record/cause.h \
+	src/record/error_code.c \
+	src/record/error_code.def \
+	src/record/error_code.h \
 	src/record/changeset.c \
 	src/record/changeset.h \
 	src/record/event.c \

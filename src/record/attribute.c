@@ -350,12 +350,12 @@ value_fault(enum value_kind kind, struct blob value)
 
 enum status
 attribute_check(const struct attribute *attribute, enum name_kind kind,
-    enum cause *cause, struct reason *reason)
+    enum error_code *error_code, struct reason *reason)
 {
 	int name_len = (int)attribute->name.len;
 	const char *name = (const char *)attribute->name.data;
 
-	*cause = CAUSE_UNKNOWN_ATTRIBUTE;
+	*error_code = ERROR_CODE_UNKNOWN_ATTRIBUTE;
 	if (attribute->id == ATTRIBUTE_COUNT) {
 		reason_set(reason,
 		    "no attribute %.*s; private ones start with x-", name_len,
@@ -369,7 +369,7 @@ attribute_check(const struct attribute *attribute, enum name_kind kind,
 		    p->name);
 		return ERR_BAD_VALUE;
 	}
-	*cause = CAUSE_INVALID_VALUE;
+	*error_code = ERROR_CODE_INVALID_VALUE;
 	if (!is_ascii(attribute->name) ||
 	    memchr(attribute->name.data, ' ', attribute->name.len) != NULL) {
 		reason_set(reason,
@@ -387,7 +387,7 @@ attribute_check(const struct attribute *attribute, enum name_kind kind,
 		    name, p->min, p->max);
 		return ERR_BAD_VALUE;
 	}
-	*cause = CAUSE_NONE;
+	*error_code = ERROR_CODE_NONE;
 	if (p->warn_above > 0 && attribute->value.len > p->warn_above)
 		reason_set(reason, "%s: telephones show %zu characters",
 		    p->name, p->warn_above);

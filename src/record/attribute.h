@@ -11,7 +11,7 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "record/cause.h"
+#include "record/error_code.h"
 #include "record/scope.h"
 
 #include <stdbool.h>
@@ -80,12 +80,12 @@ struct blob attribute_normalise(struct arena *arena, struct blob rdata);
 
 /*
  * Check whether an attribute is allowed at names of a kind, and its value.
- * @param cause out: CAUSE_UNKNOWN_ATTRIBUTE, CAUSE_INVALID_VALUE or CAUSE_NONE.
+ * @param cause out: ERROR_CODE_UNKNOWN_ATTRIBUTE, ERROR_CODE_INVALID_VALUE or ERROR_CODE_NONE.
  * @param reason out: the fault; with OK, a warning for the operator.
  * @return OK; ERR_BAD_VALUE.
  */
 MUST_CHECK enum status attribute_check(const struct attribute *attribute,
-    enum name_kind kind, enum cause *cause, struct reason *reason);
+    enum name_kind kind, enum error_code *error_code, struct reason *reason);
 
 /* Whether it is `status=released`, which releases a number; never stored. */
 bool attribute_is_release(const struct attribute *attribute);

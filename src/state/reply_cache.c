@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "base/xalloc.h"
 #include "peer/snapshot_stream.h"
-#include "record/cause.h"
+#include "record/error_code.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,7 +25,7 @@ enum {
 	/* from the slot of a request, signed as far ahead as is allowed */
 	KEPT_MS = (FUDGE_MAX_S + REPLY_CACHE_RETENTION_S + 1) * 1000,
 };
-_Static_assert(CAUSE_COUNT <= UINT8_MAX, "reply_cache_entry.cause");
+_Static_assert(ERROR_CODE_COUNT <= UINT8_MAX, "reply_cache_entry.cause");
 
 void
 reply_cache_init(struct reply_cache *reply_cache)
@@ -213,7 +213,7 @@ reply_cache_add(struct reply_cache *reply_cache, const struct cached_reply *cach
 	memcpy(entry->id, key, sizeof entry->id);
 	entry->slot = (int32_t)(slot - table->first_slot);
 	entry->rcode = (uint8_t)cached_reply->rcode;
-	entry->cause = (uint8_t)cached_reply->cause;
+	entry->error_code = (uint8_t)cached_reply->error_code;
 }
 
 void
@@ -252,7 +252,7 @@ table_write(const struct reply_cache_table *table, struct writer *w)
 		struct cached_reply cached_reply = {
 			.time_signed_s = table->second,
 			.rcode = entry->rcode,
-			.cause = entry->cause,
+			.error_code = entry->error_code,
 		};
 		_Static_assert(sizeof entry->id == SNAPSHOT_CACHED_REPLY_ID, "all");
 		memcpy(cached_reply.id.bytes, entry->id, sizeof entry->id);
@@ -298,7 +298,7 @@ reply_cache_find(void *arg, const struct cached_reply *wanted, struct cached_rep
 		return false;
 	*out = *wanted;
 	out->rcode = entry->rcode;
-	out->cause = entry->cause;
+	out->error_code = entry->error_code;
 	*slot = table->first_slot + (uint64_t)(int64_t)entry->slot;
 	return true;
 }

@@ -43,7 +43,7 @@ struct reply_cache_entry {
 	int32_t slot;   /* minus the table's first */
 	uint16_t ocn;   /* hashed; 0: no carrier, or not known */
 	uint8_t rcode;
-	uint8_t cause;
+	uint8_t error_code;
 };
 _Static_assert(sizeof(struct reply_cache_entry) == 20, "as said above");
 

@@ -47,9 +47,9 @@ string_of(const struct request_rr *rr)
 }
 
 static enum status
-refuse(struct update_refusal *refusal, enum cause cause, const char *words)
+refuse(struct update_refusal *refusal, enum error_code error_code, const char *words)
 {
-	refusal->cause = cause;
+	refusal->error_code = error_code;
 	reason_set(&refusal->reason, "%s", words);
 	return ERR_REFUSED;
 }
@@ -63,10 +63,10 @@ refuse_new(struct update_refusal *refusal, const struct update_pin *pin)
 	    pin_is_valid(pin->pin);
 	char text[TN_TEXT_MAX];
 
-	refusal->cause = CAUSE_PIN_INVALID;
+	refusal->error_code = ERROR_CODE_PIN_INVALID;
 	reason_set(&refusal->reason, "%s: %s", tn_format(text, pin->class.tn),
 	    is_weak ? pin_weakness(pin->pin, pin->class.tn) :
-		      cause_text(refusal->cause));
+		      error_code_text(refusal->error_code));
 	return ERR_REFUSED;
 }
 
@@ -154,7 +154,7 @@ take_new(struct arena *arena, struct request *request, struct update_pins *out,
 		struct update_pin pin = { .change = rr,
 			.class = name_classify(rr->owner) };
 		if (rr->rclass != CLASS_IN)
-			return refuse(refusal, CAUSE_PIN_INVALID,
+			return refuse(refusal, ERROR_CODE_PIN_INVALID,
 			    "to delete a PIN, port code or key, delete all "
 			    "TXT records at its name");
 		if (!read_new(&pin, rr))
@@ -177,12 +177,12 @@ update_extract_pins(struct arena *arena, struct request *request,
 
 	*out = NULL;
 	if (n_checks > UPDATE_PINS_MAX || n_new > UPDATE_PINS_MAX)
-		return refuse(refusal, CAUSE_LIMIT,
+		return refuse(refusal, ERROR_CODE_LIMIT,
 		    "more than 16 PINs or keys in one message");
 	n_checks += count(request->prereqs, request->n_prereqs, NAME_CODE);
 	n_new += count(request->changes, request->n_changes, NAME_CODE);
 	if (n_checks > REQUEST_VERDICTS_MAX || n_new > REQUEST_VERDICTS_MAX)
-		return refuse(refusal, CAUSE_LIMIT,
+		return refuse(refusal, ERROR_CODE_LIMIT,
 		    "more than 1000 port codes in one message");
 	if (n_checks + n_new == 0)
 		return OK;

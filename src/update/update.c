@@ -28,10 +28,10 @@ struct reading {
 static const char *const part_words[] = { "prerequisite", "change" };
 
 static enum status
-refuse(struct reading *reading, enum cause cause, enum request_section part,
+refuse(struct reading *reading, enum error_code error_code, enum request_section part,
     size_t at, const char *what)
 {
-	reading->refusal->cause = cause;
+	reading->refusal->error_code = error_code;
 	reason_set(&reading->refusal->reason, "%s %zu: %s", part_words[part],
 	    at + 1, what);
 	return ERR_REFUSED;
@@ -59,13 +59,13 @@ check_zone(const struct message *m, const struct dname *apex, struct owner *top,
 {
 	/* 3.1.1: one SOA; message_parse has checked the count */
 	if (m->qname_len == 0 || m->qtype != TYPE_SOA) {
-		refusal->cause = CAUSE_FORMAT;
+		refusal->error_code = ERROR_CODE_FORMAT;
 		reason_set(&refusal->reason, "the zone section is not one SOA");
 		return ERR_REFUSED;
 	}
 	/* 3.1.2 */
 	if (!find_zone(m, apex, top)) {
-		refusal->cause = CAUSE_NOT_OUR_ZONE;
+		refusal->error_code = ERROR_CODE_NOT_OUR_ZONE;
 		reason_set(&refusal->reason,
 		    "the zone section names no zone of this server");
 		return ERR_REFUSED;
@@ -95,11 +95,11 @@ read_owner(struct reading *reading, const struct message_rr *from,
 	size_t offset = from->owner;
 
 	if (dname_read(&name, m->bytes, m->len, &offset) != OK)
-		return refuse(reading, CAUSE_FORMAT, part, at,
+		return refuse(reading, ERROR_CODE_FORMAT, part, at,
 		    "a malformed name");
 	if (owner_from_dname(&owner, &name, reading->apex) != OK ||
 	    !owner_is_at_or_below(owner_blob(&owner), reading->top))
-		return refuse(reading, CAUSE_OUTSIDE_ZONE, part, at,
+		return refuse(reading, ERROR_CODE_OUTSIDE_ZONE, part, at,
 		    "a name outside the zone");
 	if (!blob_equal(owner_blob(&owner), reading->owner) ||
 	    reading->owner.data == NULL)
@@ -130,7 +130,7 @@ read_rdata(struct reading *reading, const struct message_rr *from,
 			from->rdata, from->rdlen) == OK)
 			return OK;
 	}
-	return refuse(reading, CAUSE_FORMAT, part, at,
+	return refuse(reading, ERROR_CODE_FORMAT, part, at,
 	    "data that is not what its type asks for");
 }
 
@@ -150,12 +150,12 @@ read_rr(struct reading *reading, const struct message_rr *from,
 		from->rdlen };
 	const char *fault = request_rr_fault(out, part);
 	if (fault != NULL)
-		return refuse(reading, CAUSE_FORMAT, part, at, fault);
+		return refuse(reading, ERROR_CODE_FORMAT, part, at, fault);
 	/* update_extract_pins makes records of other types there, clients may
 	 * not */
 	if (from->type != TYPE_TXT && from->type != TYPE_ANY &&
 	    owner_scope(out->owner) == SCOPE_PSEUDO)
-		return refuse(reading, CAUSE_RESERVED_NAME, part, at,
+		return refuse(reading, ERROR_CODE_RESERVED_NAME, part, at,
 		    "only TXT at _has, _pin and _code");
 	return request_rr_has_data(out, part) ?
 	    read_rdata(reading, from, part, at, &out->rdata) :
@@ -218,7 +218,7 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 		    out->n_changes);
 	if (status != OK || request_len(out) <= REQUEST_BYTES_MAX)
 		return status;
-	refusal->cause = CAUSE_TOO_LARGE;
+	refusal->error_code = ERROR_CODE_TOO_LARGE;
 	reason_set(&refusal->reason,
 	    "without compression the request is longer than %d bytes",
 	    REQUEST_BYTES_MAX);
@@ -235,7 +235,7 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 static enum edns_error
 error_of(const struct update_answer *answer)
 {
-	if (answer->cause == CAUSE_NOT_OUR_ZONE)
+	if (answer->error_code == ERROR_CODE_NOT_OUR_ZONE)
 		return EDNS_ERROR_NOT_AUTHORITATIVE;
 	switch (answer->rcode) {
 	case RCODE_NOERROR:

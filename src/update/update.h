@@ -14,7 +14,7 @@
 #include "base/status.h"
 #include "dns/message.h"
 #include "dns/name.h"
-#include "record/cause.h"
+#include "record/error_code.h"
 #include "record/request.h"
 
 #include <stddef.h>
@@ -24,7 +24,7 @@ enum { UPDATE_REPLY_MAX = 2048 }; /* bytes of an answer, with its TSIG */
 
 /* Why there is no request. */
 struct update_refusal {
-	enum cause cause;
+	enum error_code error_code;
 	struct reason reason;
 };
 
@@ -58,7 +58,7 @@ MUST_CHECK enum status update_read(struct arena *arena, struct request *out,
 /* The result for the client. */
 struct update_answer {
 	uint16_t rcode; /* may be above 15 (RFC 6891) */
-	enum cause cause;
+	enum error_code error_code;
 	const char *words; /* why it was refused; "": no text */
 };
 

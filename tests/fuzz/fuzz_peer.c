@@ -77,7 +77,7 @@ try_result(struct blob body)
 	forward_result_write(&w, &result);
 	FUZZ_CHECK(writer_len(&w) <= FORWARD_RESULT_MAX);
 	FUZZ_CHECK(memcmp(again, body.data, 79) == 0); /* up to the texts */
-	(void)cause_text(result.outcome.cause);
+	(void)error_code_text(result.outcome.error_code);
 	(void)status_text(result.status);
 }
 

@@ -23,9 +23,9 @@ check_request(struct arena *arena, struct request *request)
 }
 
 static void
-check_reply(const struct message *m, enum cause cause, const char *words)
+check_reply(const struct message *m, enum error_code error_code, const char *words)
 {
-	const struct update_answer answer = { cause_rcode(cause), cause,
+	const struct update_answer answer = { error_code_rcode(error_code), error_code,
 		words };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message reply;
@@ -41,7 +41,7 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	static const struct dname apex = { 14, "\4e164\7example" };
-	struct update_refusal refusal = { .cause = CAUSE_NONE };
+	struct update_refusal refusal = { .error_code = ERROR_CODE_NONE };
 	struct request request = { 0 };
 	struct message m;
 	struct arena arena;
@@ -50,14 +50,14 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		return 0;
 	arena_init(&arena);
 	if (message_parse(&m, data, len) != OK) {
-		check_reply(&m, CAUSE_FORMAT, "");
+		check_reply(&m, ERROR_CODE_FORMAT, "");
 	} else if (update_read(&arena, &request, &m, &apex, &refusal) == OK) {
 		check_request(&arena, &request);
-		check_reply(&m, CAUSE_NONE, "");
+		check_reply(&m, ERROR_CODE_NONE, "");
 	} else {
 		FUZZ_CHECK(refusal.reason.text[0] != '\0');
-		FUZZ_CHECK(cause_rcode(refusal.cause) != 0);
-		check_reply(&m, refusal.cause, refusal.reason.text);
+		FUZZ_CHECK(error_code_rcode(refusal.error_code) != 0);
+		check_reply(&m, refusal.error_code, refusal.reason.text);
 	}
 	arena_fini(&arena);
 	return 0;

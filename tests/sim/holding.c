@@ -5,7 +5,7 @@
 
 #include "world.h"
 
-#include "record/cause.h"
+#include "record/error_code.h"
 
 /* The block around a number; BLOCKS: none. */
 static unsigned
@@ -151,9 +151,9 @@ count_result(struct world *world, const struct op *op,
 		count(world, COUNT_VOTERS_ADDED);
 	if (op->kind == OP_REMOVE && is_done)
 		count(world, COUNT_VOTERS_REMOVED);
-	if (cached_reply->cause == CAUSE_PIN_WRONG)
+	if (cached_reply->error_code == ERROR_CODE_PIN_WRONG)
 		count(world, COUNT_WRONG_PINS);
-	if (cached_reply->cause == CAUSE_OVERLAP)
+	if (cached_reply->error_code == ERROR_CODE_OVERLAP)
 		count(world, COUNT_OVERLAPS);
 }
 
@@ -170,7 +170,7 @@ holding_decide(struct world *world, const struct op *op,
 		    "the registry %s (%s), by the rules it is "
 		    "%s: %s",
 		    is_done ? "does" : "refuses",
-		    cause_text((enum cause)cached_reply->cause),
+		    error_code_text((enum error_code)cached_reply->error_code),
 		    is_done ? "refused" : "done",
 		    op_text(text, sizeof text, op));
 	count_result(world, op, cached_reply);

@@ -147,17 +147,17 @@ class Verbs(unittest.TestCase):
         path = write(self.directory, "cname.zone", "$TTL 300\n"
                      "web CNAME ns1\nweb A 192.0.2.1\n")
         said = self.ctl("import", path, expect=FAILED).stderr
-        cause = re.search(r"\[([a-z-]+)\]", said).group(1)
-        for word in (cause, cause.upper().replace("-", "_")):
+        error_code = re.search(r"\[([a-z-]+)\]", said).group(1)
+        for word in (error_code, error_code.upper().replace("-", "_")):
             done = bed.run([*explain, word])
             self.assertIn("What to do", done.stdout)
-            self.assertTrue(done.stdout.startswith(cause + ": "))
+            self.assertTrue(done.stdout.startswith(error_code + ": "))
         one = json.loads(bed.run([*explain, "--json", "ready"]).stdout)
         self.assertEqual((one["id"], one["kind"], one["level"]),
                          ("ready", "event", "info"))
         ids = json.loads(bed.run([*explain, "--json"]).stdout)["ids"]
-        self.assertIn(cause, [row["id"] for row in ids])
-        self.assertIn(cause, bed.run(explain).stdout)
+        self.assertIn(error_code, [row["id"] for row in ids])
+        self.assertIn(error_code, bed.run(explain).stdout)
         done = bed.run([*explain, "raedy"], expect=FAILED)
         self.assertIn("did you mean 'ready'?", done.stderr)
         bed.run([*explain, "xyzzy"], expect=FAILED)

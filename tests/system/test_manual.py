@@ -12,7 +12,7 @@ PAGES = ("e164d.8", "e164ctl.8", "e164d.conf.5")
 TABLES = {"src/cmd/commands.def": r'^COMMAND\("([^"]+)"',
           "src/settings/conf.def": r'^OPTION\("([^"]+)"',
           "src/sys/log.def": r'^EVENT\(\w+, "([^"]+)"',
-          "src/record/cause.def": r'^CAUSE\((?!NONE)\w+, "([^"]+)"',
+          "src/record/error_code.def": r'^ERROR_CODE\((?!NONE)\w+, "([^"]+)"',
           "src/query/query.def": r"^QUERY_COUNTER\((\w+)",
           "src/net/net.def": r"^NET_COUNTER\((\w+)",
           "src/service/update.def": r"^UPDATE_COUNTER\((\w+)"}
@@ -97,7 +97,7 @@ class Pages(unittest.TestCase):
                                         table("src/net/net.def")])
         self.assert_items("e164ctl.8", ["update_" + name for name in
                                         table("src/service/update.def")])
-        for path in ("src/sys/log.def", "src/record/cause.def"):
+        for path in ("src/sys/log.def", "src/record/error_code.def"):
             for word in table(path):
                 self.assertRegex(page("e164d.8"),
                                  rf"(?m)^\.It Cm {word} Pq ")

@@ -1,5 +1,5 @@
 /*
- * Ids of events (sys/log.def) and causes (record/cause.def), which `e164ctl
+ * Ids of events (sys/log.def) and causes (record/error_code.def), which `e164ctl
  * explain` and the manual list together.
  */
 #include "unit/unit.h"
@@ -18,10 +18,10 @@ static const struct row rows[] = {
 	{ id, text, meaning, action },
 #include "sys/log.def"
 #undef EVENT
-#define CAUSE(code, id, rcode, text, meaning, action)                          \
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                          \
 	{ id, text, meaning, action },
-#include "record/cause.def"
-#undef CAUSE
+#include "record/error_code.def"
+#undef ERROR_CODE
 };
 
 enum { ROWS = sizeof rows / sizeof rows[0] };

@@ -79,7 +79,7 @@ full_answer(void)
 	struct answer answer = { .tag = 7,
 		.status = ERR_BUSY,
 		.rcode = 5,
-		.cause = 3,
+		.error_code = 3,
 		.at = 0x01020304,
 		.slot = UINT64_MAX,
 		.n_changed = 80000,
@@ -111,7 +111,7 @@ answer_read__written__the_same(void **state)
 	assert_int_equal(out.tag, 7);
 	assert_int_equal(out.status, ERR_BUSY);
 	assert_int_equal(out.rcode, 5);
-	assert_int_equal(out.cause, 3);
+	assert_int_equal(out.error_code, 3);
 	assert_int_equal(out.at, 0x01020304);
 	assert_true(out.slot == UINT64_MAX);
 	assert_int_equal(out.n_changed, 80000);

@@ -24,7 +24,7 @@ enum { LONG = 4500 }; /* changes of a long message */
 static struct {
 	enum status status;
 	uint16_t rcode;
-	enum cause cause;
+	enum error_code error_code;
 	enum validated validated;
 	const char *reason;
 	bool is_silent; /* keeps it until release_kept; under the mutex */
@@ -49,7 +49,7 @@ finish(struct submission *submission)
 {
 	submission->status = writer.status;
 	submission->outcome = (struct outcome){ .rcode = writer.rcode,
-		.cause = writer.cause,
+		.error_code = writer.error_code,
 		.validated = writer.validated };
 	if (writer.reason != NULL)
 		reason_set(&submission->outcome.reason, "%s", writer.reason);
@@ -321,7 +321,7 @@ update_handler__refused__rcode_and_words(void **state)
 {
 	(void)state;
 	writer.rcode = RCODE_YXDOMAIN;
-	writer.cause = CAUSE_PREREQ_NAME_IN_USE;
+	writer.error_code = ERROR_CODE_PREREQ_NAME_IN_USE;
 	writer.reason = "somebody has it";
 	send_update();
 	assert_true(has_words(expect(RCODE_YXDOMAIN, 0), writer.reason));
@@ -335,11 +335,11 @@ update_handler__repeat__first_result(void **state)
 
 	(void)state;
 	writer.rcode = RCODE_REFUSED;
-	writer.cause = CAUSE_LIMIT;
+	writer.error_code = ERROR_CODE_LIMIT;
 	writer.validated = VALIDATED_REPEAT;
 	send_update();
 	assert_true(has_words(expect(RCODE_REFUSED, 0),
-	    cause_text(CAUSE_LIMIT)));
+	    error_code_text(ERROR_CODE_LIMIT)));
 	assert_int_equal(counter_read(&counters.repeated), 1);
 }
 
@@ -350,7 +350,7 @@ update_handler__late__badtime(void **state)
 {
 	(void)state;
 	writer.rcode = RCODE_NOTAUTH;
-	writer.cause = CAUSE_BAD_TIME;
+	writer.error_code = ERROR_CODE_BAD_TIME;
 	writer.validated = VALIDATED_LATE;
 	send_update();
 	expect(RCODE_NOTAUTH, RCODE_BADTIME);

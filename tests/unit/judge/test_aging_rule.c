@@ -76,7 +76,7 @@ release__number__rests(void **state)
 	assert_true(is_kept(scene, "3.2.1"));
 	/* a second time is a slip */
 	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 }
 
 /* aging= of the innermost pool counts; 0 is none. */
@@ -112,7 +112,7 @@ restore__by_the_last_holder__as_it_was(void **state)
 	release(scene, "3.2.1");
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "3.2.1", "status=reinstated");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1", "status=reinstated");
 	scene_done(scene);
@@ -123,7 +123,7 @@ restore__by_the_last_holder__as_it_was(void **state)
 	assert_false(is_kept(scene, "3.2.1"));
 	assert_true(scene_has_pin(scene, "3.2.1"));
 	scene_add_txt(scene, "3.2.1", "status=reinstated");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	/* and in the message that has released it */
 	scene_add_txt(scene, "3.2.1", "status=released");
 	scene_add_txt(scene, "3.2.1", "status=reinstated");
@@ -150,16 +150,16 @@ aging__changes__refused(void **state)
 			scene_as(scene, ocns[i]);
 		for (size_t j = 0; j < 4; j++) {
 			scene_add_txt(scene, "3.2.1", texts[j]);
-			scene_expect(scene, REFUSED, CAUSE_AGING);
+			scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 		}
 		scene_delete_name(scene, "3.2.1");
-		scene_expect(scene, REFUSED, CAUSE_AGING);
+		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 		scene_add(scene, "3.2.1", TYPE_NAPTR,
 		    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
-		scene_expect(scene, REFUSED, CAUSE_AGING);
+		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 		scene_delete(scene, "3.2.1", TYPE_TXT,
 		    scene_txt(scene, "aging-until=" UNTIL));
-		scene_expect(scene, REFUSED, CAUSE_AGING);
+		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	}
 	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=" UNTIL));
 	/* the authority may insist */
@@ -181,11 +181,11 @@ aging__prerequisites__nothing_is_there(void **state)
 
 	release(scene, "3.2.1");
 	scene_prereq(scene, "3.2.1", CLASS_ANY, TYPE_ANY, none);
-	scene_expect(scene, NXDOMAIN, CAUSE_PREREQ_NAME_MISSING);
+	scene_expect(scene, NXDOMAIN, ERROR_CODE_PREREQ_NAME_MISSING);
 	scene_as(scene, "5678");
 	scene_prereq(scene, "3.2.1", CLASS_NONE, TYPE_ANY, none);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 }
 
 /* The user has left the carrier, and takes the number along with the PIN. */
@@ -198,7 +198,7 @@ aging__port_with_pin__as_if_in_use(void **state)
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", false);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 1);
 	scene_pin(scene, "3.2.1", true);
 	scene_add(scene, "3.2.1", TYPE_NAPTR,
@@ -222,7 +222,7 @@ aging__port_with_code__by_the_last_holder(void **state)
 	release(scene, "3.2.1");
 	scene_as(scene, "5678");
 	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_as(scene, "1510");
 	scene_set_code(scene, "3.2.1", CODE, HOUR);
 	scene_done(scene);
@@ -250,7 +250,7 @@ aging__in_a_block__then_the_blocks(void **state)
 	assert_int_equal(scene_count(scene, "1.5.2.1", TYPE_NAPTR), 0);
 	assert_int_equal(scene_count(scene, "1.5.2.1", TYPE_TXT), 1);
 	scene_add_txt(scene, "1.5.2.1", "cnam=NEW");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene->now_ms = 45 * day_ms;
 	end_aging(scene, "1.5.2.1", "aging-until=" UNTIL);
 	assert_true(scene_is_empty(scene, "1.5.2.1"));
@@ -271,7 +271,7 @@ end__on_the_day__all_goes(void **state)
 	release(scene, "3.2.1");
 	scene->now_ms = 45 * day_ms - 1;
 	end_aging(scene, "3.2.1", "aging-until=" UNTIL);
-	assert_int_equal(scene->out.cause, CAUSE_AGING);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_AGING);
 	scene->now_ms = 45 * day_ms;
 	end_aging(scene, "3.2.1", "aging-until=1970-02-14");
 	assert_int_equal(scene->out.rcode, NOERROR);
@@ -320,13 +320,13 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 		assert_int_equal(scene_send(scene), REFUSED);
 		scene_add_txt(scene, "*.1.5.2.1",
 		    i == 0 ? "ocn=1510" : "ocn=5678");
-		scene_expect(scene, REFUSED, CAUSE_AGING);
+		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 		scene_add_txt(scene, "1.5.2.1", "cnam=X");
-		scene_expect(scene, REFUSED, CAUSE_AGING);
+		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	}
 	scene_as_authority(scene);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "*.5.2.1", "status=reinstated");
 	scene_done(scene);
@@ -335,9 +335,9 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 	release(scene, "1.7.2.1");
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "*.7.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene_add_txt(scene, "9.1.7.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "*.7.2.1", "ocn=1510");
 	scene_done(scene);
@@ -358,11 +358,11 @@ release__block_in_use__refused(void **state)
 		if (i == 1)
 			scene_force(scene);
 		scene_add_txt(scene, "*.5.2.1", "status=released");
-		scene_expect(scene, REFUSED, CAUSE_IN_USE);
+		scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
 	}
 	release(scene, "1.5.2.1");
 	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_IN_USE);
+	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
 	scene_force(scene);
 	release(scene, "*.5.2.1");
 	assert_int_equal(scene_count(scene, "*.5.2.1", TYPE_NAPTR), 0);
@@ -387,7 +387,7 @@ release__number_with_extensions__refused(void **state)
 	scene_add_txt(scene, "1.3.2.1", "ocn=1510");
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_IN_USE);
+	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
 	scene_add_txt(scene, "1.3.2.1", "status=released");
 	scene_add_txt(scene, "3.2.1", "status=released");
 	scene_done(scene);
@@ -431,10 +431,10 @@ aging__block_ported__last_holder_follows(void **state)
 	assert_false(scene_has_pin(scene, "1.5.2.1"));
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "1.5.2.1", "status=reinstated");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "2.5.2.1", "status=reinstated");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene_add_txt(scene, "1.5.2.1", "status=reinstated");
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
@@ -449,10 +449,10 @@ aging__imported__rests(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "3.2.1", "aging-until=" UNTIL);
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene_as_authority(scene);
 	scene_add_txt(scene, "3.2.1", "aging-until=" UNTIL);
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	for (unsigned i = 0; i < 2; i++) { /* the second changes nothing */
 		scene_add_txt(scene, "9.2.1", "aging-until=" UNTIL);
 		scene_done(scene);
@@ -460,9 +460,9 @@ aging__imported__rests(void **state)
 	}
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene_add_txt(scene, "9.2.1", "status=reinstated");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	scene->now_ms = 45 * day_ms;
 	end_aging(scene, "9.2.1", "aging-until=" UNTIL);
 	assert_true(scene_is_empty(scene, "9.2.1"));
@@ -480,7 +480,7 @@ aging__imported_without_a_day__refused(void **state)
 	scene_as_authority(scene);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		scene_add_txt(scene, "9.2.1", texts[i]);
-		scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
 }
 
@@ -500,15 +500,15 @@ release__behind_a_ported_number__refused(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "2.1.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "2.1.5.2.1", "status=released");
 	scene_add_txt(scene, "2.1.5.2.1", "status=reinstated");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	/* as the user of such a number */
 	scene->request.actor = (struct actor){ .role = ROLE_NONE };
 	scene_pin(scene, "2.1.5.2.1", true);
 	scene_add_txt(scene, "2.1.5.2.1", "lock=port");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	assert_true(scene_is_empty(scene, "2.1.5.2.1"));
 	/* nor when the ported number rests */
 	scene_as(scene, "5678");
@@ -516,7 +516,7 @@ release__behind_a_ported_number__refused(void **state)
 	scene->request.actor = (struct actor){ .role = ROLE_NONE };
 	scene_pin(scene, "2.1.5.2.1", true);
 	scene_add_txt(scene, "2.1.5.2.1", "lock=port");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	/* elsewhere in the block both are done */
 	scene_as(scene, "1510");
 	scene_set_pin(scene, "3.5.2.1", 9);
@@ -542,7 +542,7 @@ release__with_deletes__rests(void **state)
 	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=" UNTIL));
 	assert_true(is_kept(scene, "3.2.1"));
 	scene_delete_name(scene, "3.2.1"); /* in the next one */
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 }
 
 /* Such a record can be older than the rule. It stops no leader, and the authority
@@ -564,7 +564,7 @@ aging__stored_without_a_day__can_be_deleted(void **state)
 		fake_view_put(&scene->fake, scene_owner(scene, "9.2.1"), &node);
 		scene_as(scene, "1510");
 		scene_add_txt(scene, "9.2.1", "status=reinstated");
-		scene_expect(scene, REFUSED, CAUSE_AGING);
+		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 		scene_as_authority(scene);
 		scene_delete(scene, "9.2.1", TYPE_TXT, record.rdata);
 		scene_done(scene);
@@ -604,7 +604,7 @@ release__holder_and_aging__refused(void **state)
 	    OK);
 	fake_view_put(&scene->fake, scene_owner(scene, "3.2.1"), &node);
 	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_AGING);
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 }
 
 int

@@ -49,7 +49,7 @@ authority__unknown_ocn__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "9.2.1", "ocn=5679");
-	scene_expect(scene, REFUSED, CAUSE_UNKNOWN_OCN);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNKNOWN_OCN);
 	scene_add_txt(scene, "5679._ocn", "name=New");
 	scene_add_txt(scene, "9.2.1", "ocn=5679");
 	scene_done(scene);
@@ -65,11 +65,11 @@ authority__takes_a_number__names_its_holder(void **state)
 	scene_add_txt(scene, "5678._ocn", "name=Two");
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "ocn=5678"));
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, NXRRSET, CAUSE_PREREQ_RRSET_MISSING);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
 	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "3.2.1", "ocn=5678");

@@ -33,13 +33,13 @@ allocate__taken__yxdomain(void **state)
 
 	scene_prereq(scene, "4.2.1", CLASS_NONE, TYPE_ANY, none);
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
-	scene_expect(scene, YXDOMAIN, CAUSE_PREREQ_NAME_IN_USE);
+	scene_expect(scene, YXDOMAIN, ERROR_CODE_PREREQ_NAME_IN_USE);
 	scene_prereq(scene, "3.2.1", CLASS_NONE, TYPE_ANY, none);
 	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_expect(scene, YXDOMAIN, CAUSE_PREREQ_NAME_IN_USE);
+	scene_expect(scene, YXDOMAIN, ERROR_CODE_PREREQ_NAME_IN_USE);
 	scene_prereq(scene, "*.6.2.1", CLASS_NONE, TYPE_ANY, none);
 	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
-	scene_expect(scene, YXDOMAIN, CAUSE_PREREQ_NAME_IN_USE);
+	scene_expect(scene, YXDOMAIN, ERROR_CODE_PREREQ_NAME_IN_USE);
 }
 
 /* Reasons name numbers and blocks as people write them, not reversed. */
@@ -49,10 +49,10 @@ refused__anothers__said_in_numbers(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "*.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	assert_string_equal(scene->out.reason.text, "+12*: 5678 holds +124");
 	scene_add_txt(scene, "4.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	assert_string_equal(scene->out.reason.text, "+124: 5678 holds it");
 }
 
@@ -64,30 +64,30 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 	static const struct {
 		const char *name;
 		const char *text;
-		enum cause cause;
+		enum error_code error_code;
 	} rows[] = {
-		{ "1.0.7.1", "ocn=1510", CAUSE_NONE },
-		{ "0.7.1", "ocn=1510", CAUSE_LENGTH },
-		{ "1.1.1.0.7.1", "ocn=1510", CAUSE_LENGTH },
-		{ "2.1.1.0.7.1", "cnam=A", CAUSE_LENGTH },
-		{ "*.7.1", "ocn=1510", CAUSE_LENGTH },
-		{ "*.2.7.1", "ocn=1510", CAUSE_NONE },
-		{ "5.2.7.1", "cnam=A", CAUSE_NONE },
-		{ "1.1.5.2.7.1", "cnam=A", CAUSE_LENGTH }, /* in its block */
-		{ "1.1.5.2.7.1.w", "zip=1", CAUSE_LENGTH },
-		{ "*.1.5.2.7.1", "ocn=1510", CAUSE_LENGTH },
+		{ "1.0.7.1", "ocn=1510", ERROR_CODE_NONE },
+		{ "0.7.1", "ocn=1510", ERROR_CODE_LENGTH },
+		{ "1.1.1.0.7.1", "ocn=1510", ERROR_CODE_LENGTH },
+		{ "2.1.1.0.7.1", "cnam=A", ERROR_CODE_LENGTH },
+		{ "*.7.1", "ocn=1510", ERROR_CODE_LENGTH },
+		{ "*.2.7.1", "ocn=1510", ERROR_CODE_NONE },
+		{ "5.2.7.1", "cnam=A", ERROR_CODE_NONE },
+		{ "1.1.5.2.7.1", "cnam=A", ERROR_CODE_LENGTH }, /* in its block */
+		{ "1.1.5.2.7.1.w", "zip=1", ERROR_CODE_LENGTH },
+		{ "*.1.5.2.7.1", "ocn=1510", ERROR_CODE_LENGTH },
 		/* inside this pool another one says something else */
-		{ "1.1.1.3.7.1", "ocn=1510", CAUSE_NONE },
-		{ "1.3.7.1", "ocn=1510", CAUSE_LENGTH },
+		{ "1.1.1.3.7.1", "ocn=1510", ERROR_CODE_NONE },
+		{ "1.3.7.1", "ocn=1510", ERROR_CODE_LENGTH },
 		/* no pool says anything */
-		{ "6.5.4.3.2.8.1", "ocn=1510", CAUSE_NONE },
-		{ "5.4.3.2.8.1", "ocn=1510", CAUSE_LENGTH },
-		{ "*.6.6.4.3.2.8.1", "ocn=1510", CAUSE_NONE },
-		{ "*.6.4.3.2.8.1", "ocn=1510", CAUSE_LENGTH },
+		{ "6.5.4.3.2.8.1", "ocn=1510", ERROR_CODE_NONE },
+		{ "5.4.3.2.8.1", "ocn=1510", ERROR_CODE_LENGTH },
+		{ "*.6.6.4.3.2.8.1", "ocn=1510", ERROR_CODE_NONE },
+		{ "*.6.4.3.2.8.1", "ocn=1510", ERROR_CODE_LENGTH },
 		/* no blocks, but numbers */
-		{ "6.5.4.3.2.9.1", "ocn=1510", CAUSE_NONE },
-		{ "5.4.3.2.9.1", "ocn=1510", CAUSE_LENGTH },
-		{ "*.8.7.6.6.4.3.2.9.1", "ocn=1510", CAUSE_LENGTH },
+		{ "6.5.4.3.2.9.1", "ocn=1510", ERROR_CODE_NONE },
+		{ "5.4.3.2.9.1", "ocn=1510", ERROR_CODE_LENGTH },
+		{ "*.8.7.6.6.4.3.2.9.1", "ocn=1510", ERROR_CODE_LENGTH },
 	};
 	struct scene *scene = *state;
 
@@ -104,11 +104,11 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 	scene_as(scene, "1510");
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		scene_add_txt(scene, rows[i].name, rows[i].text);
-		scene_expect(scene, rows[i].cause == CAUSE_NONE ? 0 : REFUSED,
-		    rows[i].cause);
+		scene_expect(scene, rows[i].error_code == ERROR_CODE_NONE ? 0 : REFUSED,
+		    rows[i].error_code);
 	}
 	scene_set_pin(scene, "1.1.5.2.7.1", 3);
-	scene_expect(scene, REFUSED, CAUSE_LENGTH);
+	scene_expect(scene, REFUSED, ERROR_CODE_LENGTH);
 	/* a name that has records stays as it is when the rule changes */
 	scene_as_authority(scene);
 	scene_add_txt(scene, "17._pool", "digits=5");
@@ -125,25 +125,25 @@ allocate__outside_of_pools__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "9.3.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NO_POOL);
+	scene_expect(scene, REFUSED, ERROR_CODE_NO_POOL);
 	scene_add_txt(scene, "1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NO_POOL);
+	scene_expect(scene, REFUSED, ERROR_CODE_NO_POOL);
 	scene_add_txt(scene, "*.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NO_POOL);
+	scene_expect(scene, REFUSED, ERROR_CODE_NO_POOL);
 	/* a closed pool */
 	scene_as_authority(scene);
 	scene_delete_name(scene, "44._pool");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "7.4.4", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NO_POOL);
+	scene_expect(scene, REFUSED, ERROR_CODE_NO_POOL);
 	/* closed by another word: the authority may write any */
 	scene_as_authority(scene);
 	scene_add_txt(scene, "12._pool", "pool=closed");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NO_POOL);
+	scene_expect(scene, REFUSED, ERROR_CODE_NO_POOL);
 }
 
 /* "[REFUSED] inside another OCN's block", and taken without a prerequisite. */
@@ -153,9 +153,9 @@ allocate__anothers__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "1.6.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	assert_true(scene_has_txt(scene, "4.2.1", "ocn=5678"));
 }
 
@@ -167,15 +167,15 @@ allocate__overlap_of_numbers__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "0.4.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "0.0.0.4.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "0.3.2.1", "ocn=1510");
 	scene_add_txt(scene, "0.9.2.1", "ocn=1510");
 	scene_done(scene);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "9.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	/* as this very message leaves it */
 	scene_add_txt(scene, "4.2.1", "status=released");
 	scene_add_txt(scene, "0.4.2.1", "ocn=5678");
@@ -189,20 +189,20 @@ allocate__for_another__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "9.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_FOREIGN_OCN);
+	scene_expect(scene, REFUSED, ERROR_CODE_FOREIGN_OCN);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_FOREIGN_OCN);
+	scene_expect(scene, REFUSED, ERROR_CODE_FOREIGN_OCN);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_FOREIGN_OCN);
+	scene_expect(scene, REFUSED, ERROR_CODE_FOREIGN_OCN);
 	scene_add_txt(scene, "*.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_FOREIGN_OCN);
+	scene_expect(scene, REFUSED, ERROR_CODE_FOREIGN_OCN);
 	/* nor with the PIN: who hears "5678 holds it" would try another one */
 	scene_set_pin(scene, "3.2.1", 7);
 	scene_done(scene);
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=9ABC");
-	scene_expect(scene, REFUSED, CAUSE_FOREIGN_OCN);
+	scene_expect(scene, REFUSED, ERROR_CODE_FOREIGN_OCN);
 }
 
 /* Records without ocn= at a free number allocate nothing. */
@@ -212,13 +212,13 @@ free_number__without_ocn__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "9.2.1", "cnam=NINE");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_delete_name(scene, "9.2.1");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_add_txt(scene, "9.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_add_txt(scene, "*.9.2.1", "cnam=NINE");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 }
 
 /* A number at which the authority keeps records is not free. */
@@ -232,7 +232,7 @@ allocate__authoritys_records__refused(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 }
 
 /* "allocate block". */
@@ -261,12 +261,12 @@ allocate_block__overlap__refused(void **state)
 
 	for (size_t i = 0; i < sizeof blocks / sizeof blocks[0]; i++) {
 		scene_add_txt(scene, blocks[i], "ocn=1510");
-		scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+		scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	}
 	scene_add_txt(scene, "*.1.6.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* The same if it is below a smaller block of another carrier. */
@@ -280,7 +280,7 @@ allocate_block__over_anothers_block__refused(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "*.1.4.4", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "*.2.4.4", "ocn=1510");
 	scene_done(scene);
 }
@@ -301,7 +301,7 @@ allocate_block__inside_own_over_ported__done(void **state)
 	assert_true(scene_has_txt(scene, "*.1.5.2.1", "ocn=1510"));
 	assert_true(scene_has_txt(scene, "1.1.5.2.1", "ocn=5678"));
 	scene_add_txt(scene, "1.1.5.2.1", "cnam=MINE");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	/* nor does it when it goes, or the one around it */
 	scene_add_txt(scene, "*.1.5.2.1", "status=released");
 	scene_add_txt(scene, "*.5.2.1", "status=released");
@@ -323,9 +323,9 @@ add__inside_own_behind_ported__refused(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "2.1.1.5.2.1", "cnam=NEW");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "*.1.1.5.2.1", "cnam=NEW");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "0.1.1.5.2.1", "cnam=SAME");
 	scene_done(scene);
 	/* nor for another to whom it gives a PIN, but for what was there */
@@ -335,7 +335,7 @@ add__inside_own_behind_ported__refused(void **state)
 	scene_as(scene, "9999");
 	scene_pin(scene, "2.1.1.5.2.1", true);
 	scene_add_txt(scene, "2.1.1.5.2.1", "ocn=9999");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_pin(scene, "0.1.1.5.2.1", true);
 	scene_add_txt(scene, "0.1.1.5.2.1", "ocn=9999");
 	scene_done(scene);
@@ -352,7 +352,7 @@ number_in_own_block__gets_ocn(void **state)
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=1510"));
 	scene_add_txt(scene, "1.6.2.1", "cnam=X");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* A block and numbers inside it in one message, in any order. */
@@ -378,7 +378,7 @@ ttl__of_a_carrier__900_s_at_most(void **state)
 	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 900, text);
 	scene_done(scene);
 	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 901, text);
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	assert_int_equal(scene_ttl(scene, "3.2.1", TYPE_TXT), 900);
 	scene_change(scene, "1510._ocn", CLASS_IN, TYPE_TXT, 86400,
 	    scene_txt(scene, "name=A"));
@@ -414,24 +414,24 @@ attribute__not_holder_or_invalid__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "4.2.1", "cnam=X");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_delete_name(scene, "4.2.1");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "*.6.2.1", "cnam=X");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "3.2.1", "status=unknown");
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	scene_add_txt(scene, "3.2.1", "colour=red");
-	scene_expect(scene, REFUSED, CAUSE_UNKNOWN_ATTRIBUTE);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNKNOWN_ATTRIBUTE);
 	scene_add_txt(scene, "3.2.1", "assignee=Jo");
-	scene_expect(scene, REFUSED, CAUSE_UNKNOWN_ATTRIBUTE);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNKNOWN_ATTRIBUTE);
 	scene_add(scene, "3.2.1", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 	scene_add(scene, "3.2.1", TYPE_CNAME, scene_name(scene, "ns1"));
-	scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 	scene_add(scene, "3.2.1", TYPE_NAPTR,
 	    scene_naptr(scene, 20, "E2U+sip", "!^.*$!nonsense!"));
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
 /* Other kinds of names are the authority's. */
@@ -444,21 +444,21 @@ names_of_the_authority__refused(void **state)
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		scene_add_txt(scene, names[i], "pool=open");
-		scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 		scene_delete_name(scene, names[i]);
-		scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	}
 	scene_add_txt(scene, "x._key._registry", "a=b");
-	scene_expect(scene, REFUSED, CAUSE_RESERVED_NAME);
+	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED_NAME);
 	scene_add_txt(scene, "_has.3.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_RESERVED_NAME);
+	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED_NAME);
 	/* a PIN at a block would be public; not even the authority may */
 	scene_as_authority(scene);
 	scene_add_txt(scene, "_pin.*.5.2.1", "493821");
-	scene_expect(scene, REFUSED, CAUSE_RESERVED_NAME);
+	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED_NAME);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "_dryrun", "1");
-	scene_expect(scene, REFUSED, CAUSE_RESERVED_NAME);
+	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED_NAME);
 }
 
 /* "only if I still hold it". */
@@ -474,14 +474,14 @@ has__holder_is_tested(void **state)
 	scene_prereq(scene, "_has.4.2.1", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "3.2.1", "cnam=OTHER");
-	scene_expect(scene, NXRRSET, CAUSE_PREREQ_RRSET_MISSING);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
 	/* a block has a holder, too */
 	scene_prereq(scene, "_has.*.5.2.1", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "ocn=1510"));
 	scene_done(scene);
 	scene_prereq(scene, "_has.*.6.2.1", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "ocn=1510"));
-	scene_expect(scene, NXRRSET, CAUSE_PREREQ_RRSET_MISSING);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=NEW"));
 }
 
@@ -497,17 +497,17 @@ prereq__whois__own_only(void **state)
 	scene_prereq(scene, "1.5.2.1.w", CLASS_NONE, TYPE_ANY, none);
 	scene_done(scene);
 	scene_prereq(scene, "4.2.1.w", CLASS_NONE, TYPE_ANY, none);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_prereq(scene, "9.2.1.w", CLASS_NONE, TYPE_ANY, none);
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_prereq(scene, "host.w", CLASS_NONE, TYPE_ANY, none);
-	scene_expect(scene, REFUSED, CAUSE_RESERVED_NAME);
+	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED_NAME);
 	scene_prereq(scene, "3.2.1._pin._registry", CLASS_NONE, TYPE_ANY, none);
-	scene_expect(scene, REFUSED, CAUSE_RESERVED_NAME);
+	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED_NAME);
 	/* permission before the test: a failing one in front tells nothing */
 	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_ANY, none);
 	scene_prereq(scene, "4.2.1.w", CLASS_NONE, TYPE_ANY, none);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* "whois data: holder". */
@@ -525,13 +525,13 @@ whois__holder_only(void **state)
 	/* they change nothing public */
 	assert_false(scene->out.is_public);
 	scene_add_txt(scene, "4.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_delete_name(scene, "4.2.1.w");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "9.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_add_txt(scene, "*.6.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* One message allocates a number and writes its whois data; none leaves whois
@@ -546,7 +546,7 @@ whois__with_the_number(void **state)
 	scene_done(scene);
 	scene_add_txt(scene, "9.2.1", "status=released");
 	scene_add_txt(scene, "9.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_delete_name(scene, "9.2.1.w");
 	scene_add_txt(scene, "9.2.1", "status=released");
 	scene_done(scene);
@@ -565,7 +565,7 @@ ocn_information__own_only(void **state)
 	scene_done(scene);
 	assert_int_equal(scene_count(scene, "1510._ocn", TYPE_TXT), 3);
 	scene_add_txt(scene, "5678._ocn", "name=Second");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 }
 
 /* "An OCN's administrator may add and revoke keys of its own OCN." */
@@ -580,7 +580,7 @@ keys__own_ocn__added_and_revoked(void **state)
 	assert_false(scene->out.is_public);
 	/* it is there already */
 	scene_add_key(scene, "second.1510", "1510");
-	scene_expect(scene, REFUSED, CAUSE_KEY_EXISTS);
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_EXISTS);
 	/* another secret: both in one request */
 	scene_delete_name(scene, "second.1510._key.1510._ocn");
 	scene_add_key(scene, "second.1510", "1510");
@@ -590,7 +590,7 @@ keys__own_ocn__added_and_revoked(void **state)
 	scene_done(scene);
 	assert_false(scene_has_key(scene, "second.1510", "1510", 2));
 	scene_delete_name(scene, "second.1510._key.1510._ocn");
-	scene_expect(scene, REFUSED, CAUSE_KEY_UNKNOWN);
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_UNKNOWN);
 	/* no version comes twice */
 	scene_add_key(scene, "second.1510", "1510");
 	scene_done(scene);
@@ -599,7 +599,7 @@ keys__own_ocn__added_and_revoked(void **state)
 	scene_delete_name(scene, "admin.1510._key.1510._ocn");
 	scene_done(scene);
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_KEY_UNKNOWN);
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_UNKNOWN);
 }
 
 /* Names of keys stay in the state for ever, so an OCN has a hundred. */
@@ -618,7 +618,7 @@ keys__too_many_names__refused(void **state)
 		scene_done(scene);
 	}
 	scene_add_key(scene, "k100.1510", "1510");
-	scene_expect(scene, REFUSED, CAUSE_LIMIT);
+	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
 	scene_add_key(scene, "k7.1510", "1510");
 	scene_done(scene);
 	scene_as(scene, "5678");
@@ -633,32 +633,32 @@ keys__of_others__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_key(scene, "second.5678", "5678");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	/* the authority has given 5678 a key of this name */
 	scene_take_key(scene, "second.1510", ROLE_CARRIER, "5678");
 	scene_as(scene, "1510");
 	scene_delete_name(scene, "second.1510._key.1510._ocn");
-	scene_expect(scene, REFUSED, CAUSE_KEY_UNKNOWN);
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_UNKNOWN);
 	scene_delete_name(scene, "second.1510._key.5678._ocn");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	scene_add_key(scene, "second.1510", "1510");
-	scene_expect(scene, REFUSED, CAUSE_KEY_EXISTS);
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_EXISTS);
 	scene_delete_name(scene, "authority._key.1510._ocn");
-	scene_expect(scene, REFUSED, CAUSE_KEY_UNKNOWN);
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_UNKNOWN);
 	scene_add_key(scene, "authority", "1510");
-	scene_expect(scene, REFUSED, CAUSE_KEY_EXISTS);
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_EXISTS);
 	/* nor a name that was another's once */
 	scene_as(scene, "5678");
 	scene_delete_name(scene, "second.1510._key.5678._ocn");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_key(scene, "second.1510", "1510");
-	scene_expect(scene, REFUSED, CAUSE_KEY_EXISTS);
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_EXISTS);
 	/* a key in the clear never comes here */
 	scene_add_txt(scene, "x._key.1510._ocn", "hmac-sha256:AAAA");
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	scene_add_txt(scene, "_key.1510._ocn", "hmac-sha256:AAAA");
-	scene_expect(scene, REFUSED, CAUSE_RESERVED_NAME);
+	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED_NAME);
 	assert_true(scene_has_key(scene, "admin.1510", "1510", 1));
 }
 
@@ -673,7 +673,7 @@ keys__name_without_own_ocn__refused(void **state)
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		scene_add_key(scene, names[i], "1510");
-		scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	}
 	scene_add_key(scene, "a.long.name.1510", "1510");
 	scene_done(scene);
@@ -697,7 +697,7 @@ bulk__one_refused__nothing_done(void **state)
 		scene_add_txt(scene, name, "ocn=1510");
 	}
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	assert_true(scene_is_empty(scene, "0.0.0.7.2.1"));
 	for (unsigned i = 0; i < 1000; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.7.2.1", i % 10,
@@ -725,11 +725,11 @@ dry_run__validated__nothing_changed(void **state)
 	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "1"));
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "2"));
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
-	scene_expect(scene, NXRRSET, CAUSE_PREREQ_RRSET_MISSING);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
 	/* an SOA's serial, too */
 	scene_as_authority(scene);
 	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
@@ -752,7 +752,7 @@ force__by_a_carrier__overrules_nothing(void **state)
 	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "1"));
 	scene_add_txt(scene, "4.2.1", "cnam=A");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* Holders' rights and pools do not bind the authority. */
@@ -774,7 +774,7 @@ authority__overrules(void **state)
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	/* and a PIN that it shows must be right, without being counted */
 	scene_pin(scene, "3.2.1", false);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
 }
 
@@ -786,16 +786,16 @@ allocate__number_above_others__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "1.1.7.2.1", "ocn=5678");
 	scene_add_txt(scene, "*.1.1.8.2.1", "ocn=5678");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "1.8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	/* above one's own */
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "7.2.1", "ocn=5678");
@@ -816,9 +816,9 @@ allocate_block__around_authoritys_number__refused(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	/* where a place is told about numbers, they are free */
 	scene_add_txt(scene, "*.8.2.1", "ocn=1510");
 	scene_done(scene);
@@ -839,7 +839,7 @@ allocate__below_a_delegation__refused(void **state)
 	scene_as(scene, "1510");
 	for (size_t i = 0; i < 4; i++) {
 		scene_add_txt(scene, names[i], "ocn=1510");
-		scene_expect(scene, REFUSED, CAUSE_DELEGATED);
+		scene_expect(scene, REFUSED, ERROR_CODE_DELEGATED);
 	}
 }
 
@@ -861,7 +861,7 @@ block__much_data__refused(void **state)
 		snprintf(text, sizeof text, "x-%02u=%0245u", i, i);
 		scene_add_txt(scene, "*.5.2.1", text);
 	}
-	scene_expect(scene, REFUSED, CAUSE_LIMIT);
+	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
 }
 
 /* A block inside an own block is its holder's by an ocn= of its own, as a

@@ -28,8 +28,8 @@ static void
 expect(struct scene *scene, int rcode)
 {
 	assert_int_equal(scene_send(scene), rcode);
-	assert_int_equal(scene->out.cause,
-	    rcode == REFUSED ? CAUSE_DELEGATED : CAUSE_NONE);
+	assert_int_equal(scene->out.error_code,
+	    rcode == REFUSED ? ERROR_CODE_DELEGATED : ERROR_CODE_NONE);
 }
 
 /* Nothing is held below a delegation, not even for the authority. */

@@ -35,7 +35,7 @@ add__below_a_dname__refused(void **state)
 		scene_add(scene, names[i], TYPE_A, scene_a(scene, "\1\2\3\4"));
 		if (scene_send(scene) != REFUSED)
 			fail_msg("accepted: %s", names[i]);
-		assert_int_equal(scene->out.cause, CAUSE_DELEGATED);
+		assert_int_equal(scene->out.error_code, ERROR_CODE_DELEGATED);
 	}
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
 	assert_int_equal(scene_send(scene), REFUSED);

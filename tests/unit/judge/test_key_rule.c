@@ -205,7 +205,7 @@ key__two_adds__one_wins(void **state)
 	assert_int_equal(send_lines(scene, &others), YXDOMAIN);
 	others.n_prereqs = 0;
 	assert_int_equal(send_lines(scene, &others), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_KEY_EXISTS);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_EXISTS);
 	assert_int_equal(key_read(&key, records_of(scene, &key_name)), OK);
 	assert_int_equal(key.sealed.len, 13);
 }
@@ -251,7 +251,7 @@ key__deleted_or_mixed__refused(void **state)
 	add_key(scene, &key_name, &key);
 	scene_delete_name(scene, "admin._key._registry");
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_INVALID_VALUE);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_INVALID_VALUE);
 	scene_add_txt(scene, "other._key._registry", "no key");
 	assert_int_equal(scene_send(scene), REFUSED);
 }
@@ -307,7 +307,7 @@ key__other_owner_while_in_force__refused(void **state)
 	scene_change(scene, "admin._key._registry", CLASS_IN, TYPE_KEY_RECORD,
 	    0, written);
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_KEY_EXISTS);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_EXISTS);
 }
 
 /* Values that are no key. */
@@ -423,21 +423,21 @@ limits__of_a_new_key__within_its_creators(void **state)
 	sign_with(scene, "intern.1510");
 	scene_add_key(scene, "new.1510", "1510");
 	line(scene, "new.1510", "until=1970-01-12");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		scene_add_key(scene, "new.1510", "1510");
 		line(scene, "new.1510", bad[i]);
-		scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
 	line(scene, "robot.1510", "may=all"); /* without a secret */
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	scene->now_ms = 2 * DAY_MS;
 	scene_add_key(scene, "new.1510", "1510");
 	line(scene, "new.1510", "until=1970-01-02");
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	sign_with(scene, "robot.1510");
 	scene_add_key(scene, "new.1510", "1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 }
 
 static void
@@ -468,7 +468,7 @@ revoke__a_long_chain__all_of_it(void **state)
 		memcpy(creator, key, sizeof creator);
 	}
 	line(scene, "admin.1510", NULL);
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	sign_with(scene, "admin.1510");
 	line(scene, "other.1510", NULL);
 	scene_done(scene);
@@ -483,19 +483,19 @@ revoke__an_ancestor__refused(void **state)
 
 	sign_with(scene, "billing.1510");
 	line(scene, "intern.1510", NULL);
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	line(scene, "admin.1510", NULL);
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	rotate(scene, "admin.1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	/* nor does it escape by a key that it makes as it goes */
 	scene_force(scene);
 	scene_add_key(scene, "heir.1510", "1510");
 	line(scene, "billing.1510", NULL);
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	/* or by the secret of a key that would outlive it */
 	rotate(scene, "other.1510");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	line(scene, "other.1510", NULL);
 	scene_done(scene);
 }
@@ -511,7 +511,7 @@ revoke__itself_with_descendants__only_if_forced(void **state)
 	scene_done(scene);
 	sign_with(scene, "admin.1510");
 	line(scene, "admin.1510", NULL);
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	scene_force(scene);
 	line(scene, "admin.1510", NULL);
 	scene_done(scene);
@@ -545,14 +545,14 @@ rotate__other_limits__between_creator_and_descendants(void **state)
 
 	rotate(scene, "billing.1510");
 	line(scene, "billing.1510", "until=1970-01-12");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	rotate(scene, "billing.1510");
 	line(scene, "billing.1510", "may=read");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	sign_with(scene, "intern.1510");
 	rotate(scene, "intern.1510");
 	line(scene, "intern.1510", "until=1970-01-12");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	sign_with(scene, "admin.1510");
 	rotate(scene, "intern.1510");
 	line(scene, "intern.1510", "until=1970-01-12");

@@ -30,13 +30,13 @@ lock_port__without_pin__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_set_code(scene, "3.2.1", CODE, HOUR);
 	scene_done(scene);
 	scene_add_txt(scene, "*.5.2.1", "lock=port");
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	scene_add_txt(scene, "3.2.1", "lock=some");
-	scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	lock_port(scene);
 	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
 }
@@ -51,7 +51,7 @@ lock_port__port__by_code_only(void **state)
 	lock_port(scene);
 	scene_pin(scene, "3.2.1", true);
 	port(scene, "5678", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_as(scene, "1510");
 	scene_set_code(scene, "3.2.1", CODE, HOUR);
 	scene_done(scene);
@@ -96,7 +96,7 @@ lock__deletes__only_by_its_text(void **state)
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
 	scene_as(scene, "5678");
 	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "lock=port"));
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_as(scene, "1510");
 	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "lock=port"));
 	scene_done(scene);
@@ -110,20 +110,20 @@ expect_frozen(struct scene *scene, const char *number, const char *whois)
 	char pin[32];
 
 	scene_add_txt(scene, number, "cnam=X");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_add_txt(scene, number, "status=released");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_add_txt(scene, whois, "zip=1");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_set_pin(scene, number, 3);
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_set_code(scene, number, CODE, HOUR);
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	snprintf(pin, sizeof pin, "_pin.%s", number);
 	scene_delete_type(scene, pin, TYPE_TXT);
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_delete(scene, number, TYPE_TXT, scene_txt(scene, "lock=all"));
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 }
 
 /* The authority freezes a number. */
@@ -133,7 +133,7 @@ lock_all__number__only_the_authority(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "3.2.1", "lock=all");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	lock_port(scene);
 	scene_as_authority(scene);
 	scene_add_txt(scene, "3.2.1", "lock=all");
@@ -142,7 +142,7 @@ lock_all__number__only_the_authority(void **state)
 	expect_frozen(scene, "3.2.1", "3.2.1.w");
 	scene_pin(scene, "3.2.1", true);
 	port(scene, "5678", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_as_authority(scene);
 	scene_add_txt(scene, "3.2.1", "cnam=SEIZED");
 	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "lock=all"));
@@ -169,7 +169,7 @@ lock_all__block__inherited(void **state)
 	expect_frozen(scene, "1.5.2.1", "1.5.2.1.w");
 	expect_frozen(scene, "9.1.5.2.1", "9.1.5.2.1.w");
 	scene_add_txt(scene, "*.1.5.2.1", "cnam=PART");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "2.5.2.1", "cnam=TWO");
 	scene_done(scene);
@@ -182,7 +182,7 @@ lock_all__carrier__keys_and_numbers(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "1510._ocn", "lock=all");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_as_authority(scene);
 	scene_add_txt(scene, "1510._ocn", "lock=all");
 	scene_add_txt(scene, "1510._ocn", "successor=5678");
@@ -195,10 +195,10 @@ lock_all__carrier__keys_and_numbers(void **state)
 	expect_frozen(scene, "3.2.1", "3.2.1.w");
 	scene_delete(scene, "1510._ocn", TYPE_TXT,
 	    scene_txt(scene, "lock=all"));
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_pin(scene, "3.2.1", true);
 	port(scene, "5678", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_as_authority(scene);
 	scene_delete(scene, "1510._ocn", TYPE_TXT,
 	    scene_txt(scene, "lock=all"));
@@ -220,7 +220,7 @@ lock__unknown__refused_for_the_authority(void **state)
 	scene_as_authority(scene);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		scene_add_txt(scene, "3.2.1", texts[i]);
-		scene_expect(scene, REFUSED, CAUSE_INVALID_VALUE);
+		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
 }
 

@@ -25,19 +25,19 @@ pin__set__holder_only(void **state)
 	assert_true(scene_is_empty(scene, "1.5.2.1"));
 	assert_false(scene->out.is_public);
 	scene_set_pin(scene, "4.2.1", 9);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_set_pin(scene, "9.2.1", 9);
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_delete_name(scene, "_pin.4.2.1");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_delete_type(scene, "_pin.3.2.1", TYPE_TXT);
 	scene_done(scene);
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	/* one in the clear never comes here, whoever sends it */
 	scene_add_txt(scene, "_pin.3.2.1", "493821");
-	scene_expect(scene, REFUSED, CAUSE_PIN_INVALID);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_INVALID);
 	scene_delete(scene, "_pin.3.2.1", TYPE_TXT, scene_txt(scene, "493821"));
-	scene_expect(scene, REFUSED, CAUSE_PIN_INVALID);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_INVALID);
 }
 
 /* A PIN belongs to a holder: not even the authority leaves one at a number
@@ -49,7 +49,7 @@ pin__authority_at_free_number__refused(void **state)
 
 	scene_as_authority(scene);
 	scene_set_pin(scene, "9.2.1", 9);
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_set_pin(scene, "4.2.1", 9);
 	scene_done(scene);
 }
@@ -75,7 +75,7 @@ port__pin_shown__number_moves(void **state)
 	scene_as(scene, "1510");
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 }
 
 /* New NAPTR and new PIN in the same message, whatever the order. */
@@ -123,26 +123,26 @@ port__wrong_or_no_pin__refused(void **state)
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", false);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 1);
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1510"));
 	scene_pin(scene, "1.5.2.1", false);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	/* the PIN of another number */
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	/* the PIN gives the number, not the right to write for its holder */
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "cnam=X");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	/* nor to release it */
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* Five wrong ones cost nothing; then 1 min, 2, 4 ... up to 24 h; a right one
@@ -156,17 +156,17 @@ tries__pause__doubles(void **state)
 	scene_as(scene, "5678");
 	for (unsigned i = 0; i < TRIES_ALLOWANCE; i++) {
 		scene_pin(scene, "3.2.1", false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	for (unsigned i = 0; i < 14; i++) {
 		scene_pin(scene, "3.2.1", false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene_tries(scene, "3.2.1", "5678"),
 		    TRIES_ALLOWANCE + i + 1);
 		scene->now_ms += pause_s * 1000 - 1;
 		scene_pin(scene, "3.2.1", true);
 		scene_add_txt(scene, "3.2.1", "ocn=5678");
-		scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
+		scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 		scene->now_ms++;
 		pause_s = pause_s * 2 < 86400 ? pause_s * 2 : 86400;
 	}
@@ -187,7 +187,7 @@ tries__right_after_five__taken(void **state)
 	scene_as(scene, "5678");
 	for (unsigned i = 0; i < TRIES_ALLOWANCE; i++) {
 		scene_pin(scene, "3.2.1", false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	scene_pin(scene, "3.2.1", true);
 	scene_done(scene);
@@ -206,7 +206,7 @@ tries__of_others__nobody_waits(void **state)
 		snprintf(ocn, sizeof ocn, "%04u", i);
 		scene_as(scene, ocn);
 		scene_pin(scene, "3.2.1", false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene_tries(scene, "3.2.1", ocn), 1);
 		scene->now_ms++;
 	}
@@ -235,7 +235,7 @@ guess_everywhere(struct scene *scene, unsigned n)
 	for (unsigned i = 0; i < n; i++) {
 		name_number(number, i);
 		scene_pin(scene, number, false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene->out.guesses.wrong,
 		    i + 1 == GUESSES_ALLOWANCE ? GUESSES_ALLOWANCE : 0);
 	}
@@ -253,11 +253,11 @@ guesses__at_many_numbers__pause(void **state)
 	guess_everywhere(scene, GUESSES_ALLOWANCE + 1);
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 	/* the handler saves the hash while that is so */
 	scene_pin(scene, "3.2.1", false);
 	scene->verdicts[0].finding = PIN_NOT_CHECKED;
-	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 	scene_as(scene, "9999");
 	scene_pin(scene, "3.2.1", true);
 	scene_done(scene);
@@ -284,7 +284,7 @@ guesses__limit_of_the_carrier__counts(void **state)
 
 	guess_everywhere(scene, GUESSES_ALLOWANCE + 1);
 	scene_add_txt(scene, "5678._ocn", "guesses=1000");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	for (int is_own = 0; is_own <= 1; is_own++) {
 		scene_as_authority(scene);
 		scene_add_txt(scene, is_own ? "5678._ocn" : "1510._ocn",
@@ -315,7 +315,7 @@ guesses__many_ports__earn_nothing(void **state)
 		scene_as(scene, i % 2 == 0 ? "5678" : "1510");
 		if (i % 4 == 0) {
 			scene_pin(scene, "3.2.1", false);
-			scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+			scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		}
 		scene_pin(scene, "3.2.1", true);
 		scene_add_txt(scene, "3.2.1",
@@ -330,9 +330,9 @@ guesses__many_ports__earn_nothing(void **state)
 	scene_add_txt(scene, "2.5.2.1", "ocn=5678");
 	scene_done(scene);
 	scene_pin(scene, "3.2.1", false);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene_pin(scene, "3.2.1", true);
-	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 }
 
 /* A new PIN forgets the wrong ones. */
@@ -344,10 +344,10 @@ tries__new_pin__forgotten(void **state)
 	scene_as(scene, "5678");
 	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
 		scene_pin(scene, "3.2.1", false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	scene_pin(scene, "3.2.1", true);
-	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 	scene_as(scene, "1510");
 	scene_set_pin(scene, "3.2.1", 12);
 	scene_done(scene);
@@ -367,24 +367,24 @@ tries__many_in_one_message__all_count(void **state)
 	scene_pin(scene, "3.2.1", false);
 	scene_pin(scene, "1.5.2.1", false);
 	scene_pin(scene, "3.2.1", false);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	/* counts at two numbers, and those of the OCN */
 	assert_int_equal(scene->out.transaction.n_changes, 3);
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 2);
 	assert_int_equal(scene_tries(scene, "1.5.2.1", "5678"), 1);
 	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_ANY, none);
 	scene_pin(scene, "3.2.1", false);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 3);
 	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "1"));
 	scene_pin(scene, "3.2.1", false);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 4);
 	/* a right PIN does not make a failing prerequisite hold */
 	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_ANY, none);
 	scene_pin(scene, "3.2.1", true);
-	scene_expect(scene, YXDOMAIN, CAUSE_PREREQ_NAME_IN_USE);
+	scene_expect(scene, YXDOMAIN, ERROR_CODE_PREREQ_NAME_IN_USE);
 }
 
 /* A number that nobody holds has no PIN, and whoever guesses leaves nothing in
@@ -396,7 +396,7 @@ tries__free_number__not_counted(void **state)
 
 	for (unsigned i = 0; i < TRIES_ALLOWANCE + 3; i++) {
 		scene_pin(scene, "9.2.1", false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 0);
 	}
 }
@@ -411,11 +411,11 @@ verdict__not_checked__waits_or_again(void **state)
 	scene_as(scene, "5678");
 	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
 		scene_pin(scene, "3.2.1", false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	scene_pin(scene, "3.2.1", false);
 	scene->verdicts[0].finding = PIN_NOT_CHECKED;
-	scene_expect(scene, REFUSED, CAUSE_PIN_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 	scene->now_ms += 60000;
 	scene_pin(scene, "3.2.1", false);
 	scene->verdicts[0].finding = PIN_NOT_CHECKED;
@@ -445,7 +445,7 @@ verdict__stale__checked_again(void **state)
 	assert_int_equal(scene_tries(scene, "1.5.2.1", "5678"), 0);
 	/* "right" without a verifier is a handler's lie */
 	scene_pin(scene, "1.5.2.1", true);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 }
 
 /* The authority moves a block: PINs of its numbers are void, their whois data
@@ -515,7 +515,7 @@ code__shown__number_moves_once(void **state)
 	scene_as(scene, "1510");
 	scene_code(scene, "3.2.1", RIGHT);
 	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	/* out of the holder's block */
 	port(scene, "1.5.2.1", RIGHT);
 	scene_done(scene);
@@ -530,7 +530,7 @@ code__expired__wrong(void **state)
 
 	scene->now_ms += HOUR * 1000;
 	port(scene, "3.2.1", RIGHT);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene->now_ms--;
 	port(scene, "3.2.1", RIGHT);
 	scene_done(scene);
@@ -546,13 +546,13 @@ code__wrong__counted_with_pauses(void **state)
 
 	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
 		port(scene, "3.2.1", WRONG);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 1);
 	}
 	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 0);
 	scene->now_ms += 59999;
 	port(scene, "3.2.1", RIGHT);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
 	scene->now_ms++;
 	port(scene, "3.2.1", RIGHT);
@@ -567,10 +567,10 @@ code__new_one__wrong_ones_forgotten(void **state)
 
 	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
 		port(scene, "3.2.1", WRONG);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	port(scene, "3.2.1", RIGHT);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene_as(scene, "1510");
 	scene_set_code(scene, "3.2.1", RIGHT, HOUR);
 	scene_done(scene);
@@ -587,12 +587,12 @@ code__none_given_out__not_counted(void **state)
 
 	for (unsigned i = 0; i < TRIES_ALLOWANCE + 3; i++) {
 		port(scene, "2.5.2.1", WRONG);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 0);
 	}
 	scene->now_ms += HOUR * 1000;
 	port(scene, "3.2.1", WRONG);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
 }
 
@@ -607,7 +607,7 @@ code__replaced_or_deleted__void(void **state)
 	scene_set_code(scene, "3.2.1", RIGHT + 2, HOUR);
 	scene_done(scene);
 	port(scene, "3.2.1", RIGHT);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene_code(scene, "3.2.1", RIGHT + 2);
 	scene_done(scene);
 	scene_as(scene, "1510");
@@ -615,7 +615,7 @@ code__replaced_or_deleted__void(void **state)
 	scene_done(scene);
 	assert_true(scene_has_pin(scene, "3.2.1"));
 	port(scene, "3.2.1", RIGHT + 2);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene_as(scene, "1510");
 	scene_set_code(scene, "3.2.1", RIGHT, HOUR);
 	scene_delete_type(scene, "_pin.3.2.1", TYPE_TXT);
@@ -640,9 +640,9 @@ code__released__gone(void **state)
 	scene_add_txt(scene, "*.5.2.1", "ocn=1510");
 	scene_done(scene);
 	port(scene, "3.2.1", RIGHT);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	port(scene, "1.5.2.1", RIGHT);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 }
 
 /* Only the holder gives one out, for a week at most, and never in the clear. */
@@ -652,20 +652,20 @@ code__given_out__holder_only(void **state)
 	struct scene *scene = *state;
 
 	scene_set_code(scene, "3.2.1", WRONG, HOUR);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_delete_type(scene, "_code.3.2.1", TYPE_TXT);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_set_code(scene, "9.2.1", WRONG, HOUR);
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_as(scene, "1510");
 	scene_set_code(scene, "3.2.1", WRONG, 0);
-	scene_expect(scene, REFUSED, CAUSE_PIN_INVALID);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_INVALID);
 	scene_set_code(scene, "3.2.1", WRONG, CODE_TTL_MAX + 1);
-	scene_expect(scene, REFUSED, CAUSE_PIN_INVALID);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_INVALID);
 	scene_add_txt(scene, "_code.3.2.1", "5678:0123456789ABCDEF");
-	scene_expect(scene, REFUSED, CAUSE_PIN_INVALID);
+	scene_expect(scene, REFUSED, ERROR_CODE_PIN_INVALID);
 	scene_set_code(scene, "*.6.2.1", WRONG, HOUR);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_set_code(scene, "3.2.1", RIGHT, CODE_TTL_MAX);
 	scene_done(scene);
 	/* the one that the losing carrier gave out is void, a new one stays */

@@ -58,7 +58,7 @@ port__range__takes_numbers_along(void **state)
 	assert_true(scene_has_txt(scene, "3.7.5.2.1", "ocn=9999"));
 	assert_true(scene_has_txt(scene, "4.7.5.2.1", "ocn=5678"));
 	port_range(scene);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 }
 
 /* The code gives no right to a third carrier's number, nor to one outside. */
@@ -69,10 +69,10 @@ port__range_and_more__refused(void **state)
 
 	port_range(scene);
 	scene_add_txt(scene, "3.7.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	port_range(scene);
 	scene_add_txt(scene, "1.8.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* One frozen number keeps the range where it is. */
@@ -83,7 +83,7 @@ port__frozen_number_inside__refused(void **state)
 
 	set(scene, "1.7.5.2.1", "lock=all");
 	port_range(scene);
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 }
 
 /* Extensions are their number's, not the block's. */
@@ -100,7 +100,7 @@ port__number__extensions_go_along(void **state)
 	set(scene, "6.2.7.5.2.1", "cnam=FAX");
 	scene_as(scene, "1510");
 	scene_set_pin(scene, "7.2.7.5.2.1", 1);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* A port of the new number would take the other one along. */
@@ -112,7 +112,7 @@ allocate__in_front_of_a_number__only_if_holder_insists(void **state)
 	scene_as(scene, "1510");
 	set(scene, "5.8.7.5.2.1", "cnam=CUSTOMER");
 	scene_add_txt(scene, "8.7.5.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_force(scene);
 	set(scene, "8.7.5.2.1", "ocn=1510");
 }
@@ -140,13 +140,13 @@ successor__writes_its_ocn__all_else_stays(void **state)
 	set(scene, "5678._ocn", "successor=9999");
 	scene_as(scene, "9999");
 	scene_add_txt(scene, "1.7.5.2.1", "cnam=EVE");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_as(scene, "1510");
 	scene_delete_name(scene, "1510._ocn");
 	scene_done(scene);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "1.7.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_IN_USE);
+	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
 	set(scene, "*.5.2.1", "ocn=5678");
 	assert_true(scene_has_txt(scene, "1.7.5.2.1", "ocn=5678"));
 	assert_true(scene_has_txt(scene, "1.7.5.2.1", "lrn=12345"));

@@ -29,7 +29,7 @@ fits(struct scene *scene, const char *name, size_t len)
 	scene_add(scene, name, TYPE_CERT, cert(scene, len));
 	int rcode = scene_send(scene);
 	if (rcode != NOERROR)
-		assert_int_equal(scene->out.cause, CAUSE_LIMIT);
+		assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 	scene_delete_type(scene, name, TYPE_CERT);
 	scene_done(scene);
 	return rcode == NOERROR;
@@ -67,7 +67,7 @@ limit__too_much_from_before__can_be_deleted(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, CAUSE_LIMIT);
+	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
 	scene_delete(scene, "3.2.1.w", TYPE_TXT,
 	    scene_txt(scene, "assignee=Jo"));
 	scene_done(scene);
@@ -160,9 +160,9 @@ quota__memory_used_up__nothing_more(void **state)
 	scene_done(scene);
 	scene->use.image_bytes++;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_add_txt(scene, "3.2.1", "x-more=1");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_add_txt(scene, "3.2.1", "cnam=EMCA");
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
@@ -188,9 +188,9 @@ quota__disk_used_up__no_more_whois_data(void **state)
 		.disk_bytes = 25 * MIB + 1,
 		.disk_free = 100 * MIB };
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_delete_name(scene, "3.2.1.w");
 	scene_done(scene);
 }
@@ -208,7 +208,7 @@ quota__much_history__has_to_wait(void **state)
 	scene_done(scene);
 	scene->use.history_bytes++;
 	scene_add_txt(scene, "3.2.1", "cnam=B");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_delete_name(scene, "3.2.1.w");
 	scene_done(scene);
 	scene_as_authority(scene);
@@ -226,7 +226,7 @@ quota__given_by_the_authority__counts(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "1510._ocn", "quota=100");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	scene_as_authority(scene);
 	scene_add_txt(scene, "1510._ocn", "quota=90");
 	scene_done(scene);
@@ -239,7 +239,7 @@ quota__given_by_the_authority__counts(void **state)
 	scene_done(scene);
 	scene->use.image_bytes = 91 * MIB;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_as_authority(scene);
 	scene_add_txt(scene, "1510._ocn", "quota=5");
 	scene_done(scene);
@@ -247,7 +247,7 @@ quota__given_by_the_authority__counts(void **state)
 	scene->use.image_bytes = 6 * MIB;
 	scene->use.image_free = 90 * MIB;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	/* no delete of the carrier removes it */
 	scene_delete_name(scene, "1510._ocn");
 	scene_done(scene);
@@ -283,7 +283,7 @@ quota__release__works_and_frees_nothing(void **state)
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1", "status=released");
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 }
 
 /* Records that an undo brings back count like new ones. */
@@ -296,7 +296,7 @@ quota__undo_of_a_delete__refused(void **state)
 	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
 	scene_done(scene);
 	scene_add_txt(scene, "_undo.3.2.1", "last");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 }
 
 /* Equal records share their memory, so a carrier could fill it by replacing
@@ -309,7 +309,7 @@ quota__used_twice__nothing_replaced(void **state)
 	use_up(scene);
 	scene->use.image_free = 10 * MIB;
 	scene_add_txt(scene, "3.2.1", "cnam=EMCA");
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1", "status=released");
@@ -326,7 +326,7 @@ account__no_space_for_it__refused(void **state)
 	for (unsigned i = 0; i < NODE_TYPES_MAX; i++)
 		scene_add(scene, "1.5.2.1.w", (uint16_t)(1000 + i),
 		    blob_of_text("x"));
-	scene_expect(scene, REFUSED, CAUSE_LIMIT);
+	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
 }
 
 /* A block has millions of numbers, and each can have a port code. */
@@ -342,7 +342,7 @@ account__port_code__giver_pays_until_it_is_used(void **state)
 	scene->use = (struct carrier_usage){ .disk_bytes = MIB,
 		.disk_free = MIB };
 	scene_set_code(scene, "2.5.2.1", 77, 3600);
-	scene_expect(scene, REFUSED, CAUSE_QUOTA);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene->is_used = false;
 	scene_as(scene, "5678");
 	scene_code(scene, "1.5.2.1", 77);

@@ -208,7 +208,7 @@ registrar_rule__id_again__refused(void **state)
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_REMOVED)), 0);
 	assert_int_equal(step(scene, "r3", record(2, REGISTRAR_INVITED)), 5);
-	assert_int_equal(scene->out.cause, CAUSE_MEMBERSHIP);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_MEMBERSHIP);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 5);
 	assert_int_equal(step(scene, "r2", record(3, REGISTRAR_INVITED)), 0);
 }
@@ -283,7 +283,7 @@ registrar_rule__key_of_newcomer_changed__refused(void **state)
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
 	other.key.bytes[0] ^= 1;
 	assert_int_equal(step(scene, "r2", other), 5);
-	assert_int_equal(scene->out.cause, CAUSE_MEMBERSHIP);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_MEMBERSHIP);
 	other.state = REGISTRAR_VOTER;
 	assert_int_equal(step(scene, "r2", other), 5);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);

@@ -89,7 +89,7 @@ port__too_many_inside__refused_at_once(void **state)
 	scene_as_authority(scene);
 	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
 	scene->fake.n_gets = 0;
-	scene_expect(scene, REFUSED, CAUSE_TOO_LARGE);
+	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
 	assert_non_null(strstr(scene->out.reason.text, "port smaller blocks"));
 	assert_in_range(scene->fake.n_gets, 1, PORT_INSIDE_MAX + 100);
 	fake_view_put(&scene->fake, scene_owner(scene, name),
@@ -253,10 +253,10 @@ release__block_with_new_names_inside__refused(void **state)
 	for (size_t i = 0; i < 2; i++) {
 		scene_add_txt(scene, names[i], "cnam=ONE");
 		scene_add_txt(scene, "*.5.2.1", "status=released");
-		scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 		scene_add_txt(scene, "*.5.2.1", "status=released");
 		scene_add_txt(scene, names[i], "cnam=ONE");
-		scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 		/* held for itself it may stay */
 		scene_add_txt(scene, names[i], "ocn=1510");
 		scene_add_txt(scene, "*.5.2.1", "status=released");
@@ -290,7 +290,7 @@ release__own_block_again_and_again__too_large(void **state)
 		scene_add_txt(scene, "*.5.2.1", "ocn=1510");
 		scene_add_txt(scene, "*.5.2.1", "status=released");
 	}
-	scene_expect(scene, REFUSED, CAUSE_TOO_LARGE);
+	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
 	/* whois data count eight times */
 	assert_true(scene->fake.n_walked - n_walked <= WORK_MAX / 4);
 	scene_add_txt(scene, "*.5.2.1", "status=released");
@@ -312,7 +312,7 @@ naptr__long_patterns_at_a_block__too_large(void **state)
 	scene_done(scene);
 	for (unsigned i = 0; i < 1300; i++)
 		scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
-	scene_expect(scene, REFUSED, CAUSE_TOO_LARGE);
+	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
 	rdata = scene_naptr(scene, 10, "E2U+sip",
 	    "!^\\+125(.*)$!sip:\\1@example.net!");
 	for (unsigned i = 0; i < 1300; i++)
@@ -382,7 +382,7 @@ release__number__nothing_left(void **state)
 
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", false);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1", "status=released");
 	scene_done(scene);
@@ -397,7 +397,7 @@ release__number__nothing_left(void **state)
 	scene_done(scene);
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* A PIN is deleted where the number is released, but not set there. */
@@ -414,9 +414,9 @@ release__with_its_pin__nothing_left(void **state)
 	scene_done(scene);
 	scene_set_pin(scene, "3.2.1", 9);
 	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_NOT_ALLOCATED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_delete_type(scene, "_pin.4.2.1", TYPE_TXT);
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* A number inside a block falls back to the block: its holder's again. */
@@ -434,7 +434,7 @@ release__inside_block__falls_back(void **state)
 	scene_add_txt(scene, "1.5.2.1", "status=released");
 	scene_done(scene);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_NOT_HOLDER);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "1.5.2.1", "cnam=BACK");
 	scene_done(scene);
@@ -463,14 +463,14 @@ release__block__ported_numbers_stay(void **state)
 	scene_add_txt(scene, "1.5.2.1.w", "assignee=One");
 	scene_done(scene);
 	scene_pin(scene, "2.5.2.1", false);
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_IN_USE);
+	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
 	scene_delete_type(scene, "_pin.2.5.2.1", TYPE_TXT);
 	scene_done(scene);
 	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, CAUSE_IN_USE);
+	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
 	scene_add_txt(scene, "2.5.2.1", "status=released");
 	scene_add_txt(scene, "*.5.2.1", "status=released");
 	scene_done(scene);

@@ -239,7 +239,7 @@ prescan__types_not_taken__refused_with_reason(void **state)
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		scene_add(scene, "host", types[i], scene_name(scene, "x"));
 		assert_int_equal(scene_send(scene), REFUSED);
-		assert_int_equal(scene->out.cause, CAUSE_TYPE_NOT_ALLOWED);
+		assert_int_equal(scene->out.error_code, ERROR_CODE_TYPE_NOT_ALLOWED);
 		assert_string_not_equal(scene->out.reason.text, "");
 	}
 }
@@ -257,7 +257,7 @@ prescan__record_longer_than_messages__refused(void **state)
 	scene_add(scene, "host", 65280,
 	    (struct blob){ bytes, RDATA_SENT_MAX + 1 });
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_LIMIT);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 }
 
 /* Names that the registry keeps for itself. */
@@ -276,7 +276,7 @@ prescan__reserved_names__refused(void **state)
 		scene_add_txt(scene, names[i], "x-a=b");
 		if (scene_send(scene) != REFUSED)
 			fail_msg("taken: %s", names[i]);
-		assert_int_equal(scene->out.cause, CAUSE_RESERVED_NAME);
+		assert_int_equal(scene->out.error_code, ERROR_CODE_RESERVED_NAME);
 	}
 	scene->request.channel = CHANNEL_CONTROL;
 	scene_add_txt(scene, "x._registry", "x-a=b");
@@ -358,12 +358,12 @@ update__beside_cname_at_control__refused(void **state)
 	scene->request.channel = CHANNEL_CONTROL;
 	scene_add(scene, "alias", TYPE_A, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_CNAME_CONFLICT);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_CNAME_CONFLICT);
 	assert_string_equal(scene->out.reason.text,
 	    "alias.e164.example.: a CNAME cannot stand beside other records");
 	scene_add(scene, "ns1", TYPE_CNAME, scene_name(scene, "alias"));
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_CNAME_CONFLICT);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_CNAME_CONFLICT);
 }
 
 /* R3: 3.4.2.2: the SOA is replaced only by one with a newer serial, which
@@ -480,12 +480,12 @@ rules_validate__role__others_refused(void **state)
 	scene_take_key(scene, "transfer.", ROLE_TRANSFER, "");
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_NOT_AUTHORISED);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_NOT_AUTHORISED);
 	scene->request.actor.key.len = 0;
 	scene->request.actor.role = ROLE_NONE;
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_NOT_AUTHORISED);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_NOT_AUTHORISED);
 }
 
 /* The key is still in force at that version, with that role. */
@@ -497,15 +497,15 @@ rules_validate__key_not_in_force__refused(void **state)
 
 	actor->key_version = 2;
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_KEY_UNKNOWN);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_UNKNOWN);
 	actor->key_version = 1;
 	assert_int_equal(scene_send(scene), NOERROR);
 	actor->key.len = 0;
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_NOT_AUTHORISED);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_NOT_AUTHORISED);
 	require(dname_parse(&actor->key, "other.", 6, NULL) == OK);
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_KEY_UNKNOWN);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_UNKNOWN);
 }
 
 /* An error of the view is returned. */
@@ -538,7 +538,7 @@ rules_validate__101_records__refused(void **state)
 		scene_add(scene, "host", TYPE_A, scene_a(scene, address));
 	}
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_LIMIT);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 	assert_int_equal(scene->out.at, 100);
 	for (unsigned i = 0; i < 100; i++) {
 		char address[5] = { 1, 1, 1, (char)(i + 1) };
@@ -559,7 +559,7 @@ rules_validate__101_types__refused(void **state)
 		scene_add(scene, "host", (uint16_t)(1000 + i),
 		    scene_a(scene, "\1\1\1\1"));
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_LIMIT);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 }
 
 /* Rule: one change can replace all of a name, and one frame carry it to who
@@ -578,7 +578,7 @@ rules_validate__name_too_long__refused(void **state)
 		rcode = scene_send(scene);
 	}
 	assert_int_equal(rcode, REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_LIMIT);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 	assert_int_equal(type - 1001, NODE_LEN_MAX / sizeof rdata);
 	scene_delete_name(scene, "host");
 	assert_int_equal(scene_send(scene), NOERROR);
@@ -597,7 +597,7 @@ rules_validate__rrset_too_long__refused(void **state)
 		    (struct blob){ rdatas[i], sizeof rdatas[i] });
 		assert_int_equal(scene_send(scene), i < 2 ? NOERROR : REFUSED);
 	}
-	assert_int_equal(scene->out.cause, CAUSE_LIMIT);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 }
 
 /* 4 MiB a changeset; nothing is left of the changes. */
@@ -615,7 +615,7 @@ rules_validate__changes_too_large__refused(void **state)
 		    (struct blob){ rdatas[i], sizeof rdatas[i] });
 	}
 	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.cause, CAUSE_TOO_LARGE);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_TOO_LARGE);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
 	assert_false(scene->out.is_public);
 }
@@ -682,8 +682,8 @@ rules_validate__time_signed__within_fudge(void **state)
 		bool is_late = rows[i].rcode != NOERROR;
 		assert_int_equal(scene->out.validated,
 		    is_late ? VALIDATED_LATE : VALIDATED);
-		assert_int_equal(scene->out.cause,
-		    is_late ? CAUSE_BAD_TIME : CAUSE_NONE);
+		assert_int_equal(scene->out.error_code,
+		    is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_NONE);
 	}
 }
 
@@ -695,9 +695,9 @@ find_refused(void *arg, const struct cached_reply *wanted, struct cached_reply *
 	if (wanted->id.bytes[0] != 42)
 		return false;
 	*out = *wanted;
-	out->cause = (uint16_t)(wanted->id.bytes[1] == 0 ? CAUSE_NONE :
-							   CAUSE_LIMIT);
-	out->rcode = cause_rcode((enum cause)out->cause);
+	out->error_code = (uint16_t)(wanted->id.bytes[1] == 0 ? ERROR_CODE_NONE :
+							   ERROR_CODE_LIMIT);
+	out->rcode = error_code_rcode((enum error_code)out->error_code);
 	*slot = 77;
 	return true;
 }
@@ -721,11 +721,11 @@ rules_validate__repeat__first_result(void **state)
 	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.validated, VALIDATED_REPEAT);
-	assert_int_equal(scene->out.cause, CAUSE_LIMIT);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 	scene->request.actor.key_version = 2;
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.validated, VALIDATED);
-	assert_int_equal(scene->out.cause, CAUSE_KEY_UNKNOWN);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_UNKNOWN);
 	scene->request.actor.key_version = 1;
 	scene->request.time_signed_s = 0;
 	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
@@ -771,7 +771,7 @@ rules_validate__refused_after_many_warnings__names_its_number(void **state)
 		scene_add_txt(scene, name, "no attribute");
 	}
 	scene_add(scene, "*.9.5", TYPE_NS, scene_name(scene, "ns1"));
-	scene_expect(scene, REFUSED, CAUSE_TYPE_NOT_ALLOWED);
+	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 	assert_int_equal(scene->out.n_warnings, 2 * OUTCOME_WARNINGS_MAX);
 	assert_non_null(strstr(scene->out.warnings[0].reason.text, "+500: "));
 	assert_ptr_equal(strstr(scene->out.reason.text, "+59*: "),

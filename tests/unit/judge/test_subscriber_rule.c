@@ -140,7 +140,7 @@ code__locked_extension__refused(void **state)
 	scene_as(scene, "5678");
 	scene_code(scene, "3.2.1", CODE);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 }
 
 /* The subscriber can neither see nor cancel the code of a block, so a locked
@@ -202,16 +202,16 @@ subscriber__locked__no_code_and_no_unlock(void **state)
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "lock=port");
 	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "lock=port");
 	scene_done(scene);
 	scene_pin(scene, "3.2.1", true);
 	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_pin(scene, "3.2.1", true);
 	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "lock=port"));
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
 }
 
@@ -222,10 +222,10 @@ subscriber__anything_else__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	scene_pin(scene, "3.2.1", false);
 	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene_tries(scene, "3.2.1", "user"), 1);
 	static const char *const lines[][2] = {
 		{ "3.2.1", "cnam=MINE" },
@@ -241,14 +241,14 @@ subscriber__anything_else__refused(void **state)
 	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
 		scene_pin(scene, "3.2.1", true);
 		scene_add_txt(scene, lines[i][0], lines[i][1]);
-		scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	}
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "lock=all");
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_pin(scene, "3.2.1", true);
 	scene_delete_type(scene, "_pin.3.2.1", TYPE_TXT);
-	scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 }
 
 /* A user whose carrier has released the number gets a code and takes it
@@ -288,7 +288,7 @@ subscriber__tests_whois_data__refused(void **state)
 	for (size_t i = 0; i < 6; i++) {
 		scene_pin(scene, "3.2.1", i < 3);
 		scene_prereq(scene, names[i % 3], CLASS_NONE, TYPE_ANY, none);
-		scene_expect(scene, REFUSED, CAUSE_NOT_AUTHORISED);
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	}
 }
 
@@ -300,7 +300,7 @@ subscriber__after_wrong_pins__does_not_wait(void **state)
 
 	for (size_t i = 0; i < 20; i++) {
 		scene_pin(scene, "3.2.1", false);
-		scene_expect(scene, NXRRSET, CAUSE_PIN_WRONG);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "lock=port");

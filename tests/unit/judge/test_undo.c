@@ -85,10 +85,10 @@ undo__changed_since__refused_unless_forced(void **state)
 	size_t slot = scene->n_slots;
 	set(scene, "3.2.1", "x-note=later");
 	undo(scene, "_undo.3.2.1", slot);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 	scene_as_authority(scene);
 	undo(scene, "_undo.3.2.1", slot);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "1"));
 	undo(scene, "_undo.3.2.1", slot);
@@ -107,14 +107,14 @@ undo__anothers__refused(void **state)
 	size_t slot = scene->n_slots;
 	scene_as(scene, "5678");
 	undo(scene, "_undo.3.2.1", slot);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 	undo(scene, "_undo.3.2.1", slot + 5);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 	undo(scene, "_undo.4.2.1", slot);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 	scene_add_txt(scene, "4.2.1", "cnam=A");
 	undo(scene, "_undo.4.2.1", slot);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 }
 
 /* The authority takes a port back: the route and data of before, not the PIN,
@@ -260,7 +260,7 @@ undo__in_frozen_block__refused(void **state)
 	set(scene, "*.5.2.1", "lock=all");
 	scene_as(scene, "1510");
 	undo(scene, "_undo.7.5.2.1", slot);
-	scene_expect(scene, REFUSED, CAUSE_LOCKED);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 }
 
 /* A change of the block is not the number's last change. */
@@ -305,7 +305,7 @@ undo__slot_is_damaged__refused(void **state)
 	set(scene, "3.2.1", "cnam=A");
 	scene->slots[scene->n_slots - 1].len--;
 	undo(scene, "_undo.3.2.1", scene->n_slots);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 }
 
 /* Rule: so do changes that do not lead to the present records. */
@@ -318,7 +318,7 @@ undo__slots_do_not_fit__refused(void **state)
 	set(scene, "3.2.1", "cnam=B");
 	scene->slots[scene->n_slots - 1] = scene->slots[scene->n_slots - 2];
 	undo(scene, "_undo.3.2.1", scene->n_slots);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 }
 
 /* Rule: an undo reads no slot that changed only other numbers. */
@@ -331,7 +331,7 @@ undo__many_other_slots__not_read(void **state)
 	for (unsigned i = 0; i < 20; i++)
 		set(scene, "7.5.2.1", i % 2 ? "cnam=B" : "cnam=C");
 	scene_add_txt(scene, "_undo.9.9.9.9", "last");
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 	assert_int_equal(scene->n_slots_read, 0);
 	set(scene, "_undo.3.2.1", "last");
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
@@ -349,7 +349,7 @@ undo__number_without_holder__later_change_seen(void **state)
 	size_t slot = scene->n_slots;
 	set(scene, "9.9.9.9", "x-note=later");
 	undo(scene, "_undo.9.9.9.9", slot);
-	scene_expect(scene, REFUSED, CAUSE_UNDO);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 	set(scene, "_undo.9.9.9.9", "last");
 	assert_false(scene_has_txt(scene, "9.9.9.9", "x-note=later"));
 }

@@ -75,7 +75,7 @@ assert_same_outcome(const struct outcome *a, const struct outcome *b)
 	ASSERT_SAME(a, b, slot);
 	ASSERT_SAME(a, b, is_dry);
 	ASSERT_SAME(a, b, rcode);
-	ASSERT_SAME(a, b, cause);
+	ASSERT_SAME(a, b, error_code);
 	ASSERT_SAME(a, b, at);
 	ASSERT_SAME(a, b, reason);
 	ASSERT_SAME(a, b, warnings);
@@ -95,7 +95,7 @@ forward_result_read__written__same(void **state)
 		.outcome = { .validated = VALIDATED_REPEAT,
 		    .slot = 999,
 		    .rcode = 6,
-		    .cause = CAUSE_PREREQ_RRSET_MISSING,
+		    .error_code = ERROR_CODE_PREREQ_RRSET_MISSING,
 		    .at = 4,
 		    .reason = { "why" },
 		    .n_warnings = 20 } };

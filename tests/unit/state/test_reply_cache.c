@@ -34,7 +34,7 @@ make(uint32_t i, uint64_t second)
 {
 	struct cached_reply cached_reply = { .time_signed_s = second,
 		.rcode = (uint16_t)(i % 11),
-		.cause = (uint16_t)(i % 17) };
+		.error_code = (uint16_t)(i % 17) };
 
 	for (size_t k = 0; k < HASH_LEN; k += 4) {
 		uint32_t word = (i + 1) * 2654435761u + (uint32_t)k;
@@ -53,7 +53,7 @@ has(uint32_t i, uint64_t second, uint64_t slot)
 	if (!reply_cache_find(&reply_cache, &wanted, &found, &at))
 		return false;
 	assert_int_equal(found.rcode, i % 11);
-	assert_int_equal(found.cause, i % 17);
+	assert_int_equal(found.error_code, i % 17);
 	assert_int_equal(at, slot);
 	return true;
 }

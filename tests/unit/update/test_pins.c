@@ -201,7 +201,7 @@ update_extract_pins__port_code__with_its_ocn(void **state)
 	request.changes = rrs; /* without an OCN */
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
-	assert_int_equal(refusal.cause, CAUSE_PIN_INVALID);
+	assert_int_equal(refusal.error_code, ERROR_CODE_PIN_INVALID);
 	assert_non_null(strstr(refusal.reason.text, "OCN:"));
 }
 
@@ -221,14 +221,14 @@ update_extract_pins__bad_ones__refused(void **state)
 			     "49382") };
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
-	assert_int_equal(refusal.cause, CAUSE_PIN_INVALID);
+	assert_int_equal(refusal.error_code, ERROR_CODE_PIN_INVALID);
 	assert_non_null(strstr(refusal.reason.text, "+123: "));
 	rrs[0] = (struct request_rr){ PIN_N, TYPE_TXT, CLASS_NONE, 0,
 		BLOB("\6"
 		     "493821") };
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
-	assert_int_equal(refusal.cause, CAUSE_PIN_INVALID);
+	assert_int_equal(refusal.error_code, ERROR_CODE_PIN_INVALID);
 	request = (struct request){ .prereqs = rrs + 1, .n_prereqs = 16 };
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    OK);
@@ -236,7 +236,7 @@ update_extract_pins__bad_ones__refused(void **state)
 	request = (struct request){ .prereqs = rrs, .n_prereqs = 17 };
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
-	assert_int_equal(refusal.cause, CAUSE_LIMIT);
+	assert_int_equal(refusal.error_code, ERROR_CODE_LIMIT);
 }
 
 int

@@ -55,17 +55,17 @@ read_packet(void)
 	static struct message m;
 
 	request = (struct request){ .channel = CHANNEL_UPDATE };
-	refusal = (struct update_refusal){ .cause = CAUSE_NONE };
+	refusal = (struct update_refusal){ .error_code = ERROR_CODE_NONE };
 	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
 	return update_read(&arena, &request, &m, &apex, &refusal);
 }
 
 /* Assert that the message is refused, with a reason. */
 static void
-assert_refused(enum cause cause)
+assert_refused(enum error_code error_code)
 {
 	assert_int_equal(read_packet(), ERR_REFUSED);
-	assert_int_equal(refusal.cause, cause);
+	assert_int_equal(refusal.error_code, error_code);
 	assert_true(refusal.reason.text[0] != '\0');
 }
 
@@ -88,7 +88,7 @@ update_read__zone_type_not_soa__formerr(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		begin("e164.example.", types[i], CLASS_IN);
-		assert_refused(CAUSE_FORMAT);
+		assert_refused(ERROR_CODE_FORMAT);
 	}
 }
 
@@ -103,13 +103,13 @@ update_read__zone_not_ours__notauth(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof zones / sizeof zones[0]; i++) {
 		begin(zones[i], TYPE_SOA, CLASS_IN);
-		assert_refused(CAUSE_NOT_OUR_ZONE);
+		assert_refused(ERROR_CODE_NOT_OUR_ZONE);
 	}
 	for (size_t i = 0; i < sizeof classes / sizeof classes[0]; i++) {
 		begin("e164.example.", TYPE_SOA, classes[i]);
-		assert_refused(CAUSE_NOT_OUR_ZONE);
+		assert_refused(ERROR_CODE_NOT_OUR_ZONE);
 	}
-	assert_int_equal(cause_rcode(CAUSE_NOT_OUR_ZONE), RCODE_NOTAUTH);
+	assert_int_equal(error_code_rcode(ERROR_CODE_NOT_OUR_ZONE), RCODE_NOTAUTH);
 }
 
 /* The zone and the whois zone are accepted, in any case; also without
@@ -139,13 +139,13 @@ update_read__name_outside__notzone(void **state)
 		begin_plain();
 		packet_record(&packet, section, "1.example.", TYPE_TXT,
 		    CLASS_ANY, 0, NULL, 0);
-		assert_refused(CAUSE_OUTSIDE_ZONE);
+		assert_refused(ERROR_CODE_OUTSIDE_ZONE);
 		begin("w.e164.example.", TYPE_SOA, CLASS_IN);
 		packet_record(&packet, section, "1.e164.example.", TYPE_TXT,
 		    CLASS_ANY, 0, NULL, 0);
-		assert_refused(CAUSE_OUTSIDE_ZONE);
+		assert_refused(ERROR_CODE_OUTSIDE_ZONE);
 	}
-	assert_int_equal(cause_rcode(CAUSE_OUTSIDE_ZONE), RCODE_NOTZONE);
+	assert_int_equal(error_code_rcode(ERROR_CODE_OUTSIDE_ZONE), RCODE_NOTZONE);
 }
 
 /* Zone Z takes the names below w too; owners are in lower case. */
@@ -266,7 +266,7 @@ update_read__form__formerr(void **state)
 		begin_plain();
 		packet_record(&packet, row->section, "a.e164.example.",
 		    row->type, row->class_, row->ttl, row->rdata, row->len);
-		assert_refused(CAUSE_FORMAT);
+		assert_refused(ERROR_CODE_FORMAT);
 	}
 }
 
@@ -283,7 +283,7 @@ update_read__pseudo_name_not_text__refused(void **state)
 		begin_plain();
 		packet_record(&packet, CHANGE, names[i], 65282, CLASS_IN, 0,
 		    "x", 1);
-		assert_refused(CAUSE_RESERVED_NAME);
+		assert_refused(ERROR_CODE_RESERVED_NAME);
 		begin_plain();
 		packet_record(&packet, CHANGE, names[i], TYPE_TXT, CLASS_IN, 0,
 		    "\1x", 2);
@@ -318,7 +318,7 @@ update_read__expands_without_end__refused(void **state)
 		packet_u16(&packet, 0xc000 | (unsigned)at);
 		packet_count(&packet, CHANGE, 1);
 	}
-	assert_refused(CAUSE_TOO_LARGE);
+	assert_refused(ERROR_CODE_TOO_LARGE);
 }
 
 /* --- answers */
@@ -329,7 +329,7 @@ update_reply__refused__reason_for_edns(void **state)
 {
 	static const char words[] = "not the holder";
 	static const struct update_answer refused = { RCODE_REFUSED,
-		CAUSE_NOT_HOLDER, words };
+		ERROR_CODE_NOT_HOLDER, words };
 	static const struct update_answer done = { .words = "" };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
@@ -364,7 +364,7 @@ static void
 update_reply__small_client__words_cut(void **state)
 {
 	char words[600];
-	const struct update_answer answer = { RCODE_SERVFAIL, CAUSE_NOT_DECIDED,
+	const struct update_answer answer = { RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED,
 		words };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
