@@ -7,14 +7,14 @@
 #include "control/internal.h"
 #include "dns/rdata.h"
 #include "record/soa.h"
-#include "registry/timetable.h"
+#include "registry/rollover_schedule.h"
 #include "sec/sec.h"
 #include "sys/clock.h"
 
 #include <stdio.h>
 
 enum {
-	/* the timetable holds for secondaries and caches up to these */
+	/* the rollover schedule holds for secondaries and caches up to these */
 	EXPIRE_MAX_S = 7 * 86400,
 	TTL_MAX_S = 86400,
 	BEHIND_TICKS = 6,   /* of the clock, then the operator hears of it */
@@ -108,7 +108,7 @@ set_steps(struct json_message *out, const struct signing *signing)
 	const bool is_rolling = signing->n_keys == 2;
 
 	if (signing->is_leaving) {
-		set_next(out, timetable_signing_ends(signing),
+		set_next(out, rollover_signing_ends(signing),
 		    "keys and signatures go");
 		if (signing->none == 0)
 			message_set_text(out, "todo",
@@ -125,10 +125,10 @@ set_steps(struct json_message *out, const struct signing *signing)
 		return;
 	}
 	if (is_rolling && signing->done == 0)
-		set_next(out, timetable_all_signed(signing),
+		set_next(out, rollover_all_signed(signing),
 		    "the new key has signed all names");
 	else if (is_rolling)
-		set_next(out, timetable_old_key_goes(signing),
+		set_next(out, rollover_old_key_goes(signing),
 		    "the old key goes");
 	if (key->seen == 0)
 		message_set_text(out, "todo",
@@ -142,7 +142,7 @@ warn_of_clock(struct json_message *out, const struct signing *signing)
 {
 	uint32_t now = signing_tick_at(clock_wall_ms());
 
-	if (timetable_is_stalled(signing, now))
+	if (rollover_is_stalled(signing, now))
 		message_set_text(out, "todo",
 		    "all signatures have expired: check the time of the "
 		    "registrars, then run 'e164ctl dnssec resign'");
@@ -156,7 +156,7 @@ warn_of_clock(struct json_message *out, const struct signing *signing)
 		    "them is wrong");
 }
 
-/* Find a name with a longer TTL than the timetable allows. Only delegations
+/* Find a name with a longer TTL than the rollover schedule allows. Only delegations
  * and addresses can have one (record/ttl.h), so numbers are left out. */
 static bool
 find_long_ttl(const struct image_version *version, struct owner *out)

@@ -4,12 +4,12 @@
 #include "base/check.h"
 #include "base/compiler.h"
 #include "dns/rdata.h"
-#include "registry/timetable.h"
+#include "registry/rollover_schedule.h"
 
 struct rrsig_plan
 rrsig_plan(const struct signing *signing, const struct rrsig_set *set)
 {
-	uint32_t turn = timetable_turn(signing, timetable_bucket(set->owner));
+	uint32_t turn = rollover_turn(signing, rollover_bucket(set->owner));
 	/* RFC 4034 3.1.5: it wraps around */
 	uint32_t expiration_s = (turn + SIGNING_VALID) * SIGNING_TICK_S;
 
@@ -17,8 +17,8 @@ rrsig_plan(const struct signing *signing, const struct rrsig_set *set)
 	if (set->owner.len == 0 && signing_is_key_type(set->type))
 		return (struct rrsig_plan){ signing->keys, signing->n_keys,
 			signing->inception_s, expiration_s };
-	return (struct rrsig_plan){ timetable_key(signing, turn), 1,
-		timetable_inception_s(turn), expiration_s };
+	return (struct rrsig_plan){ rollover_key(signing, turn), 1,
+		rollover_inception_s(turn), expiration_s };
 }
 
 size_t

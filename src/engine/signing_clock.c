@@ -6,7 +6,7 @@
 #include "engine/signing_clock.h"
 
 #include "engine/submission.h"
-#include "registry/timetable.h"
+#include "registry/rollover_schedule.h"
 #include "sys/clock.h"
 #include "sys/log.h"
 
@@ -39,7 +39,7 @@ signing_clock_next(struct signing_clock *clock, const struct replica *replica,
 	if (signing == NULL || signing->clock == now ||
 	    clock_mono_ms() < clock->next_ms)
 		return NULL;
-	if (timetable_is_stalled(signing, now)) {
+	if (rollover_is_stalled(signing, now)) {
 		if (clock_mono_ms() >= clock->log_ms) {
 			log_event(LOG_DNSSEC_STALLED, NULL, 0);
 			clock->log_ms = clock_mono_ms() + STALLED_MS;

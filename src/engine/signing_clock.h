@@ -1,5 +1,5 @@
 /*
- * The leader moves the signing clock of DNSSEC (registry/timetable.h). The
+ * The leader moves the signing clock of DNSSEC (registry/rollover_schedule.h). The
  * engine thread calls this.
  */
 #ifndef ENGINE_SIGNING_CLOCK_H

@@ -55,7 +55,7 @@ enum {
 	SIGNING_TICK_S = 600,
 };
 
-/* The timetable, in ticks. */
+/* The rollover schedule, in ticks. */
 enum {
 	SIGNING_ROUND = 1008,  /* 7 days: each name is signed anew */
 	SIGNING_VALID = 4032,  /* 28 days: a signature expires */

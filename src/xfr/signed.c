@@ -4,7 +4,7 @@
 #include "base/check.h"
 #include "dnssec/nsec.h"
 #include "image/chain.h"
-#include "registry/timetable.h"
+#include "registry/rollover_schedule.h"
 
 /* Finds the earlier zone cuts and next names among the listed names. */
 
@@ -166,10 +166,10 @@ signed_since(struct signed_xfr *xfr, const struct difference *difference,
 	if (ttl_of_nsec(&xfr->earlier_soa) != xfr->zone.nsec_ttl)
 		return false;
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
-		uint32_t turn = timetable_turn(new, bucket);
-		xfr->is_turned[bucket] = turn != timetable_turn(old, bucket) ||
-		    memcmp(timetable_key(old, turn)->public,
-			timetable_key(new, turn)->public,
+		uint32_t turn = rollover_turn(new, bucket);
+		xfr->is_turned[bucket] = turn != rollover_turn(old, bucket) ||
+		    memcmp(rollover_key(old, turn)->public,
+			rollover_key(new, turn)->public,
 			SIGNING_PUBLIC_LEN) != 0;
 		xfr->n_turned += xfr->is_turned[bucket];
 	}
@@ -227,13 +227,13 @@ walk(struct signed_xfr *xfr)
 	const struct blob owner = owner_blob(&xfr->walk.owner);
 	if (!is_incremental(xfr))
 		return true;
-	if (xfr->is_turned[timetable_bucket(owner)])
+	if (xfr->is_turned[rollover_bucket(owner)])
 		return !earlier_has(&xfr->earlier, owner);
 	/* all below the label in which the cell ends have the same bucket */
 	size_t len = 0;
-	while (len < owner.len && len < TIMETABLE_CELL)
+	while (len < owner.len && len < ROLLOVER_CELL)
 		len += 1u + owner.data[len];
-	if (len >= TIMETABLE_CELL && len < OWNER_MAX) {
+	if (len >= ROLLOVER_CELL && len < OWNER_MAX) {
 		struct owner after = xfr->walk.owner;
 		owner_pass(&after, len);
 		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex,

@@ -7,7 +7,7 @@
 
 #include "base/quick_hash.h"
 #include "dns/rdata.h"
-#include "registry/timetable.h"
+#include "registry/rollover_schedule.h"
 #include "sec/sec.h"
 #include "unit/blob.h"
 #include "unit/packet.h"
@@ -118,7 +118,7 @@ give_order(enum signing_verb verb, uint32_t n_ticks)
 	const struct blob before = signing_records();
 
 	put_u32(order.key.public, (uint32_t)world.slot);
-	if (timetable_apply(&signing, &order,
+	if (rollover_apply(&signing, &order,
 		(signing.n_keys > 0 ? signing.clock : NOW) + n_ticks,
 		NULL) != OK)
 		return;

@@ -1,15 +1,15 @@
 /*
- * registry/timetable: no resolver ever holds a chain of trust that is broken.
+ * registry/rollover schedule: no resolver ever holds a chain of trust that is broken.
  */
 #include "unit/unit.h"
 
-#include "registry/timetable.h"
+#include "registry/rollover_schedule.h"
 #include "unit/random.h"
 
 enum {
 	START = 3000000, /* ticks */
 	TICKS = 30000,   /* of a history: 7 months */
-	/* Independent of the timetable: how old what a resolver holds may
+	/* Independent of the rollover schedule: how old what a resolver holds may
 	 * be. */
 	ZONE_AGE = 8 * 144,
 	DS_AGE = 2 * 144,
@@ -24,7 +24,7 @@ give(enum signing_verb verb, uint32_t now)
 	struct signing_order order = { .verb = verb, .n_ticks = 1 };
 
 	order.key.tag = last_tag + 1;
-	enum status status = timetable_apply(&signing, &order, now, NULL);
+	enum status status = rollover_apply(&signing, &order, now, NULL);
 	if (signing.n_keys > 0)
 		last_tag = signing.keys[signing.n_keys - 1].tag;
 	return status;
@@ -76,17 +76,17 @@ make_history(struct random *random)
 			delay = random_below(random, 2) *
 			    random_below(random, 4000);
 		}
-		const struct signing_key *key = timetable_parent_key(&signing);
+		const struct signing_key *key = rollover_parent_key(&signing);
 		if (i >= up && key != NULL && key->tag != ds &&
 		    signing.clock >= key->ready + delay) {
 			ds = key->tag;
 			assert_int_equal(give(SIGNING_DS_SEEN, START + i), OK);
 		}
 		history[i] = (struct moment){ { signing.keys[0].tag, last_tag },
-			{ timetable_key(&signing,
+			{ rollover_key(&signing,
 			      signing.clock - (SIGNING_ROUND - 1))
 				->tag,
-			    timetable_key(&signing, signing.clock)->tag },
+			    rollover_key(&signing, signing.clock)->tag },
 			ds };
 	}
 }
@@ -119,7 +119,7 @@ turn__any_bucket__within_the_last_round(void **state)
 {
 	(void)state;
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
-		uint32_t turn = timetable_turn(&signing, bucket);
+		uint32_t turn = rollover_turn(&signing, bucket);
 		assert_in_range(turn, START - SIGNING_ROUND + 1, START);
 		assert_int_equal(turn % SIGNING_ROUND, bucket);
 	}
@@ -135,10 +135,10 @@ roll_now__rollover_under_way__hurries_it(void **state)
 	assert_int_equal(give(SIGNING_ROLL_NOW, START), OK);
 	assert_int_equal(give(SIGNING_ROLL_NOW, START), ERR_REFUSED);
 	catch_up(START + 12);
-	assert_int_equal(timetable_key(&signing, signing.clock)->tag, 1);
+	assert_int_equal(rollover_key(&signing, signing.clock)->tag, 1);
 	assert_int_equal(give(SIGNING_DS_SEEN, START + 12), ERR_REFUSED);
 	catch_up(START + 13);
-	assert_int_equal(timetable_key(&signing, START - 900)->tag, 2);
+	assert_int_equal(rollover_key(&signing, START - 900)->tag, 2);
 	assert_int_equal(give(SIGNING_DS_SEEN, START + 13), OK);
 	catch_up(START + 13 + DS_AGE);
 	assert_int_equal(signing.n_keys, 2);
@@ -160,7 +160,7 @@ tick__time_jumps__stalls_or_goes_back(void **state)
 	assert_int_equal(give(SIGNING_ROLL, far), OK);
 	assert_int_equal(give(SIGNING_TICK, START), OK);
 	assert_int_equal(signing.clock, START);
-	assert_int_equal(signing.inception_s, timetable_inception_s(START));
+	assert_int_equal(signing.inception_s, rollover_inception_s(START));
 	assert_int_equal(signing.keys[1].ready, START + 1 + ZONE_AGE);
 }
 
@@ -183,7 +183,7 @@ enable__while_leaving__stays_signed(void **state)
 static uint64_t
 key_sets(void)
 {
-	const struct signing_key *parent = timetable_parent_key(&signing);
+	const struct signing_key *parent = rollover_parent_key(&signing);
 	uint64_t sets = signing.is_leaving;
 
 	for (unsigned i = 0; i < signing.n_keys; i++)

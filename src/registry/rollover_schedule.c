@@ -1,5 +1,5 @@
-/* The rules of timetable.h. */
-#include "registry/timetable.h"
+/* The rules of rollover_schedule.h. */
+#include "registry/rollover_schedule.h"
 
 #include "base/check.h"
 #include "base/quick_hash.h"
@@ -13,15 +13,15 @@ least(uint32_t a, uint32_t b)
 }
 
 unsigned
-timetable_bucket(struct blob owner)
+rollover_bucket(struct blob owner)
 {
-	if (owner.len > TIMETABLE_CELL)
-		owner.len = TIMETABLE_CELL;
+	if (owner.len > ROLLOVER_CELL)
+		owner.len = ROLLOVER_CELL;
 	return (unsigned)(fnv_add(FNV_START, owner) % SIGNING_ROUND);
 }
 
 uint32_t
-timetable_turn(const struct signing *signing, unsigned bucket)
+rollover_turn(const struct signing *signing, unsigned bucket)
 {
 	require(bucket < SIGNING_ROUND);
 	return signing->clock -
@@ -30,7 +30,7 @@ timetable_turn(const struct signing *signing, unsigned bucket)
 }
 
 const struct signing_key *
-timetable_key(const struct signing *signing, uint32_t turn)
+rollover_key(const struct signing *signing, uint32_t turn)
 {
 	const struct signing_key *new = &signing->keys[1];
 
@@ -41,7 +41,7 @@ timetable_key(const struct signing *signing, uint32_t turn)
 }
 
 const struct signing_key *
-timetable_parent_key(const struct signing *signing)
+rollover_parent_key(const struct signing *signing)
 {
 	for (unsigned i = signing->n_keys; i > 0 && !signing->is_leaving; i--) {
 		if (signing->keys[i - 1].ready <= signing->clock)
@@ -51,7 +51,7 @@ timetable_parent_key(const struct signing *signing)
 }
 
 uint32_t
-timetable_all_signed(const struct signing *signing)
+rollover_all_signed(const struct signing *signing)
 {
 	require(signing->n_keys == 2);
 	return signing->keys[1].ready +
@@ -59,7 +59,7 @@ timetable_all_signed(const struct signing *signing)
 }
 
 uint32_t
-timetable_old_key_goes(const struct signing *signing)
+rollover_old_key_goes(const struct signing *signing)
 {
 	if (signing->n_keys < 2 || signing->done == 0 ||
 	    signing->keys[1].seen == 0)
@@ -71,13 +71,13 @@ timetable_old_key_goes(const struct signing *signing)
 }
 
 uint32_t
-timetable_signing_ends(const struct signing *signing)
+rollover_signing_ends(const struct signing *signing)
 {
 	return signing->none == 0 ? 0 : signing->none + SIGNING_PARENT;
 }
 
 bool
-timetable_is_stalled(const struct signing *signing, uint32_t now)
+rollover_is_stalled(const struct signing *signing, uint32_t now)
 {
 	return now > signing->clock && now - signing->clock > SIGNING_VALID;
 }
@@ -116,16 +116,16 @@ move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 		go_back(signing, now);
 	signing->clock = clock;
 	if (signing->n_keys == 2 && signing->done == 0 &&
-	    clock >= timetable_all_signed(signing))
+	    clock >= rollover_all_signed(signing))
 		signing->done = wait_begins(now);
-	uint32_t goes = timetable_old_key_goes(signing);
+	uint32_t goes = rollover_old_key_goes(signing);
 	if (goes != 0 && clock >= goes) {
 		signing->keys[0] = signing->keys[1];
 		signing->n_keys = 1;
 		signing->done = 0;
 		signing->is_hurried = false;
 	}
-	uint32_t ends = timetable_signing_ends(signing);
+	uint32_t ends = rollover_signing_ends(signing);
 	if (ends != 0 && clock >= ends)
 		*signing = (struct signing){ .n_keys = 0 };
 }
@@ -135,7 +135,7 @@ move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 static const char *
 tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
 {
-	if (timetable_is_stalled(signing, now))
+	if (rollover_is_stalled(signing, now))
 		return "the signing clock is more than 28 days behind: check "
 		       "the time, then run 'e164ctl dnssec resign'";
 	/* if all names are due, small steps would only sign them twice */
@@ -276,8 +276,8 @@ carry_out(struct signing *signing, const struct signing_order *order,
 static bool
 has_same_key_sets(const struct signing *a, const struct signing *b)
 {
-	const struct signing_key *of_a = timetable_parent_key(a);
-	const struct signing_key *of_b = timetable_parent_key(b);
+	const struct signing_key *of_a = rollover_parent_key(a);
+	const struct signing_key *of_b = rollover_parent_key(b);
 
 	return a->n_keys == b->n_keys && a->is_leaving == b->is_leaving &&
 	    (of_a != NULL && of_b != NULL ? of_a->tag == of_b->tag :
@@ -293,21 +293,21 @@ has_same_key_sets(const struct signing *a, const struct signing *b)
 static void
 date_key_sets(struct signing *signing, bool is_changed)
 {
-	const uint32_t turn = timetable_turn(signing,
-	    timetable_bucket((struct blob){ .data = NULL }));
-	const uint32_t due_s = timetable_inception_s(is_changed ?
+	const uint32_t turn = rollover_turn(signing,
+	    rollover_bucket((struct blob){ .data = NULL }));
+	const uint32_t due_s = rollover_inception_s(is_changed ?
 		signing->clock :
 		turn);
 
 	signing->inception_s += is_changed;
 	if (signing->inception_s > signing->clock * SIGNING_TICK_S)
-		signing->inception_s = timetable_inception_s(signing->clock);
+		signing->inception_s = rollover_inception_s(signing->clock);
 	else if (signing->inception_s < due_s)
 		signing->inception_s = due_s;
 }
 
 enum status
-timetable_apply(struct signing *signing, const struct signing_order *order,
+rollover_apply(struct signing *signing, const struct signing_order *order,
     uint32_t now, struct reason *reason)
 {
 	const struct signing before = *signing;
