@@ -11,7 +11,7 @@
 #include "control/changes_format.h"
 #include "record/error_code.h"
 #include "registry/pin.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 #include "record/scope.h"
 #include "zonefile/rdata_text.h"
 
@@ -65,7 +65,7 @@ format_private(char out[NAME_TEXT_MAX], struct blob owner)
 		void (*top)(struct owner *out, struct blob number);
 		const char *text;
 	} kinds[] = { { pin_owner, "PIN or port code" },
-		{ tries_owner, "wrong PINs" } };
+		{ attempts_owner, "wrong PINs" } };
 	static const struct blob none = { (const uint8_t *)"", 0 };
 	struct name_class class = name_classify(owner);
 	const char *text = class.scope == SCOPE_WHOIS ? "whois data" : NULL;

@@ -118,7 +118,7 @@ make(struct importer *importer, const struct request_rr *rrs, size_t n)
 {
 	struct answer answer;
 	struct blob bytes;
-	unsigned n_tries = 0;
+	unsigned n_attempts = 0;
 
 	enum status status = importer_request(importer, &bytes, rrs, n, NULL);
 	do {
@@ -131,7 +131,7 @@ make(struct importer *importer, const struct request_rr *rrs, size_t n)
 		if (status != OK)
 			return status;
 	} while (answer.status != OK &&
-	    importer_waits(importer, n_tries++, &answer));
+	    importer_waits(importer, n_attempts++, &answer));
 	if (answer.status != OK)
 		importer->reason = answer.reason;
 	else if (answer.rcode != 0)

@@ -17,7 +17,7 @@
 #include <time.h>
 
 enum {
-	BUSY_TRIES = 600, /* for one request, BUSY_MS apart */
+	BUSY_ATTEMPTS = 600, /* for one request, BUSY_MS apart */
 	BUSY_MS = 50,
 	ROW_TAKES_MAX = 1 + TN_DIGITS_MAX, /* prerequisites of a row */
 };
@@ -27,7 +27,7 @@ enum {
 static const struct import_wait {
 	enum status status;
 	/* for one request; all in flight together try once a second */
-	unsigned tries;
+	unsigned attempts;
 	const char *begin;
 	const char *end;
 } waits[] = {
@@ -317,7 +317,7 @@ print_resumed(struct importer *importer)
 }
 
 bool
-importer_waits(struct importer *importer, unsigned n_tries,
+importer_waits(struct importer *importer, unsigned n_attempts,
     const struct answer *answer)
 {
 	const unsigned n_sent = importer->n_sent > 0 ? importer->n_sent : 1;
@@ -330,7 +330,7 @@ importer_waits(struct importer *importer, unsigned n_tries,
 	}
 	if (importer->failure != OK ||
 	    (wait == NULL && answer->status != ERR_BUSY) ||
-	    n_tries >= (wait != NULL ? wait->tries : BUSY_TRIES))
+	    n_attempts >= (wait != NULL ? wait->attempts : BUSY_ATTEMPTS))
 		return false;
 	if (wait != NULL)
 		pause.tv_nsec = 999999999L / n_sent;
@@ -356,13 +356,13 @@ on_undecided(struct importer *importer, struct row_batch *batch,
 		importer_divide(importer, batch);
 		return false;
 	}
-	if (!importer_waits(importer, batch->n_tries, answer)) {
+	if (!importer_waits(importer, batch->n_attempts, answer)) {
 		if (importer->failure == OK)
 			importer->reason = answer->reason;
 		importer_fail(importer, answer->status);
 		return false;
 	}
-	batch->n_tries++;
+	batch->n_attempts++;
 	send_current(importer, batch);
 	return true;
 }

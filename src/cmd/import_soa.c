@@ -8,7 +8,7 @@
 #include "dns/rdata.h"
 #include "record/soa.h"
 
-enum { SOA_TRIES = 8 };
+enum { SOA_ATTEMPTS = 8 };
 
 struct soa_search {
 	struct arena arena;
@@ -88,7 +88,7 @@ importer_set_soa(struct importer *importer)
 	struct answer answer = { .status = OK };
 	bool is_set = false;
 
-	for (unsigned i = 0; i < SOA_TRIES; i++) {
+	for (unsigned i = 0; i < SOA_ATTEMPTS; i++) {
 		enum status status = soa_is_set(importer, &is_set);
 		if (status == OK && is_set)
 			return;

@@ -150,8 +150,8 @@ void importer_find_carriers(struct importer *importer);
 void importer_make_carriers(struct importer *importer);
 
 /* Whether to send a request again that the registrar could not decide. Pauses
- * first if so. @param n_tries how often it was sent again already. */
-bool importer_waits(struct importer *importer, unsigned n_tries,
+ * first if so. @param n_attempts how often it was sent again already. */
+bool importer_waits(struct importer *importer, unsigned n_attempts,
     const struct answer *answer);
 
 /* Send the first range of a closed batch. The batch is in flight until all

@@ -21,7 +21,7 @@
 
 enum {
 	KEY_TEXT_MAX = 4096, /* bytes of a key file */
-	TRIES = 3, /* times that an UPDATE is sent if its result is unknown */
+	ATTEMPTS = 3, /* times that an UPDATE is sent if its result is unknown */
 	PAUSE_MS = 100, /* between two of them */
 };
 
@@ -244,7 +244,7 @@ remote_ask(const struct remote *remote, struct remote_message *m,
 		if (status == OK)
 			status = read_reply(remote, reply, answer.len, &state,
 			    false, reason);
-		if (n == TRIES || remote->key.mac == NULL ||
+		if (n == ATTEMPTS || remote->key.mac == NULL ||
 		    !is_unknown(status, reply))
 			return status;
 		span_sleep(PAUSE_MS);

@@ -67,7 +67,7 @@ row_batch_reset(struct row_batch *batch)
 	batch->n_rows = 0;
 	batch->bytes = 0;
 	batch->n_pending = 0;
-	batch->n_tries = 0;
+	batch->n_attempts = 0;
 	batch->is_in_flight = false;
 	batch->has_removals = false;
 }
@@ -174,7 +174,7 @@ row_batch_next(struct row_batch *batch)
 	if (batch->n_pending == 0)
 		return false;
 	batch->current = batch->pending[--batch->n_pending];
-	batch->n_tries = 0;
+	batch->n_attempts = 0;
 	return true;
 }
 

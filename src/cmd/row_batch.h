@@ -61,7 +61,7 @@ struct row_batch {
 	struct row_range current;
 	struct row_range *pending; /* at most a range for each row, and one */
 	size_t n_pending;
-	uint32_t n_tries; /* how often `current` was sent again */
+	uint32_t n_attempts; /* how often `current` was sent again */
 };
 
 /* Make an empty batch. Without memory the process ends. */

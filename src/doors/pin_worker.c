@@ -8,7 +8,7 @@
 #include "judge/holder.h"
 #include "registry/key.h"
 #include "registry/pin.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 #include "sec/key_file.h"
 #include "sec/pin_hash.h"
 #include "sec/sec.h"
@@ -50,19 +50,19 @@ is_locked_out(bool *out, struct pin_worker *worker,
 	const struct actor *actor = &submission->request.actor;
 	uint64_t now_ms = clock_wall_ms();
 	struct guesses_record guesses;
-	struct tries_record tries;
+	struct attempts_record attempts;
 	struct owner owner;
 	struct node node;
 
 	*out = false;
 	if (actor->role != ROLE_CARRIER)
 		return OK; /* the tries of others are not counted */
-	tries_owner(&owner, number);
+	attempts_owner(&owner, number);
 	enum status status = service_get(worker->service, owner_blob(&owner),
 	    &submission->arena, &node);
 	if (status != OK)
 		return status;
-	tries_find(&tries, node.rrsets, actor->ocn, now_ms);
+	attempts_find(&attempts, node.rrsets, actor->ocn, now_ms);
 	guesses_owner(&owner, actor->ocn);
 	status = service_get(worker->service, owner_blob(&owner),
 	    &submission->arena, &node);
@@ -74,7 +74,7 @@ is_locked_out(bool *out, struct pin_worker *worker,
 	    &submission->arena, &node);
 	if (status != OK)
 		return status;
-	*out = now_ms < tries_until_ms(&tries) ||
+	*out = now_ms < attempts_until_ms(&attempts) ||
 	    now_ms < guesses_until_ms(&guesses, guesses_limit(node.rrsets));
 	return OK;
 }

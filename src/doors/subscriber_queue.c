@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/quick_hash.h"
 #include "base/xalloc.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,8 +25,8 @@ enum {
 static const struct {
 	unsigned ipv4_len; /* bytes */
 	unsigned ipv6_len;
-	uint32_t tries;
-} levels[LEVELS] = { { 4, 7, SUBSCRIBER_TRIES }, { 3, 6, SUBSCRIBER_NETWORK_TRIES } };
+	uint32_t attempts;
+} levels[LEVELS] = { { 4, 7, SUBSCRIBER_ATTEMPTS }, { 3, 6, SUBSCRIBER_NETWORK_ATTEMPTS } };
 
 struct count {
 	uint64_t key;      /* of a client, a network or a verifier; 0: free */
@@ -107,14 +107,14 @@ subscriber_queue_charge(struct subscriber_queue *queue, const struct client_key 
 
 	for (unsigned level = 0; level < LEVELS; level++) {
 		struct count *count = get_count(queue, key_of(client, level));
-		uint32_t tries = levels[level].tries;
-		uint32_t forgiven = (day - count->day) * (tries / FORGIVE_DAYS);
+		uint32_t attempts = levels[level].attempts;
+		uint32_t forgiven = (day - count->day) * (attempts / FORGIVE_DAYS);
 		count->wrong -= forgiven < count->wrong ? forgiven :
 							  count->wrong;
 		count->day = day;
-		if (++count->wrong >= tries)
+		if (++count->wrong >= attempts)
 			count->until_ms = now_ms +
-			    tries_pause_ms(count->wrong - tries + 1, DAY_MS);
+			    attempts_pause_ms(count->wrong - attempts + 1, DAY_MS);
 	}
 }
 
@@ -127,7 +127,7 @@ subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier, uint64
 	if (now_ms < count->until_ms)
 		return 0;
 	count->wrong = 0;
-	count->until_ms = now_ms + TRIES_REPORT_MS;
+	count->until_ms = now_ms + ATTEMPTS_REPORT_MS;
 	return wrong;
 }
 

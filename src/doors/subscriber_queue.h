@@ -4,7 +4,7 @@
  * others.
  *
  * Wrong tries count for the client, never for the number: otherwise a stranger
- * could lock its user out. An IPv4 address or IPv6 /56 has SUBSCRIBER_TRIES, its /24
+ * could lock its user out. An IPv4 address or IPv6 /56 has SUBSCRIBER_ATTEMPTS, its /24
  * or /48 ten times as many. Then each try brings a pause that doubles from a
  * minute to a day. Each day forgives a fifth of the free tries.
  * Only a PIN that was checked and found wrong counts, so a subscriber whose
@@ -27,8 +27,8 @@
 #include <sys/queue.h>
 
 enum {
-	SUBSCRIBER_TRIES = 5,
-	SUBSCRIBER_NETWORK_TRIES = 50,
+	SUBSCRIBER_ATTEMPTS = 5,
+	SUBSCRIBER_NETWORK_ATTEMPTS = 50,
 	SUBSCRIBER_EAGER = 20,
 	SUBSCRIBER_WAIT_MS =
 	    1000, /* then a job is dropped: an UPDATE has more to do */

@@ -32,7 +32,7 @@ MUST_CHECK enum status events_derive(struct history_events *out,
  * @return see validation.h.
  */
 MUST_CHECK enum status events_wrong_pin(struct validation *validation,
-    struct blob number, uint32_t tries);
+    struct blob number, uint32_t attempts);
 
 /*
  * After all rules: derive the events of the request, and add their proofs.

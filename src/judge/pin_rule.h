@@ -17,7 +17,7 @@
  * Wrong PINs are counted at numbers that somebody holds: otherwise anybody
  * could leave counts at every possible number. Wrong codes are counted beside
  * the code, as long as it is good. Both counts end with a new PIN or another
- * holder. After too many the OCN has to wait (judge/tries_rule.h).
+ * holder. After too many the OCN has to wait (judge/attempts_rule.h).
  *
  * The engine thread calls this.
  */
@@ -48,7 +48,7 @@ MUST_CHECK enum status pin_rule_check(struct validation *validation);
 
 /*
  * A number gets another holder with an ocn= of its own: pin_rule_void, and
- * tries_rule_port if its PIN was shown.
+ * attempts_rule_port if its PIN was shown.
  * @return see validation.h.
  */
 MUST_CHECK enum status pin_rule_port(struct validation *validation,

@@ -242,19 +242,19 @@ transaction_reduce(struct validation *validation)
 	struct outcome *out = validation->out;
 	size_t n = 0;
 
-	for (const struct kept_tries *kept = validation->kept_tries;
+	for (const struct kept_attempts *kept = validation->kept_attempts;
 	     kept != NULL; kept = kept->next)
 		n++;
 	struct name_change *changes = arena_alloc(validation->arena,
 	    n * sizeof *changes);
 	n = 0;
-	for (const struct kept_tries *kept = validation->kept_tries;
+	for (const struct kept_attempts *kept = validation->kept_attempts;
 	     kept != NULL; kept = kept->next) {
 		/* R1: a refused request changes no public or whois record */
-		ensure(owner_scope(kept->tries->owner) == SCOPE_PRIVATE);
-		kept->tries->now = kept->node;
-		if (is_changed(kept->tries))
-			changes[n++] = change_of(validation, kept->tries);
+		ensure(owner_scope(kept->attempts->owner) == SCOPE_PRIVATE);
+		kept->attempts->now = kept->node;
+		if (is_changed(kept->attempts))
+			changes[n++] = change_of(validation, kept->attempts);
 	}
 	out->transaction.changes = changes;
 	out->transaction.n_changes = n;

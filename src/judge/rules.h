@@ -56,7 +56,7 @@
 #include "record/request.h"
 #include "record/view.h"
 #include "registry/registrar.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 
 #include <stddef.h>
 #include <stdint.h>

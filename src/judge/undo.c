@@ -18,7 +18,7 @@
 #include "record/event.h"
 #include "registry/pin.h"
 #include "registry/aging.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 
 #include <string.h>
 
@@ -131,7 +131,7 @@ own_records(struct blob owner, struct blob records)
 }
 
 _Static_assert(TYPE_CODE_RECORD > TYPE_PIN_RECORD &&
-	(int)TYPE_TRIES_RECORD > (int)TYPE_PIN_RECORD,
+	(int)TYPE_ATTEMPTS_RECORD > (int)TYPE_PIN_RECORD,
     "codes and counts stand behind the PIN");
 
 /* Whether a change may be about such records. `revert` knows it exactly. */

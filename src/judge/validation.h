@@ -38,9 +38,9 @@ struct pin_change {
 
 /* Counters of wrong PINs at one name. They are kept even if the request is
  * refused: otherwise guessing would be free. */
-struct kept_tries {
-	struct kept_tries *next;
-	struct write_set_name *tries;
+struct kept_attempts {
+	struct kept_attempts *next;
+	struct write_set_name *attempts;
 	struct node node; /* the records that stand there from now on */
 };
 
@@ -59,7 +59,7 @@ struct validation {
 	struct pin_change *pins;
 	struct history_events events;     /* from events_collect on */
 	struct happened *wrong_pins;   /* their events; events.c keeps them */
-	struct kept_tries *kept_tries; /* in owner order */
+	struct kept_attempts *kept_attempts; /* in owner order */
 	size_t work;                   /* done so far, at most WORK_MAX */
 };
 

@@ -25,7 +25,7 @@ enum {
 	MESSAGE_MS_DEFAULT = 5000,
 	WRITE_MS_DEFAULT = 5000,
 	FOR_TLS_CLIENT = 3, /* descriptors: a socket and a pair of sockets */
-	PORT_TRIES = 16,    /* until a port is free for UDP and TCP */
+	PORT_ATTEMPTS = 16,    /* until a port is free for UDP and TCP */
 };
 
 struct net {
@@ -67,9 +67,9 @@ static enum status
 probe(struct net_address *address, struct reason *reason)
 {
 	enum status status = ERR_EXISTS;
-	unsigned tries = net_address_port(address) != 0 ? 1 : PORT_TRIES;
+	unsigned attempts = net_address_port(address) != 0 ? 1 : PORT_ATTEMPTS;
 
-	for (unsigned i = 0; i < tries && status == ERR_EXISTS; i++) {
+	for (unsigned i = 0; i < attempts && status == ERR_EXISTS; i++) {
 		struct net_address one = *address;
 		status = sockets_probe(NET_UDP, &one, reason);
 		if (status == OK)

@@ -1,7 +1,7 @@
 /*
  * PINs and port codes of numbers, all at private names. The user of a number
  * knows its PIN; the registry stores a verifier (a hash) of it. A port code
- * lets one OCN take the number over. registry/tries.h counts wrong ones.
+ * lets one OCN take the number over. registry/failed_attempts.h counts wrong ones.
  * Hashes are made by sec/pin_hash.h. Any thread may call these functions.
  *
  * Verifier, at <digits>._pin._registry, one record:

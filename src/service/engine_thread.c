@@ -189,13 +189,13 @@ static bool
 load_reply_cache(struct engine_thread *thread)
 {
 	struct reason reason = { "" };
-	unsigned n_tries = 0;
+	unsigned n_attempts = 0;
 	enum status status;
 
 	while ((status = engine_load_reply_cache(thread->engine, &reason)) != OK) {
 		if (status == ERR_DAMAGED)
 			kill(getpid(), SIGUSR1); /* as service_restart */
-		if (n_tries++ % LOG_TICKS == 0)
+		if (n_attempts++ % LOG_TICKS == 0)
 			log_reason(LOG_START_DELAYED, reason.text);
 		if (!refuse_and_wait(thread, &reason))
 			return false;

@@ -10,7 +10,7 @@
 
 enum {
 	READ_MAX_US = 1000, /* to read both clocks; longer: we were preempted */
-	READ_TRIES = 10,
+	READ_ATTEMPTS = 10,
 };
 
 #define UNPINNED INT64_MIN
@@ -41,13 +41,13 @@ clock_system_offset_ms(void)
 {
 	uint64_t mono_us;
 	uint64_t system_us;
-	unsigned n_tries = 0;
+	unsigned n_attempts = 0;
 
 	do {
 		mono_us = clock_mono_us();
 		system_us = read_us(CLOCK_REALTIME);
 	} while (clock_mono_us() - mono_us > READ_MAX_US &&
-	    ++n_tries < READ_TRIES);
+	    ++n_attempts < READ_ATTEMPTS);
 	return (int64_t)(system_us - mono_us) / 1000;
 }
 

@@ -19,7 +19,7 @@ enum {
 	SPACE = 4,
 	WALL_MS = 1000000000,
 	MAIL_MAX = 64,
-	TRIES = 400, /* timeouts until 1 must have decided something */
+	ATTEMPTS = 400, /* timeouts until 1 must have decided something */
 };
 
 struct scene {
@@ -218,7 +218,7 @@ check_works(struct scene *s)
 	static const uint8_t value[] = "z";
 	unsigned n_chosen = s->n_chosen;
 
-	for (unsigned i = 0; i < TRIES && s->n_chosen == n_chosen; i++) {
+	for (unsigned i = 0; i < ATTEMPTS && s->n_chosen == n_chosen; i++) {
 		if (paxos_ready(&s->px)) {
 			struct paxos_event submit = { .kind = PAXOS_SUBMIT,
 				.value = { value, 1 },

@@ -11,7 +11,7 @@ enum {
 	PATIENCE_US = 1500 * 1000, /* before a request is repeated */
 	THINKS_US = 500 * 1000,    /* mean pause between two requests */
 	OPERATES_US = 4000 * 1000, /* the same for the operator */
-	TRIES_MAX = 8,
+	ATTEMPTS_MAX = 8,
 	WRONG_CLOCK = 10, /* of 1000 requests are signed with a slow clock */
 	WRONG_S = 600,    /* at most */
 	VOTERS_MIN = 3,   /* the operator removes no more */
@@ -194,7 +194,7 @@ client_wake(struct world *world, uint32_t client)
 		}
 		return;
 	}
-	if (self->op != NULL && ++self->tries > TRIES_MAX) {
+	if (self->op != NULL && ++self->attempts > ATTEMPTS_MAX) {
 		trace(world, "     request %u: given up", self->op->index);
 		count(world, COUNT_UNKNOWN);
 		self->op = NULL;
@@ -202,7 +202,7 @@ client_wake(struct world *world, uint32_t client)
 	if (client == OPERATOR && world->faults.healed != 0)
 		return; /* the voters do not change any more */
 	if (self->op == NULL) {
-		self->tries = 0;
+		self->attempts = 0;
 		self->op = client == OPERATOR ? next_membership(world) :
 						next_op(world);
 		if (client == OPERATOR)

@@ -16,7 +16,7 @@ enum {
 
 struct client {
 	struct op *op;  /* under way; NULL: none */
-	unsigned tries; /* how often it was sent */
+	unsigned attempts; /* how often it was sent */
 	uint32_t turn; /* rises with each request; older wake-ups are ignored */
 };
 

@@ -39,7 +39,7 @@ OCNS = ("1510", "5678", "ACME")
 CLUSTERS = 12    # blocks +1201555000 to +1201555011, three numbers in each
 CLIENTS = 9
 ANSWERS = ("NOERROR", "YXDOMAIN", "NXRRSET", "REFUSED")
-TRIES = 4      # as stock clients do, with the same bytes
+ATTEMPTS = 4      # as stock clients do, with the same bytes
 LATEST = 5     # answers of a client that are asked for again
 ENOUGH = 20    # changes, to say that something was done
 SMALL_DISK = "low-disk: 32M\nballast: 8M\ncache: 8M\n"
@@ -90,7 +90,7 @@ class Client(threading.Thread):
         data = made.to_wire()
         call.id = journals.request_id(made)
         call.began = time.monotonic()
-        for _ in range(TRIES):
+        for _ in range(ATTEMPTS):
             call.answer = self.send(made, data, pick((1, 1, 1, 2)))
             if call.answer is not clerk.UNKNOWN:
                 call.ended = time.monotonic()

@@ -8,7 +8,7 @@ import bed
 import cluster_bed
 import hosts
 
-TRIES = 3
+ATTEMPTS = 3
 
 
 @bed.slow
@@ -33,7 +33,7 @@ class SlowLines(unittest.TestCase):
                     for i in range(30000)))
             leader.ctl("import", path)
             return cluster.leader() is leader
-        self.assertTrue(any(leads_on(1303 + i) for i in range(TRIES)))
+        self.assertTrue(any(leads_on(1303 + i) for i in range(ATTEMPTS)))
         cluster.settle()
 
 
@@ -71,4 +71,4 @@ class SlowDisks(unittest.TestCase):
             new.kill()
             self.assertIn("event=disk-slow", leader.log_text())
             return cluster.leader() is leader
-        self.assertTrue(any(leads_on(f"r{4 + i}") for i in range(TRIES)))
+        self.assertTrue(any(leads_on(f"r{4 + i}") for i in range(ATTEMPTS)))

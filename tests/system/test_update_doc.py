@@ -7,7 +7,7 @@ import unittest
 import bed
 import update_bed
 
-TRIES = 5  # SERVFAIL says: ask again; a busy machine hashes PINs slowly
+ATTEMPTS = 5  # SERVFAIL says: ask again; a busy machine hashes PINs slowly
 
 
 @bed.slow
@@ -31,7 +31,7 @@ class Lines(unittest.TestCase):
         self.assertEqual(len(blocks), page_text.count("```nsupdate"))
         for who, rcode, lines in blocks:
             with self.subTest(lines=lines):
-                for _ in range(TRIES):
+                for _ in range(ATTEMPTS):
                     done = update_bed.nsupdate(
                         registrar, lines.splitlines(), files[who])
                     got = update_bed.rcode_of(done)

@@ -130,7 +130,7 @@ def ask_udp(address, message, timeout=bed.PATIENCE):
             return None
 
 
-def ask_many(address, messages, window=128, patience=1.0, tries=5):
+def ask_many(address, messages, window=128, patience=1.0, attempts=5):
     """All messages over UDP, many at once, their ids replaced by ours; the
     answers in order. Lost ones are sent again."""
     answers = [None] * len(messages)
@@ -140,7 +140,7 @@ def ask_many(address, messages, window=128, patience=1.0, tries=5):
         sock.setblocking(False)
         for start in range(0, len(messages), window):
             waiting = set(range(start, min(start + window, len(messages))))
-            for _ in range(tries):
+            for _ in range(attempts):
                 for index in waiting:
                     sock.send(struct.pack("!H", index & 0xFFFF) +
                               messages[index][2:])

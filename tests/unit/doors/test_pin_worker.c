@@ -4,7 +4,7 @@
 #include "unit/unit.h"
 
 #include "registry/pin.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 #include "record/rrset.h"
 #include "doors/pin_worker.h"
 #include "unit/fake_clock.h"
@@ -12,7 +12,7 @@
 #include <pthread.h>
 
 static const struct blob number = { (const uint8_t *)"\0011\0012", 4 };
-static struct tries_record tries; /* of the only carrier */
+static struct attempts_record attempts; /* of the only carrier */
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t came = PTHREAD_COND_INITIALIZER;
 static const struct conf conf;
@@ -29,8 +29,8 @@ enum status
 __wrap_service_get(struct service *arg, struct blob owner, struct arena *arena,
     struct node *out)
 {
-	uint8_t rdata[TRIES_RDATA_LEN];
-	const struct record record = { .type = TYPE_TRIES_RECORD,
+	uint8_t rdata[ATTEMPTS_RDATA_LEN];
+	const struct record record = { .type = TYPE_ATTEMPTS_RECORD,
 		.rdata = { rdata, sizeof rdata } };
 	struct owner wanted;
 
@@ -38,10 +38,10 @@ __wrap_service_get(struct service *arg, struct blob owner, struct arena *arena,
 	n_looks++;
 	clock_pass(slow_ms);
 	*out = (struct node){ 0 };
-	tries_owner(&wanted, number);
+	attempts_owner(&wanted, number);
 	if (!blob_equal(owner, owner_blob(&wanted)))
 		return OK;
-	tries_encode(rdata, &tries);
+	attempts_encode(rdata, &attempts);
 	return rrsets_build(arena, &out->rrsets, &record, 1);
 }
 
@@ -111,7 +111,7 @@ setup(void **state)
 		    .pins = &story.pins,
 		    .since_ms = clock_mono_ms() },
 	};
-	tries = (struct tries_record){ .ocn = "1510" };
+	attempts = (struct attempts_record){ .ocn = "1510" };
 	n_submitted = 0;
 	n_undone = 0;
 	n_looks = 0;
@@ -140,8 +140,8 @@ pin_worker_again__clock_is_behind__checked(void **state)
 {
 	struct story *story = *state;
 
-	tries.wrong = TRIES_ALLOWANCE + 1;
-	tries.last_ms = clock_wall_ms() + UINT64_C(3600) * 1000;
+	attempts.wrong = ATTEMPTS_ALLOWANCE + 1;
+	attempts.last_ms = clock_wall_ms() + UINT64_C(3600) * 1000;
 	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(story->verdict.finding, PIN_NOT_CHECKED);

@@ -62,7 +62,7 @@ subscriber_queue__wrong_pins__pauses_double(void **state)
 	const struct client_key key = client("192.0.2.", 1, "");
 
 	(void)state;
-	for (unsigned i = 0; i < SUBSCRIBER_TRIES; i++) {
+	for (unsigned i = 0; i < SUBSCRIBER_ATTEMPTS; i++) {
 		assert_true(try_pin(key, true, 0));
 		assert_true(try_pin(key, false, 0));
 	}
@@ -72,7 +72,7 @@ subscriber_queue__wrong_pins__pauses_double(void **state)
 	assert_true(try_pin(key, false, MINUTE));
 	assert_false(try_pin(key, false, 3 * MINUTE - 1));
 	assert_true(try_pin(key, false, 3 * MINUTE));
-	for (unsigned i = 0; i < SUBSCRIBER_TRIES; i++)
+	for (unsigned i = 0; i < SUBSCRIBER_ATTEMPTS; i++)
 		assert_true(try_pin(key, false, 7 * DAY));
 }
 
@@ -89,9 +89,9 @@ subscriber_queue__one_network__counted_together(void **state)
 		n[2] += try_pin(client("2001:db8:2:", i, "00::1"), false, 0);
 		n[3] += try_pin(client("2001:db8:", i, "::1"), false, 0);
 	}
-	assert_int_equal(n[0], SUBSCRIBER_NETWORK_TRIES);
-	assert_int_equal(n[1], SUBSCRIBER_TRIES);
-	assert_int_equal(n[2], SUBSCRIBER_NETWORK_TRIES);
+	assert_int_equal(n[0], SUBSCRIBER_NETWORK_ATTEMPTS);
+	assert_int_equal(n[1], SUBSCRIBER_ATTEMPTS);
+	assert_int_equal(n[2], SUBSCRIBER_NETWORK_ATTEMPTS);
 	assert_int_equal(n[3], 90);
 }
 
@@ -124,13 +124,13 @@ subscriber_queue__dropped_unchecked__no_pause(void **state)
 	uint64_t now_ms = 0;
 
 	(void)state;
-	for (unsigned i = 0; i < 2 * SUBSCRIBER_NETWORK_TRIES; i++) {
+	for (unsigned i = 0; i < 2 * SUBSCRIBER_NETWORK_ATTEMPTS; i++) {
 		assert_null(subscriber_queue_add(queue, &job, now_ms));
 		now_ms += SUBSCRIBER_WAIT_MS + 1;
 		assert_ptr_equal(subscriber_queue_unchecked(queue, now_ms), &job);
 		assert_int_equal(job.result, SUBSCRIBER_BUSY);
 	}
-	for (unsigned i = 0; i < SUBSCRIBER_TRIES; i++)
+	for (unsigned i = 0; i < SUBSCRIBER_ATTEMPTS; i++)
 		assert_true(try_pin(job.client, false, now_ms));
 }
 
@@ -142,7 +142,7 @@ subscriber_queue__pause_begins__waiting_job_not_checked(void **state)
 
 	(void)state;
 	assert_null(subscriber_queue_add(queue, &job, 0));
-	for (unsigned i = 0; i < SUBSCRIBER_NETWORK_TRIES; i++) {
+	for (unsigned i = 0; i < SUBSCRIBER_NETWORK_ATTEMPTS; i++) {
 		const struct client_key other = client("10.0.0.", i, "");
 		assert_null(subscriber_queue_unchecked(queue, 0));
 		subscriber_queue_charge(queue, &other, 0);

@@ -199,7 +199,7 @@ aging__port_with_pin__as_if_in_use(void **state)
 	scene_pin(scene, "3.2.1", false);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 1);
 	scene_pin(scene, "3.2.1", true);
 	scene_add(scene, "3.2.1", TYPE_NAPTR,
 	    scene_naptr(scene, 20, "E2U+sip", "!^.*$!sip:new@b.test!"));

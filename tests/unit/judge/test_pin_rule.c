@@ -8,7 +8,7 @@
 #include "unit/judge/scene.h"
 
 #include "registry/pin.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 
 enum { HOUR = 3600, RIGHT = 77, WRONG = 78 };
 
@@ -124,7 +124,7 @@ port__wrong_or_no_pin__refused(void **state)
 	scene_pin(scene, "3.2.1", false);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 1);
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1510"));
 	scene_pin(scene, "1.5.2.1", false);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
@@ -148,21 +148,21 @@ port__wrong_or_no_pin__refused(void **state)
 /* Five wrong ones cost nothing; then 1 min, 2, 4 ... up to 24 h; a right one
  * is not honoured meanwhile. */
 static void
-tries__pause__doubles(void **state)
+attempts__pause__doubles(void **state)
 {
 	struct scene *scene = *state;
 	uint64_t pause_s = 60;
 
 	scene_as(scene, "5678");
-	for (unsigned i = 0; i < TRIES_ALLOWANCE; i++) {
+	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	for (unsigned i = 0; i < 14; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-		assert_int_equal(scene_tries(scene, "3.2.1", "5678"),
-		    TRIES_ALLOWANCE + i + 1);
+		assert_int_equal(scene_attempts(scene, "3.2.1", "5678"),
+		    ATTEMPTS_ALLOWANCE + i + 1);
 		scene->now_ms += pause_s * 1000 - 1;
 		scene_pin(scene, "3.2.1", true);
 		scene_add_txt(scene, "3.2.1", "ocn=5678");
@@ -175,29 +175,29 @@ tries__pause__doubles(void **state)
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=9999");
 	scene_done(scene);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 0);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 0);
 }
 
 /* After the free ones a right PIN is taken, and forgets the wrong ones. */
 static void
-tries__right_after_five__taken(void **state)
+attempts__right_after_five__taken(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_as(scene, "5678");
-	for (unsigned i = 0; i < TRIES_ALLOWANCE; i++) {
+	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	scene_pin(scene, "3.2.1", true);
 	scene_done(scene);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 0);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 0);
 }
 
 /* However many wrong PINs other OCNs give, and however many OCNs: this one may
  * try. Otherwise a carrier could keep a number from ever being ported. */
 static void
-tries__of_others__nobody_waits(void **state)
+attempts__of_others__nobody_waits(void **state)
 {
 	struct scene *scene = *state;
 	char ocn[5];
@@ -207,11 +207,11 @@ tries__of_others__nobody_waits(void **state)
 		scene_as(scene, ocn);
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-		assert_int_equal(scene_tries(scene, "3.2.1", ocn), 1);
+		assert_int_equal(scene_attempts(scene, "3.2.1", ocn), 1);
 		scene->now_ms++;
 	}
 	/* the oldest counts made space */
-	assert_int_equal(scene_tries(scene, "3.2.1", "0000"), 0);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "0000"), 0);
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
@@ -337,12 +337,12 @@ guesses__many_ports__earn_nothing(void **state)
 
 /* A new PIN forgets the wrong ones. */
 static void
-tries__new_pin__forgotten(void **state)
+attempts__new_pin__forgotten(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_as(scene, "5678");
-	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
+	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 1; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
@@ -359,7 +359,7 @@ tries__new_pin__forgotten(void **state)
 /* M8. Every PIN of a message counts, also behind a wrong one, and also when the
  * message fails for another reason, or is a dry run. */
 static void
-tries__many_in_one_message__all_count(void **state)
+attempts__many_in_one_message__all_count(void **state)
 {
 	struct scene *scene = *state;
 
@@ -370,17 +370,17 @@ tries__many_in_one_message__all_count(void **state)
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	/* counts at two numbers, and those of the OCN */
 	assert_int_equal(scene->out.transaction.n_changes, 3);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 2);
-	assert_int_equal(scene_tries(scene, "1.5.2.1", "5678"), 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 2);
+	assert_int_equal(scene_attempts(scene, "1.5.2.1", "5678"), 1);
 	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_ANY, none);
 	scene_pin(scene, "3.2.1", false);
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 3);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 3);
 	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "1"));
 	scene_pin(scene, "3.2.1", false);
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 4);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 4);
 	/* a right PIN does not make a failing prerequisite hold */
 	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_ANY, none);
 	scene_pin(scene, "3.2.1", true);
@@ -390,11 +390,11 @@ tries__many_in_one_message__all_count(void **state)
 /* A number that nobody holds has no PIN, and whoever guesses leaves nothing in
  * the state: there are 10^15 of them. */
 static void
-tries__free_number__not_counted(void **state)
+attempts__free_number__not_counted(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < TRIES_ALLOWANCE + 3; i++) {
+	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 3; i++) {
 		scene_pin(scene, "9.2.1", false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 0);
@@ -409,7 +409,7 @@ verdict__not_checked__waits_or_again(void **state)
 	struct scene *scene = *state;
 
 	scene_as(scene, "5678");
-	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
+	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 1; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
@@ -422,7 +422,7 @@ verdict__not_checked__waits_or_again(void **state)
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), TRIES_ALLOWANCE + 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), ATTEMPTS_ALLOWANCE + 1);
 }
 
 /* A verdict for a verifier that is no more is void, and nothing counts. */
@@ -442,7 +442,7 @@ verdict__stale__checked_again(void **state)
 	scene->verdicts[1].verifier = 0;
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
-	assert_int_equal(scene_tries(scene, "1.5.2.1", "5678"), 0);
+	assert_int_equal(scene_attempts(scene, "1.5.2.1", "5678"), 0);
 	/* "right" without a verifier is a handler's lie */
 	scene_pin(scene, "1.5.2.1", true);
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
@@ -544,12 +544,12 @@ code__wrong__counted_with_pauses(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
+	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 1; i++) {
 		port(scene, "3.2.1", WRONG);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 1);
 	}
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 0);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 0);
 	scene->now_ms += 59999;
 	port(scene, "3.2.1", RIGHT);
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
@@ -565,7 +565,7 @@ code__new_one__wrong_ones_forgotten(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < TRIES_ALLOWANCE + 1; i++) {
+	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 1; i++) {
 		port(scene, "3.2.1", WRONG);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
@@ -585,7 +585,7 @@ code__none_given_out__not_counted(void **state)
 {
 	struct scene *scene = *state;
 
-	for (unsigned i = 0; i < TRIES_ALLOWANCE + 3; i++) {
+	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 3; i++) {
 		port(scene, "2.5.2.1", WRONG);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_int_equal(scene->out.transaction.n_changes, 0);
@@ -691,15 +691,15 @@ main(void)
 		TEST(port__with_new_naptr_and_pin__kept),
 		TEST(port__out_of_block__number_moves),
 		TEST(port__wrong_or_no_pin__refused),
-		TEST(tries__pause__doubles),
-		TEST(tries__right_after_five__taken),
-		TEST(tries__of_others__nobody_waits),
+		TEST(attempts__pause__doubles),
+		TEST(attempts__right_after_five__taken),
+		TEST(attempts__of_others__nobody_waits),
 		TEST(guesses__at_many_numbers__pause),
 		TEST(guesses__limit_of_the_carrier__counts),
 		TEST(guesses__many_ports__earn_nothing),
-		TEST(tries__new_pin__forgotten),
-		TEST(tries__many_in_one_message__all_count),
-		TEST(tries__free_number__not_counted),
+		TEST(attempts__new_pin__forgotten),
+		TEST(attempts__many_in_one_message__all_count),
+		TEST(attempts__free_number__not_counted),
 		TEST(verdict__not_checked__waits_or_again),
 		TEST(verdict__stale__checked_again),
 		TEST(port__block_by_the_authority__pins_void),

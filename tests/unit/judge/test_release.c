@@ -9,7 +9,7 @@
 
 #include "judge/validation.h"
 #include "registry/pin.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 
 /* Digit i of a number with 4 digits below a name. */
 static const char *
@@ -327,16 +327,16 @@ static void
 release__wrong_pins_of_others_inside__done(void **state)
 {
 	enum { N = WORK_MAX / WORK_PRIVATE_NAME + 1 };
-	const struct tries_record tries = {
+	const struct attempts_record attempts = {
 		.ocn = "5678", .wrong = 1, .last_ms = 1000000
 	};
-	uint8_t rdata[TRIES_RDATA_LEN];
-	const struct record record = { .type = TYPE_TRIES_RECORD,
+	uint8_t rdata[ATTEMPTS_RDATA_LEN];
+	const struct record record = { .type = TYPE_ATTEMPTS_RECORD,
 		.rdata = { rdata, sizeof rdata } };
 	struct scene *scene = *state;
 	struct node node = { 0 };
 
-	tries_encode(rdata, &tries);
+	attempts_encode(rdata, &attempts);
 	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1),
 	    OK);
 	for (unsigned i = 0; i < N; i++) {
@@ -344,12 +344,12 @@ release__wrong_pins_of_others_inside__done(void **state)
 		char name[64];
 		char below[16];
 		snprintf(below, sizeof below, "%u.5.2.1", i / 10000);
-		tries_owner(&owner,
+		attempts_owner(&owner,
 		    scene_owner(scene,
 			inside(name, sizeof name, i % 10000, below)));
 		fake_view_put(&scene->fake, owner_blob(&owner), &node);
 	}
-	assert_int_equal(scene_tries(scene, "0.0.0.0.0.5.2.1", "5678"), 1);
+	assert_int_equal(scene_attempts(scene, "0.0.0.0.0.5.2.1", "5678"), 1);
 	scene_add_txt(scene, "*.5.2.1", "status=released");
 	scene_done(scene);
 	assert_true(scene_is_empty(scene, "*.5.2.1"));
@@ -389,7 +389,7 @@ release__number__nothing_left(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1"));
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 	assert_false(scene_has_pin(scene, "3.2.1"));
-	assert_int_equal(scene_tries(scene, "3.2.1", "5678"), 0);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 0);
 	/* free again, and without the old PIN */
 	scene_as(scene, "5678");
 	scene_prereq(scene, "3.2.1", CLASS_NONE, TYPE_ANY, none);
@@ -480,7 +480,7 @@ release__block__ported_numbers_stay(void **state)
 	assert_true(scene_has_pin(scene, "1.5.2.1"));
 	assert_true(scene_has_txt(scene, "1.5.2.1.w", "assignee=One"));
 	assert_false(scene_has_pin(scene, "2.5.2.1"));
-	assert_int_equal(scene_tries(scene, "2.5.2.1", "5678"), 0);
+	assert_int_equal(scene_attempts(scene, "2.5.2.1", "5678"), 0);
 	assert_true(scene_is_empty(scene, "2.5.2.1.w"));
 	/* the smaller block inside is held for itself */
 	assert_true(scene_has_pin(scene, "1.1.5.2.1"));

@@ -226,7 +226,7 @@ subscriber__anything_else__refused(void **state)
 	scene_pin(scene, "3.2.1", false);
 	scene_add_txt(scene, "3.2.1", "lock=port");
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	assert_int_equal(scene_tries(scene, "3.2.1", "user"), 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "user"), 1);
 	static const char *const lines[][2] = {
 		{ "3.2.1", "cnam=MINE" },
 		{ "3.2.1", "ocn=1510" },
@@ -305,7 +305,7 @@ subscriber__after_wrong_pins__does_not_wait(void **state)
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "lock=port");
 	scene_done(scene);
-	assert_int_equal(scene_tries(scene, "3.2.1", "user"), 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "user"), 1);
 }
 
 int

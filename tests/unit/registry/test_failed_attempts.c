@@ -1,39 +1,39 @@
 /*
- * Counts of wrong PINs, and the pauses that follow (registry/tries.h).
+ * Counts of wrong PINs, and the pauses that follow (registry/failed_attempts.h).
  */
 #include "unit/unit.h"
 
 #include "record/rrset.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 
 enum { MINUTE_MS = 60 * 1000, DAY_MS = 24 * 60 * MINUTE_MS };
 
 static void
-tries_decode__foreign_bytes__checked(void **state)
+attempts_decode__foreign_bytes__checked(void **state)
 {
-	const struct tries_record sample_tries = { .ocn = "15AB",
+	const struct attempts_record sample_attempts = { .ocn = "15AB",
 		.wrong = 7,
 		.last_ms = UINT64_C(0x0102030405060708) };
-	uint8_t bytes[TRIES_RDATA_LEN + 1] = { 0 };
-	struct tries_record tries;
+	uint8_t bytes[ATTEMPTS_RDATA_LEN + 1] = { 0 };
+	struct attempts_record attempts;
 
 	(void)state;
-	tries_encode(bytes, &sample_tries);
-	assert_int_equal(tries_decode(&tries,
-			     (struct blob){ bytes, TRIES_RDATA_LEN }),
+	attempts_encode(bytes, &sample_attempts);
+	assert_int_equal(attempts_decode(&attempts,
+			     (struct blob){ bytes, ATTEMPTS_RDATA_LEN }),
 	    OK);
-	assert_string_equal(tries.ocn, "15AB");
-	assert_int_equal(tries.wrong, 7);
-	assert_true(tries.last_ms == sample_tries.last_ms);
-	for (size_t len = 0; len <= TRIES_RDATA_LEN + 1; len++) {
-		if (len != TRIES_RDATA_LEN)
-			assert_int_equal(tries_decode(&tries,
+	assert_string_equal(attempts.ocn, "15AB");
+	assert_int_equal(attempts.wrong, 7);
+	assert_true(attempts.last_ms == sample_attempts.last_ms);
+	for (size_t len = 0; len <= ATTEMPTS_RDATA_LEN + 1; len++) {
+		if (len != ATTEMPTS_RDATA_LEN)
+			assert_int_equal(attempts_decode(&attempts,
 					     (struct blob){ bytes, len }),
 			    ERR_MALFORMED);
 	}
 	bytes[0] = 2;
-	assert_int_equal(tries_decode(&tries,
-			     (struct blob){ bytes, TRIES_RDATA_LEN }),
+	assert_int_equal(attempts_decode(&attempts,
+			     (struct blob){ bytes, ATTEMPTS_RDATA_LEN }),
 	    ERR_NEWER);
 }
 
@@ -42,22 +42,22 @@ static const unsigned usual = GUESSES_ALLOWANCE;
 /* Five wrong PINs are free, then the pause is a minute and doubles, up to 24
  * hours. */
 static void
-tries_until_ms__more_and_more__doubles(void **state)
+attempts_until_ms__more_and_more__doubles(void **state)
 {
 	static const uint64_t minutes[] = { 1, 2, 4, 8, 16, 32, 64, 128, 256,
 		512, 1024, 1440, 1440 };
-	struct tries_record tries = { .ocn = "1510", .last_ms = 1000 };
+	struct attempts_record attempts = { .ocn = "1510", .last_ms = 1000 };
 
 	(void)state;
-	for (tries.wrong = 0; tries.wrong <= TRIES_ALLOWANCE; tries.wrong++)
-		assert_true(tries_until_ms(&tries) == 0);
+	for (attempts.wrong = 0; attempts.wrong <= ATTEMPTS_ALLOWANCE; attempts.wrong++)
+		assert_true(attempts_until_ms(&attempts) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
-		tries.wrong = (uint32_t)(TRIES_ALLOWANCE + 1 + i);
-		assert_true(tries_until_ms(&tries) ==
+		attempts.wrong = (uint32_t)(ATTEMPTS_ALLOWANCE + 1 + i);
+		assert_true(attempts_until_ms(&attempts) ==
 		    1000 + minutes[i] * 60000);
 	}
-	tries.wrong = UINT32_MAX;
-	assert_true(tries_until_ms(&tries) == 1000 + UINT64_C(1440) * 60000);
+	attempts.wrong = UINT32_MAX;
+	assert_true(attempts_until_ms(&attempts) == 1000 + UINT64_C(1440) * 60000);
 }
 
 /* As many wrong PINs a day as an honest carrier has are free: 100.
@@ -86,12 +86,12 @@ static void
 guesses_refund__wrong_pin_of_today__one_back(void **state)
 {
 	struct guesses_record guesses = { .day = 2, .wrong = 9 };
-	struct tries_record tries = { .wrong = 3, .last_ms = 2 * DAY_MS - 1 };
+	struct attempts_record attempts = { .wrong = 3, .last_ms = 2 * DAY_MS - 1 };
 
 	(void)state;
-	assert_false(guesses_refund(&guesses, &tries));
-	tries.last_ms++;
-	assert_true(guesses_refund(&guesses, &tries));
+	assert_false(guesses_refund(&guesses, &attempts));
+	attempts.last_ms++;
+	assert_true(guesses_refund(&guesses, &attempts));
 	assert_int_equal(guesses.wrong, 8);
 }
 
@@ -158,7 +158,7 @@ owners__longest__fit(void **state)
 		digits[i] = 1;
 		digits[i + 1] = '7';
 	}
-	tries_owner(&owner, (struct blob){ digits, sizeof digits });
+	attempts_owner(&owner, (struct blob){ digits, sizeof digits });
 	assert_int_equal(owner.len, 17 + 30);
 	assert_true(owner_is_valid(owner_blob(&owner)));
 	assert_int_equal(owner_scope(owner_blob(&owner)), SCOPE_PRIVATE);
@@ -183,26 +183,26 @@ guesses_until_ms__limit_set__counts(void **state)
 
 /* Rule: a wrong clock does not lock a number until its time has come. */
 static void
-tries_is_old__dated_far_ahead__yes(void **state)
+attempts_is_old__dated_far_ahead__yes(void **state)
 {
-	const struct tries_record tries = { .last_ms = 2 * 3600 * 1000 };
+	const struct attempts_record attempts = { .last_ms = 2 * 3600 * 1000 };
 
 	(void)state;
-	assert_false(tries_is_old(&tries, 3600 * 1000));
-	assert_true(tries_is_old(&tries, 3600 * 1000 - 1));
+	assert_false(attempts_is_old(&attempts, 3600 * 1000));
+	assert_true(attempts_is_old(&attempts, 3600 * 1000 - 1));
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(tries_decode__foreign_bytes__checked),
-		cmocka_unit_test(tries_until_ms__more_and_more__doubles),
+		cmocka_unit_test(attempts_decode__foreign_bytes__checked),
+		cmocka_unit_test(attempts_until_ms__more_and_more__doubles),
 		cmocka_unit_test(guesses_until_ms__too_many__pauses),
 		cmocka_unit_test(guesses_refund__wrong_pin_of_today__one_back),
 		cmocka_unit_test(guesses_find__another_day__none),
 		cmocka_unit_test(guesses_is_mark__powers_of_ten__yes),
-		cmocka_unit_test(tries_is_old__dated_far_ahead__yes),
+		cmocka_unit_test(attempts_is_old__dated_far_ahead__yes),
 		cmocka_unit_test(owners__longest__fit),
 		cmocka_unit_test(guesses_until_ms__limit_set__counts),
 	};

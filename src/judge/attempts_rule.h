@@ -1,6 +1,6 @@
 /*
  * Wrong PINs and port codes: they are counted, and after too many the OCN has
- * to wait (registry/tries.h). Its own wrong ones count, never those of others:
+ * to wait (registry/failed_attempts.h). Its own wrong ones count, never those of others:
  * otherwise one carrier could keep all others from porting a number.
  *
  * A wrong PIN counts twice: at its number, and for the OCN at all numbers, so
@@ -11,8 +11,8 @@
  * The counts are kept even if the request is refused: otherwise guessing would
  * be free. The engine thread calls this.
  */
-#ifndef JUDGE_TRIES_RULE_H
-#define JUDGE_TRIES_RULE_H
+#ifndef JUDGE_ATTEMPTS_RULE_H
+#define JUDGE_ATTEMPTS_RULE_H
 
 #include "judge/validation.h"
 
@@ -21,39 +21,39 @@
  * @param tries the name that has the counts of the number, or its port code.
  * @return see validation.h.
  */
-MUST_CHECK enum status tries_rule_wait(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *tries);
+MUST_CHECK enum status attempts_rule_wait(struct validation *validation,
+    const struct pin_verdict *verdict, struct write_set_name *attempts);
 
 /* The PIN or port code is right: forget the OCN's wrong ones at this number.
  * @return see validation.h. */
-MUST_CHECK enum status tries_rule_right(struct validation *validation,
-    struct write_set_name *tries);
+MUST_CHECK enum status attempts_rule_right(struct validation *validation,
+    struct write_set_name *attempts);
 
 /* It is wrong: count that.
  * @return ERR_REFUSED; see validation.h. */
-MUST_CHECK enum status tries_rule_wrong(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *tries);
+MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
+    const struct pin_verdict *verdict, struct write_set_name *attempts);
 
 /* Clients without a key gave wrong PINs, one for each verdict of the request.
  * The holder hears of it once an hour. Nobody has to wait here: the channels count
  * for each client (channels/subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h. */
-MUST_CHECK enum status tries_rule_outside(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *tries);
+MUST_CHECK enum status attempts_rule_outside(struct validation *validation,
+    const struct pin_verdict *verdict, struct write_set_name *attempts);
 
 /* The OCN ports a number with its PIN: see guesses_refund. A right PIN alone is
  * not enough: if its request were refused, the count at the number would stay,
  * and could be refunded again. @return see validation.h. */
-MUST_CHECK enum status tries_rule_port(struct validation *validation,
+MUST_CHECK enum status attempts_rule_port(struct validation *validation,
     struct blob number);
 
 /* Whether the OCN had to wait already before this request, for the PIN of this
  * number. @return see validation.h. */
-MUST_CHECK enum status tries_rule_had_to_wait(bool *out,
+MUST_CHECK enum status attempts_rule_had_to_wait(bool *out,
     struct validation *validation, struct blob number);
 
 /* Refuse a wrong PIN or port code. @return ERR_REFUSED. */
-MUST_CHECK enum status tries_rule_refuse(struct validation *validation,
+MUST_CHECK enum status attempts_rule_refuse(struct validation *validation,
     const struct pin_verdict *verdict);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * Encoding of the counts, their owners, and the length of a pause.
  */
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 
 #include "base/check.h"
 #include "record/rrset.h"
@@ -10,7 +10,7 @@
 #include <string.h>
 
 enum {
-	TRIES_LAYOUT = 1,
+	ATTEMPTS_LAYOUT = 1,
 	GUESSES_LAYOUT = 2,
 	MINUTE_MS = 60 * 1000,
 	HOUR_MS = 60 * MINUTE_MS,
@@ -18,18 +18,18 @@ enum {
 	FORGET_DAYS = 30, /* after these a wrong PIN does not count any more */
 	MARK_STEP = 10,
 };
-_Static_assert(TRIES_RDATA_LEN == 1 + OCN_LEN + 4 + 8, "as drawn");
+_Static_assert(ATTEMPTS_RDATA_LEN == 1 + OCN_LEN + 4 + 8, "as drawn");
 _Static_assert(GUESSES_RDATA_LEN == 1 + 4 + 4 + 8, "as drawn");
 
-static const uint8_t tries_top[] = "\11_registry\6_tries";
+static const uint8_t attempts_top[] = "\11_registry\11_attempts";
 
 void
-tries_owner(struct owner *out, struct blob number)
+attempts_owner(struct owner *out, struct blob number)
 {
-	enum { TOP_LEN = sizeof tries_top - 1 };
+	enum { TOP_LEN = sizeof attempts_top - 1 };
 
 	require(number.len <= 2 * (TN_DIGITS_MAX + 1));
-	memcpy(out->bytes, tries_top, TOP_LEN);
+	memcpy(out->bytes, attempts_top, TOP_LEN);
 	memcpy(out->bytes + TOP_LEN, number.data, number.len);
 	out->len = (uint8_t)(TOP_LEN + number.len);
 }
@@ -45,13 +45,13 @@ guesses_owner(struct owner *out, const char *ocn)
 }
 
 void
-tries_encode(uint8_t *out, const struct tries_record *tries)
+attempts_encode(uint8_t *out, const struct attempts_record *attempts)
 {
-	require(strlen(tries->ocn) == OCN_LEN);
-	out[0] = TRIES_LAYOUT;
-	memcpy(out + 1, tries->ocn, OCN_LEN);
-	put_u32(out + 5, tries->wrong);
-	put_u64(out + 9, tries->last_ms);
+	require(strlen(attempts->ocn) == OCN_LEN);
+	out[0] = ATTEMPTS_LAYOUT;
+	memcpy(out + 1, attempts->ocn, OCN_LEN);
+	put_u32(out + 5, attempts->wrong);
+	put_u64(out + 9, attempts->last_ms);
 }
 
 void
@@ -75,20 +75,20 @@ read_layout(struct reader *r, unsigned known)
 }
 
 enum status
-tries_decode(struct tries_record *out, struct blob rdata)
+attempts_decode(struct attempts_record *out, struct blob rdata)
 {
 	struct reader r = reader_make(rdata.data, rdata.len);
-	struct tries_record tries = { .wrong = 0 };
+	struct attempts_record attempts = { .wrong = 0 };
 
-	enum status status = read_layout(&r, TRIES_LAYOUT);
+	enum status status = read_layout(&r, ATTEMPTS_LAYOUT);
 	if (status != OK)
 		return status;
-	read_bytes(&r, tries.ocn, OCN_LEN);
-	tries.wrong = read_u32(&r);
-	tries.last_ms = read_u64(&r);
-	if (!reader_done(&r) || strlen(tries.ocn) != OCN_LEN)
+	read_bytes(&r, attempts.ocn, OCN_LEN);
+	attempts.wrong = read_u32(&r);
+	attempts.last_ms = read_u64(&r);
+	if (!reader_done(&r) || strlen(attempts.ocn) != OCN_LEN)
 		return ERR_MALFORMED;
-	*out = tries;
+	*out = attempts;
 	return OK;
 }
 
@@ -111,22 +111,22 @@ guesses_decode(struct guesses_record *out, struct blob rdata)
 }
 
 void
-tries_find(struct tries_record *out, struct blob rrsets, const char *ocn,
+attempts_find(struct attempts_record *out, struct blob rrsets, const char *ocn,
     uint64_t now_ms)
 {
 	struct rrset rrset;
 	struct blob rdata;
 
-	*out = (struct tries_record){ .wrong = 0 };
+	*out = (struct attempts_record){ .wrong = 0 };
 	memcpy(out->ocn, ocn, strnlen(ocn, OCN_LEN));
-	if (!rrset_find(rrsets, TYPE_TRIES_RECORD, &rrset))
+	if (!rrset_find(rrsets, TYPE_ATTEMPTS_RECORD, &rrset))
 		return;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		struct tries_record tries;
-		if (tries_decode(&tries, rdata) == OK &&
-		    strcmp(tries.ocn, ocn) == 0 &&
-		    !tries_is_old(&tries, now_ms))
-			*out = tries;
+		struct attempts_record attempts;
+		if (attempts_decode(&attempts, rdata) == OK &&
+		    strcmp(attempts.ocn, ocn) == 0 &&
+		    !attempts_is_old(&attempts, now_ms))
+			*out = attempts;
 	}
 }
 
@@ -142,14 +142,14 @@ guesses_find(struct guesses_record *out, struct blob rrsets, uint64_t now_ms)
 }
 
 bool
-tries_is_old(const struct tries_record *tries, uint64_t now_ms)
+attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms)
 {
-	return tries->last_ms + (uint64_t)FORGET_DAYS * DAY_MS < now_ms ||
-	    tries->last_ms > now_ms + 60 * MINUTE_MS;
+	return attempts->last_ms + (uint64_t)FORGET_DAYS * DAY_MS < now_ms ||
+	    attempts->last_ms > now_ms + 60 * MINUTE_MS;
 }
 
 uint64_t
-tries_pause_ms(uint32_t too_many, uint64_t most_ms)
+attempts_pause_ms(uint32_t too_many, uint64_t most_ms)
 {
 	uint64_t pause = MINUTE_MS;
 
@@ -160,12 +160,12 @@ tries_pause_ms(uint32_t too_many, uint64_t most_ms)
 }
 
 uint64_t
-tries_until_ms(const struct tries_record *tries)
+attempts_until_ms(const struct attempts_record *attempts)
 {
-	if (tries->wrong <= TRIES_ALLOWANCE)
+	if (attempts->wrong <= ATTEMPTS_ALLOWANCE)
 		return 0;
-	return tries->last_ms +
-	    tries_pause_ms(tries->wrong - TRIES_ALLOWANCE, DAY_MS);
+	return attempts->last_ms +
+	    attempts_pause_ms(attempts->wrong - ATTEMPTS_ALLOWANCE, DAY_MS);
 }
 
 unsigned
@@ -187,15 +187,15 @@ guesses_until_ms(const struct guesses_record *guesses, unsigned limit)
 	if (guesses->wrong <= limit)
 		return 0;
 	uint64_t until_ms = guesses->last_ms +
-	    tries_pause_ms(guesses->wrong - limit, HOUR_MS);
+	    attempts_pause_ms(guesses->wrong - limit, HOUR_MS);
 	return until_ms < midnight_ms ? until_ms : midnight_ms;
 }
 
 bool
-guesses_refund(struct guesses_record *guesses, const struct tries_record *tries)
+guesses_refund(struct guesses_record *guesses, const struct attempts_record *attempts)
 {
-	if (guesses->wrong == 0 || tries->wrong == 0 ||
-	    tries->last_ms / DAY_MS != guesses->day)
+	if (guesses->wrong == 0 || attempts->wrong == 0 ||
+	    attempts->last_ms / DAY_MS != guesses->day)
 		return false;
 	guesses->wrong--;
 	return true;

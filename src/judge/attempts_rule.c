@@ -1,10 +1,10 @@
-/* The rules of tries_rule.h. The engine thread calls this. */
-#include "judge/tries_rule.h"
+/* The rules of attempts_rule.h. The engine thread calls this. */
+#include "judge/attempts_rule.h"
 
 #include "base/check.h"
 #include "judge/events.h"
 #include "judge/holder.h"
-#include "registry/tries.h"
+#include "registry/failed_attempts.h"
 
 #include <string.h>
 
@@ -58,18 +58,18 @@ put(struct validation *validation, struct write_set_name *name, uint16_t type,
 
 /* The link to the record of the OCN whose last wrong PIN is oldest. */
 static struct write_set_record **
-oldest_tries(struct write_set_rrset *set)
+oldest_attempts(struct write_set_rrset *set)
 {
 	struct write_set_record **oldest = &set->records;
 	uint64_t oldest_ms = UINT64_MAX;
 
 	for (struct write_set_record **at = &set->records; *at != NULL;
 	     at = &(*at)->next) {
-		struct tries_record tries;
-		if (tries_decode(&tries, (*at)->rdata) != OK)
+		struct attempts_record attempts;
+		if (attempts_decode(&attempts, (*at)->rdata) != OK)
 			return at;
-		if (tries.last_ms < oldest_ms) {
-			oldest_ms = tries.last_ms;
+		if (attempts.last_ms < oldest_ms) {
+			oldest_ms = attempts.last_ms;
 			oldest = at;
 		}
 	}
@@ -79,30 +79,30 @@ oldest_tries(struct write_set_rrset *set)
 /* Replace the OCN's count at a number, and drop those that are too old to
  * matter. A count of 0 is removed. */
 static enum status
-put_tries(struct validation *validation, struct write_set_name *name,
-    const struct tries_record *record)
+put_attempts(struct validation *validation, struct write_set_name *name,
+    const struct attempts_record *record)
 {
-	uint8_t rdata[TRIES_RDATA_LEN];
+	uint8_t rdata[ATTEMPTS_RDATA_LEN];
 	struct write_set *write_set = &validation->write_set;
-	struct write_set_rrset *set = write_set_find(write_set, name, TYPE_TRIES_RECORD);
+	struct write_set_rrset *set = write_set_find(write_set, name, TYPE_ATTEMPTS_RECORD);
 
 	for (struct write_set_record **at = set == NULL ? NULL : &set->records;
 	     at != NULL && *at != NULL;) {
-		struct tries_record old;
-		if (tries_decode(&old, (*at)->rdata) != OK ||
+		struct attempts_record old;
+		if (attempts_decode(&old, (*at)->rdata) != OK ||
 		    strcmp(old.ocn, record->ocn) == 0 ||
-		    tries_is_old(&old, validation->env->now_ms))
+		    attempts_is_old(&old, validation->env->now_ms))
 			write_set_unlink(name, set, at);
 		else
 			at = &(*at)->next;
 	}
 	if (record->wrong == 0)
 		return OK;
-	set = write_set_find(write_set, name, TYPE_TRIES_RECORD);
+	set = write_set_find(write_set, name, TYPE_ATTEMPTS_RECORD);
 	if (set != NULL && set->count >= RRSET_RECORDS_MAX)
-		write_set_unlink(name, set, oldest_tries(set));
-	tries_encode(rdata, record);
-	return put(validation, name, TYPE_TRIES_RECORD, rdata, sizeof rdata);
+		write_set_unlink(name, set, oldest_attempts(set));
+	attempts_encode(rdata, record);
+	return put(validation, name, TYPE_ATTEMPTS_RECORD, rdata, sizeof rdata);
 }
 
 static enum status
@@ -120,15 +120,15 @@ put_guesses(struct validation *validation, struct write_set_name *name,
 static enum status
 keep(struct validation *validation, struct write_set_name *name)
 {
-	struct kept_tries **at = &validation->kept_tries;
+	struct kept_attempts **at = &validation->kept_attempts;
 
 	while (*at != NULL &&
-	    owner_compare((*at)->tries->owner, name->owner) < 0)
+	    owner_compare((*at)->attempts->owner, name->owner) < 0)
 		at = &(*at)->next;
-	if (*at == NULL || (*at)->tries != name) {
-		struct kept_tries *new = arena_alloc(validation->arena,
+	if (*at == NULL || (*at)->attempts != name) {
+		struct kept_attempts *new = arena_alloc(validation->arena,
 		    sizeof *new);
-		new->tries = name;
+		new->attempts = name;
 		new->next = *at;
 		*at = new;
 	}
@@ -138,7 +138,7 @@ keep(struct validation *validation, struct write_set_name *name)
 /* --- pauses */
 
 enum status
-tries_rule_refuse(struct validation *validation,
+attempts_rule_refuse(struct validation *validation,
     const struct pin_verdict *verdict)
 {
 	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_WRONG,
@@ -177,22 +177,22 @@ wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
 }
 
 enum status
-tries_rule_wait(struct validation *validation, const struct pin_verdict *verdict,
-    struct write_set_name *tries)
+attempts_rule_wait(struct validation *validation, const struct pin_verdict *verdict,
+    struct write_set_name *attempts)
 {
-	struct tries_record record;
+	struct attempts_record record;
 	struct blob records;
 
-	enum status status = records_now(&records, validation, tries);
+	enum status status = records_now(&records, validation, attempts);
 	if (status != OK)
 		return status;
-	tries_find(&record, records, validation->request->actor.ocn,
+	attempts_find(&record, records, validation->request->actor.ocn,
 	    validation->env->now_ms);
-	uint64_t until_ms = tries_until_ms(&record);
+	uint64_t until_ms = attempts_until_ms(&record);
 	bool must_wait = validation->env->now_ms < until_ms;
 	/* The answer must not tell whether there is a code: a pause would. */
 	if (verdict->finding == PIN_IS_CODE)
-		return must_wait ? tries_rule_refuse(validation, verdict) : OK;
+		return must_wait ? attempts_rule_refuse(validation, verdict) : OK;
 	if (!must_wait)
 		return wait_for_all(validation, verdict);
 	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
@@ -201,26 +201,26 @@ tries_rule_wait(struct validation *validation, const struct pin_verdict *verdict
 }
 
 enum status
-tries_rule_had_to_wait(bool *out, struct validation *validation,
+attempts_rule_had_to_wait(bool *out, struct validation *validation,
     struct blob number)
 {
 	uint64_t now_ms = validation->env->now_ms;
 	struct guesses_record guesses;
-	struct tries_record tries;
+	struct attempts_record attempts;
 	struct write_set_name *name;
 	struct owner owner;
 
 	*out = false;
 	if (validation->request->actor.role != ROLE_CARRIER)
 		return OK;
-	tries_owner(&owner, number);
+	attempts_owner(&owner, number);
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	tries_find(&tries, name->before.rrsets, validation->request->actor.ocn,
+	attempts_find(&attempts, name->before.rrsets, validation->request->actor.ocn,
 	    now_ms);
-	*out = now_ms < tries_until_ms(&tries);
+	*out = now_ms < attempts_until_ms(&attempts);
 	if (*out)
 		return OK;
 	status = guesses_name(&name, validation);
@@ -234,12 +234,12 @@ tries_rule_had_to_wait(bool *out, struct validation *validation,
 /* --- counting */
 
 enum status
-tries_rule_right(struct validation *validation, struct write_set_name *tries)
+attempts_rule_right(struct validation *validation, struct write_set_name *attempts)
 {
-	struct tries_record none = { .wrong = 0 };
+	struct attempts_record none = { .wrong = 0 };
 
 	memcpy(none.ocn, validation->request->actor.ocn, sizeof none.ocn);
-	return put_tries(validation, tries, &none);
+	return put_attempts(validation, attempts, &none);
 }
 
 /* Add a wrong PIN to those of the OCN at all numbers. */
@@ -266,73 +266,73 @@ count_guess(struct validation *validation)
 }
 
 enum status
-tries_rule_wrong(struct validation *validation, const struct pin_verdict *verdict,
-    struct write_set_name *tries)
+attempts_rule_wrong(struct validation *validation, const struct pin_verdict *verdict,
+    struct write_set_name *attempts)
 {
-	struct tries_record record;
+	struct attempts_record record;
 	struct blob records;
 
-	enum status status = records_now(&records, validation, tries);
+	enum status status = records_now(&records, validation, attempts);
 	if (status != OK)
 		return status;
-	tries_find(&record, records, validation->request->actor.ocn,
+	attempts_find(&record, records, validation->request->actor.ocn,
 	    validation->env->now_ms);
 	record.wrong += record.wrong < UINT32_MAX;
 	record.last_ms = validation->env->now_ms;
-	status = put_tries(validation, tries, &record);
+	status = put_attempts(validation, attempts, &record);
 	if (status == OK)
-		status = keep(validation, tries);
+		status = keep(validation, attempts);
 	if (status == OK && verdict->finding != PIN_IS_CODE)
 		status = count_guess(validation);
 	if (status == OK && verdict->finding != PIN_IS_CODE &&
-	    (record.wrong == 1 || record.wrong >= TRIES_ALLOWANCE))
+	    (record.wrong == 1 || record.wrong >= ATTEMPTS_ALLOWANCE))
 		status = events_wrong_pin(validation, verdict->number,
 		    record.wrong);
-	return status == OK ? tries_rule_refuse(validation, verdict) : status;
+	return status == OK ? attempts_rule_refuse(validation, verdict) : status;
 }
 
 enum status
-tries_rule_outside(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *tries)
+attempts_rule_outside(struct validation *validation,
+    const struct pin_verdict *verdict, struct write_set_name *attempts)
 {
 	uint64_t now_ms = validation->env->now_ms;
-	struct tries_record record;
+	struct attempts_record record;
 	struct blob records;
 
-	enum status status = records_now(&records, validation, tries);
+	enum status status = records_now(&records, validation, attempts);
 	if (status != OK)
 		return status;
 	/* no OCN has small letters */
-	tries_find(&record, records, "anon", now_ms);
-	if (record.wrong > 0 && now_ms < record.last_ms + TRIES_REPORT_MS)
-		return tries_rule_refuse(validation, verdict);
+	attempts_find(&record, records, "anon", now_ms);
+	if (record.wrong > 0 && now_ms < record.last_ms + ATTEMPTS_REPORT_MS)
+		return attempts_rule_refuse(validation, verdict);
 	record.wrong = (uint32_t)validation->request->n_verdicts;
 	record.last_ms = now_ms;
-	status = put_tries(validation, tries, &record);
+	status = put_attempts(validation, attempts, &record);
 	if (status == OK)
-		status = keep(validation, tries);
+		status = keep(validation, attempts);
 	if (status == OK)
 		status = events_wrong_pin(validation, verdict->number,
 		    record.wrong);
-	return status == OK ? tries_rule_refuse(validation, verdict) : status;
+	return status == OK ? attempts_rule_refuse(validation, verdict) : status;
 }
 
 enum status
-tries_rule_port(struct validation *validation, struct blob number)
+attempts_rule_port(struct validation *validation, struct blob number)
 {
 	uint64_t now_ms = validation->env->now_ms;
 	struct guesses_record guesses;
-	struct tries_record tries;
+	struct attempts_record attempts;
 	struct write_set_name *name;
 	struct owner owner;
 	struct blob records;
 
-	tries_owner(&owner, number);
+	attempts_owner(&owner, number);
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	tries_find(&tries, name->before.rrsets, validation->request->actor.ocn,
+	attempts_find(&attempts, name->before.rrsets, validation->request->actor.ocn,
 	    now_ms);
 	status = guesses_name(&name, validation);
 	if (status == OK)
@@ -340,7 +340,7 @@ tries_rule_port(struct validation *validation, struct blob number)
 	if (status != OK)
 		return status;
 	guesses_find(&guesses, records, now_ms);
-	return guesses_refund(&guesses, &tries) ?
+	return guesses_refund(&guesses, &attempts) ?
 	    put_guesses(validation, name, &guesses) :
 	    OK;
 }

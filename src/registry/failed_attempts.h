@@ -3,7 +3,7 @@
  * follow from them. Both counts are of one OCN, so a carrier that guesses makes
  * nobody wait but itself. Any thread may call these functions.
  *
- * At one number, at <digits>._tries._registry (of codes: at the code's own
+ * At one number, at <digits>._attempts._registry (of codes: at the code's own
  * name), one record for each OCN:
  *
  * 	 0  1  layout, 1
@@ -21,8 +21,8 @@
  * 	 5  4  wrong PINs
  * 	 9  8  time of the last wrong PIN, ms since 1970
  */
-#ifndef REGISTRY_TRIES_H
-#define REGISTRY_TRIES_H
+#ifndef REGISTRY_FAILED_ATTEMPTS_H
+#define REGISTRY_FAILED_ATTEMPTS_H
 
 #include "base/bytes.h"
 #include "base/status.h"
@@ -33,17 +33,17 @@
 #include <stdint.h>
 
 enum {
-	TYPE_TRIES_RECORD = 65283, /* private use, RFC 6895 3.1 */
+	TYPE_ATTEMPTS_RECORD = 65283, /* private use, RFC 6895 3.1 */
 	TYPE_GUESSES_RECORD = 65288,
-	TRIES_RDATA_LEN = 17,
+	ATTEMPTS_RDATA_LEN = 17,
 	GUESSES_RDATA_LEN = 17,
-	TRIES_ALLOWANCE = 5, /* wrong PINs at one number before the first pause */
+	ATTEMPTS_ALLOWANCE = 5, /* wrong PINs at one number before the first pause */
 	GUESSES_ALLOWANCE = 100,
 	/* between two events of a number about wrong PINs without a key */
-	TRIES_REPORT_MS = 3600 * 1000,
+	ATTEMPTS_REPORT_MS = 3600 * 1000,
 };
 
-struct tries_record {
+struct attempts_record {
 	char ocn[OCN_TEXT];
 	uint32_t wrong;
 	uint64_t last_ms;
@@ -59,13 +59,13 @@ struct guesses_record {
  * Get the private owner that has the counts of a number.
  * @param number owner of kind NAME_NUMBER.
  */
-void tries_owner(struct owner *out, struct blob number);
+void attempts_owner(struct owner *out, struct blob number);
 
 /* The same for an OCN. */
 void guesses_owner(struct owner *out, const char *ocn);
 
-/* Encode. @param out TRIES_RDATA_LEN bytes. */
-void tries_encode(uint8_t *out, const struct tries_record *tries);
+/* Encode. @param out ATTEMPTS_RDATA_LEN bytes. */
+void attempts_encode(uint8_t *out, const struct attempts_record *attempts);
 
 /* Encode. @param out GUESSES_RDATA_LEN bytes. */
 void guesses_encode(uint8_t *out, const struct guesses_record *guesses);
@@ -74,7 +74,7 @@ void guesses_encode(uint8_t *out, const struct guesses_record *guesses);
  * Decode and check rdata from a disk or a peer.
  * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
  */
-MUST_CHECK enum status tries_decode(struct tries_record *out,
+MUST_CHECK enum status attempts_decode(struct attempts_record *out,
     struct blob rdata);
 MUST_CHECK enum status guesses_decode(struct guesses_record *out,
     struct blob rdata);
@@ -82,9 +82,9 @@ MUST_CHECK enum status guesses_decode(struct guesses_record *out,
 /*
  * Find the count of an OCN at a number. It is 0 if there is none, or if the
  * last wrong PIN is old.
- * @param rrsets records at tries_owner.
+ * @param rrsets records at attempts_owner.
  */
-void tries_find(struct tries_record *out, struct blob rrsets, const char *ocn,
+void attempts_find(struct attempts_record *out, struct blob rrsets, const char *ocn,
     uint64_t now_ms);
 
 /* Find today's counts of an OCN at all numbers.
@@ -94,18 +94,18 @@ void guesses_find(struct guesses_record *out, struct blob rrsets,
 
 /* Whether the last wrong PIN is more than 30 days ago and does not count.
  * Nor does one that a wrong clock has dated more than an hour ahead. */
-bool tries_is_old(const struct tries_record *tries, uint64_t now_ms);
+bool attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms);
 
 /* The pause after so many wrong PINs too many, at least 1: a minute, then twice
  * as long after each, up to most_ms. */
-uint64_t tries_pause_ms(uint32_t too_many, uint64_t most_ms);
+uint64_t attempts_pause_ms(uint32_t too_many, uint64_t most_ms);
 
 /*
- * When the OCN may try a PIN of this number again. After TRIES_ALLOWANCE wrong ones
+ * When the OCN may try a PIN of this number again. After ATTEMPTS_ALLOWANCE wrong ones
  * there is a pause of a minute; each further one doubles it, up to 24 hours.
  * @return ms since 1970; 0: now.
  */
-uint64_t tries_until_ms(const struct tries_record *tries);
+uint64_t attempts_until_ms(const struct attempts_record *attempts);
 
 /* How many wrong PINs a day bring an OCN no pause: its guesses=, or else
  * GUESSES_ALLOWANCE. @param carrier the records at <ocn>._ocn. */
@@ -124,7 +124,7 @@ uint64_t guesses_until_ms(const struct guesses_record *guesses, unsigned limit);
  * that number, if that counted today. So a corrected typo costs nothing, and a
  * port earns nothing. @return false: there is nothing to take back. */
 bool guesses_refund(struct guesses_record *guesses,
-    const struct tries_record *tries);
+    const struct attempts_record *attempts);
 
 /* Whether the authority should hear of the last wrong PIN: it was the last free
  * one of the day, or ten times as many, and so on. */
