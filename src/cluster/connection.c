@@ -198,7 +198,7 @@ next_frame(struct connection *connection)
 		if (status != ERR_NOT_FOUND)
 			return fail(connection, status,
 			    "it sent something that is not a frame");
-		if (has_read && link_is_inside(link) &&
+		if (has_read && link_has_partial_frame(link) &&
 		    clock_mono_ms() >= connection->part_ms) {
 			connection->part_ms = clock_mono_ms() + PART_MS;
 			return CONNECTION_PART;

@@ -166,9 +166,9 @@ set_option(int fd, int level, int option, int value)
 }
 
 void
-link_expect(const struct link *link, enum link_patience patience)
+link_set_timeouts(const struct link *link, enum link_timeouts timeout)
 {
-	int ms = patience == LINK_MESSAGES ? MESSAGES_MS : CALL_MS;
+	int ms = timeout == LINK_MESSAGES ? MESSAGES_MS : CALL_MS;
 
 	set_option(link->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, ms);
 	set_option(link->fd, IPPROTO_TCP, TCP_KEEPIDLE, ms / 2000);
@@ -182,7 +182,7 @@ link_open(struct link *out, int fd, const struct tls *tls, enum tls_side side)
 	struct link link = { .fd = fd, .tls = tls, .most = PEER_FIRST_MAX };
 
 	set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
-	link_expect(&link, LINK_MESSAGES);
+	link_set_timeouts(&link, LINK_MESSAGES);
 	link.session = tls->ops->open(tls->context, fd, side);
 	if (link.session == NULL) {
 		close(fd);

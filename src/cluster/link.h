@@ -37,7 +37,7 @@ struct link {
 };
 
 /* How long the other end may be silent. */
-enum link_patience {
+enum link_timeouts {
 	LINK_MESSAGES, /* seconds: a broken connection must be noticed soon */
 	LINK_CALL,     /* longer: the other end may wait for its disk */
 };
@@ -55,7 +55,7 @@ MUST_CHECK enum status link_open(struct link *out, int fd,
 void link_close(struct link *link);
 
 /* Set how long the kernel waits for the other end before it gives up. */
-void link_expect(const struct link *link, enum link_patience patience);
+void link_set_timeouts(const struct link *link, enum link_timeouts timeout);
 
 /*
  * Begin to connect. When the socket is writable, link_connected has the result.
@@ -94,7 +94,7 @@ MUST_CHECK enum status link_next(struct link *link, enum peer_frame *type,
 /* Whether part of a frame has arrived. To be called when link_next has returned
  * ERR_NOT_FOUND. */
 static inline bool
-link_is_inside(const struct link *link)
+link_has_partial_frame(const struct link *link)
 {
 	return link->in.end > link->in.start;
 }

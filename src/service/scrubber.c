@@ -22,7 +22,7 @@ enum {
 	FIRST_MS = 60 * 1000, /* after the start */
 	INTERVAL_MS = 24 * 3600 * 1000,
 	RETRY_MS = 3600 * 1000,  /* if damage remains */
-	PATIENCE_MS = 30 * 1000, /* with a step that waits for the engine */
+	TIMEOUT_MS = 30 * 1000, /* with a step that waits for the engine */
 	WAIT_MS = 200,
 	IDLE_MS = 1000,
 };
@@ -325,7 +325,7 @@ wait_for_engine(struct scrubber *scrubber, struct trim *trim,
 	struct reason reason = { "this registrar cannot write" };
 
 	if (trim_end_segment(trim, segment_to_end, &reason) == ERR_FULL ||
-	    clock_mono_ms() > scrubber->pass.phase_ms + PATIENCE_MS)
+	    clock_mono_ms() > scrubber->pass.phase_ms + TIMEOUT_MS)
 		return give_up(scrubber, &reason);
 	return WAIT_MS;
 }

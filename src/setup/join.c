@@ -320,13 +320,13 @@ fetch_state(struct joining *joining, struct reason *reason)
 		.arg = joining };
 	char line[REASON_CAP + 64];
 
-	for (int n_vain = 0;;) {
+	for (int n_empty_fetches = 0;;) {
 		enum status status = snapshot_fetch(&fetch, reason);
 		stream_close(joining->stream);
 		joining->stream = NULL;
 		bool has_come = fetch.n_frames > 0 && status != ERR_NOT_FOUND;
-		n_vain = has_come ? 0 : n_vain + 1;
-		if (!may_retry(status) || n_vain == ATTEMPTS)
+		n_empty_fetches = has_come ? 0 : n_empty_fetches + 1;
+		if (!may_retry(status) || n_empty_fetches == ATTEMPTS)
 			return status;
 		snprintf(line, sizeof line, "%s; %s", reason->text,
 		    status == ERR_NOT_FOUND ? "starting again" : "continuing");

@@ -8,7 +8,7 @@
 #include "base/check.h"
 
 enum {
-	PATIENCE_US = 1500 * 1000, /* before a request is repeated */
+	TIMEOUT_US = 1500 * 1000, /* before a request is repeated */
 	THINKS_US = 500 * 1000,    /* mean pause between two requests */
 	OPERATES_US = 4000 * 1000, /* the same for the operator */
 	ATTEMPTS_MAX = 8,
@@ -190,7 +190,7 @@ client_wake(struct world *world, uint32_t client)
 	if (client == PROVER) {
 		if (self->op != NULL) {
 			client_send(world, client, self->op);
-			wake_after(world, client, PATIENCE_US);
+			wake_after(world, client, TIMEOUT_US);
 		}
 		return;
 	}
@@ -210,7 +210,7 @@ client_wake(struct world *world, uint32_t client)
 	}
 	if (self->op != NULL)
 		client_send(world, client, self->op);
-	wake_after(world, client, PATIENCE_US);
+	wake_after(world, client, TIMEOUT_US);
 }
 
 void

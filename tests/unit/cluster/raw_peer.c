@@ -9,14 +9,14 @@
 #include <poll.h>
 #include <string.h>
 
-enum { PATIENCE_MS = 180000 };
+enum { TIMEOUT_MS = 180000 };
 
 static void
 await(struct link *link, short events)
 {
 	struct pollfd fd = { .fd = link->fd, .events = events };
 
-	if (poll(&fd, 1, PATIENCE_MS) != 1)
+	if (poll(&fd, 1, TIMEOUT_MS) != 1)
 		never("waiting for a registrar took too long");
 }
 

@@ -165,7 +165,7 @@ static int
 setup(void **state)
 {
 	const struct net_limits limits = { 0 };
-	const struct timeval patience = { .tv_sec = 180 };
+	const struct timeval timeout = { .tv_sec = 180 };
 	struct net_address address;
 	struct reason reason;
 
@@ -189,7 +189,7 @@ setup(void **state)
 	    OK);
 	address = net_bound(net, 0);
 	client = socket(AF_INET, SOCK_DGRAM, 0);
-	setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+	setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
 	return connect(client, (struct sockaddr *)&address.storage,
 	    address.len);
 }

@@ -69,14 +69,14 @@ static const struct net_service service = { .thread_start = thread_start,
 static int
 connect_client(int type)
 {
-	const struct timeval patience = { .tv_sec = 180 };
+	const struct timeval timeout = { .tv_sec = 180 };
 	int fd = socket(AF_INET, type, 0);
 
 	assert_true(fd >= 0);
 	assert_int_equal(connect(fd, (struct sockaddr *)&address.storage,
 			     address.len),
 	    0);
-	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
 	return fd;
 }
 
