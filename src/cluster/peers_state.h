@@ -30,11 +30,11 @@ enum {
 };
 
 /* Where the address of a registrar is known from. */
-enum whereabouts {
+enum address_source {
 	BY_CLUSTER,    /* the cluster's state */
 	BY_OPERATOR, /* peers_locate */
 	BY_VISIT,    /* it connected from there, with its key */
-	WHEREABOUTS
+	ADDRESS_SOURCE
 };
 
 /* One registrar of the cluster. */
@@ -50,8 +50,8 @@ struct peer {
 	struct peer_entry entry; /* registrar 0: this place is free */
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
-	struct net_address address[WHEREABOUTS]; /* len 0: not known */
-	enum whereabouts dialled;  /* the address that is tried now */
+	struct net_address address[ADDRESS_SOURCE]; /* len 0: not known */
+	enum address_source dialled;  /* the address that is tried now */
 	bool is_located;           /* peers_locate: dial at once */
 	struct connection *up[2];  /* by enum tls_side; NULL: none */
 	struct connection *newest; /* of these; messages are sent over it */

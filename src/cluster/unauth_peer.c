@@ -207,7 +207,7 @@ is_expected(const struct connection *unauth)
 	for (unsigned i = 0; i < PEERS_MAX && !is_known; i++) {
 		struct peer *peer = &unauth->peers->peer[i];
 		pthread_mutex_lock(&peer->mutex);
-		for (unsigned j = 0; j < WHEREABOUTS; j++) {
+		for (unsigned j = 0; j < ADDRESS_SOURCE; j++) {
 			const struct net_address *address = &peer->address[j];
 			struct client_key key = client_key_of(&address
 								   ->storage);

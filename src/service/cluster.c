@@ -534,7 +534,7 @@ cluster_locate(struct cluster *cluster, uint32_t registrar,
 bool
 cluster_address(struct cluster *cluster, uint32_t registrar, struct net_address *out)
 {
-	return cluster != NULL && peers_whereabouts(cluster->peers, registrar, out);
+	return cluster != NULL && peers_address_source(cluster->peers, registrar, out);
 }
 
 struct software
