@@ -2,12 +2,12 @@
  * Asks each part that has periodic work for its next request. The engine
  * thread.
  */
-#include "engine/chores.h"
+#include "engine/maintenance.h"
 
 #include "engine/internal.h"
 
 enum status
-chores_find_due(struct engine *engine, struct queue *out)
+maintenance_find_due(struct engine *engine, struct queue *out)
 {
 	const struct identity *self = &engine->dir.identity;
 	const struct replica *replica = &engine->replica;

@@ -3,8 +3,8 @@
  * signing clock, and takes the time of slots back from the future. The engine
  * thread.
  */
-#ifndef ENGINE_CHORES_H
-#define ENGINE_CHORES_H
+#ifndef ENGINE_MAINTENANCE_H
+#define ENGINE_MAINTENANCE_H
 
 #include "base/status.h"
 #include "engine/submission.h"
@@ -16,7 +16,7 @@ struct engine;
  * @param out gets them; the caller submits them, even after a failure.
  * @return as aging_expiry_next.
  */
-MUST_CHECK enum status chores_find_due(struct engine *engine,
+MUST_CHECK enum status maintenance_find_due(struct engine *engine,
     struct queue *out);
 
 #endif
