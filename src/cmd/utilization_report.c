@@ -16,10 +16,10 @@ enum format { FORMAT_TABLE, FORMAT_CSV, FORMAT_JSON };
 
 static const char *const kind_names[UTILIZATION_KINDS] = { "pool", "range", "block",
 	"carrier" };
-static const char *const figure_names[FIGURE_COUNT] = {
-#define FIGURE(id, name) name,
+static const char *const stat_names[STAT_COUNT] = {
+#define STAT(id, name) name,
 #include "service/utilization.def"
-#undef FIGURE
+#undef STAT
 };
 
 struct printer {
@@ -31,13 +31,13 @@ struct printer {
 /* Print a line of a table or of CSV. */
 static void
 print_line(enum format format, const char *kind, const char *prefix,
-    const char *ocn, const char *const figures[FIGURE_COUNT])
+    const char *ocn, const char *const stats[STAT_COUNT])
 {
 	const bool is_csv = format == FORMAT_CSV;
 
 	printf(is_csv ? "%s,%s,%s" : "%-7s %-12s %-4s", kind, prefix, ocn);
-	for (size_t i = 0; i < FIGURE_COUNT; i++)
-		printf(is_csv ? ",%s" : " %11s", figures[i]);
+	for (size_t i = 0; i < STAT_COUNT; i++)
+		printf(is_csv ? ",%s" : " %11s", stats[i]);
 	putchar('\n');
 }
 
@@ -48,7 +48,7 @@ print_head(struct printer *printer)
 		printf("{\"slot\": %" PRIu64 ", \"rows\": [", printer->slot);
 	else
 		print_line(printer->format, "kind", "prefix", "ocn",
-		    figure_names);
+		    stat_names);
 	printer->has_head = true;
 }
 
@@ -58,16 +58,16 @@ print_row(struct printer *printer, const struct utilization_row *row)
 	static const char *const unknown[] = { "?", "", "null" };
 	const char *none = printer->format == FORMAT_TABLE ? "-" : "";
 	const bool is_first = !printer->has_head;
-	char texts[FIGURE_COUNT][sizeof "18446744073709551615"];
-	const char *figures[FIGURE_COUNT];
+	char texts[STAT_COUNT][sizeof "18446744073709551615"];
+	const char *stats[STAT_COUNT];
 	char digits[TN_DIGITS_MAX + 1];
 
 	const char *prefix = tn_digits(digits, row->prefix) > 0 ? digits : none;
 	const char *ocn = row->ocn[0] != '\0' ? row->ocn : none;
-	for (size_t i = 0; i < FIGURE_COUNT; i++) {
+	for (size_t i = 0; i < STAT_COUNT; i++) {
 		snprintf(texts[i], sizeof texts[i], "%" PRIu64,
-		    row->figures[i]);
-		figures[i] = row->figures[i] == UTILIZATION_UNKNOWN ?
+		    row->stats[i]);
+		stats[i] = row->stats[i] == UTILIZATION_UNKNOWN ?
 		    unknown[printer->format] :
 		    texts[i];
 	}
@@ -75,13 +75,13 @@ print_row(struct printer *printer, const struct utilization_row *row)
 		print_head(printer);
 	if (printer->format != FORMAT_JSON) {
 		print_line(printer->format, kind_names[row->kind], prefix, ocn,
-		    figures);
+		    stats);
 		return;
 	}
 	printf("%s\n  {\"kind\": \"%s\", \"prefix\": \"%s\", \"ocn\": \"%s\"",
 	    is_first ? "" : ",", kind_names[row->kind], prefix, ocn);
-	for (size_t i = 0; i < FIGURE_COUNT; i++)
-		printf(", \"%s\": %s", figure_names[i], figures[i]);
+	for (size_t i = 0; i < STAT_COUNT; i++)
+		printf(", \"%s\": %s", stat_names[i], stats[i]);
 	putchar('}');
 }
 

@@ -384,7 +384,7 @@ call_remove(struct session *session, const struct json_message *message)
 				    message_text(first, "error"));
 			message_destroy(first);
 		}
-		dnssec_set_figures(out, session->control->service);
+		dnssec_set_stats(out, session->control->service);
 		session_reply(session, FRAME_REPLY, out);
 		message_destroy(out);
 	}

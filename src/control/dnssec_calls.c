@@ -22,7 +22,7 @@ enum {
 };
 
 static void
-set_figures(struct json_message *out, const struct engine_dnssec *now)
+set_stats(struct json_message *out, const struct engine_dnssec *now)
 {
 	uint64_t now_s = clock_wall_ms() / 1000;
 
@@ -41,12 +41,12 @@ set_figures(struct json_message *out, const struct engine_dnssec *now)
 }
 
 void
-dnssec_set_figures(struct json_message *out, struct service *service)
+dnssec_set_stats(struct json_message *out, struct service *service)
 {
 	struct engine_dnssec now;
 
 	service_dnssec(service, &now);
-	set_figures(out, &now);
+	set_stats(out, &now);
 }
 
 static void
@@ -228,7 +228,7 @@ describe(struct json_message *out, struct service *service)
 				       "signed");
 	message_set_list(out, "keys");
 	message_set_list(out, "warnings");
-	set_figures(out, &now);
+	set_stats(out, &now);
 	if (signing->n_keys == 0)
 		return;
 	set_keys(out, signing);

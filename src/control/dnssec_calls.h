@@ -14,6 +14,6 @@ struct session;
 void call_dnssec(struct session *session, const struct json_message *message);
 
 /* Add the figures of DNSSEC to a reply; their names begin with dnssec. */
-void dnssec_set_figures(struct json_message *out, struct service *service);
+void dnssec_set_stats(struct json_message *out, struct service *service);
 
 #endif

@@ -300,24 +300,24 @@ static enum status
 on_utilization(void *arg, const struct utilization_row *row)
 {
 	struct table *table = arg;
-	const uint64_t *figures = row->figures;
+	const uint64_t *stats = row->stats;
 	bool is_carrier = row->kind == UTILIZATION_CARRIER;
 	uint64_t in_blocks =
-	    figures[is_carrier ? FIGURE_AVAILABLE : FIGURE_IN_BLOCKS];
+	    stats[is_carrier ? STAT_AVAILABLE : STAT_IN_BLOCKS];
 
 	if (row->kind == UTILIZATION_BLOCK || !begin_row(table))
 		return OK;
 	put_number(table, "prefix=", row->prefix, false);
 	put_text(table, "ocn=", row->ocn);
 	put_count(table, "used=",
-	    figures[FIGURE_IN_USE] +
+	    stats[STAT_IN_USE] +
 		(in_blocks == UTILIZATION_UNKNOWN ? 0 : in_blocks));
-	put_count(table, "aging-until=", figures[FIGURE_AGING]);
+	put_count(table, "aging-until=", stats[STAT_AGING]);
 	if (in_blocks == UTILIZATION_UNKNOWN)
 		return OK;
-	put_count(table, "size=", figures[FIGURE_SIZE]);
+	put_count(table, "size=", stats[STAT_SIZE]);
 	if (!is_carrier)
-		put_count(table, "free=", figures[FIGURE_AVAILABLE]);
+		put_count(table, "free=", stats[STAT_AVAILABLE]);
 	return OK;
 }
 

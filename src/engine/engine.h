@@ -268,7 +268,7 @@ void engine_set_address(struct engine *engine,
 void engine_status(const struct engine *engine, struct engine_status *out);
 
 /* Add what the engine measures. Any thread may call it. */
-void engine_meters(const struct engine *engine, struct engine_meters *out);
+void engine_measurements(const struct engine *engine, struct engine_measurements *out);
 
 /* Update a picture of the cluster. @param out zeroed before the first call. */
 void engine_cluster(const struct engine *engine, struct engine_cluster *out);

@@ -77,7 +77,7 @@ struct pin_counts {
 };
 
 /* Measurements, for metrics. The histograms begin with the process. */
-struct engine_meters {
+struct engine_measurements {
 	struct histogram answer_us; /* a sample of the queries */
 	struct histogram batch_sizes;
 	struct histogram commit_us;

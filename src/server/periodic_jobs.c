@@ -144,14 +144,14 @@ on_row(void *arg, const struct utilization_row *row)
 	struct pool_watch *watch = arg;
 	struct request *request = &watch->submission->request;
 	struct arena *arena = &watch->submission->arena;
-	uint64_t n_free = row->figures[FIGURE_AVAILABLE];
+	uint64_t n_free = row->stats[STAT_AVAILABLE];
 	uint8_t space[DIGITS_MAX];
 	struct node mark;
 
 	if (row->kind != UTILIZATION_POOL || n_free == UTILIZATION_UNKNOWN ||
 	    request->n_changes == MARKS_MAX)
 		return OK;
-	uint64_t percent = n_free * 100 / row->figures[FIGURE_SIZE];
+	uint64_t percent = n_free * 100 / row->stats[STAT_SIZE];
 	const struct owner owner = low_pool_owner(row->prefix);
 	enum status status = service_get(watch->service, owner_blob(&owner),
 	    arena, &mark);

@@ -34,7 +34,7 @@ client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
 {
 	struct query_thread *own = arg;
 
-	counter_add(&own->figures->queries.counters[QUERY_COUNTER_cookie], 1);
+	counter_add(&own->stats->queries.counters[QUERY_COUNTER_cookie], 1);
 	return net_origin_host(own->origin, out);
 }
 
@@ -66,7 +66,7 @@ client_pace(void *arg, const struct tsig_state *tsig)
 	    own->view.now_s);
 	if (pace == PACE_ANSWER)
 		return pace;
-	counter_add(&own->figures->queries
+	counter_add(&own->stats->queries
 			 .counters[pace == PACE_SLIP ? QUERY_COUNTER_slipped :
 						       QUERY_COUNTER_dropped],
 	    1);
@@ -96,7 +96,7 @@ client_may_sign(void *arg, bool is_proven)
 	if (rate_limit_sign(own->server->rate_limit, &client, is_proven,
 		own->view.now_s))
 		return true;
-	counter_add(&own->figures->queries.counters[QUERY_COUNTER_over_budget],
+	counter_add(&own->stats->queries.counters[QUERY_COUNTER_over_budget],
 	    1);
 	if (is_proven)
 		log_limited(own, LOG_SIGNATURES_LIMITED);
@@ -165,9 +165,9 @@ thread_stop(void *thread_arg)
 static uint64_t
 count_queries(const struct query_thread *own)
 {
-	return counter_read(&own->figures->queries
+	return counter_read(&own->stats->queries
 				 .counters[QUERY_COUNTER_udp]) +
-	    counter_read(&own->figures->queries.counters[QUERY_COUNTER_tcp]);
+	    counter_read(&own->stats->queries.counters[QUERY_COUNTER_tcp]);
 }
 
 static void
@@ -215,7 +215,7 @@ batch_end_reading(void *thread_arg)
 	publish_release(own->reader);
 	/* Each answer takes as long as its batch: they leave together. */
 	if (own->began_us != 0)
-		histogram_add(&own->figures->answer_us,
+		histogram_add(&own->stats->answer_us,
 		    clock_mono_us() - own->began_us,
 		    count_queries(own) - own->n_earlier);
 	own->began_us = 0;
@@ -283,7 +283,7 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 {
 	const struct whois_asker asker = {
 		.view = &own->view,
-		.counters = &own->figures->queries,
+		.counters = &own->stats->queries,
 		.subscribers = own->server->subscribers,
 		.transport = transport_of(origin),
 	};
@@ -377,7 +377,7 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 		len = query_answer(&own->server->query_env, &view, kind, in,
 		    in_len, out, cap, &result);
 	}
-	query_count(&own->figures->queries, kind, &result, len);
+	query_count(&own->stats->queries, kind, &result, len);
 	if (result.rcode != RCODE_NOERROR &&
 	    (result.qtype == TYPE_AXFR || result.qtype == TYPE_IXFR))
 		log_refused_transfer(origin, result.rcode);

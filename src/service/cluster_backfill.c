@@ -188,15 +188,15 @@ begin_fetch(struct cluster *cluster, const struct engine_status *now)
 	const struct pull pull = { .kind = PULL_BACKWARDS,
 		.value = state->wanted_slot };
 	struct reason reason = { "" };
-	struct engine_meters meters = { .disk_space = 0 };
+	struct engine_measurements measurements = { .disk_space = 0 };
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
 
-	engine_meters(cluster->service->engine, &meters);
+	engine_measurements(cluster->service->engine, &measurements);
 	pull_write(&w, &pull);
 	state->fetch = (struct backfill){
 		.journal = engine_journal(cluster->service->engine),
-		.space_bytes = meters.disk_space,
+		.space_bytes = measurements.disk_space,
 		.archive_bytes = conf->archive_bytes,
 		.retention_ms = conf->retention_ms,
 		.expired_ms = state->expired_ms,

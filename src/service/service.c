@@ -286,9 +286,9 @@ read_pins(const struct pin_counters *pins)
 }
 
 void
-service_meters(struct service *service, struct engine_meters *out)
+service_measurements(struct service *service, struct engine_measurements *out)
 {
-	engine_meters(service->engine, out);
+	engine_measurements(service->engine, out);
 	for (unsigned t = 0; t < service->conf->threads; t++)
 		histogram_merge(&out->answer_us,
 		    &service->threads[t].answer_us);

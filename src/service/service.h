@@ -46,7 +46,7 @@ struct pin_counters {
 };
 
 /* What one query thread counts. */
-struct thread_figures {
+struct thread_stats {
 	struct query_counters queries;
 	struct histogram answer_us;
 	struct update_counters update;
@@ -73,7 +73,7 @@ struct service {
 	struct signer xfr_signer;
 
 	/* counted by the handlers: */
-	struct thread_figures *threads; /* settings->threads entries */
+	struct thread_stats *threads; /* settings->threads entries */
 	struct xfr_counters xfr;
 	struct pin_counters carrier_pins;
 	struct pin_counters subscriber_pins;
@@ -128,7 +128,7 @@ size_t service_counters(struct service *service,
     struct engine_counter out[ENGINE_COUNTERS_MAX]);
 
 /* Get the measurements for metrics. @param out zeroed by the caller. */
-void service_meters(struct service *service, struct engine_meters *out);
+void service_measurements(struct service *service, struct engine_measurements *out);
 
 /* Get the figures of DNSSEC. */
 void service_dnssec(struct service *service, struct engine_dnssec *out);

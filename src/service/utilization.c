@@ -86,7 +86,7 @@ space_of(unsigned digits)
 
 /* The figures of a carrier. @param ocn OCN_LEN characters, or "". */
 static uint64_t *
-carrier_figures(struct utilization *utilization, const char *ocn)
+carrier_stats(struct utilization *utilization, const char *ocn)
 {
 	size_t at = 0;
 
@@ -96,7 +96,7 @@ carrier_figures(struct utilization *utilization, const char *ocn)
 		else if (ocn[i] >= 'A' && ocn[i] <= 'Z')
 			at = at * 36 + (size_t)(ocn[i] - 'A') + 10;
 		else
-			return utilization->nobody.figures;
+			return utilization->nobody.stats;
 	}
 	struct utilization_row **row = &utilization->carriers[at];
 	if (*row == NULL) {
@@ -104,7 +104,7 @@ carrier_figures(struct utilization *utilization, const char *ocn)
 		(*row)->kind = UTILIZATION_CARRIER;
 		memcpy((*row)->ocn, ocn, OCN_LEN);
 	}
-	return (*row)->figures;
+	return (*row)->stats;
 }
 
 /* The explicit records of a name. They are valid until the next call. */
@@ -213,27 +213,27 @@ fill_row(struct utilization *utilization, const struct range *range, uint64_t bl
 	const unsigned len = tn_count(range->row.prefix);
 	const uint64_t unit = space_of(digits);
 	struct utilization_row *row = &utilization->rows[range->at];
-	uint64_t *of_holder = carrier_figures(utilization, range->row.ocn);
+	uint64_t *of_holder = carrier_stats(utilization, range->row.ocn);
 
 	*row = range->row;
 	if (digits < len) {
-		row->figures[FIGURE_SIZE] = UTILIZATION_UNKNOWN;
-		row->figures[FIGURE_IN_BLOCKS] = UTILIZATION_UNKNOWN;
-		row->figures[FIGURE_AVAILABLE] = UTILIZATION_UNKNOWN;
-		of_holder[FIGURE_AVAILABLE] = UTILIZATION_UNKNOWN;
+		row->stats[STAT_SIZE] = UTILIZATION_UNKNOWN;
+		row->stats[STAT_IN_BLOCKS] = UTILIZATION_UNKNOWN;
+		row->stats[STAT_AVAILABLE] = UTILIZATION_UNKNOWN;
+		of_holder[STAT_AVAILABLE] = UTILIZATION_UNKNOWN;
 		return;
 	}
-	row->figures[FIGURE_SIZE] = space_of(len) / unit;
-	row->figures[FIGURE_IN_BLOCKS] = range->in_blocks / unit;
-	row->figures[FIGURE_AGING] += range->aging_space / unit;
+	row->stats[STAT_SIZE] = space_of(len) / unit;
+	row->stats[STAT_IN_BLOCKS] = range->in_blocks / unit;
+	row->stats[STAT_AGING] += range->aging_space / unit;
 	if (range->is_aging)
-		row->figures[FIGURE_AGING] += blank / unit;
+		row->stats[STAT_AGING] += blank / unit;
 	else if (range->has_block && row->kind != UTILIZATION_BLOCK)
-		row->figures[FIGURE_IN_BLOCKS] += blank / unit;
+		row->stats[STAT_IN_BLOCKS] += blank / unit;
 	else
-		row->figures[FIGURE_AVAILABLE] = blank / unit;
-	if (of_holder[FIGURE_AVAILABLE] != UTILIZATION_UNKNOWN)
-		of_holder[FIGURE_AVAILABLE] += row->figures[FIGURE_AVAILABLE];
+		row->stats[STAT_AVAILABLE] = blank / unit;
+	if (of_holder[STAT_AVAILABLE] != UTILIZATION_UNKNOWN)
+		of_holder[STAT_AVAILABLE] += row->stats[STAT_AVAILABLE];
 }
 
 static void
@@ -246,8 +246,8 @@ leave_range(struct utilization *utilization)
 
 	if (range->is_shown)
 		fill_row(utilization, range, blank);
-	for (size_t i = 0; i < FIGURE_COUNT; i++)
-		around->row.figures[i] += range->row.figures[i];
+	for (size_t i = 0; i < STAT_COUNT; i++)
+		around->row.stats[i] += range->row.stats[i];
 	if (range->is_extension)
 		return;
 	if (around->longest < range->longest)
@@ -320,17 +320,17 @@ count_number(struct utilization *utilization, const struct image_number *number)
 	if (number->holder == NULL &&
 	    attribute_in(records_of(utilization, numbers_owner(number->tn, false)),
 		ATTRIBUTE_AGING_UNTIL, &date)) {
-		range->row.figures[FIGURE_AGING]++;
+		range->row.stats[STAT_AGING]++;
 		return;
 	}
 	const char *holder = number->holder != NULL ? number->holder :
 						      range->holder;
-	uint64_t *of_holder = carrier_figures(utilization, holder);
-	range->row.figures[FIGURE_IN_USE]++;
-	of_holder[FIGURE_IN_USE]++;
+	uint64_t *of_holder = carrier_stats(utilization, holder);
+	range->row.stats[STAT_IN_USE]++;
+	of_holder[STAT_IN_USE]++;
 	if (range->has_block && memcmp(holder, range->holder, OCN_LEN) != 0) {
-		range->row.figures[FIGURE_FOREIGN]++;
-		of_holder[FIGURE_FOREIGN]++;
+		range->row.stats[STAT_FOREIGN]++;
+		of_holder[STAT_FOREIGN]++;
 	}
 }
 
@@ -395,16 +395,16 @@ count_aging(void *arg, struct blob owner, const struct node *node)
 	const struct name_class class = name_classify(owner_blob(&subject));
 	if (class.kind == NAME_NUMBER &&
 	    tn_is_prefix(utilization->order->selection.prefix, class.tn))
-		carrier_figures(utilization,
-		    (const char *)ocn.data)[FIGURE_AGING]++;
+		carrier_stats(utilization,
+		    (const char *)ocn.data)[STAT_AGING]++;
 	return OK;
 }
 
 static void
 count_port(struct utilization *utilization, const struct history_event *port)
 {
-	carrier_figures(utilization, port->to)[FIGURE_PORTED_IN]++;
-	carrier_figures(utilization, port->from)[FIGURE_PORTED_OUT]++;
+	carrier_stats(utilization, port->to)[STAT_PORTED_IN]++;
+	carrier_stats(utilization, port->from)[STAT_PORTED_OUT]++;
 	for (unsigned n = 1; n <= tn_count(port->number); n++) {
 		if ((utilization->lengths >> n & 1) == 0)
 			continue;
@@ -416,9 +416,9 @@ count_port(struct utilization *utilization, const struct history_event *port)
 			if (tn_compare(row->prefix, prefix) != 0)
 				break;
 			if (counts_all || strcmp(row->ocn, port->to) == 0)
-				row->figures[FIGURE_PORTED_IN]++;
+				row->stats[STAT_PORTED_IN]++;
 			if (counts_all || strcmp(row->ocn, port->from) == 0)
-				row->figures[FIGURE_PORTED_OUT]++;
+				row->stats[STAT_PORTED_OUT]++;
 		}
 	}
 }
@@ -451,15 +451,15 @@ static enum status
 put_row(const struct utilization *utilization, struct utilization_row *row)
 {
 	const char *holder = utilization->order->selection.holder;
-	uint64_t *figures = row->figures;
+	uint64_t *stats = row->stats;
 
 	if (holder[0] != '\0' && strcmp(holder, row->ocn) != 0)
 		return OK;
 	if (row->kind == UTILIZATION_CARRIER)
-		figures[FIGURE_SIZE] = figures[FIGURE_AVAILABLE] == UTILIZATION_UNKNOWN ?
+		stats[STAT_SIZE] = stats[STAT_AVAILABLE] == UTILIZATION_UNKNOWN ?
 		    UTILIZATION_UNKNOWN :
-		    figures[FIGURE_IN_USE] + figures[FIGURE_AGING] +
-			figures[FIGURE_AVAILABLE];
+		    stats[STAT_IN_USE] + stats[STAT_AGING] +
+			stats[STAT_AVAILABLE];
 	return utilization->sink->put(utilization->sink->arg, row);
 }
 
@@ -477,7 +477,7 @@ utilization_report(struct service *service, const struct image_version *version,
 	arena_init(&utilization.arena);
 	arena_init(&utilization.scratch);
 	/* a carrier that was asked for gets a row even without numbers */
-	(void)carrier_figures(&utilization, order->selection.holder);
+	(void)carrier_stats(&utilization, order->selection.holder);
 	enum status status = count_image(&utilization);
 	if (status == OK && !order->is_for_pools)
 		status = service_walk(service, aging_top, count_aging, &utilization,
@@ -508,8 +508,8 @@ utilization_row_write(struct writer *w, const struct utilization_row *row)
 	write_u8(w, (uint8_t)row->kind);
 	write_u64(w, row->prefix.packed);
 	write_bytes(w, row->ocn, OCN_LEN);
-	for (size_t i = 0; i < FIGURE_COUNT; i++)
-		write_u64(w, row->figures[i]);
+	for (size_t i = 0; i < STAT_COUNT; i++)
+		write_u64(w, row->stats[i]);
 }
 
 bool
@@ -519,7 +519,7 @@ utilization_row_read(struct reader *r, struct utilization_row *out)
 	out->prefix.packed = read_u64(r);
 	for (size_t i = 0; i < OCN_LEN; i++)
 		out->ocn[i] = (char)read_u8(r);
-	for (size_t i = 0; i < FIGURE_COUNT; i++)
-		out->figures[i] = read_u64(r);
+	for (size_t i = 0; i < STAT_COUNT; i++)
+		out->stats[i] = read_u64(r);
 	return !r->bad && out->kind < UTILIZATION_KINDS;
 }

@@ -24,14 +24,14 @@ enum utilization_kind {
 	UTILIZATION_KINDS
 };
 
-enum utilization_figure {
-#define FIGURE(id, name) FIGURE_##id,
+enum utilization_stat {
+#define STAT(id, name) STAT_##id,
 #include "service/utilization.def"
-#undef FIGURE
-	FIGURE_COUNT
+#undef STAT
+	STAT_COUNT
 };
 
-enum { UTILIZATION_ROW_LEN = 1 + 8 + OCN_LEN + 8 * FIGURE_COUNT }; /* bytes */
+enum { UTILIZATION_ROW_LEN = 1 + 8 + OCN_LEN + 8 * STAT_COUNT }; /* bytes */
 
 /* The value of a figure that cannot be computed, because the length of the
  * numbers is not known. */
@@ -41,7 +41,7 @@ struct utilization_row {
 	enum utilization_kind kind;
 	struct tn prefix;
 	char ocn[OCN_TEXT]; /* the carrier, or the holder of the block; or "" */
-	uint64_t figures[FIGURE_COUNT];
+	uint64_t stats[STAT_COUNT];
 };
 
 struct utilization_query {

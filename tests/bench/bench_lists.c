@@ -177,8 +177,8 @@ add_up(void *arg, const struct utilization_row *row)
 {
 	uint64_t *sums = arg;
 
-	for (size_t i = 0; row->kind == UTILIZATION_CARRIER && i < FIGURE_COUNT; i++)
-		sums[i] += row->figures[i];
+	for (size_t i = 0; row->kind == UTILIZATION_CARRIER && i < STAT_COUNT; i++)
+		sums[i] += row->stats[i];
 	return OK;
 }
 
@@ -192,7 +192,7 @@ never_over(void *arg)
 static void
 report(const struct image_version *version)
 {
-	uint64_t sums[FIGURE_COUNT] = { 0 };
+	uint64_t sums[STAT_COUNT] = { 0 };
 	struct service service = { .engine = NULL };
 	const struct utilization_sink sink = { sums, add_up, never_over };
 	const struct utilization_query order = { .after_slot = 0 };
@@ -200,8 +200,8 @@ report(const struct image_version *version)
 
 	ensure(utilization_report(&service, version, &order, &sink, &reason) == OK);
 	printf("report: %.0f ms for %llu numbers, %llu ports (goal: 2000 ms)\n",
-	    cpu_ms() - start_ms, (unsigned long long)sums[FIGURE_IN_USE],
-	    (unsigned long long)sums[FIGURE_PORTED_IN]);
+	    cpu_ms() - start_ms, (unsigned long long)sums[STAT_IN_USE],
+	    (unsigned long long)sums[STAT_PORTED_IN]);
 }
 
 int

@@ -17,10 +17,10 @@ static void
 metrics_format__histogram__cumulative(void **state)
 {
 	(void)state;
-	histogram_add(&f.meters.commit_us, 3, 1);
-	histogram_add(&f.meters.commit_us, 200, 2);
-	histogram_add(&f.meters.commit_us, 201, 1);
-	histogram_add(&f.meters.commit_us, 60000000, 1);
+	histogram_add(&f.measurements.commit_us, 3, 1);
+	histogram_add(&f.measurements.commit_us, 200, 2);
+	histogram_add(&f.measurements.commit_us, 201, 1);
+	histogram_add(&f.measurements.commit_us, 60000000, 1);
 	char *text = metrics_format(&f);
 	assert_non_null(strstr(text,
 	    "histogram\ne164d_commit_seconds_bucket{le=\"0.0001\"} 1\n"
