@@ -1,7 +1,7 @@
 /*
  * Subjects: the unit in which a name overrides the block or number around it.
  * A name that has a record of its own on a subject inherits none on that
- * subject (image/heritage.h).
+ * subject (image/inheritance.h).
  *
  *	subject        records
  *	calls          NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=

@@ -3,8 +3,8 @@
  * overlay. A name that had none gets an empty template there. The earlier state
  * is the overlay, and the version wherever the overlay has nothing.
  *
- * The comparison descends both states at once, each with its heritage
- * (heritage.h). It enters a prefix only if the overlay has something there, or
+ * The comparison descends both states at once, each with its inheritance
+ * (inheritance.h). It enters a prefix only if the overlay has something there, or
  * if the two heritages differ. It compares a prefix and its '*' on the way back
  * up, because only then is it known whether anything was below them.
  */
@@ -13,7 +13,7 @@
 #include "base/check.h"
 #include "e164/tn.h"
 #include "image/decimal.h"
-#include "image/heritage.h"
+#include "image/inheritance.h"
 #include "image/place.h"
 #include "image/region_layout.h"
 #include "image/trie.h"
@@ -31,8 +31,8 @@ enum stage { STAGE_TRIE, STAGE_DIGITS, STAGE_STAR, STAGE_NUMBER, STAGE_DONE };
 /* A prefix in one of the two states. */
 struct prefix {
 	struct written written;
-	struct heritage around;
-	struct heritage inner;
+	struct inheritance around;
+	struct inheritance inner;
 	bool has_child; /* before: as far as the comparison has come */
 };
 
@@ -156,8 +156,8 @@ rewind_change(struct rewind *rewind, const struct name_change *change)
 
 /* Whether the stacks of the two states have the same records in a range. */
 static bool
-is_same_range(const struct rewind *rewind, struct heritage before,
-    struct heritage after)
+is_same_range(const struct rewind *rewind, struct inheritance before,
+    struct inheritance after)
 {
 	const size_t n = (size_t)(after.end - after.first);
 
@@ -212,7 +212,7 @@ open_level(struct rewind *rewind, struct level *level)
 	    after->written.block);
 	for (enum side side = 0; side < SIDES; side++) {
 		struct prefix *prefix = &level->sides[side];
-		prefix->inner = heritage_star(prefix->around,
+		prefix->inner = inheritance_star(prefix->around,
 		    &rewind->nodes[side], &prefix->written, n);
 	}
 	const unsigned digits = prefix_digits(level->node, tn, n);
@@ -287,10 +287,10 @@ show_prefix(struct rewind *rewind, const struct level *level, bool is_star)
 		if (!exists(prefix))
 			node->first = node->end;
 		else if (is_star)
-			(void)heritage_star(prefix->around, node,
+			(void)inheritance_star(prefix->around, node,
 			    &prefix->written, n);
 		else
-			(void)heritage_number(prefix->around, node,
+			(void)inheritance_number(prefix->around, node,
 			    &prefix->written, n);
 	}
 }
@@ -313,7 +313,7 @@ show_leaf(struct rewind *rewind, struct level *level)
 		node->first = node->end;
 		if (data[side].template == NULL)
 			continue;
-		heritage_alone(level->sides[side].inner, node, data[side]);
+		inheritance_alone(level->sides[side].inner, node, data[side]);
 		level->sides[side].has_child = true;
 	}
 	level->leaf = trie_next((const uint8_t *)rewind->overlay,
@@ -325,7 +325,7 @@ show_leaf(struct rewind *rewind, struct level *level)
 static bool
 is_wanted(const struct rewind *rewind)
 {
-	struct heritage ranges[SIDES] = { { 0 } };
+	struct inheritance ranges[SIDES] = { { 0 } };
 	bool is_held = rewind->holder == 0;
 
 	for (enum side side = 0; side < SIDES; side++) {

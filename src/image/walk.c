@@ -60,9 +60,9 @@ find_star(struct image_walk *walk)
 	if (walk->names == WALK_STORED)
 		return block;
 	level->written.block = data_at(version_base(walk->version), block);
-	level->inner = heritage_star(level->around, &walk->node,
+	level->inner = inheritance_star(level->around, &walk->node,
 	    &level->written, n);
-	level->star = (struct heritage){ .first = walk->node.first,
+	level->star = (struct inheritance){ .first = walk->node.first,
 		.end = walk->node.end };
 	return block;
 }
@@ -150,14 +150,14 @@ image_walk_next(struct image_walk *walk)
 			level->leaf = trie_next(base, level->trie,
 			    leaf_key(leaf));
 			if (is_served)
-				heritage_alone(level->inner, node,
+				inheritance_alone(level->inner, node,
 				    data_at(base, leaf->data));
 			return arrive(walk, leaf_key(leaf));
 		}
 		if (level->has_star) {
 			level->has_star = false;
 			if (is_served)
-				(void)heritage_show(level->star, node,
+				(void)inheritance_show(level->star, node,
 				    level->written.block.template == NULL);
 			return arrive(walk, STAR);
 		}
@@ -171,7 +171,7 @@ image_walk_next(struct image_walk *walk)
 		level->digits &= level->digits - 1;
 		bool has_records = descend(walk, digit);
 		if (is_served)
-			has_records = heritage_number(level[1].around, node,
+			has_records = inheritance_number(level[1].around, node,
 			    &level[1].written, n + 1);
 		if (has_records)
 			return arrive(walk, (struct blob){ .data = NULL });

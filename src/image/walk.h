@@ -6,7 +6,7 @@
 #ifndef IMAGE_WALK_H
 #define IMAGE_WALK_H
 
-#include "image/heritage.h"
+#include "image/inheritance.h"
 #include "image/image.h"
 
 enum walk_names {
@@ -18,8 +18,8 @@ enum walk_names {
 struct walk_level {
 	const struct decimal *node; /* has what is below it; NULL: nothing is */
 	struct written written;
-	struct heritage around;
-	struct heritage inner;
+	struct inheritance around;
+	struct inheritance inner;
 	struct blob after; /* labels below it that are passed already */
 	bool is_open;      /* the members below are set */
 	/* still to be visited: */
@@ -27,7 +27,7 @@ struct walk_level {
 	unsigned digits; /* bit d: the prefix that is longer by digit d */
 	const struct leaf *leaf;
 	uint32_t trie;
-	struct heritage star; /* the records of '*' */
+	struct inheritance star; /* the records of '*' */
 };
 
 struct image_walk {

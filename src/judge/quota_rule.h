@@ -30,7 +30,7 @@ enum {
 	NUMBER_DATA_MAX = 3072,
 	WHOIS_DATA_MAX = 1024,
 	/* Each port out of a block makes secondaries store several copies of
-	 * its records (image/heritage.h). */
+	 * its records (image/inheritance.h). */
 	BLOCK_DATA_MAX = 4096,
 	/* A carrier may take four times the free memory: four fifths of all, if
 	 * it is alone. */

@@ -41,7 +41,7 @@ enum {
 struct node {
 	struct blob rrsets; /* what was written at the name */
 	/* What it also serves from the block or number around it
-	 * (image/heritage.h). These records are never stored: only
+	 * (image/inheritance.h). These records are never stored: only
 	 * image_get_served finds them. */
 	struct blob inherited;
 };

@@ -1,5 +1,5 @@
 /*
- * Blocks stay whole, and numbers inherit (image/heritage.h). Random zones are
+ * Blocks stay whole, and numbers inherit (image/inheritance.h). Random zones are
  * read in every way that the server has, and compared with model.h: look-ups,
  * the walk of AXFR, the NSEC chain, and the differences of IXFR.
  * unit/judge/test_inherit.c has the rules one by one.

@@ -31,11 +31,11 @@
  *	any, and no pool says digits=  the same if that has its holder or the
  *	                               number rests, else none
  *
- * For each prefix, a caller uses heritage_number for the name itself, and
- * heritage_star for its '*' and to go on. Any thread may call this.
+ * For each prefix, a caller uses inheritance_number for the name itself, and
+ * inheritance_star for its '*' and to go on. Any thread may call this.
  */
-#ifndef IMAGE_HERITAGE_H
-#define IMAGE_HERITAGE_H
+#ifndef IMAGE_INHERITANCE_H
+#define IMAGE_INHERITANCE_H
 
 #include "base/check.h"
 #include "image/image.h"
@@ -50,7 +50,7 @@
  * data[end - 1] of an image_node that serves as the stack of the descent; each
  * inherits from the one before it. All zeroes at the apex.
  */
-struct heritage {
+struct inheritance {
 	uint8_t first;
 	uint8_t end;
 	uint8_t n_rrsets; /* of the sources together */
@@ -66,34 +66,34 @@ struct written {
 	struct digits_range digits;
 };
 
-static inline struct heritage
-heritage_none(struct heritage heritage)
+static inline struct inheritance
+inheritance_none(struct inheritance inheritance)
 {
-	heritage.first = heritage.end;
-	heritage.n_rrsets = 0;
-	return heritage;
+	inheritance.first = inheritance.end;
+	inheritance.n_rrsets = 0;
+	return inheritance;
 }
 
-/* Let node show the records of a heritage. @return false: there are none. */
+/* Let node show the records of a inheritance. @return false: there are none. */
 static inline bool
-heritage_show(struct heritage heritage, struct image_node *node,
+inheritance_show(struct inheritance inheritance, struct image_node *node,
     bool is_derived)
 {
-	node->first = heritage.first;
-	node->end = heritage.end;
+	node->first = inheritance.first;
+	node->end = inheritance.end;
 	node->is_derived = is_derived;
-	return heritage.first < heritage.end;
+	return inheritance.first < inheritance.end;
 }
 
 /* Put the records of a name on the stack, behind those that it inherits. */
-static inline struct heritage
-heritage_add(struct heritage around, struct image_node *node,
+static inline struct inheritance
+inheritance_add(struct inheritance around, struct image_node *node,
     struct image_data data)
 {
 	const struct template *own = data.template;
 
 	require(own != NULL && around.end < IMAGE_DEPTH_MAX);
-	bool is_heir = around.first < around.end &&
+	bool inherits = around.first < around.end &&
 	    (own->holder == 0 ||
 		(own->holder == around.holder &&
 		    own->holder != TEMPLATE_NOBODY)) &&
@@ -101,7 +101,7 @@ heritage_add(struct heritage around, struct image_node *node,
 	    (node->data[around.end - 1].template->flags & TEMPLATE_IS_ALIAS) ==
 		0 &&
 	    around.n_rrsets + own->n_rrsets <= NODE_TYPES_MAX;
-	struct heritage out = is_heir ? around : heritage_none(around);
+	struct inheritance out = inherits ? around : inheritance_none(around);
 
 	node->data[out.end++] = data;
 	out.n_rrsets = (uint8_t)(out.n_rrsets + own->n_rrsets);
@@ -110,87 +110,87 @@ heritage_add(struct heritage around, struct image_node *node,
 	return out;
 }
 
-/* Let node show records that inherit nothing, and keep the heritage's. */
+/* Let node show records that inherit nothing, and keep the inheritance's. */
 static inline void
-heritage_alone(struct heritage around, struct image_node *node,
+inheritance_alone(struct inheritance around, struct image_node *node,
     struct image_data data)
 {
-	(void)heritage_show(heritage_add(heritage_none(around), node, data),
+	(void)inheritance_show(inheritance_add(inheritance_none(around), node, data),
 	    node, false);
 }
 
 /*
  * Let node show what is served at a prefix that exists.
- * @param around of the prefix: the result of heritage_star for its parent.
+ * @param around of the prefix: the result of inheritance_star for its parent.
  * @param n its digits.
  * @return false: it has no records.
  */
 static inline bool
-heritage_number(struct heritage around, struct image_node *node,
+inheritance_number(struct inheritance around, struct image_node *node,
     const struct written *written, unsigned n)
 {
 	if (written->number.template != NULL)
-		return heritage_show(heritage_add(around, node,
+		return inheritance_show(inheritance_add(around, node,
 					 written->number),
 		    node, false);
 	if (n < written->digits.least)
-		around = heritage_none(around);
-	return heritage_show(around, node, true);
+		around = inheritance_none(around);
+	return inheritance_show(around, node, true);
 }
 
-/* The heritage of names that begin with a number, by the table above. */
-static inline struct heritage
-heritage_behind(struct heritage around, struct image_node *node,
+/* The inheritance of names that begin with a number, by the table above. */
+static inline struct inheritance
+inheritance_behind(struct inheritance around, struct image_node *node,
     const struct written *written, unsigned n)
 {
-	struct heritage number = heritage_add(around, node, written->number);
+	struct inheritance number = inheritance_add(around, node, written->number);
 
 	if (around.is_cut ||
 	    (written->number.template->flags & TEMPLATE_HAS_CUT) != 0) {
 		around.is_cut = true;
-		return heritage_none(around);
+		return inheritance_none(around);
 	}
 	if (written->digits.most == 0) {
 		/* The release of a mistyped, short number must not cut off the
 		 * longer ones. */
 		bool is_its = number.holder == TEMPLATE_NOBODY ||
 		    (number.holder != 0 && number.holder == around.holder);
-		return is_its ? around : heritage_none(around);
+		return is_its ? around : inheritance_none(around);
 	}
 	if (n < written->digits.least)
 		return around;
-	return n < written->digits.most ? number : heritage_none(number);
+	return n < written->digits.most ? number : inheritance_none(number);
 }
 
 /*
  * Let node show what is served at '*' below a prefix that exists; it is empty
  * if nothing is.
- * @param around, n as for heritage_number. `written` needs its digits only if
+ * @param around, n as for inheritance_number. `written` needs its digits only if
  * it has a number.
- * @return the heritage of the longer prefixes.
+ * @return the inheritance of the longer prefixes.
  */
-static inline struct heritage
-heritage_star(struct heritage around, struct image_node *node,
+static inline struct inheritance
+inheritance_star(struct inheritance around, struct image_node *node,
     const struct written *written, unsigned n)
 {
 	if (written->number.template != NULL)
-		around = heritage_behind(around, node, written, n);
+		around = inheritance_behind(around, node, written, n);
 	if (written->block.template == NULL) {
 		if (n == TN_DIGITS_MAX)
-			around = heritage_none(around);
-		(void)heritage_show(around, node, true);
+			around = inheritance_none(around);
+		(void)inheritance_show(around, node, true);
 		return around;
 	}
-	struct heritage block = heritage_add(around, node, written->block);
-	(void)heritage_show(block, node, false);
+	struct inheritance block = inheritance_add(around, node, written->block);
+	(void)inheritance_show(block, node, false);
 	/* '*' below the apex is no block, and a copy of a DNAME would hide the
 	 * numbers below it */
 	if (n == 0)
-		return (struct heritage){ .first = block.end,
+		return (struct inheritance){ .first = block.end,
 			.end = block.end };
 	if (around.is_cut ||
 	    (written->block.template->flags & TEMPLATE_HAS_CUT) != 0)
-		return heritage_none(block);
+		return inheritance_none(block);
 	return block;
 }
 
