@@ -32,7 +32,7 @@
  *	                               number rests, else none
  *
  * For each prefix, a caller uses inheritance_number for the name itself, and
- * inheritance_star for its '*' and to go on. Any thread may call this.
+ * inheritance_asterisk for its '*' and to go on. Any thread may call this.
  */
 #ifndef IMAGE_INHERITANCE_H
 #define IMAGE_INHERITANCE_H
@@ -121,7 +121,7 @@ inheritance_alone(struct inheritance around, struct image_node *node,
 
 /*
  * Let node show what is served at a prefix that exists.
- * @param around of the prefix: the result of inheritance_star for its parent.
+ * @param around of the prefix: the result of inheritance_asterisk for its parent.
  * @param n its digits.
  * @return false: it has no records.
  */
@@ -170,7 +170,7 @@ inheritance_behind(struct inheritance around, struct image_node *node,
  * @return the inheritance of the longer prefixes.
  */
 static inline struct inheritance
-inheritance_star(struct inheritance around, struct image_node *node,
+inheritance_asterisk(struct inheritance around, struct image_node *node,
     const struct written *written, unsigned n)
 {
 	if (written->number.template != NULL)

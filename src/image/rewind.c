@@ -26,7 +26,7 @@ enum { STEPS_MAX = 4096 }; /* between two pauses; a name takes about four */
 enum side { BEFORE, AFTER, SIDES };
 
 /* What is compared next at a prefix. */
-enum stage { STAGE_TRIE, STAGE_DIGITS, STAGE_STAR, STAGE_NUMBER, STAGE_DONE };
+enum stage { STAGE_TRIE, STAGE_DIGITS, STAGE_ASTERISK, STAGE_NUMBER, STAGE_DONE };
 
 /* A prefix in one of the two states. */
 struct prefix {
@@ -133,7 +133,7 @@ enum status
 rewind_change(struct rewind *rewind, const struct name_change *change)
 {
 	struct blob value;
-	struct owner star;
+	struct owner asterisk;
 
 	require(!rewind->is_comparing);
 	enum status status = take_back(rewind, change);
@@ -146,10 +146,10 @@ rewind_change(struct rewind *rewind, const struct name_change *change)
 		return OK;
 	/* The pool's digits= affects all below its prefix. An entry there leads
 	 * the comparison to it. */
-	star.len = (uint8_t)e164_name_write(star.bytes, class.tn);
-	ensure(owner_push(&star, "*", 1) == OK);
+	asterisk.len = (uint8_t)e164_name_write(asterisk.bytes, class.tn);
+	ensure(owner_push(&asterisk, "*", 1) == OK);
 	return take_back(rewind,
-	    &(struct name_change){ .owner = owner_blob(&star) });
+	    &(struct name_change){ .owner = owner_blob(&asterisk) });
 }
 
 /* --- comparing */
@@ -212,7 +212,7 @@ open_level(struct rewind *rewind, struct level *level)
 	    after->written.block);
 	for (enum side side = 0; side < SIDES; side++) {
 		struct prefix *prefix = &level->sides[side];
-		prefix->inner = inheritance_star(prefix->around,
+		prefix->inner = inheritance_asterisk(prefix->around,
 		    &rewind->nodes[side], &prefix->written, n);
 	}
 	const unsigned digits = prefix_digits(level->node, tn, n);
@@ -277,7 +277,7 @@ exists(const struct prefix *prefix)
 
 /* Let the nodes show the current prefix, or its '*', in both states. */
 static void
-show_prefix(struct rewind *rewind, const struct level *level, bool is_star)
+show_prefix(struct rewind *rewind, const struct level *level, bool is_asterisk)
 {
 	const unsigned n = tn_count(rewind->tn);
 
@@ -286,8 +286,8 @@ show_prefix(struct rewind *rewind, const struct level *level, bool is_star)
 		struct image_node *node = &rewind->nodes[side];
 		if (!exists(prefix))
 			node->first = node->end;
-		else if (is_star)
-			(void)inheritance_star(prefix->around, node,
+		else if (is_asterisk)
+			(void)inheritance_asterisk(prefix->around, node,
 			    &prefix->written, n);
 		else
 			(void)inheritance_number(prefix->around, node,
@@ -368,9 +368,9 @@ step(struct rewind *rewind, struct blob *rest)
 		descend(rewind, (unsigned)__builtin_ctz(level->digits));
 		level->digits &= level->digits - 1;
 		return false;
-	case STAGE_STAR:
+	case STAGE_ASTERISK:
 	case STAGE_NUMBER:
-		*rest = blob_of_text(level->stage == STAGE_STAR ? "\1*" : "");
+		*rest = blob_of_text(level->stage == STAGE_ASTERISK ? "\1*" : "");
 		show_prefix(rewind, level, rest->len > 0);
 		level->stage++;
 		return true;

@@ -15,7 +15,7 @@
 
 #include <string.h>
 
-static const struct blob STAR = { (const uint8_t *)"\1*", 2 };
+static const struct blob ASTERISK = { (const uint8_t *)"\1*", 2 };
 
 /* Go down to the prefix that is one digit longer.
  * @return whether records were written there. */
@@ -50,7 +50,7 @@ descend(struct image_walk *walk, unsigned digit)
 /* Find what '*' below the current prefix serves, and what longer ones inherit.
  * @return the data written at '*'; 0: none. */
 static uint32_t
-find_star(struct image_walk *walk)
+find_asterisk(struct image_walk *walk)
 {
 	const unsigned n = tn_count(walk->node.tn);
 	struct walk_level *level = &walk->levels[n];
@@ -60,9 +60,9 @@ find_star(struct image_walk *walk)
 	if (walk->names == WALK_STORED)
 		return block;
 	level->written.block = data_at(version_base(walk->version), block);
-	level->inner = inheritance_star(level->around, &walk->node,
+	level->inner = inheritance_asterisk(level->around, &walk->node,
 	    &level->written, n);
-	level->star = (struct inheritance){ .first = walk->node.first,
+	level->asterisk = (struct inheritance){ .first = walk->node.first,
 		.end = walk->node.end };
 	return block;
 }
@@ -86,20 +86,20 @@ open_level(struct image_walk *walk, struct walk_level *level)
 	const unsigned n = tn_count(tn);
 
 	level->is_open = true;
-	level->has_star = find_star(walk) != 0;
+	level->has_asterisk = find_asterisk(walk) != 0;
 	level->digits = prefix_digits(level->node, tn, n);
 	level->trie = prefix_get(level->node, GROUP_TRIES, tn, n);
 	level->leaf = level->trie == 0 ?
 	    NULL :
 	    trie_next(version_base(walk->version), level->trie, level->after);
 	/* a walk may begin at a prefix that does not exist */
-	if (walk->names == WALK_SERVED && level->star.first < level->star.end)
-		level->has_star = level->has_star || level->digits != 0 ||
+	if (walk->names == WALK_SERVED && level->asterisk.first < level->asterisk.end)
+		level->has_asterisk = level->has_asterisk || level->digits != 0 ||
 		    level->trie != 0 || level->written.number.template != NULL;
 	if (level->after.len > 0) {
 		level->digits &= ~0u << first_digit_behind(level->after);
-		if (owner_compare(STAR, level->after) <= 0)
-			level->has_star = false;
+		if (owner_compare(ASTERISK, level->after) <= 0)
+			level->has_asterisk = false;
 	}
 }
 
@@ -107,10 +107,10 @@ open_level(struct image_walk *walk, struct walk_level *level)
 static bool
 is_leaf_next(const struct walk_level *level)
 {
-	if (level->leaf == NULL || (!level->has_star && level->digits == 0))
+	if (level->leaf == NULL || (!level->has_asterisk && level->digits == 0))
 		return level->leaf != NULL;
 	const uint8_t label[] = { 1,
-		level->has_star ?
+		level->has_asterisk ?
 		    '*' :
 		    (uint8_t)('0' + __builtin_ctz(level->digits)) };
 	return owner_compare(leaf_key(level->leaf),
@@ -154,12 +154,12 @@ image_walk_next(struct image_walk *walk)
 				    data_at(base, leaf->data));
 			return arrive(walk, leaf_key(leaf));
 		}
-		if (level->has_star) {
-			level->has_star = false;
+		if (level->has_asterisk) {
+			level->has_asterisk = false;
 			if (is_served)
-				(void)inheritance_show(level->star, node,
+				(void)inheritance_show(level->asterisk, node,
 				    level->written.block.template == NULL);
-			return arrive(walk, STAR);
+			return arrive(walk, ASTERISK);
 		}
 		if (level->digits == 0) {
 			if (n == walk->top_digits)
@@ -208,7 +208,7 @@ image_walk_begin(struct image_walk *walk, const struct image_version *version,
 		if (n == tn_count(tn))
 			return;
 		if (names == WALK_SERVED)
-			(void)find_star(walk);
+			(void)find_asterisk(walk);
 		(void)descend(walk, tn_digit(tn, n));
 	}
 }

@@ -23,11 +23,11 @@ struct walk_level {
 	struct blob after; /* labels below it that are passed already */
 	bool is_open;      /* the members below are set */
 	/* still to be visited: */
-	bool has_star;
+	bool has_asterisk;
 	unsigned digits; /* bit d: the prefix that is longer by digit d */
 	const struct leaf *leaf;
 	uint32_t trie;
-	struct inheritance star; /* the records of '*' */
+	struct inheritance asterisk; /* the records of '*' */
 };
 
 struct image_walk {

@@ -70,7 +70,7 @@ grow(struct write_set *write_set)
 }
 
 static bool
-is_star(struct blob owner)
+is_asterisk(struct blob owner)
 {
 	return owner.len >= 2 && owner.data[owner.len - 2] == 1 &&
 	    owner.data[owner.len - 1] == '*';
@@ -134,7 +134,7 @@ uint32_t
 write_set_wildcards(const struct write_set *write_set, struct write_set_name *name)
 {
 	const struct tn tn = write_set_class(name)->tn;
-	uint8_t star[E164_NAME_MAX + 2];
+	uint8_t asterisk[E164_NAME_MAX + 2];
 
 	if (!name->has_wildcards) {
 		name->wildcards = write_set->view->wildcards(write_set->view->arg, tn);
@@ -144,10 +144,10 @@ write_set_wildcards(const struct write_set *write_set, struct write_set_name *na
 	if (!write_set->has_new_wildcard)
 		return wildcards;
 	for (unsigned n = 1; n <= tn_count(tn); n++) {
-		size_t len = e164_name_write(star, tn_prefix(tn, n));
-		star[len] = 1;
-		star[len + 1] = '*';
-		if (write_set_peek(write_set, (struct blob){ star, len + 2 }) != NULL)
+		size_t len = e164_name_write(asterisk, tn_prefix(tn, n));
+		asterisk[len] = 1;
+		asterisk[len + 1] = '*';
+		if (write_set_peek(write_set, (struct blob){ asterisk, len + 2 }) != NULL)
 			wildcards |= 1u << n;
 	}
 	return wildcards;
@@ -289,7 +289,7 @@ write_set_put(struct write_set *write_set, struct write_set_name *name,
 	}
 	(*at)->rdata = record->rdata;
 	(*at)->is_added = true;
-	if (name->before.rrsets.len == 0 && is_star(name->owner))
+	if (name->before.rrsets.len == 0 && is_asterisk(name->owner))
 		write_set->has_new_wildcard = true;
 	set->ttl = record->ttl;
 	name->is_written = true;

@@ -327,12 +327,12 @@ answer_node(struct answer *a, const struct image_match *match)
 static void
 find_apex_wildcard(const struct answer *a, struct image_match *match)
 {
-	struct query_name star;
+	struct query_name asterisk;
 	uint8_t wire[2 + DNAME_MAX] = { 1, '*' };
 
 	memcpy(wire + 2, a->apex->bytes, a->apex->len);
-	ensure(query_name_make(&star, wire, 2u + a->apex->len, a->apex));
-	image_find(a->version, &star.qname, match);
+	ensure(query_name_make(&asterisk, wire, 2u + a->apex->len, a->apex));
+	image_find(a->version, &asterisk.qname, match);
 	if (match->kind == MATCH_EXACT)
 		match->kind = MATCH_WILDCARD;
 	match->encloser_labels = 0;

@@ -123,7 +123,7 @@ op_zone(struct zone *out)
 		make_fixed();
 	const struct saved_zone zone = { .names = fixed.scene->fake.names,
 		.n = fixed.scene->fake.n,
-		.n_stars = fixed.scene->fake.n_stars,
+		.n_asterisks = fixed.scene->fake.n_asterisks,
 		.at.serial = 1 };
 	zone_restore(out, &zone);
 }

@@ -271,7 +271,7 @@ send_snapshot(struct world *world, struct site *site, uint32_t to)
 		.names = arena_copy(&world->arena, site->zone.fake.names,
 		    site->zone.fake.n * sizeof *snapshot->names),
 		.n = site->zone.fake.n,
-		.n_stars = site->zone.fake.n_stars };
+		.n_asterisks = site->zone.fake.n_asterisks };
 	answer->body.snapshot = snapshot;
 	network_send(world, answer);
 }

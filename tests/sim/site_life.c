@@ -163,7 +163,7 @@ site_new(struct world *world, const struct site *from)
 		struct saved_zone copy = { .at = from->zone.at,
 			.names = from->zone.fake.names,
 			.n = from->zone.fake.n,
-			.n_stars = from->zone.fake.n_stars };
+			.n_asterisks = from->zone.fake.n_asterisks };
 		zone_restore(&site->zone, &copy);
 		site->first_slot = copy.at.slot + 1;
 		disk_begin_at(&site->disk, copy.at.slot, &copy.at.hash);

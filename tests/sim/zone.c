@@ -43,7 +43,7 @@ zone_save(struct saved_zone *saved, const struct zone *zone)
 	saved->at = zone->at;
 	copy_names(&saved->names, &saved->cap, zone->fake.names, zone->fake.n);
 	saved->n = zone->fake.n;
-	saved->n_stars = zone->fake.n_stars;
+	saved->n_asterisks = zone->fake.n_asterisks;
 }
 
 void
@@ -53,7 +53,7 @@ zone_restore(struct zone *zone, const struct saved_zone *saved)
 	copy_names(&zone->fake.names, &zone->fake.cap, saved->names, saved->n);
 	fake_view_drop_image(&zone->fake);
 	zone->fake.n = saved->n;
-	zone->fake.n_stars = saved->n_stars;
+	zone->fake.n_asterisks = saved->n_asterisks;
 	zone->fake.view.serial = saved->at.serial;
 }
 

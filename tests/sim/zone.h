@@ -33,7 +33,7 @@ struct saved_zone {
 	struct fake_name *names;
 	size_t n;
 	size_t cap;
-	size_t n_stars; /* number of blocks */
+	size_t n_asterisks; /* number of blocks */
 };
 
 /* Make an empty state at slot 0. */

@@ -29,7 +29,7 @@ written(const struct model *m, struct blob owner)
 }
 
 static struct blob
-star_of(const struct model *m, struct blob prefix)
+asterisk_of(const struct model *m, struct blob prefix)
 {
 	uint8_t *owner = arena_alloc(m->arena, prefix.len + 2);
 
@@ -87,7 +87,7 @@ holder_behind(const struct model *m, struct blob prefix, bool with_block)
 	     prefix = owner_parent(prefix), with_block = true) {
 		const struct digits_range digits = digits_at(m, prefix);
 		if ((with_block &&
-			says_holder(written(m, star_of(m, prefix)), &holder)) ||
+			says_holder(written(m, asterisk_of(m, prefix)), &holder)) ||
 		    (digits.most != 0 && prefix.len / 2 >= digits.least &&
 			says_holder(written(m, prefix), &holder)))
 			break;
@@ -253,7 +253,7 @@ source_of(const struct model *m, struct blob prefix)
 
 	if (parent.len == 0 || is_cut_off(m, parent))
 		return source;
-	const struct blob block = written(m, star_of(m, parent));
+	const struct blob block = written(m, asterisk_of(m, parent));
 	if (block.len == 0)
 		return source_behind(m, parent);
 	if (!rrsets_have_cut(block))

@@ -162,11 +162,11 @@ serve_all(struct fixture *f, struct zone *out)
 		struct owner name = f->zone.names[i].owner;
 		for (;;
 		     name.len = (uint8_t)owner_parent(owner_blob(&name)).len) {
-			struct owner star = name;
-			push(&star, "*");
+			struct owner asterisk = name;
+			push(&asterisk, "*");
 			zone_put(&asked, owner_blob(&name),
 			    &f->zone.names[i].node);
-			zone_put(&asked, owner_blob(&star),
+			zone_put(&asked, owner_blob(&asterisk),
 			    &f->zone.names[i].node);
 			if (name.len == 0)
 				break;

@@ -36,7 +36,7 @@ is_at(const struct fake_view *fake, size_t at, struct blob owner)
 }
 
 static bool
-is_star(struct blob owner)
+is_asterisk(struct blob owner)
 {
 	return owner.len > 0 && owner.data[owner.len - 1] == '*';
 }
@@ -133,7 +133,7 @@ wildcards(void *arg, struct tn digits)
 	const struct fake_view *fake = arg;
 	uint32_t out = 0;
 
-	if (fake->n_stars == 0)
+	if (fake->n_asterisks == 0)
 		return 0;
 	for (unsigned n = 0; n <= tn_count(digits); n++) {
 		struct owner owner;
@@ -223,7 +223,7 @@ insert(struct fake_view *fake, size_t at, struct blob owner)
 	memmove(&fake->names[at + 1], &fake->names[at],
 	    (fake->n - at) * sizeof *fake->names);
 	fake->n++;
-	fake->n_stars += is_star(owner);
+	fake->n_asterisks += is_asterisk(owner);
 	fake->names[at].owner = (struct blob){
 		arena_copy(&fake->arena, owner.data, owner.len), owner.len
 	};
@@ -240,7 +240,7 @@ fake_view_put(struct fake_view *fake, struct blob owner,
 	if (node->rrsets.len == 0) {
 		if (!is_there)
 			return;
-		fake->n_stars -= is_star(owner);
+		fake->n_asterisks -= is_asterisk(owner);
 		memmove(&fake->names[at], &fake->names[at + 1],
 		    (fake->n - at - 1) * sizeof *fake->names);
 		fake->n--;

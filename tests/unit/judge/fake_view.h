@@ -28,7 +28,7 @@ struct fake_view {
 	struct image *image;
 	size_t n_gets;    /* calls so far */
 	size_t n_walked;  /* names that next_below and walk_private gave */
-	size_t n_stars;   /* names that end in *, about */
+	size_t n_asterisks;   /* names that end in *, about */
 	enum status fail; /* what get answers, if not OK */
 };
 
