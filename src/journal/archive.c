@@ -8,7 +8,7 @@
 #include "journal/internal.h"
 
 #include "base/xalloc.h"
-#include "journal/packed.h"
+#include "journal/zstd_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -44,7 +44,7 @@ archive_block(struct block *out, uint64_t *archived_len,
 	struct stat info;
 
 	archive_path(path, config, number);
-	enum status status = packed_label(config->files, path, data,
+	enum status status = zstd_file_label(config->files, path, data,
 	    sizeof data, reason);
 	if (status != OK)
 		return status;
@@ -70,7 +70,7 @@ archive_block(struct block *out, uint64_t *archived_len,
 /* Write the content of a compressed file to an empty one, and close `file`. If
  * that fails, close `fd`, too. @param to for the reason. */
 static enum status
-pour(const struct journal_config *config, struct packed_reader *file, int fd,
+pour(const struct journal_config *config, struct zstd_file_reader *file, int fd,
     const char *to, struct reason *reason)
 {
 	uint8_t *data = xmalloc(SLICE_LEN);
@@ -78,7 +78,7 @@ pour(const struct journal_config *config, struct packed_reader *file, int fd,
 	size_t got = SLICE_LEN;
 
 	for (uint64_t at = 0; status == OK && got == SLICE_LEN; at += got) {
-		status = packed_read(file, data, SLICE_LEN, &got, reason);
+		status = zstd_file_read(file, data, SLICE_LEN, &got, reason);
 		if (status == OK && at + got > JOURNAL_SEGMENT_LEN) {
 			reason_set(reason, "%s is longer than a segment", to);
 			status = ERR_DAMAGED;
@@ -88,7 +88,7 @@ pour(const struct journal_config *config, struct packed_reader *file, int fd,
 			    at, reason);
 	}
 	free(data);
-	packed_close(file);
+	zstd_file_close(file);
 	if (status != OK)
 		(void)config->files->close(fd);
 	return status;
@@ -100,16 +100,16 @@ static enum status
 unpack(const struct journal_config *config, const char *from, int *fd,
     const char *to, struct reason *reason)
 {
-	struct packed_reader *file = NULL;
+	struct zstd_file_reader *file = NULL;
 
-	enum status status = packed_open(&file, config->files, from, reason);
+	enum status status = zstd_file_open(&file, config->files, from, reason);
 	if (status != OK)
 		return status;
 	(void)config->files->unlink(to);
 	*fd = config->files->open(to, O_RDWR | O_CREAT | O_EXCL, 0600);
 	if (*fd < 0) {
 		status = file_error(reason, "create", to);
-		packed_close(file);
+		zstd_file_close(file);
 		return status;
 	}
 	status = pour(config, file, *fd, to, reason);
@@ -221,7 +221,7 @@ choose(struct journal *journal, uint64_t stored_slot, uint64_t keep_len,
 
 	pthread_mutex_lock(&journal->lock);
 	const struct segment *rows = journal->segments;
-	while (rows[i].packed_len != 0)
+	while (rows[i].zstd_file_len != 0)
 		i++;
 	for (size_t k = i + 1; k < journal->n_segments; k++)
 		len += rows[k].len;
@@ -237,7 +237,7 @@ choose(struct journal *journal, uint64_t stored_slot, uint64_t keep_len,
 
 /* Compress an open segment. @param block out: its first BLOCK_LEN bytes. */
 static enum status
-pack(struct packed_writer *file, const struct journal_config *config, int fd,
+pack(struct zstd_file_writer *file, const struct journal_config *config, int fd,
     const struct segment *segment, uint8_t *block, struct reason *reason)
 {
 	uint8_t *data = xmalloc(SLICE_LEN);
@@ -260,7 +260,7 @@ pack(struct packed_writer *file, const struct journal_config *config, int fd,
 		if (status == OK && at == 0)
 			memcpy(block, data, BLOCK_LEN);
 		if (status == OK)
-			status = packed_write(file, data, len, reason);
+			status = zstd_file_write(file, data, len, reason);
 	}
 	free(data);
 	return status;
@@ -270,7 +270,7 @@ enum status
 archive_put(const struct journal_config *config, const struct segment *segment,
     uint64_t *len, struct reason *reason)
 {
-	struct packed_writer *file = NULL;
+	struct zstd_file_writer *file = NULL;
 	char path[JOURNAL_PATH_CAP];
 	uint8_t block[BLOCK_LEN];
 	int fd = -1;
@@ -281,14 +281,14 @@ archive_put(const struct journal_config *config, const struct segment *segment,
 		status = segment_open(&fd, config, segment->number, reason);
 	if (status != OK)
 		return status;
-	status = packed_create(&file, config->files,
+	status = zstd_file_create(&file, config->files,
 	    archive_path(path, config, segment->number), BLOCK_LEN, reason);
 	if (status == OK) {
 		status = pack(file, config, fd, segment, block, reason);
 		if (status == OK)
-			status = packed_finish(file, block, len, reason);
+			status = zstd_file_finish(file, block, len, reason);
 		else
-			packed_discard(file);
+			zstd_file_discard(file);
 	}
 	(void)config->files->close(fd);
 	return status;
@@ -322,7 +322,7 @@ journal_archive(struct journal *journal, uint64_t stored_slot,
 	pthread_mutex_lock(&journal->lock);
 	for (size_t i = 0; i < journal->n_segments; i++) {
 		if (journal->segments[i].number == oldest.number)
-			journal->segments[i].packed_len = len;
+			journal->segments[i].zstd_file_len = len;
 	}
 	pthread_mutex_unlock(&journal->lock);
 	return remove_file(config,
@@ -359,7 +359,7 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 	pthread_mutex_lock(&journal->lock);
 	struct segment *rows = journal->segments;
 	for (size_t i = 0; i < journal->n_segments; i++)
-		len += rows[i].packed_len;
+		len += rows[i].zstd_file_len;
 	for (size_t i = 0; i < journal->n_chunks; i++)
 		len += journal->chunks[i].len;
 	if (journal->n_chunks > 0) {
@@ -377,7 +377,7 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 	/* the newest archived segment stays: an opening sees by it that none is
 	 * missing between archive and directory */
 	bool is_free = journal->n_segments > 2 && len > archive_len &&
-	    rows[0].packed_len != 0 && rows[1].packed_len != 0 &&
+	    rows[0].zstd_file_len != 0 && rows[1].zstd_file_len != 0 &&
 	    rows[1].after_slot <= copied_slot;
 	uint32_t number = rows[0].number;
 	if (is_free) {
@@ -414,7 +414,7 @@ journal_discard(struct journal *journal, uint32_t number, struct reason *reason)
 		return ERR_NOT_FOUND;
 	/* A copy in the archive tells an opening that nothing is missing before
 	 * this segment. It stays live, as if it had been brought back. */
-	if (next.packed_len == 0) {
+	if (next.zstd_file_len == 0) {
 		enum status status = archive_put(&journal->config, &next, &len,
 		    reason);
 		if (status != OK)
@@ -427,7 +427,7 @@ journal_discard(struct journal *journal, uint32_t number, struct reason *reason)
 	memmove(journal->segments, journal->segments + n,
 	    journal->n_segments * sizeof *journal->segments);
 	pthread_mutex_unlock(&journal->lock);
-	chunks_remove_strays(journal);
+	chunks_remove_orphans(journal);
 	pthread_mutex_unlock(&journal->read_lock);
 	for (uint32_t i = oldest; i <= number; i++)
 		drop_unpacked(journal, i);
@@ -448,7 +448,7 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 		.segment = journal->segments[n - 1].number,
 		.segment_first = journal->segments[n - 1].after_slot + 1,
 		.is_short = n < GUARD + 2 ||
-		    journal->segments[n - GUARD - 2].packed_len != 0,
+		    journal->segments[n - GUARD - 2].zstd_file_len != 0,
 	};
 	for (size_t i = 0; i < journal->n_chunks; i++) {
 		out->oldest_end = chunk_top(&journal->chunks[i]);
@@ -459,10 +459,10 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 		if (out->oldest_end == 0 &&
 		    segment[1].after_slot >= out->first_slot)
 			out->oldest_end = segment[1].after_slot;
-		out->archived_len += segment->packed_len;
-		if (segment->packed_len == 0)
+		out->archived_len += segment->zstd_file_len;
+		if (segment->zstd_file_len == 0)
 			out->live_len += segment->len;
-		if (segment->packed_len != 0 &&
+		if (segment->zstd_file_len != 0 &&
 		    segment[1].applied_slot > copied_slot)
 			out->uncopied_len += segment->len;
 	}

@@ -18,7 +18,7 @@
 
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "journal/packed.h"
+#include "journal/zstd_file.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -121,7 +121,7 @@ unload(struct loaded_chunk *loaded)
 }
 
 void
-chunks_remove_strays(struct journal *journal)
+chunks_remove_orphans(struct journal *journal)
 {
 	char path[JOURNAL_PATH_CAP];
 	char *end = NULL;
@@ -183,7 +183,7 @@ read_label(const struct journal *journal, struct chunk *chunk,
 	uint8_t label[LABEL_LEN] = { 0 };
 	struct stat info;
 
-	enum status status = packed_label(journal->config.files,
+	enum status status = zstd_file_label(journal->config.files,
 	    chunk_path(path, journal, chunk->last), label, sizeof label,
 	    reason);
 	if (status != OK && status != ERR_DAMAGED)
@@ -213,7 +213,7 @@ chunks_open(struct journal *journal, struct reason *reason)
 			return status;
 		add(journal, chunk);
 	}
-	chunks_remove_strays(journal);
+	chunks_remove_orphans(journal);
 	return OK;
 }
 
@@ -223,7 +223,7 @@ enum status
 chunk_write(const struct journal *journal, struct chunk *chunk,
     const struct blob *values, struct reason *reason)
 {
-	struct packed_writer *file = NULL;
+	struct zstd_file_writer *file = NULL;
 	char path[JOURNAL_PATH_CAP];
 	uint8_t head[LABEL_LEN];
 	struct writer w;
@@ -231,27 +231,27 @@ chunk_write(const struct journal *journal, struct chunk *chunk,
 	enum status status = subdirectory_make(&journal->config,
 	    "journal/chunks", reason);
 	if (status == OK)
-		status = packed_create(&file, journal->config.files,
+		status = zstd_file_create(&file, journal->config.files,
 		    chunk_path(path, journal, chunk->last), LABEL_LEN, reason);
 	if (status != OK)
 		return status;
 	for (size_t i = 0; i < chunk->n && status == OK; i++) {
 		w = writer_make(head, LENGTH_LEN);
 		write_u32(&w, (uint32_t)values[i].len);
-		status = packed_write(file, head, LENGTH_LEN, reason);
+		status = zstd_file_write(file, head, LENGTH_LEN, reason);
 		if (status == OK)
-			status = packed_write(file, values[i].data,
+			status = zstd_file_write(file, values[i].data,
 			    values[i].len, reason);
 	}
 	if (status != OK) {
-		packed_discard(file);
+		zstd_file_discard(file);
 		return status;
 	}
 	w = writer_make(head, sizeof head);
 	write_u64(&w, chunk->first);
 	write_u64(&w, chunk_top(chunk));
 	write_u64(&w, chunk->first ^ chunk_top(chunk) ^ chunk->last);
-	return packed_finish(file, head, &chunk->len, reason);
+	return zstd_file_finish(file, head, &chunk->len, reason);
 }
 
 enum status
@@ -313,13 +313,13 @@ journal_discard_chunks(struct journal *journal, uint64_t slot,
 /* --- reading */
 
 static enum status
-read_value(struct packed_reader *file, struct arena *arena, struct blob *value,
+read_value(struct zstd_file_reader *file, struct arena *arena, struct blob *value,
     struct reason *reason)
 {
 	uint8_t head[LENGTH_LEN];
 	size_t got = 0;
 
-	enum status status = packed_read(file, head, sizeof head, &got, reason);
+	enum status status = zstd_file_read(file, head, sizeof head, &got, reason);
 	if (status != OK)
 		return status;
 	struct reader r = reader_make(head, got);
@@ -328,7 +328,7 @@ read_value(struct packed_reader *file, struct arena *arena, struct blob *value,
 		return ERR_DAMAGED;
 	uint8_t *data = arena_alloc(arena, len);
 	*value = (struct blob){ data, len };
-	status = packed_read(file, data, len, &got, reason);
+	status = zstd_file_read(file, data, len, &got, reason);
 	return status == OK && got != len ? ERR_DAMAGED : status;
 }
 
@@ -338,13 +338,13 @@ load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
 {
 	struct loaded_chunk *loaded = &journal->loaded;
 	const size_t n = chunk->n;
-	struct packed_reader *file = NULL;
+	struct zstd_file_reader *file = NULL;
 	char path[JOURNAL_PATH_CAP];
 	uint8_t behind;
 	size_t got = 0;
 
 	unload(loaded);
-	enum status status = packed_open(&file, journal->config.files,
+	enum status status = zstd_file_open(&file, journal->config.files,
 	    chunk_path(path, journal, chunk->last), reason);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? ERR_DAMAGED : status;
@@ -354,8 +354,8 @@ load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
 		    reason);
 	/* zstd verifies its checksum at the end */
 	if (status == OK)
-		status = packed_read(file, &behind, 1, &got, reason);
-	packed_close(file);
+		status = zstd_file_read(file, &behind, 1, &got, reason);
+	zstd_file_close(file);
 	if (status == OK && got == 0)
 		loaded->last = chunk->last;
 	return got != 0 ? ERR_DAMAGED : status;

@@ -39,13 +39,13 @@ struct segment {
 	struct hash checksum; /* of its block */
 	struct hash previous; /* checksum of the block before */
 	bool is_beginning;    /* the journal begins here; ignore older ones */
-	uint64_t packed_len;  /* bytes in the archive; 0: not archived */
+	uint64_t zstd_file_len;  /* bytes in the archive; 0: not archived */
 };
 
 enum segment_place { SEGMENT_LIVE, SEGMENT_ARCHIVED };
 
-/* The segment that a block begins. @param packed_len as in struct segment. */
-struct segment segment_of_block(const struct block *block, uint64_t packed_len);
+/* The segment that a block begins. @param zstd_file_len as in struct segment. */
+struct segment segment_of_block(const struct block *block, uint64_t zstd_file_len);
 
 /*
  * Read and check the block of a segment.
@@ -145,7 +145,7 @@ MUST_CHECK enum status chunks_open(struct journal *journal,
 
 /* Remove all files but the chunks in use; a later opening removes what cannot
  * be removed now. Under read_lock, or while the journal opens. */
-void chunks_remove_strays(struct journal *journal);
+void chunks_remove_orphans(struct journal *journal);
 
 /* Write the file of a chunk, and set chunk->len. @param values descending.
  * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason. */
@@ -406,11 +406,11 @@ MUST_CHECK enum status value_read(const struct journal_config *config,
     struct blob *value, struct hash *hash, struct reason *reason);
 
 /*
- * The state of an opening, shared by survey.c, which reads, and open.c, which
+ * The state of an opening, shared by recovery.c, which reads, and open.c, which
  * then writes.
  */
 
-struct opening {
+struct recovery {
 	const struct journal_config *config;
 	uint64_t from_slot; /* as in journal_open */
 	struct block mark;
@@ -431,11 +431,11 @@ struct opening {
 
 /*
  * Read the journal from the mark to the last record, and check it.
- * @param o config and from_slot are set, the rest is zero. Call opening_fini
+ * @param o config and from_slot are set, the rest is zero. Call recovery_fini
  * afterwards in any case.
  * @return as journal_open.
  */
-MUST_CHECK enum status opening_survey(struct opening *o, struct reason *reason);
-void opening_fini(struct opening *o);
+MUST_CHECK enum status recovery_scan(struct recovery *o, struct reason *reason);
+void recovery_fini(struct recovery *o);
 
 #endif

@@ -82,7 +82,7 @@ MUST_CHECK enum status journal_reach(const struct journal_config *config,
  * raised by the number of skipped slots.
  * @return as journal_open.
  */
-MUST_CHECK enum status journal_leap(const struct journal_config *config,
+MUST_CHECK enum status journal_reset(const struct journal_config *config,
     uint64_t slot, const struct hash *hash, struct reason *reason);
 
 /*

@@ -1,9 +1,9 @@
 /*
- * Opens a journal: reads and checks it (survey.c), replays slots, and only then
+ * Opens a journal: reads and checks it (recovery.c), replays slots, and only then
  * changes anything. A journal that contradicts itself is refused, with segment
  * and offset; its registrar must not vote.
  *
- *	1-4 read and check (survey.c)
+ *	1-4 read and check (recovery.c)
  *	5 put back the last record, if the segment lacks it and the mark has it
  *	6 replay the slots after from_slot
  *	7 repair the end: remove a half written record, sync the rest
@@ -21,7 +21,7 @@
 /* --- 5 put back the last record */
 
 static enum status
-put_back(const struct opening *o, struct reason *reason)
+put_back(const struct recovery *o, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	const struct scan *scan = &o->scan;
@@ -48,14 +48,14 @@ put_back(const struct opening *o, struct reason *reason)
 /* Whether the store has applied a slot that the journal shows only as accepted.
  * The slot was chosen, but the process ended before the journal recorded it. */
 static bool
-is_chosen_by_store(const struct opening *o)
+is_chosen_by_store(const struct recovery *o)
 {
 	return o->from_slot != UINT64_MAX && o->scan.state.is_accepted &&
 	    o->from_slot == o->scan.state.applied_slot + 1;
 }
 
 static enum status
-compare_with_store(const struct opening *o, struct reason *reason)
+compare_with_store(const struct recovery *o, struct reason *reason)
 {
 	const struct journal_state *state = &o->scan.state;
 
@@ -81,7 +81,7 @@ compare_with_store(const struct opening *o, struct reason *reason)
 
 /* @param last at most the accepted slot. */
 static enum status
-replay_slots(const struct opening *o, uint64_t last, journal_replay_fn *replay,
+replay_slots(const struct recovery *o, uint64_t last, journal_replay_fn *replay,
     void *arg, struct reason *reason)
 {
 	struct arena arena;
@@ -146,7 +146,7 @@ add_archived(struct journal *journal, struct reason *reason)
 
 /* Move the results of the survey into the journal, and open its files. */
 static enum status
-take_over(struct journal *journal, struct opening *o, struct reason *reason)
+take_over(struct journal *journal, struct recovery *o, struct reason *reason)
 {
 	journal->segments = o->segments;
 	o->segments = NULL;
@@ -218,7 +218,7 @@ write_again(const struct journal *journal, uint64_t last_at,
 /* Make everything durable that was read: the records, the name of the newest
  * segment, and then the mark (J3). */
 static enum status
-repair(const struct journal *journal, const struct opening *o,
+repair(const struct journal *journal, const struct recovery *o,
     struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
@@ -268,10 +268,10 @@ begin_incarnation(struct journal *journal, bool has_chosen,
 
 /* Do steps 1 to 8. */
 static enum status
-open_all(struct journal *journal, struct opening *o, journal_replay_fn *replay,
+open_all(struct journal *journal, struct recovery *o, journal_replay_fn *replay,
     void *arg, struct reason *reason)
 {
-	enum status status = opening_survey(o, reason);
+	enum status status = recovery_scan(o, reason);
 	if (status == OK)
 		status = compare_with_store(o, reason);
 	if (status == OK)
@@ -338,13 +338,13 @@ journal_preview(const struct journal_config *config, uint64_t from_slot,
     uint64_t last, journal_replay_fn *each, void *arg, struct reason *reason)
 {
 	struct journal_config whole = *config;
-	struct opening o = { .config = &whole, .from_slot = from_slot };
+	struct recovery o = { .config = &whole, .from_slot = from_slot };
 	const struct journal_state *state = &o.scan.state;
 
 	require(config->registrar != 0);
 	if (whole.segment_len == 0)
 		whole.segment_len = JOURNAL_SEGMENT_LEN;
-	enum status status = opening_survey(&o, reason);
+	enum status status = recovery_scan(&o, reason);
 	if (status == OK && each != NULL &&
 	    (from_slot + 1 < o.index.first_slot ||
 		last > state->applied_slot + state->is_accepted)) {
@@ -356,7 +356,7 @@ journal_preview(const struct journal_config *config, uint64_t from_slot,
 	}
 	if (status == OK)
 		status = replay_slots(&o, last, each, arg, reason);
-	opening_fini(&o);
+	recovery_fini(&o);
 	return status;
 }
 
@@ -397,14 +397,14 @@ journal_open(struct journal **out, const struct journal_config *config,
 {
 	require(config->registrar != 0 && reason != NULL);
 	struct journal *journal = journal_new(config);
-	struct opening o = { .config = &journal->config,
+	struct recovery o = { .config = &journal->config,
 		.from_slot = from_slot };
 
 	reason->text[0] = '\0';
 	enum status status = open_all(journal, &o, replay, arg, reason);
 	if (status == OK)
 		status = get_durable(journal, arena, durable, reason);
-	opening_fini(&o);
+	recovery_fini(&o);
 	if (status != OK) {
 		journal_close(journal);
 		return status;
@@ -415,7 +415,7 @@ journal_open(struct journal **out, const struct journal_config *config,
 }
 
 enum status
-journal_leap(const struct journal_config *config, uint64_t slot,
+journal_reset(const struct journal_config *config, uint64_t slot,
     const struct hash *hash, struct reason *reason)
 {
 	struct journal *journal = NULL;

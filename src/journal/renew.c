@@ -142,7 +142,7 @@ look_beyond_damage(struct renewal *r, struct reason *reason)
 static enum status
 read_remains(struct renewal *r, struct reason *reason)
 {
-	struct opening o = { .config = &r->config, .from_slot = UINT64_MAX };
+	struct recovery o = { .config = &r->config, .from_slot = UINT64_MAX };
 	const struct journal_state *state = &r->mark.state;
 	uint8_t *held = NULL;
 	struct hash hash;
@@ -153,9 +153,9 @@ read_remains(struct renewal *r, struct reason *reason)
 		return OK;
 	if (status != OK)
 		return status;
-	status = opening_survey(&o, reason);
+	status = recovery_scan(&o, reason);
 	r->is_trusted = r->mark.is_other_valid && !o.is_mark_wrong;
-	opening_fini(&o);
+	recovery_fini(&o);
 	if (status == ERR_BUSY || status == ERR_NEWER || status == ERR_FOREIGN)
 		return status;
 	status = status == OK ? OK : look_beyond_damage(r, reason);

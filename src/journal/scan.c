@@ -311,7 +311,7 @@ check_block(const struct journal_config *config, const struct segment *segment,
 {
 	char name[SEGMENT_NAME_CAP];
 
-	enum status status = segment->packed_len == 0 ?
+	enum status status = segment->zstd_file_len == 0 ?
 	    segment_block(block, config, segment->number, reason) :
 	    archive_block(block, NULL, config, segment->number, reason);
 	if (status != OK ||
@@ -334,7 +334,7 @@ verify_segment(const struct journal_config *config,
 
 	enum status status = check_block(config, segment, &block, reason);
 	if (status == OK)
-		status = segment->packed_len == 0 ?
+		status = segment->zstd_file_len == 0 ?
 		    segment_open(&fd, config, segment->number, reason) :
 		    archive_open(&fd, config, segment->number, "verifying",
 			reason);
@@ -388,7 +388,7 @@ journal_verify(struct journal *journal, uint32_t *number, struct reason *reason)
 	    sequence, reason);
 	if (status == OK)
 		reason->text[0] = '\0';
-	if (status == OK && segment.packed_len == 0)
+	if (status == OK && segment.zstd_file_len == 0)
 		status = mend_copy(&journal->config, &segment, reason);
 	return status == OK || status == ERR_BUSY || status == ERR_FULL ?
 	    status :
@@ -403,7 +403,7 @@ journal_blocks_are_intact(struct journal *journal)
 	struct block block;
 	uint64_t sequence;
 
-	while (segment.packed_len == 0 &&
+	while (segment.zstd_file_len == 0 &&
 	    find_before(journal, segment.number, &segment, &sequence)) {
 		if (check_block(&journal->config, &segment, &block, &unused) !=
 		    OK)

@@ -160,7 +160,7 @@ segment_block(struct block *out, const struct journal_config *config,
 }
 
 struct segment
-segment_of_block(const struct block *block, uint64_t packed_len)
+segment_of_block(const struct block *block, uint64_t zstd_file_len)
 {
 	return (struct segment){
 		.number = block->segment,
@@ -172,7 +172,7 @@ segment_of_block(const struct block *block, uint64_t packed_len)
 		.checksum = block->checksum,
 		.previous = block->previous,
 		.is_beginning = block->is_beginning,
-		.packed_len = packed_len,
+		.zstd_file_len = zstd_file_len,
 	};
 }
 

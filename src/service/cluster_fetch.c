@@ -59,7 +59,7 @@ log_fetched(const char *state)
 	char path[STATE_FILE_MAX];
 
 	snprintf(path, sizeof path, "%s/snapshot.fetched", state);
-	(void)!snapshot_file_look(&label, path, &unused);
+	(void)!snapshot_file_read_header(&label, path, &unused);
 	const struct log_field fields[] = { log_number("slot", label.at.slot) };
 	log_event(LOG_SNAPSHOT_RECEIVED, LOG_FIELDS(fields));
 }

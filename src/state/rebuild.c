@@ -52,9 +52,9 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 	state_dir_file(snapshot, rebuild->dir, "snapshot");
 	if (file_is_missing(fetched))
 		return OK;
-	enum status status = snapshot_file_look(&label, fetched, reason);
+	enum status status = snapshot_file_read_header(&label, fetched, reason);
 	if (status == OK)
-		status = journal_leap(&config, label.at.slot, &label.at.hash,
+		status = journal_reset(&config, label.at.slot, &label.at.hash,
 		    reason);
 	if (status != OK)
 		return status;
@@ -94,7 +94,7 @@ check_sources(const struct rebuild *rebuild, struct reason *reason)
 	state_dir_file(path, rebuild->dir, "snapshot");
 	if (file_is_missing(path))
 		return check_journal(rebuild, 0, reason);
-	enum status status = snapshot_file_look(&label, path, reason);
+	enum status status = snapshot_file_read_header(&label, path, reason);
 	if (status == OK)
 		status = snapshot_file_read(path, NULL, reason);
 	if (status == OK)
@@ -230,7 +230,7 @@ fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
 	char path[STATE_FILE_MAX];
 
 	state_dir_file(path, rebuild->dir, "snapshot");
-	if (snapshot_file_look(&label, path, reason) == ERR_DAMAGED &&
+	if (snapshot_file_read_header(&label, path, reason) == ERR_DAMAGED &&
 	    check_sources(rebuild, reason) != OK)
 		return rebuild_note(rebuild, ERR_DAMAGED);
 	if (file_is_missing(path))

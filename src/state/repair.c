@@ -125,7 +125,7 @@ renew_journal(struct repairing *r, const char *fetched, struct reason *reason)
 	const bool may_vote = r->dir.identity.lost[0] == '\0';
 	struct snapshot_label label;
 
-	enum status status = snapshot_file_look(&label, fetched, reason);
+	enum status status = snapshot_file_read_header(&label, fetched, reason);
 	if (status != OK)
 		return status;
 	status = may_vote && r->repair->is_rolled_back ?

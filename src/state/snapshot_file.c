@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "journal/packed.h"
+#include "journal/zstd_file.h"
 #include "peer/pull.h"
 #include "sec/sec.h"
 #include "state/identity.h"
@@ -37,7 +37,7 @@ static const char magic[MAGIC_LEN + 1] = "e164snp";
 
 struct snapshot_file {
 	const char *path;
-	struct packed_writer *writer; /* NULL: it only verifies */
+	struct zstd_file_writer *writer; /* NULL: it only verifies */
 	struct snapshot_sink *sink;   /* NULL: none */
 	unsigned files; /* a bit for each of snapshot_files that has come */
 	struct identity identity;
@@ -49,7 +49,7 @@ struct snapshot_file {
 };
 
 static struct snapshot_file *
-file_make(const char *path, struct packed_writer *writer,
+file_make(const char *path, struct zstd_file_writer *writer,
     struct snapshot_sink *sink)
 {
 	struct snapshot_file *file = xcalloc(1, sizeof *file);
@@ -186,7 +186,7 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 	struct dname *zone = &out->zone;
 	struct hash hash;
 
-	enum status status = packed_label(&file_ops_system, path, label,
+	enum status status = zstd_file_label(&file_ops_system, path, label,
 	    LABEL_LEN, reason);
 	if (status != OK && status != ERR_DAMAGED)
 		return status;
@@ -229,7 +229,7 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 /* --- reading */
 
 enum status
-snapshot_file_look(struct snapshot_label *out, const char *path,
+snapshot_file_read_header(struct snapshot_label *out, const char *path,
     struct reason *reason)
 {
 	uint8_t label[LABEL_LEN];
@@ -240,7 +240,7 @@ snapshot_file_look(struct snapshot_label *out, const char *path,
 /* Pass all frames of a file to `take`. Reading to the end makes zstd compare
  * its checksum. */
 static enum status
-read_frames(struct packed_reader *packed, const char *path,
+read_frames(struct zstd_file_reader *packed, const char *path,
     enum status (*take)(void *arg, enum peer_frame type, struct blob body,
 	struct reason *reason),
     void *arg, struct reason *reason)
@@ -252,7 +252,7 @@ read_frames(struct packed_reader *packed, const char *path,
 	size_t got = 0;
 
 	while (status == OK) {
-		status = packed_read(packed, bytes, sizeof bytes, &got, reason);
+		status = zstd_file_read(packed, bytes, sizeof bytes, &got, reason);
 		if (status != OK || got == 0)
 			break;
 		if (got != sizeof bytes ||
@@ -260,7 +260,7 @@ read_frames(struct packed_reader *packed, const char *path,
 			status = damaged(path, "a frame is malformed", reason);
 			break;
 		}
-		status = packed_read(packed, body, head.len, &got, reason);
+		status = zstd_file_read(packed, body, head.len, &got, reason);
 		if (status == OK && got != head.len)
 			status = damaged(path, "it ends too early", reason);
 		if (status == OK)
@@ -296,19 +296,19 @@ enum status
 snapshot_file_read(const char *path, struct snapshot_sink *sink,
     struct reason *reason)
 {
-	struct packed_reader *packed = NULL;
+	struct zstd_file_reader *packed = NULL;
 	struct snapshot_label label = { .made_s = 0 };
 	uint8_t found[LABEL_LEN];
 	uint8_t wanted[LABEL_LEN];
 
 	enum status status = read_label(&label, found, path, reason);
 	if (status == OK)
-		status = packed_open(&packed, &file_ops_system, path, reason);
+		status = zstd_file_open(&packed, &file_ops_system, path, reason);
 	if (status != OK)
 		return status;
 	struct snapshot_file *file = file_make(path, NULL, sink);
 	status = read_frames(packed, path, take_read, file, reason);
-	packed_close(packed);
+	zstd_file_close(packed);
 	if (status == OK)
 		status = snapshot_file_describe(file, &label, reason);
 	snapshot_label_write(wanted, &label);
@@ -336,14 +336,14 @@ enum status
 snapshot_file_read_reply_cache(const char *path, struct reply_cache *reply_cache,
     struct reason *reason)
 {
-	struct packed_reader *packed = NULL;
+	struct zstd_file_reader *packed = NULL;
 
-	enum status status = packed_open(&packed, &file_ops_system, path,
+	enum status status = zstd_file_open(&packed, &file_ops_system, path,
 	    reason);
 	if (status != OK)
 		return status;
 	status = read_frames(packed, path, take_reply_cache, reply_cache, reason);
-	packed_close(packed);
+	zstd_file_close(packed);
 	return status;
 }
 
@@ -353,9 +353,9 @@ enum status
 snapshot_file_create(struct snapshot_file **out, const char *path,
     struct reason *reason)
 {
-	struct packed_writer *writer = NULL;
+	struct zstd_file_writer *writer = NULL;
 
-	enum status status = packed_create(&writer, &file_ops_system, path,
+	enum status status = zstd_file_create(&writer, &file_ops_system, path,
 	    LABEL_LEN, reason);
 	if (status == OK)
 		*out = file_make(path, writer, NULL);
@@ -366,18 +366,18 @@ enum status
 snapshot_file_resume(struct snapshot_file **out, const char *path,
     struct reason *reason)
 {
-	struct packed_writer *writer = NULL;
-	struct packed_reader *reader = NULL;
+	struct zstd_file_writer *writer = NULL;
+	struct zstd_file_reader *reader = NULL;
 
-	if (packed_go_on(&writer, &file_ops_system, path, LABEL_LEN, reason) !=
+	if (zstd_file_resume(&writer, &file_ops_system, path, LABEL_LEN, reason) !=
 	    OK)
 		return snapshot_file_create(out, path, reason);
 	struct snapshot_file *file = file_make(path, writer, NULL);
-	enum status status = packed_open_unfinished(&reader, &file_ops_system,
+	enum status status = zstd_file_open_unfinished(&reader, &file_ops_system,
 	    path, LABEL_LEN, reason);
 	if (status == OK) {
 		status = read_frames(reader, path, take_read, file, reason);
-		packed_close(reader);
+		zstd_file_close(reader);
 	}
 	if (status == OK) {
 		*out = file;
@@ -398,15 +398,15 @@ snapshot_file_put(void *arg, enum peer_frame type, struct blob body,
 	if (status != OK)
 		return status;
 	peer_head_write(head, type, body.len);
-	status = packed_write(file->writer, head, sizeof head, reason);
+	status = zstd_file_write(file->writer, head, sizeof head, reason);
 	if (status == OK)
-		status = packed_write(file->writer, body.data, body.len,
+		status = zstd_file_write(file->writer, body.data, body.len,
 		    reason);
 	file->unmarked += sizeof head + body.len;
 	if (status != OK || file->unmarked < MARK_LEN)
 		return status;
 	file->unmarked = 0;
-	return packed_mark(file->writer, reason);
+	return zstd_file_mark(file->writer, reason);
 }
 
 void
@@ -443,7 +443,7 @@ snapshot_file_finish(struct snapshot_file *file, uint64_t made_s,
 		return status;
 	}
 	snapshot_label_write(bytes, &label);
-	status = packed_finish(file->writer, bytes, &len, reason);
+	status = zstd_file_finish(file->writer, bytes, &len, reason);
 	file_free(file);
 	return status;
 }
@@ -452,7 +452,7 @@ void
 snapshot_file_discard(struct snapshot_file *file)
 {
 	if (file->writer != NULL)
-		packed_discard(file->writer);
+		zstd_file_discard(file->writer);
 	file_free(file);
 }
 
@@ -463,8 +463,8 @@ snapshot_file_suspend(struct snapshot_file *file)
 
 	/* what cannot be marked is fetched again */
 	if (file->unmarked > 0)
-		(void)!packed_mark(file->writer, &unused);
-	packed_leave(file->writer);
+		(void)!zstd_file_mark(file->writer, &unused);
+	zstd_file_suspend(file->writer);
 	file_free(file);
 }
 

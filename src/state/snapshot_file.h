@@ -1,6 +1,6 @@
 /*
  * A snapshot in a file: the frames of peer/snapshot_stream.h, compressed
- * (journal/packed.h). One format serves two purposes:
+ * (journal/zstd_file.h). One format serves two purposes:
  *
  *	<state>/snapshot          with the journal after it, rebuilds the store
  *	<state>/snapshot.fetched  from a peer; the next start adopts it
@@ -62,7 +62,7 @@ struct reply_cache;
 
 /* --- writing */
 
-/* Begin a file, mode 0600. @return OK; as packed_create. */
+/* Begin a file, mode 0600. @return OK; as zstd_file_create. */
 MUST_CHECK enum status snapshot_file_create(struct snapshot_file **out,
     const char *path, struct reason *reason);
 
@@ -103,7 +103,7 @@ void snapshot_file_suspend(struct snapshot_file *file);
 
 /* Read the label. @return OK; ERR_NEWER: another version; ERR_NOT_FOUND,
  * ERR_DAMAGED, ERR_IO; with reason. */
-MUST_CHECK enum status snapshot_file_look(struct snapshot_label *out,
+MUST_CHECK enum status snapshot_file_read_header(struct snapshot_label *out,
     const char *path, struct reason *reason);
 
 /* Receives the content. Anything but OK, with reason, ends the reading. */
@@ -121,7 +121,7 @@ struct snapshot_sink {
 /*
  * Read and verify a whole file.
  * @param sink NULL: only verify.
- * @return OK; as snapshot_file_look; what the sink returned.
+ * @return OK; as snapshot_file_read_header; what the sink returned.
  */
 MUST_CHECK enum status snapshot_file_read(const char *path,
     struct snapshot_sink *sink, struct reason *reason);

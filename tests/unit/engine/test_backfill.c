@@ -41,7 +41,7 @@ set_up(void **state)
 		value->data = memcpy(bytes[slot], value->data, value->len);
 		hash_ops_sodium.blake2b(&hashes[slot], value->data, value->len);
 	}
-	assert_int_equal(journal_leap(&f->config, LAST, &hashes[LAST],
+	assert_int_equal(journal_reset(&f->config, LAST, &hashes[LAST],
 			     &f->reason),
 	    OK);
 	assert_int_equal(fixture_open(f, LAST), OK);
@@ -215,14 +215,14 @@ journal_read__damaged_chunk__nothing_deleted(void **state)
 
 /* Rule: chunks that no longer join the journal are deleted. */
 static void
-journal_leap__chunks__deleted(void **state)
+journal_reset__chunks__deleted(void **state)
 {
 	struct fixture *f = *state;
 	char path[JOURNAL_PATH_CAP];
 
 	fill(f);
 	fixture_close(f);
-	assert_int_equal(journal_leap(&f->config, 99, &hashes[1], &f->reason),
+	assert_int_equal(journal_reset(&f->config, 99, &hashes[1], &f->reason),
 	    OK);
 	assert_int_equal(fixture_open(f, 99), OK);
 	assert_int_equal(span_of(f).first_slot, 100);
@@ -258,7 +258,7 @@ static void
 skip_to(struct fixture *f, uint64_t slot, const struct hash *hash)
 {
 	fixture_close(f);
-	assert_int_equal(journal_leap(&f->config, slot, hash, &f->reason), OK);
+	assert_int_equal(journal_reset(&f->config, slot, hash, &f->reason), OK);
 	assert_int_equal(fixture_open(f, slot), OK);
 }
 
@@ -278,7 +278,7 @@ expect_skipped(struct fixture *f, uint64_t last)
 
 /* Rule: old slots survive any number of skips, and still expire. */
 static void
-journal_leap__same_hash__old_slots_stay(void **state)
+journal_reset__same_hash__old_slots_stay(void **state)
 {
 	struct fixture *f = *state;
 
@@ -300,7 +300,7 @@ journal_leap__same_hash__old_slots_stay(void **state)
 /* Rule: a power failure at any call of a skip loses no old slot: neither an
  * archived one, nor the last, which the journal shows only as accepted. */
 static void
-journal_leap__dead_at_each_call__old_slots_stay(void **state)
+journal_reset__dead_at_each_call__old_slots_stay(void **state)
 {
 	enum { SLOTS = 120 };
 	struct fixture *f = *state;
@@ -318,7 +318,7 @@ journal_leap__dead_at_each_call__old_slots_stay(void **state)
 		fixture_close(f);
 		crashing_begin(at);
 		crashing_die_at(at);
-		status = journal_leap(&config, SKIP_TO, &hash, &f->reason);
+		status = journal_reset(&config, SKIP_TO, &hash, &f->reason);
 		crashing_lose(LOSE_SOME);
 		assert_int_equal(fixture_open(f, UINT64_MAX), OK);
 		for (uint64_t slot = 1; slot < SLOTS; slot++)
@@ -332,7 +332,7 @@ journal_leap__dead_at_each_call__old_slots_stay(void **state)
 /* Rule: a value that is only accepted moves behind the skipped slots, and a
  * power failure at any call leaves it in one of the two places. */
 static void
-journal_leap__accepted_value__renumbered(void **state)
+journal_reset__accepted_value__renumbered(void **state)
 {
 	struct fixture *f = *state;
 	struct journal_config config = f->config;
@@ -356,7 +356,7 @@ journal_leap__accepted_value__renumbered(void **state)
 		fixture_close(f);
 		crashing_begin(i);
 		crashing_die_at(at);
-		status = journal_leap(&config, to, &hashes[LAST], &f->reason);
+		status = journal_reset(&config, to, &hashes[LAST], &f->reason);
 		crashing_lose(LOSE_SOME);
 		assert_int_equal(fixture_open(f, UINT64_MAX), OK);
 		assert_true(f->durable.accepted.is_set);
@@ -397,12 +397,12 @@ main(void)
 		TEST(backfill_add__limits__stops),
 		TEST(journal_forget__chunks__oldest_go_for_good),
 		TEST(journal_read__damaged_chunk__nothing_deleted),
-		TEST(journal_leap__chunks__deleted),
+		TEST(journal_reset__chunks__deleted),
 		TEST(backfill_add__dead_at_each_call__continues),
-		TEST(journal_leap__same_hash__old_slots_stay),
-		TEST(journal_leap__accepted_value__renumbered),
+		TEST(journal_reset__same_hash__old_slots_stay),
+		TEST(journal_reset__accepted_value__renumbered),
 		cmocka_unit_test_setup_teardown(
-		    journal_leap__dead_at_each_call__old_slots_stay,
+		    journal_reset__dead_at_each_call__old_slots_stay,
 		    fixture_set_up, fixture_tear_down),
 		TEST(backfill_add__earlier_slot__rest_was_skipped),
 	};

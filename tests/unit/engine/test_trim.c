@@ -120,7 +120,7 @@ trim_step__long_journal__store_made_again(void **state)
 	assert_int_equal(span.first_slot, 1);
 	assert_int_equal(access(state_file(path, "journal/00000001.seg"), F_OK),
 	    -1);
-	assert_int_equal(snapshot_file_look(&label,
+	assert_int_equal(snapshot_file_read_header(&label,
 			     state_file(path, "snapshot"), &reason),
 	    OK);
 	assert_int_equal(label.at.slot, 1 + NAMES);

@@ -5,7 +5,7 @@
  */
 #include "fixture.h"
 
-#include "journal/packed.h"
+#include "journal/zstd_file.h"
 #include "unit/journal/crashing.h"
 
 #include <errno.h>
@@ -324,7 +324,7 @@ journal_archive__dead_at_each_call__nothing_missing(void **state)
 /* J7, P1: a journal that begins anew behind a fetched state keeps what was
  * promised. */
 static void
-journal_leap__behind__begins_there(void **state)
+journal_reset__behind__begins_there(void **state)
 {
 	struct fixture *f = *state;
 	const uint64_t slot = 5000;
@@ -335,9 +335,9 @@ journal_leap__behind__begins_there(void **state)
 	const struct ballot promised = f->journal->state.promised;
 	fixture_close(f);
 	(void)slot_value(slot, &hash);
-	assert_int_equal(journal_leap(&f->config, slot, &hash, &f->reason), OK);
+	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason), OK);
 	/* the second time does nothing */
-	assert_int_equal(journal_leap(&f->config, slot, &hash, &f->reason), OK);
+	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason), OK);
 	assert_int_equal(fixture_open(f, slot), OK);
 	assert_int_equal(f->durable.applied_slot, slot);
 	assert_memory_equal(&f->durable.applied_hash, &hash, sizeof hash);
@@ -362,7 +362,7 @@ journal_leap__behind__begins_there(void **state)
 /* J7: the process is killed at each call in turn: the journal is where it
  * was, or behind the fetched state. */
 static void
-journal_leap__dead_at_each_call__before_or_after(void **state)
+journal_reset__dead_at_each_call__before_or_after(void **state)
 {
 	struct fixture *f = *state;
 	uint64_t slot = 1000;
@@ -379,7 +379,7 @@ journal_leap__dead_at_each_call__before_or_after(void **state)
 		f->config.files = &crashing_files;
 		crashing_begin(at);
 		crashing_die_at(at);
-		is_over = journal_leap(&f->config, slot, &hash, &f->reason) ==
+		is_over = journal_reset(&f->config, slot, &hash, &f->reason) ==
 		    OK;
 		f->config.files = &quick_files;
 		crashing_lose(LOSE_SOME);
@@ -399,7 +399,7 @@ journal_leap__dead_at_each_call__before_or_after(void **state)
 /* Rule: the same bytes are read, whatever their number and the size of
  * reads. */
 static void
-packed_read__any_length__as_written(void **state)
+zstd_file_read__any_length__as_written(void **state)
 {
 	enum { LEN_MAX = 300000 };
 	struct fixture *f = *state;
@@ -412,30 +412,30 @@ packed_read__any_length__as_written(void **state)
 		data[i] = (uint8_t)(i * i >> 7);
 	fixture_path(path, f, "packed");
 	for (size_t len = 0; len <= LEN_MAX; len += len < 9 ? 1 : len / 3) {
-		struct packed_writer *out = NULL;
-		struct packed_reader *in = NULL;
+		struct zstd_file_writer *out = NULL;
+		struct zstd_file_reader *in = NULL;
 		uint64_t written;
 		size_t got = 0;
 		size_t piece = len < 7 ? 1 : len / 7;
-		assert_int_equal(packed_create(&out, f->config.files, path, 3,
+		assert_int_equal(zstd_file_create(&out, f->config.files, path, 3,
 				     &f->reason),
 		    OK);
-		assert_int_equal(packed_write(out, data, len, &f->reason), OK);
-		assert_int_equal(packed_finish(out, "abc", &written,
+		assert_int_equal(zstd_file_write(out, data, len, &f->reason), OK);
+		assert_int_equal(zstd_file_finish(out, "abc", &written,
 				     &f->reason),
 		    OK);
-		assert_int_equal(packed_open(&in, f->config.files, path,
+		assert_int_equal(zstd_file_open(&in, f->config.files, path,
 				     &f->reason),
 		    OK);
 		for (size_t at = 0; at <= len; at += piece) {
 			size_t want = len - at < piece ? len - at : piece;
-			assert_int_equal(packed_read(in, back + at, piece, &got,
+			assert_int_equal(zstd_file_read(in, back + at, piece, &got,
 					     &f->reason),
 			    OK);
 			assert_int_equal(got, want);
 		}
 		assert_memory_equal(back, data, len);
-		packed_close(in);
+		zstd_file_close(in);
 	}
 	free(data);
 	free(back);
@@ -501,10 +501,10 @@ main(void)
 		TEST(journal_read__archive_damaged__said),
 		TEST(journal_read__no_descriptors__busy),
 		TEST(journal_archive__dead_at_each_call__nothing_missing),
-		TEST(packed_read__any_length__as_written),
+		TEST(zstd_file_read__any_length__as_written),
 		TEST(journal_end_segment__dead_at_each_call__nothing_lost),
-		TEST(journal_leap__behind__begins_there),
-		TEST(journal_leap__dead_at_each_call__before_or_after),
+		TEST(journal_reset__behind__begins_there),
+		TEST(journal_reset__dead_at_each_call__before_or_after),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,7 +4,7 @@
  */
 #include "unit/engine/home.h"
 
-#include "journal/packed.h"
+#include "journal/zstd_file.h"
 #include "registry/backup_key.h"
 #include "registry/soundness.h"
 #include "sec/sec.h"
@@ -61,7 +61,7 @@ encrypt_to(const uint8_t public_key[ENVELOPE_KEY_LEN])
 static void
 store(const struct pieces *pieces)
 {
-	struct packed_writer *file = NULL;
+	struct zstd_file_writer *file = NULL;
 
 	assert_int_equal(backup_file_create(&file, path, &reason), OK);
 	for (size_t i = 0; i < pieces->n; i++)
@@ -75,7 +75,7 @@ stored_label(void)
 {
 	struct snapshot_label label;
 
-	assert_int_equal(snapshot_file_look(&label, path, &reason), OK);
+	assert_int_equal(snapshot_file_read_header(&label, path, &reason), OK);
 	return label;
 }
 

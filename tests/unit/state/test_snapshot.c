@@ -122,7 +122,7 @@ snapshot_send__one_frame_each_time__whole_state(void **state)
 	}
 	assert_true(n > NAMES + 2);
 	engine_status(engine, &now);
-	assert_int_equal(snapshot_file_look(&label, path, &reason), OK);
+	assert_int_equal(snapshot_file_read_header(&label, path, &reason), OK);
 	assert_int_equal(label.at.slot, now.slot_applied);
 	assert_int_equal(snapshot_file_read(path, &sink, &reason), OK);
 	assert_true(digest_equal(&sink.digest, &now.digest));
@@ -246,7 +246,7 @@ snapshot_file_resume__all_but_its_name__whole(void **state)
 	assert_int_equal(snapshot_file_resume(&file, path, &reason), OK);
 	assert_true(snapshot_file_is_complete(file));
 	assert_int_equal(snapshot_file_finish(file, 0, &reason), OK);
-	assert_int_equal(snapshot_file_look(&label, path, &reason), OK);
+	assert_int_equal(snapshot_file_read_header(&label, path, &reason), OK);
 	assert_int_equal(label.at.slot, 1);
 }
 

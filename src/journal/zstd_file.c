@@ -2,7 +2,7 @@
  * Compressed files. Each mark ends a zstd frame, so that the data after it can
  * be cut off and written anew.
  */
-#include "journal/packed.h"
+#include "journal/zstd_file.h"
 
 #include "base/xalloc.h"
 #include "journal/internal.h"
@@ -22,7 +22,7 @@ enum {
 
 static const uint8_t SKIP_MAGIC[4] = { 0x50, 0x2a, 0x4d, 0x18 };
 
-struct packed_writer {
+struct zstd_file_writer {
 	const struct file_ops *files;
 	ZSTD_CCtx *zstd;
 	int fd;
@@ -33,7 +33,7 @@ struct packed_writer {
 	uint8_t piece[PIECE_LEN];
 };
 
-struct packed_reader {
+struct zstd_file_reader {
 	const struct file_ops *files;
 	ZSTD_DCtx *zstd;
 	int fd;
@@ -49,7 +49,7 @@ struct packed_reader {
 /* --- writing */
 
 static void
-writer_free(struct packed_writer *file)
+writer_free(struct zstd_file_writer *file)
 {
 	ZSTD_freeCCtx(file->zstd);
 	free(file);
@@ -57,10 +57,10 @@ writer_free(struct packed_writer *file)
 
 /* Everything but opening the file. */
 static enum status
-writer_create(struct packed_writer **out, const struct file_ops *files,
+writer_create(struct zstd_file_writer **out, const struct file_ops *files,
     const char *path, size_t label_len, struct reason *reason)
 {
-	struct packed_writer *file = xcalloc(1, sizeof *file);
+	struct zstd_file_writer *file = xcalloc(1, sizeof *file);
 
 	file->files = files;
 	file->fd = -1;
@@ -83,10 +83,10 @@ writer_create(struct packed_writer **out, const struct file_ops *files,
 }
 
 enum status
-packed_create(struct packed_writer **out, const struct file_ops *files,
+zstd_file_create(struct zstd_file_writer **out, const struct file_ops *files,
     const char *path, size_t label_len, struct reason *reason)
 {
-	struct packed_writer *file = NULL;
+	struct zstd_file_writer *file = NULL;
 
 	enum status status = writer_create(&file, files, path, label_len,
 	    reason);
@@ -106,29 +106,29 @@ packed_create(struct packed_writer **out, const struct file_ops *files,
 
 /* Offset of the last mark of an unfinished file; 0: there is none. */
 static uint64_t
-find_mark(const struct packed_writer *file)
+find_mark(const struct zstd_file_writer *file)
 {
-	struct packed_reader *reader = NULL;
+	struct zstd_file_reader *reader = NULL;
 	struct reason unused;
 	uint8_t data[PIECE_LEN];
 	size_t got = sizeof data;
 
-	if (packed_open_unfinished(&reader, file->files, file->path,
+	if (zstd_file_open_unfinished(&reader, file->files, file->path,
 		file->label_len, &unused) != OK)
 		return 0;
 	while (got == sizeof data &&
-	    packed_read(reader, data, sizeof data, &got, &unused) == OK)
+	    zstd_file_read(reader, data, sizeof data, &got, &unused) == OK)
 		continue;
 	uint64_t marked = reader->marked;
-	packed_close(reader);
+	zstd_file_close(reader);
 	return marked;
 }
 
 enum status
-packed_go_on(struct packed_writer **out, const struct file_ops *files,
+zstd_file_resume(struct zstd_file_writer **out, const struct file_ops *files,
     const char *path, size_t label_len, struct reason *reason)
 {
-	struct packed_writer *file = NULL;
+	struct zstd_file_writer *file = NULL;
 
 	enum status status = writer_create(&file, files, path, label_len,
 	    reason);
@@ -143,7 +143,7 @@ packed_go_on(struct packed_writer **out, const struct file_ops *files,
 	file->fd = files->open(file->temporary, O_WRONLY, 0);
 	if (file->fd < 0 || files->ftruncate(file->fd, (off_t)file->len) != 0) {
 		status = file_error(reason, "go on with", file->temporary);
-		packed_leave(file);
+		zstd_file_suspend(file);
 		return status;
 	}
 	*out = file;
@@ -152,7 +152,7 @@ packed_go_on(struct packed_writer **out, const struct file_ops *files,
 
 /* Compress data, and write the output. */
 static enum status
-compress(struct packed_writer *file, ZSTD_inBuffer *in,
+compress(struct zstd_file_writer *file, ZSTD_inBuffer *in,
     ZSTD_EndDirective directive, struct reason *reason)
 {
 	size_t left = 1;
@@ -177,7 +177,7 @@ compress(struct packed_writer *file, ZSTD_inBuffer *in,
 }
 
 enum status
-packed_write(struct packed_writer *file, const void *data, size_t len,
+zstd_file_write(struct zstd_file_writer *file, const void *data, size_t len,
     struct reason *reason)
 {
 	ZSTD_inBuffer in = { data, len, 0 };
@@ -186,7 +186,7 @@ packed_write(struct packed_writer *file, const void *data, size_t len,
 }
 
 void
-packed_discard(struct packed_writer *file)
+zstd_file_discard(struct zstd_file_writer *file)
 {
 	if (file->fd >= 0)
 		(void)file->files->close(file->fd);
@@ -195,7 +195,7 @@ packed_discard(struct packed_writer *file)
 }
 
 enum status
-packed_mark(struct packed_writer *file, struct reason *reason)
+zstd_file_mark(struct zstd_file_writer *file, struct reason *reason)
 {
 	ZSTD_inBuffer in = { "", 0, 0 };
 
@@ -203,7 +203,7 @@ packed_mark(struct packed_writer *file, struct reason *reason)
 }
 
 void
-packed_leave(struct packed_writer *file)
+zstd_file_suspend(struct zstd_file_writer *file)
 {
 	if (file->fd >= 0)
 		(void)file->files->close(file->fd);
@@ -220,14 +220,14 @@ make_skip(uint8_t out[SKIP_LEN], size_t label_len)
 }
 
 enum status
-packed_finish(struct packed_writer *file, const void *label, uint64_t *len,
+zstd_file_finish(struct zstd_file_writer *file, const void *label, uint64_t *len,
     struct reason *reason)
 {
 	const struct file_ops *files = file->files;
 	uint8_t skip[SKIP_LEN];
 
 	make_skip(skip, file->label_len);
-	enum status status = packed_mark(file, reason);
+	enum status status = zstd_file_mark(file, reason);
 	if (status == OK)
 		status = file_write_at(files, file->fd, file->temporary, skip,
 		    sizeof skip, 0, reason);
@@ -235,7 +235,7 @@ packed_finish(struct packed_writer *file, const void *label, uint64_t *len,
 		status = file_write_at(files, file->fd, file->temporary, label,
 		    file->label_len, SKIP_LEN, reason);
 	if (status != OK) {
-		packed_discard(file);
+		zstd_file_discard(file);
 		return status;
 	}
 	status = file_install(files, file->fd, file->temporary, file->path,
@@ -248,7 +248,7 @@ packed_finish(struct packed_writer *file, const void *label, uint64_t *len,
 /* --- reading */
 
 enum status
-packed_label(const struct file_ops *files, const char *path, void *label,
+zstd_file_label(const struct file_ops *files, const char *path, void *label,
     size_t len, struct reason *reason)
 {
 	uint8_t wanted[SKIP_LEN];
@@ -275,14 +275,14 @@ packed_label(const struct file_ops *files, const char *path, void *label,
 
 /* @param at offset of the compressed data. */
 static enum status
-open_at(struct packed_reader **out, const struct file_ops *files,
+open_at(struct zstd_file_reader **out, const struct file_ops *files,
     const char *path, uint64_t at, struct reason *reason)
 {
 	int fd = files->open(path, O_RDONLY, 0);
 
 	if (fd < 0)
 		return file_open_error(reason, path);
-	struct packed_reader *file = xcalloc(1, sizeof *file);
+	struct zstd_file_reader *file = xcalloc(1, sizeof *file);
 	file->files = files;
 	file->fd = fd;
 	file->at = at;
@@ -293,7 +293,7 @@ open_at(struct packed_reader **out, const struct file_ops *files,
 	snprintf(file->path, sizeof file->path, "%s", path);
 	file->zstd = ZSTD_createDCtx();
 	if (file->zstd == NULL) {
-		packed_close(file);
+		zstd_file_close(file);
 		reason_set(reason, "libzstd does not start");
 		return ERR_IO;
 	}
@@ -302,14 +302,14 @@ open_at(struct packed_reader **out, const struct file_ops *files,
 }
 
 enum status
-packed_open(struct packed_reader **out, const struct file_ops *files,
+zstd_file_open(struct zstd_file_reader **out, const struct file_ops *files,
     const char *path, struct reason *reason)
 {
 	return open_at(out, files, path, 0, reason);
 }
 
 enum status
-packed_open_unfinished(struct packed_reader **out, const struct file_ops *files,
+zstd_file_open_unfinished(struct zstd_file_reader **out, const struct file_ops *files,
     const char *path, size_t label_len, struct reason *reason)
 {
 	char temporary[JOURNAL_PATH_CAP + 4];
@@ -321,7 +321,7 @@ packed_open_unfinished(struct packed_reader **out, const struct file_ops *files,
 /* Read the next piece of the file. @return OK; ERR_NOT_FOUND: at its end;
  * ERR_IO. */
 static enum status
-read_piece(struct packed_reader *file, struct reason *reason)
+read_piece(struct zstd_file_reader *file, struct reason *reason)
 {
 	size_t got = 0;
 
@@ -335,7 +335,7 @@ read_piece(struct packed_reader *file, struct reason *reason)
 }
 
 enum status
-packed_read(struct packed_reader *file, void *data, size_t len, size_t *got,
+zstd_file_read(struct zstd_file_reader *file, void *data, size_t len, size_t *got,
     struct reason *reason)
 {
 	ZSTD_outBuffer out = { data, len, 0 };
@@ -371,7 +371,7 @@ packed_read(struct packed_reader *file, void *data, size_t len, size_t *got,
 }
 
 void
-packed_close(struct packed_reader *file)
+zstd_file_close(struct zstd_file_reader *file)
 {
 	(void)file->files->close(file->fd);
 	ZSTD_freeDCtx(file->zstd);
@@ -381,14 +381,14 @@ packed_close(struct packed_reader *file)
 /* --- in memory */
 
 bool
-packed_compress(void *out, size_t cap, size_t *len, struct blob data)
+zstd_file_compress(void *out, size_t cap, size_t *len, struct blob data)
 {
 	*len = ZSTD_compress(out, cap, data.data, data.len, LEVEL);
 	return !ZSTD_isError(*len);
 }
 
 bool
-packed_expand(void *out, size_t cap, size_t *len, struct blob data)
+zstd_file_expand(void *out, size_t cap, size_t *len, struct blob data)
 {
 	*len = ZSTD_decompress(out, cap, data.data, data.len);
 	return !ZSTD_isError(*len);

@@ -20,7 +20,7 @@
  * archived segment is the one before it, or the same one, if that was brought
  * back. */
 static bool
-follows_archive(const struct opening *o, const struct block *block)
+follows_archive(const struct recovery *o, const struct block *block)
 {
 	const struct block *archived = &o->archived;
 
@@ -33,7 +33,7 @@ follows_archive(const struct opening *o, const struct block *block)
 
 /* Whether a block continues the one before it. */
 static bool
-follows(const struct opening *o, uint32_t number, const struct block *block)
+follows(const struct recovery *o, uint32_t number, const struct block *block)
 {
 	struct hash before = { { 0 } };
 
@@ -55,7 +55,7 @@ follows(const struct opening *o, uint32_t number, const struct block *block)
 /* Check that the segment before this one exists, in the directory or in the
  * archive. */
 static enum status
-check_gap(struct opening *o, uint32_t number, struct reason *reason)
+check_gap(struct recovery *o, uint32_t number, struct reason *reason)
 {
 	char name[SEGMENT_NAME_CAP];
 	struct reason why;
@@ -81,7 +81,7 @@ check_gap(struct opening *o, uint32_t number, struct reason *reason)
 
 /* @param found what reading its block returned. */
 static enum status
-take_segment(struct opening *o, uint32_t number, enum status found,
+take_segment(struct recovery *o, uint32_t number, enum status found,
     const struct block *block, struct reason *reason)
 {
 	char name[SEGMENT_NAME_CAP];
@@ -118,7 +118,7 @@ take_segment(struct opening *o, uint32_t number, enum status found,
 }
 
 static enum status
-read_blocks(struct opening *o, const uint32_t *numbers, size_t n,
+read_blocks(struct recovery *o, const uint32_t *numbers, size_t n,
     struct reason *reason)
 {
 	enum status status = OK;
@@ -148,7 +148,7 @@ read_blocks(struct opening *o, const uint32_t *numbers, size_t n,
 /* See whether the segment that was made ahead of time has the right length, and
  * zeroes as far as an interrupted append may have written. */
 static enum status
-check_spare(struct opening *o, struct reason *reason)
+check_spare(struct recovery *o, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	size_t len = BLOCK_LEN + (size_t)JOURNAL_RECORD_MAX;
@@ -177,7 +177,7 @@ check_spare(struct opening *o, struct reason *reason)
 /* The first segment to read: it has the slots after from_slot, and the record
  * that the mark names. */
 static size_t
-first_needed(const struct opening *o)
+first_needed(const struct recovery *o)
 {
 	size_t i = o->n - 1;
 
@@ -189,7 +189,7 @@ first_needed(const struct opening *o)
 }
 
 static enum status
-damaged(const struct opening *o, struct reason *reason)
+damaged(const struct recovery *o, struct reason *reason)
 {
 	char name[SEGMENT_NAME_CAP];
 
@@ -226,7 +226,7 @@ state_equal(const struct journal_state *a, const struct journal_state *b)
 }
 
 static enum status
-read_records(struct opening *o, struct reason *reason)
+read_records(struct recovery *o, struct reason *reason)
 {
 	size_t first = first_needed(o);
 
@@ -254,7 +254,7 @@ read_records(struct opening *o, struct reason *reason)
 /* --- 4 end */
 
 static enum status
-state_lost(const struct opening *o, struct reason *reason)
+state_lost(const struct recovery *o, struct reason *reason)
 {
 	char name[SEGMENT_NAME_CAP];
 
@@ -270,7 +270,7 @@ state_lost(const struct opening *o, struct reason *reason)
 }
 
 static enum status
-mark_differs(struct opening *o, const char *how, struct reason *reason)
+mark_differs(struct recovery *o, const char *how, struct reason *reason)
 {
 	o->is_mark_wrong = true;
 	reason_set(reason,
@@ -284,7 +284,7 @@ mark_differs(struct opening *o, const char *how, struct reason *reason)
 /* J2, J3: the journal has the record that the mark names, and at most one
  * more. */
 static enum status
-compare_with_mark(struct opening *o, struct reason *reason)
+compare_with_mark(struct recovery *o, struct reason *reason)
 {
 	uint64_t marked = o->mark.state.sequence;
 	uint64_t found = o->scan.state.sequence;
@@ -306,7 +306,7 @@ compare_with_mark(struct opening *o, struct reason *reason)
 }
 
 enum status
-opening_survey(struct opening *o, struct reason *reason)
+recovery_scan(struct recovery *o, struct reason *reason)
 {
 	uint32_t *numbers = NULL;
 	size_t n = 0;
@@ -337,7 +337,7 @@ opening_survey(struct opening *o, struct reason *reason)
 }
 
 void
-opening_fini(struct opening *o)
+recovery_fini(struct recovery *o)
 {
 	scan_fini(&o->scan);
 	slot_index_fini(&o->index);

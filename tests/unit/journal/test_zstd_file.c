@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "journal/packed.h"
+#include "journal/zstd_file.h"
 #include "unit/temp_dir.h"
 
 #include <stdlib.h>
@@ -54,38 +54,38 @@ length(void)
 static void
 write_pieces(off_t ends[PIECES])
 {
-	struct packed_writer *file = NULL;
+	struct zstd_file_writer *file = NULL;
 
-	assert_int_equal(packed_create(&file, &file_ops_system, path, LABEL_LEN,
+	assert_int_equal(zstd_file_create(&file, &file_ops_system, path, LABEL_LEN,
 			     &reason),
 	    OK);
 	for (int i = 0; i < PIECES; i++) {
-		assert_int_equal(packed_write(file, data + i * PIECE_LEN,
+		assert_int_equal(zstd_file_write(file, data + i * PIECE_LEN,
 				     PIECE_LEN, &reason),
 		    OK);
-		assert_int_equal(packed_mark(file, &reason), OK);
+		assert_int_equal(zstd_file_mark(file, &reason), OK);
 		ends[i] = length();
 	}
-	packed_leave(file);
+	zstd_file_suspend(file);
 }
 
 /* Continue a file. @return how many pieces it has. */
 static int
-go_on(struct packed_writer **file)
+go_on(struct zstd_file_writer **file)
 {
-	struct packed_reader *reader = NULL;
+	struct zstd_file_reader *reader = NULL;
 	uint8_t got[sizeof data + 1];
 	size_t len = 0;
 
-	if (packed_go_on(file, &file_ops_system, path, LABEL_LEN, &reason) ==
+	if (zstd_file_resume(file, &file_ops_system, path, LABEL_LEN, &reason) ==
 	    ERR_NOT_FOUND)
 		return 0;
-	assert_int_equal(packed_open_unfinished(&reader, &file_ops_system, path,
+	assert_int_equal(zstd_file_open_unfinished(&reader, &file_ops_system, path,
 			     LABEL_LEN, &reason),
 	    OK);
-	assert_int_equal(packed_read(reader, got, sizeof got, &len, &reason),
+	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
 	    OK);
-	packed_close(reader);
+	zstd_file_close(reader);
 	assert_int_equal(len % PIECE_LEN, 0);
 	assert_memory_equal(got, data, len);
 	return (int)(len / PIECE_LEN);
@@ -93,41 +93,41 @@ go_on(struct packed_writer **file)
 
 /* Write the missing pieces, and read the whole file. */
 static void
-finish(struct packed_writer *file, int n)
+finish(struct zstd_file_writer *file, int n)
 {
-	struct packed_reader *reader = NULL;
+	struct zstd_file_reader *reader = NULL;
 	uint8_t got[sizeof data + 1];
 	char label[LABEL_LEN];
 	uint64_t written;
 	size_t len = 0;
 
-	assert_int_equal(packed_write(file, data + n * PIECE_LEN,
+	assert_int_equal(zstd_file_write(file, data + n * PIECE_LEN,
 			     (size_t)(PIECES - n) * PIECE_LEN, &reason),
 	    OK);
-	assert_int_equal(packed_finish(file, "label", &written, &reason), OK);
-	assert_int_equal(packed_label(&file_ops_system, path, label, LABEL_LEN,
+	assert_int_equal(zstd_file_finish(file, "label", &written, &reason), OK);
+	assert_int_equal(zstd_file_label(&file_ops_system, path, label, LABEL_LEN,
 			     &reason),
 	    OK);
 	assert_memory_equal(label, "label", LABEL_LEN);
-	assert_int_equal(packed_open(&reader, &file_ops_system, path, &reason),
+	assert_int_equal(zstd_file_open(&reader, &file_ops_system, path, &reason),
 	    OK);
-	assert_int_equal(packed_read(reader, got, sizeof got, &len, &reason),
+	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
 	    OK);
-	packed_close(reader);
+	zstd_file_close(reader);
 	assert_int_equal(len, sizeof data);
 	assert_memory_equal(got, data, sizeof data);
 }
 
 /* Rule: all pieces before a mark are kept, whatever follows it. */
 static void
-packed_go_on__cut_anywhere__last_mark(void **state)
+zstd_file_resume__cut_anywhere__last_mark(void **state)
 {
 	off_t ends[PIECES];
 
 	(void)state;
 	write_pieces(ends);
 	for (off_t len = ends[PIECES - 1]; len >= 0; len -= 97) {
-		struct packed_writer *file = NULL;
+		struct zstd_file_writer *file = NULL;
 		int wanted = 0;
 		write_pieces(ends);
 		assert_int_equal(truncate(unfinished, len), 0);
@@ -141,13 +141,13 @@ packed_go_on__cut_anywhere__last_mark(void **state)
 
 /* Rule: the same if a power failure has damaged the rest. */
 static void
-packed_go_on__zeroes_in_a_piece__piece_before(void **state)
+zstd_file_resume__zeroes_in_a_piece__piece_before(void **state)
 {
 	off_t ends[PIECES];
 
 	(void)state;
 	for (int i = 0; i < PIECES; i++) {
-		struct packed_writer *file = NULL;
+		struct zstd_file_writer *file = NULL;
 		write_pieces(ends);
 		FILE *out = fopen(unfinished, "r+");
 		assert_non_null(out);
@@ -166,9 +166,9 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
-		    packed_go_on__cut_anywhere__last_mark, setup, teardown),
+		    zstd_file_resume__cut_anywhere__last_mark, setup, teardown),
 		cmocka_unit_test_setup_teardown(
-		    packed_go_on__zeroes_in_a_piece__piece_before, setup,
+		    zstd_file_resume__zeroes_in_a_piece__piece_before, setup,
 		    teardown),
 	};
 

@@ -8,8 +8,8 @@
  *	4  4  bytes of the label, lowest byte first
  *	8     the label, then the compressed data
  */
-#ifndef JOURNAL_PACKED_H
-#define JOURNAL_PACKED_H
+#ifndef JOURNAL_ZSTD_FILE_H
+#define JOURNAL_ZSTD_FILE_H
 
 #include "base/bytes.h"
 #include "base/reason.h"
@@ -19,21 +19,21 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct packed_writer;
-struct packed_reader;
+struct zstd_file_writer;
+struct zstd_file_reader;
 
 /*
- * Begin a file. Until packed_finish its name is PATH.new.
+ * Begin a file. Until zstd_file_finish its name is PATH.new.
  * @param files kept. @param path copied. @param label_len bytes of the label
- * that packed_finish will write.
+ * that zstd_file_finish will write.
  * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
-MUST_CHECK enum status packed_create(struct packed_writer **out,
+MUST_CHECK enum status zstd_file_create(struct zstd_file_writer **out,
     const struct file_ops *files, const char *path, size_t label_len,
     struct reason *reason);
 
 /* Add data. @return OK; ERR_IO, ERR_FULL with reason. */
-MUST_CHECK enum status packed_write(struct packed_writer *file,
+MUST_CHECK enum status zstd_file_write(struct zstd_file_writer *file,
     const void *data, size_t len, struct reason *reason);
 
 /*
@@ -42,27 +42,27 @@ MUST_CHECK enum status packed_write(struct packed_writer *file,
  * @param len out: bytes of the file.
  * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason: it is removed.
  */
-MUST_CHECK enum status packed_finish(struct packed_writer *file,
+MUST_CHECK enum status zstd_file_finish(struct zstd_file_writer *file,
     const void *label, uint64_t *len, struct reason *reason);
 
 /* Remove an unfinished file, and free `file`. */
-void packed_discard(struct packed_writer *file);
+void zstd_file_discard(struct zstd_file_writer *file);
 
-/* Set a mark: packed_go_on can go on behind it. @return as packed_write. */
-MUST_CHECK enum status packed_mark(struct packed_writer *file,
+/* Set a mark: zstd_file_resume can go on behind it. @return as zstd_file_write. */
+MUST_CHECK enum status zstd_file_mark(struct zstd_file_writer *file,
     struct reason *reason);
 
-/* Keep the unfinished file for packed_go_on, and free `file`. */
-void packed_leave(struct packed_writer *file);
+/* Keep the unfinished file for zstd_file_resume, and free `file`. */
+void zstd_file_suspend(struct zstd_file_writer *file);
 
 /*
  * Go on with an unfinished file, behind its last undamaged mark. What it has so
- * far can be read with packed_open_unfinished.
- * @param label_len as in packed_create.
+ * far can be read with zstd_file_open_unfinished.
+ * @param label_len as in zstd_file_create.
  * @return OK; ERR_NOT_FOUND: there is none, or it has no mark; ERR_BUSY,
  * ERR_IO; with reason.
  */
-MUST_CHECK enum status packed_go_on(struct packed_writer **out,
+MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out,
     const struct file_ops *files, const char *path, size_t label_len,
     struct reason *reason);
 
@@ -71,16 +71,16 @@ MUST_CHECK enum status packed_go_on(struct packed_writer **out,
  * @param len bytes that it must have.
  * @return OK; ERR_NOT_FOUND, ERR_DAMAGED, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status packed_label(const struct file_ops *files,
+MUST_CHECK enum status zstd_file_label(const struct file_ops *files,
     const char *path, void *label, size_t len, struct reason *reason);
 
 /* Open a file for reading. @return OK; ERR_NOT_FOUND, ERR_BUSY, ERR_IO with
  * reason. */
-MUST_CHECK enum status packed_open(struct packed_reader **out,
+MUST_CHECK enum status zstd_file_open(struct zstd_file_reader **out,
     const struct file_ops *files, const char *path, struct reason *reason);
 
-/* The same for an unfinished file. @param label_len as in packed_create. */
-MUST_CHECK enum status packed_open_unfinished(struct packed_reader **out,
+/* The same for an unfinished file. @param label_len as in zstd_file_create. */
+MUST_CHECK enum status zstd_file_open_unfinished(struct zstd_file_reader **out,
     const struct file_ops *files, const char *path, size_t label_len,
     struct reason *reason);
 
@@ -89,19 +89,19 @@ MUST_CHECK enum status packed_open_unfinished(struct packed_reader **out,
  * @param got out: less than `len` only at the end.
  * @return OK; ERR_DAMAGED, ERR_IO with reason.
  */
-MUST_CHECK enum status packed_read(struct packed_reader *file, void *data,
+MUST_CHECK enum status zstd_file_read(struct zstd_file_reader *file, void *data,
     size_t len, size_t *got, struct reason *reason);
 
 /* Close the file, and free `file`. */
-void packed_close(struct packed_reader *file);
+void zstd_file_close(struct zstd_file_reader *file);
 
 /* Compress data in memory. @param len out: bytes at `out`.
  * @return false: they need more than `cap` bytes, or memory is short. */
-MUST_CHECK bool packed_compress(void *out, size_t cap, size_t *len,
+MUST_CHECK bool zstd_file_compress(void *out, size_t cap, size_t *len,
     struct blob data);
 
-/* The reverse. @return as packed_compress; false also for damaged data. */
-MUST_CHECK bool packed_expand(void *out, size_t cap, size_t *len,
+/* The reverse. @return as zstd_file_compress; false also for damaged data. */
+MUST_CHECK bool zstd_file_expand(void *out, size_t cap, size_t *len,
     struct blob data);
 
 #endif
