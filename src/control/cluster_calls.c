@@ -10,7 +10,7 @@
 #include "control/dnssec_calls.h"
 #include "control/internal.h"
 #include "peer/join.h"
-#include "registry/genesis.h"
+#include "registry/bootstrap.h"
 #include "registry/registrar.h"
 #include "sec/sec.h"
 #include "state/members.h"
@@ -295,7 +295,7 @@ call_invite(struct session *session, const struct json_message *message)
 /* --- name server */
 
 static enum status
-read_server(struct genesis_server *out, const struct session *session,
+read_server(struct bootstrap_server *out, const struct session *session,
     const struct json_message *message, struct reason *reason)
 {
 	struct service *service = session->control->service;
@@ -315,7 +315,7 @@ read_server(struct genesis_server *out, const struct session *session,
 		return ERR_BAD_VALUE;
 	}
 	out->address.port = 0;
-	return genesis_check_server(&now.apex, out, reason);
+	return bootstrap_check_server(&now.apex, out, reason);
 }
 
 void
@@ -324,7 +324,7 @@ call_name_server(struct session *session, const struct json_message *message)
 	struct engine_cluster *cluster = read_cluster(session);
 	const struct registrar *own = registrar_find(&cluster->members,
 	    session->control->conf->registrar);
-	struct genesis_server server;
+	struct bootstrap_server server;
 	struct reason reason = { "" };
 
 	if (own == NULL) {

@@ -148,7 +148,7 @@ registrar_rule_apply(struct validation *validation)
 		    "a registrar's name has one "
 		    "registrar record, which is never deleted");
 	enum status status = OK;
-	if (validation->request->channel != CHANNEL_GENESIS)
+	if (validation->request->channel != CHANNEL_BOOTSTRAP)
 		status = check_step(validation, changed, &now);
 	return status == OK ? put(validation, changed, &now) : status;
 }

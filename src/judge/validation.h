@@ -142,7 +142,7 @@ validation_is_inside(const struct validation *validation)
 	enum channel channel = validation->request->channel;
 
 	return validation_overrules(validation) &&
-	    (channel == CHANNEL_CONTROL || channel == CHANNEL_GENESIS);
+	    (channel == CHANNEL_CONTROL || channel == CHANNEL_BOOTSTRAP);
 }
 
 /*

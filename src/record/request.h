@@ -30,7 +30,7 @@ enum role {
 
 /* Where a request came in. */
 enum channel {
-	CHANNEL_GENESIS = 0, /* e164ctl init */
+	CHANNEL_BOOTSTRAP = 0, /* e164ctl init */
 	CHANNEL_CONTROL = 1, /* the control socket */
 	CHANNEL_UPDATE = 2,  /* DNS UPDATE */
 	CHANNEL_CONSOLE = 3,

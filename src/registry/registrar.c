@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "record/rrset.h"
-#include "registry/genesis.h"
+#include "registry/bootstrap.h"
 
 #include <string.h>
 
@@ -280,7 +280,7 @@ registrar_state_name(enum registrar_state state)
  * zone.
  */
 
-enum { CHANGES_MAX = 2 + 2 * GENESIS_SERVER_LINES };
+enum { CHANGES_MAX = 2 + 2 * BOOTSTRAP_SERVER_LINES };
 
 struct request_lines {
 	struct arena *arena;
@@ -356,12 +356,12 @@ add_server(struct request_lines *lines, const struct registrar_record *record,
     uint16_t rclass)
 {
 	const struct registrar_step *step = lines->step;
-	const struct genesis_server server = { record->server_name,
+	const struct bootstrap_server server = { record->server_name,
 		record->server };
-	struct request_rr rrs[GENESIS_SERVER_LINES];
+	struct request_rr rrs[BOOTSTRAP_SERVER_LINES];
 	bool is_new = rclass == CLASS_IN;
 
-	size_t n = genesis_server_lines(rrs, lines->arena, step->apex, &server);
+	size_t n = bootstrap_server_lines(rrs, lines->arena, step->apex, &server);
 	for (size_t i = 0; i < n; i++) {
 		bool is_at_name = i < n - 1; /* the last one is at update */
 		if (is_new ||

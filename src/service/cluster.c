@@ -92,7 +92,7 @@ on_forwarded_request(const struct peer_message *message, struct engine *engine)
 	enum status status = forward_read(arena, &forwarded->tag,
 	    &submission->request, body, &reason);
 	/* only `e164ctl init` makes the request that begins a cluster */
-	if (status == OK && submission->request.channel == CHANNEL_GENESIS)
+	if (status == OK && submission->request.channel == CHANNEL_BOOTSTRAP)
 		status = ERR_REFUSED;
 	if (status != OK) {
 		arena_fini(arena);

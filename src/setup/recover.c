@@ -28,7 +28,7 @@ decide(struct engine *engine, struct submission *submission,
 	struct request *request = &submission->request;
 
 	/* The judge allows a new cluster more than others. */
-	request->channel = CHANNEL_GENESIS;
+	request->channel = CHANNEL_BOOTSTRAP;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
 	snprintf(request->actor.registrar, sizeof request->actor.registrar,
 	    "%s", engine_identity(engine)->registrar);

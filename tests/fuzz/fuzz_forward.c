@@ -26,7 +26,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	if (forward_read(&scene->arena, &tag, &scene->request,
 		(struct blob){ data, len }, &reason) != OK) {
 		FUZZ_CHECK(reason.text[0] != '\0');
-	} else if (scene->request.channel != CHANNEL_GENESIS) {
+	} else if (scene->request.channel != CHANNEL_BOOTSTRAP) {
 		(void)scene_send(scene); /* checks the part, and applies it */
 		FUZZ_CHECK(changeset_encode(&scene->fake.arena, &value, &header,
 			       &scene->out.transaction, 1) == OK);

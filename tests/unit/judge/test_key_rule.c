@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/text.h"
 #include "dns/name.h"
-#include "registry/genesis.h"
+#include "registry/bootstrap.h"
 #include "registry/key.h"
 #include "registry/registrar.h"
 #include "record/scope.h"
@@ -612,10 +612,10 @@ carrier_key__made_by_the_authority__outlives_its_key(void **state)
 	assert_int_equal(key_of(scene, "admin.1510").until_ms, 0);
 }
 
-static struct genesis_server
+static struct bootstrap_server
 server(const char *text, const char *address, uint8_t len)
 {
-	struct genesis_server out = { .name = name(text), .address.len = len };
+	struct bootstrap_server out = { .name = name(text), .address.len = len };
 
 	memcpy(out.address.bytes, address, len);
 	return out;
@@ -623,16 +623,16 @@ server(const char *text, const char *address, uint8_t len)
 
 /* init makes SOA, NS, addresses, update.Z, the cut at w, and the key. */
 static void
-genesis_request__two_servers__whole_zone(void **state)
+bootstrap_request__two_servers__whole_zone(void **state)
 {
 	struct scene *scene = *state;
 	struct dname key_name = name("authority.");
-	const struct genesis_server servers[] = {
+	const struct bootstrap_server servers[] = {
 		server("ns1.e164.example.", "\177\0\0\1", 4),
 		server("ns1.e164.example.", "0123456789abcdef", 16),
 		server("ns2.other.", "\177\0\0\2", 4),
 	};
-	struct genesis genesis = { .apex = &scene->apex,
+	struct bootstrap bootstrap = { .apex = &scene->apex,
 		.serial = 4000000000u,
 		.servers = servers,
 		.n_servers = 3,
@@ -642,12 +642,12 @@ genesis_request__two_servers__whole_zone(void **state)
 		.member.id = 1 };
 	struct owner owner;
 
-	genesis.key.ocn[0] = '\0';
+	bootstrap.key.ocn[0] = '\0';
 	/* a zone that has nothing at all */
 	require(key_owner(&owner, &key_name) == OK);
 	fake_view_put(&scene->fake, owner_blob(&owner), &(struct node){ 0 });
-	assert_int_equal(genesis_request(&scene->arena, &scene->request,
-			     &genesis, NULL),
+	assert_int_equal(bootstrap_request(&scene->arena, &scene->request,
+			     &bootstrap, NULL),
 	    OK);
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene->fake.view.serial, 4000000000u);
@@ -669,7 +669,7 @@ genesis_request__two_servers__whole_zone(void **state)
 
 /* Options that make no zone. */
 static void
-genesis_request__bad_options__bad_value(void **state)
+bootstrap_request__bad_options__bad_value(void **state)
 {
 	static const char *const names[] = { "w.e164.example.",
 		"x.w.e164.example.", "_registry.e164.example.",
@@ -677,8 +677,8 @@ genesis_request__bad_options__bad_value(void **state)
 		"1510._ocn.e164.example." };
 	struct scene *scene = *state;
 	struct dname key_name = name("authority.");
-	struct genesis_server one = server("ns1.e164.example.", "abcd", 4);
-	struct genesis genesis = { .apex = &scene->apex,
+	struct bootstrap_server one = server("ns1.e164.example.", "abcd", 4);
+	struct bootstrap bootstrap = { .apex = &scene->apex,
 		.serial = 1,
 		.servers = &one,
 		.n_servers = 1,
@@ -689,30 +689,30 @@ genesis_request__bad_options__bad_value(void **state)
 	struct request out;
 	struct reason reason;
 
-	genesis.key.ocn[0] = '\0';
+	bootstrap.key.ocn[0] = '\0';
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		one.name = name(names[i]);
 		reason.text[0] = '\0';
-		if (genesis_request(&scene->arena, &out, &genesis, &reason) !=
+		if (bootstrap_request(&scene->arena, &out, &bootstrap, &reason) !=
 		    ERR_BAD_VALUE)
 			fail_msg("taken: %s", names[i]);
 		assert_string_not_equal(reason.text, "");
 	}
 	one = server("ns1.e164.example.", "abcd", 4);
 	one.address.len = 5;
-	assert_int_equal(genesis_request(&scene->arena, &out, &genesis, NULL),
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL),
 	    ERR_BAD_VALUE);
 	one.address.len = 4;
-	genesis.serial = 0;
-	assert_int_equal(genesis_request(&scene->arena, &out, &genesis, NULL),
+	bootstrap.serial = 0;
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL),
 	    ERR_BAD_VALUE);
-	genesis.serial = 1;
-	genesis.n_servers = 0;
-	assert_int_equal(genesis_request(&scene->arena, &out, &genesis, NULL),
+	bootstrap.serial = 1;
+	bootstrap.n_servers = 0;
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL),
 	    ERR_BAD_VALUE);
-	genesis.n_servers = 1;
-	genesis.registrar = "";
-	assert_int_equal(genesis_request(&scene->arena, &out, &genesis, NULL),
+	bootstrap.n_servers = 1;
+	bootstrap.registrar = "";
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL),
 	    ERR_BAD_VALUE);
 }
 
@@ -741,8 +741,8 @@ main(void)
 		FAMILY(rotate__other_limits__between_creator_and_descendants),
 		FAMILY(revoke__a_reused_name__only_its_new_descendants),
 		TEST(carrier_key__made_by_the_authority__outlives_its_key),
-		TEST(genesis_request__two_servers__whole_zone),
-		TEST(genesis_request__bad_options__bad_value),
+		TEST(bootstrap_request__two_servers__whole_zone),
+		TEST(bootstrap_request__bad_options__bad_value),
 	};
 #undef FAMILY
 #undef TEST

@@ -108,7 +108,7 @@ begin_cluster(struct scene *scene)
 	const struct registrar_record first = record(1, REGISTRAR_VOTER);
 	uint8_t rdata[REGISTRAR_RDATA_MAX];
 
-	scene->request.channel = CHANNEL_GENESIS;
+	scene->request.channel = CHANNEL_BOOTSTRAP;
 	scene_add(scene, "r1._registrar._registry", TYPE_REGISTRAR_RECORD,
 	    (struct blob){ rdata, registrar_encode(rdata, &first) });
 	scene_add(scene, "@", TYPE_NS, scene_name(scene, "ns1"));

@@ -20,7 +20,7 @@ setup(void **state)
 	struct scene *scene = scene_create();
 	struct actor actor = scene->request.actor;
 
-	scene->request.channel = CHANNEL_GENESIS;
+	scene->request.channel = CHANNEL_BOOTSTRAP;
 	scene->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
 	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "update", SERIAL));
 	scene_add(scene, "@", TYPE_NS, scene_name(scene, "ns1"));
@@ -38,7 +38,7 @@ setup(void **state)
 
 /* init --serial starts the serial. */
 static void
-rules_validate__genesis__serial_as_given(void **state)
+rules_validate__bootstrap__serial_as_given(void **state)
 {
 	struct scene *scene = *state;
 
@@ -799,7 +799,7 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(rules_validate__genesis__serial_as_given),
+		TEST(rules_validate__bootstrap__serial_as_given),
 		TEST(prereq__without_value__table_of_3_2),
 		TEST(prereq__with_value__whole_rrset),
 		TEST(prereq__soa__serial_of_the_zone),

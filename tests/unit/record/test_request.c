@@ -130,7 +130,7 @@ request_decode__encoded__same_fields(void **state)
 static void
 request_decode__empty__same(void **state)
 {
-	struct request empty = { .channel = CHANNEL_GENESIS,
+	struct request empty = { .channel = CHANNEL_BOOTSTRAP,
 		.actor = { .role = ROLE_REGISTRAR } };
 	struct blob data = encode(state, &empty);
 	struct request got;

@@ -10,8 +10,8 @@
  * 	<name>._registrar._registry the first registrar
  * 	_backup._registry           the public key for backups
  */
-#ifndef REGISTRY_GENESIS_H
-#define REGISTRY_GENESIS_H
+#ifndef REGISTRY_BOOTSTRAP_H
+#define REGISTRY_BOOTSTRAP_H
 
 #include "base/arena.h"
 #include "base/reason.h"
@@ -32,19 +32,19 @@ enum {
 	                         * without a quorum */
 	ZONE_MINIMUM_S = 300,
 	ZONE_TTL_S = 3600, /* of name servers and their addresses */
-	GENESIS_SERVER_LINES = 6,
+	BOOTSTRAP_SERVER_LINES = 6,
 };
 
 /* A name server and one of its addresses. A name may appear several times. */
-struct genesis_server {
+struct bootstrap_server {
 	struct dname name;
 	struct registrar_address address; /* without a port */
 };
 
-struct genesis {
+struct bootstrap {
 	const struct dname *apex;
 	uint32_t serial; /* of the first version, not 0 */
-	const struct genesis_server *servers;
+	const struct bootstrap_server *servers;
 	size_t n_servers;             /* at least one */
 	const struct dname *key_name; /* of the authority's key */
 	struct key_record key;        /* algorithm, made_ms, sealed */
@@ -59,14 +59,14 @@ struct genesis {
  * address at its name if that is in the zone, and last, its address at update.
  * @param out in arena. @return how many records.
  */
-size_t genesis_server_lines(struct request_rr out[GENESIS_SERVER_LINES],
+size_t bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
     struct arena *arena, const struct dname *apex,
-    const struct genesis_server *server);
+    const struct bootstrap_server *server);
 
 /* Check the name and address of a name server.
  * @return OK; ERR_BAD_VALUE with reason. */
-MUST_CHECK enum status genesis_check_server(const struct dname *apex,
-    const struct genesis_server *server, struct reason *reason);
+MUST_CHECK enum status bootstrap_check_server(const struct dname *apex,
+    const struct bootstrap_server *server, struct reason *reason);
 
 /*
  * Make the request, except for its id.
@@ -76,7 +76,7 @@ MUST_CHECK enum status genesis_check_server(const struct dname *apex,
  * name does not fit below this apex, or the key's name is too long; with
  * reason.
  */
-MUST_CHECK enum status genesis_request(struct arena *arena, struct request *out,
-    const struct genesis *genesis, struct reason *reason);
+MUST_CHECK enum status bootstrap_request(struct arena *arena, struct request *out,
+    const struct bootstrap *bootstrap, struct reason *reason);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * Makes the records of a new zone.
  */
-#include "registry/genesis.h"
+#include "registry/bootstrap.h"
 
 #include "base/check.h"
 #include "dns/rdata.h"
@@ -10,11 +10,11 @@
 
 #include <string.h>
 
-enum { GENESIS_SERVERS_MAX = 100 };
+enum { BOOTSTRAP_SERVERS_MAX = 100 };
 
 struct builder {
 	struct arena *arena;
-	const struct genesis *genesis;
+	const struct bootstrap *bootstrap;
 	struct request_rr *rrs;
 	size_t n;
 };
@@ -44,15 +44,15 @@ add_soa(struct builder *b)
 	struct dname mname;
 	struct dname rname;
 
-	enum status status = dname_parse(&mname, "update", 6, b->genesis->apex);
+	enum status status = dname_parse(&mname, "update", 6, b->bootstrap->apex);
 	if (status == OK)
 		status = dname_parse(&rname, "hostmaster", 10,
-		    b->genesis->apex);
+		    b->bootstrap->apex);
 	if (status != OK)
 		return status;
 	write_bytes(&w, mname.bytes, mname.len);
 	write_bytes(&w, rname.bytes, rname.len);
-	write_u32(&w, b->genesis->serial);
+	write_u32(&w, b->bootstrap->serial);
 	write_u32(&w, ZONE_REFRESH_S);
 	write_u32(&w, ZONE_RETRY_S);
 	write_u32(&w, ZONE_EXPIRE_S);
@@ -64,9 +64,9 @@ add_soa(struct builder *b)
 }
 
 size_t
-genesis_server_lines(struct request_rr out[GENESIS_SERVER_LINES],
+bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
     struct arena *arena, const struct dname *apex,
-    const struct genesis_server *server)
+    const struct bootstrap_server *server)
 {
 	/* zones of their own, whose answers only registrars can make */
 	static const uint8_t *const cuts[] = { (const uint8_t *)"\1w",
@@ -100,8 +100,8 @@ genesis_server_lines(struct request_rr out[GENESIS_SERVER_LINES],
 }
 
 enum status
-genesis_check_server(const struct dname *apex,
-    const struct genesis_server *server, struct reason *reason)
+bootstrap_check_server(const struct dname *apex,
+    const struct bootstrap_server *server, struct reason *reason)
 {
 	struct owner owner;
 	char text[NAME_TEXT_MAX];
@@ -125,21 +125,21 @@ genesis_check_server(const struct dname *apex,
 static enum status
 check(const struct builder *b, struct reason *reason)
 {
-	const struct genesis *genesis = b->genesis;
+	const struct bootstrap *bootstrap = b->bootstrap;
 
-	if (genesis->serial == 0) {
+	if (bootstrap->serial == 0) {
 		reason_set(reason, "the serial must not be 0");
 		return ERR_BAD_VALUE;
 	}
-	if (genesis->n_servers == 0 ||
-	    genesis->n_servers > GENESIS_SERVERS_MAX) {
+	if (bootstrap->n_servers == 0 ||
+	    bootstrap->n_servers > BOOTSTRAP_SERVERS_MAX) {
 		reason_set(reason, "a zone has 1 to %d name servers",
-		    GENESIS_SERVERS_MAX);
+		    BOOTSTRAP_SERVERS_MAX);
 		return ERR_BAD_VALUE;
 	}
-	for (size_t i = 0; i < genesis->n_servers; i++) {
-		enum status status = genesis_check_server(genesis->apex,
-		    &genesis->servers[i], reason);
+	for (size_t i = 0; i < bootstrap->n_servers; i++) {
+		enum status status = bootstrap_check_server(bootstrap->apex,
+		    &bootstrap->servers[i], reason);
 		if (status != OK)
 			return status;
 	}
@@ -149,12 +149,12 @@ check(const struct builder *b, struct reason *reason)
 static enum status
 add_key(struct builder *b)
 {
-	struct key_record key = b->genesis->key;
+	struct key_record key = b->bootstrap->key;
 	struct request lines;
 
 	key.role = ROLE_AUTHORITY;
 	enum status status = key_add_request(b->arena, &lines,
-	    b->genesis->key_name, &key, (struct blob){ .data = NULL });
+	    b->bootstrap->key_name, &key, (struct blob){ .data = NULL });
 	if (status != OK)
 		return status;
 	for (size_t i = 0; i < lines.n_changes; i++)
@@ -167,14 +167,14 @@ add_registrar(struct builder *b)
 {
 	uint8_t rdata[REGISTRAR_RDATA_MAX];
 	struct owner owner;
-	struct registrar_record member = b->genesis->member;
+	struct registrar_record member = b->bootstrap->member;
 
-	enum status status = registrar_owner(&owner, b->genesis->registrar);
+	enum status status = registrar_owner(&owner, b->bootstrap->registrar);
 	if (status != OK)
 		return status;
 	member.state = REGISTRAR_VOTER;
-	member.server = b->genesis->servers[0].address;
-	member.server_name = b->genesis->servers[0].name;
+	member.server = b->bootstrap->servers[0].address;
+	member.server_name = b->bootstrap->servers[0].name;
 	add(b, keep(b->arena, owner.bytes, owner.len), TYPE_REGISTRAR_RECORD, 0,
 	    keep(b->arena, rdata, registrar_encode(rdata, &member)));
 	return OK;
@@ -190,33 +190,33 @@ explain(enum status status, const char *what, struct reason *reason)
 }
 
 enum status
-genesis_request(struct arena *arena, struct request *out,
-    const struct genesis *genesis, struct reason *reason)
+bootstrap_request(struct arena *arena, struct request *out,
+    const struct bootstrap *bootstrap, struct reason *reason)
 {
-	struct builder b = { .arena = arena, .genesis = genesis };
+	struct builder b = { .arena = arena, .bootstrap = bootstrap };
 
 	enum status status = check(&b, reason);
 	if (status != OK)
 		return status;
 	/* SOA, registrar, key (2), backup key, and the servers */
 	b.rrs = arena_alloc(arena,
-	    (5 + GENESIS_SERVER_LINES * genesis->n_servers) * sizeof *b.rrs);
+	    (5 + BOOTSTRAP_SERVER_LINES * bootstrap->n_servers) * sizeof *b.rrs);
 	status = explain(add_soa(&b), "zone name", reason);
-	for (size_t i = 0; status == OK && i < genesis->n_servers; i++)
-		b.n += genesis_server_lines(&b.rrs[b.n], arena, genesis->apex,
-		    &genesis->servers[i]);
+	for (size_t i = 0; status == OK && i < bootstrap->n_servers; i++)
+		b.n += bootstrap_server_lines(&b.rrs[b.n], arena, bootstrap->apex,
+		    &bootstrap->servers[i]);
 	if (status == OK)
 		status = explain(add_key(&b), "authority's key", reason);
 	if (status == OK)
 		status = explain(add_registrar(&b), "registrar's name", reason);
 	if (status != OK)
 		return status;
-	b.rrs[b.n++] = backup_key_change(arena_copy(arena, genesis->backup_key,
+	b.rrs[b.n++] = backup_key_change(arena_copy(arena, bootstrap->backup_key,
 	    BACKUP_KEY_LEN));
-	*out = (struct request){ .channel = CHANNEL_GENESIS };
+	*out = (struct request){ .channel = CHANNEL_BOOTSTRAP };
 	out->actor.role = ROLE_REGISTRAR;
-	memcpy(out->actor.registrar, genesis->registrar,
-	    strlen(genesis->registrar));
+	memcpy(out->actor.registrar, bootstrap->registrar,
+	    strlen(bootstrap->registrar));
 	out->changes = b.rrs;
 	out->n_changes = b.n;
 	return OK;
