@@ -82,7 +82,7 @@ signing_in_words(struct arena *arena, struct blob records)
 		    signing.keys[i].seen != 0 ? " (DS seen)" : "");
 	text[0] = (char)snprintf(text + 1, sizeof text - 1,
 	    "%s%s%s%s%s%sclock %s", keys[0], keys[1],
-	    signing.is_hurried ? "hurried, " : "",
+	    signing.is_emergency ? "hurried, " : "",
 	    signing.done != 0 ? "new key has signed all, " : "",
 	    signing.is_leaving ? "leaving, " : "",
 	    signing.none != 0 ? "no DS, " : "",

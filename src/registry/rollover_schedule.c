@@ -35,7 +35,7 @@ rollover_key(const struct signing *signing, uint32_t turn)
 	const struct signing_key *new = &signing->keys[1];
 
 	require(signing->n_keys > 0);
-	if (signing->is_hurried)
+	if (signing->is_emergency)
 		turn = signing->clock;
 	return signing->n_keys == 2 && turn >= new->ready ? new : signing->keys;
 }
@@ -55,7 +55,7 @@ rollover_all_signed(const struct signing *signing)
 {
 	require(signing->n_keys == 2);
 	return signing->keys[1].ready +
-	    (signing->is_hurried ? 0u : SIGNING_ROUND);
+	    (signing->is_emergency ? 0u : SIGNING_ROUND);
 }
 
 uint32_t
@@ -65,7 +65,7 @@ rollover_old_key_goes(const struct signing *signing)
 	    signing->keys[1].seen == 0)
 		return 0;
 	uint32_t data = signing->done +
-	    (uint32_t)(signing->is_hurried ? SIGNING_HURRY : SIGNING_SPREAD);
+	    (uint32_t)(signing->is_emergency ? SIGNING_HURRY : SIGNING_SPREAD);
 	uint32_t ds = signing->keys[1].seen + SIGNING_PARENT;
 	return data > ds ? data : ds;
 }
@@ -102,7 +102,7 @@ go_back(struct signing *signing, uint32_t now)
 		key->seen = least(key->seen, begin);
 		key->ready = least(key->ready,
 		    begin +
-			(uint32_t)(signing->is_hurried ? SIGNING_HURRY :
+			(uint32_t)(signing->is_emergency ? SIGNING_HURRY :
 							 SIGNING_SPREAD));
 	}
 	signing->done = 0; /* the old key may sign again */
@@ -123,7 +123,7 @@ move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 		signing->keys[0] = signing->keys[1];
 		signing->n_keys = 1;
 		signing->done = 0;
-		signing->is_hurried = false;
+		signing->is_emergency = false;
 	}
 	uint32_t ends = rollover_signing_ends(signing);
 	if (ends != 0 && clock >= ends)
@@ -179,10 +179,10 @@ enable(struct signing *signing, const struct signing_key *key, uint32_t now)
 static const char *
 roll(struct signing *signing, const struct signing_order *order, uint32_t now)
 {
-	bool is_hurried = order->verb == SIGNING_ROLL_NOW;
+	bool is_emergency = order->verb == SIGNING_ROLL_NOW;
 	struct signing_key *new = &signing->keys[1];
 
-	if (signing->n_keys == 2 && (!is_hurried || signing->is_hurried))
+	if (signing->n_keys == 2 && (!is_emergency || signing->is_emergency))
 		return "a rollover is under way: 'e164ctl dnssec status' says "
 		       "when it ends";
 	if (signing->n_keys == 1 && order->key.tag == signing->keys[0].tag)
@@ -191,10 +191,10 @@ roll(struct signing *signing, const struct signing_order *order, uint32_t now)
 	if (signing->n_keys == 1)
 		add_key(signing, &order->key,
 		    wait_begins(now) + SIGNING_SPREAD);
-	if (is_hurried)
+	if (is_emergency)
 		new->ready = least(new->ready,
 		    wait_begins(now) + SIGNING_HURRY);
-	signing->is_hurried = is_hurried;
+	signing->is_emergency = is_emergency;
 	return NULL;
 }
 

@@ -8,7 +8,7 @@
 enum {
 	LAYOUT = 2,
 	FLAG_LEAVING = 1,
-	FLAG_HURRIED = 2,
+	FLAG_EMERGENCY = 2,
 	HEAD_LEN = 18,
 	ORDER_HEAD_LEN = 5,
 	KEY_LEN = 9 + SIGNING_PUBLIC_LEN + SIGNING_DIGEST_LEN +
@@ -90,7 +90,7 @@ signing_read(struct signing *out, struct blob rrsets)
 	uint8_t layout = read_u8(&r);
 	uint8_t flags = read_u8(&r);
 	read.is_leaving = (flags & FLAG_LEAVING) != 0;
-	read.is_hurried = (flags & FLAG_HURRIED) != 0;
+	read.is_emergency = (flags & FLAG_EMERGENCY) != 0;
 	read.clock = read_u32(&r);
 	read.none = read_u32(&r);
 	read.done = read_u32(&r);
@@ -98,7 +98,7 @@ signing_read(struct signing *out, struct blob rrsets)
 	while (reader_left(&r) > 0 && read.n_keys < SIGNING_KEYS_MAX)
 		key_read(&r, &read.keys[read.n_keys++]);
 	if (!reader_done(&r) || layout != LAYOUT || read.n_keys == 0 ||
-	    flags > (FLAG_LEAVING | FLAG_HURRIED))
+	    flags > (FLAG_LEAVING | FLAG_EMERGENCY))
 		return false;
 	*out = read;
 	return true;
@@ -114,7 +114,7 @@ signing_encode(struct arena *arena, const struct signing *signing)
 	write_u8(&w, LAYOUT);
 	write_u8(&w,
 	    (uint8_t)((signing->is_leaving ? FLAG_LEAVING : 0) |
-		(signing->is_hurried ? FLAG_HURRIED : 0)));
+		(signing->is_emergency ? FLAG_EMERGENCY : 0)));
 	write_u32(&w, signing->clock);
 	write_u32(&w, signing->none);
 	write_u32(&w, signing->done);

@@ -79,7 +79,7 @@ struct signing_key {
 struct signing {
 	unsigned n_keys; /* 0: the zone is not signed; 2: a rollover */
 	bool is_leaving; /* CDS asks the parent to delete the DS */
-	bool is_hurried; /* all names move to the new key at once */
+	bool is_emergency; /* all names move to the new key at once */
 	uint32_t clock;  /* never ahead of the time of the slot that set it */
 	uint32_t none;   /* when the parent had no DS any more; 0: not yet */
 	uint32_t done;   /* when the new key had signed all; 0: not yet */
