@@ -1,6 +1,6 @@
 /*
  * A message that a handler answers later. The handler passes it to net_defer or
- * net_lend, and makes it the first member of a struct of its own. When the handler
+ * net_detach, and makes it the first member of a struct of its own. When the handler
  * has called net_post, the query thread that took the message calls resume().
  */
 #ifndef DOORS_DEFERRED_H

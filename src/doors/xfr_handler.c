@@ -381,7 +381,7 @@ resume(struct deferred *deferred)
 	struct xfr_handler *handler = transfer->handler;
 
 	if (!transfer->is_done)
-		transfer->fd = net_lent_socket(transfer->ticket);
+		transfer->fd = net_detached_socket(transfer->ticket);
 	if (transfer->is_done || transfer->fd < 0) {
 		net_release(transfer->ticket);
 		transfer_destroy(transfer);
@@ -462,7 +462,7 @@ xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
 	keep_query(transfer, view, in, wanted);
 	transfer->message.is_encrypted = net_origin_is_tls(origin);
 	if (take_space(transfer))
-		transfer->ticket = net_lend(origin, &transfer->deferred);
+		transfer->ticket = net_detach(origin, &transfer->deferred);
 	if (transfer->ticket != NULL)
 		return true;
 	transfer_destroy(transfer);

@@ -10,7 +10,7 @@
  *
  *	query thread                                worker
  *	query_answer: wants_transfer
- *	xfr_handler_accept: net_lend
+ *	xfr_handler_accept: net_detach
  *	resume: the connection is free, queue ----> xfr_step, send, ... in turn
  *	resume: net_release <-- net_post -----------  done, or cut off
  */

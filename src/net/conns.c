@@ -94,8 +94,8 @@ conns_turn(struct thread *thread, struct conn *conn)
 		conn_list_move(conn, LIST_DEFERRED, thread->now_ms);
 		want = WANT_READ;
 	}
-	if (want == WANT_LEND) {
-		ticket_lend(conn->loan);
+	if (want == WANT_DETACH) {
+		ticket_detach(conn->detached);
 		want = WANT_REPLY;
 	}
 	if (want == WANT_TURN)

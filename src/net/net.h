@@ -143,7 +143,7 @@ struct net_ticket *net_defer(const struct net_origin *origin, void *arg);
  * shut it down.
  * @return as net_defer.
  */
-struct net_ticket *net_lend(const struct net_origin *origin, void *arg);
+struct net_ticket *net_detach(const struct net_origin *origin, void *arg);
 
 /*
  * The socket of a borrowed connection, to be called in resume(). If the query
@@ -151,7 +151,7 @@ struct net_ticket *net_lend(const struct net_origin *origin, void *arg);
  * @return a non-blocking descriptor that the caller closes; -1: the client is
  * gone.
  */
-int net_lent_socket(const struct net_ticket *ticket);
+int net_detached_socket(const struct net_ticket *ticket);
 
 /* Bring a ticket back to its query thread, which calls resume(). Any thread may
  * call it, but not again before resume() was called. */

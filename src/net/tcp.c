@@ -337,7 +337,7 @@ answer_messages(struct conn *conn, struct input *input)
 
 	service->batch_begin(tcp->thread_arg);
 	while (!is_over && n_in < TCP_TURN_MESSAGES && out <= OUT_FULL &&
-	    conn->n_tickets < NET_CONN_TICKETS_MAX && conn->loan == NULL) {
+	    conn->n_tickets < NET_CONN_TICKETS_MAX && conn->detached == NULL) {
 		const uint8_t *at = input->data + input->used;
 		size_t left = input->len - input->used;
 		size_t need = frame_len(at, left);
@@ -368,9 +368,9 @@ answer_messages(struct conn *conn, struct input *input)
 static enum conn_want
 settle(struct conn *conn, bool has_progress, uint64_t now_ms)
 {
-	if (conn->loan != NULL || conn->n_tickets >= NET_CONN_TICKETS_MAX) {
+	if (conn->detached != NULL || conn->n_tickets >= NET_CONN_TICKETS_MAX) {
 		conn_list_move(conn, LIST_DEFERRED, now_ms);
-		return conn->loan != NULL && conn->n_tickets == 1 ? WANT_LEND :
+		return conn->detached != NULL && conn->n_tickets == 1 ? WANT_DETACH :
 								    WANT_REPLY;
 	}
 	if (has_whole_message(conn->in)) {
@@ -403,7 +403,7 @@ conn_turn(struct conn *conn, uint64_t now_ms)
 	enum io io = flush_waiting(conn, now_ms);
 	if (io != IO_OK)
 		return io == IO_AGAIN ? WANT_WRITE : WANT_CLOSE;
-	if (conn->loan != NULL || conn->n_tickets >= NET_CONN_TICKETS_MAX)
+	if (conn->detached != NULL || conn->n_tickets >= NET_CONN_TICKETS_MAX)
 		return settle(conn, false, now_ms);
 	io = read_input(conn, &input);
 	if (io == IO_FAILED)

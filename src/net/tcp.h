@@ -14,7 +14,7 @@
  *	          answers; nothing is read from it  without progress
  *	DEFERRED  deferred answers are missing      no limit: the service
  *	          (net_defer), or the connection    answers in bounded time, and
- *	          is lent (net_lend)                a borrower has own limits
+ *	          is lent (net_detach)                a borrower has own limits
  *	READY     whole messages are left over      no limit: it is our turn
  *	          from the last turn
  */
@@ -56,7 +56,7 @@ enum conn_want {
 	WANT_WRITE, /* when the socket is writable */
 	WANT_TURN,  /* soon, after the other connections */
 	WANT_REPLY, /* when a deferred answer was given (tickets_due) */
-	WANT_LEND,  /* as WANT_REPLY; first the caller calls ticket_lend */
+	WANT_DETACH,  /* as WANT_REPLY; first the caller calls ticket_detach */
 	WANT_CLOSE, /* never: call tcp_close */
 };
 
@@ -85,7 +85,7 @@ struct conn {
 	/* Written by ticket.c: */
 	unsigned n_tickets;
 	struct net_ticket *tickets; /* deferred answers */
-	struct net_ticket *loan;    /* the ticket that borrows us, or NULL */
+	struct net_ticket *detached;    /* the ticket that borrows us, or NULL */
 	bool is_due;                /* is in the list of tickets_due */
 	struct conn *next_due;
 };

@@ -26,7 +26,7 @@ struct net_ticket {
 	struct net_ticket *next_queued;
 	enum net_transport transport;
 	bool is_answered;
-	bool is_lent; /* the borrower was told */
+	bool is_detached; /* the borrower was told */
 	/* TCP: the connection, or NULL if it is closed, and its other
 	 * tickets */
 	struct conn *conn;
@@ -127,8 +127,8 @@ detach(struct net_ticket *ticket)
 	if (ticket->next != NULL)
 		ticket->next->prev = ticket->prev;
 	conn->n_tickets--;
-	if (conn->loan == ticket)
-		conn->loan = NULL;
+	if (conn->detached == ticket)
+		conn->detached = NULL;
 	ticket->conn = NULL;
 }
 
@@ -164,20 +164,20 @@ tickets_forget(struct tickets *tickets, struct conn *conn)
 		*link = conn->next_due;
 		conn->is_due = false;
 	}
-	if (conn->loan != NULL) {
+	if (conn->detached != NULL) {
 		shutdown(conn->fd, SHUT_RDWR);
-		ticket_lend(conn->loan);
+		ticket_detach(conn->detached);
 	}
 	while (conn->tickets != NULL)
 		detach(conn->tickets);
 }
 
 void
-ticket_lend(struct net_ticket *ticket)
+ticket_detach(struct net_ticket *ticket)
 {
-	if (ticket->is_lent)
+	if (ticket->is_detached)
 		return;
-	ticket->is_lent = true;
+	ticket->is_detached = true;
 	net_post(ticket);
 }
 
@@ -207,17 +207,17 @@ net_defer(const struct net_origin *origin, void *arg)
 }
 
 struct net_ticket *
-net_lend(const struct net_origin *origin, void *arg)
+net_detach(const struct net_origin *origin, void *arg)
 {
-	require(origin->transport == NET_TCP && origin->conn->loan == NULL);
+	require(origin->transport == NET_TCP && origin->conn->detached == NULL);
 	struct net_ticket *ticket = net_defer(origin, arg);
 	if (ticket != NULL)
-		origin->conn->loan = ticket;
+		origin->conn->detached = ticket;
 	return ticket;
 }
 
 int
-net_lent_socket(const struct net_ticket *ticket)
+net_detached_socket(const struct net_ticket *ticket)
 {
 	if (ticket->conn == NULL)
 		return -1;

@@ -63,7 +63,7 @@ void tickets_forget(struct tickets *tickets, struct conn *conn);
 
 /* All earlier answers of a borrowed connection are sent: tell the borrower, by
  * resume(). Later calls do nothing. */
-void ticket_lend(struct net_ticket *ticket);
+void ticket_detach(struct net_ticket *ticket);
 
 /* Let tickets_due return the connection, once. */
 void tickets_make_due(struct tickets *tickets, struct conn *conn);

@@ -28,7 +28,7 @@ enum { CLIENTS = 40, QUERIES = 20 };
 static sem_t waits; /* a thread is in 'w' */
 static sem_t goes;  /* it may go on */
 static sem_t lent;  /* a connection is */
-static struct net_ticket *loan;
+static struct net_ticket *detached;
 
 static void *
 service_start(void *arg, unsigned thread)
@@ -51,7 +51,7 @@ answer(void *arg, const struct net_origin *origin, const uint8_t *in,
 	if (len > cap || len == 0)
 		return 0;
 	if (in[0] == 'B') {
-		assert_non_null(net_lend(origin, NULL));
+		assert_non_null(net_detach(origin, NULL));
 		return 0;
 	}
 	if (in[0] == 'w') {
@@ -68,10 +68,10 @@ resume(void *arg, struct net_ticket *ticket, void *ticket_arg)
 {
 	(void)arg;
 	(void)ticket_arg;
-	if (loan == ticket)
+	if (detached == ticket)
 		net_release(ticket);
 	else
-		loan = ticket;
+		detached = ticket;
 	sem_post(&lent);
 }
 
@@ -469,7 +469,7 @@ net_change__back_while_one_is_lent__answered(void **state)
 	ask(&new);
 	assert_int_equal(net_change(net, &old, 1, &defaults, &reason), OK);
 	ask(&old);
-	net_post(loan);
+	net_post(detached);
 	sem_wait(&lent);
 	close(borrower);
 	net_stop(net);

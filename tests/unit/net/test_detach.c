@@ -15,7 +15,7 @@
 static struct tcp_counters counters;
 static struct tcp tcp;
 static struct tickets tickets;
-static struct net_ticket *loan;
+static struct net_ticket *detached;
 static struct net_ticket *other; /* a deferred answer */
 static int peer;
 static struct conn *conn;
@@ -28,8 +28,8 @@ answer(void *arg, const struct net_origin *origin, const uint8_t *in,
 	(void)arg;
 	(void)cap;
 	if (in[0] == 'B') {
-		loan = net_lend(origin, &loan);
-		assert_non_null(loan);
+		detached = net_detach(origin, &detached);
+		assert_non_null(detached);
 		return 0;
 	}
 	if (in[0] == 'D') {
@@ -62,7 +62,7 @@ setup(void **state)
 	int fds[2];
 
 	(void)state;
-	loan = other = NULL;
+	detached = other = NULL;
 	assert_int_equal(tcp_init(&tcp, &service, &tickets, &limits, NULL,
 			     &counters),
 	    OK);
@@ -90,8 +90,8 @@ turn(uint64_t now_ms)
 {
 	enum conn_want want = conn_turn(conn, now_ms);
 
-	if (want == WANT_LEND)
-		ticket_lend(loan);
+	if (want == WANT_DETACH)
+		ticket_detach(detached);
 	return want;
 }
 
@@ -134,7 +134,7 @@ expect_nothing(void)
 /* Rule: a connection is lent when all earlier messages are answered; later ones
  * wait until it is given back. */
 static void
-net_lend__others_on_the_way__after_them(void **state)
+net_detach__others_on_the_way__after_them(void **state)
 {
 	(void)state;
 	say("\0\1x"
@@ -148,18 +148,18 @@ net_lend__others_on_the_way__after_them(void **state)
 	net_reply(other, (const uint8_t *)"d", 1);
 	net_release(other);
 	assert_ptr_equal(tickets_due(&tickets), conn);
-	assert_int_equal(turn(2), WANT_LEND);
+	assert_int_equal(turn(2), WANT_DETACH);
 	expect("\0\1d", 3);
-	assert_ptr_equal(tickets_take(&tickets), loan);
+	assert_ptr_equal(tickets_take(&tickets), detached);
 
-	int fd = net_lent_socket(loan);
+	int fd = net_detached_socket(detached);
 	assert_true(fd >= 0);
-	assert_int_equal(turn(3), WANT_LEND);
+	assert_int_equal(turn(3), WANT_DETACH);
 	assert_null(tickets_take(&tickets)); /* the borrower is told once */
 	assert_int_equal(write(fd, "\0\1z", 3), 3);
 	expect("\0\1z", 3);
 	close(fd);
-	net_release(loan);
+	net_release(detached);
 	assert_ptr_equal(tickets_due(&tickets), conn);
 	assert_int_equal(turn(4), WANT_READ);
 	expect("\0\1y", 3);
@@ -167,15 +167,15 @@ net_lend__others_on_the_way__after_them(void **state)
 
 /* Rule: no time limit of ours ends a lent connection. */
 static void
-net_lend__long__not_expired(void **state)
+net_detach__long__not_expired(void **state)
 {
 	(void)state;
 	say("\0\1B", 3);
-	assert_int_equal(turn(1), WANT_LEND);
+	assert_int_equal(turn(1), WANT_DETACH);
 	assert_null(tcp_expired(&tcp, 1000000));
 	expect_nothing();
-	assert_ptr_equal(tickets_take(&tickets), loan);
-	net_release(loan);
+	assert_ptr_equal(tickets_take(&tickets), detached);
+	net_release(detached);
 	(void)tickets_due(&tickets);
 }
 
@@ -186,20 +186,20 @@ tcp_close__lent__socket_shut_down(void **state)
 {
 	(void)state;
 	say("\0\1B", 3);
-	assert_int_equal(turn(1), WANT_LEND);
-	assert_ptr_equal(tickets_take(&tickets), loan);
-	int fd = net_lent_socket(loan);
+	assert_int_equal(turn(1), WANT_DETACH);
+	assert_ptr_equal(tickets_take(&tickets), detached);
+	int fd = net_detached_socket(detached);
 	close_conn();
 	assert_int_equal(send(fd, "x", 1, MSG_NOSIGNAL), -1);
 	assert_int_equal(errno, EPIPE);
 	close(fd);
-	net_release(loan);
+	net_release(detached);
 }
 
 /* Rule: if the connection closes before it is lent, the borrower is told all
  * the same, once. */
 static void
-tcp_close__before_the_loan__borrower_told(void **state)
+tcp_close__before_the_detached__borrower_told(void **state)
 {
 	(void)state;
 	say("\0\1D"
@@ -207,9 +207,9 @@ tcp_close__before_the_loan__borrower_told(void **state)
 	    6);
 	assert_int_equal(turn(1), WANT_REPLY);
 	close_conn();
-	assert_ptr_equal(tickets_take(&tickets), loan);
-	assert_int_equal(net_lent_socket(loan), -1);
-	net_release(loan);
+	assert_ptr_equal(tickets_take(&tickets), detached);
+	assert_int_equal(net_detached_socket(detached), -1);
+	net_release(detached);
 	net_release(other);
 }
 
@@ -221,12 +221,12 @@ net_release__socket_shut_down__closed(void **state)
 	say("\0\1B"
 	    "\0\1x",
 	    6);
-	assert_int_equal(turn(1), WANT_LEND);
-	assert_ptr_equal(tickets_take(&tickets), loan);
-	int fd = net_lent_socket(loan);
+	assert_int_equal(turn(1), WANT_DETACH);
+	assert_ptr_equal(tickets_take(&tickets), detached);
+	int fd = net_detached_socket(detached);
 	shutdown(fd, SHUT_RDWR);
 	close(fd);
-	net_release(loan);
+	net_release(detached);
 	(void)tickets_due(&tickets);
 	assert_int_equal(turn(2), WANT_CLOSE);
 }
@@ -268,10 +268,10 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		CASE(net_lend__others_on_the_way__after_them),
-		CASE(net_lend__long__not_expired),
+		CASE(net_detach__others_on_the_way__after_them),
+		CASE(net_detach__long__not_expired),
 		CASE(tcp_close__lent__socket_shut_down),
-		CASE(tcp_close__before_the_loan__borrower_told),
+		CASE(tcp_close__before_the_detached__borrower_told),
 		CASE(net_release__socket_shut_down__closed),
 		CASE(net_reply__many_long_answers__all_arrive),
 	};
