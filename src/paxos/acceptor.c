@@ -98,7 +98,7 @@ acceptor_on_prepare(struct step *step, const struct paxos_message *m)
 	if (!px->may_vote)
 		return;
 	if (order < 0 || leader_is_live(px, m->from) ||
-	    leader_is_shunned(px, m->from)) {
+	    leader_is_banned(px, m->from)) {
 		refuse(step, m);
 		return;
 	}

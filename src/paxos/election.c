@@ -56,7 +56,7 @@ start_prevote(struct step *step)
 		struct paxos_message *m = step_message(step, PAXOS_PREVOTE);
 		m->nonce = px->prevote_nonce;
 		/* tell of a leader that decides nothing */
-		if (leader_is_shunned(px, px->leader_ballot.registrar))
+		if (leader_is_banned(px, px->leader_ballot.registrar))
 			m->ballot = px->leader_ballot;
 		step_send_voters(step, 0);
 	}
@@ -94,7 +94,7 @@ election_on_prevote(struct step *step, const struct paxos_message *m)
 	struct paxos *px = step->px;
 
 	if (is_leader_idle(px, m->ballot))
-		leader_shun(px);
+		leader_ban(px);
 	struct paxos_message *reply = step_message(step,
 	    leader_is_live(px, m->from) ? PAXOS_REFUSED :
 					  PAXOS_PREVOTE_GRANTED);
@@ -159,7 +159,7 @@ election_on_stuck(struct step *step)
 
 	if (!registrar_may_lead(px) || !is_leader_idle(px, px->leader_ballot))
 		return;
-	leader_shun(px);
+	leader_ban(px);
 	start_prevote(step);
 }
 

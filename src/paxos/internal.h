@@ -124,8 +124,8 @@ bool leader_is_credible(struct paxos *px, const struct paxos_message *m);
 
 /* Our leader decides nothing. Follow it no more for a while, and promise it
  * nothing, so that another registrar can be elected. */
-void leader_shun(struct paxos *px);
-bool leader_is_shunned(const struct paxos *px, uint32_t registrar);
+void leader_ban(struct paxos *px);
+bool leader_is_banned(const struct paxos *px, uint32_t registrar);
 
 /* A leader was heard in a ballot that is not below our promise: follow it. */
 void leader_follow(struct step *step, struct ballot ballot);

@@ -7,17 +7,17 @@
 #include "base/check.h"
 
 bool
-leader_is_shunned(const struct paxos *px, uint32_t registrar)
+leader_is_banned(const struct paxos *px, uint32_t registrar)
 {
-	return px->shunned == registrar && px->now_ms < px->shunned_ms;
+	return px->banned == registrar && px->now_ms < px->banned_ms;
 }
 
 void
-leader_shun(struct paxos *px)
+leader_ban(struct paxos *px)
 {
 	require(px->leader != 0 && px->role < PAXOS_PREPARING);
-	px->shunned = px->leader;
-	px->shunned_ms = px->now_ms + (uint64_t)2 * PAXOS_WINDOW_MS;
+	px->banned = px->leader;
+	px->banned_ms = px->now_ms + (uint64_t)2 * PAXOS_WINDOW_MS;
 	px->leader = 0;
 }
 
@@ -30,7 +30,7 @@ leader_is_credible(struct paxos *px, const struct paxos_message *m)
 		ballot_compare(m->ballot, px->promised) != 0;
 
 	if (!is_rivalled &&
-	    (m->kind == PAXOS_ACCEPT || !leader_is_shunned(px, m->from)))
+	    (m->kind == PAXOS_ACCEPT || !leader_is_banned(px, m->from)))
 		return true;
 	px->claimed = m->ballot;
 	px->claimed_ms = px->now_ms;
