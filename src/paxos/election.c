@@ -48,7 +48,7 @@ start_prevote(struct step *step)
 	px->role = PAXOS_CANDIDATE;
 	px->prevote_nonce++;
 	px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS / 2 +
-	    step->chance % PAXOS_HEARTBEAT_MS;
+	    step->entropy % PAXOS_HEARTBEAT_MS;
 	for (unsigned i = 0; i < px->n_peers; i++)
 		px->peers[i].has_granted = false;
 

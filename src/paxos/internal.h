@@ -17,7 +17,7 @@ struct step {
 	struct paxos_output *out;
 	uint64_t before_ms; /* time of the event before this one; monotonic */
 	uint64_t wall_ms;
-	uint32_t chance;
+	uint32_t entropy;
 	struct paxos_peer *peer; /* RECEIVE: the sender */
 };
 

@@ -55,7 +55,7 @@ leader_step_down(struct step *step)
 	/* The election timeout is random, so that two candidates do not keep
 	 * starting at the same time. */
 	px->next_ms = px->now_ms + PAXOS_WINDOW_MS +
-	    step->chance % (PAXOS_WINDOW_MS / 3);
+	    step->entropy % (PAXOS_WINDOW_MS / 3);
 }
 
 void

@@ -71,7 +71,7 @@ on_start(struct step *step, const struct paxos_event *event)
 	px->next_ms = px->now_ms;
 	if (!px->may_vote)
 		px->next_ms += PAXOS_HEARTBEAT_MS +
-		    step->chance % PAXOS_HEARTBEAT_MS;
+		    step->entropy % PAXOS_HEARTBEAT_MS;
 	election_on_timeout(step);
 	return OK;
 }
@@ -343,7 +343,7 @@ paxos_step(struct paxos *px, const struct paxos_event *event,
 		.out = output,
 		.before_ms = px->now_ms,
 		.wall_ms = event->wall_ms,
-		.chance = event->chance };
+		.entropy = event->entropy };
 	struct ballot promised = px->promised;
 	enum status status = OK;
 

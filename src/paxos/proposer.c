@@ -233,7 +233,7 @@ proposer_on_accepted(struct step *step, const struct paxos_message *m)
 	if (!is_about_proposal(px, m))
 		return;
 	if (PLANTED(COUNTED_BY_NUMBER) && peer->has_accepted)
-		peer = &px->peers[step->chance % px->n_peers];
+		peer = &px->peers[step->entropy % px->n_peers];
 	peer->has_accepted = true;
 }
 
@@ -313,7 +313,7 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 	}
 	/* Two candidates: the one that draws the shorter wait is first. */
 	leader_step_down(step);
-	px->next_ms = px->now_ms + step->chance % PAXOS_HEARTBEAT_MS;
+	px->next_ms = px->now_ms + step->entropy % PAXOS_HEARTBEAT_MS;
 }
 
 /* --- both phases */

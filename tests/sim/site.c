@@ -368,7 +368,7 @@ step_once(struct world *world, struct site *site, struct paxos_event *event,
 {
 	event->now_ms = site_mono_ms(world, site);
 	event->wall_ms = site_wall_ms(world, site);
-	event->chance = chance(world, UINT32_MAX);
+	event->entropy = chance(world, UINT32_MAX);
 	enum status status = paxos_step(&site->px, event, output);
 	/* a leader whose clock has jumped takes no value, and nobody what only
 	 * a liar can say */

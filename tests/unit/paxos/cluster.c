@@ -242,7 +242,7 @@ take(struct cluster *cluster, struct registrar *r, struct paxos_event event)
 	enum paxos_role role = r->px.role;
 
 	event.now_ms = event.wall_ms = cluster->now_ms - r->late_ms;
-	event.chance = cluster->chance[r->disk.registrar];
+	event.entropy = cluster->entropy[r->disk.registrar];
 	assert_int_equal(paxos_step(&r->px, &event, &out), OK);
 	r->fault = out.fault;
 	r->deadline_ms = out.deadline_ms;
@@ -327,7 +327,7 @@ cluster_begin(struct cluster *cluster, unsigned n, unsigned n_voters)
 
 	*cluster = (struct cluster){ .now_ms = 1000 };
 	for (unsigned i = 1; i <= n; i++) {
-		cluster->chance[i] = i * 50;
+		cluster->entropy[i] = i * 50;
 		if (i <= n_voters)
 			first->voters[first->n_voters++] = i;
 		else

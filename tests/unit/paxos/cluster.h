@@ -60,7 +60,7 @@ struct cluster {
 	unsigned n_letters;
 	bool is_cut[CLUSTER_MAX + 1][CLUSTER_MAX + 1]; /* from, to */
 	uint64_t now_ms;
-	uint32_t chance[CLUSTER_MAX + 1];  /* what each draws, always */
+	uint32_t entropy[CLUSTER_MAX + 1];  /* what each draws, always */
 	struct page chosen[CLUSTER_SLOTS]; /* by anybody, ever */
 	char story[CLUSTER_STORY_CAP];
 	size_t len;

@@ -175,7 +175,7 @@ paxos_step__three_candidates__highest_ballot_leads(void **state)
 {
 	(void)state;
 	cluster_begin(&cluster, 3, 3);
-	cluster.chance[2] = cluster.chance[3] = cluster.chance[1];
+	cluster.entropy[2] = cluster.entropy[3] = cluster.entropy[1];
 	cluster_run_until_ready(&cluster, 3);
 	cluster_expect(&cluster,
 	    "1 to 2 3: PREVOTE\n"
@@ -384,8 +384,8 @@ paxos_step__old_promises_after_a_change__do_not_lead(void **state)
 	cluster_fence(&cluster, 1, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_freeze(&cluster, 1);
-	cluster.chance[3] = 0;
-	cluster.chance[2] = 200;
+	cluster.entropy[3] = 0;
+	cluster.entropy[2] = 200;
 	cluster_run_until_ready(&cluster, 3);
 	cluster_submit(&cluster, 3, "+4");
 	cluster_run_until_ready(&cluster, 3);
