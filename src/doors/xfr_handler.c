@@ -72,7 +72,7 @@ struct xfr_handler {
 	int wakeup; /* signalled when a transfer is queued */
 	/* used by the job alone: */
 	struct transfer_list transfers;
-	struct differences differences;
+	struct diffs diffs;
 	bool is_crowded; /* some transfers wait for a place */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
@@ -424,7 +424,7 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 		.is_apart = wanted->is_apart,
 		.serial = wanted->client_serial,
 		.source = &transfer->handler->service->source,
-		.differences = &transfer->handler->differences,
+		.diffs = &transfer->handler->diffs,
 		.env = &env->tsig,
 		.tsig = signature.state,
 	};
@@ -525,7 +525,7 @@ xfr_handler_stop(struct xfr_handler *handler)
 	require(handler->n == 0);
 	close(handler->wakeup);
 	pthread_mutex_destroy(&handler->mutex);
-	differences_fini(&handler->differences);
+	diffs_fini(&handler->diffs);
 	ocn_quotas_destroy(handler->quotas);
 	free(handler);
 }

@@ -2,8 +2,8 @@ noinst_LIBRARIES += src/libxfr.a
 src_libxfr_a_SOURCES = \
 	src/xfr/axfr.c \
 	src/xfr/axfr.h \
-	src/xfr/difference.c \
-	src/xfr/difference.h \
+	src/xfr/diff.c \
+	src/xfr/diff.h \
 	src/xfr/feed.c \
 	src/xfr/feed.h \
 	src/xfr/ixfr.c \

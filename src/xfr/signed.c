@@ -15,18 +15,18 @@ hides(struct blob owner, struct blob rrsets)
 	return rrsets_have_cut(rrsets) && chain_may_hide(owner);
 }
 
-static const struct difference_name *
+static const struct diff_name *
 find(const struct earlier *earlier, struct blob owner)
 {
 	size_t low = 0;
-	size_t high = earlier->difference->n_sorted;
+	size_t high = earlier->diff->n_sorted;
 
 	while (low < high) {
 		size_t middle = low + (high - low) / 2;
 		int order = chain_compare(earlier->zone.apex,
-		    earlier->difference->sorted[middle]->owner, owner);
+		    earlier->diff->sorted[middle]->owner, owner);
 		if (order == 0)
-			return earlier->difference->sorted[middle];
+			return earlier->diff->sorted[middle];
 		if (order < 0)
 			low = middle + 1;
 		else
@@ -47,11 +47,11 @@ was_hidden(const struct earlier *earlier, struct blob owner)
 	const size_t prefix_len = owner.len -
 	    owner_below_apex(owner, earlier->zone.apex->n_digits).len;
 
-	if (!earlier->difference->has_other_cuts || owner.len == 0)
+	if (!earlier->diff->has_other_cuts || owner.len == 0)
 		return chain_is_hidden(earlier->version, owner);
 	for (owner = owner_parent(owner); owner.len > prefix_len;
 	     owner = owner_parent(owner)) {
-		const struct difference_name *above = find(earlier, owner);
+		const struct diff_name *above = find(earlier, owner);
 		if (above != NULL ? hides(owner, above->before) :
 				    chain_is_cut(earlier->version, owner))
 			return true;
@@ -66,12 +66,12 @@ find_next(const struct earlier *earlier, size_t i, bool is_cut,
     struct owner *out)
 {
 	const struct dname *apex = earlier->zone.apex;
-	const struct blob owner = earlier->difference->sorted[i]->owner;
-	const struct difference_name *listed = NULL;
+	const struct blob owner = earlier->diff->sorted[i]->owner;
+	const struct diff_name *listed = NULL;
 	struct blob last_new = owner;
 
-	while (listed == NULL && ++i < earlier->difference->n_sorted) {
-		const struct difference_name *name = earlier->difference
+	while (listed == NULL && ++i < earlier->diff->n_sorted) {
+		const struct diff_name *name = earlier->diff
 							 ->sorted[i];
 		if (name->before.len > 0 &&
 		    !(is_cut && owner_is_at_or_below(name->owner, owner)))
@@ -80,7 +80,7 @@ find_next(const struct earlier *earlier, size_t i, bool is_cut,
 			last_new = name->owner;
 	}
 	/* The name before each new one is listed, so no other lies between. */
-	if (is_cut || earlier->difference->has_other_cuts ||
+	if (is_cut || earlier->diff->has_other_cuts ||
 	    chain_is_hidden(earlier->version, last_new))
 		last_new = owner;
 	chain_next(earlier->version, apex, last_new, is_cut, out);
@@ -101,8 +101,8 @@ void
 earlier_describe(const struct earlier *earlier, size_t i,
     struct signed_name *out, struct owner *next)
 {
-	require(i < earlier->difference->n_sorted);
-	const struct difference_name *name = earlier->difference->sorted[i];
+	require(i < earlier->diff->n_sorted);
+	const struct diff_name *name = earlier->diff->sorted[i];
 
 	*out = (struct signed_name){ .owner = name->owner,
 		.rrsets = name->before };
@@ -154,14 +154,14 @@ signed_fini(struct signed_xfr *xfr)
 }
 
 bool
-signed_since(struct signed_xfr *xfr, const struct difference *difference,
+signed_since(struct signed_xfr *xfr, const struct diff *diff,
     uint32_t serial)
 {
-	const struct signing *old = &difference->signing;
+	const struct signing *old = &diff->signing;
 	const struct signing *new = &xfr->zone.signing;
 
 	xfr->earlier_soa = xfr->soa;
-	(void)zone_soa_read(&xfr->earlier_soa, difference->apex_before);
+	(void)zone_soa_read(&xfr->earlier_soa, diff->apex_before);
 	/* what differs at all names: the TTL of NSEC, the turns of buckets */
 	if (ttl_of_nsec(&xfr->earlier_soa) != xfr->zone.nsec_ttl)
 		return false;
@@ -175,7 +175,7 @@ signed_since(struct signed_xfr *xfr, const struct difference *difference,
 	}
 	if (xfr->n_turned >= SIGNING_ROUND / 2)
 		return false;
-	xfr->earlier = (struct earlier){ xfr->version, difference, xfr->zone };
+	xfr->earlier = (struct earlier){ xfr->version, diff, xfr->zone };
 	xfr->earlier.zone.signing = *old;
 	xfr->earlier.zone.serial = serial;
 	return true;
@@ -184,7 +184,7 @@ signed_since(struct signed_xfr *xfr, const struct difference *difference,
 static bool
 is_incremental(const struct signed_xfr *xfr)
 {
-	return xfr->earlier.difference != NULL;
+	return xfr->earlier.diff != NULL;
 }
 
 /* --- a pass */
@@ -251,7 +251,7 @@ look(struct signed_xfr *xfr)
 	struct owner nexts[2];
 
 	if (is_incremental(xfr) &&
-	    xfr->n_listed < xfr->earlier.difference->n_sorted) {
+	    xfr->n_listed < xfr->earlier.diff->n_sorted) {
 		earlier_describe(&xfr->earlier, xfr->n_listed++, &before,
 		    &nexts[0]);
 		describe(xfr, before.owner, &now, &nexts[1]);

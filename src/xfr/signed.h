@@ -18,7 +18,7 @@
 #include "dnssec/signer.h"
 #include "image/image.h"
 #include "image/walk.h"
-#include "xfr/difference.h"
+#include "xfr/diff.h"
 #include "xfr/pack.h"
 #include "xfr/xfr.h"
 
@@ -36,7 +36,7 @@
 
 struct earlier {
 	const struct image_version *version;
-	const struct difference *difference; /* complete; NULL: an AXFR */
+	const struct diff *diff; /* complete; NULL: an AXFR */
 	struct signed_zone zone;             /* at the earlier serial */
 };
 
@@ -90,7 +90,7 @@ void signed_fini(struct signed_xfr *xfr);
  * @param serial of the client.
  * @return false: it stays an AXFR.
  */
-bool signed_since(struct signed_xfr *xfr, const struct difference *difference,
+bool signed_since(struct signed_xfr *xfr, const struct diff *diff,
     uint32_t serial);
 
 /* Fill a message. @return FILL_FAILED: a signature cannot be made. */

@@ -9,7 +9,7 @@
  * 	all else                   the whole zone: never an error
  *
  * Carriers get the names that they hold, one difference of that list
- * (xfr/difference.h), or their events (xfr/feed.h).
+ * (xfr/diff.h), or their events (xfr/feed.h).
  */
 #ifndef XFR_XFR_H
 #define XFR_XFR_H
@@ -21,7 +21,7 @@
 #include "dnssec/signer.h"
 #include "image/image.h"
 #include "record/scope.h"
-#include "xfr/difference.h"
+#include "xfr/diff.h"
 #include "xfr/feed.h"
 
 #include <stdbool.h>
@@ -42,8 +42,8 @@ struct xfr_config {
 	const struct signing *signing; /* of the version; NULL: not signed */
 	struct signer *signer;
 	const struct xfr_source *source;
-	struct differences
-	    *differences; /* shared by the transfers of a thread */
+	struct diffs
+	    *diffs; /* shared by the transfers of a thread */
 	const struct tsig_env *env;
 	struct tsig_state tsig; /* of the query; its key must live as long as
 				 * the transfer */

@@ -58,7 +58,7 @@ transfer(struct secondary *to, uint16_t type)
 		.signing = signing.n_keys > 0 ? &signing : NULL,
 		.signer = &signer,
 		.source = &source,
-		.differences = &world.differences,
+		.diffs = &world.diffs,
 		.env = &env,
 		.tsig = { .key = &key, .mac_len = 32, .mac_full_len = 32 } };
 	enum xfr_result result = XFR_WORKING;

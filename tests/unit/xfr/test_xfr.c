@@ -81,7 +81,7 @@ transfer(struct secondary *to, uint16_t type)
 {
 	const struct xfr_source source = world_source(&world);
 	struct xfr_config config = { .source = &source,
-		.differences = &world.differences,
+		.diffs = &world.diffs,
 		.env = &env,
 		.apex = &world.apex,
 		.version = image_current(world.image) };
@@ -383,7 +383,7 @@ ixfr__many_slots__condensed(void **state)
 	(void)state;
 	put_numbers(50, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	for (unsigned i = 0; i <= 2 * DIFFERENCE_STEP_SLOTS; i++) {
+	for (unsigned i = 0; i <= 2 * DIFF_STEP_SLOTS; i++) {
 		char text[16];
 		snprintf(text, sizeof text, "%u", i);
 		set_txt(BLOB("\1"
@@ -423,7 +423,7 @@ ixfr__large_slots__a_few_in_a_step(void **state)
 	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
 	assert_int_equal(kind, XFR_CHANGES);
 	assert_in_range(longest_step, 1,
-	    DIFFERENCE_STEP_BYTES + world.values[world.slot].len);
+	    DIFF_STEP_BYTES + world.values[world.slot].len);
 	check_content();
 }
 
@@ -453,7 +453,7 @@ ixfr__large_block_changes__sliced_and_shared(void **state)
 		assert_true(n_pauses == 0 && longest_step == 0);
 		secondary_assert_equal(&secondary, &other);
 		check_content();
-		assert_null(world.differences.first
+		assert_null(world.diffs.first
 				->next); /* only one is kept */
 	}
 	secondary_fini(&other);
@@ -461,34 +461,34 @@ ixfr__large_block_changes__sliced_and_shared(void **state)
 
 /* A difference that is being computed survives the transfer that began it. */
 static void
-difference__first_user_leaves__second_goes_on(void **state)
+diff__first_user_leaves__second_goes_on(void **state)
 {
 	const struct xfr_source source = world_source(&world);
-	struct differences *all = &world.differences;
+	struct diffs *all = &world.diffs;
 	enum status status;
 
 	(void)state;
-	for (unsigned i = 0; i < 2 * DIFFERENCE_STEP_SLOTS; i++)
+	for (unsigned i = 0; i < 2 * DIFF_STEP_SLOTS; i++)
 		set_txt(BLOB("\1a"), i % 2 == 0 ? "even" : "odd");
-	const struct difference_range range = { .source = &source,
+	const struct diff_range range = { .source = &source,
 		.apex = &world.apex,
 		.from_slot = 1,
 		.version = image_current(world.image) };
-	struct difference *first = difference_acquire(all, &range);
-	assert_int_equal(difference_step(all, first), ERR_BUSY);
-	difference_release(all, first);
+	struct diff *first = diff_acquire(all, &range);
+	assert_int_equal(diff_step(all, first), ERR_BUSY);
+	diff_release(all, first);
 	assert_null(all->first); /* its version may be freed now */
-	first = difference_acquire(all, &range);
-	assert_int_equal(difference_step(all, first), ERR_BUSY);
-	struct difference *second = difference_acquire(all, &range);
+	first = diff_acquire(all, &range);
+	assert_int_equal(diff_step(all, first), ERR_BUSY);
+	struct diff *second = diff_acquire(all, &range);
 	assert_ptr_equal(first, second);
-	difference_release(all, first);
-	while ((status = difference_step(all, second)) == ERR_BUSY)
+	diff_release(all, first);
+	while ((status = diff_step(all, second)) == ERR_BUSY)
 		;
 	assert_int_equal(status, OK);
 	assert_true(blob_is(second->names->owner, "\1a"));
 	assert_null(second->names->next);
-	difference_release(all, second);
+	diff_release(all, second);
 }
 
 /* Without the old changesets the whole zone is sent: NSD does not ask for it
@@ -716,7 +716,7 @@ main(void)
 		CASE(ixfr__many_slots__condensed),
 		CASE(ixfr__large_slots__a_few_in_a_step),
 		CASE(ixfr__large_block_changes__sliced_and_shared),
-		CASE(difference__first_user_leaves__second_goes_on),
+		CASE(diff__first_user_leaves__second_goes_on),
 		CASE(ixfr__history_trimmed__whole_zone),
 		CASE(ixfr__history_busy__tried_again),
 		CASE(ixfr__soa_changes__both_right),

@@ -39,7 +39,7 @@ world_init(struct world *world, uint32_t serial)
 void
 world_fini(struct world *world)
 {
-	differences_fini(&world->differences);
+	diffs_fini(&world->diffs);
 	image_destroy(world->image);
 	arena_fini(&world->arena);
 	free(region);

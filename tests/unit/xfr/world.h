@@ -22,7 +22,7 @@ struct world {
 	uint32_t serials[WORLD_SLOTS];
 	uint64_t slot;
 	uint32_t serial;
-	struct differences differences;
+	struct diffs diffs;
 	unsigned busy_reads; /* so many reads fail for a lack of descriptors */
 	size_t bytes_read;   /* of changesets */
 	/* the current slot */

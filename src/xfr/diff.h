@@ -9,10 +9,10 @@
  * does a slice in its turn, and the last difference is kept for those that come
  * late.
  *
- * One thread at a time for a `struct differences` and all that came from it.
+ * One thread at a time for a `struct diffs` and all that came from it.
  */
-#ifndef XFR_DIFFERENCE_H
-#define XFR_DIFFERENCE_H
+#ifndef XFR_DIFF_H
+#define XFR_DIFF_H
 
 #include "base/arena.h"
 #include "base/bytes.h"
@@ -27,16 +27,16 @@
 
 enum {
 	/* A slice of reading ends at the first of these limits. */
-	DIFFERENCE_STEP_SLOTS = 32,
-	DIFFERENCE_STEP_BYTES = 1024 * 1024, /* one changeset may be longer */
+	DIFF_STEP_SLOTS = 32,
+	DIFF_STEP_BYTES = 1024 * 1024, /* one changeset may be longer */
 	/* Above these limits, in bytes, the client gets everything instead: */
-	DIFFERENCE_READ_MAX = 512 * 1024 * 1024, /* changesets */
-	DIFFERENCE_REWIND_MAX = 64 * 1024 * 1024,
-	DIFFERENCE_ZONE_MAX = 256 * 1024 * 1024, /* all of the zone together */
+	DIFF_READ_MAX = 512 * 1024 * 1024, /* changesets */
+	DIFF_REWIND_MAX = 64 * 1024 * 1024,
+	DIFF_ZONE_MAX = 256 * 1024 * 1024, /* all of the zone together */
 	/* of a carrier's list, and again for its rewind */
-	DIFFERENCE_LIST_MAX = 4 * 1024 * 1024,
+	DIFF_LIST_MAX = 4 * 1024 * 1024,
 	/* a larger difference is freed with its last transfer */
-	DIFFERENCE_KEPT_MAX = 64 * 1024 * 1024,
+	DIFF_KEPT_MAX = 64 * 1024 * 1024,
 };
 
 /* Access to earlier changesets. */
@@ -51,18 +51,18 @@ struct xfr_source {
 };
 
 /* The difference that a transfer asks for. */
-struct difference_range {
+struct diff_range {
 	const struct xfr_source *source;
 	const struct dname *apex;
 	uint64_t from_slot; /* before the slot of the version */
-	/* readable until difference_step has ended, or the release */
+	/* readable until diff_step has ended, or the release */
 	const struct image_version *version;
 	const struct signing *signing; /* of the version; NULL: not signed */
 	struct selection selection;    /* no holder: the whole zone */
 };
 
-struct difference_name {
-	struct difference_name *next;
+struct diff_name {
+	struct diff_name *next;
 	const struct dname *apex; /* for sorting */
 	struct blob owner;
 	/* The records that it has lost and gained. In a signed zone: all that
@@ -71,9 +71,9 @@ struct difference_name {
 	struct blob after;
 };
 
-struct difference {
+struct diff {
 	/* The result. */
-	struct difference_name *names;
+	struct diff_name *names;
 	struct blob
 	    apex_before; /* `before` of the apex; empty if it is unchanged */
 	/*
@@ -82,13 +82,13 @@ struct difference {
 	 * zone cut that came or went. It has them in canonical order, and as an
 	 * array.
 	 */
-	struct difference_name **sorted;
+	struct diff_name **sorted;
 	size_t n_sorted;
 	bool has_other_cuts;
 	struct signing signing; /* at the earlier slot */
-	/* the others belong to difference.c: */
-	struct difference *next;
-	struct difference_range range;
+	/* the others belong to diff.c: */
+	struct diff *next;
+	struct diff_range range;
 	uint64_t to_slot;
 	bool is_signed;
 	unsigned n_users;
@@ -97,33 +97,33 @@ struct difference {
 	size_t read_len;    /* bytes of changesets so far */
 	struct rewind *rewind;
 	struct list_sorter sorter;
-	struct difference_name **end;
+	struct diff_name **end;
 	struct blob kept[2]; /* the last records, before and after */
 	struct arena arena;  /* of the result */
 };
 
 /* The differences in use, and the last one. All zeroes when there are none. */
-struct differences {
-	struct difference *first;
+struct diffs {
+	struct diff *first;
 };
 
 /* Get a difference that others use or have left, or begin a new one. Never
- * NULL. Give it to difference_release. */
-struct difference *difference_acquire(struct differences *all,
-    const struct difference_range *range);
+ * NULL. Give it to diff_release. */
+struct diff *diff_acquire(struct diffs *all,
+    const struct diff_range *range);
 
 /* Stop using a difference. NULL is allowed. */
-void difference_release(struct differences *all, struct difference *difference);
+void diff_release(struct diffs *all, struct diff *diff);
 
 /* Free the kept difference. No other may be in use. */
-void differences_fini(struct differences *all);
+void diffs_fini(struct diffs *all);
 
 /*
  * Compute a slice, if any is left.
  * @return OK: the result is there; ERR_BUSY: call this again; others: send the
  * whole zone or list.
  */
-MUST_CHECK enum status difference_step(struct differences *all,
-    struct difference *difference);
+MUST_CHECK enum status diff_step(struct diffs *all,
+    struct diff *diff);
 
 #endif
