@@ -531,7 +531,7 @@ decimal_entries(const struct decimal *node, enum group group,
 }
 
 static bool
-group_is_sound(const struct decimal *node, enum group group)
+group_is_valid(const struct decimal *node, enum group group)
 {
 	unsigned count = node->count[group];
 	const uint64_t *words = const_words(node, group);
@@ -563,7 +563,7 @@ group_is_sound(const struct decimal *node, enum group group)
 }
 
 bool
-decimal_is_sound(const struct decimal *node)
+decimal_is_valid(const struct decimal *node)
 {
 	unsigned at = sizeof *node / 8;
 
@@ -571,7 +571,7 @@ decimal_is_sound(const struct decimal *node)
 		if (node->at[g] != at)
 			return false;
 		at += group_units(g, node->count[g]);
-		if (at > node->end || !group_is_sound(node, g))
+		if (at > node->end || !group_is_valid(node, g))
 			return false;
 	}
 	return at == node->end;

@@ -243,6 +243,6 @@ const uint32_t *decimal_entries(const struct decimal *node, enum group group,
     uint16_t keys[GROUP_ENTRIES_MAX]);
 
 /* Whether bitmaps, ranks and offsets agree with the counts. */
-bool decimal_is_sound(const struct decimal *node);
+bool decimal_is_valid(const struct decimal *node);
 
 #endif

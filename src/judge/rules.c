@@ -25,7 +25,7 @@
 #include "judge/signing_rule.h"
 #include "judge/subscriber_rule.h"
 #include "registry/signing.h"
-#include "registry/soundness.h"
+#include "registry/semantic_check.h"
 
 #include <string.h>
 
@@ -162,13 +162,13 @@ is_changed(const struct write_set_name *name)
 
 /* The other registrars would not accept such a change. */
 static enum status
-check_soundness(struct validation *validation)
+check_semantics(struct validation *validation)
 {
 	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!is_changed(name))
 			continue;
-		const char *fault = soundness_fault(name->owner, &name->before,
+		const char *fault = semantic_check(name->owner, &name->before,
 		    &name->now);
 		if (fault != NULL)
 			return validation_refuse_name(validation, name->change,
@@ -319,7 +319,7 @@ validate(struct validation *validation)
 		key_rule_records,
 		secrets_rule_check,
 		route_rule_check,
-		check_soundness,
+		check_semantics,
 		events_collect,
 		events_permit,
 	};

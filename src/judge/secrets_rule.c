@@ -36,7 +36,7 @@ check_sealed(struct validation *validation, const struct write_set_name *name,
 	if (status != OK)
 		return status;
 	if (!secrets_read(&secrets, node.rrsets))
-		return ERR_DAMAGED; /* registry/soundness.h lets none in */
+		return ERR_DAMAGED; /* registry/semantic_check.h lets none in */
 	if (secrets.version == 0 ||
 	    secrets.version == secrets_version_of(sealed))
 		return OK;
@@ -68,7 +68,7 @@ check_dnssec_keys(struct validation *validation, const struct write_set_name *na
 
 	if (!signing_read(&old, name->before.rrsets) ||
 	    !signing_read(&now, name->now.rrsets))
-		return OK; /* registry/soundness.h refuses that */
+		return OK; /* registry/semantic_check.h refuses that */
 	for (unsigned i = 0; i < now.n_keys && status == OK; i++) {
 		const struct blob sealed = { now.keys[i].sealed,
 			SIGNING_SEALED_LEN };

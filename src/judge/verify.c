@@ -6,7 +6,7 @@
 
 #include "judge/events.h"
 #include "judge/pool_rule.h"
-#include "registry/soundness.h"
+#include "registry/semantic_check.h"
 
 #include <string.h>
 
@@ -64,7 +64,7 @@ verify_transaction(struct write_set *write_set, struct registrar_table *registra
 			name->before.rrsets, change->removed,
 			change->added) != OK)
 			return "a change does not fit the records";
-		const char *fault = soundness_fault(name->owner, &name->before,
+		const char *fault = semantic_check(name->owner, &name->before,
 		    &name->now);
 		if (fault != NULL)
 			return fault;

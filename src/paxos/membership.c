@@ -127,7 +127,7 @@ paxos_is_settled(const struct paxos *px)
 bool
 registrar_may_lead(const struct paxos *px)
 {
-	return px->may_vote && px->fault == PAXOS_SOUND &&
+	return px->may_vote && px->fault == PAXOS_INTACT &&
 	    membership_votes(&px->membership, px->registrar);
 }
 

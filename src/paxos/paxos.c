@@ -49,7 +49,7 @@ on_start(struct step *step, const struct paxos_event *event)
 		    .nonce = start->nonce },
 		.hash = start->hash,
 		.secret = start->secret,
-		.fault = start->is_lost ? PAXOS_STATE_LOST : PAXOS_SOUND,
+		.fault = start->is_lost ? PAXOS_STATE_LOST : PAXOS_INTACT,
 		.prevote_nonce = start->nonce,
 		.now_ms = event->now_ms,
 		.applied_ms = event->now_ms,
@@ -358,7 +358,7 @@ paxos_step(struct paxos *px, const struct paxos_event *event,
 	px->now_ms = event->now_ms;
 	if (px->fault != PAXOS_DIVERGED)
 		status = handle_event(&step, event);
-	if (px->fault == PAXOS_SOUND && status == OK)
+	if (px->fault == PAXOS_INTACT && status == OK)
 		proposer_advance(&step);
 	handshake_prove(&step);
 	ensure(ballot_compare(px->promised, promised) >= 0); /* P1: it rises */

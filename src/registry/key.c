@@ -111,7 +111,7 @@ role_has_key(unsigned role)
 
 /* Check the fields against each other. */
 static bool
-is_sound(const struct key_record *key)
+is_valid(const struct key_record *key)
 {
 	struct blob ocn = blob_of_text(key->ocn);
 	bool ocn_fits = key->role == ROLE_CARRIER ? ocn_is_valid(ocn) :
@@ -127,7 +127,7 @@ is_sound(const struct key_record *key)
 size_t
 key_encode(uint8_t *out, const struct key_record *key)
 {
-	require(is_sound(key));
+	require(is_valid(key));
 	memset(out, 0, KEY_HEADER_LEN);
 	out[0] = KEY_LAYOUT;
 	put_u32(out + 1, key->version);
@@ -174,7 +174,7 @@ key_decode(struct key_record *out, struct blob rdata)
 	key.state = (enum key_state)state;
 	key.role = (enum role)role;
 	key.algorithm = (enum mac_algorithm)algorithm;
-	if (!is_sound(&key))
+	if (!is_valid(&key))
 		return ERR_MALFORMED;
 	*out = key;
 	return OK;
@@ -245,7 +245,7 @@ key_add_request(struct arena *arena, struct request *out,
 			return ERR_BAD_VALUE;
 		key->version = old.version + 1;
 	}
-	if (!is_sound(key))
+	if (!is_valid(key))
 		return ERR_BAD_VALUE;
 	return key_replace_request(arena, out, name, key, before);
 }
@@ -270,7 +270,7 @@ key_rotate_request(struct arena *arena, struct request *out,
 	key->may = old.may;
 	key->until_ms = old.until_ms;
 	key->creator = old.creator;
-	if (!is_sound(key))
+	if (!is_valid(key))
 		return ERR_BAD_VALUE;
 	return key_replace_request(arena, out, name, key, before);
 }

@@ -59,7 +59,7 @@ signing_table_follow(struct signing_table *table, const struct transaction *tran
 	for (size_t i = 0; i < n_transactions; i++) {
 		if (!transaction_changes_below(&transactions[i], signing_owner))
 			continue;
-		/* registry/soundness.h lets no malformed record in */
+		/* registry/semantic_check.h lets no malformed record in */
 		if (overlay_get(overlay, signing_owner, &node) &&
 		    signing_read(&signing, node.rrsets))
 			push(table, &signing, slot);

@@ -250,7 +250,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		feed(&s,
 		    (struct paxos_event){
 			.kind = PAXOS_RECEIVE, .message = &m });
-		FUZZ_CHECK(s.px.fault == PAXOS_SOUND);
+		FUZZ_CHECK(s.px.fault == PAXOS_INTACT);
 		FUZZ_CHECK(s.px.promised.round <=
 		    WALL_MS + s.now_ms + PAXOS_ROUNDS_AHEAD + 1);
 		s.now_ms += data[2] % 32 * 10;

@@ -68,7 +68,7 @@ is_membership_open(const struct world *world)
 }
 
 static bool
-is_sound(const struct site *site)
+is_valid(const struct site *site)
 {
 	return site->state != SITE_LOST && !site->is_damaged &&
 	    !site->is_spoilt && !site->is_spoiling && !site->is_hiding;
@@ -85,7 +85,7 @@ choose_all(const struct world *world)
 	for (unsigned i = 0; i < members->n_learners; i++)
 		all |= UINT64_C(1) << members->learners[i];
 	for (uint32_t id = 1; id <= world->n_sites; id++) {
-		if ((all >> id & 1) != 0 && !is_sound(world->sites[id]))
+		if ((all >> id & 1) != 0 && !is_valid(world->sites[id]))
 			return 0;
 	}
 	return is_enough(world, all) ? all : 0;
@@ -101,7 +101,7 @@ choose(struct world *world)
 
 	for (unsigned i = 0; i < members->n_voters; i++) {
 		uint32_t id = members->voters[(first + i) % members->n_voters];
-		if (is_sound(world->sites[id]) && !is_enough(world, healed))
+		if (is_valid(world->sites[id]) && !is_enough(world, healed))
 			healed |= UINT64_C(1) << id;
 	}
 	return is_enough(world, healed) ? healed : 0;
@@ -127,7 +127,7 @@ leave_one(struct world *world, struct site *site, uint64_t healed)
 {
 	uint64_t self = UINT64_C(1) << site->id;
 
-	switch (chance(world, is_sound(site) ? 4 : 3)) {
+	switch (chance(world, is_valid(site) ? 4 : 3)) {
 	case 0:
 		site->is_gone = true;
 		site_crash(world, site);

@@ -330,7 +330,7 @@ is_faulty(struct world *world, struct site *site,
     const struct paxos_output *output)
 {
 	switch (output->fault) {
-	case PAXOS_SOUND:
+	case PAXOS_INTACT:
 		break;
 	case PAXOS_STATE_LOST:
 		count(world, COUNT_STATE_LOST);

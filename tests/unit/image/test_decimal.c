@@ -48,7 +48,7 @@ assert_as_wanted(const struct fixture *f)
 {
 	const struct decimal *node = node_of(f);
 
-	assert_true(decimal_is_sound(node));
+	assert_true(decimal_is_valid(node));
 	for (enum group g = 0; g < GROUP_COUNT; g++)
 		for (unsigned key = 0; key < places(g); key++)
 			assert_int_equal(decimal_get(node, g, key),

@@ -36,7 +36,7 @@ start(void)
 static void
 stop(struct fixture *f)
 {
-	assert_sound(f->image, image_current(f->image));
+	assert_valid(f->image, image_current(f->image));
 	image_destroy(f->image);
 	zone_fini(&f->zone);
 	free(f->region);

@@ -185,7 +185,7 @@ image__random_changes__as_the_model(void **state)
 	(void)state;
 	for (unsigned round = 1; round <= n_rounds; round++) {
 		random_candidate(&f, round);
-		assert_sound(f.image, image_current(f.image));
+		assert_valid(f.image, image_current(f.image));
 		assert_shows(image_current(f.image), &f.zone);
 		for (unsigned i = 0; i < 100; i++) {
 			struct owner owner = random_owner(&f.seed);
@@ -194,10 +194,10 @@ image__random_changes__as_the_model(void **state)
 		}
 		n_pins = random_pins(&f, pins, n_pins);
 		for (unsigned i = 0; i < n_pins; i++) {
-			assert_sound(f.image, pins[i].version);
+			assert_valid(f.image, pins[i].version);
 			assert_shows(pins[i].version, &pins[i].zone);
 		}
-		assert_sound(f.image, image_current(f.image));
+		assert_valid(f.image, image_current(f.image));
 	}
 	for (unsigned i = 0; i < n_pins; i++)
 		zone_fini(&pins[i].zone);
@@ -226,7 +226,7 @@ image_adopt__copied_memory__goes_on(void **state)
 		f.region = region;
 		assert_int_equal(image_adopt(&f.image, region, cap, memory.len),
 		    OK);
-		assert_sound(f.image, image_current(f.image));
+		assert_valid(f.image, image_current(f.image));
 		assert_shows(image_current(f.image), &f.zone);
 		size_t used = image_usage(f.image).used;
 		image_release(f.image, UINT64_MAX);
@@ -390,7 +390,7 @@ image_release__all_names_removed__memory_back(void **state)
 	}
 	image_commit(f.image, 2, 2);
 	image_release(f.image, 2);
-	assert_sound(f.image, image_current(f.image));
+	assert_valid(f.image, image_current(f.image));
 	struct image_usage usage = image_usage(f.image);
 	assert_int_equal(usage.names, 0);
 	assert_int_equal(usage.records, 0);
@@ -413,7 +413,7 @@ image_abort__first_candidate__pristine(void **state)
 			assert_int_equal(random_change(&f), OK);
 		image_abort(f.image);
 		zone_fini(&f.zone);
-		assert_sound(f.image, image_current(f.image));
+		assert_valid(f.image, image_current(f.image));
 		assert_shows(image_current(f.image), &f.zone);
 		assert_int_equal(image_usage(f.image).used, used);
 	}
@@ -440,7 +440,7 @@ image_apply__removed_not_there__diverged(void **state)
 	assert_int_equal(image_apply(f.image, &change), OK);
 	assert_int_equal(image_apply(f.image, &change), ERR_DIVERGED);
 	image_abort(f.image);
-	assert_sound(f.image, image_current(f.image));
+	assert_valid(f.image, image_current(f.image));
 	stop(&f);
 }
 
@@ -473,7 +473,7 @@ image_load__names__counted_once(void **state)
 	assert_int_equal(usage.records, 3);
 	assert_int_equal(image_slot(image_current(f.image)), 7);
 	assert_int_equal(image_serial(image_current(f.image)), 9);
-	assert_sound(f.image, image_current(f.image));
+	assert_valid(f.image, image_current(f.image));
 	stop(&f);
 }
 
@@ -511,7 +511,7 @@ image_apply__region_full__as_before(void **state)
 			zone_fini(&f.zone);
 			f.zone = before;
 		}
-		assert_sound(f.image, image_current(f.image));
+		assert_valid(f.image, image_current(f.image));
 	}
 	assert_shows(image_current(f.image), &f.zone);
 	assert_true(round > 3);
@@ -576,10 +576,10 @@ image_release__candidate_open__later(void **state)
 	image_release(f.image, 2);
 	assert_int_equal(image_usage(f.image).used, used);
 	image_abort(f.image);
-	assert_sound(f.image, image_current(f.image));
+	assert_valid(f.image, image_current(f.image));
 	image_release(f.image, 2);
 	assert_true(image_usage(f.image).used < used);
-	assert_sound(f.image, image_current(f.image));
+	assert_valid(f.image, image_current(f.image));
 	stop(&f);
 }
 
@@ -638,7 +638,7 @@ image_verify__something_wrong__said(void **state)
 	region->free[3] = f.image->current;
 	assert_damaged(&f, "free block");
 	region->free[3] = free_was;
-	assert_sound(f.image, image_current(f.image));
+	assert_valid(f.image, image_current(f.image));
 	stop(&f);
 }
 
@@ -683,7 +683,7 @@ image_apply__random_replacing__bounded(void **state)
 	image_abort(f.image);
 	assert_int_equal(image_usage(f.image).numbers, NUMBERS);
 	assert_true(image_usage(f.image).reserved < reserved * 13 / 10);
-	assert_sound(f.image, image_current(f.image));
+	assert_valid(f.image, image_current(f.image));
 	stop(&f);
 }
 

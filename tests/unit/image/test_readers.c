@@ -180,7 +180,7 @@ image__readers_beside_writer__no_race(void **state)
 		assert_false(threads[i].is_wrong);
 	}
 	image_release(image, image_slot(image_current(image)));
-	assert_sound(image, image_current(image));
+	assert_valid(image, image_current(image));
 	image_destroy(image);
 	free(region);
 	arena_fini(&arena);

@@ -208,7 +208,7 @@ check_node(struct checker *c, uint32_t ref, unsigned level)
 		bad(c, "node too deep", ref);
 		return;
 	}
-	if (!decimal_is_sound(node) || (level > 0 && decimal_is_empty(node))) {
+	if (!decimal_is_valid(node) || (level > 0 && decimal_is_empty(node))) {
 		bad(c, "node not sound", ref);
 		return;
 	}

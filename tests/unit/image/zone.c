@@ -448,7 +448,7 @@ assert_finds(const struct image_version *version, const struct zone *zone,
 }
 
 void
-assert_sound(const struct image *image, const struct image_version *version)
+assert_valid(const struct image *image, const struct image_version *version)
 {
 	struct reason reason = { 0 };
 

@@ -70,7 +70,7 @@ void assert_shows(const struct image_version *version, const struct zone *zone);
 void assert_finds(const struct image_version *version, const struct zone *zone,
     struct blob owner);
 /* image_verify has nothing to say. */
-void assert_sound(const struct image *image,
+void assert_valid(const struct image *image,
     const struct image_version *version);
 
 /* Numbers for tests: xorshift. */

@@ -6,7 +6,7 @@
 
 #include "registry/registrar.h"
 #include "record/scope.h"
-#include "registry/soundness.h"
+#include "registry/semantic_check.h"
 #include "unit/judge/scene.h"
 
 #include <string.h>
@@ -295,7 +295,7 @@ registrar_rule__key_of_newcomer_changed__refused(void **state)
 /* Rule: a leader that lies cannot swap a member's wrapping key by giving the
  * name another id, and then the old one again. */
 static void
-soundness_fault__id_of_registrar_falls__fault(void **state)
+semantic_check__id_of_registrar_falls__fault(void **state)
 {
 	struct scene *scene = *state;
 	struct owner owner;
@@ -305,8 +305,8 @@ soundness_fault__id_of_registrar_falls__fault(void **state)
 	assert_int_equal(registrar_owner(&owner, "r1"), OK);
 	const struct node low = node_of(scene, "r1");
 	const struct node high = node_of(scene, "r2");
-	assert_null(soundness_fault(owner_blob(&owner), &low, &high));
-	assert_non_null(soundness_fault(owner_blob(&owner), &high, &low));
+	assert_null(semantic_check(owner_blob(&owner), &low, &high));
+	assert_non_null(semantic_check(owner_blob(&owner), &high, &low));
 }
 
 /* A record is never deleted, and nobody changes two in one request. */
@@ -346,7 +346,7 @@ main(void)
 		TEST(registrar_rule__step_left_out__refused),
 		TEST(registrar_rule__21st_voter__cannot_join),
 		TEST(registrar_rule__key_of_newcomer_changed__refused),
-		TEST(soundness_fault__id_of_registrar_falls__fault),
+		TEST(semantic_check__id_of_registrar_falls__fault),
 		TEST(registrar_rule__deleted_or_two__refused),
 	};
 #undef TEST

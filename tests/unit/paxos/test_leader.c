@@ -171,7 +171,7 @@ paxos_step__quorum_differs__diverged(void **state)
 	answer(2, PAXOS_DIFFERS);
 	answer(3, PAXOS_DIFFERS);
 	answer(3, PAXOS_DIFFERS);
-	assert_int_equal(at.out.fault, PAXOS_SOUND);
+	assert_int_equal(at.out.fault, PAXOS_INTACT);
 	answer(4, PAXOS_DIFFERS);
 	assert_int_equal(at.out.fault, PAXOS_DIVERGED);
 }

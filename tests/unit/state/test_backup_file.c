@@ -6,7 +6,7 @@
 
 #include "journal/zstd_file.h"
 #include "registry/backup_key.h"
-#include "registry/soundness.h"
+#include "registry/semantic_check.h"
 #include "sec/sec.h"
 #include "state/backup_file.h"
 #include "state/snapshot_send.h"
@@ -249,7 +249,7 @@ envelope_key_load__typing_error__damaged_or_same(void **state)
 
 /* Rule: no change leaves the cluster without a key for its backups. */
 static void
-soundness_fault__backup_key_removed__fault(void **state)
+semantic_check__backup_key_removed__fault(void **state)
 {
 	const struct node none = { 0 };
 	struct node node;
@@ -260,8 +260,8 @@ soundness_fault__backup_key_removed__fault(void **state)
 	    OK);
 	assert_memory_equal(backup_key_read(node.rrsets), key.public_key,
 	    BACKUP_KEY_LEN);
-	assert_null(soundness_fault(backup_key_owner, &none, &node));
-	assert_non_null(soundness_fault(backup_key_owner, &node, &none));
+	assert_null(semantic_check(backup_key_owner, &none, &node));
+	assert_non_null(semantic_check(backup_key_owner, &node, &none));
 }
 
 int
@@ -269,7 +269,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(backup_file_read__right_key__same_state),
-		cmocka_unit_test(soundness_fault__backup_key_removed__fault),
+		cmocka_unit_test(semantic_check__backup_key_removed__fault),
 		cmocka_unit_test(backup_file_read__blocks_changed__damaged),
 		cmocka_unit_test(backup_file_read__label_changed__damaged),
 		cmocka_unit_test(

@@ -1,5 +1,5 @@
-/* The rules of soundness.h. */
-#include "registry/soundness.h"
+/* The rules of semantic_check.h. */
+#include "registry/semantic_check.h"
 
 #include "dns/rdata.h"
 #include "record/scope.h"
@@ -75,7 +75,7 @@ swaps_wrapping_key(const struct node *before, const struct node *now)
 }
 
 const char *
-soundness_fault(struct blob owner, const struct node *before,
+semantic_check(struct blob owner, const struct node *before,
     const struct node *now)
 {
 	struct signing signing;

@@ -4,15 +4,15 @@
  * no request break them, and no registrar accepts a value that does. Any thread
  * may call this.
  */
-#ifndef REGISTRY_SOUNDNESS_H
-#define REGISTRY_SOUNDNESS_H
+#ifndef REGISTRY_SEMANTIC_CHECK_H
+#define REGISTRY_SEMANTIC_CHECK_H
 
 #include "base/bytes.h"
 #include "record/rrset.h"
 
 /* Check what a change leaves at a name. @return the rule that it breaks, or
  * NULL. */
-const char *soundness_fault(struct blob owner, const struct node *before,
+const char *semantic_check(struct blob owner, const struct node *before,
     const struct node *now);
 
 #endif
