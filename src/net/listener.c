@@ -21,7 +21,7 @@ accept_one(struct listener *listener)
 	struct net_address client;
 	bool is_short;
 
-	int fd = sockets_accept(listener->fd, &client, &listener->shortage,
+	int fd = sockets_accept(listener->fd, &client, &listener->exhaustion,
 	    &is_short);
 	if (is_short) {
 		event_del(&listener->accepting);

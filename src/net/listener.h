@@ -7,7 +7,7 @@
 #define NET_LISTENER_H
 
 #include "net/net.h"
-#include "sys/fd_shortage.h"
+#include "sys/fd_exhaustion.h"
 
 #include <event2/event.h>
 #include <event2/event_struct.h>
@@ -16,7 +16,7 @@ struct listener {
 	int fd; /* -1: closed */
 	struct event accepting;
 	struct event resuming;
-	struct fd_shortage shortage; /* for the log */
+	struct fd_exhaustion exhaustion; /* for the log */
 	/* Called for each new connection. @param fd non-blocking; the callee
 	 * closes it. */
 	void (*take)(void *arg, int fd, const struct net_address *client);

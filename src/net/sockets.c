@@ -147,7 +147,7 @@ sockets_probe(enum net_transport transport, struct net_address *address,
 
 int
 sockets_accept(int listener, struct net_address *client,
-    struct fd_shortage *shortage, bool *is_short)
+    struct fd_exhaustion *exhaustion, bool *is_short)
 {
 	int fd;
 
@@ -160,9 +160,9 @@ sockets_accept(int listener, struct net_address *client,
 	    (errno == EMFILE || errno == ENFILE || errno == ENOBUFS ||
 		errno == ENOMEM);
 	if (*is_short)
-		fd_shortage_failed(shortage, errno);
+		fd_exhaustion_failed(exhaustion, errno);
 	if (fd >= 0)
-		fd_shortage_passed(shortage);
+		fd_exhaustion_passed(exhaustion);
 	return fd;
 }
 

@@ -6,7 +6,7 @@
 #define NET_SOCKETS_H
 
 #include "net/net.h"
-#include "sys/fd_shortage.h"
+#include "sys/fd_exhaustion.h"
 
 #include <stdbool.h>
 
@@ -40,7 +40,7 @@ MUST_CHECK enum status sockets_probe(enum net_transport transport,
  * @return non-blocking, closed on exec; -1: none.
  */
 int sockets_accept(int listener, struct net_address *client,
-    struct fd_shortage *shortage, bool *is_short);
+    struct fd_exhaustion *exhaustion, bool *is_short);
 
 /*
  * Stop a UDP socket from receiving new datagrams. Those that it has received

@@ -2,8 +2,8 @@ noinst_LIBRARIES += src/libsys.a
 src_libsys_a_SOURCES = \
 	src/sys/clock.c \
 	src/sys/clock.h \
-	src/sys/fd_shortage.c \
-	src/sys/fd_shortage.h \
+	src/sys/fd_exhaustion.c \
+	src/sys/fd_exhaustion.h \
 	src/sys/file.c \
 	src/sys/file.h \
 	src/sys/log.c \

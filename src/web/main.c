@@ -249,7 +249,7 @@ begin_listening(struct program *program, struct reason *reason)
 		struct listener *listener = &program->listeners[i];
 		listener->take = http_server_take;
 		listener->arg = &program->web;
-		listener->shortage.listener = "web";
+		listener->exhaustion.listener = "web";
 		enum status status = listener_open(listener, program->web.base,
 		    &program->listen[i], reason);
 		if (status != OK)
