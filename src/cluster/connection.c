@@ -142,12 +142,12 @@ fail(struct connection *connection, enum status status, const char *why)
 }
 
 static enum connection_event
-shake(struct connection *connection)
+handshake(struct connection *connection)
 {
 	const struct tls_ops *ops = connection->link.tls->ops;
 	struct tls_session *session = connection->link.session;
 
-	switch (ops->shake(session)) {
+	switch (ops->handshake(session)) {
 	case TLS_DONE:
 		if (!ops->peer_key(session, &connection->key))
 			return fail(connection, ERR_FOREIGN, "it has no key");
@@ -234,19 +234,19 @@ connection_next(struct connection *connection)
 		if (error != 0)
 			return fail(connection, ERR_NOT_RUNNING,
 			    strerror(error));
-		connection->state = CONNECTION_SHAKING;
+		connection->state = CONNECTION_HANDSHAKING;
 		event_add(&connection->readable, NULL);
 		connection_limit(connection, GREET_MS);
 	}
 	if (connection->state == CONNECTION_SILENT) {
 		const struct link silent = connection->link;
-		connection->state = CONNECTION_SHAKING;
+		connection->state = CONNECTION_HANDSHAKING;
 		if (link_open(&connection->link, silent.fd, silent.tls,
 			TLS_SERVER) == OK)
 			return CONNECTION_SPEAKS;
 		connection->link.fd = -1; /* link_open has closed it */
 		return fail(connection, ERR_CLOSED, "no memory");
 	}
-	return connection->state == CONNECTION_SHAKING ? shake(connection) :
+	return connection->state == CONNECTION_HANDSHAKING ? handshake(connection) :
 							 next_frame(connection);
 }

@@ -22,7 +22,7 @@
 enum connection_state {
 	CONNECTION_CONNECTING,
 	CONNECTION_SILENT, /* accepted, and nothing has arrived */
-	CONNECTION_SHAKING,
+	CONNECTION_HANDSHAKING,
 	CONNECTION_OPEN,
 };
 

@@ -227,7 +227,7 @@ on_first_bytes(struct connection *unauth)
 	const enum unauth_class class_ = is_expected(unauth) ? UNAUTH_EXPECTED :
 							     UNAUTH_SPEAKING;
 
-	if (!unauth_table_may_shake(unauth_table, &unauth->unauth, class_, clock_mono_ms())) {
+	if (!unauth_table_may_handshake(unauth_table, &unauth->unauth, class_, clock_mono_ms())) {
 		log_refused(unauth, "there are too many TLS handshakes");
 		close_unauth(unauth);
 		return false;

@@ -124,7 +124,7 @@ begin_tls(struct connection *connection, const struct exchange_server *server,
 	if (connection->session == NULL)
 		check_fail("memory", "a TLS session", __FILE__, __LINE__);
 	do {
-		turn = connection->ops->shake(connection->session);
+		turn = connection->ops->handshake(connection->session);
 	} while (tls_wait(connection, turn) && turn != TLS_DONE);
 	net_address_format(text, sizeof text, &server->address);
 	if (turn != TLS_DONE ||

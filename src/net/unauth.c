@@ -75,7 +75,7 @@ unauth_table_enter(struct unauth_table *unauth_table, struct unauth_conn *unauth
 }
 
 bool
-unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
     enum unauth_class class_, uint64_t now_ms)
 {
 	const bool is_expected = class_ == UNAUTH_EXPECTED;

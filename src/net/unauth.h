@@ -17,7 +17,7 @@
 enum {
 	UNAUTH_MAX = 100,      /* of a class; net/sockets.c counts them */
 	UNAUTH_BUCKETS = 1024,  /* networks that share one count together */
-	UNAUTH_SHAKES = 100,    /* handshakes a second; see unauth_table_may_shake */
+	UNAUTH_SHAKES = 100,    /* handshakes a second; see unauth_table_may_handshake */
 	UNAUTH_SITE_SHAKES = 5, /* the same */
 	UNAUTH_EXPECTED_FACTOR = 5, /* expected guests get so many times both */
 };
@@ -77,7 +77,7 @@ void unauth_table_enter(struct unauth_table *unauth_table, struct unauth_conn *u
  * @param now_ms monotonic.
  * @return false: close the connection.
  */
-bool unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+bool unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
     enum unauth_class class_, uint64_t now_ms);
 
 /* Remove a guest that has identified itself, or is closed. */

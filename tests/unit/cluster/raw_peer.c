@@ -44,16 +44,16 @@ raw_peer_begin(struct link *link, const struct tls *tls,
 	await(link, POLLOUT);
 	if (link_connected(link) != 0)
 		never("a connection");
-	(void)tls->ops->shake(link->session);
+	(void)tls->ops->handshake(link->session);
 }
 
 bool
-raw_peer_shake(struct link *link)
+raw_peer_handshake(struct link *link)
 {
-	enum tls_turn turn = link->tls->ops->shake(link->session);
+	enum tls_turn turn = link->tls->ops->handshake(link->session);
 
 	while (await_turn(link, turn))
-		turn = link->tls->ops->shake(link->session);
+		turn = link->tls->ops->handshake(link->session);
 	return turn == TLS_DONE;
 }
 
@@ -62,7 +62,7 @@ raw_peer_connect(struct link *link, const struct tls *tls,
     const struct net_address *address)
 {
 	raw_peer_begin(link, tls, address);
-	(void)raw_peer_shake(link);
+	(void)raw_peer_handshake(link);
 }
 
 bool

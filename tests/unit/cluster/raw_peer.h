@@ -13,7 +13,7 @@ void raw_peer_begin(struct link *link, const struct tls *tls,
     const struct net_address *address);
 
 /* Complete the handshake. @return false: the other end has closed. */
-bool raw_peer_shake(struct link *link);
+bool raw_peer_handshake(struct link *link);
 
 /* Connect and complete the handshake, with the key of tls. */
 void raw_peer_connect(struct link *link, const struct tls *tls,

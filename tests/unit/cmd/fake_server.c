@@ -86,7 +86,7 @@ serve_tls(struct fake_server *server, int fd)
 	const struct caller caller = { fd, ops,
 		ops->open(server->tls->context, fd, TLS_SERVER) };
 
-	if (ops->shake(caller.session) == TLS_DONE)
+	if (ops->handshake(caller.session) == TLS_DONE)
 		serve(server, &caller);
 	ops->close(caller.session);
 }

@@ -21,18 +21,18 @@
 static struct temp_dir dir;
 static struct tls tls; /* of both ends */
 
-bool __real_unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+bool __real_unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
     enum unauth_class class_, uint64_t now_ms);
-bool __wrap_unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+bool __wrap_unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
     enum unauth_class class_, uint64_t now_ms);
 
 /* For the limit on handshakes, time stands still. */
 bool
-__wrap_unauth_table_may_shake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+__wrap_unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
     enum unauth_class class_, uint64_t now_ms)
 {
 	(void)now_ms;
-	return __real_unauth_table_may_shake(unauth_table, unauth, class_, 0);
+	return __real_unauth_table_may_handshake(unauth_table, unauth, class_, 0);
 }
 
 static void *
@@ -229,7 +229,7 @@ net_start_tls__silent_clients__harmless(void **state)
 	for (int i = 0; i < STRANGERS; i++)
 		assert_int_equal(link_dial(&fds[i], &address), OK);
 	dial(&links[1], net); /* after all of them */
-	assert_true(raw_peer_shake(&links[0]));
+	assert_true(raw_peer_handshake(&links[0]));
 	for (int i = 0; i < 2; i++) {
 		assert_true(raw_peer_send(&links[i], "\0\5hello", 7));
 		assert_true(raw_peer_read(&links[i], got, 7));
@@ -253,7 +253,7 @@ net_start_tls__many_handshakes__only_strangers_refused(void **state)
 		if (i > UNAUTH_SHAKES)
 			net_trust(net, &address, 1);
 		raw_peer_begin(&link, &tls, &address);
-		assert_int_equal(raw_peer_shake(&link), i != UNAUTH_SHAKES);
+		assert_int_equal(raw_peer_handshake(&link), i != UNAUTH_SHAKES);
 		link_close(&link);
 	}
 	net_stop(net);

@@ -64,14 +64,14 @@ unauth_table_replaced__many_networks_of_one_site__its_oldest(void **state)
 /* Try n handshakes from one /48, each from another /56. @return how many may
  * begin. */
 static unsigned
-shake(uint8_t site, enum unauth_class class_, uint64_t now_ms, unsigned n)
+handshake(uint8_t site, enum unauth_class class_, uint64_t now_ms, unsigned n)
 {
 	struct unauth_conn unauth = { .key = { { site } } };
 	unsigned n_begun = 0;
 
 	for (unsigned i = 0; i < n; i++) {
 		unauth.key.bytes[6] = (uint8_t)i;
-		n_begun += unauth_table_may_shake(&unauth_table, &unauth, class_, now_ms);
+		n_begun += unauth_table_may_handshake(&unauth_table, &unauth, class_, now_ms);
 	}
 	return n_begun;
 }
@@ -79,28 +79,28 @@ shake(uint8_t site, enum unauth_class class_, uint64_t now_ms, unsigned n)
 /* Rule: a flood from one network leaves handshakes for the others, and is
  * forgotten in the next second. */
 static void
-unauth_table_may_shake__one_network_floods__others_served(void **state)
+unauth_table_may_handshake__one_network_floods__others_served(void **state)
 {
 	(void)state;
 	unauth_table_init(&unauth_table);
-	assert_int_equal(shake(1, UNAUTH_SPEAKING, 5000, 9999), UNAUTH_SHAKES);
-	assert_int_equal(shake(2, UNAUTH_SPEAKING, 5999, 99), UNAUTH_SITE_SHAKES);
-	assert_int_equal(shake(1, UNAUTH_SPEAKING, 6000, 9999), UNAUTH_SHAKES);
+	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 5000, 9999), UNAUTH_SHAKES);
+	assert_int_equal(handshake(2, UNAUTH_SPEAKING, 5999, 99), UNAUTH_SITE_SHAKES);
+	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 6000, 9999), UNAUTH_SHAKES);
 }
 
 /* Rule: all strangers together are limited, and take nothing from expected
  * guests, who have a limit of their own. */
 static void
-unauth_table_may_shake__many_networks_flood__expected_served(void **state)
+unauth_table_may_handshake__many_networks_flood__expected_served(void **state)
 {
 	unsigned n = 0;
 
 	(void)state;
 	unauth_table_init(&unauth_table);
 	for (uint8_t site = 1; site < 200; site++)
-		n += shake(site, UNAUTH_SPEAKING, 5000, 10);
+		n += handshake(site, UNAUTH_SPEAKING, 5000, 10);
 	assert_int_equal(n, 2 * UNAUTH_SHAKES);
-	assert_int_equal(shake(1, UNAUTH_EXPECTED, 5000, 9999),
+	assert_int_equal(handshake(1, UNAUTH_EXPECTED, 5000, 9999),
 	    UNAUTH_EXPECTED_FACTOR * UNAUTH_SHAKES);
 }
 
@@ -110,9 +110,9 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(unauth_table_replaced__places_left__none),
 		cmocka_unit_test(
-		    unauth_table_may_shake__one_network_floods__others_served),
+		    unauth_table_may_handshake__one_network_floods__others_served),
 		cmocka_unit_test(
-		    unauth_table_may_shake__many_networks_flood__expected_served),
+		    unauth_table_may_handshake__many_networks_flood__expected_served),
 		cmocka_unit_test(
 		    unauth_table_replaced__one_network_has_most__its_oldest),
 		cmocka_unit_test(

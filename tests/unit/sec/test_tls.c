@@ -92,14 +92,14 @@ tls_open__bad_file__refused(void **state)
 
 /* Let both sides take turns until both are done, or one has failed. */
 static bool
-shake(const struct tls *tls, struct tls_session *sessions[2])
+handshake(const struct tls *tls, struct tls_session *sessions[2])
 {
 	enum tls_turn turns[2] = { TLS_WANT_WRITE, TLS_WANT_READ };
 
 	while (turns[0] != TLS_DONE || turns[1] != TLS_DONE) {
 		for (int i = 0; i < 2; i++)
 			if (turns[i] != TLS_DONE)
-				turns[i] = tls[i].ops->shake(sessions[i]);
+				turns[i] = tls[i].ops->handshake(sessions[i]);
 		if (turns[0] == TLS_FAILED || turns[1] == TLS_FAILED)
 			return false;
 	}
@@ -150,7 +150,7 @@ tls_open__two_peers__know_each_other(void **state)
 	const struct tls_ops *ops = pair.tls[0].ops;
 	struct hash key;
 	assert_false(ops->peer_key(pair.sessions[0], &key));
-	assert_true(shake(pair.tls, pair.sessions));
+	assert_true(handshake(pair.tls, pair.sessions));
 	for (int i = 0; i < 2; i++) {
 		struct hash own = tls_own_key(&pair.tls[!i]);
 		assert_true(ops->peer_key(pair.sessions[i], &key));
@@ -178,7 +178,7 @@ tls_open__peer_at_dns_port__refused(void **state)
 
 	(void)state;
 	connect_pair(&pair, TLS_FOR_PEERS, TLS_FOR_DNS);
-	assert_false(shake(pair.tls, pair.sessions));
+	assert_false(handshake(pair.tls, pair.sessions));
 	close_pair(&pair);
 }
 
@@ -196,7 +196,7 @@ tls_open_client__dns_server__key_is_known(void **state)
 	tls_open_client(&pair.tls[0]);
 	pair.sessions[0] = pair.tls[0].ops->open(pair.tls[0].context,
 	    pair.fds[0], TLS_CLIENT);
-	assert_true(shake(pair.tls, pair.sessions));
+	assert_true(handshake(pair.tls, pair.sessions));
 	struct hash own = tls_own_key(&pair.tls[1]);
 	assert_true(pair.tls[0].ops->peer_key(pair.sessions[0], &key));
 	assert_memory_equal(&key, &own, sizeof key);
