@@ -23,7 +23,7 @@
 struct job {
 	struct deferred deferred; /* first member */
 	struct whois_handler *handler;
-	struct whois_asker asker;
+	struct whois_requester requester;
 	struct net_ticket *ticket;
 	enum query_zone zone;
 	struct owner owner;
@@ -115,7 +115,7 @@ find_free(struct job *job)
 		return ERR_BUSY;
 	sec_random(&random, sizeof random);
 	available_find(&job->whois, &job->arena, version, owner_blob(&job->owner),
-	    job->asker.transport != QUERY_UDP ? AVAILABLE_TCP : AVAILABLE_UDP, random);
+	    job->requester.transport != QUERY_UDP ? AVAILABLE_TCP : AVAILABLE_UDP, random);
 	publish_release_shared(service->publish, version);
 	return OK;
 }
@@ -140,7 +140,7 @@ look_up(void *arg)
 	job->whois.is_for_subscriber = job->subscriber.result == SUBSCRIBER_RIGHT;
 	/* with another PIN the data may be those of the next user */
 	if (job->whois.is_for_subscriber &&
-	    !subscriber_worker_is_current(job->asker.subscribers, &job->subscriber))
+	    !subscriber_worker_is_current(job->requester.subscribers, &job->subscriber))
 		job->status = ERR_STALE;
 	net_post(job->ticket);
 }
@@ -188,9 +188,9 @@ static void
 resume(struct deferred *deferred)
 {
 	struct job *job = (struct job *)deferred;
-	struct query_view view = *job->asker.view;
+	struct query_view view = *job->requester.view;
 	struct query_result result;
-	size_t cap = job->asker.transport != QUERY_UDP ? NET_TCP_MAX :
+	size_t cap = job->requester.transport != QUERY_UDP ? NET_TCP_MAX :
 							 NET_UDP_SPACE;
 	uint8_t *out = arena_alloc(&job->arena, cap);
 
@@ -198,9 +198,9 @@ resume(struct deferred *deferred)
 	view.admitted = &job->cookie;
 	if (job->status != OK)
 		view.version = NULL; /* makes the answer SERVFAIL */
-	size_t len = query_answer(job->handler->env, &view, job->asker.transport,
+	size_t len = query_answer(job->handler->env, &view, job->requester.transport,
 	    job->message, job->message_len, out, cap, &result);
-	query_count(job->asker.counters, job->asker.transport, &result, len);
+	query_count(job->requester.counters, job->requester.transport, &result, len);
 	if (len > 0)
 		net_reply(job->ticket, out, len);
 	net_release(job->ticket);
@@ -234,7 +234,7 @@ job_create(struct whois_handler *handler, const struct history_reader *reader)
 }
 
 enum status
-whois_handler_accept(struct whois_handler *handler, const struct whois_asker *asker,
+whois_handler_accept(struct whois_handler *handler, const struct whois_requester *requester,
     const struct net_origin *origin, struct blob in,
     const struct query_result *wanted, struct whois *refusal)
 {
@@ -242,7 +242,7 @@ whois_handler_accept(struct whois_handler *handler, const struct whois_asker *as
 
 	if (wanted->pin.len > 0) {
 		enum subscriber_result result = net_origin_is_private(origin) ?
-		    subscriber_worker_ask(asker->subscribers, &client) :
+		    subscriber_worker_ask(requester->subscribers, &client) :
 		    SUBSCRIBER_WRONG;
 		if (result != SUBSCRIBER_WAITS)
 			return refuse_subscriber(refusal, result);
@@ -250,7 +250,7 @@ whois_handler_accept(struct whois_handler *handler, const struct whois_asker *as
 	struct job *job = job_create(handler, &wanted->reader);
 	if (job == NULL)
 		return ERR_BUSY;
-	job->asker = *asker;
+	job->requester = *requester;
 	job->zone = wanted->whois_zone;
 	job->owner = wanted->whois_owner;
 	job->reader = wanted->reader;
@@ -272,7 +272,7 @@ whois_handler_accept(struct whois_handler *handler, const struct whois_asker *as
 		    wanted->pin.len },
 		.done = on_subscriber_checked,
 		.arg = job };
-	subscriber_worker_submit(asker->subscribers, &job->subscriber);
+	subscriber_worker_submit(requester->subscribers, &job->subscriber);
 	return OK;
 }
 

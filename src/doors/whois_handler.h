@@ -32,7 +32,7 @@ struct subscriber_worker;
 struct whois_handler;
 
 /* The parts of the query thread that the answer needs; they must outlive it. */
-struct whois_asker {
+struct whois_requester {
 	const struct query_view *view; /* set while resume() runs */
 	struct query_counters *counters;
 	struct subscriber_worker *subscribers;
@@ -58,7 +58,7 @@ void whois_handler_stop(struct whois_handler *handler);
  * @return OK; ERR_REFUSED; ERR_BUSY: too many queries are unanswered.
  */
 MUST_CHECK enum status whois_handler_accept(struct whois_handler *handler,
-    const struct whois_asker *asker, const struct net_origin *origin,
+    const struct whois_requester *requester, const struct net_origin *origin,
     struct blob in, const struct query_result *wanted, struct whois *refusal);
 
 #endif

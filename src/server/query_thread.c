@@ -281,7 +281,7 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
     const uint8_t *in, size_t in_len, const struct query_result *wanted,
     struct whois *refusal)
 {
-	const struct whois_asker asker = {
+	const struct whois_requester requester = {
 		.view = &own->view,
 		.counters = &own->stats->queries,
 		.subscribers = own->server->subscribers,
@@ -296,7 +296,7 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 			   query, wanted) ?
 		    OK :
 		    ERR_BUSY;
-	return whois_handler_accept(handler_for(own->server, wanted), &asker, origin,
+	return whois_handler_accept(handler_for(own->server, wanted), &requester, origin,
 	    query, wanted, refusal);
 }
 

@@ -71,9 +71,9 @@ export function held(query) {
 function holders(n, on, spans, ocnNow) {
 	const own = registry.me.ocn;
 	const isSure = span => !own || span.ocn === own;
-	const asker = { own, ocnNow };
-	const isThen = span => holdersOn(on, [span], asker).includes(span.ocn);
-	const ocns = holdersOn(on, spans, asker);
+	const requester = { own, ocnNow };
+	const isThen = span => holdersOn(on, [span], requester).includes(span.ocn);
+	const ocns = holdersOn(on, spans, requester);
 	if (on === today() && ocnNow && ocns.at(-1) !== ocnNow) ocns.push(ocnNow);
 	const names = ocns.map((ocn, i) => html`${i > 0 && ', then '}${who(ocn)}`);
 	const subject = names.length
