@@ -127,7 +127,7 @@ date_is_valid(struct blob text)
  */
 
 static unsigned
-least(unsigned a, unsigned b)
+min(unsigned a, unsigned b)
 {
 	return a < b ? a : b;
 }
@@ -148,11 +148,11 @@ spelling_distance(const char *a, size_t a_len, const char *b, size_t b_len)
 		now[0] = (unsigned)i;
 		for (size_t j = 1; j <= b_len; j++) {
 			unsigned cost = a[i - 1] != b[j - 1];
-			now[j] = least(least(up[j], now[j - 1]) + 1,
+			now[j] = min(min(up[j], now[j - 1]) + 1,
 			    up[j - 1] + cost);
 			if (i > 1 && j > 1 && a[i - 1] == b[j - 2] &&
 			    a[i - 2] == b[j - 1])
-				now[j] = least(now[j], up2[j - 2] + 1);
+				now[j] = min(now[j], up2[j - 2] + 1);
 		}
 	}
 	return row[a_len % 3][b_len];

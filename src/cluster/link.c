@@ -129,7 +129,7 @@ link_next(struct link *link, enum peer_frame *type, struct blob *body)
 	if (held < PEER_HEAD)
 		return ERR_NOT_FOUND;
 	const uint8_t *p = link->in.data + link->in.start;
-	enum status status = peer_head_read(&head, p, link->most);
+	enum status status = peer_head_read(&head, p, link->max);
 	if (status != OK)
 		return status;
 	if (held - PEER_HEAD < head.len)
@@ -179,7 +179,7 @@ link_set_timeouts(const struct link *link, enum link_timeouts timeout)
 enum status
 link_open(struct link *out, int fd, const struct tls *tls, enum tls_side side)
 {
-	struct link link = { .fd = fd, .tls = tls, .most = PEER_FIRST_MAX };
+	struct link link = { .fd = fd, .tls = tls, .max = PEER_FIRST_MAX };
 
 	set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
 	link_set_timeouts(&link, LINK_MESSAGES);

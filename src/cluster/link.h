@@ -31,7 +31,7 @@ struct link {
 	int fd; /* -1: closed */
 	const struct tls *tls;
 	struct tls_session *session;
-	size_t most; /* bytes that the body of a received frame may have */
+	size_t max; /* bytes that the body of a received frame may have */
 	struct pipe_buffer in;
 	struct pipe_buffer out;
 };

@@ -166,13 +166,13 @@ static const struct command *
 find_similar(const char *word)
 {
 	const struct command *found = NULL;
-	unsigned least = NEAR_MAX + 1;
+	unsigned min = NEAR_MAX + 1;
 
 	for (size_t i = 0; i < COMMAND_COUNT; i++) {
 		unsigned steps = spelling_distance(word, strlen(word),
 		    commands[i].verb, strcspn(commands[i].verb, " "));
-		if (steps < least) {
-			least = steps;
+		if (steps < min) {
+			min = steps;
 			found = &commands[i];
 		}
 	}

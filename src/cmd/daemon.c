@@ -26,11 +26,11 @@ static void
 print_image_warning(const struct json_message *reply)
 {
 	uint64_t used = 0;
-	uint64_t most = 0;
+	uint64_t max = 0;
 
 	if (message_number(reply, "image_bytes", &used) &&
-	    message_number(reply, "image_most", &most) &&
-	    used > most - most / 10)
+	    message_number(reply, "image_max", &max) &&
+	    used > max - max / 10)
 		fputs("e164ctl: warning: the registrar's memory for records is "
 		      "nearly full; 'e164ctl explain image-low' tells what to "
 		      "do\n",
@@ -46,7 +46,7 @@ print_status(const struct json_message *reply)
 	static const char *const numbers[] = { "serial", "slot_chosen",
 		"slot_applied", "slot_stored", "slot_first", "voters", "quorum",
 		"numbers", "aging", "names", "records", "image_bytes",
-		"image_most", "largest_memory", "largest_private", "uptime_s",
+		"image_max", "largest_memory", "largest_private", "uptime_s",
 		"dnssec_oldest_age_s", "dnssec_expires_in_s",
 		"dnssec_signatures_made", "dnssec_cache_entries" };
 

@@ -74,7 +74,7 @@ print_status(const struct json_message *reply)
 	    number_of(reply, "dnssec_signatures_cached"));
 	printf("%-11s %" PRIu64 " of %" PRIu64 " signatures\n", "cache",
 	    number_of(reply, "dnssec_cache_entries"),
-	    number_of(reply, "dnssec_cache_most"));
+	    number_of(reply, "dnssec_cache_max"));
 }
 
 /* Give an order, and print what follows from it. */

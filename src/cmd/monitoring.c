@@ -55,13 +55,13 @@ print_text(FILE *out, const struct json_message *message, const char *key)
 static void
 print_line(FILE *out, const struct json_message *reply, enum health_level worst)
 {
-	const int least = worst == HEALTH_OK ? HEALTH_OK : HEALTH_WARNING;
+	const int min = worst == HEALTH_OK ? HEALTH_OK : HEALTH_WARNING;
 	const char *between = worst == HEALTH_OK ? "; " : "";
 
 	fprintf(out, "E164D %s - ", level_names[worst]);
 	if (worst == HEALTH_OK)
 		print_text(out, reply, "summary");
-	for (int level = (int)worst; level >= least; level--) {
+	for (int level = (int)worst; level >= min; level--) {
 		for (size_t i = 0; i < message_count(reply, "checks"); i++) {
 			const struct json_message *check = message_member(reply,
 			    "checks", i);

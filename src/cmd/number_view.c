@@ -266,8 +266,8 @@ number_view_add(struct number_view *view, enum number_view_part part,
 	note_delegation(view, part, owner, node);
 	/* a number is to its extensions what a block is to its numbers */
 	if (part == PART_ABOVE && !is_derived &&
-	    owner.len / 2 >= view->digits.least &&
-	    owner.len / 2 < view->digits.most && view->around_len >= owner.len)
+	    owner.len / 2 >= view->digits.min &&
+	    owner.len / 2 < view->digits.max && view->around_len >= owner.len)
 		part = PART_AROUND;
 	note_position(view, part, owner, is_derived);
 	if (part == PART_ABOVE ||

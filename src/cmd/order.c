@@ -13,7 +13,7 @@
 
 enum {
 	TTL = 300,        /* seconds, without --ttl */
-	TTL_MOST = 86400, /* largest --ttl */
+	TTL_LIMIT = 86400, /* largest --ttl */
 	HOUR = 3600,
 	LATE_MS = 60 * 1000, /* --at may name the present minute */
 	CODE_HOURS = 24,     /* without --hours */
@@ -111,7 +111,7 @@ order_parse(const struct tool *tool, struct order *out)
 		    (opt == 'C' &&
 			!tool_country(tool, optarg, &out->numbers.country)) ||
 		    (opt == 't' &&
-			!tool_option_number(tool, "ttl", &ttl, 0, TTL_MOST)) ||
+			!tool_option_number(tool, "ttl", &ttl, 0, TTL_LIMIT)) ||
 		    (opt == 'h' &&
 			!tool_option_number(tool, "hours", &hours, 1,
 			    CODE_TTL_MAX / HOUR)))

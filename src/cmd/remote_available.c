@@ -289,7 +289,7 @@ look_in_block(struct search *search, struct tn prefix, struct reason *reason)
 			break;
 		struct blob value = find_value(search, ATTRIBUTE_DIGITS);
 		if (value.len > 0 && pool_digits_read(&range, value))
-			search->digits = range.most;
+			search->digits = range.max;
 	}
 	if (status == OK && search->digits < tn_count(prefix)) {
 		reason_set(reason,

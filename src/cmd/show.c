@@ -144,7 +144,7 @@ on_pool(void *arg, struct blob owner, const struct node *node)
 	struct number_view *view = &((struct lookup_request *)arg)->view;
 	struct blob value;
 
-	if (view->digits.most == 0 && name_classify(owner).kind == NAME_POOL &&
+	if (view->digits.max == 0 && name_classify(owner).kind == NAME_POOL &&
 	    attribute_in(node->rrsets, ATTRIBUTE_DIGITS, &value))
 		(void)pool_digits_read(&view->digits, value);
 	return OK;

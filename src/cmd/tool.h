@@ -164,13 +164,13 @@ bool tool_since(const char *text, uint64_t *slot, uint64_t *time_ms);
 
 /* Read a decimal number. @return false if it is malformed, below least or above
  * most. */
-bool tool_number(uint64_t *out, const char *text, uint64_t least,
-    uint64_t most);
+bool tool_number(uint64_t *out, const char *text, uint64_t min,
+    uint64_t max);
 
 /* The same for the value of an option. @return false after printing an
  * error. */
 bool tool_option_number(const struct tool *tool, const char *option,
-    uint64_t *out, uint64_t least, uint64_t most);
+    uint64_t *out, uint64_t min, uint64_t max);
 
 /* Read --country: the digits of a country code. @param out has no digits yet.
  * @return false after printing an error. */

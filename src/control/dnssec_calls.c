@@ -37,7 +37,7 @@ set_stats(struct json_message *out, const struct engine_dnssec *now)
 	message_set_number(out, "dnssec_signatures_made", now->n_made);
 	message_set_number(out, "dnssec_signatures_cached", now->n_cached);
 	message_set_number(out, "dnssec_cache_entries", now->cache_entries);
-	message_set_number(out, "dnssec_cache_most", now->cache_most);
+	message_set_number(out, "dnssec_cache_max", now->cache_max);
 }
 
 void

@@ -244,10 +244,10 @@ is_algorithm_of(const struct dname *algorithm, const struct tsig_key *key)
 static bool
 is_length_allowed(size_t len, size_t full_len)
 {
-	size_t least = full_len / 2 > TSIG_MAC_LEAST ? full_len / 2 :
-						       TSIG_MAC_LEAST;
+	size_t min = full_len / 2 > TSIG_MAC_FLOOR ? full_len / 2 :
+						       TSIG_MAC_FLOOR;
 
-	return len >= least && len <= full_len;
+	return len >= min && len <= full_len;
 }
 
 /* Restore the message as it was when it was signed. */

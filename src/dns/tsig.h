@@ -23,7 +23,7 @@ struct message;
 enum {
 	TSIG_FUDGE_S = 300,  /* of our signatures (RFC 8945 10), and the upper
 			      * limit for those of others */
-	TSIG_MAC_LEAST = 10, /* bytes; answer FORMERR to less (5.2.2.1) */
+	TSIG_MAC_FLOOR = 10, /* bytes; answer FORMERR to less (5.2.2.1) */
 	TSIG_MAC_MIN = 16,   /* bytes; answer BADTRUNC to less (5.2.4), unless
 			      * the settings allow it */
 	TSIG_BADSIG = 16,    /* TSIG error; the RCODE 16 is BADVERS */

@@ -26,16 +26,16 @@ age(struct history_quota *quota, uint64_t now_ms)
 static size_t
 place_of(const struct history_quota *quota, const char *ocn)
 {
-	size_t least = 0;
+	size_t min = 0;
 
 	for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
 		if (memcmp(quota->carriers[i].ocn, ocn, OCN_LEN) == 0)
 			return i;
 		if (quota->carriers[i].use.written_bytes <
-		    quota->carriers[least].use.written_bytes)
-			least = i;
+		    quota->carriers[min].use.written_bytes)
+			min = i;
 	}
-	return least;
+	return min;
 }
 
 void

@@ -137,7 +137,7 @@ struct engine_dnssec {
 	uint64_t n_made;    /* signatures */
 	uint64_t n_cached;  /* signatures that came from the cache instead */
 	uint64_t cache_entries;
-	uint64_t cache_most; /* entries */
+	uint64_t cache_max; /* entries */
 };
 
 #endif

@@ -66,14 +66,14 @@ put_counter(const struct page *page, const struct facts *f, const char *label,
 
 static void
 put_buckets(const struct page *page, const struct histogram *histogram,
-    double unit, uint64_t least, uint64_t most)
+    double unit, uint64_t min, uint64_t max)
 {
 	double count = 0;
 
 	for (unsigned i = 0; i < HISTOGRAM_BUCKETS; i++) {
 		uint64_t bound = histogram_bound(i);
 		count += (double)counter_read(&histogram->counts[i]);
-		if (bound >= least && bound <= most)
+		if (bound >= min && bound <= max)
 			fprintf(page->out, "%s_bucket{le=\"%g\"} %.15g\n",
 			    page->name, (double)bound / unit, count);
 	}
@@ -137,15 +137,15 @@ count_secondaries(const struct facts *f, const char *state)
 static uint64_t
 secondary_lag_ms(const struct facts *f)
 {
-	uint64_t most_ms = 0;
+	uint64_t max_ms = 0;
 
 	for (size_t i = 0; i < f->n_secondaries; i++) {
 		uint64_t lacks = facts_since_ms(f, f->secondaries[i].lacks_ms);
 		uint64_t asked = facts_since_ms(f, f->secondaries[i].asked_ms);
-		most_ms = lacks > most_ms ? lacks : most_ms;
-		most_ms = asked > most_ms ? asked : most_ms;
+		max_ms = lacks > max_ms ? lacks : max_ms;
+		max_ms = asked > max_ms ? asked : max_ms;
 	}
-	return most_ms;
+	return max_ms;
 }
 
 char *
@@ -161,7 +161,7 @@ metrics_format(const struct facts *f)
 #define LABELLED(label, text, x) put_value(&page, label, text, (double)(x));
 #define VALUE(x) LABELLED("", "", x)
 #define COUNTED(label, text, name) put_counter(&page, f, label, text, name);
-#define BUCKETS(x, unit, least, most) put_buckets(&page, x, unit, least, most);
+#define BUCKETS(x, unit, min, max) put_buckets(&page, x, unit, min, max);
 #define EACH(function) function(&page, f);
 #include "health/metrics.def"
 	if (fclose(page.out) != 0)

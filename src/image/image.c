@@ -31,7 +31,7 @@ check_versions(struct image *image)
 	ensure(current->names <= current->records);
 }
 
-_Static_assert(IMAGE_MOST == (uint64_t)REF_UNITS_MAX * REGION_UNIT,
+_Static_assert(IMAGE_MAX == (uint64_t)REF_UNITS_MAX * REGION_UNIT,
     "all that references reach");
 
 enum status
@@ -235,7 +235,7 @@ image_usage(const struct image *image)
 		.used = (size_t)(region->top - region->free_units) *
 		    REGION_UNIT,
 		.reserved = (size_t)region->top * REGION_UNIT,
-		.most = (size_t)region->cap * REGION_UNIT,
+		.max = (size_t)region->cap * REGION_UNIT,
 		.numbers = current->numbers,
 		.names = current->names,
 		.records = current->records,

@@ -133,7 +133,7 @@ inheritance_number(struct inheritance around, struct image_node *node,
 		return inheritance_show(inheritance_add(around, node,
 					 written->number),
 		    node, false);
-	if (n < written->digits.least)
+	if (n < written->digits.min)
 		around = inheritance_none(around);
 	return inheritance_show(around, node, true);
 }
@@ -150,16 +150,16 @@ inheritance_behind(struct inheritance around, struct image_node *node,
 		around.is_cut = true;
 		return inheritance_none(around);
 	}
-	if (written->digits.most == 0) {
+	if (written->digits.max == 0) {
 		/* The release of a mistyped, short number must not cut off the
 		 * longer ones. */
 		bool is_its = number.holder == TEMPLATE_NOBODY ||
 		    (number.holder != 0 && number.holder == around.holder);
 		return is_its ? around : inheritance_none(around);
 	}
-	if (n < written->digits.least)
+	if (n < written->digits.min)
 		return around;
-	return n < written->digits.most ? number : inheritance_none(number);
+	return n < written->digits.max ? number : inheritance_none(number);
 }
 
 /*

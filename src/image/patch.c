@@ -170,7 +170,7 @@ note_pool(struct image_version *version, const struct place *place,
 {
 	const struct image_data pool = data_at(version_base(version), data);
 
-	if (place->digits > 0 || data == 0 || pool.template->most == 0)
+	if (place->digits > 0 || data == 0 || pool.template->max == 0)
 		return;
 	const struct name_class class = name_classify(place->rest);
 	if (class.kind == NAME_POOL)

@@ -177,8 +177,8 @@ is_same_below(const struct rewind *rewind, const struct level *level)
 	return is_same_range(rewind, a->inner, b->inner) &&
 	    a->inner.holder == b->inner.holder &&
 	    a->inner.is_cut == b->inner.is_cut &&
-	    a->written.digits.least == b->written.digits.least &&
-	    a->written.digits.most == b->written.digits.most;
+	    a->written.digits.min == b->written.digits.min &&
+	    a->written.digits.max == b->written.digits.max;
 }
 
 /* Whether a trie of the version has a name that no change has touched. */

@@ -234,8 +234,8 @@ note_attribute(struct splitter *s, struct blob rdata)
 		s->head.flags |= TEMPLATE_OWN_ROUTE;
 	} else if (attribute.id == ATTRIBUTE_DIGITS &&
 	    pool_digits_read(&digits, attribute.value)) {
-		s->head.least = (uint8_t)digits.least;
-		s->head.most = (uint8_t)digits.most;
+		s->head.min = (uint8_t)digits.min;
+		s->head.max = (uint8_t)digits.max;
 	}
 }
 

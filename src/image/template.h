@@ -86,8 +86,8 @@ struct template
 	uint16_t n_rrsets;
 	uint16_t n_records;
 	uint16_t flags;
-	uint8_t least; /* of its digits=; 0: it has none */
-	uint8_t most;
+	uint8_t min; /* of its digits=; 0: it has none */
+	uint8_t max;
 	/* the characters of its ocn=, or TEMPLATE_NOBODY; 0: it does not say */
 	uint32_t holder;
 };

@@ -277,7 +277,7 @@ static enum status
 said_digits(struct digits_range *out, struct search *search, struct tn pool)
 {
 	*out = (struct digits_range){ 0, 0 };
-	for (unsigned n = tn_count(pool); n > 0 && out->most == 0; n--) {
+	for (unsigned n = tn_count(pool); n > 0 && out->max == 0; n--) {
 		struct owner owner = pool_owner(tn_prefix(pool, n));
 		struct node node;
 		struct blob value;
@@ -295,10 +295,10 @@ said_digits(struct digits_range *out, struct search *search, struct tn pool)
 static unsigned
 digits_of_pool(const struct view *view, struct tn pool)
 {
-	unsigned least = country_digits(pool);
+	unsigned min = country_digits(pool);
 	unsigned digits = usual_digits(view, pool);
 
-	for (unsigned n = tn_count(pool); digits == 0 && n > least; n--) {
+	for (unsigned n = tn_count(pool); digits == 0 && n > min; n--) {
 		digits = usual_digits(view, tn_prefix(pool, n - 1));
 		if (digits < tn_count(pool))
 			digits = 0;
@@ -468,13 +468,13 @@ available_numbers_find(struct available_numbers *out, struct arena *arena,
 		if (status != OK)
 			break;
 		search.digits = query->digits;
-		if (search.digits == 0 && said.least != said.most)
+		if (search.digits == 0 && said.min != said.max)
 			search.digits = usual_digits(view, pools[i]);
 		if (search.digits == 0)
-			search.digits = said.most;
+			search.digits = said.max;
 		if (search.digits == 0)
 			search.digits = digits_of_pool(view, pools[i]);
-		if (n_pools == 1 && said.least != search.digits)
+		if (n_pools == 1 && said.min != search.digits)
 			out->sampled_digits = search.digits;
 		n_unknown += search.digits == 0;
 		if (search.digits >= tn_count(pools[i]))

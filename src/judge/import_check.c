@@ -118,7 +118,7 @@ vacancy_find(struct vacancy *out, struct write_set *write_set, struct write_set_
 	    /* aging_permit */
 	    !holder.ages &&
 	    /* pool_rule_length; the work of port_apply for extensions */
-	    (digits.most == 0 || digits.most == tn_count(class->tn)) &&
+	    (digits.max == 0 || digits.max == tn_count(class->tn)) &&
 	    /* delegation_check, dname_rule_check */
 	    !write_set->view->is_delegated(write_set->view->arg, class->tn);
 	return OK;

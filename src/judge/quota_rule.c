@@ -136,19 +136,19 @@ struct growth {
 static enum status
 check_quota(struct validation *validation, const char *ocn,
     const struct growth *growth, const char *what, uint64_t taken,
-    uint64_t most, uint64_t whole)
+    uint64_t max, uint64_t whole)
 {
 	unsigned percent;
 
 	/* a carrier that takes so little is within any share */
-	if (taken <= most && taken <= whole / 100)
+	if (taken <= max && taken <= whole / 100)
 		return OK;
 	enum status status = find_quota(&percent, validation, ocn);
 	if (status != OK)
 		return status;
 	if (percent > 0)
-		most = whole / 100 * percent;
-	if (taken / (growth->bytes > 0 ? 1 : QUOTA_REPLACE) <= most)
+		max = whole / 100 * percent;
+	if (taken / (growth->bytes > 0 ? 1 : QUOTA_REPLACE) <= max)
 		return OK;
 	return validation_refuse(validation, growth->at, ERROR_CODE_QUOTA,
 	    "the records of %s take %llu MiB of %s, and the rest is for "
@@ -167,9 +167,9 @@ check_history(struct validation *validation, const char *ocn, size_t at,
 	if (use->history_bytes <= use->disk_free / 100)
 		return OK;
 	enum status status = find_quota(&percent, validation, ocn);
-	uint64_t most = percent > 0 ? use->disk_free / 100 * percent :
+	uint64_t max = percent > 0 ? use->disk_free / 100 * percent :
 				      use->disk_free / QUOTA_HISTORY;
-	if (status != OK || use->history_bytes <= most)
+	if (status != OK || use->history_bytes <= max)
 		return status;
 	return validation_refuse(validation, at, ERROR_CODE_QUOTA,
 	    "the changes of %s have added %llu KiB to the history in a day, "
@@ -197,7 +197,7 @@ check_growth(struct validation *validation, const char *ocn,
 	if (public->is_added)
 		status = check_quota(validation, ocn, public, "memory",
 		    use.image_bytes, use.image_free * QUOTA_IMAGE,
-		    use.image_most);
+		    use.image_max);
 	if (status != OK)
 		return status;
 	status = check_quota(validation, ocn, &both, "disk", use.disk_bytes,

@@ -102,7 +102,7 @@ struct history_view {
 struct carrier_usage {
 	uint64_t image_bytes; /* public records, in memory */
 	uint64_t image_free;
-	uint64_t image_most;
+	uint64_t image_max;
 	uint64_t disk_bytes; /* all its records, public and private */
 	uint64_t disk_free;
 	const char *disk_of; /* the voter that has so little; NULL: this one */

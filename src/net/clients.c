@@ -190,15 +190,15 @@ n_levels(const struct client_key *key)
 static unsigned
 held(const struct clients *clients, const struct client_key *key)
 {
-	unsigned most = clients->slots[find_slot(clients, key)].n;
+	unsigned max = clients->slots[find_slot(clients, key)].n;
 
 	for (unsigned i = 1; i < n_levels(key); i++) {
 		struct client_key network = larger_key(key, i);
 		unsigned n = clients->slots[find_slot(clients, &network)].n /
 		    levels[i].factor;
-		most = n > most ? n : most;
+		max = n > max ? n : max;
 	}
-	return most;
+	return max;
 }
 
 static void

@@ -44,7 +44,7 @@ unauth_table_replaced(const struct unauth_table *unauth_table, enum unauth_class
 	uint16_t of_client[UNAUTH_BUCKETS] = { 0 };
 	struct unauth_conn *found = NULL;
 	struct unauth_conn *unauth;
-	unsigned most = 0;
+	unsigned max = 0;
 
 	if (unauth_table->n[class_] < UNAUTH_MAX)
 		return NULL;
@@ -56,8 +56,8 @@ unauth_table_replaced(const struct unauth_table *unauth_table, enum unauth_class
 		/* first the site with most, then its client with most */
 		unsigned n = of_site[site_of(unauth)];
 		n = n * UNAUTH_MAX + of_client[client_of(unauth)];
-		if (n > most) {
-			most = n;
+		if (n > max) {
+			max = n;
 			found = unauth;
 		}
 	}

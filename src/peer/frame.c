@@ -44,7 +44,7 @@ is_type(uint8_t type)
 }
 
 enum status
-peer_head_read(struct peer_head *out, const uint8_t in[PEER_HEAD], size_t most)
+peer_head_read(struct peer_head *out, const uint8_t in[PEER_HEAD], size_t max)
 {
 	struct reader r = reader_make(in, PEER_HEAD);
 	uint32_t len = read_u32(&r);
@@ -54,7 +54,7 @@ peer_head_read(struct peer_head *out, const uint8_t in[PEER_HEAD], size_t most)
 
 	if (one != 1 || !is_type(type) || zero != 0)
 		return ERR_MALFORMED;
-	if (len > most)
+	if (len > max)
 		return ERR_TOO_LONG;
 	*out = (struct peer_head){ .len = len, .type = (enum peer_frame)type };
 	return OK;

@@ -64,6 +64,6 @@ void peer_head_write(uint8_t out[PEER_HEAD], enum peer_frame type, size_t len);
  * the connection.
  */
 MUST_CHECK enum status peer_head_read(struct peer_head *out,
-    const uint8_t in[PEER_HEAD], size_t most);
+    const uint8_t in[PEER_HEAD], size_t max);
 
 #endif

@@ -19,7 +19,7 @@ enum {
 struct looking {
 	struct arena *arena;
 	const struct image_version *version;
-	size_t most;
+	size_t max;
 	unsigned digits; /* of the numbers; 0: as the pool says */
 	struct available_numbers found;
 	bool has_more;
@@ -44,7 +44,7 @@ look_below(struct looking *looking, struct available_numbers *out, struct tn pre
 {
 	const struct available_numbers_query query = { .prefix = prefix,
 		.digits = looking->digits,
-		.count = looking->most + 1 };
+		.count = looking->max + 1 };
 	size_t n_checks = 1 + work / 256;
 	struct image_view view;
 	struct reason unused;
@@ -75,7 +75,7 @@ look_at_random(struct looking *looking, struct tn prefix, uint64_t random)
 			continue;
 		}
 		if (status != OK ||
-		    (found.n < looking->most && looking->found.n > 0))
+		    (found.n < looking->max && looking->found.n > 0))
 			continue; /* another digit */
 		looking->found = found;
 		prefix = longer;
@@ -86,7 +86,7 @@ static struct blob
 make_txts(struct looking *looking)
 {
 	const struct available_numbers *found = &looking->found;
-	size_t n = found->n < looking->most ? found->n : looking->most;
+	size_t n = found->n < looking->max ? found->n : looking->max;
 	size_t count = n + looking->has_more;
 	size_t len = RRSET_HEAD_LEN +
 	    count * (RDATA_HEAD_LEN + 1 + TN_DIGITS_MAX);
@@ -132,11 +132,11 @@ read_prefix(struct tn *out, struct blob owner)
 
 void
 available_find(struct whois *out, struct arena *arena,
-    const struct image_version *version, struct blob owner, size_t most,
+    const struct image_version *version, struct blob owner, size_t max,
     uint64_t random)
 {
 	struct looking looking = {
-		.arena = arena, .version = version, .most = most
+		.arena = arena, .version = version, .max = max
 	};
 	struct tn prefix;
 
@@ -149,7 +149,7 @@ available_find(struct whois *out, struct arena *arena,
 		looking.found.n = 0;
 	looking.digits = looking.found.sampled_digits;
 	out->exists = status == ERR_CLOSED || looking.found.n_pools > 0;
-	looking.has_more = status == ERR_CLOSED || looking.found.n > most ||
+	looking.has_more = status == ERR_CLOSED || looking.found.n > max ||
 	    looking.found.is_cut;
 	if (looking.found.n_pools > 0)
 		prefix = looking.found

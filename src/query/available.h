@@ -28,7 +28,7 @@ enum {
  * @param random chooses the place.
  */
 void available_find(struct whois *out, struct arena *arena,
-    const struct image_version *version, struct blob owner, size_t most,
+    const struct image_version *version, struct blob owner, size_t max,
     uint64_t random);
 
 #endif

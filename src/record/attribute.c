@@ -222,17 +222,17 @@ take_length(struct blob *value)
 bool
 digits_range_read(struct digits_range *out, struct blob value)
 {
-	unsigned least = take_length(&value);
-	unsigned most = least;
+	unsigned min = take_length(&value);
+	unsigned max = min;
 
 	if (value.len > 1 && value.data[0] == '-') {
 		value.data++;
 		value.len--;
-		most = take_length(&value);
+		max = take_length(&value);
 	}
-	if (value.len > 0 || least == 0 || most < least)
+	if (value.len > 0 || min == 0 || max < min)
 		return false;
-	*out = (struct digits_range){ least, most };
+	*out = (struct digits_range){ min, max };
 	return true;
 }
 
@@ -241,7 +241,7 @@ pool_digits_read(struct digits_range *out, struct blob value)
 {
 	struct digits_range range;
 
-	if (!digits_range_read(&range, value) || range.most > TN_DIGITS_MAX)
+	if (!digits_range_read(&range, value) || range.max > TN_DIGITS_MAX)
 		return false;
 	*out = range;
 	return true;
@@ -249,7 +249,7 @@ pool_digits_read(struct digits_range *out, struct blob value)
 
 /* Read a decimal number within bounds. */
 static bool
-read_number(unsigned *out, struct blob value, unsigned least, unsigned most)
+read_number(unsigned *out, struct blob value, unsigned min, unsigned max)
 {
 	unsigned n = 0;
 
@@ -257,7 +257,7 @@ read_number(unsigned *out, struct blob value, unsigned least, unsigned most)
 		return false;
 	for (size_t i = 0; i < value.len; i++)
 		n = n * 10 + value.data[i] - '0';
-	if (n < least || n > most)
+	if (n < min || n > max)
 		return false;
 	*out = n;
 	return true;

@@ -98,8 +98,8 @@ bool pool_is_open(struct blob value);
 
 /* How many digits numbers have. */
 struct digits_range {
-	unsigned least;
-	unsigned most;
+	unsigned min;
+	unsigned max;
 };
 
 /*

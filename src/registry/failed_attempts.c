@@ -149,14 +149,14 @@ attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms)
 }
 
 uint64_t
-attempts_pause_ms(uint32_t too_many, uint64_t most_ms)
+attempts_pause_ms(uint32_t too_many, uint64_t max_ms)
 {
 	uint64_t pause = MINUTE_MS;
 
 	require(too_many > 0);
-	for (uint32_t i = 1; i < too_many && pause < most_ms; i++)
+	for (uint32_t i = 1; i < too_many && pause < max_ms; i++)
 		pause *= 2;
-	return pause < most_ms ? pause : most_ms;
+	return pause < max_ms ? pause : max_ms;
 }
 
 uint64_t

@@ -97,8 +97,8 @@ void guesses_find(struct guesses_record *out, struct blob rrsets,
 bool attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms);
 
 /* The pause after so many wrong PINs too many, at least 1: a minute, then twice
- * as long after each, up to most_ms. */
-uint64_t attempts_pause_ms(uint32_t too_many, uint64_t most_ms);
+ * as long after each, up to max_ms. */
+uint64_t attempts_pause_ms(uint32_t too_many, uint64_t max_ms);
 
 /*
  * When the OCN may try a PIN of this number again. After ATTEMPTS_ALLOWANCE wrong ones

@@ -48,7 +48,7 @@ static size_t
 shared_len(struct blob text, const char *known)
 {
 	const size_t len = strlen(known);
-	size_t most = 0;
+	size_t max = 0;
 
 	for (size_t at = 0; at < len; at++) {
 		size_t up = 0;
@@ -59,10 +59,10 @@ shared_len(struct blob text, const char *known)
 		while (down < text.len && down <= at &&
 		    dns_equal(known + at - down, text.data + down, 1))
 			down++;
-		most = up > most ? up : most;
-		most = down > most ? down : most;
+		max = up > max ? up : max;
+		max = down > max ? down : max;
 	}
-	return most;
+	return max;
 }
 
 /* Whether pin consists of common pieces and a few other characters. */

@@ -7,7 +7,7 @@
 #include <string.h>
 
 static uint32_t
-least(uint32_t a, uint32_t b)
+min(uint32_t a, uint32_t b)
 {
 	return a < b ? a : b;
 }
@@ -96,11 +96,11 @@ go_back(struct signing *signing, uint32_t now)
 {
 	uint32_t begin = wait_begins(now);
 
-	signing->none = least(signing->none, begin);
+	signing->none = min(signing->none, begin);
 	for (unsigned i = 0; i < signing->n_keys; i++) {
 		struct signing_key *key = &signing->keys[i];
-		key->seen = least(key->seen, begin);
-		key->ready = least(key->ready,
+		key->seen = min(key->seen, begin);
+		key->ready = min(key->ready,
 		    begin +
 			(uint32_t)(signing->is_emergency ? SIGNING_HURRY :
 							 SIGNING_SPREAD));
@@ -143,7 +143,7 @@ tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
 	    now - signing->clock > SIGNING_ROUND;
 	move_clock(signing,
 	    is_jump ? now :
-		      signing->clock + least(n_ticks, now - signing->clock),
+		      signing->clock + min(n_ticks, now - signing->clock),
 	    now);
 	return NULL;
 }
@@ -192,7 +192,7 @@ roll(struct signing *signing, const struct signing_order *order, uint32_t now)
 		add_key(signing, &order->key,
 		    wait_begins(now) + SIGNING_SPREAD);
 	if (is_emergency)
-		new->ready = least(new->ready,
+		new->ready = min(new->ready,
 		    wait_begins(now) + SIGNING_HURRY);
 	signing->is_emergency = is_emergency;
 	return NULL;

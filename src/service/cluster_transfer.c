@@ -75,16 +75,16 @@ static uint32_t
 choose_successor(const struct engine_cluster *view, uint32_t wanted,
     struct reason *reason)
 {
-	uint64_t least_lag = UINT64_MAX;
+	uint64_t min_lag = UINT64_MAX;
 	uint32_t best = 0;
 
 	for (unsigned i = 0; i < view->members.n; i++) {
 		const struct engine_peer *peer = &view->peers[i];
 		uint32_t id = view->members.rows[i].record.id;
 		if (peer->is_leader || (wanted != 0 && id != wanted) ||
-		    !can_lead(view, i, reason) || peer->lag >= least_lag)
+		    !can_lead(view, i, reason) || peer->lag >= min_lag)
 			continue;
-		least_lag = peer->lag;
+		min_lag = peer->lag;
 		best = id;
 	}
 	if (wanted == 0)

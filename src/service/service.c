@@ -308,7 +308,7 @@ service_dnssec(struct service *service, struct engine_dnssec *out)
 {
 	*out = (struct engine_dnssec){
 		.cache_entries = service->signatures.n_entries,
-		.cache_most = service->signatures.n_sets * SIGNATURE_WAYS,
+		.cache_max = service->signatures.n_sets * SIGNATURE_WAYS,
 	};
 	count_signatures(out, &service->xfr_signer);
 	for (unsigned t = 0; t < service->conf->threads; t++)

@@ -158,7 +158,7 @@ find_pools(struct utilization *utilization)
 		struct blob value;
 		if (attribute_in(records, ATTRIBUTE_DIGITS, &value) &&
 		    pool_digits_read(&digits, value))
-			pool->digits = digits.most;
+			pool->digits = digits.max;
 		pool->is_open = attribute_in(records, ATTRIBUTE_POOL, &value) &&
 		    pool_is_open(value);
 		pool->is_shown = pool->is_open &&

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#define SIZE_MOST (UINT64_C(1) << 46)
+#define SIZE_LIMIT (UINT64_C(1) << 46)
 
 const struct option option_table[] = {
 #define OPTION(path, kind, field, companion, fallback, min, max, when, help)   \

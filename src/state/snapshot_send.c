@@ -244,7 +244,7 @@ put_changesets(struct snapshot_sender *sender)
 static enum status
 put_reply_cache(struct snapshot_sender *sender)
 {
-	const size_t most = FRAME_LEN / SNAPSHOT_CACHED_REPLY_LEN * SNAPSHOT_CACHED_REPLY_LEN;
+	const size_t max = FRAME_LEN / SNAPSHOT_CACHED_REPLY_LEN * SNAPSHOT_CACHED_REPLY_LEN;
 	const struct snapshot_source *source = sender->source;
 	enum status status = OK;
 	struct arena arena;
@@ -257,7 +257,7 @@ put_reply_cache(struct snapshot_sender *sender)
 		struct blob rest;
 		status = source->reply_cache(source->arg, &at, &arena, &rest);
 		while (status == OK && rest.len > 0) {
-			size_t len = rest.len < most ? rest.len : most;
+			size_t len = rest.len < max ? rest.len : max;
 			status = sender->put(sender->arg, PEER_REPLY_CACHE,
 			    (struct blob){ rest.data, len }, sender->reason);
 			rest.data += len;

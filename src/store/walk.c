@@ -200,10 +200,10 @@ store_waiting_below(struct store *store, struct blob top, struct arena *arena,
 	pthread_mutex_lock(&store->lock);
 	const struct batch *writing = store->writing;
 	const struct batch *filling = store->filling;
-	size_t most = filling->n_names +
+	size_t max = filling->n_names +
 	    (writing == NULL ? 0 : writing->n_names);
 	/* not in the arena: a request may ask for thousands of blocks */
-	struct blob *names = xmalloc((most + 1) * sizeof *names);
+	struct blob *names = xmalloc((max + 1) * sizeof *names);
 	size_t n = batch_list(filling, top, arena, names);
 	if (writing != NULL)
 		n += batch_list(writing, top, arena, names + n);

@@ -20,9 +20,9 @@ struct log_limit {
 /* @param most lines in a span. @return whether to write one more; if not, it is
  * counted. */
 static inline bool
-log_limit_admit(struct log_limit *limit, unsigned most, uint64_t now_ms)
+log_limit_admit(struct log_limit *limit, unsigned max, uint64_t now_ms)
 {
-	if (limit->n < most) {
+	if (limit->n < max) {
 		if (limit->n++ == 0)
 			limit->began_ms = now_ms;
 		return true;

@@ -76,12 +76,12 @@ add_plain(struct table_cursor *cursor)
 {
 	struct source *source = cursor->source;
 	const uint8_t *from = source->buffer + source->pos;
-	size_t most = source->len - source->pos;
+	size_t max = source->len - source->pos;
 	size_t n = 0;
 
-	if (most > TABLE_RECORD_MAX - cursor->used)
-		most = TABLE_RECORD_MAX - cursor->used;
-	while (n < most && from[n] >= 0x20 && from[n] < 0x7f &&
+	if (max > TABLE_RECORD_MAX - cursor->used)
+		max = TABLE_RECORD_MAX - cursor->used;
+	while (n < max && from[n] >= 0x20 && from[n] < 0x7f &&
 	    from[n] != cursor->separator && from[n] != '"')
 		n++;
 	memcpy(cursor->record->bytes + cursor->used, from, n);

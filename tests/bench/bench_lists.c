@@ -212,12 +212,12 @@ main(int argc, char **argv)
 	struct image *image = NULL;
 	struct stock stock;
 	glob_t files;
-	void *region = mmap(NULL, IMAGE_MOST, PROT_READ | PROT_WRITE,
+	void *region = mmap(NULL, IMAGE_MAX, PROT_READ | PROT_WRITE,
 	    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 
 	ensure(n >= LISTED && region != MAP_FAILED);
-	(void)madvise(region, IMAGE_MOST, MADV_HUGEPAGE);
-	ensure(image_create(&image, region, IMAGE_MOST) == OK);
+	(void)madvise(region, IMAGE_MAX, MADV_HUGEPAGE);
+	ensure(image_create(&image, region, IMAGE_MAX) == OK);
 	ensure(mkdtemp(directory) != NULL && chdir(directory) == 0);
 	ensure(store_open(&events_store,
 		   &(struct store_config){ .directory = directory,

@@ -78,7 +78,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct link link = { .fd = 1 << 20,
 		.tls = &tls,
 		.session = &session,
-		.most = BODY_MAX };
+		.max = BODY_MAX };
 	enum peer_frame type = PEER_GREETING;
 	struct blob body = { 0 };
 	enum status status = ERR_NOT_FOUND;

@@ -157,7 +157,7 @@ take_reply(const struct message *m, const struct tsig *tsig,
 		return;
 	uint64_t signed_s = tsig->time_signed_s;
 	FUZZ_CHECK(dname_equal(&tsig->key, &key->name));
-	FUZZ_CHECK(tsig->mac.len >= TSIG_MAC_LEAST &&
+	FUZZ_CHECK(tsig->mac.len >= TSIG_MAC_FLOOR &&
 	    tsig->mac.len <= mac_len(key->algorithm));
 	FUZZ_CHECK(tsig->mac.data[tsig->mac.len - 1] == 'M');
 	FUZZ_CHECK(signed_s + TSIG_FUDGE_S >= NOW_S &&

@@ -40,7 +40,7 @@ raw_peer_begin(struct link *link, const struct tls *tls,
 	if (link_dial(&fd, address) != OK ||
 	    link_open(link, fd, tls, TLS_CLIENT) != OK)
 		never("a connection");
-	link->most = PEER_BODY_MAX;
+	link->max = PEER_BODY_MAX;
 	await(link, POLLOUT);
 	if (link_connected(link) != 0)
 		never("a connection");

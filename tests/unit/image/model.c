@@ -88,7 +88,7 @@ holder_behind(const struct model *m, struct blob prefix, bool with_block)
 		const struct digits_range digits = digits_at(m, prefix);
 		if ((with_block &&
 			says_holder(written(m, asterisk_of(m, prefix)), &holder)) ||
-		    (digits.most != 0 && prefix.len / 2 >= digits.least &&
+		    (digits.max != 0 && prefix.len / 2 >= digits.min &&
 			says_holder(written(m, prefix), &holder)))
 			break;
 	}
@@ -231,9 +231,9 @@ source_behind(const struct model *m, struct blob prefix)
 
 	if (is_cut_off(m, prefix))
 		return none;
-	if (own.len == 0 || prefix.len / 2 < digits.least)
+	if (own.len == 0 || prefix.len / 2 < digits.min)
 		return source;
-	if (digits.most == 0) {
+	if (digits.max == 0) {
 		(void)says_holder(own, &holder);
 		return blob_is(holder, "-") ||
 			(holder.len > 0 && blob_equal(holder, around)) ?
@@ -241,7 +241,7 @@ source_behind(const struct model *m, struct blob prefix)
 		    none;
 	}
 	(void)serve(m, own, source, around, &source);
-	return prefix.len / 2 < digits.most ? source : none;
+	return prefix.len / 2 < digits.max ? source : none;
 }
 
 /* The source of a prefix of digits. */
@@ -283,7 +283,7 @@ model_served(const struct zone *zone, struct blob owner, struct arena *arena)
 		return serve(&m, own, source_of(&m, prefix),
 		    holder_behind(&m, owner_parent(prefix), true), &source);
 	if (kind == NAME_BLOCK ? prefix.len / 2 == TN_DIGITS_MAX :
-				 prefix.len / 2 < digits_at(&m, prefix).least)
+				 prefix.len / 2 < digits_at(&m, prefix).min)
 		return (struct node){ 0 };
 	source = kind == NAME_BLOCK ? source_behind(&m, prefix) :
 				      source_of(&m, prefix);

@@ -136,9 +136,9 @@ random_change(struct fixture *f)
 	char text[32];
 
 	if (pick(f, 10) == 0) {
-		const unsigned least = 1 + pick(f, f->depth - 1);
-		snprintf(text, sizeof text, "digits=%u-%u", least,
-		    least + pick(f, 3));
+		const unsigned min = 1 + pick(f, f->depth - 1);
+		snprintf(text, sizeof text, "digits=%u-%u", min,
+		    min + pick(f, 3));
 		owner = owner_of(pools[pick(f, 4)]);
 		after = node_txt(&f->arena, text);
 	} else if (pick(f, 3) == 0 && f->zone.n > 0) {

@@ -145,16 +145,16 @@ other__random_keys__as_sorted_array(void **state)
 static unsigned
 depth_of(const struct fixture *f, uint32_t ref)
 {
-	unsigned most = 0;
+	unsigned max = 0;
 
 	if ((ref & REF_MARK) != 0)
 		return 0;
 	const struct fork *fork = region_at(f->region, ref);
 	for (unsigned side = 0; side < 2; side++) {
 		unsigned depth = 1 + depth_of(f, fork->child[side]);
-		most = depth > most ? depth : most;
+		max = depth > max ? depth : max;
 	}
-	return most;
+	return max;
 }
 
 /* Rule: a walk among many hosts takes about the logarithm of their count. */

@@ -154,7 +154,7 @@ quota__memory_used_up__nothing_more(void **state)
 	scene->is_used = true;
 	scene->use = (struct carrier_usage){ .image_bytes = 80 * MIB,
 		.image_free = 20 * MIB,
-		.image_most = 100 * MIB,
+		.image_max = 100 * MIB,
 		.disk_free = MIB };
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
 	scene_done(scene);
@@ -184,7 +184,7 @@ quota__disk_used_up__no_more_whois_data(void **state)
 
 	scene->is_used = true;
 	scene->use = (struct carrier_usage){ .image_free = 100 * MIB,
-		.image_most = 100 * MIB,
+		.image_max = 100 * MIB,
 		.disk_bytes = 25 * MIB + 1,
 		.disk_free = 100 * MIB };
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
@@ -234,7 +234,7 @@ quota__given_by_the_authority__counts(void **state)
 	scene->is_used = true;
 	scene->use = (struct carrier_usage){ .image_bytes = 89 * MIB,
 		.image_free = MIB,
-		.image_most = 100 * MIB };
+		.image_max = 100 * MIB };
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
 	scene_done(scene);
 	scene->use.image_bytes = 91 * MIB;
@@ -265,7 +265,7 @@ use_up(struct scene *scene)
 	scene->is_used = true;
 	scene->use = (struct carrier_usage){ .image_bytes = 81 * MIB,
 		.image_free = 19 * MIB,
-		.image_most = 100 * MIB,
+		.image_max = 100 * MIB,
 		.disk_free = MIB };
 }
 
