@@ -256,10 +256,10 @@ run_scrub(const struct tool *tool)
 		span_sleep(WAIT_STEP_MS);
 	}
 	const char *text = message_text(reply, "text");
-	const bool is_damaged = message_flag(reply, "damaged");
+	const bool is_corrupt = message_flag(reply, "damaged");
 	puts(text != NULL && text[0] != '\0' ? text : "no damage found");
 	message_destroy(reply);
-	return is_damaged ? EXIT_REFUSED : EXIT_DONE;
+	return is_corrupt ? EXIT_REFUSED : EXIT_DONE;
 }
 
 int

@@ -37,7 +37,7 @@ struct changes_sink {
  * that is kept; any other order fails.
  * @return OK; ERR_NOT_FOUND if the journal does not reach back so far;
  * ERR_CLOSED if sink->is_over said so; what sink->put returned; ERR_IO,
- * ERR_DAMAGED. With reason.
+ * ERR_CORRUPT. With reason.
  */
 MUST_CHECK enum status changes_read(struct service *service,
     const struct changes_order *order, const struct changes_sink *sink,

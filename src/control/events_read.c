@@ -106,7 +106,7 @@ events_read(struct service *service, const struct events_order *order,
 		status = send_since(service, order, &sending);
 	flush(&sending);
 	free(sending.space);
-	if (status == ERR_IO || status == ERR_DAMAGED)
+	if (status == ERR_IO || status == ERR_CORRUPT)
 		reason_set(reason,
 		    "this registrar cannot read its store: ask another one");
 	return status != OK ? status : sending.status;

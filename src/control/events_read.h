@@ -25,7 +25,7 @@ struct events_order {
 /*
  * Pass events to a sink.
  * @return OK; ERR_CLOSED if
- * sink->is_over said so; what sink->put returned; ERR_IO, ERR_DAMAGED. With
+ * sink->is_over said so; what sink->put returned; ERR_IO, ERR_CORRUPT. With
  * reason.
  */
 MUST_CHECK enum status events_read(struct service *service,

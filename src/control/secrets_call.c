@@ -109,7 +109,7 @@ hand_out(struct renewal *renewal)
 	enum status status = service_get(renewal->service, secrets_owner, arena,
 	    &node);
 	if (status == OK && !secrets_read(&record, node.rrsets))
-		status = ERR_DAMAGED;
+		status = ERR_CORRUPT;
 	if (status != OK)
 		return fail(renewal, status, status_text(status));
 	engine_thread_cluster(renewal->service->writer, cluster);
@@ -126,7 +126,7 @@ hand_out(struct renewal *renewal)
 	if (!is_made || !decide(renewal))
 		return false;
 	return secrets_find(renewal->known, record.version) != NULL ||
-	    fail(renewal, ERR_DAMAGED,
+	    fail(renewal, ERR_CORRUPT,
 		"this registrar cannot read the new secrets: see 'e164ctl "
 		"explain secrets-unreadable'");
 }

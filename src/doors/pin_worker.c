@@ -203,7 +203,7 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 	if (code_read(&code, node.rrsets) == OK)
 		secrets = secrets_find(worker->secrets, code.pepper_version);
 	if (secrets == NULL)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	pin->verdict->finding = PIN_IS_CODE;
 	pin->verdict->verifier = code_id(pin->class.ocn, pin->pin, secrets);
 	return OK;

@@ -19,7 +19,7 @@
  * Make a table. Query threads must not call it: it reads the disk.
  * @param out in arena; is_refused if there is no such table for this reader.
  * @param owner the name below e164d. @param reader empty without a key.
- * @return OK; ERR_BUSY: the registrar is not ready; ERR_IO, ERR_DAMAGED.
+ * @return OK; ERR_BUSY: the registrar is not ready; ERR_IO, ERR_CORRUPT.
  */
 MUST_CHECK enum status tables_find(struct whois *out, struct arena *arena,
     struct service *service, struct blob owner,

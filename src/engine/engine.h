@@ -63,8 +63,8 @@ struct engine_config {
 	/* Decide without other registrars: only for the first slot of a cluster,
 	 * and for `e164ctl recover`. */
 	bool votes_alone;
-	struct damage
-	    *damage; /* out: what engine_open has found; may be NULL */
+	struct corruption
+	    *corruption; /* out: what engine_open has found; may be NULL */
 
 	/* Show readers a new version and the keys that go with it. */
 	void (*publish)(void *arg, const struct image_version *version,
@@ -135,7 +135,7 @@ void engine_close(struct engine *engine);
 /*
  * Read the receipts of the last minutes from the journal. Call it once, before
  * the first signed request; queries can be answered meanwhile.
- * @return OK; ERR_DAMAGED: restart, which repairs the journal from a peer;
+ * @return OK; ERR_CORRUPT: restart, which repairs the journal from a peer;
  * ERR_BUSY, ERR_FULL, ERR_IO: no file can be opened now, the disk is full or
  * fails, or damaged receipts have to expire: call it again later. With reason.
  */

@@ -45,7 +45,7 @@ struct trim {
  * Do one thing that is due: archive a segment, make a snapshot, purge old data,
  * or remove a segment.
  * @return OK: call again; ERR_NOT_FOUND: nothing is due; ERR_IO, ERR_FULL,
- * ERR_DAMAGED with reason: nothing was lost, try again later; ERR_CLOSED:
+ * ERR_CORRUPT with reason: nothing was lost, try again later; ERR_CLOSED:
  * must_end returned true.
  */
 MUST_CHECK enum status trim_step(struct trim *trim, struct reason *reason);

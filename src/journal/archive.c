@@ -56,7 +56,7 @@ archive_block(struct block *out, uint64_t *archived_len,
 	}
 	if (status != OK || out->segment != number) {
 		reason_set(reason, "%s is damaged at its beginning", path);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	if (archived_len != NULL)
 		*archived_len = stat(path, &info) == 0 ?
@@ -81,7 +81,7 @@ pour(const struct journal_config *config, struct zstd_file_reader *file, int fd,
 		status = zstd_file_read(file, data, SLICE_LEN, &got, reason);
 		if (status == OK && at + got > JOURNAL_SEGMENT_LEN) {
 			reason_set(reason, "%s is longer than a segment", to);
-			status = ERR_DAMAGED;
+			status = ERR_CORRUPT;
 		}
 		if (status == OK)
 			status = file_write_at(config->files, fd, to, data, got,
@@ -168,7 +168,7 @@ find_live(struct block *out, const struct journal_config *config, uint64_t slot,
 	for (size_t i = n; i > 0 && status == OK; i--) {
 		struct block block;
 		status = segment_block(&block, config, numbers[i - 1], reason);
-		if ((status == ERR_NOT_FOUND || status == ERR_DAMAGED) &&
+		if ((status == ERR_NOT_FOUND || status == ERR_CORRUPT) &&
 		    i == n && n > 1) {
 			status = OK; /* made ahead of time, not in use yet */
 			continue;
@@ -199,7 +199,7 @@ journal_reach(const struct journal_config *config, uint64_t slot,
 		    archive_block(&first, NULL, config, number, reason);
 		if (status == OK)
 			status = bring_back(config, number, reason);
-		else if (status == ERR_NOT_FOUND || status == ERR_DAMAGED) {
+		else if (status == ERR_NOT_FOUND || status == ERR_CORRUPT) {
 			reason_set(reason,
 			    "the journal begins behind slot %llu",
 			    (unsigned long long)begins_after);
@@ -255,7 +255,7 @@ pack(struct zstd_file_writer *file, const struct journal_config *config, int fd,
 		    &got, reason);
 		if (status == OK && got != len) {
 			reason_set(reason, "%s is too short", path);
-			status = ERR_DAMAGED;
+			status = ERR_CORRUPT;
 		}
 		if (status == OK && at == 0)
 			memcpy(block, data, BLOCK_LEN);

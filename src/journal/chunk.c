@@ -186,7 +186,7 @@ read_label(const struct journal *journal, struct chunk *chunk,
 	enum status status = zstd_file_label(journal->config.files,
 	    chunk_path(path, journal, chunk->last), label, sizeof label,
 	    reason);
-	if (status != OK && status != ERR_DAMAGED)
+	if (status != OK && status != ERR_CORRUPT)
 		return status;
 	chunk->len = stat(path, &info) == 0 ? (uint64_t)info.st_size : 0;
 	struct reader r = reader_make(label, sizeof label);
@@ -325,11 +325,11 @@ read_value(struct zstd_file_reader *file, struct arena *arena, struct blob *valu
 	struct reader r = reader_make(head, got);
 	const size_t len = read_u32(&r);
 	if (r.bad || len > JOURNAL_RECORD_MAX)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	uint8_t *data = arena_alloc(arena, len);
 	*value = (struct blob){ data, len };
 	status = zstd_file_read(file, data, len, &got, reason);
-	return status == OK && got != len ? ERR_DAMAGED : status;
+	return status == OK && got != len ? ERR_CORRUPT : status;
 }
 
 /* Unpack a chunk into memory. Under read_lock. */
@@ -347,7 +347,7 @@ load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
 	enum status status = zstd_file_open(&file, journal->config.files,
 	    chunk_path(path, journal, chunk->last), reason);
 	if (status != OK)
-		return status == ERR_NOT_FOUND ? ERR_DAMAGED : status;
+		return status == ERR_NOT_FOUND ? ERR_CORRUPT : status;
 	loaded->values = arena_alloc(&loaded->arena, n * sizeof(struct blob));
 	for (size_t i = 0; i < n && status == OK; i++)
 		status = read_value(file, &loaded->arena, &loaded->values[i],
@@ -358,7 +358,7 @@ load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
 	zstd_file_close(file);
 	if (status == OK && got == 0)
 		loaded->last = chunk->last;
-	return got != 0 ? ERR_DAMAGED : status;
+	return got != 0 ? ERR_CORRUPT : status;
 }
 
 static void
@@ -386,7 +386,7 @@ chunks_read(struct journal *journal, uint64_t slot, struct arena *arena,
 	enum status status = chunk.last != 0 ? OK : ERR_NOT_FOUND;
 	if (status == OK && chunk.last != journal->loaded.last)
 		status = load(journal, &chunk, reason);
-	if (status == ERR_DAMAGED)
+	if (status == ERR_CORRUPT)
 		explain(journal, &chunk, reason);
 	if (status == OK)
 		*value = arena_copy_blob(arena,
@@ -415,7 +415,7 @@ journal_verify_chunk(struct journal *journal, uint64_t *slot,
 	if (chunk.last != 0 && status != OK && status != ERR_BUSY) {
 		explain(journal, &chunk, reason);
 		*slot = chunk.last;
-		status = ERR_DAMAGED;
+		status = ERR_CORRUPT;
 	}
 	unload(&journal->loaded);
 	pthread_mutex_unlock(&journal->read_lock);

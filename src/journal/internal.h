@@ -49,7 +49,7 @@ struct segment segment_of_block(const struct block *block, uint64_t zstd_file_le
 
 /*
  * Read and check the block of a segment.
- * @return OK; ERR_NOT_FOUND: only zeroes; ERR_DAMAGED, ERR_NEWER, ERR_FOREIGN,
+ * @return OK; ERR_NOT_FOUND: only zeroes; ERR_CORRUPT, ERR_NEWER, ERR_FOREIGN,
  * ERR_IO, ERR_BUSY with reason.
  */
 MUST_CHECK enum status segment_block(struct block *out,
@@ -98,20 +98,20 @@ MUST_CHECK enum status subdirectory_make(const struct journal_config *config,
 /* --- archive.c */
 
 /* Read the block of an archived segment. @param archived_len out: bytes of the
- * compressed file; may be NULL. @return OK; ERR_NOT_FOUND, ERR_DAMAGED,
+ * compressed file; may be NULL. @return OK; ERR_NOT_FOUND, ERR_CORRUPT,
  * ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status archive_block(struct block *out, uint64_t *archived_len,
     const struct journal_config *config, uint32_t number,
     struct reason *reason);
 
 /* Copy a live segment into the archive, durably. @param len out: bytes there.
- * @return OK; ERR_DAMAGED, ERR_FULL, ERR_BUSY, ERR_IO with reason. */
+ * @return OK; ERR_CORRUPT, ERR_FULL, ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status archive_put(const struct journal_config *config,
     const struct segment *segment, uint64_t *len, struct reason *reason);
 
 /* Unpack an archived segment into a file without a name. @param name that it
  * has meanwhile. @return OK;
- * ERR_NOT_FOUND, ERR_DAMAGED, ERR_IO, ERR_FULL, ERR_BUSY with reason. */
+ * ERR_NOT_FOUND, ERR_CORRUPT, ERR_IO, ERR_FULL, ERR_BUSY with reason. */
 MUST_CHECK enum status archive_open(int *fd,
     const struct journal_config *config, uint32_t number, const char *name,
     struct reason *reason);
@@ -156,7 +156,7 @@ MUST_CHECK enum status chunk_write(const struct journal *journal,
 uint64_t chunks_first_slot(const struct journal *journal);
 
 /* Read a slot. A damaged chunk is deleted, and all older ones with it.
- * @return OK; ERR_NOT_FOUND; ERR_DAMAGED, ERR_BUSY, ERR_IO with reason. */
+ * @return OK; ERR_NOT_FOUND; ERR_CORRUPT, ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status chunks_read(struct journal *journal, uint64_t slot,
     struct arena *arena, struct blob *value, struct reason *reason);
 
@@ -279,7 +279,7 @@ MUST_CHECK enum status scan_segment(struct scan *scan,
 /*
  * Read the records of the open segment, up to the first place where no valid
  * next record is (scan->offset).
- * @return OK; ERR_DAMAGED: a record has the right checksum, but contradicts the
+ * @return OK; ERR_CORRUPT: a record has the right checksum, but contradicts the
  * ones before it; ERR_IO.
  */
 MUST_CHECK enum status scan_records(struct scan *scan, struct reason *reason);
@@ -287,7 +287,7 @@ MUST_CHECK enum status scan_records(struct scan *scan, struct reason *reason);
 /*
  * Look at what follows the last record of the open segment.
  * @return OK: only zeroes; ERR_MALFORMED: the beginning of a record that was
- * being written; ERR_DAMAGED: more than one record can leave, or later records;
+ * being written; ERR_CORRUPT: more than one record can leave, or later records;
  * ERR_IO.
  */
 MUST_CHECK enum status scan_tail(struct scan *scan, struct reason *reason);
@@ -400,7 +400,7 @@ struct entry entry_of_write(const struct paxos_write *write);
 
 /* slot_read.c: read the value at a location and check its hash.
  * @param want the hash that it must have; NULL: the one stored with it.
- * @return OK; ERR_DAMAGED; as segment_open; with reason. */
+ * @return OK; ERR_CORRUPT; as segment_open; with reason. */
 MUST_CHECK enum status value_read(const struct journal_config *config,
     struct location at, const struct hash *want, struct arena *arena,
     struct blob *value, struct hash *hash, struct reason *reason);

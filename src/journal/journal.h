@@ -66,7 +66,7 @@ MUST_CHECK enum status journal_check(const struct journal_config *config,
  * slots after this one. Call it before journal_open, when journal_check has
  * returned OK.
  * @return OK; ERR_NOT_FOUND: the journal and its archive begin later;
- * ERR_DAMAGED, ERR_IO, ERR_FULL, ERR_BUSY; with reason.
+ * ERR_CORRUPT, ERR_IO, ERR_FULL, ERR_BUSY; with reason.
  */
 MUST_CHECK enum status journal_reach(const struct journal_config *config,
     uint64_t slot, struct reason *reason);
@@ -129,7 +129,7 @@ MUST_CHECK enum status journal_preview(const struct journal_config *config,
  * accepted; it then counts as chosen. The caller compares durable->applied_hash
  * with the store's. UINT64_MAX: replay nothing.
  * @param replay NULL: replay nothing.
- * @return OK; ERR_NOT_FOUND: no journal; ERR_STATE_LOST, ERR_DAMAGED: this
+ * @return OK; ERR_NOT_FOUND: no journal; ERR_STATE_LOST, ERR_CORRUPT: this
  * registrar must not vote, and nothing was changed; ERR_NEWER; ERR_FOREIGN: the
  * journal of another registrar; ERR_IO; ERR_FULL, ERR_BUSY: try again when
  * there is space or a file descriptor; what `replay` returned. With reason.
@@ -165,7 +165,7 @@ MUST_CHECK enum status journal_end_segment(struct journal *journal,
 /*
  * Read the value of a chosen slot and check its hash. Any thread.
  * @return OK; ERR_NOT_FOUND: removed, skipped, or not yet known to be chosen;
- * ERR_DAMAGED; ERR_IO; ERR_BUSY, ERR_FULL (an archived segment is unpacked to
+ * ERR_CORRUPT; ERR_IO; ERR_BUSY, ERR_FULL (an archived segment is unpacked to
  * the disk): try again later.
  */
 MUST_CHECK enum status journal_read(struct journal *journal, uint64_t slot,
@@ -205,7 +205,7 @@ MUST_CHECK enum status journal_prepend(struct journal *journal, uint64_t first,
  * @param stored_slot the last slot that the store has. @param keep_len bytes of
  * newer segments that stay uncompressed.
  * @return OK: call again, there may be more; ERR_NOT_FOUND: nothing to do;
- * ERR_IO, ERR_FULL, ERR_BUSY, ERR_DAMAGED with reason: nothing was removed.
+ * ERR_IO, ERR_FULL, ERR_BUSY, ERR_CORRUPT with reason: nothing was removed.
  */
 MUST_CHECK enum status journal_archive(struct journal *journal,
     uint64_t stored_slot, uint64_t keep_len, struct reason *reason);
@@ -226,7 +226,7 @@ MUST_CHECK enum status journal_forget(struct journal *journal,
  * @param number in: read the newest segment before this one; UINT32_MAX: the
  * current one. out: the one that was read.
  * @return OK: `reason` is empty, or names a damaged copy in the archive that
- * was written again; ERR_NOT_FOUND: there is none; ERR_DAMAGED, also if the
+ * was written again; ERR_NOT_FOUND: there is none; ERR_CORRUPT, also if the
  * disk cannot read it; ERR_BUSY, ERR_FULL: try again later; with reason.
  */
 MUST_CHECK enum status journal_verify(struct journal *journal, uint32_t *number,
@@ -268,7 +268,7 @@ MUST_CHECK enum status journal_discard(struct journal *journal, uint32_t number,
 
 /* Remove what journal_renew has set aside before this time (since 1970). Any
  * thread. */
-void journal_remove_damaged(struct journal *journal, uint64_t before_ms);
+void journal_remove_corrupt(struct journal *journal, uint64_t before_ms);
 
 /* How far back the journal reaches, its archive included. */
 struct journal_span {

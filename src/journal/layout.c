@@ -156,9 +156,9 @@ block_decode(struct block *out, const uint8_t *data, enum block_kind kind,
 	hash->blake2b(&block.checksum, data, BLOCK_CHECKSUM_AT);
 	if (memcmp(block.checksum.bytes, data + BLOCK_CHECKSUM_AT, HASH_LEN) !=
 	    0)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	if (memcmp(reader_advance(&r, MAGIC_LEN), magics[kind], MAGIC_LEN) != 0)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	if (read_u32(&r) != JOURNAL_FORMAT)
 		return ERR_NEWER;
 	block.registrar = read_u32(&r);
@@ -168,7 +168,7 @@ block_decode(struct block *out, const uint8_t *data, enum block_kind kind,
 	if (block.registrar != registrar)
 		return ERR_FOREIGN;
 	if (is_at_end(&block.state))
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	*out = block;
 	return OK;
 }
@@ -332,7 +332,7 @@ apply_accepted(struct journal_state *state, const struct entry *entry,
 	/* one undecided slot at a time, and invariant P2 */
 	if (entry->slot != state->applied_slot + 1 ||
 	    ballot_compare(entry->ballot, state->promised) < 0)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	state->promised = entry->ballot;
 	state->is_accepted = true;
 	state->accepted_ballot = entry->ballot;
@@ -346,11 +346,11 @@ apply_chosen(struct journal_state *state, const struct entry *entry,
     struct location at, struct location *chosen)
 {
 	if (entry->slot != state->applied_slot + 1)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	bool is_accepted = state->is_accepted &&
 	    memcmp(&state->accepted_hash, &entry->hash, HASH_LEN) == 0;
 	if (!is_accepted && entry->value.len == 0)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	*chosen = entry->value.len > 0 ? at : state->accepted_at;
 	state->applied_slot = entry->slot;
 	state->applied_hash = entry->hash;
@@ -364,16 +364,16 @@ state_apply(struct journal_state *state, const struct entry *entry,
 {
 	/* as in is_at_end */
 	if (entry->incarnation == UINT64_MAX || entry->slot == UINT64_MAX)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	switch (entry->kind) {
 	case ENTRY_INCARNATION:
 		if (entry->incarnation <= state->incarnation)
-			return ERR_DAMAGED;
+			return ERR_CORRUPT;
 		state->incarnation = entry->incarnation;
 		return OK;
 	case ENTRY_PROMISE:
 		if (ballot_compare(entry->ballot, state->promised) <= 0)
-			return ERR_DAMAGED;
+			return ERR_CORRUPT;
 		state->promised = entry->ballot;
 		return OK;
 	case ENTRY_ACCEPTED:

@@ -137,7 +137,7 @@ void block_encode(uint8_t *out, struct block *block,
 
 /*
  * Decode and check BLOCK_LEN bytes.
- * @return OK; ERR_NOT_FOUND: only zeroes; ERR_DAMAGED; ERR_NEWER: of another
+ * @return OK; ERR_NOT_FOUND: only zeroes; ERR_CORRUPT; ERR_NEWER: of another
  * format; ERR_FOREIGN: of another registrar.
  */
 MUST_CHECK enum status block_decode(struct block *out, const uint8_t *data,
@@ -185,7 +185,7 @@ MUST_CHECK enum status entry_next(struct reader *entries, struct entry *out);
  * Bring the state up to date with one entry.
  * @param at place of the entry's value, if it has one.
  * @param chosen out: for a CHOSEN entry, the place of the chosen value.
- * @return OK; ERR_DAMAGED: the entry contradicts the state.
+ * @return OK; ERR_CORRUPT: the entry contradicts the state.
  */
 MUST_CHECK enum status state_apply(struct journal_state *state,
     const struct entry *entry, struct location at, struct location *chosen);

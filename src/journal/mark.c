@@ -107,7 +107,7 @@ choose(struct block *out, uint8_t **held, uint8_t *halves,
 		    config->registrar, config->hash);
 		if (found[i] == OK &&
 		    !is_whole(&blocks[i], half + BLOCK_LEN, config->hash))
-			found[i] = ERR_DAMAGED;
+			found[i] = ERR_CORRUPT;
 		if (found[i] == OK &&
 		    (newest < 0 ||
 			blocks[i].state.sequence >

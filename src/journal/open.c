@@ -115,7 +115,7 @@ replay_slots(const struct recovery *o, uint64_t last, journal_replay_fn *replay,
 
 /* Put the archived segments in front of the live ones. Go back from the newest
  * as long as each is the predecessor of the next.
- * @return OK; ERR_DAMAGED: older ones exist, but cannot be reached; ERR_BUSY,
+ * @return OK; ERR_CORRUPT: older ones exist, but cannot be reached; ERR_BUSY,
  * ERR_IO. */
 static enum status
 add_archived(struct journal *journal, struct reason *reason)
@@ -284,7 +284,7 @@ open_all(struct journal *journal, struct recovery *o, journal_replay_fn *replay,
 	if (status != OK)
 		return status;
 	enum status archived = add_archived(journal, reason);
-	if (archived != OK && archived != ERR_DAMAGED)
+	if (archived != OK && archived != ERR_CORRUPT)
 		return archived;
 	status = chunks_open(journal, reason);
 	if (status == OK)

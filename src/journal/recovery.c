@@ -68,7 +68,7 @@ check_gap(struct recovery *o, uint32_t number, struct reason *reason)
 		    o->config, i, &why);
 		if (status == OK)
 			return OK;
-		if (status != ERR_NOT_FOUND && status != ERR_DAMAGED) {
+		if (status != ERR_NOT_FOUND && status != ERR_CORRUPT) {
 			*reason = why;
 			return status;
 		}
@@ -87,7 +87,7 @@ take_segment(struct recovery *o, uint32_t number, enum status found,
 	char name[SEGMENT_NAME_CAP];
 
 	/* The damaged block may have been the beginning. */
-	if (found == ERR_DAMAGED && o->n == 0)
+	if (found == ERR_CORRUPT && o->n == 0)
 		return found;
 	if (found != OK || !block->is_beginning) {
 		enum status status = check_gap(o, number, reason);
@@ -104,17 +104,17 @@ take_segment(struct recovery *o, uint32_t number, enum status found,
 		    "segment %s of the journal does not follow the one before "
 		    "it",
 		    segment_name(name, number));
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	/* The last file may have been made ahead of time: it has no block, or
 	 * one that was being written together with its first record. */
 	if (number == o->last_number && o->n > 0 &&
-	    (found == ERR_NOT_FOUND || found == ERR_DAMAGED)) {
+	    (found == ERR_NOT_FOUND || found == ERR_CORRUPT)) {
 		o->spare = number;
-		o->is_spare_dirty = found == ERR_DAMAGED;
+		o->is_spare_dirty = found == ERR_CORRUPT;
 		return OK;
 	}
-	return found == ERR_NOT_FOUND ? ERR_DAMAGED : found;
+	return found == ERR_NOT_FOUND ? ERR_CORRUPT : found;
 }
 
 static enum status
@@ -189,7 +189,7 @@ first_needed(const struct recovery *o)
 }
 
 static enum status
-damaged(const struct recovery *o, struct reason *reason)
+corrupt(const struct recovery *o, struct reason *reason)
 {
 	char name[SEGMENT_NAME_CAP];
 
@@ -199,7 +199,7 @@ damaged(const struct recovery *o, struct reason *reason)
 	    segment_name(name, o->scan.segment),
 	    (unsigned long long)o->scan.offset,
 	    (unsigned long long)o->scan.state.sequence + 1);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 static bool
@@ -240,7 +240,7 @@ read_records(struct recovery *o, struct reason *reason)
 	for (size_t i = first; i < o->n; i++) {
 		/* the records of a segment lead to the block of the next one */
 		if (i > first && !state_equal(&o->scan.state, &o->states[i]))
-			return damaged(o, reason);
+			return corrupt(o, reason);
 		enum status status = scan_segment(&o->scan, &o->segments[i],
 		    reason);
 		if (status == OK)
@@ -278,7 +278,7 @@ mark_differs(struct recovery *o, const char *how, struct reason *reason)
 	    "%llu, the journal has %llu%s",
 	    (unsigned long long)o->mark.state.sequence,
 	    (unsigned long long)o->scan.state.sequence, how);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 /* J2, J3: the journal has the record that the mark names, and at most one
@@ -298,8 +298,8 @@ compare_with_mark(struct recovery *o, struct reason *reason)
 		return mark_differs(o, ": an old mark was put back", reason);
 	enum status status = scan_tail(&o->scan, reason);
 	o->is_tail_torn = status == ERR_MALFORMED;
-	if (status == ERR_DAMAGED)
-		return damaged(o, reason);
+	if (status == ERR_CORRUPT)
+		return corrupt(o, reason);
 	if (status != OK && status != ERR_MALFORMED)
 		return status;
 	return check_spare(o, reason);

@@ -31,7 +31,7 @@ struct renewal {
 };
 
 static char *
-damaged_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
+corrupt_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
 {
 	snprintf(out, JOURNAL_PATH_CAP, "%s/journal/damaged",
 	    config->directory);
@@ -39,10 +39,10 @@ damaged_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
 }
 
 static void
-remove_damaged(const struct journal_config *config)
+remove_corrupt(const struct journal_config *config)
 {
 	char path[JOURNAL_PATH_CAP];
-	DIR *directory = opendir(damaged_path(path, config));
+	DIR *directory = opendir(corrupt_path(path, config));
 
 	if (directory == NULL)
 		return;
@@ -53,14 +53,14 @@ remove_damaged(const struct journal_config *config)
 }
 
 void
-journal_remove_damaged(struct journal *journal, uint64_t before_ms)
+journal_remove_corrupt(struct journal *journal, uint64_t before_ms)
 {
 	char path[JOURNAL_PATH_CAP];
 	struct stat info;
 
-	if (stat(damaged_path(path, &journal->config), &info) == 0 &&
+	if (stat(corrupt_path(path, &journal->config), &info) == 0 &&
 	    (uint64_t)info.st_mtime * 1000 < before_ms)
-		remove_damaged(&journal->config);
+		remove_corrupt(&journal->config);
 }
 
 /* Link the files of a directory into journal/damaged/. The next opening removes
@@ -75,7 +75,7 @@ set_aside(const struct journal_config *config, const char *name)
 	DIR *directory = opendir(from);
 	if (directory == NULL)
 		return;
-	(void)mkdir(damaged_path(to, config), 0700);
+	(void)mkdir(corrupt_path(to, config), 0700);
 	int fd = open(to, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	for (struct dirent *e; fd >= 0 && (e = readdir(directory)) != NULL;)
 		(void)!linkat(dirfd(directory), e->d_name, fd, e->d_name, 0);
@@ -119,7 +119,7 @@ search_segment(struct renewal *r, uint32_t number, struct reason *reason)
  * Those of an up-to-date mark end in its segment or the next; a spare
  * follows. */
 static enum status
-look_beyond_damage(struct renewal *r, struct reason *reason)
+look_beyond_corruption(struct renewal *r, struct reason *reason)
 {
 	uint32_t *numbers = NULL;
 	size_t n = 0;
@@ -158,7 +158,7 @@ read_remains(struct renewal *r, struct reason *reason)
 	recovery_fini(&o);
 	if (status == ERR_BUSY || status == ERR_NEWER || status == ERR_FOREIGN)
 		return status;
-	status = status == OK ? OK : look_beyond_damage(r, reason);
+	status = status == OK ? OK : look_beyond_corruption(r, reason);
 	if (status != OK)
 		return status;
 	if (state->is_accepted &&
@@ -246,7 +246,7 @@ begin_again(const struct renewal *r, uint64_t slot, const struct hash *hash,
 		status = mark_create(&r->config, &block, reason);
 	if (status != OK)
 		return status;
-	remove_damaged(&r->config);
+	remove_corrupt(&r->config);
 	set_aside(&r->config, "journal");
 	set_aside(&r->config, "journal/archive");
 	set_aside(&r->config, "journal/chunks");

@@ -115,7 +115,7 @@ impossible(struct scan *scan, struct reason *reason)
 	    (unsigned long long)scan->state.sequence,
 	    segment_name(name, scan->segment),
 	    (unsigned long long)scan->offset);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 /* Bring the state up to date with the record at scan->offset. */
@@ -266,7 +266,7 @@ scan_tail(struct scan *scan, struct reason *reason)
 		bool is_dirty = !is_zero(data, len);
 		if (is_dirty &&
 		    (at > scan->offset || has_later_record(scan, data, len)))
-			return ERR_DAMAGED;
+			return ERR_CORRUPT;
 		is_torn = is_torn || is_dirty;
 		if (!is_torn)
 			return OK;
@@ -319,7 +319,7 @@ check_block(const struct journal_config *config, const struct segment *segment,
 		return status;
 	reason_set(reason, "segment %s of the journal was replaced",
 	    segment_name(name, segment->number));
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 static enum status
@@ -348,7 +348,7 @@ verify_segment(const struct journal_config *config,
 		    "the journal is damaged in segment %s at offset %llu",
 		    segment_name(name, segment->number),
 		    (unsigned long long)scan.offset);
-		status = ERR_DAMAGED;
+		status = ERR_CORRUPT;
 	}
 	/* The next scrub is to read the disk, not the page cache. */
 	(void)posix_fadvise(fd, 0, (off_t)scan.offset, POSIX_FADV_DONTNEED);
@@ -369,7 +369,7 @@ mend_copy(const struct journal_config *config, const struct segment *segment,
 
 	enum status status = archive_block(&block, NULL, config,
 	    segment->number, &why);
-	if (status != ERR_DAMAGED && status != ERR_NEWER)
+	if (status != ERR_CORRUPT && status != ERR_NEWER)
 		return OK;
 	*reason = why;
 	return archive_put(config, segment, &len, reason);
@@ -392,7 +392,7 @@ journal_verify(struct journal *journal, uint32_t *number, struct reason *reason)
 		status = mend_copy(&journal->config, &segment, reason);
 	return status == OK || status == ERR_BUSY || status == ERR_FULL ?
 	    status :
-	    ERR_DAMAGED;
+	    ERR_CORRUPT;
 }
 
 bool

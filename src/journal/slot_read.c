@@ -20,7 +20,7 @@ value_read_from(int fd, const struct journal_config *config, struct location at,
 	    at.len > JOURNAL_RECORD_MAX) {
 		reason_set(reason,
 		    "the journal names an impossible place for a value");
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	uint8_t *data = arena_alloc(arena, len);
 	segment_path(path, config, at.segment, "");
@@ -33,7 +33,7 @@ value_read_from(int fd, const struct journal_config *config, struct location at,
 	    (want != NULL && memcmp(hash, want, sizeof *hash) != 0)) {
 		reason_set(reason, "%s is damaged at offset %lu", path,
 		    (unsigned long)at.offset);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	*value = (struct blob){ data + HASH_LEN, at.len };
 	return OK;
@@ -90,7 +90,7 @@ cached_open(struct journal *journal, uint32_t number, int *fd,
 /*
  * Open an old segment, live or archived. Under read_lock.
  * @param fd out: to be closed by the caller. @return OK; ERR_NOT_FOUND: removed
- * meanwhile; ERR_DAMAGED, ERR_IO, ERR_FULL, ERR_BUSY; with reason.
+ * meanwhile; ERR_CORRUPT, ERR_IO, ERR_FULL, ERR_BUSY; with reason.
  */
 static enum status
 open_old(struct journal *journal, uint32_t number, int *fd,
@@ -138,7 +138,7 @@ load_index(struct journal *journal, const struct segment *segment,
 		block_decode(&block, data, BLOCK_SEGMENT, config->registrar,
 		    config->hash) != OK)) {
 		reason_set(reason, "%s is damaged at its beginning", path);
-		status = ERR_DAMAGED;
+		status = ERR_CORRUPT;
 	}
 	if (status != OK) {
 		(void)config->files->close(fd);
@@ -183,7 +183,7 @@ cached_find(struct journal *journal, const struct segment *segment,
 		reason_set(reason,
 		    "segment %08x of the journal is damaged before slot %llu",
 		    (unsigned)segment->number, (unsigned long long)slot);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	*at = *found;
 	return OK;

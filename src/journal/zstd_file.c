@@ -270,7 +270,7 @@ zstd_file_label(const struct file_ops *files, const char *path, void *label,
 	if (status != OK || (is_good && got == len))
 		return status;
 	reason_set(reason, "%s is damaged at its beginning", path);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 /* @param at offset of the compressed data. */
@@ -359,12 +359,12 @@ zstd_file_read(struct zstd_file_reader *file, void *data, size_t len, size_t *go
 		if (ZSTD_isError(left)) {
 			reason_set(reason, "%s is damaged: %s", file->path,
 			    ZSTD_getErrorName(left));
-			return ERR_DAMAGED;
+			return ERR_CORRUPT;
 		}
 	}
 	if (status == ERR_NOT_FOUND && file->is_begun) {
 		reason_set(reason, "%s is too short", file->path);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	*got = out.pos;
 	return status == ERR_NOT_FOUND ? OK : status;

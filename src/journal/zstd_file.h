@@ -69,7 +69,7 @@ MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out,
 /*
  * Read the label of a file.
  * @param len bytes that it must have.
- * @return OK; ERR_NOT_FOUND, ERR_DAMAGED, ERR_BUSY, ERR_IO with reason.
+ * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status zstd_file_label(const struct file_ops *files,
     const char *path, void *label, size_t len, struct reason *reason);
@@ -87,7 +87,7 @@ MUST_CHECK enum status zstd_file_open_unfinished(struct zstd_file_reader **out,
 /*
  * Read the next bytes.
  * @param got out: less than `len` only at the end.
- * @return OK; ERR_DAMAGED, ERR_IO with reason.
+ * @return OK; ERR_CORRUPT, ERR_IO with reason.
  */
 MUST_CHECK enum status zstd_file_read(struct zstd_file_reader *file, void *data,
     size_t len, size_t *got, struct reason *reason);

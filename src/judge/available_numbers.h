@@ -57,7 +57,7 @@ struct available_numbers {
  * @param work a second arena, reset on the way.
  * @param reason out: why there is none, for the user.
  * @return OK with at least one number; ERR_NOT_FOUND; ERR_BAD_VALUE if the
- * query is out of range; ERR_IO or ERR_DAMAGED if the view failed.
+ * query is out of range; ERR_IO or ERR_CORRUPT if the view failed.
  */
 MUST_CHECK enum status available_numbers_find(struct available_numbers *out,
     struct arena *arena, struct arena *work, const struct view *view,

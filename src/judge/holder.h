@@ -47,7 +47,7 @@ bool holder_is_said_now(const struct write_set_name *name);
  * innermost block or number around it that has one. A number counts only if its
  * pool says that it is long enough (pool_rule.h). A rest ends the search.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
- * @return OK, also if nobody holds it; ERR_IO or ERR_DAMAGED if the view
+ * @return OK, also if nobody holds it; ERR_IO or ERR_CORRUPT if the view
  * failed.
  */
 MUST_CHECK enum status holder_find(struct holder *out, struct write_set *write_set,

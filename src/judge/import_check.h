@@ -20,7 +20,7 @@
  * @param out false also for requests that only the judge can decide: those with
  * prerequisites, deletes, an SOA or private names, and those at a number that
  * would get the holder of its block.
- * @return OK; ERR_IO, ERR_DAMAGED or ERR_BUSY if the view failed.
+ * @return OK; ERR_IO, ERR_CORRUPT or ERR_BUSY if the view failed.
  */
 MUST_CHECK enum status request_is_already_present(bool *out,
     struct arena *arena, const struct view *view,

@@ -47,7 +47,7 @@ MUST_CHECK enum status lengths_pool(struct write_set_name **out,
 /*
  * Find the digits of numbers that begin with a prefix.
  * @param out .most is 0 if no pool says it.
- * @return OK; ERR_IO or ERR_DAMAGED if the view failed.
+ * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
  */
 MUST_CHECK enum status lengths_find(struct digits_range *out,
     struct write_set *write_set, struct tn prefix);

@@ -120,7 +120,7 @@ check_step(struct validation *validation, const struct write_set_name *name,
 		return refuse(validation, name, "there is no cluster here");
 	if (name->before.rrsets.len > 0 &&
 	    registrar_read(&old, name->before.rrsets) != OK)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	const char *fault = step_fault(table, &old, now);
 	return fault == NULL ? OK : refuse(validation, name, fault);
 }

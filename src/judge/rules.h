@@ -85,7 +85,7 @@ struct history_view {
 	 * @param value out, in arena.
 	 * @return OK; ERR_NOT_FOUND: it is not kept any more; ERR_STALE: it is
 	 * not fetched yet; ERR_BUSY, ERR_FULL: try again later; ERR_IO,
-	 * ERR_DAMAGED.
+	 * ERR_CORRUPT.
 	 */
 	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
 	    struct blob *value);
@@ -93,7 +93,7 @@ struct history_view {
 	 * NULL: there are none. */
 	uint64_t (*before)(void *arg, uint64_t slot);
 	/* Search the index of events. @return OK; ERR_TOO_LONG: rows_max was
-	 * not enough; ERR_IO, ERR_DAMAGED. */
+	 * not enough; ERR_IO, ERR_CORRUPT. */
 	enum status (*find_slots)(void *arg, const struct history_query *query);
 };
 
@@ -173,7 +173,7 @@ struct outcome {
  * @param out complete whatever the outcome. Its part has the records removed
  * and added at every name that changes.
  * The part of a refused request has its receipt and counters of wrong PINs.
- * @return OK, also if the request is refused; ERR_IO or ERR_DAMAGED if the view
+ * @return OK, also if the request is refused; ERR_IO or ERR_CORRUPT if the view
  * failed: the state cannot be read, and the caller must stop deciding.
  */
 MUST_CHECK enum status rules_validate(struct arena *arena,

@@ -36,7 +36,7 @@ check_sealed(struct validation *validation, const struct write_set_name *name,
 	if (status != OK)
 		return status;
 	if (!secrets_read(&secrets, node.rrsets))
-		return ERR_DAMAGED; /* registry/semantic_check.h lets none in */
+		return ERR_CORRUPT; /* registry/semantic_check.h lets none in */
 	if (secrets.version == 0 ||
 	    secrets.version == secrets_version_of(sealed))
 		return OK;

@@ -103,7 +103,7 @@ void write_set_init(struct write_set *write_set, struct arena *arena,
 /*
  * Get a name. The first call loads it from the view.
  * @param owner is copied.
- * @return OK; ERR_IO or ERR_DAMAGED if the view failed.
+ * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
  */
 MUST_CHECK enum status write_set_get(struct write_set_name **out, struct write_set *write_set,
     struct blob owner);

@@ -22,7 +22,7 @@ struct view {
 	 * The records that were written at owner, of any scope.
 	 * @param out in arena, or in memory that lives as long as the view;
 	 * rrsets.len 0: there are none.
-	 * @return OK; ERR_IO, ERR_DAMAGED: the registrar cannot go on.
+	 * @return OK; ERR_IO, ERR_CORRUPT: the registrar cannot go on.
 	 */
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
 	    struct node *out);
@@ -53,7 +53,7 @@ struct view {
 	/*
 	 * Call `each` for every whois and private name at or below top that may
 	 * have records, in any order. It is slow: use it only for blocks.
-	 * @return OK; ERR_IO, ERR_DAMAGED; an error of `each`, which ends it.
+	 * @return OK; ERR_IO, ERR_CORRUPT; an error of `each`, which ends it.
 	 */
 	enum status (*walk_private)(void *arg, struct blob top,
 	    enum status (*each)(void *each_arg, struct blob owner),

@@ -121,7 +121,7 @@ envelope_key_load(struct envelope_key *out, const char *path,
 	    "%.300s is damaged, or not a private key for backups: use the file "
 	    "that 'e164ctl init' or 'e164ctl backup rekey' wrote",
 	    path);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 /* --- messages */

@@ -47,7 +47,7 @@ MUST_CHECK enum status envelope_key_create(uint8_t public_key[ENVELOPE_KEY_LEN],
 /*
  * Read a file that envelope_key_create has written.
  * @param path "-": standard input.
- * @return OK; ERR_DAMAGED; as file_open_error; with reason.
+ * @return OK; ERR_CORRUPT; as file_open_error; with reason.
  */
 MUST_CHECK enum status envelope_key_load(struct envelope_key *out,
     const char *path, struct reason *reason);

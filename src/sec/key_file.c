@@ -272,7 +272,7 @@ private_file_load(char *out, size_t cap, const char *path, const char *missing,
 		    "other users can read %s (mode %03o): run 'chmod 600' on "
 		    "it, and replace the keys, because somebody may know them",
 		    path, (unsigned)info.st_mode & 0777u);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	enum status status = file_load(path, out, cap - 1, &len, reason);
 	if (status != OK)

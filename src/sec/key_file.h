@@ -61,7 +61,7 @@ MUST_CHECK enum status key_file_parse(struct key_file *out, const char *text,
  * Read a whole file, but refuse one that other users can read.
  * @param out `cap` bytes; the text ends with a NUL. Wipe it after use.
  * @param missing advice for the reason, if the file does not exist.
- * @return OK; ERR_NOT_FOUND; ERR_DAMAGED (other users can read it);
+ * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (other users can read it);
  * ERR_TOO_LONG; ERR_BUSY, ERR_IO; with reason.
  */
 MUST_CHECK enum status private_file_load(char *out, size_t cap,

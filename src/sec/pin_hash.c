@@ -21,7 +21,7 @@ hash(uint8_t out[PIN_HASH_LEN], const struct pin_record *verifier,
 
 	secrets = secrets_find(secrets, verifier->pepper_version);
 	if (secrets == NULL)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	ensure(crypto_generichash(order.input, sizeof order.input, pin.data,
 		   pin.len, secrets->pepper, sizeof secrets->pepper) == 0);
 	memcpy(order.salt, verifier->salt, sizeof order.salt);
@@ -63,7 +63,7 @@ pin_verifier_check(bool *is_right, const struct pin_record *verifier,
 
 	if (against->memory_kib > PIN_MEMORY_KIB_MAX ||
 	    against->passes > PIN_PASSES_MAX)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	enum status status = hash(got, against, pin, secrets, hasher);
 	if (status != OK)
 		return status;

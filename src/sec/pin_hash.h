@@ -37,7 +37,7 @@ MUST_CHECK enum status pin_verifier_make(struct pin_record *out,
  * Check a PIN, in constant time.
  * @param verifier NULL: the number has no PIN. Every PIN is wrong then, and
  * that takes as long to find out.
- * @return OK; ERR_FULL: no memory now; ERR_DAMAGED: the verifier exceeds the
+ * @return OK; ERR_FULL: no memory now; ERR_CORRUPT: the verifier exceeds the
  * limits above, or its version of the secrets is unknown.
  */
 MUST_CHECK enum status pin_verifier_check(bool *is_right,

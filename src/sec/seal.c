@@ -172,7 +172,7 @@ secrets_load(struct cluster_secrets *out, const char *path, struct reason *reaso
 		    "registrar, or restore a backup if it has no peers",
 		    path);
 	sec_wipe(&read, sizeof read);
-	return is_good ? OK : ERR_DAMAGED;
+	return is_good ? OK : ERR_CORRUPT;
 }
 
 size_t
@@ -194,12 +194,12 @@ secret_open(uint8_t *out, const uint8_t *sealed, size_t sealed_len,
 	secrets = secrets_find(secrets,
 	    secrets_version_of((struct blob){ sealed, sealed_len }));
 	if (secrets == NULL || sealed_len < SEAL_EXTRA)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	if (crypto_secretbox_open_easy(out,
 		sealed + crypto_secretbox_NONCEBYTES,
 		sealed_len - crypto_secretbox_NONCEBYTES, sealed,
 		secrets->seal_key) != 0)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	return OK;
 }
 

@@ -44,7 +44,7 @@ const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets
 
 /*
  * Write the secrets to a file, or read them.
- * @return OK; ERR_NOT_FOUND; ERR_DAMAGED (form or checksum, or other users can
+ * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (form or checksum, or other users can
  * read it); ERR_NEWER (another format); ERR_IO, ERR_FULL, ERR_BUSY; with
  * reason.
  */
@@ -62,7 +62,7 @@ size_t secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
 
 /*
  * Decrypt a sealed secret. @param out sealed_len - SEAL_EXTRA bytes.
- * @return OK; ERR_DAMAGED: it was changed, or sealed by another cluster.
+ * @return OK; ERR_CORRUPT: it was changed, or sealed by another cluster.
  */
 MUST_CHECK enum status secret_open(uint8_t *out, const uint8_t *sealed,
     size_t sealed_len, const struct cluster_secrets *secrets);

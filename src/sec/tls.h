@@ -29,7 +29,7 @@ MUST_CHECK enum status tls_file_make(const char *path, const char *name,
 /*
  * Prepare TLS with the key file.
  * @param out to be given to tls_close, when all sessions have ended.
- * @return OK; ERR_NOT_FOUND; ERR_DAMAGED (also if other users can read the
+ * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (also if other users can read the
  * file); ERR_IO, ERR_BUSY; with reason.
  */
 MUST_CHECK enum status tls_open(struct tls *out, const char *path,

@@ -150,23 +150,23 @@ open_repaired(struct server *server, struct engine_config config,
     struct reason *reason)
 {
 	struct service *service = &server->service;
-	struct damage damage = { .needs_peer = true };
-	enum status status = ERR_DAMAGED;
+	struct corruption corruption = { .needs_peer = true };
+	enum status status = ERR_CORRUPT;
 
-	config.damage = &damage;
+	config.corruption = &corruption;
 	if (!repair_take_request(config.state, reason)) {
-		damage.needs_peer = false;
+		corruption.needs_peer = false;
 		status = engine_open(&service->engine, &config, reason);
 	}
-	if (status == OK && damage.store.text[0] != '\0')
-		scrubber_note_repair(service->scrubber, damage.store.text);
-	if (status == OK || !damage.needs_peer)
+	if (status == OK && corruption.store.text[0] != '\0')
+		scrubber_note_repair(service->scrubber, corruption.store.text);
+	if (status == OK || !corruption.needs_peer)
 		return status;
 	const struct reason found = *reason;
 	const struct repair repair = { .state = config.state,
 		.registrar = config.registrar,
 		.segment_len = config.segment_len,
-		.is_rolled_back = damage.is_rolled_back,
+		.is_rolled_back = corruption.is_rolled_back,
 		.stop = server->signals };
 	if (repair_from_peers(&repair, reason) != OK)
 		return status;

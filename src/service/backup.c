@@ -55,7 +55,7 @@ create_sender(struct backup_sender **out, struct service *service,
 		reason_set(reason,
 		    "the public key for backups cannot be read: run 'e164ctl "
 		    "check', then 'e164ctl backup rekey'");
-		status = status == OK ? ERR_DAMAGED : status;
+		status = status == OK ? ERR_CORRUPT : status;
 	}
 	arena_fini(&arena);
 	return status;

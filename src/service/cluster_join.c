@@ -124,7 +124,7 @@ add_wrapped_key(struct service *service, const struct join *join,
 	if (status != OK)
 		return status;
 	if (!secrets_read(&record, node.rrsets))
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	secrets_require(arena, &submission->request, node.rrsets);
 	if (record.version == 0)
 		return OK;

@@ -193,7 +193,7 @@ load_reply_cache(struct engine_thread *thread)
 	enum status status;
 
 	while ((status = engine_load_reply_cache(thread->engine, &reason)) != OK) {
-		if (status == ERR_DAMAGED)
+		if (status == ERR_CORRUPT)
 			kill(getpid(), SIGUSR1); /* as service_restart */
 		if (n_attempts++ % LOG_TICKS == 0)
 			log_reason(LOG_START_DELAYED, reason.text);

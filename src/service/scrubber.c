@@ -42,13 +42,13 @@ enum phase {
 struct pass {
 	enum phase phase;
 	uint64_t phase_ms;    /* when it began; monotonic */
-	struct reason damage; /* the first that was found; "": none */
+	struct reason corruption; /* the first that was found; "": none */
 	uint32_t segment;     /* the last one read; then the newest damaged one,
 	                       * 0: none */
 	/* the last one that needs the damaged segment or chunk; 0: none */
 	uint64_t last_slot;
 	uint64_t chunk_slot; /* the newest one of the chunks still to read */
-	bool is_snapshot_damaged;
+	bool is_snapshot_corrupt;
 	unsigned n_asked; /* peers */
 };
 
@@ -90,21 +90,21 @@ scrubber_destroy(struct scrubber *scrubber)
 
 static void
 publish_result(struct scrubber *scrubber, enum scrub_result result,
-    const char *damage, const char *advice)
+    const char *corruption, const char *advice)
 {
 	pthread_mutex_lock(&scrubber->mutex);
 	scrubber->report.result = result;
 	scrubber->report.n_repairs += result == SCRUB_REPAIRED;
 	scrubber->is_reported = false;
-	reason_set(&scrubber->report.text, "%.200s; %.280s", damage, advice);
+	reason_set(&scrubber->report.text, "%.200s; %.280s", corruption, advice);
 	pthread_mutex_unlock(&scrubber->mutex);
 }
 
 void
-scrubber_note_repair(struct scrubber *scrubber, const char *damage)
+scrubber_note_repair(struct scrubber *scrubber, const char *corruption)
 {
-	log_reason(LOG_DAMAGE_REPAIRED, damage);
-	publish_result(scrubber, SCRUB_REPAIRED, damage,
+	log_reason(LOG_CORRUPTION_REPAIRED, corruption);
+	publish_result(scrubber, SCRUB_REPAIRED, corruption,
 	    "that is repaired: check the disk (dmesg, smartctl)");
 }
 
@@ -141,9 +141,9 @@ finish(struct scrubber *scrubber, enum scrub_result result, const char *advice)
 	struct pass *pass = &scrubber->pass;
 
 	if (advice != NULL)
-		publish_result(scrubber, result, pass->damage.text, advice);
-	else if (pass->damage.text[0] != '\0')
-		scrubber_note_repair(scrubber, pass->damage.text);
+		publish_result(scrubber, result, pass->corruption.text, advice);
+	else if (pass->corruption.text[0] != '\0')
+		scrubber_note_repair(scrubber, pass->corruption.text);
 	pthread_mutex_lock(&scrubber->mutex);
 	if (advice == NULL &&
 	    (report->result != SCRUB_REPAIRED || scrubber->is_reported)) {
@@ -160,12 +160,12 @@ finish(struct scrubber *scrubber, enum scrub_result result, const char *advice)
 }
 
 static void
-note_damage(struct scrubber *scrubber, const struct reason *damage)
+note_corruption(struct scrubber *scrubber, const struct reason *corruption)
 {
-	log_reason(LOG_DAMAGE_FOUND, damage->text);
-	if (scrubber->pass.damage.text[0] == '\0')
-		scrubber->pass.damage = *damage;
-	publish_result(scrubber, SCRUB_REPAIRING, damage->text,
+	log_reason(LOG_CORRUPTION_FOUND, corruption->text);
+	if (scrubber->pass.corruption.text[0] == '\0')
+		scrubber->pass.corruption = *corruption;
+	publish_result(scrubber, SCRUB_REPAIRING, corruption->text,
 	    "a repair is under way: check again");
 }
 
@@ -174,8 +174,8 @@ give_up(struct scrubber *scrubber, const struct reason *why)
 {
 	struct reason advice;
 
-	if (scrubber->pass.damage.text[0] == '\0') {
-		scrubber->pass.damage = *why;
+	if (scrubber->pass.corruption.text[0] == '\0') {
+		scrubber->pass.corruption = *why;
 		return finish(scrubber, SCRUB_INCOMPLETE,
 		    "the scrub is incomplete: run 'e164ctl scrub' again");
 	}
@@ -220,13 +220,13 @@ read_journal(struct scrubber *scrubber)
 	    &pass->segment, &reason)) {
 	case OK:
 		if (reason.text[0] != '\0')
-			note_damage(scrubber, &reason);
+			note_corruption(scrubber, &reason);
 		return 0;
 	case ERR_NOT_FOUND:
 		pass->segment = 0;
 		return enter(pass, PHASE_READ_CHUNKS);
-	case ERR_DAMAGED:
-		note_damage(scrubber, &reason);
+	case ERR_CORRUPT:
+		note_corruption(scrubber, &reason);
 		return enter(pass, PHASE_READ_FILES);
 	default:
 		return give_up(scrubber, &reason);
@@ -243,8 +243,8 @@ read_chunk(struct scrubber *scrubber)
 	    &scrubber->pass.chunk_slot, &reason);
 	if (status == ERR_BUSY)
 		return give_up(scrubber, &reason);
-	if (status == ERR_DAMAGED) {
-		note_damage(scrubber, &reason);
+	if (status == ERR_CORRUPT) {
+		note_corruption(scrubber, &reason);
 		scrubber->pass.last_slot = scrubber->pass.chunk_slot;
 	}
 	return status == OK ? 0 : enter(&scrubber->pass, PHASE_READ_FILES);
@@ -258,7 +258,7 @@ replace_store(struct scrubber *scrubber)
 	struct engine_status now;
 
 	service_status(scrubber->service, &now);
-	if ((pass->is_snapshot_damaged ||
+	if ((pass->is_snapshot_corrupt ||
 		(pass->segment != 0 && pass->segment != scrubber->bypassed) ||
 		!journal_blocks_are_intact(engine_journal(scrubber->service
 							      ->engine))) &&
@@ -266,7 +266,7 @@ replace_store(struct scrubber *scrubber)
 		return finish(scrubber, SCRUB_AT_RISK,
 		    "the store is damaged, too, and no peer can repair it: do "
 		    "not stop e164d; run 'e164ctl export' and 'e164ctl backup' "
-		    "now, then see 'e164ctl explain damage-found'");
+		    "now, then see 'e164ctl explain corruption-found'");
 	store_reject(engine_store(scrubber->service->engine));
 	service_restart();
 	return enter(pass, PHASE_RESTART);
@@ -287,31 +287,31 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 	if (status == ERR_BUSY)
 		return give_up(scrubber, &reason);
 	if (status != OK) {
-		note_damage(scrubber, &reason);
+		note_corruption(scrubber, &reason);
 		return finish(scrubber, SCRUB_AT_RISK,
 		    "the next start will fail, so without peers run 'e164ctl "
 		    "export' now");
 	}
 	snprintf(path, sizeof path, "%s/image", state);
-	if (zone_cache_is_damaged(path, engine_secrets(engine)->seal_key)) {
+	if (zone_cache_is_corrupt(path, engine_secrets(engine)->seal_key)) {
 		reason_set(&reason, "%.300s is damaged", path);
-		note_damage(scrubber, &reason);
+		note_corruption(scrubber, &reason);
 		trim_remove_image(trim);
 	}
 	snprintf(path, sizeof path, "%s/snapshot", state);
 	status = snapshot_file_read(path, &sink, &reason);
 	if (status == ERR_BUSY || status == ERR_CLOSED)
 		return give_up(scrubber, &reason);
-	pass->is_snapshot_damaged = status != OK && status != ERR_NOT_FOUND;
-	if (pass->is_snapshot_damaged)
-		note_damage(scrubber, &reason);
+	pass->is_snapshot_corrupt = status != OK && status != ERR_NOT_FOUND;
+	if (pass->is_snapshot_corrupt)
+		note_corruption(scrubber, &reason);
 	status = store_verify(engine_store(engine), trim->must_end, trim->arg,
 	    &reason);
 	if (status == OK)
 		return enter(pass, PHASE_SNAPSHOT);
-	if (status != ERR_DAMAGED && status != ERR_NOT_FOUND)
+	if (status != ERR_CORRUPT && status != ERR_NOT_FOUND)
 		return give_up(scrubber, &reason);
-	note_damage(scrubber, &reason);
+	note_corruption(scrubber, &reason);
 	return replace_store(scrubber);
 }
 
@@ -344,7 +344,7 @@ write_snapshot(struct scrubber *scrubber, struct trim *trim)
 		store_position(engine_store(service->engine)).slot <
 		    pass->last_slot))
 		return wait_for_engine(scrubber, trim, pass->segment);
-	if ((pass->is_snapshot_damaged || pass->segment > scrubber->bypassed) &&
+	if ((pass->is_snapshot_corrupt || pass->segment > scrubber->bypassed) &&
 	    trim_write_snapshot(trim, cluster_read_reply_cache, service, &reason) !=
 		OK)
 		return give_up(scrubber, &reason);
@@ -396,13 +396,13 @@ ask_peers(struct scrubber *scrubber, struct trim *trim)
 		return finish(scrubber, SCRUB_AT_RISK,
 		    "no peer has these slots, and the next start will need a "
 		    "repair: run 'e164ctl backup' now, then see 'e164ctl "
-		    "explain damage-found'");
+		    "explain corruption-found'");
 	reason_set(&advice,
 	    "no peer has slots %" PRIu64 " to %" PRIu64 ", so some of these "
 	    "changes cannot be listed or undone. The records are intact: run "
 	    "'e164ctl backup' now, and check the disk",
 	    first, pass->last_slot);
-	return finish(scrubber, SCRUB_DAMAGED, advice.text);
+	return finish(scrubber, SCRUB_CORRUPT, advice.text);
 }
 
 static unsigned

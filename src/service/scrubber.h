@@ -33,7 +33,7 @@ enum scrub_result {
 	SCRUB_REPAIRED, /* until a later scrub finds nothing */
 	SCRUB_REPAIRING,
 	SCRUB_INCOMPLETE, /* a file could not be read now */
-	SCRUB_DAMAGED,    /* old changes are unreadable; the records are safe */
+	SCRUB_CORRUPT,    /* old changes are unreadable; the records are safe */
 	SCRUB_AT_RISK,    /* the next start may fail */
 };
 
@@ -52,7 +52,7 @@ struct scrubber *scrubber_create(struct service *service);
 void scrubber_destroy(struct scrubber *scrubber);
 
 /* Report damage that the start has repaired. */
-void scrubber_note_repair(struct scrubber *scrubber, const char *damage);
+void scrubber_note_repair(struct scrubber *scrubber, const char *corruption);
 
 /*
  * Do the next step of a scrub, if one is due. The trim job calls this.

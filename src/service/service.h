@@ -81,7 +81,7 @@ struct service {
 
 /* Get a node of any scope, as of the last applied slot.
  * @return OK (no records: rrsets.len 0); ERR_BUSY: there is no version yet;
- * ERR_IO, ERR_DAMAGED. */
+ * ERR_IO, ERR_CORRUPT. */
 enum status service_get(struct service *service, struct blob owner,
     struct arena *arena, struct node *out);
 
@@ -94,7 +94,7 @@ enum status service_walk(struct service *service, struct blob top,
     void *each_arg, struct reason *reason);
 
 /* Read the changeset of an applied slot.
- * @return OK; ERR_NOT_FOUND (not kept any more), ERR_IO, ERR_DAMAGED. */
+ * @return OK; ERR_NOT_FOUND (not kept any more), ERR_IO, ERR_CORRUPT. */
 enum status service_changeset(struct service *service, uint64_t slot,
     struct arena *arena, struct blob *value);
 

@@ -61,7 +61,7 @@ struct utilization_sink {
 /*
  * Give the rows of a report to a sink: pools and blocks in dialling order, then
  * carriers. 
- * @return OK; ERR_CLOSED: the sink gave up; ERR_IO, ERR_DAMAGED: the store
+ * @return OK; ERR_CLOSED: the sink gave up; ERR_IO, ERR_CORRUPT: the store
  * cannot be read.
  */
 MUST_CHECK enum status utilization_report(struct service *service,

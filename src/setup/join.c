@@ -371,7 +371,7 @@ make_state(struct joining *joining, struct reason *reason)
 	    reason);
 	if (status == OK)
 		engine_close(engine);
-	if (status == ERR_DAMAGED || status == ERR_MALFORMED ||
+	if (status == ERR_CORRUPT || status == ERR_MALFORMED ||
 	    status == ERR_DIVERGED) {
 		/* Fetch it again next time. */
 		(void)unlink(state_dir_file(path, &joining->dir, "snapshot"));

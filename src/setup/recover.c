@@ -88,7 +88,7 @@ raise_serial(struct engine *engine, uint32_t distance, struct reason *reason)
 	    !rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		arena_fini(&submission.arena);
 		reason_set(reason, "the zone has no SOA");
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	const struct request_rr soa = {
 		.type = TYPE_SOA,
@@ -137,7 +137,7 @@ leave_cluster(const struct engine_config *config, struct state_dir *dir,
 	struct engine *engine = NULL;
 
 	enum status status = offline_open(&engine, config, dir, reason);
-	const bool is_renewed = status != OK && config->damage->needs_peer &&
+	const bool is_renewed = status != OK && config->corruption->needs_peer &&
 	    repair_from_store(dir, config->segment_len, config->fatal,
 		reason) == OK;
 	if (is_renewed)
@@ -252,7 +252,7 @@ recover_alone(const struct conf *conf, const struct dname *zone,
 	struct engine_config config = offline_config(conf);
 	struct engine_status old;
 	struct state_dir dir;
-	struct damage damage = { .needs_peer = false };
+	struct corruption corruption = { .needs_peer = false };
 	uint32_t distance = 0;
 
 	*out = (struct recovery){ 0 };
@@ -266,7 +266,7 @@ recover_alone(const struct conf *conf, const struct dname *zone,
 		state_dir_close(&dir);
 		return ERR_REFUSED;
 	}
-	config.damage = &damage;
+	config.corruption = &corruption;
 	status = leave_cluster(&config, &dir, out, reason);
 	if (status == OK)
 		status = advance(&config, &dir, known, &old, &distance, reason);

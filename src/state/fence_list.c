@@ -85,7 +85,7 @@ fence_list_load(struct fence_list *out, const char *state, struct reason *reason
 	    "%s is damaged: remove it, start again, and run 'e164ctl fence' for "
 	    "each registrar that was cut off",
 	    path);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 enum status

@@ -30,7 +30,7 @@ void fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
 
 /*
  * Load the list. @param state the state directory.
- * @return OK, also if there is no file; ERR_DAMAGED, ERR_BUSY, ERR_IO with
+ * @return OK, also if there is no file; ERR_CORRUPT, ERR_BUSY, ERR_IO with
  * reason.
  */
 MUST_CHECK enum status fence_list_load(struct fence_list *out, const char *state,

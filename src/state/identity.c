@@ -148,7 +148,7 @@ identity_read(struct identity *out, char *text, size_t len, const char *path,
 		    "%s is damaged; replace this registrar, or restore a "
 		    "backup if it has no peers",
 		    path);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	return OK;
 }

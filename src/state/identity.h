@@ -44,7 +44,7 @@ size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
  * @param text len bytes, less than IDENTITY_CAP, and space for a NUL.
  * @param path of the file, for the reason.
  * @return OK; ERR_FOREIGN: it is no file of e164d; ERR_NEWER: another version
- * of e164d wrote it; ERR_DAMAGED; with reason.
+ * of e164d wrote it; ERR_CORRUPT; with reason.
  */
 MUST_CHECK enum status identity_read(struct identity *out, char *text,
     size_t len, const char *path, struct reason *reason);

@@ -32,7 +32,7 @@ struct key_table {
  * Load the keyring from the store, waiting until it has `slot`. A key that
  * cannot be used is logged and left out.
  * @param table secrets and is_sha1_allowed are set, the rest is zero.
- * @return OK; ERR_IO, ERR_DAMAGED with reason.
+ * @return OK; ERR_IO, ERR_CORRUPT with reason.
  */
 MUST_CHECK enum status key_table_load(struct key_table *table,
     struct store *store, uint64_t slot, struct reason *reason);

@@ -20,7 +20,7 @@
 #include <stddef.h>
 
 /* Load the table from the store, waiting until it has `slot`.
- * @return OK; ERR_IO, ERR_DAMAGED; with reason. */
+ * @return OK; ERR_IO, ERR_CORRUPT; with reason. */
 MUST_CHECK enum status members_load(struct registrar_table *table,
     struct store *store, uint64_t slot, struct reason *reason);
 

@@ -32,7 +32,7 @@ rebuild_journal(const struct rebuild *rebuild)
 enum status
 rebuild_note(const struct rebuild *rebuild, enum status status)
 {
-	rebuild->damage->needs_peer = status == ERR_DAMAGED ||
+	rebuild->corruption->needs_peer = status == ERR_CORRUPT ||
 	    status == ERR_STATE_LOST || status == ERR_NOT_FOUND;
 	return status;
 }
@@ -127,7 +127,7 @@ on_remove(void *arg, const char *why, struct reason *reason)
 		return status;
 	}
 	log_reason(LOG_STORE_REBUILT, why);
-	reason_set(&rebuild->damage->store, "%s", why);
+	reason_set(&rebuild->corruption->store, "%s", why);
 	return OK;
 }
 
@@ -218,7 +218,7 @@ rebuild_fill(struct store *store, const char *path,
 	end_names(&filling);
 	if (status == OK)
 		store_fill_finish(store);
-	return status == ERR_NOT_FOUND ? ERR_DAMAGED : status;
+	return status == ERR_NOT_FOUND ? ERR_CORRUPT : status;
 }
 
 /* @return OK; ERR_NOT_FOUND: there is no snapshot; others with reason. */
@@ -230,9 +230,9 @@ fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
 	char path[STATE_FILE_MAX];
 
 	state_dir_file(path, rebuild->dir, "snapshot");
-	if (snapshot_file_read_header(&label, path, reason) == ERR_DAMAGED &&
+	if (snapshot_file_read_header(&label, path, reason) == ERR_CORRUPT &&
 	    check_sources(rebuild, reason) != OK)
-		return rebuild_note(rebuild, ERR_DAMAGED);
+		return rebuild_note(rebuild, ERR_CORRUPT);
 	if (file_is_missing(path))
 		return ERR_NOT_FOUND;
 	rebuild->progress(rebuild->arg, "making the store from the snapshot");

@@ -21,7 +21,7 @@ struct state_dir;
 struct store;
 
 /* The damage that an opening has found. */
-struct damage {
+struct corruption {
 	struct reason store; /* why it was rebuilt; "": it was not */
 	bool needs_peer;     /* the opening has failed; see state/repair.h */
 	bool is_rolled_back; /* the store is ahead of journal and mark */
@@ -39,7 +39,7 @@ struct rebuild {
 	/* The store has failed: must not return. */
 	void (*fatal)(void *arg, const char *why);
 	void *arg;             /* of both */
-	struct damage *damage; /* gets what is found */
+	struct corruption *corruption; /* gets what is found */
 	bool is_superseded;    /* a fetched state has taken the store's place */
 };
 
@@ -53,7 +53,7 @@ enum status rebuild_note(const struct rebuild *rebuild, enum status status);
 /*
  * Open the store, and make sure that the journal has all slots after it. The
  * caller then replays these slots.
- * @return OK; as journal_check, store_open; ERR_DAMAGED, ERR_IO, ERR_FULL: the
+ * @return OK; as journal_check, store_open; ERR_CORRUPT, ERR_IO, ERR_FULL: the
  * store cannot be made again, and nothing was changed; with reason.
  */
 MUST_CHECK enum status rebuild_store(struct rebuild *rebuild,

@@ -45,26 +45,26 @@ request_path(char out[STATE_FILE_MAX], const char *state)
 }
 
 bool
-repair_request(const char *state, const struct reason *damage)
+repair_request(const char *state, const struct reason *corruption)
 {
 	char path[STATE_FILE_MAX];
 	struct reason unused;
 
 	return file_replace(&file_ops_system, request_path(path, state),
-		   damage->text, strlen(damage->text), 0600, &unused) == OK;
+		   corruption->text, strlen(corruption->text), 0600, &unused) == OK;
 }
 
 bool
-repair_take_request(const char *state, struct reason *damage)
+repair_take_request(const char *state, struct reason *corruption)
 {
 	char path[STATE_FILE_MAX];
 	struct reason unused;
 	size_t len = 0;
 
-	if (file_load(request_path(path, state), damage->text,
-		sizeof damage->text - 1, &len, &unused) != OK)
+	if (file_load(request_path(path, state), corruption->text,
+		sizeof corruption->text - 1, &len, &unused) != OK)
 		return false;
-	damage->text[len] = '\0';
+	corruption->text[len] = '\0';
 	return unlink(path) == 0;
 }
 
@@ -194,7 +194,7 @@ enum status
 repair_from_peers(const struct repair *repair, struct reason *reason)
 {
 	struct repairing r = { .repair = repair };
-	const struct reason damage = *reason;
+	const struct reason corruption = *reason;
 	struct reason why = { "" };
 
 	enum status status = state_dir_open(&r.dir, repair->state,
@@ -208,18 +208,18 @@ repair_from_peers(const struct repair *repair, struct reason *reason)
 		    "other registrars run, replace this one. If not, copy the "
 		    "state directory, then run 'e164ctl recover "
 		    "--as-only-member'; if that refuses, restore a backup",
-		    damage.text);
-		status = ERR_DAMAGED;
+		    corruption.text);
+		status = ERR_CORRUPT;
 	} else if (status == OK) {
-		log_reason(LOG_DAMAGE_FOUND, damage.text);
+		log_reason(LOG_CORRUPTION_FOUND, corruption.text);
 		status = try_peers(&r, &why);
 		if (status != OK)
 			reason_set(reason,
 			    "%.230s. No peer could repair this (%.120s): start "
 			    "the other registrars, then this one again. If "
 			    "none "
-			    "starts, see 'e164ctl explain damage-found'",
-			    damage.text, why.text);
+			    "starts, see 'e164ctl explain corruption-found'",
+			    corruption.text, why.text);
 	}
 	state_dir_close(&r.dir);
 	return status;
@@ -232,7 +232,7 @@ keep_store(void *arg, const char *why, struct reason *reason)
 {
 	(void)arg;
 	reason_set(reason, "%s", why);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 /* Save the store as a snapshot, and begin a journal after it. */
@@ -249,7 +249,7 @@ adopt_store(struct store *store, const struct state_dir *dir,
 
 	if (at.slot == 0) {
 		reason_set(reason, "it is empty");
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	/* Only the journal has the receipts. */
 	if (reply_cache_is_kept(at.time_ms, clock_wall_ms())) {
@@ -278,7 +278,7 @@ repair_from_store(const struct state_dir *dir, size_t segment_len,
 		.remove = keep_store,
 		.fatal = fatal,
 	};
-	const struct reason damage = *reason;
+	const struct reason corruption = *reason;
 	struct reason why = { "" };
 	struct store *store = NULL;
 
@@ -291,6 +291,6 @@ repair_from_store(const struct state_dir *dir, size_t segment_len,
 		reason_set(reason,
 		    "%.250s; and the store cannot take the journal's place: "
 		    "%.170s",
-		    damage.text, why.text);
+		    corruption.text, why.text);
 	return status;
 }

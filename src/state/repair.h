@@ -43,9 +43,9 @@ MUST_CHECK enum status repair_from_store(const struct state_dir *dir,
 
 /* Ask the next start for a repair of damage that it would not see itself.
  * @return whether the request was saved. */
-bool repair_request(const char *state, const struct reason *damage);
+bool repair_request(const char *state, const struct reason *corruption);
 
 /* Remove that request. @return whether there was one, with `damage`. */
-bool repair_take_request(const char *state, struct reason *damage);
+bool repair_take_request(const char *state, struct reason *corruption);
 
 #endif

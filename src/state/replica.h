@@ -119,7 +119,7 @@ MUST_CHECK enum status replica_walk_private(struct replica *replica,
 /*
  * Change the candidate.
  * @return OK; ERR_FULL: the image has no space: abort; ERR_DIVERGED, ERR_IO,
- * ERR_DAMAGED: the state is damaged: end the process.
+ * ERR_CORRUPT: the state is damaged: end the process.
  */
 MUST_CHECK enum status replica_change(struct replica *replica,
     const struct transaction *transaction);

@@ -25,7 +25,7 @@ MUST_CHECK enum status secrets_table_open(struct secrets_table *table,
     const struct state_dir *dir, struct reason *reason);
 
 /* Adopt the versions that the store has. If they cannot be opened, that is
- * logged. @return OK; ERR_IO, ERR_DAMAGED with reason. */
+ * logged. @return OK; ERR_IO, ERR_CORRUPT with reason. */
 MUST_CHECK enum status secrets_table_load(struct secrets_table *table,
     struct store *store, struct reason *reason);
 

@@ -39,7 +39,7 @@ signing_table_load(struct signing_table *table, struct store *store,
 	arena_init(&arena);
 	enum status status = store_get(store, signing_owner, &arena, &node);
 	if (status == OK && !signing_read(&signing, node.rrsets))
-		status = ERR_DAMAGED;
+		status = ERR_CORRUPT;
 	arena_fini(&arena);
 	if (status == OK)
 		push(table, &signing, 0);

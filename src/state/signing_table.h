@@ -32,7 +32,7 @@ struct signing_table {
 /*
  * Load the state from the store. A key that cannot be used is logged.
  * @param table has secrets.
- * @return OK; ERR_IO, ERR_DAMAGED with reason.
+ * @return OK; ERR_IO, ERR_CORRUPT with reason.
  */
 MUST_CHECK enum status signing_table_load(struct signing_table *table,
     struct store *store, struct reason *reason);

@@ -79,13 +79,13 @@ file_free(struct snapshot_file *file)
 }
 
 static enum status
-damaged(const char *path, const char *why, struct reason *reason)
+corrupt(const char *path, const char *why, struct reason *reason)
 {
 	const struct reason words = *reason; /* `why` may point into it */
 
 	reason_set(reason, "%.200s is damaged: %.200s", path,
 	    why == reason->text ? words.text : why);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 /* --- frames and label */
@@ -105,12 +105,12 @@ take_file(struct snapshot_file *file, struct blob body, struct reason *reason)
 	/* each at most once, in the order of the list, and identity first */
 	if (r.bad || snapshot_files[i] == NULL || file->files >= 1u << i ||
 	    (file->files == 0 && i > 0))
-		return damaged(file->path, "it has an unexpected file", reason);
+		return corrupt(file->path, "it has an unexpected file", reason);
 	const struct blob content = { r.pos, reader_left(&r) };
 	file->files |= 1u << i;
 	if (1u << i == FILE_IDENTITY) {
 		if (content.len >= sizeof text)
-			return damaged(file->path, "its identity is too long",
+			return corrupt(file->path, "its identity is too long",
 			    reason);
 		memcpy(text, content.data, content.len);
 		enum status status = identity_read(&file->identity, text,
@@ -130,7 +130,7 @@ take_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
 	if (file->parser.phase == SNAPSHOT_HEAD && type == PEER_FILE)
 		return take_file(file, body, reason);
 	if (file->files != 0 && (file->files & FILE_SECRETS) == 0)
-		return damaged(file->path, "it lacks the secrets", reason);
+		return corrupt(file->path, "it lacks the secrets", reason);
 	enum status status = snapshot_stream_feed(&file->parser, type, body, reason);
 	if (file->n_nodes == 0)
 		file->n_nodes = file->parser.at.n_nodes;
@@ -142,7 +142,7 @@ snapshot_file_describe(const struct snapshot_file *file,
     struct snapshot_label *label, struct reason *reason)
 {
 	if (!snapshot_file_is_complete(file))
-		return damaged(file->path, "it ends too early", reason);
+		return corrupt(file->path, "it ends too early", reason);
 	label->at = file->parser.at;
 	label->at.n_nodes = file->parser.n_nodes;
 	label->n_cached_replies = file->parser.n_cached_replies;
@@ -188,17 +188,17 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 
 	enum status status = zstd_file_label(&file_ops_system, path, label,
 	    LABEL_LEN, reason);
-	if (status != OK && status != ERR_DAMAGED)
+	if (status != OK && status != ERR_CORRUPT)
 		return status;
 	if (status != OK || memcmp(label, magic, MAGIC_LEN) != 0) {
 		reason_set(reason,
 		    "%.300s is damaged, or no snapshot or backup of e164d",
 		    path);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	hash_ops_sodium.blake2b(&hash, label, LABEL_HASHED);
 	if (memcmp(label + LABEL_HASHED, hash.bytes, HASH_LEN) != 0)
-		return damaged(path, "its label has a wrong hash", reason);
+		return corrupt(path, "its label has a wrong hash", reason);
 	struct reader r = reader_make(label + MAGIC_LEN,
 	    LABEL_HASHED - MAGIC_LEN);
 	const uint8_t version = read_u8(&r);
@@ -222,7 +222,7 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 	    (zone->len > 0 &&
 		(2 * zone->n_digits >= zone->len ||
 		    dname_check(zone->bytes, zone->len) != zone->len)))
-		return damaged(path, "its label is malformed", reason);
+		return corrupt(path, "its label is malformed", reason);
 	return OK;
 }
 
@@ -257,12 +257,12 @@ read_frames(struct zstd_file_reader *packed, const char *path,
 			break;
 		if (got != sizeof bytes ||
 		    peer_head_read(&head, bytes, PEER_BODY_MAX) != OK) {
-			status = damaged(path, "a frame is malformed", reason);
+			status = corrupt(path, "a frame is malformed", reason);
 			break;
 		}
 		status = zstd_file_read(packed, body, head.len, &got, reason);
 		if (status == OK && got != head.len)
-			status = damaged(path, "it ends too early", reason);
+			status = corrupt(path, "it ends too early", reason);
 		if (status == OK)
 			status = take(arg, head.type,
 			    (struct blob){ body, got }, reason);
@@ -281,7 +281,7 @@ snapshot_file_take(struct snapshot_file *file, enum peer_frame type,
 		return ERR_CLOSED;
 	enum status status = take_frame(file, type, body, reason);
 	return status == ERR_MALFORMED || status == ERR_DIVERGED ?
-	    damaged(file->path, reason->text, reason) :
+	    corrupt(file->path, reason->text, reason) :
 	    status;
 }
 
@@ -313,7 +313,7 @@ snapshot_file_read(const char *path, struct snapshot_sink *sink,
 		status = snapshot_file_describe(file, &label, reason);
 	snapshot_label_write(wanted, &label);
 	if (status == OK && memcmp(found, wanted, LABEL_LEN) != 0)
-		status = damaged(path, "it has another file's label", reason);
+		status = corrupt(path, "it has another file's label", reason);
 	file_free(file);
 	return status;
 }

@@ -90,7 +90,7 @@ bool snapshot_file_is_complete(const struct snapshot_file *file);
 /* These three end the use of `file`. */
 
 /* Give the file its name. @param made_s for the label.
- * @return OK: it is durable; ERR_DAMAGED: frames are missing; ERR_IO, ERR_FULL;
+ * @return OK: it is durable; ERR_CORRUPT: frames are missing; ERR_IO, ERR_FULL;
  * with reason: it is removed. */
 MUST_CHECK enum status snapshot_file_finish(struct snapshot_file *file,
     uint64_t made_s, struct reason *reason);
@@ -102,7 +102,7 @@ void snapshot_file_suspend(struct snapshot_file *file);
 /* --- reading */
 
 /* Read the label. @return OK; ERR_NEWER: another version; ERR_NOT_FOUND,
- * ERR_DAMAGED, ERR_IO; with reason. */
+ * ERR_CORRUPT, ERR_IO; with reason. */
 MUST_CHECK enum status snapshot_file_read_header(struct snapshot_label *out,
     const char *path, struct reason *reason);
 
@@ -127,7 +127,7 @@ MUST_CHECK enum status snapshot_file_read(const char *path,
     struct snapshot_sink *sink, struct reason *reason);
 
 /* Add the receipts of a file to the table. Only the checksums of zstd are
- * verified. @return OK; ERR_NOT_FOUND, ERR_DAMAGED, ERR_IO with reason. */
+ * verified. @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_IO with reason. */
 MUST_CHECK enum status snapshot_file_read_reply_cache(const char *path,
     struct reply_cache *reply_cache, struct reason *reason);
 
@@ -139,13 +139,13 @@ struct snapshot_file *snapshot_file_verifier(const char *name,
     struct snapshot_sink *sink);
 
 /* Verify the next frame, and pass it to the sink.
- * @return OK; ERR_DAMAGED, ERR_NEWER with reason; what the sink returned. */
+ * @return OK; ERR_CORRUPT, ERR_NEWER with reason; what the sink returned. */
 MUST_CHECK enum status snapshot_file_take(struct snapshot_file *file,
     enum peer_frame type, struct blob body, struct reason *reason);
 
 /* After the last frame, set the fields of a label that follow from the frames,
  * and the digest of the sink.
- * @return OK; ERR_DAMAGED with reason: frames are missing. */
+ * @return OK; ERR_CORRUPT with reason: frames are missing. */
 MUST_CHECK enum status snapshot_file_describe(const struct snapshot_file *file,
     struct snapshot_label *label, struct reason *reason);
 

@@ -44,7 +44,7 @@ typedef enum status snapshot_put_fn(void *arg, enum peer_frame type,
  * @return OK; ERR_NOT_FOUND: the rest needs changesets that are not kept any
  * more: begin again; ERR_BUSY: what was fetched before is newer than this
  * registrar's state; ERR_TOO_LONG: a name has more records than fit into a
- * frame; ERR_IO, ERR_DAMAGED; what `put` returned; with reason.
+ * frame; ERR_IO, ERR_CORRUPT; what `put` returned; with reason.
  */
 MUST_CHECK enum status snapshot_send(const struct snapshot_source *source,
     snapshot_put_fn *put, void *arg, struct reason *reason);

@@ -385,7 +385,7 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 		    "the 'e164ctl init', 'join' or 'backup restore' that made "
 		    "%s did not finish: run the same command again",
 		    path);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	state_dir_file(file, out, "identity");
 	status = file_load(file, text, sizeof text - 1, &len, reason);

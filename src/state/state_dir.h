@@ -70,7 +70,7 @@ void state_dir_discard(struct state_dir *dir);
  * Open and lock an existing directory.
  * @param registrar name in the settings; has to be the identity's.
  * @return OK; ERR_NOT_FOUND: it is empty; ERR_FOREIGN: it belongs to another
- * program or registrar; ERR_NEWER; ERR_DAMAGED, also if init did not finish;
+ * program or registrar; ERR_NEWER; ERR_CORRUPT, also if init did not finish;
  * ERR_LOCKED, with the process that uses it; ERR_IO; with reason.
  */
 MUST_CHECK enum status state_dir_open(struct state_dir *out, const char *path,

@@ -117,7 +117,7 @@ read_memory(struct zone_cache *cache, int fd, const char *path, size_t len,
 		if (status != OK)
 			return status;
 		if (got != want)
-			return ERR_DAMAGED;
+			return ERR_CORRUPT;
 		add_piece(chain, region + at, want);
 	}
 	return OK;
@@ -136,10 +136,10 @@ read_head(uint8_t head[HEAD_LEN], uint64_t *len, int fd, const char *path,
 	if (status != OK)
 		return status;
 	if (fstat(fd, &info) != 0 || got != HEAD_LEN)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	struct reader r = reader_make(head + LEN_AT, 8);
 	*len = read_u64(&r);
-	return (uint64_t)info.st_size - HEAD_LEN == *len ? OK : ERR_DAMAGED;
+	return (uint64_t)info.st_size - HEAD_LEN == *len ? OK : ERR_CORRUPT;
 }
 
 /* The position that a head names. */
@@ -191,7 +191,7 @@ read_file(struct zone_cache *cache, int fd, const char *path,
 		return status;
 	make_head(wanted, cache, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, sizeof head) != 0)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	return image_adopt(&replica->image, replica->region,
 	    replica->region_len, (size_t)len);
 }
@@ -237,7 +237,7 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 }
 
 bool
-zone_cache_is_damaged(const char *path, const uint8_t *key)
+zone_cache_is_corrupt(const char *path, const uint8_t *key)
 {
 	uint8_t head[HEAD_LEN] = { 0 };
 	struct hash chain = { { 0 } };

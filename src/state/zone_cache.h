@@ -76,7 +76,7 @@ void zone_cache_write(struct zone_cache *cache);
 
 /* Read a cache's file, and tell whether a hash is wrong. Any thread.
  * @param key as in struct zone_cache. */
-bool zone_cache_is_damaged(const char *path, const uint8_t *key);
+bool zone_cache_is_corrupt(const char *path, const uint8_t *key);
 
 /*
  * Brings an image from its file up to the slot of the store, with the slots

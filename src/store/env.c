@@ -79,7 +79,7 @@ status_of(int error)
 	case DB_LOG_VERIFY_BAD:
 	case EINVAL:
 	case ENOENT: /* one of the files is missing */
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	return ERR_IO;
 }

@@ -107,7 +107,7 @@ read_status(struct store *store, int error, struct reason *reason)
 	enum status status = env_read_status(store, error, "read events",
 	    reason);
 
-	if (status == ERR_DAMAGED)
+	if (status == ERR_CORRUPT)
 		directory_mark_broken(store);
 	return status;
 }

@@ -66,7 +66,7 @@ struct store_position {
  * damaged, or whose last process ended with a failed write, is emptied and
  * begins again at slot 0.
  * @return OK; ERR_LOCKED, ERR_NEWER, ERR_FOREIGN (not a store): nothing was
- * changed; ERR_DAMAGED (the file FORMAT), ERR_IO, ERR_FULL; what `remove`
+ * changed; ERR_CORRUPT (the file FORMAT), ERR_IO, ERR_FULL; what `remove`
  * returned; with reason.
  */
 MUST_CHECK enum status store_open(struct store **out,
@@ -108,7 +108,7 @@ void store_submit(struct store *store, const struct store_position *position,
  * Read the node of a name after the last submitted slot, including changes that
  * still wait to be written. Any thread.
  * @param out in `arena`; rrsets.len 0: the name has no records.
- * @return OK; ERR_IO, ERR_DAMAGED.
+ * @return OK; ERR_IO, ERR_CORRUPT.
  */
 MUST_CHECK enum status store_get(struct store *store, struct blob owner,
     struct arena *arena, struct node *out);
@@ -133,7 +133,7 @@ typedef enum status store_walk_fn(void *arg, struct blob owner,
 /*
  * Read all nodes at or below `top`, in owner order. Writing goes on meanwhile:
  * each node is as the databases have it when the walk comes to it. Any thread.
- * @return OK; what `each` returned; ERR_IO; ERR_DAMAGED: the next store_open
+ * @return OK; what `each` returned; ERR_IO; ERR_CORRUPT: the next store_open
  * empties the store; with reason.
  */
 MUST_CHECK enum status store_walk(struct store *store, struct blob top,
@@ -190,7 +190,7 @@ void store_fill_finish(struct store *store);
 /*
  * Read all nodes as store_walk does, and check that together they are the state
  * at the store's position. Any thread, one at a time.
- * @return as store_walk; ERR_DAMAGED: end the process, the next store_open
+ * @return as store_walk; ERR_CORRUPT: end the process, the next store_open
  * empties the store.
  */
 MUST_CHECK enum status store_load(struct store *store, store_walk_fn *each,
@@ -208,7 +208,7 @@ bool store_is_complete(const struct store *store);
  * Read the files of the databases, and check the checksum of every page.
  * Changes go on meanwhile. Any thread.
  * @param must_end may be NULL.
- * @return OK; ERR_CLOSED: must_end returned true; ERR_DAMAGED, ERR_NOT_FOUND,
+ * @return OK; ERR_CLOSED: must_end returned true; ERR_CORRUPT, ERR_NOT_FOUND,
  * ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status store_verify(const struct store *store,
@@ -230,7 +230,7 @@ uint64_t store_last_slot(struct store *store);
  * Read the parts with events after a slot, in order, up to store_last_slot.
  * Includes those that wait to be written. Any thread.
  * @param take called without a lock; may be slow.
- * @return OK; ERR_IO; ERR_DAMAGED: the next store_open empties the store.
+ * @return OK; ERR_IO; ERR_CORRUPT: the next store_open empties the store.
  */
 MUST_CHECK enum status store_events_after(struct store *store, uint64_t slot,
     history_visit_fn *take, void *arg);

@@ -42,7 +42,7 @@ has_right_sum(uint8_t *page, size_t len, size_t sum_at)
 	return sum == stored;
 }
 
-/* @return OK; ERR_NOT_FOUND: behind the last page; ERR_DAMAGED with reason. */
+/* @return OK; ERR_NOT_FOUND: behind the last page; ERR_CORRUPT with reason. */
 static enum status
 verify_page(int fd, const char *path, uint64_t at, size_t len,
     struct reason *reason)
@@ -64,7 +64,7 @@ verify_page(int fd, const char *path, uint64_t at, size_t len,
 		reason_set(reason, "%.300s is damaged at offset %llu", path,
 		    (unsigned long long)at);
 	}
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 enum status

@@ -170,7 +170,7 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 		else
 			status = env_read_status(store, error, "read all names",
 			    reason);
-		if (status == ERR_DAMAGED)
+		if (status == ERR_CORRUPT)
 			directory_mark_broken(store);
 		if (status == OK && walk->piece != NULL)
 			status = walk->piece(arg, &at);
@@ -247,9 +247,9 @@ store_load(struct store *store, store_walk_fn *each, void *arg,
 		    "store %.300s: records.db and meta.db do not belong "
 		    "together",
 		    store->directory);
-		status = ERR_DAMAGED;
+		status = ERR_CORRUPT;
 	}
-	if (status == ERR_DAMAGED)
+	if (status == ERR_CORRUPT)
 		directory_mark_broken(store);
 	if (status == OK)
 		status = events_check_pages(store, reason);

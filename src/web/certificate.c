@@ -79,7 +79,7 @@ certificate_load(struct certificate *certificate, SSL_CTX **tls,
 		    ERR_reason_error_string(ERR_peek_error()));
 		ERR_clear_error();
 		memset(certificate->seen, 0, sizeof certificate->seen);
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	}
 	SSL_CTX_free(*tls);
 	*tls = next;

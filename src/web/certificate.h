@@ -23,7 +23,7 @@ struct certificate {
 /*
  * Read the files, if they have changed since the last call.
  * @param tls in and out: for new connections. Old ones keep theirs.
- * @return OK; ERR_NOT_FOUND (nothing has changed); ERR_IO, ERR_DAMAGED (they do
+ * @return OK; ERR_NOT_FOUND (nothing has changed); ERR_IO, ERR_CORRUPT (they do
  * not fit together: renewal writes them one after the other, so try again),
  * with reason, and *tls is as before.
  */

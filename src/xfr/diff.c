@@ -30,7 +30,7 @@ take_back(struct diff *diff, const struct name_change *change)
 	/* it is one record, so a change removes all of it */
 	if (blob_equal(change->owner, signing_owner) &&
 	    !signing_read(&diff->signing, change->removed))
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	return OK;
 }
 
@@ -50,7 +50,7 @@ revert_slot(struct diff *diff, struct arena *scratch)
 		return status;
 	if (changeset_decode(scratch, &header, &transactions, &n_transactions, value) != OK ||
 	    header.slot != diff->slot)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	diff->slot--;
 	diff->read_len += value.len;
 	while (n_transactions > 0 && status == OK) {

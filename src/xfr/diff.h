@@ -45,7 +45,7 @@ struct xfr_source {
 	/* Find the slot that made a serial. @return false: it is not known. */
 	bool (*slot_of)(void *arg, uint32_t serial, uint64_t *slot);
 	/* Get the value of a slot, in arena. @return OK; ERR_NOT_FOUND: it was
-	 * deleted; ERR_BUSY: the next step tries again; ERR_IO, ERR_DAMAGED. */
+	 * deleted; ERR_BUSY: the next step tries again; ERR_IO, ERR_CORRUPT. */
 	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
 	    struct blob *value);
 };

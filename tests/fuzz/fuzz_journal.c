@@ -237,7 +237,7 @@ use(struct journal *journal, const struct paxos_durable *durable)
 	for (uint64_t i = 0; i < 4 && i < durable->applied_slot; i++) {
 		enum status read = journal_read(journal,
 		    durable->applied_slot - i, &arena, &value);
-		FUZZ_CHECK(read == OK || read == ERR_DAMAGED ||
+		FUZZ_CHECK(read == OK || read == ERR_CORRUPT ||
 		    read == ERR_NOT_FOUND || read == ERR_IO);
 	}
 	bool has_next = durable->promised.round != UINT64_MAX;
@@ -283,7 +283,7 @@ try_files(uint8_t mode, const uint8_t *data, size_t len)
 		    seen.last == from_slot);
 		use(journal, &durable);
 	} else if (checked != OK) {
-		FUZZ_CHECK(opened == checked || opened == ERR_DAMAGED);
+		FUZZ_CHECK(opened == checked || opened == ERR_CORRUPT);
 		FUZZ_CHECK(n_changes == 0);
 	}
 	arena_fini(&arena);

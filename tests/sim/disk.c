@@ -152,7 +152,7 @@ disk_open(struct disk *disk, uint64_t store_slot, const struct values *values,
 		return status;
 	}
 	if (disk->is_broken)
-		return ERR_DAMAGED;
+		return ERR_CORRUPT;
 	if (disk->now.sequence < disk->marked && !PLANTED(MARK_NOT_CHECKED))
 		return ERR_STATE_LOST;
 	if (store_slot > disk->now.applied_slot) {

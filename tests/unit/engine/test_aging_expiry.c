@@ -26,7 +26,7 @@ on_remove(void *arg, const char *why, struct reason *reason)
 {
 	(void)arg;
 	reason_set(reason, "%s", why);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 /* A leader with rests that were over long ago, from +10 to +49. */

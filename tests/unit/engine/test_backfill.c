@@ -195,7 +195,7 @@ journal_read__damaged_chunk__nothing_deleted(void **state)
 		reopen(f);
 		const enum status status = journal_read(f->journal, 20,
 		    &f->arena, &value);
-		assert_true(status == ERR_DAMAGED ||
+		assert_true(status == ERR_CORRUPT ||
 		    (status == OK && blob_equal(value, values[20])));
 		assert_int_equal(journal_verify_chunk(f->journal, &slot,
 				     &f->reason),

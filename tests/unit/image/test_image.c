@@ -590,7 +590,7 @@ assert_damaged(struct fixture *f, const char *what)
 
 	assert_int_equal(image_verify(f->image, image_current(f->image),
 			     &reason),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	if (strstr(reason.text, what) == NULL)
 		fail_msg("said \"%s\", not \"%s\"", reason.text, what);
 }

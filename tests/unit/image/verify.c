@@ -392,5 +392,5 @@ image_verify(const struct image *image, const struct image_version *version,
 	if (!c.is_bad && c.is_accounting)
 		account(&c);
 	arena_fini(&arena);
-	return c.is_bad ? ERR_DAMAGED : OK;
+	return c.is_bad ? ERR_CORRUPT : OK;
 }

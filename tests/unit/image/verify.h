@@ -11,7 +11,7 @@
 /*
  * Check a version for damage: bitmaps, counts, references, and how many names
  * use each template.
- * @return OK; ERR_DAMAGED with the reason.
+ * @return OK; ERR_CORRUPT with the reason.
  */
 MUST_CHECK enum status image_verify(const struct image *image,
     const struct image_version *version, struct reason *reason);

@@ -179,7 +179,7 @@ journal_read__archive_damaged__said(void **state)
 	file_flip(f, "journal/archive/00000001.seg.zst", 6000);
 	arena_init(&arena);
 	assert_int_equal(journal_read(f->journal, 1, &arena, &value),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	arena_fini(&arena);
 }
 

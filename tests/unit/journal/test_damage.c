@@ -335,7 +335,7 @@ journal_open__flip_in_middle__refused(void **state)
 			bool is_padding = file.data[at] == 0;
 			if (!is_padding) {
 				file_flip(f, names[i], at);
-				expect_refused(f, ERR_DAMAGED, ERR_STATE_LOST,
+				expect_refused(f, ERR_CORRUPT, ERR_STATE_LOST,
 				    "segment 0000000");
 				image_file_restore(&file);
 			}
@@ -355,11 +355,11 @@ journal_open__flip_in_block__damaged(void **state)
 	fixture_close(f);
 	for (uint64_t at = 0; at < BLOCK_LEN; at += 127) {
 		file_flip(f, "journal/00000002.seg", at);
-		expect_refused(f, ERR_DAMAGED, ERR_DAMAGED, "00000002.seg");
+		expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "00000002.seg");
 		file_flip(f, "journal/00000002.seg", at);
 	}
 	file_flip(f, "journal/00000001.seg", 20);
-	expect_refused(f, ERR_DAMAGED, ERR_DAMAGED, "00000001.seg");
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "00000001.seg");
 }
 
 /* Rule: damage in an old segment is found when its slots are read. */
@@ -377,8 +377,8 @@ journal_read__flip_in_old_segment__damaged(void **state)
 	for (uint64_t slot = 1; slot < SLOTS; slot++) {
 		enum status status = journal_read(f->journal, slot, &f->arena,
 		    &value);
-		assert_true(status == OK || status == ERR_DAMAGED);
-		n_bad += status == ERR_DAMAGED;
+		assert_true(status == OK || status == ERR_CORRUPT);
+		n_bad += status == ERR_CORRUPT;
 	}
 	assert_in_range(n_bad, 1, SLOTS / 2);
 }
@@ -397,7 +397,7 @@ journal_open__later_records_behind_damage__damaged(void **state)
 	fixture_close(f);
 	image_file_restore(&mark);
 	file_flip(f, "journal/00000001.seg", at + 60);
-	expect_refused(f, ERR_DAMAGED, ERR_DAMAGED, "not the last one");
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "not the last one");
 	image_file_free(&mark);
 }
 
@@ -444,9 +444,9 @@ journal_open__file_cut_short__refused_or_made_again(void **state)
 	fixture_close(f);
 	struct image_file file = image_file_load(f, "journal/00000001.seg");
 	assert_int_equal(truncate(file.path, 9000), 0);
-	expect_refused(f, ERR_DAMAGED, ERR_STATE_LOST, "00000001");
+	expect_refused(f, ERR_CORRUPT, ERR_STATE_LOST, "00000001");
 	assert_int_equal(truncate(file.path, 100), 0);
-	expect_refused(f, ERR_DAMAGED, ERR_STATE_LOST, "00000001");
+	expect_refused(f, ERR_CORRUPT, ERR_STATE_LOST, "00000001");
 	image_file_restore(&file);
 	image_file_free(&file);
 	assert_int_equal(fixture_open(f, 0), OK);
@@ -516,7 +516,7 @@ journal_open__mark_older__one_record_only(void **state)
 	assert_int_equal(fixture_accept(f), OK);
 	fixture_close(f);
 	image_file_restore(&two);
-	expect_refused(f, ERR_DAMAGED, ERR_DAMAGED, "old mark");
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "old mark");
 	image_file_restore(&one);
 	assert_int_equal(fixture_open(f, 0), OK);
 	assert_int_equal(f->durable.accepted.slot, 7);
@@ -562,7 +562,7 @@ journal_open__another_history__damaged(void **state)
 	assert_int_equal(fixture_open(f, 0), OK); /* incarnation instead */
 	fixture_close(f);
 	image_file_restore(&new_mark);
-	expect_refused(f, ERR_DAMAGED, ERR_DAMAGED, "do not belong together");
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "do not belong together");
 	image_file_free(&old);
 	image_file_free(&mark);
 	image_file_free(&new_mark);
@@ -639,7 +639,7 @@ journal_open__impossible_records__damaged(void **state)
 		    &before.chain, &chain, f->config.hash);
 		file_put(f, "journal/00000001.seg", at, data,
 		    record_padded(record_len(&bad[i], 1)));
-		expect_refused(f, ERR_DAMAGED, ERR_DAMAGED, "contradicts");
+		expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "contradicts");
 	}
 }
 
@@ -671,7 +671,7 @@ journal_open__first_segment_begins_late__damaged(void **state)
 
 	put_block(f, "journal/00000001.seg", &block);
 	put_block(f, "mark", &mark);
-	expect_refused(f, ERR_DAMAGED, ERR_DAMAGED, "does not follow");
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "does not follow");
 }
 
 /* Rule: an entry with the largest number is refused: nothing could follow
@@ -691,10 +691,10 @@ state_apply__largest_number__damaged(void **state)
 
 	(void)state;
 	assert_int_equal(state_apply(&at_start, &incarnation, at, &at),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	assert_int_equal(state_apply(&at_start, &accepted, at, &at),
-	    ERR_DAMAGED);
-	assert_int_equal(state_apply(&at_start, &chosen, at, &at), ERR_DAMAGED);
+	    ERR_CORRUPT);
+	assert_int_equal(state_apply(&at_start, &chosen, at, &at), ERR_CORRUPT);
 }
 
 /* Rule: the same in a block. */
@@ -715,7 +715,7 @@ block_decode__largest_number__damaged(void **state)
 		block_encode(data, &blocks[i], f->config.hash);
 		assert_int_equal(block_decode(&out, data, BLOCK_MARK,
 				     TEST_REGISTRAR, f->config.hash),
-		    ERR_DAMAGED);
+		    ERR_CORRUPT);
 	}
 }
 
@@ -734,7 +734,7 @@ journal_open__block_tells_other_value__damaged(void **state)
 	assert_true(block.state.is_accepted);
 	block.state.accepted_at.offset ^= 8;
 	put_block(f, last.name, &block);
-	expect_refused(f, ERR_DAMAGED, ERR_DAMAGED, "damaged");
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "damaged");
 	free_note(&last);
 }
 

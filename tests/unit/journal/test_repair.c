@@ -28,8 +28,8 @@ scrub(struct fixture *f)
 
 	while (status == OK)
 		status = journal_verify(f->journal, &number, &f->reason);
-	assert_true(status == ERR_NOT_FOUND || status == ERR_DAMAGED);
-	return status == ERR_DAMAGED ? number : 0;
+	assert_true(status == ERR_NOT_FOUND || status == ERR_CORRUPT);
+	return status == ERR_CORRUPT ? number : 0;
 }
 
 /* Rule: a scrub finds a flipped bit in any block or record, also in the last
@@ -157,9 +157,9 @@ journal_renew__records_damaged__promise_and_vote_kept(void **state)
 	assert_memory_equal(&f->durable.accepted.hash, &had.accepted_hash,
 	    HASH_LEN);
 	fixture_path(path, f, "journal/damaged/00000001.seg");
-	journal_remove_damaged(f->journal, 1);
+	journal_remove_corrupt(f->journal, 1);
 	assert_int_equal(access(path, F_OK), 0);
-	journal_remove_damaged(f->journal, UINT64_MAX);
+	journal_remove_corrupt(f->journal, UINT64_MAX);
 	assert_int_not_equal(access(path, F_OK), 0);
 }
 

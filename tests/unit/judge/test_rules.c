@@ -521,10 +521,10 @@ rules_validate__view_fails__status_passed_on(void **state)
 	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request,
 			     &scene->out),
 	    ERR_IO);
-	scene->fake.fail = ERR_DAMAGED;
+	scene->fake.fail = ERR_CORRUPT;
 	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request,
 			     &scene->out),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 }
 
 /* 100 records an RRset. */

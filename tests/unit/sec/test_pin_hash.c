@@ -100,12 +100,12 @@ pin_verifier_check__too_costly__damaged(void **state)
 	(void)state;
 	assert_int_equal(pin_verifier_check(&is_right, &verifier,
 			     BLOB("493821"), &secrets, hasher),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	verifier.memory_kib = 1024;
 	verifier.passes = PIN_PASSES_MAX + 1;
 	assert_int_equal(pin_verifier_check(&is_right, &verifier,
 			     BLOB("493821"), &secrets, hasher),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	assert_false(is_right);
 }
 

@@ -71,7 +71,7 @@ renewal_adopt__not_a_member__reads_nothing(void **state)
 	assert_true(secret_reseal(sealed, was, &member));
 	assert_false(adopt(&other, &other_key));
 	assert_int_equal(secret_open(opened, sealed, sizeof sealed, &other),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	assert_int_equal(secret_open(opened, old, sizeof old, &member), OK);
 	assert_int_equal(secret_open(opened, sealed, sizeof sealed, &member),
 	    OK);
@@ -93,7 +93,7 @@ pin_verifier_check__older_pepper__right(void **state)
 	renew();
 	assert_int_equal(pin_verifier_check(&is_right, &pin, BLOB("493821"),
 			     &other, NULL),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	assert_true(adopt(&other, &member_key));
 	assert_int_equal(pin_verifier_check(&is_right, &pin, BLOB("493821"),
 			     &other, NULL),

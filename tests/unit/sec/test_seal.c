@@ -66,7 +66,7 @@ secrets_load__any_byte_changed__damaged(void **state)
 		assert_int_equal(fwrite(text, 1, len, file), len);
 		fclose(file);
 		assert_int_equal(secrets_load(&loaded, path, NULL),
-		    ERR_DAMAGED);
+		    ERR_CORRUPT);
 		text[i] ^= 1;
 	}
 }
@@ -82,7 +82,7 @@ secrets_load__readable_by_others__damaged(void **state)
 	secrets_generate(&saved);
 	assert_int_equal(secrets_save(&saved, path, NULL), OK);
 	assert_int_equal(chmod(path, 0640), 0);
-	assert_int_equal(secrets_load(&loaded, path, &reason), ERR_DAMAGED);
+	assert_int_equal(secrets_load(&loaded, path, &reason), ERR_CORRUPT);
 	assert_non_null(strstr(reason.text, "other users can read"));
 }
 
@@ -112,11 +112,11 @@ secret_open__changed_or_other_key__damaged(void **state)
 	assert_int_equal(len, sizeof sealed);
 	assert_int_equal(secret_open(opened, sealed, len, &ours), OK);
 	assert_memory_equal(opened, secret, sizeof secret);
-	assert_int_equal(secret_open(opened, sealed, len, &other), ERR_DAMAGED);
+	assert_int_equal(secret_open(opened, sealed, len, &other), ERR_CORRUPT);
 	for (size_t i = 0; i < len; i++) {
 		sealed[i] ^= 0x80;
 		assert_int_equal(secret_open(opened, sealed, len, &ours),
-		    ERR_DAMAGED);
+		    ERR_CORRUPT);
 		sealed[i] ^= 0x80;
 	}
 	for (size_t i = 0; i < len; i++)

@@ -82,12 +82,12 @@ tls_open__bad_file__refused(void **state)
 	assert_int_equal(tls_file_make(other, "r1", &reason), OK);
 	assert_int_equal(chmod(other, 0640), 0);
 	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	assert_non_null(strstr(reason.text, "other users can read"));
 	assert_int_equal(chmod(other, 0600), 0);
 	assert_int_equal(truncate(other, 300), 0); /* no certificate */
 	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 }
 
 /* Let both sides take turns until both are done, or one has failed. */

@@ -99,7 +99,7 @@ assert_forgery_found(struct pieces pieces, struct snapshot_label label)
 	store(&pieces);
 	assert_int_equal(backup_file_read(path, NULL, NULL, &reason), OK);
 	assert_int_equal(backup_file_read(path, &key, NULL, &reason),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 }
 
 static void
@@ -107,7 +107,7 @@ assert_change_found(struct pieces pieces)
 {
 	store(&pieces);
 	assert_int_equal(backup_file_read(path, NULL, NULL, &reason),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	assert_forgery_found(pieces, stored_label());
 }
 
@@ -148,7 +148,7 @@ backup_file_read__right_key__same_state(void **state)
 	assert_int_equal(backup_file_read(path, NULL, NULL, &reason), OK);
 	assert_int_equal(backup_file_read(path, &key, &sink, &reason), OK);
 	assert_true(digest_equal(&sink.digest, &now.digest));
-	assert_int_equal(snapshot_file_read(path, NULL, &reason), ERR_DAMAGED);
+	assert_int_equal(snapshot_file_read(path, NULL, &reason), ERR_CORRUPT);
 }
 
 /* Rule: each block is needed once, unchanged, and in its place. */
@@ -243,7 +243,7 @@ envelope_key_load__typing_error__damaged_or_same(void **state)
 			assert_memory_equal(loaded.public_key, key.public_key,
 			    ENVELOPE_KEY_LEN);
 		else
-			assert_int_equal(status, ERR_DAMAGED);
+			assert_int_equal(status, ERR_CORRUPT);
 	}
 }
 

@@ -60,7 +60,7 @@ fence_list_load__damaged__said(void **state)
 		fputs(texts[i], file);
 		fclose(file);
 		assert_int_equal(fence_list_load(&list, temp.path, &reason),
-		    ERR_DAMAGED);
+		    ERR_CORRUPT);
 		assert_non_null(strstr(reason.text, path));
 	}
 	temp_dir_remove(&temp);

@@ -137,7 +137,7 @@ refuse_removal(void *arg, const char *why, struct reason *out)
 {
 	(void)arg;
 	reason_set(out, "%s", why);
-	return ERR_DAMAGED;
+	return ERR_CORRUPT;
 }
 
 static struct store *

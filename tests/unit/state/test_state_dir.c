@@ -212,7 +212,7 @@ state_dir_open__unfinished__refused_until_made_again(void **state)
 	state_dir_file(file, &cut, "left");
 	fclose(fopen(file, "w"));
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason),
-	    ERR_DAMAGED);
+	    ERR_CORRUPT);
 	assert_non_null(strstr(reason.text, "did not finish"));
 	assert_int_equal(state_dir_create(&opened, path, &identity, &reason),
 	    ERR_LOCKED);
