@@ -243,7 +243,7 @@ void engine_on_removed(struct engine *engine, uint32_t by);
 /* Let another registrar lead. @param successor its id; 0: any.
  * @return false: this one does not lead, or is alone. Otherwise call engine_run
  * until engine_is_led. */
-bool engine_resign(struct engine *engine, uint32_t successor);
+bool engine_transfer_leadership(struct engine *engine, uint32_t successor);
 
 /* Whether a leader is known. */
 bool engine_is_led(const struct engine *engine);

@@ -126,7 +126,7 @@ succession_rank(const struct paxos *px, uint32_t leader)
 }
 
 void
-election_on_resigned(struct step *step, const struct paxos_message *m)
+election_on_stepped_down(struct step *step, const struct paxos_message *m)
 {
 	struct paxos *px = step->px;
 
@@ -176,7 +176,7 @@ continue_to_lead(struct step *step)
 	}
 	/* a removed leader finishes the slot that removed it, then resigns */
 	if (clock_is_wrong(step) || (!is_voter && paxos_is_settled(px))) {
-		leader_resign(step, 0);
+		leader_transfer(step, 0);
 		return;
 	}
 	leader_send_heartbeat(step);

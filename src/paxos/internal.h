@@ -139,7 +139,7 @@ void leader_send_heartbeat(struct step *step);
 /* Step down and ask the others to elect a leader now. Does nothing if we do not
  * lead, or are the only voter. @param successor stands first; 0: the next
  * voter. */
-void leader_resign(struct step *step, uint32_t successor);
+void leader_transfer(struct step *step, uint32_t successor);
 
 /* Part of a long message has arrived from that registrar. */
 void leader_on_partial_message(struct step *step, uint32_t from);
@@ -253,6 +253,6 @@ void election_on_stuck(struct step *step);
 
 message_handler election_on_prevote;
 message_handler election_on_prevote_granted;
-message_handler election_on_resigned;
+message_handler election_on_stepped_down;
 
 #endif

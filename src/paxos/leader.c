@@ -139,7 +139,7 @@ leader_on_busy(struct step *step)
 }
 
 void
-leader_resign(struct step *step, uint32_t successor)
+leader_transfer(struct step *step, uint32_t successor)
 {
 	struct paxos *px = step->px;
 	bool is_alone = px->membership.n_voters == 1 &&
@@ -147,7 +147,7 @@ leader_resign(struct step *step, uint32_t successor)
 
 	if (px->role != PAXOS_LEADER || is_alone)
 		return;
-	broadcast(step, PAXOS_RESIGNED)->nonce = successor;
+	broadcast(step, PAXOS_STEPPED_DOWN)->nonce = successor;
 	leader_step_down(step);
 	/* Leave the others time to elect one of them, even if the message is
 	 * lost and they wait for the full timeout. */

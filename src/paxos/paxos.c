@@ -98,7 +98,7 @@ static const struct {
 	[PAXOS_CHOSEN] = { learner_on_chosen, false },
 	[PAXOS_HEARTBEAT] = { acceptor_on_heartbeat, false },
 	[PAXOS_HEARD] = { proposer_on_heard, true },
-	[PAXOS_RESIGNED] = { election_on_resigned, false },
+	[PAXOS_STEPPED_DOWN] = { election_on_stepped_down, false },
 };
 
 /* Keep what every message says about its sender. */
@@ -260,8 +260,8 @@ handle_event(struct step *step, const struct paxos_event *event)
 	case PAXOS_PARTIAL:
 		leader_on_partial_message(step, event->from);
 		return OK;
-	case PAXOS_RESIGN:
-		leader_resign(step, event->successor);
+	case PAXOS_TRANSFER_LEADERSHIP:
+		leader_transfer(step, event->successor);
 		return OK;
 	case PAXOS_STUCK:
 		election_on_stuck(step);

@@ -51,7 +51,7 @@ message_is_valid(const struct paxos *px, const struct paxos_message *m)
 	switch (m->kind) {
 	case PAXOS_PREPARE:
 	case PAXOS_HEARTBEAT:
-	case PAXOS_RESIGNED:
+	case PAXOS_STEPPED_DOWN:
 		return m->ballot.registrar == m->from;
 	case PAXOS_ACCEPT:
 		return m->ballot.registrar == m->from &&

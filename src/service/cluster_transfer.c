@@ -41,7 +41,7 @@ resign(struct engine_task *task, struct engine *engine)
 	struct resignation *resignation = (struct resignation *)task;
 
 	if (engine != NULL)
-		(void)engine_resign(engine, resignation->successor);
+		(void)engine_transfer_leadership(engine, resignation->successor);
 	free(resignation);
 }
 

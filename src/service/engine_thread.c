@@ -131,7 +131,7 @@ hand_over(struct engine_thread *thread)
 {
 	uint64_t end_ms = clock_mono_ms() + HAND_OVER_MS;
 
-	if (!engine_resign(thread->engine, 0))
+	if (!engine_transfer_leadership(thread->engine, 0))
 		return;
 	while (!engine_is_led(thread->engine) && clock_mono_ms() < end_ms) {
 		const struct intake intake = wait_for_work(thread,

@@ -105,7 +105,7 @@ lie(const struct scene *s, const uint8_t *b)
 	const uint8_t *value = &values[b[9] % 4];
 	struct hash hash;
 	struct paxos_message m = {
-		.kind = (enum paxos_message_kind)(b[0] % PAXOS_RESIGNED + 1),
+		.kind = (enum paxos_message_kind)(b[0] % PAXOS_STEPPED_DOWN + 1),
 		.from = 3,
 		.run = { near(b[1], 3), b[2] % 4 + 1, b[2] > 250, { { 0 } } },
 		.applied_slot = near(b[3], px->state.slot),

@@ -291,7 +291,7 @@ slow_down(struct world *world, struct random *luck, struct site *site)
 	if (site->state == SITE_UP && site->px.role == PAXOS_LEADER) {
 		count(world, COUNT_RESIGNATIONS);
 		(void)site_feed(world, site,
-		    &(struct paxos_event){ .kind = PAXOS_RESIGN,
+		    &(struct paxos_event){ .kind = PAXOS_TRANSFER_LEADERSHIP,
 			/* any id, or none */
 			.successor = (uint32_t)(site->px.state.slot %
 			    (world->plan->n_voters + 1)) });

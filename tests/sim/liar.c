@@ -79,7 +79,7 @@ lie(struct world *world, struct random *luck, const struct site *liar,
 	static const enum paxos_message_kind kinds[] = { PAXOS_REMEMBER,
 		PAXOS_PREVOTE, PAXOS_PREVOTE_GRANTED, PAXOS_PREPARE,
 		PAXOS_REFUSED, PAXOS_DIFFERS, PAXOS_BEHIND, PAXOS_HEARTBEAT,
-		PAXOS_HEARTBEAT, PAXOS_HEARD, PAXOS_RESIGNED, PAXOS_HELLO };
+		PAXOS_HEARTBEAT, PAXOS_HEARD, PAXOS_STEPPED_DOWN, PAXOS_HELLO };
 	const struct paxos *px = &to->px;
 	struct packet *packet = packet_new(world, PACKET_PAXOS, liar->id,
 	    to->id);

@@ -81,7 +81,7 @@ kind_text(enum paxos_message_kind kind)
 		[PAXOS_DIFFERS] = "DIFFERS",
 		[PAXOS_BEHIND] = "BEHIND",
 		[PAXOS_CHOSEN] = "CHOSEN",
-		[PAXOS_RESIGNED] = "RESIGNED",
+		[PAXOS_STEPPED_DOWN] = "RESIGNED",
 	};
 
 	return texts[kind];
@@ -120,7 +120,7 @@ tell_message(struct cluster *cluster, const struct paxos_message *m)
 	if (m->kind == PAXOS_PROMISE)
 		tell(cluster, ", applied %llu", slot);
 	else if (m->kind >= PAXOS_ACCEPT && m->kind != PAXOS_REFUSED &&
-	    m->kind != PAXOS_RESIGNED)
+	    m->kind != PAXOS_STEPPED_DOWN)
 		tell(cluster, ", slot %llu", slot);
 	if (m->value.len > 0)
 		tell(cluster, " \"%.*s\"", (int)m->value.len,
@@ -445,7 +445,7 @@ cluster_yield(struct cluster *cluster, uint32_t registrar, uint32_t successor)
 {
 	take(cluster, &cluster->registrars[registrar],
 	    (struct paxos_event){
-		.kind = PAXOS_RESIGN, .successor = successor });
+		.kind = PAXOS_TRANSFER_LEADERSHIP, .successor = successor });
 }
 
 void

@@ -208,7 +208,7 @@ paxos_step__alone_then_joined__heartbeats(void **state)
 static void
 paxos_step__leader_resigns__others_come_first(void **state)
 {
-	const struct paxos_event yield = { .kind = PAXOS_RESIGN };
+	const struct paxos_event yield = { .kind = PAXOS_TRANSFER_LEADERSHIP };
 	const struct paxos_membership alone = {
 		.slot = 3, .voters = { SELF }, .n_voters = 1
 	};
