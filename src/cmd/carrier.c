@@ -48,7 +48,7 @@ struct job {
 	char aging[DATE_TEXT]; /* the day on which its rest is over, or "" */
 	unsigned n_inside;       /* names released before their block */
 	struct remote remote;
-	bool is_rehearsal;  /* the dry run of --at: print only refusals */
+	bool is_dry_run;  /* the dry run of --at: print only refusals */
 	bool is_open;       /* remote is */
 	bool knows_carrier; /* the registry has the OCN of the port codes */
 	struct remote_message update;
@@ -83,7 +83,7 @@ print_result(const struct job *job, const struct remote_reply *reply,
 	bool has_pin = is_done && job->pin[0] != '\0' && !job->order.is_dry;
 	char spelled[SUBJECT_TEXT];
 
-	if (is_done && job->is_rehearsal)
+	if (is_done && job->is_dry_run)
 		return EXIT_DONE;
 	if (job->order.is_json) {
 		struct json_message *out = message_create();
@@ -658,9 +658,9 @@ rehearse_and_wait(struct job *job, const struct command_update *command)
 	const uint64_t offset_ms = clock_wall_ms() - clock_mono_ms();
 	char text[TIME_TEXT];
 
-	job->order.is_dry = job->is_rehearsal = true;
+	job->order.is_dry = job->is_dry_run = true;
 	int code = run_each(job, command);
-	job->order.is_dry = job->is_rehearsal = false;
+	job->order.is_dry = job->is_dry_run = false;
 	if (code != EXIT_DONE) {
 		fputs("e164ctl: nothing was changed, and nothing will be\n",
 		    stderr);

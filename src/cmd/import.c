@@ -17,7 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { REHEARSAL_ARENA_MAX = 2 * 1024 * 1024 }; /* bytes of one batch */
+enum { DRY_RUN_ARENA_MAX = 2 * 1024 * 1024 }; /* bytes of one batch */
 
 /* Check that the options go with each other and with the format. */
 static int
@@ -257,7 +257,7 @@ take_row(struct importer *importer, struct row_batch *batch, struct row *row)
 	const struct blob name = row->rrs[row->n - 1].owner;
 
 	if (file_names_has(&importer->unsent, name) ||
-	    (importer->is_rehearsal &&
+	    (importer->is_dry_run &&
 		!file_names_has(&importer->undecided, name)))
 		return;
 	if (copies_have(&importer->copies, &row->rrs[0])) {
@@ -293,8 +293,8 @@ fill_batch(struct importer *importer, struct row_batch *batch)
 		if (status == OK) {
 			take_row(importer, batch, &row);
 			/* the rows that a rehearsal skips take memory, too */
-			if (importer->is_rehearsal && !importer->is_atomic &&
-			    batch->arena.total > REHEARSAL_ARENA_MAX)
+			if (importer->is_dry_run && !importer->is_atomic &&
+			    batch->arena.total > DRY_RUN_ARENA_MAX)
 				break;
 		} else if (status == ERR_MALFORMED) {
 			/* the first pass has reported it */
@@ -318,7 +318,7 @@ finish_batch(struct importer *importer, struct row_batch *batch)
 		row_batch_reset(batch);
 		return;
 	}
-	enum status status = importer->is_dry && !importer->is_rehearsal ?
+	enum status status = importer->is_dry && !importer->is_dry_run ?
 	    importer_compare(importer, batch) :
 	    OK;
 	if (status == OK && batch->has_removals)
@@ -532,9 +532,9 @@ rehearse(struct importer *importer)
 	if (importer->undecided.n == 0 ||
 	    (importer->n_batches < 2 && importer->ocns.n_rrs == 0))
 		return;
-	importer->is_dry = importer->is_rehearsal = true;
+	importer->is_dry = importer->is_dry_run = true;
 	send_file(importer);
-	importer->is_dry = importer->is_rehearsal = false;
+	importer->is_dry = importer->is_dry_run = false;
 	importer->slot = 0;
 }
 

@@ -406,7 +406,7 @@ on_answer(struct importer *importer, const struct answer *answer)
 		importer->first_slot = answer->slot;
 	if (answer->rcode != 0) {
 		on_refusal(importer, batch, answer);
-	} else if (!importer->is_rehearsal) {
+	} else if (!importer->is_dry_run) {
 		print_warnings(importer, batch, answer);
 		count_range(importer, batch, answer);
 	}

@@ -51,7 +51,7 @@ struct importer {
 	bool is_port;   /* --take-over */
 	bool is_dry;       /* --dry-run */
 	bool rehearses;    /* a dry run may precede the real one */
-	bool is_rehearsal; /* that dry run is under way */
+	bool is_dry_run; /* that dry run is under way */
 	bool forces;      /* --force */
 	bool is_deleting;  /* --delete: the rows are released */
 	bool is_atomic;    /* --atomic: one request has all rows */

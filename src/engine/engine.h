@@ -156,9 +156,9 @@ struct clock_guard *engine_clock_guard(struct engine *engine);
  * Read and check the whole store, unless the start has done so. Changes go on
  * meanwhile. A damaged store ends the process through config.fatal, and the
  * next start makes it again. Any thread may call it, once.
- * @param must_end asked again and again whether to give up.
+ * @param should_stop asked again and again whether to give up.
  */
-void engine_check_store(struct engine *engine, bool (*must_end)(void *arg),
+void engine_check_store(struct engine *engine, bool (*should_stop)(void *arg),
     void *arg);
 
 /* --- requests */

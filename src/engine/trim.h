@@ -29,7 +29,7 @@ struct trim {
 	uint64_t journal_bytes;      /* of segments that are not archived */
 	uint64_t archive_bytes;      /* the archive's bound */
 	uint64_t retention_ms;            /* age at which changes expire; 0: never */
-	bool (*must_end)(void *arg); /* asked during long steps */
+	bool (*should_stop)(void *arg); /* asked during long steps */
 	void *arg;
 	/* about the present snapshot: */
 	bool is_known;
@@ -46,7 +46,7 @@ struct trim {
  * or remove a segment.
  * @return OK: call again; ERR_NOT_FOUND: nothing is due; ERR_IO, ERR_FULL,
  * ERR_CORRUPT with reason: nothing was lost, try again later; ERR_CLOSED:
- * must_end returned true.
+ * should_stop returned true.
  */
 MUST_CHECK enum status trim_step(struct trim *trim, struct reason *reason);
 

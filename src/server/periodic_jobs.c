@@ -33,7 +33,7 @@ struct trim_job {
 };
 
 static bool
-must_end(void *arg)
+should_stop(void *arg)
 {
 	struct trim_job *job = arg;
 
@@ -45,7 +45,7 @@ run_check(void *arg)
 {
 	struct trim_job *job = arg;
 
-	engine_check_store(job->trim.engine, must_end, job);
+	engine_check_store(job->trim.engine, should_stop, job);
 	job->trim_ms = clock_mono_ms() + IDLE_S * 1000;
 	work_queue_add(job->queue, &job->step);
 }
@@ -89,7 +89,7 @@ trim_job_start(struct service *service, const struct conf *conf)
 		.journal_bytes = conf->journal_bytes,
 		.archive_bytes = conf->archive_bytes,
 		.retention_ms = conf->retention_ms,
-		.must_end = must_end,
+		.should_stop = should_stop,
 		.arg = job,
 	};
 	job->scrubber = service->scrubber;

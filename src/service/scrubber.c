@@ -277,7 +277,7 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 {
 	struct engine *engine = scrubber->service->engine;
 	const char *state = scrubber->service->conf->state;
-	struct snapshot_sink sink = { .must_end = trim->must_end,
+	struct snapshot_sink sink = { .should_stop = trim->should_stop,
 		.arg = trim->arg };
 	struct pass *pass = &scrubber->pass;
 	struct reason reason = { "" };
@@ -305,7 +305,7 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 	pass->is_snapshot_corrupt = status != OK && status != ERR_NOT_FOUND;
 	if (pass->is_snapshot_corrupt)
 		note_corruption(scrubber, &reason);
-	status = store_verify(engine_store(engine), trim->must_end, trim->arg,
+	status = store_verify(engine_store(engine), trim->should_stop, trim->arg,
 	    &reason);
 	if (status == OK)
 		return enter(pass, PHASE_SNAPSHOT);

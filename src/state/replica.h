@@ -85,12 +85,12 @@ MUST_CHECK enum status replica_load_image(struct replica *replica,
 /*
  * Read the whole store and compare it with its digest. This finds what the disk
  * has lost or changed. Any thread may call it, one at a time.
- * @param must_end called for each name; true ends the reading with OK.
+ * @param should_stop called for each name; true ends the reading with OK.
  * @return OK; as store_load, with reason: end the process, the next start makes
  * the store again.
  */
 MUST_CHECK enum status replica_check_store(struct replica *replica,
-    bool (*must_end)(void *arg), void *arg, struct reason *reason);
+    bool (*should_stop)(void *arg), void *arg, struct reason *reason);
 
 /* Load the tables of keys and members from the store. @return as store_walk. */
 MUST_CHECK enum status replica_load_tables(struct replica *replica,

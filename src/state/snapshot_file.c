@@ -277,7 +277,7 @@ snapshot_file_take(struct snapshot_file *file, enum peer_frame type,
 {
 	const struct snapshot_sink *sink = file->sink;
 
-	if (sink != NULL && sink->must_end != NULL && sink->must_end(sink->arg))
+	if (sink != NULL && sink->should_stop != NULL && sink->should_stop(sink->arg))
 		return ERR_CLOSED;
 	enum status status = take_frame(file, type, body, reason);
 	return status == ERR_MALFORMED || status == ERR_DIVERGED ?

@@ -113,7 +113,7 @@ struct snapshot_sink {
 	 * until the call returns. */
 	enum status (*file)(void *arg, const char *name, struct blob content);
 	/* May be NULL. True ends the reading with ERR_CLOSED. */
-	bool (*must_end)(void *arg);
+	bool (*should_stop)(void *arg);
 	void *arg;
 	struct digest digest; /* out: of the state */
 };

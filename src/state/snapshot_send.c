@@ -327,7 +327,7 @@ snapshot_send(const struct snapshot_source *source, snapshot_put_fn *put,
 
 struct saving {
 	struct snapshot_file *file;
-	bool (*must_end)(void *arg);
+	bool (*should_stop)(void *arg);
 	void *arg;
 };
 
@@ -337,16 +337,16 @@ save_frame(void *arg, enum peer_frame type, struct blob body,
 {
 	const struct saving *saving = arg;
 
-	return saving->must_end != NULL && saving->must_end(saving->arg) ?
+	return saving->should_stop != NULL && saving->should_stop(saving->arg) ?
 	    ERR_CLOSED :
 	    snapshot_file_put(saving->file, type, body, reason);
 }
 
 enum status
 snapshot_save(const struct snapshot_source *source, const char *path,
-    bool (*must_end)(void *arg), void *arg, struct reason *reason)
+    bool (*should_stop)(void *arg), void *arg, struct reason *reason)
 {
-	struct saving saving = { .must_end = must_end, .arg = arg };
+	struct saving saving = { .should_stop = should_stop, .arg = arg };
 
 	enum status status = snapshot_file_create(&saving.file, path, reason);
 	if (status != OK)

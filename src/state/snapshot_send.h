@@ -51,12 +51,12 @@ MUST_CHECK enum status snapshot_send(const struct snapshot_source *source,
 
 /*
  * Write a snapshot into a file (state/snapshot_file.h).
- * @param must_end asked for each frame; NULL: never.
- * @return OK: it is durable; ERR_CLOSED: must_end returned true; as
+ * @param should_stop asked for each frame; NULL: never.
+ * @return OK: it is durable; ERR_CLOSED: should_stop returned true; as
  * snapshot_send and snapshot_file_finish. After an error the old file remains.
  */
 MUST_CHECK enum status snapshot_save(const struct snapshot_source *source,
-    const char *path, bool (*must_end)(void *arg), void *arg,
+    const char *path, bool (*should_stop)(void *arg), void *arg,
     struct reason *reason);
 
 #endif

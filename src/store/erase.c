@@ -129,7 +129,7 @@ clear_log(struct store *store)
 }
 
 enum status
-store_erase_remains(struct store *store, bool (*must_end)(void *arg), void *arg,
+store_erase_remains(struct store *store, bool (*should_stop)(void *arg), void *arg,
     struct reason *reason)
 {
 	/* A new page of an index has what its buffer had before. */
@@ -141,7 +141,7 @@ store_erase_remains(struct store *store, bool (*must_end)(void *arg), void *arg,
 	int error = 0;
 
 	writer_count_copy(store, 1);
-	while (i < n && error == 0 && !store->has_failed && !must_end(arg)) {
+	while (i < n && error == 0 && !store->has_failed && !should_stop(arg)) {
 		error = clear_some(store, all[i], page);
 		page += PAGES_AT_ONCE;
 		if (error == DB_PAGE_NOTFOUND) {

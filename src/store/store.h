@@ -207,21 +207,21 @@ bool store_is_complete(const struct store *store);
 /*
  * Read the files of the databases, and check the checksum of every page.
  * Changes go on meanwhile. Any thread.
- * @param must_end may be NULL.
- * @return OK; ERR_CLOSED: must_end returned true; ERR_CORRUPT, ERR_NOT_FOUND,
+ * @param should_stop may be NULL.
+ * @return OK; ERR_CLOSED: should_stop returned true; ERR_CORRUPT, ERR_NOT_FOUND,
  * ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status store_verify(const struct store *store,
-    bool (*must_end)(void *arg), void *arg, struct reason *reason);
+    bool (*should_stop)(void *arg), void *arg, struct reason *reason);
 
 /*
  * Remove from the files all remains of records that were deleted or replaced up
  * to the present store_position. It reads the whole store; changes go on
  * meanwhile. Any thread, one at a time.
- * @return OK; ERR_CLOSED: must_end returned true; ERR_IO with reason.
+ * @return OK; ERR_CLOSED: should_stop returned true; ERR_IO with reason.
  */
 MUST_CHECK enum status store_erase_remains(struct store *store,
-    bool (*must_end)(void *arg), void *arg, struct reason *reason);
+    bool (*should_stop)(void *arg), void *arg, struct reason *reason);
 
 /* The last slot that was submitted. Any thread. */
 uint64_t store_last_slot(struct store *store);

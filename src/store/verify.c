@@ -68,7 +68,7 @@ verify_page(int fd, const char *path, uint64_t at, size_t len,
 }
 
 enum status
-store_verify(const struct store *store, bool (*must_end)(void *arg), void *arg,
+store_verify(const struct store *store, bool (*should_stop)(void *arg), void *arg,
     struct reason *reason)
 {
 	static const char *const names[] = { "records.db", "meta.db", "time.db",
@@ -87,7 +87,7 @@ store_verify(const struct store *store, bool (*must_end)(void *arg), void *arg,
 		if (store->is_open)
 			(void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
 		for (uint64_t at = 0; status == OK; at += len)
-			status = must_end != NULL && must_end(arg) ?
+			status = should_stop != NULL && should_stop(arg) ?
 			    ERR_CLOSED :
 			    verify_page(fd, path, at, len, reason);
 		close(fd);

@@ -21,7 +21,7 @@
 enum { LAST_LINE_MS = 2000 };
 
 /* Whether only this program causes an event, or strangers can at will. */
-enum from { FROM_OURS, FROM_STRANGER };
+enum from { FROM_OURS, FROM_ANYBODY };
 
 static const struct {
 	const char *id;
@@ -179,7 +179,7 @@ log_event(enum log_id id, const struct log_field *fields, size_t n_fields)
 	if (state.look.format == LOG_FORMAT_AUTO)
 		set_look(look_of(LOG_FORMAT_AUTO));
 	bool is_written = rows[id].level <= state.level;
-	if (is_written && rows[id].from == FROM_STRANGER) {
+	if (is_written && rows[id].from == FROM_ANYBODY) {
 		report_limited(id, now_ms);
 		is_written = log_limit_admit(&state.limits[id], LOG_BURST,
 		    now_ms);

@@ -68,7 +68,7 @@ trim_all(struct engine *engine)
 	const struct xfr_source history = { .arg = engine,
 		.changeset = changeset };
 	struct trim trim = {
-		.engine = engine, .history = &history, .must_end = never_ends
+		.engine = engine, .history = &history, .should_stop = never_ends
 	};
 	enum status status = OK;
 
