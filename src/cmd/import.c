@@ -207,7 +207,7 @@ keep_soa(struct importer *importer, const struct row *row)
  * ones. */
 static void
 remove_name(struct importer *importer, struct row_batch *batch,
-    const struct row_fault *fault)
+    const struct row_error *fault)
 {
 	importer->faulty_name = fault->owner;
 	if (fault->owner.len > 0 && batch->n_rows > 0 &&
@@ -287,7 +287,7 @@ fill_batch(struct importer *importer, struct row_batch *batch)
 	struct row row;
 
 	while (row_batch_has_space(batch)) {
-		struct row_fault fault = { .path = NULL };
+		struct row_error fault = { .path = NULL };
 		enum status status = import_file_next(importer->file, &row,
 		    &batch->arena, &fault);
 		if (status == OK) {
@@ -301,7 +301,7 @@ fill_batch(struct importer *importer, struct row_batch *batch)
 			remove_name(importer, batch, &fault);
 		} else {
 			if (status != ERR_NOT_FOUND)
-				importer_fault(importer, &fault);
+				importer_error(importer, &fault);
 			importer->is_stopped = status != ERR_NOT_FOUND;
 			return false;
 		}
@@ -488,7 +488,7 @@ report(struct importer *importer)
 enum status
 importer_open_file(struct importer *importer)
 {
-	struct row_fault fault = { .path = NULL };
+	struct row_error fault = { .path = NULL };
 	enum status status = OK;
 
 	import_file_close(importer->file);

@@ -38,7 +38,7 @@ static const struct import_wait {
 };
 
 void
-importer_fault(struct importer *importer, const struct row_fault *fault)
+importer_error(struct importer *importer, const struct row_error *fault)
 {
 	progress_clear(&importer->progress);
 	importer->n_faults++;
@@ -287,7 +287,7 @@ static void
 on_refusal(struct importer *importer, struct row_batch *batch,
     const struct answer *answer)
 {
-	struct row_fault fault;
+	struct row_error fault;
 
 	if (answer->error_code == ERROR_CODE_TOO_LARGE &&
 	    batch->current.to - batch->current.from > 1) {
@@ -298,7 +298,7 @@ on_refusal(struct importer *importer, struct row_batch *batch,
 	fault.path = batch->paths[row];
 	fault.line = batch->lines[row];
 	tool_refusal(&fault.reason, answer);
-	importer_fault(importer, &fault);
+	importer_error(importer, &fault);
 	if (importer->keeps_going)
 		importer->n_skipped += row_batch_leave_out(batch, row) - 1;
 	else

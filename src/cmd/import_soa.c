@@ -104,11 +104,11 @@ importer_set_soa(struct importer *importer)
 			importer->slot = answer.slot;
 		if (answer.rcode == 0)
 			continue;
-		struct row_fault fault = { .path = importer->soa_path,
+		struct row_error fault = { .path = importer->soa_path,
 			.line = importer->soa_line,
 			.column = 1 };
 		tool_refusal(&fault.reason, &answer);
-		importer_fault(importer, &fault);
+		importer_error(importer, &fault);
 		return;
 	}
 	reason_set(&importer->reason,

@@ -99,7 +99,7 @@ struct importer {
 };
 
 /* Print what is wrong with a row, and count it. */
-void importer_fault(struct importer *importer, const struct row_fault *fault);
+void importer_error(struct importer *importer, const struct row_error *fault);
 
 /* End the import with an error. Only the first error counts. */
 void importer_fail(struct importer *importer, enum status status);

@@ -155,7 +155,7 @@ is_host_port(struct blob text)
 
 /* RFC 4694 4: rn is + and hex digits; without + it needs rn-context. */
 static const char *
-rn_fault(struct blob value, bool has_context)
+rn_error(struct blob value, bool has_context)
 {
 	bool is_global = begins_with(value, "+");
 	size_t n = 0;
@@ -173,7 +173,7 @@ rn_fault(struct blob value, bool has_context)
 
 /* Check the parameters ";name=value;..." of portability data. */
 static const char *
-portability_fault(struct blob parameters)
+portability_error(struct blob parameters)
 {
 	struct blob rest = parameters;
 	struct blob rn = { .data = NULL };
@@ -201,13 +201,13 @@ portability_fault(struct blob parameters)
 		return "pstn without npdi (RFC 4769)";
 	if (n_rn > 1)
 		return "rn more than once (RFC 4694)";
-	return n_rn == 1 ? rn_fault(rn, has_context) : NULL;
+	return n_rn == 1 ? rn_error(rn, has_context) : NULL;
 }
 
 /* Check number and parameters behind "tel:". RFC 3966 5.1.1 allows separators
  * between the digits. */
 static const char *
-tel_fault(struct blob rest, bool is_pstn, struct tn number)
+tel_error(struct blob rest, bool is_pstn, struct tn number)
 {
 	struct blob subscriber = take_until(&rest, ";");
 	struct tn tn = { 0 };
@@ -223,12 +223,12 @@ tel_fault(struct blob rest, bool is_pstn, struct tn number)
 	}
 	if (tn.packed != number.packed)
 		return "tel: another number than this one";
-	return is_pstn ? portability_fault(rest) : NULL;
+	return is_pstn ? portability_error(rest) : NULL;
 }
 
 /* Check user@host;parameters?headers. Portability data is in the user part. */
 static const char *
-sip_fault(struct blob rest, bool is_pstn)
+sip_error(struct blob rest, bool is_pstn)
 {
 	struct blob all = rest;
 	struct blob user = take_until(&rest, "@");
@@ -248,11 +248,11 @@ sip_fault(struct blob rest, bool is_pstn)
 	if (!is_pstn)
 		return NULL;
 	take_until(&user, ";");
-	return portability_fault(user);
+	return portability_error(user);
 }
 
 static const char *
-mail_fault(struct blob rest)
+mail_error(struct blob rest)
 {
 	struct blob address = take_until(&rest, "?");
 	struct blob local = take_until(&address, "@");
@@ -263,7 +263,7 @@ mail_fault(struct blob rest)
 
 /* Check //user@host:port/path. */
 static const char *
-authority_fault(struct blob rest)
+authority_error(struct blob rest)
 {
 	if (!begins_with(rest, "//"))
 		return "no // after the scheme";
@@ -301,7 +301,7 @@ is_safe_to_dial(struct blob rest)
 }
 
 static const char *
-scheme_fault(struct blob scheme, struct blob rest, bool is_pstn,
+scheme_error(struct blob scheme, struct blob rest, bool is_pstn,
     struct tn number)
 {
 	if (rest.len == 0)
@@ -310,14 +310,14 @@ scheme_fault(struct blob scheme, struct blob rest, bool is_pstn,
 		return "one of , & $ in a URI that is dialled: they mean "
 		       "something else in dial plans";
 	if (blob_is(scheme, "sip") || blob_is(scheme, "sips"))
-		return sip_fault(rest, is_pstn);
+		return sip_error(rest, is_pstn);
 	if (blob_is(scheme, "tel"))
-		return tel_fault(rest, is_pstn, number);
+		return tel_error(rest, is_pstn, number);
 	if (blob_is(scheme, "mailto"))
-		return mail_fault(rest);
+		return mail_error(rest);
 	if (blob_is(scheme, "http") || blob_is(scheme, "https") ||
 	    blob_is(scheme, "ftp") || blob_is(scheme, "ldap"))
-		return authority_fault(rest);
+		return authority_error(rest);
 	return NULL;
 }
 
@@ -338,7 +338,7 @@ enum_uri_check(struct blob uri, const char *schemes, struct blob service,
 	} else {
 		rest.data++;
 		rest.len--;
-		fault = scheme_fault(scheme, rest,
+		fault = scheme_error(scheme, rest,
 		    begins_with(service, "pstn:"), number);
 	}
 	if (fault == NULL)

@@ -232,7 +232,7 @@ has(struct blob text, char c)
 
 /* Check the fields by themselves. @return NULL: they are good. */
 static const char *
-field_fault(const struct naptr *naptr)
+field_error(const struct naptr *naptr)
 {
 	if (!blob_is(naptr->flags, "u"))
 		return "flags are not \"u\"";
@@ -257,7 +257,7 @@ field_fault(const struct naptr *naptr)
 
 /* Find a reference that some SIP servers read otherwise. */
 static const char *
-reference_fault(struct blob replacement)
+reference_error(struct blob replacement)
 {
 	for (size_t i = 0; i + 1 < replacement.len; i++) {
 		if (replacement.data[i] != '\\')
@@ -276,7 +276,7 @@ reference_fault(struct blob replacement)
 
 /* Check pattern and replacement. @return NULL: they are good. */
 static const char *
-rule_fault(const struct naptr_rule *rule)
+rule_error(const struct naptr_rule *rule)
 {
 	/* Kamailio and FreeSWITCH split there, escaped or not */
 	if (has(rule->pattern, '!') || has(rule->replacement, '!'))
@@ -287,7 +287,7 @@ rule_fault(const struct naptr_rule *rule)
 	if (rule->n_groups > GROUPS_MAX)
 		return "more than 6 groups in the pattern: some SIP servers "
 		       "refuse that";
-	return reference_fault(rule->replacement);
+	return reference_error(rule->replacement);
 }
 
 /* A record whose fields are right. */
@@ -302,7 +302,7 @@ check_record(struct checked *out, struct blob rdata, struct reason *reason)
 {
 	struct naptr naptr;
 
-	const char *fault = naptr_read(&naptr, rdata) ? field_fault(&naptr) :
+	const char *fault = naptr_read(&naptr, rdata) ? field_error(&naptr) :
 							"not a NAPTR record";
 	if (fault == NULL) {
 		out->service = (struct blob){ naptr.services.data + 4,
@@ -311,7 +311,7 @@ check_record(struct checked *out, struct blob rdata, struct reason *reason)
 			OK ||
 		    naptr_rule_make(&out->rule, naptr.regexp, reason) != OK)
 			return ERR_BAD_VALUE;
-		fault = rule_fault(&out->rule);
+		fault = rule_error(&out->rule);
 	}
 	if (fault == NULL)
 		return OK;

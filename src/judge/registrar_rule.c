@@ -76,7 +76,7 @@ is_other_newcomer(const struct registrar_record *old,
 
 /* Reason why the cluster does not allow the step, or NULL. */
 static const char *
-step_fault(const struct registrar_table *table,
+step_error(const struct registrar_table *table,
     const struct registrar_record *old, const struct registrar_record *now)
 {
 	unsigned voters = registrar_count(table, REGISTRAR_VOTER);
@@ -121,7 +121,7 @@ check_step(struct validation *validation, const struct write_set_name *name,
 	if (name->before.rrsets.len > 0 &&
 	    registrar_read(&old, name->before.rrsets) != OK)
 		return ERR_CORRUPT;
-	const char *fault = step_fault(table, &old, now);
+	const char *fault = step_error(table, &old, now);
 	return fault == NULL ? OK : refuse(validation, name, fault);
 }
 

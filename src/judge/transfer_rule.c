@@ -20,7 +20,7 @@ digest_fits(const uint8_t *lens, size_t n, uint8_t type, size_t len)
 
 /* RFC 4034 5.1, 4509, 5933, 6605: SHA-1, SHA-256, GOST, SHA-384. */
 static const char *
-ds_fault(struct blob rdata)
+ds_error(struct blob rdata)
 {
 	static const uint8_t lens[] = { 0, 20, 32, 32, 48 };
 
@@ -32,7 +32,7 @@ ds_fault(struct blob rdata)
 
 /* RFC 4255 3.1, 6594: SHA-1, SHA-256. */
 static const char *
-sshfp_fault(struct blob rdata)
+sshfp_error(struct blob rdata)
 {
 	static const uint8_t lens[] = { 0, 20, 32 };
 
@@ -43,7 +43,7 @@ sshfp_fault(struct blob rdata)
 }
 
 static const char *
-dnskey_fault(struct blob rdata)
+dnskey_error(struct blob rdata)
 {
 	enum { PRIVATE_DNS = 253, PRIVATE_OID = 254 };
 
@@ -56,7 +56,7 @@ dnskey_fault(struct blob rdata)
 }
 
 static const char *
-cert_fault(struct blob rdata)
+cert_error(struct blob rdata)
 {
 	enum { HEAD_LEN = 5 };
 
@@ -68,7 +68,7 @@ cert_fault(struct blob rdata)
 
 /* RFC 1876 2: a size is a digit and a power of ten; 0 has no power. */
 static const char *
-loc_fault(struct blob rdata)
+loc_error(struct blob rdata)
 {
 	require(rdata.len > 3);
 	for (size_t i = 1; i <= 3; i++) {
@@ -119,7 +119,7 @@ highest_reference(struct blob replacement)
 /* RFC 3402 3.2: delimiter, pattern, delimiter, replacement, delimiter,
  * flags. */
 static const char *
-naptr_fault(struct blob rdata)
+naptr_error(struct blob rdata)
 {
 	struct blob pattern;
 	struct blob replacement;
@@ -282,7 +282,7 @@ param_is_good(uint16_t key, struct blob value, struct blob params)
 }
 
 static const char *
-svcb_fault(struct blob rdata)
+svcb_error(struct blob rdata)
 {
 	enum { PRIORITY_LEN = 2 };
 
@@ -322,26 +322,26 @@ is_assigned(uint16_t type)
 }
 
 const char *
-transfer_rule_fault(uint16_t type, struct blob rdata)
+transfer_rule_error(uint16_t type, struct blob rdata)
 {
 	switch (type) {
 	case TYPE_LOC:
-		return loc_fault(rdata);
+		return loc_error(rdata);
 	case TYPE_NAPTR:
-		return naptr_fault(rdata);
+		return naptr_error(rdata);
 	case TYPE_CERT:
-		return cert_fault(rdata);
+		return cert_error(rdata);
 	case TYPE_DS:
 	case TYPE_CDS:
-		return ds_fault(rdata);
+		return ds_error(rdata);
 	case TYPE_SSHFP:
-		return sshfp_fault(rdata);
+		return sshfp_error(rdata);
 	case TYPE_DNSKEY:
 	case TYPE_CDNSKEY:
-		return dnskey_fault(rdata);
+		return dnskey_error(rdata);
 	case TYPE_SVCB:
 	case TYPE_HTTPS:
-		return svcb_fault(rdata);
+		return svcb_error(rdata);
 	default:
 		return rdata_layout(type) == NULL && is_assigned(type) ?
 		    "a type whose data the registry cannot check" :

@@ -17,6 +17,6 @@
  * @param rdata well formed (rdata_check).
  * @return NULL: all secondaries accept it; else why not, a static string.
  */
-const char *transfer_rule_fault(uint16_t type, struct blob rdata);
+const char *transfer_rule_error(uint16_t type, struct blob rdata);
 
 #endif

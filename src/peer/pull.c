@@ -128,7 +128,7 @@ pull_end_read(struct pull_end *out, struct blob body)
 }
 
 enum status
-pull_end_fault(struct blob body, struct reason *reason)
+pull_end_error(struct blob body, struct reason *reason)
 {
 	struct pull_end end;
 

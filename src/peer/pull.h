@@ -106,6 +106,6 @@ MUST_CHECK enum status pull_end_read(struct pull_end *out, struct blob body);
 
 /* Decode an END that comes before the answer is complete.
  * @return its status, with its reason; ERR_MALFORMED if that is OK. */
-MUST_CHECK enum status pull_end_fault(struct blob body, struct reason *reason);
+MUST_CHECK enum status pull_end_error(struct blob body, struct reason *reason);
 
 #endif

@@ -293,7 +293,7 @@ is_status(struct blob value)
 
 /* @return NULL: the value is good; else what a good one looks like. */
 static const char *
-value_fault(enum value_kind kind, struct blob value)
+value_error(enum value_kind kind, struct blob value)
 {
 	struct digits_range range;
 	unsigned percent;
@@ -377,7 +377,7 @@ attribute_check(const struct attribute *attribute, enum name_kind kind,
 		    "ASCII without spaces");
 		return ERR_BAD_VALUE;
 	}
-	const char *fault = value_fault(p->kind, attribute->value);
+	const char *fault = value_error(p->kind, attribute->value);
 	if (fault != NULL) {
 		reason_set(reason, "%.*s: %s expected", name_len, name, fault);
 		return ERR_BAD_VALUE;

@@ -147,7 +147,7 @@ request_rr_has_data(const struct request_rr *rr, enum request_section part)
 }
 
 const char *
-request_rr_fault(const struct request_rr *rr, enum request_section part)
+request_rr_error(const struct request_rr *rr, enum request_section part)
 {
 	bool has_data = request_rr_has_data(rr, part);
 	bool is_add = rr->rclass == CLASS_IN && part == SECTION_UPDATE;
@@ -172,7 +172,7 @@ static enum status
 check_rr(const struct request_rr *rr, enum request_section part,
     struct reason *reason)
 {
-	const char *fault = request_rr_fault(rr, part);
+	const char *fault = request_rr_error(rr, part);
 
 	if (fault != NULL) {
 		reason_set(reason, "a record of the request has %s", fault);

@@ -117,7 +117,7 @@ bool request_rr_has_data(const struct request_rr *rr, enum request_section part)
  * 3.2, 3.4.1.2).
  * @return NULL: they do; else what is wrong, to be put behind "has".
  */
-const char *request_rr_fault(const struct request_rr *rr,
+const char *request_rr_error(const struct request_rr *rr,
     enum request_section part);
 
 /* Length of the encoding, bytes. It may be more than REQUEST_BYTES_MAX. */

@@ -132,7 +132,7 @@ receive_all(struct backfill *fetch, struct stream *stream,
 		if (status != OK)
 			return status;
 		if (type != PEER_CHANGESET)
-			return type == PEER_END ? pull_end_fault(body, reason) :
+			return type == PEER_END ? pull_end_error(body, reason) :
 						  ERR_MALFORMED;
 		status = backfill_add(fetch, body, reason);
 		for (len += body.len; len >= BURST_LEN; len -= BURST_LEN)

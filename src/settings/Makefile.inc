@@ -1,7 +1,7 @@
 noinst_LIBRARIES += src/libsettings.a
 src_libsettings_a_SOURCES = \
-	src/settings/fault.c \
-	src/settings/fault.h \
+	src/settings/diagnostic.c \
+	src/settings/diagnostic.h \
 	src/settings/load.c \
 	src/settings/schema.c \
 	src/settings/schema.h \

@@ -12,7 +12,7 @@
 #include "base/reason.h"
 #include "base/text.h"
 #include "base/xalloc.h"
-#include "settings/fault.h"
+#include "settings/diagnostic.h"
 #include "settings/schema.h"
 #include "settings/value.h"
 
@@ -79,7 +79,7 @@ report_form(struct loader *loader, const char *path, const char *expected,
 	} else if (value->type == YAML_SEQUENCE_NODE) {
 		found = "a list";
 	}
-	fault_print(&loader->faults, place_of(is_empty(value) ? key : value),
+	diagnostic_print(&loader->faults, place_of(is_empty(value) ? key : value),
 	    "'%s': expected %s, found %s%.60s%s", path, expected, quote, found,
 	    quote);
 }
@@ -101,14 +101,14 @@ set_value(struct loader *loader, const struct option *option,
 			option_expected(option->kind),
 		    key, value);
 	else if (strncmp(tag, standard_tag, strlen(standard_tag)) != 0)
-		fault_print(&loader->faults, place_of(value),
+		diagnostic_print(&loader->faults, place_of(value),
 		    "tags ('%.60s') are not supported", tag);
 	else if (strlen(text_of(value)) != value->data.scalar.length)
-		fault_print(&loader->faults, place_of(value),
+		diagnostic_print(&loader->faults, place_of(value),
 		    "'%s': a NUL character is not allowed", option->path);
 	else if (value_set(&loader->conf, option, text_of(value),
 		     &reason) != OK)
-		fault_print(&loader->faults, place_of(value), "%s",
+		diagnostic_print(&loader->faults, place_of(value), "%s",
 		    reason.text);
 }
 
@@ -147,7 +147,7 @@ find_key(struct loader *loader, const char *cluster, const yaml_node_t *key,
 	char near[OPTION_PATH_MAX];
 
 	if (key->type != YAML_SCALAR_NODE) {
-		fault_print(&loader->faults, place,
+		diagnostic_print(&loader->faults, place,
 		    "expected the name of an option");
 		return false;
 	}
@@ -158,7 +158,7 @@ find_key(struct loader *loader, const char *cluster, const yaml_node_t *key,
 	*option = is_name ? option_find(path) : NULL;
 	if (*option == NULL && !(is_name && option_is_cluster(path))) {
 		bool is_near = is_name && option_suggest(near, path);
-		fault_print(&loader->faults, place,
+		diagnostic_print(&loader->faults, place,
 		    "unknown option '%.60s'%s%s%s", text_of(key),
 		    is_near ? "; did you mean '" : "", is_near ? near : "",
 		    is_near ? "'?" : "");
@@ -168,7 +168,7 @@ find_key(struct loader *loader, const char *cluster, const yaml_node_t *key,
 	    &loader->seen[*option - option_table] :
 	    &loader->seen_cluster[option_cluster_first(path)];
 	if (*seen != 0) {
-		fault_print(&loader->faults, place,
+		diagnostic_print(&loader->faults, place,
 		    "'%s' appears twice, first in line %zu", path, *seen);
 		return false;
 	}
@@ -209,14 +209,14 @@ check_required(struct loader *loader)
 
 	for (size_t i = 0; i < option_table_len; i++) {
 		if (option_table[i].fallback == NULL && loader->seen[i] == 0)
-			fault_print(&loader->faults, whole,
+			diagnostic_print(&loader->faults, whole,
 			    "'%s' is missing: %s", option_table[i].path,
 			    option_table[i].help);
 	}
 	size_t dns = (size_t)(option_find("listen.dns") - option_table);
 	if (loader->seen[dns] != 0 && loader->conf.n_dns == 0 &&
 	    loader->faults.n == 0)
-		fault_print(&loader->faults,
+		diagnostic_print(&loader->faults,
 		    (struct place){ loader->seen[dns], 1, 1 },
 		    "'listen.dns': expected at least one address");
 }
@@ -240,7 +240,7 @@ report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 	bool is_colon = parser->error == YAML_PARSER_ERROR &&
 	    at + 1 < loader->faults.len && loader->faults.text[at] == ':' &&
 	    (unsigned char)loader->faults.text[at + 1] > ' ';
-	fault_print(&loader->faults, place, "%s%s%s%s",
+	diagnostic_print(&loader->faults, place, "%s%s%s%s",
 	    parser->context != NULL ? parser->context : "",
 	    parser->context != NULL ? ": " : "",
 	    parser->problem != NULL ? parser->problem : "cannot be read",
@@ -256,7 +256,7 @@ load_root(struct loader *loader)
 	if (root != NULL && root->type == YAML_MAPPING_NODE)
 		load_cluster(loader, "", root);
 	else if (root != NULL && !is_empty(root))
-		fault_print(&loader->faults, place_of(root),
+		diagnostic_print(&loader->faults, place_of(root),
 		    "expected options such as 'registrar: r1'");
 	check_required(loader);
 }
@@ -268,7 +268,7 @@ load_text(struct loader *loader)
 	yaml_parser_t parser;
 
 	if (yaml_parser_initialize(&parser) == 0) {
-		fault_print(&loader->faults, (struct place){ 0 },
+		diagnostic_print(&loader->faults, (struct place){ 0 },
 		    "not enough memory");
 		return;
 	}
@@ -286,7 +286,7 @@ load_text(struct loader *loader)
 	} else {
 		const yaml_node_t *more = yaml_document_get_root_node(document);
 		if (more != NULL)
-			fault_print(&loader->faults, place_of(more),
+			diagnostic_print(&loader->faults, place_of(more),
 			    "a second document is not allowed");
 		yaml_document_delete(document);
 	}
@@ -308,7 +308,7 @@ check_characters(struct loader *loader)
 		bool is_control = text[i] < 0x20 && text[i] != '\n' &&
 		    text[i] != '\r' && text[i] != '\t';
 		if (step == 0 || is_control || text[i] == 0x7f) {
-			fault_print(&loader->faults, place,
+			diagnostic_print(&loader->faults, place,
 			    step == 0 ?
 				"byte 0x%02x is not UTF-8" :
 				"control character 0x%02x is not allowed",
@@ -316,7 +316,7 @@ check_characters(struct loader *loader)
 			return false;
 		}
 		if (text[i] == '\t' && is_indent) {
-			fault_print(&loader->faults, place,
+			diagnostic_print(&loader->faults, place,
 			    "a tab is used for indentation: use spaces");
 			return false;
 		}
@@ -386,7 +386,7 @@ conf_load(struct conf *out, const char *path, FILE *errors)
 	value_set_defaults(&loader->conf);
 	if (check_characters(loader))
 		load_text(loader);
-	fault_summary(&loader->faults);
+	diagnostic_summary(&loader->faults);
 	if (loader->faults.n > 0)
 		status = ERR_MALFORMED;
 	else

@@ -231,7 +231,7 @@ receive_welcome(struct joining *joining, struct reason *reason)
 	if (status != OK)
 		return status;
 	if (type == PEER_END)
-		return pull_end_fault(body, reason);
+		return pull_end_error(body, reason);
 	return type == PEER_WELCOME ? welcome_read(&joining->welcome, body) :
 				      ERR_MALFORMED;
 }

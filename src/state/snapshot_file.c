@@ -520,7 +520,7 @@ receive_frames(struct snapshot_fetch *fetch, struct snapshot_file *file,
 			return status;
 		}
 		if (type == PEER_END)
-			return pull_end_fault(body, reason);
+			return pull_end_error(body, reason);
 		if (type == PEER_FILE) {
 			reason_set(reason,
 			    "invalid snapshot: only a backup has files");

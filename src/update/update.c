@@ -148,7 +148,7 @@ read_rr(struct reading *reading, const struct message_rr *from,
 	out->ttl = from->ttl;
 	out->rdata = (struct blob){ reading->m->bytes + from->rdata,
 		from->rdlen };
-	const char *fault = request_rr_fault(out, part);
+	const char *fault = request_rr_error(out, part);
 	if (fault != NULL)
 		return refuse(reading, ERROR_CODE_FORMAT, part, at, fault);
 	/* update_extract_pins makes records of other types there, clients may

@@ -65,7 +65,7 @@ struct csv_header {
  * with fault.
  */
 MUST_CHECK enum status csv_read_header(struct csv_header *out,
-    struct table_record *work, struct source *source, struct row_fault *fault);
+    struct table_record *work, struct source *source, struct row_error *fault);
 
 /*
  * Read the next line.
@@ -77,7 +77,7 @@ MUST_CHECK enum status csv_read_header(struct csv_header *out,
  */
 MUST_CHECK enum status csv_read_row(struct row *out, struct arena *arena,
     const struct csv_header *header, struct tn country,
-    struct table_record *work, struct source *source, struct row_fault *fault);
+    struct table_record *work, struct source *source, struct row_error *fault);
 
 /* Whether spreadsheets calculate a cell that begins with c. */
 static inline bool

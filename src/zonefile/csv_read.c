@@ -25,14 +25,14 @@ struct csv_line {
 	struct row *row;
 	struct arena *arena;
 	struct tn country;
-	struct row_fault *fault;
+	struct row_error *fault;
 	struct owner name;  /* N or *.P */
 	struct owner whois; /* N.w or *.P.w */
 	bool is_block;
 };
 
 static enum status
-csv_fail(struct row_fault *fault, const char *path, uint64_t line,
+csv_fail(struct row_error *fault, const char *path, uint64_t line,
     uint32_t column)
 {
 	fault->path = path;
@@ -95,7 +95,7 @@ trim(struct blob text)
 
 enum status
 csv_read_header(struct csv_header *out, struct table_record *work,
-    struct source *source, struct row_fault *fault)
+    struct source *source, struct row_error *fault)
 {
 	bool is_seen[CSV_READ_COLUMNS] = { false };
 
@@ -296,7 +296,7 @@ read_line(struct csv_line *line)
 enum status
 csv_read_row(struct row *out, struct arena *arena,
     const struct csv_header *header, struct tn country,
-    struct table_record *work, struct source *source, struct row_fault *fault)
+    struct table_record *work, struct source *source, struct row_error *fault)
 {
 	enum status status = table_read(work, source, header->form, fault);
 	if (status != OK)

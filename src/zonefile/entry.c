@@ -76,7 +76,7 @@ scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
 }
 
 enum status
-entry_read(struct entry *out, struct source *source, struct row_fault *fault)
+entry_read(struct entry *out, struct source *source, struct row_error *fault)
 {
 	struct entry_scan scan;
 

@@ -36,7 +36,7 @@ struct word {
  * entry can be read; ERR_IO with fault.
  */
 MUST_CHECK enum status entry_read(struct entry *out, struct source *source,
-    struct row_fault *fault);
+    struct row_error *fault);
 
 /* Cut the first word off *rest, in place. @return false if there is none; the
  * word is empty then. */

@@ -57,13 +57,13 @@ import_format_guess(const char *path)
 
 enum status
 import_file_open(struct import_file **out, const struct import_source *source,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	struct import_file *file = xcalloc(1, sizeof *file);
 	struct stat info;
 	enum status status;
 
-	*fault = (struct row_fault){ .path = source->path };
+	*fault = (struct row_error){ .path = source->path };
 	file->from = *source;
 	file->text.fd = -1;
 	if (stat(source->path, &info) == 0 && S_ISREG(info.st_mode))
@@ -97,7 +97,7 @@ import_file_close(struct import_file *file)
 
 enum status
 import_file_next(struct import_file *file, struct row *out, struct arena *arena,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	enum status status = OK;
 

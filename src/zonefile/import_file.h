@@ -41,7 +41,7 @@ struct import_source {
  * @return OK; ERR_NOT_FOUND, ERR_IO, ERR_MALFORMED with fault.
  */
 MUST_CHECK enum status import_file_open(struct import_file **out,
-    const struct import_source *source, struct row_fault *fault);
+    const struct import_source *source, struct row_error *fault);
 void import_file_close(struct import_file *file);
 
 /*
@@ -54,7 +54,7 @@ void import_file_close(struct import_file *file);
  * cannot.
  */
 MUST_CHECK enum status import_file_next(struct import_file *file,
-    struct row *out, struct arena *arena, struct row_fault *fault);
+    struct row *out, struct arena *arena, struct row_error *fault);
 
 struct import_file_progress {
 	uint64_t bytes;      /* bytes read */

@@ -9,7 +9,7 @@
 #include <string.h>
 
 static enum status
-psv_fail(struct row_fault *fault, const struct row *row,
+psv_fail(struct row_error *fault, const struct row *row,
     const struct field *field)
 {
 	fault->path = row->path;
@@ -21,7 +21,7 @@ psv_fail(struct row_fault *fault, const struct row *row,
 enum status
 psv_read_row(struct row *out, struct arena *arena, struct carriers *carriers,
     struct tn country, struct table_record *work, struct source *source,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	struct subject block;
 	char ocn[OCN_TEXT];

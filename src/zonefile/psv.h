@@ -17,6 +17,6 @@
  */
 MUST_CHECK enum status psv_read_row(struct row *out, struct arena *arena,
     struct carriers *carriers, struct tn country, struct table_record *work,
-    struct source *source, struct row_fault *fault);
+    struct source *source, struct row_error *fault);
 
 #endif

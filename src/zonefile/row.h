@@ -34,7 +34,7 @@ struct row {
 };
 
 /* A fault of a file, and its place. */
-struct row_fault {
+struct row_error {
 	const char *path;
 	uint64_t line; /* 0: the file as a whole */
 	uint32_t column;

@@ -24,7 +24,7 @@ begins_with(struct blob text, const char *what)
 /* Check a URI that is put between the '!' of a regular expression. @return what
  * is wrong, or NULL. */
 static const char *
-uri_fault(struct blob uri, bool *has_number)
+uri_error(struct blob uri, bool *has_number)
 {
 	*has_number = false;
 	if (!begins_with(uri, "sip:") && !begins_with(uri, "sips:"))
@@ -52,7 +52,7 @@ sip_naptr(struct writer *out, struct blob text, struct reason *reason)
 {
 	bool has_number = false;
 	bool is_regexp = text.len > 0 && text.data[0] == '!';
-	const char *why = is_regexp ? NULL : uri_fault(text, &has_number);
+	const char *why = is_regexp ? NULL : uri_error(text, &has_number);
 	const char *front = is_regexp ? "" : has_number ? "!^(.*)$!" : "!^.*$!";
 	const char *back = is_regexp ? "" : "!";
 	size_t len = strlen(front) + text.len + strlen(back);

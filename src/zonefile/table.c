@@ -12,7 +12,7 @@
 struct table_cursor {
 	struct table_record *record;
 	struct source *source;
-	struct row_fault *fault;
+	struct row_error *fault;
 	size_t used; /* bytes used in record->bytes */
 	int separator;
 	bool has_quotes;
@@ -22,7 +22,7 @@ static enum status
 table_fail(struct table_cursor *cursor, uint64_t line, uint32_t column,
     const char *text)
 {
-	*cursor->fault = (struct row_fault){
+	*cursor->fault = (struct row_error){
 		.path = cursor->source->path, .line = line, .column = column
 	};
 	reason_set(&cursor->fault->reason, "%s", text);
@@ -240,7 +240,7 @@ read_record(struct table_cursor *cursor)
 
 enum status
 table_read(struct table_record *out, struct source *source,
-    enum table_form form, struct row_fault *fault)
+    enum table_form form, struct row_error *fault)
 {
 	struct table_cursor cursor = {
 		.record = out,
@@ -255,7 +255,7 @@ table_read(struct table_record *out, struct source *source,
 			return ERR_NOT_FOUND;
 		enum status status = read_record(&cursor);
 		if (source->error != 0) {
-			*fault = (struct row_fault){ .path = source->path,
+			*fault = (struct row_error){ .path = source->path,
 				.line = source->line,
 				.column = source->column };
 			reason_set(&fault->reason, "cannot be read: %s",

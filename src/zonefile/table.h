@@ -47,6 +47,6 @@ struct table_record {
  * can be read; ERR_IO with fault.
  */
 MUST_CHECK enum status table_read(struct table_record *out,
-    struct source *source, enum table_form form, struct row_fault *fault);
+    struct source *source, enum table_form form, struct row_error *fault);
 
 #endif

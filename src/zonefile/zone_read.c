@@ -117,7 +117,7 @@ top_file(struct zone_reader *reader)
 }
 
 static enum status
-refuse(struct row_fault *fault, const char *why)
+refuse(struct row_error *fault, const char *why)
 {
 	reason_set(&fault->reason, "%s", why);
 	return ERR_MALFORMED;
@@ -125,7 +125,7 @@ refuse(struct row_fault *fault, const char *why)
 
 static enum status
 read_name(struct zone_reader *reader, const struct word *word,
-    struct dname *out, struct row_fault *fault)
+    struct dname *out, struct row_error *fault)
 {
 	if (name_parse(out, word, &top_file(reader)->origin))
 		return OK;
@@ -153,7 +153,7 @@ include_path(char *out, size_t cap, const char *base, const char *path)
 /* @param name of the first origin; NULL: the current one. */
 static enum status
 on_include(struct zone_reader *reader, const char *file_name,
-    const struct word *name, struct row_fault *fault)
+    const struct word *name, struct row_error *fault)
 {
 	char path[PATH_MAX];
 	struct dname origin = top_file(reader)->origin;
@@ -187,7 +187,7 @@ on_include(struct zone_reader *reader, const char *file_name,
 }
 
 static enum status
-on_directive(struct zone_reader *reader, struct row_fault *fault)
+on_directive(struct zone_reader *reader, struct row_error *fault)
 {
 	struct word words[4]; /* one more than any directive has */
 	size_t n = 0;
@@ -228,7 +228,7 @@ on_directive(struct zone_reader *reader, struct row_fault *fault)
 
 /* Read the owner name, unless it is that of the record before. */
 static enum status
-read_owner(struct zone_reader *reader, struct row_fault *fault)
+read_owner(struct zone_reader *reader, struct row_error *fault)
 {
 	struct word word;
 
@@ -247,7 +247,7 @@ read_owner(struct zone_reader *reader, struct row_fault *fault)
 /* Refuse names outside the zone and those that the registry uses itself. */
 static enum status
 check_owner(struct zone_reader *reader, struct zone_head *head,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	char name[NAME_TEXT_MAX];
 	char zone[NAME_TEXT_MAX];
@@ -272,7 +272,7 @@ check_owner(struct zone_reader *reader, struct zone_head *head,
 /* Read TTL and class, in either order, and the type (RFC 1035 5.1). */
 static enum status
 read_type(struct zone_reader *reader, struct zone_head *head,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	struct word word;
 	bool has_class = false;
@@ -321,7 +321,7 @@ is_signer_type(const struct zone_head *head)
 
 static enum status
 read_data(struct zone_reader *reader, const struct zone_head *head, size_t *len,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	char type[TYPE_TEXT_MAX];
 	struct reason why;
@@ -338,7 +338,7 @@ read_data(struct zone_reader *reader, const struct zone_head *head, size_t *len,
  * minimum. */
 static enum status
 find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	if (!head->has_ttl && reader->has_ttl) {
 		head->ttl = reader->ttl;
@@ -361,7 +361,7 @@ find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
 /* Refuse the file if it has the SOA of another zone. */
 static enum status
 check_zone(struct zone_reader *reader, const struct zone_head *head,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	char name[NAME_TEXT_MAX];
 	char zone[NAME_TEXT_MAX];
@@ -381,9 +381,9 @@ check_zone(struct zone_reader *reader, const struct zone_head *head,
 /* For an SOA outside the zone: report which zone the file is of. */
 static enum status
 report_foreign(struct zone_reader *reader, struct zone_head *head,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
-	struct row_fault other = { .reason = { "" } };
+	struct row_error other = { .reason = { "" } };
 
 	if (read_type(reader, head, &other) == OK && head->type == TYPE_SOA)
 		return check_zone(reader, head, fault);
@@ -393,7 +393,7 @@ report_foreign(struct zone_reader *reader, struct zone_head *head,
 /* Read a record. @return OK, with out->n 0 if the record is skipped. */
 static enum status
 read_record(struct zone_reader *reader, struct row *out, struct arena *arena,
-    struct row_fault *fault)
+    struct row_error *fault)
 {
 	struct zone_head head = { .has_ttl = false };
 	size_t len = 0;
@@ -444,7 +444,7 @@ end_file(struct zone_reader *reader)
 
 enum status
 zone_reader_next(struct zone_reader *reader, struct row *out,
-    struct arena *arena, struct row_fault *fault)
+    struct arena *arena, struct row_error *fault)
 {
 	out->n = 0;
 	while (out->n == 0) {

@@ -36,7 +36,7 @@ void zone_reader_close(struct zone_reader *reader);
  * ERR_IO with fault: it cannot.
  */
 MUST_CHECK enum status zone_reader_next(struct zone_reader *reader,
-    struct row *out, struct arena *arena, struct row_fault *fault);
+    struct row *out, struct arena *arena, struct row_error *fault);
 
 /* Bytes read of the first file; skipped DNSSEC records; skipped derived
  * records. */

@@ -102,7 +102,7 @@ void
 import_input_run(enum import_format format, const uint8_t *data, size_t len)
 {
 	struct import_file *file = NULL;
-	struct row_fault fault;
+	struct row_error fault;
 	struct row row;
 	struct arena arena;
 

@@ -15,7 +15,7 @@
 
 /* One row for each rule: accepted, refused. */
 static void
-transfer_rule_fault__each_rule__told(void **state)
+transfer_rule_error__each_rule__told(void **state)
 {
 	static const struct {
 		uint16_t type;
@@ -48,23 +48,23 @@ transfer_rule_fault__each_rule__told(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		const char *fault = transfer_rule_fault(rows[i].type,
+		const char *fault = transfer_rule_error(rows[i].type,
 		    rows[i].good);
 		if (fault != NULL)
 			fail_msg("row %zu: %s", i, fault);
 		if (rows[i].bad.len > 0 &&
-		    transfer_rule_fault(rows[i].type, rows[i].bad) == NULL)
+		    transfer_rule_error(rows[i].type, rows[i].bad) == NULL)
 			fail_msg("row %zu: accepted", i);
 	}
 	/* X25: secondaries check its data, the registry does not know it */
-	assert_non_null(transfer_rule_fault(19, (struct blob)DATA("\0011")));
+	assert_non_null(transfer_rule_error(19, (struct blob)DATA("\0011")));
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(transfer_rule_fault__each_rule__told),
+		cmocka_unit_test(transfer_rule_error__each_rule__told),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

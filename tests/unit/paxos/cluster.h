@@ -38,7 +38,7 @@ struct registrar {
 	uint8_t space[2][CLUSTER_VALUE_MAX];
 	uint64_t deadline_ms;
 	uint64_t pull_ms; /* when missing values arrive; 0: never */
-	enum paxos_fault fault;
+	enum paxos_error fault;
 	bool is_up;
 	bool is_frozen;
 	bool cannot_pull;

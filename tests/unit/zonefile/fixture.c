@@ -47,7 +47,7 @@ print_row(FILE *out, const struct row *row)
 }
 
 static void
-print_fault(FILE *out, const struct row_fault *fault)
+print_row_error(FILE *out, const struct row_error *fault)
 {
 	fprintf(out, "%" PRIu64 ":%u! %s\n", fault->line,
 	    (unsigned)fault->column, fault->reason.text);
@@ -58,7 +58,7 @@ fixture_read(enum import_format format, const char *name,
     struct carriers *carriers)
 {
 	struct import_file *file = NULL;
-	struct row_fault fault;
+	struct row_error fault;
 	struct row row;
 	struct arena arena;
 	char *text = NULL;
@@ -73,7 +73,7 @@ fixture_read(enum import_format format, const char *name,
 	arena_init(&arena);
 	enum status status = import_file_open(&file, &source, &fault);
 	if (status != OK)
-		print_fault(out, &fault);
+		print_row_error(out, &fault);
 	while (status == OK || status == ERR_MALFORMED) {
 		if (file == NULL)
 			break;
@@ -81,7 +81,7 @@ fixture_read(enum import_format format, const char *name,
 		if (status == OK)
 			print_row(out, &row);
 		else if (status != ERR_NOT_FOUND)
-			print_fault(out, &fault);
+			print_row_error(out, &fault);
 		arena_reset(&arena);
 	}
 	if (status == ERR_NOT_FOUND && file != NULL)

@@ -218,7 +218,7 @@ zone_reader_next__signed_and_derived__left_out(void **state)
 		.path = "in", .format = IMPORT_ZONE, .apex = &test_apex
 	};
 	struct import_file *file = NULL;
-	struct row_fault fault;
+	struct row_error fault;
 	struct row row;
 	struct arena arena;
 

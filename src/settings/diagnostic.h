@@ -2,8 +2,8 @@
  * Prints errors in a text file: file, line and column, then the line with a
  * caret under the place. After FAULTS_MAX errors it only counts them.
  */
-#ifndef SETTINGS_FAULT_H
-#define SETTINGS_FAULT_H
+#ifndef SETTINGS_DIAGNOSTIC_H
+#define SETTINGS_DIAGNOSTIC_H
 
 #include <stddef.h>
 #include <stdio.h>
@@ -28,10 +28,10 @@ struct place {
 
 /* Print an error, with a format as for printf. Control characters become '?'.
  * */
-void fault_print(struct faults *faults, struct place place, const char *format,
+void diagnostic_print(struct faults *faults, struct place place, const char *format,
     ...) __attribute__((format(printf, 3, 4)));
 
 /* After the last error, print how many were left out, if any. */
-void fault_summary(const struct faults *faults);
+void diagnostic_summary(const struct faults *faults);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * Prints errors with the line of the file in which they are.
  */
-#include "settings/fault.h"
+#include "settings/diagnostic.h"
 
 #include "base/reason.h"
 #include "base/text.h"
@@ -79,7 +79,7 @@ print_source(const struct faults *faults, struct place place)
 }
 
 void
-fault_print(struct faults *faults, struct place place, const char *format, ...)
+diagnostic_print(struct faults *faults, struct place place, const char *format, ...)
 {
 	char text[REASON_CAP];
 	struct reason clean;
@@ -103,7 +103,7 @@ fault_print(struct faults *faults, struct place place, const char *format, ...)
 }
 
 void
-fault_summary(const struct faults *faults)
+diagnostic_summary(const struct faults *faults)
 {
 	if (faults->n > FAULTS_MAX)
 		fprintf(faults->out, "%s: %u more errors\n", faults->path,
