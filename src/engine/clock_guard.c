@@ -34,7 +34,7 @@ follow(struct clock_guard *guard, int64_t offset_ms)
 {
 	clock_pin(offset_ms);
 	if (guard->jump_ms != 0)
-		log_event(LOG_CLOCK_FOLLOWED, NULL, 0);
+		log_event(LOG_CLOCK_ACCEPTED, NULL, 0);
 	guard->is_pinned = true;
 	guard->offset_ms = offset_ms;
 	guard->jump_ms = 0;

@@ -378,7 +378,7 @@ stop_threads(struct net *net)
 	if (n_left > 0) {
 		const struct log_field fields[] = { log_number("clients",
 		    n_left) };
-		log_event(LOG_CLIENTS_LEFT, LOG_FIELDS(fields));
+		log_event(LOG_CLIENTS_DROPPED, LOG_FIELDS(fields));
 	}
 }
 

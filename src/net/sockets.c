@@ -251,6 +251,6 @@ descriptors_for_clients(unsigned wanted, unsigned each)
 	const struct log_field fields[] = { log_number("clients", clients),
 		log_number("wanted", wanted),
 		log_number("limit", limit.rlim_cur) };
-	log_event(LOG_FEW_DESCRIPTORS, LOG_FIELDS(fields));
+	log_event(LOG_FD_LIMIT_LOW, LOG_FIELDS(fields));
 	return clients;
 }

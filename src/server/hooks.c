@@ -106,7 +106,7 @@ on_membership_state(void *arg, enum engine_membership_state membership_state)
 	    membership_state == ENGINE_CURRENT ? PUBLISH_OPEN : PUBLISH_SHUT);
 	notifier_wake(server->service.notifier);
 	if (membership_state == ENGINE_CURRENT)
-		log_event(LOG_SERVES_AGAIN, NULL, 0);
+		log_event(LOG_SERVING_RESUMED, NULL, 0);
 	else
 		log_event(membership_state == ENGINE_EXPIRED ? LOG_EXPIRED :
 						       LOG_REMOVED,

@@ -395,7 +395,7 @@ query_soa(struct notifier *notifier, struct secondary *secondary,
 	if (secondary_check_remind(&secondary->check, now_ms))
 		secondary->has_answered = false;
 	if (secondary_check_ask(&secondary->check, now_ms))
-		log_secondary(LOG_SECONDARY_SILENT, secondary, "no SOA");
+		log_secondary(LOG_SECONDARY_UNREACHABLE, secondary, "no SOA");
 	sec_random(&secondary->check_id, sizeof secondary->check_id);
 	size_t len = soa_query_write(bytes, secondary->check_id,
 	    notifier->apex);
@@ -440,7 +440,7 @@ on_serial(struct notifier *notifier, struct secondary *secondary,
 		[SECONDARY_UNKNOWN] = LOG_SECONDARY_CURRENT,
 		[SECONDARY_CURRENT] = LOG_SECONDARY_CURRENT,
 		[SECONDARY_BEHIND] = LOG_SECONDARY_BEHIND,
-		[SECONDARY_NEWER] = LOG_SECONDARY_NEWER,
+		[SECONDARY_NEWER] = LOG_SECONDARY_AHEAD,
 	};
 	struct secondary_check *check = &secondary->check;
 	char text[NET_ADDRESS_TEXT];

@@ -150,7 +150,7 @@ try_conf(struct reload *reload, struct conf *next,
 		log_reason(LOG_RELOAD_REFUSED, reason.text);
 		fprintf(out, "nothing changed: %s\n", reason.text);
 	} else if (reason.text[0] != '\0') {
-		log_reason(LOG_RELOAD_POOR, reason.text);
+		log_reason(LOG_RELOAD_WARNING, reason.text);
 		fprintf(out, "%s\n", reason.text);
 	}
 	return status;

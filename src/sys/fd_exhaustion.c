@@ -15,7 +15,7 @@ fd_exhaustion_failed(struct fd_exhaustion *exhaustion, int error)
 		log_text("reason", strerror(error)) };
 
 	if (fd_exhaustion_count(exhaustion, clock_mono_ms()))
-		log_event(LOG_DESCRIPTORS, LOG_FIELDS(fields));
+		log_event(LOG_FD_EXHAUSTED, LOG_FIELDS(fields));
 }
 
 void
@@ -27,5 +27,5 @@ fd_exhaustion_passed(struct fd_exhaustion *exhaustion)
 		log_number("count",
 		    fd_exhaustion_end(exhaustion, clock_mono_ms())) };
 	if (exhaustion->n == 0)
-		log_event(LOG_DESCRIPTORS_BACK, LOG_FIELDS(fields));
+		log_event(LOG_FD_AVAILABLE, LOG_FIELDS(fields));
 }

@@ -219,7 +219,7 @@ on_renewal(int fd, short what, void *arg)
 		log_reason(LOG_CERTIFICATE_RELOADED, program->certificate.chain);
 	bool is_bad = status != OK && status != ERR_NOT_FOUND;
 	if (is_bad && !program->is_renewal_bad)
-		log_reason(LOG_CERTIFICATE_BAD, reason.text);
+		log_reason(LOG_CERTIFICATE_REJECTED, reason.text);
 	program->is_renewal_bad = is_bad;
 }
 

@@ -484,7 +484,7 @@ class Clock(unittest.TestCase):
             env={**os.environ, "LD_PRELOAD": bed.FAKETIME,
                  "FAKETIME": "+3600", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
                  "FAKETIME_FORCE_MONOTONIC_FIX": "0"})
-        bed.until("word of it", lambda: "event=clock-off" in one.log_text())
+        bed.until("word of it", lambda: "event=clock-skew" in one.log_text())
         self.assertRegex(one.log_text(), "clock is 3[56][0-9]+ s ahead of")
         cluster.stop()
 

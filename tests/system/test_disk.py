@@ -250,7 +250,7 @@ class Failing(unittest.TestCase):
         one = self.registrar
         self.allocate(2)
         one.ctl("key", "list", expect=None)  # makes the store write at once
-        bed.until("the log says why", lambda: "not-written" in one.log_text(),
+        bed.until("the log says why", lambda: "write-failed" in one.log_text(),
                   child=one.child, log=one.log)
         self.assertEqual(self.allocate(3), "SERVFAIL")
         self.assertIn("ocn=1510", str(fleet.content(one.address, self.key)))

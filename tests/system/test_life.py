@@ -186,7 +186,7 @@ class CleanEnd(unittest.TestCase):
         begun.send(b"\0")
         idle = socket.create_connection(registrar.address)
         registrar.stop()
-        self.assertIn("event=clients-left", registrar.log_text())
+        self.assertIn("event=clients-dropped", registrar.log_text())
         for sock in (bad, begun, idle):
             sock.close()
 

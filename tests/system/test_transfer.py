@@ -416,7 +416,7 @@ class Source(unittest.TestCase):
                     {"address": address, "state": "newer", "serial": 1000}]
             if not setting:
                 bed.until("a newer secondary", is_newer, timeout=40)
-                self.assertIn("secondary-newer", registrar.log_text())
+                self.assertIn("secondary-ahead", registrar.log_text())
             registrar.stop()
             secondary.close()
 
