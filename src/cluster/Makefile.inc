@@ -2,7 +2,6 @@ noinst_LIBRARIES += src/libcluster.a
 src_libcluster_a_SOURCES = \
 	src/cluster/connection.c \
 	src/cluster/connection.h \
-	src/cluster/unauth_peer.c \
 	src/cluster/link.c \
 	src/cluster/link.h \
 	src/cluster/peer.c \
@@ -11,4 +10,5 @@ src_libcluster_a_SOURCES = \
 	src/cluster/peers.h \
 	src/cluster/peers_state.h \
 	src/cluster/stream.c \
-	src/cluster/stream.h
+	src/cluster/stream.h \
+	src/cluster/unauth_peer.c

@@ -11,11 +11,11 @@ src_libjournal_a_SOURCES = \
 	src/journal/layout.h \
 	src/journal/mark.c \
 	src/journal/open.c \
-	src/journal/zstd_file.c \
-	src/journal/zstd_file.h \
+	src/journal/recovery.c \
 	src/journal/renew.c \
 	src/journal/scan.c \
 	src/journal/segment.c \
 	src/journal/skip.c \
 	src/journal/slot_read.c \
-	src/journal/recovery.c
+	src/journal/zstd_file.c \
+	src/journal/zstd_file.h

@@ -6,8 +6,6 @@ src_libnet_a_SOURCES = \
 	src/net/clients.c \
 	src/net/clients.h \
 	src/net/conns.c \
-	src/net/unauth.c \
-	src/net/unauth.h \
 	src/net/listener.c \
 	src/net/listener.h \
 	src/net/net.c \
@@ -29,4 +27,6 @@ src_libnet_a_SOURCES = \
 	src/net/ticket.c \
 	src/net/ticket.h \
 	src/net/udp.c \
-	src/net/udp.h
+	src/net/udp.h \
+	src/net/unauth.c \
+	src/net/unauth.h

@@ -1,8 +1,8 @@
 noinst_LIBRARIES += src/libpaxos.a
 src_libpaxos_a_SOURCES = \
 	src/paxos/acceptor.c \
-	src/paxos/election.c \
 	src/paxos/cluster_time.c \
+	src/paxos/election.c \
 	src/paxos/handshake.c \
 	src/paxos/internal.h \
 	src/paxos/leader.c \

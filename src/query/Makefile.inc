@@ -4,12 +4,12 @@ src_libquery_a_SOURCES = \
 	src/query/admission.h \
 	src/query/answer.c \
 	src/query/answer.h \
+	src/query/available.c \
+	src/query/available.h \
 	src/query/chaos.c \
 	src/query/chaos.h \
 	src/query/dnssec_proof.c \
 	src/query/dnssec_proof.h \
-	src/query/available.c \
-	src/query/available.h \
 	src/query/history.c \
 	src/query/history.h \
 	src/query/image_view.c \

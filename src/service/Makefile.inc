@@ -3,8 +3,6 @@ src_libservice_a_SOURCES = \
 	src/service/backup.c \
 	src/service/changeset_cache.c \
 	src/service/changeset_cache.h \
-	src/service/engine_thread.c \
-	src/service/engine_thread.h \
 	src/service/cluster.c \
 	src/service/cluster.h \
 	src/service/cluster_backfill.c \
@@ -13,6 +11,8 @@ src_libservice_a_SOURCES = \
 	src/service/cluster_join.c \
 	src/service/cluster_serve.c \
 	src/service/cluster_transfer.c \
+	src/service/engine_thread.c \
+	src/service/engine_thread.h \
 	src/service/notifier.c \
 	src/service/notifier.h \
 	src/service/publish.c \

@@ -18,12 +18,12 @@ src_libstate_a_SOURCES = \
 	src/state/peer_memory.h \
 	src/state/rebuild.c \
 	src/state/rebuild.h \
-	src/state/reply_cache.c \
-	src/state/reply_cache.h \
 	src/state/repair.c \
 	src/state/repair.h \
 	src/state/replica.c \
 	src/state/replica.h \
+	src/state/reply_cache.c \
+	src/state/reply_cache.h \
 	src/state/secrets_table.c \
 	src/state/secrets_table.h \
 	src/state/signing_table.c \

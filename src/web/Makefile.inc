@@ -6,6 +6,8 @@ src_libweb_a_SOURCES = \
 	src/web/http1.h \
 	src/web/http2.c \
 	src/web/http2.h \
+	src/web/http_client.c \
+	src/web/http_client.h \
 	src/web/http_exchange.c \
 	src/web/http_exchange.h \
 	src/web/http_head.c \
@@ -19,8 +21,6 @@ src_libweb_a_SOURCES = \
 	src/web/site.h \
 	src/web/upstream.c \
 	src/web/upstream.h \
-	src/web/http_client.c \
-	src/web/http_client.h \
 	src/web/web.h
 
 # The assembler puts the console's files into site.o.
