@@ -18,7 +18,7 @@ doc_gen_gen_SOURCES = \
 	doc/gen/number_events.c \
 	doc/gen/settings.c
 doc_gen_gen_CPPFLAGS = $(AM_CPPFLAGS) -iquote $(srcdir)
-doc_gen_gen_LDADD = src/libsettings.a src/libbase.a
+doc_gen_gen_LDADD = src/libconf.a src/libbase.a
 GENERATE = doc/gen/gen$(EXEEXT)
 generate = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
 	$(GENERATE) $(srcdir)/$@.in >$@.new && mv $@.new $@

@@ -1,5 +1,5 @@
 /*
- * Commands (cmd/commands.def) and counters as mdoc.
+ * Commands (e164ctl/commands.def) and counters as mdoc.
  */
 #include "doc/gen/gen.h"
 
@@ -10,7 +10,7 @@
 const struct command_row command_rows[] = {
 #define COMMAND(verb, function, way, arguments, summary, details, examples)    \
 	{ verb, arguments, summary, details, examples },
-#include "cmd/commands.def"
+#include "e164ctl/commands.def"
 #undef COMMAND
 };
 
@@ -94,16 +94,16 @@ print_counters(void)
 {
 	puts(".Bl -tag -width net_udp_received -compact");
 #define QUERY_COUNTER(name, text) print_counter("query_" #name, text);
-#include "query/query.def"
+#include "nameserver/query.def"
 #undef QUERY_COUNTER
 #define NET_COUNTER(name, text) print_counter("net_" #name, text);
 #include "net/net.def"
 #undef NET_COUNTER
 #define UPDATE_COUNTER(name, text) print_counter("update_" #name, text);
-#include "service/update.def"
+#include "replica/service/update.def"
 #undef UPDATE_COUNTER
 #define XFR_COUNTER(name, text) print_counter("xfr_" #name, text);
-#include "service/xfr.def"
+#include "replica/service/xfr.def"
 #undef XFR_COUNTER
 #define PEERS_COUNTER(name, text) print_counter("peers_" #name, text);
 #include "cluster/peers.def"
@@ -118,7 +118,7 @@ print_checks(void)
 #define CHECK(name, help)                                                      \
 	puts(".It Cm " #name);                                                 \
 	mdoc_text(help "\n");
-#include "health/checks.def"
+#include "api/checks.def"
 #undef CHECK
 	puts(".El");
 }
@@ -135,6 +135,6 @@ print_metrics(void)
 #define COUNTED(...)
 #define BUCKETS(...)
 #define EACH(...)
-#include "health/metrics.def"
+#include "api/metrics.def"
 	puts(".El");
 }

@@ -1,5 +1,5 @@
 /*
- * Shell completion for bash and zsh, from the usage lines of cmd/commands.def:
+ * Shell completion for bash and zsh, from the usage lines of e164ctl/commands.def:
  * "--format csv|zone" is an option with two values, "FILE" is a file.
  */
 #include "doc/gen/gen.h"

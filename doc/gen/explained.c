@@ -1,5 +1,5 @@
 /*
- * Events (sys/log.def) and causes (record/error_code.def) as mdoc.
+ * Events (base/sys/log.def) and causes (model/error_code.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 
@@ -40,7 +40,7 @@ print_events(void)
 	puts(".Bl -tag -width Ds");
 #define EVENT(code, id, level, from, text, meaning, action)                    \
 	print_row(id, lower(#level), text, meaning, action);
-#include "sys/log.def"
+#include "base/sys/log.def"
 #undef EVENT
 	puts(".El");
 }
@@ -52,7 +52,7 @@ print_error_codes(void)
 #define ERROR_CODE(code, id, rcode, text, meaning, action)                          \
 	if (rcode != 0)                                                        \
 		print_row(id, "RCODE " #rcode, text, meaning, action);
-#include "record/error_code.def"
+#include "model/error_code.def"
 #undef ERROR_CODE
 	puts(".El");
 }

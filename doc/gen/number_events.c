@@ -1,5 +1,5 @@
 /*
- * The events of numbers and keys (record/event.def) as mdoc.
+ * The events of numbers and keys (model/event.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 
@@ -22,7 +22,7 @@ print_number_events(void)
 	puts(".Bl -tag -width Ds");
 #define EVENT(id, name, detail, shown, help)                                   \
 	print_row(name, detail, shown, help);
-#include "record/event.def"
+#include "model/event.def"
 #undef EVENT
 	puts(".El");
 }

@@ -1,9 +1,9 @@
 /*
- * Settings (settings/conf.def) as mdoc.
+ * Settings (net/conf/conf.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 
-#include "settings/schema.h"
+#include "net/conf/schema.h"
 
 #include <ctype.h>
 #include <inttypes.h>

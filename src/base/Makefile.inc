@@ -25,3 +25,30 @@ src_libbase_a_SOURCES = \
 	src/base/text.h \
 	src/base/xalloc.c \
 	src/base/xalloc.h
+
+noinst_LIBRARIES += src/libsys.a
+src_libsys_a_SOURCES = \
+	src/base/sys/clock.c \
+	src/base/sys/clock.h \
+	src/base/sys/fd_exhaustion.c \
+	src/base/sys/fd_exhaustion.h \
+	src/base/sys/file.c \
+	src/base/sys/file.h \
+	src/base/sys/log.c \
+	src/base/sys/log.def \
+	src/base/sys/log.h \
+	src/base/sys/log_limit.h \
+	src/base/sys/log_line.c \
+	src/base/sys/log_line.h \
+	src/base/sys/memory.c \
+	src/base/sys/memory.h \
+	src/base/sys/parallel_sync.c \
+	src/base/sys/parallel_sync.h \
+	src/base/sys/span.c \
+	src/base/sys/span.h \
+	src/base/sys/thread.c \
+	src/base/sys/thread.h \
+	src/base/sys/tls.c \
+	src/base/sys/tls.h \
+	src/base/sys/work_queue.c \
+	src/base/sys/work_queue.h

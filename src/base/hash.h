@@ -1,6 +1,6 @@
 /*
  * Cryptographic hashes for the pure folders: a struct of functions. The program
- * fills it from libsodium (sec/sec.h); tests may use their own.
+ * fills it from libsodium (crypto/crypto.h); tests may use their own.
  */
 #ifndef BASE_HASH_H
 #define BASE_HASH_H

@@ -1,6 +1,6 @@
 /*
  * Message authentication codes (HMAC, RFC 2104) for the pure folders: a struct
- * of functions, which the program fills from OpenSSL (sec/sec.h). Any thread
+ * of functions, which the program fills from OpenSSL (crypto/crypto.h). Any thread
  * may call them.
  */
 #ifndef BASE_MAC_H

@@ -4,8 +4,8 @@
 #include "cluster/connection.h"
 
 #include "base/xalloc.h"
-#include "sys/clock.h"
-#include "sys/span.h"
+#include "base/sys/clock.h"
+#include "base/sys/span.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #include "cluster/link.h"
 
 #include "base/xalloc.h"
-#include "sec/sec.h"
+#include "crypto/crypto.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -13,8 +13,8 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "net/net.h"
-#include "peer/frame.h"
-#include "sys/tls.h"
+#include "cluster/wire/frame.h"
+#include "base/sys/tls.h"
 
 #include <stddef.h>
 #include <stdint.h>

@@ -13,9 +13,9 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "net/net.h"
-#include "peer/frame.h"
-#include "peer/greeting.h"
-#include "sys/tls.h"
+#include "cluster/wire/frame.h"
+#include "cluster/wire/greeting.h"
+#include "base/sys/tls.h"
 
 #include <pthread.h>
 #include <stdbool.h>

@@ -12,9 +12,9 @@
 #include "cluster/peers_state.h"
 
 #include "base/xalloc.h"
-#include "sec/sec.h"
-#include "sys/clock.h"
-#include "sys/log.h"
+#include "crypto/crypto.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
 
 #include <stdlib.h>
 #include <string.h>

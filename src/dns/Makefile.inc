@@ -14,5 +14,7 @@ src_libdns_a_SOURCES = \
 	src/dns/reply.c \
 	src/dns/reply.h \
 	src/dns/rr.def \
+	src/dns/tn.c \
+	src/dns/tn.h \
 	src/dns/tsig.c \
 	src/dns/tsig.h

@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/quick_hash.h"
 #include "base/xalloc.h"
-#include "sys/clock.h"
+#include "base/sys/clock.h"
 
 #include <netinet/in.h>
 #include <pthread.h>

@@ -6,8 +6,8 @@
 #include "net/thread_state.h"
 
 #include "net/tcp.h"
-#include "sys/log.h"
-#include "sys/span.h"
+#include "base/sys/log.h"
+#include "base/sys/span.h"
 
 #include <errno.h>
 #include <sys/ioctl.h>

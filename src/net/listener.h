@@ -7,7 +7,7 @@
 #define NET_LISTENER_H
 
 #include "net/net.h"
-#include "sys/fd_exhaustion.h"
+#include "base/sys/fd_exhaustion.h"
 
 #include <event2/event.h>
 #include <event2/event_struct.h>

@@ -12,7 +12,7 @@
 #include "net/sockets.h"
 #include "net/relay.h"
 #include "net/thread.h"
-#include "sys/log.h"
+#include "base/sys/log.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>

@@ -15,7 +15,7 @@
 #define NET_RELAY_H
 
 #include "net/net.h"
-#include "sys/tls.h"
+#include "base/sys/tls.h"
 
 struct relay;
 

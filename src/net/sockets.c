@@ -3,7 +3,7 @@
  */
 #include "net/sockets.h"
 
-#include "sys/log.h"
+#include "base/sys/log.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -6,7 +6,7 @@
 #define NET_SOCKETS_H
 
 #include "net/net.h"
-#include "sys/fd_exhaustion.h"
+#include "base/sys/fd_exhaustion.h"
 
 #include <stdbool.h>
 

@@ -15,7 +15,7 @@
 #include "net/thread.h"
 #include "net/ticket.h"
 #include "net/udp.h"
-#include "sys/clock.h"
+#include "base/sys/clock.h"
 
 #include <event2/event.h>
 #include <event2/event_struct.h>

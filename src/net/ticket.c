@@ -8,8 +8,8 @@
 #include "base/xalloc.h"
 #include "net/tcp.h"
 #include "net/udp.h"
-#include "sys/clock.h"
-#include "sys/thread.h"
+#include "base/sys/clock.h"
+#include "base/sys/thread.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

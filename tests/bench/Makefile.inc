@@ -78,8 +78,8 @@ tests_bench_bench_journal_SOURCES = tests/bench/bench_journal.c
 # The cost of judging alone.
 EXTRA_PROGRAMS += tests/bench/bench_rules
 tests_bench_bench_rules_SOURCES = tests/bench/bench_rules.c \
-	tests/unit/judge/fake_view.c tests/unit/judge/fake_view.h \
-	tests/unit/judge/scene.c tests/unit/judge/scene.h
+	tests/unit/rules/fake_view.c tests/unit/rules/fake_view.h \
+	tests/unit/rules/scene.c tests/unit/rules/scene.h
 bench-rules: tests/bench/bench_rules
 	tests/bench/bench_rules
 .PHONY: bench-rules

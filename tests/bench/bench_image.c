@@ -1,5 +1,5 @@
 /*
- * bench_image: what src/image costs, without a server around it.
+ * bench_image: what src/zone costs, without a server around it.
  *
  *	bench_image [NUMBERS]...	(default 1000 1000000)
  *
@@ -16,10 +16,10 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "e164/tn.h"
-#include "image/image.h"
-#include "record/changeset.h"
-#include "record/rrset.h"
+#include "dns/tn.h"
+#include "zone/image.h"
+#include "model/changeset.h"
+#include "model/rrset.h"
 #include "unit/qname.h"
 
 #include <stdlib.h>

@@ -3,8 +3,8 @@
  * in: median, 99th percentile, longest, over several segments.
  * bench_journal [appends] [bytes of a value] [directory]
  */
-#include "journal/journal.h"
-#include "sec/sec.h"
+#include "storage/journal/journal.h"
+#include "crypto/crypto.h"
 
 #include <stdio.h>
 #include <stdlib.h>

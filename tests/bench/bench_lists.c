@@ -14,8 +14,8 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "service/utilization.h"
-#include "xfr/axfr.h"
+#include "replica/service/utilization.h"
+#include "nameserver/xfr/axfr.h"
 
 #include <glob.h>
 #include <sys/mman.h>

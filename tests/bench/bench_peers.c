@@ -6,7 +6,7 @@
 #include "unit/cluster/peer_end.h"
 
 #include "base/check.h"
-#include "sys/log.h"
+#include "base/sys/log.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

@@ -11,10 +11,10 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "e164/tn.h"
-#include "image/image.h"
-#include "query/query.h"
-#include "record/rrset.h"
+#include "dns/tn.h"
+#include "zone/image.h"
+#include "nameserver/query.h"
+#include "model/rrset.h"
 
 #include <sys/mman.h>
 

@@ -6,8 +6,8 @@
  *	bench_rules [numbers]		default 200000
  */
 #include "base/check.h"
-#include "enum/naptr.h"
-#include "unit/judge/scene.h"
+#include "model/naptr.h"
+#include "unit/rules/scene.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
  * How fast the store takes names in random order, gives them back one by one,
  * and walks them all. bench_store [names] [names a slot] [directory]
  */
-#include "record/changeset.h"
-#include "store/store.h"
+#include "model/changeset.h"
+#include "storage/store/store.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "dns/message.h"
 #include "dns/tsig.h"
-#include "sec/sec.h"
+#include "crypto/crypto.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -17,7 +17,7 @@
 #include "life.h"
 #include "plan.h"
 
-#include "sec/sec.h"
+#include "crypto/crypto.h"
 #include "thorough.h"
 #include "unit/temp_dir.h"
 

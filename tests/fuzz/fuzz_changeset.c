@@ -4,7 +4,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "record/changeset.h"
+#include "model/changeset.h"
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)

@@ -4,7 +4,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "settings/conf.h"
+#include "net/conf/conf.h"
 
 #include <fcntl.h>
 #include <stdio.h>

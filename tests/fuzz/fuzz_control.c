@@ -6,9 +6,9 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "control/socket_frame.h"
-#include "control/json_message.h"
-#include "record/request.h"
+#include "api/socket_frame.h"
+#include "api/json_message.h"
+#include "model/request.h"
 
 #include <string.h>
 

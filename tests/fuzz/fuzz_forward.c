@@ -5,9 +5,9 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "peer/forward.h"
-#include "record/changeset.h"
-#include "unit/judge/scene.h"
+#include "cluster/wire/forward.h"
+#include "model/changeset.h"
+#include "unit/rules/scene.h"
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)

@@ -6,7 +6,7 @@
 #include "fuzz/fuzz.h"
 #include "fuzz/web_scene.h"
 
-#include "web/http_head.h"
+#include "api/web/http_head.h"
 
 #include <string.h>
 

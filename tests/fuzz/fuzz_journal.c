@@ -14,11 +14,11 @@
  * in files of zeroes. The mark's pieces are for its two blocks, which stand one
  * behind the other here, then for the records that they hold. The hash function
  * gives zeroes, so that what lies behind the checksums is reached;
- * tests/unit/journal/test_damage.c has real ones.
+ * tests/unit/storage/journal/test_damage.c has real ones.
  */
 #include "fuzz/fuzz.h"
 
-#include "journal/internal.h"
+#include "storage/journal/internal.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "sec/key_file.h"
+#include "crypto/key_file.h"
 
 #include <string.h>
 

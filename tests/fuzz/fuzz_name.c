@@ -8,7 +8,7 @@
 #include "base/reason.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "record/scope.h"
+#include "model/scope.h"
 
 #include <string.h>
 

@@ -7,8 +7,8 @@
 #include "fuzz/fuzz.h"
 
 #include "dns/rdata.h"
-#include "enum/ere.h"
-#include "enum/naptr.h"
+#include "model/ere.h"
+#include "model/naptr.h"
 
 #include <regex.h>
 #include <stdbool.h>

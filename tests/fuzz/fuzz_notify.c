@@ -7,7 +7,7 @@
 
 #include "dns/message.h"
 #include "fuzz/scene.h"
-#include "xfr/notify.h"
+#include "nameserver/xfr/notify.h"
 
 enum { ID = 0x1234 };
 

@@ -5,11 +5,11 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "peer/paxos_body.h"
-#include "peer/forward.h"
-#include "peer/greeting.h"
-#include "peer/join.h"
-#include "peer/pull.h"
+#include "cluster/wire/paxos_body.h"
+#include "cluster/wire/forward.h"
+#include "cluster/wire/greeting.h"
+#include "cluster/wire/join.h"
+#include "cluster/wire/pull.h"
 
 #include <string.h>
 

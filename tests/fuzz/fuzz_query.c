@@ -8,10 +8,10 @@
 #include "fuzz/scene.h"
 
 #include "dns/message.h"
-#include "query/dnssec_proof.h"
-#include "query/query.h"
-#include "query/whois.h"
-#include "sec/sec.h"
+#include "nameserver/dnssec_proof.h"
+#include "nameserver/query.h"
+#include "nameserver/whois.h"
+#include "crypto/crypto.h"
 
 #include <string.h>
 

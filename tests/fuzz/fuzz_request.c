@@ -5,7 +5,7 @@
 #include "fuzz/fuzz.h"
 
 #include "base/reason.h"
-#include "record/request.h"
+#include "model/request.h"
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)

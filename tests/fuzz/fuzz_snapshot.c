@@ -5,8 +5,8 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "peer/snapshot_stream.h"
-#include "record/node.h"
+#include "cluster/wire/snapshot_stream.h"
+#include "model/node.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
 #include "fuzz/fuzz.h"
 
 #include "dns/message.h"
-#include "update/update.h"
+#include "nameserver/update.h"
 
 /* The request survives its encoding, so nothing in it is malformed. */
 static void

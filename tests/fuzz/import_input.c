@@ -7,7 +7,7 @@
 #include "fuzz/fuzz.h"
 
 #include "dns/rdata.h"
-#include "zonefile/rdata_text.h"
+#include "e164ctl/zonefile/rdata_text.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #ifndef FUZZ_IMPORT_INPUT_H
 #define FUZZ_IMPORT_INPUT_H
 
-#include "zonefile/import_file.h"
+#include "e164ctl/zonefile/import_file.h"
 
 #include <stddef.h>
 #include <stdint.h>

@@ -8,9 +8,9 @@
 
 #include "base/arena.h"
 #include "dns/rdata.h"
-#include "image/image.h"
-#include "registry/key.h"
-#include "record/rrset.h"
+#include "zone/image.h"
+#include "model/key.h"
+#include "model/rrset.h"
 
 #include <string.h>
 

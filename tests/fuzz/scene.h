@@ -4,7 +4,7 @@
 #ifndef FUZZ_SCENE_H
 #define FUZZ_SCENE_H
 
-#include "query/query.h"
+#include "nameserver/query.h"
 
 /* The server's constants, and its zone; made at the first call. */
 const struct query_env *scene_env(void);

@@ -5,9 +5,9 @@
 
 #include "fuzz/fuzz.h"
 #include "net/proxy.h"
-#include "sec/sec.h"
-#include "web/http_server.h"
-#include "web/site.h"
+#include "crypto/crypto.h"
+#include "api/web/http_server.h"
+#include "api/web/site.h"
 
 #include <signal.h>
 #include <sys/socket.h>

@@ -16,8 +16,8 @@ SIM_SOURCES = \
 	tests/sim/truth.c tests/sim/truth.h \
 	tests/sim/value.c tests/sim/value.h \
 	tests/sim/world.c tests/sim/world.h \
-	tests/sim/zone.c tests/sim/zone.h $(SCENE) tests/unit/journal/crashing.c \
-	tests/unit/journal/crashing.h
+	tests/sim/zone.c tests/sim/zone.h $(SCENE) tests/unit/storage/journal/crashing.c \
+	tests/unit/storage/journal/crashing.h
 
 check_PROGRAMS += tests/sim/run tests/sim/mistakes
 TESTS += tests/sim/run tests/sim/mistakes

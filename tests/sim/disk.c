@@ -4,7 +4,7 @@
 #include "disk.h"
 
 #include "base/check.h"
-#include "journal/internal.h"
+#include "storage/journal/internal.h"
 #include "journal_disk.h"
 #include "planted.h"
 

@@ -7,7 +7,7 @@
 #ifndef SIM_DISK_H
 #define SIM_DISK_H
 
-#include "journal/layout.h"
+#include "storage/journal/layout.h"
 #include "paxos/paxos.h"
 
 #include "value.h"

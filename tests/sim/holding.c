@@ -5,7 +5,7 @@
 
 #include "world.h"
 
-#include "record/error_code.h"
+#include "model/error_code.h"
 
 /* The block around a number; BLOCKS: none. */
 static unsigned

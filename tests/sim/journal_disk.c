@@ -4,8 +4,8 @@
 #include "journal_disk.h"
 
 #include "base/check.h"
-#include "journal/internal.h"
-#include "unit/journal/crashing.h"
+#include "storage/journal/internal.h"
+#include "unit/storage/journal/crashing.h"
 
 #include <dirent.h>
 #include <fcntl.h>

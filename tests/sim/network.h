@@ -6,7 +6,7 @@
 #define SIM_NETWORK_H
 
 #include "paxos/paxos.h"
-#include "judge/rules.h"
+#include "rules/rules.h"
 
 #include "op.h"
 

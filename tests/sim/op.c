@@ -6,10 +6,10 @@
 #include "world.h"
 
 #include "base/check.h"
-#include "registry/pin.h"
-#include "registry/registrar.h"
-#include "registry/signing.h"
-#include "unit/judge/scene.h"
+#include "model/pin.h"
+#include "model/registrar.h"
+#include "model/signing.h"
+#include "unit/rules/scene.h"
 
 #include <stdio.h>
 #include <string.h>

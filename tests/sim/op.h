@@ -8,7 +8,7 @@
 #ifndef SIM_OP_H
 #define SIM_OP_H
 
-#include "record/request.h"
+#include "model/request.h"
 
 #include "zone.h"
 

@@ -7,8 +7,8 @@
 #include "world.h"
 
 #include "base/check.h"
-#include "judge/verify.h"
-#include "peer/paxos_body.h"
+#include "rules/verify.h"
+#include "cluster/wire/paxos_body.h"
 
 #include <string.h>
 
@@ -410,7 +410,7 @@ is_refused(struct world *world, struct site *site, const struct hash *hash)
 	return true;
 }
 
-/* Check the values of a message as engine/proposal.c does.
+/* Check the values of a message as replica/proposal.c does.
  * @param copy space for a changed message. @return false: ignore it. */
 static bool
 check_values(struct world *world, struct site *site, struct paxos_event *event,

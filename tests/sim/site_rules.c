@@ -2,17 +2,17 @@
  * The way of a request. The registrar that takes it forwards it to the leader.
  * The leader judges requests one after another, submits them as a batch, and
  * sends the results back. The first registrar answers its client when it has
- * applied the slot. The product does the same in engine/requests.c and
- * engine/batch.c.
+ * applied the slot. The product does the same in replica/requests.c and
+ * replica/batch.c.
  */
 #include "site.h"
 
 #include "planted.h"
-#include "record/soa.h"
+#include "model/soa.h"
 #include "world.h"
 
 #include "base/check.h"
-#include "judge/rules.h"
+#include "rules/rules.h"
 
 #include <string.h>
 

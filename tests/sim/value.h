@@ -7,7 +7,7 @@
 
 #include "base/arena.h"
 #include "base/hash.h"
-#include "record/changeset.h"
+#include "model/changeset.h"
 
 enum { VALUE_BUCKETS = 1024, VALUE_TRANSACTIONS_MAX = 8, VALUE_MAX = 16384 };
 

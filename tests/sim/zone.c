@@ -4,7 +4,7 @@
 #include "zone.h"
 
 #include "base/check.h"
-#include "registry/registrar.h"
+#include "model/registrar.h"
 
 #include <stdio.h>
 #include <stdlib.h>

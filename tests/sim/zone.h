@@ -7,8 +7,8 @@
 #define SIM_ZONE_H
 
 #include "paxos/paxos.h"
-#include "registry/registrar.h"
-#include "unit/judge/fake_view.h"
+#include "model/registrar.h"
+#include "unit/rules/fake_view.h"
 
 #include "value.h"
 

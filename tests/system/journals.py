@@ -29,7 +29,7 @@ ACCEPTED, CHOSEN = 3, 4
 TXT = 16
 CARRIER = 2
 PIN_RECORD, PINS, KEYS = 65282, b"\11_registry\4_pin", b"\11_registry\4_key"
-# rows of src/record/event.def
+# rows of src/model/event.def
 (ALLOCATED, PORTED, RELEASED, CHANGED, PIN_SET, _, LOCKED, UNLOCKED, _,
  KEY_MADE, KEY_REVOKED) = range(11)
 MOVES = {ALLOCATED, PORTED, RELEASED}

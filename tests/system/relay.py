@@ -7,7 +7,7 @@ import threading
 
 import bed
 
-INVITATION_PORT = 102  # where the port stands, src/peer/join.h
+INVITATION_PORT = 102  # where the port stands, src/cluster/wire/join.h
 
 
 class Relay:

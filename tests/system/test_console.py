@@ -513,7 +513,7 @@ class Screens(ConsoleTest):
         self.assertIn('"cnam=A"', self.answer("12015550270"))
 
     def test_size(self):
-        files = pathlib.Path(bed.Options.top, "src/web/console").glob("[a-z]*")
+        files = pathlib.Path(bed.Options.top, "src/console").glob("[a-z]*")
         self.assertLess(sum(len(zlib.compress(one.read_bytes(), 9))
                             for one in files), 100000)
 

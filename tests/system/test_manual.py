@@ -9,13 +9,13 @@ import bed
 import cluster_bed
 
 PAGES = ("e164d.8", "e164ctl.8", "e164d.conf.5")
-TABLES = {"src/cmd/commands.def": r'^COMMAND\("([^"]+)"',
-          "src/settings/conf.def": r'^OPTION\("([^"]+)"',
-          "src/sys/log.def": r'^EVENT\(\w+, "([^"]+)"',
-          "src/record/error_code.def": r'^ERROR_CODE\((?!NONE)\w+, "([^"]+)"',
-          "src/query/query.def": r"^QUERY_COUNTER\((\w+)",
+TABLES = {"src/e164ctl/commands.def": r'^COMMAND\("([^"]+)"',
+          "src/net/conf/conf.def": r'^OPTION\("([^"]+)"',
+          "src/base/sys/log.def": r'^EVENT\(\w+, "([^"]+)"',
+          "src/model/error_code.def": r'^ERROR_CODE\((?!NONE)\w+, "([^"]+)"',
+          "src/nameserver/query.def": r"^QUERY_COUNTER\((\w+)",
           "src/net/net.def": r"^NET_COUNTER\((\w+)",
-          "src/service/update.def": r"^UPDATE_COUNTER\((\w+)"}
+          "src/replica/service/update.def": r"^UPDATE_COUNTER\((\w+)"}
 
 
 def page(name):
@@ -89,15 +89,15 @@ class Pages(unittest.TestCase):
 
     def test_tables(self):
         """Every command, setting and counter has its entry."""
-        self.assert_items("e164ctl.8", table("src/cmd/commands.def"))
-        self.assert_items("e164d.conf.5", table("src/settings/conf.def"))
+        self.assert_items("e164ctl.8", table("src/e164ctl/commands.def"))
+        self.assert_items("e164d.conf.5", table("src/net/conf/conf.def"))
         self.assert_items("e164ctl.8", ["query_" + name for name in
-                                        table("src/query/query.def")])
+                                        table("src/nameserver/query.def")])
         self.assert_items("e164ctl.8", ["net_" + name for name in
                                         table("src/net/net.def")])
         self.assert_items("e164ctl.8", ["update_" + name for name in
-                                        table("src/service/update.def")])
-        for path in ("src/sys/log.def", "src/record/error_code.def"):
+                                        table("src/replica/service/update.def")])
+        for path in ("src/base/sys/log.def", "src/model/error_code.def"):
             for word in table(path):
                 self.assertRegex(page("e164d.8"),
                                  rf"(?m)^\.It Cm {word} Pq ")
@@ -116,7 +116,7 @@ class Pages(unittest.TestCase):
                             os.path.join(bed.Options.builddir, "doc",
                                          "e164ctl.8")]).stdout
         rendered = " ".join(re.sub(r".\x08", "", rendered).split())
-        for verb in table("src/cmd/commands.def"):
+        for verb in table("src/e164ctl/commands.def"):
             done = bed.run([bed.program("e164ctl"), *verb.split(), "--help"])
             usage = done.stdout.split("\n\n")[0]
             usage = usage[usage.index(f" {verb}"):]
@@ -129,7 +129,7 @@ class Pages(unittest.TestCase):
                  for name in ("e164d", "e164ctl")]
         texts += [bed.run([bed.program("e164ctl"), *verb.split(),
                            "--help"]).stdout for verb in verbs()]
-        self.assertEqual(verbs(), table("src/cmd/commands.def"))
+        self.assertEqual(verbs(), table("src/e164ctl/commands.def"))
         for text in texts:
             for line in text.splitlines():
                 with self.subTest(line):

@@ -158,7 +158,7 @@ class Alone(unittest.TestCase):
         self.assertLessEqual(set(metrics(self.registrar)), set(samples(text)))
         self.assertEqual(samples(text)["e164d_up"], 1)
         table = pathlib.Path(bed.Options.top,
-                             "src/health/metrics.def").read_text()
+                             "src/api/metrics.def").read_text()
         status = self.registrar.status()
         for counter in re.findall(r'(?m)^COUNTED\(.*"(\w+)"\)$', table):
             self.assertIn(counter, status)
@@ -511,7 +511,7 @@ class Rights(unittest.TestCase):
     def test_all_else_is_refused(self):
         """Every other call of the table, every request, and whois data."""
         table = pathlib.Path(bed.Options.top,
-                             "src/control/calls.def").read_text()
+                             "src/api/calls.def").read_text()
         calls = [{"verb": verb} for verb in
                  set(re.findall(r'CALL\("([\w-]+)"', table)) -
                  {"status", "check", "metrics", "peers", "get", "clock"}]

@@ -44,7 +44,7 @@ class Page(unittest.TestCase):
         """The page has each event of the source's table, with its fields."""
         top = pathlib.Path(bed.Options.top)
         rows = re.findall(r'EVENT\(\w+, "(.*?)", (?:NULL|"(\w+)"), ([^,]*)',
-                          (top / "src/record/event.def").read_text())
+                          (top / "src/model/event.def").read_text())
         self.assertGreater(len(rows), 11)
         for event, detail, shown in rows:
             fields = [*re.findall("from|to", shown.lower()), *detail.split()]

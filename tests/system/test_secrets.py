@@ -33,7 +33,7 @@ def opened_by_file(registrar, first_slot):
     sodium = ctypes.CDLL(ctypes.util.find_library("sodium"))
     with open(os.path.join(registrar.state, "secrets"), "rb") as file:
         key = base64.b64decode(re.search(rb"seal-key (\S+)", file.read())[1])
-    # registry/key.h: a sealed secret of 32 bytes, behind its length
+    # model/key.h: a sealed secret of 32 bytes, behind its length
     boxes = [found[1] for slot, value in journals.read(registrar.state).items()
              if slot >= first_slot for part in journals.parts(slot, value)
              for change in part.changes for _, _, data in change.added

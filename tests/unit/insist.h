@@ -1,12 +1,12 @@
 /*
  * The prerequisite _force: the authority insists, so a test needs no records of
- * carriers and pools (judge/authority_rule.h).
+ * carriers and pools (rules/authority_rule.h).
  */
 #ifndef UNIT_INSIST_H
 #define UNIT_INSIST_H
 
 #include "dns/rdata.h"
-#include "record/request.h"
+#include "model/request.h"
 
 /* Make it the only prerequisite of a request. */
 static inline void

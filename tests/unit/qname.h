@@ -1,13 +1,13 @@
 /*
- * A name ready for look-up, made of its owner step by step. query/qname.c does
+ * A name ready for look-up, made of its owner step by step. nameserver/qname.c does
  * it in one pass over a message, and is held against this.
  */
 #ifndef UNIT_QNAME_H
 #define UNIT_QNAME_H
 
 #include "dns/name.h"
-#include "e164/tn.h"
-#include "image/image.h"
+#include "dns/tn.h"
+#include "zone/image.h"
 
 /* @param owner valid; kept by reference. */
 static inline void

@@ -6,7 +6,7 @@
 #define UNIT_CLUSTER_RAW_PEER_H
 
 #include "cluster/link.h"
-#include "peer/greeting.h"
+#include "cluster/wire/greeting.h"
 
 /* Connect, and send the first message of the TLS handshake. */
 void raw_peer_begin(struct link *link, const struct tls *tls,

@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "sys/log.h"
+#include "base/sys/log.h"
 #include "unit/blob.h"
 #include "unit/cluster/peer_end.h"
 

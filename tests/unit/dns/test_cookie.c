@@ -4,7 +4,7 @@
 #include "unit/unit.h"
 
 #include "dns/cookie.h"
-#include "sec/seal.h"
+#include "crypto/seal.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 
 #include "dns/message.h"
 #include "dns/tsig.h"
-#include "sec/sec.h"
+#include "crypto/crypto.h"
 #include "unit/dns/tsig_vectors.h"
 #include "unit/packet.h"
 

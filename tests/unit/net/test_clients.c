@@ -5,7 +5,7 @@
 
 #include "net/clients.h"
 #include "net/buffer_pool.h"
-#include "sys/clock.h"
+#include "base/sys/clock.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

@@ -7,8 +7,8 @@
 
 #include "net/unauth.h"
 #include "net/net.h"
-#include "sec/tls.h"
-#include "sys/log.h"
+#include "crypto/tls.h"
+#include "base/sys/log.h"
 #include "unit/cluster/raw_peer.h"
 #include "unit/temp_dir.h"
 

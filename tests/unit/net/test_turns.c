@@ -5,7 +5,7 @@
 
 #include "net/net.h"
 #include "net/udp.h"
-#include "sys/clock.h"
+#include "base/sys/clock.h"
 
 #include <netinet/in.h>
 #include <semaphore.h>

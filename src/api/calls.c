@@ -1,0 +1,522 @@
+/*
+ * Calls of the control socket. calls.def lists them all; those about keys and
+ * about the cluster are in key_calls.c and cluster_calls.c. Each call runs on the
+ * thread of its client.
+ */
+#include "api/internal.h"
+
+#include "api/key_calls.h"
+#include "api/dnssec_calls.h"
+#include "api/cluster_calls.h"
+#include "api/health_calls.h"
+#include "api/long_reply.h"
+#include "api/secrets_call.h"
+#include "dns/name.h"
+#include "dns/tn.h"
+#include "replica/clock_guard.h"
+#include "model/scope.h"
+#include "base/sys/clock.h"
+#include "base/sys/file.h"
+#include "base/sys/log.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { GET_NAMES_MAX = 64 };
+
+/* --- status */
+
+static void
+set_state(struct json_message *out, const struct engine_status *now)
+{
+	char zone[NAME_TEXT_MAX];
+	char digits[APEX_DIGITS_CAP];
+	char cluster[2 * sizeof now->cluster + 1];
+	char head[20 + 1 + 2 * HASH_LEN + 1]; /* "SLOT HASH" */
+	char digest[4 * 16 + 1];
+
+	for (size_t i = 0; i < sizeof now->cluster; i++)
+		snprintf(cluster + 2 * i, 3, "%02x", now->cluster[i]);
+	for (size_t i = 0; i < 4; i++)
+		snprintf(digest + 16 * i, 17, "%016" PRIx64,
+		    now->digest.lane[i]);
+	char *hex = head +
+	    snprintf(head, sizeof head, "%" PRIu64 " ", now->slot_applied);
+	for (size_t i = 0; i < HASH_LEN; i++)
+		snprintf(hex + 2 * i, 3, "%02x", now->hash.bytes[i]);
+	message_set_text(out, "registrar", now->registrar);
+	message_set_text(out, "zone",
+	    dname_format(zone, sizeof zone, &now->apex));
+	message_set_text(out, "prefix", apex_digits(digits, &now->apex));
+	message_set_number(out, "serial", now->serial);
+	message_set_number(out, "slot_chosen", now->slot_chosen);
+	message_set_number(out, "slot_applied", now->slot_applied);
+	message_set_number(out, "slot_stored", now->slot_stored);
+	message_set_number(out, "slot_first", now->slot_first);
+	message_set_text(out, "backfill",
+	    now->is_backfilling ? "running" : "complete");
+	message_set_text(out, "role", now->role != NULL ? now->role : "");
+	message_set_text(out, "leader", now->leader);
+	message_set_number(out, "voters", now->voters);
+	message_set_number(out, "quorum", now->quorum);
+	message_set_flag(out, "met", now->is_met);
+	message_set_flag(out, "settled", now->is_settled);
+	message_set_flag(out, "paused", now->is_paused);
+	message_set_flag(out, "expired", now->is_expired);
+	message_set_number(out, "round", now->round);
+	message_set_text(out, "problem", now->problem);
+	message_set_text(out, "cluster", cluster);
+	message_set_text(out, "digest", digest);
+	message_set_text(out, "head", head);
+}
+
+static void
+set_secondaries(struct json_message *out, struct service *service)
+{
+	struct engine_secondary secondaries[ENGINE_SECONDARIES_MAX];
+	size_t n = notifier_report(service->notifier, secondaries);
+
+	message_set_list(out, "secondaries");
+	for (size_t i = 0; i < n; i++) {
+		struct json_message *item = message_append(out, "secondaries");
+		message_set_text(item, "address", secondaries[i].address);
+		message_set_text(item, "state", secondaries[i].state);
+		message_set_number(item, "serial", secondaries[i].serial);
+	}
+}
+
+static void
+call_status(struct session *session, const struct json_message *message)
+{
+	struct service *service = session->control->service;
+	struct engine_counter counters[ENGINE_COUNTERS_MAX];
+	struct engine_status now = { .serial = 0 };
+	struct json_message *out = message_create();
+
+	(void)message;
+	service_status(service, &now);
+	set_state(out, &now);
+	message_set_number(out, "numbers", now.usage.numbers);
+	message_set_number(out, "aging", now.aging);
+	message_set_number(out, "names", now.usage.names);
+	message_set_number(out, "records", now.usage.records);
+	message_set_number(out, "image_bytes", now.usage.used);
+	message_set_number(out, "image_max", now.usage.max);
+	message_set_text(out, "largest_carrier", now.largest.ocn);
+	message_set_number(out, "largest_memory", now.largest.bytes);
+	message_set_number(out, "largest_private", now.largest.private_bytes);
+	message_set_number(out, "last_change_ms", now.time_ms);
+	uint64_t wall_ms = clock_wall_ms();
+	message_set_number(out, "uptime_s",
+	    wall_ms > now.started_ms ? (wall_ms - now.started_ms) / 1000 : 0);
+	message_set_text(out, "tls_pin", now.tls_pin);
+	message_set_text(out, "version", PACKAGE_VERSION);
+	set_secondaries(out, service);
+	dnssec_set_stats(out, service);
+	size_t n = service_counters(service, counters);
+	for (size_t i = 0; i < n; i++)
+		message_set_number(out, counters[i].name, counters[i].value);
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+}
+
+/* --- records */
+
+static struct dname
+zone_apex(const struct session *session)
+{
+	struct service *service = session->control->service;
+	struct engine_status now = { .serial = 0 };
+
+	service_status(service, &now);
+	return now.apex;
+}
+
+/* Read a name that a client may see. @return false if it was refused. */
+static bool
+read_owner(struct session *session, const char *text, const struct dname *apex,
+    struct owner *out)
+{
+	struct dname name;
+	char error[160];
+
+	if (text != NULL &&
+	    dname_parse(&name, text, strlen(text), apex) == OK &&
+	    owner_from_dname(out, &name, apex) == OK) {
+		if (owner_scope(owner_blob(out)) == SCOPE_PUBLIC)
+			return true;
+		if (session->control->only_reads) {
+			session_refuse_reader(session);
+			return false;
+		}
+		if (owner_scope(owner_blob(out)) == SCOPE_WHOIS)
+			return true;
+		session_refuse(session, ERR_REFUSED,
+		    "the registry keeps that name for itself");
+		return false;
+	}
+	snprintf(error, sizeof error, "'%.100s' is not a name of the zone",
+	    text != NULL ? text : "");
+	session_refuse(session, ERR_BAD_VALUE, error);
+	return false;
+}
+
+/* Send the records of a name, if it has any. @return false if it failed. */
+static bool
+send_node(struct session *session, const struct owner *owner,
+    struct arena *arena)
+{
+	struct service *service = session->control->service;
+	struct node node = { 0 };
+
+	enum status status = service_get(service, owner_blob(owner), arena,
+	    &node);
+	if (status != OK) {
+		session_refuse(session, status, status_text(status));
+		return false;
+	}
+	size_t len = node_served_len(owner_blob(owner), &node);
+	if (node.rrsets.len + node.inherited.len == 0)
+		return true;
+	if (len >= FRAME_MAX) {
+		session_refuse(session, ERR_TOO_LONG,
+		    "the records of one name are too long to be sent");
+		return false;
+	}
+	struct writer w = writer_make(arena_alloc(arena, len), len);
+	node_served_write(&w, owner_blob(owner), &node);
+	session_send(session, FRAME_DATA, w.start, writer_len(&w));
+	return true;
+}
+
+static void
+call_get(struct session *session, const struct json_message *message)
+{
+	const struct dname apex = zone_apex(session);
+	size_t n = message_count(message, "names");
+	struct owner owners[GET_NAMES_MAX];
+	struct arena arena;
+	bool is_good = true;
+
+	if (n == 0 || n > GET_NAMES_MAX) {
+		session_refuse(session, ERR_BAD_VALUE,
+		    "expected 1 to 64 names");
+		return;
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (!read_owner(session, message_item(message, "names", i),
+			&apex, &owners[i]))
+			return;
+	}
+	arena_init(&arena);
+	for (size_t i = 0; i < n && is_good; i++) {
+		arena_reset(&arena);
+		is_good = send_node(session, &owners[i], &arena);
+	}
+	if (is_good) {
+		struct json_message *out = message_create();
+		session_reply(session, FRAME_END, out);
+		message_destroy(out);
+	}
+	arena_fini(&arena);
+}
+
+static void
+call_walk(struct session *session, const struct json_message *message)
+{
+	const struct dname apex = zone_apex(session);
+	struct owner top;
+
+	if (!read_owner(session, message_text(message, "top"), &apex, &top))
+		return;
+	if (owner_scope(owner_blob(&top)) != SCOPE_PUBLIC) {
+		session_refuse(session, ERR_REFUSED,
+		    "only public names can be listed");
+		return;
+	}
+	reply_walk(session, &top);
+}
+
+/* Read the member "prefix", which may be missing. @return false after refusing
+ * the call. */
+static bool
+read_prefix(struct session *session, const struct json_message *message,
+    struct tn *out)
+{
+	const char *text = message_text(message, "prefix");
+
+	*out = (struct tn){ 0 };
+	if (text == NULL || tn_parse(out, text, strlen(text), NULL) == OK)
+		return true;
+	session_refuse(session, ERR_BAD_VALUE,
+	    "expected a prefix of 1 to 15 digits");
+	return false;
+}
+
+static void
+call_export(struct session *session, const struct json_message *message)
+{
+	struct tn prefix;
+
+	if (read_prefix(session, message, &prefix))
+		reply_export(session, prefix, message_flag(message, "whois"));
+}
+
+/* Arguments, all optional: prefix, ocn; slot, time_ms. */
+static void
+call_report(struct session *session, const struct json_message *message)
+{
+	struct utilization_query order = { .after_slot = 0 };
+	const char *ocn = message_text(message, "ocn");
+
+	(void)message_number(message, "slot", &order.after_slot);
+	(void)message_number(message, "time_ms", &order.since_ms);
+	snprintf(order.selection.holder, OCN_TEXT, "%.4s",
+	    ocn != NULL ? ocn : "");
+	if (read_prefix(session, message, &order.selection.prefix))
+		reply_report(session, &order);
+}
+
+static void
+call_available(struct session *session, const struct json_message *message)
+{
+	struct available_numbers_query order = { .count = 0 };
+	const char *prefix = message_text(message, "prefix");
+	uint64_t digits = 0;
+	uint64_t count = 0;
+
+	(void)message_number(message, "digits", &digits);
+	if (prefix == NULL ||
+	    tn_parse(&order.prefix, prefix, strlen(prefix), NULL) != OK ||
+	    digits > TN_DIGITS_MAX ||
+	    !message_number(message, "count", &count) || count == 0 ||
+	    count > AVAILABLE_NUMBERS_MAX) {
+		session_refuse(session, ERR_BAD_VALUE,
+		    "expected a prefix of 1 to 15 digits, a count of 1 to "
+		    "10000, and digits up to 15");
+		return;
+	}
+	order.digits = (unsigned)digits;
+	order.count = (size_t)count;
+	reply_available_numbers(session, &order);
+}
+
+/* Arguments: slot or time_ms say where to begin; number and follow are
+ * explained at struct changes_order. */
+static void
+call_changes(struct session *session, const struct json_message *message)
+{
+	struct changes_order order = { .after_slot = 0 };
+	const char *number = message_text(message, "number");
+	struct tn tn;
+
+	(void)message_number(message, "slot", &order.after_slot);
+	(void)message_number(message, "last", &order.last_slot);
+	(void)message_number(message, "time_ms", &order.since_ms);
+	order.is_following = message_flag(message, "follow");
+	if (number != NULL &&
+	    tn_parse(&tn, number, strlen(number), NULL) != OK) {
+		session_refuse(session, ERR_BAD_VALUE,
+		    "expected a telephone number such as +12015550123");
+		return;
+	}
+	if (number != NULL)
+		order.number.len = (uint8_t)e164_name_write(order.number.bytes,
+		    tn);
+	reply_changes(session, &order);
+}
+
+/* Arguments: number, with a '*' for a block; or slot and holder. */
+static void
+call_events(struct session *session, const struct json_message *message)
+{
+	struct events_order order = { .after_slot = 0 };
+	const char *number = message_text(message, "number");
+	size_t len = number == NULL ? 0 : strlen(number);
+	bool is_block = len > 0 && number[len - 1] == '*';
+
+	(void)message_number(message, "slot", &order.after_slot);
+	order.wants_holder = message_flag(message, "holder");
+	if (number != NULL &&
+	    tn_parse(&order.name.tn, number, len - is_block, NULL) != OK) {
+		session_refuse(session, ERR_BAD_VALUE,
+		    "expected a telephone number such as +12015550123");
+		return;
+	}
+	order.name.kind = is_block ? NAME_BLOCK : NAME_NUMBER;
+	reply_events(session, &order);
+}
+
+static void
+call_keys(struct session *session, const struct json_message *message)
+{
+	(void)message;
+	reply_keys(session);
+}
+
+static void
+call_pins(struct session *session, const struct json_message *message)
+{
+	uint64_t slot = 0;
+
+	reply_pins(session,
+	    message_number(message, "slot", &slot) ? &slot : NULL);
+}
+
+/* --- backups */
+
+/* Argument: made_s, the time for the label. */
+static void
+call_backup(struct session *session, const struct json_message *message)
+{
+	const struct log_field fields[] = { log_number("uid", session->uid),
+		log_text("what", "backup") };
+	uint64_t made_s = clock_wall_ms() / 1000;
+
+	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
+	(void)message_number(message, "made_s", &made_s);
+	reply_backup(session, made_s);
+}
+
+/* Argument: slot of the backup. Writes it and the time into a file of the state
+ * directory, for monitoring (api/facts.h). */
+static void
+call_backup_done(struct session *session, const struct json_message *message)
+{
+	struct control *control = session->control;
+	char path[CONF_PATH_MAX + 16];
+	struct reason reason = { "" };
+	char line[48];
+	uint64_t slot = 0;
+
+	if (!message_number(message, "slot", &slot)) {
+		session_refuse(session, ERR_BAD_VALUE, "expected a slot");
+		return;
+	}
+	snprintf(path, sizeof path, "%s/last-backup", control->conf->state);
+	snprintf(line, sizeof line, "%" PRIu64 " %" PRIu64 "\n",
+	    clock_wall_ms() / 1000, slot);
+	enum status status = file_replace(&file_ops_system, path, line,
+	    strlen(line), 0600, &reason);
+	struct json_message *out = message_create();
+	if (status != OK)
+		message_set_error(out, status, reason.text);
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+}
+
+/* --- the server */
+
+/* Only root and the user of e164d get here. They could write any name into the
+ * journal themselves, so the name is believed. */
+static void
+call_person(struct session *session, const struct json_message *message)
+{
+	const char *name = message_text(message, "name");
+	struct json_message *out = message_create();
+
+	snprintf(session->person, sizeof session->person, "%s",
+	    name != NULL ? name : "");
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+}
+
+static void
+call_reload(struct session *session, const struct json_message *message)
+{
+	struct service *service = session->control->service;
+	const struct log_field fields[] = { log_number("uid", session->uid),
+		log_text("what", "reload") };
+	char *text = NULL;
+
+	(void)message;
+	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
+	enum status status = reload_run(&service->reload, &text);
+	struct json_message *out = message_create();
+	/* "text" and not "error": errors of a file can take many lines */
+	message_set_flag(out, "refused", status != OK);
+	message_set_text(out, "text",
+	    text != NULL ? text : status_text(status));
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+	free(text);
+}
+
+static void
+call_clock(struct session *session, const struct json_message *message)
+{
+	const struct clock_state state = clock_guard_state(
+	    engine_clock_guard(session->control->service->engine));
+	const uint64_t now_ms = clock_wall_ms();
+	struct json_message *out = message_create();
+
+	(void)message;
+	message_set_number(out, "time_ms", now_ms);
+	message_set_number(out, "system_ms", now_ms + (uint64_t)state.jump_ms);
+	message_set_number(out, "probation_s",
+	    (state.probation_ms + 999) / 1000);
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+}
+
+static void
+call_clock_accept(struct session *session, const struct json_message *message)
+{
+	const struct log_field fields[] = { log_number("uid", session->uid),
+		log_text("what", "clock accept") };
+
+	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
+	clock_guard_accept(engine_clock_guard(session->control->service
+						  ->engine));
+	call_clock(session, message);
+}
+
+static void
+call_stop(struct session *session, const struct json_message *message)
+{
+	const struct log_field fields[] = { log_number("uid", session->uid),
+		log_text("what", "stop") };
+	struct json_message *out = message_create();
+
+	(void)message;
+	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+	service_stop();
+}
+
+void
+session_call(struct session *session, const struct json_message *message)
+{
+	static const struct {
+		const char *verb;
+		void (*handle)(struct session *session,
+		    const struct json_message *message);
+		bool only_reads;
+	} calls[] = {
+#define CALL(verb, function, help) { verb, function, false },
+#define READ_CALL(verb, function, help) { verb, function, true },
+#include "api/calls.def"
+#undef READ_CALL
+#undef CALL
+	};
+	const char *verb = message_text(message, "verb");
+	const struct log_field fields[] = { log_number("uid", session->uid),
+		log_text("what", verb != NULL ? verb : "") };
+
+	log_event(LOG_CONTROL_CALL, LOG_FIELDS(fields));
+	for (size_t i = 0; verb != NULL && i < sizeof calls / sizeof calls[0];
+	     i++) {
+		if (strcmp(calls[i].verb, verb) != 0)
+			continue;
+		if (session->control->only_reads && !calls[i].only_reads)
+			session_refuse_reader(session);
+		else
+			calls[i].handle(session, message);
+		return;
+	}
+	session_refuse(session, ERR_UNSUPPORTED,
+	    "e164d does not know this call; use the e164ctl of its version");
+}

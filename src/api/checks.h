@@ -1,0 +1,33 @@
+/*
+ * Judges the facts about a registrar, for people on duty and for monitoring
+ * systems. The table is checks.def. Any thread may call these functions.
+ */
+#ifndef API_CHECKS_H
+#define API_CHECKS_H
+
+#include "base/reason.h"
+#include "api/facts.h"
+
+/* The numbers are exit codes of monitoring plugins, and values of a metric. */
+enum health_level { HEALTH_OK, HEALTH_WARNING, HEALTH_CRITICAL };
+
+enum health_check {
+#define CHECK(name, help) HEALTH_CHECK_##name,
+#include "api/checks.def"
+#undef CHECK
+	HEALTH_CHECKS
+};
+
+/* The result of one check. */
+struct health_finding {
+	const char *name; /* of the check; static */
+	enum health_level level;
+	/* The fault and its remedy. With HEALTH_OK: a remark, or "". */
+	struct reason text;
+};
+
+/* Run all checks. */
+void health_evaluate(struct health_finding out[HEALTH_CHECKS],
+    const struct facts *facts);
+
+#endif

@@ -1,0 +1,137 @@
+/*
+ * Gathers facts from the engine, the kernel and the state directory.
+ */
+#include "api/facts.h"
+
+#include "base/xalloc.h"
+#include "crypto/tls.h"
+#include "storage/state_dir.h"
+#include "base/sys/clock.h"
+#include "base/sys/file.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/statvfs.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { SILENT_MS = 5000 }; /* without an answer to the heartbeats */
+enum { DIGITS_MAX = 19 };  /* so many fit into 64 bits */
+
+/* Read a file that begins with two numbers, with a space between them.
+ * @return OK; ERR_MALFORMED; as file_load. */
+static enum status
+read_two_numbers(uint64_t out[2], const char *path)
+{
+	char text[256] = "";
+	const char *at = text;
+	struct reason reason;
+	size_t len = 0;
+
+	enum status status = file_load(path, text, sizeof text - 1, &len,
+	    &reason);
+	if (status != OK)
+		return status;
+	for (int i = 0; i < 2; i++, at++) {
+		const char *first = at;
+		for (out[i] = 0; *at >= '0' && *at <= '9'; at++)
+			out[i] = out[i] * 10 + (uint64_t)(*at - '0');
+		if (at == first || at - first > DIGITS_MAX ||
+		    (*at != ' ' && *at != '\n'))
+			return ERR_MALFORMED;
+	}
+	return OK;
+}
+
+/* A backup leaves one line: seconds since 1970, and its slot. */
+static void
+read_backup(struct facts *facts, const char *state)
+{
+	char path[STATE_FILE_MAX];
+	uint64_t numbers[2];
+
+	/* e164d.service names the link that `systemctl enable` makes. */
+	const char *timer = getenv("E164D_BACKUP_TIMER");
+	facts->has_backup_timer = timer != NULL && !file_is_missing(timer);
+	snprintf(path, sizeof path, "%s/backup.key", state);
+	facts->has_backup_key = !file_is_missing(path);
+	snprintf(path, sizeof path, "%s/last-backup", state);
+	enum status status = read_two_numbers(numbers, path);
+	if (status != OK) {
+		facts->backup = status == ERR_NOT_FOUND ? BACKUP_NEVER :
+							  BACKUP_UNREADABLE;
+		return;
+	}
+	facts->backup = BACKUP_NOTED;
+	facts->backup_s = numbers[0];
+	facts->backup_slot = numbers[1];
+}
+
+/* A figure that the kernel does not tell stays 0. */
+static void
+read_machine(struct facts *facts, const char *state)
+{
+	struct statvfs disk;
+	struct timespec cpu;
+	uint64_t pages[2]; /* all, and resident */
+
+	if (statvfs(state, &disk) == 0) {
+		facts->disk_bytes = (uint64_t)disk.f_blocks * disk.f_frsize;
+		facts->disk_free = (uint64_t)disk.f_bavail * disk.f_frsize;
+	}
+	if (read_two_numbers(pages, "/proc/self/statm") == OK)
+		facts->resident_bytes = pages[1] *
+		    (uint64_t)sysconf(_SC_PAGESIZE);
+	if (clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &cpu) == 0)
+		facts->cpu_us = (uint64_t)cpu.tv_sec * 1000000 +
+		    (uint64_t)cpu.tv_nsec / 1000;
+}
+
+struct facts *
+facts_gather(struct service *service, const char *state)
+{
+	struct facts *facts = xcalloc(1, sizeof *facts);
+
+	facts->wall_ms = clock_wall_ms();
+	facts->mono_ms = clock_mono_ms();
+	service_status(service, &facts->status);
+	facts->conf = conf_fingerprint(service->conf);
+	engine_thread_cluster(service->writer, &facts->cluster);
+	for (unsigned i = 0; i < facts->cluster.members.n; i++)
+		facts->software[i] = cluster_software(service->cluster,
+		    facts->cluster.members.rows[i].record.id);
+	facts->n_secondaries = notifier_report(service->notifier,
+	    facts->secondaries);
+	facts->n_counters = service_counters(service, facts->counters);
+	service_measurements(service, &facts->measurements);
+	service_dnssec(service, &facts->dnssec);
+	facts->certificate_expiry_s = tls_expiry_s(&service->tls);
+	scrubber_report(service->scrubber, &facts->scrub);
+	read_machine(facts, state);
+	read_backup(facts, state);
+	return facts;
+}
+
+uint64_t
+facts_since_ms(const struct facts *facts, uint64_t then_ms)
+{
+	return then_ms != 0 && then_ms < facts->mono_ms ?
+	    facts->mono_ms - then_ms :
+	    0;
+}
+
+bool
+facts_is_in_force(const struct facts *facts, unsigned i)
+{
+	const struct registrar *row = &facts->cluster.members.rows[i];
+
+	return row->record.state == REGISTRAR_VOTER ||
+	    row->record.state == REGISTRAR_LEARNER;
+}
+
+bool
+facts_is_up(const struct facts *facts, unsigned i)
+{
+	return facts->cluster.peers[i].is_near &&
+	    facts->cluster.peers[i].silent_ms <= SILENT_MS;
+}

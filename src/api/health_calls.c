@@ -1,0 +1,82 @@
+/*
+ * Passes checks and metrics to the client.
+ */
+#include "api/health_calls.h"
+
+#include "api/internal.h"
+#include "api/checks.h"
+#include "api/metrics.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+static struct facts *
+gather(const struct session *session)
+{
+	return facts_gather(session->control->service,
+	    session->control->conf->state);
+}
+
+void
+call_check(struct session *session, const struct json_message *message)
+{
+	struct health_finding findings[HEALTH_CHECKS];
+	struct facts *facts = gather(session);
+	struct json_message *out = message_create();
+	char zone[NAME_TEXT_MAX];
+	struct reason summary;
+
+	(void)message;
+	health_evaluate(findings, facts);
+	reason_set(&summary,
+	    "%s serves %" PRIu64 " numbers at serial %" PRIu32 ", %s leads",
+	    facts->status.registrar, facts->status.usage.numbers,
+	    facts->status.serial,
+	    facts->status.leader[0] != '\0' ? facts->status.leader : "nobody");
+	message_set_text(out, "summary", summary.text);
+	message_set_text(out, "zone",
+	    dname_format(zone, sizeof zone, &facts->status.apex));
+	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
+		struct json_message *item = message_append(out, "checks");
+		message_set_text(item, "name", findings[i].name);
+		message_set_number(item, "level", findings[i].level);
+		message_set_text(item, "text", findings[i].text.text);
+	}
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+	free(facts);
+}
+
+void
+call_scrub(struct session *session, const struct json_message *message)
+{
+	struct scrubber *scrubber = session->control->service->scrubber;
+	struct json_message *out = message_create();
+	struct scrub_report report;
+
+	if (message_flag(message, "start"))
+		scrubber_request(scrubber);
+	scrubber_report(scrubber, &report);
+	message_set_flag(out, "running", report.is_running);
+	message_set_flag(out, "done",
+	    !report.is_running && report.ended_ms != 0);
+	message_set_flag(out, "damaged", report.result > SCRUB_REPAIRED);
+	message_set_text(out, "text", report.text.text);
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+}
+
+void
+call_metrics(struct session *session, const struct json_message *message)
+{
+	struct facts *facts = gather(session);
+	struct json_message *out = message_create();
+	char *text = metrics_format(facts);
+
+	(void)message;
+	message_set_text(out, "text", text);
+	session_reply(session, FRAME_REPLY, out);
+	message_destroy(out);
+	free(text);
+	free(facts);
+}

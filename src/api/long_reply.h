@@ -1,0 +1,48 @@
+/*
+ * Long replies of the control socket. A REPLY describes the version of the zone
+ * that is read; DATA and PROGRESS follow; END reports success or an error. The
+ * version stays the same throughout. Memory use does not grow with the reply:
+ * one block of output and one name. All functions run on the client's thread.
+ */
+#ifndef API_LONG_REPLY_H
+#define API_LONG_REPLY_H
+
+#include "api/changes_read.h"
+#include "api/events_read.h"
+#include "rules/available_numbers.h"
+#include "replica/service/utilization.h"
+
+#include <stdbool.h>
+
+struct session;
+
+/* Send the public names at and below top. */
+void reply_walk(struct session *session, const struct owner *top);
+
+/* Send all public names that begin with a prefix, which may be empty; if
+ * with_whois, each number with its whois data. */
+void reply_export(struct session *session, struct tn prefix, bool with_whois);
+
+/* Send the TSIG keys in force, without their secrets. */
+void reply_keys(struct session *session);
+
+/* Send the names of pin_list. Each has one record, the ocn= of its holder. */
+void reply_pins(struct session *session, const uint64_t *after_slot);
+
+/* Send numbers that may be allocated now. */
+void reply_available_numbers(struct session *session,
+    const struct available_numbers_query *order);
+
+/* Send how pools, blocks and carriers use their numbers. */
+void reply_report(struct session *session, const struct utilization_query *order);
+
+/* Send past changes and, if order->is_following, each new one as it is made. */
+void reply_changes(struct session *session, const struct changes_order *order);
+
+/* Send events and, if order->is_following, each new one as it happens. */
+void reply_events(struct session *session, const struct events_order *order);
+
+/* Send a backup (storage/backup_file.h). @param made_s for its label. */
+void reply_backup(struct session *session, uint64_t made_s);
+
+#endif

@@ -1,0 +1,230 @@
+/*
+ * Carries out the rows of metrics.def.
+ */
+#include "api/metrics.h"
+
+#include "base/check.h"
+#include "api/checks.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* The metric that is being written. */
+struct page {
+	FILE *out;
+	const char *name;
+};
+
+static void
+put_head(struct page *page, const char *name, const char *type,
+    const char *help)
+{
+	page->name = name;
+	fprintf(page->out, "# HELP %s %s.\n# TYPE %s %s\n", name, help, name,
+	    type);
+}
+
+/* Write label="text". The names of other registrars come from the network. */
+static void
+put_label(const struct page *page, const char *label, const char *text)
+{
+	fprintf(page->out, "%s=\"", label);
+	for (; *text != '\0'; text++)
+		putc(*text < ' ' || *text > '~' ||
+			    strchr("\"\\", *text) != NULL ?
+			'?' :
+			*text,
+		    page->out);
+	putc('"', page->out);
+}
+
+/* Write one line. @param label "": it has none. */
+static void
+put_value(const struct page *page, const char *label, const char *text,
+    double value)
+{
+	fputs(page->name, page->out);
+	if (label[0] != '\0') {
+		putc('{', page->out);
+		put_label(page, label, text);
+		putc('}', page->out);
+	}
+	fprintf(page->out, " %.15g\n", value);
+}
+
+/* Write a counter of `status --json`, if there is one of that name. */
+static void
+put_counter(const struct page *page, const struct facts *f, const char *label,
+    const char *text, const char *counter)
+{
+	for (size_t i = 0; i < f->n_counters; i++) {
+		if (strcmp(f->counters[i].name, counter) == 0)
+			put_value(page, label, text,
+			    (double)f->counters[i].value);
+	}
+}
+
+static void
+put_buckets(const struct page *page, const struct histogram *histogram,
+    double unit, uint64_t min, uint64_t max)
+{
+	double count = 0;
+
+	for (unsigned i = 0; i < HISTOGRAM_BUCKETS; i++) {
+		uint64_t bound = histogram_bound(i);
+		count += (double)counter_read(&histogram->counts[i]);
+		if (bound >= min && bound <= max)
+			fprintf(page->out, "%s_bucket{le=\"%g\"} %.15g\n",
+			    page->name, (double)bound / unit, count);
+	}
+	fprintf(page->out,
+	    "%s_bucket{le=\"+Inf\"} %.15g\n%s_sum %.15g\n%s_count %.15g\n",
+	    page->name, count, page->name,
+	    (double)counter_read(&histogram->sum) / unit, page->name, count);
+}
+
+/* --- functions that rows name */
+
+static void
+put_info(const struct page *page, const struct facts *f)
+{
+	fprintf(page->out, "%s{", page->name);
+	put_label(page, "registrar", f->status.registrar);
+	fprintf(page->out, ",role=\"%s\",version=\"%s\"} 1\n", f->status.role,
+	    PACKAGE_VERSION);
+}
+
+static void
+put_checks(const struct page *page, const struct facts *f)
+{
+	struct health_finding findings[HEALTH_CHECKS];
+
+	health_evaluate(findings, f);
+	for (size_t i = 0; i < HEALTH_CHECKS; i++)
+		put_value(page, "check", findings[i].name, findings[i].level);
+}
+
+static void
+put_peers_up(const struct page *page, const struct facts *f)
+{
+	for (unsigned i = 0; i < f->cluster.members.n; i++) {
+		if (facts_is_in_force(f, i))
+			put_value(page, "peer", f->cluster.members.rows[i].name,
+			    facts_is_up(f, i));
+	}
+}
+
+static void
+put_peers_lag(const struct page *page, const struct facts *f)
+{
+	for (unsigned i = 0; i < f->cluster.members.n; i++) {
+		if (facts_is_in_force(f, i) && f->cluster.peers[i].is_current)
+			put_value(page, "peer", f->cluster.members.rows[i].name,
+			    (double)f->cluster.peers[i].lag_ms / 1000);
+	}
+}
+
+static size_t
+count_secondaries(const struct facts *f, const char *state)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < f->n_secondaries; i++)
+		n += strcmp(f->secondaries[i].state, state) == 0;
+	return n;
+}
+
+static uint64_t
+secondary_lag_ms(const struct facts *f)
+{
+	uint64_t max_ms = 0;
+
+	for (size_t i = 0; i < f->n_secondaries; i++) {
+		uint64_t lacks = facts_since_ms(f, f->secondaries[i].lacks_ms);
+		uint64_t asked = facts_since_ms(f, f->secondaries[i].asked_ms);
+		max_ms = lacks > max_ms ? lacks : max_ms;
+		max_ms = asked > max_ms ? asked : max_ms;
+	}
+	return max_ms;
+}
+
+char *
+metrics_format(const struct facts *f)
+{
+	char *all = NULL;
+	size_t len = 0;
+	struct page page = { .out = open_memstream(&all, &len) };
+
+	if (page.out == NULL)
+		check_fail("memory", "metrics", __FILE__, __LINE__);
+#define METRIC(name, type, help) put_head(&page, name, #type, help);
+#define LABELLED(label, text, x) put_value(&page, label, text, (double)(x));
+#define VALUE(x) LABELLED("", "", x)
+#define COUNTED(label, text, name) put_counter(&page, f, label, text, name);
+#define BUCKETS(x, unit, min, max) put_buckets(&page, x, unit, min, max);
+#define EACH(function) function(&page, f);
+#include "api/metrics.def"
+	if (fclose(page.out) != 0)
+		check_fail("memory", "metrics", __FILE__, __LINE__);
+	return all;
+}
+
+/*
+ * Both messages are fixed, up to the rdata of the answer.
+ */
+
+#define QUESTION "\7metrics\5e164d\0\0\20\0\3"
+
+static const char query[] = "\0\0\0\0\0\1\0\0\0\0\0\0" QUESTION;
+/* QR and AA; the record has a pointer as its owner, and no TTL */
+static const char answer[] = "\0\0\204\0\0\1\0\1\0\0\0\0" QUESTION
+			     "\300\14\0\20\0\3\0\0\0\0";
+
+struct blob
+metrics_query(void)
+{
+	return (struct blob){ (const uint8_t *)query, sizeof query - 1 };
+}
+
+bool
+metrics_is_query(struct blob message)
+{
+	return message.len == sizeof query - 1 &&
+	    memcmp(message.data, query, message.len) == 0;
+}
+
+void
+metrics_answer_write(struct writer *w, const char *text)
+{
+	size_t left = strlen(text);
+
+	write_bytes(w, answer, sizeof answer - 1);
+	write_u16(w, (uint16_t)(left + (left + UINT8_MAX - 1) / UINT8_MAX));
+	while (left > 0) {
+		size_t len = left < UINT8_MAX ? left : UINT8_MAX;
+		write_u8(w, (uint8_t)len);
+		write_bytes(w, text, len);
+		text += len;
+		left -= len;
+	}
+}
+
+bool
+metrics_answer_read(struct writer *w, struct blob message)
+{
+	struct reader r = reader_make(message.data, message.len);
+	const uint8_t *head = reader_advance(&r, sizeof answer - 1);
+	size_t rdlen = read_u16(&r);
+
+	if (r.bad || memcmp(head, answer, sizeof answer - 1) != 0 ||
+	    rdlen != reader_left(&r))
+		return false;
+	while (reader_left(&r) > 0) {
+		size_t len = read_u8(&r);
+		const uint8_t *string = reader_advance(&r, len);
+		if (r.bad)
+			return false;
+		write_bytes(w, string, len);
+	}
+	return !w->bad;
+}

@@ -1,0 +1,31 @@
+/*
+ * Log lines about a shortage of file descriptors.
+ */
+#include "base/sys/fd_exhaustion.h"
+
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+
+#include <string.h>
+
+void
+fd_exhaustion_failed(struct fd_exhaustion *exhaustion, int error)
+{
+	const struct log_field fields[] = { log_text("listener", exhaustion->listener),
+		log_text("reason", strerror(error)) };
+
+	if (fd_exhaustion_count(exhaustion, clock_mono_ms()))
+		log_event(LOG_FD_EXHAUSTED, LOG_FIELDS(fields));
+}
+
+void
+fd_exhaustion_passed(struct fd_exhaustion *exhaustion)
+{
+	if (exhaustion->n == 0) /* the usual case: save the look at the clock */
+		return;
+	const struct log_field fields[] = { log_text("listener", exhaustion->listener),
+		log_number("count",
+		    fd_exhaustion_end(exhaustion, clock_mono_ms())) };
+	if (exhaustion->n == 0)
+		log_event(LOG_FD_AVAILABLE, LOG_FIELDS(fields));
+}

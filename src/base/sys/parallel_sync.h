@@ -1,0 +1,23 @@
+/*
+ * Syncs two files at the same time, which takes little longer than one. The
+ * second file is synced by a worker. One thread at a time may use a struct
+ * parallel_sync.
+ */
+#ifndef BASE_SYS_PARALLEL_SYNC_H
+#define BASE_SYS_PARALLEL_SYNC_H
+
+struct parallel_sync;
+
+/* @return never NULL. */
+struct parallel_sync *parallel_sync_create(void);
+
+/* Free `sync`, which may be NULL. */
+void parallel_sync_destroy(struct parallel_sync *sync);
+
+/*
+ * fdatasync two files.
+ * @return 0 when both are durable; -1 and errno when one of them may not be.
+ */
+int parallel_sync_files(struct parallel_sync *sync, int fd, int other);
+
+#endif

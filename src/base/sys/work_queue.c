@@ -1,0 +1,372 @@
+/*
+ * There is a pool for each priority. One mutex guards it and all its queues.
+ * The invariant: while a queue has jobs and runs none, some worker is idle and
+ * knows of them. Whoever might break it calls keep_one_idle and signals `wake`.
+ */
+#include "base/sys/work_queue.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "base/sys/thread.h"
+#include "base/sys/span.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+enum {
+	WORKERS_MAX = 32, /* more than e164d has queues */
+	BACKGROUND_WORKERS_MAX = 2,
+	LINGER_MS = 2000, /* a spare worker exits after so long without a job */
+};
+
+struct work_queue {
+	struct worker_pool *pool;
+	TAILQ_ENTRY(work_queue) entry;
+	const char *name;
+	TAILQ_HEAD(, work_item) turns; /* the first job of each account */
+	size_t n_waiting;
+	uint64_t due_ms; /* no job starts earlier */
+	bool is_running;
+	bool has_yielded;
+	bool is_closed;
+	pthread_cond_t job_done;
+};
+
+struct worker_pool {
+	enum work_priority priority;
+	pid_t process; /* a forked child does not have the workers */
+	pthread_mutex_t mutex;
+	pthread_cond_t wake;
+	TAILQ_HEAD(, work_queue) queues;
+	pthread_t workers[WORKERS_MAX];
+	unsigned n_workers;
+	unsigned n_busy;
+	bool is_stopping;
+};
+
+/* Held while a queue is created or destroyed; locked before a pool's mutex. */
+static pthread_mutex_t pools_mutex = PTHREAD_MUTEX_INITIALIZER;
+static struct worker_pool *pools[WORK_BACKGROUND + 1];
+
+/* The clock of pthread_cond_timedwait. Tests do not replace it. */
+static uint64_t
+now_ms(void)
+{
+	const struct timespec now = span_end(0);
+
+	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
+
+/* --- the order of jobs */
+
+static struct work_item *
+first_of_account(struct work_queue *queue, uint64_t account)
+{
+	struct work_item *first = TAILQ_FIRST(&queue->turns);
+
+	while (first != NULL && first->account != account)
+		first = TAILQ_NEXT(first, turn);
+	return first;
+}
+
+static void
+append(struct work_queue *queue, struct work_item *job)
+{
+	struct work_item *first = first_of_account(queue, job->account);
+
+	job->next = NULL;
+	if (first == NULL) {
+		first = job;
+		TAILQ_INSERT_TAIL(&queue->turns, job, turn);
+	} else {
+		first->last->next = job;
+	}
+	first->last = job;
+	job->is_queued = true;
+	queue->n_waiting++;
+}
+
+static struct work_item *
+begin_turn(struct work_queue *queue)
+{
+	struct work_item *job = TAILQ_FIRST(&queue->turns);
+
+	if (job->next != NULL) {
+		job->next->last = job->last;
+		TAILQ_INSERT_AFTER(&queue->turns, job, job->next, turn);
+	}
+	TAILQ_REMOVE(&queue->turns, job, turn);
+	job->is_queued = false;
+	queue->n_waiting--;
+	return job;
+}
+
+/* Move an account to the end. @param yielded runs first there; NULL: none. */
+static void
+end_turn(struct work_queue *queue, uint64_t account, struct work_item *yielded)
+{
+	struct work_item *first = first_of_account(queue, account);
+
+	if (first != NULL)
+		TAILQ_REMOVE(&queue->turns, first, turn);
+	if (yielded != NULL) {
+		require(!yielded->is_queued);
+		yielded->next = first;
+		yielded->last = first != NULL ? first->last : yielded;
+		yielded->is_queued = true;
+		queue->n_waiting++;
+		first = yielded;
+	}
+	if (first != NULL)
+		TAILQ_INSERT_TAIL(&queue->turns, first, turn);
+}
+
+/* --- the workers; the pool's mutex is held */
+
+static void *worker_main(void *arg);
+
+/* If no thread can be started, the job waits for a busy worker. */
+static void
+keep_one_idle(struct worker_pool *pool)
+{
+	const unsigned limit = pool->priority == WORK_NORMAL ?
+	    WORKERS_MAX :
+	    BACKGROUND_WORKERS_MAX;
+
+	if (pool->n_busy == pool->n_workers && pool->n_workers < limit &&
+	    thread_spawn(&pool->workers[pool->n_workers], "worker", worker_main,
+		pool) == 0)
+		pool->n_workers++;
+}
+
+/* Of the queues that need a worker, the one that is due first; NULL: none. */
+static struct work_queue *
+next_queue(struct worker_pool *pool)
+{
+	struct work_queue *next = NULL;
+	struct work_queue *queue;
+
+	TAILQ_FOREACH(queue, &pool->queues, entry) {
+		if (queue->n_waiting > 0 && !queue->is_running &&
+		    (next == NULL || queue->due_ms < next->due_ms))
+			next = queue;
+	}
+	return next;
+}
+
+/* Run one job, without the mutex. @param name of this thread. */
+static void
+run_job(struct work_queue *queue, const char **name)
+{
+	struct worker_pool *pool = queue->pool;
+	struct work_item *job = begin_turn(queue);
+	const struct work_item copy = *job; /* the job may free itself */
+
+	queue->is_running = true;
+	queue->has_yielded = false;
+	pool->n_busy++;
+	if (next_queue(pool) != NULL) {
+		keep_one_idle(pool);
+		pthread_cond_signal(&pool->wake);
+	}
+	pthread_mutex_unlock(&pool->mutex);
+	if (*name != queue->name)
+		(void)pthread_setname_np(pthread_self(), queue->name);
+	*name = queue->name;
+	copy.run(copy.arg);
+	pthread_mutex_lock(&pool->mutex);
+	pool->n_busy--;
+	queue->is_running = false;
+	if (!queue->is_closed)
+		end_turn(queue, copy.account, queue->has_yielded ? job : NULL);
+	pthread_cond_broadcast(&queue->job_done);
+}
+
+/* Remove the calling worker from the pool. */
+static void
+retire(struct worker_pool *pool)
+{
+	unsigned i = 0;
+
+	while (!pthread_equal(pool->workers[i], pthread_self()))
+		i++;
+	pool->workers[i] = pool->workers[--pool->n_workers];
+	(void)pthread_detach(pthread_self());
+}
+
+static void *
+worker_main(void *arg)
+{
+	struct worker_pool *pool = arg;
+	const char *name = NULL;
+	uint64_t idle_since_ms = now_ms();
+
+	if (pool->priority == WORK_BACKGROUND)
+		priority_lower();
+	pthread_mutex_lock(&pool->mutex);
+	while (!pool->is_stopping) {
+		struct work_queue *queue = next_queue(pool);
+		const uint64_t now = now_ms();
+		const uint64_t until_ms = queue != NULL ?
+		    queue->due_ms :
+		    idle_since_ms + LINGER_MS;
+		if (queue == NULL && pool->n_workers == 1) {
+			pthread_cond_wait(&pool->wake, &pool->mutex);
+		} else if (now < until_ms) {
+			const struct timespec until = span_end(until_ms - now);
+			(void)pthread_cond_timedwait(&pool->wake, &pool->mutex,
+			    &until);
+		} else if (queue != NULL) {
+			run_job(queue, &name);
+			idle_since_ms = now_ms();
+		} else {
+			retire(pool);
+			break;
+		}
+	}
+	pthread_mutex_unlock(&pool->mutex);
+	return NULL;
+}
+
+/* --- pools and queues */
+
+static struct worker_pool *
+pool_create(enum work_priority priority)
+{
+	struct worker_pool *pool = xcalloc(1, sizeof *pool);
+
+	pool->priority = priority;
+	pool->process = getpid();
+	pthread_mutex_init(&pool->mutex, NULL);
+	span_cond_init(&pool->wake);
+	TAILQ_INIT(&pool->queues);
+	return pool;
+}
+
+/* The pool is stopping, so no worker starts or retires any more. */
+static void
+pool_destroy(struct worker_pool *pool)
+{
+	pthread_cond_broadcast(&pool->wake);
+	for (unsigned i = 0; i < pool->n_workers; i++)
+		pthread_join(pool->workers[i], NULL);
+	pthread_cond_destroy(&pool->wake);
+	pthread_mutex_destroy(&pool->mutex);
+	free(pool);
+}
+
+struct work_queue *
+work_queue_create(const char *name, enum work_priority priority)
+{
+	struct work_queue *queue = xcalloc(1, sizeof *queue);
+
+	queue->name = name;
+	TAILQ_INIT(&queue->turns);
+	pthread_cond_init(&queue->job_done, NULL);
+	pthread_mutex_lock(&pools_mutex);
+	if (pools[priority] == NULL || pools[priority]->process != getpid())
+		pools[priority] = pool_create(priority);
+	struct worker_pool *pool = queue->pool = pools[priority];
+	pthread_mutex_lock(&pool->mutex);
+	TAILQ_INSERT_TAIL(&pool->queues, queue, entry);
+	if (pool->n_workers == 0)
+		keep_one_idle(pool);
+	if (pool->n_workers == 0)
+		check_fail("memory", "a thread", __FILE__, __LINE__);
+	pthread_mutex_unlock(&pool->mutex);
+	pthread_mutex_unlock(&pools_mutex);
+	return queue;
+}
+
+void
+work_queue_destroy(struct work_queue *queue)
+{
+	if (queue == NULL)
+		return;
+	struct worker_pool *pool = queue->pool;
+	work_queue_close(queue);
+	work_queue_wait(queue);
+	pthread_mutex_lock(&pools_mutex);
+	pthread_mutex_lock(&pool->mutex);
+	TAILQ_REMOVE(&pool->queues, queue, entry);
+	pool->is_stopping = TAILQ_EMPTY(&pool->queues);
+	pthread_mutex_unlock(&pool->mutex);
+	if (pool->is_stopping) {
+		pools[pool->priority] = NULL;
+		pool_destroy(pool);
+	}
+	pthread_mutex_unlock(&pools_mutex);
+	pthread_cond_destroy(&queue->job_done);
+	free(queue);
+}
+
+void
+work_queue_close(struct work_queue *queue)
+{
+	pthread_mutex_lock(&queue->pool->mutex);
+	queue->is_closed = true;
+	queue->n_waiting = 0;
+	TAILQ_INIT(&queue->turns);
+	pthread_cond_broadcast(&queue->job_done);
+	pthread_mutex_unlock(&queue->pool->mutex);
+}
+
+bool
+work_queue_is_closed(struct work_queue *queue)
+{
+	pthread_mutex_lock(&queue->pool->mutex);
+	const bool is_closed = queue->is_closed;
+	pthread_mutex_unlock(&queue->pool->mutex);
+	return is_closed;
+}
+
+void
+work_queue_schedule(struct work_queue *queue, struct work_item *job,
+    unsigned delay_ms)
+{
+	struct worker_pool *pool = queue->pool;
+	const uint64_t due_ms = now_ms() + delay_ms;
+
+	pthread_mutex_lock(&pool->mutex);
+	const bool was_idle = queue->n_waiting == 0 && !queue->is_running;
+	if (queue->due_ms < due_ms)
+		queue->due_ms = due_ms;
+	if (!job->is_queued && !queue->is_closed)
+		append(queue, job);
+	if (was_idle)
+		keep_one_idle(pool);
+	pthread_mutex_unlock(&pool->mutex);
+	/* after unlocking, or the worker would wake only to wait again */
+	if (was_idle)
+		pthread_cond_signal(&pool->wake);
+}
+
+void
+work_queue_add(struct work_queue *queue, struct work_item *job)
+{
+	work_queue_schedule(queue, job, 0);
+}
+
+void
+work_queue_yield(struct work_queue *queue)
+{
+	queue->has_yielded = true; /* only this worker reads it */
+}
+
+size_t
+work_queue_length(struct work_queue *queue)
+{
+	pthread_mutex_lock(&queue->pool->mutex);
+	const size_t n = queue->n_waiting + queue->is_running;
+	pthread_mutex_unlock(&queue->pool->mutex);
+	return n;
+}
+
+void
+work_queue_wait(struct work_queue *queue)
+{
+	pthread_mutex_lock(&queue->pool->mutex);
+	while (queue->n_waiting > 0 || queue->is_running)
+		pthread_cond_wait(&queue->job_done, &queue->pool->mutex);
+	pthread_mutex_unlock(&queue->pool->mutex);
+}

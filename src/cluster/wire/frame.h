@@ -1,0 +1,69 @@
+/*
+ * Frames between registrars: a head of 8 bytes, then a body, all in network
+ * byte order. doc/peer-protocol.md explains the protocol.
+ *
+ *	0  4  bytes of the body, 0 .. PEER_BODY_MAX
+ *	4  1  1
+ *	5  1  type, enum peer_frame
+ *	6  2  0
+ *
+ * The head never changes, so that registrars of any two versions can read each
+ * other's greeting. The version of the protocol is there (cluster/wire/greeting.h).
+ */
+#ifndef CLUSTER_WIRE_FRAME_H
+#define CLUSTER_WIRE_FRAME_H
+
+#include "base/bytes.h"
+#include "base/status.h"
+
+#include <stdint.h>
+
+enum {
+	PEER_HEAD = 8,                   /* bytes */
+	PEER_BODY_MAX = 5 * 1024 * 1024, /* bytes; fits the longest changeset */
+	PEER_FIRST_MAX = 4096, /* bytes of a body from an unknown sender */
+	PEER_CLUSTER_LEN = 16,   /* bytes of a cluster id */
+};
+
+enum peer_frame {
+	/* at the start of each connection; handled inside cluster/ */
+	PEER_GREETING = 1, /* first frame in both directions */
+	PEER_REFUSAL = 2,  /* why the connection is closed */
+	/* messages, sent with peers_send */
+	PEER_PAXOS = 16,   /* consensus: cluster/wire/paxos_body.h */
+	PEER_REQUEST = 17, /* forwarded to the leader: cluster/wire/forward.h */
+	PEER_RESULT = 18,  /* of a forwarded request */
+	PEER_DISK = 19,    /* 8 bytes: free space (replica/voter_disks.h) */
+	/* calls: the first frame of a stream */
+	PEER_PULL = 32,     /* fetch changesets or a whole state: cluster/wire/pull.h */
+	PEER_JOIN = 33,     /* join with an invitation: cluster/wire/join.h */
+	PEER_TRANSFER = 34, /* of the leadership: 4 bytes, the successor's id */
+	/* answers to a call */
+	PEER_CHANGESET = 48, /* as in the journal */
+	PEER_STATE = 49,     /* head of a whole state */
+	PEER_NODES = 50,     /* names of a whole state */
+	PEER_WELCOME = 51,   /* to a registrar that has joined */
+	PEER_END = 52,       /* end of the answer, or an error */
+	PEER_REPLY_CACHE = 53,  /* results of recent signed requests */
+	PEER_EVENTS = 54,    /* of a whole state */
+	PEER_FILE = 55,      /* only in a backup: storage/snapshot_file.h */
+};
+
+struct peer_head {
+	uint32_t len; /* of the body */
+	enum peer_frame type;
+};
+
+/* Encode the head of a frame whose body has len bytes. */
+void peer_head_write(uint8_t out[PEER_HEAD], enum peer_frame type, size_t len);
+
+/*
+ * Decode a head.
+ * @param most bytes that a body may have now.
+ * @return OK; ERR_TOO_LONG; ERR_MALFORMED. After an error the caller must close
+ * the connection.
+ */
+MUST_CHECK enum status peer_head_read(struct peer_head *out,
+    const uint8_t in[PEER_HEAD], size_t max);
+
+#endif

@@ -1,0 +1,110 @@
+/*
+ * The first frame on a connection, in both directions, and the refusal of a
+ * connection. The refusal and the first 21 bytes of the greeting are the same
+ * in all versions of the protocol.
+ *
+ *	GREETING  0 16  id of the cluster
+ *	         16  4  id of the sender; 0: it wants to join
+ *	         20  1  PEER_VERSION
+ *	         21  1  purpose of the connection, enum peer_purpose
+ *	         22  4  fingerprint of the settings that all must share, or 0
+ *	         26  1  length of what follows, 0 to 31
+ *	         27     version of the sender's program, such as "0.1.0":
+ *	                letters, digits and . + - ~
+ *	REFUSAL   0  1  enum peer_refusal
+ */
+#ifndef CLUSTER_WIRE_GREETING_H
+#define CLUSTER_WIRE_GREETING_H
+
+#include "base/bytes.h"
+#include "base/status.h"
+#include "cluster/wire/frame.h"
+
+#include <stdint.h>
+
+/*
+ * The program that a registrar runs, as its greeting tells (cluster/wire/greeting.h).
+ */
+
+enum { SOFTWARE_VERSION_MAX = 31 }; /* bytes */
+
+struct software {
+	char version[SOFTWARE_VERSION_MAX + 1]; /* "": it is not connected */
+	uint32_t conf; /* conf_fingerprint; 0: it does not say */
+};
+
+/* The program that this process runs. */
+extern const struct software software_own;
+
+/*
+ * The version of the protocol. Registrars connect only if theirs are equal, so
+ * it covers everything that they must read or compute alike:
+ *
+ * - the bodies of all frames, and the rules of Paxos;
+ * - changesets, requests, events, private records and the digest;
+ * - the rules by which the leader validates a request, since any registrar may
+ *   lead;
+ * - the zone that is served for a given state: derived and inherited records,
+ *   NSEC records and signatures.
+ *
+ * Raise it with any change to one of these. Builds with the same number are
+ * upgraded one registrar at a time; a new number stops the whole cluster for
+ * the upgrade (doc/operations.md).
+ */
+enum { PEER_VERSION = 5 };
+
+/* Lengths in bytes. */
+enum {
+	GREETING_LEN = 27, /* without the program's version */
+	GREETING_MAX = GREETING_LEN + SOFTWARE_VERSION_MAX,
+	REFUSAL_LEN = 1,
+};
+
+enum peer_purpose {
+	PEER_FOR_MESSAGES = 1,
+	PEER_FOR_CALL = 2, /* PULL or JOIN follows at once */
+};
+
+enum peer_refusal {
+	REFUSED_CLUSTER = 1,   /* we belong to another cluster */
+	REFUSED_KEY = 2,     /* id and key do not belong to a member */
+	REFUSED_VERSION = 3, /* we speak another PEER_VERSION */
+	REFUSED_NOW = 4,     /* too many connections or errors; try later */
+	REFUSED_REMOVED = 5, /* you were removed from the cluster */
+};
+
+struct greeting {
+	uint8_t cluster[PEER_CLUSTER_LEN];
+	uint32_t registrar;
+	uint8_t version; /* of the protocol; greeting_write ignores it */
+	enum peer_purpose purpose;
+	struct software software;
+};
+
+/* Encode a GREETING. @return its length. */
+size_t greeting_write(uint8_t out[GREETING_MAX],
+    const struct greeting *greeting);
+
+/* Decode a GREETING.
+ * @return OK; ERR_MALFORMED; ERR_NEWER: its version is not PEER_VERSION, and
+ * only cluster, registrar and version of `out` are set. */
+MUST_CHECK enum status greeting_read(struct greeting *out, struct blob body);
+
+/* Decode a REFUSAL.
+ * @return for the refusals in the order of enum peer_refusal: ERR_FOREIGN,
+ * ERR_REFUSED, ERR_NEWER, ERR_BUSY, ERR_STALE; otherwise ERR_MALFORMED. */
+MUST_CHECK enum status refusal_read(struct blob body);
+
+/* Decode the first frame of the other side after our own greeting.
+ * @param out its greeting, if OK.
+ * @return OK; errors of greeting_read and refusal_read. */
+MUST_CHECK enum status greeting_read_answer(struct greeting *out,
+    enum peer_frame type, struct blob body);
+
+/* Explain a result of refusal_read; other values as status_text. */
+const char *refusal_text(enum status status);
+
+/* The refusal that refusal_read decodes to this status. */
+enum peer_refusal refusal_of(enum status status);
+
+#endif

@@ -1,0 +1,229 @@
+/*
+ * Encodes and decodes invitations, JOIN and WELCOME.
+ */
+#include "cluster/wire/join.h"
+
+#include "cluster/wire/greeting.h"
+#include "base/check.h"
+
+#include <stdbool.h>
+#include <string.h>
+
+enum {
+	INVITATION_HEAD = 105, /* bytes before the name */
+	INVITATION_MAX = INVITATION_HEAD + REGISTRAR_NAME_MAX + DNAME_MAX +
+	    APEX_DIGITS_CAP,
+};
+
+_Static_assert((INVITATION_MAX + 2) / 3 * 4 < INVITATION_TEXT, "base64");
+_Static_assert((int)JOIN_MAX <= (int)PEER_FIRST_MAX,
+    "unknown senders may send it");
+
+/* --- base64url, RFC 4648 5 */
+
+static const char digits[] =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+static size_t
+base64_write(char *out, const uint8_t *data, size_t len)
+{
+	size_t n = 0;
+	uint32_t bits = 0;
+	unsigned n_bits = 0;
+
+	for (size_t i = 0; i < len; i++) {
+		bits = bits << 8 | data[i];
+		for (n_bits += 8; n_bits >= 6; n_bits -= 6)
+			out[n++] = digits[bits >> (n_bits - 6) & 63];
+	}
+	if (n_bits > 0)
+		out[n++] = digits[bits << (6 - n_bits) & 63];
+	return n;
+}
+
+/* @return number of bytes decoded, or 0 if text is not base64url or too
+ * long. */
+static size_t
+base64_read(uint8_t *out, size_t cap, const char *text, size_t len)
+{
+	size_t n = 0;
+	uint32_t bits = 0;
+	unsigned n_bits = 0;
+
+	for (size_t i = 0; i < len; i++) {
+		const char *digit = memchr(digits, text[i], 64);
+		if (digit == NULL || n == cap)
+			return 0;
+		bits = bits << 6 | (uint32_t)(digit - digits);
+		n_bits += 6;
+		if (n_bits < 8)
+			continue;
+		n_bits -= 8;
+		out[n++] = (uint8_t)(bits >> n_bits);
+	}
+	/* the unused bits of the last digit must be 0 */
+	return n_bits < 6 && (bits & ((1u << n_bits) - 1)) == 0 ? n : 0;
+}
+
+/* --- invitations */
+
+static void
+write_name(struct writer *w, const char *name)
+{
+	size_t len = strlen(name);
+
+	write_u8(w, (uint8_t)len);
+	write_bytes(w, name, len);
+}
+
+char *
+invitation_format(char out[INVITATION_TEXT],
+    const struct invitation *invitation)
+{
+	uint8_t bytes[INVITATION_MAX];
+	struct writer w = writer_make(bytes, sizeof bytes);
+	char prefix[APEX_DIGITS_CAP];
+
+	write_u8(&w, PEER_VERSION);
+	write_bytes(&w, invitation->cluster, sizeof invitation->cluster);
+	write_u32(&w, invitation->id);
+	write_bytes(&w, invitation->secret, sizeof invitation->secret);
+	write_bytes(&w, &invitation->key, sizeof invitation->key);
+	registrar_address_write(&w, &invitation->address);
+	write_name(&w, invitation->name);
+	write_bytes(&w, invitation->zone.bytes, invitation->zone.len);
+	apex_digits(prefix, &invitation->zone);
+	write_bytes(&w, prefix, strlen(prefix));
+	ensure(!w.bad);
+	out[base64_write(out, bytes, writer_len(&w))] = '\0';
+	return out;
+}
+
+static bool
+read_name(struct reader *r, char out[REGISTRAR_NAME_MAX + 1])
+{
+	size_t len = read_u8(r);
+	const uint8_t *name = reader_advance(r, len);
+
+	if (name == NULL || len == 0 || len > REGISTRAR_NAME_MAX ||
+	    memchr(name, 0, len) != NULL)
+		return false;
+	memcpy(out, name, len);
+	out[len] = '\0';
+	return true;
+}
+
+static bool
+read_zone(struct reader *r, struct dname *out)
+{
+	char prefix[APEX_DIGITS_CAP] = "";
+	size_t len = dname_check(r->pos, reader_left(r));
+
+	if (len == 0)
+		return false;
+	out->len = (uint8_t)len;
+	read_bytes(r, out->bytes, len);
+	len = reader_left(r);
+	if (len >= sizeof prefix)
+		return false;
+	read_bytes(r, (uint8_t *)prefix, len);
+	return strlen(prefix) == len && apex_set_digits(out, prefix) == OK;
+}
+
+static bool
+read_invitation(struct reader *r, struct invitation *out)
+{
+	read_bytes(r, out->cluster, sizeof out->cluster);
+	out->id = read_u32(r);
+	read_bytes(r, out->secret, sizeof out->secret);
+	read_bytes(r, &out->key, sizeof out->key);
+	return registrar_address_read(r, &out->address) && out->id != 0 &&
+	    out->address.len != 0 && read_name(r, out->name) &&
+	    read_zone(r, &out->zone);
+}
+
+enum status
+invitation_parse(struct invitation *out, const char *text,
+    struct reason *reason)
+{
+	static const char space[] = " \t\r\n";
+	struct invitation invitation = { .id = 0 };
+	uint8_t bytes[INVITATION_MAX];
+
+	while (*text != '\0' && strchr(space, *text) != NULL)
+		text++;
+	size_t len = strlen(text);
+	while (len > 0 && strchr(space, text[len - 1]) != NULL)
+		len--;
+	size_t n = base64_read(bytes, sizeof bytes, text, len);
+	if (n > 0 && bytes[0] != PEER_VERSION) {
+		reason_set(reason,
+		    "this is not an invitation, or another version of e164d "
+		    "made it: install the version that the cluster runs");
+		return ERR_NEWER;
+	}
+	struct reader r = reader_make(bytes, n);
+	if (read_u8(&r) != PEER_VERSION || !read_invitation(&r, &invitation)) {
+		reason_set(reason,
+		    "this is not a complete invitation: copy all that "
+		    "'e164ctl invite' printed");
+		return ERR_MALFORMED;
+	}
+	*out = invitation;
+	return OK;
+}
+
+/* --- joining */
+
+void
+join_write(struct writer *w, const struct join *join)
+{
+	uint8_t record[REGISTRAR_RDATA_MAX];
+
+	write_bytes(w, join->secret, sizeof join->secret);
+	write_name(w, join->name);
+	write_bytes(w, record, registrar_encode(record, &join->record));
+	ensure(!w->bad);
+}
+
+enum status
+join_read(struct join *out, struct blob body)
+{
+	struct reader r = reader_make(body.data, body.len);
+	struct join join = { .name = "" };
+
+	read_bytes(&r, join.secret, sizeof join.secret);
+	if (!read_name(&r, join.name))
+		return ERR_MALFORMED;
+	enum status status = registrar_decode(&join.record,
+	    (struct blob){ r.pos, reader_left(&r) });
+	if (status != OK)
+		return status;
+	if (join.record.state != REGISTRAR_JOINING &&
+	    join.record.state != REGISTRAR_SYNCING)
+		return ERR_MALFORMED;
+	*out = join;
+	return OK;
+}
+
+void
+welcome_write(struct writer *w, const struct welcome *welcome)
+{
+	write_bytes(w, welcome->secrets, sizeof welcome->secrets);
+	write_u64(w, welcome->slot);
+	ensure(!w->bad);
+}
+
+enum status
+welcome_read(struct welcome *out, struct blob body)
+{
+	struct reader r = reader_make(body.data, body.len);
+	struct welcome welcome = { .slot = 0 };
+
+	read_bytes(&r, welcome.secrets, sizeof welcome.secrets);
+	welcome.slot = read_u64(&r);
+	if (!reader_done(&r) || welcome.slot == 0)
+		return ERR_MALFORMED;
+	*out = welcome;
+	return OK;
+}

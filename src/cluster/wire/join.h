@@ -1,0 +1,90 @@
+/*
+ * Joining a cluster. `e164ctl invite` prints an invitation, which an operator
+ * carries to the new registrar. It says which registrar to connect to, and
+ * allows the new one to join once.
+ *
+ *	invitation, as base64url (RFC 4648 5) without padding:
+ *	           0  1  PEER_VERSION (cluster/wire/greeting.h)
+ *	           1 16  id of the cluster
+ *	          17  4  id of the new registrar
+ *	          21 32  secret of this invitation
+ *	          53 32  hash of the inviting registrar's key
+ *	          85 19  its address for peers, as in model/registrar.h
+ *	         104  1  bytes of the new registrar's name, 105  the name
+ *	                 the apex of the zone, in wire form
+ *	                 the rest are the digits with which all numbers of the
+ *	                 zone begin, as text
+ *
+ *	JOIN       0 32  secret
+ *	          32  1  bytes of the name,  33  the name
+ *	                 the rest is its record (model/registrar.h), in state
+ *	                 joining or syncing, with the key of this connection
+ *
+ *	WELCOME    0 64  version 0 of the cluster's secrets (crypto/seal.h)
+ *	          64  8  slot in which the new registrar joined
+ *
+ * The answer to JOIN is WELCOME, or END (cluster/wire/pull.h) with a reason. After
+ * WELCOME the new registrar may send PULL over the same stream.
+ */
+#ifndef CLUSTER_WIRE_JOIN_H
+#define CLUSTER_WIRE_JOIN_H
+
+#include "base/bytes.h"
+#include "base/hash.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "cluster/wire/frame.h"
+#include "model/registrar.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	INVITATION_SECRET_LEN = 32, /* bytes */
+	INVITATION_TEXT = 600,      /* most bytes of the text, with NUL */
+	CLUSTER_SECRETS_LEN = 64,
+	JOIN_MAX = INVITATION_SECRET_LEN + 1 + REGISTRAR_NAME_MAX +
+	    REGISTRAR_RDATA_MAX, /* most bytes of a JOIN */
+	WELCOME_LEN = CLUSTER_SECRETS_LEN + 8,
+};
+
+struct invitation {
+	uint8_t cluster[PEER_CLUSTER_LEN];
+	uint32_t id;
+	uint8_t secret[INVITATION_SECRET_LEN];
+	struct hash key;
+	struct registrar_address address;
+	char name[REGISTRAR_NAME_MAX + 1];
+	struct dname zone;
+};
+
+/* Format as text. The caller wipes it after use. @return out. */
+char *invitation_format(char out[INVITATION_TEXT],
+    const struct invitation *invitation);
+
+/* Parse the text of an invitation, with or without white space around it.
+ * @return OK; ERR_MALFORMED or ERR_NEWER, with reason. */
+MUST_CHECK enum status invitation_parse(struct invitation *out,
+    const char *text, struct reason *reason);
+
+struct join {
+	uint8_t secret[INVITATION_SECRET_LEN];
+	char name[REGISTRAR_NAME_MAX + 1];
+	struct registrar_record record;
+};
+
+struct welcome {
+	uint8_t secrets[CLUSTER_SECRETS_LEN];
+	uint64_t slot;
+};
+
+/* Append JOIN and WELCOME. */
+void join_write(struct writer *w, const struct join *join);
+void welcome_write(struct writer *w, const struct welcome *welcome);
+
+/* Decode them. @return OK; ERR_MALFORMED; ERR_NEWER for a newer record. */
+MUST_CHECK enum status join_read(struct join *out, struct blob body);
+MUST_CHECK enum status welcome_read(struct welcome *out, struct blob body);
+
+#endif

@@ -1,0 +1,369 @@
+/*
+ * Receives a whole state frame by frame, and verifies it.
+ */
+#include "cluster/wire/snapshot_stream.h"
+
+#include "base/check.h"
+#include "model/node.h"
+
+#include <string.h>
+
+void
+snapshot_stream_init(struct snapshot_stream *parser, const struct hash_ops *hash,
+    const struct snapshot_stream_sink *sink, struct arena *kept, struct arena *passed)
+{
+	*parser = (struct snapshot_stream){
+		.hash = hash, .sink = sink, .kept = kept, .passed = passed
+	};
+}
+
+uint8_t *
+snapshot_head_write(uint8_t *end, uint64_t slot, const struct owner *last)
+{
+	size_t len = last == NULL ? 0 : last->len;
+	uint8_t *out = end - (8 + 1 + len);
+	struct writer w = writer_make(out, 8 + 1 + len);
+
+	write_u64(&w, slot);
+	write_u8(&w, last == NULL ? PULL_ALL_LEN : last->len);
+	if (last != NULL)
+		write_bytes(&w, last->bytes, last->len);
+	ensure(!w.bad && writer_len(&w) == 8 + 1 + len);
+	return out;
+}
+
+void
+snapshot_cached_reply_write(struct writer *w, const struct cached_reply *cached_reply,
+    uint64_t slot)
+{
+	write_u64(w, cached_reply->time_signed_s);
+	write_u64(w, slot);
+	write_u16(w, cached_reply->rcode);
+	write_u16(w, cached_reply->error_code);
+	write_bytes(w, cached_reply->id.bytes, SNAPSHOT_CACHED_REPLY_ID);
+	ensure(!w->bad);
+}
+
+bool
+snapshot_cached_reply_read(struct reader *r, struct cached_reply *out, uint64_t *slot)
+{
+	struct cached_reply cached_reply = { .time_signed_s = read_u64(r) };
+
+	*slot = read_u64(r);
+	cached_reply.rcode = read_u16(r);
+	cached_reply.error_code = read_u16(r);
+	read_bytes(r, cached_reply.id.bytes, SNAPSHOT_CACHED_REPLY_ID);
+	if (r->bad)
+		return false;
+	*out = cached_reply;
+	return true;
+}
+
+void
+snapshot_event_write(struct writer *w, const struct history_entry *entry,
+    struct blob encoded)
+{
+	write_u64(w, entry->slot);
+	write_u16(w, entry->at);
+	write_u32(w, (uint32_t)encoded.len);
+	write_bytes(w, encoded.data, encoded.len);
+	ensure(!w->bad);
+}
+
+static enum status
+refuse(struct reason *reason, enum status status, const char *why)
+{
+	reason_set(reason, "invalid snapshot: %s", why);
+	return status;
+}
+
+/* --- names */
+
+static enum status
+take_first(struct snapshot_stream *parser, struct blob body, struct reason *reason)
+{
+	const struct snapshot_stream_sink *sink = parser->sink;
+
+	if (pull_state_read(&parser->at, body) != OK)
+		return refuse(reason, ERR_MALFORMED, "its head is damaged");
+	parser->phase = SNAPSHOT_NODES;
+	return sink == NULL ? OK : sink->begin(sink->arg, &parser->at);
+}
+
+static struct snapshot_range *
+newest_range(const struct snapshot_stream *parser)
+{
+	return parser->n_ranges == 0 ? NULL :
+				      &parser->ranges[parser->n_ranges - 1];
+}
+
+static void
+add_range(struct snapshot_stream *parser, const struct snapshot_range *range)
+{
+	struct snapshot_range *newest = newest_range(parser);
+
+	if (newest != NULL && newest->slot == range->slot) {
+		newest->last = range->last;
+		return;
+	}
+	if (parser->n_ranges == parser->cap_ranges) {
+		size_t cap = parser->cap_ranges == 0 ? 16 :
+						      2 * parser->cap_ranges;
+		struct snapshot_range *more = arena_alloc(parser->kept,
+		    cap * sizeof *more);
+		if (parser->n_ranges > 0)
+			memcpy(more, parser->ranges,
+			    parser->n_ranges * sizeof *more);
+		parser->ranges = more;
+		parser->cap_ranges = cap;
+	}
+	parser->ranges[parser->n_ranges++] = *range;
+}
+
+/* Read the head of NODES. @param is_end out: no names follow after this
+ * frame. */
+static enum status
+read_range(struct reader *r, struct snapshot_range *out, bool *is_end)
+{
+	struct snapshot_range range = { .slot = read_u64(r) };
+	uint8_t len = read_u8(r);
+
+	*is_end = len == PULL_ALL_LEN;
+	if (!*is_end) {
+		struct blob last = { .len = len };
+		last.data = reader_advance(r, len);
+		if (r->bad || !owner_is_valid(last))
+			return ERR_MALFORMED;
+		owner_set(&range.last, last);
+	}
+	*out = range;
+	return r->bad ? ERR_MALFORMED : OK;
+}
+
+/* Read the names of a frame. They must ascend, and stay within its range.
+ * @param before the last name of the frame before. @param last of the range, or
+ * NULL. */
+static enum status
+take_names(struct snapshot_stream *parser, struct reader *r, struct owner *before,
+    const struct owner *last, struct reason *reason)
+{
+	const struct snapshot_stream_sink *sink = parser->sink;
+	struct blob owner;
+	struct node node;
+
+	for (;;) {
+		enum status status = node_read(r, &owner, &node);
+		if (status == ERR_NOT_FOUND)
+			return OK;
+		if (status != OK || node.rrsets.len == 0)
+			return refuse(reason, ERR_MALFORMED,
+			    "a name is damaged");
+		if ((parser->n_ranges + parser->n_nodes > 0 &&
+			owner_compare(owner, owner_blob(before)) <= 0) ||
+		    (last != NULL &&
+			owner_compare(owner, owner_blob(last)) > 0))
+			return refuse(reason, ERR_MALFORMED,
+			    "names are not in order");
+		digest_node(&parser->digest, parser->hash, owner, &node);
+		parser->n_nodes++;
+		owner_set(before, owner);
+		if (sink != NULL)
+			status = sink->node(sink->arg, owner, &node);
+		if (status != OK)
+			return status;
+	}
+}
+
+static enum status
+take_nodes(struct snapshot_stream *parser, struct blob body, struct reason *reason)
+{
+	struct reader r = reader_make(body.data, body.len);
+	const struct snapshot_range *newest = newest_range(parser);
+	struct owner before = { 0 };
+	struct snapshot_range range;
+	bool is_end = false;
+
+	if (newest != NULL)
+		before = newest->last;
+	uint64_t slot = newest != NULL ? newest->slot : parser->at.slot;
+	if (read_range(&r, &range, &is_end) != OK || range.slot < slot)
+		return refuse(reason, ERR_MALFORMED,
+		    "a range of names is damaged");
+	enum status status = take_names(parser, &r, &before,
+	    is_end ? NULL : &range.last, reason);
+	if (status != OK)
+		return status;
+	/* the next frame begins after the end of this range */
+	if (!is_end && parser->n_nodes > 0 &&
+	    owner_compare(owner_blob(&range.last), owner_blob(&before)) < 0)
+		return refuse(reason, ERR_MALFORMED, "ranges overlap");
+	add_range(parser, &range);
+	parser->last_slot = range.slot;
+	if (is_end)
+		parser->phase = SNAPSHOT_SLOTS;
+	return OK;
+}
+
+/* --- events */
+
+static enum status
+take_events(struct snapshot_stream *parser, struct blob body, struct reason *reason)
+{
+	const struct snapshot_stream_sink *sink = parser->sink;
+	struct reader r = reader_make(body.data, body.len);
+	unsigned next_at = CHANGESET_TRANSACTIONS_MAX; /* a frame begins a new slot */
+	enum status status = OK;
+
+	while (status == OK && reader_left(&r) > 0) {
+		struct history_entry entry;
+		const uint64_t slot = read_u64(&r);
+		const uint16_t at = read_u16(&r);
+		struct blob encoded = { .len = read_u32(&r) };
+		encoded.data = reader_advance(&r, encoded.len);
+		if (r.bad || at >= CHANGESET_TRANSACTIONS_MAX ||
+		    !history_entry_decode(&entry, encoded))
+			return refuse(reason, ERR_MALFORMED,
+			    "an event is damaged");
+		if (slot > parser->at.slot || slot < parser->events_slot ||
+		    (slot == parser->events_slot && at < next_at))
+			return refuse(reason, ERR_MALFORMED,
+			    "events are not in order");
+		entry.slot = parser->events_slot = slot;
+		entry.at = at;
+		next_at = at + 1u;
+		if (sink != NULL)
+			status = sink->events(sink->arg, &entry);
+	}
+	return status;
+}
+
+/* --- changes */
+
+/* The slot as of which a name was sent. */
+static uint64_t
+slot_of_name(const struct snapshot_stream *parser, struct blob owner)
+{
+	size_t low = 0;
+	size_t high = parser->n_ranges - 1; /* has all names that are left */
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		const struct snapshot_range *range = &parser->ranges[middle];
+		if (owner_compare(owner, owner_blob(&range->last)) <= 0)
+			high = middle;
+		else
+			low = middle + 1;
+	}
+	return parser->ranges[low].slot;
+}
+
+/* The changes of a part that the names, as they were sent, do not have yet. */
+static struct transaction
+missing_changes(struct snapshot_stream *parser, const struct transaction *transaction, uint64_t slot)
+{
+	struct transaction out = *transaction;
+	struct name_change *missing = arena_alloc(parser->passed,
+	    transaction->n_changes * sizeof *missing);
+
+	out.changes = missing;
+	out.n_changes = 0;
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
+		if (slot_of_name(parser, change->owner) >= slot)
+			continue;
+		digest_change(&parser->digest, parser->hash, change);
+		missing[out.n_changes++] = *change;
+	}
+	return out;
+}
+
+static enum status
+take_changeset(struct snapshot_stream *parser, struct blob value, struct reason *reason)
+{
+	const struct snapshot_stream_sink *sink = parser->sink;
+	struct changeset_header header;
+	const struct transaction *transactions;
+	size_t n_transactions = 0;
+
+	enum status status = changeset_decode(parser->passed, &header, &transactions,
+	    &n_transactions, value);
+	if (status != OK)
+		return refuse(reason, status, "a changeset is damaged");
+	if (header.slot != parser->at.slot + 1 ||
+	    memcmp(&header.previous, &parser->at.hash, sizeof header.previous) !=
+		0)
+		return refuse(reason, ERR_MALFORMED,
+		    "a changeset does not follow the one before");
+	struct transaction *missing = arena_alloc(parser->passed,
+	    n_transactions * sizeof *missing);
+	for (size_t i = 0; i < n_transactions; i++)
+		missing[i] = missing_changes(parser, &transactions[i], header.slot);
+	parser->hash->blake2b(&parser->at.hash, value.data, value.len);
+	parser->at.slot = parser->events_slot = header.slot;
+	const struct snapshot_slot slot = { parser->at.hash, parser->digest, missing,
+		n_transactions };
+	return sink == NULL ? OK : sink->slot(sink->arg, &header, &slot);
+}
+
+static enum status
+take_last(struct snapshot_stream *parser, struct blob body, struct reason *reason)
+{
+	const struct hash digest = digest_hash(&parser->digest);
+	struct pull_state last;
+
+	if (pull_state_read(&last, body) != OK ||
+	    last.slot < parser->last_slot || last.slot != parser->at.slot ||
+	    memcmp(&last.hash, &parser->at.hash, sizeof last.hash) != 0)
+		return refuse(reason, ERR_MALFORMED,
+		    "changesets are missing at its end");
+	if (memcmp(&last.digest, &digest, sizeof digest) != 0)
+		return refuse(reason, ERR_DIVERGED,
+		    "its records do not have the digest of its slot");
+	parser->at = last;
+	parser->phase = SNAPSHOT_DONE;
+	return OK;
+}
+
+enum status
+snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	arena_reset(parser->passed);
+	if (parser->phase == SNAPSHOT_HEAD && type == PEER_STATE)
+		return take_first(parser, body, reason);
+	if (parser->phase == SNAPSHOT_NODES && type == PEER_NODES)
+		return take_nodes(parser, body, reason);
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_CHANGESET)
+		return take_changeset(parser, body, reason);
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_EVENTS)
+		return take_events(parser, body, reason);
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_REPLY_CACHE) {
+		parser->n_cached_replies += body.len / SNAPSHOT_CACHED_REPLY_LEN;
+		return body.len % SNAPSHOT_CACHED_REPLY_LEN == 0 ?
+		    OK :
+		    refuse(reason, ERR_MALFORMED, "a receipt is incomplete");
+	}
+	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_STATE)
+		return take_last(parser, body, reason);
+	return refuse(reason, ERR_MALFORMED, "its frames are not in order");
+}
+
+void
+snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull *out)
+{
+	const struct snapshot_range *newest = newest_range(parser);
+
+	*out = (struct pull){ .kind = PULL_STATE };
+	if (parser->phase == SNAPSHOT_HEAD)
+		return;
+	out->value = parser->at.slot;
+	out->last_slot = parser->last_slot > parser->at.slot ? parser->last_slot :
+							     parser->at.slot;
+	if (parser->phase != SNAPSHOT_NODES) {
+		out->names = PULL_ALL_NAMES;
+		out->events_slot = parser->events_slot;
+	} else if (newest != NULL) {
+		out->names = PULL_NAMES_TO;
+		out->last = newest->last;
+	}
+}

@@ -1,0 +1,150 @@
+/*
+ * A snapshot: the whole state, on its way to another registrar or into a file.
+ * The cluster does not stop meanwhile, so ranges of names are read as of
+ * different slots. The changesets at the end bring all of them to the same
+ * slot:
+ *
+ *	STATE          slot s, that of the first range
+ *	NODES ...      names in owner order; each frame names its slot
+ *	EVENTS ...     all events up to slot s
+ *	CHANGESET ...  slots s+1 to t; the receiver applies to each range only
+ *	               what it lacks
+ *	RECEIPTS ...   results of signed requests that may still be repeated
+ *	STATE          slot t, at least that of the last range, with its digest
+ *
+ * A transfer that breaks off can go on after the last frame, also from another
+ * registrar: all have the same state at the same slot.
+ *
+ * The receiver verifies that names are in order, that changesets follow each
+ * other by their hashes, and that the result has the digest of slot t. It
+ * remembers only one row for each slot at which ranges were read.
+ */
+#ifndef CLUSTER_WIRE_SNAPSHOT_STREAM_H
+#define CLUSTER_WIRE_SNAPSHOT_STREAM_H
+
+#include "base/arena.h"
+#include "base/hash.h"
+#include "base/reason.h"
+#include "dns/name.h"
+#include "cluster/wire/frame.h"
+#include "cluster/wire/pull.h"
+#include "model/changeset.h"
+#include "model/history_entry.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct snapshot_slot {
+	struct hash hash;     /* of its value */
+	struct digest digest; /* of the state received so far, with it */
+	const struct transaction *transactions;
+	size_t n_transactions;
+};
+
+/* Functions that get the state. If one does not return OK, the transfer ends.
+ * Blobs are valid until the call returns. */
+struct snapshot_stream_sink {
+	void *arg;
+	/* First: the slot of the first range. */
+	enum status (*begin)(void *arg, const struct pull_state *first);
+	/* Each name, in owner order. */
+	enum status (*node)(void *arg, struct blob owner,
+	    const struct node *node);
+	/* Each later slot, without changes that the names have already. */
+	enum status (*slot)(void *arg, const struct changeset_header *header,
+	    const struct snapshot_slot *slot);
+	/* Before those slots: each entry with events, oldest first. */
+	enum status (*events)(void *arg, const struct history_entry *entry);
+};
+
+/* The names after the last one of the row before, up to this one. */
+struct snapshot_range {
+	struct owner last;
+	uint64_t slot;
+};
+
+enum snapshot_phase {
+	SNAPSHOT_HEAD, /* expects the first STATE */
+	SNAPSHOT_NODES,
+	SNAPSHOT_SLOTS, /* has all names */
+	SNAPSHOT_DONE,
+};
+
+struct snapshot_stream {
+	const struct hash_ops *hash;
+	const struct snapshot_stream_sink *sink;
+	enum snapshot_phase phase;
+	struct arena *kept;   /* ranges */
+	struct arena *passed; /* reset at each frame */
+	struct snapshot_range *ranges;
+	size_t n_ranges;
+	size_t cap_ranges;
+	uint64_t last_slot;   /* newest slot of a range */
+	uint64_t events_slot; /* all events up to this slot have come */
+	uint64_t n_nodes;
+	uint64_t n_cached_replies;
+	struct pull_state at; /* the last slot received; complete when DONE */
+	struct digest digest; /* of the state received so far */
+};
+
+/*
+ * Begin to receive.
+ * @param sink NULL: only verify. @param kept, passed two empty arenas of the
+ * caller, which must live as long as *whole.
+ */
+void snapshot_stream_init(struct snapshot_stream *parser, const struct hash_ops *hash,
+    const struct snapshot_stream_sink *sink, struct arena *kept, struct arena *passed);
+
+/*
+ * Take the next frame, until whole->phase is SNAPSHOT_DONE.
+ * @return OK; ERR_MALFORMED or ERR_NEWER; ERR_DIVERGED if the complete state
+ * has the wrong digest; all with reason; and errors of the sink.
+ */
+MUST_CHECK enum status snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type,
+    struct blob body, struct reason *reason);
+
+/* Make the request for the frames that are missing. Receipts are sent again. */
+void snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull *out);
+
+/* --- RECEIPTS: any number of rows
+ *
+ *	0  8  time signed, seconds since 1970
+ *	8  8  slot
+ *	16 2  RCODE,  18 2  cause
+ *	20 12 start of the request's id
+ */
+enum { SNAPSHOT_CACHED_REPLY_LEN = 32, SNAPSHOT_CACHED_REPLY_ID = 12 };
+
+/* Append a row. */
+void snapshot_cached_reply_write(struct writer *w, const struct cached_reply *cached_reply,
+    uint64_t slot);
+
+/* Read the next row. @return false at the end. */
+bool snapshot_cached_reply_read(struct reader *r, struct cached_reply *out, uint64_t *slot);
+
+/* --- EVENTS */
+
+enum { SNAPSHOT_EVENT_HEAD_LEN = 8 + 2 + 4 }; /* slot, place, length */
+
+/* Append a entry. @param encoded as history_entry_encode writes it. */
+void snapshot_event_write(struct writer *w, const struct history_entry *entry,
+    struct blob encoded);
+
+/* --- the sender: NODES */
+
+enum {
+	/* slot, length of a name, the name */
+	SNAPSHOT_HEAD_MAX = 8 + 1 + OWNER_MAX,
+};
+
+/*
+ * Write the head of a NODES frame in front of its names.
+ * @param end where the names begin, with space for SNAPSHOT_HEAD_MAX bytes before.
+ * @param last name of the range; NULL: the frame has all names that are left.
+ * @return where the head begins.
+ */
+uint8_t *snapshot_head_write(uint8_t *end, uint64_t slot,
+    const struct owner *last);
+
+#endif

@@ -1,0 +1,21 @@
+noinst_LIBRARIES += src/libcrypto.a
+src_libcrypto_a_SOURCES = \
+	src/crypto/crypto.c \
+	src/crypto/crypto.h \
+	src/crypto/envelope.c \
+	src/crypto/envelope.h \
+	src/crypto/hasher.c \
+	src/crypto/hasher.h \
+	src/crypto/key_file.c \
+	src/crypto/key_file.h \
+	src/crypto/pin_hash.c \
+	src/crypto/pin_hash.h \
+	src/crypto/renewal.c \
+	src/crypto/renewal.h \
+	src/crypto/seal.c \
+	src/crypto/seal.h \
+	src/crypto/sign.c \
+	src/crypto/sign.h \
+	src/crypto/tls.c \
+	src/crypto/tls.h \
+	src/crypto/tls_file.c

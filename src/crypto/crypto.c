@@ -1,0 +1,176 @@
+/*
+ * Random numbers, comparing and wiping of secrets, by libsodium.
+ */
+#include "crypto/crypto.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+
+#include <malloc.h> /* glibc: malloc_usable_size */
+#include <openssl/core_names.h>
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/params.h>
+#include <sodium.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+
+enum status
+sec_init(void)
+{
+	return sodium_init() < 0 ? ERR_UNSUPPORTED : OK;
+}
+
+void
+sec_random(void *out, size_t len)
+{
+	randombytes_buf(out, len);
+}
+
+void
+sec_wipe(void *data, size_t len)
+{
+	sodium_memzero(data, len);
+}
+
+void
+sec_free(void *data)
+{
+	if (data != NULL)
+		sec_wipe(data, malloc_usable_size(data));
+	free(data);
+}
+
+bool
+sec_equal(const void *a, const void *b, size_t len)
+{
+	return sodium_memcmp(a, b, len) == 0;
+}
+
+/*
+ * BLAKE2b-256 (RFC 7693) of libsodium.
+ */
+
+static void
+hash_blake2b(struct hash *out, const void *data, size_t len)
+{
+	ensure(crypto_generichash(out->bytes, HASH_LEN, data, len, NULL, 0) ==
+	    0);
+}
+
+const struct hash_ops hash_ops_sodium = { .blake2b = hash_blake2b };
+
+void
+hash_sha256(struct hash *out, const void *data, size_t len)
+{
+	ensure(crypto_hash_sha256(out->bytes, data, len) == 0);
+}
+
+/*
+ * HMAC (RFC 2104) of OpenSSL. Each key is hashed once, and every MAC begins
+ * with a copy of that state, so that several threads can use a key at the same
+ * time.
+ *
+ * Keys count their holders: a thread that signs an answer may still need a key
+ * when the table that it came from is gone.
+ */
+
+struct mac_key {
+	EVP_MAC_CTX *ready; /* with the secret; only copies are used */
+	atomic_uint holders;
+};
+
+static void
+ensure_openssl(int rc, const char *what, int line)
+{
+	if (rc != 1) /* only for lack of memory: the arguments are constant */
+		check_fail("memory", what, __FILE__, line);
+}
+
+#define MUST(call) ensure_openssl((call), #call, __LINE__)
+
+static const char *
+hash_of(enum mac_algorithm algorithm)
+{
+	switch (algorithm) {
+	case MAC_SHA1:
+		return "SHA1";
+	case MAC_SHA224:
+		return "SHA2-224";
+	case MAC_SHA256:
+		return "SHA2-256";
+	case MAC_SHA384:
+		return "SHA2-384";
+	case MAC_SHA512:
+		return "SHA2-512";
+	}
+	never("an algorithm of base/mac.def");
+}
+
+static struct mac_key *
+mac_prepare(enum mac_algorithm algorithm, const uint8_t *secret, size_t len)
+{
+	OSSL_PARAM params[] = {
+		/* OpenSSL does not write to it, whatever the type says */
+		OSSL_PARAM_construct_utf8_string(OSSL_MAC_PARAM_DIGEST,
+		    (char *)(uintptr_t)hash_of(algorithm), 0),
+		OSSL_PARAM_construct_end(),
+	};
+	struct mac_key *key = xcalloc(1, sizeof *key);
+	EVP_MAC *hmac = EVP_MAC_fetch(NULL, "HMAC", NULL);
+
+	MUST(hmac != NULL);
+	key->ready = EVP_MAC_CTX_new(hmac);
+	MUST(key->ready != NULL);
+	MUST(EVP_MAC_init(key->ready, secret, len, params));
+	EVP_MAC_free(hmac); /* key->ready holds it */
+	atomic_init(&key->holders, 1);
+	return key;
+}
+
+static struct mac_key *
+mac_hold(struct mac_key *key)
+{
+	atomic_fetch_add_explicit(&key->holders, 1, memory_order_relaxed);
+	return key;
+}
+
+static void
+mac_release(struct mac_key *key)
+{
+	if (key == NULL ||
+	    atomic_fetch_sub_explicit(&key->holders, 1, memory_order_acq_rel) >
+		1)
+		return;
+	EVP_MAC_CTX_free(key->ready); /* wipes the secret */
+	free(key);
+}
+
+static size_t
+mac_compute(const struct mac_key *key, uint8_t out[MAC_MAX],
+    const struct blob *pieces, size_t n)
+{
+	EVP_MAC_CTX *state = EVP_MAC_CTX_dup(key->ready);
+	size_t len = 0;
+
+	MUST(state != NULL);
+	for (size_t i = 0; i < n; i++)
+		MUST(EVP_MAC_update(state, pieces[i].data, pieces[i].len));
+	MUST(EVP_MAC_final(state, out, &len, MAC_MAX));
+	EVP_MAC_CTX_free(state);
+	return len;
+}
+
+static bool
+mac_equal(const uint8_t *a, const uint8_t *b, size_t len)
+{
+	return CRYPTO_memcmp(a, b, len) == 0;
+}
+
+const struct mac_ops mac_ops_openssl = {
+	.prepare = mac_prepare,
+	.hold = mac_hold,
+	.release = mac_release,
+	.compute = mac_compute,
+	.equal = mac_equal,
+};

@@ -1,0 +1,74 @@
+/*
+ * Encrypts a sequence of messages to a public key, for backups. A random stream
+ * key is sealed with crypto_box_seal, and encrypts the messages with
+ * crypto_secretstream of libsodium. The recipient therefore detects messages
+ * that were changed, dropped or reordered. The head of an envelope is:
+ *
+ *	 0  80  the sealed stream key
+ *	80  24  the header of the stream
+ *
+ * Whoever has the public key can make an envelope. Neither an envelope nor the
+ * key's id reveals that key. Each envelope belongs to one thread.
+ */
+#ifndef CRYPTO_ENVELOPE_H
+#define CRYPTO_ENVELOPE_H
+
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	ENVELOPE_KEY_LEN = 32,
+	ENVELOPE_HEAD_LEN = 104,
+	ENVELOPE_EXTRA = 17, /* bytes that encryption adds to a message */
+};
+
+/* An X25519 key pair. Wipe it after use. */
+struct envelope_key {
+	uint8_t public_key[ENVELOPE_KEY_LEN];
+	uint8_t private_key[ENVELOPE_KEY_LEN];
+};
+
+struct envelope;
+
+/* Hash a public key into the id by which people know the pair. */
+uint64_t envelope_key_id(const uint8_t public_key[ENVELOPE_KEY_LEN]);
+
+/*
+ * Generate a key pair, and write the private key to a new file, mode 0600.
+ * @return OK: it is durable; ERR_EXISTS; as file_replace; with reason.
+ */
+MUST_CHECK enum status envelope_key_create(uint8_t public_key[ENVELOPE_KEY_LEN],
+    const char *path, struct reason *reason);
+
+/*
+ * Read a file that envelope_key_create has written.
+ * @param path "-": standard input.
+ * @return OK; ERR_CORRUPT; as file_open_error; with reason.
+ */
+MUST_CHECK enum status envelope_key_load(struct envelope_key *out,
+    const char *path, struct reason *reason);
+
+/* Begin to encrypt. @param head out: for envelope_open.
+ * @return to be given to sec_free; NULL: the key is not valid. */
+struct envelope *envelope_create(uint8_t head[ENVELOPE_HEAD_LEN],
+    const uint8_t public_key[ENVELOPE_KEY_LEN]);
+
+/* Encrypt the next message. @param out message.len + ENVELOPE_EXTRA bytes. */
+void envelope_encrypt(struct envelope *envelope, uint8_t *out,
+    struct blob message, bool is_last);
+
+/* Begin to decrypt.
+ * @return to be given to sec_free; NULL: the head is not for this key. */
+struct envelope *envelope_open(struct blob head,
+    const struct envelope_key *key);
+
+/* Decrypt the next message. @param out sealed.len - ENVELOPE_EXTRA bytes.
+ * @return false: it is not the next message of this envelope. */
+MUST_CHECK bool envelope_decrypt(struct envelope *envelope, uint8_t *out,
+    bool *is_last, struct blob sealed);
+
+#endif

@@ -1,0 +1,70 @@
+/*
+ * Files with a TSIG key, in the form that tsig-keygen writes and that nsupdate
+ * -k, dig -k and others read. Any thread may call these functions.
+ */
+#ifndef CRYPTO_KEY_FILE_H
+#define CRYPTO_KEY_FILE_H
+
+#include "base/mac.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/name.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	KEY_FILE_MAX = 1400, /* bytes of the text that we write, with NUL */
+	KEY_SECRET_MAX = 64, /* bytes of a secret */
+};
+
+/* The content of a key file. Wipe it after use. */
+struct key_file {
+	struct dname name;
+	enum mac_algorithm algorithm;
+	uint8_t secret[KEY_SECRET_MAX];
+	size_t len; /* bytes of the secret, at least 1 */
+};
+
+/* Make a secret for key->algorithm, as long as its MAC (RFC 2104 section 3). */
+void key_file_generate(struct key_file *key);
+
+/*
+ * Write the text of a key file. The name has no dot at its end.
+ * @param out ends with a NUL. Wipe it after use.
+ * @return length of the text.
+ */
+size_t key_file_format(char out[KEY_FILE_MAX], const struct key_file *key);
+
+/*
+ * Read "algorithm:base64", a part of what nsupdate -y takes.
+ * @param out algorithm, secret and len are set.
+ * @return OK; ERR_MALFORMED; ERR_UNSUPPORTED (algorithm).
+ */
+MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text,
+    size_t len);
+
+/*
+ * Read the text of a key file: one key statement, and comments as in
+ * named.conf.
+ * @param out unchanged on failure.
+ * @return OK; ERR_MALFORMED, ERR_UNSUPPORTED (algorithm) with reason.
+ */
+MUST_CHECK enum status key_file_parse(struct key_file *out, const char *text,
+    size_t len, struct reason *reason);
+
+/*
+ * Reads files with secrets, which only their owner may read. Any thread.
+ */
+
+/*
+ * Read a whole file, but refuse one that other users can read.
+ * @param out `cap` bytes; the text ends with a NUL. Wipe it after use.
+ * @param missing advice for the reason, if the file does not exist.
+ * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (other users can read it);
+ * ERR_TOO_LONG; ERR_BUSY, ERR_IO; with reason.
+ */
+MUST_CHECK enum status private_file_load(char *out, size_t cap,
+    const char *path, const char *missing, struct reason *reason);
+
+#endif

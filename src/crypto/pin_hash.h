@@ -1,0 +1,56 @@
+/*
+ * PINs of numbers. The state has a verifier for each PIN: Argon2id (RFC 9106,
+ * 19 MiB, 2 passes) over a hash of the PIN with the cluster's secret pepper. A
+ * thief of the state without the pepper cannot try PINs. One check takes some
+ * 20 ms, so query threads and the engine thread must not do it.
+ *
+ * Port codes are long and random, so a hash with the pepper is enough for them.
+ * Any thread may call these functions, but only one at a time with one hasher.
+ */
+#ifndef CRYPTO_PIN_HASH_H
+#define CRYPTO_PIN_HASH_H
+
+#include "base/bytes.h"
+#include "base/status.h"
+#include "model/pin.h"
+#include "crypto/hasher.h"
+#include "crypto/seal.h"
+
+enum {
+	PIN_MEMORY_KIB = 19 * 1024,
+	PIN_PASSES = 2,
+	/* limits for verifiers that are read from the state */
+	PIN_MEMORY_KIB_MAX = 256 * 1024,
+	PIN_PASSES_MAX = 16,
+};
+
+/*
+ * Make a verifier for a new PIN, with a new salt and the newest pepper.
+ * @param hasher the process that hashes; NULL: this one.
+ * @return OK; ERR_FULL: no memory now.
+ */
+MUST_CHECK enum status pin_verifier_make(struct pin_record *out,
+    struct blob pin, const struct cluster_secrets *secrets,
+    struct hasher *hasher);
+
+/*
+ * Check a PIN, in constant time.
+ * @param verifier NULL: the number has no PIN. Every PIN is wrong then, and
+ * that takes as long to find out.
+ * @return OK; ERR_FULL: no memory now; ERR_CORRUPT: the verifier exceeds the
+ * limits above, or its version of the secrets is unknown.
+ */
+MUST_CHECK enum status pin_verifier_check(bool *is_right,
+    const struct pin_record *verifier, struct blob pin,
+    const struct cluster_secrets *secrets, struct hasher *hasher);
+
+/*
+ * The id of a port code: 64 bits of BLAKE2b with the pepper as key. 64 bits are
+ * enough: without the pepper one can only try codes, and attempts are counted.
+ * @param ocn the carrier that may take over the number with this code.
+ * @param secrets the version whose pepper is used.
+ */
+uint64_t code_id(const char *ocn, struct blob code,
+    const struct cluster_secrets *secrets);
+
+#endif

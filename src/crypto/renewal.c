@@ -1,0 +1,121 @@
+/*
+ * Hands new secrets to the members, and adopts them.
+ */
+#include "crypto/renewal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "model/rrset.h"
+#include "crypto/crypto.h"
+
+#include <sodium.h>
+#include <string.h>
+
+enum { ENTRY_LEN = 4 + SEAL_KEY_LEN + PEPPER_LEN };
+
+_Static_assert(WRAPPED_KEY_LEN == crypto_box_SEALBYTES + SEAL_KEY_LEN &&
+	WRAPPING_KEY_LEN == crypto_box_PUBLICKEYBYTES &&
+	HASH_LEN == crypto_box_SEEDBYTES,
+    "lengths of libsodium");
+_Static_assert((SECRETS_KEPT + 1) * ENTRY_LEN < RDATA_SENT_MAX, "space");
+
+void
+wrapping_key_derive(struct wrapping_key *out, const struct hash *seed)
+{
+	ensure(crypto_box_seed_keypair(out->public, out->private,
+		   seed->bytes) == 0);
+}
+
+bool
+renewal_wrap(uint8_t out[WRAPPED_KEY_LEN], const struct cluster_secrets *version,
+    const uint8_t to[WRAPPING_KEY_LEN])
+{
+	return crypto_box_seal(out, version->seal_key, SEAL_KEY_LEN, to) == 0;
+}
+
+static void
+entry_write(struct writer *w, const struct cluster_secrets *one)
+{
+	write_u32(w, one->version);
+	write_bytes(w, one->seal_key, SEAL_KEY_LEN);
+	write_bytes(w, one->pepper, PEPPER_LEN);
+}
+
+struct blob
+renewal_list(struct arena *arena, const struct cluster_secrets *known,
+    const struct cluster_secrets *fresh)
+{
+	const size_t cap = (size_t)SECRETS_KEPT * ENTRY_LEN;
+	uint8_t *plain = xmalloc(cap);
+	struct writer w = writer_make(plain, cap);
+
+	for (const struct cluster_secrets *one = known->newer;
+	     one != NULL && one->version < fresh->version; one = one->newer) {
+		if (fresh->version - one->version < SECRETS_KEPT)
+			entry_write(&w, one);
+	}
+	entry_write(&w, fresh);
+	ensure(!w.bad);
+	uint8_t *sealed = arena_alloc(arena, writer_len(&w) + SEAL_EXTRA);
+	const size_t len = secret_seal(sealed, plain, writer_len(&w), fresh);
+	sec_free(plain);
+	return (struct blob){ sealed, len };
+}
+
+/* Ignore versions above the record's: a thief could plant one, and we would
+ * keep it in place of the one that the next renewal makes. */
+static struct cluster_secrets *
+append_entries(struct cluster_secrets *last, struct blob plain, uint32_t newest)
+{
+	struct reader r = reader_make(plain.data, plain.len);
+
+	while (reader_left(&r) >= ENTRY_LEN) {
+		struct cluster_secrets *one = xcalloc(1, sizeof *one);
+		one->version = read_u32(&r);
+		read_bytes(&r, one->seal_key, SEAL_KEY_LEN);
+		read_bytes(&r, one->pepper, PEPPER_LEN);
+		if (one->version <= last->version || one->version > newest) {
+			sec_free(one);
+			continue;
+		}
+		last->newer = one;
+		last = one;
+	}
+	return last;
+}
+
+bool
+renewal_adopt(struct cluster_secrets *known, const struct secrets_record *record,
+    struct blob wrapped, const struct wrapping_key *key)
+{
+	struct cluster_secrets opener = { .version = record->version };
+	const struct blob list = record->list;
+	struct cluster_secrets *last = known;
+
+	while (last->newer != NULL)
+		last = last->newer;
+	if (last->version >= record->version)
+		return true;
+	if (wrapped.len != WRAPPED_KEY_LEN || list.len <= SEAL_EXTRA ||
+	    crypto_box_seal_open(opener.seal_key, wrapped.data, wrapped.len,
+		key->public, key->private) != 0)
+		return false;
+	uint8_t *plain = xmalloc(list.len);
+	if (secret_open(plain, list.data, list.len, &opener) == OK)
+		last = append_entries(last,
+		    (struct blob){ plain, list.len - SEAL_EXTRA },
+		    record->version);
+	sec_free(plain);
+	sec_wipe(&opener, sizeof opener);
+	return last->version == record->version;
+}
+
+void
+renewal_forget(struct cluster_secrets *known)
+{
+	while (known->newer != NULL) {
+		struct cluster_secrets *one = known->newer;
+		known->newer = one->newer;
+		sec_free(one);
+	}
+}

@@ -1,0 +1,54 @@
+/*
+ * The cryptography of renewed secrets (model/secrets.h). A wrapped key is a
+ * sealed box of libsodium. The list has the SECRETS_KEPT newest versions, the
+ * oldest first, because a PIN keeps the pepper that it was set with:
+ *
+ *	 0  4  version
+ *	 4 32  seal key
+ *	36 32  pepper
+ *
+ * Any thread may call these functions, but only one renewal_adopt.
+ */
+#ifndef CRYPTO_RENEWAL_H
+#define CRYPTO_RENEWAL_H
+
+#include "base/arena.h"
+#include "base/hash.h"
+#include "model/registrar.h"
+#include "model/secrets.h"
+#include "crypto/seal.h"
+
+enum { SECRETS_KEPT = 900 }; /* as many as fit into a record */
+
+/* A registrar's own key pair. Wipe it after use. */
+struct wrapping_key {
+	uint8_t public[WRAPPING_KEY_LEN];
+	uint8_t private[WRAPPING_KEY_LEN];
+};
+
+/* Derive the key pair from a secret that only this registrar has. */
+void wrapping_key_derive(struct wrapping_key *out, const struct hash *seed);
+
+/* Encrypt the seal key of one version to a registrar's wrapping key.
+ * @return false: that is no usable key. */
+MUST_CHECK bool renewal_wrap(uint8_t out[WRAPPED_KEY_LEN],
+    const struct cluster_secrets *version, const uint8_t to[WRAPPING_KEY_LEN]);
+
+/* Make the sealed list of a renewal, in arena.
+ * @param known version 0 and those after it. @param fresh the new version. */
+struct blob renewal_list(struct arena *arena, const struct cluster_secrets *known,
+    const struct cluster_secrets *fresh);
+
+/*
+ * Append the versions of a record that are newer than all known ones. Other
+ * threads may read `known` meanwhile.
+ * @return false: the record's version is still unknown.
+ */
+MUST_CHECK bool renewal_adopt(struct cluster_secrets *known,
+    const struct secrets_record *record, struct blob wrapped,
+    const struct wrapping_key *key);
+
+/* Wipe and free the adopted versions; nobody may be reading. */
+void renewal_forget(struct cluster_secrets *known);
+
+#endif

@@ -1,0 +1,250 @@
+/*
+ * The secrets of a cluster, and the encryption of TSIG secrets with them. The
+ * file is text, so that people can copy it by hand:
+ *
+ *	e164d secrets 1
+ *	seal-key <base64>
+ *	pepper <base64>
+ *	check <base64 of BLAKE2b-256 over the lines before>
+ */
+#include "crypto/seal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "model/secrets.h"
+#include "crypto/key_file.h"
+#include "crypto/crypto.h"
+#include "base/sys/file.h"
+
+#include <sodium.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	FILE_CAP = 512, /* bytes of the secrets file at most */
+	B64 = sodium_base64_VARIANT_ORIGINAL,
+};
+
+_Static_assert(SEAL_KEY_LEN == crypto_secretbox_KEYBYTES, "key");
+_Static_assert(SEAL_EXTRA ==
+	crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES,
+    "extra");
+
+enum { SECRETS_FORMAT = 1 };
+
+static const char heading[] = "e164d secrets ";
+
+void
+secrets_generate(struct cluster_secrets *out)
+{
+	*out = (struct cluster_secrets){ .version = 0 };
+	sec_random(out->seal_key, sizeof out->seal_key);
+	sec_random(out->pepper, sizeof out->pepper);
+}
+
+const struct cluster_secrets *
+secrets_newest(const struct cluster_secrets *secrets)
+{
+	while (secrets->newer != NULL)
+		secrets = secrets->newer;
+	return secrets;
+}
+
+const struct cluster_secrets *
+secrets_find(const struct cluster_secrets *secrets, uint32_t version)
+{
+	while (secrets != NULL && secrets->version != version)
+		secrets = secrets->newer;
+	return secrets;
+}
+
+/* Write the text of the file. @return its length. */
+static size_t
+secrets_write(char text[FILE_CAP], const struct cluster_secrets *secrets)
+{
+	char key[64], pepper[64], check[64];
+	uint8_t sum[32];
+
+	sodium_bin2base64(key, sizeof key, secrets->seal_key, SEAL_KEY_LEN,
+	    B64);
+	sodium_bin2base64(pepper, sizeof pepper, secrets->pepper, PEPPER_LEN,
+	    B64);
+	int len = snprintf(text, FILE_CAP, "%s%d\nseal-key %s\npepper %s\n",
+	    heading, SECRETS_FORMAT, key, pepper);
+	crypto_generichash(sum, sizeof sum, (const uint8_t *)text,
+	    (unsigned long long)len, NULL, 0);
+	sodium_bin2base64(check, sizeof check, sum, sizeof sum, B64);
+	len += snprintf(text + len, FILE_CAP - (size_t)len, "check %s\n",
+	    check);
+	sec_wipe(key, sizeof key);
+	sec_wipe(pepper, sizeof pepper);
+	return (size_t)len;
+}
+
+enum status
+secrets_save(const struct cluster_secrets *secrets, const char *path,
+    struct reason *reason)
+{
+	char text[FILE_CAP];
+
+	size_t len = secrets_write(text, secrets);
+	enum status status = file_replace(&file_ops_system, path, text, len,
+	    0600, reason);
+	sec_wipe(text, sizeof text);
+	return status;
+}
+
+/* Read the first line, and move *at to the next one.
+ * @return the format version; 0: this is not a file of secrets. */
+static unsigned long
+read_heading(const char **at)
+{
+	char *end = NULL;
+
+	if (strncmp(*at, heading, sizeof heading - 1) != 0)
+		return 0;
+	const unsigned long format = strtoul(*at + sizeof heading - 1, &end,
+	    10);
+	if (*end != '\n')
+		return 0;
+	*at = end + 1;
+	return format;
+}
+
+/* Read a line that begins with `word`. @param at its start; moved to the next
+ * line. @param out the value, 32 bytes of base64. */
+static bool
+read_line(const char **at, const char *word, uint8_t out[32])
+{
+	size_t word_len = strlen(word);
+	const char *end = strchr(*at, '\n');
+	size_t got = 0;
+
+	if (end == NULL || strncmp(*at, word, word_len) != 0)
+		return false;
+	const char *value = *at + word_len;
+	if (end < value ||
+	    sodium_base642bin(out, 32, value, (size_t)(end - value), NULL, &got,
+		NULL, B64) != 0 ||
+	    got != 32)
+		return false;
+	*at = end + 1;
+	return true;
+}
+
+enum status
+secrets_load(struct cluster_secrets *out, const char *path, struct reason *reason)
+{
+	char text[FILE_CAP];
+	struct cluster_secrets read = { .version = 0 };
+	uint8_t want[32], have[32];
+
+	enum status status = private_file_load(text, sizeof text, path,
+	    "without it the keys of the registry cannot be read: replace this "
+	    "registrar, or restore a backup if it has no peers",
+	    reason);
+	if (status != OK)
+		return status;
+	const char *at = text;
+	const unsigned long format = read_heading(&at);
+	if (format != 0 && format != SECRETS_FORMAT) {
+		sec_wipe(text, sizeof text);
+		reason_set_format(reason, path, format, SECRETS_FORMAT);
+		return ERR_NEWER;
+	}
+	bool is_good = format != 0 &&
+	    read_line(&at, "seal-key ", read.seal_key) &&
+	    read_line(&at, "pepper ", read.pepper);
+	if (is_good) {
+		crypto_generichash(have, sizeof have, (const uint8_t *)text,
+		    (size_t)(at - text), NULL, 0);
+		is_good = read_line(&at, "check ", want) && *at == '\0' &&
+		    sodium_memcmp(want, have, sizeof want) == 0;
+	}
+	sec_wipe(text, sizeof text);
+	if (is_good)
+		*out = read;
+	else
+		reason_set(reason,
+		    "%s is damaged or not a file of secrets; replace this "
+		    "registrar, or restore a backup if it has no peers",
+		    path);
+	sec_wipe(&read, sizeof read);
+	return is_good ? OK : ERR_CORRUPT;
+}
+
+size_t
+secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
+    const struct cluster_secrets *secrets)
+{
+	secrets = secrets_newest(secrets);
+	sec_random(out, crypto_secretbox_NONCEBYTES);
+	put_u32(out, secrets->version);
+	crypto_secretbox_easy(out + crypto_secretbox_NONCEBYTES, secret, len,
+	    out, secrets->seal_key);
+	return len + SEAL_EXTRA;
+}
+
+enum status
+secret_open(uint8_t *out, const uint8_t *sealed, size_t sealed_len,
+    const struct cluster_secrets *secrets)
+{
+	secrets = secrets_find(secrets,
+	    secrets_version_of((struct blob){ sealed, sealed_len }));
+	if (secrets == NULL || sealed_len < SEAL_EXTRA)
+		return ERR_CORRUPT;
+	if (crypto_secretbox_open_easy(out,
+		sealed + crypto_secretbox_NONCEBYTES,
+		sealed_len - crypto_secretbox_NONCEBYTES, sealed,
+		secrets->seal_key) != 0)
+		return ERR_CORRUPT;
+	return OK;
+}
+
+bool
+secret_reseal(uint8_t *out, struct blob sealed,
+    const struct cluster_secrets *secrets)
+{
+	if (sealed.len <= SEAL_EXTRA ||
+	    secrets_version_of(sealed) == secrets_newest(secrets)->version)
+		return false;
+	uint8_t *secret = xmalloc(sealed.len);
+	bool is_open = secret_open(secret, sealed.data, sealed.len, secrets) ==
+	    OK;
+	if (is_open)
+		(void)secret_seal(out, secret, sealed.len - SEAL_EXTRA,
+		    secrets);
+	sec_free(secret);
+	return is_open;
+}
+
+/*
+ * Derives the keys of cookies with BLAKE2b (crypto_kdf of libsodium).
+ */
+
+_Static_assert(COOKIE_KEY_LEN == crypto_shorthash_siphash24_KEYBYTES &&
+	COOKIE_HASH_LEN == crypto_shorthash_siphash24_BYTES &&
+	PEPPER_LEN == crypto_kdf_KEYBYTES,
+    "lengths of libsodium");
+
+static void
+siphash(uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len,
+    const uint8_t key[COOKIE_KEY_LEN])
+{
+	(void)crypto_shorthash_siphash24(out, data, len, key);
+}
+
+void
+cookie_keys_make(struct cookie_keys *out, const struct cluster_secrets *secrets,
+    uint32_t last_day)
+{
+	out->siphash = siphash;
+	for (uint32_t back = 0; back < 2; back++) {
+		uint32_t day = last_day - back;
+		ensure(crypto_kdf_derive_from_key(out->of_day[day % 2],
+			   COOKIE_KEY_LEN, day, "e164cook",
+			   secrets->pepper) == 0);
+	}
+}

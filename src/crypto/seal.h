@@ -1,0 +1,89 @@
+/*
+ * Encryption of the TSIG secrets in the state, with a key that all registrars
+ * of the cluster have (crypto_secretbox of libsodium). Any thread may call these
+ * functions.
+ */
+#ifndef CRYPTO_SEAL_H
+#define CRYPTO_SEAL_H
+
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/cookie.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	SEAL_KEY_LEN = 32,
+	PEPPER_LEN = 32,
+	SEAL_EXTRA = 40, /* bytes that sealing adds: nonce and tag */
+};
+
+/*
+ * One version of the secrets of a cluster. Version 0 is in <state>/secrets, and
+ * renewals append the others (crypto/renewal.h). A version never changes and is
+ * not freed while the registrar runs, so readers need no lock. Wipe after use.
+ */
+struct cluster_secrets {
+	uint8_t seal_key[SEAL_KEY_LEN];
+	uint8_t pepper[PEPPER_LEN];
+	uint32_t version;
+	_Atomic(struct cluster_secrets *) newer; /* NULL: none */
+};
+
+/* Make random secrets, as version 0. */
+void secrets_generate(struct cluster_secrets *out);
+
+/* Find the newest version, or a given one (NULL: unknown), at or after
+ * `secrets`. */
+const struct cluster_secrets *secrets_newest(const struct cluster_secrets *secrets);
+const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets,
+    uint32_t version);
+
+/*
+ * Write the secrets to a file, or read them.
+ * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (form or checksum, or other users can
+ * read it); ERR_NEWER (another format); ERR_IO, ERR_FULL, ERR_BUSY; with
+ * reason.
+ */
+MUST_CHECK enum status secrets_save(const struct cluster_secrets *secrets,
+    const char *path, struct reason *reason);
+MUST_CHECK enum status secrets_load(struct cluster_secrets *out, const char *path,
+    struct reason *reason);
+
+/*
+ * Encrypt a secret with the newest version, whose number begins the nonce.
+ * @param out `len` + SEAL_EXTRA bytes. @return how many.
+ */
+size_t secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
+    const struct cluster_secrets *secrets);
+
+/*
+ * Decrypt a sealed secret. @param out sealed_len - SEAL_EXTRA bytes.
+ * @return OK; ERR_CORRUPT: it was changed, or sealed by another cluster.
+ */
+MUST_CHECK enum status secret_open(uint8_t *out, const uint8_t *sealed,
+    size_t sealed_len, const struct cluster_secrets *secrets);
+
+/*
+ * Seal a secret again, with the newest version. @param out sealed.len bytes.
+ * @return false: that version has sealed it already, or it cannot be opened.
+ */
+MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
+    const struct cluster_secrets *secrets);
+
+/*
+ * The keys of DNS cookies. They follow from the newest secrets of the cluster and
+ * the date. So all registrars accept each other's cookies, and change keys
+ * together without a word. Any thread may call this; it takes no lock and no
+ * memory.
+ */
+
+/* Make the keys of a day and of the day before. Wipe them after use.
+ * @param last_day as from cookie_last_day. */
+void cookie_keys_make(struct cookie_keys *out,
+    const struct cluster_secrets *secrets, uint32_t last_day);
+
+#endif

@@ -1,0 +1,619 @@
+/*
+ * TLS sessions of OpenSSL over non-blocking sockets. The handshake proves that
+ * the peer has the private key of its certificate, whoever signed that.
+ * cluster/ then compares the hash of the key with the known ones. Sessions are
+ * not resumed and early data is refused, so each connection proves its key
+ * anew.
+ */
+#include "crypto/tls.h"
+
+#include "base/bytes.h"
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "crypto/key_file.h"
+#include "crypto/crypto.h"
+#include "base/sys/log.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <openssl/bio.h>
+#include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/pem.h>
+#include <openssl/sha.h>
+#include <openssl/ssl.h>
+#include <openssl/x509.h>
+#include <pthread.h>
+#include <signal.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/uio.h>
+#include <time.h>
+#include <unistd.h>
+
+enum {
+	FILE_CAP = 8192,  /* bytes of a key file at most */
+	CHAIN_MAX = 4096, /* bytes of certificates that a peer may send */
+};
+
+/* Protocol names for ALPN (RFC 7301), each after its length. With them a
+ * client at the wrong port gets an error at once. "dot" is registered for
+ * DNS over TLS; clients may leave it out. */
+static const uint8_t peer_protocol[] = "\x0a"
+				       "e164d-peer";
+static const uint8_t dns_protocol[] = "\x03"
+				      "dot";
+
+_Static_assert(HASH_LEN == SHA256_DIGEST_LENGTH, "a key's hash");
+
+/* The environment variable that browsers use for this, too. */
+#define KEPT_SECRETS "SSLKEYLOGFILE"
+
+/* The server name (SNI) by which a client asks for the registrar's own key. */
+#define PINNED_NAME "pinned.invalid"
+
+struct tls_chain {
+	SSL_CTX *holder; /* of certificates and key; it makes no sessions */
+	uint64_t expiry_s;
+};
+
+struct context {
+	SSL_CTX *ssl;
+	enum tls_use use;
+	struct hash own_key;
+	pthread_mutex_t mutex;
+	struct tls_chain *chain; /* under the mutex; NULL: none */
+};
+
+/* --- sessions: a struct tls_session is an SSL under another name */
+
+static SSL *
+ssl_of(struct tls_session *session)
+{
+	return (SSL *)(void *)session;
+}
+
+/* @return NULL: no memory. */
+static SSL *
+new_ssl(const struct context *context, enum tls_side side)
+{
+	char name[] = PINNED_NAME;
+	SSL *ssl = SSL_new(context->ssl);
+
+	if (ssl != NULL && side == TLS_CLIENT && context->use == TLS_FOR_DNS &&
+	    SSL_set_tlsext_host_name(ssl, name) != 1) {
+		SSL_free(ssl);
+		return NULL;
+	}
+	return ssl;
+}
+
+static struct tls_session *
+session_open(void *arg, int fd, enum tls_side side)
+{
+	SSL *ssl = new_ssl(arg, side);
+
+	if (ssl == NULL || SSL_set_fd(ssl, fd) != 1) {
+		SSL_free(ssl);
+		return NULL;
+	}
+	if (side == TLS_CLIENT)
+		SSL_set_connect_state(ssl);
+	else
+		SSL_set_accept_state(ssl);
+	return (struct tls_session *)(void *)ssl;
+}
+
+static void
+session_close(struct tls_session *session)
+{
+	SSL_free(ssl_of(session));
+}
+
+/* Translate the result of a call that did not succeed. */
+static enum tls_turn
+turn_of(struct tls_session *session, int rc)
+{
+	switch (SSL_get_error(ssl_of(session), rc)) {
+	case SSL_ERROR_WANT_READ:
+		return TLS_WANT_READ;
+	case SSL_ERROR_WANT_WRITE:
+		return TLS_WANT_WRITE;
+	case SSL_ERROR_ZERO_RETURN:
+		return TLS_ENDED;
+	default:
+		ERR_clear_error();
+		return TLS_FAILED;
+	}
+}
+
+static enum tls_turn
+session_handshake(struct tls_session *session)
+{
+	ERR_clear_error();
+	int rc = SSL_do_handshake(ssl_of(session));
+	return rc == 1 ? TLS_DONE : turn_of(session, rc);
+}
+
+static enum tls_turn
+session_read(struct tls_session *session, void *data, size_t cap, size_t *got)
+{
+	ERR_clear_error();
+	int rc = SSL_read_ex(ssl_of(session), data, cap, got);
+	return rc == 1 ? TLS_DONE : turn_of(session, rc);
+}
+
+static enum tls_turn
+session_write(struct tls_session *session, const void *data, size_t len,
+    size_t *put)
+{
+	ERR_clear_error();
+	int rc = SSL_write_ex(ssl_of(session), data, len, put);
+	return rc == 1 ? TLS_DONE : turn_of(session, rc);
+}
+
+static bool
+session_has_more(struct tls_session *session)
+{
+	return SSL_has_pending(ssl_of(session)) == 1;
+}
+
+/* SHA-256 of the SubjectPublicKeyInfo (RFC 7858 4.2). */
+static bool
+hash_key(struct hash *out, const X509 *certificate)
+{
+	unsigned char *info = NULL;
+
+	int len = i2d_X509_PUBKEY(X509_get_X509_PUBKEY(certificate), &info);
+	if (len <= 0)
+		return false;
+	SHA256(info, (size_t)len, out->bytes);
+	OPENSSL_free(info);
+	return true;
+}
+
+bool
+tls_peer_key(const SSL *ssl, struct hash *out)
+{
+	const X509 *certificate = SSL_get0_peer_certificate(ssl);
+
+	return SSL_is_init_finished(ssl) && certificate != NULL &&
+	    hash_key(out, certificate);
+}
+
+static bool
+session_peer_key(struct tls_session *session, struct hash *out)
+{
+	return tls_peer_key(ssl_of(session), out);
+}
+
+static void
+session_finish(struct tls_session *session)
+{
+	ERR_clear_error();
+	if (SSL_shutdown(ssl_of(session)) < 0)
+		ERR_clear_error();
+}
+
+static struct ssl_st *
+ssl_accept(void *context, int fd)
+{
+	SSL *ssl = ssl_of(session_open(context, fd, TLS_SERVER));
+
+	/* bufferevents wait for the socket: they would not see data that
+	 * OpenSSL has read ahead */
+	if (ssl != NULL)
+		SSL_set_read_ahead(ssl, 0);
+	return ssl;
+}
+
+static void
+ssl_end(struct ssl_st *ssl)
+{
+	ERR_clear_error();
+	if (SSL_shutdown(ssl) < 0)
+		ERR_clear_error();
+}
+
+static const struct tls_ops tls_ops_openssl = {
+	.accept = ssl_accept,
+	.end = ssl_end,
+	.open = session_open,
+	.close = session_close,
+	.handshake = session_handshake,
+	.read = session_read,
+	.write = session_write,
+	.has_more = session_has_more,
+	.peer_key = session_peer_key,
+	.finish = session_finish,
+};
+
+/* --- a log of secrets, for people who examine the traffic with Wireshark */
+
+/* Append one line to the file, in the format of NSS key logs. */
+static void
+keep_secret(const SSL *ssl, const char *line)
+{
+	const char *path = secure_getenv(KEPT_SECRETS);
+	struct iovec pieces[] = {
+		{ .iov_base = (void *)(uintptr_t)line,
+		    .iov_len = strlen(line) },
+		{ .iov_base = (char[]){ "\n" }, .iov_len = 1 },
+	};
+
+	(void)ssl;
+	int fd = path == NULL ?
+	    -1 :
+	    open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return;
+	ssize_t n = writev(fd, pieces, 2);
+	(void)n; /* the connection works without */
+	close(fd);
+}
+
+static void
+keep_secrets(SSL_CTX *ssl)
+{
+	const char *path = secure_getenv(KEPT_SECRETS);
+
+	if (path == NULL || path[0] == '\0')
+		return;
+	struct log_field fields[] = { log_text("file", path) };
+	log_event(LOG_TLS_KEYLOG, LOG_FIELDS(fields));
+	SSL_CTX_set_keylog_callback(ssl, keep_secret);
+}
+
+/* --- the operator's certificate chain */
+
+/* Explain why OpenSSL has refused a file. */
+static enum status
+refuse_file(const char *path, const char *expected, struct reason *reason)
+{
+	const char *why = ERR_reason_error_string(ERR_peek_error());
+
+	ERR_clear_error();
+	if (access(path, R_OK) != 0) {
+		reason_set(reason, "cannot read %s: %s", path, strerror(errno));
+		return ERR_IO;
+	}
+	reason_set(reason, "%s must contain %s in PEM format (OpenSSL: %s)",
+	    path, expected, why != NULL ? why : "error");
+	return ERR_MALFORMED;
+}
+
+static enum status
+read_chain(struct tls_chain *chain, const char *certificate, const char *key,
+    struct reason *reason)
+{
+	SSL_CTX *ssl = chain->holder;
+	struct tm expiry;
+
+	ERR_clear_error();
+	if (SSL_CTX_use_certificate_chain_file(ssl, certificate) != 1 ||
+	    ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(ssl)),
+		&expiry) != 1)
+		return refuse_file(certificate, "a certificate chain", reason);
+	if (SSL_CTX_use_PrivateKey_file(ssl, key, SSL_FILETYPE_PEM) != 1 ||
+	    SSL_CTX_check_private_key(ssl) != 1)
+		return refuse_file(key,
+		    "the unencrypted private key that matches the first "
+		    "certificate of tls.certificate,",
+		    reason);
+	time_t expiry_s = timegm(&expiry);
+	chain->expiry_s = expiry_s > 0 ? (uint64_t)expiry_s : 1;
+	return OK;
+}
+
+enum status
+tls_chain_load(struct tls_chain **out, const char *certificate, const char *key,
+    struct reason *reason)
+{
+	static char no_password[] = ""; /* or OpenSSL asks at the terminal */
+
+	*out = NULL;
+	if (certificate[0] == '\0' && key[0] == '\0')
+		return OK;
+	if (certificate[0] == '\0') {
+		reason_set(reason, "tls.key is set: set tls.certificate, too");
+		return ERR_MALFORMED;
+	}
+	struct tls_chain *chain = xcalloc(1, sizeof *chain);
+	chain->holder = SSL_CTX_new(TLS_method());
+	if (chain->holder == NULL)
+		check_fail("memory", "a TLS context", __FILE__, __LINE__);
+	SSL_CTX_set_default_passwd_cb_userdata(chain->holder, no_password);
+	enum status status = read_chain(chain, certificate,
+	    key[0] != '\0' ? key : certificate, reason);
+	if (status == OK)
+		*out = chain;
+	else
+		tls_chain_free(chain);
+	return status;
+}
+
+void
+tls_chain_free(struct tls_chain *chain)
+{
+	if (chain != NULL)
+		SSL_CTX_free(chain->holder);
+	free(chain);
+}
+
+uint64_t
+tls_chain_expiry_s(const struct tls_chain *chain)
+{
+	return chain != NULL ? chain->expiry_s : 0;
+}
+
+void
+tls_set_chain(const struct tls *tls, struct tls_chain *chain)
+{
+	struct context *context = tls->context;
+
+	pthread_mutex_lock(&context->mutex);
+	tls_chain_free(context->chain); /* sessions hold references */
+	context->chain = chain;
+	pthread_mutex_unlock(&context->mutex);
+}
+
+uint64_t
+tls_expiry_s(const struct tls *tls)
+{
+	struct context *context = tls->context;
+
+	if (context == NULL)
+		return 0;
+	pthread_mutex_lock(&context->mutex);
+	uint64_t expiry_s = tls_chain_expiry_s(context->chain);
+	pthread_mutex_unlock(&context->mutex);
+	return expiry_s;
+}
+
+/* Choose the certificate of a handshake. @return 1; 0 ends the handshake. */
+static int
+choose_certificate(SSL *ssl, void *arg)
+{
+	struct context *context = arg;
+	const char *name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+	int is_good = 1;
+
+	if (name != NULL && strcmp(name, PINNED_NAME) == 0)
+		return 1;
+	pthread_mutex_lock(&context->mutex);
+	if (context->chain != NULL) {
+		SSL_CTX *holder = context->chain->holder;
+		STACK_OF(X509) *issuers = NULL;
+		SSL_CTX_get0_chain_certs(holder, &issuers);
+		SSL_certs_clear(ssl);
+		is_good = SSL_use_cert_and_key(ssl,
+		    SSL_CTX_get0_certificate(holder),
+		    SSL_CTX_get0_privatekey(holder), issuers, 1);
+	}
+	pthread_mutex_unlock(&context->mutex);
+	return is_good;
+}
+
+/* --- contexts */
+
+/* Only the key matters, and the handshake proves that the peer has it. */
+static int
+take_any_certificate(X509_STORE_CTX *store, void *arg)
+{
+	(void)store;
+	(void)arg;
+	return 1;
+}
+
+static struct blob
+protocol_of(const struct context *context)
+{
+	return context->use == TLS_FOR_PEERS ?
+	    (struct blob){ peer_protocol, sizeof peer_protocol - 1 } :
+	    (struct blob){ dns_protocol, sizeof dns_protocol - 1 };
+}
+
+/* Choose the protocol on the server: ours, or an alert (RFC 7301 3.2). */
+static int
+choose_protocol(SSL *ssl, const unsigned char **out, unsigned char *out_len,
+    const unsigned char *in, unsigned in_len, void *arg)
+{
+	const struct context *context = arg;
+	const struct blob own = protocol_of(context);
+	unsigned char *chosen = NULL;
+
+	(void)ssl;
+	if (SSL_select_next_proto(&chosen, out_len, own.data, (unsigned)own.len,
+		in, in_len) != OPENSSL_NPN_NEGOTIATED)
+		return SSL_TLSEXT_ERR_ALERT_FATAL;
+	*out = chosen;
+	return SSL_TLSEXT_ERR_OK;
+}
+
+bool
+tls_limit_groups(SSL_CTX *ssl)
+{
+#if OPENSSL_VERSION_NUMBER >= 0x30500000L
+	return SSL_CTX_set1_groups_list(ssl, "X25519MLKEM768:X25519:P-256") ==
+	    1;
+#else
+	return SSL_CTX_set1_groups_list(ssl, "X25519:P-256") == 1;
+#endif
+}
+
+/* @return false: no memory. */
+static bool
+set_up(struct context *context)
+{
+	SSL_CTX *ssl = context->ssl;
+	bool is_peer = context->use == TLS_FOR_PEERS;
+	const struct blob own = protocol_of(context);
+
+	if (is_peer) {
+		SSL_CTX_set_verify(ssl,
+		    SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
+		SSL_CTX_set_cert_verify_callback(ssl, take_any_certificate,
+		    NULL);
+		/* or a stranger could bring a key that is slow to verify */
+		if (SSL_CTX_set1_client_sigalgs_list(ssl, "ECDSA+SHA256") != 1)
+			return false;
+	}
+	/* this function returns 0 for success, unlike the others */
+	if (SSL_CTX_set_alpn_protos(ssl, own.data, (unsigned)own.len) != 0)
+		return false;
+	SSL_CTX_set_alpn_select_cb(ssl, choose_protocol, context);
+	SSL_CTX_set_cert_cb(ssl, choose_certificate, context);
+	SSL_CTX_set_max_cert_list(ssl, CHAIN_MAX);
+	SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);
+	SSL_CTX_set_options(ssl,
+	    SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION |
+		SSL_OP_CIPHER_SERVER_PREFERENCE);
+	SSL_CTX_set_mode(ssl,
+	    SSL_MODE_ENABLE_PARTIAL_WRITE |
+		SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
+	SSL_CTX_set_read_ahead(ssl, 1);
+	keep_secrets(ssl);
+	return tls_limit_groups(ssl) && SSL_CTX_set_num_tickets(ssl, 0) == 1 &&
+	    SSL_CTX_set_min_proto_version(ssl,
+		is_peer ? TLS1_3_VERSION : TLS1_2_VERSION) == 1;
+}
+
+/* Check the private half of a key against the public half that is stored with
+ * it. SSL_CTX_check_private_key compares only public keys. */
+static bool
+is_pair(EVP_PKEY *key)
+{
+	EVP_PKEY_CTX *check = EVP_PKEY_CTX_new(key, NULL);
+
+	bool is_good = check != NULL && EVP_PKEY_pairwise_check(check) == 1;
+	EVP_PKEY_CTX_free(check);
+	return is_good;
+}
+
+/* Use the key and the certificate of a file. */
+static bool
+take_keys(struct context *context, const char *text)
+{
+	BIO *in = BIO_new_mem_buf(text, -1);
+	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
+	X509 *certificate = PEM_read_bio_X509(in, NULL, NULL, NULL);
+
+	bool is_good = key != NULL && certificate != NULL && is_pair(key) &&
+	    SSL_CTX_use_certificate(context->ssl, certificate) == 1 &&
+	    SSL_CTX_use_PrivateKey(context->ssl, key) == 1 &&
+	    SSL_CTX_check_private_key(context->ssl) == 1 &&
+	    hash_key(&context->own_key, certificate);
+	X509_free(certificate);
+	EVP_PKEY_free(key);
+	BIO_free(in);
+	ERR_clear_error();
+	return is_good;
+}
+
+static void
+close_context(struct context *context)
+{
+	if (context == NULL)
+		return;
+	SSL_CTX_free(context->ssl);
+	tls_chain_free(context->chain);
+	pthread_mutex_destroy(&context->mutex);
+	free(context);
+}
+
+static struct context *
+open_context(enum tls_use use)
+{
+	struct context *context = xcalloc(1, sizeof *context);
+
+	context->use = use;
+	pthread_mutex_init(&context->mutex, NULL);
+	context->ssl = SSL_CTX_new(TLS_method());
+	if (context->ssl == NULL || !set_up(context))
+		check_fail("memory", "a TLS context", __FILE__, __LINE__);
+	/* a peer that closes its connection must not end this program */
+	signal(SIGPIPE, SIG_IGN);
+	return context;
+}
+
+enum status
+tls_open(struct tls *out, const char *path, enum tls_use use,
+    struct reason *reason)
+{
+	char text[FILE_CAP];
+
+	enum status status = private_file_load(text, sizeof text, path,
+	    "other registrars know this one by it: put it back, or replace "
+	    "this registrar",
+	    reason);
+	if (status != OK)
+		return status;
+	struct context *context = open_context(use);
+	bool is_good = take_keys(context, text);
+	sec_wipe(text, sizeof text);
+	if (!is_good) {
+		reason_set(reason,
+		    "%s is damaged or does not have a private key with its "
+		    "certificate; replace this registrar, or remove the file "
+		    "if it has no peers",
+		    path);
+		close_context(context);
+		return ERR_CORRUPT;
+	}
+	*out = (struct tls){ .ops = &tls_ops_openssl, .context = context };
+	return OK;
+}
+
+void
+tls_open_client(struct tls *out)
+{
+	*out = (struct tls){ .ops = &tls_ops_openssl,
+		.context = open_context(TLS_FOR_DNS) };
+}
+
+SSL *
+tls_client_session(const struct tls *tls)
+{
+	SSL *ssl = new_ssl(tls->context, TLS_CLIENT);
+
+	if (ssl != NULL)
+		SSL_set_read_ahead(ssl, 0); /* as in ssl_accept */
+	return ssl;
+}
+
+void
+tls_close(struct tls *tls)
+{
+	close_context(tls->context);
+	*tls = (struct tls){ 0 };
+}
+
+struct hash
+tls_own_key(const struct tls *tls)
+{
+	const struct context *context = tls->context;
+
+	return context->own_key;
+}
+
+char *
+tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key)
+{
+	return sodium_bin2base64(out, TLS_PIN_TEXT, key->bytes,
+	    sizeof key->bytes, sodium_base64_VARIANT_ORIGINAL);
+}
+
+enum status
+tls_pin_parse(struct hash *out, const char *text)
+{
+	struct hash key;
+	size_t len = 0;
+
+	if (sodium_base642bin(key.bytes, sizeof key.bytes, text, strlen(text),
+		NULL, &len, NULL, sodium_base64_VARIANT_ORIGINAL) != 0 ||
+	    len != sizeof key.bytes)
+		return ERR_MALFORMED;
+	*out = key;
+	return OK;
+}

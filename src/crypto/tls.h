@@ -1,0 +1,99 @@
+/*
+ * TLS by OpenSSL. Other registrars and clients recognise this registrar by its
+ * key. The key is on the curve P-256, because all clients of DNS over TLS
+ * support that. It has a self-signed certificate. Both are made once, and
+ * stored as PEM (the key as PKCS #8) in one file of the state directory. Any
+ * thread may call these functions.
+ */
+#ifndef CRYPTO_TLS_H
+#define CRYPTO_TLS_H
+
+#include "base/hash.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "base/sys/tls.h"
+
+enum tls_use {
+	TLS_FOR_PEERS, /* TLS 1.3, both ends must show a key */
+	TLS_FOR_DNS,   /* RFC 7858: also TLS 1.2, clients show no key */
+};
+
+/*
+ * Make the key file, unless it exists.
+ * @param name of the registrar; the certificate's subjectAltName.
+ * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
+ */
+MUST_CHECK enum status tls_file_make(const char *path, const char *name,
+    struct reason *reason);
+
+/*
+ * Prepare TLS with the key file.
+ * @param out to be given to tls_close, when all sessions have ended.
+ * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (also if other users can read the
+ * file); ERR_IO, ERR_BUSY; with reason.
+ */
+MUST_CHECK enum status tls_open(struct tls *out, const char *path,
+    enum tls_use use, struct reason *reason);
+void tls_close(struct tls *tls);
+
+struct ssl_ctx_st;
+
+/* Offer only cheap key exchanges. The client chooses the cluster, and OpenSSL's
+ * defaults include some that cost a hundred times as much.
+ * @return false: no memory. */
+MUST_CHECK bool tls_limit_groups(struct ssl_ctx_st *ssl);
+
+/* A certificate chain from a certificate authority, with its private key. */
+struct tls_chain;
+
+/*
+ * Load a chain from PEM files, the server's certificate first. An expired one
+ * is loaded, too.
+ * @param out for tls_set_chain or tls_chain_free; NULL if both paths are "".
+ * @param key "": it is in the file of the certificate.
+ * @return OK; ERR_IO, ERR_MALFORMED with reason.
+ */
+MUST_CHECK enum status tls_chain_load(struct tls_chain **out,
+    const char *certificate, const char *key, struct reason *reason);
+
+/* NULL is allowed. */
+void tls_chain_free(struct tls_chain *chain);
+
+/* When the server's certificate expires, in seconds since 1970; 0 for NULL. */
+uint64_t tls_chain_expiry_s(const struct tls_chain *chain);
+
+/*
+ * Present a chain in all later handshakes. Clients that ask for the server name
+ * "pinned.invalid", as those of tls_open_client do, still get the registrar's
+ * own key, so that their pin survives renewals.
+ * @param chain is consumed; NULL: all clients get the registrar's own key.
+ */
+void tls_set_chain(const struct tls *tls, struct tls_chain *chain);
+
+/* tls_chain_expiry_s of the chain in use; 0 also if tls is not open. */
+uint64_t tls_expiry_s(const struct tls *tls);
+
+/* Prepare TLS for a client of DNS over TLS. @param out as in tls_open. */
+void tls_open_client(struct tls *out);
+
+/* A client's session for a bufferevent of libevent, which owns it. NULL: no
+ * memory. */
+struct ssl_st *tls_client_session(const struct tls *tls);
+
+/* The hash of the key that the other end of a session has shown.
+ * @return false: it has shown none, or the handshake is not over. */
+bool tls_peer_key(const struct ssl_st *ssl, struct hash *out);
+
+/* The hash of this registrar's key. Peers get the same from tls_peer_key. */
+struct hash tls_own_key(const struct tls *tls);
+
+enum { TLS_PIN_TEXT = 45 }; /* bytes of a pin, with NUL */
+
+/* Write a key's hash as clients of DNS over TLS want it: in base64 (RFC 7858
+ * appendix A). @return out. */
+char *tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key);
+
+/* Read such a text. @return OK; ERR_MALFORMED. */
+MUST_CHECK enum status tls_pin_parse(struct hash *out, const char *text);
+
+#endif

@@ -1,0 +1,112 @@
+/*
+ * Makes the key and the certificate of a registrar. The certificate never
+ * expires (RFC 5280 4.1.2.5): peers check only the key, and an expired
+ * certificate would stop a working cluster.
+ */
+#include "crypto/tls.h"
+
+#include "crypto/crypto.h"
+#include "base/sys/file.h"
+
+#include <openssl/bio.h>
+#include <openssl/ec.h>
+#include <openssl/evp.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	SERIAL_LEN = 16, /* bytes; RFC 5280 4.1.2.2: up to 20 */
+	ALT_NAME_MAX = 128,
+};
+
+/* Set a random positive serial number, so that two certificates with the
+ * same name do not look the same to a client that remembers them. */
+static bool
+set_serial(X509 *certificate)
+{
+	uint8_t bytes[SERIAL_LEN];
+
+	sec_random(bytes, sizeof bytes);
+	bytes[0] = (uint8_t)((bytes[0] & 0x7f) | 0x40);
+	BIGNUM *number = BN_bin2bn(bytes, sizeof bytes, NULL);
+	bool is_set = number != NULL &&
+	    BN_to_ASN1_INTEGER(number, X509_get_serialNumber(certificate)) !=
+		NULL;
+	BN_free(number);
+	return is_set;
+}
+
+/* Strict clients ignore the common name (RFC 8310 8.1). Addresses are left out:
+ * they change, and the certificate never does. */
+static bool
+set_alt_name(X509 *certificate, const char *name)
+{
+	char value[ALT_NAME_MAX];
+
+	snprintf(value, sizeof value, "DNS:%s", name);
+	X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL,
+	    NID_subject_alt_name, value);
+	bool is_set = extension != NULL &&
+	    X509_add_ext(certificate, extension, -1) == 1;
+	X509_EXTENSION_free(extension);
+	return is_set;
+}
+
+/* Make a self-signed certificate. @return NULL: no memory. */
+static X509 *
+certify(EVP_PKEY *key, const char *name)
+{
+	X509 *certificate = X509_new();
+
+	if (certificate == NULL)
+		return NULL;
+	X509_NAME *subject = X509_get_subject_name(certificate);
+	if (X509_set_version(certificate, X509_VERSION_3) == 1 &&
+	    set_serial(certificate) &&
+	    ASN1_TIME_set_string(X509_getm_notBefore(certificate),
+		"20000101000000Z") == 1 &&
+	    ASN1_TIME_set_string(X509_getm_notAfter(certificate),
+		"99991231235959Z") == 1 &&
+	    X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_UTF8,
+		(const unsigned char *)name, -1, -1, 0) == 1 &&
+	    X509_set_issuer_name(certificate, subject) == 1 &&
+	    set_alt_name(certificate, name) &&
+	    X509_set_pubkey(certificate, key) == 1 &&
+	    X509_sign(certificate, key, EVP_sha256()) > 0)
+		return certificate;
+	X509_free(certificate);
+	return NULL;
+}
+
+enum status
+tls_file_make(const char *path, const char *name, struct reason *reason)
+{
+	enum status status = ERR_IO;
+	char *text = NULL;
+	long len = 0;
+
+	if (!file_is_missing(path))
+		return OK;
+	EVP_PKEY *key = EVP_EC_gen("P-256");
+	X509 *certificate = key == NULL ? NULL : certify(key, name);
+	BIO *out = BIO_new(BIO_s_mem());
+	if (certificate == NULL || out == NULL ||
+	    PEM_write_bio_PKCS8PrivateKey(out, key, NULL, NULL, 0, NULL,
+		NULL) != 1 ||
+	    PEM_write_bio_X509(out, certificate) != 1) {
+		reason_set(reason, "OpenSSL cannot make a key for %s", path);
+		goto out;
+	}
+	len = BIO_get_mem_data(out, &text);
+	status = file_replace(&file_ops_system, path, text, (size_t)len, 0600,
+	    reason);
+out:
+	BIO_free(out); /* wipes the key */
+	X509_free(certificate);
+	EVP_PKEY_free(key);
+	return status;
+}

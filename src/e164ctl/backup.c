@@ -1,0 +1,260 @@
+/* `backup`, `backup verify` and `backup rekey`. */
+#include "e164ctl/backup_dir.h"
+
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "model/backup_key.h"
+#include "crypto/crypto.h"
+#include "base/sys/file.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { KEPT = 3 }; /* good backups that stay, however old they are */
+
+static void
+print_backup(const struct backup *backup)
+{
+	const struct snapshot_label *label = &backup->label;
+	char zone[NAME_TEXT_MAX];
+	char time[TIME_TEXT];
+
+	printf("%s: good: %s at %s, %" PRIu64 " names, slot %" PRIu64
+	       ", registry %016" PRIx64 ", key %016" PRIx64 "\n",
+	    backup->path, dname_format(zone, sizeof zone, &label->zone),
+	    time_format(time, 1000 * label->made_s), label->at.n_nodes,
+	    label->at.slot, label->registry, label->key_id);
+	backup_warn(backup);
+}
+
+/* A link such as latest.backup is a second name, not a second backup. */
+static bool
+is_link(const char *path)
+{
+	struct stat info;
+
+	return lstat(path, &info) == 0 && S_ISLNK(info.st_mode);
+}
+
+/*
+ * Remove expired backups, except the KEPT newest that verify and the one just
+ * made. A backup has expired if it is retention_ms older than each of these, and
+ * than the registrar's time. So a clock that jumps ahead removes nothing early.
+ */
+static enum status
+remove_expired(const struct backup_dir *dir, const struct backup *made,
+    uint64_t retention_ms, struct reason *reason)
+{
+	uint64_t now_s = made->label.made_s;
+	unsigned n_kept = 0;
+
+	if (dir->clock_ms / 1000 < now_s)
+		now_s = dir->clock_ms / 1000;
+	for (const struct backup *one = dir->backups; one != NULL;
+	     one = one->next) {
+		const uint64_t made_s = one->label.made_s;
+		struct reason why = { "" };
+		if (is_link(one->path))
+			continue;
+		if (one == made) {
+			n_kept++;
+		} else if (n_kept < KEPT || one->status != OK) {
+			if (one->status == OK &&
+			    backup_file_read(one->path, NULL, NULL, &why) ==
+				OK) {
+				n_kept++;
+				now_s = made_s < now_s ? made_s : now_s;
+			} else
+				fprintf(stderr,
+				    "warning: %s cannot be restored: see "
+				    "'e164ctl backup verify'\n",
+				    one->path);
+		} else if (made_s + retention_ms / 1000 < now_s) {
+			if (unlink(one->path) != 0 && errno != ENOENT)
+				return file_error(reason, "remove", one->path);
+			fprintf(stderr,
+			    "removed %s: older than the setting keep\n",
+			    one->path);
+		}
+	}
+	return OK;
+}
+
+/* Tell the registrar, whose monitoring reports the age of the last backup. */
+static enum status
+note_backup(const struct tool *tool, uint64_t slot, struct reason *reason)
+{
+	struct json_message *call = message_create();
+	struct json_message *reply = NULL;
+
+	message_set_text(call, "verb", "backup-done");
+	message_set_number(call, "slot", slot);
+	enum status status = tool_call(tool, call, &reply, reason);
+	message_destroy(call);
+	if (status == OK)
+		message_destroy(reply);
+	return status;
+}
+
+static enum status
+back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
+{
+	if (dir->is_one_file) {
+		reason_set(reason, "%.300s is a file: name a directory",
+		    dir->backups->path);
+		return ERR_BAD_VALUE;
+	}
+	const struct backup *made = NULL;
+	enum status status = backup_dir_add(dir, tool, &made, reason);
+	if (status != OK)
+		return status;
+	print_backup(made);
+	if (dir->backups->label.at.slot > made->label.at.slot)
+		fprintf(stderr,
+		    "warning: %s has a higher slot, and a restore from this "
+		    "directory takes it: this registrar lags, or that backup "
+		    "is of a recovery that was given up\n",
+		    dir->backups->path);
+	const struct backup *before = made->next;
+	if (before != NULL && before->status == OK &&
+	    before->label.key_id != made->label.key_id)
+		fprintf(stderr,
+		    "warning: the key for backups has changed from %016" PRIx64
+		    " to %016" PRIx64 ": if you lack the new private key, run "
+		    "'e164ctl backup rekey'\n",
+		    before->label.key_id, made->label.key_id);
+	status = remove_expired(dir, made, tool->conf->retention_ms, reason);
+	return status == OK ? note_backup(tool, made->label.at.slot, reason) :
+			      status;
+}
+
+int
+run_backup(const struct tool *tool)
+{
+	const char *path = tool_argument(tool, NULL, NULL, "a directory");
+	struct reason reason = { "" };
+	struct backup_dir dir;
+
+	if (path == NULL)
+		return EXIT_USAGE;
+	if (mkdir(path, 0700) != 0 && errno != EEXIST)
+		return tool_fail(file_error(&reason, "make", path), &reason);
+	enum status status = backup_dir_open(&dir, path, &reason);
+	if (status == OK)
+		status = back_up(tool, &dir, &reason);
+	backup_dir_close(&dir);
+	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
+}
+
+/* @param key may be NULL. @return the exit code. */
+static int
+verify_all(const char *path, const struct envelope_key *key)
+{
+	struct reason reason = { "" };
+	struct backup_dir dir;
+	int code = EXIT_DONE;
+
+	enum status status = backup_dir_open(&dir, path, &reason);
+	if (status == OK && dir.backups == NULL) {
+		reason_set(&reason, "%.300s has no backups", path);
+		status = ERR_NOT_FOUND;
+	}
+	for (struct backup *backup = dir.backups;
+	     backup != NULL && status == OK; backup = backup->next) {
+		enum status found = backup_read_label(backup, &reason);
+		if (found == OK)
+			found = backup_file_read(backup->path, key, NULL,
+			    &reason);
+		if (found == OK)
+			print_backup(backup);
+		else
+			code = tool_fail(found, &reason);
+	}
+	backup_dir_close(&dir);
+	return status == OK ? code : tool_fail(status, &reason);
+}
+
+int
+run_backup_verify(const struct tool *tool)
+{
+	static const struct option options[] = {
+		{ "private-key", required_argument, NULL, 'k' },
+		{ NULL, 0, NULL, 0 },
+	};
+	struct reason reason = { "" };
+	struct envelope_key key;
+	const char *key_path = NULL;
+	int n = 0;
+	int opt;
+
+	while ((opt = tool_option(tool, options)) != -1) {
+		if (opt == '?')
+			return EXIT_USAGE;
+		key_path = optarg;
+	}
+	char **rest = tool_rest(tool, &n);
+	if (n != 1)
+		return tool_usage(tool,
+		    "expected a backup, or a directory of backups");
+	if (key_path == NULL)
+		return verify_all(rest[0], NULL);
+	enum status status = envelope_key_load(&key, key_path, &reason);
+	if (status != OK)
+		return tool_fail(status, &reason);
+	const int code = verify_all(rest[0], &key);
+	sec_wipe(&key, sizeof key);
+	return code;
+}
+
+/* The private key is durable before the cluster hears of the public one. */
+int
+run_backup_rekey(const struct tool *tool)
+{
+	const char *path = tool_argument(tool, NULL, NULL,
+	    "a file for the new private key");
+	struct reason reason = { "" };
+	uint8_t key[BACKUP_KEY_LEN] = { 0 };
+	struct answer answer;
+	struct dname zone;
+	uint32_t serial;
+
+	if (path == NULL)
+		return EXIT_USAGE;
+	/* leave no file behind if the registrar is not running */
+	enum status status = tool_zone(tool, &zone, &serial, &reason);
+	if (status == OK)
+		status = envelope_key_create(key, path, &reason);
+	if (status != OK)
+		return tool_fail(status, &reason);
+	const struct request_rr changes[] = {
+		{ .owner = backup_key_owner,
+		    .type = TYPE_BACKUP_KEY,
+		    .rclass = CLASS_ANY },
+		backup_key_change(key),
+	};
+	status = tool_change(tool, NULL, changes, 2, &answer, &reason);
+	if (status == OK && answer.status != OK) {
+		status = answer.status;
+		reason = answer.reason;
+	} else if (status == OK && answer.rcode != 0) {
+		status = ERR_REFUSED;
+		tool_refusal(&reason, &answer);
+	}
+	if (status != OK) {
+		fprintf(stderr,
+		    "keep %s until a later 'backup rekey' has succeeded: the "
+		    "cluster may still adopt this key\n",
+		    path);
+		return tool_fail(status, &reason);
+	}
+	printf("new backups are encrypted to key %016" PRIx64 "\n"
+	       "its private key is in %s: move it off this machine, and make a "
+	       "backup\n"
+	       "keep the old private key as long as you keep older backups\n",
+	    envelope_key_id(key), path);
+	return EXIT_DONE;
+}

@@ -1,0 +1,306 @@
+/* Lists backups, and adds one. */
+#include "e164ctl/backup_dir.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "storage/journal/zstd_file.h"
+#include "base/sys/clock.h"
+#include "base/sys/file.h"
+#include "base/sys/span.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <grp.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { NAME_WAIT_MS = 100 }; /* for the next second, if a name is taken */
+
+static char *
+path_in(struct backup_dir *dir, const char *name)
+{
+	const size_t cap = strlen(dir->path) + 1 + strlen(name) + 1;
+	char *path = arena_alloc(&dir->arena, cap);
+	const bool has_slash = dir->path[strlen(dir->path) - 1] == '/';
+
+	snprintf(path, cap, "%s%s%s", dir->path, has_slash ? "" : "/", name);
+	return path;
+}
+
+enum status
+backup_read_label(struct backup *backup, struct reason *reason)
+{
+	backup->status = snapshot_file_read_header(&backup->label, backup->path,
+	    reason);
+	if (backup->status == OK && backup->label.zone.len == 0) {
+		reason_set(reason,
+		    "%.300s is a snapshot, not a backup: it lacks identity and "
+		    "secrets",
+		    backup->path);
+		backup->status = ERR_CORRUPT;
+	}
+	if (backup->status != OK)
+		backup->label = (struct snapshot_label){ .made_s = 0 };
+	return backup->status;
+}
+
+/* The time only breaks ties: it is that of a clock that may be wrong. */
+static int
+compare_slots(const void *left, const void *right)
+{
+	const struct snapshot_label *a = &((const struct backup *)left)->label;
+	const struct snapshot_label *b = &((const struct backup *)right)->label;
+
+	if (a->at.slot != b->at.slot)
+		return a->at.slot < b->at.slot ? 1 : -1;
+	return (a->made_s < b->made_s) - (a->made_s > b->made_s);
+}
+
+static const struct backup *
+insert(struct backup_dir *dir, struct backup backup)
+{
+	struct backup **at = &dir->backups;
+
+	while (*at != NULL && compare_slots(*at, &backup) < 0)
+		at = &(*at)->next;
+	backup.next = *at;
+	*at = arena_copy(&dir->arena, &backup, sizeof backup);
+	return *at;
+}
+
+/* List a file if it is a backup, or was one: a restore must not pass over a
+ * damaged one in silence. */
+static void
+add_file(struct backup_dir *dir, const char *name)
+{
+	struct backup backup = { .path = path_in(dir, name) };
+	struct reason unused;
+	struct stat info;
+
+	if (stat(backup.path, &info) != 0 || !S_ISREG(info.st_mode))
+		return;
+	if (backup_read_label(&backup, &unused) == OK ||
+	    sscanf(name, "%*4u-%*2u-%*2uT%*6uZ-slot%19" SCNu64,
+		&backup.label.at.slot) == 1)
+		insert(dir, backup);
+}
+
+static enum status
+add_all_files(struct backup_dir *dir, struct reason *reason)
+{
+	DIR *listing = opendir(dir->path);
+	const struct dirent *entry;
+
+	if (listing == NULL)
+		return file_open_error(reason, dir->path);
+	while ((entry = readdir(listing)) != NULL) {
+		if (fnmatch("*.backup", entry->d_name, FNM_PERIOD) == 0)
+			add_file(dir, entry->d_name);
+	}
+	closedir(listing);
+	return OK;
+}
+
+enum status
+backup_dir_open(struct backup_dir *out, const char *path, struct reason *reason)
+{
+	struct stat info;
+
+	*out = (struct backup_dir){ .path = path, .lock_fd = -1 };
+	arena_init(&out->arena);
+	if (stat(path, &info) != 0)
+		return file_open_error(reason, path);
+	if (S_ISDIR(info.st_mode))
+		return add_all_files(out, reason);
+	out->is_one_file = true;
+	char *above = arena_copy(&out->arena, path, strlen(path) + 1);
+	char *slash = strrchr(above, '/');
+	if (slash != NULL)
+		slash[1] = '\0';
+	out->path = slash != NULL ? above : ".";
+	struct backup backup = { .path = path };
+	(void)backup_read_label(&backup, reason);
+	return insert(out, backup)->status;
+}
+
+enum status
+backup_dir_check(const struct backup_dir *dir, uint64_t registry,
+    struct reason *reason)
+{
+	char zone[NAME_TEXT_MAX];
+
+	for (const struct backup *backup = dir->backups; backup != NULL;
+	     backup = backup->next) {
+		if (backup->status != OK || backup->label.registry == registry)
+			continue;
+		reason_set(reason,
+		    "%.180s is a backup of another registry (%.60s, id "
+		    "%016" PRIx64 ", not %016" PRIx64 "): give each registry a "
+		    "directory of its own. After a mistaken 'init', restore "
+		    "that file",
+		    backup->path,
+		    dname_format(zone, sizeof zone, &backup->label.zone),
+		    backup->label.registry, registry);
+		return ERR_FOREIGN;
+	}
+	return OK;
+}
+
+void
+backup_warn(const struct backup *backup)
+{
+	if (backup->label.lacks_quorum)
+		fprintf(stderr,
+		    "warning: %s was made without a quorum: other registrars "
+		    "may have had later changes\n",
+		    backup->path);
+}
+
+void
+backup_dir_close(struct backup_dir *dir)
+{
+	if (dir->lock_fd >= 0)
+		close(dir->lock_fd);
+	arena_fini(&dir->arena);
+}
+
+/* --- a new backup */
+
+static enum status
+become_owner(const struct backup_dir *dir, const char *state,
+    struct reason *reason)
+{
+	struct stat of_state;
+	struct stat info;
+
+	if (geteuid() != 0 || fstat(dir->lock_fd, &info) != 0 ||
+	    stat(state, &of_state) != 0 || info.st_uid == 0 ||
+	    info.st_uid != of_state.st_uid)
+		return OK;
+	if (setgroups(0, NULL) != 0 || setgid(of_state.st_gid) != 0 ||
+	    setuid(info.st_uid) != 0)
+		return file_error(reason, "become the owner of", dir->path);
+	return OK;
+}
+
+static enum status
+take_directory(struct backup_dir *dir, const char *state, struct reason *reason)
+{
+	dir->lock_fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (dir->lock_fd < 0)
+		return file_error(reason, "open", dir->path);
+	if (flock(dir->lock_fd, LOCK_EX | LOCK_NB) != 0) {
+		reason_set(reason,
+		    "another backup uses %.300s: wait for its end", dir->path);
+		return ERR_LOCKED;
+	}
+	return become_owner(dir, state, reason);
+}
+
+/* Make a name such as 2027-02-18T031500Z-slot4711.backup that no file has. */
+static const char *
+new_path(struct backup_dir *dir, uint64_t slot)
+{
+	char time[TIME_TEXT];
+	char name[TIME_TEXT + 40];
+
+	for (;; span_sleep(NAME_WAIT_MS)) {
+		time_format(time, clock_wall_ms());
+		snprintf(name, sizeof name,
+		    "%.13s%.2s%.3s-slot%" PRIu64 ".backup", time, time + 14,
+		    time + 17, slot);
+		const char *path = path_in(dir, name);
+		if (access(path, F_OK) != 0)
+			return path;
+	}
+}
+
+struct fetching {
+	struct backup_dir *dir;
+	struct zstd_file_writer *file; /* NULL: it is complete */
+	struct reason *reason;
+};
+
+static enum status
+on_begin(void *arg, const struct json_message *reply)
+{
+	const struct fetching *fetching = arg;
+	const char *registry = message_text(reply, "registry");
+
+	if (registry == NULL)
+		return ERR_MALFORMED;
+	(void)message_number(reply, "clock_ms", &fetching->dir->clock_ms);
+	return backup_dir_check(fetching->dir, strtoull(registry, NULL, 16),
+	    fetching->reason);
+}
+
+static enum status
+on_piece(void *arg, struct blob piece)
+{
+	struct fetching *fetching = arg;
+
+	return backup_file_put(&fetching->file, piece, fetching->reason);
+}
+
+static enum status
+fetch(struct backup_dir *dir, const struct tool *tool, const char *path,
+    struct reason *reason)
+{
+	struct fetching fetching = { .dir = dir, .reason = reason };
+	const struct client_sink sink = {
+		.arg = &fetching, .begin = on_begin, .data = on_piece
+	};
+
+	enum status status = backup_file_create(&fetching.file, path, reason);
+	if (status != OK)
+		return status;
+	struct json_message *call = message_create();
+	message_set_text(call, "verb", "backup");
+	message_set_number(call, "made_s", clock_wall_ms() / 1000);
+	status = tool_stream(tool, call, &sink, reason);
+	message_destroy(call);
+	if (fetching.file == NULL)
+		return status;
+	zstd_file_discard(fetching.file);
+	if (status == OK) {
+		reason_set(reason, "the registrar sent an incomplete backup");
+		status = ERR_MALFORMED;
+	}
+	return status;
+}
+
+enum status
+backup_dir_add(struct backup_dir *dir, const struct tool *tool,
+    const struct backup **out, struct reason *reason)
+{
+	/* Always the same name, so this replaces what a killed run has left. */
+	const char *unverified = path_in(dir, "e164d-unverified");
+	struct backup backup = { .path = unverified };
+
+	require(!dir->is_one_file);
+	enum status status = take_directory(dir, tool->conf->state, reason);
+	if (status != OK)
+		return status;
+	status = fetch(dir, tool, unverified, reason);
+	if (status == OK)
+		status = backup_file_read(unverified, NULL, NULL, reason);
+	if (status == OK)
+		status = backup_read_label(&backup, reason);
+	if (status == OK) {
+		backup.path = new_path(dir, backup.label.at.slot);
+		if (rename(unverified, backup.path) != 0)
+			status = file_error(reason, "rename", unverified);
+	}
+	if (status != OK) {
+		(void)unlink(unverified);
+		return status;
+	}
+	*out = insert(dir, backup);
+	return file_sync_directory(&file_ops_system, dir->path, reason);
+}

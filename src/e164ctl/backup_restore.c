@@ -1,0 +1,311 @@
+/*
+ * `backup restore`: makes a state directory from the newest backup
+ * (replica/setup/restore.h).
+ */
+#include "e164ctl/backup_dir.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "e164ctl/soa_probe.h"
+#include "api/key_calls.h"
+#include "dns/rdata.h"
+#include "model/scope.h"
+#include "model/backup_key.h"
+#include "model/key.h"
+#include "crypto/crypto.h"
+#include "replica/setup/restore.h"
+#include "storage/state_dir.h"
+#include "base/sys/file.h"
+
+#include <getopt.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	ALGORITHM_AT = 3, /* in the data of a DNSKEY, RFC 4034 2.1 */
+};
+
+struct reinstate_job {
+	const struct tool *tool;
+	struct backup_dir dir;
+	struct envelope_key key;
+	bool is_alone;       /* --as-only-member */
+	FILE *to_check;      /* keys and DS, for the operator */
+	char *to_check_text; /* its memory */
+	struct reason reason;
+};
+
+/* Print the DS of a DNSKEY: RFC 4034 5.1.4, appendix B; RFC 4509. */
+static void
+print_ds(FILE *out, const struct dname *zone, struct blob dnskey)
+{
+	uint8_t hashed[DNAME_MAX + UINT16_MAX];
+	struct hash digest;
+	uint32_t tag = 0;
+
+	for (size_t i = 0; i < zone->len; i++)
+		hashed[i] = dns_lower(zone->bytes[i]);
+	memcpy(hashed + zone->len, dnskey.data, dnskey.len);
+	hash_sha256(&digest, hashed, zone->len + dnskey.len);
+	for (size_t i = 0; i < dnskey.len; i++)
+		tag += (uint32_t)dnskey.data[i] << (i % 2 == 0 ? 8 : 0);
+	fprintf(out, "DS %u %u 2 ", (unsigned)((tag + (tag >> 16)) & 0xffff),
+	    dnskey.data[ALGORITHM_AT]);
+	for (size_t i = 0; i < HASH_LEN; i++)
+		fprintf(out, "%02X", digest.bytes[i]);
+	putc('\n', out);
+}
+
+static void
+list_ds(const struct reinstate_job *job, struct blob apex_records)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (!rrset_find(apex_records, TYPE_DNSKEY, &rrset)) {
+		fputs("DS: none; the zone is not signed\n", job->to_check);
+		return;
+	}
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (rdata.len > ALGORITHM_AT)
+			print_ds(job->to_check, &job->dir.backups->label.zone,
+			    rdata);
+	}
+}
+
+static void
+on_name(void *arg, struct blob owner, const struct node *node)
+{
+	const struct reinstate_job *job = arg;
+	char text[NAME_TEXT_MAX];
+	char time[TIME_TEXT];
+	struct key_record key;
+	struct dname name;
+
+	if (owner.len == 0)
+		list_ds(job, node->rrsets);
+	const uint8_t *backup_key = backup_key_read(node->rrsets);
+	if (backup_key != NULL && blob_equal(owner, backup_key_owner))
+		fprintf(job->to_check, "backup key %016" PRIx64 "\n",
+		    envelope_key_id(backup_key));
+	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
+	    key.state != KEY_IN_FORCE)
+		return;
+	fprintf(job->to_check, "key %s %s%s%s, made %s\n",
+	    dname_format(text, sizeof text, &name), key_role_name(&key),
+	    key.ocn[0] != '\0' ? " " : "", key.ocn,
+	    time_format(time, key.made_ms));
+}
+
+/* The file `restored-REGISTRY` among the backups has the serial of the last
+ * restore from there. A newer backup leaps less far, and would otherwise fall
+ * behind it. */
+static const char *
+note_path(char out[PATH_MAX], const struct reinstate_job *job)
+{
+	snprintf(out, PATH_MAX, "%s/restored-%016" PRIx64, job->dir.path,
+	    job->dir.backups->label.registry);
+	return out;
+}
+
+static bool
+read_note(uint32_t *serial, const struct reinstate_job *job)
+{
+	char path[PATH_MAX];
+	char text[16] = "";
+	struct reason unused;
+	size_t len = 0;
+	char *end;
+
+	if (file_load(note_path(path, job), text, sizeof text - 1, &len,
+		&unused) != OK)
+		return false;
+	*serial = (uint32_t)strtoul(text, &end, 10);
+	return end != text;
+}
+
+static void
+write_note(const struct reinstate_job *job, uint32_t serial)
+{
+	char path[PATH_MAX];
+	char text[16];
+	struct reason reason = { "" };
+
+	const int len = snprintf(text, sizeof text, "%" PRIu32 "\n", serial);
+	if (file_replace(&file_ops_system, note_path(path, job), text,
+		(size_t)len, 0600, &reason) != OK)
+		fprintf(stderr,
+		    "warning: %s; before you restore another backup, write "
+		    "%" PRIu32 " into the file %s\n",
+		    reason.text, serial, path);
+}
+
+/* Once the state is finished, the command does not make it again. So write the
+ * note and warn the operator before that. */
+static void
+on_made(void *arg, const struct restore_result *result)
+{
+	const struct reinstate_job *job = arg;
+	char time[TIME_TEXT];
+
+	write_note(job, result->serial);
+	fflush(job->to_check);
+	printf("Keys and PINs are as they were at %s. Check them before you "
+	       "let\ne164d serve others. A key that was revoked or rotated "
+	       "since works again with\nits old secret. If the parent zone has "
+	       "only another DS, resolvers will fail.\n"
+	       "\n%s\n",
+	    time_format(time, 1000 * job->dir.backups->label.made_s),
+	    job->to_check_text);
+	fflush(stdout);
+}
+
+/* The operator has to choose if the newest backup is damaged, or if the
+ * directory has several registries. */
+static enum status
+check_newest(struct reinstate_job *job)
+{
+	struct backup *newest = job->dir.backups;
+	struct reason why = { "" };
+
+	enum status status = backup_read_label(newest, &why);
+	if (status == OK)
+		status = backup_dir_check(&job->dir, newest->label.registry,
+		    &why);
+	if (status != OK)
+		reason_set(&job->reason,
+		    "name one file ('e164ctl backup verify' lists them): "
+		    "%.400s",
+		    why.text);
+	else
+		backup_warn(newest);
+	return status;
+}
+
+static enum status
+restore_lost(struct reinstate_job *job)
+{
+	const struct conf *conf = job->tool->conf;
+	const struct backup *newest = job->dir.backups;
+	struct restore_options options = { .path = newest->path,
+		.key = &job->key,
+		.are_others_lost = job->is_alone,
+		.each = on_name,
+		.made = on_made,
+		.arg = job };
+	struct restore_result result;
+	size_t len = 0;
+
+	enum status status = file_check_owner(conf->state, &job->reason);
+	if (status == OK)
+		status = check_newest(job);
+	if (status != OK)
+		return status;
+	struct known_serials *known = &options.known;
+	soa_probe_secondaries(known, conf, &newest->label.zone);
+	known->n += read_note(&known->serials[known->n], job);
+	job->to_check = open_memstream(&job->to_check_text, &len);
+	if (job->to_check == NULL)
+		check_fail("memory", "restore", __FILE__, __LINE__);
+	status = restore_alone(conf, &options, &result, &job->reason);
+	fclose(job->to_check);
+	if (status == OK)
+		printf("%s is a cluster of one now, with the state of %s\n"
+		       "it goes on with slot %" PRIu64 " and serial %" PRIu32
+		       "\n",
+		    conf->registrar, newest->path, result.slot,
+		    result.serial);
+	free(job->to_check_text);
+	return status;
+}
+
+/* --- the command */
+
+/* Whether the directory has no state, or only an unfinished one. */
+static bool
+is_lost(const char *state)
+{
+	char path[STATE_FILE_MAX];
+
+	snprintf(path, sizeof path, "%s/identity", state);
+	return file_is_missing(path);
+}
+
+/* A restore never changes a registry that exists. A registrar may outlive its
+ * directory, and would then write into the new one. */
+static enum status
+check_lost(const struct tool *tool, struct reason *reason)
+{
+	struct reason unused;
+	struct dname zone;
+	uint32_t serial;
+
+	const bool is_running = tool_zone(tool, &zone, &serial, &unused) == OK;
+	if (!is_lost(tool->conf->state)) {
+		reason_set(reason,
+		    "%.200s holds a registry, and a restore needs an empty "
+		    "state directory. To take back a mistake, use 'e164ctl "
+		    "undo'. To replace the whole registry, %smove the "
+		    "directory "
+		    "away and run this again",
+		    tool->conf->state,
+		    is_running ? "stop all registrars, " : "");
+		return ERR_EXISTS;
+	}
+	if (is_running) {
+		reason_set(reason,
+		    "e164d still runs, without its state: save its numbers "
+		    "with 'e164ctl export', stop it, and run this again");
+		return ERR_LOCKED;
+	}
+	return OK;
+}
+
+int
+run_backup_restore(const struct tool *tool)
+{
+	static const struct option options[] = {
+		{ "as-only-member", no_argument, NULL, 'a' },
+		{ "private-key", required_argument, NULL, 'k' },
+		{ NULL, 0, NULL, 0 },
+	};
+	struct reinstate_job job = { .tool = tool };
+	const char *key_path = NULL;
+	int n = 0;
+	int opt;
+
+	while ((opt = tool_option(tool, options)) != -1) {
+		if (opt == '?')
+			return EXIT_USAGE;
+		job.is_alone = job.is_alone || opt == 'a';
+		key_path = opt == 'k' ? optarg : key_path;
+	}
+	char **rest = tool_rest(tool, &n);
+	if (n != 1)
+		return tool_usage(tool,
+		    "expected a backup, or a directory of backups");
+	if (key_path == NULL)
+		return tool_usage(tool,
+		    "--private-key FILE is missing: backups are encrypted, and "
+		    "'e164ctl backup verify' prints the id of the key for "
+		    "each");
+	enum status status = check_lost(tool, &job.reason);
+	if (status != OK)
+		return tool_fail(status, &job.reason);
+	status = backup_dir_open(&job.dir, rest[0], &job.reason);
+	if (status == OK && job.dir.backups == NULL) {
+		reason_set(&job.reason, "%.300s has no backups", job.dir.path);
+		status = ERR_NOT_FOUND;
+	}
+	if (status == OK)
+		status = envelope_key_load(&job.key, key_path, &job.reason);
+	if (status == OK)
+		status = restore_lost(&job);
+	sec_wipe(&job.key, sizeof job.key);
+	backup_dir_close(&job.dir);
+	return status == OK ? EXIT_DONE : tool_fail(status, &job.reason);
+}

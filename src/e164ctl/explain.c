@@ -1,0 +1,220 @@
+/*
+ * `explain`: what the ids in the log and in refusals mean. They come from the
+ * tables of events (base/sys/log.def) and causes (model/error_code.def); no registrar
+ * is asked.
+ */
+#include "e164ctl/terminal.h"
+#include "e164ctl/tool.h"
+
+#include "base/text.h"
+#include "dns/message.h"
+#include "base/sys/log.h"
+
+#include <ctype.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+
+enum {
+	SIMILAR_MAX = 3, /* ids that are suggested at most */
+	NOT_AN_EVENT = LOG_LEVELS,
+};
+
+struct topic {
+	const char *id;
+	enum log_level level; /* of an event; NOT_AN_EVENT for a cause */
+	uint16_t rcode;       /* the answer that a cause leads to */
+	const char *text;
+	const char *meaning;
+	const char *action;
+};
+
+static const struct topic topics[] = {
+#define EVENT(code, id, level, from, text, meaning, action)                    \
+	{ id, LOG_LEVEL_##level, 0, text, meaning, action },
+#include "base/sys/log.def"
+#undef EVENT
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                          \
+	{ id, (enum log_level)NOT_AN_EVENT, rcode, text, meaning, action },
+#include "model/error_code.def"
+#undef ERROR_CODE
+};
+
+enum { TOPICS = sizeof topics / sizeof topics[0] };
+
+static bool
+is_event(const struct topic *topic)
+{
+	return (int)topic->level != NOT_AN_EVENT;
+}
+
+/* Level of an event, or RCODE of a cause: "warning", "REFUSED". */
+static const char *
+topic_class(const struct topic *topic)
+{
+	const char *rcode = rcode_mnemonic(topic->rcode);
+
+	if (is_event(topic))
+		return log_level_name(topic->level);
+	return rcode != NULL ? rcode : "";
+}
+
+/* ------------------------------------------------------------------ output */
+
+/* Print a paragraph, indented. */
+static void
+print_lines(const char *text)
+{
+	while (*text != '\0') {
+		size_t len = strcspn(text, "\n");
+		printf("  %.*s\n", (int)len, text);
+		text += len;
+		text += *text == '\n';
+	}
+}
+
+static void
+print_topic(const struct topic *topic)
+{
+	const struct terminal terminal = terminal_of(stdout);
+
+	terminal_put(&terminal, STYLE_TITLE, topic->id);
+	printf(": %s, %s\n",
+	    is_event(topic) ? "log event" : "reason for a refusal",
+	    topic_class(topic));
+	print_lines(topic->text);
+	puts("\nWhat it means");
+	print_lines(topic->meaning);
+	puts("\nWhat to do");
+	print_lines(topic->action);
+}
+
+static void
+print_all(void)
+{
+	const struct terminal terminal = terminal_of(stdout);
+
+	for (size_t i = 0; i < TOPICS; i++) {
+		if (i == 0 || is_event(&topics[i]) != is_event(&topics[i - 1]))
+			printf("%s%s\n", i == 0 ? "" : "\n",
+			    is_event(&topics[i]) ? "log events" :
+						   "reasons for a refusal");
+		printf("  ");
+		terminal_put(&terminal, STYLE_TITLE, topics[i].id);
+		printf("%*s %-8s %s\n", (int)(18 - strlen(topics[i].id)), "",
+		    topic_class(&topics[i]), topics[i].text);
+	}
+}
+
+static void
+fill(struct json_message *out, const struct topic *topic)
+{
+	message_set_text(out, "id", topic->id);
+	message_set_text(out, "kind", is_event(topic) ? "event" : "error");
+	message_set_text(out, is_event(topic) ? "level" : "rcode",
+	    topic_class(topic));
+	message_set_text(out, "text", topic->text);
+	message_set_text(out, "meaning", topic->meaning);
+	message_set_text(out, "action", topic->action);
+}
+
+static void
+print_json(const struct topic *topic)
+{
+	struct json_message *out = message_create();
+
+	if (topic != NULL) {
+		fill(out, topic);
+	} else {
+		message_set_list(out, "ids");
+		for (size_t i = 0; i < TOPICS; i++)
+			fill(message_append(out, "ids"), &topics[i]);
+	}
+	message_print(out, stdout);
+	message_destroy(out);
+}
+
+/* ------------------------------------------------------------------ asking */
+
+/* Find an id. Upper case and '_' are accepted, as in NOT_AUTHORISED. */
+static const struct topic *
+topic_find(const char *asked)
+{
+	for (size_t i = 0; i < TOPICS; i++) {
+		const char *id = topics[i].id;
+		size_t n = 0;
+		while (id[n] != '\0' &&
+		    id[n] ==
+			(asked[n] == '_' ? '-' :
+					   tolower((unsigned char)asked[n])))
+			n++;
+		if (id[n] == '\0' && asked[n] == '\0')
+			return &topics[i];
+	}
+	return NULL;
+}
+
+/* Whether a few letters differ, or one contains the other. */
+static bool
+is_similar(const char *id, const char *asked)
+{
+	size_t len = strlen(asked);
+	unsigned limit = 1 + (unsigned)len / 4;
+
+	return spelling_distance(id, strlen(id), asked, len) <= limit ||
+	    (len >= 3 &&
+		(strstr(id, asked) != NULL || strstr(asked, id) != NULL));
+}
+
+static int
+print_unknown(const char *asked)
+{
+	char word[SPELLING_MAX + 1] = "";
+	unsigned n = 0;
+
+	for (size_t i = 0; asked[i] != '\0' && i < SPELLING_MAX; i++)
+		word[i] = asked[i] == '_' ?
+		    '-' :
+		    (char)tolower((unsigned char)asked[i]);
+	fprintf(stderr, "e164ctl: explain: no id '%.64s'", asked);
+	for (size_t i = 0; i < TOPICS && n < SIMILAR_MAX; i++) {
+		if (is_similar(topics[i].id, word))
+			fprintf(stderr, "%s'%s'",
+			    n++ == 0 ? "; did you mean " : " or ",
+			    topics[i].id);
+	}
+	fputs(n > 0 ? "?\n" : "\n", stderr);
+	fputs("'e164ctl explain' lists all ids\n", stderr);
+	return EXIT_REFUSED;
+}
+
+int
+run_explain(const struct tool *tool)
+{
+	static const struct option long_options[] = {
+		{ "json", no_argument, NULL, 'j' },
+		{ NULL, 0, NULL, 0 },
+	};
+	bool is_json = false;
+	int n_rest = 0;
+	int opt;
+
+	while ((opt = tool_option(tool, long_options)) != -1) {
+		if (opt == '?')
+			return EXIT_USAGE;
+		is_json = true;
+	}
+	char **rest = tool_rest(tool, &n_rest);
+	if (n_rest > 1)
+		return tool_usage(tool, "expected one id at most");
+	const struct topic *topic = n_rest == 0 ? NULL : topic_find(rest[0]);
+	if (n_rest == 1 && topic == NULL)
+		return print_unknown(rest[0]);
+	if (is_json)
+		print_json(topic);
+	else if (topic != NULL)
+		print_topic(topic);
+	else
+		print_all();
+	return EXIT_DONE;
+}

@@ -1,0 +1,40 @@
+/*
+ * The numbers and blocks of one command, from its arguments or from a file.
+ * Each line of a file has one number, and may have its port code behind it, as
+ * `e164ctl code` prints them. Empty lines and lines that begin with # are
+ * skipped.
+ */
+#ifndef E164CTL_NUMBER_LIST_H
+#define E164CTL_NUMBER_LIST_H
+
+#include "model/pin.h"
+#include "e164ctl/zonefile/subject.h"
+
+struct listed_number {
+	struct subject subject;
+	char code[PIN_MAX + 1]; /* "": none */
+};
+
+/* An empty list is all zeros. */
+struct number_list {
+	struct tn country; /* of national numbers; may have no digits */
+	struct listed_number *items;
+	size_t n;
+	size_t cap;
+};
+
+/* Append a number. @return as subject_parse; ERR_FULL with reason. */
+MUST_CHECK enum status number_list_add(struct number_list *list,
+    const char *text, struct reason *reason);
+
+/*
+ * Append the numbers of a file. @param path "-" is standard input.
+ * @return OK; otherwise reason names the file and the line.
+ */
+MUST_CHECK enum status number_list_read(struct number_list *list,
+    const char *path, struct reason *reason);
+
+/* Free the list's memory. */
+void number_list_fini(struct number_list *list);
+
+#endif

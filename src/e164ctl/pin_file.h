@@ -1,0 +1,22 @@
+/*
+ * PINs come from files or from standard input, never from the command line:
+ * others on the machine can read that.
+ */
+#ifndef E164CTL_PIN_FILE_H
+#define E164CTL_PIN_FILE_H
+
+#include "base/reason.h"
+#include "base/status.h"
+#include "model/pin.h"
+
+enum { PIN_TEXT = PIN_MAX + 2 }; /* bytes with newline and NUL */
+
+/*
+ * Read a PIN from the first line of a file.
+ * @param path "-": standard input; a terminal does not show what is typed.
+ * @return OK; ERR_IO with reason.
+ */
+MUST_CHECK enum status pin_file_read(char out[PIN_TEXT], const char *path,
+    struct reason *reason);
+
+#endif

@@ -1,0 +1,51 @@
+/*
+ * Progress of a long command on stderr: on a terminal a bar with rate and
+ * remaining time, otherwise a line every few seconds.
+ */
+#ifndef E164CTL_PROGRESS_H
+#define E164CTL_PROGRESS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct progress {
+	const char *what; /* "numbers" */
+	bool is_terminal;
+	bool has_line; /* a bar is on the terminal */
+	uint64_t started_ms;
+	uint64_t next_ms;   /* when to print again */
+	uint64_t n_skipped; /* things that were already done */
+	/* rate and remaining time are measured from here, where work began */
+	uint64_t base_ms;
+	uint64_t base_count;
+	uint64_t base_part;
+};
+
+/* Begin. @param what name of the things that are counted, in the plural;
+ * kept. */
+void progress_start(struct progress *out, const char *what);
+
+/*
+ * Print the progress, if enough time has passed.
+ *
+ * @param count things done so far.
+ * @param part, whole how much of the work is done, in any unit; whole 0: not
+ * known.
+ */
+void progress_show(struct progress *progress, uint64_t count, uint64_t part,
+    uint64_t whole);
+
+/*
+ * Count n things that were already done. They are shown as such and do not
+ * count for the rate. @param count, part as for progress_show, these included.
+ */
+void progress_skip(struct progress *progress, uint64_t n, uint64_t count,
+    uint64_t part);
+
+/* Remove the bar: call this before other output and at the end. */
+void progress_clear(struct progress *progress);
+
+/* Milliseconds since the start, at least 1. */
+uint64_t progress_elapsed_ms(const struct progress *progress);
+
+#endif

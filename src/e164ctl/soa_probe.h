@@ -1,0 +1,24 @@
+/* Asks a name server for the serial of a zone, over UDP. */
+#ifndef E164CTL_SOA_PROBE_H
+#define E164CTL_SOA_PROBE_H
+
+#include "dns/name.h"
+#include "net/net.h"
+#include "replica/setup/advance.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/*
+ * Ask again and again until the SOA comes.
+ * @param end_ms of the monotonic clock.
+ * @return false: no SOA has come until then, or the port is closed.
+ */
+bool soa_probe(uint32_t *serial, const struct net_address *server,
+    const struct dname *zone, uint64_t end_ms);
+
+/* Ask the secondaries of the settings, and warn of those that do not answer. */
+void soa_probe_secondaries(struct known_serials *out,
+    const struct conf *conf, const struct dname *zone);
+
+#endif

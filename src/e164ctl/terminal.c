@@ -1,0 +1,58 @@
+/*
+ * Colours and safe text on a terminal.
+ */
+#include "e164ctl/terminal.h"
+
+#include "base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+struct terminal
+terminal_of(FILE *out)
+{
+	const char *no_color = getenv("NO_COLOR");
+	const char *term = getenv("TERM");
+
+	return (struct terminal){
+		.out = out,
+		.has_colour = isatty(fileno(out)) == 1 &&
+		    (no_color == NULL || no_color[0] == '\0') && term != NULL &&
+		    term[0] != '\0' && strcmp(term, "dumb") != 0,
+	};
+}
+
+void
+terminal_plain(const struct terminal *terminal, const char *text)
+{
+	size_t left = strlen(text);
+
+	while (left > 0) {
+		size_t len = utf8_printable_length((const uint8_t *)text, left);
+		if (len == 0)
+			putc('?', terminal->out);
+		else
+			fwrite(text, 1, len, terminal->out);
+		text += len > 0 ? len : 1;
+		left -= len > 0 ? len : 1;
+	}
+}
+
+void
+terminal_put(const struct terminal *terminal, enum terminal_style style,
+    const char *text)
+{
+	static const char *const codes[] = {
+		[STYLE_TITLE] = "\033[1m",
+		[STYLE_DIM] = "\033[2m",
+		[STYLE_VALUE] = "\033[32m",
+		[STYLE_WARNING] = "\033[33m",
+	};
+
+	if (terminal->has_colour)
+		fputs(codes[style], terminal->out);
+	terminal_plain(terminal, text);
+	if (terminal->has_colour)
+		fputs("\033[0m", terminal->out);
+}

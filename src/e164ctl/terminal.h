@@ -1,0 +1,34 @@
+/*
+ * Colours and safe text. Colours are used only on a terminal that has them, and
+ * not if NO_COLOR is set (no-color.org).
+ */
+#ifndef E164CTL_TERMINAL_H
+#define E164CTL_TERMINAL_H
+
+#include <stdbool.h>
+#include <stdio.h>
+
+enum terminal_style {
+	STYLE_TITLE,   /* headings */
+	STYLE_DIM,     /* less important text */
+	STYLE_VALUE,   /* values */
+	STYLE_WARNING, /* warnings */
+};
+
+struct terminal {
+	FILE *out;
+	bool has_colour;
+};
+
+/* How to write to standard output or standard error. */
+struct terminal terminal_of(FILE *out);
+
+/* Write text in a style. The text may come from outside, so control characters
+ * and the like become '?' (utf8_printable_length). */
+void terminal_put(const struct terminal *terminal, enum terminal_style style,
+    const char *text);
+
+/* The same without a style. */
+void terminal_plain(const struct terminal *terminal, const char *text);
+
+#endif

@@ -1,0 +1,421 @@
+/*
+ * Keeps one entry for each record, sorts them, and walks down the tree of
+ * numbers as zone/inheritance.h does. The value of an entry is:
+ *
+ *	bits 63-48   the record's topic: a constant below, or a hash of its
+ *	             subject (model/inherit.h)
+ *	bits 47-40   its kind: a constant below, or a hash of a NAPTR's order
+ *	             and preference
+ *	bits 39-0    a hash of the record
+ */
+#include "e164ctl/zonefile/copies.h"
+
+#include "base/quick_hash.h"
+#include "dns/rdata.h"
+#include "model/inherit.h"
+#include "model/attribute.h"
+#include "model/scope.h"
+
+enum { TOPIC_SHIFT = 48, KIND_SHIFT = 40 };
+
+/* Only TXT and NAPTR RRsets mix own and inherited records. */
+enum { KIND_OTHER, KIND_TXT, KIND_NAPTR, NAPTR_KINDS = 251 };
+
+enum {
+	TOPIC_OCN,
+	TOPIC_AGING,
+	TOPIC_ROUTE,
+	TOPIC_CUT,              /* NS, DNAME */
+	TOPIC_WHOIS,            /* all whois data */
+	TOPIC_HASHED = 1 << 15, /* is set in all others */
+	TOPIC_ROUTED = 1 << 14, /* is set if route=own keeps the subject out */
+};
+
+/* Successive entries: the records of a name, or those on one topic. */
+struct run {
+	const struct file_name *first;
+	size_t n;
+};
+
+/* A number, and the name from which the names below it inherit. */
+struct level {
+	struct tn tn;
+	struct run source; /* empty: none */
+	bool is_cut;       /* here or above */
+};
+
+/* --- entries */
+
+static uint64_t
+topic_of(const struct request_rr *rr)
+{
+	bool is_text = rr->type == TYPE_TXT;
+	struct blob value;
+
+	if (owner_scope(rr->owner) != SCOPE_PUBLIC)
+		return TOPIC_WHOIS;
+	if (rr->type == TYPE_NS || rr->type == TYPE_DNAME)
+		return TOPIC_CUT;
+	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_OCN, &value))
+		return TOPIC_OCN;
+	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_AGING_UNTIL, &value))
+		return TOPIC_AGING;
+	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_ROUTE, &value))
+		return TOPIC_ROUTE;
+	const uint64_t subject = inherit_subject(rr->type, rr->rdata);
+	return (subject >> 1) % TOPIC_ROUTED | TOPIC_HASHED |
+	    ((subject & INHERIT_ROUTES) != 0 ? TOPIC_ROUTED : 0);
+}
+
+static uint64_t
+kind_of(const struct request_rr *rr)
+{
+	if (rr->type != TYPE_NAPTR || rr->rdata.len < 4)
+		return rr->type == TYPE_TXT ? KIND_TXT : KIND_OTHER;
+	return KIND_NAPTR + get_u32(rr->rdata.data) % NAPTR_KINDS;
+}
+
+static struct file_name
+entry_of(const struct request_rr *rr)
+{
+	uint64_t kind = kind_of(rr);
+	/* An inherited TXT or NAPTR may be served with a lower TTL. */
+	uint64_t ttl = kind == KIND_OTHER ? rr->ttl : 0;
+	uint64_t hash = mix_bytes(ttl << 16 | rr->type, rr->rdata);
+
+	return (struct file_name){ file_name_key(rr->owner),
+		topic_of(rr) << TOPIC_SHIFT | kind << KIND_SHIFT |
+		    hash >> (64 - KIND_SHIFT) };
+}
+
+static uint64_t
+topic_at(struct run run, size_t i)
+{
+	return run.first[i].value >> TOPIC_SHIFT;
+}
+
+static uint8_t
+kind_at(struct run run, size_t i)
+{
+	return (uint8_t)(run.first[i].value >> KIND_SHIFT);
+}
+
+static void
+ttls_add(struct copies_ttls *ttls, uint64_t key, uint32_t ttl)
+{
+	if (!ttls->has_first) {
+		ttls->has_first = true;
+		ttls->first = ttl;
+	}
+	if (ttl != ttls->first)
+		file_names_add(&ttls->others, (struct file_name){ key, ttl });
+}
+
+/* Compare the TTL of a name's RRset with its source's, like memcmp. Neither run
+ * is empty. */
+static int
+ttls_compare(const struct copies_ttls *ttls, struct run name, struct run source)
+{
+	uint64_t a;
+	uint64_t b;
+
+	if (!file_names_find(&ttls->others, name.first->key, &a))
+		a = ttls->first;
+	if (!file_names_find(&ttls->others, source.first->key, &b))
+		b = ttls->first;
+	return (a > b) - (a < b);
+}
+
+void
+copies_add(struct copies *copies, const struct request_rr *rr)
+{
+	const struct name_class class = name_classify(rr->owner);
+	const struct file_name entry = entry_of(rr);
+	struct digits_range digits;
+	struct blob value;
+
+	if (entry.key != 0)
+		file_names_add(&copies->records, entry);
+	if (entry.key != 0 && class.scope == SCOPE_PUBLIC &&
+	    kind_of(rr) != KIND_OTHER)
+		ttls_add(rr->type == TYPE_TXT ? &copies->txt : &copies->naptr,
+		    entry.key, rr->ttl);
+	if (class.kind != NAME_POOL || rr->type != TYPE_TXT ||
+	    !attribute_is(rr->rdata, ATTRIBUTE_DIGITS, &value) ||
+	    !pool_digits_read(&digits, value))
+		return;
+	const struct subject prefix = { class.tn, true };
+	file_names_add(&copies->pools,
+	    (struct file_name){ file_name_key_of(prefix),
+		(uint64_t)digits.min << 8 | digits.max });
+}
+
+/* Take the entries with this key from the front of rest. */
+static struct run
+take(struct run *rest, uint64_t key)
+{
+	struct run run = { rest->first, 0 };
+
+	while (run.n < rest->n && run.first[run.n].key == key)
+		run.n++;
+	rest->first += run.n;
+	rest->n -= run.n;
+	return run;
+}
+
+static struct run
+on_topic(struct run name, uint64_t topic)
+{
+	struct run run = { NULL, 0 };
+
+	for (size_t i = 0; i < name.n; i++) {
+		if (topic_at(name, i) == topic && run.n++ == 0)
+			run.first = &name.first[i];
+	}
+	return run;
+}
+
+static bool
+is_same(struct run a, struct run b)
+{
+	for (size_t i = 0; i < a.n && a.n == b.n; i++) {
+		if (a.first[i].value != b.first[i].value)
+			return false;
+	}
+	return a.n == b.n;
+}
+
+static bool
+agree(struct run a, struct run b, uint64_t topic)
+{
+	return is_same(on_topic(a, topic), on_topic(b, topic));
+}
+
+/* --- the rules */
+
+/* Whether a name has exactly the records of its source, with their TTLs. */
+static bool
+is_copy(const struct copies *copies, struct run name, struct run source)
+{
+	return name.n > 0 && is_same(name, source) &&
+	    on_topic(name, TOPIC_WHOIS).n == 0 &&
+	    ttls_compare(&copies->txt, name, source) == 0 &&
+	    ttls_compare(&copies->naptr, name, source) == 0;
+}
+
+static void
+note_derived(struct file_names *found, struct run name)
+{
+	for (size_t i = 0; i < name.n; i++)
+		file_names_add(found, name.first[i]);
+}
+
+static bool
+is_route(uint64_t topic)
+{
+	return topic == TOPIC_ROUTE || (topic & TOPIC_ROUTED) != 0;
+}
+
+/* Whether a name says route=own itself. An inherited one keeps nothing out. */
+static bool
+has_own_route(struct run name, struct run source)
+{
+	if (on_topic(name, TOPIC_ROUTE).n == 0)
+		return false;
+	for (size_t i = 0; i < source.n; i++) {
+		uint64_t topic = topic_at(source, i);
+		if ((topic & TOPIC_ROUTED) != 0 && on_topic(name, topic).n == 0)
+			return true;
+	}
+	return !agree(name, source, TOPIC_ROUTE);
+}
+
+/*
+ * Whether a name would still serve the same routes if it inherited those that
+ * it has in common with its source. An own NAPTR hides inherited ones of the
+ * same order and preference, and an RRset has the lower TTL (zone/emit.c).
+ */
+static bool
+can_inherit_routes(const struct copies *copies, struct run name,
+    struct run source)
+{
+	bool is_common[UINT8_MAX + 1] = { false }; /* by kind */
+	bool has_own_naptr = false;
+
+	for (size_t i = 0; i < name.n; i++) {
+		if (is_route(topic_at(name, i)) &&
+		    agree(name, source, topic_at(name, i)))
+			is_common[kind_at(name, i)] = true;
+	}
+	for (size_t i = 0; i < name.n; i++) {
+		if (kind_at(name, i) < KIND_NAPTR ||
+		    agree(name, source, topic_at(name, i)))
+			continue;
+		if (is_common[kind_at(name, i)])
+			return false; /* it would hide the common one */
+		has_own_naptr = true;
+	}
+	for (size_t i = 0; i < source.n; i++) {
+		if (kind_at(source, i) >= KIND_NAPTR &&
+		    is_common[kind_at(source, i)] &&
+		    on_topic(name, topic_at(source, i)).n == 0)
+			return false; /* the common one hides it */
+	}
+	if (is_common[KIND_TXT] && ttls_compare(&copies->txt, name, source) > 0)
+		return false;
+	int order = ttls_compare(&copies->naptr, name, source);
+	return order == 0 || (order < 0 && has_own_naptr);
+}
+
+/* Note the records that an explicit name inherits. It keeps its ocn=, and so
+ * stays explicit. */
+static void
+note_inherited(const struct copies *copies, struct file_names *found,
+    struct run name, struct run source)
+{
+	if (on_topic(name, TOPIC_OCN).n == 0 ||
+	    !agree(name, source, TOPIC_OCN) || on_topic(name, TOPIC_CUT).n > 0)
+		return;
+	bool has_routes = !has_own_route(name, source) &&
+	    can_inherit_routes(copies, name, source);
+	bool has_texts = ttls_compare(&copies->txt, name, source) <= 0;
+
+	for (size_t i = 0; i < name.n; i++) {
+		uint64_t topic = topic_at(name, i);
+		bool is_inherited = is_route(topic) ? has_routes :
+						      topic >= TOPIC_HASHED &&
+			(has_texts || kind_at(name, i) != KIND_TXT);
+		if (is_inherited && agree(name, source, topic))
+			file_names_add(found, name.first[i]);
+	}
+}
+
+/* The digits= of the innermost pool that has one; all zero if none has. */
+static struct digits_range
+digits_at(const struct copies *copies, struct tn tn)
+{
+	uint64_t digits = 0;
+
+	for (unsigned n = tn_count(tn); n > 0 && copies->pools.n > 0; n--) {
+		const struct subject prefix = { tn_prefix(tn, n), true };
+		if (file_names_find(&copies->pools, file_name_key_of(prefix),
+			&digits))
+			return (struct digits_range){ (unsigned)(digits >> 8),
+				(unsigned)(digits & 0xff) };
+	}
+	return (struct digits_range){ 0 };
+}
+
+/* The source of the names behind an explicit number: see inheritance_behind. */
+static struct run
+source_behind(const struct level *level, struct digits_range digits,
+    struct run number)
+{
+	const struct run none = { NULL, 0 };
+	unsigned count = tn_count(level->tn);
+
+	if (digits.max == 0) {
+		bool is_its = on_topic(number, TOPIC_OCN).n > 0 ?
+		    agree(number, level->source, TOPIC_OCN) :
+		    on_topic(number, TOPIC_AGING).n > 0;
+		return is_its ? level->source : none;
+	}
+	if (count < digits.min)
+		return level->source;
+	return count < digits.max ? number : none;
+}
+
+static bool
+is_at_or_below(const struct run *rest, struct tn above)
+{
+	if (rest->n == 0)
+		return false;
+	const struct tn tn = file_name_subject(rest->first->key).tn;
+	return tn_count(tn) >= tn_count(above) &&
+	    tn_prefix(tn, tn_count(above)).packed == above.packed;
+}
+
+/* Take a number, its block and all names below it from the front of rest.
+ * @param level has the number, and what the level above passes on. */
+static void
+walk(const struct copies *copies, struct run *rest, struct level level,
+    struct file_names *found)
+{
+	const struct run number = take(rest,
+	    file_name_key_of((struct subject){ level.tn, false }));
+	const struct run block = take(rest,
+	    file_name_key_of((struct subject){ level.tn, true }));
+	const struct digits_range digits = digits_at(copies, level.tn);
+	const unsigned count = tn_count(level.tn);
+	bool has_child = is_at_or_below(rest, level.tn);
+	bool may_have_asterisk = has_child;
+
+	/* A block that differs is an explicit name below the number, too. */
+	has_child |= block.n > 0 && !is_copy(copies, block, level.source);
+	/* A derived prefix is long enough for a number, and has its '*'. */
+	bool may_be_derived = has_child && count >= digits.min &&
+	    (block.n > 0 || count == TN_DIGITS_MAX);
+	level.is_cut |= on_topic(number, TOPIC_CUT).n > 0;
+	if (level.is_cut)
+		level.source.n = 0;
+	if (may_be_derived && is_copy(copies, number, level.source)) {
+		note_derived(found, number);
+	} else if (number.n > 0 && !level.is_cut) {
+		note_inherited(copies, found, number, level.source);
+		level.source = source_behind(&level, digits, number);
+		may_have_asterisk |= count < TN_DIGITS_MAX;
+	}
+	if (may_have_asterisk && is_copy(copies, block, level.source)) {
+		note_derived(found, block);
+	} else if (block.n > 0) {
+		note_inherited(copies, found, block, level.source);
+		level.source = block;
+		if (on_topic(block, TOPIC_CUT).n > 0)
+			level.source.n = 0;
+	}
+	while (is_at_or_below(rest, level.tn)) {
+		struct level next = level;
+		next.tn = file_name_subject(rest->first->key).tn;
+		if (tn_count(next.tn) > tn_count(level.tn))
+			walk(copies, rest, next, found);
+		else
+			(void)take(rest, rest->first->key); /* no number */
+	}
+}
+
+void
+copies_find(struct copies *copies)
+{
+	struct file_names found = { .n = 0 };
+	struct run rest = { copies->records.names, copies->records.n };
+
+	file_names_sort(&copies->records);
+	file_names_sort(&copies->pools);
+	file_names_sort(&copies->txt.others);
+	file_names_sort(&copies->naptr.others);
+	while (rest.n > 0) {
+		const struct level top = {
+			.tn = file_name_subject(rest.first->key).tn
+		};
+		walk(copies, &rest, top, &found);
+	}
+	copies_clear(copies);
+	copies->records = found;
+}
+
+bool
+copies_have(const struct copies *copies, const struct request_rr *rr)
+{
+	return copies->records.n > 0 &&
+	    file_names_has_entry(&copies->records, entry_of(rr));
+}
+
+void
+copies_clear(struct copies *copies)
+{
+	file_names_clear(&copies->records);
+	file_names_clear(&copies->pools);
+	file_names_clear(&copies->txt.others);
+	file_names_clear(&copies->naptr.others);
+	*copies = (struct copies){ .records.n = 0 };
+}

@@ -1,0 +1,111 @@
+/*
+ * Numbers and blocks as CSV (RFC 4180), reading and writing. csv.def lists the
+ * columns.
+ *
+ *	number     digits; a prefix and '*' for a block
+ *	ocn        4 of 0-9 A-Z; only a block with other values may have none
+ *	naptr_sip  a sip: or sips: URI, in which \1 is the number; or a whole
+ *	           regular expression that begins with '!'
+ *	others     attributes; assignee, zip, and the location of a number are
+ *	           whois data (names below w)
+ *
+ * An empty field leaves a value as it is, "-" removes it.
+ *
+ * Spreadsheets calculate cells that begin with =, +, - or @. Such values are
+ * written with a ' before them, which is removed when they are read.
+ */
+#ifndef E164CTL_ZONEFILE_CSV_H
+#define E164CTL_ZONEFILE_CSV_H
+
+#include "base/arena.h"
+#include "model/rrset.h"
+#include "e164ctl/zonefile/row.h"
+#include "e164ctl/zonefile/source.h"
+#include "e164ctl/zonefile/table.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+
+enum csv_column {
+#define COLUMN(id, name) CSV_##id,
+#include "e164ctl/zonefile/csv.def"
+#undef COLUMN
+	CSV_COLUMNS,
+	/* in files that are read, only */
+	CSV_FROM = CSV_COLUMNS, /* the holder that a number is taken from */
+	CSV_UNKNOWN,
+	CSV_READ_COLUMNS = CSV_UNKNOWN,
+};
+
+/* The names of the first CSV_COLUMNS. */
+extern const char *const csv_names[];
+
+/* Whether the column is whois data, which stands below w. */
+static inline bool
+csv_is_whois(enum csv_column column, bool is_block)
+{
+	return column == CSV_ASSIGNEE || column == CSV_ZIP ||
+	    (column == CSV_LOCATION && !is_block);
+}
+
+/* The form of a file, as its first line says. */
+struct csv_header {
+	enum table_form form;
+	uint8_t column[TABLE_FIELDS_MAX]; /* of each field */
+	size_t n;
+	struct reason
+	    unknown; /* names of the columns that are ignored, or "" */
+};
+
+/*
+ * Read the first line. Fields may be separated by commas, semicolons or tabs;
+ * case does not matter. A line such as "sep=;" may stand before it.
+ *
+ * @return OK; ERR_MALFORMED with fault if this is no CSV of numbers; ERR_IO
+ * with fault.
+ */
+MUST_CHECK enum status csv_read_header(struct csv_header *out,
+    struct table_record *work, struct source *source, struct row_error *fault);
+
+/*
+ * Read the next line.
+ *
+ * @param country as for subject_parse_national.
+ * @param out the line's records, in arena.
+ * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next line
+ * can be read; ERR_IO with fault.
+ */
+MUST_CHECK enum status csv_read_row(struct row *out, struct arena *arena,
+    const struct csv_header *header, struct tn country,
+    struct table_record *work, struct source *source, struct row_error *fault);
+
+/* Whether spreadsheets calculate a cell that begins with c. */
+static inline bool
+csv_is_calculated(uint8_t c)
+{
+	return c == '=' || c == '+' || c == '-' || c == '@';
+}
+
+/* State of writing. Names must come in canonical order, in which N.w follows
+ * N. */
+struct csv_writer {
+	FILE *out;
+	uint64_t rows;             /* rows written */
+	uint64_t n_without_column; /* records of numbers that have no column */
+	/* skipped records of names that are not numbers */
+	uint64_t n_other_names;
+	struct csv_pending *pending; /* the row that is being filled */
+};
+
+/* Write the first line. @return OK; ERR_IO. */
+MUST_CHECK enum status csv_write_start(struct csv_writer *out, FILE *file);
+
+/* Add the records of a name. Derived ones are skipped. */
+void csv_write_node(struct csv_writer *writer, struct blob owner,
+    const struct node *node);
+
+/* Write the last row and free the memory. @return OK; ERR_IO if writing
+ * failed. */
+MUST_CHECK enum status csv_write_end(struct csv_writer *writer);
+
+#endif

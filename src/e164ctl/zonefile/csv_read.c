@@ -1,0 +1,323 @@
+/*
+ * Reads CSV of numbers.
+ */
+#include "e164ctl/zonefile/csv.h"
+
+#include "dns/name.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "e164ctl/zonefile/sip.h"
+#include "e164ctl/zonefile/subject.h"
+
+#include <string.h>
+
+const char *const csv_names[] = {
+#define COLUMN(id, name) name,
+#include "e164ctl/zonefile/csv.def"
+#undef COLUMN
+};
+
+/* A line that is being converted to records. */
+struct csv_line {
+	const struct table_record *record;
+	/* NULL if the file has no such column */
+	const struct field *columns[CSV_READ_COLUMNS];
+	struct row *row;
+	struct arena *arena;
+	struct tn country;
+	struct row_error *fault;
+	struct owner name;  /* N or *.P */
+	struct owner whois; /* N.w or *.P.w */
+	bool is_block;
+};
+
+static enum status
+csv_fail(struct row_error *fault, const char *path, uint64_t line,
+    uint32_t column)
+{
+	fault->path = path;
+	fault->line = line;
+	fault->column = column;
+	return ERR_MALFORMED;
+}
+
+static enum status
+line_fail(const struct csv_line *line, const struct field *field)
+{
+	return csv_fail(line->fault, line->row->path, line->row->line,
+	    field->column);
+}
+
+static enum csv_column
+column_find(struct blob name)
+{
+	for (size_t i = 0; i < CSV_COLUMNS; i++) {
+		if (strlen(csv_names[i]) == name.len &&
+		    dns_equal(name.data, csv_names[i], name.len))
+			return (enum csv_column)i;
+	}
+	return name.len == 4 && dns_equal(name.data, "from", 4) ? CSV_FROM :
+								  CSV_UNKNOWN;
+}
+
+/* The separator that the first line has most of. */
+static enum table_form
+find_form(struct source *source)
+{
+	static const enum table_form forms[] = { TABLE_CSV, TABLE_SEMICOLONS,
+		TABLE_TABS };
+	size_t counts[3] = { 0 };
+	size_t best = 0;
+
+	if (source_peek(source) < 0)
+		return TABLE_CSV;
+	for (size_t i = source->pos;
+	     i < source->len && source->buffer[i] != '\n'; i++) {
+		for (size_t k = 0; k < 3; k++)
+			counts[k] += source->buffer[i] == forms[k];
+	}
+	for (size_t k = 1; k < 3; k++)
+		best = counts[k] > counts[best] ? k : best;
+	return forms[best];
+}
+
+static struct blob
+trim(struct blob text)
+{
+	while (text.len > 0 && text.data[0] == ' ') {
+		text.data++;
+		text.len--;
+	}
+	while (text.len > 0 && text.data[text.len - 1] == ' ')
+		text.len--;
+	return text;
+}
+
+enum status
+csv_read_header(struct csv_header *out, struct table_record *work,
+    struct source *source, struct row_error *fault)
+{
+	bool is_seen[CSV_READ_COLUMNS] = { false };
+
+	/* Excel reads the separator from a line such as "sep=;". The headings
+	 * behind it tell the same. */
+	if (source_skip(source, "sep=") || source_skip(source, "\"sep=")) {
+		int c;
+		do {
+			c = source_take(source);
+		} while (c >= 0 && c != '\n');
+	}
+	*out = (struct csv_header){ .form = find_form(source) };
+	enum status status = table_read(work, source, out->form, fault);
+	if (status == ERR_NOT_FOUND) {
+		reason_set(&fault->reason,
+		    "the file is empty; expected a first line such as "
+		    "number,ocn,naptr_sip");
+		return csv_fail(fault, source->path, 1, 1);
+	}
+	if (status != OK)
+		return status;
+	out->n = work->n;
+	for (size_t i = 0; i < work->n; i++) {
+		const struct field *field = &work->fields[i];
+		const struct blob name = trim(field->text);
+		enum csv_column column = column_find(name);
+		out->column[i] = (uint8_t)column;
+		if (column == CSV_UNKNOWN) {
+			struct reason before = out->unknown;
+			reason_set(&out->unknown, "%.200s%s'%.*s'", before.text,
+			    before.text[0] != '\0' ? ", " : "",
+			    (int)(name.len > 40 ? 40 : name.len),
+			    (const char *)name.data);
+		} else if (is_seen[column]) {
+			reason_set(&fault->reason,
+			    "the first line has two columns '%.*s'",
+			    (int)name.len, (const char *)name.data);
+			return csv_fail(fault, source->path, work->line,
+			    field->column);
+		} else {
+			is_seen[column] = true;
+		}
+	}
+	if (is_seen[CSV_NUMBER] && is_seen[CSV_OCN])
+		return OK;
+	reason_set(&fault->reason,
+	    "the first line has no column '%s'; expected number, ocn, and any "
+	    "of "
+	    "naptr_sip, lrn, cnam, otc, assignee, zip, location, from",
+	    csv_names[is_seen[CSV_NUMBER] ? CSV_OCN : CSV_NUMBER]);
+	return csv_fail(fault, source->path, work->line, 1);
+}
+
+/* Text of a column; empty if the file does not have it. */
+static struct blob
+column_text(const struct csv_line *line, enum csv_column column)
+{
+	const struct field *field = line->columns[column];
+
+	if (field == NULL)
+		return (struct blob){ 0 };
+	struct blob text = field->text;
+	size_t n = 0; /* of ', which csv_write puts before what is calculated */
+	while (n < text.len && text.data[n] == '\'')
+		n++;
+	if (n > 0 && n < text.len && csv_is_calculated(text.data[n])) {
+		text.data++;
+		text.len--;
+	}
+	return text;
+}
+
+static enum status
+read_number(struct csv_line *line)
+{
+	const struct field *field = line->columns[CSV_NUMBER];
+	const struct blob text = column_text(line, CSV_NUMBER);
+	struct subject subject;
+
+	if (subject_parse_national(&subject, (const char *)text.data, text.len,
+		line->country, &line->fault->reason) != OK) {
+		struct reason why = line->fault->reason;
+		if (text.len > 0 && text.data[0] == '0' &&
+		    tn_count(line->country) == 0)
+			reason_set(&line->fault->reason,
+			    "%.300s, or name the country with --country",
+			    why.text);
+		return line_fail(line, field);
+	}
+	line->is_block = subject.is_block;
+	line->name = subject_owner(subject, "", "");
+	line->whois = subject_owner(subject, "", "w");
+	return OK;
+}
+
+/* A number has a holder; a block needs none if it has another value. */
+static enum status
+check_ocn(const struct csv_line *line)
+{
+	const struct field *field = line->columns[CSV_OCN];
+	bool has_other = false;
+
+	for (unsigned c = CSV_OCN + 1; c < CSV_COLUMNS; c++)
+		has_other = has_other ||
+		    column_text(line, (enum csv_column)c).len > 0;
+	if (ocn_is_valid(field->text) ||
+	    (field->text.len == 0 && line->is_block && has_other))
+		return OK;
+	if (field->text.len > 0)
+		reason_set(&line->fault->reason,
+		    "'%.*s' is not an OCN; expected exactly 4 characters of "
+		    "0-9 and A-Z",
+		    (int)(field->text.len > 40 ? 40 : field->text.len),
+		    (const char *)field->text.data);
+	else
+		reason_set(&line->fault->reason, "%s",
+		    line->is_block ?
+			"the block has neither an OCN nor anything else" :
+			"the OCN is missing; only a block may have none");
+	return line_fail(line, field);
+}
+
+static enum status
+add_attribute(struct csv_line *line, enum csv_column column)
+{
+	struct blob value = column_text(line, column);
+	const struct blob owner = owner_blob(csv_is_whois(column,
+						 line->is_block) ?
+		&line->whois :
+		&line->name);
+
+	if (value.len == 0)
+		return OK;
+	if (blob_is(line->columns[column]->text, "-")) {
+		row_add_removal(line->row, line->arena, owner,
+		    csv_names[column], line->columns[column]->column);
+		return OK;
+	}
+	if (row_add_attribute(line->row, line->arena, owner, ROW_TTL,
+		csv_names[column], value, line->columns[column]->column) == OK)
+		return OK;
+	reason_set(&line->fault->reason,
+	    "the value of '%s' has %zu bytes; at most %zu are possible",
+	    csv_names[column], value.len,
+	    ROW_TEXT_MAX - 1 - strlen(csv_names[column]));
+	return line_fail(line, line->columns[column]);
+}
+
+static enum status
+add_naptr(struct csv_line *line)
+{
+	const struct field *field = line->columns[CSV_NAPTR_SIP];
+	struct blob uri = column_text(line, CSV_NAPTR_SIP);
+	uint8_t rdata[SIP_NAPTR_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+
+	if (uri.len == 0)
+		return OK;
+	if (blob_is(field->text, "-")) {
+		row_add_removal(line->row, line->arena, owner_blob(&line->name),
+		    NULL, field->column);
+		return OK;
+	}
+	if (sip_naptr(&w, uri, &line->fault->reason) != OK)
+		return line_fail(line, field);
+	row_add(line->row, line->arena, owner_blob(&line->name), TYPE_NAPTR,
+	    ROW_TTL, (struct blob){ rdata, writer_len(&w) }, field->column);
+	return OK;
+}
+
+static enum status
+read_line(struct csv_line *line)
+{
+	enum status status = read_number(line);
+	if (status == OK)
+		status = check_ocn(line);
+	const struct blob from = column_text(line, CSV_FROM);
+	if (status == OK && from.len > 0) {
+		if (!ocn_is_valid(from)) {
+			reason_set(&line->fault->reason,
+			    "'%.*s' in the column 'from' is not an OCN",
+			    (int)(from.len > 40 ? 40 : from.len),
+			    (const char *)from.data);
+			return line_fail(line, line->columns[CSV_FROM]);
+		}
+		memcpy(line->row->from, from.data, OCN_LEN);
+		line->row->from[OCN_LEN] = '\0';
+	}
+	if (status == OK)
+		status = add_attribute(line, CSV_OCN);
+	if (status == OK)
+		status = add_naptr(line);
+	for (unsigned c = CSV_LRN; c < CSV_COLUMNS && status == OK; c++)
+		status = add_attribute(line, (enum csv_column)c);
+	return status;
+}
+
+enum status
+csv_read_row(struct row *out, struct arena *arena,
+    const struct csv_header *header, struct tn country,
+    struct table_record *work, struct source *source, struct row_error *fault)
+{
+	enum status status = table_read(work, source, header->form, fault);
+	if (status != OK)
+		return status;
+	out->path = source->path;
+	out->line = work->line;
+	out->n = 0;
+	if (work->n != header->n) {
+		reason_set(&fault->reason,
+		    "the line has %zu fields, the first line %zu", work->n,
+		    header->n);
+		return csv_fail(fault, source->path, work->line,
+		    work->fields[work->n - 1].column);
+	}
+	struct csv_line line = { .record = work,
+		.row = out,
+		.arena = arena,
+		.country = country,
+		.fault = fault };
+	for (size_t i = 0; i < work->n; i++)
+		if (header->column[i] != CSV_UNKNOWN)
+			line.columns[header->column[i]] = &work->fields[i];
+	return read_line(&line);
+}

@@ -1,0 +1,134 @@
+/*
+ * Joins the lines of a zone file into entries.
+ */
+#include "e164ctl/zonefile/entry.h"
+
+#include <string.h>
+
+struct entry_scan {
+	size_t len;        /* of the entry's text */
+	bool is_open;      /* between parentheses */
+	bool is_quoted;    /* between quotes */
+	bool is_escaped;   /* after a backslash */
+	const char *error; /* the first one */
+};
+
+static void
+scan_fail(struct entry_scan *scan, const char *error)
+{
+	if (scan->error == NULL)
+		scan->error = error;
+}
+
+/* Skip the rest of a comment. @return whether it is "; derived". */
+static bool
+skip_comment(struct source *source)
+{
+	const char *rest = " derived";
+	int c;
+
+	while ((c = source_peek(source)) >= 0 && c != '\n') {
+		if (source_take(source) != '\r' && rest != NULL)
+			rest = c != '\0' && c == *rest ? rest + 1 : NULL;
+	}
+	return rest != NULL && *rest == '\0';
+}
+
+/* Append a line to the entry, up to its newline. */
+static void
+scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
+{
+	int c;
+
+	while ((c = source_take(source)) >= 0 && c != '\n') {
+		if (scan->is_escaped) {
+			scan->is_escaped = false;
+		} else if (c == '\\') {
+			scan->is_escaped = true;
+		} else if (c == '"') {
+			scan->is_quoted = !scan->is_quoted;
+		} else if (!scan->is_quoted && c == ';') {
+			entry->is_derived = skip_comment(source);
+			continue;
+		} else if (!scan->is_quoted && (c == '(' || c == ')')) {
+			if (scan->is_open == (c == '('))
+				scan_fail(scan, "unbalanced parentheses");
+			scan->is_open = c == '(';
+			c = ' ';
+		} else if (!scan->is_quoted && (c == '\t' || c == '\r')) {
+			c = ' ';
+		}
+		if ((c < ' ' && c != '\t') || c == 0x7f)
+			scan_fail(scan, "control characters are not allowed");
+		if (scan->len + 2 < sizeof entry->text)
+			entry->text[scan->len++] = (char)c;
+		else
+			scan_fail(scan, "the record is longer than 256 KiB");
+	}
+	if (scan->is_escaped)
+		scan_fail(scan, "nothing follows a '\\'");
+	if (scan->is_quoted)
+		scan_fail(scan, "the closing quote is missing");
+	scan->is_escaped = scan->is_quoted = false;
+	if (scan->len + 1 < sizeof entry->text)
+		entry->text[scan->len++] = ' ';
+	entry->text[scan->len] = '\0';
+}
+
+enum status
+entry_read(struct entry *out, struct source *source, struct row_error *fault)
+{
+	struct entry_scan scan;
+
+	do {
+		if (source_peek(source) == SOURCE_END)
+			return ERR_NOT_FOUND;
+		scan = (struct entry_scan){ .len = 0 };
+		out->is_derived = false;
+		fault->path = source->path;
+		fault->line = source->line;
+		fault->column = 1;
+		int next;
+		do {
+			scan_line(&scan, out, source);
+			next = source_peek(source);
+			/* after an error, a name begins the next entry */
+		} while (scan.is_open && next >= 0 &&
+		    (scan.error == NULL || next <= ' ' || next == ')'));
+		if (source->error != 0) {
+			reason_set(&fault->reason, "%s",
+			    strerror(source->error));
+			return ERR_IO;
+		}
+		if (scan.is_open)
+			scan_fail(&scan, "unbalanced parentheses");
+		if (scan.error != NULL) {
+			reason_set(&fault->reason, "%s", scan.error);
+			return ERR_MALFORMED;
+		}
+	} while (strspn(out->text, " ") == scan.len);
+	return OK;
+}
+
+bool
+word_next(struct word *out, char **rest)
+{
+	char *start = *rest + strspn(*rest, " \t");
+	char *c = start;
+	size_t n_quotes = 0;
+
+	for (; *c != '\0'; c++) {
+		if (*c == '\\' && c[1] != '\0')
+			c++;
+		else if (*c == '"' && ++n_quotes == 2 && *start == '"')
+			break;
+		else if ((*c == ' ' || *c == '\t') && n_quotes % 2 == 0)
+			break;
+	}
+	out->is_quoted = *c == '"';
+	out->has_quote = n_quotes > 0 && !out->is_quoted;
+	out->text = start + out->is_quoted;
+	*rest = c + (*c != '\0');
+	*c = '\0';
+	return c > start;
+}

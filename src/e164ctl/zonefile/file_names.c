@@ -1,0 +1,204 @@
+/*
+ * A sorted array of names. Most files are in order already.
+ *
+ * A key has 16 places of 4 bits. Those of a number's digits are the digit + 2;
+ * then come 0 for the number itself, 1 for its block, or 15 for anything else
+ * below it.
+ */
+#include "e164ctl/zonefile/file_names.h"
+
+#include "base/xalloc.h"
+#include "dns/tn.h"
+#include "model/scope.h"
+
+#include <stdlib.h>
+
+enum {
+	PLACES = 16,
+	PLACE_BLOCK = 1,
+	PLACE_DIGIT = 2, /* of the digit 0 */
+	PLACE_OTHER = 15,
+	MOVES_MAX = 64, /* entries that file_names_add moves */
+};
+
+_Static_assert((int)PLACES > (int)TN_DIGITS_MAX,
+    "there is a place after all digits");
+
+/* The last place of a key of n digits, at its place. */
+static uint64_t
+place(unsigned n, unsigned value)
+{
+	return (uint64_t)value << 4 * (PLACES - 1 - n);
+}
+
+static uint64_t
+key_of(struct tn tn, unsigned last)
+{
+	unsigned n = tn_count(tn);
+	uint64_t key = place(n, last);
+
+	for (unsigned i = 0; i < n; i++)
+		key |= place(i, PLACE_DIGIT + tn_digit(tn, i));
+	return key;
+}
+
+/* Key of a number or block, also of the name of its whois data; 0 for other
+ * names. */
+static uint64_t
+key_of_owner(struct blob owner)
+{
+	const struct name_class class = name_classify(owner);
+
+	if (class.kind == NAME_NUMBER || class.kind == NAME_WHOIS_NUMBER)
+		return key_of(class.tn, 0);
+	return class.kind == NAME_BLOCK || class.kind == NAME_WHOIS_BLOCK ?
+	    key_of(class.tn, PLACE_BLOCK) :
+	    0;
+}
+
+uint64_t
+file_name_key(struct blob owner)
+{
+	uint64_t key = key_of_owner(owner);
+	struct tn tn;
+
+	if (key == 0 && e164_name_read(&tn, owner.data, owner.len) > 0)
+		return key_of(tn, PLACE_OTHER);
+	return key;
+}
+
+uint64_t
+file_name_key_of(struct subject subject)
+{
+	return key_of(subject.tn, subject.is_block ? PLACE_BLOCK : 0);
+}
+
+struct subject
+file_name_subject(uint64_t key)
+{
+	struct subject subject = { .is_block = false };
+	unsigned i = 0;
+
+	for (; i < TN_DIGITS_MAX; i++) {
+		unsigned value = (unsigned)(key >> 4 * (PLACES - 1 - i)) & 15;
+		if (value < PLACE_DIGIT || value == PLACE_OTHER)
+			break;
+		(void)tn_push(&subject.tn, value - PLACE_DIGIT);
+	}
+	subject.is_block = key == key_of(subject.tn, PLACE_BLOCK);
+	return subject;
+}
+
+void
+file_names_clear(struct file_names *names)
+{
+	free(names->names);
+	*names = (struct file_names){ .n = 0 };
+}
+
+void
+file_names_add(struct file_names *names, struct file_name entry)
+{
+	if (names->n == names->cap) {
+		names->cap = names->cap * 2 + 1024;
+		names->names = xrealloc(names->names,
+		    names->cap * sizeof *names->names);
+	}
+	/* Keep the last name in order: then a sorted file needs no qsort. */
+	size_t at = names->n++;
+	while (at > 0 && names->n - at < MOVES_MAX &&
+	    names->names[at - 1].key == entry.key &&
+	    names->names[at - 1].value > entry.value) {
+		names->names[at] = names->names[at - 1];
+		at--;
+	}
+	names->names[at] = entry;
+}
+
+void
+file_names_add_line(struct file_names *names, struct blob owner, uint64_t line)
+{
+	uint64_t key = key_of_owner(owner);
+
+	if (key != 0)
+		file_names_add(names, (struct file_name){ key, line });
+}
+
+static int
+compare(const void *a, const void *b)
+{
+	const struct file_name *x = a;
+	const struct file_name *y = b;
+
+	if (x->key != y->key)
+		return x->key < y->key ? -1 : 1;
+	return x->value < y->value ? -1 : x->value > y->value;
+}
+
+void
+file_names_sort(struct file_names *names)
+{
+	for (size_t i = 1; i < names->n; i++) {
+		if (compare(&names->names[i - 1], &names->names[i]) > 0) {
+			qsort(names->names, names->n, sizeof *names->names,
+			    compare);
+			return;
+		}
+	}
+}
+
+bool
+file_names_has_entry(const struct file_names *names, struct file_name entry)
+{
+	return names->n > 0 &&
+	    bsearch(&entry, names->names, names->n, sizeof entry, compare) !=
+	    NULL;
+}
+
+bool
+file_names_find(const struct file_names *names, uint64_t key, uint64_t *value)
+{
+	size_t from = 0;
+	size_t to = names->n;
+
+	while (from < to) {
+		size_t middle = from + (to - from) / 2;
+		if (names->names[middle].key < key)
+			from = middle + 1;
+		else
+			to = middle;
+	}
+	if (key == 0 || from == names->n || names->names[from].key != key)
+		return false;
+	*value = names->names[from].value;
+	return true;
+}
+
+bool
+file_names_get(const struct file_names *names, struct blob owner,
+    uint64_t *value)
+{
+	return names->n > 0 &&
+	    file_names_find(names, key_of_owner(owner), value);
+}
+
+unsigned
+file_names_around(const struct file_names *names, struct blob owner,
+    uint64_t *out)
+{
+	const struct tn tn = name_classify(owner).tn;
+	unsigned found = 0;
+
+	for (unsigned n = tn_count(tn); n > 1 && names->n > 0; n--)
+		found += file_names_find(names,
+		    key_of(tn_prefix(tn, n - 1), PLACE_BLOCK), &out[found]);
+	return found;
+}
+
+bool
+file_names_has(const struct file_names *names, struct blob owner)
+{
+	uint64_t value;
+
+	return file_names_get(names, owner, &value);
+}

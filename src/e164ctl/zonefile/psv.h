@@ -1,0 +1,22 @@
+/*
+ * Blocks as `prefix|carrier name`, one a line, as contrib/real-blocks prints
+ * them. Each carrier gets an OCN (e164ctl/zonefile/carriers.h), and a carrier record
+ * where it first appears.
+ */
+#ifndef E164CTL_ZONEFILE_PSV_H
+#define E164CTL_ZONEFILE_PSV_H
+
+#include "e164ctl/zonefile/carriers.h"
+#include "e164ctl/zonefile/row.h"
+#include "e164ctl/zonefile/source.h"
+#include "e164ctl/zonefile/table.h"
+
+/*
+ * Read the next line. @param out the line's records, in arena. @return as
+ * csv_read_row.
+ */
+MUST_CHECK enum status psv_read_row(struct row *out, struct arena *arena,
+    struct carriers *carriers, struct tn country, struct table_record *work,
+    struct source *source, struct row_error *fault);
+
+#endif

@@ -1,0 +1,82 @@
+/*
+ * A text file that is read byte by byte and knows its line and column. A byte
+ * order mark of UTF-8 at its start is skipped; one of UTF-16 is refused.
+ */
+#ifndef E164CTL_ZONEFILE_SOURCE_H
+#define E164CTL_ZONEFILE_SOURCE_H
+
+#include "base/reason.h"
+#include "base/status.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	SOURCE_END = -1,            /* end of the file */
+	SOURCE_FAILED = -2,         /* reading failed, see `error` */
+	SOURCE_BUFFER = 256 * 1024, /* bytes */
+};
+
+struct source {
+	int fd;
+	char *path;      /* as given, for errors */
+	uint8_t *buffer; /* SOURCE_BUFFER bytes */
+	size_t pos;      /* next byte in buffer */
+	size_t len;      /* bytes in buffer */
+	uint64_t before; /* bytes of the file before this buffer */
+	uint64_t line;   /* of the next byte, from 1 */
+	uint32_t column; /* of the next byte, in characters, from 1 */
+	int error;       /* errno after SOURCE_FAILED */
+};
+
+/*
+ * Open a file; "-" is standard input. Close it with source_close.
+ * @return OK; ERR_NOT_FOUND, ERR_IO with reason.
+ */
+MUST_CHECK enum status source_open(struct source *out, const char *path,
+    struct reason *reason);
+void source_close(struct source *source);
+
+/* Pass over a text if it comes next. It sees one buffer only, so it is for the
+ * start of a file. @return false: something else comes. */
+bool source_skip(struct source *source, const char *text);
+
+/* Read the next buffer. Only source_peek calls this. */
+int source_refill(struct source *source);
+
+/* Bytes read so far. */
+static inline uint64_t
+source_offset(const struct source *source)
+{
+	return source->before + source->pos;
+}
+
+/* The next byte, which stays the next one; SOURCE_END or SOURCE_FAILED. */
+static inline int
+source_peek(struct source *source)
+{
+	if (source->pos < source->len)
+		return source->buffer[source->pos];
+	return source_refill(source);
+}
+
+/* Read the next byte; SOURCE_END or SOURCE_FAILED. */
+static inline int
+source_take(struct source *source)
+{
+	int c = source_peek(source);
+
+	if (c < 0)
+		return c;
+	source->pos++;
+	if (c == '\n') {
+		source->line++;
+		source->column = 1;
+	} else if ((c & 0xc0) != 0x80) {
+		source->column++;
+	}
+	return c;
+}
+
+#endif

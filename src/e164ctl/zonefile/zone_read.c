@@ -1,0 +1,471 @@
+/*
+ * Reads zone files record by record.
+ */
+#include "e164ctl/zonefile/zone_read.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "model/scope.h"
+#include "e164ctl/zonefile/entry.h"
+#include "e164ctl/zonefile/rdata_text.h"
+#include "e164ctl/zonefile/source.h"
+
+#include <ctype.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+/* An open file. $ORIGIN is valid to its end. */
+struct zone_file {
+	struct source source;
+	struct dname origin;
+	/* last name before its $INCLUDE, which is the last one again after
+	 * it */
+	struct dname owner_before;
+};
+
+struct zone_reader {
+	struct dname apex;
+	struct zone_file files[ZONE_DEPTH_MAX];
+	size_t depth; /* number of open files */
+	/* names of files that were read to the end */
+	char *paths[ZONE_INCLUDES_MAX];
+	size_t n_paths;
+	struct dname owner; /* of the last record; len 0 before the first */
+	uint32_t ttl;       /* $TTL, or that of the last record */
+	bool has_ttl;
+	bool has_default_ttl;
+	uint64_t n_signatures;
+	uint64_t n_derived;
+	struct entry entry;
+	char *rest; /* the part of the entry that is not read yet */
+	uint8_t rdata[RDATA_MAX];
+};
+
+/* The part of a record before its data. */
+struct zone_head {
+	struct owner owner;
+	uint32_t ttl;
+	bool has_ttl;
+	uint16_t type;
+	const char *type_text;
+};
+
+/* DNSSEC types, whose records would be wrong here: RFC 4034, 5155, 7344, 8976,
+ * and SIG, KEY, NXT of RFC 2535. */
+static const char *const signer_types[] = { "RRSIG", "NSEC", "NSEC3",
+	"NSEC3PARAM", "DNSKEY", "CDS", "CDNSKEY", "ZONEMD", "SIG", "KEY",
+	"NXT" };
+
+enum status
+zone_reader_open(struct zone_reader **out, const char *path,
+    const struct dname *apex, struct reason *reason)
+{
+	struct zone_reader *reader = xcalloc(1, sizeof *reader);
+
+	reader->apex = *apex;
+	reader->files[0].origin = *apex;
+	enum status status = source_open(&reader->files[0].source, path,
+	    reason);
+	if (status != OK) {
+		free(reader);
+		return status;
+	}
+	reader->depth = 1;
+	*out = reader;
+	return OK;
+}
+
+void
+zone_reader_close(struct zone_reader *reader)
+{
+	if (reader == NULL)
+		return;
+	while (reader->depth > 0)
+		source_close(&reader->files[--reader->depth].source);
+	for (size_t i = 0; i < reader->n_paths; i++)
+		free(reader->paths[i]);
+	free(reader);
+}
+
+uint64_t
+zone_reader_offset(const struct zone_reader *reader)
+{
+	return source_offset(&reader->files[0].source);
+}
+
+uint64_t
+zone_reader_signatures(const struct zone_reader *reader)
+{
+	return reader->n_signatures;
+}
+
+uint64_t
+zone_reader_derived(const struct zone_reader *reader)
+{
+	return reader->n_derived;
+}
+
+static struct zone_file *
+top_file(struct zone_reader *reader)
+{
+	return &reader->files[reader->depth - 1];
+}
+
+static enum status
+refuse(struct row_error *fault, const char *why)
+{
+	reason_set(&fault->reason, "%s", why);
+	return ERR_MALFORMED;
+}
+
+static enum status
+read_name(struct zone_reader *reader, const struct word *word,
+    struct dname *out, struct row_error *fault)
+{
+	if (name_parse(out, word, &top_file(reader)->origin))
+		return OK;
+	reason_set(&fault->reason, "'%.60s' is not a domain name", word->text);
+	return ERR_MALFORMED;
+}
+
+/* ------------------------------------------------------------- directives */
+
+/* Path of an included file, relative to the including one. @return false if it
+ * is not below that file's directory. */
+static bool
+include_path(char *out, size_t cap, const char *base, const char *path)
+{
+	const char *slash = strrchr(base, '/');
+	int dir_len = slash == NULL ? 0 : (int)(slash + 1 - base);
+
+	if (path[0] == '\0' || path[0] == '/' || strcmp(path, "..") == 0 ||
+	    strncmp(path, "../", 3) == 0 || strstr(path, "/../") != NULL)
+		return false;
+	int len = snprintf(out, cap, "%.*s%s", dir_len, base, path);
+	return len > 0 && (size_t)len < cap;
+}
+
+/* @param name of the first origin; NULL: the current one. */
+static enum status
+on_include(struct zone_reader *reader, const char *file_name,
+    const struct word *name, struct row_error *fault)
+{
+	char path[PATH_MAX];
+	struct dname origin = top_file(reader)->origin;
+
+	if (name != NULL && read_name(reader, name, &origin, fault) != OK)
+		return ERR_MALFORMED;
+	/* the open files except the first will be in `paths`, too */
+	if (reader->depth == ZONE_DEPTH_MAX ||
+	    reader->n_paths + reader->depth - 1 >= ZONE_INCLUDES_MAX) {
+		reason_set(&fault->reason,
+		    "more than %d files, or nested "
+		    "more than %d deep",
+		    ZONE_INCLUDES_MAX, ZONE_DEPTH_MAX);
+		return ERR_MALFORMED;
+	}
+	if (!include_path(path, sizeof path, top_file(reader)->source.path,
+		file_name)) {
+		reason_set(&fault->reason,
+		    "'%.60s' is not below the "
+		    "directory of this file",
+		    file_name);
+		return ERR_MALFORMED;
+	}
+	struct zone_file *file = &reader->files[reader->depth];
+	if (source_open(&file->source, path, &fault->reason) != OK)
+		return ERR_MALFORMED;
+	file->origin = origin;
+	file->owner_before = reader->owner;
+	reader->depth++;
+	return OK;
+}
+
+static enum status
+on_directive(struct zone_reader *reader, struct row_error *fault)
+{
+	struct word words[4]; /* one more than any directive has */
+	size_t n = 0;
+	uint32_t ttl = 0;
+
+	while (n < 4 && word_next(&words[n], &reader->rest))
+		n++;
+	if (strcasecmp(words[0].text, "$ORIGIN") == 0) {
+		if (n != 2)
+			return refuse(fault, "expected $ORIGIN and one name");
+		return read_name(reader, &words[1], &top_file(reader)->origin,
+		    fault);
+	}
+	if (strcasecmp(words[0].text, "$INCLUDE") == 0) {
+		if (n != 2 && n != 3)
+			return refuse(fault,
+			    "expected $INCLUDE, a file and at most one name");
+		return on_include(reader, words[1].text,
+		    n == 3 ? &words[2] : NULL, fault);
+	}
+	if (strcasecmp(words[0].text, "$TTL") != 0) {
+		reason_set(&fault->reason,
+		    "'%.60s' is not supported: expected "
+		    "$ORIGIN, $TTL or $INCLUDE",
+		    words[0].text);
+		return ERR_MALFORMED;
+	}
+	if (n != 2 || !ttl_parse(&ttl, words[1].text) || ttl > INT32_MAX)
+		return refuse(fault,
+		    "expected $TTL and a time up to 2147483647 seconds");
+	reader->ttl = ttl;
+	reader->has_ttl = true;
+	reader->has_default_ttl = true;
+	return OK;
+}
+
+/* ---------------------------------------------------------------- records */
+
+/* Read the owner name, unless it is that of the record before. */
+static enum status
+read_owner(struct zone_reader *reader, struct row_error *fault)
+{
+	struct word word;
+
+	if (reader->rest[0] != ' ') {
+		(void)word_next(&word, &reader->rest);
+		/* if it is bad, the lines after it must not get an older one */
+		reader->owner.len = 0;
+		return read_name(reader, &word, &reader->owner, fault);
+	}
+	if (reader->owner.len > 0)
+		return OK;
+	return refuse(fault,
+	    "the record needs a name at the beginning of its line");
+}
+
+/* Refuse names outside the zone and those that the registry uses itself. */
+static enum status
+check_owner(struct zone_reader *reader, struct zone_head *head,
+    struct row_error *fault)
+{
+	char name[NAME_TEXT_MAX];
+	char zone[NAME_TEXT_MAX];
+
+	enum status status = owner_from_dname(&head->owner, &reader->owner,
+	    &reader->apex);
+	if (status == OK &&
+	    owner_scope(owner_blob(&head->owner)) != SCOPE_PRIVATE) {
+		fault->owner = head->owner;
+		return OK;
+	}
+	dname_format(name, sizeof name, &reader->owner);
+	if (status == OK)
+		reason_set(&fault->reason,
+		    "%.200s: the registry uses this name itself", name);
+	else
+		reason_set(&fault->reason, "%.200s is not in the zone %.200s",
+		    name, dname_format(zone, sizeof zone, &reader->apex));
+	return ERR_MALFORMED;
+}
+
+/* Read TTL and class, in either order, and the type (RFC 1035 5.1). */
+static enum status
+read_type(struct zone_reader *reader, struct zone_head *head,
+    struct row_error *fault)
+{
+	struct word word;
+	bool has_class = false;
+
+	for (;;) {
+		if (!word_next(&word, &reader->rest))
+			return refuse(fault, "the record's type is missing");
+		if (!head->has_ttl && isdigit((uint8_t)word.text[0])) {
+			head->has_ttl = true;
+			if (!ttl_parse(&head->ttl, word.text) ||
+			    head->ttl > INT32_MAX)
+				return refuse(fault,
+				    "expected a TTL up to 2147483647 seconds");
+		} else if (!has_class &&
+		    (strcasecmp(word.text, "IN") == 0 ||
+			strcasecmp(word.text, "CLASS1") == 0)) {
+			has_class = true;
+		} else {
+			break;
+		}
+	}
+	head->type_text = word.text;
+	if (type_parse(&head->type, word.text))
+		return OK;
+	bool is_class = strcasecmp(word.text, "CH") == 0 ||
+	    strcasecmp(word.text, "HS") == 0;
+	reason_set(&fault->reason,
+	    is_class ? "class '%.60s' is not supported, only IN" :
+		       "unknown record type '%.60s'",
+	    word.text);
+	return ERR_MALFORMED;
+}
+
+static bool
+is_signer_type(const struct zone_head *head)
+{
+	for (size_t i = 0; i < sizeof signer_types / sizeof signer_types[0];
+	     i++) {
+		if (strcasecmp(head->type_text, signer_types[i]) == 0)
+			return true;
+	}
+	return head->type == TYPE_RRSIG || head->type == TYPE_NSEC ||
+	    head->type == TYPE_NSEC3 || head->type == TYPE_NSEC3PARAM ||
+	    head->type == TYPE_DNSKEY;
+}
+
+static enum status
+read_data(struct zone_reader *reader, const struct zone_head *head, size_t *len,
+    struct row_error *fault)
+{
+	char type[TYPE_TEXT_MAX];
+	struct reason why;
+
+	if (rdata_parse(reader->rdata, len, head->type, reader->rest,
+		&top_file(reader)->origin, &why) == OK)
+		return OK;
+	reason_set(&fault->reason, "%s: %.400s", type_format(type, head->type),
+	    why.text);
+	return ERR_MALFORMED;
+}
+
+/* Find the TTL: the record's own, $TTL, that of the last record, or the SOA's
+ * minimum. */
+static enum status
+find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
+    struct row_error *fault)
+{
+	if (!head->has_ttl && reader->has_ttl) {
+		head->ttl = reader->ttl;
+	} else if (!head->has_ttl && head->type == TYPE_SOA) {
+		struct reader r = reader_make(reader->rdata + rdata_len - 4, 4);
+		head->ttl = read_u32(&r) & INT32_MAX;
+	} else if (!head->has_ttl) {
+		reason_set(&fault->reason,
+		    "the TTL is missing: add it here, or put a $TTL line "
+		    "before");
+		return ERR_MALFORMED;
+	}
+	if (!reader->has_default_ttl) {
+		reader->ttl = head->ttl;
+		reader->has_ttl = true;
+	}
+	return OK;
+}
+
+/* Refuse the file if it has the SOA of another zone. */
+static enum status
+check_zone(struct zone_reader *reader, const struct zone_head *head,
+    struct row_error *fault)
+{
+	char name[NAME_TEXT_MAX];
+	char zone[NAME_TEXT_MAX];
+
+	if (head->type != TYPE_SOA ||
+	    dname_equal(&reader->owner, &reader->apex))
+		return OK;
+
+	reason_set(&fault->reason,
+	    "this is a file of the zone %.200s, but the registry has the zone "
+	    "%.200s",
+	    dname_format(name, sizeof name, &reader->owner),
+	    dname_format(zone, sizeof zone, &reader->apex));
+	return ERR_FOREIGN;
+}
+
+/* For an SOA outside the zone: report which zone the file is of. */
+static enum status
+report_foreign(struct zone_reader *reader, struct zone_head *head,
+    struct row_error *fault)
+{
+	struct row_error other = { .reason = { "" } };
+
+	if (read_type(reader, head, &other) == OK && head->type == TYPE_SOA)
+		return check_zone(reader, head, fault);
+	return ERR_MALFORMED;
+}
+
+/* Read a record. @return OK, with out->n 0 if the record is skipped. */
+static enum status
+read_record(struct zone_reader *reader, struct row *out, struct arena *arena,
+    struct row_error *fault)
+{
+	struct zone_head head = { .has_ttl = false };
+	size_t len = 0;
+
+	enum status status = read_owner(reader, fault);
+	if (status != OK)
+		return status;
+	if (check_owner(reader, &head, fault) != OK)
+		return report_foreign(reader, &head, fault);
+	status = read_type(reader, &head, fault);
+	if (status != OK)
+		return status;
+	if (is_signer_type(&head)) {
+		reader->n_signatures++;
+		return OK;
+	}
+	if (reader->entry.is_derived) {
+		reader->n_derived++;
+		return OK;
+	}
+	status = read_data(reader, &head, &len, fault);
+	if (status == OK)
+		status = find_ttl(reader, &head, len, fault);
+	if (status == OK)
+		status = check_zone(reader, &head, fault);
+	if (status != OK)
+		return status;
+	out->path = fault->path;
+	out->line = fault->line;
+	row_add(out, arena, owner_blob(&head.owner), head.type, head.ttl,
+	    (struct blob){ reader->rdata, len }, 1);
+	return OK;
+}
+
+/* Close an included file. Its path is kept, because rows refer to it. */
+static void
+end_file(struct zone_reader *reader)
+{
+	struct zone_file *file = top_file(reader);
+
+	ensure(reader->n_paths < ZONE_INCLUDES_MAX);
+	reader->paths[reader->n_paths++] = file->source.path;
+	file->source.path = NULL;
+	reader->owner = file->owner_before;
+	source_close(&file->source);
+	reader->depth--;
+}
+
+enum status
+zone_reader_next(struct zone_reader *reader, struct row *out,
+    struct arena *arena, struct row_error *fault)
+{
+	out->n = 0;
+	while (out->n == 0) {
+		enum status status = entry_read(&reader->entry,
+		    &top_file(reader)->source, fault);
+		if (status == ERR_NOT_FOUND && reader->depth > 1) {
+			end_file(reader);
+			continue;
+		}
+		fault->owner.len = 0;
+		if (status == ERR_MALFORMED && reader->entry.text[0] != ' ')
+			reader->owner.len = 0; /* as in read_owner */
+		if (status != OK)
+			return status;
+		reader->rest = reader->entry.text;
+		if (reader->rest[0] == '$')
+			status = on_directive(reader, fault);
+		else
+			status = read_record(reader, out, arena, fault);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}

@@ -1,0 +1,47 @@
+/*
+ * Reads a zone file record by record (RFC 1035 5, RFC 2308 4), with $ORIGIN,
+ * $TTL and $INCLUDE. Included files must be in the directory of the including
+ * file or below. Records that a signer or the registry makes itself are skipped
+ * and counted.
+ */
+#ifndef E164CTL_ZONEFILE_ZONE_READ_H
+#define E164CTL_ZONEFILE_ZONE_READ_H
+
+#include "base/arena.h"
+#include "dns/name.h"
+#include "e164ctl/zonefile/row.h"
+
+#include <stdint.h>
+
+struct zone_reader;
+
+enum {
+	ZONE_INCLUDES_MAX = 64, /* files of a zone */
+	ZONE_DEPTH_MAX = 8,     /* nesting of $INCLUDE */
+};
+
+/*
+ * Open a file. @param apex name of the zone and first origin; copied.
+ * @return OK; ERR_NOT_FOUND, ERR_IO with reason.
+ */
+MUST_CHECK enum status zone_reader_open(struct zone_reader **out,
+    const char *path, const struct dname *apex, struct reason *reason);
+void zone_reader_close(struct zone_reader *reader);
+
+/*
+ * Read the next record, as a row of one.
+ *
+ * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next
+ * record can be read; ERR_FOREIGN with fault (the file is another zone's),
+ * ERR_IO with fault: it cannot.
+ */
+MUST_CHECK enum status zone_reader_next(struct zone_reader *reader,
+    struct row *out, struct arena *arena, struct row_error *fault);
+
+/* Bytes read of the first file; skipped DNSSEC records; skipped derived
+ * records. */
+uint64_t zone_reader_offset(const struct zone_reader *reader);
+uint64_t zone_reader_signatures(const struct zone_reader *reader);
+uint64_t zone_reader_derived(const struct zone_reader *reader);
+
+#endif

@@ -1,0 +1,227 @@
+/*
+ * The engine's callbacks. Each passes a call on to another part of the server.
+ * They run on the engine thread, but on the main thread while the engine opens.
+ * server->service.writer is NULL until it is open.
+ */
+#include "e164d/hooks.h"
+
+#include "e164d/internal.h"
+#include "replica/service/systemd.h"
+#include "storage/repair.h"
+#include "base/sys/log.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+static void
+on_publish(void *arg, const struct image_version *version,
+    const struct keyring *keyring)
+{
+	struct server *server = arg;
+
+	publish_set(server->service.publish, version, keyring);
+	if (server->service.writer != NULL)
+		engine_thread_refresh(server->service.writer);
+	notifier_on_publish(server->service.notifier, image_serial(version));
+}
+
+static void
+on_applied(void *arg, uint64_t slot, uint32_t serial, struct blob value)
+{
+	struct server *server = arg;
+
+	changeset_cache_put(server->service.changesets.cache, slot, serial,
+	    value);
+}
+
+static enum status
+on_changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
+{
+	struct server *server = arg;
+
+	enum status status = service_changeset(&server->service, slot, arena,
+	    value);
+	if (status != ERR_NOT_FOUND)
+		return status;
+	/* the slot may have arrived between the two calls */
+	return cluster_is_backfilling(server->service.cluster) ?
+	    ERR_STALE :
+	    service_changeset(&server->service, slot, arena, value);
+}
+
+static uint64_t
+on_oldest(void *arg)
+{
+	struct server *server = arg;
+
+	return publish_oldest(server->service.publish);
+}
+
+static void
+on_send(void *arg, uint32_t to, const struct paxos_message *message)
+{
+	struct server *server = arg;
+
+	cluster_send(server->service.cluster, to, message);
+}
+
+static enum status
+on_forward(void *arg, uint32_t to, uint64_t tag, const struct request *request)
+{
+	struct server *server = arg;
+
+	return cluster_forward(server->service.cluster, to, tag, request);
+}
+
+static void
+on_send_disk(void *arg, uint64_t free_bytes)
+{
+	struct server *server = arg;
+
+	cluster_send_disk(server->service.cluster, free_bytes);
+}
+
+static void
+on_fetch(void *arg, uint32_t from, uint64_t after_slot)
+{
+	struct server *server = arg;
+
+	cluster_fetch(server->service.cluster, from, after_slot);
+}
+
+static void
+on_cluster(void *arg, const struct registrar_table *members)
+{
+	struct server *server = arg;
+
+	cluster_set_members(server->service.cluster, members);
+}
+
+static void
+on_membership_state(void *arg, enum engine_membership_state membership_state)
+{
+	struct server *server = arg;
+
+	publish_mode(server->service.publish,
+	    membership_state == ENGINE_CURRENT ? PUBLISH_OPEN : PUBLISH_SHUT);
+	notifier_wake(server->service.notifier);
+	if (membership_state == ENGINE_CURRENT)
+		log_event(LOG_SERVING_RESUMED, NULL, 0);
+	else
+		log_event(membership_state == ENGINE_EXPIRED ? LOG_EXPIRED :
+						       LOG_REMOVED,
+		    NULL, 0);
+}
+
+static void
+on_fatal(void *arg, const char *why)
+{
+	(void)arg;
+	log_reason(LOG_FATAL, why);
+	_exit(1);
+}
+
+static void
+on_busy(void *arg)
+{
+	struct server *server = arg;
+
+	if (server->service.writer != NULL)
+		engine_thread_feed_watchdog(server->service.writer);
+}
+
+static void
+on_progress(void *arg, const char *what)
+{
+	const struct server *server = arg;
+	const struct log_field fields[] = { log_text("what", what) };
+	char line[256];
+
+	log_event(LOG_PROGRESS, LOG_FIELDS(fields));
+	if (server->service.writer != NULL)
+		return; /* systemd shows "running" */
+	snprintf(line, sizeof line, "STATUS=%s", what);
+	systemd_tell(line);
+}
+
+/* Open the engine. If the state is damaged, repair it from a peer first. */
+static enum status
+open_repaired(struct server *server, struct engine_config config,
+    struct reason *reason)
+{
+	struct service *service = &server->service;
+	struct corruption corruption = { .needs_peer = true };
+	enum status status = ERR_CORRUPT;
+
+	config.corruption = &corruption;
+	if (!repair_take_request(config.state, reason)) {
+		corruption.needs_peer = false;
+		status = engine_open(&service->engine, &config, reason);
+	}
+	if (status == OK && corruption.store.text[0] != '\0')
+		scrubber_note_repair(service->scrubber, corruption.store.text);
+	if (status == OK || !corruption.needs_peer)
+		return status;
+	const struct reason found = *reason;
+	const struct repair repair = { .state = config.state,
+		.registrar = config.registrar,
+		.segment_len = config.segment_len,
+		.is_rolled_back = corruption.is_rolled_back,
+		.stop = server->signals };
+	if (repair_from_peers(&repair, reason) != OK)
+		return status;
+	/* The first attempt may have published slots that it replayed. */
+	publish_destroy(service->publish);
+	service->publish = publish_create();
+	status = engine_open(&service->engine, &config, reason);
+	if (status == OK)
+		scrubber_note_repair(service->scrubber, found.text);
+	return status;
+}
+
+enum status
+hooks_open(struct server *server, struct reason *reason)
+{
+	const struct conf *conf = server->conf;
+	const struct engine_config config = {
+		.state = conf->state,
+		.registrar = conf->registrar,
+		.cache_bytes = conf->cache_bytes,
+		.image_bytes = conf->image_bytes,
+		.segment_len = conf->segment_bytes,
+		.ballast_bytes = conf->ballast_bytes,
+		.low_disk_bytes = conf->low_disk_bytes,
+		.key_use = server->service.key_use,
+		.is_sha1_allowed = conf->is_sha1_allowed,
+		.publish = on_publish,
+		.applied = on_applied,
+		.changeset = on_changeset,
+		.oldest_slot = on_oldest,
+		.send = on_send,
+		.forward = on_forward,
+		.fetch = on_fetch,
+		.on_cluster = on_cluster,
+		.send_disk = on_send_disk,
+		.on_membership_state = on_membership_state,
+		.fatal = on_fatal,
+		.busy = on_busy,
+		.progress = on_progress,
+		.arg = server,
+	};
+
+	enum status status = open_repaired(server, config, reason);
+	if (status == ERR_NEWER) {
+		const struct reason why = *reason;
+		reason_set(reason,
+		    "%.300s. Nothing was changed. To use this version instead, "
+		    "move the state directory away, then join the cluster again "
+		    "or restore a backup that this version has made",
+		    why.text);
+	}
+	server->service.changesets.engine = server->service.engine;
+	if (status == OK)
+		publish_set(server->service.publish,
+		    engine_version(server->service.engine),
+		    engine_keyring(server->service.engine));
+	return status;
+}

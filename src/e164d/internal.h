@@ -1,0 +1,81 @@
+/*
+ * All objects of the running server. server.c starts and stops them; the other
+ * files of this folder connect them with each other.
+ */
+#ifndef E164D_INTERNAL_H
+#define E164D_INTERNAL_H
+
+#include "api/control.h"
+#include "e164d/metrics_handler.h"
+#include "e164d/pin_worker.h"
+#include "e164d/rate_limit.h"
+#include "e164d/update_handler.h"
+#include "e164d/update_reader.h"
+#include "e164d/subscriber_worker.h"
+#include "e164d/whois_handler.h"
+#include "e164d/xfr_handler.h"
+#include "replica/engine.h"
+#include "nameserver/dnssec_proof.h"
+#include "nameserver/query.h"
+#include "replica/service/service.h"
+#include "base/sys/thread.h"
+#include "base/sys/work_queue.h"
+
+#include <pthread.h>
+
+/* State of one query thread. */
+struct query_thread {
+	struct server *server;
+	struct publish_reader *reader;
+	struct query_view view;         /* set during a batch of queries */
+	struct thread_stats *stats; /* in service.threads */
+	struct update_handler *update;
+	struct query_client client;
+	const struct net_origin *origin; /* of the message in hand */
+	struct cookie_keys cookie_keys;
+	uint32_t cookie_day; /* the last one that has a key there */
+	const struct cluster_secrets *cookie_secrets; /* that made the keys */
+	unsigned n_batches;
+	uint64_t began_us;       /* of this batch; 0: it is not timed */
+	uint64_t n_earlier;      /* queries before this batch */
+	unsigned n_in_turn;      /* messages in this batch */
+	uint64_t turn_us;        /* its first look at the clock; 0: none yet */
+	uint64_t n_signed;       /* signatures made up to the last look */
+	uint64_t limited_s;      /* when it last logged a limited client */
+	unsigned limits_version; /* that it has adopted */
+	struct network_acl allow_query;
+	struct realtime realtime;
+	struct proof proof;
+};
+
+struct server {
+	struct conf *conf;
+	struct service service;
+	struct control *control;
+	struct control *status_socket;
+	struct metrics_handler *metrics;
+	struct query_env query_env;
+	struct update_env update_env;
+	struct rate_limit *rate_limit;
+	_Atomic unsigned limits_version; /* grows at each reload */
+	pthread_mutex_t allow_query_mutex;
+	struct network_acl allow_query; /* query threads copy it */
+	struct whois_handler *whois;
+	struct whois_handler *pasts;  /* history of numbers */
+	struct whois_handler *frees;  /* free numbers, public tables */
+	struct whois_handler *tables; /* for keys */
+	struct xfr_handler *xfr;
+	struct trim_job *trim_job;
+	struct pool_watch *pool_watch;
+	struct subscriber_worker *subscribers;
+	struct hasher *subscriber_hasher;
+	struct hasher *hasher;
+	struct work_queue *reader; /* of long UPDATE messages */
+	struct pin_worker *pins;
+	struct work_queue *key_use_queue;
+	struct work_item key_use_job;
+	int signals;                        /* a signalfd */
+	struct query_thread *query_threads; /* settings->threads entries */
+};
+
+#endif

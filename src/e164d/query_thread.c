@@ -1,0 +1,422 @@
+/*
+ * Answers queries at once. UPDATEs, transfers and whois queries take longer:
+ * they go to their handlers, which answer later. All functions but
+ * query_thread_configure run on a query thread.
+ */
+#include "e164d/query_thread.h"
+
+#include "base/check.h"
+#include "base/compiler.h"
+#include "dns/message.h"
+#include "dns/rdata.h"
+#include "nameserver/query.h"
+#include "nameserver/query_counters.h"
+#include "nameserver/whois.h"
+#include "e164d/deferred.h"
+#include "crypto/seal.h"
+#include "crypto/crypto.h"
+#include "e164d/internal.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+
+/* One batch of so many is timed, because a look at the clock costs a tenth of
+ * an answer. A prime, so that no rhythm of the clients hides from it. */
+enum { TIMED_BATCHES = 17 };
+
+enum {
+	TURN_US = 500,  /* a batch that takes so long ends its turn */
+	TURN_LOOK = 16, /* cheap messages between two looks at the clock */
+};
+
+/* Only a query with a cookie needs the address. */
+static size_t
+client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
+{
+	struct query_thread *own = arg;
+
+	counter_add(&own->stats->queries.counters[QUERY_COUNTER_cookie], 1);
+	return net_origin_host(own->origin, out);
+}
+
+/* Name a client that is limited. Each thread does that once a second at most,
+ * so that a flood does not contend for the log's mutex. */
+static void
+log_limited(struct query_thread *own, enum log_id event)
+{
+	char client[NET_ADDRESS_TEXT];
+
+	if (own->limited_s == own->view.now_s)
+		return;
+	own->limited_s = own->view.now_s;
+	const struct log_field fields[] = { log_text("client",
+	    net_origin_format(client, sizeof client, own->origin)) };
+	log_event(event, LOG_FIELDS(fields));
+}
+
+static enum query_pace
+client_pace(void *arg, const struct tsig_state *tsig)
+{
+	struct query_thread *own = arg;
+	struct rate_limit *limit = own->server->rate_limit;
+
+	if (tsig != NULL && rate_limit_exempt(limit, tsig))
+		return PACE_ANSWER;
+	const struct client_key client = net_origin_client(own->origin);
+	enum query_pace pace = rate_limit_count(limit, &client,
+	    own->view.now_s);
+	if (pace == PACE_ANSWER)
+		return pace;
+	counter_add(&own->stats->queries
+			 .counters[pace == PACE_SLIP ? QUERY_COUNTER_slipped :
+						       QUERY_COUNTER_dropped],
+	    1);
+	log_limited(own, LOG_RATE_LIMITED);
+	return pace;
+}
+
+static bool
+client_is_allowed(void *arg)
+{
+	struct query_thread *own = arg;
+	uint8_t host[QUERY_ADDRESS_MAX];
+	const size_t len = net_origin_host(own->origin, host);
+
+	if (network_acl_has(&own->allow_query, (struct blob){ host, len }))
+		return true;
+	log_limited(own, LOG_QUERY_DENIED);
+	return false;
+}
+
+static bool
+client_may_sign(void *arg, bool is_proven)
+{
+	struct query_thread *own = arg;
+	const struct client_key client = net_origin_client(own->origin);
+
+	if (rate_limit_sign(own->server->rate_limit, &client, is_proven,
+		own->view.now_s))
+		return true;
+	counter_add(&own->stats->queries.counters[QUERY_COUNTER_over_budget],
+	    1);
+	if (is_proven)
+		log_limited(own, LOG_SIGNATURES_LIMITED);
+	return false;
+}
+
+void
+query_thread_configure(struct server *server, const struct conf *conf)
+{
+	rate_limit_set(server->rate_limit, conf->rate_answers,
+	    conf->rate_slip, conf->rate_signatures);
+	pthread_mutex_lock(&server->allow_query_mutex);
+	server->allow_query = conf->allow_query;
+	pthread_mutex_unlock(&server->allow_query_mutex);
+	server->limits_version++;
+}
+
+/* Adopt what query_thread_configure has set. */
+static void
+adopt_limits(struct query_thread *own)
+{
+	struct server *server = own->server;
+
+	own->limits_version = server->limits_version;
+	pthread_mutex_lock(&server->allow_query_mutex);
+	own->allow_query = server->allow_query;
+	pthread_mutex_unlock(&server->allow_query_mutex);
+	own->client.is_allowed = own->allow_query.is_set ? client_is_allowed :
+							   NULL;
+	own->client.pace = rate_limit_is_on(server->rate_limit) ? client_pace :
+								  NULL;
+}
+
+static void *
+thread_start(void *arg, unsigned thread)
+{
+	struct server *server = arg;
+	struct query_thread *own = &server->query_threads[thread];
+
+	if (server->conf->is_realtime &&
+	    !realtime_start(&own->realtime, server->conf->threads,
+		conf_cores()) &&
+	    thread == 0)
+		log_event(LOG_REALTIME_REFUSED, NULL, 0);
+	own->server = server;
+	own->client = (struct query_client){ .keys = &own->cookie_keys,
+		.address = client_address,
+		.may_sign = client_may_sign,
+		.arg = own };
+	own->cookie_day = UINT32_MAX;
+	own->reader = publish_register(own->server->service.publish);
+	/* the settings allow fewer threads than PUBLISH_READERS_MAX */
+	ensure(own->reader != NULL);
+	return own;
+}
+
+static void
+thread_stop(void *thread_arg)
+{
+	struct query_thread *own = thread_arg;
+
+	publish_unregister(own->reader);
+	sec_wipe(&own->cookie_keys, sizeof own->cookie_keys);
+}
+
+static uint64_t
+count_queries(const struct query_thread *own)
+{
+	return counter_read(&own->stats->queries
+				 .counters[QUERY_COUNTER_udp]) +
+	    counter_read(&own->stats->queries.counters[QUERY_COUNTER_tcp]);
+}
+
+static void
+batch_begin_reading(void *thread_arg)
+{
+	struct query_thread *own = thread_arg;
+
+	realtime_update(&own->realtime);
+	if (own->n_batches++ % TIMED_BATCHES == 0) {
+		own->n_earlier = count_queries(own);
+		own->began_us = clock_mono_us();
+	}
+	own->n_in_turn = 0;
+	own->turn_us = 0;
+	if (own->limits_version != own->server->limits_version)
+		adopt_limits(own);
+	own->view = (struct query_view){
+		.version = publish_acquire(own->reader),
+		.keyring = publish_keyring(own->reader),
+		.now_s = clock_wall_ms() / 1000,
+		.client = &own->client,
+		.is_guarded = own->client.pace != NULL ||
+		    own->client.is_allowed != NULL,
+		.proof = &own->proof,
+	};
+	if (own->view.version != NULL)
+		own->view.signing = engine_signing(own->server->service.engine,
+		    own->view.version);
+	const struct cluster_secrets *secrets =
+	    secrets_newest(engine_secrets(own->server->service.engine));
+	if (own->cookie_day != cookie_last_day(own->view.now_s) ||
+	    own->cookie_secrets != secrets) {
+		own->cookie_day = cookie_last_day(own->view.now_s);
+		own->cookie_secrets = secrets;
+		cookie_keys_make(&own->cookie_keys, secrets, own->cookie_day);
+	}
+}
+
+static void
+batch_end_reading(void *thread_arg)
+{
+	struct query_thread *own = thread_arg;
+
+	own->view = (struct query_view){ .version = NULL };
+	publish_release(own->reader);
+	/* Each answer takes as long as its batch: they leave together. */
+	if (own->began_us != 0)
+		histogram_add(&own->stats->answer_us,
+		    clock_mono_us() - own->began_us,
+		    count_queries(own) - own->n_earlier);
+	own->began_us = 0;
+}
+
+/* A new signature costs as much as a hundred answers, so the clock is read
+ * after each message that needed one. */
+static bool
+is_turn_over(void *thread_arg)
+{
+	struct query_thread *own = thread_arg;
+	uint64_t n_signed = counter_read(&own->proof.signer.n_made);
+
+	if (++own->n_in_turn % TURN_LOOK != 0 && n_signed == own->n_signed)
+		return false;
+	own->n_signed = n_signed;
+	uint64_t now_us = clock_mono_us();
+	if (own->turn_us == 0)
+		own->turn_us = now_us;
+	return now_us - own->turn_us >= TURN_US;
+}
+
+static void
+thread_sleep(void *thread_arg)
+{
+	struct query_thread *own = thread_arg;
+
+	publish_sleep(own->reader);
+}
+
+static void
+thread_wake(void *thread_arg)
+{
+	struct query_thread *own = thread_arg;
+
+	publish_wake(own->reader);
+}
+
+static enum query_transport
+transport_of(const struct net_origin *origin)
+{
+	if (net_origin_transport(origin) == NET_UDP)
+		return QUERY_UDP;
+	return net_origin_is_tls(origin) ? QUERY_TLS : QUERY_TCP;
+}
+
+/* A table for a key may take seconds, so the public's tables go another way. */
+static struct whois_handler *
+handler_for(const struct server *server, const struct query_result *wanted)
+{
+	if (wanted->whois_zone == QUERY_TABLES)
+		return wanted->key != NULL ? server->tables : server->frees;
+	if (wanted->whois_zone == QUERY_AVAILABLE)
+		return server->frees;
+	return wanted->whois_zone == QUERY_HISTORY ? server->pasts :
+						     server->whois;
+}
+
+/* Pass a query to the handler that answers it later.
+ * @return as whois_handler_accept. */
+static enum status
+answer_later(struct query_thread *own, const struct net_origin *origin,
+    const uint8_t *in, size_t in_len, const struct query_result *wanted,
+    struct whois *refusal)
+{
+	const struct whois_requester requester = {
+		.view = &own->view,
+		.counters = &own->stats->queries,
+		.subscribers = own->server->subscribers,
+		.transport = transport_of(origin),
+	};
+	const struct blob query = { in, in_len };
+
+	if (wanted->key != NULL)
+		net_origin_trust(origin);
+	if (wanted->wants_transfer)
+		return xfr_handler_accept(own->server->xfr, &own->view, origin,
+			   query, wanted) ?
+		    OK :
+		    ERR_BUSY;
+	return whois_handler_accept(handler_for(own->server, wanted), &requester, origin,
+	    query, wanted, refusal);
+}
+
+/* Many secondaries do not log why a transfer failed, so log it here. */
+static void
+log_refused_transfer(const struct net_origin *origin, uint16_t rcode)
+{
+	char client[NET_ADDRESS_TEXT];
+	const struct log_field fields[] = {
+		log_text("client",
+		    net_origin_format(client, sizeof client, origin)),
+		log_text("rcode", rcode_mnemonic(rcode)),
+	};
+
+	log_event(LOG_TRANSFER_REFUSED, LOG_FIELDS(fields));
+}
+
+/* Look ahead at a batch of queries, to load their data into the cache. */
+static void
+expect(void *thread_arg, const struct blob *messages, size_t n)
+{
+	struct query_thread *own = thread_arg;
+
+	query_prefetch(&own->view, messages, n);
+}
+
+/* An UPDATE that is answered at once was refused, and anybody can cause that
+ * with a forged address. So its answer counts against the rate limit. */
+static size_t
+answer_update(struct query_thread *own, const uint8_t *in, size_t in_len,
+    uint8_t *out, size_t cap)
+{
+	struct tsig_state tsig;
+	size_t len = update_handler_accept(own->update, own->view.keyring,
+	    own->origin, in, in_len, out, cap, &tsig);
+
+	if (len == 0 || own->client.pace == NULL ||
+	    net_origin_transport(own->origin) != NET_UDP)
+		return len;
+	bool is_valid = tsig.error == RCODE_NOERROR &&
+	    tsig_check_time(&tsig, own->view.now_s);
+	return client_pace(own, is_valid ? &tsig : NULL) == PACE_DROP ? 0 : len;
+}
+
+static size_t
+answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
+    size_t in_len, uint8_t *out, size_t cap)
+{
+	struct query_thread *own = thread_arg;
+	enum query_transport kind = transport_of(origin);
+	struct query_result result UNINITIALIZED;
+
+	own->origin = origin;
+	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
+		return answer_update(own, in, in_len, out, cap);
+	if (kind != QUERY_UDP &&
+	    metrics_handler_accept(own->server->metrics, origin,
+		(struct blob){ in, in_len }))
+		return 0;
+	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
+	    in_len, out, cap, &result);
+	if (result.key != NULL)
+		key_use_note(own->server->service.key_use,
+		    &result.key->tsig.name, own->view.now_s * 1000);
+	if (result.wants_whois || result.wants_transfer) {
+		struct query_view view = own->view;
+		const struct cookie cookie = result.cookie;
+		struct whois refusal;
+		enum status status = answer_later(own, origin, in, in_len,
+		    &result, &refusal);
+		if (status == OK)
+			return 0;
+		view.admitted = &cookie;
+		if (status == ERR_REFUSED)
+			view.whois = &refusal;
+		else
+			view.version = NULL; /* makes the answer SERVFAIL */
+		len = query_answer(&own->server->query_env, &view, kind, in,
+		    in_len, out, cap, &result);
+	}
+	query_count(&own->stats->queries, kind, &result, len);
+	if (result.rcode != RCODE_NOERROR &&
+	    (result.qtype == TYPE_AXFR || result.qtype == TYPE_IXFR))
+		log_refused_transfer(origin, result.rcode);
+	return len;
+}
+
+static void
+thread_resume(void *thread_arg, struct net_ticket *ticket, void *arg)
+{
+	struct deferred *deferred = arg;
+
+	(void)thread_arg;
+	(void)ticket;
+	deferred->resume(deferred);
+}
+
+static void
+thread_tick(void *thread_arg)
+{
+	struct query_thread *own = thread_arg;
+
+	update_handler_tick(own->update);
+}
+
+struct net_service
+query_thread_service(struct server *server)
+{
+	return (struct net_service){
+		.arg = server,
+		.thread_start = thread_start,
+		.thread_stop = thread_stop,
+		.batch_begin = batch_begin_reading,
+		.batch_end = batch_end_reading,
+		.sleep = thread_sleep,
+		.wake = thread_wake,
+		.expect = expect,
+		.answer = answer,
+		.is_turn_over = is_turn_over,
+		.resume = thread_resume,
+		.tick = thread_tick,
+	};
+}

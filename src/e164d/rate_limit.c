@@ -1,0 +1,166 @@
+/*
+ * A table of counts. Each is one word, so that one atomic operation changes it:
+ * the second in its upper half, the answers of that second in the lower.
+ *
+ * A budget of DNSSEC signatures is one word too: the time up to which it is
+ * spent, in units of one signature (the generic cell rate algorithm).
+ *
+ * The TSIG signatures that were seen are in Bloom filters, one for each span of
+ * their Time Signed. All bits of a signature are in one word. The top of the
+ * word says in which cycle through the filters they were set, so nothing needs
+ * clearing.
+ */
+#include "e164d/rate_limit.h"
+
+#include "base/xalloc.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+
+enum {
+	TABLE_BITS =
+	    18,       /* 2 MiB, which are not touched while the limit is off */
+	IPV4_LEN = 3, /* bytes of a network */
+	IPV6_LEN = 7,
+	IPV6_SITE_LEN = 6,
+	BUDGET_BITS = 16, /* 1 MiB, touched only in a signed zone */
+	SPAN_S = 64,
+	FILTERS = 16,
+	FILTER_WORDS = 1 << 15, /* 4 MiB in all, touched only by signatures */
+	WORD_BITS = 48,         /* below the cycle */
+	MAC_BITS = 4,           /* that one signature sets */
+};
+
+_Static_assert((FILTERS - 1) * SPAN_S > 2 * TSIG_FUDGE_S,
+    "a filter is reused only when its signatures have expired");
+
+struct rate_limit {
+	_Atomic unsigned answers;
+	_Atomic unsigned slip;
+	_Atomic unsigned signatures;
+	uint64_t factor; /* of the hash; odd */
+	_Atomic uint64_t counts[1 << TABLE_BITS];
+	_Atomic uint64_t budgets[2][1 << BUDGET_BITS]; /* unproven, proven */
+	_Atomic uint64_t unproven_budget;
+	_Atomic uint64_t seen[FILTERS][FILTER_WORDS];
+};
+
+struct rate_limit *
+rate_limit_create(uint64_t seed)
+{
+	struct rate_limit *limit = xcalloc(1, sizeof *limit);
+
+	limit->factor = seed | 1;
+	return limit;
+}
+
+void
+rate_limit_destroy(struct rate_limit *limit)
+{
+	free(limit);
+}
+
+void
+rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip,
+    unsigned signatures)
+{
+	limit->signatures = signatures;
+	limit->slip = slip;
+	limit->answers = answers;
+}
+
+bool
+rate_limit_is_on(const struct rate_limit *limit)
+{
+	return limit->answers > 0;
+}
+
+bool
+rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig)
+{
+	/* A MAC is as good as a keyed hash. */
+	const uint64_t span = tsig->time_signed_s / SPAN_S;
+	_Atomic uint64_t *word =
+	    &limit->seen[span % FILTERS][get_u16(tsig->mac) % FILTER_WORDS];
+	const uint64_t cycle = span / FILTERS << WORD_BITS;
+	uint64_t bits = cycle;
+
+	for (unsigned i = 0; i < MAC_BITS; i++)
+		bits |= UINT64_C(1) << tsig->mac[2 + i] % WORD_BITS;
+	uint64_t old = atomic_load(word);
+	uint64_t next;
+	do {
+		next = (old ^ cycle) >> WORD_BITS == 0 ? old | bits : bits;
+	} while (next != old &&
+	    !atomic_compare_exchange_weak(word, &old, next));
+	return next != old;
+}
+
+/* Add one to a count. @return the answers of this second, with this one. */
+static uint32_t
+count_up(_Atomic uint64_t *count, uint32_t second)
+{
+	uint64_t old = atomic_load_explicit(count, memory_order_relaxed);
+
+	/* Another thread may be in the next second already. Its count stays. */
+	if ((uint32_t)(old >> 32) - second > 1 &&
+	    atomic_compare_exchange_strong(count, &old,
+		(uint64_t)second << 32 | 1))
+		return 1;
+	return (uint32_t)atomic_fetch_add(count, 1) + 1;
+}
+
+enum query_pace
+rate_limit_count(struct rate_limit *limit, const struct client_key *client,
+    uint64_t now_s)
+{
+	const unsigned answers = limit->answers;
+	const unsigned slip = limit->slip;
+	/* multiply and shift: Dietzfelbinger et al., 1997 */
+	uint64_t hash = client_key_prefix(client, IPV4_LEN, IPV6_LEN) *
+	    limit->factor;
+
+	uint32_t n = count_up(&limit->counts[hash >> (64 - TABLE_BITS)],
+	    (uint32_t)now_s);
+	if (answers == 0 || n <= answers)
+		return PACE_ANSWER;
+	return slip > 0 && (n - answers - 1) % slip == 0 ? PACE_SLIP :
+							   PACE_DROP;
+}
+
+/* Take one from a budget that refills at `rate` a second. */
+static bool
+spend(_Atomic uint64_t *budget, uint64_t rate, uint64_t now_s)
+{
+	const uint64_t full = now_s * rate;
+	const uint64_t empty = full + RATE_BURST_S * rate;
+	uint64_t old = atomic_load(budget);
+	uint64_t spent;
+
+	do {
+		/* Another thread may be a second ahead. A larger lead means
+		 * that the clock was set back, or the rate was lowered. */
+		spent = old < full || old > empty + rate ? full : old;
+		if (spent >= empty)
+			return false;
+	} while (!atomic_compare_exchange_weak(budget, &old, spent + 1));
+	return true;
+}
+
+bool
+rate_limit_sign(struct rate_limit *limit, const struct client_key *client,
+    bool is_proven, uint64_t now_s)
+{
+	const uint64_t rate = limit->signatures;
+	const uint64_t hash = client_key_prefix(client, IPV4_LEN,
+				  IPV6_SITE_LEN) *
+	    limit->factor;
+
+	if (rate == 0)
+		return true;
+	return spend(&limit->budgets[is_proven][hash >> (64 - BUDGET_BITS)],
+		   rate, now_s) &&
+	    (is_proven ||
+		spend(&limit->unproven_budget, RATE_UNPROVEN_FACTOR * rate,
+		    now_s));
+}

@@ -1,0 +1,427 @@
+/*
+ * Starts and stops the objects of the server in order, and in between waits for
+ * signals and for clients of the control sockets. Runs on the main thread.
+ */
+#include "e164d/server.h"
+
+#include "base/xalloc.h"
+#include "api/control.h"
+#include "replica/engine.h"
+#include "crypto/crypto.h"
+#include "e164d/hooks.h"
+#include "e164d/internal.h"
+#include "e164d/periodic_jobs.h"
+#include "e164d/query_thread.h"
+#include "e164d/tls_port.h"
+#include "replica/service/systemd.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+enum { TICK_MS = 1000 }; /* for flushing the log and saving the use of keys */
+
+/* Start the engine thread and the connections to other registrars. */
+static enum status
+start_writer(struct server *server, struct reason *reason)
+{
+	server->service.writer = engine_thread_create(server->service.engine);
+
+	enum status status = cluster_open(&server->service.cluster,
+	    &server->service, reason);
+	return status == OK ? engine_thread_start(server->service.writer) :
+			      status;
+}
+
+static struct tsig_env
+tsig_env(const struct conf *conf)
+{
+	return (struct tsig_env){ .mac = &mac_ops_openssl,
+		.mac_min = (uint16_t)conf->tsig_mac_min };
+}
+
+/* A signer for one thread, after start_signing. */
+static struct signer
+make_signer(struct server *server)
+{
+	return (struct signer){
+		.ops = sign_ops_sodium(&server->service.sign_env),
+		.hash = &hash_ops_sodium,
+		.cache = &server->service.signatures
+	};
+}
+
+static void
+start_signing(struct server *server)
+{
+	server->service.sign_env = (struct sign_env){
+		.secrets = engine_secrets(server->service.engine),
+		.n_threads = server->conf->threads,
+	};
+	/* its pages need no memory until they are written */
+	server->service.signatures.sets = xcalloc(SIGNATURE_SETS,
+	    sizeof *server->service.signatures.sets);
+	server->service.signatures.n_sets = SIGNATURE_SETS;
+	server->service.xfr_signer = make_signer(server);
+}
+
+static enum status
+start_net(struct server *server, struct reason *reason)
+{
+	const struct conf *conf = server->conf;
+	const struct net_service service = query_thread_service(server);
+	uint64_t seed;
+
+	sec_random(&seed, sizeof seed);
+	server->rate_limit = rate_limit_create(seed);
+	query_thread_configure(server, conf);
+	server->query_threads = xcalloc(conf->threads,
+	    sizeof *server->query_threads);
+	server->service.threads = xcalloc(conf->threads,
+	    sizeof *server->service.threads);
+
+	server->update_env = (struct update_env){
+		.apex = engine_identity(server->service.engine)->zone,
+		.tsig = tsig_env(conf),
+		.hash = &hash_ops_sodium,
+		.writer = server->service.writer,
+		.reader = server->reader,
+		.pins = server->pins,
+		.subscribers = server->subscribers,
+	};
+	for (unsigned i = 0; i < conf->threads; i++) {
+		struct query_thread *thread = &server->query_threads[i];
+		thread->stats = &server->service.threads[i];
+		thread->stats->signer = &thread->proof.signer;
+		thread->update = update_handler_create(&server->update_env,
+		    &thread->stats->update);
+		thread->proof.signer = make_signer(server);
+	}
+	enum status status = net_start(&server->service.net, conf->dns,
+	    conf->n_dns, conf->threads, &service, &conf->tcp,
+	    reason);
+	if (status == OK && conf->has_proxy)
+		status = net_start_proxy(server->service.net, &conf->proxy,
+		    reason);
+	return status;
+}
+
+static void
+log_ready(const struct server *server)
+{
+	char list[NET_ADDRESSES_TEXT];
+	struct engine_status status;
+
+	engine_thread_status(server->service.writer, &status);
+	const struct log_field fields[] = { log_text("dns",
+						net_addresses_format(list,
+						    server->conf->dns,
+						    server->conf->n_dns)),
+		log_text("control", server->conf->control),
+		log_number("slot", status.slot_applied),
+		log_number("serial", status.serial),
+		log_number("numbers", status.usage.numbers) };
+	log_event(LOG_READY, LOG_FIELDS(fields));
+	systemd_tell("READY=1\nSTATUS=running");
+}
+
+/* A reload has changed the settings. */
+static void
+on_conf(void *arg, const struct conf *conf)
+{
+	struct server *server = arg;
+
+	xfr_handler_limit(server->xfr, &conf->tcp);
+	query_thread_configure(server, conf);
+	notifier_configure(server->service.notifier, conf);
+	net_trust(server->service.net, conf->secondaries,
+	    conf->n_secondaries);
+}
+
+/* Set what the threads that answer queries read. */
+static void
+fill_query_env(struct server *server)
+{
+	const struct conf *conf = server->conf;
+	struct query_env *env = &server->query_env;
+
+	env->apex = engine_identity(server->service.engine)->zone;
+	env->tsig = tsig_env(conf);
+	snprintf(env->version_bind, sizeof env->version_bind, "%s",
+	    conf->version_bind);
+	snprintf(env->id_server, sizeof env->id_server, "%s",
+	    conf->id_server);
+}
+
+/* Start zone transfers, and the notifier, which has no secondaries yet. */
+static enum status
+start_transfers(struct server *server)
+{
+	struct query_env *env = &server->query_env;
+
+	fill_query_env(server);
+	start_signing(server);
+	server->service
+	    .source = changeset_source_for_xfr(&server->service.changesets);
+	enum status status = xfr_handler_start(&server->xfr, env, &server->service,
+	    &server->conf->tcp);
+	if (status != OK)
+		return status;
+	return notifier_start(&server->service.notifier, &env->apex, &env->tsig,
+	    server->service.publish);
+}
+
+/* Start the parts that do slow work for the query threads. */
+static void
+start_work_queues(struct server *server)
+{
+	struct service *service = &server->service;
+	const struct query_env *env = &server->query_env;
+	const struct cluster_secrets *secrets = engine_secrets(service->engine);
+
+	server->whois = whois_handler_start("whois", env, service);
+	server->pasts = whois_handler_start("history", env, service);
+	server->frees = whois_handler_start("available", env, service);
+	server->tables = whois_handler_start("tables", env, service);
+	server->metrics = metrics_handler_start(service, server->conf->state);
+	server->pins = pin_worker_start(service, secrets, server->conf,
+	    server->hasher);
+	server->subscribers = subscriber_worker_start(service, secrets,
+	    server->subscriber_hasher);
+	server->reader = work_queue_create("update", WORK_NORMAL);
+}
+
+static void
+save_key_use(void *arg)
+{
+	struct server *server = arg;
+
+	key_use_save(server->service.key_use);
+	work_queue_schedule(server->key_use_queue, &server->key_use_job,
+	    TICK_MS);
+}
+
+static void
+start_periodic_jobs(struct server *server)
+{
+	struct service *service = &server->service;
+
+	if (server->conf->pool_low > 0)
+		server->pool_watch = pool_watch_start(service,
+		    server->conf->pool_low);
+	server->trim_job = trim_job_start(service, server->conf);
+	cluster_start_backfill(service->cluster);
+	server->key_use_queue = work_queue_create("key-use", WORK_BACKGROUND);
+	server->key_use_job = (struct work_item){ .run = save_key_use,
+		.arg = server };
+	work_queue_add(server->key_use_queue, &server->key_use_job);
+}
+
+static enum status
+start_all(struct server *server, const char *config, struct reason *reason)
+{
+	enum status status = hooks_open(server, reason);
+
+	if (status == OK)
+		status = start_transfers(server);
+	if (status == OK)
+		status = start_writer(server, reason);
+	if (status == OK)
+		start_work_queues(server);
+	if (status == OK)
+		status = tls_port_open(&server->service.tls, server->conf,
+		    reason);
+	if (status == OK)
+		status = start_net(server, reason);
+	if (status == OK)
+		net_trust(server->service.net, server->conf->secondaries,
+		    server->conf->n_secondaries);
+	if (status == OK)
+		status = tls_port_start(&server->service.tls,
+		    server->service.net, server->conf, reason);
+	/* DNS is served now, and no reload can change the settings yet. */
+	if (status == OK)
+		notifier_configure(server->service.notifier, server->conf);
+	const struct reload reload = {
+		.conf = server->conf,
+		.config = config,
+		.net = server->service.net,
+		.tls = &server->service.tls,
+		.on_change = on_conf,
+		.arg = server,
+	};
+	reload_init(&server->service.reload, &reload);
+	if (status == OK)
+		start_periodic_jobs(server);
+	if (status == OK)
+		status = control_start(&server->control, server->conf,
+		    &server->service, reason);
+	if (status == OK && server->conf->status[0] != '\0')
+		status = control_start_status(&server->status_socket,
+		    server->conf, &server->service, reason);
+	return status;
+}
+
+static void
+stop_all(struct server *server)
+{
+	if (server->status_socket != NULL)
+		control_stop(server->status_socket);
+	if (server->control != NULL)
+		control_stop(server->control); /* first: it uses all others */
+	notifier_mute(server->service.notifier);
+	work_queue_destroy(server->key_use_queue);
+	pool_watch_stop(server->pool_watch);
+	trim_job_stop(server->trim_job);
+	xfr_handler_end(server->xfr);
+	if (server->service.net != NULL)
+		net_stop(server->service.net);
+	xfr_handler_stop(server->xfr);
+	tls_port_close(&server->service.tls);
+	/* these are idle, since net has stopped */
+	metrics_handler_stop(server->metrics);
+	work_queue_destroy(server->reader);
+	pin_worker_stop(server->pins);
+	hasher_destroy(server->hasher);
+	subscriber_worker_stop(server->subscribers);
+	hasher_destroy(server->subscriber_hasher);
+	whois_handler_stop(server->whois);
+	whois_handler_stop(server->pasts);
+	whois_handler_stop(server->frees);
+	whois_handler_stop(server->tables);
+	for (unsigned i = 0;
+	     server->query_threads != NULL && i < server->conf->threads;
+	     i++)
+		update_handler_destroy(server->query_threads[i].update);
+	free(server->query_threads);
+	free(server->service.threads);
+	rate_limit_destroy(server->rate_limit);
+	free(server->service.signatures.sets);
+	if (server->service.writer != NULL)
+		engine_thread_stop(server->service.writer);
+	notifier_stop(server->service.notifier);
+	cluster_close(server->service.cluster);
+	scrubber_destroy(server->service.scrubber);
+	if (server->service.writer != NULL)
+		engine_thread_destroy(server->service.writer);
+	if (server->service.engine != NULL)
+		engine_close(server->service.engine);
+	key_use_close(server->service.key_use);
+	changeset_cache_destroy(server->service.changesets.cache);
+	if (server->service.publish != NULL)
+		publish_destroy(server->service.publish);
+	reload_fini(&server->service.reload);
+	if (server->signals >= 0)
+		close(server->signals);
+}
+
+/* The signals that wait_for_signal handles. */
+static sigset_t
+handled_signals(void)
+{
+	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, SIGTERM);
+	sigaddset(&set, SIGINT);
+	sigaddset(&set, SIGHUP);
+	sigaddset(&set, SIGUSR1);
+	return set;
+}
+
+void
+server_block_signals(void)
+{
+	sigset_t set = handled_signals();
+
+	pthread_sigmask(SIG_BLOCK, &set, NULL);
+	signal(SIGPIPE, SIG_IGN);
+	signal(SIGXFSZ, SIG_IGN); /* the write fails with EFBIG instead */
+}
+
+/* Accept clients of the control sockets until a signal ends the server, and
+ * return that signal. Reloads the settings at SIGHUP. */
+static int
+wait_for_signal(struct server *server)
+{
+	struct pollfd fds[] = {
+		{ .fd = control_listener(server->control), .events = POLLIN },
+		{ .fd = control_listener(server->status_socket),
+		    .events = POLLIN },
+		{ .fd = server->signals, .events = POLLIN },
+	};
+	struct signalfd_siginfo info;
+
+	for (;;) {
+		log_flush();
+		if (poll(fds, sizeof fds / sizeof fds[0], TICK_MS) <= 0)
+			continue;
+		if (fds[0].revents != 0)
+			control_accept(server->control);
+		if (fds[1].revents != 0)
+			control_accept(server->status_socket);
+		if (fds[2].revents == 0 ||
+		    read(server->signals, &info, sizeof info) != sizeof info)
+			continue;
+		if (info.ssi_signo != SIGHUP)
+			return (int)info.ssi_signo;
+		char *text = NULL;
+		/* reload_run logs the result */
+		(void)!reload_run(&server->service.reload, &text);
+		free(text);
+	}
+}
+
+enum status
+server_run(struct conf *conf, const char *config, bool *must_restart,
+    struct reason *reason)
+{
+	struct server server = { .conf = conf,
+		.service.conf = conf,
+		.allow_query_mutex = PTHREAD_MUTEX_INITIALIZER };
+	const sigset_t signals = handled_signals();
+	uint64_t began_ms = 0;
+
+	server.hasher = hasher_create(); /* forks: before threads and files */
+	server.subscriber_hasher = hasher_create();
+	server.service.key_use = key_use_open(conf->state);
+	server.service.publish = publish_create();
+	server.service.scrubber = scrubber_create(&server.service);
+	server.service.changesets.cache = changeset_cache_create();
+	server.signals = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+	if (server.signals < 0)
+		reason_set(reason, "cannot wait for signals: %s",
+		    strerror(errno));
+	enum status status = server.signals < 0 ?
+	    ERR_IO :
+	    start_all(&server, config, reason);
+	if (status == OK) {
+		log_ready(&server);
+		int number = wait_for_signal(&server);
+		*must_restart = number == SIGUSR1;
+		const struct log_field fields[] = { log_text("why",
+		    *must_restart ?
+			"to restart with a fetched or repaired state" :
+			strsignal(number)) };
+		began_ms = clock_mono_ms();
+		systemd_tell(*must_restart ?
+			"STATUS=restarting" :
+			"STOPPING=1\nSTATUS=finishing requests");
+		log_event(LOG_STOPPING, LOG_FIELDS(fields));
+	}
+	stop_all(&server);
+	log_finish();
+	if (status == OK) {
+		const struct log_field fields[] = { log_number("ms",
+		    clock_mono_ms() - began_ms) };
+		log_event(LOG_STOPPED, LOG_FIELDS(fields));
+	}
+	return status;
+}

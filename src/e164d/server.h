@@ -1,0 +1,33 @@
+/*
+ * The server owns all objects, and starts and stops them in order:
+ *
+ *	start: engine -> published version -> engine thread -> net -> control
+ *	stop:  control -> net -> engine thread -> engine
+ *
+ * doc/architecture.md lists the threads and the work queues.
+ */
+#ifndef E164D_SERVER_H
+#define E164D_SERVER_H
+
+#include "base/reason.h"
+#include "base/status.h"
+#include "net/conf/conf.h"
+
+#include <stdbool.h>
+
+/*
+ * Serve until SIGTERM, SIGINT or `e164ctl stop`. SIGHUP and `e164ctl reload`
+ * read the settings again. Call server_block_signals before any thread is made.
+ * @param settings changed by a reload.
+ * @param config path of the settings file.
+ * @param must_restart out: true if the server stopped only because the state
+ * was fetched from another registrar: start the program again.
+ * @return OK after a clean stop; else the reason why it could not start.
+ */
+MUST_CHECK enum status server_run(struct conf *conf, const char *config,
+    bool *must_restart, struct reason *reason);
+
+/* Block the signals that server_run waits for. */
+void server_block_signals(void);
+
+#endif

@@ -1,0 +1,802 @@
+/*
+ * The life of a DNS UPDATE. Read the functions from "a message arrives" to "the
+ * answer": they stand in the order in which a message meets them.
+ *
+ *	update_handler_accept   parse the message
+ *	on_signed          check its signature
+ *	on_unsigned        refuse it, unless the user of a number shows a PIN
+ *	on_verified        take space for it, and have it read
+ *	on_read            a long message was read by another thread
+ *	on_subscriber_checked    another thread has checked the PIN of a user
+ *	submit_update      pass the request to the engine thread
+ *	on_decided         the engine thread returns it
+ *	resume             the query thread answers
+ *
+ * Undecided updates are bounded, and the OCNs share the space. Messages with
+ * PINs take long, so they have a smaller space besides. An update without space
+ * gets SERVFAIL at once. All of it runs on the query thread, except on_decided.
+ *
+ * The file is long because it follows one message from its start to its end.
+ */
+#include "e164d/update_handler.h"
+
+#include "base/check.h"
+#include "base/counter.h"
+#include "base/xalloc.h"
+#include "dns/message.h"
+#include "crypto/crypto.h"
+#include "e164d/deferred.h"
+#include "e164d/pin_worker.h"
+#include "e164d/update_reader.h"
+#include "e164d/ocn_quota.h"
+#include "e164d/subscriber_worker.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+#include "base/sys/log_limit.h"
+#include "nameserver/update.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/queue.h>
+
+enum {
+	SPARES_MAX = 128, /* kept for later updates */
+	LOG_MAX = 2000,   /* refusals that a handler logs in LOG_SPAN_S */
+};
+
+/* An update that the cluster has not decided yet. */
+struct update {
+	struct deferred deferred; /* first member */
+	struct submission submission;
+	struct update_handler *handler;
+	struct net_ticket *ticket;
+	TAILQ_ENTRY(update) entry; /* in unanswered or spares */
+	uint64_t since_ms;
+	size_t bytes; /* of space that it has; 0: none */
+	bool has_pin_space;
+	bool is_answered;
+	struct update_reading reading; /* the answer needs its message, too */
+	bool is_signed;                /* tsig and key are set */
+	struct tsig_state tsig;
+	struct tsig_key key;
+	struct subscriber_job subscriber; /* if it is not signed */
+};
+
+TAILQ_HEAD(update_list, update);
+
+struct update_handler {
+	const struct update_env *env;
+	struct update_list unanswered; /* oldest first */
+	struct update_list spares;     /* not in use */
+	unsigned n_spares;
+	struct ocn_quotas *quotas;
+	struct ocn_quotas *pin_quotas;
+	struct update_counters *counters;
+	struct log_limit logged;
+	uint8_t out[UPDATE_REPLY_MAX];
+};
+
+/* A message as it arrived, and space for its answer. */
+struct arrival {
+	const struct net_origin *origin;
+	struct message message;
+	struct tsig_state *tsig; /* for the caller */
+	uint8_t *out;
+	size_t cap;
+};
+
+_Static_assert((int)UPDATE_REPLY_MAX <= (int)NET_UDP_SPACE,
+    "an answer fits into a UDP message");
+_Static_assert(UPDATE_REPLY_MAX >= 512 + TSIG_LEN_MAX,
+    "there is space for every answer");
+
+static size_t on_unsigned(struct update_handler *handler,
+    const struct arrival *arrival);
+static size_t on_signed(struct update_handler *handler, const struct keyring *keyring,
+    const struct arrival *arrival);
+static size_t on_verified(struct update_handler *handler,
+    const struct arrival *arrival, struct tsig_state *tsig,
+    const struct keyring_key *key);
+static void on_read(struct deferred *deferred);
+static void on_subscriber_checked(struct deferred *deferred);
+static void submit_update(struct update *update);
+static void on_decided(struct submission *submission);
+static void resume(struct deferred *deferred);
+
+/* --- start and stop */
+
+struct update_handler *
+update_handler_create(const struct update_env *env,
+    struct update_counters *counters)
+{
+	struct update_handler *handler = xcalloc(1, sizeof *handler);
+
+	handler->env = env;
+	handler->counters = counters;
+	TAILQ_INIT(&handler->unanswered);
+	TAILQ_INIT(&handler->spares);
+	handler->quotas = ocn_quotas_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
+	handler->pin_quotas = ocn_quotas_create(UPDATE_PIN_MESSAGES_MAX,
+	    UPDATE_BYTES_MAX);
+	return handler;
+}
+
+void
+update_handler_destroy(struct update_handler *handler)
+{
+	struct update *update;
+
+	if (handler == NULL)
+		return;
+	require(TAILQ_EMPTY(&handler->unanswered));
+	while ((update = TAILQ_FIRST(&handler->spares)) != NULL) {
+		TAILQ_REMOVE(&handler->spares, update, entry);
+		arena_fini(&update->submission.arena);
+		free(update);
+	}
+	ocn_quotas_destroy(handler->quotas);
+	ocn_quotas_destroy(handler->pin_quotas);
+	free(handler);
+}
+
+/* --- memory of an update */
+
+static struct update *
+update_create(struct update_handler *handler)
+{
+	struct update *update = TAILQ_FIRST(&handler->spares);
+
+	if (update != NULL) {
+		TAILQ_REMOVE(&handler->spares, update, entry);
+		handler->n_spares--;
+		return update;
+	}
+	update = xcalloc(1, sizeof *update);
+	update->handler = handler;
+	arena_init(&update->submission.arena);
+	return update;
+}
+
+static void
+update_destroy(struct update *update)
+{
+	struct update_handler *handler = update->handler;
+	struct update_pins *pins = update->reading.pins.pins;
+
+	/* leave no PIN in memory; it points into our own copy of the message */
+	for (size_t i = 0; pins != NULL && i < pins->n; i++) {
+		struct blob pin = pins->pins[i].pin;
+		if (pin.len > 0)
+			sec_wipe((void *)(uintptr_t)pin.data, pin.len);
+	}
+	update->reading.pins.pins = NULL;
+	if (update->key.mac != NULL)
+		handler->env->tsig.mac->release(update->key.mac);
+	update->key.mac = NULL;
+	const struct actor *actor = &update->submission.request.actor;
+	if (update->has_pin_space)
+		ocn_quotas_release(handler->pin_quotas, actor, update->bytes);
+	if (update->bytes > 0)
+		ocn_quotas_release(handler->quotas, actor, update->bytes);
+	update->has_pin_space = false;
+	update->bytes = 0;
+	if (handler->n_spares == SPARES_MAX) {
+		arena_fini(&update->submission.arena);
+		free(update);
+		return;
+	}
+	arena_reset(&update->submission.arena);
+	TAILQ_INSERT_HEAD(&handler->spares, update, entry);
+	handler->n_spares++;
+}
+
+/* --- log */
+
+/* Log a refusal. @param key name of the key; NULL: the message is not signed.
+ * */
+static void
+log_refusal(enum log_id id, const struct dname *key, const char *client,
+    enum error_code error_code, const char *text)
+{
+	char name[NAME_TEXT_MAX] = "no key";
+	const struct log_field fields[] = {
+		log_text("key",
+		    key == NULL ? name : dname_format(name, sizeof name, key)),
+		log_text("client", client),
+		log_text("error", error_code_id(error_code)),
+		log_text("reason", text),
+	};
+
+	log_event(id, LOG_FIELDS(fields));
+}
+
+/* Log a refusal of a known key. Above LOG_MAX, refusals are only counted: a
+ * program that runs wild must not fill the disk. */
+static void
+log_refused(struct update_handler *handler, const struct dname *key,
+    const char *client, enum error_code error_code, const char *text)
+{
+	uint64_t now_ms = clock_mono_ms();
+	uint64_t n_dropped = log_limit_end(&handler->logged, now_ms);
+
+	if (n_dropped > 0) {
+		const struct log_field fields[] = {
+			log_number("count", n_dropped),
+			log_text("of", "update-refused"),
+			log_number("seconds", LOG_SPAN_S),
+		};
+		log_event(LOG_REPEATED, LOG_FIELDS(fields));
+	}
+	if (log_limit_admit(&handler->logged, LOG_MAX, now_ms))
+		log_refusal(LOG_UPDATE_REFUSED, key, client, error_code, text);
+}
+
+static void
+log_refused_update(const struct update *update, enum error_code error_code,
+    const char *text)
+{
+	char client[NET_ADDRESS_TEXT];
+
+	net_ticket_format(client, sizeof client, update->ticket);
+	if (update->is_signed)
+		log_refused(update->handler, &update->key.name, client, error_code,
+		    text);
+	else
+		log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, error_code, text);
+}
+
+/* --- writing answers */
+
+/* Write an answer to m. @param tsig signs it; NULL: the MAC of the request was
+ * not good, so the answer is not signed. @return its length. */
+static size_t
+write_answer(const struct update_env *env, const struct message *m,
+    struct tsig_state *tsig, struct update_answer answer, uint8_t *out,
+    size_t cap)
+{
+	size_t space = tsig == NULL ? 0 : tsig_space(tsig);
+	size_t len = update_reply(m, &answer, out, cap, space);
+
+	if (tsig == NULL)
+		return len;
+	struct writer w = writer_make(out, cap);
+	w.pos += len;
+	ensure(tsig_sign_reply(&w, &env->tsig, tsig, clock_wall_ms() / 1000) ==
+	    OK); /* update_reply has left the space for it */
+	return writer_len(&w);
+}
+
+/* Refuse an arrival whose sender is not known. It is logged all the same: a
+ * carrier with a wrong key or program will ask. The log itself limits how many
+ * lines strangers can cause. */
+static struct update_answer
+refuse_unverified(struct update_handler *handler, const struct arrival *arrival,
+    const struct dname *key, enum error_code error_code, const char *text)
+{
+	char client[NET_ADDRESS_TEXT];
+
+	counter_add(error_code == ERROR_CODE_FORMAT ? &handler->counters->malformed :
+					    &handler->counters->unverified,
+	    1);
+	log_refusal(LOG_UPDATE_UNVERIFIED, key,
+	    net_origin_format(client, sizeof client, arrival->origin), error_code,
+	    text);
+	return (struct update_answer){ error_code_rcode(error_code), error_code, text };
+}
+
+/* --- a message arrives */
+
+size_t
+update_handler_accept(struct update_handler *handler, const struct keyring *keyring,
+    const struct net_origin *origin, const uint8_t *in, size_t in_len,
+    uint8_t *out, size_t cap, struct tsig_state *tsig)
+{
+	struct arrival arrival = {
+		.origin = origin, .tsig = tsig, .out = out, .cap = cap
+	};
+
+	tsig->error = RCODE_BADKEY;
+	if (in_len < MESSAGE_HEADER || (in[2] & (FLAG_QR >> 8)) != 0)
+		return 0; /* responses are never answered */
+	counter_add(&handler->counters->received, 1);
+	enum status status = message_parse(&arrival.message, in, in_len);
+	arrival.message.is_encrypted = net_origin_is_tls(origin);
+	if (status != OK)
+		return write_answer(handler->env, &arrival.message, NULL,
+		    refuse_unverified(handler, &arrival, NULL, ERROR_CODE_FORMAT,
+			error_code_text(ERROR_CODE_FORMAT)),
+		    out, cap);
+	return arrival.message.tsig == 0 ? on_unsigned(handler, &arrival) :
+					   on_signed(handler, keyring, &arrival);
+}
+
+static const struct update_answer bad_version = { .rcode = RCODE_BADVERS,
+	.words = "" };
+
+static size_t
+on_unsigned(struct update_handler *handler, const struct arrival *arrival)
+{
+	struct update_refusal refusal = { .error_code = ERROR_CODE_NOT_SIGNED };
+	const struct message *m = &arrival->message;
+	struct update_answer answer = bad_version;
+
+	/* the user of a number has no key; a PIN never comes in clear text */
+	if (m->edns.version <= EDNS_VERSION && m->len <= UPDATE_SHORT_MAX &&
+	    m->counts[SECTION_ANSWER] > 0 &&
+	    net_origin_is_private(arrival->origin))
+		return on_verified(handler, arrival, NULL, NULL);
+	if (m->edns.version > EDNS_VERSION) {
+		counter_add(&handler->counters->unverified, 1);
+	} else {
+		if (update_check_zone(m, &handler->env->apex, &refusal) == OK)
+			reason_set(&refusal.reason, "%s",
+			    error_code_text(refusal.error_code));
+		answer = refuse_unverified(handler, arrival, NULL, refusal.error_code,
+		    refusal.reason.text);
+	}
+	return write_answer(handler->env, m, NULL, answer, arrival->out,
+	    arrival->cap);
+}
+
+/*
+ * Check the signature. RFC 8945 5.2 demands this order: key, MAC, time, and
+ * truncation last. The time of a message that is otherwise good is checked by
+ * the judge: a repeated message gets its first result, however late it comes.
+ */
+static size_t
+on_signed(struct update_handler *handler, const struct keyring *keyring,
+    const struct arrival *arrival)
+{
+	const struct message *m = &arrival->message;
+	struct tsig_state *signer = NULL; /* of the answer */
+	struct update_answer answer;
+	struct tsig tsig;
+	struct tsig_state state;
+	const struct keyring_key *key = NULL;
+
+	if (tsig_read(&tsig, m->bytes, m->len, m->tsig) != OK) {
+		answer = refuse_unverified(handler, arrival, NULL, ERROR_CODE_FORMAT,
+		    "the TSIG record is malformed");
+		goto refused;
+	}
+	key = keyring_find(keyring, &tsig.key);
+	if (tsig_check(&state, &handler->env->tsig, m, &tsig,
+		key != NULL ? &key->tsig : NULL) != OK) {
+		answer = refuse_unverified(handler, arrival, &tsig.key,
+		    ERROR_CODE_FORMAT,
+		    "its MAC is longer than the algorithm's, or shorter than "
+		    "half of it");
+		goto refused;
+	}
+	if (state.error == RCODE_BADKEY || state.error == TSIG_BADSIG) {
+		answer = refuse_unverified(handler, arrival, &tsig.key,
+		    ERROR_CODE_BAD_SIGNATURE,
+		    state.error == RCODE_BADKEY ?
+			"BADKEY: no such key is in force" :
+			"BADSIG: signed with another secret");
+		/* these answers are never signed (RFC 8945 5.3.2) */
+		size_t len = update_reply(m, &answer, arrival->out,
+		    arrival->cap, tsig_error_space(&tsig));
+		struct writer w = writer_make(arrival->out, arrival->cap);
+		w.pos += len;
+		tsig_write_error(&w, &tsig, state.error);
+		return writer_len(&w);
+	}
+	signer = &state;
+	/* the judge takes a time of 0 for "not signed": refuse it here */
+	if (state.error == RCODE_BADTRUNC || state.time_signed_s == 0) {
+		bool is_late = !tsig_check_time(&state, clock_wall_ms() / 1000);
+		answer = refuse_unverified(handler, arrival, &tsig.key,
+		    is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_BAD_SIGNATURE,
+		    is_late ? error_code_text(ERROR_CODE_BAD_TIME) :
+			      "BADTRUNC: too little of the MAC");
+		goto refused;
+	}
+	*arrival->tsig = state;
+	answer = bad_version;
+	if (m->edns.version <= EDNS_VERSION)
+		return on_verified(handler, arrival, &state, key);
+refused:
+	return write_answer(handler->env, m, signer, answer, arrival->out,
+	    arrival->cap);
+}
+
+/*
+ * Set the id by which the cluster recognises a repeated message. It is made from
+ * the whole MAC, so it does not depend on how much of the MAC was sent.
+ */
+static void
+set_request_id(struct hash *out, const struct update_env *env,
+    const struct keyring_key *key, const struct tsig_state *tsig)
+{
+	uint8_t bytes[DNAME_MAX + 4 + MAC_MAX];
+	struct writer w = writer_make(bytes, sizeof bytes);
+
+	write_bytes(&w, key->tsig.name.bytes, key->tsig.name.len);
+	write_u32(&w, key->version);
+	write_bytes(&w, tsig->mac, tsig->mac_full_len);
+	ensure(!w.bad);
+	env->hash->blake2b(out, bytes, writer_len(&w));
+}
+
+/* Keep the message and its key, for the reader and for the answer. @param tsig
+ * NULL: it is not signed. */
+static void
+keep_message(struct update *update, const struct arrival *arrival,
+    const struct tsig_state *tsig)
+{
+	const struct update_env *env = update->handler->env;
+	struct message message = arrival->message;
+
+	message.bytes = arena_copy(&update->submission.arena, message.bytes,
+	    message.len);
+	update->reading = (struct update_reading){
+		.pins = { .submission = &update->submission },
+		.message = message,
+		.apex = &env->apex,
+		.is_private = net_origin_is_private(arrival->origin),
+		.can_check_pins = env->pins != NULL,
+	};
+	if (tsig == NULL)
+		return;
+	update->tsig = *tsig;
+	update->key = *tsig->key;
+	update->key.mac = env->tsig.mac->hold(tsig->key->mac);
+	update->tsig.key = &update->key;
+}
+
+/* Take space for a message, before any work is done for it. update_destroy gives
+ * the space back. @return false if too many updates are undecided, in all or of
+ * this OCN. */
+static bool
+take_space(struct update *update, const struct message *m)
+{
+	size_t bytes = update_read_space(m);
+
+	if (!ocn_quotas_acquire(update->handler->quotas,
+		&update->submission.request.actor, bytes))
+		return false;
+	update->bytes = bytes;
+	return true;
+}
+
+/* The same for a message that has PINs; others need no such space. */
+static bool
+take_pin_space(struct update *update)
+{
+	if (update->reading.pins.pins != NULL)
+		update->has_pin_space = ocn_quotas_acquire(update->handler->pin_quotas,
+		    &update->submission.request.actor, update->bytes);
+	return update->reading.pins.pins == NULL || update->has_pin_space;
+}
+
+/* Defer the answer. @return false: too many are deferred. */
+static bool
+defer_answer(struct update *update, const struct net_origin *origin)
+{
+	update->ticket = net_defer(origin, &update->deferred);
+	if (update->ticket == NULL)
+		return false;
+	update->is_answered = false;
+	update->since_ms = clock_mono_ms();
+	TAILQ_INSERT_TAIL(&update->handler->unanswered, update, entry);
+	return true;
+}
+
+/* Count a refusal. @return the answer. */
+static struct update_answer
+refuse(struct update_handler *handler, const struct update_refusal *refusal)
+{
+	if (refusal->error_code == ERROR_CODE_NOT_DECIDED)
+		counter_add(&handler->counters->undecided, 1);
+	else if (refusal->error_code == ERROR_CODE_PIN_WRONG ||
+	    refusal->error_code == ERROR_CODE_PIN_LOCKED)
+		counter_add(&handler->counters->unverified, 1);
+	else
+		counter_add(&handler->counters->malformed, 1);
+	return (struct update_answer){ error_code_rcode(refusal->error_code),
+		refusal->error_code, refusal->reason.text };
+}
+
+static const struct update_refusal no_space = { .error_code = ERROR_CODE_NOT_DECIDED,
+	.reason = { "too many changes at the same time: try again" } };
+static const struct update_refusal read_only = { .error_code = ERROR_CODE_NOT_AUTHORISED,
+	.reason = { "this key may only read" } };
+
+/* The refusal for a user's PIN. NULL: there is none. */
+static const struct update_refusal *
+subscriber_refusal(enum subscriber_result result)
+{
+	static const struct update_refusal wrong = { .error_code = ERROR_CODE_PIN_WRONG,
+		.reason = { "the PIN or port code is wrong, or none is set" } };
+	static const struct update_refusal paused = { .error_code = ERROR_CODE_PIN_LOCKED,
+		.reason = {
+		    "too many wrong PINs from this address: try later" } };
+
+	if (result == SUBSCRIBER_WRONG)
+		return &wrong;
+	if (result == SUBSCRIBER_PAUSED)
+		return &paused;
+	return result == SUBSCRIBER_BUSY ? &no_space : NULL;
+}
+
+static void
+post_subscriber(struct subscriber_job *job)
+{
+	net_post(job->arg);
+}
+
+/* Have the PIN of a user checked, and go on in on_subscriber_checked. @return as
+ * read_now. */
+static const struct update_refusal *
+check_subscriber(struct update *update, const struct net_origin *origin)
+{
+	struct subscriber_worker *subscribers = update->handler->env->subscribers;
+	const struct update_pin *pin = &update->reading.pins.pins->pins[0];
+	const struct client_key client = net_origin_client(origin);
+
+	enum subscriber_result result = subscriber_worker_ask(subscribers, &client);
+	if (result != SUBSCRIBER_WAITS)
+		return subscriber_refusal(result);
+	if (!defer_answer(update, origin))
+		return &no_space;
+	update->deferred.resume = on_subscriber_checked;
+	update->subscriber = (struct subscriber_job){ .client = client,
+		.number = pin->verdict->number,
+		.pin = pin->pin,
+		.done = post_subscriber,
+		.arg = update->ticket };
+	subscriber_worker_submit(subscribers, &update->subscriber);
+	return NULL;
+}
+
+/* Read a message and submit its request. @return NULL: resume() answers; or why
+ * it is refused. */
+static const struct update_refusal *
+read_now(struct update *update, const struct net_origin *origin)
+{
+	update_reading_run(&update->reading);
+	if (update->reading.refusal.error_code != ERROR_CODE_NONE)
+		return &update->reading.refusal;
+	if (!update->is_signed)
+		return check_subscriber(update, origin);
+	if (!take_pin_space(update) || !defer_answer(update, origin))
+		return &no_space;
+	submit_update(update);
+	return NULL;
+}
+
+/* Have another thread read a message, and go on in on_read. @return as
+ * read_now. */
+static const struct update_refusal *
+read_later(struct update *update, const struct net_origin *origin)
+{
+	if (!defer_answer(update, origin))
+		return &no_space;
+	update->deferred.resume = on_read;
+	update->reading.ticket = update->ticket;
+	update_reader_submit(update->handler->env->reader, &update->reading);
+	return NULL;
+}
+
+/* Make a request of a message with a good signature, and submit it. @param
+ * tsig, key NULL: the user of a number may have sent it. */
+static size_t
+on_verified(struct update_handler *handler, const struct arrival *arrival,
+    struct tsig_state *tsig, const struct keyring_key *key)
+{
+	const struct message *m = &arrival->message;
+	const struct update_refusal *refusal = &no_space;
+	struct update *update = update_create(handler);
+	struct request *request = &update->submission.request;
+	char client[NET_ADDRESS_TEXT];
+
+	*request = (struct request){ .channel = CHANNEL_UPDATE };
+	update->is_signed = tsig != NULL;
+	if (tsig != NULL) {
+		net_origin_trust(arrival->origin);
+		request->time_signed_s = tsig->time_signed_s;
+		request->fudge_s = tsig->fudge_s;
+		keyring_actor(&request->actor, key);
+		set_request_id(&request->id, handler->env, key, tsig);
+	} else {
+		sec_random(&request->id, sizeof request->id);
+	}
+	if (key != NULL && key->only_reads) {
+		refusal = &read_only; /* it would take space, and a slot */
+	} else if (take_space(update, m)) {
+		keep_message(update, arrival, tsig);
+		refusal = m->len > UPDATE_SHORT_MAX ?
+		    read_later(update, arrival->origin) :
+		    read_now(update, arrival->origin);
+	}
+	if (refusal == NULL)
+		return 0;
+	struct update_answer answer;
+	if (tsig == NULL) {
+		answer = refuse_unverified(handler, arrival, NULL, refusal->error_code,
+		    refusal->reason.text);
+	} else {
+		answer = refuse(handler, refusal);
+		log_refused(handler, &tsig->key->name,
+		    net_origin_format(client, sizeof client, arrival->origin),
+		    answer.error_code, answer.words);
+	}
+	size_t len = write_answer(handler->env, m, tsig, answer, arrival->out,
+	    arrival->cap);
+	update_destroy(update);
+	return len;
+}
+
+/* --- the cluster decides */
+
+/* Pass the request to the engine thread, through the PIN worker if it has
+ * PINs. */
+static void
+submit_update(struct update *update)
+{
+	struct update_handler *handler = update->handler;
+	struct submission *submission = &update->submission;
+	struct pin_job *pins = &update->reading.pins;
+
+	update->deferred.resume = resume;
+	submission->outcome.reason.text[0] = '\0';
+	submission->done = on_decided;
+	submission->arg = update;
+	if (pins->pins == NULL || pins->n_done == pins->pins->n) {
+		engine_thread_submit(handler->env->writer, submission);
+		return;
+	}
+	pins->since_ms = update->since_ms;
+	pin_worker_submit(handler->env->pins, pins);
+}
+
+/* The request comes back, on the thread that has decided it: only pass it on to
+ * the query thread. */
+static void
+on_decided(struct submission *submission)
+{
+	struct update *update = submission->arg;
+
+	struct pin_job *pins = &update->reading.pins;
+
+	if (submission->status == ERR_STALE && pins->pins != NULL &&
+	    update->is_signed &&
+	    pin_worker_again(update->handler->env->pins, pins))
+		return;
+	net_post(update->ticket);
+}
+
+/* --- the answer */
+
+/* Make the answer of a request that came back; count and log it. */
+static struct update_answer
+make_answer(struct update *update)
+{
+	const struct submission *submission = &update->submission;
+	const struct outcome *outcome = &submission->outcome;
+	struct update_handler *handler = update->handler;
+	struct update_answer answer = { outcome->rcode, outcome->error_code,
+		outcome->reason.text };
+
+	if (submission->status != OK) {
+		/* The reason may name a path: it is for the log. The client
+		 * gets a general text. */
+		const char *general = status_text(submission->status);
+		counter_add(&handler->counters->undecided, 1);
+		log_refused_update(update, ERROR_CODE_NOT_DECIDED,
+		    answer.words[0] != '\0' ? answer.words : general);
+		return (struct update_answer){ RCODE_SERVFAIL,
+			ERROR_CODE_NOT_DECIDED, general };
+	}
+	if (outcome->validated == VALIDATED_REPEAT)
+		counter_add(&handler->counters->repeated, 1);
+	if (outcome->rcode == RCODE_NOERROR) {
+		counter_add(&handler->counters->done, 1);
+		/* The words of an undo sum up its warnings. */
+		if (outcome->n_warnings == 0 || answer.words[0] != '\0' ||
+		    submission->request.actor.role != ROLE_AUTHORITY)
+			return answer;
+		answer.words = outcome->warnings[0].reason.text;
+		const struct log_field fields[] = {
+			log_text("warning", answer.words),
+			log_number("count", outcome->n_warnings),
+		};
+		if (!outcome->is_dry) /* nsupdate does not show the words */
+			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
+		return answer;
+	}
+	counter_add(&handler->counters->refused, 1);
+	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */
+	if (outcome->error_code == ERROR_CODE_BAD_TIME)
+		update->tsig.error = RCODE_BADTIME;
+	if (answer.words[0] == '\0')
+		answer.words = error_code_text(outcome->error_code);
+	if (outcome->validated != VALIDATED_REPEAT) /* else it was logged before */
+		log_refused_update(update, outcome->error_code, answer.words);
+	return answer;
+}
+
+static void
+send_answer(struct update *update, struct update_answer answer)
+{
+	struct update_handler *handler = update->handler;
+
+	TAILQ_REMOVE(&handler->unanswered, update, entry);
+	update->is_answered = true;
+	size_t len = write_answer(handler->env, &update->reading.message,
+	    update->is_signed ? &update->tsig : NULL, answer, handler->out,
+	    sizeof handler->out);
+	net_reply(update->ticket, handler->out, len);
+}
+
+/* Another thread is done with a message: submit it, or refuse it. */
+static void
+on_read(struct deferred *deferred)
+{
+	struct update *update = (struct update *)deferred;
+	const struct update_refusal *refusal = &update->reading.refusal;
+
+	/* a client that was told SERVFAIL must not find the change made later
+	 */
+	if (!update->is_answered && refusal->error_code == ERROR_CODE_NONE) {
+		if (take_pin_space(update)) {
+			submit_update(update);
+			return;
+		}
+		refusal = &no_space;
+	}
+	if (!update->is_answered) {
+		struct update_answer answer = refuse(update->handler, refusal);
+		log_refused_update(update, answer.error_code, answer.words);
+		send_answer(update, answer);
+	}
+	net_release(update->ticket);
+	update_destroy(update);
+}
+
+static void
+on_subscriber_checked(struct deferred *deferred)
+{
+	struct update *update = (struct update *)deferred;
+	const struct update_refusal *refusal = subscriber_refusal(update->subscriber
+								.result);
+	struct pin_job *pins = &update->reading.pins;
+
+	if (refusal != NULL) {
+		update->reading.refusal = *refusal;
+	} else {
+		pins->pins->pins[0].verdict->finding = PIN_IS_RIGHT;
+		pins->pins->pins[0].verdict->verifier = update->subscriber.verifier;
+		pins->n_done = 1;
+	}
+	on_read(deferred);
+}
+
+static void
+resume(struct deferred *deferred)
+{
+	struct update *update = (struct update *)deferred;
+
+	if (!update->is_answered)
+		send_answer(update, make_answer(update));
+	net_release(update->ticket);
+	update_destroy(update);
+}
+
+void
+update_handler_tick(struct update_handler *handler)
+{
+	static const char text[] = "not decided in time: try again";
+	uint64_t now_ms = clock_mono_ms();
+	struct update *update;
+
+	while ((update = TAILQ_FIRST(&handler->unanswered)) != NULL &&
+	    now_ms - update->since_ms >= UPDATE_HELD_MS) {
+		counter_add(&handler->counters->undecided, 1);
+		log_refused_update(update, ERROR_CODE_NOT_DECIDED, text);
+		send_answer(update,
+		    (struct update_answer){
+			RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, text });
+	}
+}

@@ -1,0 +1,135 @@
+/*
+ * Reads UPDATE messages, long ones on a worker.
+ */
+#include "e164d/update_reader.h"
+
+#include "base/check.h"
+#include "e164d/ocn_quota.h"
+#include "rules/subscriber_rule.h"
+#include "model/pin.h"
+
+#include <stddef.h>
+
+enum { SUBSCRIBER_SECRETS_MAX = 3 }; /* the PIN, a new one, and a port code */
+
+/* Whether a request without a key has only lines that a user may send. */
+static bool
+is_for_subscribers(const struct request *request, const struct update_pins *pins)
+{
+	struct blob number;
+
+	if (request->n_verdicts > 1 || pins->n > SUBSCRIBER_SECRETS_MAX)
+		return false;
+	for (size_t i = 0; i < request->n_prereqs; i++) {
+		if (name_classify(request->prereqs[i].owner).kind !=
+		    NAME_DRY_RUN)
+			return false;
+	}
+	for (size_t i = 0; i < request->n_changes; i++) {
+		if (!subscriber_rule_allows(&request->changes[i], &number) ||
+		    !blob_equal(number, request->verdicts[0].number))
+			return false;
+	}
+	return true;
+}
+
+/* Whether the user sets a PIN that would not work without a key. */
+static bool
+sets_short_pin(const struct update_pins *pins)
+{
+	for (size_t i = 1; i < pins->n; i++) {
+		if (pins->pins[i].pin.len < PIN_SUBSCRIBER_MIN)
+			return true;
+	}
+	return false;
+}
+
+/* Check a message without a signature. If it cannot succeed, refuse it before
+ * its PIN costs a hash. */
+static enum status
+check_subscriber(struct update_reading *reading)
+{
+	const struct request *request = &reading->pins.submission->request;
+	const struct update_pins *pins = reading->pins.pins;
+	struct update_refusal *refusal = &reading->refusal;
+	const char *text = NULL;
+
+	if (request->n_verdicts == 0) {
+		refusal->error_code = ERROR_CODE_NOT_SIGNED;
+	} else if (!is_for_subscribers(request, pins)) {
+		refusal->error_code = ERROR_CODE_NOT_AUTHORISED;
+		text = SUBSCRIBER_RULE_TEXT;
+	} else if (sets_short_pin(pins)) {
+		refusal->error_code = ERROR_CODE_PIN_INVALID;
+		text = "a user's new PIN has 10 characters or more";
+	} else if (pins->pins[0].class.kind != NAME_PIN ||
+	    pins->pins[0].pin.len == 0) {
+		refusal->error_code = ERROR_CODE_PIN_WRONG;
+	} else {
+		return OK;
+	}
+	reason_set(&refusal->reason, "%s",
+	    text != NULL ? text : error_code_text(refusal->error_code));
+	return ERR_REFUSED;
+}
+
+static enum status
+read_request(struct update_reading *reading)
+{
+	struct arena *arena = &reading->pins.submission->arena;
+	struct request *request = &reading->pins.submission->request;
+	struct update_refusal *refusal = &reading->refusal;
+
+	enum status status = update_read(arena, request, &reading->message,
+	    reading->apex, refusal);
+	if (status != OK)
+		return status;
+	bool is_subscriber = request->actor.role == ROLE_NONE;
+	if (!is_subscriber && request->actor.role != ROLE_CARRIER &&
+	    request->actor.role != ROLE_AUTHORITY) {
+		refusal->error_code = ERROR_CODE_NOT_AUTHORISED;
+		reason_set(&refusal->reason, "this key may change nothing");
+		return ERR_REFUSED;
+	}
+	/* PINs leave the request here: only the PIN worker sees them */
+	status = update_extract_pins(arena, request, &reading->pins.pins, refusal);
+	if (status == OK && is_subscriber)
+		status = check_subscriber(reading);
+	if (status != OK || reading->pins.pins == NULL)
+		return status;
+	bool is_protected = !reading->pins.pins->is_private ||
+	    reading->is_private;
+	if (is_protected && reading->can_check_pins)
+		return OK;
+	refusal->error_code = ERROR_CODE_PIN_UNPROTECTED;
+	reason_set(&refusal->reason, "%s", error_code_text(refusal->error_code));
+	return ERR_REFUSED;
+}
+
+void
+update_reading_run(struct update_reading *reading)
+{
+	reading->refusal = (struct update_refusal){ .error_code = ERROR_CODE_NONE };
+	enum status status = read_request(reading);
+	ensure((status == OK) == (reading->refusal.error_code == ERROR_CODE_NONE));
+}
+
+static void
+read_long(void *arg)
+{
+	struct update_reading *reading = arg;
+
+	update_reading_run(reading);
+	net_post(reading->ticket);
+}
+
+void
+update_reader_submit(struct work_queue *queue, struct update_reading *reading)
+{
+	struct pin_job *pins = &reading->pins;
+
+	pins->queued = (struct work_item){ .run = read_long,
+		.arg = reading,
+		.account = ocn_account(&pins->submission->request.actor) };
+	work_queue_add(queue, &pins->queued);
+}

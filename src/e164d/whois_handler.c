@@ -1,0 +1,304 @@
+/*
+ * The jobs that look up the data of whois queries.
+ */
+#include "e164d/whois_handler.h"
+
+#include "base/arena.h"
+#include "base/xalloc.h"
+#include "e164d/deferred.h"
+#include "e164d/tables.h"
+#include "e164d/ocn_quota.h"
+#include "e164d/subscriber_worker.h"
+#include "nameserver/available.h"
+#include "nameserver/history.h"
+#include "nameserver/whois.h"
+#include "crypto/crypto.h"
+#include "base/sys/work_queue.h"
+
+#include <pthread.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct job {
+	struct deferred deferred; /* first member */
+	struct whois_handler *handler;
+	struct whois_requester requester;
+	struct net_ticket *ticket;
+	enum query_zone zone;
+	struct owner owner;
+	struct history_reader reader;
+	struct cookie cookie;
+	struct arena arena; /* holds message and data */
+	uint8_t *message;
+	size_t message_len;
+	struct actor asks;    /* only role and OCN */
+	struct subscriber_job subscriber; /* pin.len 0: the query has no PIN */
+	enum status status;
+	struct whois whois;
+	struct work_item queued;
+};
+
+struct whois_handler {
+	const struct query_env *env;
+	struct service *service;
+	struct work_queue *queue;
+	pthread_mutex_t mutex;
+	struct ocn_quotas *quotas; /* of unanswered queries; under the mutex */
+};
+
+/* --- on a worker */
+
+static enum status
+on_first_node(void *arg, struct blob owner, const struct node *node)
+{
+	bool *exists = arg;
+
+	(void)owner;
+	(void)node;
+	*exists = true;
+	return ERR_EXISTS; /* ends the walk */
+}
+
+static enum status
+source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	struct service *service = arg;
+
+	return service_get(service, owner, arena, out);
+}
+
+static enum status
+source_exists(void *arg, struct blob owner, bool *out)
+{
+	struct service *service = arg;
+	struct reason reason;
+
+	*out = false;
+	enum status status = service_walk(service, owner, on_first_node, out,
+	    &reason);
+	return *out ? OK : status;
+}
+
+static enum status
+find_whois(struct job *job)
+{
+	const struct whois_source source = {
+		.arg = job->handler->service,
+		.get = source_get,
+		.exists = source_exists,
+		.is_for_subscriber = job->subscriber.result == SUBSCRIBER_RIGHT,
+	};
+
+	return whois_find(&job->whois, &job->arena, &source,
+	    owner_blob(&job->owner));
+}
+
+static enum status
+find_history(struct job *job)
+{
+	const struct history_source source = service_history(job->handler
+								 ->service);
+
+	return history_find(&job->whois, &job->arena, &source,
+	    owner_blob(&job->owner), &job->reader);
+}
+
+static enum status
+find_free(struct job *job)
+{
+	struct service *service = job->handler->service;
+	const struct image_version *version = publish_acquire_shared(service->publish);
+	uint64_t random;
+
+	if (version == NULL)
+		return ERR_BUSY;
+	sec_random(&random, sizeof random);
+	available_find(&job->whois, &job->arena, version, owner_blob(&job->owner),
+	    job->requester.transport != QUERY_UDP ? AVAILABLE_TCP : AVAILABLE_UDP, random);
+	publish_release_shared(service->publish, version);
+	return OK;
+}
+
+static enum status
+find(struct job *job)
+{
+	if (job->zone == QUERY_TABLES)
+		return tables_find(&job->whois, &job->arena, job->handler->service,
+		    owner_blob(&job->owner), &job->reader);
+	if (job->zone == QUERY_AVAILABLE)
+		return find_free(job);
+	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
+}
+
+static void
+look_up(void *arg)
+{
+	struct job *job = arg;
+
+	job->status = find(job);
+	job->whois.is_for_subscriber = job->subscriber.result == SUBSCRIBER_RIGHT;
+	/* with another PIN the data may be those of the next user */
+	if (job->whois.is_for_subscriber &&
+	    !subscriber_worker_is_current(job->requester.subscribers, &job->subscriber))
+		job->status = ERR_STALE;
+	net_post(job->ticket);
+}
+
+/* --- any thread */
+
+/* The answer for a PIN that is not right. @return ERR_BUSY: SERVFAIL. */
+static enum status
+refuse_subscriber(struct whois *out, enum subscriber_result result)
+{
+	*out = (struct whois){ .is_paused = result == SUBSCRIBER_PAUSED };
+	return result == SUBSCRIBER_BUSY ? ERR_BUSY : ERR_REFUSED;
+}
+
+static void
+on_subscriber_checked(struct subscriber_job *subscriber)
+{
+	struct job *job = subscriber->arg;
+
+	if (subscriber->result == SUBSCRIBER_RIGHT) {
+		work_queue_add(job->handler->queue, &job->queued);
+		return;
+	}
+	if (refuse_subscriber(&job->whois, subscriber->result) == ERR_BUSY)
+		job->status = ERR_BUSY;
+	net_post(job->ticket);
+}
+
+/* --- the query threads */
+
+static void
+job_destroy(struct job *job)
+{
+	struct whois_handler *handler = job->handler;
+
+	pthread_mutex_lock(&handler->mutex);
+	ocn_quotas_release(handler->quotas, &job->asks, 0);
+	pthread_mutex_unlock(&handler->mutex);
+	sec_wipe(job->message, job->message_len);
+	arena_fini(&job->arena);
+	free(job);
+}
+
+static void
+resume(struct deferred *deferred)
+{
+	struct job *job = (struct job *)deferred;
+	struct query_view view = *job->requester.view;
+	struct query_result result;
+	size_t cap = job->requester.transport != QUERY_UDP ? NET_TCP_MAX :
+							 NET_UDP_SPACE;
+	uint8_t *out = arena_alloc(&job->arena, cap);
+
+	view.whois = &job->whois;
+	view.admitted = &job->cookie;
+	if (job->status != OK)
+		view.version = NULL; /* makes the answer SERVFAIL */
+	size_t len = query_answer(job->handler->env, &view, job->requester.transport,
+	    job->message, job->message_len, out, cap, &result);
+	query_count(job->requester.counters, job->requester.transport, &result, len);
+	if (len > 0)
+		net_reply(job->ticket, out, len);
+	net_release(job->ticket);
+	job_destroy(job);
+}
+
+static struct job *
+job_create(struct whois_handler *handler, const struct history_reader *reader)
+{
+	struct actor asks = { .role = ROLE_NONE };
+
+	if (reader->is_authority)
+		asks.role = ROLE_AUTHORITY;
+	else if (reader->ocn[0] != '\0')
+		asks.role = ROLE_CARRIER;
+	memcpy(asks.ocn, reader->ocn, sizeof asks.ocn);
+	pthread_mutex_lock(&handler->mutex);
+	bool has_space = ocn_quotas_acquire(handler->quotas, &asks, 0);
+	pthread_mutex_unlock(&handler->mutex);
+	if (!has_space)
+		return NULL;
+	struct job *job = xcalloc(1, sizeof *job);
+	job->deferred.resume = resume;
+	job->handler = handler;
+	job->asks = asks;
+	job->queued = (struct work_item){
+		.run = look_up, .arg = job, .account = ocn_account(&asks)
+	};
+	arena_init(&job->arena);
+	return job;
+}
+
+enum status
+whois_handler_accept(struct whois_handler *handler, const struct whois_requester *requester,
+    const struct net_origin *origin, struct blob in,
+    const struct query_result *wanted, struct whois *refusal)
+{
+	const struct client_key client = net_origin_client(origin);
+
+	if (wanted->pin.len > 0) {
+		enum subscriber_result result = net_origin_is_private(origin) ?
+		    subscriber_worker_ask(requester->subscribers, &client) :
+		    SUBSCRIBER_WRONG;
+		if (result != SUBSCRIBER_WAITS)
+			return refuse_subscriber(refusal, result);
+	}
+	struct job *job = job_create(handler, &wanted->reader);
+	if (job == NULL)
+		return ERR_BUSY;
+	job->requester = *requester;
+	job->zone = wanted->whois_zone;
+	job->owner = wanted->whois_owner;
+	job->reader = wanted->reader;
+	job->cookie = wanted->cookie;
+	job->message = arena_copy(&job->arena, in.data, in.len);
+	job->message_len = in.len;
+	job->ticket = net_defer(origin, &job->deferred);
+	if (job->ticket == NULL) {
+		job_destroy(job);
+		return ERR_BUSY;
+	}
+	if (wanted->pin.len == 0) {
+		work_queue_add(job->handler->queue, &job->queued);
+		return OK;
+	}
+	job->subscriber = (struct subscriber_job){ .client = client,
+		.number = whois_subject(owner_blob(&job->owner)),
+		.pin = { job->message + (wanted->pin.data - in.data),
+		    wanted->pin.len },
+		.done = on_subscriber_checked,
+		.arg = job };
+	subscriber_worker_submit(requester->subscribers, &job->subscriber);
+	return OK;
+}
+
+/* --- start and stop */
+
+struct whois_handler *
+whois_handler_start(const char *name, const struct query_env *env,
+    struct service *service)
+{
+	struct whois_handler *handler = xcalloc(1, sizeof *handler);
+
+	handler->env = env;
+	handler->service = service;
+	handler->queue = work_queue_create(name, WORK_NORMAL);
+	pthread_mutex_init(&handler->mutex, NULL);
+	handler->quotas = ocn_quotas_create(WHOIS_JOBS_MAX, 0);
+	return handler;
+}
+
+void
+whois_handler_stop(struct whois_handler *handler)
+{
+	if (handler == NULL)
+		return;
+	work_queue_destroy(handler->queue);
+	pthread_mutex_destroy(&handler->mutex);
+	ocn_quotas_destroy(handler->quotas);
+	free(handler);
+}

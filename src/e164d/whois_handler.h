@@ -1,0 +1,64 @@
+/*
+ * Queries that take longer: for whois data, for the history of a number, for
+ * free numbers and for tables. They read the disk or search. So a query thread
+ * does not answer them itself: it passes the query to a worker, and answers
+ * when the data come back. There is a handler with a work queue for each of the
+ * four kinds, so that no kind waits for the others. If too many queries wait
+ * there, the answer is SERVFAIL. The OCNs share the space and take turns; all
+ * queries without a key count as one more. A query with a PIN enters only after
+ * e164d/subscriber_worker.h has found the PIN right.
+ *
+ *	query thread                               worker
+ *	query_answer: wants_whois
+ *	whois_handler_accept: net_defer, queue -------> whois_find: store, image
+ *	resume (e164d/deferred.h) <-- net_post -----
+ *	    query_answer with the data, net_reply
+ */
+#ifndef E164D_WHOIS_HANDLER_H
+#define E164D_WHOIS_HANDLER_H
+
+#include "base/status.h"
+#include "net/net.h"
+#include "nameserver/query.h"
+#include "nameserver/query_counters.h"
+#include "replica/service/service.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries of a handler */
+
+struct subscriber_worker;
+struct whois_handler;
+
+/* The parts of the query thread that the answer needs; they must outlive it. */
+struct whois_requester {
+	const struct query_view *view; /* set while resume() runs */
+	struct query_counters *counters;
+	struct subscriber_worker *subscribers;
+	enum query_transport transport;
+};
+
+/*
+ * Create a handler.
+ * @param name of its work queue.
+ * @param env, service must outlive it.
+ */
+struct whois_handler *whois_handler_start(const char *name,
+    const struct query_env *env, struct service *service);
+
+/* Free a handler. All queries must have been answered. NULL is allowed. */
+void whois_handler_stop(struct whois_handler *handler);
+
+/*
+ * Answer a query later. Called by the query thread that has it.
+ * @param in the query; copied.
+ * @param wanted the result of query_answer.
+ * @param refusal out, with ERR_REFUSED: the data for query_answer.
+ * @return OK; ERR_REFUSED; ERR_BUSY: too many queries are unanswered.
+ */
+MUST_CHECK enum status whois_handler_accept(struct whois_handler *handler,
+    const struct whois_requester *requester, const struct net_origin *origin,
+    struct blob in, const struct query_result *wanted, struct whois *refusal);
+
+#endif

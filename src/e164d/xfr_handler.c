@@ -1,0 +1,531 @@
+/*
+ * One job runs while there are transfers. It gives each a turn, then waits
+ * until one of them can go on.
+ */
+#include "e164d/xfr_handler.h"
+
+#include "base/check.h"
+#include "base/counter.h"
+#include "base/xalloc.h"
+#include "dns/message.h"
+#include "net/tcp.h"
+#include "nameserver/query_tsig.h"
+#include "e164d/deferred.h"
+#include "e164d/ocn_quota.h"
+#include "base/sys/thread.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+#include "base/sys/work_queue.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/queue.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+enum {
+	PIECE = 64 * 1024, /* bytes that are sent in one turn */
+	BUFFER = PIECE + TCP_PREFIX + MESSAGE_MAX,
+	TICK_MS = 50, /* between two checks for slow clients */
+};
+
+struct transfer {
+	struct deferred deferred; /* first member */
+	struct xfr_handler *handler;
+	struct net_ticket *ticket;
+	TAILQ_ENTRY(transfer) entry;
+	char client[NET_ADDRESS_TEXT];
+	struct arena arena; /* for xfr_create */
+	struct xfr_config config;
+	struct message message;
+	struct tsig_key key;
+	struct actor asks;
+	bool has_space;
+	bool is_done;
+	/* used by the job alone: */
+	int fd;
+	struct xfr *xfr;                     /* NULL: not begun yet */
+	const struct image_version *version; /* pinned; NULL: released */
+	size_t used;     /* bytes of the image at the beginning */
+	uint8_t *buffer; /* BUFFER bytes */
+	size_t start;    /* of the bytes that are not sent yet */
+	size_t end;
+	bool is_filled;     /* the buffer is being sent, else filled */
+	bool is_last;       /* the buffer ends the transfer */
+	bool is_waiting;    /* until the client reads */
+	uint64_t moved_ms;  /* when the client last read something */
+	uint64_t filled_ms; /* when the buffer was filled */
+	uint64_t bytes;
+};
+
+TAILQ_HEAD(transfer_list, transfer);
+
+struct xfr_handler {
+	const struct query_env *env;
+	struct service *service;
+	struct feed_source feed;
+	struct work_queue *work;
+	struct work_item job;
+	int wakeup; /* signalled when a transfer is queued */
+	/* used by the job alone: */
+	struct transfer_list transfers;
+	struct diffs diffs;
+	bool is_crowded; /* some transfers wait for a place */
+	pthread_mutex_t mutex;
+	/* under the mutex: */
+	struct transfer_list queue; /* new ones */
+	unsigned n;                 /* all transfers */
+	struct ocn_quotas *quotas;  /* those of carriers */
+	uint32_t write_ms;          /* tcp.write */
+	uint64_t end_ms;            /* when all transfers are cut off */
+};
+
+/* Time and limits of one turn. */
+struct turn {
+	uint64_t now_ms;
+	uint64_t end_ms;
+	uint32_t write_ms;
+};
+
+enum progress {
+	MADE_MESSAGE,
+	GOES_ON, /* at its next turn */
+	WAITS,   /* until the client reads */
+	DONE,
+	CUT_OFF,
+};
+
+/* --- one transfer, in the job */
+
+static size_t
+image_used(const struct xfr_handler *handler)
+{
+	struct engine_status status;
+
+	service_status(handler->service, &status);
+	return status.usage.used;
+}
+
+static bool
+begin(struct transfer *transfer, const struct turn *turn)
+{
+	struct service *service = transfer->handler->service;
+
+	transfer->version = publish_acquire_shared(service->publish);
+	if (transfer->version == NULL)
+		return false;
+	transfer->used = image_used(transfer->handler);
+	transfer->config.version = transfer->version;
+	transfer->config.signing = engine_signing(service->engine,
+	    transfer->version);
+	transfer->xfr = xfr_create(&transfer->arena, &transfer->config);
+	if (transfer->xfr == NULL)
+		return false;
+	transfer->buffer = xmalloc(BUFFER);
+	transfer->moved_ms = turn->now_ms;
+	return true;
+}
+
+static void
+release_version(struct transfer *transfer)
+{
+	struct service *service = transfer->handler->service;
+
+	if (transfer->version != NULL)
+		publish_release_shared(service->publish, transfer->version);
+	transfer->version = NULL;
+}
+
+/* Add a message to the buffer. */
+static enum progress
+fill(struct transfer *transfer, const struct turn *turn)
+{
+	uint8_t *to = transfer->buffer + transfer->end;
+	size_t len = 0;
+
+	/* The pinned version keeps old data alive while the zone changes. */
+	if (transfer->version != NULL && transfer->end == 0 &&
+	    image_used(transfer->handler) > transfer->used + XFR_HELD_MAX)
+		return CUT_OFF;
+	enum xfr_result result = xfr_step(transfer->xfr, clock_wall_ms() / 1000,
+	    to + TCP_PREFIX, &len);
+	if (!xfr_is_reading(transfer->xfr))
+		release_version(transfer);
+	if (result == XFR_FAILED)
+		return CUT_OFF;
+	if (result == XFR_WORKING)
+		return GOES_ON;
+	put_u16(to, (uint16_t)len);
+	transfer->end += TCP_PREFIX + len;
+	transfer->is_last = result == XFR_LAST;
+	transfer->is_filled = transfer->is_last || transfer->end >= PIECE;
+	transfer->filled_ms = turn->now_ms;
+	return MADE_MESSAGE;
+}
+
+/* Tell whether the client reads too slowly. The limits are those of other
+ * answers over TCP (net/tcp.h). */
+static bool
+is_too_slow(const struct transfer *transfer, const struct turn *turn)
+{
+	return turn->now_ms - transfer->moved_ms >= turn->write_ms ||
+	    turn->now_ms - transfer->filled_ms >=
+	    (uint64_t)turn->write_ms * TCP_DRAIN_FACTOR;
+}
+
+/* Send as much of the buffer as the socket accepts. */
+static enum progress
+send_some(struct transfer *transfer, const struct turn *turn)
+{
+	ssize_t n = send(transfer->fd, transfer->buffer + transfer->start,
+	    transfer->end - transfer->start, MSG_NOSIGNAL | MSG_DONTWAIT);
+
+	if (n < 0 && errno != EAGAIN && errno != EINTR)
+		return CUT_OFF;
+	if (n < 0)
+		return is_too_slow(transfer, turn) ? CUT_OFF : WAITS;
+	transfer->moved_ms = turn->now_ms;
+	transfer->start += (size_t)n;
+	transfer->bytes += (uint64_t)n;
+	counter_add(&transfer->handler->service->xfr.bytes, (uint64_t)n);
+	if (transfer->start < transfer->end)
+		return is_too_slow(transfer, turn) ? CUT_OFF : WAITS;
+	transfer->start = 0;
+	transfer->end = 0;
+	transfer->is_filled = false;
+	return transfer->is_last ? DONE : GOES_ON;
+}
+
+/* Give a transfer its turn. */
+static enum progress
+take_turn(struct transfer *transfer, const struct turn *turn)
+{
+	if (turn->now_ms >= turn->end_ms)
+		return CUT_OFF;
+	if (transfer->is_waiting)
+		return is_too_slow(transfer, turn) ? CUT_OFF : WAITS;
+	if (transfer->xfr == NULL && !begin(transfer, turn))
+		return CUT_OFF;
+	while (!transfer->is_filled) {
+		enum progress progress = fill(transfer, turn);
+		if (progress != MADE_MESSAGE)
+			return progress;
+	}
+	return send_some(transfer, turn);
+}
+
+static void
+log_end(const struct transfer *transfer, enum progress progress)
+{
+	char key[NAME_TEXT_MAX];
+	const struct log_field fields[] = {
+		log_text("client", transfer->client),
+		log_text("key",
+		    dname_format(key, sizeof key, &transfer->key.name)),
+		log_number("bytes", transfer->bytes),
+	};
+
+	if (progress == CUT_OFF)
+		log_event(LOG_TRANSFER_ABORTED, LOG_FIELDS(fields));
+	else if (xfr_kind(transfer->xfr) == XFR_FULL)
+		log_event(LOG_TRANSFER_FULL, LOG_FIELDS(fields));
+}
+
+static struct counter *
+counter_of(struct xfr_handler *handler, enum xfr_kind kind)
+{
+	switch (kind) {
+	case XFR_CURRENT:
+		return &handler->service->xfr.current;
+	case XFR_CHANGES:
+		return &handler->service->xfr.incremental;
+	case XFR_HELD:
+		return &handler->service->xfr.held;
+	case XFR_EVENTS:
+		return &handler->service->xfr.events;
+	case XFR_FULL:
+		break;
+	}
+	return &handler->service->xfr.full;
+}
+
+/* End a transfer, and return the connection to its query thread. */
+static void
+finish(struct transfer *transfer, enum progress progress)
+{
+	struct xfr_handler *handler = transfer->handler;
+
+	if (progress == CUT_OFF)
+		counter_add(&handler->service->xfr.cut, 1);
+	else
+		counter_add(counter_of(handler, xfr_kind(transfer->xfr)), 1);
+	log_end(transfer, progress);
+	release_version(transfer);
+	xfr_destroy(transfer->xfr);
+	free(transfer->buffer);
+	if (progress == CUT_OFF)
+		shutdown(transfer->fd, SHUT_RDWR);
+	close(transfer->fd);
+	transfer->is_done = true;
+	net_post(transfer->ticket);
+}
+
+/* --- all of them */
+
+/* Fetch new transfers and limits. */
+static void
+prepare_turn(struct xfr_handler *handler, struct turn *turn)
+{
+	turn->now_ms = clock_mono_ms();
+	pthread_mutex_lock(&handler->mutex);
+	TAILQ_CONCAT(&handler->transfers, &handler->queue, entry);
+	turn->end_ms = handler->end_ms;
+	turn->write_ms = handler->write_ms;
+	pthread_mutex_unlock(&handler->mutex);
+	if (handler->is_crowded && turn->write_ms > XFR_CROWDED_MS)
+		turn->write_ms = XFR_CROWDED_MS;
+}
+
+/* Give a turn to the first XFR_ACTIVE_MAX transfers. One that ends in its turn
+ * leaves its place to the next. @return true if one can go on at once. */
+static bool
+take_turns(struct xfr_handler *handler, const struct turn *turn)
+{
+	struct transfer *transfer = TAILQ_FIRST(&handler->transfers);
+	bool is_ready = false;
+
+	for (unsigned n = 0; n < XFR_ACTIVE_MAX && transfer != NULL;) {
+		struct transfer *next = TAILQ_NEXT(transfer, entry);
+		enum progress progress = take_turn(transfer, turn);
+		transfer->is_waiting = progress == WAITS;
+		is_ready = is_ready || !transfer->is_waiting;
+		if (progress == DONE || progress == CUT_OFF) {
+			TAILQ_REMOVE(&handler->transfers, transfer, entry);
+			finish(transfer, progress);
+		} else {
+			n++;
+		}
+		transfer = next;
+	}
+	handler->is_crowded = transfer != NULL;
+	return is_ready;
+}
+
+/* Wait until a client reads, a transfer is queued, or limits are to be checked.
+ * @param is_ready do not wait, only look. */
+static void
+wait_for_clients(const struct xfr_handler *handler, bool is_ready)
+{
+	struct pollfd fds[1 + XFR_ACTIVE_MAX];
+	struct transfer *waiting[1 + XFR_ACTIVE_MAX];
+	struct transfer *t;
+	nfds_t n = 1;
+
+	fds[0] = (struct pollfd){ .fd = handler->wakeup, .events = POLLIN };
+	TAILQ_FOREACH(t, &handler->transfers, entry) {
+		if (!t->is_waiting || n > XFR_ACTIVE_MAX)
+			continue;
+		waiting[n] = t;
+		fds[n++] = (struct pollfd){ .fd = t->fd, .events = POLLOUT };
+	}
+	int timeout_ms = is_ready ? 0 : n > 1 ? TICK_MS : -1;
+	if (poll(fds, n, timeout_ms) < 0)
+		return;
+	for (nfds_t i = 1; i < n; i++)
+		waiting[i]->is_waiting = fds[i].revents == 0;
+	if ((fds[0].revents & POLLIN) != 0)
+		wakeup_clear(handler->wakeup);
+}
+
+static void
+send_transfers(void *arg)
+{
+	struct xfr_handler *handler = arg;
+	struct turn turn;
+
+	for (;;) {
+		prepare_turn(handler, &turn);
+		bool is_ready = take_turns(handler, &turn);
+		if (TAILQ_EMPTY(&handler->transfers))
+			return;
+		wait_for_clients(handler, is_ready);
+	}
+}
+
+/* --- the query threads */
+
+static void
+transfer_destroy(struct transfer *transfer)
+{
+	struct xfr_handler *handler = transfer->handler;
+
+	pthread_mutex_lock(&handler->mutex);
+	handler->n -= transfer->has_space;
+	if (transfer->has_space && transfer->asks.role == ROLE_CARRIER)
+		ocn_quotas_release(handler->quotas, &transfer->asks, 0);
+	pthread_mutex_unlock(&handler->mutex);
+	handler->env->tsig.mac->release(transfer->key.mac);
+	arena_fini(&transfer->arena);
+	free(transfer);
+}
+
+/* The query thread calls this twice: when it has sent all earlier answers on
+ * the connection, and when the transfer has ended. */
+static void
+resume(struct deferred *deferred)
+{
+	struct transfer *transfer = (struct transfer *)deferred;
+	struct xfr_handler *handler = transfer->handler;
+
+	if (!transfer->is_done)
+		transfer->fd = net_detached_socket(transfer->ticket);
+	if (transfer->is_done || transfer->fd < 0) {
+		net_release(transfer->ticket);
+		transfer_destroy(transfer);
+		return;
+	}
+	net_ticket_format(transfer->client, sizeof transfer->client,
+	    transfer->ticket);
+	pthread_mutex_lock(&handler->mutex);
+	TAILQ_INSERT_TAIL(&handler->queue, transfer, entry);
+	pthread_mutex_unlock(&handler->mutex);
+	/* the job may be running, or about to return, or neither */
+	wakeup_signal(handler->wakeup);
+	work_queue_add(handler->work, &handler->job);
+}
+
+/* Keep the query, and the key that signs the transfer. */
+static void
+keep_query(struct transfer *transfer, const struct query_view *view,
+    struct blob in, const struct query_result *wanted)
+{
+	const struct query_env *env = transfer->handler->env;
+	struct message *m = &transfer->message;
+	struct signature signature;
+
+	const uint8_t *bytes = arena_copy(&transfer->arena, in.data, in.len);
+	/* query_answer has checked both before */
+	ensure(message_parse(m, bytes, in.len) == OK);
+	ensure(signature_check(&signature, env, view, m) == RCODE_NOERROR &&
+	    signature.kind == SIGNATURE_GOOD);
+	keyring_actor(&transfer->asks, signature.key);
+	transfer->key = signature.key->tsig;
+	transfer->key.mac = env->tsig.mac->hold(signature.key->tsig.mac);
+	transfer->config = (struct xfr_config){
+		.message = m,
+		.apex = &env->apex,
+		.signer = &transfer->handler->service->xfr_signer,
+		.feed = wanted->is_feed ? &transfer->handler->feed : NULL,
+		.is_incremental = wanted->is_incremental,
+		.prefix = wanted->prefix,
+		.is_apart = wanted->is_apart,
+		.serial = wanted->client_serial,
+		.source = &transfer->handler->service->source,
+		.diffs = &transfer->handler->diffs,
+		.env = &env->tsig,
+		.tsig = signature.state,
+	};
+	transfer->config.tsig.key = &transfer->key;
+	memcpy(transfer->config.holder, wanted->holder, sizeof wanted->holder);
+}
+
+static bool
+take_space(struct transfer *transfer)
+{
+	struct xfr_handler *handler = transfer->handler;
+
+	pthread_mutex_lock(&handler->mutex);
+	transfer->has_space = handler->n < XFR_QUEUE_MAX &&
+	    (transfer->asks.role != ROLE_CARRIER ||
+		ocn_quotas_acquire(handler->quotas, &transfer->asks, 0));
+	handler->n += transfer->has_space;
+	pthread_mutex_unlock(&handler->mutex);
+	return transfer->has_space;
+}
+
+bool
+xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
+    const struct net_origin *origin, struct blob in,
+    const struct query_result *wanted)
+{
+	if (wanted->is_feed && wanted->is_incremental &&
+	    feed_is_beyond(service_history_last(handler->service),
+		wanted->client_serial))
+		return false;
+	struct transfer *transfer = xcalloc(1, sizeof *transfer);
+	transfer->deferred.resume = resume;
+	transfer->handler = handler;
+	arena_init(&transfer->arena);
+	keep_query(transfer, view, in, wanted);
+	transfer->message.is_encrypted = net_origin_is_tls(origin);
+	if (take_space(transfer))
+		transfer->ticket = net_detach(origin, &transfer->deferred);
+	if (transfer->ticket != NULL)
+		return true;
+	transfer_destroy(transfer);
+	return false;
+}
+
+/* --- start and stop */
+
+enum status
+xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
+    struct service *service, const struct net_limits *limits)
+{
+	struct xfr_handler *handler = xcalloc(1, sizeof *handler);
+
+	handler->env = env;
+	handler->service = service;
+	handler->feed = service_feed(service);
+	TAILQ_INIT(&handler->transfers);
+	TAILQ_INIT(&handler->queue);
+	handler->write_ms = limits->tcp_write_ms;
+	handler->end_ms = UINT64_MAX;
+	pthread_mutex_init(&handler->mutex, NULL);
+	handler->wakeup = wakeup_open();
+	if (handler->wakeup < 0) {
+		free(handler);
+		return ERR_BUSY;
+	}
+	handler->work = work_queue_create("transfer", WORK_NORMAL);
+	handler->job = (struct work_item){ .run = send_transfers, .arg = handler };
+	handler->quotas = ocn_quotas_create(XFR_CARRIERS_MAX, 0);
+	*out = handler;
+	return OK;
+}
+
+void
+xfr_handler_limit(struct xfr_handler *handler, const struct net_limits *limits)
+{
+	pthread_mutex_lock(&handler->mutex);
+	handler->write_ms = limits->tcp_write_ms;
+	pthread_mutex_unlock(&handler->mutex);
+}
+
+void
+xfr_handler_end(struct xfr_handler *handler)
+{
+	if (handler == NULL)
+		return;
+	pthread_mutex_lock(&handler->mutex);
+	handler->end_ms = clock_mono_ms() + XFR_END_MS;
+	pthread_mutex_unlock(&handler->mutex);
+	wakeup_signal(handler->wakeup);
+}
+
+void
+xfr_handler_stop(struct xfr_handler *handler)
+{
+	if (handler == NULL)
+		return;
+	work_queue_destroy(handler->work);
+	require(handler->n == 0);
+	close(handler->wakeup);
+	pthread_mutex_destroy(&handler->mutex);
+	diffs_fini(&handler->diffs);
+	ocn_quotas_destroy(handler->quotas);
+	free(handler);
+}

@@ -1,0 +1,73 @@
+/*
+ * Zone transfers to secondaries (AXFR, RFC 5936; IXFR, RFC 1995). A query
+ * thread lends the connection. One worker serves all transfers in turn, 64 KiB
+ * at a time, so a slow secondary delays no other.
+ *
+ * A transfer is cut off if the secondary reads nothing for the time that the
+ * setting tcp.write allows, or takes eight times that for 64 KiB, or if the
+ * transfer keeps more than XFR_HELD_MAX bytes of old versions from being freed.
+ * While other transfers wait for a place, the time is at most XFR_CROWDED_MS.
+ *
+ *	query thread                                worker
+ *	query_answer: wants_transfer
+ *	xfr_handler_accept: net_detach
+ *	resume: the connection is free, queue ----> xfr_step, send, ... in turn
+ *	resume: net_release <-- net_post -----------  done, or cut off
+ */
+#ifndef E164D_XFR_HANDLER_H
+#define E164D_XFR_HANDLER_H
+
+#include "base/status.h"
+#include "net/net.h"
+#include "nameserver/query.h"
+#include "replica/service/service.h"
+#include "nameserver/xfr/xfr.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	XFR_ACTIVE_MAX = 256,  /* transfers that are being sent */
+	XFR_QUEUE_MAX = 4096,  /* these, and those that wait for a place */
+	XFR_CROWDED_MS = 1000, /* for tcp.write while others wait */
+	XFR_END_MS = 500,      /* left for transfers when e164d stops */
+	/* carriers share so many, and leave the other places to secondaries */
+	XFR_CARRIERS_MAX = XFR_ACTIVE_MAX * 3 / 4,
+	/* growth of the image that one transfer may cause */
+	XFR_HELD_MAX = 512 * 1024 * 1024,
+};
+
+struct xfr_handler;
+
+/*
+ * Create the handler.
+ * @param env, service must outlive it.
+ * @return OK; ERR_BUSY if no file descriptor is free.
+ */
+MUST_CHECK enum status xfr_handler_start(struct xfr_handler **out,
+    const struct query_env *env, struct service *service,
+    const struct net_limits *limits);
+
+/* Change the limits. Any thread may call it. */
+void xfr_handler_limit(struct xfr_handler *handler, const struct net_limits *limits);
+
+/* Cut off all transfers that are not done in XFR_END_MS, and all later ones.
+ * Any thread may call it. NULL is allowed. */
+void xfr_handler_end(struct xfr_handler *handler);
+
+/* Free the handler. All transfers must have ended. NULL is allowed. */
+void xfr_handler_stop(struct xfr_handler *handler);
+
+/*
+ * Start a transfer. Called by the query thread that has the query.
+ * @param in the query; copied.
+ * @param wanted the result of query_answer.
+ * @return false if there are XFR_QUEUE_MAX transfers already, or if the
+ * client asks for events after a slot that this registrar does not have.
+ */
+MUST_CHECK bool xfr_handler_accept(struct xfr_handler *handler,
+    const struct query_view *view, const struct net_origin *origin,
+    struct blob in, const struct query_result *wanted);
+
+#endif

@@ -1,0 +1,39 @@
+/* The account of a private name. */
+#include "model/account.h"
+
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/rrset.h"
+#include "model/scope.h"
+
+bool
+account_find(struct blob *ocn, struct blob rrsets)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (rrset_only(rrsets, TYPE_ACCOUNT_RECORD, ocn) == OK)
+		return ocn->len == OCN_LEN;
+	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
+		return false;
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (attribute_is(rdata, ATTRIBUTE_OCN, ocn))
+			return ocn->len == OCN_LEN;
+	}
+	return false;
+}
+
+struct blob
+account_hide(struct blob rrsets)
+{
+	struct blob rest = rrsets;
+	size_t len = 0; /* of the RRsets in front of it */
+	struct rrset rrset;
+
+	while (rrset_next(&rest, &rrset)) {
+		if (rrset.type == TYPE_ACCOUNT_RECORD)
+			return (struct blob){ rrsets.data, len };
+		len = rrsets.len - rest.len;
+	}
+	return rrsets;
+}

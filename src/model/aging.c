@@ -1,0 +1,50 @@
+/* Names of rests. */
+#include "model/aging.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "dns/tn.h"
+#include "model/scope.h"
+
+const struct blob aging_top = { (const uint8_t *)"\11_registry\6_aging", 17 };
+
+void
+aging_owner(struct owner *out, struct blob subject, struct blob date)
+{
+	struct name_class class = name_classify(subject);
+	char digits[TN_DIGITS_MAX + 1];
+	size_t n = tn_digits(digits, class.tn);
+
+	require(class.kind == NAME_NUMBER || class.kind == NAME_BLOCK);
+	require(date.len == DATE_LEN);
+	if (class.kind == NAME_BLOCK)
+		digits[n++] = '*';
+	owner_set(out, aging_top);
+	enum status status = owner_push(out, date.data, date.len);
+	if (status == OK)
+		status = owner_push(out, digits, n);
+	ensure(status == OK);
+}
+
+bool
+aging_read(struct owner *subject, struct blob *date, struct blob owner)
+{
+	struct tn tn = { 0 };
+
+	if (!owner_is_at_or_below(owner, aging_top) ||
+	    owner_labels(owner) != owner_labels(aging_top) + 2)
+		return false;
+	struct blob digits = owner_last_label(owner);
+	*date = owner_last_label(owner_parent(owner));
+	bool is_block = digits.data[digits.len - 1] == '*';
+	digits.len -= is_block;
+	for (size_t i = 0; i < digits.len; i++) {
+		uint8_t c = digits.data[i];
+		if (c < '0' || c > '9' || !tn_push(&tn, (unsigned)(c - '0')))
+			return false;
+	}
+	if (digits.len == 0 || !date_is_valid(*date))
+		return false;
+	subject->len = (uint8_t)e164_name_write(subject->bytes, tn);
+	return !is_block || owner_push(subject, "*", 1) == OK;
+}

@@ -1,0 +1,439 @@
+/*
+ * The table of attributes and the functions that read it.
+ */
+#include "model/attribute.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "dns/name.h"
+#include "dns/rdata.h"
+#include "model/rrset.h"
+
+#include <string.h>
+
+enum value_kind {
+	VALUE_OCN,
+	VALUE_ASCII, /* printable ASCII */
+	VALUE_DIGITS,
+	VALUE_STATUS, /* one of statuses[], "released" or "reinstated" */
+	VALUE_TEXT,   /* UTF-8 without control characters */
+	VALUE_OPEN,   /* "open" */
+	VALUE_OWN,    /* "own" */
+	VALUE_LENGTH, /* a number of digits */
+	VALUE_RANGE,  /* the same, or from one to another */
+	VALUE_PERCENT,
+	VALUE_GUESSES,
+	VALUE_DAYS, /* 0 to AGING_DAYS_MAX */
+	VALUE_DATE, /* "2027-02-18" */
+	VALUE_LOCK, /* "port" or "all" */
+};
+
+enum valued { SINGLE, LIST };
+
+struct attribute_kind {
+	const char *name;
+	size_t name_len;
+	unsigned places;
+	enum valued valued;
+	enum value_kind kind;
+	size_t min;
+	size_t max;
+	size_t warn_above;
+};
+
+static const struct attribute_kind kinds[] = {
+#define ATTRIBUTE(id, name, places, valued, kind, min, max, warn)              \
+	{ name, sizeof name - 1, places, valued, kind, min, max, warn },
+#include "model/attribute.def"
+#undef ATTRIBUTE
+};
+_Static_assert(sizeof kinds / sizeof kinds[0] == ATTRIBUTE_COUNT,
+    "a row for each attribute");
+
+static const char *const statuses[] = { "available", "reserved", "assigned",
+	"aging", "administrative" };
+
+static const char released[] = "released";
+static const char reinstated[] = "reinstated";
+
+static const unsigned places[] = {
+	[NAME_NUMBER] = AT_NUMBER,
+	[NAME_BLOCK] = AT_BLOCK,
+	[NAME_OCN] = AT_OCN,
+	[NAME_POOL] = AT_POOL,
+	[NAME_WHOIS_NUMBER] = AT_WHOIS,
+	[NAME_WHOIS_BLOCK] = AT_WHOIS,
+	[NAME_OTHER] = 0,
+};
+
+bool
+attribute_is_kept_at(enum name_kind kind)
+{
+	return places[kind] != 0;
+}
+
+bool
+attribute_is_single(enum attribute_id id)
+{
+	require(id <= ATTRIBUTE_COUNT);
+	return id < ATTRIBUTE_COUNT && kinds[id].valued == SINGLE;
+}
+
+static enum attribute_id
+attribute_find(struct blob name)
+{
+	for (unsigned i = 0; i < ATTRIBUTE_OWN; i++) {
+		const struct attribute_kind *p = &kinds[i];
+		if (p->name_len == name.len &&
+		    dns_equal(p->name, name.data, name.len))
+			return (enum attribute_id)i;
+	}
+	if (name.len > 2 && dns_lower(name.data[0]) == 'x' &&
+	    name.data[1] == '-')
+		return ATTRIBUTE_OWN;
+	return ATTRIBUTE_COUNT;
+}
+
+bool
+attribute_read(struct attribute *out, struct blob rdata)
+{
+	if (rdata.len < 2 || (size_t)1 + rdata.data[0] != rdata.len)
+		return false;
+	const uint8_t *text = rdata.data + 1;
+	const uint8_t *sign = memchr(text, '=', rdata.len - 1);
+	if (sign == NULL || sign == text)
+		return false;
+	out->name = (struct blob){ .data = text, .len = (size_t)(sign - text) };
+	out->value = (struct blob){ .data = sign + 1,
+		.len = rdata.len - 2 - out->name.len };
+	out->id = attribute_find(out->name);
+	return true;
+}
+
+bool
+attribute_is(struct blob rdata, enum attribute_id id, struct blob *value)
+{
+	require(id < ATTRIBUTE_OWN);
+	const struct attribute_kind *p = &kinds[id];
+	const size_t head_len = 1 + p->name_len + 1; /* length, name, '=' */
+
+	if (rdata.len < head_len || rdata.data[head_len - 1] != '=' ||
+	    rdata.data[0] != rdata.len - 1 ||
+	    !dns_equal(p->name, rdata.data + 1, p->name_len))
+		return false;
+	*value = (struct blob){ rdata.data + head_len, rdata.len - head_len };
+	return true;
+}
+
+bool
+attribute_same_name(const struct attribute *a, const struct attribute *b)
+{
+	return a->name.len == b->name.len &&
+	    dns_equal(a->name.data, b->name.data, a->name.len);
+}
+
+bool
+attribute_equal(struct blob rdata_a, struct blob rdata_b)
+{
+	struct attribute a;
+	struct attribute b;
+
+	if (rdata_a.len != rdata_b.len)
+		return false;
+	if (memcmp(rdata_a.data, rdata_b.data, rdata_a.len) == 0)
+		return true;
+	return attribute_read(&a, rdata_a) && attribute_read(&b, rdata_b) &&
+	    attribute_same_name(&a, &b) && blob_equal(a.value, b.value);
+}
+
+struct blob
+attribute_normalise(struct arena *arena, struct blob rdata)
+{
+	struct attribute attribute;
+
+	if (!attribute_read(&attribute, rdata) ||
+	    attribute.id == ATTRIBUTE_COUNT)
+		return rdata;
+	for (size_t i = 0; i < attribute.name.len; i++) {
+		if (attribute.name.data[i] == dns_lower(attribute.name.data[i]))
+			continue;
+		uint8_t *copy = arena_copy(arena, rdata.data, rdata.len);
+		for (size_t k = 1; k <= attribute.name.len; k++)
+			copy[k] = dns_lower(copy[k]);
+		return (struct blob){ copy, rdata.len };
+	}
+	return rdata;
+}
+
+bool
+ocn_is_valid(struct blob value)
+{
+	if (value.len != 4)
+		return false;
+	for (size_t i = 0; i < value.len; i++) {
+		uint8_t c = value.data[i];
+		if (!((c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z')))
+			return false;
+	}
+	return true;
+}
+
+static bool
+is_ascii(struct blob value)
+{
+	for (size_t i = 0; i < value.len; i++) {
+		if (value.data[i] < 0x20 || value.data[i] > 0x7e)
+			return false;
+	}
+	return true;
+}
+
+static bool
+is_digits(struct blob value)
+{
+	for (size_t i = 0; i < value.len; i++) {
+		if (value.data[i] < '0' || value.data[i] > '9')
+			return false;
+	}
+	return true;
+}
+
+bool
+pool_is_open(struct blob value)
+{
+	return blob_is(value, "open");
+}
+
+/* Take a number from 1 to 16 from the start of value. @return 0: none. */
+static unsigned
+take_length(struct blob *value)
+{
+	unsigned n = 0;
+
+	while (value->len > 0 && value->data[0] >= '0' &&
+	    value->data[0] <= '9' && n < 10) {
+		n = n * 10 + value->data[0] - '0';
+		value->data++;
+		value->len--;
+	}
+	return n <= TN_DIGITS_MAX + 1 ? n : 0;
+}
+
+bool
+digits_range_read(struct digits_range *out, struct blob value)
+{
+	unsigned min = take_length(&value);
+	unsigned max = min;
+
+	if (value.len > 1 && value.data[0] == '-') {
+		value.data++;
+		value.len--;
+		max = take_length(&value);
+	}
+	if (value.len > 0 || min == 0 || max < min)
+		return false;
+	*out = (struct digits_range){ min, max };
+	return true;
+}
+
+bool
+pool_digits_read(struct digits_range *out, struct blob value)
+{
+	struct digits_range range;
+
+	if (!digits_range_read(&range, value) || range.max > TN_DIGITS_MAX)
+		return false;
+	*out = range;
+	return true;
+}
+
+/* Read a decimal number within bounds. */
+static bool
+read_number(unsigned *out, struct blob value, unsigned min, unsigned max)
+{
+	unsigned n = 0;
+
+	if (value.len == 0 || value.len > 4 || !is_digits(value))
+		return false;
+	for (size_t i = 0; i < value.len; i++)
+		n = n * 10 + value.data[i] - '0';
+	if (n < min || n > max)
+		return false;
+	*out = n;
+	return true;
+}
+
+bool
+quota_read(unsigned *percent, struct blob value)
+{
+	return read_number(percent, value, 1, 100);
+}
+
+bool
+guesses_read(unsigned *out, struct blob value)
+{
+	return read_number(out, value, 1, 9999);
+}
+
+bool
+aging_days_read(unsigned *out, struct blob value)
+{
+	return read_number(out, value, 0, AGING_DAYS_MAX);
+}
+
+static bool
+is_status(struct blob value)
+{
+	for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++) {
+		if (blob_is(value, statuses[i]))
+			return true;
+	}
+	return blob_is(value, released) || blob_is(value, reinstated);
+}
+
+/* @return NULL: the value is good; else what a good one looks like. */
+static const char *
+value_error(enum value_kind kind, struct blob value)
+{
+	struct digits_range range;
+	unsigned percent;
+	unsigned guesses;
+	unsigned days;
+
+	switch (kind) {
+	case VALUE_OCN:
+		return ocn_is_valid(value) ? NULL : "4 of 0-9 and A-Z";
+	case VALUE_ASCII:
+		return is_ascii(value) ? NULL : "printable ASCII";
+	case VALUE_DIGITS:
+		return is_digits(value) ? NULL : "digits only";
+	case VALUE_STATUS:
+		return is_status(value) ?
+		    NULL :
+		    "available, reserved, "
+		    "assigned, aging, administrative, released or reinstated";
+	case VALUE_TEXT:
+		return utf8_is_text(value.data, value.len) ?
+		    NULL :
+		    "UTF-8 without control codes";
+	case VALUE_OPEN:
+		return pool_is_open(value) ? NULL : "open";
+	case VALUE_OWN:
+		return value.len == 3 && memcmp(value.data, "own", 3) == 0 ?
+		    NULL :
+		    "own";
+	case VALUE_LENGTH:
+		return is_digits(value) && digits_range_read(&range, value) ?
+		    NULL :
+		    "1 to 16";
+	case VALUE_PERCENT:
+		return quota_read(&percent, value) ? NULL : "1 to 100";
+	case VALUE_GUESSES:
+		return guesses_read(&guesses, value) ? NULL : "1 to 9999";
+	case VALUE_RANGE:
+		return pool_digits_read(&range, value) ?
+		    NULL :
+		    "a number of digits such as 11, or 10-13";
+	case VALUE_DAYS:
+		return aging_days_read(&days, value) ?
+		    NULL :
+		    "a number of days from 0 to 3650";
+	case VALUE_DATE:
+		return date_is_valid(value) ? NULL : "a day such as 2027-02-18";
+	case VALUE_LOCK:
+		return blob_is(value, "port") || blob_is(value, "all") ?
+		    NULL :
+		    "port or all";
+	}
+	never("kind of value");
+}
+
+enum status
+attribute_check(const struct attribute *attribute, enum name_kind kind,
+    enum error_code *error_code, struct reason *reason)
+{
+	int name_len = (int)attribute->name.len;
+	const char *name = (const char *)attribute->name.data;
+
+	*error_code = ERROR_CODE_UNKNOWN_ATTRIBUTE;
+	if (attribute->id == ATTRIBUTE_COUNT) {
+		reason_set(reason,
+		    "no attribute %.*s; private ones start with x-", name_len,
+		    name);
+		return ERR_BAD_VALUE;
+	}
+	require(attribute->id < ATTRIBUTE_COUNT);
+	const struct attribute_kind *p = &kinds[attribute->id];
+	if ((p->places & places[kind]) == 0) {
+		reason_set(reason, "attribute %s is not allowed at such a name",
+		    p->name);
+		return ERR_BAD_VALUE;
+	}
+	*error_code = ERROR_CODE_INVALID_VALUE;
+	if (!is_ascii(attribute->name) ||
+	    memchr(attribute->name.data, ' ', attribute->name.len) != NULL) {
+		reason_set(reason,
+		    "the name of an attribute is printable "
+		    "ASCII without spaces");
+		return ERR_BAD_VALUE;
+	}
+	const char *fault = value_error(p->kind, attribute->value);
+	if (fault != NULL) {
+		reason_set(reason, "%.*s: %s expected", name_len, name, fault);
+		return ERR_BAD_VALUE;
+	}
+	if (attribute->value.len < p->min || attribute->value.len > p->max) {
+		reason_set(reason, "%.*s: %zu to %zu bytes expected", name_len,
+		    name, p->min, p->max);
+		return ERR_BAD_VALUE;
+	}
+	*error_code = ERROR_CODE_NONE;
+	if (p->warn_above > 0 && attribute->value.len > p->warn_above)
+		reason_set(reason, "%s: telephones show %zu characters",
+		    p->name, p->warn_above);
+	return OK;
+}
+
+bool
+attribute_is_release(const struct attribute *attribute)
+{
+	return attribute->id == ATTRIBUTE_STATUS &&
+	    blob_is(attribute->value, released);
+}
+
+bool
+attribute_is_reinstate(const struct attribute *attribute)
+{
+	return attribute->id == ATTRIBUTE_STATUS &&
+	    blob_is(attribute->value, reinstated);
+}
+
+size_t
+attribute_write(uint8_t *out, enum attribute_id id, struct blob value)
+{
+	require(id < ATTRIBUTE_OWN);
+	const struct attribute_kind *p = &kinds[id];
+	struct writer w = writer_make(out, ATTRIBUTE_RDATA_MAX);
+
+	write_u8(&w, (uint8_t)(p->name_len + 1 + value.len));
+	write_bytes(&w, p->name, p->name_len);
+	write_u8(&w, '=');
+	write_bytes(&w, value.data, value.len);
+	require(!w.bad);
+	return writer_len(&w);
+}
+
+bool
+attribute_in(struct blob rrsets, enum attribute_id id, struct blob *value)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
+		return false;
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (attribute_is(rdata, id, value))
+			return true;
+	}
+	return false;
+}

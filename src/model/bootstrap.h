@@ -1,0 +1,82 @@
+/*
+ * The first request of a zone, which `e164ctl init` makes. The judge decides it
+ * like every later one.
+ *
+ * 	Z          SOA (MNAME update.Z), NS of all servers
+ * 	<server>   A, AAAA, if the name is in the zone
+ * 	update.Z   A, AAAA of all servers: clients send changes there
+ * 	w.Z        NS of all servers, which delegate the whois data
+ * 	<key>._key._registry        the authority's key
+ * 	<name>._registrar._registry the first registrar
+ * 	_backup._registry           the public key for backups
+ */
+#ifndef MODEL_BOOTSTRAP_H
+#define MODEL_BOOTSTRAP_H
+
+#include "base/arena.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "model/backup_key.h"
+#include "model/key.h"
+#include "model/registrar.h"
+#include "model/request.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	ZONE_REFRESH_S = 3600,
+	ZONE_RETRY_S = 900,
+	ZONE_EXPIRE_S = 604800, /* a registrar stops answering after 7 days
+	                         * without a quorum */
+	ZONE_MINIMUM_S = 300,
+	ZONE_TTL_S = 3600, /* of name servers and their addresses */
+	BOOTSTRAP_SERVER_LINES = 6,
+};
+
+/* A name server and one of its addresses. A name may appear several times. */
+struct bootstrap_server {
+	struct dname name;
+	struct registrar_address address; /* without a port */
+};
+
+struct bootstrap {
+	const struct dname *apex;
+	uint32_t serial; /* of the first version, not 0 */
+	const struct bootstrap_server *servers;
+	size_t n_servers;             /* at least one */
+	const struct dname *key_name; /* of the authority's key */
+	struct key_record key;        /* algorithm, made_ms, sealed */
+	const char *registrar;        /* name */
+	/* id, key and peer address are set; its name server is servers[0] */
+	struct registrar_record member;
+	uint8_t backup_key[BACKUP_KEY_LEN];
+};
+
+/*
+ * Make the records of a name server: NS at the apex and at w, h and free, its
+ * address at its name if that is in the zone, and last, its address at update.
+ * @param out in arena. @return how many records.
+ */
+size_t bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
+    struct arena *arena, const struct dname *apex,
+    const struct bootstrap_server *server);
+
+/* Check the name and address of a name server.
+ * @return OK; ERR_BAD_VALUE with reason. */
+MUST_CHECK enum status bootstrap_check_server(const struct dname *apex,
+    const struct bootstrap_server *server, struct reason *reason);
+
+/*
+ * Make the request, except for its id.
+ * @param out in arena.
+ * @return OK; ERR_BAD_VALUE: serial 0, no server, a server's name that the
+ * registry needs itself, a bad address or registrar's name; ERR_TOO_LONG: a
+ * name does not fit below this apex, or the key's name is too long; with
+ * reason.
+ */
+MUST_CHECK enum status bootstrap_request(struct arena *arena, struct request *out,
+    const struct bootstrap *bootstrap, struct reason *reason);
+
+#endif

@@ -1,0 +1,389 @@
+/*
+ * Encoding of changesets (doc/disk-format.md "Changeset" draws it). Decoding
+ * checks everything that the bytes alone can show: lengths, names, records and
+ * their order. Whether the changes fit the state shows when they are applied.
+ */
+#include "model/changeset.h"
+
+#include "base/bytes.h"
+#include "base/check.h"
+#include "dns/name.h"
+#include "model/request.h"
+#include "model/event.h"
+#include "model/scope.h"
+
+#include <assert.h>
+#include <string.h>
+
+enum {
+	CHANGESET_VERSION = 5,
+	/* offsets in the header */
+	AT_VERSION = 0,
+	AT_COUNT = 2,
+	AT_SERIAL = 4,
+	AT_SLOT = 8,
+	AT_TIME = 16,
+	AT_PREVIOUS = 24,
+	AT_BEFORE = AT_PREVIOUS + HASH_LEN,
+	DIGEST_LEN = 4 * 8,
+	CACHED_REPLY_LEN = HASH_LEN + 8 + 2 + 2,
+	/* length, channel, receipt, count of changes; the actor is between */
+	TRANSACTION_FIXED_LEN = 4 + 1 + CACHED_REPLY_LEN + 4,
+	TRANSACTION_LEN_MIN = TRANSACTION_FIXED_LEN + ACTOR_LEN_MIN,
+	CHANGE_LEN_MIN = 1 + 4 + 4, /* three lengths */
+	RCODE_MAX = 4095,           /* twelve bits, RFC 6891 6.1.3 */
+};
+
+_Static_assert(AT_BEFORE + DIGEST_LEN + 1 == CHANGESET_HEADER_LEN,
+    "as drawn in doc/disk-format.md");
+_Static_assert(CHANGESET_HEADER_LEN == 89, "as drawn in doc/disk-format.md");
+_Static_assert(CACHED_REPLY_LEN == 44, "as drawn in doc/disk-format.md");
+_Static_assert(TRANSACTION_FIXED_LEN == 53, "as drawn in doc/disk-format.md");
+_Static_assert(CHANGE_LEN_MIN == 9, "as drawn in doc/disk-format.md");
+_Static_assert(CHANGESET_TRANSACTIONS_MAX <= UINT16_MAX, "the count has two bytes");
+
+size_t
+name_change_len(const struct name_change *change)
+{
+	return CHANGE_LEN_MIN + change->owner.len + change->removed.len +
+	    change->added.len;
+}
+
+bool
+transaction_changes_below(const struct transaction *transaction, struct blob top)
+{
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		if (owner_is_at_or_below(transaction->changes[i].owner, top))
+			return true;
+	}
+	return false;
+}
+
+size_t
+transaction_len(const struct transaction *transaction)
+{
+	size_t len = TRANSACTION_FIXED_LEN + actor_len(&transaction->actor) +
+	    transaction->events.len;
+
+	for (size_t i = 0; i < transaction->n_changes; i++)
+		len += name_change_len(&transaction->changes[i]);
+	return len;
+}
+
+static void
+write_header(struct writer *w, const struct changeset_header *header,
+    size_t n_transactions)
+{
+	write_u16(w, CHANGESET_VERSION);
+	write_u16(w, (uint16_t)n_transactions);
+	write_u32(w, header->serial);
+	write_u64(w, header->slot);
+	write_u64(w, header->time_ms);
+	write_bytes(w, header->previous.bytes, HASH_LEN);
+	for (size_t i = 0; i < 4; i++)
+		write_u64(w, header->before.lane[i]);
+	actor_write_registrar(w, header->proposer);
+}
+
+/* A change must have an effect, and owners ascend. Names that have a meaning
+ * only in an UPDATE are never stored. */
+static bool
+change_is_in_place(const struct name_change *change,
+    const struct name_change *last)
+{
+	bool has_effect = change->removed.len > 0 || change->added.len > 0;
+
+	return has_effect && owner_scope(change->owner) != SCOPE_PSEUDO &&
+	    (last == NULL || blob_compare(last->owner, change->owner) < 0);
+}
+
+static void
+write_change(struct writer *w, const struct name_change *change)
+{
+	require(owner_is_valid(change->owner));
+	write_u8(w, (uint8_t)change->owner.len);
+	write_bytes(w, change->owner.data, change->owner.len);
+	write_u32(w, (uint32_t)change->removed.len);
+	write_bytes(w, change->removed.data, change->removed.len);
+	write_u32(w, (uint32_t)change->added.len);
+	write_bytes(w, change->added.data, change->added.len);
+}
+
+static void
+write_transaction(struct writer *w, const struct transaction *transaction)
+{
+	require(transaction->channel <= CHANNEL_CONSOLE && transaction->cached_reply.rcode <= RCODE_MAX);
+	write_u32(w, (uint32_t)(transaction_len(transaction) - 4));
+	write_u8(w, (uint8_t)transaction->channel);
+	actor_write(w, &transaction->actor);
+	write_bytes(w, transaction->cached_reply.id.bytes, HASH_LEN);
+	write_u64(w, transaction->cached_reply.time_signed_s);
+	write_u16(w, transaction->cached_reply.rcode);
+	write_u16(w, transaction->cached_reply.error_code);
+	write_u32(w, (uint32_t)transaction->n_changes);
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
+		/* M5: names ascend, and each change has an effect */
+		require(change_is_in_place(change, i > 0 ? change - 1 : NULL));
+		write_change(w, change);
+	}
+	write_bytes(w, transaction->events.data, transaction->events.len);
+}
+
+enum status
+changeset_encode(struct arena *arena, struct blob *out,
+    const struct changeset_header *header, const struct transaction *transactions,
+    size_t n_transactions)
+{
+	size_t len = CHANGESET_HEADER_LEN + header->proposer.len;
+
+	if (n_transactions > CHANGESET_TRANSACTIONS_MAX)
+		return ERR_TOO_LONG;
+	for (size_t i = 0; i < n_transactions; i++)
+		len += transaction_len(&transactions[i]);
+	if (len > CHANGESET_MAX)
+		return ERR_TOO_LONG;
+
+	struct writer w = writer_make(arena_alloc(arena, len), len);
+	write_header(&w, header, n_transactions);
+	for (size_t i = 0; i < n_transactions; i++)
+		write_transaction(&w, &transactions[i]);
+	ensure(!w.bad && writer_len(&w) == len);
+	*out = (struct blob){ w.start, len };
+	return OK;
+}
+
+/* The caller checks the count of parts. */
+static enum status
+read_header(struct reader *r, struct changeset_header *header, size_t *n_transactions)
+{
+	const uint16_t version = read_u16(r);
+
+	if (!r->bad && version != CHANGESET_VERSION)
+		return ERR_NEWER;
+	*n_transactions = read_u16(r);
+	header->serial = read_u32(r);
+	header->slot = read_u64(r);
+	header->time_ms = read_u64(r);
+	read_bytes(r, header->previous.bytes, HASH_LEN);
+	for (size_t i = 0; i < 4; i++)
+		header->before.lane[i] = read_u64(r);
+	return actor_read_registrar(r, &header->proposer) ? OK : ERR_MALFORMED;
+}
+
+static struct blob
+read_blob(struct reader *r, size_t len)
+{
+	const uint8_t *data = reader_advance(r, len);
+
+	return (struct blob){ data, data != NULL ? len : 0 };
+}
+
+static bool
+read_changes(struct arena *arena, struct reader *r, struct transaction *transaction)
+{
+	size_t n = read_u32(r);
+
+	if (n > reader_left(r) / CHANGE_LEN_MIN)
+		return false;
+	struct name_change *changes = arena_alloc(arena, n * sizeof *changes);
+	for (size_t i = 0; i < n; i++) {
+		struct name_change *change = &changes[i];
+		change->owner = read_blob(r, read_u8(r));
+		change->removed = read_blob(r, read_u32(r));
+		change->added = read_blob(r, read_u32(r));
+		if (r->bad || !owner_is_valid(change->owner) ||
+		    rrsets_check(change->removed) != OK ||
+		    rrsets_check(change->added) != OK ||
+		    !change_is_in_place(change, i > 0 ? change - 1 : NULL))
+			return false;
+	}
+	transaction->changes = changes;
+	transaction->n_changes = n;
+	return true;
+}
+
+static bool
+read_transaction(struct arena *arena, struct reader *whole, struct transaction *transaction)
+{
+	struct blob own = read_blob(whole, read_u32(whole));
+	struct reader r = reader_make(own.data, own.len);
+
+	uint8_t channel = read_u8(&r);
+	if (whole->bad || channel > CHANNEL_CONSOLE)
+		return false;
+	transaction->channel = (enum channel)channel;
+	if (!actor_read(&r, &transaction->actor))
+		return false;
+	read_bytes(&r, transaction->cached_reply.id.bytes, HASH_LEN);
+	transaction->cached_reply.time_signed_s = read_u64(&r);
+	transaction->cached_reply.rcode = read_u16(&r);
+	transaction->cached_reply.error_code = read_u16(&r);
+	if (transaction->cached_reply.rcode > RCODE_MAX || !read_changes(arena, &r, transaction))
+		return false;
+	transaction->events = read_blob(&r, reader_left(&r));
+	return reader_done(&r) &&
+	    (transaction->events.len == 0 || events_check(transaction->events));
+}
+
+enum status
+changeset_peek(struct changeset_header *header, struct blob data)
+{
+	struct reader r = reader_make(data.data, data.len);
+	struct changeset_header head;
+	size_t n_transactions;
+
+	enum status status = read_header(&r, &head, &n_transactions);
+	if (status == OK)
+		*header = head;
+	return status;
+}
+
+enum status
+changeset_decode(struct arena *arena, struct changeset_header *header,
+    const struct transaction **transactions, size_t *n_transactions, struct blob data)
+{
+	struct reader r = reader_make(data.data, data.len);
+	struct changeset_header head;
+	size_t n = 0;
+
+	if (data.len > CHANGESET_MAX)
+		return ERR_MALFORMED;
+	enum status status = read_header(&r, &head, &n);
+	if (status != OK)
+		return status;
+	if (n > CHANGESET_TRANSACTIONS_MAX || n > reader_left(&r) / TRANSACTION_LEN_MIN)
+		return ERR_MALFORMED;
+	struct transaction *all = arena_alloc(arena, n * sizeof *all);
+	for (size_t i = 0; i < n; i++) {
+		if (!read_transaction(arena, &r, &all[i]))
+			return ERR_MALFORMED;
+		all[i].proposer = head.proposer;
+	}
+	if (!reader_done(&r))
+		return ERR_MALFORMED;
+	*header = head;
+	*transactions = all;
+	*n_transactions = n;
+	return OK;
+}
+
+/*
+ * Digest of a state: the sum of one hash for each record. Input of each hash:
+ *
+ * 	0  1  length of owner
+ * 	1  n  owner
+ * 	   2  type
+ * 	   4  TTL
+ * 	   2  length of rdata
+ * 	   n  rdata, or its BLAKE2b if it is longer than RDATA_INLINE_MAX
+ */
+
+enum {
+	RDATA_INLINE_MAX = 1024, /* bytes hashed in the same call */
+	RECORD_HEAD_LEN = 2 + 4 + 2,
+	INPUT_MAX = 1 + OWNER_MAX + RECORD_HEAD_LEN + RDATA_INLINE_MAX,
+};
+
+_Static_assert(RDATA_INLINE_MAX >= (int)HASH_LEN, "a hash fits instead");
+
+/* Input of a hash. The owner is written once for all records of a name. */
+struct input {
+	const struct hash_ops *ops;
+	size_t owner_len; /* with its length byte */
+	uint8_t bytes[INPUT_MAX];
+};
+
+enum sign { SIGN_IN, SIGN_OUT };
+
+static void
+input_open(struct input *input, const struct hash_ops *ops, struct blob owner)
+{
+	require(owner.len <= OWNER_MAX);
+	input->ops = ops;
+	input->bytes[0] = (uint8_t)owner.len;
+	if (owner.len > 0)
+		memcpy(input->bytes + 1, owner.data, owner.len);
+	input->owner_len = 1 + owner.len;
+}
+
+static void
+take_record(struct digest *digest, struct input *input, enum sign sign,
+    const struct record *record)
+{
+	uint8_t *p = input->bytes + input->owner_len;
+	struct blob tail = record->rdata;
+	struct hash hash;
+
+	require(tail.len <= UINT16_MAX); /* or two records had one hash */
+	put_u16(p, record->type);
+	put_u32(p + 2, record->ttl);
+	put_u16(p + 6, (uint16_t)record->rdata.len);
+	p += RECORD_HEAD_LEN;
+	if (tail.len > RDATA_INLINE_MAX) {
+		input->ops->blake2b(&hash, tail.data, tail.len);
+		tail = (struct blob){ hash.bytes, HASH_LEN };
+	}
+	if (tail.len > 0)
+		memcpy(p, tail.data, tail.len);
+	p += tail.len;
+	input->ops->blake2b(&hash, input->bytes, (size_t)(p - input->bytes));
+	struct reader lanes = reader_make(hash.bytes, HASH_LEN);
+	for (size_t i = 0; i < 4; i++) {
+		uint64_t lane = read_u64(&lanes);
+		digest->lane[i] += sign == SIGN_IN ? lane : -lane;
+	}
+}
+
+static void
+take_rrsets(struct digest *digest, struct input *input, enum sign sign,
+    struct blob rrsets)
+{
+	struct rrset rrset;
+
+	while (rrset_next(&rrsets, &rrset)) {
+		struct record record = { .type = rrset.type, .ttl = rrset.ttl };
+		while (rrset_next_rdata(&rrset.rdatas, &record.rdata))
+			take_record(digest, input, sign, &record);
+	}
+}
+
+void
+digest_change(struct digest *digest, const struct hash_ops *hash,
+    const struct name_change *change)
+{
+	struct input input;
+
+	input_open(&input, hash, change->owner);
+	take_rrsets(digest, &input, SIGN_OUT, change->removed);
+	take_rrsets(digest, &input, SIGN_IN, change->added);
+}
+
+void
+digest_node(struct digest *digest, const struct hash_ops *hash,
+    struct blob owner, const struct node *node)
+{
+	struct input input;
+
+	input_open(&input, hash, owner);
+	take_rrsets(digest, &input, SIGN_IN, node->rrsets);
+}
+
+bool
+digest_equal(const struct digest *a, const struct digest *b)
+{
+	return memcmp(a->lane, b->lane, sizeof a->lane) == 0;
+}
+
+struct hash
+digest_hash(const struct digest *digest)
+{
+	struct hash out;
+	struct writer w = writer_make(out.bytes, sizeof out.bytes);
+
+	static_assert(sizeof digest->lane == sizeof out.bytes,
+	    "a digest is as long as a hash");
+	for (size_t i = 0; i < sizeof digest->lane / sizeof *digest->lane; i++)
+		write_u64(&w, digest->lane[i]);
+	return out;
+}

@@ -1,0 +1,49 @@
+/*
+ * The columns of model/error_code.def by number. A number may come from a newer
+ * registrar, so unknown ones have a text, too.
+ */
+#include "model/error_code.h"
+
+struct error_code_row {
+	const char *id;
+	const char *text;
+	uint16_t rcode;
+};
+
+static const struct error_code_row rows[] = {
+#define ERROR_CODE(code, id, rcode, text, meaning, action) { id, text, rcode },
+#include "model/error_code.def"
+#undef ERROR_CODE
+};
+
+_Static_assert(sizeof rows / sizeof rows[0] == ERROR_CODE_COUNT,
+    "a row for each cause");
+_Static_assert(ERROR_CODE_NONE == 0, "a receipt with cause 0 means success");
+
+/* Stands for numbers that are not in the table. RCODE 5 is REFUSED. */
+static const struct error_code_row unknown = { "unknown",
+	"a cause that this version does not know", 5 };
+
+static const struct error_code_row *
+error_code_row(enum error_code error_code)
+{
+	return (unsigned)error_code < ERROR_CODE_COUNT ? &rows[error_code] : &unknown;
+}
+
+uint16_t
+error_code_rcode(enum error_code error_code)
+{
+	return error_code_row(error_code)->rcode;
+}
+
+const char *
+error_code_text(enum error_code error_code)
+{
+	return error_code_row(error_code)->text;
+}
+
+const char *
+error_code_id(enum error_code error_code)
+{
+	return error_code_row(error_code)->id;
+}

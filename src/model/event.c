@@ -1,0 +1,238 @@
+/* The encoding that event.h draws. */
+#include "model/event.h"
+
+#include "base/check.h"
+#include "model/attribute.h"
+
+#include <string.h>
+
+enum {
+	HAS_FROM = 1,
+	HAS_TO = 2,
+	IS_BLOCK = 4,
+	FLAGS_ALL = HAS_FROM | HAS_TO | IS_BLOCK,
+	/* kind, flags, two OCNs, length of the detail, count of numbers */
+	HEAD_MAX = 1 + 1 + 2 * OCN_LEN + 1 + 2,
+	NUMBER_MAX = 1 + (TN_DIGITS_MAX + 1) / 2,
+	DETAIL_MAX = 255,
+};
+
+static bool
+is_printable(uint8_t c)
+{
+	return c >= ' ' && c <= '~';
+}
+
+/* --- writing */
+
+bool
+history_event_is_alike(const struct history_event *a, const struct history_event *b)
+{
+	return a->kind == b->kind && a->is_block == b->is_block &&
+	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&
+	    blob_equal(a->detail, b->detail);
+}
+
+/* Readers refuse anything but printable ASCII, and a detail may come from a
+ * record that was stored under older rules. */
+static void
+write_detail(struct writer *w, struct blob detail)
+{
+	write_u8(w, (uint8_t)detail.len);
+	for (size_t i = 0; i < detail.len; i++)
+		write_u8(w,
+		    is_printable(detail.data[i]) ? detail.data[i] : '?');
+}
+
+static void
+write_head(struct writer *w, const struct history_event *event, size_t n)
+{
+	uint8_t flags = (event->from[0] != '\0' ? HAS_FROM : 0) |
+	    (event->to[0] != '\0' ? HAS_TO : 0) |
+	    (event->is_block ? IS_BLOCK : 0);
+
+	require(event->kind < EVENT_KINDS && event->detail.len <= DETAIL_MAX);
+	write_u8(w, (uint8_t)event->kind);
+	write_u8(w, flags);
+	if (flags & HAS_FROM)
+		write_bytes(w, event->from, OCN_LEN);
+	if (flags & HAS_TO)
+		write_bytes(w, event->to, OCN_LEN);
+	write_detail(w, event->detail);
+	write_u16(w, (uint16_t)n);
+}
+
+static void
+write_number(struct writer *w, struct tn before, struct tn tn)
+{
+	unsigned n = tn_count(tn);
+	unsigned common = 0;
+
+	while (common < n && common < tn_count(before) &&
+	    tn_digit(before, common) == tn_digit(tn, common))
+		common++;
+	write_u8(w, (uint8_t)(common << 4 | (n - common)));
+	for (unsigned i = common; i < n; i += 2) {
+		unsigned second = i + 1 < n ? tn_digit(tn, i + 1) : 0;
+		write_u8(w, (uint8_t)(tn_digit(tn, i) << 4 | second));
+	}
+}
+
+struct blob
+events_encode(struct arena *arena, const struct history_event *events, size_t n)
+{
+	size_t cap = 0;
+
+	for (size_t i = 0; i < n; i++)
+		cap += HEAD_MAX + events[i].detail.len + NUMBER_MAX;
+	struct writer w = writer_make(arena_alloc(arena, cap), cap);
+	for (size_t i = 0, end; i < n; i = end) {
+		struct tn before = { 0 };
+		end = i + 1;
+		while (end < n && end - i < UINT16_MAX &&
+		    history_event_is_alike(&events[i], &events[end]))
+			end++;
+		write_head(&w, &events[i], end - i);
+		for (size_t k = i; k < end; k++) {
+			write_number(&w, before, events[k].number);
+			before = events[k].number;
+		}
+	}
+	ensure(!w.bad);
+	return (struct blob){ w.start, writer_len(&w) };
+}
+
+/* --- reading */
+
+void
+events_begin(struct event_reader *reader, struct blob events)
+{
+	*reader = (struct event_reader){ .r = reader_make(events.data,
+					     events.len) };
+}
+
+static bool
+read_ocn(struct reader *r, char out[OCN_TEXT])
+{
+	const uint8_t *ocn = reader_advance(r, OCN_LEN);
+
+	if (ocn == NULL || !ocn_is_valid((struct blob){ ocn, OCN_LEN }))
+		return false;
+	memcpy(out, ocn, OCN_LEN);
+	out[OCN_LEN] = '\0';
+	return true;
+}
+
+static bool
+is_text(struct blob detail)
+{
+	for (size_t i = 0; i < detail.len; i++) {
+		if (!is_printable(detail.data[i]))
+			return false;
+	}
+	return true;
+}
+
+static bool
+read_head(struct event_reader *reader)
+{
+	struct reader *r = &reader->r;
+	struct history_event event = { .kind = (enum event_kind)read_u8(r) };
+	uint8_t flags = read_u8(r);
+
+	if ((flags & ~FLAGS_ALL) != 0 ||
+	    ((flags & HAS_FROM) && !read_ocn(r, event.from)) ||
+	    ((flags & HAS_TO) && !read_ocn(r, event.to)))
+		return false;
+	event.is_block = (flags & IS_BLOCK) != 0;
+	event.detail.len = read_u8(r);
+	event.detail.data = reader_advance(r, event.detail.len);
+	reader->n_left = read_u16(r);
+	reader->event = event;
+	return !r->bad && reader->n_left > 0 && is_text(event.detail);
+}
+
+static bool
+read_number(struct reader *r, struct tn *tn)
+{
+	uint8_t counts = read_u8(r);
+	unsigned common = counts >> 4;
+	unsigned n = counts & 15;
+
+	if (common > tn_count(*tn) || common + n > TN_DIGITS_MAX)
+		return false;
+	uint64_t digits = tn_nibbles(*tn, common);
+	for (unsigned i = 0; i < n; i += 2) {
+		uint8_t pair = read_u8(r);
+		if (pair >> 4 > 9 || (pair & 15) > 9 ||
+		    (i + 1 == n && (pair & 15) != 0))
+			return false;
+		digits = digits << 8 | pair;
+	}
+	*tn = tn_of_nibbles(n % 2 == 1 ? digits >> 4 : digits, common + n);
+	return !r->bad;
+}
+
+bool
+events_next(struct event_reader *reader, struct history_event *out)
+{
+	if (reader->n_left == 0 && reader_done(&reader->r))
+		return false;
+	if ((reader->n_left == 0 && !read_head(reader)) ||
+	    !read_number(&reader->r, &reader->event.number)) {
+		reader->r.bad = true;
+		return false;
+	}
+	reader->n_left--;
+	*out = reader->event;
+	return true;
+}
+
+void
+events_skip_alike(struct event_reader *reader)
+{
+	for (; reader->n_left > 0 && !reader->r.bad; reader->n_left--) {
+		if (!read_number(&reader->r, &reader->event.number))
+			reader->r.bad = true;
+	}
+}
+
+bool
+events_check(struct blob events)
+{
+	struct event_reader reader;
+	struct history_event event;
+
+	events_begin(&reader, events);
+	while (events_next(&reader, &event))
+		events_skip_alike(&reader);
+	return events.len > 0 && !reader.r.bad;
+}
+
+bool
+history_event_concerns(const struct history_event *event, const char *ocn)
+{
+	return strcmp(event->from, ocn) == 0 || strcmp(event->to, ocn) == 0;
+}
+
+enum event_weight
+history_event_weight(enum event_kind kind)
+{
+	switch (kind) {
+	case EVENT_ALLOCATED:
+	case EVENT_PORTED:
+	case EVENT_RELEASED:
+		return WEIGHT_HOLDER;
+	case EVENT_CHANGED:
+	case EVENT_PIN_WRONG:
+		return WEIGHT_LOW;
+	default:
+		return WEIGHT_MIDDLE;
+	}
+}
+
+bool
+history_event_was_available(const struct history_event *event)
+{
+	return event->kind == EVENT_ALLOCATED && event->from[0] == '\0';
+}

@@ -1,0 +1,113 @@
+/*
+ * Events: what a request did, in words of the registry. They follow from
+ * the change of the records (rules/events.h). They are a piece of the request's
+ * part of the changeset (model/changeset.h), and the store keeps them for ever
+ * (storage/store/events.c).
+ *
+ * An event has no values: no PIN, no code, no data of a person.
+ *
+ * Neighbours that differ only in their numbers are encoded once, with a list of
+ * numbers. So an import costs two or three bytes a number:
+ *
+ *	0  1  kind, the row of event.def counted from 0
+ *	1  1  flags: 1 has from, 2 has to, 4 the numbers are prefixes of blocks
+ *	   4  from, if there: an OCN
+ *	   4  to, if there: an OCN
+ *	   1  length of the detail, and the detail, printable ASCII
+ *	   2  count of numbers, at least 1, and for each of them:
+ *	      1  how many digits are those of the number before (high 4 bits),
+ *	         and how many follow (low 4 bits)
+ *	         these digits, two a byte, the first one in the high 4 bits
+ *
+ * Any thread may call these functions.
+ */
+#ifndef MODEL_EVENT_H
+#define MODEL_EVENT_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "dns/tn.h"
+#include "model/scope.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum event_kind {
+#define EVENT(id, name, detail, shown, help) EVENT_##id,
+#include "model/event.def"
+#undef EVENT
+	EVENT_KINDS, /* a newer e164d may know more */
+};
+
+/*
+ * An event concerns the carriers `from` and `to`, and nobody else but the
+ * authority. If a number only changes, `to` is its holder.
+ */
+struct history_event {
+	enum event_kind kind;
+	struct tn number;    /* without digits: none, as for keys */
+	bool is_block;       /* number is the prefix of a block */
+	char from[OCN_TEXT]; /* "": nobody */
+	char to[OCN_TEXT];   /* "": nobody */
+	struct blob detail;  /* printable ASCII, at most 255 bytes */
+};
+
+struct history_events {
+	struct history_event *all;
+	size_t n;
+};
+
+/* How much the reader of a history would miss an event. */
+enum event_weight {
+	WEIGHT_LOW, /* changed, pin-wrong */
+	WEIGHT_MIDDLE,
+	WEIGHT_HOLDER, /* allocated, ported, released: never left out */
+};
+
+enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
+
+/* The weight of a kind. It is stored on disk (storage/store/history_index.h). */
+enum event_weight history_event_weight(enum event_kind kind);
+
+/* Whether two events differ at most in their numbers. */
+bool history_event_is_alike(const struct history_event *a,
+    const struct history_event *b);
+
+/* Encode events. @return bytes in arena; len 0 if n is 0. */
+struct blob events_encode(struct arena *arena, const struct history_event *events,
+    size_t n);
+
+/* Reads encoded events one by one. */
+struct event_reader {
+	struct reader r;
+	struct history_event event; /* the last one */
+	unsigned n_left;         /* numbers that are left of its list */
+};
+
+/* Begin at the first event. */
+void events_begin(struct event_reader *reader, struct blob events);
+
+/*
+ * Read the next event.
+ * @param out its detail points into the encoded events.
+ * @return false at the end, or at malformed bytes: then reader->r.bad is set.
+ */
+bool events_next(struct event_reader *reader, struct history_event *out);
+
+/* Skip the next events of the same list: they differ from the last one only
+ * in their numbers. Quicker than events_next, and checks as much. */
+void events_skip_alike(struct event_reader *reader);
+
+/* Whether the event allocates a number that nobody held. If a carrier takes one
+ * of its own block or restores one, it is `from`, too, and the number may have
+ * a user. */
+bool history_event_was_available(const struct history_event *event);
+
+/* Whether bytes from a disk or a peer are events, at least one. */
+bool events_check(struct blob events);
+
+/* Whether the event concerns the carrier with this OCN. */
+bool history_event_concerns(const struct history_event *event, const char *ocn);
+
+#endif

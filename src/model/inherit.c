@@ -1,0 +1,67 @@
+/*
+ * Classifies records by subject. The subjects decide what the zone serves, so
+ * all registrars must compute the same ones.
+ */
+#include "model/inherit.h"
+
+#include "dns/name.h"
+#include "dns/rdata.h"
+#include "model/naptr.h"
+#include "model/attribute.h"
+
+#include <string.h>
+
+/* FNV-1a of a type and a text, without regard to case. */
+static uint64_t
+hash_of(uint16_t type, struct blob text)
+{
+	const uint64_t prime = 0x100000001b3u;
+	uint64_t hash = (0xcbf29ce484222325u ^ type) * prime;
+
+	for (size_t i = 0; i < text.len; i++) {
+		uint8_t c = text.data[i];
+		hash = (hash ^ (c >= 'A' && c <= 'Z' ? c | 0x20u : c)) * prime;
+	}
+	return hash << 1 | (type == TYPE_NAPTR ? INHERIT_ROUTES : 0);
+}
+
+static uint64_t
+naptr_subject(struct blob rdata)
+{
+	static const char *const calls[] = { "sip", "pstn", "voice", "h323",
+		"iax" };
+	struct naptr naptr;
+
+	if (!naptr_read(&naptr, rdata))
+		return INHERIT_CALLS;
+	struct blob use = naptr.services;
+	if (use.len >= 4 && dns_equal(use.data, "E2U+", 4))
+		use = (struct blob){ use.data + 4, use.len - 4 };
+	for (size_t i = 0; i < use.len; i++) {
+		if (use.data[i] == ':')
+			use.len = i;
+	}
+	for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
+		if (use.len == strlen(calls[i]) &&
+		    dns_equal(use.data, calls[i], use.len))
+			return INHERIT_CALLS;
+	}
+	return hash_of(TYPE_NAPTR, use);
+}
+
+uint64_t
+inherit_subject(uint16_t type, struct blob rdata)
+{
+	struct attribute attribute;
+
+	if (type == TYPE_NAPTR)
+		return naptr_subject(rdata);
+	if (type != TYPE_TXT)
+		return hash_of(type, (struct blob){ .data = NULL });
+	/* One lock must not override the other: different people set them. */
+	if (!attribute_read(&attribute, rdata) ||
+	    attribute.id == ATTRIBUTE_LOCK)
+		return hash_of(type, rdata);
+	return attribute.id == ATTRIBUTE_LRN ? INHERIT_CALLS :
+					       hash_of(type, attribute.name);
+}

@@ -1,0 +1,36 @@
+/*
+ * Subjects: the unit in which a name overrides the block or number around it.
+ * A name that has a record of its own on a subject inherits none on that
+ * subject (zone/inheritance.h).
+ *
+ *	subject        records
+ *	calls          NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=
+ *	a service      other NAPTR, by the name before the colon
+ *	an attribute   TXT attribute=value; each lock= is one of its own
+ *	a type         all others: CERT, URI, LOC
+ *
+ * So an own sms:tel leaves the block's call route in force, and an own cnam=
+ * the block's x-site=. Any thread may call these functions.
+ */
+#ifndef MODEL_INHERIT_H
+#define MODEL_INHERIT_H
+
+#include "base/bytes.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	INHERIT_ROUTES = 1, /* this bit is set in calls and in all services */
+	INHERIT_CALLS = INHERIT_ROUTES,
+};
+
+/*
+ * Find the subject of a record.
+ * @param rdata well formed.
+ * @return INHERIT_CALLS, or a hash of the subject that is the same on every
+ * machine.
+ */
+uint64_t inherit_subject(uint16_t type, struct blob rdata);
+
+#endif

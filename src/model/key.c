@@ -1,0 +1,522 @@
+/*
+ * Encoding of key records, their owners, and the requests that change them.
+ */
+#include "model/key.h"
+
+#include "base/arena.h"
+#include "base/check.h"
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/secrets.h"
+
+#include <string.h>
+
+enum {
+	KEY_LAYOUT = 1,
+	KEY_LIMITS_LEN = 1 + 8,
+	KEY_HEADER_LEN = 22, /* bytes before the sealed secret */
+};
+_Static_assert(KEY_RDATA_MAX ==
+	KEY_HEADER_LEN + KEY_SEALED_MAX + KEY_LIMITS_LEN + OWNER_MAX,
+    "space");
+
+static const uint8_t top[] = "\11_registry\4_key";
+enum { TOP_LEN = sizeof top - 1 };
+
+static const struct dname root = { .len = 1, .bytes = { 0 } };
+
+struct blob
+key_top(void)
+{
+	return (struct blob){ .data = top, .len = TOP_LEN };
+}
+
+void
+key_list_owner(struct owner *out, const char *ocn)
+{
+	*out = (struct owner){ .len = 0 };
+	bool is_pushed = owner_push(out, "_registry", 9) == OK &&
+	    owner_push(out, "_keys", 5) == OK &&
+	    owner_push(out, ocn, OCN_LEN) == OK;
+	ensure(is_pushed);
+}
+
+size_t
+key_list_encode(uint8_t *out, struct blob key)
+{
+	require(key.len <= OWNER_MAX);
+	out[0] = KEY_LAYOUT;
+	memcpy(out + 1, key.data, key.len);
+	return 1 + key.len;
+}
+
+static bool
+is_key_owner(struct blob owner)
+{
+	struct dname name;
+
+	return owner_is_valid(owner) && key_name(&name, owner);
+}
+
+struct blob
+key_list_decode(struct blob rdata)
+{
+	if (rdata.len == 0)
+		return rdata;
+	struct blob key = { rdata.data + 1, rdata.len - 1 };
+	return is_key_owner(key) ? key : (struct blob){ .data = NULL };
+}
+
+enum status
+key_owner(struct owner *out, const struct dname *name)
+{
+	struct owner below;
+
+	enum status status = owner_from_dname(&below, name, &root);
+	if (status != OK)
+		return status;
+	if (below.len == 0)
+		return ERR_BAD_VALUE;
+	if (below.len > OWNER_MAX - TOP_LEN)
+		return ERR_TOO_LONG;
+	memcpy(out->bytes, top, TOP_LEN);
+	memcpy(out->bytes + TOP_LEN, below.bytes, below.len);
+	out->len = (uint8_t)(TOP_LEN + below.len);
+	return OK;
+}
+
+bool
+key_name(struct dname *out, struct blob owner)
+{
+	if (owner.len <= TOP_LEN || memcmp(owner.data, top, TOP_LEN) != 0)
+		return false;
+	struct blob below = { .data = owner.data + TOP_LEN,
+		.len = owner.len - TOP_LEN };
+	return owner_to_dname(out, below, &root) == OK;
+}
+
+static bool
+state_is_known(unsigned state)
+{
+	return state == KEY_IN_FORCE || state == KEY_REVOKED;
+}
+
+static bool
+role_has_key(unsigned role)
+{
+	return role == ROLE_AUTHORITY || role == ROLE_CARRIER ||
+	    role == ROLE_TRANSFER;
+}
+
+/* Check the fields against each other. */
+static bool
+is_valid(const struct key_record *key)
+{
+	struct blob ocn = blob_of_text(key->ocn);
+	bool ocn_fits = key->role == ROLE_CARRIER ? ocn_is_valid(ocn) :
+						    ocn.len == 0;
+
+	return key->version > 0 && state_is_known(key->state) &&
+	    role_has_key(key->role) && ocn_fits && key->may <= KEY_MAY_READ &&
+	    mac_len(key->algorithm) > 0 && key->sealed.len <= KEY_SEALED_MAX &&
+	    (key->sealed.len > 0) == (key->state == KEY_IN_FORCE) &&
+	    (key->creator.len == 0 || is_key_owner(key->creator));
+}
+
+size_t
+key_encode(uint8_t *out, const struct key_record *key)
+{
+	require(is_valid(key));
+	memset(out, 0, KEY_HEADER_LEN);
+	out[0] = KEY_LAYOUT;
+	put_u32(out + 1, key->version);
+	out[5] = (uint8_t)key->state;
+	out[6] = (uint8_t)key->role;
+	out[7] = (uint8_t)key->algorithm;
+	memcpy(out + 8, key->ocn, strlen(key->ocn));
+	put_u64(out + 12, key->made_ms);
+	put_u16(out + 20, (uint16_t)key->sealed.len);
+	if (key->sealed.len > 0)
+		memcpy(out + KEY_HEADER_LEN, key->sealed.data, key->sealed.len);
+	size_t len = KEY_HEADER_LEN + key->sealed.len;
+	out[len] = (uint8_t)key->may;
+	put_u64(out + len + 1, key->until_ms);
+	len += KEY_LIMITS_LEN;
+	if (key->creator.len > 0)
+		memcpy(out + len, key->creator.data, key->creator.len);
+	return len + key->creator.len;
+}
+
+enum status
+key_decode(struct key_record *out, struct blob rdata)
+{
+	struct reader r = reader_make(rdata.data, rdata.len);
+	struct key_record key = { .version = 0 };
+
+	unsigned layout = read_u8(&r);
+	if (!r.bad && layout != KEY_LAYOUT)
+		return layout > KEY_LAYOUT ? ERR_NEWER : ERR_MALFORMED;
+	key.version = read_u32(&r);
+	unsigned state = read_u8(&r);
+	unsigned role = read_u8(&r);
+	unsigned algorithm = read_u8(&r);
+	read_bytes(&r, key.ocn, OCN_LEN);
+	key.made_ms = read_u64(&r);
+	key.sealed.len = read_u16(&r);
+	key.sealed.data = reader_advance(&r, key.sealed.len);
+	key.may = (enum key_may)read_u8(&r);
+	key.until_ms = read_u64(&r);
+	key.creator.len = reader_left(&r);
+	key.creator.data = reader_advance(&r, key.creator.len);
+	if (!reader_done(&r) || !state_is_known(state) || !role_has_key(role))
+		return ERR_MALFORMED;
+	key.state = (enum key_state)state;
+	key.role = (enum role)role;
+	key.algorithm = (enum mac_algorithm)algorithm;
+	if (!is_valid(&key))
+		return ERR_MALFORMED;
+	*out = key;
+	return OK;
+}
+
+enum status
+key_read(struct key_record *out, struct blob rrsets)
+{
+	struct blob rdata;
+
+	enum status status = rrset_only(rrsets, TYPE_KEY_RECORD, &rdata);
+	return status == OK ? key_decode(out, rdata) : status;
+}
+
+enum status
+key_replace_request(struct arena *arena, struct request *out,
+    const struct dname *name, const struct key_record *key, struct blob before)
+{
+	struct owner owner;
+
+	enum status status = key_owner(&owner, name);
+	if (status != OK)
+		return status;
+	struct blob at = { arena_copy(arena, owner.bytes, owner.len),
+		owner.len };
+	struct request_rr *rrs = arena_alloc(arena, 3 * sizeof *rrs);
+	uint8_t *rdata = arena_alloc(arena, KEY_RDATA_MAX);
+	struct blob old = { .len = 0 };
+	if (rrset_only(before, TYPE_KEY_RECORD, &old) == OK)
+		old.data = arena_copy(arena, old.data, old.len);
+	/* RFC 2136 2.4.2: exactly this record; 2.4.5: no record at the name */
+	rrs[0] = old.len > 0 ? (struct request_rr){ .owner = at,
+		.type = TYPE_KEY_RECORD,
+		.rclass = CLASS_IN,
+		.rdata = old } :
+			       (struct request_rr){ .owner = at,
+				       .type = TYPE_ANY,
+				       .rclass = CLASS_NONE };
+	rrs[1] = (struct request_rr){
+		.owner = at, .type = TYPE_KEY_RECORD, .rclass = CLASS_ANY
+	};
+	rrs[2] = (struct request_rr){ .owner = at,
+		.type = TYPE_KEY_RECORD,
+		.rclass = CLASS_IN,
+		.rdata = { rdata, key_encode(rdata, key) } };
+	out->prereqs = rrs;
+	out->n_prereqs = 1;
+	out->changes = rrs + 1;
+	out->n_changes = 2;
+	return OK;
+}
+
+enum status
+key_add_request(struct arena *arena, struct request *out,
+    const struct dname *name, struct key_record *key, struct blob before)
+{
+	struct key_record old;
+
+	key->version = 1;
+	key->state = KEY_IN_FORCE;
+	if (before.len > 0) {
+		enum status status = key_read(&old, before);
+		if (status != OK)
+			return status;
+		if (old.state == KEY_IN_FORCE)
+			return ERR_EXISTS;
+		if (old.version == UINT32_MAX)
+			return ERR_BAD_VALUE;
+		key->version = old.version + 1;
+	}
+	if (!is_valid(key))
+		return ERR_BAD_VALUE;
+	return key_replace_request(arena, out, name, key, before);
+}
+
+enum status
+key_rotate_request(struct arena *arena, struct request *out,
+    const struct dname *name, struct key_record *key, struct blob before)
+{
+	struct key_record old;
+
+	enum status status = key_read(&old, before);
+	if (status != OK)
+		return status;
+	if (old.state != KEY_IN_FORCE)
+		return ERR_NOT_FOUND;
+	if (old.version == UINT32_MAX)
+		return ERR_BAD_VALUE;
+	key->version = old.version + 1;
+	key->state = KEY_IN_FORCE;
+	key->role = old.role;
+	memcpy(key->ocn, old.ocn, sizeof key->ocn);
+	key->may = old.may;
+	key->until_ms = old.until_ms;
+	key->creator = old.creator;
+	if (!is_valid(key))
+		return ERR_BAD_VALUE;
+	return key_replace_request(arena, out, name, key, before);
+}
+
+enum status
+key_revoke_request(struct arena *arena, struct request *out,
+    const struct dname *name, struct blob before)
+{
+	struct key_record key;
+
+	enum status status = key_read(&key, before);
+	if (status != OK)
+		return status;
+	if (key.state != KEY_IN_FORCE)
+		return ERR_NOT_FOUND;
+	key.state = KEY_REVOKED;
+	key.sealed = (struct blob){ .data = NULL };
+	return key_replace_request(arena, out, name, &key, before);
+}
+
+const char *
+key_may_name(enum key_may may)
+{
+	if (may == KEY_MAY_ALL)
+		return "all";
+	return may == KEY_MAY_CHANGE ? "change" : "read";
+}
+
+/* Get what follows a prefix in a TXT record of one string. */
+static bool
+value_after(struct blob *out, const char *prefix, struct blob txt)
+{
+	size_t at = 1 + strlen(prefix);
+
+	if (txt.len < at || txt.data[0] != txt.len - 1 ||
+	    memcmp(txt.data + 1, prefix, at - 1) != 0)
+		return false;
+	*out = (struct blob){ txt.data + at, txt.len - at };
+	return true;
+}
+
+bool
+key_is_limit(struct blob txt)
+{
+	struct blob value;
+
+	return value_after(&value, "may=", txt) ||
+	    value_after(&value, "until=", txt);
+}
+
+bool
+key_set_limit(struct key_record *key, struct blob txt)
+{
+	struct blob value;
+
+	/* the time 0 would mean never */
+	if (value_after(&value, "until=", txt))
+		return date_parse(&key->until_ms, value) && key->until_ms > 0;
+	if (!value_after(&value, "may=", txt))
+		return false;
+	for (enum key_may may = KEY_MAY_ALL; may <= KEY_MAY_READ; may++) {
+		if (blob_is(value, key_may_name(may))) {
+			key->may = may;
+			return true;
+		}
+	}
+	return false;
+}
+
+bool
+key_is_within(const struct key_record *key, const struct key_record *other)
+{
+	return key->may >= other->may &&
+	    (other->until_ms == 0 ||
+		(key->until_ms != 0 && key->until_ms <= other->until_ms));
+}
+
+bool
+key_is_resealed(const struct key_record *old, const struct key_record *now)
+{
+	uint8_t was[KEY_RDATA_MAX];
+	uint8_t is[KEY_RDATA_MAX];
+	struct key_record same = *old;
+
+	if (old->state != KEY_IN_FORCE ||
+	    secrets_version_of(now->sealed) <= secrets_version_of(old->sealed))
+		return false;
+	same.sealed = now->sealed;
+	return blob_equal((struct blob){ was, key_encode(was, &same) },
+	    (struct blob){ is, key_encode(is, now) });
+}
+
+/*
+ * A sorted table of keys in an arena of its own.
+ */
+
+enum { KEYRING_FIRST = 16 }; /* space of a new table, in keys */
+
+struct keyring {
+	struct arena arena; /* also holds this struct */
+	const struct mac_ops *mac;
+	struct keyring_key **keys; /* sorted by name */
+	size_t n;
+	size_t space;
+};
+
+/* Order of the table: by length, then by bytes, without case. */
+static int
+compare(const struct dname *a, const struct dname *b)
+{
+	if (a->len != b->len)
+		return a->len < b->len ? -1 : 1;
+	for (size_t i = 0; i < a->len; i++) {
+		uint8_t x = dns_lower(a->bytes[i]);
+		uint8_t y = dns_lower(b->bytes[i]);
+		if (x != y)
+			return x < y ? -1 : 1;
+	}
+	return 0;
+}
+
+/* Find a name, or the place to insert it. @return true: it is there. */
+static bool
+search(const struct keyring *keyring, const struct dname *name, size_t *at)
+{
+	size_t low = 0;
+	size_t high = keyring->n;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		int order = compare(name, &keyring->keys[middle]->tsig.name);
+		if (order == 0) {
+			*at = middle;
+			return true;
+		}
+		if (order < 0)
+			high = middle;
+		else
+			low = middle + 1;
+	}
+	*at = low;
+	return false;
+}
+
+static void
+grow(struct keyring *keyring, size_t space)
+{
+	struct keyring_key **keys = arena_alloc(&keyring->arena,
+	    space * sizeof *keys);
+
+	if (keyring->n > 0)
+		memcpy(keys, keyring->keys, keyring->n * sizeof *keys);
+	keyring->keys = keys;
+	keyring->space = space;
+}
+
+struct keyring *
+keyring_create(const struct mac_ops *mac, const struct keyring *from)
+{
+	struct arena arena;
+
+	arena_init(&arena);
+	struct keyring *keyring = arena_alloc(&arena, sizeof *keyring);
+	keyring->arena = arena;
+	keyring->mac = mac;
+	size_t n = keyring_count(from);
+	grow(keyring, n + KEYRING_FIRST);
+	for (size_t i = 0; i < n; i++) {
+		struct keyring_key *key = arena_copy(&keyring->arena,
+		    from->keys[i], sizeof *key);
+		key->tsig.mac = mac->hold(key->tsig.mac);
+		keyring->keys[i] = key;
+	}
+	keyring->n = n;
+	return keyring;
+}
+
+void
+keyring_destroy(struct keyring *keyring)
+{
+	if (keyring == NULL)
+		return;
+	for (size_t i = 0; i < keyring->n; i++)
+		keyring->mac->release(keyring->keys[i]->tsig.mac);
+	struct arena arena = keyring->arena;
+	arena_fini(&arena); /* keyring is in it */
+}
+
+void
+keyring_put(struct keyring *keyring, const struct keyring_key *key)
+{
+	size_t at;
+
+	struct keyring_key *copy = arena_copy(&keyring->arena, key,
+	    sizeof *key);
+	for (size_t i = 0; i < copy->tsig.name.len; i++)
+		copy->tsig.name.bytes[i] = dns_lower(key->tsig.name.bytes[i]);
+	if (search(keyring, &key->tsig.name, &at)) {
+		keyring->mac->release(keyring->keys[at]->tsig.mac);
+		keyring->keys[at] = copy;
+		return;
+	}
+	if (keyring->n == keyring->space)
+		grow(keyring, keyring->space * 2);
+	memmove(&keyring->keys[at + 1], &keyring->keys[at],
+	    (keyring->n - at) * sizeof *keyring->keys);
+	keyring->keys[at] = copy;
+	keyring->n++;
+}
+
+void
+keyring_drop(struct keyring *keyring, const struct dname *name)
+{
+	size_t at;
+
+	if (!search(keyring, name, &at))
+		return;
+	keyring->mac->release(keyring->keys[at]->tsig.mac);
+	keyring->n--;
+	memmove(&keyring->keys[at], &keyring->keys[at + 1],
+	    (keyring->n - at) * sizeof *keyring->keys);
+}
+
+const struct keyring_key *
+keyring_find(const struct keyring *keyring, const struct dname *name)
+{
+	size_t at;
+
+	if (keyring == NULL || !search(keyring, name, &at))
+		return NULL;
+	return keyring->keys[at];
+}
+
+size_t
+keyring_count(const struct keyring *keyring)
+{
+	return keyring == NULL ? 0 : keyring->n;
+}
+
+void
+keyring_actor(struct actor *out, const struct keyring_key *key)
+{
+	*out = (struct actor){
+		.role = key->role,
+		.key = key->tsig.name,
+		.key_version = key->version,
+	};
+	memcpy(out->ocn, key->ocn, sizeof out->ocn);
+}

@@ -1,0 +1,233 @@
+/*
+ * Key records: the TSIG keys of administrators. They are private records below
+ * _key._registry; their names are the key names, relative to the root. A
+ * revoked key stays as a record without a secret, so that its version is not
+ * used again. A new secret gets a new version. The secret is sealed with the
+ * cluster's key (crypto/seal.h); this folder never sees it in clear text. Any thread
+ * may call these functions.
+ *
+ * 	 0  1  layout, 1
+ * 	 1  4  version, 1..
+ * 	 5  1  state, enum key_state
+ * 	 6  1  role, enum role
+ * 	 7  1  algorithm, enum mac_algorithm
+ * 	 8  4  OCN of a carrier's key, else zeroes
+ * 	12  8  time made, ms since 1970
+ * 	20  2  length of the sealed secret, 0 if revoked
+ * 	22  n  sealed secret
+ * 	    1  enum key_may
+ * 	    8  time when it ends, ms since 1970; 0: never
+ * 	    m  owner of its creator's record; empty if the authority made it
+ */
+#ifndef MODEL_KEY_H
+#define MODEL_KEY_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/mac.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "dns/tsig.h"
+#include "model/request.h"
+#include "model/rrset.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	TYPE_KEY_RECORD = 65280, /* private use, RFC 6895 3.1 */
+	TYPE_KEY_NAME_RECORD = 65284,
+	KEY_SEALED_MAX = 128, /* bytes */
+	KEY_RDATA_MAX = 22 + KEY_SEALED_MAX + 1 + 8 + OWNER_MAX,
+};
+
+enum key_state {
+	KEY_IN_FORCE = 1,
+	KEY_REVOKED = 2,
+};
+
+/* A key may have fewer rights than its role. Higher values allow less. */
+enum key_may {
+	KEY_MAY_ALL = 0,
+	KEY_MAY_CHANGE = 1, /* no release, port, unlock, port code or key */
+	KEY_MAY_READ = 2,
+};
+
+/* The word for these rights: "all", "change" or "read". */
+const char *key_may_name(enum key_may may);
+
+struct key_record {
+	uint32_t version;
+	enum key_state state;
+	enum role role;
+	enum mac_algorithm algorithm;
+	char ocn[OCN_TEXT]; /* of a carrier; else "" */
+	uint64_t made_ms;
+	enum key_may may;
+	uint64_t until_ms;   /* 0: it never ends */
+	struct blob sealed;  /* points into the rdata it was read from */
+	struct blob creator; /* so does this; len 0: the authority made it */
+};
+
+/* Whether the rdata of a TXT record begins with "may=" or "until=". */
+bool key_is_limit(struct blob txt);
+
+/*
+ * Set a key's rights or expiry from the rdata of a TXT record, such as
+ * "may=change" or "until=2027-03-31".
+ * @return false: it is malformed.
+ */
+bool key_set_limit(struct key_record *key, struct blob txt);
+
+/* Whether a key has no more rights and no later expiry than another. */
+bool key_is_within(const struct key_record *key,
+    const struct key_record *other);
+
+/*
+ * Get the owner of a key's record. @param name key name, in any case.
+ * @return OK; ERR_TOO_LONG: about 240 bytes fit; ERR_BAD_VALUE: it is the root.
+ */
+MUST_CHECK enum status key_owner(struct owner *out, const struct dname *name);
+
+/*
+ * Get the key name from the owner of a key's record.
+ * @return false: the owner is not below _key._registry.
+ */
+bool key_name(struct dname *out, struct blob owner);
+
+/* The owner _key._registry, below which all key records are. */
+struct blob key_top(void);
+
+/*
+ * Get the owner of the list of keys that the administrators of an OCN have
+ * made, revoked ones included: <ocn>._keys._registry. It has a record of type
+ * TYPE_KEY_NAME_RECORD for each key: layout (1 byte, 1), owner of the key's
+ * record. So an OCN has at most RRSET_RECORDS_MAX key names.
+ */
+void key_list_owner(struct owner *out, const char *ocn);
+
+/* Encode an entry of that list. @param key owner of the key's record.
+ * @param out OWNER_MAX + 1 bytes. @return length, bytes. */
+size_t key_list_encode(uint8_t *out, struct blob key);
+
+/* The owner in an entry of that list; empty if the entry is malformed. */
+struct blob key_list_decode(struct blob rdata);
+
+/*
+ * Encode a record, which must be one that key_decode accepts.
+ * @param out KEY_RDATA_MAX bytes. @return length, bytes.
+ */
+size_t key_encode(uint8_t *out, const struct key_record *key);
+
+/*
+ * Decode and check rdata from a disk or a peer.
+ * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
+ */
+MUST_CHECK enum status key_decode(struct key_record *out, struct blob rdata);
+
+/*
+ * Find and decode the key record. @param rrsets records at the key's owner.
+ * @return as key_decode; ERR_NOT_FOUND: there is none.
+ */
+MUST_CHECK enum status key_read(struct key_record *out, struct blob rrsets);
+
+/*
+ * Make a request that replaces the records in `before` by key. It has two
+ * changes, and one prerequisite, which fails if they have changed meanwhile.
+ * @return as key_owner.
+ */
+MUST_CHECK enum status key_replace_request(struct arena *arena,
+    struct request *out, const struct dname *name, const struct key_record *key,
+    struct blob before);
+
+/* Whether a key stays in force, and only newer secrets of the cluster seal
+ * it. */
+bool key_is_resealed(const struct key_record *old,
+    const struct key_record *now);
+
+/*
+ * Make prerequisites and changes of a request that puts a key in force. If two
+ * such requests are made at the same time, the judge refuses one.
+ * @param out its prereqs, n_prereqs, changes, n_changes are set, in arena.
+ * @param key version and state are set; the caller sets the rest.
+ * @param before records at the key's owner now.
+ * @return OK; ERR_EXISTS: it is in force already; ERR_BAD_VALUE: a role that
+ * has no keys, a missing or malformed OCN, no secret; ERR_MALFORMED; errors of
+ * key_owner.
+ */
+MUST_CHECK enum status key_add_request(struct arena *arena, struct request *out,
+    const struct dname *name, struct key_record *key, struct blob before);
+
+/*
+ * The same for a request that gives a key another secret. All else stays.
+ * The old secret is invalid as soon as the request is decided.
+ * @param key the caller sets algorithm, made_ms and sealed.
+ * @return as key_add_request; ERR_NOT_FOUND: the key is not in force.
+ */
+MUST_CHECK enum status key_rotate_request(struct arena *arena,
+    struct request *out, const struct dname *name, struct key_record *key,
+    struct blob before);
+
+/*
+ * The same for a request that revokes a key.
+ * @return OK; ERR_NOT_FOUND: the key is not in force; ERR_MALFORMED; errors of
+ * key_owner.
+ */
+MUST_CHECK enum status key_revoke_request(struct arena *arena,
+    struct request *out, const struct dname *name, struct blob before);
+
+/*
+ * The TSIG keys in force, for checking signatures. The engine thread makes a
+ * new table for each change and publishes it with the image; then it does not
+ * change any more and any thread may read it. The table holds a reference to
+ * each key's MAC, but no secrets.
+ *
+ * 	keyring -> [ key | key | key ... ]   pointers, sorted by name
+ */
+
+struct keyring;
+
+struct keyring_key {
+	struct tsig_key tsig; /* name in lower case */
+	uint32_t version;
+	enum role role;
+	char ocn[OCN_TEXT]; /* of a carrier; else "" */
+	uint64_t until_s;   /* when it ends, since 1970; 0: never */
+	bool only_reads;
+};
+
+/*
+ * Make a table, empty or with the keys of another one.
+ * @param mac must live longer than the table. @param from NULL: empty.
+ */
+struct keyring *keyring_create(const struct mac_ops *mac,
+    const struct keyring *from);
+
+/* Free a table. NULL is allowed. */
+void keyring_destroy(struct keyring *keyring);
+
+/*
+ * Add a key, or replace the one of that name. Not after publication.
+ * @param key copied; the table takes over its tsig.mac.
+ */
+void keyring_put(struct keyring *keyring, const struct keyring_key *key);
+
+/* Remove the key of this name if it exists. Not after publication. */
+void keyring_drop(struct keyring *keyring, const struct dname *name);
+
+/*
+ * Find a key by name, in any case.
+ * @param keyring NULL: no keys.
+ * @return NULL: there is none; else it lives as long as the table.
+ */
+const struct keyring_key *keyring_find(const struct keyring *keyring,
+    const struct dname *name);
+
+/* Number of keys; 0 for NULL. */
+size_t keyring_count(const struct keyring *keyring);
+
+/* Make the actor of a request that was signed with this key. */
+void keyring_actor(struct actor *out, const struct keyring_key *key);
+
+#endif

@@ -1,0 +1,21 @@
+/*
+ * The mark of a pool that has run low, at <prefix>._low._registry: one TXT
+ * record with the count of numbers that were free then. A new mark makes the
+ * event pool-low. It is part of the state, so that the next leader does not
+ * report the pool again. Any thread may call these functions.
+ */
+#ifndef MODEL_LOW_POOL_H
+#define MODEL_LOW_POOL_H
+
+#include "dns/name.h"
+#include "dns/tn.h"
+
+/* The name of a pool's mark. */
+struct owner low_pool_owner(struct tn prefix);
+
+/* Read a mark. @param n_free out: digits, in rrsets.
+ * @return false: this name has no mark. */
+bool low_pool_read(struct tn *prefix, struct blob *n_free, struct blob owner,
+    struct blob rrsets);
+
+#endif

@@ -1,0 +1,478 @@
+/*
+ * Taking NAPTR rules apart and applying them to numbers. RFC 3403 4.1 (fields),
+ * RFC 3402 3.2 (substitution), RFC 6116 3.
+ */
+#include "model/naptr.h"
+
+#include "base/check.h"
+#include "model/enum_uri.h"
+#include "model/rrset.h"
+
+#include <string.h>
+
+static struct blob
+read_string(struct reader *r)
+{
+	size_t len = read_u8(r);
+
+	return (struct blob){ reader_advance(r, len), r->bad ? 0 : len };
+}
+
+bool
+naptr_read(struct naptr *out, struct blob rdata)
+{
+	struct reader r = reader_make(rdata.data, rdata.len);
+
+	out->order = read_u16(&r);
+	out->preference = read_u16(&r);
+	out->flags = read_string(&r);
+	out->services = read_string(&r);
+	out->regexp = read_string(&r);
+	out->replacement.len = reader_left(&r);
+	out->replacement.data = reader_advance(&r, out->replacement.len);
+	return !r.bad && out->replacement.len > 0;
+}
+
+/* Take the front of rest up to the next delimiter that is not escaped, and the
+ * delimiter. @return false: there is none. */
+static bool
+take_part(struct blob *out, struct blob *rest)
+{
+	for (size_t i = 0; i < rest->len; i++) {
+		if (rest->data[i] == '\\') {
+			i++;
+			continue;
+		}
+		if (rest->data[i] != '!')
+			continue;
+		*out = (struct blob){ rest->data, i };
+		rest->data += i + 1;
+		rest->len -= i + 1;
+		return true;
+	}
+	return false;
+}
+
+enum status
+naptr_rule_make(struct naptr_rule *out, struct blob regexp,
+    struct reason *reason)
+{
+	const char *fault = NULL;
+
+	if (regexp.len == 0 || regexp.data[0] != '!') {
+		reason_set(reason, "the delimiter is not !");
+		return ERR_BAD_VALUE;
+	}
+	struct blob rest = { regexp.data + 1, regexp.len - 1 };
+	if (!take_part(&out->pattern, &rest) ||
+	    !take_part(&out->replacement, &rest))
+		fault = "regexp has not 3 delimiters";
+	else if (rest.len > 0)
+		fault = "flags behind the regexp";
+	else if (out->pattern.len == 0)
+		fault = "regexp has an empty pattern";
+	if (fault != NULL) {
+		reason_set(reason, "%s", fault);
+		return ERR_BAD_VALUE;
+	}
+	bool has_group = blob_is(out->pattern, "^(.*)$");
+	out->takes_all = has_group || blob_is(out->pattern, "^.*$");
+	out->n_groups = has_group;
+	if (out->takes_all)
+		return OK;
+	if (ere_compile(&out->compiled, out->pattern, reason) != OK)
+		return ERR_BAD_VALUE;
+	out->n_groups = out->compiled.n_groups;
+	return OK;
+}
+
+/* The text that patterns are matched against: + and the digits. */
+struct subject {
+	size_t len;
+	uint8_t text[TN_TEXT_MAX];
+};
+
+static struct subject
+subject_make(struct tn number)
+{
+	struct subject subject = { .len = 1 + tn_count(number) };
+
+	subject.text[0] = '+';
+	for (unsigned i = 0; i < tn_count(number); i++)
+		subject.text[1 + i] = (uint8_t)('0' + tn_digit(number, i));
+	return subject;
+}
+
+/* Write the text of a group. */
+static enum status
+write_group(struct writer *w, const struct naptr_rule *rule, unsigned group,
+    const struct subject *subject, const struct ere_match *match,
+    struct reason *reason)
+{
+	if (group > rule->n_groups) {
+		reason_set(reason, "\\%u, but %u groups in the pattern", group,
+		    rule->n_groups);
+		return ERR_BAD_VALUE;
+	}
+	unsigned begin = match->at[2 * group];
+	unsigned end = match->at[2 * group + 1];
+	if (begin != ERE_UNSET && end != ERE_UNSET) {
+		ensure(begin <= end && end <= subject->len);
+		write_bytes(w, subject->text + begin, end - begin);
+		return OK;
+	}
+	reason_set(reason,
+	    "\\%u is of a group that takes no part in the match: some SIP "
+	    "servers fail then",
+	    group);
+	return ERR_BAD_VALUE;
+}
+
+/* Write the replacement with \1 to \9 filled in; \\ stands for \. */
+static enum status
+write_replacement(struct writer *w, const struct naptr_rule *rule,
+    const struct subject *subject, const struct ere_match *match,
+    struct reason *reason)
+{
+	const struct blob *text = &rule->replacement;
+
+	for (size_t i = 0; i < text->len; i++) {
+		uint8_t c = text->data[i];
+		if (c != '\\') {
+			write_u8(w, c);
+			continue;
+		}
+		c = ++i < text->len ? text->data[i] : 0;
+		if (c >= '1' && c <= '9') {
+			enum status status = write_group(w, rule,
+			    (unsigned)(c - '0'), subject, match, reason);
+			if (status != OK)
+				return status;
+		} else if (c == '\\') {
+			write_u8(w, c);
+		} else {
+			reason_set(reason,
+			    "\\ in the replacement before neither 1 to 9 nor "
+			    "\\");
+			return ERR_BAD_VALUE;
+		}
+	}
+	return OK;
+}
+
+enum status
+naptr_rule_apply(uint8_t *out, size_t *out_len, const struct naptr_rule *rule,
+    struct tn number, struct reason *reason)
+{
+	struct subject subject = subject_make(number);
+	struct ere_match match;
+	struct writer w = writer_make(out, NAPTR_URI_MAX);
+
+	if (rule->takes_all) { /* \1 is the whole subject */
+		match.at[2] = 0;
+		match.at[3] = (uint8_t)subject.len;
+	} else if (!ere_search(&match, &rule->compiled,
+		       (struct blob){ subject.text, subject.len })) {
+		reason_set(reason, "the pattern does not match %.*s",
+		    (int)subject.len, (const char *)subject.text);
+		return ERR_NOT_FOUND;
+	}
+	enum status status = write_replacement(&w, rule, &subject, &match,
+	    reason);
+	if (status != OK)
+		return status;
+	if (w.bad) {
+		reason_set(reason, "gives more than %d octets", NAPTR_URI_MAX);
+		return ERR_BAD_VALUE;
+	}
+	*out_len = writer_len(&w);
+	return OK;
+}
+
+bool
+naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr,
+    struct tn number)
+{
+	struct naptr_rule rule;
+	size_t len = 0;
+
+	if (naptr_rule_make(&rule, naptr->regexp, NULL) != OK ||
+	    naptr_rule_apply((uint8_t *)out, &len, &rule, number, NULL) != OK)
+		return false;
+	out[len] = '\0';
+	return true;
+}
+
+/*
+ * The check of NAPTR records (model/naptr.h has the rules). Each refusal names
+ * what some SIP server would not understand.
+ */
+
+enum {
+	NUMBERS_TRIED = 3, /* of each length that a block may have */
+	GROUPS_MAX = 6,    /* that Kamailio takes in a pattern */
+	REFERENCE_MAX = 5, /* the highest that Kamailio knows */
+};
+
+static bool
+is_graphic(struct blob text)
+{
+	for (size_t i = 0; i < text.len; i++) {
+		if (text.data[i] <= 0x20 || text.data[i] > 0x7e)
+			return false;
+	}
+	return true;
+}
+
+static bool
+has(struct blob text, char c)
+{
+	return memchr(text.data, c, text.len) != NULL;
+}
+
+/* Check the fields by themselves. @return NULL: they are good. */
+static const char *
+field_error(const struct naptr *naptr)
+{
+	if (!blob_is(naptr->flags, "u"))
+		return "flags are not \"u\"";
+	if (naptr->replacement.len != 1)
+		return "replacement is not \".\"";
+	if (naptr->services.len < 5 ||
+	    memcmp(naptr->services.data, "E2U+", 4) != 0)
+		return "service does not begin with E2U+";
+	if (memchr(naptr->services.data + 4, '+', naptr->services.len - 4) !=
+	    NULL)
+		return "more than one service in a record";
+	if (naptr->regexp.len < 7)
+		return "regexp is shorter than 7 octets";
+	if (naptr->regexp.data[0] != '!')
+		return "the delimiter is not !";
+	if (!is_graphic(naptr->services) || !is_graphic(naptr->regexp))
+		return "other than printable ASCII without space";
+	if (has(naptr->regexp, '\'') || has(naptr->regexp, '"'))
+		return "a quotation mark: some SIP servers remove it";
+	return NULL;
+}
+
+/* Find a reference that some SIP servers read otherwise. */
+static const char *
+reference_error(struct blob replacement)
+{
+	for (size_t i = 0; i + 1 < replacement.len; i++) {
+		if (replacement.data[i] != '\\')
+			continue;
+		i++;
+		if (replacement.data[i] > '0' + REFERENCE_MAX &&
+		    replacement.data[i] <= '9')
+			return "some SIP servers do not know \\6 to \\9";
+		if (i + 1 < replacement.len && replacement.data[i + 1] >= '0' &&
+		    replacement.data[i + 1] <= '9')
+			return "a digit behind a back reference: some SIP "
+			       "servers take both for one number";
+	}
+	return NULL;
+}
+
+/* Check pattern and replacement. @return NULL: they are good. */
+static const char *
+rule_error(const struct naptr_rule *rule)
+{
+	/* Kamailio and FreeSWITCH split there, escaped or not */
+	if (has(rule->pattern, '!') || has(rule->replacement, '!'))
+		return "the delimiter ! inside a part";
+	if (has(rule->pattern, '|') && has(rule->replacement, '\\'))
+		return "alternatives (|) with a back reference: SIP servers "
+		       "choose differently";
+	if (rule->n_groups > GROUPS_MAX)
+		return "more than 6 groups in the pattern: some SIP servers "
+		       "refuse that";
+	return reference_error(rule->replacement);
+}
+
+/* A record whose fields are right. */
+struct checked {
+	struct blob service; /* behind E2U+ */
+	const char *schemes; /* that the URI may have */
+	struct naptr_rule rule;
+};
+
+static enum status
+check_record(struct checked *out, struct blob rdata, struct reason *reason)
+{
+	struct naptr naptr;
+
+	const char *fault = naptr_read(&naptr, rdata) ? field_error(&naptr) :
+							"not a NAPTR record";
+	if (fault == NULL) {
+		out->service = (struct blob){ naptr.services.data + 4,
+			naptr.services.len - 4 };
+		if (enumservice_find(&out->schemes, out->service, reason) !=
+			OK ||
+		    naptr_rule_make(&out->rule, naptr.regexp, reason) != OK)
+			return ERR_BAD_VALUE;
+		fault = rule_error(&out->rule);
+	}
+	if (fault == NULL)
+		return OK;
+	reason_set(reason, "%s", fault);
+	return ERR_BAD_VALUE;
+}
+
+/* Apply the rule and check the URI. @return OK; ERR_NOT_FOUND: the pattern does
+ * not match; ERR_BAD_VALUE. */
+static enum status
+check_uri(const struct checked *checked, struct tn number,
+    struct reason *reason)
+{
+	uint8_t uri[NAPTR_URI_MAX];
+	size_t len = 0;
+
+	enum status status = naptr_rule_apply(uri, &len, &checked->rule, number,
+	    reason);
+	if (status != OK)
+		return status;
+	return enum_uri_check((struct blob){ uri, len }, checked->schemes,
+	    checked->service, number, reason);
+}
+
+enum status
+naptr_check_number(struct blob rdata, struct tn number, struct reason *reason)
+{
+	struct checked checked;
+
+	return check_record(&checked, rdata, reason) == OK &&
+		check_uri(&checked, number, reason) == OK ?
+	    OK :
+	    ERR_BAD_VALUE;
+}
+
+/* Check all three numbers of one length. @return OK: all match; ERR_NOT_FOUND:
+ * not all; ERR_BAD_VALUE. */
+static enum status
+check_length(const struct checked *checked, struct tn prefix, unsigned len,
+    struct reason *reason)
+{
+	static const unsigned digits[NUMBERS_TRIED] = { 0, 9, 5 };
+	enum status all = OK;
+
+	for (size_t i = 0; i < NUMBERS_TRIED; i++) {
+		struct tn number = prefix;
+		while (tn_count(number) < len && tn_push(&number, digits[i]))
+			continue;
+		enum status status = check_uri(checked, number, reason);
+		if (status == ERR_BAD_VALUE)
+			return status;
+		if (status != OK)
+			all = status;
+	}
+	return all;
+}
+
+enum status
+naptr_check_block(struct blob rdata, struct tn prefix, size_t *steps,
+    struct reason *reason)
+{
+	struct checked checked;
+	unsigned n = tn_count(prefix);
+	bool is_matched = false;
+
+	if (check_record(&checked, rdata, reason) != OK)
+		return ERR_BAD_VALUE;
+	/* a prefix of 15 digits has no longer numbers: try itself */
+	for (unsigned len = n < TN_DIGITS_MAX ? n + 1 : n; len <= TN_DIGITS_MAX;
+	     len++) {
+		enum status status = check_length(&checked, prefix, len,
+		    reason);
+		if (!checked.rule.takes_all)
+			*steps += NUMBERS_TRIED * checked.rule.compiled.n;
+		if (status == ERR_BAD_VALUE)
+			return status;
+		is_matched = is_matched || status == OK;
+	}
+	return is_matched ? OK : ERR_BAD_VALUE;
+}
+
+enum {
+	ANSWER_FIXED = 12 + 4 + 11, /* header, question's rest, OPT */
+	RECORD_FIXED = 12,          /* pointer, type, class, TTL, length */
+};
+
+/* Order and preference as one number, which sorts records. */
+static uint32_t
+rank(struct blob rdata)
+{
+	struct reader r = reader_make(rdata.data, rdata.len);
+
+	return read_u32(&r);
+}
+
+/* RFC 5483 4.3: clients choose differently between records of one order and
+ * preference. */
+static bool
+has_equal_ranks(const struct blob *rdatas, size_t n, struct reason *reason)
+{
+	for (size_t i = 0; i < n; i++) {
+		for (size_t j = 0; j < i; j++) {
+			if (rank(rdatas[j]) != rank(rdatas[i]))
+				continue;
+			reason_set(reason,
+			    "two NAPTR of order %u, preference "
+			    "%u",
+			    (unsigned)(rank(rdatas[i]) >> 16),
+			    (unsigned)(rank(rdatas[i]) & 0xffff));
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Asterisk looks only behind the colon, so it takes E2U+voicemsg:sip for
+ * E2U+sip. Such a record must come after the real one. */
+static bool
+hides_sip(const struct blob *rdatas, size_t n, struct reason *reason)
+{
+	struct naptr naptr;
+	uint32_t sip = UINT32_MAX;
+
+	for (size_t i = 0; i < n; i++) {
+		if (naptr_read(&naptr, rdatas[i]) && rank(rdatas[i]) < sip &&
+		    blob_is(naptr.services, "E2U+sip"))
+			sip = rank(rdatas[i]);
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (sip == UINT32_MAX || rank(rdatas[i]) > sip ||
+		    !naptr_read(&naptr, rdatas[i]))
+			continue;
+		struct blob services = naptr.services;
+		if (services.len <= 4 ||
+		    memcmp(services.data + services.len - 4, ":sip", 4) != 0)
+			continue;
+		reason_set(reason,
+		    "%.*s stands before E2U+sip: some SIP servers take both "
+		    "for sip and dial the first",
+		    (int)services.len, (const char *)services.data);
+		return true;
+	}
+	return false;
+}
+
+enum status
+naptr_check_set(const struct blob *rdatas, size_t n, size_t name_len,
+    struct reason *reason)
+{
+	size_t answer_len = ANSWER_FIXED + name_len;
+
+	require(n <= RRSET_RECORDS_MAX);
+	if (has_equal_ranks(rdatas, n, reason) || hides_sip(rdatas, n, reason))
+		return ERR_BAD_VALUE;
+	for (size_t i = 0; i < n; i++)
+		answer_len += RECORD_FIXED + rdatas[i].len;
+	if (answer_len <= NAPTR_RRSET_MAX)
+		return OK;
+	reason_set(reason,
+	    "an answer with all NAPTR has %zu octets, more "
+	    "than the %d that fit into a datagram everywhere",
+	    answer_len, NAPTR_RRSET_MAX);
+	return ERR_BAD_VALUE;
+}

@@ -1,0 +1,120 @@
+/*
+ * NAPTR records as ENUM uses them (RFC 6116 3, 3402, 6118), narrowed to what
+ * Kamailio, Asterisk and FreeSWITCH all understand:
+ *
+ * 	flags, replacement   "u" and "."
+ * 	service              one, written E2U+sip; "x:sip" behind E2U+sip
+ * 	regexp               7 to 255 octets, printable ASCII without space
+ * 	                     and quotation marks; delimiter !, which stands
+ * 	                     nowhere else; no flags behind
+ * 	pattern              at most 6 groups; no | when there are references
+ * 	replacement          \1 to \5, of groups that take part in the match,
+ * 	                     no digit behind them
+ * 	URI                  valid; no , & $ in one that is dialled
+ * 	all of a name        no two of one order and preference; 1232 octets
+ *
+ * The rule is applied to the number and must give a valid URI. Any thread may
+ * call these functions.
+ */
+#ifndef MODEL_NAPTR_H
+#define MODEL_NAPTR_H
+
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/tn.h"
+#include "model/ere.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	NAPTR_URI_MAX = 255,    /* octets that a rule may give */
+	NAPTR_RRSET_MAX = 1232, /* octets of an answer with all of an RRset */
+};
+
+/* A record taken apart. Points into its rdata. */
+struct naptr {
+	uint16_t order;
+	uint16_t preference;
+	struct blob flags;
+	struct blob services;
+	struct blob regexp;
+	struct blob replacement; /* wire name */
+};
+
+/* Take rdata apart. @return false: it is malformed. */
+bool naptr_read(struct naptr *out, struct blob rdata);
+
+/*
+ * Make the URI that a caller of a number gets from a record.
+ * @return false: there is none, because the record is no ENUM rule or does not
+ * match the number.
+ */
+bool naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr,
+    struct tn number);
+
+/*
+ * Check a record at a number.
+ * @return OK; ERR_BAD_VALUE with reason.
+ */
+MUST_CHECK enum status naptr_check_number(struct blob rdata, struct tn number,
+    struct reason *reason);
+
+/*
+ * Check a record at a block. The registry does not know how long its numbers
+ * are. So the check tries each length from one digit more than the prefix up to
+ * 15, each with three numbers: the prefix followed by 0s, 9s and 5s. Where the
+ * rule matches, it must give a valid URI; at one length at least it must match
+ * all three.
+ * @param steps in, out: grows by the cost of the check: instructions of the
+ * pattern times numbers tried.
+ * @return OK; ERR_BAD_VALUE with reason.
+ */
+MUST_CHECK enum status naptr_check_block(struct blob rdata, struct tn prefix,
+    size_t *steps, struct reason *reason);
+
+/*
+ * Check the NAPTR records of a name against each other: no two have the same
+ * order and preference, none hides E2U+sip, and all fit into one answer over
+ * UDP.
+ * @param rdatas n of them, at most RRSET_RECORDS_MAX.
+ * @param name_len length of the wire name, bytes.
+ * @return OK; ERR_BAD_VALUE with reason.
+ */
+MUST_CHECK enum status naptr_check_set(const struct blob *rdatas, size_t n,
+    size_t name_len, struct reason *reason);
+
+/*
+ * The regexp field of a NAPTR record, taken apart and compiled: what naptr.c
+ * and naptr.c share.
+ */
+
+struct naptr_rule {
+	struct blob pattern;
+	struct blob replacement;
+	unsigned n_groups;   /* that the pattern has */
+	bool takes_all;      /* ^.*$ or ^(.*)$: nothing is compiled */
+	struct ere compiled; /* set unless takes_all */
+};
+
+/*
+ * Take a regexp field apart and compile its pattern.
+ * @param regexp points into rdata that lives as long as the rule.
+ * @return OK; ERR_BAD_VALUE with reason.
+ */
+MUST_CHECK enum status naptr_rule_make(struct naptr_rule *out,
+    struct blob regexp, struct reason *reason);
+
+/*
+ * Make the URI for a number (RFC 3402 3.2).
+ * @param out NAPTR_URI_MAX bytes. @param out_len bytes written.
+ * @return OK; ERR_NOT_FOUND: the pattern does not match the number;
+ * ERR_BAD_VALUE: a reference to a group that does not exist or took no part in
+ * the match, or more than NAPTR_URI_MAX bytes; with reason.
+ */
+MUST_CHECK enum status naptr_rule_apply(uint8_t *out, size_t *out_len,
+    const struct naptr_rule *rule, struct tn number, struct reason *reason);
+
+#endif

@@ -1,0 +1,66 @@
+/*
+ * Encoding of a name with its records (model/node.h).
+ */
+#include "model/node.h"
+
+#include "base/check.h"
+#include "dns/name.h"
+
+size_t
+node_len(struct blob owner, const struct node *node)
+{
+	return 1 + owner.len + 4 + node->rrsets.len;
+}
+
+void
+node_write(struct writer *w, struct blob owner, const struct node *node)
+{
+	require(owner.len <= OWNER_MAX && node->rrsets.len <= UINT32_MAX);
+	write_u8(w, (uint8_t)owner.len);
+	write_bytes(w, owner.data, owner.len);
+	write_u32(w, (uint32_t)node->rrsets.len);
+	write_bytes(w, node->rrsets.data, node->rrsets.len);
+}
+
+enum status
+node_read(struct reader *r, struct blob *owner, struct node *out)
+{
+	if (reader_done(r))
+		return ERR_NOT_FOUND;
+	struct blob name;
+	struct node node = { 0 };
+	name.len = read_u8(r);
+	name.data = reader_advance(r, name.len);
+	node.rrsets.len = read_u32(r);
+	node.rrsets.data = reader_advance(r, node.rrsets.len);
+	if (r->bad || !owner_is_valid(name) || rrsets_check(node.rrsets) != OK)
+		return ERR_MALFORMED;
+	*owner = name;
+	*out = node;
+	return OK;
+}
+
+size_t
+node_served_len(struct blob owner, const struct node *node)
+{
+	return node_len(owner, node) + 4 + node->inherited.len;
+}
+
+void
+node_served_write(struct writer *w, struct blob owner, const struct node *node)
+{
+	node_write(w, owner, node);
+	write_u32(w, (uint32_t)node->inherited.len);
+	write_bytes(w, node->inherited.data, node->inherited.len);
+}
+
+enum status
+node_served_read(struct reader *r, struct blob *owner, struct node *out)
+{
+	enum status status = node_read(r, owner, out);
+	if (status != OK)
+		return status;
+	out->inherited.len = read_u32(r);
+	out->inherited.data = reader_advance(r, out->inherited.len);
+	return r->bad ? ERR_MALFORMED : rrsets_check(out->inherited);
+}

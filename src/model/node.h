@@ -1,0 +1,41 @@
+/*
+ * Names with their records, one after the other. The control socket and the
+ * connection between registrars carry them in this form:
+ *
+ * 	0  1  length of the owner, then the owner
+ * 	   4  length of the records, then the records (model/rrset.h)
+ *
+ * The control socket also tells what a name inherits. Its nodes go on:
+ *
+ * 	   4  length of the inherited records, then these records
+ */
+#ifndef MODEL_NODE_H
+#define MODEL_NODE_H
+
+#include "base/bytes.h"
+#include "base/status.h"
+#include "model/rrset.h"
+
+#include <stddef.h>
+
+/* Length of the encoding, bytes. */
+size_t node_len(struct blob owner, const struct node *node);
+
+/* Append a node. */
+void node_write(struct writer *w, struct blob owner, const struct node *node);
+
+/*
+ * Read and check the next node. Blobs point into the bytes that r reads.
+ * @return OK; ERR_NOT_FOUND: there are no more; ERR_MALFORMED.
+ */
+MUST_CHECK enum status node_read(struct reader *r, struct blob *owner,
+    struct node *out);
+
+/* The same three functions for nodes with their inherited records. */
+size_t node_served_len(struct blob owner, const struct node *node);
+void node_served_write(struct writer *w, struct blob owner,
+    const struct node *node);
+MUST_CHECK enum status node_served_read(struct reader *r, struct blob *owner,
+    struct node *out);
+
+#endif

@@ -1,0 +1,135 @@
+/*
+ * PINs and port codes of numbers, all at private names. The user of a number
+ * knows its PIN; the registry stores a verifier (a hash) of it. A port code
+ * lets one OCN take the number over. model/failed_attempts.h counts wrong ones.
+ * Hashes are made by crypto/pin_hash.h. Any thread may call these functions.
+ *
+ * Verifier, at <digits>._pin._registry, one record:
+ *
+ * 	 0  1  layout, 1
+ * 	 1  4  memory, KiB
+ * 	 5  4  passes
+ * 	 9 16  salt; its first 8 bytes are the verifier's id, never 0; its
+ * 	       last 4 are "long" if the PIN has PIN_SUBSCRIBER_MIN characters or more
+ * 	25 32  Argon2id of PIN and pepper
+ * 	57  4  version of the secrets that has this pepper
+ *
+ * Port code, at the same name, one record:
+ *
+ * 	 0  1  layout, 2
+ * 	 1  8  time when it expires, ms since 1970
+ * 	 9  8  id: a keyed hash of the gaining OCN and the code
+ * 	17  1  1 if the subscriber made it with the PIN, else 0
+ * 	18  4  version of the secrets whose pepper is the key
+ */
+#ifndef MODEL_PIN_H
+#define MODEL_PIN_H
+
+#include "base/bytes.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "dns/tn.h"
+#include "model/scope.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	TYPE_PIN_RECORD = 65282, /* private use, RFC 6895 3.1 */
+	TYPE_CODE_RECORD = 65285,
+	PIN_MIN = 6, /* characters */
+	PIN_MAX = 64,
+	/* Shortest PIN that a user may use without a key. A thief of the state
+	 * cannot try all PINs of this length. */
+	PIN_SUBSCRIBER_MIN = 10,
+	PIN_SALT_LEN = 16,
+	PIN_HASH_LEN = 32,
+	PIN_RDATA_LEN = 61,
+	CODE_MIN = 16,             /* characters; PIN_MAX at most */
+	CODE_TTL_MAX = 30 * 86400, /* seconds */
+	CODE_RDATA_LEN = 22,
+};
+
+struct pin_record {
+	uint32_t memory_kib;
+	uint32_t passes;
+	uint8_t salt[PIN_SALT_LEN];
+	uint8_t hash[PIN_HASH_LEN];
+	uint32_t pepper_version;
+};
+
+struct code_record {
+	uint64_t until_ms;
+	uint64_t id;
+	bool is_from_pin;
+	uint32_t pepper_version;
+};
+
+/* Whether pin has PIN_MIN to PIN_MAX printable ASCII characters, no spaces. */
+bool pin_is_valid(struct blob pin);
+
+/*
+ * Check that a new PIN is not among an attacker's first guesses: it has no
+ * PIN_MIN consecutive digits of its number, does not repeat itself (121212),
+ * and is no common password or keyboard pattern with a few characters added
+ * (Password123). A weak PIN that is already set still works.
+ * @param pin valid.
+ * @return NULL: it may be set; else the reason to refuse it.
+ */
+const char *pin_weakness(struct blob pin, struct tn number);
+
+/*
+ * Take a port code "5678:CODE" apart. CODE has CODE_MIN to PIN_MAX printable
+ * ASCII characters.
+ * @param ocn out. @param text in: all; out: CODE. @return false: malformed.
+ */
+bool code_parse(char ocn[OCN_TEXT], struct blob *text);
+
+/*
+ * Get the private owner that has a number's PIN and port code.
+ * @param number owner of kind NAME_NUMBER, or NAME_BLOCK for a port code.
+ */
+void pin_owner(struct owner *out, struct blob number);
+
+/* The reverse. @param number out, points into owner; it may be any name.
+ * @return false: the owner is not below _pin._registry. */
+bool pin_number(struct blob *number, struct blob owner);
+
+/* Encode. @param out PIN_RDATA_LEN bytes. */
+void pin_encode(uint8_t *out, const struct pin_record *pin);
+
+/*
+ * Decode and check rdata from a disk or a peer.
+ * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
+ */
+MUST_CHECK enum status pin_decode(struct pin_record *out, struct blob rdata);
+
+/*
+ * Find and decode the verifier. @param rrsets records at pin_owner.
+ * @return as pin_decode; ERR_NOT_FOUND: there is none.
+ */
+MUST_CHECK enum status pin_read(struct pin_record *out, struct blob rrsets);
+
+/* Set and test the mark in the salt which says that the PIN is long. */
+void pin_mark_long(struct pin_record *pin);
+bool pin_is_long(const struct pin_record *pin);
+
+/* The id of a verifier, which struct pin_verdict refers to. */
+uint64_t pin_id(const struct pin_record *pin);
+
+/* Encode. @param out CODE_RDATA_LEN bytes. */
+void code_encode(uint8_t *out, const struct code_record *code);
+
+/*
+ * Decode and check rdata from a disk or a peer.
+ * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
+ */
+MUST_CHECK enum status code_decode(struct code_record *out, struct blob rdata);
+
+/*
+ * Find and decode the port code. @param rrsets records at pin_owner.
+ * @return as code_decode; ERR_NOT_FOUND: there is none.
+ */
+MUST_CHECK enum status code_read(struct code_record *out, struct blob rrsets);
+
+#endif

@@ -1,0 +1,426 @@
+/*
+ * Encoding of registrar records, and the table of a cluster's registrars.
+ */
+#include "model/registrar.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/rrset.h"
+#include "model/bootstrap.h"
+
+#include <string.h>
+
+enum { REGISTRAR_LAYOUT = 1 };
+
+static const uint8_t top[] = "\11_registry\12_registrar";
+
+struct blob
+registrar_top(void)
+{
+	return (struct blob){ top, sizeof top - 1 };
+}
+
+enum status
+registrar_owner(struct owner *out, const char *name)
+{
+	struct owner owner;
+	size_t len = strnlen(name, LABEL_MAX + 1);
+
+	owner_set(&owner, registrar_top());
+	if (len == 0 || len > LABEL_MAX || owner_push(&owner, name, len) != OK)
+		return ERR_BAD_VALUE;
+	*out = owner;
+	return OK;
+}
+
+void
+registrar_address_write(struct writer *w,
+    const struct registrar_address *address)
+{
+	write_u8(w, address->len);
+	write_bytes(w, address->bytes, sizeof address->bytes);
+	write_u16(w, address->port);
+}
+
+bool
+registrar_address_equal(const struct registrar_address *a,
+    const struct registrar_address *b)
+{
+	return a->len == b->len && a->port == b->port &&
+	    memcmp(a->bytes, b->bytes, a->len) == 0;
+}
+
+size_t
+registrar_encode(uint8_t *out, const struct registrar_record *registrar)
+{
+	struct writer w = writer_make(out, REGISTRAR_RDATA_MAX);
+
+	require(registrar->id != 0);
+	write_u8(&w, REGISTRAR_LAYOUT);
+	write_u8(&w, (uint8_t)registrar->state);
+	write_u32(&w, registrar->id);
+	write_u64(&w, registrar->slot);
+	write_u64(&w, registrar->changed_ms);
+	write_bytes(&w, registrar->key.bytes, HASH_LEN);
+	registrar_address_write(&w, &registrar->peer);
+	registrar_address_write(&w, &registrar->server);
+	write_bytes(&w, registrar->wrapping_key, WRAPPING_KEY_LEN);
+	write_bytes(&w, registrar->server_name.bytes,
+	    registrar->server_name.len);
+	return writer_len(&w);
+}
+
+bool
+registrar_address_read(struct reader *r, struct registrar_address *out)
+{
+	out->len = read_u8(r);
+	read_bytes(r, out->bytes, sizeof out->bytes);
+	out->port = read_u16(r);
+	return !r->bad && (out->len == 0 || out->len == 4 || out->len == 16);
+}
+
+static bool
+read_aging(struct reader *r, struct registrar_record *out)
+{
+	out->slot = read_u64(r);
+	out->changed_ms = read_u64(r);
+	read_bytes(r, out->key.bytes, HASH_LEN);
+	if (!registrar_address_read(r, &out->peer) ||
+	    !registrar_address_read(r, &out->server))
+		return false;
+	read_bytes(r, out->wrapping_key, WRAPPING_KEY_LEN);
+	size_t len = reader_left(r);
+	if (r->bad || len == 0)
+		return !r->bad;
+	if (len > DNAME_MAX || dname_check(r->pos, len) != len)
+		return false;
+	out->server_name.len = (uint8_t)len;
+	read_bytes(r, out->server_name.bytes, len);
+	return out->server.len != 0;
+}
+
+enum status
+registrar_decode(struct registrar_record *out, struct blob rdata)
+{
+	struct reader r = reader_make(rdata.data, rdata.len);
+	struct registrar_record record = { .id = 0 };
+
+	unsigned layout = read_u8(&r);
+	if (!r.bad && layout != REGISTRAR_LAYOUT)
+		return layout > REGISTRAR_LAYOUT ? ERR_NEWER : ERR_MALFORMED;
+	unsigned state = read_u8(&r);
+	record.id = read_u32(&r);
+	if (r.bad || record.id == 0 || state < REGISTRAR_VOTER ||
+	    state > REGISTRAR_SYNCING)
+		return ERR_MALFORMED;
+	record.state = (enum registrar_state)state;
+	if (!read_aging(&r, &record))
+		return ERR_MALFORMED;
+	*out = record;
+	return OK;
+}
+
+enum status
+registrar_read(struct registrar_record *out, struct blob rrsets)
+{
+	struct blob rdata;
+
+	if (rrset_only(rrsets, TYPE_REGISTRAR_RECORD, &rdata) != OK)
+		return ERR_MALFORMED;
+	return registrar_decode(out, rdata);
+}
+
+/* --- the table */
+
+/* The last label of a registrar's owner is its name. */
+static struct blob
+name_in(struct blob owner)
+{
+	return (struct blob){ owner.data + sizeof top, owner.len - sizeof top };
+}
+
+static const struct registrar *
+find(const struct registrar_table *table, struct blob owner)
+{
+	struct blob name = name_in(owner);
+
+	for (unsigned i = 0; i < table->n; i++) {
+		const struct registrar *row = &table->rows[i];
+		if (strlen(row->name) == name.len &&
+		    memcmp(row->name, name.data, name.len) == 0)
+			return row;
+	}
+	return NULL;
+}
+
+const struct registrar *
+registrar_find(const struct registrar_table *table, const char *name)
+{
+	struct owner owner;
+
+	if (registrar_owner(&owner, name) != OK)
+		return NULL;
+	return find(table, owner_blob(&owner));
+}
+
+const struct registrar *
+registrar_by_id(const struct registrar_table *table, uint32_t id)
+{
+	for (unsigned i = 0; i < table->n; i++) {
+		if (table->rows[i].record.id == id)
+			return &table->rows[i];
+	}
+	return NULL;
+}
+
+unsigned
+registrar_count(const struct registrar_table *table, enum registrar_state state)
+{
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < table->n; i++)
+		n += table->rows[i].record.state == state;
+	return n;
+}
+
+static void
+drop(struct registrar_table *table, struct blob owner)
+{
+	const struct registrar *row = find(table, owner);
+
+	if (row == NULL)
+		return;
+	size_t at = (size_t)(row - table->rows);
+	table->n--;
+	memmove(&table->rows[at], &table->rows[at + 1],
+	    (table->n - at) * sizeof table->rows[0]);
+}
+
+static void
+insert(struct registrar_table *table, const struct registrar *row)
+{
+	unsigned at = table->n;
+
+	while (at > 0 && table->rows[at - 1].record.id > row->record.id)
+		at--;
+	memmove(&table->rows[at + 1], &table->rows[at],
+	    (table->n - at) * sizeof table->rows[0]);
+	table->rows[at] = *row;
+	table->n++;
+}
+
+enum status
+registrar_table_take(struct registrar_table *table, struct blob owner,
+    struct blob rrsets)
+{
+	struct registrar row = { .name = "" };
+
+	if (!owner_is_at_or_below(owner, registrar_top()) ||
+	    owner.len < sizeof top + 1 ||
+	    owner.data[sizeof top - 1] != owner.len - sizeof top ||
+	    memchr(name_in(owner).data, 0, name_in(owner).len) != NULL)
+		return ERR_MALFORMED;
+	memcpy(row.name, name_in(owner).data, name_in(owner).len);
+	enum status status = registrar_read(&row.record, rrsets);
+	if (status != OK)
+		return status;
+	drop(table, owner);
+	if (row.record.id > table->last_id)
+		table->last_id = row.record.id;
+	if (row.record.slot > table->slot)
+		table->slot = row.record.slot;
+	if (row.record.state == REGISTRAR_REMOVED)
+		return OK;
+	if (registrar_by_id(table, row.record.id) != NULL)
+		return ERR_MALFORMED;
+	if (table->n == REGISTRARS_MAX ||
+	    (row.record.state == REGISTRAR_VOTER &&
+		registrar_count(table, REGISTRAR_VOTER) ==
+		    REGISTRAR_VOTERS_MAX))
+		return ERR_FULL;
+	insert(table, &row);
+	return OK;
+}
+
+bool
+registrar_table_step(struct registrar_table *table, struct blob owner,
+    struct blob rrsets, uint64_t slot)
+{
+	uint32_t last_id = table->last_id;
+	struct registrar_record record;
+
+	return registrar_read(&record, rrsets) == OK && record.slot == slot &&
+	    record.id - 1 <= last_id &&
+	    registrar_table_take(table, owner, rrsets) == OK &&
+	    registrar_count(table, REGISTRAR_VOTER) > 0;
+}
+
+const char *
+registrar_state_name(enum registrar_state state)
+{
+	switch (state) {
+	case REGISTRAR_VOTER:
+		return "voter";
+	case REGISTRAR_LEARNER:
+		return "learner";
+	case REGISTRAR_INVITED:
+		return "invited";
+	case REGISTRAR_JOINING:
+		return "joining";
+	case REGISTRAR_SYNCING:
+		return "syncing";
+	case REGISTRAR_REMOVED:
+		break;
+	}
+	return "removed";
+}
+
+/*
+ * Makes the requests that change a registrar's record and its records in the
+ * zone.
+ */
+
+enum { CHANGES_MAX = 2 + 2 * BOOTSTRAP_SERVER_LINES };
+
+struct request_lines {
+	struct arena *arena;
+	const struct registrar_step *step;
+	struct request_rr *rrs;
+	size_t n;
+};
+
+static struct blob
+keep(struct arena *arena, const void *data, size_t len)
+{
+	return (struct blob){ arena_copy(arena, data, len), len };
+}
+
+static bool
+is_server(const struct registrar_record *record)
+{
+	return record->server_name.len > 0 &&
+	    (record->state == REGISTRAR_VOTER ||
+		record->state == REGISTRAR_LEARNER);
+}
+
+/* Whether the zone must keep an address because another registrar has it, too:
+ * at update, or at the name that both have. */
+static bool
+is_shared(const struct registrar_step *step, const struct registrar_record *old,
+    bool is_at_name)
+{
+	for (unsigned i = 0; i < step->table->n; i++) {
+		const struct registrar_record *other = &step->table->rows[i]
+							    .record;
+		if (other->id != old->id && is_server(other) &&
+		    registrar_address_equal(&other->server, &old->server) &&
+		    (!is_at_name ||
+			dname_equal(&other->server_name, &old->server_name)))
+			return true;
+	}
+	return false;
+}
+
+static void
+add(struct request_lines *lines, struct blob owner, uint16_t rclass,
+    uint16_t type, struct blob rdata)
+{
+	lines->rrs[lines->n++] = (struct request_rr){
+		.owner = owner,
+		.type = type,
+		.rclass = rclass,
+		.ttl = rclass == CLASS_IN ? ZONE_TTL_S : 0,
+		.rdata = rdata,
+	};
+}
+
+/* Whether the request adds this record: a name server keeps its name when it
+ * gets another address, and the other way round. */
+static bool
+is_added(const struct request_lines *lines, const struct request_rr *rr)
+{
+	for (size_t i = 0; i < lines->n; i++) {
+		const struct request_rr *line = &lines->rrs[i];
+		if (line->rclass == CLASS_IN && line->type == rr->type &&
+		    blob_equal(line->owner, rr->owner) &&
+		    rdata_equal(rr->type, line->rdata, rr->rdata))
+			return true;
+	}
+	return false;
+}
+
+/* Add the records of a name server (class IN), or delete those that no other
+ * one needs (class NONE). */
+static void
+add_server(struct request_lines *lines, const struct registrar_record *record,
+    uint16_t rclass)
+{
+	const struct registrar_step *step = lines->step;
+	const struct bootstrap_server server = { record->server_name,
+		record->server };
+	struct request_rr rrs[BOOTSTRAP_SERVER_LINES];
+	bool is_new = rclass == CLASS_IN;
+
+	size_t n = bootstrap_server_lines(rrs, lines->arena, step->apex, &server);
+	for (size_t i = 0; i < n; i++) {
+		bool is_at_name = i < n - 1; /* the last one is at update */
+		if (is_new ||
+		    (!is_shared(step, record, is_at_name) &&
+			!is_added(lines, &rrs[i])))
+			add(lines, rrs[i].owner, rclass, rrs[i].type,
+			    rrs[i].rdata);
+	}
+}
+
+/* RFC 2136 2.4.2: exactly this record; 2.4.5: no record at the name. */
+static void
+add_prereq(struct request_lines *lines, struct blob owner, struct blob before)
+{
+	struct blob rdata;
+
+	if (rrset_only(before, TYPE_REGISTRAR_RECORD, &rdata) == OK)
+		add(lines, owner, CLASS_IN, TYPE_REGISTRAR_RECORD,
+		    keep(lines->arena, rdata.data, rdata.len));
+	else
+		add(lines, owner, CLASS_NONE, TYPE_ANY,
+		    (struct blob){ .data = NULL });
+	lines->rrs[0].ttl = 0;
+}
+
+enum status
+registrar_request(struct arena *arena, struct request *out,
+    const struct registrar_step *step)
+{
+	struct request_lines lines = { .arena = arena, .step = step };
+	struct registrar_record old = { .state = REGISTRAR_REMOVED };
+	uint8_t rdata[REGISTRAR_RDATA_MAX];
+	struct owner owner;
+
+	enum status status = registrar_owner(&owner, step->name);
+	if (status == OK && step->before.len > 0)
+		status = registrar_read(&old, step->before);
+	if (status != OK)
+		return status;
+	lines.rrs = arena_alloc(arena, (1 + CHANGES_MAX) * sizeof *lines.rrs);
+	struct blob at = keep(arena, owner.bytes, owner.len);
+	add_prereq(&lines, at, step->before);
+	add(&lines, at, CLASS_ANY, TYPE_REGISTRAR_RECORD,
+	    (struct blob){ .data = NULL });
+	add(&lines, at, CLASS_IN, TYPE_REGISTRAR_RECORD,
+	    keep(arena, rdata, registrar_encode(rdata, step->now)));
+	bool is_same = step->is_record_only ||
+	    (is_server(&old) && is_server(step->now) &&
+		registrar_address_equal(&old.server, &step->now->server) &&
+		dname_equal(&old.server_name, &step->now->server_name));
+	/* add first, then delete: RFC 2136 3.4.2.4 keeps the last NS of the
+	 * apex */
+	if (is_server(step->now) && !is_same)
+		add_server(&lines, step->now, CLASS_IN);
+	if (is_server(&old) && !is_same)
+		add_server(&lines, &old, CLASS_NONE);
+	out->prereqs = lines.rrs;
+	out->n_prereqs = 1;
+	out->changes = lines.rrs + 1;
+	out->n_changes = lines.n - 1;
+	return OK;
+}

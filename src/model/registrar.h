@@ -1,0 +1,170 @@
+/*
+ * Registrar records: the members of the cluster, at private names
+ * <name>._registrar._registry. The record of a removed registrar stays until
+ * its name gets a new id, so that no id is used twice. Any thread may call
+ * these functions.
+ *
+ * 	 0  1  layout, 1
+ * 	 1  1  state, enum registrar_state
+ * 	 2  4  id in the cluster, 1..
+ * 	 6  8  slot that made this record; the judge sets it
+ * 	14  8  time of that slot, ms since 1970
+ * 	22 32  hash of the key that it shows to its peers; while it is
+ * 	       invited, of the secret in the invitation
+ * 	54 19  address for its peers: 1 length, 16 address, 2 port
+ * 	73 19  address as a name server; the port is 0
+ * 	92 32  public wrapping key (model/secrets.h); never changes
+ *     124  n  name as a name server, in wire form; n 0: it is none
+ */
+#ifndef MODEL_REGISTRAR_H
+#define MODEL_REGISTRAR_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/hash.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "model/request.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	TYPE_REGISTRAR_RECORD = 65281, /* private use, RFC 6895 3.1 */
+	WRAPPING_KEY_LEN = 32,
+	REGISTRAR_RDATA_MAX = 124 + DNAME_MAX,
+	REGISTRARS_MAX = 44, /* in a cluster, without removed ones */
+	REGISTRAR_VOTERS_MAX = 20,
+};
+
+enum registrar_state {
+	REGISTRAR_VOTER = 1,
+	REGISTRAR_LEARNER = 2,
+	REGISTRAR_REMOVED = 3,
+	REGISTRAR_INVITED = 4, /* may join with the secret of its invitation */
+	REGISTRAR_JOINING = 5, /* fetches the state, then becomes a voter */
+	REGISTRAR_SYNCING = 6, /* fetches the state, then becomes a learner */
+};
+
+struct registrar_address {
+	uint8_t bytes[16];
+	uint8_t len; /* 4, 16; 0: none */
+	uint16_t port;
+};
+
+struct registrar_record {
+	enum registrar_state state;
+	uint32_t id;
+	uint64_t slot;
+	uint64_t changed_ms;
+	struct hash key;
+	uint8_t wrapping_key[WRAPPING_KEY_LEN];
+	struct registrar_address peer;
+	struct registrar_address server;
+	struct dname server_name; /* len 0: none */
+};
+
+/* The owner _registrar._registry, below which all of them are. */
+struct blob registrar_top(void);
+
+/*
+ * Get the owner of a registrar's record. @param name C string.
+ * @return OK; ERR_BAD_VALUE: it has not 1 to 63 bytes.
+ */
+MUST_CHECK enum status registrar_owner(struct owner *out, const char *name);
+
+/* Write and read the 19 bytes of an address. @return false: malformed. */
+void registrar_address_write(struct writer *w,
+    const struct registrar_address *address);
+bool registrar_address_read(struct reader *r, struct registrar_address *out);
+
+/* Whether host and port are the same. */
+bool registrar_address_equal(const struct registrar_address *a,
+    const struct registrar_address *b);
+
+/* Encode. @param out REGISTRAR_RDATA_MAX bytes. @return length, bytes. */
+size_t registrar_encode(uint8_t *out, const struct registrar_record *registrar);
+
+/*
+ * Decode and check rdata from a disk or a peer.
+ * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
+ */
+MUST_CHECK enum status registrar_decode(struct registrar_record *out,
+    struct blob rdata);
+
+/* Find and decode the registrar record. @param rrsets records at its owner.
+ * @return as registrar_decode; ERR_MALFORMED also if there is none. */
+MUST_CHECK enum status registrar_read(struct registrar_record *out,
+    struct blob rrsets);
+
+/* A member of the cluster. */
+struct registrar {
+	char name[REGISTRAR_NAME_MAX + 1];
+	struct registrar_record record;
+};
+
+/* All members that are not removed, in the order of their ids. */
+struct registrar_table {
+	struct registrar rows[REGISTRARS_MAX];
+	unsigned n;
+	uint32_t last_id; /* highest ever used */
+	uint64_t slot;    /* the last one that changed the table */
+};
+
+/*
+ * Update the table with the records at a registrar's owner.
+ * @return as registrar_read; ERR_MALFORMED also if another registrar has the
+ * id; ERR_FULL: more than REGISTRARS_MAX or REGISTRAR_VOTERS_MAX.
+ */
+MUST_CHECK enum status registrar_table_take(struct registrar_table *table,
+    struct blob owner, struct blob rrsets);
+
+/*
+ * The same for a change that is proposed for a slot. The record must name that
+ * slot, must skip no id, and must leave the cluster a voter.
+ * @return false: the cluster could not go on after it; discard the table.
+ */
+MUST_CHECK bool registrar_table_step(struct registrar_table *table,
+    struct blob owner, struct blob rrsets, uint64_t slot);
+
+/* Find a registrar by name or id. @return NULL: it does not exist any more. */
+const struct registrar *registrar_find(const struct registrar_table *table,
+    const char *name);
+const struct registrar *registrar_by_id(const struct registrar_table *table,
+    uint32_t id);
+
+/* Count the registrars in a state. */
+unsigned registrar_count(const struct registrar_table *table,
+    enum registrar_state state);
+
+/* The word for a state, such as "voter". */
+const char *registrar_state_name(enum registrar_state state);
+
+/*
+ * Requests that change the state of a registrar (rules/registrar_rule.h). While
+ * it serves, the zone names it: its name is among the NS records of the apex
+ * and of w, its address is at that name and at update, where clients send
+ * changes.
+ */
+
+struct registrar_step {
+	const struct dname *apex;
+	const struct registrar_table *table; /* the cluster now */
+	const char *name;                    /* of the registrar */
+	struct blob before; /* records at its owner now; len 0: none */
+	const struct registrar_record *now; /* the record to be written */
+	/* Leave the zone as it is. A registrar that lies must not stay in the
+	 * cluster by making the judge refuse the changes of its name server. */
+	bool is_record_only;
+};
+
+/*
+ * Make prerequisite and changes of the request. The judge refuses it if the
+ * record has changed meanwhile. The caller sets actor, channel and id.
+ * @param out in arena.
+ * @return OK; ERR_BAD_VALUE: a bad name; ERR_MALFORMED: bad records in before.
+ */
+MUST_CHECK enum status registrar_request(struct arena *arena,
+    struct request *out, const struct registrar_step *step);
+
+#endif

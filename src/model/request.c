@@ -1,0 +1,442 @@
+/*
+ * Encoding of requests (doc/disk-format.md "Request" draws it). Decoding
+ * refuses malformed names and data, and classes other than IN, ANY and NONE
+ * (RFC 2136 2.4, 2.5).
+ */
+#include "model/request.h"
+
+#include "base/check.h"
+#include "base/reason.h"
+#include "dns/name.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/scope.h"
+
+#include <string.h>
+
+enum {
+	REQUEST_VERSION = 1,
+	/* version, channel, time signed, id, two counts */
+	REQUEST_HEAD_LEN = 1 + 1 + 8 + HASH_LEN + 2 + 2,
+	/* length of owner, type, class, TTL, length of rdata */
+	REQUEST_RR_LEN_MIN = 1 + 2 + 2 + 4 + 2,
+	/* fudge, count of verdicts; left out if both are 0 */
+	REQUEST_TAIL_LEN = 2 + 1,
+	/* length of owner, id of the verifier, finding */
+	VERDICT_LEN_MIN = 1 + 8 + 1,
+};
+
+_Static_assert(REQUEST_HEAD_LEN == 46, "as drawn in doc/disk-format.md");
+_Static_assert(REQUEST_RRS_MAX <= UINT16_MAX, "counts have two bytes");
+
+static size_t
+rrs_len(const struct request_rr *rrs, size_t n)
+{
+	size_t len = 0;
+
+	for (size_t i = 0; i < n; i++)
+		len += REQUEST_RR_LEN_MIN + rrs[i].owner.len + rrs[i].rdata.len;
+	return len;
+}
+
+static void
+write_rrs(struct writer *w, const struct request_rr *rrs, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		const struct request_rr *rr = &rrs[i];
+		require(rr->owner.len <= OWNER_MAX);
+		require(rr->rdata.len <= RDATA_MAX);
+		write_u8(w, (uint8_t)rr->owner.len);
+		write_bytes(w, rr->owner.data, rr->owner.len);
+		write_u16(w, rr->type);
+		write_u16(w, rr->rclass);
+		write_u32(w, rr->ttl);
+		write_u16(w, (uint16_t)rr->rdata.len);
+		write_bytes(w, rr->rdata.data, rr->rdata.len);
+	}
+}
+
+/* A count of verdicts from this one on follows in two more bytes. */
+enum { VERDICTS_MANY = 255 };
+
+static bool
+has_tail(const struct request *request)
+{
+	return request->fudge_s != 0 || request->n_verdicts != 0;
+}
+
+static size_t
+tail_len(const struct request *request)
+{
+	size_t len = REQUEST_TAIL_LEN;
+
+	if (!has_tail(request))
+		return 0;
+	if (request->n_verdicts >= VERDICTS_MANY)
+		len += 2;
+	for (size_t i = 0; i < request->n_verdicts; i++)
+		len += VERDICT_LEN_MIN + request->verdicts[i].number.len;
+	return len;
+}
+
+static void
+write_tail(struct writer *w, const struct request *request)
+{
+	if (!has_tail(request))
+		return;
+	write_u16(w, request->fudge_s);
+	if (request->n_verdicts < VERDICTS_MANY) {
+		write_u8(w, (uint8_t)request->n_verdicts);
+	} else {
+		write_u8(w, VERDICTS_MANY);
+		write_u16(w, (uint16_t)request->n_verdicts);
+	}
+	for (size_t i = 0; i < request->n_verdicts; i++) {
+		const struct pin_verdict *verdict = &request->verdicts[i];
+		require(verdict->number.len <= OWNER_MAX);
+		require(verdict->finding <= PIN_IS_CODE);
+		write_u8(w, (uint8_t)verdict->number.len);
+		write_bytes(w, verdict->number.data, verdict->number.len);
+		write_u64(w, verdict->verifier);
+		write_u8(w, (uint8_t)verdict->finding);
+	}
+}
+
+size_t
+request_len(const struct request *request)
+{
+	return REQUEST_HEAD_LEN + actor_len(&request->actor) +
+	    rrs_len(request->prereqs, request->n_prereqs) +
+	    rrs_len(request->changes, request->n_changes) + tail_len(request);
+}
+
+enum status
+request_encode(struct arena *arena, struct blob *out,
+    const struct request *request)
+{
+	if (request->n_prereqs > REQUEST_RRS_MAX ||
+	    request->n_changes > REQUEST_RRS_MAX ||
+	    request->n_verdicts > REQUEST_VERDICTS_MAX)
+		return ERR_TOO_LONG;
+	require(request->channel <= CHANNEL_CONSOLE);
+	size_t len = request_len(request);
+	if (len > REQUEST_BYTES_MAX)
+		return ERR_TOO_LONG;
+
+	struct writer w = writer_make(arena_alloc(arena, len), len);
+	write_u8(&w, REQUEST_VERSION);
+	write_u8(&w, (uint8_t)request->channel);
+	write_u64(&w, request->time_signed_s);
+	write_bytes(&w, request->id.bytes, HASH_LEN);
+	write_u16(&w, (uint16_t)request->n_prereqs);
+	write_u16(&w, (uint16_t)request->n_changes);
+	actor_write(&w, &request->actor);
+	write_rrs(&w, request->prereqs, request->n_prereqs);
+	write_rrs(&w, request->changes, request->n_changes);
+	write_tail(&w, request);
+	ensure(!w.bad && writer_len(&w) == len);
+	*out = (struct blob){ w.start, len };
+	return OK;
+}
+
+bool
+request_rr_has_data(const struct request_rr *rr, enum request_section part)
+{
+	return rr->rclass == CLASS_IN ||
+	    (rr->rclass == CLASS_NONE && part == SECTION_UPDATE);
+}
+
+const char *
+request_rr_error(const struct request_rr *rr, enum request_section part)
+{
+	bool has_data = request_rr_has_data(rr, part);
+	bool is_add = rr->rclass == CLASS_IN && part == SECTION_UPDATE;
+
+	if (!has_data && rr->rclass != CLASS_ANY && rr->rclass != CLASS_NONE)
+		return "a class that is neither IN, ANY nor NONE";
+	/* RFC 2136 3.4.1.2 lets no change name a type of queries but ANY. A
+	 * prerequisite (3.2) may ask for any type, and TYPE65535 is none of
+	 * queries. */
+	if (rdata_is_meta(rr->type) &&
+	    (has_data ||
+		(part == SECTION_UPDATE && rr->type != TYPE_ANY &&
+		    rr->type != UINT16_MAX)))
+		return "a type that no record has";
+	if (rr->ttl != 0 && !is_add)
+		return "a TTL that must be 0";
+	return rr->rdata.len != 0 && !has_data ? "data that must be empty" :
+						 NULL;
+}
+
+static enum status
+check_rr(const struct request_rr *rr, enum request_section part,
+    struct reason *reason)
+{
+	const char *fault = request_rr_error(rr, part);
+
+	if (fault != NULL) {
+		reason_set(reason, "a record of the request has %s", fault);
+		return ERR_MALFORMED;
+	}
+	return request_rr_has_data(rr, part) ?
+	    rdata_check(rr->type, rr->rdata, reason) :
+	    OK;
+}
+
+static enum status
+read_rr(struct reader *r, struct request_rr *rr, enum request_section part,
+    struct reason *reason)
+{
+	rr->owner.len = read_u8(r);
+	rr->owner.data = reader_advance(r, rr->owner.len);
+	rr->type = read_u16(r);
+	rr->rclass = read_u16(r);
+	rr->ttl = read_u32(r);
+	rr->rdata.len = read_u16(r);
+	rr->rdata.data = reader_advance(r, rr->rdata.len);
+	if (r->bad) {
+		reason_set(reason, "the request ends inside a record");
+		return ERR_MALFORMED;
+	}
+	if (!owner_is_valid(rr->owner)) {
+		reason_set(reason, "a name in the request is malformed");
+		return ERR_MALFORMED;
+	}
+	return check_rr(rr, part, reason);
+}
+
+static enum status
+read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out,
+    size_t n, enum request_section part, struct reason *reason)
+{
+	if (n > reader_left(r) / REQUEST_RR_LEN_MIN) {
+		reason_set(reason, "the request is shorter than it says");
+		return ERR_MALFORMED;
+	}
+	struct request_rr *rrs = arena_alloc(arena, n * sizeof *rrs);
+	for (size_t i = 0; i < n; i++) {
+		enum status status = read_rr(r, &rrs[i], part, reason);
+		if (status != OK)
+			return status;
+	}
+	*out = rrs;
+	return OK;
+}
+
+static bool
+read_verdict(struct reader *r, struct pin_verdict *verdict)
+{
+	verdict->number.len = read_u8(r);
+	verdict->number.data = reader_advance(r, verdict->number.len);
+	verdict->verifier = read_u64(r);
+	uint8_t finding = read_u8(r);
+	verdict->finding = (enum pin_finding)finding;
+	if (r->bad || finding > PIN_IS_CODE || !owner_is_valid(verdict->number))
+		return false;
+	enum name_kind kind = name_classify(verdict->number).kind;
+	return kind == NAME_NUMBER ||
+	    (kind == NAME_BLOCK && finding == PIN_IS_CODE);
+}
+
+/* Read fudge and verdicts, which may be missing. */
+static enum status
+read_tail(struct arena *arena, struct reader *r, struct request *out,
+    struct reason *reason)
+{
+	if (reader_left(r) == 0)
+		return OK;
+	out->fudge_s = read_u16(r);
+	out->n_verdicts = read_u8(r);
+	bool is_many = out->n_verdicts == VERDICTS_MANY;
+	if (is_many)
+		out->n_verdicts = read_u16(r);
+	bool is_good = !r->bad && has_tail(out) &&
+	    is_many == (out->n_verdicts >= VERDICTS_MANY) &&
+	    out->n_verdicts <= REQUEST_VERDICTS_MAX;
+	struct pin_verdict *verdicts = arena_alloc(arena,
+	    (is_good ? out->n_verdicts : 0) * sizeof *verdicts);
+	for (size_t i = 0; is_good && i < out->n_verdicts; i++)
+		is_good = read_verdict(r, &verdicts[i]);
+	if (!is_good) {
+		reason_set(reason, "the end of the request is malformed");
+		return ERR_MALFORMED;
+	}
+	out->verdicts = verdicts;
+	return OK;
+}
+
+/* Read everything in front of the records. */
+static enum status
+read_head(struct reader *r, struct request *out, struct reason *reason)
+{
+	uint8_t version = read_u8(r);
+	uint8_t channel = read_u8(r);
+
+	if (!r->bad && version != REQUEST_VERSION) {
+		reason_set(reason, "version %u of the request is not known",
+		    (unsigned)version);
+		return ERR_MALFORMED;
+	}
+	out->channel = (enum channel)channel;
+	out->time_signed_s = read_u64(r);
+	read_bytes(r, out->id.bytes, HASH_LEN);
+	out->n_prereqs = read_u16(r);
+	out->n_changes = read_u16(r);
+	if (channel > CHANNEL_CONSOLE || !actor_read(r, &out->actor)) {
+		reason_set(reason, "the start of the request is malformed");
+		return ERR_MALFORMED;
+	}
+	return OK;
+}
+
+enum status
+request_decode(struct arena *arena, struct request *out, struct blob data,
+    struct reason *reason)
+{
+	struct reader r = reader_make(data.data, data.len);
+	struct request request;
+
+	if (data.len > REQUEST_BYTES_MAX) {
+		reason_set(reason, "a request has at most %d bytes",
+		    REQUEST_BYTES_MAX);
+		return ERR_TOO_LONG;
+	}
+	memset(&request, 0, sizeof request);
+	enum status status = read_head(&r, &request, reason);
+	if (status == OK)
+		status = read_rrs(arena, &r, &request.prereqs,
+		    request.n_prereqs, SECTION_PREREQ, reason);
+	if (status == OK)
+		status = read_rrs(arena, &r, &request.changes,
+		    request.n_changes, SECTION_UPDATE, reason);
+	if (status == OK)
+		status = read_tail(arena, &r, &request, reason);
+	if (status != OK)
+		return status;
+	if (!reader_done(&r)) {
+		reason_set(reason, "the request is longer than it says");
+		return ERR_MALFORMED;
+	}
+	*out = request;
+	return OK;
+}
+
+/*
+ * Encoding of an actor. Decoding refuses an unknown role, an OCN that does not
+ * fit the role, and malformed names.
+ */
+
+static bool
+registrar_is_valid(const char *name, size_t len)
+{
+	if (len > REGISTRAR_NAME_MAX)
+		return false;
+	for (size_t i = 0; i < len; i++) {
+		if (name[i] <= ' ' || name[i] >= 0x7f)
+			return false;
+	}
+	return true;
+}
+
+static bool
+actor_is_valid(const struct actor *actor)
+{
+	if (actor->ocn[OCN_LEN] != '\0' ||
+	    actor->registrar[REGISTRAR_NAME_MAX] != '\0')
+		return false;
+	struct blob ocn = blob_of_text(actor->ocn);
+	bool ocn_fits = actor->role == ROLE_CARRIER ? ocn_is_valid(ocn) :
+						      ocn.len == 0;
+	return (unsigned)actor->role <= ROLE_REGISTRAR && ocn_fits &&
+	    (actor->key.len == 0 ||
+		dname_check(actor->key.bytes, actor->key.len) ==
+		    actor->key.len) &&
+	    registrar_is_valid(actor->registrar, strlen(actor->registrar));
+}
+
+void
+actor_set_place(struct actor *actor, const char *person, const char *registrar)
+{
+	size_t len = strlen(registrar);
+	size_t n = 0;
+
+	require(len <= REGISTRAR_NAME_MAX);
+	for (; person[n] != '\0' && n + 1 + len < REGISTRAR_NAME_MAX; n++)
+		actor->registrar[n] = registrar_is_valid(person + n, 1) ?
+		    person[n] :
+		    '?';
+	if (n > 0)
+		actor->registrar[n++] = '@';
+	memcpy(actor->registrar + n, registrar, len + 1);
+}
+
+size_t
+actor_len(const struct actor *actor)
+{
+	return ACTOR_LEN_MIN + strlen(actor->ocn) + actor->key.len +
+	    strlen(actor->registrar);
+}
+
+void
+actor_write(struct writer *w, const struct actor *actor)
+{
+	require(actor_is_valid(actor));
+	size_t ocn_len = strlen(actor->ocn);
+	size_t registrar_len = strlen(actor->registrar);
+
+	write_u8(w, (uint8_t)actor->role);
+	write_u8(w, (uint8_t)ocn_len);
+	write_bytes(w, actor->ocn, ocn_len);
+	write_u8(w, actor->key.len);
+	write_bytes(w, actor->key.bytes, actor->key.len);
+	write_u32(w, actor->key_version);
+	write_u8(w, (uint8_t)registrar_len);
+	write_bytes(w, actor->registrar, registrar_len);
+	write_u32(w, actor->uid);
+}
+
+/* Read a string behind its length. @return false: too long, or it has a NUL. */
+static bool
+read_string(struct reader *r, char *out, size_t max)
+{
+	size_t len = read_u8(r);
+
+	if (len > max)
+		return false;
+	read_bytes(r, out, len);
+	out[len] = '\0';
+	return !r->bad && strlen(out) == len;
+}
+
+bool
+actor_read(struct reader *r, struct actor *out)
+{
+	memset(out, 0, sizeof *out);
+	out->role = (enum role)read_u8(r);
+	if (!read_string(r, out->ocn, OCN_LEN))
+		return false;
+	out->key.len = read_u8(r);
+	read_bytes(r, out->key.bytes, out->key.len);
+	out->key_version = read_u32(r);
+	if (!read_string(r, out->registrar, REGISTRAR_NAME_MAX))
+		return false;
+	out->uid = read_u32(r);
+	return !r->bad && actor_is_valid(out);
+}
+
+void
+actor_write_registrar(struct writer *w, struct blob name)
+{
+	require(name.len <= REGISTRAR_NAME_MAX);
+	write_u8(w, (uint8_t)name.len);
+	write_bytes(w, name.data, name.len);
+}
+
+bool
+actor_read_registrar(struct reader *r, struct blob *out)
+{
+	out->len = read_u8(r);
+	out->data = reader_advance(r, out->len);
+	return !r->bad && out->len <= REGISTRAR_NAME_MAX &&
+	    registrar_is_valid((const char *)out->data, out->len);
+}

@@ -1,0 +1,178 @@
+/*
+ * Request: the one form of a change, wherever it comes from. It has an actor,
+ * prerequisites and changes (RFC 2136 2.4, 2.5). Its encoding travels over the
+ * control socket and from a registrar to the leader; doc/disk-format.md draws
+ * it. Any thread may call these functions, each with an arena of its own.
+ */
+#ifndef MODEL_REQUEST_H
+#define MODEL_REQUEST_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/hash.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "model/scope.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct reason;
+
+enum role {
+	ROLE_NONE = 0,
+	ROLE_AUTHORITY = 1, /* may do everything */
+	ROLE_CARRIER = 2,   /* administrator of one OCN */
+	ROLE_TRANSFER = 3,  /* may transfer the zone */
+	ROLE_REGISTRAR = 4, /* the registry itself: first request, membership */
+};
+
+/* Where a request came in. */
+enum channel {
+	CHANNEL_BOOTSTRAP = 0, /* e164ctl init */
+	CHANNEL_CONTROL = 1, /* the control socket */
+	CHANNEL_UPDATE = 2,  /* DNS UPDATE */
+	CHANNEL_CONSOLE = 3,
+};
+
+enum {
+	REQUEST_RRS_MAX = 65535,             /* prerequisites; also changes */
+	REQUEST_BYTES_MAX = 2 * 1024 * 1024, /* of one encoded request */
+	REGISTRAR_NAME_MAX = 63,             /* bytes */
+	REQUEST_VERDICTS_MAX = 1000, /* PINs and port codes of one message */
+};
+
+/* The sender: a TSIG key, or a local user of the control socket. */
+struct actor {
+	enum role role;
+	char ocn[OCN_TEXT];                     /* of a carrier; else "" */
+	struct dname key;                       /* len 0: none */
+	uint32_t key_version;                   /* 0: none */
+	char registrar[REGISTRAR_NAME_MAX + 1]; /* "r1", or "alice@r1" */
+	uint32_t uid;
+};
+
+/*
+ * Say at which registrar a local user is, and which person that is. They share
+ * a field, which every version can read. No name of a registrar has an '@'.
+ * @param person "": not known. It is cut to the space that is left, and
+ * characters that the field does not allow become '?'.
+ */
+void actor_set_place(struct actor *actor, const char *person,
+    const char *registrar);
+
+/* One record of a prerequisite or update section. Its class says what it means:
+ * IN, ANY or NONE (RFC 2136 2.4, 2.5). */
+struct request_rr {
+	struct blob owner;
+	uint16_t type;
+	uint16_t rclass;
+	uint32_t ttl;
+	struct blob rdata;
+};
+
+enum pin_finding {
+	PIN_IS_WRONG = 0,
+	PIN_IS_RIGHT = 1,
+	PIN_NOT_CHECKED = 2, /* the sender has to wait before it may try */
+	PIN_IS_CODE = 3,     /* it is a port code, which the judge compares */
+};
+
+/* Result of checking a PIN that came as a prerequisite. */
+struct pin_verdict {
+	struct blob number; /* owner N of the number */
+	uint64_t verifier;  /* id of the verifier that it was checked with, 0:
+	                     * the number has none (model/pin.h); of a port
+	                     * code its own id */
+	enum pin_finding finding;
+};
+
+struct request {
+	enum channel channel;
+	struct actor actor;
+	struct hash id;         /* a repeated request has the same id */
+	uint64_t time_signed_s; /* 0: not signed (control socket) */
+	uint16_t fudge_s;       /* as in the signature */
+	const struct request_rr *prereqs;
+	size_t n_prereqs;
+	const struct request_rr *changes;
+	size_t n_changes;
+	/* PINs and port codes among the prerequisites; they are not in prereqs.
+	 * A new PIN is a change of type TYPE_PIN_RECORD at _pin.N, a new port
+	 * code one of type TYPE_CODE_RECORD at _code.N. Nothing here holds a
+	 * PIN in clear text. */
+	const struct pin_verdict *verdicts;
+	size_t n_verdicts;
+};
+
+/* The two lists of a request. A class means different things in them. */
+enum request_section { SECTION_PREREQ, SECTION_UPDATE };
+
+/* Whether the record has data: it is added, deleted, or must exist. */
+bool request_rr_has_data(const struct request_rr *rr, enum request_section part);
+
+/*
+ * Check that class, type, TTL and length of the data fit each other (RFC 2136
+ * 3.2, 3.4.1.2).
+ * @return NULL: they do; else what is wrong, to be put behind "has".
+ */
+const char *request_rr_error(const struct request_rr *rr,
+    enum request_section part);
+
+/* Length of the encoding, bytes. It may be more than REQUEST_BYTES_MAX. */
+size_t request_len(const struct request *request);
+
+/*
+ * Encode a request. @param out in arena.
+ * @return OK; ERR_TOO_LONG: more than REQUEST_BYTES_MAX; split the request.
+ */
+MUST_CHECK enum status request_encode(struct arena *arena, struct blob *out,
+    const struct request *request);
+
+/*
+ * Decode and check bytes from another process. Blobs point into data, arrays
+ * are in arena.
+ * @return OK; ERR_MALFORMED, ERR_TOO_LONG: with reason.
+ */
+MUST_CHECK enum status request_decode(struct arena *arena, struct request *out,
+    struct blob data, struct reason *reason);
+
+/*
+ * Encoding of an actor, the same in requests and changesets. Only this folder
+ * uses it.
+ *
+ * 	0  1  role, enum role
+ * 	1  1  length of the OCN: 4 for a carrier, else 0
+ * 	   n  OCN
+ * 	   1  length of the key name, 0 or 1..255
+ * 	   n  key name, uncompressed wire form
+ * 	   4  key version
+ * 	   1  length of the registrar's name, 0..63
+ * 	   n  registrar's name, printable ASCII without spaces;
+ * 	      PERSON@ may stand before it
+ * 	   4  uid
+ */
+
+enum {
+	ACTOR_LEN_MIN = 1 + 1 + 1 + 4 + 1 + 4, /* bytes, all names empty */
+};
+
+/* Length of the encoding, bytes. */
+size_t actor_len(const struct actor *actor);
+
+/* Append an actor. It must be one that actor_read accepts. */
+void actor_write(struct writer *w, const struct actor *actor);
+
+/*
+ * Read and check an actor.
+ * @param out set if true is returned. @return false: malformed.
+ */
+bool actor_read(struct reader *r, struct actor *out);
+
+/* The same for the name of a registrar alone: its length, and the name.
+ * @param out points into the bytes that r reads. */
+void actor_write_registrar(struct writer *w, struct blob name);
+bool actor_read_registrar(struct reader *r, struct blob *out);
+
+#endif

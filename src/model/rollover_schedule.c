@@ -1,0 +1,325 @@
+/* The rules of rollover_schedule.h. */
+#include "model/rollover_schedule.h"
+
+#include "base/check.h"
+#include "base/quick_hash.h"
+
+#include <string.h>
+
+static uint32_t
+min(uint32_t a, uint32_t b)
+{
+	return a < b ? a : b;
+}
+
+unsigned
+rollover_bucket(struct blob owner)
+{
+	if (owner.len > ROLLOVER_CELL)
+		owner.len = ROLLOVER_CELL;
+	return (unsigned)(fnv_add(FNV_START, owner) % SIGNING_ROUND);
+}
+
+uint32_t
+rollover_turn(const struct signing *signing, unsigned bucket)
+{
+	require(bucket < SIGNING_ROUND);
+	return signing->clock -
+	    (signing->clock % SIGNING_ROUND + SIGNING_ROUND - bucket) %
+	    SIGNING_ROUND;
+}
+
+const struct signing_key *
+rollover_key(const struct signing *signing, uint32_t turn)
+{
+	const struct signing_key *new = &signing->keys[1];
+
+	require(signing->n_keys > 0);
+	if (signing->is_emergency)
+		turn = signing->clock;
+	return signing->n_keys == 2 && turn >= new->ready ? new : signing->keys;
+}
+
+const struct signing_key *
+rollover_parent_key(const struct signing *signing)
+{
+	for (unsigned i = signing->n_keys; i > 0 && !signing->is_leaving; i--) {
+		if (signing->keys[i - 1].ready <= signing->clock)
+			return &signing->keys[i - 1];
+	}
+	return NULL;
+}
+
+uint32_t
+rollover_all_signed(const struct signing *signing)
+{
+	require(signing->n_keys == 2);
+	return signing->keys[1].ready +
+	    (signing->is_emergency ? 0u : SIGNING_ROUND);
+}
+
+uint32_t
+rollover_old_key_goes(const struct signing *signing)
+{
+	if (signing->n_keys < 2 || signing->done == 0 ||
+	    signing->keys[1].seen == 0)
+		return 0;
+	uint32_t data = signing->done +
+	    (uint32_t)(signing->is_emergency ? SIGNING_HURRY : SIGNING_SPREAD);
+	uint32_t ds = signing->keys[1].seen + SIGNING_PARENT;
+	return data > ds ? data : ds;
+}
+
+uint32_t
+rollover_signing_ends(const struct signing *signing)
+{
+	return signing->none == 0 ? 0 : signing->none + SIGNING_PARENT;
+}
+
+bool
+rollover_is_stalled(const struct signing *signing, uint32_t now)
+{
+	return now > signing->clock && now - signing->clock > SIGNING_VALID;
+}
+
+/* The tick at which a wait begins. A part of the present one is over. */
+static uint32_t
+wait_begins(uint32_t now)
+{
+	return now + 1;
+}
+
+/* The cluster's time has gone back, after `e164ctl clock accept`. Waits that
+ * began in the future begin now. */
+static void
+go_back(struct signing *signing, uint32_t now)
+{
+	uint32_t begin = wait_begins(now);
+
+	signing->none = min(signing->none, begin);
+	for (unsigned i = 0; i < signing->n_keys; i++) {
+		struct signing_key *key = &signing->keys[i];
+		key->seen = min(key->seen, begin);
+		key->ready = min(key->ready,
+		    begin +
+			(uint32_t)(signing->is_emergency ? SIGNING_HURRY :
+							 SIGNING_SPREAD));
+	}
+	signing->done = 0; /* the old key may sign again */
+}
+
+/* Set the clock, and take the steps that are due then. */
+static void
+move_clock(struct signing *signing, uint32_t clock, uint32_t now)
+{
+	if (clock < signing->clock)
+		go_back(signing, now);
+	signing->clock = clock;
+	if (signing->n_keys == 2 && signing->done == 0 &&
+	    clock >= rollover_all_signed(signing))
+		signing->done = wait_begins(now);
+	uint32_t goes = rollover_old_key_goes(signing);
+	if (goes != 0 && clock >= goes) {
+		signing->keys[0] = signing->keys[1];
+		signing->n_keys = 1;
+		signing->done = 0;
+		signing->is_emergency = false;
+	}
+	uint32_t ends = rollover_signing_ends(signing);
+	if (ends != 0 && clock >= ends)
+		*signing = (struct signing){ .n_keys = 0 };
+}
+
+/* The functions of orders return the reason to refuse, or NULL. */
+
+static const char *
+tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
+{
+	if (rollover_is_stalled(signing, now))
+		return "the signing clock is more than 28 days behind: check "
+		       "the time, then run 'e164ctl dnssec resign'";
+	/* if all names are due, small steps would only sign them twice */
+	bool is_jump = now < signing->clock ||
+	    now - signing->clock > SIGNING_ROUND;
+	move_clock(signing,
+	    is_jump ? now :
+		      signing->clock + min(n_ticks, now - signing->clock),
+	    now);
+	return NULL;
+}
+
+static void
+add_key(struct signing *signing, const struct signing_key *key, uint32_t ready)
+{
+	struct signing_key *new = &signing->keys[signing->n_keys++];
+
+	*new = *key;
+	new->ready = ready;
+	new->seen = 0;
+}
+
+static const char *
+enable(struct signing *signing, const struct signing_key *key, uint32_t now)
+{
+	if (signing->n_keys == 0) {
+		signing->clock = now;
+		add_key(signing, key, wait_begins(now) + SIGNING_SPREAD);
+		return NULL;
+	}
+	if (!signing->is_leaving)
+		return "the zone is signed already";
+	signing->is_leaving = false;
+	signing->none = 0;
+	/* the parent may have deleted the DS */
+	for (unsigned i = 0; i < signing->n_keys; i++)
+		signing->keys[i].seen = 0;
+	return NULL;
+}
+
+static const char *
+roll(struct signing *signing, const struct signing_order *order, uint32_t now)
+{
+	bool is_emergency = order->verb == SIGNING_ROLL_NOW;
+	struct signing_key *new = &signing->keys[1];
+
+	if (signing->n_keys == 2 && (!is_emergency || signing->is_emergency))
+		return "a rollover is under way: 'e164ctl dnssec status' says "
+		       "when it ends";
+	if (signing->n_keys == 1 && order->key.tag == signing->keys[0].tag)
+		return "by chance the new key has the tag of the old one: give "
+		       "the command again";
+	if (signing->n_keys == 1)
+		add_key(signing, &order->key,
+		    wait_begins(now) + SIGNING_SPREAD);
+	if (is_emergency)
+		new->ready = min(new->ready,
+		    wait_begins(now) + SIGNING_HURRY);
+	signing->is_emergency = is_emergency;
+	return NULL;
+}
+
+static const char *
+ds_seen(struct signing *signing, uint32_t now)
+{
+	struct signing_key *key = &signing->keys[signing->n_keys - 1];
+
+	/* The operator may mean the old DS, and the old key must stay. */
+	if (signing->n_keys == 2 && key->ready > signing->clock)
+		return "the parent must not have the new DS yet: 'e164ctl "
+		       "dnssec ds' says from when";
+	if (key->seen == 0)
+		key->seen = wait_begins(now);
+	return NULL;
+}
+
+static const char *
+ds_none(struct signing *signing, uint32_t now)
+{
+	if (!signing->is_leaving)
+		return "the zone is to stay signed: run 'e164ctl dnssec "
+		       "disable' first";
+	if (signing->none == 0)
+		signing->none = wait_begins(now);
+	return NULL;
+}
+
+static const char *
+reseal(struct signing *signing, const struct signing_key *key)
+{
+	for (unsigned i = 0; i < signing->n_keys; i++) {
+		struct signing_key *own = &signing->keys[i];
+		if (memcmp(own->public, key->public, sizeof own->public) == 0) {
+			memcpy(own->sealed, key->sealed, sizeof own->sealed);
+			return NULL;
+		}
+	}
+	return "the zone does not have that key any more";
+}
+
+static const char *
+carry_out(struct signing *signing, const struct signing_order *order,
+    uint32_t now)
+{
+	static const char leaving[] = "the zone is leaving DNSSEC: 'e164ctl "
+				      "dnssec enable' takes that back";
+
+	if (signing->n_keys == 0 && order->verb != SIGNING_ENABLE)
+		return "the zone is not signed: 'e164ctl dnssec enable' signs "
+		       "it";
+	switch (order->verb) {
+	case SIGNING_TICK:
+		return tick(signing, order->n_ticks, now);
+	case SIGNING_RESIGN:
+		move_clock(signing, now, now);
+		return NULL;
+	case SIGNING_ENABLE:
+		return enable(signing, &order->key, now);
+	case SIGNING_ROLL:
+	case SIGNING_ROLL_NOW:
+		return signing->is_leaving ? leaving :
+					     roll(signing, order, now);
+	case SIGNING_DS_SEEN:
+		return signing->is_leaving ? leaving : ds_seen(signing, now);
+	case SIGNING_DISABLE:
+		signing->is_leaving = true;
+		return NULL;
+	case SIGNING_DS_NONE:
+		return ds_none(signing, now);
+	case SIGNING_RESEAL:
+		return reseal(signing, &order->key);
+	}
+	never("an order without a rule");
+}
+
+/* Whether two states publish the same DNSKEY, CDS and CDNSKEY sets. No order
+ * both adds and removes a key. */
+static bool
+has_same_key_sets(const struct signing *a, const struct signing *b)
+{
+	const struct signing_key *of_a = rollover_parent_key(a);
+	const struct signing_key *of_b = rollover_parent_key(b);
+
+	return a->n_keys == b->n_keys && a->is_leaving == b->is_leaving &&
+	    (of_a != NULL && of_b != NULL ? of_a->tag == of_b->tag :
+					    of_a == of_b);
+}
+
+/*
+ * Date the signatures of the key sets. A parent ignores a CDS whose signature
+ * is not newer than the last one that it saw (RFC 7344 6.2), so the inception
+ * rises with every change, and at the apex's turn. It falls only if it would
+ * lie in the future, where validators would reject the whole zone.
+ */
+static void
+date_key_sets(struct signing *signing, bool is_changed)
+{
+	const uint32_t turn = rollover_turn(signing,
+	    rollover_bucket((struct blob){ .data = NULL }));
+	const uint32_t due_s = rollover_inception_s(is_changed ?
+		signing->clock :
+		turn);
+
+	signing->inception_s += is_changed;
+	if (signing->inception_s > signing->clock * SIGNING_TICK_S)
+		signing->inception_s = rollover_inception_s(signing->clock);
+	else if (signing->inception_s < due_s)
+		signing->inception_s = due_s;
+}
+
+enum status
+rollover_apply(struct signing *signing, const struct signing_order *order,
+    uint32_t now, struct reason *reason)
+{
+	const struct signing before = *signing;
+	const char *refusal = carry_out(signing, order, now);
+
+	if (refusal != NULL) {
+		reason_set(reason, "%s", refusal);
+		return ERR_REFUSED;
+	}
+	if (signing->n_keys > 0)
+		date_key_sets(signing,
+		    order->verb == SIGNING_RESIGN ||
+			!has_same_key_sets(&before, signing));
+	return OK;
+}

@@ -1,0 +1,158 @@
+/*
+ * Reading the records of a name: iteration, look-up, and the full check of
+ * bytes from a disk or a peer. rrset_edit.c builds and compares them.
+ */
+#include "model/rrset.h"
+
+#include "dns/rdata.h"
+#include "model/soa.h"
+
+_Static_assert(RRSET_HEAD_LEN == 2 + 4 + 2, "type, TTL, count");
+_Static_assert(RRSET_RECORDS_MAX <= UINT16_MAX, "the count has two bytes");
+
+static void
+blob_skip(struct blob *blob, size_t len)
+{
+	blob->data += len;
+	blob->len -= len;
+}
+
+bool
+rrset_next_rdata(struct blob *rdatas, struct blob *rdata)
+{
+	if (rdatas->len < RDATA_HEAD_LEN)
+		return false;
+	size_t len = get_u16(rdatas->data);
+	if (rdatas->len - RDATA_HEAD_LEN < len)
+		return false;
+	*rdata = (struct blob){ rdatas->data + RDATA_HEAD_LEN, len };
+	blob_skip(rdatas, RDATA_HEAD_LEN + len);
+	return true;
+}
+
+bool
+rrset_next(struct blob *rest, struct rrset *out)
+{
+	const uint8_t *head = rest->data;
+	size_t len = RRSET_HEAD_LEN;
+
+	if (rest->len < len)
+		return false;
+	const uint16_t count = get_u16(head + 6);
+	for (unsigned i = 0; i < count; i++) {
+		if (rest->len - len < RDATA_HEAD_LEN)
+			return false;
+		len += RDATA_HEAD_LEN + (size_t)get_u16(head + len);
+		if (len > rest->len)
+			return false;
+	}
+	*out = (struct rrset){ .type = get_u16(head),
+		.ttl = get_u32(head + 2),
+		.count = count,
+		.rdatas = { head + RRSET_HEAD_LEN, len - RRSET_HEAD_LEN } };
+	blob_skip(rest, len);
+	return true;
+}
+
+bool
+rrset_find(struct blob rrsets, uint16_t type, struct rrset *out)
+{
+	struct rrset found;
+
+	while (rrset_next(&rrsets, &found)) {
+		if (found.type == type) {
+			*out = found;
+			return true;
+		}
+	}
+	return false;
+}
+
+enum status
+rrset_only(struct blob rrsets, uint16_t type, struct blob *rdata)
+{
+	struct rrset rrset;
+
+	if (!rrset_find(rrsets, type, &rrset))
+		return ERR_NOT_FOUND;
+	return rrset.count == 1 && rrset_next_rdata(&rrset.rdatas, rdata) ?
+	    OK :
+	    ERR_MALFORMED;
+}
+
+bool
+rrset_has_rdata(const struct rrset *rrset, struct blob rdata)
+{
+	struct blob rest = rrset->rdatas;
+	struct blob other;
+
+	while (rrset_next_rdata(&rest, &other)) {
+		if (rdata_equal(rrset->type, rdata, other))
+			return true;
+	}
+	return false;
+}
+
+bool
+rrset_is_distinct(const struct rrset *rrset)
+{
+	struct blob rest = rrset->rdatas;
+	struct blob rdata;
+
+	/* without names in rdata the ascending order excludes equal records */
+	if (rrset->count < 2 || !rdata_has_names(rrset->type))
+		return true;
+	while (rrset_next_rdata(&rest, &rdata)) {
+		struct rrset behind = { .type = rrset->type, .rdatas = rest };
+		if (rrset_has_rdata(&behind, rdata))
+			return false;
+	}
+	return true;
+}
+
+bool
+rrsets_have_cut(struct blob rrsets)
+{
+	struct rrset rrset;
+
+	return rrset_find(rrsets, TYPE_NS, &rrset) ||
+	    rrset_find(rrsets, TYPE_DNAME, &rrset);
+}
+
+/* Check that records are well formed, in ascending order and distinct. */
+static bool
+rdatas_are_valid(const struct rrset *rrset)
+{
+	struct blob rest = rrset->rdatas;
+	struct blob last = { 0 };
+	struct blob rdata;
+
+	for (uint16_t i = 0; rrset_next_rdata(&rest, &rdata); i++) {
+		if (rdata_check(rrset->type, rdata, NULL) != OK)
+			return false;
+		/* the serial belongs to the version of the zone */
+		if (rrset->type == TYPE_SOA && soa_serial(rdata) != 0)
+			return false;
+		if (i > 0 && blob_compare(last, rdata) >= 0)
+			return false;
+		last = rdata;
+	}
+	return rrset_is_distinct(rrset);
+}
+
+enum status
+rrsets_check(struct blob rrsets)
+{
+	struct rrset rrset;
+	uint16_t last = 0; /* rdata_check refuses type 0 */
+	size_t n_types = 0;
+
+	while (rrset_next(&rrsets, &rrset)) {
+		if (rrset.type <= last || rrset.ttl > TTL_MAX ||
+		    rrset.count < 1 || rrset.count > RRSET_RECORDS_MAX ||
+		    ++n_types > NODE_TYPES_MAX || !rdatas_are_valid(&rrset))
+			return ERR_MALFORMED;
+		last = rrset.type;
+	}
+	return rrsets.len == 0 ? OK : ERR_MALFORMED;
+}

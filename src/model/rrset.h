@@ -1,0 +1,146 @@
+/*
+ * The records of one name, in the one encoding that changesets, store and judge
+ * share: RRsets in ascending order of types. Each is
+ *
+ * 	0  2  type
+ * 	2  4  TTL, seconds (0 .. 2^31-1)
+ * 	6  2  count of records, 1..RRSET_RECORDS_MAX
+ * 	8  for each record: 2 length, then that many bytes of uncompressed
+ * 	   rdata; in ascending order (memcmp, shorter first)
+ *
+ * An SOA has serial 0 here. Its serial belongs to the version of the zone and
+ * is put in when the record is read or sent. Any thread may call these
+ * functions, each with an arena of its own.
+ */
+#ifndef MODEL_RRSET_H
+#define MODEL_RRSET_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/status.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	RRSET_RECORDS_MAX = 100, /* records of one RRset */
+	NODE_TYPES_MAX = 100,    /* RRsets of one name */
+	NODE_LEN_MAX = 1024 *
+	    1024,               /* bytes of all records of a name, encoded */
+	RDATA_SENT_MAX = 64000, /* bytes of rdata that fit into a message, with
+	                          * names and a signature */
+	RECORD_SENT_HEAD = 12,  /* bytes in front of rdata in an answer */
+	/* bytes of an RRset in an answer: it must fit into one message, too */
+	RRSET_SENT_MAX = RECORD_SENT_HEAD + RDATA_SENT_MAX,
+	TTL_MAX = 0x7fffffff, /* seconds, RFC 2181 8 */
+	RRSET_HEAD_LEN = 8,   /* bytes in front of the first record */
+	RDATA_HEAD_LEN = 2,   /* bytes in front of rdata: its length */
+};
+
+/* The records of one name. */
+struct node {
+	struct blob rrsets; /* what was written at the name */
+	/* What it also serves from the block or number around it
+	 * (zone/inheritance.h). These records are never stored: only
+	 * image_get_served finds them. */
+	struct blob inherited;
+};
+
+struct rrset {
+	uint16_t type;
+	uint16_t count;
+	uint32_t ttl;
+	struct blob rdatas; /* count times length and rdata */
+};
+
+/* The bytes that an RRset takes in an answer. */
+static inline size_t
+rrset_sent_len(const struct rrset *rrset)
+{
+	return rrset->rdatas.len +
+	    (size_t)rrset->count * (RECORD_SENT_HEAD - RDATA_HEAD_LEN);
+}
+
+/*
+ * Take the next RRset off the front of *rest.
+ * @return false: there is none, or the bytes are malformed; then *rest is not
+ * empty. Use rrsets_check first on bytes from a disk or a peer.
+ */
+bool rrset_next(struct blob *rest, struct rrset *out);
+
+/* Take the next rdata off the front of *rdatas; false at the end. */
+bool rrset_next_rdata(struct blob *rdatas, struct blob *rdata);
+
+/* Find the RRset of a type. @return false: there is none. */
+bool rrset_find(struct blob rrsets, uint16_t type, struct rrset *out);
+
+/* Get the record of a type of which a name has at most one.
+ * @return OK; ERR_NOT_FOUND; ERR_MALFORMED: there are several. */
+MUST_CHECK enum status rrset_only(struct blob rrsets, uint16_t type,
+    struct blob *rdata);
+
+/* Whether the RRset has a record with equal rdata (rdata_equal). */
+bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
+
+/* Whether no two records are equal (rdata_equal). They are in order. */
+bool rrset_is_distinct(const struct rrset *rrset);
+
+/*
+ * Whether DNS looks for the names below somewhere else: the name has NS records
+ * (a delegation, RFC 1034 4.2.1) or a DNAME (RFC 6672). Do not ask for the
+ * apex.
+ */
+bool rrsets_have_cut(struct blob rrsets);
+
+/*
+ * Check bytes from a disk or a peer: structure, order, no duplicates, limits,
+ * well-formed rdata, SOA serial 0.
+ * @return OK; ERR_MALFORMED.
+ */
+MUST_CHECK enum status rrsets_check(struct blob rrsets);
+
+/* One record, as input of rrsets_build. */
+struct record {
+	uint16_t type;
+	uint32_t ttl;
+	struct blob rdata;
+};
+
+/*
+ * Encode the records of one name. Of equal records (rdata_equal) the last one
+ * stays. All records of a type get the TTL of the last one; a TTL above TTL_MAX
+ * becomes 0 (RFC 2181 8). The serial of an SOA becomes 0.
+ * @param records well formed (rdata_check), in any order; n may be 0.
+ * @param out in arena.
+ * @return OK; ERR_FULL: above RRSET_RECORDS_MAX or NODE_TYPES_MAX.
+ */
+MUST_CHECK enum status rrsets_build(struct arena *arena, struct blob *out,
+    const struct record *records, size_t n);
+
+/*
+ * Get the records of a name as DNS serves them: own and inherited records of a
+ * type are one RRset, with the lower TTL (RFC 2181 5.2).
+ * @param node from image_get_served.
+ * @return in arena, or one of the node's own blobs.
+ */
+struct blob node_served(struct arena *arena, const struct node *node);
+
+/*
+ * Apply a change: remove and add records. All lists were checked. To change a
+ * TTL, the whole RRset is removed and added.
+ * @param out in arena, or `added` itself.
+ * @return OK; ERR_DIVERGED: a removed record does not exist, or an added one
+ * exists already; ERR_FULL as in rrsets_build.
+ */
+MUST_CHECK enum status rrsets_patch(struct arena *arena, struct blob *out,
+    struct blob before, struct blob removed, struct blob added);
+
+/*
+ * Find what rrsets_patch needs to make `after` of `before`. Records are
+ * compared byte by byte, so other upper and lower case is a change. 
+ * @param before, after checked. @param removed, added out, in arena.
+ */
+void rrsets_diff(struct arena *arena, struct blob before, struct blob after,
+    struct blob *removed, struct blob *added);
+
+#endif

@@ -1,0 +1,465 @@
+/*
+ * Building, patching and comparing the records of a name. All three merge
+ * sorted lists. The result is written once, into space for the longest possible
+ * one. RFC 2136 1.1 (duplicates), RFC 2181 5.2, 8 (TTLs).
+ */
+#include "model/rrset.h"
+
+#include "base/check.h"
+#include "base/list_sort.h"
+#include "dns/rdata.h"
+#include "model/soa.h"
+
+#include <stddef.h>
+#include <string.h>
+
+/* An encoding that is being written. Callers provide enough space. */
+struct builder {
+	uint8_t *start;
+	uint8_t *pos;
+	uint8_t *end;
+	uint8_t *head; /* of the current RRset */
+	uint16_t count;
+	size_t n_types;
+};
+
+static struct builder
+builder_make(struct arena *arena, size_t space)
+{
+	uint8_t *start = arena_alloc(arena, space);
+
+	return (struct builder){
+		.start = start, .pos = start, .end = start + space
+	};
+}
+
+static size_t
+builder_left(const struct builder *b)
+{
+	return (size_t)(b->end - b->pos);
+}
+
+/* Begin an RRset. */
+static void
+builder_open(struct builder *b, uint16_t type, uint32_t ttl)
+{
+	require(ttl <= TTL_MAX);
+	ensure(builder_left(b) >= RRSET_HEAD_LEN);
+	b->head = b->pos;
+	b->count = 0;
+	put_u16(b->pos, type);
+	put_u32(b->pos + 2, ttl);
+	b->pos += RRSET_HEAD_LEN;
+}
+
+static void
+builder_add(struct builder *b, struct blob rdata)
+{
+	require(b->head != NULL && rdata.len <= UINT16_MAX);
+	ensure(builder_left(b) >= RDATA_HEAD_LEN + rdata.len);
+	put_u16(b->pos, (uint16_t)rdata.len);
+	if (rdata.len > 0)
+		memcpy(b->pos + RDATA_HEAD_LEN, rdata.data, rdata.len);
+	b->pos += RDATA_HEAD_LEN + rdata.len;
+	b->count++;
+}
+
+/* End an RRset. One without records is taken back. */
+static void
+builder_close(struct builder *b)
+{
+	if (b->count == 0) {
+		b->pos = b->head;
+		return;
+	}
+	ensure(b->count <= RRSET_RECORDS_MAX);
+	put_u16(b->head + 6, b->count);
+	b->n_types++;
+}
+
+/* Copy a whole RRset. */
+static void
+builder_copy(struct builder *b, const struct rrset *rrset)
+{
+	if (rrset->count == 0)
+		return;
+	builder_open(b, rrset->type, rrset->ttl);
+	ensure(builder_left(b) >= rrset->rdatas.len);
+	memcpy(b->pos, rrset->rdatas.data, rrset->rdatas.len);
+	b->pos += rrset->rdatas.len;
+	b->count = rrset->count;
+	builder_close(b);
+}
+
+static struct blob
+builder_blob(const struct builder *b)
+{
+	return (struct blob){ b->start, (size_t)(b->pos - b->start) };
+}
+
+/* A record in a list that is sorted by type, then rdata. */
+struct item {
+	struct item *next;
+	const struct record *record;
+};
+
+static int
+compare_items(const void *left, const void *right)
+{
+	const struct record *a = ((const struct item *)left)->record;
+	const struct record *b = ((const struct item *)right)->record;
+
+	if (a->type != b->type)
+		return a->type < b->type ? -1 : 1;
+	return blob_compare(a->rdata, b->rdata);
+}
+
+/* Distinct records of one type, in order of their bytes. */
+struct kept {
+	const struct record *record[RRSET_RECORDS_MAX];
+	size_t count;
+};
+
+/* Add a record. Of equal ones the last in the caller's order stays. */
+static enum status
+keep(struct kept *kept, const struct record *record)
+{
+	for (size_t i = 0; i < kept->count; i++) {
+		const struct record *other = kept->record[i];
+		if (!rdata_equal(record->type, other->rdata, record->rdata))
+			continue;
+		if (other > record)
+			return OK;
+		kept->count--;
+		memmove(kept->record + i, kept->record + i + 1,
+		    (kept->count - i) * sizeof kept->record[0]);
+		break;
+	}
+	if (kept->count == RRSET_RECORDS_MAX)
+		return ERR_FULL;
+	kept->record[kept->count++] = record;
+	return OK;
+}
+
+/* Write one RRset, and take its records off the front of *items. */
+static enum status
+build_rrset(struct builder *b, const struct item **items)
+{
+	struct kept kept;
+	const struct record *latest = (*items)->record;
+	uint16_t type = latest->type;
+
+	kept.count = 0;
+	while (*items != NULL && (*items)->record->type == type) {
+		const struct record *record = (*items)->record;
+		enum status status = keep(&kept, record);
+		if (status != OK)
+			return status;
+		if (record > latest)
+			latest = record;
+		*items = (*items)->next;
+	}
+	ensure(kept.count > 0);
+	/* RFC 2181 8: a TTL with the highest bit set is 0. */
+	builder_open(b, type, latest->ttl <= TTL_MAX ? latest->ttl : 0);
+	for (size_t k = 0; k < kept.count; k++)
+		builder_add(b, kept.record[k]->rdata);
+	builder_close(b);
+	return OK;
+}
+
+enum status
+rrsets_build(struct arena *arena, struct blob *out,
+    const struct record *records, size_t n)
+{
+	struct item *items = arena_alloc(arena, n * sizeof *items);
+	struct record *plain = NULL; /* copy in which SOAs have serial 0 */
+	size_t space = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		require(records[i].rdata.len <= RDATA_MAX);
+		space += RRSET_HEAD_LEN + RDATA_HEAD_LEN + records[i].rdata.len;
+		if (records[i].type == TYPE_SOA && plain == NULL)
+			plain = arena_copy(arena, records, n * sizeof *plain);
+	}
+	for (size_t i = 0; plain != NULL && i < n; i++) {
+		if (plain[i].type == TYPE_SOA)
+			plain[i].rdata = soa_without_serial(arena,
+			    plain[i].rdata);
+	}
+	for (size_t i = 0; i < n; i++) {
+		items[i].record = plain != NULL ? &plain[i] : &records[i];
+		items[i].next = i + 1 < n ? &items[i + 1] : NULL;
+	}
+
+	struct builder b = builder_make(arena, space);
+	const struct item *sorted = n == 0 ?
+	    NULL :
+	    list_sort(items, offsetof(struct item, next), compare_items);
+	while (sorted != NULL) {
+		enum status status = build_rrset(&b, &sorted);
+		if (status != OK)
+			return status;
+	}
+	if (b.n_types > NODE_TYPES_MAX)
+		return ERR_FULL;
+	*out = builder_blob(&b);
+	return OK;
+}
+
+/* The next RRset of a list that is being merged. */
+struct front {
+	struct blob rest;
+	struct rrset rrset;
+	bool has; /* false: the list is at its end */
+};
+
+static void
+front_next(struct front *front)
+{
+	front->has = rrset_next(&front->rest, &front->rrset);
+}
+
+static struct front
+front_make(struct blob rrsets)
+{
+	struct front front = { .rest = rrsets };
+
+	front_next(&front);
+	return front;
+}
+
+/* The next RRset if it has this type, else an empty one. */
+static struct rrset
+front_at(const struct front *front, uint32_t type)
+{
+	if (front->has && front->rrset.type == type)
+		return front->rrset;
+	return (struct rrset){ .type = (uint16_t)type };
+}
+
+/* Skip the next RRset if it has this type. */
+static void
+front_pass(struct front *front, uint32_t type)
+{
+	if (front->has && front->rrset.type == type)
+		front_next(front);
+}
+
+/* The lowest type of the next RRset in any of the lists. */
+static uint32_t
+front_lowest(uint32_t lowest, const struct front *front)
+{
+	return front->has && front->rrset.type < lowest ? front->rrset.type :
+							  lowest;
+}
+
+/* The next record of a list that is being merged. */
+struct cursor {
+	struct blob rest;
+	struct blob rdata;
+	bool has;
+};
+
+static void
+cursor_next(struct cursor *cursor)
+{
+	cursor->has = rrset_next_rdata(&cursor->rest, &cursor->rdata);
+}
+
+static struct cursor
+cursor_make(struct blob rdatas)
+{
+	struct cursor cursor = { .rest = rdatas };
+
+	cursor_next(&cursor);
+	return cursor;
+}
+
+/* Compare the next records. A list that is at its end comes last. */
+static int
+cursor_compare(const struct cursor *a, const struct cursor *b)
+{
+	if (!a->has || !b->has)
+		return a->has == b->has ? 0 : a->has ? -1 : 1;
+	return blob_compare(a->rdata, b->rdata);
+}
+
+/*
+ * Merge the records of one type: (before - removed) + added.
+ * @return false: a removed record did not exist, or an added one did.
+ */
+static bool
+merge_records(struct builder *b, const struct rrset *before,
+    const struct rrset *removed, const struct rrset *added)
+{
+	struct cursor old = cursor_make(before->rdatas);
+	struct cursor gone = cursor_make(removed->rdatas);
+	struct cursor fresh = cursor_make(added->rdatas);
+
+	while (old.has || fresh.has) {
+		if (old.has && cursor_compare(&old, &gone) == 0) {
+			cursor_next(&old);
+			cursor_next(&gone);
+			continue;
+		}
+		int order = cursor_compare(&old, &fresh);
+		if (order == 0)
+			return false;
+		struct cursor *first = order < 0 ? &old : &fresh;
+		builder_add(b, first->rdata);
+		cursor_next(first);
+	}
+	require(old.rest.len + fresh.rest.len == 0);
+	return !gone.has;
+}
+
+static enum status
+patch_rrset(struct builder *b, const struct rrset *before,
+    const struct rrset *removed, const struct rrset *added)
+{
+	bool some_stay = before->count > removed->count;
+	uint32_t ttl = some_stay ? before->ttl : added->ttl;
+
+	require(removed->type == before->type && added->type == before->type);
+	if (removed->count > before->count ||
+	    (removed->count > 0 && removed->ttl != before->ttl) ||
+	    (added->count > 0 && added->ttl != ttl))
+		return ERR_DIVERGED;
+	if (before->count - removed->count + added->count > RRSET_RECORDS_MAX)
+		return ERR_FULL;
+	builder_open(b, before->type, ttl);
+	if (!merge_records(b, before, removed, added))
+		return ERR_DIVERGED;
+	struct rrset merged = { .type = before->type,
+		.count = b->count,
+		.rdatas = { b->head + RRSET_HEAD_LEN,
+		    (size_t)(b->pos - b->head) - RRSET_HEAD_LEN } };
+	if (!rrset_is_distinct(&merged))
+		return ERR_DIVERGED;
+	builder_close(b);
+	return OK;
+}
+
+enum status
+rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
+    struct blob removed, struct blob added)
+{
+	/* most names are new: there is nothing to merge */
+	if (before.len == 0 && removed.len == 0) {
+		*out = added;
+		return OK;
+	}
+	struct builder b = builder_make(arena, before.len + added.len);
+	struct front old = front_make(before);
+	struct front gone = front_make(removed);
+	struct front fresh = front_make(added);
+
+	while (old.has || gone.has || fresh.has) {
+		uint32_t type = front_lowest(UINT32_MAX, &old);
+		type = front_lowest(type, &gone);
+		type = front_lowest(type, &fresh);
+		struct rrset o = front_at(&old, type);
+		struct rrset g = front_at(&gone, type);
+		struct rrset f = front_at(&fresh, type);
+		if (g.count == 0 && (o.count == 0 || f.count == 0)) {
+			builder_copy(&b, o.count > 0 ? &o : &f);
+		} else {
+			enum status status = patch_rrset(&b, &o, &g, &f);
+			if (status != OK)
+				return status;
+		}
+		front_pass(&old, type);
+		front_pass(&gone, type);
+		front_pass(&fresh, type);
+	}
+	/* malformed records would be dropped silently */
+	require(old.rest.len + gone.rest.len + fresh.rest.len == 0);
+	if (b.n_types > NODE_TYPES_MAX)
+		return ERR_FULL;
+	*out = builder_blob(&b);
+	return OK;
+}
+
+/* Write records that only `before` has to removed, others to added. */
+static void
+diff_records(struct builder *removed, struct builder *added,
+    const struct rrset *before, const struct rrset *after)
+{
+	struct cursor old = cursor_make(before->rdatas);
+	struct cursor new = cursor_make(after->rdatas);
+
+	/* RFC 2181 5.2: an RRset has one TTL; a new one changes all records */
+	require(before->type == after->type && before->ttl == after->ttl);
+	builder_open(removed, before->type, before->ttl);
+	builder_open(added, after->type, after->ttl);
+	while (old.has || new.has) {
+		int order = cursor_compare(&old, &new);
+		if (order < 0)
+			builder_add(removed, old.rdata);
+		else if (order > 0)
+			builder_add(added, new.rdata);
+		if (order <= 0)
+			cursor_next(&old);
+		if (order >= 0)
+			cursor_next(&new);
+	}
+	builder_close(removed);
+	builder_close(added);
+}
+
+void
+rrsets_diff(struct arena *arena, struct blob before, struct blob after,
+    struct blob *removed, struct blob *added)
+{
+	struct builder gone = builder_make(arena, before.len);
+	struct builder fresh = builder_make(arena, after.len);
+	struct front old = front_make(before);
+	struct front new = front_make(after);
+
+	while (old.has || new.has) {
+		uint32_t type = front_lowest(UINT32_MAX, &old);
+		type = front_lowest(type, &new);
+		struct rrset o = front_at(&old, type);
+		struct rrset n = front_at(&new, type);
+		if (o.ttl == n.ttl && o.count > 0 && n.count > 0) {
+			diff_records(&gone, &fresh, &o, &n);
+		} else {
+			builder_copy(&gone, &o);
+			builder_copy(&fresh, &n);
+		}
+		front_pass(&old, type);
+		front_pass(&new, type);
+	}
+	require(old.rest.len + new.rest.len == 0);
+	*removed = builder_blob(&gone);
+	*added = builder_blob(&fresh);
+}
+
+struct blob
+node_served(struct arena *arena, const struct node *node)
+{
+	if (node->rrsets.len == 0 || node->inherited.len == 0)
+		return node->rrsets.len > 0 ? node->rrsets : node->inherited;
+	struct builder b = builder_make(arena,
+	    node->rrsets.len + node->inherited.len);
+	struct front own = front_make(node->rrsets);
+	struct front more = front_make(node->inherited);
+
+	while (own.has || more.has) {
+		uint32_t type = front_lowest(UINT32_MAX, &own);
+		type = front_lowest(type, &more);
+		const struct rrset o = front_at(&own, type);
+		const struct rrset m = front_at(&more, type);
+		const struct rrset none = { .count = 0 };
+		bool is_own_ttl = m.count == 0 ||
+		    (o.count > 0 && o.ttl < m.ttl);
+		builder_open(&b, o.type, is_own_ttl ? o.ttl : m.ttl);
+		/* a name inherits no record that it has itself */
+		ensure(merge_records(&b, &o, &none, &m));
+		builder_close(&b);
+		front_pass(&own, type);
+		front_pass(&more, type);
+	}
+	return builder_blob(&b);
+}

@@ -1,0 +1,288 @@
+/*
+ * Classifies owners by the table in model/scope.h, label by label from the
+ * apex outwards.
+ */
+#include "model/scope.h"
+
+#include "base/check.h"
+#include "dns/tn.h"
+
+#include <string.h>
+
+/* A label with its length byte, as it stands in an owner. */
+#define LABEL(text)                                                            \
+	{                                                                      \
+		(const uint8_t *)text, sizeof text - 1                         \
+	}
+const struct blob whois_top = LABEL("\1w");
+static const struct blob label_registry = LABEL("\11_registry");
+static const struct blob label_ocn = LABEL("\4_ocn");
+static const struct blob label_key = LABEL("\4_key");
+static const struct blob label_pin = LABEL("\4_pin");
+static const struct blob label_code = LABEL("\5_code");
+const struct blob pool_top = LABEL("\5_pool");
+static const struct blob label_wildcard = LABEL("\1*");
+
+static const struct {
+	struct blob label;
+	enum name_kind kind;
+} pseudo[] = {
+	{ LABEL("\4_has"), NAME_HAS },
+	{ LABEL("\4_pin"), NAME_PIN },
+	{ LABEL("\5_code"), NAME_CODE },
+	{ LABEL("\7_dryrun"), NAME_DRY_RUN },
+	{ LABEL("\6_force"), NAME_FORCE },
+	{ LABEL("\5_undo"), NAME_UNDO },
+};
+#undef LABEL
+
+enum { PSEUDO_COUNT = sizeof pseudo / sizeof pseudo[0] };
+
+/* Take a label off the front of rest. @return false: it begins with another. */
+static bool
+take_label(struct blob *rest, struct blob label)
+{
+	if (rest->len < label.len ||
+	    memcmp(rest->data, label.data, label.len) != 0)
+		return false;
+	rest->data += label.len;
+	rest->len -= label.len;
+	return true;
+}
+
+/* Take the digits off the front of rest. They may be none. */
+static struct tn
+take_digits(struct blob *rest)
+{
+	struct tn tn = { 0 };
+
+	if (rest->len == 0)
+		return tn;
+	size_t used = e164_name_read(&tn, rest->data, rest->len);
+	ensure(used <= rest->len);
+	rest->data += used;
+	rest->len -= used;
+	return tn;
+}
+
+/* Take a pseudo label. @return its row in pseudo[]; PSEUDO_COUNT: none. */
+static size_t
+take_pseudo(struct blob *rest)
+{
+	size_t row = 0;
+
+	while (row < PSEUDO_COUNT && !take_label(rest, pseudo[row].label))
+		row++;
+	return row;
+}
+
+/* Numbers, blocks, the pseudo names below them, and those at the apex.
+ * No pseudo name is ever public, also where it has no meaning. */
+static void
+classify_public(struct name_class *class, struct blob rest)
+{
+	struct tn tn = take_digits(&rest);
+	bool is_number = tn_count(tn) > 0;
+
+	if (rest.len == 0) {
+		class->kind = NAME_NUMBER;
+		class->tn = tn;
+		return;
+	}
+	if (is_number && take_label(&rest, label_wildcard)) {
+		if (rest.len == 0) {
+			class->kind = NAME_BLOCK;
+			class->tn = tn;
+			return;
+		}
+		size_t row = take_pseudo(&rest);
+		if (row == PSEUDO_COUNT)
+			return;
+		class->scope = SCOPE_PSEUDO;
+		if (rest.len > 0 ||
+		    (pseudo[row].kind != NAME_UNDO &&
+			pseudo[row].kind != NAME_CODE))
+			return;
+		class->kind = pseudo[row].kind;
+		class->tn = tn;
+		return;
+	}
+	size_t row = take_pseudo(&rest);
+	if (row == PSEUDO_COUNT)
+		return;
+	class->scope = SCOPE_PSEUDO;
+	/* _dryrun and _force stand at the apex, the others at a number; _undo
+	 * at both */
+	enum name_kind kind = pseudo[row].kind;
+	bool is_of_apex = kind == NAME_DRY_RUN || kind == NAME_FORCE;
+	if (rest.len > 0 || (is_number == is_of_apex && kind != NAME_UNDO))
+		return;
+	class->kind = kind;
+	class->tn = tn;
+}
+
+/* Below w. */
+static void
+classify_whois(struct name_class *class, struct blob rest)
+{
+	struct tn tn = take_digits(&rest);
+
+	class->scope = SCOPE_WHOIS;
+	if (tn_count(tn) == 0)
+		return;
+	if (rest.len == 0)
+		class->kind = NAME_WHOIS_NUMBER;
+	else if (take_label(&rest, label_wildcard) && rest.len == 0)
+		class->kind = NAME_WHOIS_BLOCK;
+	else
+		return;
+	class->tn = tn;
+}
+
+/* Below _ocn: one label of four characters; below that _key. */
+static void
+classify_ocn(struct name_class *class, struct blob rest)
+{
+	char ocn[sizeof class->ocn] = "";
+
+	if (rest.len < 1 + OCN_LEN || rest.data[0] != OCN_LEN)
+		return;
+	for (size_t i = 0; i < OCN_LEN; i++) {
+		char c = (char)rest.data[1 + i];
+		if (c >= 'a' && c <= 'z')
+			c = (char)(c - 'a' + 'A');
+		else if (c < '0' || c > '9')
+			return;
+		ocn[i] = c;
+	}
+	rest.data += 1 + OCN_LEN;
+	rest.len -= 1 + OCN_LEN;
+	if (rest.len == 0) {
+		class->kind = NAME_OCN;
+	} else if (take_label(&rest, label_key)) {
+		class->scope = SCOPE_PSEUDO;
+		if (rest.len == 0)
+			return;
+		class->kind = NAME_KEY;
+	} else {
+		return;
+	}
+	memcpy(class->ocn, ocn, sizeof ocn);
+}
+
+/* Below _pool: one label of 1 to 15 digits. */
+static void
+classify_pool(struct name_class *class, struct blob rest)
+{
+	struct tn tn = { 0 };
+
+	if (rest.len < 2 || rest.len != (size_t)1 + rest.data[0])
+		return;
+	for (size_t i = 1; i < rest.len; i++) {
+		uint8_t c = rest.data[i];
+		if (c < '0' || c > '9' || !tn_push(&tn, (unsigned)(c - '0')))
+			return;
+	}
+	class->kind = NAME_POOL;
+	class->tn = tn;
+}
+
+struct name_class
+name_classify(struct blob owner)
+{
+	struct name_class class = { .scope = SCOPE_PUBLIC, .kind = NAME_OTHER };
+	struct blob rest = owner;
+
+	if (owner.len == 0)
+		class.kind = NAME_APEX;
+	else if (owner.data[0] == 1 && owner.data[1] != 'w')
+		classify_public(&class,
+		    rest); /* numbers: skip the other tests */
+	else if (take_label(&rest, whois_top)) {
+		if (rest.len > 0)
+			classify_whois(&class, rest);
+	} else if (take_label(&rest, label_registry))
+		class.scope = SCOPE_PRIVATE;
+	else if (take_label(&rest, label_ocn))
+		classify_ocn(&class, rest);
+	else if (take_label(&rest, pool_top))
+		classify_pool(&class, rest);
+	else
+		classify_public(&class, rest);
+	return class;
+}
+
+/* A quick test that most names fail: reserved labels other than w begin with
+ * '_'. */
+static bool
+has_underscore(struct blob owner)
+{
+	return owner.len > 0 && memchr(owner.data, '_', owner.len) != NULL;
+}
+
+enum scope
+owner_scope(struct blob owner)
+{
+	struct blob rest = owner;
+
+	if (take_label(&rest, whois_top))
+		return rest.len > 0 ? SCOPE_WHOIS : SCOPE_PUBLIC;
+	if (!has_underscore(owner))
+		return SCOPE_PUBLIC;
+	if (take_label(&rest, label_registry))
+		return SCOPE_PRIVATE;
+	if (take_label(&rest, label_ocn))
+		return name_classify(owner).scope;
+	if (tn_count(take_digits(&rest)) > 0)
+		(void)take_label(&rest, label_wildcard);
+	return take_pseudo(&rest) < PSEUDO_COUNT ? SCOPE_PSEUDO : SCOPE_PUBLIC;
+}
+
+bool
+owner_means_secret(struct blob owner)
+{
+	struct blob rest = owner;
+
+	if (!has_underscore(owner))
+		return false;
+	while (rest.len > 0) {
+		size_t len = (size_t)1 + rest.data[0];
+		require(len <= rest.len);
+		if (take_label(&rest, label_pin) ||
+		    take_label(&rest, label_code) ||
+		    take_label(&rest, label_key))
+			return true;
+		rest.data += len;
+		rest.len -= len;
+	}
+	return false;
+}
+
+struct owner
+pool_owner(struct tn prefix)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	struct owner owner = { .len = 0 };
+	size_t n = tn_digits(digits, prefix);
+
+	enum status status = owner_push(&owner, "_pool", 5);
+	if (status == OK)
+		status = owner_push(&owner, digits, n);
+	ensure(status == OK);
+	return owner;
+}
+
+char *
+owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
+    const struct dname *apex)
+{
+	const struct name_class class = name_classify(owner);
+	const bool is_block = class.kind == NAME_BLOCK ||
+	    class.kind == NAME_WHOIS_BLOCK;
+
+	if (!is_block && class.kind != NAME_NUMBER &&
+	    class.kind != NAME_WHOIS_NUMBER)
+		return owner_format(out, NAME_TEXT_MAX, owner, apex);
+	tn_format(out, class.tn);
+	return is_block ? strcat(out, "*") : out;
+}

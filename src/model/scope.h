@@ -1,0 +1,87 @@
+/*
+ * Kinds of names. The kind of an owner decides who may write there, where its
+ * records are stored, and whether they are served. Any thread may call these
+ * functions.
+ */
+#ifndef MODEL_SCOPE_H
+#define MODEL_SCOPE_H
+
+#include "base/bytes.h"
+#include "dns/name.h"
+#include "dns/tn.h"
+
+/* Operating company number (OCN): names a carrier, characters 0-9 and A-Z. */
+enum {
+	OCN_LEN = 4,
+	OCN_TEXT = OCN_LEN + 1, /* bytes with NUL */
+};
+
+enum scope {
+	SCOPE_PUBLIC,  /* in image and store; served and transferred */
+	SCOPE_WHOIS,   /* below w: in the store; w itself is public */
+	SCOPE_PRIVATE, /* _registry and below: in the store, never served */
+	SCOPE_PSEUDO,  /* at or below _has, _pin, _code, _dryrun, _force, _undo,
+	                * and _key below an OCN: has a meaning in an UPDATE
+	                * only */
+};
+
+enum name_kind {
+	NAME_APEX,
+	NAME_NUMBER,       /* N: tn is the number */
+	NAME_BLOCK,        /* *.P: tn is the prefix P, 1..15 digits */
+	NAME_OCN,          /* <ocn>._ocn */
+	NAME_POOL,         /* <prefix>._pool: tn is the prefix */
+	NAME_WHOIS_NUMBER, /* N.w */
+	NAME_WHOIS_BLOCK,  /* *.P.w */
+	NAME_HAS,          /* _has.N */
+	NAME_PIN,          /* _pin.N */
+	NAME_CODE,         /* _code.N, _code.*.P */
+	NAME_DRY_RUN,      /* _dryrun, at the apex */
+	NAME_FORCE,        /* _force, at the apex */
+	NAME_UNDO,         /* _undo.N, _undo.*.P, and _undo at the apex */
+	NAME_KEY,          /* <key>._key.<ocn>._ocn: a key of the OCN */
+	NAME_OTHER,        /* hosts, aliases, delegations, ...; in any scope */
+};
+
+struct name_class {
+	enum scope scope;
+	enum name_kind kind;
+	struct tn tn;       /* of the kinds that have one */
+	char ocn[OCN_TEXT]; /* NAME_OCN, NAME_KEY: in upper case */
+};
+
+/* The label w. The owner of whois data is this label, then the owner of the
+ * number or block. */
+extern const struct blob whois_top;
+
+/* The name above all pools. */
+extern const struct blob pool_top;
+
+/*
+ * Classify an owner. Every valid owner has a class. _has, _pin, _code, _dryrun
+ * and _force are pseudo names directly at the apex, at a number and at a block,
+ * and ordinary names elsewhere.
+ */
+struct name_class name_classify(struct blob owner);
+
+/*
+ * The scope of an owner: name_classify(owner).scope, but faster.
+ */
+enum scope owner_scope(struct blob owner);
+
+/*
+ * Whether the owner has a label _pin, _code or _key. If it is public all the
+ * same, the client made a mistake, such as an OCN of five characters, and would
+ * publish a secret.
+ */
+bool owner_means_secret(struct blob owner);
+
+/* Write an owner for people: a number or block as +12015550123 or +1201555*,
+ * also for its whois data; any other as a domain name. @return out. */
+char *owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
+    const struct dname *apex);
+
+/* The name of a pool's records: <prefix>._pool. */
+struct owner pool_owner(struct tn prefix);
+
+#endif

@@ -1,0 +1,69 @@
+/*
+ * Renewed secrets of the cluster, as the state has them. Version 0 is in the
+ * file <state>/secrets, which never changes. All later versions are in these
+ * records, so they reach every registrar and every backup as other changes do.
+ * Only a member's own private key opens them: the old secrets and a copy of the
+ * state are not enough. crypto/seal.h does the cryptography.
+ *
+ * At _secrets._registry, after the first renewal:
+ *
+ *	 0  1  layout, 1
+ *	 1  4  newest version, 1..
+ *	 5  8  slot of the last change of members before that renewal
+ *	13  n  list of the versions, sealed with the newest one
+ *
+ * At <registrar>._secrets._registry, for each member, its wrapped key:
+ *
+ *	 0 80  the newest seal key, encrypted to the registrar's wrapping key
+ *
+ * A renewal writes all wrapped keys, and a join that of the new member. Any
+ * thread may call these functions.
+ */
+#ifndef MODEL_SECRETS_H
+#define MODEL_SECRETS_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "model/request.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	TYPE_SECRETS_RECORD = 65296, /* private use, RFC 6895 3.1 */
+	TYPE_WRAPPED_KEY = 65297,
+	WRAPPED_KEY_LEN = 80,
+};
+
+struct secrets_record {
+	uint32_t version; /* 0: never renewed */
+	uint64_t members_slot;
+	struct blob list; /* points into the rdata it was read from */
+};
+
+/* The name of the record. */
+extern const struct blob secrets_owner;
+
+/* Decode the records at secrets_owner.
+ * @param rrsets empty: version 0. @return false: they are malformed. */
+MUST_CHECK bool secrets_read(struct secrets_record *out, struct blob rrsets);
+
+/* The version of the secrets that sealed a key: its first four bytes. */
+uint32_t secrets_version_of(struct blob sealed);
+
+/* Get the owner of a registrar's wrapped key. @param name a valid one. */
+void secrets_wrapped_owner(struct owner *out, const char *name);
+
+/* Add changes to a request: replace the record, or a registrar's wrapped key.
+ * The data is copied into arena. */
+void secrets_put_record(struct arena *arena, struct request *request,
+    const struct secrets_record *record);
+void secrets_put_wrapped_key(struct arena *arena, struct request *request,
+    const char *name, const uint8_t wrapped[WRAPPED_KEY_LEN]);
+
+/* Add the prerequisite that no renewal is decided before the request.
+ * @param rrsets records at secrets_owner now; they must outlive the request. */
+void secrets_require(struct arena *arena, struct request *request,
+    struct blob rrsets);
+
+#endif

@@ -1,0 +1,105 @@
+/* The rules of semantic_check.h. */
+#include "model/semantic_check.h"
+
+#include "dns/rdata.h"
+#include "model/scope.h"
+#include "model/backup_key.h"
+#include "model/key.h"
+#include "model/registrar.h"
+#include "model/secrets.h"
+#include "model/signing.h"
+
+#include <string.h>
+
+static bool
+has_soa(const struct node *node)
+{
+	struct blob soa;
+
+	return rrset_only(node->rrsets, TYPE_SOA, &soa) == OK;
+}
+
+/* A key with the highest version could never get another secret. */
+static bool
+is_next_key(const struct node *before, const struct node *now)
+{
+	struct key_record old;
+	struct key_record key;
+
+	if (key_read(&old, before->rrsets) != OK)
+		old.version = 0;
+	return key_read(&key, now->rrsets) == OK &&
+	    key.version - old.version <= 1;
+}
+
+/* Another record, such as a CNAME, could make the judge refuse each change of
+ * the name: nobody could replace a stolen key or remove a registrar. */
+static bool
+has_one_rrset(const struct node *node)
+{
+	struct blob rest = node->rrsets;
+	struct rrset rrset;
+
+	return rrset_next(&rest, &rrset) && rest.len == 0;
+}
+
+/* Registrars ignore a version that they know already. */
+static bool
+is_next_renewal(const struct node *before, const struct node *now)
+{
+	struct secrets_record old;
+	struct secrets_record secrets;
+
+	return secrets_read(&old, before->rrsets) &&
+	    secrets_read(&secrets, now->rrsets) &&
+	    secrets.version == old.version + 1;
+}
+
+/* A thief could put its own key there, and read the next secrets. Only a join
+ * sets the key, so no record may return to the state before it, or to an
+ * earlier id. */
+static bool
+swaps_wrapping_key(const struct node *before, const struct node *now)
+{
+	struct registrar_record old;
+	struct registrar_record record;
+
+	if (registrar_read(&old, before->rrsets) != OK ||
+	    registrar_read(&record, now->rrsets) != OK)
+		return false;
+	if (old.state == REGISTRAR_INVITED || old.id != record.id)
+		return record.id < old.id;
+	return record.state == REGISTRAR_INVITED ||
+	    memcmp(old.wrapping_key, record.wrapping_key, WRAPPING_KEY_LEN) !=
+	    0;
+}
+
+const char *
+semantic_check(struct blob owner, const struct node *before,
+    const struct node *now)
+{
+	struct signing signing;
+
+	if (now->rrsets.len > NODE_LEN_MAX)
+		return "its records must fit into one change";
+	if (owner.len == 0 && has_soa(before) && !has_soa(now))
+		return "the zone needs one SOA record";
+	if (owner_is_at_or_below(owner, key_top()) && !is_next_key(before, now))
+		return "a key keeps its record, and its version rises by one";
+	if ((owner_is_at_or_below(owner, key_top()) ||
+		owner_is_at_or_below(owner, registrar_top())) &&
+	    !has_one_rrset(now))
+		return "a key or a registrar has its record, and no other";
+	if (blob_equal(owner, signing_owner) &&
+	    !signing_read(&signing, now->rrsets))
+		return "the keys of DNSSEC must be readable";
+	if (blob_equal(owner, backup_key_owner) &&
+	    (backup_key_read(now->rrsets) == NULL || !has_one_rrset(now)))
+		return "backups need one public key, and no other record";
+	if (blob_equal(owner, secrets_owner) && !is_next_renewal(before, now))
+		return "the version of the secrets rises by one";
+	if (owner_is_at_or_below(owner, registrar_top()) &&
+	    swaps_wrapping_key(before, now))
+		return "a registrar keeps its wrapping key";
+	return NULL;
+}

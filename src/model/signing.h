@@ -1,0 +1,145 @@
+/*
+ * The state of DNSSEC: the keys and the signing clock. It is one record at
+ * _dnssec._registry; a zone without it is not signed. Signatures follow from
+ * this record and the public ones alone, so all registrars make the same
+ * (doc/dnssec.md).
+ *
+ * Times are ticks: seconds since 1970, divided by SIGNING_TICK_S.
+ *
+ *	0  1  layout, 2
+ *	1  1  flags: 1 leaving, 2 hurried
+ *	2  4  clock
+ *	6  4  none
+ *	10 4  done
+ *	14 4  inception of the keys' signatures, in seconds
+ *	18    one key, or the old and the new one:
+ *	      0   4    ready
+ *	      4   4    seen
+ *	      8   1    algorithm, 15
+ *	      9   32   public key
+ *	      41  32   digest for the DS record
+ *	      73  104  private key, sealed (crypto/sign.h)
+ *
+ * A request does not write the record. It adds an order at that name, and the
+ * judge carries the order out (rules/signing_rule.h):
+ *
+ *	0  1  verb
+ *	1  4  ticks
+ *	5     a key as above
+ *
+ * Any thread may call these functions.
+ */
+#ifndef MODEL_SIGNING_H
+#define MODEL_SIGNING_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "model/request.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	TYPE_SIGNING_RECORD = 65292, /* private use, RFC 6895 3.1 */
+	TYPE_SIGNING_ORDER = 65293,
+	SIGNING_ALGORITHM = 15, /* Ed25519, RFC 8080 */
+	SIGNING_PUBLIC_LEN = 32,
+	SIGNING_DIGEST_LEN = 32, /* SHA-256, RFC 4509 */
+	SIGNING_SEALED_LEN = 104,
+	SIGNING_DNSKEY_LEN = 4 + SIGNING_PUBLIC_LEN,
+	SIGNING_DS_LEN = 4 + SIGNING_DIGEST_LEN,
+	SIGNING_KEYS_MAX = 2,
+	SIGNING_KEY_TTL_S = 3600, /* of DNSKEY, CDS and CDNSKEY */
+	SIGNING_TICK_S = 600,
+};
+
+/* The rollover schedule, in ticks. */
+enum {
+	SIGNING_ROUND = 1008,  /* 7 days: each name is signed anew */
+	SIGNING_VALID = 4032,  /* 28 days: a signature expires */
+	SIGNING_BACKDATE = 6,  /* 1 hour: for validators whose clock is slow */
+	SIGNING_SPREAD = 1152, /* 8 days: SOA expire, and a day in a cache */
+	SIGNING_PARENT = 288,  /* 2 days: the same for the parent's DS */
+	SIGNING_HURRY = 12,    /* 2 hours: twice the TTL of DNSKEY */
+};
+
+struct signing_key {
+	/* From this tick on the parent may have its DS, and the new key of a
+	 * rollover signs. */
+	uint32_t ready;
+	uint32_t seen; /* when the parent had its DS; 0: not yet */
+	uint16_t tag;  /* RFC 4034 B; follows from the public key */
+	uint8_t public[SIGNING_PUBLIC_LEN];
+	uint8_t digest[SIGNING_DIGEST_LEN];
+	uint8_t sealed[SIGNING_SEALED_LEN];
+};
+
+struct signing {
+	unsigned n_keys; /* 0: the zone is not signed; 2: a rollover */
+	bool is_leaving; /* CDS asks the parent to delete the DS */
+	bool is_emergency; /* all names move to the new key at once */
+	uint32_t clock;  /* never ahead of the time of the slot that set it */
+	uint32_t none;   /* when the parent had no DS any more; 0: not yet */
+	uint32_t done;   /* when the new key had signed all; 0: not yet */
+	/* of the signatures of DNSKEY, CDS and CDNSKEY; seconds since 1970 */
+	uint32_t inception_s;
+	struct signing_key keys[SIGNING_KEYS_MAX]; /* the old one first */
+};
+
+enum signing_verb {
+	SIGNING_TICK = 1,
+	SIGNING_RESIGN = 2,
+	SIGNING_ENABLE = 3,
+	SIGNING_ROLL = 4,
+	SIGNING_ROLL_NOW = 5,
+	SIGNING_DS_SEEN = 6,
+	SIGNING_DISABLE = 7,
+	SIGNING_DS_NONE = 8,
+	SIGNING_RESEAL = 9,
+};
+
+struct signing_order {
+	enum signing_verb verb;
+	uint32_t n_ticks; /* TICK: the clock moves at most so far */
+	/* ENABLE, ROLL, ROLL_NOW: a new one; RESEAL: one of the zone's */
+	struct signing_key key;
+};
+
+/* The name of the record. */
+extern const struct blob signing_owner;
+
+/* Decode the records at signing_owner.
+ * @param rrsets empty: *out has no keys. @return false: they are malformed. */
+MUST_CHECK bool signing_read(struct signing *out, struct blob rrsets);
+
+/* Encode a state that has keys. @return rdata in arena. */
+struct blob signing_encode(struct arena *arena, const struct signing *signing);
+
+/* Give a request the one change that carries an order. @param arena holds
+ * it. */
+void signing_request(struct arena *arena, struct request *request,
+    const struct signing_order *order);
+
+/* Decode an order. @return false: it is malformed. */
+MUST_CHECK bool signing_order_read(struct signing_order *out,
+    struct blob rdata);
+
+/* Write the rdata of a key's DNSKEY record (RFC 4034 2.1), and of its DS
+ * record (5.1). */
+void signing_dnskey(uint8_t out[SIGNING_DNSKEY_LEN],
+    const struct signing_key *key);
+void signing_ds(uint8_t out[SIGNING_DS_LEN], const struct signing_key *key);
+
+/* Whether the registry makes the records of this type from its keys. */
+bool signing_is_key_type(uint16_t type);
+
+/* The tick of a time. @param time_ms since 1970. */
+static inline uint32_t
+signing_tick_at(uint64_t time_ms)
+{
+	return (uint32_t)(time_ms / 1000 / SIGNING_TICK_S);
+}
+
+#endif

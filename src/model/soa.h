@@ -1,0 +1,32 @@
+/*
+ * The serial of SOA records. The registry stores them with serial 0, because
+ * the serial belongs to the version of the zone (model/rrset.h).
+ */
+#ifndef MODEL_SOA_H
+#define MODEL_SOA_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+
+#include <stdint.h>
+
+/* The serial after `serial` (RFC 1982 3.1). It skips 0, which means "none". */
+uint32_t serial_next(uint32_t serial);
+
+/* Whether a is newer than b (RFC 1982 3.2); false if they are 2^31 apart. */
+bool serial_newer(uint32_t a, uint32_t b);
+
+/* The serial. @param rdata well-formed SOA rdata. */
+uint32_t soa_serial(struct blob rdata);
+
+/* The EXPIRE field, seconds. @param rdata well-formed SOA rdata. */
+uint32_t soa_expire(struct blob rdata);
+
+/* A copy with another serial, in arena. @param rdata well-formed SOA rdata. */
+struct blob soa_with_serial(struct arena *arena, struct blob rdata,
+    uint32_t serial);
+
+/* A copy with serial 0. */
+struct blob soa_without_serial(struct arena *arena, struct blob rdata);
+
+#endif

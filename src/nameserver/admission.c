@@ -1,0 +1,64 @@
+/*
+ * Cookies and the rate limit of one query. See admission.h.
+ */
+#include "nameserver/admission.h"
+
+#include "dns/message.h"
+
+static void
+read_cookie(struct cookie *out, const struct query_view *view,
+    const struct edns *edns)
+{
+	uint8_t address[QUERY_ADDRESS_MAX];
+
+	/* Options of a later version of EDNS may mean something else. */
+	if (edns->cookie == NULL || edns->version > EDNS_VERSION)
+		return;
+	const struct blob option = { edns->cookie + EDNS_OPTION_HEAD,
+		get_u16(edns->cookie + 2) };
+	size_t len = view->client->address(view->client->arg, address);
+	cookie_answer(out, view->client->keys, option,
+	    (struct blob){ address, len }, view->now_s);
+}
+
+enum admission
+admission_decide(const struct query_view *view, enum query_transport transport,
+    struct reply *reply, bool is_parsed, const struct tsig_state *tsig,
+    struct cookie *cookie, uint16_t *rcode)
+{
+	const struct query_client *client = view->client;
+	enum query_pace pace = PACE_ANSWER;
+
+	if (view->admitted != NULL) {
+		*cookie = *view->admitted;
+	} else if (client != NULL) {
+		if (is_parsed)
+			read_cookie(cookie, view, &reply->query->edns);
+		if (client->pace != NULL && transport == QUERY_UDP &&
+		    cookie->kind != COOKIE_VALID)
+			pace = client->pace(client->arg, tsig);
+	}
+	if (pace == PACE_DROP)
+		return NOT_ANSWERED;
+	bool has_cookie = cookie->kind >= COOKIE_FIRST;
+	if (has_cookie)
+		reply_set_cookie(reply, cookie->bytes);
+	/* An error has no records, so it is as short as a slip. */
+	if (*rcode != RCODE_NOERROR)
+		return ADMITTED;
+	if (cookie->kind == COOKIE_MALFORMED) {
+		*rcode = RCODE_FORMERR;
+		return TURNED_AWAY;
+	}
+	/* 5.2.3: the client asks again with the cookie of this answer. 5.4: a
+	 * query without a question learns whether its cookie is valid. */
+	if ((has_cookie && pace == PACE_SLIP) ||
+	    (cookie->kind == COOKIE_INVALID && reply->query->qname_len == 0)) {
+		*rcode = RCODE_BADCOOKIE;
+		return TURNED_AWAY;
+	}
+	if (pace == PACE_ANSWER)
+		return ADMITTED;
+	reply_truncate(reply);
+	return TURNED_AWAY;
+}

@@ -1,0 +1,430 @@
+/*
+ * The look-up: RFC 1034 4.3.2 with the wildcards of RFC 4592, the negative
+ * answers of RFC 2308 and the short ANY of RFC 8482. With DO, each step says
+ * which signatures and NSEC records prove it (RFC 4035 3.1, dnssec_proof.h).
+ *
+ * Owners of records are always pointers: to the question's name (also for the
+ * answer of a wildcard, so its case is kept), to the apex in it (SOA), to the
+ * rdata of a CNAME (its target) or of an NS (addresses).
+ */
+#include "nameserver/answer.h"
+
+#include "base/bytes.h"
+#include "base/check.h"
+#include "base/compiler.h"
+#include "dns/message.h"
+#include "dns/rdata.h"
+#include "nameserver/section.h"
+
+enum step { STEP_DONE, STEP_FOLLOW };
+
+_Static_assert((int)PROOF_NSECS_MAX >= ANSWER_CHAIN_MAX + 2,
+    "each name of a chain may need an NSEC, and the last one two");
+
+/* Offset of the apex, with which the question's name ends. */
+static uint16_t
+apex_offset(const struct answer *a)
+{
+	return (uint16_t)(MESSAGE_HEADER + a->reply->query->qname_len -
+	    a->apex->len);
+}
+
+static bool
+is_truncated(const struct answer *a)
+{
+	return (a->reply->flags & FLAG_TC) != 0;
+}
+
+/* The first n labels of an owner. */
+static struct blob
+owner_front(struct blob owner, unsigned n)
+{
+	size_t len = 0;
+
+	for (; n > 0 && len < owner.len; n--)
+		len += 1u + owner.data[len];
+	return (struct blob){ .data = owner.data, .len = len };
+}
+
+/* Make the wildcard below the closest encloser of the current name. */
+static void
+wildcard_of(struct owner *out, const struct answer *a,
+    const struct image_match *match)
+{
+	const struct qname *qname = &a->name.qname;
+	/* labels of the apex that the owner has, too (dns/name.h) */
+	unsigned n_prefix = (unsigned)(qname->n_labels - a->name.n_below);
+	bool is_at_apex = match->encloser_labels <= n_prefix;
+
+	owner_set(out,
+	    owner_front(qname->owner, is_at_apex ? 0 : match->encloser_labels));
+	ensure(owner_push(out, "*", 1) == OK); /* the name is no shorter */
+	if (is_at_apex)
+		out->len = (uint8_t)owner_add_digits(out->bytes, out->len,
+		    a->apex);
+}
+
+/* The name that has the records of a match. @param space for a wildcard. */
+static struct blob
+source_of(const struct answer *a, const struct image_match *match,
+    struct owner *space)
+{
+	if (match->kind != MATCH_WILDCARD)
+		return owner_front(a->name.qname.owner, match->encloser_labels);
+	wildcard_of(space, a, match);
+	return owner_blob(space);
+}
+
+/* Write an RRset of a match, and its signatures if they are wanted.
+ * @return false: the reply is truncated. */
+static bool
+put_rrset(struct answer *a, enum message_section section,
+    const struct image_match *match, const struct image_rrset *rrset,
+    uint16_t owner)
+{
+	struct owner space UNINITIALIZED;
+
+	if (!section_put(a->reply, section, rrset, owner))
+		reply_truncate(a->reply);
+	else if (a->proof != NULL)
+		proof_sign(a->proof, section, source_of(a, match, &space), rrset,
+		    owner);
+	return !is_truncated(a);
+}
+
+static void
+put_negative(struct answer *a, uint16_t zone)
+{
+	enum status status = section_put_negative(a->reply, a->version, zone,
+	    TTL_MAX);
+
+	if (status == ERR_NOT_FOUND)
+		a->rcode = RCODE_SERVFAIL;
+	else if (status != OK)
+		reply_truncate(a->reply);
+	else if (a->proof != NULL)
+		proof_sign_negative(a->proof);
+}
+
+/* RFC 4035 3.1.3.1, 3.1.3.4: the name or a wildcard has records, but none of
+ * the type. */
+static void
+put_no_data(struct answer *a, const struct image_match *match)
+{
+	struct owner space UNINITIALIZED;
+
+	put_negative(a, apex_offset(a));
+	if (a->proof != NULL)
+		proof_note(a->proof, source_of(a, match, &space));
+}
+
+/* RFC 4035 3.1.3.2: neither the name nor a wildcard has records. */
+static void
+put_absent(struct answer *a, const struct image_match *match)
+{
+	struct owner wildcard UNINITIALIZED;
+
+	put_negative(a, apex_offset(a));
+	if (a->proof == NULL || a->name.qname.owner.len == 0)
+		return;
+	proof_note_absent(a->proof, a->name.qname.owner);
+	if (match->encloser_labels == a->name.qname.n_labels)
+		return; /* it exists, for the names below it */
+	wildcard_of(&wildcard, a, match);
+	proof_note_absent(a->proof, owner_blob(&wildcard));
+}
+
+/* End the authority section, and add the addresses of name servers.
+ * @param start, ns the NS records in the reply. */
+static void
+put_addresses(struct answer *a, size_t start, const struct image_rrset *ns,
+    const struct blob *cut)
+{
+	if (a->proof != NULL)
+		proof_flush(a->proof);
+	if (!is_truncated(a) &&
+	    !section_put_addresses(a->reply, a->version, a->apex, start,
+		ns->count, cut, a->proof))
+		reply_truncate(a->reply);
+}
+
+/* Answer with NS records, and the addresses of their names. */
+static void
+put_servers(struct answer *a, const struct image_match *match,
+    const struct image_rrset *ns)
+{
+	size_t start = a->reply->len;
+
+	if (put_rrset(a, SECTION_ANSWER, match, ns, a->owner))
+		put_addresses(a, start, ns, NULL);
+}
+
+/* RFC 1034 4.3.2, 3b: the name is at or below a delegation. Only for DS at the
+ * delegation does the parent answer itself (RFC 4035 3.1.4.1). */
+static void
+answer_cut(struct answer *a, const struct image_match *match)
+{
+	const struct qname *qname = &a->name.qname;
+	struct image_rrset ns UNINITIALIZED;
+	struct image_rrset ds UNINITIALIZED;
+	bool has_ds = image_rrset(&match->node, TYPE_DS, &ds);
+
+	if (a->qtype == TYPE_DS && match->encloser_labels == qname->n_labels) {
+		if (has_ds)
+			(void)put_rrset(a, SECTION_ANSWER, match, &ds,
+			    a->owner);
+		else
+			put_no_data(a, match);
+		return;
+	}
+	if (!image_rrset(&match->node, TYPE_NS, &ns)) {
+		a->rcode = RCODE_SERVFAIL;
+		return;
+	}
+	if (a->n_chain == 0)
+		a->reply->flags &= (uint16_t)~FLAG_AA;
+	struct blob cut = owner_front(qname->owner, match->encloser_labels);
+	uint16_t owner = (uint16_t)reply_suffix(a->reply, a->owner,
+	    (unsigned)(qname->n_labels - match->encloser_labels));
+	size_t start = a->reply->len;
+	if (!section_put(a->reply, SECTION_AUTHORITY, &ns, owner)) {
+		reply_truncate(a->reply);
+		return;
+	}
+	/* RFC 4035 3.1.4: the DS, or the proof that there is none */
+	if (a->proof != NULL && has_ds)
+		(void)put_rrset(a, SECTION_AUTHORITY, match, &ds, owner);
+	else if (a->proof != NULL)
+		proof_note(a->proof, cut);
+	put_addresses(a, start, &ns, &cut);
+}
+
+/* 3a for CNAME: look up its target next. */
+static enum step
+follow(struct answer *a, size_t start)
+{
+	size_t target = start + REPLY_RECORD_FIXED;
+	size_t at = target;
+	struct dname name UNINITIALIZED;
+
+	a->chain[a->n_chain++] = a->owner;
+	if (a->n_chain == ANSWER_CHAIN_MAX || target > REPLY_POINTER_MAX ||
+	    dname_read(&name, a->reply->bytes, a->reply->len, &at) != OK ||
+	    !query_name_make(&a->name, name.bytes, name.len, a->apex) ||
+	    query_name_zone(&a->name) != QUERY_ZONE)
+		return STEP_DONE;
+	for (unsigned i = 0; i < a->n_chain; i++) {
+		if (reply_names_equal(a->reply, a->chain[i], target))
+			return STEP_DONE; /* a loop */
+	}
+	a->owner = (uint16_t)target;
+	return STEP_FOLLOW;
+}
+
+/*
+ * RFC 6672 3.2, 3c: the name is below a DNAME. Write the DNAME and a CNAME that
+ * is made of it, and look up the CNAME's target next.
+ */
+static enum step
+redirect(struct answer *a, const struct image_match *match,
+    const struct image_rrset *dname)
+{
+	struct reply *reply = a->reply;
+	unsigned n_front = a->name.qname.n_labels - match->encloser_labels;
+	size_t owner = reply_suffix(reply, a->owner, n_front);
+	size_t at = reply->len + REPLY_RECORD_FIXED;
+	size_t name_at = a->owner;
+	struct dname name;
+	struct dname target;
+
+	if (!put_rrset(a, SECTION_ANSWER, match, dname, (uint16_t)owner))
+		return STEP_DONE;
+	if (dname_read(&target, reply->bytes, reply->len, &at) != OK ||
+	    dname_read(&name, reply->bytes, reply->len, &name_at) != OK) {
+		a->rcode = RCODE_SERVFAIL;
+		return STEP_DONE;
+	}
+	size_t front = 0; /* bytes of the labels that stay */
+	for (unsigned i = 0; i < n_front; i++)
+		front += 1u + name.bytes[front];
+	if (front + target.len > DNAME_MAX) {
+		a->rcode = RCODE_YXDOMAIN;
+		return STEP_DONE;
+	}
+	size_t start = reply->len;
+	struct writer w = writer_make(reply_tail(reply),
+	    reply_space(reply, TYPE_CNAME));
+	write_u16(&w, (uint16_t)(0xc000 | a->owner));
+	write_u16(&w, TYPE_CNAME);
+	write_u16(&w, CLASS_IN);
+	write_u32(&w, dname->ttl);
+	write_u16(&w, (uint16_t)(front + target.len));
+	write_bytes(&w, name.bytes, front);
+	write_bytes(&w, target.bytes, target.len);
+	if (w.bad ||
+	    !reply_take(reply, SECTION_ANSWER, TYPE_CNAME, 1, writer_len(&w))) {
+		reply_truncate(reply);
+		return STEP_DONE;
+	}
+	/* the CNAME is all that was asked for */
+	return a->qtype == TYPE_CNAME ? STEP_DONE : follow(a, start);
+}
+
+/* Answer QTYPE NSEC, or RRSIG with the signatures of one RRset (RFC 8482 7). */
+static void
+answer_on_demand(struct answer *a, const struct image_match *match)
+{
+	struct owner space;
+	const struct blob source = source_of(a, match, &space);
+	struct image_rrset rrset UNINITIALIZED;
+	uint32_t cursor = 0;
+
+	if (a->qtype == TYPE_NSEC)
+		proof_answer_nsec(a->on_demand, source, a->owner);
+	else if (image_rrset_next(&match->node, &cursor, &rrset))
+		proof_sign(a->on_demand, SECTION_ANSWER, source, &rrset,
+		    a->owner);
+}
+
+/* 3a and 3c: the name or a wildcard exists and answers. */
+static enum step
+answer_node(struct answer *a, const struct image_match *match)
+{
+	struct image_rrset rrset UNINITIALIZED;
+	size_t start = a->reply->len;
+	uint32_t cursor = 0;
+	/* RFC 8482 4.1: ANY gets one RRset, the one with the lowest type */
+	bool found = a->qtype == TYPE_ANY ?
+	    image_rrset_next(&match->node, &cursor, &rrset) :
+	    image_rrset(&match->node, a->qtype, &rrset);
+	bool is_alias = !found && image_rrset(&match->node, TYPE_CNAME, &rrset);
+
+	/* RFC 4035 3.1.3.3: no closer name could have answered */
+	if (a->proof != NULL && match->kind == MATCH_WILDCARD)
+		proof_note_absent(a->proof, a->name.qname.owner);
+	/* RFC 4592 erratum 5119: an NSEC is never synthesized. A resolver would
+	 * cache it as a link of the chain, and deny the names that it spans. */
+	if (a->on_demand != NULL &&
+	    (a->qtype != TYPE_NSEC || match->kind != MATCH_WILDCARD)) {
+		answer_on_demand(a, match);
+		return STEP_DONE;
+	}
+	if (!found && !is_alias) {
+		put_no_data(a, match);
+		return STEP_DONE;
+	}
+	if (rrset.type == TYPE_NS) {
+		put_servers(a, match, &rrset);
+		return STEP_DONE;
+	}
+	if (!put_rrset(a, SECTION_ANSWER, match, &rrset, a->owner))
+		return STEP_DONE;
+	return is_alias ? follow(a, start) : STEP_DONE;
+}
+
+/* In a zone with a prefix, the image has the apex's wildcard among the numbers.
+ * It answers for other names below the apex as well. */
+static void
+find_apex_wildcard(const struct answer *a, struct image_match *match)
+{
+	struct query_name asterisk;
+	uint8_t wire[2 + DNAME_MAX] = { 1, '*' };
+
+	memcpy(wire + 2, a->apex->bytes, a->apex->len);
+	ensure(query_name_make(&asterisk, wire, 2u + a->apex->len, a->apex));
+	image_find(a->version, &asterisk.qname, match);
+	if (match->kind == MATCH_EXACT)
+		match->kind = MATCH_WILDCARD;
+	match->encloser_labels = 0;
+}
+
+static enum step
+answer_step(struct answer *a)
+{
+	struct image_match match UNINITIALIZED;
+	struct image_rrset dname UNINITIALIZED;
+
+	image_find(a->version, &a->name.qname, &match);
+	if (match.kind == MATCH_NONE && match.encloser_labels == 0 &&
+	    a->apex->n_digits > 0)
+		find_apex_wildcard(a, &match);
+	switch (match.kind) {
+	case MATCH_EXACT:
+	case MATCH_WILDCARD:
+		return answer_node(a, &match);
+	case MATCH_NONE:
+		/* RFC 6604 3: behind CNAMEs it is the RCODE of the last name */
+		a->rcode = RCODE_NXDOMAIN;
+		put_absent(a, &match);
+		return STEP_DONE;
+	case MATCH_EMPTY:
+		put_absent(a, &match);
+		return STEP_DONE;
+	case MATCH_CUT:
+		if (!image_rrset(&match.node, TYPE_DNAME, &dname)) {
+			answer_cut(a, &match);
+			return STEP_DONE;
+		}
+		/* RFC 6672 2.3: a DNAME leaves its own name alone */
+		return match.encloser_labels == a->name.qname.n_labels ?
+		    answer_node(a, &match) :
+		    redirect(a, &match, &dname);
+	}
+	return STEP_DONE;
+}
+
+/* Write the NSEC records that are still due. */
+static void
+finish_proof(struct answer *a)
+{
+	struct proof *proof = a->proof != NULL ? a->proof : a->on_demand;
+
+	if (proof == NULL)
+		return;
+	proof_flush(proof);
+	if (!proof->has_failed)
+		return;
+	reply_truncate(a->reply); /* removes the records */
+	a->reply->flags &= (uint16_t)~FLAG_TC;
+	a->rcode = RCODE_SERVFAIL;
+}
+
+void
+answer_name(struct answer *answer)
+{
+	/* at most ANSWER_CHAIN_MAX times: follow counts */
+	while (answer_step(answer) == STEP_FOLLOW)
+		;
+	finish_proof(answer);
+}
+
+void
+answer_whois_apex(struct answer *a)
+{
+	struct image_match match UNINITIALIZED;
+
+	struct image_rrset rrset UNINITIALIZED;
+
+	image_find(a->version, &a->name.qname, &match);
+	if (a->qtype == TYPE_DS && match.kind == MATCH_CUT) {
+		answer_cut(a, &match);
+		finish_proof(a);
+		return;
+	}
+	a->proof = NULL; /* the zone below the cut is not signed */
+	bool has_ns = (a->qtype == TYPE_NS || a->qtype == TYPE_ANY) &&
+	    match.kind == MATCH_CUT &&
+	    image_rrset(&match.node, TYPE_NS, &rrset);
+	if (has_ns) {
+		put_servers(a, &match, &rrset);
+		return;
+	}
+	if (a->qtype != TYPE_SOA) {
+		put_negative(a, a->owner);
+		return;
+	}
+	if (!image_soa(a->version, &rrset))
+		a->rcode = RCODE_SERVFAIL;
+	else if (!section_put(a->reply, SECTION_ANSWER, &rrset, a->owner))
+		reply_truncate(a->reply);
+}

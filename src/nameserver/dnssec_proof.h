@@ -1,0 +1,72 @@
+/*
+ * The records of DNSSEC in an answer (RFC 4035 3.1): an RRSIG behind each
+ * RRset, and the NSEC records that prove what does not exist. Those belong in
+ * the authority section, so they are noted during the look-up and written after
+ * it. Query threads call this. It allocates nothing.
+ *
+ * A function that finds no space truncates the reply, and later ones do nothing.
+ */
+#ifndef NAMESERVER_DNSSEC_PROOF_H
+#define NAMESERVER_DNSSEC_PROOF_H
+
+#include "dns/reply.h"
+#include "zone/rrsig.h"
+#include "zone/signer.h"
+#include "zone/image.h"
+#include "nameserver/query.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum { PROOF_NSECS_MAX = 20 }; /* one for each CNAME, and two at the end */
+
+/* One for each query thread. */
+struct proof {
+	struct signer signer;
+	/* of the answer that is being made; proof_begin sets them */
+	const struct dname *apex;
+	const struct image_version *version;
+	const struct signing *signing;
+	struct reply *reply;
+	bool has_failed; /* a signature cannot be made: answer SERVFAIL */
+	const struct query_client *account; /* of new signatures; NULL: free */
+	bool is_proven;                   /* the account's address */
+	bool is_over_budget;              /* that is why it has failed */
+	unsigned n_nsecs;
+	struct owner nsecs[PROOF_NSECS_MAX];
+	/* space for an RRset, and for the data that its signature covers */
+	uint8_t records[MESSAGE_MAX];
+	uint8_t data[MESSAGE_MAX + (RRSIG_SET_MAX + 1) * RRSIG_NAME_MAX];
+};
+
+/* Begin an answer. @param signing of the version; it has keys. */
+void proof_begin(struct proof *proof, const struct dname *apex,
+    const struct image_version *version, const struct signing *signing,
+    struct reply *reply);
+
+/*
+ * Add the RRSIGs of an RRset. In the additional section they are left out if
+ * there is no space.
+ * @param owner the name that has the records: for a wildcard its own.
+ * @param tn, offset as for section_put.
+ */
+void proof_sign(struct proof *proof, enum message_section section,
+    struct blob owner, const struct image_rrset *rrset, uint16_t offset);
+
+/* Add the RRSIG of the SOA in a negative answer, with the SOA's lowered TTL. */
+void proof_sign_negative(struct proof *proof);
+
+/* Note the NSEC of a name that has records. */
+void proof_note(struct proof *proof, struct blob owner);
+
+/* Note the NSEC that covers a name without records. */
+void proof_note_absent(struct proof *proof, struct blob owner);
+
+/* Add the noted NSEC records and their RRSIGs to the authority section. */
+void proof_flush(struct proof *proof);
+
+/* Answer with the NSEC of a name, and with its RRSIG if the query has DO.
+ * @param owner, offset as for proof_sign. */
+void proof_answer_nsec(struct proof *proof, struct blob owner, uint16_t offset);
+
+#endif

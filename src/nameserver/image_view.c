@@ -1,0 +1,74 @@
+/* Passes the calls of a view on to a version of the image. */
+#include "nameserver/image_view.h"
+
+enum { NAMES_PER_CHECK = 256 };
+
+static bool
+is_cancelled(struct image_view *view)
+{
+	if (!view->is_cancelled && view->n_names++ % NAMES_PER_CHECK == 0)
+		view->is_cancelled = view->is_over(view->arg);
+	return view->is_cancelled;
+}
+
+static enum status
+get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	struct image_view *view = arg;
+
+	if (is_cancelled(view))
+		return ERR_CLOSED;
+	image_get(view->version, owner, arena, out);
+	return OK;
+}
+
+static bool
+next_below(void *arg, struct blob top, struct blob after, struct owner *out)
+{
+	struct image_view *view = arg;
+
+	return !is_cancelled(view) &&
+	    image_next_below(view->version, top, after, out);
+}
+
+static uint32_t
+wildcards(void *arg, struct tn digits)
+{
+	const struct image_view *view = arg;
+
+	return image_wildcards(view->version, digits);
+}
+
+static bool
+is_delegated(void *arg, struct tn digits)
+{
+	const struct image_view *view = arg;
+
+	return image_is_delegated(view->version, digits);
+}
+
+static bool
+is_full(void *arg, struct tn prefix)
+{
+	const struct image_view *view = arg;
+
+	return image_is_full(view->version, prefix);
+}
+
+void
+image_view_init(struct image_view *out, const struct image_version *version,
+    bool (*is_over)(void *arg), void *arg)
+{
+	*out = (struct image_view){
+		.view = { .arg = out,
+		    .get = get,
+		    .next_below = next_below,
+		    .wildcards = wildcards,
+		    .is_delegated = is_delegated,
+		    .is_full = is_full,
+		    .serial = image_serial(version) },
+		.version = version,
+		.is_over = is_over,
+		.arg = arg,
+	};
+}

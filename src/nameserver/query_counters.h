@@ -1,0 +1,37 @@
+/*
+ * Counters of queries; the table is nameserver/query.def. Each query thread has its
+ * own, and a reader adds them up.
+ */
+#ifndef NAMESERVER_QUERY_COUNTERS_H
+#define NAMESERVER_QUERY_COUNTERS_H
+
+#include "base/counter.h"
+#include "nameserver/query.h"
+
+#include <stddef.h>
+
+enum query_counter {
+#define QUERY_COUNTER(name, text) QUERY_COUNTER_##name,
+#include "nameserver/query.def"
+#undef QUERY_COUNTER
+	QUERY_COUNTERS
+};
+
+/* Zero when it begins. */
+struct query_counters {
+	struct counter counters[QUERY_COUNTERS];
+};
+
+/*
+ * Count one message. One without an answer counts only in its transport and as
+ * silent. Only the thread that owns the counters may call it.
+ * @param result, len from query_answer.
+ */
+void query_count(struct query_counters *counters,
+    enum query_transport transport, const struct query_result *result,
+    size_t len);
+
+/* Name of a counter: "query_type_naptr". */
+const char *query_counter_name(enum query_counter counter);
+
+#endif

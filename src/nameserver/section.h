@@ -1,0 +1,52 @@
+/*
+ * Writes RRsets of the image into sections of a reply. Query threads call it.
+ */
+#ifndef NAMESERVER_SECTION_H
+#define NAMESERVER_SECTION_H
+
+#include "base/status.h"
+#include "dns/reply.h"
+#include "zone/image.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct dname;
+struct proof;
+
+/*
+ * Add an RRset.
+ *  @param owner offset of the
+ * owner's name in the reply.
+ * @return false: it does not fit; nothing was added.
+ */
+MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
+    const struct image_rrset *rrset, uint16_t owner);
+
+/*
+ * Add the SOA of a negative answer. RFC 2308 3: its TTL is the smaller one of
+ * its own and MINIMUM.
+ * @param owner offset of the zone's name: the apex or the whois zone.
+ * @param ttl_max the TTL is at most so long, seconds.
+ * @return OK; ERR_NO_SPACE: it does not fit, set TC; ERR_NOT_FOUND: the image
+ * has no SOA, answer SERVFAIL.
+ */
+MUST_CHECK enum status section_put_negative(struct reply *reply,
+    const struct image_version *version, uint16_t owner, uint32_t ttl_max);
+
+/*
+ * Add the addresses of name servers: first of all names at or below `cut` (RFC
+ * 9471), then of others, up to ANSWER_ADDITIONAL_MAX names.
+ * @param start offset of the first NS record in the reply. @param count of
+ * them.
+ * @param cut owner of the delegated zone; NULL: no delegation.
+ * @param proof signs the addresses that no cut hides; NULL: none.
+ * @return false: an address below the cut does not fit, set TC (RFC 9471 3.1).
+ * Other addresses that do not fit are left out.
+ */
+MUST_CHECK bool section_put_addresses(struct reply *reply,
+    const struct image_version *version, const struct dname *apex, size_t start,
+    uint16_t count, const struct blob *cut, struct proof *proof);
+
+#endif

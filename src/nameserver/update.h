@@ -1,0 +1,76 @@
+/*
+ * DNS UPDATE (RFC 2136), the part that needs no state: it makes a request of a
+ * message, or refuses it, and makes an answer of the result. The caller has
+ * checked the signature. Any thread may call these functions.
+ *
+ * 	message -> update_read -> struct request -> (judge) -> update_reply
+ * 	              '-> struct update_refusal ------------------^
+ */
+#ifndef NAMESERVER_UPDATE_H
+#define NAMESERVER_UPDATE_H
+
+#include "base/arena.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/message.h"
+#include "dns/name.h"
+#include "model/error_code.h"
+#include "model/request.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum { UPDATE_REPLY_MAX = 2048 }; /* bytes of an answer, with its TSIG */
+
+/* Why there is no request. */
+struct update_refusal {
+	enum error_code error_code;
+	struct reason reason;
+};
+
+/*
+ * Check that the zone section is `apex` or w.`apex`, class IN. This is the
+ * cheap part of update_read, for messages without a signature.
+ * @param m well formed.
+ * @return OK; ERR_REFUSED with refusal.
+ */
+MUST_CHECK enum status update_check_zone(const struct message *m,
+    const struct dname *apex, struct update_refusal *refusal);
+
+/* Upper bound of the memory for an update: the message, and what update_read
+ * takes from the arena.
+ * @param m well formed. */
+size_t update_read_space(const struct message *m);
+
+/*
+ * Read prerequisites and changes of an UPDATE message. Checks the zone section
+ * (3.1), that names are in the zone, and the rules of 3.2 and 3.4.1 that need
+ * no state. Work and memory are proportional to the length of the message.
+ * @param out its prereqs, n_prereqs, changes and n_changes are set, in arena;
+ * rdata may point into the message.
+ * @param m well formed; its bytes must live as long as *out.
+ * @return OK; ERR_REFUSED with refusal.
+ */
+MUST_CHECK enum status update_read(struct arena *arena, struct request *out,
+    const struct message *m, const struct dname *apex,
+    struct update_refusal *refusal);
+
+/* The result for the client. */
+struct update_answer {
+	uint16_t rcode; /* may be above 15 (RFC 6891) */
+	enum error_code error_code;
+	const char *words; /* why it was refused; "": no text */
+};
+
+/*
+ * Write the answer (3.8): ID, opcode and zone section of the request. A client
+ * that sent EDNS also gets the reason for a refusal (RFC 8914).
+ * @param m the request; only header, question and EDNS are used.
+ * @param out cap bytes, at least 512. @param space bytes to leave free behind
+ * the answer, for its TSIG.
+ * @return length of the answer, bytes.
+ */
+size_t update_reply(const struct message *m, const struct update_answer *answer,
+    uint8_t *out, size_t cap, size_t space);
+
+#endif

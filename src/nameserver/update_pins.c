@@ -1,0 +1,194 @@
+/*
+ * Takes secrets out of an UPDATE: TXT records with data at _pin.N, at _code.N
+ * and below _key of an OCN. The limits of a key are no secrets, and stay.
+ */
+#include "nameserver/update_pins.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/key.h"
+#include "model/pin.h"
+
+#include <string.h>
+
+static bool
+is_secret(const struct request_rr *rr, enum name_kind kind)
+{
+	return rr->rclass != CLASS_ANY && rr->type == TYPE_TXT &&
+	    rr->rdata.len > 0 && owner_scope(rr->owner) == SCOPE_PSEUDO &&
+	    name_classify(rr->owner).kind == kind &&
+	    (kind != NAME_KEY || !key_is_limit(rr->rdata));
+}
+
+/* Port codes are used and set in the same way as PINs. */
+static bool
+is_pin(const struct request_rr *rr)
+{
+	return is_secret(rr, NAME_PIN) || is_secret(rr, NAME_CODE);
+}
+
+static size_t
+count(const struct request_rr *rrs, size_t n, enum name_kind kind)
+{
+	size_t found = 0;
+
+	for (size_t i = 0; i < n; i++)
+		found += is_secret(&rrs[i], kind);
+	return found;
+}
+
+/* The string of a TXT record; empty if it has several. */
+static struct blob
+string_of(const struct request_rr *rr)
+{
+	if (rr->rdata.len < 1 || rr->rdata.data[0] != rr->rdata.len - 1)
+		return (struct blob){ .data = NULL };
+	return (struct blob){ rr->rdata.data + 1, rr->rdata.len - 1 };
+}
+
+static enum status
+refuse(struct update_refusal *refusal, enum error_code error_code, const char *words)
+{
+	refusal->error_code = error_code;
+	reason_set(&refusal->reason, "%s", words);
+	return ERR_REFUSED;
+}
+
+/* Refuse a malformed new PIN or port code. Name the number: the message may set
+ * several. */
+static enum status
+refuse_new(struct update_refusal *refusal, const struct update_pin *pin)
+{
+	const bool is_weak = pin->class.kind == NAME_PIN &&
+	    pin_is_valid(pin->pin);
+	char text[TN_TEXT_MAX];
+
+	refusal->error_code = ERROR_CODE_PIN_INVALID;
+	reason_set(&refusal->reason, "%s: %s", tn_format(text, pin->class.tn),
+	    is_weak ? pin_weakness(pin->pin, pin->class.tn) :
+		      error_code_text(refusal->error_code));
+	return ERR_REFUSED;
+}
+
+static void
+append(struct update_pins *out, const struct update_pin *pin)
+{
+	out->is_private = out->is_private || pin->class.kind != NAME_CODE;
+	out->pins[out->n++] = *pin;
+}
+
+/* Replace each PIN among the prerequisites by a verdict, still to be filled
+ * in. */
+static void
+take_checks(struct arena *arena, struct request *request, size_t n_checks,
+    struct update_pins *out)
+{
+	const struct request_rr *from = request->prereqs;
+	struct request_rr *prereqs = arena_alloc(arena,
+	    request->n_prereqs * sizeof *prereqs);
+	struct pin_verdict *verdicts = arena_alloc(arena,
+	    n_checks * sizeof *verdicts);
+	size_t n = 0;
+	size_t n_verdicts = 0;
+
+	for (size_t i = 0; i < request->n_prereqs; i++) {
+		if (!is_pin(&from[i])) {
+			prereqs[n++] = from[i];
+			continue;
+		}
+		struct pin_verdict *verdict = &verdicts[n_verdicts++];
+		verdict->number = owner_parent(from[i].owner);
+		struct update_pin pin = { .pin = string_of(&from[i]),
+			.verdict = verdict,
+			.class = name_classify(from[i].owner) };
+		bool is_subscriber = request->actor.role == ROLE_NONE;
+		if (!pin_is_valid(pin.pin) ||
+		    (is_subscriber && pin.pin.len < PIN_SUBSCRIBER_MIN))
+			pin.pin = (struct blob){ .data = NULL };
+		memcpy(pin.class.ocn, request->actor.ocn, sizeof pin.class.ocn);
+		append(out, &pin);
+	}
+	request->prereqs = prereqs;
+	request->n_prereqs = n;
+	request->verdicts = verdicts;
+	request->n_verdicts = n_verdicts;
+}
+
+/* Type of the record that is stored for a secret. */
+static uint16_t
+stored_type(enum name_kind kind)
+{
+	if (kind == NAME_KEY)
+		return TYPE_KEY_RECORD;
+	return kind == NAME_CODE ? TYPE_CODE_RECORD : TYPE_PIN_RECORD;
+}
+
+/* Read a new PIN, port code or key. @return false: malformed. */
+static bool
+read_new(struct update_pin *out, const struct request_rr *rr)
+{
+	out->pin = string_of(rr);
+	if (out->class.kind == NAME_CODE)
+		return code_parse(out->class.ocn, &out->pin);
+	return out->class.kind == NAME_KEY ||
+	    (pin_is_valid(out->pin) &&
+		pin_weakness(out->pin, out->class.tn) == NULL);
+}
+
+/* Replace each new secret among the changes by the record that is stored for
+ * it, still without data. */
+static enum status
+take_new(struct arena *arena, struct request *request, struct update_pins *out,
+    struct update_refusal *refusal)
+{
+	if (request->n_changes == 0)
+		return OK;
+	struct request_rr *changes = arena_alloc(arena,
+	    request->n_changes * sizeof *changes);
+
+	memcpy(changes, request->changes, request->n_changes * sizeof *changes);
+	for (size_t i = 0; i < request->n_changes; i++) {
+		struct request_rr *rr = &changes[i];
+		if (!is_pin(rr) && !is_secret(rr, NAME_KEY))
+			continue;
+		struct update_pin pin = { .change = rr,
+			.class = name_classify(rr->owner) };
+		if (rr->rclass != CLASS_IN)
+			return refuse(refusal, ERROR_CODE_PIN_INVALID,
+			    "to delete a PIN, port code or key, delete all "
+			    "TXT records at its name");
+		if (!read_new(&pin, rr))
+			return refuse_new(refusal, &pin);
+		rr->type = stored_type(pin.class.kind);
+		rr->rdata = (struct blob){ .data = NULL };
+		append(out, &pin);
+	}
+	request->changes = changes;
+	return OK;
+}
+
+enum status
+update_extract_pins(struct arena *arena, struct request *request,
+    struct update_pins **out, struct update_refusal *refusal)
+{
+	size_t n_checks = count(request->prereqs, request->n_prereqs, NAME_PIN);
+	size_t n_new = count(request->changes, request->n_changes, NAME_PIN) +
+	    count(request->changes, request->n_changes, NAME_KEY);
+
+	*out = NULL;
+	if (n_checks > UPDATE_PINS_MAX || n_new > UPDATE_PINS_MAX)
+		return refuse(refusal, ERROR_CODE_LIMIT,
+		    "more than 16 PINs or keys in one message");
+	n_checks += count(request->prereqs, request->n_prereqs, NAME_CODE);
+	n_new += count(request->changes, request->n_changes, NAME_CODE);
+	if (n_checks > REQUEST_VERDICTS_MAX || n_new > REQUEST_VERDICTS_MAX)
+		return refuse(refusal, ERROR_CODE_LIMIT,
+		    "more than 1000 port codes in one message");
+	if (n_checks + n_new == 0)
+		return OK;
+	*out = arena_alloc(arena, sizeof **out);
+	(*out)->pins = arena_alloc(arena,
+	    (n_checks + n_new) * sizeof *(*out)->pins);
+	take_checks(arena, request, n_checks, *out);
+	return take_new(arena, request, *out, refusal);
+}

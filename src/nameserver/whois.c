@@ -1,0 +1,274 @@
+/*
+ * Look-up and answer of whois data. The holder is the number's own ocn=, else
+ * that of the innermost explicit block around it that has one. While a number
+ * or block rests, it is the last holder.
+ */
+#include "nameserver/whois.h"
+
+#include "base/text.h"
+#include "dns/message.h"
+#include "dns/rdata.h"
+#include "rules/holder.h"
+#include "nameserver/section.h"
+#include "model/scope.h"
+#include "model/key.h"
+#include "model/aging.h"
+
+#include <string.h>
+
+enum {
+	POINTER = 0xc000,
+	ATTEMPTS_MAX = 3, /* if the holder changes during the look-up */
+};
+
+/* ------------------------------------------------------------------ finding */
+
+/*
+ * Get the ocn= at a public name, or the last one if the name rests. An
+ * inherited ocn= counts: it tells who holds extensions.
+ * @param is_over out: the name says who holds it, or that it rests.
+ */
+static enum status
+holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
+    const struct whois_source *source, struct blob owner)
+{
+	struct node node = { 0 };
+	struct blob value;
+
+	enum status status = source->get(source->arg, owner, arena, &node);
+	struct blob records = node.rrsets;
+	if (status == OK && attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value) &&
+	    date_is_valid(value)) {
+		struct owner kept;
+		*is_over = true;
+		aging_owner(&kept, owner, value);
+		node = (struct node){ 0 };
+		status = source->get(source->arg, owner_blob(&kept), arena,
+		    &node);
+		records = node.rrsets;
+	} else if (!attribute_in(records, ATTRIBUTE_OCN, &value)) {
+		records = node.inherited;
+	}
+	if (status != OK || !attribute_in(records, ATTRIBUTE_OCN, &value) ||
+	    !ocn_is_valid(value))
+		return status;
+	*is_over = true;
+	memcpy(holder, value.data, OCN_LEN);
+	holder[OCN_LEN] = '\0';
+	return OK;
+}
+
+/* Try the number or block itself, then the blocks around it. */
+static enum status
+find_holder(char holder[OCN_TEXT], struct arena *arena,
+    const struct whois_source *source, struct blob owner)
+{
+	struct name_class class_ = name_classify(owner);
+	struct blob public = { owner.data + whois_top.len,
+		owner.len - whois_top.len };
+	struct owner block;
+	bool is_over = false;
+
+	if (class_.kind != NAME_WHOIS_NUMBER && class_.kind != NAME_WHOIS_BLOCK)
+		return OK;
+	enum status status = holder_at(holder, &is_over, arena, source, public);
+	if (class_.kind == NAME_WHOIS_BLOCK)
+	public = owner_parent(public); /* its prefix */
+	/* at most 15 times: one digit less each */
+	while (status == OK && !is_over && public.len > 2) {
+		public = owner_parent(public);
+		owner_set(&block, public);
+		status = owner_push(&block, "*", 1);
+		if (status == OK)
+			status = holder_at(holder, &is_over, arena, source,
+			    owner_blob(&block));
+	}
+	return status;
+}
+
+/* Find the innermost block around the number that has whois data. It answers
+ * for the number if both have the same holder. */
+static enum status
+find_block(struct whois *out, struct arena *arena,
+    const struct whois_source *source, struct blob owner)
+{
+	char holder[sizeof out->holder] = "";
+	struct node node = { 0 };
+	struct owner block;
+	enum status status = OK;
+
+	if (name_classify(owner).kind == NAME_WHOIS_BLOCK)
+		owner = owner_parent(owner); /* its prefix */
+	/* at most 15 times: one digit less each */
+	while (status == OK && node.rrsets.len == 0 &&
+	    owner.len > whois_top.len + 2) {
+		owner = owner_parent(owner);
+		owner_set(&block, owner);
+		status = owner_push(&block, "*", 1);
+		if (status == OK)
+			status = source->get(source->arg, owner_blob(&block),
+			    arena, &node);
+	}
+	if (status != OK || node.rrsets.len == 0)
+		return status;
+	status = find_holder(holder, arena, source, owner_blob(&block));
+	if (status != OK || strcmp(holder, out->holder) != 0)
+		return status; /* the number was ported */
+	out->exists = true;
+	out->rrsets = node.rrsets;
+	return OK;
+}
+
+static enum status
+find_once(struct whois *out, struct arena *arena,
+    const struct whois_source *source, struct blob owner)
+{
+	enum name_kind kind = name_classify(owner).kind;
+	struct node node = { 0 };
+
+	memset(out, 0, sizeof *out);
+	enum status status = find_holder(out->holder, arena, source, owner);
+	if (status == OK)
+		status = source->get(source->arg, owner, arena, &node);
+	if (status != OK)
+		return status;
+	out->rrsets = node.rrsets;
+	out->exists = node.rrsets.len > 0;
+	if (source->is_for_subscriber)
+		return OK;
+	if (!out->exists &&
+	    (kind == NAME_WHOIS_NUMBER || kind == NAME_WHOIS_BLOCK))
+		status = find_block(out, arena, source, owner);
+	if (status != OK || out->exists)
+		return status;
+	return source->exists(source->arg, owner, &out->exists);
+}
+
+enum status
+whois_find(struct whois *out, struct arena *arena,
+    const struct whois_source *source, struct blob owner)
+{
+	for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
+		char holder[sizeof out->holder] = "";
+		enum status status = find_once(out, arena, source, owner);
+		if (status == OK)
+			status = find_holder(holder, arena, source, owner);
+		if (status != OK || strcmp(holder, out->holder) == 0)
+			return status;
+		/* ported meanwhile: the data may belong to the new holder */
+	}
+	return ERR_BUSY;
+}
+
+struct blob
+whois_subject(struct blob owner)
+{
+	size_t top_len = 1u + owner.data[0];
+
+	return (struct blob){ owner.data + top_len, owner.len - top_len };
+}
+
+bool
+whois_may_read(const struct keyring_key *key, const struct whois *whois)
+{
+	if (whois->is_made)
+		return !whois->is_refused;
+	if (key == NULL)
+		return whois->is_for_subscriber;
+	switch (key->role) {
+	case ROLE_AUTHORITY:
+		return true;
+	case ROLE_CARRIER:
+		return whois->holder[0] != '\0' &&
+		    strcmp(whois->holder, key->ocn) == 0;
+	case ROLE_NONE:
+	case ROLE_TRANSFER:
+	case ROLE_REGISTRAR:
+		break;
+	}
+	return false;
+}
+
+/* ---------------------------------------------------------------- answering */
+
+/* Write an RRset at the question's name. */
+static bool
+put_rrset(struct reply *reply, const struct rrset *rrset)
+{
+	struct writer w = writer_make(reply_tail(reply),
+	    reply_space(reply, rrset->type));
+	bool is_chaos = reply->query->qclass == CLASS_CH;
+	struct blob rest = rrset->rdatas;
+	struct blob rdata;
+
+	while (rrset_next_rdata(&rest, &rdata)) {
+		write_u16(&w, POINTER | MESSAGE_HEADER);
+		write_u16(&w, rrset->type);
+		write_u16(&w, is_chaos ? CLASS_CH : CLASS_IN);
+		write_u32(&w, rrset->ttl);
+		write_u16(&w, (uint16_t)rdata.len);
+		write_bytes(&w, rdata.data, rdata.len);
+	}
+	return !w.bad &&
+	    reply_take(reply, SECTION_ANSWER, rrset->type, rrset->count,
+		writer_len(&w));
+}
+
+/* RFC 8482 4.1: ANY gets the RRset with the lowest type. A CNAME answers for
+ * all types; it is not followed. */
+static bool
+find_rrset(const struct whois *whois, uint16_t qtype, struct rrset *out)
+{
+	struct blob rest = whois->rrsets;
+
+	if (qtype == TYPE_ANY)
+		return rrset_next(&rest, out);
+	return rrset_find(whois->rrsets, qtype, out) ||
+	    rrset_find(whois->rrsets, TYPE_CNAME, out);
+}
+
+uint16_t
+whois_answer(struct reply *reply, const struct whois *whois,
+    const struct image_version *version, uint16_t zone)
+{
+	struct rrset rrset;
+	/* RFC 1995 2: over UDP the SOA says whether to ask over TCP */
+	uint16_t qtype = reply->query->qtype == TYPE_IXFR ? TYPE_SOA :
+							    reply->query->qtype;
+
+	if (find_rrset(whois, qtype, &rrset)) {
+		if (!put_rrset(reply, &rrset))
+			reply_truncate(reply);
+		return RCODE_NOERROR;
+	}
+	enum status status = section_put_negative(reply, version, zone,
+	    whois->is_made ? 0 : TTL_MAX);
+	if (status == ERR_NOT_FOUND)
+		return RCODE_SERVFAIL;
+	if (status != OK)
+		reply_truncate(reply);
+	return whois->exists ? RCODE_NOERROR : RCODE_NXDOMAIN;
+}
+
+/* Reads successor= in the image. */
+
+bool
+successor_has_key(const struct image_version *version, const char *ocn,
+    const struct keyring_key *key)
+{
+	struct blob successor;
+	struct arena arena;
+	struct node node;
+
+	if (version == NULL || ocn[0] == '\0' || key == NULL ||
+	    key->role != ROLE_CARRIER)
+		return false;
+	const struct owner owner = ocn_owner(blob_of_text(ocn));
+	arena_init(&arena);
+	image_get(version, owner_blob(&owner), &arena, &node);
+	bool has_key = attribute_in(node.rrsets, ATTRIBUTE_SUCCESSOR,
+			   &successor) &&
+	    blob_is(successor, key->ocn);
+	arena_fini(&arena);
+	return has_key;
+}

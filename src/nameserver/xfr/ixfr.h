@@ -1,0 +1,41 @@
+/*
+ * Incremental transfer of an unsigned zone or of a carrier's list, message by
+ * message. It has one difference sequence (RFC 1995 4, 5):
+ *
+ * 	SOA new | SOA old, removed.., SOA new, added.. | SOA new
+ *
+ * One thread at a time.
+ */
+#ifndef NAMESERVER_XFR_IXFR_H
+#define NAMESERVER_XFR_IXFR_H
+
+#include "nameserver/xfr/diff.h"
+#include "nameserver/xfr/pack.h"
+
+#include <stdint.h>
+
+/* The next thing to send. */
+enum changes_stage {
+	STAGE_BEGIN, /* the first SOA */
+	STAGE_OLD,   /* SOA before the difference */
+	STAGE_REMOVED,
+	STAGE_NEW, /* SOA after it */
+	STAGE_ADDED,
+	STAGE_END, /* the last SOA */
+};
+
+/* The caller sets the first four members, and the others to zero. */
+struct changes {
+	const struct diff *diff; /* complete */
+	const struct zone_soa *soa;          /* of to_serial */
+	uint32_t from_serial;
+	uint32_t to_serial;
+	enum changes_stage stage;
+	const struct diff_name *at;
+	unsigned n_sent; /* of its records */
+};
+
+/* Fill a message. @return FILL_FAILED: a record is longer than any message. */
+enum fill changes_fill(struct changes *changes, struct pack *pack);
+
+#endif

@@ -1,0 +1,64 @@
+/*
+ * NOTIFY (RFC 1996 3): it tells a secondary that the zone has changed.
+ *
+ * 	question  apex SOA IN
+ * 	answer    our SOA, so that the secondary need not ask for it
+ */
+#ifndef NAMESERVER_XFR_NOTIFY_H
+#define NAMESERVER_XFR_NOTIFY_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "dns/name.h"
+#include "dns/tsig.h"
+#include "zone/image.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct image_version;
+
+enum { NOTIFY_MAX = 2048 }; /* bytes of a message, signed */
+
+/*
+ * Write a NOTIFY without signature.
+ * @param out NOTIFY_MAX bytes.
+ * @return length, bytes; 0: the version has no SOA.
+ */
+size_t notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
+    const struct image_version *version);
+
+/*
+ * Whether a message is the answer to our NOTIFY.
+ * @param id of our message.
+ * @param env, state check the answer's signature. state is NULL if our message
+ * was not signed.
+ * @param rcode out. @return false: it is another message, or badly signed.
+ */
+bool notify_is_answer(uint16_t *rcode, const uint8_t *message, size_t len,
+    uint16_t id, const struct tsig_env *env, struct tsig_state *state,
+    uint64_t now_s);
+
+/*
+ * The addresses of the zone's other name servers, which get a NOTIFY (the
+ * notify set of RFC 1996 2.1). Name servers outside of the zone have no
+ * addresses here and are left out. So are the addresses of the SOA's MNAME:
+ * they are the registrars. Any thread may call it.
+ */
+
+struct ns_address {
+	uint8_t len; /* 4 or 16 */
+	uint8_t bytes[16];
+};
+
+/*
+ * Find them.
+ * @param out space for cap addresses; more are left out. @param arena for
+ * temporary data. @return how many were written; all are different.
+ */
+size_t name_servers_find(struct ns_address *out, size_t cap,
+    const struct image_version *version, const struct dname *apex,
+    struct arena *arena);
+
+#endif

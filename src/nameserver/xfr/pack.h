@@ -1,0 +1,82 @@
+/*
+ * Fills one message of a transfer. Names come in owner order, so a name shares
+ * its end with the last one, and is written as its own first labels and a
+ * pointer (RFC 1035 4.1.4):
+ *
+ * 	12  question     04 'e164' 07 'example' 00        <- offsets[0]
+ * 	    first name   01 '3' 01 '2' 01 '1' C0 0C       2.1 <- offsets[2]
+ * 	    the next     01 '4' C0 (offsets[2])
+ *
+ * Pointers reach 16 KiB, so new names are written only up to there; the last
+ * one may use the space up to 64 KiB. Beyond that every name would be written in
+ * full. One thread at a time.
+ */
+#ifndef NAMESERVER_XFR_PACK_H
+#define NAMESERVER_XFR_PACK_H
+
+#include "dns/message.h"
+#include "dns/name.h"
+#include "dns/rdata.h"
+#include "zone/image.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* The result of filling a message. */
+enum fill {
+	FILL_FULL,   /* send it; there are more records */
+	FILL_DONE,   /* send it; it is the last one */
+	FILL_LATER,  /* not full yet: call again later */
+	FILL_FAILED, /* the transfer cannot go on */
+};
+
+/* The zone's SOA record, without its serial. */
+struct zone_soa {
+	uint32_t ttl;
+	uint16_t len;
+	uint8_t rdata[2 * DNAME_MAX + SOA_TAIL_LEN];
+};
+
+struct pack {
+	uint8_t *bytes;
+	size_t len;
+	size_t limit;      /* bytes for header, question and records */
+	unsigned n_digits; /* of the apex; set before pack_begin */
+	uint16_t n_records;
+	uint8_t n_labels;                 /* of name */
+	struct owner name;                /* the last one written */
+	uint16_t offsets[LABELS_MAX + 1]; /* [n]: of the name of its first n
+	                                   * labels */
+	uint8_t ends[LABELS_MAX + 1];     /* [n]: the bytes of these labels */
+};
+
+/*
+ * Begin a message with header and question.
+ * @param question query whose QNAME is the apex or ends in it.
+ * @param in_front bytes of the QNAME in front of the apex.
+ * @param out at least limit bytes.
+ */
+void pack_begin(struct pack *pack, const struct message *question,
+    size_t in_front, uint16_t flags, uint8_t *out, size_t limit);
+
+/*
+ * Append an RRset of the image.
+ * @return false: it does not fit; nothing was added.
+ */
+MUST_CHECK bool pack_rrset(struct pack *pack, struct blob owner,
+    const struct image_rrset *rrset);
+
+/* Append one record. @return as pack_rrset. */
+MUST_CHECK bool pack_record(struct pack *pack, struct blob owner, uint16_t type,
+    uint32_t ttl, struct blob rdata);
+
+/* Append the SOA of a serial. @return as pack_rrset. */
+MUST_CHECK bool pack_soa(struct pack *pack, const struct zone_soa *soa,
+    uint32_t serial);
+
+/* Take the SOA out of the records of the apex. @return false: they have none,
+ * and *soa is unchanged. */
+bool zone_soa_read(struct zone_soa *soa, struct blob rrsets);
+
+#endif

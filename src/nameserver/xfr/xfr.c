@@ -1,0 +1,257 @@
+/*
+ * One transfer: decides what is sent, and makes the frame of each message:
+ * header, question, OPT, signature.
+ */
+#include "nameserver/xfr/xfr.h"
+
+#include "base/check.h"
+#include "dns/message.h"
+#include "model/rrset.h"
+#include "model/soa.h"
+#include "nameserver/xfr/ixfr.h"
+#include "nameserver/xfr/axfr.h"
+#include "nameserver/xfr/signed.h"
+
+#include <string.h>
+
+enum { COUNT_ADDITIONAL = 10 }; /* offset in the header */
+
+struct xfr {
+	struct message
+	    message; /* the query; of its bytes header and question */
+	const struct tsig_env *env;
+	struct tsig_state tsig;
+	const struct image_version *version;
+	enum xfr_kind kind;
+	bool is_open;  /* a message has been begun */
+	bool is_later; /* the first message was sent */
+	struct pack pack;
+	struct arena arena; /* of full or feed */
+	struct zone_soa soa;
+	uint32_t serial; /* of version */
+	size_t in_front; /* bytes of the question's name before the apex */
+	struct full full;
+	struct diffs *diffs;
+	struct diff *diff; /* of an IXFR; else NULL */
+	bool is_comparing;             /* it is not complete yet */
+	struct changes changes;
+	struct feed feed;
+	struct signed_xfr *signed_xfr; /* sends instead of full and changes */
+};
+
+static bool
+read_soa(struct xfr *xfr)
+{
+	struct blob apex = { .data = NULL };
+	struct node node;
+
+	image_get(xfr->version, apex, &xfr->arena, &node);
+	return zone_soa_read(&xfr->soa, node.rrsets);
+}
+
+/* Decide what an IXFR gets (see the table in xfr.h). */
+static void
+choose_kind(struct xfr *xfr, const struct xfr_config *config,
+    const struct selection *selection)
+{
+	struct diff_range range = { .source = config->source,
+		.apex = config->apex,
+		.version = xfr->version,
+		.signing = xfr->signed_xfr != NULL ? config->signing : NULL,
+		.selection = *selection };
+
+	if (config->serial == xfr->serial ||
+	    serial_newer(config->serial, xfr->serial)) {
+		xfr->kind = XFR_CURRENT;
+		return;
+	}
+	if (!serial_newer(xfr->serial, config->serial) ||
+	    !config->source->slot_of(config->source->arg, config->serial,
+		&range.from_slot) ||
+	    range.from_slot >= image_slot(xfr->version))
+		return;
+	xfr->diffs = config->diffs;
+	xfr->diff = diff_acquire(xfr->diffs, &range);
+	xfr->is_comparing = true;
+	xfr->changes = (struct changes){ .diff = xfr->diff,
+		.soa = &xfr->soa,
+		.from_serial = config->serial,
+		.to_serial = xfr->serial };
+}
+
+struct xfr *
+xfr_create(struct arena *arena, const struct xfr_config *config)
+{
+	struct xfr *xfr = arena_alloc(arena, sizeof *xfr);
+
+	*xfr = (struct xfr){ .message = *config->message,
+		.env = config->env,
+		.tsig = config->tsig,
+		.version = config->version,
+		.kind = XFR_FULL,
+		.serial = image_serial(config->version) };
+	xfr->message.bytes = arena_copy(arena, config->message->bytes,
+	    message_records(config->message));
+	arena_init(&xfr->arena);
+	if (!read_soa(xfr)) {
+		arena_fini(&xfr->arena);
+		return NULL;
+	}
+	xfr->pack.n_digits = config->apex->n_digits;
+	xfr->in_front = config->message->qname_len - config->apex->len;
+	if (config->holder[0] != '\0')
+		xfr->kind = XFR_HELD;
+	if (config->feed != NULL) {
+		xfr->kind = XFR_EVENTS;
+		feed_init(&xfr->feed, config->feed, &xfr->arena, config->holder,
+		    &xfr->soa, config->is_incremental ? &config->serial : NULL);
+		return xfr;
+	}
+	struct selection selection = { .prefix = config->prefix };
+	memcpy(selection.holder, config->holder, sizeof selection.holder);
+	full_init(&xfr->full, xfr->version, &xfr->soa, &selection, &xfr->arena);
+	xfr->full.is_apart = config->is_apart;
+	if (config->signing != NULL && !xfr->full.is_list) {
+		xfr->signed_xfr = arena_alloc(arena, sizeof *xfr->signed_xfr);
+		signed_init(xfr->signed_xfr, config, &xfr->soa);
+	}
+	if (config->is_incremental && !config->is_apart)
+		choose_kind(xfr, config, &selection);
+	return xfr;
+}
+
+void
+xfr_destroy(struct xfr *xfr)
+{
+	if (xfr == NULL)
+		return;
+	if (xfr->signed_xfr != NULL)
+		signed_fini(xfr->signed_xfr);
+	diff_release(xfr->diffs, xfr->diff);
+	arena_fini(&xfr->arena);
+}
+
+/* The first message has OPT, and so has each that is padded (RFC 5936
+ * 2.2.5). */
+static bool
+has_opt(const struct xfr *xfr)
+{
+	return xfr->is_later ? message_wants_padding(&xfr->message) :
+			       xfr->message.edns.is_present;
+}
+
+static void
+begin_message(struct xfr *xfr, uint8_t *out)
+{
+	uint16_t flags = (uint16_t)(FLAG_QR | FLAG_AA |
+	    (xfr->message.flags & FLAG_RD));
+	size_t limit = MESSAGE_MAX - tsig_space(&xfr->tsig);
+
+	if (has_opt(xfr))
+		limit -= EDNS_LEN;
+	if (message_wants_padding(&xfr->message))
+		limit -= EDNS_OPTION_HEAD;
+	pack_begin(&xfr->pack, &xfr->message, xfr->in_front, flags, out, limit);
+	xfr->is_open = true;
+}
+
+/* Add OPT and TSIG. @return length of the message, bytes. */
+static size_t
+finish_message(struct xfr *xfr, uint64_t now_s)
+{
+	struct writer w = writer_make(xfr->pack.bytes, MESSAGE_MAX);
+	struct blob no_text = { .data = NULL };
+	enum status status;
+
+	w.pos += xfr->pack.len;
+	if (has_opt(xfr)) {
+		size_t others = xfr->pack.len + tsig_space(&xfr->tsig);
+		struct writer opt = writer_make(w.pos, MESSAGE_MAX - others);
+		edns_write(&opt, &xfr->message.edns, RCODE_NOERROR,
+		    EDNS_ERROR_NONE, no_text);
+		if (message_wants_padding(&xfr->message))
+			edns_pad(&opt, others);
+		w.pos = opt.pos;
+		put_u16(xfr->pack.bytes + COUNT_ADDITIONAL, 1);
+	}
+	if (xfr->is_later)
+		status = tsig_sign_next(&w, xfr->env, &xfr->tsig, now_s);
+	else
+		status = tsig_sign_reply(&w, xfr->env, &xfr->tsig, now_s);
+	ensure(status == OK); /* begin_message has reserved the space */
+	xfr->is_later = true;
+	xfr->is_open = false;
+	return writer_len(&w);
+}
+
+/* Compute a slice of the difference. If it cannot be sent, send everything. */
+static void
+compare(struct xfr *xfr)
+{
+	enum status status = diff_step(xfr->diffs, xfr->diff);
+
+	if (status == ERR_BUSY)
+		return;
+	xfr->is_comparing = false;
+	if (status == OK &&
+	    (xfr->signed_xfr == NULL ||
+		signed_since(xfr->signed_xfr, xfr->diff,
+		    xfr->changes.from_serial))) {
+		xfr->kind = XFR_CHANGES;
+		return;
+	}
+	diff_release(xfr->diffs, xfr->diff);
+	xfr->diff = NULL;
+}
+
+static enum fill
+fill(struct xfr *xfr)
+{
+	if (xfr->signed_xfr != NULL && xfr->kind != XFR_CURRENT)
+		return signed_fill(xfr->signed_xfr, &xfr->pack);
+	switch (xfr->kind) {
+	case XFR_CURRENT:
+		return pack_soa(&xfr->pack, &xfr->soa, xfr->serial) ?
+		    FILL_DONE :
+		    FILL_FAILED;
+	case XFR_CHANGES:
+		return changes_fill(&xfr->changes, &xfr->pack);
+	case XFR_EVENTS:
+		return feed_fill(&xfr->feed, &xfr->pack);
+	case XFR_FULL:
+	case XFR_HELD:
+		break;
+	}
+	return full_fill(&xfr->full, &xfr->pack);
+}
+
+enum xfr_result
+xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out, size_t *len)
+{
+	if (xfr->is_comparing)
+		compare(xfr);
+	if (xfr->is_comparing)
+		return XFR_WORKING;
+	if (!xfr->is_open)
+		begin_message(xfr, out);
+	enum fill filled = fill(xfr);
+	if (filled == FILL_LATER)
+		return XFR_WORKING;
+	if (filled == FILL_FAILED)
+		return XFR_FAILED;
+	*len = finish_message(xfr, now_s);
+	return filled == FILL_DONE ? XFR_LAST : XFR_MESSAGE;
+}
+
+bool
+xfr_is_reading(const struct xfr *xfr)
+{
+	return xfr->kind == XFR_FULL || xfr->kind == XFR_HELD ||
+	    xfr->signed_xfr != NULL;
+}
+
+enum xfr_kind
+xfr_kind(const struct xfr *xfr)
+{
+	return xfr->kind;
+}

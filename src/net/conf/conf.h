@@ -1,0 +1,116 @@
+/*
+ * Settings of e164d and e164ctl. They come from one YAML file. conf.def
+ * lists all options; the parser, the checks and the manual are made from it.
+ */
+#ifndef NET_CONF_CONF_H
+#define NET_CONF_CONF_H
+
+#include "base/status.h"
+#include "net/net.h"
+#include "net/network.h"
+#include "base/sys/log.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+enum {
+	CONF_ADDRESSES_MAX = NET_ADDRESSES_MAX,
+	CONF_PATH_MAX = 1024,
+};
+
+struct conf {
+	char registrar[64];
+	char state[CONF_PATH_MAX];   /* directory */
+	char control[CONF_PATH_MAX]; /* socket path */
+	char status[CONF_PATH_MAX];  /* socket path; "": none */
+	struct net_address dns[CONF_ADDRESSES_MAX];
+	size_t n_dns;
+	struct net_address tls[CONF_ADDRESSES_MAX];
+	size_t n_tls;
+	char tls_certificate[CONF_PATH_MAX]; /* "": the self-signed one */
+	char tls_key[CONF_PATH_MAX];
+	struct net_address proxy;
+	bool has_proxy;
+	struct net_address peer;
+	bool has_peer;
+	struct net_address advertise;
+	bool has_advertise;
+	struct net_address secondaries[CONF_ADDRESSES_MAX];
+	char secondary_keys[CONF_ADDRESSES_MAX][256]; /* "": sign nothing */
+	size_t n_secondaries;
+	/* NOTIFY leaves from one of these; the ports have no meaning */
+	struct net_address notify_from[CONF_ADDRESSES_MAX];
+	size_t n_notify_from;
+	bool is_notifying_ns; /* notify the name servers of the zone, too */
+	enum log_format log_format;
+	enum log_level log_level;
+	unsigned threads;       /* query threads */
+	bool is_realtime;         /* they may have real-time priority */
+	uint64_t cache_bytes;   /* of Berkeley DB */
+	uint64_t image_bytes;   /* largest size of the image */
+	uint64_t journal_bytes; /* of changes that are not compressed */
+	uint64_t segment_bytes; /* of one file of the journal */
+	uint64_t archive_bytes; /* of compressed changes */
+	uint64_t retention_ms;
+	uint64_t ballast_bytes;  /* of a file that reserves disk space */
+	uint64_t low_disk_bytes; /* with less free, updates are refused */
+	struct net_limits tcp;
+	unsigned rate_answers; /* in a second for one network; 0: no limit */
+	unsigned rate_slip;
+	unsigned rate_signatures; /* in a second for one network; 0: no limit */
+	struct network_acl allow_query;
+	bool is_sha1_allowed;   /* for TSIG keys */
+	unsigned pool_low;      /* percent */
+	unsigned tsig_mac_min;  /* bytes that a truncated MAC must have */
+	char version_bind[256]; /* "": such queries are refused */
+	char id_server[256];    /* "": such queries are refused */
+};
+
+/*
+ * Load and check a file. Prints all errors, not only the first. Each has its
+ * file, line and column, the line itself with a caret, and a suggestion if an
+ * option is misspelt.
+ * @param out changed only if the result is OK.
+ * @param errors where to print, such as stderr.
+ * @return OK; ERR_NOT_FOUND, ERR_MALFORMED, ERR_IO.
+ */
+MUST_CHECK enum status conf_load(struct conf *out, const char *path,
+    FILE *errors);
+
+/* Count the cores on which the calling thread may run: 1 to 256. It is the
+ * default of `threads`. Any thread. */
+unsigned conf_cores(void);
+
+/* Get the address at which other registrars reach this one: `advertise`, else
+ * `listen.peer`. NULL: there is no listen.peer. */
+const struct net_address *conf_advertised(const struct conf *conf);
+
+enum { CONF_CHANGES_MAX = 64 }; /* more than there are options */
+
+/* Paths of options that have changed. */
+struct conf_changes {
+	const char *paths[CONF_CHANGES_MAX];
+	size_t n;
+};
+
+/*
+ * Copy the settings that can change while the registrar runs. The others are
+ * not written to, so other threads may read them meanwhile.
+ * @param now the settings in force.
+ * @param loaded the new ones.
+ * @param applied out: options that have changed.
+ * @param waiting out: options that differ, but need a restart.
+ */
+void conf_apply(struct conf *now, const struct conf *loaded,
+    struct conf_changes *applied, struct conf_changes *waiting);
+
+/* The settings that must be equal on all registrars, or a client's result would
+ * depend on which one leads or answers. */
+#define CONF_SHARED "keep, pool-low and tsig.sha1"
+
+/* A hash of their values, never 0. Any thread may call it. */
+uint32_t conf_fingerprint(const struct conf *conf);
+
+#endif

@@ -1,0 +1,37 @@
+/*
+ * Prints errors in a text file: file, line and column, then the line with a
+ * caret under the place. After FAULTS_MAX errors it only counts them.
+ */
+#ifndef NET_CONF_DIAGNOSTIC_H
+#define NET_CONF_DIAGNOSTIC_H
+
+#include <stddef.h>
+#include <stdio.h>
+
+enum { FAULTS_MAX = 50 };
+
+struct faults {
+	const char *path; /* name of the file */
+	const char *text; /* content of the file */
+	size_t len;       /* bytes of text */
+	FILE *out;
+	unsigned n; /* found so far */
+};
+
+/* Place of an error. Lines and columns begin with 1. Columns and width are in
+ * characters; line 0 means the whole file. */
+struct place {
+	size_t line;
+	size_t column;
+	size_t width; /* to underline */
+};
+
+/* Print an error, with a format as for printf. Control characters become '?'.
+ * */
+void diagnostic_print(struct faults *faults, struct place place, const char *format,
+    ...) __attribute__((format(printf, 3, 4)));
+
+/* After the last error, print how many were left out, if any. */
+void diagnostic_summary(const struct faults *faults);
+
+#endif

@@ -1,0 +1,501 @@
+/*
+ * Loads the settings file. libyaml makes a tree of keys and values with their
+ * places; conf.def tells what they mean. All errors are found at once,
+ * unless the syntax of YAML is wrong.
+ *
+ * Parts of YAML that a settings file does not need are refused: tags, several
+ * documents, tabs for indentation, encodings other than UTF-8, large files.
+ */
+#include "net/conf/conf.h"
+
+#include "base/check.h"
+#include "base/reason.h"
+#include "base/text.h"
+#include "base/xalloc.h"
+#include "net/conf/diagnostic.h"
+#include "net/conf/schema.h"
+#include "net/conf/value.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <yaml.h>
+
+enum {
+	FILE_MAX = 256 * 1024, /* bytes of a settings file */
+	SEEN_MAX = 64,         /* at least as many as options */
+};
+
+struct loader {
+	struct conf conf;
+	struct faults faults;
+	yaml_document_t document;
+	size_t seen[SEEN_MAX];       /* line of each option; 0: none yet */
+	size_t seen_cluster[SEEN_MAX]; /* the same for clusters, by the index of
+	                              * their first option */
+};
+
+/* The place of a text. For a cluster or list, where it begins. */
+static struct place
+place_of(const yaml_node_t *node)
+{
+	const yaml_mark_t *start = &node->start_mark;
+	const yaml_mark_t *end = &node->end_mark;
+	bool is_text = node->type == YAML_SCALAR_NODE &&
+	    end->line == start->line && end->column > start->column;
+
+	return (struct place){
+		.line = start->line + 1,
+		.column = start->column + 1,
+		.width = is_text ? end->column - start->column : 1,
+	};
+}
+
+static const char *
+text_of(const yaml_node_t *node)
+{
+	return (const char *)node->data.scalar.value;
+}
+
+static bool
+is_empty(const yaml_node_t *node)
+{
+	return node->type == YAML_SCALAR_NODE && node->data.scalar.length == 0;
+}
+
+/* Report a value of the wrong form. */
+static void
+report_form(struct loader *loader, const char *path, const char *expected,
+    const yaml_node_t *key, const yaml_node_t *value)
+{
+	const char *quote = "";
+	const char *found = "a cluster of options";
+
+	if (is_empty(value)) {
+		found = "nothing";
+	} else if (value->type == YAML_SCALAR_NODE) {
+		quote = "'";
+		found = text_of(value);
+	} else if (value->type == YAML_SEQUENCE_NODE) {
+		found = "a list";
+	}
+	diagnostic_print(&loader->faults, place_of(is_empty(value) ? key : value),
+	    "'%s': expected %s, found %s%.60s%s", path, expected, quote, found,
+	    quote);
+}
+
+/* Set an option, or add an item to its list. */
+static void
+set_value(struct loader *loader, const struct option *option,
+    const yaml_node_t *key, const yaml_node_t *value)
+{
+	static const char standard_tag[] = "tag:yaml.org,2002:";
+	const char *tag = (const char *)value->tag;
+	struct reason reason = { "" };
+
+	if (value->type != YAML_SCALAR_NODE ||
+	    (is_empty(value) && option->kind != KIND_TEXT))
+		report_form(loader, option->path,
+		    option_is_list(option->kind) ?
+			"an address" :
+			option_expected(option->kind),
+		    key, value);
+	else if (strncmp(tag, standard_tag, strlen(standard_tag)) != 0)
+		diagnostic_print(&loader->faults, place_of(value),
+		    "tags ('%.60s') are not supported", tag);
+	else if (strlen(text_of(value)) != value->data.scalar.length)
+		diagnostic_print(&loader->faults, place_of(value),
+		    "'%s': a NUL character is not allowed", option->path);
+	else if (value_set(&loader->conf, option, text_of(value),
+		     &reason) != OK)
+		diagnostic_print(&loader->faults, place_of(value), "%s",
+		    reason.text);
+}
+
+static void
+load_option(struct loader *loader, const struct option *option,
+    const yaml_node_t *key, const yaml_node_t *value)
+{
+	if (!option_is_list(option->kind)) {
+		set_value(loader, option, key, value);
+		return;
+	}
+	if (value->type != YAML_SEQUENCE_NODE) {
+		report_form(loader, option->path, option_expected(option->kind),
+		    key, value);
+		return;
+	}
+	if (option->kind == KIND_NETWORKS) /* even if the list is empty */
+		loader->conf.allow_query.is_set = true;
+	for (const yaml_node_item_t *item = value->data.sequence.items.start;
+	     item < value->data.sequence.items.top; item++)
+		set_value(loader, option, key,
+		    yaml_document_get_node(&loader->document, *item));
+}
+
+/*
+ * Find the option or cluster that a key names.
+ * @param cluster path of the cluster in which the key is.
+ * @param path out: OPTION_PATH_MAX bytes. @param option out: NULL for a cluster.
+ * @return false after an error, which is reported.
+ */
+static bool
+find_key(struct loader *loader, const char *cluster, const yaml_node_t *key,
+    char *path, const struct option **option)
+{
+	const struct place place = place_of(key);
+	char near[OPTION_PATH_MAX];
+
+	if (key->type != YAML_SCALAR_NODE) {
+		diagnostic_print(&loader->faults, place,
+		    "expected the name of an option");
+		return false;
+	}
+	int len = snprintf(path, OPTION_PATH_MAX, "%s%s%s", cluster,
+	    cluster[0] != '\0' ? "." : "", text_of(key));
+	bool is_name = len < OPTION_PATH_MAX &&
+	    strchr(text_of(key), '.') == NULL;
+	*option = is_name ? option_find(path) : NULL;
+	if (*option == NULL && !(is_name && option_is_cluster(path))) {
+		bool is_near = is_name && option_suggest(near, path);
+		diagnostic_print(&loader->faults, place,
+		    "unknown option '%.60s'%s%s%s", text_of(key),
+		    is_near ? "; did you mean '" : "", is_near ? near : "",
+		    is_near ? "'?" : "");
+		return false;
+	}
+	size_t *seen = *option != NULL ?
+	    &loader->seen[*option - option_table] :
+	    &loader->seen_cluster[option_cluster_first(path)];
+	if (*seen != 0) {
+		diagnostic_print(&loader->faults, place,
+		    "'%s' appears twice, first in line %zu", path, *seen);
+		return false;
+	}
+	*seen = place.line;
+	return true;
+}
+
+/* Read a cluster of options. @param cluster its path; "" for the whole file. */
+static void
+load_cluster(struct loader *loader, const char *cluster, const yaml_node_t *map)
+{
+	yaml_document_t *document = &loader->document;
+
+	for (const yaml_node_pair_t *pair = map->data.mapping.pairs.start;
+	     pair < map->data.mapping.pairs.top; pair++) {
+		const yaml_node_t *key = yaml_document_get_node(document,
+		    pair->key);
+		const yaml_node_t *value = yaml_document_get_node(document,
+		    pair->value);
+		char path[OPTION_PATH_MAX];
+		const struct option *option;
+		if (!find_key(loader, cluster, key, path, &option))
+			continue;
+		if (option != NULL)
+			load_option(loader, option, key, value);
+		else if (value->type == YAML_MAPPING_NODE)
+			load_cluster(loader, path, value);
+		else if (!is_empty(value))
+			report_form(loader, path, "a cluster of options", key,
+			    value);
+	}
+}
+
+static void
+check_required(struct loader *loader)
+{
+	const struct place whole = { 0 };
+
+	for (size_t i = 0; i < option_table_len; i++) {
+		if (option_table[i].fallback == NULL && loader->seen[i] == 0)
+			diagnostic_print(&loader->faults, whole,
+			    "'%s' is missing: %s", option_table[i].path,
+			    option_table[i].help);
+	}
+	size_t dns = (size_t)(option_find("listen.dns") - option_table);
+	if (loader->seen[dns] != 0 && loader->conf.n_dns == 0 &&
+	    loader->faults.n == 0)
+		diagnostic_print(&loader->faults,
+		    (struct place){ loader->seen[dns], 1, 1 },
+		    "'listen.dns': expected at least one address");
+}
+
+/* Report an error of YAML syntax. */
+static void
+report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
+{
+	struct place place = {
+		.line = parser->problem_mark.line + 1,
+		.column = parser->problem_mark.column + 1,
+		.width = 1,
+	};
+
+	if (parser->error == YAML_READER_ERROR)
+		place = (struct place){ 0 };
+	/* Explain the usual cause, an IPv6 address as in [127.0.0.1@53,
+	 * ::1@53]. The mark counts characters, which are nearly always bytes
+	 * here. */
+	size_t at = parser->problem_mark.index;
+	bool is_colon = parser->error == YAML_PARSER_ERROR &&
+	    at + 1 < loader->faults.len && loader->faults.text[at] == ':' &&
+	    (unsigned char)loader->faults.text[at + 1] > ' ';
+	diagnostic_print(&loader->faults, place, "%s%s%s%s",
+	    parser->context != NULL ? parser->context : "",
+	    parser->context != NULL ? ": " : "",
+	    parser->problem != NULL ? parser->problem : "cannot be read",
+	    is_colon ? "; a value that begins with ':' needs quotes" : "");
+}
+
+static void
+load_root(struct loader *loader)
+{
+	yaml_document_t *document = &loader->document;
+	const yaml_node_t *root = yaml_document_get_root_node(document);
+
+	if (root != NULL && root->type == YAML_MAPPING_NODE)
+		load_cluster(loader, "", root);
+	else if (root != NULL && !is_empty(root))
+		diagnostic_print(&loader->faults, place_of(root),
+		    "expected options such as 'registrar: r1'");
+	check_required(loader);
+}
+
+static void
+load_text(struct loader *loader)
+{
+	yaml_document_t *document = &loader->document;
+	yaml_parser_t parser;
+
+	if (yaml_parser_initialize(&parser) == 0) {
+		diagnostic_print(&loader->faults, (struct place){ 0 },
+		    "not enough memory");
+		return;
+	}
+	yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
+	yaml_parser_set_input_string(&parser,
+	    (const unsigned char *)loader->faults.text, loader->faults.len);
+	bool is_good = yaml_parser_load(&parser, document) != 0;
+	if (is_good) {
+		load_root(loader);
+		yaml_document_delete(document);
+		is_good = yaml_parser_load(&parser, document) != 0;
+	}
+	if (!is_good) {
+		report_yaml_error(loader, &parser);
+	} else {
+		const yaml_node_t *more = yaml_document_get_root_node(document);
+		if (more != NULL)
+			diagnostic_print(&loader->faults, place_of(more),
+			    "a second document is not allowed");
+		yaml_document_delete(document);
+	}
+	yaml_parser_delete(&parser);
+}
+
+/* Refuse characters that libyaml would accept, or reject with a text that does
+ * not help. @return false if there is one. */
+static bool
+check_characters(struct loader *loader)
+{
+	const unsigned char *text = (const unsigned char *)loader->faults.text;
+	size_t len = loader->faults.len;
+	struct place place = { .line = 1, .column = 1, .width = 1 };
+	bool is_indent = true;
+
+	for (size_t i = 0; i < len;) {
+		size_t step = utf8_length(text + i, len - i);
+		bool is_control = text[i] < 0x20 && text[i] != '\n' &&
+		    text[i] != '\r' && text[i] != '\t';
+		if (step == 0 || is_control || text[i] == 0x7f) {
+			diagnostic_print(&loader->faults, place,
+			    step == 0 ?
+				"byte 0x%02x is not UTF-8" :
+				"control character 0x%02x is not allowed",
+			    text[i]);
+			return false;
+		}
+		if (text[i] == '\t' && is_indent) {
+			diagnostic_print(&loader->faults, place,
+			    "a tab is used for indentation: use spaces");
+			return false;
+		}
+		is_indent = text[i] == '\n' || (is_indent && text[i] == ' ');
+		place.column = text[i] == '\n' ? 1 : place.column + 1;
+		place.line += text[i] == '\n';
+		i += step;
+	}
+	return true;
+}
+
+/* Read the whole file. @return NULL after an error, which is printed and in
+ * *status. */
+static char *
+read_file(const char *path, size_t *len, enum status *status, FILE *errors)
+{
+	FILE *file = fopen(path, "rb");
+	char *text = xmalloc(FILE_MAX + 1);
+
+	if (file == NULL) {
+		*status = errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
+		fprintf(errors, "%s: error: cannot be opened: %s\n", path,
+		    strerror(errno));
+		goto fail;
+	}
+	*len = fread(text, 1, FILE_MAX + 1, file);
+	if (ferror(file) != 0) {
+		*status = ERR_IO;
+		fprintf(errors, "%s: error: cannot be read: %s\n", path,
+		    strerror(errno));
+		goto fail;
+	}
+	if (*len > FILE_MAX) {
+		*status = ERR_MALFORMED;
+		fprintf(errors, "%s: error: larger than %d bytes\n", path,
+		    FILE_MAX);
+		goto fail;
+	}
+	fclose(file);
+	return text;
+fail:
+	if (file != NULL)
+		fclose(file);
+	free(text);
+	return NULL;
+}
+
+enum status
+conf_load(struct conf *out, const char *path, FILE *errors)
+{
+	enum status status = OK;
+	size_t len = 0;
+	char *text = read_file(path, &len, &status, errors);
+	const size_t bom = text != NULL && len >= 3 &&
+		memcmp(text, "\xef\xbb\xbf", 3) == 0 ?
+	    3 :
+	    0;
+
+	if (text == NULL)
+		return status;
+	struct loader *loader = xcalloc(1, sizeof *loader);
+	ensure(option_table_len <= SEEN_MAX);
+	loader->faults = (struct faults){ .path = path,
+		.text = text + bom,
+		.len = len - bom,
+		.out = errors };
+	value_set_defaults(&loader->conf);
+	if (check_characters(loader))
+		load_text(loader);
+	diagnostic_summary(&loader->faults);
+	if (loader->faults.n > 0)
+		status = ERR_MALFORMED;
+	else
+		*out = loader->conf;
+	free(loader);
+	free(text);
+	return status;
+}
+
+/*
+ * Compares new settings with those in force, and copies those that can change
+ * while the registrar runs.
+ */
+
+_Static_assert(sizeof((struct conf *)0)->version_bind ==
+	sizeof((struct conf *)0)->id_server,
+    "texts have one size");
+_Static_assert(sizeof((struct conf *)0)->state ==
+	sizeof((struct conf *)0)->control,
+    "paths have one size");
+
+/* Tell whether two lists have the same items in the same order. */
+static bool
+is_same_list(const struct conf *a, const struct conf *b,
+    const struct option *option)
+{
+	const struct net_address *list_a = (const void *)((const char *)a +
+	    option->offset);
+	const struct net_address *list_b = (const void *)((const char *)b +
+	    option->offset);
+	size_t n_a = 0;
+	size_t n_b = 0;
+
+	memcpy(&n_a, (const char *)a + option->companion, sizeof n_a);
+	memcpy(&n_b, (const char *)b + option->companion, sizeof n_b);
+	for (size_t i = 0; i < n_a && n_a == n_b; i++) {
+		if (!net_address_equal(&list_a[i], &list_b[i]))
+			return false;
+		if (option->kind == KIND_SECONDARIES &&
+		    strcmp(a->secondary_keys[i], b->secondary_keys[i]) != 0)
+			return false;
+	}
+	return n_a == n_b;
+}
+
+static bool
+is_text(enum option_kind kind)
+{
+	return kind == KIND_NAME || kind == KIND_PATH || kind == KIND_SOCKET ||
+	    kind == KIND_TEXT;
+}
+
+static bool
+is_same(const struct conf *a, const struct conf *b,
+    const struct option *option)
+{
+	const char *field_a = (const char *)a + option->offset;
+	const char *field_b = (const char *)b + option->offset;
+
+	if (option_size(option->kind) == 0)
+		return is_same_list(a, b, option);
+	if (is_text(option->kind))
+		return strcmp(field_a, field_b) == 0;
+	if (option->kind == KIND_ADDRESS) {
+		bool has_a = *((const bool *)a + option->companion);
+		bool has_b = *((const bool *)b + option->companion);
+		return has_a == has_b &&
+		    (!has_a ||
+			net_address_equal((const void *)field_a,
+			    (const void *)field_b));
+	}
+	return memcmp(field_a, field_b, option_size(option->kind)) == 0;
+}
+
+static void
+copy(struct conf *now, const struct conf *loaded,
+    const struct option *option)
+{
+	char *to = (char *)now + option->offset;
+	const char *from = (const char *)loaded + option->offset;
+
+	if (option_size(option->kind) > 0) {
+		memcpy(to, from, option_size(option->kind));
+		return;
+	}
+	memcpy(to, from, sizeof now->dns);
+	memcpy((char *)now + option->companion,
+	    (const char *)loaded + option->companion, sizeof now->n_dns);
+	if (option->kind == KIND_SECONDARIES)
+		memcpy(now->secondary_keys, loaded->secondary_keys,
+		    sizeof now->secondary_keys);
+}
+
+void
+conf_apply(struct conf *now, const struct conf *loaded,
+    struct conf_changes *applied, struct conf_changes *waiting)
+{
+	applied->n = 0;
+	waiting->n = 0;
+	ensure(option_table_len < CONF_CHANGES_MAX);
+	for (size_t i = 0; i < option_table_len; i++) {
+		const struct option *option = &option_table[i];
+		if (is_same(now, loaded, option))
+			continue;
+		struct conf_changes *list = option->when == AT_RELOAD ?
+		    applied :
+		    waiting;
+		list->paths[list->n++] = option->path;
+		if (option->when == AT_RELOAD)
+			copy(now, loaded, option);
+	}
+}

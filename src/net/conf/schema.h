@@ -1,0 +1,81 @@
+/*
+ * The table of all options (conf.def), with look-up by path and suggestions
+ * for misspelt ones. Any thread may call the functions.
+ */
+#ifndef NET_CONF_SCHEMA_H
+#define NET_CONF_SCHEMA_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum option_kind {
+	KIND_NAME,        /* char[64]: letters, digits, '-', '_' */
+	KIND_PATH,        /* char[CONF_PATH_MAX] */
+	KIND_SOCKET,      /* the same, short enough for a Unix socket */
+	KIND_ADDRESS,     /* struct net_address, and a flag */
+	KIND_ADDRESSES,   /* list of struct net_address, and its length */
+	KIND_SECONDARIES, /* the same, each with an optional key name */
+	KIND_SOURCES,     /* as KIND_ADDRESSES, but without ports */
+	KIND_NETWORKS,    /* struct network_acl */
+	KIND_COUNT,       /* unsigned */
+	KIND_SIZE,        /* uint64_t bytes: 48M, 2G */
+	KIND_TIME,        /* uint32_t milliseconds: 10s, 500ms */
+	KIND_PERIOD,      /* uint64_t milliseconds: 90d, 12h */
+	KIND_TEXT,        /* char[256]: printable */
+	KIND_SWITCH,      /* bool: yes or no */
+	KIND_LOG_FORMAT,  /* enum log_format */
+	KIND_LOG_LEVEL,   /* enum log_level */
+	KIND_COUNT_OF
+};
+
+/* When a new value of an option is applied. */
+enum option_when { AT_RELOAD, AT_RESTART };
+
+enum { OPTION_PATH_MAX = 64 }; /* bytes of a path with its NUL */
+
+struct option {
+	const char *path; /* "listen.dns" */
+	enum option_kind kind;
+	size_t offset;        /* of the field in struct conf */
+	size_t companion;     /* of its length or flag; else as offset */
+	const char *fallback; /* default; NULL: required; "": unset */
+	uint64_t min;
+	uint64_t max;
+	enum option_when when;
+	const char *help;
+};
+
+/* The table, option_table_len rows. */
+extern const struct option option_table[];
+extern const size_t option_table_len;
+
+/* Describe a kind for people, such as "a size such as 48M or 2G". */
+const char *option_expected(enum option_kind kind);
+
+/* Tell whether values of this kind are lists. */
+bool option_is_list(enum option_kind kind);
+
+/* Size of the field of a kind, bytes; 0: it is a list of addresses. */
+size_t option_size(enum option_kind kind);
+
+/* Find an option. NULL: there is none with this path. */
+const struct option *option_find(const char *path);
+
+/* Tell whether a path names a cluster of options, such as "listen". "" is the
+ * cluster of all options. */
+bool option_is_cluster(const char *path);
+
+/* Get the index of the first option of a cluster; option_table_len if there is no
+ * such cluster. */
+size_t option_cluster_first(const char *path);
+
+/*
+ * Suggest what an unknown path was meant to be: an option of this name in
+ * another cluster, else a similar name in the same cluster.
+ * @param out OPTION_PATH_MAX bytes; gets a name in the same cluster, or a path.
+ * @return false if there is no suggestion.
+ */
+bool option_suggest(char *out, const char *path);
+
+#endif

@@ -1,0 +1,127 @@
+/* Finds rests that are over, and makes the requests. The engine thread. */
+#include "replica/aging_expiry.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "replica/submission.h"
+#include "model/attribute.h"
+#include "model/aging.h"
+#include "base/sys/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	ENDED_MAX = 500,        /* rests in one request */
+	PAUSE_MS = 10 * 1000,   /* between two looks, if there are no more */
+	RETRY_MS = 3600 * 1000, /* until refused ones are tried again */
+};
+
+/* The judge has refused a request: find the rest to blame, or pass over it. */
+static void
+on_refused(struct aging_expiry *ending, size_t n_aging, uint64_t now_ms)
+{
+	if (n_aging > 1) {
+		ending->n_max = (unsigned)(n_aging / 2);
+		return;
+	}
+	if (ending->refused.len == 0)
+		ending->retry_ms = now_ms + RETRY_MS;
+	ending->refused = ending->first;
+}
+
+static void
+on_done(struct submission *submission)
+{
+	struct aging_expiry *ending = submission->arg;
+	uint64_t now_ms = clock_mono_ms();
+
+	ending->is_under_way = false;
+	if (submission->status != OK)
+		ending->next_ms = now_ms + PAUSE_MS;
+	else if (submission->outcome.rcode != 0)
+		on_refused(ending, submission->request.n_changes, now_ms);
+	else if (ending->n_max < ENDED_MAX)
+		ending->n_max *= 2;
+	submission_destroy(submission);
+}
+
+/* Names of rests that are over. */
+struct found {
+	struct aging_expiry *ending;
+	struct arena *arena;
+	struct request_rr *changes;
+	unsigned n;
+	unsigned n_max;
+	char today[DATE_TEXT];
+};
+
+/* Delete the mark of one rest; ERR_CLOSED ends the walk. */
+static enum status
+note_aging(void *arg, struct blob owner, const struct node *node)
+{
+	struct found *found = arg;
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+	struct owner subject;
+	struct blob date;
+
+	(void)node;
+	if (!aging_read(&subject, &date, owner) ||
+	    blob_compare(owner, owner_blob(&found->ending->refused)) <= 0)
+		return OK;
+	if (found->n == found->n_max ||
+	    memcmp(date.data, found->today, DATE_LEN) > 0)
+		return ERR_CLOSED;
+	if (found->n == 0)
+		owner_set(&found->ending->first, owner);
+	size_t len = attribute_write(rdata, ATTRIBUTE_AGING_UNTIL, date);
+	found->changes[found->n++] = (struct request_rr){
+		.owner = { arena_copy(found->arena, subject.bytes, subject.len),
+		    subject.len },
+		.type = TYPE_TXT,
+		.rclass = CLASS_NONE,
+		.rdata = { arena_copy(found->arena, rdata, len), len },
+	};
+	return OK;
+}
+
+enum status
+aging_expiry_next(struct aging_expiry *ending, const struct replica *replica,
+    const struct identity *self, struct submission **out)
+{
+	struct reason reason = { "" };
+
+	*out = NULL;
+	if (ending->is_under_way || clock_mono_ms() < ending->next_ms)
+		return OK;
+	if (clock_mono_ms() >= ending->retry_ms)
+		ending->refused.len = 0;
+	if (ending->n_max == 0 || ending->n_max > ENDED_MAX)
+		ending->n_max = ENDED_MAX;
+	struct submission *submission = submission_create_own(self->registrar);
+	struct request *request = &submission->request;
+	struct found found = { .ending = ending,
+		.arena = &submission->arena,
+		.n_max = ending->n_max };
+	found.changes = arena_alloc(found.arena,
+	    found.n_max * sizeof *found.changes);
+	date_format(found.today, clock_wall_ms());
+	enum status status = store_walk(replica->store, aging_top, note_aging,
+	    &found, &reason);
+	if (status == ERR_CLOSED)
+		status = OK;
+	if (found.n < found.n_max)
+		ending->next_ms = clock_mono_ms() + PAUSE_MS;
+	if (status != OK || found.n == 0) {
+		submission_destroy(submission);
+		return status;
+	}
+	request->changes = found.changes;
+	request->n_changes = found.n;
+	submission->done = on_done;
+	submission->arg = ending;
+	ending->is_under_way = true;
+	*out = submission;
+	return OK;
+}

@@ -1,0 +1,548 @@
+/*
+ * Judges requests one after another. Each is judged against the state that the
+ * requests before it leave. The engine thread.
+ */
+#include "replica/batch.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "replica/engine.h"
+#include "rules/undo.h"
+#include "model/soa.h"
+#include "crypto/crypto.h"
+#include "storage/members.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	READS = 256, /* of names by the judge, then a heartbeat: some ms */
+	SLOW_MS = 2, /* of judging, for a batch of requests that yield */
+	BYTES_A_MS = 64 * 1024, /* of changes that a registrar applies and
+				 * writes in a millisecond */
+};
+
+void
+batch_init(struct batch *batch)
+{
+	batch->transactions = xcalloc(ENGINE_BATCH_MAX, sizeof *batch->transactions);
+}
+
+void
+batch_fini(struct batch *batch)
+{
+	free(batch->transactions);
+}
+
+/* --- what the judge sees of the state */
+
+/* Other registrars elect a new leader if this one is silent for
+ * PAXOS_WINDOW_MS, and a single request may take longer. */
+static void
+stay_alive(struct batch *batch)
+{
+	batch->busy(batch->arg);
+	consensus_send_heartbeat(batch->consensus);
+}
+
+static const struct image_version *
+read_image(struct batch *batch)
+{
+	if (++batch->n_reads % READS == 0)
+		stay_alive(batch);
+	return image_candidate(batch->replica->image);
+}
+
+static enum status
+view_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	struct batch *batch = arg;
+
+	(void)read_image(batch);
+	return replica_get(batch->replica, owner, arena, out);
+}
+
+static void
+view_get_answer(void *arg, struct blob owner, struct arena *arena,
+    struct node *out)
+{
+	image_get_answer(read_image(arg), owner, arena, out);
+}
+
+static bool
+view_next_below(void *arg, struct blob top, struct blob after,
+    struct owner *out)
+{
+	return image_next_below(read_image(arg), top, after, out);
+}
+
+static uint32_t
+view_asterisks(void *arg, struct tn digits)
+{
+	return image_wildcards(read_image(arg), digits);
+}
+
+static bool
+view_is_delegated(void *arg, struct tn digits)
+{
+	return image_is_delegated(read_image(arg), digits);
+}
+
+static enum status
+view_walk_private(void *arg, struct blob top,
+    enum status (*each)(void *each_arg, struct blob owner), void *each_arg)
+{
+	const struct batch *batch = arg;
+
+	return replica_walk_private(batch->replica, top, each, each_arg);
+}
+
+static enum status
+history_changeset(void *arg, uint64_t slot, struct arena *arena,
+    struct blob *value)
+{
+	struct batch *batch = arg;
+
+	stay_alive(batch);
+	return batch->changeset != NULL ?
+	    batch->changeset(batch->arg, slot, arena, value) :
+	    journal_read(batch->consensus->journal, slot, arena, value);
+}
+
+static uint64_t
+changeset_before(void *arg, uint64_t slot)
+{
+	const struct batch *batch = arg;
+
+	return journal_slot_before(batch->consensus->journal, slot);
+}
+
+static enum status
+history_find_slots(void *arg, const struct history_query *query)
+{
+	const struct batch *batch = arg;
+
+	return store_find_slots(batch->replica->store, query);
+}
+
+/* Find the memory and disk space that a carrier's records take, and what is
+ * free. */
+static void
+find_use(void *arg, const char *ocn, struct carrier_usage *out)
+{
+	struct batch *batch = arg;
+	const struct image *image = batch->replica->image;
+	const struct image_usage usage = image_usage(image);
+	const struct image_carrier carrier = image_carrier(image, ocn);
+	const uint64_t now_ms = clock_mono_ms();
+	const struct daily_usage day = history_quota_usage(&batch->history_quota,
+	    ocn, now_ms);
+
+	*out = (struct carrier_usage){
+		.image_bytes = carrier.bytes,
+		.image_free = usage.max - usage.used,
+		.image_max = usage.max,
+		.disk_bytes = carrier.bytes + carrier.private_bytes,
+		.disk_free = batch->disk_free,
+		.history_bytes = day.history_bytes,
+	};
+	if (day.written_bytes <= VOTER_DISKS_GRACE)
+		return;
+	const struct voter_disks *disks = &batch->voter_disks;
+	const struct voter_disk *disk = voter_disks_smallest(disks,
+	    &batch->consensus->px.membership, now_ms);
+	if (disk == NULL || disk->free_bytes >= out->disk_free)
+		return;
+	const struct registrar *row = registrar_by_id(&batch->replica->members,
+	    disk->registrar);
+	out->disk_free = disk->free_bytes;
+	out->disk_of = row != NULL ? row->name : NULL;
+}
+
+/* Tell the authority which OCN gives many wrong PINs. */
+static void
+report_guesses(const struct submission *submission)
+{
+	const struct guesses_record *guesses = &submission->outcome.guesses;
+	const struct log_field fields[] = {
+		log_text("ocn", submission->request.actor.ocn),
+		log_number("wrong", guesses->wrong),
+	};
+
+	if (guesses->wrong > 0)
+		log_event(LOG_PINS_GUESSED, LOG_FIELDS(fields));
+}
+
+static enum status
+validate(struct batch *batch, struct submission *submission)
+{
+	struct replica *replica = batch->replica;
+	const struct view view = {
+		.arg = batch,
+		.get = view_get,
+		.get_answer = view_get_answer,
+		.next_below = view_next_below,
+		.wildcards = view_asterisks,
+		.is_delegated = view_is_delegated,
+		.walk_private = view_walk_private,
+		.serial = replica->next.serial,
+	};
+	const struct rules_env env = {
+		.view = &view,
+		.apex = batch->apex,
+		.now_ms = replica->next.time_ms,
+		.slot = replica->at.slot + 1,
+		.reply_cache = { &replica->reply_cache, reply_cache_find },
+		.quotas = { batch, find_use },
+		.history = { batch, history_changeset, changeset_before, history_find_slots },
+		.registrars = &replica->members,
+	};
+
+	enum status status = rules_validate(&replica->next.arena, &env,
+	    &submission->request, &submission->outcome);
+	stay_alive(batch);
+	batch->work += submission->outcome.work;
+	return status;
+}
+
+/* --- one request */
+
+uint64_t
+batch_time_ms(const struct batch *batch)
+{
+	const uint64_t now_ms = consensus_clock_ms(batch->consensus);
+	const uint64_t last_ms = batch->replica->at.time_ms;
+
+	if (batch->may_rewind && last_ms > now_ms + FUDGE_MAX_S * 1000)
+		return now_ms;
+	return now_ms > last_ms ? now_ms : last_ms;
+}
+
+void
+batch_drop(struct batch *batch)
+{
+	if (batch->n > 0)
+		batch->history_quota = batch->history_before;
+	for (unsigned i = 0; i < batch->n; i++)
+		reply_cache_remove(&batch->replica->reply_cache,
+		    &batch->transactions[i].cached_reply);
+	batch->n = 0;
+	batch->is_submitted = false;
+	replica_abort(batch->replica);
+}
+
+/* Answer a request that was judged to need no slot. */
+static void
+answer_without_slot(struct batch *batch, struct submission *submission)
+{
+	const struct outcome *outcome = &submission->outcome;
+	uint64_t applied = batch->replica->at.slot;
+
+	ensure(outcome->validated != VALIDATED);
+	if (outcome->validated == VALIDATED_STALE)
+		submission_answer(submission, ERR_STALE, applied);
+	else if (outcome->validated == VALIDATED_LATE)
+		submission_answer(submission, OK, applied);
+	else if (outcome->slot <= applied)
+		submission_answer(submission, OK, outcome->slot);
+	else /* a repeat of a request in this batch: both wait for the slot */
+		queue_append(&batch->submissions, submission);
+}
+
+/* Whether a majority of those who would vote after this part answers. */
+static bool
+may_change_cluster(const struct batch *batch, const struct transaction *transaction)
+{
+	struct registrar_table table = batch->replica->members;
+	const struct paxos *px = &batch->consensus->px;
+	struct paxos_membership next;
+
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
+		if (owner_is_at_or_below(change->owner, registrar_top()) &&
+		    !registrar_table_step(&table, change->owner, change->added,
+			batch->replica->at.slot + 1))
+			return false;
+	}
+	members_to_paxos(&next, &table);
+	bool is_same = next.n_voters == px->membership.n_voters &&
+	    memcmp(next.voters, px->membership.voters,
+		next.n_voters * sizeof next.voters[0]) == 0;
+	return batch->votes_alone || is_same || paxos_may_change(px, &next);
+}
+
+/* The zone's serial rises once a slot, or to what an SOA record asks for (RFC
+ * 2136 3.6). */
+static uint32_t
+serial_with(const struct batch *batch, const struct outcome *outcome)
+{
+	if (outcome->serial_wanted != 0)
+		return outcome->serial_wanted;
+	if (outcome->is_public && !batch->is_public)
+		return serial_next(batch->replica->at.serial);
+	return batch->replica->next.serial;
+}
+
+/* Whether the batch has space for a part. A change of the cluster needs a slot of
+ * its own. */
+static bool
+has_space(const struct batch *batch, const struct transaction *transaction)
+{
+	return CHANGESET_HEADER_MAX + batch->bytes + transaction_len(transaction) <=
+	    CHANGESET_MAX &&
+	    (batch->n == 0 || !transaction_changes_below(transaction, registrar_top()));
+}
+
+/* Add a judged request to the batch. @return as add_request. */
+static enum status
+add_part(struct batch *batch, struct submission *submission)
+{
+	const struct outcome *outcome = &submission->outcome;
+	struct replica *replica = batch->replica;
+	size_t len = transaction_len(&outcome->transaction);
+	bool changes_cluster = transaction_changes_below(&outcome->transaction,
+	    registrar_top());
+
+	if (changes_cluster && !may_change_cluster(batch, &outcome->transaction)) {
+		reason_set(&submission->outcome.reason,
+		    "no majority of the registrars that would vote then "
+		    "answers");
+		submission_answer(submission, ERR_NO_QUORUM, 0);
+		return OK;
+	}
+	enum status status = replica_change(replica, &outcome->transaction);
+	if (status != OK)
+		return status;
+	stay_alive(batch);
+	replica->next.serial = serial_with(batch, outcome);
+	batch->is_public = batch->is_public || outcome->is_public;
+	batch->is_closed = changes_cluster;
+	if (batch->n == 0)
+		batch->history_before = batch->history_quota;
+	history_quota_charge(&batch->history_quota, &outcome->transaction,
+	    clock_mono_ms());
+	batch->transactions[batch->n] = outcome->transaction;
+	batch->transactions[batch->n++].proposer = blob_of_text(batch->registrar);
+	batch->bytes += len;
+	reply_cache_add(&replica->reply_cache, &outcome->transaction.cached_reply,
+	    &outcome->transaction.actor, replica->at.slot + 1);
+	queue_append(&batch->submissions, submission);
+	return OK;
+}
+
+/* Charge the carrier for the time since begun_ms, and for the bytes that all
+ * registrars must now apply and write. A part costs a millisecond whenever it
+ * takes the batch over a multiple of BYTES_A_MS. */
+static void
+charge(struct batch *batch, const struct submission *submission,
+    uint64_t begun_ms)
+{
+	size_t before = batch->bytes;
+	size_t now = before + transaction_len(&submission->outcome.transaction);
+	uint64_t now_ms = clock_mono_ms();
+
+	fair_share_charge(&batch->fair_share, &submission->request.actor,
+	    now_ms - begun_ms + now / BYTES_A_MS - before / BYTES_A_MS, now_ms);
+}
+
+/*
+ * Judge a request, and add it to the batch or answer it.
+ * @return OK; ERR_NO_SPACE: not added, this batch has to be decided first; as
+ * replica_change: the state is damaged.
+ */
+static enum status
+add_request(struct batch *batch, struct submission *submission)
+{
+	struct replica *replica = batch->replica;
+	const struct request *request = &submission->request;
+	uint64_t now_ms = batch_time_ms(batch);
+	struct reason reason;
+
+	/* an undo reads earlier slots, and would miss this batch's changes */
+	if (undo_is_wanted(request) && replica->next.is_open && batch->n > 0)
+		return ERR_NO_SPACE;
+	memset(&submission->outcome, 0, sizeof submission->outcome);
+	reply_cache_advance(&replica->reply_cache, now_ms);
+	if (request->time_signed_s != 0 &&
+	    !reply_cache_has_space(&replica->reply_cache, &request->actor)) {
+		reason_set(&submission->outcome.reason,
+		    "too many signed requests in six minutes");
+		submission_answer(submission, ERR_BUSY, 0);
+		return OK;
+	}
+	if (!replica->next.is_open) {
+		replica_begin(replica);
+		batch->n = 0;
+		batch->bytes = 0;
+		batch->work = 0;
+		batch->is_public = false;
+		batch->is_closed = false;
+		replica->next.time_ms = now_ms;
+	}
+	if (now_ms > replica->next.time_ms)
+		replica->next.time_ms = now_ms;
+	uint64_t begun_ms = clock_mono_ms();
+	enum status status = validate(batch, submission);
+	if (status != OK)
+		return status;
+	/* it is judged again for the next batch, and charged then */
+	if (submission->outcome.validated == VALIDATED &&
+	    !has_space(batch, &submission->outcome.transaction))
+		return ERR_NO_SPACE;
+	report_guesses(submission);
+	charge(batch, submission, begun_ms);
+	if (submission->outcome.validated != VALIDATED) {
+		answer_without_slot(batch, submission);
+		return OK;
+	}
+	status = add_part(batch, submission);
+	if (status != ERR_FULL)
+		return status;
+	/* The image is full, and a half-made change cannot be taken out of
+	 * the candidate. Drop the candidate, and refuse all requests of the
+	 * batch. */
+	replica_explain_full(replica, &reason);
+	batch_drop(batch);
+	queue_append(&batch->submissions, submission);
+	queue_refuse(&batch->submissions, ERR_NO_SPACE, reason.text);
+	return OK;
+}
+
+/* --- the batch */
+
+bool
+batch_lacks_reply_cache(const struct batch *batch)
+{
+	const struct reply_cache *reply_cache = &batch->replica->reply_cache;
+
+	return reply_cache->has_gap ||
+	    reply_cache_is_ahead(reply_cache, batch_time_ms(batch));
+}
+
+static bool
+is_full(const struct batch *batch)
+{
+	return batch->is_closed || batch->n >= ENGINE_BATCH_MAX ||
+	    batch->bytes >= ENGINE_BATCH_BYTES ||
+	    batch->work >= ENGINE_BATCH_WORK;
+}
+
+/*
+ * The next request to judge; NULL: none. Requests that have to let others go
+ * first get batches of their own, so that the others need not wait for them;
+ * each of these batches is sent off after SLOW_MS.
+ * @param aside requests that let others go first. @param begun_ms when this
+ * batch was begun.
+ */
+static struct submission *
+next_waiting(struct batch *batch, struct queue *waiting, struct queue *aside,
+    uint64_t begun_ms)
+{
+	const struct submission *first = batch->submissions.first;
+	uint64_t now_ms = clock_mono_ms();
+	struct submission *submission = fair_share_take(&batch->fair_share,
+	    waiting, aside, now_ms);
+
+	if (submission != NULL ||
+	    (first != NULL &&
+		(now_ms - begun_ms >= SLOW_MS ||
+		    !fair_share_yields(&batch->fair_share, first, now_ms))))
+		return submission;
+	return queue_pop(aside);
+}
+
+enum status
+batch_fill(struct batch *batch, struct queue *waiting, struct reason *reason)
+{
+	struct queue aside = { .first = NULL };
+	struct queue paused = { .first = NULL };
+	struct submission *submission = NULL;
+	uint64_t begun_ms = clock_mono_ms();
+	enum status status = OK;
+
+	require(!batch->is_submitted && batch->n == 0);
+	while (status == OK &&
+	    !(batch->replica->next.is_open && is_full(batch))) {
+		submission = next_waiting(batch, waiting, &aside, begun_ms);
+		if (submission == NULL)
+			break;
+		/* A pause that ends meanwhile must not reorder requests. */
+		if (fair_share_resume_ms(&batch->fair_share,
+			&submission->request.actor) > begun_ms)
+			queue_append(&paused, submission);
+		else
+			status = add_request(batch, submission);
+	}
+	queue_push_all(waiting, &aside);
+	queue_push_all(waiting, &paused);
+	if (status != OK)
+		queue_push(waiting, submission);
+	if (status == ERR_NO_SPACE) {
+		status = OK;
+	} else if (status != OK) {
+		reason_set(reason, "the state cannot be read or changed");
+		if (batch->replica->next.is_open)
+			batch_return(batch, waiting);
+	}
+	if (batch->n == 0 && batch->replica->next.is_open)
+		batch_drop(batch);
+	return status;
+}
+
+enum status
+batch_encode(struct batch *batch)
+{
+	struct candidate *next = &batch->replica->next;
+	const struct store_position *at = &batch->replica->at;
+	const struct changeset_header header = {
+		.slot = at->slot + 1,
+		.time_ms = next->time_ms,
+		.serial = next->serial,
+		.previous = at->hash,
+		.before = at->digest,
+		.proposer = blob_of_text(batch->registrar),
+	};
+
+	enum status status = changeset_encode(&next->arena, &batch->value,
+	    &header, batch->transactions, batch->n);
+	hash_ops_sodium.blake2b(&batch->hash, batch->value.data,
+	    batch->value.len);
+	batch->is_submitted = status == OK;
+	batch->submitted_us = clock_mono_us();
+	return status;
+}
+
+bool
+batch_is_chosen(const struct batch *batch, const struct hash *hash)
+{
+	return batch->is_submitted &&
+	    memcmp(&batch->hash, hash, sizeof *hash) == 0;
+}
+
+void
+batch_commit(struct batch *batch, uint64_t slot)
+{
+	require(batch->is_submitted);
+	histogram_add(&batch->sizes, batch->n, 1);
+	histogram_add(&batch->commit_us, clock_mono_us() - batch->submitted_us,
+	    1);
+	replica_commit(batch->replica, slot, &batch->hash, batch->transactions,
+	    batch->n);
+	batch->is_submitted = false;
+}
+
+void
+batch_reset(struct batch *batch)
+{
+	batch->n = 0;
+	arena_reset(&batch->replica->next.arena);
+}
+
+void
+batch_return(struct batch *batch, struct queue *waiting)
+{
+	batch_drop(batch);
+	queue_push_all(waiting, &batch->submissions);
+}

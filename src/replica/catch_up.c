@@ -1,0 +1,151 @@
+/*
+ * Fetches of missing slots: pauses between them, and whom to ask. The engine
+ * thread.
+ */
+#include "replica/catch_up.h"
+
+#include "base/check.h"
+#include "base/sys/clock.h"
+
+#include <string.h>
+
+enum {
+	PAUSE_MS = 50,   /* between two fetches; doubled after each vain one, */
+	DOUBLED_MAX = 4, /* at most so many times */
+	/* Without a new slot for so long, ask another registrar as well;
+	 * doubled for each fetch under way. */
+	SILENCE_MS = 500,
+	FETCHES_MAX = 3, /* at the same time */
+};
+
+uint64_t
+catch_up_due_ms(const struct catch_up *catch_up,
+    const struct consensus *consensus, uint64_t applied_slot,
+    uint64_t progress_ms)
+{
+	uint64_t since_ms = catch_up->since_ms;
+	unsigned n_doubled = 0;
+
+	if (consensus->newest_slot <= applied_slot ||
+	    catch_up->n_fetches >= FETCHES_MAX)
+		return UINT64_MAX;
+	if (catch_up->n_fetches > 0) {
+		if (progress_ms > since_ms)
+			since_ms = progress_ms;
+		return since_ms + ((uint64_t)SILENCE_MS << catch_up->n_fetches);
+	}
+	if (catch_up->fetched_slot == applied_slot)
+		n_doubled = catch_up->n_empty_fetches < DOUBLED_MAX ? catch_up->n_empty_fetches :
+							     DOUBLED_MAX;
+	return since_ms + ((uint64_t)PAUSE_MS << n_doubled);
+}
+
+uint32_t
+catch_up_begin(struct catch_up *catch_up, const struct consensus *consensus,
+    uint64_t applied_slot)
+{
+	if (catch_up->fetched_slot == applied_slot)
+		catch_up->n_empty_fetches++;
+	else
+		catch_up->n_empty_fetches = 0;
+	catch_up->fetched_slot = applied_slot;
+	catch_up->since_ms = clock_mono_ms();
+	catch_up->n_fetches++;
+	/* Ask first the registrar that reported the slot. If that brought
+	 * nothing, ask all connected ones in turn: most have the slot, too. */
+	if (catch_up->n_empty_fetches == 0 || consensus->n_connected == 0)
+		return consensus->newest_at;
+	return consensus->connected[catch_up->n_empty_fetches % consensus->n_connected];
+}
+
+void
+catch_up_end(struct catch_up *catch_up)
+{
+	require(catch_up->n_fetches > 0);
+	catch_up->n_fetches--;
+	catch_up->since_ms = clock_mono_ms();
+}
+
+void
+catch_up_note(struct catch_up *catch_up, const struct consensus *consensus,
+    uint32_t registrar, uint64_t slot)
+{
+	const struct paxos_membership *now = &consensus->px.membership;
+
+	for (unsigned i = 0; i < now->n_voters; i++) {
+		if (now->voters[i] != registrar)
+			continue;
+		catch_up->shown[i].registrar = registrar;
+		catch_up->shown[i].slot = slot;
+	}
+}
+
+bool
+catch_up_doubts(const struct catch_up *catch_up,
+    const struct consensus *consensus, uint64_t slot,
+    enum catch_up_voters voters)
+{
+	const struct paxos_membership *now = &consensus->px.membership;
+	unsigned n_without = 0;
+
+	for (unsigned i = 0; i < now->n_voters; i++) {
+		uint32_t voter = now->voters[i];
+		if (catch_up->shown[i].registrar == voter &&
+		    catch_up->shown[i].slot >= slot)
+			continue;
+		n_without += voters == CATCH_UP_ALL ||
+		    catch_up->n_empty_fetches < CATCH_UP_RETRIES ||
+		    voter == consensus->px.registrar ||
+		    consensus_is_connected(consensus, voter);
+	}
+	return n_without > now->n_voters / 2;
+}
+
+/*
+ * A bounded history of slots and times. Old marks are thinned out, so an age
+ * of seconds is exact, and one of days is right to within a fifth.
+ */
+
+/* Remove the mark whose neighbors are closest together for their age. */
+static void
+thin_out(struct lag *lag, uint64_t now_ms)
+{
+	struct lag_mark *marks = lag->marks;
+	unsigned best = 1;
+	uint64_t best_ratio = 0;
+
+	for (unsigned i = 1; i + 1 < lag->n; i++) {
+		uint64_t ratio = (now_ms - marks[i + 1].at_ms) /
+		    (marks[i + 1].at_ms - marks[i - 1].at_ms + 1);
+		if (ratio > best_ratio) {
+			best = i;
+			best_ratio = ratio;
+		}
+	}
+	lag->n--;
+	memmove(&marks[best], &marks[best + 1],
+	    (lag->n - best) * sizeof *marks);
+}
+
+void
+lag_note(struct lag *lag, uint64_t slot, uint64_t now_ms)
+{
+	uint64_t at_ms = now_ms;
+
+	while (lag->n > 0 && lag->marks[lag->n - 1].slot >= slot)
+		at_ms = lag->marks[--lag->n].at_ms;
+	if (lag->n == LAG_MARKS_MAX)
+		thin_out(lag, now_ms);
+	lag->marks[lag->n++] = (struct lag_mark){ slot, at_ms };
+}
+
+uint64_t
+lag_age_ms(const struct lag *lag, uint64_t applied_slot, uint64_t now_ms)
+{
+	uint64_t at_ms = now_ms;
+
+	for (unsigned i = lag->n;
+	     i > 0 && lag->marks[i - 1].slot > applied_slot; i--)
+		at_ms = lag->marks[i - 1].at_ms;
+	return now_ms - at_ms;
+}

@@ -1,0 +1,93 @@
+/*
+ * Decides when to fetch slots that other registrars have applied and this one
+ * has not, and from whom. The caller does the fetching. If a registrar is
+ * silent or has nothing to give, another one is asked.
+ *
+ * It also keeps how many slots each voter has shown in these fetches, because
+ * the word of one registrar must neither move this one's time nor replace its
+ * state. The engine thread.
+ */
+#ifndef REPLICA_CATCH_UP_H
+#define REPLICA_CATCH_UP_H
+
+#include "replica/consensus.h"
+
+#include <stdint.h>
+
+struct catch_up {
+	unsigned n_fetches;    /* under way */
+	unsigned n_empty_fetches;       /* fetches in a row that brought no slot */
+	uint64_t fetched_slot; /* applied when the last fetch began */
+	uint64_t since_ms;     /* a fetch last began or ended; monotonic */
+	struct {
+		uint32_t registrar;
+		uint64_t slot;
+	} shown[PAXOS_VOTERS_MAX]; /* in the order of the voters */
+};
+
+/*
+ * When to begin the next fetch; monotonic. UINT64_MAX: no slot is missing, or
+ * enough fetches are under way.
+ * @param progress_ms when a slot was last applied.
+ */
+uint64_t catch_up_due_ms(const struct catch_up *catch_up,
+    const struct consensus *consensus, uint64_t applied_slot,
+    uint64_t progress_ms);
+
+/* A fetch begins. @return the registrar to ask for the slots after
+ * applied_slot. */
+uint32_t catch_up_begin(struct catch_up *catch_up,
+    const struct consensus *consensus, uint64_t applied_slot);
+
+/* A fetch has ended. */
+void catch_up_end(struct catch_up *catch_up);
+
+/* A registrar has sent this slot, or has named it as its last one. */
+void catch_up_note(struct catch_up *catch_up, const struct consensus *consensus,
+    uint32_t registrar, uint64_t slot);
+
+/* Vain fetches until a voter without a connection is away: ten seconds. */
+enum { CATCH_UP_RETRIES = 16 };
+
+enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_PRESENT /* not away */ };
+
+/*
+ * Whether a slot that we lack may be invented: we and the voters that have not
+ * shown it are a quorum.
+ * @param voters which of the others count.
+ */
+bool catch_up_doubts(const struct catch_up *catch_up,
+    const struct consensus *consensus, uint64_t slot,
+    enum catch_up_voters voters);
+
+/*
+ * Turns the lag of a registrar from slots into time: it remembers when this
+ * registrar first knew of each slot. One missing slot can hold a port, so a
+ * count says nothing about how stale the answers are.
+ *
+ * Times come from the monotonic clock, not from the slots, so a wrong wall
+ * clock neither raises an alarm nor hides one. An age is a lower bound: it is
+ * never more than the time since the start of the process. The engine thread.
+ */
+
+enum { LAG_MARKS_MAX = 128 };
+
+/* All zero at first. */
+struct lag {
+	struct lag_mark {
+		uint64_t slot;  /* the slots up to this one were known ... */
+		uint64_t at_ms; /* ... at this time */
+	} marks[LAG_MARKS_MAX]; /* both fields ascend */
+	unsigned n;
+};
+
+/* Note the newest slot that is known to be chosen or proposed. It may be lower
+ * than before, because a proposal can be abandoned. Call this about once a
+ * second. */
+void lag_note(struct lag *lag, uint64_t slot, uint64_t now_ms);
+
+/* The age of the slot after applied_slot; 0 if no such slot is known. */
+uint64_t lag_age_ms(const struct lag *lag, uint64_t applied_slot,
+    uint64_t now_ms);
+
+#endif

@@ -1,0 +1,765 @@
+/*
+ * The way of a change. The functions of the first part stand in the order in
+ * which a request passes through them, from the handler to the answer:
+ *
+ *	engine_submit   the request waits
+ *	engine_run      if another registrar leads, it is forwarded there
+ *	decide_batch    the leader judges what waits: the batch
+ *	propose_batch   the batch becomes the value of the next slot
+ *	engine_step     Paxos makes it durable at a quorum: it is chosen
+ *	apply           it changes the state, and the requests are answered
+ *	engine_publish  readers and secondaries see it
+ *
+ * Values of another leader come by engine_on_message, and slots that this
+ * registrar has missed by engine_on_changeset. Both go on in engine_step. The
+ * engine thread.
+ */
+#include "replica/internal.h"
+
+#include "base/check.h"
+#include "replica/maintenance.h"
+#include "replica/proposal.h"
+#include "replica/trim.h"
+#include "crypto/crypto.h"
+#include "storage/members.h"
+#include "base/sys/clock.h"
+
+#include <string.h>
+
+enum {
+	STORE_RETRY_MS = 5, /* to look again whether the store has caught up */
+	TURN_MS = 5,        /* of judging, then the thread takes new input */
+	SAVE_TICKS = 10,    /* between two savings of the peers' promises */
+};
+
+static void check_disk(struct engine *engine);
+static void check_leader(struct engine *engine);
+static uint64_t ready_ms(const struct engine *engine);
+static bool can_decide(const struct engine *engine);
+static void decide_batch(struct engine *engine);
+static void propose_batch(struct engine *engine);
+static enum status apply(struct engine *engine,
+    const struct paxos_chosen *chosen, struct reason *reason);
+static void forward_waiting(struct engine *engine);
+static void refuse_waiting(struct engine *engine);
+static void fetch_missing(struct engine *engine);
+static void expire_requests(struct engine *engine);
+
+/* The state cannot be read or changed. If the disk has failed, take no more
+ * changes, and go on serving the zone from memory. Otherwise the state is
+ * damaged: end the process, because the next start repairs it. */
+static void
+fail(struct engine *engine, const char *what, enum status status)
+{
+	struct reason reason;
+
+	if (!store_has_failed(engine->replica.store, &reason)) {
+		reason_set(&reason, "%s: %s", what, status_text(status));
+		if (status != ERR_IO)
+			engine->config.fatal(engine->config.arg, reason.text);
+	}
+	consensus_stop(&engine->consensus, ERR_IO, &reason);
+}
+
+/* Do engine_step, for a caller that cannot handle its failure. */
+static void
+step(struct engine *engine, const struct paxos_event *event)
+{
+	struct reason reason = { "" };
+
+	enum status status = engine_step(engine, event, &reason);
+	if (status != OK)
+		fail(engine, reason.text, status);
+}
+
+/* Advance the zone cache by its rule (storage/zone_cache.h). */
+static void
+keep_cache(struct engine *engine)
+{
+	zone_cache_step(&engine->zone_cache);
+	if (zone_cache_is_due(&engine->zone_cache) &&
+	    !state_dir_is_gone(&engine->dir) &&
+	    monitor_has_space(&engine->monitor,
+		image_memory(engine->replica.image).len))
+		zone_cache_begin(&engine->zone_cache);
+}
+
+/* --- a change, from the request to the answer */
+
+void
+engine_submit(struct engine *engine, struct submission *submission)
+{
+	submission->since_ms = clock_mono_ms();
+	queue_append(&engine->requests.waiting, submission);
+}
+
+void
+engine_run(struct engine *engine)
+{
+	struct store *store = engine->replica.store;
+
+	check_disk(engine);
+	if (clock_mono_ms() >= engine->consensus.deadline_ms) {
+		struct paxos_event event = consensus_event(PAXOS_TIMEOUT);
+		step(engine,
+		    consensus_can_write(&engine->consensus) ? &event : NULL);
+	}
+	uint64_t end_ms = clock_mono_ms() + TURN_MS;
+	bool is_over = false;
+	/* at least one batch, even if the process was not running until now */
+	while (!is_over && can_decide(engine)) {
+		decide_batch(engine);
+		is_over = clock_mono_ms() >= end_ms;
+	}
+	engine->retry_ms = UINT64_MAX;
+	/* Ask the store first. Only this thread can put it behind, but its
+	 * writer may catch up between two questions. */
+	if (engine->requests.waiting.first != NULL &&
+	    (store_is_behind(store) || store_has_bulk_waiting(store)))
+		engine->retry_ms = clock_mono_ms() + STORE_RETRY_MS;
+	const uint64_t resume_ms = ready_ms(engine); /* of a paused carrier */
+	if (resume_ms > clock_mono_ms() && resume_ms < engine->retry_ms)
+		engine->retry_ms = resume_ms;
+	if (can_decide(engine))
+		engine->retry_ms = 0;
+	check_leader(engine);
+	forward_waiting(engine);
+	if (!consensus_can_write(&engine->consensus))
+		refuse_waiting(engine);
+	fetch_missing(engine);
+	requests_answer_replicated(&engine->requests, &engine->consensus);
+	expire_requests(engine);
+	keep_cache(engine);
+}
+
+static uint64_t
+ready_ms(const struct engine *engine)
+{
+	return requests_ready_ms(&engine->requests, &engine->batch.fair_share,
+	    engine->requests.waiting.first != NULL &&
+		store_has_bulk_waiting(engine->replica.store));
+}
+
+/* Requests wait while the store has too much to write. If the engine itself
+ * waited for the store, the others would elect a new leader. */
+static bool
+can_decide(const struct engine *engine)
+{
+	struct store *store = engine->replica.store;
+
+	return engine->requests.waiting.first != NULL &&
+	    consensus_can_write(&engine->consensus) &&
+	    paxos_ready(&engine->consensus.px) && !store_is_behind(store) &&
+	    !batch_lacks_reply_cache(&engine->batch) &&
+	    ready_ms(engine) <= clock_mono_ms();
+}
+
+/* Judge what waits, and propose it. */
+static void
+decide_batch(struct engine *engine)
+{
+	struct queue *waiting = &engine->requests.waiting;
+	struct queue paused = { .first = NULL };
+	struct reason reason = { "" };
+
+	if (store_has_bulk_waiting(engine->replica.store))
+		requests_pause(&engine->requests, &paused);
+	engine_prepare(engine);
+	enum status status = batch_fill(&engine->batch, waiting, &reason);
+	queue_push_all(waiting, &paused);
+	if (status != OK)
+		fail(engine, reason.text, status);
+	else if (engine->batch.n > 0)
+		propose_batch(engine);
+}
+
+static void
+propose_batch(struct engine *engine)
+{
+	struct batch *batch = &engine->batch;
+	struct paxos_event event = consensus_event(PAXOS_SUBMIT);
+	struct reason reason = { "" };
+
+	enum status status = batch_encode(batch);
+	if (status != OK) {
+		batch_return(batch, &engine->requests.waiting);
+		fail(engine, "the batch cannot be encoded", status);
+		return;
+	}
+	event.value = batch->value;
+	event.hash = batch->hash;
+	event.time_ms = engine->replica.next.time_ms;
+	status = engine_step(engine, &event, &reason);
+	/* Paxos has not taken it: no quorum answers, or our clock has
+	 * jumped. */
+	if (status == ERR_NOT_LEADER)
+		batch_return(batch, &engine->requests.waiting);
+	else if (status != OK)
+		fail(engine, reason.text, status);
+}
+
+/* A registrar remembers a promise of ours that our disk does not have, or has
+ * heard of another process with our identity. One witness is enough: we may
+ * have made the promise to this registrar only. */
+static void
+mark_lost(struct engine *engine, const struct paxos_event *event)
+{
+	struct reason *lost = &engine->consensus.lost;
+	const struct registrar *witness = event == NULL ||
+		event->kind != PAXOS_RECEIVE ?
+	    NULL :
+	    registrar_by_id(&engine->replica.members, event->message->from);
+
+	reason_set(lost,
+	    "registrar %s remembers more of this one than its own disk does: "
+	    "an old copy of its state directory was put back, or another copy "
+	    "is running; stop all copies, remove this registrar from the "
+	    "cluster, and let one machine join again with an empty directory",
+	    witness != NULL ? witness->name : "(removed since)");
+	state_dir_mark_lost(&engine->dir, lost->text);
+}
+
+enum status
+engine_step(struct engine *engine, const struct paxos_event *event,
+    struct reason *reason)
+{
+	struct replica *replica = &engine->replica;
+	const struct paxos_chosen *chosen = NULL;
+	struct paxos_membership membership;
+
+	enum status status = event == NULL ?
+	    consensus_retry(&engine->consensus, &chosen, reason) :
+	    consensus_receive(&engine->consensus, event, &chosen, reason);
+	while (status == OK && chosen != NULL) {
+		status = apply(engine, chosen, reason);
+		if (status == ERR_IO || status == ERR_CORRUPT)
+			return status; /* the next start remakes the store */
+		if (status != OK) {
+			/* Serve the state before this slot. */
+			consensus_stop(&engine->consensus, status, reason);
+			return OK;
+		}
+		/* A message that confirms one slot may carry a value for the
+		 * next, which can be checked only now. */
+		if (engine->consensus.is_again && engine->received != NULL &&
+		    proposal_check(replica, &engine->consensus.px,
+			engine->received) != OK)
+			engine->consensus.is_again = false;
+		const struct paxos_state state = replica_state(replica);
+		bool is_changed = replica->members_slot == state.slot;
+		if (is_changed)
+			engine_membership(engine, &membership);
+		status = consensus_applied(&engine->consensus, &state,
+		    is_changed ? &membership : NULL, &chosen, reason);
+	}
+	if (engine->consensus.px.fault == PAXOS_STATE_LOST &&
+	    engine->consensus.lost.text[0] == '\0')
+		mark_lost(engine, event);
+	if (status != OK && reason->text[0] == '\0')
+		reason_set(reason, "Paxos cannot go on");
+	return status;
+}
+
+/* Apply a chosen value. If it is the batch, answer its requests; if it is
+ * another one, the requests of the batch are judged again. */
+static enum status
+apply(struct engine *engine, const struct paxos_chosen *chosen,
+    struct reason *reason)
+{
+	struct requests *requests = &engine->requests;
+	struct replica *replica = &engine->replica;
+	struct batch *batch = &engine->batch;
+	struct submission *submission;
+
+	if (batch_is_chosen(batch, &chosen->hash)) {
+		batch_commit(batch, chosen->slot);
+		engine_publish(engine, batch->value);
+		while ((submission = queue_pop(&batch->submissions)) != NULL)
+			requests_answer(requests, submission, chosen->slot,
+			    &engine->consensus);
+		batch_reset(batch);
+	} else {
+		if (replica->next.is_open)
+			batch_return(batch, &requests->waiting);
+		engine_prepare(engine);
+		enum status status = replica_apply(replica, chosen->slot,
+		    &chosen->hash, chosen->value, reason);
+		if (status != OK)
+			return status;
+		engine_publish(engine, chosen->value);
+	}
+	requests_on_applied(requests, replica->at.slot);
+	/* A busy leader has an open candidate at all other times. */
+	keep_cache(engine);
+	return OK;
+}
+
+void
+engine_publish(struct engine *engine, struct blob value)
+{
+	const struct engine_config *config = &engine->config;
+	const struct replica *replica = &engine->replica;
+
+	engine->requests.progress_ms = clock_mono_ms();
+	zone_cache_on_slot(&engine->zone_cache, value.len);
+	if (config->on_cluster != NULL &&
+	    replica->members_slot == replica->at.slot)
+		config->on_cluster(config->arg, &replica->members);
+	if (config->applied != NULL)
+		config->applied(config->arg, replica->at.slot,
+		    replica->at.serial, value);
+	if (config->publish != NULL)
+		config->publish(config->arg, image_current(replica->image),
+		    replica->keys.keyring);
+}
+
+/* --- a change, when another registrar leads */
+
+/* The leader may be broken, or may lie: if it decides nothing, have another one
+ * elected. */
+static void
+check_leader(struct engine *engine)
+{
+	struct requests *requests = &engine->requests;
+
+	if (clock_mono_ms() < requests_stuck_ms(requests) ||
+	    !consensus_can_write(&engine->consensus))
+		return;
+	requests->stuck_ms = clock_mono_ms();
+	struct paxos_event event = consensus_event(PAXOS_STUCK);
+	step(engine, &event);
+}
+
+static void
+forward_waiting(struct engine *engine)
+{
+	const struct engine_config *config = &engine->config;
+	struct requests *requests = &engine->requests;
+	uint32_t leader = consensus_leader(&engine->consensus);
+
+	/* While this registrar cannot write, it does not know who leads. The
+	 * leader may still decide what was forwarded: wait for its result. */
+	if (leader != requests->leader &&
+	    consensus_can_write(&engine->consensus))
+		requests_on_leader(requests, leader);
+	if (!config->votes_alone)
+		monitor_on_leader(&engine->monitor, leader);
+	if (leader == engine->dir.identity.id)
+		return;
+	requests_refuse_forwarded(requests);
+	if (engine->membership_state.now == ENGINE_REMOVED)
+		queue_refuse(&requests->waiting, ERR_CLOSED,
+		    "this registrar was removed from its cluster");
+	if (leader != 0)
+		requests_forward(requests,
+		    consensus_clock_ms(&engine->consensus), config->forward,
+		    config->arg);
+}
+
+void
+engine_on_result(struct engine *engine, uint64_t tag,
+    const struct submission *result)
+{
+	requests_on_result(&engine->requests, tag, result);
+	requests_on_applied(&engine->requests, engine->replica.at.slot);
+}
+
+static void
+expire_requests(struct engine *engine)
+{
+	struct queue *batched = &engine->batch.submissions;
+	bool is_led = engine_is_led(engine);
+
+	requests_expire(&engine->requests, is_led);
+	if (!engine->batch.is_submitted ||
+	    !requests_are_late(&engine->requests, batched, is_led))
+		return;
+	/* Its value may still be chosen. Then it is applied like the value of
+	 * another leader. */
+	batch_drop(&engine->batch);
+	requests_give_up(batched);
+}
+
+void
+engine_cancel(struct engine *engine)
+{
+	struct requests *requests = &engine->requests;
+
+	if (engine->replica.next.is_open)
+		batch_drop(&engine->batch);
+	requests_give_up(&engine->batch.submissions);
+	requests_give_up(&requests->waiting);
+	requests_give_up(&requests->forwarded);
+	requests_give_up(&requests->decided);
+	requests_give_up(&requests->replicating);
+}
+
+/* --- a change, when this registrar cannot write */
+
+/* Pause Paxos while the disk is nearly full: this registrar promises, accepts
+ * and learns nothing then, but serves what it has. */
+static void
+check_disk(struct engine *engine)
+{
+	bool has_space = monitor_check_disk(&engine->monitor);
+	bool is_gone = state_dir_is_gone(&engine->dir);
+	struct reason reason;
+
+	if (is_gone)
+		reason_set(&reason,
+		    "the state in %.200s was removed or moved: if this is the "
+		    "only registrar, run 'e164ctl export' before you stop it; "
+		    "then restore it, or let it join again",
+		    engine->dir.path);
+	if (is_gone || store_has_failed(engine->replica.store, &reason)) {
+		(void)engine_transfer_leadership(engine, 0);
+		consensus_stop(&engine->consensus, ERR_IO, &reason);
+	}
+	engine->batch.disk_free = monitor_space(&engine->monitor);
+	if (!has_space && !engine->consensus.is_paused)
+		(void)engine_transfer_leadership(engine, 0); /* another one may have space */
+	engine->consensus.is_paused = !has_space;
+	if (!has_space)
+		state_dir_halve_ballast(&engine->dir,
+		    engine->config.ballast_bytes);
+}
+
+static void
+refuse_waiting(struct engine *engine)
+{
+	const struct consensus *consensus = &engine->consensus;
+	struct reason reason;
+
+	if (consensus->write_status == OK)
+		reason_set(&reason,
+		    "the disk of %s is nearly full: no changes until there is "
+		    "space",
+		    engine->dir.path);
+	else
+		reason_set(&reason, "this registrar cannot write: %s",
+		    consensus->write_reason.text);
+	/* ERR_FULL tells an import to wait for space. */
+	queue_refuse(&engine->requests.waiting,
+	    consensus->write_status == ERR_IO ? ERR_IO : ERR_FULL, reason.text);
+}
+
+/* --- before a change */
+
+static bool
+tell_busy(void *arg)
+{
+	const struct engine *engine = arg;
+
+	engine->config.busy(engine->config.arg);
+	return false;
+}
+
+void
+engine_prepare(struct engine *engine)
+{
+	const struct engine_config *config = &engine->config;
+	struct reason reason = { "" };
+
+	if (engine->store_trust == STORE_UNKNOWN) {
+		engine->store_trust = STORE_CHECKED;
+		config->progress(config->arg, "checking the store");
+		if (replica_check_store(&engine->replica, tell_busy, engine,
+			&reason) != OK &&
+		    !store_has_failed(engine->replica.store, &reason))
+			config->fatal(config->arg, reason.text);
+	}
+	replica_release(&engine->replica,
+	    config->oldest_slot == NULL ? engine->replica.at.slot :
+					  config->oldest_slot(config->arg));
+}
+
+void
+engine_membership(const struct engine *engine, struct paxos_membership *out)
+{
+	members_to_paxos(out, &engine->replica.members);
+	if (engine->config.votes_alone)
+		*out = (struct paxos_membership){
+			.slot = out->slot,
+			.voters = { engine->dir.identity.id },
+			.n_voters = 1,
+		};
+}
+
+/* --- messages of other registrars */
+
+enum status
+engine_on_message(struct engine *engine, const struct paxos_message *message)
+{
+	struct paxos_event event = consensus_event(PAXOS_RECEIVE);
+	struct paxos_message m = *message;
+	struct reason reason = { "" };
+
+	/* Paxos would ignore it. To check its values we might have to wait for
+	 * the store, which waits for space on the disk. */
+	if (!consensus_can_write(&engine->consensus))
+		return OK;
+	enum status status = proposal_check(&engine->replica,
+	    &engine->consensus.px, &m);
+	if (status != OK)
+		return status == ERR_DIVERGED ? OK : status;
+	event.message = &m;
+	engine->received = &m;
+	status = engine_step(engine, &event, &reason);
+	engine->received = NULL;
+	consensus_note_clock(&engine->consensus, &event);
+	if (status != OK && status != ERR_BAD_VALUE)
+		fail(engine, reason.text, status);
+	return status;
+}
+
+void
+engine_on_disk(struct engine *engine, uint32_t from, uint64_t free_bytes)
+{
+	voter_disks_note(&engine->batch.voter_disks,
+	    &engine->consensus.px.membership, from, free_bytes,
+	    clock_mono_ms());
+}
+
+void
+engine_on_partial_message(struct engine *engine, uint32_t registrar)
+{
+	struct paxos_event event = consensus_event(PAXOS_PARTIAL);
+
+	event.from = registrar;
+	step(engine, &event);
+}
+
+void
+engine_on_connect(struct engine *engine, uint32_t registrar)
+{
+	/* A new connection may mean that the registrar was restarted. */
+	engine_on_disconnect(engine, registrar);
+	consensus_connect(&engine->consensus, registrar);
+}
+
+void
+engine_on_disconnect(struct engine *engine, uint32_t registrar)
+{
+	consensus_disconnect(&engine->consensus, registrar);
+	if (registrar == engine->requests.leader &&
+	    consensus_can_write(&engine->consensus))
+		requests_on_leader(&engine->requests, registrar);
+}
+
+/* --- slots that this registrar has missed */
+
+static uint64_t
+fetch_due_ms(const struct engine *engine)
+{
+	if (engine->config.fetch == NULL || engine_is_removed(engine) ||
+	    !consensus_can_write(&engine->consensus))
+		return UINT64_MAX;
+	return catch_up_due_ms(&engine->catch_up, &engine->consensus,
+	    engine->replica.at.slot, engine->requests.progress_ms);
+}
+
+static void
+fetch_missing(struct engine *engine)
+{
+	uint64_t applied_slot = engine->replica.at.slot;
+
+	if (clock_mono_ms() >= fetch_due_ms(engine))
+		engine->config.fetch(engine->config.arg,
+		    catch_up_begin(&engine->catch_up, &engine->consensus,
+			applied_slot),
+		    applied_slot);
+}
+
+enum status
+engine_on_changeset(struct engine *engine, uint32_t from, struct blob value)
+{
+	struct paxos_event event = consensus_event(PAXOS_LEARNT);
+	const struct store_position *at = &engine->replica.at;
+	struct changeset_header header;
+
+	/* as in engine_on_message; it is fetched again later */
+	if (!consensus_can_write(&engine->consensus))
+		return OK;
+	enum status status = changeset_peek(&header, value);
+	if (status != OK || header.slot <= at->slot)
+		return status;
+	catch_up_note(&engine->catch_up, &engine->consensus, from, header.slot);
+	/* Check all of it: once it is durable it cannot be refused any more. */
+	status = proposal_check_value(&engine->replica, from, header.slot,
+	    value, &header);
+	if (status != OK && status != ERR_DIVERGED)
+		return status;
+	if (header.slot != at->slot + 1)
+		return ERR_STALE;
+	/* The memory of the sender is damaged, or an earlier sender's was, and
+	 * our last slot is wrong. The caller asks others. */
+	if (status == ERR_DIVERGED ||
+	    memcmp(&header.previous, &at->hash, sizeof at->hash) != 0 ||
+	    !digest_equal(&header.before, &at->digest))
+		return ERR_DIVERGED;
+	/* Our clock is wrong, or the sender lies. The next fetch asks another
+	 * registrar. */
+	if (paxos_time_is_wrong(&engine->consensus.px, event.now_ms,
+		event.wall_ms, header.time_ms) &&
+	    catch_up_doubts(&engine->catch_up, &engine->consensus, header.slot,
+		CATCH_UP_ALL))
+		return ERR_STALE;
+	event.slot = header.slot;
+	event.value = value;
+	event.time_ms = header.time_ms;
+	hash_ops_sodium.blake2b(&event.hash, value.data, value.len);
+	step(engine, &event);
+	return OK;
+}
+
+void
+engine_on_fetch_end(struct engine *engine, uint32_t from, uint64_t last_slot)
+{
+	if (last_slot != 0)
+		catch_up_note(&engine->catch_up, &engine->consensus, from,
+		    last_slot);
+	catch_up_end(&engine->catch_up);
+}
+
+/* --- this registrar in its cluster */
+
+static void
+save_membership_state(struct engine *engine)
+{
+	if (engine->replica.members.n > 1)
+		membership_state_save(&engine->membership_state, &engine->consensus,
+		    &engine->replica.members, &engine->dir);
+}
+
+void
+engine_on_removed(struct engine *engine, uint32_t by)
+{
+	if (membership_state_on_removed(&engine->membership_state, &engine->replica.members,
+		engine->dir.identity.id, by))
+		save_membership_state(engine);
+}
+
+bool
+engine_is_removed(const struct engine *engine)
+{
+	return membership_state_is_removed(&engine->membership_state, &engine->replica.members,
+	    engine->dir.identity.id);
+}
+
+enum status
+engine_write_status(const struct engine *engine, struct reason *reason)
+{
+	*reason = engine->consensus.write_reason;
+	return engine->consensus.write_status;
+}
+
+bool
+engine_is_led(const struct engine *engine)
+{
+	return consensus_leader(&engine->consensus) != 0;
+}
+
+bool
+engine_transfer_leadership(struct engine *engine, uint32_t successor)
+{
+	struct paxos_event event = consensus_event(PAXOS_TRANSFER_LEADERSHIP);
+
+	if (engine->consensus.px.role != PAXOS_LEADER ||
+	    !consensus_can_write(&engine->consensus))
+		return false;
+	event.successor = successor;
+	step(engine, &event);
+	return !engine_is_led(engine);
+}
+
+void
+engine_set_address(struct engine *engine,
+    const struct registrar_address *address, const struct hash *key)
+{
+	engine->reconfigure.address = *address;
+	engine->reconfigure.key = *key;
+}
+
+/* --- time */
+
+static uint64_t
+earlier(uint64_t a_ms, uint64_t b_ms)
+{
+	return a_ms < b_ms ? a_ms : b_ms;
+}
+
+uint64_t
+engine_deadline(const struct engine *engine)
+{
+	const struct requests *requests = &engine->requests;
+	uint64_t at_ms = earlier(engine->consensus.deadline_ms,
+	    engine->retry_ms);
+
+	at_ms = earlier(at_ms,
+	    requests_due_ms(requests, &engine->batch.submissions,
+		engine_is_led(engine)));
+	at_ms = earlier(at_ms, fetch_due_ms(engine));
+	if (consensus_can_write(&engine->consensus))
+		at_ms = earlier(at_ms, requests_stuck_ms(requests));
+	/* Requests still wait although another registrar leads: forwarding
+	 * failed, and is tried again. */
+	if (requests->waiting.first != NULL && requests->leader != 0 &&
+	    requests->leader != engine->dir.identity.id)
+		at_ms = earlier(at_ms, requests->forward_ms);
+	return at_ms;
+}
+
+unsigned
+engine_waiting(const struct engine *engine)
+{
+	return requests_count(&engine->requests);
+}
+
+bool
+engine_is_idle(const struct engine *engine)
+{
+	return engine_waiting(engine) == 0 &&
+	    engine->batch.submissions.first == NULL;
+}
+
+void
+engine_tick(struct engine *engine)
+{
+	const struct engine_config *config = &engine->config;
+	struct replica *replica = &engine->replica;
+	struct queue maintenance = { .first = NULL };
+	struct submission *own = NULL;
+
+	trim_when_quiet(engine);
+	check_disk(engine);
+	if (config->send_disk != NULL)
+		config->send_disk(config->arg, engine->batch.disk_free);
+	/* the ballast must not take the space that changes need */
+	if (consensus_can_write(&engine->consensus) &&
+	    monitor_has_space(&engine->monitor, config->ballast_bytes))
+		state_dir_make_ballast(&engine->dir, config->ballast_bytes);
+	membership_state_update(&engine->membership_state, replica, &engine->consensus,
+	    engine->dir.identity.id, config);
+	monitor_check(&engine->monitor, engine->membership_state.now != ENGINE_REMOVED);
+	if (engine->n_ticks++ % SAVE_TICKS == 0 ||
+	    replica->members_slot > engine->ticked_slot)
+		save_membership_state(engine);
+	/* The server keeps connections to removed registrars for a moment, so
+	 * it has to be called again. */
+	if (config->on_cluster != NULL)
+		config->on_cluster(config->arg, &replica->members);
+	enum status status = reconfigure_next(&engine->reconfigure, replica,
+	    &engine->consensus, &engine->dir.identity, engine->ticked_slot,
+	    &own);
+	if (status != OK)
+		fail(engine, "a registrar's record cannot be read", status);
+	if (own != NULL)
+		engine_submit(engine, own);
+	if ((status = maintenance_find_due(engine, &maintenance)) != OK)
+		fail(engine, "the rests cannot be read", status);
+	while ((own = queue_pop(&maintenance)) != NULL)
+		engine_submit(engine, own);
+	if (trim_on_tick(engine) && !replica->next.is_open)
+		engine_prepare(engine); /* frees old versions */
+	engine->ticked_slot = replica->at.slot;
+}

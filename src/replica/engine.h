@@ -1,0 +1,302 @@
+/*
+ * The engine is the only writer of a registrar's state. It owns the state
+ * directory, the journal, the store and the image. It judges requests, lets
+ * Paxos decide them in slots, and applies and publishes each slot.
+ *
+ * It has no thread of its own: the server's engine thread drives it, or
+ * `e164ctl init`. All functions are called from that one thread, except where a
+ * comment says otherwise. doc/architecture.md, "A change", follows a request
+ * through it.
+ */
+#ifndef REPLICA_ENGINE_H
+#define REPLICA_ENGINE_H
+
+#include "base/hash.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "replica/report.h"
+#include "replica/submission.h"
+#include "storage/journal/journal.h"
+#include "paxos/paxos.h"
+#include "model/key.h"
+#include "model/registrar.h"
+#include "crypto/seal.h"
+#include "storage/rebuild.h"
+#include "storage/state_dir.h"
+#include "storage/store/store.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	ENGINE_BATCH_MAX = 512, /* requests in one slot */
+	/* A batch is decided once its parts have so many bytes, ... */
+	ENGINE_BATCH_BYTES = 1024 * 1024,
+	/* ... or so much outcome.work: a tenth of a second. The others elect a
+	 * new leader if this one is silent for PAXOS_WINDOW_MS. */
+	ENGINE_BATCH_WORK = 1 << 15,
+	/* How long a request waits without a leader, and with one. */
+	ENGINE_LEADERLESS_MS = 1500,
+	ENGINE_LED_MS = 15000,
+};
+
+struct engine;
+
+/* Whether this registrar's zone may be served. */
+enum engine_membership_state {
+	ENGINE_CURRENT, /* yes: it is a member, and was up to date lately */
+	ENGINE_EXPIRED, /* no: not up to date for the SOA's EXPIRE */
+	ENGINE_REMOVED, /* no: it was removed from its cluster */
+};
+
+struct engine_config {
+	const char *state;       /* directory */
+	const char *registrar;   /* name in the settings */
+	uint64_t cache_bytes;    /* of Berkeley DB; 0: its default */
+	uint64_t image_bytes;    /* address space for the image */
+	uint64_t ballast_bytes;  /* 0: no ballast */
+	size_t segment_len;      /* of the journal; 0: its default */
+	uint64_t low_disk_bytes; /* with less free, ERR_FULL; 0: never */
+	bool is_sha1_allowed;    /* use TSIG keys for hmac-sha1 */
+	struct key_use
+	    *key_use; /* notes the keys of applied slots; may be NULL */
+	/* Decide without other registrars: only for the first slot of a cluster,
+	 * and for `e164ctl recover`. */
+	bool votes_alone;
+	struct corruption
+	    *corruption; /* out: what engine_open has found; may be NULL */
+
+	/* Show readers a new version and the keys that go with it. */
+	void (*publish)(void *arg, const struct image_version *version,
+	    const struct keyring *keyring);
+	/* A slot was applied; called just before `publish`. The value lives
+	 * until this returns. May be NULL. */
+	void (*applied)(void *arg, uint64_t slot, uint32_t serial,
+	    struct blob value);
+	/* Read the value of an applied slot, as history_view does (rules/rules.h).
+	 * NULL: from the journal, which may lack the last one. */
+	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
+	    struct blob *value);
+	/* The slot of the oldest version that anybody may still read. */
+	uint64_t (*oldest_slot)(void *arg);
+	/* Send a message to another registrar; it may be lost. NULL: there are
+	 * no others. */
+	void (*send)(void *arg, uint32_t to,
+	    const struct paxos_message *message);
+	/* Forward a request to the leader, whose answer goes to
+	 * engine_on_result. @return OK; otherwise it was not sent: the engine
+	 * tries again soon. */
+	enum status (*forward)(void *arg, uint32_t to, uint64_t tag,
+	    const struct request *request);
+	/* Tell the other registrars how many bytes this one may still write;
+	 * they call engine_on_disk. May be NULL. */
+	void (*send_disk)(void *arg, uint64_t free_bytes);
+	/* Fetch the changesets after this slot from a registrar. Give each to
+	 * engine_on_changeset, then call engine_on_fetch_end. May be NULL. */
+	void (*fetch)(void *arg, uint32_t from, uint64_t after_slot);
+	/* The registrars of the cluster, after each change and about once a
+	 * second. May be NULL. */
+	void (*on_cluster)(void *arg, const struct registrar_table *members);
+	/* The standing has changed; engine_open may call it. May be NULL. */
+	void (*on_membership_state)(void *arg, enum engine_membership_state membership_state);
+	/* The state is damaged, and the process has to end: must not return. */
+	void (*fatal)(void *arg, const char *why);
+	/* Called now and then during long work: the thread is alive. May be
+	 * NULL. */
+	void (*busy)(void *arg);
+	/* Reports the step under way while the engine opens, for a log line.
+	 * May be NULL. */
+	void (*progress)(void *arg, const char *what);
+	void *arg; /* of all of these */
+};
+
+/*
+ * Open a registrar's state: recover, check and replay it.
+ * @return OK; as state_dir_open, store_open, journal_open, with reason;
+ * ERR_DIVERGED: journal and store do not belong together; ERR_REFUSED: this
+ * registrar was removed from its cluster. After a failure nothing that was
+ * acknowledged has changed.
+ */
+MUST_CHECK enum status engine_open(struct engine **out,
+    const struct engine_config *config, struct reason *reason);
+
+/*
+ * The same for a directory that is open already, and may have no slot yet.
+ * @param dir now belongs to the engine, also after a failure.
+ * @return as engine_open.
+ */
+MUST_CHECK enum status engine_open_dir(struct engine **out,
+    const struct engine_config *config, struct state_dir *dir,
+    struct reason *reason);
+
+/* Write everything to disk and close. No request may wait for an answer. */
+void engine_close(struct engine *engine);
+
+/*
+ * Read the receipts of the last minutes from the journal. Call it once, before
+ * the first signed request; queries can be answered meanwhile.
+ * @return OK; ERR_CORRUPT: restart, which repairs the journal from a peer;
+ * ERR_BUSY, ERR_FULL, ERR_IO: no file can be opened now, the disk is full or
+ * fails, or damaged receipts have to expire: call it again later. With reason.
+ */
+MUST_CHECK enum status engine_load_reply_cache(struct engine *engine,
+    struct reason *reason);
+
+/* Whether engine_load_reply_cache has succeeded. Any thread. */
+bool engine_is_started(const struct engine *engine);
+
+/* Whether the time has gone back, so that engine_load_reply_cache must be called
+ * again. */
+bool engine_lacks_reply_cache(const struct engine *engine);
+
+/* The guard of the wall clock. Any thread may call it. */
+struct clock_guard *engine_clock_guard(struct engine *engine);
+
+/*
+ * Read and check the whole store, unless the start has done so. Changes go on
+ * meanwhile. A damaged store ends the process through config.fatal, and the
+ * next start makes it again. Any thread may call it, once.
+ * @param should_stop asked again and again whether to give up.
+ */
+void engine_check_store(struct engine *engine, bool (*should_stop)(void *arg),
+    void *arg);
+
+/* --- requests */
+
+/* Submit a request. It belongs to the engine until its done() is called: once
+ * it is decided and visible here, or cannot be decided. */
+void engine_submit(struct engine *engine, struct submission *submission);
+
+/*
+ * Do what can be done now: judge waiting requests, propose them, answer what is
+ * decided. Call it after each input, and at engine_deadline. It returns after
+ * some milliseconds even if more requests wait: submit what has come meanwhile,
+ * because fair_share may let it go first. If the state is damaged, the process
+ * ends through config.fatal.
+ */
+void engine_run(struct engine *engine);
+
+/* When to call engine_run next, if there is no input before; monotonic. */
+uint64_t engine_deadline(const struct engine *engine);
+
+/* Look after disk, memory and cluster. Call it about once a second, and
+ * engine_run after it. */
+void engine_tick(struct engine *engine);
+
+/* The number of requests that wait here or at the leader. */
+unsigned engine_waiting(const struct engine *engine);
+
+/* Whether no request waits for an answer. */
+bool engine_is_idle(const struct engine *engine);
+
+/* Answer all requests that wait: their results are not known. For a caller that
+ * closes the engine and does not want to wait for a failed journal. */
+void engine_cancel(struct engine *engine);
+
+/* --- other registrars; call engine_run after each of these */
+
+/* A connection to a registrar was made, or has ended. */
+void engine_on_connect(struct engine *engine, uint32_t registrar);
+void engine_on_disconnect(struct engine *engine, uint32_t registrar);
+
+/* A message has come. It is ignored while this registrar cannot write.
+ * @return OK; ERR_BAD_VALUE: no correct registrar sends this: close the
+ * connection. */
+MUST_CHECK enum status engine_on_message(struct engine *engine,
+    const struct paxos_message *message);
+
+/* Part of a long message has come, and the rest is on its way. */
+void engine_on_partial_message(struct engine *engine, uint32_t registrar);
+
+/* Another registrar has reported how many bytes it may still write. */
+void engine_on_disk(struct engine *engine, uint32_t from, uint64_t free_bytes);
+
+/* The leader has answered a forwarded request.
+ * @param result its status, outcome, slot and n_changed count. */
+void engine_on_result(struct engine *engine, uint64_t tag,
+    const struct submission *result);
+
+/*
+ * A changeset has come that config.fetch asked for. One that is applied already
+ * is ignored, and so are all while this registrar cannot write.
+ * @return OK; ERR_MALFORMED; ERR_STALE: it is not the one after the applied
+ * slot, or it is dated ahead and too few voters have shown it yet;
+ * ERR_DIVERGED: it does not follow from this registrar's state: ask
+ * others, and if they send the same, fetch the whole state.
+ */
+MUST_CHECK enum status engine_on_changeset(struct engine *engine, uint32_t from,
+    struct blob value);
+
+/* A fetch has ended that config.fetch began.
+ * @param last_slot that the registrar says it has; 0: it has not answered. */
+void engine_on_fetch_end(struct engine *engine, uint32_t from,
+    uint64_t last_slot);
+
+/* Whether this registrar may replace its state by that of another one. It may
+ * not while it is in a quorum of connected voters that have shown no more. */
+bool engine_may_fetch_state(const struct engine *engine);
+
+/* Registrar `by` says that this one was removed from the cluster. The engine
+ * believes a majority of the other voters; see membership_state_on_removed. */
+void engine_on_removed(struct engine *engine, uint32_t by);
+
+/* Let another registrar lead. @param successor its id; 0: any.
+ * @return false: this one does not lead, or is alone. Otherwise call engine_run
+ * until engine_is_led. */
+bool engine_transfer_leadership(struct engine *engine, uint32_t successor);
+
+/* Whether a leader is known. */
+bool engine_is_led(const struct engine *engine);
+
+/* Whether this registrar was removed from its cluster, which is for good. */
+bool engine_is_removed(const struct engine *engine);
+
+/* Whether the engine can still write to its journal.
+ * @return OK; an error, with reason: the journal failed, and the engine takes
+ * no changes. After a failed sync that is so until the next start. */
+MUST_CHECK enum status engine_write_status(const struct engine *engine,
+    struct reason *reason);
+
+/* Tell the engine this registrar's address and key. If its record in the state
+ * has others, engine_tick has the record changed. */
+void engine_set_address(struct engine *engine,
+    const struct registrar_address *address, const struct hash *key);
+
+/* --- what others may see */
+
+/* Where the state is, and how the cluster is. */
+void engine_status(const struct engine *engine, struct engine_status *out);
+
+/* Add what the engine measures. Any thread may call it. */
+void engine_measurements(const struct engine *engine, struct engine_measurements *out);
+
+/* Update a picture of the cluster. @param out zeroed before the first call. */
+void engine_cluster(const struct engine *engine, struct engine_cluster *out);
+
+/* Copy receipts for a registrar that fetches the whole state: see
+ * reply_cache_write. */
+void engine_reply_cache(const struct engine *engine, unsigned *at,
+    struct arena *arena, struct blob *out);
+
+/* The keys and signing clock of a version that the caller may read; they live
+ * as long as it. NULL: the zone is not signed. Any thread may call this. */
+const struct signing *engine_signing(const struct engine *engine,
+    const struct image_version *version);
+
+/* Parts of the engine; they live as long as it does. */
+const struct registrar_table *engine_members(const struct engine *engine);
+const struct image_version *engine_version(const struct engine *engine);
+const struct keyring *engine_keyring(const struct engine *engine);
+struct store *engine_store(struct engine *engine);
+struct journal *engine_journal(struct engine *engine);
+const struct identity *engine_identity(const struct engine *engine);
+const struct cluster_secrets *engine_secrets(const struct engine *engine);
+
+/* The public wrapping key of this registrar, as derived from tls.pem:
+ * WRAPPING_KEY_LEN bytes. Any thread. */
+const uint8_t *engine_wrapping_key(const struct engine *engine);
+
+/* As state_dir_is_gone. Any thread may call it. */
+bool engine_is_state_gone(const struct engine *engine);
+
+#endif

@@ -1,0 +1,65 @@
+/* The counts of history_quota.h. The engine thread. */
+#include "replica/history_quota.h"
+
+#include <string.h>
+
+enum {
+	HOUR_MS = 3600 * 1000,
+	DAY_HOURS = 24,
+	TRANSACTION_BYTES = 64, /* time, sender and place of a part */
+	COPIES = 2,      /* an event is kept in its part, and in an index */
+};
+
+static void
+age(struct history_quota *quota, uint64_t now_ms)
+{
+	for (; quota->hour < now_ms / HOUR_MS; quota->hour++) {
+		for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
+			struct daily_usage *use = &quota->carriers[i].use;
+			use->history_bytes -= use->history_bytes / DAY_HOURS;
+			use->written_bytes -= use->written_bytes / DAY_HOURS;
+		}
+	}
+}
+
+/* The place of a carrier; if it has none, the place with the least bytes. */
+static size_t
+place_of(const struct history_quota *quota, const char *ocn)
+{
+	size_t min = 0;
+
+	for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
+		if (memcmp(quota->carriers[i].ocn, ocn, OCN_LEN) == 0)
+			return i;
+		if (quota->carriers[i].use.written_bytes <
+		    quota->carriers[min].use.written_bytes)
+			min = i;
+	}
+	return min;
+}
+
+void
+history_quota_charge(struct history_quota *quota, const struct transaction *transaction,
+    uint64_t now_ms)
+{
+	const char *ocn = transaction->actor.ocn;
+
+	if (transaction->actor.role != ROLE_CARRIER || transaction->events.len == 0)
+		return;
+	struct daily_usage use = history_quota_usage(quota, ocn, now_ms);
+	size_t at = place_of(quota, ocn);
+	use.history_bytes += TRANSACTION_BYTES + COPIES * transaction->events.len;
+	use.written_bytes += transaction_len(transaction);
+	memcpy(quota->carriers[at].ocn, ocn, OCN_LEN);
+	quota->carriers[at].use = use;
+}
+
+struct daily_usage
+history_quota_usage(struct history_quota *quota, const char *ocn, uint64_t now_ms)
+{
+	age(quota, now_ms);
+	size_t at = place_of(quota, ocn);
+	return memcmp(quota->carriers[at].ocn, ocn, OCN_LEN) == 0 ?
+	    quota->carriers[at].use :
+	    (struct daily_usage){ 0 };
+}

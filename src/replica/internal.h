@@ -1,0 +1,91 @@
+/*
+ * The parts of the engine. Only engine.c, maintenance.c, open.c, report.c and trim.c
+ * see all of them. Each part gets what it needs, and calls none of these.
+ *
+ *	engine.c     takes requests, messages and time, and moves the work from
+ *	  |          one part to the next
+ *	  |-- requests   requests that wait  -> the leader, or the batch
+ *	  |-- batch      judges them         -> a value for the next slot
+ *	  |-- consensus  decides             -> a chosen value
+ *	  |-- replica    applies it          -> a version for readers
+ *	  `-- catch_up, standing, reconfigure, aging_expiry, monitor, zone_cache
+ *	                                                       once a second
+ *
+ * The engine thread.
+ */
+#ifndef REPLICA_INTERNAL_H
+#define REPLICA_INTERNAL_H
+
+#include "replica/batch.h"
+#include "replica/catch_up.h"
+#include "replica/consensus.h"
+#include "replica/engine.h"
+#include "replica/monitor.h"
+#include "replica/reconfigure.h"
+#include "replica/requests.h"
+#include "replica/aging_expiry.h"
+#include "replica/signing_clock.h"
+#include "replica/membership_state.h"
+#include "storage/rebuild.h"
+#include "storage/replica.h"
+#include "storage/zone_cache.h"
+
+/* Whether the store's files can be trusted. */
+enum store_trust {
+	STORE_CHECKED, /* all of it was read in this run, and is sound */
+	STORE_COMPLETE,   /* the last process left it whole: check it in time */
+	STORE_UNKNOWN, /* check it before the first change */
+};
+
+struct engine {
+	struct engine_config config;
+	struct state_dir dir;
+	struct replica replica;
+	struct consensus consensus;
+	struct batch batch;
+	struct requests requests;
+	struct catch_up catch_up;
+	struct membership_state membership_state;
+	struct reconfigure reconfigure;
+	struct aging_expiry aging_expiry;
+	struct signing_clock signing_clock;
+	struct clock_guard clock_guard;
+	struct monitor monitor;
+	struct zone_cache zone_cache;
+	struct rebuild rebuild;
+	struct paxos_message *received; /* while Paxos processes it */
+	struct corruption corruption;           /* unless config.damage is given */
+	_Atomic bool is_started;        /* the receipts are loaded */
+	_Atomic enum store_trust store_trust;
+	bool is_open;        /* engine_open has succeeded */
+	uint64_t started_ms; /* wall clock */
+	uint64_t retry_ms;   /* judge what still waits; monotonic */
+
+	uint64_t ticked_slot;  /* applied at the last tick; 0: none yet */
+	uint64_t trimmed_slot; /* applied when memory was last given back */
+	unsigned n_ticks;
+
+	/* shared with the trim thread, and served at each tick: */
+	_Atomic uint64_t clock_ms;       /* since 1970; 0: nothing expires */
+	_Atomic uint32_t segment_to_end; /* of the journal; 0: none */
+	_Atomic bool is_image_expired;   /* remove its file */
+};
+
+/* Feed an event to Paxos, and apply what it chooses.
+ * @return as consensus_receive, replica_apply. */
+MUST_CHECK enum status engine_step(struct engine *engine,
+    const struct paxos_event *event, struct reason *reason);
+
+/* Before a change: check the store if that is still to be done, and free
+ * versions that nobody reads. */
+void engine_prepare(struct engine *engine);
+
+/* Show the slot that was just applied to readers and secondaries.
+ * @param value its changeset. */
+void engine_publish(struct engine *engine, struct blob value);
+
+/* The registrars that vote on the slot after the applied one. */
+void engine_membership(const struct engine *engine,
+    struct paxos_membership *out);
+
+#endif

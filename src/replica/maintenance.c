@@ -1,0 +1,35 @@
+/*
+ * Asks each part that has periodic work for its next request. The engine
+ * thread.
+ */
+#include "replica/maintenance.h"
+
+#include "replica/internal.h"
+
+enum status
+maintenance_find_due(struct engine *engine, struct queue *out)
+{
+	const struct identity *self = &engine->dir.identity;
+	const struct replica *replica = &engine->replica;
+	const struct clock_state *clock = &engine->monitor.clock;
+	const bool leads = consensus_leader(&engine->consensus) == self->id;
+
+	engine->batch.may_rewind = leads && clock->is_confirmed;
+	if (!leads || !paxos_is_settled(&engine->consensus.px))
+		return OK;
+	const uint64_t now_ms = batch_time_ms(&engine->batch);
+	/* Any slot takes the time back, even that of an empty request. */
+	if (now_ms < replica->at.time_ms)
+		queue_append(out, submission_create_own(self->registrar));
+	struct submission *own = signing_clock_next(&engine->signing_clock,
+	    replica, self, now_ms);
+	if (own != NULL)
+		queue_append(out, own);
+	if (!clock->is_trusted)
+		return OK;
+	enum status status = aging_expiry_next(&engine->aging_expiry, replica,
+	    self, &own);
+	if (own != NULL)
+		queue_append(out, own);
+	return status;
+}

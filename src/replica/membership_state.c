@@ -1,0 +1,165 @@
+/*
+ * Removal from the cluster, and expiry of the zone (RFC 1035 3.3.13). The engine
+ * thread.
+ */
+#include "replica/membership_state.h"
+
+#include "dns/rdata.h"
+#include "model/soa.h"
+#include "base/sys/clock.h"
+
+/* A week, even if the SOA says more. */
+static const uint64_t EXPIRE_MAX_MS = (uint64_t)7 * 86400 * 1000;
+
+enum status
+membership_state_load(struct membership_state *membership_state, const struct state_dir *dir,
+    struct reason *reason)
+{
+	struct peer_memory *memory = &membership_state->memory;
+	uint64_t now_ms = clock_wall_ms();
+
+	enum status status = peer_memory_load(memory, dir, reason);
+	if (memory->quorum_ms > now_ms) /* the clock was wrong, then or now */
+		memory->quorum_ms = now_ms;
+	membership_state->wall_ms = now_ms - clock_mono_ms();
+	return status;
+}
+
+void
+membership_state_save(struct membership_state *membership_state, const struct consensus *consensus,
+    const struct registrar_table *members, const struct state_dir *dir)
+{
+	struct peer_memory *memory = &membership_state->memory;
+
+	if (consensus->px.registrar != 0) /* Paxos was started */
+		memory->n = paxos_memories(&consensus->px, memory->rows);
+	memory->n_contacts = 0;
+	for (unsigned i = 0; i < members->n; i++) {
+		const struct registrar_record *row = &members->rows[i].record;
+		if (row->id != dir->identity.id && row->peer.len != 0)
+			memory->contacts[memory->n_contacts++] =
+			    (struct peer_contact){ row->id, row->key,
+				    row->peer };
+	}
+	peer_memory_save(memory, dir);
+}
+
+bool
+membership_state_is_removed(const struct membership_state *membership_state,
+    const struct registrar_table *members, uint32_t registrar)
+{
+	return membership_state->memory.is_removed ||
+	    registrar_by_id(members, registrar) == NULL;
+}
+
+static bool
+has_said_removed(const struct membership_state *membership_state, uint32_t registrar)
+{
+	for (unsigned i = 0; i < membership_state->n_removed_by; i++) {
+		if (membership_state->removed_by[i] == registrar)
+			return true;
+	}
+	return false;
+}
+
+bool
+membership_state_on_removed(struct membership_state *membership_state,
+    const struct registrar_table *members, uint32_t registrar, uint32_t by)
+{
+	unsigned n_others = 0;
+	unsigned n_say = 0;
+
+	if (membership_state->n_removed_by == PAXOS_PEERS_MAX)
+		membership_state->n_removed_by = 0; /* they will say it again */
+	if (!has_said_removed(membership_state, by))
+		membership_state->removed_by[membership_state->n_removed_by++] = by;
+	for (unsigned i = 0; i < members->n; i++) {
+		const struct registrar_record *other = &members->rows[i].record;
+		if (other->state != REGISTRAR_VOTER || other->id == registrar)
+			continue;
+		n_others++;
+		n_say += has_said_removed(membership_state, other->id);
+	}
+	unsigned enough = membership_state->now == ENGINE_EXPIRED ? 1 :
+							    n_others / 2 + 1;
+	membership_state->memory.is_removed |= n_say >= enough;
+	return membership_state->memory.is_removed;
+}
+
+/* How long the zone may be served without news of a quorum: EXPIRE of its SOA
+ * record. */
+static uint64_t
+expire_ms(const struct replica *replica)
+{
+	struct arena arena;
+	struct node apex;
+	struct blob soa;
+	uint64_t ms = 0;
+
+	arena_init(&arena);
+	image_get(image_current(replica->image), (struct blob){ .data = NULL },
+	    &arena, &apex);
+	if (rrset_only(apex.rrsets, TYPE_SOA, &soa) == OK)
+		ms = (uint64_t)soa_expire(soa) * 1000;
+	arena_fini(&arena);
+	return ms < EXPIRE_MAX_MS ? ms : EXPIRE_MAX_MS;
+}
+
+/* Whether this registrar has all slots that the leader has. Under load one is
+ * always on its way, so those of the last update are enough. */
+static bool
+has_caught_up(struct membership_state *membership_state, const struct consensus *consensus,
+    uint64_t applied_slot)
+{
+	bool is_led = consensus_leader(consensus) != 0;
+	uint64_t earlier = membership_state->missing_slot;
+
+	membership_state->missing_slot = is_led ? consensus->newest_slot : 0;
+	return (is_led && consensus->newest_slot <= applied_slot) ||
+	    (earlier != 0 && earlier <= applied_slot);
+}
+
+static enum engine_membership_state
+find_membership_state(struct membership_state *membership_state, const struct replica *replica,
+    const struct consensus *consensus, uint32_t registrar)
+{
+	struct peer_memory *memory = &membership_state->memory;
+	uint64_t now_ms = clock_wall_ms();
+	uint64_t wall_ms = now_ms - clock_mono_ms();
+
+	/* If the wall clock was set, the time of the last quorum moves
+	 * along. */
+	if (memory->quorum_ms != 0)
+		memory->quorum_ms += wall_ms - membership_state->wall_ms;
+	membership_state->wall_ms = wall_ms;
+	if (membership_state_is_removed(membership_state, &replica->members, registrar))
+		return ENGINE_REMOVED;
+	/* A registrar without others is a quorum, even if it cannot write. */
+	if (has_caught_up(membership_state, consensus, replica->at.slot) ||
+	    replica->members.n == 1) {
+		memory->quorum_ms = now_ms;
+		return ENGINE_CURRENT;
+	}
+	/* Without the file, the last slot is the last sign of a quorum. */
+	if (memory->quorum_ms == 0)
+		memory->quorum_ms = replica->at.time_ms < now_ms ?
+		    replica->at.time_ms :
+		    now_ms;
+	/* A longer EXPIRE among the missing slots does not end the expiry. */
+	return membership_state->now == ENGINE_EXPIRED ||
+		now_ms > memory->quorum_ms + expire_ms(replica) ?
+	    ENGINE_EXPIRED :
+	    ENGINE_CURRENT;
+}
+
+void
+membership_state_update(struct membership_state *membership_state, const struct replica *replica,
+    const struct consensus *consensus, uint32_t registrar,
+    const struct engine_config *config)
+{
+	enum engine_membership_state before = membership_state->now;
+
+	membership_state->now = find_membership_state(membership_state, replica, consensus, registrar);
+	if (membership_state->now != before && config->on_membership_state != NULL)
+		config->on_membership_state(config->arg, membership_state->now);
+}

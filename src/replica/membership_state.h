@@ -1,0 +1,58 @@
+/*
+ * Whether this registrar still belongs to its cluster, and whether its zone is
+ * recent enough to be served. A registrar that was removed while it was down
+ * cannot learn this from the log, as nobody sends it slots any more: other
+ * registrars tell it. The engine thread.
+ */
+#ifndef REPLICA_MEMBERSHIP_STATE_H
+#define REPLICA_MEMBERSHIP_STATE_H
+
+#include "replica/consensus.h"
+#include "replica/engine.h"
+#include "storage/peer_memory.h"
+#include "storage/replica.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct membership_state {
+	struct peer_memory memory; /* also in a file, for the next start */
+	uint32_t removed_by[PAXOS_PEERS_MAX]; /* say that we were removed */
+	unsigned n_removed_by;
+	uint64_t wall_ms; /* wall clock minus monotonic, at the last update */
+	uint64_t missing_slot; /* the leader's, at the last update; 0: none */
+	enum engine_membership_state now;
+};
+
+/* Load what the last process saved. @return as peer_memory_load. */
+MUST_CHECK enum status membership_state_load(struct membership_state *membership_state,
+    const struct state_dir *dir, struct reason *reason);
+
+/* Save it for the next start. */
+void membership_state_save(struct membership_state *membership_state, const struct consensus *consensus,
+    const struct registrar_table *members, const struct state_dir *dir);
+
+/* Whether this registrar was removed. This is for good: no id is used twice. */
+bool membership_state_is_removed(const struct membership_state *membership_state,
+    const struct registrar_table *members, uint32_t registrar);
+
+/*
+ * Registrar `by` says that this one was removed. One could be wrong, so a
+ * majority of the other voters known here has to say it. If this registrar is
+ * ENGINE_EXPIRED all of them may have left, and one is enough.
+ * @return whether it counts as removed now.
+ */
+bool membership_state_on_removed(struct membership_state *membership_state,
+    const struct registrar_table *members, uint32_t registrar, uint32_t by);
+
+/*
+ * Work out the present standing, and report a change to config->on_membership_state.
+ * The zone expires if this registrar has not had all of a leader's slots for
+ * the SOA's EXPIRE; to hear a leader is not enough. Call this before the first
+ * query, and then about once a second.
+ */
+void membership_state_update(struct membership_state *membership_state, const struct replica *replica,
+    const struct consensus *consensus, uint32_t registrar,
+    const struct engine_config *config);
+
+#endif

@@ -1,0 +1,68 @@
+/*
+ * Logs what an operator should know before it does harm: a disk or an image
+ * that fills up, a slow disk, clocks that disagree, a cluster without a leader.
+ * One line each time that such a condition begins. The engine thread.
+ */
+#ifndef REPLICA_MONITOR_H
+#define REPLICA_MONITOR_H
+
+#include "replica/clock_guard.h"
+#include "replica/consensus.h"
+#include "replica/catch_up.h"
+#include "storage/replica.h"
+#include "storage/state_dir.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct monitor {
+	const struct replica *replica;
+	const struct consensus *consensus;
+	const struct state_dir *dir;
+	struct clock_guard *clock_guard; /* each check updates it */
+	uint64_t low_disk_bytes;         /* as in engine_config */
+	uint64_t cache_bytes;            /* as in engine_config */
+	bool is_disk_low;
+	uint64_t logged_ms; /* that nothing can be written; monotonic */
+	bool is_image_low;
+	struct image_carrier largest; /* takes most, at the last check */
+	bool is_largest_full;         /* it has used up its share */
+	bool is_ahead;                /* the last slot is dated in the future */
+	bool is_skewed;               /* our clock differs from the cluster's */
+	bool is_slow;                 /* the disk */
+	uint32_t leader;              /* last logged; 0: none */
+	unsigned n_leaderless;        /* checks in a row without a leader */
+	uint64_t n_leaders;           /* that were logged */
+	struct lag lag;
+	/* at the last check: */
+	struct clock_state clock;
+	int64_t skew_ms;   /* the cluster's clock minus ours; 0: not known */
+	uint64_t ahead_ms; /* of the last slot, against the cluster's clock */
+};
+
+/*
+ * Whether there is too little space. Once this is so, an eighth more than
+ * needed has to be free before it ends: what is being written moves the free
+ * space up and down, and would log a line each second.
+ * @param was_low the last result.
+ */
+bool monitor_is_low(bool was_low, uint64_t free_bytes, uint64_t needed_bytes);
+
+/* Check everything except the disk's space. Call this about once a second.
+ * @param is_member of a cluster, so that there should be a leader. */
+void monitor_check(struct monitor *monitor, bool is_member);
+
+/* Check the disk's space. @return whether changes may be taken. */
+bool monitor_check_disk(struct monitor *monitor);
+
+/* How many bytes may still be written before changes stop. Any thread may call
+ * it. */
+uint64_t monitor_space(const struct monitor *monitor);
+
+/* Whether the disk has space for so many bytes more. Any thread may call it. */
+bool monitor_has_space(const struct monitor *monitor, uint64_t more);
+
+/* Log who leads if it is another registrar than before. */
+void monitor_on_leader(struct monitor *monitor, uint32_t leader);
+
+#endif

@@ -1,0 +1,492 @@
+/*
+ * Opens an engine, in this order: directory, secrets, store, image, journal,
+ * consensus; and closes it. State that does not fit together is refused, never
+ * repaired. One thread.
+ */
+#include "replica/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "storage/repair.h"
+#include "storage/snapshot_file.h"
+#include "base/sys/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void
+tell(const struct engine *engine, const char *what)
+{
+	engine->config.progress(engine->config.arg, what);
+}
+
+/* Take the image from its file, or make it from the store. */
+static enum status
+load_image(struct engine *engine, struct reason *reason)
+{
+	const struct journal_config journal = rebuild_journal(&engine->rebuild);
+	struct replica *replica = &engine->replica;
+
+	enum status status = replica_init(replica,
+	    (size_t)engine->config.image_bytes, reason);
+	if (status != OK)
+		return status;
+	if (zone_cache_load(&engine->zone_cache, &journal)) {
+		engine->store_trust = store_is_complete(replica->store) ?
+		    STORE_COMPLETE :
+		    STORE_UNKNOWN;
+		return OK;
+	}
+	tell(engine, "making the image from the store");
+	return replica_load_image(replica, reason);
+}
+
+/* The journal has a slot that the store lacks. */
+static enum status
+on_replay(void *arg, uint64_t slot, struct hash hash, struct blob value)
+{
+	struct engine *engine = arg;
+	struct reason reason = { "" };
+
+	if (engine->consensus.write_status != OK)
+		return OK; /* an earlier slot could not be applied */
+	engine_prepare(engine);
+	enum status status = replica_apply(&engine->replica, slot, &hash, value,
+	    &reason);
+	if (status == ERR_IO || status == ERR_CORRUPT)
+		tell(engine, reason.text);
+	else if (status != OK)
+		consensus_stop(&engine->consensus, status, &reason);
+	else
+		engine_publish(engine, value);
+	return status == ERR_IO || status == ERR_CORRUPT ? status : OK;
+}
+
+static enum status
+open_journal(struct engine *engine, struct paxos_durable *durable,
+    struct arena *arena, struct reason *reason)
+{
+	const struct journal_config config = rebuild_journal(&engine->rebuild);
+	const struct store_position *at = &engine->replica.at;
+	struct changeset_header header;
+
+	tell(engine, "reading the journal");
+	enum status status = journal_open(&engine->consensus.journal, &config,
+	    arena, at->slot, on_replay, engine, durable, reason);
+	/* Journal and mark agree, or rebuild_store would have failed. */
+	engine->rebuild.corruption->is_rolled_back = status == ERR_STATE_LOST;
+	(void)rebuild_note(&engine->rebuild, status);
+	/* Without consensus the registrar serves the state before the slot that
+	 * cannot be applied, and takes no changes. */
+	if (status != OK || engine->consensus.write_status != OK)
+		return status;
+	if (durable->accepted.is_set) {
+		status = changeset_peek(&header, durable->accepted.value);
+		if (status != OK) {
+			reason_set(reason,
+			    "the changeset that was accepted last is %s",
+			    status_text(status));
+			return status;
+		}
+		durable->accepted.digest = digest_hash(&header.before);
+	}
+	if (durable->applied_slot == at->slot &&
+	    memcmp(&durable->applied_hash, &at->hash, sizeof at->hash) == 0)
+		return OK;
+	reason_set(reason,
+	    "the journal ends at slot %llu and the store at slot %llu: they do "
+	    "not belong together",
+	    (unsigned long long)durable->applied_slot,
+	    (unsigned long long)at->slot);
+	return ERR_DIVERGED;
+}
+
+static enum status
+start_consensus(struct engine *engine, const struct paxos_durable *durable,
+    struct reason *reason)
+{
+	struct consensus *consensus = &engine->consensus;
+	struct paxos_membership membership;
+	struct paxos_event event = consensus_event(PAXOS_START);
+	struct paxos_start start = {
+		.durable = durable,
+		.membership = &membership,
+		.state = replica_state(&engine->replica),
+		.memories = engine->membership_state.memory.rows,
+		.n_memories = engine->membership_state.memory.n,
+		.space = { consensus->space, consensus->space + CHANGESET_MAX },
+		.space_len = CHANGESET_MAX,
+		.hash = &hash_ops_sodium,
+	};
+
+	enum status status = state_dir_secret(&start.secret, &engine->dir,
+	    reason);
+	if (status == ERR_NOT_FOUND)
+		sec_random(&start.secret, sizeof start.secret);
+	else if (status != OK)
+		return status;
+	start.is_lost = engine->dir.identity.lost[0] != '\0';
+	if (start.is_lost)
+		reason_set(&consensus->lost, "%s", engine->dir.identity.lost);
+	engine_membership(engine, &membership);
+	sec_random(&start.nonce, sizeof start.nonce);
+	start.nonce |= 1; /* not 0 */
+	event.start = &start;
+	return engine_step(engine, &event, reason);
+}
+
+/* The start has freed the ballast, and the disk is still too full for changes.
+ * Take a part back, because the next start needs space, too. */
+static void
+keep_some_ballast(const struct engine *engine)
+{
+	uint64_t len = engine->config.ballast_bytes / 2;
+
+	while (len > 0 && !state_dir_make_ballast(&engine->dir, len))
+		len /= 2;
+}
+
+static enum status
+open_all(struct engine *engine, struct arena *arena, struct reason *reason)
+{
+	struct paxos_durable durable = { 0 };
+
+	enum status status = secrets_table_open(&engine->replica.secrets,
+	    &engine->dir, reason);
+	if (status == OK)
+		status = rebuild_store(&engine->rebuild, reason);
+	if (status == OK)
+		status = load_image(engine, reason);
+	/* Load the tables before replaying slots into the store. On a full disk
+	 * the store cannot write those slots, and loading would wait for it. */
+	if (status == OK)
+		status = replica_load_tables(&engine->replica, reason);
+	if (status == OK)
+		status = open_journal(engine, &durable, arena, reason);
+	if (status == OK)
+		status = membership_state_load(&engine->membership_state, &engine->dir, reason);
+	if (status != OK || engine->consensus.write_status != OK)
+		return status;
+	status = start_consensus(engine, &durable, reason);
+	if (status == OK &&
+	    monitor_has_space(&engine->monitor, engine->config.ballast_bytes))
+		state_dir_make_ballast(&engine->dir,
+		    engine->config.ballast_bytes);
+	else if (status == OK && monitor_space(&engine->monitor) == 0)
+		keep_some_ballast(engine);
+	return status;
+}
+
+static void
+ignore_progress(void *arg, const char *what)
+{
+	(void)arg;
+	(void)what;
+}
+
+static void
+ignore_busy(void *arg)
+{
+	(void)arg;
+}
+
+/* Give each part what it works with. */
+static void
+connect_parts(struct engine *engine)
+{
+	struct engine_config *config = &engine->config;
+	struct consensus *consensus = &engine->consensus;
+	struct replica *replica = &engine->replica;
+
+	if (config->progress == NULL)
+		config->progress = ignore_progress;
+	if (config->busy == NULL)
+		config->busy = ignore_busy;
+	engine->rebuild = (struct rebuild){
+		.dir = &engine->dir,
+		.replica = replica,
+		.cache_bytes = (size_t)config->cache_bytes,
+		.segment_len = config->segment_len,
+		.low_disk_bytes = config->low_disk_bytes,
+		.corruption = config->corruption != NULL ? config->corruption :
+						   &engine->corruption,
+		.progress = config->progress,
+		.fatal = config->fatal,
+		.arg = config->arg,
+	};
+	replica->key_use = config->key_use;
+	replica->keys.secrets = &replica->secrets.first;
+	replica->signing.secrets = &replica->secrets.first;
+	replica->keys.is_sha1_allowed = config->is_sha1_allowed;
+	consensus->space = xmalloc(2 * (size_t)CHANGESET_MAX);
+	consensus->send = config->send;
+	consensus->arg = config->arg;
+	engine->batch = (struct batch){
+		.replica = replica,
+		.consensus = consensus,
+		.apex = &engine->dir.identity.zone,
+		.registrar = engine->dir.identity.registrar,
+		.disk_free = UINT64_MAX, /* until the first tick */
+		.votes_alone = config->votes_alone,
+		.busy = config->busy,
+		.changeset = config->changeset,
+		.arg = config->arg,
+	};
+	batch_init(&engine->batch);
+	clock_guard_init(&engine->clock_guard);
+	engine->monitor = (struct monitor){
+		.clock_guard = &engine->clock_guard,
+		.replica = replica,
+		.consensus = consensus,
+		.dir = &engine->dir,
+		.low_disk_bytes = config->low_disk_bytes,
+		.cache_bytes = config->cache_bytes,
+	};
+	engine->zone_cache = (struct zone_cache){
+		.replica = replica,
+		.dir = &engine->dir,
+		.key = replica->secrets.first.seal_key,
+	};
+	sec_random(&engine->requests.last_tag,
+	    sizeof engine->requests.last_tag);
+}
+
+enum status
+engine_open_dir(struct engine **out, const struct engine_config *config,
+    struct state_dir *dir, struct reason *reason)
+{
+	struct engine *engine = xcalloc(1, sizeof *engine);
+	struct arena arena;
+
+	engine->config = *config;
+	engine->dir = *dir;
+	dir->lock_fd = -1;
+	engine->started_ms = clock_wall_ms();
+	connect_parts(engine);
+	arena_init(&arena);
+	enum status status = open_all(engine, &arena, reason);
+	arena_fini(&arena);
+	if (status != OK) {
+		engine_close(engine);
+		return status;
+	}
+	engine->is_open = true;
+	*out = engine;
+	return OK;
+}
+
+enum status
+engine_open(struct engine **out, const struct engine_config *config,
+    struct reason *reason)
+{
+	struct engine *engine = NULL;
+	struct state_dir dir;
+
+	enum status status = state_dir_open(&dir, config->state,
+	    config->registrar, reason);
+	if (status != OK)
+		return status;
+	status = engine_open_dir(&engine, config, &dir, reason);
+	if (status != OK)
+		return status;
+	if (engine->replica.at.slot == 0) {
+		reason_set(reason,
+		    "%s has no first slot; restore it from a backup, or remove "
+		    "it and run 'e164ctl init'",
+		    config->state);
+		status = ERR_CORRUPT;
+	} else if (engine_is_removed(engine)) {
+		reason_set(reason,
+		    "this registrar was removed from its cluster; to bring it "
+		    "back, invite it again, and join with an empty directory "
+		    "in "
+		    "place of %s",
+		    config->state);
+		status = ERR_REFUSED;
+	}
+	if (status != OK) {
+		engine_close(engine);
+		return status;
+	}
+	membership_state_update(&engine->membership_state, &engine->replica, &engine->consensus,
+	    engine->dir.identity.id, config);
+	*out = engine;
+	return OK;
+}
+
+void
+engine_close(struct engine *engine)
+{
+	struct replica *replica = &engine->replica;
+
+	require(engine_is_idle(engine));
+	if (replica->next.is_open)
+		batch_drop(&engine->batch);
+	if (engine->is_open) {
+		if (replica->members.n > 1)
+			membership_state_save(&engine->membership_state, &engine->consensus,
+			    &replica->members, &engine->dir);
+		if (monitor_has_space(&engine->monitor,
+			image_memory(replica->image).len))
+			zone_cache_write(&engine->zone_cache);
+		zone_cache_cancel(&engine->zone_cache);
+	}
+	if (engine->consensus.journal != NULL)
+		journal_close(engine->consensus.journal);
+	replica_fini(replica);
+	batch_fini(&engine->batch);
+	clock_guard_fini(&engine->clock_guard);
+	state_dir_close(&engine->dir);
+	free(engine->consensus.space);
+	free(engine->consensus.held);
+	sec_free(engine);
+}
+
+/* --- after the start, while queries are answered already */
+
+static enum status
+on_journal_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
+{
+	struct engine *engine = arg;
+	struct replica *replica = &engine->replica;
+	struct arena *arena = &replica->next.arena;
+	struct changeset_header header;
+	const struct transaction *transactions;
+	size_t n_transactions = 0;
+
+	(void)hash; /* the journal has checked it */
+	engine->config.busy(engine->config.arg);
+	enum status status = changeset_decode(arena, &header, &transactions, &n_transactions,
+	    value);
+	for (size_t i = 0; i < n_transactions && status == OK; i++)
+		reply_cache_add(&replica->reply_cache, &transactions[i].cached_reply,
+		    &transactions[i].actor, slot);
+	arena_reset(arena);
+	return status;
+}
+
+/* A fetched snapshot has the receipts from before the journal's first slot. */
+static enum status
+load_fetched_reply_cache(struct engine *engine, struct reason *reason)
+{
+	struct replica *replica = &engine->replica;
+	struct snapshot_label label;
+	char path[STATE_FILE_MAX];
+
+	state_dir_file(path, &engine->dir, "snapshot");
+	enum status status = snapshot_file_read_header(&label, path, reason);
+	/* trim.c replaces a snapshot whose label is damaged */
+	if (status == ERR_NOT_FOUND || status == ERR_CORRUPT)
+		return OK;
+	if (status != OK || label.n_cached_replies == 0 ||
+	    !reply_cache_is_kept(label.at.time_ms, replica->at.time_ms))
+		return status;
+	status = snapshot_file_read_reply_cache(path, &replica->reply_cache, reason);
+	/* Slot time stands still in an idle cluster, but signatures expire. */
+	return status == ERR_CORRUPT &&
+		!reply_cache_is_kept(label.at.time_ms, clock_wall_ms()) ?
+	    OK :
+	    status;
+}
+
+/* Find the first slot whose receipts are still kept. A store that was made from
+ * a snapshot knows no times before the snapshot, so ask the journal then. */
+static uint64_t
+first_cached_reply_slot(struct engine *engine, uint64_t now_ms)
+{
+	struct store *store = engine->replica.store;
+	uint64_t slot = reply_cache_first_slot(store, now_ms);
+	uint64_t first_known;
+	struct changeset_header header;
+	struct arena arena;
+	struct blob value;
+
+	if (!store_slot_at(store, 0, &first_known) || first_known < slot)
+		return slot;
+	arena_init(&arena);
+	while (slot > 1 &&
+	    journal_read(engine->consensus.journal, slot - 1, &arena, &value) ==
+		OK &&
+	    changeset_peek(&header, value) == OK &&
+	    reply_cache_is_kept(header.time_ms, now_ms)) {
+		engine->config.busy(engine->config.arg);
+		arena_reset(&arena);
+		slot--;
+	}
+	arena_fini(&arena);
+	return slot;
+}
+
+enum status
+engine_load_reply_cache(struct engine *engine, struct reason *reason)
+{
+	struct replica *replica = &engine->replica;
+	const struct store_position *at = &replica->at;
+	const uint64_t next_ms = batch_time_ms(&engine->batch);
+	const uint64_t now_ms = next_ms < at->time_ms ? next_ms : at->time_ms;
+	struct reason why = { "" };
+
+	require(!replica->next.is_open);
+	store_outlive_disk(replica->store);
+	engine_prepare(engine);
+	reply_cache_advance(&replica->reply_cache, now_ms);
+	replica->reply_cache.has_gap = false;
+	enum status status = load_fetched_reply_cache(engine, &why);
+	if (status == OK)
+		status = journal_walk(engine->consensus.journal,
+		    first_cached_reply_slot(engine, now_ms), at->slot,
+		    on_journal_slot, engine, &why);
+	/* As in load_fetched_reply_cache. After a failure of the store no request
+	 * is judged any more. */
+	engine->is_started = status == OK ||
+	    (status == ERR_CORRUPT &&
+		!reply_cache_is_kept(at->time_ms, clock_wall_ms())) ||
+	    store_has_failed(replica->store, &why);
+	if (engine->is_started)
+		return OK;
+	reason_set(reason, "the receipts of signed requests cannot be read: %s",
+	    why.text[0] != '\0' ? why.text : status_text(status));
+	if (status == ERR_BUSY || status == ERR_FULL || status == ERR_IO)
+		return status;
+	if (replica->members.n > 1 && repair_request(engine->dir.path, reason))
+		return ERR_CORRUPT;
+	why = *reason;
+	reason_set(reason,
+	    "%.300s; no change is possible until those requests expire, in 12 "
+	    "minutes at most",
+	    why.text);
+	return ERR_BUSY;
+}
+
+bool
+engine_is_started(const struct engine *engine)
+{
+	return engine->is_started;
+}
+
+bool
+engine_lacks_reply_cache(const struct engine *engine)
+{
+	return !engine->replica.next.is_open &&
+	    batch_lacks_reply_cache(&engine->batch);
+}
+
+struct clock_guard *
+engine_clock_guard(struct engine *engine)
+{
+	return &engine->clock_guard;
+}
+
+void
+engine_check_store(struct engine *engine, bool (*should_stop)(void *arg),
+    void *arg)
+{
+	struct reason reason = { "" };
+
+	if (engine->store_trust == STORE_COMPLETE &&
+	    replica_check_store(&engine->replica, should_stop, arg, &reason) !=
+		OK &&
+	    !store_has_failed(engine->replica.store, &reason))
+		engine->config.fatal(engine->config.arg, reason.text);
+}

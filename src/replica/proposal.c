@@ -1,0 +1,113 @@
+/*
+ * Checks proposed values, and the proposer that each one names. The engine
+ * thread.
+ *
+ * A leader names itself in a fresh value. But a new leader must propose a value
+ * of its predecessor again byte for byte (P4), and a voter that has not seen
+ * that value cannot tell it from a fresh one with a false name. So a voter
+ * refuses a name that it knows to be false, and logs one that it has to take on
+ * trust.
+ */
+#include "replica/proposal.h"
+
+#include "base/sys/log.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static void
+log_value(enum log_id id, const struct replica *replica, uint32_t from,
+    struct log_field detail)
+{
+	const struct registrar *sender = registrar_by_id(&replica->members,
+	    from);
+	const struct log_field fields[] = {
+		log_text("registrar", sender != NULL ? sender->name : "?"),
+		log_number("slot", replica->at.slot + 1),
+		detail,
+	};
+
+	log_event(id, LOG_FIELDS(fields));
+}
+
+enum status
+proposal_check_value(struct replica *replica, uint32_t from, uint64_t slot,
+    struct blob value, struct changeset_header *out)
+{
+	const char *fault;
+
+	enum status status = replica_check_value(replica, slot, value, out,
+	    &fault);
+	if (fault != NULL)
+		log_value(LOG_VALUE_REFUSED, replica, from,
+		    log_text("reason", fault));
+	return status;
+}
+
+/* Whether the proposer in an ACCEPT for our next slot can be true. */
+static bool
+is_credible(const struct replica *replica, const struct paxos *px,
+    const struct paxos_message *m, struct blob proposer)
+{
+	const bool has_accepted = px->accepted.is_set &&
+	    px->accepted.slot == m->slot;
+	char name[REGISTRAR_NAME_MAX + 1];
+
+	snprintf(name, sizeof name, "%.*s", (int)proposer.len,
+	    (const char *)proposer.data);
+	const struct registrar *named = registrar_find(&replica->members, name);
+	/* a leader accepts its own value before it sends it */
+	if (named == NULL || named->record.state != REGISTRAR_VOTER ||
+	    (named->record.id == px->registrar && !has_accepted)) {
+		log_value(LOG_VALUE_REFUSED, replica, m->from,
+		    log_text("reason", "it names a false proposer"));
+		return false;
+	}
+	if (named->record.id != m->from &&
+	    !(has_accepted &&
+		memcmp(&px->accepted.hash, &m->hash, sizeof m->hash) == 0))
+		log_value(LOG_VALUE_RELAYED, replica, m->from,
+		    log_text("proposer", name));
+	return true;
+}
+
+static enum status
+check_accept(struct replica *replica, const struct paxos *px,
+    struct paxos_message *m)
+{
+	struct changeset_header header;
+
+	enum status status = proposal_check_value(replica, m->from, m->slot,
+	    m->value, &header);
+	if (status != OK && status != ERR_DIVERGED)
+		return ERR_BAD_VALUE;
+	m->previous = header.previous;
+	m->digest = digest_hash(&header.before);
+	m->time_ms = header.time_ms;
+	/* Let Paxos answer DIFFERS, as to a value for another state. */
+	if (status == ERR_DIVERGED ||
+	    (m->slot == replica->at.slot + 1 &&
+		digest_equal(&header.before, &replica->at.digest) &&
+		!is_credible(replica, px, m, header.proposer)))
+		m->digest.bytes[0] ^= 1;
+	return OK;
+}
+
+enum status
+proposal_check(struct replica *replica, const struct paxos *px,
+    struct paxos_message *m)
+{
+	struct changeset_header header = { .slot = 0 };
+
+	if (m->kind == PAXOS_ACCEPT)
+		return check_accept(replica, px, m);
+	if (!m->accepted.is_set)
+		return OK;
+	/* A PROMISE. Its value may be chosen, so a registrar that cannot
+	 * propose it again must not lead: ignore the promise. */
+	enum status status = proposal_check_value(replica, m->from,
+	    m->accepted.slot, m->accepted.value, &header);
+	m->accepted.digest = digest_hash(&header.before);
+	m->accepted.time_ms = header.time_ms;
+	return status == OK || status == ERR_DIVERGED ? status : ERR_BAD_VALUE;
+}

@@ -1,0 +1,24 @@
+/*
+ * Checks of the values that other registrars send. To Paxos a value is only
+ * bytes, so they are made before Paxos gets it. The engine thread.
+ */
+#ifndef REPLICA_PROPOSAL_H
+#define REPLICA_PROPOSAL_H
+
+#include "paxos/paxos.h"
+#include "storage/replica.h"
+
+/* Do replica_check_value, and log what it finds. @param from the sender. */
+MUST_CHECK enum status proposal_check_value(struct replica *replica,
+    uint32_t from, uint64_t slot, struct blob value,
+    struct changeset_header *out);
+
+/*
+ * Check the values in a message, and set its fields that are read from them.
+ * Call it again if a slot is applied before Paxos has handled the message.
+ * @return OK; ERR_DIVERGED: ignore the message; ERR_BAD_VALUE.
+ */
+MUST_CHECK enum status proposal_check(struct replica *replica,
+    const struct paxos *px, struct paxos_message *m);
+
+#endif

@@ -1,0 +1,131 @@
+/*
+ * Finds registrar records that should change, and makes the requests. The
+ * engine thread.
+ */
+#include "replica/reconfigure.h"
+
+#include "base/xalloc.h"
+#include "replica/submission.h"
+#include "model/registrar.h"
+#include "crypto/crypto.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* If the request failed, the next call finds the same record to change. */
+static void
+on_done(struct submission *submission)
+{
+	struct reconfigure *reconfigure = submission->arg;
+
+	reconfigure->is_under_way = false;
+	arena_fini(&submission->arena);
+	free(submission);
+}
+
+/* Make the request that turns a registrar's record into `now`. */
+static enum status
+make_request(struct submission **out, const struct replica *replica,
+    const struct identity *self, const struct registrar *row,
+    const struct registrar_record *now)
+{
+	struct submission *submission = xcalloc(1, sizeof *submission);
+	struct registrar_step step = {
+		.apex = &self->zone,
+		.table = &replica->members,
+		.name = row->name,
+		.now = now,
+	};
+	struct owner owner;
+	struct node node;
+
+	struct request *request = &submission->request;
+	arena_init(&submission->arena);
+	enum status status = registrar_owner(&owner, row->name);
+	if (status == OK)
+		status = store_get(replica->store, owner_blob(&owner),
+		    &submission->arena, &node);
+	if (status == OK) {
+		step.before = node.rrsets;
+		status = registrar_request(&submission->arena, request, &step);
+	}
+	if (status != OK) {
+		arena_fini(&submission->arena);
+		free(submission);
+		return status;
+	}
+	request->channel = CHANNEL_CONTROL;
+	request->actor.role = ROLE_REGISTRAR;
+	snprintf(request->actor.registrar, sizeof request->actor.registrar,
+	    "%s", self->registrar);
+	sec_random(&request->id, sizeof request->id);
+	*out = submission;
+	return OK;
+}
+
+/* Whether our record has another address or key than we have. */
+static bool
+is_record_wrong(const struct reconfigure *reconfigure,
+    const struct registrar *own)
+{
+	return own != NULL && reconfigure->address.len != 0 &&
+	    (!registrar_address_equal(&reconfigure->address,
+		 &own->record.peer) ||
+		memcmp(&reconfigure->key, &own->record.key,
+		    sizeof(struct hash)) != 0);
+}
+
+/* The first new registrar that has caught up; NULL: none. */
+static const struct registrar *
+find_caught_up(const struct replica *replica, const struct consensus *consensus,
+    uint64_t caught_up_slot)
+{
+	for (unsigned i = 0; i < replica->members.n; i++) {
+		const struct registrar *row = &replica->members.rows[i];
+		const struct paxos_peer *peer = paxos_peer_find(&consensus->px,
+		    row->record.id);
+		if ((row->record.state == REGISTRAR_JOINING ||
+			row->record.state == REGISTRAR_SYNCING) &&
+		    peer != NULL && caught_up_slot != 0 &&
+		    peer->applied_slot >= caught_up_slot)
+			return row;
+	}
+	return NULL;
+}
+
+enum status
+reconfigure_next(struct reconfigure *reconfigure, const struct replica *replica,
+    const struct consensus *consensus, const struct identity *self,
+    uint64_t caught_up_slot, struct submission **out)
+{
+	const struct registrar *row = registrar_by_id(&replica->members,
+	    self->id);
+	struct registrar_record now;
+
+	*out = NULL;
+	if (reconfigure->is_under_way)
+		return OK;
+	if (is_record_wrong(reconfigure, row)) {
+		now = row->record;
+		now.peer = reconfigure->address;
+		now.key = reconfigure->key;
+	} else {
+		if (consensus_leader(consensus) != self->id ||
+		    !paxos_is_settled(&consensus->px))
+			return OK;
+		row = find_caught_up(replica, consensus, caught_up_slot);
+		if (row == NULL)
+			return OK;
+		now = row->record;
+		now.state = now.state == REGISTRAR_JOINING ? REGISTRAR_VOTER :
+							     REGISTRAR_LEARNER;
+	}
+	enum status status = make_request(out, replica, self, row, &now);
+	if (status != OK)
+		return status;
+	(*out)->done = on_done;
+	(*out)->arg = reconfigure;
+	reconfigure->is_under_way = true;
+	return OK;
+}

@@ -1,0 +1,249 @@
+/*
+ * Reports the engine's state for `status` and `peers`, and gives access to some
+ * of its parts. The engine thread.
+ */
+#include "replica/internal.h"
+
+#include "base/sys/clock.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* The last slot that is known to be chosen. */
+static uint64_t
+chosen_slot(const struct engine *engine)
+{
+	uint64_t applied = engine->replica.at.slot;
+	uint64_t newest = engine->consensus.newest_slot;
+
+	return newest > applied ? newest : applied;
+}
+
+static const char *
+role_text(const struct registrar *own)
+{
+	if (own == NULL)
+		return "removed";
+	switch (own->record.state) {
+	case REGISTRAR_VOTER:
+		return "voter";
+	case REGISTRAR_LEARNER:
+		return "learner";
+	case REGISTRAR_JOINING:
+		return "joining";
+	case REGISTRAR_SYNCING:
+		return "syncing";
+	case REGISTRAR_INVITED:
+	case REGISTRAR_REMOVED:
+		break;
+	}
+	return "removed";
+}
+
+/* Why this registrar does not vote, or takes no changes. */
+static void
+describe_problem(const struct engine *engine, char out[REASON_CAP])
+{
+	const struct consensus *consensus = &engine->consensus;
+
+	if (consensus->write_status != OK)
+		snprintf(out, REASON_CAP, "%s", consensus->write_reason.text);
+	else if (consensus->lost.text[0] == '\0' && consensus->is_paused)
+		snprintf(out, REASON_CAP,
+		    "%.200s has too little free space: no changes until there "
+		    "is space",
+		    engine->dir.path);
+	else
+		snprintf(out, REASON_CAP, "%s", consensus->lost.text);
+}
+
+void
+engine_status(const struct engine *engine, struct engine_status *out)
+{
+	const struct registrar_table *members = &engine->replica.members;
+	const struct store_position *at = &engine->replica.at;
+	const struct identity *self = &engine->dir.identity;
+	const struct consensus *consensus = &engine->consensus;
+	const struct paxos *px = &consensus->px;
+	const struct registrar *leader = registrar_by_id(members,
+	    consensus_leader(&engine->consensus));
+	const struct registrar *unheard = registrar_by_id(members,
+	    consensus_unheard_leader(consensus));
+
+	*out = (struct engine_status){
+		.apex = self->zone,
+		.serial = at->serial,
+		.slot_chosen = chosen_slot(engine),
+		.slot_applied = at->slot,
+		.lag_ms = lag_age_ms(&engine->monitor.lag, at->slot,
+		    clock_mono_ms()),
+		.time_ms = at->time_ms,
+		.role = role_text(engine_is_removed(engine) ?
+			NULL :
+			registrar_by_id(members, self->id)),
+		.voters = px->membership.n_voters,
+		.quorum = px->membership.n_voters / 2 + 1,
+		/* a leader that hears no quorum steps down */
+		.has_quorum = engine_is_led(engine),
+		.is_met = px->may_vote,
+		.is_settled = paxos_is_settled(px),
+		.is_paused = engine->consensus.is_paused,
+		.round = px->promised.round,
+		.hash = at->hash,
+		.digest = at->digest,
+		.usage = image_usage(engine->replica.image),
+		.aging = engine->replica.n_aging,
+		.largest = engine->monitor.largest,
+		.started_ms = engine->started_ms,
+		.is_expired = engine->membership_state.now == ENGINE_EXPIRED,
+		.is_disk_full = consensus->is_paused ||
+		    consensus->write_status == ERR_FULL,
+		.can_write = consensus_can_write(consensus),
+		.leaderless_s = engine->monitor.n_leaderless,
+		.elected_ms = px->prepared_ms,
+		.n_leaders = engine->monitor.n_leaders,
+		.jump_ms = engine->monitor.clock.jump_ms,
+		.skew_ms = engine->monitor.skew_ms,
+		.ahead_ms = engine->monitor.ahead_ms,
+		.n_timeouts = engine->requests.n_timeouts,
+		.timeout_ms = engine->requests.timeout_ms,
+		.reply_cache = engine->replica.reply_cache.n,
+		.reply_cache_max = engine->replica.reply_cache.max,
+	};
+	snprintf(out->registrar, sizeof out->registrar, "%s", self->registrar);
+	memcpy(out->cluster, self->cluster, sizeof out->cluster);
+	describe_problem(engine, out->problem);
+	if (leader != NULL)
+		snprintf(out->leader, sizeof out->leader, "%s", leader->name);
+	if (unheard != NULL)
+		snprintf(out->unheard_leader, sizeof out->unheard_leader, "%s",
+		    unheard->name);
+}
+
+void
+engine_measurements(const struct engine *engine, struct engine_measurements *out)
+{
+	struct journal_span span;
+
+	histogram_merge(&out->batch_sizes, &engine->batch.sizes);
+	histogram_merge(&out->commit_us, &engine->batch.commit_us);
+	histogram_merge(&out->write_us, &engine->consensus.write_us);
+	out->disk_space = monitor_space(&engine->monitor);
+	journal_span(engine->consensus.journal, 0, &span);
+	out->journal_bytes = span.live_len;
+	out->archive_bytes = span.archived_len;
+}
+
+void
+engine_cluster(const struct engine *engine, struct engine_cluster *out)
+{
+	const struct registrar_table *members = &engine->replica.members;
+	const struct consensus *consensus = &engine->consensus;
+	uint32_t self = engine->dir.identity.id;
+	uint64_t chosen = chosen_slot(engine);
+
+	/* The table is large and changes rarely. */
+	if (out->members.slot != members->slot || out->members.n != members->n)
+		out->members = *members;
+	for (unsigned i = 0; i < members->n; i++) {
+		uint32_t id = members->rows[i].record.id;
+		const struct paxos_peer *peer = paxos_peer_find(&consensus->px,
+		    id);
+		bool is_leader = id == consensus_leader(consensus);
+		struct engine_peer row = {
+			.is_leader = is_leader,
+			.is_current = is_leader || id == self ||
+			    consensus->px.role == PAXOS_LEADER,
+			.is_near = id == self ||
+			    consensus_is_connected(consensus, id),
+		};
+		if (id == self)
+			row.applied_slot = engine->replica.at.slot;
+		else if (peer != NULL)
+			row.applied_slot = peer->applied_slot;
+		if (peer != NULL && consensus_leader(consensus) == self &&
+		    consensus->px.now_ms > peer->answered_ms)
+			row.silent_ms = consensus->px.now_ms -
+			    peer->answered_ms;
+		if (row.applied_slot < chosen) {
+			row.lag = chosen - row.applied_slot;
+			row.lag_ms = lag_age_ms(&engine->monitor.lag,
+			    row.applied_slot, clock_mono_ms());
+		}
+		out->peers[i] = row;
+	}
+}
+
+void
+engine_reply_cache(const struct engine *engine, unsigned *at, struct arena *arena,
+    struct blob *out)
+{
+	reply_cache_write(&engine->replica.reply_cache, at, arena, out);
+}
+
+const struct registrar_table *
+engine_members(const struct engine *engine)
+{
+	return &engine->replica.members;
+}
+
+const struct image_version *
+engine_version(const struct engine *engine)
+{
+	return image_current(engine->replica.image);
+}
+
+const struct signing *
+engine_signing(const struct engine *engine, const struct image_version *version)
+{
+	return signing_table_at(&engine->replica.signing, image_slot(version));
+}
+
+const struct keyring *
+engine_keyring(const struct engine *engine)
+{
+	return engine->replica.keys.keyring;
+}
+
+struct store *
+engine_store(struct engine *engine)
+{
+	return engine->replica.store;
+}
+
+struct journal *
+engine_journal(struct engine *engine)
+{
+	return engine->consensus.journal;
+}
+
+const struct identity *
+engine_identity(const struct engine *engine)
+{
+	return &engine->dir.identity;
+}
+
+const struct cluster_secrets *
+engine_secrets(const struct engine *engine)
+{
+	return &engine->replica.secrets.first;
+}
+
+const uint8_t *
+engine_wrapping_key(const struct engine *engine)
+{
+	return engine->replica.secrets.key.public;
+}
+
+bool
+engine_may_fetch_state(const struct engine *engine)
+{
+	return !catch_up_doubts(&engine->catch_up, &engine->consensus,
+	    engine->replica.at.slot + 1, CATCH_UP_PRESENT);
+}
+
+bool
+engine_is_state_gone(const struct engine *engine)
+{
+	return state_dir_is_gone(&engine->dir);
+}

@@ -1,0 +1,143 @@
+/*
+ * What a registrar reports about itself: its status, its cluster and its
+ * measurements. replica/service/service.h has the functions that fill these structs.
+ */
+#ifndef REPLICA_REPORT_H
+#define REPLICA_REPORT_H
+
+#include "base/hash.h"
+#include "base/counter.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "zone/image.h"
+#include "cluster/wire/frame.h"
+#include "cluster/wire/greeting.h"
+#include "model/registrar.h"
+#include "model/signing.h"
+#include "crypto/tls.h"
+
+#include <stdint.h>
+
+struct engine_status {
+	char registrar[REGISTRAR_NAME_MAX + 1];
+	struct dname apex;
+	uint8_t cluster[PEER_CLUSTER_LEN];
+	uint32_t serial;
+	uint64_t slot_chosen;
+	uint64_t slot_applied;
+	/* Age of the oldest slot that is chosen or proposed, and not
+	 * applied. */
+	uint64_t lag_ms;
+	uint64_t slot_stored; /* in Berkeley DB */
+	uint64_t slot_first;  /* the oldest whose changeset is kept */
+	bool is_backfilling;  /* older ones are still to be fetched */
+	uint64_t time_ms;     /* of the last applied slot */
+	const char *role;     /* "voter", "learner", "joining", "syncing",
+	                       * "removed" */
+	char leader[REGISTRAR_NAME_MAX + 1]; /* "": none is known */
+	/* leads the others, but is not heard here; "": none */
+	char unheard_leader[REGISTRAR_NAME_MAX + 1];
+	unsigned voters;
+	unsigned quorum;
+	bool has_quorum; /* so many voters answer, this one included */
+	bool is_met;     /* a quorum has confirmed what this one promised */
+	bool is_settled; /* a quorum has applied the cluster's last change */
+	uint64_t round;  /* of the promised ballot */
+	/* why this registrar does not vote, or takes no changes; "": it does */
+	char problem[REASON_CAP];
+	bool is_paused;   /* because the disk is nearly full */
+	struct hash hash; /* of the changeset of slot_applied */
+	struct digest digest;
+	struct image_usage usage;
+	uint64_t aging;             /* released numbers and blocks */
+	struct image_carrier largest; /* takes most; ocn "": nobody */
+	uint64_t started_ms;          /* wall clock */
+	char tls_pin[TLS_PIN_TEXT];   /* for clients of listen.tls; "": none */
+	bool is_expired;   /* stale for the SOA's EXPIRE: answers SERVFAIL */
+	bool is_disk_full; /* is_paused, or a write has found no space */
+	bool can_write;    /* otherwise it does not know who leads */
+	unsigned leaderless_s;
+	uint64_t elected_ms; /* if this one leads: since when; monotonic */
+	uint64_t n_leaders;  /* that it has seen since its start */
+	int64_t jump_ms;     /* of the system clock; 0: none */
+	int64_t skew_ms;     /* the cluster's clock minus ours; 0: not known */
+	uint64_t ahead_ms;   /* the last slot is dated so far in the future */
+	uint64_t n_timeouts; /* of requests that were forwarded to the leader */
+	uint64_t timeout_ms; /* the last of these; monotonic; 0: none */
+	uint64_t reply_cache;
+	uint64_t reply_cache_max;
+	uint64_t copied_ms; /* when the engine thread said this; monotonic */
+};
+
+/* The results of checks of PINs. */
+struct pin_counts {
+	uint64_t right;
+	uint64_t wrong;
+	uint64_t paused; /* not checked, because of earlier wrong ones */
+};
+
+/* Measurements, for metrics. The histograms begin with the process. */
+struct engine_measurements {
+	struct histogram answer_us; /* a sample of the queries */
+	struct histogram batch_sizes;
+	struct histogram commit_us;
+	struct histogram write_us;
+	struct pin_counts carrier_pins;
+	struct pin_counts subscriber_pins;
+	uint64_t disk_space; /* bytes that may be written before changes stop */
+	uint64_t journal_bytes;
+	uint64_t archive_bytes;
+};
+
+/* How far a registrar has got. */
+struct engine_peer {
+	uint64_t applied_slot; /* as it last said */
+	uint64_t lag;          /* chosen slots that it has not applied */
+	uint64_t lag_ms;       /* age of the oldest of these */
+	bool is_leader;
+	bool is_near;       /* connected, or this registrar itself */
+	bool is_current;    /* applied_slot is recent: the leader hears from all
+	                  * registrars, the others only from the leader */
+	uint64_t silent_ms; /* since its last answer; 0 unless we lead */
+};
+
+struct engine_cluster {
+	struct registrar_table members;
+	struct engine_peer peers[REGISTRARS_MAX]; /* in the order of members */
+};
+
+enum { ENGINE_SECONDARIES_MAX = 64 };
+
+/* A DNS secondary that gets NOTIFY. */
+struct engine_secondary {
+	char address[64];  /* address@port */
+	const char *state; /* see secondary_state_name */
+	uint32_t serial;   /* that it has, unless the state is unknown */
+	/* monotonic; 0: it is not so */
+	uint64_t lacks_ms; /* since when it has lacked one serial */
+	uint64_t asked_ms; /* since when it has not told its serial */
+};
+
+enum { ENGINE_COUNTERS_MAX = 96 }; /* of service_counters */
+
+/* One counter since the start of the process. */
+struct engine_counter {
+	const char *name; /* stable, lower case, with '_'; static */
+	uint64_t value;
+};
+
+/* The figures of DNSSEC. Times are seconds since 1970, and 0 if the zone is not
+ * signed. Counts are since the start of the process. */
+struct engine_dnssec {
+	struct signing signing; /* no keys: the zone is not signed */
+	bool lacks_key;         /* a private key cannot be opened */
+	uint64_t clock_s;       /* the signing clock */
+	uint64_t oldest_s;  /* time of the oldest signature that is served */
+	uint64_t expires_s; /* when that one expires */
+	uint64_t n_made;    /* signatures */
+	uint64_t n_cached;  /* signatures that came from the cache instead */
+	uint64_t cache_entries;
+	uint64_t cache_max; /* entries */
+};
+
+#endif

@@ -1,0 +1,265 @@
+/*
+ * The queues of requests, and their time limits. The engine thread.
+ */
+#include "replica/requests.h"
+
+#include "base/check.h"
+#include "replica/submission.h"
+#include "replica/engine.h"
+#include "model/key.h"
+#include "base/sys/clock.h"
+
+enum { RETRY_MS = 20 }; /* after a registrar said that it does not lead */
+
+unsigned
+requests_count(const struct requests *requests)
+{
+	return requests->waiting.n + requests->forwarded.n +
+	    requests->decided.n + requests->replicating.n;
+}
+
+/* --- to the leader and back */
+
+void
+requests_on_leader(struct requests *requests, uint32_t leader)
+{
+	queue_push_all(&requests->waiting, &requests->forwarded);
+	requests->leader = leader;
+}
+
+void
+requests_refuse_forwarded(struct requests *requests)
+{
+	struct queue waiting = requests->waiting;
+	struct submission *submission;
+
+	requests->waiting = (struct queue){ .first = NULL };
+	while ((submission = queue_pop(&waiting)) != NULL) {
+		if (submission->is_forwarded)
+			submission_answer(submission, ERR_NOT_LEADER, 0);
+		else
+			queue_append(&requests->waiting, submission);
+	}
+}
+
+void
+requests_forward(struct requests *requests, uint64_t cluster_ms,
+    requests_forward_fn *forward, void *arg)
+{
+	struct submission *submission;
+
+	require(requests->leader != 0);
+	if (clock_mono_ms() < requests->forward_ms)
+		return;
+	while ((submission = queue_pop(&requests->waiting)) != NULL) {
+		struct request *request = &submission->request;
+		/* Requests of the control socket are unsigned, and would
+		 * leave no receipt. Date them, so that a second copy is
+		 * recognised. */
+		if (request->time_signed_s == 0) {
+			request->time_signed_s = cluster_ms / 1000;
+			request->fudge_s = FUDGE_MAX_S;
+		}
+		submission->tag = ++requests->last_tag;
+		if (forward(arg, requests->leader, submission->tag, request) !=
+		    OK) {
+			queue_push(&requests->waiting, submission);
+			requests->forward_ms = clock_mono_ms() + RETRY_MS;
+			return;
+		}
+		queue_append(&requests->forwarded, submission);
+	}
+}
+
+void
+requests_on_result(struct requests *requests, uint64_t tag,
+    const struct submission *result)
+{
+	struct submission *submission = queue_remove_tag(&requests->forwarded,
+	    tag);
+
+	if (submission == NULL)
+		return; /* expired, or forwarded to another leader since */
+	if (result->status == ERR_NOT_LEADER) {
+		queue_push(&requests->waiting, submission);
+		requests->forward_ms = clock_mono_ms() + RETRY_MS;
+		return;
+	}
+	submission->status = result->status;
+	submission->outcome = result->outcome;
+	submission->slot = result->slot;
+	submission->n_changed = result->n_changed;
+	queue_append(&requests->decided, submission);
+}
+
+void
+requests_on_applied(struct requests *requests, uint64_t applied_slot)
+{
+	struct queue decided = requests->decided;
+	struct submission *submission;
+
+	requests->decided = (struct queue){ .first = NULL };
+	while ((submission = queue_pop(&decided)) != NULL) {
+		if (submission->slot > applied_slot)
+			queue_append(&requests->decided, submission);
+		else
+			submission->done(submission);
+	}
+}
+
+/* --- decided here */
+
+void
+requests_answer(struct requests *requests, struct submission *submission,
+    uint64_t slot, const struct consensus *consensus)
+{
+	if (!transaction_changes_below(&submission->outcome.transaction, key_top()) ||
+	    consensus_is_applied_by_all(consensus, slot)) {
+		submission_answer(submission, OK, slot);
+		return;
+	}
+	submission->slot = slot;
+	submission->since_ms = clock_mono_ms();
+	queue_append(&requests->replicating, submission);
+}
+
+static uint64_t
+replicating_due_ms(const struct requests *requests)
+{
+	const struct submission *first = requests->replicating.first;
+
+	return first == NULL ? UINT64_MAX : first->since_ms + PAXOS_WINDOW_MS;
+}
+
+void
+requests_answer_replicated(struct requests *requests,
+    const struct consensus *consensus)
+{
+	struct queue *queue = &requests->replicating;
+
+	while (queue->first != NULL &&
+	    (clock_mono_ms() >= replicating_due_ms(requests) ||
+		consensus_is_applied_by_all(consensus, queue->first->slot))) {
+		struct submission *submission = queue_pop(queue);
+		submission_answer(submission, OK, submission->slot);
+	}
+}
+
+/* --- pausing */
+
+static bool
+pauses(const struct submission *submission)
+{
+	return submission->request.channel == CHANNEL_CONTROL;
+}
+
+void
+requests_pause(struct requests *requests, struct queue *paused)
+{
+	struct queue *waiting = &requests->waiting;
+
+	for (unsigned n = waiting->n; n > 0; n--) {
+		struct submission *one = queue_pop(waiting);
+		queue_append(pauses(one) ? paused : waiting, one);
+	}
+}
+
+uint64_t
+requests_ready_ms(const struct requests *requests,
+    const struct fair_share *fair_share, bool is_bulk_waiting)
+{
+	const uint64_t now_ms = clock_mono_ms();
+	uint64_t ready_ms = UINT64_MAX;
+
+	for (const struct submission *one = requests->waiting.first;
+	     one != NULL && ready_ms > now_ms; one = one->next) {
+		const uint64_t resume_ms = fair_share_resume_ms(fair_share,
+		    &one->request.actor);
+		if (resume_ms < ready_ms && !(is_bulk_waiting && pauses(one)))
+			ready_ms = resume_ms;
+	}
+	return ready_ms;
+}
+
+/* --- time limits */
+
+/* When the time of a queue's first request is over. */
+static uint64_t
+queue_due_ms(const struct requests *requests, const struct queue *queue,
+    bool is_led)
+{
+	if (queue->first == NULL)
+		return UINT64_MAX;
+	/* An applied slot shows that the cluster works, and extends the time. Not
+	 * for a forwarded request: it may be lost on its way to the leader. */
+	uint64_t since_ms = queue->first->since_ms;
+	if (queue != &requests->forwarded && since_ms < requests->progress_ms)
+		since_ms = requests->progress_ms;
+	return since_ms + (is_led ? ENGINE_LED_MS : ENGINE_LEADERLESS_MS);
+}
+
+uint64_t
+requests_stuck_ms(const struct requests *requests)
+{
+	const struct submission *first = requests->forwarded.first;
+
+	if (first == NULL)
+		return UINT64_MAX;
+	uint64_t since_ms = first->since_ms;
+	if (since_ms < requests->progress_ms)
+		since_ms = requests->progress_ms;
+	if (since_ms < requests->stuck_ms)
+		since_ms = requests->stuck_ms;
+	return since_ms + PAXOS_IDLE_MS;
+}
+
+bool
+requests_are_late(const struct requests *requests, const struct queue *queue,
+    bool is_led)
+{
+	return clock_mono_ms() >= queue_due_ms(requests, queue, is_led);
+}
+
+void
+requests_give_up(struct queue *queue)
+{
+	queue_refuse(queue, ERR_NO_QUORUM,
+	    "no majority of the cluster answers; it is not known whether this "
+	    "will be decided: ask again");
+}
+
+void
+requests_expire(struct requests *requests, bool is_led)
+{
+	struct queue *queues[] = { &requests->waiting, &requests->forwarded,
+		&requests->decided };
+	struct queue late = { .first = NULL };
+
+	for (unsigned i = 0; i < sizeof queues / sizeof queues[0]; i++) {
+		while (requests_are_late(requests, queues[i], is_led))
+			queue_append(&late, queue_pop(queues[i]));
+	}
+	for (const struct submission *one = late.first; one != NULL;
+	     one = one->next) {
+		if (one->tag == 0)
+			continue; /* it was never forwarded */
+		requests->n_timeouts++;
+		requests->timeout_ms = clock_mono_ms();
+	}
+	requests_give_up(&late);
+}
+
+uint64_t
+requests_due_ms(const struct requests *requests, const struct queue *batched,
+    bool is_led)
+{
+	const struct queue *queues[] = { &requests->waiting,
+		&requests->forwarded, &requests->decided, batched };
+	uint64_t due_ms = replicating_due_ms(requests);
+
+	for (unsigned i = 0; i < sizeof queues / sizeof queues[0]; i++) {
+		uint64_t end_ms = queue_due_ms(requests, queues[i], is_led);
+		due_ms = end_ms < due_ms ? end_ms : due_ms;
+	}
+	return due_ms;
+}

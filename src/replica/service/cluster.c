@@ -1,0 +1,581 @@
+/*
+ * Passes messages between the engine and the peers. Messages that wait for the
+ * engine thread are bounded: above WAITING_MAX a new one is dropped, as if it
+ * had been lost on the network.
+ */
+#include "replica/service/cluster.h"
+
+#include "base/xalloc.h"
+#include "cluster/wire/forward.h"
+#include "cluster/wire/paxos_body.h"
+#include "crypto/crypto.h"
+#include "crypto/tls.h"
+#include "replica/service/cluster_internal.h"
+#include "storage/members.h"
+#include "base/sys/clock.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	WAITING_MAX = 64 * 1024 * 1024, /* bytes of messages */
+	REMOVED_MS = 10000, /* that a removed registrar stays connected */
+};
+
+struct peer_message *
+peer_message_create(struct cluster *cluster, uint32_t from, enum peer_frame type,
+    struct blob body)
+{
+	struct peer_message *message = xmalloc(sizeof *message + body.len);
+
+	*message = (struct peer_message){
+		.cluster = cluster, .from = from, .type = type, .len = body.len
+	};
+	if (body.len > 0)
+		memcpy(message->body, body.data, body.len);
+	return message;
+}
+
+/* --- requests that other registrars forward to this one, as the leader */
+
+struct forwarded_request {
+	struct submission submission; /* first member */
+	struct cluster *cluster;
+	uint32_t from;
+	uint64_t tag;
+};
+
+/* Send the result back. Runs on the engine thread. */
+static void
+on_forwarded_decided(struct submission *submission)
+{
+	struct forwarded_request *forwarded = (struct forwarded_request *)
+	    submission;
+	struct forward_result *result = arena_alloc(&submission->arena,
+	    sizeof *result);
+	uint8_t *body = arena_alloc(&submission->arena, FORWARD_RESULT_MAX);
+	struct writer w = writer_make(body, FORWARD_RESULT_MAX);
+
+	*result = (struct forward_result){
+		.tag = forwarded->tag,
+		.status = submission->status,
+		.slot = submission->slot,
+		.n_changed = (uint32_t)submission->n_changed,
+		.outcome = submission->outcome,
+	};
+	forward_result_write(&w, result);
+	/* if the result is lost, the peer forwards the request again, and its
+	 * receipt gives the same result */
+	(void)!peers_send(forwarded->cluster->peers, forwarded->from, PEER_RESULT,
+	    (struct blob){ body, writer_len(&w) }, PEER_ONCE);
+	arena_fini(&submission->arena);
+	free(forwarded);
+}
+
+static enum status
+on_forwarded_request(const struct peer_message *message, struct engine *engine)
+{
+	struct forwarded_request *forwarded = xcalloc(1, sizeof *forwarded);
+	struct reason reason = { "" };
+
+	struct submission *submission = &forwarded->submission;
+	struct arena *arena = &submission->arena;
+	arena_init(arena);
+	forwarded->cluster = message->cluster;
+	forwarded->from = message->from;
+	submission->done = on_forwarded_decided;
+	submission->is_forwarded = true;
+	const struct blob body = {
+		arena_copy(arena, message->body, message->len), message->len
+	};
+	enum status status = forward_read(arena, &forwarded->tag,
+	    &submission->request, body, &reason);
+	/* only `e164ctl init` makes the request that begins a cluster */
+	if (status == OK && submission->request.channel == CHANNEL_BOOTSTRAP)
+		status = ERR_REFUSED;
+	if (status != OK) {
+		arena_fini(arena);
+		free(forwarded);
+	} else if (engine_waiting(engine) >= ENGINE_QUEUE_MAX) {
+		submission->status = ERR_BUSY;
+		on_forwarded_decided(submission);
+	} else {
+		engine_submit(engine, submission);
+	}
+	return status;
+}
+
+/* --- other messages */
+
+/* The leader sends the result of a request that this registrar forwarded. */
+static enum status
+on_result(const struct peer_message *message, struct engine *engine)
+{
+	struct submission *result = xcalloc(1, sizeof *result);
+	struct forward_result *read = xcalloc(1, sizeof *read);
+
+	enum status status = forward_result_read(read,
+	    (struct blob){ message->body, message->len });
+	if (status == OK) {
+		result->status = read->status;
+		result->slot = read->slot;
+		result->n_changed = read->n_changed;
+		result->outcome = read->outcome;
+		engine_on_result(engine, read->tag, result);
+	}
+	free(result);
+	free(read);
+	return status;
+}
+
+static enum status
+on_paxos_message(const struct peer_message *message, struct engine *engine)
+{
+	struct paxos_message paxos;
+
+	enum status status = consensus_read(&paxos, message->from,
+	    (struct blob){ message->body, message->len }, &hash_ops_sodium);
+	return status == OK ? engine_on_message(engine, &paxos) : status;
+}
+
+static enum status
+on_disk(const struct peer_message *message, struct engine *engine)
+{
+	struct reader r = reader_make(message->body, message->len);
+	const uint64_t free_bytes = read_u64(&r);
+
+	if (!reader_done(&r))
+		return ERR_MALFORMED;
+	engine_on_disk(engine, message->from, free_bytes);
+	return OK;
+}
+
+/* Process a message on the engine thread. A peer that sends nonsense is cut
+ * off. @param engine NULL: the thread has ended, so only free the message. */
+static void
+on_message(struct engine_task *task, struct engine *engine)
+{
+	struct peer_message *message = (struct peer_message *)task;
+	struct cluster *cluster = message->cluster;
+	enum status status = OK;
+
+	if (engine != NULL && message->type == PEER_PAXOS)
+		status = on_paxos_message(message, engine);
+	else if (engine != NULL && message->type == PEER_REQUEST)
+		status = on_forwarded_request(message, engine);
+	else if (engine != NULL && message->type == PEER_RESULT)
+		status = on_result(message, engine);
+	else if (engine != NULL && message->type == PEER_DISK)
+		status = on_disk(message, engine);
+	if (status != OK)
+		peers_fence(cluster->peers, message->from, status_text(status));
+	pthread_mutex_lock(&cluster->mutex);
+	cluster->message_bytes -= sizeof *message + message->len;
+	pthread_mutex_unlock(&cluster->mutex);
+	free(message);
+}
+
+/* --- what the peers call, on their thread */
+
+static void
+on_receive(void *arg, uint32_t from, enum peer_frame type, struct blob body)
+{
+	struct cluster *cluster = arg;
+	size_t len = sizeof(struct peer_message) + body.len;
+
+	pthread_mutex_lock(&cluster->mutex);
+	bool has_space = cluster->message_bytes + len <= WAITING_MAX;
+	if (has_space)
+		cluster->message_bytes += len;
+	pthread_mutex_unlock(&cluster->mutex);
+	if (!has_space)
+		return;
+	struct peer_message *message = peer_message_create(cluster, from, type,
+	    body);
+	message->task.run = on_message;
+	engine_thread_post(cluster->service->writer, &message->task);
+}
+
+struct peer_event {
+	struct engine_task task; /* first member */
+	void (*handler)(struct engine *engine, uint32_t registrar);
+	uint32_t registrar;
+};
+
+static void
+run_event(struct engine_task *task, struct engine *engine)
+{
+	struct peer_event *event = (struct peer_event *)task;
+
+	if (engine != NULL)
+		event->handler(engine, event->registrar);
+	free(event);
+}
+
+/* Call handler(engine, registrar) on the engine thread, if it still runs. */
+static void
+post_event(struct cluster *cluster, uint32_t registrar,
+    void (*handler)(struct engine *engine, uint32_t registrar))
+{
+	struct peer_event *event = xcalloc(1, sizeof *event);
+
+	*event = (struct peer_event){ { .run = run_event }, handler,
+		registrar };
+	engine_thread_post(cluster->service->writer, &event->task);
+}
+
+static void
+on_up(void *arg, uint32_t registrar)
+{
+	post_event(arg, registrar, engine_on_connect);
+}
+
+static void
+on_down(void *arg, uint32_t registrar)
+{
+	post_event(arg, registrar, engine_on_disconnect);
+}
+
+static void
+on_part(void *arg, uint32_t registrar)
+{
+	post_event(arg, registrar, engine_on_partial_message);
+}
+
+static void
+on_removed(void *arg, uint32_t by)
+{
+	post_event(arg, by, engine_on_removed);
+}
+
+/* Tell whether a registrar was removed from the cluster. Ids are never used
+ * again, so one that was given out and is not in the table was removed. */
+static bool
+is_removed(void *arg, uint32_t registrar)
+{
+	struct cluster *cluster = arg;
+
+	pthread_mutex_lock(&cluster->mutex);
+	bool is_gone = registrar != 0 && registrar <= cluster->members.last_id &&
+	    registrar_by_id(&cluster->members, registrar) == NULL;
+	pthread_mutex_unlock(&cluster->mutex);
+	return is_gone;
+}
+
+/* --- what the engine calls, on the engine thread */
+
+void
+cluster_send(struct cluster *cluster, uint32_t to,
+    const struct paxos_message *message)
+{
+	size_t len = consensus_len(message);
+	bool is_steady = message->kind == PAXOS_HEARTBEAT ||
+	    message->kind == PAXOS_HEARD;
+
+	if (cluster == NULL)
+		return;
+	uint8_t *body = xmalloc(len);
+	struct writer w = writer_make(body, len);
+	consensus_write(&w, message);
+	/* Paxos repeats a lost message if it still matters */
+	(void)!peers_send(cluster->peers, to, PEER_PAXOS,
+	    (struct blob){ body, writer_len(&w) },
+	    is_steady ? PEER_STEADY : PEER_ONCE);
+	free(body);
+}
+
+void
+cluster_send_disk(struct cluster *cluster, uint64_t free_bytes)
+{
+	uint8_t body[sizeof free_bytes];
+
+	if (cluster == NULL)
+		return;
+	put_u64(body, free_bytes);
+	/* only this thread changes the members */
+	for (unsigned i = 0; i < cluster->members.n; i++)
+		(void)!peers_send(cluster->peers,
+		    cluster->members.rows[i].record.id, PEER_DISK,
+		    (struct blob){ body, sizeof body }, PEER_STEADY);
+}
+
+enum status
+cluster_forward(struct cluster *cluster, uint32_t to, uint64_t tag,
+    const struct request *request)
+{
+	struct arena arena;
+	struct blob body;
+
+	if (cluster == NULL)
+		return ERR_NOT_FOUND;
+	arena_init(&arena);
+	enum status status = forward_write(&arena, &body, tag, request);
+	if (status == OK)
+		status = peers_send(cluster->peers, to, PEER_REQUEST, body,
+		    PEER_ONCE);
+	arena_fini(&arena);
+	return status;
+}
+
+/* Note which registrars are not in the new table any more, and forget those
+ * that were removed REMOVED_MS ago. */
+static void
+note_removed(struct cluster *cluster, const struct registrar_table *members)
+{
+	uint64_t now_ms = clock_mono_ms();
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < cluster->n_removed; i++) {
+		if (cluster->removed[i].until_ms > now_ms)
+			cluster->removed[n++] = cluster->removed[i];
+	}
+	for (unsigned i = 0; i < cluster->members.n; i++) {
+		const struct registrar *row = &cluster->members.rows[i];
+		if (registrar_by_id(members, row->record.id) == NULL &&
+		    n < REMOVED_MAX)
+			cluster->removed[n++] = (struct removed_peer){ *row,
+				now_ms + REMOVED_MS };
+	}
+	cluster->n_removed = n;
+}
+
+/* Fill in the entry of a registrar that can be connected. @return 1, or 0 if it
+ * has no address yet or is cut off. */
+static size_t
+add_entry(const struct cluster *cluster, struct peer_entry *entry,
+    const struct registrar *row)
+{
+	if (row->record.state == REGISTRAR_INVITED ||
+	    row->record.peer.len == 0 ||
+	    fence_list_has(&cluster->fence, row->record.id))
+		return 0;
+	*entry = (struct peer_entry){ .registrar = row->record.id };
+	entry->target.key = row->record.key;
+	registrar_address_unpack(&entry->target.address, &row->record.peer);
+	snprintf(entry->name, sizeof entry->name, "%s", row->name);
+	return 1;
+}
+
+/* Have the peers connect to the members that are not cut off. The caller holds
+ * the mutex. */
+static void
+follow(struct cluster *cluster)
+{
+	struct peer_entry entries[REGISTRARS_MAX + REMOVED_MAX];
+	const struct registrar_table *members = &cluster->members;
+	size_t n = 0;
+
+	for (unsigned i = 0; i < members->n; i++)
+		n += add_entry(cluster, &entries[n], &members->rows[i]);
+	for (unsigned i = 0; i < cluster->n_removed; i++)
+		n += add_entry(cluster, &entries[n],
+		    &cluster->removed[i].registrar);
+	peers_follow(cluster->peers, entries, n);
+}
+
+void
+cluster_set_members(struct cluster *cluster, const struct registrar_table *members)
+{
+	if (cluster == NULL)
+		return;
+	pthread_mutex_lock(&cluster->mutex);
+	if (cluster->members.slot != members->slot ||
+	    cluster->members.n != members->n || cluster->n_removed != 0) {
+		note_removed(cluster, members);
+		cluster->members = *members;
+		follow(cluster);
+	}
+	pthread_mutex_unlock(&cluster->mutex);
+}
+
+/* --- start and stop */
+
+/* Serve a stream that another registrar has opened: it fetches changesets or
+ * the whole state, joins the cluster, or asks for another leader. Runs on the
+ * thread of the stream. */
+static void
+serve(void *arg, struct stream *stream, const struct peer_call *call)
+{
+	struct cluster *cluster = arg;
+	enum peer_frame type = call->type;
+	struct blob request = call->request;
+	enum status status = OK;
+
+	if (type == PEER_TRANSFER)
+		status = cluster_serve_transfer(cluster, stream, request);
+	if (type == PEER_JOIN) {
+		status = cluster_admit(cluster, stream, call);
+		/* an admitted registrar goes on by fetching the state */
+		if (status == OK)
+			status = stream_receive(stream, &type, &request);
+	}
+	while (status == OK && type == PEER_PULL) {
+		status = cluster_serve_pull(cluster, stream, request);
+		if (status == OK)
+			status = stream_receive(stream, &type, &request);
+	}
+}
+
+static enum status
+open_peers(struct cluster *cluster, struct reason *reason)
+{
+	const struct conf *conf = cluster->service->conf;
+	const struct identity *identity = engine_identity(cluster->service
+							      ->engine);
+	const struct peers_service service = {
+		.arg = cluster,
+		.receive = on_receive,
+		.up = on_up,
+		.down = on_down,
+		.part = on_part,
+		.serve = serve,
+		.is_removed = is_removed,
+		.removed = on_removed,
+	};
+	struct peer_self self = { .tls = &cluster->tls,
+		.registrar = identity->id,
+		.conf = conf_fingerprint(conf) };
+	char path[CONF_PATH_MAX + 16];
+
+	snprintf(path, sizeof path, "%s/tls.pem", conf->state);
+	/* No other registrar knows the key of one that is alone. */
+	enum status status = engine_members(cluster->service->engine)->n == 1 ?
+	    tls_file_make(path, conf->registrar, reason) :
+	    OK;
+	if (status == OK)
+		status = tls_open(&cluster->tls, path, TLS_FOR_PEERS, reason);
+	if (status != OK)
+		return status;
+	memcpy(self.cluster, identity->cluster, sizeof self.cluster);
+	status = peers_open(&cluster->peers, &conf->peer, &self, &service,
+	    reason);
+	if (status != OK) {
+		tls_close(&cluster->tls);
+		return status;
+	}
+	const struct hash key = tls_own_key(&cluster->tls);
+	const struct net_address bound = peers_bound(cluster->peers);
+	struct registrar_address address;
+	status = registrar_address_pack(&address,
+	    conf->has_advertise ? &conf->advertise : &bound);
+	if (status == OK)
+		engine_set_address(cluster->service->engine, &address, &key);
+	return OK;
+}
+
+static void
+destroy(struct cluster *cluster)
+{
+	pthread_cond_destroy(&cluster->drained);
+	pthread_mutex_destroy(&cluster->cutting);
+	pthread_mutex_destroy(&cluster->mutex);
+	free(cluster);
+}
+
+enum status
+cluster_open(struct cluster **out, struct service *service, struct reason *reason)
+{
+	*out = NULL;
+	if (!service->conf->has_peer &&
+	    engine_members(service->engine)->n > 1) {
+		reason_set(reason,
+		    "the cluster has other registrars, but the setting "
+		    "listen.peer is missing: set the address where they reach "
+		    "this one");
+		return ERR_BAD_VALUE;
+	}
+	if (!service->conf->has_peer)
+		return OK;
+	if (!registrar_address_is_specified(
+		conf_advertised(service->conf))) {
+		reason_set(reason,
+		    "other registrars cannot reach this one at 0.0.0.0 or ::; "
+		    "set listen.peer to another address, or set advertise");
+		return ERR_BAD_VALUE;
+	}
+	struct cluster *cluster = xcalloc(1, sizeof *cluster);
+	cluster->service = service;
+	pthread_mutex_init(&cluster->mutex, NULL);
+	pthread_mutex_init(&cluster->cutting, NULL);
+	pthread_cond_init(&cluster->drained, NULL);
+	enum status status = fence_list_load(&cluster->fence,
+	    service->conf->state, reason);
+	if (status == OK)
+		status = open_peers(cluster, reason);
+	if (status != OK) {
+		destroy(cluster);
+		return status;
+	}
+	cluster_set_members(cluster, engine_members(service->engine));
+	*out = cluster;
+	return OK;
+}
+
+void
+cluster_close(struct cluster *cluster)
+{
+	if (cluster == NULL)
+		return;
+	work_queue_destroy(cluster->backfill.queue);
+	peers_close(cluster->peers);
+	tls_close(&cluster->tls);
+	destroy(cluster);
+}
+
+enum status
+cluster_locate(struct cluster *cluster, uint32_t registrar,
+    const struct net_address *address)
+{
+	return cluster == NULL ? ERR_NOT_FOUND :
+			       peers_locate(cluster->peers, registrar, address);
+}
+
+bool
+cluster_address(struct cluster *cluster, uint32_t registrar, struct net_address *out)
+{
+	return cluster != NULL && peers_address_source(cluster->peers, registrar, out);
+}
+
+struct software
+cluster_software(struct cluster *cluster, uint32_t registrar)
+{
+	return cluster == NULL ? (struct software){ .version = "" } :
+			       peers_software(cluster->peers, registrar);
+}
+
+enum status
+cluster_fence(struct cluster *cluster, uint32_t registrar, bool is_cut,
+    struct reason *reason)
+{
+	if (cluster == NULL)
+		return ERR_NOT_FOUND;
+	pthread_mutex_lock(&cluster->cutting);
+	pthread_mutex_lock(&cluster->mutex);
+	fence_list_set(&cluster->fence, registrar, is_cut, &cluster->members);
+	const struct fence_list list = cluster->fence;
+	follow(cluster);
+	pthread_mutex_unlock(&cluster->mutex);
+	enum status status = fence_list_save(&list,
+	    cluster->service->conf->state, reason);
+	pthread_mutex_unlock(&cluster->cutting);
+	return status;
+}
+
+bool
+cluster_is_fenced(struct cluster *cluster, uint32_t registrar)
+{
+	if (cluster == NULL)
+		return false;
+	pthread_mutex_lock(&cluster->mutex);
+	bool is_cut = fence_list_has(&cluster->fence, registrar);
+	pthread_mutex_unlock(&cluster->mutex);
+	return is_cut;
+}
+
+struct peers_counters
+cluster_counters(const struct cluster *cluster)
+{
+	return cluster == NULL ? (struct peers_counters){ 0 } :
+			       peers_counters(cluster->peers);
+}

@@ -1,0 +1,115 @@
+/*
+ * Connects the engine with the other registrars of the cluster: passes messages
+ * between the engine and cluster/peers.h.
+ *
+ *	engine thread    cluster_send, cluster_forward, ... --> peers
+ *	peers' thread    messages that arrive --> engine_task --> engine thread
+ *	stream threads   changesets that this registrar fetches --> engine_task
+ *	                 changesets and states that others fetch, and registrars
+ *	                 that join (cluster_serve.c)
+ */
+#ifndef REPLICA_SERVICE_CLUSTER_H
+#define REPLICA_SERVICE_CLUSTER_H
+
+#include "base/reason.h"
+#include "base/status.h"
+#include "cluster/peers.h"
+#include "replica/engine.h"
+#include "replica/service/engine_thread.h"
+#include "net/conf/conf.h"
+#include "nameserver/xfr/xfr.h"
+
+struct cluster;
+struct service;
+
+/*
+ * Listen for other registrars at the setting listen.peer. Call it before
+ * engine_thread_start.
+ * @param service must outlive the cluster.
+ * @param out NULL if there is no such setting, which is enough for a cluster of
+ * one.
+ * @return OK; ERR_BAD_VALUE if the setting is missing or unusable; as tls_open
+ * and peers_open. With reason.
+ */
+MUST_CHECK enum status cluster_open(struct cluster **out, struct service *service,
+    struct reason *reason);
+
+/* From now on, fetch in the background whatever slots of the retention period
+ * are missing before the journal's first one. NULL is allowed. */
+void cluster_start_backfill(struct cluster *cluster);
+
+/* Whether such slots are missing, and a peer may still send them. Any thread
+ * may call it. NULL is allowed. */
+bool cluster_is_backfilling(struct cluster *cluster);
+
+/* Disconnect from all registrars. Call it after engine_thread_stop and before
+ * engine_close. NULL is allowed. */
+void cluster_close(struct cluster *cluster);
+
+/*
+ * Called by the engine, on the engine thread; struct engine_config describes
+ * them. If cluster is NULL, cluster_forward returns ERR_NOT_FOUND and the others do
+ * nothing.
+ */
+void cluster_send(struct cluster *cluster, uint32_t to,
+    const struct paxos_message *message);
+MUST_CHECK enum status cluster_forward(struct cluster *cluster, uint32_t to,
+    uint64_t tag, const struct request *request);
+void cluster_send_disk(struct cluster *cluster, uint64_t free_bytes);
+void cluster_fetch(struct cluster *cluster, uint32_t from, uint64_t after_slot);
+void cluster_set_members(struct cluster *cluster,
+    const struct registrar_table *members);
+
+/* As peers_locate, peers_address_source and peers_software. Any thread may call
+ * them. If cluster is NULL, no registrar is known. */
+MUST_CHECK enum status cluster_locate(struct cluster *cluster, uint32_t registrar,
+    const struct net_address *address);
+bool cluster_address(struct cluster *cluster, uint32_t registrar,
+    struct net_address *out);
+struct software cluster_software(struct cluster *cluster, uint32_t registrar);
+
+/*
+ * Cut a registrar off: close its connections and make no new ones, until this
+ * is undone or it leaves the cluster. Any thread except the peers' thread may
+ * call it.
+ * @return OK; ERR_NOT_FOUND: it is not known; as fence_list_save, with reason: it
+ * is cut off until the next start only.
+ */
+MUST_CHECK enum status cluster_fence(struct cluster *cluster, uint32_t registrar,
+    bool is_cut, struct reason *reason);
+
+/*
+ * Make another voter the leader, and wait some seconds for that. Any thread
+ * that may wait can call it.
+ * @param wanted its id; 0: the leader chooses. @param leader out: who leads.
+ * @return OK: the successor has confirmed that it leads; with reason:
+ * ERR_REFUSED: it cannot lead now; ERR_NO_QUORUM; ERR_TIMED_OUT.
+ */
+MUST_CHECK enum status cluster_transfer(struct service *service,
+    const struct registrar_table *members, uint32_t wanted,
+    char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason);
+
+/* Is this registrar cut off? Any thread may call it. NULL is allowed. */
+bool cluster_is_fenced(struct cluster *cluster, uint32_t registrar);
+
+/* Get the counters of the connections. Any thread may call it. NULL is
+ * allowed. */
+struct peers_counters cluster_counters(const struct cluster *cluster);
+
+/*
+ * Find out in the background whether a member can supply slots `first` to
+ * `last`. It has to send them all, because its copy may be damaged. Any thread.
+ * @param member its place in the table of registrars.
+ * @param result gets ERR_BUSY, and then OK or ERR_NOT_FOUND. It must outlive
+ * the cluster.
+ * @return false: there is no such member.
+ */
+bool cluster_probe(struct cluster *cluster, unsigned member, uint64_t first,
+    uint64_t last, _Atomic int *result);
+
+/* A snapshot_reply_cache_fn whose arg is the struct service. It waits for the
+ * engine thread. */
+MUST_CHECK enum status cluster_read_reply_cache(void *arg, unsigned *at,
+    struct arena *arena, struct blob *out);
+
+#endif

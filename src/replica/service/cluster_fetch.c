@@ -1,0 +1,308 @@
+/*
+ * Fetches the whole state from another registrar. This is needed after a long
+ * absence, when no registrar keeps the missing changesets any more. The state
+ * is written to a file beside the one in use, and the server starts again with
+ * it. Runs on the stream's thread.
+ */
+#include "replica/service/cluster_internal.h"
+
+#include "base/xalloc.h"
+#include "cluster/wire/pull.h"
+#include "model/changeset.h"
+#include "storage/snapshot_file.h"
+#include "storage/state_dir.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { PROGRESS_MS = 10000 }; /* between two lines in the log */
+
+struct state_fetch {
+	struct stream *stream;
+	uint64_t next_ms; /* of the next log line; monotonic */
+};
+
+static enum status
+send_request(void *arg, struct blob request, struct stream **out,
+    struct reason *reason)
+{
+	const struct state_fetch *fetch = arg;
+
+	*out = fetch->stream;
+	enum status status = stream_send(fetch->stream, PEER_PULL, request);
+	if (status != OK)
+		reason_set(reason, "%s", status_text(status));
+	return status;
+}
+
+static void
+on_progress(void *arg, uint64_t n, uint64_t of)
+{
+	struct state_fetch *fetch = arg;
+	uint64_t now_ms = clock_mono_ms();
+
+	if (now_ms < fetch->next_ms)
+		return;
+	fetch->next_ms = now_ms + PROGRESS_MS;
+	const struct log_field fields[] = { log_number("names", n),
+		log_number("of", of) };
+	log_event(LOG_SNAPSHOT_REQUESTED, LOG_FIELDS(fields));
+}
+
+static void
+log_fetched(const char *state)
+{
+	struct snapshot_label label = { .made_s = 0 };
+	struct reason unused;
+	char path[STATE_FILE_MAX];
+
+	snprintf(path, sizeof path, "%s/snapshot.fetched", state);
+	(void)!snapshot_file_read_header(&label, path, &unused);
+	const struct log_field fields[] = { log_number("slot", label.at.slot) };
+	log_event(LOG_SNAPSHOT_RECEIVED, LOG_FIELDS(fields));
+}
+
+void
+cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream)
+{
+	const char *state = cluster->service->conf->state;
+	struct state_fetch own = { .stream = stream };
+	struct snapshot_fetch fetch = { .state = state,
+		.ask = send_request,
+		.progress = on_progress,
+		.arg = &own };
+	struct reason reason = { "" };
+
+	enum status status = snapshot_fetch(&fetch, &reason);
+	if (status == OK) {
+		log_fetched(state);
+		service_restart();
+		return;
+	}
+	log_reason(LOG_SNAPSHOT_FAILED,
+	    reason.text[0] != '\0' ? reason.text : status_text(status));
+	pthread_mutex_lock(&cluster->mutex);
+	cluster->is_fetching_state = false;
+	pthread_mutex_unlock(&cluster->mutex);
+}
+
+/*
+ * Fetches the changesets that this registrar has missed. The engine thread
+ * starts a fetch from one peer. The thread of the stream receives the
+ * changesets, and waits when too many are queued for the engine thread. If
+ * several peers in a row do not keep them any more, it fetches the whole state.
+ */
+
+enum {
+	FETCHED_MAX = 16 * 1024 * 1024, /* bytes that wait for the writer */
+	TOO_LATE_MAX = 3, /* peers without the changesets, before the state is
+	                   * fetched */
+	DIVERGED_MAX = 3, /* changesets that do not follow from our state */
+};
+
+struct changes_fetch {
+	struct engine_task end; /* first member */
+	struct cluster *cluster;
+	uint32_t from;
+	uint64_t last_slot; /* as the peer names it; 0: it has not */
+	bool may_fetch_state;
+};
+
+/* Give a changeset to the engine, on the engine thread. */
+static void
+on_changeset(struct engine_task *task, struct engine *engine)
+{
+	struct peer_message *message = (struct peer_message *)task;
+	struct cluster *cluster = message->cluster;
+
+	if (engine != NULL) {
+		enum status status = engine_on_changeset(engine, message->from,
+		    (struct blob){ message->body, message->len });
+		if (status != OK && status != ERR_STALE)
+			peers_fence(cluster->peers, message->from,
+			    status_text(status));
+		pthread_mutex_lock(&cluster->mutex);
+		if (status == ERR_DIVERGED)
+			cluster->n_diverged++;
+		else if (status == OK)
+			cluster->n_diverged = 0;
+		pthread_mutex_unlock(&cluster->mutex);
+	}
+	pthread_mutex_lock(&cluster->mutex);
+	cluster->fetched_bytes -= message->len;
+	pthread_cond_broadcast(&cluster->drained);
+	pthread_mutex_unlock(&cluster->mutex);
+	free(message);
+}
+
+/* Queue a changeset for the engine thread; wait if it has too many. */
+static void
+queue_changeset(struct cluster *cluster, uint32_t from, struct blob value)
+{
+	struct peer_message *message = peer_message_create(cluster, from,
+	    PEER_CHANGESET, value);
+
+	message->task.run = on_changeset;
+	pthread_mutex_lock(&cluster->mutex);
+	while (cluster->fetched_bytes > FETCHED_MAX)
+		pthread_cond_wait(&cluster->drained, &cluster->mutex);
+	cluster->fetched_bytes += message->len;
+	pthread_mutex_unlock(&cluster->mutex);
+	engine_thread_post(cluster->service->writer, &message->task);
+}
+
+/*
+ * Note how a fetch ended, and decide whether the whole state is to be fetched.
+ * @param is_connected whether the stream to the peer can still be used.
+ * @param has_received whether it brought changesets.
+ * @param end the status that the peer reported.
+ */
+static bool
+must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
+    bool has_received, enum status end)
+{
+	struct cluster *cluster = fetch->cluster;
+
+	pthread_mutex_lock(&cluster->mutex);
+	if (has_received)
+		cluster->n_too_late = 0;
+	else if (end == ERR_NOT_FOUND)
+		cluster->n_too_late++;
+	/* changesets arrive again: a half-fetched state is of no use */
+	if (has_received && !cluster->is_fetching_state)
+		snapshot_fetch_forget(cluster->service->conf->state);
+	/* If several changesets in a row do not follow from our state, our last
+	 * slot is wrong: it came from a peer with damaged memory. */
+	bool is_wrong = is_connected && cluster->n_diverged >= DIVERGED_MAX;
+	bool must_fetch = fetch->may_fetch_state && !cluster->is_fetching_state &&
+	    (is_wrong ||
+		(end == ERR_NOT_FOUND && cluster->n_too_late >= TOO_LATE_MAX));
+	if (is_wrong)
+		cluster->n_diverged = 0;
+	cluster->is_fetching_state = cluster->is_fetching_state || must_fetch;
+	pthread_mutex_unlock(&cluster->mutex);
+	return must_fetch;
+}
+
+static void
+on_fetch_end(struct engine_task *task, struct engine *engine)
+{
+	struct changes_fetch *fetch = (struct changes_fetch *)task;
+
+	if (engine != NULL)
+		engine_on_fetch_end(engine, fetch->from, fetch->last_slot);
+	free(fetch);
+}
+
+/* Receive changesets. Runs on a thread of its own. After an error the engine
+ * tries the next peer. */
+static void
+receive_changesets(void *arg, enum status status, struct stream *stream,
+    const struct reason *reason)
+{
+	struct changes_fetch *fetch = arg;
+	struct cluster *cluster = fetch->cluster;
+	enum peer_frame type = PEER_CHANGESET;
+	struct pull_end last = { .status = OK };
+	bool has_received = false;
+	struct blob body;
+
+	(void)reason;
+	while (status == OK && type == PEER_CHANGESET) {
+		status = stream_receive(stream, &type, &body);
+		if (status != OK || type != PEER_CHANGESET)
+			break;
+		queue_changeset(cluster, fetch->from, body);
+		has_received = true;
+	}
+	if (status == OK && type == PEER_END)
+		status = pull_end_read(&last, body);
+	if (must_fetch_state(fetch, status == OK, has_received, last.status))
+		cluster_fetch_snapshot(cluster, stream);
+	fetch->last_slot = last.chosen_slot;
+	engine_thread_post(cluster->service->writer, &fetch->end);
+}
+
+void
+cluster_fetch(struct cluster *cluster, uint32_t from, uint64_t after_slot)
+{
+	const struct pull pull = { .kind = PULL_SINCE_SLOT,
+		.value = after_slot };
+	uint8_t body[PULL_MAX];
+	struct writer w = writer_make(body, sizeof body);
+
+	if (cluster == NULL)
+		return;
+	pull_write(&w, &pull);
+	struct changes_fetch *fetch = xcalloc(1, sizeof *fetch);
+	*fetch = (struct changes_fetch){ .end = { .run = on_fetch_end },
+		.cluster = cluster,
+		.from = from,
+		.may_fetch_state = engine_may_fetch_state(cluster->service
+							      ->engine) };
+	if (peers_call(cluster->peers, from, PEER_PULL,
+		(struct blob){ body, writer_len(&w) }, receive_changesets,
+		fetch) != OK)
+		on_fetch_end(&fetch->end, cluster->service->engine);
+}
+
+/* --- whether a peer could supply slots */
+
+struct probe {
+	uint64_t first; /* slot */
+	_Atomic int *result;
+};
+
+/* Receive changesets backwards, as a backfill does. A peer ends the stream at
+ * the first one that it cannot read. */
+static void
+receive_probe(void *arg, enum status status, struct stream *stream,
+    const struct reason *reason)
+{
+	struct changeset_header header = { .slot = UINT64_MAX };
+	struct probe *probe = arg;
+	enum peer_frame type;
+	struct blob body;
+
+	(void)reason;
+	while (status == OK && header.slot > probe->first) {
+		const uint64_t later = header.slot;
+		if (stream_receive(stream, &type, &body) != OK ||
+		    type != PEER_CHANGESET ||
+		    changeset_peek(&header, body) != OK || header.slot >= later)
+			status = ERR_NOT_FOUND;
+	}
+	*probe->result = status == OK ? OK : ERR_NOT_FOUND;
+	free(probe);
+}
+
+bool
+cluster_probe(struct cluster *cluster, unsigned member, uint64_t first, uint64_t last,
+    _Atomic int *result)
+{
+	const struct pull pull = { .kind = PULL_BACKWARDS, .value = last };
+	uint8_t body[PULL_MAX];
+	struct writer w = writer_make(body, sizeof body);
+
+	if (cluster == NULL)
+		return false;
+	pthread_mutex_lock(&cluster->mutex);
+	const uint32_t id = member < cluster->members.n ?
+	    cluster->members.rows[member].record.id :
+	    0;
+	pthread_mutex_unlock(&cluster->mutex);
+	if (id == 0)
+		return false;
+	pull_write(&w, &pull);
+	struct probe *probe = xmalloc(sizeof *probe);
+	*probe = (struct probe){ first, result };
+	*result = ERR_BUSY;
+	if (id == engine_identity(cluster->service->engine)->id ||
+	    peers_call(cluster->peers, id, PEER_PULL,
+		(struct blob){ body, writer_len(&w) }, receive_probe,
+		probe) != OK)
+		receive_probe(probe, ERR_NOT_FOUND, NULL, NULL);
+	return true;
+}

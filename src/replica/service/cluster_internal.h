@@ -1,0 +1,121 @@
+/*
+ * Shared by the files cluster*.c: the state of the connections to other
+ * registrars, and messages on their way to the engine thread.
+ */
+#ifndef REPLICA_SERVICE_CLUSTER_INTERNAL_H
+#define REPLICA_SERVICE_CLUSTER_INTERNAL_H
+
+#include "cluster/peers.h"
+#include "replica/backfill.h"
+#include "replica/service/engine_thread.h"
+#include "replica/service/cluster.h"
+#include "replica/service/service.h"
+#include "storage/fence_list.h"
+#include "base/sys/work_queue.h"
+
+#include <pthread.h>
+#include <semaphore.h>
+#include <stdbool.h>
+
+enum { REMOVED_MAX = 20 };
+
+_Static_assert((int)REGISTRARS_MAX + REMOVED_MAX <= (int)PEERS_MAX + 1,
+    "the peers have space for all registrars");
+
+/* A removed registrar that stays connected until it has been told. */
+struct removed_peer {
+	struct registrar registrar;
+	uint64_t until_ms; /* monotonic */
+};
+
+/* The state of cluster_backfill.c, under the cluster's mutex. */
+struct backfill_state {
+	struct work_queue *queue;
+	struct work_item job;
+	uint64_t due_ms;     /* monotonic; UINT64_MAX: a fetch is under way */
+	uint64_t limit_slot; /* it has expired, or the archive is full */
+	struct {
+		uint32_t registrar;
+		uint64_t slot;
+	} lacks[REGISTRARS_MAX]; /* in the order of the members */
+	/* The last fetch. Its thread uses these without the mutex. */
+	unsigned peer; /* row of the members */
+	uint32_t registrar;
+	char name[REGISTRAR_NAME_MAX + 1];
+	uint64_t wanted_slot;
+	uint64_t expired_ms;
+	unsigned n_failures; /* in a row */
+	struct backfill fetch;
+};
+
+struct cluster {
+	struct service *service;
+	struct tls tls;
+	struct peers *peers;
+	pthread_mutex_t cutting; /* held while a registrar is cut off */
+	pthread_mutex_t mutex;
+	/* under the mutex: */
+	pthread_cond_t drained;         /* fetched_bytes has become less */
+	size_t message_bytes;           /* that wait for the engine thread */
+	size_t fetched_bytes;           /* of changesets that wait for it */
+	struct registrar_table members; /* only the engine thread changes it */
+	struct removed_peer removed[REMOVED_MAX];
+	unsigned n_removed;
+	unsigned n_too_late; /* registrars in a row that do not keep the
+	                      * changesets that are missing here */
+	unsigned n_diverged; /* changesets in a row that do not follow from our
+	                      * state */
+	bool is_fetching_state;
+	struct fence_list fence;
+	struct backfill_state backfill;
+};
+
+/* A message from a peer, to be processed on the engine thread. */
+struct peer_message {
+	struct engine_task task; /* first member */
+	struct cluster *cluster;
+	uint32_t from;
+	enum peer_frame type;
+	size_t len;
+	uint8_t body[];
+};
+
+/* Copy a message. The caller sets task.run. @return never NULL. */
+struct peer_message *peer_message_create(struct cluster *cluster, uint32_t from,
+    enum peer_frame type, struct blob body);
+
+/*
+ * Fetch the whole state over an open stream into the state directory, then have
+ * the server start again with it (cluster_fetch.c). Runs on the stream's
+ * thread.
+ */
+void cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream);
+
+/* Send what a peer asks for: the whole state, or changesets.
+ * @return an error if the stream cannot go on. */
+MUST_CHECK enum status cluster_serve_pull(struct cluster *cluster,
+    struct stream *stream, struct blob request);
+
+/*
+ * Process a request to join the cluster: answer WELCOME, or END with the reason
+ * for the refusal (cluster_join.c).
+ * @return OK if the registrar was admitted; else close the stream.
+ */
+MUST_CHECK enum status cluster_admit(struct cluster *cluster, struct stream *stream,
+    const struct peer_call *call);
+
+/* Answer a request to transfer the leadership (cluster_transfer.c).
+ * @return as stream_send. */
+MUST_CHECK enum status cluster_serve_transfer(struct cluster *cluster,
+    struct stream *stream, struct blob request);
+
+/* Wait until another thread has posted a semaphore, and destroy that
+ * (cluster_serve.c). */
+void cluster_wait(sem_t *is_done);
+
+/* Send the last frame of an answer. @param reason text, "" if status is OK.
+ * @return as stream_send. */
+MUST_CHECK enum status cluster_send_end(struct stream *stream, enum status status,
+    uint64_t chosen_slot, const char *reason);
+
+#endif

@@ -1,0 +1,253 @@
+/*
+ * Admits a new registrar that shows an invitation. An invitation is good for
+ * the first key that uses it. A registrar with that key may try again until it
+ * has the whole state. Runs on the thread of the stream.
+ */
+#include "replica/service/cluster_internal.h"
+
+#include "cluster/wire/join.h"
+#include "model/registrar.h"
+#include "crypto/crypto.h"
+#include "crypto/renewal.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* --- checks */
+
+/* Present state of the cluster, and of the name that the newcomer has. */
+struct present_state {
+	struct registrar_table table;
+	const struct registrar *row; /* in table; NULL: no such name */
+	struct node node;            /* its records */
+};
+
+static enum status
+read_state(struct service *service, struct present_state *now, const char *name,
+    struct arena *arena)
+{
+	struct engine_cluster *cluster = arena_alloc(arena, sizeof *cluster);
+	struct owner owner;
+
+	engine_thread_cluster(service->writer, cluster);
+	now->table = cluster->members;
+	now->row = registrar_find(&now->table, name);
+	enum status status = registrar_owner(&owner, name);
+	if (status != OK)
+		return status;
+	return service_get(service, owner_blob(&owner), arena, &now->node);
+}
+
+/* Tell whether the registrar was admitted before, and tries again because the
+ * answer or the rest of the stream was lost. Its record has its key since. */
+static bool
+was_admitted(const struct registrar *row, const struct join *join)
+{
+	return row != NULL && row->record.id == join->record.id &&
+	    row->record.state != REGISTRAR_INVITED &&
+	    memcmp(&row->record.key, &join->record.key,
+		sizeof row->record.key) == 0;
+}
+
+/* Reason to refuse a registrar that was admitted before, or NULL. One that has
+ * already voted may not rejoin: its promises are in the state that it lost. */
+static const char *
+rejoin_error(const struct registrar_record *was, const struct join *join)
+{
+	const struct registrar_record *now = &join->record;
+
+	if (was->state != REGISTRAR_JOINING && was->state != REGISTRAR_SYNCING)
+		return "it has joined already, and was running; if its state "
+		       "is lost, remove it from the cluster and invite it again";
+	if (was->state != now->state)
+		return was->state == REGISTRAR_SYNCING ?
+		    "it began to join as a learner: use --learner again" :
+		    "it began to join as a voter: leave out --learner";
+	if (!dname_equal(&was->server_name, &now->server_name) ||
+	    !registrar_address_equal(&was->server, &now->server))
+		return "it began to join with another --ns: use the same again";
+	return NULL;
+}
+
+/* Reason to refuse a registrar, or NULL. @param row has its name; may be NULL.
+ * */
+static const char *
+join_error(const struct registrar *row, const struct join *join,
+    const struct peer_call *call)
+{
+	struct hash secret;
+
+	hash_ops_sodium.blake2b(&secret, join->secret, sizeof join->secret);
+	if (memcmp(&join->record.key, &call->key, sizeof call->key) != 0)
+		return "the key in the request is not the key of the "
+		       "connection";
+	if (row == NULL || row->record.id != join->record.id)
+		return "the invitation is not valid any more, because the "
+		       "registrar was removed or invited again; invite it "
+		       "again";
+	if (was_admitted(row, join))
+		return rejoin_error(&row->record, join);
+	if (row->record.state != REGISTRAR_INVITED)
+		return "the invitation was used already, by another machine or "
+		       "with a state directory that is gone; remove the "
+		       "registrar from the cluster and invite it again";
+	if (!sec_equal(&secret, &row->record.key, sizeof secret))
+		return "the secret of the invitation is wrong";
+	return NULL;
+}
+
+/* --- admission */
+
+struct join_request {
+	struct submission submission; /* first member */
+	sem_t is_done;
+};
+
+static void
+on_decided(struct submission *submission)
+{
+	sem_post(&((struct join_request *)submission)->is_done);
+}
+
+/* Give the registrar the renewed secrets in the slot that admits it, so that
+ * every state in which it is a member has its wrapped key. */
+static enum status
+add_wrapped_key(struct service *service, const struct join *join,
+    struct submission *submission)
+{
+	struct arena *arena = &submission->arena;
+	struct secrets_record record;
+	uint8_t wrapped[WRAPPED_KEY_LEN];
+	struct node node;
+
+	enum status status = service_get(service, secrets_owner, arena, &node);
+	if (status != OK)
+		return status;
+	if (!secrets_read(&record, node.rrsets))
+		return ERR_CORRUPT;
+	secrets_require(arena, &submission->request, node.rrsets);
+	if (record.version == 0)
+		return OK;
+	const struct cluster_secrets *newest =
+	    secrets_find(engine_secrets(service->engine), record.version);
+	if (newest == NULL) {
+		reason_set(&submission->outcome.reason,
+		    "the inviting registrar lacks the newest secrets; "
+		    "try again, or let another one invite");
+		return ERR_BUSY;
+	}
+	if (!renewal_wrap(wrapped, newest, join->record.wrapping_key))
+		return ERR_MALFORMED;
+	secrets_put_wrapped_key(arena, &submission->request, join->name,
+	    wrapped);
+	return OK;
+}
+
+/* Put the registrar into the cluster, and wait for the decision. */
+static enum status
+decide_join(struct cluster *cluster, const struct join *join,
+    const struct present_state *now, struct join_request *own)
+{
+	struct service *service = cluster->service;
+	struct submission *submission = &own->submission;
+	struct request *request = &submission->request;
+	struct registrar_record record = join->record;
+	const struct registrar_step step = {
+		.apex = &engine_identity(cluster->service->engine)->zone,
+		.table = &now->table,
+		.name = join->name,
+		.before = now->node.rrsets,
+		.now = &record,
+	};
+
+	record.id = now->row->record.id;
+	enum status status = registrar_request(&submission->arena, request,
+	    &step);
+	if (status == OK)
+		status = add_wrapped_key(service, join, submission);
+	if (status != OK)
+		return status;
+	request->channel = CHANNEL_CONTROL;
+	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
+	snprintf(request->actor.registrar, sizeof request->actor.registrar,
+	    "%s", cluster->service->conf->registrar);
+	sec_random(&request->id, sizeof request->id);
+	sem_init(&own->is_done, 0, 0);
+	submission->done = on_decided;
+	engine_thread_submit(service->writer, submission);
+	cluster_wait(&own->is_done);
+	return submission->status;
+}
+
+/* Try once to admit a registrar, from the present state of the cluster.
+ * @param slot out: the slot in which it joined. */
+static enum status
+admit(struct cluster *cluster, const struct join *join,
+    const struct peer_call *call, uint64_t *slot, struct reason *reason)
+{
+	struct join_request own = { .submission.status = OK };
+	struct submission *submission = &own.submission;
+	struct present_state now = { .row = NULL };
+	const char *error = NULL;
+
+	arena_init(&submission->arena);
+	enum status status = read_state(cluster->service, &now, join->name,
+	    &submission->arena);
+	if (status == OK)
+		error = join_error(now.row, join, call);
+	if (status == OK && error == NULL && was_admitted(now.row, join)) {
+		*slot = now.row->record.slot;
+	} else if (status == OK && error == NULL) {
+		status = decide_join(cluster, join, &now, &own);
+		*slot = submission->slot;
+		*reason = submission->outcome.reason;
+	}
+	if (error != NULL)
+		reason_set(reason, "%s", error);
+	if (error != NULL || submission->outcome.rcode != 0)
+		status = ERR_REFUSED;
+	arena_fini(&submission->arena);
+	return status;
+}
+
+/* Send version 0 of the cluster's secrets. */
+static enum status
+send_welcome(const struct cluster *cluster, struct stream *stream, uint64_t slot)
+{
+	const struct cluster_secrets *secrets = engine_secrets(cluster->service
+								 ->engine);
+	struct welcome welcome = { .slot = slot };
+	uint8_t body[WELCOME_LEN];
+	struct writer w = writer_make(body, sizeof body);
+
+	memcpy(welcome.secrets, secrets->seal_key, SEAL_KEY_LEN);
+	memcpy(welcome.secrets + SEAL_KEY_LEN, secrets->pepper, PEPPER_LEN);
+	welcome_write(&w, &welcome);
+	enum status status = stream_send(stream, PEER_WELCOME,
+	    (struct blob){ body, writer_len(&w) });
+	sec_wipe(&welcome, sizeof welcome);
+	sec_wipe(body, sizeof body);
+	return status;
+}
+
+enum status
+cluster_admit(struct cluster *cluster, struct stream *stream,
+    const struct peer_call *call)
+{
+	struct reason reason = { "" };
+	struct join join;
+	uint64_t slot = 0;
+
+	enum status status = join_read(&join, call->request);
+	if (status != OK)
+		return status;
+	status = admit(cluster, &join, call, &slot, &reason);
+	/* An earlier try of the same registrar may have been decided while this
+	 * one was checked: then it succeeds now. */
+	if (status == ERR_REFUSED)
+		status = admit(cluster, &join, call, &slot, &reason);
+	if (status == OK)
+		return send_welcome(cluster, stream, slot);
+	enum status sent = cluster_send_end(stream, status, 0, reason.text);
+	return sent == OK ? ERR_REFUSED : sent;
+}

@@ -1,0 +1,162 @@
+/*
+ * Sends changesets or the whole state to another registrar. Runs on the thread
+ * of the stream, which reads the journal and the store while the engine thread
+ * goes on.
+ */
+#include "replica/service/cluster_internal.h"
+
+#include "base/check.h"
+#include "storage/journal/journal.h"
+#include "cluster/wire/pull.h"
+#include "storage/snapshot_send.h"
+
+/*
+ * Helpers for answering another registrar's stream: wait for the engine thread,
+ * and send the last frame. Runs on the thread of the stream.
+ */
+
+void
+cluster_wait(sem_t *is_done)
+{
+	while (sem_wait(is_done) != 0)
+		continue; /* a signal */
+	sem_destroy(is_done);
+}
+
+enum status
+cluster_send_end(struct stream *stream, enum status status, uint64_t chosen_slot,
+    const char *reason)
+{
+	struct pull_end end = { .status = status, .chosen_slot = chosen_slot };
+	uint8_t body[PULL_END_MAX];
+	struct writer w = writer_make(body, sizeof body);
+
+	reason_set(&end.reason, "%s", reason);
+	pull_end_write(&w, &end);
+	return stream_send(stream, PEER_END,
+	    (struct blob){ body, writer_len(&w) });
+}
+
+/* --- changesets */
+
+/* Send the changesets of the slots from `slot` to `end`. */
+static enum status
+send_changesets(struct service *service, struct stream *stream, uint64_t slot,
+    uint64_t end, bool is_backwards)
+{
+	struct journal *journal = engine_journal(service->engine);
+	struct arena arena;
+	enum status status = OK;
+
+	arena_init(&arena);
+	while (status == OK && (is_backwards ? slot >= end : slot <= end)) {
+		struct blob value;
+		status = service_changeset(service, slot, &arena, &value);
+		if (status == OK)
+			status = stream_send(stream, PEER_CHANGESET, value);
+		arena_reset(&arena);
+		slot = is_backwards ? journal_slot_before(journal, slot) :
+				      slot + 1;
+	}
+	arena_fini(&arena);
+	return status;
+}
+
+/* --- a whole state */
+
+static enum status
+put_frame(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	(void)reason;
+	return stream_send(arg, type, body);
+}
+
+/* Receipts are in the memory of the engine thread, so that thread copies them.
+ */
+struct reply_cache_task {
+	struct engine_task task; /* first member */
+	unsigned *at;
+	struct arena *arena;
+	struct blob *out;
+	enum status status;
+	sem_t is_done;
+};
+
+static void
+copy_reply_cache(struct engine_task *task, struct engine *engine)
+{
+	struct reply_cache_task *own = (struct reply_cache_task *)task;
+
+	if (engine != NULL)
+		engine_reply_cache(engine, own->at, own->arena, own->out);
+	own->status = engine != NULL ? OK : ERR_CLOSED;
+	sem_post(&own->is_done);
+}
+
+enum status
+cluster_read_reply_cache(void *arg, unsigned *at, struct arena *arena,
+    struct blob *out)
+{
+	const struct service *service = arg;
+	struct reply_cache_task own = { .task = { .run = copy_reply_cache },
+		.at = at,
+		.arena = arena,
+		.out = out };
+
+	sem_init(&own.is_done, 0, 0);
+	engine_thread_post(service->writer, &own.task);
+	cluster_wait(&own.is_done);
+	return own.status;
+}
+
+static enum status
+send_state(struct cluster *cluster, struct stream *stream,
+    const struct pull *wanted, const struct engine_status *now)
+{
+	const struct snapshot_source source = {
+		.store = engine_store(cluster->service->engine),
+		.history = &cluster->service->source,
+		.reply_cache = cluster_read_reply_cache,
+		.arg = cluster->service,
+		.slot = now->slot_applied,
+		.n_nodes = now->usage.names,
+		.wanted = *wanted,
+	};
+	struct reason reason = { "" };
+
+	enum status status = snapshot_send(&source, put_frame, stream, &reason);
+	return cluster_send_end(stream, status, now->slot_applied, reason.text);
+}
+
+enum status
+cluster_serve_pull(struct cluster *cluster, struct stream *stream,
+    struct blob request)
+{
+	struct service *service = cluster->service;
+	struct engine_status now;
+	struct pull pull;
+
+	enum status status = pull_read(&pull, request);
+	if (status != OK)
+		return status;
+	engine_thread_status(cluster->service->writer, &now);
+	if (pull.kind == PULL_STATE)
+		return send_state(cluster, stream, &pull, &now);
+
+	uint64_t last = now.slot_applied;
+	if (pull.last_slot != 0 && pull.last_slot < last)
+		last = pull.last_slot;
+	if (pull.kind == PULL_SINCE_SLOT)
+		status = send_changesets(service, stream, pull.value + 1, last,
+		    false);
+	else if (pull.value > now.slot_applied)
+		status = ERR_BUSY;
+	else
+		status = send_changesets(service, stream,
+		    journal_slot_before(engine_journal(service->engine),
+			pull.value + 1),
+		    1, true);
+	return cluster_send_end(stream, status, now.slot_applied,
+	    status == ERR_NOT_FOUND ? "it keeps no older changes" : "");
+}

@@ -1,0 +1,218 @@
+/*
+ * Leadership transfer. The leader resigns and names its successor, which then
+ * stands first in an ordinary election (paxos/election.c). So a transfer can
+ * fail, but it cannot affect safety.
+ *
+ * The registrar that has the command asks whoever leads, again and again, until
+ * the successor itself answers that it leads. Runs on the thread of the control
+ * client, and at a remote leader on that of the stream.
+ */
+#include "replica/service/cluster_internal.h"
+
+#include "base/xalloc.h"
+#include "cluster/wire/pull.h"
+#include "base/sys/clock.h"
+#include "base/sys/span.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	/* The minimum tenure of a leader. By then it has heard all voters, and
+	 * a registrar that keeps asking cannot stop the cluster. */
+	TENURE_MS = 2000,
+	BEHIND_MS = 1000, /* a voter with this lag cannot take over */
+	TRANSFER_MS = 10000,
+	STEP_MS = 100, /* between two attempts */
+};
+
+/* --- at the leader */
+
+struct resignation {
+	struct engine_task task; /* first member */
+	uint32_t successor;
+};
+
+static void
+resign(struct engine_task *task, struct engine *engine)
+{
+	struct resignation *resignation = (struct resignation *)task;
+
+	if (engine != NULL)
+		(void)engine_transfer_leadership(engine, resignation->successor);
+	free(resignation);
+}
+
+/* Whether member i can take over. @param reason out: why not. */
+static bool
+can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
+{
+	const struct registrar *row = &view->members.rows[i];
+	const struct engine_peer *peer = &view->peers[i];
+
+	if (row->record.state != REGISTRAR_VOTER)
+		reason_set(reason, "%s is not a voter, so it cannot lead",
+		    row->name);
+	else if (!peer->is_near || peer->silent_ms >= PAXOS_WINDOW_MS)
+		reason_set(reason,
+		    "%s does not answer the leader: run 'e164ctl check' there",
+		    row->name);
+	else if (peer->lag_ms >= BEHIND_MS)
+		reason_set(reason,
+		    "%s is %" PRIu64
+		    " s behind: try again when it has caught up",
+		    row->name, peer->lag_ms / 1000);
+	else
+		return true;
+	return false;
+}
+
+/* Choose the voter with the most slots. @param wanted 0: any but the leader.
+ * @return its id; 0 with reason: none can take over. */
+static uint32_t
+choose_successor(const struct engine_cluster *view, uint32_t wanted,
+    struct reason *reason)
+{
+	uint64_t min_lag = UINT64_MAX;
+	uint32_t best = 0;
+
+	for (unsigned i = 0; i < view->members.n; i++) {
+		const struct engine_peer *peer = &view->peers[i];
+		uint32_t id = view->members.rows[i].record.id;
+		if (peer->is_leader || (wanted != 0 && id != wanted) ||
+		    !can_lead(view, i, reason) || peer->lag >= min_lag)
+			continue;
+		min_lag = peer->lag;
+		best = id;
+	}
+	if (wanted == 0)
+		reason_set(reason,
+		    "no other voter is up and has caught up: see 'e164ctl "
+		    "peers' on the leader");
+	else if (registrar_by_id(&view->members, wanted) == NULL)
+		reason_set(reason, "that registrar has left the cluster");
+	return best;
+}
+
+/* Resign in favor of a registrar. @return OK: that is this one, and it leads;
+ * ERR_BUSY: ask again; ERR_REFUSED with reason. */
+static enum status
+hand_over(struct service *service, uint32_t wanted, struct reason *reason)
+{
+	struct engine_status now;
+
+	engine_thread_status(service->writer, &now);
+	if (strcmp(now.leader, now.registrar) != 0)
+		return ERR_BUSY;
+	if (wanted == engine_identity(service->engine)->id)
+		return OK;
+	if (now.voters > 1 && clock_mono_ms() < now.elected_ms + TENURE_MS)
+		return ERR_BUSY;
+	struct engine_cluster *view = xcalloc(1, sizeof *view);
+	engine_thread_cluster(service->writer, view);
+	uint32_t successor = choose_successor(view, wanted, reason);
+	free(view);
+	if (successor == 0)
+		return ERR_REFUSED;
+	struct resignation *task = xmalloc(sizeof *task);
+	*task = (struct resignation){ { .run = resign }, successor };
+	engine_thread_post(service->writer, &task->task);
+	return ERR_BUSY;
+}
+
+enum status
+cluster_serve_transfer(struct cluster *cluster, struct stream *stream,
+    struct blob request)
+{
+	struct reader r = reader_make(request.data, request.len);
+	struct reason reason = { "" };
+	uint32_t wanted = read_u32(&r);
+
+	enum status status = reader_done(&r) ?
+	    hand_over(cluster->service, wanted, &reason) :
+	    ERR_MALFORMED;
+	return cluster_send_end(stream, status, 0,
+	    status == ERR_REFUSED ? reason.text : "");
+}
+
+/* --- at the registrar that has the command */
+
+struct question {
+	sem_t is_done;
+	struct pull_end answer;
+};
+
+static void
+receive_answer(void *arg, enum status status, struct stream *stream,
+    const struct reason *reason)
+{
+	struct question *question = arg;
+	enum peer_frame type;
+	struct blob body;
+
+	(void)reason;
+	if (status != OK || stream_receive(stream, &type, &body) != OK ||
+	    type != PEER_END || pull_end_read(&question->answer, body) != OK)
+		question->answer.status = ERR_BUSY;
+	sem_post(&question->is_done);
+}
+
+/* Have the leader do hand_over. @return as that. */
+static enum status
+ask_leader(struct service *service, uint32_t leader, uint32_t wanted,
+    struct reason *reason)
+{
+	struct question question = { .answer.status = ERR_BUSY };
+	uint8_t body[sizeof wanted];
+	struct writer w = writer_make(body, sizeof body);
+
+	if (leader == engine_identity(service->engine)->id)
+		return hand_over(service, wanted, reason);
+	write_u32(&w, wanted);
+	sem_init(&question.is_done, 0, 0);
+	if (peers_call(service->cluster->peers, leader, PEER_TRANSFER,
+		(struct blob){ body, sizeof body }, receive_answer,
+		&question) != OK)
+		sem_post(&question.is_done);
+	cluster_wait(&question.is_done);
+	*reason = question.answer.reason;
+	return question.answer.status;
+}
+
+enum status
+cluster_transfer(struct service *service, const struct registrar_table *members,
+    uint32_t wanted, char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason)
+{
+	const uint64_t end_ms = clock_mono_ms() + TRANSFER_MS;
+	struct engine_status now;
+	uint32_t first = 0; /* the leader when the command began */
+
+	do {
+		engine_thread_status(service->writer, &now);
+		const struct registrar *row = registrar_find(members,
+		    now.leader);
+		if (row != NULL) {
+			uint32_t id = row->record.id;
+			first = first == 0 ? id : first;
+			/* without a name, any new leader is the successor */
+			enum status status = ask_leader(service, id,
+			    wanted == 0 && id != first ? id : wanted, reason);
+			snprintf(leader, sizeof now.leader, "%s", now.leader);
+			if (status != ERR_BUSY)
+				return status;
+		}
+		span_sleep(STEP_MS);
+	} while (clock_mono_ms() < end_ms);
+	if (!now.has_quorum) {
+		reason_set(reason,
+		    "this registrar knows no leader: run 'e164ctl check'");
+		return ERR_NO_QUORUM;
+	}
+	reason_set(reason,
+	    "the transfer has failed, and %s leads: run 'e164ctl check' there "
+	    "and on the successor",
+	    now.leader);
+	return ERR_TIMED_OUT;
+}

@@ -1,0 +1,68 @@
+/*
+ * The engine thread, the only one that calls the engine. It takes submissions
+ * from any thread. Those that arrive while a batch is being decided form the
+ * next batch; a single request does not wait for others.
+ */
+#ifndef REPLICA_SERVICE_ENGINE_THREAD_H
+#define REPLICA_SERVICE_ENGINE_THREAD_H
+
+#include "replica/engine.h"
+
+struct engine_thread;
+
+enum { ENGINE_QUEUE_MAX = 65536 }; /* undecided submissions */
+
+/* Work for the engine thread, done between two turns of the engine. Make it the
+ * first member of a struct of your own. */
+struct engine_task {
+	/* Does the work and frees the struct. If engine is NULL the thread has
+	 * ended: only free. */
+	void (*run)(struct engine_task *task, struct engine *engine);
+	struct engine_task *next;
+};
+
+/* Make the queues. Tasks and submissions may be queued before the thread
+ * starts. */
+struct engine_thread *engine_thread_create(struct engine *engine);
+
+/*
+ * Start the thread.
+ * @return OK; ERR_BUSY if no thread can be made.
+ */
+MUST_CHECK enum status engine_thread_start(struct engine_thread *thread);
+
+/* Queue a task. Tasks run in order. Any thread may call it. */
+void engine_thread_post(struct engine_thread *thread, struct engine_task *task);
+
+/* Queue a submission. Its done() is called when it is decided; or at once, with
+ * ERR_BUSY if the queue is full or ERR_CLOSED after engine_thread_stop. Any
+ * thread may call it. */
+void engine_thread_submit(struct engine_thread *thread,
+    struct submission *submission);
+
+/* Tell the watchdog of systemd that the thread is alive, unless that was done
+ * recently. Call it during long work, on the engine thread. */
+void engine_thread_feed_watchdog(struct engine_thread *thread);
+
+/* Update what engine_thread_status and engine_thread_cluster return. Call it on
+ * the engine thread before a change is answered: its client may ask at once. */
+void engine_thread_refresh(struct engine_thread *thread);
+
+/* Get the status as of the last decision. Any thread may call it. */
+void engine_thread_status(struct engine_thread *thread,
+    struct engine_status *out);
+
+/* Get the cluster as of the last decision. Any thread may call it. */
+void engine_thread_cluster(struct engine_thread *thread,
+    struct engine_cluster *out);
+
+/* Decide what is queued, let another registrar lead, and stop the thread if it
+ * was started. After that the caller may use the engine. Other threads may
+ * still submit and post. */
+void engine_thread_stop(struct engine_thread *thread);
+
+/* Free it. Call engine_thread_stop first. No thread may submit or post any
+ * more. */
+void engine_thread_destroy(struct engine_thread *thread);
+
+#endif

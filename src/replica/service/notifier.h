@@ -1,0 +1,66 @@
+/*
+ * Sends NOTIFY (RFC 1996) to secondaries as soon as the zone has changed: to
+ * those in the settings and, if the settings say so, to the name servers of the
+ * zone. A secondary gets the next message when it has answered the last one, so
+ * several changes may share a message. The message is repeated with back-off
+ * until the secondary has answered it and has caught up. The notifier has a
+ * thread of its own.
+ */
+#ifndef REPLICA_SERVICE_NOTIFIER_H
+#define REPLICA_SERVICE_NOTIFIER_H
+
+#include "base/status.h"
+#include "dns/tsig.h"
+#include "replica/report.h"
+#include "replica/service/publish.h"
+#include "net/conf/conf.h"
+
+#include <stdint.h>
+
+enum {
+	NOTIFIER_GAP_MS = 10,    /* between an answer and the next message */
+	NOTIFIER_RETRY_MS = 500, /* before the first repetition; doubles */
+	NOTIFIER_RETRY_MAX_MS = 60 * 1000,
+	NOTIFIER_SILENT =
+	    5, /* unanswered messages before a warning is logged */
+	NOTIFIER_TARGETS_MAX = ENGINE_SECONDARIES_MAX,
+	NOTIFIER_CHECK_MS = 2 * 1000, /* between two queries for the SOA */
+};
+
+struct notifier;
+
+/*
+ * Start the thread. It sends nothing before notifier_configure.
+ * @param apex, tsig, publish must outlive it.
+ * @return OK; ERR_BUSY if no thread can be made.
+ */
+MUST_CHECK enum status notifier_start(struct notifier **out,
+    const struct dname *apex, const struct tsig_env *tsig,
+    struct publish *publish);
+
+/* Copy the list of secondaries from the settings. The server must be listening,
+ * because secondaries react at once. Any thread may call it. */
+void notifier_configure(struct notifier *notifier,
+    const struct conf *conf);
+
+/* Forget the secondaries, before the server stops listening. NULL is
+ * allowed. */
+void notifier_mute(struct notifier *notifier);
+
+/* A version with this serial was published. Any thread may call it. NULL is
+ * allowed. */
+void notifier_on_publish(struct notifier *notifier, uint32_t serial);
+
+/* Report the secondaries and their serials (replica/service/secondary_check.h). Any
+ * thread may call it. NULL is allowed. @return how many. */
+size_t notifier_report(struct notifier *notifier,
+    struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
+
+/* The mode of publication has changed (publish_mode). Any thread may call it.
+ * NULL is allowed. */
+void notifier_wake(const struct notifier *notifier);
+
+/* Stop the thread. NULL is allowed. */
+void notifier_stop(struct notifier *notifier);
+
+#endif

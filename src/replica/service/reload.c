@@ -1,0 +1,213 @@
+/*
+ * Tries new settings on a copy first. The settings in force change last, when
+ * nothing can fail any more. All functions run under the mutex.
+ */
+#include "replica/service/reload.h"
+
+#include "base/xalloc.h"
+#include "crypto/tls.h"
+#include "replica/service/systemd.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	LIST_CAP = 1024,  /* bytes of the names of settings */
+	ERROR_LINES = 10, /* errors in the file that are logged */
+};
+
+void
+reload_init(struct reload *reload, const struct reload *how)
+{
+	*reload = *how;
+	pthread_mutex_init(&reload->mutex, NULL);
+}
+
+void
+reload_fini(struct reload *reload)
+{
+	pthread_mutex_destroy(&reload->mutex);
+}
+
+/* Write the names of settings with commas, or "nothing". */
+static const char *
+list_format(char out[LIST_CAP], const struct conf_changes *changes)
+{
+	size_t len = 0;
+
+	snprintf(out, LIST_CAP, "nothing");
+	for (size_t i = 0; i < changes->n; i++) {
+		int n = snprintf(out + len, LIST_CAP - len, "%s%s",
+		    i > 0 ? ", " : "", changes->paths[i]);
+		if (n < 0 || (size_t)n >= LIST_CAP - len)
+			break;
+		len += (size_t)n;
+	}
+	return out;
+}
+
+static void
+report_changes(FILE *out, const struct conf_changes *taken,
+    const struct conf_changes *waiting)
+{
+	char list[LIST_CAP];
+	const struct log_field done[] = { log_text("changes",
+	    list_format(list, taken)) };
+
+	log_event(LOG_RELOADED, LOG_FIELDS(done));
+	fprintf(out, "%s changed\n", list);
+	for (size_t i = 0; i < waiting->n; i++) {
+		const struct log_field field[] = { log_text("setting",
+		    waiting->paths[i]) };
+		log_event(LOG_RESTART_NEEDED, LOG_FIELDS(field));
+		fprintf(out,
+		    "%s has changed in the file; restart e164d to apply "
+		    "it\n",
+		    waiting->paths[i]);
+	}
+}
+
+/* Log the errors that conf_load has printed. Below each error it prints the
+ * line and a caret, which are left out. */
+static void
+log_errors(const char *text)
+{
+	unsigned n = 0;
+
+	while (*text != '\0' && n < ERROR_LINES) {
+		char line[512];
+		size_t len = strcspn(text, "\n");
+		snprintf(line, sizeof line, "%.*s", (int)len, text);
+		if (strstr(line, ": error: ") != NULL) {
+			log_reason(LOG_RELOAD_REFUSED, line);
+			n++;
+		}
+		text += len;
+		text += *text == '\n';
+	}
+}
+
+/* Refuse another name for the registrar: its state directory belongs to the old
+ * name, so the next start would fail. */
+static enum status
+check_name(const struct conf *now, const struct conf *loaded,
+    struct reason *reason)
+{
+	if (strcmp(now->registrar, loaded->registrar) == 0 ||
+	    strcmp(now->state, loaded->state) != 0)
+		return OK;
+	reason_set(reason,
+	    "%s is the state of registrar '%s', the settings "
+	    "say '%s'",
+	    now->state, now->registrar, loaded->registrar);
+	return ERR_FOREIGN;
+}
+
+/* Load the certificate again: a renewal keeps its path. An expired one must not
+ * replace another, but the one in use does not block a reload. */
+static enum status
+load_chain(struct tls_chain **out, const struct tls *tls,
+    const struct conf *next, struct reason *reason)
+{
+	enum status status = tls_chain_load(out, next->tls_certificate,
+	    next->tls_key, reason);
+	uint64_t expiry_s = tls_chain_expiry_s(*out);
+
+	if (*out == NULL || expiry_s > clock_wall_ms() / 1000 ||
+	    expiry_s == tls_expiry_s(tls))
+		return status;
+	reason_set(reason, "the certificate in %s has expired: renew it",
+	    next->tls_certificate);
+	return ERR_MALFORMED;
+}
+
+/* Apply addresses, limits and the certificate, which can fail. @param next space
+ * for the new settings. */
+static enum status
+try_conf(struct reload *reload, struct conf *next,
+    const struct conf *loaded, struct conf_changes *taken,
+    struct conf_changes *waiting, FILE *out)
+{
+	struct reason reason = { "" };
+	struct tls_chain *chain = NULL;
+
+	*next = *reload->conf;
+	conf_apply(next, loaded, taken, waiting);
+	enum status status = check_name(reload->conf, loaded, &reason);
+	if (status == OK && reload->tls->context != NULL)
+		status = load_chain(&chain, reload->tls, next, &reason);
+	if (status == OK)
+		status = net_change(reload->net, next->dns, next->n_dns,
+		    &next->tcp, &reason);
+	if (status == OK && reload->tls->context != NULL)
+		tls_set_chain(reload->tls, chain);
+	if (status != OK) {
+		tls_chain_free(chain);
+		log_reason(LOG_RELOAD_REFUSED, reason.text);
+		fprintf(out, "nothing changed: %s\n", reason.text);
+	} else if (reason.text[0] != '\0') {
+		log_reason(LOG_RELOAD_WARNING, reason.text);
+		fprintf(out, "%s\n", reason.text);
+	}
+	return status;
+}
+
+/* @param out gets the lines for people. @param text what out has so far. */
+static enum status
+reload_into(struct reload *reload, FILE *out, char **text)
+{
+	struct conf_changes taken;
+	struct conf_changes waiting;
+	struct conf *loaded = xcalloc(2, sizeof *loaded);
+	const uint64_t expiry_s = tls_expiry_s(reload->tls);
+
+	enum status status = conf_load(loaded, reload->config, out);
+	if (status != OK) {
+		fputs("nothing changed\n", out);
+		if (fflush(out) == 0)
+			log_errors(*text);
+	} else {
+		status = try_conf(reload, &loaded[1], loaded, &taken,
+		    &waiting, out);
+	}
+	if (status == OK) {
+		conf_apply(reload->conf, loaded, &taken, &waiting);
+		if (tls_expiry_s(reload->tls) != expiry_s)
+			taken.paths[taken.n++] = "the certificate";
+		report_changes(out, &taken, &waiting);
+		log_choose(reload->conf->log_format,
+		    reload->conf->log_level);
+		reload->on_change(reload->arg, reload->conf);
+	}
+	free(loaded);
+	return status;
+}
+
+enum status
+reload_run(struct reload *reload, char **text)
+{
+	enum status status = ERR_FULL;
+	char line[128];
+	size_t len = 0;
+
+	*text = NULL;
+	pthread_mutex_lock(&reload->mutex);
+	snprintf(line, sizeof line,
+	    "RELOADING=1\nMONOTONIC_USEC=%" PRIu64
+	    "\nSTATUS=reading the settings",
+	    clock_mono_ms() * 1000);
+	systemd_tell(line);
+	FILE *out = open_memstream(text, &len);
+	if (out != NULL) {
+		status = reload_into(reload, out, text);
+		if (fclose(out) != 0)
+			status = ERR_FULL;
+	}
+	systemd_tell("READY=1\nSTATUS=running");
+	pthread_mutex_unlock(&reload->mutex);
+	return status;
+}

@@ -1,0 +1,446 @@
+/*
+ * A scrub is a sequence of short steps, so that trimming goes on between them.
+ * It reads everything before it repairs anything, because each repair relies on
+ * other files.
+ */
+#include "replica/service/scrubber.h"
+
+#include "base/xalloc.h"
+#include "replica/service/service.h"
+#include "storage/snapshot_file.h"
+#include "storage/state_dir.h"
+#include "storage/zone_cache.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+
+#include <inttypes.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+	FIRST_MS = 60 * 1000, /* after the start */
+	INTERVAL_MS = 24 * 3600 * 1000,
+	RETRY_MS = 3600 * 1000,  /* if damage remains */
+	TIMEOUT_MS = 30 * 1000, /* with a step that waits for the engine */
+	WAIT_MS = 200,
+	IDLE_MS = 1000,
+};
+
+enum phase {
+	PHASE_IDLE,
+	PHASE_READ_JOURNAL,
+	PHASE_READ_CHUNKS,
+	PHASE_READ_FILES,
+	PHASE_SNAPSHOT,
+	PHASE_ASK_PEERS,
+	PHASE_DISCARD,
+	PHASE_RESTART,
+};
+
+/* One scrub. */
+struct pass {
+	enum phase phase;
+	uint64_t phase_ms;    /* when it began; monotonic */
+	struct reason corruption; /* the first that was found; "": none */
+	uint32_t segment;     /* the last one read; then the newest damaged one,
+	                       * 0: none */
+	/* the last one that needs the damaged segment or chunk; 0: none */
+	uint64_t last_slot;
+	uint64_t chunk_slot; /* the newest one of the chunks still to read */
+	bool is_snapshot_corrupt;
+	unsigned n_asked; /* peers */
+};
+
+struct scrubber {
+	struct service *service;
+	/* the trim job's: */
+	struct pass pass;
+	uint64_t due_ms;     /* monotonic */
+	uint32_t bypassed;   /* no start needs this damaged segment; 0: none */
+	_Atomic int offered; /* result of cluster_probe */
+	/* under the mutex: */
+	pthread_mutex_t mutex;
+	struct scrub_report report;
+	bool is_requested;
+	bool is_reported; /* a scrub has ended with the last repair */
+};
+
+struct scrubber *
+scrubber_create(struct service *service)
+{
+	struct scrubber *scrubber = xcalloc(1, sizeof *scrubber);
+
+	scrubber->service = service;
+	scrubber->due_ms = clock_mono_ms() + FIRST_MS;
+	pthread_mutex_init(&scrubber->mutex, NULL);
+	return scrubber;
+}
+
+void
+scrubber_destroy(struct scrubber *scrubber)
+{
+	if (scrubber == NULL)
+		return;
+	pthread_mutex_destroy(&scrubber->mutex);
+	free(scrubber);
+}
+
+/* --- results */
+
+static void
+publish_result(struct scrubber *scrubber, enum scrub_result result,
+    const char *corruption, const char *advice)
+{
+	pthread_mutex_lock(&scrubber->mutex);
+	scrubber->report.result = result;
+	scrubber->report.n_repairs += result == SCRUB_REPAIRED;
+	scrubber->is_reported = false;
+	reason_set(&scrubber->report.text, "%.200s; %.280s", corruption, advice);
+	pthread_mutex_unlock(&scrubber->mutex);
+}
+
+void
+scrubber_note_repair(struct scrubber *scrubber, const char *corruption)
+{
+	log_reason(LOG_CORRUPTION_REPAIRED, corruption);
+	publish_result(scrubber, SCRUB_REPAIRED, corruption,
+	    "that is repaired: check the disk (dmesg, smartctl)");
+}
+
+void
+scrubber_request(struct scrubber *scrubber)
+{
+	pthread_mutex_lock(&scrubber->mutex);
+	scrubber->is_requested = true;
+	pthread_mutex_unlock(&scrubber->mutex);
+}
+
+void
+scrubber_report(struct scrubber *scrubber, struct scrub_report *out)
+{
+	pthread_mutex_lock(&scrubber->mutex);
+	*out = scrubber->report;
+	out->is_running |= scrubber->is_requested;
+	pthread_mutex_unlock(&scrubber->mutex);
+}
+
+static unsigned
+enter(struct pass *pass, enum phase phase)
+{
+	pass->phase = phase;
+	pass->phase_ms = clock_mono_ms();
+	return 0;
+}
+
+/* End the scrub. @param advice NULL: no damage remains. */
+static unsigned
+finish(struct scrubber *scrubber, enum scrub_result result, const char *advice)
+{
+	struct scrub_report *report = &scrubber->report;
+	struct pass *pass = &scrubber->pass;
+
+	if (advice != NULL)
+		publish_result(scrubber, result, pass->corruption.text, advice);
+	else if (pass->corruption.text[0] != '\0')
+		scrubber_note_repair(scrubber, pass->corruption.text);
+	pthread_mutex_lock(&scrubber->mutex);
+	if (advice == NULL &&
+	    (report->result != SCRUB_REPAIRED || scrubber->is_reported)) {
+		report->result = SCRUB_CLEAN;
+		report->text.text[0] = '\0';
+	}
+	scrubber->is_reported = true;
+	report->is_running = false;
+	report->ended_ms = clock_mono_ms();
+	pthread_mutex_unlock(&scrubber->mutex);
+	scrubber->due_ms = clock_mono_ms() +
+	    (advice == NULL ? INTERVAL_MS : RETRY_MS);
+	return enter(pass, PHASE_IDLE);
+}
+
+static void
+note_corruption(struct scrubber *scrubber, const struct reason *corruption)
+{
+	log_reason(LOG_CORRUPTION_FOUND, corruption->text);
+	if (scrubber->pass.corruption.text[0] == '\0')
+		scrubber->pass.corruption = *corruption;
+	publish_result(scrubber, SCRUB_REPAIRING, corruption->text,
+	    "a repair is under way: check again");
+}
+
+static unsigned
+give_up(struct scrubber *scrubber, const struct reason *why)
+{
+	struct reason advice;
+
+	if (scrubber->pass.corruption.text[0] == '\0') {
+		scrubber->pass.corruption = *why;
+		return finish(scrubber, SCRUB_INCOMPLETE,
+		    "the scrub is incomplete: run 'e164ctl scrub' again");
+	}
+	reason_set(&advice,
+	    "the repair has failed (%.150s): run 'e164ctl backup' now, then "
+	    "'e164ctl scrub' again",
+	    why->text);
+	return finish(scrubber, SCRUB_AT_RISK, advice.text);
+}
+
+/* --- reading */
+
+static unsigned
+begin_if_due(struct scrubber *scrubber)
+{
+	struct engine *engine = scrubber->service->engine;
+
+	/* A snapshot with receipts needs the engine thread. */
+	if (!engine_is_started(engine))
+		return WAIT_MS;
+	pthread_mutex_lock(&scrubber->mutex);
+	scrubber->report.is_running = scrubber->is_requested ||
+	    clock_mono_ms() >= scrubber->due_ms;
+	const bool is_due = scrubber->report.is_running;
+	scrubber->is_requested = false;
+	pthread_mutex_unlock(&scrubber->mutex);
+	if (!is_due)
+		return IDLE_MS;
+	scrubber->pass = (struct pass){ .segment = UINT32_MAX,
+		.chunk_slot = UINT64_MAX };
+	return enter(&scrubber->pass, PHASE_READ_JOURNAL);
+}
+
+/* Go from the newest segment back: a repair replaces the older ones, too. */
+static unsigned
+read_journal(struct scrubber *scrubber)
+{
+	struct pass *pass = &scrubber->pass;
+	struct reason reason = { "" };
+
+	switch (journal_verify(engine_journal(scrubber->service->engine),
+	    &pass->segment, &reason)) {
+	case OK:
+		if (reason.text[0] != '\0')
+			note_corruption(scrubber, &reason);
+		return 0;
+	case ERR_NOT_FOUND:
+		pass->segment = 0;
+		return enter(pass, PHASE_READ_CHUNKS);
+	case ERR_CORRUPT:
+		note_corruption(scrubber, &reason);
+		return enter(pass, PHASE_READ_FILES);
+	default:
+		return give_up(scrubber, &reason);
+	}
+}
+
+static unsigned
+read_chunk(struct scrubber *scrubber)
+{
+	struct journal *journal = engine_journal(scrubber->service->engine);
+	struct reason reason = { "" };
+
+	enum status status = journal_verify_chunk(journal,
+	    &scrubber->pass.chunk_slot, &reason);
+	if (status == ERR_BUSY)
+		return give_up(scrubber, &reason);
+	if (status == ERR_CORRUPT) {
+		note_corruption(scrubber, &reason);
+		scrubber->pass.last_slot = scrubber->pass.chunk_slot;
+	}
+	return status == OK ? 0 : enter(&scrubber->pass, PHASE_READ_FILES);
+}
+
+/* Restart, if the start will be able to rebuild the store. */
+static unsigned
+replace_store(struct scrubber *scrubber)
+{
+	struct pass *pass = &scrubber->pass;
+	struct engine_status now;
+
+	service_status(scrubber->service, &now);
+	if ((pass->is_snapshot_corrupt ||
+		(pass->segment != 0 && pass->segment != scrubber->bypassed) ||
+		!journal_blocks_are_intact(engine_journal(scrubber->service
+							      ->engine))) &&
+	    (now.voters < 2 || !now.has_quorum))
+		return finish(scrubber, SCRUB_AT_RISK,
+		    "the store is damaged, too, and no peer can repair it: do "
+		    "not stop e164d; run 'e164ctl export' and 'e164ctl backup' "
+		    "now, then see 'e164ctl explain corruption-found'");
+	store_reject(engine_store(scrubber->service->engine));
+	service_restart();
+	return enter(pass, PHASE_RESTART);
+}
+
+static unsigned
+read_files(struct scrubber *scrubber, struct trim *trim)
+{
+	struct engine *engine = scrubber->service->engine;
+	const char *state = scrubber->service->conf->state;
+	struct snapshot_sink sink = { .should_stop = trim->should_stop,
+		.arg = trim->arg };
+	struct pass *pass = &scrubber->pass;
+	struct reason reason = { "" };
+	char path[STATE_FILE_MAX];
+
+	enum status status = state_dir_verify(state, &reason);
+	if (status == ERR_BUSY)
+		return give_up(scrubber, &reason);
+	if (status != OK) {
+		note_corruption(scrubber, &reason);
+		return finish(scrubber, SCRUB_AT_RISK,
+		    "the next start will fail, so without peers run 'e164ctl "
+		    "export' now");
+	}
+	snprintf(path, sizeof path, "%s/image", state);
+	if (zone_cache_is_corrupt(path, engine_secrets(engine)->seal_key)) {
+		reason_set(&reason, "%.300s is damaged", path);
+		note_corruption(scrubber, &reason);
+		trim_remove_image(trim);
+	}
+	snprintf(path, sizeof path, "%s/snapshot", state);
+	status = snapshot_file_read(path, &sink, &reason);
+	if (status == ERR_BUSY || status == ERR_CLOSED)
+		return give_up(scrubber, &reason);
+	pass->is_snapshot_corrupt = status != OK && status != ERR_NOT_FOUND;
+	if (pass->is_snapshot_corrupt)
+		note_corruption(scrubber, &reason);
+	status = store_verify(engine_store(engine), trim->should_stop, trim->arg,
+	    &reason);
+	if (status == OK)
+		return enter(pass, PHASE_SNAPSHOT);
+	if (status != ERR_CORRUPT && status != ERR_NOT_FOUND)
+		return give_up(scrubber, &reason);
+	note_corruption(scrubber, &reason);
+	return replace_store(scrubber);
+}
+
+/* --- repairs */
+
+/* Wait for the engine's next tick, or for the store. */
+static unsigned
+wait_for_engine(struct scrubber *scrubber, struct trim *trim,
+    uint32_t segment_to_end)
+{
+	struct reason reason = { "this registrar cannot write" };
+
+	if (trim_end_segment(trim, segment_to_end, &reason) == ERR_FULL ||
+	    clock_mono_ms() > scrubber->pass.phase_ms + TIMEOUT_MS)
+		return give_up(scrubber, &reason);
+	return WAIT_MS;
+}
+
+/* Write a snapshot that includes the slots of the damaged segment. */
+static unsigned
+write_snapshot(struct scrubber *scrubber, struct trim *trim)
+{
+	struct service *service = scrubber->service;
+	struct pass *pass = &scrubber->pass;
+	struct reason reason = { "" };
+
+	if (pass->segment != 0 &&
+	    (!journal_segment_end(engine_journal(service->engine),
+		 pass->segment, &pass->last_slot) ||
+		store_position(engine_store(service->engine)).slot <
+		    pass->last_slot))
+		return wait_for_engine(scrubber, trim, pass->segment);
+	if ((pass->is_snapshot_corrupt || pass->segment > scrubber->bypassed) &&
+	    trim_write_snapshot(trim, cluster_read_reply_cache, service, &reason) !=
+		OK)
+		return give_up(scrubber, &reason);
+	if (pass->segment != 0)
+		scrubber->bypassed = pass->segment;
+	else if (pass->last_slot == 0)
+		return finish(scrubber, SCRUB_CLEAN, NULL);
+	scrubber->offered = ERR_NOT_FOUND;
+	return enter(pass, PHASE_ASK_PEERS);
+}
+
+/* Find the oldest slot that has not expired, up to last + 1. */
+static uint64_t
+first_retained(const struct trim *trim, uint64_t first, uint64_t last)
+{
+	uint64_t end = last + 1;
+
+	while (first < end) {
+		const uint64_t middle = first + (end - first) / 2;
+		if (trim_is_expired(trim, middle))
+			first = middle + 1;
+		else
+			end = middle;
+	}
+	return first;
+}
+
+/* Discard nothing that no peer can give back. */
+static unsigned
+ask_peers(struct scrubber *scrubber, struct trim *trim)
+{
+	struct service *service = scrubber->service;
+	struct pass *pass = &scrubber->pass;
+	struct journal *journal = engine_journal(service->engine);
+	struct journal_span span;
+	struct reason advice;
+
+	if (scrubber->offered == ERR_BUSY)
+		return WAIT_MS;
+	journal_span(journal, 0, &span);
+	const uint64_t first = journal_slot_after(journal,
+	    first_retained(trim, span.first_slot, pass->last_slot) - 1);
+	if (scrubber->offered == OK || first > pass->last_slot)
+		return enter(pass, PHASE_DISCARD);
+	if (cluster_probe(service->cluster, pass->n_asked++, first, pass->last_slot,
+		&scrubber->offered))
+		return WAIT_MS;
+	if (!journal_blocks_are_intact(journal))
+		return finish(scrubber, SCRUB_AT_RISK,
+		    "no peer has these slots, and the next start will need a "
+		    "repair: run 'e164ctl backup' now, then see 'e164ctl "
+		    "explain corruption-found'");
+	reason_set(&advice,
+	    "no peer has slots %" PRIu64 " to %" PRIu64 ", so some of these "
+	    "changes cannot be listed or undone. The records are intact: run "
+	    "'e164ctl backup' now, and check the disk",
+	    first, pass->last_slot);
+	return finish(scrubber, SCRUB_CORRUPT, advice.text);
+}
+
+static unsigned
+discard(struct scrubber *scrubber, struct trim *trim)
+{
+	struct journal *journal = engine_journal(trim->engine);
+	const uint32_t segment = scrubber->pass.segment;
+	struct reason reason = { "" };
+
+	enum status status = segment != 0 ?
+	    journal_discard(journal, segment, &reason) :
+	    journal_discard_chunks(journal, scrubber->pass.last_slot, &reason);
+	if (status == ERR_NOT_FOUND)
+		return wait_for_engine(scrubber, trim, segment + 1);
+	return status == OK ? finish(scrubber, SCRUB_CLEAN, NULL) :
+			      give_up(scrubber, &reason);
+}
+
+unsigned
+scrubber_step(struct scrubber *scrubber, struct trim *trim)
+{
+	switch (scrubber->pass.phase) {
+	case PHASE_IDLE:
+		return begin_if_due(scrubber);
+	case PHASE_READ_JOURNAL:
+		return read_journal(scrubber);
+	case PHASE_READ_CHUNKS:
+		return read_chunk(scrubber);
+	case PHASE_READ_FILES:
+		return read_files(scrubber, trim);
+	case PHASE_SNAPSHOT:
+		return write_snapshot(scrubber, trim);
+	case PHASE_ASK_PEERS:
+		return ask_peers(scrubber, trim);
+	case PHASE_DISCARD:
+		return discard(scrubber, trim);
+	case PHASE_RESTART:
+		break;
+	}
+	return IDLE_MS;
+}

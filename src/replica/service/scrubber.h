@@ -1,0 +1,69 @@
+/*
+ * Reads the store, the journal, the snapshot and the zone cache soon after a
+ * start and then daily, and repairs what is damaged:
+ *
+ *	store       the server restarts, and the start rebuilds it
+ *	snapshot    is written again from the store
+ *	zone cache  is removed
+ *	journal     a new segment and a new snapshot make the damaged segment
+ *	            unnecessary for a start. Once a peer has shown that it has
+ *	            the slots, that segment and the older ones are discarded,
+ *	            and their slots are fetched again (replica/backfill.h).
+ *	chunk       is discarded and fetched again on the same condition
+ *	keys        and the identity cannot be repaired, only reported
+ *
+ * None of this costs the vote: promises and accepted values are in memory, and
+ * every new segment begins with them. The steps run in the trim job, because
+ * they change the same files.
+ */
+#ifndef REPLICA_SERVICE_SCRUBBER_H
+#define REPLICA_SERVICE_SCRUBBER_H
+
+#include "base/reason.h"
+#include "replica/trim.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct scrubber;
+struct service;
+
+enum scrub_result {
+	SCRUB_CLEAN,
+	SCRUB_REPAIRED, /* until a later scrub finds nothing */
+	SCRUB_REPAIRING,
+	SCRUB_INCOMPLETE, /* a file could not be read now */
+	SCRUB_CORRUPT,    /* old changes are unreadable; the records are safe */
+	SCRUB_AT_RISK,    /* the next start may fail */
+};
+
+struct scrub_report {
+	enum scrub_result result;
+	struct reason text; /* the damage and what to do; "" if SCRUB_CLEAN */
+	bool is_running;    /* or requested */
+	uint64_t ended_ms;  /* the last scrub; monotonic; 0: none yet */
+	uint64_t n_repairs; /* since the start, including that of the start */
+};
+
+/* Create a scrubber. @param service must outlive it. @return never NULL. */
+struct scrubber *scrubber_create(struct service *service);
+
+/* Free it, after cluster_close. NULL is allowed. */
+void scrubber_destroy(struct scrubber *scrubber);
+
+/* Report damage that the start has repaired. */
+void scrubber_note_repair(struct scrubber *scrubber, const char *corruption);
+
+/*
+ * Do the next step of a scrub, if one is due. The trim job calls this.
+ * @return milliseconds until it should be called again, at the latest.
+ */
+unsigned scrubber_step(struct scrubber *scrubber, struct trim *trim);
+
+/* Request a scrub now. Any thread. */
+void scrubber_request(struct scrubber *scrubber);
+
+/* Get the result so far. Any thread. */
+void scrubber_report(struct scrubber *scrubber, struct scrub_report *out);
+
+#endif

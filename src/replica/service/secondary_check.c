@@ -1,0 +1,128 @@
+/*
+ * Compares the serials of a secondary with ours.
+ */
+#include "replica/service/secondary_check.h"
+
+#include "base/check.h"
+#include "dns/message.h"
+#include "dns/rdata.h"
+#include "model/soa.h"
+
+#include <string.h>
+
+const char *
+secondary_state_name(enum secondary_state state)
+{
+	static const char *const names[] = {
+		[SECONDARY_UNKNOWN] = "unknown",
+		[SECONDARY_CURRENT] = "current",
+		[SECONDARY_BEHIND] = "behind",
+		[SECONDARY_SILENT] = "silent",
+		[SECONDARY_NEWER] = "newer",
+	};
+
+	require(state <= SECONDARY_NEWER);
+	return names[state];
+}
+
+bool
+secondary_check_update(struct secondary_check *check, uint32_t there,
+    uint32_t here, uint64_t now_ms)
+{
+	enum secondary_state before = check->state;
+
+	require(now_ms > 0);
+	check->serial = there;
+	check->asked_ms = 0;
+	/* RFC 1982 3.2: at a distance of 2^31, ours is not newer either. */
+	if (there != here && !serial_newer(here, there)) {
+		check->since_ms = 0;
+		if (check->ahead_ms == 0)
+			check->ahead_ms = now_ms;
+		if (now_ms - check->ahead_ms >= SECONDARY_NEWER_MS)
+			check->state = SECONDARY_NEWER;
+		return check->state != before;
+	}
+	check->ahead_ms = 0;
+	if (there == here) {
+		check->state = SECONDARY_CURRENT;
+		check->since_ms = 0;
+	} else if (check->since_ms == 0 ||
+	    !serial_newer(check->awaited, there)) {
+		/* it follows: await the serial that is newest now */
+		check->state = SECONDARY_CURRENT;
+		check->awaited = here;
+		check->since_ms = now_ms;
+	} else if (now_ms - check->since_ms >= SECONDARY_BEHIND_MS) {
+		check->state = SECONDARY_BEHIND;
+	}
+	return check->state != before;
+}
+
+bool
+secondary_check_ask(struct secondary_check *check, uint64_t now_ms)
+{
+	enum secondary_state before = check->state;
+
+	require(now_ms > 0);
+	if (check->asked_ms == 0)
+		check->asked_ms = now_ms;
+	if (now_ms - check->asked_ms >= SECONDARY_BEHIND_MS)
+		check->state = SECONDARY_SILENT;
+	return check->state != before;
+}
+
+bool
+secondary_check_remind(struct secondary_check *check, uint64_t now_ms)
+{
+	uint64_t since_ms = check->since_ms != 0 ? check->since_ms :
+						   check->asked_ms;
+	uint64_t last_ms = check->reminded_ms > since_ms ? check->reminded_ms :
+							   since_ms;
+	/* Waiting as long again as before doubles the interval. */
+	uint64_t pause_ms = last_ms - since_ms;
+
+	if (pause_ms < SECONDARY_REMIND_MS)
+		pause_ms = SECONDARY_REMIND_MS;
+	if (pause_ms > SECONDARY_REMIND_MAX_MS)
+		pause_ms = SECONDARY_REMIND_MAX_MS;
+	if (since_ms == 0 || now_ms < last_ms + pause_ms)
+		return false;
+	check->reminded_ms = now_ms;
+	return true;
+}
+
+size_t
+soa_query_write(uint8_t *out, uint16_t id, const struct dname *apex)
+{
+	memset(out, 0, MESSAGE_HEADER);
+	put_u16(out, id);
+	put_u16(out + 4, 1); /* question */
+	memcpy(out + MESSAGE_HEADER, apex->bytes, apex->len);
+	size_t len = MESSAGE_HEADER + (size_t)apex->len;
+	put_u16(out + len, TYPE_SOA);
+	put_u16(out + len + 2, CLASS_IN);
+	return len + 4;
+}
+
+bool
+soa_answer_read(uint32_t *serial, const uint8_t *bytes, size_t len, uint16_t id)
+{
+	enum { NUMBERS_LEN = 20 }; /* serial, refresh, retry, expire, minimum */
+	struct message m;
+	struct message_rr rr;
+
+	if (len < MESSAGE_HEADER || message_parse(&m, bytes, len) != OK ||
+	    m.id != id || (m.flags & FLAG_QR) == 0 ||
+	    message_opcode(&m) != OPCODE_QUERY ||
+	    (m.flags & FLAG_RCODE) != RCODE_NOERROR ||
+	    m.counts[SECTION_ANSWER] == 0)
+		return false;
+	(void)message_rr_at(&m, message_records(&m), &rr);
+	if (rr.type != TYPE_SOA || rr.rdlen < NUMBERS_LEN)
+		return false;
+	struct reader r = reader_make(bytes + rr.rdata + rr.rdlen - NUMBERS_LEN,
+	    NUMBERS_LEN);
+	*serial = read_u32(&r);
+	return true;
+}

@@ -1,0 +1,81 @@
+/*
+ * Finds out whether a secondary keeps up: the notifier asks it for its SOA now
+ * and then, and compares the serial with ours. Pure functions.
+ */
+#ifndef REPLICA_SERVICE_SECONDARY_CHECK_H
+#define REPLICA_SERVICE_SECONDARY_CHECK_H
+
+#include "base/bytes.h"
+#include "dns/name.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	SOA_QUERY_MAX = 12 + DNAME_MAX + 4, /* bytes */
+	/* A secondary is behind if it lacks a serial that is so old. */
+	SECONDARY_BEHIND_MS = 60 * 1000,
+	/* It is ahead if it has a newer serial for so long. For a moment it may
+	 * have one that it got from another registrar of the cluster. */
+	SECONDARY_NEWER_MS = 5 * 1000,
+	/* Shortest and longest interval between two reminders. */
+	SECONDARY_REMIND_MS = 1000,
+	SECONDARY_REMIND_MAX_MS = 60 * 1000,
+};
+
+enum secondary_state {
+	SECONDARY_UNKNOWN, /* it has not told its serial yet */
+	SECONDARY_CURRENT,
+	SECONDARY_BEHIND,
+	SECONDARY_SILENT, /* it gives no serial for SECONDARY_BEHIND_MS */
+	/* It has a newer serial than ours, so it takes no changes from us
+	 * (RFC 1982, RFC 1995 2). */
+	SECONDARY_NEWER,
+};
+
+struct secondary_check {
+	enum secondary_state state;
+	uint32_t serial;      /* of the secondary */
+	uint32_t awaited;     /* a serial that it lacked ... */
+	uint64_t since_ms;    /* ... at this time; 0: it lacked none */
+	uint64_t ahead_ms;    /* since when it is newer; 0: it is not */
+	uint64_t asked_ms;    /* first query that got no serial; 0: none */
+	uint64_t reminded_ms; /* time of the last reminder */
+};
+
+/* Name of a state, as in `status --json`. */
+const char *secondary_state_name(enum secondary_state state);
+
+/*
+ * Take in the serial of a secondary.
+ * @param there the serial of the secondary. @param here ours.
+ * @param now_ms monotonic, above 0.
+ * @return true if the state is another one now.
+ */
+bool secondary_check_update(struct secondary_check *check, uint32_t there,
+    uint32_t here, uint64_t now_ms);
+
+/* Note that the secondary is asked for its serial. Parameter and result as
+ * above. */
+bool secondary_check_ask(struct secondary_check *check, uint64_t now_ms);
+
+/*
+ * Decide whether to repeat a NOTIFY that the secondary has acknowledged. Its
+ * transfer may have failed, and it would then wait for the SOA's RETRY. It is
+ * reminded, with exponential back-off, while it lacks a serial or reports none.
+ * One that is ahead is not: it would ignore the NOTIFY. Call this before
+ * secondary_check_ask.
+ */
+bool secondary_check_remind(struct secondary_check *check, uint64_t now_ms);
+
+/* Write a query for the SOA of the zone. @param out SOA_QUERY_MAX bytes.
+ * @return its length. */
+size_t soa_query_write(uint8_t *out, uint16_t id, const struct dname *apex);
+
+/* Read the serial in the answer to that query. @return false if the message is
+ * not the answer, or has no SOA. */
+bool soa_answer_read(uint32_t *serial, const uint8_t *bytes, size_t len,
+    uint16_t id);
+
+#endif

@@ -1,0 +1,332 @@
+/*
+ * Reads the state of the running registrar, wherever it is kept: in the image,
+ * the store or the journal. Any thread may call these functions.
+ */
+#include "replica/service/service.h"
+
+#include "base/check.h"
+#include "model/account.h"
+#include "model/scope.h"
+#include "crypto/tls.h"
+
+#include <signal.h>
+#include <unistd.h>
+
+enum status
+service_get(struct service *service, struct blob owner, struct arena *arena,
+    struct node *out)
+{
+	if (owner_scope(owner) != SCOPE_PUBLIC) {
+		enum status status = store_get(engine_store(service->engine),
+		    owner, arena, out);
+		if (status == OK)
+			out->rrsets = account_hide(out->rrsets);
+		return status;
+	}
+	const struct image_version *version = publish_acquire_shared(service->publish);
+	if (version == NULL)
+		return ERR_BUSY;
+	image_get_served(version, owner, arena, out);
+	publish_release_shared(service->publish, version);
+	return OK;
+}
+
+struct walk {
+	enum status (*each)(void *each_arg, struct blob owner,
+	    const struct node *node);
+	void *each_arg;
+};
+
+static enum status
+walk_node(void *arg, struct blob owner, const struct node *node)
+{
+	const struct walk *walk = arg;
+	const struct node shown = { .rrsets = account_hide(node->rrsets) };
+
+	return walk->each(walk->each_arg, owner, &shown);
+}
+
+enum status
+service_walk(struct service *service, struct blob top,
+    enum status (*each)(void *each_arg, struct blob owner,
+	const struct node *node),
+    void *each_arg, struct reason *reason)
+{
+	struct store *store = engine_store(service->engine);
+	/* wait until the store has what the published version shows */
+	const struct image_version *version = publish_acquire_shared(service->publish);
+
+	if (version == NULL)
+		return ERR_BUSY;
+	enum status status = store_wait_briefly(store, image_slot(version));
+	publish_release_shared(service->publish, version);
+	if (store_has_failed(store, reason))
+		return ERR_IO;
+	if (status != OK) {
+		reason_set(reason,
+		    "the disk of the registrar is full: its last changes can "
+		    "be read when there is space");
+		return status;
+	}
+	struct walk walk = { each, each_arg };
+	return store_walk(store, top, walk_node, &walk, reason);
+}
+
+void
+service_status(struct service *service, struct engine_status *out)
+{
+	struct journal_span span;
+
+	engine_thread_status(service->writer, out);
+	out->slot_stored = store_position(engine_store(service->engine)).slot;
+	out->is_backfilling = cluster_is_backfilling(service->cluster);
+	journal_span(engine_journal(service->engine), 0, &span);
+	out->slot_first = span.first_slot;
+	out->tls_pin[0] = '\0';
+	if (service->tls.context != NULL) {
+		const struct hash key = tls_own_key(&service->tls);
+		tls_pin_format(out->tls_pin, &key);
+	}
+}
+
+enum status
+service_changeset(struct service *service, uint64_t slot, struct arena *arena,
+    struct blob *value)
+{
+	return service->source.changeset(service->source.arg, slot, arena,
+	    value);
+}
+
+enum status
+service_events_after(struct service *service, uint64_t slot, history_visit_fn *take,
+    void *take_arg)
+{
+	return store_events_after(engine_store(service->engine), slot, take,
+	    take_arg);
+}
+
+enum status
+service_history_of_number(struct service *service, struct tn number, bool is_block,
+    const char *ocn, history_visit_fn *take, void *take_arg)
+{
+	return store_events_of_number(engine_store(service->engine), number,
+	    is_block, ocn, take, take_arg);
+}
+
+uint64_t
+service_history_last(struct service *service)
+{
+	return store_last_slot(engine_store(service->engine));
+}
+
+/* Whether a slot may be dated at or after a time. */
+static bool
+is_since(struct service *service, uint64_t slot, uint64_t time_ms)
+{
+	struct changeset_header header;
+	struct arena arena;
+	struct blob value;
+
+	slot = journal_slot_before(engine_journal(service->engine), slot + 1);
+	arena_init(&arena);
+	/* An unreadable slot counts, so that its reader gets the error. */
+	const bool is_before = service_changeset(service, slot, &arena,
+				   &value) == OK &&
+	    changeset_peek(&header, value) == OK && header.time_ms < time_ms;
+	arena_fini(&arena);
+	return !is_before;
+}
+
+bool
+service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot)
+{
+	struct store *store = engine_store(service->engine);
+	struct engine_status now;
+	uint64_t first_known;
+
+	/* the index is in the store, which may be a few slots behind */
+	service_status(service, &now);
+	(void)!store_wait_briefly(store, now.slot_applied);
+	if (!store_slot_at(store, time_ms, slot)) {
+		*slot = now.slot_applied;
+		if (now.time_ms < time_ms)
+			return false;
+	} else if (store_slot_at(store, 0, &first_known) &&
+	    first_known < *slot) {
+		return true;
+	}
+	/* A store that was made from a snapshot knows no times before the
+	 * snapshot, so search the journal. */
+	uint64_t low = now.slot_first > 1 ? now.slot_first - 1 : 1;
+	while (low < *slot) {
+		const uint64_t middle = low + (*slot - low) / 2;
+		if (is_since(service, middle, time_ms))
+			*slot = middle;
+		else
+			low = middle + 1;
+	}
+	return true;
+}
+
+/* --- sources for the pure folders, which may not read a disk themselves */
+
+static enum status
+source_of_number(void *arg, struct tn number, bool is_block, const char *ocn,
+    history_visit_fn *take, void *take_arg)
+{
+	return service_history_of_number(arg, number, is_block, ocn, take,
+	    take_arg);
+}
+
+static uint64_t
+source_last(void *arg)
+{
+	return service_history_last(arg);
+}
+
+static enum status
+source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	return service_get(arg, owner, arena, out);
+}
+
+static enum status
+source_after(void *arg, uint64_t slot, history_visit_fn *take, void *take_arg)
+{
+	return service_events_after(arg, slot, take, take_arg);
+}
+
+struct history_source
+service_history(struct service *service)
+{
+	return (struct history_source){ .arg = service,
+		.of_number = source_of_number,
+		.last = source_last,
+		.get = source_get };
+}
+
+struct feed_source
+service_feed(struct service *service)
+{
+	return (struct feed_source){
+		.arg = service, .last = source_last, .after = source_after
+	};
+}
+
+/* --- signals for the main thread (e164d/server.c) */
+
+void
+service_stop(void)
+{
+	kill(getpid(), SIGTERM);
+}
+
+void
+service_restart(void)
+{
+	kill(getpid(), SIGUSR1);
+}
+
+/*
+ * Adds up the counters and measurements of all threads. Any thread may call
+ * these functions.
+ */
+
+static void
+add_counter(struct engine_counter out[ENGINE_COUNTERS_MAX], size_t *n,
+    const char *name, uint64_t value)
+{
+	ensure(*n < ENGINE_COUNTERS_MAX);
+	out[(*n)++] = (struct engine_counter){ name, value };
+}
+
+size_t
+service_counters(struct service *service,
+    struct engine_counter out[ENGINE_COUNTERS_MAX])
+{
+	size_t n = 0;
+
+	for (int i = 0; i < QUERY_COUNTERS; i++) {
+		uint64_t sum = 0;
+		for (unsigned t = 0; t < service->conf->threads; t++)
+			sum += counter_read(&service->threads[t]
+						 .queries.counters[i]);
+		add_counter(out, &n, query_counter_name((enum query_counter)i),
+		    sum);
+	}
+	const struct net_counters net = net_counters(service->net);
+#define NET_COUNTER(name, text) add_counter(out, &n, "net_" #name, net.name);
+#include "net/net.def"
+#undef NET_COUNTER
+#define UPDATE_COUNTER(name, text)                                             \
+	add_counter(out, &n, "update_" #name, 0);                              \
+	for (unsigned t = 0; t < service->conf->threads; t++)              \
+		out[n - 1]                                                     \
+		    .value += counter_read(&service->threads[t].update.name);
+#include "replica/service/update.def"
+#undef UPDATE_COUNTER
+#define XFR_COUNTER(name, text)                                                \
+	add_counter(out, &n, "xfr_" #name, counter_read(&service->xfr.name));
+#include "replica/service/xfr.def"
+#undef XFR_COUNTER
+	struct peers_counters peers = cluster_counters(service->cluster);
+#define PEERS_COUNTER(name, text)                                              \
+	add_counter(out, &n, "peers_" #name, peers.name);
+#include "cluster/peers.def"
+#undef PEERS_COUNTER
+	return n;
+}
+
+static struct pin_counts
+read_pins(const struct pin_counters *pins)
+{
+	return (struct pin_counts){ .right = counter_read(&pins->right),
+		.wrong = counter_read(&pins->wrong),
+		.paused = counter_read(&pins->paused) };
+}
+
+void
+service_measurements(struct service *service, struct engine_measurements *out)
+{
+	engine_measurements(service->engine, out);
+	for (unsigned t = 0; t < service->conf->threads; t++)
+		histogram_merge(&out->answer_us,
+		    &service->threads[t].answer_us);
+	out->carrier_pins = read_pins(&service->carrier_pins);
+	out->subscriber_pins = read_pins(&service->subscriber_pins);
+}
+
+static void
+count_signatures(struct engine_dnssec *out, const struct signer *signer)
+{
+	out->n_made += counter_read(&signer->n_made);
+	out->n_cached += counter_read(&signer->n_cached);
+}
+
+void
+service_dnssec(struct service *service, struct engine_dnssec *out)
+{
+	*out = (struct engine_dnssec){
+		.cache_entries = service->signatures.n_entries,
+		.cache_max = service->signatures.n_sets * SIGNATURE_WAYS,
+	};
+	count_signatures(out, &service->xfr_signer);
+	for (unsigned t = 0; t < service->conf->threads; t++)
+		count_signatures(out, service->threads[t].signer);
+	const struct image_version *version = publish_acquire_shared(service->publish);
+	if (version == NULL)
+		return;
+	const struct signing *signing = engine_signing(service->engine,
+	    version);
+	if (signing != NULL) {
+		uint64_t oldest = signing->clock - (SIGNING_ROUND - 1);
+		out->signing = *signing;
+		for (unsigned i = 0; i < signing->n_keys; i++)
+			out->lacks_key |= !sign_key_is_usable(&signing->keys[i],
+			    service->sign_env.secrets);
+		out->clock_s = (uint64_t)signing->clock * SIGNING_TICK_S;
+		out->oldest_s = oldest * SIGNING_TICK_S;
+		out->expires_s = (oldest + SIGNING_VALID) * SIGNING_TICK_S;
+	}
+	publish_release_shared(service->publish, version);
+}

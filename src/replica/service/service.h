@@ -1,0 +1,142 @@
+/*
+ * The running registrar as the handlers see it (control socket, UPDATE, transfers,
+ * whois). e164d/server.c starts its parts, and they outlive the handlers.
+ *
+ * A handler calls a part directly where one call does the job, for example
+ * engine_thread_submit(service->writer, ...) or publish_acquire_shared(service->publish).
+ * The functions here combine several parts. Any thread may call them.
+ */
+#ifndef REPLICA_SERVICE_SERVICE_H
+#define REPLICA_SERVICE_SERVICE_H
+
+#include "base/counter.h"
+#include "replica/engine.h"
+#include "nameserver/history.h"
+#include "nameserver/query_counters.h"
+#include "crypto/sign.h"
+#include "replica/service/changeset_cache.h"
+#include "replica/service/engine_thread.h"
+#include "replica/service/cluster.h"
+#include "replica/service/notifier.h"
+#include "replica/service/publish.h"
+#include "replica/service/reload.h"
+#include "replica/service/scrubber.h"
+#include "storage/backup_file.h"
+#include "storage/snapshot_send.h"
+#include "storage/key_use.h"
+#include "nameserver/xfr/feed.h"
+
+struct update_counters {
+#define UPDATE_COUNTER(name, text) struct counter name;
+#include "replica/service/update.def"
+#undef UPDATE_COUNTER
+};
+
+struct xfr_counters {
+#define XFR_COUNTER(name, text) struct counter name;
+#include "replica/service/xfr.def"
+#undef XFR_COUNTER
+};
+
+/* Incremented under the mutex of the worker that checks the PINs. */
+struct pin_counters {
+	struct counter right;
+	struct counter wrong;
+	struct counter paused;
+};
+
+/* What one query thread counts. */
+struct thread_stats {
+	struct query_counters queries;
+	struct histogram answer_us;
+	struct update_counters update;
+	const struct signer *signer;
+};
+
+struct service {
+	const struct conf *conf;
+	struct reload reload;
+	/* Only the functions that replica/engine.h allows to any thread. */
+	struct engine *engine;
+	struct engine_thread *writer;
+	struct publish *publish;
+	struct changeset_source changesets;
+	struct xfr_source source; /* reads changesets */
+	struct key_use *key_use;
+	struct cluster *cluster; /* NULL: there are no other registrars */
+	struct notifier *notifier;
+	struct scrubber *scrubber;
+	struct net *net;
+	struct tls tls; /* for DNS over TLS */
+	struct sign_env sign_env;
+	struct signature_cache signatures;
+	struct signer xfr_signer;
+
+	/* counted by the handlers: */
+	struct thread_stats *threads; /* settings->threads entries */
+	struct xfr_counters xfr;
+	struct pin_counters carrier_pins;
+	struct pin_counters subscriber_pins;
+};
+
+/* Get a node of any scope, as of the last applied slot.
+ * @return OK (no records: rrsets.len 0); ERR_BUSY: there is no version yet;
+ * ERR_IO, ERR_CORRUPT. */
+enum status service_get(struct service *service, struct blob owner,
+    struct arena *arena, struct node *out);
+
+/* Visit all names of scope WHOIS or PRIVATE at or below top. Waits until the
+ * store has what the published version shows.
+ * @return as store_walk; ERR_BUSY: there is no version yet. */
+enum status service_walk(struct service *service, struct blob top,
+    enum status (*each)(void *each_arg, struct blob owner,
+	const struct node *node),
+    void *each_arg, struct reason *reason);
+
+/* Read the changeset of an applied slot.
+ * @return OK; ERR_NOT_FOUND (not kept any more), ERR_IO, ERR_CORRUPT. */
+enum status service_changeset(struct service *service, uint64_t slot,
+    struct arena *arena, struct blob *value);
+
+/* Find the first slot at or after a time. If the journal does not reach back
+ * so far, this is a slot that it lacks. @return false: there is none. */
+bool service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot);
+
+/* Read events, as store_events_after and store_events_of_number do. */
+enum status service_events_after(struct service *service, uint64_t slot,
+    history_visit_fn *take, void *take_arg);
+enum status service_history_of_number(struct service *service, struct tn number,
+    bool is_block, const char *ocn, history_visit_fn *take, void *take_arg);
+
+/* Get the last slot whose events can be read: the last one applied. */
+uint64_t service_history_last(struct service *service);
+
+/* Make the sources of events for nameserver/history.h and nameserver/xfr/feed.h. */
+struct history_source service_history(struct service *service);
+struct feed_source service_feed(struct service *service);
+
+/* Send a backup, encrypted to the cluster's public key.
+ * @return OK; what order->put returned; others with reason. */
+MUST_CHECK enum status service_backup(struct service *service,
+    const struct backup_order *order, struct reason *reason);
+
+/* Get the status as of the last decision. */
+void service_status(struct service *service, struct engine_status *out);
+
+/* Get the counters of queries and connections. @return how many. */
+size_t service_counters(struct service *service,
+    struct engine_counter out[ENGINE_COUNTERS_MAX]);
+
+/* Get the measurements for metrics. @param out zeroed by the caller. */
+void service_measurements(struct service *service, struct engine_measurements *out);
+
+/* Get the figures of DNSSEC. */
+void service_dnssec(struct service *service, struct engine_dnssec *out);
+
+/* Ask the server to stop, as SIGTERM does. */
+void service_stop(void);
+
+/* Ask the server to start again, to adopt a fetched state or for a repair. */
+void service_restart(void);
+
+#endif

@@ -1,0 +1,525 @@
+/*
+ * One walk over the image counts all numbers. Pools and blocks are ranges that
+ * lie inside each other, so those around the current number are a stack. A
+ * number counts in the innermost one, and a range adds its counts to the one
+ * around it when the walk leaves it. The store then tells who held the aging
+ * numbers, and the events tell the ports.
+ *
+ * Numbers differ in length, and a short one takes the place of many long ones.
+ * So "space" is measured in numbers of 15 digits, and converted at the end.
+ */
+#include "replica/service/utilization.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "rules/holder.h"
+#include "model/aging.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	OCNS = 36 * 36 * 36 * 36,
+	/* a pool and a block of each length, the prefix, and the whole zone */
+	DEPTH_MAX = 2 * TN_DIGITS_MAX + 2,
+};
+
+/* A pool, a block, or the prefix of the report. */
+struct range {
+	struct utilization_row row;
+	unsigned digits; /* of the longest numbers that its pool allows, or 0 */
+	bool is_open;    /* it is an open pool, or lies in one */
+	bool is_shown;
+	/* about the innermost block that it is, or lies in: */
+	bool has_block;
+	bool is_aging;
+	char holder[OCN_TEXT];
+	/* while the walk is inside it: */
+	size_t at;           /* its place among the shown rows */
+	unsigned longest;    /* digits of the longest number so far */
+	struct tn last;      /* the last number that took space */
+	bool is_extension;   /* it begins with a number, which took its space */
+	uint64_t taken;      /* space of numbers and blocks in it */
+	uint64_t in_blocks;  /* space without records in blocks with a holder */
+	uint64_t aging_space; /* the same in blocks that rest */
+};
+
+struct utilization {
+	const struct image_version *version;
+	const struct utilization_query *order;
+	const struct utilization_sink *sink;
+	struct arena arena;   /* for carriers */
+	struct arena scratch; /* for the records of one name */
+	struct range *pools;  /* in dialling order */
+	size_t n_pools;
+	size_t next_pool; /* the first one that the walk has not reached */
+	struct range stack[DEPTH_MAX];
+	struct range *top;
+	struct utilization_row *rows; /* of shown ranges, in dialling order */
+	size_t n_rows;
+	uint32_t lengths;            /* bit n: a row has a prefix of n digits */
+	struct utilization_row **carriers; /* OCNS of them, by OCN; most are NULL */
+	struct utilization_row nobody;     /* takes the counts without a carrier */
+	unsigned n_parts;            /* whose events were read */
+};
+
+/* Make space for one more in an array of n items. */
+static void *
+grow(void *items, size_t n, size_t item_len)
+{
+	if ((n & (n - 1)) == 0)
+		items = xrealloc(items, (2 * n + 1) * item_len);
+	return items;
+}
+
+/* The space of a number or prefix of so many digits. */
+static uint64_t
+space_of(unsigned digits)
+{
+	uint64_t space = 1;
+
+	for (; digits < TN_DIGITS_MAX; digits++)
+		space *= 10;
+	return space;
+}
+
+/* The figures of a carrier. @param ocn OCN_LEN characters, or "". */
+static uint64_t *
+carrier_stats(struct utilization *utilization, const char *ocn)
+{
+	size_t at = 0;
+
+	for (size_t i = 0; i < OCN_LEN; i++) {
+		if (ocn[i] >= '0' && ocn[i] <= '9')
+			at = at * 36 + (size_t)(ocn[i] - '0');
+		else if (ocn[i] >= 'A' && ocn[i] <= 'Z')
+			at = at * 36 + (size_t)(ocn[i] - 'A') + 10;
+		else
+			return utilization->nobody.stats;
+	}
+	struct utilization_row **row = &utilization->carriers[at];
+	if (*row == NULL) {
+		*row = arena_alloc(&utilization->arena, sizeof **row);
+		(*row)->kind = UTILIZATION_CARRIER;
+		memcpy((*row)->ocn, ocn, OCN_LEN);
+	}
+	return (*row)->stats;
+}
+
+/* The explicit records of a name. They are valid until the next call. */
+static struct blob
+records_of(struct utilization *utilization, struct owner owner)
+{
+	struct node node;
+
+	arena_reset(&utilization->scratch);
+	image_get(utilization->version, owner_blob(&owner), &utilization->scratch, &node);
+	return node.rrsets;
+}
+
+/* --- ranges */
+
+static int
+compare_ranges(const void *left, const void *right)
+{
+	const struct utilization_row *a = &((const struct range *)left)->row;
+	const struct utilization_row *b = &((const struct range *)right)->row;
+	int order = tn_compare(a->prefix, b->prefix);
+
+	return order != 0 ? order : (int)a->kind - (int)b->kind;
+}
+
+static struct range *
+add_pool(struct utilization *utilization, enum utilization_kind kind, struct tn prefix)
+{
+	utilization->pools = grow(utilization->pools, utilization->n_pools,
+	    sizeof *utilization->pools);
+	struct range *pool = &utilization->pools[utilization->n_pools++];
+	*pool = (struct range){ .row = { .kind = kind, .prefix = prefix } };
+	return pool;
+}
+
+/* List all pools, and the prefix of the report as if it were one. */
+static void
+find_pools(struct utilization *utilization)
+{
+	const struct tn prefix = utilization->order->selection.prefix;
+	struct owner at = { .len = 0 };
+
+	while (image_next_below(utilization->version, pool_top, owner_blob(&at),
+	    &at)) {
+		const struct name_class class = name_classify(owner_blob(&at));
+		if (class.kind != NAME_POOL)
+			continue;
+		struct range *pool = add_pool(utilization, UTILIZATION_POOL, class.tn);
+		const struct blob records = records_of(utilization, at);
+		struct digits_range digits;
+		struct blob value;
+		if (attribute_in(records, ATTRIBUTE_DIGITS, &value) &&
+		    pool_digits_read(&digits, value))
+			pool->digits = digits.max;
+		pool->is_open = attribute_in(records, ATTRIBUTE_POOL, &value) &&
+		    pool_is_open(value);
+		pool->is_shown = pool->is_open &&
+		    tn_is_prefix(prefix, class.tn);
+	}
+	if (tn_count(prefix) > 0)
+		(void)add_pool(utilization, UTILIZATION_RANGE, prefix);
+	if (utilization->n_pools > 0)
+		qsort(utilization->pools, utilization->n_pools, sizeof *utilization->pools,
+		    compare_ranges);
+}
+
+static bool
+extends_last(const struct range *range, struct tn tn)
+{
+	return tn_count(range->last) > 0 && tn_is_prefix(range->last, tn);
+}
+
+static void
+enter_range(struct utilization *utilization, const struct range *new)
+{
+	const struct range *around = utilization->top;
+	struct range *range = ++utilization->top;
+
+	ensure(range < utilization->stack + DEPTH_MAX);
+	*range = *new;
+	range->is_extension = extends_last(around, range->row.prefix);
+	range->is_open |= around->is_open;
+	if (range->digits == 0)
+		range->digits = around->digits;
+	if (!range->has_block) {
+		range->has_block = around->has_block;
+		range->is_aging = around->is_aging;
+		memcpy(range->holder, around->holder, OCN_TEXT);
+	}
+	if (range->row.kind == UTILIZATION_RANGE)
+		range->is_shown = !around->is_shown &&
+		    (range->is_open || range->has_block);
+	if (!range->is_shown)
+		return;
+	utilization->rows = grow(utilization->rows, utilization->n_rows, sizeof *utilization->rows);
+	range->at = utilization->n_rows++;
+	utilization->lengths |= 1u << tn_count(range->row.prefix);
+}
+
+/* Make the row of a range. @param blank its space that nothing in it takes. */
+static void
+fill_row(struct utilization *utilization, const struct range *range, uint64_t blank)
+{
+	const unsigned digits = range->digits != 0 ? range->digits :
+						     range->longest;
+	const unsigned len = tn_count(range->row.prefix);
+	const uint64_t unit = space_of(digits);
+	struct utilization_row *row = &utilization->rows[range->at];
+	uint64_t *of_holder = carrier_stats(utilization, range->row.ocn);
+
+	*row = range->row;
+	if (digits < len) {
+		row->stats[STAT_SIZE] = UTILIZATION_UNKNOWN;
+		row->stats[STAT_IN_BLOCKS] = UTILIZATION_UNKNOWN;
+		row->stats[STAT_AVAILABLE] = UTILIZATION_UNKNOWN;
+		of_holder[STAT_AVAILABLE] = UTILIZATION_UNKNOWN;
+		return;
+	}
+	row->stats[STAT_SIZE] = space_of(len) / unit;
+	row->stats[STAT_IN_BLOCKS] = range->in_blocks / unit;
+	row->stats[STAT_AGING] += range->aging_space / unit;
+	if (range->is_aging)
+		row->stats[STAT_AGING] += blank / unit;
+	else if (range->has_block && row->kind != UTILIZATION_BLOCK)
+		row->stats[STAT_IN_BLOCKS] += blank / unit;
+	else
+		row->stats[STAT_AVAILABLE] = blank / unit;
+	if (of_holder[STAT_AVAILABLE] != UTILIZATION_UNKNOWN)
+		of_holder[STAT_AVAILABLE] += row->stats[STAT_AVAILABLE];
+}
+
+static void
+leave_range(struct utilization *utilization)
+{
+	const struct range *range = utilization->top--;
+	struct range *around = utilization->top;
+	const uint64_t blank = space_of(tn_count(range->row.prefix)) -
+	    range->taken;
+
+	if (range->is_shown)
+		fill_row(utilization, range, blank);
+	for (size_t i = 0; i < STAT_COUNT; i++)
+		around->row.stats[i] += range->row.stats[i];
+	if (range->is_extension)
+		return;
+	if (around->longest < range->longest)
+		around->longest = range->longest;
+	around->taken += range->taken;
+	around->in_blocks += range->in_blocks;
+	around->aging_space += range->aging_space;
+	if (range->row.kind != UTILIZATION_BLOCK)
+		return;
+	around->taken += blank;
+	if (range->is_aging)
+		around->aging_space += blank;
+	else
+		around->in_blocks += blank;
+}
+
+/* Go on to a number: enter the pools up to it, and leave all ranges that it is
+ * not in. @param tn empty: go to the end. */
+static void
+go_to(struct utilization *utilization, struct tn tn)
+{
+	for (; utilization->next_pool < utilization->n_pools; utilization->next_pool++) {
+		const struct range *pool = &utilization->pools[utilization->next_pool];
+		if (tn_count(tn) > 0 && tn_compare(pool->row.prefix, tn) > 0)
+			break;
+		while (!tn_is_prefix(utilization->top->row.prefix, pool->row.prefix))
+			leave_range(utilization);
+		enter_range(utilization, pool);
+	}
+	while (!tn_is_prefix(utilization->top->row.prefix, tn))
+		leave_range(utilization);
+}
+
+/* --- the image */
+
+/* Enter the block at a prefix, if one is there that has a holder or rests. */
+static void
+count_block(struct utilization *utilization, struct tn tn)
+{
+	const struct blob records = records_of(utilization, numbers_owner(tn, true));
+	struct range block = { .row = { .kind = UTILIZATION_BLOCK, .prefix = tn },
+		.is_shown = tn_is_prefix(utilization->order->selection.prefix, tn),
+		.has_block = true };
+	struct blob value;
+
+	if (attribute_in(records, ATTRIBUTE_OCN, &value) && ocn_is_valid(value))
+		memcpy(block.holder, value.data, OCN_LEN);
+	else if (attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value))
+		block.is_aging = true;
+	else
+		return;
+	memcpy(block.row.ocn, block.holder, OCN_TEXT);
+	go_to(utilization, tn);
+	enter_range(utilization, &block);
+}
+
+static void
+count_number(struct utilization *utilization, const struct image_number *number)
+{
+	struct blob date;
+
+	go_to(utilization, number->tn);
+	struct range *range = utilization->top;
+	if (!extends_last(range, number->tn)) {
+		range->last = number->tn;
+		range->taken += space_of(tn_count(number->tn));
+		if (range->longest < tn_count(number->tn))
+			range->longest = tn_count(number->tn);
+	}
+	if (number->holder == NULL &&
+	    attribute_in(records_of(utilization, numbers_owner(number->tn, false)),
+		ATTRIBUTE_AGING_UNTIL, &date)) {
+		range->row.stats[STAT_AGING]++;
+		return;
+	}
+	const char *holder = number->holder != NULL ? number->holder :
+						      range->holder;
+	uint64_t *of_holder = carrier_stats(utilization, holder);
+	range->row.stats[STAT_IN_USE]++;
+	of_holder[STAT_IN_USE]++;
+	if (range->has_block && memcmp(holder, range->holder, OCN_LEN) != 0) {
+		range->row.stats[STAT_FOREIGN]++;
+		of_holder[STAT_FOREIGN]++;
+	}
+}
+
+static enum status
+count_image(struct utilization *utilization)
+{
+	const struct selection all = { "", utilization->order->selection.prefix };
+	struct image_number number;
+	struct numbers_walk walk;
+	enum numbers_result result;
+
+	find_pools(utilization);
+	if (utilization->order->is_for_pools && utilization->n_pools == 0)
+		return OK;
+	for (unsigned n = 1; n < tn_count(all.prefix); n++)
+		count_block(utilization, tn_prefix(all.prefix, n));
+	numbers_begin(&walk, utilization->version, &all);
+	while ((result = numbers_next(&walk, &number)) != NUMBERS_END) {
+		if (result == NUMBERS_FOUND && number.is_block)
+			count_block(utilization, number.tn);
+		else if (result == NUMBERS_FOUND)
+			count_number(utilization, &number);
+		else if (utilization->sink->is_over(utilization->sink->arg))
+			return ERR_CLOSED;
+	}
+	go_to(utilization, (struct tn){ 0 });
+	return OK;
+}
+
+/* --- rests and ports */
+
+/* The first row whose prefix is not before tn. */
+static size_t
+first_row(const struct utilization *utilization, struct tn tn)
+{
+	size_t low = 0;
+	size_t high = utilization->n_rows;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		if (tn_compare(utilization->rows[middle].prefix, tn) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+/* Count a aging number for its last holder. */
+static enum status
+count_aging(void *arg, struct blob owner, const struct node *node)
+{
+	struct utilization *utilization = arg;
+	struct owner subject;
+	struct blob date;
+	struct blob ocn;
+
+	if (!aging_read(&subject, &date, owner) ||
+	    !attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) ||
+	    !ocn_is_valid(ocn))
+		return OK;
+	const struct name_class class = name_classify(owner_blob(&subject));
+	if (class.kind == NAME_NUMBER &&
+	    tn_is_prefix(utilization->order->selection.prefix, class.tn))
+		carrier_stats(utilization,
+		    (const char *)ocn.data)[STAT_AGING]++;
+	return OK;
+}
+
+static void
+count_port(struct utilization *utilization, const struct history_event *port)
+{
+	carrier_stats(utilization, port->to)[STAT_PORTED_IN]++;
+	carrier_stats(utilization, port->from)[STAT_PORTED_OUT]++;
+	for (unsigned n = 1; n <= tn_count(port->number); n++) {
+		if ((utilization->lengths >> n & 1) == 0)
+			continue;
+		const struct tn prefix = tn_prefix(port->number, n);
+		for (size_t i = first_row(utilization, prefix); i < utilization->n_rows;
+		     i++) {
+			struct utilization_row *row = &utilization->rows[i];
+			const bool counts_all = row->kind != UTILIZATION_BLOCK;
+			if (tn_compare(row->prefix, prefix) != 0)
+				break;
+			if (counts_all || strcmp(row->ocn, port->to) == 0)
+				row->stats[STAT_PORTED_IN]++;
+			if (counts_all || strcmp(row->ocn, port->from) == 0)
+				row->stats[STAT_PORTED_OUT]++;
+		}
+	}
+}
+
+static bool
+count_ports(void *arg, const struct history_entry *entry)
+{
+	struct utilization *utilization = arg;
+	const struct utilization_query *order = utilization->order;
+	struct event_reader events;
+	struct history_event event;
+
+	if (entry->slot > image_slot(utilization->version))
+		return false;
+	events_begin(&events, entry->events);
+	while (entry->time_ms >= order->since_ms &&
+	    events_next(&events, &event)) {
+		if (event.kind != EVENT_PORTED)
+			events_skip_alike(&events);
+		else if (tn_is_prefix(order->selection.prefix, event.number))
+			count_port(utilization, &event);
+	}
+	return ++utilization->n_parts % NUMBERS_STEP != 0 ||
+	    !utilization->sink->is_over(utilization->sink->arg);
+}
+
+/* --- the rows */
+
+static enum status
+put_row(const struct utilization *utilization, struct utilization_row *row)
+{
+	const char *holder = utilization->order->selection.holder;
+	uint64_t *stats = row->stats;
+
+	if (holder[0] != '\0' && strcmp(holder, row->ocn) != 0)
+		return OK;
+	if (row->kind == UTILIZATION_CARRIER)
+		stats[STAT_SIZE] = stats[STAT_AVAILABLE] == UTILIZATION_UNKNOWN ?
+		    UTILIZATION_UNKNOWN :
+		    stats[STAT_IN_USE] + stats[STAT_AGING] +
+			stats[STAT_AVAILABLE];
+	return utilization->sink->put(utilization->sink->arg, row);
+}
+
+enum status
+utilization_report(struct service *service, const struct image_version *version,
+    const struct utilization_query *order, const struct utilization_sink *sink,
+    struct reason *reason)
+{
+	struct utilization utilization = { .version = version,
+		.order = order,
+		.sink = sink,
+		.carriers = xcalloc(OCNS, sizeof(struct utilization_row *)) };
+
+	utilization.top = utilization.stack;
+	arena_init(&utilization.arena);
+	arena_init(&utilization.scratch);
+	/* a carrier that was asked for gets a row even without numbers */
+	(void)carrier_stats(&utilization, order->selection.holder);
+	enum status status = count_image(&utilization);
+	if (status == OK && !order->is_for_pools)
+		status = service_walk(service, aging_top, count_aging, &utilization,
+		    reason);
+	if (status == OK && !order->is_for_pools)
+		status = service_events_after(service, order->after_slot,
+		    count_ports, &utilization);
+	if (status == OK && sink->is_over(sink->arg))
+		status = ERR_CLOSED;
+	for (size_t i = 0; i < utilization.n_rows && status == OK; i++)
+		status = put_row(&utilization, &utilization.rows[i]);
+	for (size_t i = 0; i < OCNS && !order->is_for_pools && status == OK;
+	     i++) {
+		if (utilization.carriers[i] != NULL)
+			status = put_row(&utilization, utilization.carriers[i]);
+	}
+	arena_fini(&utilization.scratch);
+	arena_fini(&utilization.arena);
+	free(utilization.carriers);
+	free(utilization.rows);
+	free(utilization.pools);
+	return status;
+}
+
+void
+utilization_row_write(struct writer *w, const struct utilization_row *row)
+{
+	write_u8(w, (uint8_t)row->kind);
+	write_u64(w, row->prefix.packed);
+	write_bytes(w, row->ocn, OCN_LEN);
+	for (size_t i = 0; i < STAT_COUNT; i++)
+		write_u64(w, row->stats[i]);
+}
+
+bool
+utilization_row_read(struct reader *r, struct utilization_row *out)
+{
+	*out = (struct utilization_row){ .kind = read_u8(r) };
+	out->prefix.packed = read_u64(r);
+	for (size_t i = 0; i < OCN_LEN; i++)
+		out->ocn[i] = (char)read_u8(r);
+	for (size_t i = 0; i < STAT_COUNT; i++)
+		out->stats[i] = read_u64(r);
+	return !r->bad && out->kind < UTILIZATION_KINDS;
+}

@@ -1,0 +1,60 @@
+/* Chooses the next slot, and moves a store there. Offline, one thread. */
+#include "replica/setup/advance.h"
+
+#include "model/soa.h"
+#include "base/sys/clock.h"
+
+enum {
+	AGE_MAX = 1 << 29,  /* slots that the age of a state may add */
+	LEAD_MAX = 3 << 29, /* that the age or a known serial may add */
+	PERIOD = 1 << 28,   /* slots after which the clock's bits repeat */
+};
+
+_Static_assert((int64_t)ADVANCE_MIN + LEAD_MAX + PERIOD < INT32_MAX,
+    "RFC 1982 3.1");
+
+uint32_t
+advance_distance(const struct store_position *at,
+    const struct known_serials *known, uint64_t now_ms)
+{
+	const uint64_t age_ms = now_ms > at->time_ms ? now_ms - at->time_ms : 0;
+	uint64_t n = age_ms / ADVANCE_TICK_MS;
+
+	n = n < AGE_MAX ? n : AGE_MAX;
+	for (size_t i = 0; i < known->n; i++) {
+		const uint32_t seen = known->serials[i];
+		if (serial_newer(seen, at->serial) && seen - at->serial > n)
+			n = seen - at->serial;
+	}
+	n = ADVANCE_MIN + (n < LEAD_MAX ? n : LEAD_MAX);
+	const uint64_t clock = now_ms / ADVANCE_TICK_MS % PERIOD;
+	return (uint32_t)(n +
+	    (clock + PERIOD - (at->slot + n) % PERIOD) % PERIOD);
+}
+
+enum status
+advance_store(struct snapshot_source source, const struct state_dir *dir,
+    const struct known_serials *known, uint32_t *distance,
+    struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+
+	source.slot = store_last_slot(source.store);
+	enum status status = store_wait_briefly(source.store, source.slot);
+	if (status != OK) {
+		reason_set(reason, "the store cannot be written: %s",
+		    status_text(status));
+		return status;
+	}
+	struct store_position at = store_position(source.store);
+	*distance = advance_distance(&at, known, clock_wall_ms());
+	at.slot += *distance;
+	source.renumbered = &at;
+	status = snapshot_save(&source,
+	    state_dir_file(path, dir, "snapshot.fetched"), NULL, NULL, reason);
+	/* Only now: a store that is ahead of its journal is refused. Without
+	 * this step the next start would rebuild it from the snapshot. */
+	if (status == OK)
+		store_submit(source.store, &at, NULL, 0);
+	return status;
+}

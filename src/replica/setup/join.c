@@ -1,0 +1,433 @@
+/*
+ * The steps of a join: directory and TLS key; the invitation for the cluster's
+ * secrets; the whole state; and an engine that makes store and image from it,
+ * as after every fetch of a whole state.
+ *
+ * An invitation is good for one key. So from the moment at which the cluster may
+ * know our key, everything is kept until the join has finished: whoever
+ * presents the invitation with the same key again gets the same answer.
+ * Offline, one thread.
+ */
+#include "replica/setup/join.h"
+
+#include "base/check.h"
+#include "cluster/stream.h"
+#include "net/sockets.h"
+#include "cluster/wire/pull.h"
+#include "crypto/crypto.h"
+#include "crypto/renewal.h"
+#include "crypto/tls.h"
+#include "replica/setup/offline.h"
+#include "storage/snapshot_file.h"
+#include "storage/members.h"
+#include "base/sys/span.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	ATTEMPTS = 10, /* at the whole state, in a row, that bring nothing */
+	RETRY_S = 1,   /* between two of them */
+};
+
+/* Files that an unfinished join leaves for the next attempt. */
+static const char *const kept_files[] = { "tls.pem", "snapshot",
+	"snapshot.fetched", "snapshot.fetched.new", NULL };
+
+struct joining {
+	const struct conf *conf;
+	const struct join_options *options;
+	struct state_dir dir;
+	struct tls tls;
+	struct stream *stream;
+	struct welcome welcome;
+	bool is_known; /* the cluster may know our key: keep it */
+};
+
+static void
+tell(const struct joining *joining, const char *what)
+{
+	const struct join_options *options = joining->options;
+
+	if (options->tell != NULL)
+		options->tell(options->arg, what);
+}
+
+static enum status
+check_conf(const struct conf *conf,
+    const struct invitation *invitation, struct reason *reason)
+{
+	if (strcasecmp(conf->registrar, invitation->name) != 0) {
+		reason_set(reason,
+		    "the invitation is for registrar '%s', the settings say "
+		    "'%s'",
+		    invitation->name, conf->registrar);
+		return ERR_BAD_VALUE;
+	}
+	const struct net_address *own = conf_advertised(conf);
+	if (own != NULL && registrar_address_is_specified(own))
+		return OK;
+	reason_set(reason,
+	    "the settings do not say where other registrars reach this one: "
+	    "set listen.peer to such an address, or set advertise");
+	return ERR_BAD_VALUE;
+}
+
+/* --- directory and key */
+
+/* Continue an unfinished join, or make a new directory. */
+static enum status
+open_directory(struct joining *joining, struct reason *reason)
+{
+	const struct conf *conf = joining->conf;
+	const struct invitation *invitation = &joining->options->invitation;
+	struct identity identity = { .id = invitation->id,
+		.zone = invitation->zone };
+	char fetched[STATE_FILE_MAX];
+	char adopted[STATE_FILE_MAX];
+
+	snprintf(identity.registrar, sizeof identity.registrar, "%s",
+	    conf->registrar);
+	memcpy(identity.cluster, invitation->cluster, sizeof identity.cluster);
+	enum status status = state_dir_resume(&joining->dir, conf->state,
+	    &identity, kept_files, reason);
+	joining->is_known = status == OK;
+	if (status == ERR_NOT_FOUND)
+		return state_dir_create(&joining->dir, conf->state,
+		    &identity, reason);
+	if (status != OK)
+		return status;
+	/* An engine may have taken over the fetched state already. */
+	state_dir_file(fetched, &joining->dir, "snapshot.fetched");
+	state_dir_file(adopted, &joining->dir, "snapshot");
+	if (access(fetched, F_OK) != 0)
+		(void)rename(adopted, fetched);
+	return OK;
+}
+
+/* Remove the directory, or keep it for the same command once more. */
+static void
+leave_directory(struct joining *joining)
+{
+	if (joining->is_known)
+		state_dir_close(&joining->dir);
+	else
+		state_dir_discard(&joining->dir);
+}
+
+/* Check that e164d can listen at these addresses. Ignore what this user may not
+ * do: e164d may be allowed to use ports below 1024. */
+static enum status
+try_listen(enum net_transport transport, const struct net_address *addresses,
+    size_t n, struct reason *reason)
+{
+	enum status status = OK;
+
+	for (size_t i = 0; i < n && status == OK; i++) {
+		struct net_address one = addresses[i];
+		status = sockets_probe(transport, &one, reason);
+		if (status == ERR_REFUSED)
+			status = OK;
+	}
+	return status;
+}
+
+static enum status
+try_addresses(const struct conf *conf, struct reason *reason)
+{
+	enum status status = try_listen(NET_TCP, &conf->peer, 1, reason);
+
+	if (status == OK)
+		status = try_listen(NET_UDP, conf->dns, conf->n_dns,
+		    reason);
+	if (status == OK)
+		status = try_listen(NET_TCP, conf->dns, conf->n_dns,
+		    reason);
+	if (status == OK)
+		status = try_listen(NET_TCP, conf->tls, conf->n_tls,
+		    reason);
+	return status;
+}
+
+static enum status
+make_directory(struct joining *joining, struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+
+	enum status status = open_directory(joining, reason);
+	if (status != OK)
+		return status;
+	state_dir_file(path, &joining->dir, "tls.pem");
+	status = try_addresses(joining->conf, reason);
+	if (status == OK)
+		status = tls_file_make(path, joining->conf->registrar,
+		    reason);
+	if (status == OK)
+		status = tls_open(&joining->tls, path, TLS_FOR_PEERS, reason);
+	if (status != OK)
+		leave_directory(joining);
+	return status;
+}
+
+/* --- the invitation */
+
+/* Connect to the registrar that made the invitation.
+ * @param id ours; 0: we have none yet. */
+static enum status
+call(struct joining *joining, uint32_t id, enum peer_frame type,
+    struct blob request, struct reason *reason)
+{
+	const struct invitation *invitation = &joining->options->invitation;
+	struct peer_self self = { .tls = &joining->tls, .registrar = id };
+	struct peer_target target = { .key = invitation->key };
+	const struct stream_call how = { .self = &self,
+		.target = &target,
+		.type = type,
+		.request = request,
+		.stop = -1 };
+
+	memcpy(self.cluster, invitation->cluster, sizeof self.cluster);
+	registrar_address_unpack(&target.address, &invitation->address);
+	return stream_open(&joining->stream, &how, reason);
+}
+
+/* Make the record of this registrar for the cluster. */
+static enum status
+fill_record(struct registrar_record *out, const struct joining *joining,
+    struct reason *reason)
+{
+	const struct join_options *options = joining->options;
+	struct wrapping_key key;
+
+	enum status status = state_dir_wrapping_key(&key, &joining->dir,
+	    reason);
+	if (status != OK)
+		return status;
+	*out = (struct registrar_record){
+		.state = options->is_learner ? REGISTRAR_SYNCING :
+					      REGISTRAR_JOINING,
+		.id = options->invitation.id,
+		.key = tls_own_key(&joining->tls),
+		.server_name = options->server_name,
+	};
+	memcpy(out->wrapping_key, key.public, WRAPPING_KEY_LEN);
+	sec_wipe(&key, sizeof key);
+	status = registrar_address_pack(&out->peer,
+	    conf_advertised(joining->conf));
+	if (status == OK && options->server_name.len > 0)
+		status = registrar_address_pack(&out->server, &options->server);
+	out->server.port = 0;
+	return status;
+}
+
+static enum status
+receive_welcome(struct joining *joining, struct reason *reason)
+{
+	enum peer_frame type;
+	struct blob body;
+
+	enum status status = stream_receive(joining->stream, &type, &body);
+	if (status != OK)
+		return status;
+	if (type == PEER_END)
+		return pull_end_error(body, reason);
+	return type == PEER_WELCOME ? welcome_read(&joining->welcome, body) :
+				      ERR_MALFORMED;
+}
+
+/* Whether a failure means that the cluster has not stored our key. */
+static bool
+is_turned_away(enum status status)
+{
+	return status == ERR_REFUSED || status == ERR_NOT_RUNNING ||
+	    status == ERR_FOREIGN || status == ERR_NEWER || status == ERR_BUSY;
+}
+
+static enum status
+present_invitation(struct joining *joining, struct reason *reason)
+{
+	const struct invitation *invitation = &joining->options->invitation;
+	struct join join = { .name = "" };
+	uint8_t request[JOIN_MAX];
+	struct writer w = writer_make(request, sizeof request);
+
+	memcpy(join.secret, invitation->secret, sizeof join.secret);
+	memcpy(join.name, invitation->name, sizeof join.name);
+	enum status status = fill_record(&join.record, joining, reason);
+	if (status != OK)
+		return status;
+	join_write(&w, &join);
+	status = call(joining, 0, PEER_JOIN,
+	    (struct blob){ request, writer_len(&w) }, reason);
+	if (status == ERR_NOT_RUNNING || status == ERR_TIMED_OUT) {
+		const struct reason why = *reason;
+		reason_set(reason,
+		    "the registrar that made the invitation cannot be reached: "
+		    "%.300s",
+		    why.text);
+	}
+	if (status == OK)
+		status = receive_welcome(joining, reason);
+	joining->is_known = joining->is_known || !is_turned_away(status);
+	return status;
+}
+
+/* --- the whole state */
+
+/* Ask for the whole state. Use the connection of the invitation, or a new one,
+ * as a member, if that broke. */
+static enum status
+ask_for_state(void *arg, struct blob request, struct stream **out,
+    struct reason *reason)
+{
+	struct joining *joining = arg;
+
+	enum status status = joining->stream != NULL ?
+	    stream_send(joining->stream, PEER_PULL, request) :
+	    call(joining, joining->options->invitation.id, PEER_PULL, request,
+		reason);
+	*out = joining->stream;
+	return status;
+}
+
+static void
+on_progress(void *arg, uint64_t n, uint64_t of)
+{
+	const struct joining *joining = arg;
+	const struct join_options *options = joining->options;
+
+	if (options->progress != NULL)
+		options->progress(options->arg, n, of);
+}
+
+/* Whether another attempt may succeed. REFUSED: the other registrar has not
+ * applied the slot yet that makes us a member. */
+static bool
+may_retry(enum status status)
+{
+	return status == ERR_CLOSED || status == ERR_TIMED_OUT ||
+	    status == ERR_NOT_RUNNING || status == ERR_BUSY ||
+	    status == ERR_NOT_FOUND || status == ERR_REFUSED;
+}
+
+static enum status
+fetch_state(struct joining *joining, struct reason *reason)
+{
+	struct snapshot_fetch fetch = { .state = joining->dir.path,
+		.ask = ask_for_state,
+		.progress = on_progress,
+		.arg = joining };
+	char line[REASON_CAP + 64];
+
+	for (int n_empty_fetches = 0;;) {
+		enum status status = snapshot_fetch(&fetch, reason);
+		stream_close(joining->stream);
+		joining->stream = NULL;
+		bool has_come = fetch.n_frames > 0 && status != ERR_NOT_FOUND;
+		n_empty_fetches = has_come ? 0 : n_empty_fetches + 1;
+		if (!may_retry(status) || n_empty_fetches == ATTEMPTS)
+			return status;
+		snprintf(line, sizeof line, "%s; %s", reason->text,
+		    status == ERR_NOT_FOUND ? "starting again" : "continuing");
+		tell(joining, line);
+		span_sleep(RETRY_S * 1000);
+	}
+}
+
+/* Save the secrets, and make an empty journal. */
+static enum status
+make_files(const struct joining *joining, struct reason *reason)
+{
+	const uint8_t *given = joining->welcome.secrets;
+	struct cluster_secrets secrets;
+	char path[STATE_FILE_MAX];
+	const struct journal_config journal = {
+		.directory = joining->dir.path,
+		.files = &file_ops_system,
+		.hash = &hash_ops_sodium,
+		.registrar = joining->dir.identity.id,
+		.segment_len = joining->conf->segment_bytes,
+	};
+
+	memcpy(secrets.seal_key, given, SEAL_KEY_LEN);
+	memcpy(secrets.pepper, given + SEAL_KEY_LEN, PEPPER_LEN);
+	enum status status = secrets_save(&secrets,
+	    state_dir_file(path, &joining->dir, "secrets"), reason);
+	sec_wipe(&secrets, sizeof secrets);
+	return status == OK ? journal_create(&journal, reason) : status;
+}
+
+/* Let an engine make store and image, so that the first start is quick. */
+static enum status
+make_state(struct joining *joining, struct reason *reason)
+{
+	const struct conf *conf = joining->conf;
+	const struct engine_config config = offline_config(conf);
+	struct engine *engine = NULL;
+	char path[STATE_FILE_MAX];
+
+	enum status status = offline_open(&engine, &config, &joining->dir,
+	    reason);
+	if (status == OK)
+		engine_close(engine);
+	if (status == ERR_CORRUPT || status == ERR_MALFORMED ||
+	    status == ERR_DIVERGED) {
+		/* Fetch it again next time. */
+		(void)unlink(state_dir_file(path, &joining->dir, "snapshot"));
+		(void)unlink(state_dir_file(path, &joining->dir,
+		    "snapshot.fetched"));
+	}
+	return status;
+}
+
+static enum status
+join_in_directory(struct joining *joining, struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+
+	enum status status = present_invitation(joining, reason);
+	if (status != OK)
+		return status;
+	state_dir_file(path, &joining->dir, "snapshot.fetched");
+	if (access(path, F_OK) != 0)
+		status = fetch_state(joining, reason);
+	if (status != OK)
+		return status;
+	stream_close(joining->stream); /* make space for others that join */
+	joining->stream = NULL;
+	tell(joining,
+	    "the whole state has come; making store and image from it");
+	status = make_files(joining, reason);
+	if (status == OK)
+		status = make_state(joining, reason);
+	return status == OK ? state_dir_finish(&joining->dir, reason) : status;
+}
+
+enum status
+join_cluster(const struct conf *conf, const struct join_options *options,
+    struct reason *reason)
+{
+	struct joining joining = { .conf = conf, .options = options };
+
+	enum status status = check_conf(conf, &options->invitation,
+	    reason);
+	if (status == OK)
+		status = make_directory(&joining, reason);
+	if (status != OK)
+		return status;
+	status = join_in_directory(&joining, reason);
+	stream_close(joining.stream);
+	sec_wipe(&joining.welcome, sizeof joining.welcome);
+	tls_close(&joining.tls);
+	bool may_continue = joining.is_known && status != OK &&
+	    status != ERR_REFUSED && status != ERR_STALE && status != ERR_NEWER;
+	if (may_continue) {
+		const struct reason why = *reason;
+		reason_set(reason,
+		    "%.350s; run the same command again to continue",
+		    why.text[0] != '\0' ? why.text : status_text(status));
+	}
+	leave_directory(&joining);
+	return status;
+}

@@ -1,0 +1,88 @@
+/*
+ * An engine without a server around it. One thread.
+ */
+#include "replica/setup/offline.h"
+
+#include "storage/store/store.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+static void
+on_fatal(void *arg, const char *why)
+{
+	(void)arg;
+	fprintf(stderr, "e164ctl: %s\n", why);
+	_exit(1);
+}
+
+struct engine_config
+offline_config(const struct conf *conf)
+{
+	return (struct engine_config){
+		.state = conf->state,
+		.registrar = conf->registrar,
+		.cache_bytes = conf->cache_bytes,
+		.image_bytes = conf->image_bytes,
+		.segment_len = conf->segment_bytes,
+		.fatal = on_fatal,
+	};
+}
+
+enum status
+offline_open(struct engine **out, const struct engine_config *config,
+    const struct state_dir *dir, struct reason *reason)
+{
+	struct state_dir taken = *dir;
+
+	/* The engine closes this descriptor; the caller keeps the lock. */
+	taken.lock_fd = dup(dir->lock_fd);
+	return engine_open_dir(out, config, &taken, reason);
+}
+
+static void
+on_done(struct submission *submission)
+{
+	(void)submission; /* engine_run has returned by then */
+}
+
+/* The engine runs only once for a request, so it must not have to wait for the
+ * store. */
+static enum status
+await_store(struct engine *engine, struct reason *reason)
+{
+	struct store *store = engine_store(engine);
+	struct engine_status now;
+
+	if (!store_is_behind(store) && !store_has_bulk_waiting(store))
+		return OK;
+	engine_status(engine, &now);
+	enum status status = store_wait_briefly(store, now.slot_applied);
+	if (status != OK)
+		reason_set(reason, "the store cannot be written: %s",
+		    status_text(status));
+	return status;
+}
+
+enum status
+offline_decide(struct engine *engine, struct submission *submission,
+    struct reason *reason)
+{
+	enum status status = await_store(engine, reason);
+	if (status != OK)
+		return status;
+	submission->done = on_done;
+	engine_submit(engine, submission);
+	engine_run(engine);
+	if (!engine_is_idle(engine))
+		engine_cancel(engine);
+	/* A disk that failed is not trusted, even if the request was durable
+	 * before. */
+	status = engine_write_status(engine, reason);
+	if (status != OK)
+		return status;
+	if (submission->status == OK && submission->outcome.rcode == 0)
+		return OK;
+	*reason = submission->outcome.reason;
+	return submission->status != OK ? submission->status : ERR_REFUSED;
+}

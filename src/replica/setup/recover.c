@@ -1,0 +1,277 @@
+/*
+ * First the cluster gets another id, so that its old members do not connect any
+ * more. Then the slot advances, and the serial with it. The value that was
+ * accepted last may have been acknowledged, or the lost registrars may have
+ * chosen another one for its slot: it is decided in the first new slot. Last,
+ * the old members are removed, each in a slot that this registrar decides
+ * alone. Until then an interrupted recovery leaves a registrar without a
+ * quorum. Offline, one thread.
+ */
+#include "replica/setup/recover.h"
+
+#include "dns/rdata.h"
+#include "storage/journal/journal.h"
+#include "model/soa.h"
+#include "model/registrar.h"
+#include "crypto/crypto.h"
+#include "replica/setup/offline.h"
+#include "storage/repair.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+static enum status
+decide(struct engine *engine, struct submission *submission,
+    struct reason *reason)
+{
+	struct request *request = &submission->request;
+
+	/* The judge allows a new cluster more than others. */
+	request->channel = CHANNEL_BOOTSTRAP;
+	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
+	snprintf(request->actor.registrar, sizeof request->actor.registrar,
+	    "%s", engine_identity(engine)->registrar);
+	sec_random(&request->id, sizeof request->id);
+	return offline_decide(engine, submission, reason);
+}
+
+/* Change the state of a registrar's record. @param is_record_only see struct
+ * registrar_step. */
+static enum status
+set_state(struct engine *engine, const struct registrar *row,
+    enum registrar_state state, bool is_record_only, struct reason *reason)
+{
+	struct submission submission = { .status = OK };
+	struct registrar_record now = row->record;
+	struct registrar_step step = {
+		.apex = &engine_identity(engine)->zone,
+		.table = engine_members(engine),
+		.name = row->name,
+		.now = &now,
+		.is_record_only = is_record_only,
+	};
+	struct owner owner;
+	struct node before;
+
+	now.state = state;
+	arena_init(&submission.arena);
+	enum status status = registrar_owner(&owner, row->name);
+	if (status == OK)
+		status = store_get(engine_store(engine), owner_blob(&owner),
+		    &submission.arena, &before);
+	if (status == OK) {
+		step.before = before.rrsets;
+		status = registrar_request(&submission.arena,
+		    &submission.request, &step);
+	}
+	if (status == OK)
+		status = decide(engine, &submission, reason);
+	arena_fini(&submission.arena);
+	return status;
+}
+
+static enum status
+raise_serial(struct engine *engine, uint32_t distance, struct reason *reason)
+{
+	struct submission submission = { .status = OK };
+	struct engine_status now;
+	struct node apex;
+	struct rrset rrset;
+	struct blob rdata;
+
+	engine_status(engine, &now);
+	arena_init(&submission.arena);
+	image_get(engine_version(engine), (struct blob){ .data = NULL },
+	    &submission.arena, &apex);
+	if (!rrset_find(apex.rrsets, TYPE_SOA, &rrset) ||
+	    !rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		arena_fini(&submission.arena);
+		reason_set(reason, "the zone has no SOA");
+		return ERR_CORRUPT;
+	}
+	const struct request_rr soa = {
+		.type = TYPE_SOA,
+		.rclass = CLASS_IN,
+		.ttl = rrset.ttl,
+		.rdata = soa_with_serial(&submission.arena, rdata,
+		    serial_next(now.serial + distance - 1)),
+	};
+	submission.request.changes = &soa;
+	submission.request.n_changes = 1;
+	enum status status = decide(engine, &submission, reason);
+	arena_fini(&submission.arena);
+	return status;
+}
+
+static enum status
+check_member(const struct engine *engine, struct reason *reason)
+{
+	if (!engine_is_removed(engine))
+		return OK;
+	reason_set(reason,
+	    "this registrar was removed from its cluster, so its state is old: "
+	    "use another registrar");
+	return ERR_REFUSED;
+}
+
+static uint64_t
+first_retained(struct engine *engine)
+{
+	struct journal_span span;
+
+	journal_span(engine_journal(engine), 0, &span);
+	return span.first_slot;
+}
+
+/*
+ * Give the cluster another id before anything is decided alone: then the old
+ * cluster never connects to a registrar that has done so, even if this ends
+ * halfway.
+ */
+static enum status
+leave_cluster(const struct engine_config *config, struct state_dir *dir,
+    struct recovery *recovery, struct reason *reason)
+{
+	struct identity identity = dir->identity;
+	struct engine *engine = NULL;
+
+	enum status status = offline_open(&engine, config, dir, reason);
+	const bool is_renewed = status != OK && config->corruption->needs_peer &&
+	    repair_from_store(dir, config->segment_len, config->fatal,
+		reason) == OK;
+	if (is_renewed)
+		status = offline_open(&engine, config, dir, reason);
+	if (status != OK)
+		return status;
+	recovery->first_slot = first_retained(engine);
+	if (is_renewed)
+		recovery->dropped_slot = recovery->first_slot - 1;
+	status = check_member(engine, reason);
+	engine_close(engine);
+	if (status != OK)
+		return status;
+	identity_leave_cluster(&identity);
+	return state_dir_set_identity(dir, &identity, reason);
+}
+
+static enum status
+read_reply_cache(void *arg, unsigned *at, struct arena *arena, struct blob *out)
+{
+	engine_reply_cache(arg, at, arena, out);
+	return OK;
+}
+
+/* Advance. Receipts stay, so no signed request can be replayed.
+ * @param old out: the position before. */
+static enum status
+advance(const struct engine_config *config, const struct state_dir *dir,
+    const struct known_serials *known, struct engine_status *old,
+    uint32_t *distance, struct reason *reason)
+{
+	struct engine *engine = NULL;
+
+	enum status status = offline_open(&engine, config, dir, reason);
+	if (status != OK)
+		return status;
+	const struct snapshot_source source = { .store = engine_store(engine),
+		.reply_cache = read_reply_cache,
+		.arg = engine };
+	/* The old slots are never replayed, so all must have been applied. */
+	status = engine_write_status(engine, reason);
+	engine_status(engine, old);
+	if (status == OK)
+		status = engine_load_reply_cache(engine, reason);
+	if (status == OK)
+		status = advance_store(source, dir, known, distance, reason);
+	engine_close(engine);
+	return status;
+}
+
+enum status
+recover_stay_alone(struct engine *engine, uint32_t distance,
+    unsigned *n_removed, struct reason *reason)
+{
+	const struct registrar_table members = *engine_members(engine);
+	uint32_t own_id = engine_identity(engine)->id;
+	const struct registrar *own = registrar_by_id(&members, own_id);
+
+	enum status status = check_member(engine, reason);
+	if (status == OK)
+		status = raise_serial(engine, distance, reason);
+	if (status == OK && own->record.state != REGISTRAR_VOTER)
+		status = set_state(engine, own, REGISTRAR_VOTER, false, reason);
+	*n_removed = 0;
+	for (unsigned i = 0; i < members.n && status == OK; i++) {
+		if (members.rows[i].record.id == own_id)
+			continue;
+		status = set_state(engine, &members.rows[i], REGISTRAR_REMOVED,
+		    false, reason);
+		if (status == ERR_REFUSED)
+			status = set_state(engine, &members.rows[i],
+			    REGISTRAR_REMOVED, true, reason);
+		++*n_removed;
+	}
+	return status;
+}
+
+/* Only now the engine votes alone, so it decides the renumbered value while it
+ * opens. */
+static enum status
+go_on_alone(struct engine_config config, const struct state_dir *dir,
+    const struct engine_status *old, uint32_t distance,
+    struct recovery *recovery, struct reason *reason)
+{
+	struct engine *engine = NULL;
+	struct engine_status now;
+
+	config.votes_alone = true;
+	enum status status = offline_open(&engine, &config, dir, reason);
+	if (status != OK)
+		return status;
+	const uint64_t first = first_retained(engine);
+	const uint64_t gone = first <= old->slot_applied ? first - 1 :
+							   old->slot_applied;
+	if (gone >= recovery->first_slot)
+		recovery->dropped_slot = gone;
+	recovery->first_slot = first;
+	engine_status(engine, &now);
+	/* That value has raised the serial by the distance already. */
+	status = recover_stay_alone(engine,
+	    now.serial == old->serial ? distance : 1, &recovery->n_removed,
+	    reason);
+	engine_close(engine);
+	return status;
+}
+
+enum status
+recover_alone(const struct conf *conf, const struct dname *zone,
+    const struct known_serials *known, struct recovery *out,
+    struct reason *reason)
+{
+	struct engine_config config = offline_config(conf);
+	struct engine_status old;
+	struct state_dir dir;
+	struct corruption corruption = { .needs_peer = false };
+	uint32_t distance = 0;
+
+	*out = (struct recovery){ 0 };
+	enum status status = state_dir_open(&dir, conf->state,
+	    conf->registrar, reason);
+	if (status != OK)
+		return status;
+	if (!dname_equal(zone, &dir.identity.zone)) {
+		reason_set(reason,
+		    "that is not the registrar's zone: nothing was changed");
+		state_dir_close(&dir);
+		return ERR_REFUSED;
+	}
+	config.corruption = &corruption;
+	status = leave_cluster(&config, &dir, out, reason);
+	if (status == OK)
+		status = advance(&config, &dir, known, &old, &distance, reason);
+	if (status == OK)
+		status = go_on_alone(config, &dir, &old, distance, out, reason);
+	state_dir_close(&dir);
+	return status;
+}

@@ -1,0 +1,190 @@
+/*
+ * The steps of a restore into an empty directory: the small files; the store,
+ * which then advances (advance.h); an engine that adopts it and removes the
+ * other registrars. Offline, one thread.
+ */
+#include "replica/setup/restore.h"
+
+#include "base/check.h"
+#include "crypto/crypto.h"
+#include "replica/setup/offline.h"
+#include "replica/setup/recover.h"
+#include "storage/backup_file.h"
+#include "storage/rebuild.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct restoring {
+	const struct conf *conf;
+	const struct restore_options *options;
+	struct reason *reason;
+	uint32_t distance; /* by which the slot has advanced */
+	struct state_dir dir;
+	bool has_dir;
+};
+
+/* --- small files */
+
+static enum status
+make_directory(struct restoring *restoring, struct blob content)
+{
+	const struct conf *conf = restoring->conf;
+	struct reason *reason = restoring->reason;
+	struct identity identity;
+	char text[IDENTITY_CAP];
+
+	require(content.len < sizeof text); /* snapshot_file.c has checked it */
+	memcpy(text, content.data, content.len);
+	enum status status = identity_read(&identity, text, content.len,
+	    restoring->options->path, reason);
+	if (status != OK)
+		return status;
+	if (strcmp(identity.registrar, conf->registrar) != 0) {
+		reason_set(reason,
+		    "registrar '%s' has made the backup, and the settings say "
+		    "'%s': use the first name in the settings",
+		    identity.registrar, conf->registrar);
+		return ERR_FOREIGN;
+	}
+	identity_leave_cluster(&identity);
+	status = state_dir_create(&restoring->dir, conf->state, &identity,
+	    reason);
+	restoring->has_dir = status == OK;
+	const struct journal_config journal = { .directory = conf->state,
+		.files = &file_ops_system,
+		.hash = &hash_ops_sodium,
+		.registrar = identity.id,
+		.segment_len = conf->segment_bytes };
+	return status == OK ? journal_create(&journal, reason) : status;
+}
+
+static enum status
+on_file(void *arg, const char *name, struct blob content)
+{
+	struct restoring *restoring = arg;
+	char path[STATE_FILE_MAX];
+
+	if (!restoring->has_dir) /* the identity comes first */
+		return make_directory(restoring, content);
+	return file_replace(&file_ops_system,
+	    state_dir_file(path, &restoring->dir, name), content.data,
+	    content.len, 0600, restoring->reason);
+}
+
+/* --- the state */
+
+static enum status
+on_remove(void *arg, const char *why, struct reason *reason)
+{
+	(void)arg;
+	reason_set(reason, "%s", why); /* of a store that was only just made */
+	return ERR_IO;
+}
+
+static enum status
+on_node(void *arg, struct blob owner, const struct node *node)
+{
+	const struct restoring *restoring = arg;
+
+	restoring->options->each(restoring->options->arg, owner, node);
+	return OK;
+}
+
+static enum status
+write_state(struct restoring *restoring)
+{
+	const struct engine_config engine = offline_config(restoring->conf);
+	struct reason *reason = restoring->reason;
+	char directory[STATE_FILE_MAX];
+	const struct store_config config = {
+		.directory = state_dir_file(directory, &restoring->dir,
+		    "store"),
+		.cache_len = (size_t)engine.cache_bytes,
+		.remove = on_remove,
+		.fatal = engine.fatal,
+		.arg = engine.arg,
+	};
+	struct snapshot_source source = { .store = NULL };
+
+	enum status status = store_open(&source.store, &config, reason);
+	if (status != OK)
+		return status;
+	status = rebuild_fill(source.store, restoring->options->path,
+	    restoring->options->key, reason);
+	if (status == OK)
+		status = store_load(source.store, on_node, restoring, reason);
+	if (status == OK)
+		status = advance_store(source, &restoring->dir,
+		    &restoring->options->known, &restoring->distance, reason);
+	store_close(source.store);
+	return status;
+}
+
+/* --- the new cluster */
+
+static enum status
+go_on_alone(struct restoring *restoring, struct restore_result *out)
+{
+	struct engine_config config = offline_config(restoring->conf);
+	struct reason *reason = restoring->reason;
+	struct engine *engine = NULL;
+	struct engine_status now;
+	unsigned n_removed = 0;
+
+	config.votes_alone = true;
+	enum status status = offline_open(&engine, &config, &restoring->dir,
+	    reason);
+	if (status != OK)
+		return status;
+	if (engine_members(engine)->n > 1 &&
+	    !restoring->options->are_others_lost) {
+		reason_set(reason,
+		    "the backup is of a cluster of %u registrars. If one of the "
+		    "others has its state, join it instead: two registries "
+		    "would give out the same numbers. If all are lost, add "
+		    "--as-only-member",
+		    engine_members(engine)->n);
+		status = ERR_REFUSED;
+	}
+	if (status == OK)
+		status = recover_stay_alone(engine, restoring->distance,
+		    &n_removed, reason);
+	engine_status(engine, &now);
+	*out = (struct restore_result){ now.slot_applied, now.serial };
+	engine_close(engine);
+	return status;
+}
+
+enum status
+restore_alone(const struct conf *conf,
+    const struct restore_options *options, struct restore_result *out,
+    struct reason *reason)
+{
+	struct restoring restoring = {
+		.conf = conf, .options = options, .reason = reason
+	};
+	struct snapshot_sink sink = { .file = on_file, .arg = &restoring };
+
+	enum status status = backup_file_read(options->path, options->key,
+	    &sink, reason);
+	if (status == OK && !restoring.has_dir) {
+		reason_set(reason, "%.300s is a snapshot, not a backup",
+		    options->path);
+		status = ERR_CORRUPT;
+	}
+	if (status == OK)
+		status = write_state(&restoring);
+	if (status == OK)
+		status = go_on_alone(&restoring, out);
+	if (status == OK) {
+		options->made(options->arg, out);
+		status = state_dir_finish(&restoring.dir, reason);
+	}
+	if (status == OK)
+		state_dir_close(&restoring.dir);
+	else if (restoring.has_dir)
+		state_dir_discard(&restoring.dir);
+	return status;
+}

@@ -1,0 +1,95 @@
+/*
+ * A request together with its result and the way back to its sender. Any thread
+ * may call these functions.
+ */
+#ifndef REPLICA_SUBMISSION_H
+#define REPLICA_SUBMISSION_H
+
+#include "base/arena.h"
+#include "base/status.h"
+#include "rules/rules.h"
+#include "model/request.h"
+
+#include <stdint.h>
+
+/*
+ * A request on its way through the engine. It belongs to the handler until it is
+ * submitted, then to the engine until `done` is called, then to the handler again.
+ */
+struct submission {
+	struct arena arena; /* the handler's: holds the request and its blobs */
+	struct request request;
+	/*
+	 * out: OK: judged, and its slot is chosen and applied. Not decided, or
+	 * not known: ERR_NO_QUORUM; ERR_BUSY: too many requests wait; ERR_FULL:
+	 * the disk is full, try later; ERR_NO_SPACE: the image is full;
+	 * ERR_CLOSED: the registrar stops, or was removed. ERR_STALE: the PIN
+	 * was changed while it was checked, check it again.
+	 */
+	enum status status;
+	struct outcome outcome; /* out, if OK; outcome.part is not kept */
+	uint64_t slot;          /* out, if OK: the slot that decided it */
+	size_t n_changed;       /* out, if OK: names whose records changed */
+	/* Called once, on the engine's thread or from within submit. It may
+	 * only hand the submission over to the handler's own thread. */
+	void (*done)(struct submission *submission);
+	void *arg;         /* the handler's */
+	bool is_forwarded; /* by another registrar: decide it here, or answer
+	                    * ERR_NOT_LEADER */
+	/* the engine's: */
+	struct submission *next;
+	uint64_t since_ms; /* submitted; monotonic */
+	uint64_t tag;      /* in the leader's result; 0: never forwarded */
+};
+
+/* Make an empty submission with a random id, for a request of the registrar
+ * itself. Its `done` is submission_destroy. @return never NULL. */
+struct submission *submission_create(void);
+
+/* The same, with the registrar of this name as the sender. */
+struct submission *submission_create_own(const char *registrar);
+
+/* Free a submission and its arena. */
+void submission_destroy(struct submission *submission);
+
+/*
+ * A list of submissions in the order in which they came. They are linked by
+ * their own `next`, so each is in one queue at a time. Only the engine thread
+ * calls this.
+ */
+
+struct submission;
+
+/* Zeroed, it is empty. */
+struct queue {
+	struct submission *first;
+	struct submission *last;
+	unsigned n;
+};
+
+/* Put one at the end. */
+void queue_append(struct queue *queue, struct submission *submission);
+
+/* Put one back at the beginning. */
+void queue_push(struct queue *queue, struct submission *submission);
+
+/* Take out the first. @return NULL if the queue is empty. */
+struct submission *queue_pop(struct queue *queue);
+
+/* Take out the one with this tag. @return NULL if there is none. */
+struct submission *queue_remove_tag(struct queue *queue, uint64_t tag);
+
+/* Put all of `from` at the beginning, in their order; empties `from`. */
+void queue_push_all(struct queue *queue, struct queue *from);
+
+/*
+ * Answer a request: give it back to its handler.
+ * @param slot that decided it; 0: none did.
+ */
+void submission_answer(struct submission *submission, enum status status,
+    uint64_t slot);
+
+/* Answer all requests of a queue with the same status and reason. */
+void queue_refuse(struct queue *queue, enum status status, const char *why);
+
+#endif

@@ -1,0 +1,328 @@
+/*
+ * In this order: keep the journal's directory small, make a snapshot now and
+ * then, keep the archive small, let old changes expire. A snapshot costs as
+ * much as the state is large, so it is made only when many times its size was
+ * written to the journal since the last one, or when changes expire.
+ */
+#include "replica/trim.h"
+
+#include "replica/internal.h"
+#include "storage/snapshot_send.h"
+#include "storage/snapshot_file.h"
+#include "base/sys/clock.h"
+#include "base/sys/memory.h"
+
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+enum {
+	/* bytes of journal for each byte of the last snapshot */
+	ZONE_CACHE_AFTER = 16,
+	ZONE_CACHE_AFTER_FULL = 4, /* when the archive is above its bound */
+	ABANDONED_S = 3600,  /* since a fetch last wrote to its file */
+	SET_ASIDE_MS = 7 * 86400 * 1000, /* see remove_set_aside */
+};
+
+/* Read the label and the size of the snapshot. */
+static enum status
+find_copy(struct trim *trim, struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+	struct snapshot_label label = { .made_s = 0 };
+	struct stat info;
+
+	state_dir_file(path, &trim->engine->dir, "snapshot");
+	if (stat(path, &info) == 0) {
+		enum status status = snapshot_file_read_header(&label, path, reason);
+		if (status == OK)
+			trim->copy_len = (uint64_t)info.st_size;
+		else if (status == ERR_CORRUPT) /* then make another one */
+			label = (struct snapshot_label){ .made_s = 0 };
+		else
+			return status;
+	}
+	trim->copied_slot = label.at.slot;
+	trim->reply_cache_ms = label.n_cached_replies > 0 ? label.at.time_ms : 0;
+	trim->is_known = true;
+	return OK;
+}
+
+enum status
+trim_write_snapshot(struct trim *trim, snapshot_reply_cache_fn *reply_cache,
+    void *arg, struct reason *reason)
+{
+	struct engine *engine = trim->engine;
+	const struct snapshot_source source = {
+		.store = engine->replica.store,
+		.history = trim->history,
+		.reply_cache = reply_cache,
+		.arg = arg,
+		.slot = 1,
+	};
+	char path[STATE_FILE_MAX];
+
+	if (!monitor_has_space(&engine->monitor, 2 * trim->copy_len)) {
+		reason_set(reason, "there is no space for a snapshot");
+		return ERR_FULL;
+	}
+	trim->is_known = false;
+	return snapshot_save(&source,
+	    state_dir_file(path, &engine->dir, "snapshot"), trim->should_stop,
+	    trim->arg, reason);
+}
+
+static bool
+is_zone_cache_due(const struct trim *trim, const struct journal_span *span)
+{
+	if (span->archived_len > trim->archive_bytes)
+		return span->uncopied_len > ZONE_CACHE_AFTER_FULL * trim->copy_len;
+	return span->uncopied_len >
+	    trim->journal_bytes + ZONE_CACHE_AFTER * trim->copy_len;
+}
+
+/* @return as trim_step. */
+static enum status
+limit_size(struct trim *trim, struct reason *reason)
+{
+	struct journal *journal = trim->engine->consensus.journal;
+	struct store *store = trim->engine->replica.store;
+	const struct store_position at = store_position(store);
+	struct journal_span span;
+
+	enum status status = trim->is_known ? OK : find_copy(trim, reason);
+	if (status != OK)
+		return status;
+	status = journal_archive(journal, at.slot, trim->journal_bytes, reason);
+	if (status != ERR_NOT_FOUND)
+		return status;
+	journal_span(journal, trim->copied_slot, &span);
+	/* Only a fetched snapshot has the receipts from before its slot. */
+	if (is_zone_cache_due(trim, &span) &&
+	    (trim->reply_cache_ms > at.time_ms ||
+		!reply_cache_is_kept(trim->reply_cache_ms, at.time_ms)))
+		return trim_write_snapshot(trim, NULL, NULL, reason);
+	/* The next start reads receipts from the journal. */
+	uint64_t needed = reply_cache_first_slot(store, at.time_ms);
+	return journal_forget(journal,
+	    needed <= trim->copied_slot ? needed - 1 : trim->copied_slot,
+	    trim->archive_bytes, reason);
+}
+
+/* --- changes expire */
+
+static bool
+read_header(const struct trim *trim, uint64_t slot,
+    struct changeset_header *out)
+{
+	struct arena arena;
+	struct blob value;
+
+	arena_init(&arena);
+	const bool is_read = trim->history->changeset(trim->history->arg, slot,
+				 &arena, &value) == OK &&
+	    changeset_peek(out, value) == OK;
+	arena_fini(&arena);
+	return is_read;
+}
+
+/* Whether the store has a slot, and it was decided more than age_ms ago. */
+static bool
+is_older(const struct trim *trim, uint64_t slot, uint64_t age_ms)
+{
+	struct store *store = trim->engine->replica.store;
+	const struct store_position at = store_position(store);
+	const uint64_t now_ms = trim->engine->clock_ms;
+	struct changeset_header header;
+	uint64_t first_young = 0;
+	uint64_t first_known;
+
+	if (slot == 0 || slot > at.slot || now_ms <= age_ms)
+		return false;
+	const uint64_t limit_ms = now_ms - age_ms;
+	const bool is_all_old = at.time_ms < limit_ms;
+	if (!is_all_old &&
+	    (!store_slot_at(store, limit_ms, &first_young) ||
+		slot >= first_young))
+		return false;
+	/* When the time goes back, the index dates later slots anew, and the
+	 * clock may have been wrong then. So the slot's own time decides,
+	 * unless it is in the future. */
+	if (read_header(trim, slot, &header) && header.time_ms <= now_ms)
+		return header.time_ms < limit_ms;
+	/* A store that was made from a snapshot knows no times before the
+	 * snapshot. */
+	return is_all_old ||
+	    (store_slot_at(store, 0, &first_known) &&
+		first_known < first_young);
+}
+
+bool
+trim_is_expired(const struct trim *trim, uint64_t slot)
+{
+	return trim->retention_ms > 0 && is_older(trim, slot, trim->retention_ms);
+}
+
+void
+trim_remove_image(struct trim *trim)
+{
+	trim->engine->is_image_expired = true;
+}
+
+/* Remove all that was deleted so far from all files but the journal. */
+static enum status
+purge(struct trim *trim, struct reason *reason)
+{
+	struct engine *engine = trim->engine;
+	const uint64_t slot = store_position(engine->replica.store).slot;
+	char path[STATE_FILE_MAX];
+	struct stat info;
+
+	enum status status = trim_write_snapshot(trim, NULL, NULL, reason);
+	if (status == OK)
+		status = store_erase_remains(engine->replica.store,
+		    trim->should_stop, trim->arg, reason);
+	if (status != OK)
+		return status;
+	state_dir_file(path, &engine->dir, "snapshot.fetched.new");
+	if (stat(path, &info) == 0 && info.st_mtime + ABANDONED_S < time(NULL))
+		(void)unlink(path);
+	engine->is_image_expired = true;
+	trim->purged_slot = slot;
+	return OK;
+}
+
+enum status
+trim_end_segment(struct trim *trim, uint32_t segment, struct reason *reason)
+{
+	if (!monitor_has_space(&trim->engine->monitor, JOURNAL_SEGMENT_LEN)) {
+		reason_set(reason, "there is no space for another segment");
+		return ERR_FULL;
+	}
+	trim->engine->segment_to_end = segment;
+	trim->is_waiting = true;
+	return ERR_NOT_FOUND;
+}
+
+/* Take one step towards removing the oldest segment, which has expired. It goes
+ * last, so that a new process sees by it what is left to do.
+ * @return as trim_step. */
+static enum status
+remove_expired(struct trim *trim, const struct journal_span *span,
+    struct reason *reason)
+{
+	struct engine *engine = trim->engine;
+	struct journal *journal = engine->consensus.journal;
+
+	if (trim->purged_slot < span->oldest_end ||
+	    trim->copied_slot < span->oldest_end)
+		return purge(trim, reason);
+	trim->is_waiting = engine->is_image_expired;
+	if (trim->is_waiting)
+		return ERR_NOT_FOUND;
+	enum status status = journal_forget(journal, span->oldest_end, 0,
+	    reason);
+	if (status != ERR_NOT_FOUND)
+		return status;
+	/* The newest segments stay live, and the newest archived one stays. If
+	 * nothing is written, empty segments have to take these places. */
+	if (span->is_short)
+		return trim_end_segment(trim, span->segment, reason);
+	return journal_archive(journal,
+	    store_position(engine->replica.store).slot, 0, reason);
+}
+
+/* Remove a damaged journal that a repair has set aside, once it adds no change
+ * that has to be retained. If no peer had these changes, it stays long enough
+ * for the operator to copy it. */
+static void
+remove_set_aside(const struct trim *trim, const struct journal_span *span)
+{
+	const uint64_t now_ms = trim->engine->clock_ms;
+	const uint64_t age_ms = trim->retention_ms / 4 < SET_ASIDE_MS ?
+	    trim->retention_ms / 4 :
+	    SET_ASIDE_MS;
+	uint64_t before_ms = now_ms > age_ms ? now_ms - age_ms : 0;
+
+	if (span->first_slot == 1 || span->forgotten_slot != 0 ||
+	    is_older(trim, span->first_slot, trim->retention_ms))
+		before_ms = UINT64_MAX;
+	journal_remove_corrupt(trim->engine->consensus.journal, before_ms);
+}
+
+/* @return as trim_step. */
+static enum status
+limit_age(struct trim *trim, struct reason *reason)
+{
+	struct journal_span span;
+
+	journal_span(trim->engine->consensus.journal, trim->copied_slot, &span);
+	remove_set_aside(trim, &span);
+	if (is_older(trim, span.oldest_end, trim->retention_ms))
+		return remove_expired(trim, &span, reason);
+	if (is_older(trim, span.segment_first, trim->retention_ms / 4))
+		return trim_end_segment(trim, span.segment, reason);
+	return ERR_NOT_FOUND;
+}
+
+enum status
+trim_step(struct trim *trim, struct reason *reason)
+{
+	trim->is_waiting = false;
+	enum status status = limit_size(trim, reason);
+	if (status == ERR_NOT_FOUND && trim->retention_ms > 0)
+		status = limit_age(trim, reason);
+	return status;
+}
+
+/* One clock that is ahead, ours or the leader's, must not delete the past
+ * early. So the earlier one counts, and nothing ages without a leader. */
+static void
+note_clock(struct engine *engine)
+{
+	const struct consensus *consensus = &engine->consensus;
+	const uint32_t leader = consensus_leader(consensus);
+
+	if (!engine->monitor.clock.is_trusted) {
+		engine->clock_ms = 0;
+		return;
+	}
+	if (leader == 0 ||
+	    (leader != consensus->px.registrar && !consensus->has_leader_clock))
+		return;
+	const uint64_t cluster_ms = consensus_clock_ms(consensus);
+	const uint64_t own_ms = clock_wall_ms();
+	engine->clock_ms = cluster_ms < own_ms ? cluster_ms : own_ms;
+}
+
+bool
+trim_on_tick(struct engine *engine)
+{
+	struct consensus *consensus = &engine->consensus;
+	struct reason reason = { "" };
+
+	if (!consensus_can_write(consensus))
+		return false;
+	note_clock(engine);
+	if (journal_end_segment(consensus->journal, engine->segment_to_end,
+		&reason) == ERR_IO)
+		consensus_stop(consensus, ERR_IO, &reason);
+	if (!engine->is_image_expired)
+		return false;
+	zone_cache_remove(&engine->zone_cache);
+	engine->is_image_expired = false;
+	return true;
+}
+
+void
+trim_when_quiet(struct engine *engine)
+{
+	const struct replica *replica = &engine->replica;
+
+	if (engine->ticked_slot != replica->at.slot ||
+	    store_waiting(replica->store) != 0 || replica->next.is_open ||
+	    engine->trimmed_slot == replica->at.slot)
+		return;
+	memory_trim();
+	engine->trimmed_slot = replica->at.slot;
+}

@@ -1,0 +1,43 @@
+/*
+ * The free disk space of the other voters. Every registrar stores every change,
+ * so quotas (rules/quota_rule.h) must fit the smallest disk. Each registrar
+ * reports its space to all others once a second, so a new leader knows it.
+ *
+ * A report cannot be verified, and one voter must not be able to stop the
+ * cluster. So reports bind only a carrier that has written more than
+ * VOTER_DISKS_GRACE bytes in about a day: a liar can delay bulk loads until it
+ * is fenced, but not everyday changes. A report of 0 is ignored: that voter has
+ * stopped writing already, and the others must go on without it. The report of
+ * a voter that is down counts long enough for a restart. The engine thread.
+ */
+#ifndef REPLICA_VOTER_DISKS_H
+#define REPLICA_VOTER_DISKS_H
+
+#include "paxos/paxos.h"
+
+#include <stdint.h>
+
+enum {
+	VOTER_DISKS_GRACE = 4 * 1024 * 1024, /* over 10,000 ordinary changes */
+	VOTER_DISKS_VALID_MS = 5 * 60 * 1000,
+};
+
+/* All zero is empty. */
+struct voter_disks {
+	struct voter_disk {
+		uint32_t registrar;
+		uint64_t free_bytes;
+		uint64_t until_ms;  /* monotonic */
+	} voters[PAXOS_VOTERS_MAX]; /* in the order of the membership */
+};
+
+/* Note the report of a registrar, if it votes. @param now_ms monotonic. */
+void voter_disks_note(struct voter_disks *disks,
+    const struct paxos_membership *membership, uint32_t registrar,
+    uint64_t free_bytes, uint64_t now_ms);
+
+/* The smallest disk that counts; NULL: there is none. */
+const struct voter_disk *voter_disks_smallest(const struct voter_disks *disks,
+    const struct paxos_membership *membership, uint64_t now_ms);
+
+#endif

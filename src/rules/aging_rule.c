@@ -1,0 +1,195 @@
+/* The moves between a name and the private name of its rest. The engine thread
+ * calls this. */
+#include "rules/aging_rule.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "model/aging.h"
+
+#include <string.h>
+
+enum { MARK_TTL = 300 }; /* of aging-until=, seconds */
+
+enum status
+aging_records(struct write_set_name **out, struct validation *validation,
+    const struct write_set_name *name, struct blob date)
+{
+	struct owner owner;
+
+	if (date.len != DATE_LEN) /* stored before dates were checked */
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_AGING, name->owner,
+		    "its aging-until= is no day; the authority can delete that");
+	aging_owner(&owner, name->owner, date);
+	return write_set_get(out, &validation->write_set, owner_blob(&owner));
+}
+
+/* Add an attribute. There is space: the name had none, or records that a client
+ * could add to. */
+static enum status
+put_attribute(struct validation *validation, struct write_set_name *name,
+    enum attribute_id id, struct blob value)
+{
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
+	    TYPE_TXT);
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+	size_t len = attribute_write(rdata, id, value);
+	const struct record record = { .type = TYPE_TXT,
+		.ttl = set == NULL ? MARK_TTL : set->ttl,
+		.rdata = { arena_copy(validation->arena, rdata, len), len } };
+
+	enum status status = write_set_put(&validation->write_set, name, &record);
+	if (status != ERR_FULL)
+		return status;
+	return validation_refuse_name(validation, name->change, ERROR_CODE_LIMIT,
+	    name->owner, "no space for its ocn=");
+}
+
+enum status
+aging_begin(struct validation *validation, struct write_set_name *name,
+    struct blob ocn, struct blob date)
+{
+	struct write_set_name *kept;
+	struct blob value;
+
+	/* only a registrar that lies writes aging-until= beside a holder */
+	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_AGING, name->owner,
+		    "it has a holder and aging-until=; the authority can delete "
+		    "that");
+	enum status status = aging_records(&kept, validation, name, date);
+	if (status != OK)
+		return status;
+	write_set_decode(&validation->write_set, name);
+	write_set_decode(&validation->write_set, kept);
+	kept->sets = name->sets;
+	kept->is_written = true;
+	name->sets = NULL;
+	name->is_written = true;
+	if (ocn.len > 0 && !attribute_now(kept, ATTRIBUTE_OCN, &value))
+		status = put_attribute(validation, kept, ATTRIBUTE_OCN, ocn);
+	else if (kept->sets == NULL) /* the leader has to find it */
+		status = put_attribute(validation, kept, ATTRIBUTE_AGING_UNTIL,
+		    date);
+	return status != OK ?
+	    status :
+	    put_attribute(validation, name, ATTRIBUTE_AGING_UNTIL, date);
+}
+
+/* Let rules see the records as older than this request. */
+static void
+mark_old(struct write_set_name *name)
+{
+	struct blob date;
+
+	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
+	     set = next) {
+		next = set->next; /* set goes with its last record */
+		for (struct write_set_record **at = &set->records; *at != NULL;) {
+			(*at)->is_added = false;
+			if (set->type == TYPE_TXT &&
+			    attribute_is((*at)->rdata, ATTRIBUTE_AGING_UNTIL,
+				&date))
+				write_set_unlink(name, set, at);
+			else
+				at = &(*at)->next;
+		}
+	}
+}
+
+enum status
+aging_cancel(struct validation *validation, struct write_set_name *name)
+{
+	struct write_set_name *kept;
+	struct blob date;
+
+	bool ages = attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
+	require(ages);
+	enum status status = aging_records(&kept, validation, name, date);
+	if (status != OK)
+		return status;
+	write_set_decode(&validation->write_set, name);
+	write_set_decode(&validation->write_set, kept);
+	name->sets = kept->sets;
+	name->is_written = true;
+	name->aged = kept->before.rrsets;
+	kept->sets = NULL;
+	kept->is_written = true;
+	mark_old(name);
+	return OK;
+}
+
+enum status
+aging_find_last(struct holder *holder, struct validation *validation,
+    struct write_set_name *name)
+{
+	struct write_set_name *kept;
+	struct blob date;
+
+	if (!holder->ages || !holder->is_own ||
+	    !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+		return OK;
+	enum status status = aging_records(&kept, validation, name, date);
+	if (status == OK)
+		(void)attribute_now(kept, ATTRIBUTE_OCN, &holder->ocn);
+	return status;
+}
+
+enum status
+aging_drop(struct validation *validation, struct write_set_name *name)
+{
+	struct write_set_name *kept;
+	struct blob date;
+
+	if (!attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+		return OK;
+	write_set_clear(&validation->write_set, name);
+	if (date.len != DATE_LEN)
+		return OK; /* nothing was kept */
+	enum status status = aging_records(&kept, validation, name, date);
+	if (status == OK)
+		write_set_clear(&validation->write_set, kept);
+	return status;
+}
+
+enum status
+aging_refuse(struct validation *validation, size_t at, struct blob owner)
+{
+	enum name_kind kind = name_classify(owner).kind;
+	struct holder holder = { .by = NULL };
+	struct blob date;
+
+	if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
+	    holder_find_at(&holder, &validation->write_set, owner, NOW) != OK ||
+	    !holder.ages ||
+	    !attribute_now(holder.by, ATTRIBUTE_AGING_UNTIL, &date))
+		return validation_refuse_name(validation, at, ERROR_CODE_AGING,
+		    owner, "%s", error_code_text(ERROR_CODE_AGING));
+	return validation_refuse_name(validation, at, ERROR_CODE_AGING, owner,
+	    "%s was released, and rests until %.*s; its last holder can "
+	    "restore it",
+	    holder.is_own ? "it" : validation_name(validation, holder.by->owner),
+	    (int)date.len, (const char *)date.data);
+}
+
+enum status
+aging_permit(struct validation *validation, struct write_set_name *name, bool is_ocn)
+{
+	struct holder holder;
+
+	/* only ocn= gives a name in a aging block a holder */
+	if (!is_ocn && !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &holder.ocn))
+		return OK;
+	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
+	if (status != OK || !holder.ages)
+		return status;
+	bool may_take = is_ocn &&
+	    (validation_forces(validation) ||
+		(holder.is_own &&
+		    validation_verdict(validation, name->owner) != NULL));
+	if (!may_take)
+		return aging_refuse(validation, name->change, name->owner);
+	return holder.is_own ? aging_cancel(validation, name) : OK;
+}

@@ -1,0 +1,98 @@
+/* The rules of authority_rule.h. The engine thread calls this. */
+#include "rules/authority_rule.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "rules/holder.h"
+#include "rules/pool_rule.h"
+
+/* Check that the carrier that gets the name is known. */
+static enum status
+check_carrier(struct validation *validation, const struct write_set_name *name,
+    struct blob ocn)
+{
+	const struct owner owner = ocn_owner(ocn);
+	struct write_set_name *carrier;
+
+	enum status status = write_set_get(&carrier, &validation->write_set,
+	    owner_blob(&owner));
+	if (status != OK || write_set_has_explicit(carrier))
+		return status;
+	return validation_object(validation, name->change, ERROR_CODE_UNKNOWN_OCN,
+	    name->owner,
+	    "no carrier has the OCN %.*s; 'e164ctl key add --ocn' and an "
+	    "import make one",
+	    (int)ocn.len, (const char *)ocn.data);
+}
+
+static enum status
+check_given(struct validation *validation, struct write_set_name *name)
+{
+	struct holder before;
+	struct blob ocn;
+
+	if (!attribute_now(name, ATTRIBUTE_OCN, &ocn) || !ocn_is_valid(ocn))
+		return OK;
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status != OK || blob_equal(before.ocn, ocn))
+		return status;
+	if (before.ocn.len > 0 && !name->is_holder_known)
+		return validation_object(validation, name->change,
+		    ERROR_CODE_NOT_HOLDER, name->owner,
+		    "%.*s holds it: to take it from there say so (the "
+		    "prerequisite _has; in an import the column 'from', or "
+		    "--take-over)",
+		    (int)before.ocn.len, (const char *)before.ocn.data);
+	return check_carrier(validation, name, ocn);
+}
+
+static enum status
+check_name(struct validation *validation, struct write_set_name *name)
+{
+	struct blob subject = name->owner;
+	struct blob ocn;
+	enum status status;
+
+	switch (write_set_class(name)->kind) {
+	case NAME_NUMBER:
+	case NAME_BLOCK:
+		status = check_given(validation, name);
+		/* a prefix of any length can be delegated or redirected */
+		if (status != OK || write_set_has_type(name, TYPE_NS) ||
+		    write_set_has_type(name, TYPE_DNAME))
+			return status;
+		return pool_rule_length(validation, name->change, subject);
+	case NAME_WHOIS_NUMBER:
+	case NAME_WHOIS_BLOCK:
+		subject.data += whois_top.len;
+		subject.len -= whois_top.len;
+		return pool_rule_length(validation, name->change, subject);
+	case NAME_OCN:
+		if (attribute_now(name, ATTRIBUTE_SUCCESSOR, &ocn) &&
+		    ocn_is_valid(ocn))
+			return check_carrier(validation, name, ocn);
+		return OK;
+	default:
+		return OK;
+	}
+}
+
+enum status
+authority_check(struct validation *validation)
+{
+	if (validation->request->actor.role != ROLE_AUTHORITY ||
+	    validation_forces(validation))
+		return OK;
+	/* Names that are touched during the loop are put in front of the list,
+	 * so it does not come to them. */
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		if (!name->is_named || !write_set_has_explicit(name))
+			continue;
+		enum status status = check_name(validation, name);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}

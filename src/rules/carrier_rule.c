@@ -1,0 +1,551 @@
+/*
+ * The rules of carrier_rule.h. A refusal may say who holds a number, because
+ * that is public. The engine thread calls this.
+ */
+#include "rules/carrier_rule.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "rules/holder.h"
+#include "rules/pool_rule.h"
+#include "rules/lock_rule.h"
+#include "rules/aging_rule.h"
+#include "rules/subscriber_rule.h"
+
+#include <string.h>
+
+enum { DIGIT_LABEL_LEN = 2 };
+
+static enum status
+refuse_foreign(struct validation *validation, size_t at, struct blob owner,
+    const struct holder *holder)
+{
+	if (holder->ages && holder->ocn.len == 0)
+		return aging_refuse(validation, at, owner);
+	if (holder->ocn.len == 0)
+		return validation_refuse_name(validation, at, ERROR_CODE_NOT_ALLOCATED,
+		    owner, "nobody holds it");
+	return validation_refuse_name(validation, at, ERROR_CODE_NOT_HOLDER, owner,
+	    "%.*s holds it%s", (int)holder->ocn.len,
+	    (const char *)holder->ocn.data,
+	    holder->is_own ? "" :
+		write_set_class(holder->by)->kind == NAME_BLOCK ?
+			     ", by a block" :
+			     ", by a shorter number");
+}
+
+/* The number or block that a name below w describes. */
+static struct blob
+whois_subject(struct blob owner)
+{
+	require(owner_is_at_or_below(owner, whois_top));
+	return (struct blob){ owner.data + whois_top.len,
+		owner.len - whois_top.len };
+}
+
+enum status
+carrier_may_test(struct validation *validation, size_t at)
+{
+	struct blob owner = validation->request->prereqs[at].owner;
+	struct holder holder;
+
+	if (name_classify(owner).kind == NAME_OTHER)
+		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME,
+		    owner, "below w there are only numbers and blocks");
+	if (validation->request->actor.role != ROLE_CARRIER)
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED, owner,
+		    "only its holder tests whois data");
+	struct write_set_name *subject;
+	enum status status = write_set_get(&subject, &validation->write_set,
+	    whois_subject(owner));
+	if (status == OK)
+		status = holder_find(&holder, &validation->write_set, subject,
+		    BEFORE);
+	if (status == OK)
+		status = aging_find_last(&holder, validation, subject);
+	if (status != OK || validation_acts_for(validation, holder.ocn))
+		return status;
+	return refuse_foreign(validation, at, owner, &holder);
+}
+
+/* A carrier writes at another's block only with its port code. */
+static enum status
+permit_block(struct validation *validation, size_t at)
+{
+	struct blob owner = validation->request->changes[at].owner;
+	struct holder holder;
+
+	enum status status = holder_find_at(&holder, &validation->write_set, owner,
+	    BEFORE);
+	if (status != OK || holder.ocn.len == 0 ||
+	    validation_has_code(validation, owner) ||
+	    validation_acts_for(validation, holder.ocn))
+		return status;
+	return refuse_foreign(validation, at, owner, &holder);
+}
+
+/* Check by its kind alone whether carriers write at a name. */
+static enum status
+permit_name(struct validation *validation, size_t at)
+{
+	struct blob owner = validation->request->changes[at].owner;
+	struct name_class class = name_classify(owner);
+
+	switch (class.kind) {
+	case NAME_BLOCK:
+		return permit_block(validation, at);
+	case NAME_NUMBER:
+	case NAME_WHOIS_NUMBER:
+	case NAME_WHOIS_BLOCK:
+	case NAME_PIN:
+	case NAME_CODE:
+	case NAME_UNDO:
+		return OK;
+	case NAME_OCN:
+	case NAME_KEY:
+		/* a key that a successor made would outlive the succession */
+		if (class.kind == NAME_KEY ?
+			blob_is(validation_ocn(validation), class.ocn) :
+			validation_acts_for(validation, blob_of_text(class.ocn)))
+			return OK;
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED, owner,
+		    "only administrators of %s write there", class.ocn);
+	case NAME_POOL:
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED, owner,
+		    "only the authority opens and closes pools");
+	case NAME_APEX:
+	case NAME_OTHER:
+	case NAME_HAS:
+	case NAME_DRY_RUN:
+	case NAME_FORCE:
+		break;
+	}
+	return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED, owner,
+	    "a carrier writes at numbers, blocks and its own OCN");
+}
+
+enum status
+carrier_permit(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	if (validation_overrules(validation))
+		return OK;
+	if (subscriber_rule_is_subscriber(validation))
+		return subscriber_rule_permit(validation);
+	for (size_t i = 0; i < request->n_changes; i++) {
+		enum status status = permit_name(validation, i);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+/* @param ocn holder of `other`; empty if the authority keeps records there. */
+static enum status
+refuse_overlap(struct validation *validation, const struct write_set_name *name,
+    struct blob other, struct blob ocn)
+{
+	if (ocn.len == 0)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_OVERLAP, name->owner, "the authority keeps %s",
+		    validation_name(validation, other));
+	return validation_refuse_name(validation, name->change, ERROR_CODE_OVERLAP,
+	    name->owner, "%.*s holds %s", (int)ocn.len, (const char *)ocn.data,
+	    validation_name(validation, other));
+}
+
+/* Refuse if the name begins with a number of another carrier than `own`, or
+ * with one that rests. Blocks above need no check, because the name has its
+ * holder from them. So did numbers, if a pool says how long they are. */
+static enum status
+check_above(struct validation *validation, struct write_set_name *name,
+    struct blob own)
+{
+	struct blob digits = write_set_digits(name);
+
+	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
+		struct write_set_name *number;
+		struct blob ocn;
+		struct digits_range lengths;
+		enum status status = lengths_find(&lengths, &validation->write_set,
+		    tn_prefix(name->class.tn,
+			(unsigned)digits.len / DIGIT_LABEL_LEN));
+		if (status == OK && lengths.max != 0)
+			continue;
+		if (status == OK)
+			status = write_set_get(&number, &validation->write_set, digits);
+		if (status != OK)
+			return status;
+		if (attribute_now(number, ATTRIBUTE_OCN, &ocn) &&
+		    !blob_equal(ocn, own) &&
+		    !validation_acts_for(validation, ocn))
+			return refuse_overlap(validation, name, number->owner,
+			    ocn);
+		if (number != name &&
+		    attribute_now(number, ATTRIBUTE_AGING_UNTIL, &ocn))
+			return aging_refuse(validation, name->change,
+			    number->owner);
+	}
+	return OK;
+}
+
+/* Read a name below as the write set has it, without adding it to the write set: there
+ * may be very many. */
+static enum status
+peek_below(struct write_set_name *out, struct validation *validation,
+    struct blob owner)
+{
+	const struct view *view = validation->env->view;
+	const struct write_set_name *name = write_set_peek(&validation->write_set, owner);
+
+	if (name != NULL) {
+		*out = *name;
+		return OK;
+	}
+	*out = (struct write_set_name){ .owner = owner };
+	enum status status = view->get(view->arg, owner, validation->arena,
+	    &out->before);
+	out->now = out->before;
+	return status;
+}
+
+/* A number without ocn= below `top`: it is the authority's unless a smaller
+ * block gives it a holder, which is checked for itself. */
+static enum status
+check_unheld(struct validation *validation, struct write_set_name *top,
+    struct blob owner)
+{
+	struct holder holder;
+
+	enum status status = holder_find_at(&holder, &validation->write_set, owner,
+	    NOW);
+	if (status != OK ||
+	    (holder.ocn.len > 0 && holder.prefix_len > write_set_digits(top).len))
+		return status;
+	return refuse_overlap(validation, top, owner,
+	    (struct blob){ .data = NULL });
+}
+
+/* A aging name below `top` blocks all carriers except its last holder. */
+static enum status
+check_aging_below(struct validation *validation, struct write_set_name *top,
+    struct blob owner)
+{
+	struct write_set_name *name;
+	struct holder last;
+
+	enum status status = validation_charge(validation, top->change,
+	    WORK_PRIVATE_NAME);
+	if (status == OK)
+		status = write_set_get(&name, &validation->write_set, owner);
+	if (status == OK)
+		status = holder_find(&last, &validation->write_set, name, NOW);
+	if (status == OK)
+		status = aging_find_last(&last, validation, name);
+	if (status != OK || validation_acts_for(validation, last.ocn))
+		return status;
+	return aging_refuse(validation, top->change, owner);
+}
+
+static enum status
+check_one_below(struct validation *validation, struct write_set_name *top,
+    struct blob owner)
+{
+	struct write_set_name name;
+	struct blob ocn;
+
+	enum status status = peek_below(&name, validation, owner);
+	if (status != OK || !write_set_has_explicit(&name))
+		return status;
+	enum name_kind kind = name_classify(owner).kind;
+	if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
+	    attribute_now(&name, ATTRIBUTE_AGING_UNTIL, &ocn))
+		return check_aging_below(validation, top, owner);
+	if (!attribute_now(&name, ATTRIBUTE_OCN, &ocn))
+		return kind == NAME_NUMBER ?
+		    check_unheld(validation, top, owner) :
+		    OK;
+	return validation_acts_for(validation, ocn) ?
+	    OK :
+	    refuse_overlap(validation, top, owner, ocn);
+}
+
+/* Refuse if another carrier or the authority has something below. */
+static enum status
+check_below(struct validation *validation, struct write_set_name *name)
+{
+	const struct view *view = validation->env->view;
+	struct blob digits = write_set_digits(name);
+	struct owner at = { .len = 0 };
+
+	while (view->next_below(view->arg, digits, owner_blob(&at), &at)) {
+		enum status status = validation_charge(validation, name->change,
+		    1);
+		if (status == OK)
+			status = check_one_below(validation, name,
+			    owner_blob(&at));
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+enum status
+carrier_check_overlap(struct validation *validation, struct write_set_name *name)
+{
+	enum status status = check_above(validation, name,
+	    validation_ocn(validation));
+
+	return status == OK ? check_below(validation, name) : status;
+}
+
+/* Check a name that nobody held: the request may allocate it. */
+static enum status
+check_allocation(struct validation *validation, struct write_set_name *name,
+    const struct holder *nobody)
+{
+	struct blob ocn;
+
+	if (!attribute_now(name, ATTRIBUTE_OCN, &ocn))
+		return refuse_foreign(validation, name->change, name->owner,
+		    nobody);
+	if (name->before.rrsets.len > 0)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_NOT_ALLOCATED, name->owner,
+		    "the authority keeps records there");
+	enum status status = pool_rule_allocate(validation, name);
+	return status == OK ? carrier_check_overlap(validation, name) : status;
+}
+
+/* Check a name that the carrier held, by its own ocn= or by a block. */
+static enum status
+check_own(struct validation *validation, struct write_set_name *name)
+{
+	struct holder holder;
+	enum status status = OK;
+
+	if (!write_set_has_explicit(name))
+		return OK; /* the request has released it */
+	/* Others may hold longer or shorter numbers inside the block. A rest
+	 * takes a place, too, and can be restored. */
+	if (name->before.rrsets.len == 0)
+		status = check_above(validation, name, validation_ocn(validation));
+	if (status != OK || holder_is_said_now(name))
+		return status;
+	/* the request may have released the block that gave the holder */
+	status = holder_find(&holder, &validation->write_set, name, NOW);
+	if (status != OK || validation_acts_for(validation, holder.ocn))
+		return status;
+	return refuse_foreign(validation, name->change, name->owner, &holder);
+}
+
+/* A successor renames whole blocks. One name in a block would lose the block's
+ * route with its old OCN. */
+static enum status
+check_renamed(struct validation *validation, struct write_set_name *name,
+    struct blob old)
+{
+	struct holder around;
+
+	enum status status = holder_find_around(&around, &validation->write_set,
+	    name, NOW);
+	if (status != OK || !holder_is(&around, old))
+		return status;
+	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE,
+	    name->owner, "it belongs to %s: write the new OCN there",
+	    validation_name(validation, around.by->owner));
+}
+
+/* Check a name that another carrier held, and that now has the sender's OCN. */
+static enum status
+check_port(struct validation *validation, struct write_set_name *name,
+    const struct holder *loser)
+{
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find_around(&before, &validation->write_set,
+	    name, BEFORE);
+	if (status == OK)
+		status = holder_find_around(&now, &validation->write_set, name, NOW);
+	if (status != OK)
+		return status;
+	/* the port of the block around it is checked for itself */
+	bool goes_along = name->aged.len == 0 &&
+	    holder_same(&before, loser) && !holder_same(&now, loser) &&
+	    validation_acts_for(validation, now.ocn);
+	if (!goes_along && validation_verdict(validation, name->owner) == NULL)
+		return refuse_foreign(validation, name->change, name->owner,
+		    loser);
+	if (!goes_along)
+		status = lock_rule_port(validation, name, name);
+	return status == OK && name->before.rrsets.len == 0 ?
+	    check_above(validation, name, validation_ocn(validation)) :
+	    status;
+}
+
+/* Check a number or block against the table of carrier_rule.h. */
+static enum status
+check_held(struct validation *validation, struct write_set_name *name)
+{
+	struct blob ocn = { .len = 0 };
+	struct holder holder;
+
+	enum status status = holder_find(&holder, &validation->write_set, name,
+	    BEFORE);
+	if (status == OK && write_set_has_explicit(name))
+		status = pool_rule_length(validation, name->change, name->owner);
+	if (status != OK)
+		return status;
+	bool is_new = attribute_now(name, ATTRIBUTE_OCN, &ocn) &&
+	    !holder_is(&holder, ocn);
+	if (is_new && !validation_acts_for(validation, ocn))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_FOREIGN_OCN, name->owner, "%s",
+		    error_code_text(ERROR_CODE_FOREIGN_OCN));
+	if (holder.ocn.len == 0)
+		return check_allocation(validation, name, &holder);
+	bool is_held = validation_acts_for(validation, holder.ocn);
+	if (is_new &&
+	    (!is_held || validation_verdict(validation, name->owner) != NULL))
+		return check_port(validation, name, &holder);
+	if (!is_held)
+		return refuse_foreign(validation, name->change, name->owner,
+		    &holder);
+	if (is_new)
+		status = check_renamed(validation, name, holder.ocn);
+	return status == OK ? check_own(validation, name) : status;
+}
+
+/* Check whois data. Only the holder writes them, and a carrier that gives a
+ * number up leaves none behind. */
+static enum status
+check_whois(struct validation *validation, struct write_set_name *name)
+{
+	struct blob subject = whois_subject(name->owner);
+	struct holder holder;
+
+	enum status status = holder_find_at(&holder, &validation->write_set, subject,
+	    NOW);
+	if (status != OK)
+		return status;
+	if (validation_acts_for(validation, holder.ocn))
+		return write_set_has_explicit(name) ?
+		    pool_rule_length(validation, name->change, subject) :
+		    OK;
+	if (!write_set_has_explicit(name)) {
+		/* a carrier that releases a number may delete them, too */
+		status = holder_find_at(&holder, &validation->write_set, subject,
+		    BEFORE);
+		if (status != OK || validation_acts_for(validation, holder.ocn))
+			return status;
+	}
+	return refuse_foreign(validation, name->change, name->owner, &holder);
+}
+
+/* A port of a number takes its extensions along, so a new number must not be in
+ * front of existing ones. Their holder may insist, with a key that could give
+ * them away in any case. A number in a block that has a PIN or code is not new,
+ * although it may have no records yet. */
+static enum status
+check_extensions(struct validation *validation, struct write_set_name *name)
+{
+	const struct view *view = validation->env->view;
+	struct owner at = { .len = 0 };
+	bool has_inside = false;
+	struct blob ocn;
+
+	if (write_set_class(name)->kind != NAME_NUMBER ||
+	    name->before.rrsets.len > 0 ||
+	    !attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
+	    validation_verdict(validation, name->owner) != NULL ||
+	    (validation->forces && validation->may == KEY_MAY_ALL))
+		return OK;
+	enum status status = pool_rule_has_inside(&has_inside, validation, name);
+	while (status == OK && has_inside &&
+	    view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
+		enum name_kind kind = name_classify(owner_blob(&at)).kind;
+		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
+			return validation_refuse_name(validation, name->change,
+			    ERROR_CODE_OVERLAP, name->owner,
+			    "%s would become its extension; if that is meant, "
+			    "its holder adds it with --force (the prerequisite "
+			    "_force) and a key with all rights",
+			    validation_name(validation, owner_blob(&at)));
+		status = validation_charge(validation, name->change, 1);
+	}
+	return status;
+}
+
+/* M9: whatever the rules above let pass, the name is now the carrier's own or
+ * nobody's. */
+static void
+ensure_own(struct validation *validation, const struct write_set_name *name)
+{
+	struct blob ocn;
+
+	ensure(!attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
+	    validation_acts_for(validation, ocn));
+}
+
+/* Check a number that a user locks. carrier_permit has decided about the user;
+ * a number that had no records of its own gets those of its block's holder. */
+static enum status
+check_locked(struct validation *validation, struct write_set_name *name)
+{
+	struct blob ocn;
+
+	if (write_set_class(name)->kind != NAME_NUMBER ||
+	    name->before.rrsets.len > 0 ||
+	    !attribute_now(name, ATTRIBUTE_OCN, &ocn))
+		return OK;
+	return check_above(validation, name, ocn);
+}
+
+static enum status
+check_name(struct validation *validation, struct write_set_name *name)
+{
+	enum status status = OK;
+
+	if (subscriber_rule_is_subscriber(validation))
+		return check_locked(validation, name);
+	switch (write_set_class(name)->kind) {
+	case NAME_NUMBER:
+	case NAME_BLOCK:
+		status = check_held(validation, name);
+		if (status == OK)
+			ensure_own(validation, name);
+		break;
+	case NAME_WHOIS_NUMBER:
+	case NAME_WHOIS_BLOCK:
+		status = check_whois(validation, name);
+		break;
+	default:
+		break;
+	}
+	return status;
+}
+
+enum status
+carrier_check(struct validation *validation)
+{
+	if (validation_overrules(validation))
+		return OK;
+	/* Names that are touched during the loop are put in front of the list,
+	 * so it does not come to them. They are not named by a change. */
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		enum status status = name->is_named ?
+		    check_name(validation, name) :
+		    OK;
+		if (status == OK && name->is_written)
+			status = check_extensions(validation, name);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}

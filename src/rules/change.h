@@ -1,0 +1,27 @@
+/*
+ * The update section (RFC 2136 3.4.2). Its changes are applied to the write set one
+ * after another, as at any DNS server, with these additions at names of the
+ * registry:
+ *
+ * - A TXT record there is one string `attribute=value` (model/attribute.def).
+ *   If the attribute has a single value, a new one replaces the old one.
+ * - No delete removes the ocn= of a number or block, as no delete removes the
+ *   SOA and the last NS of a zone (3.4.2.3). Clients that edit by deleting and
+ *   adding never lose a number.
+ * - Only a delete of its very text removes a lock= (lock_rule.h).
+ * - `status=released` releases a number or block (release.h).
+ *
+ * The engine thread calls this.
+ */
+#ifndef RULES_CHANGE_H
+#define RULES_CHANGE_H
+
+#include "rules/validation.h"
+
+/*
+ * Apply all changes. prescan_check has passed them.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status change_apply(struct validation *validation);
+
+#endif

@@ -1,0 +1,131 @@
+/* The rules of change_rule.h. The engine thread calls this. */
+#include "rules/change_rule.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/naptr.h"
+#include "rules/pool_rule.h"
+#include "model/attribute.h"
+
+enum { TYPES_IN_ROW = 6 };
+
+/* Types that are kept at each kind of name; 0 ends a row. */
+static const uint16_t types_at[][TYPES_IN_ROW] = {
+	[NAME_NUMBER] = { TYPE_NAPTR, TYPE_TXT, TYPE_CERT, TYPE_URI, TYPE_LOC },
+	[NAME_BLOCK] = { TYPE_NAPTR, TYPE_TXT, TYPE_CERT, TYPE_URI, TYPE_LOC },
+	[NAME_OCN] = { TYPE_TXT, TYPE_URI, TYPE_RP, TYPE_CERT, TYPE_LOC },
+	[NAME_POOL] = { TYPE_TXT },
+	[NAME_WHOIS_NUMBER] = { TYPE_TXT, TYPE_URI, TYPE_LOC, TYPE_CERT },
+	[NAME_WHOIS_BLOCK] = { TYPE_TXT, TYPE_URI, TYPE_LOC, TYPE_CERT },
+	[NAME_OTHER] = { 0 },
+};
+
+static const char *
+type_name(uint16_t type)
+{
+	const char *name = rdata_mnemonic(type);
+
+	return name == NULL ? "a record of unknown type" : name;
+}
+
+/* Whether the record delegates or redirects a name. */
+static bool
+is_elsewhere(uint16_t type)
+{
+	return type == TYPE_NS || type == TYPE_DS || type == TYPE_DNAME ||
+	    type == TYPE_CNAME;
+}
+
+static enum status
+check_naptr(struct validation *validation, struct write_set_name *name, size_t at)
+{
+	const struct request_rr *rr = &validation->request->changes[at];
+	const struct name_class *class = write_set_class(name);
+	struct reason reason = { "" };
+	size_t steps = 0;
+	bool has_inside;
+
+	require(class->kind == NAME_BLOCK || class->kind == NAME_NUMBER);
+	if (class->kind == NAME_NUMBER &&
+	    naptr_check_number(rr->rdata, class->tn, &reason) != OK)
+		return validation_object(validation, at, ERROR_CODE_INVALID_VALUE,
+		    rr->owner, "NAPTR: %s", reason.text);
+	enum status status = pool_rule_has_inside(&has_inside, validation, name);
+	if (status != OK || !has_inside)
+		return status;
+	bool is_good = naptr_check_block(rr->rdata, class->tn, &steps,
+			   &reason) == OK;
+	status = validation_charge(validation, at, steps / WORK_PATTERN_STEPS);
+	if (status != OK || is_good)
+		return status;
+	return validation_object(validation, at, ERROR_CODE_INVALID_VALUE, rr->owner,
+	    "NAPTR%s: %s",
+	    class->kind == NAME_NUMBER ? ", for its extensions" : "",
+	    reason.text);
+}
+
+enum status
+change_rule_type(struct validation *validation, struct write_set_name *name,
+    size_t at)
+{
+	const struct request_rr *rr = &validation->request->changes[at];
+	enum name_kind kind = write_set_class(name)->kind;
+
+	if (!attribute_is_kept_at(kind))
+		return OK;
+	/* RFC 4592 4.2 leaves open what a wildcard NS means, and its derived
+	 * copies would delegate numbers inside the block. */
+	if (rr->type == TYPE_NS && kind == NAME_BLOCK)
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,
+		    "a block cannot be delegated by a wildcard; write NS at "
+		    "its prefix");
+	for (size_t i = 0; i < TYPES_IN_ROW && types_at[kind][i] != 0; i++) {
+		if (types_at[kind][i] == rr->type)
+			return rr->type == TYPE_NAPTR ?
+			    check_naptr(validation, name, at) :
+			    OK;
+	}
+	if (validation_overrules(validation) && is_elsewhere(rr->type)) {
+		validation_warn(validation, at, rr->owner,
+		    "%s: others answer for this name, or another name does",
+		    type_name(rr->type));
+		return OK;
+	}
+	return validation_object(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
+	    rr->owner, "%s is not kept at such a name", type_name(rr->type));
+}
+
+enum status
+change_rule_text(struct validation *validation, struct write_set_name *name,
+    size_t at)
+{
+	const struct request_rr *rr = &validation->request->changes[at];
+	struct attribute attribute;
+	struct reason reason = { "" };
+	enum error_code error_code = ERROR_CODE_NONE;
+
+	require(rr->type == TYPE_TXT);
+	if (!attribute_read(&attribute, rr->rdata))
+		return validation_object(validation, at, ERROR_CODE_UNKNOWN_ATTRIBUTE,
+		    rr->owner, "TXT is one string attribute=value");
+	enum status status = attribute_check(&attribute,
+	    write_set_class(name)->kind, &error_code, &reason);
+	if (status != OK)
+		return validation_object(validation, at, error_code, rr->owner, "%s",
+		    reason.text);
+	if ((attribute.id == ATTRIBUTE_QUOTA ||
+		attribute.id == ATTRIBUTE_GUESSES) &&
+	    !validation_overrules(validation))
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
+		    "only the authority sets a carrier's quota= and guesses=");
+	if (attribute.id == ATTRIBUTE_SUCCESSOR &&
+	    !validation_overrules(validation))
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
+		    "only the authority names a carrier's successor");
+	if (reason.text[0] != '\0')
+		validation_warn(validation, at, rr->owner, "%s", reason.text);
+	return OK;
+}

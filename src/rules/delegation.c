@@ -1,0 +1,245 @@
+/* The rule of delegation.h. The engine thread calls this. */
+#include "rules/delegation.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "dns/tn.h"
+#include "rules/holder.h"
+
+enum { DIGIT_LABEL_LEN = 2 };
+
+static bool
+had_cut(const struct write_set_name *name)
+{
+	return rrsets_have_cut(name->before.rrsets);
+}
+
+static bool
+has_cut(const struct write_set_name *name)
+{
+	return write_set_has_type(name, TYPE_NS) ||
+	    write_set_has_type(name, TYPE_DNAME);
+}
+
+static enum status
+refuse_held(struct validation *validation, const struct write_set_name *cut,
+    struct blob held)
+{
+	return validation_refuse_name(validation, cut->change, ERROR_CODE_DELEGATED,
+	    cut->owner, "cannot be delegated, %s is held",
+	    validation_name(validation, held));
+}
+
+/* Refuse if the request itself leaves something held at or below the cut. */
+static enum status
+check_request(struct validation *validation, const struct write_set_name *cut)
+{
+	for (const struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		if (owner_is_at_or_below(name->owner, cut->owner) &&
+		    holder_is_said_now(name))
+			return refuse_held(validation, cut, name->owner);
+	}
+	return OK;
+}
+
+/* Refuse a new zone cut if anything is held at or below it. */
+static enum status
+check_below(struct validation *validation, const struct write_set_name *cut)
+{
+	const struct view *view = validation->env->view;
+	struct owner at = { .len = 0 };
+
+	enum status status = check_request(validation, cut);
+	while (status == OK &&
+	    view->next_below(view->arg, cut->owner, owner_blob(&at), &at)) {
+		struct node node;
+		status = validation_charge(validation, cut->change, 1);
+		if (status != OK ||
+		    write_set_peek(&validation->write_set, owner_blob(&at)) != NULL)
+			continue;
+		status = view->get(view->arg, owner_blob(&at), validation->arena,
+		    &node);
+		if (status == OK && holder_is_said_in(node.rrsets))
+			return refuse_held(validation, cut, owner_blob(&at));
+	}
+	return status;
+}
+
+/* Whether the request removes a delegation at or above the digits. */
+static bool
+is_reverted(const struct validation *validation, struct blob digits)
+{
+	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
+		const struct write_set_name *name = write_set_peek(&validation->write_set,
+		    digits);
+		if (name != NULL && had_cut(name) && !has_cut(name))
+			return true;
+	}
+	return false;
+}
+
+static enum status
+refuse_delegated(struct validation *validation, const struct write_set_name *name)
+{
+	return validation_refuse_name(validation, name->change, ERROR_CODE_DELEGATED,
+	    name->owner, "is delegated to another registry");
+}
+
+/* Refuse a new holder, or a new rest, below a delegation. */
+static enum status
+check_above(struct validation *validation, struct write_set_name *name)
+{
+	const struct view *view = validation->env->view;
+	struct tn digits = write_set_class(name)->tn;
+	size_t len = DIGIT_LABEL_LEN * (size_t)tn_count(digits);
+
+	ensure(len > 0 && len <= name->owner.len);
+	if (!view->is_delegated(view->arg, digits) ||
+	    is_reverted(validation, (struct blob){ name->owner.data, len }))
+		return OK;
+	return refuse_delegated(validation, name);
+}
+
+static enum status
+check_name(struct validation *validation, struct write_set_name *name)
+{
+	enum name_kind kind = write_set_class(name)->kind;
+
+	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+		return OK;
+	/* only the authority changes a delegation, also inside a carrier's
+	 * block */
+	if (had_cut(name) && !validation_overrules(validation))
+		return refuse_delegated(validation, name);
+	if (has_cut(name) && !had_cut(name))
+		return check_below(validation, name);
+	bool is_new = holder_is_said_now(name) &&
+	    !holder_is_said_in(name->before.rrsets);
+	return is_new ? check_above(validation, name) : OK;
+}
+
+enum status
+delegation_check(struct validation *validation)
+{
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		if (!name->is_named)
+			continue;
+		enum status status = check_name(validation, name);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+/* The rules of delegation.h. The engine thread calls this. */
+
+static enum status
+refuse(struct validation *validation, const struct write_set_name *name,
+    const char *what)
+{
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "DNAME: %s", what);
+}
+
+static enum status
+refuse_below(struct validation *validation, const struct write_set_name *name,
+    struct blob below)
+{
+	return validation_refuse_name(validation, name->change, ERROR_CODE_DELEGATED,
+	    name->owner, "cannot have a DNAME, %s is below it",
+	    validation_name(validation, below));
+}
+
+/* Refuse a DNAME with a name below it, after the request. */
+static enum status
+check_below_dname(struct validation *validation, const struct write_set_name *name)
+{
+	const struct view *view = validation->env->view;
+	struct owner at = { .len = 0 };
+
+	require(name->owner.len > 0); /* everything is below the apex */
+	for (const struct write_set_name *other = validation->write_set.names;
+	     other != NULL; other = other->next) {
+		if (other != name && write_set_has_explicit(other) &&
+		    owner_scope(other->owner) == SCOPE_PUBLIC &&
+		    owner_is_at_or_below(other->owner, name->owner))
+			return refuse_below(validation, name, other->owner);
+	}
+	while (view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
+		enum status status = validation_charge(validation, name->change,
+		    1);
+		if (status != OK)
+			return status;
+		if (write_set_peek(&validation->write_set, owner_blob(&at)) == NULL)
+			return refuse_below(validation, name, owner_blob(&at));
+	}
+	return OK;
+}
+
+static enum status
+check_owner(struct validation *validation, const struct write_set_name *name)
+{
+	struct rrset rrset;
+
+	if (name->owner.len == 0)
+		return refuse(validation, name, "not at the apex");
+	struct blob label = owner_last_label(name->owner);
+	if (label.len == 1 && label.data[0] == '*')
+		return refuse(validation, name, "not at a wildcard");
+	if (write_set_has_type(name, TYPE_NS))
+		return refuse(validation, name, "not beside NS");
+	return rrset_find(name->before.rrsets, TYPE_DNAME, &rrset) ?
+	    OK :
+	    check_below_dname(validation, name);
+}
+
+/* Refuse a new name below a DNAME. */
+static enum status
+check_dname_above(struct validation *validation, const struct write_set_name *name)
+{
+	const struct view *view = validation->env->view;
+	struct write_set_name *above;
+	struct tn digits = { 0 };
+	size_t digits_len = e164_name_read(&digits, name->owner.data,
+	    name->owner.len);
+	/* one look answers for all numbers; most requests end here */
+	bool is_cut = view->is_delegated(view->arg, digits);
+
+	for (struct blob owner = owner_parent(name->owner);
+	     owner.len > (is_cut ? 0 : digits_len);
+	     owner = owner_parent(owner)) {
+		enum status status = write_set_get(&above, &validation->write_set,
+		    owner);
+		if (status != OK)
+			return status;
+		if (write_set_has_type(above, TYPE_DNAME))
+			return validation_refuse_name(validation, name->change,
+			    ERROR_CODE_DELEGATED, name->owner,
+			    "is redirected by the DNAME at %s",
+			    validation_name(validation, owner));
+	}
+	return OK;
+}
+
+enum status
+dname_rule_check(struct validation *validation)
+{
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		enum status status = OK;
+		if (!(name->is_named || name->is_reverted) ||
+		    !write_set_has_explicit(name) ||
+		    owner_scope(name->owner) != SCOPE_PUBLIC)
+			continue;
+		if (write_set_has_type(name, TYPE_DNAME))
+			status = check_owner(validation, name);
+		if (status == OK && name->owner.len > 0 &&
+		    name->before.rrsets.len == 0)
+			status = check_dname_above(validation, name);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}

@@ -1,0 +1,731 @@
+/*
+ * Compares the records before and after a transaction. All registrars must
+ * derive the same events: a change here needs a new PEER_VERSION. The engine
+ * thread calls this.
+ */
+#include "rules/events.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "base/list_sort.h"
+#include "dns/rdata.h"
+#include "dns/tn.h"
+#include "rules/holder.h"
+#include "model/key.h"
+#include "model/low_pool.h"
+#include "model/pin.h"
+#include "model/aging.h"
+
+#include <string.h>
+
+enum {
+	DETAIL_CAP = 256,           /* bytes with NUL */
+	TYPE_PRIVATE_FIRST = 65280, /* RFC 6895 3.1 */
+};
+
+/* An event in a list that is not sorted yet. */
+struct happened {
+	struct happened *next;
+	struct history_event event;
+};
+
+struct deriving {
+	struct write_set *write_set;
+	struct happened *happened;
+};
+
+static void
+set_ocn(char out[OCN_TEXT], struct blob ocn)
+{
+	if (!ocn_is_valid(ocn))
+		/* no holder, or an invalid OCN that the authority forced */
+		return;
+	memcpy(out, ocn.data, OCN_LEN);
+	out[OCN_LEN] = '\0';
+}
+
+/* Add an event. @param class NULL: it is about no number. */
+static struct history_event *
+add(struct deriving *deriving, enum event_kind kind,
+    const struct name_class *class, struct blob to)
+{
+	struct happened *happened = arena_alloc(deriving->write_set->arena,
+	    sizeof *happened);
+
+	*happened = (struct happened){ .next = deriving->happened,
+		.event = { .kind = kind } };
+	if (class != NULL) {
+		happened->event.number = class->tn;
+		happened->event.is_block = class->kind == NAME_BLOCK ||
+		    class->kind == NAME_WHOIS_BLOCK;
+	}
+	set_ocn(happened->event.to, to);
+	deriving->happened = happened;
+	return &happened->event;
+}
+
+/* --- which attributes and types have changed */
+
+/* A list of words with commas between them. */
+struct words {
+	char *text; /* DETAIL_CAP bytes */
+	size_t len;
+};
+
+static struct words
+words_begin(struct arena *arena)
+{
+	return (struct words){ arena_alloc(arena, DETAIL_CAP), 0 };
+}
+
+static struct blob
+words_blob(const struct words *words)
+{
+	return (struct blob){ (const uint8_t *)words->text, words->len };
+}
+
+static bool
+has_word(struct blob rest, struct blob word)
+{
+	while (rest.len > 0) {
+		const uint8_t *comma = memchr(rest.data, ',', rest.len);
+		size_t len = comma == NULL ? rest.len :
+					     (size_t)(comma - rest.data);
+		if (blob_equal((struct blob){ rest.data, len }, word))
+			return true;
+		len += comma != NULL;
+		rest = (struct blob){ rest.data + len, rest.len - len };
+	}
+	return false;
+}
+
+/* Whether the text can stand in a comma-separated list. */
+static bool
+is_word(struct blob text)
+{
+	for (size_t i = 0; i < text.len; i++) {
+		if (text.data[i] <= ' ' || text.data[i] > '~' ||
+		    text.data[i] == ',')
+			return false;
+	}
+	return text.len > 0;
+}
+
+/* Add a word unless it is there, or would be one too many. */
+static void
+add_word(struct words *words, struct blob word)
+{
+	if (!is_word(word) || words->len + 1 + word.len >= DETAIL_CAP ||
+	    has_word(words_blob(words), word))
+		return;
+	if (words->len > 0)
+		words->text[words->len++] = ',';
+	memcpy(words->text + words->len, word.data, word.len);
+	words->len += word.len;
+}
+
+/* Whether another event than `changed` reports this attribute. */
+static bool
+has_event_of_its_own(enum attribute_id id)
+{
+	return id == ATTRIBUTE_OCN || id == ATTRIBUTE_LOCK ||
+	    id == ATTRIBUTE_AGING_UNTIL;
+}
+
+/* Add the names of attributes and types that differ. */
+static void
+add_differences(struct words *words, struct blob records)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	while (rrset_next(&records, &rrset)) {
+		const char *mnemonic = rdata_mnemonic(rrset.type);
+		if (rrset.type >= TYPE_PRIVATE_FIRST)
+			continue; /* the registry's own */
+		if (rrset.type != TYPE_TXT) {
+			/* other types are rare: one word for all of them */
+			add_word(words,
+			    blob_of_text(mnemonic != NULL ? mnemonic :
+							    "other"));
+			continue;
+		}
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			struct attribute attribute;
+			const bool is_attribute = attribute_read(&attribute,
+			    rdata);
+			if (is_attribute && has_event_of_its_own(attribute.id))
+				continue;
+			/* no change may be left without an event */
+			add_word(words,
+			    is_attribute && is_word(attribute.name) ?
+				attribute.name :
+				blob_of_text("other"));
+		}
+	}
+}
+
+/* The records of a type, without their TTL. */
+static struct blob
+rdatas_of(const struct node *node, uint16_t type)
+{
+	struct rrset rrset;
+
+	return rrset_find(node->rrsets, type, &rrset) ?
+	    rrset.rdatas :
+	    (struct blob){ .data = NULL };
+}
+
+/* Whether an RRset has a record, with any TTL. */
+static bool
+has_rdata(struct blob rdatas, struct blob wanted)
+{
+	struct blob rdata;
+
+	while (rrset_next_rdata(&rdatas, &rdata)) {
+		if (blob_equal(rdata, wanted))
+			return true;
+	}
+	return false;
+}
+
+/* Note the locks that one node has and the other lacks. */
+static void
+add_locks(struct deriving *deriving, struct write_set_name *name, struct blob ocn,
+    enum event_kind kind, const struct node *one, const struct node *other)
+{
+	struct blob rest = rdatas_of(one, TYPE_TXT);
+	struct blob rdata;
+	struct blob value;
+
+	while (rrset_next_rdata(&rest, &rdata)) {
+		if (attribute_is(rdata, ATTRIBUTE_LOCK, &value) &&
+		    !has_rdata(rdatas_of(other, TYPE_TXT), rdata))
+			add(deriving, kind, write_set_class(name), ocn)
+			    ->detail = value;
+	}
+}
+
+/*
+ * The holder is the same as before: tell it what has changed.
+ * @param must_tell add an event even if no attribute or type can be named. No
+ * change may escape the history, and an undo finds changes by their events.
+ */
+static void
+add_changes(struct deriving *deriving, struct write_set_name *name, struct blob ocn,
+    bool must_tell)
+{
+	const struct happened *last = deriving->happened;
+	struct arena *arena = deriving->write_set->arena;
+	struct words words = words_begin(arena);
+	struct blob removed;
+	struct blob added;
+
+	rrsets_diff(arena, name->before.rrsets, name->now.rrsets, &removed,
+	    &added);
+	add_locks(deriving, name, ocn, EVENT_UNLOCKED, &name->before,
+	    &name->now);
+	add_locks(deriving, name, ocn, EVENT_LOCKED, &name->now, &name->before);
+	add_differences(&words, removed);
+	add_differences(&words, added);
+	if (must_tell && words.len == 0 && deriving->happened == last) {
+		bool is_ttl = removed.len > 0 && added.len > 0 &&
+		    blob_equal(rdatas_of(&name->before, TYPE_TXT),
+			rdatas_of(&name->now, TYPE_TXT));
+		add_word(&words, blob_of_text(is_ttl ? "ttl" : "other"));
+	}
+	if (words.len > 0)
+		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)
+		    ->detail = words_blob(&words);
+}
+
+/* --- numbers and blocks */
+
+static bool
+can_be_held(const struct name_class *class)
+{
+	return class->kind == NAME_NUMBER || class->kind == NAME_BLOCK;
+}
+
+/* Find the records that a name kept for its rest before the transaction.
+ * @param out not changed if it did not rest. A name with an ocn= does not, even
+ * if a lying leader has put aging-until= beside it. */
+static enum status
+find_rested(struct blob *out, struct write_set *write_set,
+    const struct write_set_name *name)
+{
+	struct write_set_name *kept;
+	struct owner owner;
+	struct blob date;
+	struct blob ocn;
+
+	if (attribute_in(name->before.rrsets, ATTRIBUTE_OCN, &ocn) ||
+	    !attribute_in(name->before.rrsets, ATTRIBUTE_AGING_UNTIL, &date) ||
+	    date.len != DATE_LEN)
+		return OK;
+	aging_owner(&owner, name->owner, date);
+	enum status status = write_set_get(&kept, write_set, owner_blob(&owner));
+	if (status == OK)
+		*out = kept->before.rrsets;
+	return status;
+}
+
+/* Whether a name whose holder is the same counts as allocated: it comes back
+ * from its rest, or gets an ocn= of its own and so may stay if its block
+ * changes hands. */
+static bool
+is_taken(const struct write_set_name *name)
+{
+	const struct blob before = name->before.rrsets;
+	struct blob value;
+
+	return attribute_in(before, ATTRIBUTE_AGING_UNTIL, &value) ||
+	    (!attribute_in(before, ATTRIBUTE_OCN, &value) &&
+		attribute_now(name, ATTRIBUTE_OCN, &value));
+}
+
+static enum status
+derive_number(struct deriving *deriving, struct write_set_name *name)
+{
+	enum event_kind kind = EVENT_ALLOCATED;
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find(&before, deriving->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find(&now, deriving->write_set, name, NOW);
+	if (status != OK || before.ocn.len + now.ocn.len == 0)
+		return status;
+	bool is_given_up = before.is_own && !now.is_own;
+	if (holder_same(&before, &now) && !is_given_up) {
+		add_changes(deriving, name, now.ocn, !is_taken(name));
+		if (!is_taken(name))
+			return OK;
+	} else if (before.ocn.len > 0 || !now.is_own) {
+		/* a number whose rest ends is released to its block, too */
+		kind = is_given_up || before.ocn.len == 0 || now.ocn.len == 0 ?
+		    EVENT_RELEASED :
+		    EVENT_PORTED;
+	}
+	/* it stays in service in its block, but may have lost its lock */
+	if (is_given_up && holder_same(&before, &now))
+		add_locks(deriving, name, now.ocn, EVENT_UNLOCKED,
+		    &name->before, &name->now);
+	struct history_event *event = add(deriving, kind, write_set_class(name),
+	    now.ocn);
+	set_ocn(event->from, before.ocn);
+	if (kind == EVENT_RELEASED)
+		(void)attribute_now(name, ATTRIBUTE_AGING_UNTIL, &event->detail);
+	return OK;
+}
+
+/*
+ * Find who is told of the private records of a number or block: its holder, or
+ * the last one while it rests.
+ * @param is_steady out: there is one, and it is the same as before. Otherwise
+ * the event about the holder explains why records are gone.
+ */
+static enum status
+find_told(struct blob *ocn, bool *is_steady, struct write_set *write_set,
+    struct blob number)
+{
+	struct blob aged = { .data = NULL };
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find_at(&before, write_set, number, BEFORE);
+	if (status == OK)
+		status = holder_find_at(&now, write_set, number, NOW);
+	if (status == OK && now.ages && now.is_own)
+		status = find_rested(&aged, write_set, now.by);
+	if (status != OK)
+		return status;
+	*ocn = now.ocn;
+	(void)attribute_in(aged, ATTRIBUTE_OCN, ocn);
+	*is_steady = ocn->len > 0 && holder_same(&before, &now);
+	return OK;
+}
+
+static enum status
+derive_whois(struct deriving *deriving, struct write_set_name *name)
+{
+	struct blob subject = { name->owner.data + whois_top.len,
+		name->owner.len - whois_top.len };
+	struct blob ocn;
+	bool is_steady;
+
+	enum status status = find_told(&ocn, &is_steady, deriving->write_set,
+	    subject);
+	if (status == OK && is_steady)
+		add_changes(deriving, name, ocn, false);
+	return status;
+}
+
+/* The records that a rest keeps have changed, and the rest goes on. They say
+ * who may restore the number, so tell the carrier that could until now. */
+static enum status
+derive_rested(struct deriving *deriving, const struct write_set_name *kept,
+    struct blob number)
+{
+	struct blob ocn = { .data = NULL };
+	struct write_set_name *name;
+	struct blob date;
+
+	enum status status = write_set_get(&name, deriving->write_set, number);
+	if (status == OK && can_be_held(write_set_class(name)) &&
+	    attribute_in(name->before.rrsets, ATTRIBUTE_AGING_UNTIL, &date) &&
+	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date) &&
+	    attribute_before(kept, ATTRIBUTE_OCN, &ocn))
+		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)
+		    ->detail = blob_of_text("aging");
+	return status;
+}
+
+/* --- PINs, codes and keys */
+
+static enum status
+derive_secrets(struct deriving *deriving, const struct write_set_name *name,
+    struct blob number)
+{
+	static const struct {
+		uint16_t type;
+		enum event_kind set;
+		const char *word;
+	} secrets[] = { { TYPE_PIN_RECORD, EVENT_PIN_SET, "pin" },
+		{ TYPE_CODE_RECORD, EVENT_CODE_GIVEN, "code" } };
+	const struct name_class class = name_classify(number);
+
+	for (size_t i = 0; i < 2 && can_be_held(&class); i++) {
+		struct blob now = rdatas_of(&name->now, secrets[i].type);
+		struct blob ocn;
+		bool is_steady;
+		if (blob_equal(now, rdatas_of(&name->before, secrets[i].type)))
+			continue;
+		enum status status = find_told(&ocn, &is_steady,
+		    deriving->write_set, number);
+		if (status != OK)
+			return status;
+		if (now.len > 0)
+			add(deriving, secrets[i].set, &class, ocn);
+		else if (is_steady)
+			add(deriving, EVENT_CHANGED, &class, ocn)
+			    ->detail = blob_of_text(secrets[i].word);
+	}
+	return OK;
+}
+
+static void
+derive_key(struct deriving *deriving, const struct write_set_name *name)
+{
+	char text[NAME_TEXT_MAX];
+	struct key_record before;
+	struct key_record now;
+	struct dname key;
+
+	if (key_read(&now, name->now.rrsets) != OK ||
+	    !key_name(&key, name->owner))
+		return;
+	dname_format(text, sizeof text, &key);
+	size_t len = strnlen(text, DETAIL_CAP) - 1; /* no last dot */
+	const struct blob detail = {
+		arena_copy(deriving->write_set->arena, text, len), len
+	};
+	const bool was_there = key_read(&before, name->before.rrsets) == OK;
+	enum event_kind kind = now.state == KEY_IN_FORCE ? EVENT_KEY_MADE :
+							   EVENT_KEY_REVOKED;
+	if (was_there && key_is_resealed(&before, &now))
+		kind = EVENT_KEY_RESEALED;
+	add(deriving, kind, NULL, blob_of_text(now.ocn))->detail = detail;
+	if (was_there && before.state == KEY_IN_FORCE &&
+	    strcmp(before.ocn, now.ocn) != 0)
+		add(deriving, EVENT_KEY_REVOKED, NULL, blob_of_text(before.ocn))
+		    ->detail = detail;
+}
+
+/* No carrier is named, so only the authority sees this event. */
+static void
+derive_low_pool(struct deriving *deriving, const struct write_set_name *name)
+{
+	struct name_class pool = { .kind = NAME_POOL };
+	struct blob n_free;
+
+	if (name->before.rrsets.len == 0 &&
+	    low_pool_read(&pool.tn, &n_free, name->owner, name->now.rrsets))
+		add(deriving, EVENT_POOL_LOW, &pool, blob_of_text(""))
+		    ->detail = n_free;
+}
+
+/* --- all of them */
+
+/* Events of a number stand together, in the order of event.def. */
+static int
+compare(const void *a, const void *b)
+{
+	const struct history_event *x = &((const struct happened *)a)->event;
+	const struct history_event *y = &((const struct happened *)b)->event;
+	int order = tn_compare(x->number, y->number);
+
+	if (order == 0)
+		order = (int)x->is_block - (int)y->is_block;
+	return order != 0 ? order : (int)x->kind - (int)y->kind;
+}
+
+static bool
+is_same_name(const struct history_event *a, const struct history_event *b)
+{
+	return tn_count(a->number) > 0 && a->is_block == b->is_block &&
+	    tn_compare(a->number, b->number) == 0;
+}
+
+/* Add the words of an event to those of another one about the same number. */
+static void
+merge(struct arena *arena, struct history_event *into,
+    const struct history_event *event)
+{
+	struct words words = words_begin(arena);
+	struct blob details[] = { into->detail, event->detail };
+
+	for (size_t i = 0; i < 2; i++) {
+		struct blob rest = details[i];
+		while (rest.len > 0) {
+			const uint8_t *comma = memchr(rest.data, ',', rest.len);
+			size_t len = comma == NULL ?
+			    rest.len :
+			    (size_t)(comma - rest.data);
+			add_word(&words, (struct blob){ rest.data, len });
+			len += comma != NULL;
+			rest = (struct blob){ rest.data + len, rest.len - len };
+		}
+	}
+	into->detail = words_blob(&words);
+}
+
+/* Whether an allocation, port or release makes `changed` needless. A number in
+ * a block may have had a user before, who must hear of another contact, and
+ * of a PIN that is gone. */
+static bool
+says_enough(const struct history_event *first, const struct history_event *changed)
+{
+	return first->kind != EVENT_ALLOCATED || history_event_was_available(first) ||
+	    (!has_word(changed->detail, blob_of_text("contact")) &&
+		!has_word(changed->detail, blob_of_text("pin")));
+}
+
+/* Append an event to the sorted array, or merge it into the last one.
+ * @return how many there are. */
+static size_t
+append(struct arena *arena, struct history_event *events, size_t n,
+    const struct history_event *event)
+{
+	struct history_event *last = n > 0 ? &events[n - 1] : NULL;
+	bool is_same = last != NULL && is_same_name(last, event);
+
+	if (is_same && last->kind == event->kind) {
+		merge(arena, last, event);
+		return n;
+	}
+	if (is_same && event->kind == EVENT_CHANGED && says_enough(last, event))
+		return n;
+	events[n] = *event;
+	return n + 1;
+}
+
+static struct history_events
+sort_events(struct arena *arena, struct happened *happened)
+{
+	struct history_events list = { .n = 0 };
+	size_t n = 0;
+
+	happened = list_sort(happened, offsetof(struct happened, next),
+	    compare);
+	for (const struct happened *at = happened; at != NULL; at = at->next)
+		n++;
+	list.all = arena_alloc(arena, n * sizeof *list.all);
+	for (const struct happened *at = happened; at != NULL; at = at->next)
+		list.n = append(arena, list.all, list.n, &at->event);
+	return list;
+}
+
+/* Tell holder_find of a new pool or block, and of a rest that is lifted. */
+static enum status
+prepare(struct write_set *write_set, struct write_set_name *name)
+{
+	const struct name_class *class = write_set_class(name);
+	struct blob ocn;
+
+	if (class->kind == NAME_POOL)
+		write_set->pool_lengths |= 1u << tn_count(class->tn);
+	if (class->kind == NAME_BLOCK && name->before.rrsets.len == 0)
+		write_set->has_new_wildcard = true;
+	if (!can_be_held(class) || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
+		return OK;
+	/* a name that comes back from its rest comes from its last holder */
+	return find_rested(&name->aged, write_set, name);
+}
+
+static enum status
+derive_name(struct deriving *deriving, struct write_set_name *name)
+{
+	const struct name_class *class = write_set_class(name);
+	struct blob number;
+	struct owner aged;
+	struct blob date;
+
+	if (can_be_held(class))
+		return derive_number(deriving, name);
+	if (class->kind == NAME_WHOIS_NUMBER || class->kind == NAME_WHOIS_BLOCK)
+		return derive_whois(deriving, name);
+	if (aging_read(&aged, &date, name->owner))
+		return derive_rested(deriving, name, owner_blob(&aged));
+	if (pin_number(&number, name->owner))
+		return derive_secrets(deriving, name, number);
+	if (owner_is_at_or_below(name->owner, key_top()))
+		derive_key(deriving, name);
+	else
+		derive_low_pool(deriving, name);
+	return OK;
+}
+
+enum status
+events_derive(struct history_events *out, struct write_set *write_set,
+    struct write_set_name *const *changed, size_t n_changed)
+{
+	struct deriving deriving = { .write_set = write_set };
+	enum status status = OK;
+
+	for (size_t i = 0; i < n_changed && status == OK; i++)
+		status = prepare(write_set, changed[i]);
+	for (size_t i = 0; i < n_changed && status == OK; i++)
+		status = derive_name(&deriving, changed[i]);
+	*out = sort_events(write_set->arena, deriving.happened);
+	return status;
+}
+
+/* --- the leader */
+
+enum status
+events_wrong_pin(struct validation *validation, struct blob number,
+    uint32_t attempts)
+{
+	struct deriving deriving = { &validation->write_set, validation->wrong_pins };
+	const struct name_class class = name_classify(number);
+	uint8_t *digits = arena_alloc(validation->arena, DIGITS_MAX);
+	struct holder holder;
+
+	enum status status = holder_find_at(&holder, &validation->write_set, number,
+	    BEFORE);
+	if (status != OK)
+		return status;
+	add(&deriving, EVENT_PIN_WRONG, &class, holder.ocn)
+	    ->detail = digits_of_number(digits, attempts);
+	validation->wrong_pins = deriving.happened;
+	return OK;
+}
+
+static const char *
+proof_of(struct validation *validation, const struct history_event *event)
+{
+	uint8_t owner[E164_NAME_MAX + 2];
+	size_t len = e164_name_write(owner, event->number);
+
+	owner[len] = 1;
+	owner[len + 1] = '*';
+	const struct write_set_name *name = write_set_peek(&validation->write_set,
+	    (struct blob){ owner, len + (event->is_block ? 2 : 0) });
+	ensure(name != NULL);
+	if (name->is_reverted)
+		return "undo";
+	if (validation_overrules(validation))
+		return "authority";
+	if (name->ported_with != NULL)
+		name = name->ported_with;
+	if (validation_has_pin(validation, name->owner))
+		return "pin";
+	return validation_acts_for(validation, blob_of_text(event->from)) &&
+		!validation_has_code(validation, name->owner) ?
+	    "successor" :
+	    "code";
+}
+
+enum status
+events_collect(struct validation *validation)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct write_set_name **changed = arena_alloc(validation->arena,
+	    write_set->n_names * sizeof(struct write_set_name *));
+	size_t n = 0;
+
+	for (struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next) {
+		/* leave only the records, as other registrars have them */
+		name->is_decoded = false;
+		name->aged.len = 0;
+		if (!blob_equal(name->before.rrsets, name->now.rrsets))
+			changed[n++] = name;
+	}
+	enum status status = events_derive(&validation->events, write_set, changed,
+	    n);
+	for (size_t i = 0; i < validation->events.n; i++) {
+		struct history_event *event = &validation->events.all[i];
+		if (event->kind == EVENT_PORTED)
+			event->detail = blob_of_text(proof_of(validation,
+			    event));
+	}
+	return status;
+}
+
+enum status
+events_permit(struct validation *validation)
+{
+	const struct history_events *events = &validation->events;
+	const struct request *request = validation->request;
+	const bool is_undo = request->n_changes > 0 &&
+	    name_classify(request->changes[0].owner).kind == NAME_UNDO;
+	const struct history_event *first = NULL; /* of this number */
+
+	for (size_t i = 0; i < events->n && validation->may != KEY_MAY_ALL;
+	     i++) {
+		const struct history_event *event = &events->all[i];
+		if (first == NULL || !is_same_name(first, event))
+			first = event;
+		/* it takes back the first edit of a number in its block */
+		if (event->kind == EVENT_RELEASED && is_undo &&
+		    strcmp(event->from, event->to) == 0)
+			continue;
+		switch (event->kind) {
+		case EVENT_PIN_SET:
+			if (history_event_was_available(first) && !is_undo)
+				break;
+			return validation_refuse(validation, 0,
+			    ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it sets a PIN only when "
+			    "it allocates a free one, because a PIN ports the "
+			    "number");
+		case EVENT_PORTED:
+		case EVENT_RELEASED:
+		case EVENT_CODE_GIVEN:
+		case EVENT_UNLOCKED:
+		case EVENT_KEY_MADE:
+		case EVENT_KEY_REVOKED:
+			return validation_refuse(validation, 0,
+			    ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it may not release, "
+			    "port or unlock them, give out port codes, or make "
+			    "and revoke keys");
+		default:
+			break;
+		}
+	}
+	return OK;
+}
+
+struct blob
+events_of(struct validation *validation, bool is_done)
+{
+	const struct history_events list = is_done ?
+	    validation->events :
+	    sort_events(validation->arena, validation->wrong_pins);
+
+	return events_encode(validation->arena, list.all, list.n);
+}

@@ -1,0 +1,253 @@
+/* Look-up of attributes and holders. The engine thread calls this. */
+#include "rules/holder.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "rules/pool_rule.h"
+
+#include <string.h>
+
+bool
+attribute_before(const struct write_set_name *name, enum attribute_id id,
+    struct blob *value)
+{
+	return attribute_in(name->aged.len > 0 ? name->aged :
+						   name->before.rrsets,
+	    id, value);
+}
+
+bool
+attribute_now(const struct write_set_name *name, enum attribute_id id,
+    struct blob *value)
+{
+	if (!name->is_decoded)
+		return attribute_in(name->now.rrsets, id, value);
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next) {
+		if (set->type != TYPE_TXT)
+			continue;
+		for (const struct write_set_record *record = set->records;
+		     record != NULL; record = record->next) {
+			if (attribute_is(record->rdata, id, value))
+				return true;
+		}
+	}
+	return false;
+}
+
+bool
+holder_is_said_in(struct blob rrsets)
+{
+	struct blob value;
+
+	return attribute_in(rrsets, ATTRIBUTE_OCN, &value) ||
+	    attribute_in(rrsets, ATTRIBUTE_AGING_UNTIL, &value);
+}
+
+bool
+holder_is_said_now(const struct write_set_name *name)
+{
+	struct blob value;
+
+	return attribute_now(name, ATTRIBUTE_OCN, &value) ||
+	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value);
+}
+
+/* Whether the name itself says who holds it: a carrier, or nobody, because it
+ * rests. */
+static bool
+says_holder(struct holder *out, const struct write_set_name *name,
+    enum moment moment)
+{
+	bool (*find)(const struct write_set_name *name, enum attribute_id id,
+	    struct blob *value) = moment == BEFORE ? attribute_before :
+						     attribute_now;
+	struct blob date;
+
+	if (find(name, ATTRIBUTE_OCN, &out->ocn))
+		return true;
+	out->ages = find(name, ATTRIBUTE_AGING_UNTIL, &date);
+	return out->ages;
+}
+
+/* Ask the number or the block with these digits who holds it. */
+static enum status
+ask_prefix(struct holder *out, struct write_set *write_set, struct blob digits,
+    bool is_block, enum moment moment)
+{
+	uint8_t owner[2 * TN_DIGITS_MAX + 2];
+	struct write_set_name *name;
+
+	require(digits.len <= 2 * TN_DIGITS_MAX);
+	memcpy(owner, digits.data, digits.len);
+	owner[digits.len] = 1;
+	owner[digits.len + 1] = '*';
+	enum status status = write_set_get(&name, write_set,
+	    (struct blob){ owner, digits.len + (is_block ? 2 : 0) });
+	if (status == OK && says_holder(out, name, moment)) {
+		out->by = name;
+		out->prefix_len = digits.len;
+	}
+	return status;
+}
+
+enum status
+holder_find(struct holder *out, struct write_set *write_set, struct write_set_name *name,
+    enum moment moment)
+{
+	enum name_kind kind = write_set_class(name)->kind;
+	struct blob digits = name->owner;
+
+	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
+	if (kind == NAME_BLOCK)
+		digits.len -= 2; /* without the asterisk */
+	*out = (struct holder){ .ocn = { .data = NULL } };
+	if (says_holder(out, name, moment)) {
+		out->is_own = true;
+		out->by = name;
+		out->prefix_len = digits.len;
+		return OK;
+	}
+	return holder_find_around(out, write_set, name, moment);
+}
+
+enum status
+holder_find_around(struct holder *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment)
+{
+	const struct name_class *class = write_set_class(name);
+	unsigned count = tn_count(class->tn);
+	uint32_t blocks = write_set_wildcards(write_set, name) & ~(1u << count);
+	uint32_t numbers;
+
+	*out = (struct holder){ .ocn = { .data = NULL } };
+	enum status status = lengths_of_numbers(&numbers, write_set, class->tn);
+	if (class->kind == NAME_NUMBER)
+		numbers &= ~(1u << count);
+	for (unsigned n = count; n > 0 && status == OK && out->by == NULL;
+	     n--) {
+		/* a digit takes two bytes of an owner */
+		struct blob digits = { name->owner.data, 2 * (size_t)n };
+		if ((blocks >> n & 1) != 0)
+			status = ask_prefix(out, write_set, digits, true, moment);
+		if (status == OK && out->by == NULL && (numbers >> n & 1) != 0)
+			status = ask_prefix(out, write_set, digits, false, moment);
+	}
+	return status;
+}
+
+enum status
+holder_find_at(struct holder *out, struct write_set *write_set, struct blob owner,
+    enum moment moment)
+{
+	struct write_set_name *name;
+
+	enum status status = write_set_get(&name, write_set, owner);
+	return status == OK ? holder_find(out, write_set, name, moment) : status;
+}
+
+bool
+holder_same(const struct holder *a, const struct holder *b)
+{
+	return blob_equal(a->ocn, b->ocn);
+}
+
+bool
+holder_is(const struct holder *holder, struct blob ocn)
+{
+	return ocn.len > 0 && blob_equal(holder->ocn, ocn);
+}
+
+struct owner
+ocn_owner(struct blob ocn)
+{
+	struct owner owner = { .len = 0 };
+
+	enum status status = owner_push(&owner, "_ocn", 4);
+	if (status == OK)
+		status = owner_push(&owner, ocn.data, ocn.len);
+	ensure(status == OK); /* an OCN is short */
+	return owner;
+}
+
+/*
+ * Names in the store repeat the digits of the numbers below tops of their own:
+ * w, and _pin._registry. The engine thread calls this.
+ */
+
+static const struct blob pin_top = { (const uint8_t *)"\11_registry\4_pin",
+	15 };
+
+struct private_names_walk {
+	struct validation *validation;
+	const struct write_set_name *around; /* the block or number */
+	size_t top_len;                  /* owner bytes before the digits */
+	size_t prefix_len;               /* owner bytes of the block's prefix */
+	private_names_visitor *visit;
+};
+
+static enum status
+visit_owner(void *arg, struct blob owner)
+{
+	struct private_names_walk *walk = arg;
+	struct write_set *write_set = &walk->validation->write_set;
+	struct write_set_name *name;
+	struct holder holder;
+
+	enum status status = validation_charge(walk->validation,
+	    walk->around->change, WORK_PRIVATE_NAME);
+	if (status != OK)
+		return status;
+	ensure(owner.len >= walk->top_len);
+	struct blob number = { owner.data + walk->top_len,
+		owner.len - walk->top_len };
+	enum name_kind kind = name_classify(number).kind;
+	if (number.len <= walk->prefix_len ||
+	    (kind != NAME_NUMBER && kind != NAME_BLOCK))
+		return OK;
+	status = write_set_get(&name, write_set, number);
+	if (status == OK)
+		status = holder_find(&holder, write_set, name, NOW);
+	if (status != OK || holder.prefix_len > walk->prefix_len)
+		return status;
+	/* the block *.N is inside the number N, and has as many digits */
+	if (name == walk->around ||
+	    (holder.by != NULL &&
+		holder.by->owner.len > walk->around->owner.len))
+		return OK;
+	return walk->visit(walk->validation, name->owner);
+}
+
+/* @param top whois_top or pin_top. */
+static enum status
+visit_below(struct validation *validation, struct write_set_name *block,
+    struct blob top, private_names_visitor *visit)
+{
+	const struct view *view = validation->env->view;
+	struct private_names_walk walk = { .validation = validation,
+		.visit = visit,
+		.around = block,
+		.top_len = top.len,
+		.prefix_len = write_set_digits(block).len };
+	uint8_t owner[OWNER_MAX];
+
+	memcpy(owner, top.data, top.len);
+	memcpy(owner + top.len, block->owner.data, walk.prefix_len);
+	return view->walk_private(view->arg,
+	    (struct blob){ owner, top.len + walk.prefix_len }, visit_owner,
+	    &walk);
+}
+
+enum status
+private_names_each_whois(struct validation *validation, struct write_set_name *block,
+    private_names_visitor *visit)
+{
+	return visit_below(validation, block, whois_top, visit);
+}
+
+enum status
+private_names_each_pin(struct validation *validation, struct write_set_name *block,
+    private_names_visitor *visit)
+{
+	return visit_below(validation, block, pin_top, visit);
+}

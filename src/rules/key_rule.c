@@ -1,0 +1,497 @@
+/* The rules of key_rule.h. The engine thread calls this. */
+#include "rules/key_rule.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/key.h"
+
+#include <string.h>
+
+enum status
+key_rule_actor(struct validation *validation)
+{
+	const struct request *request = validation->request;
+	const struct actor *actor = &request->actor;
+	struct write_set_name *name;
+	struct owner owner;
+	struct key_record key;
+
+	if (actor->key.len == 0) {
+		/* users have none: see check_role */
+		if (request->channel != CHANNEL_UPDATE || actor->role == ROLE_NONE)
+			return OK;
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+		    "an update without a key");
+	}
+	if (key_owner(&owner, &actor->key) != OK)
+		return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN,
+		    "no such key");
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner_blob(&owner));
+	if (status != OK)
+		return status;
+	if (key_read(&key, name->before.rrsets) == OK &&
+	    key.state == KEY_IN_FORCE && key.version == actor->key_version &&
+	    key.role == actor->role && strcmp(key.ocn, actor->ocn) == 0 &&
+	    (key.until_ms == 0 || validation->env->now_ms < key.until_ms)) {
+		validation->may = key.may;
+		validation->key = name;
+		return OK;
+	}
+	return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN,
+	    "the key is not in force as it was when the request came");
+}
+
+/* Bytes before the key's name in an owner: labels _ocn, the OCN and _key. */
+enum { KEY_NAME_AT = 5 + 5 + 5 };
+
+/* Get the key's private name. NULL if that would be too long. */
+static enum status
+record_of(struct write_set_name **out, struct validation *validation,
+    struct blob owner)
+{
+	struct blob top = key_top();
+	struct owner to;
+
+	require(owner.len > KEY_NAME_AT);
+	if (owner.len - KEY_NAME_AT + top.len > OWNER_MAX) {
+		*out = NULL;
+		return OK;
+	}
+	memcpy(to.bytes, top.data, top.len);
+	memcpy(to.bytes + top.len, owner.data + KEY_NAME_AT,
+	    owner.len - KEY_NAME_AT);
+	to.len = (uint8_t)(top.len + owner.len - KEY_NAME_AT);
+	return write_set_get(out, &validation->write_set, owner_blob(&to));
+}
+
+/* Read the record as it is in the write set now. */
+static enum status
+read_now(struct key_record *out, struct validation *validation,
+    struct write_set_name *name)
+{
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
+	    TYPE_KEY_RECORD);
+
+	if (set == NULL)
+		return ERR_NOT_FOUND;
+	return key_decode(out, set->records->rdata);
+}
+
+static enum status
+put(struct validation *validation, struct write_set_name *name, size_t at,
+    struct key_record *key)
+{
+	uint8_t *rdata = arena_alloc(validation->arena, KEY_RDATA_MAX);
+	const struct record record = { .type = TYPE_KEY_RECORD,
+		.rdata = { rdata, key_encode(rdata, key) } };
+
+	require(key->version > 0); /* a revoked key must not come back */
+	name->change = at;
+	write_set_clear(&validation->write_set, name);
+	return write_set_put(&validation->write_set, name, &record);
+}
+
+static enum status
+revoke_key(struct validation *validation, struct write_set_name *name, size_t at,
+    struct key_record *key)
+{
+	key->state = KEY_REVOKED;
+	key->sealed = (struct blob){ .data = NULL };
+	return put(validation, name, at, key);
+}
+
+/* A key's name as text, without the final dot. It lives in the arena. */
+static const char *
+name_text(struct validation *validation, struct blob owner)
+{
+	char *text = arena_alloc(validation->arena, NAME_TEXT_MAX);
+	struct dname name;
+
+	if (!key_name(&name, owner))
+		return "?";
+	dname_format(text, NAME_TEXT_MAX, &name);
+	text[strlen(text) - 1] = '\0';
+	return text;
+}
+
+/* Find out whether a key was made by `ancestor`, directly or through other
+ * keys. No chain is longer than the OCN's list of names. */
+static enum status
+descends(bool *out, struct validation *validation, const struct write_set_name *name,
+    const struct write_set_name *ancestor)
+{
+	struct write_set_name *creator;
+	struct key_record key;
+
+	*out = false;
+	for (size_t i = 0; i < RRSET_RECORDS_MAX && !*out; i++) {
+		if (key_read(&key, name->before.rrsets) != OK ||
+		    key.creator.len == 0)
+			break;
+		enum status status = write_set_get(&creator, &validation->write_set,
+		    key.creator);
+		if (status != OK)
+			return status;
+		*out = creator == ancestor;
+		name = creator;
+	}
+	return OK;
+}
+
+/* The key that signed the request if it is a carrier's, else NULL. */
+static const struct write_set_name *
+carrier_key(const struct validation *validation)
+{
+	return validation->request->actor.role == ROLE_CARRIER ? validation->key :
+								NULL;
+}
+
+/* List the name of a key that is made by UPDATE. As names
+ * stay for ever, an OCN may only have so many. */
+static enum status
+list_name(struct validation *validation, size_t at, const char *ocn,
+    struct blob key)
+{
+	uint8_t *rdata = arena_alloc(validation->arena, OWNER_MAX + 1);
+	struct write_set_name *list;
+	struct owner owner;
+
+	key_list_owner(&owner, ocn);
+	enum status status = write_set_get(&list, &validation->write_set,
+	    owner_blob(&owner));
+	if (status != OK)
+		return status;
+	const struct record record = { .type = TYPE_KEY_NAME_RECORD,
+		.rdata = { rdata, key_list_encode(rdata, key) } };
+	status = write_set_put(&validation->write_set, list, &record);
+	if (status != ERR_FULL)
+		return status;
+	return validation_refuse(validation, at, ERROR_CODE_LIMIT,
+	    "%s has given %d keys a name: use that of a revoked one again", ocn,
+	    RRSET_RECORDS_MAX);
+}
+
+/*
+ * Whether the key's name ends in the OCN: its first label below _key. No
+ * carrier takes a name that the authority or another carrier will want.
+ */
+static bool
+ends_in_ocn(struct blob owner, const char *ocn)
+{
+	const uint8_t *label = owner.data + KEY_NAME_AT;
+
+	return owner.len >= KEY_NAME_AT + 1 + OCN_LEN && label[0] == OCN_LEN &&
+	    dns_equal(label + 1, ocn, OCN_LEN);
+}
+
+/* Revoke a key of the OCN. @param key its present record. */
+static enum status
+change_delete(struct validation *validation, size_t at, struct write_set_name *name,
+    struct key_record *key)
+{
+	const struct write_set_name *actor = carrier_key(validation);
+	bool is_ancestor = false;
+
+	enum status status = actor == NULL ?
+	    OK :
+	    descends(&is_ancestor, validation, actor, name);
+	if (status != OK)
+		return status;
+	if (is_ancestor)
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "this key descends from %s, so it cannot revoke or rotate "
+		    "it: use another key, or ask the authority",
+		    name_text(validation, name->owner));
+	return revoke_key(validation, name, at, key);
+}
+
+/* Whoever rotates a key knows its new secret, so that key must not outlive the
+ * rotating one. */
+static enum status
+permit_rotation(struct validation *validation, size_t at,
+    const struct write_set_name *name)
+{
+	const struct write_set_name *actor = carrier_key(validation);
+	bool is_descendant;
+
+	if (actor == NULL || actor == name)
+		return OK;
+	enum status status = descends(&is_descendant, validation, name, actor);
+	if (status != OK || is_descendant)
+		return status;
+	return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+	    "a key rotates only itself and its descendants: revoke %s, and "
+	    "add it again in a second message",
+	    name_text(validation, name->owner));
+}
+
+/* Put a key in force. If it was in force before the request, this is a
+ * rotation, which keeps its creator and its limits. A new key inherits the
+ * limits of its creator. */
+static enum status
+change_add(struct validation *validation, size_t at, struct write_set_name *name,
+    uint32_t version, const char *ocn)
+{
+	const struct write_set_name *actor = carrier_key(validation);
+	struct key_record from = { .may = KEY_MAY_ALL };
+	struct key_record old;
+	struct key_record key;
+	enum status status;
+
+	if (key_decode(&key, validation->request->changes[at].rdata) != OK)
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+		    "no key");
+	if (key_read(&old, name->before.rrsets) == OK &&
+	    old.state == KEY_IN_FORCE) {
+		from = old;
+		status = permit_rotation(validation, at, name);
+	} else {
+		if (actor != NULL &&
+		    key_read(&from, actor->before.rrsets) == OK)
+			from.creator = actor->owner;
+		status = list_name(validation, at, ocn, name->owner);
+	}
+	key.version = version;
+	key.role = ROLE_CARRIER;
+	memcpy(key.ocn, ocn, sizeof key.ocn);
+	key.made_ms = validation->env->now_ms;
+	key.may = from.may;
+	key.until_ms = from.until_ms;
+	key.creator = from.creator;
+	return status != OK ? status : put(validation, name, at, &key);
+}
+
+/* Limit a key that this request has added. @param key its present record. */
+static enum status
+change_limit(struct validation *validation, size_t at, struct write_set_name *name,
+    struct key_record *key)
+{
+	const struct write_set_name *actor = carrier_key(validation);
+	struct key_record own;
+
+	if (!key_set_limit(key, validation->request->changes[at].rdata) ||
+	    (key->until_ms != 0 && key->until_ms <= validation->env->now_ms))
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+		    "expected may=read, may=change or may=all, and until= with "
+		    "a day in the future, such as 2036-03-31");
+	if (actor != NULL && key_read(&own, actor->before.rrsets) == OK &&
+	    !key_is_within(key, &own))
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "a key cannot grant more rights or a later expiry than it "
+		    "has itself");
+	return put(validation, name, at, key);
+}
+
+enum status
+key_rule_change(struct validation *validation, size_t at)
+{
+	const struct request_rr *rr = &validation->request->changes[at];
+	struct name_class class = name_classify(rr->owner);
+	struct key_record old = { .version = 0 };
+	struct write_set_name *name;
+
+	require(class.kind == NAME_KEY);
+	enum status status = record_of(&name, validation, rr->owner);
+	if (status != OK)
+		return status;
+	if (name == NULL)
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+		    "the name of the key is too long");
+	bool is_there = read_now(&old, validation, name) == OK;
+	bool is_its = is_there && old.role == ROLE_CARRIER &&
+	    strcmp(old.ocn, class.ocn) == 0;
+	bool is_in_force = is_there && old.state == KEY_IN_FORCE;
+	if (rr->rclass != CLASS_IN)
+		return is_in_force && is_its ?
+		    change_delete(validation, at, name, &old) :
+		    validation_refuse(validation, at, ERROR_CODE_KEY_UNKNOWN,
+			"%s has no such key in force", class.ocn);
+	if (rr->type == TYPE_TXT)
+		return is_in_force && is_its && name->is_written ?
+		    change_limit(validation, at, name, &old) :
+		    validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+			"may= and until= follow the key's new secret in the "
+			"same message");
+	/* a name stays with its first OCN: another's key must not come back as
+	 * ours */
+	if (is_in_force || (is_there && !is_its) || old.version == UINT32_MAX)
+		return validation_refuse(validation, at, ERROR_CODE_KEY_EXISTS,
+		    "there is a key of that name, or was one of another");
+	if (!is_there && !ends_in_ocn(rr->owner, class.ocn))
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "the names of keys that %s makes end in .%s, for example "
+		    "admin.%s",
+		    class.ocn, class.ocn, class.ocn);
+	return change_add(validation, at, name, old.version + 1, class.ocn);
+}
+
+/* Add a key to the answer's list. The events name those that do not fit. */
+static void
+report_revoked(struct validation *validation, struct blob owner)
+{
+	static const char more[] = ", ...";
+	struct reason *reason = &validation->out->reason;
+	const struct reason list = *reason;
+	const char *name = name_text(validation, owner);
+
+	size_t len = strlen(list.text);
+	if (len == 0)
+		reason_set(reason, "also revoked: %s", name);
+	else if (list.text[len - 1] == '.')
+		return; /* the list is full */
+	else if (len + 2 + strlen(name) + sizeof more <= REASON_CAP)
+		reason_set(reason, "%s, %s", list.text, name);
+	else
+		reason_set(reason, "%s%s", list.text, more);
+}
+
+/*
+ * Compare a key with its creator as the request leaves them, and revoke it if
+ * the creator is revoked. @param n_revoked counts that.
+ */
+static enum status
+follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
+    struct blob owner)
+{
+	struct write_set_name *name;
+	struct write_set_name *creator_name;
+	struct key_record key;
+	struct key_record creator;
+
+	enum status status = write_set_get(&name, &validation->write_set, owner);
+	if (status != OK || read_now(&key, validation, name) != OK ||
+	    key.state != KEY_IN_FORCE || key.creator.len == 0)
+		return status;
+	status = write_set_get(&creator_name, &validation->write_set, key.creator);
+	if (status != OK || read_now(&creator, validation, creator_name) != OK)
+		return status;
+	if (creator.state == KEY_IN_FORCE)
+		return key_is_within(&key, &creator) ?
+		    OK :
+		    validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+			"%s would have more rights or a later expiry than its "
+			"creator %s: limit or revoke it in the same message",
+			name_text(validation, owner),
+			name_text(validation, key.creator));
+	if (name->is_written)
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+		    "%s would be revoked at once with its creator %s; to "
+		    "replace a secret, rotate the key",
+		    name_text(validation, owner),
+		    name_text(validation, key.creator));
+	if (creator_name == carrier_key(validation) && !validation->forces)
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "this key would revoke itself and the keys that it made, "
+		    "such as %s: rotate it, or add the prerequisite _force",
+		    name_text(validation, owner));
+	++*n_revoked;
+	report_revoked(validation, owner);
+	return revoke_key(validation, name, at, &key);
+}
+
+/* Let all keys of an OCN follow their creators. Every key that has a creator is
+ * in the OCN's list. Each pass reaches at least one more generation. */
+static enum status
+follow_creators(struct validation *validation, size_t at, const char *ocn)
+{
+	struct write_set_name *list;
+	struct owner owner;
+	size_t n_revoked = 1;
+
+	key_list_owner(&owner, ocn);
+	enum status status = write_set_get(&list, &validation->write_set,
+	    owner_blob(&owner));
+	if (status != OK)
+		return status;
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, list,
+	    TYPE_KEY_NAME_RECORD);
+	while (set != NULL && n_revoked > 0 && status == OK) {
+		n_revoked = 0;
+		if (carrier_key(validation) != NULL)
+			status = validation_charge(validation, at, set->count);
+		for (const struct write_set_record *entry = set->records;
+		     entry != NULL && status == OK; entry = entry->next) {
+			struct blob key = key_list_decode(entry->rdata);
+			if (key.len > 0)
+				status = follow_creator(&n_revoked, validation,
+				    at, key);
+		}
+	}
+	return status;
+}
+
+enum status
+key_rule_cascade(struct validation *validation)
+{
+	enum status status = OK;
+	struct key_record key;
+
+	/* names that the loop touches are put in front of the list */
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		if (name->is_written &&
+		    owner_is_at_or_below(name->owner, key_top()) &&
+		    read_now(&key, validation, name) == OK &&
+		    key.role == ROLE_CARRIER)
+			status = follow_creators(validation, name->change,
+			    key.ocn);
+	}
+	return status;
+}
+
+/* Whether the record takes a step that key_rule.h allows. */
+static bool
+is_step(const struct write_set_name *name, const struct key_record *now)
+{
+	struct key_record old;
+
+	if (name->before.rrsets.len == 0)
+		return now->state == KEY_IN_FORCE && now->version == 1;
+	if (key_read(&old, name->before.rrsets) != OK)
+		return false;
+	bool is_next = now->state == KEY_IN_FORCE && old.version < UINT32_MAX &&
+	    now->version == old.version + 1;
+	if (old.state == KEY_REVOKED)
+		return is_next;
+	bool is_same_owner = now->role == old.role &&
+	    strcmp(now->ocn, old.ocn) == 0;
+	bool is_revoked = now->state == KEY_REVOKED &&
+	    now->version == old.version;
+	return is_same_owner &&
+	    (is_next || is_revoked || key_is_resealed(&old, now));
+}
+
+static enum status
+check_record(struct validation *validation, const struct write_set_name *name)
+{
+	struct key_record now;
+
+	if (blob_equal(name->before.rrsets, name->now.rrsets))
+		return OK;
+	if (key_read(&now, name->now.rrsets) != OK)
+		return validation_refuse(validation, name->change,
+		    ERROR_CODE_INVALID_VALUE,
+		    "a key's name has one key record, which is revoked but "
+		    "never deleted");
+	if (!is_step(name, &now))
+		return validation_refuse(validation, name->change,
+		    ERROR_CODE_KEY_EXISTS,
+		    "the key was changed by somebody else meanwhile");
+	return OK;
+}
+
+enum status
+key_rule_records(struct validation *validation)
+{
+	for (const struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		if (!name->is_written ||
+		    !owner_is_at_or_below(name->owner, key_top()))
+			continue;
+		enum status status = check_record(validation, name);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}

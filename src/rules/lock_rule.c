@@ -1,0 +1,241 @@
+/* The rules of lock_rule.h. The engine thread calls this. */
+#include "rules/lock_rule.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "rules/holder.h"
+#include "rules/pool_rule.h"
+#include "model/pin.h"
+
+#include <string.h>
+
+static enum status
+refuse(struct validation *validation, size_t at, struct blob owner,
+    const char *why)
+{
+	return validation_refuse_name(validation, at, ERROR_CODE_LOCKED, owner, "%s",
+	    why);
+}
+
+bool
+lock_rule_is_lock(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	return type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_LOCK, &value);
+}
+
+/* Whether records have this lock. */
+static bool
+has_lock(struct blob rrsets, const char *wanted)
+{
+	struct rrset rrset;
+	struct blob rdata;
+	struct blob value;
+
+	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
+		return false;
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (attribute_is(rdata, ATTRIBUTE_LOCK, &value) &&
+		    blob_is(value, wanted))
+			return true;
+	}
+	return false;
+}
+
+/* The records of a name before the request, or those of its rest. */
+static struct blob
+records_of(const struct write_set_name *name)
+{
+	return name->aged.len > 0 ? name->aged : name->before.rrsets;
+}
+
+enum status
+lock_rule_add(struct validation *validation, struct write_set_name *name, size_t at,
+    struct blob value)
+{
+	/* refuse even with _force: an unknown lock would protect nothing */
+	if (!blob_is(value, "port") && !blob_is(value, "all"))
+		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "a lock is lock=port or lock=all");
+	if (blob_is(value, "port") && write_set_class(name)->kind != NAME_NUMBER)
+		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "lock=port is for numbers, not for blocks");
+	if (validation_overrules(validation))
+		return OK;
+	if (!blob_is(value, "port"))
+		return refuse(validation, at, name->owner,
+		    "only the authority sets lock=all");
+	if (validation_has_pin(validation, name->owner))
+		return OK;
+	return refuse(validation, at, name->owner,
+	    "its user locks it: show the PIN as a prerequisite");
+}
+
+static enum status
+is_carrier_frozen(bool *out, struct validation *validation, struct blob ocn)
+{
+	struct write_set_name *carrier;
+
+	*out = false;
+	if (!ocn_is_valid(ocn))
+		return OK;
+	const struct owner owner = ocn_owner(ocn);
+	enum status status = write_set_get(&carrier, &validation->write_set,
+	    owner_blob(&owner));
+	*out = status == OK && has_lock(carrier->before.rrsets, "all");
+	return status;
+}
+
+enum status
+lock_rule_actor(struct validation *validation)
+{
+	bool is_locked;
+
+	enum status status = is_carrier_frozen(&is_locked, validation,
+	    validation_ocn(validation));
+	if (status != OK || !is_locked)
+		return status;
+	return validation_refuse(validation, 0, ERROR_CODE_LOCKED,
+	    "the authority has frozen this carrier");
+}
+
+/* Whether the authority has frozen a number or block: itself, its holder, or
+ * one around it that has the same holder. */
+static enum status
+is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct blob digits = write_set_digits(name);
+	struct holder holder;
+	struct holder other;
+	uint32_t numbers = 0;
+
+	*out = has_lock(records_of(name), "all");
+	enum status status = holder_find(&holder, write_set, name, BEFORE);
+	if (status == OK && !*out)
+		status = is_carrier_frozen(out, validation, holder.ocn);
+	if (status != OK || holder.ocn.len == 0)
+		return status;
+	uint32_t blocks = write_set_wildcards(write_set, name);
+	status = lengths_of_numbers(&numbers, write_set, name->class.tn);
+	/* From the inside outwards: the number with n digits is at place 2n,
+	 * and the block behind it at 2n + 1. */
+	for (size_t at = digits.len; at >= 2 && status == OK && !*out; at--) {
+		bool is_block = at % 2 == 1;
+		struct write_set_name *around;
+		struct owner owner;
+		if (((is_block ? blocks : numbers) >> at / 2 & 1) == 0)
+			continue;
+		owner_set(&owner, (struct blob){ digits.data, at / 2 * 2 });
+		if (is_block)
+			status = owner_push(&owner, "*", 1);
+		if (status == OK)
+			status = write_set_get(&around, write_set, owner_blob(&owner));
+		if (status == OK)
+			status = holder_find(&other, write_set, around, BEFORE);
+		if (status != OK || !holder_same(&other, &holder))
+			break;
+		*out = has_lock(around->before.rrsets, "all");
+	}
+	return status;
+}
+
+enum status
+lock_rule_frozen(struct validation *validation, size_t at, struct blob owner)
+{
+	struct write_set_name *name;
+	bool is_locked;
+
+	enum status status = write_set_get(&name, &validation->write_set, owner);
+	if (status == OK)
+		status = is_frozen(&is_locked, validation, name);
+	if (status != OK || !is_locked)
+		return status;
+	return refuse(validation, at, owner, "the authority has frozen it");
+}
+
+enum status
+lock_rule_check(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	if (validation_overrules(validation))
+		return OK;
+	for (size_t i = 0; i < request->n_changes; i++) {
+		struct blob owner = request->changes[i].owner;
+		enum status status = OK;
+		switch (name_classify(owner).kind) {
+		case NAME_NUMBER:
+		case NAME_BLOCK:
+			status = lock_rule_frozen(validation, i, owner);
+			break;
+		case NAME_WHOIS_NUMBER:
+		case NAME_WHOIS_BLOCK:
+			owner.data += whois_top.len;
+			owner.len -= whois_top.len;
+			status = lock_rule_frozen(validation, i, owner);
+			break;
+		case NAME_PIN:
+		case NAME_CODE:
+			status = lock_rule_frozen(validation, i,
+			    owner_parent(owner));
+			break;
+		default:
+			break;
+		}
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+bool
+lock_rule_is_port_locked(const struct write_set_name *number)
+{
+	return number->aged.len == 0 &&
+	    has_lock(number->before.rrsets, "port");
+}
+
+bool
+lock_rule_is_added(const struct write_set_name *number)
+{
+	struct blob value;
+
+	for (const struct write_set_rrset *set = number->sets; set != NULL;
+	     set = set->next) {
+		for (const struct write_set_record *one = set->records;
+		     set->type == TYPE_TXT && one != NULL; one = one->next) {
+			if (attribute_is(one->rdata, ATTRIBUTE_LOCK, &value) &&
+			    !has_lock(records_of(number),
+				blob_is(value, "all") ? "all" : "port"))
+				return true;
+		}
+	}
+	return false;
+}
+
+enum status
+lock_rule_port(struct validation *validation, const struct write_set_name *ported,
+    const struct write_set_name *name)
+{
+	struct code_record code;
+	struct owner owner;
+
+	if (has_lock(records_of(name), "all"))
+		return refuse(validation, ported->change, name->owner,
+		    "the authority has frozen it");
+	if (!lock_rule_is_port_locked(name))
+		return OK;
+	/* The subscriber cannot cancel the code of a block or number around it,
+	 * so only the number's own code counts. */
+	pin_owner(&owner, name->owner);
+	const struct write_set_name *pin = write_set_peek(&validation->write_set,
+	    owner_blob(&owner));
+	if (validation_has_code(validation, name->owner) && pin != NULL &&
+	    code_read(&code, pin->before.rrsets) == OK && !code.is_from_pin)
+		return OK;
+	return refuse(validation, ported->change, name->owner,
+	    "it is locked: it moves only with a port code that its holder "
+	    "gives out for this number");
+}

@@ -1,0 +1,65 @@
+/*
+ * Locks of numbers and blocks, as TXT records.
+ *
+ * lock=port: only the holder's port code for this number ports it; the PIN and
+ * the code of a block around it do not. Setting it needs the PIN, from the user
+ * or from the holder on the user's behalf. The holder removes it.
+ *
+ * lock=all: nobody but the authority changes anything. Only the authority sets
+ * and removes it. At <ocn>._ocn it freezes all that the carrier holds, and the
+ * carrier's keys change nothing.
+ *
+ * A carrier cannot lock a number by itself: it could keep a customer from
+ * leaving. lock=port is for numbers only. lock=all at a block counts for all
+ * that its holder has inside. Only a delete of its exact text removes a lock. A
+ * port does not.
+ *
+ * The engine thread calls this.
+ */
+#ifndef RULES_LOCK_RULE_H
+#define RULES_LOCK_RULE_H
+
+#include "rules/validation.h"
+
+/*
+ * Check that the client may add a lock.
+ * @param at index of the change. @param value of lock=, valid.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status lock_rule_add(struct validation *validation,
+    struct write_set_name *name, size_t at, struct blob value);
+
+/* Refuse the request of a frozen carrier. @return see validation.h. */
+MUST_CHECK enum status lock_rule_actor(struct validation *validation);
+
+/* Whether the record is a lock, which no delete of a type or name removes. */
+bool lock_rule_is_lock(uint16_t type, struct blob rdata);
+
+/*
+ * Check that the authority has not frozen what a request changes: numbers and
+ * blocks, their whois data, PINs and port codes.
+ * @return see validation.h; OK for the authority.
+ */
+MUST_CHECK enum status lock_rule_check(struct validation *validation);
+
+/* Whether a number had lock=port before the request, and does not rest. */
+bool lock_rule_is_port_locked(const struct write_set_name *number);
+
+/* Whether a number has a lock now that it did not have before the request. */
+bool lock_rule_is_added(const struct write_set_name *number);
+
+/* Refuse if the authority has frozen a number or block.
+ * @param at index of the change. @return see validation.h. */
+MUST_CHECK enum status lock_rule_frozen(struct validation *validation, size_t at,
+    struct blob owner);
+
+/*
+ * Check that no lock stops a carrier's port.
+ * @param ported the number or block whose PIN or port code was shown.
+ * @param name the same, or one that goes along with it.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status lock_rule_port(struct validation *validation,
+    const struct write_set_name *ported, const struct write_set_name *name);
+
+#endif

@@ -1,0 +1,268 @@
+/* The rules of port.h. The engine thread calls this. */
+#include "rules/port.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "rules/holder.h"
+#include "rules/lock_rule.h"
+#include "rules/pin_rule.h"
+#include "rules/pool_rule.h"
+#include "rules/release.h"
+#include "rules/aging_rule.h"
+#include "rules/quota_rule.h"
+
+/* A name that goes along with the number or block around it. */
+struct passenger {
+	struct passenger *next;
+	struct write_set_name *name;
+	struct write_set_name *records; /* see hand_over */
+};
+
+/* One number or block that gets another holder. */
+struct port {
+	struct validation *validation;
+	struct write_set_name *top;
+	struct blob from;
+	bool is_renaming; /* a successor writes its own OCN */
+	struct passenger *passengers;
+	size_t n_passengers;
+};
+
+/* --- one name */
+
+/* Whether the record routes calls to the holder who put it there, or says who
+ * operates the number for it. */
+static bool
+is_route(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	return type == TYPE_NAPTR || type == TYPE_CERT || type == TYPE_URI ||
+	    (type == TYPE_TXT &&
+		(attribute_is(rdata, ATTRIBUTE_LRN, &value) ||
+		    attribute_is(rdata, ATTRIBUTE_ROUTE, &value) ||
+		    attribute_is(rdata, ATTRIBUTE_OTC, &value)));
+}
+
+/* Remove the old holder's routes. Those that the request added stay. */
+static void
+drop_routing(struct validation *validation, struct write_set_name *name)
+{
+	write_set_decode(&validation->write_set, name);
+	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
+	     set = next) {
+		next = set->next; /* set goes with its last record */
+		for (struct write_set_record **at = &set->records; *at != NULL;) {
+			if (!(*at)->is_added &&
+			    is_route(set->type, (*at)->rdata))
+				write_set_unlink(name, set, at);
+			else
+				at = &(*at)->next;
+		}
+	}
+}
+
+/* Find the record ocn= of a name, or NULL. */
+static struct write_set_record *
+ocn_record(struct validation *validation, struct write_set_name *name)
+{
+	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_TXT);
+	struct write_set_record *record = set == NULL ? NULL : set->records;
+	struct blob ocn;
+
+	while (record != NULL &&
+	    !attribute_is(record->rdata, ATTRIBUTE_OCN, &ocn))
+		record = record->next;
+	return record;
+}
+
+/*
+ * Take from a name what belongs to its old holder.
+ * @param records the name itself; if it rests, the name that has its records.
+ */
+static enum status
+hand_over(const struct port *port, struct write_set_name *name,
+    struct write_set_name *records)
+{
+	struct validation *validation = port->validation;
+	bool has_inside = false;
+
+	enum status status = quota_rule_port(validation, name->owner);
+	if (status != OK || port->is_renaming)
+		return status;
+	drop_routing(validation, records);
+	if (name->before.rrsets.len > 0)
+		status = release_each_below(validation, name, drop_routing);
+	if (status == OK)
+		status = pin_rule_port(validation, name->owner);
+	if (status == OK)
+		status = pool_rule_has_inside(&has_inside, validation, name);
+	if (status == OK && has_inside)
+		status = private_names_each_pin(validation, name, pin_rule_void);
+	return status;
+}
+
+/* --- the names inside */
+
+/* Check that a carrier may take a name along. */
+static enum status
+check_locks(const struct port *port, const struct write_set_name *name)
+{
+	if (validation_overrules(port->validation))
+		return OK;
+	if (port->is_renaming)
+		return lock_rule_frozen(port->validation, port->top->change,
+		    name->owner);
+	return lock_rule_port(port->validation, port->top, name);
+}
+
+/*
+ * Take a name along if the old holder has it, or had it last.
+ * @param stays out: it does not go along, nor does what is inside it.
+ */
+static enum status
+take_along(bool *stays, struct port *port, struct write_set_name *name)
+{
+	struct validation *validation = port->validation;
+	struct write_set_name *records = name;
+	struct blob ocn = port->from; /* unless it has an ocn= of its own */
+	struct blob date;
+	enum status status = OK;
+
+	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+		status = aging_records(&records, validation, name, date);
+	if (status != OK)
+		return status;
+	if (!attribute_before(records, ATTRIBUTE_OCN, &ocn) && records != name)
+		(void)attribute_now(records, ATTRIBUTE_OCN, &ocn);
+	*stays = true;
+	if (!blob_equal(ocn, port->from))
+		return OK;
+	status = check_locks(port, name);
+	struct write_set_record *record = ocn_record(validation, records);
+	if (status != OK || (record != NULL && record->is_added))
+		return status; /* the request itself names its holder */
+	if (record != NULL && records == name &&
+	    validation->request->channel == CHANNEL_CONTROL) {
+		validation_warn(validation, port->top->change, name->owner,
+		    "it stays with %.*s and gets nothing from %s any more, "
+		    "unless "
+		    "the file moves it, too",
+		    (int)ocn.len, (const char *)ocn.data,
+		    validation_name(validation, port->top->owner));
+		return OK;
+	}
+	*stays = false;
+	name->ported_with = port->top;
+	name->change = port->top->change;
+	if (record != NULL) {
+		const struct write_set_record *new_holder = ocn_record(validation,
+		    port->top);
+		ensure(new_holder != NULL);
+		record->rdata = new_holder->rdata;
+		records->is_written = true;
+	}
+	if (++port->n_passengers > PORT_INSIDE_MAX)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_TOO_LARGE, port->top->owner,
+		    "it has more than %d edited numbers, too many for one "
+		    "port: "
+		    "port smaller blocks inside it first, one after the other",
+		    PORT_INSIDE_MAX);
+	struct passenger *passenger = arena_alloc(validation->arena,
+	    sizeof *passenger);
+	*passenger = (struct passenger){ port->passengers, name, records };
+	port->passengers = passenger;
+	return validation_charge(validation, name->change, WORK_PRIVATE_NAME);
+}
+
+static enum status
+take_inside(struct port *port)
+{
+	struct validation *validation = port->validation;
+	const struct view *view = validation->env->view;
+	struct owner at = { .len = 0 };
+	enum status status = OK;
+
+	while (status == OK &&
+	    view->next_below(view->arg, write_set_digits(port->top),
+		owner_blob(&at), &at)) {
+		enum name_kind kind = name_classify(owner_blob(&at)).kind;
+		struct write_set_name *name;
+		bool has_inside = false;
+		bool stays = false;
+		status = validation_charge(validation, port->top->change, 1);
+		if (status != OK || (kind != NAME_NUMBER && kind != NAME_BLOCK))
+			continue;
+		status = write_set_get(&name, &validation->write_set, owner_blob(&at));
+		if (status == OK && name != port->top &&
+		    write_set_has_explicit(name))
+			status = take_along(&stays, port, name);
+		if (status == OK && stays)
+			status = pool_rule_has_inside(&has_inside, validation,
+			    name);
+		if (has_inside)
+			owner_pass(&at, write_set_digits(name).len);
+	}
+	/* This reads the store, so it comes after all that may refuse. */
+	for (const struct passenger *one = port->passengers;
+	     one != NULL && status == OK; one = one->next)
+		status = hand_over(port, one->name, one->records);
+	return status;
+}
+
+/* --- all names of the request */
+
+static enum status
+follow_holder(struct validation *validation, struct write_set_name *name)
+{
+	struct holder before;
+	struct holder now;
+	bool has_inside = false;
+
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status != OK || before.ocn.len == 0)
+		return status; /* a number without a holder has no PIN */
+	status = holder_find(&now, &validation->write_set, name, NOW);
+	if (status != OK || now.ages || holder_same(&before, &now))
+		return status;
+	struct port port = { .validation = validation,
+		.top = name,
+		.from = before.ocn,
+		.is_renaming = validation_acts_for(validation, before.ocn) &&
+		    validation_verdict(validation, name->owner) == NULL };
+	if (!now.is_own) /* it was released, or the block around it is ported */
+		return port.is_renaming && write_set_has_explicit(name) ?
+		    OK :
+		    pin_rule_void(validation, name->owner);
+	/* the authority may have imported a file that is older than a port */
+	if (validation_overrules(validation) && name->before.rrsets.len > 0)
+		validation_warn(validation, name->change, name->owner,
+		    "%.*s held it: it goes to another carrier, and its PIN is "
+		    "void",
+		    (int)before.ocn.len, (const char *)before.ocn.data);
+	status = hand_over(&port, name, name);
+	if (status == OK)
+		status = pool_rule_has_inside(&has_inside, validation, name);
+	return status == OK && has_inside ? take_inside(&port) : status;
+}
+
+enum status
+port_apply(struct validation *validation)
+{
+	enum status status = OK;
+
+	/* Names that are touched during the loop are put in front of the list,
+	 * so it does not come to them. They are not named by a change. */
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		if (!name->is_named || !name->is_written ||
+		    name->ported_with != NULL)
+			continue;
+		enum name_kind kind = write_set_class(name)->kind;
+		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
+			status = follow_holder(validation, name);
+	}
+	return status;
+}

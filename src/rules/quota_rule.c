@@ -1,0 +1,288 @@
+/* The rules of quota_rule.h. The engine thread calls this. */
+#include "rules/quota_rule.h"
+
+#include "base/check.h"
+#include "rules/holder.h"
+#include "model/account.h"
+#include "model/pin.h"
+
+#include <string.h>
+
+/* --- whois data and who pays for them */
+
+/* The number or block that a name below w describes. */
+static struct blob
+whois_subject(struct blob owner)
+{
+	return (struct blob){ owner.data + whois_top.len,
+		owner.len - whois_top.len };
+}
+
+/* Let the holder pay for whois data. If none are left, or nobody holds the
+ * number, nobody pays. */
+static enum status
+set_account(struct validation *validation, struct write_set_name *whois)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct holder holder;
+
+	write_set_remove_type(write_set, whois, TYPE_ACCOUNT_RECORD);
+	if (!write_set_has_explicit(whois))
+		return OK;
+	enum status status = holder_find_at(&holder, write_set,
+	    whois_subject(whois->owner), NOW);
+	if (status != OK || holder.ocn.len != OCN_LEN)
+		return status;
+	const struct record account = { .type = TYPE_ACCOUNT_RECORD,
+		.rdata = holder.ocn };
+	return write_set_put(write_set, whois, &account);
+}
+
+enum status
+quota_rule_port(struct validation *validation, struct blob number)
+{
+	struct owner owner;
+	struct write_set_name *whois;
+
+	owner_set(&owner, whois_top);
+	memcpy(owner.bytes + owner.len, number.data, number.len);
+	owner.len = (uint8_t)(owner.len + number.len);
+	enum status status = write_set_lookup(&whois, &validation->write_set,
+	    owner_blob(&owner));
+	return status == OK && whois != NULL ? set_account(validation, whois) :
+					       status;
+}
+
+/* --- limits of one name */
+
+static size_t
+data_max(enum name_kind kind)
+{
+	switch (kind) {
+	case NAME_NUMBER:
+		return NUMBER_DATA_MAX;
+	case NAME_WHOIS_NUMBER:
+	case NAME_WHOIS_BLOCK:
+		return WHOIS_DATA_MAX;
+	case NAME_BLOCK:
+	case NAME_OCN:
+		return BLOCK_DATA_MAX;
+	default:
+		return SIZE_MAX; /* carriers do not write there */
+	}
+}
+
+/* Bytes of data at a name now. @param is_added out: some are new. */
+static size_t
+data_len(const struct write_set_name *name, bool *is_added)
+{
+	size_t len = 0;
+
+	*is_added = false;
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next) {
+		if (set->type == TYPE_ACCOUNT_RECORD)
+			continue;
+		for (const struct write_set_record *record = set->records;
+		     record != NULL; record = record->next) {
+			len += record->rdata.len;
+			*is_added = *is_added || record->is_added;
+		}
+	}
+	return len;
+}
+
+/* Bytes of data at a name before the request. */
+static size_t
+data_len_before(const struct write_set_name *name)
+{
+	struct blob rest = name->before.rrsets;
+	struct rrset rrset;
+	size_t len = 0;
+
+	while (rrset_next(&rest, &rrset) && rrset.type != TYPE_ACCOUNT_RECORD)
+		len += rrset.rdatas.len - (size_t)rrset.count * RDATA_HEAD_LEN;
+	return len;
+}
+
+/* --- the carrier's share */
+
+/* The share that the authority gave the carrier, in percent; 0: none. */
+static enum status
+find_quota(unsigned *percent, struct validation *validation, const char *ocn)
+{
+	struct write_set_name *name;
+	const struct owner owner = ocn_owner(blob_of_text(ocn));
+	struct blob value;
+
+	*percent = 0;
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner_blob(&owner));
+	if (status == OK && attribute_now(name, ATTRIBUTE_QUOTA, &value))
+		(void)quota_read(percent, value);
+	return status;
+}
+
+/* Growth of the names of one scope. */
+struct growth {
+	int64_t bytes;
+	bool is_added;
+	size_t at; /* a change that adds something */
+};
+
+/* Refuse if the carrier takes more than its share of memory or disk.
+ * @param most what it may take if the authority has said nothing.
+ * @param whole what `quota=` is a part of. */
+static enum status
+check_quota(struct validation *validation, const char *ocn,
+    const struct growth *growth, const char *what, uint64_t taken,
+    uint64_t max, uint64_t whole)
+{
+	unsigned percent;
+
+	/* a carrier that takes so little is within any share */
+	if (taken <= max && taken <= whole / 100)
+		return OK;
+	enum status status = find_quota(&percent, validation, ocn);
+	if (status != OK)
+		return status;
+	if (percent > 0)
+		max = whole / 100 * percent;
+	if (taken / (growth->bytes > 0 ? 1 : QUOTA_REPLACE) <= max)
+		return OK;
+	return validation_refuse(validation, growth->at, ERROR_CODE_QUOTA,
+	    "the records of %s take %llu MiB of %s, and the rest is for "
+	    "others; delete something, or ask the authority for a larger share "
+	    "(released numbers count until their rest is over)",
+	    ocn, (unsigned long long)(taken >> 20), what);
+}
+
+/* Refuse if the carrier's changes have caused too much history lately. */
+static enum status
+check_history(struct validation *validation, const char *ocn, size_t at,
+    const struct carrier_usage *use)
+{
+	unsigned percent;
+
+	if (use->history_bytes <= use->disk_free / 100)
+		return OK;
+	enum status status = find_quota(&percent, validation, ocn);
+	uint64_t max = percent > 0 ? use->disk_free / 100 * percent :
+				      use->disk_free / QUOTA_HISTORY;
+	if (status != OK || use->history_bytes <= max)
+		return status;
+	return validation_refuse(validation, at, ERROR_CODE_QUOTA,
+	    "the changes of %s have added %llu KiB to the history in a day, "
+	    "and the rest is for others; wait for an hour, or ask the "
+	    "authority for a larger share",
+	    ocn, (unsigned long long)(use->history_bytes >> 10));
+}
+
+static enum status
+check_growth(struct validation *validation, const char *ocn,
+    const struct growth *public, const struct growth *private)
+{
+	const struct quotas_view *quotas = &validation->env->quotas;
+	struct carrier_usage use;
+	enum status status = OK;
+
+	if (quotas->find == NULL ||
+	    validation->request->actor.role != ROLE_CARRIER ||
+	    (!public->is_added && !private->is_added))
+		return OK;
+	quotas->find(quotas->arg, ocn, &use);
+	/* the disk has the public records, too */
+	const struct growth both = { .bytes = public->bytes + private->bytes,
+		.at = private->is_added ? private->at : public->at };
+	if (public->is_added)
+		status = check_quota(validation, ocn, public, "memory",
+		    use.image_bytes, use.image_free * QUOTA_IMAGE,
+		    use.image_max);
+	if (status != OK)
+		return status;
+	status = check_quota(validation, ocn, &both, "disk", use.disk_bytes,
+	    use.disk_free / QUOTA_DISK, use.disk_free);
+	if (status == OK)
+		status = check_history(validation, ocn, both.at, &use);
+	if (status == ERR_REFUSED && use.disk_of != NULL) {
+		const struct reason reason = validation->out->reason;
+		reason_set(&validation->out->reason,
+		    "registrar %s has little disk space: %s", use.disk_of,
+		    reason.text);
+	}
+	return status;
+}
+
+/* --- all names of the request */
+
+/* The records of a name that begins to rest are kept, so the carrier has
+ * neither more nor less. */
+static bool
+is_released(const struct write_set_name *name)
+{
+	struct blob date;
+
+	return name->before.rrsets.len > 0 &&
+	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
+}
+
+/* Port codes count for the carrier that gives them. They are short and serve
+ * others, so they are refused as late as replaced records are. */
+static bool
+gives_code(const struct validation *validation)
+{
+	for (const struct pin_change *change = validation->pins; change != NULL;
+	     change = change->next) {
+		if (change->type == TYPE_CODE_RECORD &&
+		    write_set_has_type(change->pin, TYPE_CODE_RECORD))
+			return true;
+	}
+	return false;
+}
+
+enum status
+quota_rule_apply(struct validation *validation)
+{
+	struct growth public = { .bytes = 0 };
+	struct growth private = { .is_added = gives_code(validation) };
+
+	/* Names that are touched during the loop are put in front of the list,
+	 * so it does not come to them. */
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		if (!name->is_written ||
+		    (!name->is_named && !name->is_reverted) ||
+		    is_released(name))
+			continue;
+		enum name_kind kind = write_set_class(name)->kind;
+		bool is_whois = kind == NAME_WHOIS_NUMBER ||
+		    kind == NAME_WHOIS_BLOCK;
+		enum status status = is_whois && name->is_named ?
+		    set_account(validation, name) :
+		    OK;
+		if (status != OK)
+			return status;
+		if (validation_overrules(validation))
+			continue;
+		bool is_added;
+		size_t len = data_len(name, &is_added);
+		if (name->is_named && is_added && len > data_max(kind))
+			return validation_refuse_name(validation, name->change,
+			    ERROR_CODE_LIMIT, name->owner,
+			    "%zu bytes of data, but %zu is the most there", len,
+			    data_max(kind));
+		struct growth *growth = is_whois ? &private : &public;
+		growth->bytes += (int64_t)len - (int64_t)data_len_before(name);
+		growth->is_added = growth->is_added || is_added ||
+		    name->aged.len > 0;
+		if (is_added)
+			growth->at = name->change;
+	}
+	enum status status = check_growth(validation,
+	    validation->request->actor.ocn, &public, &private);
+	if (status != OK || validation->predecessor == NULL)
+		return status;
+	/* the records count for the OCN that they name */
+	return check_growth(validation, validation->predecessor, &public,
+	    &private);
+}

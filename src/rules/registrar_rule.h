@@ -1,0 +1,25 @@
+/*
+ * Rules about registrars. A registrar's record stands at
+ * <name>._registrar._registry (model/registrar.h) and takes one step in a
+ * request:
+ *
+ *	none, removed -> invited -> joining -> voter  -> removed
+ *	                        '-> syncing -> learner --'
+ *
+ * An invited, joining or syncing registrar may be removed, too. One request
+ * changes one registrar, so the voters of two successive slots differ by one at
+ * most. The engine thread calls this.
+ */
+#ifndef RULES_REGISTRAR_RULE_H
+#define RULES_REGISTRAR_RULE_H
+
+#include "rules/validation.h"
+
+/*
+ * Check the registrar record that the request changes, and write the slot and
+ * its time into it. Call it before the write set is encoded.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status registrar_rule_apply(struct validation *validation);
+
+#endif

@@ -1,0 +1,380 @@
+/* The rules of release.h. The engine thread calls this. */
+#include "rules/release.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "dns/tn.h"
+#include "rules/holder.h"
+#include "rules/pin_rule.h"
+#include "rules/pool_rule.h"
+#include "rules/aging_rule.h"
+#include "model/pin.h"
+
+#include <string.h>
+
+/* The rules of release.h. The engine thread calls this. */
+
+static enum status
+refuse_for(struct validation *validation, size_t at, struct blob number,
+    const char *why)
+{
+	return validation_refuse_name(validation, at, ERROR_CODE_IN_USE, number, "%s",
+	    why);
+}
+
+/*
+ * Find out whether a name with records needs the block or number around it: it
+ * inherits something, or gets its holder there.
+ * @param is_apart out: names inside this one need nothing further out.
+ */
+static enum status
+look_inside(bool *needs, bool *is_apart, struct validation *validation,
+    struct write_set_name *name, struct blob holder)
+{
+	const struct view *view = validation->env->view;
+	struct blob ocn = { .len = 0 };
+	struct node answer = { 0 };
+
+	if (!holder_is_said_now(name)) {
+		/* the authority's data at a smaller block need no holder, nor
+		 * does a delegation */
+		*needs = write_set_class(name)->kind == NAME_NUMBER &&
+		    write_set_has_explicit(name) && !write_set_has_type(name, TYPE_NS);
+		return OK;
+	}
+	if (attribute_now(name, ATTRIBUTE_OCN, &ocn) && blob_equal(ocn, holder))
+		view->get_answer(view->arg, name->owner, validation->arena,
+		    &answer);
+	*needs = answer.inherited.len > 0;
+	return pool_rule_has_inside(is_apart, validation, name);
+}
+
+/* Refuse if a name with records needs the block or number. */
+static enum status
+check_records(struct validation *validation, struct write_set_name *top,
+    const struct holder *holder)
+{
+	const struct view *view = validation->env->view;
+	struct owner at = { .len = 0 };
+	enum status status = OK;
+
+	while (status == OK &&
+	    view->next_below(view->arg, write_set_digits(top), owner_blob(&at),
+		&at)) {
+		enum name_kind kind = name_classify(owner_blob(&at)).kind;
+		struct write_set_name *name;
+		bool needs = false;
+		bool is_apart = false;
+		status = validation_charge(validation, top->change, 1);
+		if (status != OK || (kind != NAME_NUMBER && kind != NAME_BLOCK))
+			continue;
+		status = write_set_get(&name, &validation->write_set, owner_blob(&at));
+		if (status == OK && name != top)
+			status = look_inside(&needs, &is_apart, validation, name,
+			    holder->ocn);
+		if (status == OK && needs)
+			return refuse_for(validation, top->change, name->owner,
+			    "needs the block or number around it: release it "
+			    "first");
+		if (is_apart)
+			owner_pass(&at, write_set_digits(name).len);
+	}
+	return status;
+}
+
+static enum status
+refuse_whois(struct validation *validation, struct blob number)
+{
+	struct write_set_name *whois;
+	struct owner owner;
+
+	owner_set(&owner, whois_top);
+	require(owner.len + number.len <= OWNER_MAX);
+	memcpy(owner.bytes + owner.len, number.data, number.len);
+	owner.len = (uint8_t)(owner.len + number.len);
+	enum status status = write_set_get(&whois, &validation->write_set,
+	    owner_blob(&owner));
+	if (status != OK || !write_set_has_explicit(whois))
+		return status;
+	return refuse_for(validation, 0, number,
+	    "has whois data, and no holder without the block: release it "
+	    "first");
+}
+
+static enum status
+refuse_pin(struct validation *validation, struct blob number)
+{
+	struct write_set_name *pin;
+	struct owner owner;
+
+	pin_owner(&owner, number);
+	enum status status = write_set_get(&pin, &validation->write_set,
+	    owner_blob(&owner));
+	if (status != OK || !write_set_has_explicit(pin))
+		return status;
+	return refuse_for(validation, 0, number,
+	    "has a PIN or port code, and no holder without the block: release "
+	    "it first");
+}
+
+enum status
+release_rule_check(struct validation *validation, struct write_set_name *name,
+    const struct holder *holder)
+{
+	bool has_inside;
+
+	require(holder->ocn.len > 0);
+	enum status status = pool_rule_has_inside(&has_inside, validation, name);
+	if (status != OK || !has_inside)
+		return status;
+	if (write_set_class(name)->kind == NAME_BLOCK &&
+	    write_set_has_type(name, TYPE_NAPTR) && !validation->forces)
+		return refuse_for(validation, name->change, name->owner,
+		    "it routes calls: insist if that is meant (--force, or the "
+		    "prerequisite _force)");
+	status = check_records(validation, name, holder);
+	if (status == OK)
+		status = private_names_each_whois(validation, name,
+		    refuse_whois);
+	if (status == OK)
+		status = private_names_each_pin(validation, name, refuse_pin);
+	if (status == ERR_REFUSED)
+		validation->out->at = name->change;
+	return status;
+}
+
+enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner name */
+
+/* Whether a name strictly below `name` is a longer number or a block, or below
+ * one, and so does not belong to it. Digits after the 15th are no number. */
+static bool
+is_apart(struct write_set_name *name, struct blob below)
+{
+	const struct name_class *class = write_set_class(name);
+
+	require(below.len > name->owner.len &&
+	    owner_is_at_or_below(below, name->owner));
+	if (class->kind != NAME_NUMBER)
+		return false;
+	uint8_t label_len = below.data[name->owner.len];
+	uint8_t first = below.data[name->owner.len + 1];
+	return label_len == 1 &&
+	    (first == '*' ||
+		(first >= '0' && first <= '9' &&
+		    tn_count(class->tn) < TN_DIGITS_MAX));
+}
+
+enum status
+release_each_below(struct validation *validation, struct write_set_name *name,
+    void (*visit)(struct validation *validation, struct write_set_name *below))
+{
+	const struct view *view = validation->env->view;
+	struct owner at = { .len = 0 };
+
+	while (view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
+		struct write_set_name *below;
+		enum status status = validation_charge(validation, name->change,
+		    1);
+		if (status != OK)
+			return status;
+		if (is_apart(name, owner_blob(&at))) {
+			owner_pass(&at, name->owner.len + LABEL_ONE);
+			continue;
+		}
+		status = write_set_get(&below, &validation->write_set, owner_blob(&at));
+		if (status != OK)
+			return status;
+		visit(validation, below);
+	}
+	return OK;
+}
+
+static void
+clear(struct validation *validation, struct write_set_name *below)
+{
+	write_set_clear(&validation->write_set, below);
+}
+
+static enum status
+clear_whois(struct validation *validation, struct blob number)
+{
+	struct write_set_name *whois;
+	uint8_t owner[OWNER_MAX] = { 1, 'w' };
+
+	require(number.len + 2 <= sizeof owner);
+	memcpy(owner + 2, number.data, number.len);
+	enum status status = write_set_get(&whois, &validation->write_set,
+	    (struct blob){ .data = owner, .len = number.len + 2 });
+	if (status == OK)
+		clear(validation, whois);
+	return status;
+}
+
+static enum status
+clear_private(struct validation *validation, struct blob number)
+{
+	enum status status = clear_whois(validation, number);
+
+	return status == OK ? pin_rule_forget(validation, number) : status;
+}
+
+/* Remove all data of a number or block. For a block, do the same at the numbers
+ * that had no other holder. */
+static enum status
+forget(struct validation *validation, struct write_set_name *name)
+{
+	clear(validation, name);
+	enum status status = clear_private(validation, name->owner);
+	if (status == OK)
+		status = release_each_below(validation, name, clear);
+	if (status != OK || write_set_class(name)->kind != NAME_BLOCK)
+		return status;
+	status = private_names_each_whois(validation, name, clear_whois);
+	return status == OK ?
+	    private_names_each_pin(validation, name, pin_rule_forget) :
+	    status;
+}
+
+/* Whether the name is a smaller block inside a block of its holder. */
+static enum status
+is_part(bool *out, struct validation *validation, struct write_set_name *name,
+    const struct holder *holder)
+{
+	struct holder around;
+
+	*out = false;
+	if (write_set_class(name)->kind != NAME_BLOCK)
+		return OK;
+	enum status status = holder_find_around(&around, &validation->write_set,
+	    name, NOW);
+	*out = holder_is(&around, holder->ocn);
+	return status;
+}
+
+/* Release a name that the client may release. */
+static enum status
+release(struct validation *validation, struct write_set_name *name,
+    const struct holder *holder)
+{
+	char date[DATE_TEXT];
+	unsigned days;
+	bool is_smaller;
+
+	enum status status = pool_rule_length(validation, name->change,
+	    name->owner);
+	if (status == OK)
+		status = is_part(&is_smaller, validation, name, holder);
+	if (status != OK)
+		return status;
+	if (is_smaller) { /* the larger block answers there again */
+		clear(validation, name);
+		return clear_private(validation, name->owner);
+	}
+	status = release_rule_check(validation, name, holder);
+	if (status == OK)
+		status = pool_rule_aging(&days, validation,
+		    write_set_class(name)->tn);
+	if (status != OK)
+		return status;
+	if (days == 0)
+		return forget(validation, name);
+	date_format(date, validation->env->now_ms + days * DAY_MS);
+	return aging_begin(validation, name, holder->ocn, blob_of_text(date));
+}
+
+enum status
+release_apply(struct validation *validation, struct write_set_name *name)
+{
+	enum name_kind kind = write_set_class(name)->kind;
+	struct holder before;
+	struct holder now;
+
+	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find(&now, &validation->write_set, name, NOW);
+	if (status != OK)
+		return status;
+	if (now.ages)
+		return aging_refuse(validation, name->change, name->owner);
+	bool is_its = validation_overrules(validation) ||
+	    validation_acts_for(validation, before.ocn);
+	if (!is_its) {
+		/* Take nothing away below a name that the carrier did not hold.
+		 * carrier_check decides about the name itself. */
+		clear(validation, name);
+		return clear_private(validation, name->owner);
+	}
+	if (now.ocn.len > 0)
+		return release(validation, name, &now);
+	if (!write_set_has_explicit(name) && !validation_forces(validation))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_NOT_ALLOCATED, name->owner, "nobody holds it");
+	return forget(validation, name); /* only the authority's own records */
+}
+
+enum status
+release_reinstate(struct validation *validation, struct write_set_name *name)
+{
+	struct holder last;
+
+	enum status status = holder_find(&last, &validation->write_set, name, NOW);
+	if (status != OK)
+		return status;
+	if (!last.ages || !last.is_own)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_NOT_ALLOCATED, name->owner,
+		    "it does not rest, so there is nothing to restore");
+	status = aging_find_last(&last, validation, name);
+	if (status != OK)
+		return status;
+	if (!validation_overrules(validation) &&
+	    !validation_acts_for(validation, last.ocn))
+		return aging_refuse(validation, name->change, name->owner);
+	return aging_cancel(validation, name);
+}
+
+enum status
+release_import_aging(struct validation *validation, struct write_set_name *name,
+    struct blob date)
+{
+	struct blob nobody = { .data = NULL };
+	struct blob until;
+
+	if (!date_is_valid(date)) /* the rest would have no end */
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "aging-until= has the day on which the rest is over, such as "
+		    "2027-02-18");
+	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &until) &&
+	    blob_equal(until, date))
+		return OK;
+	if (validation_overrules(validation) && !write_set_has_explicit(name))
+		return aging_begin(validation, name, nobody, date);
+	return validation_refuse_name(validation, name->change, ERROR_CODE_AGING,
+	    name->owner,
+	    "only the registry writes aging-until=; a release begins with "
+	    "status=released");
+}
+
+enum status
+release_end_aging(struct validation *validation, struct write_set_name *name,
+    size_t at, struct blob date)
+{
+	char today[DATE_TEXT];
+	struct blob until;
+
+	date_format(today, validation->env->now_ms);
+	if (!attribute_now(name, ATTRIBUTE_AGING_UNTIL, &until) ||
+	    !blob_equal(until, date))
+		return OK; /* deleting what is absent succeeds */
+	bool is_over = !date_is_valid(date) ||
+	    memcmp(date.data, today, DATE_LEN) <= 0;
+	if (!validation_overrules(validation) ||
+	    (!is_over && !validation->forces))
+		return aging_refuse(validation, at, name->owner);
+	enum status status = aging_drop(validation, name);
+	return status == OK ? forget(validation, name) : status;
+}

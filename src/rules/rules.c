@@ -1,0 +1,417 @@
+/*
+ * The steps of the judge in their order (rules.h), and the part of the
+ * changeset that comes of them. The engine thread calls this.
+ */
+#include "rules/rules.h"
+
+#include "base/check.h"
+#include "rules/authority_rule.h"
+#include "rules/carrier_rule.h"
+#include "rules/change.h"
+#include "rules/delegation.h"
+#include "rules/events.h"
+#include "rules/implied_changes.h"
+#include "rules/validation.h"
+#include "rules/key_rule.h"
+#include "rules/pool_rule.h"
+#include "rules/lock_rule.h"
+#include "rules/pin_rule.h"
+#include "rules/port.h"
+#include "rules/prereq.h"
+#include "rules/prescan.h"
+#include "rules/registrar_rule.h"
+#include "rules/secrets_rule.h"
+#include "rules/quota_rule.h"
+#include "rules/signing_rule.h"
+#include "rules/subscriber_rule.h"
+#include "model/signing.h"
+#include "model/semantic_check.h"
+
+#include <string.h>
+
+/* --- steps */
+
+/* A byte-identical copy of a request gets the result of the first one. */
+static enum status
+check_cached_reply(struct validation *validation)
+{
+	const struct reply_cache_view *reply_cache = &validation->env->reply_cache;
+	struct outcome *out = validation->out;
+	struct cached_reply cached_reply;
+
+	if (validation->request->time_signed_s == 0 || reply_cache->find == NULL ||
+	    !reply_cache->find(reply_cache->arg, &out->transaction.cached_reply, &cached_reply,
+		&out->slot))
+		return OK;
+	out->validated = VALIDATED_REPEAT;
+	if (cached_reply.rcode == 0)
+		return ERR_REFUSED; /* the first copy was done: end here */
+	return validation_refuse(validation, 0, (enum error_code)cached_reply.error_code, "%s",
+	    error_code_text((enum error_code)cached_reply.error_code));
+}
+
+/* RFC 8945 5.2.3: the time signed must be within the fudge of our time. The
+ * slot's time counts, so that every registrar would decide the same. */
+static enum status
+check_time(struct validation *validation)
+{
+	const struct request *request = validation->request;
+	uint64_t now_s = validation->env->now_ms / 1000;
+	uint64_t signed_s = request->time_signed_s;
+	uint64_t fudge_s = request->fudge_s < FUDGE_MAX_S ? request->fudge_s :
+							    FUDGE_MAX_S;
+
+	if (signed_s == 0)
+		return OK;
+	uint64_t off_s = signed_s > now_s ? signed_s - now_s : now_s - signed_s;
+	if (off_s <= fudge_s)
+		return OK;
+	validation->out->validated = VALIDATED_LATE;
+	return validation_refuse(validation, 0, ERROR_CODE_BAD_TIME,
+	    "signed %llu s %s, and %u s are allowed", (unsigned long long)off_s,
+	    signed_s > now_s ? "ahead" : "ago", (unsigned)fudge_s);
+}
+
+/* Prepare the look-ups of pools and holders. */
+static enum status
+read_pools(struct validation *validation)
+{
+	lengths_begin(&validation->write_set, validation->request);
+	return OK;
+}
+
+static enum status
+check_role(struct validation *validation)
+{
+	if (validation->may == KEY_MAY_READ)
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+		    "this key may only read");
+	switch (validation->request->actor.role) {
+	case ROLE_AUTHORITY:
+	case ROLE_REGISTRAR:
+	case ROLE_CARRIER:
+		return OK;
+	case ROLE_NONE:
+		if (subscriber_rule_is_subscriber(validation))
+			return OK;
+		break;
+	case ROLE_TRANSFER:
+		break;
+	}
+	return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+	    "this key may only read");
+}
+
+_Static_assert(CHANGESET_HEADER_MAX + 2 * NODE_LEN_MAX < CHANGESET_MAX,
+    "all records of a name can be replaced at once");
+
+/* Refuse an RRset that grows beyond what a message holds: nobody could ask for
+ * it, and BIND as a secondary would stop. */
+static enum status
+check_rrsets(struct validation *validation, const struct write_set_name *name)
+{
+	struct rrset now;
+
+	for (struct blob rest = name->now.rrsets; rrset_next(&rest, &now);) {
+		size_t len = rrset_sent_len(&now);
+		if (len <= RRSET_SENT_MAX)
+			continue;
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_LIMIT, name->owner,
+		    "%zu bytes of records of one type, but a message has space "
+		    "for %d",
+		    len, RRSET_SENT_MAX);
+	}
+	return OK;
+}
+
+/* Encode the names of the write set, and sort them: no later step changes a name,
+ * and events and changes are in owner order. A name above NODE_LEN_MAX could
+ * not be deleted in one slot, nor copied to a registrar that joins. */
+static enum status
+encode_names(struct validation *validation)
+{
+	enum status status = write_set_encode_all(&validation->write_set);
+
+	if (status != OK)
+		return status;
+	validation->write_set.names = write_set_sort(validation->write_set.names);
+	for (const struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		if (name->now.rrsets.len > NODE_LEN_MAX)
+			return validation_refuse_name(validation, name->change,
+			    ERROR_CODE_LIMIT, name->owner,
+			    "%zu bytes of records, more than %d",
+			    name->now.rrsets.len, NODE_LEN_MAX);
+		/* no message carries a private name, such as that of a rest */
+		if (name->is_written &&
+		    owner_scope(name->owner) != SCOPE_PRIVATE &&
+		    (status = check_rrsets(validation, name)) != OK)
+			return status;
+	}
+	return OK;
+}
+
+/* --- the part of the changeset */
+
+static bool
+is_changed(const struct write_set_name *name)
+{
+	return !blob_equal(name->before.rrsets, name->now.rrsets);
+}
+
+/* The other registrars would not accept such a change. */
+static enum status
+check_semantics(struct validation *validation)
+{
+	for (const struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		if (!is_changed(name))
+			continue;
+		const char *fault = semantic_check(name->owner, &name->before,
+		    &name->now);
+		if (fault != NULL)
+			return validation_refuse_name(validation, name->change,
+			    ERROR_CODE_INVALID_VALUE, name->owner, "%s", fault);
+	}
+	return OK;
+}
+
+static struct name_change
+change_of(struct validation *validation, const struct write_set_name *name)
+{
+	struct name_change change = {
+		.owner = name->owner,
+	};
+
+	require(is_changed(name));
+	if (name->before.rrsets.len == 0)
+		change.added = name->now.rrsets;
+	else if (name->now.rrsets.len == 0)
+		change.removed = name->before.rrsets;
+	else
+		rrsets_diff(validation->arena, name->before.rrsets,
+		    name->now.rrsets, &change.removed, &change.added);
+	ensure(change.removed.len + change.added.len > 0);
+	return change;
+}
+
+/* Put the names that differ into the part. */
+static enum status
+transaction_fill(struct validation *validation)
+{
+	const struct write_set_name *first = validation->write_set.names;
+	struct outcome *out = validation->out;
+	size_t n = 0;
+
+	for (const struct write_set_name *name = first; name != NULL;
+	     name = name->next)
+		n += is_changed(name);
+	struct name_change *changes = arena_alloc(validation->arena,
+	    n * sizeof *changes);
+	size_t i = 0;
+	for (const struct write_set_name *name = first; name != NULL;
+	     name = name->next) {
+		if (!is_changed(name))
+			continue;
+		changes[i++] = change_of(validation, name);
+		if (owner_scope(name->owner) == SCOPE_PUBLIC)
+			out->is_public = true;
+		/* the signatures change */
+		if (blob_equal(name->owner, signing_owner))
+			out->is_public = true;
+	}
+	ensure(i == n);
+	out->transaction.changes = changes;
+	out->transaction.n_changes = n;
+	out->transaction.events = events_of(validation, true);
+	size_t len = CHANGESET_HEADER_MAX + transaction_len(&out->transaction);
+	if (len <= CHANGESET_MAX)
+		return OK;
+	return validation_refuse(validation, 0, ERROR_CODE_TOO_LARGE,
+	    "%zu bytes of changes at %zu names, more than %d: send fewer "
+	    "changes at once, or port smaller blocks one after the other",
+	    len, n, CHANGESET_MAX);
+}
+
+/* Leave nothing of a refused request but its wrong PINs: their counters, and
+ * the events about them. */
+static void
+transaction_reduce(struct validation *validation)
+{
+	struct outcome *out = validation->out;
+	size_t n = 0;
+
+	for (const struct kept_attempts *kept = validation->kept_attempts;
+	     kept != NULL; kept = kept->next)
+		n++;
+	struct name_change *changes = arena_alloc(validation->arena,
+	    n * sizeof *changes);
+	n = 0;
+	for (const struct kept_attempts *kept = validation->kept_attempts;
+	     kept != NULL; kept = kept->next) {
+		/* R1: a refused request changes no public or whois record */
+		ensure(owner_scope(kept->attempts->owner) == SCOPE_PRIVATE);
+		kept->attempts->now = kept->node;
+		if (is_changed(kept->attempts))
+			changes[n++] = change_of(validation, kept->attempts);
+	}
+	out->transaction.changes = changes;
+	out->transaction.n_changes = n;
+	out->transaction.events = events_of(validation, false);
+	out->serial_wanted = 0;
+	out->is_public = false;
+	out->is_dry = false;
+}
+
+/* --- one request */
+
+/*
+ * Check these rules after each step:
+ * - A request goes on as long as no step has said anything against it, and
+ *   within the work that it may cause (M12).
+ * - One that ends here has a result that no client takes for success, unless
+ *   its first copy was done (R1, R7).
+ */
+static void
+ensure_between_steps(const struct validation *validation, enum status status)
+{
+	const struct outcome *out = validation->out;
+
+	if (status == OK) {
+		ensure(out->error_code == ERROR_CODE_NONE && out->rcode == 0);
+		ensure(out->validated == VALIDATED);
+		ensure(validation->work <= WORK_MAX);
+	} else if (status == ERR_REFUSED && out->validated != VALIDATED_REPEAT) {
+		ensure(out->error_code != ERROR_CODE_NONE && out->rcode != 0);
+	}
+}
+
+static enum status
+validate(struct validation *validation)
+{
+	static enum status (*const steps[])(struct validation * validation) = {
+		key_rule_actor,
+		check_cached_reply,
+		check_time,
+		check_role,
+		lock_rule_actor,
+		read_pools,
+		prereq_permit,
+		pin_rule_verdicts,
+		prereq_check,
+		prescan_check,
+		carrier_permit,
+		change_apply,
+		key_rule_cascade,
+		lock_rule_check,
+		port_apply,
+		implied_changes_apply,
+		pin_rule_check,
+		carrier_check,
+		authority_check,
+		delegation_check,
+		dname_rule_check,
+		quota_rule_apply,
+		registrar_rule_apply,
+		signing_rule_apply,
+		encode_names,
+		key_rule_records,
+		secrets_rule_check,
+		route_rule_check,
+		check_semantics,
+		events_collect,
+		events_permit,
+	};
+
+	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+		enum status status = steps[i](validation);
+		/* the registry cannot add a record of its own to a name */
+		if (status == ERR_FULL)
+			status = validation_refuse(validation, 0, ERROR_CODE_LIMIT,
+			    "a name would have too many records");
+		ensure_between_steps(validation, status);
+		if (status != OK)
+			return status;
+	}
+	return validation->out->is_dry ? OK : transaction_fill(validation);
+}
+
+enum status
+rules_validate(struct arena *arena, const struct rules_env *env,
+    const struct request *request, struct outcome *out)
+{
+	struct validation validation = {
+		.arena = arena,
+		.env = env,
+		.request = request,
+		.out = out,
+		.serial = env->view->serial,
+	};
+
+	require(env->apex != NULL);
+	*out = (struct outcome){ .error_code = ERROR_CODE_NONE,
+		.transaction = { .channel = request->channel,
+		    .actor = request->actor,
+		    .cached_reply = { .id = request->id,
+			.time_signed_s = request->time_signed_s } } };
+	write_set_init(&validation.write_set, arena, env->view,
+	    request->n_changes + request->n_prereqs);
+	enum status status = validate(&validation);
+	if (status == ERR_REFUSED) {
+		transaction_reduce(&validation);
+		status = OK;
+	} else if (out->is_dry) {
+		out->serial_wanted = 0;
+	} else if (out->serial_wanted != 0) {
+		out->is_public = true;
+	}
+	ensure(!out->is_dry || out->transaction.n_changes == 0);
+	out->work = request->n_prereqs + request->n_changes +
+	    validation.write_set.n_names + validation.work;
+	out->transaction.cached_reply.rcode = out->rcode;
+	out->transaction.cached_reply.error_code = (uint16_t)out->error_code;
+	return status;
+}
+
+/* The format of rules.h. Any thread may call this. */
+
+void
+reason_write(struct writer *w, const struct reason *reason)
+{
+	size_t len = strlen(reason->text);
+
+	require(len < REASON_CAP); /* the reader has no more space */
+	write_u16(w, (uint16_t)len);
+	write_bytes(w, reason->text, len);
+}
+
+void
+reason_read(struct reader *r, struct reason *out)
+{
+	size_t len = read_u16(r);
+	const uint8_t *text = reader_advance(r, len);
+
+	out->text[0] = '\0';
+	if (text != NULL)
+		reason_set(out, "%.*s", (int)len, (const char *)text);
+}
+
+void
+warnings_write(struct writer *w, const struct warning *warnings, size_t n)
+{
+	require(n <= OUTCOME_WARNINGS_MAX);
+	for (size_t i = 0; i < n; i++) {
+		write_u32(w, (uint32_t)warnings[i].change);
+		reason_write(w, &warnings[i].reason);
+	}
+}
+
+void
+warnings_read(struct reader *r, struct warning *out, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		out[i].change = read_u32(r);
+		reason_read(r, &out[i].reason);
+	}
+}

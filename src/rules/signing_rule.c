@@ -1,0 +1,191 @@
+/* The rules of signing_rule.h. The engine thread calls this. */
+#include "rules/signing_rule.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/rollover_schedule.h"
+
+/* Registrars answer below these names themselves, without signatures. Only a
+ * zone cut makes resolvers accept that. */
+static const char *const own_cuts[] = { "\1w", "\1h", "\4free" };
+
+enum { OWN_CUTS = sizeof own_cuts / sizeof own_cuts[0] };
+
+static bool
+is_own_cut(struct blob owner)
+{
+	for (size_t i = 0; i < OWN_CUTS; i++) {
+		if (blob_is(owner, own_cuts[i]))
+			return true;
+	}
+	return false;
+}
+
+static bool
+had_type(const struct write_set_name *name, uint16_t type)
+{
+	struct rrset rrset;
+
+	return rrset_find(name->before.rrsets, type, &rrset);
+}
+
+/* Reason why the name may not have its DS records, or NULL. */
+static const char *
+ds_error(struct validation *validation, struct write_set_name *name)
+{
+	if (!name->is_named || !write_set_has_type(name, TYPE_DS))
+		return NULL;
+	bool is_added = false;
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
+	    TYPE_DS);
+	for (const struct write_set_record *record = set != NULL ? set->records :
+							       NULL;
+	     record != NULL; record = record->next)
+		is_added = is_added || record->is_added;
+	if (is_added && name->owner.len == 0)
+		return "the DS of the zone belongs in the parent zone";
+	if (is_added && is_own_cut(name->owner))
+		return "DS: the answers below this name are not signed";
+	if (!write_set_has_type(name, TYPE_NS) &&
+	    (is_added || had_type(name, TYPE_NS)))
+		return "DS stands only beside NS: add and delete them together";
+	return NULL;
+}
+
+/* Refuse a signed zone in which one of own_cuts is no zone cut. */
+static enum status
+check_own_cuts(struct validation *validation)
+{
+	struct write_set_name *name;
+
+	for (size_t i = 0; i < OWN_CUTS; i++) {
+		enum status status = write_set_get(&name, &validation->write_set,
+		    blob_of_text(own_cuts[i]));
+		if (status != OK)
+			return status;
+		if (!write_set_has_type(name, TYPE_NS))
+			return validation_refuse_name(validation,
+			    name->is_named ? name->change : 0, ERROR_CODE_DNSSEC,
+			    name->owner,
+			    "needs an NS record in a signed zone, or resolvers "
+			    "reject the answers below it: add one first");
+	}
+	return OK;
+}
+
+static enum status
+put(struct validation *validation, struct write_set_name *apex, uint16_t type,
+    const uint8_t *rdata, size_t len)
+{
+	const struct record record = { .type = type,
+		.ttl = SIGNING_KEY_TTL_S,
+		.rdata = { arena_copy(validation->arena, rdata, len), len } };
+
+	return write_set_put(&validation->write_set, apex, &record);
+}
+
+/* Make DNSKEY, and CDS and CDNSKEY (RFC 7344 3, RFC 8078 4). */
+static enum status
+publish_keys(struct validation *validation, const struct signing *signing)
+{
+	static const uint8_t no_ds[] = { 0, 0, 0, 0, 0 };
+	static const uint8_t no_key[] = { 0, 0, 3, 0, 0 };
+	uint8_t dnskey[SIGNING_DNSKEY_LEN];
+	uint8_t ds[SIGNING_DS_LEN];
+	struct write_set_name *apex;
+
+	enum status status = write_set_get(&apex, &validation->write_set,
+	    (struct blob){ .data = NULL });
+	if (status != OK)
+		return status;
+	write_set_remove_type(&validation->write_set, apex, TYPE_DNSKEY);
+	write_set_remove_type(&validation->write_set, apex, TYPE_CDS);
+	write_set_remove_type(&validation->write_set, apex, TYPE_CDNSKEY);
+	for (unsigned i = 0; i < signing->n_keys && status == OK; i++) {
+		const struct signing_key *key = &signing->keys[i];
+		signing_dnskey(dnskey, key);
+		signing_ds(ds, key);
+		status = put(validation, apex, TYPE_DNSKEY, dnskey,
+		    sizeof dnskey);
+		if (status != OK || key != rollover_parent_key(signing))
+			continue;
+		status = put(validation, apex, TYPE_CDS, ds, sizeof ds);
+		if (status == OK)
+			status = put(validation, apex, TYPE_CDNSKEY, dnskey,
+			    sizeof dnskey);
+	}
+	if (status != OK || !signing->is_leaving)
+		return status;
+	status = put(validation, apex, TYPE_CDS, no_ds, sizeof no_ds);
+	return status != OK ?
+	    status :
+	    put(validation, apex, TYPE_CDNSKEY, no_key, sizeof no_key);
+}
+
+/* Carry out the request's order, and put the new state in its place. */
+static enum status
+obey(struct validation *validation, struct write_set_name *name,
+    struct signing *signing)
+{
+	const struct request_rr *rr = &validation->request->changes[0];
+	struct signing_order order;
+	struct reason reason;
+
+	if (validation->request->n_changes != 1 || rr->rclass != CLASS_IN ||
+	    rr->type != TYPE_SIGNING_ORDER ||
+	    !signing_order_read(&order, rr->rdata))
+		return validation_refuse(validation, name->change, ERROR_CODE_DNSSEC,
+		    "only 'e164ctl dnssec' changes the keys of the zone");
+	if (rollover_apply(signing, &order,
+		signing_tick_at(validation->env->now_ms), &reason) != OK)
+		return validation_refuse(validation, 0, ERROR_CODE_DNSSEC, "%s",
+		    reason.text);
+	enum status status = order.verb == SIGNING_ENABLE ?
+	    check_own_cuts(validation) :
+	    OK;
+	if (status != OK)
+		return status;
+	write_set_clear(&validation->write_set, name);
+	if (signing->n_keys == 0)
+		return OK;
+	const struct record record = { .type = TYPE_SIGNING_RECORD,
+		.rdata = signing_encode(validation->arena, signing) };
+	return write_set_put(&validation->write_set, name, &record);
+}
+
+enum status
+signing_rule_apply(struct validation *validation)
+{
+	struct write_set_name *name;
+	struct signing signing;
+	bool is_concerned = false;
+	bool loses_cut = false;
+
+	for (name = validation->write_set.names; name != NULL; name = name->next) {
+		const char *fault = ds_error(validation, name);
+		if (fault != NULL)
+			return validation_refuse_name(validation, name->change,
+			    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "%s", fault);
+		if (name->is_named &&
+		    (name->owner.len == 0 ||
+			blob_equal(name->owner, signing_owner)))
+			is_concerned = true;
+		if (name->is_named && is_own_cut(name->owner) &&
+		    had_type(name, TYPE_NS) && !write_set_has_type(name, TYPE_NS))
+			loses_cut = true;
+	}
+	if (!is_concerned && !loses_cut)
+		return OK;
+	enum status status = write_set_get(&name, &validation->write_set, signing_owner);
+	if (status != OK)
+		return status;
+	if (!signing_read(&signing, name->before.rrsets))
+		return ERR_CORRUPT; /* model/semantic_check.h lets none in */
+	if (name->is_named)
+		status = obey(validation, name, &signing);
+	else if (signing.n_keys == 0)
+		return OK;
+	else if (loses_cut)
+		return check_own_cuts(validation);
+	return status == OK ? publish_keys(validation, &signing) : status;
+}

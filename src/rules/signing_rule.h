@@ -1,0 +1,15 @@
+/*
+ * The rules of DNSSEC. Only an order changes the keys and the signing clock
+ * (model/signing.h), and DNSKEY, CDS and CDNSKEY at the apex follow from
+ * these: a request that deletes them leaves them as they are. A DS record
+ * stands only at a delegation (RFC 4035 2.4). The engine thread calls this.
+ */
+#ifndef RULES_SIGNING_RULE_H
+#define RULES_SIGNING_RULE_H
+
+#include "rules/validation.h"
+
+/* Check and apply the rules, after change_apply. @return see validation.h. */
+MUST_CHECK enum status signing_rule_apply(struct validation *validation);
+
+#endif

@@ -1,0 +1,63 @@
+/* The rules of subscriber_rule.h. The engine thread calls this. */
+#include "rules/subscriber_rule.h"
+
+#include "dns/rdata.h"
+#include "model/attribute.h"
+
+bool
+subscriber_rule_is_subscriber(const struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	return request->actor.role == ROLE_NONE &&
+	    request->channel == CHANNEL_UPDATE && request->n_verdicts > 0;
+}
+
+/* Whether the change is about this attribute. A user may also delete it. */
+static bool
+is_attribute(const struct request_rr *rr, enum attribute_id id)
+{
+	struct blob value;
+
+	return rr->type == TYPE_TXT && rr->rclass != CLASS_ANY &&
+	    attribute_is(rr->rdata, id, &value);
+}
+
+bool
+subscriber_rule_allows(const struct request_rr *rr, struct blob *number)
+{
+	enum name_kind kind = name_classify(rr->owner).kind;
+
+	*number = rr->owner;
+	switch (kind) {
+	case NAME_NUMBER:
+		return rr->rclass == CLASS_IN &&
+		    is_attribute(rr, ATTRIBUTE_LOCK);
+	case NAME_WHOIS_NUMBER:
+		number->data += whois_top.len;
+		number->len -= whois_top.len;
+		return is_attribute(rr, ATTRIBUTE_CONTACT);
+	case NAME_PIN:
+	case NAME_CODE:
+		*number = owner_parent(rr->owner);
+		return rr->rclass == CLASS_IN || kind == NAME_CODE;
+	default:
+		return false;
+	}
+}
+
+enum status
+subscriber_rule_permit(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	for (size_t i = 0; i < request->n_changes; i++) {
+		const struct request_rr *rr = &request->changes[i];
+		struct blob number;
+		if (!subscriber_rule_allows(rr, &number) ||
+		    !validation_has_pin(validation, number))
+			return validation_refuse_name(validation, i,
+			    ERROR_CODE_NOT_AUTHORISED, rr->owner, SUBSCRIBER_RULE_TEXT);
+	}
+	return OK;
+}

@@ -1,0 +1,189 @@
+/*
+ * Refusals, warnings and the bound on work while one request is judged. The
+ * engine thread calls this.
+ */
+#include "rules/validation.h"
+
+#include "base/check.h"
+#include "rules/holder.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+/* @param name NULL: the reason is about no single name. */
+__attribute__((format(printf, 5, 0))) static enum status
+refuse(struct validation *validation, size_t at, enum error_code error_code,
+    const struct blob *name, const char *format, va_list args)
+{
+	struct outcome *out = validation->out;
+	struct reason reason;
+
+	const struct request *request = validation->request;
+
+	require(error_code != ERROR_CODE_NONE); /* which would mean success */
+	require(at == 0 || at < request->n_prereqs || at < request->n_changes);
+	out->error_code = error_code;
+	out->rcode = error_code_rcode(error_code);
+	out->at = at;
+	reason_vset(&reason, format, args);
+	if (name == NULL)
+		out->reason = reason;
+	else
+		reason_set(&out->reason, "%s: %s",
+		    validation_name(validation, *name), reason.text);
+	return ERR_REFUSED;
+}
+
+enum status
+validation_refuse(struct validation *validation, size_t at, enum error_code error_code,
+    const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	enum status status = refuse(validation, at, error_code, NULL, format, args);
+	va_end(args);
+	return status;
+}
+
+enum status
+validation_refuse_name(struct validation *validation, size_t at, enum error_code error_code,
+    struct blob name, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	enum status status = refuse(validation, at, error_code, &name, format, args);
+	va_end(args);
+	return status;
+}
+
+/* An import of a million lines may have as many warnings: all are counted, and
+ * only those that are kept cost text. */
+__attribute__((format(printf, 4, 0))) static void
+warn(struct validation *validation, size_t at, struct blob name,
+    const char *format, va_list args)
+{
+	struct outcome *out = validation->out;
+
+	require(at < validation->request->n_changes);
+	if (out->n_warnings++ >= OUTCOME_WARNINGS_MAX)
+		return;
+	struct warning *warning = &out->warnings[out->n_warnings - 1];
+	struct reason reason;
+	reason_vset(&reason, format, args);
+	warning->change = at;
+	reason_set(&warning->reason, "%s: %s", validation_name(validation, name),
+	    reason.text);
+}
+
+void
+validation_warn(struct validation *validation, size_t at, struct blob name,
+    const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	warn(validation, at, name, format, args);
+	va_end(args);
+}
+
+enum status
+validation_object(struct validation *validation, size_t at, enum error_code error_code,
+    struct blob name, const char *format, ...)
+{
+	enum status status = OK;
+	va_list args;
+
+	va_start(args, format);
+	if (validation_overrules(validation) && validation_forces(validation))
+		warn(validation, at, name, format, args);
+	else
+		status = refuse(validation, at, error_code, &name, format, args);
+	va_end(args);
+	if (status != OK && validation_overrules(validation)) {
+		struct reason why = validation->out->reason;
+		reason_set(&validation->out->reason,
+		    "%s; the authority may insist (--force)", why.text);
+	}
+	return status;
+}
+
+enum status
+validation_charge(struct validation *validation, size_t at, size_t work)
+{
+	validation->work += work;
+	if (validation->work <= WORK_MAX)
+		return OK;
+	return validation_refuse(validation, at, ERROR_CODE_TOO_LARGE,
+	    "too much work for one request: at most %d names may lie below "
+	    "what it changes, or %d with whois data or a PIN, and the patterns "
+	    "of NAPTR records at blocks count, too. Send fewer changes at once",
+	    WORK_MAX, WORK_MAX / WORK_PRIVATE_NAME);
+}
+
+bool
+validation_acts_for(struct validation *validation, struct blob ocn)
+{
+	struct blob own = validation_ocn(validation);
+	struct write_set_name *carrier;
+	struct blob successor;
+
+	if (own.len == 0 || !ocn_is_valid(ocn))
+		return false;
+	if (blob_equal(own, ocn))
+		return true;
+	const struct owner owner = ocn_owner(ocn);
+	if (write_set_get(&carrier, &validation->write_set, owner_blob(&owner)) != OK ||
+	    !attribute_before(carrier, ATTRIBUTE_SUCCESSOR, &successor) ||
+	    !blob_equal(successor, own))
+		return false;
+	validation->predecessor = write_set_class(carrier)->ocn;
+	return true;
+}
+
+const char *
+validation_name(struct validation *validation, struct blob owner)
+{
+	return owner_describe(arena_alloc(validation->arena, NAME_TEXT_MAX),
+	    owner, validation->env->apex);
+}
+
+const struct pin_verdict *
+validation_verdict(const struct validation *validation, struct blob number)
+{
+	const struct request *request = validation->request;
+
+	for (size_t i = 0; i < request->n_verdicts; i++) {
+		if (blob_equal(request->verdicts[i].number, number))
+			return &request->verdicts[i];
+	}
+	return NULL;
+}
+
+/* Whether a verdict about the number is about a port code, or about a PIN. */
+static bool
+has_verdict(const struct validation *validation, struct blob number, bool is_code)
+{
+	const struct request *request = validation->request;
+
+	for (size_t i = 0; i < request->n_verdicts; i++) {
+		const struct pin_verdict *verdict = &request->verdicts[i];
+		if (blob_equal(verdict->number, number) &&
+		    (verdict->finding == PIN_IS_CODE) == is_code)
+			return true;
+	}
+	return false;
+}
+
+bool
+validation_has_pin(const struct validation *validation, struct blob number)
+{
+	return has_verdict(validation, number, false);
+}
+
+bool
+validation_has_code(const struct validation *validation, struct blob number)
+{
+	return has_verdict(validation, number, true);
+}

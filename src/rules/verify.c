@@ -1,0 +1,110 @@
+/*
+ * Applies the parts of a changeset to one write set, and compares their events with
+ * those that events_derive finds. The engine thread calls this.
+ */
+#include "rules/verify.h"
+
+#include "rules/events.h"
+#include "rules/pool_rule.h"
+#include "model/semantic_check.h"
+
+#include <string.h>
+
+static const char unreadable[] = "our own state cannot be read";
+
+/* Read the next event that follows from records. */
+static bool
+next_derived(struct event_reader *reader, struct history_event *out)
+{
+	do {
+		if (!events_next(reader, out))
+			return false;
+	} while (out->kind == EVENT_PIN_WRONG);
+	if (out->kind == EVENT_PORTED)
+		out->detail.len = 0; /* the proof */
+	return true;
+}
+
+static bool
+are_same_events(struct blob ours, struct blob theirs)
+{
+	struct event_reader a;
+	struct event_reader b;
+	struct history_event x;
+	struct history_event y;
+
+	if (blob_equal(ours, theirs))
+		return true;
+	events_begin(&a, ours);
+	events_begin(&b, theirs);
+	while (next_derived(&a, &x)) {
+		if (!next_derived(&b, &y) || !history_event_is_alike(&x, &y) ||
+		    tn_compare(x.number, y.number) != 0)
+			return false;
+	}
+	return !next_derived(&b, &y);
+}
+
+/* Apply a part to the write set, and check it.
+ * @param registrars NULL, or a table that gets the changed registrars. */
+static const char *
+verify_transaction(struct write_set *write_set, struct registrar_table *registrars,
+    uint64_t slot, const struct transaction *transaction)
+{
+	struct write_set_name **names = arena_alloc(write_set->arena,
+	    transaction->n_changes * sizeof(struct write_set_name *));
+	struct history_events events;
+
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
+		if (write_set_get(&names[i], write_set, change->owner) != OK)
+			return unreadable;
+		struct write_set_name *name = names[i];
+		if (rrsets_patch(write_set->arena, &name->now.rrsets,
+			name->before.rrsets, change->removed,
+			change->added) != OK)
+			return "a change does not fit the records";
+		const char *fault = semantic_check(name->owner, &name->before,
+		    &name->now);
+		if (fault != NULL)
+			return fault;
+		if (registrars != NULL &&
+		    owner_is_at_or_below(name->owner, registrar_top()) &&
+		    !registrar_table_step(registrars, name->owner,
+			name->now.rrsets, slot))
+			return "the cluster could not go on after it";
+	}
+	if (events_derive(&events, write_set, names, transaction->n_changes) != OK)
+		return unreadable;
+	if (!are_same_events(events_encode(write_set->arena, events.all, events.n),
+		transaction->events))
+		return "its events do not follow from its changes";
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		names[i]->before = names[i]->now;
+		names[i]->aged.len = 0;
+	}
+	return NULL;
+}
+
+const char *
+verify_transactions(struct arena *arena, const struct verify_env *env,
+    const struct transaction *transactions, size_t n_transactions)
+{
+	struct registrar_table *registrars = NULL;
+	const char *fault = NULL;
+	struct write_set write_set;
+	size_t n_changes = 0;
+
+	for (size_t i = 0; i < n_transactions; i++)
+		n_changes += transactions[i].n_changes;
+	write_set_init(&write_set, arena, env->view, n_changes);
+	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
+	for (size_t i = 0; i < n_transactions && fault == NULL; i++) {
+		if (registrars == NULL && env->registrars != NULL &&
+		    transaction_changes_below(&transactions[i], registrar_top()))
+			registrars = arena_copy(arena, env->registrars,
+			    sizeof *registrars);
+		fault = verify_transaction(&write_set, registrars, env->slot, &transactions[i]);
+	}
+	return fault;
+}

@@ -1,0 +1,425 @@
+/*
+ * A hash table of the names that one request touches, and lists of their
+ * records. It refuses only more types or records than a name may have. The
+ * engine thread calls this.
+ */
+#include "rules/write_set.h"
+
+#include "base/check.h"
+#include "base/list_sort.h"
+#include "base/quick_hash.h"
+#include "dns/rdata.h"
+#include "dns/tn.h"
+
+#include <stddef.h>
+#include <string.h>
+
+enum {
+	BUCKETS_MIN = 64,
+	BUCKETS_MAX = 1 << 20,
+};
+
+void
+write_set_init(struct write_set *write_set, struct arena *arena, const struct view *view,
+    size_t expected)
+{
+	size_t n = BUCKETS_MIN;
+
+	while (n < expected * 2 && n < BUCKETS_MAX)
+		n *= 2;
+	require(view != NULL);
+	*write_set = (struct write_set){
+		.arena = arena,
+		.view = view,
+		.n_buckets = n,
+		.buckets = arena_alloc(arena, n * sizeof(struct write_set_name *)),
+	};
+}
+
+static struct write_set_name *
+find(const struct write_set *write_set, struct blob owner, uint64_t hash)
+{
+	struct write_set_name *name = write_set->buckets[hash & (write_set->n_buckets - 1)];
+
+	for (; name != NULL; name = name->chain) {
+		if (name->hash == hash && blob_equal(name->owner, owner))
+			return name;
+	}
+	return NULL;
+}
+
+/* Make four times as many buckets when half of them may be taken. A look-up
+ * that fails costs a cache miss for each name in its bucket. */
+static void
+grow(struct write_set *write_set)
+{
+	size_t n = write_set->n_buckets * 4;
+
+	if (write_set->n_names < write_set->n_buckets / 2 || n > BUCKETS_MAX)
+		return;
+	write_set->buckets = arena_alloc(write_set->arena,
+	    n * sizeof(struct write_set_name *));
+	write_set->n_buckets = n;
+	for (struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next) {
+		size_t bucket = name->hash & (n - 1);
+		struct write_set_name **slot = &write_set->buckets[bucket];
+		name->chain = *slot;
+		*slot = name;
+	}
+}
+
+static bool
+is_asterisk(struct blob owner)
+{
+	return owner.len >= 2 && owner.data[owner.len - 2] == 1 &&
+	    owner.data[owner.len - 1] == '*';
+}
+
+enum status
+write_set_get(struct write_set_name **out, struct write_set *write_set, struct blob owner)
+{
+	uint64_t hash = mix_bytes(0, owner);
+	struct write_set_name *name = find(write_set, owner, hash);
+
+	if (name != NULL) {
+		*out = name;
+		return OK;
+	}
+	/* M5: what exists only inside an UPDATE never becomes a record */
+	require(owner_scope(owner) != SCOPE_PSEUDO);
+	grow(write_set);
+	name = arena_alloc(write_set->arena, sizeof *name);
+	name->owner.data = arena_copy(write_set->arena, owner.data, owner.len);
+	name->owner.len = owner.len;
+	name->hash = hash;
+	enum status status = write_set->view->get(write_set->view->arg, name->owner,
+	    write_set->arena, &name->before);
+	if (status != OK)
+		return status;
+	name->now = name->before;
+	struct write_set_name *
+	    *slot = &write_set->buckets[hash & (write_set->n_buckets - 1)];
+	name->chain = *slot;
+	*slot = name;
+	name->next = write_set->names;
+	write_set->names = name;
+	write_set->n_names++;
+	*out = name;
+	return OK;
+}
+
+enum status
+write_set_lookup(struct write_set_name **out, struct write_set *write_set, struct blob owner)
+{
+	struct node node;
+
+	*out = write_set_peek(write_set, owner);
+	if (*out != NULL)
+		return OK;
+	enum status status = write_set->view->get(write_set->view->arg, owner,
+	    write_set->arena, &node);
+	return status == OK && node.rrsets.len > 0 ?
+	    write_set_get(out, write_set, owner) :
+	    status;
+}
+
+struct write_set_name *
+write_set_peek(const struct write_set *write_set, struct blob owner)
+{
+	return find(write_set, owner, mix_bytes(0, owner));
+}
+
+uint32_t
+write_set_wildcards(const struct write_set *write_set, struct write_set_name *name)
+{
+	const struct tn tn = write_set_class(name)->tn;
+	uint8_t asterisk[E164_NAME_MAX + 2];
+
+	if (!name->has_wildcards) {
+		name->wildcards = write_set->view->wildcards(write_set->view->arg, tn);
+		name->has_wildcards = true;
+	}
+	uint32_t wildcards = name->wildcards;
+	if (!write_set->has_new_wildcard)
+		return wildcards;
+	for (unsigned n = 1; n <= tn_count(tn); n++) {
+		size_t len = e164_name_write(asterisk, tn_prefix(tn, n));
+		asterisk[len] = 1;
+		asterisk[len + 1] = '*';
+		if (write_set_peek(write_set, (struct blob){ asterisk, len + 2 }) != NULL)
+			wildcards |= 1u << n;
+	}
+	return wildcards;
+}
+
+const struct name_class *
+write_set_class(struct write_set_name *name)
+{
+	if (!name->is_classified) {
+		name->class = name_classify(name->owner);
+		name->is_classified = true;
+	}
+	return &name->class;
+}
+
+static struct write_set_rrset *
+set_append(struct write_set *write_set, struct write_set_name *name, uint16_t type,
+    uint32_t ttl)
+{
+	struct write_set_rrset **at = &name->sets;
+
+	while (*at != NULL)
+		at = &(*at)->next;
+	struct write_set_rrset *set = arena_alloc(write_set->arena, sizeof *set);
+	set->type = type;
+	set->ttl = ttl;
+	*at = set;
+	return set;
+}
+
+static void
+record_append(struct write_set *write_set, struct write_set_rrset *set, struct blob rdata)
+{
+	struct write_set_record **at = &set->records;
+
+	while (*at != NULL)
+		at = &(*at)->next;
+	*at = arena_alloc(write_set->arena, sizeof **at);
+	(*at)->rdata = rdata;
+	set->count++;
+}
+
+void
+write_set_decode(struct write_set *write_set, struct write_set_name *name)
+{
+	if (name->is_decoded)
+		return;
+	name->is_decoded = true;
+	struct blob rest = name->before.rrsets;
+	struct rrset rrset;
+	while (rrset_next(&rest, &rrset)) {
+		struct write_set_rrset *set = set_append(write_set, name, rrset.type,
+		    rrset.ttl);
+		struct blob rdata;
+		while (rrset_next_rdata(&rrset.rdatas, &rdata))
+			record_append(write_set, set, rdata);
+	}
+}
+
+static struct write_set_rrset *
+set_find(const struct write_set_name *name, uint16_t type)
+{
+	struct write_set_rrset *set = name->sets;
+
+	while (set != NULL && set->type != type)
+		set = set->next;
+	return set;
+}
+
+struct write_set_rrset *
+write_set_find(struct write_set *write_set, struct write_set_name *name, uint16_t type)
+{
+	write_set_decode(write_set, name);
+	return set_find(name, type);
+}
+
+bool
+write_set_has_explicit(const struct write_set_name *name)
+{
+	if (name->is_decoded)
+		return name->sets != NULL;
+	return name->before.rrsets.len > 0;
+}
+
+bool
+write_set_has_type(const struct write_set_name *name, uint16_t type)
+{
+	struct rrset rrset;
+
+	if (name->is_decoded)
+		return set_find(name, type) != NULL;
+	return rrset_find(name->before.rrsets, type, &rrset);
+}
+
+static size_t
+set_count(const struct write_set_name *name)
+{
+	size_t n = 0;
+
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next)
+		n++;
+	return n;
+}
+
+/* Check a name after each change of its records. */
+static void
+check_name(const struct write_set_name *name)
+{
+	ensure(name->is_decoded && name->is_written);
+	ensure(set_count(name) <= NODE_TYPES_MAX);
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next) {
+		ensure(set->count > 0 && set->count <= RRSET_RECORDS_MAX);
+		ensure(set->records != NULL);
+	}
+}
+
+enum status
+write_set_put(struct write_set *write_set, struct write_set_name *name,
+    const struct record *record)
+{
+	struct write_set_rrset *set = write_set_find(write_set, name, record->type);
+
+	if (set == NULL) {
+		if (set_count(name) >= NODE_TYPES_MAX)
+			return ERR_FULL;
+		set = set_append(write_set, name, record->type, record->ttl);
+	}
+	struct write_set_record **at = &set->records;
+	while (*at != NULL &&
+	    !rdata_equal(record->type, (*at)->rdata, record->rdata))
+		at = &(*at)->next;
+	if (*at == NULL) {
+		if (set->count >= RRSET_RECORDS_MAX)
+			return ERR_FULL;
+		*at = arena_alloc(write_set->arena, sizeof **at);
+		set->count++;
+	}
+	(*at)->rdata = record->rdata;
+	(*at)->is_added = true;
+	if (name->before.rrsets.len == 0 && is_asterisk(name->owner))
+		write_set->has_new_wildcard = true;
+	set->ttl = record->ttl;
+	name->is_written = true;
+	check_name(name);
+	return OK;
+}
+
+static void
+set_drop(struct write_set_name *name, const struct write_set_rrset *set)
+{
+	struct write_set_rrset **at = &name->sets;
+
+	while (*at != set)
+		at = &(*at)->next;
+	*at = set->next;
+}
+
+void
+write_set_unlink(struct write_set_name *name, struct write_set_rrset *set,
+    struct write_set_record **at)
+{
+	require(name->is_decoded && *at != NULL);
+	*at = (*at)->next;
+	set->count--;
+	ensure((set->count == 0) == (set->records == NULL));
+	name->is_written = true;
+	if (set->count == 0)
+		set_drop(name, set);
+	check_name(name);
+}
+
+void
+write_set_remove(struct write_set *write_set, struct write_set_name *name, uint16_t type,
+    struct blob rdata)
+{
+	struct write_set_rrset *set = write_set_find(write_set, name, type);
+
+	if (set == NULL)
+		return;
+	struct write_set_record **at = &set->records;
+	while (*at != NULL && !rdata_equal(type, (*at)->rdata, rdata))
+		at = &(*at)->next;
+	if (*at != NULL)
+		write_set_unlink(name, set, at);
+}
+
+void
+write_set_remove_type(struct write_set *write_set, struct write_set_name *name, uint16_t type)
+{
+	struct write_set_rrset *set = write_set_find(write_set, name, type);
+
+	if (set == NULL)
+		return;
+	set_drop(name, set);
+	name->is_written = true;
+	check_name(name);
+}
+
+void
+write_set_clear(struct write_set *write_set, struct write_set_name *name)
+{
+	write_set_decode(write_set, name);
+	if (name->sets == NULL)
+		return;
+	name->sets = NULL;
+	name->is_written = true;
+}
+
+enum status
+write_set_encode(struct node *out, struct write_set *write_set,
+    const struct write_set_name *name)
+{
+	size_t n = 0;
+
+	require(name->is_decoded); /* or all its records would be lost */
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next)
+		n += set->count;
+	*out = (struct node){ 0 };
+	if (n == 0)
+		return OK;
+	struct record *records = arena_alloc(write_set->arena, n * sizeof *records);
+	size_t i = 0;
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next) {
+		for (const struct write_set_record *record = set->records;
+		     record != NULL; record = record->next)
+			records[i++] = (struct record){ .type = set->type,
+				.ttl = set->ttl,
+				.rdata = record->rdata };
+	}
+	ensure(i == n);
+	return rrsets_build(write_set->arena, &out->rrsets, records, n);
+}
+
+enum status
+write_set_encode_all(struct write_set *write_set)
+{
+	for (struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next) {
+		if (!name->is_written)
+			continue;
+		enum status status = write_set_encode(&name->now, write_set, name);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+static int
+compare_owners(const void *a, const void *b)
+{
+	const struct write_set_name *left = a;
+	const struct write_set_name *right = b;
+
+	return owner_compare(left->owner, right->owner);
+}
+
+struct write_set_name *
+write_set_sort(struct write_set_name *names)
+{
+	return list_sort(names, offsetof(struct write_set_name, next),
+	    compare_owners);
+}
+
+struct blob
+write_set_digits(struct write_set_name *name)
+{
+	enum name_kind kind = write_set_class(name)->kind;
+
+	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
+	return kind == NAME_BLOCK ? owner_parent(name->owner) : name->owner;
+}

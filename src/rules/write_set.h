@@ -1,0 +1,194 @@
+/*
+ * The state as one request would leave it. The write set holds every name that the
+ * request touches, loaded once from the view, with its explicit records in
+ * lists that can be changed. It knows no rules. All of it lies in one arena,
+ * and the engine thread alone uses it.
+ *
+ *	write set -> buckets[hash] -> name -> name        found by owner
+ *	         names: every name touched, in any order
+ *	name  -> before: records in the view
+ *	         sets:   TXT -> record -> record      after write_set_decode
+ *	                 NAPTR -> record
+ *	         now:    records encoded again        after write_set_encode_all
+ */
+#ifndef RULES_WRITE_SET_H
+#define RULES_WRITE_SET_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/status.h"
+#include "model/attribute.h"
+#include "model/rrset.h"
+#include "model/scope.h"
+#include "model/view.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct write_set_record {
+	struct write_set_record *next;
+	struct blob rdata;
+	bool is_added; /* by this request */
+};
+
+struct write_set_rrset {
+	struct write_set_rrset *next;
+	struct write_set_record *records;
+	uint32_t ttl;
+	uint16_t type;
+	uint16_t count;
+};
+
+struct prereq_set;
+struct undone;
+
+struct write_set_name {
+	struct write_set_name *chain; /* next in the same bucket */
+	struct write_set_name *next;  /* next of all names */
+	struct blob owner;
+	uint64_t hash;
+	struct node before;         /* what the view has there */
+	struct node now;            /* the same until write_set_encode_all */
+	struct write_set_rrset *sets;   /* explicit records, if is_decoded */
+	struct name_class class;    /* valid if is_classified */
+	struct blob aged;         /* records whose rest the request has
+				     * lifted (rules/aging_rule.h) */
+	struct prereq_set *prereqs; /* RRsets that prerequisites named; prereq.c
+				     * uses it */
+	struct undone *undone;      /* undo.c uses it */
+	/* the block or number whose port took this name along, or NULL */
+	const struct write_set_name *ported_with;
+	size_t change;      /* index of the last change that touched it */
+	uint32_t wildcards; /* of the view, if has_wildcards */
+	bool has_wildcards;
+	bool is_decoded;
+	bool is_written;      /* sets may differ from before */
+	bool is_named;        /* a change of the request is at this name */
+	bool is_reverted;   /* by an undo */
+	bool is_holder_known; /* a prerequisite names its holder */
+	bool is_classified;
+};
+
+/* A pool that was used last; pool_rule.c keeps it. */
+struct write_set_pool {
+	struct write_set_name *name; /* NULL: none */
+	struct tn prefix;
+	struct blob rrsets;         /* that `digits` was read from */
+	struct digits_range digits; /* most 0: it has no digits= */
+};
+
+struct write_set {
+	struct arena *arena;
+	const struct view *view;
+	struct write_set_name **buckets;
+	size_t n_buckets; /* a power of two */
+	size_t n_names;
+	struct write_set_name *names;
+	uint32_t pool_lengths; /* bit n: a pool may have a prefix of n digits */
+	struct write_set_pool
+	    pools[TN_DIGITS_MAX + 1]; /* by digits of the prefix */
+	bool has_new_wildcard; /* a name '*' got records that the view does not
+			    * have */
+};
+
+/*
+ * Start an empty write set.
+ * @param expected about how many names will be touched; a wrong guess costs
+ * time only.
+ */
+void write_set_init(struct write_set *write_set, struct arena *arena,
+    const struct view *view, size_t expected);
+
+/*
+ * Get a name. The first call loads it from the view.
+ * @param owner is copied.
+ * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
+ */
+MUST_CHECK enum status write_set_get(struct write_set_name **out, struct write_set *write_set,
+    struct blob owner);
+
+/* As write_set_get, for a name that is only read, and seldom exists.
+ * @param out NULL: it has no records and was not touched. */
+MUST_CHECK enum status write_set_lookup(struct write_set_name **out, struct write_set *write_set,
+    struct blob owner);
+
+/* The name if it was touched before, else NULL. */
+struct write_set_name *write_set_peek(const struct write_set *write_set, struct blob owner);
+
+/*
+ * Find the blocks that may be above a number or block. Most prefixes have
+ * none, and the caller saves the look-ups.
+ * @return bit n is set if '*' below the first n digits of the name may have
+ * records, before the request or now.
+ */
+uint32_t write_set_wildcards(const struct write_set *write_set, struct write_set_name *name);
+
+/* The kind of the name, worked out at the first call. */
+const struct name_class *write_set_class(struct write_set_name *name);
+
+/* Fill name->sets from the records before the request. Does nothing the second
+ * time. */
+void write_set_decode(struct write_set *write_set, struct write_set_name *name);
+
+/* The RRset of a type as it is now, or NULL. Decodes the name. */
+struct write_set_rrset *write_set_find(struct write_set *write_set, struct write_set_name *name,
+    uint16_t type);
+
+/* Whether the name has explicit records now. */
+bool write_set_has_explicit(const struct write_set_name *name);
+
+/* Whether the name has explicit records of a type now. */
+bool write_set_has_type(const struct write_set_name *name, uint16_t type);
+
+/*
+ * Add a record. It replaces an equal one (RFC 2136 1.1.1), and its TTL becomes
+ * that of the whole RRset (RFC 2181 5.2).
+ * @param record its rdata is not copied.
+ * @return OK; ERR_FULL, with nothing changed, if the name has as many types or
+ * records as it may have.
+ */
+MUST_CHECK enum status write_set_put(struct write_set *write_set, struct write_set_name *name,
+    const struct record *record);
+
+/*
+ * Remove one record.
+ * @param at the link in set->records that points to it.
+ */
+void write_set_unlink(struct write_set_name *name, struct write_set_rrset *set,
+    struct write_set_record **at);
+
+/* Remove the record that is equal to rdata, if there is one. */
+void write_set_remove(struct write_set *write_set, struct write_set_name *name, uint16_t type,
+    struct blob rdata);
+
+/* Remove an RRset, if there is one. */
+void write_set_remove_type(struct write_set *write_set, struct write_set_name *name,
+    uint16_t type);
+
+/* Remove all explicit records. */
+void write_set_clear(struct write_set *write_set, struct write_set_name *name);
+
+/*
+ * Encode the records of one name as they are now. The name does not change.
+ * @return OK; ERR_FULL if they are too many.
+ */
+MUST_CHECK enum status write_set_encode(struct node *out, struct write_set *write_set,
+    const struct write_set_name *name);
+
+/*
+ * Encode all names that were changed, so that name->now is valid everywhere.
+ * @return OK; ERR_FULL if a name has too many records.
+ */
+MUST_CHECK enum status write_set_encode_all(struct write_set *write_set);
+
+/*
+ * Sort names, linked by `next`, into owner order.
+ * @return the first.
+ */
+struct write_set_name *write_set_sort(struct write_set_name *names);
+
+/* The digits of a number, or of the prefix of a block, in owner bytes. */
+struct blob write_set_digits(struct write_set_name *name);
+
+#endif

@@ -1,0 +1,297 @@
+/*
+ * Encrypts, stores and reads backups. A piece is a block with its length, or
+ * the length 0 and the label.
+ */
+#include "storage/backup_file.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "storage/journal/zstd_file.h"
+#include "model/backup_key.h"
+#include "crypto/crypto.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	LENGTH_LEN = 4,
+	/* compression adds less than 1/256 to data that it cannot shorten */
+	MESSAGE_MAX = 1 + PEER_BODY_MAX + PEER_BODY_MAX / 256,
+	BLOCK_MAX = MESSAGE_MAX + ENVELOPE_EXTRA,
+};
+
+_Static_assert((int)BACKUP_KEY_LEN == (int)ENVELOPE_KEY_LEN, "key");
+
+static void
+checksum_add(struct hash *checksum, struct blob block)
+{
+	struct hash pair[2] = { *checksum };
+
+	hash_ops_sodium.blake2b(&pair[1], block.data, block.len);
+	hash_ops_sodium.blake2b(checksum, pair, sizeof pair);
+}
+
+/* --- sending */
+
+struct backup_sender {
+	struct backup_order order;
+	struct envelope *envelope;
+	struct snapshot_file *frames;
+	uint64_t key_id;
+	struct hash checksum;
+	uint8_t message[MESSAGE_MAX];
+	uint8_t piece[LENGTH_LEN + BLOCK_MAX];
+};
+
+/* Send the block that stands in sender->piece. */
+static enum status
+send_block(struct backup_sender *sender, size_t len)
+{
+	struct writer w = writer_make(sender->piece, LENGTH_LEN);
+
+	write_u32(&w, (uint32_t)len);
+	checksum_add(&sender->checksum,
+	    (struct blob){ sender->piece + LENGTH_LEN, len });
+	return sender->order.put(sender->order.arg,
+	    (struct blob){ sender->piece, LENGTH_LEN + len });
+}
+
+static enum status
+send_message(struct backup_sender *sender, size_t len, bool is_last)
+{
+	envelope_encrypt(sender->envelope, sender->piece + LENGTH_LEN,
+	    (struct blob){ sender->message, len }, is_last);
+	sec_wipe(sender->message, len);
+	return send_block(sender, len + ENVELOPE_EXTRA);
+}
+
+enum status
+backup_sender_create(struct backup_sender **out,
+    const struct backup_order *order,
+    const uint8_t public_key[ENVELOPE_KEY_LEN], struct reason *reason)
+{
+	struct backup_sender *sender = xcalloc(1, sizeof *sender);
+	enum status status = ERR_BAD_VALUE;
+
+	sender->order = *order;
+	sender->frames = snapshot_file_verifier("the registrar's state", NULL);
+	sender->key_id = envelope_key_id(public_key);
+	sender->envelope = envelope_create(sender->piece + LENGTH_LEN,
+	    public_key);
+	if (sender->envelope != NULL)
+		status = send_block(sender, ENVELOPE_HEAD_LEN);
+	else
+		reason_set(reason,
+		    "the public key for backups is not valid: run 'e164ctl "
+		    "backup rekey'");
+	if (status == OK)
+		*out = sender;
+	else
+		backup_sender_destroy(sender);
+	return status;
+}
+
+enum status
+backup_sender_put(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	struct backup_sender *sender = arg;
+	size_t len = 0;
+
+	enum status status = snapshot_file_take(sender->frames, type, body,
+	    reason);
+	if (status != OK)
+		return status;
+	sender->message[0] = (uint8_t)type;
+	if (zstd_file_compress(sender->message + 1, MESSAGE_MAX - 1, &len, body))
+		return send_message(sender, 1 + len, false);
+	reason_set(reason, "cannot compress the backup: is memory short?");
+	return ERR_IO;
+}
+
+enum status
+backup_sender_finish(struct backup_sender *sender, bool lacks_quorum,
+    struct reason *reason)
+{
+	struct snapshot_label label = { .made_s = sender->order.made_s,
+		.lacks_quorum = lacks_quorum,
+		.key_id = sender->key_id };
+
+	enum status status = snapshot_file_describe(sender->frames, &label,
+	    reason);
+	if (status != OK)
+		return status;
+	snapshot_label_write(sender->message, &label);
+	status = send_message(sender, SNAPSHOT_LABEL_LEN, true);
+	if (status != OK)
+		return status;
+	label.checksum = sender->checksum;
+	memset(sender->piece, 0, LENGTH_LEN);
+	snapshot_label_write(sender->piece + LENGTH_LEN, &label);
+	return sender->order.put(sender->order.arg,
+	    (struct blob){ sender->piece, LENGTH_LEN + SNAPSHOT_LABEL_LEN });
+}
+
+void
+backup_sender_destroy(struct backup_sender *sender)
+{
+	snapshot_file_discard(sender->frames);
+	sec_free(sender->envelope);
+	free(sender);
+}
+
+/* --- storing */
+
+enum status
+backup_file_create(struct zstd_file_writer **out, const char *path,
+    struct reason *reason)
+{
+	return zstd_file_create(out, &file_ops_system, path, SNAPSHOT_LABEL_LEN,
+	    reason);
+}
+
+enum status
+backup_file_put(struct zstd_file_writer **file, struct blob piece,
+    struct reason *reason)
+{
+	struct reader r = reader_make(piece.data, piece.len);
+	struct zstd_file_writer *writer = *file;
+	uint64_t file_len = 0;
+
+	const uint32_t len = read_u32(&r);
+	if (r.bad || writer == NULL ||
+	    reader_left(&r) != (len > 0 ? len : SNAPSHOT_LABEL_LEN)) {
+		reason_set(reason, "the registrar sent a malformed backup");
+		return ERR_MALFORMED;
+	}
+	if (len > 0)
+		return zstd_file_write(writer, piece.data, piece.len, reason);
+	*file = NULL;
+	return zstd_file_finish(writer, r.pos, &file_len, reason);
+}
+
+/* --- reading */
+
+struct reading {
+	const char *path;
+	const struct envelope_key *key;
+	struct envelope *envelope; /* NULL before the first block */
+	struct snapshot_file *frames;
+	struct hash checksum;
+	bool has_ended;                    /* the last block was decrypted */
+	uint8_t label[SNAPSHOT_LABEL_LEN]; /* what that block must hold */
+	uint8_t block[BLOCK_MAX];
+	uint8_t message[MESSAGE_MAX];
+	uint8_t body[PEER_BODY_MAX];
+};
+
+static enum status
+corrupt(const struct reading *reading, const char *why, struct reason *reason)
+{
+	reason_set(reason, "%.300s is damaged or forged: %s", reading->path,
+	    why);
+	return ERR_CORRUPT;
+}
+
+static enum status
+decrypt_block(struct reading *reading, struct blob block, struct reason *reason)
+{
+	const uint8_t *message = reading->message;
+	struct blob body = { .data = reading->body };
+
+	if (reading->envelope == NULL) {
+		reading->envelope = envelope_open(block, reading->key);
+		return reading->envelope != NULL ?
+		    OK :
+		    corrupt(reading, "its key does not open it", reason);
+	}
+	if (reading->has_ended || block.len <= ENVELOPE_EXTRA ||
+	    !envelope_decrypt(reading->envelope, reading->message,
+		&reading->has_ended, block))
+		return corrupt(reading, "a block fails authentication", reason);
+	const size_t len = block.len - ENVELOPE_EXTRA;
+	if (reading->has_ended)
+		return len == SNAPSHOT_LABEL_LEN &&
+			memcmp(message, reading->label, len) == 0 ?
+		    OK :
+		    corrupt(reading, "its label was changed", reason);
+	if (!zstd_file_expand(reading->body, PEER_BODY_MAX, &body.len,
+		(struct blob){ message + 1, len - 1 }))
+		return corrupt(reading, "a frame is malformed", reason);
+	enum status status = snapshot_file_take(reading->frames,
+	    (enum peer_frame)message[0], body, reason);
+	sec_wipe(reading->message, len);
+	sec_wipe(reading->body, body.len);
+	return status;
+}
+
+static enum status
+read_blocks(struct reading *reading, struct zstd_file_reader *packed,
+    struct reason *reason)
+{
+	for (;;) {
+		uint8_t length[LENGTH_LEN];
+		size_t got = 0;
+		enum status status = zstd_file_read(packed, length, sizeof length,
+		    &got, reason);
+		if (status != OK || got == 0)
+			return status;
+		struct reader r = reader_make(length, got);
+		const struct blob block = { reading->block, read_u32(&r) };
+		if (r.bad || block.len == 0 || block.len > BLOCK_MAX)
+			return corrupt(reading, "a block is malformed", reason);
+		status = zstd_file_read(packed, reading->block, block.len, &got,
+		    reason);
+		if (status == OK && got != block.len)
+			status = corrupt(reading, "it ends too early", reason);
+		if (status == OK && reading->key != NULL)
+			status = decrypt_block(reading, block, reason);
+		if (status != OK)
+			return status;
+		checksum_add(&reading->checksum, block);
+	}
+}
+
+enum status
+backup_file_read(const char *path, const struct envelope_key *key,
+    struct snapshot_sink *sink, struct reason *reason)
+{
+	struct zstd_file_reader *packed = NULL;
+	struct snapshot_label label = { .made_s = 0 };
+
+	require(sink == NULL || key != NULL);
+	enum status status = snapshot_file_read_header(&label, path, reason);
+	if (status != OK)
+		return status;
+	if (key != NULL && label.key_id != envelope_key_id(key->public_key)) {
+		reason_set(reason,
+		    "%.300s needs the private key %016" PRIx64
+		    ", not %016" PRIx64 ": find the key file with that id",
+		    path, label.key_id, envelope_key_id(key->public_key));
+		return ERR_FOREIGN;
+	}
+	status = zstd_file_open(&packed, &file_ops_system, path, reason);
+	if (status != OK)
+		return status;
+	struct reading *reading = xcalloc(1, sizeof *reading);
+	const struct hash checksum = label.checksum;
+	reading->path = path;
+	reading->key = key;
+	reading->frames = snapshot_file_verifier(path, sink);
+	label.checksum = (struct hash){ { 0 } };
+	snapshot_label_write(reading->label, &label);
+	status = read_blocks(reading, packed, reason);
+	if (status == OK &&
+	    memcmp(&checksum, &reading->checksum, sizeof checksum) != 0)
+		status = corrupt(reading, "its checksum is wrong", reason);
+	if (status == OK && key != NULL)
+		status = reading->has_ended ?
+		    snapshot_file_describe(reading->frames, &label, reason) :
+		    corrupt(reading, "it ends too early", reason);
+	zstd_file_close(packed);
+	snapshot_file_discard(reading->frames);
+	sec_free(reading->envelope);
+	free(reading);
+	return status;
+}

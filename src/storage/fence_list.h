@@ -1,0 +1,43 @@
+/*
+ * The registrars that the operator has cut off from this one: `e164ctl fence`.
+ * The file <state>/cut has a line with the id of each. Ids are never used
+ * again, so a line means nothing after its registrar was removed from the
+ * cluster. Any thread.
+ */
+#ifndef STORAGE_FENCE_LIST_H
+#define STORAGE_FENCE_LIST_H
+
+#include "base/reason.h"
+#include "base/status.h"
+#include "model/registrar.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct fence_list {
+	uint32_t registrars[REGISTRARS_MAX];
+	size_t n;
+};
+
+/* Is this registrar cut off? */
+bool fence_list_has(const struct fence_list *list, uint32_t registrar);
+
+/* Add a registrar, or take it out. Registrars that have left the cluster are
+ * taken out, too. */
+void fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
+    const struct registrar_table *members);
+
+/*
+ * Load the list. @param state the state directory.
+ * @return OK, also if there is no file; ERR_CORRUPT, ERR_BUSY, ERR_IO with
+ * reason.
+ */
+MUST_CHECK enum status fence_list_load(struct fence_list *out, const char *state,
+    struct reason *reason);
+
+/* Save the list. @return as file_replace. */
+MUST_CHECK enum status fence_list_save(const struct fence_list *list,
+    const char *state, struct reason *reason);
+
+#endif

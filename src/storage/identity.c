@@ -1,0 +1,154 @@
+/*
+ * Writes and reads the text of an identity. Any thread may call these
+ * functions.
+ */
+#include "storage/identity.h"
+
+#include "base/bytes.h"
+#include "base/quick_hash.h"
+#include "crypto/crypto.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	/* Also covers the files of the state directory that have no version
+	 * of their own (doc/disk-format.md). */
+	STATE_FORMAT = 5,
+	CLUSTER_HEX_LEN = 2 * PEER_CLUSTER_LEN,
+	REGISTRY_ID_LEN = 8,
+};
+
+static const char identity_word[] = "e164d state ";
+
+uint64_t
+identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN])
+{
+	struct reader r = reader_make(cluster, REGISTRY_ID_LEN);
+
+	return read_u64(&r);
+}
+
+void
+identity_leave_cluster(struct identity *identity)
+{
+	sec_random(identity->cluster + REGISTRY_ID_LEN,
+	    PEER_CLUSTER_LEN - REGISTRY_ID_LEN);
+	identity->lost[0] = '\0';
+}
+
+size_t
+identity_write(char text[IDENTITY_CAP], const struct identity *identity)
+{
+	char zone[NAME_TEXT_MAX];
+	char cluster[CLUSTER_HEX_LEN + 1];
+	char digits[APEX_DIGITS_CAP];
+
+	for (size_t i = 0; i < PEER_CLUSTER_LEN; i++)
+		snprintf(cluster + 2 * i, 3, "%02x", identity->cluster[i]);
+	int len = snprintf(text, IDENTITY_CAP,
+	    "%s%d\nregistrar %s\nid %u\ncluster %s\nzone %s\n", identity_word,
+	    STATE_FORMAT, identity->registrar, identity->id, cluster,
+	    dname_format(zone, sizeof zone, &identity->zone));
+	if (identity->zone.n_digits > 0)
+		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
+		    "prefix %s\n", apex_digits(digits, &identity->zone));
+	if (identity->lost[0] != '\0')
+		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
+		    "lost %s\n", identity->lost);
+	const struct blob lines = { (const uint8_t *)text, (size_t)len };
+	len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
+	    "check %016llx\n", (unsigned long long)fnv_add(FNV_START, lines));
+	return (size_t)len;
+}
+
+/* Read a line "word value", and move *at to the next line.
+ * @return the value; NULL: the line begins with another word. */
+static char *
+take_line(char **at, const char *word)
+{
+	size_t word_len = strlen(word);
+	char *end = strchr(*at, '\n');
+
+	if (end == NULL || strncmp(*at, word, word_len) != 0 ||
+	    (*at)[word_len] != ' ')
+		return NULL;
+	char *value = *at + word_len + 1;
+	*end = '\0';
+	*at = end + 1;
+	return value;
+}
+
+static bool
+read_hex(uint8_t *out, size_t len, const char *text)
+{
+	if (strlen(text) != 2 * len ||
+	    strspn(text, "0123456789abcdef") != 2 * len)
+		return false;
+	for (size_t i = 0; i < len; i++) {
+		char pair[3] = { text[2 * i], text[2 * i + 1], '\0' };
+		out[i] = (uint8_t)strtoul(pair, NULL, 16);
+	}
+	return true;
+}
+
+static bool
+read_fields(struct identity *out, char *at)
+{
+	const char *registrar = take_line(&at, "registrar");
+	const char *id = registrar ? take_line(&at, "id") : NULL;
+	const char *cluster = id ? take_line(&at, "cluster") : NULL;
+	const char *zone = cluster ? take_line(&at, "zone") : NULL;
+
+	if (zone == NULL || strlen(registrar) >= sizeof out->registrar)
+		return false;
+	unsigned long number = strtoul(id, NULL, 10);
+	if (number == 0 || number > UINT32_MAX)
+		return false;
+	snprintf(out->registrar, sizeof out->registrar, "%s", registrar);
+	out->id = (uint32_t)number;
+	const char *digits = take_line(&at, "prefix");
+	const char *lost = take_line(&at, "lost");
+	snprintf(out->lost, sizeof out->lost, "%s", lost != NULL ? lost : "");
+	return read_hex(out->cluster, PEER_CLUSTER_LEN, cluster) &&
+	    dname_parse(&out->zone, zone, strlen(zone), NULL) == OK &&
+	    apex_set_digits(&out->zone, digits != NULL ? digits : "") == OK;
+}
+
+enum status
+identity_read(struct identity *out, char *text, size_t len, const char *path,
+    struct reason *reason)
+{
+	size_t word_len = sizeof identity_word - 1;
+
+	text[len] = '\0';
+	if (strncmp(text, identity_word, word_len) != 0) {
+		reason_set(reason,
+		    "%s is not a file of e164d: the directory belongs to "
+		    "another program",
+		    path);
+		return ERR_FOREIGN;
+	}
+	char *at = NULL;
+	unsigned long version = strtoul(text + word_len, &at, 10);
+	if (version != 0 && version != STATE_FORMAT) {
+		reason_set_format(reason, path, version, STATE_FORMAT);
+		return ERR_NEWER;
+	}
+	/* Write again what was read: it must give the same bytes. */
+	char again[IDENTITY_CAP];
+	char copy[IDENTITY_CAP];
+	memcpy(copy, text, len + 1);
+	if (*at != '\n' || !read_fields(out, copy + (at + 1 - text)) ||
+	    identity_write(again, out) != len ||
+	    memcmp(again, text, len) != 0) {
+		reason_set(reason,
+		    "%s is damaged; replace this registrar, or restore a "
+		    "backup if it has no peers",
+		    path);
+		return ERR_CORRUPT;
+	}
+	return OK;
+}

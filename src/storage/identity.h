@@ -1,0 +1,52 @@
+/*
+ * The identity of a registrar: the file `identity` of its state directory
+ * (doc/disk-format.md), lines of text with a checksum. Any thread may call
+ * these functions.
+ */
+#ifndef STORAGE_IDENTITY_H
+#define STORAGE_IDENTITY_H
+
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "cluster/wire/frame.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum { IDENTITY_CAP = 2560 }; /* bytes of the text, with NUL */
+
+/* Fixed by init or join, except for `lost`. */
+struct identity {
+	char registrar[64];
+	uint32_t id; /* in the cluster, never 0, never used twice */
+	uint8_t cluster[PEER_CLUSTER_LEN];
+	struct dname zone;
+	/* Why it may not vote any more, on one line; "": it may. */
+	char lost[REASON_CAP];
+};
+
+/*
+ * The id of the registry, which is the first half of its cluster id. `init` draws
+ * it, and it never changes: `recover` and a restore draw only the other half.
+ */
+uint64_t identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN]);
+
+/* Turn an identity into that of a new cluster of the same registry. The old
+ * members cannot connect to it, and nothing was promised in it. */
+void identity_leave_cluster(struct identity *identity);
+
+/* Make the text. @return its length without NUL. */
+size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
+
+/*
+ * Read the text.
+ * @param text len bytes, less than IDENTITY_CAP, and space for a NUL.
+ * @param path of the file, for the reason.
+ * @return OK; ERR_FOREIGN: it is no file of e164d; ERR_NEWER: another version
+ * of e164d wrote it; ERR_CORRUPT; with reason.
+ */
+MUST_CHECK enum status identity_read(struct identity *out, char *text,
+    size_t len, const char *path, struct reason *reason);
+
+#endif

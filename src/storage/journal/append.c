@@ -1,0 +1,328 @@
+/*
+ * Appends records to the journal. All writes of a step are one record, which is
+ * written at once. The mark gets a copy of it, and both files are synced at the
+ * same time, which takes little longer than one sync. If the mark is durable
+ * first, it has the record that the journal lacks (J2). A record that is too
+ * long for the mark, or that begins a segment, is synced first and named by the
+ * mark then.
+ *
+ * struct journal changes only when a record is durable. So an append that finds
+ * no space leaves the journal as it was, and the next one writes over its rest.
+ * After a failed sync nothing is appended any more: the kernel may have dropped
+ * the data, and another sync would report success.
+ */
+#include "storage/journal/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+
+#include <assert.h>
+#include <string.h>
+
+static_assert((int)PAXOS_WRITES_MAX < (int)RECORD_ENTRIES_MAX,
+    "a step does not fit into a record");
+
+/* One record, and the journal as it will be with it. */
+struct append {
+	const struct entry *entries;
+	unsigned n;
+	size_t len;        /* of the record, bytes */
+	bool is_beginning; /* the journal begins anew with it */
+	struct segment segment;
+	int fd;             /* of that segment */
+	uint64_t offset;    /* where the write begins */
+	size_t block_len;   /* of the block in front; 0: no new segment */
+	struct hash before; /* chain of the record before */
+	struct journal_state state;
+	struct location chosen[RECORD_ENTRIES_MAX]; /* values */
+	unsigned n_chosen;
+};
+
+/* Let the record begin the next segment, behind its block. */
+static enum status
+begin_segment(struct journal *journal, struct append *append,
+    struct reason *reason)
+{
+	uint32_t number = journal->current.number + 1;
+	struct block block = {
+		.kind = BLOCK_SEGMENT,
+		.registrar = journal->config.registrar,
+		.segment = number,
+		.segment_len = (uint32_t)journal->config.segment_len,
+		.previous = journal->current.checksum,
+		.is_beginning = append->is_beginning,
+		.state = append->state,
+	};
+
+	enum status status = spare_claim(&journal->spare, number, reason);
+	if (status == OK)
+		status = segment_open(&append->fd, &journal->config, number,
+		    reason);
+	if (status != OK)
+		return status;
+	block_encode(journal->space, &block, journal->config.hash);
+	append->segment = segment_of_block(&block, 0);
+	append->offset = 0;
+	append->block_len = BLOCK_LEN;
+	return OK;
+}
+
+/* Find a place for the record, and memory to encode it in. */
+static enum status
+find_place(struct journal *journal, struct append *append,
+    struct reason *reason)
+{
+	size_t padded = record_padded(append->len);
+
+	if (padded > JOURNAL_RECORD_MAX ||
+	    padded > journal->config.segment_len - BLOCK_LEN) {
+		reason_set(reason,
+		    "a record of %zu bytes does not fit into a segment of the "
+		    "journal",
+		    padded);
+		return ERR_TOO_LONG;
+	}
+	if (BLOCK_LEN + padded > journal->space_cap) {
+		journal->space_cap = BLOCK_LEN + padded;
+		journal->space = xrealloc(journal->space, journal->space_cap);
+	}
+	if (append->is_beginning || journal->is_segment_begun ||
+	    journal->offset + padded > journal->current.len)
+		return begin_segment(journal, append, reason);
+	append->segment = journal->current;
+	append->fd = journal->fd;
+	append->offset = journal->offset;
+	return OK;
+}
+
+/* Encode the record, and bring the state up to date with its entries. */
+static void
+encode(struct journal *journal, struct append *append)
+{
+	uint64_t at = append->offset + append->block_len + RECORD_HEAD_LEN;
+	struct journal_state *state = &append->state;
+
+	append->before = state->chain;
+	record_encode(journal->space + append->block_len, append->entries,
+	    append->n, ++state->sequence, &append->before, &state->chain,
+	    journal->config.hash);
+	for (unsigned i = 0; i < append->n; i++) {
+		const struct entry *entry = &append->entries[i];
+		at += record_len(entry, 1) - RECORD_HEAD_LEN;
+		struct location value = {
+			.segment = append->segment.number,
+			.offset = (uint32_t)(at - entry->value.len),
+			.len = (uint32_t)entry->value.len,
+		};
+		/* paxos gave them in an order that is possible */
+		ensure(state_apply(state, entry, value,
+			   &append->chosen[append->n_chosen]) == OK);
+		append->n_chosen += entry->kind == ENTRY_CHOSEN;
+	}
+}
+
+/* Write the record and the mark that names it, and sync both. @return OK;
+ * ERR_FULL: nothing was synced; ERR_IO. */
+static enum status
+make_durable(struct journal *journal, const struct append *append,
+    struct reason *reason)
+{
+	const struct file_ops *files = journal->config.files;
+	const uint8_t *record = journal->space + append->block_len;
+	char path[JOURNAL_PATH_CAP];
+	struct block mark = {
+		.kind = BLOCK_MARK,
+		.registrar = journal->config.registrar,
+		.segment = append->segment.number,
+		.segment_len = append->segment.len,
+		.state = append->state,
+	};
+
+	segment_path(path, &journal->config, append->segment.number, "");
+	enum status status = OK;
+	/* The block of a beginning discards all older segments, so the record
+	 * with a renumbered value must be durable first (J7). */
+	if (append->is_beginning && append->state.is_accepted) {
+		status = file_write_at(files, append->fd, path, record,
+		    record_padded(append->len), BLOCK_LEN, reason);
+		if (status == OK &&
+		    file_sync(files, append->fd, path, reason) != OK)
+			return ERR_IO;
+	}
+	if (status == OK)
+		status = file_write_at(files, append->fd, path, journal->space,
+		    append->block_len + record_padded(append->len),
+		    append->offset, reason);
+	/* A short record leaves the end of a longer one in the mark. The first
+	 * two records of a segment clear both halves, so that no data outlive
+	 * their segment there. */
+	if (status == OK && append->segment.number > FIRST_SEGMENT &&
+	    append->state.sequence <= append->segment.sequence + 2)
+		status = mark_wipe(journal->mark_fd, &journal->config,
+		    append->state.sequence, journal->mark_space, reason);
+	if (status != OK)
+		return status;
+	if (append->block_len > 0 || append->len > MARK_HELD_MAX) {
+		if (file_sync(files, append->fd, path, reason) != OK)
+			return ERR_IO;
+		return mark_write(journal->mark_fd, &journal->config, &mark,
+		    NULL, journal->mark_space, reason);
+	}
+	mark.held_len = (uint32_t)append->len;
+	mark.before = append->before;
+	status = mark_put(journal->mark_fd, &journal->config, &mark, record,
+	    journal->mark_space, reason);
+	if (status != OK ||
+	    files->sync_both(journal->parallel_sync, append->fd,
+		journal->mark_fd) == 0)
+		return status;
+	(void)file_error(reason, "sync the mark and", path);
+	return ERR_IO;
+}
+
+/* The record is durable: it becomes part of the journal, and readers see it. */
+static void
+commit(struct journal *journal, const struct append *append)
+{
+	pthread_mutex_lock(&journal->lock);
+	if (append->block_len > 0) {
+		if (append->is_beginning)
+			journal->n_segments = 0;
+		journal->segments = xrealloc(journal->segments,
+		    (journal->n_segments + 1) * sizeof *journal->segments);
+		journal->segments[journal->n_segments++] = append->segment;
+		slot_index_reset(&journal->index,
+		    append->segment.applied_slot + 1);
+	}
+	for (unsigned i = 0; i < append->n_chosen; i++)
+		slot_index_add(&journal->index, append->chosen[i]);
+	journal->state = append->state;
+	journal->applied_slot = append->state.applied_slot;
+	pthread_mutex_unlock(&journal->lock);
+	journal->offset = append->offset + append->block_len +
+	    record_padded(append->len);
+	if (append->block_len == 0)
+		return;
+	(void)journal->config.files->close(journal->fd);
+	journal->fd = append->fd;
+	journal->current = append->segment;
+	journal->is_segment_begun = false;
+	spare_want(&journal->spare, journal->current.number + 1);
+}
+
+/* @param append entries, n, is_beginning, and the state before them. */
+static enum status
+write_record(struct journal *journal, struct append *append,
+    struct reason *reason)
+{
+	if (journal->is_failed) {
+		reason_set(reason,
+		    "writing to the journal has failed before, so nothing more "
+		    "is written");
+		return ERR_IO;
+	}
+	append->len = record_len(append->entries, append->n);
+	enum status status = find_place(journal, append, reason);
+	if (status == OK) {
+		encode(journal, append);
+		status = make_durable(journal, append, reason);
+		if (status == OK) {
+			commit(journal, append);
+			return OK;
+		}
+		if (append->block_len > 0) {
+			(void)journal->config.files->close(append->fd);
+			journal->is_segment_begun = true;
+		}
+	}
+	journal->is_failed = status != ERR_FULL && status != ERR_BUSY &&
+	    status != ERR_TOO_LONG;
+	return journal->is_failed ? ERR_IO : status;
+}
+
+enum status
+journal_write(struct journal *journal, const struct entry *entries, unsigned n,
+    struct reason *reason)
+{
+	struct append append = {
+		.entries = entries, .n = n, .state = journal->state
+	};
+
+	return write_record(journal, &append, reason);
+}
+
+enum status
+journal_begin_at(struct journal *journal, uint64_t slot,
+    const struct hash *hash, const struct entry *accepted,
+    struct reason *reason)
+{
+	struct entry entries[2] = { { .kind = ENTRY_INCARNATION,
+	    .incarnation = journal->state.incarnation + 1 } };
+	struct append append = { .entries = entries,
+		.n = 1,
+		.is_beginning = true,
+		.state = journal->state };
+
+	require(slot > journal->state.applied_slot);
+	if (accepted != NULL)
+		entries[append.n++] = *accepted;
+	/* the old value was for a slot that is decided or skipped by now */
+	append.state.is_accepted = false;
+	append.state.applied_slot = slot;
+	append.state.applied_hash = *hash;
+	return write_record(journal, &append, reason);
+}
+
+enum status
+journal_end_segment(struct journal *journal, uint32_t segment,
+    struct reason *reason)
+{
+	const struct entry entry = { .kind = ENTRY_INCARNATION,
+		.incarnation = journal->state.incarnation + 1 };
+
+	if (segment != journal->current.number)
+		return OK;
+	if (journal_wants(journal) > 0) {
+		spare_want(&journal->spare, segment + 1);
+		reason_set(reason, "the next segment is not ready");
+		return ERR_BUSY;
+	}
+	journal->is_segment_begun = true;
+	return journal_write(journal, &entry, 1, reason);
+}
+
+struct entry
+entry_of_write(const struct paxos_write *write)
+{
+	static const enum entry_kind kinds[] = {
+		[PAXOS_WRITE_PROMISE] = ENTRY_PROMISE,
+		[PAXOS_WRITE_ACCEPTED] = ENTRY_ACCEPTED,
+		[PAXOS_WRITE_CHOSEN] = ENTRY_CHOSEN,
+	};
+
+	return (struct entry){
+		.kind = kinds[write->kind],
+		.slot = write->slot,
+		.ballot = write->ballot,
+		.hash = write->hash,
+		.value = write->value,
+	};
+}
+
+enum status
+journal_append(struct journal *journal, const struct paxos_write *writes,
+    unsigned n_writes, struct reason *reason)
+{
+	struct entry entries[PAXOS_WRITES_MAX];
+
+	require(n_writes >= 1 && n_writes <= PAXOS_WRITES_MAX);
+	for (unsigned i = 0; i < n_writes; i++)
+		entries[i] = entry_of_write(&writes[i]);
+	return journal_write(journal, entries, n_writes, reason);
+}
+
+uint64_t
+journal_wants(struct journal *journal)
+{
+	return spare_lacks(&journal->spare, journal->current.number + 1);
+}

@@ -1,0 +1,112 @@
+/*
+ * Makes an empty journal, and closes one.
+ */
+#include "storage/journal/internal.h"
+
+#include "base/check.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+/* Refuse a directory that has a journal, or a part of one. */
+static enum status
+check_empty(const struct journal_config *config, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	uint32_t *numbers = NULL;
+	size_t n = 0;
+
+	enum status status = segment_list(&numbers, &n, config, SEGMENT_LIVE,
+	    reason);
+	free(numbers);
+	if (status != ERR_NOT_FOUND && status != OK)
+		return status;
+	snprintf(path, sizeof path, "%s/mark", config->directory);
+	if (status == OK || access(path, F_OK) == 0) {
+		reason_set(reason, "there is a journal in %s already",
+		    config->directory);
+		return ERR_EXISTS;
+	}
+	return OK;
+}
+
+static enum status
+write_first_block(const struct journal_config *config, struct block *block,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	uint8_t data[BLOCK_LEN];
+	int fd = -1;
+
+	enum status status = segment_open(&fd, config, FIRST_SEGMENT, reason);
+	if (status != OK)
+		return status;
+	block_encode(data, block, config->hash);
+	segment_path(path, config, FIRST_SEGMENT, "");
+	status = file_write_at(config->files, fd, path, data, sizeof data, 0,
+	    reason);
+	if (status == OK)
+		status = file_sync(config->files, fd, path, reason);
+	(void)config->files->close(fd);
+	return status;
+}
+
+enum status
+journal_create(const struct journal_config *wanted, struct reason *reason)
+{
+	struct journal_config config = *wanted;
+
+	require(config.registrar != 0);
+	if (config.segment_len == 0)
+		config.segment_len = JOURNAL_SEGMENT_LEN;
+	require(config.segment_len > BLOCK_LEN &&
+	    config.segment_len <= UINT32_MAX);
+	struct block block = {
+		.kind = BLOCK_SEGMENT,
+		.registrar = config.registrar,
+		.segment = FIRST_SEGMENT,
+		.segment_len = (uint32_t)config.segment_len,
+	};
+	enum status status = check_empty(&config, reason);
+	if (status == OK)
+		status = subdirectory_make(&config, "journal", reason);
+	if (status == OK)
+		status = segment_make(&config, FIRST_SEGMENT, NULL, NULL,
+		    reason);
+	if (status == OK)
+		status = write_first_block(&config, &block, reason);
+	if (status != OK)
+		return status;
+	block.kind = BLOCK_MARK;
+	return mark_create(&config, &block, reason);
+}
+
+void
+journal_close(struct journal *journal)
+{
+	const struct file_ops *files = journal->config.files;
+
+	spare_stop(&journal->spare);
+	parallel_sync_destroy(journal->parallel_sync);
+	if (journal->fd >= 0)
+		(void)files->close(journal->fd);
+	if (journal->mark_fd >= 0)
+		(void)files->close(journal->mark_fd);
+	for (size_t i = 0; i < CACHED_INDEXES; i++)
+		slot_index_fini(&journal->cached[i].index);
+	for (size_t i = 0; i < CACHED_FILES; i++) {
+		if (journal->files[i].segment != 0)
+			(void)files->close(journal->files[i].fd);
+	}
+	slot_index_fini(&journal->index);
+	pthread_mutex_destroy(&journal->lock);
+	pthread_mutex_destroy(&journal->read_lock);
+	free(journal->segments);
+	free(journal->chunks);
+	arena_fini(&journal->loaded.arena);
+	free(journal->space);
+	free(journal->mark_space);
+	free(journal->directory);
+	free(journal);
+}

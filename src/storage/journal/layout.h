@@ -1,0 +1,196 @@
+/*
+ * The journal's bytes on the disk. All numbers are in network order.
+ *
+ * Block: the state of the journal at one point. Every segment and both halves
+ * of the mark begin with one.
+ *
+ *	   0   8  "e164djnl" in a segment, "e164dmrk" in the mark
+ *	   8   4  format version, 2
+ *	  12   4  registrar
+ *	  16   4  number of the segment; in the mark, of the record's segment
+ *	  20   4  length of the segment, bytes
+ *	  24   8  sequence number of the last record so far, 0: none
+ *	  32  32  chain of that record, zeroes: none
+ *	  64  32  checksum of the block of the segment before, zeroes: none
+ *	  96   8  incarnation
+ *	 104   8  promised ballot: round
+ *	 112   4                   registrar
+ *	 116   4  1: a value is accepted for the slot after the applied one;
+ *	          2: the journal begins here, behind the applied slot
+ *	 120   8  applied slot (last known to be chosen)
+ *	 128  32  its hash
+ *	 160   8  accepted ballot: round       (zeroes to 216 if none)
+ *	 168   4                   registrar
+ *	 172   4  where its value is: segment
+ *	 176   4                      offset in it
+ *	 180   4                      length, bytes
+ *	 184  32  its hash
+ *	 216   4  in the mark: length of the record behind this block, 0: none
+ *	 220  32                chain of the record before that one
+ *	 252      zeroes
+ *	4064  32  BLAKE2b of the 4064 bytes before (here in all versions)
+ *
+ * Record: the writes of one step. Records follow the block, each at a multiple
+ * of 8.
+ *
+ *	   0  32  chain: BLAKE2b of this record, computed with the chain of
+ *	          the record before in this place
+ *	  32   4  length, bytes, this head included, padding not
+ *	  36   2  entries, 1..RECORD_ENTRIES_MAX
+ *	  38   2  zero
+ *	  40   8  sequence number, one more than the record before
+ *	  48      entries, then zeroes up to a multiple of 8
+ *
+ * Entry:
+ *
+ *	   0   1  kind
+ *	   1   3  zero
+ *	   4   4  length of what follows, bytes
+ *	   8      INCARNATION  8 incarnation
+ *	          PROMISE      8 round, 4 registrar
+ *	          ACCEPTED     8 slot, 8 round, 4 registrar, 32 hash, value
+ *	          CHOSEN       8 slot, 32 hash, value (left out if it is the
+ *	                       accepted one)
+ *
+ * Any thread may call these functions.
+ */
+#ifndef STORAGE_JOURNAL_LAYOUT_H
+#define STORAGE_JOURNAL_LAYOUT_H
+
+#include "base/bytes.h"
+#include "base/hash.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "paxos/paxos.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	JOURNAL_FORMAT = 2,
+	BLOCK_LEN = 4096,         /* bytes */
+	BLOCK_CHECKSUM_AT = 4064, /* offset */
+	RECORD_HEAD_LEN = 48,     /* bytes */
+	RECORD_ENTRIES_MAX = 8,
+	ENTRY_HEAD_LEN = 8, /* bytes */
+	RECORD_ALIGN = 8,
+};
+
+/* The place of a value. The 32 bytes before it are its hash. */
+struct location {
+	uint32_t segment;
+	uint32_t offset;
+	uint32_t len;
+};
+
+/* The state that all records up to one lead to. */
+struct journal_state {
+	uint64_t sequence;
+	struct hash chain;
+	uint64_t incarnation;
+	struct ballot promised;
+	uint64_t applied_slot;
+	struct hash applied_hash;
+	bool is_accepted; /* a value, for applied_slot + 1 */
+	struct ballot accepted_ballot;
+	struct hash accepted_hash;
+	struct location accepted_at;
+};
+
+enum block_kind { BLOCK_SEGMENT, BLOCK_MARK };
+
+struct block {
+	enum block_kind kind;
+	uint32_t registrar;
+	uint32_t segment;
+	uint32_t segment_len;
+	bool is_beginning; /* the journal begins here */
+	struct hash previous;
+	struct hash checksum; /* set by block_encode and block_decode */
+	struct journal_state state;
+	/* only in the mark */
+	uint32_t held_len;   /* bytes of the record behind the block, 0: none */
+	struct hash before;  /* chain of the record before that one */
+	bool is_other_valid; /* set by mark_load: no newer half may be lost */
+};
+
+enum entry_kind {
+	ENTRY_INCARNATION = 1,
+	ENTRY_PROMISE = 2,
+	ENTRY_ACCEPTED = 3,
+	ENTRY_CHOSEN = 4,
+};
+
+struct entry {
+	enum entry_kind kind;
+	uint64_t incarnation;
+	uint64_t slot;
+	struct ballot ballot;
+	struct hash hash;
+	struct blob value;
+};
+
+/* Encode a block. @param out BLOCK_LEN bytes. */
+void block_encode(uint8_t *out, struct block *block,
+    const struct hash_ops *hash);
+
+/*
+ * Decode and check BLOCK_LEN bytes.
+ * @return OK; ERR_NOT_FOUND: only zeroes; ERR_CORRUPT; ERR_NEWER: of another
+ * format; ERR_FOREIGN: of another registrar.
+ */
+MUST_CHECK enum status block_decode(struct block *out, const uint8_t *data,
+    enum block_kind kind, uint32_t registrar, const struct hash_ops *hash);
+
+/* Explain why block_decode has returned ERR_NEWER for these bytes of a file. */
+void block_explain_format(struct reason *reason, const char *path,
+    const uint8_t *data);
+
+/* Bytes of a record of these entries, without padding. */
+size_t record_len(const struct entry *entries, unsigned n);
+
+/* `len` rounded up to a multiple of RECORD_ALIGN. */
+size_t record_padded(size_t len);
+
+/*
+ * Encode a record with its padding. @param out record_padded(record_len) bytes.
+ * @param before chain of the record before. @param chain out: of this one.
+ */
+void record_encode(uint8_t *out, const struct entry *entries, unsigned n,
+    uint64_t sequence, const struct hash *before, struct hash *chain,
+    const struct hash_ops *hash);
+
+/*
+ * Length of the record that begins with these RECORD_HEAD_LEN bytes.
+ * @return 0: this cannot be the record with that sequence number.
+ */
+size_t record_peek(const uint8_t *data, uint64_t sequence);
+
+/*
+ * Check the checksum of a record.
+ * @param data `len` bytes, written to but unchanged afterwards. @param before
+ * chain of the record before. @param chain out: of this one.
+ */
+bool record_check(uint8_t *data, size_t len, const struct hash *before,
+    struct hash *chain, const struct hash_ops *hash);
+
+/*
+ * Read the next entry of a record.
+ * @return OK; ERR_NOT_FOUND: that was the last one; ERR_MALFORMED.
+ */
+MUST_CHECK enum status entry_next(struct reader *entries, struct entry *out);
+
+/*
+ * Bring the state up to date with one entry.
+ * @param at place of the entry's value, if it has one.
+ * @param chosen out: for a CHOSEN entry, the place of the chosen value.
+ * @return OK; ERR_CORRUPT: the entry contradicts the state.
+ */
+MUST_CHECK enum status state_apply(struct journal_state *state,
+    const struct entry *entry, struct location at, struct location *chosen);
+
+/* Whether all bytes are zero. */
+bool is_zero(const uint8_t *data, size_t len);
+
+#endif

@@ -1,0 +1,214 @@
+/*
+ * The mark: how far the journal must reach. It has two halves, which are
+ * written in turn, by the parity of the record's sequence number: a half that
+ * was being written leaves the other one, which names the record before. A half
+ * can hold the record that it names; then it may become durable before the
+ * journal (J2).
+ */
+#include "storage/journal/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static char *
+mark_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
+{
+	snprintf(out, JOURNAL_PATH_CAP, "%s/mark", config->directory);
+	return out;
+}
+
+/* Read both halves. What the file lacks is zero. */
+static enum status
+read_halves(uint8_t *halves, const struct journal_config *config,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	size_t got = 0;
+	int fd = config->files->open(mark_path(path, config), O_RDONLY, 0);
+
+	memset(halves, 0, MARK_LEN);
+	if (fd < 0 && errno == ENOENT) {
+		reason_set(reason,
+		    "%s is missing: nothing says how far the journal must "
+		    "reach, "
+		    "so this registrar's state counts as lost",
+		    path);
+		return ERR_STATE_LOST;
+	}
+	if (fd < 0)
+		return file_error(reason, "open", path);
+	enum status status = file_read_at(config->files, fd, path, halves,
+	    MARK_LEN, 0, &got, reason);
+	(void)config->files->close(fd);
+	return status;
+}
+
+/* Say why no half can be used. @param found what decoding each half
+ * returned. */
+static enum status
+explain(const struct journal_config *config, const enum status found[2],
+    const uint8_t *halves, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	mark_path(path, config);
+	if (found[0] == ERR_NEWER || found[1] == ERR_NEWER) {
+		block_explain_format(reason, path,
+		    found[0] == ERR_NEWER ? halves : halves + MARK_HALF);
+		return ERR_NEWER;
+	}
+	if (found[0] == ERR_FOREIGN || found[1] == ERR_FOREIGN) {
+		reason_set(reason, "%s belongs to another registrar", path);
+		return ERR_FOREIGN;
+	}
+	reason_set(reason,
+	    "both halves of %s are damaged: nothing says how far the journal "
+	    "must reach, so this registrar's state counts as lost",
+	    path);
+	return ERR_STATE_LOST;
+}
+
+/* Whether a half has all of the record that it holds. If not, it was being
+ * written. */
+static bool
+is_whole(const struct block *block, uint8_t *record,
+    const struct hash_ops *hash)
+{
+	struct hash chain;
+
+	if (block->held_len == 0)
+		return true;
+	if (block->held_len > MARK_HELD_MAX ||
+	    record_peek(record, block->state.sequence) != block->held_len)
+		return false;
+	return record_check(record, block->held_len, &block->before, &chain,
+		   hash) &&
+	    memcmp(&chain, &block->state.chain, sizeof chain) == 0;
+}
+
+/* Choose the newer half. */
+static enum status
+choose(struct block *out, uint8_t **held, uint8_t *halves,
+    const struct journal_config *config, struct reason *reason)
+{
+	struct block blocks[2];
+	enum status found[2];
+	int newest = -1;
+
+	for (int i = 0; i < 2; i++) {
+		uint8_t *half = halves + i * MARK_HALF;
+		found[i] = block_decode(&blocks[i], half, BLOCK_MARK,
+		    config->registrar, config->hash);
+		if (found[i] == OK &&
+		    !is_whole(&blocks[i], half + BLOCK_LEN, config->hash))
+			found[i] = ERR_CORRUPT;
+		if (found[i] == OK &&
+		    (newest < 0 ||
+			blocks[i].state.sequence >
+			    blocks[newest].state.sequence))
+			newest = i;
+	}
+	if (newest < 0 || found[0] == ERR_NEWER || found[1] == ERR_NEWER)
+		return explain(config, found, halves, reason);
+	*out = blocks[newest];
+	out->is_other_valid = found[1 - newest] == OK;
+	if (out->held_len == 0)
+		return OK;
+	*held = xmalloc(out->held_len);
+	memcpy(*held, halves + newest * MARK_HALF + BLOCK_LEN, out->held_len);
+	return OK;
+}
+
+enum status
+mark_load(struct block *out, uint8_t **held,
+    const struct journal_config *config, struct reason *reason)
+{
+	uint8_t *halves = xmalloc(MARK_LEN);
+
+	*held = NULL;
+	enum status status = read_halves(halves, config, reason);
+	if (status == OK)
+		status = choose(out, held, halves, config, reason);
+	free(halves);
+	return status;
+}
+
+enum status
+mark_create(const struct journal_config *config, const struct block *block,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	struct block copy = *block;
+	uint8_t *halves = xmalloc(MARK_LEN);
+
+	memset(halves, 0, MARK_LEN);
+	block_encode(halves, &copy, config->hash);
+	memcpy(halves + MARK_HALF, halves, BLOCK_LEN);
+	enum status status = file_replace(config->files,
+	    mark_path(path, config), halves, MARK_LEN, 0600, reason);
+	free(halves);
+	return status;
+}
+
+enum status
+mark_open(int *fd, const struct journal_config *config, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	*fd = config->files->open(mark_path(path, config), O_RDWR, 0);
+	if (*fd < 0)
+		return file_error(reason, "open", path);
+	/* Linux may have cached the whole file as one piece, which each short
+	 * write would make dirty. */
+	(void)posix_fadvise(*fd, 0, 0, POSIX_FADV_DONTNEED);
+	return OK;
+}
+
+enum status
+mark_put(int fd, const struct journal_config *config, const struct block *block,
+    const uint8_t *record, uint8_t *space, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	struct block copy = *block;
+	uint64_t half = block->state.sequence & 1;
+
+	require(block->held_len <= MARK_HELD_MAX);
+	block_encode(space, &copy, config->hash);
+	if (block->held_len > 0)
+		memcpy(space + BLOCK_LEN, record, block->held_len);
+	return file_write_at(config->files, fd, mark_path(path, config), space,
+	    BLOCK_LEN + block->held_len, half * MARK_HALF, reason);
+}
+
+enum status
+mark_wipe(int fd, const struct journal_config *config, uint64_t sequence,
+    uint8_t *space, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	memset(space, 0, MARK_HELD_MAX);
+	return file_write_at(config->files, fd, mark_path(path, config), space,
+	    MARK_HELD_MAX, (sequence & 1) * MARK_HALF + BLOCK_LEN, reason);
+}
+
+enum status
+mark_write(int fd, const struct journal_config *config,
+    const struct block *block, const uint8_t *record, uint8_t *space,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	enum status status = mark_put(fd, config, block, record, space, reason);
+	if (status != OK)
+		return status;
+	return file_sync(config->files, fd, mark_path(path, config), reason) ==
+		OK ?
+	    OK :
+	    ERR_IO;
+}

@@ -1,0 +1,439 @@
+/*
+ * Opens a journal: reads and checks it (recovery.c), replays slots, and only then
+ * changes anything. A journal that contradicts itself is refused, with segment
+ * and offset; its registrar must not vote.
+ *
+ *	1-4 read and check (recovery.c)
+ *	5 put back the last record, if the segment lacks it and the mark has it
+ *	6 replay the slots after from_slot
+ *	7 repair the end: remove a half written record, sync the rest
+ *	8 write a record with a new incarnation
+ */
+#include "storage/journal/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* --- 5 put back the last record */
+
+static enum status
+put_back(const struct recovery *o, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	const struct scan *scan = &o->scan;
+	const struct file_ops *files = o->config->files;
+	int fd = -1;
+
+	if (scan->missing_at == 0)
+		return OK;
+	enum status status = segment_open(&fd, o->config, scan->held_segment,
+	    reason);
+	if (status != OK)
+		return status;
+	segment_path(path, o->config, scan->held_segment, "");
+	status = file_write_at(files, fd, path, o->held, o->mark.held_len,
+	    scan->missing_at, reason);
+	if (status == OK)
+		status = file_sync(files, fd, path, reason);
+	(void)files->close(fd);
+	return status;
+}
+
+/* --- 6 replay */
+
+/* Whether the store has applied a slot that the journal shows only as accepted.
+ * The slot was chosen, but the process ended before the journal recorded it. */
+static bool
+is_chosen_by_store(const struct recovery *o)
+{
+	return o->from_slot != UINT64_MAX && o->scan.state.is_accepted &&
+	    o->from_slot == o->scan.state.applied_slot + 1;
+}
+
+static enum status
+compare_with_store(const struct recovery *o, struct reason *reason)
+{
+	const struct journal_state *state = &o->scan.state;
+
+	if (o->from_slot == UINT64_MAX || is_chosen_by_store(o))
+		return OK;
+	if (o->from_slot + 1 < o->index.first_slot) {
+		reason_set(reason,
+		    "the journal begins behind slot %llu, the store is at slot "
+		    "%llu",
+		    (unsigned long long)o->index.first_slot - 1,
+		    (unsigned long long)o->from_slot);
+		return ERR_STATE_LOST;
+	}
+	if (o->from_slot <= state->applied_slot)
+		return OK;
+	reason_set(reason,
+	    "the journal has lost acknowledged records: it ends at slot %llu, "
+	    "and the store has slot %llu",
+	    (unsigned long long)state->applied_slot,
+	    (unsigned long long)o->from_slot);
+	return ERR_STATE_LOST;
+}
+
+/* @param last at most the accepted slot. */
+static enum status
+replay_slots(const struct recovery *o, uint64_t last, journal_replay_fn *replay,
+    void *arg, struct reason *reason)
+{
+	struct arena arena;
+	enum status status = OK;
+
+	if (replay == NULL || o->from_slot == UINT64_MAX)
+		return OK;
+	arena_init(&arena);
+	for (uint64_t slot = o->from_slot + 1; slot <= last && status == OK;
+	     slot++) {
+		const struct location *at = slot > o->scan.state.applied_slot ?
+		    &o->scan.state.accepted_at :
+		    slot_index_find(&o->index, slot);
+		struct blob value;
+		struct hash hash;
+		ensure(at != NULL);
+		arena_reset(&arena);
+		status = value_read(o->config, *at, NULL, &arena, &value, &hash,
+		    reason);
+		if (status == OK) {
+			reason_set(reason, "slot %llu cannot be applied",
+			    (unsigned long long)slot);
+			status = replay(arg, slot, hash, value);
+		}
+	}
+	arena_fini(&arena);
+	return status;
+}
+
+/* --- from survey to journal */
+
+/* Put the archived segments in front of the live ones. Go back from the newest
+ * as long as each is the predecessor of the next.
+ * @return OK; ERR_CORRUPT: older ones exist, but cannot be reached; ERR_BUSY,
+ * ERR_IO. */
+static enum status
+add_archived(struct journal *journal, struct reason *reason)
+{
+	struct segment *rows = journal->segments;
+
+	while (!rows[0].is_beginning && rows[0].number > FIRST_SEGMENT) {
+		struct reason why;
+		struct block block;
+		uint64_t len = 0;
+		enum status status = archive_block(&block, &len,
+		    &journal->config, rows[0].number - 1, &why);
+		if (status == ERR_NOT_FOUND)
+			return OK;
+		if (status != OK) {
+			*reason = why;
+			return status;
+		}
+		if (memcmp(&block.checksum, &rows[0].previous, HASH_LEN) != 0)
+			return OK;
+		rows = xrealloc(rows, (journal->n_segments + 1) * sizeof *rows);
+		memmove(rows + 1, rows, journal->n_segments++ * sizeof *rows);
+		rows[0] = segment_of_block(&block, len);
+		journal->segments = rows;
+	}
+	return OK;
+}
+
+/* Move the results of the survey into the journal, and open its files. */
+static enum status
+take_over(struct journal *journal, struct recovery *o, struct reason *reason)
+{
+	journal->segments = o->segments;
+	o->segments = NULL;
+	journal->n_segments = o->n;
+	journal->current = journal->segments[o->n - 1];
+	journal->offset = o->scan.offset;
+	journal->state = o->scan.state;
+	journal->applied_slot = journal->state.applied_slot;
+	slot_index_drop(&o->index, journal->current.applied_slot + 1);
+	journal->index = o->index;
+	o->index = (struct slot_index){ 0 };
+	enum status status = segment_open(&journal->fd, o->config,
+	    journal->current.number, reason);
+	if (status == OK)
+		status = mark_open(&journal->mark_fd, o->config, reason);
+	return status;
+}
+
+/* --- 7 repair */
+
+static enum status
+cut_tail(const struct journal *journal, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	size_t left = journal->current.len - journal->offset;
+	size_t len = left < JOURNAL_RECORD_MAX ? left : JOURNAL_RECORD_MAX;
+
+	uint8_t *zeroes = xmalloc(len);
+	memset(zeroes, 0, len);
+	enum status status = file_write_at(journal->config.files, journal->fd,
+	    segment_path(path, &journal->config, journal->current.number, ""),
+	    zeroes, len, journal->offset, reason);
+	free(zeroes);
+	return status;
+}
+
+/*
+ * Write the last record once more; if the segment has none, write its first
+ * block. After a failed sync of an earlier process, the record may be in the
+ * page cache only. The kernel has marked that page clean, so a sync alone would
+ * not write it.
+ * @param last_at offset of the last record; 0: none.
+ */
+static enum status
+write_again(const struct journal *journal, uint64_t last_at,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	const struct file_ops *files = journal->config.files;
+	size_t got = 0;
+
+	/* the first record of a segment was written together with the block */
+	uint64_t from = last_at <= BLOCK_LEN ? 0 : last_at;
+	size_t len = (size_t)(journal->offset - from);
+	segment_path(path, &journal->config, journal->current.number, "");
+	uint8_t *data = xmalloc(len);
+	memset(data, 0, len);
+	enum status status = file_read_at(files, journal->fd, path, data, len,
+	    from, &got, reason);
+	if (status == OK)
+		status = file_write_at(files, journal->fd, path, data, len,
+		    from, reason);
+	if (status == OK)
+		status = file_sync(files, journal->fd, path, reason);
+	free(data);
+	return status;
+}
+
+/* Make everything durable that was read: the records, the name of the newest
+ * segment, and then the mark (J3). */
+static enum status
+repair(const struct journal *journal, const struct recovery *o,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	enum status status = OK;
+
+	if (o->is_tail_torn)
+		status = cut_tail(journal, reason);
+	if (status == OK)
+		status = write_again(journal, o->scan.last_at, reason);
+	snprintf(path, sizeof path, "%s/journal", o->config->directory);
+	if (status == OK)
+		status = file_sync_directory(o->config->files, path, reason);
+	if (status != OK)
+		return status;
+	/* The mark is up to date, so this write goes to its valid half. Write
+	 * the same bytes: then a crash in between cannot damage it. */
+	if (o->mark.state.sequence == journal->state.sequence)
+		return mark_write(journal->mark_fd, o->config, &o->mark,
+		    o->held, journal->mark_space, reason);
+	struct block mark = {
+		.kind = BLOCK_MARK,
+		.registrar = o->config->registrar,
+		.segment = journal->current.number,
+		.segment_len = journal->current.len,
+		.state = journal->state,
+	};
+	return mark_write(journal->mark_fd, o->config, &mark, NULL,
+	    journal->mark_space, reason);
+}
+
+/* --- 8 a new incarnation */
+
+static enum status
+begin_incarnation(struct journal *journal, bool has_chosen,
+    struct reason *reason)
+{
+	const struct entry entries[2] = {
+		{ .kind = ENTRY_INCARNATION,
+		    .incarnation = journal->state.incarnation + 1 },
+		{ .kind = ENTRY_CHOSEN,
+		    .slot = journal->state.applied_slot + 1,
+		    .hash = journal->state.accepted_hash },
+	};
+
+	return journal_write(journal, entries, has_chosen ? 2 : 1, reason);
+}
+
+/* Do steps 1 to 8. */
+static enum status
+open_all(struct journal *journal, struct recovery *o, journal_replay_fn *replay,
+    void *arg, struct reason *reason)
+{
+	enum status status = recovery_scan(o, reason);
+	if (status == OK)
+		status = compare_with_store(o, reason);
+	if (status == OK)
+		status = put_back(o, reason);
+	if (status == OK)
+		status = replay_slots(o, o->scan.state.applied_slot, replay,
+		    arg, reason);
+	if (status == OK)
+		status = take_over(journal, o, reason);
+	if (status != OK)
+		return status;
+	enum status archived = add_archived(journal, reason);
+	if (archived != OK && archived != ERR_CORRUPT)
+		return archived;
+	status = chunks_open(journal, reason);
+	if (status == OK)
+		status = repair(journal, o, reason);
+	if (status != OK)
+		return status;
+	spare_start(&journal->spare, o->config);
+	/* If an archived segment is damaged, older ones may still be good. Keep
+	 * them. */
+	if (archived == OK)
+		archive_drop_before(&journal->config,
+		    journal->segments[0].number);
+	if (o->spare != 0 && !o->is_spare_dirty)
+		spare_have(&journal->spare, o->spare);
+	status = begin_incarnation(journal, is_chosen_by_store(o), reason);
+	if (status == OK)
+		spare_want(&journal->spare, journal->current.number + 1);
+	return status;
+}
+
+/* Fill in what paxos has to know at its start. */
+static enum status
+get_durable(const struct journal *journal, struct arena *arena,
+    struct paxos_durable *durable, struct reason *reason)
+{
+	const struct journal_state *state = &journal->state;
+	struct hash hash;
+
+	*durable = (struct paxos_durable){
+		.registrar = journal->config.registrar,
+		.incarnation = state->incarnation,
+		.promised = state->promised,
+		.applied_slot = state->applied_slot,
+		.applied_hash = state->applied_hash,
+	};
+	if (!state->is_accepted)
+		return OK;
+	durable->accepted = (struct accepted){
+		.is_set = true,
+		.slot = state->applied_slot + 1,
+		.ballot = state->accepted_ballot,
+		.hash = state->accepted_hash,
+	};
+	return value_read(&journal->config, state->accepted_at,
+	    &state->accepted_hash, arena, &durable->accepted.value, &hash,
+	    reason);
+}
+
+enum status
+journal_preview(const struct journal_config *config, uint64_t from_slot,
+    uint64_t last, journal_replay_fn *each, void *arg, struct reason *reason)
+{
+	struct journal_config whole = *config;
+	struct recovery o = { .config = &whole, .from_slot = from_slot };
+	const struct journal_state *state = &o.scan.state;
+
+	require(config->registrar != 0);
+	if (whole.segment_len == 0)
+		whole.segment_len = JOURNAL_SEGMENT_LEN;
+	enum status status = recovery_scan(&o, reason);
+	if (status == OK && each != NULL &&
+	    (from_slot + 1 < o.index.first_slot ||
+		last > state->applied_slot + state->is_accepted)) {
+		reason_set(reason,
+		    "the journal lacks some of the slots %llu to %llu",
+		    (unsigned long long)from_slot + 1,
+		    (unsigned long long)last);
+		status = ERR_NOT_FOUND;
+	}
+	if (status == OK)
+		status = replay_slots(&o, last, each, arg, reason);
+	recovery_fini(&o);
+	return status;
+}
+
+enum status
+journal_check(const struct journal_config *config, uint64_t from_slot,
+    struct reason *reason)
+{
+	return journal_preview(config, from_slot, from_slot, NULL, NULL,
+	    reason);
+}
+
+static struct journal *
+journal_new(const struct journal_config *config)
+{
+	struct journal *journal = xcalloc(1, sizeof *journal);
+	size_t len = strlen(config->directory) + 1;
+
+	*journal = (struct journal){
+		.config = *config, .fd = -1, .mark_fd = -1
+	};
+	journal->directory = xmalloc(len);
+	memcpy(journal->directory, config->directory, len);
+	journal->config.directory = journal->directory;
+	if (config->segment_len == 0)
+		journal->config.segment_len = JOURNAL_SEGMENT_LEN;
+	journal->mark_space = xmalloc(MARK_HALF);
+	arena_init(&journal->loaded.arena);
+	journal->parallel_sync = parallel_sync_create();
+	pthread_mutex_init(&journal->lock, NULL);
+	pthread_mutex_init(&journal->read_lock, NULL);
+	return journal;
+}
+
+enum status
+journal_open(struct journal **out, const struct journal_config *config,
+    struct arena *arena, uint64_t from_slot, journal_replay_fn *replay,
+    void *arg, struct paxos_durable *durable, struct reason *reason)
+{
+	require(config->registrar != 0 && reason != NULL);
+	struct journal *journal = journal_new(config);
+	struct recovery o = { .config = &journal->config,
+		.from_slot = from_slot };
+
+	reason->text[0] = '\0';
+	enum status status = open_all(journal, &o, replay, arg, reason);
+	if (status == OK)
+		status = get_durable(journal, arena, durable, reason);
+	recovery_fini(&o);
+	if (status != OK) {
+		journal_close(journal);
+		return status;
+	}
+	reason->text[0] = '\0';
+	*out = journal;
+	return OK;
+}
+
+enum status
+journal_reset(const struct journal_config *config, uint64_t slot,
+    const struct hash *hash, struct reason *reason)
+{
+	struct journal *journal = NULL;
+	struct paxos_durable durable;
+	struct arena arena;
+
+	arena_init(&arena);
+	enum status status = journal_open(&journal, config, &arena, UINT64_MAX,
+	    NULL, NULL, &durable, reason);
+	arena_fini(&arena);
+	if (status != OK)
+		return status;
+	if (slot > durable.applied_slot) {
+		status = skip_to_slot(journal, slot, hash, reason);
+		if (status == OK)
+			archive_drop_before(&journal->config,
+			    journal->segments[0].number);
+	}
+	journal_close(journal);
+	return status;
+}

@@ -1,0 +1,347 @@
+/*
+ * The first half of an opening: reads the journal and decides whether it can be
+ * used. Changes nothing on the disk.
+ *
+ *	1 mark      how far the journal must reach
+ *	2 blocks    of all segments: each must continue the one before
+ *	3 records   from the first segment that is needed to the end
+ *	4 end       must agree with the mark
+ */
+#include "base/xalloc.h"
+#include "storage/journal/internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* --- 2 blocks */
+
+/* Whether the first block of the directory continues the archive. The newest
+ * archived segment is the one before it, or the same one, if that was brought
+ * back. */
+static bool
+follows_archive(const struct recovery *o, const struct block *block)
+{
+	const struct block *archived = &o->archived;
+
+	if (archived->segment == block->segment)
+		return memcmp(&archived->checksum, &block->checksum,
+			   HASH_LEN) == 0;
+	return memcmp(&archived->checksum, &block->previous, HASH_LEN) == 0 &&
+	    block->state.sequence > archived->state.sequence;
+}
+
+/* Whether a block continues the one before it. */
+static bool
+follows(const struct recovery *o, uint32_t number, const struct block *block)
+{
+	struct hash before = { { 0 } };
+
+	if (block->segment != number || block->segment_len <= BLOCK_LEN)
+		return false;
+	if (block->is_beginning)
+		return true;
+	if (o->n == 0 && number == FIRST_SEGMENT)
+		return memcmp(&before, &block->previous, HASH_LEN) == 0 &&
+		    block->state.sequence == 0 &&
+		    block->state.applied_slot == 0;
+	if (o->n == 0)
+		return follows_archive(o, block);
+	before = o->segments[o->n - 1].checksum;
+	return memcmp(&before, &block->previous, HASH_LEN) == 0 &&
+	    block->state.sequence > o->segments[o->n - 1].sequence;
+}
+
+/* Check that the segment before this one exists, in the directory or in the
+ * archive. */
+static enum status
+check_gap(struct recovery *o, uint32_t number, struct reason *reason)
+{
+	char name[SEGMENT_NAME_CAP];
+	struct reason why;
+
+	if (o->n > 0 ? o->segments[o->n - 1].number + 1 == number :
+		       number == FIRST_SEGMENT)
+		return OK;
+	for (uint32_t i = number - 1; i <= number && o->n == 0; i++) {
+		enum status status = archive_block(&o->archived, NULL,
+		    o->config, i, &why);
+		if (status == OK)
+			return OK;
+		if (status != ERR_NOT_FOUND && status != ERR_CORRUPT) {
+			*reason = why;
+			return status;
+		}
+	}
+	reason_set(reason, "segment %s of the journal is missing",
+	    segment_name(name,
+		o->n > 0 ? o->segments[o->n - 1].number + 1 : number - 1));
+	return ERR_STATE_LOST;
+}
+
+/* @param found what reading its block returned. */
+static enum status
+take_segment(struct recovery *o, uint32_t number, enum status found,
+    const struct block *block, struct reason *reason)
+{
+	char name[SEGMENT_NAME_CAP];
+
+	/* The damaged block may have been the beginning. */
+	if (found == ERR_CORRUPT && o->n == 0)
+		return found;
+	if (found != OK || !block->is_beginning) {
+		enum status status = check_gap(o, number, reason);
+		if (status != OK)
+			return status;
+	}
+	if (found == OK && follows(o, number, block)) {
+		o->segments[o->n] = segment_of_block(block, 0);
+		o->states[o->n++] = block->state;
+		return OK;
+	}
+	if (found == OK) {
+		reason_set(reason,
+		    "segment %s of the journal does not follow the one before "
+		    "it",
+		    segment_name(name, number));
+		return ERR_CORRUPT;
+	}
+	/* The last file may have been made ahead of time: it has no block, or
+	 * one that was being written together with its first record. */
+	if (number == o->last_number && o->n > 0 &&
+	    (found == ERR_NOT_FOUND || found == ERR_CORRUPT)) {
+		o->spare = number;
+		o->is_spare_dirty = found == ERR_CORRUPT;
+		return OK;
+	}
+	return found == ERR_NOT_FOUND ? ERR_CORRUPT : found;
+}
+
+static enum status
+read_blocks(struct recovery *o, const uint32_t *numbers, size_t n,
+    struct reason *reason)
+{
+	enum status status = OK;
+
+	o->segments = xmalloc(n * sizeof *o->segments);
+	o->states = xmalloc(n * sizeof *o->states);
+	o->last_number = numbers[n - 1];
+	for (size_t i = 0; i < n; i++) {
+		struct block block;
+		struct reason why = { "" };
+		enum status found = segment_block(&block, o->config, numbers[i],
+		    &why);
+		if (found == OK && block.is_beginning) {
+			/* nothing before it matters, nor what was wrong
+			 * there */
+			o->n = 0;
+			status = OK;
+		}
+		if (status != OK)
+			continue;
+		status = take_segment(o, numbers[i], found, &block, &why);
+		*reason = why;
+	}
+	return status;
+}
+
+/* See whether the segment that was made ahead of time has the right length, and
+ * zeroes as far as an interrupted append may have written. */
+static enum status
+check_spare(struct recovery *o, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	size_t len = BLOCK_LEN + (size_t)JOURNAL_RECORD_MAX;
+	size_t got = 0;
+	int fd = -1;
+
+	if (o->spare == 0 || o->is_spare_dirty)
+		return OK;
+	enum status status = segment_open(&fd, o->config, o->spare, reason);
+	if (status != OK)
+		return status;
+	uint8_t *data = xmalloc(len);
+	status = file_read_at(o->config->files, fd,
+	    segment_path(path, o->config, o->spare, ""), data, len, 0, &got,
+	    reason);
+	off_t end = lseek(fd, 0, SEEK_END);
+	(void)o->config->files->close(fd);
+	o->is_spare_dirty = !is_zero(data, got) || end < 0 ||
+	    (size_t)end != o->config->segment_len;
+	free(data);
+	return status;
+}
+
+/* --- 3 records */
+
+/* The first segment to read: it has the slots after from_slot, and the record
+ * that the mark names. */
+static size_t
+first_needed(const struct recovery *o)
+{
+	size_t i = o->n - 1;
+
+	while (i > 0 &&
+	    (o->segments[i].applied_slot > o->from_slot ||
+		o->segments[i].sequence > o->mark.state.sequence))
+		i--;
+	return i;
+}
+
+static enum status
+corrupt(const struct recovery *o, struct reason *reason)
+{
+	char name[SEGMENT_NAME_CAP];
+
+	reason_set(reason,
+	    "the journal is damaged in segment %s at offset %llu: record %llu "
+	    "cannot be read, and it is not the last one",
+	    segment_name(name, o->scan.segment),
+	    (unsigned long long)o->scan.offset,
+	    (unsigned long long)o->scan.state.sequence + 1);
+	return ERR_CORRUPT;
+}
+
+static bool
+is_same_value(const struct journal_state *a, const struct journal_state *b)
+{
+	return ballot_compare(a->accepted_ballot, b->accepted_ballot) == 0 &&
+	    memcmp(&a->accepted_hash, &b->accepted_hash, HASH_LEN) == 0 &&
+	    a->accepted_at.segment == b->accepted_at.segment &&
+	    a->accepted_at.offset == b->accepted_at.offset &&
+	    a->accepted_at.len == b->accepted_at.len;
+}
+
+static bool
+state_equal(const struct journal_state *a, const struct journal_state *b)
+{
+	return a->sequence == b->sequence &&
+	    memcmp(&a->chain, &b->chain, HASH_LEN) == 0 &&
+	    a->incarnation == b->incarnation &&
+	    ballot_compare(a->promised, b->promised) == 0 &&
+	    a->applied_slot == b->applied_slot &&
+	    memcmp(&a->applied_hash, &b->applied_hash, HASH_LEN) == 0 &&
+	    a->is_accepted == b->is_accepted &&
+	    (!a->is_accepted || is_same_value(a, b));
+}
+
+static enum status
+read_records(struct recovery *o, struct reason *reason)
+{
+	size_t first = first_needed(o);
+
+	slot_index_reset(&o->index, o->states[first].applied_slot + 1);
+	scan_init(&o->scan, o->config, &o->states[first], &o->index);
+	o->scan.watch_sequence = o->mark.state.sequence;
+	o->scan.held = o->held;
+	o->scan.held_len = o->mark.held_len;
+	o->scan.held_sequence = o->mark.state.sequence;
+	o->scan.held_segment = o->mark.segment;
+	for (size_t i = first; i < o->n; i++) {
+		/* the records of a segment lead to the block of the next one */
+		if (i > first && !state_equal(&o->scan.state, &o->states[i]))
+			return corrupt(o, reason);
+		enum status status = scan_segment(&o->scan, &o->segments[i],
+		    reason);
+		if (status == OK)
+			status = scan_records(&o->scan, reason);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+/* --- 4 end */
+
+static enum status
+state_lost(const struct recovery *o, struct reason *reason)
+{
+	char name[SEGMENT_NAME_CAP];
+
+	reason_set(reason,
+	    "the journal has lost acknowledged records: the mark names "
+	    "record %llu, but it can be read to record %llu only (segment %s, "
+	    "offset %llu)",
+	    (unsigned long long)o->mark.state.sequence,
+	    (unsigned long long)o->scan.state.sequence,
+	    segment_name(name, o->scan.segment),
+	    (unsigned long long)o->scan.offset);
+	return ERR_STATE_LOST;
+}
+
+static enum status
+mark_differs(struct recovery *o, const char *how, struct reason *reason)
+{
+	o->is_mark_wrong = true;
+	reason_set(reason,
+	    "mark and journal do not belong together: the mark names record "
+	    "%llu, the journal has %llu%s",
+	    (unsigned long long)o->mark.state.sequence,
+	    (unsigned long long)o->scan.state.sequence, how);
+	return ERR_CORRUPT;
+}
+
+/* J2, J3: the journal has the record that the mark names, and at most one
+ * more. */
+static enum status
+compare_with_mark(struct recovery *o, struct reason *reason)
+{
+	uint64_t marked = o->mark.state.sequence;
+	uint64_t found = o->scan.state.sequence;
+
+	if (found < marked)
+		return state_lost(o, reason);
+	if (!o->scan.is_watch_seen ||
+	    memcmp(&o->scan.watch_chain, &o->mark.state.chain, HASH_LEN) != 0)
+		return mark_differs(o, " and another record there", reason);
+	if (found > marked + 1)
+		return mark_differs(o, ": an old mark was put back", reason);
+	enum status status = scan_tail(&o->scan, reason);
+	o->is_tail_torn = status == ERR_MALFORMED;
+	if (status == ERR_CORRUPT)
+		return corrupt(o, reason);
+	if (status != OK && status != ERR_MALFORMED)
+		return status;
+	return check_spare(o, reason);
+}
+
+enum status
+recovery_scan(struct recovery *o, struct reason *reason)
+{
+	uint32_t *numbers = NULL;
+	size_t n = 0;
+	struct reason why = { "" };
+
+	o->scan = (struct scan){ .fd = -1, .config = o->config };
+	enum status listed = segment_list(&numbers, &n, o->config, SEGMENT_LIVE,
+	    &why);
+	if (listed != OK && listed != ERR_NOT_FOUND) {
+		*reason = why;
+		return listed;
+	}
+	enum status status = mark_load(&o->mark, &o->held, o->config, reason);
+	if (listed == ERR_NOT_FOUND) {
+		*reason = why;
+		/* without a mark, there never was a journal */
+		return status == ERR_STATE_LOST ? ERR_NOT_FOUND :
+						  ERR_STATE_LOST;
+	}
+	if (status == OK)
+		status = read_blocks(o, numbers, n, reason);
+	if (status == OK)
+		status = read_records(o, reason);
+	if (status == OK)
+		status = compare_with_mark(o, reason);
+	free(numbers);
+	return status;
+}
+
+void
+recovery_fini(struct recovery *o)
+{
+	scan_fini(&o->scan);
+	slot_index_fini(&o->index);
+	free(o->segments);
+	free(o->states);
+	free(o->held);
+}

@@ -1,0 +1,296 @@
+/*
+ * Replaces a damaged journal, after a snapshot was fetched from a peer.
+ *
+ * The mark holds a second copy of what the registrar has promised and accepted,
+ * apart from the records (Alagappan et al., "Protocol-Aware Recovery for
+ * Consensus-Based Storage", FAST 2018, 3.3). So damage to the records alone
+ * hides no promise. It hides no vote either if the snapshot includes every slot
+ * that the mark names, because those slots are decided (J8).
+ *
+ * The new journal is one segment that begins after the snapshot's slot and
+ * continues the mark's chain. Renaming its file is the only step that counts.
+ */
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "storage/journal/internal.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+struct renewal {
+	struct journal_config config;
+	struct block mark; /* zeroed if it cannot be read */
+	bool is_trusted;   /* the mark names the last acknowledged record */
+	struct arena arena;
+	struct blob accepted; /* the mark's value; len 0: none, or unreadable */
+};
+
+static char *
+corrupt_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
+{
+	snprintf(out, JOURNAL_PATH_CAP, "%s/journal/damaged",
+	    config->directory);
+	return out;
+}
+
+static void
+remove_corrupt(const struct journal_config *config)
+{
+	char path[JOURNAL_PATH_CAP];
+	DIR *directory = opendir(corrupt_path(path, config));
+
+	if (directory == NULL)
+		return;
+	for (struct dirent *e; (e = readdir(directory)) != NULL;)
+		(void)unlinkat(dirfd(directory), e->d_name, 0);
+	closedir(directory);
+	(void)rmdir(path);
+}
+
+void
+journal_remove_corrupt(struct journal *journal, uint64_t before_ms)
+{
+	char path[JOURNAL_PATH_CAP];
+	struct stat info;
+
+	if (stat(corrupt_path(path, &journal->config), &info) == 0 &&
+	    (uint64_t)info.st_mtime * 1000 < before_ms)
+		remove_corrupt(&journal->config);
+}
+
+/* Link the files of a directory into journal/damaged/. The next opening removes
+ * their old names. */
+static void
+set_aside(const struct journal_config *config, const char *name)
+{
+	char from[JOURNAL_PATH_CAP];
+	char to[JOURNAL_PATH_CAP];
+
+	snprintf(from, sizeof from, "%s/%s", config->directory, name);
+	DIR *directory = opendir(from);
+	if (directory == NULL)
+		return;
+	(void)mkdir(corrupt_path(to, config), 0700);
+	int fd = open(to, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	for (struct dirent *e; fd >= 0 && (e = readdir(directory)) != NULL;)
+		(void)!linkat(dirfd(directory), e->d_name, fd, e->d_name, 0);
+	if (fd >= 0)
+		close(fd);
+	closedir(directory);
+}
+
+/* Search a segment for the head of a record that the mark should have named
+ * (J3). One head may be damaged, so the next one counts, too. */
+static enum status
+search_segment(struct renewal *r, uint32_t number, struct reason *reason)
+{
+	const uint64_t sequence = r->mark.state.sequence + 2;
+	const size_t len = SLICE_LEN + RECORD_HEAD_LEN;
+	char path[JOURNAL_PATH_CAP];
+	size_t got = len;
+	int fd = -1;
+
+	enum status status = segment_open(&fd, &r->config, number, reason);
+	if (status != OK)
+		return status;
+	uint8_t *data = xmalloc(len);
+	segment_path(path, &r->config, number, "");
+	for (uint64_t at = 0; status == OK && got == len; at += SLICE_LEN) {
+		status = file_read_at(r->config.files, fd, path, data, len, at,
+		    &got, reason);
+		for (size_t i = 0; status == OK && i + RECORD_HEAD_LEN <= got;
+		     i += RECORD_ALIGN) {
+			if (record_peek(data + i, sequence) != 0 ||
+			    record_peek(data + i, sequence + 1) != 0)
+				r->is_trusted = false;
+		}
+	}
+	free(data);
+	(void)r->config.files->close(fd);
+	return status;
+}
+
+/* A survey ends at the damage. Records beyond it may show that the mark is old.
+ * Those of an up-to-date mark end in its segment or the next; a spare
+ * follows. */
+static enum status
+look_beyond_corruption(struct renewal *r, struct reason *reason)
+{
+	uint32_t *numbers = NULL;
+	size_t n = 0;
+
+	enum status status = segment_list(&numbers, &n, &r->config,
+	    SEGMENT_LIVE, reason);
+	if (status == ERR_NOT_FOUND)
+		return OK;
+	for (size_t i = 0; status == OK && i < n && r->is_trusted; i++) {
+		if (numbers[i] > r->mark.segment + 2)
+			r->is_trusted = false;
+		else if (numbers[i] >= r->mark.segment)
+			status = search_segment(r, numbers[i], reason);
+	}
+	free(numbers);
+	return status;
+}
+
+/* Read the mark, and the accepted value that it names. */
+static enum status
+read_remains(struct renewal *r, struct reason *reason)
+{
+	struct recovery o = { .config = &r->config, .from_slot = UINT64_MAX };
+	const struct journal_state *state = &r->mark.state;
+	uint8_t *held = NULL;
+	struct hash hash;
+
+	enum status status = mark_load(&r->mark, &held, &r->config, reason);
+	free(held);
+	if (status == ERR_STATE_LOST)
+		return OK;
+	if (status != OK)
+		return status;
+	status = recovery_scan(&o, reason);
+	r->is_trusted = r->mark.is_other_valid && !o.is_mark_wrong;
+	recovery_fini(&o);
+	if (status == ERR_BUSY || status == ERR_NEWER || status == ERR_FOREIGN)
+		return status;
+	status = status == OK ? OK : look_beyond_corruption(r, reason);
+	if (status != OK)
+		return status;
+	if (state->is_accepted &&
+	    value_read(&r->config, state->accepted_at, &state->accepted_hash,
+		&r->arena, &r->accepted, &hash, reason) == ERR_BUSY)
+		return ERR_BUSY;
+	return OK;
+}
+
+/* Choose a number above that of every segment. */
+static enum status
+next_number(const struct renewal *r, uint32_t *out, struct reason *reason)
+{
+	enum status status = OK;
+
+	*out = r->mark.segment + 1;
+	for (int place = SEGMENT_LIVE; place <= SEGMENT_ARCHIVED; place++) {
+		uint32_t *numbers = NULL;
+		size_t n = 0;
+		status = segment_list(&numbers, &n, &r->config,
+		    (enum segment_place)place, reason);
+		if (status == OK && numbers[n - 1] >= *out)
+			*out = numbers[n - 1] + 1;
+		free(numbers);
+		if (status != OK && status != ERR_NOT_FOUND)
+			return status;
+	}
+	return OK;
+}
+
+/* Write a segment with a block and one record. */
+static enum status
+install(const struct journal_config *config, struct block *block,
+    const struct entry *entries, unsigned n, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	const size_t len = BLOCK_LEN + record_padded(record_len(entries, n));
+	struct hash chain;
+
+	if (block->segment_len < len)
+		block->segment_len = (uint32_t)len;
+	uint8_t *data = xcalloc(1, block->segment_len);
+	block_encode(data, block, config->hash);
+	record_encode(data + BLOCK_LEN, entries, n, block->state.sequence + 1,
+	    &block->state.chain, &chain, config->hash);
+	enum status status = file_replace(config->files,
+	    segment_path(path, config, block->segment, ""), data,
+	    block->segment_len, 0600, reason);
+	free(data);
+	return status;
+}
+
+static enum status
+begin_again(const struct renewal *r, uint64_t slot, const struct hash *hash,
+    struct reason *reason)
+{
+	const struct journal_state *old = &r->mark.state;
+	struct block block = { .kind = BLOCK_MARK,
+		.registrar = r->config.registrar,
+		.segment_len = (uint32_t)r->config.segment_len,
+		.state = *old };
+	struct entry entries[3] = { { .kind = ENTRY_INCARNATION,
+	    .incarnation = old->incarnation + 1 } };
+	unsigned n = 1;
+
+	block.state.is_accepted = false;
+	block.state.applied_slot = slot;
+	block.state.applied_hash = *hash;
+	/* Keep the vote for the undecided slot, and the promise made since. */
+	if (r->accepted.len > 0 && slot == old->applied_slot) {
+		block.state.promised = old->accepted_ballot;
+		entries[n++] = (struct entry){ .kind = ENTRY_ACCEPTED,
+			.slot = slot + 1,
+			.ballot = old->accepted_ballot,
+			.hash = old->accepted_hash,
+			.value = r->accepted };
+		if (ballot_compare(old->promised, old->accepted_ballot) > 0)
+			entries[n++] = (struct entry){ .kind = ENTRY_PROMISE,
+				.ballot = old->promised };
+	}
+	enum status status = subdirectory_make(&r->config, "journal", reason);
+	if (status == OK)
+		status = next_number(r, &block.segment, reason);
+	if (status == OK && !r->is_trusted)
+		status = mark_create(&r->config, &block, reason);
+	if (status != OK)
+		return status;
+	remove_corrupt(&r->config);
+	set_aside(&r->config, "journal");
+	set_aside(&r->config, "journal/archive");
+	set_aside(&r->config, "journal/chunks");
+	block.kind = BLOCK_SEGMENT;
+	block.is_beginning = true;
+	return install(&r->config, &block, entries, n, reason);
+}
+
+static enum status
+renew(const struct renewal *r, uint64_t slot, const struct hash *hash,
+    bool may_vote, struct reason *reason)
+{
+	const struct journal_state *old = &r->mark.state;
+	const bool is_same_slot = slot == old->applied_slot;
+
+	if (slot < old->applied_slot ||
+	    (is_same_slot && memcmp(hash, &old->applied_hash, HASH_LEN) != 0)) {
+		reason_set(reason,
+		    "it lacks slot %llu, which this registrar has applied",
+		    (unsigned long long)old->applied_slot);
+		return ERR_STALE;
+	}
+	if (may_vote &&
+	    (!r->is_trusted ||
+		(is_same_slot && old->is_accepted && r->accepted.len == 0))) {
+		reason_set(reason, "the damage may hide a promise or a vote");
+		return ERR_STATE_LOST;
+	}
+	return begin_again(r, slot, hash, reason);
+}
+
+enum status
+journal_renew(const struct journal_config *config, uint64_t slot,
+    const struct hash *hash, bool may_vote, struct reason *reason)
+{
+	struct renewal r = { .config = *config };
+
+	require(config->registrar != 0);
+	if (r.config.segment_len == 0)
+		r.config.segment_len = JOURNAL_SEGMENT_LEN;
+	arena_init(&r.arena);
+	enum status status = read_remains(&r, reason);
+	if (status == OK)
+		status = renew(&r, slot, hash, may_vote, reason);
+	arena_fini(&r.arena);
+	return status;
+}

@@ -1,0 +1,426 @@
+/*
+ * Reads the records of segments in order, checks their chain, and keeps the
+ * state that they lead to. Changes nothing on the disk.
+ */
+#include "base/xalloc.h"
+
+#include "storage/journal/internal.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { READ_LEN = 256 * 1024 }; /* bytes read at a time, if records are short */
+
+void
+scan_init(struct scan *scan, const struct journal_config *config,
+    const struct journal_state *state, struct slot_index *index)
+{
+	*scan = (struct scan){
+		.config = config,
+		.state = *state,
+		.index = index,
+		.fd = -1,
+		.watch_sequence = UINT64_MAX,
+	};
+}
+
+/* If the scan has just reached record watch_sequence, save its checksum. */
+static void
+watch(struct scan *scan)
+{
+	if (scan->state.sequence != scan->watch_sequence)
+		return;
+	scan->watch_chain = scan->state.chain;
+	scan->is_watch_seen = true;
+}
+
+static void
+close_segment(struct scan *scan)
+{
+	if (scan->fd >= 0)
+		(void)scan->config->files->close(scan->fd);
+	scan->fd = -1;
+}
+
+void
+scan_file(struct scan *scan, const struct segment *segment, int fd)
+{
+	close_segment(scan);
+	size_t cap = segment->len < JOURNAL_RECORD_MAX ? segment->len :
+							 JOURNAL_RECORD_MAX;
+	if (cap > scan->space_cap) {
+		scan->space = xrealloc(scan->space, cap);
+		scan->space_cap = cap;
+	}
+	scan->segment = segment->number;
+	scan->len = segment->len;
+	scan->offset = BLOCK_LEN;
+	scan->last_at = 0;
+	scan->space_len = 0;
+	scan->fd = fd;
+	watch(scan);
+}
+
+enum status
+scan_segment(struct scan *scan, const struct segment *segment,
+    struct reason *reason)
+{
+	int fd = -1;
+
+	enum status status = segment_open(&fd, scan->config, segment->number,
+	    reason);
+	if (status == OK)
+		scan_file(scan, segment, fd);
+	return status;
+}
+
+/* Get bytes of the file, through the window. Bytes past its end read as
+ * zero. */
+static enum status
+read_window(struct scan *scan, uint64_t offset, size_t len, uint8_t **data,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	size_t got = 0;
+
+	if (scan->space_len > 0 && offset >= scan->space_at &&
+	    offset + len <= scan->space_at + scan->space_len) {
+		*data = scan->space + (offset - scan->space_at);
+		return OK;
+	}
+	size_t want = len > READ_LEN ? len : READ_LEN;
+	if (want > scan->len - offset)
+		want = scan->len - offset;
+	enum status status = file_read_at(scan->config->files, scan->fd,
+	    segment_path(path, scan->config, scan->segment, ""), scan->space,
+	    want, offset, &got, reason);
+	if (status != OK)
+		return status;
+	memset(scan->space + got, 0, want - got);
+	scan->space_at = offset;
+	scan->space_len = want;
+	*data = scan->space;
+	return OK;
+}
+
+static enum status
+impossible(struct scan *scan, struct reason *reason)
+{
+	char name[SEGMENT_NAME_CAP];
+
+	reason_set(reason,
+	    "record %llu of the journal (segment %s, offset %llu) contradicts "
+	    "the records before it",
+	    (unsigned long long)scan->state.sequence,
+	    segment_name(name, scan->segment),
+	    (unsigned long long)scan->offset);
+	return ERR_CORRUPT;
+}
+
+/* Bring the state up to date with the record at scan->offset. */
+static enum status
+apply_record(struct scan *scan, const uint8_t *data, size_t len,
+    struct reason *reason)
+{
+	struct reader entries = reader_make(data + RECORD_HEAD_LEN,
+	    len - RECORD_HEAD_LEN);
+	struct entry entry;
+
+	for (;;) {
+		enum status status = entry_next(&entries, &entry);
+		if (status == ERR_NOT_FOUND)
+			return OK;
+		if (status != OK)
+			return impossible(scan, reason);
+		struct location at = { .segment = scan->segment };
+		if (entry.value.data != NULL) {
+			at.offset = (uint32_t)(scan->offset +
+			    (size_t)(entry.value.data - data));
+			at.len = (uint32_t)entry.value.len;
+		}
+		struct location chosen;
+		if (state_apply(&scan->state, &entry, at, &chosen) != OK)
+			return impossible(scan, reason);
+		if (entry.kind == ENTRY_CHOSEN)
+			slot_index_add(scan->index, chosen);
+	}
+}
+
+/* Read the next record from the file.
+ * @return OK; ERR_NOT_FOUND: there is no valid one; ERR_IO. */
+static enum status
+read_record(struct scan *scan, uint8_t **data, size_t *len, struct hash *chain,
+    struct reason *reason)
+{
+	if (scan->offset + RECORD_HEAD_LEN > scan->len)
+		return ERR_NOT_FOUND;
+	enum status status = read_window(scan, scan->offset, RECORD_HEAD_LEN,
+	    data, reason);
+	if (status != OK)
+		return status;
+	*len = record_peek(*data, scan->state.sequence + 1);
+	if (*len == 0 || *len > JOURNAL_RECORD_MAX ||
+	    *len > scan->len - scan->offset)
+		return ERR_NOT_FOUND;
+	status = read_window(scan, scan->offset, *len, data, reason);
+	if (status != OK)
+		return status;
+	return record_check(*data, *len, &scan->state.chain, chain,
+		   scan->config->hash) ?
+	    OK :
+	    ERR_NOT_FOUND;
+}
+
+/* The file `mark` has a copy of the last record. Use that copy if it is the
+ * next record.
+ * @return as read_record. */
+static enum status
+take_held(struct scan *scan, uint8_t **data, size_t *len, struct hash *chain)
+{
+	if (scan->held == NULL || scan->held_segment != scan->segment ||
+	    scan->held_sequence != scan->state.sequence + 1 ||
+	    scan->held_len > scan->len - scan->offset)
+		return ERR_NOT_FOUND;
+	*data = scan->held;
+	*len = scan->held_len;
+	if (!record_check(*data, *len, &scan->state.chain, chain,
+		scan->config->hash))
+		return ERR_NOT_FOUND;
+	scan->missing_at = scan->offset;
+	return OK;
+}
+
+/* @return OK; ERR_NOT_FOUND: no next record here; as scan_records. */
+static enum status
+next_record(struct scan *scan, struct reason *reason)
+{
+	uint8_t *data = NULL;
+	size_t len = 0;
+	struct hash chain;
+
+	enum status status = read_record(scan, &data, &len, &chain, reason);
+	if (status == ERR_NOT_FOUND)
+		status = take_held(scan, &data, &len, &chain);
+	if (status != OK)
+		return status;
+	scan->state.sequence++;
+	scan->state.chain = chain;
+	watch(scan);
+	status = apply_record(scan, data, len, reason);
+	if (status != OK)
+		return status;
+	scan->last_at = scan->offset;
+	scan->offset += record_padded(len);
+	return OK;
+}
+
+enum status
+scan_records(struct scan *scan, struct reason *reason)
+{
+	enum status status = OK;
+
+	while (status == OK)
+		status = next_record(scan, reason);
+	return status == ERR_NOT_FOUND ? OK : status;
+}
+
+/*
+ * Whether a later record follows the unreadable one at `data`: its checksum
+ * covers the checksum that is stored there. Then the unreadable one was
+ * complete once, and may have been acknowledged.
+ */
+static bool
+has_later_record(struct scan *scan, uint8_t *data, size_t len)
+{
+	struct hash broken;
+	struct hash chain;
+
+	memcpy(broken.bytes, data, HASH_LEN);
+	for (size_t at = RECORD_ALIGN; at + RECORD_HEAD_LEN <= len;
+	     at += RECORD_ALIGN) {
+		size_t n = record_peek(data + at, scan->state.sequence + 2);
+		if (n != 0 && n <= len - at &&
+		    record_check(data + at, n, &broken, &chain,
+			scan->config->hash))
+			return true;
+	}
+	return false;
+}
+
+enum status
+scan_tail(struct scan *scan, struct reason *reason)
+{
+	bool is_torn = false;
+	uint64_t at = scan->offset;
+
+	scan->space_len = 0;
+	while (at < scan->len) {
+		uint8_t *data = NULL;
+		size_t len = scan->len - at;
+		if (len > JOURNAL_RECORD_MAX)
+			len = JOURNAL_RECORD_MAX;
+		enum status status = read_window(scan, at, len, &data, reason);
+		if (status != OK)
+			return status;
+		bool is_dirty = !is_zero(data, len);
+		if (is_dirty &&
+		    (at > scan->offset || has_later_record(scan, data, len)))
+			return ERR_CORRUPT;
+		is_torn = is_torn || is_dirty;
+		if (!is_torn)
+			return OK;
+		at += len;
+	}
+	return is_torn ? ERR_MALFORMED : OK;
+}
+
+void
+scan_fini(struct scan *scan)
+{
+	close_segment(scan);
+	free(scan->space);
+	scan->space = NULL;
+}
+
+/*
+ * Reads a whole segment of an open journal and checks every record, so that
+ * damage is found while other registrars still have the slots. Any thread.
+ */
+
+/* Find the newest segment before `number`.
+ * @param sequence out: of its last record so far. */
+static bool
+find_before(struct journal *journal, uint32_t number, struct segment *out,
+    uint64_t *sequence)
+{
+	pthread_mutex_lock(&journal->lock);
+	size_t n = journal->n_segments;
+	*sequence = journal->state.sequence;
+	while (n > 0 && journal->segments[n - 1].number >= number)
+		*sequence = journal->segments[--n].sequence;
+	if (n > 0)
+		*out = journal->segments[n - 1];
+	pthread_mutex_unlock(&journal->lock);
+	return n > 0;
+}
+
+static enum status
+check_block(const struct journal_config *config, const struct segment *segment,
+    struct block *block, struct reason *reason)
+{
+	char name[SEGMENT_NAME_CAP];
+
+	enum status status = segment->zstd_file_len == 0 ?
+	    segment_block(block, config, segment->number, reason) :
+	    archive_block(block, NULL, config, segment->number, reason);
+	if (status != OK ||
+	    memcmp(&block->checksum, &segment->checksum, HASH_LEN) == 0)
+		return status;
+	reason_set(reason, "segment %s of the journal was replaced",
+	    segment_name(name, segment->number));
+	return ERR_CORRUPT;
+}
+
+static enum status
+verify_segment(const struct journal_config *config,
+    const struct segment *segment, uint64_t sequence, struct reason *reason)
+{
+	struct slot_index index = { 0 };
+	char name[SEGMENT_NAME_CAP];
+	struct block block;
+	struct scan scan;
+	int fd = -1;
+
+	enum status status = check_block(config, segment, &block, reason);
+	if (status == OK)
+		status = segment->zstd_file_len == 0 ?
+		    segment_open(&fd, config, segment->number, reason) :
+		    archive_open(&fd, config, segment->number, "verifying",
+			reason);
+	if (status != OK)
+		return status;
+	scan_init(&scan, config, &block.state, &index);
+	scan_file(&scan, segment, fd);
+	status = scan_records(&scan, reason);
+	if (status == OK && scan.state.sequence < sequence) {
+		reason_set(reason,
+		    "the journal is damaged in segment %s at offset %llu",
+		    segment_name(name, segment->number),
+		    (unsigned long long)scan.offset);
+		status = ERR_CORRUPT;
+	}
+	/* The next scrub is to read the disk, not the page cache. */
+	(void)posix_fadvise(fd, 0, (off_t)scan.offset, POSIX_FADV_DONTNEED);
+	scan_fini(&scan);
+	slot_index_fini(&index);
+	return status;
+}
+
+/* A live segment may have a copy in the archive, whose block an opening needs.
+ * Write a damaged one again. @param reason set also after a repair. */
+static enum status
+mend_copy(const struct journal_config *config, const struct segment *segment,
+    struct reason *reason)
+{
+	struct reason why = { "" };
+	struct block block;
+	uint64_t len;
+
+	enum status status = archive_block(&block, NULL, config,
+	    segment->number, &why);
+	if (status != ERR_CORRUPT && status != ERR_NEWER)
+		return OK;
+	*reason = why;
+	return archive_put(config, segment, &len, reason);
+}
+
+enum status
+journal_verify(struct journal *journal, uint32_t *number, struct reason *reason)
+{
+	struct segment segment;
+	uint64_t sequence;
+
+	if (!find_before(journal, *number, &segment, &sequence))
+		return ERR_NOT_FOUND;
+	*number = segment.number;
+	enum status status = verify_segment(&journal->config, &segment,
+	    sequence, reason);
+	if (status == OK)
+		reason->text[0] = '\0';
+	if (status == OK && segment.zstd_file_len == 0)
+		status = mend_copy(&journal->config, &segment, reason);
+	return status == OK || status == ERR_BUSY || status == ERR_FULL ?
+	    status :
+	    ERR_CORRUPT;
+}
+
+bool
+journal_blocks_are_intact(struct journal *journal)
+{
+	struct segment segment = { .number = UINT32_MAX };
+	struct reason unused;
+	struct block block;
+	uint64_t sequence;
+
+	while (segment.zstd_file_len == 0 &&
+	    find_before(journal, segment.number, &segment, &sequence)) {
+		if (check_block(&journal->config, &segment, &block, &unused) !=
+		    OK)
+			return false;
+	}
+	return true;
+}
+
+bool
+journal_segment_end(struct journal *journal, uint32_t number, uint64_t *slot)
+{
+	struct segment next;
+	uint64_t unused;
+
+	if (!find_before(journal, number + 2, &next, &unused) ||
+	    next.number != number + 1)
+		return false;
+	*slot = next.after_slot;
+	return true;
+}

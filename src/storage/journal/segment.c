@@ -1,0 +1,336 @@
+/*
+ * The files of the journal/ directory: names, listing, making new ones. A new
+ * segment is written full of zeroes, because syncs of a file whose blocks were
+ * only reserved are slower.
+ */
+#include "storage/journal/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+enum {
+	NAME_DIGITS = 8,
+	/* Bytes of one write. Linux caches a file in pieces as long as the
+	 * writes that made it, and each append makes a whole piece dirty. */
+	ZEROES_LEN = 32 * 1024,
+};
+
+char *
+segment_name(char out[SEGMENT_NAME_CAP], uint32_t number)
+{
+	snprintf(out, SEGMENT_NAME_CAP, "%08" PRIx32 ".seg", number);
+	return out;
+}
+
+char *
+segment_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config,
+    uint32_t number, const char *suffix)
+{
+	char name[SEGMENT_NAME_CAP];
+	int n = snprintf(out, JOURNAL_PATH_CAP, "%s/journal/%s%s",
+	    config->directory, segment_name(name, number), suffix);
+
+	require(n > 0 && n < JOURNAL_PATH_CAP);
+	return out;
+}
+
+enum status
+segment_open(int *fd, const struct journal_config *config, uint32_t number,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	*fd = config->files->open(segment_path(path, config, number, ""),
+	    O_RDWR, 0);
+	return *fd >= 0 ? OK : file_error(reason, "open", path);
+}
+
+enum status
+subdirectory_make(const struct journal_config *config, const char *name,
+    struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	snprintf(path, sizeof path, "%s/%s", config->directory, name);
+	if (mkdir(path, 0700) != 0 && errno != EEXIST)
+		return file_error(reason, "make", path);
+	*strrchr(path, '/') = '\0';
+	return file_sync_directory(config->files, path, reason);
+}
+
+/* Refuse at once if there is no space: to write until the disk is full would
+ * take the last space from others, too. */
+static enum status
+check_space(const struct journal_config *config, struct reason *reason)
+{
+	struct statvfs disk;
+
+	if (statvfs(config->directory, &disk) != 0 ||
+	    (uint64_t)disk.f_bavail * disk.f_frsize >= config->segment_len)
+		return OK; /* an unknown size is found out by writing */
+	reason_set(reason,
+	    "%s has too little space for a new segment of the journal: %llu "
+	    "bytes "
+	    "are free, %zu are needed",
+	    config->directory,
+	    (unsigned long long)disk.f_bavail * disk.f_frsize,
+	    config->segment_len);
+	return ERR_FULL;
+}
+
+enum status
+segment_make(const struct journal_config *config, uint32_t number,
+    bool (*stop)(void *arg, size_t at), void *arg, struct reason *reason)
+{
+	const struct file_ops *files = config->files;
+	char temporary[JOURNAL_PATH_CAP];
+	char path[JOURNAL_PATH_CAP];
+	size_t len = config->segment_len;
+
+	segment_path(temporary, config, number, ".new");
+	segment_path(path, config, number, "");
+	(void)files->unlink(temporary);
+	enum status status = check_space(config, reason);
+	if (status != OK)
+		return status;
+	int fd = files->open(temporary, O_RDWR | O_CREAT | O_EXCL, 0600);
+	if (fd < 0)
+		return file_error(reason, "create", temporary);
+	uint8_t *zeroes = xmalloc(ZEROES_LEN);
+	memset(zeroes, 0, ZEROES_LEN);
+	/* a sync after each slice, so that syncs of others never wait long */
+	for (size_t at = 0; at < len && status == OK; at += SLICE_LEN) {
+		size_t n = len - at < SLICE_LEN ? len - at : SLICE_LEN;
+		if (stop != NULL && stop(arg, at)) {
+			status = ERR_CLOSED;
+			break;
+		}
+		for (size_t i = 0; i < n && status == OK; i += ZEROES_LEN)
+			status = file_write_at(files, fd, temporary, zeroes,
+			    n - i < ZEROES_LEN ? n - i : ZEROES_LEN, at + i,
+			    reason);
+		if (status == OK)
+			status = file_sync(files, fd, temporary, reason);
+	}
+	free(zeroes);
+	if (status == OK)
+		return file_install(files, fd, temporary, path, reason);
+	(void)files->close(fd);
+	(void)files->unlink(temporary);
+	return status;
+}
+
+enum status
+segment_block(struct block *out, const struct journal_config *config,
+    uint32_t number, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	uint8_t data[BLOCK_LEN] = { 0 };
+	size_t got = 0;
+	int fd = -1;
+
+	enum status status = segment_open(&fd, config, number, reason);
+	if (status != OK)
+		return status;
+	status = file_read_at(config->files, fd,
+	    segment_path(path, config, number, ""), data, sizeof data, 0, &got,
+	    reason);
+	(void)config->files->close(fd);
+	if (status != OK)
+		return status;
+	status = block_decode(out, data, BLOCK_SEGMENT, config->registrar,
+	    config->hash);
+	if (status == ERR_NEWER)
+		block_explain_format(reason, path, data);
+	else if (status != OK)
+		reason_set(reason, "the first %d bytes of %s: %s", BLOCK_LEN,
+		    path, status_text(status));
+	return status;
+}
+
+struct segment
+segment_of_block(const struct block *block, uint64_t zstd_file_len)
+{
+	return (struct segment){
+		.number = block->segment,
+		.len = block->segment_len,
+		.sequence = block->state.sequence,
+		.applied_slot = block->state.applied_slot,
+		.after_slot = block->state.applied_slot +
+		    (block->state.is_accepted ? 1 : 0),
+		.checksum = block->checksum,
+		.previous = block->previous,
+		.is_beginning = block->is_beginning,
+		.zstd_file_len = zstd_file_len,
+	};
+}
+
+/* Read the number in a segment's file name. @return false: another file. */
+static bool
+parse_name(const char *name, enum segment_place place, uint32_t *number)
+{
+	const char *suffix = place == SEGMENT_LIVE ? "" : ".zst";
+	char same[SEGMENT_NAME_CAP + 4];
+
+	if (strspn(name, "0123456789abcdef") != NAME_DIGITS)
+		return false;
+	unsigned long value = strtoul(name, NULL, 16);
+	if (value == 0 || value >= UINT32_MAX)
+		return false;
+	*number = (uint32_t)value;
+	segment_name(same, *number);
+	return strcmp(strcat(same, suffix), name) == 0;
+}
+
+static int
+compare_numbers(const void *a, const void *b)
+{
+	const uint32_t *x = a;
+	const uint32_t *y = b;
+
+	return *x < *y ? -1 : *x > *y;
+}
+
+enum status
+segment_list(uint32_t **out, size_t *n, const struct journal_config *config,
+    enum segment_place place, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+	uint32_t *numbers = NULL;
+	size_t count = 0;
+
+	snprintf(path, sizeof path, "%s/%s", config->directory,
+	    place == SEGMENT_LIVE ? "journal" : "journal/archive");
+	DIR *directory = opendir(path);
+	if (directory == NULL)
+		return file_open_error(reason, path);
+	for (struct dirent *e = readdir(directory); e != NULL;
+	     e = readdir(directory)) {
+		uint32_t number = 0;
+		if (!parse_name(e->d_name, place, &number))
+			continue;
+		numbers = xrealloc(numbers, (count + 1) * sizeof *numbers);
+		numbers[count++] = number;
+	}
+	closedir(directory);
+	if (count == 0) {
+		reason_set(reason, "%s has no segments", path);
+		return ERR_NOT_FOUND;
+	}
+	qsort(numbers, count, sizeof *numbers, compare_numbers);
+	*out = numbers;
+	*n = count;
+	return OK;
+}
+
+/*
+ * Makes the next segment ahead of time, so that the append that begins it does
+ * not wait until tens of megabytes of zeroes are written. A failed attempt is
+ * reported only when the segment is needed, after one more attempt.
+ */
+
+/* Called by segment_make before each slice. */
+static bool
+must_stop(void *arg, size_t at)
+{
+	struct spare *spare = arg;
+
+	pthread_mutex_lock(&spare->lock);
+	spare->made_len = at;
+	pthread_mutex_unlock(&spare->lock);
+	return work_queue_is_closed(spare->queue);
+}
+
+static void
+make_wanted(void *arg)
+{
+	struct spare *spare = arg;
+
+	pthread_mutex_lock(&spare->lock);
+	const uint32_t number = spare->wanted;
+	pthread_mutex_unlock(&spare->lock);
+	if (number == 0)
+		return;
+	spare->status = segment_make(spare->config, number, must_stop, spare,
+	    &spare->reason);
+	pthread_mutex_lock(&spare->lock);
+	if (spare->wanted == number)
+		spare->wanted = 0;
+	spare->made_len = 0;
+	if (spare->status == OK)
+		spare->ready = number;
+	pthread_mutex_unlock(&spare->lock);
+}
+
+void
+spare_start(struct spare *spare, const struct journal_config *config)
+{
+	*spare = (struct spare){ .config = config,
+		.queue = work_queue_create("segment", WORK_NORMAL),
+		.job = { .run = make_wanted, .arg = spare } };
+	pthread_mutex_init(&spare->lock, NULL);
+}
+
+void
+spare_want(struct spare *spare, uint32_t number)
+{
+	pthread_mutex_lock(&spare->lock);
+	const bool is_new = spare->ready != number && spare->wanted != number;
+	if (is_new)
+		spare->wanted = number;
+	pthread_mutex_unlock(&spare->lock);
+	if (is_new)
+		work_queue_add(spare->queue, &spare->job);
+}
+
+void
+spare_have(struct spare *spare, uint32_t number)
+{
+	pthread_mutex_lock(&spare->lock);
+	spare->ready = number;
+	pthread_mutex_unlock(&spare->lock);
+}
+
+size_t
+spare_lacks(struct spare *spare, uint32_t number)
+{
+	pthread_mutex_lock(&spare->lock);
+	size_t lacks = spare->ready == number ?
+	    0 :
+	    spare->config->segment_len - spare->made_len;
+	pthread_mutex_unlock(&spare->lock);
+	return lacks;
+}
+
+enum status
+spare_claim(struct spare *spare, uint32_t number, struct reason *reason)
+{
+	for (int attempt = 0; attempt < 2; attempt++) {
+		spare_want(spare, number);
+		work_queue_wait(spare->queue);
+		if (spare->ready == number)
+			return OK;
+	}
+	*reason = spare->reason;
+	return spare->status;
+}
+
+void
+spare_stop(struct spare *spare)
+{
+	if (spare->queue == NULL)
+		return;
+	work_queue_destroy(spare->queue);
+	pthread_mutex_destroy(&spare->lock);
+}

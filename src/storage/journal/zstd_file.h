@@ -1,0 +1,107 @@
+/*
+ * Compressed files (zstd, RFC 8878, with its checksum), written once from
+ * beginning to end, and read the same way. A file gets its name only when all
+ * of it is durable. It begins with a label that can be read alone; for zstd
+ * that is a skippable frame. Each writer and reader belongs to one thread.
+ *
+ *	0  4  0x184d2a50, lowest byte first
+ *	4  4  bytes of the label, lowest byte first
+ *	8     the label, then the compressed data
+ */
+#ifndef STORAGE_JOURNAL_ZSTD_FILE_H
+#define STORAGE_JOURNAL_ZSTD_FILE_H
+
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "base/sys/file.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+struct zstd_file_writer;
+struct zstd_file_reader;
+
+/*
+ * Begin a file. Until zstd_file_finish its name is PATH.new.
+ * @param files kept. @param path copied. @param label_len bytes of the label
+ * that zstd_file_finish will write.
+ * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
+ */
+MUST_CHECK enum status zstd_file_create(struct zstd_file_writer **out,
+    const struct file_ops *files, const char *path, size_t label_len,
+    struct reason *reason);
+
+/* Add data. @return OK; ERR_IO, ERR_FULL with reason. */
+MUST_CHECK enum status zstd_file_write(struct zstd_file_writer *file,
+    const void *data, size_t len, struct reason *reason);
+
+/*
+ * Write the label, sync the file and give it its name, in place of an older
+ * one. Frees `file` in any case.
+ * @param len out: bytes of the file.
+ * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason: it is removed.
+ */
+MUST_CHECK enum status zstd_file_finish(struct zstd_file_writer *file,
+    const void *label, uint64_t *len, struct reason *reason);
+
+/* Remove an unfinished file, and free `file`. */
+void zstd_file_discard(struct zstd_file_writer *file);
+
+/* Set a mark: zstd_file_resume can go on behind it. @return as zstd_file_write. */
+MUST_CHECK enum status zstd_file_mark(struct zstd_file_writer *file,
+    struct reason *reason);
+
+/* Keep the unfinished file for zstd_file_resume, and free `file`. */
+void zstd_file_suspend(struct zstd_file_writer *file);
+
+/*
+ * Go on with an unfinished file, behind its last undamaged mark. What it has so
+ * far can be read with zstd_file_open_unfinished.
+ * @param label_len as in zstd_file_create.
+ * @return OK; ERR_NOT_FOUND: there is none, or it has no mark; ERR_BUSY,
+ * ERR_IO; with reason.
+ */
+MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out,
+    const struct file_ops *files, const char *path, size_t label_len,
+    struct reason *reason);
+
+/*
+ * Read the label of a file.
+ * @param len bytes that it must have.
+ * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with reason.
+ */
+MUST_CHECK enum status zstd_file_label(const struct file_ops *files,
+    const char *path, void *label, size_t len, struct reason *reason);
+
+/* Open a file for reading. @return OK; ERR_NOT_FOUND, ERR_BUSY, ERR_IO with
+ * reason. */
+MUST_CHECK enum status zstd_file_open(struct zstd_file_reader **out,
+    const struct file_ops *files, const char *path, struct reason *reason);
+
+/* The same for an unfinished file. @param label_len as in zstd_file_create. */
+MUST_CHECK enum status zstd_file_open_unfinished(struct zstd_file_reader **out,
+    const struct file_ops *files, const char *path, size_t label_len,
+    struct reason *reason);
+
+/*
+ * Read the next bytes.
+ * @param got out: less than `len` only at the end.
+ * @return OK; ERR_CORRUPT, ERR_IO with reason.
+ */
+MUST_CHECK enum status zstd_file_read(struct zstd_file_reader *file, void *data,
+    size_t len, size_t *got, struct reason *reason);
+
+/* Close the file, and free `file`. */
+void zstd_file_close(struct zstd_file_reader *file);
+
+/* Compress data in memory. @param len out: bytes at `out`.
+ * @return false: they need more than `cap` bytes, or memory is short. */
+MUST_CHECK bool zstd_file_compress(void *out, size_t cap, size_t *len,
+    struct blob data);
+
+/* The reverse. @return as zstd_file_compress; false also for damaged data. */
+MUST_CHECK bool zstd_file_expand(void *out, size_t cap, size_t *len,
+    struct blob data);
+
+#endif

@@ -1,0 +1,136 @@
+/* A hash table of atomic words, which are the entries of the file. */
+#include "storage/key_use.h"
+
+#include "base/xalloc.h"
+#include "base/text.h"
+#include "base/quick_hash.h"
+#include "storage/state_dir.h"
+#include "base/sys/file.h"
+
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+	PLACES = 131072,
+	PROBES = 32, /* if all of them are taken, the oldest makes space */
+	DAY_BITS = 16,
+};
+
+struct key_use {
+	char path[STATE_FILE_MAX];
+	atomic_bool is_changed;
+	_Atomic uint64_t entries[PLACES]; /* 0: free */
+	uint8_t file[PLACES * 8];
+};
+
+static uint64_t
+entry_of(const struct dname *key, uint16_t day)
+{
+	return fnv_add(FNV_START, (struct blob){ key->bytes, key->len })
+	    << DAY_BITS |
+	    day;
+}
+
+static bool
+is_same_key(uint64_t a, uint64_t b)
+{
+	return a >> DAY_BITS == b >> DAY_BITS;
+}
+
+/* The place that has the entry's key, or where it belongs.
+ * @param found out: what is there now. */
+static _Atomic uint64_t *
+find_place(struct key_use *use, uint64_t entry, uint64_t *found)
+{
+	_Atomic uint64_t *oldest = NULL;
+
+	for (unsigned i = 0; i < PROBES; i++) {
+		_Atomic uint64_t
+		    *place = &use->entries[((entry >> DAY_BITS) + i) % PLACES];
+		uint64_t there = atomic_load(place);
+		if (there == 0 || is_same_key(there, entry)) {
+			*found = there;
+			return place;
+		}
+		if (oldest == NULL || (uint16_t)there < (uint16_t)*found) {
+			*found = there;
+			oldest = place;
+		}
+	}
+	return oldest;
+}
+
+/* @return false: the key has this day already, or a later one. */
+static bool
+put(struct key_use *use, uint64_t entry)
+{
+	_Atomic uint64_t *place;
+	uint64_t found = 0;
+
+	do {
+		place = find_place(use, entry, &found);
+		if (is_same_key(found, entry) && found >= entry)
+			return false;
+	} while (!atomic_compare_exchange_weak(place, &found, entry));
+	return true;
+}
+
+void
+key_use_note(struct key_use *use, const struct dname *key, uint64_t time_ms)
+{
+	if (put(use, entry_of(key, (uint16_t)(time_ms / DAY_MS))))
+		atomic_store(&use->is_changed, true);
+}
+
+unsigned
+key_use_day(struct key_use *use, const struct dname *key)
+{
+	uint64_t entry = entry_of(key, 0);
+	uint64_t found = 0;
+
+	(void)find_place(use, entry, &found);
+	return is_same_key(found, entry) ? (uint16_t)found : 0;
+}
+
+struct key_use *
+key_use_open(const char *state)
+{
+	struct key_use *use = xcalloc(1, sizeof *use);
+	struct reason reason;
+	size_t len;
+
+	snprintf(use->path, sizeof use->path, "%s/key-use", state);
+	if (file_load(use->path, use->file, sizeof use->file, &len, &reason) !=
+	    OK)
+		return use;
+	struct reader r = reader_make(use->file, len);
+	while (reader_left(&r) >= 8)
+		(void)put(use, read_u64(&r));
+	return use;
+}
+
+void
+key_use_save(struct key_use *use)
+{
+	struct writer w = writer_make(use->file, sizeof use->file);
+	struct reason reason;
+
+	if (!atomic_exchange(&use->is_changed, false))
+		return;
+	for (size_t i = 0; i < PLACES; i++) {
+		uint64_t entry = atomic_load(&use->entries[i]);
+		if (entry != 0)
+			write_u64(&w, entry);
+	}
+	if (file_replace(&file_ops_system, use->path, use->file, writer_len(&w),
+		0600, &reason) != OK)
+		atomic_store(&use->is_changed, true);
+}
+
+void
+key_use_close(struct key_use *use)
+{
+	key_use_save(use);
+	free(use);
+}

@@ -1,0 +1,36 @@
+/*
+ * The day on which each key was last used, as far as this registrar knows. It
+ * sees the changes of the whole cluster, but only its own queries and transfers.
+ * The days are no part of the cluster's state: a query must not cause a change.
+ *
+ * The file `key-use` has 8 bytes for each key: 48 bits of a hash of its name,
+ * and 16 bits of days since 1970. Nothing depends on the file.
+ */
+#ifndef STORAGE_KEY_USE_H
+#define STORAGE_KEY_USE_H
+
+#include "dns/name.h"
+
+#include <stdint.h>
+
+struct key_use;
+
+/* Read the file of a state directory, if there is one. @return never NULL. */
+struct key_use *key_use_open(const char *state);
+
+/* Write the file if a day has changed. One thread at a time. */
+void key_use_save(struct key_use *use);
+
+/* Write the file in the same way, and free the table. */
+void key_use_close(struct key_use *use);
+
+/* Note a use. Any thread may call it; it takes no lock.
+ * @param key in lower case. @param time_ms since 1970. */
+void key_use_note(struct key_use *use, const struct dname *key,
+    uint64_t time_ms);
+
+/* Get the day of the last use. Any thread may call it.
+ * @return days since 1970; 0: no use is known. */
+unsigned key_use_day(struct key_use *use, const struct dname *key);
+
+#endif

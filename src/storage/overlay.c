@@ -1,0 +1,115 @@
+/*
+ * A hash table with open addressing. The engine thread.
+ */
+#include "storage/overlay.h"
+
+#include "base/check.h"
+#include "base/quick_hash.h"
+#include "dns/name.h"
+
+#include <stdint.h>
+
+enum { SLOTS_MIN = 64 };
+
+struct overlay_entry {
+	struct blob owner;
+	struct node node;
+	bool is_changed; /* by the candidate; false: as the store has it */
+};
+
+static size_t
+place_of(const struct overlay *overlay, struct blob owner)
+{
+	uint64_t sum = fnv_add(FNV_START, owner);
+
+	ensure(overlay->n < overlay->n_slots); /* or the loop has no end */
+	size_t at = (size_t)(sum ^ sum >> 32) & (overlay->n_slots - 1);
+	for (;; at = (at + 1) & (overlay->n_slots - 1)) {
+		const struct overlay_entry *entry = overlay->slots[at];
+		if (entry == NULL || blob_equal(entry->owner, owner))
+			return at;
+	}
+}
+
+bool
+overlay_get(const struct overlay *overlay, struct blob owner, struct node *out)
+{
+	if (overlay->n == 0)
+		return false;
+	const struct overlay_entry
+	    *entry = overlay->slots[place_of(overlay, owner)];
+	if (entry == NULL)
+		return false;
+	*out = entry->node;
+	return true;
+}
+
+static void
+grow(struct overlay *overlay, struct arena *arena)
+{
+	struct overlay old = *overlay;
+
+	overlay->n_slots = old.n_slots == 0 ? SLOTS_MIN : old.n_slots * 2;
+	overlay->slots = arena_alloc(arena,
+	    overlay->n_slots * sizeof(struct overlay_entry *));
+	for (size_t i = 0; i < old.n_slots; i++) {
+		struct overlay_entry *entry = old.slots[i];
+		if (entry != NULL)
+			overlay->slots[place_of(overlay, entry->owner)] = entry;
+	}
+}
+
+enum status
+overlay_walk(const struct overlay *overlay, struct blob top,
+    enum status (*each)(void *arg, struct blob owner), void *arg)
+{
+	/* If `each` makes the table grow, the old slots stay in the arena. */
+	struct overlay_entry *const *slots = overlay->slots;
+	size_t n_slots = overlay->n_slots;
+
+	for (size_t i = 0; i < n_slots; i++) {
+		const struct overlay_entry *entry = slots[i];
+		if (entry == NULL || !entry->is_changed ||
+		    !owner_is_at_or_below(entry->owner, top))
+			continue;
+		enum status status = each(arg, entry->owner);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+static struct overlay_entry *
+set(struct overlay *overlay, struct arena *arena, struct blob owner,
+    const struct node *node)
+{
+	if (overlay->n * 2 >= overlay->n_slots)
+		grow(overlay, arena);
+	size_t at = place_of(overlay, owner);
+	struct overlay_entry *entry = overlay->slots[at];
+	if (entry == NULL) {
+		entry = arena_alloc(arena, sizeof *entry);
+		entry->owner.data = arena_copy(arena, owner.data, owner.len);
+		entry->owner.len = owner.len;
+		overlay->slots[at] = entry;
+		overlay->n++;
+	}
+	entry->node.rrsets.data = arena_copy(arena, node->rrsets.data,
+	    node->rrsets.len);
+	entry->node.rrsets.len = node->rrsets.len;
+	return entry;
+}
+
+void
+overlay_keep(struct overlay *overlay, struct arena *arena, struct blob owner,
+    const struct node *node)
+{
+	(void)set(overlay, arena, owner, node);
+}
+
+void
+overlay_put(struct overlay *overlay, struct arena *arena, struct blob owner,
+    const struct node *node)
+{
+	set(overlay, arena, owner, node)->is_changed = true;
+}

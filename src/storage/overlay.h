@@ -1,0 +1,48 @@
+/*
+ * The whois and private names that a candidate state has read or changed. The
+ * store does not have the changes yet, and need not be asked twice. A hash
+ * table in an arena, forgotten with it. The engine thread.
+ */
+#ifndef STORAGE_OVERLAY_H
+#define STORAGE_OVERLAY_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/status.h"
+#include "model/rrset.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct overlay_entry;
+
+/* Zeroed, it is empty. */
+struct overlay {
+	struct overlay_entry **slots; /* open addressing, in the arena */
+	size_t n_slots;               /* a power of two, or 0 */
+	size_t n;
+};
+
+/* Get the node at owner. @return false: it is not here, ask the store. */
+bool overlay_get(const struct overlay *overlay, struct blob owner,
+    struct node *out);
+
+/*
+ * Call `each` for every changed name at or below top, in any order. It may call
+ * overlay_keep, but not overlay_put.
+ * @return OK, or what `each` returned, which ends the walk.
+ */
+MUST_CHECK enum status overlay_walk(const struct overlay *overlay,
+    struct blob top, enum status (*each)(void *arg, struct blob owner),
+    void *arg);
+
+/* Keep a node that was read from the store. Name and node are copied into the
+ * arena. */
+void overlay_keep(struct overlay *overlay, struct arena *arena,
+    struct blob owner, const struct node *node);
+
+/* The same for a node that the candidate has changed. */
+void overlay_put(struct overlay *overlay, struct arena *arena,
+    struct blob owner, const struct node *node);
+
+#endif

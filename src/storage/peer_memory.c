@@ -1,0 +1,133 @@
+/*
+ * Reads and writes the file `memory`. The engine thread.
+ */
+#include "storage/peer_memory.h"
+
+#include "base/bytes.h"
+#include "crypto/crypto.h"
+#include "base/sys/file.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	ROW_LEN = 80,
+	CONTACT_LEN = 55,
+	FILE_MAX = 14 + PAXOS_PEERS_MAX * ROW_LEN +
+	    REGISTRARS_MAX * CONTACT_LEN + HASH_LEN,
+};
+
+enum { FLAG_REMOVED = 1 };
+
+static const char file_name[] = "memory";
+
+static bool
+read_rows(struct peer_memory *out, struct blob data)
+{
+	struct reader r = reader_make(data.data, data.len);
+
+	out->quorum_ms = read_u64(&r);
+	uint8_t flags = read_u8(&r);
+	out->is_removed = (flags & FLAG_REMOVED) != 0;
+	out->n = read_u32(&r);
+	if (flags > FLAG_REMOVED || out->n > PAXOS_PEERS_MAX)
+		return false;
+	for (size_t i = 0; i < out->n; i++) {
+		struct paxos_memory *row = &out->rows[i];
+		row->registrar = read_u32(&r);
+		row->run.incarnation = read_u64(&r);
+		row->vote.ballot.round = read_u64(&r);
+		row->vote.ballot.registrar = read_u32(&r);
+		row->vote.slot = read_u64(&r);
+		row->run.nonce = read_u64(&r);
+		row->run.other = read_u64(&r);
+		read_bytes(&r, &row->run.proof, sizeof row->run.proof);
+		read_bytes(&r, &row->vote.proof, sizeof row->vote.proof);
+	}
+	out->n_contacts = read_u8(&r);
+	if (out->n_contacts > REGISTRARS_MAX)
+		return false;
+	for (size_t i = 0; i < out->n_contacts; i++) {
+		struct peer_contact *row = &out->contacts[i];
+		row->registrar = read_u32(&r);
+		read_bytes(&r, &row->key, sizeof row->key);
+		row->address.len = read_u8(&r);
+		read_bytes(&r, row->address.bytes, sizeof row->address.bytes);
+		row->address.port = read_u16(&r);
+		if (row->address.len != 4 && row->address.len != 16)
+			return false;
+	}
+	return reader_done(&r);
+}
+
+enum status
+peer_memory_load(struct peer_memory *out, const struct state_dir *dir,
+    struct reason *reason)
+{
+	uint8_t data[FILE_MAX];
+	char path[STATE_FILE_MAX];
+	struct hash sum;
+	size_t len = 0;
+
+	*out = (struct peer_memory){ .n = 0 };
+	enum status status = file_load(state_dir_file(path, dir, file_name),
+	    data, sizeof data, &len, reason);
+	if (status == ERR_BUSY)
+		return status;
+	if (status != OK || len < HASH_LEN)
+		return OK;
+	len -= HASH_LEN;
+	hash_ops_sodium.blake2b(&sum, data, len);
+	if (memcmp(&sum, data + len, sizeof sum) != 0 ||
+	    !read_rows(out, (struct blob){ data, len }))
+		*out = (struct peer_memory){ .n = 0 };
+	return OK;
+}
+
+void
+peer_memory_save(const struct peer_memory *memory, const struct state_dir *dir)
+{
+	uint8_t data[FILE_MAX];
+	char path[STATE_FILE_MAX];
+	char fresh[STATE_FILE_MAX];
+	struct writer w = writer_make(data, sizeof data);
+	struct hash sum;
+
+	write_u64(&w, memory->quorum_ms);
+	write_u8(&w, memory->is_removed ? FLAG_REMOVED : 0);
+	write_u32(&w, (uint32_t)memory->n);
+	for (size_t i = 0; i < memory->n; i++) {
+		const struct paxos_memory *row = &memory->rows[i];
+		write_u32(&w, row->registrar);
+		write_u64(&w, row->run.incarnation);
+		write_u64(&w, row->vote.ballot.round);
+		write_u32(&w, row->vote.ballot.registrar);
+		write_u64(&w, row->vote.slot);
+		write_u64(&w, row->run.nonce);
+		write_u64(&w, row->run.other);
+		write_bytes(&w, &row->run.proof, sizeof row->run.proof);
+		write_bytes(&w, &row->vote.proof, sizeof row->vote.proof);
+	}
+	write_u8(&w, (uint8_t)memory->n_contacts);
+	for (size_t i = 0; i < memory->n_contacts; i++) {
+		const struct peer_contact *row = &memory->contacts[i];
+		write_u32(&w, row->registrar);
+		write_bytes(&w, &row->key, sizeof row->key);
+		write_u8(&w, row->address.len);
+		write_bytes(&w, row->address.bytes, sizeof row->address.bytes);
+		write_u16(&w, row->address.port);
+	}
+	hash_ops_sodium.blake2b(&sum, data, writer_len(&w));
+	write_bytes(&w, &sum, sizeof sum);
+	state_dir_file(path, dir, file_name);
+	state_dir_file(fresh, dir, "memory.new");
+	int fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return;
+	ssize_t n = write(fd, data, writer_len(&w));
+	if (close(fd) != 0 || n != (ssize_t)writer_len(&w) ||
+	    rename(fresh, path) != 0)
+		unlink(fresh);
+}

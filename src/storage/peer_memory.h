@@ -1,0 +1,60 @@
+/*
+ * The file <state>/memory: what other registrars have promised, where they
+ * are, and when this one was last up to date. It is written now and then,
+ * and not synced, because nothing depends on it alone: without it, Paxos asks
+ * the others again.
+ *
+ *	 0  8  when it was last up to date, ms since 1970
+ *	 8  1  flags; 1: others said that this registrar was removed
+ *	 9  4  number of rows, each:
+ *	       0  4  registrar               4  8  incarnation of its last start
+ *	      12  8  ballot: round,         20  4  registrar     24  8  slot
+ *	      32  8  nonce of that start    40  8  other incarnation (paxos.h)
+ *	      48 16  proof of the start     64 16  proof of ballot and slot
+ *	    1  number of contacts, each:
+ *	       0  4  registrar               4 32  hash of its TLS key
+ *	      36  1  length of its address  37 16  the address   53  2  port
+ *	   32  hash of all before
+ *
+ * The engine thread.
+ */
+#ifndef STORAGE_PEER_MEMORY_H
+#define STORAGE_PEER_MEMORY_H
+
+#include "paxos/paxos.h"
+#include "model/registrar.h"
+#include "storage/state_dir.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* How to reach a peer when the store cannot tell (storage/repair.h). */
+struct peer_contact {
+	uint32_t registrar;
+	struct hash key;
+	struct registrar_address address;
+};
+
+struct peer_memory {
+	uint64_t quorum_ms; /* wall clock; 0: never */
+	bool is_removed;    /* others say so; our own state does not know it */
+	struct paxos_memory rows[PAXOS_PEERS_MAX];
+	size_t n;
+	struct peer_contact contacts[REGISTRARS_MAX];
+	size_t n_contacts;
+};
+
+/*
+ * Load the file.
+ * @param out zeroed if there is none, or it is damaged.
+ * @return OK; ERR_BUSY with reason: no file descriptor now, so nobody knows
+ * what it says.
+ */
+MUST_CHECK enum status peer_memory_load(struct peer_memory *out,
+    const struct state_dir *dir, struct reason *reason);
+
+/* Save the file, if the disk lets us. */
+void peer_memory_save(const struct peer_memory *memory,
+    const struct state_dir *dir);
+
+#endif

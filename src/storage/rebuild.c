@@ -1,0 +1,316 @@
+/*
+ * Opens the store or makes it again, in this order: take over a state that was
+ * fetched from another registrar, check the journal, open the store, fill an
+ * empty one from the snapshot. Used only while the engine opens.
+ */
+#include "storage/rebuild.h"
+
+#include "crypto/crypto.h"
+#include "storage/backup_file.h"
+#include "storage/replica.h"
+#include "storage/state_dir.h"
+#include "base/sys/file.h"
+#include "base/sys/log.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+struct journal_config
+rebuild_journal(const struct rebuild *rebuild)
+{
+	return (struct journal_config){
+		.directory = rebuild->dir->path,
+		.files = &file_ops_system,
+		.hash = &hash_ops_sodium,
+		.registrar = rebuild->dir->identity.id,
+		.segment_len = rebuild->segment_len,
+	};
+}
+
+enum status
+rebuild_note(const struct rebuild *rebuild, enum status status)
+{
+	rebuild->corruption->needs_peer = status == ERR_CORRUPT ||
+	    status == ERR_STATE_LOST || status == ERR_NOT_FOUND;
+	return status;
+}
+
+/* Take over a state that was fetched from another registrar: begin the journal
+ * anew after its slot, and make it the snapshot. */
+static enum status
+adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
+{
+	const struct journal_config config = rebuild_journal(rebuild);
+	char fetched[STATE_FILE_MAX];
+	char snapshot[STATE_FILE_MAX];
+	char image[STATE_FILE_MAX];
+	struct snapshot_label label;
+
+	state_dir_file(fetched, rebuild->dir, "snapshot.fetched");
+	state_dir_file(snapshot, rebuild->dir, "snapshot");
+	if (file_is_missing(fetched))
+		return OK;
+	enum status status = snapshot_file_read_header(&label, fetched, reason);
+	if (status == OK)
+		status = journal_reset(&config, label.at.slot, &label.at.hash,
+		    reason);
+	if (status != OK)
+		return status;
+	/* The old image has records of users who may be long gone. */
+	(void)unlink(state_dir_file(image, rebuild->dir, "image"));
+	(void)unlink(state_dir_file(image, rebuild->dir, "image.new"));
+	if (rename(fetched, snapshot) != 0) {
+		reason_set(reason, "cannot rename %s: %s", fetched,
+		    strerror(errno));
+		return ERR_IO;
+	}
+	return file_sync_directory(&file_ops_system, rebuild->dir->path,
+	    reason);
+}
+
+/* --- may a broken store be removed? */
+
+/* Check that the journal has all slots after this one, undamaged. */
+static enum status
+check_journal(const struct rebuild *rebuild, uint64_t slot,
+    struct reason *reason)
+{
+	const struct journal_config config = rebuild_journal(rebuild);
+
+	enum status status = journal_reach(&config, slot, reason);
+	return status == OK ? journal_check(&config, slot, reason) : status;
+}
+
+/* Check that snapshot and journal together hold the whole state. */
+static enum status
+check_sources(const struct rebuild *rebuild, struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+	struct snapshot_label label;
+	struct reason unused;
+
+	state_dir_file(path, rebuild->dir, "snapshot");
+	if (file_is_missing(path))
+		return check_journal(rebuild, 0, reason);
+	enum status status = snapshot_file_read_header(&label, path, reason);
+	if (status == OK)
+		status = snapshot_file_read(path, NULL, reason);
+	if (status == OK)
+		return check_journal(rebuild, label.at.slot, reason);
+	/* The snapshot is damaged. Remove it if the journal alone is enough. */
+	if (check_journal(rebuild, 0, &unused) != OK)
+		return status;
+	if (unlink(path) == 0)
+		return OK;
+	reason_set(reason, "cannot remove %s: %s", path, strerror(errno));
+	return ERR_IO;
+}
+
+/* The store asks before it removes its broken files. */
+static enum status
+on_remove(void *arg, const char *why, struct reason *reason)
+{
+	const struct rebuild *rebuild = arg;
+
+	if (rebuild->is_superseded)
+		return OK;
+	enum status status = rebuild_note(rebuild,
+	    check_sources(rebuild, reason));
+	if (status != OK) {
+		const struct reason also = *reason;
+		reason_set(reason,
+		    "%.180s; and it cannot be made again, because %.200s; "
+		    "nothing was changed",
+		    why, also.text);
+		return status;
+	}
+	log_reason(LOG_STORE_REBUILT, why);
+	reason_set(&rebuild->corruption->store, "%s", why);
+	return OK;
+}
+
+/* --- fill an empty store from the snapshot */
+
+struct filling {
+	struct store *store;
+	struct store_fill *fill; /* NULL: names and events have been read */
+	struct store_position at;
+};
+
+static enum status
+on_begin(void *arg, const struct pull_state *first)
+{
+	struct filling *filling = arg;
+
+	filling->at = (struct store_position){
+		.slot = first->slot,
+		.time_ms = first->time_ms,
+		.serial = first->serial,
+		.hash = first->hash,
+	};
+	filling->fill = store_fill_begin(filling->store);
+	return OK;
+}
+
+static enum status
+on_node(void *arg, struct blob owner, const struct node *node)
+{
+	const struct filling *filling = arg;
+
+	store_fill(filling->fill, owner, node);
+	return OK;
+}
+
+static enum status
+on_events(void *arg, const struct history_entry *entry)
+{
+	const struct filling *filling = arg;
+
+	store_fill_events(filling->fill, entry);
+	return OK;
+}
+
+static void
+end_names(struct filling *filling)
+{
+	if (filling->fill != NULL)
+		store_fill_end(filling->fill, &filling->at);
+	filling->fill = NULL;
+}
+
+static enum status
+on_slot(void *arg, const struct changeset_header *header,
+    const struct snapshot_slot *slot)
+{
+	struct filling *filling = arg;
+
+	end_names(filling);
+	filling->at = (struct store_position){
+		.slot = header->slot,
+		.time_ms = header->time_ms,
+		.serial = header->serial,
+		.hash = slot->hash,
+		.digest = slot->digest,
+	};
+	store_submit(filling->store, &filling->at, slot->transactions, slot->n_transactions);
+	return OK;
+}
+
+enum status
+rebuild_fill(struct store *store, const char *path,
+    const struct envelope_key *key, struct reason *reason)
+{
+	struct filling filling = { .store = store };
+	const struct snapshot_stream_sink state = { .arg = &filling,
+		.begin = on_begin,
+		.node = on_node,
+		.events = on_events,
+		.slot = on_slot };
+	struct snapshot_sink sink = { .state = &state };
+
+	enum status status = key != NULL ?
+	    backup_file_read(path, key, &sink, reason) :
+	    snapshot_file_read(path, &sink, reason);
+	/* A snapshot without changesets has its digest at the end only. */
+	filling.at.digest = sink.digest;
+	end_names(&filling);
+	if (status == OK)
+		store_fill_finish(store);
+	return status == ERR_NOT_FOUND ? ERR_CORRUPT : status;
+}
+
+/* @return OK; ERR_NOT_FOUND: there is no snapshot; others with reason. */
+static enum status
+fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
+{
+	struct replica *replica = rebuild->replica;
+	struct snapshot_label label;
+	char path[STATE_FILE_MAX];
+
+	state_dir_file(path, rebuild->dir, "snapshot");
+	if (snapshot_file_read_header(&label, path, reason) == ERR_CORRUPT &&
+	    check_sources(rebuild, reason) != OK)
+		return rebuild_note(rebuild, ERR_CORRUPT);
+	if (file_is_missing(path))
+		return ERR_NOT_FOUND;
+	rebuild->progress(rebuild->arg, "making the store from the snapshot");
+	enum status status = rebuild_fill(replica->store, path, NULL, reason);
+	if (status == OK)
+		replica->at = store_position(replica->store);
+	return rebuild_note(rebuild, status);
+}
+
+/* --- open */
+
+static void
+on_store_failed(void *arg, const char *why)
+{
+	const struct rebuild *rebuild = arg;
+
+	rebuild->fatal(rebuild->arg, why);
+}
+
+static enum status
+open_store(struct rebuild *rebuild, struct reason *reason)
+{
+	struct replica *replica = rebuild->replica;
+	char path[STATE_FILE_MAX];
+	const struct store_config config = {
+		.directory = state_dir_file(path, rebuild->dir, "store"),
+		.cache_len = rebuild->cache_bytes,
+		.remove = on_remove,
+		.fatal = on_store_failed,
+		.arg = rebuild,
+	};
+
+	enum status status = store_open(&replica->store, &config, reason);
+	if (status == OK)
+		replica->at = store_position(replica->store);
+	return status;
+}
+
+enum status
+rebuild_store(struct rebuild *rebuild, struct reason *reason)
+{
+	const struct journal_config config = rebuild_journal(rebuild);
+	struct replica *replica = rebuild->replica;
+
+	enum status status = adopt_fetched(rebuild, reason);
+	/* Berkeley DB writes to its files while it opens them. Check the
+	 * journal first, so that a damaged state stays as it was found. */
+	if (status == OK)
+		status = journal_check(&config, UINT64_MAX, reason);
+	if (status != OK)
+		return rebuild_note(rebuild, status);
+	if (state_dir_free(rebuild->dir) < rebuild->low_disk_bytes)
+		state_dir_drop_ballast(rebuild->dir);
+	rebuild->progress(rebuild->arg, "opening the store");
+	status = open_store(rebuild, reason);
+	if (status == OK && replica->at.slot > 0) {
+		status = journal_reach(&config, replica->at.slot, reason);
+		if (status != ERR_NOT_FOUND)
+			return rebuild_note(rebuild, status);
+		/* The journal begins after the store's slot: a fetched state
+		 * was taken over. Begin with an empty store. */
+		rebuild->is_superseded = true;
+		store_reject(replica->store);
+		store_close(replica->store);
+		replica->store = NULL;
+		status = open_store(rebuild, reason);
+	}
+	if (status != OK)
+		return status;
+	status = fill_from_snapshot(rebuild, reason);
+	if (status == ERR_NOT_FOUND) {
+		rebuild->progress(rebuild->arg,
+		    "the store is empty: making it from the whole journal, "
+		    "which takes longer");
+		status = OK;
+	}
+	return status != OK ?
+	    status :
+	    rebuild_note(rebuild,
+		journal_reach(&config, replica->at.slot, reason));
+}

@@ -1,0 +1,296 @@
+/*
+ * The file `memory` names the peers, so a repair needs neither store nor
+ * journal. The process may end after any step: the next start finds the damage
+ * again, or the new journal.
+ */
+#include "storage/repair.h"
+
+#include "cluster/stream.h"
+#include "crypto/tls.h"
+#include "storage/fence_list.h"
+#include "storage/peer_memory.h"
+#include "storage/rebuild.h"
+#include "storage/reply_cache.h"
+#include "storage/members.h"
+#include "storage/snapshot_file.h"
+#include "storage/snapshot_send.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	ROUNDS = 10, /* through all peers; they may be starting, too */
+	PAUSE_MS = 1000,
+};
+
+struct repairing {
+	const struct repair *repair;
+	struct state_dir dir;
+	struct peer_memory memory;
+	struct fence_list fence;
+	struct tls tls;
+	const struct peer_contact *peer; /* that is being asked */
+	struct stream *stream;
+};
+
+static char *
+request_path(char out[STATE_FILE_MAX], const char *state)
+{
+	snprintf(out, STATE_FILE_MAX, "%s/journal/REPAIR", state);
+	return out;
+}
+
+bool
+repair_request(const char *state, const struct reason *corruption)
+{
+	char path[STATE_FILE_MAX];
+	struct reason unused;
+
+	return file_replace(&file_ops_system, request_path(path, state),
+		   corruption->text, strlen(corruption->text), 0600, &unused) == OK;
+}
+
+bool
+repair_take_request(const char *state, struct reason *corruption)
+{
+	char path[STATE_FILE_MAX];
+	struct reason unused;
+	size_t len = 0;
+
+	if (file_load(request_path(path, state), corruption->text,
+		sizeof corruption->text - 1, &len, &unused) != OK)
+		return false;
+	corruption->text[len] = '\0';
+	return unlink(path) == 0;
+}
+
+/* Give up the vote, durably, before the evidence is replaced. */
+static enum status
+give_up_vote(struct repairing *r, struct reason *reason)
+{
+	struct identity identity = r->dir.identity;
+
+	snprintf(identity.lost, sizeof identity.lost,
+	    "its journal was damaged and may have lost a promise, so it serves "
+	    "without a vote; to get the vote back, run 'e164ctl remove %s' and "
+	    "'e164ctl invite %s' on another registrar, and join again with an "
+	    "empty state directory",
+	    identity.registrar, identity.registrar);
+	return state_dir_set_identity(&r->dir, &identity, reason);
+}
+
+static enum status
+ask(void *arg, struct blob request, struct stream **out, struct reason *reason)
+{
+	struct repairing *r = arg;
+	struct peer_self self = { .tls = &r->tls,
+		.registrar = r->dir.identity.id };
+	struct peer_target target = { .key = r->peer->key };
+	const struct stream_call call = { .self = &self,
+		.target = &target,
+		.type = PEER_PULL,
+		.request = request,
+		.stop = r->repair->stop };
+
+	memcpy(self.cluster, r->dir.identity.cluster, sizeof self.cluster);
+	registrar_address_unpack(&target.address, &r->peer->address);
+	enum status status = stream_open(&r->stream, &call, reason);
+	*out = r->stream;
+	/* Journal and mark agree, so any start would adopt the snapshot, and
+	 * with the old store the evidence would be gone. */
+	if (status == OK && r->repair->is_rolled_back &&
+	    r->dir.identity.lost[0] == '\0')
+		status = give_up_vote(r, reason);
+	return status;
+}
+
+static void
+ignore_progress(void *arg, uint64_t n, uint64_t of)
+{
+	(void)arg;
+	(void)n;
+	(void)of;
+}
+
+/* Begin a journal after the fetched snapshot, which the engine then adopts. */
+static enum status
+renew_journal(struct repairing *r, const char *fetched, struct reason *reason)
+{
+	const struct journal_config config = rebuild_journal(&(struct rebuild){
+	    .dir = &r->dir, .segment_len = r->repair->segment_len });
+	const bool may_vote = r->dir.identity.lost[0] == '\0';
+	struct snapshot_label label;
+
+	enum status status = snapshot_file_read_header(&label, fetched, reason);
+	if (status != OK)
+		return status;
+	status = may_vote && r->repair->is_rolled_back ?
+	    ERR_STATE_LOST :
+	    journal_renew(&config, label.at.slot, &label.at.hash, may_vote,
+		reason);
+	if (status != ERR_STATE_LOST)
+		return status;
+	status = give_up_vote(r, reason);
+	return status != OK ? status :
+			      journal_renew(&config, label.at.slot,
+				  &label.at.hash, false, reason);
+}
+
+static enum status
+try_peer(struct repairing *r, struct reason *reason)
+{
+	struct snapshot_fetch fetch = { .state = r->dir.path,
+		.ask = ask,
+		.progress = ignore_progress,
+		.arg = r };
+	char fetched[STATE_FILE_MAX];
+
+	enum status status = snapshot_fetch(&fetch, reason);
+	stream_close(r->stream);
+	r->stream = NULL;
+	if (status != OK)
+		return status;
+	state_dir_file(fetched, &r->dir, "snapshot.fetched");
+	status = renew_journal(r, fetched, reason);
+	if (status == ERR_STALE)
+		(void)unlink(fetched);
+	return status;
+}
+
+static enum status
+try_peers(struct repairing *r, struct reason *reason)
+{
+	struct pollfd stop = { .fd = r->repair->stop, .events = POLLIN };
+	enum status status = ERR_NOT_FOUND;
+	char path[STATE_FILE_MAX];
+
+	enum status opened = fence_list_load(&r->fence, r->dir.path, reason);
+	if (opened == OK)
+		opened = tls_open(&r->tls,
+		    state_dir_file(path, &r->dir, "tls.pem"), TLS_FOR_PEERS,
+		    reason);
+	if (opened != OK)
+		return opened;
+	reason_set(reason, "all of them are cut off");
+	for (int round = 0; round < ROUNDS && status != OK &&
+	     poll(&stop, 1, round > 0 ? PAUSE_MS : 0) == 0;
+	     round++) {
+		for (size_t i = 0; i < r->memory.n_contacts && status != OK;
+		     i++) {
+			r->peer = &r->memory.contacts[i];
+			if (!fence_list_has(&r->fence, r->peer->registrar))
+				status = try_peer(r, reason);
+		}
+	}
+	tls_close(&r->tls);
+	return status;
+}
+
+enum status
+repair_from_peers(const struct repair *repair, struct reason *reason)
+{
+	struct repairing r = { .repair = repair };
+	const struct reason corruption = *reason;
+	struct reason why = { "" };
+
+	enum status status = state_dir_open(&r.dir, repair->state,
+	    repair->registrar, &why);
+	if (status != OK)
+		return status;
+	status = peer_memory_load(&r.memory, &r.dir, &why);
+	if (status == OK && r.memory.n_contacts == 0) {
+		reason_set(reason,
+		    "%.250s. No peer is known, and nothing was changed. If "
+		    "other registrars run, replace this one. If not, copy the "
+		    "state directory, then run 'e164ctl recover "
+		    "--as-only-member'; if that refuses, restore a backup",
+		    corruption.text);
+		status = ERR_CORRUPT;
+	} else if (status == OK) {
+		log_reason(LOG_CORRUPTION_FOUND, corruption.text);
+		status = try_peers(&r, &why);
+		if (status != OK)
+			reason_set(reason,
+			    "%.230s. No peer could repair this (%.120s): start "
+			    "the other registrars, then this one again. If "
+			    "none "
+			    "starts, see 'e164ctl explain corruption-found'",
+			    corruption.text, why.text);
+	}
+	state_dir_close(&r.dir);
+	return status;
+}
+
+/* --- without a peer */
+
+static enum status
+keep_store(void *arg, const char *why, struct reason *reason)
+{
+	(void)arg;
+	reason_set(reason, "%s", why);
+	return ERR_CORRUPT;
+}
+
+/* Save the store as a snapshot, and begin a journal after it. */
+static enum status
+adopt_store(struct store *store, const struct state_dir *dir,
+    size_t segment_len, struct reason *reason)
+{
+	const struct journal_config config = rebuild_journal(&(struct rebuild){
+	    .dir = dir, .segment_len = segment_len });
+	const struct store_position at = store_position(store);
+	const struct snapshot_source source = { .store = store,
+		.slot = at.slot };
+	char path[STATE_FILE_MAX];
+
+	if (at.slot == 0) {
+		reason_set(reason, "it is empty");
+		return ERR_CORRUPT;
+	}
+	/* Only the journal has the receipts. */
+	if (reply_cache_is_kept(at.time_ms, clock_wall_ms())) {
+		reason_set(reason,
+		    "signed requests could still be repeated; run this again "
+		    "12 minutes after the last change");
+		return ERR_BUSY;
+	}
+	enum status status = snapshot_save(&source,
+	    state_dir_file(path, dir, "snapshot.fetched"), NULL, NULL, reason);
+	if (status == OK)
+		status = journal_renew(&config, at.slot, &at.hash, true,
+		    reason);
+	if (status == ERR_STALE || status == ERR_STATE_LOST)
+		(void)unlink(path);
+	return status;
+}
+
+enum status
+repair_from_store(const struct state_dir *dir, size_t segment_len,
+    void (*fatal)(void *arg, const char *why), struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+	const struct store_config config = {
+		.directory = state_dir_file(path, dir, "store"),
+		.remove = keep_store,
+		.fatal = fatal,
+	};
+	const struct reason corruption = *reason;
+	struct reason why = { "" };
+	struct store *store = NULL;
+
+	enum status status = store_open(&store, &config, &why);
+	if (status == OK) {
+		status = adopt_store(store, dir, segment_len, &why);
+		store_close(store);
+	}
+	if (status != OK)
+		reason_set(reason,
+		    "%.250s; and the store cannot take the journal's place: "
+		    "%.170s",
+		    corruption.text, why.text);
+	return status;
+}

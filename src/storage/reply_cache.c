@@ -1,0 +1,319 @@
+/*
+ * The tables of receipts. 96 bits of a BLAKE2b hash tell requests apart. Among
+ * ten million requests two have the same bits by chance once in 10^15 times. A
+ * carrier that makes two such requests on purpose only gets a wrong result for
+ * its own request. The engine thread.
+ */
+#include "storage/reply_cache.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "cluster/wire/snapshot_stream.h"
+#include "model/error_code.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	CAP_MIN = 16,
+	/* a table grows when it is full to 3/4 */
+	FULL_NUMERATOR = 3,
+	FULL_DENOMINATOR = 4,
+	SHRINK_AFTER_S = 2, /* hardly any request comes so late */
+	PIECE = 8192,       /* receipts written together, in whole seconds */
+	OCN_HASHES = 1 << 16,
+	/* from the slot of a request, signed as far ahead as is allowed */
+	KEPT_MS = (FUDGE_MAX_S + REPLY_CACHE_RETENTION_S + 1) * 1000,
+};
+_Static_assert(ERROR_CODE_COUNT <= UINT8_MAX, "reply_cache_entry.cause");
+
+void
+reply_cache_init(struct reply_cache *reply_cache)
+{
+	*reply_cache = (struct reply_cache){
+		.seconds = xcalloc(REPLY_CACHE_SECONDS, sizeof *reply_cache->seconds),
+		.max = REPLY_CACHE_MAX,
+		.n_ocn = xcalloc(OCN_HASHES, sizeof *reply_cache->n_ocn),
+	};
+}
+
+static void
+table_drop(struct reply_cache *reply_cache, struct reply_cache_table *table)
+{
+	for (uint32_t i = 0; i < table->cap; i++) {
+		if (table->entries[i].id[0] != 0)
+			reply_cache->n_ocn[table->entries[i].ocn]--;
+	}
+	reply_cache->n -= table->n;
+	reply_cache->bytes -= table->cap * sizeof *table->entries;
+	free(table->entries);
+	*table = (struct reply_cache_table){ .entries = NULL };
+}
+
+void
+reply_cache_fini(struct reply_cache *reply_cache)
+{
+	if (reply_cache->seconds == NULL)
+		return;
+	for (size_t i = 0; i < REPLY_CACHE_SECONDS; i++)
+		table_drop(reply_cache, &reply_cache->seconds[i]);
+	free(reply_cache->seconds);
+	free(reply_cache->n_ocn);
+	*reply_cache = (struct reply_cache){ .seconds = NULL };
+}
+
+/* Take a table's key from an id. Its first word is never 0. */
+static void
+make_key(uint32_t key[3], const struct hash *id)
+{
+	memcpy(key, id->bytes, 3 * sizeof key[0]);
+	if (key[0] == 0)
+		key[0] = 1;
+}
+
+/* Where the key is, or else the empty place for it. */
+static uint32_t
+place_of(const struct reply_cache_table *table, const uint32_t key[3])
+{
+	uint32_t at = (uint32_t)(((uint64_t)key[0] * table->cap) >> 32);
+
+	for (;; at = at + 1 == table->cap ? 0 : at + 1) {
+		const struct reply_cache_entry *entry = &table->entries[at];
+		if (entry->id[0] == 0 ||
+		    memcmp(entry->id, key, sizeof entry->id) == 0)
+			return at;
+	}
+}
+
+static void
+table_resize(struct reply_cache *reply_cache, struct reply_cache_table *table,
+    uint32_t cap)
+{
+	struct reply_cache_table new = *table;
+
+	require(cap > table->n);
+	new.cap = cap;
+	new.entries = xcalloc(cap, sizeof *new.entries);
+	for (uint32_t i = 0; i < table->cap; i++) {
+		const struct reply_cache_entry *entry = &table->entries[i];
+		if (entry->id[0] != 0)
+			new.entries[place_of(&new, entry->id)] = *entry;
+	}
+	reply_cache->bytes += ((size_t)cap - table->cap) * sizeof *new.entries;
+	free(table->entries);
+	*table = new;
+}
+
+/* The table for a second; NULL: there is none. */
+static struct reply_cache_table *
+table_of(const struct reply_cache *reply_cache, uint64_t second)
+{
+	struct reply_cache_table *table = &reply_cache
+					   ->seconds[second % REPLY_CACHE_SECONDS];
+
+	return table->cap > 0 && table->second == second ? table : NULL;
+}
+
+static bool
+is_kept(uint64_t second, uint64_t now_s)
+{
+	return second + REPLY_CACHE_RETENTION_S >= now_s &&
+	    second <= now_s + FUDGE_MAX_S;
+}
+
+bool
+reply_cache_is_ahead(const struct reply_cache *reply_cache, uint64_t now_ms)
+{
+	return reply_cache->now_s + FUDGE_MAX_S > now_ms / 1000 + REPLY_CACHE_RETENTION_S;
+}
+
+void
+reply_cache_advance(struct reply_cache *reply_cache, uint64_t now_ms)
+{
+	uint64_t now_s = now_ms / 1000;
+
+	if (reply_cache_is_ahead(reply_cache, now_ms))
+		reply_cache->has_gap = true;
+	else if (now_s <= reply_cache->now_s)
+		return;
+	uint64_t from = reply_cache->now_s;
+	reply_cache->now_s = now_s;
+	/* after a long pause, look at each table once */
+	if (now_s > from + REPLY_CACHE_SECONDS)
+		from = now_s - REPLY_CACHE_SECONDS;
+	for (uint64_t s = from; s < now_s; s++) {
+		struct reply_cache_table *table = s < SHRINK_AFTER_S ?
+		    NULL :
+		    table_of(reply_cache, s - SHRINK_AFTER_S);
+		if (table == NULL || table->is_shrunk)
+			continue;
+		table_resize(reply_cache, table, table->n + table->n / 8 + 1);
+		table->is_shrunk = true;
+	}
+	for (size_t i = 0; i < REPLY_CACHE_SECONDS; i++) {
+		struct reply_cache_table *table = &reply_cache->seconds[i];
+		if (table->cap > 0 && !is_kept(table->second, now_s))
+			table_drop(reply_cache, table);
+	}
+}
+
+/* Of 1.7 million OCNs some share a hash by chance, and then also a share. */
+static uint16_t
+ocn_hash(const struct actor *actor)
+{
+	uint32_t word;
+
+	if (actor == NULL || actor->role != ROLE_CARRIER)
+		return 0;
+	memcpy(&word, actor->ocn, sizeof word);
+	return (uint16_t)(1 + (word * 2654435761u >> 16) % (OCN_HASHES - 1));
+}
+
+bool
+reply_cache_has_space(const struct reply_cache *reply_cache, const struct actor *actor)
+{
+	const uint16_t ocn = ocn_hash(actor);
+
+	if (reply_cache->n >= reply_cache->max)
+		return false;
+	return ocn == 0 ||
+	    reply_cache->n_ocn[ocn] <
+	    (reply_cache->max - reply_cache->n) * REPLY_CACHE_FRACTION;
+}
+
+void
+reply_cache_add(struct reply_cache *reply_cache, const struct cached_reply *cached_reply,
+    const struct actor *actor, uint64_t slot)
+{
+	uint64_t second = cached_reply->time_signed_s;
+	uint32_t key[3];
+
+	if (second == 0 || !is_kept(second, reply_cache->now_s))
+		return;
+	struct reply_cache_table *table = &reply_cache
+					   ->seconds[second % REPLY_CACHE_SECONDS];
+	if (table->cap > 0 && table->second != second)
+		table_drop(reply_cache, table);
+	if (table->cap == 0) {
+		table->second = second;
+		table->first_slot = slot;
+		table_resize(reply_cache, table, CAP_MIN);
+	}
+	uint64_t full = (uint64_t)table->cap * FULL_NUMERATOR;
+	if ((uint64_t)(table->n + 1) * FULL_DENOMINATOR > full)
+		table_resize(reply_cache, table, table->cap * 2);
+	make_key(key, &cached_reply->id);
+	struct reply_cache_entry *entry = &table->entries[place_of(table, key)];
+	if (entry->id[0] == 0) {
+		table->n++;
+		reply_cache->n++;
+		entry->ocn = ocn_hash(actor);
+		reply_cache->n_ocn[entry->ocn]++;
+	}
+	memcpy(entry->id, key, sizeof entry->id);
+	entry->slot = (int32_t)(slot - table->first_slot);
+	entry->rcode = (uint8_t)cached_reply->rcode;
+	entry->error_code = (uint8_t)cached_reply->error_code;
+}
+
+void
+reply_cache_remove(struct reply_cache *reply_cache, const struct cached_reply *cached_reply)
+{
+	struct reply_cache_table *table = table_of(reply_cache,
+	    cached_reply->time_signed_s);
+	uint32_t key[3];
+
+	if (table == NULL)
+		return;
+	make_key(key, &cached_reply->id);
+	uint32_t at = place_of(table, key);
+	if (table->entries[at].id[0] == 0)
+		return;
+	table->entries[at].id[0] = 0;
+	reply_cache->n_ocn[table->entries[at].ocn]--;
+	table->n--;
+	reply_cache->n--;
+	/* Entries after it may have been displaced by it: insert them again. */
+	for (;;) {
+		at = at + 1 == table->cap ? 0 : at + 1;
+		struct reply_cache_entry entry = table->entries[at];
+		if (entry.id[0] == 0)
+			return;
+		table->entries[at].id[0] = 0;
+		table->entries[place_of(table, entry.id)] = entry;
+	}
+}
+
+static void
+table_write(const struct reply_cache_table *table, struct writer *w)
+{
+	for (uint32_t i = 0; i < table->cap; i++) {
+		const struct reply_cache_entry *entry = &table->entries[i];
+		struct cached_reply cached_reply = {
+			.time_signed_s = table->second,
+			.rcode = entry->rcode,
+			.error_code = entry->error_code,
+		};
+		_Static_assert(sizeof entry->id == SNAPSHOT_CACHED_REPLY_ID, "all");
+		memcpy(cached_reply.id.bytes, entry->id, sizeof entry->id);
+		if (entry->id[0] != 0)
+			snapshot_cached_reply_write(w, &cached_reply,
+			    table->first_slot + (uint64_t)(int64_t)entry->slot);
+	}
+}
+
+void
+reply_cache_write(const struct reply_cache *reply_cache, unsigned *at,
+    struct arena *arena, struct blob *out)
+{
+	const struct reply_cache_table *tables = reply_cache->seconds;
+	unsigned end = *at;
+	size_t n = 0;
+
+	/* Write whole tables: a table may change before the next call. */
+	while (end < REPLY_CACHE_SECONDS && n < PIECE)
+		n += tables[end++].n;
+	uint8_t *bytes = arena_alloc(arena, n * SNAPSHOT_CACHED_REPLY_LEN);
+	struct writer w = writer_make(bytes, n * SNAPSHOT_CACHED_REPLY_LEN);
+	for (; *at < end; ++*at)
+		table_write(&tables[*at], &w);
+	*out = (struct blob){ bytes, writer_len(&w) };
+}
+
+bool
+reply_cache_find(void *arg, const struct cached_reply *wanted, struct cached_reply *out,
+    uint64_t *slot)
+{
+	const struct reply_cache *reply_cache = arg;
+	const struct reply_cache_table *table = table_of(reply_cache,
+	    wanted->time_signed_s);
+	uint32_t key[3];
+
+	if (table == NULL)
+		return false;
+	make_key(key, &wanted->id);
+	const struct reply_cache_entry
+	    *entry = &table->entries[place_of(table, key)];
+	if (entry->id[0] == 0)
+		return false;
+	*out = *wanted;
+	out->rcode = entry->rcode;
+	out->error_code = entry->error_code;
+	*slot = table->first_slot + (uint64_t)(int64_t)entry->slot;
+	return true;
+}
+
+uint64_t
+reply_cache_first_slot(struct store *store, uint64_t now_ms)
+{
+	uint64_t since_ms = now_ms > KEPT_MS ? now_ms - KEPT_MS : 0;
+	uint64_t slot;
+
+	return store_slot_at(store, since_ms, &slot) ? slot : 1;
+}
+
+bool
+reply_cache_is_kept(uint64_t slot_ms, uint64_t now_ms)
+{
+	return slot_ms != 0 && slot_ms + KEPT_MS >= now_ms;
+}

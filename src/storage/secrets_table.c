@@ -1,0 +1,77 @@
+/* Follows renewals of the secrets. */
+#include "storage/secrets_table.h"
+
+#include "base/sys/log.h"
+
+enum status
+secrets_table_open(struct secrets_table *table, const struct state_dir *dir,
+    struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+
+	secrets_wrapped_owner(&table->wrapped, dir->identity.registrar);
+	enum status status = secrets_load(&table->first,
+	    state_dir_file(path, dir, "secrets"), reason);
+	if (status != OK)
+		return status;
+	status = state_dir_wrapping_key(&table->key, dir, reason);
+	return status == ERR_NOT_FOUND ? OK : status; /* as in state_dir.h */
+}
+
+static void
+adopt(struct secrets_table *table, const struct node *secrets,
+    const struct node *own)
+{
+	struct secrets_record record;
+	struct blob wrapped;
+
+	if (rrset_only(own->rrsets, TYPE_WRAPPED_KEY, &wrapped) != OK)
+		wrapped = (struct blob){ .data = NULL };
+	if (secrets_read(&record, secrets->rrsets) &&
+	    renewal_adopt(&table->first, &record, wrapped, &table->key))
+		return;
+	const struct log_field fields[] = { log_number("version",
+	    record.version) };
+	log_event(LOG_SECRETS_UNREADABLE, LOG_FIELDS(fields));
+}
+
+enum status
+secrets_table_load(struct secrets_table *table, struct store *store,
+    struct reason *reason)
+{
+	struct node secrets;
+	struct node own;
+	struct arena arena;
+
+	arena_init(&arena);
+	enum status status = store_get(store, secrets_owner, &arena, &secrets);
+	if (status == OK && secrets.rrsets.len > 0) {
+		status = store_get(store, owner_blob(&table->wrapped), &arena,
+		    &own);
+		if (status == OK)
+			adopt(table, &secrets, &own);
+	}
+	arena_fini(&arena);
+	if (status != OK)
+		reason_set(reason, "the cluster's secrets cannot be read: %s",
+		    status_text(status));
+	return status;
+}
+
+void
+secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay)
+{
+	struct node secrets;
+	struct node own = { 0 };
+
+	for (size_t i = 0; i < n_transactions; i++) {
+		if (!transaction_changes_below(&transactions[i], secrets_owner))
+			continue;
+		(void)overlay_get(overlay, owner_blob(&table->wrapped), &own);
+		/* a join writes only a wrapped key */
+		if (overlay_get(overlay, secrets_owner, &secrets))
+			adopt(table, &secrets, &own);
+		return;
+	}
+}

@@ -1,0 +1,37 @@
+/*
+ * All versions of the cluster's secrets up to the applied state: version 0 from
+ * its file, and the others from the records of model/secrets.h. The engine
+ * thread; any thread may read the versions.
+ */
+#ifndef STORAGE_SECRETS_TABLE_H
+#define STORAGE_SECRETS_TABLE_H
+
+#include "base/reason.h"
+#include "base/status.h"
+#include "model/changeset.h"
+#include "crypto/renewal.h"
+#include "storage/overlay.h"
+#include "storage/state_dir.h"
+#include "storage/store/store.h"
+
+struct secrets_table {
+	struct cluster_secrets first; /* version 0 */
+	struct wrapping_key key;
+	struct owner wrapped; /* the name of this registrar's */
+};
+
+/* Read the files. @return as secrets_load, state_dir_wrapping_key. */
+MUST_CHECK enum status secrets_table_open(struct secrets_table *table,
+    const struct state_dir *dir, struct reason *reason);
+
+/* Adopt the versions that the store has. If they cannot be opened, that is
+ * logged. @return OK; ERR_IO, ERR_CORRUPT with reason. */
+MUST_CHECK enum status secrets_table_load(struct secrets_table *table,
+    struct store *store, struct reason *reason);
+
+/* The same for a slot, before its keys are used.
+ * @param overlay has the private names as the slot leaves them. */
+void secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay);
+
+#endif

@@ -1,0 +1,577 @@
+/*
+ * Writes and reads snapshots. Both directions pass each frame through
+ * take_frame, so a file that was finished can be read. One thread.
+ */
+#include "storage/snapshot_file.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "storage/journal/zstd_file.h"
+#include "cluster/wire/pull.h"
+#include "crypto/crypto.h"
+#include "storage/identity.h"
+#include "storage/reply_cache.h"
+#include "storage/state_dir.h"
+#include "base/sys/clock.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	LABEL_LEN = SNAPSHOT_LABEL_LEN,
+	LABEL_HASHED = LABEL_LEN - HASH_LEN,
+	LABEL_KEY_AT = 440,
+	MAGIC_LEN = 7,
+	SNAPSHOT_VERSION = 3,
+	MARK_LEN = 1024 * 1024, /* bytes between two marks, which a process
+	                         * that is killed may lose */
+};
+
+const char *const snapshot_files[] = { "identity", "secrets", "tls.pem", NULL };
+enum { FILE_IDENTITY = 1 << 0, FILE_SECRETS = 1 << 1 }; /* bits of those */
+
+static const char magic[MAGIC_LEN + 1] = "e164snp";
+
+struct snapshot_file {
+	const char *path;
+	struct zstd_file_writer *writer; /* NULL: it only verifies */
+	struct snapshot_sink *sink;   /* NULL: none */
+	unsigned files; /* a bit for each of snapshot_files that has come */
+	struct identity identity;
+	struct snapshot_stream parser;
+	struct arena kept;
+	struct arena passed;
+	uint64_t n_nodes; /* that will come, as the sender says */
+	size_t unmarked;  /* bytes since the last mark */
+};
+
+static struct snapshot_file *
+file_make(const char *path, struct zstd_file_writer *writer,
+    struct snapshot_sink *sink)
+{
+	struct snapshot_file *file = xcalloc(1, sizeof *file);
+
+	arena_init(&file->kept);
+	arena_init(&file->passed);
+	file->path = arena_copy(&file->kept, path, strlen(path) + 1);
+	file->writer = writer;
+	file->sink = sink;
+	snapshot_stream_init(&file->parser, &hash_ops_sodium,
+	    sink != NULL ? sink->state : NULL, &file->kept, &file->passed);
+	return file;
+}
+
+struct snapshot_file *
+snapshot_file_verifier(const char *name, struct snapshot_sink *sink)
+{
+	return file_make(name, NULL, sink);
+}
+
+static void
+file_free(struct snapshot_file *file)
+{
+	arena_fini(&file->kept);
+	arena_fini(&file->passed);
+	free(file);
+}
+
+static enum status
+corrupt(const char *path, const char *why, struct reason *reason)
+{
+	const struct reason words = *reason; /* `why` may point into it */
+
+	reason_set(reason, "%.200s is damaged: %.200s", path,
+	    why == reason->text ? words.text : why);
+	return ERR_CORRUPT;
+}
+
+/* --- frames and label */
+
+static enum status
+take_file(struct snapshot_file *file, struct blob body, struct reason *reason)
+{
+	struct reader r = reader_make(body.data, body.len);
+	struct blob name = { .len = read_u8(&r) };
+	char text[IDENTITY_CAP];
+	unsigned i = 0;
+
+	name.data = reader_advance(&r, name.len);
+	while (!r.bad && snapshot_files[i] != NULL &&
+	    !blob_is(name, snapshot_files[i]))
+		i++;
+	/* each at most once, in the order of the list, and identity first */
+	if (r.bad || snapshot_files[i] == NULL || file->files >= 1u << i ||
+	    (file->files == 0 && i > 0))
+		return corrupt(file->path, "it has an unexpected file", reason);
+	const struct blob content = { r.pos, reader_left(&r) };
+	file->files |= 1u << i;
+	if (1u << i == FILE_IDENTITY) {
+		if (content.len >= sizeof text)
+			return corrupt(file->path, "its identity is too long",
+			    reason);
+		memcpy(text, content.data, content.len);
+		enum status status = identity_read(&file->identity, text,
+		    content.len, file->path, reason);
+		if (status != OK)
+			return status;
+	}
+	return file->sink == NULL || file->sink->file == NULL ?
+	    OK :
+	    file->sink->file(file->sink->arg, snapshot_files[i], content);
+}
+
+static enum status
+take_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	if (file->parser.phase == SNAPSHOT_HEAD && type == PEER_FILE)
+		return take_file(file, body, reason);
+	if (file->files != 0 && (file->files & FILE_SECRETS) == 0)
+		return corrupt(file->path, "it lacks the secrets", reason);
+	enum status status = snapshot_stream_feed(&file->parser, type, body, reason);
+	if (file->n_nodes == 0)
+		file->n_nodes = file->parser.at.n_nodes;
+	return status;
+}
+
+enum status
+snapshot_file_describe(const struct snapshot_file *file,
+    struct snapshot_label *label, struct reason *reason)
+{
+	if (!snapshot_file_is_complete(file))
+		return corrupt(file->path, "it ends too early", reason);
+	label->at = file->parser.at;
+	label->at.n_nodes = file->parser.n_nodes;
+	label->n_cached_replies = file->parser.n_cached_replies;
+	label->registry = identity_registry(file->identity.cluster);
+	label->zone = file->identity.zone;
+	if (file->sink != NULL)
+		file->sink->digest = file->parser.digest;
+	return OK;
+}
+
+void
+snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
+    const struct snapshot_label *label)
+{
+	struct writer w = writer_make(out, LABEL_KEY_AT);
+	struct hash hash;
+
+	memset(out, 0, LABEL_LEN);
+	write_bytes(&w, magic, MAGIC_LEN);
+	write_u8(&w, SNAPSHOT_VERSION);
+	write_u64(&w, label->made_s);
+	pull_state_write(&w, &label->at);
+	write_u64(&w, label->n_cached_replies);
+	write_u64(&w, label->registry);
+	write_u8(&w, label->lacks_quorum);
+	write_u8(&w, label->zone.n_digits);
+	write_u8(&w, label->zone.len);
+	write_bytes(&w, label->zone.bytes, label->zone.len);
+	ensure(!w.bad);
+	w = writer_make(out + LABEL_KEY_AT, LABEL_HASHED - LABEL_KEY_AT);
+	write_u64(&w, label->key_id);
+	write_bytes(&w, label->checksum.bytes, HASH_LEN);
+	hash_ops_sodium.blake2b(&hash, out, LABEL_HASHED);
+	memcpy(out + LABEL_HASHED, hash.bytes, HASH_LEN);
+}
+
+static enum status
+read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
+    const char *path, struct reason *reason)
+{
+	struct dname *zone = &out->zone;
+	struct hash hash;
+
+	enum status status = zstd_file_label(&file_ops_system, path, label,
+	    LABEL_LEN, reason);
+	if (status != OK && status != ERR_CORRUPT)
+		return status;
+	if (status != OK || memcmp(label, magic, MAGIC_LEN) != 0) {
+		reason_set(reason,
+		    "%.300s is damaged, or no snapshot or backup of e164d",
+		    path);
+		return ERR_CORRUPT;
+	}
+	hash_ops_sodium.blake2b(&hash, label, LABEL_HASHED);
+	if (memcmp(label + LABEL_HASHED, hash.bytes, HASH_LEN) != 0)
+		return corrupt(path, "its label has a wrong hash", reason);
+	struct reader r = reader_make(label + MAGIC_LEN,
+	    LABEL_HASHED - MAGIC_LEN);
+	const uint8_t version = read_u8(&r);
+	if (version != SNAPSHOT_VERSION) {
+		reason_set_format(reason, path, version, SNAPSHOT_VERSION);
+		return ERR_NEWER;
+	}
+	*out = (struct snapshot_label){ .made_s = read_u64(&r) };
+	status = pull_state_read(&out->at,
+	    (struct blob){ reader_advance(&r, PULL_STATE_LEN), PULL_STATE_LEN });
+	out->n_cached_replies = read_u64(&r);
+	out->registry = read_u64(&r);
+	out->lacks_quorum = read_u8(&r) != 0;
+	zone->n_digits = read_u8(&r);
+	zone->len = read_u8(&r);
+	memcpy(zone->bytes, r.pos, zone->len);
+	r = reader_make(label + LABEL_KEY_AT, LABEL_HASHED - LABEL_KEY_AT);
+	out->key_id = read_u64(&r);
+	memcpy(out->checksum.bytes, r.pos, HASH_LEN);
+	if (status != OK ||
+	    (zone->len > 0 &&
+		(2 * zone->n_digits >= zone->len ||
+		    dname_check(zone->bytes, zone->len) != zone->len)))
+		return corrupt(path, "its label is malformed", reason);
+	return OK;
+}
+
+/* --- reading */
+
+enum status
+snapshot_file_read_header(struct snapshot_label *out, const char *path,
+    struct reason *reason)
+{
+	uint8_t label[LABEL_LEN];
+
+	return read_label(out, label, path, reason);
+}
+
+/* Pass all frames of a file to `take`. Reading to the end makes zstd compare
+ * its checksum. */
+static enum status
+read_frames(struct zstd_file_reader *packed, const char *path,
+    enum status (*take)(void *arg, enum peer_frame type, struct blob body,
+	struct reason *reason),
+    void *arg, struct reason *reason)
+{
+	uint8_t *body = xmalloc(PEER_BODY_MAX);
+	uint8_t bytes[PEER_HEAD];
+	struct peer_head head;
+	enum status status = OK;
+	size_t got = 0;
+
+	while (status == OK) {
+		status = zstd_file_read(packed, bytes, sizeof bytes, &got, reason);
+		if (status != OK || got == 0)
+			break;
+		if (got != sizeof bytes ||
+		    peer_head_read(&head, bytes, PEER_BODY_MAX) != OK) {
+			status = corrupt(path, "a frame is malformed", reason);
+			break;
+		}
+		status = zstd_file_read(packed, body, head.len, &got, reason);
+		if (status == OK && got != head.len)
+			status = corrupt(path, "it ends too early", reason);
+		if (status == OK)
+			status = take(arg, head.type,
+			    (struct blob){ body, got }, reason);
+	}
+	free(body);
+	return status;
+}
+
+enum status
+snapshot_file_take(struct snapshot_file *file, enum peer_frame type,
+    struct blob body, struct reason *reason)
+{
+	const struct snapshot_sink *sink = file->sink;
+
+	if (sink != NULL && sink->should_stop != NULL && sink->should_stop(sink->arg))
+		return ERR_CLOSED;
+	enum status status = take_frame(file, type, body, reason);
+	return status == ERR_MALFORMED || status == ERR_DIVERGED ?
+	    corrupt(file->path, reason->text, reason) :
+	    status;
+}
+
+static enum status
+take_read(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	return snapshot_file_take(arg, type, body, reason);
+}
+
+enum status
+snapshot_file_read(const char *path, struct snapshot_sink *sink,
+    struct reason *reason)
+{
+	struct zstd_file_reader *packed = NULL;
+	struct snapshot_label label = { .made_s = 0 };
+	uint8_t found[LABEL_LEN];
+	uint8_t wanted[LABEL_LEN];
+
+	enum status status = read_label(&label, found, path, reason);
+	if (status == OK)
+		status = zstd_file_open(&packed, &file_ops_system, path, reason);
+	if (status != OK)
+		return status;
+	struct snapshot_file *file = file_make(path, NULL, sink);
+	status = read_frames(packed, path, take_read, file, reason);
+	zstd_file_close(packed);
+	if (status == OK)
+		status = snapshot_file_describe(file, &label, reason);
+	snapshot_label_write(wanted, &label);
+	if (status == OK && memcmp(found, wanted, LABEL_LEN) != 0)
+		status = corrupt(path, "it has another file's label", reason);
+	file_free(file);
+	return status;
+}
+
+static enum status
+take_reply_cache(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	struct reader r = reader_make(body.data, body.len);
+	struct cached_reply cached_reply;
+	uint64_t slot;
+
+	(void)reason;
+	while (type == PEER_REPLY_CACHE && snapshot_cached_reply_read(&r, &cached_reply, &slot))
+		reply_cache_add(arg, &cached_reply, NULL, slot);
+	return OK;
+}
+
+enum status
+snapshot_file_read_reply_cache(const char *path, struct reply_cache *reply_cache,
+    struct reason *reason)
+{
+	struct zstd_file_reader *packed = NULL;
+
+	enum status status = zstd_file_open(&packed, &file_ops_system, path,
+	    reason);
+	if (status != OK)
+		return status;
+	status = read_frames(packed, path, take_reply_cache, reply_cache, reason);
+	zstd_file_close(packed);
+	return status;
+}
+
+/* --- writing */
+
+enum status
+snapshot_file_create(struct snapshot_file **out, const char *path,
+    struct reason *reason)
+{
+	struct zstd_file_writer *writer = NULL;
+
+	enum status status = zstd_file_create(&writer, &file_ops_system, path,
+	    LABEL_LEN, reason);
+	if (status == OK)
+		*out = file_make(path, writer, NULL);
+	return status;
+}
+
+enum status
+snapshot_file_resume(struct snapshot_file **out, const char *path,
+    struct reason *reason)
+{
+	struct zstd_file_writer *writer = NULL;
+	struct zstd_file_reader *reader = NULL;
+
+	if (zstd_file_resume(&writer, &file_ops_system, path, LABEL_LEN, reason) !=
+	    OK)
+		return snapshot_file_create(out, path, reason);
+	struct snapshot_file *file = file_make(path, writer, NULL);
+	enum status status = zstd_file_open_unfinished(&reader, &file_ops_system,
+	    path, LABEL_LEN, reason);
+	if (status == OK) {
+		status = read_frames(reader, path, take_read, file, reason);
+		zstd_file_close(reader);
+	}
+	if (status == OK) {
+		*out = file;
+		return OK;
+	}
+	snapshot_file_discard(file);
+	return snapshot_file_create(out, path, reason);
+}
+
+enum status
+snapshot_file_put(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	struct snapshot_file *file = arg;
+	uint8_t head[PEER_HEAD];
+
+	enum status status = take_frame(file, type, body, reason);
+	if (status != OK)
+		return status;
+	peer_head_write(head, type, body.len);
+	status = zstd_file_write(file->writer, head, sizeof head, reason);
+	if (status == OK)
+		status = zstd_file_write(file->writer, body.data, body.len,
+		    reason);
+	file->unmarked += sizeof head + body.len;
+	if (status != OK || file->unmarked < MARK_LEN)
+		return status;
+	file->unmarked = 0;
+	return zstd_file_mark(file->writer, reason);
+}
+
+void
+snapshot_file_remaining(const struct snapshot_file *file, struct pull *out)
+{
+	snapshot_stream_remaining(&file->parser, out);
+}
+
+void
+snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
+    uint64_t *of)
+{
+	*n = file->parser.n_nodes;
+	*of = file->n_nodes > *n ? file->n_nodes : *n;
+}
+
+bool
+snapshot_file_is_complete(const struct snapshot_file *file)
+{
+	return file->parser.phase == SNAPSHOT_DONE;
+}
+
+enum status
+snapshot_file_finish(struct snapshot_file *file, uint64_t made_s,
+    struct reason *reason)
+{
+	struct snapshot_label label = { .made_s = made_s };
+	uint8_t bytes[LABEL_LEN];
+	uint64_t len = 0;
+
+	enum status status = snapshot_file_describe(file, &label, reason);
+	if (status != OK) {
+		snapshot_file_discard(file);
+		return status;
+	}
+	snapshot_label_write(bytes, &label);
+	status = zstd_file_finish(file->writer, bytes, &len, reason);
+	file_free(file);
+	return status;
+}
+
+void
+snapshot_file_discard(struct snapshot_file *file)
+{
+	if (file->writer != NULL)
+		zstd_file_discard(file->writer);
+	file_free(file);
+}
+
+void
+snapshot_file_suspend(struct snapshot_file *file)
+{
+	struct reason unused;
+
+	/* what cannot be marked is fetched again */
+	if (file->unmarked > 0)
+		(void)!zstd_file_mark(file->writer, &unused);
+	zstd_file_suspend(file->writer);
+	file_free(file);
+}
+
+/*
+ * One attempt at a whole state. One thread.
+ */
+
+static char *
+fetched_path(char out[STATE_FILE_MAX], const char *state)
+{
+	snprintf(out, STATE_FILE_MAX, "%s/snapshot.fetched", state);
+	return out;
+}
+
+static void
+tell(const struct snapshot_fetch *fetch, const struct snapshot_file *file)
+{
+	uint64_t n;
+	uint64_t of;
+
+	snapshot_file_progress(file, &n, &of);
+	fetch->progress(fetch->arg, n, of);
+}
+
+/* Ask for what is missing. */
+static enum status
+ask(const struct snapshot_fetch *fetch, const struct snapshot_file *file,
+    struct stream **stream, struct reason *reason)
+{
+	struct pull rest;
+	uint8_t body[PULL_MAX];
+	struct writer w = writer_make(body, sizeof body);
+
+	snapshot_file_remaining(file, &rest);
+	pull_write(&w, &rest);
+	return fetch->ask(fetch->arg, (struct blob){ body, writer_len(&w) },
+	    stream, reason);
+}
+
+static enum status
+receive_frames(struct snapshot_fetch *fetch, struct snapshot_file *file,
+    struct stream *stream, struct reason *reason)
+{
+	enum status status = OK;
+
+	while (status == OK && !snapshot_file_is_complete(file)) {
+		enum peer_frame type;
+		struct blob body;
+		status = stream_receive(stream, &type, &body);
+		if (status != OK) {
+			reason_set(reason, "the connection broke: %s",
+			    status_text(status));
+			return status;
+		}
+		if (type == PEER_END)
+			return pull_end_error(body, reason);
+		if (type == PEER_FILE) {
+			reason_set(reason,
+			    "invalid snapshot: only a backup has files");
+			return ERR_MALFORMED;
+		}
+		status = snapshot_file_put(file, type, body, reason);
+		fetch->n_frames++;
+		tell(fetch, file);
+	}
+	return status;
+}
+
+enum status
+snapshot_fetch(struct snapshot_fetch *fetch, struct reason *reason)
+{
+	struct snapshot_file *file = NULL;
+	struct stream *stream = NULL;
+	char path[STATE_FILE_MAX];
+
+	fetch->n_frames = 0;
+	enum status status = snapshot_file_resume(&file,
+	    fetched_path(path, fetch->state), reason);
+	if (status != OK)
+		return status;
+	tell(fetch, file);
+	/* A process may have ended between the last frame and the renaming. */
+	if (snapshot_file_is_complete(file))
+		return snapshot_file_finish(file, clock_wall_ms() / 1000,
+		    reason);
+	status = ask(fetch, file, &stream, reason);
+	if (status != OK) {
+		snapshot_file_suspend(file);
+		return status;
+	}
+	status = receive_frames(fetch, file, stream, reason);
+	if (status == OK)
+		return snapshot_file_finish(file, clock_wall_ms() / 1000,
+		    reason);
+	if (status == ERR_CLOSED || status == ERR_TIMED_OUT ||
+	    status == ERR_BUSY)
+		snapshot_file_suspend(file);
+	else
+		snapshot_file_discard(file);
+	return status;
+}
+
+void
+snapshot_fetch_forget(const char *state)
+{
+	char path[STATE_FILE_MAX];
+
+	snprintf(path, sizeof path, "%s/snapshot.fetched.new", state);
+	(void)unlink(path);
+}

@@ -1,0 +1,188 @@
+/*
+ * A snapshot in a file: the frames of cluster/wire/snapshot_stream.h, compressed
+ * (storage/journal/zstd_file.h). One format serves two purposes:
+ *
+ *	<state>/snapshot          with the journal after it, rebuilds the store
+ *	<state>/snapshot.fetched  from a peer; the next start adopts it
+ *
+ * A backup (storage/backup_file.h) has the same label and frames, but encrypts
+ * the frames. It begins with a FILE frame for each of snapshot_files: the
+ * length of the name (1 byte), the name, the content. The label has 512 bytes:
+ *
+ *	  0   8  "e164snp", then the version, 3
+ *	  8   8  when it was made, seconds since 1970
+ *	 16  92  the last STATE (cluster/wire/pull.h), with the exact number of names
+ *	108   8  number of receipts
+ *	116   8  id of the registry (storage/identity.h), 0 unless it is a backup
+ *	124   1  1: its registrar had no quorum, else 0
+ *	125   1  digits of the zone's prefix
+ *	126   1  length of the zone's name, 0 unless it is a backup; then
+ *	         the name in wire form, then zeros
+ *	440   8  of a backup: the id of its key (crypto/envelope.h)
+ *	448  32  of a backup: the checksum of its data
+ *	480  32  BLAKE2b-256 of the bytes before
+ *
+ * Writer and reader verify each frame and the digest of the state, and a file
+ * gets its name only when it is complete. Each belongs to one thread.
+ */
+#ifndef STORAGE_SNAPSHOT_FILE_H
+#define STORAGE_SNAPSHOT_FILE_H
+
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "cluster/stream.h"
+#include "dns/name.h"
+#include "cluster/wire/frame.h"
+#include "cluster/wire/pull.h"
+#include "cluster/wire/snapshot_stream.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The small files of the state directory that a backup has, if they exist. The
+ * list ends with NULL. */
+extern const char *const snapshot_files[];
+
+enum { SNAPSHOT_LABEL_LEN = 512 };
+
+struct snapshot_label {
+	uint64_t made_s;
+	struct pull_state at;
+	uint64_t n_cached_replies;
+	uint64_t registry;
+	bool lacks_quorum; /* so the cluster may have had later slots */
+	struct dname zone; /* len 0: it is no backup */
+	uint64_t key_id;
+	struct hash checksum;
+};
+
+struct snapshot_file;
+struct reply_cache;
+
+/* --- writing */
+
+/* Begin a file, mode 0600. @return OK; as zstd_file_create. */
+MUST_CHECK enum status snapshot_file_create(struct snapshot_file **out,
+    const char *path, struct reason *reason);
+
+/* Go on with a file that was suspended, or whose process has ended. What it
+ * holds is read and verified again. If there is none, begin one.
+ * @return as snapshot_file_create. */
+MUST_CHECK enum status snapshot_file_resume(struct snapshot_file **out,
+    const char *path, struct reason *reason);
+
+/* Make the request for what is missing. */
+void snapshot_file_remaining(const struct snapshot_file *file, struct pull *out);
+
+/* Add the next frame. A snapshot_put_fn whose arg is the struct snapshot_file.
+ * @return OK; as snapshot_stream_feed; ERR_IO, ERR_FULL with reason. */
+MUST_CHECK enum status snapshot_file_put(void *arg, enum peer_frame type,
+    struct blob body, struct reason *reason);
+
+/* How many names the file has, and about how many it will have. */
+void snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
+    uint64_t *of);
+
+/* Whether it has the last frame. */
+bool snapshot_file_is_complete(const struct snapshot_file *file);
+
+/* These three end the use of `file`. */
+
+/* Give the file its name. @param made_s for the label.
+ * @return OK: it is durable; ERR_CORRUPT: frames are missing; ERR_IO, ERR_FULL;
+ * with reason: it is removed. */
+MUST_CHECK enum status snapshot_file_finish(struct snapshot_file *file,
+    uint64_t made_s, struct reason *reason);
+/* Remove it. */
+void snapshot_file_discard(struct snapshot_file *file);
+/* Leave it for snapshot_file_resume. */
+void snapshot_file_suspend(struct snapshot_file *file);
+
+/* --- reading */
+
+/* Read the label. @return OK; ERR_NEWER: another version; ERR_NOT_FOUND,
+ * ERR_CORRUPT, ERR_IO; with reason. */
+MUST_CHECK enum status snapshot_file_read_header(struct snapshot_label *out,
+    const char *path, struct reason *reason);
+
+/* Receives the content. Anything but OK, with reason, ends the reading. */
+struct snapshot_sink {
+	const struct snapshot_stream_sink *state; /* may be NULL */
+	/* May be NULL. @param name one of snapshot_files. @param content valid
+	 * until the call returns. */
+	enum status (*file)(void *arg, const char *name, struct blob content);
+	/* May be NULL. True ends the reading with ERR_CLOSED. */
+	bool (*should_stop)(void *arg);
+	void *arg;
+	struct digest digest; /* out: of the state */
+};
+
+/*
+ * Read and verify a whole file.
+ * @param sink NULL: only verify.
+ * @return OK; as snapshot_file_read_header; what the sink returned.
+ */
+MUST_CHECK enum status snapshot_file_read(const char *path,
+    struct snapshot_sink *sink, struct reason *reason);
+
+/* Add the receipts of a file to the table. Only the checksums of zstd are
+ * verified. @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_IO with reason. */
+MUST_CHECK enum status snapshot_file_read_reply_cache(const char *path,
+    struct reply_cache *reply_cache, struct reason *reason);
+
+/* --- frames that are stored in another way */
+
+/* Begin to verify frames. End with snapshot_file_discard.
+ * @param name for errors. @param sink NULL: none. */
+struct snapshot_file *snapshot_file_verifier(const char *name,
+    struct snapshot_sink *sink);
+
+/* Verify the next frame, and pass it to the sink.
+ * @return OK; ERR_CORRUPT, ERR_NEWER with reason; what the sink returned. */
+MUST_CHECK enum status snapshot_file_take(struct snapshot_file *file,
+    enum peer_frame type, struct blob body, struct reason *reason);
+
+/* After the last frame, set the fields of a label that follow from the frames,
+ * and the digest of the sink.
+ * @return OK; ERR_CORRUPT with reason: frames are missing. */
+MUST_CHECK enum status snapshot_file_describe(const struct snapshot_file *file,
+    struct snapshot_label *label, struct reason *reason);
+
+/* Encode a label. */
+void snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
+    const struct snapshot_label *label);
+
+/*
+ * Fetches the whole state of another registrar into the state directory, as
+ * snapshot.fetched, which the next start takes over. If the connection breaks
+ * or the process ends, what has come is kept, and the next attempt fetches the
+ * rest, from any registrar. One thread.
+ */
+
+struct snapshot_fetch {
+	const char *state; /* directory */
+	/* Send a request, the body of a PULL. @param out: gets the answer. */
+	enum status (*ask)(void *arg, struct blob request, struct stream **out,
+	    struct reason *reason);
+	/* So many of about `of` names have come; also called at the
+	 * beginning. */
+	void (*progress)(void *arg, uint64_t n, uint64_t of);
+	void *arg;         /* of both */
+	unsigned n_frames; /* out: that this attempt has brought */
+};
+
+/*
+ * Make one attempt.
+ * @return OK: snapshot.fetched is complete and durable. ERR_CLOSED,
+ * ERR_TIMED_OUT, ERR_BUSY, and what `ask` returns: what has come is kept, try
+ * again. All others: it is removed; after ERR_NOT_FOUND try again: nobody keeps
+ * the changesets any more that it needed. With reason.
+ */
+MUST_CHECK enum status snapshot_fetch(struct snapshot_fetch *fetch,
+    struct reason *reason);
+
+/* Remove what unfinished attempts have left. */
+void snapshot_fetch_forget(const char *state);
+
+#endif

@@ -1,0 +1,360 @@
+/*
+ * Puts names, events, changesets and receipts into frames. Any thread may call
+ * it.
+ */
+#include "storage/snapshot_send.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "cluster/wire/pull.h"
+#include "cluster/wire/snapshot_stream.h"
+#include "model/node.h"
+#include "storage/reply_cache.h"
+#include "storage/snapshot_file.h"
+#include "base/sys/clock.h"
+
+#include <stdlib.h>
+
+enum {
+	FRAME_LEN = 256 *
+	    1024, /* bytes of a frame, give or take a name or a slot */
+	NAMES_MAX = PEER_BODY_MAX - SNAPSHOT_HEAD_MAX,
+};
+
+struct snapshot_sender {
+	const struct snapshot_source *source;
+	snapshot_put_fn *put;
+	void *arg;
+	struct reason *reason;
+	uint8_t *space;            /* of a frame: PEER_BODY_MAX bytes */
+	size_t len;               /* bytes of names or events in it */
+	struct owner last;        /* the last name in it */
+	struct store_position at; /* that these names show */
+	uint64_t first_slot;      /* of the first names; 0: none yet */
+};
+
+static enum status
+put_state(struct snapshot_sender *sender)
+{
+	const struct store_position *at = &sender->at;
+	const struct pull_state state = {
+		.slot = at->slot,
+		.hash = at->hash,
+		.digest = digest_hash(&at->digest),
+		.time_ms = at->time_ms,
+		.serial = at->serial,
+		.n_nodes = sender->source->n_nodes,
+	};
+	uint8_t body[PULL_STATE_LEN];
+	struct writer w = writer_make(body, sizeof body);
+
+	pull_state_write(&w, &state);
+	return sender->put(sender->arg, PEER_STATE,
+	    (struct blob){ body, writer_len(&w) }, sender->reason);
+}
+
+/* --- names */
+
+/* Put the frame of names. @param last the frame has all names up to this one;
+ * NULL: it has the rest of them. */
+static enum status
+put_names(struct snapshot_sender *sender, const struct owner *last)
+{
+	uint8_t *names = sender->space + SNAPSHOT_HEAD_MAX;
+	uint8_t *body = snapshot_head_write(names, sender->at.slot, last);
+	size_t len = (size_t)(names - body) + sender->len;
+
+	sender->len = 0;
+	return sender->put(sender->arg, PEER_NODES,
+	    (struct blob){ body, len }, sender->reason);
+}
+
+/* The names that follow show another slot. */
+static enum status
+on_piece(void *arg, const struct store_position *at)
+{
+	struct snapshot_sender *sender = arg;
+	enum status status = OK;
+
+	if (sender->len > 0)
+		status = put_names(sender, &sender->last);
+	if (sender->source->renumbered != NULL)
+		at = sender->source->renumbered;
+	sender->at = *at;
+	if (status != OK || sender->first_slot != 0)
+		return status;
+	sender->first_slot = at->slot;
+	return put_state(sender);
+}
+
+static enum status
+on_node(void *arg, struct blob owner, const struct node *node)
+{
+	struct snapshot_sender *sender = arg;
+	size_t len = node_len(owner, node);
+	enum status status = OK;
+
+	if (len > NAMES_MAX) {
+		reason_set(sender->reason,
+		    "a name has more records than fit into a message");
+		return ERR_TOO_LONG;
+	}
+	if (sender->len > 0 && sender->len + len > FRAME_LEN)
+		status = put_names(sender, &sender->last);
+	struct writer w = writer_make(sender->space + SNAPSHOT_HEAD_MAX +
+		sender->len,
+	    NAMES_MAX - sender->len);
+	node_write(&w, owner, node);
+	ensure(!w.bad);
+	sender->len += len;
+	owner_set(&sender->last, owner);
+	return status;
+}
+
+/* Put all names, or those after the last one that was fetched before. */
+static enum status
+put_all_names(struct snapshot_sender *sender)
+{
+	const struct snapshot_source *source = sender->source;
+	const struct pull *wanted = &source->wanted;
+	const struct store_copy copy = {
+		.after = wanted->names == PULL_NAMES_TO ? &wanted->last : NULL,
+		.piece = on_piece,
+		.each = on_node,
+		.arg = sender,
+	};
+
+	enum status status = store_copy(source->store, &copy, sender->reason);
+	return status == OK ? put_names(sender, NULL) : status;
+}
+
+/* --- events */
+
+_Static_assert(FRAME_LEN + CHANGESET_MAX <= PEER_BODY_MAX,
+    "the events of a slot are shorter than its changeset, and fit behind a "
+    "frame");
+
+struct event_sender {
+	struct snapshot_sender *sender;
+	struct arena arena;
+	uint64_t slot; /* of the last part in the frame */
+	enum status status;
+};
+
+static void
+put_events(struct event_sender *events)
+{
+	struct snapshot_sender *sender = events->sender;
+
+	events->status = sender->put(sender->arg, PEER_EVENTS,
+	    (struct blob){ sender->space, sender->len }, sender->reason);
+	sender->len = 0;
+}
+
+static bool
+on_part(void *arg, const struct history_entry *entry)
+{
+	struct event_sender *events = arg;
+	struct snapshot_sender *sender = events->sender;
+
+	if (entry->slot > sender->first_slot)
+		return false;
+	if (sender->len >= FRAME_LEN && entry->slot > events->slot)
+		put_events(events);
+	struct writer w = writer_make(sender->space + sender->len,
+	    PEER_BODY_MAX - sender->len);
+	const struct blob encoded = history_entry_encode(&events->arena, entry);
+	if (SNAPSHOT_EVENT_HEAD_LEN + encoded.len > PEER_BODY_MAX - sender->len) {
+		reason_set(sender->reason,
+		    "slot %llu has more events than fit into a message",
+		    (unsigned long long)entry->slot);
+		events->status = ERR_TOO_LONG;
+		return false;
+	}
+	snapshot_event_write(&w, entry, encoded);
+	arena_reset(&events->arena);
+	sender->len += writer_len(&w);
+	events->slot = entry->slot;
+	return events->status == OK;
+}
+
+/* Put the events that no changeset of the snapshot has. */
+static enum status
+put_all_events(struct snapshot_sender *sender)
+{
+	const struct snapshot_source *source = sender->source;
+	struct event_sender events = { .sender = sender };
+
+	arena_init(&events.arena);
+	enum status status = store_events_after(source->store,
+	    source->wanted.events_slot, on_part, &events);
+	arena_fini(&events.arena);
+	if (status != OK) {
+		reason_set(sender->reason,
+		    "the events cannot be read from the store: %s",
+		    status_text(status));
+		return status;
+	}
+	if (events.status == OK && sender->len > 0)
+		put_events(&events);
+	return events.status;
+}
+
+/* --- changesets */
+
+static enum status
+read_changeset(const struct snapshot_sender *sender, uint64_t slot,
+    struct arena *arena, struct blob *out)
+{
+	const struct xfr_source *history = sender->source->history;
+
+	enum status status = history->changeset(history->arg, slot, arena, out);
+	if (status != OK)
+		reason_set(sender->reason,
+		    "the changes of slot %llu cannot be read: %s",
+		    (unsigned long long)slot, status_text(status));
+	return status;
+}
+
+/* Put the changesets of the slots that were applied while names were read. */
+static enum status
+put_changesets(struct snapshot_sender *sender)
+{
+	struct arena arena;
+	enum status status = OK;
+
+	arena_init(&arena);
+	for (uint64_t slot = sender->first_slot + 1;
+	     slot <= sender->at.slot && status == OK; slot++) {
+		struct blob value;
+		status = read_changeset(sender, slot, &arena, &value);
+		if (status == OK)
+			status = sender->put(sender->arg, PEER_CHANGESET,
+			    value, sender->reason);
+		arena_reset(&arena);
+	}
+	arena_fini(&arena);
+	return status;
+}
+
+/* --- receipts */
+
+/* Call this when the last slot is fixed: receipts that are added later belong
+ * to later slots. */
+static enum status
+put_reply_cache(struct snapshot_sender *sender)
+{
+	const size_t max = FRAME_LEN / SNAPSHOT_CACHED_REPLY_LEN * SNAPSHOT_CACHED_REPLY_LEN;
+	const struct snapshot_source *source = sender->source;
+	enum status status = OK;
+	struct arena arena;
+	unsigned at = 0;
+
+	if (source->reply_cache == NULL)
+		return OK;
+	arena_init(&arena);
+	while (status == OK && at < REPLY_CACHE_SECONDS) {
+		struct blob rest;
+		status = source->reply_cache(source->arg, &at, &arena, &rest);
+		while (status == OK && rest.len > 0) {
+			size_t len = rest.len < max ? rest.len : max;
+			status = sender->put(sender->arg, PEER_REPLY_CACHE,
+			    (struct blob){ rest.data, len }, sender->reason);
+			rest.data += len;
+			rest.len -= len;
+		}
+		arena_reset(&arena);
+	}
+	arena_fini(&arena);
+	return status;
+}
+
+/* Check that this registrar can continue the copy that another attempt has
+ * begun, before any name is sent. */
+static enum status
+check_wanted(const struct snapshot_sender *sender)
+{
+	const struct snapshot_source *source = sender->source;
+	struct arena arena;
+	struct blob value;
+
+	if (source->wanted.last_slot > source->slot) {
+		reason_set(sender->reason,
+		    "this registrar has not applied that slot yet");
+		return ERR_BUSY;
+	}
+	if (source->wanted.value == 0 || source->wanted.value == source->slot)
+		return OK;
+	arena_init(&arena);
+	enum status status = read_changeset(sender, source->wanted.value + 1,
+	    &arena, &value);
+	arena_fini(&arena);
+	return status;
+}
+
+enum status
+snapshot_send(const struct snapshot_source *source, snapshot_put_fn *put,
+    void *arg, struct reason *reason)
+{
+	struct snapshot_sender sender = { .source = source,
+		.put = put,
+		.arg = arg,
+		.reason = reason,
+		.first_slot = source->wanted.value };
+
+	enum status status = check_wanted(&sender);
+	if (status != OK)
+		return status;
+	status = store_wait_briefly(source->store, source->slot);
+	if (status != OK) {
+		reason_set(reason, "the disk is full or has failed");
+		return status;
+	}
+	sender.space = xmalloc(PEER_BODY_MAX);
+	if (source->wanted.names == PULL_ALL_NAMES)
+		sender.at = store_position(source->store);
+	else
+		status = put_all_names(&sender);
+	if (status == OK)
+		status = put_all_events(&sender);
+	free(sender.space);
+	if (status == OK)
+		status = put_changesets(&sender);
+	if (status == OK)
+		status = put_reply_cache(&sender);
+	return status == OK ? put_state(&sender) : status;
+}
+
+struct saving {
+	struct snapshot_file *file;
+	bool (*should_stop)(void *arg);
+	void *arg;
+};
+
+static enum status
+save_frame(void *arg, enum peer_frame type, struct blob body,
+    struct reason *reason)
+{
+	const struct saving *saving = arg;
+
+	return saving->should_stop != NULL && saving->should_stop(saving->arg) ?
+	    ERR_CLOSED :
+	    snapshot_file_put(saving->file, type, body, reason);
+}
+
+enum status
+snapshot_save(const struct snapshot_source *source, const char *path,
+    bool (*should_stop)(void *arg), void *arg, struct reason *reason)
+{
+	struct saving saving = { .should_stop = should_stop, .arg = arg };
+
+	enum status status = snapshot_file_create(&saving.file, path, reason);
+	if (status != OK)
+		return status;
+	status = snapshot_send(source, save_frame, &saving, reason);
+	if (status == OK)
+		return snapshot_file_finish(saving.file, clock_wall_ms() / 1000,
+		    reason);
+	snapshot_file_discard(saving.file);
+	return status;
+}

@@ -1,0 +1,570 @@
+/*
+ * Makes, opens and locks state directories. Writes nothing into a directory
+ * before it is known to be ours. One thread.
+ */
+#include "storage/state_dir.h"
+
+#include "crypto/crypto.h"
+#include "crypto/renewal.h"
+#include "crypto/seal.h"
+#include "crypto/tls.h"
+#include "base/sys/file.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+enum { REMOVE_FDS = 16 }; /* descriptors for removing a directory tree */
+
+static const char unfinished[] = "identity.new";
+static const char *const no_names = NULL; /* an empty list */
+
+char *
+state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
+    const char *name)
+{
+	snprintf(out, STATE_FILE_MAX, "%s/%s", dir->path, name);
+	return out;
+}
+
+static bool
+is_empty(const char *path)
+{
+	DIR *dir = opendir(path);
+	unsigned n = 0;
+
+	if (dir == NULL)
+		return errno == ENOENT;
+	while (n < 3 && readdir(dir) != NULL)
+		n++;
+	closedir(dir);
+	return n <= 2; /* . and .. */
+}
+
+/* Find the process that has locked a directory (proc(5)). @return 0:
+ * unknown. */
+static long
+lock_holder(int fd)
+{
+	FILE *locks = fopen("/proc/locks", "re");
+	struct stat info;
+	char line[256];
+	long holder = 0;
+
+	if (locks == NULL)
+		return 0;
+	while (holder == 0 && fstat(fd, &info) == 0 &&
+	    fgets(line, sizeof line, locks) != NULL) {
+		uintmax_t inode;
+		long pid;
+		if (sscanf(line, "%*s FLOCK %*s %*s %ld %*x:%*x:%ju", &pid,
+			&inode) == 2 &&
+		    inode == info.st_ino)
+			holder = pid;
+	}
+	fclose(locks);
+	return holder;
+}
+
+static enum status
+take_lock(struct state_dir *dir, struct reason *reason)
+{
+	char holder[32] = "another process";
+
+	if (faccessat(AT_FDCWD, dir->path, W_OK, AT_EACCESS) != 0) {
+		reason_set(reason, "%s: %s%s", dir->path, strerror(errno),
+		    errno == EROFS ?
+			": check the disk; under systemd, allow the directory "
+			"with ReadWritePaths= in 'systemctl edit e164d'" :
+			"");
+		return ERR_IO;
+	}
+	int fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0) {
+		reason_set(reason, "%s: %s", dir->path, strerror(errno));
+		return ERR_IO;
+	}
+	if (flock(fd, LOCK_EX | LOCK_NB) == 0) {
+		dir->lock_fd = fd;
+		return OK;
+	}
+	const long pid = lock_holder(fd);
+	if (pid > 0)
+		snprintf(holder, sizeof holder, "process %ld", pid);
+	reason_set(reason,
+	    "%s is in use by %s: each registrar needs a state directory of its "
+	    "own",
+	    dir->path, holder);
+	close(fd);
+	return ERR_LOCKED;
+}
+
+static enum status
+set_path(struct state_dir *dir, const char *path, struct reason *reason)
+{
+	size_t len = strlen(path);
+
+	if (len == 0 || len >= sizeof dir->path) {
+		reason_set(reason,
+		    "the path of the state directory has %zu bytes, 1 to %zu "
+		    "are allowed",
+		    len, sizeof dir->path - 1);
+		return ERR_TOO_LONG;
+	}
+	memset(dir, 0, sizeof *dir);
+	dir->lock_fd = -1;
+	memcpy(dir->path, path, len);
+	return OK;
+}
+
+static bool
+is_kept(const char *name, const char *const *kept)
+{
+	static const char *const always[] = { ".", "..", unfinished, NULL };
+
+	for (const char *const *at = always; *at != NULL; at++) {
+		if (strcmp(name, *at) == 0)
+			return true;
+	}
+	while (*kept != NULL && strcmp(name, *kept) != 0)
+		kept++;
+	return *kept != NULL;
+}
+
+static int
+remove_each(const char *path, const struct stat *info, int kind, struct FTW *at)
+{
+	(void)info;
+	(void)kind;
+	(void)at;
+	return remove(path);
+}
+
+/* Remove the files of an unfinished directory, except its identity and those
+ * in `kept`. */
+static enum status
+remove_others(const struct state_dir *dir, const char *const *kept,
+    struct reason *reason)
+{
+	DIR *open_dir = opendir(dir->path);
+	const struct dirent *entry;
+	char path[STATE_PATH_MAX + NAME_MAX + 1];
+	int failed = open_dir == NULL ? -1 : 0;
+
+	while (failed == 0 && (entry = readdir(open_dir)) != NULL) {
+		if (is_kept(entry->d_name, kept))
+			continue;
+		snprintf(path, sizeof path, "%s/%s", dir->path, entry->d_name);
+		failed = nftw(path, remove_each, REMOVE_FDS,
+		    FTW_DEPTH | FTW_PHYS);
+	}
+	if (failed != 0)
+		reason_set(reason,
+		    "what an unfinished command left in %s cannot be removed: "
+		    "%s",
+		    dir->path, strerror(errno));
+	if (open_dir != NULL)
+		closedir(open_dir);
+	return failed == 0 ? OK : ERR_IO;
+}
+
+/* Beside `identity`, the file is only the remains of a replacement. */
+static bool
+is_unfinished(const char *state)
+{
+	char path[STATE_FILE_MAX];
+
+	snprintf(path, sizeof path, "%s/%s", state, unfinished);
+	if (access(path, F_OK) != 0)
+		return false;
+	snprintf(path, sizeof path, "%s/identity", state);
+	return file_is_missing(path);
+}
+
+static enum status
+make_directory(const char *path, struct reason *reason)
+{
+	if (mkdir(path, 0700) == 0 || errno == EEXIST)
+		return OK;
+	const int error = errno;
+	reason_set(reason, "cannot make %s: %s", path,
+	    error == ENOENT ? "the directory above it does not exist, "
+			      "make it first" :
+			      strerror(error));
+	return error == ENOSPC ? ERR_FULL : ERR_IO;
+}
+
+/* Write the identity under its temporary name, durably. */
+static enum status
+mark_unfinished(const struct state_dir *dir, struct reason *reason)
+{
+	char text[IDENTITY_CAP];
+	char path[STATE_FILE_MAX];
+	const size_t len = identity_write(text, &dir->identity);
+
+	state_dir_file(path, dir, unfinished);
+	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	errno = fd >= 0 ? ENOSPC : errno; /* a short write sets none */
+	enum status status = fd >= 0 && write(fd, text, len) == (ssize_t)len &&
+		fdatasync(fd) == 0 && chmod(dir->path, 0700) == 0 ?
+	    OK :
+	    file_error(reason, "write", path);
+	if (fd >= 0)
+		close(fd);
+	return status == OK ?
+	    file_sync_directory(&file_ops_system, dir->path, reason) :
+	    status;
+}
+
+enum status
+state_dir_set_identity(struct state_dir *dir, const struct identity *identity,
+    struct reason *reason)
+{
+	char text[IDENTITY_CAP];
+	char path[STATE_FILE_MAX];
+
+	size_t len = identity_write(text, identity);
+	enum status status = file_replace(&file_ops_system,
+	    state_dir_file(path, dir, "identity"), text, len, 0600, reason);
+	if (status == OK)
+		dir->identity = *identity;
+	return status;
+}
+
+/* Whether a file of the directory has this identity. */
+static bool
+has_identity(const struct state_dir *dir, const char *name,
+    const struct identity *identity)
+{
+	char file[STATE_FILE_MAX];
+	char wanted[IDENTITY_CAP];
+	char text[IDENTITY_CAP];
+	struct reason unused;
+	size_t len = 0;
+
+	return file_load(state_dir_file(file, dir, name), text, sizeof text,
+		   &len, &unused) == OK &&
+	    len == identity_write(wanted, identity) &&
+	    memcmp(text, wanted, len) == 0;
+}
+
+enum status
+state_dir_resume(struct state_dir *out, const char *path,
+    const struct identity *identity, const char *const *kept,
+    struct reason *reason)
+{
+	enum status status = set_path(out, path, reason);
+	if (status != OK)
+		return status;
+	if (!is_unfinished(path) || !has_identity(out, unfinished, identity)) {
+		reason_set(reason, "%s holds no unfinished join to go on with",
+		    path);
+		return ERR_NOT_FOUND;
+	}
+	out->identity = *identity;
+	status = take_lock(out, reason);
+	if (status != OK)
+		return status;
+	if (is_unfinished(path) && has_identity(out, unfinished, identity)) {
+		status = remove_others(out, kept, reason);
+	} else {
+		reason_set(reason,
+		    "another command has just made a state in %s: look at its "
+		    "result first",
+		    path);
+		status = ERR_EXISTS;
+	}
+	if (status != OK)
+		state_dir_close(out);
+	return status;
+}
+
+/* Refuse a directory that is neither missing, nor empty, nor unfinished. */
+static enum status
+check_unused(const struct state_dir *dir, const struct identity *identity,
+    struct reason *reason)
+{
+	char file[STATE_FILE_MAX];
+
+	if (is_unfinished(dir->path) || is_empty(dir->path))
+		return OK;
+	if (has_identity(dir, "identity", identity)) {
+		reason_set(reason,
+		    "%s has joined already, its state is in %s: start e164d",
+		    identity->registrar, dir->path);
+		return ERR_EXISTS;
+	}
+	if (access(state_dir_file(file, dir, "identity"), F_OK) == 0) {
+		reason_set(reason,
+		    "%s holds a registrar's state already; choose another "
+		    "directory, or remove this one if the state is not needed",
+		    dir->path);
+		return ERR_EXISTS;
+	}
+	reason_set(reason,
+	    "%s is not empty and holds no registrar's state; choose an empty "
+	    "or new directory",
+	    dir->path);
+	return ERR_FOREIGN;
+}
+
+enum status
+state_dir_create(struct state_dir *out, const char *path,
+    const struct identity *identity, struct reason *reason)
+{
+	enum status status = set_path(out, path, reason);
+
+	if (status == OK)
+		status = check_unused(out, identity, reason);
+	if (status == OK)
+		status = make_directory(path, reason);
+	if (status == OK)
+		status = take_lock(out, reason);
+	if (status != OK)
+		return status;
+	/* Look again: another command may have made a state meanwhile. */
+	status = check_unused(out, identity, reason);
+	/* Remove old files first: a resumed join must not take them for its
+	 * own. */
+	if (status == OK)
+		status = remove_others(out, &no_names, reason);
+	out->identity = *identity;
+	if (status == OK)
+		status = mark_unfinished(out, reason);
+	if (status != OK)
+		state_dir_close(out);
+	return status;
+}
+
+enum status
+state_dir_finish(const struct state_dir *dir, struct reason *reason)
+{
+	char from[STATE_FILE_MAX];
+	char path[STATE_FILE_MAX];
+
+	if (rename(state_dir_file(from, dir, unfinished),
+		state_dir_file(path, dir, "identity")) != 0) {
+		reason_set(reason, "%s: %s", path, strerror(errno));
+		return ERR_IO;
+	}
+	return file_sync_directory(&file_ops_system, dir->path, reason);
+}
+
+void
+state_dir_discard(struct state_dir *dir)
+{
+	char path[STATE_FILE_MAX];
+	struct reason unused;
+
+	if (remove_others(dir, &no_names, &unused) == OK)
+		unlink(state_dir_file(path, dir, unfinished));
+	state_dir_close(dir);
+}
+
+enum status
+state_dir_open(struct state_dir *out, const char *path, const char *registrar,
+    struct reason *reason)
+{
+	char text[IDENTITY_CAP];
+	char file[STATE_FILE_MAX];
+	size_t len = 0;
+
+	enum status status = set_path(out, path, reason);
+	if (status != OK)
+		return status;
+	if (is_unfinished(path)) {
+		reason_set(reason,
+		    "the 'e164ctl init', 'join' or 'backup restore' that made "
+		    "%s did not finish: run the same command again",
+		    path);
+		return ERR_CORRUPT;
+	}
+	state_dir_file(file, out, "identity");
+	status = file_load(file, text, sizeof text - 1, &len, reason);
+	if (status == ERR_NOT_FOUND && is_empty(path)) {
+		reason_set(reason,
+		    "%s holds no registrar's state: run 'e164ctl init' for a "
+		    "new "
+		    "cluster, or 'e164ctl join' with an invitation to an "
+		    "existing "
+		    "one",
+		    path);
+		return ERR_NOT_FOUND;
+	}
+	if (status == ERR_NOT_FOUND || status == ERR_TOO_LONG) {
+		reason_set(reason,
+		    "%s is not a state directory: it has no identity file of "
+		    "e164d",
+		    path);
+		return ERR_FOREIGN;
+	}
+	if (status != OK)
+		return status;
+	status = identity_read(&out->identity, text, len, file, reason);
+	if (status != OK)
+		return status;
+	if (strcmp(out->identity.registrar, registrar) != 0) {
+		reason_set(reason,
+		    "%s is the state of registrar '%s', the settings say '%s'",
+		    path, out->identity.registrar, registrar);
+		return ERR_FOREIGN;
+	}
+	return take_lock(out, reason);
+}
+
+enum status
+state_dir_verify(const char *path, struct reason *reason)
+{
+	char text[IDENTITY_CAP];
+	char file[STATE_FILE_MAX];
+	struct cluster_secrets secrets;
+	struct identity identity;
+	struct tls tls;
+	size_t len = 0;
+
+	snprintf(file, sizeof file, "%s/identity", path);
+	enum status status = file_load(file, text, sizeof text - 1, &len,
+	    reason);
+	if (status == OK)
+		status = identity_read(&identity, text, len, file, reason);
+	snprintf(file, sizeof file, "%s/secrets", path);
+	if (status == OK)
+		status = secrets_load(&secrets, file, reason);
+	sec_wipe(&secrets, sizeof secrets);
+	snprintf(file, sizeof file, "%s/tls.pem", path);
+	if (status != OK || access(file, F_OK) != 0)
+		return status;
+	status = tls_open(&tls, file, TLS_FOR_PEERS, reason);
+	if (status == OK)
+		tls_close(&tls);
+	return status;
+}
+
+void
+state_dir_mark_lost(const struct state_dir *dir, const char *why)
+{
+	struct state_dir marked = *dir; /* other threads read the original */
+	struct identity identity = dir->identity;
+	struct reason unused;
+
+	snprintf(identity.lost, sizeof identity.lost, "%.*s",
+	    (int)strcspn(why, "\n"), why);
+	(void)!state_dir_set_identity(&marked, &identity, &unused);
+}
+
+/* Hash tls.pem, after a prefix that sets the uses of the hash apart. */
+static enum status
+hash_own_key(struct hash *out, const struct state_dir *dir,
+    const uint8_t prefix[PEER_CLUSTER_LEN], struct reason *reason)
+{
+	uint8_t text[PEER_CLUSTER_LEN + 16 * 1024]; /* prefix and key */
+	char path[STATE_FILE_MAX];
+	size_t len = 0;
+
+	memcpy(text, prefix, PEER_CLUSTER_LEN);
+	enum status status = file_load(state_dir_file(path, dir, "tls.pem"),
+	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN, &len, reason);
+	if (status == OK)
+		hash_ops_sodium.blake2b(out, text, PEER_CLUSTER_LEN + len);
+	sec_wipe(text, sizeof text);
+	return status;
+}
+
+enum status
+state_dir_secret(struct hash *out, const struct state_dir *dir,
+    struct reason *reason)
+{
+	return hash_own_key(out, dir, dir->identity.cluster, reason);
+}
+
+enum status
+state_dir_wrapping_key(struct wrapping_key *out, const struct state_dir *dir,
+    struct reason *reason)
+{
+	static const uint8_t prefix[PEER_CLUSTER_LEN] = "e164d wrapping";
+	struct hash seed;
+
+	enum status status = hash_own_key(&seed, dir, prefix, reason);
+	if (status == OK)
+		wrapping_key_derive(out, &seed);
+	sec_wipe(&seed, sizeof seed);
+	return status;
+}
+
+void
+state_dir_close(struct state_dir *dir)
+{
+	if (dir->lock_fd >= 0)
+		close(dir->lock_fd);
+	dir->lock_fd = -1;
+}
+
+bool
+state_dir_is_gone(const struct state_dir *dir)
+{
+	char path[STATE_FILE_MAX];
+
+	return file_is_missing(state_dir_file(path, dir, "journal"));
+}
+
+uint64_t
+state_dir_free(const struct state_dir *dir)
+{
+	struct statvfs info;
+
+	if (statvfs(dir->path, &info) != 0)
+		return UINT64_MAX;
+	return (uint64_t)info.f_bavail * (uint64_t)info.f_frsize;
+}
+
+bool
+state_dir_make_ballast(const struct state_dir *dir, uint64_t len)
+{
+	char path[STATE_FILE_MAX];
+	struct stat info;
+
+	state_dir_file(path, dir, "ballast");
+	if (len == 0 || len > INT64_MAX)
+		return false;
+	bool is_there = stat(path, &info) == 0;
+	if (is_there && (uint64_t)info.st_size == len)
+		return true;
+	if (state_dir_free(dir) / 2 < len)
+		return false;
+	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return false;
+	bool is_done = posix_fallocate(fd, 0, (off_t)len) == 0;
+	close(fd);
+	if (!is_done)
+		unlink(path);
+	return is_done;
+}
+
+void
+state_dir_halve_ballast(const struct state_dir *dir, uint64_t len)
+{
+	char path[STATE_FILE_MAX];
+	struct stat info;
+
+	state_dir_file(path, dir, "ballast");
+	if (state_dir_free(dir) < len && stat(path, &info) == 0 &&
+	    (uint64_t)info.st_size > len / 2)
+		(void)!truncate(path, (off_t)(len / 2));
+}
+
+void
+state_dir_drop_ballast(const struct state_dir *dir)
+{
+	char path[STATE_FILE_MAX];
+
+	unlink(state_dir_file(path, dir, "ballast"));
+}

@@ -1,0 +1,138 @@
+/*
+ * The state directory: whose state it is, which process uses it, and whether
+ * there is space.
+ *
+ * doc/disk-format.md lists its files. The process that uses it holds a lock on
+ * the directory itself. Until init, join or restore has finished, the file
+ * `identity` is called `identity.new`.
+ *
+ * A directory that belongs to another program, is in use, is damaged, or was
+ * written by another version is refused with a reason, and not changed. One
+ * thread.
+ */
+#ifndef STORAGE_STATE_DIR_H
+#define STORAGE_STATE_DIR_H
+
+#include "base/hash.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "storage/identity.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	STATE_PATH_MAX = 1024, /* bytes of the directory's path, with NUL */
+	STATE_FILE_MAX = 1024 + 64, /* of the path of a file in it */
+};
+
+struct state_dir {
+	char path[STATE_PATH_MAX];
+	int lock_fd;
+	struct identity identity;
+};
+
+/*
+ * Make a new state directory, 0700, and lock it. A directory that exists has to
+ * be empty, or to hold what an unfinished init has left, which is removed. The
+ * directory counts as unfinished until state_dir_finish.
+ * @return OK; ERR_EXISTS: it holds a registrar's state; ERR_FOREIGN: it holds
+ * something else; ERR_LOCKED, ERR_IO, ERR_FULL; with reason.
+ */
+MUST_CHECK enum status state_dir_create(struct state_dir *out, const char *path,
+    const struct identity *identity, struct reason *reason);
+
+/*
+ * Lock an unfinished directory that was made for this identity.
+ * @param kept names of the files to keep, ending with NULL; others are removed.
+ * @return OK; ERR_NOT_FOUND: there is no such directory, and nothing was
+ * changed; ERR_EXISTS: another command has just finished it; ERR_LOCKED,
+ * ERR_IO; with reason.
+ */
+MUST_CHECK enum status state_dir_resume(struct state_dir *out, const char *path,
+    const struct identity *identity, const char *const *kept,
+    struct reason *reason);
+
+/* The directory is finished: everything in it is durable.
+ * @return OK, ERR_IO with reason. */
+MUST_CHECK enum status state_dir_finish(const struct state_dir *dir,
+    struct reason *reason);
+
+/* Replace the identity of a finished directory, atomically.
+ * @return OK; ERR_IO, ERR_FULL with reason. */
+MUST_CHECK enum status state_dir_set_identity(struct state_dir *dir,
+    const struct identity *identity, struct reason *reason);
+
+/* Remove the files of an unfinished directory, and unlock it. */
+void state_dir_discard(struct state_dir *dir);
+
+/*
+ * Open and lock an existing directory.
+ * @param registrar name in the settings; has to be the identity's.
+ * @return OK; ERR_NOT_FOUND: it is empty; ERR_FOREIGN: it belongs to another
+ * program or registrar; ERR_NEWER; ERR_CORRUPT, also if init did not finish;
+ * ERR_LOCKED, with the process that uses it; ERR_IO; with reason.
+ */
+MUST_CHECK enum status state_dir_open(struct state_dir *out, const char *path,
+    const char *registrar, struct reason *reason);
+
+/*
+ * Read the small files that every start needs: identity, secrets and, if there
+ * is one, tls.pem. Any thread.
+ * @return OK; ERR_BUSY: try again later; others: a start would fail; with
+ * reason.
+ */
+MUST_CHECK enum status state_dir_verify(const char *path,
+    struct reason *reason);
+
+/* Unlock. */
+void state_dir_close(struct state_dir *dir);
+
+/*
+ * Note in the identity, for all later starts, that this registrar has lost
+ * promises and may not vote. If the disk takes no file, the note is missing;
+ * the other registrars still know. Invariant: E8.
+ */
+void state_dir_mark_lost(const struct state_dir *dir, const char *why);
+
+/*
+ * A secret that only this registrar has, the same at each start in one cluster:
+ * with it the registrar recognises its own earlier messages (paxos.h). It is
+ * derived from tls.pem.
+ * @return OK; ERR_NOT_FOUND: the registrar has no key, as it never had others;
+ * ERR_BUSY, ERR_IO with reason.
+ */
+MUST_CHECK enum status state_dir_secret(struct hash *out,
+    const struct state_dir *dir, struct reason *reason);
+
+struct wrapping_key;
+
+/* The key that opens renewed secrets. It is derived from tls.pem too, and
+ * survives a restore or recovery. @return as state_dir_secret. */
+MUST_CHECK enum status state_dir_wrapping_key(struct wrapping_key *out,
+    const struct state_dir *dir, struct reason *reason);
+
+/* The path of a file in the directory. @return out, STATE_FILE_MAX bytes. */
+char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
+    const char *name);
+
+/* Whether somebody has removed or moved the journal of an open directory.
+ * Writes to its open files still succeed then, but no start finds them. */
+bool state_dir_is_gone(const struct state_dir *dir);
+
+/* Bytes that this process can still write; UINT64_MAX if not known. */
+uint64_t state_dir_free(const struct state_dir *dir);
+
+/* Make the ballast file, if len is not 0 and twice as much is free.
+ * @return whether the file exists. */
+bool state_dir_make_ballast(const struct state_dir *dir, uint64_t len);
+
+/* If less than len bytes are free, cut the ballast file to half of len: the
+ * store still has to write what was accepted. The program that fills the disk
+ * may take that space, so the other half stays for the next start. */
+void state_dir_halve_ballast(const struct state_dir *dir, uint64_t len);
+
+/* Remove the ballast file, so that recovery has space. */
+void state_dir_drop_ballast(const struct state_dir *dir);
+
+#endif

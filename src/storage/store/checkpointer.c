@@ -1,0 +1,48 @@
+/*
+ * The checkpointer: a periodic job that writes changed pages a few at a time, and
+ * makes checkpoints, so that recovery takes little time and the log stays
+ * short.
+ */
+#include "storage/store/internal.h"
+
+enum {
+	QUIET_ROUNDS = 20, /* without changes before a checkpoint */
+};
+
+static void
+run_round(void *arg)
+{
+	struct store *store = arg;
+	struct checkpointer *checkpointer = &store->checkpointer;
+	DB_ENV *env = store->env;
+	int n_written = 0;
+
+	pthread_mutex_lock(&store->lock);
+	const uint64_t slot = store->applied.slot;
+	pthread_mutex_unlock(&store->lock);
+	if (store->has_failed)
+		return;
+	int error = env->memp_trickle(env, TRICKLE_PERCENT, &n_written);
+	checkpointer->n_quiet = slot == checkpointer->slot ? checkpointer->n_quiet + 1 : 0;
+	checkpointer->slot = slot;
+	/* When nothing has changed for some rounds, a checkpoint disturbs
+	 * nobody, and the next start has nothing to recover. 0, 0: if anything
+	 * was written since the last one. */
+	bool is_now = checkpointer->n_quiet == QUIET_ROUNDS;
+	if (error == 0)
+		error = env->txn_checkpoint(env, is_now ? 0 : CHECKPOINT_KB,
+		    is_now ? 0 : CHECKPOINT_MIN, 0);
+	if (error != 0)
+		env_fail(store, error, "make a checkpoint");
+	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);
+}
+
+void
+checkpointer_start(struct store *store)
+{
+	struct checkpointer *checkpointer = &store->checkpointer;
+
+	checkpointer->queue = work_queue_create("checkpoint", WORK_BACKGROUND);
+	checkpointer->job = (struct work_item){ .run = run_round, .arg = store };
+	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);
+}

@@ -1,0 +1,460 @@
+/*
+ * The store's directory. A new store is only made in an empty directory, and
+ * files that do not belong to a store are never touched. Beside the databases
+ * there are:
+ *
+ *	FORMAT   "e164d store 5\n"; locked by the process that uses the store
+ *	BROKEN   empty; says that a write has failed. Some pages may then be
+ *	         half written, or in memory only although the kernel believes
+ *	         them to be on the disk. So the databases are made again from
+ *	         the journal. The file is not synced: if a power failure removes
+ *	         it, memory is gone as well, and the disk's content is read.
+ *	CLOSED   says that the databases are complete and on the disk: which
+ *	         files they are, and when they changed last. It is removed
+ *	         before they are opened.
+ *	RUNNING  says the same for a process that is killed (directory.c).
+ */
+#include "storage/store/internal.h"
+
+#include "base/check.h"
+#include "base/sys/file.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+static const char format_prefix[] = "e164d store ";
+static const char broken_name[] = "BROKEN";
+static const char closed_name[] = "CLOSED";
+
+enum {
+	FORMAT_CAP = 64,  /* bytes of the file, with NUL */
+	CLOSED_CAP = 256, /* the same */
+	FILE_PATH_CAP = STORE_PATH_CAP + NAME_MAX + 2, /* bytes with NUL */
+};
+
+static char *
+file_path(char out[FILE_PATH_CAP], const struct store *store, const char *name)
+{
+	snprintf(out, FILE_PATH_CAP, "%s/%s", store->directory, name);
+	return out;
+}
+
+/* Check that nothing is in the directory but what an interrupted directory_open
+ * leaves. */
+static enum status
+check_empty(struct store *store, struct reason *reason)
+{
+	enum status status = OK;
+	DIR *directory = opendir(store->directory);
+
+	if (directory == NULL) {
+		reason_set(reason, "cannot open %s: %s", store->directory,
+		    strerror(errno));
+		return errno == ENOTDIR ? ERR_FOREIGN : ERR_IO;
+	}
+	for (struct dirent *e = readdir(directory); e != NULL && status == OK;
+	     e = readdir(directory)) {
+		if (strcmp(e->d_name, ".") == 0 ||
+		    strcmp(e->d_name, "..") == 0 ||
+		    strcmp(e->d_name, "FORMAT.new") == 0)
+			continue;
+		reason_set(reason,
+		    "%s is not a store of this program: it has a file %s, but "
+		    "no file FORMAT; move it away, and the store is made again "
+		    "from the journal",
+		    store->directory, e->d_name);
+		status = ERR_FOREIGN;
+	}
+	closedir(directory);
+	return status;
+}
+
+static enum status
+check_format(const char *path, const char *text, struct reason *reason)
+{
+	char *end = NULL;
+	size_t prefix = sizeof format_prefix - 1;
+
+	if (strncmp(text, format_prefix, prefix) != 0) {
+		reason_set(reason, "%s is of another program", path);
+		return ERR_FOREIGN;
+	}
+	unsigned long version = strtoul(text + prefix, &end, 10);
+	if (end == text + prefix || strcmp(end, "\n") != 0 || version == 0) {
+		reason_set(reason, "%s is damaged", path);
+		return ERR_CORRUPT;
+	}
+	if (version != STORE_FORMAT) {
+		reason_set_format(reason, path, version, STORE_FORMAT);
+		return ERR_NEWER;
+	}
+	return OK;
+}
+
+void
+directory_mark_broken(const struct store *store)
+{
+	char path[FILE_PATH_CAP];
+
+	running_unmark(store);
+	int fd = open(file_path(path, store, broken_name),
+	    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	if (fd >= 0)
+		close(fd);
+}
+
+enum status
+directory_unmark_broken(const struct store *store, struct reason *reason)
+{
+	char path[FILE_PATH_CAP];
+
+	if (unlink(file_path(path, store, broken_name)) == 0 || errno == ENOENT)
+		return OK;
+	return file_error(reason, "remove", path);
+}
+
+/* Describe the databases as the file CLOSED does. @return false: one of them
+ * cannot be looked at. */
+static bool
+describe(char out[CLOSED_CAP], const struct store *store)
+{
+	static const char *const names[] = { "records.db", "meta.db" };
+	char path[FILE_PATH_CAP];
+	size_t len = 0;
+
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		struct stat info;
+		if (stat(file_path(path, store, names[i]), &info) != 0)
+			return false;
+		len += (size_t)snprintf(out + len, CLOSED_CAP - len,
+		    "%s %ju %jd %jd.%09ld\n", names[i], (uintmax_t)info.st_ino,
+		    (intmax_t)info.st_size, (intmax_t)info.st_ctim.tv_sec,
+		    info.st_ctim.tv_nsec);
+		ensure(len < CLOSED_CAP);
+	}
+	return true;
+}
+
+void
+directory_mark_closed(const struct store *store)
+{
+	char path[FILE_PATH_CAP];
+	char text[CLOSED_CAP];
+	struct reason unused;
+
+	if (describe(text, store) &&
+	    file_replace(&file_ops_system, file_path(path, store, closed_name),
+		text, strlen(text), 0600, &unused) != OK)
+		(void)unlink(path);
+}
+
+enum status
+directory_unmark_closed(bool *is_whole, const struct store *store,
+    struct reason *reason)
+{
+	char path[FILE_PATH_CAP];
+	char text[CLOSED_CAP] = "";
+	char wanted[CLOSED_CAP];
+	size_t len = 0;
+
+	enum status status = file_load(file_path(path, store, closed_name),
+	    text, sizeof text - 1, &len, reason);
+	*is_whole = status == OK && describe(wanted, store) &&
+	    strcmp(text, wanted) == 0;
+	if (status == ERR_NOT_FOUND)
+		return OK;
+	/* From now on the store is open. A file that could not be read may also
+	 * be missing. */
+	if (unlink(path) != 0)
+		return errno == ENOENT ? OK :
+					 file_error(reason, "remove", path);
+	return file_sync_directory(&file_ops_system, store->directory, reason);
+}
+
+/* Whether a file is a database or a log file of Berkeley DB. */
+static bool
+is_database(const char *name)
+{
+	const char *dot = strrchr(name, '.');
+
+	return dot != NULL &&
+	    (strcmp(dot, ".db") == 0 || strncmp(name, "log.", 4) == 0);
+}
+
+/* Remove the databases and their log, and BROKEN last. */
+static enum status
+remove_databases(struct store *store, struct reason *reason)
+{
+	char path[FILE_PATH_CAP];
+	int error = 0;
+
+	store->is_whole = false;
+	DIR *directory = opendir(store->directory);
+	if (directory == NULL)
+		error = errno;
+	while (error == 0) {
+		struct dirent *e = readdir(directory);
+		if (e == NULL)
+			break;
+		if (is_database(e->d_name) &&
+		    unlink(file_path(path, store, e->d_name)) != 0)
+			error = errno;
+	}
+	if (directory != NULL)
+		closedir(directory);
+	if (error == 0 && unlink(file_path(path, store, broken_name)) != 0)
+		error = errno;
+	if (error == 0)
+		return file_sync_directory(&file_ops_system, store->directory,
+		    reason);
+	reason_set(reason, "cannot remove %s: %s", path, strerror(error));
+	return ERR_IO;
+}
+
+enum status
+directory_reset(struct store *store, const char *why, struct reason *reason)
+{
+	struct reason words;
+
+	reason_set(&words, "%s", why);
+	enum status status = store->config.remove(store->config.arg, words.text,
+	    reason);
+	if (status != OK)
+		return status;
+	/* if the removal is interrupted, the next store_open goes on with it */
+	directory_mark_broken(store);
+	return remove_databases(store, reason);
+}
+
+enum status
+directory_reset_broken(struct store *store, struct reason *reason)
+{
+	char path[FILE_PATH_CAP];
+
+	if (file_is_missing(file_path(path, store, broken_name)))
+		return OK;
+	return directory_reset(store,
+	    "the previous run found the store damaged, or failed to write it",
+	    reason);
+}
+
+enum status
+directory_open(struct store *store, struct reason *reason)
+{
+	char path[FILE_PATH_CAP];
+	char text[FORMAT_CAP] = "";
+	size_t len = 0;
+
+	if (mkdir(store->directory, 0700) != 0 && errno != EEXIST)
+		return file_error(reason, "make", store->directory);
+	file_path(path, store, "FORMAT");
+	enum status status = file_load(path, text, sizeof text - 1, &len,
+	    reason);
+	if (status == ERR_NOT_FOUND) {
+		status = check_empty(store, reason);
+		if (status != OK)
+			return status;
+		len = (size_t)snprintf(text, sizeof text, "%s%d\n",
+		    format_prefix, STORE_FORMAT);
+		status = file_replace(&file_ops_system, path, text, len, 0600,
+		    reason);
+	}
+	if (status != OK)
+		return status == ERR_TOO_LONG ? ERR_FOREIGN : status;
+	text[len] = '\0';
+	status = check_format(path, text, reason);
+	if (status != OK)
+		return status;
+	store->lock_fd = open(path, O_RDWR | O_CLOEXEC);
+	if (store->lock_fd < 0)
+		return file_error(reason, "open", path);
+	if (flock(store->lock_fd, LOCK_EX | LOCK_NB) == 0)
+		return OK;
+	reason_set(reason, "%s is in use by another process", store->directory);
+	return errno == EWOULDBLOCK ? ERR_LOCKED : ERR_IO;
+}
+
+void
+directory_release(struct store *store)
+{
+	if (store->lock_fd >= 0)
+		close(store->lock_fd);
+	store->lock_fd = -1;
+}
+
+/*
+ * The file RUNNING says that the databases are complete as long as the system
+ * runs. A process that is killed leaves all its writes with the system, so the
+ * next one need not read the whole store before its first change. The file
+ * counts only under these conditions:
+ *
+ *	- The system has not started again: it may have lost writes then.
+ *	- The databases are the same files, and nobody has changed them after
+ *	  the last write of Berkeley DB. Each write sets the time of RUNNING.
+ *	- No write was under way. The system copies it in pieces of 4 KiB, so a
+ *	  killed process can leave half a page. During a write the time of
+ *	  RUNNING is 1970, which is before all changes of the databases. Pages
+ *	  are written one by one, so a longer write goes to the log. A kill
+ *	  during that one does no harm: recovery cuts off half a record.
+ *
+ * The file is never synced, and errors are ignored: without it the next start
+ * takes longer, no more.
+ */
+
+enum {
+	BOOT_CAP = 64,                  /* bytes of the boot id, with NUL */
+	TEXT_CAP = 256,                 /* bytes of the file, with NUL */
+	PATH_CAP = STORE_PATH_CAP + 16, /* bytes with NUL */
+};
+
+static const char running_name[] = "RUNNING";
+static const char boot_path[] = "/proc/sys/kernel/random/boot_id";
+
+/* Berkeley DB has one set of functions for all environments of a process, so
+ * one store at a time has the file. */
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static const struct store *holder;
+static int holder_fd;
+static unsigned n_writes; /* under way */
+
+static char *
+path_of(char out[PATH_CAP], const struct store *store, const char *name)
+{
+	snprintf(out, PATH_CAP, "%s/%s", store->directory, name);
+	return out;
+}
+
+/* Whether a file has changed after a time. */
+static bool
+is_changed_after(const struct stat *info, const struct timespec *time)
+{
+	return info->st_ctim.tv_sec != time->tv_sec ?
+	    info->st_ctim.tv_sec > time->tv_sec :
+	    info->st_ctim.tv_nsec > time->tv_nsec;
+}
+
+/* Make the text of the file. @param written time of the last write; NULL: any.
+ * @return false: a database has changed later, or something is not known. */
+static bool
+describe_running(char out[TEXT_CAP], const struct store *store,
+    const struct timespec *written)
+{
+	char path[PATH_CAP];
+	char boot[BOOT_CAP] = "";
+	struct stat records;
+	struct stat meta;
+	struct reason unused;
+	size_t len = 0;
+
+	if (stat(path_of(path, store, "records.db"), &records) != 0 ||
+	    stat(path_of(path, store, "meta.db"), &meta) != 0 ||
+	    file_load(boot_path, boot, sizeof boot - 1, &len, &unused) != OK ||
+	    len == 0)
+		return false;
+	snprintf(out, TEXT_CAP, "%ju %ju %ju %s", (uintmax_t)records.st_dev,
+	    (uintmax_t)records.st_ino, (uintmax_t)meta.st_ino, boot);
+	return written == NULL ||
+	    !(is_changed_after(&records, written) ||
+		is_changed_after(&meta, written));
+}
+
+bool
+running_is_marked(const struct store *store)
+{
+	char path[PATH_CAP];
+	char text[TEXT_CAP] = "";
+	char wanted[TEXT_CAP];
+	struct stat info;
+	struct reason unused;
+	size_t len = 0;
+
+	path_of(path, store, running_name);
+	return stat(path, &info) == 0 &&
+	    file_load(path, text, sizeof text - 1, &len, &unused) == OK &&
+	    describe_running(wanted, store, &info.st_mtim) && strcmp(text, wanted) == 0;
+}
+
+/* Set the time of the file. Under lock. @return false: that failed. */
+static bool
+set_time(void)
+{
+	static const struct timespec long_ago[2] = { { .tv_sec = 0 } };
+
+	return futimens(holder_fd, n_writes > 0 ? long_ago : NULL) == 0;
+}
+
+void
+running_mark(const struct store *store)
+{
+	char path[PATH_CAP];
+	char final[PATH_CAP];
+	char text[TEXT_CAP];
+
+	if (!describe_running(text, store, NULL))
+		return;
+	path_of(path, store, "RUNNING.new");
+	path_of(final, store, running_name);
+	pthread_mutex_lock(&lock);
+	if (holder == NULL) {
+		holder_fd = open(path,
+		    O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW,
+		    0600);
+		if (holder_fd >= 0 &&
+		    write(holder_fd, text, strlen(text)) > 0 && set_time() &&
+		    rename(path, final) == 0)
+			holder = store;
+		else if (holder_fd >= 0)
+			(void)close(holder_fd);
+	}
+	pthread_mutex_unlock(&lock);
+}
+
+void
+running_unmark(const struct store *store)
+{
+	char path[PATH_CAP];
+
+	pthread_mutex_lock(&lock);
+	if (holder == store) {
+		(void)close(holder_fd);
+		holder = NULL;
+	}
+	(void)unlink(path_of(path, store, running_name));
+	pthread_mutex_unlock(&lock);
+}
+
+/* @param more 1, 0 or -1. @param is_valid false: empty the file, so that it
+ * never counts again. */
+static void
+count_write(int more, bool is_valid)
+{
+	const int error = errno;
+
+	pthread_mutex_lock(&lock);
+	n_writes += (unsigned)more;
+	if (holder != NULL && !(is_valid && set_time()))
+		(void)!ftruncate(holder_fd, 0);
+	pthread_mutex_unlock(&lock);
+	errno = error;
+}
+
+void
+running_begin_write(size_t len)
+{
+	if (len <= STORE_PAGE)
+		count_write(1, true);
+}
+
+void
+running_end_write(size_t len, bool is_complete)
+{
+	count_write(len <= STORE_PAGE ? -1 : 0, is_complete);
+}

@@ -1,0 +1,360 @@
+/*
+ * The environment of Berkeley DB. It has transactions and checksums, and runs
+ * recovery at every opening. Its log is not synced: the journal replays what a
+ * crash takes away. The environment is private to the process, so its shared
+ * state is in memory, and not in files that could be old or damaged.
+ */
+#include "storage/store/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Berkeley DB builds pages in this memory, and writes their unused bytes, too.
+ * They must not be old data of the process. In places it does not check
+ * whether it got memory, so this must not fail. */
+static void *
+get_memory(size_t len)
+{
+	return xcalloc(1, len);
+}
+
+static void
+on_error(const DB_ENV *env, const char *prefix, const char *text)
+{
+	struct store *store = env->app_private;
+
+	(void)prefix;
+	pthread_mutex_lock(&store->error_lock);
+	/* the first message about a failure says the most */
+	if (store->error[0] == '\0')
+		snprintf(store->error, sizeof store->error, "%s", text);
+	pthread_mutex_unlock(&store->error_lock);
+}
+
+/* Whether the system has refused a call. The other errors are those of Berkeley
+ * DB, and mean damage. */
+static bool
+is_disk_error(int error)
+{
+	return error > 0 && error != EINVAL;
+}
+
+/* Berkeley DB reports a failure that no call can return. */
+static void
+on_event(DB_ENV *env, uint32_t event, void *info)
+{
+	struct store *store = env->app_private;
+
+	if (!store->is_open)
+		return;
+	if (event == DB_EVENT_PANIC)
+		env_fail(store,
+		    info != NULL && is_disk_error(*(int *)info) ?
+			*(int *)info :
+			DB_RUNRECOVERY,
+		    "go on");
+	if (event == DB_EVENT_WRITE_FAILED)
+		env_fail(store, EIO, "write");
+}
+
+static enum status
+status_of(int error)
+{
+	switch (error) {
+	case 0:
+		return OK;
+	case ENOSPC:
+	case EDQUOT:
+		return ERR_FULL;
+	case DB_RUNRECOVERY:
+	case DB_VERIFY_BAD:
+	case DB_OLD_VERSION:
+	case DB_PAGE_NOTFOUND:
+	case DB_CHKSUM_FAIL:
+	case DB_LOG_VERIFY_BAD:
+	case EINVAL:
+	case ENOENT: /* one of the files is missing */
+		return ERR_CORRUPT;
+	}
+	return ERR_IO;
+}
+
+enum status
+env_status(struct store *store, int error, const char *doing,
+    struct reason *reason)
+{
+	char words[ERROR_CAP];
+	enum status status = status_of(error);
+
+	if (store_has_failed(store, reason))
+		return ERR_IO;
+	if (status == OK)
+		return OK;
+	pthread_mutex_lock(&store->error_lock);
+	snprintf(words, sizeof words, "%s", store->error);
+	pthread_mutex_unlock(&store->error_lock);
+	/* Berkeley DB has no code of its own for this, but says it in words */
+	if (strstr(words, strerror(ENOSPC)) != NULL)
+		status = ERR_FULL;
+	reason_set(reason, "store %.300s: cannot %s: %s%s%s", store->directory,
+	    doing, db_strerror(error), words[0] != '\0' ? ": " : "", words);
+	return status;
+}
+
+void
+env_fail(struct store *store, int error, const char *doing)
+{
+	struct reason reason = { "" };
+
+	enum status status = env_status(store, error, doing, &reason);
+	if (status != OK)
+		directory_mark_broken(store);
+	if (status == OK)
+		reason_set(&reason, "store: cannot %s", doing);
+	if (!store->has_failed &&
+	    !(store->outlives_disk && is_disk_error(error))) {
+		store->config.fatal(store->config.arg, reason.text);
+		never("fatal returned");
+	}
+	pthread_mutex_lock(&store->lock);
+	if (!store->has_failed)
+		store->failure = reason;
+	store->has_failed = true;
+	pthread_cond_broadcast(&store->changed);
+	pthread_mutex_unlock(&store->lock);
+}
+
+enum status
+env_read_status(struct store *store, int error, const char *doing,
+    struct reason *reason)
+{
+	if (store->outlives_disk && is_disk_error(error) && error != ENOMEM)
+		env_fail(store, error, doing);
+	return env_status(store, error, doing, reason);
+}
+
+void
+store_outlive_disk(struct store *store)
+{
+	store->outlives_disk = true;
+}
+
+bool
+store_has_failed(const struct store *store, struct reason *reason)
+{
+	if (!store->has_failed)
+		return false;
+	reason_set(reason, "%s", store->failure.text);
+	return true;
+}
+
+static int
+configure(struct store *store)
+{
+	DB_ENV *env = store->env;
+	/* Berkeley DB adds a quarter to a size below 500 MB. Subtract it, so
+	 * that the cache has the configured size. */
+	size_t cache = store->config.cache_len / 5 * 4;
+
+	env->app_private = store;
+	env->set_errcall(env, on_error);
+	int error = env->set_event_notify(env, on_event);
+	if (error == 0)
+		error = env->set_cachesize(env, (uint32_t)(cache >> 30),
+		    (uint32_t)(cache & 0x3fffffff), 1);
+	if (error == 0)
+		error = env->set_lg_max(env, STORE_LOG_FILE);
+	if (error == 0)
+		error = env->set_lg_bsize(env, STORE_LOG_BUFFER);
+	if (error == 0)
+		error = env->log_set_config(env, DB_LOG_AUTO_REMOVE, 1);
+	/* a commit writes the log, but does not sync it */
+	if (error == 0)
+		error = env->set_flags(env, DB_TXN_WRITE_NOSYNC, 1);
+	return error;
+}
+
+static int
+open_environment(struct store *store)
+{
+	const uint32_t flags = DB_CREATE | DB_INIT_LOG | DB_INIT_MPOOL |
+	    DB_INIT_TXN | DB_THREAD | DB_PRIVATE | DB_RECOVER;
+
+	int error = db_env_set_func_malloc(get_memory);
+	if (error == 0)
+		error = db_env_set_func_realloc(xrealloc);
+	if (error == 0)
+		error = space_init();
+	if (error == 0)
+		error = db_env_create(&store->env, 0);
+	if (error != 0) {
+		store->env = NULL;
+		return error;
+	}
+	error = configure(store);
+	if (error == 0)
+		error = store->env->open(store->env, store->directory, flags,
+		    0600);
+	return error;
+}
+
+static int
+open_database(struct store *store, DB **out, const char *name, uint32_t page,
+    uint32_t create)
+{
+	DB *db = NULL;
+
+	int error = db_create(&db, store->env, 0);
+	if (error != 0)
+		return error;
+	error = db->set_pagesize(db, page);
+	if (error == 0)
+		error = db->set_flags(db, DB_CHKSUM);
+	if (error == 0)
+		error = db->open(db, NULL, name, NULL, DB_BTREE,
+		    create | DB_AUTO_COMMIT | DB_THREAD, 0600);
+	if (error != 0) {
+		(void)db->close(db, 0);
+		return error;
+	}
+	*out = db;
+	return 0;
+}
+
+static int
+load_position(struct store *store)
+{
+	uint8_t data[POSITION_LEN];
+	static char name[] = "position";
+	DBT key = { .data = name, .size = sizeof name - 1 };
+	DBT value = {
+		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
+	};
+
+	int error = store->meta->get(store->meta, NULL, &key, &value, 0);
+	if (error == DB_NOTFOUND)
+		return 0;
+	if (error == DB_BUFFER_SMALL)
+		return DB_VERIFY_BAD;
+	if (error != 0)
+		return error;
+	return position_decode(&store->applied, &store->sum, data, value.size) ?
+	    0 :
+	    DB_VERIFY_BAD;
+}
+
+/* Recovery ends the log at a damaged record. Pages that were written later are
+ * then ahead of it, and the next write of one would end the process. The page
+ * of the position is the newest, and begins with its log sequence number. */
+static int
+expect_log_complete(struct store *store)
+{
+	DB_MPOOLFILE *file = store->meta->get_mpf(store->meta);
+	DB_LOG_STAT *log = NULL;
+	db_pgno_t root = 1;
+	DB_LSN *page = NULL;
+
+	int error = store->env->log_stat(store->env, &log, 0);
+	if (error != 0)
+		return error;
+	const DB_LSN end = { log->st_cur_file, log->st_cur_offset };
+	free(log);
+	error = file->get(file, &root, NULL, 0, &page);
+	if (error != 0)
+		return error;
+	const bool is_ahead = log_compare(page, &end) >= 0;
+	error = file->put(file, page, DB_PRIORITY_UNCHANGED, 0);
+	return is_ahead ? DB_LOG_VERIFY_BAD : error;
+}
+
+/* Without a position there must be no records: otherwise meta.db was lost. */
+static int
+expect_empty(DB *db)
+{
+	DBC *cursor = NULL;
+	DBT key = { 0 };
+	DBT value = { 0 };
+
+	int error = db->cursor(db, NULL, &cursor, 0);
+	if (error != 0)
+		return error;
+	error = cursor->get(cursor, &key, &value, DB_FIRST);
+	(void)cursor->close(cursor);
+	if (error == DB_NOTFOUND)
+		return 0;
+	return error == 0 ? DB_VERIFY_BAD : error;
+}
+
+/* Open the position first. If there is one, the other databases must exist: a
+ * missing one must not be made, empty, beside the others. */
+static int
+open_databases(struct store *store)
+{
+	int error = open_database(store, &store->meta, "meta.db", INDEX_PAGE,
+	    DB_CREATE);
+	if (error == 0)
+		error = load_position(store);
+	if (error == 0)
+		error = expect_log_complete(store);
+	bool is_new = store->applied.slot == 0;
+	const uint32_t create = is_new ? DB_CREATE : 0;
+	if (error == 0)
+		error = open_database(store, &store->records, "records.db",
+		    STORE_PAGE, create);
+	if (error == 0)
+		error = open_database(store, &store->times, "time.db",
+		    INDEX_PAGE, create);
+	if (error == 0)
+		error = open_database(store, &store->serials, "serial.db",
+		    INDEX_PAGE, create);
+	if (error == 0)
+		error = open_database(store, &store->events, "events.db",
+		    INDEX_PAGE, create);
+	if (error == 0)
+		error = open_database(store, &store->runs, "index.db",
+		    INDEX_PAGE, create);
+	if (error == 0 && is_new)
+		error = expect_empty(store->records);
+	return error;
+}
+
+enum status
+env_open(struct store *store, struct reason *reason)
+{
+	int error = open_environment(store);
+
+	if (error == 0)
+		error = open_databases(store);
+	return env_status(store, error, "open it", reason);
+}
+
+int
+env_close(struct store *store)
+{
+	DB **databases[] = { &store->records, &store->meta, &store->times,
+		&store->serials, &store->events, &store->runs };
+	int result = 0;
+
+	history_index_clear(&store->index);
+	for (size_t i = 0; i < sizeof databases / sizeof databases[0]; i++) {
+		DB *db = *databases[i];
+		if (db == NULL)
+			continue;
+		int error = db->close(db, 0);
+		if (result == 0)
+			result = error;
+		*databases[i] = NULL;
+	}
+	if (store->env != NULL) {
+		int error = store->env->close(store->env, 0);
+		if (result == 0)
+			result = error;
+		store->env = NULL;
+	}
+	return result;
+}

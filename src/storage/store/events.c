@@ -1,0 +1,325 @@
+/*
+ * The events of all slots. They wait in the batches with their changes, and the
+ * writer adds them in the same transaction. A reader continues in the batches
+ * where the database ends, so it never waits for the writer.
+ *
+ *	events.db   slot, place in it -> what requests did (history_rows.h)
+ *	index.db    number, carrier -> slots (history_index.h)
+ *	meta.db     "events" -> 8 last slot with events; 8 last slot and
+ *	            4 last run of the index
+ */
+#include "storage/store/internal.h"
+
+#include "base/xalloc.h"
+
+#include <stdlib.h>
+
+enum {
+	HEAD_LEN = 8 + 8 + 4,
+	EVENT_EXTRA = 64, /* bytes of memory for a part, beside its data */
+};
+
+static char head_name[] = "events";
+
+/* --- reading */
+
+/* Append the waiting entries from a place in a slot on. Under `lock`. */
+static int
+read_waiting(struct history_row *row, struct arena *arena,
+    const struct batch *batch, uint64_t slot, uint16_t at)
+{
+	size_t low = 0;
+	size_t high = batch != NULL ? batch->n_events : 0;
+	const size_t end = high;
+
+	while (low < high) {
+		const size_t middle = low + (high - low) / 2;
+		const struct history_encoded *one = &batch->events[middle];
+		if (one->slot < slot || (one->slot == slot && one->at < at))
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	for (size_t len = 0;
+	     low < end && row->n < HISTORY_ROW_ENTRIES && len < STORE_PAGE; low++) {
+		const struct history_encoded *one = &batch->events[low];
+		struct history_entry *entry = &row->entries[row->n++];
+		if (!history_entry_decode(entry, arena_copy_blob(arena, one->bytes)))
+			return DB_VERIFY_BAD;
+		entry->slot = one->slot;
+		entry->at = one->at;
+		len += one->bytes.len;
+	}
+	return row->n > 0 ? 0 : DB_NOTFOUND;
+}
+
+/* Read some parts, as history_rows_read does. A batch stays in place until the
+ * database has all its events, so none can slip between the two. */
+static int
+read_row(struct history_row *row, struct arena *arena, struct store *store,
+    uint64_t slot, uint16_t at)
+{
+	pthread_rwlock_rdlock(&store->pages);
+	int error = history_rows_read(row, arena, store->events, slot, at);
+	if (error == DB_NOTFOUND) {
+		pthread_mutex_lock(&store->lock);
+		error = read_waiting(row, arena, store->writing, slot, at);
+		if (error == DB_NOTFOUND)
+			error = read_waiting(row, arena, store->filling, slot,
+			    at);
+		pthread_mutex_unlock(&store->lock);
+	}
+	pthread_rwlock_unlock(&store->pages);
+	return error;
+}
+
+/* Read the parts of the slots from first to last. `take` runs without a lock,
+ * so it may be slow. */
+static int
+read_slots(struct store *store, uint64_t first, uint64_t last,
+    history_visit_fn *take, void *arg)
+{
+	struct history_row *row = xmalloc(sizeof *row);
+	uint64_t slot = first;
+	uint16_t at = 0;
+	struct arena arena;
+	int error = 0;
+
+	arena_init(&arena);
+	while (error == 0 && slot <= last && !store->has_failed) {
+		arena_reset(&arena);
+		error = read_row(row, &arena, store, slot, at);
+		for (unsigned i = 0; error == 0 && i < row->n; i++) {
+			slot = row->entries[i].slot;
+			at = (uint16_t)(row->entries[i].at + 1);
+			if (slot > last || !take(arg, &row->entries[i]))
+				error = DB_NOTFOUND;
+		}
+	}
+	arena_fini(&arena);
+	free(row);
+	return error == DB_NOTFOUND ? 0 : error;
+}
+
+static enum status
+read_status(struct store *store, int error, struct reason *reason)
+{
+	enum status status = env_read_status(store, error, "read events",
+	    reason);
+
+	if (status == ERR_CORRUPT)
+		directory_mark_broken(store);
+	return status;
+}
+
+uint64_t
+store_last_slot(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	const uint64_t slot = store->submitted.slot;
+	pthread_mutex_unlock(&store->lock);
+	return slot;
+}
+
+enum status
+store_events_after(struct store *store, uint64_t slot, history_visit_fn *take,
+    void *arg)
+{
+	const uint64_t last = store_last_slot(store);
+	struct reason unused;
+
+	return read_status(store,
+	    slot < last ? read_slots(store, slot + 1, last, take, arg) : 0,
+	    &unused);
+}
+
+enum status
+store_events_of_number(struct store *store, struct tn number, bool is_block,
+    const char *ocn, history_visit_fn *take, void *arg)
+{
+	struct history_search search = history_search_begin(number, is_block, ocn);
+	struct reason unused;
+	size_t n;
+
+	pthread_rwlock_rdlock(&store->pages);
+	int error = history_search_runs(&search, &store->index, store->runs);
+	history_search_waiting(&search, &store->index);
+	pthread_mutex_lock(&store->lock);
+	if (store->writing != NULL)
+		history_search_waiting(&search, &store->writing->index);
+	history_search_waiting(&search, &store->filling->index);
+	pthread_mutex_unlock(&store->lock);
+	pthread_rwlock_unlock(&store->pages);
+	uint64_t *slots = history_search_end(&search, &n);
+	for (size_t i = 0; i < n && error == 0; i++)
+		error = read_slots(store, slots[i], slots[i], take, arg);
+	free(slots);
+	return read_status(store, error, &unused);
+}
+
+enum status
+store_find_slots(struct store *store, const struct history_query *query)
+{
+	struct history_scan scan;
+	struct reason unused;
+
+	history_scan_begin(&scan, query);
+	pthread_rwlock_rdlock(&store->pages);
+	uint32_t run = store->index.n_runs;
+	scan.unknown = store->index.last_slot;
+	int error = history_scan_run(&scan, store->runs, 0);
+	history_scan_waiting(&scan, &store->index);
+	pthread_mutex_lock(&store->lock);
+	if (store->writing != NULL)
+		history_scan_waiting(&scan, &store->writing->index);
+	history_scan_waiting(&scan, &store->filling->index);
+	pthread_mutex_unlock(&store->lock);
+	pthread_rwlock_unlock(&store->pages);
+	for (; error == 0 && scan.n_rows <= scan.rows_max; run--) {
+		if (run == 0)
+			scan.unknown = 0;
+		if (!history_scan_report(&scan, query) ||
+		    scan.unknown <= query->after)
+			break;
+		pthread_rwlock_rdlock(&store->pages);
+		error = history_scan_run(&scan, store->runs, run);
+		pthread_rwlock_unlock(&store->pages);
+	}
+	history_scan_end(&scan);
+	return scan.n_rows > scan.rows_max ? ERR_TOO_LONG :
+					     read_status(store, error, &unused);
+}
+
+/* --- writing */
+
+void
+batch_add_events(struct batch *batch, const struct history_entry *entry)
+{
+	if (batch->n_events == batch->cap_events) {
+		batch->cap_events = batch->cap_events == 0 ?
+		    64 :
+		    batch->cap_events * 2;
+		batch->events = xrealloc(batch->events,
+		    batch->cap_events * sizeof *batch->events);
+	}
+	const struct blob bytes = history_entry_encode(&batch->arena, entry);
+	batch->events[batch->n_events++] = (struct history_encoded){ entry->slot,
+		entry->at, bytes };
+	batch->len += bytes.len + EVENT_EXTRA;
+	history_index_note(&batch->index, entry);
+}
+
+static int
+put_head(struct store *store, DB_TXN *txn, uint64_t last_slot)
+{
+	uint8_t data[HEAD_LEN];
+	DBT key = { .data = head_name, .size = sizeof head_name - 1 };
+	DBT value = { .data = data, .size = sizeof data };
+
+	put_u64(data, last_slot);
+	put_u64(data + 8, store->index.last_slot);
+	put_u32(data + 16, store->index.n_runs);
+	pthread_rwlock_wrlock(&store->pages);
+	int error = store->meta->put(store->meta, txn, &key, &value, 0);
+	pthread_rwlock_unlock(&store->pages);
+	return error;
+}
+
+int
+events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
+{
+	struct history_index *index = &store->index;
+	int error = 0;
+
+	if (batch->n_events == 0)
+		return 0;
+	for (size_t i = 0; i < batch->n_events && error == 0;) {
+		size_t n = 0;
+		size_t len = 0;
+		while (i + n < batch->n_events && len < 4 * STORE_PAGE)
+			len += batch->events[i + n++].bytes.len;
+		space_wait(store);
+		pthread_rwlock_wrlock(&store->pages);
+		error = history_rows_append(store->events, txn, batch->events + i,
+		    n);
+		pthread_rwlock_unlock(&store->pages);
+		i += n;
+	}
+	pthread_rwlock_wrlock(&store->pages);
+	history_index_add(index, &batch->index);
+	pthread_rwlock_unlock(&store->pages);
+	const uint64_t last_slot = batch->events[batch->n_events - 1].slot;
+	if (error == 0 && index->numbers.n + index->blocks.n >= HISTORY_RUN) {
+		space_wait(store);
+		error = history_index_write(index, last_slot, store->runs, txn,
+		    &store->pages);
+	}
+	return error != 0 ? error : put_head(store, txn, last_slot);
+}
+
+/* --- opening and checking */
+
+static bool
+note_entry(void *arg, const struct history_entry *entry)
+{
+	history_index_note(arg, entry);
+	return true;
+}
+
+int
+events_open(struct store *store)
+{
+	uint8_t data[HEAD_LEN] = { 0 };
+	DBT key = { .data = head_name, .size = sizeof head_name - 1 };
+	DBT value = {
+		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
+	};
+	uint64_t last_slot = 0;
+
+	int error = store->meta->get(store->meta, NULL, &key, &value, 0);
+	if (error == DB_BUFFER_SMALL || (error == 0 && value.size != HEAD_LEN))
+		return DB_VERIFY_BAD;
+	if (error == 0 || error == DB_NOTFOUND)
+		error = history_rows_last(store->events, &last_slot);
+	if (error != 0)
+		return error;
+	/* A file of another time or registrar ends elsewhere, and an
+	 * interrupted fill has events but no position. */
+	struct reader r = reader_make(data, sizeof data);
+	if (read_u64(&r) != last_slot || last_slot > store->applied.slot)
+		return DB_VERIFY_BAD;
+	store->index.last_slot = read_u64(&r);
+	store->index.n_runs = read_u32(&r);
+	error = history_index_check(&store->index, store->runs);
+	return error != 0 ? error :
+			    read_slots(store, store->index.last_slot + 1,
+				last_slot, note_entry, &store->index);
+}
+
+/* Berkeley DB verifies the checksum of each page that it reads. */
+static int
+check_pages(struct store *store, DB *db)
+{
+	DB_MPOOLFILE *file = db->get_mpf(db);
+	int error = 0;
+
+	for (db_pgno_t i = 0; error == 0 && !store->has_failed; i++) {
+		db_pgno_t number = i;
+		void *page = NULL;
+		pthread_rwlock_rdlock(&store->pages);
+		error = file->get(file, &number, NULL, 0, &page);
+		if (error == 0)
+			error = file->put(file, page, DB_PRIORITY_VERY_LOW, 0);
+		pthread_rwlock_unlock(&store->pages);
+	}
+	return error == DB_PAGE_NOTFOUND ? 0 : error;
+}
+
+enum status
+events_check_pages(struct store *store, struct reason *reason)
+{
+	int error = check_pages(store, store->events);
+
+	return read_status(store,
+	    error != 0 ? error : check_pages(store, store->runs), reason);
+}

@@ -1,0 +1,166 @@
+/*
+ * Fills a store from a snapshot. The names come in owner order and are written
+ * in bulk into the empty store. Until the end the directory is marked as
+ * broken, so that nobody uses half a store.
+ */
+#include "storage/store/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	FILL_LEN = 1024 * 1024, /* bytes written at once */
+	FILL_EXTRA = 64,        /* bytes that Berkeley DB adds to each node */
+};
+
+struct store_fill {
+	struct store *store;
+	struct arena arena;  /* of one node */
+	struct batch *batch; /* events that are not written yet */
+	uint32_t *space;
+	size_t cap;  /* bytes */
+	size_t used; /* upper bound of the bytes in `space` */
+	DBT bulk;
+	void *at; /* state of Berkeley DB's macros */
+};
+
+static void
+set_space(struct store_fill *fill, size_t len)
+{
+	if (len > fill->cap) {
+		free(fill->space);
+		fill->cap = (len + 3) / 4 * 4;
+		fill->space = xmalloc(fill->cap);
+	}
+	fill->used = 0;
+	fill->bulk = (DBT){ .data = fill->space,
+		.ulen = (uint32_t)fill->cap,
+		.flags = DB_DBT_USERMEM | DB_DBT_BULK };
+	DB_MULTIPLE_WRITE_INIT(fill->at, &fill->bulk);
+}
+
+static void
+put_all(struct store_fill *fill)
+{
+	struct store *store = fill->store;
+	DBT unused = { 0 };
+	DB_TXN *txn = NULL;
+
+	if (fill->used == 0)
+		return;
+	pthread_rwlock_wrlock(&store->pages);
+	gaps_forget(store);
+	/* new pages are not logged, but synced when the transaction commits */
+	int error = store->env->txn_begin(store->env, NULL, &txn, DB_TXN_BULK);
+	if (error == 0)
+		error = store->records->put(store->records, txn, &fill->bulk,
+		    &unused, DB_MULTIPLE_KEY);
+	if (error == 0)
+		error = txn->commit(txn, 0);
+	pthread_rwlock_unlock(&store->pages);
+	if (error != 0)
+		env_fail(store, error, "fill it from a snapshot");
+}
+
+struct store_fill *
+store_fill_begin(struct store *store)
+{
+	struct store_fill *fill = xcalloc(1, sizeof *fill);
+
+	require(store->submitted.slot == 0);
+	directory_mark_broken(store);
+	fill->store = store;
+	fill->batch = batch_create();
+	arena_init(&fill->arena);
+	set_space(fill, FILL_LEN);
+	return fill;
+}
+
+void
+store_fill(struct store_fill *fill, struct blob owner, const struct node *node)
+{
+	struct store *store = fill->store;
+	uint8_t *key = NULL;
+	uint8_t *data = NULL;
+
+	arena_reset(&fill->arena);
+	const struct blob value = value_make(node, &fill->arena);
+	size_t len = owner.len + value.len + FILL_EXTRA;
+	if (fill->used + len > fill->cap) {
+		put_all(fill);
+		set_space(fill, len);
+	}
+	DB_MULTIPLE_KEY_RESERVE_NEXT(fill->at, &fill->bulk, key, owner.len,
+	    data, value.len);
+	ensure(key != NULL && data != NULL);
+	if (owner.len > 0)
+		memcpy(key, owner.data, owner.len);
+	memcpy(data, value.data, value.len);
+	fill->used += len;
+	store->sum += node_sum(owner, node);
+}
+
+void
+store_fill_events(struct store_fill *fill, const struct history_entry *entry)
+{
+	struct store *store = fill->store;
+	struct batch *batch = fill->batch;
+	DB_TXN *txn = NULL;
+
+	if (batch->len >= FILL_LEN &&
+	    batch->events[batch->n_events - 1].slot < entry->slot) {
+		int error = store->env->txn_begin(store->env, NULL, &txn, 0);
+		if (error == 0)
+			error = events_write(store, txn, batch);
+		if (error == 0)
+			error = txn->commit(txn, 0);
+		if (error != 0)
+			env_fail(store, error, "fill it from a snapshot");
+		batch_clear(batch);
+	}
+	batch_add_events(batch, entry);
+}
+
+void
+store_fill_end(struct store_fill *fill, const struct store_position *position)
+{
+	struct store *store = fill->store;
+	struct batch *slot = fill->batch;
+
+	put_all(fill);
+	free(fill->space);
+	arena_fini(&fill->arena);
+	free(fill);
+	batch_add_slot(slot,
+	    &(struct pending_slot){
+		.slot = position->slot,
+		.time_ms = position->time_ms,
+		.serial = position->serial,
+		.is_new_serial = true,
+	    });
+	slot->position = *position;
+	int error = writer_write(store, slot);
+	if (error != 0)
+		env_fail(store, error, "fill it from a snapshot");
+	batch_destroy(slot);
+	pthread_mutex_lock(&store->lock);
+	store->submitted = *position;
+	store->applied = *position;
+	pthread_mutex_unlock(&store->lock);
+}
+
+void
+store_fill_finish(struct store *store)
+{
+	struct reason reason;
+
+	store_wait(store, store->submitted.slot);
+	int error = store->env->txn_checkpoint(store->env, 0, 0, DB_FORCE);
+	if (error != 0)
+		env_fail(store, error, "fill it from a snapshot");
+	if (directory_unmark_broken(store, &reason) != OK)
+		store->config.fatal(store->config.arg, reason.text);
+}

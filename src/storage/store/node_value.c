@@ -1,0 +1,118 @@
+/*
+ * The value of a node in records.db. Most nodes are ported numbers: they have
+ * ocn=, lrn=, and the NAPTR record that follows from it (model/lrn.h), all with
+ * one TTL. The store keeps only what differs between such nodes, a fifth of
+ * their bytes, and computes the records when it reads them.
+ *
+ *	any node         1 FORM_PLAIN, RRsets
+ *	ported number    1 FORM_PORTED, 4 TTL, 4 OCN, the digits of the LRN
+ *
+ * Any thread may call these functions.
+ */
+#include "storage/store/internal.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/lrn.h"
+#include "model/attribute.h"
+
+enum {
+	FORM_PLAIN = 0,
+	FORM_PORTED = 1,
+	PORTED_MAX = 256, /* bytes of the RRsets of a ported number */
+};
+
+struct ported {
+	uint32_t ttl;
+	struct blob ocn; /* OCN_LEN bytes */
+	struct blob lrn; /* valid */
+};
+
+static void
+write_rrset_head(struct writer *w, uint16_t type, uint32_t ttl, uint16_t count)
+{
+	write_u16(w, type);
+	write_u32(w, ttl);
+	write_u16(w, count);
+}
+
+static void
+write_rdata(struct writer *w, const uint8_t *rdata, size_t len)
+{
+	write_u16(w, (uint16_t)len);
+	write_bytes(w, rdata, len);
+}
+
+/* Compute the RRsets of a ported number. @param out PORTED_MAX bytes. */
+static struct blob
+ported_rrsets(uint8_t *out, const struct ported *ported)
+{
+	struct writer w = writer_make(out, PORTED_MAX);
+	uint8_t text[ATTRIBUTE_RDATA_MAX];
+	uint8_t naptr[LRN_RDATA_MAX];
+
+	write_rrset_head(&w, TYPE_TXT, ported->ttl, 2);
+	write_rdata(&w, text,
+	    attribute_write(text, ATTRIBUTE_OCN, ported->ocn));
+	write_rdata(&w, text,
+	    attribute_write(text, ATTRIBUTE_LRN, ported->lrn));
+	write_rrset_head(&w, TYPE_NAPTR, ported->ttl, 1);
+	write_rdata(&w, naptr, lrn_naptr(naptr, ported->lrn));
+	ensure(!w.bad);
+	return (struct blob){ out, writer_len(&w) };
+}
+
+/* Whether ported_rrsets gives exactly these RRsets, and for which values. */
+static bool
+is_ported(struct ported *out, struct blob rrsets)
+{
+	uint8_t computed[PORTED_MAX];
+	struct rrset texts;
+
+	if (!rrset_find(rrsets, TYPE_TXT, &texts) ||
+	    !attribute_in(rrsets, ATTRIBUTE_LRN, &out->lrn) ||
+	    !attribute_in(rrsets, ATTRIBUTE_OCN, &out->ocn) ||
+	    !lrn_is_valid(out->lrn) || out->ocn.len != OCN_LEN)
+		return false;
+	out->ttl = texts.ttl;
+	return blob_equal(rrsets, ported_rrsets(computed, out));
+}
+
+struct blob
+value_make(const struct node *node, struct arena *arena)
+{
+	const size_t cap = 1 + node->rrsets.len;
+	struct writer w = writer_make(arena_alloc(arena, cap), cap);
+	struct ported ported;
+
+	if (is_ported(&ported, node->rrsets)) {
+		write_u8(&w, FORM_PORTED);
+		write_u32(&w, ported.ttl);
+		write_bytes(&w, ported.ocn.data, OCN_LEN);
+		write_bytes(&w, ported.lrn.data, ported.lrn.len);
+	} else {
+		write_u8(&w, FORM_PLAIN);
+		write_bytes(&w, node->rrsets.data, node->rrsets.len);
+	}
+	return (struct blob){ w.start, writer_len(&w) };
+}
+
+int
+value_decode(struct blob value, struct arena *arena, struct node *out)
+{
+	struct reader r = reader_make(value.data, value.len);
+	const uint8_t form = read_u8(&r);
+	struct ported ported;
+
+	if (form == FORM_PLAIN && reader_left(&r) > 0) {
+		out->rrsets = (struct blob){ r.pos, reader_left(&r) };
+		return 0;
+	}
+	ported.ttl = read_u32(&r);
+	ported.ocn = (struct blob){ reader_advance(&r, OCN_LEN), OCN_LEN };
+	ported.lrn = (struct blob){ r.pos, reader_left(&r) };
+	if (form != FORM_PORTED || !lrn_is_valid(ported.lrn))
+		return DB_VERIFY_BAD;
+	out->rrsets = ported_rrsets(arena_alloc(arena, PORTED_MAX), &ported);
+	return 0;
+}

@@ -1,0 +1,140 @@
+/*
+ * Lets writes of Berkeley DB wait while the disk is full. After a failed write
+ * it cannot go on, and the process would have to end. Waiting harms nobody:
+ * queries are answered from memory, and without space no changes are decided. So
+ * a write that finds no space, or no file descriptor, is repeated until it
+ * succeeds.
+ */
+#include "storage/store/internal.h"
+#include "base/sys/span.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+enum {
+	RETRY_MS = 100,
+	WRITE_SPACE = 4 * 1024 * 1024, /* bytes that space_wait waits for */
+};
+
+/* Berkeley DB has one set of functions for all environments of a process. */
+static atomic_int n_patient; /* stores whose writes may wait */
+static atomic_int n_waiting; /* writes that wait now */
+
+static void
+pause_for_space(void)
+{
+	atomic_fetch_add(&n_waiting, 1);
+	span_sleep(RETRY_MS);
+	atomic_fetch_sub(&n_waiting, 1);
+}
+
+/* After a failed call: wait, if it may succeed later. @return whether to repeat
+ * it. */
+static bool
+wait_for_space(void)
+{
+	if ((errno != ENOSPC && errno != EDQUOT && errno != EMFILE &&
+		errno != ENFILE) ||
+	    atomic_load(&n_patient) == 0)
+		return false;
+	pause_for_space();
+	return true;
+}
+
+static int
+patient_open(const char *path, int flags, ...)
+{
+	va_list args;
+	int fd;
+
+	va_start(args, flags);
+	const mode_t mode = va_arg(args,
+	    mode_t); /* Berkeley DB gives it always */
+	va_end(args);
+	do
+		fd = open(path, flags, mode);
+	while (fd < 0 && wait_for_space());
+	return fd;
+}
+
+static ssize_t
+patient_write(int fd, const void *data, size_t len)
+{
+	ssize_t n;
+
+	running_begin_write(len);
+	do
+		n = write(fd, data, len);
+	while (n < 0 && wait_for_space());
+	running_end_write(len, n == (ssize_t)len);
+	return n;
+}
+
+static ssize_t
+patient_pwrite(int fd, const void *data, size_t len, off_t offset)
+{
+	struct stat info;
+	ssize_t n;
+
+	running_begin_write(len);
+	do {
+		n = pwrite(fd, data, len, offset);
+		/* Leave no half page at the end of the file: the process may
+		 * end before there is space for the other half. */
+		if (n > 0 && (size_t)n < len && fstat(fd, &info) == 0 &&
+		    info.st_size == offset + n && ftruncate(fd, offset) == 0) {
+			errno = ENOSPC;
+			n = -1;
+		}
+	} while (n < 0 && wait_for_space());
+	running_end_write(len, n == (ssize_t)len);
+	return n;
+}
+
+int
+space_init(void)
+{
+	int error = db_env_set_func_open(patient_open);
+
+	if (error == 0)
+		error = db_env_set_func_write(patient_write);
+	return error != 0 ? error : db_env_set_func_pwrite(patient_pwrite);
+}
+
+void
+space_let_wait(bool may_wait)
+{
+	atomic_fetch_add(&n_patient, may_wait ? 1 : -1);
+}
+
+bool
+space_is_lacking(void)
+{
+	return atomic_load(&n_waiting) > 0;
+}
+
+void
+space_wait(const struct store *store)
+{
+	struct statvfs disk;
+
+	/* a file system that has no limit says that it has 0 blocks */
+	while (atomic_load(&n_patient) > 0 &&
+	    statvfs(store->directory, &disk) == 0 && disk.f_blocks > 0 &&
+	    (uint64_t)disk.f_bavail * disk.f_frsize < WRITE_SPACE)
+		pause_for_space();
+}
+
+bool
+space_is_enough(const struct store *store)
+{
+	struct statvfs disk;
+
+	return statvfs(store->directory, &disk) != 0 ||
+	    (uint64_t)disk.f_bavail * disk.f_frsize >= store->config.cache_len;
+}

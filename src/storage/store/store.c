@@ -1,0 +1,314 @@
+/*
+ * Opens and closes the store, and takes changes for its writer.
+ */
+#include "storage/store/internal.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "base/sys/span.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+
+enum { LOOK_MS = 500 }; /* between two looks whether the disk is full */
+
+static struct store *
+store_create(const struct store_config *config)
+{
+	struct store *store = xcalloc(1, sizeof *store);
+
+	*store = (struct store){ .config = *config, .lock_fd = -1 };
+	int n = snprintf(store->directory, sizeof store->directory, "%s",
+	    config->directory);
+	require(n > 0 && (size_t)n < sizeof store->directory);
+	if (store->config.cache_len == 0)
+		store->config.cache_len = STORE_CACHE;
+	if (store->config.lag_max == 0)
+		store->config.lag_max = STORE_LAG;
+	if (getrandom(&store->seed, sizeof store->seed, 0) < 0)
+		store->seed = (uint64_t)(uintptr_t)store;
+	pthread_rwlock_init(&store->pages, NULL);
+	pthread_mutex_init(&store->lock, NULL);
+	pthread_mutex_init(&store->error_lock, NULL);
+	span_cond_init(&store->changed);
+	store->filling = batch_create();
+	store->idle = batch_create();
+	return store;
+}
+
+static void
+store_destroy(struct store *store)
+{
+	directory_release(store);
+	batch_destroy(store->filling);
+	batch_destroy(store->idle);
+	pthread_cond_destroy(&store->changed);
+	pthread_mutex_destroy(&store->error_lock);
+	pthread_mutex_destroy(&store->lock);
+	pthread_rwlock_destroy(&store->pages);
+	free(store);
+}
+
+/* Wait for the end of a thread. @return false: it waits for space on the
+ * disk. */
+static bool
+join(pthread_t thread)
+{
+	struct timespec until;
+
+	do {
+		if (space_is_lacking())
+			return false;
+		clock_gettime(CLOCK_REALTIME, &until);
+		until.tv_sec++;
+	} while (pthread_timedjoin_np(thread, NULL, &until) != 0);
+	return true;
+}
+
+/* End the writer, when everything is written, and the checkpointer. @return false:
+ * there is no space on the disk for that. */
+static bool
+stop_threads(struct store *store)
+{
+	work_queue_close(store->checkpointer.queue);
+	pthread_mutex_lock(&store->lock);
+	store->is_stopping = true;
+	pthread_cond_broadcast(&store->changed);
+	pthread_mutex_unlock(&store->lock);
+	if (!join(store->writer))
+		return false;
+	while (work_queue_length(store->checkpointer.queue) > 0) {
+		if (space_is_lacking())
+			return false;
+		span_sleep(1);
+	}
+	work_queue_destroy(store->checkpointer.queue);
+	return true;
+}
+
+static enum status
+open_once(struct store *store, struct reason *reason)
+{
+	enum status status = env_open(store, reason);
+
+	return status != OK ?
+	    status :
+	    env_status(store, events_open(store), "open it", reason);
+}
+
+/* Databases that are damaged, or were left by a failed write, are emptied. */
+static enum status
+open_databases(struct store *store, struct reason *reason)
+{
+	enum status status = directory_reset_broken(store, reason);
+
+	if (status != OK)
+		return status;
+	/* Damage that shows only after the opening ends the process. */
+	if (!store->is_whole)
+		status = store_verify(store, NULL, NULL, reason);
+	if (status != ERR_CORRUPT)
+		status = open_once(store, reason);
+	if (status != ERR_CORRUPT)
+		return status;
+	(void)env_close(store);
+	store->applied = (struct store_position){ 0 };
+	store->sum = 0;
+	status = directory_reset(store, reason->text, reason);
+	return status == OK ? open_once(store, reason) : status;
+}
+
+enum status
+store_open(struct store **out, const struct store_config *config,
+    struct reason *reason)
+{
+	struct store *store = store_create(config);
+
+	require(config->fatal != NULL && config->remove != NULL);
+	enum status status = directory_open(store, reason);
+	if (status == OK)
+		status = directory_unmark_closed(&store->is_whole, store,
+		    reason);
+	if (status == OK) {
+		store->is_whole = store->is_whole || running_is_marked(store);
+		running_unmark(store);
+		status = open_databases(store, reason);
+	}
+	if (status == OK) {
+		store->submitted = store->applied;
+		store->is_open = true;
+		space_let_wait(true);
+		int error = writer_start(store);
+		if (error != 0) {
+			space_let_wait(false);
+			reason_set(reason, "cannot start a thread: %s",
+			    strerror(error));
+			status = ERR_BUSY;
+		}
+	}
+	if (status != OK) {
+		store->is_open = false;
+		(void)env_close(store);
+		store_destroy(store);
+		return status;
+	}
+	checkpointer_start(store);
+	if (store->is_whole)
+		running_mark(store);
+	*out = store;
+	return OK;
+}
+
+void
+store_close(struct store *store)
+{
+	running_unmark(store);
+	/* On a full disk, leave the store as a killed process would:
+	 * recovery and the journal bring it up to date at the next start. */
+	if (!stop_threads(store))
+		return;
+	space_let_wait(false);
+	store->outlives_disk = false;
+	if (store->has_failed || !space_is_enough(store)) {
+		directory_release(store);
+		return;
+	}
+	int error = store->env->txn_checkpoint(store->env, 0, 0, DB_FORCE);
+	if (error == 0) {
+		/* on_event must not end the process while handles are closed */
+		store->is_open = false;
+		error = env_close(store);
+	}
+	if (error != 0)
+		env_fail(store, error, "close");
+	if (store->is_whole)
+		directory_mark_closed(store);
+	store_destroy(store);
+}
+
+bool
+store_is_complete(const struct store *store)
+{
+	return store->is_whole;
+}
+
+void
+store_reject(struct store *store)
+{
+	directory_mark_broken(store);
+}
+
+struct store_position
+store_position(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	struct store_position position = store->applied;
+	pthread_mutex_unlock(&store->lock);
+	return position;
+}
+
+static size_t
+waiting_len(const struct store *store)
+{
+	size_t len = store->filling->len;
+
+	return store->writing == NULL ? len : len + store->writing->len;
+}
+
+void
+store_submit(struct store *store, const struct store_position *position,
+    const struct transaction *transactions, size_t n_transactions)
+{
+	pthread_mutex_lock(&store->lock);
+	require(position->slot == store->submitted.slot + 1 ||
+	    (position->slot > store->submitted.slot && n_transactions == 0));
+	while (waiting_len(store) > store->config.lag_max && !store->has_failed)
+		pthread_cond_wait(&store->changed, &store->lock);
+	for (size_t i = 0; i < n_transactions; i++) {
+		struct history_entry events;
+		batch_add(store->filling, &transactions[i], store->seed);
+		if (transactions[i].events.len == 0)
+			continue;
+		history_entry_make(&events, position->slot, position->time_ms,
+		    &transactions[i], i);
+		batch_add_events(store->filling, &events);
+	}
+	batch_add_slot(store->filling,
+	    &(struct pending_slot){
+		.slot = position->slot,
+		.time_ms = position->time_ms,
+		.serial = position->serial,
+		.is_new_serial = position->serial != store->submitted.serial ||
+		    position->slot == 1,
+		.is_rewind = position->time_ms < store->submitted.time_ms,
+	    });
+	store->filling->position = *position;
+	store->submitted = *position;
+	/* the writer waits for the first change, and for a large batch */
+	if (store->filling->n_slots == 1 ||
+	    batch_is_large(store, store->filling))
+		pthread_cond_broadcast(&store->changed);
+	pthread_mutex_unlock(&store->lock);
+}
+
+size_t
+store_waiting(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	size_t len = waiting_len(store);
+	pthread_mutex_unlock(&store->lock);
+	return len;
+}
+
+bool
+store_is_behind(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	bool is_behind = waiting_len(store) > STORE_BEHIND;
+	pthread_mutex_unlock(&store->lock);
+	return is_behind;
+}
+
+bool
+store_has_bulk_waiting(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	bool is_waiting = store->filling->n_dense >= BATCH_DENSE ||
+	    waiting_len(store) > STORE_BULK;
+	pthread_mutex_unlock(&store->lock);
+	return is_waiting;
+}
+
+enum status
+store_wait_briefly(struct store *store, uint64_t slot)
+{
+	bool is_lacking = false;
+
+	pthread_mutex_lock(&store->lock);
+	if (store->wanted_slot < slot) {
+		store->wanted_slot = slot;
+		pthread_cond_broadcast(&store->changed);
+	}
+	while (store->applied.slot < slot && !is_lacking &&
+	    !store->has_failed) {
+		const struct timespec until = span_end(LOOK_MS);
+		is_lacking = pthread_cond_timedwait(&store->changed,
+				 &store->lock, &until) != 0 &&
+		    space_is_lacking();
+	}
+	bool is_written = store->applied.slot >= slot;
+	pthread_mutex_unlock(&store->lock);
+	if (store->has_failed)
+		return ERR_IO;
+	return is_written ? OK : ERR_FULL;
+}
+
+void
+store_wait(struct store *store, uint64_t slot)
+{
+	while (store_wait_briefly(store, slot) == ERR_FULL)
+		continue;
+}

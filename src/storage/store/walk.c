@@ -1,0 +1,261 @@
+/*
+ * Reads all nodes in order, for walks, copies, and the check of a whole store.
+ * Each bulk read is one step; the writer works in between.
+ */
+#include "storage/store/internal.h"
+
+#include "base/xalloc.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	BULK_LEN = 1024 * 1024,      /* bytes of a bulk read */
+	BULK_MAX = 64 * 1024 * 1024, /* bytes; no node is that long */
+};
+
+struct found {
+	struct found *next;
+	struct blob owner;
+	struct node node;
+};
+
+/* A walk over all nodes, one bulk read after the other. */
+struct walk {
+	struct store *store;
+	struct blob top;
+	struct owner next;  /* where the next bulk read begins */
+	uint8_t next_extra; /* 1: behind that name, 0: with it */
+	void *space;
+	uint32_t space_len;
+	struct arena arena;
+	struct found *found; /* by the last bulk read; in space and arena */
+	bool is_over;
+	store_piece_fn *piece; /* for store_copy; NULL: no pieces */
+	struct load *load;     /* for store_load; NULL: no sum */
+};
+
+static void
+set_space(struct walk *walk, uint32_t len)
+{
+	free(walk->space);
+	walk->space = xmalloc(len);
+	walk->space_len = len;
+}
+
+/* Read nodes from walk->next on. */
+static int
+read_bulk(struct walk *walk, DBT *value)
+{
+	DB *db = walk->store->records;
+	uint8_t key_data[OWNER_MAX + 1] = { 0 };
+	DBC *cursor = NULL;
+
+	if (walk->next.len > 0)
+		memcpy(key_data, walk->next.bytes, walk->next.len);
+	DBT key = {
+		.data = key_data,
+		.size = walk->next.len + (uint32_t)walk->next_extra,
+		.ulen = sizeof key_data,
+		.flags = DB_DBT_USERMEM,
+	};
+	*value = (DBT){
+		.data = walk->space,
+		.ulen = walk->space_len,
+		.flags = DB_DBT_USERMEM,
+	};
+	int error = db->cursor(db, NULL, &cursor, DB_CURSOR_BULK);
+	if (error != 0)
+		return error;
+	error = cursor->get(cursor, &key, value,
+	    DB_SET_RANGE | DB_MULTIPLE_KEY);
+	int closed = cursor->close(cursor);
+	return error != 0 ? error : closed;
+}
+
+/* Decode the nodes of a bulk read into walk->found. */
+static int
+decode_bulk(struct walk *walk, DBT *value)
+{
+	struct found **end = &walk->found;
+	void *at = NULL;
+
+	DB_MULTIPLE_INIT(at, value);
+	for (;;) {
+		uint8_t *key = NULL;
+		uint8_t *data = NULL;
+		size_t key_len = 0;
+		size_t data_len = 0;
+		DB_MULTIPLE_KEY_NEXT(at, value, key, key_len, data, data_len);
+		if (at == NULL)
+			break;
+		struct blob owner = { key, key_len };
+		walk->is_over = !owner_is_at_or_below(owner, walk->top);
+		if (walk->is_over)
+			break;
+		if (key_len > OWNER_MAX)
+			return DB_VERIFY_BAD;
+		struct found *found = arena_alloc(&walk->arena, sizeof *found);
+		*found = (struct found){ .owner = owner };
+		int error = value_decode((struct blob){ data, data_len },
+		    &walk->arena, &found->node);
+		if (error != 0)
+			return error;
+		*end = found;
+		end = &found->next;
+		owner_set(&walk->next, owner);
+		walk->next_extra = 1;
+	}
+	return 0;
+}
+
+/* Add up what was read, before the writer changes any of it. */
+static void
+load_piece(struct walk *walk, int error)
+{
+	struct load *load = walk->load;
+
+	if (error == DB_NOTFOUND)
+		load->is_right = load->sum == walk->store->sum;
+	if (error != 0)
+		return;
+	for (const struct found *at = walk->found; at != NULL; at = at->next)
+		load->sum += node_sum(at->owner, &at->node);
+	load->last = walk->next;
+	walk->store->load = load;
+}
+
+/* One bulk read. For a copy it falls between two batches of the writer.
+ * @param at out: position of the databases, for a copy. */
+static int
+read_piece(struct walk *walk, struct store_position *at)
+{
+	struct store *store = walk->store;
+	DBT value;
+
+	arena_reset(&walk->arena);
+	walk->found = NULL;
+	if (walk->piece != NULL)
+		writer_pause(store, at);
+	pthread_rwlock_rdlock(&store->pages);
+	int error = read_bulk(walk, &value);
+	if (error == 0)
+		error = decode_bulk(walk, &value);
+	if (walk->load != NULL)
+		load_piece(walk, error);
+	pthread_rwlock_unlock(&store->pages);
+	if (walk->piece != NULL)
+		writer_resume(store);
+	return error;
+}
+
+static enum status
+walk_all(struct walk *walk, store_walk_fn *each, void *arg,
+    struct reason *reason)
+{
+	struct store *store = walk->store;
+	enum status status = OK;
+
+	arena_init(&walk->arena);
+	set_space(walk, BULK_LEN);
+	while (status == OK && !walk->is_over) {
+		struct store_position at;
+		int error = read_piece(walk, &at);
+		if (error == DB_BUFFER_SMALL && walk->space_len < BULK_MAX) {
+			set_space(walk, walk->space_len * 2);
+			continue;
+		}
+		if (error == DB_NOTFOUND && !store->has_failed)
+			walk->is_over = true;
+		else
+			status = env_read_status(store, error, "read all names",
+			    reason);
+		if (status == ERR_CORRUPT)
+			directory_mark_broken(store);
+		if (status == OK && walk->piece != NULL)
+			status = walk->piece(arg, &at);
+		for (const struct found *found = walk->found;
+		     found != NULL && status == OK; found = found->next)
+			status = each(arg, found->owner, &found->node);
+	}
+	arena_fini(&walk->arena);
+	free(walk->space);
+	return status;
+}
+
+enum status
+store_walk(struct store *store, struct blob top, store_walk_fn *each, void *arg,
+    struct reason *reason)
+{
+	struct walk walk = { .store = store, .top = top };
+
+	owner_set(&walk.next, top);
+	return walk_all(&walk, each, arg, reason);
+}
+
+size_t
+store_waiting_below(struct store *store, struct blob top, struct arena *arena,
+    struct blob **out)
+{
+	pthread_mutex_lock(&store->lock);
+	const struct batch *writing = store->writing;
+	const struct batch *filling = store->filling;
+	size_t max = filling->n_names +
+	    (writing == NULL ? 0 : writing->n_names);
+	/* not in the arena: a request may ask for thousands of blocks */
+	struct blob *names = xmalloc((max + 1) * sizeof *names);
+	size_t n = batch_list(filling, top, arena, names);
+	if (writing != NULL)
+		n += batch_list(writing, top, arena, names + n);
+	pthread_mutex_unlock(&store->lock);
+	*out = arena_alloc(arena, n * sizeof *names);
+	for (size_t i = 0; i < n; i++)
+		(*out)[i] = names[i];
+	free(names);
+	return n;
+}
+
+enum status
+store_copy(struct store *store, const struct store_copy *copy,
+    struct reason *reason)
+{
+	struct walk walk = { .store = store, .piece = copy->piece };
+
+	if (copy->after != NULL) {
+		walk.next = *copy->after;
+		walk.next_extra = 1;
+	}
+	writer_count_copy(store, 1);
+	enum status status = walk_all(&walk, copy->each, copy->arg, reason);
+	writer_count_copy(store, -1);
+	return status;
+}
+
+enum status
+store_load(struct store *store, store_walk_fn *each, void *arg,
+    struct reason *reason)
+{
+	struct load load = { .sum = 0 };
+	struct walk walk = { .store = store, .load = &load };
+
+	enum status status = walk_all(&walk, each, arg, reason);
+	pthread_rwlock_rdlock(&store->pages);
+	store->load = NULL;
+	pthread_rwlock_unlock(&store->pages);
+	if (status == OK && !load.is_right) {
+		reason_set(reason,
+		    "store %.300s: records.db and meta.db do not belong "
+		    "together",
+		    store->directory);
+		status = ERR_CORRUPT;
+	}
+	if (status == ERR_CORRUPT)
+		directory_mark_broken(store);
+	if (status == OK)
+		status = events_check_pages(store, reason);
+	if (status == OK && !store->is_whole) {
+		store->is_whole = true;
+		running_mark(store);
+	}
+	return status;
+}

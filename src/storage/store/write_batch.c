@@ -1,0 +1,318 @@
+/*
+ * A batch of changes, found by name. All memory is in the arena of the batch.
+ * While a batch is filled, the lock of the store guards it; while it is
+ * written, only the writer changes it.
+ *
+ * A bulk part is dense if most of its names are neighbours, as in the import of
+ * a sorted file. They share their pages already, so a large batch gains
+ * nothing. It only costs time after a crash: Berkeley DB takes it back, and the
+ * journal replays it. So dense parts are written in small batches.
+ */
+#include "storage/store/internal.h"
+
+#include "base/xalloc.h"
+#include "base/quick_hash.h"
+#include "model/scope.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	BUCKETS_MIN = 1024,
+	STRETCH = 1024,     /* names whose pages stay in the cache */
+	TURN_FIRST = 6,     /* of 11 names, these are written first ... */
+	TURN_SECOND = 5,    /* ... and these when the stretch is through */
+	CHANGE_EXTRA = 160, /* bytes of memory for a change, beside its data */
+};
+
+struct batch *
+batch_create(void)
+{
+	struct batch *batch = xrealloc(NULL, sizeof *batch);
+
+	*batch = (struct batch){ .n_buckets = BUCKETS_MIN };
+	arena_init(&batch->arena);
+	batch->buckets = xrealloc(NULL,
+	    batch->n_buckets * sizeof(struct pending_name *));
+	batch_clear(batch);
+	return batch;
+}
+
+void
+batch_destroy(struct batch *batch)
+{
+	if (batch == NULL)
+		return;
+	arena_fini(&batch->arena);
+	free(batch->buckets);
+	free(batch->names);
+	free(batch->slots);
+	free(batch->events);
+	history_index_clear(&batch->index);
+	free(batch);
+}
+
+void
+batch_clear(struct batch *batch)
+{
+	arena_reset(&batch->arena);
+	for (size_t i = 0; i < batch->n_buckets; i++)
+		batch->buckets[i] = NULL;
+	batch->n_names = 0;
+	batch->has_private = false;
+	batch->n_slots = 0;
+	batch->n_events = 0;
+	history_index_clear(&batch->index);
+	batch->len = 0;
+	batch->n_dense = 0;
+}
+
+/* The seed is random, so that nobody can choose names with the same hash. */
+static uint64_t
+hash_owner(struct blob owner, uint64_t seed)
+{
+	uint64_t hash = fnv_add(seed ^ FNV_START, owner);
+
+	return hash ^ hash >> 32;
+}
+
+struct pending_name *
+batch_find(const struct batch *batch, struct blob owner, uint64_t seed)
+{
+	if (batch->n_names == 0)
+		return NULL;
+	uint64_t hash = hash_owner(owner, seed);
+	struct pending_name
+	    *name = batch->buckets[hash & (batch->n_buckets - 1)];
+
+	while (name != NULL &&
+	    (name->hash != hash || owner_compare(name->owner, owner) != 0))
+		name = name->chain;
+	return name;
+}
+
+size_t
+batch_list(const struct batch *batch, struct blob top, struct arena *arena,
+    struct blob *out)
+{
+	size_t n = 0;
+
+	/* not through batch->names: the writer sorts that */
+	for (size_t i = 0; batch->n_names > 0 && i < batch->n_buckets; i++) {
+		for (const struct pending_name *name = batch->buckets[i];
+		     name != NULL; name = name->chain) {
+			struct blob owner = name->owner;
+			if (!owner_is_at_or_below(owner, top))
+				continue;
+			out[n++] = (struct blob){ arena_copy(arena, owner.data,
+						      owner.len),
+				owner.len };
+		}
+	}
+	return n;
+}
+
+static void
+link_name(struct batch *batch, struct pending_name *name)
+{
+	struct pending_name *
+	    *bucket = &batch->buckets[name->hash & (batch->n_buckets - 1)];
+
+	name->chain = *bucket;
+	*bucket = name;
+}
+
+static void
+double_buckets(struct batch *batch)
+{
+	batch->n_buckets *= 2;
+	batch->buckets = xrealloc(batch->buckets,
+	    batch->n_buckets * sizeof(struct pending_name *));
+	for (size_t i = 0; i < batch->n_buckets; i++)
+		batch->buckets[i] = NULL;
+	for (size_t i = 0; i < batch->n_names; i++)
+		link_name(batch, batch->names[i]);
+}
+
+static struct pending_name *
+add_name(struct batch *batch, struct blob owner, uint64_t seed)
+{
+	struct pending_name *name = arena_alloc(&batch->arena, sizeof *name);
+
+	name->owner.data = arena_copy(&batch->arena, owner.data, owner.len);
+	name->owner.len = owner.len;
+	name->hash = hash_owner(owner, seed);
+	if (owner_scope(owner) != SCOPE_PUBLIC)
+		batch->has_private = true;
+	if (batch->n_names == batch->cap_names) {
+		batch->cap_names = batch->cap_names == 0 ? BUCKETS_MIN :
+							   batch->cap_names * 2;
+		batch->names = xrealloc(batch->names,
+		    batch->cap_names * sizeof(struct pending_name *));
+	}
+	if (batch->n_names == batch->n_buckets)
+		double_buckets(batch);
+	batch->names[batch->n_names++] = name;
+	link_name(batch, name);
+	return name;
+}
+
+static struct blob
+copy_blob(struct batch *batch, struct blob blob)
+{
+	if (blob.len == 0)
+		return (struct blob){ 0 };
+	return (struct blob){ arena_copy(&batch->arena, blob.data, blob.len),
+		blob.len };
+}
+
+/* Add a change at the end of those of its name. @param change its records are
+ * in the arena of the batch. */
+static void
+add_change(struct batch *batch, const struct name_change *change, uint64_t seed)
+{
+	struct pending_change *pending = arena_alloc(&batch->arena,
+	    sizeof *pending);
+	struct pending_name *name = batch_find(batch, change->owner, seed);
+
+	if (name == NULL)
+		name = add_name(batch, change->owner, seed);
+	pending->change = *change;
+	pending->change.owner = name->owner;
+	if (name->last == NULL)
+		name->first = pending;
+	else
+		name->last->next = pending;
+	name->last = pending;
+	batch->len += change->owner.len + CHANGE_EXTRA;
+}
+
+/* Neighbours differ in their last two labels at most: they are numbers of the
+ * same hundred. */
+static bool
+is_dense(const struct transaction *transaction)
+{
+	size_t n_neighbours = 0;
+
+	if (transaction->n_changes < PART_BULK)
+		return false;
+	for (size_t i = 1; i < transaction->n_changes; i++) {
+		struct blob hundred = transaction->changes[i - 1].owner;
+		for (int up = 0; up < 2 && hundred.len > 0; up++)
+			hundred = owner_parent(hundred);
+		n_neighbours += owner_is_at_or_below(transaction->changes[i].owner,
+		    hundred);
+	}
+	return n_neighbours > transaction->n_changes / 2;
+}
+
+void
+batch_add(struct batch *batch, const struct transaction *transaction, uint64_t seed)
+{
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		struct name_change copy = transaction->changes[i];
+		copy.removed = copy_blob(batch, copy.removed);
+		copy.added = copy_blob(batch, copy.added);
+		batch->len += copy.removed.len + copy.added.len;
+		add_change(batch, &copy, seed);
+	}
+	if (is_dense(transaction))
+		batch->n_dense += transaction->n_changes;
+}
+
+bool
+batch_is_large(const struct store *store, const struct batch *batch)
+{
+	/* two batches of half the size: one is filled, one is written */
+	return batch->len >= store->config.lag_max / 2 ||
+	    batch->n_dense >= BATCH_DENSE;
+}
+
+void
+batch_add_slot(struct batch *batch, const struct pending_slot *slot)
+{
+	if (batch->n_slots == batch->cap_slots) {
+		batch->cap_slots = batch->cap_slots == 0 ? 64 :
+							   batch->cap_slots * 2;
+		batch->slots = xrealloc(batch->slots,
+		    batch->cap_slots * sizeof *batch->slots);
+	}
+	batch->slots[batch->n_slots++] = *slot;
+}
+
+static int
+compare_names(const void *a, const void *b)
+{
+	struct pending_name *const *x = a;
+	struct pending_name *const *y = b;
+
+	return owner_compare((*x)->owner, (*y)->owner);
+}
+
+/* @param i place of a name in its stretch. */
+static bool
+is_first_turn(size_t i)
+{
+	return i % (TURN_FIRST + TURN_SECOND) < TURN_FIRST;
+}
+
+/*
+ * Order sorted names so that pages become full. When a page is full, Berkeley
+ * DB moves half of it to a new page. If all names came in ascending order,
+ * nothing would ever be added to the half that stays. So write about half of
+ * the names of a stretch first, and then those between them.
+ */
+static void
+take_turns(struct batch *batch)
+{
+	size_t n = batch->n_names;
+	struct pending_name **sorted = arena_alloc(&batch->arena,
+	    n * sizeof *sorted);
+	size_t out = 0;
+
+	memcpy(sorted, batch->names, n * sizeof *sorted);
+	for (size_t from = 0; from < n; from += STRETCH) {
+		size_t end = n - from < STRETCH ? n : from + STRETCH;
+		for (size_t i = from; i < end; i++) {
+			if (is_first_turn(i))
+				batch->names[out++] = sorted[i];
+		}
+		for (size_t i = from; i < end; i++) {
+			if (!is_first_turn(i))
+				batch->names[out++] = sorted[i];
+		}
+	}
+}
+
+void
+batch_sort(struct batch *batch)
+{
+	size_t n_sorted = 1;
+
+	if (batch->n_names < 2)
+		return;
+	/* the names of a sorted file arrive in order */
+	while (n_sorted < batch->n_names &&
+	    compare_names(&batch->names[n_sorted - 1],
+		&batch->names[n_sorted]) < 0)
+		n_sorted++;
+	if (n_sorted < batch->n_names)
+		qsort(batch->names, batch->n_names,
+		    sizeof(struct pending_name *), compare_names);
+	take_turns(batch);
+}
+
+enum status
+pending_apply(const struct pending_name *name, struct arena *arena,
+    struct node *node)
+{
+	for (const struct pending_change *pending = name->first;
+	     pending != NULL; pending = pending->next) {
+		const struct name_change *change = &pending->change;
+		enum status status = rrsets_patch(arena, &node->rrsets,
+		    node->rrsets, change->removed, change->added);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}

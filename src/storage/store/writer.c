@@ -1,0 +1,271 @@
+/*
+ * The writer: a thread that writes one batch after the other, each in one
+ * transaction with its position. Each name is written once, with all its
+ * changes. Most of the time goes into reading, checking and writing pages, so
+ * the writer lets changes gather, and sorts them: then names share pages. An
+ * error ends the thread or the process; the journal has everything.
+ */
+#include "storage/store/internal.h"
+
+#include "base/check.h"
+#include "model/scope.h"
+#include "base/sys/thread.h"
+#include "base/sys/span.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	GATHER_S = 10, /* seconds that a change waits for others */
+};
+
+/* Apply the changes of one name. @return 0 or an error of Berkeley DB. */
+static int
+write_name(struct store *store, DBC *cursor, struct pending_name *name,
+    struct arena *arena)
+{
+	struct node node = { 0 };
+
+	int error = cursor_get(cursor, name->owner, arena, &node);
+	if (error != 0)
+		return error;
+	if (owner_scope(name->owner) != SCOPE_PUBLIC)
+		gaps_forget(store);
+	const bool was_stored = node.rrsets.len > 0;
+	uint64_t before = node_sum(name->owner, &node);
+	if (pending_apply(name, arena, &node) != OK) {
+		env_fail(store, 0,
+		    "apply a chosen change: the records differ from those it "
+		    "was made for");
+		return EIO;
+	}
+	uint64_t more = node_sum(name->owner, &node) - before;
+	store->sum += more;
+	sum_note_change(store, name->owner, more);
+	if (node.rrsets.len == 0)
+		return was_stored ? cursor->del(cursor, 0) : 0;
+	const struct blob new = value_make(&node, arena);
+	/* Berkeley DB does not write to what it is given */
+	DBT key = { .data = (void *)(uintptr_t)name->owner.data,
+		.size = (uint32_t)name->owner.len };
+	DBT value = { .data = (void *)(uintptr_t) new.data,
+		.size = (uint32_t) new.len };
+	return cursor->put(cursor, &key, &value, DB_KEYLAST);
+}
+
+/* Write the names from `from` to before `end`. The cursor looks for each first
+ * where the one before it is. */
+static int
+write_some(struct store *store, DB_TXN *txn, struct batch *batch, size_t from,
+    size_t end, struct arena *arena)
+{
+	DB *db = store->records;
+	DBC *cursor = NULL;
+
+	int error = db->cursor(db, txn, &cursor, DB_CURSOR_BULK);
+	if (error != 0)
+		return error;
+	for (size_t i = from; i < end && error == 0; i++) {
+		error = write_name(store, cursor, batch->names[i], arena);
+		batch->names[i]->is_put = error == 0;
+	}
+	int closed = cursor->close(cursor);
+	return error != 0 ? error : closed;
+}
+
+/* Names were written: let store_submit add as much. @param n how many.
+ * @param of how many were left before. */
+static void
+make_space(struct store *store, struct batch *batch, size_t n, size_t of)
+{
+	pthread_mutex_lock(&store->lock);
+	batch->len -= batch->len / of * n;
+	pthread_mutex_unlock(&store->lock);
+}
+
+/* Write all names, a few at a time, so that readers never wait long. */
+static int
+write_names(struct store *store, DB_TXN *txn, struct batch *batch)
+{
+	struct arena arena;
+	int error = 0;
+
+	arena_init(&arena);
+	batch_sort(batch);
+	for (size_t from = 0; from < batch->n_names && error == 0;) {
+		size_t end = batch->n_names - from < PUTS_AT_ONCE ?
+		    batch->n_names :
+		    from + PUTS_AT_ONCE;
+		space_wait(store);
+		pthread_rwlock_wrlock(&store->pages);
+		error = write_some(store, txn, batch, from, end, &arena);
+		pthread_rwlock_unlock(&store->pages);
+		arena_reset(&arena);
+		make_space(store, batch, end - from, batch->n_names - from);
+		from = end;
+	}
+	arena_fini(&arena);
+	return error;
+}
+
+/* Write the slots and the position. */
+static int
+write_slots(struct store *store, DB_TXN *txn, const struct batch *batch)
+{
+	uint8_t data[POSITION_LEN];
+	static char name[] = "position";
+	DBT key = { .data = name, .size = sizeof name - 1 };
+	DBT value = { .data = data, .size = sizeof data };
+	int error = 0;
+
+	position_encode(data, &batch->position, store->sum);
+	space_wait(store);
+	pthread_rwlock_wrlock(&store->pages);
+	for (size_t i = 0; i < batch->n_slots && error == 0; i++)
+		error = slot_put(store, txn, &batch->slots[i]);
+	if (error == 0)
+		error = store->meta->put(store->meta, txn, &key, &value, 0);
+	pthread_rwlock_unlock(&store->pages);
+	return error;
+}
+
+int
+writer_write(struct store *store, struct batch *batch)
+{
+	DB_TXN *txn = NULL;
+
+	int error = store->env->txn_begin(store->env, NULL, &txn, 0);
+	if (error == 0)
+		error = write_names(store, txn, batch);
+	if (error == 0)
+		error = events_write(store, txn, batch);
+	if (error == 0)
+		error = write_slots(store, txn, batch);
+	return error != 0 ? error : txn->commit(txn, 0);
+}
+
+/* Wait for more changes, until there are many, or they are old, or a thread
+ * waits for one of these slots. Under lock. */
+static void
+gather(struct store *store)
+{
+	const struct timespec until = span_end(GATHER_S * 1000);
+	int error = 0;
+
+	while (error == 0 && !store->is_stopping &&
+	    !batch_is_large(store, store->filling) &&
+	    store->wanted_slot <= store->applied.slot)
+		error = pthread_cond_timedwait(&store->changed, &store->lock,
+		    &until);
+}
+
+/* Leave copies some time to read between two batches, unless a thread waits for
+ * a slot. Under lock. */
+static void
+wait_for_copies(struct store *store)
+{
+	const struct timespec until = span_end(COPY_MS);
+	int error = 0;
+
+	while (error == 0 && store->n_copies > 0 && !store->is_stopping &&
+	    store->wanted_slot <= store->applied.slot)
+		error = pthread_cond_timedwait(&store->changed, &store->lock,
+		    &until);
+	store->is_due = true;
+	while (store->n_pauses > 0)
+		pthread_cond_wait(&store->changed, &store->lock);
+	store->is_due = false;
+}
+
+void
+writer_count_copy(struct store *store, int more)
+{
+	pthread_mutex_lock(&store->lock);
+	store->n_copies += (unsigned)more;
+	pthread_cond_broadcast(&store->changed);
+	pthread_mutex_unlock(&store->lock);
+}
+
+void
+writer_pause(struct store *store, struct store_position *at)
+{
+	pthread_mutex_lock(&store->lock);
+	while ((store->writing != NULL || store->is_due) && !store->has_failed)
+		pthread_cond_wait(&store->changed, &store->lock);
+	store->n_pauses++;
+	*at = store->applied;
+	pthread_mutex_unlock(&store->lock);
+}
+
+void
+writer_resume(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	store->n_pauses--;
+	pthread_cond_broadcast(&store->changed);
+	pthread_mutex_unlock(&store->lock);
+}
+
+/* Take the batch that was filled. @return NULL: stop. */
+static struct batch *
+take_batch(struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	while (store->filling->n_slots == 0 && !store->is_stopping)
+		pthread_cond_wait(&store->changed, &store->lock);
+	gather(store);
+	wait_for_copies(store);
+	struct batch *batch = NULL;
+	if (store->filling->n_slots > 0) {
+		batch = store->filling;
+		store->writing = batch;
+		store->filling = store->idle;
+		store->idle = NULL;
+	}
+	pthread_mutex_unlock(&store->lock);
+	return batch;
+}
+
+static void *
+run(void *arg)
+{
+	struct store *store = arg;
+
+	/* Others go first. They wait for this thread only when the store is
+	 * behind (store_is_behind, store_has_bulk_waiting). */
+	priority_lower();
+	struct batch *batch = take_batch(store);
+
+	while (batch != NULL && !store->has_failed) {
+		int error = writer_write(store, batch);
+		if (error != 0) {
+			env_fail(store, error, "write");
+			break;
+		}
+		pthread_mutex_lock(&store->lock);
+		store->writing = NULL;
+		store->applied = batch->position;
+		pthread_cond_broadcast(&store->changed);
+		pthread_mutex_unlock(&store->lock);
+		/* More such batches follow. Keep recovery to one of them. */
+		if (batch->n_dense >= BATCH_DENSE)
+			error = store->env->txn_checkpoint(store->env, 0, 0, 0);
+		if (error != 0) {
+			env_fail(store, error, "make a checkpoint");
+			break;
+		}
+		batch_clear(batch);
+		pthread_mutex_lock(&store->lock);
+		store->idle = batch;
+		pthread_mutex_unlock(&store->lock);
+		batch = take_batch(store);
+	}
+	return NULL;
+}
+
+int
+writer_start(struct store *store)
+{
+	return thread_spawn(&store->writer, "store", run, store);
+}

@@ -1,0 +1,558 @@
+/*
+ * Writes the image to its file, and reads it back. Nothing here can fail:
+ * without the file the next start takes longer, no more. So the file is not
+ * synced; the check at the start finds one that a power cut left unfinished.
+ * The file becomes the process's memory, so it counts only with a code that
+ * nobody can make without the cluster's secret. The engine thread.
+ *
+ * The writer is a forked child, as in Redis: copy-on-write gives it the image
+ * of one slot, however large, while the engine goes on to the next.
+ */
+#include "storage/zone_cache.h"
+
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "model/changeset.h"
+#include "model/scope.h"
+#include "crypto/crypto.h"
+#include "crypto/seal.h"
+#include "storage/replica.h"
+#include "storage/state_dir.h"
+#include "base/sys/file.h"
+#include "base/sys/log.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+	HEAD_LEN = 512, /* bytes in front of the image's memory */
+	MAGIC_LEN = 8,
+	VERSION_LEN = 32,    /* of the program, with NULs */
+	LEN_AT = 8 + 32 + 4, /* offset of the image's length in the head */
+	CHAIN_AT = LEN_AT + 8,
+	SLOT_AT = CHAIN_AT + HASH_LEN,
+	CODE_AT = HEAD_LEN - HASH_LEN,
+	PIECE_LEN = 1 << 20, /* written or read at once */
+	REPLAY_FRACTION = 4, /* a start replays up to 1/4 of the image's length */
+};
+
+static const uint8_t MAGIC[MAGIC_LEN] = "e164img\2";
+
+/* Add a piece to the hash over all pieces. */
+static void
+add_piece(struct hash *chain, const void *data, size_t len)
+{
+	struct hash pair[2] = { *chain };
+
+	hash_ops_sodium.blake2b(&pair[1], data, len);
+	hash_ops_sodium.blake2b(chain, pair, sizeof pair);
+}
+
+/* The keyed hash at the end of a head. */
+static struct hash
+head_code(const uint8_t *head, const uint8_t *key)
+{
+	uint8_t keyed[SEAL_KEY_LEN + HEAD_LEN] = { 0 };
+	struct hash code;
+
+	memcpy(keyed, key, SEAL_KEY_LEN);
+	memcpy(keyed + SEAL_KEY_LEN, head, CODE_AT);
+	hash_ops_sodium.blake2b(&code, keyed, sizeof keyed);
+	sec_wipe(keyed, sizeof keyed);
+	return code;
+}
+
+/* Make a head. @param out HEAD_LEN bytes. @param at the state that the image
+ * shows. @param len of the image's memory. @param chain hash of it. */
+static void
+make_head(uint8_t *out, const struct zone_cache *cache,
+    const struct store_position *at, size_t len, const struct hash *chain)
+{
+	char version[VERSION_LEN] = PACKAGE_VERSION;
+
+	_Static_assert(sizeof PACKAGE_VERSION <= VERSION_LEN, "it fits");
+	memset(out, 0, HEAD_LEN);
+	struct writer w = writer_make(out, CODE_AT);
+	write_bytes(&w, MAGIC, sizeof MAGIC);
+	write_bytes(&w, version, sizeof version);
+	write_u32(&w, image_layout());
+	ensure(writer_len(&w) == LEN_AT);
+	write_u64(&w, len);
+	write_bytes(&w, chain->bytes, HASH_LEN);
+	ensure(writer_len(&w) == SLOT_AT);
+	write_u64(&w, at->slot);
+	write_u64(&w, at->time_ms);
+	write_u32(&w, at->serial);
+	write_bytes(&w, at->hash.bytes, HASH_LEN);
+	for (size_t i = 0; i < sizeof at->digest.lane / 8; i++)
+		write_u64(&w, at->digest.lane[i]);
+	ensure(!w.bad);
+	const struct hash code = head_code(out, cache->key);
+	memcpy(out + CODE_AT, code.bytes, HASH_LEN);
+}
+
+/* --- reading */
+
+/* Read the image's memory. @param chain out: hash of it. */
+static enum status
+read_memory(struct zone_cache *cache, int fd, const char *path, size_t len,
+    struct hash *chain, struct reason *reason)
+{
+	uint8_t *region = cache->replica->region;
+
+	for (size_t at = 0; at < len; at += PIECE_LEN) {
+		size_t want = len - at < PIECE_LEN ? len - at : PIECE_LEN;
+		size_t got = 0;
+		enum status status = file_read_at(&file_ops_system, fd, path,
+		    region + at, want, HEAD_LEN + at, &got, reason);
+		if (status != OK)
+			return status;
+		if (got != want)
+			return ERR_CORRUPT;
+		add_piece(chain, region + at, want);
+	}
+	return OK;
+}
+
+/* Read the head. @param len out: of the image's memory; the file is as long. */
+static enum status
+read_head(uint8_t head[HEAD_LEN], uint64_t *len, int fd, const char *path,
+    struct reason *reason)
+{
+	struct stat info;
+	size_t got = 0;
+
+	enum status status = file_read_at(&file_ops_system, fd, path, head,
+	    HEAD_LEN, 0, &got, reason);
+	if (status != OK)
+		return status;
+	if (fstat(fd, &info) != 0 || got != HEAD_LEN)
+		return ERR_CORRUPT;
+	struct reader r = reader_make(head + LEN_AT, 8);
+	*len = read_u64(&r);
+	return (uint64_t)info.st_size - HEAD_LEN == *len ? OK : ERR_CORRUPT;
+}
+
+/* The position that a head names. */
+static struct store_position
+head_position(const uint8_t head[HEAD_LEN])
+{
+	struct reader r = reader_make(head + SLOT_AT, CODE_AT - SLOT_AT);
+	struct store_position at = { .slot = read_u64(&r) };
+
+	at.time_ms = read_u64(&r);
+	at.serial = read_u32(&r);
+	for (size_t i = 0; i < HASH_LEN; i++)
+		at.hash.bytes[i] = read_u8(&r);
+	for (size_t i = 0; i < sizeof at.digest.lane / 8; i++)
+		at.digest.lane[i] = read_u64(&r);
+	return at;
+}
+
+/* @param at out: the state that the file shows.
+ * @return OK; ERR_NOT_FOUND: the file is of no use for the store's slot, or was
+ * written by another version of the program; others: it is damaged. */
+static enum status
+read_file(struct zone_cache *cache, int fd, const char *path,
+    struct store_position *at, struct reason *reason)
+{
+	struct replica *replica = cache->replica;
+	uint8_t head[HEAD_LEN];
+	uint8_t wanted[HEAD_LEN];
+	struct hash chain = { { 0 } };
+	uint64_t len = 0;
+
+	enum status status = read_head(head, &len, fd, path, reason);
+	if (status != OK)
+		return status;
+	if (len > replica->region_len)
+		return ERR_NOT_FOUND; /* the image is smaller than it was */
+	/* A replay reads the store. If that must be checked first, the image is
+	 * made from it in the same pass. */
+	*at = head_position(head);
+	if (at->slot >= replica->at.slot || !store_is_complete(replica->store))
+		*at = replica->at;
+	/* Before reading it all, compare the head except for its hashes. */
+	make_head(wanted, cache, at, (size_t)len, &chain);
+	if (memcmp(head, wanted, CHAIN_AT) != 0 ||
+	    memcmp(head + SLOT_AT, wanted + SLOT_AT, CODE_AT - SLOT_AT) != 0)
+		return ERR_NOT_FOUND;
+	status = read_memory(cache, fd, path, (size_t)len, &chain, reason);
+	if (status != OK)
+		return status;
+	make_head(wanted, cache, at, (size_t)len, &chain);
+	if (memcmp(head, wanted, sizeof head) != 0)
+		return ERR_CORRUPT;
+	return image_adopt(&replica->image, replica->region,
+	    replica->region_len, (size_t)len);
+}
+
+bool
+zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
+{
+	struct replica *replica = cache->replica;
+	char path[STATE_FILE_MAX];
+	struct store_position at = { .slot = 0 };
+	struct reason reason = { "" };
+	uint64_t replayed = 0;
+
+	state_dir_file(path, cache->dir, "image");
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	if (fd < 0)
+		return false;
+	enum status status = read_file(cache, fd, path, &at, &reason);
+	(void)close(fd);
+	if (status == OK && at.slot < replica->at.slot) {
+		status = image_replay(replica, journal, &at, &replayed,
+		    &reason);
+		if (status != OK) {
+			reason_set(&reason,
+			    "%s cannot be continued with the journal: %s", path,
+			    status_text(status));
+			image_destroy(replica->image);
+		}
+	}
+	if (status == OK) {
+		cache->slot = at.slot;
+		cache->replay_len = replayed;
+		return true;
+	}
+	replica->image = NULL;
+	(void)madvise(replica->region, replica->region_len, MADV_DONTNEED);
+	if (status == ERR_NOT_FOUND)
+		return false;
+	if (reason.text[0] == '\0')
+		reason_set(&reason, "%s is %s", path, status_text(status));
+	log_reason(LOG_ZONE_CACHE_IGNORED, reason.text);
+	return false;
+}
+
+bool
+zone_cache_is_corrupt(const char *path, const uint8_t *key)
+{
+	uint8_t head[HEAD_LEN] = { 0 };
+	struct hash chain = { { 0 } };
+	struct reason unused;
+	uint64_t len = 0;
+	size_t got = PIECE_LEN;
+
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	if (fd < 0)
+		return false;
+	uint8_t *piece = xmalloc(PIECE_LEN);
+	enum status status = read_head(head, &len, fd, path, &unused);
+	for (uint64_t at = 0; status == OK && at < len; at += PIECE_LEN) {
+		status = file_read_at(&file_ops_system, fd, path, piece,
+		    PIECE_LEN, HEAD_LEN + at, &got, &unused);
+		if (status == OK)
+			add_piece(&chain, piece, got);
+	}
+	free(piece);
+	(void)close(fd);
+	const struct hash code = head_code(head, key);
+	return status != OK || memcmp(head + CHAIN_AT, &chain, HASH_LEN) != 0 ||
+	    memcmp(head + CODE_AT, &code, HASH_LEN) != 0;
+}
+
+/* --- writing */
+
+/* @return 0 or an errno. */
+static int
+write_at(int fd, const uint8_t *data, size_t len, size_t offset)
+{
+	for (size_t done = 0; done < len;) {
+		ssize_t n = pwrite(fd, data + done, len - done,
+		    (off_t)(offset + done));
+		if (n > 0)
+			done += (size_t)n;
+		else if (n == 0 || errno != EINTR)
+			return n == 0 ? EIO : errno;
+	}
+	return 0;
+}
+
+/* Write the image's memory, and then the head. The child of a process with
+ * threads calls this, so it must take no lock: no malloc, stdio or log.
+ * @param parent give up when this is no longer the parent process; 0: never.
+ * @return 0 or an errno. */
+static int
+write_file(const struct zone_cache *cache, int fd, pid_t parent)
+{
+	const struct blob memory = image_memory(cache->replica->image);
+	struct hash chain = { { 0 } };
+	uint8_t head[HEAD_LEN];
+
+	for (size_t at = 0; at < memory.len; at += PIECE_LEN) {
+		const size_t left = memory.len - at;
+		const size_t len = left < PIECE_LEN ? left : PIECE_LEN;
+		if (parent != 0 && getppid() != parent)
+			return ECANCELED;
+		int error = write_at(fd, memory.data + at, len, HEAD_LEN + at);
+		if (error != 0)
+			return error;
+		add_piece(&chain, memory.data + at, len);
+	}
+	make_head(head, cache, &cache->replica->at, memory.len, &chain);
+	return write_at(fd, head, sizeof head, 0);
+}
+
+void
+zone_cache_cancel(struct zone_cache *cache)
+{
+	char path[STATE_FILE_MAX];
+
+	if (cache->writer != 0) {
+		(void)kill(cache->writer, SIGKILL);
+		(void)waitpid(cache->writer, NULL, 0);
+	}
+	cache->writer = 0;
+	cache->new_slot = 0;
+	(void)unlink(state_dir_file(path, cache->dir, "image.new"));
+}
+
+void
+zone_cache_remove(struct zone_cache *cache)
+{
+	char path[STATE_FILE_MAX];
+
+	zone_cache_cancel(cache);
+	(void)unlink(state_dir_file(path, cache->dir, "image"));
+	cache->slot = 0;
+	cache->has_begun = false;
+}
+
+/* Log why image.new is of no use, and remove it. */
+static void
+give_up(struct zone_cache *cache, const char *why)
+{
+	char path[STATE_FILE_MAX];
+	struct reason reason;
+
+	reason_set(&reason, "cannot write %s: %s",
+	    state_dir_file(path, cache->dir, "image.new"), why);
+	log_reason(LOG_ZONE_CACHE_NOT_SAVED, reason.text);
+	zone_cache_cancel(cache);
+}
+
+/* Create image.new for the present slot. It is always a new file, because the
+ * writer of a killed process may still have the old one open.
+ * @return its descriptor; -1: that failed, and is logged. */
+static int
+create_file(struct zone_cache *cache)
+{
+	char path[STATE_FILE_MAX];
+
+	zone_cache_cancel(cache);
+	cache->new_slot = cache->replica->at.slot;
+	cache->replay_len = 0;
+	cache->has_begun = true;
+	int fd = open(state_dir_file(path, cache->dir, "image.new"),
+	    O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd < 0)
+		give_up(cache, strerror(errno));
+	return fd;
+}
+
+void
+zone_cache_on_slot(struct zone_cache *cache, size_t len)
+{
+	cache->replay_len += len +
+	    cache->replica->n_changed * REPLAY_NAME_BYTES;
+}
+
+bool
+zone_cache_is_due(const struct zone_cache *cache)
+{
+	if (cache->new_slot != 0 || cache->replica->next.is_open)
+		return false;
+	const size_t len = image_memory(cache->replica->image).len;
+	/* Without a file, all of the image counts as changed. */
+	const bool has_none = cache->slot == 0 && !cache->has_begun;
+	return cache->replay_len + (has_none ? len : 0) >=
+	    len / REPLAY_FRACTION + ZONE_CACHE_SLACK_LEN;
+}
+
+void
+zone_cache_begin(struct zone_cache *cache)
+{
+	const pid_t parent = getpid();
+
+	int fd = create_file(cache);
+	if (fd < 0)
+		return;
+	/* If this process inherited SIG_IGN, waitpid would lose the result. */
+	(void)signal(SIGCHLD, SIG_DFL);
+	const pid_t child = fork();
+	if (child == 0) {
+		/* It must not keep the locks and sockets of a killed parent. */
+		if (dup2(fd, 0) < 0)
+			_exit(errno);
+		closefrom(1);
+		(void)prctl(PR_SET_NAME, "e164d-cache"); /* not "engine" */
+		_exit(write_file(cache, 0, parent));
+	}
+	if (child > 0)
+		cache->writer = child;
+	else
+		give_up(cache, strerror(errno));
+	(void)close(fd);
+}
+
+/* Collect the writer if it has ended. */
+static void
+reap_writer(struct zone_cache *cache)
+{
+	int how = 0;
+
+	const pid_t ended = waitpid(cache->writer, &how, WNOHANG);
+	if (ended == 0)
+		return;
+	cache->writer = 0;
+	if (ended < 0)
+		give_up(cache, strerror(errno));
+	else if (WIFSIGNALED(how))
+		give_up(cache, "its writer was killed");
+	else if (WEXITSTATUS(how) != 0)
+		give_up(cache, strerror(WEXITSTATUS(how)));
+}
+
+void
+zone_cache_step(struct zone_cache *cache)
+{
+	char from[STATE_FILE_MAX];
+	char to[STATE_FILE_MAX];
+
+	if (cache->writer != 0)
+		reap_writer(cache);
+	if (cache->writer != 0 || cache->new_slot == 0 ||
+	    store_position(cache->replica->store).slot < cache->new_slot)
+		return;
+	state_dir_file(from, cache->dir, "image.new");
+	state_dir_file(to, cache->dir, "image");
+	/* Exchange the files if possible. If a rename replaces a file, ext4
+	 * flushes the new one at once, and the journal's syncs wait for it. */
+	if (renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_EXCHANGE) != 0 &&
+	    rename(from, to) != 0) {
+		give_up(cache, strerror(errno));
+		return;
+	}
+	cache->slot = cache->new_slot;
+	zone_cache_cancel(cache); /* image.new is the old cache now */
+}
+
+void
+zone_cache_write(struct zone_cache *cache)
+{
+	struct replica *replica = cache->replica;
+
+	if (cache->slot == replica->at.slot)
+		return;
+	int fd = create_file(cache);
+	if (fd < 0)
+		return;
+	const int error = write_file(cache, fd, 0);
+	(void)close(fd);
+	if (error != 0)
+		give_up(cache, strerror(error));
+	else if (store_wait_briefly(replica->store, replica->at.slot) == OK)
+		zone_cache_step(cache);
+}
+
+/*
+ * All slots go into one candidate. Each changeset names the hash of the one
+ * before it, and the last one must have the hash that the store has. So the
+ * image gets exactly the changes that made the store, and no digest is needed.
+ *
+ * The image also counts the private records of each carrier. A change does not
+ * say who pays for its name, and the store has only the last state. So private
+ * changes are kept, and then taken back from that state, newest first.
+ */
+
+struct private_change {
+	struct private_change *older;
+	struct name_change change;
+};
+
+struct replay {
+	struct replica *replica;
+	struct hash hash;              /* of the last slot that the image has */
+	uint64_t len;                  /* work so far, in bytes */
+	struct arena arena;            /* of one changeset */
+	struct private_change *newest; /* in the candidate's arena */
+};
+
+static enum status
+replay_change(struct replay *replay, const struct name_change *change)
+{
+	struct arena *arena = &replay->replica->next.arena;
+
+	replay->len += REPLAY_NAME_BYTES;
+	if (owner_scope(change->owner) == SCOPE_PUBLIC)
+		return image_apply(replay->replica->image, change);
+	struct private_change *kept = arena_alloc(arena, sizeof *kept);
+	*kept = (struct private_change){ replay->newest, *change };
+	kept->change.owner = arena_copy_blob(arena, change->owner);
+	kept->change.removed = arena_copy_blob(arena, change->removed);
+	kept->change.added = arena_copy_blob(arena, change->added);
+	replay->newest = kept;
+	return OK;
+}
+
+static enum status
+on_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
+{
+	struct replay *replay = arg;
+	struct changeset_header header;
+	const struct transaction *transactions;
+	size_t n_transactions = 0;
+
+	(void)slot; /* the hashes fix the order */
+	arena_reset(&replay->arena);
+	enum status status = changeset_decode(&replay->arena, &header, &transactions,
+	    &n_transactions, value);
+	if (status != OK)
+		return status;
+	if (memcmp(&header.previous, &replay->hash, sizeof hash) != 0)
+		return ERR_DIVERGED;
+	for (size_t i = 0; i < n_transactions; i++)
+		for (size_t k = 0; k < transactions[i].n_changes && status == OK; k++)
+			status = replay_change(replay, &transactions[i].changes[k]);
+	replay->hash = hash;
+	replay->len += value.len;
+	return status;
+}
+
+enum status
+image_replay(struct replica *replica, const struct journal_config *journal,
+    const struct store_position *from, uint64_t *len, struct reason *reason)
+{
+	struct replay replay = { .replica = replica, .hash = from->hash };
+
+	arena_init(&replay.arena);
+	replica_begin(replica);
+	enum status status = journal_preview(journal, from->slot,
+	    replica->at.slot, on_slot, &replay, reason);
+	arena_fini(&replay.arena);
+	if (status == OK &&
+	    memcmp(&replay.hash, &replica->at.hash, sizeof replay.hash) != 0)
+		status = ERR_DIVERGED;
+	for (const struct private_change *kept = replay.newest;
+	     kept != NULL && status == OK; kept = kept->older)
+		status = replica_count_stored(replica, &kept->change);
+	if (status != OK) {
+		replica_abort(replica);
+		return status;
+	}
+	replica_commit_image(replica);
+	*len = replay.len;
+	return OK;
+}

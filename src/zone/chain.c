@@ -1,0 +1,283 @@
+/*
+ * Canonical order from an index in owner order. Both agree among labels of one
+ * length. So the child next to a label is the nearest of these: a digit, '*',
+ * and one label of each length in the trie. Any thread may call this.
+ */
+#include "zone/chain.h"
+
+#include "base/check.h"
+#include "base/compiler.h"
+#include "dns/tn.h"
+#include "zone/place.h"
+#include "zone/trie.h"
+
+#include <string.h>
+
+enum way { BACKWARD = -1, FORWARD = 1 };
+
+enum { BEHIND = LABEL_MAX + 1 }; /* above the length of any label */
+
+/* The search for the child of a name that is next to a label. */
+struct search {
+	const struct image_version *version;
+	enum way way;
+	struct blob from; /* len 0: from the edge */
+	struct blob best; /* len 0: none yet */
+};
+
+/* Whether label a comes before b on the way. */
+static bool
+is_before(const struct search *search, struct blob a, struct blob b)
+{
+	int order = blob_compare(a, b);
+
+	return search->way == FORWARD ? order < 0 : order > 0;
+}
+
+static bool
+is_better(const struct search *search, struct blob label)
+{
+	return (search->from.len == 0 ||
+		   is_before(search, search->from, label)) &&
+	    (search->best.len == 0 || is_before(search, label, search->best));
+}
+
+/* Find the leaf next to the place that `from` has among the labels of one
+ * length below top. */
+static const struct leaf *
+leaf_beside(const struct search *search, uint32_t trie, struct blob top,
+    size_t len)
+{
+	const uint8_t *base = version_base(search->version);
+	const struct blob from = search->from;
+	const bool is_edge = from.len == 0;
+	uint8_t bytes[OWNER_MAX + 2 + LABEL_MAX];
+	struct blob key = { bytes, top.len + 1 + len };
+
+	if (top.len > 0)
+		memcpy(bytes, top.data, top.len);
+	bytes[top.len] = (uint8_t)len;
+	memset(bytes + top.len + 1,
+	    is_edge && search->way == BACKWARD ? 0xff : 0, len);
+	if (!is_edge)
+		memcpy(bytes + top.len + 1, from.data,
+		    from.len < len ? from.len : len);
+	bytes[key.len] = BEHIND;
+	if (search->way == BACKWARD) {
+		key.len += is_edge || len < from.len;
+		return trie_previous(base, trie, key);
+	}
+	/* a label that begins with `from` comes after it */
+	const struct leaf *leaf = len > from.len ? trie_get(base, trie, key) :
+						   NULL;
+	key.len += len <= from.len;
+	return leaf != NULL ? leaf : trie_next(base, trie, key);
+}
+
+/* @param top the labels of the parent that are in the trie. */
+static void
+search_trie(struct search *search, uint32_t trie, struct blob top)
+{
+	int len = search->way == FORWARD ? 1 : LABEL_MAX;
+
+	while (trie != 0 && len >= 1 && len <= LABEL_MAX) {
+		const struct leaf *leaf = leaf_beside(search, trie, top,
+		    (size_t)len);
+		if (leaf == NULL || leaf->len <= top.len ||
+		    !owner_is_at_or_below(leaf_key(leaf), top))
+			return;
+		const struct blob label = { leaf->key + top.len + 1,
+			leaf->key[top.len] };
+		if ((int)label.len != len) {
+			len = (int)label.len; /* no label has those between */
+			continue;
+		}
+		if (is_better(search, label))
+			search->best = label;
+		len += search->way;
+	}
+}
+
+/* Whether a name has records, written or derived. */
+static bool
+is_served(const struct image_version *version, struct blob owner)
+{
+	struct image_node node UNINITIALIZED;
+
+	return image_find_exact(version, owner, &node);
+}
+
+/* @param prefix digits. */
+static bool
+has_asterisk(const struct image_version *version, struct blob prefix)
+{
+	struct owner asterisk UNINITIALIZED;
+
+	owner_set(&asterisk, prefix);
+	ensure(owner_push(&asterisk, "*", 1) == OK);
+	return is_served(version, owner_blob(&asterisk));
+}
+
+/* Search all children of a name. */
+static void
+search_below(struct search *search, struct blob top, bool with_digits)
+{
+	static const uint8_t labels[] = "*0123456789";
+	struct tn tn = { 0 };
+	size_t used = top.len > 0 ? e164_name_read(&tn, top.data, top.len) : 0;
+	const struct decimal *node = place_node(search->version, tn,
+	    tn_count(tn) / DECIMAL_SPAN);
+	struct blob rest = { top.len > 0 ? top.data + used : NULL,
+		top.len - used };
+
+	search_trie(search, prefix_get(node, GROUP_TRIES, tn, tn_count(tn)),
+	    rest);
+	if (rest.len > 0 || !with_digits)
+		return;
+	const struct blob asterisk = { labels, 1 };
+	if (is_better(search, asterisk) && has_asterisk(search->version, top))
+		search->best = asterisk;
+	const unsigned digits = prefix_digits(node, tn, tn_count(tn));
+	for (unsigned i = 0; i < 10; i++) {
+		unsigned digit = search->way == FORWARD ? i : 9 - i;
+		const struct blob label = { labels + 1 + digit, 1 };
+		if ((digits >> digit & 1) != 0 && is_better(search, label)) {
+			search->best = label;
+			return;
+		}
+	}
+}
+
+/*
+ * Go from a name to its child that is next to a label. In a zone with a prefix,
+ * the image has the apex's digits and its '*' below that prefix.
+ * @param from len 0: the first or the last child.
+ * @return false: there is none, and *name is unchanged.
+ */
+static bool
+step_down(const struct image_version *version, const struct dname *apex,
+    struct owner *name, enum way way, struct blob from)
+{
+	struct search search = { .version = version, .way = way, .from = from };
+	bool has_prefix = name->len == 0 && apex->n_digits > 0;
+
+	search_below(&search, owner_blob(name), !has_prefix);
+	if (has_prefix) {
+		uint8_t asterisk[OWNER_MAX] = { 1, '*' };
+		size_t len = owner_add_digits(asterisk, 2, apex);
+		search_below(&search, (struct blob){ asterisk, len - 2 }, true);
+	}
+	if (search.best.len == 0)
+		return false;
+	ensure(owner_push(name, search.best.data, search.best.len) == OK);
+	if (has_prefix)
+		name->len = (uint8_t)owner_add_digits(name->bytes, name->len,
+		    apex);
+	return true;
+}
+
+/* Go to the parent. @param label out: the one that was taken off. */
+static void
+step_up(const struct dname *apex, struct owner *name, struct owner *label)
+{
+	const struct blob owner = owner_blob(name);
+
+	owner_set(label, owner_last_label(owner));
+	if (owner_below_apex(owner, apex->n_digits).len == 1u + label->len)
+		name->len = 0;
+	else
+		name->len = (uint8_t)(owner.len - 1 - label->len);
+}
+
+int
+chain_compare(const struct dname *apex, struct blob a, struct blob b)
+{
+	size_t at = 0;
+
+	a = owner_below_apex(a, apex->n_digits);
+	b = owner_below_apex(b, apex->n_digits);
+	while (at < a.len && at < b.len) {
+		int order = blob_compare((struct blob){ a.data + at + 1,
+					     a.data[at] },
+		    (struct blob){ b.data + at + 1, b.data[at] });
+		if (order != 0)
+			return order;
+		at += 1u + a.data[at];
+	}
+	return (at < a.len) - (at < b.len);
+}
+
+void
+chain_next(const struct image_version *version, const struct dname *apex,
+    struct blob owner, bool skips_below, struct owner *out)
+{
+	const struct blob edge = { .data = NULL };
+	struct owner label;
+
+	owner_set(out, owner);
+	bool is_found = !skips_below &&
+	    step_down(version, apex, out, FORWARD, edge);
+	while (!is_found && out->len > 0) {
+		step_up(apex, out, &label);
+		is_found = step_down(version, apex, out, FORWARD,
+		    owner_blob(&label));
+	}
+	while (is_found && !is_served(version, owner_blob(out)))
+		is_found = step_down(version, apex, out, FORWARD, edge);
+}
+
+void
+chain_previous(const struct image_version *version, const struct dname *apex,
+    struct blob owner, struct owner *out)
+{
+	const struct blob edge = { .data = NULL };
+	struct owner label;
+
+	require(owner.len > 0);
+	owner_set(out, owner);
+	for (;;) {
+		step_up(apex, out, &label);
+		if (step_down(version, apex, out, BACKWARD, owner_blob(&label)))
+			break;
+		if (out->len == 0 || is_served(version, owner_blob(out)))
+			return;
+	}
+	while (!chain_is_cut(version, owner_blob(out)) &&
+	    step_down(version, apex, out, BACKWARD, edge))
+		;
+}
+
+bool
+chain_may_hide(struct blob owner)
+{
+	return owner.len > 0 && !blob_is(owner_last_label(owner), "*");
+}
+
+bool
+chain_is_cut(const struct image_version *version, struct blob owner)
+{
+	struct place place;
+
+	place_of(&place, owner);
+	return data_has_cut(version_base(version),
+		   place_data(version, &place)) &&
+	    chain_may_hide(owner);
+}
+
+bool
+chain_is_hidden(const struct image_version *version, struct blob owner)
+{
+	struct tn tn = { 0 };
+
+	if (owner.len == 0)
+		return false;
+	struct blob above = owner_parent(owner);
+	size_t digits_len = above.len > 0 ?
+	    e164_name_read(&tn, above.data, above.len) :
+	    0;
+	for (; above.len > digits_len; above = owner_parent(above)) {
+		if (chain_is_cut(version, above))
+			return true;
+	}
+	return image_is_delegated(version, tn);
+}

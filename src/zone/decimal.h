@@ -1,0 +1,248 @@
+/*
+ * Decimal nodes: a tree over the digits of numbers, three digits a level. A
+ * node stands for a prefix of 0, 3, 6, 9 or 12 digits, or 15, and holds what is
+ * at the prefixes up to three digits longer. It has five groups of references:
+ *
+ *	group      keys                           refers to
+ *	NEAR       0..9 one digit more, 10..109   data of the name
+ *	           two digits more
+ *	WILDCARDS  the same, 110 the node itself  data of '*' below it
+ *	TRIES      the same                       trie of names with other
+ *	                                          labels below it (trie.h)
+ *	FAR        0..999 three digits more       data of the name
+ *	CHILDREN   the same                       node, never an empty one
+ *
+ *	head | group | group | ...    in this order, each of whole 8-byte
+ *	                              words; an empty group takes none
+ *
+ *	NEAR, WILDCARDS, TRIES   2 words of bits, references by rank
+ *	FAR, CHILDREN up to 16   keys ascending (16 bits), references
+ *	         more            16 words of bits, 16 ranks (16 bits),
+ *	                         references
+ *
+ * The rank of a key is the number of bits set before its own. 1,000 numbers
+ * below one prefix take 40 + 160 + 4,000 bytes, and a few words tell whether
+ * anything exists below one or two digits.
+ *
+ * Any thread may read a node. The engine thread changes it while it belongs to
+ * the candidate alone.
+ */
+#ifndef ZONE_DECIMAL_H
+#define ZONE_DECIMAL_H
+
+#include "base/status.h"
+#include "dns/tn.h"
+#include "zone/region.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum group {
+	GROUP_NEAR,
+	GROUP_WILDCARDS,
+	GROUP_TRIES,
+	GROUP_FAR,
+	GROUP_CHILDREN,
+	GROUP_COUNT
+};
+
+enum {
+	DECIMAL_SPAN = 3,   /* digits a level */
+	DECIMAL_LEVELS = 6, /* nodes on the longest path */
+	KEY_SELF = 110,     /* the node's own prefix, in WILDCARDS and TRIES */
+	SPARSE_MAX = 16,    /* more entries get a bitmap */
+	GROUP_ENTRIES_MAX = 1000,
+	NEAR_WORDS = 2,
+	FAR_WORDS = 16,
+	RANK_WORDS = FAR_WORDS * 2 / 8, /* words for the ranks */
+};
+
+struct decimal {
+	uint32_t generation_low;
+	uint16_t generation_high;
+	uint16_t count[GROUP_COUNT];
+	uint16_t at[GROUP_COUNT]; /* offset of each group in words */
+	uint16_t end;             /* length of the node in words */
+	uint32_t cuts; /* delegations in its groups and tries, not in its
+		        * children */
+	/* A Bloom filter of the carriers that hold names in or below the node
+	 * (holdings_bits). The bits of a carrier that has left stay set. */
+	uint64_t holders;
+};
+
+_Static_assert(sizeof(struct decimal) == 40, "layout");
+
+/* Count bits. The compiler's own version is a call unless it knows the CPU. */
+static inline unsigned
+bits_count(uint64_t v)
+{
+	v -= (v >> 1) & 0x5555555555555555u;
+	v = (v & 0x3333333333333333u) + ((v >> 2) & 0x3333333333333333u);
+	v = (v + (v >> 4)) & 0x0f0f0f0f0f0f0f0fu;
+	return (unsigned)((v * 0x0101010101010101u) >> 56);
+}
+
+/* Digits i, i+1 and i+2 of a number as 0..999. */
+static inline unsigned
+tn_triple(struct tn tn, unsigned i)
+{
+	unsigned v = (unsigned)(tn.packed >> (48 - 4 * i)) & 0xfffu;
+
+	return (v >> 8) * 100 + ((v >> 4) & 15u) * 10 + (v & 15u);
+}
+
+/*
+ * The key in NEAR, WILDCARDS or TRIES.
+ * @param used digits for which the node stands.
+ * @param depth 0 to 2 digits more.
+ */
+static inline unsigned
+near_key(struct tn tn, unsigned used, unsigned depth)
+{
+	if (depth == 0)
+		return KEY_SELF;
+	if (depth == 1)
+		return tn_digit(tn, used);
+	return 10 + tn_digit(tn, used) * 10 + tn_digit(tn, used + 1);
+}
+
+/* Where the reference at a key stands; NULL: there is none. */
+static inline const uint32_t *
+decimal_find(const struct decimal *node, enum group group, unsigned key)
+{
+	unsigned count = node->count[group];
+
+	if (count == 0)
+		return NULL;
+	const uint64_t *words = (const uint64_t *)(const void *)node +
+	    node->at[group];
+	uint64_t bit = (uint64_t)1 << (key & 63u);
+	unsigned word = key >> 6;
+	if (group < GROUP_FAR) {
+		if ((words[word] & bit) == 0)
+			return NULL;
+		unsigned rank = bits_count(words[word] & (bit - 1));
+		if (word > 0)
+			rank += bits_count(words[0]);
+		return &((const uint32_t *)(words + NEAR_WORDS))[rank];
+	}
+	if (count <= SPARSE_MAX) {
+		const uint16_t *keys = (const uint16_t *)words;
+		for (unsigned i = 0; i < count; i++)
+			if (keys[i] == key)
+				return &((const uint32_t *)(words +
+				    (count + 3) / 4))[i];
+		return NULL;
+	}
+	if ((words[word] & bit) == 0)
+		return NULL;
+	const uint16_t *ranks = (const uint16_t *)(words + FAR_WORDS);
+	unsigned rank = ranks[word] + bits_count(words[word] & (bit - 1));
+	return &((const uint32_t *)(words + FAR_WORDS + RANK_WORDS))[rank];
+}
+
+/* The reference at a key; 0: none. */
+static inline uint32_t
+decimal_get(const struct decimal *node, enum group group, unsigned key)
+{
+	const uint32_t *ref = decimal_find(node, group, key);
+
+	return ref != NULL ? *ref : 0;
+}
+
+/*
+ * Find the keys along a number in NEAR, WILDCARDS or TRIES.
+ * @param used digits for which the node stands.
+ * @return bit d is set if the group has near_key(tn, used, d).
+ */
+static inline unsigned
+decimal_near_path(const struct decimal *node, enum group group, struct tn tn,
+    unsigned used)
+{
+	const uint64_t *words = (const uint64_t *)(const void *)node +
+	    node->at[group];
+
+	if (node->count[group] == 0)
+		return 0;
+	const unsigned one = near_key(tn, used, 1);
+	const unsigned two = near_key(tn, used, 2);
+	return (unsigned)((words[KEY_SELF / 64] >> KEY_SELF % 64 & 1) |
+	    (words[0] >> one & 1) << 1 |
+	    (words[two / 64] >> two % 64 & 1) << 2);
+}
+
+/*
+ * Whether a prefix exists, by itself or by something below it.
+ * @param depth 1 to 3, the digits after the node's own.
+ * @param digits these as 0..9, 0..99 or 0..999.
+ */
+bool decimal_exists(const struct decimal *node, unsigned depth,
+    unsigned digits);
+
+/*
+ * Find the prefixes that exist one digit below another.
+ * @param depth 0 to 2, the digits of that one after the node's own.
+ * @param digits these as 0, 0..9 or 0..99.
+ * @return bit d is set if it exists with digit d appended.
+ */
+unsigned decimal_digits(const struct decimal *node, unsigned depth,
+    unsigned digits);
+
+/* Whether all groups are empty. */
+bool decimal_is_empty(const struct decimal *node);
+
+/* Whether the node belongs to the candidate alone, so that it may change. */
+bool decimal_is_own(const struct region *region, const struct decimal *node);
+
+/*
+ * Make an empty node.
+ * @return 0 if the region is full.
+ */
+uint32_t decimal_create(struct region *region);
+
+/*
+ * Copy a node for the candidate, and retire the old one.
+ * @return 0 if the region is full.
+ */
+uint32_t decimal_copy(struct region *region, uint32_t ref);
+
+/* Free a node that the candidate no longer shows, but nothing to which it
+ * refers. */
+void decimal_drop(struct region *region, uint32_t ref);
+
+/*
+ * Set a reference in a node of the candidate.
+ * @param ref in, out: the node, as it may move.
+ * @param value not 0.
+ * @return OK; ERR_FULL.
+ */
+MUST_CHECK enum status decimal_put(struct region *region, uint32_t *ref,
+    enum group group, unsigned key, uint32_t value);
+
+/*
+ * Remove a reference that is set.
+ * @param ref in, out: the node, as it may move.
+ * @return OK; ERR_FULL.
+ */
+MUST_CHECK enum status decimal_remove(struct region *region, uint32_t *ref,
+    enum group group, unsigned key);
+
+/*
+ * Read entry i of a group, in ascending order of keys.
+ * @return false after the last.
+ */
+bool decimal_entry(const struct decimal *node, enum group group, unsigned i,
+    unsigned *key, uint32_t *value);
+
+/*
+ * Read all entries of a group that is not empty.
+ * @param keys out: node->count[group] of them, ascending.
+ * @return their references, in the node.
+ */
+const uint32_t *decimal_entries(const struct decimal *node, enum group group,
+    uint16_t keys[GROUP_ENTRIES_MAX]);
+
+/* Whether bitmaps, ranks and offsets agree with the counts. */
+bool decimal_is_valid(const struct decimal *node);
+
+#endif

@@ -1,0 +1,308 @@
+/*
+ * Reading the records of a name: RRset by RRset into an answer, or all of them
+ * in the shared encoding. This is where own and inherited records are merged
+ * (inheritance.h says which names take part). Going inward from the outermost
+ * block, each name overrides what has been collected so far:
+ *
+ * - the records on a subject for which it has records itself (model/inherit.h);
+ * - with route=own, all NAPTR records and lrn=;
+ * - a NAPTR with the order and preference of one of its own, because a client
+ *   would pick either;
+ * - a whole type, if the RRset would exceed the limits of stock secondaries.
+ *
+ * The RRset is served with the lower TTL. Any thread may call this.
+ */
+#include "zone/image.h"
+
+#include "base/check.h"
+#include "base/compiler.h"
+#include "dns/rdata.h"
+#include "model/inherit.h"
+#include "zone/region_layout.h"
+
+#include <string.h>
+
+_Static_assert(RRSET_RECORDS_MAX <= 128, "image_part.hidden");
+
+uint64_t
+image_slot(const struct image_version *version)
+{
+	return version->slot;
+}
+
+uint32_t
+image_serial(const struct image_version *version)
+{
+	return version->serial;
+}
+
+uint64_t
+image_records(const struct image_version *version)
+{
+	return version->records;
+}
+
+/* --- merging */
+
+static const struct template_rrset *
+entry_find(const struct template *template, uint16_t type)
+{
+	const struct template_rrset *entry = template_rrsets(template);
+
+	for (unsigned i = 0; i < template->n_rrsets; i++) {
+		if (entry[i].type == type)
+			return &entry[i];
+	}
+	return NULL;
+}
+
+static bool
+is_hidden(const struct image_part *part, unsigned i)
+{
+	return (part->hidden[i / 64] >> i % 64 & 1) != 0;
+}
+
+/* The bytes that the records of a part take in an answer. */
+static size_t
+part_sent_len(const struct image_part *part)
+{
+	const struct template_rrset *entry = part->entry;
+	const uint8_t *values = part->values;
+	size_t len = 0;
+
+	if ((part->hidden[0] | part->hidden[1]) == 0)
+		return entry->fixed +
+		    (entry->values != 0 ?
+			    template_values_len(values, entry->values) :
+			    0);
+	const uint8_t *step = (const uint8_t *)entry + entry->program;
+	for (unsigned i = 0; i < entry->count; i++) {
+		size_t rdata_len = template_skip(&step, &values);
+		if (!is_hidden(part, i))
+			len += TEMPLATE_RECORD_HEAD + rdata_len;
+	}
+	return len;
+}
+
+static size_t
+sent_len(const struct image_rrset *rrset)
+{
+	size_t len = 0;
+
+	for (unsigned i = 0; i < rrset->n_parts; i++)
+		len += part_sent_len(&rrset->parts[i]);
+	return len;
+}
+
+/* Whether a name overrides an inherited TXT or NAPTR record.
+ * @param own its records of that type, or NULL. */
+static bool
+overrides(const struct template *name, const struct template_rrset *own,
+    const struct template_key *inherited)
+{
+	const uint64_t subject = template_subject(inherited);
+
+	if ((subject == INHERIT_CALLS &&
+		(name->flags & TEMPLATE_HAS_CALLS) != 0) ||
+	    ((subject & INHERIT_ROUTES) != 0 &&
+		(name->flags & TEMPLATE_OWN_ROUTE) != 0))
+		return true;
+	for (unsigned i = 0; own != NULL && i < own->count; i++) {
+		const struct template_key *key = template_keys(own) + i;
+		if (template_subject(key) == subject ||
+		    (own->type == TYPE_NAPTR && key->rank == inherited->rank))
+			return true;
+	}
+	return false;
+}
+
+/* Hide the collected records that a name overrides. */
+static void
+hide_overridden(struct image_rrset *rrset, const struct template *name,
+    const struct template_rrset *own)
+{
+	if (!template_has_keys(rrset->type)) {
+		if (own != NULL)
+			rrset->count = 0;
+		return;
+	}
+	for (unsigned k = 0; k < rrset->n_parts; k++) {
+		struct image_part *part = &rrset->parts[k];
+		const struct template_key *keys = template_keys(part->entry);
+		for (unsigned i = 0; i < part->entry->count; i++) {
+			if (is_hidden(part, i) ||
+			    !overrides(name, own, &keys[i]))
+				continue;
+			part->hidden[i / 64] |= (uint64_t)1 << i % 64;
+			rrset->count--;
+		}
+	}
+}
+
+/* Add the records of a name to those that it inherits. */
+static void
+add_part(struct image_rrset *rrset, const struct template_rrset *entry,
+    const uint8_t *values)
+{
+	const struct image_part part = { .entry = entry,
+		.values = entry->values == 0 ?
+		    NULL :
+		    template_skip_values(values, entry->before) };
+
+	if (rrset->count == 0 ||
+	    rrset->count + entry->count > RRSET_RECORDS_MAX ||
+	    sent_len(rrset) + part_sent_len(&part) > RRSET_SENT_MAX) {
+		rrset->n_parts = 0;
+		rrset->count = 0;
+		rrset->ttl = entry->ttl;
+	}
+	rrset->parts[rrset->n_parts++] = part;
+	rrset->count = (uint16_t)(rrset->count + entry->count);
+	if (entry->ttl < rrset->ttl)
+		rrset->ttl = entry->ttl;
+}
+
+bool
+image_rrset(const struct image_node *node, uint16_t type,
+    struct image_rrset *out)
+{
+	const struct template_rrset *entry = NULL;
+
+	out->type = type;
+	out->count = 0;
+	for (unsigned i = node->first; i < node->end; i++) {
+		const struct image_data *data = &node->data[i];
+		entry = entry_find(data->template, type);
+		if (out->count > 0)
+			hide_overridden(out, data->template, entry);
+		if (entry != NULL)
+			add_part(out, entry, data->values);
+	}
+	out->n_own = entry != NULL && !node->is_derived ? entry->count : 0;
+	out->tn = node->tn;
+	out->serial = node->serial;
+	return out->count > 0;
+}
+
+bool
+image_rrset_next(const struct image_node *node, uint32_t *cursor,
+    struct image_rrset *out)
+{
+	for (;;) {
+		uint32_t lowest = UINT32_MAX; /* type from the cursor on */
+		for (unsigned i = node->first; i < node->end; i++) {
+			const struct template *template = node->data[i]
+							      .template;
+			const struct template_rrset
+			    *entry = template_rrsets(template);
+			unsigned k = 0;
+			while (k < template->n_rrsets &&
+			    entry[k].type < *cursor)
+				k++;
+			if (k < template->n_rrsets && entry[k].type < lowest)
+				lowest = entry[k].type;
+		}
+		if (lowest == UINT32_MAX)
+			return false;
+		*cursor = lowest + 1;
+		if (image_rrset(node, (uint16_t)lowest, out))
+			return true;
+	}
+}
+
+/* --- writing */
+
+/* @param head owner to TTL. @return the end of what was written. */
+static uint8_t *
+part_emit(const struct image_part *part, struct tn tn,
+    const uint8_t head[TEMPLATE_RECORD_HEAD - 2], uint8_t *out)
+{
+	const struct template_rrset *entry = part->entry;
+	const uint8_t *step = (const uint8_t *)entry + entry->program;
+	const uint8_t *values = part->values;
+	struct template_digits digits UNINITIALIZED;
+
+	if (entry->digits != 0)
+		template_digits_set(&digits, tn);
+	for (unsigned i = 0; i < entry->count; i++) {
+		if (is_hidden(part, i)) {
+			(void)template_skip(&step, &values);
+			continue;
+		}
+		memcpy(out, head, TEMPLATE_RECORD_HEAD - 2);
+		uint8_t *rdata = out + TEMPLATE_RECORD_HEAD;
+		out = template_write(&step, &values, &digits, rdata);
+		put_u16(rdata - 2, (uint16_t)(out - rdata));
+	}
+	return out;
+}
+
+size_t
+image_emit(const struct image_rrset *rrset, uint16_t owner_offset, uint8_t *out,
+    size_t cap)
+{
+	uint8_t head[TEMPLATE_RECORD_HEAD - 2];
+	uint8_t *p = out;
+
+	if (sent_len(rrset) > cap)
+		return 0;
+	put_u16(head, (uint16_t)(0xc000u | owner_offset));
+	put_u16(head + 2, rrset->type);
+	put_u16(head + 4, CLASS_IN);
+	put_u32(head + 6, rrset->ttl);
+	for (unsigned i = rrset->n_parts; i > 0; i--)
+		p = part_emit(&rrset->parts[i - 1], rrset->tn, head, p);
+	if (rrset->type == TYPE_SOA && p - out > SOA_TAIL_LEN)
+		put_u32(p - SOA_TAIL_LEN, rrset->serial);
+	return (size_t)(p - out);
+}
+
+/* Encode the records that a node inherits from several names, or beside its
+ * own. */
+static struct blob
+read_inherited(const struct image_node *node, struct arena *arena)
+{
+	struct image_rrset rrset UNINITIALIZED;
+	uint32_t cursor = 0;
+	size_t n = 0;
+	struct blob out;
+
+	for (unsigned i = node->first; i < node->end; i++)
+		n += node->data[i].template->n_records;
+	struct record *records = arena_alloc(arena, n * sizeof *records);
+	n = 0;
+	while (image_rrset_next(node, &cursor, &rrset)) {
+		if (rrset.count == rrset.n_own)
+			continue;
+		const size_t len = sent_len(&rrset);
+		uint8_t *at = arena_alloc(arena, len);
+		ensure(image_emit(&rrset, 0, at, len) == len);
+		for (unsigned i = 0; i < rrset.count; i++) {
+			at += TEMPLATE_RECORD_HEAD;
+			const struct blob rdata = { at, get_u16(at - 2) };
+			at += rdata.len;
+			if (i >= rrset.n_own)
+				records[n++] = (struct record){ rrset.type,
+					rrset.ttl, rdata };
+		}
+	}
+	ensure(rrsets_build(arena, &out, records, n) == OK);
+	return out;
+}
+
+void
+image_node_read(const struct image_node *node, struct arena *arena,
+    struct node *out)
+{
+	const unsigned n = (unsigned)(node->end - node->first);
+
+	*out = (struct node){ 0 };
+	if (n > 0 && !node->is_derived)
+		out->rrsets = data_expand(node->data[node->end - 1], node->tn,
+		    arena);
+	if (n > 1)
+		out->inherited = read_inherited(node, arena);
+	else if (n == 1 && node->is_derived)
+		out->inherited = data_expand(node->data[node->first], node->tn,
+		    arena);
+}

@@ -1,0 +1,548 @@
+/*
+ * Look-up of a name (RFC 1034 4.3.2 step 3, RFC 4592 3.3). It reads at most six
+ * decimal nodes and, for a name with other labels than digits, walks one trie:
+ * once, or once for each label if there are delegations. It first finds what
+ * was written, and then goes down the same nodes once more for what the name
+ * inherits (inheritance.h). Any thread may call this.
+ */
+#include "zone/image.h"
+
+#include "base/compiler.h"
+#include "dns/tn.h"
+#include "zone/decimal.h"
+#include "zone/inheritance.h"
+#include "zone/trie.h"
+#include "zone/place.h"
+#include "zone/region_layout.h"
+
+#include <string.h>
+
+/* A look-up that has reached a node. */
+struct finder {
+	const uint8_t *base;
+	const struct qname *qname;
+	struct image_match *out;
+	const struct decimal *node;
+	unsigned used; /* digits for which the node stands */
+	uint32_t data; /* written at the name that was found; 0: none */
+	/* the nodes on the way; NULL behind the last */
+	const struct decimal *path[DECIMAL_LEVELS];
+};
+
+static void
+set(struct finder *f, enum image_match_kind kind, uint32_t data,
+    size_t encloser_labels)
+{
+	__builtin_prefetch(ref_at(f->base, data)); /* the caller reads it
+						    * next */
+	f->out->kind = kind;
+	f->data = data;
+	f->out->encloser_labels = (uint8_t)encloser_labels;
+}
+
+/* The next 1, 2 or 3 digits after the node's own, as a number. */
+static unsigned
+digits_behind(const struct finder *f, unsigned depth)
+{
+	return tn_triple(f->qname->tn, f->used) /
+	    (depth == 1        ? 100u :
+		    depth == 2 ? 10u :
+				 1u);
+}
+
+/* Look for a delegation at the next n digits. */
+static bool
+find_cut(struct finder *f, unsigned n)
+{
+	for (unsigned depth = 1; depth <= n; depth++) {
+		enum group group = depth == 3 ? GROUP_FAR : GROUP_NEAR;
+		unsigned key = depth == 3 ?
+		    digits_behind(f, 3) :
+		    near_key(f->qname->tn, f->used, depth);
+		uint32_t data = decimal_get(f->node, group, key);
+		if (!data_has_cut(f->base, data))
+			continue;
+		set(f, MATCH_CUT, data, f->used + depth);
+		return true;
+	}
+	return false;
+}
+
+/*
+ * The name does not exist: find its closest encloser among the digits, and the
+ * wildcard below that (RFC 4592 3.3.1).
+ * @param deepest digits of this node that may exist.
+ */
+static void
+find_wildcard(struct finder *f, unsigned deepest)
+{
+	unsigned depth = deepest;
+
+	while (depth > 0 &&
+	    !decimal_exists(f->node, depth, digits_behind(f, depth)))
+		depth--;
+	size_t labels = f->used + depth;
+	if (depth == DECIMAL_SPAN) {
+		/* a '*' below it would be in a child, and there is none */
+		set(f, MATCH_NONE, 0, labels);
+		return;
+	}
+	unsigned key = near_key(f->qname->tn, f->used, depth);
+	uint32_t asterisk = decimal_get(f->node, GROUP_WILDCARDS, key);
+	if (asterisk != 0) {
+		set(f, MATCH_WILDCARD, asterisk, labels);
+		return;
+	}
+	/* RFC 4592 4.8: if there are only names below '*', it exists without
+	 * records */
+	static const uint8_t ASTERISK[] = { 1, '*' };
+	const struct leaf *exact = NULL;
+	uint32_t trie = decimal_get(f->node, GROUP_TRIES, key);
+	bool is_empty = trie_encloser(f->base, trie,
+			    (struct blob){ ASTERISK, sizeof ASTERISK }, &exact) != 0;
+	set(f, is_empty ? MATCH_EMPTY : MATCH_NONE, 0, labels);
+}
+
+/* Look up a name of digits only, whose last 1 to 3 digits are in this node. */
+static void
+find_number(struct finder *f, unsigned depth)
+{
+	enum group group = depth == 3 ? GROUP_FAR : GROUP_NEAR;
+	unsigned key = depth == 3 ? digits_behind(f, 3) :
+				    near_key(f->qname->tn, f->used, depth);
+	uint32_t data = decimal_get(f->node, group, key);
+
+	if (data != 0) {
+		set(f, MATCH_EXACT, data, f->qname->n_labels);
+	} else if (decimal_exists(f->node, depth, digits_behind(f, depth))) {
+		set(f, MATCH_EMPTY, 0, f->qname->n_labels);
+	} else {
+		find_wildcard(f, depth - 1);
+	}
+}
+
+static size_t
+labels_of(struct blob labels)
+{
+	size_t n = 0;
+
+	for (size_t at = 0; at < labels.len; at += 1 + (size_t)labels.data[at])
+		n++;
+	return n;
+}
+
+/*
+ * Look for the first delegation among the other labels.
+ * @param known the part of them that exists.
+ */
+static bool
+find_other_cut(struct finder *f, uint32_t trie, struct blob known)
+{
+	size_t labels = f->qname->n_digits;
+	struct blob name = { known.data, 0 };
+
+	while (name.len < known.len) {
+		bool is_wild = known.data[name.len] == 1 &&
+		    known.data[name.len + 1] == '*';
+		name.len += 1 + (size_t)known.data[name.len];
+		labels++;
+		const struct leaf *leaf = trie_get(f->base, trie, name);
+		if (is_wild || leaf == NULL ||
+		    !data_has_cut(f->base, leaf->data))
+			continue;
+		set(f, MATCH_CUT, leaf->data, labels);
+		return true;
+	}
+	return false;
+}
+
+/* The name does not exist, and its closest encloser has other labels than
+ * digits: find the wildcard below that. */
+static void
+find_other_wildcard(struct finder *f, uint32_t trie, struct blob encloser)
+{
+	uint8_t bytes[OWNER_MAX + 2];
+	struct blob wild = { bytes, encloser.len + 2 };
+	const struct leaf *exact = NULL;
+	size_t labels = f->qname->n_digits + labels_of(encloser);
+
+	memcpy(bytes, encloser.data, encloser.len);
+	bytes[encloser.len] = 1;
+	bytes[encloser.len + 1] = '*';
+	size_t known = trie_encloser(f->base, trie, wild, &exact);
+	if (exact != NULL)
+		set(f, MATCH_WILDCARD, exact->data, labels);
+	else
+		set(f, known == wild.len ? MATCH_EMPTY : MATCH_NONE, 0, labels);
+}
+
+/*
+ * Look up a name with other labels after its digits.
+ * @param depth how many of the digits are in this node, 0 to 2.
+ */
+static void
+find_other(struct finder *f, unsigned depth)
+{
+	size_t digits_len = 2 * (size_t)f->qname->n_digits;
+	struct blob owner = f->qname->owner;
+	struct blob rest = { owner.data + digits_len, owner.len - digits_len };
+	unsigned key = near_key(f->qname->tn, f->used, depth);
+	uint32_t trie = decimal_get(f->node, GROUP_TRIES, key);
+	uint32_t asterisk = decimal_get(f->node, GROUP_WILDCARDS, key);
+	const struct leaf *exact = NULL;
+	size_t known = trie_encloser(f->base, trie, rest, &exact);
+
+	if (f->node->cuts != 0 &&
+	    find_other_cut(f, trie, (struct blob){ rest.data, known }))
+		return;
+	if (asterisk != 0 && known == 0 && starts_with_asterisk(rest))
+		known = 2; /* the name `*` is not in the trie, but in
+			    * WILDCARDS */
+	if (known == rest.len) {
+		uint32_t data = exact != NULL ? exact->data :
+		    is_asterisk(rest)             ? asterisk :
+						0;
+		set(f, data != 0 ? MATCH_EXACT : MATCH_EMPTY, data,
+		    f->qname->n_labels);
+	} else if (known == 0) {
+		find_wildcard(f, depth);
+	} else {
+		find_other_wildcard(f, trie, (struct blob){ rest.data, known });
+	}
+}
+
+/* Look up a name among those that were written. */
+static void
+find_written(struct finder *f, const struct image_version *version)
+{
+	const struct qname *qname = f->qname;
+	bool is_other = qname->owner.len > 2 * (size_t)qname->n_digits;
+	uint32_t ref = version->root;
+
+	if (qname->owner.len == 0) {
+		set(f, version->apex != 0 ? MATCH_EXACT : MATCH_EMPTY,
+		    version->apex, 0);
+		return;
+	}
+	if (ref == 0) {
+		set(f, MATCH_NONE, 0, 0);
+		return;
+	}
+	for (;;) {
+		f->node = ref_at(f->base, ref);
+		f->path[f->used / DECIMAL_SPAN] = f->node;
+		unsigned left = qname->n_digits - f->used;
+		if (f->node->cuts != 0 &&
+		    find_cut(f, left < DECIMAL_SPAN ? left : DECIMAL_SPAN))
+			return;
+		if (left < DECIMAL_SPAN + (is_other ? 0u : 1u)) {
+			if (is_other)
+				find_other(f, left);
+			else
+				find_number(f, left);
+			return;
+		}
+		ref = decimal_get(f->node, GROUP_CHILDREN,
+		    tn_triple(qname->tn, f->used));
+		if (ref == 0) {
+			find_wildcard(f, DECIMAL_SPAN);
+			return;
+		}
+		f->used += DECIMAL_SPAN;
+	}
+}
+
+/* --- what is served */
+
+/* The digits= of the innermost pool around the first n digits of tn. */
+static struct digits_range
+find_digits(const struct image_version *version, struct tn tn, unsigned n)
+{
+	struct digits_range digits = { 0 };
+
+	for (; n > 0 && digits.max == 0; n--) {
+		if ((version->pool_lengths >> n & 1) != 0)
+			pool_digits_set(&digits,
+			    place_pool(version, tn_prefix(tn, n)));
+	}
+	return digits;
+}
+
+/* Find the records of '*' below the first n digits of node->tn.
+ * @return as inheritance_asterisk. */
+static inline struct inheritance
+serve_asterisk(const struct image_version *version,
+    const struct decimal *const *path, struct inheritance around,
+    struct image_node *node, unsigned n)
+{
+	const uint8_t *base = version_base(version);
+	const uint32_t number = prefix_number(path[(n - 1) / DECIMAL_SPAN],
+	    node->tn, n);
+	struct written written = { .number = data_at(base, number),
+		.block = data_at(base,
+		    prefix_get(path[n / DECIMAL_SPAN], GROUP_WILDCARDS,
+			node->tn, n)) };
+
+	if (number != 0)
+		written.digits = find_digits(version, node->tn, n);
+	return inheritance_asterisk(around, node, &written, n);
+}
+
+/* Bit i is set if a number or block was written at the first i digits of tn,
+ * for 0 < i < n. @param path the nodes along tn. */
+static unsigned
+find_written_above(const struct decimal *const *path, struct tn tn, unsigned n)
+{
+	unsigned found = 0;
+
+	for (unsigned used = 0; used < n; used += DECIMAL_SPAN) {
+		const struct decimal *node = *path++;
+		/* most nodes on the way have neither */
+		if ((node->count[GROUP_WILDCARDS] | node->count[GROUP_NEAR] |
+			node->count[GROUP_FAR]) == 0)
+			continue;
+		unsigned here = decimal_near_path(node, GROUP_WILDCARDS, tn,
+				    used) |
+		    decimal_near_path(node, GROUP_NEAR, tn, used);
+		if (decimal_find(node, GROUP_FAR, tn_triple(tn, used)) != NULL)
+			here |= 1u << DECIMAL_SPAN;
+		found |= here << used;
+	}
+	return found & ((1u << n) - 2);
+}
+
+/*
+ * Find the records of a prefix that exists, or of '*' below it.
+ * @param path the nodes along node->tn. @param n at least 1 digit of it.
+ * @return false if there are none.
+ */
+static bool
+serve(const struct image_version *version, const struct decimal *const *path,
+    struct image_node *node, unsigned n, bool is_asterisk)
+{
+	struct inheritance around = { 0 };
+
+	for (unsigned above = find_written_above(path, node->tn, n); above != 0;
+	     above &= above - 1)
+		around = serve_asterisk(version, path, around, node,
+		    (unsigned)__builtin_ctz(above));
+	if (is_asterisk) {
+		(void)serve_asterisk(version, path, around, node, n);
+		return node->first < node->end;
+	}
+	struct written written = {
+		.number = data_at(version_base(version),
+		    prefix_number(path[(n - 1) / DECIMAL_SPAN], node->tn, n))
+	};
+	if (written.number.template == NULL && around.first < around.end)
+		written.digits = find_digits(version, node->tn, n);
+	return inheritance_number(around, node, &written, n);
+}
+
+/* Let node show the records of a name that inherits nothing.
+ * @param data 0: none. */
+static void
+serve_alone(const struct image_version *version, struct image_node *node,
+    uint32_t data)
+{
+	node->data[0] = data_at(version_base(version), data);
+	node->first = 0;
+	node->end = data != 0;
+	node->is_derived = false;
+}
+
+void
+image_find(const struct image_version *version, const struct qname *qname,
+    struct image_match *out)
+{
+	struct finder f = {
+		.base = version_base(version), .qname = qname, .out = out
+	};
+
+	out->node.tn = qname->tn;
+	out->node.serial = version->serial;
+	find_written(&f, version);
+	/* Only digits and their '*' inherit. Are they the closest encloser? */
+	const unsigned n = out->encloser_labels < qname->n_digits ?
+	    out->encloser_labels :
+	    qname->n_digits;
+	const struct blob rest = { n > 0 ? qname->owner.data + 2 * n : NULL,
+		qname->owner.len - 2 * n };
+	if (n == 0 || out->kind == MATCH_CUT ||
+	    out->encloser_labels > n + is_asterisk(rest)) {
+		serve_alone(version, &out->node, f.data);
+	} else if (!serve(version, f.path, &out->node, n, rest.len > 0)) {
+		return;
+	} else if (!starts_with_asterisk(rest)) {
+		out->kind = rest.len == 0 ? MATCH_EXACT : MATCH_WILDCARD;
+	} else {
+		/* RFC 4592 2.2.1: '*' does not answer for names below itself */
+		out->kind = is_asterisk(rest) ? MATCH_EXACT : MATCH_NONE;
+		out->encloser_labels = (uint8_t)(n + 1);
+		if (out->kind == MATCH_NONE)
+			serve_alone(version, &out->node, 0);
+	}
+}
+
+bool
+image_find_exact(const struct image_version *version, struct blob owner,
+    struct image_node *out)
+{
+	const struct decimal *path[DECIMAL_LEVELS] = { NULL };
+	struct place place;
+
+	place_of(&place, owner);
+	const unsigned n = place.digits;
+	out->tn = place.tn;
+	out->serial = version->serial;
+	if (place.kind != PLACE_SLOT || n == 0) {
+		serve_alone(version, out, place_data(version, &place));
+		return out->first < out->end;
+	}
+	path[0] = place_node(version, place.tn, 0);
+	for (unsigned i = 1; i <= n / DECIMAL_SPAN; i++)
+		path[i] = prefix_node(version_base(version), path[i - 1],
+		    place.tn, i * DECIMAL_SPAN);
+	const unsigned siblings = prefix_digits(path[(n - 1) / DECIMAL_SPAN],
+	    place.tn, n - 1);
+	if ((siblings >> tn_digit(place.tn, n - 1) & 1) != 0)
+		return serve(version, path, out, n, place.rest.len > 0);
+	serve_alone(version, out, 0);
+	return false;
+}
+
+bool
+image_soa(const struct image_version *version, struct image_rrset *out)
+{
+	struct image_node apex UNINITIALIZED;
+
+	return image_find_exact(version, (struct blob){ .data = NULL },
+		   &apex) &&
+	    image_rrset(&apex, TYPE_SOA, out);
+}
+
+void
+image_get(const struct image_version *version, struct blob owner,
+    struct arena *arena, struct node *out)
+{
+	struct place place;
+
+	place_of(&place, owner);
+	const struct image_data data = data_at(version_base(version),
+	    place_data(version, &place));
+	*out = (struct node){ .rrsets = data_expand(data, place.tn, arena) };
+}
+
+void
+image_get_served(const struct image_version *version, struct blob owner,
+    struct arena *arena, struct node *out)
+{
+	struct image_node node UNINITIALIZED;
+
+	(void)image_find_exact(version, owner, &node);
+	image_node_read(&node, arena, out);
+}
+
+void
+image_get_answer(const struct image_version *version, struct blob owner,
+    struct arena *arena, struct node *out)
+{
+	struct qname qname = { .owner = owner,
+		.n_labels = (uint8_t)labels_of(owner) };
+	struct image_match match UNINITIALIZED;
+
+	if (owner.len > 0)
+		(void)e164_name_read(&qname.tn, owner.data, owner.len);
+	qname.n_digits = (uint8_t)tn_count(qname.tn);
+	image_find(version, &qname, &match);
+	if (match.kind == MATCH_CUT) {
+		image_get(version, owner, arena, out);
+		return;
+	}
+	match.node.is_derived |= match.kind == MATCH_WILDCARD;
+	image_node_read(&match.node, arena, out);
+}
+
+uint32_t
+image_wildcards(const struct image_version *version, struct tn tn)
+{
+	const uint8_t *base = version_base(version);
+	unsigned count = tn_count(tn);
+	uint32_t ref = version->root;
+	uint32_t out = 0;
+
+	for (unsigned used = 0; ref != 0 && used <= count;
+	     used += DECIMAL_SPAN) {
+		const struct decimal *node = ref_at(base, ref);
+		for (unsigned depth = 0;
+		     depth < DECIMAL_SPAN && used + depth <= count; depth++) {
+			unsigned key = near_key(tn, used, depth);
+			if (decimal_get(node, GROUP_WILDCARDS, key) != 0)
+				out |= 1u << (used + depth);
+		}
+		ref = used + DECIMAL_SPAN > count ?
+		    0 :
+		    decimal_get(node, GROUP_CHILDREN, tn_triple(tn, used));
+	}
+	return out;
+}
+
+bool
+image_is_delegated(const struct image_version *version, struct tn tn)
+{
+	const uint8_t *base = version_base(version);
+	unsigned count = tn_count(tn);
+	uint32_t ref = version->root;
+
+	for (unsigned used = 0; ref != 0 && used < count;
+	     used += DECIMAL_SPAN) {
+		const struct decimal *node = ref_at(base, ref);
+		for (unsigned depth = 1; node->cuts != 0 &&
+		     depth <= DECIMAL_SPAN && used + depth <= count;
+		     depth++) {
+			uint32_t data = depth == DECIMAL_SPAN ?
+			    decimal_get(node, GROUP_FAR, tn_triple(tn, used)) :
+			    decimal_get(node, GROUP_NEAR,
+				near_key(tn, used, depth));
+			if (data_has_cut(base, data))
+				return true;
+		}
+		ref = used + DECIMAL_SPAN > count ?
+		    0 :
+		    decimal_get(node, GROUP_CHILDREN, tn_triple(tn, used));
+	}
+	return false;
+}
+
+bool
+image_is_full(const struct image_version *version, struct tn prefix)
+{
+	const uint8_t *base = version_base(version);
+	unsigned depth = tn_count(prefix) % DECIMAL_SPAN;
+	unsigned used = tn_count(prefix) - depth;
+	uint32_t ref = version->root;
+
+	for (unsigned i = 0; i < used && ref != 0; i += DECIMAL_SPAN)
+		ref = decimal_get(ref_at(base, ref), GROUP_CHILDREN,
+		    tn_triple(prefix, i));
+	if (ref == 0)
+		return false;
+	const struct decimal *node = ref_at(base, ref);
+	if (depth == 0)
+		return node->count[GROUP_FAR] == GROUP_ENTRIES_MAX;
+	/* they are in NEAR: 10 in each of 100 children, or 100 in each of 10 */
+	unsigned n_each = depth == 1 ? 10 : 100;
+	unsigned first_key = depth == 1 ? 0 : 10;
+	for (unsigned i = 0; i < GROUP_ENTRIES_MAX / n_each; i++) {
+		ref = decimal_get(node, GROUP_CHILDREN,
+		    tn_triple(prefix, used) + i);
+		for (unsigned key = first_key; key < first_key + n_each;
+		     key++) {
+			if (ref == 0 ||
+			    decimal_get(ref_at(base, ref), GROUP_NEAR, key) ==
+				0)
+				return false;
+		}
+	}
+	return true;
+}

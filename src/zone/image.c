@@ -1,0 +1,309 @@
+/*
+ * Versions of the image, from image_begin to image_release. patch.c changes
+ * names. The engine thread calls this.
+ */
+#include "zone/image.h"
+
+#include "base/check.h"
+#include "zone/decimal.h"
+#include "zone/region_layout.h"
+
+#include <string.h>
+
+static struct image_version *
+version_at(struct image *image, uint32_t ref)
+{
+	return region_at(&image->region, ref);
+}
+
+/* Check the invariants that hold while no candidate is open. */
+static void
+check_versions(struct image *image)
+{
+	const struct image_version *oldest = version_at(image, image->oldest);
+	const struct image_version *current = version_at(image, image->current);
+
+	ensure(!image->region.is_open && image->candidate == 0);
+	ensure(current->self == image->current);
+	ensure(oldest->self == image->oldest && oldest->slot <= current->slot);
+	/* each number is a name, and each name has a record */
+	ensure(current->numbers <= current->names);
+	ensure(current->names <= current->records);
+}
+
+_Static_assert(IMAGE_MAX == (uint64_t)REF_UNITS_MAX * REGION_UNIT,
+    "all that references reach");
+
+enum status
+image_create(struct image **out, void *region, size_t cap)
+{
+	struct image *image = region;
+
+	require((uintptr_t)region % REGION_UNIT == 0);
+	if (cap < sizeof *image)
+		return ERR_NO_SPACE;
+	region_init(&image->region, sizeof *image, cap);
+	image->holdings = (struct holdings){ .bytes = 0 };
+	image->candidate = 0;
+	uint32_t ref = region_alloc_kept(&image->region,
+	    sizeof(struct image_version));
+	if (ref == 0 || intern_init(&image->intern, &image->region) != OK)
+		return ERR_NO_SPACE;
+	struct image_version *version = version_at(image, ref);
+	*version = (struct image_version){ .self = ref };
+	image->current = ref;
+	image->oldest = ref;
+	image->region.empty_top = image->region.top;
+	arena_init(&image->scratch);
+	*out = image;
+	return OK;
+}
+
+struct blob
+image_memory(const struct image *image)
+{
+	require(!image->region.is_open);
+	return (struct blob){ (const uint8_t *)image,
+		(size_t)image->region.top * REGION_UNIT };
+}
+
+uint32_t
+image_layout(void)
+{
+	static const uint16_t ORDER = 1; /* shows the byte order of the
+					  * machine */
+	static const size_t SIZES[] = { IMAGE_LAYOUT, sizeof(struct image),
+		sizeof(struct image_version), sizeof(struct decimal),
+		TEMPLATE_HEAD };
+	uint32_t out = *(const uint8_t *)&ORDER;
+
+	for (size_t i = 0; i < sizeof SIZES / sizeof SIZES[0]; i++)
+		out = out * 2654435761u + (uint32_t)SIZES[i];
+	return out;
+}
+
+enum status
+image_adopt(struct image **out, void *region, size_t cap, size_t len)
+{
+	struct image *image = region;
+
+	require((uintptr_t)region % REGION_UNIT == 0 && len <= cap);
+	if (len < sizeof *image || !region_adopt(&image->region, cap, len))
+		return ERR_MALFORMED;
+	arena_init(&image->scratch);
+	image_release(image, UINT64_MAX);
+	*out = image;
+	return OK;
+}
+
+void
+image_destroy(struct image *image)
+{
+	if (image != NULL)
+		arena_fini(&image->scratch);
+}
+
+const struct image_version *
+image_current(const struct image *image)
+{
+	return ref_at((const uint8_t *)image, image->current);
+}
+
+void
+image_begin(struct image *image)
+{
+	require(image->candidate == 0);
+	region_open(&image->region);
+	const struct image_version *current = image_current(image);
+	uint32_t ref = region_alloc_kept(&image->region,
+	    sizeof(struct image_version));
+	if (ref == 0)
+		return; /* region.is_full is set, and the first change reports
+			 * it */
+	struct image_version *candidate = version_at(image, ref);
+	*candidate = (struct image_version){
+		.self = ref,
+		.root = current->root,
+		.slot = current->slot,
+		.serial = current->serial,
+		.apex = current->apex,
+		.numbers = current->numbers,
+		.names = current->names,
+		.records = current->records,
+		.pool_lengths = current->pool_lengths,
+	};
+	image->candidate = ref;
+}
+
+const struct image_version *
+image_candidate(const struct image *image)
+{
+	require(image->region.is_open);
+	if (image->candidate == 0)
+		return image_current(image);
+	return ref_at((const uint8_t *)image, image->candidate);
+}
+
+const struct image_version *
+image_commit(struct image *image, uint64_t slot, uint32_t serial)
+{
+	require(image->region.is_open && !image->region.is_full);
+	struct image_version *candidate = version_at(image, image->candidate);
+	struct image_version *before = version_at(image, image->current);
+
+	require(slot >= before->slot);
+	candidate->slot = slot;
+	candidate->serial = serial;
+	region_commit(&image->region, &before->retired);
+	before->next = image->candidate;
+	image->current = image->candidate;
+	image->candidate = 0;
+	arena_reset(&image->scratch);
+	check_versions(image);
+	return candidate;
+}
+
+void
+image_abort(struct image *image)
+{
+	struct region *region = &image->region;
+
+	require(region->is_open);
+	bool is_bulk = region->is_bulk != 0;
+	if (!is_bulk) {
+		/* take back its uses of templates that others use, too */
+		struct ref_entry entry = { 0 };
+		while (ref_list_next(region, &region->log, &entry))
+			if (entry.kind == REF_DATA)
+				data_undo(image, entry.ref);
+		if (image->candidate != 0)
+			region_free(region, image->candidate,
+			    sizeof(struct image_version));
+	}
+	region_abort(region);
+	if (is_bulk) {
+		intern_reset(&image->intern, region);
+		image->holdings = (struct holdings){ .bytes = 0 };
+	}
+	image->candidate = 0;
+	arena_reset(&image->scratch);
+	check_versions(image);
+}
+
+static void
+release_list(struct image *image, struct ref_list *list)
+{
+	struct region *region = &image->region;
+	struct ref_entry entry = { 0 };
+
+	while (ref_list_next(region, list, &entry)) {
+		if (entry.kind == REF_DATA)
+			data_drop(image, entry.ref);
+		else
+			region_free(region, entry.ref,
+			    (size_t)region_class_units(entry.class) *
+				REGION_UNIT);
+	}
+	ref_list_clear(region, list);
+}
+
+void
+image_release(struct image *image, uint64_t oldest_slot_in_use)
+{
+	/* an abort needs the templates that the candidate's log names */
+	if (image->region.is_open)
+		return;
+	while (image->oldest != image->current) {
+		struct image_version *version = version_at(image,
+		    image->oldest);
+		if (version->slot >= oldest_slot_in_use)
+			break;
+		ensure(version->next != 0); /* V1: the current one stays */
+		image->oldest = version->next;
+		release_list(image, &version->retired);
+		region_free(&image->region, version->self, sizeof *version);
+	}
+}
+
+struct image_usage
+image_usage(const struct image *image)
+{
+	const struct image_version *current = image_current(image);
+	const struct region *region = &image->region;
+
+	return (struct image_usage){
+		.used = (size_t)(region->top - region->free_units) *
+		    REGION_UNIT,
+		.reserved = (size_t)region->top * REGION_UNIT,
+		.max = (size_t)region->cap * REGION_UNIT,
+		.numbers = current->numbers,
+		.names = current->names,
+		.records = current->records,
+	};
+}
+
+/* Scale a carrier's count to the memory that is really in use. The counts leave
+ * out the tree's inner nodes, which many carriers share. */
+static size_t
+part_of(const struct image *image, uint64_t bytes)
+{
+	const struct image_usage usage = image_usage(image);
+
+	if (bytes == 0 || image->holdings.bytes == 0)
+		return 0;
+	return (size_t)((double)usage.used * (double)bytes /
+	    (double)image->holdings.bytes);
+}
+
+static struct image_carrier
+describe(const struct image *image, const struct holding *holding)
+{
+	struct image_carrier out = {
+		.bytes = part_of(image,
+		    holding->bytes + holding->n_aging * HOLDING_AGING_BYTES),
+		.private_bytes = holding->private_bytes,
+	};
+
+	memcpy(out.ocn, holding->ocn, OCN_LEN);
+	return out;
+}
+
+struct image_carrier
+image_carrier(const struct image *image, const char *ocn)
+{
+	const uint8_t *base = (const uint8_t *)image;
+	uint32_t ref = holdings_find(&image->holdings, base, ocn);
+
+	return ref == 0 ? (struct image_carrier){ .bytes = 0 } :
+			  describe(image, ref_at(base, ref));
+}
+
+struct image_carrier
+image_largest_carrier(const struct image *image)
+{
+	const struct holding *holding = holdings_largest(&image->holdings,
+	    (const uint8_t *)image);
+
+	return holding == NULL ? (struct image_carrier){ .bytes = 0 } :
+				 describe(image, holding);
+}
+
+enum status
+image_count_private(struct image *image, struct blob ocn, int64_t bytes,
+    int aging)
+{
+	require(ocn.len == OCN_LEN);
+	uint32_t ref = holdings_get(&image->holdings, &image->region,
+	    (const char *)ocn.data);
+	if (ref == 0)
+		return ERR_FULL;
+	struct holding *holding = region_at(&image->region, ref);
+	/* one that was added while the image was full has not been counted */
+	if (bytes < 0 && (uint64_t)-bytes > holding->private_bytes)
+		holding->private_bytes = 0;
+	else
+		holding->private_bytes += (uint64_t)bytes;
+	if (aging > 0 || holding->n_aging > 0)
+		holding->n_aging += (uint64_t)(int64_t)aging;
+	return OK;
+}

@@ -1,0 +1,202 @@
+/*
+ * The data of a name: a template and the values for it. The engine thread makes
+ * and frees data; any thread may expand them.
+ */
+#include "zone/region_layout.h"
+
+#include "base/check.h"
+#include "model/rrset.h"
+
+#include <string.h>
+
+static void
+template_unuse(struct image *image, uint32_t ref, bool is_undone)
+{
+	struct template *template = region_at(&image->region, ref);
+
+	ensure(template->users > 0);
+	template->users--;
+	if (template->users > 0)
+		return;
+	holdings_subtract(&image->holdings, &image->region, template->holding,
+	    TEMPLATE_HEAD + template->len);
+	intern_unlink(&image->intern, &image->region, ref);
+	if (!is_undone)
+		region_free(&image->region, ref, TEMPLATE_HEAD + template->len);
+}
+
+/* Set the carrier of a new template. @return false if the region is full. */
+static bool
+template_find_holding(struct image *image, struct template *template,
+    const struct template_parts *parts)
+{
+	template->holding = parts->ocn.len == 0 ?
+	    0 :
+	    holdings_get(&image->holdings, &image->region,
+		(const char *)parts->ocn.data);
+	return parts->ocn.len == 0 || template->holding != 0;
+}
+
+/* Bytes that a carrier is charged for a name, without the template. */
+static size_t
+data_cost(const uint8_t *base, uint32_t data)
+{
+	return HOLDING_NAME_BYTES + data_len(base, data);
+}
+
+enum status
+data_create(struct image *image, uint32_t *out, struct blob rrsets,
+    struct tn tn)
+{
+	struct region *region = &image->region;
+	struct template_parts parts;
+
+	enum status status = template_split(&image->scratch, &parts, rrsets,
+	    tn);
+	if (status != OK)
+		return status;
+	uint32_t ref = intern_get(&image->intern, region, parts.body);
+	if (ref == 0)
+		return ERR_FULL;
+	struct template *template = region_at(region, ref);
+	uint32_t data = ref;
+	if (template->users == 0 &&
+	    !template_find_holding(image, template, &parts))
+		goto full;
+	if (parts.n_values > 0) {
+		data = region_alloc(region, sizeof ref + parts.values.len);
+		if (data == 0)
+			goto full;
+		uint8_t *block = region_at(region, data);
+		memcpy(block, &ref, sizeof ref);
+		memcpy(block + sizeof ref, parts.values.data, parts.values.len);
+	}
+	if (!region->is_bulk &&
+	    !ref_list_push(region, &region->log, REF_DATA, data, 0))
+		goto full;
+	if (template->users++ == 0) {
+		template->values = parts.n_values; /* a new template, which
+						   * nobody reads yet */
+		holdings_add(&image->holdings, region, template->holding,
+		    TEMPLATE_HEAD + template->len);
+	}
+	holdings_add(&image->holdings, region, template->holding,
+	    data_cost((const uint8_t *)region, data));
+	*out = data;
+	return OK;
+full:
+	if (template->users == 0)
+		intern_unlink(&image->intern, region, ref);
+	return ERR_FULL;
+}
+
+void
+data_retire(struct image *image, uint32_t data)
+{
+	struct region *region = &image->region;
+
+	if (region->is_bulk)
+		data_drop(image, data);
+	else
+		(void)ref_list_push(region, &region->retired, REF_DATA, data,
+		    0);
+}
+
+static uint32_t
+template_ref(const uint8_t *base, uint32_t data)
+{
+	uint32_t first = 0;
+
+	memcpy(&first, ref_at(base, data), sizeof first);
+	return first == 0 ? data : first;
+}
+
+size_t
+data_len(const uint8_t *base, uint32_t data)
+{
+	const uint8_t *values = NULL;
+	const struct template *template = data_template(base, data, &values);
+
+	if (values == NULL)
+		return 0;
+	const uint8_t *end = template_skip_values(values, template->values);
+	return (size_t)(end - values) + sizeof(uint32_t);
+}
+
+/* Subtract the size of a name's data from its carrier's total. */
+static void
+data_uncount(struct image *image, uint32_t data)
+{
+	const uint8_t *base = (const uint8_t *)image;
+	const uint8_t *values = NULL;
+
+	holdings_subtract(&image->holdings, &image->region,
+	    data_template(base, data, &values)->holding, data_cost(base, data));
+}
+
+void
+data_drop(struct image *image, uint32_t data)
+{
+	const uint8_t *base = (const uint8_t *)image;
+
+	require(data != 0);
+	uint32_t template = template_ref(base, data);
+	size_t len = data_len(base, data);
+
+	data_uncount(image, data);
+	if (len > 0)
+		region_free(&image->region, data, len);
+	template_unuse(image, template, false);
+}
+
+void
+data_undo(struct image *image, uint32_t data)
+{
+	data_uncount(image, data);
+	template_unuse(image, template_ref((const uint8_t *)image, data), true);
+}
+
+/* Upper bound for the length of the records in the encoding of model/rrset.h.
+ * `fixed` includes the heads that records have in DNS, which are longer. */
+static size_t
+expanded_max(const struct template *template, const uint8_t *values)
+{
+	const struct template_rrset *entry = template_rrsets(template);
+	size_t sum = values == NULL ?
+	    0 :
+	    template_values_len(values, template->values);
+
+	for (unsigned i = 0; i < template->n_rrsets; i++)
+		sum += entry[i].fixed + RRSET_HEAD_LEN;
+	return sum;
+}
+
+struct blob
+data_expand(struct image_data data, struct tn tn, struct arena *arena)
+{
+	struct template_digits digits;
+
+	if (data.template == NULL)
+		return (struct blob){ .data = NULL };
+	const struct template_rrset *entry = template_rrsets(data.template);
+	const size_t cap = expanded_max(data.template, data.values);
+	uint8_t *start = arena_alloc(arena, cap);
+	uint8_t *out = start;
+	template_digits_set(&digits, tn);
+	for (unsigned i = 0; i < data.template->n_rrsets; i++, entry++) {
+		const uint8_t *step = (const uint8_t *)entry + entry->program;
+		put_u16(out, entry->type);
+		put_u32(out + 2, entry->ttl);
+		put_u16(out + 6, entry->count);
+		out += RRSET_HEAD_LEN;
+		for (unsigned k = 0; k < entry->count; k++) {
+			uint8_t *rdata = out + RDATA_HEAD_LEN;
+			out = template_write(&step, &data.values, &digits,
+			    rdata);
+			put_u16(rdata - RDATA_HEAD_LEN,
+			    (uint16_t)(out - rdata));
+		}
+	}
+	ensure((size_t)(out - start) <= cap);
+	return (struct blob){ start, (size_t)(out - start) };
+}

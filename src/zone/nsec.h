@@ -1,0 +1,43 @@
+/*
+ * NSEC records (RFC 4034 4): each name of the chain says which types it has and
+ * which name is next. Any thread may call these functions.
+ */
+#ifndef ZONE_NSEC_H
+#define ZONE_NSEC_H
+
+#include "zone/rrsig.h"
+#include "model/rrset.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	NSEC_TYPES_MAX = NODE_TYPES_MAX + 2, /* with NSEC and RRSIG */
+	/* bytes of rdata if each type has a window of its own */
+	NSEC_RDATA_MAX = RRSIG_NAME_MAX + NSEC_TYPES_MAX * 34,
+};
+
+/* The types at a name. */
+struct nsec_types {
+	bool is_delegation;
+	size_t n;
+	uint16_t types[NSEC_TYPES_MAX]; /* ascending */
+};
+
+/* Begin with RRSIG and NSEC. @param is_delegation the name has NS and is not
+ * the apex. */
+void nsec_types_init(struct nsec_types *types, bool is_delegation);
+
+/* Add a type of the name. At a delegation only NS and DS count (RFC 4035
+ * 2.3). */
+void nsec_types_add(struct nsec_types *types, uint16_t type);
+
+/* Write the rdata. @return its length, bytes. */
+size_t nsec_write(uint8_t out[NSEC_RDATA_MAX], const struct dname *apex,
+    struct blob next, const struct nsec_types *types);
+
+/* The TTL of all NSEC records (RFC 9077 3.2). @param soa well-formed rdata. */
+uint32_t nsec_ttl(uint32_t soa_ttl, struct blob soa);
+
+#endif

@@ -1,0 +1,281 @@
+/*
+ * Changing the candidate. The nodes from the root to a name are copied, unless
+ * the candidate has done so before, and the last one gets the change. That is
+ * at most six nodes and one path of a trie, however large the zone is. The
+ * engine thread calls this.
+ */
+#include "zone/image.h"
+
+#include "base/check.h"
+#include "zone/decimal.h"
+#include "zone/trie.h"
+#include "zone/place.h"
+#include "zone/region_layout.h"
+
+/* The candidate's nodes from the root to a name. */
+struct path {
+	struct image *image;
+	struct image_version *version;
+	struct tn tn;
+	unsigned level; /* of the last node */
+	uint32_t ref[DECIMAL_LEVELS];
+};
+
+/* Let the node above refer to the node of this level, which has moved. */
+static enum status
+path_link(struct path *path, unsigned level)
+{
+	struct region *region = &path->image->region;
+
+	for (; level > 0; level--) {
+		uint32_t before = path->ref[level - 1];
+		unsigned key = tn_triple(path->tn, (level - 1) * DECIMAL_SPAN);
+		enum status status = decimal_put(region, &path->ref[level - 1],
+		    GROUP_CHILDREN, key, path->ref[level]);
+		if (status != OK)
+			return status;
+		if (path->ref[level - 1] == before)
+			return OK;
+	}
+	path->version->root = path->ref[0];
+	return OK;
+}
+
+/* Copy the nodes down to the last level for the candidate, and make those that
+ * do not exist. */
+static enum status
+path_own(struct path *path)
+{
+	struct region *region = &path->image->region;
+
+	require(path->level < DECIMAL_LEVELS);
+	for (unsigned i = 0; i <= path->level; i++) {
+		uint32_t ref = i == 0 ?
+		    path->version->root :
+		    decimal_get(region_at(region, path->ref[i - 1]),
+			GROUP_CHILDREN,
+			tn_triple(path->tn, (i - 1) * DECIMAL_SPAN));
+		path->ref[i] = ref;
+		if (ref != 0 && decimal_is_own(region, region_at(region, ref)))
+			continue;
+		path->ref[i] = ref == 0 ? decimal_create(region) :
+					  decimal_copy(region, ref);
+		if (path->ref[i] == 0)
+			return ERR_FULL;
+		enum status status = path_link(path, i);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+/* Note in all nodes of the path that the holder of the data is below them. */
+static void
+path_add_holder(struct path *path, uint32_t data)
+{
+	const char *holder = data_holder((const uint8_t *)path->image, data);
+	const uint64_t bits = holder != NULL ? holdings_bits(holder) : 0;
+
+	for (unsigned i = 0; i <= path->level; i++) {
+		struct decimal *node = region_at(&path->image->region,
+		    path->ref[i]);
+		node->holders |= bits;
+	}
+}
+
+/* Remove nodes that have become empty, but not the root. */
+static enum status
+path_prune(struct path *path)
+{
+	struct region *region = &path->image->region;
+	unsigned level = path->level;
+
+	for (; level > 0; level--) {
+		if (!decimal_is_empty(region_at(region, path->ref[level])))
+			break;
+		decimal_drop(region, path->ref[level]);
+		unsigned key = tn_triple(path->tn, (level - 1) * DECIMAL_SPAN);
+		enum status status = decimal_remove(region,
+		    &path->ref[level - 1], GROUP_CHILDREN, key);
+		if (status != OK)
+			return status;
+	}
+	return path_link(path, level);
+}
+
+static bool
+counts_as_cut(const struct image *image, const struct place *place,
+    uint32_t data)
+{
+	if (place->kind == PLACE_APEX)
+		return false;
+	if (place->rest.len > 0) {
+		/* RFC 4592 4.2: NS at `*` does not delegate */
+		struct blob label = owner_last_label(place->rest);
+		if (label.len == 1 && label.data[0] == '*')
+			return false;
+	}
+	return data_has_cut((const uint8_t *)image, data);
+}
+
+/* Set the data of a name in its own node, or remove it if data is 0. */
+static enum status
+path_set(struct path *path, const struct place *place, uint32_t data)
+{
+	struct region *region = &path->image->region;
+	uint32_t *ref = &path->ref[path->level];
+	uint32_t value = data;
+
+	if (place->kind == PLACE_LEAF) {
+		value = decimal_get(region_at(region, *ref), place->group,
+		    place->key);
+		enum status status = data != 0 ?
+		    trie_put(region, &value, place->rest, data) :
+		    trie_remove(region, &value, place->rest);
+		if (status != OK)
+			return status;
+	}
+	if (value == 0)
+		return decimal_remove(region, ref, place->group, place->key);
+	return decimal_put(region, ref, place->group, place->key, value);
+}
+
+/*
+ * Add a name to the version's counts.
+ * @param sign 1, or -1 to take it out.
+ */
+static void
+count_name(struct image *image, const struct place *place, uint32_t data,
+    int sign)
+{
+	struct image_version *version = region_at(&image->region,
+	    image->candidate);
+	const uint8_t *values = NULL;
+	uint64_t step = (uint64_t)(int64_t)sign;
+
+	if (data == 0)
+		return;
+	ensure(sign > 0 || version->names > 0);
+	version->names += step;
+	version->records += step *
+	    data_template((const uint8_t *)image, data, &values)->n_records;
+	if (tn_count(place_number(place)) > 0)
+		version->numbers += step;
+}
+
+/* Note the length of a pool's prefix, so that readers look for the pool. */
+static void
+note_pool(struct image_version *version, const struct place *place,
+    uint32_t data)
+{
+	const struct image_data pool = data_at(version_base(version), data);
+
+	if (place->digits > 0 || data == 0 || pool.template->max == 0)
+		return;
+	const struct name_class class = name_classify(place->rest);
+	if (class.kind == NAME_POOL)
+		version->pool_lengths |= 1u << tn_count(class.tn);
+}
+
+/* Replace the data of a name. 0 means no data, before or after. */
+static enum status
+replace(struct image *image, const struct place *place, uint32_t before,
+    uint32_t after)
+{
+	struct path path = { .image = image,
+		.tn = place->tn,
+		.level = place->level,
+		.version = region_at(&image->region, image->candidate) };
+
+	require(image->candidate != 0 && (before != 0 || after != 0));
+	if (place->kind == PLACE_APEX) {
+		path.version->apex = after;
+	} else {
+		enum status status = path_own(&path);
+		if (status != OK)
+			return status;
+		path_add_holder(&path, after);
+		uint32_t cuts = counts_as_cut(image, place, after) ? 1 : 0;
+		cuts -= counts_as_cut(image, place, before) ? 1 : 0;
+		uint32_t own = path.ref[path.level];
+		status = path_set(&path, place, after);
+		if (status != OK)
+			return status;
+		struct decimal *node = region_at(&image->region,
+		    path.ref[path.level]);
+		node->cuts += cuts;
+		if (decimal_is_empty(node))
+			status = path_prune(&path);
+		else if (path.ref[path.level] != own)
+			status = path_link(&path, path.level);
+		if (status != OK)
+			return status;
+	}
+	ensure(place_data(image_candidate(image), place) == after);
+	count_name(image, place, before, -1);
+	count_name(image, place, after, 1);
+	note_pool(path.version, place, after);
+	if (before != 0)
+		data_retire(image, before);
+	return image->region.is_full ? ERR_FULL : OK;
+}
+
+enum status
+image_put(struct image *image, const struct place *place, struct blob rrsets)
+{
+	const uint32_t old = place_data(image_candidate(image), place);
+	uint32_t data = 0;
+
+	enum status status = data_create(image, &data, rrsets,
+	    place_number(place));
+	return status == OK ? replace(image, place, old, data) : status;
+}
+
+enum status
+image_load(struct image *image, struct blob owner, const struct node *node)
+{
+	struct place place;
+
+	require(image->region.is_open && node->rrsets.len > 0);
+	if (image->region.is_full)
+		return ERR_FULL;
+	place_of(&place, owner);
+	if (place_data(image_candidate(image), &place) != 0)
+		return ERR_EXISTS;
+	enum status status = image_put(image, &place, node->rrsets);
+	arena_reset(&image->scratch);
+	if (status == ERR_FULL)
+		image->region.is_full = 1;
+	return status;
+}
+
+static enum status
+apply(struct image *image, const struct name_change *change)
+{
+	struct place place;
+	struct blob after;
+
+	place_of(&place, change->owner);
+	const uint32_t old = place_data(image_candidate(image), &place);
+	const struct blob before = data_expand(data_at((const uint8_t *)image,
+						   old),
+	    place.tn, &image->scratch);
+	enum status status = rrsets_patch(&image->scratch, &after, before,
+	    change->removed, change->added);
+	if (status != OK)
+		return status;
+	if (after.len > 0)
+		return image_put(image, &place, after);
+	return old != 0 ? replace(image, &place, old, 0) : OK;
+}
+
+enum status
+image_apply(struct image *image, const struct name_change *change)
+{
+	require(image->region.is_open);
+	if (image->region.is_full)
+		return ERR_FULL;
+	enum status status = apply(image, change);
+	arena_reset(&image->scratch);
+	return status;
+}

@@ -1,0 +1,141 @@
+/*
+ * Where a name stands in the tree. Its leading digits lead to a decimal node
+ * and a key there; the labels that are left lead to a leaf of a trie.
+ *
+ *	owner               digits  group, digits in the node      rest
+ *	(apex)              0       the version's apex
+ *	1.2.0.1             4       NEAR, 1 of the node at 3       -
+ *	1.2.0.1.5.6         6       FAR of the node at 3           -
+ *	1.2.0.1.*           4       WILDCARDS, 1 of the node at 3  -
+ *	1.2.0.1._tcp._sip   4       TRIES, 1 of the node at 3      _tcp._sip
+ *	_ocn.1510           0       TRIES of the first node        _ocn.1510
+ *
+ * Digits after the 15th count as other labels. Any thread may call this.
+ */
+#ifndef ZONE_PLACE_H
+#define ZONE_PLACE_H
+
+#include "base/bytes.h"
+#include "dns/tn.h"
+#include "zone/decimal.h"
+#include "zone/region_layout.h"
+#include "model/attribute.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum place_kind { PLACE_APEX, PLACE_SLOT, PLACE_LEAF };
+
+struct place {
+	enum place_kind kind;
+	struct tn tn;
+	unsigned digits;  /* in tn */
+	struct blob rest; /* the owner after its digits */
+	unsigned level;   /* of the node, which stands for 3 * level digits */
+	enum group group;
+	unsigned key;
+};
+
+/* Whether the labels begin with '*'. */
+static inline bool
+starts_with_asterisk(struct blob rest)
+{
+	return rest.len >= 2 && rest.data[0] == 1 && rest.data[1] == '*';
+}
+
+static inline bool
+is_asterisk(struct blob rest)
+{
+	return rest.len == 2 && starts_with_asterisk(rest);
+}
+
+/* Find where a name belongs, whether it exists or not. */
+void place_of(struct place *out, struct blob owner);
+
+/* The node of a level along the digits of tn, or NULL. */
+const struct decimal *place_node(const struct image_version *version,
+    struct tn tn, unsigned level);
+
+/* The data at a place; 0: none. */
+uint32_t place_data(const struct image_version *version,
+    const struct place *place);
+
+/* The data of the pool with exactly this prefix. */
+struct image_data place_pool(const struct image_version *version,
+    struct tn prefix);
+
+/* Take the digits= of a pool. *digits stays if it has none. */
+static inline void
+pool_digits_set(struct digits_range *digits, struct image_data pool)
+{
+	if (pool.template != NULL && pool.template->max != 0)
+		*digits = (struct digits_range){ pool.template->min,
+			pool.template->max };
+}
+
+/*
+ * A descent, one digit at a time. The prefix is the first n digits of tn. Its
+ * node is the one that has what is below it; NULL if there is none.
+ */
+
+/* The node of a prefix. @param above that of its parent. */
+static inline const struct decimal *
+prefix_node(const uint8_t *base, const struct decimal *above, struct tn tn,
+    unsigned n)
+{
+	if (above == NULL || n % DECIMAL_SPAN != 0)
+		return above;
+	uint32_t ref = decimal_get(above, GROUP_CHILDREN,
+	    tn_triple(tn, n - DECIMAL_SPAN));
+	return ref != 0 ? ref_at(base, ref) : NULL;
+}
+
+/* The data at a prefix; 0: none. @param above the node of its parent. */
+static inline uint32_t
+prefix_number(const struct decimal *above, struct tn tn, unsigned n)
+{
+	const unsigned depth = n % DECIMAL_SPAN;
+
+	if (above == NULL)
+		return 0;
+	if (depth == 0)
+		return decimal_get(above, GROUP_FAR,
+		    tn_triple(tn, n - DECIMAL_SPAN));
+	return decimal_get(above, GROUP_NEAR, near_key(tn, n - depth, depth));
+}
+
+/* What a prefix has in WILDCARDS or TRIES of its node; 0: nothing. */
+static inline uint32_t
+prefix_get(const struct decimal *node, enum group group, struct tn tn,
+    unsigned n)
+{
+	const unsigned depth = n % DECIMAL_SPAN;
+
+	return node == NULL || node->count[group] == 0 ?
+	    0 :
+	    decimal_get(node, group, near_key(tn, n - depth, depth));
+}
+
+/* Bit d is set if the prefix that is longer by digit d exists. */
+static inline unsigned
+prefix_digits(const struct decimal *node, struct tn tn, unsigned n)
+{
+	const unsigned depth = n % DECIMAL_SPAN;
+	const unsigned key = near_key(tn, n - depth, depth);
+
+	if (node == NULL)
+		return 0;
+	return decimal_digits(node, depth,
+	    depth == 0 ? 0 : key - (depth == 2 ? 10 : 0));
+}
+
+/* The number whose name this is, or an empty one. */
+static inline struct tn
+place_number(const struct place *place)
+{
+	return place->kind == PLACE_SLOT && place->rest.len == 0 ?
+	    place->tn :
+	    (struct tn){ 0 };
+}
+
+#endif

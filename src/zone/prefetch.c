@@ -1,0 +1,119 @@
+/*
+ * Prefetching for a batch of look-ups. In a large image each look-up waits for
+ * a chain of cache and TLB misses:
+ *
+ *	node -> reference -> node ... -> reference -> data -> template
+ *
+ * Each step is taken for the whole batch before the next one, so that the
+ * misses of different look-ups overlap. Prefetching the data of blocks gained
+ * nothing: a country has few different ones.
+ *
+ * Any thread may call this.
+ */
+#include "zone/prefetch.h"
+
+#include "zone/decimal.h"
+#include "zone/region_layout.h"
+
+enum {
+	CACHE_LINE = 64, /* bytes */
+	INNER_LINES = 5, /* head, some blocks, bitmap and ranks of children */
+	LAST_LINES = 2,  /* head and bitmap, or all of a small node */
+	DATA_LINES = 2,  /* a few values may cross a line */
+	TEMPLATE_LINES = 4, /* of a name with a route and some attributes */
+};
+
+static void
+fetch(const void *p, unsigned lines)
+{
+	for (unsigned i = 0; p != NULL && i < lines; i++)
+		__builtin_prefetch((const uint8_t *)p + i * CACHE_LINE);
+}
+
+/* The digits for which the last node of a number stands. */
+static unsigned
+last_used(struct tn tn)
+{
+	return (tn_count(tn) - 1) / DECIMAL_SPAN * DECIMAL_SPAN;
+}
+
+/* Whether the look-up is at a node, and its number lies further down. */
+static bool
+goes_on(const struct image_prefetch *p, unsigned used)
+{
+	return p->at != NULL && used + DECIMAL_SPAN < tn_count(p->number);
+}
+
+/* Go one level down, from the nodes that stand for `used` digits.
+ * @return false: no look-up went further. */
+static bool
+descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
+    unsigned used)
+{
+	struct image_prefetch *const end = batch + n;
+	struct image_prefetch *p;
+	bool has_moved = false;
+
+	for (p = batch; p < end; p++) {
+		if (!goes_on(p, used))
+			continue;
+		p->at = decimal_find(p->at, GROUP_CHILDREN,
+		    tn_triple(p->number, used));
+		fetch(p->at, 1);
+	}
+	for (p = batch; p < end; p++) {
+		if (!goes_on(p, used))
+			continue;
+		p->at = ref_at(base, *(const uint32_t *)p->at);
+		if (goes_on(p, used + DECIMAL_SPAN))
+			fetch(p->at, INNER_LINES);
+		else
+			fetch(p->at, LAST_LINES);
+		has_moved = true;
+	}
+	return has_moved;
+}
+
+/* Where the reference to a number's data stands in its last node, or NULL. */
+static const uint32_t *
+find_data(const struct decimal *node, struct tn tn)
+{
+	unsigned used = last_used(tn);
+	unsigned left = tn_count(tn) - used;
+
+	if (left == DECIMAL_SPAN)
+		return decimal_find(node, GROUP_FAR, tn_triple(tn, used));
+	return decimal_find(node, GROUP_NEAR, near_key(tn, used, left));
+}
+
+void
+image_prefetch(const struct image_version *version,
+    struct image_prefetch *batch, size_t n)
+{
+	const uint8_t *base = version_base(version);
+	const void *root = version->root != 0 ? ref_at(base, version->root) :
+						NULL;
+	struct image_prefetch *const end = batch + n;
+	struct image_prefetch *p;
+
+	for (p = batch; p < end; p++)
+		p->at = tn_count(p->number) > 0 ? root : NULL;
+	for (unsigned used = 0; descend(base, batch, n, used);)
+		used += DECIMAL_SPAN;
+	for (p = batch; p < end; p++) {
+		if (p->at != NULL)
+			p->at = find_data(p->at, p->number);
+		fetch(p->at, 1);
+	}
+	for (p = batch; p < end; p++) {
+		if (p->at != NULL)
+			p->at = ref_at(base, *(const uint32_t *)p->at);
+		fetch(p->at, DATA_LINES);
+	}
+	for (p = batch; p < end; p++) {
+		const uint32_t *template = p->at; /* 0: the data are one */
+		if (template != NULL)
+			fetch(*template != 0 ? ref_at(base, *template) : p->at,
+			    TEMPLATE_LINES);
+	}
+}

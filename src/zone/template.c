@@ -1,0 +1,702 @@
+/*
+ * Splitting records into templates and values, and putting them together again,
+ * byte for byte. The engine thread splits; any thread may write.
+ */
+#include "zone/template.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/inherit.h"
+#include "model/attribute.h"
+#include "model/rrset.h"
+#include "model/scope.h"
+
+#include <string.h>
+
+enum {
+	STEP_END = 0,
+	STEP_BYTES = 1,
+	STEP_LONG = 2,
+	STEP_DIGITS = 3,
+	STEP_STRING = 4,
+	STEP_VALUE = 5,
+	DIGITS_MIN = 7,     /* fewer digits in common may be chance */
+	NUMBER_MIN = 4,     /* do not look for shorter numbers */
+	ATTRIBUTE_MAX = 32, /* bytes before '=' */
+	VALUE_NARROW = 128, /* in a value's first byte: six bits for each
+			     * character */
+	VALUE_LONG = 255,   /* in a value's first byte: two bytes of length
+			     * follow */
+	NARROW_BITS = 6,    /* for each character in this range: */
+	NARROW_FIRST = ' ',
+	NARROW_LAST = '_',
+};
+
+_Static_assert(NARROW_LAST - NARROW_FIRST + 1 == 1 << NARROW_BITS, "range");
+
+/* Attributes whose values many numbers share: part of the template. */
+static const char *const SHARED_ATTRIBUTES[] = { "ocn", "lrn", "status", "pool",
+	"location" };
+
+/* Types without text: hardly two numbers have the same rdata. */
+static const uint16_t OPAQUE_TYPES[] = { TYPE_A, TYPE_AAAA, TYPE_LOC, TYPE_CERT,
+	TYPE_DS, TYPE_SSHFP, TYPE_DNSKEY, TYPE_TLSA, TYPE_OPENPGPKEY };
+
+struct splitter {
+	struct writer body;
+	struct writer values;
+	uint32_t n_values;
+	struct template_digits digits;
+	unsigned n_digits; /* 0: use no values */
+	struct template head;
+	struct template_rrset entry;
+	size_t key_at; /* where the next key goes in the body */
+	struct blob ocn;
+};
+
+void
+template_digits_set(struct template_digits *digits, struct tn tn)
+{
+	uint64_t rest = tn.packed << 4;
+
+	memset(digits, 0, sizeof *digits);
+	for (unsigned i = 0; i < tn_count(tn); i++) {
+		digits->text[i] = (uint8_t)('0' + (rest >> 60));
+		rest <<= 4;
+	}
+}
+
+static bool
+is_opaque(uint16_t type)
+{
+	for (size_t i = 0; i < sizeof OPAQUE_TYPES / sizeof *OPAQUE_TYPES; i++)
+		if (OPAQUE_TYPES[i] == type)
+			return true;
+	return false;
+}
+
+static bool
+is_shared(const uint8_t *name, size_t len)
+{
+	size_t n = sizeof SHARED_ATTRIBUTES / sizeof *SHARED_ATTRIBUTES;
+
+	for (size_t i = 0; i < n; i++)
+		if (strlen(SHARED_ATTRIBUTES[i]) == len &&
+		    memcmp(SHARED_ATTRIBUTES[i], name, len) == 0)
+			return true;
+	return false;
+}
+
+static void
+put_bytes(struct splitter *s, const uint8_t *data, size_t len)
+{
+	require(len <= UINT16_MAX); /* STEP_LONG has two bytes for it */
+	if (len == 0)
+		return;
+	if (len < 256) {
+		write_u8(&s->body, STEP_BYTES);
+		write_u8(&s->body, (uint8_t)len);
+	} else {
+		uint16_t native = (uint16_t)len;
+		write_u8(&s->body, STEP_LONG);
+		write_bytes(&s->body, &native, sizeof native);
+	}
+	write_bytes(&s->body, data, len);
+	s->entry.fixed += (uint32_t)len;
+}
+
+static bool
+is_narrow(const uint8_t *data, size_t len)
+{
+	if (len >= VALUE_LONG - VALUE_NARROW)
+		return false;
+	for (size_t i = 0; i < len; i++)
+		if (data[i] < NARROW_FIRST || data[i] > NARROW_LAST)
+			return false;
+	return true;
+}
+
+static void
+put_narrow(struct writer *w, const uint8_t *data, size_t len)
+{
+	uint32_t bits = 0;
+	unsigned n = 0; /* bits that are not written yet */
+
+	require(VALUE_NARROW + len < VALUE_LONG);
+	for (size_t i = 0; i < len; i++) {
+		bits = bits << NARROW_BITS | (uint32_t)(data[i] - NARROW_FIRST);
+		n += NARROW_BITS;
+		if (n >= 8) {
+			n -= 8;
+			write_u8(w, (uint8_t)(bits >> n));
+		}
+	}
+	if (n > 0)
+		write_u8(w, (uint8_t)(bits << (8 - n)));
+}
+
+static void
+put_value(struct splitter *s, const uint8_t *data, size_t len)
+{
+	require(s->n_digits > 0); /* only numbers have values */
+	require(len <= UINT16_MAX);
+	if (is_narrow(data, len)) {
+		write_u8(&s->values, (uint8_t)(VALUE_NARROW + len));
+		put_narrow(&s->values, data, len);
+	} else if (len < VALUE_NARROW) {
+		write_u8(&s->values, (uint8_t)len);
+		write_bytes(&s->values, data, len);
+	} else {
+		uint16_t native = (uint16_t)len;
+		write_u8(&s->values, VALUE_LONG);
+		write_bytes(&s->values, &native, sizeof native);
+		write_bytes(&s->values, data, len);
+	}
+	s->n_values++;
+	s->entry.values++;
+}
+
+/* How many digits before `end` are also the last ones of the number. */
+static size_t
+common_digits(const struct splitter *s, const uint8_t *data, size_t end)
+{
+	size_t n = 0;
+
+	while (n < s->n_digits && n < end &&
+	    data[end - 1 - n] == s->digits.text[s->n_digits - 1 - n])
+		n++;
+	return n;
+}
+
+static bool
+is_digit(uint8_t c)
+{
+	return c >= '0' && c <= '9';
+}
+
+/* Add rdata in which the number may occur. */
+static void
+put_text(struct splitter *s, struct blob rdata)
+{
+	size_t done = 0;
+	size_t min = s->n_digits < DIGITS_MIN ? s->n_digits : DIGITS_MIN;
+
+	for (size_t i = 0; s->n_digits >= NUMBER_MIN && i < rdata.len; i++) {
+		if (!is_digit(rdata.data[i]) ||
+		    (i + 1 < rdata.len && is_digit(rdata.data[i + 1])))
+			continue; /* a run of digits does not end here */
+		size_t n = common_digits(s, rdata.data + done, i + 1 - done);
+		if (n < min)
+			continue;
+		put_bytes(s, rdata.data + done, i + 1 - n - done);
+		write_u8(&s->body, STEP_DIGITS);
+		write_u8(&s->body, (uint8_t)(s->n_digits - n));
+		write_u8(&s->body, (uint8_t)n);
+		s->entry.fixed += (uint32_t)n;
+		s->entry.digits = 1;
+		done = i + 1;
+	}
+	put_bytes(s, rdata.data + done, rdata.len - done);
+}
+
+/* Bytes of `attribute=` in a TXT record whose value is not shared; else 0. */
+static size_t
+attribute_len(struct blob rdata)
+{
+	if (rdata.len < 3 || rdata.data[0] != rdata.len - 1)
+		return 0;
+	size_t space = rdata.len - 1 < ATTRIBUTE_MAX + 1 ? rdata.len - 1 :
+							  ATTRIBUTE_MAX + 1;
+	const uint8_t *name = rdata.data + 1;
+	const uint8_t *equals = memchr(name, '=', space);
+	if (equals == NULL || is_shared(name, (size_t)(equals - name)))
+		return 0;
+	return (size_t)(equals - name) + 1;
+}
+
+/* Note the attributes that decide what a name inherits and passes on. */
+static void
+note_attribute(struct splitter *s, struct blob rdata)
+{
+	struct attribute attribute;
+	struct digits_range digits;
+
+	if (!attribute_read(&attribute, rdata))
+		return;
+	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value)) {
+		s->ocn = attribute.value;
+		memcpy(&s->head.holder, s->ocn.data, OCN_LEN);
+	} else if (attribute.id == ATTRIBUTE_OCN ||
+	    attribute.id == ATTRIBUTE_AGING_UNTIL) {
+		if (s->head.holder == 0)
+			s->head.holder = TEMPLATE_NOBODY;
+	} else if (attribute.id == ATTRIBUTE_ROUTE) {
+		s->head.flags |= TEMPLATE_OWN_ROUTE;
+	} else if (attribute.id == ATTRIBUTE_DIGITS &&
+	    pool_digits_read(&digits, attribute.value)) {
+		s->head.min = (uint8_t)digits.min;
+		s->head.max = (uint8_t)digits.max;
+	}
+}
+
+static void
+put_key(struct splitter *s, uint16_t type, struct blob rdata)
+{
+	const uint64_t subject = inherit_subject(type, rdata);
+	struct template_key key = { .rank = 0 };
+
+	memcpy(key.subject, &subject, sizeof subject);
+	if (type == TYPE_NAPTR && rdata.len >= sizeof key.rank)
+		key.rank = get_u32(rdata.data);
+	if (subject == INHERIT_CALLS)
+		s->head.flags |= TEMPLATE_HAS_CALLS;
+	memcpy(s->body.start + s->key_at, &key, sizeof key);
+	s->key_at += sizeof key;
+}
+
+static void
+put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
+{
+	size_t attribute = type == TYPE_TXT ? attribute_len(rdata) : 0;
+
+	if (type == TYPE_TXT)
+		note_attribute(s, rdata);
+	if (template_has_keys(type))
+		put_key(s, type, rdata);
+	s->entry.fixed += TEMPLATE_RECORD_HEAD;
+	if (s->n_digits == 0) {
+		put_bytes(s, rdata.data, rdata.len);
+	} else if (attribute != 0) {
+		ensure(attribute <= UINT8_MAX && attribute < rdata.len);
+		write_u8(&s->body, STEP_STRING);
+		write_u8(&s->body, (uint8_t)attribute);
+		write_bytes(&s->body, rdata.data + 1, attribute);
+		s->entry.fixed += (uint32_t)attribute + 1;
+		put_value(s, rdata.data + 1 + attribute,
+		    rdata.len - 1 - attribute);
+	} else if (is_opaque(type)) {
+		write_u8(&s->body, STEP_VALUE);
+		put_value(s, rdata.data, rdata.len);
+	} else {
+		put_text(s, rdata);
+	}
+	write_u8(&s->body, STEP_END);
+}
+
+/* Count types, records and keys. */
+static enum status
+count(struct blob rrsets, struct template *head, size_t *n_keys)
+{
+	struct rrset rrset;
+
+	while (rrset_next(&rrsets, &rrset)) {
+		if (rrset.count == 0 || rrset.count > RRSET_RECORDS_MAX ||
+		    head->n_rrsets == NODE_TYPES_MAX)
+			return ERR_MALFORMED;
+		head->n_rrsets++;
+		head->n_records = (uint16_t)(head->n_records + rrset.count);
+		if (template_has_keys(rrset.type))
+			*n_keys += rrset.count;
+		if (rrset.type == TYPE_NS || rrset.type == TYPE_DNAME)
+			head->flags |= TEMPLATE_HAS_CUT;
+		if (rrset.type == TYPE_CNAME)
+			head->flags |= TEMPLATE_IS_ALIAS;
+	}
+	return rrsets.len == 0 ? OK : ERR_MALFORMED;
+}
+
+/* Write the entry of an RRset, and its keys and program. */
+static void
+put_rrset(struct splitter *s, struct rrset rrset, size_t entry_at)
+{
+	struct blob rdata;
+
+	s->entry = (struct template_rrset){
+		.type = rrset.type,
+		.count = rrset.count,
+		.ttl = rrset.ttl,
+		.keys = (uint32_t)(s->key_at - entry_at),
+		.program = (uint32_t)(writer_len(&s->body) - entry_at),
+		.before = s->n_values,
+	};
+	while (rrset_next_rdata(&rrset.rdatas, &rdata))
+		put_rdata(s, rrset.type, rdata);
+	memcpy(s->body.start + entry_at, &s->entry, sizeof s->entry);
+}
+
+enum status
+template_split(struct arena *arena, struct template_parts *out,
+    struct blob rrsets, struct tn tn)
+{
+	struct splitter s = { .n_digits = tn_count(tn) };
+	size_t entry_at = sizeof s.head - TEMPLATE_HEAD;
+	size_t n_keys = 0;
+	struct rrset rrset;
+
+	enum status status = count(rrsets, &s.head, &n_keys);
+	if (status != OK)
+		return status;
+	s.key_at = entry_at + s.head.n_rrsets * sizeof s.entry;
+	const size_t tables = s.key_at + n_keys * sizeof(struct template_key);
+	/* no record grows by this factor */
+	const size_t cap = 3 * rrsets.len;
+	s.body = writer_make(arena_alloc(arena, tables + cap), tables + cap);
+	s.values = writer_make(arena_alloc(arena, cap), cap);
+	template_digits_set(&s.digits, tn);
+	(void)writer_advance(&s.body, tables);
+	for (; rrset_next(&rrsets, &rrset); entry_at += sizeof s.entry)
+		put_rrset(&s, rrset, entry_at);
+	ensure(s.key_at == tables && !s.body.bad && !s.values.bad);
+	memcpy(s.body.start, (const uint8_t *)&s.head + TEMPLATE_HEAD,
+	    sizeof s.head - TEMPLATE_HEAD);
+	out->body = (struct blob){ s.body.start, writer_len(&s.body) };
+	out->values = (struct blob){ s.values.start, writer_len(&s.values) };
+	out->n_values = s.n_values;
+	out->ocn = s.ocn;
+	return OK;
+}
+
+/* A value in the data of a name. */
+struct value {
+	const uint8_t *bytes;
+	size_t kept; /* bytes here */
+	size_t len;  /* bytes in an answer */
+	bool is_narrow;
+};
+
+static inline struct value
+value_at(const uint8_t *p)
+{
+	uint16_t len = p[0];
+
+	if (len < VALUE_NARROW)
+		return (struct value){ p + 1, len, len, false };
+	if (len < VALUE_LONG) {
+		len -= VALUE_NARROW;
+		return (struct value){ p + 1, (len * NARROW_BITS + 7u) / 8, len,
+			true };
+	}
+	memcpy(&len, p + 1, sizeof len);
+	return (struct value){ p + 3, len, len, false };
+}
+
+const uint8_t *
+template_skip_values(const uint8_t *values, size_t n)
+{
+	for (; n > 0; n--) {
+		const struct value value = value_at(values);
+		values = value.bytes + value.kept;
+	}
+	return values;
+}
+
+size_t
+template_values_len(const uint8_t *values, size_t n)
+{
+	size_t sum = 0;
+
+	for (; n > 0; n--) {
+		const struct value value = value_at(values);
+		sum += value.len;
+		values = value.bytes + value.kept;
+	}
+	return sum;
+}
+
+/* Copy a short piece. memcpy would be a call. */
+static inline uint8_t *
+copy(uint8_t *out, const uint8_t *data, size_t len)
+{
+	if (len > 64) {
+		memcpy(out, data, len);
+	} else if (len >= 16) {
+		for (size_t i = 0; i + 16 <= len; i += 16)
+			memcpy(out + i, data + i, 16);
+		memcpy(out + len - 16, data + len - 16, 16);
+	} else if (len >= 8) {
+		memcpy(out, data, 8);
+		memcpy(out + len - 8, data + len - 8, 8);
+	} else if (len >= 4) {
+		memcpy(out, data, 4);
+		memcpy(out + len - 4, data + len - 4, 4);
+	} else {
+		for (size_t i = 0; i < len; i++)
+			out[i] = data[i];
+	}
+	return out + len;
+}
+
+static uint8_t *
+widen(uint8_t *out, const uint8_t *bytes, size_t len)
+{
+	uint32_t bits = 0;
+	unsigned n = 0; /* bits that are not used yet */
+
+	for (size_t i = 0; i < len; i++) {
+		if (n < NARROW_BITS) {
+			bits = bits << 8 | *bytes++;
+			n += 8;
+		}
+		n -= NARROW_BITS;
+		*out++ = (uint8_t)(NARROW_FIRST +
+		    (bits >> n & ((1u << NARROW_BITS) - 1)));
+	}
+	return out;
+}
+
+static inline uint8_t *
+copy_value(uint8_t *out, const uint8_t **values)
+{
+	const struct value value = value_at(*values);
+
+	*values = value.bytes + value.kept;
+	return value.is_narrow ? widen(out, value.bytes, value.len) :
+				 copy(out, value.bytes, value.len);
+}
+
+uint8_t *
+template_write(const uint8_t **step, const uint8_t **values,
+    const struct template_digits *digits, uint8_t *out)
+{
+	const uint8_t *p = *step;
+
+	for (;;) {
+		uint8_t kind = *p++;
+		if (kind == STEP_BYTES) {
+			out = copy(out, p + 1, p[0]);
+			p += 1 + p[0];
+		} else if (kind == STEP_DIGITS) {
+			out = copy(out, digits->text + p[0], p[1]);
+			p += 2;
+		} else if (kind == STEP_STRING) {
+			uint8_t *start = out;
+			out = copy(out + 1, p + 1, p[0]);
+			out = copy_value(out, values);
+			start[0] = (uint8_t)(out - start - 1);
+			p += 1 + p[0];
+		} else if (kind == STEP_VALUE) {
+			out = copy_value(out, values);
+		} else if (kind == STEP_LONG) {
+			uint16_t n = 0;
+			memcpy(&n, p, sizeof n);
+			out = copy(out, p + sizeof n, n);
+			p += sizeof n + n;
+		} else {
+			break;
+		}
+	}
+	*step = p;
+	return out;
+}
+
+size_t
+template_skip(const uint8_t **step, const uint8_t **values)
+{
+	const uint8_t *p = *step;
+	size_t len = 0;
+
+	for (uint8_t kind = *p++; kind != STEP_END; kind = *p++) {
+		if (kind == STEP_DIGITS) {
+			len += p[1];
+			p += 2;
+		} else if (kind == STEP_LONG) {
+			uint16_t n = 0;
+			memcpy(&n, p, sizeof n);
+			len += n;
+			p += sizeof n + n;
+		} else if (kind == STEP_BYTES || kind == STEP_STRING) {
+			len += p[0] + (kind == STEP_STRING ? 1u : 0u);
+			p += 1 + p[0];
+		}
+		if (kind == STEP_STRING || kind == STEP_VALUE) {
+			const struct value value = value_at(*values);
+			len += value.len;
+			*values = value.bytes + value.kept;
+		}
+	}
+	*step = p;
+	return len;
+}
+
+/*
+ * The hash table of template.h. node_data.c counts the users of templates. The
+ * engine thread calls this.
+ */
+
+static uint32_t
+hash_bytes(struct blob body)
+{
+	uint64_t h = body.len * 0x9e3779b97f4a7c15u;
+	size_t i = 0;
+
+	for (; i + 8 <= body.len; i += 8) {
+		uint64_t word = 0;
+		memcpy(&word, body.data + i, 8);
+		h = (h ^ word) * 0x9fb21c651e98df25u;
+		h ^= h >> 29;
+	}
+	uint64_t last = 0;
+	if (i < body.len)
+		memcpy(&last, body.data + i, body.len - i);
+	h ^= last;
+	h ^= h >> 32;
+	h *= 0xd6e8feb86659fd93u;
+	return (uint32_t)(h ^ h >> 32);
+}
+
+/* The largest power of two that is not above v. */
+static uint32_t
+power_below(uint32_t v)
+{
+	return 1u << (31 - __builtin_clz(v));
+}
+
+static uint32_t
+segment_of(uint32_t bucket, uint32_t *first)
+{
+	if (bucket < INTERN_FIRST) {
+		*first = 0;
+		return 0;
+	}
+	*first = power_below(bucket);
+	return (uint32_t)__builtin_ctz(*first) - 7;
+}
+
+static uint32_t *
+bucket_at(const struct intern *intern, struct region *region, uint32_t bucket)
+{
+	uint32_t first = 0;
+	uint32_t segment = segment_of(bucket, &first);
+	uint32_t *buckets = region_at(region, intern->segment[segment]);
+
+	require(intern->segment[segment] != 0);
+	return buckets + (bucket - first);
+}
+
+static uint32_t
+bucket_of(const struct intern *intern, uint32_t hash)
+{
+	uint32_t half = power_below(intern->buckets);
+	uint32_t bucket = hash & (2 * half - 1);
+
+	ensure(half <= intern->buckets);
+	return bucket < intern->buckets ? bucket : hash & (half - 1);
+}
+
+enum status
+intern_init(struct intern *intern, struct region *region)
+{
+	memset(intern, 0, sizeof *intern);
+	size_t bytes = INTERN_FIRST * sizeof(uint32_t);
+	intern->segment[0] = region_alloc_kept(region, bytes);
+	if (intern->segment[0] == 0)
+		return ERR_FULL;
+	intern_reset(intern, region);
+	return OK;
+}
+
+void
+intern_reset(struct intern *intern, struct region *region)
+{
+	uint32_t first = intern->segment[0];
+
+	*intern = (struct intern){ .buckets = INTERN_FIRST };
+	intern->segment[0] = first;
+	memset(region_at(region, first), 0, INTERN_FIRST * sizeof(uint32_t));
+}
+
+/* Add a bucket, and move its share of an older bucket into it. */
+static void
+grow(struct intern *intern, struct region *region)
+{
+	uint32_t bucket = intern->buckets;
+	uint32_t first = 0;
+	uint32_t segment = segment_of(bucket, &first);
+
+	if (segment >= INTERN_SEGMENTS)
+		return;
+	if (bucket == first && intern->segment[segment] == 0) {
+		uint32_t ref = region_alloc_kept(region,
+		    (size_t)first * sizeof(uint32_t));
+		if (ref == 0)
+			return; /* the table still works with fewer buckets */
+		intern->segment[segment] = ref;
+	}
+	uint32_t *to = bucket_at(intern, region, bucket);
+	uint32_t *from = bucket_at(intern, region, bucket - first);
+	uint32_t ref = *from;
+	intern->buckets++;
+	*from = 0;
+	*to = 0;
+	while (ref != 0) {
+		struct template *template = region_at(region, ref);
+		uint32_t next = template->next;
+		uint32_t *head = (template->hash & first) != 0 ? to : from;
+		template->next = *head;
+		*head = ref;
+		ref = next;
+	}
+}
+
+uint32_t
+intern_get(struct intern *intern, struct region *region, struct blob body)
+{
+	uint32_t hash = hash_bytes(body);
+	uint32_t *head = bucket_at(intern, region, bucket_of(intern, hash));
+
+	for (uint32_t ref = *head; ref != 0;) {
+		const struct template *template = region_at(region, ref);
+		if (template->hash == hash && template->len == body.len &&
+		    memcmp((const uint8_t *)template + TEMPLATE_HEAD, body.data,
+			body.len) == 0)
+			return ref;
+		ref = template->next;
+	}
+	uint32_t made = region_alloc(region, TEMPLATE_HEAD + body.len);
+	if (made == 0)
+		return 0;
+	struct template *template = region_at(region, made);
+	template->zero = 0;
+	template->users = 0;
+	template->next = *head;
+	template->hash = hash;
+	template->len = (uint32_t)body.len;
+	template->values = 0;
+	memcpy((uint8_t *)template + TEMPLATE_HEAD, body.data, body.len);
+	*head = made;
+	intern->templates++;
+	if (intern->templates > intern->buckets)
+		grow(intern, region);
+	return made;
+}
+
+void
+intern_unlink(struct intern *intern, struct region *region, uint32_t ref)
+{
+	const struct template *template = region_at(region, ref);
+
+	require(template->users == 0);
+	uint32_t *link = bucket_at(intern, region,
+	    bucket_of(intern, template->hash));
+
+	while (*link != ref) {
+		ensure(*link != 0);
+		struct template *other = region_at(region, *link);
+		link = &other->next;
+	}
+	*link = template->next;
+	ensure(intern->templates > 0);
+	intern->templates--;
+}
+
+uint32_t
+intern_bucket(const struct intern *intern, const struct region *region,
+    uint32_t i)
+{
+	uint32_t first = 0;
+	uint32_t segment = segment_of(i, &first);
+	const uint8_t *base = (const uint8_t *)region;
+	const uint32_t *buckets = ref_at(base, intern->segment[segment]);
+
+	return buckets[i - first];
+}

@@ -1,0 +1,234 @@
+/*
+ * Templates: what the records of many names have in common. Numbers of one
+ * carrier differ only in the number itself and in a few values. The rest is
+ * kept once (template.h), and each name has a reference to it and its own values.
+ *
+ *	template                         data of a name
+ *	0  4  0: this is a template      0  4  reference to its template
+ *	4  4  users                      4     its values
+ *	8  4  next in the hash chain
+ *	12 4  hash of the body           A name without values refers to the
+ *	16 4  length of the body         template itself.
+ *	20 4  values that it needs
+ *	24 4  the carrier in its ocn= (holdings.h); 0: nobody's
+ *	28    body:
+ *	      0  2 RRsets, 2 records, 2 flags, 2 digits=, 4 holder
+ *	      12 struct template_rrset of each, ascending types
+ *	         struct template_key of each TXT and NAPTR record
+ *	         programs: steps that write the rdata of each record
+ *
+ *	step  0                end of the record
+ *	      1 n bytes        n bytes as they are
+ *	      2 nn bytes       the same, two bytes of length (native order)
+ *	      3 skip n         n digits of the name's number, from digit skip
+ *	      4 n bytes        a character-string: these bytes, then a value
+ *	      5                a value
+ *
+ *	value n bytes          0 <= n < 128
+ *	      128+n bits       0 <= n < 127: six bits for each of n characters
+ *	                       from space to '_', highest first: callers' names
+ *	                       are in capitals
+ *	      255 nn bytes     two bytes of length (native order)
+ *
+ * These are values, and not part of the template:
+ *
+ * - the number itself: a run of digits that ends in the last seven or more
+ *   digits of the number, or in all of a number of four to six;
+ * - the value in a TXT record `attribute=value`, unless many numbers share it
+ *   (ocn, lrn, status, pool, location);
+ * - the rdata of types without text: addresses, positions, keys, certificates,
+ *   digests.
+ *
+ * Names that are no numbers have no values.
+ *
+ * The engine thread makes templates; any thread may read them.
+ */
+#ifndef ZONE_TEMPLATE_H
+#define ZONE_TEMPLATE_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/status.h"
+#include "dns/rdata.h"
+#include "dns/tn.h"
+#include "zone/region.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+enum {
+	TEMPLATE_HEAD = 28,        /* bytes before the body */
+	TEMPLATE_RECORD_HEAD = 12, /* compressed owner to RDLENGTH in an
+				    * answer */
+};
+
+/* Flags. */
+enum {
+	TEMPLATE_HAS_CUT = 0x01,   /* it has NS or DNAME */
+	TEMPLATE_IS_ALIAS = 0x02,  /* it has a CNAME */
+	TEMPLATE_HAS_CALLS = 0x04, /* it has a record on INHERIT_CALLS */
+	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
+};
+
+enum { TEMPLATE_NOBODY = 1 }; /* the holder of a name that rests */
+
+struct template
+{
+	uint32_t zero;
+	uint32_t users;
+	uint32_t next;
+	uint32_t hash;
+	uint32_t len;    /* bytes of the body */
+	uint32_t values; /* that it needs, for all RRsets */
+	uint32_t holding;
+	uint16_t n_rrsets;
+	uint16_t n_records;
+	uint16_t flags;
+	uint8_t min; /* of its digits=; 0: it has none */
+	uint8_t max;
+	/* the characters of its ocn=, or TEMPLATE_NOBODY; 0: it does not say */
+	uint32_t holder;
+};
+
+struct template_rrset {
+	uint16_t type;
+	uint16_t count;
+	uint32_t ttl;
+	uint32_t keys;    /* bytes from this entry to its first key */
+	uint32_t program; /* bytes from this entry to its first step */
+	uint32_t fixed;   /* bytes in an answer, without the values */
+	uint32_t before;  /* values of the RRsets before this one */
+	uint16_t values;  /* of this RRset */
+	uint16_t digits;  /* 1 if the name's number is part of it */
+};
+
+/* What decides whether one record overrides another (emit.c). */
+struct template_key {
+	uint8_t subject[8]; /* inherit_subject, in native order */
+	uint32_t rank;      /* of a NAPTR: order and preference */
+};
+
+_Static_assert(sizeof(struct template) == TEMPLATE_HEAD + 12, "layout");
+_Static_assert(sizeof(struct template_rrset) == 28, "layout");
+
+/* The body of a template, and a name's values for it. */
+struct template_parts {
+	struct blob body;
+	struct blob values;
+	uint32_t n_values;
+	struct blob ocn; /* value of ocn=, in the records; empty if none */
+};
+
+/*
+ * Split records into a template and values.
+ * @param tn the number whose name it is; empty: use no values.
+ * @return OK; ERR_MALFORMED if rrsets is not in the shared encoding.
+ */
+MUST_CHECK enum status template_split(struct arena *arena,
+    struct template_parts *out, struct blob rrsets, struct tn tn);
+
+/* The entries of the RRsets. */
+static inline const struct template_rrset *
+template_rrsets(const struct template *template)
+{
+	return (const struct template_rrset *)(const void *)(template + 1);
+}
+
+/* Whether records of a type have keys. Other types are one subject each. */
+static inline bool
+template_has_keys(uint16_t type)
+{
+	return type == TYPE_TXT || type == TYPE_NAPTR;
+}
+
+/* The keys of an RRset, in the order of its records. */
+static inline const struct template_key *
+template_keys(const struct template_rrset *entry)
+{
+	return (const void *)((const uint8_t *)entry + entry->keys);
+}
+
+static inline uint64_t
+template_subject(const struct template_key *key)
+{
+	uint64_t subject;
+
+	memcpy(&subject, key->subject, sizeof subject);
+	return subject;
+}
+
+/* Skip n values. */
+const uint8_t *template_skip_values(const uint8_t *values, size_t n);
+
+/* The bytes that n values take in an answer. */
+size_t template_values_len(const uint8_t *values, size_t n);
+
+/* The ASCII digits of a number, then zeros, for template_write. */
+struct template_digits {
+	uint8_t text[16];
+};
+void template_digits_set(struct template_digits *digits, struct tn tn);
+
+/*
+ * Write the rdata of one record.
+ * @param step, values in: where the record begins; out: where the next one
+ * does.
+ * @param out space for template_rrset.fixed and the values.
+ * @return the end of what was written.
+ */
+uint8_t *template_write(const uint8_t **step, const uint8_t **values,
+    const struct template_digits *digits, uint8_t *out);
+
+/* Pass one record as template_write does. @return the bytes of its rdata. */
+size_t template_skip(const uint8_t **step, const uint8_t **values);
+
+/*
+ * Interning: each template in use is kept once. The hash table grows by one
+ * bucket with each template (linear hashing, Litwin 1980), so no change waits
+ * for all to be hashed again.
+ *
+ *	segment 0: buckets 0..255   1: 256..511   2: 512..1023 ...
+ *	bucket -> template -> template -> 0
+ *
+ * A template is freed when no name uses it. The engine thread calls this.
+ */
+
+enum {
+	INTERN_FIRST = 256, /* buckets of the first segment */
+	INTERN_SEGMENTS = 23,
+};
+
+struct intern {
+	uint32_t buckets; /* at least INTERN_FIRST */
+	uint32_t templates;
+	uint32_t segment[INTERN_SEGMENTS];
+};
+
+/*
+ * Make an empty table.
+ * @return OK; ERR_FULL.
+ */
+MUST_CHECK enum status intern_init(struct intern *intern,
+    struct region *region);
+
+/* Forget all templates, after the region was emptied. */
+void intern_reset(struct intern *intern, struct region *region);
+
+/*
+ * Find the template with this body, or add it with no users.
+ * @return 0 if the region is full.
+ */
+uint32_t intern_get(struct intern *intern, struct region *region,
+    struct blob body);
+
+/* Remove a template without users from the table. Its memory stays. */
+void intern_unlink(struct intern *intern, struct region *region,
+    uint32_t template);
+
+/* The first template of bucket i, for tests. */
+uint32_t intern_bucket(const struct intern *intern, const struct region *region,
+    uint32_t i);
+
+#endif

@@ -1,0 +1,92 @@
+/*
+ * Names with other labels than digits: below each prefix of digits that has
+ * some, a PATRICIA trie (Morrison 1968) of the owner bytes after the prefix. A
+ * look-up takes about log n steps and one comparison.
+ *
+ *	root -> fork: bit 4 -- 0 -> leaf "03 ns1"
+ *	                    \- 1 -> fork: bit 19 ...
+ *
+ * Keys are compared as if a 0 byte followed them. No label has length 0, so no
+ * key is the start of another, and leaves are in owner order. A name shares its
+ * first labels with the names below it, so the longest start that a name has in
+ * common with any key is its closest encloser.
+ *
+ * References to leaves have REF_MARK set. Any thread may read; the engine
+ * thread writes.
+ */
+#ifndef ZONE_TRIE_H
+#define ZONE_TRIE_H
+
+#include "base/bytes.h"
+#include "base/status.h"
+#include "zone/region.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct fork {
+	uint32_t generation_low;
+	uint16_t generation_high;
+	uint16_t bit; /* both children agree in all bits before this one */
+	uint32_t child[2];
+};
+
+struct leaf {
+	uint32_t data;
+	uint8_t len;
+	uint8_t key[];
+};
+
+enum {
+	LEAF_HEAD = 5,      /* bytes before the key */
+	TRIE_BITS = 8 * 256 /* the longest walk */
+};
+
+/*
+ * Find the leaf with this key, or NULL.
+ * @param root 0: an empty trie.
+ */
+const struct leaf *trie_get(const uint8_t *base, uint32_t root,
+    struct blob key);
+
+/*
+ * Find how much of a name exists.
+ * @param exact out: the leaf if key itself is in the trie, else NULL.
+ * @return bytes of key, in whole labels, with which some key begins.
+ */
+size_t trie_encloser(const uint8_t *base, uint32_t root, struct blob key,
+    const struct leaf **exact);
+
+/*
+ * Find the first leaf after key, or NULL. An empty key finds the first of all.
+ */
+const struct leaf *trie_next(const uint8_t *base, uint32_t root,
+    struct blob key);
+
+/* Find the last leaf before key, or NULL. @param key not empty. */
+const struct leaf *trie_previous(const uint8_t *base, uint32_t root,
+    struct blob key);
+
+/*
+ * Add a key, or replace its data.
+ * @param root in, out.
+ * @return OK; ERR_FULL.
+ */
+MUST_CHECK enum status trie_put(struct region *region, uint32_t *root,
+    struct blob key, uint32_t data);
+
+/*
+ * Remove a key that is in the trie.
+ * @param root in, out: 0 if it was the last.
+ * @return OK; ERR_FULL.
+ */
+MUST_CHECK enum status trie_remove(struct region *region, uint32_t *root,
+    struct blob key);
+
+static inline struct blob
+leaf_key(const struct leaf *leaf)
+{
+	return (struct blob){ .data = leaf->key, .len = leaf->len };
+}
+
+#endif

@@ -1,0 +1,380 @@
+/*
+ * Walks the tree depth first. Below each prefix of digits three sequences meet:
+ * '*', the names with other labels, and the ten longer prefixes. The next name
+ * is the smallest of these. Any thread may call this.
+ */
+#include "zone/walk.h"
+
+#include "base/check.h"
+#include "base/compiler.h"
+#include "dns/tn.h"
+#include "zone/decimal.h"
+#include "zone/place.h"
+#include "zone/region_layout.h"
+#include "zone/trie.h"
+
+#include <string.h>
+
+static const struct blob ASTERISK = { (const uint8_t *)"\1*", 2 };
+
+/* Go down to the prefix that is one digit longer.
+ * @return whether records were written there. */
+static bool
+descend(struct image_walk *walk, unsigned digit)
+{
+	const uint8_t *base = version_base(walk->version);
+	const unsigned n = tn_count(walk->node.tn);
+	const struct walk_level *above = &walk->levels[n];
+	struct walk_level *level = &walk->levels[n + 1];
+
+	ensure(tn_push(&walk->node.tn, digit));
+	const struct tn tn = walk->node.tn;
+	walk->owner.bytes[2 * n] = 1;
+	walk->owner.bytes[2 * n + 1] = (uint8_t)('0' + digit);
+	walk->owner.len = (uint8_t)(2 * n + 2);
+	const uint32_t number = prefix_number(above->node, tn, n + 1);
+	level->node = prefix_node(base, above->node, tn, n + 1);
+	level->after.len = 0;
+	level->is_open = false;
+	if (walk->names == WALK_SERVED) {
+		level->around = above->inner;
+		level->written.number = data_at(base, number);
+		level->written.digits = above->written.digits;
+		if ((walk->version->pool_lengths >> (n + 1) & 1) != 0)
+			pool_digits_set(&level->written.digits,
+			    place_pool(walk->version, tn));
+	}
+	return number != 0;
+}
+
+/* Find what '*' below the current prefix serves, and what longer ones inherit.
+ * @return the data written at '*'; 0: none. */
+static uint32_t
+find_asterisk(struct image_walk *walk)
+{
+	const unsigned n = tn_count(walk->node.tn);
+	struct walk_level *level = &walk->levels[n];
+	const uint32_t block = prefix_get(level->node, GROUP_WILDCARDS,
+	    walk->node.tn, n);
+
+	if (walk->names == WALK_STORED)
+		return block;
+	level->written.block = data_at(version_base(walk->version), block);
+	level->inner = inheritance_asterisk(level->around, &walk->node,
+	    &level->written, n);
+	level->asterisk = (struct inheritance){ .first = walk->node.first,
+		.end = walk->node.end };
+	return block;
+}
+
+/* The first digit whose label comes after the labels of rest. */
+static unsigned
+first_digit_behind(struct blob rest)
+{
+	if (rest.len == 0)
+		return 0;
+	if (rest.data[0] > 1 || rest.data[1] > '9')
+		return 10;
+	return rest.data[1] < '0' ? 0 : (unsigned)(rest.data[1] - '0') + 1;
+}
+
+/* List what is to be visited below the current prefix. */
+static void
+open_level(struct image_walk *walk, struct walk_level *level)
+{
+	const struct tn tn = walk->node.tn;
+	const unsigned n = tn_count(tn);
+
+	level->is_open = true;
+	level->has_asterisk = find_asterisk(walk) != 0;
+	level->digits = prefix_digits(level->node, tn, n);
+	level->trie = prefix_get(level->node, GROUP_TRIES, tn, n);
+	level->leaf = level->trie == 0 ?
+	    NULL :
+	    trie_next(version_base(walk->version), level->trie, level->after);
+	/* a walk may begin at a prefix that does not exist */
+	if (walk->names == WALK_SERVED && level->asterisk.first < level->asterisk.end)
+		level->has_asterisk = level->has_asterisk || level->digits != 0 ||
+		    level->trie != 0 || level->written.number.template != NULL;
+	if (level->after.len > 0) {
+		level->digits &= ~0u << first_digit_behind(level->after);
+		if (owner_compare(ASTERISK, level->after) <= 0)
+			level->has_asterisk = false;
+	}
+}
+
+/* Whether the next name in the trie comes before '*' and the next digit. */
+static bool
+is_leaf_next(const struct walk_level *level)
+{
+	if (level->leaf == NULL || (!level->has_asterisk && level->digits == 0))
+		return level->leaf != NULL;
+	const uint8_t label[] = { 1,
+		level->has_asterisk ?
+		    '*' :
+		    (uint8_t)('0' + __builtin_ctz(level->digits)) };
+	return owner_compare(leaf_key(level->leaf),
+		   (struct blob){ label, sizeof label }) < 0;
+}
+
+/* Name the labels below the current prefix. @return whether that is below the
+ * top. */
+static bool
+arrive(struct image_walk *walk, struct blob rest)
+{
+	size_t len = 2 * (size_t)tn_count(walk->node.tn);
+
+	ensure(len + rest.len <= OWNER_MAX);
+	if (rest.len > 0)
+		memcpy(walk->owner.bytes + len, rest.data, rest.len);
+	walk->owner.len = (uint8_t)(len + rest.len);
+	return walk->top_len == 2 * (size_t)walk->top_digits ||
+	    owner_is_at_or_below(owner_blob(&walk->owner),
+		(struct blob){ walk->start.bytes, walk->top_len });
+}
+
+bool
+image_walk_next(struct image_walk *walk)
+{
+	const uint8_t *base = version_base(walk->version);
+	const bool is_served = walk->names == WALK_SERVED;
+	struct image_node *node = &walk->node;
+
+	for (;;) {
+		const unsigned n = tn_count(node->tn);
+		struct walk_level *level = &walk->levels[n];
+		if (!level->is_open)
+			open_level(walk, level);
+		if (is_leaf_next(level)) {
+			const struct leaf *leaf = level->leaf;
+			level->leaf = trie_next(base, level->trie,
+			    leaf_key(leaf));
+			if (is_served)
+				inheritance_alone(level->inner, node,
+				    data_at(base, leaf->data));
+			return arrive(walk, leaf_key(leaf));
+		}
+		if (level->has_asterisk) {
+			level->has_asterisk = false;
+			if (is_served)
+				(void)inheritance_show(level->asterisk, node,
+				    level->written.block.template == NULL);
+			return arrive(walk, ASTERISK);
+		}
+		if (level->digits == 0) {
+			if (n == walk->top_digits)
+				return false;
+			node->tn = tn_prefix(node->tn, n - 1);
+			continue;
+		}
+		const unsigned digit = (unsigned)__builtin_ctz(level->digits);
+		level->digits &= level->digits - 1;
+		bool has_records = descend(walk, digit);
+		if (is_served)
+			has_records = inheritance_number(level[1].around, node,
+			    &level[1].written, n + 1);
+		if (has_records)
+			return arrive(walk, (struct blob){ .data = NULL });
+	}
+}
+
+void
+image_walk_begin(struct image_walk *walk, const struct image_version *version,
+    enum walk_names names, struct blob top, struct blob after)
+{
+	struct tn tn = { 0 };
+
+	owner_set(&walk->start, top);
+	if (owner_is_at_or_below(after, top))
+		owner_set(&walk->start, after);
+	else if (owner_compare(after, top) > 0)
+		owner_pass(&walk->start, top.len);
+	walk->owner.len = 0;
+	walk->version = version;
+	walk->names = names;
+	walk->top_len = top.len;
+	walk->top_digits = (unsigned)e164_name_read(&tn, walk->start.bytes,
+			       top.len) /
+	    2;
+	walk->node.tn = (struct tn){ 0 };
+	walk->node.serial = version->serial;
+	walk->levels[0] = (struct walk_level){ .node = place_node(version, tn,
+						   0) };
+	(void)e164_name_read(&tn, walk->start.bytes, walk->start.len);
+	for (unsigned n = 0;; n++) {
+		walk->levels[n].after = (struct blob){
+			walk->start.bytes + 2 * n, walk->start.len - 2 * n
+		};
+		if (n == tn_count(tn))
+			return;
+		if (names == WALK_SERVED)
+			(void)find_asterisk(walk);
+		(void)descend(walk, tn_digit(tn, n));
+	}
+}
+
+bool
+image_next_below(const struct image_version *version, struct blob top,
+    struct blob after, struct owner *out)
+{
+	struct image_walk walk UNINITIALIZED;
+
+	image_walk_begin(&walk, version, WALK_STORED, top, after);
+	if (!image_walk_next(&walk))
+		return false;
+	owner_set(out, owner_blob(&walk.owner));
+	return true;
+}
+
+/*
+ * When the walk enters a node, it reads each group from end to end and sets a
+ * bit for each entry that it has to visit. The position of that bit puts the
+ * entries of all groups into owner order:
+ *
+ *	position = 2 * (digits after the node's, in base 11) + is_below
+ *
+ * A digit counts as its value plus one, a missing one as 0. is_below is 1 for
+ * what follows the number itself: its '*', or after three digits its child.
+ */
+
+_Static_assert((int)NUMBERS_LEVELS == (int)DECIMAL_LEVELS, "one for a node");
+
+static unsigned
+position_of(enum group group, unsigned key)
+{
+	unsigned digits = 0;
+
+	if (group >= GROUP_FAR)
+		digits = (key / 100 + 1) * 121 + (key / 10 % 10 + 1) * 11 +
+		    key % 10 + 1;
+	else if (key < 10)
+		digits = (key + 1) * 121;
+	else if (key != KEY_SELF) /* 10 + two digits */
+		digits = key / 10 * 121 + (key % 10 + 1) * 11;
+	return 2 * digits +
+	    (group == GROUP_WILDCARDS || group == GROUP_CHILDREN);
+}
+
+/* Whether an entry is of the wanted holder, or a child that may have some. */
+static bool
+is_wanted(const struct numbers_walk *walk, enum group group, uint32_t ref)
+{
+	if (group == GROUP_CHILDREN) {
+		const struct decimal *child = ref_at(walk->base, ref);
+		return (child->holders & walk->bits) == walk->bits;
+	}
+	if (walk->bits == 0)
+		return true;
+	const char *holder = data_holder(walk->base, ref);
+	return holder != NULL &&
+	    memcmp(holder, walk->selection.holder, OCN_LEN) == 0;
+}
+
+static void
+enter(struct numbers_walk *walk, uint32_t ref, struct tn tn)
+{
+	const struct decimal *node = ref_at(walk->base, ref);
+	struct numbers_level *level = &walk->levels[walk->n_levels++];
+	uint16_t keys[GROUP_ENTRIES_MAX];
+
+	*level = (struct numbers_level){ .node = ref, .tn = tn };
+	for (enum group group = 0; group < GROUP_COUNT; group++) {
+		if (group == GROUP_TRIES || node->count[group] == 0)
+			continue;
+		const uint32_t *refs = decimal_entries(node, group, keys);
+		for (unsigned i = 0; i < node->count[group]; i++)
+			__builtin_prefetch(ref_at(walk->base, refs[i]));
+		for (unsigned i = 0; i < node->count[group]; i++) {
+			if (!is_wanted(walk, group, refs[i]))
+				continue;
+			unsigned at = position_of(group, keys[i]);
+			level->to_visit[at / 64] |= (uint64_t)1 << at % 64;
+		}
+		walk->n_read += node->count[group];
+	}
+}
+
+/* Take the next entry to visit. @return its reference; 0: there is none. */
+static uint32_t
+take_entry(const uint8_t *base, struct numbers_level *level, enum group *group,
+    struct tn *tn)
+{
+	while (level->word < NUMBERS_WORDS && level->to_visit[level->word] == 0)
+		level->word++;
+	if (level->word == NUMBERS_WORDS)
+		return 0;
+	uint64_t *word = &level->to_visit[level->word];
+	const unsigned at = level->word * 64 + (unsigned)__builtin_ctzll(*word);
+	*word &= *word - 1;
+
+	const unsigned digits[] = { at / 2 / 121, at / 2 / 11 % 11,
+		at / 2 % 11 };
+	const struct decimal *node = ref_at(base, level->node);
+	const unsigned used = tn_count(level->tn);
+	const bool is_below = at % 2 == 1;
+	unsigned depth = 0;
+	*tn = level->tn;
+	while (depth < DECIMAL_SPAN && digits[depth] != 0)
+		(void)tn_push(tn, digits[depth++] - 1);
+	if (depth == DECIMAL_SPAN) {
+		*group = is_below ? GROUP_CHILDREN : GROUP_FAR;
+		return decimal_get(node, *group, tn_triple(*tn, used));
+	}
+	*group = is_below ? GROUP_WILDCARDS : GROUP_NEAR;
+	return decimal_get(node, *group, near_key(*tn, used, depth));
+}
+
+void
+numbers_begin(struct numbers_walk *walk, const struct image_version *version,
+    const struct selection *selection)
+{
+	*walk = (struct numbers_walk){ .base = version_base(version),
+		.selection = *selection };
+	if (selection->holder[0] != '\0')
+		walk->bits = holdings_bits(selection->holder);
+	if (version->root != 0)
+		enter(walk, version->root, (struct tn){ 0 });
+}
+
+enum numbers_result
+numbers_next(struct numbers_walk *walk, struct image_number *out)
+{
+	const struct tn prefix = walk->selection.prefix;
+	enum group group;
+	struct tn tn;
+
+	while (walk->n_levels > 0) {
+		if (walk->n_read >= NUMBERS_STEP) {
+			walk->n_read = 0;
+			return NUMBERS_PAUSE;
+		}
+		uint32_t ref = take_entry(walk->base,
+		    &walk->levels[walk->n_levels - 1], &group, &tn);
+		if (ref == 0) {
+			walk->n_levels--;
+		} else if (group == GROUP_CHILDREN) {
+			if (tn_is_prefix(prefix, tn) ||
+			    tn_is_prefix(tn, prefix))
+				enter(walk, ref, tn);
+		} else if (tn_count(tn) > 0 && tn_is_prefix(prefix, tn)) {
+			*out = (struct image_number){ .tn = tn,
+				.is_block = group == GROUP_WILDCARDS,
+				.holder = data_holder(walk->base, ref) };
+			return NUMBERS_FOUND;
+		}
+	}
+	return NUMBERS_END;
+}
+
+struct owner
+numbers_owner(struct tn tn, bool is_block)
+{
+	struct owner owner;
+
+	owner.len = (uint8_t)e164_name_write(owner.bytes, tn);
+	if (is_block) {
+		owner.bytes[owner.len++] = 1;
+		owner.bytes[owner.len++] = '*';
+	}
+	return owner;
+}

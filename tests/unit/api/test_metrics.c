@@ -1,0 +1,80 @@
+/*
+ * health/metrics, health/metrics_message, base/histogram: the text, and its way
+ * to e164-web.
+ */
+#include "unit/unit.h"
+
+#include "dns/message.h"
+#include "api/metrics.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static struct facts f = { .status.role = "voter" };
+
+/* Rule: a bucket counts all values up to its bound, the bound included. */
+static void
+metrics_format__histogram__cumulative(void **state)
+{
+	(void)state;
+	histogram_add(&f.measurements.commit_us, 3, 1);
+	histogram_add(&f.measurements.commit_us, 200, 2);
+	histogram_add(&f.measurements.commit_us, 201, 1);
+	histogram_add(&f.measurements.commit_us, 60000000, 1);
+	char *text = metrics_format(&f);
+	assert_non_null(strstr(text,
+	    "histogram\ne164d_commit_seconds_bucket{le=\"0.0001\"} 1\n"
+	    "e164d_commit_seconds_bucket{le=\"0.0002\"} 3\n"
+	    "e164d_commit_seconds_bucket{le=\"0.0005\"} 4\n"));
+	assert_non_null(strstr(text,
+	    "e164d_commit_seconds_bucket{le=\"10\"} 4\n"
+	    "e164d_commit_seconds_bucket{le=\"+Inf\"} 5\n"
+	    "e164d_commit_seconds_sum 60.000604\n"
+	    "e164d_commit_seconds_count 5\n"));
+	free(text);
+}
+
+/* Rule: the metrics of the largest cluster take at most half a message, no name
+ * can break a line, and a message that is cut is refused. */
+static void
+metrics_answer_read__largest_cluster__same_text(void **state)
+{
+	static uint8_t wire[MESSAGE_MAX / 2];
+	static uint8_t back[MESSAGE_MAX];
+	struct writer w = writer_make(wire, sizeof wire);
+	struct message parsed;
+
+	(void)state;
+	f.cluster.members.n = REGISTRARS_MAX;
+	for (unsigned i = 0; i < REGISTRARS_MAX; i++) {
+		struct registrar *row = &f.cluster.members.rows[i];
+		memset(row->name, 'x', REGISTRAR_NAME_MAX);
+		memcpy(row->name, "\"\n\\", 3);
+		row->record.state = REGISTRAR_VOTER;
+		f.cluster.peers[i].is_current = true;
+	}
+	char *text = metrics_format(&f);
+	assert_non_null(strstr(text, "{peer=\"?\?\?xx"));
+	metrics_answer_write(&w, text);
+	assert_false(w.bad);
+	struct blob message = { wire, writer_len(&w) };
+	assert_int_equal(message_parse(&parsed, wire, message.len), OK);
+	w = writer_make(back, sizeof back);
+	assert_true(metrics_answer_read(&w, message));
+	assert_int_equal(writer_len(&w), strlen(text));
+	assert_memory_equal(back, text, strlen(text));
+	while (message.len-- > 0)
+		assert_false(metrics_answer_read(&w, message));
+	free(text);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(metrics_format__histogram__cumulative),
+		cmocka_unit_test(metrics_answer_read__largest_cluster__same_text),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

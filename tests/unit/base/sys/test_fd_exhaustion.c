@@ -1,0 +1,48 @@
+/*
+ * sys/fd_exhaustion: what the log says when no clients can be accepted.
+ */
+#include "unit/unit.h"
+
+#include "base/sys/fd_exhaustion.h"
+
+/* Rule: one line when a shortage begins, and one with a count when it ends. */
+static void
+fd_exhaustion__many_failures__two_lines(void **state)
+{
+	struct fd_exhaustion exhaustion = { 0 };
+
+	(void)state;
+	assert_int_equal(fd_exhaustion_end(&exhaustion, 5000), 0);
+	assert_true(fd_exhaustion_count(&exhaustion, 5000));
+	for (uint64_t ms = 5100; ms <= 9000; ms += 100)
+		assert_false(fd_exhaustion_count(&exhaustion, ms));
+	assert_int_equal(fd_exhaustion_end(&exhaustion, 10000), 41);
+	assert_int_equal(fd_exhaustion_end(&exhaustion, 10000), 0);
+	assert_true(fd_exhaustion_count(&exhaustion, 10001));
+}
+
+/* Rule: a client that gets the place of one that left does not end a shortage. */
+static void
+fd_exhaustion__successes_between_failures__goes_on(void **state)
+{
+	struct fd_exhaustion exhaustion = { 0 };
+
+	(void)state;
+	assert_true(fd_exhaustion_count(&exhaustion, 100));
+	for (uint64_t ms = 200; ms < 9000; ms += 900) {
+		assert_int_equal(fd_exhaustion_end(&exhaustion, ms), 0);
+		assert_false(fd_exhaustion_count(&exhaustion, ms));
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(fd_exhaustion__many_failures__two_lines),
+		cmocka_unit_test(
+		    fd_exhaustion__successes_between_failures__goes_on),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

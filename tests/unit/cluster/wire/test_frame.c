@@ -1,0 +1,149 @@
+/*
+ * peer/frame, peer/greeting: what comes first on a connection, and in front of
+ * everything; doc/peer-protocol.md.
+ */
+#include "unit/unit.h"
+
+#include "cluster/wire/greeting.h"
+#include "unit/blob.h"
+
+/* Rule: a head reads back as what it was written from. */
+static void
+peer_head_read__written__same(void **state)
+{
+	uint8_t bytes[PEER_HEAD];
+	struct peer_head head;
+
+	(void)state;
+	peer_head_write(bytes, PEER_PULL, 0x010203);
+	assert_memory_equal(bytes, "\0\1\2\3\1\40\0\0", PEER_HEAD);
+	assert_int_equal(peer_head_read(&head, bytes, PEER_BODY_MAX), OK);
+	assert_int_equal(head.len, 0x010203);
+	assert_int_equal(head.type, PEER_PULL);
+}
+
+/* Rule: what is not exactly a head is refused, before a byte of its body is
+ * waited for. */
+static void
+peer_head_read__foreign__refused(void **state)
+{
+	static const struct {
+		const char *bytes;
+		enum status status;
+	} heads[] = {
+		{ "\0\0\0\0\1\20\0\0", OK }, /* an empty body is one */
+		{ "\0\0\0\144\1\20\0\0", OK },
+		{ "\0\0\0\145\1\20\0\0", ERR_TOO_LONG }, /* 101, 100 may come */
+		{ "\377\377\377\377\1\20\0\0", ERR_TOO_LONG },
+		{ "\0\0\0\0\0\20\0\0", ERR_MALFORMED },
+		{ "\0\0\0\0\2\20\0\0", ERR_MALFORMED },
+		{ "\0\0\0\0\1\0\0\0", ERR_MALFORMED }, /* no such type */
+		{ "\0\0\0\0\1\377\0\0", ERR_MALFORMED },
+		{ "\0\0\0\0\1\20\0\1", ERR_MALFORMED },
+	};
+	struct peer_head head;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof heads / sizeof heads[0]; i++)
+		assert_int_equal(peer_head_read(&head,
+				     (const uint8_t *)heads[i].bytes, 100),
+		    heads[i].status);
+}
+
+/* Rule: a greeting has an exact length. Another version of the protocol, older
+ * or newer, is recognized whatever follows it. */
+static void
+greeting_read__foreign__checked(void **state)
+{
+	struct greeting in = { .cluster = "0123456789abcde",
+		.registrar = 7,
+		.purpose = PEER_FOR_CALL };
+	struct greeting out = { .registrar = 0 };
+	uint8_t bytes[GREETING_MAX];
+	struct blob body = { bytes, GREETING_LEN };
+
+	(void)state;
+	greeting_write(bytes, &in);
+	assert_int_equal(greeting_read(&out, body), OK);
+	assert_memory_equal(out.cluster, in.cluster, sizeof in.cluster);
+	assert_int_equal(out.registrar, 7);
+	assert_int_equal(out.purpose, PEER_FOR_CALL);
+	body.len--;
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	body.len++;
+	for (int other = -1; other <= 1; other += 2) {
+		bytes[20] = (uint8_t)(PEER_VERSION + other);
+		assert_int_equal(greeting_read(&out, body), ERR_NEWER);
+		assert_int_equal(out.version, PEER_VERSION + other);
+		assert_int_equal(greeting_read(&out,
+				     (struct blob){ bytes, 21 }),
+		    ERR_NEWER);
+	}
+	greeting_write(bytes, &in);
+	bytes[21] = 3;
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+}
+
+/* Rule: the version of a program is short, and harmless wherever it is shown.
+ */
+static void
+greeting_read__hostile_version__refused(void **state)
+{
+	static const char harmful[] = { '\0', '\n', '\033', ' ', '|', '"', '%',
+		'\377' };
+	const struct greeting in = { .purpose = PEER_FOR_CALL,
+		.software.version = "10.2.0~rc1+Debian-1234567890123" };
+	struct greeting out;
+	uint8_t bytes[GREETING_MAX + 1];
+	struct blob body = { bytes, greeting_write(bytes, &in) };
+
+	(void)state;
+	assert_int_equal(body.len, GREETING_MAX);
+	assert_int_equal(greeting_read(&out, body), OK);
+	assert_string_equal(out.software.version, in.software.version);
+	for (size_t i = 0; i < sizeof harmful; i++) {
+		bytes[GREETING_MAX - 1] = (uint8_t)harmful[i];
+		assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	}
+	bytes[GREETING_MAX - 1] = bytes[GREETING_MAX] = '1';
+	body.len = GREETING_MAX - 1; /* shorter than it says */
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	body.len = GREETING_MAX + 1; /* longer than it says */
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	bytes[26]++; /* too long */
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+}
+
+/* Rule: a refused registrar can decode the reason. */
+static void
+refusal_read__each__as_told(void **state)
+{
+	static const enum status told[] = { ERR_FOREIGN, ERR_REFUSED, ERR_NEWER,
+		ERR_BUSY };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof told / sizeof told[0]; i++) {
+		uint8_t byte = (uint8_t)refusal_of(told[i]);
+		assert_int_equal(refusal_read((struct blob){ &byte, 1 }),
+		    told[i]);
+		assert_string_not_equal(refusal_text(told[i]),
+		    status_text(told[i]));
+	}
+	assert_int_equal(refusal_read(BLOB("\0")), ERR_MALFORMED);
+	assert_int_equal(refusal_read(BLOB("")), ERR_MALFORMED);
+	assert_int_equal(refusal_read(BLOB("\1\1")), ERR_MALFORMED);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(peer_head_read__written__same),
+		cmocka_unit_test(peer_head_read__foreign__refused),
+		cmocka_unit_test(greeting_read__foreign__checked),
+		cmocka_unit_test(greeting_read__hostile_version__refused),
+		cmocka_unit_test(refusal_read__each__as_told),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,124 @@
+/*
+ * Numbers and blocks as people type them, and their names in the zone.
+ */
+#include "unit/unit.h"
+
+#include "e164ctl/zonefile/subject.h"
+
+#include "base/check.h"
+
+#include <string.h>
+
+static const struct dname zone = { .bytes = "\4e164\7example", .len = 14 };
+
+static void
+assert_name(const char *text, const char *label, const char *top,
+    const char *expected)
+{
+	struct subject subject;
+	char name[NAME_TEXT_MAX];
+
+	require(subject_parse(&subject, text, strlen(text), NULL) == OK);
+	struct dname found = subject_name(subject, label, top, &zone);
+	assert_string_equal(dname_format(name, sizeof name, &found), expected);
+}
+
+/* RFC 6116 3.2: digits reversed and dotted; a block is a wildcard. */
+static void
+subject_name__number_and_block__names_of_the_zone(void **state)
+{
+	(void)state;
+	assert_name("+1 201", "", "", "1.0.2.1.e164.example.");
+	assert_name("1201*", "", "", "*.1.0.2.1.e164.example.");
+	assert_name("1201", "_pin", "", "_pin.1.0.2.1.e164.example.");
+	assert_name("1201*", "", "w", "*.1.0.2.1.w.e164.example.");
+}
+
+static void
+subject_parse__what_people_type__one_title(void **state)
+{
+	struct subject subject;
+	char text[SUBJECT_TEXT];
+
+	(void)state;
+	assert_int_equal(subject_parse(&subject, "+1 (201) 555-0123",
+			     strlen("+1 (201) 555-0123"), NULL),
+	    OK);
+	assert_false(subject.is_block);
+	assert_string_equal(subject_format(text, subject), "+12015550123");
+	assert_int_equal(subject_parse(&subject, "123456789012345*",
+			     strlen("123456789012345*"), NULL),
+	    OK);
+	assert_true(subject.is_block);
+	assert_string_equal(subject_format(text, subject), "+123456789012345*");
+}
+
+static void
+subject_spell__country_code_1__clusters(void **state)
+{
+	static const char *const texts[] = { "+1 201 555 0123", "+1201555012",
+		"+120155501234", "+12015550123*", "+49305551234" };
+	struct subject subject;
+	char text[SUBJECT_TEXT];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		assert_int_equal(subject_parse(&subject, texts[i],
+				     strlen(texts[i]), NULL),
+		    OK);
+		assert_string_equal(subject_spell(text, subject), texts[i]);
+	}
+}
+
+static void
+subject_parse__neither_number_nor_prefix__reason(void **state)
+{
+	static const char *const bad[] = { "", "*", "x", "12a", "1*2", "12**",
+		"1234567890123456" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+		struct subject subject;
+		struct reason reason = { "" };
+		assert_int_not_equal(subject_parse(&subject, bad[i],
+					 strlen(bad[i]), &reason),
+		    OK);
+		assert_true(reason.text[0] != '\0');
+	}
+}
+
+/* If the zone's name leaves no space for numbers, the result is the root
+ * name. */
+static void
+subject_name__zone_without_space__root(void **state)
+{
+	struct dname large = { .len = 0 };
+	struct subject subject;
+
+	(void)state;
+	for (unsigned i = 0; i < 4; i++) {
+		large.bytes[large.len] = 58;
+		memset(large.bytes + large.len + 1, 'a', 58);
+		large.len = (uint8_t)(large.len + 59);
+	}
+	large.bytes[large.len++] = 0;
+	require(subject_parse(&subject, "12015550123", strlen("12015550123"),
+		    NULL) == OK);
+	assert_int_equal(subject_name(subject, "", "", &large).len, 1);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    subject_name__number_and_block__names_of_the_zone),
+		cmocka_unit_test(subject_parse__what_people_type__one_title),
+		cmocka_unit_test(
+		    subject_parse__neither_number_nor_prefix__reason),
+		cmocka_unit_test(subject_spell__country_code_1__clusters),
+		cmocka_unit_test(subject_name__zone_without_space__root),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

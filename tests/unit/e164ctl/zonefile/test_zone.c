@@ -1,0 +1,434 @@
+/*
+ * Zone files, reading and writing. RFC 1035 5, RFC 2308 4.
+ */
+#include "unit/unit.h"
+
+#include "unit/e164ctl/zonefile/fixture.h"
+
+#include "dns/rdata.h"
+#include "model/rrset.h"
+#include "e164ctl/zonefile/zone_read.h"
+#include "e164ctl/zonefile/zone_write.h"
+
+#include <stdlib.h>
+#include <sys/stat.h>
+
+static void
+expect(const char *text, const char *want)
+{
+	fixture_expect(IMPORT_ZONE, text, want);
+}
+
+/* '@', omitted and relative names; TTL and class in either order. */
+static void
+zone_reader_next__owners_and_ttls(void **state)
+{
+	(void)state;
+	expect("$TTL 10m\n"
+	       "@ IN SOA a b 1 2 3 4 5\n"
+	       "   NS ns1\n"
+	       "ns1 300 IN A 192.0.2.1\n"
+	       "    IN 400 A 192.0.2.2\n"
+	       "x.e164.EXAMPLE. A 192.0.2.3 ; comment\n"
+	       "$ORIGIN 2.1\n"
+	       "3 TXT a\n"
+	       "@ TXT b\n"
+	       "$ORIGIN example.\n"
+	       "e164 TXT c\n",
+	    "2: . 600 SOA a.e164.example. b.e164.example. 1 2 3 4 5\n"
+	    "3: . 600 NS ns1.e164.example.\n"
+	    "4: ns1. 300 A 192.0.2.1\n"
+	    "5: ns1. 400 A 192.0.2.2\n"
+	    "6: x. 600 A 192.0.2.3\n"
+	    "8: 3.2.1. 600 TXT \"a\"\n"
+	    "9: 2.1. 600 TXT \"b\"\n"
+	    "11: . 600 TXT \"c\"\nend\n");
+}
+
+/* The same word is another name after a new $ORIGIN. */
+static void
+zone_reader_next__same_word_again__name_by_its_origin(void **state)
+{
+	(void)state;
+	expect("$TTL 1\n"
+	       "a TXT 1\n"
+	       "a TXT 2\n"
+	       "  TXT 3\n"
+	       "a TXT 4\n"
+	       "$ORIGIN b\n"
+	       "a TXT 5\n"
+	       "@ TXT 6\n"
+	       "\"@\" TXT 7\n"
+	       "a.other. TXT 8\n"
+	       "a TXT 9\n",
+	    "2: a. 1 TXT \"1\"\n"
+	    "3: a. 1 TXT \"2\"\n"
+	    "4: a. 1 TXT \"3\"\n"
+	    "5: a. 1 TXT \"4\"\n"
+	    "7: a.b. 1 TXT \"5\"\n"
+	    "8: b. 1 TXT \"6\"\n"
+	    "9: \\@.b. 1 TXT \"7\"\n"
+	    "10:1! a.other. is not in the zone e164.example.\n"
+	    "11: a.b. 1 TXT \"9\"\nend\n");
+}
+
+/* Parentheses join lines; in quotes and comments they have no meaning (RFC 1035
+ * 5.1). */
+static void
+zone_reader_next__parentheses_and_quotes(void **state)
+{
+	(void)state;
+	expect("a 1 TXT ( one ; not two\n"
+	       "  \"th;ree (\" ) four\n"
+	       "b 1 TXT\tx;y\r\n"
+	       "\"c\" 1 TXT \"\"\n"
+	       "d 1 TXT e",
+	    "1: a. 1 TXT \"one\" \"th;ree (\" \"four\"\n"
+	    "3: b. 1 TXT \"x\"\n"
+	    "4: c. 1 TXT \"\"\n"
+	    "5: d. 1 TXT \"e\"\nend\n");
+}
+
+/* A missing TTL is that of the record before, or the SOA's minimum, or an
+ * error. */
+static void
+zone_reader_next__no_ttl__settled_or_said(void **state)
+{
+	(void)state;
+	expect("a TXT x\nb 5 TXT x\nc TXT x\n",
+	    "1:1! the TTL is missing: add it here, or put a $TTL line before\n"
+	    "2: b. 5 TXT \"x\"\n3: c. 5 TXT \"x\"\nend\n");
+	expect("@ SOA a. b. 1 2 3 4 77\na TXT x\n",
+	    "1: . 77 SOA a. b. 1 2 3 4 77\n2: a. 77 TXT \"x\"\nend\n");
+	expect("a 2147483648 TXT x\n$TTL x\n$TTL\n",
+	    "1:1! expected a TTL up to 2147483647 seconds\n"
+	    "2:1! expected $TTL and a time up to 2147483647 seconds\n"
+	    "3:1! expected $TTL and a time up to 2147483647 seconds\nend\n");
+}
+
+/* Files cannot write below the names that the registry uses itself. The control
+ * socket, to which their records go, could. */
+static void
+zone_reader_next__private_name__refused(void **state)
+{
+	(void)state;
+	expect("a._KEY._Registry 9 TXT x\n"
+	       " 9 TXT y\n"
+	       "a 9 TXT good\n",
+	    "1:1! a._KEY._Registry.e164.example.: the registry uses this name "
+	    "itself\n"
+	    "2:1! a._KEY._Registry.e164.example.: the registry uses this name "
+	    "itself\n"
+	    "3: a. 9 TXT \"good\"\nend\n");
+}
+
+/* Each fault has its place, and the next record is read. */
+static void
+zone_reader_next__faults__said_and_passed(void **state)
+{
+	(void)state;
+	expect("$TTL 1\n"
+	       " A 192.0.2.1\n"
+	       "a..b A 192.0.2.1\n"
+	       "a BOGUS 1\n"
+	       "a\n"
+	       "a IN\n"
+	       "a CH TXT x\n"
+	       "a A 192.0.2\n"
+	       "a TXT \"open\n"
+	       "a TXT x )\n"
+	       "a TXT b\\\n"
+	       "a TXT \x01\n"
+	       "other.example. TXT x\n"
+	       "$GENERATE 1-9 a TXT x\n"
+	       "$ORIGIN\n"
+	       "$ORIGIN a..b\n"
+	       "a TXT good\n",
+	    "2:1! the record needs a name at the beginning of its line\n"
+	    "3:1! 'a..b' is not a domain name\n"
+	    "4:1! unknown record type 'BOGUS'\n"
+	    "5:1! the record's type is missing\n"
+	    "6:1! the record's type is missing\n"
+	    "7:1! class 'CH' is not supported, only IN\n"
+	    "8:1! A: '192.0.2' is malformed or out of range\n"
+	    "9:1! the closing quote is missing\n"
+	    "10:1! unbalanced parentheses\n"
+	    "11:1! nothing follows a '\\'\n"
+	    "12:1! control characters are not allowed\n"
+	    "13:1! other.example. is not in the zone e164.example.\n"
+	    "14:1! '$GENERATE' is not supported: expected $ORIGIN, $TTL or "
+	    "$INCLUDE\n"
+	    "15:1! expected $ORIGIN and one name\n"
+	    "16:1! 'a..b' is not a domain name\n"
+	    "17: a. 1 TXT \"good\"\nend\n");
+}
+
+/* The lines after a bad one do not fall to the name before it. */
+static void
+zone_reader_next__bad_owner__not_inherited(void **state)
+{
+	(void)state;
+	expect("a 1 TXT x\nb..c TXT y\n TXT z\na TXT x\nb TXT \"y\n TXT z\n",
+	    "1: a. 1 TXT \"x\"\n"
+	    "2:1! 'b..c' is not a domain name\n"
+	    "3:1! the record needs a name at the beginning of its line\n"
+	    "4: a. 1 TXT \"x\"\n"
+	    "5:1! the closing quote is missing\n"
+	    "6:1! the record needs a name at the beginning of its line\n"
+	    "end\n");
+}
+
+/* An open parenthesis is reported in the first line of its record. */
+static void
+zone_reader_next__open_parenthesis__said_where_it_opens(void **state)
+{
+	(void)state;
+	expect("a 1 TXT ( b\n c\n", "1:1! unbalanced parentheses\nend\n");
+	expect("a 1 TXT ( b\nc 1 TXT ( d )\ne 1 TXT f\n",
+	    "1:1! unbalanced parentheses\n"
+	    "3: e. 1 TXT \"f\"\nend\n");
+}
+
+/* A file of another zone is refused as a whole. */
+static void
+zone_reader_next__other_zone__ends(void **state)
+{
+	(void)state;
+	expect("$ORIGIN other.example.\n@ 1 SOA a b 1 2 3 4 5\nx 1 TXT y\n",
+	    "2:1! this is a file of the zone other.example., but the registry "
+	    "has the zone "
+	    "e164.example.\n");
+	expect("sub 1 SOA a b 1 2 3 4 5\n",
+	    "1:1! this is a file of the zone sub.e164.example., but the "
+	    "registry has the zone e164.example.\n");
+}
+
+/* DNSSEC records and derived records are skipped and counted. */
+static void
+zone_reader_next__signed_and_derived__left_out(void **state)
+{
+	static const char text[] =
+	    "a 1 RRSIG A 8 2 1 20300101000000 20200101000000 1 z. AAAA\n"
+	    "a 1 NSEC b A\n"
+	    "a 1 TYPE46 \\# 1 00\n"
+	    "@ 1 DNSKEY 257 3 8 AAAA\n"
+	    "*.1 1 TXT \"ocn=1510\" ; derived\n"
+	    "*.2 1 TXT \"ocn=1510\" ; derived from\n";
+	const struct import_source source = {
+		.path = "in", .format = IMPORT_ZONE, .apex = &test_apex
+	};
+	struct import_file *file = NULL;
+	struct row_error fault;
+	struct row row;
+	struct arena arena;
+
+	(void)state;
+	arena_init(&arena);
+	fixture_write("in", text, sizeof text - 1);
+	assert_int_equal(import_file_open(&file, &source, &fault), OK);
+	assert_int_equal(import_file_next(file, &row, &arena, &fault), OK);
+	assert_int_equal(row.line, 6);
+	assert_int_equal(import_file_next(file, &row, &arena, &fault),
+	    ERR_NOT_FOUND);
+	struct import_file_progress at = import_file_progress(file);
+	assert_int_equal(at.signatures, 4);
+	assert_int_equal(at.derived, 1);
+	assert_int_equal(at.bytes, sizeof text - 1);
+	assert_int_equal(at.size, sizeof text - 1);
+	import_file_close(file);
+	arena_fini(&arena);
+}
+
+/* $INCLUDE reads files of the same directory; their $ORIGIN ends with them. */
+static void
+zone_reader_next__include__beside_and_bounded(void **state)
+{
+	static const char sub[] = "$ORIGIN deep\na 1 TXT x\n";
+	static const char loop[] = "$INCLUDE loop\n";
+
+	(void)state;
+	fixture_write("sub", sub, sizeof sub - 1);
+	fixture_write("loop", loop, sizeof loop - 1);
+	expect("$INCLUDE sub o\nb 1 TXT y\n$INCLUDE sub\n",
+	    "2: a.deep.o. 1 TXT \"x\"\n2: b. 1 TXT \"y\"\n"
+	    "2: a.deep. 1 TXT \"x\"\nend\n");
+	expect("$INCLUDE loop\n",
+	    "1:1! more than 64 files, or nested more "
+	    "than 8 deep\nend\n");
+	expect("$INCLUDE /etc/passwd\n$INCLUDE ../x\n$INCLUDE a/../../x\n"
+	       "$INCLUDE\n$INCLUDE nowhere\n",
+	    "1:1! '/etc/passwd' is not below the directory of this file\n"
+	    "2:1! '../x' is not below the directory of this file\n"
+	    "3:1! 'a/../../x' is not below the directory of this file\n"
+	    "4:1! expected $INCLUDE, a file and at most one name\n"
+	    "5:1! nowhere: No such file or directory\nend\n");
+}
+
+/* After an included file the last name is again that of the including file,
+ * also if both have written the same word. */
+static void
+zone_reader_next__blank_owner_after_include__name_before_it(void **state)
+{
+	static const char sub[] = "b 1 TXT y\n$ORIGIN deep\na 1 TXT z\n";
+
+	(void)state;
+	fixture_write("sub", sub, sizeof sub - 1);
+	expect("a 1 TXT x\n$INCLUDE sub\n 1 TXT after\na 1 TXT again\n",
+	    "1: a. 1 TXT \"x\"\n1: b. 1 TXT \"y\"\n"
+	    "3: a.deep. 1 TXT \"z\"\n"
+	    "3: a. 1 TXT \"after\"\n4: a. 1 TXT \"again\"\nend\n");
+}
+
+/* At most 64 files are included, counting the open ones. */
+static void
+zone_reader_next__many_includes__counted_when_opened(void **state)
+{
+	static const char leaf[] = "a 1 TXT x\n";
+	char many[65 * 14 + 1];
+
+	(void)state;
+	for (int i = 0; i < 65; i++)
+		memcpy(many + 14L * i, "$INCLUDE leaf\n", 15);
+	fixture_write("leaf", leaf, sizeof leaf - 1);
+	fixture_write("many", many, sizeof many - 1);
+	fixture_write("in", "$INCLUDE many\nb 1 TXT y\n", 25 - 1);
+	char *got = fixture_read(IMPORT_ZONE, "in", NULL);
+	static const char tail[] =
+	    "64:1! more than 64 files, or nested more than 8 deep\n"
+	    "65:1! more than 64 files, or nested more than 8 deep\n"
+	    "2: b. 1 TXT \"y\"\nend\n";
+	assert_true(strlen(got) > sizeof tail);
+	assert_string_equal(got + strlen(got) - (sizeof tail - 1), tail);
+	assert_int_equal(strncmp(got, "1: a. 1 TXT \"x\"\n1: a.", 20), 0);
+	free(got);
+}
+
+/* Records above the limits are faults. */
+static void
+zone_reader_next__huge_record__fault(void **state)
+{
+	enum { HUGE_LEN = 300 * 1024 };
+	char *text = malloc(HUGE_LEN + 64);
+
+	(void)state;
+	int head = sprintf(text, "a 1 TXT ");
+	memset(text + head, 'x', HUGE_LEN);
+	strcpy(text + head + HUGE_LEN, "\nb 1 TXT y\n");
+	fixture_write("in", text, strlen(text));
+	char *got = fixture_read(IMPORT_ZONE, "in", NULL);
+	assert_non_null(strstr(got,
+	    "! the record is longer than 256 KiB\n"
+	    "2: b. 1 TXT \"y\"\nend\n"));
+	free(got);
+	free(text);
+}
+
+/* A missing file and a directory are errors. */
+static void
+import_file_open__no_file__said(void **state)
+{
+	(void)state;
+	char *got = fixture_read(IMPORT_ZONE, "nowhere", NULL);
+	assert_string_equal(got, "0:0! nowhere: No such file or directory\n");
+	free(got);
+	assert_int_equal(mkdir("dir", 0700), 0);
+	got = fixture_read(IMPORT_CSV, "dir", NULL);
+	assert_string_equal(got, "0:0! dir: is a directory\n");
+	free(got);
+}
+
+/* The format follows from its name or from the file's. */
+static void
+import_format__names(void **state)
+{
+	enum import_format format = IMPORT_ZONE;
+
+	(void)state;
+	assert_int_equal(import_format_parse(&format, "psv"), OK);
+	assert_int_equal(format, IMPORT_PSV);
+	assert_int_equal(import_format_parse(&format, "xml"), ERR_NOT_FOUND);
+	assert_int_equal(import_format_guess("a/b.CSV"), IMPORT_CSV);
+	assert_int_equal(import_format_guess("b.psv"), IMPORT_PSV);
+	assert_int_equal(import_format_guess("e164.example"), IMPORT_ZONE);
+	assert_int_equal(import_format_guess("x"), IMPORT_ZONE);
+}
+
+/* The SOA comes first and has the current serial; derived records are
+ * marked. */
+static void
+zone_write_node__apex_and_derived__reads_back(void **state)
+{
+	static const uint8_t soa[] = { 1, 'a', 0, 1, 'b', 0, 0, 0, 0, 0, 0, 0,
+		0, 2, 0, 0, 0, 3, 0, 0, 0, 4, 0, 0, 0, 5 };
+	static const uint8_t ns[] = { 1, 'a', 0 };
+	static const uint8_t txt[] = { 3, 'x', '"', 0xe9 };
+	static const uint8_t below[] = { 1, '1', 1, '*' };
+	const struct record apex_records[] = {
+		{ TYPE_NS, 60, { ns, sizeof ns } },
+		{ TYPE_SOA, 60, { soa, sizeof soa } },
+	};
+	const struct record records[] = {
+		{ TYPE_TXT, 5, { txt, sizeof txt } },
+	};
+	struct arena arena;
+	struct node node = { 0 };
+	struct zone_writer writer;
+	char *text = NULL;
+	size_t len = 0;
+	FILE *out = open_memstream(&text, &len);
+
+	(void)state;
+	arena_init(&arena);
+	assert_int_equal(zone_write_start(&writer, out, &test_apex, 4711), OK);
+	assert_int_equal(rrsets_build(&arena, &node.rrsets, apex_records, 2),
+	    OK);
+	zone_write_node(&writer, (struct blob){ NULL, 0 }, &node);
+	assert_int_equal(rrsets_build(&arena, &node.rrsets, records, 1), OK);
+	node.inherited = node.rrsets;
+	zone_write_node(&writer, (struct blob){ below, 4 }, &node);
+	assert_int_equal(zone_write_end(&writer), OK);
+	fclose(out);
+	assert_int_equal(writer.records, 4);
+	assert_string_equal(text,
+	    "$ORIGIN e164.example.\n"
+	    "@ 60 IN SOA a. b. 4711 2 3 4 5\n"
+	    "@ 60 IN NS a.\n"
+	    "*.1 5 IN TXT \"x\\\"\\233\"\n"
+	    "*.1 5 IN TXT \"x\\\"\\233\" ; derived\n");
+	expect(text,
+	    "2: . 60 SOA a. b. 4711 2 3 4 5\n3: . 60 NS a.\n"
+	    "4: *.1. 5 TXT \"x\\\"\\233\"\nend\n");
+	free(text);
+	arena_fini(&arena);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(zone_reader_next__owners_and_ttls),
+		cmocka_unit_test(
+		    zone_reader_next__same_word_again__name_by_its_origin),
+		cmocka_unit_test(zone_reader_next__parentheses_and_quotes),
+		cmocka_unit_test(zone_reader_next__no_ttl__settled_or_said),
+		cmocka_unit_test(zone_reader_next__private_name__refused),
+		cmocka_unit_test(zone_reader_next__faults__said_and_passed),
+		cmocka_unit_test(
+		    zone_reader_next__open_parenthesis__said_where_it_opens),
+		cmocka_unit_test(zone_reader_next__other_zone__ends),
+		cmocka_unit_test(
+		    zone_reader_next__signed_and_derived__left_out),
+		cmocka_unit_test(
+		    zone_reader_next__blank_owner_after_include__name_before_it),
+		cmocka_unit_test(zone_reader_next__include__beside_and_bounded),
+		cmocka_unit_test(
+		    zone_reader_next__many_includes__counted_when_opened),
+		cmocka_unit_test(zone_reader_next__huge_record__fault),
+		cmocka_unit_test(zone_reader_next__bad_owner__not_inherited),
+		cmocka_unit_test(import_file_open__no_file__said),
+		cmocka_unit_test(import_format__names),
+		cmocka_unit_test(zone_write_node__apex_and_derived__reads_back),
+	};
+
+	return cmocka_run_group_tests(tests, temp_dir_enter, temp_dir_leave);
+}

@@ -1,0 +1,76 @@
+/*
+ * record/attribute: which values an attribute may have, and at which names.
+ * A new attribute gets its rows here.
+ */
+#include "unit/unit.h"
+
+#include "model/attribute.h"
+
+#include <string.h>
+
+struct row {
+	const char *text; /* attribute=value */
+	enum name_kind kind;
+	enum error_code error_code; /* ERROR_CODE_NONE: allowed */
+};
+
+static const struct row rows[] = {
+	{ "ocn=1510", NAME_NUMBER, ERROR_CODE_NONE },
+	{ "ocn=15A0", NAME_BLOCK, ERROR_CODE_NONE },
+	{ "ocn=151", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
+	{ "ocn=151a", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
+	{ "ocn=1510", NAME_OCN, ERROR_CODE_UNKNOWN_ATTRIBUTE },
+	{ "cnam=ACME CORP", NAME_NUMBER, ERROR_CODE_NONE },
+	{ "cnam=", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
+	{ "cnam=caf\xc3\xa9", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
+	{ "lrn=2015550199", NAME_NUMBER, ERROR_CODE_NONE },
+	{ "lrn=+2015550199", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
+	{ "lrn=12", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
+	{ "status=assigned", NAME_NUMBER, ERROR_CODE_NONE },
+	{ "status=sold", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
+	{ "location=Montr\xc3\xa9"
+	  "al",
+	    NAME_BLOCK, ERROR_CODE_NONE },
+	{ "location=Montreal", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
+	{ "assignee=Bob", NAME_WHOIS_NUMBER, ERROR_CODE_NONE },
+	{ "assignee=Bob", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
+	{ "pool=open", NAME_POOL, ERROR_CODE_NONE },
+	{ "pool=closed", NAME_POOL, ERROR_CODE_INVALID_VALUE },
+	{ "x-site=3", NAME_NUMBER, ERROR_CODE_NONE },
+	{ "site=3", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
+};
+
+/* Rule: an attribute is allowed exactly where and as attribute.def says. */
+static void
+attribute_check__every_kind_of_value__as_in_the_table(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		const struct row *row = &rows[i];
+		uint8_t rdata[256] = { (uint8_t)strlen(row->text) };
+		struct attribute attribute;
+		enum error_code error_code = ERROR_CODE_NONE;
+		struct reason reason = { "" };
+
+		memcpy(rdata + 1, row->text, rdata[0]);
+		assert_true(attribute_read(&attribute,
+		    (struct blob){ rdata, 1u + rdata[0] }));
+		enum status status = attribute_check(&attribute, row->kind,
+		    &error_code, &reason);
+		if ((status == OK) != (row->error_code == ERROR_CODE_NONE) ||
+		    (status != OK && error_code != row->error_code))
+			fail_msg("%s: status %d, cause %d: %s", row->text,
+			    status, error_code, reason.text);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    attribute_check__every_kind_of_value__as_in_the_table),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

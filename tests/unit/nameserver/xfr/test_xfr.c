@@ -1,0 +1,728 @@
+/*
+ * xfr: transfers as a strict secondary takes them. RFC 5936, RFC 1995, RFC 8945
+ * 5.3.1.
+ */
+#include "unit/unit.h"
+
+#include "dns/rdata.h"
+#include "zone/walk.h"
+#include "rules/holder.h"
+#include "crypto/crypto.h"
+#include "unit/blob.h"
+#include "unit/packet.h"
+#include "unit/random.h"
+#include "unit/nameserver/xfr/secondary.h"
+#include "unit/nameserver/xfr/world.h"
+#include "nameserver/xfr/xfr.h"
+
+enum { NOW_S = 1700000000 };
+
+static struct world world;
+static struct secondary secondary;
+static struct tsig_env env;
+static struct tsig_key key;
+static struct packet p;
+static uint8_t out[MESSAGE_MAX];
+static size_t longest;      /* message of the last transfer */
+static size_t longest_step; /* bytes of changesets that it read at most */
+static enum xfr_kind kind;
+static bool is_padded;     /* queries are, over TLS */
+static bool has_edns;      /* queries do */
+static const char *secret; /* must not be in any message */
+static const char *holder; /* whose numbers; "" of all */
+static struct tn prefix;   /* with which they begin */
+static unsigned n_pauses;  /* steps of the last transfer without a message */
+
+static int
+setup(void **state)
+{
+	static const uint8_t bytes[32] = { 1, 2, 3 };
+
+	(void)state;
+	env = (struct tsig_env){ .mac = &mac_ops_openssl,
+		.mac_min = TSIG_MAC_MIN };
+	assert_int_equal(dname_parse(&key.name, "transfer.", 9, NULL), OK);
+	key.algorithm = MAC_SHA256;
+	key.mac = mac_ops_openssl.prepare(MAC_SHA256, bytes, sizeof bytes);
+	world_init(&world, 2026);
+	secondary = (struct secondary){ .serial = 0 };
+	secret = "a secret that nobody has";
+	has_edns = is_padded = false;
+	holder = "";
+	prefix = (struct tn){ 0 };
+	return 0;
+}
+
+static int
+teardown(void **state)
+{
+	(void)state;
+	secondary_fini(&secondary);
+	world_fini(&world);
+	mac_ops_openssl.release(key.mac);
+	return 0;
+}
+
+static bool
+has_secret(const uint8_t *bytes, size_t len)
+{
+	size_t n = strlen(secret);
+
+	for (size_t i = 0; i + n <= len; i++) {
+		if (memcmp(bytes + i, secret, n) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Take a transfer until it ends. @return how it ended. */
+static enum xfr_result
+transfer(struct secondary *to, uint16_t type)
+{
+	const struct xfr_source source = world_source(&world);
+	struct xfr_config config = { .source = &source,
+		.diffs = &world.diffs,
+		.env = &env,
+		.apex = &world.apex,
+		.version = image_current(world.image) };
+	enum xfr_result result = XFR_WORKING;
+	struct message m;
+	struct arena arena;
+	size_t len = 0;
+
+	arena_init(&arena);
+	packet_query(&p,
+	    holder[0] != '\0' ? "1510._ocn.e164.example." : "e164.example.",
+	    type);
+	snprintf(config.holder, sizeof config.holder, "%s", holder);
+	assert_int_equal(message_parse(&m, p.bytes, p.len), OK);
+	m.edns.is_present = has_edns;
+	m.edns.has_padding = m.is_encrypted = is_padded;
+	config.prefix = prefix;
+	config.message = &m;
+	config.tsig = (struct tsig_state){
+		.key = &key, .mac_len = 32, .mac_full_len = 32
+	};
+	config.is_incremental = type == TYPE_IXFR;
+	config.serial = to->serial;
+	struct xfr *xfr = xfr_create(&arena, &config);
+	assert_non_null(xfr);
+	longest = 0;
+	longest_step = 0;
+	to->n_messages = 0;
+	n_pauses = 0;
+	while (result == XFR_WORKING || result == XFR_MESSAGE) {
+		world.bytes_read = 0;
+		result = xfr_step(xfr, NOW_S, out, &len);
+		longest_step = world.bytes_read > longest_step ?
+		    world.bytes_read :
+		    longest_step;
+		n_pauses += result == XFR_WORKING;
+		if (result == XFR_WORKING || result == XFR_FAILED)
+			continue;
+		secondary_take(to, out, len);
+		if (is_padded && len < MESSAGE_MAX)
+			assert_int_equal(len % EDNS_PAD_BLOCK, 0);
+		assert_false(has_secret(out, len));
+		longest = len > longest ? len : longest;
+	}
+	kind = xfr_kind(xfr);
+	xfr_destroy(xfr);
+	arena_fini(&arena);
+	if (result == XFR_LAST)
+		secondary_apply(to);
+	return result;
+}
+
+/* Assert that the secondary has the same zone as one that begins with AXFR. */
+static void
+check_content(void)
+{
+	struct secondary newcomer = { .serial = 0 };
+
+	assert_int_equal(transfer(&newcomer, TYPE_AXFR), XFR_LAST);
+	secondary_assert_equal(&secondary, &newcomer);
+	secondary_fini(&newcomer);
+}
+
+static struct record
+txt(char *buffer, const char *text, uint32_t ttl)
+{
+	size_t len = strlen(text);
+
+	buffer[0] = (char)len;
+	memcpy(buffer + 1, text, len);
+	return (struct record){ TYPE_TXT, ttl,
+		{ (const uint8_t *)buffer, len + 1 } };
+}
+
+/* A slot with one TXT at a name. */
+static void
+set_txt(struct blob owner, const char *text)
+{
+	char buffer[256];
+	struct record record = txt(buffer, text, 300);
+
+	world_begin(&world);
+	world_set(&world, owner, &record, text[0] != '\0');
+	world_end(&world);
+}
+
+/* --- AXFR */
+
+/* RFC 5936 2.2: a zone of nothing but its apex. */
+static void
+axfr__apex_only__two_soas(void **state)
+{
+	(void)state;
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_true(secondary.was_full);
+	assert_int_equal(secondary.serial, 2026);
+	assert_int_equal(secondary.zone.n, 2);
+	assert_int_equal(secondary.n_messages, 1);
+}
+
+/* Number N of 5 digits with a text of len bytes. */
+static void
+put_numbers(unsigned n, size_t len)
+{
+	char buffer[256];
+	char text[256];
+
+	memset(text, 'x', sizeof text);
+	text[len] = '\0';
+	for (unsigned i = 0; i < n; i++) {
+		char digits[12]; /* space for any %u */
+		uint8_t owner[10];
+		struct record record = txt(buffer, text, 300);
+		snprintf(digits, sizeof digits, "%05u", i);
+		for (int k = 0; k < 5; k++) {
+			owner[2 * k] = 1;
+			owner[2 * k + 1] = (uint8_t)digits[k];
+		}
+		if (i % 1000 == 0)
+			world_begin(&world);
+		world.n_transactions = 0; /* not looked at */
+		world_set(&world, (struct blob){ owner, 10 }, &record, 1);
+		if (i % 1000 == 999 || i == n - 1)
+			world_end(&world);
+	}
+}
+
+/* The numbers of an OCN: all names with its ocn=. Nodes without any are not
+ * read, and no step reads all the others. */
+static void
+axfr__of_a_holder__its_numbers(void **state)
+{
+	static const uint8_t block[] = "\0019\1*";
+	struct kept *kept;
+
+	(void)state;
+	put_numbers(NUMBERS_STEP + 1000, 5);
+	set_txt((struct blob){ (const uint8_t *)"\0019", 2 }, "ocn=1510");
+	set_txt((struct blob){ block, 4 }, "ocn=1510");
+	set_txt((struct blob){ (const uint8_t *)"\0018", 2 }, "ocn=5678");
+	set_txt((struct blob){ (const uint8_t *)"\0017", 2 }, "x-ocn=1510");
+	holder = "1510";
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(n_pauses, 0);
+	assert_int_equal(kind, XFR_HELD);
+	assert_int_equal(secondary.zone.n, 3); /* with the SOA */
+	kept = &secondary.zone.list[1];
+	assert_memory_equal(kept->bytes, "\0019\4e164\7example", 16);
+	holder = "9ABC";
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(secondary.zone.n, 1);
+	for (unsigned i = 0; i < 210; i++) { /* a block in each node */
+		const struct owner owner = numbers_owner(
+		    tn_of_nibbles(i / 100 << 8 | i / 10 % 10 << 4 | i % 10, 3),
+		    true);
+		set_txt(owner_blob(&owner), "ocn=9ABC");
+	}
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(n_pauses, 1);
+	assert_int_equal(secondary.zone.n, 1 + 210);
+}
+
+/* Many messages, each filled as far as names can be pointed to. */
+static void
+axfr__large_zone__messages_are_filled(void **state)
+{
+	(void)state;
+	SLOW_TEST();
+	put_numbers(5000, 100);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(secondary.zone.n, 5002);
+	/* 115 to 117 bytes each, 16 KiB in a message */
+	assert_in_range(secondary.n_messages, 35, 37);
+	assert_in_range(longest, 16 * 1024, 17 * 1024);
+}
+
+/* An RRset of more than 64 KiB goes in several messages. */
+static void
+axfr__rrset_above_64_kib__record_by_record(void **state)
+{
+	static uint8_t rdata[RRSET_RECORDS_MAX][2048];
+	struct record records[RRSET_RECORDS_MAX];
+
+	(void)state;
+	for (unsigned i = 0; i < RRSET_RECORDS_MAX; i++) {
+		memset(rdata[i], (int)i, sizeof rdata[i]);
+		records[i] = (struct record){ 65280, 300,
+			{ rdata[i], sizeof rdata[i] } };
+	}
+	set_txt(BLOB("\1a"), "before");
+	world_begin(&world);
+	world_set(&world, BLOB("\1b"), records, RRSET_RECORDS_MAX);
+	world_end(&world);
+	set_txt(BLOB("\1c"), "behind");
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(secondary.zone.n, 2 + 100 + 2);
+	assert_int_equal(secondary.n_messages, 5);
+}
+
+/* A record that leaves no space for OPT and signature goes in the next message:
+ * each length around the end of the first one. Padding fills every message to a
+ * block, or to the limit. */
+static void
+axfr__message_just_full__signature_fits(void **state)
+{
+	static uint8_t rdata[RDATA_SENT_MAX];
+	char text[251] = "";
+	unsigned one_message = 0;
+
+	(void)state;
+	SLOW_TEST();
+	has_edns = true;
+	memset(text, 'x', sizeof text - 1);
+	for (uint8_t owner[] = { 1, 'a' }; owner[1] <= 'e'; owner[1]++)
+		set_txt((struct blob){ owner, sizeof owner }, text);
+	for (size_t len = sizeof rdata - 400; len <= sizeof rdata; len++) {
+		const struct record record = { 65280, 300, { rdata, len } };
+		world_begin(&world);
+		world_set(&world, BLOB("\1f"), &record, 1);
+		world_end(&world);
+		assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+		assert_int_equal(secondary.zone.n, 2 + 5 + 1);
+		one_message += secondary.n_messages == 1;
+		is_padded = !is_padded;
+	}
+	assert_in_range(one_message, 1, 399);
+}
+
+/* RFC 5936 2.2: a long name and deep ones, whose labels others share. */
+static void
+axfr__long_names__read_back(void **state)
+{
+	uint8_t owner[240];
+
+	(void)state;
+	for (unsigned i = 0; i < sizeof owner; i += 2) {
+		owner[i] = 1;
+		owner[i + 1] = 'a';
+	}
+	for (size_t len = sizeof owner; len > 0; len -= 8)
+		set_txt((struct blob){ owner, len }, "deep");
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(secondary.zone.n, 2 + 30);
+}
+
+/* --- IXFR */
+
+/* RFC 1995 2: up to date, or newer than we are: one SOA. */
+static void
+ixfr__current_or_newer__one_soa(void **state)
+{
+	(void)state;
+	secondary.serial = 2026;
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_int_equal(kind, XFR_CURRENT);
+	secondary.serial = 2027;
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_int_equal(kind, XFR_CURRENT);
+	assert_int_equal(secondary.zone.n, 0);
+}
+
+/* Exactly 2^31 apart, or unknown: the whole zone, never an error. */
+static void
+ixfr__unknown_serial__whole_zone(void **state)
+{
+	(void)state;
+	secondary.serial = 2026u + (1u << 31);
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_true(secondary.was_full);
+	secondary.serial = 1999;
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_true(secondary.was_full);
+	check_content();
+}
+
+/* Private names, and what is below w, are in no transfer. */
+static void
+ixfr__private_names__not_sent(void **state)
+{
+	(void)state;
+	secret = "PLANTED";
+	put_numbers(50, 10);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	set_txt(BLOB("\11_registry\4_key\1k"), "PLANTED");
+	set_txt(BLOB("\1w\1"
+		     "1"),
+	    "assignee=PLANTED");
+	set_txt(BLOB("\1w"), "the cut is public");
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_int_equal(kind, XFR_CHANGES);
+	check_content();
+}
+
+/* RFC 1995 5: many slots become one difference, without records that were added
+ * and removed again. */
+static void
+ixfr__many_slots__condensed(void **state)
+{
+	(void)state;
+	put_numbers(50, 10);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	for (unsigned i = 0; i <= 2 * DIFF_STEP_SLOTS; i++) {
+		char text[16];
+		snprintf(text, sizeof text, "%u", i);
+		set_txt(BLOB("\1"
+			     "1"),
+		    text);
+	}
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_int_equal(kind, XFR_CHANGES);
+	assert_int_equal(secondary.n_differences, 1);
+	assert_int_equal(secondary.n_messages, 1);
+	check_content();
+}
+
+/* A step reads only some slots, so that other transfers need not wait. */
+static void
+ixfr__large_slots__a_few_in_a_step(void **state)
+{
+	static uint8_t rdata[RRSET_RECORDS_MAX][2048];
+	struct record records[RRSET_RECORDS_MAX];
+	uint8_t owner[] = { 1, 'a' };
+
+	(void)state;
+	SLOW_TEST();
+	put_numbers(4000, 10);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	for (unsigned i = 0; i < RRSET_RECORDS_MAX; i++) {
+		memset(rdata[i], (int)i, sizeof rdata[i]);
+		records[i] = (struct record){ 65280, 300,
+			{ rdata[i], sizeof rdata[i] } };
+	}
+	for (; owner[1] <= 'z'; owner[1]++) {
+		world_begin(&world);
+		world_set(&world, (struct blob){ owner, sizeof owner }, records,
+		    RRSET_RECORDS_MAX);
+		world_end(&world);
+	}
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_int_equal(kind, XFR_CHANGES);
+	assert_in_range(longest_step, 1,
+	    DIFF_STEP_BYTES + world.values[world.slot].len);
+	check_content();
+}
+
+/* One change of a block or a pool alters many served names. They are compared
+ * in slices, and only for the first secondary that asks. */
+static void
+ixfr__large_block_changes__sliced_and_shared(void **state)
+{
+	struct secondary other = { .serial = 0 };
+	static const char *const changes[][2] = { { "\0010\1*", "cnam=NEW" },
+		{ "\5_pool\0010", "digits=5" },
+		{ "\5_pool\0010", "digits=5-6" } };
+
+	(void)state;
+	SLOW_TEST();
+	put_numbers(1000, 5);
+	set_txt(BLOB("\0010\1*"), "ocn=1510");
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(transfer(&other, TYPE_AXFR), XFR_LAST);
+	for (size_t i = 0; i < sizeof changes / sizeof *changes; i++) {
+		set_txt(blob_of_text(changes[i][0]), changes[i][1]);
+		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+		assert_int_equal(kind, XFR_CHANGES);
+		assert_true(n_pauses > 0 && longest_step > 0);
+		assert_int_equal(transfer(&other, TYPE_IXFR), XFR_LAST);
+		assert_int_equal(kind, XFR_CHANGES);
+		assert_true(n_pauses == 0 && longest_step == 0);
+		secondary_assert_equal(&secondary, &other);
+		check_content();
+		assert_null(world.diffs.first
+				->next); /* only one is kept */
+	}
+	secondary_fini(&other);
+}
+
+/* A difference that is being computed survives the transfer that began it. */
+static void
+diff__first_user_leaves__second_goes_on(void **state)
+{
+	const struct xfr_source source = world_source(&world);
+	struct diffs *all = &world.diffs;
+	enum status status;
+
+	(void)state;
+	for (unsigned i = 0; i < 2 * DIFF_STEP_SLOTS; i++)
+		set_txt(BLOB("\1a"), i % 2 == 0 ? "even" : "odd");
+	const struct diff_range range = { .source = &source,
+		.apex = &world.apex,
+		.from_slot = 1,
+		.version = image_current(world.image) };
+	struct diff *first = diff_acquire(all, &range);
+	assert_int_equal(diff_step(all, first), ERR_BUSY);
+	diff_release(all, first);
+	assert_null(all->first); /* its version may be freed now */
+	first = diff_acquire(all, &range);
+	assert_int_equal(diff_step(all, first), ERR_BUSY);
+	struct diff *second = diff_acquire(all, &range);
+	assert_ptr_equal(first, second);
+	diff_release(all, first);
+	while ((status = diff_step(all, second)) == ERR_BUSY)
+		;
+	assert_int_equal(status, OK);
+	assert_true(blob_is(second->names->owner, "\1a"));
+	assert_null(second->names->next);
+	diff_release(all, second);
+}
+
+/* Without the old changesets the whole zone is sent: NSD does not ask for it
+ * after an error. */
+static void
+ixfr__history_trimmed__whole_zone(void **state)
+{
+	(void)state;
+	put_numbers(50, 10);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	set_txt(BLOB("\1"
+		     "1"),
+	    "one");
+	set_txt(BLOB("\1"
+		     "2"),
+	    "two");
+	world.values[world.slot - 1].len = 0;
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_true(secondary.was_full);
+	check_content();
+}
+
+/* A slot that cannot be read now is not gone: the secondary gets
+ * differences, once there are file descriptors again. */
+static void
+ixfr__history_busy__tried_again(void **state)
+{
+	(void)state;
+	put_numbers(50, 10);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	set_txt(BLOB("\1"
+		     "1"),
+	    "one");
+	world.busy_reads = 3;
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_false(secondary.was_full);
+	check_content();
+}
+
+/* The SOA's other fields change too: before and after are both as they were. */
+static void
+ixfr__soa_changes__both_right(void **state)
+{
+	struct arena arena;
+	struct node node;
+	struct rrset soa;
+	struct rrset ns;
+	struct blob rdata;
+	struct record records[2] = { { .type = TYPE_SOA } };
+
+	(void)state;
+	arena_init(&arena);
+	put_numbers(50, 10);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	set_txt(BLOB("\1"
+		     "1"),
+	    "one");
+	image_get(image_current(world.image), BLOB(""), &arena, &node);
+	assert_true(rrset_find(node.rrsets, TYPE_SOA, &soa));
+	assert_true(rrset_find(node.rrsets, TYPE_NS, &ns));
+	assert_true(rrset_next_rdata(&soa.rdatas, &rdata));
+	records[0].rdata = rdata;
+	assert_true(rrset_next_rdata(&ns.rdatas, &rdata));
+	records[1] = (struct record){ TYPE_NS, 3600, rdata };
+	for (uint32_t i = 1; i <= 2; i++) {
+		records[0].ttl = 7200 * i;
+		world_begin(&world);
+		world_set(&world, BLOB(""), records, 2);
+		world_end_at(&world, 4998 + i);
+	}
+	set_txt(BLOB("\1"
+		     "2"),
+	    "two");
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_int_equal(kind, XFR_CHANGES);
+	assert_int_equal(secondary.serial, 5001);
+	check_content();
+	arena_fini(&arena);
+}
+
+/* --- at random */
+
+static void
+change_at_random(struct random *random)
+{
+	char buffers[4][256];
+	struct record records[4];
+	uint8_t owner[8];
+	size_t len = 2 + 2 * random_below(random, 3);
+	unsigned n = random_below(random, 4);
+
+	for (size_t i = 0; i < len; i += 2) {
+		owner[i] = 1;
+		owner[i + 1] = (uint8_t)("0123456789w*"[random_below(random,
+		    i == 0 ? 11 : 10)]);
+	}
+	for (unsigned i = 0; i < n; i++) {
+		char text[16];
+		snprintf(text, sizeof text, "t%u", random_below(random, 4));
+		records[i] = txt(buffers[i], text,
+		    300 + random_below(random, 2));
+	}
+	world_set(&world, (struct blob){ owner, len }, records, n);
+}
+
+/* After any changes, a secondary that used IXFR has the same zone as one that
+ * begins with AXFR. */
+static void
+ixfr__random_changes__same_content(void **state)
+{
+	struct random random = random_make(7);
+	unsigned n_full = 0;
+
+	(void)state;
+	put_numbers(300, 20);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	for (unsigned i = 0; i < 120; i++) {
+		unsigned n_slots = random_below(&random, i % 10 == 0 ? 250 : 4);
+		while (n_slots-- > 0 && world.slot < WORLD_SLOTS - 1) {
+			unsigned n = random_below(&random, WORLD_TRANSACTIONS);
+			world_begin(&world);
+			while (n-- > 0)
+				change_at_random(&random);
+			world_end(&world);
+		}
+		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+		n_full += secondary.was_full;
+		check_content();
+	}
+	assert_int_equal(n_full, 0);
+}
+
+/* A number or block of any length goes to one of two carriers, or to none. */
+static void
+port_at_random(struct random *random)
+{
+	static const char *const ocns[] = { "ocn=1510", "ocn=5678", "x-a=1" };
+	static const uint64_t digits[] = { 0x120999000555123, 0x120000999909090,
+		0x129012345678909, 0x999999999999999 };
+	char buffers[2][256];
+	struct record records[2];
+	const struct tn tn = tn_of_nibbles(digits[random_below(random, 4)], 15);
+	const unsigned len = 1 + random_below(random, 15);
+	const struct owner owner = numbers_owner(tn_prefix(tn, len),
+	    random_below(random, 2) == 0);
+
+	records[0] = txt(buffers[0], ocns[random_below(random, 3)], 300);
+	records[1] = txt(buffers[1], "cnam=STAYS",
+	    300 + random_below(random, 2));
+	world_set(&world, owner_blob(&owner), records, random_below(random, 3));
+}
+
+/* Assert that the quick walk finds what a look at every name finds. */
+static void
+check_walk(void)
+{
+	const struct image_version *version = image_current(world.image);
+	struct owner at = { .len = 0 };
+	struct image_number number;
+	struct numbers_walk walk;
+	struct node node;
+	struct blob ocn;
+
+	numbers_begin(&walk, version, &(struct selection){ "1510", prefix });
+	while (image_next_below(version, BLOB(""), owner_blob(&at), &at)) {
+		image_get(version, owner_blob(&at), &world.arena, &node);
+		if (!attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) ||
+		    !blob_equal(ocn, BLOB("1510")) ||
+		    !tn_is_prefix(prefix, name_classify(owner_blob(&at)).tn))
+			continue;
+		assert_int_equal(numbers_next(&walk, &number), NUMBERS_FOUND);
+		const struct owner found = numbers_owner(number.tn,
+		    number.is_block);
+		assert_true(blob_equal(owner_blob(&found), owner_blob(&at)));
+	}
+	assert_int_equal(numbers_next(&walk, &number), NUMBERS_END);
+}
+
+/* A carrier that follows its list by IXFR has what an AXFR gives, also the
+ * records that a port left as they were. */
+static void
+ixfr__of_a_holder__same_content(void **state)
+{
+	struct random random = random_make(8);
+
+	(void)state;
+	holder = "1510";
+	for (unsigned i = 0; i < 160; i++) {
+		if (i % 20 == 0) {
+			prefix = tn_prefix(tn_of_nibbles(0x1209990, 7), i / 20);
+			assert_int_equal(transfer(&secondary, TYPE_AXFR),
+			    XFR_LAST);
+		}
+		for (unsigned n = i % 10 == 0 ? 50 : 2; n > 0; n--) {
+			world_begin(&world);
+			for (unsigned k = 0; k < WORLD_TRANSACTIONS; k++)
+				port_at_random(&random);
+			world_end(&world);
+		}
+		const bool is_trimmed = i % 50 == 1;
+		if (is_trimmed)
+			world.values[world.slot].len = 0;
+		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+		assert_int_equal(kind, is_trimmed ? XFR_HELD : XFR_CHANGES);
+		check_content();
+		check_walk();
+	}
+}
+
+#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		CASE(axfr__apex_only__two_soas),
+		CASE(axfr__of_a_holder__its_numbers),
+		CASE(axfr__large_zone__messages_are_filled),
+		CASE(axfr__rrset_above_64_kib__record_by_record),
+		CASE(axfr__message_just_full__signature_fits),
+		CASE(axfr__long_names__read_back),
+		CASE(ixfr__current_or_newer__one_soa),
+		CASE(ixfr__unknown_serial__whole_zone),
+		CASE(ixfr__private_names__not_sent),
+		CASE(ixfr__many_slots__condensed),
+		CASE(ixfr__large_slots__a_few_in_a_step),
+		CASE(ixfr__large_block_changes__sliced_and_shared),
+		CASE(diff__first_user_leaves__second_goes_on),
+		CASE(ixfr__history_trimmed__whole_zone),
+		CASE(ixfr__history_busy__tried_again),
+		CASE(ixfr__soa_changes__both_right),
+		CASE(ixfr__of_a_holder__same_content),
+		CASE(ixfr__random_changes__same_content),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

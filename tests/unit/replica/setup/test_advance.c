@@ -1,0 +1,80 @@
+/* setup/advance: no slot number is used twice. */
+#include "unit/unit.h"
+
+#include "replica/setup/advance.h"
+#include "nameserver/xfr/feed.h"
+
+static const uint64_t NOW_MS = UINT64_C(1800000000000);
+static const uint64_t HOUR_MS = 3600000;
+static const struct known_serials none = { .n = 0 };
+
+static uint64_t
+next_slot(uint64_t slot, uint64_t time_ms, uint64_t now_ms)
+{
+	const struct store_position at = { .slot = slot, .time_ms = time_ms };
+
+	return slot + advance_distance(&at, &none, now_ms);
+}
+
+/* Rule: of two recoveries, the later one begins 100 slots a second further,
+ * whether its state is the same, newer or older. */
+static void
+advance_distance__later_recovery__further(void **state)
+{
+	const uint64_t first = next_slot(1000, NOW_MS - 24 * HOUR_MS, NOW_MS);
+
+	(void)state;
+	for (uint64_t hours = 0; hours <= 48; hours += 24)
+		assert_int_equal(next_slot(1480 - 20 * hours,
+				     NOW_MS - hours * HOUR_MS,
+				     NOW_MS + HOUR_MS),
+		    first + 360000);
+}
+
+/* Rule: whatever the clock says, the distance passes the known serials, and
+ * leaves both the serial and the low 32 bits of the slot newer (RFC 1982). */
+static void
+advance_distance__any_clock__bounded(void **state)
+{
+	const struct store_position at = {
+		.slot = 77, .time_ms = NOW_MS, .serial = UINT32_MAX
+	};
+	const struct known_serials known = { { 900000000, UINT32_MAX - 5 }, 2 };
+	const struct known_serials far = { { INT32_MAX - 1 }, 1 };
+
+	(void)state;
+	for (uint64_t ms = 0; ms < 3 * NOW_MS; ms += 97 * HOUR_MS) {
+		assert_in_range(advance_distance(&at, &none, ms), ADVANCE_MIN,
+		    INT32_MAX);
+		assert_in_range(advance_distance(&at, &known, ms),
+		    900000000 + ADVANCE_MIN, INT32_MAX);
+		assert_in_range(advance_distance(&at, &far, ms), ADVANCE_MIN,
+		    INT32_MAX);
+	}
+}
+
+/* Rule: positions keep their meaning when recoveries pass 2^31 and 2^32. */
+static void
+feed_is_beyond__large_slots__only_later_ones(void **state)
+{
+	(void)state;
+	for (uint64_t last = 20; last < UINT64_C(1) << 34; last += 1 << 30) {
+		assert_false(feed_is_beyond(last, 0));
+		assert_false(feed_is_beyond(last, (uint32_t)last - 1));
+		assert_false(feed_is_beyond(last, (uint32_t)last));
+		assert_true(feed_is_beyond(last, (uint32_t)last + 1));
+	}
+	assert_false(feed_is_beyond(UINT32_MAX - 9, 5));
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(advance_distance__later_recovery__further),
+		cmocka_unit_test(advance_distance__any_clock__bounded),
+		cmocka_unit_test(feed_is_beyond__large_slots__only_later_ones),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,460 @@
+/*
+ * Events: what the judge says a request has done, to whom, and by which proof.
+ */
+#include "unit/unit.h"
+
+#include "unit/rules/scene.h"
+
+#include "rules/verify.h"
+#include "model/history_entry.h"
+
+enum { RIGHT_CODE = 77 };
+
+/* Events of the last request as the authority reads them, without slot, time
+ * and actor: "ported 123 from=1510 to=5678 proof=pin; ...". */
+static const char *
+events(struct scene *scene)
+{
+	static const struct history_reader authority = { .is_authority = true };
+	static char text[4096];
+	struct history_entry entry = { .slot = 1, .events = scene->out.transaction.events };
+	struct event_reader reader;
+	struct history_event event;
+
+	text[0] = '\0';
+	events_begin(&reader, entry.events);
+	while (events_next(&reader, &event)) {
+		uint8_t txt[EVENT_TXT_MAX];
+		size_t len = history_event_txt(txt, &entry, &event, &authority);
+		if (text[0] != '\0')
+			strcat(text, "; ");
+		for (size_t at = 0, i = 0; at < len; at += 1u + txt[at], i++) {
+			const char *string = (const char *)txt + at + 1;
+			/* skip slot, time, and the names event and number */
+			size_t skip = i == 2 ? 6 : i == 3 ? 7 : 0;
+			if (i < 2 || strncmp(string, "by=", 3) == 0)
+				continue;
+			if (i > 2)
+				strcat(text, " ");
+			if (i == 3 && strncmp(string, "number=", 7) != 0)
+				skip = 0;
+			strncat(text, string + skip, txt[at] - skip);
+		}
+	}
+	assert_false(reader.r.bad);
+	return text;
+}
+
+static void
+expect(struct scene *scene, const char *wanted)
+{
+	scene_done(scene);
+	assert_string_equal(events(scene), wanted);
+}
+
+static void
+number__life__told_to_both(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "7.2.1", "ocn=1510");
+	scene_add_txt(scene, "7.2.1", "cnam=NEW");
+	scene_add_txt(scene, "7.2.1.w", "assignee=Jo");
+	scene_set_pin(scene, "7.2.1", 9);
+	expect(scene, "allocated 127 to=1510; pin-set 127");
+
+	scene_add_txt(scene, "7.2.1", "cnam=OTHER");
+	scene_add_txt(scene, "7.2.1", "otc=9999");
+	scene_add_txt(scene, "7.2.1.w", "assignee=Al");
+	expect(scene, "changed 127 what=assignee,cnam,otc");
+
+	scene_as(scene, "5678");
+	scene_pin(scene, "7.2.1", true);
+	scene_add_txt(scene, "7.2.1", "ocn=5678");
+	expect(scene, "ported 127 from=1510 to=5678 proof=pin");
+
+	scene_set_code(scene, "7.2.1", RIGHT_CODE, 60);
+	expect(scene, "code-given 127");
+	scene_as(scene, "1510");
+	scene_code(scene, "7.2.1", RIGHT_CODE);
+	scene_add_txt(scene, "7.2.1", "ocn=1510");
+	expect(scene, "ported 127 from=5678 to=1510 proof=code");
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "7.2.1", "ocn=5678");
+	expect(scene, "ported 127 from=1510 to=5678 proof=authority");
+
+	scene_as(scene, "5678");
+	scene_add_txt(scene, "7.2.1", "status=released");
+	expect(scene, "released 127 from=5678");
+}
+
+/* The judge alone knows who loses a number that had no records of its own. */
+static void
+number__ported_out_of_block__block_holder_is_from(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_set_pin(scene, "1.5.2.1", 9);
+	expect(scene, "pin-set 1251");
+	scene_as(scene, "5678");
+	scene_pin(scene, "1.5.2.1", true);
+	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
+	expect(scene, "ported 1251 from=1510 to=5678 proof=pin");
+	scene_add_txt(scene, "1.5.2.1", "status=released");
+	expect(scene, "released 1251 from=5678 to=1510");
+}
+
+/* Such a number stays if its block moves, so its history must name its holder.
+ * A new contact is told all the same: the old one gets a notice. */
+static void
+number__first_records_in_own_block__allocated(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "1.5.2.1", "ocn=1510");
+	expect(scene, "allocated 1251 to=1510");
+	scene_add_txt(scene, "2.5.2.1", "cnam=NEW");
+	expect(scene, "allocated 1252 to=1510");
+	scene_add_txt(scene, "3.5.2.1", "ocn=1510");
+	scene_add_txt(scene, "3.5.2.1.w", "contact=jo@example.org");
+	expect(scene, "allocated 1253 to=1510; changed 1253 what=contact");
+}
+
+static void
+block__allocated__its_prefix_is_told(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "*.8.2.1", "ocn=1510");
+	expect(scene, "allocated 128* to=1510");
+	scene_add_txt(scene, "*.8.2.1", "cnam=ALL");
+	expect(scene, "changed 128* what=cnam");
+}
+
+/* A request that is refused has done nothing, but its wrong PIN counts. */
+static void
+pin__wrong__first_one_told(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as(scene, "5678");
+	for (unsigned i = 1; i <= 5; i++) {
+		scene_pin(scene, "3.2.1", false);
+		scene_add_txt(scene, "3.2.1", "ocn=5678");
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
+		assert_string_equal(events(scene),
+		    i == 1     ? "pin-wrong 123 attempts=1" :
+			i == 5 ? "pin-wrong 123 attempts=5" :
+				 "");
+	}
+}
+
+static void
+key__made_and_revoked__its_carrier_told(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_key(scene, "jo.1510", "1510");
+	expect(scene, "key-made name=jo.1510");
+	scene_delete_name(scene, "jo.1510._key.1510._ocn");
+	expect(scene, "key-revoked name=jo.1510");
+}
+
+/* Whatever stands in old records, every registrar can read the event. */
+static void
+lock__stored_with_odd_bytes__printable(void **state)
+{
+	struct scene *scene = *state;
+	struct node node = { 0 };
+	const struct record records[] = {
+		{ .type = TYPE_TXT, .rdata = scene_txt(scene, "ocn=1510") },
+		{ .type = TYPE_TXT,
+		    .rdata = scene_txt(scene, "lock=\303\274\1") },
+	};
+
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, 2),
+	    OK);
+	fake_view_put(&scene->fake, scene_owner(scene, "8.2.1"), &node);
+	scene_as_authority(scene);
+	scene_delete(scene, "8.2.1", TYPE_TXT, records[1].rdata);
+	expect(scene, "unlocked 128 lock=???");
+	assert_true(events_check(scene->out.transaction.events));
+}
+
+/* Events follow from records, whichever rule has changed them. */
+static void
+undo__old_pin_comes_back__pin_set(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_set_pin(scene, "3.2.1", 8);
+	scene_done(scene);
+	scene_set_pin(scene, "3.2.1", 9);
+	scene_done(scene);
+	scene_add_txt(scene, "_undo.3.2.1", "last");
+	expect(scene, "pin-set 123");
+}
+
+static const char *
+verify(struct scene *scene, const struct transaction *transactions, size_t n)
+{
+	return verify_transactions(&scene->arena,
+	    &(struct verify_env){ .view = &scene->fake.view }, transactions, n);
+}
+
+/* The part that gives a name one more record, with these events. */
+static struct transaction
+part_adding(struct scene *scene, const char *name, const char *text,
+    const struct history_event *events, size_t n)
+{
+	const struct record record = {
+		.type = TYPE_TXT, .ttl = 300, .rdata = scene_txt(scene, text)
+	};
+	struct name_change *change = arena_alloc(&scene->arena, sizeof *change);
+
+	change->owner = scene_owner(scene, name);
+	assert_int_equal(rrsets_build(&scene->arena, &change->added, &record,
+			     1),
+	    OK);
+	return (struct transaction){ .changes = change,
+		.n_changes = 1,
+		.events = events_encode(&scene->arena, events, n) };
+}
+
+static struct tn
+tn_at(struct scene *scene, const char *name)
+{
+	return name_classify(scene_owner(scene, name)).tn;
+}
+
+/* The leader chooses the proof and tells of wrong PINs, and nothing else. */
+static void
+verify__events_differ__fault(void **state)
+{
+	struct scene *scene = *state;
+	const struct tn tn = tn_at(scene, "1.5.2.1");
+	const struct history_event ported = { EVENT_PORTED, tn, false, "1510",
+		"5678", blob_of_text("pin") };
+	const struct history_event wrong = { EVENT_PIN_WRONG, tn, .to = "1510" };
+	const struct {
+		struct history_event events[2];
+		size_t n;
+		bool is_good;
+	} table[] = {
+		{ { ported }, 1, true },
+		{ { ported, wrong }, 2, true },
+		{ { ported }, 0, false },
+		{ { wrong }, 1, false },
+		{ { ported, ported }, 2, false },
+		{ { { EVENT_PORTED, tn, .from = "9999", .to = "5678" } }, 1,
+		    false },
+		{ { { EVENT_ALLOCATED, tn, .from = "1510", .to = "5678" } }, 1,
+		    false },
+		{ { { EVENT_PORTED, tn_at(scene, "2.5.2.1"), .from = "1510",
+		      .to = "5678" } },
+		    1, false },
+	};
+
+	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
+		const struct transaction transaction = part_adding(scene, "1.5.2.1",
+		    "ocn=5678", table[i].events, table[i].n);
+		assert_int_equal(verify(scene, &transaction, 1) == NULL,
+		    table[i].is_good);
+	}
+}
+
+/* A part is compared with the state that the parts before it leave. */
+static void
+verify__block_of_an_earlier_part__has_a_holder(void **state)
+{
+	struct scene *scene = *state;
+	const struct history_event block = { EVENT_ALLOCATED,
+		tn_at(scene, "8.2.1"), .is_block = true, .to = "1510" };
+	const struct history_event number = { EVENT_PORTED,
+		tn_at(scene, "1.8.2.1"), .from = "1510", .to = "5678" };
+	const struct transaction transactions[] = {
+		part_adding(scene, "*.8.2.1", "ocn=1510", &block, 1),
+		part_adding(scene, "1.8.2.1", "ocn=5678", &number, 1),
+	};
+
+	assert_null(verify(scene, transactions, 2));
+	assert_non_null(verify(scene, &transactions[1], 1));
+}
+
+/* Store a name with one or two TXT records, as only a lying leader could. */
+static void
+plant(struct scene *scene, const char *name, const char *a, const char *b)
+{
+	const struct record records[] = {
+		{ .type = TYPE_TXT, .ttl = 300, .rdata = scene_txt(scene, a) },
+		{ .type = TYPE_TXT,
+		    .ttl = 300,
+		    .rdata = scene_txt(scene, b != NULL ? b : a) },
+	};
+	struct node node = { 0 };
+
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records,
+			     b != NULL ? 2 : 1),
+	    OK);
+	fake_view_put(&scene->fake, scene_owner(scene, name), &node);
+}
+
+/* No record of a held number changes without an event, however odd it is. */
+static void
+verify__odd_record_without_event__fault(void **state)
+{
+	static const char *const texts[] = { "ocn=5678", "aging-until=2030-01-01",
+		"no attribute", "a b=c" };
+	struct scene *scene = *state;
+
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		const struct transaction transaction = part_adding(scene, "3.2.1", texts[i],
+		    NULL, 0);
+		assert_non_null(verify(scene, &transaction, 1));
+	}
+}
+
+/* The judge ignores the case of an attribute's name, so events do, too. */
+static void
+verify__lock_in_capitals__locked(void **state)
+{
+	struct scene *scene = *state;
+	const struct history_event locked = { EVENT_LOCKED, tn_at(scene, "3.2.1"),
+		.to = "1510", .detail = blob_of_text("all") };
+	const struct transaction transaction = part_adding(scene, "3.2.1", "LOCK=all",
+	    &locked, 1);
+
+	assert_null(verify(scene, &transaction, 1));
+}
+
+/* A forged rest beside a holder must not pass a port off as a restore. */
+static void
+verify__forged_rest__still_ported(void **state)
+{
+	struct scene *scene = *state;
+	const struct history_event ported = { EVENT_PORTED, tn_at(scene, "8.2.1"),
+		.from = "5678", .to = "1510" };
+
+	plant(scene, "8.2.1", "ocn=5678", "aging-until=2030-01-01");
+	plant(scene, "128.2030-01-01._aging._registry", "ocn=1510", NULL);
+	const struct transaction transaction = part_adding(scene, "8.2.1", "ocn=1510",
+	    &ported, 1);
+	assert_null(verify(scene, &transaction, 1));
+}
+
+/* A new TTL replaces all TXT records of a name, but its lock stays. */
+static void
+lock__other_ttl__not_unlocked(void **state)
+{
+	struct scene *scene = *state;
+
+	plant(scene, "8.2.1", "ocn=1510", "lock=port");
+	scene_change(scene, "8.2.1", CLASS_IN, TYPE_TXT, 77,
+	    scene_txt(scene, "ocn=1510"));
+	expect(scene, "changed 128 what=ttl");
+}
+
+static void
+use_limited_key(struct scene *scene)
+{
+	scene_add_key(scene, "desk.1510", "1510");
+	scene_add_txt(scene, "desk.1510._key.1510._ocn", "may=change");
+	scene_done(scene);
+	assert_int_equal(dname_parse(&scene->request.actor.key, "desk.1510.",
+			     10, NULL),
+	    OK);
+}
+
+static void
+lock__removed_by_limited_key__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	plant(scene, "8.2.1", "ocn=1510", "lock=port");
+	use_limited_key(scene);
+	scene_change(scene, "8.2.1", CLASS_IN, TYPE_TXT, 77,
+	    scene_txt(scene, "cnam=NEW"));
+	expect(scene, "changed 128 what=cnam");
+	scene_delete(scene, "8.2.1", TYPE_TXT, scene_txt(scene, "lock=port"));
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+}
+
+/* The lock was the first record of a number in a block. */
+static void
+lock__undone_by_limited_key__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_set_pin(scene, "1.5.2.1", 9);
+	scene_done(scene);
+	scene_pin(scene, "1.5.2.1", true);
+	scene_add_txt(scene, "1.5.2.1", "lock=port");
+	scene_done(scene);
+	use_limited_key(scene);
+	scene_add_txt(scene, "_undo.1.5.2.1", "last");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "_undo.1.5.2.1", "last");
+	expect(scene,
+	    "released 1251 from=1510 to=1510; unlocked 1251 lock=port");
+}
+
+/* An event names its actor. Only the authority appears as "authority". */
+static void
+actor__any__named(void **state)
+{
+	static const struct {
+		struct actor actor;
+		enum event_kind kind;
+		const char *by;
+	} table[] = {
+		{ { .role = ROLE_AUTHORITY }, EVENT_LOCKED, "by=authority" },
+		{ { .role = ROLE_CARRIER, .ocn = "1510" }, EVENT_LOCKED,
+		    "by=1510" },
+		{ { .role = ROLE_NONE }, EVENT_LOCKED, "by=subscriber" },
+		{ { .role = ROLE_NONE }, EVENT_PIN_WRONG, "by=outside" },
+		{ { .role = ROLE_REGISTRAR }, EVENT_RELEASED, "by=registry" },
+	};
+	static const struct history_reader reader = { .is_authority = true };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
+		const struct history_event event = { .kind = table[i].kind };
+		struct history_entry entry = { .slot = 1,
+			.role = table[i].actor.role };
+		uint8_t txt[EVENT_TXT_MAX + 1];
+		memcpy(entry.ocn, table[i].actor.ocn, sizeof entry.ocn);
+		txt[history_event_txt(txt, &entry, &event, &reader)] = 0;
+		assert_non_null(strstr((const char *)txt, table[i].by));
+	}
+}
+
+int
+main(void)
+{
+#define TEST(name)                                                             \
+	cmocka_unit_test_setup_teardown(name, scene_setup_carriers,            \
+	    scene_teardown)
+	const struct CMUnitTest tests[] = {
+		TEST(number__life__told_to_both),
+		TEST(number__ported_out_of_block__block_holder_is_from),
+		TEST(number__first_records_in_own_block__allocated),
+		TEST(block__allocated__its_prefix_is_told),
+		TEST(pin__wrong__first_one_told),
+		TEST(key__made_and_revoked__its_carrier_told),
+		TEST(lock__stored_with_odd_bytes__printable),
+		TEST(undo__old_pin_comes_back__pin_set),
+		TEST(verify__events_differ__fault),
+		TEST(verify__block_of_an_earlier_part__has_a_holder),
+		TEST(verify__odd_record_without_event__fault),
+		TEST(verify__lock_in_capitals__locked),
+		TEST(verify__forged_rest__still_ported),
+		TEST(lock__other_ttl__not_unlocked),
+		TEST(lock__removed_by_limited_key__refused),
+		TEST(lock__undone_by_limited_key__refused),
+		TEST(actor__any__named),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

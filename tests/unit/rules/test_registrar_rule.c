@@ -1,0 +1,354 @@
+/*
+ * registrar, registrar_rule, membership: the members of the cluster.
+ * The rules of a record's life are in rules/registrar_rule.h.
+ */
+#include "unit/unit.h"
+
+#include "model/registrar.h"
+#include "model/scope.h"
+#include "model/semantic_check.h"
+#include "unit/rules/scene.h"
+
+#include <string.h>
+
+static struct registrar_record
+record(uint32_t id, enum registrar_state state)
+{
+	struct registrar_record out = {
+		.state = state,
+		.id = id,
+		.key.bytes[0] = (uint8_t)id,
+		.peer = { { 127, 0, 0, 1 }, 4, 7300 },
+		.server = { { 127, 0, 0, (uint8_t)id }, 4, 0 },
+	};
+	char name[] = "ns0.e164.example.";
+
+	name[2] = (char)('0' + id);
+	assert_int_equal(dname_parse(&out.server_name, name, strlen(name),
+			     NULL),
+	    OK);
+	return out;
+}
+
+/* Rule: host and port make an address; what lies unused in its struct does not.
+ * A registrar would go on correcting its own for ever. */
+static void
+registrar_address_equal__unused_bytes_differ__equal(void **state)
+{
+	struct registrar_address a;
+	struct registrar_address b;
+
+	(void)state;
+	memset(&a, 0, sizeof a);
+	memset(&b, 0xff, sizeof b);
+	for (unsigned i = 0; i < 4; i++)
+		a.bytes[i] = b.bytes[i] = (uint8_t)i;
+	a.len = b.len = 4;
+	a.port = b.port = 7300;
+	assert_true(registrar_address_equal(&a, &b));
+	b.port++;
+	assert_false(registrar_address_equal(&a, &b));
+	b.port = a.port;
+	b.bytes[3]++;
+	assert_false(registrar_address_equal(&a, &b));
+}
+
+static struct node
+node_of(struct scene *scene, const char *name)
+{
+	struct owner owner;
+
+	assert_int_equal(registrar_owner(&owner, name), OK);
+	return fake_view_get(&scene->fake, owner_blob(&owner));
+}
+
+/* The table of the scene's zone, r1 to r4. */
+static struct registrar_table
+table_of(struct scene *scene)
+{
+	struct registrar_table table = { .n = 0 };
+	char name[] = "r1";
+
+	for (; name[1] <= '4'; name[1]++) {
+		struct owner owner;
+		struct node node = node_of(scene, name);
+		assert_int_equal(registrar_owner(&owner, name), OK);
+		if (node.rrsets.len > 0)
+			assert_int_equal(registrar_table_take(&table,
+					     owner_blob(&owner), node.rrsets),
+			    OK);
+	}
+	return table;
+}
+
+/* One step over the control socket. */
+static uint16_t
+step(struct scene *scene, const char *name, struct registrar_record now)
+{
+	struct registrar_table table = table_of(scene);
+	const struct registrar_step how = {
+		.apex = &scene->apex,
+		.table = &table,
+		.name = name,
+		.before = node_of(scene, name).rrsets,
+		.now = &now,
+	};
+
+	assert_int_equal(registrar_request(&scene->arena, &scene->request,
+			     &how),
+	    OK);
+	scene->request.channel = CHANNEL_CONTROL;
+	return scene_send(scene);
+}
+
+/* The first registrar of a cluster, as init makes it. */
+static void
+begin_cluster(struct scene *scene)
+{
+	const struct registrar_record first = record(1, REGISTRAR_VOTER);
+	uint8_t rdata[REGISTRAR_RDATA_MAX];
+
+	scene->request.channel = CHANNEL_BOOTSTRAP;
+	scene_add(scene, "r1._registrar._registry", TYPE_REGISTRAR_RECORD,
+	    (struct blob){ rdata, registrar_encode(rdata, &first) });
+	scene_add(scene, "@", TYPE_NS, scene_name(scene, "ns1"));
+	assert_int_equal(scene_send(scene), 0);
+}
+
+/* Records read back; damage does not. */
+static void
+registrar_decode__round_trip_and_damage__checked(void **state)
+{
+	uint8_t rdata[REGISTRAR_RDATA_MAX + 1] = { 0 };
+	struct registrar_record in = record(2, REGISTRAR_LEARNER);
+	struct registrar_record out;
+	struct owner owner;
+
+	(void)state;
+	in.slot = 77;
+	in.changed_ms = 0x123456789abu;
+	const size_t len = registrar_encode(rdata, &in);
+	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len }),
+	    OK);
+	assert_int_equal(out.changed_ms, in.changed_ms);
+	assert_int_equal(out.slot, 77);
+	assert_int_equal(out.peer.port, 7300);
+	assert_true(dname_equal(&out.server_name, &in.server_name));
+	assert_int_equal(registrar_decode(&out,
+			     (struct blob){ rdata, len - 1 }),
+	    ERR_MALFORMED);
+	assert_int_equal(registrar_decode(&out,
+			     (struct blob){ rdata, len + 1 }),
+	    ERR_MALFORMED);
+	rdata[0] = 2;
+	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len }),
+	    ERR_NEWER);
+	assert_int_equal(registrar_owner(&owner, ""), ERR_BAD_VALUE);
+	assert_int_equal(registrar_owner(&owner, "r1"), OK);
+	assert_int_equal(owner_scope(owner_blob(&owner)), SCOPE_PRIVATE);
+}
+
+/* The whole life, and what the zone says meanwhile. */
+static void
+registrar_request__life__zone_follows(void **state)
+{
+	struct scene *scene = *state;
+
+	begin_cluster(scene);
+	unsigned before = scene_count(scene, "@", TYPE_NS);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
+	assert_int_equal(scene_count(scene, "@", TYPE_NS), before);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);
+	assert_int_equal(scene_count(scene, "@", TYPE_NS), before + 1);
+	assert_int_equal(scene_count(scene, "w", TYPE_NS), 1);
+	assert_int_equal(scene_count(scene, "ns2", TYPE_A), 1);
+	assert_int_equal(scene_count(scene, "update", TYPE_A), 1);
+	struct registrar_table table = table_of(scene);
+	assert_int_equal(registrar_count(&table, REGISTRAR_VOTER), 2);
+	assert_non_null(registrar_find(&table, "R2"));
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_REMOVED)), 0);
+	assert_int_equal(scene_count(scene, "@", TYPE_NS), before);
+	assert_int_equal(scene_count(scene, "ns2", TYPE_A), 0);
+	assert_int_equal(scene_count(scene, "update", TYPE_A), 0);
+	table = table_of(scene);
+	assert_null(registrar_find(&table, "r2"));
+	assert_int_equal(table.last_id, 2);
+}
+
+/* An address that two share stays when one of them goes. */
+static void
+registrar_request__shared_address__stays(void **state)
+{
+	struct scene *scene = *state;
+	struct registrar_record two = record(2, REGISTRAR_INVITED);
+
+	begin_cluster(scene);
+	two.server.bytes[3] = 1; /* as r1 */
+	assert_int_equal(step(scene, "r2", two), 0);
+	two.state = REGISTRAR_SYNCING;
+	assert_int_equal(step(scene, "r2", two), 0);
+	two.state = REGISTRAR_LEARNER;
+	assert_int_equal(step(scene, "r2", two), 0);
+	assert_int_equal(scene_count(scene, "update", TYPE_A), 1);
+	two.state = REGISTRAR_REMOVED;
+	assert_int_equal(step(scene, "r2", two), 0);
+	assert_int_equal(scene_count(scene, "update", TYPE_A), 1);
+	assert_int_equal(scene_count(scene, "ns2", TYPE_A), 0);
+}
+
+/* R9: no id is ever used twice. */
+static void
+registrar_rule__id_again__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	begin_cluster(scene);
+	assert_int_equal(step(scene, "r2", record(1, REGISTRAR_INVITED)), 5);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_REMOVED)), 0);
+	assert_int_equal(step(scene, "r3", record(2, REGISTRAR_INVITED)), 5);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_MEMBERSHIP);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 5);
+	assert_int_equal(step(scene, "r2", record(3, REGISTRAR_INVITED)), 0);
+}
+
+/* An invitation may be made anew, also the last one that there is space for. */
+static void
+registrar_rule__cluster_full__invited_anew(void **state)
+{
+	struct scene *scene = *state;
+	char name[16];
+
+	begin_cluster(scene);
+	for (unsigned id = 2; id <= REGISTRARS_MAX; id++) {
+		snprintf(name, sizeof name, "r%u", id);
+		assert_int_equal(step(scene, name,
+				     record(id, REGISTRAR_INVITED)),
+		    0);
+	}
+	const struct registrar_record next = record(REGISTRARS_MAX + 1,
+	    REGISTRAR_INVITED);
+	assert_int_equal(step(scene, "one-more", next), 5);
+	assert_int_equal(step(scene, name, next), 0);
+}
+
+/* Rule: a 21st voter is refused before it fetches the state. Registrars that
+ * are still joining count. */
+static void
+registrar_rule__21st_voter__cannot_join(void **state)
+{
+	struct scene *scene = *state;
+	char name[16];
+
+	begin_cluster(scene);
+	for (unsigned id = 2; id <= 21; id++) {
+		snprintf(name, sizeof name, "r%u", id);
+		assert_int_equal(step(scene, name,
+				     record(id, REGISTRAR_INVITED)),
+		    0);
+		assert_int_equal(step(scene, name,
+				     record(id, REGISTRAR_JOINING)),
+		    id <= 20 ? 0 : 5);
+	}
+	assert_int_equal(step(scene, name, record(21, REGISTRAR_SYNCING)), 0);
+}
+
+/* R9: steps are taken one after the other, and the last voter stays. */
+static void
+registrar_rule__step_left_out__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	begin_cluster(scene);
+	assert_int_equal(step(scene, "r1", record(1, REGISTRAR_REMOVED)), 5);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 5);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 5);
+	assert_int_equal(step(scene, "r2", record(3, REGISTRAR_JOINING)), 5);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_LEARNER)), 5);
+}
+
+/* R9: an invitation is good for one key, also when two come with it at the same
+ * moment and the second one's request names the record of the first. */
+static void
+registrar_rule__key_of_newcomer_changed__refused(void **state)
+{
+	struct scene *scene = *state;
+	struct registrar_record other = record(2, REGISTRAR_JOINING);
+
+	begin_cluster(scene);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
+	other.key.bytes[0] ^= 1;
+	assert_int_equal(step(scene, "r2", other), 5);
+	assert_int_equal(scene->out.error_code, ERROR_CODE_MEMBERSHIP);
+	other.state = REGISTRAR_VOTER;
+	assert_int_equal(step(scene, "r2", other), 5);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);
+	assert_int_equal(step(scene, "r2", other), 0); /* its own matter now */
+	other.wrapping_key[0] = 1; /* a thief would read the next secrets */
+	assert_int_equal(step(scene, "r2", other), 5);
+}
+
+/* Rule: a leader that lies cannot swap a member's wrapping key by giving the
+ * name another id, and then the old one again. */
+static void
+semantic_check__id_of_registrar_falls__fault(void **state)
+{
+	struct scene *scene = *state;
+	struct owner owner;
+
+	begin_cluster(scene);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(registrar_owner(&owner, "r1"), OK);
+	const struct node low = node_of(scene, "r1");
+	const struct node high = node_of(scene, "r2");
+	assert_null(semantic_check(owner_blob(&owner), &low, &high));
+	assert_non_null(semantic_check(owner_blob(&owner), &high, &low));
+}
+
+/* A record is never deleted, and nobody changes two in one request. */
+static void
+registrar_rule__deleted_or_two__refused(void **state)
+{
+	const struct registrar_record two = record(2, REGISTRAR_INVITED);
+	const struct registrar_record three = record(3, REGISTRAR_INVITED);
+	struct scene *scene = *state;
+	uint8_t rdata[2][REGISTRAR_RDATA_MAX];
+
+	begin_cluster(scene);
+	scene->request.channel = CHANNEL_CONTROL;
+	scene_delete_name(scene, "r1._registrar._registry");
+	assert_int_equal(scene_send(scene), 5);
+	scene->request.channel = CHANNEL_CONTROL;
+	scene_add(scene, "r2._registrar._registry", TYPE_REGISTRAR_RECORD,
+	    (struct blob){ rdata[0], registrar_encode(rdata[0], &two) });
+	scene_add(scene, "r3._registrar._registry", TYPE_REGISTRAR_RECORD,
+	    (struct blob){ rdata[1], registrar_encode(rdata[1], &three) });
+	assert_int_equal(scene_send(scene), 5);
+}
+
+int
+main(void)
+{
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup, scene_teardown)
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    registrar_decode__round_trip_and_damage__checked),
+		cmocka_unit_test(
+		    registrar_address_equal__unused_bytes_differ__equal),
+		TEST(registrar_request__life__zone_follows),
+		TEST(registrar_request__shared_address__stays),
+		TEST(registrar_rule__id_again__refused),
+		TEST(registrar_rule__cluster_full__invited_anew),
+		TEST(registrar_rule__step_left_out__refused),
+		TEST(registrar_rule__21st_voter__cannot_join),
+		TEST(registrar_rule__key_of_newcomer_changed__refused),
+		TEST(semantic_check__id_of_registrar_falls__fault),
+		TEST(registrar_rule__deleted_or_two__refused),
+	};
+#undef TEST
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

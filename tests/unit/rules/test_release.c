@@ -1,0 +1,550 @@
+/*
+ * Names that belong to a number or block go with it, others below it stay, and
+ * the search for them is bounded.
+ */
+#include "unit/unit.h"
+
+#include "rules/port.h"
+#include "unit/rules/scene.h"
+
+#include "rules/validation.h"
+#include "model/pin.h"
+#include "model/failed_attempts.h"
+
+/* Digit i of a number with 4 digits below a name. */
+static const char *
+inside(char *out, size_t cap, unsigned i, const char *top)
+{
+	snprintf(out, cap, "%u.%u.%u.%u.%s", i % 10, i / 10 % 10, i / 100 % 10,
+	    i / 1000, top);
+	return out;
+}
+
+/* n numbers of 5678 in its block, with records and whois data. */
+static void
+fill(struct scene *scene, unsigned n)
+{
+	char name[64];
+
+	scene_as(scene, "5678");
+	for (unsigned i = 0; i < n; i++) {
+		scene_add_txt(scene, inside(name, sizeof name, i, "6.2.1"),
+		    "ocn=5678");
+		scene_add_txt(scene, inside(name, sizeof name, i, "6.2.1.w"),
+		    "zip=07605");
+	}
+	scene_done(scene);
+	scene_as(scene, "1510");
+}
+
+/* M12. The holder is judged before the work. Lines that can only be
+ * refused cost no walk, however many they are and whatever lies below. */
+static void
+foreign_names__many_lines__no_walk(void **state)
+{
+	static const struct {
+		const char *name;
+		const char *text;
+	} lines[] = {
+		{ "*.6.2.1", "status=released" },
+		{ "*.6.2.1", "ocn=1510" },
+		{ "*.2.1", "status=released" }, /* nobody's */
+		{ "2.1", "status=released" },
+		{ "1", "status=released" },
+		{ "4.2.1", "status=released" },
+	};
+	struct scene *scene = *state;
+
+	fill(scene, 1000);
+	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+		size_t n_walked = scene->fake.n_walked;
+		size_t n_gets = scene->fake.n_gets;
+		for (unsigned j = 0; j < 500; j++)
+			scene_add_txt(scene, lines[i].name, lines[i].text);
+		assert_int_equal(scene_send(scene), REFUSED);
+		assert_true(scene->fake.n_walked - n_walked < 500 * 16);
+		/* a name that does not exist is looked up for each line */
+		assert_true(scene->fake.n_gets - n_gets < 500 * 4);
+	}
+}
+
+/* M12. A port of a block with too many edited numbers is refused before it
+ * reads their private names. */
+static void
+port__too_many_inside__refused_at_once(void **state)
+{
+	struct scene *scene = *state;
+	const struct record record = { TYPE_TXT, 300,
+		scene_txt(scene, "ocn=5678") };
+	struct node node = { 0 };
+	char name[64];
+
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1),
+	    OK);
+	for (unsigned i = 0; i <= PORT_INSIDE_MAX; i++) {
+		snprintf(name, sizeof name, "%u.%u.%u.%u.%u.6.2.1", i % 10,
+		    i / 10 % 10, i / 100 % 10, i / 1000 % 10, i / 10000);
+		fake_view_put(&scene->fake, scene_owner(scene, name), &node);
+	}
+	scene_as_authority(scene);
+	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
+	scene->fake.n_gets = 0;
+	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
+	assert_non_null(strstr(scene->out.reason.text, "port smaller blocks"));
+	assert_in_range(scene->fake.n_gets, 1, PORT_INSIDE_MAX + 100);
+	fake_view_put(&scene->fake, scene_owner(scene, name),
+	    &(struct node){ 0 });
+	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
+	scene_done(scene);
+	assert_true(scene_has_txt(scene, "9.9.9.4.2.6.2.1", "ocn=1510"));
+}
+
+/* Longer numbers and blocks are things of their own, with ocn= or without: a
+ * short number that is released takes none of them along. */
+static void
+release__short_number__longer_ones_stay(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "2.1", "ocn=1510"); /* it may */
+	scene_add_txt(scene, "_sip.2.1", "below");
+	scene_add_txt(scene, "z.2.1", "below");
+	scene_add_txt(scene, "*.7.2.1", "location=NEWARK NJ");
+	scene_add_txt(scene, "*.1.6.2.1", "location=NEWARK NJ");
+	scene_add_txt(scene, "9.9.2.1", "status=administrative");
+	scene_add_txt(scene, "x.9.9.2.1", "below");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "2.1", "status=released");
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "2.1") ||
+	    !scene_has_txt(scene, "2.1", "ocn=1510"));
+	assert_true(scene_is_empty(scene, "_sip.2.1"));
+	assert_true(scene_is_empty(scene, "z.2.1"));
+	assert_true(scene_has_txt(scene, "*.7.2.1", "location=NEWARK NJ"));
+	assert_true(scene_has_txt(scene, "*.1.6.2.1", "location=NEWARK NJ"));
+	assert_true(scene_has_txt(scene, "9.9.2.1", "status=administrative"));
+	assert_true(scene_has_txt(scene, "x.9.9.2.1", "below"));
+	assert_true(scene_has_txt(scene, "4.2.1", "ocn=5678"));
+}
+
+/* The same for a port: the routing of longer numbers is not the losing
+ * carrier's. */
+static void
+port__short_number__longer_ones_keep_routing(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "2.1", "ocn=1510");
+	scene_add(scene, "_sip.2.1", TYPE_URI, scene_txt(scene, "aaaaaa"));
+	scene_add(scene, "9.9.2.1", TYPE_NAPTR,
+	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:99@example.net!"));
+	scene_add(scene, "*.7.2.1", TYPE_NAPTR,
+	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:7@example.net!"));
+	scene_done(scene);
+	scene_add_txt(scene, "2.1", "ocn=5678");
+	scene_done(scene);
+	assert_int_equal(scene_count(scene, "_sip.2.1", TYPE_URI), 0);
+	assert_int_equal(scene_count(scene, "9.9.2.1", TYPE_NAPTR), 1);
+	assert_int_equal(scene_count(scene, "*.7.2.1", TYPE_NAPTR), 1);
+}
+
+/* Records that the authority wrote before there was a block around them are its
+ * holder's, too: they do not route a number that has left it. */
+static void
+port__records_older_than_the_block__routing_goes(void **state)
+{
+	struct scene *scene = *state;
+	const char *regexp = "!^.*$!sip:a@example.net!";
+
+	scene_as_authority(scene);
+	scene_add(scene, "1.9.2.1", TYPE_NAPTR,
+	    scene_naptr(scene, 10, "E2U+sip", regexp));
+	scene_add_txt(scene, "1.9.2.1", "cnam=ONE");
+	scene_done(scene);
+	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_set_pin(scene, "1.9.2.1", 9);
+	scene_done(scene);
+	scene_as(scene, "5678");
+	scene_pin(scene, "1.9.2.1", true);
+	scene_add_txt(scene, "1.9.2.1", "ocn=5678");
+	scene_done(scene);
+	assert_int_equal(scene_count(scene, "1.9.2.1", TYPE_NAPTR), 0);
+	assert_true(scene_has_txt(scene, "1.9.2.1", "cnam=ONE"));
+}
+
+/* The authority hears that routing goes, whoever wrote it: an ocn= that comes
+ * later than the rest of a name may be meant for all of it. */
+static void
+port__part_of_a_block_by_the_authority__warned(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
+	scene_done(scene);
+	scene_add(scene, "*.1.9.2.1", TYPE_NAPTR,
+	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@example.net!"));
+	scene_done(scene);
+	assert_int_equal(scene->out.n_warnings, 0);
+	scene_add_txt(scene, "*.1.9.2.1", "ocn=5678");
+	scene_done(scene);
+	assert_int_equal(scene_count(scene, "*.1.9.2.1", TYPE_NAPTR), 0);
+	assert_int_equal(scene->out.n_warnings, 1);
+	/* nothing was there */
+	scene_add_txt(scene, "*.2.9.2.1", "ocn=5678");
+	scene_done(scene);
+	assert_int_equal(scene->out.n_warnings, 0);
+}
+
+/* Every kind of name below a released one. */
+static void
+release__written_below__only_its_own_go(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "9.2.1", "ocn=1510");
+	scene_add_txt(scene, "!.9.2.1", "below");
+	scene_add_txt(scene, "1.9.2.1", "cnam=LONGER");
+	scene_add_txt(scene, "*.9.2.1", "cnam=BLOCK");
+	scene_add_txt(scene, "x.9.2.1", "below");
+	scene_done(scene);
+	scene_add_txt(scene, "9.2.1", "status=released");
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "!.9.2.1"));
+	assert_true(scene_is_empty(scene, "x.9.2.1"));
+	assert_true(scene_has_txt(scene, "1.9.2.1", "cnam=LONGER"));
+	assert_true(scene_has_txt(scene, "*.9.2.1", "cnam=BLOCK"));
+}
+
+/* Whois data inside a smaller block stay when it is released: the larger block
+ * of the same carrier gives their numbers a holder. */
+static void
+release__smaller_block__whois_data_stay(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
+	scene_add_txt(scene, "*.1.9.2.1", "ocn=1510");
+	scene_done(scene);
+	scene_add_txt(scene, "1.1.9.2.1.w", "zip=2");
+	scene_add_txt(scene, "2.9.2.1.w", "zip=3");
+	scene_add_txt(scene, "*.1.9.2.1", "status=released");
+	scene_add_txt(scene, "2.1.9.2.1.w", "zip=4");
+	scene_done(scene);
+	assert_true(scene_has_txt(scene, "1.1.9.2.1.w", "zip=2"));
+	assert_true(scene_has_txt(scene, "2.9.2.1.w", "zip=3"));
+	assert_true(scene_has_txt(scene, "2.1.9.2.1.w", "zip=4"));
+}
+
+/* M9. A block that goes in the message that writes inside it leaves nothing
+ * that nobody holds. */
+static void
+release__block_with_new_names_inside__refused(void **state)
+{
+	static const char *const names[] = { "1.5.2.1", "*.1.5.2.1" };
+	struct scene *scene = *state;
+
+	for (size_t i = 0; i < 2; i++) {
+		scene_add_txt(scene, names[i], "cnam=ONE");
+		scene_add_txt(scene, "*.5.2.1", "status=released");
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+		scene_add_txt(scene, "*.5.2.1", "status=released");
+		scene_add_txt(scene, names[i], "cnam=ONE");
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+		/* held for itself it may stay */
+		scene_add_txt(scene, names[i], "ocn=1510");
+		scene_add_txt(scene, "*.5.2.1", "status=released");
+		scene_done(scene);
+		assert_true(scene_has_txt(scene, names[i], "ocn=1510"));
+		scene_add_txt(scene, names[i], "status=released");
+		scene_add_txt(scene, "*.5.2.1", "ocn=1510");
+		scene_done(scene);
+	}
+}
+
+/* M12. One request looks at so many names and no more: a block that is released
+ * over and over ends the message, not the patience of others. */
+static void
+release__own_block_again_and_again__too_large(void **state)
+{
+	struct scene *scene = *state;
+	char name[64];
+
+	scene_as_authority(scene);
+	for (unsigned i = 0; i < 2000; i++) {
+		scene_add_txt(scene, inside(name, sizeof name, i, "5.2.1"),
+		    "ocn=5678");
+		scene_add_txt(scene, inside(name, sizeof name, i, "5.2.1.w"),
+		    "zip=07605");
+	}
+	scene_done(scene);
+	scene_as(scene, "1510");
+	size_t n_walked = scene->fake.n_walked;
+	for (unsigned i = 0; i < 2000; i++) {
+		scene_add_txt(scene, "*.5.2.1", "ocn=1510");
+		scene_add_txt(scene, "*.5.2.1", "status=released");
+	}
+	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
+	/* whois data count eight times */
+	assert_true(scene->fake.n_walked - n_walked <= WORK_MAX / 4);
+	scene_add_txt(scene, "*.5.2.1", "status=released");
+	scene_done(scene);
+	assert_true(scene_has_txt(scene, "0.0.0.0.5.2.1.w", "zip=07605"));
+}
+
+/* M12. Trying a pattern with numbers of every length costs as much as walking
+ * over many names, and a message has space for more than a thousand: refused
+ * before it takes a second. One record after the other is as good as ever. */
+static void
+naptr__long_patterns_at_a_block__too_large(void **state)
+{
+	struct scene *scene = *state;
+	struct blob rdata = scene_naptr(scene, 10, "E2U+sip",
+	    "!(1?){20}1{20}|.!sip:a@example.net!");
+
+	scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
+	scene_done(scene);
+	for (unsigned i = 0; i < 1300; i++)
+		scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
+	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
+	rdata = scene_naptr(scene, 10, "E2U+sip",
+	    "!^\\+125(.*)$!sip:\\1@example.net!");
+	for (unsigned i = 0; i < 1300; i++)
+		scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
+	scene_delete_type(scene, "*.5.2.1", TYPE_NAPTR);
+	scene_done(scene);
+}
+
+/* Anybody may be wrong about a PIN at any number of a block. That keeps its
+ * holder from nothing, however often it was. */
+static void
+release__wrong_pins_of_others_inside__done(void **state)
+{
+	enum { N = WORK_MAX / WORK_PRIVATE_NAME + 1 };
+	const struct attempts_record attempts = {
+		.ocn = "5678", .wrong = 1, .last_ms = 1000000
+	};
+	uint8_t rdata[ATTEMPTS_RDATA_LEN];
+	const struct record record = { .type = TYPE_ATTEMPTS_RECORD,
+		.rdata = { rdata, sizeof rdata } };
+	struct scene *scene = *state;
+	struct node node = { 0 };
+
+	attempts_encode(rdata, &attempts);
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1),
+	    OK);
+	for (unsigned i = 0; i < N; i++) {
+		struct owner owner;
+		char name[64];
+		char below[16];
+		snprintf(below, sizeof below, "%u.5.2.1", i / 10000);
+		attempts_owner(&owner,
+		    scene_owner(scene,
+			inside(name, sizeof name, i % 10000, below)));
+		fake_view_put(&scene->fake, owner_blob(&owner), &node);
+	}
+	assert_int_equal(scene_attempts(scene, "0.0.0.0.0.5.2.1", "5678"), 1);
+	scene_add_txt(scene, "*.5.2.1", "status=released");
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "*.5.2.1"));
+}
+
+/* Derived records: what a smaller block inside answers for does not change
+ * with the larger one, and is not looked at. */
+static void
+derived__smaller_block_inside__passed_over(void **state)
+{
+	struct scene *scene = *state;
+
+	fill(scene, 1000);
+	scene_as_authority(scene);
+	scene_add_txt(scene, "*.2.1", "location=NEW JERSEY");
+	scene_done(scene);
+	size_t n_walked = scene->fake.n_walked;
+	scene_add_txt(scene, "*.2.1", "location=NEWARK NJ");
+	scene_done(scene);
+	assert_true(scene->fake.n_walked - n_walked < 100);
+	assert_true(scene_has_txt(scene, "6.2.1", "location=NEWARK NJ"));
+	assert_true(scene_has_txt(scene, "*.0.6.2.1", "ocn=5678"));
+}
+
+/* "release": everything at and below N and N.w, and all private data. */
+static void
+release__number__nothing_left(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as(scene, "5678");
+	scene_pin(scene, "3.2.1", false);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "3.2.1", "status=released");
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "3.2.1"));
+	assert_true(scene_is_empty(scene, "3.2.1.w"));
+	assert_false(scene_has_pin(scene, "3.2.1"));
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 0);
+	/* free again, and without the old PIN */
+	scene_as(scene, "5678");
+	scene_prereq(scene, "3.2.1", CLASS_NONE, TYPE_ANY, none);
+	scene_add_txt(scene, "3.2.1", "ocn=5678");
+	scene_done(scene);
+	assert_false(scene_has_pin(scene, "3.2.1"));
+	scene_add_txt(scene, "*.5.2.1", "status=released");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
+}
+
+/* A PIN is deleted where the number is released, but not set there. */
+static void
+release__with_its_pin__nothing_left(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_delete_type(scene, "_pin.3.2.1", TYPE_TXT);
+	scene_add_txt(scene, "3.2.1", "status=released");
+	scene_done(scene);
+	assert_false(scene_has_pin(scene, "3.2.1"));
+	scene_add_txt(scene, "3.2.1", "ocn=1510");
+	scene_done(scene);
+	scene_set_pin(scene, "3.2.1", 9);
+	scene_add_txt(scene, "3.2.1", "status=released");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+	scene_delete_type(scene, "_pin.4.2.1", TYPE_TXT);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
+}
+
+/* A number inside a block falls back to the block: its holder's again. */
+static void
+release__inside_block__falls_back(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_set_pin(scene, "1.5.2.1", 9);
+	scene_done(scene);
+	scene_as(scene, "5678");
+	scene_pin(scene, "1.5.2.1", true);
+	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
+	scene_done(scene);
+	scene_add_txt(scene, "1.5.2.1", "status=released");
+	scene_done(scene);
+	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "1.5.2.1", "cnam=BACK");
+	scene_done(scene);
+	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=1510"));
+}
+
+/* Releasing a block keeps numbers ported out of it. A number with a PIN or whois
+ * data that only the block gives a holder has to be released first. */
+static void
+release__block__ported_numbers_stay(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_set_pin(scene, "1.5.2.1", 9);
+	scene_set_pin(scene, "2.5.2.1", 9);
+	scene_set_pin(scene, "1.1.5.2.1", 9);
+	scene_add_txt(scene, "2.5.2.1.w", "assignee=Two");
+	scene_add_txt(scene, "*.5.2.1.w", "assignee=All");
+	scene_add_txt(scene, "*.1.5.2.1", "ocn=1510");
+	scene_add_txt(scene, "*.1.5.2.1.w", "assignee=Some");
+	scene_done(scene);
+	scene_as(scene, "5678");
+	scene_pin(scene, "1.5.2.1", true);
+	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
+	scene_set_pin(scene, "1.5.2.1", 9);
+	scene_add_txt(scene, "1.5.2.1.w", "assignee=One");
+	scene_done(scene);
+	scene_pin(scene, "2.5.2.1", false);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "*.5.2.1", "status=released");
+	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
+	scene_delete_type(scene, "_pin.2.5.2.1", TYPE_TXT);
+	scene_done(scene);
+	scene_add_txt(scene, "*.5.2.1", "status=released");
+	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
+	scene_add_txt(scene, "2.5.2.1", "status=released");
+	scene_add_txt(scene, "*.5.2.1", "status=released");
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "*.5.2.1"));
+	assert_true(scene_is_empty(scene, "*.5.2.1.w"));
+	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
+	assert_true(scene_has_pin(scene, "1.5.2.1"));
+	assert_true(scene_has_txt(scene, "1.5.2.1.w", "assignee=One"));
+	assert_false(scene_has_pin(scene, "2.5.2.1"));
+	assert_int_equal(scene_attempts(scene, "2.5.2.1", "5678"), 0);
+	assert_true(scene_is_empty(scene, "2.5.2.1.w"));
+	/* the smaller block inside is held for itself */
+	assert_true(scene_has_pin(scene, "1.1.5.2.1"));
+	assert_true(scene_has_txt(scene, "*.1.5.2.1.w", "assignee=Some"));
+}
+
+/* Two thousand releases, and what belongs to them, in one request. */
+static void
+release__many__no_quadratic_work(void **state)
+{
+	struct scene *scene = *state;
+	char name[32];
+	enum { N = 2000 };
+
+	for (unsigned i = 0; i < N; i++) {
+		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10,
+		    i / 10 % 10, i / 100 % 10, i / 1000);
+		scene_add_txt(scene, name, "ocn=1510");
+	}
+	scene_done(scene);
+	size_t n_gets = scene->fake.n_gets;
+	scene_as_authority(scene);
+	for (unsigned i = 0; i < N; i++) {
+		snprintf(name, sizeof name, "x.%u.%u.%u.%u.7.2.1", i % 10,
+		    i / 10 % 10, i / 100 % 10, i / 1000);
+		scene_add_txt(scene, name, "below");
+	}
+	scene_done(scene);
+	for (unsigned i = 0; i < N; i++) {
+		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10,
+		    i / 10 % 10, i / 100 % 10, i / 1000);
+		scene_add_txt(scene, name, "status=released");
+	}
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "x.0.0.0.0.7.2.1"));
+	assert_true(scene_is_empty(scene, "0.0.0.0.7.2.1"));
+	assert_true(scene->fake.n_gets - n_gets < 30 * N);
+}
+
+int
+main(void)
+{
+#define TEST(f)                                                                \
+	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+	const struct CMUnitTest tests[] = {
+		TEST(foreign_names__many_lines__no_walk),
+		TEST(port__too_many_inside__refused_at_once),
+		TEST(release__short_number__longer_ones_stay),
+		TEST(port__short_number__longer_ones_keep_routing),
+		TEST(port__records_older_than_the_block__routing_goes),
+		TEST(port__part_of_a_block_by_the_authority__warned),
+		TEST(release__written_below__only_its_own_go),
+		TEST(release__smaller_block__whois_data_stay),
+		TEST(release__block_with_new_names_inside__refused),
+		TEST(release__own_block_again_and_again__too_large),
+		TEST(naptr__long_patterns_at_a_block__too_large),
+		TEST(release__wrong_pins_of_others_inside__done),
+		TEST(derived__smaller_block_inside__passed_over),
+		TEST(release__number__nothing_left),
+		TEST(release__with_its_pin__nothing_left),
+		TEST(release__inside_block__falls_back),
+		TEST(release__block__ported_numbers_stay),
+		TEST(release__many__no_quadratic_work),
+	};
+#undef TEST
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,71 @@
+/*
+ * judge/transfer_rule: records that a stock secondary refuses. The system test
+ * test_odd_records.py has many more and asks the secondaries.
+ */
+#include "unit/unit.h"
+
+#include "dns/rdata.h"
+#include "rules/transfer_rule.h"
+
+#define DATA(text)                                                             \
+	{                                                                      \
+		(const uint8_t *)text, sizeof text - 1                         \
+	}
+#define NAPTR(len, regexp) DATA("\0\1\0\1\1u\0" len regexp "\0")
+
+/* One row for each rule: accepted, refused. */
+static void
+transfer_rule_error__each_rule__told(void **state)
+{
+	static const struct {
+		uint16_t type;
+		struct blob good;
+		struct blob bad;
+	} rows[] = {
+		{ TYPE_CERT, DATA("\0\1\0\0\0a"), DATA("\0\1\0\0\0") },
+		{ TYPE_NAPTR, NAPTR("\5", "!a!b!"), NAPTR("\4", "!a!b") },
+		{ TYPE_NAPTR, NAPTR("\11", "/(a)/\\1/i"),
+		    NAPTR("\11", "/(a)/\\2/i") },
+		{ TYPE_NAPTR, NAPTR("\0", ""), NAPTR("\5", "!(!b!") },
+		{ TYPE_DS,
+		    DATA("\0\1\10\1"
+			 "01234567890123456789"),
+		    DATA("\0\1\10\1"
+			 "0123456789012345678") },
+		{ TYPE_SSHFP,
+		    DATA("\1\1"
+			 "01234567890123456789"),
+		    DATA("\1\1"
+			 "x") },
+		{ TYPE_DNSKEY, DATA("\1\0\3\15x"), DATA("\1\0\3\375x") },
+		{ TYPE_SVCB, DATA("\0\1\0\0\3\0\2\1\273"),
+		    DATA("\0\1\0\0\3\0\1x") },
+		{ TYPE_HTTPS, DATA("\0\0\1a\0"),
+		    DATA("\0\0\1a\0\0\3\0\2\1\273") },
+		{ 65400, DATA("x"), DATA("") },
+		{ 1000, DATA("x"), DATA("") },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		const char *fault = transfer_rule_error(rows[i].type,
+		    rows[i].good);
+		if (fault != NULL)
+			fail_msg("row %zu: %s", i, fault);
+		if (rows[i].bad.len > 0 &&
+		    transfer_rule_error(rows[i].type, rows[i].bad) == NULL)
+			fail_msg("row %zu: accepted", i);
+	}
+	/* X25: secondaries check its data, the registry does not know it */
+	assert_non_null(transfer_rule_error(19, (struct blob)DATA("\0011")));
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(transfer_rule_error__each_rule__told),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

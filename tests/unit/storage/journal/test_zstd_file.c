@@ -1,0 +1,176 @@
+/*
+ * journal/packed: an unfinished file is continued behind its last mark,
+ * wherever a crash has cut it.
+ */
+#include "unit/unit.h"
+
+#include "storage/journal/zstd_file.h"
+#include "unit/temp_dir.h"
+
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { PIECES = 4, PIECE_LEN = 3000, LABEL_LEN = 5 };
+
+static struct temp_dir dir;
+static char path[2 * TEMP_PATH_MAX];
+static char unfinished[2 * TEMP_PATH_MAX + 4];
+static struct reason reason;
+static uint8_t data[PIECES * PIECE_LEN];
+
+static int
+setup(void **state)
+{
+	(void)state;
+	temp_dir_make(&dir);
+	temp_dir_file(path, &dir, "file");
+	snprintf(unfinished, sizeof unfinished, "%s.new", path);
+	/* not to be compressed to nothing */
+	for (size_t i = 0; i < sizeof data; i++)
+		data[i] = (uint8_t)(i * i >> 3);
+	return 0;
+}
+
+static int
+teardown(void **state)
+{
+	(void)state;
+	temp_dir_remove(&dir);
+	return 0;
+}
+
+static off_t
+length(void)
+{
+	struct stat info;
+
+	assert_int_equal(stat(unfinished, &info), 0);
+	return info.st_size;
+}
+
+/* Write a file with a mark behind each piece. @param ends out: offsets of the
+ * marks. */
+static void
+write_pieces(off_t ends[PIECES])
+{
+	struct zstd_file_writer *file = NULL;
+
+	assert_int_equal(zstd_file_create(&file, &file_ops_system, path, LABEL_LEN,
+			     &reason),
+	    OK);
+	for (int i = 0; i < PIECES; i++) {
+		assert_int_equal(zstd_file_write(file, data + i * PIECE_LEN,
+				     PIECE_LEN, &reason),
+		    OK);
+		assert_int_equal(zstd_file_mark(file, &reason), OK);
+		ends[i] = length();
+	}
+	zstd_file_suspend(file);
+}
+
+/* Continue a file. @return how many pieces it has. */
+static int
+go_on(struct zstd_file_writer **file)
+{
+	struct zstd_file_reader *reader = NULL;
+	uint8_t got[sizeof data + 1];
+	size_t len = 0;
+
+	if (zstd_file_resume(file, &file_ops_system, path, LABEL_LEN, &reason) ==
+	    ERR_NOT_FOUND)
+		return 0;
+	assert_int_equal(zstd_file_open_unfinished(&reader, &file_ops_system, path,
+			     LABEL_LEN, &reason),
+	    OK);
+	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
+	    OK);
+	zstd_file_close(reader);
+	assert_int_equal(len % PIECE_LEN, 0);
+	assert_memory_equal(got, data, len);
+	return (int)(len / PIECE_LEN);
+}
+
+/* Write the missing pieces, and read the whole file. */
+static void
+finish(struct zstd_file_writer *file, int n)
+{
+	struct zstd_file_reader *reader = NULL;
+	uint8_t got[sizeof data + 1];
+	char label[LABEL_LEN];
+	uint64_t written;
+	size_t len = 0;
+
+	assert_int_equal(zstd_file_write(file, data + n * PIECE_LEN,
+			     (size_t)(PIECES - n) * PIECE_LEN, &reason),
+	    OK);
+	assert_int_equal(zstd_file_finish(file, "label", &written, &reason), OK);
+	assert_int_equal(zstd_file_label(&file_ops_system, path, label, LABEL_LEN,
+			     &reason),
+	    OK);
+	assert_memory_equal(label, "label", LABEL_LEN);
+	assert_int_equal(zstd_file_open(&reader, &file_ops_system, path, &reason),
+	    OK);
+	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
+	    OK);
+	zstd_file_close(reader);
+	assert_int_equal(len, sizeof data);
+	assert_memory_equal(got, data, sizeof data);
+}
+
+/* Rule: all pieces before a mark are kept, whatever follows it. */
+static void
+zstd_file_resume__cut_anywhere__last_mark(void **state)
+{
+	off_t ends[PIECES];
+
+	(void)state;
+	write_pieces(ends);
+	for (off_t len = ends[PIECES - 1]; len >= 0; len -= 97) {
+		struct zstd_file_writer *file = NULL;
+		int wanted = 0;
+		write_pieces(ends);
+		assert_int_equal(truncate(unfinished, len), 0);
+		while (wanted < PIECES && ends[wanted] <= len)
+			wanted++;
+		assert_int_equal(go_on(&file), wanted);
+		if (file != NULL)
+			finish(file, wanted);
+	}
+}
+
+/* Rule: the same if a power failure has damaged the rest. */
+static void
+zstd_file_resume__zeroes_in_a_piece__piece_before(void **state)
+{
+	off_t ends[PIECES];
+
+	(void)state;
+	for (int i = 0; i < PIECES; i++) {
+		struct zstd_file_writer *file = NULL;
+		write_pieces(ends);
+		FILE *out = fopen(unfinished, "r+");
+		assert_non_null(out);
+		fseek(out, ends[i] - 600, SEEK_SET);
+		for (int k = 0; k < 500; k++)
+			fputc(0, out);
+		fclose(out);
+		assert_int_equal(go_on(&file), i);
+		if (file != NULL)
+			finish(file, i);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+		    zstd_file_resume__cut_anywhere__last_mark, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+		    zstd_file_resume__zeroes_in_a_piece__piece_before, setup,
+		    teardown),
+	};
+
+	return cmocka_run_group_tests_name("journal/packed", tests, NULL, NULL);
+}

@@ -1,0 +1,561 @@
+/*
+ * store/events: events by number and by slot, whether they wait for the writer
+ * or were written, also after a restart.
+ */
+#include "unit/unit.h"
+
+#include "storage/store/internal.h"
+#include "unit/temp_dir.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/lsan_interface.h>
+#endif
+
+struct fixture {
+	struct temp_dir dir;
+	char path[2 * TEMP_PATH_MAX];
+	struct store *store;
+	unsigned n_removals;
+	struct arena arena;
+	char found[512]; /* "slot.place " of each part that was read */
+};
+
+static enum status
+on_remove(void *arg, const char *why, struct reason *reason)
+{
+	(void)why;
+	(void)reason;
+	((struct fixture *)arg)->n_removals++;
+	return OK;
+}
+
+static void
+on_fatal(void *arg, const char *why)
+{
+	(void)arg;
+	fprintf(stderr, "fatal: %s\n", why);
+	_exit(9);
+}
+
+static void
+open_store(struct fixture *f)
+{
+	const struct store_config config = { .directory = f->path,
+		.cache_len = 4 << 20,
+		.remove = on_remove,
+		.fatal = on_fatal,
+		.arg = f };
+	struct reason reason;
+
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_disable(); /* Berkeley DB leaks when its recovery fails */
+#endif
+	assert_int_equal(store_open(&f->store, &config, &reason), OK);
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_enable();
+#endif
+}
+
+/* Submit a slot whose parts have these events, from the carrier 1510. */
+static void
+submit(struct fixture *f, uint64_t slot, const struct blob *events, size_t n)
+{
+	struct store_position at = { .slot = slot - 1, .time_ms = slot * 1000 };
+	struct transaction transactions[3];
+
+	if (store_last_slot(f->store) < at.slot)
+		store_submit(f->store, &at, NULL, 0);
+	for (size_t i = 0; i < n; i++)
+		transactions[i] = (struct transaction){ .actor = { .role = ROLE_CARRIER,
+					      .ocn = "1510" },
+			.events = events[i] };
+	at.slot = slot;
+	store_submit(f->store, &at, transactions, n);
+}
+
+static int
+set_up(void **state)
+{
+	struct fixture *f = calloc(1, sizeof *f);
+
+	temp_dir_make(&f->dir);
+	snprintf(f->path, sizeof f->path, "%s/store", f->dir.path);
+	arena_init(&f->arena);
+	open_store(f);
+	*state = f;
+	return 0;
+}
+
+static int
+tear_down(void **state)
+{
+	struct fixture *f = *state;
+
+	store_close(f->store);
+	arena_fini(&f->arena);
+	temp_dir_remove(&f->dir);
+	free(f);
+	return 0;
+}
+
+static struct tn
+number(const char *digits)
+{
+	struct tn tn;
+
+	assert_int_equal(tn_parse(&tn, digits, strlen(digits), NULL), OK);
+	return tn;
+}
+
+/* Encode the events of one or two numbers. */
+static struct blob
+events_of(struct fixture *f, const char *first, const char *second,
+    bool is_block)
+{
+	const struct history_event events[] = {
+		{ .kind = EVENT_ALLOCATED,
+		    .number = number(first),
+		    .is_block = is_block,
+		    .to = "1510" },
+		{ .kind = EVENT_PIN_SET,
+		    .number = number(second != NULL ? second : first),
+		    .to = "1510" },
+	};
+
+	return events_encode(&f->arena, events, second != NULL ? 2 : 1);
+}
+
+static void
+add(struct fixture *f, uint64_t slot, const char *first, const char *second)
+{
+	const struct blob events = events_of(f, first, second, false);
+
+	submit(f, slot, &events, 1);
+}
+
+static bool
+take(void *arg, const struct history_entry *entry)
+{
+	struct fixture *f = arg;
+	char text[32];
+
+	assert_int_equal(entry->time_ms, entry->slot * 1000);
+	assert_string_equal(entry->ocn, "1510");
+	snprintf(text, sizeof text, "%d.%d ", (int)entry->slot, entry->at);
+	strcat(f->found, text);
+	return true;
+}
+
+static const char *
+of_number(struct fixture *f, const char *digits, bool is_block)
+{
+	f->found[0] = '\0';
+	assert_int_equal(store_events_of_number(f->store, number(digits),
+			     is_block, "", take, f),
+	    OK);
+	return f->found;
+}
+
+static const char *
+after(struct fixture *f, uint64_t slot)
+{
+	f->found[0] = '\0';
+	assert_int_equal(store_events_after(f->store, slot, take, f), OK);
+	return f->found;
+}
+
+static void
+add_some(struct fixture *f)
+{
+	const struct blob both[] = { events_of(f, "12015550001", NULL, false),
+		events_of(f, "1201555", NULL, true) };
+
+	submit(f, 3, both, 2);
+	add(f, 4, "12015550002", "12015550001");
+}
+
+static void
+expect_some(struct fixture *f)
+{
+	/* a part in slot 3 about another name comes, too */
+	assert_string_equal(of_number(f, "12015550001", false),
+	    "3.0 3.1 4.0 900.0 ");
+	assert_string_equal(of_number(f, "12015550002", false), "4.0 ");
+	assert_string_equal(of_number(f, "1201555", true), "3.0 3.1 ");
+	assert_string_equal(of_number(f, "1201555", false), "900.0 ");
+	assert_string_equal(of_number(f, "1201", false), "");
+	assert_string_equal(after(f, 3), "4.0 900.0 ");
+	assert_string_equal(after(f, UINT64_MAX), "");
+}
+
+/* Rule: events can be read as soon as their slot is submitted, wherever they
+ * are. The writer is paused, so a reader that waited for it would hang. */
+static void
+read__written_or_waiting__slots_in_order(void **state)
+{
+	struct fixture *f = *state;
+	struct store_position at;
+
+	assert_string_equal(after(f, 0), "");
+	add_some(f);
+	store_wait(f->store, 4);
+	writer_pause(f->store, &at);
+	add(f, 900, "1201555", "12015550001");
+	expect_some(f);
+	writer_resume(f->store);
+	store_wait(f->store, 900);
+	expect_some(f);
+	store_close(f->store);
+	open_store(f);
+	expect_some(f);
+}
+
+enum { MANY = 6000, LONG_PART = 2000 };
+
+/* Three parts a slot. Each 30th one is long, each 7th is about blocks. */
+static struct history_entry
+nth_part(struct arena *arena, unsigned i)
+{
+	size_t n = i % 30 == 0 ? LONG_PART : 1;
+	struct history_event *events = arena_alloc(arena, n * sizeof *events);
+	char digits[16];
+
+	for (size_t k = 0; k < n; k++) {
+		snprintf(digits, sizeof digits, "1%03u%04u", i % 999,
+		    (unsigned)k);
+		events[k] = (struct history_event){ .number = number(digits),
+			.is_block = i % 7 == 0 && n == 1,
+			.to = "1510" };
+		events[k].to[3] = (char)('0' + i % 10);
+	}
+	return (struct history_entry){ .slot = 1 + i / 3,
+		.at = (uint16_t)(i % 3),
+		.time_ms = (1 + i / 3) * 1000,
+		.role = ROLE_CARRIER,
+		.ocn = "1510",
+		.events = events_encode(arena, events, n) };
+}
+
+static bool
+take_nth(void *arg, const struct history_entry *entry)
+{
+	unsigned *i = arg;
+	struct arena arena;
+
+	arena_init(&arena);
+	struct history_entry wanted = nth_part(&arena, (*i)++);
+	assert_true(entry->slot == wanted.slot && entry->at == wanted.at);
+	assert_true(blob_equal(history_entry_encode(&arena, entry),
+	    history_entry_encode(&arena, &wanted)));
+	arena_fini(&arena);
+	return true;
+}
+
+/* Rows end anywhere, also inside a slot; each part is read once. */
+static void
+add__several_runs__all_found(void **state)
+{
+	struct fixture *f = *state;
+	unsigned n_read = 0;
+
+	_Static_assert(MANY / 30 * LONG_PART > 3 * HISTORY_RUN, "several runs");
+	for (unsigned i = 0; i < MANY; i += 3) {
+		struct blob events[3];
+		for (unsigned k = 0; k < 3; k++)
+			events[k] = nth_part(&f->arena, i + k).events;
+		submit(f, 1 + i / 3, events, 3);
+		if (i % 150 == 0)
+			store_wait(f->store, 1 + i / 3);
+		arena_reset(&f->arena);
+	}
+	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	    OK);
+	assert_int_equal(n_read, MANY);
+	store_close(f->store);
+	open_store(f);
+	assert_in_range(f->store->index.n_runs, 2, 3);
+	n_read = 0;
+	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	    OK);
+	assert_int_equal(n_read, MANY);
+	for (unsigned k = 0; k < 2 * 999; k += 5) {
+		char wanted[sizeof f->found] = "";
+		char text[64];
+		for (unsigned i = k / 2; i < MANY; i += 999) {
+			snprintf(text, sizeof text, "%u.0 %u.1 %u.2 ",
+			    1 + i / 3, 1 + i / 3, 1 + i / 3);
+			if ((i % 7 == 0 && i % 30 != 0) == k % 2)
+				strcat(wanted, text);
+		}
+		snprintf(text, sizeof text, "1%03u0000", k / 2);
+		assert_string_equal(of_number(f, text, k % 2), wanted);
+	}
+}
+
+static bool
+count(void *arg, const struct history_entry *entry)
+{
+	(void)entry;
+	++*(unsigned *)arg;
+	return true;
+}
+
+/* Of each holder's time only the newest minor events are read. */
+static void
+of_number__many_changes__bounded(void **state)
+{
+	struct fixture *f = *state;
+	unsigned n = 0;
+
+	for (unsigned slot = 1; slot <= 600; slot++)
+		add(f, slot, slot % 300 == 1 ? "77" : "11", "77");
+	assert_int_equal(store_events_of_number(f->store, number("77"), false,
+			     "", count, &n),
+	    OK);
+	assert_int_equal(n, 2 * (1 + EVENTS_MINOR_MAX));
+}
+
+/* Add a slot with one event of the number 77, or of the block. */
+static void
+add_event(struct fixture *f, uint64_t slot, struct history_event event)
+{
+	event.number = number("77");
+	const struct blob events = events_encode(&f->arena, &event, 1);
+	submit(f, slot, &events, 1);
+}
+
+/* Add so many events of other numbers that the index writes a run. */
+static void
+fill_run(struct fixture *f, uint64_t slot)
+{
+	for (unsigned i = 0; i <= HISTORY_RUN / LONG_PART; i++) {
+		const struct history_entry entry = nth_part(&f->arena, 30 * i);
+		submit(f, slot + i, &entry.events, 1);
+	}
+	store_wait(f->store, store_last_slot(f->store));
+}
+
+static bool
+take_slot(void *arg, uint64_t slot)
+{
+	struct fixture *f = arg;
+	char text[32];
+
+	snprintf(text, sizeof text, "%d ", (int)slot);
+	strcat(f->found, text);
+	return true;
+}
+
+static const char *
+slots_of(struct fixture *f, const char *digits, struct history_query query)
+{
+	const struct tn numbers[] = { number("999"), number(digits) };
+
+	query.numbers = numbers;
+	query.n_numbers = 2;
+	query.take = take_slot;
+	query.arg = f;
+	f->found[0] = '\0';
+	return store_find_slots(f->store, &query) == OK ? f->found : "failed";
+}
+
+/* Rule: the slots of a number and of its prefixes come newest first, from runs
+ * and from memory, and old runs are not read for a recent change. */
+static void
+find_slots__runs_and_waiting__newest_first(void **state)
+{
+	struct fixture *f = *state;
+	struct history_query query = { .rows_max = 20 };
+	uint64_t slot = 1;
+	char expected[64];
+	int at[3];
+
+	for (size_t i = 0; i < 3; i++) {
+		at[i] = (int)slot;
+		add(f, slot, "771", "8");
+		add_event(f, slot + 1,
+		    (struct history_event){ .kind = EVENT_CHANGED,
+			.is_block = true,
+			.to = "1510" });
+		add(f, slot + 2, "77123", NULL);
+		if (i < 2)
+			fill_run(f, slot + 3);
+		slot = store_last_slot(f->store) + 1;
+	}
+	assert_int_equal(f->store->index.n_runs, 2);
+	snprintf(expected, sizeof expected, "%d %d %d %d 2 1 ", at[2] + 1,
+	    at[2], at[1] + 1, at[1]);
+	assert_string_equal(slots_of(f, "771", query), expected);
+	query = (struct history_query){
+		.rows_max = 20, .with_longer = true, .after = (uint64_t)at[1]
+	};
+	snprintf(expected, sizeof expected, "%d %d %d %d %d ", at[2] + 2,
+	    at[2] + 1, at[2], at[1] + 2, at[1] + 1);
+	assert_string_equal(slots_of(f, "7712", query), expected);
+	query = (struct history_query){ .rows_max = 4, .after = (uint64_t)at[2] };
+	snprintf(expected, sizeof expected, "%d ", at[2] + 1);
+	assert_string_equal(slots_of(f, "771", query), expected);
+	query.after = 0;
+	assert_string_equal(slots_of(f, "771", query), "failed");
+}
+
+static unsigned
+parts_read(struct fixture *f, bool is_block, const char *ocn)
+{
+	unsigned n = 0;
+
+	assert_int_equal(store_events_of_number(f->store, number("77"),
+			     is_block, ocn, count, &n),
+	    OK);
+	return n;
+}
+
+/* A carrier could time its question, and so count the events of others. */
+static void
+of_number__events_of_others__not_read(void **state)
+{
+	static const struct {
+		struct history_event event;
+		unsigned n;
+	} life[] = {
+		{ { .kind = EVENT_ALLOCATED, .to = "ZZZZ" }, 1 },
+		{ { .kind = EVENT_CHANGED, .to = "ZZZZ" }, 90 },
+		{ { .kind = EVENT_PORTED, .from = "ZZZZ", .to = "0000" }, 1 },
+		{ { .kind = EVENT_CHANGED, .to = "0000" }, 70 },
+		{ { .kind = EVENT_RELEASED, .from = "0000" }, 1 },
+		{ { .kind = EVENT_LOCKED }, 1 },
+	};
+	struct fixture *f = *state;
+	uint64_t slot = 1;
+
+	for (size_t i = 0; i < sizeof life / sizeof life[0]; i++) {
+		struct history_event event = life[i].event;
+		for (unsigned k = 0; k < 2 * life[i].n; k++) {
+			event.is_block = k % 2;
+			add_event(f, slot++, event);
+		}
+	}
+	/* a number and a block; from memory, then from a run */
+	for (unsigned i = 0; i < 4; i++) {
+		if (i == 2)
+			fill_run(f, slot);
+		assert_int_equal(parts_read(f, i % 2, "5678"), 0);
+		assert_int_equal(parts_read(f, i % 2, "ZZZZ"), 92);
+		assert_int_equal(parts_read(f, i % 2, "0000"), 72);
+		assert_int_equal(parts_read(f, i % 2, ""), 164);
+	}
+}
+
+/* Rule: a file of events that is missing, cut, or from an earlier time makes
+ * the store invalid as a whole. No history is ever served with a gap. */
+static void
+open__file_lost_or_old__store_emptied(void **state)
+{
+	static const char *const harms[] = { "rm events.db", "rm index.db",
+		"truncate -s 100 events.db", "mv events.old events.db",
+		"mv index.old index.db" };
+	struct fixture *f = *state;
+	char command[sizeof f->path + 128];
+
+	for (unsigned i = 0; i < sizeof harms / sizeof harms[0]; i++) {
+		add_some(f);
+		store_close(f->store);
+		snprintf(command, sizeof command,
+		    "cd %s && cp events.db events.old && cp index.db index.old",
+		    f->path);
+		assert_int_equal(system(command), 0);
+		open_store(f);
+		fill_run(f, 5);
+		store_close(f->store);
+		snprintf(command, sizeof command, "cd %s && %s", f->path,
+		    harms[i]);
+		assert_int_equal(system(command), 0);
+		open_store(f);
+		assert_int_equal(f->n_removals, i + 1);
+		assert_int_equal(store_last_slot(f->store), 0);
+	}
+}
+
+/* Rule: a store that is filled from a snapshot has the same events. */
+static void
+fill__several_runs__all_found(void **state)
+{
+	struct fixture *f = *state;
+	struct store_fill *fill = store_fill_begin(f->store);
+	unsigned n_read = 0;
+
+	for (unsigned i = 0; i < MANY; i++) {
+		const struct history_entry entry = nth_part(&f->arena, i);
+		store_fill_events(fill, &entry);
+		arena_reset(&f->arena);
+	}
+	store_fill_end(fill, &(struct store_position){ .slot = MANY });
+	store_fill_finish(f->store);
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	    OK);
+	assert_int_equal(n_read, MANY);
+	assert_string_equal(of_number(f, "10300007", false), "11.0 11.1 11.2 ");
+}
+
+/* Rule: events behind the position make the store invalid, or a replay would
+ * add them twice. A fill leaves them so if a power failure takes BROKEN. */
+static void
+open__events_behind_position__store_emptied(void **state)
+{
+	struct fixture *f = *state;
+	struct store_fill *fill = store_fill_begin(f->store);
+	const struct history_entry entry = nth_part(&f->arena, 3);
+
+	store_fill_events(fill, &entry);
+	store_fill_end(fill, &(struct store_position){ .slot = entry.slot - 1 });
+	store_fill_finish(f->store);
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(f->n_removals, 1);
+	assert_string_equal(after(f, 0), "");
+}
+
+/* Rule: each entry that a snapshot may have can be read again. Its time must not
+ * be taken for the layout of a row. */
+static void
+fill__long_part_of_any_time__read_again(void **state)
+{
+	struct fixture *f = *state;
+	struct store_fill *fill = store_fill_begin(f->store);
+	struct history_entry entry = nth_part(&f->arena, 0);
+	unsigned n = 0;
+
+	for (uint64_t byte = 0; byte < 3; byte++) {
+		entry.slot = 1 + byte;
+		entry.time_ms = byte << 56;
+		store_fill_events(fill, &entry);
+	}
+	store_fill_end(fill, &(struct store_position){ .slot = entry.slot });
+	store_fill_finish(f->store);
+	assert_int_equal(store_events_after(f->store, 0, count, &n), OK);
+	assert_int_equal(n, 3);
+}
+
+int
+main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+	const struct CMUnitTest tests[] = {
+		TEST(read__written_or_waiting__slots_in_order),
+		TEST(add__several_runs__all_found),
+		TEST(of_number__many_changes__bounded),
+		TEST(find_slots__runs_and_waiting__newest_first),
+		TEST(of_number__events_of_others__not_read),
+		TEST(open__file_lost_or_old__store_emptied),
+		TEST(fill__several_runs__all_found),
+		TEST(open__events_behind_position__store_emptied),
+		TEST(fill__long_part_of_any_time__read_again),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

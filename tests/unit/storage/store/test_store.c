@@ -1,0 +1,1889 @@
+/*
+ * store: it has the changes of all submitted slots, also after a crash.
+ */
+#include "unit/unit.h"
+
+#include "dns/rdata.h"
+#include "model/lrn.h"
+#include "model/attribute.h"
+#include "storage/store/internal.h"
+#include "unit/temp_dir.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/lsan_interface.h>
+#endif
+
+enum { NAMES = 200, COMMAND_CAP = 2048 };
+
+struct fixture {
+	struct temp_dir dir;
+	char path[2 * TEMP_PATH_MAX]; /* of the store */
+	struct store *store;
+	struct arena arena;
+	struct store_config config;
+	struct reason reason;
+	struct store_position at;
+};
+
+static void
+on_fatal(void *arg, const char *why)
+{
+	(void)arg;
+	fprintf(stderr, "fatal: %s\n", why);
+	_exit(9);
+}
+
+/* store_config.remove: whether the journal has everything. */
+static bool is_removal_refused;
+static unsigned n_removals;
+
+static enum status
+on_remove(void *arg, const char *why, struct reason *reason)
+{
+	(void)arg;
+	n_removals++;
+	if (!is_removal_refused)
+		return OK;
+	reason_set(reason, "%s; and there is nothing else", why);
+	return ERR_STATE_LOST;
+}
+
+static int
+set_up(void **state)
+{
+	struct fixture *f = calloc(1, sizeof *f);
+
+	if (f == NULL)
+		return -1;
+	temp_dir_make(&f->dir);
+	f->config = (struct store_config){
+		.directory = temp_dir_file(f->path, &f->dir, "store"),
+		.cache_len = 1024 * 1024,
+		.remove = on_remove,
+		.fatal = on_fatal,
+	};
+	is_removal_refused = false;
+	n_removals = 0;
+	arena_init(&f->arena);
+	*state = f;
+	return 0;
+}
+
+static int
+tear_down(void **state)
+{
+	struct fixture *f = *state;
+
+	if (f->store != NULL)
+		store_close(f->store);
+	arena_fini(&f->arena);
+	temp_dir_remove(&f->dir);
+	free(f);
+	return 0;
+}
+
+static enum status
+open_it(struct fixture *f)
+{
+	enum status status = store_open(&f->store, &f->config, &f->reason);
+
+	if (status != OK) {
+		f->store = NULL;
+		return status;
+	}
+	f->at = store_position(f->store);
+	return OK;
+}
+
+static void
+close_it(struct fixture *f)
+{
+	store_close(f->store);
+	f->store = NULL;
+}
+
+/* The owner "n<number>", below `top` if that is given. */
+static struct blob
+name(struct fixture *f, const char *top, unsigned number)
+{
+	char label[16];
+	struct owner owner = { 0 };
+
+	if (top != NULL)
+		assert_int_equal(owner_push(&owner, top, strlen(top)), OK);
+	int n = snprintf(label, sizeof label, "n%u", number);
+	assert_int_equal(owner_push(&owner, label, (size_t)n), OK);
+	return (struct blob){ arena_copy(&f->arena, owner.bytes, owner.len),
+		owner.len };
+}
+
+/* A TXT record with a number, `len` bytes long. */
+static struct blob
+txt(struct fixture *f, uint64_t number, size_t len)
+{
+	uint8_t rdata[256] = { 0 };
+	struct record record = {
+		.type = TYPE_TXT, .ttl = 300, .rdata = { rdata, len }
+	};
+	struct blob out;
+
+	assert_in_range(len, 9, 256);
+	rdata[0] = (uint8_t)(len - 1);
+	memcpy(rdata + 1, &number, sizeof number);
+	assert_int_equal(rrsets_build(&f->arena, &out, &record, 1), OK);
+	return out;
+}
+
+static void
+submit(struct fixture *f, const struct name_change *changes, size_t n)
+{
+	struct transaction transaction = { .changes = changes, .n_changes = n };
+
+	f->at.slot++;
+	f->at.time_ms = f->at.slot * 10;
+	f->at.serial = (uint32_t)(f->at.slot / 2 + 7);
+	memset(f->at.hash.bytes, (int)(f->at.slot & 0xff), HASH_LEN);
+	f->at.digest.lane[3] = f->at.slot;
+	store_submit(f->store, &f->at, &transaction, 1);
+}
+
+/* Submit a slot that changes one name from `before` to `after`. */
+static void
+change(struct fixture *f, struct blob owner, struct blob before,
+    struct blob after)
+{
+	struct name_change change = { .owner = owner };
+
+	rrsets_diff(&f->arena, before, after, &change.removed, &change.added);
+	submit(f, &change, 1);
+}
+
+static void
+expect(struct fixture *f, struct blob owner, struct blob want)
+{
+	struct node node;
+
+	assert_int_equal(store_get(f->store, owner, &f->arena, &node), OK);
+	assert_int_equal(node.rrsets.len, want.len);
+	if (want.len > 0)
+		assert_memory_equal(node.rrsets.data, want.data, want.len);
+}
+
+static const struct blob nothing = { 0 };
+
+/* Rule: a new store is empty, at slot 0, and only its owner can read it. */
+static void
+store_open__new__empty(void **state)
+{
+	struct fixture *f = *state;
+	struct stat st;
+
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 0);
+	expect(f, name(f, NULL, 1), nothing);
+	expect(f, nothing, nothing);
+	assert_int_equal(stat(f->path, &st), 0);
+	assert_int_equal(st.st_mode & 0777, 0700);
+}
+
+/* Rule: a node is read as it is after the last submitted slot: at once, when
+ * it was written, and after the next start. */
+static void
+store_get__pending_written_reopened__same(void **state)
+{
+	struct fixture *f = *state;
+	struct blob owner = name(f, "a", 1);
+	struct blob v1 = txt(f, 1, 20);
+	struct blob v2 = txt(f, 2, 200);
+
+	assert_int_equal(open_it(f), OK);
+	change(f, owner, nothing, v1);
+	expect(f, owner, v1);
+	change(f, owner, v1, v2);
+	expect(f, owner, v2);
+	store_wait(f->store, 2);
+	expect(f, owner, v2);
+	assert_int_equal(store_position(f->store).slot, 2);
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 2);
+	assert_int_equal(f->at.time_ms, 20);
+	assert_int_equal(f->at.serial, 8);
+	assert_int_equal(f->at.hash.bytes[31], 2);
+	assert_int_equal(f->at.digest.lane[3], 2);
+	expect(f, owner, v2);
+	change(f, owner, v2, nothing);
+	expect(f, owner, nothing);
+	store_wait(f->store, 3);
+	expect(f, owner, nothing);
+}
+
+/* Rule: the same while the writer is busy. */
+static void
+store_get__while_writing__never_behind(void **state)
+{
+	struct fixture *f = *state;
+	struct blob values[4];
+	struct blob owners[40];
+
+	SLOW_TEST();
+	f->config.lag_max = 2000; /* so that it writes all the time */
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < 4; i++)
+		values[i] = txt(f, i, 40 + i);
+	for (unsigned i = 0; i < 40; i++) {
+		owners[i] = name(f, NULL, i);
+		change(f, owners[i], nothing, values[0]);
+	}
+	for (unsigned i = 0; i < 20000; i++) {
+		unsigned k = i * 7 % 40;
+		unsigned turn = i / 40;
+		change(f, owners[k], values[turn % 4], values[(turn + 1) % 4]);
+		expect(f, owners[k], values[(turn + 1) % 4]);
+		unsigned other = (k + 7) % 40;
+		expect(f, owners[other],
+		    values[(turn + (i % 40 == 39 ? 1 : 0)) % 4]);
+	}
+}
+
+/* Expect that a reader returns what store_get returns. */
+static void
+expect_read(struct fixture *f, struct store_reader *reader, struct blob owner,
+    struct blob value)
+{
+	struct node node = { .rrsets = owner };
+
+	assert_int_equal(store_read(reader, owner, &f->arena, &node), OK);
+	assert_int_equal(node.rrsets.len, value.len);
+	if (value.len > 0)
+		assert_memory_equal(node.rrsets.data, value.data, value.len);
+}
+
+/* Rule: a reader returns what store_get returns, in any order, also for long
+ * nodes and for missing ones. */
+static void
+store_read__any_order__as_store_get(void **state)
+{
+	enum { MANY = 60 };
+	struct fixture *f = *state;
+	struct store_reader *reader = NULL;
+	struct blob values[3] = { txt(f, 1, 20), txt(f, 2, 250),
+		txt(f, 3, 100) };
+	struct blob owners[MANY];
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < MANY; i++) {
+		owners[i] = name(f, NULL, i);
+		if (i % 7 != 6)
+			change(f, owners[i], nothing, values[i % 3]);
+	}
+	store_wait(f->store, MANY - MANY / 7);
+	for (unsigned step = 1; step < MANY; step += 2) {
+		assert_int_equal(store_read_begin(&reader, f->store), OK);
+		for (unsigned n = 0, i = 0; n < MANY; n++) {
+			expect_read(f, reader, owners[i],
+			    i % 7 == 6 ? nothing : values[i % 3]);
+			i = (i + step) % MANY;
+		}
+		store_read_end(reader);
+	}
+}
+
+/* Rule: a reader sees slots that are submitted while it makes the writer
+ * wait. */
+static void
+store_read__submitted_meanwhile__seen(void **state)
+{
+	struct fixture *f = *state;
+	struct store_reader *reader = NULL;
+	struct blob owner = name(f, NULL, 1);
+	struct blob v1 = txt(f, 1, 20);
+	struct blob v2 = txt(f, 2, 20);
+
+	assert_int_equal(open_it(f), OK);
+	change(f, owner, nothing, v1);
+	assert_int_equal(store_read_begin(&reader, f->store), OK);
+	expect_read(f, reader, owner, v1);
+	change(f, owner, v1, v2);
+	expect_read(f, reader, owner, v2);
+	change(f, owner, v2, nothing);
+	expect_read(f, reader, owner, nothing);
+	store_read_end(reader);
+	store_wait(f->store, 3);
+	expect(f, owner, nothing);
+}
+
+/* Rule: several changes of one name are applied in order. */
+static void
+store_submit__several_parts__in_order(void **state)
+{
+	struct fixture *f = *state;
+	struct blob owner = name(f, NULL, 1);
+	struct blob v1 = txt(f, 1, 20);
+	struct blob v2 = txt(f, 2, 20);
+	struct name_change changes[2] = {
+		{ .owner = owner, .added = v1 },
+		{ .owner = owner, .removed = v1, .added = v2 },
+	};
+	struct node node;
+
+	assert_int_equal(open_it(f), OK);
+	submit(f, changes, 1);
+	assert_int_equal(store_get(f->store, owner, &f->arena, &node), OK);
+	assert_true(blob_equal(node.rrsets, v1));
+	submit(f, changes + 1, 1);
+	assert_int_equal(store_get(f->store, owner, &f->arena, &node), OK);
+	assert_true(blob_equal(node.rrsets, v2));
+	store_wait(f->store, 2);
+	assert_int_equal(store_get(f->store, owner, &f->arena, &node), OK);
+	assert_memory_equal(node.rrsets.data, v2.data, v2.len);
+	/* an empty slot moves the position all the same */
+	submit(f, NULL, 0);
+	store_wait(f->store, 3);
+}
+
+/* Rule: the apex, whose owner is empty, can be stored. */
+static void
+store_get__apex__kept(void **state)
+{
+	struct fixture *f = *state;
+	struct blob v1 = txt(f, 1, 20);
+
+	assert_int_equal(open_it(f), OK);
+	change(f, nothing, nothing, v1);
+	store_wait(f->store, 1);
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	expect(f, nothing, v1);
+}
+
+/* Rule: a node of the greatest length can be stored. */
+static void
+store_get__large_node__whole(void **state)
+{
+	struct fixture *f = *state;
+	struct record records[RRSET_RECORDS_MAX * 20];
+	struct blob owner = name(f, NULL, 1);
+	struct blob large;
+	size_t n = sizeof records / sizeof records[0];
+
+	for (size_t i = 0; i < n; i++) {
+		uint8_t *rdata = arena_alloc(&f->arena, 256);
+		rdata[0] = 255;
+		memcpy(rdata + 1, &i, sizeof i);
+		records[i] = (struct record){ .type = (uint16_t)(65280 +
+						  i / RRSET_RECORDS_MAX),
+			.ttl = 300,
+			.rdata = { rdata, 256 } };
+	}
+	assert_int_equal(rrsets_build(&f->arena, &large, records, n), OK);
+	assert_true(large.len > 500000);
+	assert_int_equal(open_it(f), OK);
+	change(f, owner, nothing, large);
+	expect(f, owner, large);
+	store_wait(f->store, 1);
+	expect(f, owner, large);
+}
+
+/* Checks the nodes of a walk: their number, order and records. */
+struct seen {
+	struct fixture *f;
+	unsigned count;
+	unsigned stop_at;
+	struct owner last;
+};
+
+static enum status
+see(void *arg, struct blob owner, const struct node *node)
+{
+	struct seen *seen = arg;
+
+	if (seen->count > 0)
+		assert_true(owner_compare(owner_blob(&seen->last), owner) < 0);
+	owner_set(&seen->last, owner);
+	assert_true(node->rrsets.len > 0);
+	seen->count++;
+	return seen->count == seen->stop_at ? ERR_CLOSED : OK;
+}
+
+/* Rule: all nodes at or below a name, in owner order, over many bulk reads,
+ * one of them longer than a bulk read. */
+static void
+store_walk__tops__exactly_those_below(void **state)
+{
+	struct fixture *f = *state;
+	struct owner top = { 0 };
+	struct seen seen = { .f = f };
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < 9000; i++)
+		change(f,
+		    name(f,
+			i % 3 == 0     ? "a" :
+			    i % 3 == 1 ? "b" :
+					 "bb",
+			i),
+		    nothing, txt(f, i, 256));
+	store_wait(f->store, f->at.slot);
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
+	    OK);
+	assert_int_equal(seen.count, 9000);
+	assert_int_equal(owner_push(&top, "b", 1), OK);
+	seen = (struct seen){ .f = f };
+	assert_int_equal(store_walk(f->store, owner_blob(&top), see, &seen,
+			     &f->reason),
+	    OK);
+	assert_int_equal(seen.count, 3000);
+	assert_int_equal(owner_push(&top, "n1", 2), OK);
+	seen = (struct seen){ .f = f };
+	assert_int_equal(store_walk(f->store, owner_blob(&top), see, &seen,
+			     &f->reason),
+	    OK);
+	assert_int_equal(seen.count, 1);
+	seen = (struct seen){ .f = f, .stop_at = 5 };
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
+	    ERR_CLOSED);
+	assert_int_equal(seen.count, 5);
+}
+
+/* Rule: names with changes that wait can be listed. That list and a later
+ * walk have every name. */
+static void
+store_waiting_below__written_meanwhile__none_missed(void **state)
+{
+	enum { ROUNDS = 500 };
+	struct fixture *f = *state;
+	struct owner top = { 0 };
+
+	f->config.lag_max = 2000; /* so that it writes all the time */
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(owner_push(&top, "b", 1), OK);
+	for (unsigned round = 1; round <= ROUNDS; round++) {
+		struct seen seen = { .f = f };
+		struct blob *waiting = NULL;
+		change(f, name(f, "a", round), nothing, txt(f, round, 20));
+		change(f, name(f, "b", round), nothing, txt(f, round, 20));
+		size_t n = store_waiting_below(f->store, owner_blob(&top),
+		    &f->arena, &waiting);
+		for (size_t i = 0; i < n; i++)
+			assert_true(owner_is_at_or_below(waiting[i],
+			    owner_blob(&top)));
+		assert_int_equal(store_walk(f->store, owner_blob(&top), see,
+				     &seen, &f->reason),
+		    OK);
+		assert_in_range(seen.count, round - n, round);
+	}
+	store_wait(f->store, f->at.slot);
+	struct blob *none = NULL;
+	assert_int_equal(store_waiting_below(f->store, owner_blob(&top),
+			     &f->arena, &none),
+	    0);
+}
+
+/* Rule: slots are found by time and serial, whether written or waiting. */
+static void
+expect_indices(struct fixture *f, uint64_t last)
+{
+	uint64_t slot = 0;
+
+	assert_true(store_slot_at(f->store, 0, &slot));
+	assert_int_equal(slot, 1);
+	assert_true(store_slot_at(f->store, 10, &slot));
+	assert_int_equal(slot, 1);
+	assert_true(store_slot_at(f->store, 11, &slot));
+	assert_int_equal(slot, 2);
+	assert_true(store_slot_at(f->store, last * 10, &slot));
+	assert_int_equal(slot, last);
+	assert_false(store_slot_at(f->store, last * 10 + 1, &slot));
+	/* serial 7 at slot 1, 8 at slots 2 and 3, 9 at slots 4 and 5 */
+	assert_true(store_slot_of_serial(f->store, 7, &slot));
+	assert_int_equal(slot, 1);
+	assert_true(store_slot_of_serial(f->store, 8, &slot));
+	assert_int_equal(slot, 2);
+	assert_true(store_slot_of_serial(f->store, 9, &slot));
+	assert_int_equal(slot, 4);
+	assert_false(store_slot_of_serial(f->store, 6, &slot));
+	assert_false(store_slot_of_serial(f->store, 1000, &slot));
+}
+
+static void
+store_slot_at__pending_and_written__found(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < 5; i++) {
+		change(f, name(f, NULL, i), nothing, txt(f, i, 20));
+	}
+	expect_indices(f, 5);
+	store_wait(f->store, 5);
+	expect_indices(f, 5);
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	expect_indices(f, 5);
+}
+
+/* Rule: slots from the future count as decided when the time went back. */
+static void
+store_slot_at__time_went_back__slots_in_order(void **state)
+{
+	struct fixture *f = *state;
+	uint64_t slot = 0;
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < 5; i++)
+		change(f, name(f, NULL, i), nothing, txt(f, i, 20));
+	f->at.slot++;
+	f->at.time_ms = 25;
+	store_submit(f->store, &f->at, NULL, 0);
+	store_wait(f->store, 6);
+	assert_true(store_slot_at(f->store, 21, &slot));
+	assert_int_equal(slot, 3);
+	assert_false(store_slot_at(f->store, 26, &slot));
+}
+
+/* Rule: a full queue makes store_submit wait, and nothing is lost. */
+static void
+store_submit__more_than_lag__waits(void **state)
+{
+	struct fixture *f = *state;
+
+	f->config.lag_max = 2000;
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < 2000; i++)
+		change(f, name(f, NULL, i), nothing, txt(f, i, 200));
+	store_wait(f->store, 2000);
+	for (unsigned i = 0; i < 2000; i += 99)
+		expect(f, name(f, NULL, i), txt(f, i, 200));
+}
+
+/* Rule: the writer lets changes gather until somebody waits for a slot; then it
+ * writes all of them. */
+static void
+store_submit__few_changes__gather_until_waited_for(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < 100; i++)
+		change(f, name(f, NULL, i), nothing, txt(f, i, 20));
+	assert_true(store_waiting(f->store) > 0);
+	store_wait(f->store, 1);
+	assert_int_equal(store_position(f->store).slot, 100);
+	assert_int_equal(store_waiting(f->store), 0);
+}
+
+/* Add BATCH_DENSE numbers of 8 digits, `step` apart, in slots of `n` each. */
+static void
+add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
+{
+	struct name_change *changes = arena_alloc(&f->arena,
+	    BATCH_DENSE * sizeof *changes);
+
+	for (unsigned i = 0; i < BATCH_DENSE; i++) {
+		struct owner owner = { 0 };
+		char digits[16];
+		snprintf(digits, sizeof digits, "%08u", first + i * step);
+		for (const char *c = digits; *c != '\0'; c++)
+			assert_int_equal(owner_push(&owner, c, 1), OK);
+		changes[i] = (struct name_change){
+			.owner = { arena_copy(&f->arena, owner.bytes,
+				       owner.len),
+			    owner.len },
+			.added = txt(f, i, 20),
+		};
+	}
+	for (size_t i = 0; i < BATCH_DENSE; i += n)
+		submit(f, changes + i, n);
+}
+
+/* Rule: few neighbours in bulk parts make a batch, and no more may wait.
+ * Scattered names and small parts gather for longer. */
+static void
+store_has_bulk_waiting__dense_parts__after_a_small_batch(void **state)
+{
+	struct fixture *f = *state;
+	struct store_position unused;
+
+	assert_int_equal(open_it(f), OK);
+	writer_pause(f->store, &unused);
+	add_numbers(f, 10000000, 100, PART_BULK);
+	add_numbers(f, 20000000, 1, PART_BULK / 2);
+	const bool is_early = store_has_bulk_waiting(f->store) ||
+	    batch_is_large(f->store, f->store->filling);
+	add_numbers(f, 30000000, 1, PART_BULK);
+	const bool is_due = store_has_bulk_waiting(f->store) &&
+	    batch_is_large(f->store, f->store->filling) &&
+	    !store_is_behind(f->store);
+	writer_resume(f->store);
+	assert_false(is_early);
+	assert_true(is_due);
+	store_wait(f->store, f->at.slot);
+	assert_false(store_has_bulk_waiting(f->store));
+}
+
+/* Rule: a checkpoint follows a batch of dense parts, so that recovery need not
+ * read its log. */
+static void
+store_submit__dense_parts__checkpoint_follows(void **state)
+{
+	struct fixture *f = *state;
+	DB_LOG_STAT *log;
+
+	assert_int_equal(open_it(f), OK);
+	add_numbers(f, 10000000, 1, PART_BULK);
+	store_wait(f->store, f->at.slot);
+	change(f, name(f, NULL, 1), nothing, txt(f, 1, 20));
+	store_wait(f->store, f->at.slot);
+	assert_int_equal(f->store->env->log_stat(f->store->env, &log, 0), 0);
+	const size_t len = (size_t)log->st_wc_mbytes << 20 | log->st_wc_bytes;
+	free(log);
+	assert_true(len < 8 * STORE_PAGE);
+}
+
+/* Rule: names that were written make space in the queue before their batch is
+ * finished. */
+static void
+writer_write__some_names__wait_no_more(void **state)
+{
+	enum { MANY = 1000 };
+	struct fixture *f = *state;
+	struct batch *batch = batch_create();
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < MANY; i++) {
+		const struct name_change change = { .owner = name(f, NULL, i),
+			.added = txt(f, i, 20) };
+		const struct transaction transaction = { .changes = &change, .n_changes = 1 };
+		batch_add(batch, &transaction, 0);
+	}
+	assert_true(batch->len > MANY);
+	assert_int_equal(writer_write(f->store, batch), 0);
+	assert_true(batch->len < PUTS_AT_ONCE); /* what rounding leaves */
+	batch_destroy(batch);
+}
+
+/* --- damaged files, and files of others */
+
+static void
+put_file(const char *directory, const char *file, const char *text)
+{
+	char path[COMMAND_CAP];
+
+	snprintf(path, sizeof path, "%s/%s", directory, file);
+	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+	assert_true(fd >= 0);
+	assert_int_equal(write(fd, text, strlen(text)), (ssize_t)strlen(text));
+	close(fd);
+}
+
+static unsigned
+count_files(const char *directory)
+{
+	unsigned n = 0;
+	DIR *dir = opendir(directory);
+
+	assert_non_null(dir);
+	for (struct dirent *e = readdir(dir); e != NULL; e = readdir(dir))
+		n += e->d_name[0] != '.';
+	closedir(dir);
+	return n;
+}
+
+/* Rule: a directory with files of another program is not changed. */
+static void
+store_open__foreign_directory__untouched(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(mkdir(f->path, 0755), 0);
+	put_file(f->path, "letters.txt", "dear all");
+	assert_int_equal(open_it(f), ERR_FOREIGN);
+	assert_non_null(strstr(f->reason.text, "letters.txt"));
+	assert_int_equal(count_files(f->path), 1);
+	put_file(f->path, "FORMAT", "some other program\n");
+	assert_int_equal(open_it(f), ERR_FOREIGN);
+	assert_int_equal(count_files(f->path), 2);
+	put_file(f->path, "FORMAT", "e164d store x\n");
+	assert_int_equal(open_it(f), ERR_CORRUPT);
+	assert_int_equal(count_files(f->path), 2);
+}
+
+static void
+store_open__other_format__refused(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(mkdir(f->path, 0700), 0);
+	put_file(f->path, "FORMAT", "e164d store 2\n");
+	assert_int_equal(open_it(f), ERR_NEWER);
+	assert_non_null(strstr(f->reason.text, "FORMAT has format 2, but"));
+	assert_int_equal(count_files(f->path), 1);
+}
+
+static void
+store_open__no_directory__io(void **state)
+{
+	struct fixture *f = *state;
+
+	f->config.directory = "/nonexistent/a/store";
+	assert_int_equal(open_it(f), ERR_IO);
+	assert_non_null(strstr(f->reason.text, "/nonexistent/a/store"));
+	f->config.directory = "/dev/null";
+	assert_int_equal(open_it(f), ERR_IO);
+}
+
+static void
+store_open__in_use__locked(void **state)
+{
+	struct fixture *f = *state;
+	struct store *other = NULL;
+
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_open(&other, &f->config, &f->reason),
+	    ERR_LOCKED);
+	assert_non_null(strstr(f->reason.text, "in use"));
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+}
+
+/* Rule: a damaged page is found without ending the process, also if the cache
+ * has a good copy, and the next opening begins again. */
+static void
+store_open__damaged_page__told(void **state)
+{
+	struct fixture *f = *state;
+	char path[COMMAND_CAP];
+	struct seen seen = { .f = f };
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < 500; i++)
+		change(f, name(f, NULL, i), nothing, txt(f, i, 200));
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
+	    OK);
+	assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason), OK);
+	snprintf(path, sizeof path, "%s/records.db", f->path);
+	int fd = open(path, O_WRONLY);
+	assert_int_equal(pwrite(fd, "damage", 6, 8192L * 3 + 4000), 6);
+	close(fd);
+	assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason),
+	    ERR_CORRUPT);
+	assert_non_null(strstr(f->reason.text, "offset 24576"));
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 0);
+}
+
+/* Rule: a log that ends too early is found by the opening, not by a later
+ * write. */
+static void
+store_open__short_log__begins_again(void **state)
+{
+	struct fixture *f = *state;
+	char command[COMMAND_CAP];
+
+	for (unsigned i = 0; i < 2; i++) {
+		assert_int_equal(open_it(f), OK);
+		change(f, name(f, NULL, i), nothing, txt(f, i, 200));
+		close_it(f);
+		snprintf(command, sizeof command,
+		    i == 0 ? "cd %s && cp log.* older" :
+			     "cd %s && mv older log.*",
+		    f->path);
+		assert_int_equal(system(command), 0);
+	}
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 0);
+}
+
+/* Rule: after a failed write the store is emptied, and the journal fills it
+ * again. */
+static void
+store_open__write_failed_before__begins_again(void **state)
+{
+	struct fixture *f = *state;
+	const struct rlimit small = { 1 << 20, 1 << 20 };
+	struct seen seen = { .f = f };
+	int wait_status = 0;
+	pid_t pid = fork();
+
+	if (pid == 0) {
+		fclose(stderr);
+		signal(SIGXFSZ, SIG_IGN);
+		if (setrlimit(RLIMIT_FSIZE, &small) != 0 || open_it(f) != OK)
+			_exit(1);
+		for (unsigned i = 0; i < 20000; i++)
+			change(f, name(f, NULL, i), nothing, txt(f, i, 200));
+		store_wait(f->store, 20000);
+		_exit(0);
+	}
+	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
+	assert_true(WIFEXITED(wait_status));
+	assert_int_equal(WEXITSTATUS(wait_status), 9);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 0);
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
+	    OK);
+	assert_int_equal(seen.count, 0);
+	change(f, name(f, NULL, 1), nothing, txt(f, 1, 20));
+	close_it(f);
+	/* once only */
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 1);
+}
+
+/* Make a store with 200 names, and close it. */
+static void
+fill(struct fixture *f)
+{
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < 200; i++)
+		change(f, name(f, NULL, i), nothing, txt(f, i, 200));
+	close_it(f);
+}
+
+static void
+move_file(const struct fixture *f, const char *from, const char *to)
+{
+	char a[COMMAND_CAP];
+	char b[COMMAND_CAP];
+
+	snprintf(a, sizeof a, "%s/%s", f->path, from);
+	snprintf(b, sizeof b, "%s/%s", f->path, to);
+	assert_int_equal(rename(a, b), 0);
+}
+
+/* Rule: if one database is missing, the whole store is emptied. */
+static void
+store_open__database_missing__begins_again(void **state)
+{
+	static const char *const names[] = { "records.db", "meta.db", "time.db",
+		"serial.db" };
+	struct fixture *f = *state;
+
+	for (unsigned i = 0; i < sizeof names / sizeof names[0]; i++) {
+		f->at = (struct store_position){ 0 };
+		fill(f);
+		move_file(f, names[i], "away");
+		assert_int_equal(open_it(f), OK);
+		assert_int_equal(f->at.slot, 0);
+		assert_int_equal(n_removals, i + 1);
+		close_it(f);
+	}
+}
+
+/* Rule: nothing is removed if the journal does not have it. */
+static void
+store_open__removal_refused__untouched(void **state)
+{
+	struct fixture *f = *state;
+
+	fill(f);
+	move_file(f, "records.db", "away");
+	is_removal_refused = true;
+	assert_int_equal(open_it(f), ERR_STATE_LOST);
+	assert_non_null(strstr(f->reason.text, "nothing else"));
+	move_file(f, "away", "records.db");
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 200);
+	put_file(f->path, "BROKEN", "");
+	close_it(f);
+	assert_int_equal(open_it(f), ERR_STATE_LOST);
+	is_removal_refused = false;
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 0);
+}
+
+/* Rule: an undamaged file from an older backup is not used with the others. */
+static void
+store_load__older_records__damaged(void **state)
+{
+	char command[COMMAND_CAP];
+	struct fixture *f = *state;
+	struct seen seen = { .f = f };
+
+	fill(f);
+	snprintf(command, sizeof command, "cp %s/records.db %s/old", f->path,
+	    f->dir.path);
+	assert_int_equal(system(command), 0);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_load(f->store, see, &seen, &f->reason), OK);
+	assert_int_equal(seen.count, 200);
+	change(f, name(f, NULL, 7), txt(f, 7, 200), txt(f, 8, 200));
+	close_it(f);
+	snprintf(command, sizeof command, "cp %s/old %s/records.db",
+	    f->dir.path, f->path);
+	assert_int_equal(system(command), 0);
+	assert_int_equal(open_it(f), OK);
+	seen.count = 0;
+	assert_int_equal(store_load(f->store, see, &seen, &f->reason),
+	    ERR_CORRUPT);
+	assert_non_null(strstr(f->reason.text, "records.db"));
+	close_it(f);
+	/* and so it begins again */
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 0);
+}
+
+/* Rule: neighbouring names can be added, changed and removed in one batch. */
+static void
+store_submit__come_and_go_together__what_is_left(void **state)
+{
+	enum { MANY = 900, BATCHES = 20, CHANGES = 400 };
+	struct fixture *f = *state;
+	struct seen seen = { .f = f };
+	struct blob now[MANY] = { 0 };
+	uint64_t random = 1;
+	unsigned left = 0;
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < BATCHES * CHANGES; i++) {
+		random = random * 6364136223846793005u + 1442695040888963407u;
+		unsigned k = (unsigned)(random >> 33) % MANY;
+		bool goes = now[k].len > 0 && random >> 62 < 2;
+		struct blob after = goes ? nothing :
+					   txt(f, i, 20 + (random >> 40) % 200);
+		change(f, name(f, NULL, k), now[k], after);
+		now[k] = after;
+		if (i % CHANGES == CHANGES - 1)
+			store_wait(f->store, f->at.slot);
+	}
+	for (unsigned k = 0; k < MANY; k++) {
+		expect(f, name(f, NULL, k), now[k]);
+		left += now[k].len > 0;
+	}
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_load(f->store, see, &seen, &f->reason), OK);
+	assert_int_equal(seen.count, left);
+}
+
+/* Read the whole store, as the engine does before it relies on it. */
+static enum status
+load(struct fixture *f)
+{
+	struct seen seen = { .f = f };
+
+	return store_load(f->store, see, &seen, &f->reason);
+}
+
+/* Open the store, call store_is_complete, and close it. */
+static bool
+is_whole(struct fixture *f)
+{
+	assert_int_equal(open_it(f), OK);
+	bool result = store_is_complete(f->store);
+	close_it(f);
+	return result;
+}
+
+/* E11: a store that was read and closed is known to be complete, until somebody
+ * touches a file. */
+static void
+store_is_complete__closed_by_who_knew__until_touched(void **state)
+{
+	static const char *const names[] = { "records.db", "meta.db" };
+	struct fixture *f = *state;
+	char command[COMMAND_CAP];
+
+	fill(f);
+	assert_false(is_whole(f));
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(load(f), OK);
+	assert_true(store_is_complete(f->store));
+	change(f, name(f, NULL, 7), txt(f, 7, 200), txt(f, 8, 200));
+	close_it(f);
+	for (unsigned i = 0; i < sizeof names / sizeof names[0]; i++) {
+		assert_true(is_whole(f));
+		assert_true(is_whole(f));
+		/* another file, even with the same bytes */
+		snprintf(command, sizeof command,
+		    "cd %s && cp %s new && "
+		    "mv new %s",
+		    f->path, names[i], names[i]);
+		assert_int_equal(system(command), 0);
+		assert_false(is_whole(f));
+		assert_false(is_whole(f));
+		assert_int_equal(open_it(f), OK);
+		assert_int_equal(load(f), OK);
+		close_it(f);
+	}
+}
+
+/* Let a process open the store, write to it, and end without closing it.
+ * @param last what it does last. */
+static void
+die_with_store(struct fixture *f, void (*last)(struct fixture *f))
+{
+	int wait_status = 0;
+
+	pid_t pid = fork();
+	if (pid == 0) {
+		if (open_it(f) != OK)
+			_exit(1);
+		last(f);
+		_exit(0);
+	}
+	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
+	assert_int_equal(wait_status, 0);
+}
+
+static void
+do_nothing(struct fixture *f)
+{
+	(void)f;
+}
+
+static bool
+never_end(void *arg)
+{
+	(void)arg;
+	return false;
+}
+
+/* Read the store, and then write all its pages. */
+static void
+load_and_write(struct fixture *f)
+{
+	char path[COMMAND_CAP];
+	const struct timespec long_ago[2] = { { .tv_sec = 1 },
+		{ .tv_sec = 1 } };
+
+	snprintf(path, sizeof path, "%s/RUNNING", f->path);
+	if (load(f) != OK || utimensat(AT_FDCWD, path, long_ago, 0) != 0 ||
+	    store_erase_remains(f->store, never_end, NULL, &f->reason) != OK)
+		_exit(1);
+}
+
+/* E11: a process that knew the store to be complete leaves it so when it is
+ * killed, also after its own writes. Another one does not. */
+static void
+store_is_complete__killed__as_the_process_knew(void **state)
+{
+	struct fixture *f = *state;
+
+	fill(f);
+	die_with_store(f, do_nothing);
+	assert_false(is_whole(f));
+	die_with_store(f, load_and_write);
+	die_with_store(f, do_nothing);
+	assert_true(is_whole(f));
+}
+
+/* E11: that ends with the run of the system, and when somebody else touches a
+ * database. */
+static void
+store_is_complete__killed_then_touched_or_booted__not(void **state)
+{
+	static const char *const events[] = {
+		"sed -i 's/[-0-9a-f]*$/another-boot/' RUNNING",
+		"cp records.db new && mv new records.db && touch RUNNING",
+		"cp meta.db new && mv new meta.db && touch RUNNING",
+		/* the same file, as soon as the clock has moved */
+		"until [ records.db -nt RUNNING ]; do touch records.db; done",
+		"until [ meta.db -nt RUNNING ]; do touch meta.db; done",
+		"touch BROKEN",
+	};
+	struct fixture *f = *state;
+	char command[COMMAND_CAP];
+
+	fill(f);
+	for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
+		die_with_store(f, load_and_write);
+		snprintf(command, sizeof command, "cd %s && %s", f->path,
+		    events[i]);
+		assert_int_equal(system(command), 0);
+		assert_false(is_whole(f));
+	}
+}
+
+/* One write goes on while another one begins and ends. */
+static void
+stay_in_write(struct fixture *f)
+{
+	load_and_write(f);
+	running_begin_write(STORE_PAGE);
+	running_begin_write(STORE_PAGE);
+	running_end_write(STORE_PAGE, true);
+}
+
+static void
+write_a_part(struct fixture *f)
+{
+	load_and_write(f);
+	running_begin_write(STORE_PAGE);
+	running_end_write(STORE_PAGE, false);
+	running_begin_write(STORE_PAGE);
+	running_end_write(STORE_PAGE, true);
+}
+
+/* E11: a process that is killed during a write can leave half a page. */
+static void
+store_is_complete__killed_in_a_write__not(void **state)
+{
+	struct fixture *f = *state;
+
+	fill(f);
+	die_with_store(f, stay_in_write);
+	assert_false(is_whole(f));
+	die_with_store(f, write_a_part);
+	assert_false(is_whole(f));
+}
+
+static void
+stay_in_log_write(struct fixture *f)
+{
+	load_and_write(f);
+	running_begin_write(STORE_LOG_BUFFER);
+}
+
+/* E11: half a write to the log damages no page. */
+static void
+store_is_complete__killed_in_a_write_to_the_log__still(void **state)
+{
+	struct fixture *f = *state;
+
+	fill(f);
+	die_with_store(f, stay_in_log_write);
+	assert_true(is_whole(f));
+}
+
+/* Rule: a change that does not fit the stored records ends the process. */
+static void
+store_submit__does_not_fit__fatal(void **state)
+{
+	struct fixture *f = *state;
+	int wait_status = 0;
+	pid_t pid = fork();
+
+	if (pid == 0) {
+		fclose(stderr);
+		if (open_it(f) != OK)
+			_exit(1);
+		change(f, name(f, NULL, 1), txt(f, 1, 20), nothing);
+		store_wait(f->store, 1);
+		_exit(0);
+	}
+	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
+	assert_true(WIFEXITED(wait_status));
+	assert_int_equal(WEXITSTATUS(wait_status), 9);
+}
+
+/* --- crashes */
+
+/* Submit slot s: name s % NAMES gets the number s instead of s - NAMES. */
+static void
+submit_next(struct fixture *f)
+{
+	uint64_t slot = f->at.slot + 1;
+	struct blob before = nothing;
+
+	if (slot > NAMES)
+		before = txt(f, slot - NAMES, 20 + slot % 97);
+	change(f, name(f, NULL, (unsigned)(slot % NAMES)), before,
+	    txt(f, slot, 20 + (slot + NAMES) % 97));
+}
+
+static void
+run_until_killed(struct fixture *f, int progress)
+{
+	if (open_it(f) != OK)
+		_exit(1);
+	for (;;) {
+		submit_next(f);
+		arena_reset(&f->arena);
+		if (f->at.slot % 16 == 0 && write(progress, "x", 1) != 1)
+			_exit(1);
+	}
+}
+
+struct checked {
+	struct fixture *f;
+	unsigned count;
+};
+
+/* Expect at each name the last applied slot that changed it. */
+static enum status
+check_node(void *arg, struct blob owner, const struct node *node)
+{
+	struct checked *checked = arg;
+	struct fixture *f = checked->f;
+	char text[8] = "";
+
+	memcpy(text, owner.data + 2, owner.len - 2);
+	unsigned number = (unsigned)strtoul(text, NULL, 10);
+	uint64_t slot = f->at.slot - (f->at.slot + NAMES - number) % NAMES;
+	struct blob want = txt(f, slot, 20 + (slot + NAMES) % 97);
+	assert_int_equal(node->rrsets.len, want.len);
+	assert_memory_equal(node->rrsets.data, want.data, want.len);
+	checked->count++;
+	return OK;
+}
+
+/* E2: after kill -9 at any moment, position, records and indices are of one
+ * slot. */
+static void
+store_open__killed_anywhere__consistent(void **state)
+{
+	struct fixture *f = *state;
+	uint64_t before = 0;
+	unsigned seed = 99;
+
+	SLOW_TEST();
+	f->config.lag_max = 20000;
+	for (unsigned round = 0; round < 40; round++) {
+		int ends[2];
+		char byte;
+		assert_int_equal(pipe(ends), 0);
+		pid_t pid = fork();
+		if (pid == 0) {
+			close(ends[0]);
+			run_until_killed(f, ends[1]);
+		}
+		close(ends[1]);
+		seed = seed * 1103515245 + 12345;
+		for (unsigned i = 0; i < (seed >> 16) % 60; i++)
+			assert_int_equal(read(ends[0], &byte, 1), 1);
+		kill(pid, SIGKILL);
+		assert_int_equal(waitpid(pid, NULL, 0), pid);
+		close(ends[0]);
+		arena_reset(&f->arena);
+		enum status status = open_it(f);
+		if (status != OK)
+			fail_msg("%s", f->reason.text);
+		assert_true(f->at.slot >= before);
+		before = f->at.slot;
+		assert_int_equal(f->at.digest.lane[3], f->at.slot);
+		struct checked checked = { .f = f };
+		assert_int_equal(store_walk(f->store, nothing, check_node,
+				     &checked, &f->reason),
+		    OK);
+		assert_int_equal(checked.count,
+		    f->at.slot < NAMES ? f->at.slot : NAMES);
+		uint64_t slot = 0;
+		assert_int_equal(store_slot_at(f->store, f->at.slot * 10,
+				     &slot),
+		    f->at.slot > 0);
+		assert_int_equal(slot, f->at.slot);
+		assert_false(store_slot_at(f->store, f->at.slot * 10 + 1,
+		    &slot));
+		close_it(f);
+	}
+	assert_true(before > 1000);
+}
+
+/* --- a full disk */
+
+static atomic_int n_full; /* so many writes find no space */
+
+static bool
+is_full(int fd)
+{
+	if (fd <= STDERR_FILENO || atomic_load(&n_full) == 0)
+		return false;
+	atomic_fetch_sub(&n_full, 1);
+	errno = ENOSPC;
+	return true;
+}
+
+/* These are called instead of the functions of the C library, also by Berkeley
+ * DB. */
+ssize_t
+write(int fd, const void *data, size_t len)
+{
+	return is_full(fd) ? -1 : syscall(SYS_write, fd, data, len);
+}
+
+ssize_t
+pwrite(int fd, const void *data, size_t len, off_t offset)
+{
+	return is_full(fd) ? -1 : syscall(SYS_pwrite64, fd, data, len, offset);
+}
+
+/* Rule: writes wait until there is space, and nothing is lost. */
+static void
+store_submit__disk_full__waits_for_space(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(open_it(f), OK);
+	for (int i = 0; i < 2 * NAMES; i++)
+		submit_next(f);
+	atomic_store(&n_full, 2);
+	store_wait(f->store, f->at.slot);
+	assert_int_equal(atomic_load(&n_full), 0);
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 2 * NAMES);
+}
+
+/* Rule: a process can end although the disk is full. The next one finds a sound
+ * store, with some of the slots. */
+static void
+store_close__disk_full__sound_afterwards(void **state)
+{
+	struct fixture *f = *state;
+	int exit_code = -1;
+
+	SLOW_TEST();
+	pid_t child = fork();
+	if (child == 0) {
+		if (open_it(f) != OK)
+			_exit(1);
+		for (int i = 0; i < NAMES; i++)
+			submit_next(f);
+		store_wait(f->store, f->at.slot);
+		submit_next(f);
+		atomic_store(&n_full, INT_MAX);
+		store_close(f->store);
+		_exit(42);
+	}
+	assert_int_equal(waitpid(child, &exit_code, 0), child);
+	assert_int_equal(WEXITSTATUS(exit_code), 42);
+	assert_int_equal(open_it(f), OK);
+	assert_in_range(f->at.slot, NAMES, NAMES + 1);
+	struct checked checked = { .f = f };
+	assert_int_equal(store_walk(f->store, nothing, check_node, &checked,
+			     &f->reason),
+	    OK);
+	assert_int_equal(checked.count, NAMES);
+}
+
+/* --- copies */
+
+enum { MANY = 8000, CHANGING = 16, STRIDE = MANY / CHANGING };
+
+/* Receives a copy, and changes some names after each piece. */
+struct copy {
+	struct fixture *f;
+	struct store_fill *fill; /* NULL: none */
+	uint64_t slot;           /* of the piece */
+	unsigned n_pieces;
+	unsigned n_names;
+	bool is_changing;
+	uint64_t now[CHANGING];   /* slots that changed them last */
+	uint64_t shown[CHANGING]; /* the same when the piece was read */
+};
+
+static void
+change_some(struct copy *copy)
+{
+	struct fixture *f = copy->f;
+
+	for (unsigned i = 0; i < CHANGING; i++) {
+		uint64_t slot = f->at.slot + 1;
+		change(f, name(f, NULL, i * STRIDE), txt(f, copy->now[i], 250),
+		    txt(f, slot, 250));
+		copy->now[i] = slot;
+	}
+	store_wait(f->store, f->at.slot);
+}
+
+static enum status
+on_piece(void *arg, const struct store_position *at)
+{
+	struct copy *copy = arg;
+
+	assert_true(at->slot >= copy->slot);
+	copy->slot = at->slot;
+	copy->n_pieces++;
+	memcpy(copy->shown, copy->now, sizeof copy->now);
+	if (copy->is_changing)
+		change_some(copy);
+	return OK;
+}
+
+static enum status
+on_copied(void *arg, struct blob owner, const struct node *node)
+{
+	struct copy *copy = arg;
+	uint64_t slot = 0;
+
+	copy->n_names++;
+	if (copy->fill != NULL)
+		store_fill(copy->fill, owner, node);
+	if (!copy->is_changing)
+		return OK;
+	char digits[16] = "";
+	memcpy(digits, owner.data + 2, owner.len - 2);
+	unsigned number = (unsigned)atoi(digits);
+	/* behind the heads of RRset and record and the length of the text */
+	memcpy(&slot, node->rrsets.data + 11, sizeof slot);
+	if (number % STRIDE == 0)
+		assert_int_equal(slot, copy->shown[number / STRIDE]);
+	return OK;
+}
+
+/* Rule: all nodes of a piece are of one slot, although changes go on. */
+static void
+store_copy__while_it_is_written__pieces_of_one_slot(void **state)
+{
+	struct fixture *f = *state;
+	struct copy copy = { .f = f, .is_changing = true };
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < MANY; i++) {
+		if (i % STRIDE == 0)
+			copy.now[i / STRIDE] = f->at.slot + 1;
+		change(f, name(f, NULL, i), nothing,
+		    txt(f, f->at.slot + 1, 250));
+	}
+	store_wait(f->store, f->at.slot);
+	assert_int_equal(store_copy(f->store,
+			     &(struct store_copy){ .piece = on_piece,
+				 .each = on_copied,
+				 .arg = &copy },
+			     &f->reason),
+	    OK);
+	assert_int_equal(copy.n_names, MANY);
+	assert_true(copy.n_pieces >= 3);
+	/* and on from any name */
+	struct owner after;
+	owner_set(&after, name(f, NULL, 0));
+	copy.n_names = 0;
+	copy.is_changing = false;
+	assert_int_equal(store_copy(f->store,
+			     &(struct store_copy){ .after = &after,
+				 .piece = on_piece,
+				 .each = on_copied,
+				 .arg = &copy },
+			     &f->reason),
+	    OK);
+	assert_int_equal(copy.n_names, MANY - 1);
+}
+
+/* Change a store while it is read: before and behind the name that was read
+ * last. */
+struct changing {
+	struct fixture *f;
+	unsigned n; /* names that came */
+};
+
+static enum status
+change_another(void *arg, struct blob owner, const struct node *node)
+{
+	struct changing *changing = arg;
+	struct fixture *f = changing->f;
+	char top[16];
+
+	(void)owner;
+	(void)node;
+	snprintf(top, sizeof top, "n%u", changing->n * 7919 % MANY);
+	if (changing->n++ % CHANGING != 0)
+		return OK;
+	change(f, name(f, top, changing->n), nothing, txt(f, 1, 90));
+	store_wait(f->store, f->at.slot);
+	return OK;
+}
+
+/* E11: store_load notices whether a store is complete, also while it is
+ * written. */
+static void
+store_load__while_it_is_written__adds_up(void **state)
+{
+	struct fixture *f = *state;
+	struct changing changing = { .f = f };
+	char command[COMMAND_CAP];
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < MANY; i++)
+		change(f, name(f, NULL, i), nothing, txt(f, i, 250));
+	close_it(f);
+	snprintf(command, sizeof command, "cp %s/records.db %s/old", f->path,
+	    f->dir.path);
+	assert_int_equal(system(command), 0);
+	assert_int_equal(open_it(f), OK);
+	change(f, name(f, NULL, MANY), nothing, txt(f, 1, 200));
+	assert_int_equal(store_load(f->store, change_another, &changing,
+			     &f->reason),
+	    OK);
+	close_it(f);
+	assert_true(is_whole(f));
+	snprintf(command, sizeof command, "cp %s/old %s/records.db",
+	    f->dir.path, f->path);
+	assert_int_equal(system(command), 0);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_load(f->store, change_another, &changing,
+			     &f->reason),
+	    ERR_CORRUPT);
+}
+
+/* Rule: a store that was filled from a copy has the same nodes, and takes
+ * further slots. */
+static void
+store_fill__copy_of_another__same(void **state)
+{
+	struct fixture *f = *state;
+	struct fixture other = *f;
+	struct copy copy = { .f = f };
+	const struct blob v1 = txt(f, 1, 200);
+	const struct blob v2 = txt(f, 2, 200);
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < NAMES; i++)
+		change(f, name(f, NULL, i), nothing, v1);
+	store_wait(f->store, NAMES);
+	other.config.directory = temp_dir_file(other.path, &f->dir, "other");
+	arena_init(&other.arena);
+	assert_int_equal(open_it(&other), OK);
+	copy.fill = store_fill_begin(other.store);
+	assert_int_equal(store_copy(f->store,
+			     &(struct store_copy){ .piece = on_piece,
+				 .each = on_copied,
+				 .arg = &copy },
+			     &f->reason),
+	    OK);
+	store_fill_end(copy.fill, &f->at);
+	other.at = f->at;
+	change(&other, name(f, NULL, 3), v1, v2);
+	store_fill_finish(other.store);
+	close_it(&other);
+	assert_int_equal(open_it(&other), OK);
+	assert_int_equal(other.at.slot, NAMES + 1);
+	expect(&other, name(f, NULL, 2), v1);
+	expect(&other, name(f, NULL, 3), v2);
+	copy.fill = NULL;
+	assert_int_equal(store_load(other.store, on_copied, &copy, &f->reason),
+	    OK);
+	close_it(&other);
+	arena_fini(&other.arena);
+}
+
+/* Rule: a store that was only filled in part is emptied. */
+static void
+store_fill__not_finished__begins_again(void **state)
+{
+	struct fixture *f = *state;
+	const struct blob v1 = txt(f, 1, 200);
+	const struct node node = { .rrsets = v1 };
+
+	assert_int_equal(open_it(f), OK);
+	struct store_fill *fill = store_fill_begin(f->store);
+	store_fill(fill, name(f, NULL, 1), &node);
+	f->at.slot = 7;
+	store_fill_end(fill, &f->at);
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(n_removals, 1);
+	assert_int_equal(f->at.slot, 0);
+	expect(f, name(f, NULL, 1), nothing);
+}
+
+/* The records of a number with an lrn=, and a NAPTR record for another. */
+static struct blob
+ported(struct fixture *f, const char *lrn, const char *routed, uint32_t ttl)
+{
+	uint8_t text[ATTRIBUTE_RDATA_MAX];
+	uint8_t naptr[LRN_RDATA_MAX];
+	const struct record records[] = {
+		{ TYPE_TXT, 300, blob_of_text("\10ocn=1510") },
+		{ TYPE_TXT, 300,
+		    { text,
+			attribute_write(text, ATTRIBUTE_LRN,
+			    blob_of_text(lrn)) } },
+		{ TYPE_NAPTR, ttl,
+		    { naptr, lrn_naptr(naptr, blob_of_text(routed)) } },
+	};
+	struct blob out;
+
+	assert_int_equal(rrsets_build(&f->arena, &out, records, 3), OK);
+	return out;
+}
+
+/* Rule: the store abbreviates a node only if it can compute exactly its
+ * records again. */
+static void
+value_make__ported_number__abbreviated(void **state)
+{
+	struct fixture *f = *state;
+	const char *lrn = "12012000000";
+	const struct node nodes[] = {
+		{ .rrsets = ported(f, lrn, lrn, 300) },
+		{ .rrsets = ported(f, lrn, lrn, 60) },
+		{ .rrsets = ported(f, lrn, "12012000001", 300) },
+		{ .rrsets = ported(f, "x", lrn, 300) },
+		{ .rrsets = ported(f, "123", "123", 300) }, /* before ocn= */
+		{ .rrsets = txt(f, 1, 20) },
+	};
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < sizeof nodes / sizeof nodes[0]; i++) {
+		assert_int_equal(value_make(&nodes[i], &f->arena).len,
+		    i == 0 ? 20 : 1 + nodes[i].rrsets.len);
+		change(f, name(f, NULL, i), nothing, nodes[i].rrsets);
+		store_wait(f->store, f->at.slot);
+		expect(f, name(f, NULL, i), nodes[i].rrsets);
+	}
+}
+
+/* Rule: a value without records, or of an unknown form, is damage. */
+static void
+value_decode__malformed__refused(void **state)
+{
+	static const char *const values[] = { "", "\1ttl", "\1ttl.151012",
+		"\1ttl.1510123x", "\1ttl.15101234567890123456",
+		"\2ttl.1510123" };
+	struct fixture *f = *state;
+	struct node node;
+
+	assert_int_equal(value_decode(blob_of_text("\1ttl.1510123"), &f->arena,
+			     &node),
+	    0);
+	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)
+		assert_int_equal(value_decode(blob_of_text(values[i]),
+				     &f->arena, &node),
+		    DB_VERIFY_BAD);
+}
+
+/* Searches in the databases so far: pages that were found in the cache. */
+static uintmax_t
+count_page_hits(struct fixture *f)
+{
+	DB_MPOOL_STAT *stat = NULL;
+
+	assert_int_equal(f->store->env->memp_stat(f->store->env, &stat, NULL,
+			     0),
+	    0);
+	uintmax_t n = stat->st_cache_hit;
+	free(stat);
+	return n;
+}
+
+/* Rule: a private name in a known gap costs no search. The names at the gap's
+ * ends are still found. */
+static void
+store_get__in_a_known_gap__no_search(void **state)
+{
+	struct fixture *f = *state;
+	const struct blob v1 = txt(f, 1, 20);
+
+	assert_int_equal(open_it(f), OK);
+	change(f, name(f, "w", 1), nothing, v1);
+	change(f, name(f, "w", 7), nothing, v1);
+	store_wait(f->store, f->at.slot);
+	expect(f, name(f, "w", 4), nothing);
+	expect(f, name(f, "w", 2), nothing);
+	expect(f, name(f, "w", 8), nothing);
+	const uintmax_t n_hits = count_page_hits(f);
+	for (unsigned i = 2; i <= 9; i++) {
+		if (i != 7)
+			expect(f, name(f, "w", i), nothing);
+	}
+	assert_int_equal(count_page_hits(f), n_hits);
+	expect(f, name(f, "w", 1), v1);
+	expect(f, name(f, "w", 7), v1);
+}
+
+/* Rule: a name that is added in a known gap is found while it waits, while it
+ * is written, and afterwards. There are more gaps than the store caches. */
+static void
+store_get__added_in_a_known_gap__found(void **state)
+{
+	struct fixture *f = *state;
+	const struct blob v1 = txt(f, 1, 20);
+	bool is_there[NAMES] = { false };
+
+	f->config.lag_max = 1000; /* the writer does not let changes gather */
+	assert_int_equal(open_it(f), OK);
+	for (unsigned step = 0; step < 3 * NAMES; step++) {
+		const unsigned at = step * 37 % NAMES;
+		expect(f, name(f, "w", at), is_there[at] ? v1 : nothing);
+		change(f, name(f, "w", at), is_there[at] ? v1 : nothing,
+		    is_there[at] ? nothing : v1);
+		is_there[at] = !is_there[at];
+		if (step % 7 == 0)
+			store_wait(f->store, f->at.slot);
+		for (unsigned i = at; i < at + NAMES; i++)
+			expect(f, name(f, "w", i % NAMES),
+			    is_there[i % NAMES] ? v1 : nothing);
+	}
+}
+
+/* Rule: what was absent from the empty store is found after it was filled. */
+static void
+store_fill__in_a_known_gap__found(void **state)
+{
+	struct fixture *f = *state;
+	const struct node node = { .rrsets = txt(f, 1, 20) };
+
+	assert_int_equal(open_it(f), OK);
+	expect(f, name(f, "w", 1), nothing);
+	struct store_fill *fill = store_fill_begin(f->store);
+	store_fill(fill, name(f, "w", 1), &node);
+	f->at.slot = 7;
+	store_fill_end(fill, &f->at);
+	store_fill_finish(f->store);
+	expect(f, name(f, "w", 1), node.rrsets);
+}
+
+/* Rule: a store that has failed reports it, also for a name in a known gap. */
+static void
+store_get__failed_store_in_a_known_gap__io(void **state)
+{
+	struct fixture *f = *state;
+	struct node node;
+
+	/* store_close does not free a failed store, because the process ends */
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_disable();
+#endif
+	assert_int_equal(open_it(f), OK);
+	expect(f, name(f, "w", 1), nothing);
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_enable();
+#endif
+	store_outlive_disk(f->store);
+	env_fail(f->store, EIO, "write");
+	assert_int_equal(store_get(f->store, name(f, "w", 1), &f->arena, &node),
+	    ERR_IO);
+}
+
+enum { ERASE_NAMES = 20000 }; /* several times the cache */
+
+static const uint64_t FORMER = UINT64_C(0x594c52454d524f46);
+
+/* Whether any file of the store has these eight bytes. */
+static bool
+has_anywhere(struct fixture *f, uint64_t number)
+{
+	static uint8_t data[2 * STORE_LOG_FILE];
+	DIR *directory = opendir(f->path);
+	bool has = false;
+
+	assert_non_null(directory);
+	for (struct dirent *e; (e = readdir(directory)) != NULL;) {
+		int fd = openat(dirfd(directory), e->d_name, O_RDONLY);
+		ssize_t len = read(fd, data, sizeof data);
+		assert_true(len < (ssize_t)sizeof data);
+		has |= len > 0 && memmem(data, (size_t)len, &number, 8) != NULL;
+		close(fd);
+	}
+	closedir(directory);
+	return has;
+}
+
+/* Add names between two steps of an erasure, so that pages split. */
+static bool
+write_meanwhile(void *arg)
+{
+	struct fixture *f = arg;
+
+	for (unsigned i = 0; i < 500; i++)
+		change(f, name(f, NULL, (unsigned)f->at.slot * 7), nothing,
+		    txt(f, 2, 200));
+	store_wait(f->store, f->at.slot);
+	return false;
+}
+
+static enum status
+take_any(void *arg, struct blob owner, const struct node *node)
+{
+	(void)arg;
+	(void)owner;
+	(void)node;
+	return OK;
+}
+
+/* Rule: after an erasure no file has deleted or replaced records, and all
+ * others are as they were. */
+static void
+store_erase_remains__while_it_is_written__no_remains(void **state)
+{
+	struct fixture *f = *state;
+
+	SLOW_TEST();
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < ERASE_NAMES; i++)
+		change(f, name(f, NULL, i), nothing,
+		    txt(f, FORMER, 9 + i % 200));
+	store_wait(f->store, f->at.slot);
+	for (unsigned i = 0; i < ERASE_NAMES; i++)
+		change(f, name(f, NULL, i), txt(f, FORMER, 9 + i % 200),
+		    i % 3 == 0 && i % 1000 < 500 ? txt(f, 1, 50) : nothing);
+	store_wait(f->store, f->at.slot);
+	assert_true(has_anywhere(f, FORMER));
+	assert_int_equal(store_erase_remains(f->store, write_meanwhile, f,
+			     &f->reason),
+	    OK);
+	assert_false(has_anywhere(f, FORMER));
+	(void)write_meanwhile(f);
+	close_it(f);
+	assert_false(has_anywhere(f, FORMER));
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_load(f->store, take_any, NULL, &f->reason), OK);
+	assert_int_equal(n_removals, 0);
+}
+
+int
+main(void)
+{
+#define TEST(function)                                                         \
+	cmocka_unit_test_setup_teardown(function, set_up, tear_down)
+	const struct CMUnitTest tests[] = {
+		TEST(store_open__new__empty),
+		TEST(store_get__pending_written_reopened__same),
+		TEST(store_get__while_writing__never_behind),
+		TEST(store_read__any_order__as_store_get),
+		TEST(store_read__submitted_meanwhile__seen),
+		TEST(store_submit__several_parts__in_order),
+		TEST(store_get__apex__kept),
+		TEST(store_get__large_node__whole),
+		TEST(store_walk__tops__exactly_those_below),
+		TEST(store_waiting_below__written_meanwhile__none_missed),
+		TEST(store_slot_at__pending_and_written__found),
+		TEST(store_slot_at__time_went_back__slots_in_order),
+		TEST(store_submit__more_than_lag__waits),
+		TEST(store_submit__few_changes__gather_until_waited_for),
+		TEST(store_has_bulk_waiting__dense_parts__after_a_small_batch),
+		TEST(store_submit__dense_parts__checkpoint_follows),
+		TEST(writer_write__some_names__wait_no_more),
+		TEST(store_open__foreign_directory__untouched),
+		TEST(store_open__other_format__refused),
+		TEST(store_open__no_directory__io),
+		TEST(store_open__in_use__locked),
+		TEST(store_open__damaged_page__told),
+		TEST(store_open__short_log__begins_again),
+		TEST(store_open__database_missing__begins_again),
+		TEST(store_open__removal_refused__untouched),
+		TEST(store_load__older_records__damaged),
+		TEST(store_submit__come_and_go_together__what_is_left),
+		TEST(store_load__while_it_is_written__adds_up),
+		TEST(store_is_complete__closed_by_who_knew__until_touched),
+		TEST(store_is_complete__killed__as_the_process_knew),
+		TEST(store_is_complete__killed_then_touched_or_booted__not),
+		TEST(store_is_complete__killed_in_a_write__not),
+		TEST(store_is_complete__killed_in_a_write_to_the_log__still),
+		TEST(store_open__write_failed_before__begins_again),
+		TEST(store_submit__does_not_fit__fatal),
+		TEST(store_open__killed_anywhere__consistent),
+		TEST(store_submit__disk_full__waits_for_space),
+		TEST(store_close__disk_full__sound_afterwards),
+		TEST(store_copy__while_it_is_written__pieces_of_one_slot),
+		TEST(store_erase_remains__while_it_is_written__no_remains),
+		TEST(store_fill__copy_of_another__same),
+		TEST(store_fill__not_finished__begins_again),
+		TEST(value_make__ported_number__abbreviated),
+		TEST(value_decode__malformed__refused),
+		TEST(store_get__in_a_known_gap__no_search),
+		TEST(store_get__added_in_a_known_gap__found),
+		TEST(store_fill__in_a_known_gap__found),
+		TEST(store_get__failed_store_in_a_known_gap__io),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

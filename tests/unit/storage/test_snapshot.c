@@ -1,0 +1,289 @@
+/*
+ * state/snapshot_send, state/snapshot_file: the fetch of a snapshot breaks off
+ * after each frame and goes on in another process, while changes go on.
+ */
+#include "unit/replica/home.h"
+
+#include "crypto/crypto.h"
+#include "storage/rebuild.h"
+#include "storage/snapshot_send.h"
+#include "storage/snapshot_file.h"
+
+/* A name with so many records has a frame of its own. */
+enum { RECORDS = 5, NAMES = 5, SLOTS_MAX = 64 };
+
+static struct engine *engine;
+static struct arena arena;
+static struct blob slots[SLOTS_MAX]; /* changesets */
+static char path[2 * TEMP_PATH_MAX]; /* of the snapshot */
+
+static void
+on_applied(void *arg, uint64_t slot, uint32_t serial, struct blob value)
+{
+	(void)arg;
+	(void)serial;
+	assert_in_range(slot, 1, SLOTS_MAX - 1);
+	slots[slot] = (struct blob){ arena_copy(&arena, value.data, value.len),
+		value.len };
+}
+
+static int
+setup(void **state)
+{
+	(void)state;
+	arena_init(&arena);
+	home_make(1);
+	temp_dir_file(path, &dir, "snapshot");
+	struct engine_config config = home_config();
+	config.applied = on_applied;
+	engine = home_open(&config);
+	return 0;
+}
+
+static int
+teardown(void **state)
+{
+	(void)state;
+	engine_close(engine);
+	arena_fini(&arena);
+	temp_dir_remove(&dir);
+	return 0;
+}
+
+static enum status
+changeset(void *arg, uint64_t slot, struct arena *unused, struct blob *value)
+{
+	(void)arg;
+	(void)unused;
+	*value = slots[slot];
+	return value->len > 0 ? OK : ERR_NOT_FOUND;
+}
+
+/* A connection that breaks after one frame. */
+struct line {
+	struct snapshot_file *file;
+	unsigned n;
+};
+
+static enum status
+put_one(void *arg, enum peer_frame type, struct blob body, struct reason *why)
+{
+	struct line *line = arg;
+
+	return line->n++ > 0 ? ERR_CLOSED :
+			       snapshot_file_put(line->file, type, body, why);
+}
+
+/* Make one attempt. @return whether the state is complete. */
+static bool
+bring_one_frame(struct store *store, struct pull *rest)
+{
+	const struct xfr_source history = { .changeset = changeset };
+	struct snapshot_source source = { .store = store, .history = &history };
+	struct line line = { .n = 0 };
+
+	assert_int_equal(snapshot_file_resume(&line.file, path, &reason), OK);
+	snapshot_file_remaining(line.file, rest);
+	source.wanted = *rest;
+	source.slot = store_last_slot(store);
+	enum status status = snapshot_send(&source, put_one, &line, &reason);
+	if (status != OK && status != ERR_CLOSED)
+		fail_msg("%s: %s", status_text(status), reason.text);
+	if (!snapshot_file_is_complete(line.file)) {
+		snapshot_file_suspend(line.file);
+		return false;
+	}
+	assert_int_equal(snapshot_file_finish(line.file, 0, &reason), OK);
+	return true;
+}
+
+/* Rule: what has come is not sent again, and all of it is one state in the
+ * end. */
+static void
+snapshot_send__one_frame_each_time__whole_state(void **state)
+{
+	static const char *const names[NAMES] = { "b", "d", "f", "h", "j" };
+	static const char *const more[] = { "a", "c", "e", "g", "i", "k" };
+	struct engine_status now;
+	struct snapshot_label label;
+	struct snapshot_sink sink = { .state = NULL };
+	struct pull rest;
+	unsigned n = 0;
+
+	(void)state;
+	for (unsigned i = 0; i < NAMES; i++)
+		home_add_long(engine, names[i], RECORDS);
+	while (!bring_one_frame(engine_store(engine), &rest)) {
+		/* a name before those that have come, and one after them */
+		if (rest.names != PULL_ALL_NAMES &&
+		    n < sizeof more / sizeof more[0])
+			home_add_long(engine, more[n], RECORDS);
+		assert_in_range(n++, 0, 40);
+	}
+	assert_true(n > NAMES + 2);
+	engine_status(engine, &now);
+	assert_int_equal(snapshot_file_read_header(&label, path, &reason), OK);
+	assert_int_equal(label.at.slot, now.slot_applied);
+	assert_int_equal(snapshot_file_read(path, &sink, &reason), OK);
+	assert_true(digest_equal(&sink.digest, &now.digest));
+}
+
+/* A slot has more than a third of a frame of them, so a frame fills up in the
+ * middle of a slot. */
+enum { EVENT_SLOTS = 12, EVENT_PARTS = 2000 };
+
+static enum status
+refuse_removal(void *arg, const char *why, struct reason *out)
+{
+	(void)arg;
+	reason_set(out, "%s", why);
+	return ERR_CORRUPT;
+}
+
+static struct store *
+open_store(const char *name)
+{
+	char directory[2 * TEMP_PATH_MAX];
+	const struct store_config config = {
+		.directory = temp_dir_file(directory, &dir, name),
+		.cache_len = 4 << 20,
+		.remove = refuse_removal,
+		.fatal = on_fatal,
+	};
+	struct store *store = NULL;
+
+	assert_int_equal(store_open(&store, &config, &reason), OK);
+	return store;
+}
+
+/* Decide a slot that has events, but changes no records. */
+static void
+add_events(struct store *store, struct store_position *at)
+{
+	static struct transaction transactions[EVENT_PARTS];
+	const struct changeset_header header = { .slot = ++at->slot,
+		.time_ms = ++at->time_ms,
+		.previous = at->hash };
+	struct blob *value = &slots[at->slot];
+	char detail[32];
+
+	for (unsigned i = 0; i < EVENT_PARTS; i++) {
+		snprintf(detail, sizeof detail, "key.%u.%u.example",
+		    (unsigned)at->slot, i);
+		const struct history_event event = { .kind = EVENT_KEY_MADE,
+			.to = "1510",
+			.detail = blob_of_text(detail) };
+		transactions[i].events = events_encode(&arena, &event, 1);
+	}
+	assert_int_equal(changeset_encode(&arena, value, &header, transactions,
+			     EVENT_PARTS),
+	    OK);
+	hash_ops_sodium.blake2b(&at->hash, value->data, value->len);
+	store_submit(store, at, transactions, EVENT_PARTS);
+}
+
+static bool
+append_part(void *arg, const struct history_entry *entry)
+{
+	snapshot_event_write(arg, entry, history_entry_encode(&arena, entry));
+	return true;
+}
+
+static struct blob
+all_events(struct store *store)
+{
+	const size_t cap = 8 << 20;
+	struct writer w = writer_make(arena_alloc(&arena, cap), cap);
+
+	assert_int_equal(store_events_after(store, 0, append_part, &w), OK);
+	return (struct blob){ w.start, writer_len(&w) };
+}
+
+/* Rule: the receiver ends up with exactly the sender's events, whether they
+ * came in frames of their own or in the changesets that were chosen meanwhile.
+ */
+static void
+snapshot_send__one_frame_each_time__same_events(void **state)
+{
+	struct store *sender = open_store("sender");
+	struct store *receiver = open_store("receiver");
+	struct store_position at = { .slot = 0 };
+	unsigned n_resumed = 0; /* in the middle of the events */
+	struct pull rest;
+
+	(void)state;
+	while (at.slot < EVENT_SLOTS)
+		add_events(sender, &at);
+	for (unsigned n = 0; !bring_one_frame(sender, &rest); n++) {
+		n_resumed += rest.events_slot > 0 &&
+		    rest.events_slot < EVENT_SLOTS;
+		if (rest.events_slot < EVENT_SLOTS)
+			add_events(sender, &at);
+		assert_in_range(n, 0, 40);
+	}
+	assert_true(n_resumed >= 3);
+	assert_int_equal(rebuild_fill(receiver, path, NULL, &reason), OK);
+	assert_int_equal(store_last_slot(receiver), at.slot);
+	assert_true(blob_equal(all_events(receiver), all_events(sender)));
+	store_close(receiver);
+	store_close(sender);
+}
+
+/* Rule: a complete snapshot that only lacks its name is not fetched again. */
+static void
+snapshot_file_resume__all_but_its_name__whole(void **state)
+{
+	char unfinished[2 * TEMP_PATH_MAX + 4];
+	struct snapshot_file *file = NULL;
+	struct snapshot_label label;
+	struct pull rest;
+
+	(void)state;
+	while (!bring_one_frame(engine_store(engine), &rest))
+		continue;
+	snprintf(unfinished, sizeof unfinished, "%s.new", path);
+	assert_int_equal(rename(path, unfinished), 0);
+	assert_int_equal(snapshot_file_resume(&file, path, &reason), OK);
+	assert_true(snapshot_file_is_complete(file));
+	assert_int_equal(snapshot_file_finish(file, 0, &reason), OK);
+	assert_int_equal(snapshot_file_read_header(&label, path, &reason), OK);
+	assert_int_equal(label.at.slot, 1);
+}
+
+/* Rule: a registrar that cannot complete an unfinished snapshot says so before
+ * it sends any of it. */
+static void
+snapshot_send__other_has_more__busy(void **state)
+{
+	const struct xfr_source history = { .changeset = changeset };
+	struct line line = { .n = 0 };
+	struct snapshot_source source = { .store = engine_store(engine),
+		.history = &history,
+		.slot = 1,
+		.wanted = { .kind = PULL_STATE, .value = 1, .last_slot = 2 } };
+
+	(void)state;
+	assert_int_equal(snapshot_send(&source, put_one, &line, &reason),
+	    ERR_BUSY);
+	assert_int_equal(line.n, 0);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+		    snapshot_send__one_frame_each_time__same_events, setup,
+		    teardown),
+		cmocka_unit_test_setup_teardown(
+		    snapshot_send__one_frame_each_time__whole_state, setup,
+		    teardown),
+		cmocka_unit_test_setup_teardown(
+		    snapshot_file_resume__all_but_its_name__whole, setup,
+		    teardown),
+		cmocka_unit_test_setup_teardown(
+		    snapshot_send__other_has_more__busy, setup, teardown),
+	};
+
+	return cmocka_run_group_tests_name("state/snapshot", tests, NULL, NULL);
+}

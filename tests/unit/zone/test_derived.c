@@ -1,0 +1,424 @@
+/*
+ * Blocks stay whole, and numbers inherit (zone/inheritance.h). Random zones are
+ * read in every way that the server has, and compared with model.h: look-ups,
+ * the walk of AXFR, the NSEC chain, and the differences of IXFR.
+ * unit/rules/test_inherit.c has the rules one by one.
+ */
+#include "unit/zone/model.h"
+
+#include "zone/chain.h"
+#include "zone/rewind.h"
+#include "zone/walk.h"
+#include "thorough.h"
+#include "unit/random.h"
+
+#include <stdlib.h>
+
+enum {
+	REGION = 4 << 20,
+	SEEDS = 40,
+	SEEDS_THOROUGH = 400,
+	SLOTS = 8,
+	CHANGES_MAX = 8, /* of a slot */
+	LOOKUPS = 15,
+};
+
+struct fixture {
+	struct random random;
+	struct arena arena; /* of the whole seed */
+	void *region;
+	struct image *image;
+	struct zone zone;
+	unsigned depth; /* most digits of a name */
+	/* of each slot: the zone after it, and its first change */
+	struct zone written[SLOTS + 1];
+	struct zone served[SLOTS + 1];
+	size_t first_change[SLOTS + 2];
+	struct name_change changes[SLOTS * CHANGES_MAX];
+};
+
+static unsigned
+pick(struct fixture *f, unsigned n)
+{
+	return random_below(&f->random, n);
+}
+
+static void
+push(struct owner *owner, const char *label)
+{
+	assert_int_equal(owner_push(owner, label, strlen(label)), OK);
+}
+
+/* Few digits, so that names meet. */
+static struct owner
+random_owner(struct fixture *f)
+{
+	static const char *const tails[][2] = { { "*" }, { "*" }, { "*" },
+		{ "*" }, { "_tcp", "_sip" }, { "*", "x" }, { "*", "*" },
+		{ "!" }, { "a" } };
+	struct owner owner = { .len = 0 };
+	const unsigned tail = pick(f, 20);
+
+	for (unsigned n = pick(f, 30) == 0 ? 0 : 1 + pick(f, f->depth); n > 0;
+	     n--)
+		push(&owner, pick(f, f->depth) == 0 ? "9" : "1");
+	for (unsigned i = 0; tail < 9 && i < 2 && tails[tail][i] != NULL; i++)
+		push(&owner, tails[tail][i]);
+	return owner;
+}
+
+static struct record
+naptr(struct fixture *f, const char *service, const char *regexp)
+{
+	char *rdata = arena_alloc(&f->arena, 100);
+	int len = snprintf(rdata, 100, "%c%c%c%c\1u%c%s%c%s", 0, 100, 0,
+	    10 + pick(f, 3), (int)strlen(service), service, (int)strlen(regexp),
+	    regexp);
+
+	return (struct record){ TYPE_NAPTR, 300,
+		{ (const uint8_t *)rdata, (size_t)len + 1 } };
+}
+
+static struct node
+random_node(struct fixture *f)
+{
+	static const char *const holders[] = { "ocn=1510", "ocn=1510",
+		"ocn=1510", "ocn=5678", "aging-until=2027-01-01", "location=X" };
+	static const char *const texts[] = { "cnam=A", "cnam=B", "x-a=1",
+		"X-A=2", "x-b=1", "route=own", "lrn=12015550000", "lock=port",
+		"lock=all" };
+	struct arena *arena = &f->arena;
+	struct record records[8];
+	size_t n = 0;
+
+	if (pick(f, 40) == 0) {
+		records[0] = record_name(arena, TYPE_CNAME, "other.example.");
+		return node_of(arena, records, 1);
+	}
+	records[n++] = record_txt(arena, holders[pick(f, 6)]);
+	for (unsigned i = pick(f, 3); i > 0; i--)
+		records[n++] = record_txt(arena, texts[pick(f, 9)]);
+	if (pick(f, 3) == 0)
+		records[n++] = naptr(f, "E2U+sip", "!^.*$!sip:+1111111@a!");
+	if (pick(f, 3) == 0)
+		records[n++] = naptr(f,
+		    pick(f, 2) == 0 ? "E2U+sms:tel" : "E2U+email:mailto",
+		    pick(f, 2) == 0 ? "!^.*$!tel:+11111!" : "!^.*$!tel:+2!");
+	if (pick(f, 5) == 0)
+		records[n++] = record_cert(arena, (uint8_t)pick(f, 2), 3);
+	if (pick(f, 25) == 0)
+		records[n++] = record_name(arena, TYPE_NS, "ns.example.");
+	for (size_t i = 0; i < n; i++)
+		records[i].ttl = pick(f, 4) == 0 ? 60 : 300;
+	return node_of(arena, records, n);
+}
+
+/* Give a name other records, in the image and in the model. */
+static struct name_change
+change(struct fixture *f, struct owner owner, struct node after)
+{
+	const struct node before = zone_get(&f->zone, owner_blob(&owner));
+	const struct name_change out = change_of(&f->arena, owner_blob(&owner),
+	    &before, &after);
+
+	assert_int_equal(image_apply(f->image, &out), OK);
+	zone_put(&f->zone, owner_blob(&owner), &after);
+	return out;
+}
+
+static struct name_change
+random_change(struct fixture *f)
+{
+	static const char *const pools[] = { "1._pool", "11._pool",
+		"1111._pool", "19._pool" };
+	struct owner owner = random_owner(f);
+	struct node after = random_node(f);
+	char text[32];
+
+	if (pick(f, 10) == 0) {
+		const unsigned min = 1 + pick(f, f->depth - 1);
+		snprintf(text, sizeof text, "digits=%u-%u", min,
+		    min + pick(f, 3));
+		owner = owner_of(pools[pick(f, 4)]);
+		after = node_txt(&f->arena, text);
+	} else if (pick(f, 3) == 0 && f->zone.n > 0) {
+		owner = f->zone.names[pick(f, (unsigned)f->zone.n)].owner;
+		if (pick(f, 2) == 0)
+			after = (struct node){ 0 };
+	}
+	return change(f, owner, after);
+}
+
+/* List all names that the model serves: written ones, their ancestors, and the
+ * '*' below each. */
+static void
+serve_all(struct fixture *f, struct zone *out)
+{
+	struct zone asked;
+
+	zone_init(out);
+	zone_init(&asked);
+	for (size_t i = 0; i < f->zone.n; i++) {
+		struct owner name = f->zone.names[i].owner;
+		for (;;
+		     name.len = (uint8_t)owner_parent(owner_blob(&name)).len) {
+			struct owner asterisk = name;
+			push(&asterisk, "*");
+			zone_put(&asked, owner_blob(&name),
+			    &f->zone.names[i].node);
+			zone_put(&asked, owner_blob(&asterisk),
+			    &f->zone.names[i].node);
+			if (name.len == 0)
+				break;
+		}
+	}
+	for (size_t i = 0; i < asked.n; i++) {
+		const struct blob owner = owner_blob(&asked.names[i].owner);
+		const struct node node = model_served(&f->zone, owner,
+		    &f->arena);
+		zone_put(out, owner,
+		    &(struct node){ .rrsets = node_served(&f->arena, &node) });
+	}
+	zone_fini(&asked);
+}
+
+/* A walk from any place gives the served names behind it, in owner order. */
+static void
+check_walk(struct fixture *f, const struct zone *served, struct blob top,
+    struct blob after)
+{
+	struct image_walk walk;
+	struct node node;
+
+	image_walk_begin(&walk, image_current(f->image), WALK_SERVED, top,
+	    after);
+	for (size_t i = 0; i < served->n; i++) {
+		const struct blob owner = owner_blob(&served->names[i].owner);
+		if (owner.len == top.len || !owner_is_at_or_below(owner, top) ||
+		    owner_compare(owner, after) <= 0)
+			continue;
+		assert_true(image_walk_next(&walk));
+		assert_true(blob_equal(owner_blob(&walk.owner), owner));
+		image_node_read(&walk.node, &f->arena, &node);
+		assert_true(blob_equal(node.rrsets,
+		    zone_get(&f->zone, owner).rrsets));
+		assert_true(blob_equal(node_served(&f->arena, &node),
+		    served->names[i].node.rrsets));
+	}
+	assert_false(image_walk_next(&walk));
+}
+
+/* The neighbors of a name in the NSEC chain are served names. */
+static void
+check_chain(struct fixture *f, const struct zone *served, struct blob owner)
+{
+	const struct image_version *version = image_current(f->image);
+	const struct dname apex = { .len = 1 };
+	struct blob previous = { .data = NULL };
+	struct blob next = { .data = NULL };
+	struct owner found;
+
+	if (owner.len == 0 || chain_is_hidden(version, owner))
+		return;
+	for (size_t i = 0; i < served->n; i++) {
+		const struct blob other = owner_blob(&served->names[i].owner);
+		const int order = chain_compare(&apex, other, owner);
+		if (chain_is_hidden(version, other))
+			continue;
+		if (order < 0 && chain_compare(&apex, other, previous) > 0)
+			previous = other;
+		if (order > 0 &&
+		    (next.len == 0 || chain_compare(&apex, other, next) < 0))
+			next = other;
+	}
+	chain_previous(version, &apex, owner, &found);
+	assert_true(blob_equal(owner_blob(&found), previous));
+	chain_next(version, &apex, owner, chain_is_cut(version, owner), &found);
+	assert_true(blob_equal(owner_blob(&found), next));
+}
+
+static struct rewind *
+rewind_between(const struct fixture *f, unsigned from, unsigned to,
+    const char *holder)
+{
+	struct rewind *rewind = rewind_create(image_current(f->image), REGION,
+	    holder);
+
+	for (size_t i = f->first_change[to + 1]; i > f->first_change[from + 1];)
+		assert_int_equal(rewind_change(rewind, &f->changes[--i]), OK);
+	return rewind;
+}
+
+/* The names of a rewind lead from the earlier served zone to the present. */
+static void
+check_rewind(struct fixture *f, unsigned from, unsigned to)
+{
+	struct rewind *rewind = rewind_between(f, from, to, NULL);
+	enum rewind_result result;
+	struct rewind_name name;
+	struct zone zone;
+
+	zone_copy(&zone, &f->served[from]);
+	while ((result = rewind_next(rewind, &f->arena, &name)) != REWIND_END) {
+		if (result == REWIND_PAUSE)
+			continue;
+		const struct blob owner = owner_blob(&name.owner);
+		assert_true(blob_equal(node_served(&f->arena, &name.before),
+		    zone_get(&zone, owner).rrsets));
+		zone_put(&zone, owner,
+		    &(struct node){
+			.rrsets = node_served(&f->arena, &name.after) });
+	}
+	assert_int_equal(zone.n, f->served[to].n);
+	for (size_t i = 0; i < zone.n; i++)
+		assert_true(blob_equal(zone.names[i].node.rrsets,
+		    zone_get(&f->served[to], owner_blob(&zone.names[i].owner))
+			.rrsets));
+	zone_fini(&zone);
+	rewind_destroy(rewind);
+}
+
+/* The records of a name on the list of carrier 1510. */
+static struct blob
+listed(const struct fixture *f, unsigned slot, struct blob owner)
+{
+	struct blob ocn;
+
+	if (!attribute_in(zone_get(&f->written[slot], owner).rrsets,
+		ATTRIBUTE_OCN, &ocn) ||
+	    !blob_is(ocn, "1510"))
+		return (struct blob){ .data = NULL };
+	return zone_get(&f->served[slot], owner).rrsets;
+}
+
+/* A rewind for a carrier finds each name that differs on its list. */
+static void
+check_list(struct fixture *f, unsigned from, unsigned to)
+{
+	struct rewind *rewind = rewind_between(f, from, to, "1510");
+	enum rewind_result result;
+	struct rewind_name name;
+	struct zone found;
+
+	zone_init(&found);
+	while ((result = rewind_next(rewind, &f->arena, &name)) != REWIND_END) {
+		if (result == REWIND_FOUND)
+			zone_put(&found, owner_blob(&name.owner),
+			    name.after.rrsets.len > 0 ? &name.after :
+							&name.before);
+	}
+	for (unsigned slot = from; slot <= to; slot += to - from) {
+		for (size_t i = 0; i < f->written[slot].n; i++) {
+			const struct blob owner =
+			    owner_blob(&f->written[slot].names[i].owner);
+			assert_true(blob_equal(listed(f, from, owner),
+					listed(f, to, owner)) ||
+			    zone_get(&found, owner).rrsets.len > 0);
+		}
+	}
+	zone_fini(&found);
+	rewind_destroy(rewind);
+}
+
+static void
+end_slot(struct fixture *f, unsigned slot)
+{
+	(void)image_commit(f->image, slot, 0);
+	zone_copy(&f->written[slot], &f->zone);
+	serve_all(f, &f->served[slot]);
+}
+
+static void
+stop(struct fixture *f)
+{
+	for (unsigned slot = 1; slot <= SLOTS; slot++) {
+		zone_fini(&f->written[slot]);
+		zone_fini(&f->served[slot]);
+	}
+	zone_fini(&f->zone);
+	image_destroy(f->image);
+	free(f->region);
+	arena_fini(&f->arena);
+}
+
+static void
+play_slot(struct fixture *f, unsigned slot)
+{
+	const struct blob apex = { .data = NULL };
+	size_t n = f->first_change[slot];
+
+	image_begin(f->image);
+	for (unsigned i = 1 + pick(f, CHANGES_MAX); i > 0; i--)
+		f->changes[n++] = random_change(f);
+	f->first_change[slot + 1] = n;
+	end_slot(f, slot);
+	check_walk(f, &f->served[slot], apex, apex);
+	for (unsigned i = 0; i < LOOKUPS; i++) {
+		const struct owner name = random_owner(f);
+		const struct owner top = random_owner(f);
+		assert_finds(image_current(f->image), &f->zone,
+		    owner_blob(&name));
+		check_chain(f, &f->served[slot], owner_blob(&name));
+		check_walk(f, &f->served[slot],
+		    i % 2 == 0 ? apex : owner_blob(&top), owner_blob(&name));
+	}
+	check_rewind(f, slot - 1, slot);
+	check_rewind(f, pick(f, slot), slot);
+	check_list(f, pick(f, slot), slot);
+}
+
+/* R4: every reader of the image sees the zone that the rules demand. */
+static void
+derived__random_zones__as_the_model(void **state)
+{
+	static const unsigned depths[] = { 3, 5, 8, 17 };
+	const unsigned n_seeds = is_thorough() ? SEEDS_THOROUGH : SEEDS;
+
+	(void)state;
+	for (unsigned seed = 1; seed <= n_seeds; seed++) {
+		struct fixture f = { .random = random_make(seed),
+			.region = malloc(REGION),
+			.depth = depths[seed % 4] };
+		arena_init(&f.arena);
+		assert_int_equal(image_create(&f.image, f.region, REGION), OK);
+		for (unsigned slot = 1; slot <= SLOTS; slot++)
+			play_slot(&f, slot);
+		stop(&f);
+	}
+}
+
+/* A block that a carrier gains is on its list, also if its name served the same
+ * records before, derived from another block of that carrier. */
+static void
+rewind__derived_name_becomes_a_block__listed(void **state)
+{
+	static const char *const steps[][2] = { { "*.1", "ocn=1510" },
+		{ "4.3.2.1", "cnam=A" }, { "*.2.1", "ocn=5678" },
+		{ "*.3.2.1", "ocn=1510" } };
+	struct fixture f = { .region = malloc(REGION) };
+
+	(void)state;
+	arena_init(&f.arena);
+	assert_int_equal(image_create(&f.image, f.region, REGION), OK);
+	for (unsigned slot = 1; slot <= 4; slot++) {
+		const struct node node = node_txt(&f.arena, steps[slot - 1][1]);
+		image_begin(f.image);
+		f.changes[slot - 1] = change(&f, owner_of(steps[slot - 1][0]),
+		    node);
+		f.first_change[slot + 1] = slot;
+		end_slot(&f, slot);
+	}
+	check_list(&f, 2, 4);
+	stop(&f);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(derived__random_zones__as_the_model),
+		cmocka_unit_test(rewind__derived_name_becomes_a_block__listed),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,19 @@
+/*
+ * A complete check of an image. It knows the private side of src/image.
+ */
+#ifndef UNIT_ZONE_VERIFY_H
+#define UNIT_ZONE_VERIFY_H
+
+#include "zone/image.h"
+
+#include "base/reason.h"
+
+/*
+ * Check a version for damage: bitmaps, counts, references, and how many names
+ * use each template.
+ * @return OK; ERR_CORRUPT with the reason.
+ */
+MUST_CHECK enum status image_verify(const struct image *image,
+    const struct image_version *version, struct reason *reason);
+
+#endif
