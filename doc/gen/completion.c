@@ -1,6 +1,7 @@
 /*
- * Shell completion for bash and zsh, from the usage lines of e164ctl/commands.def:
- * "--format csv|zone" is an option with two values, "FILE" is a file.
+ * Shell completion for bash and zsh, from the usage lines of
+ * e164ctl/commands.def: "--format csv|zone" is an option with two values,
+ * "FILE" is a file.
  */
 #include "doc/gen/gen.h"
 

@@ -49,7 +49,7 @@ void
 print_error_codes(void)
 {
 	puts(".Bl -tag -width Ds");
-#define ERROR_CODE(code, id, rcode, text, meaning, action)                          \
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                     \
 	if (rcode != 0)                                                        \
 		print_row(id, "RCODE " #rcode, text, meaning, action);
 #include "model/error_code.def"

@@ -1,23 +1,23 @@
 /*
  * Calls of the control socket. calls.def lists them all; those about keys and
- * about the cluster are in key_calls.c and cluster_calls.c. Each call runs on the
- * thread of its client.
+ * about the cluster are in key_calls.c and cluster_calls.c. Each call runs on
+ * the thread of its client.
  */
 #include "api/internal.h"
 
-#include "api/key_calls.h"
-#include "api/dnssec_calls.h"
 #include "api/cluster_calls.h"
+#include "api/dnssec_calls.h"
 #include "api/health_calls.h"
+#include "api/key_calls.h"
 #include "api/long_reply.h"
 #include "api/secrets_call.h"
-#include "dns/name.h"
-#include "dns/tn.h"
-#include "replica/clock_guard.h"
-#include "model/scope.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/log.h"
+#include "dns/name.h"
+#include "dns/tn.h"
+#include "model/scope.h"
+#include "replica/clock_guard.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

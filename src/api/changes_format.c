@@ -7,10 +7,10 @@
 #include "base/text.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "model/request.h"
 #include "model/account.h"
 #include "model/key.h"
 #include "model/pin.h"
+#include "model/request.h"
 #include "model/scope.h"
 #include "model/signing.h"
 
@@ -101,7 +101,8 @@ is_tick(struct arena *arena, const struct transaction *transaction)
 	struct signing before;
 	struct signing after;
 
-	if (transaction->actor.role != ROLE_REGISTRAR || transaction->n_changes != 1 ||
+	if (transaction->actor.role != ROLE_REGISTRAR ||
+	    transaction->n_changes != 1 ||
 	    !blob_equal(transaction->changes[0].owner, signing_owner) ||
 	    !signing_read(&before, transaction->changes[0].removed) ||
 	    !signing_read(&after, transaction->changes[0].added) ||
@@ -147,8 +148,8 @@ write_records(struct writer *w, struct blob records)
 
 void
 changes_format(struct arena *arena, struct blob *out,
-    const struct changeset_header *header, const struct transaction *transaction,
-    struct blob number)
+    const struct changeset_header *header,
+    const struct transaction *transaction, struct blob number)
 {
 	size_t len = HEAD_LEN + actor_len(&transaction->actor) + 4;
 	uint32_t n = 0;

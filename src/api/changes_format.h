@@ -55,8 +55,8 @@ struct changes_name {
  * number, or if the part only moves the signing clock.
  */
 void changes_format(struct arena *arena, struct blob *out,
-    const struct changeset_header *header, const struct transaction *transaction,
-    struct blob number);
+    const struct changeset_header *header,
+    const struct transaction *transaction, struct blob number);
 
 /* Read everything before the names. @return OK; ERR_MALFORMED. */
 MUST_CHECK enum status changes_parse(struct reader *r,

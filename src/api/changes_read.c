@@ -4,10 +4,10 @@
 #include "api/changes_read.h"
 
 #include "api/changes_format.h"
+#include "base/sys/span.h"
+#include "model/changeset.h"
 #include "replica/engine.h"
 #include "storage/journal/journal.h"
-#include "model/changeset.h"
-#include "base/sys/span.h"
 
 #include <string.h>
 
@@ -35,11 +35,12 @@ put_slot(struct service *service, const struct changes_order *order,
 
 	enum status status = service_changeset(service, slot, arena, &value);
 	if (status == OK)
-		status = changeset_decode(arena, &header, &transactions, &n_transactions,
-		    value);
+		status = changeset_decode(arena, &header, &transactions,
+		    &n_transactions, value);
 	for (size_t i = 0; i < n_transactions && status == OK; i++) {
 		struct blob changes;
-		changes_format(arena, &changes, &header, &transactions[i], number);
+		changes_format(arena, &changes, &header, &transactions[i],
+		    number);
 		if (changes.len > 0)
 			status = sink->put(sink->arg, changes);
 	}

@@ -396,7 +396,7 @@ check_image(const struct facts *f, struct reason *text)
 	    "raise the setting 'image', and restart",
 	    usage->used >> 20, usage->max >> 20);
 	return left >= usage->max / IMAGE_FULL_PART ? HEALTH_WARNING :
-						       HEALTH_CRITICAL;
+						      HEALTH_CRITICAL;
 }
 
 static enum health_level
@@ -404,7 +404,8 @@ check_reply_cache(const struct facts *f, struct reason *text)
 {
 	if (f->status.reply_cache_max == 0)
 		return HEALTH_OK;
-	uint64_t percent = f->status.reply_cache * 100 / f->status.reply_cache_max;
+	uint64_t percent = f->status.reply_cache * 100 /
+	    f->status.reply_cache_max;
 	if (percent < REPLY_CACHE_HIGH_PERCENT)
 		return HEALTH_OK;
 	reason_set(text,
@@ -413,7 +414,7 @@ check_reply_cache(const struct facts *f, struct reason *text)
 	    "'e164ctl changes'",
 	    percent);
 	return percent < REPLY_CACHE_FULL_PERCENT ? HEALTH_WARNING :
-						 HEALTH_CRITICAL;
+						    HEALTH_CRITICAL;
 }
 
 static enum health_level

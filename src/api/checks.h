@@ -5,8 +5,8 @@
 #ifndef API_CHECKS_H
 #define API_CHECKS_H
 
-#include "base/reason.h"
 #include "api/facts.h"
+#include "base/reason.h"
 
 /* The numbers are exit codes of monitoring plugins, and values of a metric. */
 enum health_level { HEALTH_OK, HEALTH_WARNING, HEALTH_CRITICAL };

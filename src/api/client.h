@@ -5,11 +5,11 @@
 #ifndef API_CLIENT_H
 #define API_CLIENT_H
 
+#include "api/json_message.h"
+#include "api/socket_frame.h"
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "api/socket_frame.h"
-#include "api/json_message.h"
 #include "model/node.h"
 
 struct client;

@@ -6,13 +6,13 @@
  */
 #include "api/cluster_calls.h"
 
-#include "base/xalloc.h"
 #include "api/dnssec_calls.h"
 #include "api/internal.h"
+#include "base/xalloc.h"
 #include "cluster/wire/join.h"
+#include "crypto/crypto.h"
 #include "model/bootstrap.h"
 #include "model/registrar.h"
-#include "crypto/crypto.h"
 #include "storage/members.h"
 
 #include <stdlib.h>
@@ -137,8 +137,8 @@ call_fence(struct session *session, const struct json_message *message)
 		session_refuse(session, ERR_BAD_VALUE,
 		    "that is this registrar: run the command on the others");
 	} else {
-		enum status status = cluster_fence(service->cluster, row->record.id,
-		    !message_flag(message, "undo"), &reason);
+		enum status status = cluster_fence(service->cluster,
+		    row->record.id, !message_flag(message, "undo"), &reason);
 		struct json_message *out = message_create();
 		if (status != OK)
 			message_set_error(out, status, reason.text);

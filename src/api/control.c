@@ -4,10 +4,10 @@
  */
 #include "api/internal.h"
 
-#include "base/xalloc.h"
-#include "base/sys/thread.h"
 #include "base/sys/log.h"
 #include "base/sys/span.h"
+#include "base/sys/thread.h"
+#include "base/xalloc.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -190,8 +190,8 @@ control_accept(struct control *control)
 /* --- start and stop */
 
 static enum status
-start(struct control **out, const struct conf *conf,
-    struct service *service, bool only_reads, struct reason *reason)
+start(struct control **out, const struct conf *conf, struct service *service,
+    bool only_reads, struct reason *reason)
 {
 	struct control *control = xcalloc(1, sizeof *control);
 

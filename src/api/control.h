@@ -12,8 +12,8 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "replica/service/service.h"
 #include "net/conf/conf.h"
+#include "replica/service/service.h"
 
 struct control;
 
@@ -26,14 +26,12 @@ struct control;
  * path is not a socket; ERR_IO. All but OK come with a reason.
  */
 MUST_CHECK enum status control_start(struct control **out,
-    const struct conf *conf, struct service *service,
-    struct reason *reason);
+    const struct conf *conf, struct service *service, struct reason *reason);
 
 /* The same for the status socket, with mode 0660. It has limits of its own,
  * so its clients cannot lock the operator out. @return as above. */
 MUST_CHECK enum status control_start_status(struct control **out,
-    const struct conf *conf, struct service *service,
-    struct reason *reason);
+    const struct conf *conf, struct service *service, struct reason *reason);
 
 /* The listening socket, to poll for input. @return -1 if control is NULL. */
 int control_listener(const struct control *control);

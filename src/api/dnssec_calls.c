@@ -3,13 +3,13 @@
  */
 #include "api/dnssec_calls.h"
 
-#include "base/text.h"
 #include "api/internal.h"
-#include "dns/rdata.h"
-#include "model/soa.h"
-#include "model/rollover_schedule.h"
-#include "crypto/crypto.h"
 #include "base/sys/clock.h"
+#include "base/text.h"
+#include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "model/rollover_schedule.h"
+#include "model/soa.h"
 
 #include <stdio.h>
 
@@ -148,7 +148,8 @@ warn_of_clock(struct json_message *out, const struct signing *signing)
 		    "registrars, then run 'e164ctl dnssec resign'");
 	else if (now > signing->clock + BEHIND_TICKS)
 		message_append_text(out, "warnings",
-		    "the signing clock is more than an hour behind: the cluster "
+		    "the signing clock is more than an hour behind: the "
+		    "cluster "
 		    "has no majority, or catches up");
 	else if (signing->clock > now + BEHIND_TICKS)
 		message_append_text(out, "warnings",
@@ -156,8 +157,9 @@ warn_of_clock(struct json_message *out, const struct signing *signing)
 		    "them is wrong");
 }
 
-/* Find a name with a longer TTL than the rollover schedule allows. Only delegations
- * and addresses can have one (model/ttl.h), so numbers are left out. */
+/* Find a name with a longer TTL than the rollover schedule allows. Only
+ * delegations and addresses can have one (model/ttl.h), so numbers are left
+ * out. */
 static bool
 find_long_ttl(const struct image_version *version, struct owner *out)
 {
@@ -234,7 +236,8 @@ describe(struct json_message *out, struct service *service)
 	set_keys(out, signing);
 	set_steps(out, signing);
 	warn_of_clock(out, signing);
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version
+	    *version = publish_acquire_shared(service->publish);
 	if (version == NULL)
 		return;
 	warn_of_zone(out, version, &status.apex);

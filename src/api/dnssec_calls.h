@@ -9,8 +9,8 @@
 
 struct session;
 
-/* Have the cluster carry out "order" (enum signing_verb) if the call has one, and
- * describe the state. doc/e164ctl.8.in lists the members of the reply. */
+/* Have the cluster carry out "order" (enum signing_verb) if the call has one,
+ * and describe the state. doc/e164ctl.8.in lists the members of the reply. */
 void call_dnssec(struct session *session, const struct json_message *message);
 
 /* Add the figures of DNSSEC to a reply; their names begin with dnssec. */

@@ -1,14 +1,14 @@
 /*
  * Reads events for the control socket, as the authority sees them. Each DATA
- * frame has the TXT rdata of some events (model/history_entry.h), each behind its
- * length of 2 bytes. Runs on the client's thread.
+ * frame has the TXT rdata of some events (model/history_entry.h), each behind
+ * its length of 2 bytes. Runs on the client's thread.
  */
 #ifndef API_EVENTS_READ_H
 #define API_EVENTS_READ_H
 
+#include "api/changes_read.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "api/changes_read.h"
 #include "model/scope.h"
 #include "replica/service/service.h"
 

@@ -3,11 +3,11 @@
  */
 #include "api/facts.h"
 
+#include "base/sys/clock.h"
+#include "base/sys/file.h"
 #include "base/xalloc.h"
 #include "crypto/tls.h"
 #include "storage/state_dir.h"
-#include "base/sys/clock.h"
-#include "base/sys/file.h"
 
 #include <stdio.h>
 #include <stdlib.h>

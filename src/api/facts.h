@@ -45,7 +45,8 @@ struct facts *facts_gather(struct service *service, const char *state);
 /* Milliseconds since a time of the monotonic clock; 0 if that time is 0. */
 uint64_t facts_since_ms(const struct facts *facts, uint64_t then_ms);
 
-/* Whether member i of the cluster is a voter or a learner, and so should run. */
+/* Whether member i of the cluster is a voter or a learner, and so should
+ * run. */
 bool facts_is_in_force(const struct facts *facts, unsigned i);
 
 /* Whether member i is connected and, if we lead, answers. */

@@ -3,8 +3,8 @@
  */
 #include "api/health_calls.h"
 
-#include "api/internal.h"
 #include "api/checks.h"
+#include "api/internal.h"
 #include "api/metrics.h"
 
 #include <inttypes.h>

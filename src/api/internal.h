@@ -8,8 +8,8 @@
 #define API_INTERNAL_H
 
 #include "api/control.h"
-#include "api/socket_frame.h"
 #include "api/json_message.h"
+#include "api/socket_frame.h"
 #include "base/sys/fd_exhaustion.h"
 
 #include <pthread.h>

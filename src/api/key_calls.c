@@ -5,18 +5,18 @@
  */
 #include "api/key_calls.h"
 
-#include "base/check.h"
-#include "base/text.h"
 #include "api/internal.h"
-#include "dns/name.h"
-#include "dns/rdata.h"
-#include "model/key.h"
-#include "model/attribute.h"
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "base/text.h"
+#include "crypto/crypto.h"
 #include "crypto/key_file.h"
 #include "crypto/seal.h"
-#include "crypto/crypto.h"
+#include "dns/name.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/key.h"
 #include "storage/key_use.h"
-#include "base/sys/clock.h"
 
 #include <stdlib.h>
 #include <string.h>

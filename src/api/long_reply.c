@@ -4,19 +4,19 @@
  */
 #include "api/long_reply.h"
 
-#include "base/xalloc.h"
 #include "api/internal.h"
 #include "api/key_calls.h"
 #include "api/number_search.h"
 #include "api/pin_list.h"
+#include "base/sys/clock.h"
+#include "base/sys/span.h"
+#include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
-#include "zone/walk.h"
 #include "model/attribute.h"
 #include "model/scope.h"
 #include "storage/identity.h"
-#include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "zone/walk.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -405,8 +405,9 @@ put_usage(void *arg, const struct utilization_row *row)
 		reply->started_ms = clock_mono_ms();
 	utilization_row_write(&w, row);
 	reply->used += UTILIZATION_ROW_LEN;
-	return reply->used + UTILIZATION_ROW_LEN > BLOCK_BYTES ? flush_block(reply) :
-							   OK;
+	return reply->used + UTILIZATION_ROW_LEN > BLOCK_BYTES ?
+	    flush_block(reply) :
+	    OK;
 }
 
 void
@@ -422,8 +423,8 @@ reply_report(struct session *session, const struct utilization_query *order)
 	if (status == OK)
 		status = await_slot(&reply, order->after_slot);
 	if (status == OK)
-		status = utilization_report(service, reply.version, order, &sink,
-		    &reply.reason);
+		status = utilization_report(service, reply.version, order,
+		    &sink, &reply.reason);
 	end(&reply, status);
 }
 

@@ -9,8 +9,8 @@
 
 #include "api/changes_read.h"
 #include "api/events_read.h"
-#include "rules/available_numbers.h"
 #include "replica/service/utilization.h"
+#include "rules/available_numbers.h"
 
 #include <stdbool.h>
 
@@ -34,7 +34,8 @@ void reply_available_numbers(struct session *session,
     const struct available_numbers_query *order);
 
 /* Send how pools, blocks and carriers use their numbers. */
-void reply_report(struct session *session, const struct utilization_query *order);
+void reply_report(struct session *session,
+    const struct utilization_query *order);
 
 /* Send past changes and, if order->is_following, each new one as it is made. */
 void reply_changes(struct session *session, const struct changes_order *order);

@@ -4,8 +4,8 @@
  */
 #include "api/internal.h"
 
-#include "rules/pool_rule.h"
 #include "nameserver/image_view.h"
+#include "rules/pool_rule.h"
 
 static bool
 is_never_over(void *arg)
@@ -16,8 +16,8 @@ is_never_over(void *arg)
 
 /* Take the next name of a LOOKUP, and write what the registry has there. */
 static enum status
-answer_name(struct service *service, struct write_set *write_set, struct reader *names,
-    struct writer *w)
+answer_name(struct service *service, struct write_set *write_set,
+    struct reader *names, struct writer *w)
 {
 	struct finding finding = { .owner.len = read_u8(names) };
 	struct write_set_name *name;
@@ -44,7 +44,8 @@ answer_name(struct service *service, struct write_set *write_set, struct reader 
 enum status
 lookup_fill(struct service *service, struct reader *names, struct writer *w)
 {
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version
+	    *version = publish_acquire_shared(service->publish);
 	enum status status = OK;
 	struct image_view view;
 	struct write_set write_set;

@@ -3,8 +3,8 @@
  */
 #include "api/metrics.h"
 
-#include "base/check.h"
 #include "api/checks.h"
+#include "base/check.h"
 
 #include <stdio.h>
 #include <string.h>

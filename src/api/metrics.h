@@ -5,8 +5,8 @@
 #ifndef API_METRICS_H
 #define API_METRICS_H
 
-#include "base/bytes.h"
 #include "api/facts.h"
+#include "base/bytes.h"
 
 #include <stdbool.h>
 

@@ -2,9 +2,9 @@
 #include "api/pin_list.h"
 
 #include "base/xalloc.h"
-#include "nameserver/whois.h"
-#include "model/scope.h"
 #include "model/pin.h"
+#include "model/scope.h"
+#include "nameserver/whois.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -163,11 +163,10 @@ pin_list(struct service *service, const struct image_version *version,
 		return ERR_BAD_VALUE;
 	}
 	if (after_slot != NULL)
-		status = service_events_after(service, *after_slot,
-		    note_conf, &walk);
+		status = service_events_after(service, *after_slot, note_conf,
+		    &walk);
 	if (walk.n_conf > 0)
-		qsort(walk.conf, walk.n_conf, sizeof *walk.conf,
-		    compare_conf);
+		qsort(walk.conf, walk.n_conf, sizeof *walk.conf, compare_conf);
 	if (status == OK)
 		status = service_walk(service, owner_blob(&top), visit_number,
 		    &walk, reason);

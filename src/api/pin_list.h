@@ -15,8 +15,8 @@ typedef enum status pin_list_visitor(void *arg, struct blob owner,
 /*
  * Visit each PIN and port code that was set after a slot, as the events tell.
  * @param version tells the holders.
- * @param after_slot NULL: visit the PINs of fewer than PIN_SUBSCRIBER_MIN characters
- * instead, which a thief of the state can try one by one.
+ * @param after_slot NULL: visit the PINs of fewer than PIN_SUBSCRIBER_MIN
+ * characters instead, which a thief of the state can try one by one.
  * @return OK; what visit returned; as service_walk, with reason.
  */
 MUST_CHECK enum status pin_list(struct service *service,

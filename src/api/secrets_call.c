@@ -5,12 +5,12 @@
  */
 #include "api/secrets_call.h"
 
-#include "base/xalloc.h"
 #include "api/internal.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/renewal.h"
 #include "model/key.h"
 #include "model/signing.h"
-#include "crypto/renewal.h"
-#include "crypto/crypto.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,10 +7,10 @@
 #include "api/internal.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "model/error_code.h"
-#include "crypto/crypto.h"
 #include "base/sys/thread.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "model/error_code.h"
 
 #include <poll.h>
 #include <stdlib.h>

@@ -28,9 +28,9 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "rules/rules.h"
-#include "rules/import_check.h"
 #include "model/node.h"
+#include "rules/import_check.h"
+#include "rules/rules.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,7 +1,7 @@
 /*
  * Message authentication codes (HMAC, RFC 2104) for the pure folders: a struct
- * of functions, which the program fills from OpenSSL (crypto/crypto.h). Any thread
- * may call them.
+ * of functions, which the program fills from OpenSSL (crypto/crypto.h). Any
+ * thread may call them.
  */
 #ifndef BASE_MAC_H
 #define BASE_MAC_H

@@ -1,6 +1,7 @@
 /*
- * Result codes of all functions that can fail. The handler of a request maps them
- * to its own: an RCODE of DNS, an answer of the control socket, an exit code.
+ * Result codes of all functions that can fail. The handler of a request maps
+ * them to its own: an RCODE of DNS, an answer of the control socket, an exit
+ * code.
  */
 #ifndef BASE_STATUS_H
 #define BASE_STATUS_H

@@ -1,7 +1,6 @@
 /* The Gregorian calendar, from 1970 to 9999. */
 #include "base/text.h"
 
-
 enum { YEAR_FIRST = 1970, YEAR_LAST = 9999 };
 
 static unsigned

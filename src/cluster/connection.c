@@ -3,9 +3,9 @@
  */
 #include "cluster/connection.h"
 
-#include "base/xalloc.h"
 #include "base/sys/clock.h"
 #include "base/sys/span.h"
+#include "base/xalloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -247,6 +247,7 @@ connection_next(struct connection *connection)
 		connection->link.fd = -1; /* link_open has closed it */
 		return fail(connection, ERR_CLOSED, "no memory");
 	}
-	return connection->state == CONNECTION_HANDSHAKING ? handshake(connection) :
-							 next_frame(connection);
+	return connection->state == CONNECTION_HANDSHAKING ?
+	    handshake(connection) :
+	    next_frame(connection);
 }

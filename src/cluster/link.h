@@ -12,9 +12,9 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
-#include "net/net.h"
-#include "cluster/wire/frame.h"
 #include "base/sys/tls.h"
+#include "cluster/wire/frame.h"
+#include "net/net.h"
 
 #include <stddef.h>
 #include <stdint.h>

@@ -17,8 +17,8 @@
 #include "cluster/connection.h"
 #include "cluster/peers.h"
 #include "cluster/stream.h"
-#include "net/unauth.h"
 #include "net/listener.h"
+#include "net/unauth.h"
 
 #include <event2/event.h>
 #include <event2/event_struct.h>
@@ -26,12 +26,13 @@
 #include <stdbool.h>
 
 enum {
-	FENCES_MAX = 8, /* that wait for the peers' thread; more are forgotten */
+	FENCES_MAX =
+	    8, /* that wait for the peers' thread; more are forgotten */
 };
 
 /* Where the address of a registrar is known from. */
 enum address_source {
-	BY_CLUSTER,    /* the cluster's state */
+	BY_CLUSTER,  /* the cluster's state */
 	BY_OPERATOR, /* peers_locate */
 	BY_VISIT,    /* it connected from there, with its key */
 	ADDRESS_SOURCE
@@ -51,11 +52,11 @@ struct peer {
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
 	struct net_address address[ADDRESS_SOURCE]; /* len 0: not known */
-	enum address_source dialled;  /* the address that is tried now */
-	bool is_located;           /* peers_locate: dial at once */
-	struct connection *up[2];  /* by enum tls_side; NULL: none */
-	struct connection *newest; /* of these; messages are sent over it */
-	struct software software;  /* from the peer's last greeting */
+	enum address_source dialled; /* the address that is tried now */
+	bool is_located;             /* peers_locate: dial at once */
+	struct connection *up[2];    /* by enum tls_side; NULL: none */
+	struct connection *newest;   /* of these; messages are sent over it */
+	struct software software;    /* from the peer's last greeting */
 	uint64_t sent;
 	uint64_t dropped;
 };
@@ -75,7 +76,8 @@ struct peers {
 	struct event order_event;
 	int wakeup; /* for orders from other threads */
 	pthread_t thread;
-	struct unauth_table unauth_table; /* their owners are struct connection */
+	struct unauth_table
+	    unauth_table; /* their owners are struct connection */
 	struct stream_threads threads;
 	struct peer peer[PEERS_MAX];
 	/* The counters of peers.def that the peers' thread increments: */

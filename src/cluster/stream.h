@@ -12,10 +12,10 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "net/net.h"
+#include "base/sys/tls.h"
 #include "cluster/wire/frame.h"
 #include "cluster/wire/greeting.h"
-#include "base/sys/tls.h"
+#include "net/net.h"
 
 #include <pthread.h>
 #include <stdbool.h>
@@ -34,7 +34,7 @@ struct peer_self {
 	const struct tls *tls;
 	uint8_t cluster[PEER_CLUSTER_LEN];
 	uint32_t registrar; /* own id; 0: none yet, it wants to join */
-	uint32_t conf;  /* as in struct software */
+	uint32_t conf;      /* as in struct software */
 };
 
 /* Queue the greeting with which each connection begins. */

@@ -11,10 +11,10 @@
  */
 #include "cluster/peers_state.h"
 
-#include "base/xalloc.h"
-#include "crypto/crypto.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -92,8 +92,8 @@ on_greeting(struct connection *unauth)
 		    greeting.version, PEER_VERSION);
 		return refuse(unauth, status, why.text);
 	}
-	if (memcmp(greeting.cluster, peers->self.cluster, sizeof greeting.cluster) !=
-	    0)
+	if (memcmp(greeting.cluster, peers->self.cluster,
+		sizeof greeting.cluster) != 0)
 		return refuse(unauth, ERR_FOREIGN,
 		    "it belongs to another cluster");
 
@@ -191,7 +191,8 @@ static void
 enter(struct connection *unauth, enum unauth_class class_)
 {
 	struct unauth_table *unauth_table = &unauth->peers->unauth_table;
-	struct unauth_conn *replaced = unauth_table_replaced(unauth_table, class_);
+	struct unauth_conn *replaced = unauth_table_replaced(unauth_table,
+	    class_);
 
 	if (replaced != NULL)
 		close_unauth(replaced->owner);
@@ -225,9 +226,10 @@ on_first_bytes(struct connection *unauth)
 {
 	struct unauth_table *unauth_table = &unauth->peers->unauth_table;
 	const enum unauth_class class_ = is_expected(unauth) ? UNAUTH_EXPECTED :
-							     UNAUTH_SPEAKING;
+							       UNAUTH_SPEAKING;
 
-	if (!unauth_table_may_handshake(unauth_table, &unauth->unauth, class_, clock_mono_ms())) {
+	if (!unauth_table_may_handshake(unauth_table, &unauth->unauth, class_,
+		clock_mono_ms())) {
 		log_refused(unauth, "there are too many TLS handshakes");
 		close_unauth(unauth);
 		return false;
@@ -257,7 +259,7 @@ on_ready(int fd, short what, void *arg)
 			break;
 		case CONNECTION_FRAME:
 			is_ours = unauth->has_greeted ? on_request(unauth) :
-						       on_greeting(unauth);
+							on_greeting(unauth);
 			break;
 		case CONNECTION_FAILED:
 			if (unauth->status != ERR_CLOSED)
@@ -304,5 +306,6 @@ unauth_table_close(struct peers *peers)
 {
 	for (unsigned i = 0; i < UNAUTH_CLASSES; i++)
 		while (!TAILQ_EMPTY(&peers->unauth_table.list[i]))
-			close_unauth(TAILQ_FIRST(&peers->unauth_table.list[i])->owner);
+			close_unauth(TAILQ_FIRST(&peers->unauth_table.list[i])
+					 ->owner);
 }

@@ -9,9 +9,9 @@
 #include "crypto/envelope.h"
 
 #include "base/check.h"
+#include "base/sys/file.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
-#include "base/sys/file.h"
 
 #include <inttypes.h>
 #include <sodium.h>

@@ -5,8 +5,8 @@
 #include "crypto/key_file.h"
 
 #include "base/check.h"
-#include "crypto/crypto.h"
 #include "base/sys/file.h"
+#include "crypto/crypto.h"
 
 #include <errno.h>
 #include <sodium.h>

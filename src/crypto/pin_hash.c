@@ -14,7 +14,8 @@ _Static_assert((int)PIN_HASH_LEN >= (int)crypto_pwhash_BYTES_MIN, "space");
 
 static enum status
 hash(uint8_t out[PIN_HASH_LEN], const struct pin_record *verifier,
-    struct blob pin, const struct cluster_secrets *secrets, struct hasher *hasher)
+    struct blob pin, const struct cluster_secrets *secrets,
+    struct hasher *hasher)
 {
 	struct hasher_order order = { .memory_kib = verifier->memory_kib,
 		.passes = verifier->passes };
@@ -52,7 +53,8 @@ pin_verifier_make(struct pin_record *out, struct blob pin,
 
 enum status
 pin_verifier_check(bool *is_right, const struct pin_record *verifier,
-    struct blob pin, const struct cluster_secrets *secrets, struct hasher *hasher)
+    struct blob pin, const struct cluster_secrets *secrets,
+    struct hasher *hasher)
 {
 	static const struct pin_record without_pin = {
 		.memory_kib = PIN_MEMORY_KIB, .passes = PIN_PASSES
@@ -74,7 +76,8 @@ pin_verifier_check(bool *is_right, const struct pin_record *verifier,
 }
 
 uint64_t
-code_id(const char *ocn, struct blob code, const struct cluster_secrets *secrets)
+code_id(const char *ocn, struct blob code,
+    const struct cluster_secrets *secrets)
 {
 	uint8_t bytes[crypto_generichash_BYTES_MIN];
 	crypto_generichash_state state;

@@ -12,9 +12,9 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
-#include "model/pin.h"
 #include "crypto/hasher.h"
 #include "crypto/seal.h"
+#include "model/pin.h"
 
 enum {
 	PIN_MEMORY_KIB = 19 * 1024,

@@ -5,8 +5,8 @@
 
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "model/rrset.h"
 #include "crypto/crypto.h"
+#include "model/rrset.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -27,8 +27,8 @@ wrapping_key_derive(struct wrapping_key *out, const struct hash *seed)
 }
 
 bool
-renewal_wrap(uint8_t out[WRAPPED_KEY_LEN], const struct cluster_secrets *version,
-    const uint8_t to[WRAPPING_KEY_LEN])
+renewal_wrap(uint8_t out[WRAPPED_KEY_LEN],
+    const struct cluster_secrets *version, const uint8_t to[WRAPPING_KEY_LEN])
 {
 	return crypto_box_seal(out, version->seal_key, SEAL_KEY_LEN, to) == 0;
 }
@@ -85,8 +85,9 @@ append_entries(struct cluster_secrets *last, struct blob plain, uint32_t newest)
 }
 
 bool
-renewal_adopt(struct cluster_secrets *known, const struct secrets_record *record,
-    struct blob wrapped, const struct wrapping_key *key)
+renewal_adopt(struct cluster_secrets *known,
+    const struct secrets_record *record, struct blob wrapped,
+    const struct wrapping_key *key)
 {
 	struct cluster_secrets opener = { .version = record->version };
 	const struct blob list = record->list;

@@ -14,9 +14,9 @@
 
 #include "base/arena.h"
 #include "base/hash.h"
+#include "crypto/seal.h"
 #include "model/registrar.h"
 #include "model/secrets.h"
-#include "crypto/seal.h"
 
 enum { SECRETS_KEPT = 900 }; /* as many as fit into a record */
 
@@ -36,8 +36,8 @@ MUST_CHECK bool renewal_wrap(uint8_t out[WRAPPED_KEY_LEN],
 
 /* Make the sealed list of a renewal, in arena.
  * @param known version 0 and those after it. @param fresh the new version. */
-struct blob renewal_list(struct arena *arena, const struct cluster_secrets *known,
-    const struct cluster_secrets *fresh);
+struct blob renewal_list(struct arena *arena,
+    const struct cluster_secrets *known, const struct cluster_secrets *fresh);
 
 /*
  * Append the versions of a record that are newer than all known ones. Other

@@ -10,11 +10,11 @@
 #include "crypto/seal.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "model/secrets.h"
-#include "crypto/key_file.h"
-#include "crypto/crypto.h"
 #include "base/sys/file.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/key_file.h"
+#include "model/secrets.h"
 
 #include <sodium.h>
 #include <stdbool.h>
@@ -135,7 +135,8 @@ read_line(const char **at, const char *word, uint8_t out[32])
 }
 
 enum status
-secrets_load(struct cluster_secrets *out, const char *path, struct reason *reason)
+secrets_load(struct cluster_secrets *out, const char *path,
+    struct reason *reason)
 {
 	char text[FILE_CAP];
 	struct cluster_secrets read = { .version = 0 };

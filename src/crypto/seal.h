@@ -1,7 +1,7 @@
 /*
  * Encryption of the TSIG secrets in the state, with a key that all registrars
- * of the cluster have (crypto_secretbox of libsodium). Any thread may call these
- * functions.
+ * of the cluster have (crypto_secretbox of libsodium). Any thread may call
+ * these functions.
  */
 #ifndef CRYPTO_SEAL_H
 #define CRYPTO_SEAL_H
@@ -38,8 +38,10 @@ void secrets_generate(struct cluster_secrets *out);
 
 /* Find the newest version, or a given one (NULL: unknown), at or after
  * `secrets`. */
-const struct cluster_secrets *secrets_newest(const struct cluster_secrets *secrets);
-const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets,
+const struct cluster_secrets *secrets_newest(const struct cluster_secrets
+	*secrets);
+const struct cluster_secrets *secrets_find(const struct cluster_secrets
+					       *secrets,
     uint32_t version);
 
 /*
@@ -50,8 +52,8 @@ const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets
  */
 MUST_CHECK enum status secrets_save(const struct cluster_secrets *secrets,
     const char *path, struct reason *reason);
-MUST_CHECK enum status secrets_load(struct cluster_secrets *out, const char *path,
-    struct reason *reason);
+MUST_CHECK enum status secrets_load(struct cluster_secrets *out,
+    const char *path, struct reason *reason);
 
 /*
  * Encrypt a secret with the newest version, whose number begins the nonce.
@@ -75,8 +77,8 @@ MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
     const struct cluster_secrets *secrets);
 
 /*
- * The keys of DNS cookies. They follow from the newest secrets of the cluster and
- * the date. So all registrars accept each other's cookies, and change keys
+ * The keys of DNS cookies. They follow from the newest secrets of the cluster
+ * and the date. So all registrars accept each other's cookies, and change keys
  * together without a word. Any thread may call this; it takes no lock and no
  * memory.
  */

@@ -5,10 +5,10 @@
 #include "crypto/sign.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "zone/rrsig.h"
-#include "crypto/crypto.h"
 #include "base/sys/thread.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "zone/rrsig.h"
 
 #include <pthread.h>
 #include <sodium.h>

@@ -6,10 +6,10 @@
 #ifndef CRYPTO_SIGN_H
 #define CRYPTO_SIGN_H
 
-#include "dns/name.h"
-#include "zone/signer.h"
-#include "model/signing.h"
 #include "crypto/seal.h"
+#include "dns/name.h"
+#include "model/signing.h"
+#include "zone/signer.h"
 
 #include <stdbool.h>
 

@@ -9,10 +9,10 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "crypto/key_file.h"
-#include "crypto/crypto.h"
 #include "base/sys/log.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/key_file.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -5,8 +5,8 @@
  */
 #include "crypto/tls.h"
 
-#include "crypto/crypto.h"
 #include "base/sys/file.h"
+#include "crypto/crypto.h"
 
 #include <openssl/bio.h>
 #include <openssl/ec.h>

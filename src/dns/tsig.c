@@ -245,7 +245,7 @@ static bool
 is_length_allowed(size_t len, size_t full_len)
 {
 	size_t min = full_len / 2 > TSIG_MAC_FLOOR ? full_len / 2 :
-						       TSIG_MAC_FLOOR;
+						     TSIG_MAC_FLOOR;
 
 	return len >= min && len <= full_len;
 }

@@ -107,7 +107,8 @@ size_t tsig_space(const struct tsig_state *state);
  * @param message the answer from its header on. @param state of the request;
  * gets the answer's MAC, for tsig_sign_next.
  * @param now_s seconds since 1970.
- * @return OK; ERR_NO_SPACE if tsig_space bytes are not free; nothing was written.
+ * @return OK; ERR_NO_SPACE if tsig_space bytes are not free; nothing was
+ * written.
  */
 MUST_CHECK enum status tsig_sign_reply(struct writer *message,
     const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);

@@ -103,7 +103,8 @@ run_available(const struct tool *tool)
 	if (tool->server != NULL) {
 		found = message_create();
 		message_set_list(found, "numbers");
-		status = remote_available(tool, &options.wanted, found, &reason);
+		status = remote_available(tool, &options.wanted, found,
+		    &reason);
 	} else {
 		status = ask(tool, &options, &found, &reason);
 	}

@@ -1,11 +1,11 @@
 /* `backup`, `backup verify` and `backup rekey`. */
 #include "e164ctl/backup_dir.h"
 
+#include "base/sys/file.h"
 #include "base/text.h"
+#include "crypto/crypto.h"
 #include "dns/rdata.h"
 #include "model/backup_key.h"
-#include "crypto/crypto.h"
-#include "base/sys/file.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -42,8 +42,9 @@ is_link(const char *path)
 
 /*
  * Remove expired backups, except the KEPT newest that verify and the one just
- * made. A backup has expired if it is retention_ms older than each of these, and
- * than the registrar's time. So a clock that jumps ahead removes nothing early.
+ * made. A backup has expired if it is retention_ms older than each of these,
+ * and than the registrar's time. So a clock that jumps ahead removes nothing
+ * early.
  */
 static enum status
 remove_expired(const struct backup_dir *dir, const struct backup *made,

@@ -2,11 +2,11 @@
 #include "e164ctl/backup_dir.h"
 
 #include "base/check.h"
-#include "base/text.h"
-#include "storage/journal/zstd_file.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/span.h"
+#include "base/text.h"
+#include "storage/journal/zstd_file.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -63,7 +63,8 @@ MUST_CHECK enum status backup_dir_add(struct backup_dir *dir,
     const struct tool *tool, const struct backup **out, struct reason *reason);
 
 /* Read the label of backup->path, and set backup->status.
- * @return as snapshot_file_read_header; ERR_CORRUPT also for a plain snapshot. */
+ * @return as snapshot_file_read_header; ERR_CORRUPT also for a plain
+ * snapshot. */
 enum status backup_read_label(struct backup *backup, struct reason *reason);
 
 /* Warn on stderr if a backup was made without a quorum. */

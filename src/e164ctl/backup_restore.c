@@ -4,18 +4,18 @@
  */
 #include "e164ctl/backup_dir.h"
 
-#include "base/check.h"
-#include "base/text.h"
-#include "e164ctl/soa_probe.h"
 #include "api/key_calls.h"
+#include "base/check.h"
+#include "base/sys/file.h"
+#include "base/text.h"
+#include "crypto/crypto.h"
 #include "dns/rdata.h"
-#include "model/scope.h"
+#include "e164ctl/soa_probe.h"
 #include "model/backup_key.h"
 #include "model/key.h"
-#include "crypto/crypto.h"
+#include "model/scope.h"
 #include "replica/setup/restore.h"
 #include "storage/state_dir.h"
-#include "base/sys/file.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -217,8 +217,7 @@ restore_lost(struct reinstate_job *job)
 		printf("%s is a cluster of one now, with the state of %s\n"
 		       "it goes on with slot %" PRIu64 " and serial %" PRIu32
 		       "\n",
-		    conf->registrar, newest->path, result.slot,
-		    result.serial);
+		    conf->registrar, newest->path, result.slot, result.serial);
 	free(job->to_check_text);
 	return status;
 }

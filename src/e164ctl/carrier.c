@@ -10,14 +10,14 @@
 #include "e164ctl/update_builder.h"
 
 #include "base/check.h"
-#include "base/text.h"
 #include "base/quick_hash.h"
+#include "base/sys/clock.h"
+#include "base/sys/span.h"
+#include "base/text.h"
+#include "crypto/crypto.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
 #include "model/pin.h"
-#include "crypto/crypto.h"
-#include "base/sys/clock.h"
-#include "base/sys/span.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,13 +42,13 @@ enum {
 struct job {
 	const struct tool *tool;
 	struct order order;
-	char code[CODE_LEN + 1];    /* the port code that was made, or "" */
+	char code[CODE_LEN + 1]; /* the port code that was made, or "" */
 	char pin[PIN_SUBSCRIBER_MIN + 1]; /* the same for a PIN */
-	char became[BECAME_MAX];    /* what a released name is now, or "" */
-	char aging[DATE_TEXT]; /* the day on which its rest is over, or "" */
+	char became[BECAME_MAX]; /* what a released name is now, or "" */
+	char aging[DATE_TEXT];   /* the day on which its rest is over, or "" */
 	unsigned n_inside;       /* names released before their block */
 	struct remote remote;
-	bool is_dry_run;  /* the dry run of --at: print only refusals */
+	bool is_dry_run;    /* the dry run of --at: print only refusals */
 	bool is_open;       /* remote is */
 	bool knows_carrier; /* the registry has the OCN of the port codes */
 	struct remote_message update;
@@ -710,8 +710,8 @@ run(const struct tool *tool, const struct command_update *command)
 int
 run_subscriber_order(const struct tool *tool, const struct order *order)
 {
-	static const struct command_update command = { builder_subscriber, "changed",
-		RCODE_NXRRSET, SUBSCRIBER_WRONG_PIN };
+	static const struct command_update command = { builder_subscriber,
+		"changed", RCODE_NXRRSET, SUBSCRIBER_WRONG_PIN };
 
 	return run_order(tool, order, &command);
 }
@@ -762,8 +762,9 @@ run_unset(const struct tool *tool)
 int
 run_reinstate(const struct tool *tool)
 {
-	static const struct command_update command = { .build = builder_reinstate,
-		.done = "reinstated" };
+	static const struct command_update command = {
+		.build = builder_reinstate, .done = "reinstated"
+	};
 
 	return run(tool, &command);
 }

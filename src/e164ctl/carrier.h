@@ -6,7 +6,7 @@
 
 #include "e164ctl/order.h"
 
-#define SUBSCRIBER_WRONG_PIN                                                         \
+#define SUBSCRIBER_WRONG_PIN                                                   \
 	"the PIN is wrong, or has fewer than 10 characters; your carrier can " \
 	"set a new one"
 

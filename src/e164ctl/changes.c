@@ -3,17 +3,17 @@
  * none are kept in memory.
  */
 #include "base/xalloc.h"
-#include "e164ctl/zonefile/subject.h"
 #include "e164ctl/terminal.h"
 #include "e164ctl/tool.h"
+#include "e164ctl/zonefile/subject.h"
 
-#include "base/text.h"
 #include "api/changes_format.h"
-#include "model/error_code.h"
-#include "model/pin.h"
-#include "model/failed_attempts.h"
-#include "model/scope.h"
+#include "base/text.h"
 #include "e164ctl/zonefile/rdata_text.h"
+#include "model/error_code.h"
+#include "model/failed_attempts.h"
+#include "model/pin.h"
+#include "model/scope.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -33,7 +33,8 @@ struct listing {
 	uint64_t n;     /* requests printed */
 };
 
-static const char *const channels[] = { "init", "control", "update", "console" };
+static const char *const channels[] = { "init", "control", "update",
+	"console" };
 
 /* Name a TSIG key, a registrar, or a user of a registrar's machine. */
 static void

@@ -6,13 +6,13 @@
  */
 #include "e164ctl/contacts.h"
 
-#include "e164ctl/history.h"
-#include "e164ctl/history_line.h"
 #include "api/changes_format.h"
 #include "dns/rdata.h"
+#include "e164ctl/history.h"
+#include "e164ctl/history_line.h"
+#include "e164ctl/zonefile/subject.h"
 #include "model/attribute.h"
 #include "model/scope.h"
-#include "e164ctl/zonefile/subject.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,9 +6,9 @@
 #ifndef E164CTL_CONTACTS_H
 #define E164CTL_CONTACTS_H
 
+#include "api/json_message.h"
 #include "base/bytes.h"
 #include "e164ctl/tool.h"
-#include "api/json_message.h"
 
 /*
  * Add what the registry knows:

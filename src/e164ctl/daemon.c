@@ -4,9 +4,9 @@
  */
 #include "e164ctl/tool.h"
 
-#include "base/text.h"
 #include "base/sys/clock.h"
 #include "base/sys/span.h"
+#include "base/text.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -29,8 +29,7 @@ print_image_warning(const struct json_message *reply)
 	uint64_t max = 0;
 
 	if (message_number(reply, "image_bytes", &used) &&
-	    message_number(reply, "image_max", &max) &&
-	    used > max - max / 10)
+	    message_number(reply, "image_max", &max) && used > max - max / 10)
 		fputs("e164ctl: warning: the registrar's memory for records is "
 		      "nearly full; 'e164ctl explain image-low' tells what to "
 		      "do\n",

@@ -4,10 +4,10 @@
 #include "e164ctl/dns_exchange.h"
 
 #include "base/check.h"
-#include "crypto/crypto.h"
-#include "crypto/tls.h"
 #include "base/sys/clock.h"
 #include "base/sys/span.h"
+#include "crypto/crypto.h"
+#include "crypto/tls.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -10,8 +10,8 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "net/net.h"
 #include "base/sys/tls.h"
+#include "net/net.h"
 
 #include <stdbool.h>
 #include <stddef.h>

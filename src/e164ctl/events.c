@@ -11,8 +11,8 @@
 #include "e164ctl/remote.h"
 #include "e164ctl/tool.h"
 
-#include "base/xalloc.h"
 #include "base/text.h"
+#include "base/xalloc.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
 

@@ -1,14 +1,14 @@
 /*
  * `explain`: what the ids in the log and in refusals mean. They come from the
- * tables of events (base/sys/log.def) and causes (model/error_code.def); no registrar
- * is asked.
+ * tables of events (base/sys/log.def) and causes (model/error_code.def); no
+ * registrar is asked.
  */
 #include "e164ctl/terminal.h"
 #include "e164ctl/tool.h"
 
+#include "base/sys/log.h"
 #include "base/text.h"
 #include "dns/message.h"
-#include "base/sys/log.h"
 
 #include <ctype.h>
 #include <getopt.h>
@@ -34,7 +34,7 @@ static const struct topic topics[] = {
 	{ id, LOG_LEVEL_##level, 0, text, meaning, action },
 #include "base/sys/log.def"
 #undef EVENT
-#define ERROR_CODE(code, id, rcode, text, meaning, action)                          \
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                     \
 	{ id, (enum log_level)NOT_AN_EVENT, rcode, text, meaning, action },
 #include "model/error_code.def"
 #undef ERROR_CODE

@@ -1,10 +1,10 @@
 /* Runs a command for each event, and remembers how far it has come. */
 #include "e164ctl/follower.h"
 
-#include "e164ctl/contacts.h"
-#include "e164ctl/history_line.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
+#include "e164ctl/contacts.h"
+#include "e164ctl/history_line.h"
 
 #include <errno.h>
 #include <fcntl.h>

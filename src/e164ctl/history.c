@@ -4,10 +4,10 @@
 #include "e164ctl/history.h"
 
 #include "base/xalloc.h"
-#include "e164ctl/history_line.h"
-#include "e164ctl/remote.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
+#include "e164ctl/history_line.h"
+#include "e164ctl/remote.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -47,8 +47,8 @@ history_line_slot(struct blob txt)
 {
 	char text[STRING_CAP];
 
-	return strtoull(history_line_field(text, sizeof text, txt, "slot"), NULL,
-	    10);
+	return strtoull(history_line_field(text, sizeof text, txt, "slot"),
+	    NULL, 10);
 }
 
 bool

@@ -6,15 +6,16 @@
 #ifndef E164CTL_HISTORY_LINE_H
 #define E164CTL_HISTORY_LINE_H
 
-#include "base/bytes.h"
 #include "api/json_message.h"
+#include "base/bytes.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 
 /* Get the value of a field. @param out cap bytes; "" if there is none.
  * @return out. */
-char *history_line_field(char *out, size_t cap, struct blob txt, const char *name);
+char *history_line_field(char *out, size_t cap, struct blob txt,
+    const char *name);
 
 /* The slot of an event. */
 uint64_t history_line_slot(struct blob txt);

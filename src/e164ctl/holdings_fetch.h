@@ -6,8 +6,8 @@
 #define E164CTL_HOLDINGS_FETCH_H
 
 #include "e164ctl/remote.h"
-#include "zone/walk.h"
 #include "model/node.h"
+#include "zone/walk.h"
 
 /* Takes a name with its records, which are valid until it returns. Any status
  * but OK ends the transfer. */

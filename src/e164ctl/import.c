@@ -7,8 +7,8 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "rules/holder.h"
 #include "model/scope.h"
+#include "rules/holder.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -28,8 +28,7 @@ check_options(const struct tool *tool, const struct importer *importer)
 	if (importer->forces && tool->server != NULL)
 		return tool_usage(tool,
 		    "--force is for the authority, on a registrar");
-	if (importer->forces && !importer->is_port &&
-	    !importer->is_deleting)
+	if (importer->forces && !importer->is_port && !importer->is_deleting)
 		return tool_usage(tool,
 		    "--force also takes numbers from their holders: add "
 		    "--take-over if that is meant");

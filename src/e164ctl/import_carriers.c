@@ -4,9 +4,9 @@
 #include "e164ctl/importer.h"
 
 #include "dns/rdata.h"
+#include "e164ctl/zonefile/carriers.h"
 #include "model/attribute.h"
 #include "model/scope.h"
-#include "e164ctl/zonefile/carriers.h"
 
 #include <stdio.h>
 

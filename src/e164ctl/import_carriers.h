@@ -7,8 +7,8 @@
 #define E164CTL_IMPORT_CARRIERS_H
 
 #include "base/arena.h"
-#include "model/request.h"
 #include "e164ctl/zonefile/row.h"
+#include "model/request.h"
 
 #include <stdint.h>
 

@@ -6,9 +6,9 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "rules/holder.h"
-#include "model/scope.h"
 #include "e164ctl/zonefile/sip.h"
+#include "model/scope.h"
+#include "rules/holder.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -213,8 +213,7 @@ look_up(struct comparison *comparison)
 	struct row_batch *batch = comparison->batch;
 	const struct client_sink sink = { .arg = comparison,
 		.data = on_findings };
-	struct writer w = writer_make(arena_alloc(&batch->arena,
-					  batch->bytes),
+	struct writer w = writer_make(arena_alloc(&batch->arena, batch->bytes),
 	    batch->bytes);
 
 	for (size_t i = 0; i < comparison->n; i++) {
@@ -273,11 +272,10 @@ compare_names(struct comparison *out, struct importer *importer,
 		.batch = batch,
 		.lookups = arena_alloc(arena,
 		    batch->n_rrs * sizeof *out->lookups),
-		.rows = arena_alloc(arena,
-		    batch->n_rows * sizeof *out->rows) };
+		.rows = arena_alloc(arena, batch->n_rows * sizeof *out->rows) };
 	for (uint32_t row = 0; row < batch->n_rows; row++) {
-		for (uint32_t i = batch->first[row];
-		     i < batch->first[row + 1]; i++) {
+		for (uint32_t i = batch->first[row]; i < batch->first[row + 1];
+		     i++) {
 			if (i == batch->first[row] ||
 			    !blob_equal(batch->rrs[i].owner,
 				batch->rrs[i - 1].owner))

@@ -6,10 +6,10 @@
 
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "e164ctl/holdings_fetch.h"
-#include "e164ctl/importer.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
+#include "e164ctl/holdings_fetch.h"
+#include "e164ctl/importer.h"
 #include "model/error_code.h"
 
 #include <stdlib.h>
@@ -243,7 +243,8 @@ answer_of(const struct import_remote *remote, uint32_t tag,
 		answer.status = ERR_NO_QUORUM;
 	else if (reply->rcode != RCODE_NOERROR &&
 	    !find_refused(batch, reply->text, &answer.at))
-		answer.error_code = ERROR_CODE_TOO_LARGE; /* divide, to find the row */
+		answer.error_code =
+		    ERROR_CODE_TOO_LARGE; /* divide, to find the row */
 	return answer;
 }
 

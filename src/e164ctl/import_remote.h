@@ -5,9 +5,9 @@
 #ifndef E164CTL_IMPORT_REMOTE_H
 #define E164CTL_IMPORT_REMOTE_H
 
+#include "api/socket_frame.h"
 #include "e164ctl/row_batch.h"
 #include "e164ctl/tool.h"
-#include "api/socket_frame.h"
 
 struct import_remote;
 

@@ -6,10 +6,10 @@
 #include "e164ctl/importer.h"
 
 #include "base/check.h"
-#include "dns/rdata.h"
-#include "model/error_code.h"
-#include "model/attribute.h"
 #include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/error_code.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -273,8 +273,8 @@ print_warnings(struct importer *importer, const struct row_batch *batch,
 		if (!warning_limit_allows(&importer->warning_limit,
 			answer->warnings[i].reason.text))
 			continue;
-		uint32_t row = row_batch_row_at(batch, answer->warnings[i].change,
-		    &column);
+		uint32_t row = row_batch_row_at(batch,
+		    answer->warnings[i].change, &column);
 		progress_clear(&importer->progress);
 		fprintf(stderr, "%s:%" PRIu64 ":%u: warning: %s\n",
 		    batch->paths[row], batch->lines[row], (unsigned)column,

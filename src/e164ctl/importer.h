@@ -7,10 +7,10 @@
 #ifndef E164CTL_IMPORTER_H
 #define E164CTL_IMPORTER_H
 
-#include "e164ctl/row_batch.h"
 #include "e164ctl/import_carriers.h"
 #include "e164ctl/import_remote.h"
 #include "e164ctl/progress.h"
+#include "e164ctl/row_batch.h"
 #include "e164ctl/tool.h"
 #include "e164ctl/warning_limit.h"
 #include "e164ctl/zonefile/copies.h"
@@ -47,14 +47,14 @@ struct importer {
 	struct import_file *file;
 	struct carriers *carriers;
 	struct dname apex;
-	bool keeps_going;  /* --keep-going */
-	bool is_port;   /* --take-over */
-	bool is_dry;       /* --dry-run */
-	bool rehearses;    /* a dry run may precede the real one */
-	bool is_dry_run; /* that dry run is under way */
+	bool keeps_going; /* --keep-going */
+	bool is_port;     /* --take-over */
+	bool is_dry;      /* --dry-run */
+	bool rehearses;   /* a dry run may precede the real one */
+	bool is_dry_run;  /* that dry run is under way */
 	bool forces;      /* --force */
-	bool is_deleting;  /* --delete: the rows are released */
-	bool is_atomic;    /* --atomic: one request has all rows */
+	bool is_deleting; /* --delete: the rows are released */
+	bool is_atomic;   /* --atomic: one request has all rows */
 	struct progress progress;
 	struct arena request_arena;
 	/* one more, which is being filled */

@@ -5,8 +5,8 @@
 #include "e164ctl/tool.h"
 
 #include "base/check.h"
-#include "replica/setup/init.h"
 #include "base/sys/file.h"
+#include "replica/setup/init.h"
 
 #include <getopt.h>
 #include <stdio.h>
@@ -104,7 +104,6 @@ run_init(const struct tool *tool)
 	    "the private key for backups is in %s/backup.key: move it off this "
 	    "machine and keep it safe; no backup can be restored without it\n"
 	    "start e164d now\n",
-	    tool->conf->state, tool->conf->state,
-	    tool->conf->state);
+	    tool->conf->state, tool->conf->state, tool->conf->state);
 	return EXIT_DONE;
 }

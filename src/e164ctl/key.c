@@ -6,8 +6,8 @@
 
 #include "base/text.h"
 
-#include "model/attribute.h"
 #include "base/sys/clock.h"
+#include "model/attribute.h"
 
 #include <getopt.h>
 #include <stdbool.h>

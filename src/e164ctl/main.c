@@ -5,11 +5,11 @@
 #include "e164ctl/command.h"
 
 #include "base/hash.h"
+#include "base/sys/file.h"
 #include "base/xalloc.h"
-#include "net/net.h"
 #include "crypto/crypto.h"
 #include "crypto/tls.h"
-#include "base/sys/file.h"
+#include "net/net.h"
 
 #include <getopt.h>
 #include <stdio.h>

@@ -7,13 +7,13 @@
 #include "e164ctl/soa_probe.h"
 #include "e164ctl/tool.h"
 
-#include "replica/setup/join.h"
-#include "replica/setup/recover.h"
-#include "storage/state_dir.h"
-#include "crypto/crypto.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/span.h"
+#include "crypto/crypto.h"
+#include "replica/setup/join.h"
+#include "replica/setup/recover.h"
+#include "storage/state_dir.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -206,7 +206,7 @@ print_peer(const struct json_message *peer)
 	const char *version = message_text(peer, "version");
 	printf("%-8s ", version == NULL ? "-" : version);
 	printf("%-8s",
-	    message_flag(peer, "fenced")           ? "fenced" :
+	    message_flag(peer, "fenced")        ? "fenced" :
 		message_flag(peer, "leader")    ? "leads" :
 		message_flag(peer, "connected") ? "in reach" :
 						  "away");
@@ -297,8 +297,8 @@ check_state(const struct conf *conf, struct reason *reason)
 
 	enum status status = file_check_owner(conf->state, reason);
 	if (status == OK)
-		status = state_dir_open(&dir, conf->state,
-		    conf->registrar, reason);
+		status = state_dir_open(&dir, conf->state, conf->registrar,
+		    reason);
 	if (status == OK)
 		state_dir_close(&dir);
 	if (status == ERR_LOCKED)
@@ -363,7 +363,8 @@ run_recover(const struct tool *tool)
 	if (status != OK)
 		return tool_fail(status, &reason);
 	fprintf(stderr,
-	    "%s is a cluster of one now; other registrars removed: %u. Retained "
+	    "%s is a cluster of one now; other registrars removed: %u. "
+	    "Retained "
 	    "changes begin at slot %" PRIu64 ".\n"
 	    "Start e164d, then invite new registrars.\n",
 	    tool->conf->registrar, done.n_removed, done.first_slot);
@@ -417,7 +418,8 @@ join(const struct tool *tool, struct join_options *options)
 	sec_wipe(&options->invitation, sizeof options->invitation);
 	if (status != OK)
 		return tool_fail(status, &reason);
-	fprintf(stderr, "%s is a member of the cluster of %s; start e164d now\n",
+	fprintf(stderr,
+	    "%s is a member of the cluster of %s; start e164d now\n",
 	    tool->conf->registrar, zone);
 	return EXIT_DONE;
 }

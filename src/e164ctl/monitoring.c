@@ -6,9 +6,9 @@
  */
 #include "e164ctl/tool.h"
 
-#include "e164ctl/soa_probe.h"
 #include "api/checks.h"
 #include "base/sys/clock.h"
+#include "e164ctl/soa_probe.h"
 
 #include <getopt.h>
 #include <signal.h>

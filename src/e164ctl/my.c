@@ -9,10 +9,10 @@
 #include "e164ctl/terminal.h"
 
 #include "base/xalloc.h"
+#include "crypto/crypto.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
-#include "crypto/crypto.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,8 +7,8 @@
 #ifndef E164CTL_NUMBER_LIST_H
 #define E164CTL_NUMBER_LIST_H
 
-#include "model/pin.h"
 #include "e164ctl/zonefile/subject.h"
+#include "model/pin.h"
 
 struct listed_number {
 	struct subject subject;

@@ -7,8 +7,8 @@
 #include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
-#include "rules/holder.h"
 #include "e164ctl/zonefile/rdata_text.h"
+#include "rules/holder.h"
 
 #include <stdlib.h>
 #include <string.h>

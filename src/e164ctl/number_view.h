@@ -6,14 +6,14 @@
 #ifndef E164CTL_NUMBER_VIEW_H
 #define E164CTL_NUMBER_VIEW_H
 
+#include "api/json_message.h"
 #include "base/bytes.h"
 #include "base/text.h"
-#include "e164ctl/terminal.h"
-#include "api/json_message.h"
 #include "dns/name.h"
 #include "dns/tn.h"
-#include "model/naptr.h"
+#include "e164ctl/terminal.h"
 #include "model/attribute.h"
+#include "model/naptr.h"
 #include "model/rrset.h"
 #include "model/scope.h"
 

@@ -4,15 +4,15 @@
 #include "e164ctl/order.h"
 
 #include "base/check.h"
-#include "model/pin.h"
 #include "base/sys/clock.h"
+#include "model/pin.h"
 
 #include <ctype.h>
 #include <getopt.h>
 #include <string.h>
 
 enum {
-	TTL = 300,        /* seconds, without --ttl */
+	TTL = 300,         /* seconds, without --ttl */
 	TTL_LIMIT = 86400, /* largest --ttl */
 	HOUR = 3600,
 	LATE_MS = 60 * 1000, /* --at may name the present minute */

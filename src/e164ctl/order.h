@@ -6,8 +6,8 @@
 #define E164CTL_ORDER_H
 
 #include "e164ctl/number_list.h"
-#include "e164ctl/zonefile/subject.h"
 #include "e164ctl/tool.h"
+#include "e164ctl/zonefile/subject.h"
 
 #include <stdbool.h>
 #include <stdint.h>

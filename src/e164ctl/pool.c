@@ -4,10 +4,10 @@
 #include "e164ctl/tool.h"
 
 #include "dns/rdata.h"
-#include "model/error_code.h"
-#include "model/attribute.h"
-#include "model/scope.h"
 #include "e164ctl/zonefile/row.h"
+#include "model/attribute.h"
+#include "model/error_code.h"
+#include "model/scope.h"
 
 #include <getopt.h>
 #include <stdbool.h>

@@ -4,16 +4,16 @@
 #include "e164ctl/remote.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "e164ctl/dns_exchange.h"
-#include "dns/message.h"
-#include "dns/rdata.h"
-#include "crypto/key_file.h"
-#include "crypto/crypto.h"
-#include "crypto/tls.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/span.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/key_file.h"
+#include "crypto/tls.h"
+#include "dns/message.h"
+#include "dns/rdata.h"
+#include "e164ctl/dns_exchange.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +21,8 @@
 
 enum {
 	KEY_TEXT_MAX = 4096, /* bytes of a key file */
-	ATTEMPTS = 3, /* times that an UPDATE is sent if its result is unknown */
+	ATTEMPTS =
+	    3, /* times that an UPDATE is sent if its result is unknown */
 	PAUSE_MS = 100, /* between two of them */
 };
 

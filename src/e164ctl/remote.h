@@ -13,15 +13,15 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "e164ctl/tool.h"
+#include "base/sys/tls.h"
 #include "dns/message.h"
 #include "dns/name.h"
 #include "dns/tsig.h"
-#include "net/net.h"
+#include "e164ctl/tool.h"
 #include "model/attribute.h"
 #include "model/rrset.h"
 #include "model/scope.h"
-#include "base/sys/tls.h"
+#include "net/net.h"
 
 #include <stdint.h>
 

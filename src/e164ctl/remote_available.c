@@ -9,13 +9,13 @@
 #include "e164ctl/remote_available.h"
 
 #include "base/xalloc.h"
-#include "e164ctl/holdings_fetch.h"
-#include "e164ctl/remote.h"
+#include "crypto/crypto.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
-#include "model/attribute.h"
-#include "crypto/crypto.h"
+#include "e164ctl/holdings_fetch.h"
+#include "e164ctl/remote.h"
 #include "e164ctl/zonefile/subject.h"
+#include "model/attribute.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>

@@ -4,11 +4,11 @@
 #ifndef E164CTL_REMOTE_AVAILABLE_H
 #define E164CTL_REMOTE_AVAILABLE_H
 
+#include "api/json_message.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "e164ctl/tool.h"
-#include "api/json_message.h"
 #include "dns/tn.h"
+#include "e164ctl/tool.h"
 
 #include <stdint.h>
 

@@ -4,8 +4,8 @@
  */
 #include "e164ctl/remote.h"
 #include "e164ctl/holdings_fetch.h"
-#include "e164ctl/zonefile/subject.h"
 #include "e164ctl/tool.h"
+#include "e164ctl/zonefile/subject.h"
 
 #include "base/xalloc.h"
 #include "dns/message.h"

@@ -17,8 +17,8 @@ enum {
 
 const struct row_batch_size row_batch_usual = { 1000, 6000, 384 * 1024 };
 /* request_encode knows exactly whether the request is too long */
-const struct row_batch_size row_batch_whole = { REQUEST_RRS_MAX, REQUEST_RRS_MAX,
-	2 * REQUEST_BYTES_MAX };
+const struct row_batch_size row_batch_whole = { REQUEST_RRS_MAX,
+	REQUEST_RRS_MAX, 2 * REQUEST_BYTES_MAX };
 const struct row_batch_size row_batch_message = { 250, 1500, 32 * 1024 };
 
 struct row_batch *

@@ -18,8 +18,8 @@
 #define E164CTL_ROW_BATCH_H
 
 #include "base/arena.h"
-#include "model/request.h"
 #include "e164ctl/zonefile/row.h"
+#include "model/request.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -33,7 +33,8 @@ struct row_batch_size {
 };
 
 extern const struct row_batch_size row_batch_usual;
-extern const struct row_batch_size row_batch_whole;   /* all that a request holds */
+extern const struct row_batch_size
+    row_batch_whole; /* all that a request holds */
 extern const struct row_batch_size row_batch_message; /* for a DNS message */
 
 struct row_range {
@@ -118,11 +119,12 @@ uint32_t row_batch_row_at(const struct row_batch *batch, size_t at,
     uint32_t *column);
 
 /* Records of `current`. @param n out: their number. */
-const struct request_rr *row_batch_rrs(const struct row_batch *batch, size_t *n);
+const struct request_rr *row_batch_rrs(const struct row_batch *batch,
+    size_t *n);
 
 /* Find the OCN that a row gives its number or block to. @return its record, or
  * NULL. */
-const struct request_rr *row_batch_ocn(const struct row_batch *batch, uint32_t row,
-    struct blob *ocn);
+const struct request_rr *row_batch_ocn(const struct row_batch *batch,
+    uint32_t row, struct blob *ocn);
 
 #endif

@@ -4,14 +4,14 @@
  * blocks and pools around it, and the carrier that holds it.
  */
 #include "e164ctl/remote.h"
-#include "e164ctl/show_at.h"
 #include "e164ctl/number_view.h"
+#include "e164ctl/show_at.h"
 #include "e164ctl/tool.h"
 
 #include "base/check.h"
-#include "model/scope.h"
 #include "e164ctl/zonefile/carriers.h"
 #include "e164ctl/zonefile/subject.h"
+#include "model/scope.h"
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -6,8 +6,8 @@
 #include "e164ctl/history_line.h"
 #include "e164ctl/show_at.h"
 
-#include "base/xalloc.h"
 #include "base/text.h"
+#include "base/xalloc.h"
 
 #include <getopt.h>
 #include <stdio.h>

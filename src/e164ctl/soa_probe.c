@@ -1,10 +1,10 @@
 /* Each probe has a socket of its own, and blocks. */
 #include "e164ctl/soa_probe.h"
 
-#include "crypto/crypto.h"
-#include "replica/service/secondary_check.h"
 #include "base/sys/clock.h"
 #include "base/sys/span.h"
+#include "crypto/crypto.h"
+#include "replica/service/secondary_check.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -47,8 +47,8 @@ soa_probe(uint32_t *serial, const struct net_address *server,
 }
 
 void
-soa_probe_secondaries(struct known_serials *out,
-    const struct conf *conf, const struct dname *zone)
+soa_probe_secondaries(struct known_serials *out, const struct conf *conf,
+    const struct dname *zone)
 {
 	enum { WAIT_MS = 3000 };
 	char text[NET_ADDRESS_TEXT];

@@ -18,7 +18,7 @@ bool soa_probe(uint32_t *serial, const struct net_address *server,
     const struct dname *zone, uint64_t end_ms);
 
 /* Ask the secondaries of the settings, and warn of those that do not answer. */
-void soa_probe_secondaries(struct known_serials *out,
-    const struct conf *conf, const struct dname *zone);
+void soa_probe_secondaries(struct known_serials *out, const struct conf *conf,
+    const struct dname *zone);
 
 #endif

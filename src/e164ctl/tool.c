@@ -4,11 +4,11 @@
 #include "e164ctl/tool.h"
 
 #include "base/arena.h"
-#include "net/net.h"
+#include "crypto/crypto.h"
 #include "model/attribute.h"
 #include "model/error_code.h"
 #include "model/request.h"
-#include "crypto/crypto.h"
+#include "net/net.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -101,8 +101,7 @@ tool_connect(const struct tool *tool, struct client **out,
 			    tool->conf->status);
 		return status;
 	}
-	enum status status = client_connect(out, tool->conf->control,
-	    reason);
+	enum status status = client_connect(out, tool->conf->control, reason);
 	if (status != OK || person == NULL)
 		return status;
 	status = name_person(*out, person, reason);

@@ -6,9 +6,9 @@
 #ifndef E164CTL_TOOL_H
 #define E164CTL_TOOL_H
 
+#include "api/client.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "api/client.h"
 #include "dns/name.h"
 #include "dns/tn.h"
 #include "model/scope.h"
@@ -34,7 +34,7 @@ enum exit_code {
 /* A run of a command. */
 struct tool {
 	const struct conf *conf; /* NULL if the command needs none */
-	const char *config;              /* path of the settings, or NULL */
+	const char *config;      /* path of the settings, or NULL */
 	const struct net_address
 	    *server;            /* registrar to ask by DNS; NULL: none */
 	const char *key;        /* path of the TSIG key file for `server` */
@@ -164,8 +164,7 @@ bool tool_since(const char *text, uint64_t *slot, uint64_t *time_ms);
 
 /* Read a decimal number. @return false if it is malformed, below least or above
  * most. */
-bool tool_number(uint64_t *out, const char *text, uint64_t min,
-    uint64_t max);
+bool tool_number(uint64_t *out, const char *text, uint64_t min, uint64_t max);
 
 /* The same for the value of an option. @return false after printing an
  * error. */

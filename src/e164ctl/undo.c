@@ -7,12 +7,12 @@
 #include "e164ctl/tool.h"
 
 #include "base/check.h"
+#include "crypto/crypto.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
-#include "rules/undo.h"
-#include "model/attribute.h"
-#include "crypto/crypto.h"
 #include "e164ctl/zonefile/subject.h"
+#include "model/attribute.h"
+#include "rules/undo.h"
 
 #include <getopt.h>
 #include <inttypes.h>

@@ -4,9 +4,9 @@
 #include "e164ctl/update_builder.h"
 
 #include "base/check.h"
-#include "e164ctl/pin_file.h"
-#include "dns/rdata.h"
 #include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "e164ctl/pin_file.h"
 #include "e164ctl/zonefile/rdata_text.h"
 #include "e164ctl/zonefile/sip.h"
 

@@ -1,6 +1,7 @@
 /*
  * `report`: prints how pools, blocks and carriers use their numbers. The
- * registrar counts (replica/service/utilization.h); rows are printed as they arrive.
+ * registrar counts (replica/service/utilization.h); rows are printed as they
+ * arrive.
  */
 #include "e164ctl/tool.h"
 
@@ -14,8 +15,8 @@
 
 enum format { FORMAT_TABLE, FORMAT_CSV, FORMAT_JSON };
 
-static const char *const kind_names[UTILIZATION_KINDS] = { "pool", "range", "block",
-	"carrier" };
+static const char *const kind_names[UTILIZATION_KINDS] = { "pool", "range",
+	"block", "carrier" };
 static const char *const stat_names[STAT_COUNT] = {
 #define STAT(id, name) name,
 #include "replica/service/utilization.def"
@@ -65,8 +66,7 @@ print_row(struct printer *printer, const struct utilization_row *row)
 	const char *prefix = tn_digits(digits, row->prefix) > 0 ? digits : none;
 	const char *ocn = row->ocn[0] != '\0' ? row->ocn : none;
 	for (size_t i = 0; i < STAT_COUNT; i++) {
-		snprintf(texts[i], sizeof texts[i], "%" PRIu64,
-		    row->stats[i]);
+		snprintf(texts[i], sizeof texts[i], "%" PRIu64, row->stats[i]);
 		stats[i] = row->stats[i] == UTILIZATION_UNKNOWN ?
 		    unknown[printer->format] :
 		    texts[i];

@@ -5,8 +5,8 @@
 #include "e164ctl/tool.h"
 
 #include "dns/rdata.h"
-#include "rules/holder.h"
 #include "model/request.h"
+#include "rules/holder.h"
 
 #include <getopt.h>
 #include <stdbool.h>

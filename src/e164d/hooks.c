@@ -5,10 +5,10 @@
  */
 #include "e164d/hooks.h"
 
+#include "base/sys/log.h"
 #include "e164d/internal.h"
 #include "replica/service/systemd.h"
 #include "storage/repair.h"
-#include "base/sys/log.h"
 
 #include <stdio.h>
 #include <unistd.h>
@@ -109,7 +109,7 @@ on_membership_state(void *arg, enum engine_membership_state membership_state)
 		log_event(LOG_SERVING_RESUMED, NULL, 0);
 	else
 		log_event(membership_state == ENGINE_EXPIRED ? LOG_EXPIRED :
-						       LOG_REMOVED,
+							       LOG_REMOVED,
 		    NULL, 0);
 }
 
@@ -214,7 +214,8 @@ hooks_open(struct server *server, struct reason *reason)
 		const struct reason why = *reason;
 		reason_set(reason,
 		    "%.300s. Nothing was changed. To use this version instead, "
-		    "move the state directory away, then join the cluster again "
+		    "move the state directory away, then join the cluster "
+		    "again "
 		    "or restore a backup that this version has made",
 		    why.text);
 	}

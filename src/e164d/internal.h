@@ -6,20 +6,20 @@
 #define E164D_INTERNAL_H
 
 #include "api/control.h"
+#include "base/sys/thread.h"
+#include "base/sys/work_queue.h"
 #include "e164d/metrics_handler.h"
 #include "e164d/pin_worker.h"
 #include "e164d/rate_limit.h"
+#include "e164d/subscriber_worker.h"
 #include "e164d/update_handler.h"
 #include "e164d/update_reader.h"
-#include "e164d/subscriber_worker.h"
 #include "e164d/whois_handler.h"
 #include "e164d/xfr_handler.h"
-#include "replica/engine.h"
 #include "nameserver/dnssec_proof.h"
 #include "nameserver/query.h"
+#include "replica/engine.h"
 #include "replica/service/service.h"
-#include "base/sys/thread.h"
-#include "base/sys/work_queue.h"
 
 #include <pthread.h>
 
@@ -27,7 +27,7 @@
 struct query_thread {
 	struct server *server;
 	struct publish_reader *reader;
-	struct query_view view;         /* set during a batch of queries */
+	struct query_view view;     /* set during a batch of queries */
 	struct thread_stats *stats; /* in service.threads */
 	struct update_handler *update;
 	struct query_client client;

@@ -2,12 +2,12 @@
  * The program e164d: reads arguments and settings, and runs the server.
  */
 #include "base/xalloc.h"
-#include "crypto/crypto.h"
-#include "crypto/tls.h"
-#include "e164d/server.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/log.h"
+#include "crypto/crypto.h"
+#include "crypto/tls.h"
+#include "e164d/server.h"
 
 #include <getopt.h>
 #include <stdio.h>

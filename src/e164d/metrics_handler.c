@@ -3,10 +3,10 @@
  */
 #include "e164d/metrics_handler.h"
 
-#include "base/xalloc.h"
-#include "e164d/deferred.h"
 #include "api/metrics.h"
 #include "base/sys/work_queue.h"
+#include "base/xalloc.h"
+#include "e164d/deferred.h"
 
 #include <stdlib.h>
 
@@ -56,8 +56,8 @@ resume(struct deferred *deferred)
 }
 
 bool
-metrics_handler_accept(struct metrics_handler *handler, const struct net_origin *origin,
-    struct blob in)
+metrics_handler_accept(struct metrics_handler *handler,
+    const struct net_origin *origin, struct blob in)
 {
 	if (!net_origin_is_proxy(origin) || !metrics_is_query(in) ||
 	    work_queue_length(handler->queue) >= JOBS_MAX)

@@ -1,7 +1,7 @@
 /*
  * Answers the query of e164-web for metrics (api/metrics.h). They
- * are read under locks and from files, so a worker gathers them. The handler also
- * answers while the zone is not served.
+ * are read under locks and from files, so a worker gathers them. The handler
+ * also answers while the zone is not served.
  */
 #ifndef E164D_METRICS_HANDLER_H
 #define E164D_METRICS_HANDLER_H

@@ -1,8 +1,8 @@
 /*
- * Shares the space of a handler among the OCNs. An OCN may use as much as half of
- * what is free. So there is always space for another one, however many carriers
- * send without end: four of them leave a third free (Choudhury, Hahne: "Dynamic
- * queue length thresholds", 1998). The caller does the locking.
+ * Shares the space of a handler among the OCNs. An OCN may use as much as half
+ * of what is free. So there is always space for another one, however many
+ * carriers send without end: four of them leave a third free (Choudhury, Hahne:
+ * "Dynamic queue length thresholds", 1998). The caller does the locking.
  */
 #ifndef E164D_OCN_QUOTA_H
 #define E164D_OCN_QUOTA_H

@@ -4,16 +4,16 @@
  */
 #include "e164d/periodic_jobs.h"
 
-#include "base/text.h"
-#include "base/xalloc.h"
-#include "dns/rdata.h"
-#include "replica/submission.h"
-#include "replica/trim.h"
-#include "model/low_pool.h"
-#include "replica/service/utilization.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "base/sys/work_queue.h"
+#include "base/text.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "model/low_pool.h"
+#include "replica/service/utilization.h"
+#include "replica/submission.h"
+#include "replica/trim.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -110,8 +110,8 @@ trim_job_stop(struct trim_job *job)
 }
 
 /*
- * Compares the rows of a report (replica/service/utilization.h) with the marks, and submits
- * the differences as one request.
+ * Compares the rows of a report (replica/service/utilization.h) with the marks,
+ * and submits the differences as one request.
  */
 
 enum {
@@ -185,7 +185,8 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	struct service *service = watch->service;
 	const struct utilization_query order = { .is_for_pools = true };
 	const struct utilization_sink sink = { watch, on_row, is_over };
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version
+	    *version = publish_acquire_shared(service->publish);
 	struct reason reason;
 
 	if (version == NULL)

@@ -1,14 +1,14 @@
 /*
  * A periodic job that compresses and deletes old changesets, as the settings
- * `journal`, `archive` and `retention` say (replica/trim.h). It runs at low priority.
- * First it checks the store, unless the start has done that. It also runs the
- * steps of scrubs (replica/service/scrubber.h).
+ * `journal`, `archive` and `retention` say (replica/trim.h). It runs at low
+ * priority. First it checks the store, unless the start has done that. It also
+ * runs the steps of scrubs (replica/service/scrubber.h).
  */
 #ifndef E164D_PERIODIC_JOBS_H
 #define E164D_PERIODIC_JOBS_H
 
-#include "replica/service/service.h"
 #include "net/conf/conf.h"
+#include "replica/service/service.h"
 
 struct trim_job;
 

@@ -3,17 +3,17 @@
  */
 #include "e164d/pin_worker.h"
 
-#include "base/xalloc.h"
-#include "e164d/ocn_quota.h"
-#include "rules/holder.h"
-#include "model/key.h"
-#include "model/pin.h"
-#include "model/failed_attempts.h"
-#include "crypto/key_file.h"
-#include "crypto/pin_hash.h"
-#include "crypto/crypto.h"
 #include "base/sys/clock.h"
 #include "base/sys/span.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/key_file.h"
+#include "crypto/pin_hash.h"
+#include "e164d/ocn_quota.h"
+#include "model/failed_attempts.h"
+#include "model/key.h"
+#include "model/pin.h"
+#include "rules/holder.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -18,20 +18,20 @@
 #ifndef E164D_PIN_WORKER_H
 #define E164D_PIN_WORKER_H
 
+#include "base/sys/work_queue.h"
 #include "crypto/hasher.h"
 #include "crypto/seal.h"
-#include "replica/service/service.h"
-#include "net/conf/conf.h"
-#include "base/sys/work_queue.h"
 #include "nameserver/update_pins.h"
+#include "net/conf/conf.h"
+#include "replica/service/service.h"
 
 enum {
 	PIN_ROUNDS_MAX = 3, /* after that, a stale request fails */
 	PIN_WAIT_MS = 1400, /* less than UPDATE_HELD_MS */
 };
 
-/* A message with PINs. Belongs to the PIN worker from pin_worker_submit until its
- * submission's done(). */
+/* A message with PINs. Belongs to the PIN worker from pin_worker_submit until
+ * its submission's done(). */
 struct pin_job {
 	struct work_item queued;
 	struct pin_worker *worker;

@@ -7,17 +7,17 @@
 
 #include "base/check.h"
 #include "base/compiler.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+#include "crypto/crypto.h"
+#include "crypto/seal.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
+#include "e164d/deferred.h"
+#include "e164d/internal.h"
 #include "nameserver/query.h"
 #include "nameserver/query_counters.h"
 #include "nameserver/whois.h"
-#include "e164d/deferred.h"
-#include "crypto/seal.h"
-#include "crypto/crypto.h"
-#include "e164d/internal.h"
-#include "base/sys/clock.h"
-#include "base/sys/log.h"
 
 /* One batch of so many is timed, because a look at the clock costs a tenth of
  * an answer. A prime, so that no rhythm of the clients hides from it. */
@@ -106,8 +106,8 @@ client_may_sign(void *arg, bool is_proven)
 void
 query_thread_configure(struct server *server, const struct conf *conf)
 {
-	rate_limit_set(server->rate_limit, conf->rate_answers,
-	    conf->rate_slip, conf->rate_signatures);
+	rate_limit_set(server->rate_limit, conf->rate_answers, conf->rate_slip,
+	    conf->rate_signatures);
 	pthread_mutex_lock(&server->allow_query_mutex);
 	server->allow_query = conf->allow_query;
 	pthread_mutex_unlock(&server->allow_query_mutex);
@@ -165,8 +165,7 @@ thread_stop(void *thread_arg)
 static uint64_t
 count_queries(const struct query_thread *own)
 {
-	return counter_read(&own->stats->queries
-				 .counters[QUERY_COUNTER_udp]) +
+	return counter_read(&own->stats->queries.counters[QUERY_COUNTER_udp]) +
 	    counter_read(&own->stats->queries.counters[QUERY_COUNTER_tcp]);
 }
 
@@ -296,8 +295,8 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 			   query, wanted) ?
 		    OK :
 		    ERR_BUSY;
-	return whois_handler_accept(handler_for(own->server, wanted), &requester, origin,
-	    query, wanted, refusal);
+	return whois_handler_accept(handler_for(own->server, wanted),
+	    &requester, origin, query, wanted, refusal);
 }
 
 /* Many secondaries do not log why a transfer failed, so log it here. */

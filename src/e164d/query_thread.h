@@ -15,7 +15,6 @@ struct net_service query_thread_service(struct server *server);
 
 /* Pass allow-query and the rate limits on to the query threads, which apply
  * them from their next batch. Any thread. */
-void query_thread_configure(struct server *server,
-    const struct conf *conf);
+void query_thread_configure(struct server *server, const struct conf *conf);
 
 #endif

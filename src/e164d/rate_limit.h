@@ -13,8 +13,8 @@
 #ifndef E164D_RATE_LIMIT_H
 #define E164D_RATE_LIMIT_H
 
-#include "net/clients.h"
 #include "nameserver/query.h"
+#include "net/clients.h"
 
 enum {
 	RATE_BURST_S = 10,        /* a full budget holds so many seconds */

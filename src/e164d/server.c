@@ -4,18 +4,18 @@
  */
 #include "e164d/server.h"
 
-#include "base/xalloc.h"
 #include "api/control.h"
-#include "replica/engine.h"
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+#include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "e164d/hooks.h"
 #include "e164d/internal.h"
 #include "e164d/periodic_jobs.h"
 #include "e164d/query_thread.h"
 #include "e164d/tls_port.h"
+#include "replica/engine.h"
 #include "replica/service/systemd.h"
-#include "base/sys/clock.h"
-#include "base/sys/log.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -105,8 +105,7 @@ start_net(struct server *server, struct reason *reason)
 		thread->proof.signer = make_signer(server);
 	}
 	enum status status = net_start(&server->service.net, conf->dns,
-	    conf->n_dns, conf->threads, &service, &conf->tcp,
-	    reason);
+	    conf->n_dns, conf->threads, &service, &conf->tcp, reason);
 	if (status == OK && conf->has_proxy)
 		status = net_start_proxy(server->service.net, &conf->proxy,
 		    reason);
@@ -141,8 +140,7 @@ on_conf(void *arg, const struct conf *conf)
 	xfr_handler_limit(server->xfr, &conf->tcp);
 	query_thread_configure(server, conf);
 	notifier_configure(server->service.notifier, conf);
-	net_trust(server->service.net, conf->secondaries,
-	    conf->n_secondaries);
+	net_trust(server->service.net, conf->secondaries, conf->n_secondaries);
 }
 
 /* Set what the threads that answer queries read. */
@@ -156,8 +154,7 @@ fill_query_env(struct server *server)
 	env->tsig = tsig_env(conf);
 	snprintf(env->version_bind, sizeof env->version_bind, "%s",
 	    conf->version_bind);
-	snprintf(env->id_server, sizeof env->id_server, "%s",
-	    conf->id_server);
+	snprintf(env->id_server, sizeof env->id_server, "%s", conf->id_server);
 }
 
 /* Start zone transfers, and the notifier, which has no secondaries yet. */
@@ -170,8 +167,8 @@ start_transfers(struct server *server)
 	start_signing(server);
 	server->service
 	    .source = changeset_source_for_xfr(&server->service.changesets);
-	enum status status = xfr_handler_start(&server->xfr, env, &server->service,
-	    &server->conf->tcp);
+	enum status status = xfr_handler_start(&server->xfr, env,
+	    &server->service, &server->conf->tcp);
 	if (status != OK)
 		return status;
 	return notifier_start(&server->service.notifier, &env->apex, &env->tsig,
@@ -297,8 +294,7 @@ stop_all(struct server *server)
 	whois_handler_stop(server->frees);
 	whois_handler_stop(server->tables);
 	for (unsigned i = 0;
-	     server->query_threads != NULL && i < server->conf->threads;
-	     i++)
+	     server->query_threads != NULL && i < server->conf->threads; i++)
 		update_handler_destroy(server->query_threads[i].update);
 	free(server->query_threads);
 	free(server->service.threads);

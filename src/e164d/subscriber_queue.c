@@ -26,7 +26,8 @@ static const struct {
 	unsigned ipv4_len; /* bytes */
 	unsigned ipv6_len;
 	uint32_t attempts;
-} levels[LEVELS] = { { 4, 7, SUBSCRIBER_ATTEMPTS }, { 3, 6, SUBSCRIBER_NETWORK_ATTEMPTS } };
+} levels[LEVELS] = { { 4, 7, SUBSCRIBER_ATTEMPTS },
+	{ 3, 6, SUBSCRIBER_NETWORK_ATTEMPTS } };
 
 struct count {
 	uint64_t key;      /* of a client, a network or a verifier; 0: free */
@@ -100,26 +101,29 @@ get_count(struct subscriber_queue *queue, uint64_t key)
 }
 
 void
-subscriber_queue_charge(struct subscriber_queue *queue, const struct client_key *client,
-    uint64_t now_ms)
+subscriber_queue_charge(struct subscriber_queue *queue,
+    const struct client_key *client, uint64_t now_ms)
 {
 	uint32_t day = (uint32_t)(now_ms / DAY_MS);
 
 	for (unsigned level = 0; level < LEVELS; level++) {
 		struct count *count = get_count(queue, key_of(client, level));
 		uint32_t attempts = levels[level].attempts;
-		uint32_t forgiven = (day - count->day) * (attempts / FORGIVE_DAYS);
+		uint32_t forgiven = (day - count->day) *
+		    (attempts / FORGIVE_DAYS);
 		count->wrong -= forgiven < count->wrong ? forgiven :
 							  count->wrong;
 		count->day = day;
 		if (++count->wrong >= attempts)
 			count->until_ms = now_ms +
-			    attempts_pause_ms(count->wrong - attempts + 1, DAY_MS);
+			    attempts_pause_ms(count->wrong - attempts + 1,
+				DAY_MS);
 	}
 }
 
 unsigned
-subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier, uint64_t now_ms)
+subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier,
+    uint64_t now_ms)
 {
 	struct count *count = get_count(queue, verifier);
 	unsigned wrong = ++count->wrong;
@@ -147,8 +151,8 @@ is_paused(struct subscriber_queue *queue, const struct client_key *client,
 }
 
 enum subscriber_result
-subscriber_queue_ask(struct subscriber_queue *queue, const struct client_key *client,
-    uint64_t now_ms)
+subscriber_queue_ask(struct subscriber_queue *queue,
+    const struct client_key *client, uint64_t now_ms)
 {
 	const struct subscriber_job *job;
 
@@ -175,7 +179,8 @@ take(struct subscriber_queue *queue, struct subscriber_job *job)
 }
 
 struct subscriber_job *
-subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job, uint64_t now_ms)
+subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job,
+    uint64_t now_ms)
 {
 	uint32_t minute = (uint32_t)(now_ms / MINUTE_MS);
 	bool is_eager = false;

@@ -4,11 +4,11 @@
  * others.
  *
  * Wrong tries count for the client, never for the number: otherwise a stranger
- * could lock its user out. An IPv4 address or IPv6 /56 has SUBSCRIBER_ATTEMPTS, its /24
- * or /48 ten times as many. Then each try brings a pause that doubles from a
- * minute to a day. Each day forgives a fifth of the free tries.
- * Only a PIN that was checked and found wrong counts, so a subscriber whose
- * request is dropped in a flood loses nothing.
+ * could lock its user out. An IPv4 address or IPv6 /56 has SUBSCRIBER_ATTEMPTS,
+ * its /24 or /48 ten times as many. Then each try brings a pause that doubles
+ * from a minute to a day. Each day forgives a fifth of the free tries. Only a
+ * PIN that was checked and found wrong counts, so a subscriber whose request is
+ * dropped in a flood loses nothing.
  *
  * The newest job comes first: in a flood the oldest ones are given up anyway.
  * A network that keeps sending PINs would always have the newest, so it
@@ -68,23 +68,25 @@ struct subscriber_queue *subscriber_queue_create(uint64_t seed);
 /* Free a queue that has no jobs. */
 void subscriber_queue_destroy(struct subscriber_queue *queue);
 
-/* Tell whether a job of this client would enter. @return SUBSCRIBER_WAITS: it would;
- * SUBSCRIBER_PAUSED; SUBSCRIBER_BUSY: another job of the client waits. */
+/* Tell whether a job of this client would enter. @return SUBSCRIBER_WAITS: it
+ * would; SUBSCRIBER_PAUSED; SUBSCRIBER_BUSY: another job of the client
+ * waits. */
 enum subscriber_result subscriber_queue_ask(struct subscriber_queue *queue,
     const struct client_key *client, uint64_t now_ms);
 
 /* Add a job. @return a job that has no place, this one or
  * another, with its result set; NULL: none. */
-struct subscriber_job *subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job,
-    uint64_t now_ms);
+struct subscriber_job *subscriber_queue_add(struct subscriber_queue *queue,
+    struct subscriber_job *job, uint64_t now_ms);
 
 /* Remove the job whose turn it is. @return NULL: the queue is empty. */
 struct subscriber_job *subscriber_queue_next(struct subscriber_queue *queue);
 
-/* Remove a job that must not be checked: it has waited for SUBSCRIBER_WAIT_MS, or a
- * pause has begun meanwhile. Call this before subscriber_queue_next.
+/* Remove a job that must not be checked: it has waited for SUBSCRIBER_WAIT_MS,
+ * or a pause has begun meanwhile. Call this before subscriber_queue_next.
  * @return the job, with its result set; NULL: there is none. */
-struct subscriber_job *subscriber_queue_unchecked(struct subscriber_queue *queue,
+struct subscriber_job *subscriber_queue_unchecked(struct subscriber_queue
+						      *queue,
     uint64_t now_ms);
 
 /* Count a wrong PIN against the client and its network. */
@@ -96,7 +98,7 @@ void subscriber_queue_charge(struct subscriber_queue *queue,
  * @param verifier id of the number's verifier.
  * @return wrong PINs to report now; 0: it is too early.
  */
-unsigned subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier,
-    uint64_t now_ms);
+unsigned subscriber_queue_wrong(struct subscriber_queue *queue,
+    uint64_t verifier, uint64_t now_ms);
 
 #endif

@@ -1,16 +1,16 @@
 /*
- * Checks the PINs of users. They wait in a subscriber_queue, which has its own order;
- * one job of the work queue takes them from there.
+ * Checks the PINs of users. They wait in a subscriber_queue, which has its own
+ * order; one job of the work queue takes them from there.
  */
 #include "e164d/subscriber_worker.h"
 
-#include "base/xalloc.h"
-#include "replica/submission.h"
-#include "model/pin.h"
-#include "crypto/pin_hash.h"
-#include "crypto/crypto.h"
 #include "base/sys/clock.h"
 #include "base/sys/work_queue.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/pin_hash.h"
+#include "model/pin.h"
+#include "replica/submission.h"
 
 #include <pthread.h>
 #include <stdlib.h>
@@ -99,7 +99,8 @@ run_job(struct subscriber_worker *worker, struct subscriber_job *job)
 	counter_add(&worker->service->subscriber_pins.wrong,
 	    job->result == SUBSCRIBER_WRONG);
 	if (job->result == SUBSCRIBER_WRONG)
-		subscriber_queue_charge(worker->queue, &job->client, clock_mono_ms());
+		subscriber_queue_charge(worker->queue, &job->client,
+		    clock_mono_ms());
 	if (job->result == SUBSCRIBER_WRONG && job->verifier != 0)
 		n_wrong = subscriber_queue_wrong(worker->queue, job->verifier,
 		    clock_mono_ms());
@@ -118,7 +119,8 @@ check_next(void *arg)
 	const uint64_t now_ms = clock_mono_ms();
 
 	pthread_mutex_lock(&worker->mutex);
-	struct subscriber_job *dropped = subscriber_queue_unchecked(worker->queue, now_ms);
+	struct subscriber_job
+	    *dropped = subscriber_queue_unchecked(worker->queue, now_ms);
 	struct subscriber_job *job = dropped == NULL ?
 	    subscriber_queue_next(worker->queue) :
 	    NULL;
@@ -135,8 +137,8 @@ check_next(void *arg)
 /* --- for other threads */
 
 struct subscriber_worker *
-subscriber_worker_start(struct service *service, const struct cluster_secrets *secrets,
-    struct hasher *hasher)
+subscriber_worker_start(struct service *service,
+    const struct cluster_secrets *secrets, struct hasher *hasher)
 {
 	struct subscriber_worker *worker = xcalloc(1, sizeof *worker);
 	uint64_t seed;
@@ -164,22 +166,25 @@ subscriber_worker_stop(struct subscriber_worker *worker)
 }
 
 enum subscriber_result
-subscriber_worker_ask(struct subscriber_worker *worker, const struct client_key *client)
+subscriber_worker_ask(struct subscriber_worker *worker,
+    const struct client_key *client)
 {
 	pthread_mutex_lock(&worker->mutex);
-	enum subscriber_result result = subscriber_queue_ask(worker->queue, client,
-	    clock_mono_ms());
-	counter_add(&worker->service->subscriber_pins.paused, result == SUBSCRIBER_PAUSED);
+	enum subscriber_result result = subscriber_queue_ask(worker->queue,
+	    client, clock_mono_ms());
+	counter_add(&worker->service->subscriber_pins.paused,
+	    result == SUBSCRIBER_PAUSED);
 	pthread_mutex_unlock(&worker->mutex);
 	return result;
 }
 
 void
-subscriber_worker_submit(struct subscriber_worker *worker, struct subscriber_job *job)
+subscriber_worker_submit(struct subscriber_worker *worker,
+    struct subscriber_job *job)
 {
 	pthread_mutex_lock(&worker->mutex);
-	struct subscriber_job *dropped = subscriber_queue_add(worker->queue, job,
-	    clock_mono_ms());
+	struct subscriber_job *dropped = subscriber_queue_add(worker->queue,
+	    job, clock_mono_ms());
 	pthread_mutex_unlock(&worker->mutex);
 	work_queue_add(worker->work, &worker->check);
 	if (dropped != NULL)

@@ -1,18 +1,18 @@
 /*
- * The tables of tables.h: a function for each. The thread of a whois handler calls
- * this.
+ * The tables of tables.h: a function for each. The thread of a whois handler
+ * calls this.
  */
 #include "e164d/tables.h"
 
 #include "base/text.h"
 #include "dns/rdata.h"
-#include "zone/walk.h"
-#include "rules/holder.h"
+#include "model/aging.h"
 #include "model/attribute.h"
 #include "model/key.h"
-#include "model/aging.h"
 #include "replica/service/utilization.h"
+#include "rules/holder.h"
 #include "storage/key_use.h"
+#include "zone/walk.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -330,9 +330,12 @@ is_page_full(void *arg)
 static enum status
 make_utilization(struct table *table)
 {
-	const struct utilization_query order = { .selection.prefix = table->number,
-		.after_slot = image_slot(table->version) }; /* no ports */
-	const struct utilization_sink sink = { table, on_utilization, is_page_full };
+	const struct utilization_query order = {
+		.selection.prefix = table->number,
+		.after_slot = image_slot(table->version)
+	}; /* no ports */
+	const struct utilization_sink sink = { table, on_utilization,
+		is_page_full };
 	struct reason reason;
 
 	return utilization_report(table->service, table->version, &order, &sink,
@@ -451,7 +454,8 @@ put_values(struct table *table, uint64_t slot, const char *name,
 }
 
 static void
-put_edit(struct table *table, uint64_t slot, const struct transaction *transaction)
+put_edit(struct table *table, uint64_t slot,
+    const struct transaction *transaction)
 {
 	enum name_kind public = table->is_block ? NAME_BLOCK : NAME_NUMBER;
 	enum name_kind whois = table->is_block ? NAME_WHOIS_BLOCK :
@@ -494,8 +498,8 @@ make_values(struct table *table)
 		size_t n;
 		arena_reset(&arena);
 		if (service_changeset(service, slot, &arena, &value) == OK &&
-		    changeset_decode(&arena, &header, &transactions, &n, value) ==
-			OK &&
+		    changeset_decode(&arena, &header, &transactions, &n,
+			value) == OK &&
 		    at < n)
 			put_edit(table, slot, &transactions[at]);
 	}
@@ -545,7 +549,8 @@ make_cluster(struct table *table)
 static enum status
 make_registrars(struct table *table)
 {
-	struct engine_cluster *cluster = arena_alloc(table->arena, sizeof *cluster);
+	struct engine_cluster *cluster = arena_alloc(table->arena,
+	    sizeof *cluster);
 
 	memset(cluster, 0, sizeof *cluster);
 	engine_thread_cluster(table->service->writer, cluster);

@@ -5,8 +5,8 @@
  */
 #include "e164d/tls_port.h"
 
-#include "crypto/tls.h"
 #include "base/sys/log.h"
+#include "crypto/tls.h"
 
 #include <stdio.h>
 
@@ -26,8 +26,7 @@ log_ready(const struct tls *tls, const struct conf *conf)
 }
 
 enum status
-tls_port_open(struct tls *tls, const struct conf *conf,
-    struct reason *reason)
+tls_port_open(struct tls *tls, const struct conf *conf, struct reason *reason)
 {
 	char path[CONF_PATH_MAX + 16];
 	struct tls_chain *chain = NULL;
@@ -48,13 +47,13 @@ tls_port_open(struct tls *tls, const struct conf *conf,
 }
 
 enum status
-tls_port_start(const struct tls *tls, struct net *net,
-    const struct conf *conf, struct reason *reason)
+tls_port_start(const struct tls *tls, struct net *net, const struct conf *conf,
+    struct reason *reason)
 {
 	if (conf->n_tls == 0)
 		return OK;
-	enum status status = net_start_tls(net, conf->tls, conf->n_tls,
-	    tls, reason);
+	enum status status = net_start_tls(net, conf->tls, conf->n_tls, tls,
+	    reason);
 	if (status == OK)
 		log_ready(tls, conf);
 	return status;

@@ -7,9 +7,9 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "net/net.h"
-#include "net/conf/conf.h"
 #include "base/sys/tls.h"
+#include "net/conf/conf.h"
+#include "net/net.h"
 
 /*
  * Load the registrar's key, or make one, and the operator's chain. Does nothing
@@ -17,8 +17,8 @@
  * @param tls zero at first; to be given to tls_port_close after net_stop.
  * @return OK; as tls_file_make, tls_open and tls_chain_load, with reason.
  */
-MUST_CHECK enum status tls_port_open(struct tls *tls,
-    const struct conf *conf, struct reason *reason);
+MUST_CHECK enum status tls_port_open(struct tls *tls, const struct conf *conf,
+    struct reason *reason);
 void tls_port_close(struct tls *tls);
 
 /* Start to listen. Does nothing without listen.tls. @return as net_start_tls.

@@ -22,17 +22,17 @@
 
 #include "base/check.h"
 #include "base/counter.h"
-#include "base/xalloc.h"
-#include "dns/message.h"
-#include "crypto/crypto.h"
-#include "e164d/deferred.h"
-#include "e164d/pin_worker.h"
-#include "e164d/update_reader.h"
-#include "e164d/ocn_quota.h"
-#include "e164d/subscriber_worker.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "base/sys/log_limit.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "dns/message.h"
+#include "e164d/deferred.h"
+#include "e164d/ocn_quota.h"
+#include "e164d/pin_worker.h"
+#include "e164d/subscriber_worker.h"
+#include "e164d/update_reader.h"
 #include "nameserver/update.h"
 
 #include <stdlib.h>
@@ -92,8 +92,8 @@ _Static_assert(UPDATE_REPLY_MAX >= 512 + TSIG_LEN_MAX,
 
 static size_t on_unsigned(struct update_handler *handler,
     const struct arrival *arrival);
-static size_t on_signed(struct update_handler *handler, const struct keyring *keyring,
-    const struct arrival *arrival);
+static size_t on_signed(struct update_handler *handler,
+    const struct keyring *keyring, const struct arrival *arrival);
 static size_t on_verified(struct update_handler *handler,
     const struct arrival *arrival, struct tsig_state *tsig,
     const struct keyring_key *key);
@@ -115,7 +115,8 @@ update_handler_create(const struct update_env *env,
 	handler->counters = counters;
 	TAILQ_INIT(&handler->unanswered);
 	TAILQ_INIT(&handler->spares);
-	handler->quotas = ocn_quotas_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
+	handler->quotas = ocn_quotas_create(UPDATE_MESSAGES_MAX,
+	    UPDATE_BYTES_MAX);
 	handler->pin_quotas = ocn_quotas_create(UPDATE_PIN_MESSAGES_MAX,
 	    UPDATE_BYTES_MAX);
 	return handler;
@@ -239,10 +240,11 @@ log_refused_update(const struct update *update, enum error_code error_code,
 
 	net_ticket_format(client, sizeof client, update->ticket);
 	if (update->is_signed)
-		log_refused(update->handler, &update->key.name, client, error_code,
-		    text);
+		log_refused(update->handler, &update->key.name, client,
+		    error_code, text);
 	else
-		log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, error_code, text);
+		log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, error_code,
+		    text);
 }
 
 /* --- writing answers */
@@ -275,21 +277,24 @@ refuse_unverified(struct update_handler *handler, const struct arrival *arrival,
 {
 	char client[NET_ADDRESS_TEXT];
 
-	counter_add(error_code == ERROR_CODE_FORMAT ? &handler->counters->malformed :
-					    &handler->counters->unverified,
+	counter_add(error_code == ERROR_CODE_FORMAT ?
+		&handler->counters->malformed :
+		&handler->counters->unverified,
 	    1);
 	log_refusal(LOG_UPDATE_UNVERIFIED, key,
-	    net_origin_format(client, sizeof client, arrival->origin), error_code,
-	    text);
-	return (struct update_answer){ error_code_rcode(error_code), error_code, text };
+	    net_origin_format(client, sizeof client, arrival->origin),
+	    error_code, text);
+	return (struct update_answer){ error_code_rcode(error_code), error_code,
+		text };
 }
 
 /* --- a message arrives */
 
 size_t
-update_handler_accept(struct update_handler *handler, const struct keyring *keyring,
-    const struct net_origin *origin, const uint8_t *in, size_t in_len,
-    uint8_t *out, size_t cap, struct tsig_state *tsig)
+update_handler_accept(struct update_handler *handler,
+    const struct keyring *keyring, const struct net_origin *origin,
+    const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
+    struct tsig_state *tsig)
 {
 	struct arrival arrival = {
 		.origin = origin, .tsig = tsig, .out = out, .cap = cap
@@ -303,11 +308,12 @@ update_handler_accept(struct update_handler *handler, const struct keyring *keyr
 	arrival.message.is_encrypted = net_origin_is_tls(origin);
 	if (status != OK)
 		return write_answer(handler->env, &arrival.message, NULL,
-		    refuse_unverified(handler, &arrival, NULL, ERROR_CODE_FORMAT,
-			error_code_text(ERROR_CODE_FORMAT)),
+		    refuse_unverified(handler, &arrival, NULL,
+			ERROR_CODE_FORMAT, error_code_text(ERROR_CODE_FORMAT)),
 		    out, cap);
-	return arrival.message.tsig == 0 ? on_unsigned(handler, &arrival) :
-					   on_signed(handler, keyring, &arrival);
+	return arrival.message.tsig == 0 ?
+	    on_unsigned(handler, &arrival) :
+	    on_signed(handler, keyring, &arrival);
 }
 
 static const struct update_answer bad_version = { .rcode = RCODE_BADVERS,
@@ -331,8 +337,8 @@ on_unsigned(struct update_handler *handler, const struct arrival *arrival)
 		if (update_check_zone(m, &handler->env->apex, &refusal) == OK)
 			reason_set(&refusal.reason, "%s",
 			    error_code_text(refusal.error_code));
-		answer = refuse_unverified(handler, arrival, NULL, refusal.error_code,
-		    refusal.reason.text);
+		answer = refuse_unverified(handler, arrival, NULL,
+		    refusal.error_code, refusal.reason.text);
 	}
 	return write_answer(handler->env, m, NULL, answer, arrival->out,
 	    arrival->cap);
@@ -355,8 +361,8 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 	const struct keyring_key *key = NULL;
 
 	if (tsig_read(&tsig, m->bytes, m->len, m->tsig) != OK) {
-		answer = refuse_unverified(handler, arrival, NULL, ERROR_CODE_FORMAT,
-		    "the TSIG record is malformed");
+		answer = refuse_unverified(handler, arrival, NULL,
+		    ERROR_CODE_FORMAT, "the TSIG record is malformed");
 		goto refused;
 	}
 	key = keyring_find(keyring, &tsig.key);
@@ -402,8 +408,8 @@ refused:
 }
 
 /*
- * Set the id by which the cluster recognises a repeated message. It is made from
- * the whole MAC, so it does not depend on how much of the MAC was sent.
+ * Set the id by which the cluster recognises a repeated message. It is made
+ * from the whole MAC, so it does not depend on how much of the MAC was sent.
  */
 static void
 set_request_id(struct hash *out, const struct update_env *env,
@@ -445,9 +451,9 @@ keep_message(struct update *update, const struct arrival *arrival,
 	update->tsig.key = &update->key;
 }
 
-/* Take space for a message, before any work is done for it. update_destroy gives
- * the space back. @return false if too many updates are undecided, in all or of
- * this OCN. */
+/* Take space for a message, before any work is done for it. update_destroy
+ * gives the space back. @return false if too many updates are undecided, in all
+ * or of this OCN. */
 static bool
 take_space(struct update *update, const struct message *m)
 {
@@ -465,7 +471,8 @@ static bool
 take_pin_space(struct update *update)
 {
 	if (update->reading.pins.pins != NULL)
-		update->has_pin_space = ocn_quotas_acquire(update->handler->pin_quotas,
+		update->has_pin_space = ocn_quotas_acquire(update->handler
+							       ->pin_quotas,
 		    &update->submission.request.actor, update->bytes);
 	return update->reading.pins.pins == NULL || update->has_pin_space;
 }
@@ -498,20 +505,27 @@ refuse(struct update_handler *handler, const struct update_refusal *refusal)
 		refusal->error_code, refusal->reason.text };
 }
 
-static const struct update_refusal no_space = { .error_code = ERROR_CODE_NOT_DECIDED,
-	.reason = { "too many changes at the same time: try again" } };
-static const struct update_refusal read_only = { .error_code = ERROR_CODE_NOT_AUTHORISED,
-	.reason = { "this key may only read" } };
+static const struct update_refusal no_space = {
+	.error_code = ERROR_CODE_NOT_DECIDED,
+	.reason = { "too many changes at the same time: try again" }
+};
+static const struct update_refusal read_only = {
+	.error_code = ERROR_CODE_NOT_AUTHORISED,
+	.reason = { "this key may only read" }
+};
 
 /* The refusal for a user's PIN. NULL: there is none. */
 static const struct update_refusal *
 subscriber_refusal(enum subscriber_result result)
 {
-	static const struct update_refusal wrong = { .error_code = ERROR_CODE_PIN_WRONG,
-		.reason = { "the PIN or port code is wrong, or none is set" } };
-	static const struct update_refusal paused = { .error_code = ERROR_CODE_PIN_LOCKED,
-		.reason = {
-		    "too many wrong PINs from this address: try later" } };
+	static const struct update_refusal wrong = {
+		.error_code = ERROR_CODE_PIN_WRONG,
+		.reason = { "the PIN or port code is wrong, or none is set" }
+	};
+	static const struct update_refusal
+	    paused = { .error_code = ERROR_CODE_PIN_LOCKED,
+		    .reason = {
+			"too many wrong PINs from this address: try later" } };
 
 	if (result == SUBSCRIBER_WRONG)
 		return &wrong;
@@ -526,16 +540,18 @@ post_subscriber(struct subscriber_job *job)
 	net_post(job->arg);
 }
 
-/* Have the PIN of a user checked, and go on in on_subscriber_checked. @return as
- * read_now. */
+/* Have the PIN of a user checked, and go on in on_subscriber_checked. @return
+ * as read_now. */
 static const struct update_refusal *
 check_subscriber(struct update *update, const struct net_origin *origin)
 {
-	struct subscriber_worker *subscribers = update->handler->env->subscribers;
+	struct subscriber_worker *subscribers = update->handler->env
+						    ->subscribers;
 	const struct update_pin *pin = &update->reading.pins.pins->pins[0];
 	const struct client_key client = net_origin_client(origin);
 
-	enum subscriber_result result = subscriber_worker_ask(subscribers, &client);
+	enum subscriber_result result = subscriber_worker_ask(subscribers,
+	    &client);
 	if (result != SUBSCRIBER_WAITS)
 		return subscriber_refusal(result);
 	if (!defer_answer(update, origin))
@@ -614,8 +630,8 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 		return 0;
 	struct update_answer answer;
 	if (tsig == NULL) {
-		answer = refuse_unverified(handler, arrival, NULL, refusal->error_code,
-		    refusal->reason.text);
+		answer = refuse_unverified(handler, arrival, NULL,
+		    refusal->error_code, refusal->reason.text);
 	} else {
 		answer = refuse(handler, refusal);
 		log_refused(handler, &tsig->key->name,
@@ -712,7 +728,8 @@ make_answer(struct update *update)
 		update->tsig.error = RCODE_BADTIME;
 	if (answer.words[0] == '\0')
 		answer.words = error_code_text(outcome->error_code);
-	if (outcome->validated != VALIDATED_REPEAT) /* else it was logged before */
+	if (outcome->validated !=
+	    VALIDATED_REPEAT) /* else it was logged before */
 		log_refused_update(update, outcome->error_code, answer.words);
 	return answer;
 }
@@ -759,15 +776,16 @@ static void
 on_subscriber_checked(struct deferred *deferred)
 {
 	struct update *update = (struct update *)deferred;
-	const struct update_refusal *refusal = subscriber_refusal(update->subscriber
-								.result);
+	const struct update_refusal
+	    *refusal = subscriber_refusal(update->subscriber.result);
 	struct pin_job *pins = &update->reading.pins;
 
 	if (refusal != NULL) {
 		update->reading.refusal = *refusal;
 	} else {
 		pins->pins->pins[0].verdict->finding = PIN_IS_RIGHT;
-		pins->pins->pins[0].verdict->verifier = update->subscriber.verifier;
+		pins->pins->pins[0].verdict->verifier = update->subscriber
+							    .verifier;
 		pins->n_done = 1;
 	}
 	on_read(deferred);

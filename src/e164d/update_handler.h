@@ -1,8 +1,8 @@
 /*
  * DNS UPDATE (RFC 2136, RFC 8945 5.2). Checks the signature of a message, turns
  * the message into a request, submits it, and answers when the cluster has
- * decided it. The handler itself refuses a message that is wrong whatever the zone
- * holds. Each query thread has a handler of its own.
+ * decided it. The handler itself refuses a message that is wrong whatever the
+ * zone holds. Each query thread has a handler of its own.
  *
  *	query thread                                   engine thread
  *	update_handler_accept: parse, TSIG, space,
@@ -17,10 +17,10 @@
 
 #include "base/hash.h"
 #include "dns/tsig.h"
-#include "replica/submission.h"
-#include "net/net.h"
 #include "model/key.h"
+#include "net/net.h"
 #include "replica/service/service.h"
+#include "replica/submission.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -70,9 +70,10 @@ void update_handler_destroy(struct update_handler *handler);
  * @return length of the answer; 0 if it comes later, or if the message gets
  * none.
  */
-size_t update_handler_accept(struct update_handler *handler, const struct keyring *keyring,
-    const struct net_origin *origin, const uint8_t *in, size_t in_len,
-    uint8_t *out, size_t cap, struct tsig_state *tsig);
+size_t update_handler_accept(struct update_handler *handler,
+    const struct keyring *keyring, const struct net_origin *origin,
+    const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
+    struct tsig_state *tsig);
 
 /* Answer SERVFAIL to updates that have waited for UPDATE_HELD_MS. The query
  * thread calls this several times a second while it has tickets. */

@@ -5,8 +5,8 @@
 
 #include "base/check.h"
 #include "e164d/ocn_quota.h"
-#include "rules/subscriber_rule.h"
 #include "model/pin.h"
+#include "rules/subscriber_rule.h"
 
 #include <stddef.h>
 
@@ -14,7 +14,8 @@ enum { SUBSCRIBER_SECRETS_MAX = 3 }; /* the PIN, a new one, and a port code */
 
 /* Whether a request without a key has only lines that a user may send. */
 static bool
-is_for_subscribers(const struct request *request, const struct update_pins *pins)
+is_for_subscribers(const struct request *request,
+    const struct update_pins *pins)
 {
 	struct blob number;
 
@@ -92,7 +93,8 @@ read_request(struct update_reading *reading)
 		return ERR_REFUSED;
 	}
 	/* PINs leave the request here: only the PIN worker sees them */
-	status = update_extract_pins(arena, request, &reading->pins.pins, refusal);
+	status = update_extract_pins(arena, request, &reading->pins.pins,
+	    refusal);
 	if (status == OK && is_subscriber)
 		status = check_subscriber(reading);
 	if (status != OK || reading->pins.pins == NULL)
@@ -102,16 +104,20 @@ read_request(struct update_reading *reading)
 	if (is_protected && reading->can_check_pins)
 		return OK;
 	refusal->error_code = ERROR_CODE_PIN_UNPROTECTED;
-	reason_set(&refusal->reason, "%s", error_code_text(refusal->error_code));
+	reason_set(&refusal->reason, "%s",
+	    error_code_text(refusal->error_code));
 	return ERR_REFUSED;
 }
 
 void
 update_reading_run(struct update_reading *reading)
 {
-	reading->refusal = (struct update_refusal){ .error_code = ERROR_CODE_NONE };
+	reading->refusal = (struct update_refusal){
+		.error_code = ERROR_CODE_NONE
+	};
 	enum status status = read_request(reading);
-	ensure((status == OK) == (reading->refusal.error_code == ERROR_CODE_NONE));
+	ensure((status == OK) ==
+	    (reading->refusal.error_code == ERROR_CODE_NONE));
 }
 
 static void

@@ -8,8 +8,8 @@
 
 #include "dns/message.h"
 #include "e164d/pin_worker.h"
-#include "net/net.h"
 #include "nameserver/update.h"
+#include "net/net.h"
 
 #include <stdbool.h>
 
@@ -25,7 +25,8 @@ struct update_reading {
 	bool can_check_pins;       /* there is a PIN worker */
 	struct net_ticket *ticket; /* of a long message */
 	/* Set by the reader: the request of the submission, pins.pins, and: */
-	struct update_refusal refusal; /* cause is ERROR_CODE_NONE: it is good */
+	struct update_refusal
+	    refusal; /* cause is ERROR_CODE_NONE: it is good */
 };
 
 /* Read a message now. Any thread. */

@@ -4,16 +4,16 @@
 #include "e164d/whois_handler.h"
 
 #include "base/arena.h"
+#include "base/sys/work_queue.h"
 #include "base/xalloc.h"
+#include "crypto/crypto.h"
 #include "e164d/deferred.h"
-#include "e164d/tables.h"
 #include "e164d/ocn_quota.h"
 #include "e164d/subscriber_worker.h"
+#include "e164d/tables.h"
 #include "nameserver/available.h"
 #include "nameserver/history.h"
 #include "nameserver/whois.h"
-#include "crypto/crypto.h"
-#include "base/sys/work_queue.h"
 
 #include <pthread.h>
 #include <stdbool.h>
@@ -32,7 +32,7 @@ struct job {
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
 	size_t message_len;
-	struct actor asks;    /* only role and OCN */
+	struct actor asks;                /* only role and OCN */
 	struct subscriber_job subscriber; /* pin.len 0: the query has no PIN */
 	enum status status;
 	struct whois whois;
@@ -108,14 +108,18 @@ static enum status
 find_free(struct job *job)
 {
 	struct service *service = job->handler->service;
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version
+	    *version = publish_acquire_shared(service->publish);
 	uint64_t random;
 
 	if (version == NULL)
 		return ERR_BUSY;
 	sec_random(&random, sizeof random);
-	available_find(&job->whois, &job->arena, version, owner_blob(&job->owner),
-	    job->requester.transport != QUERY_UDP ? AVAILABLE_TCP : AVAILABLE_UDP, random);
+	available_find(&job->whois, &job->arena, version,
+	    owner_blob(&job->owner),
+	    job->requester.transport != QUERY_UDP ? AVAILABLE_TCP :
+						    AVAILABLE_UDP,
+	    random);
 	publish_release_shared(service->publish, version);
 	return OK;
 }
@@ -124,8 +128,9 @@ static enum status
 find(struct job *job)
 {
 	if (job->zone == QUERY_TABLES)
-		return tables_find(&job->whois, &job->arena, job->handler->service,
-		    owner_blob(&job->owner), &job->reader);
+		return tables_find(&job->whois, &job->arena,
+		    job->handler->service, owner_blob(&job->owner),
+		    &job->reader);
 	if (job->zone == QUERY_AVAILABLE)
 		return find_free(job);
 	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
@@ -137,10 +142,12 @@ look_up(void *arg)
 	struct job *job = arg;
 
 	job->status = find(job);
-	job->whois.is_for_subscriber = job->subscriber.result == SUBSCRIBER_RIGHT;
+	job->whois.is_for_subscriber = job->subscriber.result ==
+	    SUBSCRIBER_RIGHT;
 	/* with another PIN the data may be those of the next user */
 	if (job->whois.is_for_subscriber &&
-	    !subscriber_worker_is_current(job->requester.subscribers, &job->subscriber))
+	    !subscriber_worker_is_current(job->requester.subscribers,
+		&job->subscriber))
 		job->status = ERR_STALE;
 	net_post(job->ticket);
 }
@@ -191,16 +198,18 @@ resume(struct deferred *deferred)
 	struct query_view view = *job->requester.view;
 	struct query_result result;
 	size_t cap = job->requester.transport != QUERY_UDP ? NET_TCP_MAX :
-							 NET_UDP_SPACE;
+							     NET_UDP_SPACE;
 	uint8_t *out = arena_alloc(&job->arena, cap);
 
 	view.whois = &job->whois;
 	view.admitted = &job->cookie;
 	if (job->status != OK)
 		view.version = NULL; /* makes the answer SERVFAIL */
-	size_t len = query_answer(job->handler->env, &view, job->requester.transport,
-	    job->message, job->message_len, out, cap, &result);
-	query_count(job->requester.counters, job->requester.transport, &result, len);
+	size_t len = query_answer(job->handler->env, &view,
+	    job->requester.transport, job->message, job->message_len, out, cap,
+	    &result);
+	query_count(job->requester.counters, job->requester.transport, &result,
+	    len);
 	if (len > 0)
 		net_reply(job->ticket, out, len);
 	net_release(job->ticket);
@@ -234,9 +243,9 @@ job_create(struct whois_handler *handler, const struct history_reader *reader)
 }
 
 enum status
-whois_handler_accept(struct whois_handler *handler, const struct whois_requester *requester,
-    const struct net_origin *origin, struct blob in,
-    const struct query_result *wanted, struct whois *refusal)
+whois_handler_accept(struct whois_handler *handler,
+    const struct whois_requester *requester, const struct net_origin *origin,
+    struct blob in, const struct query_result *wanted, struct whois *refusal)
 {
 	const struct client_key client = net_origin_client(origin);
 

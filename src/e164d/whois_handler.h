@@ -18,9 +18,9 @@
 #define E164D_WHOIS_HANDLER_H
 
 #include "base/status.h"
-#include "net/net.h"
 #include "nameserver/query.h"
 #include "nameserver/query_counters.h"
+#include "net/net.h"
 #include "replica/service/service.h"
 
 #include <stddef.h>

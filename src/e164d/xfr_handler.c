@@ -6,16 +6,16 @@
 
 #include "base/check.h"
 #include "base/counter.h"
-#include "base/xalloc.h"
-#include "dns/message.h"
-#include "net/tcp.h"
-#include "nameserver/query_tsig.h"
-#include "e164d/deferred.h"
-#include "e164d/ocn_quota.h"
-#include "base/sys/thread.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
+#include "base/sys/thread.h"
 #include "base/sys/work_queue.h"
+#include "base/xalloc.h"
+#include "dns/message.h"
+#include "e164d/deferred.h"
+#include "e164d/ocn_quota.h"
+#include "nameserver/query_tsig.h"
+#include "net/tcp.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -491,7 +491,8 @@ xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
 		return ERR_BUSY;
 	}
 	handler->work = work_queue_create("transfer", WORK_NORMAL);
-	handler->job = (struct work_item){ .run = send_transfers, .arg = handler };
+	handler->job = (struct work_item){ .run = send_transfers,
+		.arg = handler };
 	handler->quotas = ocn_quotas_create(XFR_CARRIERS_MAX, 0);
 	*out = handler;
 	return OK;

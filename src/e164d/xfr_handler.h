@@ -18,10 +18,10 @@
 #define E164D_XFR_HANDLER_H
 
 #include "base/status.h"
-#include "net/net.h"
 #include "nameserver/query.h"
-#include "replica/service/service.h"
 #include "nameserver/xfr/xfr.h"
+#include "net/net.h"
+#include "replica/service/service.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -50,7 +50,8 @@ MUST_CHECK enum status xfr_handler_start(struct xfr_handler **out,
     const struct net_limits *limits);
 
 /* Change the limits. Any thread may call it. */
-void xfr_handler_limit(struct xfr_handler *handler, const struct net_limits *limits);
+void xfr_handler_limit(struct xfr_handler *handler,
+    const struct net_limits *limits);
 
 /* Cut off all transfers that are not done in XFR_END_MS, and all later ones.
  * Any thread may call it. NULL is allowed. */

@@ -1,7 +1,7 @@
 /*
  * Released numbers and blocks rest for some days before anybody gets them
- * (rules/aging_rule.h). The zone says until when, and a private name keeps what was
- * there:
+ * (rules/aging_rule.h). The zone says until when, and a private name keeps what
+ * was there:
  *
  *	N                                      TXT "aging-until=2027-02-18"
  *	12015550123.2027-02-18._aging._registry records of N, with its last ocn=

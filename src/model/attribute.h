@@ -80,7 +80,8 @@ struct blob attribute_normalise(struct arena *arena, struct blob rdata);
 
 /*
  * Check whether an attribute is allowed at names of a kind, and its value.
- * @param cause out: ERROR_CODE_UNKNOWN_ATTRIBUTE, ERROR_CODE_INVALID_VALUE or ERROR_CODE_NONE.
+ * @param cause out: ERROR_CODE_UNKNOWN_ATTRIBUTE, ERROR_CODE_INVALID_VALUE or
+ * ERROR_CODE_NONE.
  * @param reason out: the fault; with OK, a warning for the operator.
  * @return OK; ERR_BAD_VALUE.
  */

@@ -44,7 +44,8 @@ add_soa(struct builder *b)
 	struct dname mname;
 	struct dname rname;
 
-	enum status status = dname_parse(&mname, "update", 6, b->bootstrap->apex);
+	enum status status = dname_parse(&mname, "update", 6,
+	    b->bootstrap->apex);
 	if (status == OK)
 		status = dname_parse(&rname, "hostmaster", 10,
 		    b->bootstrap->apex);
@@ -200,19 +201,20 @@ bootstrap_request(struct arena *arena, struct request *out,
 		return status;
 	/* SOA, registrar, key (2), backup key, and the servers */
 	b.rrs = arena_alloc(arena,
-	    (5 + BOOTSTRAP_SERVER_LINES * bootstrap->n_servers) * sizeof *b.rrs);
+	    (5 + BOOTSTRAP_SERVER_LINES * bootstrap->n_servers) *
+		sizeof *b.rrs);
 	status = explain(add_soa(&b), "zone name", reason);
 	for (size_t i = 0; status == OK && i < bootstrap->n_servers; i++)
-		b.n += bootstrap_server_lines(&b.rrs[b.n], arena, bootstrap->apex,
-		    &bootstrap->servers[i]);
+		b.n += bootstrap_server_lines(&b.rrs[b.n], arena,
+		    bootstrap->apex, &bootstrap->servers[i]);
 	if (status == OK)
 		status = explain(add_key(&b), "authority's key", reason);
 	if (status == OK)
 		status = explain(add_registrar(&b), "registrar's name", reason);
 	if (status != OK)
 		return status;
-	b.rrs[b.n++] = backup_key_change(arena_copy(arena, bootstrap->backup_key,
-	    BACKUP_KEY_LEN));
+	b.rrs[b.n++] = backup_key_change(arena_copy(arena,
+	    bootstrap->backup_key, BACKUP_KEY_LEN));
 	*out = (struct request){ .channel = CHANNEL_BOOTSTRAP };
 	out->actor.role = ROLE_REGISTRAR;
 	memcpy(out->actor.registrar, bootstrap->registrar,

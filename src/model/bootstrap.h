@@ -76,7 +76,8 @@ MUST_CHECK enum status bootstrap_check_server(const struct dname *apex,
  * name does not fit below this apex, or the key's name is too long; with
  * reason.
  */
-MUST_CHECK enum status bootstrap_request(struct arena *arena, struct request *out,
-    const struct bootstrap *bootstrap, struct reason *reason);
+MUST_CHECK enum status bootstrap_request(struct arena *arena,
+    struct request *out, const struct bootstrap *bootstrap,
+    struct reason *reason);
 
 #endif

@@ -8,8 +8,8 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "dns/name.h"
-#include "model/request.h"
 #include "model/event.h"
+#include "model/request.h"
 #include "model/scope.h"
 
 #include <assert.h>
@@ -40,7 +40,8 @@ _Static_assert(CHANGESET_HEADER_LEN == 89, "as drawn in doc/disk-format.md");
 _Static_assert(CACHED_REPLY_LEN == 44, "as drawn in doc/disk-format.md");
 _Static_assert(TRANSACTION_FIXED_LEN == 53, "as drawn in doc/disk-format.md");
 _Static_assert(CHANGE_LEN_MIN == 9, "as drawn in doc/disk-format.md");
-_Static_assert(CHANGESET_TRANSACTIONS_MAX <= UINT16_MAX, "the count has two bytes");
+_Static_assert(CHANGESET_TRANSACTIONS_MAX <= UINT16_MAX,
+    "the count has two bytes");
 
 size_t
 name_change_len(const struct name_change *change)
@@ -50,7 +51,8 @@ name_change_len(const struct name_change *change)
 }
 
 bool
-transaction_changes_below(const struct transaction *transaction, struct blob top)
+transaction_changes_below(const struct transaction *transaction,
+    struct blob top)
 {
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		if (owner_is_at_or_below(transaction->changes[i].owner, top))
@@ -112,7 +114,8 @@ write_change(struct writer *w, const struct name_change *change)
 static void
 write_transaction(struct writer *w, const struct transaction *transaction)
 {
-	require(transaction->channel <= CHANNEL_CONSOLE && transaction->cached_reply.rcode <= RCODE_MAX);
+	require(transaction->channel <= CHANNEL_CONSOLE &&
+	    transaction->cached_reply.rcode <= RCODE_MAX);
 	write_u32(w, (uint32_t)(transaction_len(transaction) - 4));
 	write_u8(w, (uint8_t)transaction->channel);
 	actor_write(w, &transaction->actor);
@@ -132,8 +135,8 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 
 enum status
 changeset_encode(struct arena *arena, struct blob *out,
-    const struct changeset_header *header, const struct transaction *transactions,
-    size_t n_transactions)
+    const struct changeset_header *header,
+    const struct transaction *transactions, size_t n_transactions)
 {
 	size_t len = CHANGESET_HEADER_LEN + header->proposer.len;
 
@@ -155,7 +158,8 @@ changeset_encode(struct arena *arena, struct blob *out,
 
 /* The caller checks the count of parts. */
 static enum status
-read_header(struct reader *r, struct changeset_header *header, size_t *n_transactions)
+read_header(struct reader *r, struct changeset_header *header,
+    size_t *n_transactions)
 {
 	const uint16_t version = read_u16(r);
 
@@ -180,7 +184,8 @@ read_blob(struct reader *r, size_t len)
 }
 
 static bool
-read_changes(struct arena *arena, struct reader *r, struct transaction *transaction)
+read_changes(struct arena *arena, struct reader *r,
+    struct transaction *transaction)
 {
 	size_t n = read_u32(r);
 
@@ -204,7 +209,8 @@ read_changes(struct arena *arena, struct reader *r, struct transaction *transact
 }
 
 static bool
-read_transaction(struct arena *arena, struct reader *whole, struct transaction *transaction)
+read_transaction(struct arena *arena, struct reader *whole,
+    struct transaction *transaction)
 {
 	struct blob own = read_blob(whole, read_u32(whole));
 	struct reader r = reader_make(own.data, own.len);
@@ -219,7 +225,8 @@ read_transaction(struct arena *arena, struct reader *whole, struct transaction *
 	transaction->cached_reply.time_signed_s = read_u64(&r);
 	transaction->cached_reply.rcode = read_u16(&r);
 	transaction->cached_reply.error_code = read_u16(&r);
-	if (transaction->cached_reply.rcode > RCODE_MAX || !read_changes(arena, &r, transaction))
+	if (transaction->cached_reply.rcode > RCODE_MAX ||
+	    !read_changes(arena, &r, transaction))
 		return false;
 	transaction->events = read_blob(&r, reader_left(&r));
 	return reader_done(&r) &&
@@ -241,7 +248,8 @@ changeset_peek(struct changeset_header *header, struct blob data)
 
 enum status
 changeset_decode(struct arena *arena, struct changeset_header *header,
-    const struct transaction **transactions, size_t *n_transactions, struct blob data)
+    const struct transaction **transactions, size_t *n_transactions,
+    struct blob data)
 {
 	struct reader r = reader_make(data.data, data.len);
 	struct changeset_header head;
@@ -252,7 +260,8 @@ changeset_decode(struct arena *arena, struct changeset_header *header,
 	enum status status = read_header(&r, &head, &n);
 	if (status != OK)
 		return status;
-	if (n > CHANGESET_TRANSACTIONS_MAX || n > reader_left(&r) / TRANSACTION_LEN_MIN)
+	if (n > CHANGESET_TRANSACTIONS_MAX ||
+	    n > reader_left(&r) / TRANSACTION_LEN_MIN)
 		return ERR_MALFORMED;
 	struct transaction *all = arena_alloc(arena, n * sizeof *all);
 	for (size_t i = 0; i < n; i++) {

@@ -47,7 +47,7 @@ struct name_change {
 struct cached_reply {
 	struct hash id; /* of the request */
 	uint64_t time_signed_s;
-	uint16_t rcode; /* RFC 2136 2.2 */
+	uint16_t rcode;      /* RFC 2136 2.2 */
 	uint16_t error_code; /* enum error_code */
 };
 
@@ -81,8 +81,8 @@ struct changeset_header {
  * @return OK; ERR_TOO_LONG: above CHANGESET_MAX or CHANGESET_TRANSACTIONS_MAX.
  */
 MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
-    const struct changeset_header *header, const struct transaction *transactions,
-    size_t n_transactions);
+    const struct changeset_header *header,
+    const struct transaction *transactions, size_t n_transactions);
 
 /*
  * Decode and check bytes from a disk or a peer. Blobs point into data.
@@ -90,8 +90,8 @@ MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
  * @return OK; ERR_MALFORMED; ERR_NEWER: another format version.
  */
 MUST_CHECK enum status changeset_decode(struct arena *arena,
-    struct changeset_header *header, const struct transaction **transactions, size_t *n_transactions,
-    struct blob data);
+    struct changeset_header *header, const struct transaction **transactions,
+    size_t *n_transactions, struct blob data);
 
 /*
  * Decode only the header, whose proposer points into data. The rest is not
@@ -108,7 +108,8 @@ MUST_CHECK enum status changeset_peek(struct changeset_header *header,
 size_t transaction_len(const struct transaction *transaction);
 
 /* Whether a part changes a name at or below top. */
-bool transaction_changes_below(const struct transaction *transaction, struct blob top);
+bool transaction_changes_below(const struct transaction *transaction,
+    struct blob top);
 
 /* Encoded length of one change, bytes. */
 size_t name_change_len(const struct name_change *change);

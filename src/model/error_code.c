@@ -27,7 +27,8 @@ static const struct error_code_row unknown = { "unknown",
 static const struct error_code_row *
 error_code_row(enum error_code error_code)
 {
-	return (unsigned)error_code < ERROR_CODE_COUNT ? &rows[error_code] : &unknown;
+	return (unsigned)error_code < ERROR_CODE_COUNT ? &rows[error_code] :
+							 &unknown;
 }
 
 uint16_t

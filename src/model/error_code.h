@@ -1,7 +1,7 @@
 /*
- * Why requests are refused: one table, model/error_code.def. Receipts on disk hold
- * the number of a row, so new rows go at the end. Any thread may call these
- * functions.
+ * Why requests are refused: one table, model/error_code.def. Receipts on disk
+ * hold the number of a row, so new rows go at the end. Any thread may call
+ * these functions.
  */
 #ifndef MODEL_ERROR_CODE_H
 #define MODEL_ERROR_CODE_H

@@ -26,7 +26,8 @@ is_printable(uint8_t c)
 /* --- writing */
 
 bool
-history_event_is_alike(const struct history_event *a, const struct history_event *b)
+history_event_is_alike(const struct history_event *a,
+    const struct history_event *b)
 {
 	return a->kind == b->kind && a->is_block == b->is_block &&
 	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&

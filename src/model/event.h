@@ -67,7 +67,8 @@ enum event_weight {
 
 enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
 
-/* The weight of a kind. It is stored on disk (storage/store/history_index.h). */
+/* The weight of a kind. It is stored on disk
+ * (storage/store/history_index.h). */
 enum event_weight history_event_weight(enum event_kind kind);
 
 /* Whether two events differ at most in their numbers. */
@@ -75,14 +76,14 @@ bool history_event_is_alike(const struct history_event *a,
     const struct history_event *b);
 
 /* Encode events. @return bytes in arena; len 0 if n is 0. */
-struct blob events_encode(struct arena *arena, const struct history_event *events,
-    size_t n);
+struct blob events_encode(struct arena *arena,
+    const struct history_event *events, size_t n);
 
 /* Reads encoded events one by one. */
 struct event_reader {
 	struct reader r;
 	struct history_event event; /* the last one */
-	unsigned n_left;         /* numbers that are left of its list */
+	unsigned n_left;            /* numbers that are left of its list */
 };
 
 /* Begin at the first event. */

@@ -4,8 +4,8 @@
 #include "model/failed_attempts.h"
 
 #include "base/check.h"
-#include "model/rrset.h"
 #include "model/attribute.h"
+#include "model/rrset.h"
 
 #include <string.h>
 
@@ -192,7 +192,8 @@ guesses_until_ms(const struct guesses_record *guesses, unsigned limit)
 }
 
 bool
-guesses_refund(struct guesses_record *guesses, const struct attempts_record *attempts)
+guesses_refund(struct guesses_record *guesses,
+    const struct attempts_record *attempts)
 {
 	if (guesses->wrong == 0 || attempts->wrong == 0 ||
 	    attempts->last_ms / DAY_MS != guesses->day)

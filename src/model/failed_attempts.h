@@ -37,7 +37,8 @@ enum {
 	TYPE_GUESSES_RECORD = 65288,
 	ATTEMPTS_RDATA_LEN = 17,
 	GUESSES_RDATA_LEN = 17,
-	ATTEMPTS_ALLOWANCE = 5, /* wrong PINs at one number before the first pause */
+	ATTEMPTS_ALLOWANCE =
+	    5, /* wrong PINs at one number before the first pause */
 	GUESSES_ALLOWANCE = 100,
 	/* between two events of a number about wrong PINs without a key */
 	ATTEMPTS_REPORT_MS = 3600 * 1000,
@@ -84,8 +85,8 @@ MUST_CHECK enum status guesses_decode(struct guesses_record *out,
  * last wrong PIN is old.
  * @param rrsets records at attempts_owner.
  */
-void attempts_find(struct attempts_record *out, struct blob rrsets, const char *ocn,
-    uint64_t now_ms);
+void attempts_find(struct attempts_record *out, struct blob rrsets,
+    const char *ocn, uint64_t now_ms);
 
 /* Find today's counts of an OCN at all numbers.
  * @param rrsets records at guesses_owner. */
@@ -101,8 +102,9 @@ bool attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms);
 uint64_t attempts_pause_ms(uint32_t too_many, uint64_t max_ms);
 
 /*
- * When the OCN may try a PIN of this number again. After ATTEMPTS_ALLOWANCE wrong ones
- * there is a pause of a minute; each further one doubles it, up to 24 hours.
+ * When the OCN may try a PIN of this number again. After ATTEMPTS_ALLOWANCE
+ * wrong ones there is a pause of a minute; each further one doubles it, up to
+ * 24 hours.
  * @return ms since 1970; 0: now.
  */
 uint64_t attempts_until_ms(const struct attempts_record *attempts);

@@ -3,8 +3,8 @@
 
 #include "base/check.h"
 #include "base/text.h"
-#include "model/request.h"
 #include "model/attribute.h"
+#include "model/request.h"
 
 #include <string.h>
 

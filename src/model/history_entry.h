@@ -1,7 +1,6 @@
 /*
- * One request in the history (storage/store/store.h): the events of its part of the
- * changeset, and its sender. Registrars send each other the
- * same bytes.
+ * One request in the history (storage/store/store.h): the events of its part of
+ * the changeset, and its sender. Registrars send each other the same bytes.
  *
  *	0  8  time of the slot, ms since 1970
  *	8  1  role of the actor, enum role
@@ -53,11 +52,12 @@ struct history_query {
 };
 
 /* Take what the store keeps of a part. @param out points into `part`. */
-void history_entry_make(struct history_entry *out, uint64_t slot, uint64_t time_ms,
-    const struct transaction *transaction, size_t at);
+void history_entry_make(struct history_entry *out, uint64_t slot,
+    uint64_t time_ms, const struct transaction *transaction, size_t at);
 
 /* Encode all but slot and place. @return bytes in arena. */
-struct blob history_entry_encode(struct arena *arena, const struct history_entry *entry);
+struct blob history_entry_encode(struct arena *arena,
+    const struct history_entry *entry);
 
 /* Decode and check them. @param out its blobs point into data; slot and place
  * are not set. @return false: malformed. */
@@ -78,7 +78,8 @@ enum { EVENT_TXT_MAX = 1024 }; /* bytes */
  * as keys are often named after people.
  * @return length, bytes.
  */
-size_t history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *entry,
-    const struct history_event *event, const struct history_reader *reader);
+size_t history_event_txt(uint8_t out[EVENT_TXT_MAX],
+    const struct history_entry *entry, const struct history_event *event,
+    const struct history_reader *reader);
 
 #endif

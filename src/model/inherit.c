@@ -6,8 +6,8 @@
 
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "model/naptr.h"
 #include "model/attribute.h"
+#include "model/naptr.h"
 
 #include <string.h>
 

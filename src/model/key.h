@@ -3,8 +3,8 @@
  * _key._registry; their names are the key names, relative to the root. A
  * revoked key stays as a record without a secret, so that its version is not
  * used again. A new secret gets a new version. The secret is sealed with the
- * cluster's key (crypto/seal.h); this folder never sees it in clear text. Any thread
- * may call these functions.
+ * cluster's key (crypto/seal.h); this folder never sees it in clear text. Any
+ * thread may call these functions.
  *
  * 	 0  1  layout, 1
  * 	 1  4  version, 1..

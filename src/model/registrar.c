@@ -5,8 +5,8 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "model/rrset.h"
 #include "model/bootstrap.h"
+#include "model/rrset.h"
 
 #include <string.h>
 
@@ -361,7 +361,8 @@ add_server(struct request_lines *lines, const struct registrar_record *record,
 	struct request_rr rrs[BOOTSTRAP_SERVER_LINES];
 	bool is_new = rclass == CLASS_IN;
 
-	size_t n = bootstrap_server_lines(rrs, lines->arena, step->apex, &server);
+	size_t n = bootstrap_server_lines(rrs, lines->arena, step->apex,
+	    &server);
 	for (size_t i = 0; i < n; i++) {
 		bool is_at_name = i < n - 1; /* the last one is at update */
 		if (is_new ||

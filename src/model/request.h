@@ -31,8 +31,8 @@ enum role {
 /* Where a request came in. */
 enum channel {
 	CHANNEL_BOOTSTRAP = 0, /* e164ctl init */
-	CHANNEL_CONTROL = 1, /* the control socket */
-	CHANNEL_UPDATE = 2,  /* DNS UPDATE */
+	CHANNEL_CONTROL = 1,   /* the control socket */
+	CHANNEL_UPDATE = 2,    /* DNS UPDATE */
 	CHANNEL_CONSOLE = 3,
 };
 
@@ -110,7 +110,8 @@ struct request {
 enum request_section { SECTION_PREREQ, SECTION_UPDATE };
 
 /* Whether the record has data: it is added, deleted, or must exist. */
-bool request_rr_has_data(const struct request_rr *rr, enum request_section part);
+bool request_rr_has_data(const struct request_rr *rr,
+    enum request_section part);
 
 /*
  * Check that class, type, TTL and length of the data fit each other (RFC 2136

@@ -103,7 +103,7 @@ go_back(struct signing *signing, uint32_t now)
 		key->ready = min(key->ready,
 		    begin +
 			(uint32_t)(signing->is_emergency ? SIGNING_HURRY :
-							 SIGNING_SPREAD));
+							   SIGNING_SPREAD));
 	}
 	signing->done = 0; /* the old key may sign again */
 }
@@ -142,8 +142,7 @@ tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
 	bool is_jump = now < signing->clock ||
 	    now - signing->clock > SIGNING_ROUND;
 	move_clock(signing,
-	    is_jump ? now :
-		      signing->clock + min(n_ticks, now - signing->clock),
+	    is_jump ? now : signing->clock + min(n_ticks, now - signing->clock),
 	    now);
 	return NULL;
 }
@@ -192,8 +191,7 @@ roll(struct signing *signing, const struct signing_order *order, uint32_t now)
 		add_key(signing, &order->key,
 		    wait_begins(now) + SIGNING_SPREAD);
 	if (is_emergency)
-		new->ready = min(new->ready,
-		    wait_begins(now) + SIGNING_HURRY);
+		new->ready = min(new->ready, wait_begins(now) + SIGNING_HURRY);
 	signing->is_emergency = is_emergency;
 	return NULL;
 }

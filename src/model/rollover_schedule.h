@@ -1,7 +1,7 @@
 /*
- * The rollover schedule of DNSSEC: when a name is signed anew and with which key, and
- * what each order does to the state (model/signing.h). RFC 6781 4.1.3, RFC
- * 7583.
+ * The rollover schedule of DNSSEC: when a name is signed anew and with which
+ * key, and what each order does to the state (model/signing.h). RFC 6781 4.1.3,
+ * RFC 7583.
  *
  * There are two times. The signing clock stands still without a majority, and
  * catches up later, faster than caches forget. So each wait begins at `now`,

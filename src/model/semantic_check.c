@@ -2,10 +2,10 @@
 #include "model/semantic_check.h"
 
 #include "dns/rdata.h"
-#include "model/scope.h"
 #include "model/backup_key.h"
 #include "model/key.h"
 #include "model/registrar.h"
+#include "model/scope.h"
 #include "model/secrets.h"
 #include "model/signing.h"
 

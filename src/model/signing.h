@@ -77,12 +77,12 @@ struct signing_key {
 };
 
 struct signing {
-	unsigned n_keys; /* 0: the zone is not signed; 2: a rollover */
-	bool is_leaving; /* CDS asks the parent to delete the DS */
+	unsigned n_keys;   /* 0: the zone is not signed; 2: a rollover */
+	bool is_leaving;   /* CDS asks the parent to delete the DS */
 	bool is_emergency; /* all names move to the new key at once */
-	uint32_t clock;  /* never ahead of the time of the slot that set it */
-	uint32_t none;   /* when the parent had no DS any more; 0: not yet */
-	uint32_t done;   /* when the new key had signed all; 0: not yet */
+	uint32_t clock;    /* never ahead of the time of the slot that set it */
+	uint32_t none;     /* when the parent had no DS any more; 0: not yet */
+	uint32_t done;     /* when the new key had signed all; 0: not yet */
 	/* of the signatures of DNSKEY, CDS and CDNSKEY; seconds since 1970 */
 	uint32_t inception_s;
 	struct signing_key keys[SIGNING_KEYS_MAX]; /* the old one first */

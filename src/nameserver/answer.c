@@ -87,8 +87,8 @@ put_rrset(struct answer *a, enum message_section section,
 	if (!section_put(a->reply, section, rrset, owner))
 		reply_truncate(a->reply);
 	else if (a->proof != NULL)
-		proof_sign(a->proof, section, source_of(a, match, &space), rrset,
-		    owner);
+		proof_sign(a->proof, section, source_of(a, match, &space),
+		    rrset, owner);
 	return !is_truncated(a);
 }
 

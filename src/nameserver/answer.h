@@ -6,9 +6,9 @@
 
 #include "dns/rdata.h"
 #include "dns/reply.h"
-#include "zone/image.h"
 #include "nameserver/dnssec_proof.h"
 #include "nameserver/qname.h"
+#include "zone/image.h"
 
 #include <stdint.h>
 

@@ -6,8 +6,8 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "rules/available_numbers.h"
 #include "nameserver/image_view.h"
+#include "rules/available_numbers.h"
 
 #include <string.h>
 
@@ -39,8 +39,8 @@ is_used_up(void *arg)
 /* Find numbers below a prefix. @param work names that may be looked at.
  * @return ERR_CLOSED: that was not enough; as available_numbers_find. */
 static enum status
-look_below(struct looking *looking, struct available_numbers *out, struct tn prefix,
-    size_t work)
+look_below(struct looking *looking, struct available_numbers *out,
+    struct tn prefix, size_t work)
 {
 	const struct available_numbers_query query = { .prefix = prefix,
 		.digits = looking->digits,

@@ -9,8 +9,8 @@
 
 #include "base/arena.h"
 #include "base/status.h"
-#include "zone/image.h"
 #include "nameserver/whois.h"
+#include "zone/image.h"
 
 #include <stddef.h>
 #include <stdint.h>

@@ -5,8 +5,8 @@
 
 #include "base/bytes.h"
 #include "base/reason.h"
-#include "dns/name.h"
 #include "dns/message.h"
+#include "dns/name.h"
 #include "dns/rdata.h"
 #include "nameserver/query.h"
 

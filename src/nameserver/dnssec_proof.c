@@ -4,8 +4,8 @@
 #include "base/check.h"
 #include "base/compiler.h"
 #include "dns/rdata.h"
-#include "zone/nsec.h"
 #include "zone/chain.h"
+#include "zone/nsec.h"
 
 enum { POINTER = 0xc000 };
 

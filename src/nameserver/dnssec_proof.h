@@ -4,16 +4,17 @@
  * the authority section, so they are noted during the look-up and written after
  * it. Query threads call this. It allocates nothing.
  *
- * A function that finds no space truncates the reply, and later ones do nothing.
+ * A function that finds no space truncates the reply, and later ones do
+ * nothing.
  */
 #ifndef NAMESERVER_DNSSEC_PROOF_H
 #define NAMESERVER_DNSSEC_PROOF_H
 
 #include "dns/reply.h"
+#include "nameserver/query.h"
+#include "zone/image.h"
 #include "zone/rrsig.h"
 #include "zone/signer.h"
-#include "zone/image.h"
-#include "nameserver/query.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -30,8 +31,8 @@ struct proof {
 	struct reply *reply;
 	bool has_failed; /* a signature cannot be made: answer SERVFAIL */
 	const struct query_client *account; /* of new signatures; NULL: free */
-	bool is_proven;                   /* the account's address */
-	bool is_over_budget;              /* that is why it has failed */
+	bool is_proven;                     /* the account's address */
+	bool is_over_budget;                /* that is why it has failed */
 	unsigned n_nsecs;
 	struct owner nsecs[PROOF_NSECS_MAX];
 	/* space for an RRset, and for the data that its signature covers */

@@ -3,9 +3,9 @@
 
 #include "base/list_sort.h"
 #include "dns/rdata.h"
-#include "nameserver/transfer.h"
-#include "model/soa.h"
 #include "model/pin.h"
+#include "model/soa.h"
+#include "nameserver/transfer.h"
 
 #include <string.h>
 
@@ -39,9 +39,11 @@ is_subscriber(const struct history_reader *reader)
 
 /* Whether the number may have another user after this event. */
 static bool
-begins_subscriber(const struct history_entry *entry, const struct history_event *event)
+begins_subscriber(const struct history_entry *entry,
+    const struct history_event *event)
 {
-	return history_event_was_available(event) || event->kind == EVENT_PORTED ||
+	return history_event_was_available(event) ||
+	    event->kind == EVENT_PORTED ||
 	    (event->kind == EVENT_PIN_SET && entry->role != ROLE_NONE);
 }
 

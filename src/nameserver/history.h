@@ -1,21 +1,21 @@
 /*
  * The history of a number, below h.<apex>: a TXT record for each event of the
- * number and of the blocks around it, the oldest first (model/history_entry.h). A
- * carrier's key reads the events that concern its OCN; the authority reads all.
- * A number without such events looks like one that never existed. The user
+ * number and of the blocks around it, the oldest first (model/history_entry.h).
+ * A carrier's key reads the events that concern its OCN; the authority reads
+ * all. A number without such events looks like one that never existed. The user
  * reads the number's own events since a carrier last took it or set its PIN:
  * earlier ones may be about another person.
  *
- * The zones of events below h (nameserver/xfr/feed.h) answer for their SOA here: clients
- * ask for it to see whether there is anything new.
+ * The zones of events below h (nameserver/xfr/feed.h) answer for their SOA
+ * here: clients ask for it to see whether there is anything new.
  */
 #ifndef NAMESERVER_HISTORY_H
 #define NAMESERVER_HISTORY_H
 
 #include "base/arena.h"
 #include "base/status.h"
-#include "nameserver/whois.h"
 #include "model/history_entry.h"
+#include "nameserver/whois.h"
 
 #include <stdbool.h>
 

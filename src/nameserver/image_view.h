@@ -6,8 +6,8 @@
 #ifndef NAMESERVER_IMAGE_VIEW_H
 #define NAMESERVER_IMAGE_VIEW_H
 
-#include "zone/image.h"
 #include "model/view.h"
+#include "zone/image.h"
 
 #include <stdbool.h>
 

@@ -96,7 +96,8 @@ enum query_zone
 query_name_zone(const struct query_name *name)
 {
 	static const struct blob history_top = { (const uint8_t *)"\1h", 2 };
-	static const struct blob available_top = { (const uint8_t *)"\4free", 5 };
+	static const struct blob available_top = { (const uint8_t *)"\4free",
+		5 };
 	const struct blob owner = name->qname.owner;
 
 	if (name->qname.n_digits > 0) /* fast path: nearly always */
@@ -105,5 +106,6 @@ query_name_zone(const struct query_name *name)
 		return QUERY_WHOIS;
 	if (owner_is_at_or_below(owner, history_top))
 		return QUERY_HISTORY;
-	return owner_is_at_or_below(owner, available_top) ? QUERY_AVAILABLE : QUERY_ZONE;
+	return owner_is_at_or_below(owner, available_top) ? QUERY_AVAILABLE :
+							    QUERY_ZONE;
 }

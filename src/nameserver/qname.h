@@ -29,11 +29,11 @@ bool query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
 /* Delegated zones: secondaries refer queries for them to the registrars. Their
  * answers are made when somebody asks. */
 enum query_zone {
-	QUERY_ZONE,    /* the public zone itself */
-	QUERY_WHOIS,   /* at or below w.<apex> */
-	QUERY_HISTORY, /* h.<apex> */
-	QUERY_AVAILABLE,    /* free.<apex> */
-	QUERY_TABLES,  /* e164d, in class CHAOS (e164d/tables.h) */
+	QUERY_ZONE,      /* the public zone itself */
+	QUERY_WHOIS,     /* at or below w.<apex> */
+	QUERY_HISTORY,   /* h.<apex> */
+	QUERY_AVAILABLE, /* free.<apex> */
+	QUERY_TABLES,    /* e164d, in class CHAOS (e164d/tables.h) */
 };
 
 /* The one that has the name. */

@@ -14,14 +14,14 @@
 #include "dns/message.h"
 #include "dns/rdata.h"
 #include "dns/reply.h"
-#include "zone/prefetch.h"
+#include "model/pin.h"
 #include "nameserver/admission.h"
 #include "nameserver/answer.h"
 #include "nameserver/chaos.h"
 #include "nameserver/query_tsig.h"
-#include "nameserver/whois.h"
 #include "nameserver/transfer.h"
-#include "model/pin.h"
+#include "nameserver/whois.h"
+#include "zone/prefetch.h"
 
 #include <string.h>
 

@@ -10,10 +10,10 @@
 #include "dns/cookie.h"
 #include "dns/name.h"
 #include "dns/tsig.h"
-#include "zone/image.h"
-#include "nameserver/qname.h"
 #include "model/history_entry.h"
 #include "model/key.h"
+#include "nameserver/qname.h"
+#include "zone/image.h"
 
 #include <stdbool.h>
 #include <stddef.h>

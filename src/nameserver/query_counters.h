@@ -1,6 +1,6 @@
 /*
- * Counters of queries; the table is nameserver/query.def. Each query thread has its
- * own, and a reader adds them up.
+ * Counters of queries; the table is nameserver/query.def. Each query thread has
+ * its own, and a reader adds them up.
  */
 #ifndef NAMESERVER_QUERY_COUNTERS_H
 #define NAMESERVER_QUERY_COUNTERS_H

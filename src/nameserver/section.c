@@ -8,9 +8,9 @@
 #include "base/compiler.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "zone/chain.h"
 #include "nameserver/answer.h"
 #include "nameserver/qname.h"
+#include "zone/chain.h"
 
 enum {
 	SOA_MINIMUM_BACK = 4, /* bytes from the end of SOA rdata */

@@ -5,10 +5,10 @@
 
 #include "dns/message.h"
 #include "dns/rdata.h"
-#include "nameserver/whois.h"
-#include "model/scope.h"
 #include "model/attribute.h"
+#include "model/scope.h"
 #include "model/soa.h"
+#include "nameserver/whois.h"
 
 #include <string.h>
 

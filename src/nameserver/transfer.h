@@ -1,6 +1,6 @@
 /*
- * Queries for a transfer. src/nameserver/xfr makes the transfer itself. RFC 5936 2.1, 4.2;
- * RFC 1995 2, 3. Query threads call it.
+ * Queries for a transfer. src/nameserver/xfr makes the transfer itself. RFC
+ * 5936 2.1, 4.2; RFC 1995 2, 3. Query threads call it.
  *
  * 	QNAME                key
  * 	the apex             transfer, authority: the whole zone

@@ -28,8 +28,8 @@ struct reading {
 static const char *const part_words[] = { "prerequisite", "change" };
 
 static enum status
-refuse(struct reading *reading, enum error_code error_code, enum request_section part,
-    size_t at, const char *what)
+refuse(struct reading *reading, enum error_code error_code,
+    enum request_section part, size_t at, const char *what)
 {
 	reading->refusal->error_code = error_code;
 	reason_set(&reading->refusal->reason, "%s %zu: %s", part_words[part],
@@ -214,8 +214,8 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 	    out->n_prereqs);
 	/* 3.4.1 Prescan */
 	if (status == OK)
-		status = read_rrs(&reading, SECTION_UPDATE, &offset, &out->changes,
-		    out->n_changes);
+		status = read_rrs(&reading, SECTION_UPDATE, &offset,
+		    &out->changes, out->n_changes);
 	if (status != OK || request_len(out) <= REQUEST_BYTES_MAX)
 		return status;
 	refusal->error_code = ERROR_CODE_TOO_LARGE;

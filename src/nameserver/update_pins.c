@@ -47,7 +47,8 @@ string_of(const struct request_rr *rr)
 }
 
 static enum status
-refuse(struct update_refusal *refusal, enum error_code error_code, const char *words)
+refuse(struct update_refusal *refusal, enum error_code error_code,
+    const char *words)
 {
 	refusal->error_code = error_code;
 	reason_set(&refusal->reason, "%s", words);

@@ -8,11 +8,11 @@
 #include "base/text.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
-#include "rules/holder.h"
-#include "nameserver/section.h"
-#include "model/scope.h"
-#include "model/key.h"
 #include "model/aging.h"
+#include "model/key.h"
+#include "model/scope.h"
+#include "nameserver/section.h"
+#include "rules/holder.h"
 
 #include <string.h>
 
@@ -37,7 +37,8 @@ holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
 
 	enum status status = source->get(source->arg, owner, arena, &node);
 	struct blob records = node.rrsets;
-	if (status == OK && attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value) &&
+	if (status == OK &&
+	    attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value) &&
 	    date_is_valid(value)) {
 		struct owner kept;
 		*is_over = true;

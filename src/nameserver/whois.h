@@ -10,10 +10,10 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "dns/reply.h"
-#include "zone/image.h"
+#include "model/key.h"
 #include "model/rrset.h"
 #include "model/scope.h"
-#include "model/key.h"
+#include "zone/image.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -41,8 +41,8 @@ struct whois {
 	/* The records were made for this question: they have only what the
 	 * reader may see, and nobody may cache them. */
 	bool is_made;
-	bool is_refused;  /* the reader may not ask for that name */
-	bool is_paused;   /* because it gave too many wrong PINs */
+	bool is_refused;        /* the reader may not ask for that name */
+	bool is_paused;         /* because it gave too many wrong PINs */
 	bool is_for_subscriber; /* the reader gave the right PIN */
 };
 

@@ -6,8 +6,8 @@
 
 #include "base/check.h"
 #include "base/quick_hash.h"
-#include "base/xalloc.h"
 #include "base/sys/clock.h"
+#include "base/xalloc.h"
 
 #include <netinet/in.h>
 #include <pthread.h>

@@ -5,9 +5,9 @@
  */
 #include "net/thread_state.h"
 
-#include "net/tcp.h"
 #include "base/sys/log.h"
 #include "base/sys/span.h"
+#include "net/tcp.h"
 
 #include <errno.h>
 #include <sys/ioctl.h>

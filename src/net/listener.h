@@ -6,8 +6,8 @@
 #ifndef NET_LISTENER_H
 #define NET_LISTENER_H
 
-#include "net/net.h"
 #include "base/sys/fd_exhaustion.h"
+#include "net/net.h"
 
 #include <event2/event.h>
 #include <event2/event_struct.h>

@@ -7,12 +7,12 @@
 #include "net/net.h"
 
 #include "base/check.h"
+#include "base/sys/log.h"
 #include "base/xalloc.h"
 #include "net/clients.h"
-#include "net/sockets.h"
 #include "net/relay.h"
+#include "net/sockets.h"
 #include "net/thread.h"
-#include "base/sys/log.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -25,7 +25,7 @@ enum {
 	MESSAGE_MS_DEFAULT = 5000,
 	WRITE_MS_DEFAULT = 5000,
 	FOR_TLS_CLIENT = 3, /* descriptors: a socket and a pair of sockets */
-	PORT_ATTEMPTS = 16,    /* until a port is free for UDP and TCP */
+	PORT_ATTEMPTS = 16, /* until a port is free for UDP and TCP */
 };
 
 struct net {

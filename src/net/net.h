@@ -23,7 +23,7 @@ struct tls;
 enum net_transport { NET_UDP, NET_TCP };
 
 enum {
-	NET_UDP_SPACE = 4096,   /* bytes for making a UDP answer */
+	NET_UDP_SPACE = 4096,  /* bytes for making a UDP answer */
 	NET_UDP_IN = 65536,    /* bytes of a received datagram: an UPDATE may
 	                       * be as long as a datagram can be */
 	NET_TCP_MAX = 65535,   /* bytes of a message over TCP */

@@ -14,8 +14,8 @@
 #ifndef NET_RELAY_H
 #define NET_RELAY_H
 
-#include "net/net.h"
 #include "base/sys/tls.h"
+#include "net/net.h"
 
 struct relay;
 

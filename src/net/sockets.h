@@ -5,8 +5,8 @@
 #ifndef NET_SOCKETS_H
 #define NET_SOCKETS_H
 
-#include "net/net.h"
 #include "base/sys/fd_exhaustion.h"
+#include "net/net.h"
 
 #include <stdbool.h>
 

@@ -370,8 +370,9 @@ settle(struct conn *conn, bool has_progress, uint64_t now_ms)
 {
 	if (conn->detached != NULL || conn->n_tickets >= NET_CONN_TICKETS_MAX) {
 		conn_list_move(conn, LIST_DEFERRED, now_ms);
-		return conn->detached != NULL && conn->n_tickets == 1 ? WANT_DETACH :
-								    WANT_REPLY;
+		return conn->detached != NULL && conn->n_tickets == 1 ?
+		    WANT_DETACH :
+		    WANT_REPLY;
 	}
 	if (has_whole_message(conn->in)) {
 		conn_list_move(conn, LIST_READY, now_ms);

@@ -52,12 +52,12 @@ enum conn_list {
 
 /* When conn_turn wants to be called again. */
 enum conn_want {
-	WANT_READ,  /* when the socket is readable */
-	WANT_WRITE, /* when the socket is writable */
-	WANT_TURN,  /* soon, after the other connections */
-	WANT_REPLY, /* when a deferred answer was given (tickets_due) */
-	WANT_DETACH,  /* as WANT_REPLY; first the caller calls ticket_detach */
-	WANT_CLOSE, /* never: call tcp_close */
+	WANT_READ,   /* when the socket is readable */
+	WANT_WRITE,  /* when the socket is writable */
+	WANT_TURN,   /* soon, after the other connections */
+	WANT_REPLY,  /* when a deferred answer was given (tickets_due) */
+	WANT_DETACH, /* as WANT_REPLY; first the caller calls ticket_detach */
+	WANT_CLOSE,  /* never: call tcp_close */
 };
 
 struct conn {
@@ -84,9 +84,9 @@ struct conn {
 	struct net_client *relayed;
 	/* Written by ticket.c: */
 	unsigned n_tickets;
-	struct net_ticket *tickets; /* deferred answers */
-	struct net_ticket *detached;    /* the ticket that borrows us, or NULL */
-	bool is_due;                /* is in the list of tickets_due */
+	struct net_ticket *tickets;  /* deferred answers */
+	struct net_ticket *detached; /* the ticket that borrows us, or NULL */
+	bool is_due;                 /* is in the list of tickets_due */
 	struct conn *next_due;
 };
 

@@ -10,12 +10,12 @@
 #ifndef NET_THREAD_STATE_H
 #define NET_THREAD_STATE_H
 
+#include "base/sys/clock.h"
 #include "net/listener.h"
 #include "net/tcp.h"
 #include "net/thread.h"
 #include "net/ticket.h"
 #include "net/udp.h"
-#include "base/sys/clock.h"
 
 #include <event2/event.h>
 #include <event2/event_struct.h>

@@ -5,11 +5,11 @@
 #include "net/ticket.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
+#include "base/sys/thread.h"
 #include "base/xalloc.h"
 #include "net/tcp.h"
 #include "net/udp.h"
-#include "base/sys/clock.h"
-#include "base/sys/thread.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

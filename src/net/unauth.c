@@ -37,7 +37,8 @@ site_of(const struct unauth_conn *unauth)
 }
 
 struct unauth_conn *
-unauth_table_replaced(const struct unauth_table *unauth_table, enum unauth_class class_)
+unauth_table_replaced(const struct unauth_table *unauth_table,
+    enum unauth_class class_)
 {
 	const struct unauth_list *list = &unauth_table->list[class_];
 	uint16_t of_site[UNAUTH_BUCKETS] = { 0 };
@@ -65,8 +66,8 @@ unauth_table_replaced(const struct unauth_table *unauth_table, enum unauth_class
 }
 
 void
-unauth_table_enter(struct unauth_table *unauth_table, struct unauth_conn *unauth,
-    enum unauth_class class_)
+unauth_table_enter(struct unauth_table *unauth_table,
+    struct unauth_conn *unauth, enum unauth_class class_)
 {
 	require(unauth_table->n[class_] < UNAUTH_MAX);
 	unauth->class_ = class_;
@@ -75,8 +76,8 @@ unauth_table_enter(struct unauth_table *unauth_table, struct unauth_conn *unauth
 }
 
 bool
-unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
-    enum unauth_class class_, uint64_t now_ms)
+unauth_table_may_handshake(struct unauth_table *unauth_table,
+    const struct unauth_conn *unauth, enum unauth_class class_, uint64_t now_ms)
 {
 	const bool is_expected = class_ == UNAUTH_EXPECTED;
 	const unsigned factor = is_expected ? UNAUTH_EXPECTED_FACTOR : 1;
@@ -94,7 +95,8 @@ unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unaut
 }
 
 void
-unauth_table_leave(struct unauth_table *unauth_table, struct unauth_conn *unauth)
+unauth_table_leave(struct unauth_table *unauth_table,
+    struct unauth_conn *unauth)
 {
 	TAILQ_REMOVE(&unauth_table->list[unauth->class_], unauth, entry);
 	unauth_table->n[unauth->class_]--;

@@ -16,9 +16,10 @@
 
 enum {
 	UNAUTH_MAX = 100,      /* of a class; net/sockets.c counts them */
-	UNAUTH_BUCKETS = 1024,  /* networks that share one count together */
-	UNAUTH_SHAKES = 100,    /* handshakes a second; see unauth_table_may_handshake */
-	UNAUTH_SITE_SHAKES = 5, /* the same */
+	UNAUTH_BUCKETS = 1024, /* networks that share one count together */
+	UNAUTH_SHAKES =
+	    100, /* handshakes a second; see unauth_table_may_handshake */
+	UNAUTH_SITE_SHAKES = 5,     /* the same */
 	UNAUTH_EXPECTED_FACTOR = 5, /* expected guests get so many times both */
 };
 
@@ -27,7 +28,7 @@ enum unauth_class {
 	UNAUTH_SPEAKING, /* has sent something */
 	UNAUTH_EXPECTED, /* the same, from the address of a registrar, or from
 	                 * that of a known client (net/clients.h) */
-	UNAUTH_LEAVING,  /* is to read the last answers, or why it was refused */
+	UNAUTH_LEAVING, /* is to read the last answers, or why it was refused */
 	UNAUTH_CLASSES
 };
 
@@ -60,12 +61,13 @@ void unauth_table_init(struct unauth_table *unauth_table);
 
 /* The guest that the caller must close before it adds one. @return NULL:
  * none. */
-struct unauth_conn *unauth_table_replaced(const struct unauth_table *unauth_table,
+struct unauth_conn *unauth_table_replaced(const struct unauth_table
+					      *unauth_table,
     enum unauth_class class_);
 
 /* Add a guest, whose key and owner are set. */
-void unauth_table_enter(struct unauth_table *unauth_table, struct unauth_conn *unauth,
-    enum unauth_class class_);
+void unauth_table_enter(struct unauth_table *unauth_table,
+    struct unauth_conn *unauth, enum unauth_class class_);
 
 /*
  * Count the TLS handshake of a guest, before any work is spent on it. The first
@@ -77,10 +79,12 @@ void unauth_table_enter(struct unauth_table *unauth_table, struct unauth_conn *u
  * @param now_ms monotonic.
  * @return false: close the connection.
  */
-bool unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
-    enum unauth_class class_, uint64_t now_ms);
+bool unauth_table_may_handshake(struct unauth_table *unauth_table,
+    const struct unauth_conn *unauth, enum unauth_class class_,
+    uint64_t now_ms);
 
 /* Remove a guest that has identified itself, or is closed. */
-void unauth_table_leave(struct unauth_table *unauth_table, struct unauth_conn *unauth);
+void unauth_table_leave(struct unauth_table *unauth_table,
+    struct unauth_conn *unauth);
 
 #endif

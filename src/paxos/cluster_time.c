@@ -1,6 +1,6 @@
 /*
- * The cluster's time. The leader dates each slot, and these times do not fall, so
- * one wrong clock could move the cluster's time far ahead. Therefore a
+ * The cluster's time. The leader dates each slot, and these times do not fall,
+ * so one wrong clock could move the cluster's time far ahead. Therefore a
  * registrar with a wrong clock does not lead, and values with a wrong time are
  * refused. The time may fall only while the last slot is far ahead of the
  * clocks: that is the way back after all of them were wrong.

@@ -2,12 +2,12 @@
 #include "replica/aging_expiry.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/text.h"
 #include "dns/rdata.h"
-#include "replica/submission.h"
-#include "model/attribute.h"
 #include "model/aging.h"
-#include "base/sys/clock.h"
+#include "model/attribute.h"
+#include "replica/submission.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,9 +5,9 @@
  */
 #include "replica/backfill.h"
 
-#include "storage/journal/journal.h"
-#include "model/changeset.h"
 #include "crypto/crypto.h"
+#include "model/changeset.h"
+#include "storage/journal/journal.h"
 
 #include <string.h>
 

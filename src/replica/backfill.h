@@ -28,9 +28,9 @@ struct journal;
 struct backfill {
 	/* Set by the caller, who zeroes the rest: */
 	struct journal *journal;
-	uint64_t space_bytes;    /* free on the disk */
+	uint64_t space_bytes;   /* free on the disk */
 	uint64_t archive_bytes; /* the archive's bound */
-	uint64_t retention_ms;       /* the retention period */
+	uint64_t retention_ms;  /* the retention period */
 	uint64_t expired_ms;    /* changes before this time have expired */
 	uint64_t slot;          /* the next one that is wanted */
 	struct hash hash;       /* of its changeset */

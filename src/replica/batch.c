@@ -5,14 +5,14 @@
 #include "replica/batch.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "replica/engine.h"
-#include "rules/undo.h"
-#include "model/soa.h"
-#include "crypto/crypto.h"
-#include "storage/members.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "model/soa.h"
+#include "replica/engine.h"
+#include "rules/undo.h"
+#include "storage/members.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -27,7 +27,8 @@ enum {
 void
 batch_init(struct batch *batch)
 {
-	batch->transactions = xcalloc(ENGINE_BATCH_MAX, sizeof *batch->transactions);
+	batch->transactions = xcalloc(ENGINE_BATCH_MAX,
+	    sizeof *batch->transactions);
 }
 
 void
@@ -137,8 +138,8 @@ find_use(void *arg, const char *ocn, struct carrier_usage *out)
 	const struct image_usage usage = image_usage(image);
 	const struct image_carrier carrier = image_carrier(image, ocn);
 	const uint64_t now_ms = clock_mono_ms();
-	const struct daily_usage day = history_quota_usage(&batch->history_quota,
-	    ocn, now_ms);
+	const struct daily_usage day =
+	    history_quota_usage(&batch->history_quota, ocn, now_ms);
 
 	*out = (struct carrier_usage){
 		.image_bytes = carrier.bytes,
@@ -196,7 +197,8 @@ validate(struct batch *batch, struct submission *submission)
 		.slot = replica->at.slot + 1,
 		.reply_cache = { &replica->reply_cache, reply_cache_find },
 		.quotas = { batch, find_use },
-		.history = { batch, history_changeset, changeset_before, history_find_slots },
+		.history = { batch, history_changeset, changeset_before,
+		    history_find_slots },
 		.registrars = &replica->members,
 	};
 
@@ -253,7 +255,8 @@ answer_without_slot(struct batch *batch, struct submission *submission)
 
 /* Whether a majority of those who would vote after this part answers. */
 static bool
-may_change_cluster(const struct batch *batch, const struct transaction *transaction)
+may_change_cluster(const struct batch *batch,
+    const struct transaction *transaction)
 {
 	struct registrar_table table = batch->replica->members;
 	const struct paxos *px = &batch->consensus->px;
@@ -285,14 +288,16 @@ serial_with(const struct batch *batch, const struct outcome *outcome)
 	return batch->replica->next.serial;
 }
 
-/* Whether the batch has space for a part. A change of the cluster needs a slot of
- * its own. */
+/* Whether the batch has space for a part. A change of the cluster needs a slot
+ * of its own. */
 static bool
 has_space(const struct batch *batch, const struct transaction *transaction)
 {
-	return CHANGESET_HEADER_MAX + batch->bytes + transaction_len(transaction) <=
+	return CHANGESET_HEADER_MAX + batch->bytes +
+		transaction_len(transaction) <=
 	    CHANGESET_MAX &&
-	    (batch->n == 0 || !transaction_changes_below(transaction, registrar_top()));
+	    (batch->n == 0 ||
+		!transaction_changes_below(transaction, registrar_top()));
 }
 
 /* Add a judged request to the batch. @return as add_request. */
@@ -305,7 +310,8 @@ add_part(struct batch *batch, struct submission *submission)
 	bool changes_cluster = transaction_changes_below(&outcome->transaction,
 	    registrar_top());
 
-	if (changes_cluster && !may_change_cluster(batch, &outcome->transaction)) {
+	if (changes_cluster &&
+	    !may_change_cluster(batch, &outcome->transaction)) {
 		reason_set(&submission->outcome.reason,
 		    "no majority of the registrars that would vote then "
 		    "answers");
@@ -324,10 +330,12 @@ add_part(struct batch *batch, struct submission *submission)
 	history_quota_charge(&batch->history_quota, &outcome->transaction,
 	    clock_mono_ms());
 	batch->transactions[batch->n] = outcome->transaction;
-	batch->transactions[batch->n++].proposer = blob_of_text(batch->registrar);
+	batch->transactions[batch->n++]
+	    .proposer = blob_of_text(batch->registrar);
 	batch->bytes += len;
-	reply_cache_add(&replica->reply_cache, &outcome->transaction.cached_reply,
-	    &outcome->transaction.actor, replica->at.slot + 1);
+	reply_cache_add(&replica->reply_cache,
+	    &outcome->transaction.cached_reply, &outcome->transaction.actor,
+	    replica->at.slot + 1);
 	queue_append(&batch->submissions, submission);
 	return OK;
 }

@@ -46,12 +46,12 @@ struct batch {
 	 * it. */
 	bool may_rewind;
 	struct queue submissions; /* in the batch, and repeats of these */
-	struct transaction *transactions;       /* ENGINE_BATCH_MAX; owned */
-	unsigned n;               /* of parts */
-	size_t bytes;             /* of the parts, encoded */
-	size_t work;              /* sum of outcome.work */
-	unsigned n_reads;         /* of names by the judge, ever */
-	bool is_public;           /* raises the zone's serial */
+	struct transaction *transactions; /* ENGINE_BATCH_MAX; owned */
+	unsigned n;                       /* of parts */
+	size_t bytes;                     /* of the parts, encoded */
+	size_t work;                      /* sum of outcome.work */
+	unsigned n_reads;                 /* of names by the judge, ever */
+	bool is_public;                   /* raises the zone's serial */
 	bool is_closed;        /* changes the cluster: takes no other request */
 	bool is_submitted;     /* Paxos has the value */
 	struct hash hash;      /* of the value */

@@ -35,8 +35,9 @@ catch_up_due_ms(const struct catch_up *catch_up,
 		return since_ms + ((uint64_t)SILENCE_MS << catch_up->n_fetches);
 	}
 	if (catch_up->fetched_slot == applied_slot)
-		n_doubled = catch_up->n_empty_fetches < DOUBLED_MAX ? catch_up->n_empty_fetches :
-							     DOUBLED_MAX;
+		n_doubled = catch_up->n_empty_fetches < DOUBLED_MAX ?
+		    catch_up->n_empty_fetches :
+		    DOUBLED_MAX;
 	return since_ms + ((uint64_t)PAUSE_MS << n_doubled);
 }
 
@@ -55,7 +56,8 @@ catch_up_begin(struct catch_up *catch_up, const struct consensus *consensus,
 	 * nothing, ask all connected ones in turn: most have the slot, too. */
 	if (catch_up->n_empty_fetches == 0 || consensus->n_connected == 0)
 		return consensus->newest_at;
-	return consensus->connected[catch_up->n_empty_fetches % consensus->n_connected];
+	return consensus
+	    ->connected[catch_up->n_empty_fetches % consensus->n_connected];
 }
 
 void

@@ -15,10 +15,10 @@
 #include <stdint.h>
 
 struct catch_up {
-	unsigned n_fetches;    /* under way */
-	unsigned n_empty_fetches;       /* fetches in a row that brought no slot */
-	uint64_t fetched_slot; /* applied when the last fetch began */
-	uint64_t since_ms;     /* a fetch last began or ended; monotonic */
+	unsigned n_fetches;       /* under way */
+	unsigned n_empty_fetches; /* fetches in a row that brought no slot */
+	uint64_t fetched_slot;    /* applied when the last fetch began */
+	uint64_t since_ms;        /* a fetch last began or ended; monotonic */
 	struct {
 		uint32_t registrar;
 		uint64_t slot;

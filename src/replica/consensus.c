@@ -5,9 +5,9 @@
 #include "replica/consensus.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
-#include "base/sys/clock.h"
 
 #include <stdlib.h>
 #include <string.h>

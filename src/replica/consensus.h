@@ -19,8 +19,8 @@
 #include "base/counter.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "storage/journal/journal.h"
 #include "paxos/paxos.h"
+#include "storage/journal/journal.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -32,7 +32,7 @@ typedef void consensus_send_fn(void *arg, uint32_t to,
 struct consensus {
 	struct paxos px;
 	struct journal *journal;
-	uint8_t *space;           /* two values, for px; owned */
+	uint8_t *space;          /* two values, for px; owned */
 	consensus_send_fn *send; /* NULL: there are no other registrars */
 	void *arg;
 	uint64_t deadline_ms; /* when px wants a TIMEOUT; monotonic */
@@ -63,8 +63,9 @@ struct consensus {
 	enum status write_status;
 	struct reason write_reason;
 	uint8_t *held; /* a value in that output; owned */
-	/* Why this registrar never votes any more, and only follows the cluster;
-	 * empty: it votes. The caller sets this when px has found it. */
+	/* Why this registrar never votes any more, and only follows the
+	 * cluster; empty: it votes. The caller sets this when px has found
+	 * it. */
 	struct reason lost;
 	struct histogram write_us; /* of the journal; any thread may read it */
 };
@@ -127,8 +128,9 @@ void consensus_send_heartbeat(struct consensus *consensus);
 void consensus_note_clock(struct consensus *consensus,
     const struct paxos_event *event);
 
-/* The cluster's time in ms since 1970, by which slots are dated. The leader hears
- * all clocks and takes their median. A follower takes the leader's clock. */
+/* The cluster's time in ms since 1970, by which slots are dated. The leader
+ * hears all clocks and takes their median. A follower takes the leader's
+ * clock. */
 uint64_t consensus_clock_ms(const struct consensus *consensus);
 
 /* Whether our system clock agrees with the time that the other registrars use.

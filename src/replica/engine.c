@@ -17,12 +17,12 @@
 #include "replica/internal.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
+#include "crypto/crypto.h"
 #include "replica/maintenance.h"
 #include "replica/proposal.h"
 #include "replica/trim.h"
-#include "crypto/crypto.h"
 #include "storage/members.h"
-#include "base/sys/clock.h"
 
 #include <string.h>
 
@@ -417,7 +417,8 @@ check_disk(struct engine *engine)
 	}
 	engine->batch.disk_free = monitor_space(&engine->monitor);
 	if (!has_space && !engine->consensus.is_paused)
-		(void)engine_transfer_leadership(engine, 0); /* another one may have space */
+		(void)engine_transfer_leadership(engine,
+		    0); /* another one may have space */
 	engine->consensus.is_paused = !has_space;
 	if (!has_space)
 		state_dir_halve_ballast(&engine->dir,
@@ -627,23 +628,23 @@ static void
 save_membership_state(struct engine *engine)
 {
 	if (engine->replica.members.n > 1)
-		membership_state_save(&engine->membership_state, &engine->consensus,
-		    &engine->replica.members, &engine->dir);
+		membership_state_save(&engine->membership_state,
+		    &engine->consensus, &engine->replica.members, &engine->dir);
 }
 
 void
 engine_on_removed(struct engine *engine, uint32_t by)
 {
-	if (membership_state_on_removed(&engine->membership_state, &engine->replica.members,
-		engine->dir.identity.id, by))
+	if (membership_state_on_removed(&engine->membership_state,
+		&engine->replica.members, engine->dir.identity.id, by))
 		save_membership_state(engine);
 }
 
 bool
 engine_is_removed(const struct engine *engine)
 {
-	return membership_state_is_removed(&engine->membership_state, &engine->replica.members,
-	    engine->dir.identity.id);
+	return membership_state_is_removed(&engine->membership_state,
+	    &engine->replica.members, engine->dir.identity.id);
 }
 
 enum status
@@ -738,9 +739,10 @@ engine_tick(struct engine *engine)
 	if (consensus_can_write(&engine->consensus) &&
 	    monitor_has_space(&engine->monitor, config->ballast_bytes))
 		state_dir_make_ballast(&engine->dir, config->ballast_bytes);
-	membership_state_update(&engine->membership_state, replica, &engine->consensus,
-	    engine->dir.identity.id, config);
-	monitor_check(&engine->monitor, engine->membership_state.now != ENGINE_REMOVED);
+	membership_state_update(&engine->membership_state, replica,
+	    &engine->consensus, engine->dir.identity.id, config);
+	monitor_check(&engine->monitor,
+	    engine->membership_state.now != ENGINE_REMOVED);
 	if (engine->n_ticks++ % SAVE_TICKS == 0 ||
 	    replica->members_slot > engine->ticked_slot)
 		save_membership_state(engine);

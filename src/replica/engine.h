@@ -14,13 +14,13 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
+#include "crypto/seal.h"
+#include "model/key.h"
+#include "model/registrar.h"
+#include "paxos/paxos.h"
 #include "replica/report.h"
 #include "replica/submission.h"
 #include "storage/journal/journal.h"
-#include "paxos/paxos.h"
-#include "model/key.h"
-#include "model/registrar.h"
-#include "crypto/seal.h"
 #include "storage/rebuild.h"
 #include "storage/state_dir.h"
 #include "storage/store/store.h"
@@ -60,8 +60,8 @@ struct engine_config {
 	bool is_sha1_allowed;    /* use TSIG keys for hmac-sha1 */
 	struct key_use
 	    *key_use; /* notes the keys of applied slots; may be NULL */
-	/* Decide without other registrars: only for the first slot of a cluster,
-	 * and for `e164ctl recover`. */
+	/* Decide without other registrars: only for the first slot of a
+	 * cluster, and for `e164ctl recover`. */
 	bool votes_alone;
 	struct corruption
 	    *corruption; /* out: what engine_open has found; may be NULL */
@@ -73,8 +73,9 @@ struct engine_config {
 	 * until this returns. May be NULL. */
 	void (*applied)(void *arg, uint64_t slot, uint32_t serial,
 	    struct blob value);
-	/* Read the value of an applied slot, as history_view does (rules/rules.h).
-	 * NULL: from the journal, which may lack the last one. */
+	/* Read the value of an applied slot, as history_view does
+	 * (rules/rules.h). NULL: from the journal, which may lack the last
+	 * one. */
 	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
 	    struct blob *value);
 	/* The slot of the oldest version that anybody may still read. */
@@ -98,7 +99,8 @@ struct engine_config {
 	 * second. May be NULL. */
 	void (*on_cluster)(void *arg, const struct registrar_table *members);
 	/* The standing has changed; engine_open may call it. May be NULL. */
-	void (*on_membership_state)(void *arg, enum engine_membership_state membership_state);
+	void (*on_membership_state)(void *arg,
+	    enum engine_membership_state membership_state);
 	/* The state is damaged, and the process has to end: must not return. */
 	void (*fatal)(void *arg, const char *why);
 	/* Called now and then during long work: the thread is alive. May be
@@ -145,8 +147,8 @@ MUST_CHECK enum status engine_load_reply_cache(struct engine *engine,
 /* Whether engine_load_reply_cache has succeeded. Any thread. */
 bool engine_is_started(const struct engine *engine);
 
-/* Whether the time has gone back, so that engine_load_reply_cache must be called
- * again. */
+/* Whether the time has gone back, so that engine_load_reply_cache must be
+ * called again. */
 bool engine_lacks_reply_cache(const struct engine *engine);
 
 /* The guard of the wall clock. Any thread may call it. */
@@ -268,7 +270,8 @@ void engine_set_address(struct engine *engine,
 void engine_status(const struct engine *engine, struct engine_status *out);
 
 /* Add what the engine measures. Any thread may call it. */
-void engine_measurements(const struct engine *engine, struct engine_measurements *out);
+void engine_measurements(const struct engine *engine,
+    struct engine_measurements *out);
 
 /* Update a picture of the cluster. @param out zeroed before the first call. */
 void engine_cluster(const struct engine *engine, struct engine_cluster *out);

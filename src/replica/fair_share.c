@@ -3,8 +3,8 @@
  */
 #include "replica/fair_share.h"
 
-#include "replica/submission.h"
 #include "paxos/paxos.h"
+#include "replica/submission.h"
 
 #include <string.h>
 

@@ -22,8 +22,8 @@
 #ifndef REPLICA_FAIR_SHARE_H
 #define REPLICA_FAIR_SHARE_H
 
-#include "replica/submission.h"
 #include "model/request.h"
+#include "replica/submission.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -7,7 +7,7 @@ enum {
 	HOUR_MS = 3600 * 1000,
 	DAY_HOURS = 24,
 	TRANSACTION_BYTES = 64, /* time, sender and place of a part */
-	COPIES = 2,      /* an event is kept in its part, and in an index */
+	COPIES = 2, /* an event is kept in its part, and in an index */
 };
 
 static void
@@ -39,23 +39,26 @@ place_of(const struct history_quota *quota, const char *ocn)
 }
 
 void
-history_quota_charge(struct history_quota *quota, const struct transaction *transaction,
-    uint64_t now_ms)
+history_quota_charge(struct history_quota *quota,
+    const struct transaction *transaction, uint64_t now_ms)
 {
 	const char *ocn = transaction->actor.ocn;
 
-	if (transaction->actor.role != ROLE_CARRIER || transaction->events.len == 0)
+	if (transaction->actor.role != ROLE_CARRIER ||
+	    transaction->events.len == 0)
 		return;
 	struct daily_usage use = history_quota_usage(quota, ocn, now_ms);
 	size_t at = place_of(quota, ocn);
-	use.history_bytes += TRANSACTION_BYTES + COPIES * transaction->events.len;
+	use.history_bytes += TRANSACTION_BYTES +
+	    COPIES * transaction->events.len;
 	use.written_bytes += transaction_len(transaction);
 	memcpy(quota->carriers[at].ocn, ocn, OCN_LEN);
 	quota->carriers[at].use = use;
 }
 
 struct daily_usage
-history_quota_usage(struct history_quota *quota, const char *ocn, uint64_t now_ms)
+history_quota_usage(struct history_quota *quota, const char *ocn,
+    uint64_t now_ms)
 {
 	age(quota, now_ms);
 	size_t at = place_of(quota, ocn);

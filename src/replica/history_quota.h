@@ -1,8 +1,8 @@
 /*
  * Counts how much history each carrier has caused lately. Events are kept for
- * ever (storage/store/store.h), so a program that changes the same few numbers again
- * and again would fill the disks of all registrars. rules/quota_rule.h sets the
- * limit.
+ * ever (storage/store/store.h), so a program that changes the same few numbers
+ * again and again would fill the disks of all registrars. rules/quota_rule.h
+ * sets the limit.
  *
  * Each count loses a 24th every hour, so it stands for about one day. The
  * counts are the leader's own: a new leader begins at 0. The engine thread.
@@ -32,11 +32,11 @@ struct history_quota {
 };
 
 /* Count a part, if a carrier made it. @param now_ms monotonic. */
-void history_quota_charge(struct history_quota *quota, const struct transaction *transaction,
-    uint64_t now_ms);
+void history_quota_charge(struct history_quota *quota,
+    const struct transaction *transaction, uint64_t now_ms);
 
 /* The counts of a carrier. @param now_ms monotonic. */
-struct daily_usage history_quota_usage(struct history_quota *quota, const char *ocn,
-    uint64_t now_ms);
+struct daily_usage history_quota_usage(struct history_quota *quota,
+    const char *ocn, uint64_t now_ms);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * The parts of the engine. Only engine.c, maintenance.c, open.c, report.c and trim.c
- * see all of them. Each part gets what it needs, and calls none of these.
+ * The parts of the engine. Only engine.c, maintenance.c, open.c, report.c and
+ * trim.c see all of them. Each part gets what it needs, and calls none of
+ * these.
  *
  *	engine.c     takes requests, messages and time, and moves the work from
  *	  |          one part to the next
@@ -16,25 +17,25 @@
 #ifndef REPLICA_INTERNAL_H
 #define REPLICA_INTERNAL_H
 
+#include "replica/aging_expiry.h"
 #include "replica/batch.h"
 #include "replica/catch_up.h"
 #include "replica/consensus.h"
 #include "replica/engine.h"
+#include "replica/membership_state.h"
 #include "replica/monitor.h"
 #include "replica/reconfigure.h"
 #include "replica/requests.h"
-#include "replica/aging_expiry.h"
 #include "replica/signing_clock.h"
-#include "replica/membership_state.h"
 #include "storage/rebuild.h"
 #include "storage/replica.h"
 #include "storage/zone_cache.h"
 
 /* Whether the store's files can be trusted. */
 enum store_trust {
-	STORE_CHECKED, /* all of it was read in this run, and is sound */
-	STORE_COMPLETE,   /* the last process left it whole: check it in time */
-	STORE_UNKNOWN, /* check it before the first change */
+	STORE_CHECKED,  /* all of it was read in this run, and is sound */
+	STORE_COMPLETE, /* the last process left it whole: check it in time */
+	STORE_UNKNOWN,  /* check it before the first change */
 };
 
 struct engine {
@@ -54,7 +55,7 @@ struct engine {
 	struct zone_cache zone_cache;
 	struct rebuild rebuild;
 	struct paxos_message *received; /* while Paxos processes it */
-	struct corruption corruption;           /* unless config.damage is given */
+	struct corruption corruption;   /* unless config.damage is given */
 	_Atomic bool is_started;        /* the receipts are loaded */
 	_Atomic enum store_trust store_trust;
 	bool is_open;        /* engine_open has succeeded */

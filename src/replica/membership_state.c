@@ -1,19 +1,19 @@
 /*
- * Removal from the cluster, and expiry of the zone (RFC 1035 3.3.13). The engine
- * thread.
+ * Removal from the cluster, and expiry of the zone (RFC 1035 3.3.13). The
+ * engine thread.
  */
 #include "replica/membership_state.h"
 
+#include "base/sys/clock.h"
 #include "dns/rdata.h"
 #include "model/soa.h"
-#include "base/sys/clock.h"
 
 /* A week, even if the SOA says more. */
 static const uint64_t EXPIRE_MAX_MS = (uint64_t)7 * 86400 * 1000;
 
 enum status
-membership_state_load(struct membership_state *membership_state, const struct state_dir *dir,
-    struct reason *reason)
+membership_state_load(struct membership_state *membership_state,
+    const struct state_dir *dir, struct reason *reason)
 {
 	struct peer_memory *memory = &membership_state->memory;
 	uint64_t now_ms = clock_wall_ms();
@@ -26,8 +26,9 @@ membership_state_load(struct membership_state *membership_state, const struct st
 }
 
 void
-membership_state_save(struct membership_state *membership_state, const struct consensus *consensus,
-    const struct registrar_table *members, const struct state_dir *dir)
+membership_state_save(struct membership_state *membership_state,
+    const struct consensus *consensus, const struct registrar_table *members,
+    const struct state_dir *dir)
 {
 	struct peer_memory *memory = &membership_state->memory;
 
@@ -53,7 +54,8 @@ membership_state_is_removed(const struct membership_state *membership_state,
 }
 
 static bool
-has_said_removed(const struct membership_state *membership_state, uint32_t registrar)
+has_said_removed(const struct membership_state *membership_state,
+    uint32_t registrar)
 {
 	for (unsigned i = 0; i < membership_state->n_removed_by; i++) {
 		if (membership_state->removed_by[i] == registrar)
@@ -72,7 +74,8 @@ membership_state_on_removed(struct membership_state *membership_state,
 	if (membership_state->n_removed_by == PAXOS_PEERS_MAX)
 		membership_state->n_removed_by = 0; /* they will say it again */
 	if (!has_said_removed(membership_state, by))
-		membership_state->removed_by[membership_state->n_removed_by++] = by;
+		membership_state
+		    ->removed_by[membership_state->n_removed_by++] = by;
 	for (unsigned i = 0; i < members->n; i++) {
 		const struct registrar_record *other = &members->rows[i].record;
 		if (other->state != REGISTRAR_VOTER || other->id == registrar)
@@ -80,8 +83,9 @@ membership_state_on_removed(struct membership_state *membership_state,
 		n_others++;
 		n_say += has_said_removed(membership_state, other->id);
 	}
-	unsigned enough = membership_state->now == ENGINE_EXPIRED ? 1 :
-							    n_others / 2 + 1;
+	unsigned enough = membership_state->now == ENGINE_EXPIRED ?
+	    1 :
+	    n_others / 2 + 1;
 	membership_state->memory.is_removed |= n_say >= enough;
 	return membership_state->memory.is_removed;
 }
@@ -108,8 +112,8 @@ expire_ms(const struct replica *replica)
 /* Whether this registrar has all slots that the leader has. Under load one is
  * always on its way, so those of the last update are enough. */
 static bool
-has_caught_up(struct membership_state *membership_state, const struct consensus *consensus,
-    uint64_t applied_slot)
+has_caught_up(struct membership_state *membership_state,
+    const struct consensus *consensus, uint64_t applied_slot)
 {
 	bool is_led = consensus_leader(consensus) != 0;
 	uint64_t earlier = membership_state->missing_slot;
@@ -120,8 +124,9 @@ has_caught_up(struct membership_state *membership_state, const struct consensus 
 }
 
 static enum engine_membership_state
-find_membership_state(struct membership_state *membership_state, const struct replica *replica,
-    const struct consensus *consensus, uint32_t registrar)
+find_membership_state(struct membership_state *membership_state,
+    const struct replica *replica, const struct consensus *consensus,
+    uint32_t registrar)
 {
 	struct peer_memory *memory = &membership_state->memory;
 	uint64_t now_ms = clock_wall_ms();
@@ -132,7 +137,8 @@ find_membership_state(struct membership_state *membership_state, const struct re
 	if (memory->quorum_ms != 0)
 		memory->quorum_ms += wall_ms - membership_state->wall_ms;
 	membership_state->wall_ms = wall_ms;
-	if (membership_state_is_removed(membership_state, &replica->members, registrar))
+	if (membership_state_is_removed(membership_state, &replica->members,
+		registrar))
 		return ENGINE_REMOVED;
 	/* A registrar without others is a quorum, even if it cannot write. */
 	if (has_caught_up(membership_state, consensus, replica->at.slot) ||
@@ -153,13 +159,15 @@ find_membership_state(struct membership_state *membership_state, const struct re
 }
 
 void
-membership_state_update(struct membership_state *membership_state, const struct replica *replica,
-    const struct consensus *consensus, uint32_t registrar,
-    const struct engine_config *config)
+membership_state_update(struct membership_state *membership_state,
+    const struct replica *replica, const struct consensus *consensus,
+    uint32_t registrar, const struct engine_config *config)
 {
 	enum engine_membership_state before = membership_state->now;
 
-	membership_state->now = find_membership_state(membership_state, replica, consensus, registrar);
-	if (membership_state->now != before && config->on_membership_state != NULL)
+	membership_state->now = find_membership_state(membership_state, replica,
+	    consensus, registrar);
+	if (membership_state->now != before &&
+	    config->on_membership_state != NULL)
 		config->on_membership_state(config->arg, membership_state->now);
 }

@@ -25,15 +25,18 @@ struct membership_state {
 };
 
 /* Load what the last process saved. @return as peer_memory_load. */
-MUST_CHECK enum status membership_state_load(struct membership_state *membership_state,
+MUST_CHECK enum status membership_state_load(struct membership_state
+						 *membership_state,
     const struct state_dir *dir, struct reason *reason);
 
 /* Save it for the next start. */
-void membership_state_save(struct membership_state *membership_state, const struct consensus *consensus,
-    const struct registrar_table *members, const struct state_dir *dir);
+void membership_state_save(struct membership_state *membership_state,
+    const struct consensus *consensus, const struct registrar_table *members,
+    const struct state_dir *dir);
 
 /* Whether this registrar was removed. This is for good: no id is used twice. */
-bool membership_state_is_removed(const struct membership_state *membership_state,
+bool membership_state_is_removed(const struct membership_state
+				     *membership_state,
     const struct registrar_table *members, uint32_t registrar);
 
 /*
@@ -46,13 +49,13 @@ bool membership_state_on_removed(struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar, uint32_t by);
 
 /*
- * Work out the present standing, and report a change to config->on_membership_state.
- * The zone expires if this registrar has not had all of a leader's slots for
- * the SOA's EXPIRE; to hear a leader is not enough. Call this before the first
- * query, and then about once a second.
+ * Work out the present standing, and report a change to
+ * config->on_membership_state. The zone expires if this registrar has not had
+ * all of a leader's slots for the SOA's EXPIRE; to hear a leader is not enough.
+ * Call this before the first query, and then about once a second.
  */
-void membership_state_update(struct membership_state *membership_state, const struct replica *replica,
-    const struct consensus *consensus, uint32_t registrar,
-    const struct engine_config *config);
+void membership_state_update(struct membership_state *membership_state,
+    const struct replica *replica, const struct consensus *consensus,
+    uint32_t registrar, const struct engine_config *config);
 
 #endif

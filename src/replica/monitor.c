@@ -3,10 +3,10 @@
  */
 #include "replica/monitor.h"
 
-#include "rules/rules.h"
-#include "rules/quota_rule.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
+#include "rules/quota_rule.h"
+#include "rules/rules.h"
 
 #include <stdlib.h>
 

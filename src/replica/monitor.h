@@ -6,9 +6,9 @@
 #ifndef REPLICA_MONITOR_H
 #define REPLICA_MONITOR_H
 
+#include "replica/catch_up.h"
 #include "replica/clock_guard.h"
 #include "replica/consensus.h"
-#include "replica/catch_up.h"
 #include "storage/replica.h"
 #include "storage/state_dir.h"
 

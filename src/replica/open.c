@@ -6,11 +6,11 @@
 #include "replica/internal.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "storage/repair.h"
 #include "storage/snapshot_file.h"
-#include "base/sys/clock.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -165,7 +165,8 @@ open_all(struct engine *engine, struct arena *arena, struct reason *reason)
 	if (status == OK)
 		status = open_journal(engine, &durable, arena, reason);
 	if (status == OK)
-		status = membership_state_load(&engine->membership_state, &engine->dir, reason);
+		status = membership_state_load(&engine->membership_state,
+		    &engine->dir, reason);
 	if (status != OK || engine->consensus.write_status != OK)
 		return status;
 	status = start_consensus(engine, &durable, reason);
@@ -210,7 +211,7 @@ connect_parts(struct engine *engine)
 		.segment_len = config->segment_len,
 		.low_disk_bytes = config->low_disk_bytes,
 		.corruption = config->corruption != NULL ? config->corruption :
-						   &engine->corruption,
+							   &engine->corruption,
 		.progress = config->progress,
 		.fatal = config->fatal,
 		.arg = config->arg,
@@ -309,8 +310,8 @@ engine_open(struct engine **out, const struct engine_config *config,
 		engine_close(engine);
 		return status;
 	}
-	membership_state_update(&engine->membership_state, &engine->replica, &engine->consensus,
-	    engine->dir.identity.id, config);
+	membership_state_update(&engine->membership_state, &engine->replica,
+	    &engine->consensus, engine->dir.identity.id, config);
 	*out = engine;
 	return OK;
 }
@@ -325,8 +326,9 @@ engine_close(struct engine *engine)
 		batch_drop(&engine->batch);
 	if (engine->is_open) {
 		if (replica->members.n > 1)
-			membership_state_save(&engine->membership_state, &engine->consensus,
-			    &replica->members, &engine->dir);
+			membership_state_save(&engine->membership_state,
+			    &engine->consensus, &replica->members,
+			    &engine->dir);
 		if (monitor_has_space(&engine->monitor,
 			image_memory(replica->image).len))
 			zone_cache_write(&engine->zone_cache);
@@ -357,11 +359,12 @@ on_journal_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
 
 	(void)hash; /* the journal has checked it */
 	engine->config.busy(engine->config.arg);
-	enum status status = changeset_decode(arena, &header, &transactions, &n_transactions,
-	    value);
+	enum status status = changeset_decode(arena, &header, &transactions,
+	    &n_transactions, value);
 	for (size_t i = 0; i < n_transactions && status == OK; i++)
-		reply_cache_add(&replica->reply_cache, &transactions[i].cached_reply,
-		    &transactions[i].actor, slot);
+		reply_cache_add(&replica->reply_cache,
+		    &transactions[i].cached_reply, &transactions[i].actor,
+		    slot);
 	arena_reset(arena);
 	return status;
 }
@@ -382,7 +385,8 @@ load_fetched_reply_cache(struct engine *engine, struct reason *reason)
 	if (status != OK || label.n_cached_replies == 0 ||
 	    !reply_cache_is_kept(label.at.time_ms, replica->at.time_ms))
 		return status;
-	status = snapshot_file_read_reply_cache(path, &replica->reply_cache, reason);
+	status = snapshot_file_read_reply_cache(path, &replica->reply_cache,
+	    reason);
 	/* Slot time stands still in an idle cluster, but signatures expire. */
 	return status == ERR_CORRUPT &&
 		!reply_cache_is_kept(label.at.time_ms, clock_wall_ms()) ?
@@ -437,8 +441,8 @@ engine_load_reply_cache(struct engine *engine, struct reason *reason)
 		status = journal_walk(engine->consensus.journal,
 		    first_cached_reply_slot(engine, now_ms), at->slot,
 		    on_journal_slot, engine, &why);
-	/* As in load_fetched_reply_cache. After a failure of the store no request
-	 * is judged any more. */
+	/* As in load_fetched_reply_cache. After a failure of the store no
+	 * request is judged any more. */
 	engine->is_started = status == OK ||
 	    (status == ERR_CORRUPT &&
 		!reply_cache_is_kept(at->time_ms, clock_wall_ms())) ||

@@ -5,9 +5,9 @@
 #include "replica/reconfigure.h"
 
 #include "base/xalloc.h"
-#include "replica/submission.h"
-#include "model/registrar.h"
 #include "crypto/crypto.h"
+#include "model/registrar.h"
+#include "replica/submission.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -121,7 +121,8 @@ engine_status(const struct engine *engine, struct engine_status *out)
 }
 
 void
-engine_measurements(const struct engine *engine, struct engine_measurements *out)
+engine_measurements(const struct engine *engine,
+    struct engine_measurements *out)
 {
 	struct journal_span span;
 
@@ -175,8 +176,8 @@ engine_cluster(const struct engine *engine, struct engine_cluster *out)
 }
 
 void
-engine_reply_cache(const struct engine *engine, unsigned *at, struct arena *arena,
-    struct blob *out)
+engine_reply_cache(const struct engine *engine, unsigned *at,
+    struct arena *arena, struct blob *out)
 {
 	reply_cache_write(&engine->replica.reply_cache, at, arena, out);
 }

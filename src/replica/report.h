@@ -1,20 +1,21 @@
 /*
  * What a registrar reports about itself: its status, its cluster and its
- * measurements. replica/service/service.h has the functions that fill these structs.
+ * measurements. replica/service/service.h has the functions that fill these
+ * structs.
  */
 #ifndef REPLICA_REPORT_H
 #define REPLICA_REPORT_H
 
-#include "base/hash.h"
 #include "base/counter.h"
+#include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "zone/image.h"
 #include "cluster/wire/frame.h"
 #include "cluster/wire/greeting.h"
+#include "crypto/tls.h"
 #include "model/registrar.h"
 #include "model/signing.h"
-#include "crypto/tls.h"
+#include "zone/image.h"
 
 #include <stdint.h>
 
@@ -49,7 +50,7 @@ struct engine_status {
 	struct hash hash; /* of the changeset of slot_applied */
 	struct digest digest;
 	struct image_usage usage;
-	uint64_t aging;             /* released numbers and blocks */
+	uint64_t aging;               /* released numbers and blocks */
 	struct image_carrier largest; /* takes most; ocn "": nobody */
 	uint64_t started_ms;          /* wall clock */
 	char tls_pin[TLS_PIN_TEXT];   /* for clients of listen.tls; "": none */

@@ -4,10 +4,10 @@
 #include "replica/requests.h"
 
 #include "base/check.h"
-#include "replica/submission.h"
-#include "replica/engine.h"
-#include "model/key.h"
 #include "base/sys/clock.h"
+#include "model/key.h"
+#include "replica/engine.h"
+#include "replica/submission.h"
 
 enum { RETRY_MS = 20 }; /* after a registrar said that it does not lead */
 
@@ -113,7 +113,8 @@ void
 requests_answer(struct requests *requests, struct submission *submission,
     uint64_t slot, const struct consensus *consensus)
 {
-	if (!transaction_changes_below(&submission->outcome.transaction, key_top()) ||
+	if (!transaction_changes_below(&submission->outcome.transaction,
+		key_top()) ||
 	    consensus_is_applied_by_all(consensus, slot)) {
 		submission_answer(submission, OK, slot);
 		return;
@@ -190,8 +191,9 @@ queue_due_ms(const struct requests *requests, const struct queue *queue,
 {
 	if (queue->first == NULL)
 		return UINT64_MAX;
-	/* An applied slot shows that the cluster works, and extends the time. Not
-	 * for a forwarded request: it may be lost on its way to the leader. */
+	/* An applied slot shows that the cluster works, and extends the time.
+	 * Not for a forwarded request: it may be lost on its way to the
+	 * leader. */
 	uint64_t since_ms = queue->first->since_ms;
 	if (queue != &requests->forwarded && since_ms < requests->progress_ms)
 		since_ms = requests->progress_ms;

@@ -15,10 +15,10 @@
 #define REPLICA_REQUESTS_H
 
 #include "base/status.h"
+#include "model/request.h"
 #include "replica/consensus.h"
 #include "replica/fair_share.h"
 #include "replica/submission.h"
-#include "model/request.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -72,8 +72,8 @@ void requests_on_leader(struct requests *requests, uint32_t leader);
  * lead. They ask the next leader. */
 void requests_refuse_forwarded(struct requests *requests);
 
-/* Forward all waiting requests to the leader. @param cluster_ms the cluster's time,
- * as the leader has it. */
+/* Forward all waiting requests to the leader. @param cluster_ms the cluster's
+ * time, as the leader has it. */
 void requests_forward(struct requests *requests, uint64_t cluster_ms,
     requests_forward_fn *forward, void *arg);
 

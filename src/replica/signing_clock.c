@@ -5,10 +5,10 @@
  */
 #include "replica/signing_clock.h"
 
-#include "replica/submission.h"
-#include "model/rollover_schedule.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
+#include "model/rollover_schedule.h"
+#include "replica/submission.h"
 
 enum {
 	STEP_NAMES = 10000, /* that a step signs anew; at least one bucket */

@@ -7,14 +7,15 @@
 
 #include "base/arena.h"
 #include "base/status.h"
-#include "rules/rules.h"
 #include "model/request.h"
+#include "rules/rules.h"
 
 #include <stdint.h>
 
 /*
- * A request on its way through the engine. It belongs to the handler until it is
- * submitted, then to the engine until `done` is called, then to the handler again.
+ * A request on its way through the engine. It belongs to the handler until it
+ * is submitted, then to the engine until `done` is called, then to the handler
+ * again.
  */
 struct submission {
 	struct arena arena; /* the handler's: holds the request and its blobs */

@@ -6,11 +6,11 @@
  */
 #include "replica/trim.h"
 
-#include "replica/internal.h"
-#include "storage/snapshot_send.h"
-#include "storage/snapshot_file.h"
 #include "base/sys/clock.h"
 #include "base/sys/memory.h"
+#include "replica/internal.h"
+#include "storage/snapshot_file.h"
+#include "storage/snapshot_send.h"
 
 #include <sys/stat.h>
 #include <time.h>
@@ -20,7 +20,7 @@ enum {
 	/* bytes of journal for each byte of the last snapshot */
 	ZONE_CACHE_AFTER = 16,
 	ZONE_CACHE_AFTER_FULL = 4, /* when the archive is above its bound */
-	ABANDONED_S = 3600,  /* since a fetch last wrote to its file */
+	ABANDONED_S = 3600,        /* since a fetch last wrote to its file */
 	SET_ASIDE_MS = 7 * 86400 * 1000, /* see remove_set_aside */
 };
 
@@ -34,7 +34,8 @@ find_copy(struct trim *trim, struct reason *reason)
 
 	state_dir_file(path, &trim->engine->dir, "snapshot");
 	if (stat(path, &info) == 0) {
-		enum status status = snapshot_file_read_header(&label, path, reason);
+		enum status status = snapshot_file_read_header(&label, path,
+		    reason);
 		if (status == OK)
 			trim->copy_len = (uint64_t)info.st_size;
 		else if (status == ERR_CORRUPT) /* then make another one */
@@ -43,7 +44,8 @@ find_copy(struct trim *trim, struct reason *reason)
 			return status;
 	}
 	trim->copied_slot = label.at.slot;
-	trim->reply_cache_ms = label.n_cached_replies > 0 ? label.at.time_ms : 0;
+	trim->reply_cache_ms = label.n_cached_replies > 0 ? label.at.time_ms :
+							    0;
 	trim->is_known = true;
 	return OK;
 }
@@ -76,7 +78,8 @@ static bool
 is_zone_cache_due(const struct trim *trim, const struct journal_span *span)
 {
 	if (span->archived_len > trim->archive_bytes)
-		return span->uncopied_len > ZONE_CACHE_AFTER_FULL * trim->copy_len;
+		return span->uncopied_len >
+		    ZONE_CACHE_AFTER_FULL * trim->copy_len;
 	return span->uncopied_len >
 	    trim->journal_bytes + ZONE_CACHE_AFTER * trim->copy_len;
 }
@@ -160,7 +163,8 @@ is_older(const struct trim *trim, uint64_t slot, uint64_t age_ms)
 bool
 trim_is_expired(const struct trim *trim, uint64_t slot)
 {
-	return trim->retention_ms > 0 && is_older(trim, slot, trim->retention_ms);
+	return trim->retention_ms > 0 &&
+	    is_older(trim, slot, trim->retention_ms);
 }
 
 void

@@ -6,17 +6,18 @@
  * the engine thread.
  *
  * Changes also expire, because they hold personal data of former users. A
- * segment ends when its first slot is a quarter of `retention` old. It is removed
- * when its last slot is `retention` old. Before that, what its slots have deleted is
- * purged from the other files: the snapshot, the store and the image.
+ * segment ends when its first slot is a quarter of `retention` old. It is
+ * removed when its last slot is `retention` old. Before that, what its slots
+ * have deleted is purged from the other files: the snapshot, the store and the
+ * image.
  */
 #ifndef REPLICA_TRIM_H
 #define REPLICA_TRIM_H
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "storage/snapshot_send.h"
 #include "nameserver/xfr/xfr.h"
+#include "storage/snapshot_send.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -26,15 +27,15 @@ struct engine;
 struct trim {
 	struct engine *engine;
 	const struct xfr_source *history; /* changesets of applied slots */
-	uint64_t journal_bytes;      /* of segments that are not archived */
-	uint64_t archive_bytes;      /* the archive's bound */
-	uint64_t retention_ms;            /* age at which changes expire; 0: never */
+	uint64_t journal_bytes; /* of segments that are not archived */
+	uint64_t archive_bytes; /* the archive's bound */
+	uint64_t retention_ms;  /* age at which changes expire; 0: never */
 	bool (*should_stop)(void *arg); /* asked during long steps */
 	void *arg;
 	/* about the present snapshot: */
 	bool is_known;
-	uint64_t copied_slot; /* 0: there is none */
-	uint64_t copy_len;    /* bytes on the disk */
+	uint64_t copied_slot;    /* 0: there is none */
+	uint64_t copy_len;       /* bytes on the disk */
 	uint64_t reply_cache_ms; /* of its slot; 0: it has no receipts */
 	/* what this process has done: */
 	uint64_t purged_slot; /* only the journal has data deleted up to here */

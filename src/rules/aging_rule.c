@@ -20,7 +20,8 @@ aging_records(struct write_set_name **out, struct validation *validation,
 	if (date.len != DATE_LEN) /* stored before dates were checked */
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_AGING, name->owner,
-		    "its aging-until= is no day; the authority can delete that");
+		    "its aging-until= is no day; the authority can delete "
+		    "that");
 	aging_owner(&owner, name->owner, date);
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
@@ -31,19 +32,20 @@ static enum status
 put_attribute(struct validation *validation, struct write_set_name *name,
     enum attribute_id id, struct blob value)
 {
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
-	    TYPE_TXT);
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, TYPE_TXT);
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	size_t len = attribute_write(rdata, id, value);
 	const struct record record = { .type = TYPE_TXT,
 		.ttl = set == NULL ? MARK_TTL : set->ttl,
 		.rdata = { arena_copy(validation->arena, rdata, len), len } };
 
-	enum status status = write_set_put(&validation->write_set, name, &record);
+	enum status status = write_set_put(&validation->write_set, name,
+	    &record);
 	if (status != ERR_FULL)
 		return status;
-	return validation_refuse_name(validation, name->change, ERROR_CODE_LIMIT,
-	    name->owner, "no space for its ocn=");
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_LIMIT, name->owner, "no space for its ocn=");
 }
 
 enum status
@@ -57,7 +59,8 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value))
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_AGING, name->owner,
-		    "it has a holder and aging-until=; the authority can delete "
+		    "it has a holder and aging-until=; the authority can "
+		    "delete "
 		    "that");
 	enum status status = aging_records(&kept, validation, name, date);
 	if (status != OK)
@@ -87,7 +90,8 @@ mark_old(struct write_set_name *name)
 	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
 	     set = next) {
 		next = set->next; /* set goes with its last record */
-		for (struct write_set_record **at = &set->records; *at != NULL;) {
+		for (struct write_set_record **at = &set->records;
+		     *at != NULL;) {
 			(*at)->is_added = false;
 			if (set->type == TYPE_TXT &&
 			    attribute_is((*at)->rdata, ATTRIBUTE_AGING_UNTIL,
@@ -170,19 +174,22 @@ aging_refuse(struct validation *validation, size_t at, struct blob owner)
 	return validation_refuse_name(validation, at, ERROR_CODE_AGING, owner,
 	    "%s was released, and rests until %.*s; its last holder can "
 	    "restore it",
-	    holder.is_own ? "it" : validation_name(validation, holder.by->owner),
+	    holder.is_own ? "it" :
+			    validation_name(validation, holder.by->owner),
 	    (int)date.len, (const char *)date.data);
 }
 
 enum status
-aging_permit(struct validation *validation, struct write_set_name *name, bool is_ocn)
+aging_permit(struct validation *validation, struct write_set_name *name,
+    bool is_ocn)
 {
 	struct holder holder;
 
 	/* only ocn= gives a name in a aging block a holder */
 	if (!is_ocn && !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &holder.ocn))
 		return OK;
-	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
+	enum status status = holder_find(&holder, &validation->write_set, name,
+	    NOW);
 	if (status != OK || !holder.ages)
 		return status;
 	bool may_take = is_ocn &&

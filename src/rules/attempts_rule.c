@@ -2,9 +2,9 @@
 #include "rules/attempts_rule.h"
 
 #include "base/check.h"
+#include "model/failed_attempts.h"
 #include "rules/events.h"
 #include "rules/holder.h"
-#include "model/failed_attempts.h"
 
 #include <string.h>
 
@@ -18,7 +18,8 @@ records_now(struct blob *out, struct validation *validation,
 	struct node node;
 
 	write_set_decode(&validation->write_set, name);
-	enum status status = write_set_encode(&node, &validation->write_set, name);
+	enum status status = write_set_encode(&node, &validation->write_set,
+	    name);
 	*out = node.rrsets;
 	return status;
 }
@@ -38,8 +39,8 @@ static unsigned
 limit_of(struct validation *validation)
 {
 	const struct owner owner = ocn_owner(validation_ocn(validation));
-	const struct write_set_name *carrier = write_set_peek(&validation->write_set,
-	    owner_blob(&owner));
+	const struct write_set_name *carrier =
+	    write_set_peek(&validation->write_set, owner_blob(&owner));
 
 	/* lock_rule_actor has read that name if the actor is a carrier */
 	return carrier == NULL ? GUESSES_ALLOWANCE :
@@ -84,7 +85,8 @@ put_attempts(struct validation *validation, struct write_set_name *name,
 {
 	uint8_t rdata[ATTEMPTS_RDATA_LEN];
 	struct write_set *write_set = &validation->write_set;
-	struct write_set_rrset *set = write_set_find(write_set, name, TYPE_ATTEMPTS_RECORD);
+	struct write_set_rrset *set = write_set_find(write_set, name,
+	    TYPE_ATTEMPTS_RECORD);
 
 	for (struct write_set_record **at = set == NULL ? NULL : &set->records;
 	     at != NULL && *at != NULL;) {
@@ -177,8 +179,8 @@ wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
 }
 
 enum status
-attempts_rule_wait(struct validation *validation, const struct pin_verdict *verdict,
-    struct write_set_name *attempts)
+attempts_rule_wait(struct validation *validation,
+    const struct pin_verdict *verdict, struct write_set_name *attempts)
 {
 	struct attempts_record record;
 	struct blob records;
@@ -192,7 +194,8 @@ attempts_rule_wait(struct validation *validation, const struct pin_verdict *verd
 	bool must_wait = validation->env->now_ms < until_ms;
 	/* The answer must not tell whether there is a code: a pause would. */
 	if (verdict->finding == PIN_IS_CODE)
-		return must_wait ? attempts_rule_refuse(validation, verdict) : OK;
+		return must_wait ? attempts_rule_refuse(validation, verdict) :
+				   OK;
 	if (!must_wait)
 		return wait_for_all(validation, verdict);
 	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
@@ -218,8 +221,8 @@ attempts_rule_had_to_wait(bool *out, struct validation *validation,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	attempts_find(&attempts, name->before.rrsets, validation->request->actor.ocn,
-	    now_ms);
+	attempts_find(&attempts, name->before.rrsets,
+	    validation->request->actor.ocn, now_ms);
 	*out = now_ms < attempts_until_ms(&attempts);
 	if (*out)
 		return OK;
@@ -234,7 +237,8 @@ attempts_rule_had_to_wait(bool *out, struct validation *validation,
 /* --- counting */
 
 enum status
-attempts_rule_right(struct validation *validation, struct write_set_name *attempts)
+attempts_rule_right(struct validation *validation,
+    struct write_set_name *attempts)
 {
 	struct attempts_record none = { .wrong = 0 };
 
@@ -266,8 +270,8 @@ count_guess(struct validation *validation)
 }
 
 enum status
-attempts_rule_wrong(struct validation *validation, const struct pin_verdict *verdict,
-    struct write_set_name *attempts)
+attempts_rule_wrong(struct validation *validation,
+    const struct pin_verdict *verdict, struct write_set_name *attempts)
 {
 	struct attempts_record record;
 	struct blob records;
@@ -288,7 +292,8 @@ attempts_rule_wrong(struct validation *validation, const struct pin_verdict *ver
 	    (record.wrong == 1 || record.wrong >= ATTEMPTS_ALLOWANCE))
 		status = events_wrong_pin(validation, verdict->number,
 		    record.wrong);
-	return status == OK ? attempts_rule_refuse(validation, verdict) : status;
+	return status == OK ? attempts_rule_refuse(validation, verdict) :
+			      status;
 }
 
 enum status
@@ -314,7 +319,8 @@ attempts_rule_outside(struct validation *validation,
 	if (status == OK)
 		status = events_wrong_pin(validation, verdict->number,
 		    record.wrong);
-	return status == OK ? attempts_rule_refuse(validation, verdict) : status;
+	return status == OK ? attempts_rule_refuse(validation, verdict) :
+			      status;
 }
 
 enum status
@@ -332,8 +338,8 @@ attempts_rule_port(struct validation *validation, struct blob number)
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	attempts_find(&attempts, name->before.rrsets, validation->request->actor.ocn,
-	    now_ms);
+	attempts_find(&attempts, name->before.rrsets,
+	    validation->request->actor.ocn, now_ms);
 	status = guesses_name(&name, validation);
 	if (status == OK)
 		status = records_now(&records, validation, name);

@@ -1,7 +1,7 @@
 /*
  * Wrong PINs and port codes: they are counted, and after too many the OCN has
- * to wait (model/failed_attempts.h). Its own wrong ones count, never those of others:
- * otherwise one carrier could keep all others from porting a number.
+ * to wait (model/failed_attempts.h). Its own wrong ones count, never those of
+ * others: otherwise one carrier could keep all others from porting a number.
  *
  * A wrong PIN counts twice: at its number, and for the OCN at all numbers, so
  * that nobody can try a popular PIN everywhere. Wrong port codes count at their
@@ -35,8 +35,8 @@ MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts);
 
 /* Clients without a key gave wrong PINs, one for each verdict of the request.
- * The holder hears of it once an hour. Nobody has to wait here: the channels count
- * for each client (channels/subscriber_queue.h).
+ * The holder hears of it once an hour. Nobody has to wait here: the channels
+ * count for each client (channels/subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h. */
 MUST_CHECK enum status attempts_rule_outside(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts);

@@ -18,8 +18,8 @@ check_carrier(struct validation *validation, const struct write_set_name *name,
 	    owner_blob(&owner));
 	if (status != OK || write_set_has_explicit(carrier))
 		return status;
-	return validation_object(validation, name->change, ERROR_CODE_UNKNOWN_OCN,
-	    name->owner,
+	return validation_object(validation, name->change,
+	    ERROR_CODE_UNKNOWN_OCN, name->owner,
 	    "no carrier has the OCN %.*s; 'e164ctl key add --ocn' and an "
 	    "import make one",
 	    (int)ocn.len, (const char *)ocn.data);
@@ -86,8 +86,8 @@ authority_check(struct validation *validation)
 		return OK;
 	/* Names that are touched during the loop are put in front of the list,
 	 * so it does not come to them. */
-	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
 		if (!name->is_named || !write_set_has_explicit(name))
 			continue;
 		enum status status = check_name(validation, name);

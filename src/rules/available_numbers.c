@@ -19,8 +19,8 @@
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
-#include "rules/holder.h"
 #include "model/scope.h"
+#include "rules/holder.h"
 
 #include <string.h>
 
@@ -237,8 +237,8 @@ search_below(struct search *search, struct tn prefix)
 }
 
 /* The most common length of numbers below the prefix, in digits; 0 if there are
- * none. Looks at the first AVAILABLE_SAMPLE_NAMES names only. If two lengths are
- * equally common, returns the longer. */
+ * none. Looks at the first AVAILABLE_SAMPLE_NAMES names only. If two lengths
+ * are equally common, returns the longer. */
 static unsigned
 usual_digits(const struct view *view, struct tn prefix)
 {
@@ -456,7 +456,8 @@ available_numbers_find(struct available_numbers *out, struct arena *arena,
 		return status;
 	out->numbers = arena_alloc(arena,
 	    query->count * sizeof out->numbers[0]);
-	struct tn *pools = arena_alloc(arena, AVAILABLE_POOLS_MAX * sizeof pools[0]);
+	struct tn *pools = arena_alloc(arena,
+	    AVAILABLE_POOLS_MAX * sizeof pools[0]);
 	status = pools_of(pools, &n_pools, &search, query->prefix);
 	n_pools = pools_sort(pools, n_pools);
 	out->pools = pools;

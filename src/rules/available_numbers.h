@@ -28,7 +28,8 @@
 enum {
 	AVAILABLE_NUMBERS_MAX = 10000, /* numbers that one search returns */
 	AVAILABLE_POOLS_MAX = 1000,    /* open pools that one search looks at */
-	AVAILABLE_SAMPLE_NAMES = 1000, /* names that it reads to see how long numbers
+	AVAILABLE_SAMPLE_NAMES =
+	    1000, /* names that it reads to see how long numbers
 				   * are */
 };
 
@@ -36,7 +37,7 @@ struct available_numbers_query {
 	struct tn prefix; /* with which the numbers begin */
 	unsigned digits;  /* of the numbers, 1 to 15; 0: as usual in each
 			   * pool */
-	size_t count;     /* at most so many numbers, 1 to AVAILABLE_NUMBERS_MAX */
+	size_t count; /* at most so many numbers, 1 to AVAILABLE_NUMBERS_MAX */
 };
 
 struct available_numbers {

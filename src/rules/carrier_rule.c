@@ -6,10 +6,10 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "rules/holder.h"
-#include "rules/pool_rule.h"
-#include "rules/lock_rule.h"
 #include "rules/aging_rule.h"
+#include "rules/holder.h"
+#include "rules/lock_rule.h"
+#include "rules/pool_rule.h"
 #include "rules/subscriber_rule.h"
 
 #include <string.h>
@@ -23,10 +23,10 @@ refuse_foreign(struct validation *validation, size_t at, struct blob owner,
 	if (holder->ages && holder->ocn.len == 0)
 		return aging_refuse(validation, at, owner);
 	if (holder->ocn.len == 0)
-		return validation_refuse_name(validation, at, ERROR_CODE_NOT_ALLOCATED,
-		    owner, "nobody holds it");
-	return validation_refuse_name(validation, at, ERROR_CODE_NOT_HOLDER, owner,
-	    "%.*s holds it%s", (int)holder->ocn.len,
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_NOT_ALLOCATED, owner, "nobody holds it");
+	return validation_refuse_name(validation, at, ERROR_CODE_NOT_HOLDER,
+	    owner, "%.*s holds it%s", (int)holder->ocn.len,
 	    (const char *)holder->ocn.data,
 	    holder->is_own ? "" :
 		write_set_class(holder->by)->kind == NAME_BLOCK ?
@@ -50,8 +50,9 @@ carrier_may_test(struct validation *validation, size_t at)
 	struct holder holder;
 
 	if (name_classify(owner).kind == NAME_OTHER)
-		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME,
-		    owner, "below w there are only numbers and blocks");
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_RESERVED_NAME, owner,
+		    "below w there are only numbers and blocks");
 	if (validation->request->actor.role != ROLE_CARRIER)
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, owner,
@@ -76,8 +77,8 @@ permit_block(struct validation *validation, size_t at)
 	struct blob owner = validation->request->changes[at].owner;
 	struct holder holder;
 
-	enum status status = holder_find_at(&holder, &validation->write_set, owner,
-	    BEFORE);
+	enum status status = holder_find_at(&holder, &validation->write_set,
+	    owner, BEFORE);
 	if (status != OK || holder.ocn.len == 0 ||
 	    validation_has_code(validation, owner) ||
 	    validation_acts_for(validation, holder.ocn))
@@ -107,7 +108,8 @@ permit_name(struct validation *validation, size_t at)
 		/* a key that a successor made would outlive the succession */
 		if (class.kind == NAME_KEY ?
 			blob_is(validation_ocn(validation), class.ocn) :
-			validation_acts_for(validation, blob_of_text(class.ocn)))
+			validation_acts_for(validation,
+			    blob_of_text(class.ocn)))
 			return OK;
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, owner,
@@ -123,8 +125,8 @@ permit_name(struct validation *validation, size_t at)
 	case NAME_FORCE:
 		break;
 	}
-	return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED, owner,
-	    "a carrier writes at numbers, blocks and its own OCN");
+	return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED,
+	    owner, "a carrier writes at numbers, blocks and its own OCN");
 }
 
 enum status
@@ -153,9 +155,9 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_OVERLAP, name->owner, "the authority keeps %s",
 		    validation_name(validation, other));
-	return validation_refuse_name(validation, name->change, ERROR_CODE_OVERLAP,
-	    name->owner, "%.*s holds %s", (int)ocn.len, (const char *)ocn.data,
-	    validation_name(validation, other));
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_OVERLAP, name->owner, "%.*s holds %s", (int)ocn.len,
+	    (const char *)ocn.data, validation_name(validation, other));
 }
 
 /* Refuse if the name begins with a number of another carrier than `own`, or
@@ -171,13 +173,15 @@ check_above(struct validation *validation, struct write_set_name *name,
 		struct write_set_name *number;
 		struct blob ocn;
 		struct digits_range lengths;
-		enum status status = lengths_find(&lengths, &validation->write_set,
+		enum status status = lengths_find(&lengths,
+		    &validation->write_set,
 		    tn_prefix(name->class.tn,
 			(unsigned)digits.len / DIGIT_LABEL_LEN));
 		if (status == OK && lengths.max != 0)
 			continue;
 		if (status == OK)
-			status = write_set_get(&number, &validation->write_set, digits);
+			status = write_set_get(&number, &validation->write_set,
+			    digits);
 		if (status != OK)
 			return status;
 		if (attribute_now(number, ATTRIBUTE_OCN, &ocn) &&
@@ -193,14 +197,15 @@ check_above(struct validation *validation, struct write_set_name *name,
 	return OK;
 }
 
-/* Read a name below as the write set has it, without adding it to the write set: there
- * may be very many. */
+/* Read a name below as the write set has it, without adding it to the write
+ * set: there may be very many. */
 static enum status
 peek_below(struct write_set_name *out, struct validation *validation,
     struct blob owner)
 {
 	const struct view *view = validation->env->view;
-	const struct write_set_name *name = write_set_peek(&validation->write_set, owner);
+	const struct write_set_name
+	    *name = write_set_peek(&validation->write_set, owner);
 
 	if (name != NULL) {
 		*out = *name;
@@ -221,10 +226,11 @@ check_unheld(struct validation *validation, struct write_set_name *top,
 {
 	struct holder holder;
 
-	enum status status = holder_find_at(&holder, &validation->write_set, owner,
-	    NOW);
+	enum status status = holder_find_at(&holder, &validation->write_set,
+	    owner, NOW);
 	if (status != OK ||
-	    (holder.ocn.len > 0 && holder.prefix_len > write_set_digits(top).len))
+	    (holder.ocn.len > 0 &&
+		holder.prefix_len > write_set_digits(top).len))
 		return status;
 	return refuse_overlap(validation, top, owner,
 	    (struct blob){ .data = NULL });
@@ -295,7 +301,8 @@ check_below(struct validation *validation, struct write_set_name *name)
 }
 
 enum status
-carrier_check_overlap(struct validation *validation, struct write_set_name *name)
+carrier_check_overlap(struct validation *validation,
+    struct write_set_name *name)
 {
 	enum status status = check_above(validation, name,
 	    validation_ocn(validation));
@@ -333,7 +340,8 @@ check_own(struct validation *validation, struct write_set_name *name)
 	/* Others may hold longer or shorter numbers inside the block. A rest
 	 * takes a place, too, and can be restored. */
 	if (name->before.rrsets.len == 0)
-		status = check_above(validation, name, validation_ocn(validation));
+		status = check_above(validation, name,
+		    validation_ocn(validation));
 	if (status != OK || holder_is_said_now(name))
 		return status;
 	/* the request may have released the block that gave the holder */
@@ -355,8 +363,9 @@ check_renamed(struct validation *validation, struct write_set_name *name,
 	    name, NOW);
 	if (status != OK || !holder_is(&around, old))
 		return status;
-	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE,
-	    name->owner, "it belongs to %s: write the new OCN there",
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_IN_USE, name->owner,
+	    "it belongs to %s: write the new OCN there",
 	    validation_name(validation, around.by->owner));
 }
 
@@ -371,12 +380,13 @@ check_port(struct validation *validation, struct write_set_name *name,
 	enum status status = holder_find_around(&before, &validation->write_set,
 	    name, BEFORE);
 	if (status == OK)
-		status = holder_find_around(&now, &validation->write_set, name, NOW);
+		status = holder_find_around(&now, &validation->write_set, name,
+		    NOW);
 	if (status != OK)
 		return status;
 	/* the port of the block around it is checked for itself */
-	bool goes_along = name->aged.len == 0 &&
-	    holder_same(&before, loser) && !holder_same(&now, loser) &&
+	bool goes_along = name->aged.len == 0 && holder_same(&before, loser) &&
+	    !holder_same(&now, loser) &&
 	    validation_acts_for(validation, now.ocn);
 	if (!goes_along && validation_verdict(validation, name->owner) == NULL)
 		return refuse_foreign(validation, name->change, name->owner,
@@ -398,7 +408,8 @@ check_held(struct validation *validation, struct write_set_name *name)
 	enum status status = holder_find(&holder, &validation->write_set, name,
 	    BEFORE);
 	if (status == OK && write_set_has_explicit(name))
-		status = pool_rule_length(validation, name->change, name->owner);
+		status = pool_rule_length(validation, name->change,
+		    name->owner);
 	if (status != OK)
 		return status;
 	bool is_new = attribute_now(name, ATTRIBUTE_OCN, &ocn) &&
@@ -429,8 +440,8 @@ check_whois(struct validation *validation, struct write_set_name *name)
 	struct blob subject = whois_subject(name->owner);
 	struct holder holder;
 
-	enum status status = holder_find_at(&holder, &validation->write_set, subject,
-	    NOW);
+	enum status status = holder_find_at(&holder, &validation->write_set,
+	    subject, NOW);
 	if (status != OK)
 		return status;
 	if (validation_acts_for(validation, holder.ocn))
@@ -439,8 +450,8 @@ check_whois(struct validation *validation, struct write_set_name *name)
 		    OK;
 	if (!write_set_has_explicit(name)) {
 		/* a carrier that releases a number may delete them, too */
-		status = holder_find_at(&holder, &validation->write_set, subject,
-		    BEFORE);
+		status = holder_find_at(&holder, &validation->write_set,
+		    subject, BEFORE);
 		if (status != OK || validation_acts_for(validation, holder.ocn))
 			return status;
 	}
@@ -465,7 +476,8 @@ check_extensions(struct validation *validation, struct write_set_name *name)
 	    validation_verdict(validation, name->owner) != NULL ||
 	    (validation->forces && validation->may == KEY_MAY_ALL))
 		return OK;
-	enum status status = pool_rule_has_inside(&has_inside, validation, name);
+	enum status status = pool_rule_has_inside(&has_inside, validation,
+	    name);
 	while (status == OK && has_inside &&
 	    view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
 		enum name_kind kind = name_classify(owner_blob(&at)).kind;
@@ -537,8 +549,8 @@ carrier_check(struct validation *validation)
 		return OK;
 	/* Names that are touched during the loop are put in front of the list,
 	 * so it does not come to them. They are not named by a change. */
-	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
 		enum status status = name->is_named ?
 		    check_name(validation, name) :
 		    OK;

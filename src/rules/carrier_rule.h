@@ -32,7 +32,8 @@
  * @param at index of the prerequisite.
  * @return see validation.h.
  */
-MUST_CHECK enum status carrier_may_test(struct validation *validation, size_t at);
+MUST_CHECK enum status carrier_may_test(struct validation *validation,
+    size_t at);
 
 /*
  * Before the changes are applied, check each name by itself: carriers write at

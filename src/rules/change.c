@@ -6,15 +6,15 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/soa.h"
+#include "model/ttl.h"
+#include "rules/aging_rule.h"
 #include "rules/change_rule.h"
 #include "rules/key_rule.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
-#include "model/attribute.h"
 #include "rules/release.h"
-#include "rules/aging_rule.h"
-#include "model/soa.h"
-#include "model/ttl.h"
 #include "rules/undo.h"
 
 /* RFC 2181 10.1: only signatures may stand beside a CNAME, and no update can
@@ -45,19 +45,20 @@ put(struct validation *validation, struct write_set_name *name, size_t at,
 		rr.ttl = 0; /* RFC 2181 8 */
 	const char *limit = ttl_lower(validation->arena, &rr);
 	if (limit != NULL && !validation_overrules(validation))
-		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE,
-		    rr.owner, "%s", limit);
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_INVALID_VALUE, rr.owner, "%s", limit);
 	if (limit != NULL)
 		validation_warn(validation, at, rr.owner, "lowered: %s", limit);
 	const struct record record = {
 		.type = rr.type, .ttl = rr.ttl, .rdata = rr.rdata
 	};
-	enum status status = write_set_put(&validation->write_set, name, &record);
+	enum status status = write_set_put(&validation->write_set, name,
+	    &record);
 	if (status != ERR_FULL)
 		return status;
-	return validation_refuse_name(validation, at, ERROR_CODE_LIMIT, rr.owner,
-	    "more than %d records of a type, or %d types", RRSET_RECORDS_MAX,
-	    NODE_TYPES_MAX);
+	return validation_refuse_name(validation, at, ERROR_CODE_LIMIT,
+	    rr.owner, "more than %d records of a type, or %d types",
+	    RRSET_RECORDS_MAX, NODE_TYPES_MAX);
 }
 
 /*
@@ -96,7 +97,8 @@ static void
 replace_attribute(struct validation *validation, struct write_set_name *name,
     const struct attribute *attribute)
 {
-	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_TXT);
+	struct write_set_rrset *set = write_set_find(&validation->write_set,
+	    name, TYPE_TXT);
 
 	if (set == NULL)
 		return;
@@ -121,8 +123,8 @@ is_number_or_block(struct write_set_name *name)
 /* Apply an attribute that has side effects on a number or block.
  * @param is_done out: true if the caller must not store the record. */
 static enum status
-take_holder(bool *is_done, struct validation *validation, struct write_set_name *name,
-    const struct attribute *attribute)
+take_holder(bool *is_done, struct validation *validation,
+    struct write_set_name *name, const struct attribute *attribute)
 {
 	*is_done = true;
 	if (attribute_is_release(attribute))
@@ -237,7 +239,8 @@ is_kept(const struct validation *validation, struct write_set_name *name,
 /* RFC 2136 3.4.2.3, class ANY with a type: delete an RRset, but not SOA or NS
  * at the apex. */
 static void
-delete_type(struct validation *validation, struct write_set_name *name, uint16_t type)
+delete_type(struct validation *validation, struct write_set_name *name,
+    uint16_t type)
 {
 	bool is_apex = name->owner.len == 0;
 
@@ -247,7 +250,8 @@ delete_type(struct validation *validation, struct write_set_name *name, uint16_t
 		write_set_remove_type(&validation->write_set, name, type);
 		return;
 	}
-	struct write_set_rrset *set = write_set_find(&validation->write_set, name, type);
+	struct write_set_rrset *set = write_set_find(&validation->write_set,
+	    name, type);
 	if (set == NULL)
 		return;
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
@@ -283,8 +287,8 @@ delete_record(struct validation *validation, struct write_set_name *name,
 	    is_kept(validation, name, rr->type, rr->rdata))
 		return;
 	if (is_apex && rr->type == TYPE_NS) {
-		struct write_set_rrset *set = write_set_find(&validation->write_set, name,
-		    TYPE_NS);
+		struct write_set_rrset *set =
+		    write_set_find(&validation->write_set, name, TYPE_NS);
 		if (set != NULL && set->count == 1)
 			return;
 	}
@@ -340,7 +344,8 @@ apply_one(struct validation *validation, size_t at)
 		return name_classify(rr->owner).kind == NAME_KEY ?
 		    key_rule_change(validation, at) :
 		    pin_rule_change(validation, at);
-	enum status status = write_set_get(&name, &validation->write_set, rr->owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    rr->owner);
 	if (status != OK)
 		return status;
 	name->change = at;
@@ -367,7 +372,8 @@ is_about_holder(bool *out, struct validation *validation, size_t at)
 		!attribute_is_release(&attribute) &&
 		!attribute_is_reinstate(&attribute)))
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set, rr->owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    rr->owner);
 	/* a CNAME may have to go first */
 	*out = status == OK && is_number_or_block(name) &&
 	    !write_set_has_type(name, TYPE_CNAME);
@@ -400,7 +406,8 @@ change_apply(struct validation *validation)
 
 	/* changes of the holder come first: the other changes depend on them */
 	for (size_t i = 0; i < n; i++) {
-		enum status status = is_about_holder(&is_done[i], validation, i);
+		enum status status = is_about_holder(&is_done[i], validation,
+		    i);
 		if (status == OK && is_done[i])
 			status = apply_one(validation, i);
 		if (status != OK)

@@ -1,6 +1,6 @@
 /*
- * The update section (RFC 2136 3.4.2). Its changes are applied to the write set one
- * after another, as at any DNS server, with these additions at names of the
+ * The update section (RFC 2136 3.4.2). Its changes are applied to the write set
+ * one after another, as at any DNS server, with these additions at names of the
  * registry:
  *
  * - A TXT record there is one string `attribute=value` (model/attribute.def).

@@ -3,9 +3,9 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "model/attribute.h"
 #include "model/naptr.h"
 #include "rules/pool_rule.h"
-#include "model/attribute.h"
 
 enum { TYPES_IN_ROW = 6 };
 
@@ -37,7 +37,8 @@ is_elsewhere(uint16_t type)
 }
 
 static enum status
-check_naptr(struct validation *validation, struct write_set_name *name, size_t at)
+check_naptr(struct validation *validation, struct write_set_name *name,
+    size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	const struct name_class *class = write_set_class(name);
@@ -48,9 +49,11 @@ check_naptr(struct validation *validation, struct write_set_name *name, size_t a
 	require(class->kind == NAME_BLOCK || class->kind == NAME_NUMBER);
 	if (class->kind == NAME_NUMBER &&
 	    naptr_check_number(rr->rdata, class->tn, &reason) != OK)
-		return validation_object(validation, at, ERROR_CODE_INVALID_VALUE,
-		    rr->owner, "NAPTR: %s", reason.text);
-	enum status status = pool_rule_has_inside(&has_inside, validation, name);
+		return validation_object(validation, at,
+		    ERROR_CODE_INVALID_VALUE, rr->owner, "NAPTR: %s",
+		    reason.text);
+	enum status status = pool_rule_has_inside(&has_inside, validation,
+	    name);
 	if (status != OK || !has_inside)
 		return status;
 	bool is_good = naptr_check_block(rr->rdata, class->tn, &steps,
@@ -58,8 +61,8 @@ check_naptr(struct validation *validation, struct write_set_name *name, size_t a
 	status = validation_charge(validation, at, steps / WORK_PATTERN_STEPS);
 	if (status != OK || is_good)
 		return status;
-	return validation_object(validation, at, ERROR_CODE_INVALID_VALUE, rr->owner,
-	    "NAPTR%s: %s",
+	return validation_object(validation, at, ERROR_CODE_INVALID_VALUE,
+	    rr->owner, "NAPTR%s: %s",
 	    class->kind == NAME_NUMBER ? ", for its extensions" : "",
 	    reason.text);
 }
@@ -107,13 +110,14 @@ change_rule_text(struct validation *validation, struct write_set_name *name,
 
 	require(rr->type == TYPE_TXT);
 	if (!attribute_read(&attribute, rr->rdata))
-		return validation_object(validation, at, ERROR_CODE_UNKNOWN_ATTRIBUTE,
-		    rr->owner, "TXT is one string attribute=value");
+		return validation_object(validation, at,
+		    ERROR_CODE_UNKNOWN_ATTRIBUTE, rr->owner,
+		    "TXT is one string attribute=value");
 	enum status status = attribute_check(&attribute,
 	    write_set_class(name)->kind, &error_code, &reason);
 	if (status != OK)
-		return validation_object(validation, at, error_code, rr->owner, "%s",
-		    reason.text);
+		return validation_object(validation, at, error_code, rr->owner,
+		    "%s", reason.text);
 	if ((attribute.id == ATTRIBUTE_QUOTA ||
 		attribute.id == ATTRIBUTE_GUESSES) &&
 	    !validation_overrules(validation))

@@ -25,8 +25,8 @@ static enum status
 refuse_held(struct validation *validation, const struct write_set_name *cut,
     struct blob held)
 {
-	return validation_refuse_name(validation, cut->change, ERROR_CODE_DELEGATED,
-	    cut->owner, "cannot be delegated, %s is held",
+	return validation_refuse_name(validation, cut->change,
+	    ERROR_CODE_DELEGATED, cut->owner, "cannot be delegated, %s is held",
 	    validation_name(validation, held));
 }
 
@@ -56,10 +56,11 @@ check_below(struct validation *validation, const struct write_set_name *cut)
 		struct node node;
 		status = validation_charge(validation, cut->change, 1);
 		if (status != OK ||
-		    write_set_peek(&validation->write_set, owner_blob(&at)) != NULL)
+		    write_set_peek(&validation->write_set, owner_blob(&at)) !=
+			NULL)
 			continue;
-		status = view->get(view->arg, owner_blob(&at), validation->arena,
-		    &node);
+		status = view->get(view->arg, owner_blob(&at),
+		    validation->arena, &node);
 		if (status == OK && holder_is_said_in(node.rrsets))
 			return refuse_held(validation, cut, owner_blob(&at));
 	}
@@ -71,8 +72,8 @@ static bool
 is_reverted(const struct validation *validation, struct blob digits)
 {
 	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
-		const struct write_set_name *name = write_set_peek(&validation->write_set,
-		    digits);
+		const struct write_set_name
+		    *name = write_set_peek(&validation->write_set, digits);
 		if (name != NULL && had_cut(name) && !has_cut(name))
 			return true;
 	}
@@ -80,10 +81,12 @@ is_reverted(const struct validation *validation, struct blob digits)
 }
 
 static enum status
-refuse_delegated(struct validation *validation, const struct write_set_name *name)
+refuse_delegated(struct validation *validation,
+    const struct write_set_name *name)
 {
-	return validation_refuse_name(validation, name->change, ERROR_CODE_DELEGATED,
-	    name->owner, "is delegated to another registry");
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_DELEGATED, name->owner,
+	    "is delegated to another registry");
 }
 
 /* Refuse a new holder, or a new rest, below a delegation. */
@@ -122,8 +125,8 @@ check_name(struct validation *validation, struct write_set_name *name)
 enum status
 delegation_check(struct validation *validation)
 {
-	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
 		if (!name->is_named)
 			continue;
 		enum status status = check_name(validation, name);
@@ -147,14 +150,16 @@ static enum status
 refuse_below(struct validation *validation, const struct write_set_name *name,
     struct blob below)
 {
-	return validation_refuse_name(validation, name->change, ERROR_CODE_DELEGATED,
-	    name->owner, "cannot have a DNAME, %s is below it",
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_DELEGATED, name->owner,
+	    "cannot have a DNAME, %s is below it",
 	    validation_name(validation, below));
 }
 
 /* Refuse a DNAME with a name below it, after the request. */
 static enum status
-check_below_dname(struct validation *validation, const struct write_set_name *name)
+check_below_dname(struct validation *validation,
+    const struct write_set_name *name)
 {
 	const struct view *view = validation->env->view;
 	struct owner at = { .len = 0 };
@@ -172,7 +177,8 @@ check_below_dname(struct validation *validation, const struct write_set_name *na
 		    1);
 		if (status != OK)
 			return status;
-		if (write_set_peek(&validation->write_set, owner_blob(&at)) == NULL)
+		if (write_set_peek(&validation->write_set, owner_blob(&at)) ==
+		    NULL)
 			return refuse_below(validation, name, owner_blob(&at));
 	}
 	return OK;
@@ -197,7 +203,8 @@ check_owner(struct validation *validation, const struct write_set_name *name)
 
 /* Refuse a new name below a DNAME. */
 static enum status
-check_dname_above(struct validation *validation, const struct write_set_name *name)
+check_dname_above(struct validation *validation,
+    const struct write_set_name *name)
 {
 	const struct view *view = validation->env->view;
 	struct write_set_name *above;
@@ -210,8 +217,8 @@ check_dname_above(struct validation *validation, const struct write_set_name *na
 	for (struct blob owner = owner_parent(name->owner);
 	     owner.len > (is_cut ? 0 : digits_len);
 	     owner = owner_parent(owner)) {
-		enum status status = write_set_get(&above, &validation->write_set,
-		    owner);
+		enum status status = write_set_get(&above,
+		    &validation->write_set, owner);
 		if (status != OK)
 			return status;
 		if (write_set_has_type(above, TYPE_DNAME))
@@ -226,8 +233,8 @@ check_dname_above(struct validation *validation, const struct write_set_name *na
 enum status
 dname_rule_check(struct validation *validation)
 {
-	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
 		enum status status = OK;
 		if (!(name->is_named || name->is_reverted) ||
 		    !write_set_has_explicit(name) ||

@@ -6,15 +6,15 @@
 #include "rules/events.h"
 
 #include "base/check.h"
-#include "base/text.h"
 #include "base/list_sort.h"
+#include "base/text.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
-#include "rules/holder.h"
+#include "model/aging.h"
 #include "model/key.h"
 #include "model/low_pool.h"
 #include "model/pin.h"
-#include "model/aging.h"
+#include "rules/holder.h"
 
 #include <string.h>
 
@@ -191,8 +191,9 @@ has_rdata(struct blob rdatas, struct blob wanted)
 
 /* Note the locks that one node has and the other lacks. */
 static void
-add_locks(struct deriving *deriving, struct write_set_name *name, struct blob ocn,
-    enum event_kind kind, const struct node *one, const struct node *other)
+add_locks(struct deriving *deriving, struct write_set_name *name,
+    struct blob ocn, enum event_kind kind, const struct node *one,
+    const struct node *other)
 {
 	struct blob rest = rdatas_of(one, TYPE_TXT);
 	struct blob rdata;
@@ -212,8 +213,8 @@ add_locks(struct deriving *deriving, struct write_set_name *name, struct blob oc
  * change may escape the history, and an undo finds changes by their events.
  */
 static void
-add_changes(struct deriving *deriving, struct write_set_name *name, struct blob ocn,
-    bool must_tell)
+add_changes(struct deriving *deriving, struct write_set_name *name,
+    struct blob ocn, bool must_tell)
 {
 	const struct happened *last = deriving->happened;
 	struct arena *arena = deriving->write_set->arena;
@@ -264,7 +265,8 @@ find_rested(struct blob *out, struct write_set *write_set,
 	    date.len != DATE_LEN)
 		return OK;
 	aging_owner(&owner, name->owner, date);
-	enum status status = write_set_get(&kept, write_set, owner_blob(&owner));
+	enum status status = write_set_get(&kept, write_set,
+	    owner_blob(&owner));
 	if (status == OK)
 		*out = kept->before.rrsets;
 	return status;
@@ -316,7 +318,8 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 	    now.ocn);
 	set_ocn(event->from, before.ocn);
 	if (kind == EVENT_RELEASED)
-		(void)attribute_now(name, ATTRIBUTE_AGING_UNTIL, &event->detail);
+		(void)attribute_now(name, ATTRIBUTE_AGING_UNTIL,
+		    &event->detail);
 	return OK;
 }
 
@@ -505,9 +508,11 @@ merge(struct arena *arena, struct history_event *into,
  * a block may have had a user before, who must hear of another contact, and
  * of a PIN that is gone. */
 static bool
-says_enough(const struct history_event *first, const struct history_event *changed)
+says_enough(const struct history_event *first,
+    const struct history_event *changed)
 {
-	return first->kind != EVENT_ALLOCATED || history_event_was_available(first) ||
+	return first->kind != EVENT_ALLOCATED ||
+	    history_event_was_available(first) ||
 	    (!has_word(changed->detail, blob_of_text("contact")) &&
 		!has_word(changed->detail, blob_of_text("pin")));
 }
@@ -608,13 +613,14 @@ enum status
 events_wrong_pin(struct validation *validation, struct blob number,
     uint32_t attempts)
 {
-	struct deriving deriving = { &validation->write_set, validation->wrong_pins };
+	struct deriving deriving = { &validation->write_set,
+		validation->wrong_pins };
 	const struct name_class class = name_classify(number);
 	uint8_t *digits = arena_alloc(validation->arena, DIGITS_MAX);
 	struct holder holder;
 
-	enum status status = holder_find_at(&holder, &validation->write_set, number,
-	    BEFORE);
+	enum status status = holder_find_at(&holder, &validation->write_set,
+	    number, BEFORE);
 	if (status != OK)
 		return status;
 	add(&deriving, EVENT_PIN_WRONG, &class, holder.ocn)
@@ -631,7 +637,8 @@ proof_of(struct validation *validation, const struct history_event *event)
 
 	owner[len] = 1;
 	owner[len + 1] = '*';
-	const struct write_set_name *name = write_set_peek(&validation->write_set,
+	const struct write_set_name *name = write_set_peek(&validation
+								->write_set,
 	    (struct blob){ owner, len + (event->is_block ? 2 : 0) });
 	ensure(name != NULL);
 	if (name->is_reverted)
@@ -664,8 +671,8 @@ events_collect(struct validation *validation)
 		if (!blob_equal(name->before.rrsets, name->now.rrsets))
 			changed[n++] = name;
 	}
-	enum status status = events_derive(&validation->events, write_set, changed,
-	    n);
+	enum status status = events_derive(&validation->events, write_set,
+	    changed, n);
 	for (size_t i = 0; i < validation->events.n; i++) {
 		struct history_event *event = &validation->events.all[i];
 		if (event->kind == EVENT_PORTED)

@@ -23,7 +23,8 @@
  * @return OK; the error of the view.
  */
 MUST_CHECK enum status events_derive(struct history_events *out,
-    struct write_set *write_set, struct write_set_name *const *changed, size_t n_changed);
+    struct write_set *write_set, struct write_set_name *const *changed,
+    size_t n_changed);
 
 /*
  * Tell the holder of wrong PINs. This event stays although the request is

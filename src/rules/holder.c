@@ -12,7 +12,7 @@ attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value)
 {
 	return attribute_in(name->aged.len > 0 ? name->aged :
-						   name->before.rrsets,
+						 name->before.rrsets,
 	    id, value);
 }
 
@@ -92,8 +92,8 @@ ask_prefix(struct holder *out, struct write_set *write_set, struct blob digits,
 }
 
 enum status
-holder_find(struct holder *out, struct write_set *write_set, struct write_set_name *name,
-    enum moment moment)
+holder_find(struct holder *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment)
 {
 	enum name_kind kind = write_set_class(name)->kind;
 	struct blob digits = name->owner;
@@ -129,21 +129,24 @@ holder_find_around(struct holder *out, struct write_set *write_set,
 		/* a digit takes two bytes of an owner */
 		struct blob digits = { name->owner.data, 2 * (size_t)n };
 		if ((blocks >> n & 1) != 0)
-			status = ask_prefix(out, write_set, digits, true, moment);
+			status = ask_prefix(out, write_set, digits, true,
+			    moment);
 		if (status == OK && out->by == NULL && (numbers >> n & 1) != 0)
-			status = ask_prefix(out, write_set, digits, false, moment);
+			status = ask_prefix(out, write_set, digits, false,
+			    moment);
 	}
 	return status;
 }
 
 enum status
-holder_find_at(struct holder *out, struct write_set *write_set, struct blob owner,
-    enum moment moment)
+holder_find_at(struct holder *out, struct write_set *write_set,
+    struct blob owner, enum moment moment)
 {
 	struct write_set_name *name;
 
 	enum status status = write_set_get(&name, write_set, owner);
-	return status == OK ? holder_find(out, write_set, name, moment) : status;
+	return status == OK ? holder_find(out, write_set, name, moment) :
+			      status;
 }
 
 bool
@@ -181,8 +184,8 @@ static const struct blob pin_top = { (const uint8_t *)"\11_registry\4_pin",
 struct private_names_walk {
 	struct validation *validation;
 	const struct write_set_name *around; /* the block or number */
-	size_t top_len;                  /* owner bytes before the digits */
-	size_t prefix_len;               /* owner bytes of the block's prefix */
+	size_t top_len;                      /* owner bytes before the digits */
+	size_t prefix_len; /* owner bytes of the block's prefix */
 	private_names_visitor *visit;
 };
 
@@ -239,15 +242,15 @@ visit_below(struct validation *validation, struct write_set_name *block,
 }
 
 enum status
-private_names_each_whois(struct validation *validation, struct write_set_name *block,
-    private_names_visitor *visit)
+private_names_each_whois(struct validation *validation,
+    struct write_set_name *block, private_names_visitor *visit)
 {
 	return visit_below(validation, block, whois_top, visit);
 }
 
 enum status
-private_names_each_pin(struct validation *validation, struct write_set_name *block,
-    private_names_visitor *visit)
+private_names_each_pin(struct validation *validation,
+    struct write_set_name *block, private_names_visitor *visit)
 {
 	return visit_below(validation, block, pin_top, visit);
 }

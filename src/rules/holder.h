@@ -1,13 +1,13 @@
 /*
- * Attributes of a name in the write set, and the holder of a number or block. The
- * engine thread calls this.
+ * Attributes of a name in the write set, and the holder of a number or block.
+ * The engine thread calls this.
  */
 #ifndef RULES_HOLDER_H
 #define RULES_HOLDER_H
 
-#include "rules/write_set.h"
-#include "rules/validation.h"
 #include "model/attribute.h"
+#include "rules/validation.h"
+#include "rules/write_set.h"
 
 /* Before the request, or as the write set is now. */
 enum moment { BEFORE, NOW };
@@ -15,12 +15,12 @@ enum moment { BEFORE, NOW };
 /* The carrier that holds a number or block, and the record that says so. */
 struct holder {
 	struct blob ocn; /* empty if nobody holds it */
-	bool ages;      /* it has no holder because it, or a block above it,
+	bool ages;       /* it has no holder because it, or a block above it,
 			    * rests (rules/aging_rule.h) */
 	bool is_own;     /* the name itself says so, not only a block above
 			    * it */
 	struct write_set_name *by; /* the name that says so, or NULL */
-	size_t prefix_len;     /* owner bytes of the digits that say so */
+	size_t prefix_len;         /* owner bytes of the digits that say so */
 };
 
 /*
@@ -50,16 +50,18 @@ bool holder_is_said_now(const struct write_set_name *name);
  * @return OK, also if nobody holds it; ERR_IO or ERR_CORRUPT if the view
  * failed.
  */
-MUST_CHECK enum status holder_find(struct holder *out, struct write_set *write_set,
-    struct write_set_name *name, enum moment moment);
+MUST_CHECK enum status holder_find(struct holder *out,
+    struct write_set *write_set, struct write_set_name *name,
+    enum moment moment);
 
 /* The same for what is around a name, without the name itself. */
 MUST_CHECK enum status holder_find_around(struct holder *out,
-    struct write_set *write_set, struct write_set_name *name, enum moment moment);
+    struct write_set *write_set, struct write_set_name *name,
+    enum moment moment);
 
 /* Find the holder by the owner name. */
-MUST_CHECK enum status holder_find_at(struct holder *out, struct write_set *write_set,
-    struct blob owner, enum moment moment);
+MUST_CHECK enum status holder_find_at(struct holder *out,
+    struct write_set *write_set, struct blob owner, enum moment moment);
 
 /* Whether the same carrier holds both, or nobody holds either. */
 bool holder_same(const struct holder *a, const struct holder *b);
@@ -76,7 +78,8 @@ struct owner ocn_owner(struct blob ocn);
  * them means a walk through the store. The engine thread calls this.
  */
 
-/* @param number owner of a number or smaller block. @return see validation.h. */
+/* @param number owner of a number or smaller block. @return see
+ * validation.h. */
 typedef enum status private_names_visitor(struct validation *validation,
     struct blob number);
 

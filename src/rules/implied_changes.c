@@ -95,10 +95,11 @@ check_name(struct validation *validation, struct write_set_name *name)
 	struct node served;
 	uint32_t rank;
 
-	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
+	enum status status = holder_find(&holder, &validation->write_set, name,
+	    NOW);
 	if (status == OK)
-		status = holder_find_around(&around, &validation->write_set, name,
-		    NOW);
+		status = holder_find_around(&around, &validation->write_set,
+		    name, NOW);
 	if (status != OK || around.by == NULL || !holder_same(&holder, &around))
 		return status;
 	status = find_source(&source, &validation->write_set, name, &around);
@@ -156,20 +157,22 @@ put(struct validation *validation, struct write_set_name *name, uint16_t type,
 		.ttl = ttl,
 		.rdata = { arena_copy(validation->arena, rdata, len), len } };
 
-	enum status status = write_set_put(&validation->write_set, name, &record);
+	enum status status = write_set_put(&validation->write_set, name,
+	    &record);
 	if (status != ERR_FULL)
 		return status;
-	return validation_refuse_name(validation, name->change, ERROR_CODE_LIMIT,
-	    name->owner, "no space for the record that goes with an attribute");
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_LIMIT, name->owner,
+	    "no space for the record that goes with an attribute");
 }
 
 /* The TTL of an RRset, or `otherwise` if there is none. */
 static uint32_t
-ttl_of(struct validation *validation, struct write_set_name *name, uint16_t type,
-    uint32_t otherwise)
+ttl_of(struct validation *validation, struct write_set_name *name,
+    uint16_t type, uint32_t otherwise)
 {
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
-	    type);
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, type);
 
 	return set == NULL ? otherwise : set->ttl;
 }
@@ -204,8 +207,8 @@ follow_lrn(struct validation *validation, struct write_set_name *name)
 	if (now.len == 0)
 		return OK;
 	size_t len = lrn_naptr(rdata, now);
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
-	    TYPE_NAPTR);
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
 	if (has_record(set, (struct blob){ rdata, len }))
 		return OK;
 	uint32_t ttl = ttl_of(validation, name, TYPE_NAPTR,
@@ -245,11 +248,13 @@ follow_block(struct validation *validation, struct write_set_name *name)
 	const struct write_set_rrset *added = added_set(name);
 	if (added == NULL || attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &ocn) ||
-	    write_set_has_type(name, TYPE_NS) || write_set_has_type(name, TYPE_DNAME) ||
+	    write_set_has_type(name, TYPE_NS) ||
+	    write_set_has_type(name, TYPE_DNAME) ||
 	    write_set_has_type(name, TYPE_CNAME))
 		return OK;
 	struct holder holder;
-	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
+	enum status status = holder_find(&holder, &validation->write_set, name,
+	    NOW);
 	ocn = holder.ocn;
 	if (status != OK || ocn.len == 0)
 		return status;
@@ -262,8 +267,8 @@ follow_block(struct validation *validation, struct write_set_name *name)
 static enum status
 check_naptr_set(struct validation *validation, struct write_set_name *name)
 {
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
-	    TYPE_NAPTR);
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
 	struct blob rdatas[RRSET_RECORDS_MAX];
 	struct reason reason = { "" };
 	bool is_added = false;
@@ -273,16 +278,16 @@ check_naptr_set(struct validation *validation, struct write_set_name *name)
 	if (set == NULL || set->count < 2)
 		return OK;
 	ensure(set->count <= RRSET_RECORDS_MAX);
-	for (const struct write_set_record *record = set->records; record != NULL;
-	     record = record->next) {
+	for (const struct write_set_record *record = set->records;
+	     record != NULL; record = record->next) {
 		rdatas[n++] = record->rdata;
 		is_added = is_added || record->is_added;
 	}
 	size_t name_len = name->owner.len + validation->env->apex->len;
 	if (!is_added || naptr_check_set(rdatas, n, name_len, &reason) == OK)
 		return OK;
-	return validation_object(validation, name->change, ERROR_CODE_INVALID_VALUE,
-	    name->owner, "%s", reason.text);
+	return validation_object(validation, name->change,
+	    ERROR_CODE_INVALID_VALUE, name->owner, "%s", reason.text);
 }
 
 enum status
@@ -290,8 +295,8 @@ implied_changes_apply(struct validation *validation)
 {
 	/* Names that are touched during the loop are put in front of the list,
 	 * so it does not come to them. Nothing is written there. */
-	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
 		if (!name->is_written || name->is_reverted)
 			continue;
 		enum name_kind kind = write_set_class(name)->kind;

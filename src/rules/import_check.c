@@ -6,9 +6,9 @@
 #include "rules/import_check.h"
 
 #include "dns/rdata.h"
+#include "model/scope.h"
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
-#include "model/scope.h"
 
 /* A name of the request and the records that were written there. */
 struct already_present_name {
@@ -98,7 +98,8 @@ request_is_already_present(bool *out, struct arena *arena,
 /* Each test names the rule whose refusal it excludes. */
 
 enum status
-vacancy_find(struct vacancy *out, struct write_set *write_set, struct write_set_name *name)
+vacancy_find(struct vacancy *out, struct write_set *write_set,
+    struct write_set_name *name)
 {
 	const struct name_class *class = write_set_class(name);
 	struct digits_range digits;
@@ -145,7 +146,8 @@ vacancy_accepts(const struct request_rr *rr)
 	case ATTRIBUTE_ZIP:
 	case ATTRIBUTE_LOCATION:
 		/* change_rule_text */
-		return attribute_check(&attribute, kind, &error_code, &reason) == OK;
+		return attribute_check(&attribute, kind, &error_code,
+			   &reason) == OK;
 	default:
 		return false;
 	}

@@ -7,9 +7,9 @@
 #define RULES_IMPORT_CHECK_H
 
 #include "base/status.h"
-#include "rules/write_set.h"
 #include "model/request.h"
 #include "model/view.h"
+#include "rules/write_set.h"
 
 #include <stdbool.h>
 
@@ -56,8 +56,8 @@ struct vacancy {
  * @param name any public name.
  * @return OK; the error of the view.
  */
-MUST_CHECK enum status vacancy_find(struct vacancy *out, struct write_set *write_set,
-    struct write_set_name *name);
+MUST_CHECK enum status vacancy_find(struct vacancy *out,
+    struct write_set *write_set, struct write_set_name *name);
 
 /* Whether a change adds a valid attribute that has no side effect, at a number
  * or its whois name. */

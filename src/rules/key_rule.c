@@ -18,10 +18,11 @@ key_rule_actor(struct validation *validation)
 
 	if (actor->key.len == 0) {
 		/* users have none: see check_role */
-		if (request->channel != CHANNEL_UPDATE || actor->role == ROLE_NONE)
+		if (request->channel != CHANNEL_UPDATE ||
+		    actor->role == ROLE_NONE)
 			return OK;
-		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
-		    "an update without a key");
+		return validation_refuse(validation, 0,
+		    ERROR_CODE_NOT_AUTHORISED, "an update without a key");
 	}
 	if (key_owner(&owner, &actor->key) != OK)
 		return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN,
@@ -70,8 +71,8 @@ static enum status
 read_now(struct key_record *out, struct validation *validation,
     struct write_set_name *name)
 {
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
-	    TYPE_KEY_RECORD);
+	const struct write_set_rrset *set =
+	    write_set_find(&validation->write_set, name, TYPE_KEY_RECORD);
 
 	if (set == NULL)
 		return ERR_NOT_FOUND;
@@ -93,8 +94,8 @@ put(struct validation *validation, struct write_set_name *name, size_t at,
 }
 
 static enum status
-revoke_key(struct validation *validation, struct write_set_name *name, size_t at,
-    struct key_record *key)
+revoke_key(struct validation *validation, struct write_set_name *name,
+    size_t at, struct key_record *key)
 {
 	key->state = KEY_REVOKED;
 	key->sealed = (struct blob){ .data = NULL };
@@ -118,8 +119,8 @@ name_text(struct validation *validation, struct blob owner)
 /* Find out whether a key was made by `ancestor`, directly or through other
  * keys. No chain is longer than the OCN's list of names. */
 static enum status
-descends(bool *out, struct validation *validation, const struct write_set_name *name,
-    const struct write_set_name *ancestor)
+descends(bool *out, struct validation *validation,
+    const struct write_set_name *name, const struct write_set_name *ancestor)
 {
 	struct write_set_name *creator;
 	struct key_record key;
@@ -129,8 +130,8 @@ descends(bool *out, struct validation *validation, const struct write_set_name *
 		if (key_read(&key, name->before.rrsets) != OK ||
 		    key.creator.len == 0)
 			break;
-		enum status status = write_set_get(&creator, &validation->write_set,
-		    key.creator);
+		enum status status = write_set_get(&creator,
+		    &validation->write_set, key.creator);
 		if (status != OK)
 			return status;
 		*out = creator == ancestor;
@@ -143,8 +144,9 @@ descends(bool *out, struct validation *validation, const struct write_set_name *
 static const struct write_set_name *
 carrier_key(const struct validation *validation)
 {
-	return validation->request->actor.role == ROLE_CARRIER ? validation->key :
-								NULL;
+	return validation->request->actor.role == ROLE_CARRIER ?
+	    validation->key :
+	    NULL;
 }
 
 /* List the name of a key that is made by UPDATE. As names
@@ -187,8 +189,8 @@ ends_in_ocn(struct blob owner, const char *ocn)
 
 /* Revoke a key of the OCN. @param key its present record. */
 static enum status
-change_delete(struct validation *validation, size_t at, struct write_set_name *name,
-    struct key_record *key)
+change_delete(struct validation *validation, size_t at,
+    struct write_set_name *name, struct key_record *key)
 {
 	const struct write_set_name *actor = carrier_key(validation);
 	bool is_ancestor = false;
@@ -199,7 +201,8 @@ change_delete(struct validation *validation, size_t at, struct write_set_name *n
 	if (status != OK)
 		return status;
 	if (is_ancestor)
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED,
 		    "this key descends from %s, so it cannot revoke or rotate "
 		    "it: use another key, or ask the authority",
 		    name_text(validation, name->owner));
@@ -230,8 +233,8 @@ permit_rotation(struct validation *validation, size_t at,
  * rotation, which keeps its creator and its limits. A new key inherits the
  * limits of its creator. */
 static enum status
-change_add(struct validation *validation, size_t at, struct write_set_name *name,
-    uint32_t version, const char *ocn)
+change_add(struct validation *validation, size_t at,
+    struct write_set_name *name, uint32_t version, const char *ocn)
 {
 	const struct write_set_name *actor = carrier_key(validation);
 	struct key_record from = { .may = KEY_MAY_ALL };
@@ -240,8 +243,8 @@ change_add(struct validation *validation, size_t at, struct write_set_name *name
 	enum status status;
 
 	if (key_decode(&key, validation->request->changes[at].rdata) != OK)
-		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
-		    "no key");
+		return validation_refuse(validation, at,
+		    ERROR_CODE_INVALID_VALUE, "no key");
 	if (key_read(&old, name->before.rrsets) == OK &&
 	    old.state == KEY_IN_FORCE) {
 		from = old;
@@ -264,20 +267,22 @@ change_add(struct validation *validation, size_t at, struct write_set_name *name
 
 /* Limit a key that this request has added. @param key its present record. */
 static enum status
-change_limit(struct validation *validation, size_t at, struct write_set_name *name,
-    struct key_record *key)
+change_limit(struct validation *validation, size_t at,
+    struct write_set_name *name, struct key_record *key)
 {
 	const struct write_set_name *actor = carrier_key(validation);
 	struct key_record own;
 
 	if (!key_set_limit(key, validation->request->changes[at].rdata) ||
 	    (key->until_ms != 0 && key->until_ms <= validation->env->now_ms))
-		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+		return validation_refuse(validation, at,
+		    ERROR_CODE_INVALID_VALUE,
 		    "expected may=read, may=change or may=all, and until= with "
 		    "a day in the future, such as 2036-03-31");
 	if (actor != NULL && key_read(&own, actor->before.rrsets) == OK &&
 	    !key_is_within(key, &own))
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED,
 		    "a key cannot grant more rights or a later expiry than it "
 		    "has itself");
 	return put(validation, name, at, key);
@@ -296,7 +301,8 @@ key_rule_change(struct validation *validation, size_t at)
 	if (status != OK)
 		return status;
 	if (name == NULL)
-		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+		return validation_refuse(validation, at,
+		    ERROR_CODE_INVALID_VALUE,
 		    "the name of the key is too long");
 	bool is_there = read_now(&old, validation, name) == OK;
 	bool is_its = is_there && old.role == ROLE_CARRIER &&
@@ -319,7 +325,8 @@ key_rule_change(struct validation *validation, size_t at)
 		return validation_refuse(validation, at, ERROR_CODE_KEY_EXISTS,
 		    "there is a key of that name, or was one of another");
 	if (!is_there && !ends_in_ocn(rr->owner, class.ocn))
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED,
 		    "the names of keys that %s makes end in .%s, for example "
 		    "admin.%s",
 		    class.ocn, class.ocn, class.ocn);
@@ -359,11 +366,13 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
 	struct key_record key;
 	struct key_record creator;
 
-	enum status status = write_set_get(&name, &validation->write_set, owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
 	if (status != OK || read_now(&key, validation, name) != OK ||
 	    key.state != KEY_IN_FORCE || key.creator.len == 0)
 		return status;
-	status = write_set_get(&creator_name, &validation->write_set, key.creator);
+	status = write_set_get(&creator_name, &validation->write_set,
+	    key.creator);
 	if (status != OK || read_now(&creator, validation, creator_name) != OK)
 		return status;
 	if (creator.state == KEY_IN_FORCE)
@@ -375,13 +384,15 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
 			name_text(validation, owner),
 			name_text(validation, key.creator));
 	if (name->is_written)
-		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+		return validation_refuse(validation, at,
+		    ERROR_CODE_INVALID_VALUE,
 		    "%s would be revoked at once with its creator %s; to "
 		    "replace a secret, rotate the key",
 		    name_text(validation, owner),
 		    name_text(validation, key.creator));
 	if (creator_name == carrier_key(validation) && !validation->forces)
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED,
 		    "this key would revoke itself and the keys that it made, "
 		    "such as %s: rotate it, or add the prerequisite _force",
 		    name_text(validation, owner));
@@ -404,8 +415,8 @@ follow_creators(struct validation *validation, size_t at, const char *ocn)
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, list,
-	    TYPE_KEY_NAME_RECORD);
+	const struct write_set_rrset *set =
+	    write_set_find(&validation->write_set, list, TYPE_KEY_NAME_RECORD);
 	while (set != NULL && n_revoked > 0 && status == OK) {
 		n_revoked = 0;
 		if (carrier_key(validation) != NULL)

@@ -3,9 +3,9 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "model/pin.h"
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
-#include "model/pin.h"
 
 #include <string.h>
 
@@ -13,8 +13,8 @@ static enum status
 refuse(struct validation *validation, size_t at, struct blob owner,
     const char *why)
 {
-	return validation_refuse_name(validation, at, ERROR_CODE_LOCKED, owner, "%s",
-	    why);
+	return validation_refuse_name(validation, at, ERROR_CODE_LOCKED, owner,
+	    "%s", why);
 }
 
 bool
@@ -51,16 +51,19 @@ records_of(const struct write_set_name *name)
 }
 
 enum status
-lock_rule_add(struct validation *validation, struct write_set_name *name, size_t at,
-    struct blob value)
+lock_rule_add(struct validation *validation, struct write_set_name *name,
+    size_t at, struct blob value)
 {
 	/* refuse even with _force: an unknown lock would protect nothing */
 	if (!blob_is(value, "port") && !blob_is(value, "all"))
-		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE,
-		    name->owner, "a lock is lock=port or lock=all");
-	if (blob_is(value, "port") && write_set_class(name)->kind != NAME_NUMBER)
-		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE,
-		    name->owner, "lock=port is for numbers, not for blocks");
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "a lock is lock=port or lock=all");
+	if (blob_is(value, "port") &&
+	    write_set_class(name)->kind != NAME_NUMBER)
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "lock=port is for numbers, not for blocks");
 	if (validation_overrules(validation))
 		return OK;
 	if (!blob_is(value, "port"))
@@ -131,7 +134,8 @@ is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
 		if (is_block)
 			status = owner_push(&owner, "*", 1);
 		if (status == OK)
-			status = write_set_get(&around, write_set, owner_blob(&owner));
+			status = write_set_get(&around, write_set,
+			    owner_blob(&owner));
 		if (status == OK)
 			status = holder_find(&other, write_set, around, BEFORE);
 		if (status != OK || !holder_same(&other, &holder))
@@ -147,7 +151,8 @@ lock_rule_frozen(struct validation *validation, size_t at, struct blob owner)
 	struct write_set_name *name;
 	bool is_locked;
 
-	enum status status = write_set_get(&name, &validation->write_set, owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
 	if (status == OK)
 		status = is_frozen(&is_locked, validation, name);
 	if (status != OK || !is_locked)
@@ -193,8 +198,7 @@ lock_rule_check(struct validation *validation)
 bool
 lock_rule_is_port_locked(const struct write_set_name *number)
 {
-	return number->aged.len == 0 &&
-	    has_lock(number->before.rrsets, "port");
+	return number->aged.len == 0 && has_lock(number->before.rrsets, "port");
 }
 
 bool
@@ -216,8 +220,8 @@ lock_rule_is_added(const struct write_set_name *number)
 }
 
 enum status
-lock_rule_port(struct validation *validation, const struct write_set_name *ported,
-    const struct write_set_name *name)
+lock_rule_port(struct validation *validation,
+    const struct write_set_name *ported, const struct write_set_name *name)
 {
 	struct code_record code;
 	struct owner owner;
@@ -230,8 +234,8 @@ lock_rule_port(struct validation *validation, const struct write_set_name *porte
 	/* The subscriber cannot cancel the code of a block or number around it,
 	 * so only the number's own code counts. */
 	pin_owner(&owner, name->owner);
-	const struct write_set_name *pin = write_set_peek(&validation->write_set,
-	    owner_blob(&owner));
+	const struct write_set_name
+	    *pin = write_set_peek(&validation->write_set, owner_blob(&owner));
 	if (validation_has_code(validation, name->owner) && pin != NULL &&
 	    code_read(&code, pin->before.rrsets) == OK && !code.is_from_pin)
 		return OK;

@@ -50,8 +50,8 @@ bool lock_rule_is_added(const struct write_set_name *number);
 
 /* Refuse if the authority has frozen a number or block.
  * @param at index of the change. @return see validation.h. */
-MUST_CHECK enum status lock_rule_frozen(struct validation *validation, size_t at,
-    struct blob owner);
+MUST_CHECK enum status lock_rule_frozen(struct validation *validation,
+    size_t at, struct blob owner);
 
 /*
  * Check that no lock stops a carrier's port.

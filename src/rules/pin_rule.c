@@ -3,15 +3,15 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "model/account.h"
+#include "model/failed_attempts.h"
+#include "model/pin.h"
+#include "rules/aging_rule.h"
+#include "rules/attempts_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
 #include "rules/pool_rule.h"
-#include "rules/aging_rule.h"
-#include "rules/attempts_rule.h"
 #include "rules/subscriber_rule.h"
-#include "model/account.h"
-#include "model/pin.h"
-#include "model/failed_attempts.h"
 
 /*
  * Get one of the number's private names.
@@ -27,8 +27,9 @@ private_name(struct write_set_name **out, struct validation *validation,
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
-/* Check that the verdict is about the number's present PIN. The channel leaves a
- * PIN unchecked while the OCN has to wait; that is good if it still has to. */
+/* Check that the verdict is about the number's present PIN. The channel leaves
+ * a PIN unchecked while the OCN has to wait; that is good if it still has
+ * to. */
 static enum status
 check_stale(struct validation *validation, const struct pin_verdict *verdict)
 {
@@ -56,7 +57,7 @@ check_stale(struct validation *validation, const struct pin_verdict *verdict)
 /* The result of one PIN or port code. */
 struct pin_test {
 	bool is_good;
-	bool counts;              /* count it if it is wrong */
+	bool counts;                     /* count it if it is wrong */
 	struct write_set_name *attempts; /* name with the counters */
 };
 
@@ -121,8 +122,9 @@ check_verdict(struct validation *validation, const struct pin_verdict *verdict)
 	status = attempts_rule_wait(validation, verdict, test.attempts);
 	if (status != OK)
 		return status;
-	return test.is_good ? attempts_rule_right(validation, test.attempts) :
-			      attempts_rule_wrong(validation, verdict, test.attempts);
+	return test.is_good ?
+	    attempts_rule_right(validation, test.attempts) :
+	    attempts_rule_wrong(validation, verdict, test.attempts);
 }
 
 /* Wrong PINs behind the first one are counted, too, but the client gets the
@@ -198,8 +200,8 @@ void_code(struct validation *validation, struct blob number, bool is_any)
 	    owner_blob(&owner));
 	if (status != OK || pin == NULL)
 		return status;
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, pin,
-	    TYPE_CODE_RECORD);
+	const struct write_set_rrset *set =
+	    write_set_find(&validation->write_set, pin, TYPE_CODE_RECORD);
 	if (set != NULL && !set->records->is_added &&
 	    (is_any || code_decode(&code, set->records->rdata) != OK ||
 		code.is_from_pin))
@@ -257,7 +259,8 @@ check_change(struct validation *validation, const struct pin_change *change)
 	enum status status = write_set_get(&number, &validation->write_set,
 	    change->number);
 	if (status == OK)
-		status = holder_find(&holder, &validation->write_set, number, NOW);
+		status = holder_find(&holder, &validation->write_set, number,
+		    NOW);
 	if (status == OK)
 		status = aging_find_last(&holder, validation, number);
 	/* a carrier that releases a number may delete its PIN, too */
@@ -290,7 +293,8 @@ check_change(struct validation *validation, const struct pin_change *change)
 	if (status != OK || !is_set)
 		return status;
 	/* the counters are about the old PIN */
-	status = private_name(&attempts, validation, change->number, attempts_owner);
+	status = private_name(&attempts, validation, change->number,
+	    attempts_owner);
 	if (status == OK)
 		write_set_clear(&validation->write_set, attempts);
 	return status;
@@ -342,12 +346,14 @@ pin_rule_void(struct validation *validation, struct blob number)
 		    owner_blob(&owner));
 	if (status != OK || pin == NULL)
 		return status;
-	write_set_remove_type(&validation->write_set, pin, TYPE_ATTEMPTS_RECORD);
+	write_set_remove_type(&validation->write_set, pin,
+	    TYPE_ATTEMPTS_RECORD);
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
-		const struct write_set_rrset *set = write_set_find(&validation->write_set,
-		    pin, types[i]);
+		const struct write_set_rrset *set =
+		    write_set_find(&validation->write_set, pin, types[i]);
 		if (set != NULL && !set->records->is_added)
-			write_set_remove_type(&validation->write_set, pin, types[i]);
+			write_set_remove_type(&validation->write_set, pin,
+			    types[i]);
 	}
 	return OK;
 }
@@ -360,7 +366,8 @@ pin_rule_port(struct validation *validation, struct blob number)
 
 	enum status status = pin_rule_void(validation, number);
 	if (status != OK || verdict == NULL ||
-	    verdict->finding != PIN_IS_RIGHT || validation_overrules(validation))
+	    verdict->finding != PIN_IS_RIGHT ||
+	    validation_overrules(validation))
 		return status;
 	return attempts_rule_port(validation, number);
 }

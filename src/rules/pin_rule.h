@@ -11,8 +11,8 @@
  *
  * The channel checks a PIN against its verifier, because that takes long, and
  * sends a verdict. The verdict names the verifier that was checked; if the PIN
- * has changed since, the channel must check again. A port code needs no such work:
- * the verdict has its hash, and the judge compares.
+ * has changed since, the channel must check again. A port code needs no such
+ * work: the verdict has its hash, and the judge compares.
  *
  * Wrong PINs are counted at numbers that somebody holds: otherwise anybody
  * could leave counts at every possible number. Wrong codes are counted beside
@@ -37,7 +37,8 @@ MUST_CHECK enum status pin_rule_verdicts(struct validation *validation);
  * Apply a change at _pin.N or _code.N. prescan_check has passed it.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_change(struct validation *validation, size_t at);
+MUST_CHECK enum status pin_rule_change(struct validation *validation,
+    size_t at);
 
 /*
  * After all changes: check that the holder has set the PINs and codes. A new

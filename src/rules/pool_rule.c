@@ -4,8 +4,8 @@
 #include "rules/pool_rule.h"
 
 #include "base/check.h"
-#include "rules/holder.h"
 #include "model/scope.h"
+#include "rules/holder.h"
 
 /* Finds the pool that says how long the numbers at a prefix are. */
 
@@ -46,7 +46,8 @@ lengths_begin(struct write_set *write_set, const struct request *request)
 }
 
 enum status
-lengths_pool(struct write_set_name **out, struct write_set *write_set, struct tn prefix)
+lengths_pool(struct write_set_name **out, struct write_set *write_set,
+    struct tn prefix)
 {
 	struct write_set_pool *last = &write_set->pools[tn_count(prefix)];
 	enum status status = OK;
@@ -54,7 +55,8 @@ lengths_pool(struct write_set_name **out, struct write_set *write_set, struct tn
 	if (last->name == NULL || last->prefix.packed != prefix.packed) {
 		const struct owner owner = pool_owner(prefix);
 		*last = (struct write_set_pool){ .prefix = prefix };
-		status = write_set_get(&last->name, write_set, owner_blob(&owner));
+		status = write_set_get(&last->name, write_set,
+		    owner_blob(&owner));
 	}
 	*out = last->name;
 	return status;
@@ -85,7 +87,8 @@ read_pool(struct digits_range *out, struct write_set *write_set, struct tn tn,
 }
 
 enum status
-lengths_find(struct digits_range *out, struct write_set *write_set, struct tn prefix)
+lengths_find(struct digits_range *out, struct write_set *write_set,
+    struct tn prefix)
 {
 	enum status status = OK;
 
@@ -125,7 +128,8 @@ struct pool {
 /* Find digits= of the innermost pool that has it, as the request leaves the
  * pools. @param out most 0: there is none. */
 static enum status
-find_digits(struct digits_range *out, struct validation *validation, struct tn tn)
+find_digits(struct digits_range *out, struct validation *validation,
+    struct tn tn)
 {
 	*out = (struct digits_range){ 0 };
 	for (unsigned n = tn_count(tn); n > 0; n--) {
@@ -197,8 +201,8 @@ pool_rule_allocate(struct validation *validation, struct write_set_name *name)
 		min = BLOCK_DIGITS_DEFAULT;
 	if (count >= min || (!is_block && digits.max != 0))
 		return OK;
-	return validation_refuse_name(validation, name->change, ERROR_CODE_LENGTH,
-	    name->owner,
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_LENGTH, name->owner,
 	    is_block ?
 		"a carrier's block begins with at least %u digits there" :
 		"a number has at least %u digits there",
@@ -213,7 +217,8 @@ pool_rule_length(struct validation *validation, size_t at, struct blob owner)
 
 	if (validation_overrules(validation) && validation_forces(validation))
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set, owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
 	if (status != OK || name->before.rrsets.len > 0)
 		return status;
 	const struct name_class *class = write_set_class(name);
@@ -229,8 +234,8 @@ pool_rule_length(struct validation *validation, size_t at, struct blob owner)
 		count >= digits.min && count <= digits.max)
 		return OK;
 	if (digits.min == digits.max)
-		return validation_object(validation, at, ERROR_CODE_LENGTH, owner,
-		    "numbers there have %u digits", digits.max);
+		return validation_object(validation, at, ERROR_CODE_LENGTH,
+		    owner, "numbers there have %u digits", digits.max);
 	return validation_object(validation, at, ERROR_CODE_LENGTH, owner,
 	    "numbers there have %u to %u digits", digits.min, digits.max);
 }

@@ -15,10 +15,10 @@
 #define RULES_POOL_RULE_H
 
 #include "dns/tn.h"
-#include "rules/write_set.h"
-#include "rules/validation.h"
 #include "model/attribute.h"
 #include "model/request.h"
+#include "rules/validation.h"
+#include "rules/write_set.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -38,7 +38,8 @@ void lengths_begin(struct write_set *write_set, const struct request *request);
 
 /*
  * Get the name of the pool with this prefix, which may have no records. It is
- * faster than write_set_get if the last call for this length had the same prefix.
+ * faster than write_set_get if the last call for this length had the same
+ * prefix.
  * @return as write_set_get.
  */
 MUST_CHECK enum status lengths_pool(struct write_set_name **out,
@@ -58,8 +59,8 @@ MUST_CHECK enum status lengths_find(struct digits_range *out,
  * has digits=.
  * @return as lengths_find.
  */
-MUST_CHECK enum status lengths_of_numbers(uint32_t *out, struct write_set *write_set,
-    struct tn tn);
+MUST_CHECK enum status lengths_of_numbers(uint32_t *out,
+    struct write_set *write_set, struct tn tn);
 
 enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */
 
@@ -78,8 +79,8 @@ MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
  * @param at index of the change.
  * @return see validation.h; OK if the authority insists.
  */
-MUST_CHECK enum status pool_rule_length(struct validation *validation, size_t at,
-    struct blob owner);
+MUST_CHECK enum status pool_rule_length(struct validation *validation,
+    size_t at, struct blob owner);
 
 /* Find out whether other numbers can be inside a name: it is a block, or a
  * number with extensions. With digits=10-13 those are the numbers of 10 to 12

@@ -3,13 +3,13 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "rules/aging_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
 #include "rules/pool_rule.h"
-#include "rules/release.h"
-#include "rules/aging_rule.h"
 #include "rules/quota_rule.h"
+#include "rules/release.h"
 
 /* A name that goes along with the number or block around it. */
 struct passenger {
@@ -52,7 +52,8 @@ drop_routing(struct validation *validation, struct write_set_name *name)
 	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
 	     set = next) {
 		next = set->next; /* set goes with its last record */
-		for (struct write_set_record **at = &set->records; *at != NULL;) {
+		for (struct write_set_record **at = &set->records;
+		     *at != NULL;) {
 			if (!(*at)->is_added &&
 			    is_route(set->type, (*at)->rdata))
 				write_set_unlink(name, set, at);
@@ -66,7 +67,8 @@ drop_routing(struct validation *validation, struct write_set_name *name)
 static struct write_set_record *
 ocn_record(struct validation *validation, struct write_set_name *name)
 {
-	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_TXT);
+	struct write_set_rrset *set = write_set_find(&validation->write_set,
+	    name, TYPE_TXT);
 	struct write_set_record *record = set == NULL ? NULL : set->records;
 	struct blob ocn;
 
@@ -98,7 +100,8 @@ hand_over(const struct port *port, struct write_set_name *name,
 	if (status == OK)
 		status = pool_rule_has_inside(&has_inside, validation, name);
 	if (status == OK && has_inside)
-		status = private_names_each_pin(validation, name, pin_rule_void);
+		status = private_names_each_pin(validation, name,
+		    pin_rule_void);
 	return status;
 }
 
@@ -156,8 +159,8 @@ take_along(bool *stays, struct port *port, struct write_set_name *name)
 	name->ported_with = port->top;
 	name->change = port->top->change;
 	if (record != NULL) {
-		const struct write_set_record *new_holder = ocn_record(validation,
-		    port->top);
+		const struct write_set_record
+		    *new_holder = ocn_record(validation, port->top);
 		ensure(new_holder != NULL);
 		record->rdata = new_holder->rdata;
 		records->is_written = true;
@@ -194,7 +197,8 @@ take_inside(struct port *port)
 		status = validation_charge(validation, port->top->change, 1);
 		if (status != OK || (kind != NAME_NUMBER && kind != NAME_BLOCK))
 			continue;
-		status = write_set_get(&name, &validation->write_set, owner_blob(&at));
+		status = write_set_get(&name, &validation->write_set,
+		    owner_blob(&at));
 		if (status == OK && name != port->top &&
 		    write_set_has_explicit(name))
 			status = take_along(&stays, port, name);

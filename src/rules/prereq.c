@@ -7,10 +7,10 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
-#include "rules/carrier_rule.h"
-#include "rules/holder.h"
 #include "model/attribute.h"
 #include "model/soa.h"
+#include "rules/carrier_rule.h"
+#include "rules/holder.h"
 
 #include <string.h>
 
@@ -55,8 +55,8 @@ fail(struct validation *validation, size_t at, enum error_code error_code)
 	const struct request_rr *rr = &validation->request->prereqs[at];
 	const char *type = rdata_mnemonic(rr->type);
 
-	return validation_refuse_name(validation, at, error_code, rr->owner, "%s%s%s",
-	    type == NULL ? "" : type, type == NULL ? "" : ": ",
+	return validation_refuse_name(validation, at, error_code, rr->owner,
+	    "%s%s%s", type == NULL ? "" : type, type == NULL ? "" : ": ",
 	    error_code_text(error_code));
 }
 
@@ -66,7 +66,8 @@ fail(struct validation *validation, size_t at, enum error_code error_code)
  * has read. Pseudo-names such as _pin have none.
  */
 static enum status
-records_at(struct validation *validation, struct blob owner, struct blob *records)
+records_at(struct validation *validation, struct blob owner,
+    struct blob *records)
 {
 	const struct view *view = validation->env->view;
 	struct write_set_name *name;
@@ -75,7 +76,8 @@ records_at(struct validation *validation, struct blob owner, struct blob *record
 	*records = (struct blob){ .data = NULL };
 	if (owner_scope(owner) == SCOPE_PSEUDO)
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set, owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
 	if (status != OK)
 		return status;
 	*records = name->before.rrsets;
@@ -106,7 +108,8 @@ check_presence(struct validation *validation, size_t at)
 		is_there = rrset_find(records, rr->type, &rrset);
 	} else if (owner_scope(rr->owner) != SCOPE_PSEUDO) {
 		/* A aging name counts as empty (rules/aging_rule.h). */
-		status = write_set_get(&name, &validation->write_set, rr->owner);
+		status = write_set_get(&name, &validation->write_set,
+		    rr->owner);
 		is_there = status == OK && name->before.rrsets.len > 0 &&
 		    !attribute_before(name, ATTRIBUTE_AGING_UNTIL, &date);
 	}
@@ -120,7 +123,8 @@ check_presence(struct validation *validation, size_t at)
 		    wanted ? ERROR_CODE_PREREQ_NAME_MISSING :
 			     ERROR_CODE_PREREQ_NAME_IN_USE);
 	return fail(validation, at,
-	    wanted ? ERROR_CODE_PREREQ_RRSET_MISSING : ERROR_CODE_PREREQ_RRSET_EXISTS);
+	    wanted ? ERROR_CODE_PREREQ_RRSET_MISSING :
+		     ERROR_CODE_PREREQ_RRSET_EXISTS);
 }
 
 /* The client knows who holds a number or block (rules/authority_rule.h), as it
@@ -260,7 +264,8 @@ check_value(struct validation *validation, size_t at)
 	require(rr->rclass == CLASS_IN);
 	if (owner_scope(rr->owner) == SCOPE_PSEUDO)
 		return check_pseudo(validation, at);
-	enum status status = write_set_get(&name, &validation->write_set, rr->owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    rr->owner);
 	if (status == OK)
 		status = set_begin(&set, validation, name, at);
 	if (status != OK)
@@ -301,8 +306,9 @@ prereq_check(struct validation *validation)
 		const char *fault = request_rr_error(&request->prereqs[i],
 		    SECTION_PREREQ);
 		if (fault != NULL)
-			return validation_refuse(validation, i, ERROR_CODE_FORMAT,
-			    "prerequisite %zu: %s", i + 1, fault);
+			return validation_refuse(validation, i,
+			    ERROR_CODE_FORMAT, "prerequisite %zu: %s", i + 1,
+			    fault);
 		if (request->prereqs[i].rclass == CLASS_IN)
 			continue;
 		enum status status = check_presence(validation, i);

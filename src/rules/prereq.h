@@ -22,8 +22,8 @@ MUST_CHECK enum status prereq_permit(struct validation *validation);
 
 /*
  * Test all prerequisites, in the order of RFC 2136 3.2.5.
- * @return see validation.h. A refusal has the RCODE FORMERR, NXDOMAIN, YXDOMAIN,
- * NXRRSET or YXRRSET.
+ * @return see validation.h. A refusal has the RCODE FORMERR, NXDOMAIN,
+ * YXDOMAIN, NXRRSET or YXRRSET.
  */
 MUST_CHECK enum status prereq_check(struct validation *validation);
 

@@ -6,10 +6,10 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "rules/transfer_rule.h"
-#include "rules/undo.h"
 #include "model/key.h"
 #include "model/pin.h"
+#include "rules/transfer_rule.h"
+#include "rules/undo.h"
 
 /* Reason why nobody may add records of this type, or NULL. */
 static const char *
@@ -116,7 +116,8 @@ check_undo(struct validation *validation, size_t at)
 	    rr->type == TYPE_TXT && rr->rdata.len > 1 &&
 	    rr->rdata.data[0] == rr->rdata.len - 1)
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_UNDO, rr->owner,
+	return validation_refuse_name(validation, at, ERROR_CODE_UNDO,
+	    rr->owner,
 	    "an undo has a message of its own, and adds TXT \"SLOT\"");
 }
 
@@ -161,7 +162,8 @@ check_digits(struct validation *validation, size_t at)
 		    tn_digit(class.tn, i) == (unsigned)(digits[i] - '0');
 	if (is_inside)
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_OUTSIDE_ZONE, owner,
+	return validation_refuse_name(validation, at, ERROR_CODE_OUTSIDE_ZONE,
+	    owner,
 	    "the numbers and blocks of this zone begin with +%s and have more "
 	    "digits",
 	    digits);
@@ -178,20 +180,22 @@ check_name(struct validation *validation, size_t at)
 		if (rr->rclass != CLASS_IN || !owner_means_secret(owner))
 			return OK;
 		/* everybody could read the secret there */
-		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME,
-		    owner,
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_RESERVED_NAME, owner,
 		    "no PIN or key is kept at such a name: look at the number "
 		    "or OCN in it");
 	case SCOPE_WHOIS:
 		if (name_classify(owner).kind != NAME_OTHER)
 			return OK;
-		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME,
-		    owner, "below w there are only numbers and blocks");
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_RESERVED_NAME, owner,
+		    "below w there are only numbers and blocks");
 	case SCOPE_PRIVATE:
 		if (validation_is_inside(validation))
 			return OK;
-		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME,
-		    owner, "the registry keeps that name for itself");
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_RESERVED_NAME, owner,
+		    "the registry keeps that name for itself");
 	case SCOPE_PSEUDO:
 		if (name_classify(owner).kind == NAME_PIN)
 			return check_pin(validation, at);
@@ -201,8 +205,9 @@ check_name(struct validation *validation, size_t at)
 			return check_key(validation, at);
 		if (name_classify(owner).kind == NAME_UNDO)
 			return check_undo(validation, at);
-		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME,
-		    owner, "nothing is kept at such a name");
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_RESERVED_NAME, owner,
+		    "nothing is kept at such a name");
 	}
 	never("a scope without a rule");
 }
@@ -216,8 +221,8 @@ prescan_check(struct validation *validation)
 		const char *fault = request_rr_error(&request->changes[i],
 		    SECTION_UPDATE);
 		if (fault != NULL)
-			return validation_refuse(validation, i, ERROR_CODE_FORMAT,
-			    "change %zu: %s", i + 1, fault);
+			return validation_refuse(validation, i,
+			    ERROR_CODE_FORMAT, "change %zu: %s", i + 1, fault);
 		enum status status = check_type(validation, i);
 		if (status == OK)
 			status = check_digits(validation, i);

@@ -2,9 +2,9 @@
 #include "rules/quota_rule.h"
 
 #include "base/check.h"
-#include "rules/holder.h"
 #include "model/account.h"
 #include "model/pin.h"
+#include "rules/holder.h"
 
 #include <string.h>
 
@@ -135,8 +135,8 @@ struct growth {
  * @param whole what `quota=` is a part of. */
 static enum status
 check_quota(struct validation *validation, const char *ocn,
-    const struct growth *growth, const char *what, uint64_t taken,
-    uint64_t max, uint64_t whole)
+    const struct growth *growth, const char *what, uint64_t taken, uint64_t max,
+    uint64_t whole)
 {
 	unsigned percent;
 
@@ -168,7 +168,7 @@ check_history(struct validation *validation, const char *ocn, size_t at,
 		return OK;
 	enum status status = find_quota(&percent, validation, ocn);
 	uint64_t max = percent > 0 ? use->disk_free / 100 * percent :
-				      use->disk_free / QUOTA_HISTORY;
+				     use->disk_free / QUOTA_HISTORY;
 	if (status != OK || use->history_bytes <= max)
 		return status;
 	return validation_refuse(validation, at, ERROR_CODE_QUOTA,
@@ -248,8 +248,8 @@ quota_rule_apply(struct validation *validation)
 
 	/* Names that are touched during the loop are put in front of the list,
 	 * so it does not come to them. */
-	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
 		if (!name->is_written ||
 		    (!name->is_named && !name->is_reverted) ||
 		    is_released(name))

@@ -30,8 +30,8 @@ static bool
 read_now(struct validation *validation, struct write_set_name *name,
     struct registrar_record *out)
 {
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
-	    TYPE_REGISTRAR_RECORD);
+	const struct write_set_rrset *set =
+	    write_set_find(&validation->write_set, name, TYPE_REGISTRAR_RECORD);
 
 	return set != NULL && set->count == 1 && name->sets == set &&
 	    set->next == NULL &&
@@ -57,8 +57,8 @@ static enum status
 refuse(struct validation *validation, const struct write_set_name *name,
     const char *why)
 {
-	return validation_refuse(validation, name->change, ERROR_CODE_MEMBERSHIP, "%s",
-	    why);
+	return validation_refuse(validation, name->change,
+	    ERROR_CODE_MEMBERSHIP, "%s", why);
 }
 
 /* Whether another registrar has used the same invitation: a newcomer keeps the
@@ -131,8 +131,8 @@ registrar_rule_apply(struct validation *validation)
 	struct write_set_name *changed = NULL;
 	struct registrar_record now;
 
-	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
 		if (!name->is_written ||
 		    !owner_is_at_or_below(name->owner, registrar_top()))
 			continue;

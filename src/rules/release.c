@@ -5,11 +5,11 @@
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
+#include "model/pin.h"
+#include "rules/aging_rule.h"
 #include "rules/holder.h"
 #include "rules/pin_rule.h"
 #include "rules/pool_rule.h"
-#include "rules/aging_rule.h"
-#include "model/pin.h"
 
 #include <string.h>
 
@@ -19,8 +19,8 @@ static enum status
 refuse_for(struct validation *validation, size_t at, struct blob number,
     const char *why)
 {
-	return validation_refuse_name(validation, at, ERROR_CODE_IN_USE, number, "%s",
-	    why);
+	return validation_refuse_name(validation, at, ERROR_CODE_IN_USE, number,
+	    "%s", why);
 }
 
 /*
@@ -40,7 +40,8 @@ look_inside(bool *needs, bool *is_apart, struct validation *validation,
 		/* the authority's data at a smaller block need no holder, nor
 		 * does a delegation */
 		*needs = write_set_class(name)->kind == NAME_NUMBER &&
-		    write_set_has_explicit(name) && !write_set_has_type(name, TYPE_NS);
+		    write_set_has_explicit(name) &&
+		    !write_set_has_type(name, TYPE_NS);
 		return OK;
 	}
 	if (attribute_now(name, ATTRIBUTE_OCN, &ocn) && blob_equal(ocn, holder))
@@ -69,10 +70,11 @@ check_records(struct validation *validation, struct write_set_name *top,
 		status = validation_charge(validation, top->change, 1);
 		if (status != OK || (kind != NAME_NUMBER && kind != NAME_BLOCK))
 			continue;
-		status = write_set_get(&name, &validation->write_set, owner_blob(&at));
+		status = write_set_get(&name, &validation->write_set,
+		    owner_blob(&at));
 		if (status == OK && name != top)
-			status = look_inside(&needs, &is_apart, validation, name,
-			    holder->ocn);
+			status = look_inside(&needs, &is_apart, validation,
+			    name, holder->ocn);
 		if (status == OK && needs)
 			return refuse_for(validation, top->change, name->owner,
 			    "needs the block or number around it: release it "
@@ -125,7 +127,8 @@ release_rule_check(struct validation *validation, struct write_set_name *name,
 	bool has_inside;
 
 	require(holder->ocn.len > 0);
-	enum status status = pool_rule_has_inside(&has_inside, validation, name);
+	enum status status = pool_rule_has_inside(&has_inside, validation,
+	    name);
 	if (status != OK || !has_inside)
 		return status;
 	if (write_set_class(name)->kind == NAME_BLOCK &&
@@ -182,7 +185,8 @@ release_each_below(struct validation *validation, struct write_set_name *name,
 			owner_pass(&at, name->owner.len + LABEL_ONE);
 			continue;
 		}
-		status = write_set_get(&below, &validation->write_set, owner_blob(&at));
+		status = write_set_get(&below, &validation->write_set,
+		    owner_blob(&at));
 		if (status != OK)
 			return status;
 		visit(validation, below);
@@ -320,7 +324,8 @@ release_reinstate(struct validation *validation, struct write_set_name *name)
 {
 	struct holder last;
 
-	enum status status = holder_find(&last, &validation->write_set, name, NOW);
+	enum status status = holder_find(&last, &validation->write_set, name,
+	    NOW);
 	if (status != OK)
 		return status;
 	if (!last.ages || !last.is_own)
@@ -346,15 +351,16 @@ release_import_aging(struct validation *validation, struct write_set_name *name,
 	if (!date_is_valid(date)) /* the rest would have no end */
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "aging-until= has the day on which the rest is over, such as "
+		    "aging-until= has the day on which the rest is over, such "
+		    "as "
 		    "2027-02-18");
 	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &until) &&
 	    blob_equal(until, date))
 		return OK;
 	if (validation_overrules(validation) && !write_set_has_explicit(name))
 		return aging_begin(validation, name, nobody, date);
-	return validation_refuse_name(validation, name->change, ERROR_CODE_AGING,
-	    name->owner,
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_AGING, name->owner,
 	    "only the registry writes aging-until=; a release begins with "
 	    "status=released");
 }

@@ -25,9 +25,9 @@ MUST_CHECK enum status release_rule_check(struct validation *validation,
 
 /*
  * Release a number or block: `status=released`. It rests, with its records, PIN
- * and whois data (rules/aging_rule.h), or they go at once if its pool has aging=0. A
- * smaller block in a block of its holder does not rest, as the larger one
- * answers there again.
+ * and whois data (rules/aging_rule.h), or they go at once if its pool has
+ * aging=0. A smaller block in a block of its holder does not rest, as the
+ * larger one answers there again.
  *
  * Names with other labels below a number belong to it (_sip._tcp.N), and names
  * below a block's own name (*.P) to the block. They go with it. Longer numbers
@@ -46,15 +46,15 @@ MUST_CHECK enum status release_apply(struct validation *validation,
 MUST_CHECK enum status release_reinstate(struct validation *validation,
     struct write_set_name *name);
 
-/* Let a name rest until a day: the authority imports `aging-until=DATE` from the
- * zone of another registry. @return see validation.h. */
+/* Let a name rest until a day: the authority imports `aging-until=DATE` from
+ * the zone of another registry. @return see validation.h. */
 MUST_CHECK enum status release_import_aging(struct validation *validation,
     struct write_set_name *name, struct blob date);
 
 /*
- * End a rest: a delete of `aging-until=DATE`. All data of the name go. Does nothing
- * if the name does not rest until that day. The leader does so on that day; the
- * authority may do so before, if it insists.
+ * End a rest: a delete of `aging-until=DATE`. All data of the name go. Does
+ * nothing if the name does not rest until that day. The leader does so on that
+ * day; the authority may do so before, if it insists.
  * @param at index of the change.
  * @return see validation.h.
  */

@@ -5,27 +5,27 @@
 #include "rules/rules.h"
 
 #include "base/check.h"
+#include "model/semantic_check.h"
+#include "model/signing.h"
 #include "rules/authority_rule.h"
 #include "rules/carrier_rule.h"
 #include "rules/change.h"
 #include "rules/delegation.h"
 #include "rules/events.h"
 #include "rules/implied_changes.h"
-#include "rules/validation.h"
 #include "rules/key_rule.h"
-#include "rules/pool_rule.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
+#include "rules/pool_rule.h"
 #include "rules/port.h"
 #include "rules/prereq.h"
 #include "rules/prescan.h"
+#include "rules/quota_rule.h"
 #include "rules/registrar_rule.h"
 #include "rules/secrets_rule.h"
-#include "rules/quota_rule.h"
 #include "rules/signing_rule.h"
 #include "rules/subscriber_rule.h"
-#include "model/signing.h"
-#include "model/semantic_check.h"
+#include "rules/validation.h"
 
 #include <string.h>
 
@@ -35,18 +35,21 @@
 static enum status
 check_cached_reply(struct validation *validation)
 {
-	const struct reply_cache_view *reply_cache = &validation->env->reply_cache;
+	const struct reply_cache_view *reply_cache = &validation->env
+							  ->reply_cache;
 	struct outcome *out = validation->out;
 	struct cached_reply cached_reply;
 
-	if (validation->request->time_signed_s == 0 || reply_cache->find == NULL ||
-	    !reply_cache->find(reply_cache->arg, &out->transaction.cached_reply, &cached_reply,
-		&out->slot))
+	if (validation->request->time_signed_s == 0 ||
+	    reply_cache->find == NULL ||
+	    !reply_cache->find(reply_cache->arg, &out->transaction.cached_reply,
+		&cached_reply, &out->slot))
 		return OK;
 	out->validated = VALIDATED_REPEAT;
 	if (cached_reply.rcode == 0)
 		return ERR_REFUSED; /* the first copy was done: end here */
-	return validation_refuse(validation, 0, (enum error_code)cached_reply.error_code, "%s",
+	return validation_refuse(validation, 0,
+	    (enum error_code)cached_reply.error_code, "%s",
 	    error_code_text((enum error_code)cached_reply.error_code));
 }
 
@@ -84,8 +87,8 @@ static enum status
 check_role(struct validation *validation)
 {
 	if (validation->may == KEY_MAY_READ)
-		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
-		    "this key may only read");
+		return validation_refuse(validation, 0,
+		    ERROR_CODE_NOT_AUTHORISED, "this key may only read");
 	switch (validation->request->actor.role) {
 	case ROLE_AUTHORITY:
 	case ROLE_REGISTRAR:
@@ -125,9 +128,9 @@ check_rrsets(struct validation *validation, const struct write_set_name *name)
 	return OK;
 }
 
-/* Encode the names of the write set, and sort them: no later step changes a name,
- * and events and changes are in owner order. A name above NODE_LEN_MAX could
- * not be deleted in one slot, nor copied to a registrar that joins. */
+/* Encode the names of the write set, and sort them: no later step changes a
+ * name, and events and changes are in owner order. A name above NODE_LEN_MAX
+ * could not be deleted in one slot, nor copied to a registrar that joins. */
 static enum status
 encode_names(struct validation *validation)
 {
@@ -135,7 +138,8 @@ encode_names(struct validation *validation)
 
 	if (status != OK)
 		return status;
-	validation->write_set.names = write_set_sort(validation->write_set.names);
+	validation->write_set
+	    .names = write_set_sort(validation->write_set.names);
 	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (name->now.rrsets.len > NODE_LEN_MAX)
@@ -282,7 +286,8 @@ ensure_between_steps(const struct validation *validation, enum status status)
 		ensure(out->error_code == ERROR_CODE_NONE && out->rcode == 0);
 		ensure(out->validated == VALIDATED);
 		ensure(validation->work <= WORK_MAX);
-	} else if (status == ERR_REFUSED && out->validated != VALIDATED_REPEAT) {
+	} else if (status == ERR_REFUSED &&
+	    out->validated != VALIDATED_REPEAT) {
 		ensure(out->error_code != ERROR_CODE_NONE && out->rcode != 0);
 	}
 }
@@ -328,7 +333,8 @@ validate(struct validation *validation)
 		enum status status = steps[i](validation);
 		/* the registry cannot add a record of its own to a name */
 		if (status == ERR_FULL)
-			status = validation_refuse(validation, 0, ERROR_CODE_LIMIT,
+			status = validation_refuse(validation, 0,
+			    ERROR_CODE_LIMIT,
 			    "a name would have too many records");
 		ensure_between_steps(validation, status);
 		if (status != OK)

@@ -4,9 +4,9 @@
  * registrar. The leader calls it for each request of a slot, on the engine
  * thread.
  *
- * It works on a write set (write_set.h): the names that the request touches, each
- * loaded once from the state. What differs in the write set at the end is the
- * request's part of the changeset. These steps run in this order, and the
+ * It works on a write set (write_set.h): the names that the request touches,
+ * each loaded once from the state. What differs in the write set at the end is
+ * the request's part of the changeset. These steps run in this order, and the
  * first that refuses is the last. A request is done as a whole or not at all.
  *
  *	key_rule_actor         the key is in force, as the channel saw it
@@ -50,13 +50,13 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "dns/tsig.h"
-#include "model/error_code.h"
 #include "model/changeset.h"
+#include "model/error_code.h"
+#include "model/failed_attempts.h"
 #include "model/history_entry.h"
+#include "model/registrar.h"
 #include "model/request.h"
 #include "model/view.h"
-#include "model/registrar.h"
-#include "model/failed_attempts.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -131,16 +131,16 @@ struct rules_env {
 };
 
 enum {
-	FUDGE_MAX_S = TSIG_FUDGE_S, /* a client cannot ask for more */
-	REPLY_CACHE_RETENTION_S = 360,       /* after the time signed, in slot time */
+	FUDGE_MAX_S = TSIG_FUDGE_S,    /* a client cannot ask for more */
+	REPLY_CACHE_RETENTION_S = 360, /* after the time signed, in slot time */
 };
 
 /* How the engine goes on with a judged request. */
 enum validated {
-	VALIDATED,        /* put its part into the slot, also if it is refused */
+	VALIDATED, /* put its part into the slot, also if it is refused */
 	VALIDATED_REPEAT, /* answer with the result of its first copy */
 	VALIDATED_LATE,   /* answer BADTIME; nothing is recorded */
-	VALIDATED_STALE,  /* let the channel check its PINs again: they changed */
+	VALIDATED_STALE, /* let the channel check its PINs again: they changed */
 };
 
 struct warning {
@@ -150,16 +150,17 @@ struct warning {
 
 struct outcome {
 	enum validated validated;
-	uint64_t slot;        /* of the first copy, for VALIDATED_REPEAT */
-	bool is_dry;          /* a dry run: allowed, and nothing is changed */
-	uint16_t rcode;       /* RFC 1035 4.1.1, RFC 2136 2.2 */
-	enum error_code error_code;     /* ERROR_CODE_NONE if it is done */
+	uint64_t slot;  /* of the first copy, for VALIDATED_REPEAT */
+	bool is_dry;    /* a dry run: allowed, and nothing is changed */
+	uint16_t rcode; /* RFC 1035 4.1.1, RFC 2136 2.2 */
+	enum error_code error_code; /* ERROR_CODE_NONE if it is done */
 	size_t at;            /* index of the prerequisite or change refused */
 	struct reason reason; /* in words; if it is done, "" or a remark */
 	struct warning warnings[OUTCOME_WARNINGS_MAX];
 	size_t n_warnings; /* those that are not kept included */
-	struct transaction transaction;  /* in the arena; its blobs may point into request */
-	bool is_public;    /* public records change, so the serial moves */
+	struct transaction
+	    transaction; /* in the arena; its blobs may point into request */
+	bool is_public;  /* public records change, so the serial moves */
 	uint32_t serial_wanted; /* serial that an SOA change sets; 0: none */
 	size_t work;            /* names looked at, to share time fairly */
 	/* Wrong PINs of the OCN today, if the authority should hear of them;

@@ -17,11 +17,13 @@ check_renewal(struct validation *validation, const struct write_set_name *name)
 	if (members != NULL && secrets_read(&now, name->now.rrsets) &&
 	    now.members_slot == members->slot)
 		return OK;
-	return validation_refuse(validation, name->change, ERROR_CODE_MEMBERSHIP,
+	return validation_refuse(validation, name->change,
+	    ERROR_CODE_MEMBERSHIP,
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
-/* Look at the record in the view: secrets_owner must not join a sorted write set.
+/* Look at the record in the view: secrets_owner must not join a sorted write
+ * set.
  */
 static enum status
 check_sealed(struct validation *validation, const struct write_set_name *name,
@@ -40,7 +42,8 @@ check_sealed(struct validation *validation, const struct write_set_name *name,
 	if (secrets.version == 0 ||
 	    secrets.version == secrets_version_of(sealed))
 		return OK;
-	return validation_refuse(validation, name->change, ERROR_CODE_OLD_SECRETS,
+	return validation_refuse(validation, name->change,
+	    ERROR_CODE_OLD_SECRETS,
 	    "the key was not sealed with the cluster's newest secrets: try "
 	    "again");
 }
@@ -60,7 +63,8 @@ check_tsig_key(struct validation *validation, const struct write_set_name *name)
 }
 
 static enum status
-check_dnssec_keys(struct validation *validation, const struct write_set_name *name)
+check_dnssec_keys(struct validation *validation,
+    const struct write_set_name *name)
 {
 	enum status status = OK;
 	struct signing old;

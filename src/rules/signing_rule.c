@@ -36,10 +36,10 @@ ds_error(struct validation *validation, struct write_set_name *name)
 	if (!name->is_named || !write_set_has_type(name, TYPE_DS))
 		return NULL;
 	bool is_added = false;
-	const struct write_set_rrset *set = write_set_find(&validation->write_set, name,
-	    TYPE_DS);
-	for (const struct write_set_record *record = set != NULL ? set->records :
-							       NULL;
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, TYPE_DS);
+	for (const struct write_set_record *record =
+		 set != NULL ? set->records : NULL;
 	     record != NULL; record = record->next)
 		is_added = is_added || record->is_added;
 	if (is_added && name->owner.len == 0)
@@ -59,14 +59,14 @@ check_own_cuts(struct validation *validation)
 	struct write_set_name *name;
 
 	for (size_t i = 0; i < OWN_CUTS; i++) {
-		enum status status = write_set_get(&name, &validation->write_set,
-		    blob_of_text(own_cuts[i]));
+		enum status status = write_set_get(&name,
+		    &validation->write_set, blob_of_text(own_cuts[i]));
 		if (status != OK)
 			return status;
 		if (!write_set_has_type(name, TYPE_NS))
 			return validation_refuse_name(validation,
-			    name->is_named ? name->change : 0, ERROR_CODE_DNSSEC,
-			    name->owner,
+			    name->is_named ? name->change : 0,
+			    ERROR_CODE_DNSSEC, name->owner,
 			    "needs an NS record in a signed zone, or resolvers "
 			    "reject the answers below it: add one first");
 	}
@@ -134,7 +134,8 @@ obey(struct validation *validation, struct write_set_name *name,
 	if (validation->request->n_changes != 1 || rr->rclass != CLASS_IN ||
 	    rr->type != TYPE_SIGNING_ORDER ||
 	    !signing_order_read(&order, rr->rdata))
-		return validation_refuse(validation, name->change, ERROR_CODE_DNSSEC,
+		return validation_refuse(validation, name->change,
+		    ERROR_CODE_DNSSEC,
 		    "only 'e164ctl dnssec' changes the keys of the zone");
 	if (rollover_apply(signing, &order,
 		signing_tick_at(validation->env->now_ms), &reason) != OK)
@@ -161,22 +162,26 @@ signing_rule_apply(struct validation *validation)
 	bool is_concerned = false;
 	bool loses_cut = false;
 
-	for (name = validation->write_set.names; name != NULL; name = name->next) {
+	for (name = validation->write_set.names; name != NULL;
+	     name = name->next) {
 		const char *fault = ds_error(validation, name);
 		if (fault != NULL)
 			return validation_refuse_name(validation, name->change,
-			    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "%s", fault);
+			    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "%s",
+			    fault);
 		if (name->is_named &&
 		    (name->owner.len == 0 ||
 			blob_equal(name->owner, signing_owner)))
 			is_concerned = true;
 		if (name->is_named && is_own_cut(name->owner) &&
-		    had_type(name, TYPE_NS) && !write_set_has_type(name, TYPE_NS))
+		    had_type(name, TYPE_NS) &&
+		    !write_set_has_type(name, TYPE_NS))
 			loses_cut = true;
 	}
 	if (!is_concerned && !loses_cut)
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set, signing_owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    signing_owner);
 	if (status != OK)
 		return status;
 	if (!signing_read(&signing, name->before.rrsets))

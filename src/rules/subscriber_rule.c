@@ -57,7 +57,8 @@ subscriber_rule_permit(struct validation *validation)
 		if (!subscriber_rule_allows(rr, &number) ||
 		    !validation_has_pin(validation, number))
 			return validation_refuse_name(validation, i,
-			    ERROR_CODE_NOT_AUTHORISED, rr->owner, SUBSCRIBER_RULE_TEXT);
+			    ERROR_CODE_NOT_AUTHORISED, rr->owner,
+			    SUBSCRIBER_RULE_TEXT);
 	}
 	return OK;
 }

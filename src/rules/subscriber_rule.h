@@ -2,7 +2,8 @@
  * The user of a number needs no key. With the number's PIN, over TLS or
  * loopback, the user sets a new PIN, locks the number against ports, adds a
  * contact to its whois data, gets a port code, and cancels any code. Only PINs
- * of PIN_SUBSCRIBER_MIN characters or more count, because everybody can try them.
+ * of PIN_SUBSCRIBER_MIN characters or more count, because everybody can try
+ * them.
  *
  * The actor of such a request has ROLE_NONE. The engine thread calls this.
  */
@@ -11,7 +12,7 @@
 
 #include "rules/validation.h"
 
-#define SUBSCRIBER_RULE_TEXT                                                         \
+#define SUBSCRIBER_RULE_TEXT                                                   \
 	"a user shows the PIN of one number, and sets a new PIN, a port "      \
 	"code, "                                                               \
 	"lock=port, and contact= below w"

@@ -7,18 +7,18 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
+#include "model/aging.h"
+#include "model/event.h"
+#include "model/failed_attempts.h"
+#include "model/pin.h"
+#include "rules/aging_rule.h"
 #include "rules/carrier_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
 #include "rules/pool_rule.h"
 #include "rules/release.h"
-#include "rules/aging_rule.h"
 #include "rules/undo_history.h"
-#include "model/event.h"
-#include "model/pin.h"
-#include "model/aging.h"
-#include "model/failed_attempts.h"
 
 #include <string.h>
 
@@ -37,7 +37,7 @@ struct undone {
 	bool is_replaced;       /* these records have changed since the slot */
 	/* only of a subject: */
 	const struct transaction *transaction; /* that changed it */
-	bool is_changed;         /* in the slot */
+	bool is_changed;                       /* in the slot */
 	bool is_changed_since;
 	bool is_changed_twice; /* by several requests of the slot */
 	struct blob proof; /* if that part has ported it (model/event.def) */
@@ -157,13 +157,15 @@ find_holder(struct holder *out, struct undo *undo, struct blob subject)
 }
 
 static enum status
-match_slot(struct undo_walk *walk, const struct transaction *transactions, size_t n_transactions)
+match_slot(struct undo_walk *walk, const struct transaction *transactions,
+    size_t n_transactions)
 {
 	struct owner space;
 
 	for (size_t i = 0; i < n_transactions; i++) {
 		for (size_t k = 0; k < transactions[i].n_changes; k++) {
-			const struct name_change *change = &transactions[i].changes[k];
+			const struct name_change *change = &transactions[i]
+								.changes[k];
 			walk->is_found = walk->is_found ||
 			    (is_explicit(change) &&
 				is_behind(undo_subject(&space, change->owner),
@@ -187,8 +189,8 @@ find_last(struct undo *undo, struct blob top)
 	if (validation_overrules(undo->validation))
 		undo->is_indexed = false;
 	/* the time of the search would tell how long ago the change is */
-	enum status status = holder_find_at(&holder, &undo->validation->write_set,
-	    top, BEFORE);
+	enum status status = holder_find_at(&holder,
+	    &undo->validation->write_set, top, BEFORE);
 	if (status != OK)
 		return status;
 	if (holder.ocn.len > 0 && !validation_overrules(undo->validation) &&
@@ -253,7 +255,8 @@ take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	struct validation *validation = undo->validation;
 	struct write_set_name *name;
 
-	enum status status = write_set_get(&name, &validation->write_set, owner);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
 	if (status != OK)
 		return status;
 	*out = name->undone;
@@ -279,7 +282,8 @@ is_meant(const struct undo *undo, const struct transaction *transaction)
 		return false;
 	return !undo->is_whole_slot ||
 	    (dname_equal(&transaction->actor.key, &undo->key) &&
-		(undo->key.len > 0 || transaction->actor.role == ROLE_AUTHORITY));
+		(undo->key.len > 0 ||
+		    transaction->actor.role == ROLE_AUTHORITY));
 }
 
 /* Take the names that belong to a number or block; for a whole slot, to any. */
@@ -323,8 +327,8 @@ take_names(struct undo *undo, struct blob top, size_t at)
 static struct undone *
 find_subject(const struct undo *undo, struct blob subject)
 {
-	const struct write_set_name *name = write_set_peek(&undo->validation->write_set,
-	    subject);
+	const struct write_set_name
+	    *name = write_set_peek(&undo->validation->write_set, subject);
 
 	return name == NULL ? NULL : name->undone;
 }
@@ -362,7 +366,8 @@ revert(struct undo *undo, const struct transaction *transaction,
 	    !blob_equal(before.rrsets,
 		own_records(change->owner, undone->node.rrsets))) {
 		subject->is_changed = true;
-		subject->is_changed_twice |= transaction != subject->transaction;
+		subject->is_changed_twice |= transaction !=
+		    subject->transaction;
 	}
 	undone->node = before;
 	return OK;
@@ -370,16 +375,17 @@ revert(struct undo *undo, const struct transaction *transaction,
 
 /* Take back what a slot has changed at the names. */
 static enum status
-revert_slot(struct undo *undo, const struct transaction *transactions, size_t n_transactions,
-    bool is_since)
+revert_slot(struct undo *undo, const struct transaction *transactions,
+    size_t n_transactions, bool is_since)
 {
 	enum status status = OK;
 
 	for (size_t i = n_transactions; i > 0 && status == OK; i--) {
 		const struct transaction *transaction = &transactions[i - 1];
-		for (size_t k = 0; k < transaction->n_changes && status == OK; k++)
-			status = revert(undo, transaction, &transaction->changes[k],
-			    is_since);
+		for (size_t k = 0; k < transaction->n_changes && status == OK;
+		     k++)
+			status = revert(undo, transaction,
+			    &transaction->changes[k], is_since);
 	}
 	return status;
 }
@@ -417,8 +423,8 @@ differs(const struct undone *undone)
 }
 
 static enum status
-revert_later_slot(struct undo_walk *walk, const struct transaction *transactions,
-    size_t n_transactions)
+revert_later_slot(struct undo_walk *walk,
+    const struct transaction *transactions, size_t n_transactions)
 {
 	return revert_slot(walk->undo, transactions, n_transactions, true);
 }
@@ -452,7 +458,8 @@ go_back(struct undo *undo)
 	}
 	for (i = 0; i < undo->n_transactions; i++)
 		note_proofs(undo, &undo->transactions[i]);
-	return revert_slot(undo, undo->transactions, undo->n_transactions, false);
+	return revert_slot(undo, undo->transactions, undo->n_transactions,
+	    false);
 }
 
 /* If the slots that the index names do not fit together, a change between them
@@ -505,7 +512,8 @@ check_holder(struct validation *validation, const struct undone *subject)
 		    (int)holder.ocn.len, (const char *)holder.ocn.data);
 	if (subject->node.rrsets.len == 0)
 		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_ALLOCATED, name->owner, "nobody holds it now");
+		    ERROR_CODE_NOT_ALLOCATED, name->owner,
+		    "nobody holds it now");
 	return carrier_check_overlap(validation, name);
 }
 
@@ -527,7 +535,8 @@ decide(struct undo *undo, struct undone *subject)
 		reason_set(&validation->out->reason,
 		    "numbers that have changed since, and stay as they are: "
 		    "%zu, such as %s",
-		    ++undo->n_staying, validation_name(validation, name->owner));
+		    ++undo->n_staying,
+		    validation_name(validation, name->owner));
 		return OK;
 	}
 	if (subject->is_changed_twice)
@@ -537,7 +546,8 @@ decide(struct undo *undo, struct undone *subject)
 		    (unsigned long long)undo->slot);
 	if (subject->is_changed_since && !validation_forces(validation))
 		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_UNDO, name->owner, "it has changed since slot %llu",
+		    ERROR_CODE_UNDO, name->owner,
+		    "it has changed since slot %llu",
 		    (unsigned long long)undo->slot);
 	enum status status = holder_find_around(&around, &validation->write_set,
 	    name, BEFORE);
@@ -563,8 +573,8 @@ is_pin_known(const struct undone *subject)
 
 	return blob_is(subject->proof, "pin") ||
 	    transaction->actor.role == ROLE_NONE ||
-	    (transaction->actor.role == ROLE_CARRIER && transaction->events.len == 0 &&
-		differs(subject));
+	    (transaction->actor.role == ROLE_CARRIER &&
+		transaction->events.len == 0 && differs(subject));
 }
 
 /* Give a name its earlier records. */
@@ -589,8 +599,8 @@ write_name(struct undo *undo, struct undone *undone)
 			const struct record record = { .type = rrset.type,
 				.ttl = rrset.ttl,
 				.rdata = rdata };
-			enum status status = write_set_put(write_set, undone->name,
-			    &record);
+			enum status status = write_set_put(write_set,
+			    undone->name, &record);
 			ensure(status == OK); /* they were there before */
 		}
 	}
@@ -623,7 +633,8 @@ void_secrets(struct undo *undo, struct undone *subject)
 	if (status == OK)
 		status = pool_rule_has_inside(&has_inside, validation, name);
 	if (status == OK && has_inside)
-		status = private_names_each_pin(validation, name, pin_rule_void);
+		status = private_names_each_pin(validation, name,
+		    pin_rule_void);
 	return status;
 }
 
@@ -644,7 +655,8 @@ release(struct undo *undo, struct undone *subject)
 	enum status status = release_apply(validation, name);
 	if (status == OK && validation_forces(validation) &&
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
-		status = release_end_aging(validation, name, name->change, date);
+		status = release_end_aging(validation, name, name->change,
+		    date);
 	return status;
 }
 

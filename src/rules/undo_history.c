@@ -12,8 +12,8 @@ enum {
 enum status
 undo_refuse(struct undo *undo, const char *text)
 {
-	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "slot %llu: %s",
-	    (unsigned long long)undo->slot, text);
+	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO,
+	    "slot %llu: %s", (unsigned long long)undo->slot, text);
 }
 
 static uint64_t
@@ -21,7 +21,8 @@ slot_before(const struct undo *undo, uint64_t slot)
 {
 	const struct history_view *history = &undo->validation->env->history;
 
-	return history->before != NULL ? history->before(history->arg, slot) : slot - 1;
+	return history->before != NULL ? history->before(history->arg, slot) :
+					 slot - 1;
 }
 
 enum status
@@ -32,7 +33,8 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	struct changeset_header header;
 	struct blob value;
 
-	enum status status = history->changeset(history->arg, slot, arena, &value);
+	enum status status = history->changeset(history->arg, slot, arena,
+	    &value);
 	if (status == ERR_NOT_FOUND && slot_before(undo, slot + 1) != slot)
 		return undo_refuse(undo,
 		    "a recovery has skipped that slot: what it changed, if "
@@ -49,7 +51,8 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 		    "the journal cannot be read now: try again later");
 	/* The state is sound all the same, so the leader goes on. */
 	if (status != OK ||
-	    changeset_decode(arena, &header, transactions, n_transactions, value) != OK)
+	    changeset_decode(arena, &header, transactions, n_transactions,
+		value) != OK)
 		return undo_refuse(undo,
 		    "the leader's journal cannot be read: its operator must "
 		    "check its log and its disk");
@@ -75,8 +78,8 @@ walk_slot(void *arg, uint64_t slot)
 	arena_reset(&walk->arena);
 	if (walk->top.len > 0)
 		walk->undo->slot = slot; /* the candidate */
-	walk->status = undo_read_slot(walk->undo, slot, &walk->arena, &transactions,
-	    &n_transactions);
+	walk->status = undo_read_slot(walk->undo, slot, &walk->arena,
+	    &transactions, &n_transactions);
 	if (walk->status == OK)
 		walk->status = walk->visit(walk, transactions, n_transactions);
 	return walk->status == OK && !walk->is_found;

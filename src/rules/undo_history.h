@@ -23,8 +23,8 @@ struct undo {
 /* A walk through earlier slots, the newest first. */
 struct undo_walk {
 	struct undo *undo;
-	enum status (*visit)(struct undo_walk *walk, const struct transaction *transactions,
-	    size_t n_transactions);
+	enum status (*visit)(struct undo_walk *walk,
+	    const struct transaction *transactions, size_t n_transactions);
 	struct blob top; /* whose last change is looked for; or empty */
 	bool is_found;   /* ends the walk */
 	struct arena arena;
@@ -36,7 +36,8 @@ MUST_CHECK enum status undo_refuse(struct undo *undo, const char *text);
 
 /* Read a changeset. @param arena holds the parts. @return see validation.h. */
 MUST_CHECK enum status undo_read_slot(struct undo *undo, uint64_t slot,
-    struct arena *arena, const struct transaction **transactions, size_t *n_transactions);
+    struct arena *arena, const struct transaction **transactions,
+    size_t *n_transactions);
 
 /* Visit the slots after undo->slot that may have changed the numbers.
  * @return what `visit` returned; see validation.h. */

@@ -35,25 +35,27 @@ refuse(struct validation *validation, size_t at, enum error_code error_code,
 }
 
 enum status
-validation_refuse(struct validation *validation, size_t at, enum error_code error_code,
-    const char *format, ...)
+validation_refuse(struct validation *validation, size_t at,
+    enum error_code error_code, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	enum status status = refuse(validation, at, error_code, NULL, format, args);
+	enum status status = refuse(validation, at, error_code, NULL, format,
+	    args);
 	va_end(args);
 	return status;
 }
 
 enum status
-validation_refuse_name(struct validation *validation, size_t at, enum error_code error_code,
-    struct blob name, const char *format, ...)
+validation_refuse_name(struct validation *validation, size_t at,
+    enum error_code error_code, struct blob name, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	enum status status = refuse(validation, at, error_code, &name, format, args);
+	enum status status = refuse(validation, at, error_code, &name, format,
+	    args);
 	va_end(args);
 	return status;
 }
@@ -73,8 +75,8 @@ warn(struct validation *validation, size_t at, struct blob name,
 	struct reason reason;
 	reason_vset(&reason, format, args);
 	warning->change = at;
-	reason_set(&warning->reason, "%s: %s", validation_name(validation, name),
-	    reason.text);
+	reason_set(&warning->reason, "%s: %s",
+	    validation_name(validation, name), reason.text);
 }
 
 void
@@ -89,8 +91,8 @@ validation_warn(struct validation *validation, size_t at, struct blob name,
 }
 
 enum status
-validation_object(struct validation *validation, size_t at, enum error_code error_code,
-    struct blob name, const char *format, ...)
+validation_object(struct validation *validation, size_t at,
+    enum error_code error_code, struct blob name, const char *format, ...)
 {
 	enum status status = OK;
 	va_list args;
@@ -99,7 +101,8 @@ validation_object(struct validation *validation, size_t at, enum error_code erro
 	if (validation_overrules(validation) && validation_forces(validation))
 		warn(validation, at, name, format, args);
 	else
-		status = refuse(validation, at, error_code, &name, format, args);
+		status = refuse(validation, at, error_code, &name, format,
+		    args);
 	va_end(args);
 	if (status != OK && validation_overrules(validation)) {
 		struct reason why = validation->out->reason;
@@ -134,7 +137,8 @@ validation_acts_for(struct validation *validation, struct blob ocn)
 	if (blob_equal(own, ocn))
 		return true;
 	const struct owner owner = ocn_owner(ocn);
-	if (write_set_get(&carrier, &validation->write_set, owner_blob(&owner)) != OK ||
+	if (write_set_get(&carrier, &validation->write_set,
+		owner_blob(&owner)) != OK ||
 	    !attribute_before(carrier, ATTRIBUTE_SUCCESSOR, &successor) ||
 	    !blob_equal(successor, own))
 		return false;
@@ -163,7 +167,8 @@ validation_verdict(const struct validation *validation, struct blob number)
 
 /* Whether a verdict about the number is about a port code, or about a PIN. */
 static bool
-has_verdict(const struct validation *validation, struct blob number, bool is_code)
+has_verdict(const struct validation *validation, struct blob number,
+    bool is_code)
 {
 	const struct request *request = validation->request;
 

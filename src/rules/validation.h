@@ -1,7 +1,8 @@
 /*
  * One request while it is judged: what the files of the judge share. It holds
- * the request, the write set of the state after it (write_set.h), and the outcome, into
- * which refusals and warnings go. Only files of the judge include this header.
+ * the request, the write set of the state after it (write_set.h), and the
+ * outcome, into which refusals and warnings go. Only files of the judge include
+ * this header.
  *
  * The functions of the judge return OK, ERR_REFUSED (validation_refuse has
  * filled the outcome), or the error with which the view failed. The engine
@@ -11,10 +12,10 @@
 #define RULES_VALIDATION_H
 
 #include "base/check.h"
-#include "rules/write_set.h"
-#include "rules/rules.h"
 #include "model/event.h"
 #include "model/key.h"
+#include "rules/rules.h"
+#include "rules/write_set.h"
 
 /*
  * Work that one request may cause at names that it does not name itself, so
@@ -51,16 +52,16 @@ struct validation {
 	struct outcome *out;
 	struct write_set write_set;
 	uint32_t serial; /* the zone's, or the one that an SOA change set */
-	bool forces;    /* it has the prerequisite _force */
+	bool forces;     /* it has the prerequisite _force */
 	const struct write_set_name *key; /* that signed it; NULL: none */
-	enum key_may may;             /* of the key that signed it */
+	enum key_may may;                 /* of the key that signed it */
 	const char
 	    *predecessor; /* another OCN that the key acted for, or NULL */
 	struct pin_change *pins;
-	struct history_events events;     /* from events_collect on */
-	struct happened *wrong_pins;   /* their events; events.c keeps them */
+	struct history_events events; /* from events_collect on */
+	struct happened *wrong_pins;  /* their events; events.c keeps them */
 	struct kept_attempts *kept_attempts; /* in owner order */
-	size_t work;                   /* done so far, at most WORK_MAX */
+	size_t work;                         /* done so far, at most WORK_MAX */
 };
 
 /*
@@ -69,23 +70,23 @@ struct validation {
  * @param format, ... the reason for the client's operator.
  * @return ERR_REFUSED.
  */
-MUST_CHECK enum status validation_refuse(struct validation *validation, size_t at,
-    enum error_code error_code, const char *format, ...)
+MUST_CHECK enum status validation_refuse(struct validation *validation,
+    size_t at, enum error_code error_code, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
 /* The same with "NAME: " in front of the reason. */
 MUST_CHECK enum status validation_refuse_name(struct validation *validation,
-    size_t at, enum error_code error_code, struct blob name, const char *format, ...)
-    __attribute__((format(printf, 5, 6)));
+    size_t at, enum error_code error_code, struct blob name, const char *format,
+    ...) __attribute__((format(printf, 5, 6)));
 
 /*
  * Report that a rule of the registry, not of DNS, is broken. This refuses the
  * request; if the authority insists, it only warns.
  * @return OK if the request goes on; ERR_REFUSED.
  */
-MUST_CHECK enum status validation_object(struct validation *validation, size_t at,
-    enum error_code error_code, struct blob name, const char *format, ...)
-    __attribute__((format(printf, 5, 6)));
+MUST_CHECK enum status validation_object(struct validation *validation,
+    size_t at, enum error_code error_code, struct blob name, const char *format,
+    ...) __attribute__((format(printf, 5, 6)));
 
 /* Add a warning about a name to the outcome, whoever sent the request. */
 void validation_warn(struct validation *validation, size_t at, struct blob name,
@@ -97,8 +98,8 @@ void validation_warn(struct validation *validation, size_t at, struct blob name,
  * @param at index of the change that causes the work.
  * @return OK; ERR_REFUSED above WORK_MAX.
  */
-MUST_CHECK enum status validation_charge(struct validation *validation, size_t at,
-    size_t work);
+MUST_CHECK enum status validation_charge(struct validation *validation,
+    size_t at, size_t work);
 
 /* Whether the authority or the registry itself asks: only the rules of DNS bind
  * them, not those of the registry. */
@@ -150,12 +151,15 @@ validation_is_inside(const struct validation *validation)
  * number, or NULL. Call it after pin_rule_verdicts.
  * @param number its owner name.
  */
-const struct pin_verdict *validation_verdict(const struct validation *validation,
+const struct pin_verdict *validation_verdict(const struct validation
+						 *validation,
     struct blob number);
 
 /* Whether it showed the right PIN, or a port code. */
-bool validation_has_pin(const struct validation *validation, struct blob number);
-bool validation_has_code(const struct validation *validation, struct blob number);
+bool validation_has_pin(const struct validation *validation,
+    struct blob number);
+bool validation_has_code(const struct validation *validation,
+    struct blob number);
 
 /* A name as text for a reason: numbers and blocks as people write them, such as
  * +12015550123 or +1201555*. It lives in the arena. */

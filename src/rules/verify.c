@@ -1,12 +1,12 @@
 /*
- * Applies the parts of a changeset to one write set, and compares their events with
- * those that events_derive finds. The engine thread calls this.
+ * Applies the parts of a changeset to one write set, and compares their events
+ * with those that events_derive finds. The engine thread calls this.
  */
 #include "rules/verify.h"
 
+#include "model/semantic_check.h"
 #include "rules/events.h"
 #include "rules/pool_rule.h"
-#include "model/semantic_check.h"
 
 #include <string.h>
 
@@ -48,8 +48,9 @@ are_same_events(struct blob ours, struct blob theirs)
 /* Apply a part to the write set, and check it.
  * @param registrars NULL, or a table that gets the changed registrars. */
 static const char *
-verify_transaction(struct write_set *write_set, struct registrar_table *registrars,
-    uint64_t slot, const struct transaction *transaction)
+verify_transaction(struct write_set *write_set,
+    struct registrar_table *registrars, uint64_t slot,
+    const struct transaction *transaction)
 {
 	struct write_set_name **names = arena_alloc(write_set->arena,
 	    transaction->n_changes * sizeof(struct write_set_name *));
@@ -74,9 +75,11 @@ verify_transaction(struct write_set *write_set, struct registrar_table *registra
 			name->now.rrsets, slot))
 			return "the cluster could not go on after it";
 	}
-	if (events_derive(&events, write_set, names, transaction->n_changes) != OK)
+	if (events_derive(&events, write_set, names, transaction->n_changes) !=
+	    OK)
 		return unreadable;
-	if (!are_same_events(events_encode(write_set->arena, events.all, events.n),
+	if (!are_same_events(events_encode(write_set->arena, events.all,
+				 events.n),
 		transaction->events))
 		return "its events do not follow from its changes";
 	for (size_t i = 0; i < transaction->n_changes; i++) {
@@ -101,10 +104,12 @@ verify_transactions(struct arena *arena, const struct verify_env *env,
 	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
 	for (size_t i = 0; i < n_transactions && fault == NULL; i++) {
 		if (registrars == NULL && env->registrars != NULL &&
-		    transaction_changes_below(&transactions[i], registrar_top()))
+		    transaction_changes_below(&transactions[i],
+			registrar_top()))
 			registrars = arena_copy(arena, env->registrars,
 			    sizeof *registrars);
-		fault = verify_transaction(&write_set, registrars, env->slot, &transactions[i]);
+		fault = verify_transaction(&write_set, registrars, env->slot,
+		    &transactions[i]);
 	}
 	return fault;
 }

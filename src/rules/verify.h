@@ -9,8 +9,8 @@
 
 #include "base/arena.h"
 #include "model/changeset.h"
-#include "model/view.h"
 #include "model/registrar.h"
+#include "model/view.h"
 
 /* The state that a changeset is made for. */
 struct verify_env {
@@ -24,7 +24,8 @@ struct verify_env {
  * Check decoded parts, each against the state that those before it leave.
  * @return NULL if they are good; otherwise what is wrong with them.
  */
-const char *verify_transactions(struct arena *arena, const struct verify_env *env,
-    const struct transaction *transactions, size_t n_transactions);
+const char *verify_transactions(struct arena *arena,
+    const struct verify_env *env, const struct transaction *transactions,
+    size_t n_transactions);
 
 #endif

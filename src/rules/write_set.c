@@ -20,8 +20,8 @@ enum {
 };
 
 void
-write_set_init(struct write_set *write_set, struct arena *arena, const struct view *view,
-    size_t expected)
+write_set_init(struct write_set *write_set, struct arena *arena,
+    const struct view *view, size_t expected)
 {
 	size_t n = BUCKETS_MIN;
 
@@ -32,14 +32,16 @@ write_set_init(struct write_set *write_set, struct arena *arena, const struct vi
 		.arena = arena,
 		.view = view,
 		.n_buckets = n,
-		.buckets = arena_alloc(arena, n * sizeof(struct write_set_name *)),
+		.buckets = arena_alloc(arena,
+		    n * sizeof(struct write_set_name *)),
 	};
 }
 
 static struct write_set_name *
 find(const struct write_set *write_set, struct blob owner, uint64_t hash)
 {
-	struct write_set_name *name = write_set->buckets[hash & (write_set->n_buckets - 1)];
+	struct write_set_name
+	    *name = write_set->buckets[hash & (write_set->n_buckets - 1)];
 
 	for (; name != NULL; name = name->chain) {
 		if (name->hash == hash && blob_equal(name->owner, owner))
@@ -77,7 +79,8 @@ is_asterisk(struct blob owner)
 }
 
 enum status
-write_set_get(struct write_set_name **out, struct write_set *write_set, struct blob owner)
+write_set_get(struct write_set_name **out, struct write_set *write_set,
+    struct blob owner)
 {
 	uint64_t hash = mix_bytes(0, owner);
 	struct write_set_name *name = find(write_set, owner, hash);
@@ -93,8 +96,8 @@ write_set_get(struct write_set_name **out, struct write_set *write_set, struct b
 	name->owner.data = arena_copy(write_set->arena, owner.data, owner.len);
 	name->owner.len = owner.len;
 	name->hash = hash;
-	enum status status = write_set->view->get(write_set->view->arg, name->owner,
-	    write_set->arena, &name->before);
+	enum status status = write_set->view->get(write_set->view->arg,
+	    name->owner, write_set->arena, &name->before);
 	if (status != OK)
 		return status;
 	name->now = name->before;
@@ -110,7 +113,8 @@ write_set_get(struct write_set_name **out, struct write_set *write_set, struct b
 }
 
 enum status
-write_set_lookup(struct write_set_name **out, struct write_set *write_set, struct blob owner)
+write_set_lookup(struct write_set_name **out, struct write_set *write_set,
+    struct blob owner)
 {
 	struct node node;
 
@@ -131,13 +135,15 @@ write_set_peek(const struct write_set *write_set, struct blob owner)
 }
 
 uint32_t
-write_set_wildcards(const struct write_set *write_set, struct write_set_name *name)
+write_set_wildcards(const struct write_set *write_set,
+    struct write_set_name *name)
 {
 	const struct tn tn = write_set_class(name)->tn;
 	uint8_t asterisk[E164_NAME_MAX + 2];
 
 	if (!name->has_wildcards) {
-		name->wildcards = write_set->view->wildcards(write_set->view->arg, tn);
+		name->wildcards = write_set->view
+				      ->wildcards(write_set->view->arg, tn);
 		name->has_wildcards = true;
 	}
 	uint32_t wildcards = name->wildcards;
@@ -147,7 +153,8 @@ write_set_wildcards(const struct write_set *write_set, struct write_set_name *na
 		size_t len = e164_name_write(asterisk, tn_prefix(tn, n));
 		asterisk[len] = 1;
 		asterisk[len + 1] = '*';
-		if (write_set_peek(write_set, (struct blob){ asterisk, len + 2 }) != NULL)
+		if (write_set_peek(write_set,
+			(struct blob){ asterisk, len + 2 }) != NULL)
 			wildcards |= 1u << n;
 	}
 	return wildcards;
@@ -164,14 +171,15 @@ write_set_class(struct write_set_name *name)
 }
 
 static struct write_set_rrset *
-set_append(struct write_set *write_set, struct write_set_name *name, uint16_t type,
-    uint32_t ttl)
+set_append(struct write_set *write_set, struct write_set_name *name,
+    uint16_t type, uint32_t ttl)
 {
 	struct write_set_rrset **at = &name->sets;
 
 	while (*at != NULL)
 		at = &(*at)->next;
-	struct write_set_rrset *set = arena_alloc(write_set->arena, sizeof *set);
+	struct write_set_rrset *set = arena_alloc(write_set->arena,
+	    sizeof *set);
 	set->type = type;
 	set->ttl = ttl;
 	*at = set;
@@ -179,7 +187,8 @@ set_append(struct write_set *write_set, struct write_set_name *name, uint16_t ty
 }
 
 static void
-record_append(struct write_set *write_set, struct write_set_rrset *set, struct blob rdata)
+record_append(struct write_set *write_set, struct write_set_rrset *set,
+    struct blob rdata)
 {
 	struct write_set_record **at = &set->records;
 
@@ -199,8 +208,8 @@ write_set_decode(struct write_set *write_set, struct write_set_name *name)
 	struct blob rest = name->before.rrsets;
 	struct rrset rrset;
 	while (rrset_next(&rest, &rrset)) {
-		struct write_set_rrset *set = set_append(write_set, name, rrset.type,
-		    rrset.ttl);
+		struct write_set_rrset *set = set_append(write_set, name,
+		    rrset.type, rrset.ttl);
 		struct blob rdata;
 		while (rrset_next_rdata(&rrset.rdatas, &rdata))
 			record_append(write_set, set, rdata);
@@ -218,7 +227,8 @@ set_find(const struct write_set_name *name, uint16_t type)
 }
 
 struct write_set_rrset *
-write_set_find(struct write_set *write_set, struct write_set_name *name, uint16_t type)
+write_set_find(struct write_set *write_set, struct write_set_name *name,
+    uint16_t type)
 {
 	write_set_decode(write_set, name);
 	return set_find(name, type);
@@ -270,7 +280,8 @@ enum status
 write_set_put(struct write_set *write_set, struct write_set_name *name,
     const struct record *record)
 {
-	struct write_set_rrset *set = write_set_find(write_set, name, record->type);
+	struct write_set_rrset *set = write_set_find(write_set, name,
+	    record->type);
 
 	if (set == NULL) {
 		if (set_count(name) >= NODE_TYPES_MAX)
@@ -322,8 +333,8 @@ write_set_unlink(struct write_set_name *name, struct write_set_rrset *set,
 }
 
 void
-write_set_remove(struct write_set *write_set, struct write_set_name *name, uint16_t type,
-    struct blob rdata)
+write_set_remove(struct write_set *write_set, struct write_set_name *name,
+    uint16_t type, struct blob rdata)
 {
 	struct write_set_rrset *set = write_set_find(write_set, name, type);
 
@@ -337,7 +348,8 @@ write_set_remove(struct write_set *write_set, struct write_set_name *name, uint1
 }
 
 void
-write_set_remove_type(struct write_set *write_set, struct write_set_name *name, uint16_t type)
+write_set_remove_type(struct write_set *write_set, struct write_set_name *name,
+    uint16_t type)
 {
 	struct write_set_rrset *set = write_set_find(write_set, name, type);
 
@@ -371,7 +383,8 @@ write_set_encode(struct node *out, struct write_set *write_set,
 	*out = (struct node){ 0 };
 	if (n == 0)
 		return OK;
-	struct record *records = arena_alloc(write_set->arena, n * sizeof *records);
+	struct record *records = arena_alloc(write_set->arena,
+	    n * sizeof *records);
 	size_t i = 0;
 	for (const struct write_set_rrset *set = name->sets; set != NULL;
 	     set = set->next) {
@@ -392,7 +405,8 @@ write_set_encode_all(struct write_set *write_set)
 	     name = name->next) {
 		if (!name->is_written)
 			continue;
-		enum status status = write_set_encode(&name->now, write_set, name);
+		enum status status = write_set_encode(&name->now, write_set,
+		    name);
 		if (status != OK)
 			return status;
 	}

@@ -1,6 +1,6 @@
 /*
- * The state as one request would leave it. The write set holds every name that the
- * request touches, loaded once from the view, with its explicit records in
+ * The state as one request would leave it. The write set holds every name that
+ * the request touches, loaded once from the view, with its explicit records in
  * lists that can be changed. It knows no rules. All of it lies in one arena,
  * and the engine thread alone uses it.
  *
@@ -48,11 +48,11 @@ struct write_set_name {
 	struct write_set_name *next;  /* next of all names */
 	struct blob owner;
 	uint64_t hash;
-	struct node before;         /* what the view has there */
-	struct node now;            /* the same until write_set_encode_all */
-	struct write_set_rrset *sets;   /* explicit records, if is_decoded */
-	struct name_class class;    /* valid if is_classified */
-	struct blob aged;         /* records whose rest the request has
+	struct node before;           /* what the view has there */
+	struct node now;              /* the same until write_set_encode_all */
+	struct write_set_rrset *sets; /* explicit records, if is_decoded */
+	struct name_class class;      /* valid if is_classified */
+	struct blob aged;             /* records whose rest the request has
 				     * lifted (rules/aging_rule.h) */
 	struct prereq_set *prereqs; /* RRsets that prerequisites named; prereq.c
 				     * uses it */
@@ -65,7 +65,7 @@ struct write_set_name {
 	bool is_decoded;
 	bool is_written;      /* sets may differ from before */
 	bool is_named;        /* a change of the request is at this name */
-	bool is_reverted;   /* by an undo */
+	bool is_reverted;     /* by an undo */
 	bool is_holder_known; /* a prerequisite names its holder */
 	bool is_classified;
 };
@@ -105,16 +105,17 @@ void write_set_init(struct write_set *write_set, struct arena *arena,
  * @param owner is copied.
  * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
  */
-MUST_CHECK enum status write_set_get(struct write_set_name **out, struct write_set *write_set,
-    struct blob owner);
+MUST_CHECK enum status write_set_get(struct write_set_name **out,
+    struct write_set *write_set, struct blob owner);
 
 /* As write_set_get, for a name that is only read, and seldom exists.
  * @param out NULL: it has no records and was not touched. */
-MUST_CHECK enum status write_set_lookup(struct write_set_name **out, struct write_set *write_set,
-    struct blob owner);
+MUST_CHECK enum status write_set_lookup(struct write_set_name **out,
+    struct write_set *write_set, struct blob owner);
 
 /* The name if it was touched before, else NULL. */
-struct write_set_name *write_set_peek(const struct write_set *write_set, struct blob owner);
+struct write_set_name *write_set_peek(const struct write_set *write_set,
+    struct blob owner);
 
 /*
  * Find the blocks that may be above a number or block. Most prefixes have
@@ -122,7 +123,8 @@ struct write_set_name *write_set_peek(const struct write_set *write_set, struct 
  * @return bit n is set if '*' below the first n digits of the name may have
  * records, before the request or now.
  */
-uint32_t write_set_wildcards(const struct write_set *write_set, struct write_set_name *name);
+uint32_t write_set_wildcards(const struct write_set *write_set,
+    struct write_set_name *name);
 
 /* The kind of the name, worked out at the first call. */
 const struct name_class *write_set_class(struct write_set_name *name);
@@ -132,8 +134,8 @@ const struct name_class *write_set_class(struct write_set_name *name);
 void write_set_decode(struct write_set *write_set, struct write_set_name *name);
 
 /* The RRset of a type as it is now, or NULL. Decodes the name. */
-struct write_set_rrset *write_set_find(struct write_set *write_set, struct write_set_name *name,
-    uint16_t type);
+struct write_set_rrset *write_set_find(struct write_set *write_set,
+    struct write_set_name *name, uint16_t type);
 
 /* Whether the name has explicit records now. */
 bool write_set_has_explicit(const struct write_set_name *name);
@@ -148,8 +150,8 @@ bool write_set_has_type(const struct write_set_name *name, uint16_t type);
  * @return OK; ERR_FULL, with nothing changed, if the name has as many types or
  * records as it may have.
  */
-MUST_CHECK enum status write_set_put(struct write_set *write_set, struct write_set_name *name,
-    const struct record *record);
+MUST_CHECK enum status write_set_put(struct write_set *write_set,
+    struct write_set_name *name, const struct record *record);
 
 /*
  * Remove one record.
@@ -159,12 +161,12 @@ void write_set_unlink(struct write_set_name *name, struct write_set_rrset *set,
     struct write_set_record **at);
 
 /* Remove the record that is equal to rdata, if there is one. */
-void write_set_remove(struct write_set *write_set, struct write_set_name *name, uint16_t type,
-    struct blob rdata);
+void write_set_remove(struct write_set *write_set, struct write_set_name *name,
+    uint16_t type, struct blob rdata);
 
 /* Remove an RRset, if there is one. */
-void write_set_remove_type(struct write_set *write_set, struct write_set_name *name,
-    uint16_t type);
+void write_set_remove_type(struct write_set *write_set,
+    struct write_set_name *name, uint16_t type);
 
 /* Remove all explicit records. */
 void write_set_clear(struct write_set *write_set, struct write_set_name *name);
@@ -173,8 +175,8 @@ void write_set_clear(struct write_set *write_set, struct write_set_name *name);
  * Encode the records of one name as they are now. The name does not change.
  * @return OK; ERR_FULL if they are too many.
  */
-MUST_CHECK enum status write_set_encode(struct node *out, struct write_set *write_set,
-    const struct write_set_name *name);
+MUST_CHECK enum status write_set_encode(struct node *out,
+    struct write_set *write_set, const struct write_set_name *name);
 
 /*
  * Encode all names that were changed, so that name->now is valid everywhere.

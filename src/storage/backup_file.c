@@ -6,9 +6,9 @@
 
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "storage/journal/zstd_file.h"
-#include "model/backup_key.h"
 #include "crypto/crypto.h"
+#include "model/backup_key.h"
+#include "storage/journal/zstd_file.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -104,7 +104,8 @@ backup_sender_put(void *arg, enum peer_frame type, struct blob body,
 	if (status != OK)
 		return status;
 	sender->message[0] = (uint8_t)type;
-	if (zstd_file_compress(sender->message + 1, MESSAGE_MAX - 1, &len, body))
+	if (zstd_file_compress(sender->message + 1, MESSAGE_MAX - 1, &len,
+		body))
 		return send_message(sender, 1 + len, false);
 	reason_set(reason, "cannot compress the backup: is memory short?");
 	return ERR_IO;
@@ -233,8 +234,8 @@ read_blocks(struct reading *reading, struct zstd_file_reader *packed,
 	for (;;) {
 		uint8_t length[LENGTH_LEN];
 		size_t got = 0;
-		enum status status = zstd_file_read(packed, length, sizeof length,
-		    &got, reason);
+		enum status status = zstd_file_read(packed, length,
+		    sizeof length, &got, reason);
 		if (status != OK || got == 0)
 			return status;
 		struct reader r = reader_make(length, got);

@@ -1,9 +1,9 @@
 /*
- * A backup: the frames of a snapshot (storage/snapshot_file.h), encrypted to the
- * cluster's public key (crypto/envelope.h). The registrar encrypts; e164ctl only
- * stores what it gets. The file is that of storage/journal/zstd_file.h, with the label of
- * a snapshot in clear text. Its data are blocks, each after its length (4
- * bytes):
+ * A backup: the frames of a snapshot (storage/snapshot_file.h), encrypted to
+ * the cluster's public key (crypto/envelope.h). The registrar encrypts; e164ctl
+ * only stores what it gets. The file is that of storage/journal/zstd_file.h,
+ * with the label of a snapshot in clear text. Its data are blocks, each after
+ * its length (4 bytes):
  *
  *	first   the head of the envelope
  *	others  encrypted: the type of a frame (1 byte), its compressed body
@@ -61,7 +61,8 @@ MUST_CHECK enum status backup_file_create(struct zstd_file_writer **out,
 /*
  * Store the next piece. The last one gives the file its name and sets *file to
  * NULL; the caller gives any other *file to zstd_file_discard.
- * @return OK; ERR_MALFORMED; as zstd_file_write and zstd_file_finish; with reason.
+ * @return OK; ERR_MALFORMED; as zstd_file_write and zstd_file_finish; with
+ * reason.
  */
 MUST_CHECK enum status backup_file_put(struct zstd_file_writer **file,
     struct blob piece, struct reason *reason);

@@ -4,8 +4,8 @@
 #include "storage/fence_list.h"
 
 #include "base/check.h"
-#include "storage/state_dir.h"
 #include "base/sys/file.h"
+#include "storage/state_dir.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -66,7 +66,8 @@ read_lines(struct fence_list *out, const char *at)
 }
 
 enum status
-fence_list_load(struct fence_list *out, const char *state, struct reason *reason)
+fence_list_load(struct fence_list *out, const char *state,
+    struct reason *reason)
 {
 	char text[TEXT_CAP] = "";
 	char path[STATE_FILE_MAX];
@@ -82,7 +83,8 @@ fence_list_load(struct fence_list *out, const char *state, struct reason *reason
 	if (status == OK && read_lines(out, text))
 		return OK;
 	reason_set(reason,
-	    "%s is damaged: remove it, start again, and run 'e164ctl fence' for "
+	    "%s is damaged: remove it, start again, and run 'e164ctl fence' "
+	    "for "
 	    "each registrar that was cut off",
 	    path);
 	return ERR_CORRUPT;

@@ -8,8 +8,8 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "dns/name.h"
 #include "cluster/wire/frame.h"
+#include "dns/name.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -27,8 +27,9 @@ struct identity {
 };
 
 /*
- * The id of the registry, which is the first half of its cluster id. `init` draws
- * it, and it never changes: `recover` and a restore draw only the other half.
+ * The id of the registry, which is the first half of its cluster id. `init`
+ * draws it, and it never changes: `recover` and a restore draw only the other
+ * half.
  */
 uint64_t identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN]);
 

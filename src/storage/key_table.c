@@ -6,10 +6,10 @@
 #include "storage/key_table.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "model/key.h"
-#include "crypto/crypto.h"
 #include "base/sys/log.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "model/key.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -47,7 +47,8 @@ open_secret(const struct key_table *table, const struct dname *name,
 	    secret_open(secret, key->sealed.data, key->sealed.len,
 		table->secrets) != OK) {
 		log_unusable(name,
-		    "was not sealed with this cluster's secrets: it is not used; "
+		    "was not sealed with this cluster's secrets: it is not "
+		    "used; "
 		    "restore the right secrets file, or revoke the key and "
 		    "make another");
 		return 0;
@@ -107,8 +108,9 @@ key_table_load(struct key_table *table, struct store *store, uint64_t slot,
 }
 
 void
-key_table_follow(struct key_table *table, const struct transaction *transactions,
-    size_t n_transactions, const struct overlay *overlay, uint64_t slot)
+key_table_follow(struct key_table *table,
+    const struct transaction *transactions, size_t n_transactions,
+    const struct overlay *overlay, uint64_t slot)
 {
 	struct keyring *keyring = NULL;
 	struct node node;

@@ -9,9 +9,9 @@
 
 #include "base/reason.h"
 #include "base/status.h"
+#include "crypto/seal.h"
 #include "model/changeset.h"
 #include "model/key.h"
-#include "crypto/seal.h"
 #include "storage/overlay.h"
 #include "storage/store/store.h"
 
@@ -39,8 +39,9 @@ MUST_CHECK enum status key_table_load(struct key_table *table,
 
 /* Take over what a slot changes. @param overlay has the private names as the
  * slot leaves them. */
-void key_table_follow(struct key_table *table, const struct transaction *transactions,
-    size_t n_transactions, const struct overlay *overlay, uint64_t slot);
+void key_table_follow(struct key_table *table,
+    const struct transaction *transactions, size_t n_transactions,
+    const struct overlay *overlay, uint64_t slot);
 
 /* Free old keyrings. @param oldest slot of the oldest version that anybody may
  * still read. */

@@ -1,11 +1,11 @@
 /* A hash table of atomic words, which are the entries of the file. */
 #include "storage/key_use.h"
 
-#include "base/xalloc.h"
-#include "base/text.h"
 #include "base/quick_hash.h"
-#include "storage/state_dir.h"
 #include "base/sys/file.h"
+#include "base/text.h"
+#include "base/xalloc.h"
+#include "storage/state_dir.h"
 
 #include <stdatomic.h>
 #include <stdio.h>

@@ -1,7 +1,8 @@
 /*
  * The day on which each key was last used, as far as this registrar knows. It
- * sees the changes of the whole cluster, but only its own queries and transfers.
- * The days are no part of the cluster's state: a query must not cause a change.
+ * sees the changes of the whole cluster, but only its own queries and
+ * transfers. The days are no part of the cluster's state: a query must not
+ * cause a change.
  *
  * The file `key-use` has 8 bytes for each key: 48 bits of a hash of its name,
  * and 16 bits of days since 1970. Nothing depends on the file.

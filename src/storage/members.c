@@ -44,8 +44,9 @@ members_load(struct registrar_table *table, struct store *store, uint64_t slot,
 }
 
 bool
-members_follow(struct registrar_table *table, const struct transaction *transactions,
-    size_t n_transactions, const struct overlay *overlay)
+members_follow(struct registrar_table *table,
+    const struct transaction *transactions, size_t n_transactions,
+    const struct overlay *overlay)
 {
 	struct node node;
 	bool is_changed = false;

@@ -9,10 +9,10 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "net/net.h"
-#include "paxos/paxos.h"
 #include "model/changeset.h"
 #include "model/registrar.h"
+#include "net/net.h"
+#include "paxos/paxos.h"
 #include "storage/overlay.h"
 #include "storage/store/store.h"
 
@@ -26,8 +26,9 @@ MUST_CHECK enum status members_load(struct registrar_table *table,
 
 /* Take over what a slot changes. @param overlay has the private names as the
  * slot leaves them. @return whether the registrars have changed. */
-bool members_follow(struct registrar_table *table, const struct transaction *transactions,
-    size_t n_transactions, const struct overlay *overlay);
+bool members_follow(struct registrar_table *table,
+    const struct transaction *transactions, size_t n_transactions,
+    const struct overlay *overlay);
 
 /* The membership in the form that Paxos wants. */
 void members_to_paxos(struct paxos_membership *out,

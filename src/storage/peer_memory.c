@@ -4,8 +4,8 @@
 #include "storage/peer_memory.h"
 
 #include "base/bytes.h"
-#include "crypto/crypto.h"
 #include "base/sys/file.h"
+#include "crypto/crypto.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -21,8 +21,8 @@
 #ifndef STORAGE_PEER_MEMORY_H
 #define STORAGE_PEER_MEMORY_H
 
-#include "paxos/paxos.h"
 #include "model/registrar.h"
+#include "paxos/paxos.h"
 #include "storage/state_dir.h"
 
 #include <stdbool.h>

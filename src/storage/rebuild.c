@@ -5,12 +5,12 @@
  */
 #include "storage/rebuild.h"
 
+#include "base/sys/file.h"
+#include "base/sys/log.h"
 #include "crypto/crypto.h"
 #include "storage/backup_file.h"
 #include "storage/replica.h"
 #include "storage/state_dir.h"
-#include "base/sys/file.h"
-#include "base/sys/log.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -194,7 +194,8 @@ on_slot(void *arg, const struct changeset_header *header,
 		.hash = slot->hash,
 		.digest = slot->digest,
 	};
-	store_submit(filling->store, &filling->at, slot->transactions, slot->n_transactions);
+	store_submit(filling->store, &filling->at, slot->transactions,
+	    slot->n_transactions);
 	return OK;
 }
 

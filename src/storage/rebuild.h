@@ -38,9 +38,9 @@ struct rebuild {
 	void (*progress)(void *arg, const char *what);
 	/* The store has failed: must not return. */
 	void (*fatal)(void *arg, const char *why);
-	void *arg;             /* of both */
+	void *arg;                     /* of both */
 	struct corruption *corruption; /* gets what is found */
-	bool is_superseded;    /* a fetched state has taken the store's place */
+	bool is_superseded; /* a fetched state has taken the store's place */
 };
 
 /* The configuration of the journal in the state directory. */

@@ -5,17 +5,17 @@
  */
 #include "storage/repair.h"
 
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
 #include "cluster/stream.h"
 #include "crypto/tls.h"
 #include "storage/fence_list.h"
+#include "storage/members.h"
 #include "storage/peer_memory.h"
 #include "storage/rebuild.h"
 #include "storage/reply_cache.h"
-#include "storage/members.h"
 #include "storage/snapshot_file.h"
 #include "storage/snapshot_send.h"
-#include "base/sys/clock.h"
-#include "base/sys/log.h"
 
 #include <poll.h>
 #include <stdio.h>
@@ -51,7 +51,8 @@ repair_request(const char *state, const struct reason *corruption)
 	struct reason unused;
 
 	return file_replace(&file_ops_system, request_path(path, state),
-		   corruption->text, strlen(corruption->text), 0600, &unused) == OK;
+		   corruption->text, strlen(corruption->text), 0600,
+		   &unused) == OK;
 }
 
 bool

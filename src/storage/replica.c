@@ -6,11 +6,11 @@
 #include "storage/replica.h"
 
 #include "base/check.h"
-#include "rules/verify.h"
-#include "model/account.h"
-#include "model/scope.h"
-#include "model/aging.h"
 #include "crypto/crypto.h"
+#include "model/account.h"
+#include "model/aging.h"
+#include "model/scope.h"
+#include "rules/verify.h"
 #include "storage/members.h"
 
 #include <errno.h>
@@ -388,22 +388,26 @@ replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash,
 	replica->n_changed = 0;
 	for (size_t i = 0; i < n_transactions; i++) {
 		replica->n_changed += transactions[i].n_changes;
-		if (replica->key_use != NULL && transactions[i].actor.key.len > 0)
-			key_use_note(replica->key_use, &transactions[i].actor.key,
-			    next->time_ms);
+		if (replica->key_use != NULL &&
+		    transactions[i].actor.key.len > 0)
+			key_use_note(replica->key_use,
+			    &transactions[i].actor.key, next->time_ms);
 	}
 	/* first: whoever finds a version in the store must find it here, too */
 	if (replica->has_tables)
-		secrets_table_follow(&replica->secrets, transactions, n_transactions,
-		    &next->overlay);
-	store_submit(replica->store, &replica->at, transactions, n_transactions);
+		secrets_table_follow(&replica->secrets, transactions,
+		    n_transactions, &next->overlay);
+	store_submit(replica->store, &replica->at, transactions,
+	    n_transactions);
 	if (!replica->has_tables)
 		return;
-	key_table_follow(&replica->keys, transactions, n_transactions, &next->overlay, slot);
+	key_table_follow(&replica->keys, transactions, n_transactions,
+	    &next->overlay, slot);
 	replica->n_aging += (uint64_t)next->more_aging;
-	signing_table_follow(&replica->signing, transactions, n_transactions, &next->overlay,
-	    slot);
-	if (members_follow(&replica->members, transactions, n_transactions, &next->overlay))
+	signing_table_follow(&replica->signing, transactions, n_transactions,
+	    &next->overlay, slot);
+	if (members_follow(&replica->members, transactions, n_transactions,
+		&next->overlay))
 		replica->members_slot = slot;
 }
 
@@ -476,8 +480,8 @@ replica_apply(struct replica *replica, uint64_t slot, const struct hash *hash,
 	const struct transaction *transactions;
 	size_t n_transactions;
 
-	enum status status = changeset_decode(&next->arena, &header, &transactions,
-	    &n_transactions, value);
+	enum status status = changeset_decode(&next->arena, &header,
+	    &transactions, &n_transactions, value);
 	if (status != OK)
 		reason_set(reason, "the changeset of slot %llu is %s",
 		    (unsigned long long)slot, status_text(status));
@@ -505,7 +509,8 @@ replica_apply(struct replica *replica, uint64_t slot, const struct hash *hash,
 	if (replica->has_tables) {
 		reply_cache_advance(&replica->reply_cache, header.time_ms);
 		for (size_t i = 0; i < n_transactions; i++)
-			reply_cache_add(&replica->reply_cache, &transactions[i].cached_reply,
+			reply_cache_add(&replica->reply_cache,
+			    &transactions[i].cached_reply,
 			    &transactions[i].actor, slot);
 	}
 	arena_reset(&next->arena);
@@ -557,13 +562,14 @@ replica_check_value(struct replica *replica, uint64_t slot, struct blob value,
 
 	*fault = NULL;
 	arena_init(&arena);
-	enum status status = changeset_decode(&arena, out, &transactions, &n_transactions,
-	    value);
+	enum status status = changeset_decode(&arena, out, &transactions,
+	    &n_transactions, value);
 	if (status == OK && out->slot != slot)
 		status = ERR_BAD_VALUE;
 	if (status == OK && slot == replica->at.slot + 1 &&
 	    digest_equal(&out->before, &replica->at.digest))
-		*fault = verify_transactions(&arena, &env, transactions, n_transactions);
+		*fault = verify_transactions(&arena, &env, transactions,
+		    n_transactions);
 	arena_fini(&arena);
 	return *fault != NULL ? ERR_DIVERGED : status;
 }

@@ -15,10 +15,9 @@
 #include "base/arena.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "zone/image.h"
-#include "paxos/paxos.h"
 #include "model/changeset.h"
 #include "model/registrar.h"
+#include "paxos/paxos.h"
 #include "storage/key_table.h"
 #include "storage/key_use.h"
 #include "storage/overlay.h"
@@ -26,6 +25,7 @@
 #include "storage/secrets_table.h"
 #include "storage/signing_table.h"
 #include "storage/store/store.h"
+#include "zone/image.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -35,11 +35,12 @@ struct candidate_account;
 
 /* The state after the next slot, while it is made. */
 struct candidate {
-	struct arena arena;             /* overlay and parts; whoever called
+	struct arena arena;     /* overlay and parts; whoever called
 	                         * replica_begin resets it at the end */
-	struct overlay overlay;         /* whois and private names */
-	struct candidate_account *accounts; /* of private records that changed */
-	int64_t more_aging;             /* that began, less those that ended */
+	struct overlay overlay; /* whois and private names */
+	struct candidate_account
+	    *accounts;      /* of private records that changed */
+	int64_t more_aging; /* that began, less those that ended */
 	struct digest digest;
 	uint64_t time_ms; /* of the slot */
 	uint32_t serial;
@@ -62,7 +63,7 @@ struct replica {
 	struct signing_table signing;
 	struct registrar_table members;
 	uint64_t members_slot; /* last change of members in this run */
-	uint64_t n_aging;    /* released numbers and blocks that rest */
+	uint64_t n_aging;      /* released numbers and blocks that rest */
 	struct reply_cache reply_cache;
 	struct key_use *key_use; /* may be NULL */
 };
@@ -130,7 +131,8 @@ MUST_CHECK enum status replica_change(struct replica *replica,
  * given; copied for the store.
  */
 void replica_commit(struct replica *replica, uint64_t slot,
-    const struct hash *hash, const struct transaction *transactions, size_t n_transactions);
+    const struct hash *hash, const struct transaction *transactions,
+    size_t n_transactions);
 
 /*
  * Count for its account a private change that the store has already, and the
@@ -160,8 +162,8 @@ MUST_CHECK enum status replica_apply(struct replica *replica, uint64_t slot,
  * Only a changeset for the next slot can be checked in full.
  * @param out its header. @param fault out: why ERR_DIVERGED; else NULL.
  * @return OK; as changeset_decode; ERR_BAD_VALUE: it is for another slot;
- * ERR_DIVERGED: it names our state and fails verify_transactions. Its maker lies or
- * has damaged memory, or we have.
+ * ERR_DIVERGED: it names our state and fails verify_transactions. Its maker
+ * lies or has damaged memory, or we have.
  */
 MUST_CHECK enum status replica_check_value(struct replica *replica,
     uint64_t slot, struct blob value, struct changeset_header *out,

@@ -31,7 +31,8 @@ void
 reply_cache_init(struct reply_cache *reply_cache)
 {
 	*reply_cache = (struct reply_cache){
-		.seconds = xcalloc(REPLY_CACHE_SECONDS, sizeof *reply_cache->seconds),
+		.seconds = xcalloc(REPLY_CACHE_SECONDS,
+		    sizeof *reply_cache->seconds),
 		.max = REPLY_CACHE_MAX,
 		.n_ocn = xcalloc(OCN_HASHES, sizeof *reply_cache->n_ocn),
 	};
@@ -108,8 +109,8 @@ table_resize(struct reply_cache *reply_cache, struct reply_cache_table *table,
 static struct reply_cache_table *
 table_of(const struct reply_cache *reply_cache, uint64_t second)
 {
-	struct reply_cache_table *table = &reply_cache
-					   ->seconds[second % REPLY_CACHE_SECONDS];
+	struct reply_cache_table
+	    *table = &reply_cache->seconds[second % REPLY_CACHE_SECONDS];
 
 	return table->cap > 0 && table->second == second ? table : NULL;
 }
@@ -124,7 +125,8 @@ is_kept(uint64_t second, uint64_t now_s)
 bool
 reply_cache_is_ahead(const struct reply_cache *reply_cache, uint64_t now_ms)
 {
-	return reply_cache->now_s + FUDGE_MAX_S > now_ms / 1000 + REPLY_CACHE_RETENTION_S;
+	return reply_cache->now_s + FUDGE_MAX_S >
+	    now_ms / 1000 + REPLY_CACHE_RETENTION_S;
 }
 
 void
@@ -170,7 +172,8 @@ ocn_hash(const struct actor *actor)
 }
 
 bool
-reply_cache_has_space(const struct reply_cache *reply_cache, const struct actor *actor)
+reply_cache_has_space(const struct reply_cache *reply_cache,
+    const struct actor *actor)
 {
 	const uint16_t ocn = ocn_hash(actor);
 
@@ -182,16 +185,17 @@ reply_cache_has_space(const struct reply_cache *reply_cache, const struct actor 
 }
 
 void
-reply_cache_add(struct reply_cache *reply_cache, const struct cached_reply *cached_reply,
-    const struct actor *actor, uint64_t slot)
+reply_cache_add(struct reply_cache *reply_cache,
+    const struct cached_reply *cached_reply, const struct actor *actor,
+    uint64_t slot)
 {
 	uint64_t second = cached_reply->time_signed_s;
 	uint32_t key[3];
 
 	if (second == 0 || !is_kept(second, reply_cache->now_s))
 		return;
-	struct reply_cache_table *table = &reply_cache
-					   ->seconds[second % REPLY_CACHE_SECONDS];
+	struct reply_cache_table
+	    *table = &reply_cache->seconds[second % REPLY_CACHE_SECONDS];
 	if (table->cap > 0 && table->second != second)
 		table_drop(reply_cache, table);
 	if (table->cap == 0) {
@@ -217,7 +221,8 @@ reply_cache_add(struct reply_cache *reply_cache, const struct cached_reply *cach
 }
 
 void
-reply_cache_remove(struct reply_cache *reply_cache, const struct cached_reply *cached_reply)
+reply_cache_remove(struct reply_cache *reply_cache,
+    const struct cached_reply *cached_reply)
 {
 	struct reply_cache_table *table = table_of(reply_cache,
 	    cached_reply->time_signed_s);
@@ -254,7 +259,8 @@ table_write(const struct reply_cache_table *table, struct writer *w)
 			.rcode = entry->rcode,
 			.error_code = entry->error_code,
 		};
-		_Static_assert(sizeof entry->id == SNAPSHOT_CACHED_REPLY_ID, "all");
+		_Static_assert(sizeof entry->id == SNAPSHOT_CACHED_REPLY_ID,
+		    "all");
 		memcpy(cached_reply.id.bytes, entry->id, sizeof entry->id);
 		if (entry->id[0] != 0)
 			snapshot_cached_reply_write(w, &cached_reply,
@@ -281,8 +287,8 @@ reply_cache_write(const struct reply_cache *reply_cache, unsigned *at,
 }
 
 bool
-reply_cache_find(void *arg, const struct cached_reply *wanted, struct cached_reply *out,
-    uint64_t *slot)
+reply_cache_find(void *arg, const struct cached_reply *wanted,
+    struct cached_reply *out, uint64_t *slot)
 {
 	const struct reply_cache *reply_cache = arg;
 	const struct reply_cache_table *table = table_of(reply_cache,

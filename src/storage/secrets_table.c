@@ -59,8 +59,9 @@ secrets_table_load(struct secrets_table *table, struct store *store,
 }
 
 void
-secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
-    size_t n_transactions, const struct overlay *overlay)
+secrets_table_follow(struct secrets_table *table,
+    const struct transaction *transactions, size_t n_transactions,
+    const struct overlay *overlay)
 {
 	struct node secrets;
 	struct node own = { 0 };

@@ -8,8 +8,8 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "model/changeset.h"
 #include "crypto/renewal.h"
+#include "model/changeset.h"
 #include "storage/overlay.h"
 #include "storage/state_dir.h"
 #include "storage/store/store.h"
@@ -31,7 +31,8 @@ MUST_CHECK enum status secrets_table_load(struct secrets_table *table,
 
 /* The same for a slot, before its keys are used.
  * @param overlay has the private names as the slot leaves them. */
-void secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
-    size_t n_transactions, const struct overlay *overlay);
+void secrets_table_follow(struct secrets_table *table,
+    const struct transaction *transactions, size_t n_transactions,
+    const struct overlay *overlay);
 
 #endif

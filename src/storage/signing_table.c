@@ -1,9 +1,9 @@
 /* The list of signing_table.h. */
 #include "storage/signing_table.h"
 
+#include "base/sys/log.h"
 #include "base/xalloc.h"
 #include "crypto/sign.h"
-#include "base/sys/log.h"
 
 #include <stdlib.h>
 
@@ -50,8 +50,9 @@ signing_table_load(struct signing_table *table, struct store *store,
 }
 
 void
-signing_table_follow(struct signing_table *table, const struct transaction *transactions,
-    size_t n_transactions, const struct overlay *overlay, uint64_t slot)
+signing_table_follow(struct signing_table *table,
+    const struct transaction *transactions, size_t n_transactions,
+    const struct overlay *overlay, uint64_t slot)
 {
 	struct signing signing;
 	struct node node;

@@ -13,9 +13,9 @@
 
 #include "base/reason.h"
 #include "base/status.h"
+#include "crypto/seal.h"
 #include "model/changeset.h"
 #include "model/signing.h"
-#include "crypto/seal.h"
 #include "storage/overlay.h"
 #include "storage/store/store.h"
 
@@ -39,8 +39,9 @@ MUST_CHECK enum status signing_table_load(struct signing_table *table,
 
 /* Take over what a slot changes, before its version is published.
  * @param overlay has the private names as the slot leaves them. */
-void signing_table_follow(struct signing_table *table, const struct transaction *transactions,
-    size_t n_transactions, const struct overlay *overlay, uint64_t slot);
+void signing_table_follow(struct signing_table *table,
+    const struct transaction *transactions, size_t n_transactions,
+    const struct overlay *overlay, uint64_t slot);
 
 /* The state after a slot whose version the caller may read. It lives as long as
  * that version. NULL: the zone is not signed. */

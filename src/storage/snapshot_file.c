@@ -5,14 +5,14 @@
 #include "storage/snapshot_file.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/xalloc.h"
-#include "storage/journal/zstd_file.h"
 #include "cluster/wire/pull.h"
 #include "crypto/crypto.h"
 #include "storage/identity.h"
+#include "storage/journal/zstd_file.h"
 #include "storage/reply_cache.h"
 #include "storage/state_dir.h"
-#include "base/sys/clock.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -38,7 +38,7 @@ static const char magic[MAGIC_LEN + 1] = "e164snp";
 struct snapshot_file {
 	const char *path;
 	struct zstd_file_writer *writer; /* NULL: it only verifies */
-	struct snapshot_sink *sink;   /* NULL: none */
+	struct snapshot_sink *sink;      /* NULL: none */
 	unsigned files; /* a bit for each of snapshot_files that has come */
 	struct identity identity;
 	struct snapshot_stream parser;
@@ -131,7 +131,8 @@ take_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
 		return take_file(file, body, reason);
 	if (file->files != 0 && (file->files & FILE_SECRETS) == 0)
 		return corrupt(file->path, "it lacks the secrets", reason);
-	enum status status = snapshot_stream_feed(&file->parser, type, body, reason);
+	enum status status = snapshot_stream_feed(&file->parser, type, body,
+	    reason);
 	if (file->n_nodes == 0)
 		file->n_nodes = file->parser.at.n_nodes;
 	return status;
@@ -208,7 +209,8 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 	}
 	*out = (struct snapshot_label){ .made_s = read_u64(&r) };
 	status = pull_state_read(&out->at,
-	    (struct blob){ reader_advance(&r, PULL_STATE_LEN), PULL_STATE_LEN });
+	    (struct blob){
+		reader_advance(&r, PULL_STATE_LEN), PULL_STATE_LEN });
 	out->n_cached_replies = read_u64(&r);
 	out->registry = read_u64(&r);
 	out->lacks_quorum = read_u8(&r) != 0;
@@ -252,7 +254,8 @@ read_frames(struct zstd_file_reader *packed, const char *path,
 	size_t got = 0;
 
 	while (status == OK) {
-		status = zstd_file_read(packed, bytes, sizeof bytes, &got, reason);
+		status = zstd_file_read(packed, bytes, sizeof bytes, &got,
+		    reason);
 		if (status != OK || got == 0)
 			break;
 		if (got != sizeof bytes ||
@@ -277,7 +280,8 @@ snapshot_file_take(struct snapshot_file *file, enum peer_frame type,
 {
 	const struct snapshot_sink *sink = file->sink;
 
-	if (sink != NULL && sink->should_stop != NULL && sink->should_stop(sink->arg))
+	if (sink != NULL && sink->should_stop != NULL &&
+	    sink->should_stop(sink->arg))
 		return ERR_CLOSED;
 	enum status status = take_frame(file, type, body, reason);
 	return status == ERR_MALFORMED || status == ERR_DIVERGED ?
@@ -303,7 +307,8 @@ snapshot_file_read(const char *path, struct snapshot_sink *sink,
 
 	enum status status = read_label(&label, found, path, reason);
 	if (status == OK)
-		status = zstd_file_open(&packed, &file_ops_system, path, reason);
+		status = zstd_file_open(&packed, &file_ops_system, path,
+		    reason);
 	if (status != OK)
 		return status;
 	struct snapshot_file *file = file_make(path, NULL, sink);
@@ -327,14 +332,15 @@ take_reply_cache(void *arg, enum peer_frame type, struct blob body,
 	uint64_t slot;
 
 	(void)reason;
-	while (type == PEER_REPLY_CACHE && snapshot_cached_reply_read(&r, &cached_reply, &slot))
+	while (type == PEER_REPLY_CACHE &&
+	    snapshot_cached_reply_read(&r, &cached_reply, &slot))
 		reply_cache_add(arg, &cached_reply, NULL, slot);
 	return OK;
 }
 
 enum status
-snapshot_file_read_reply_cache(const char *path, struct reply_cache *reply_cache,
-    struct reason *reason)
+snapshot_file_read_reply_cache(const char *path,
+    struct reply_cache *reply_cache, struct reason *reason)
 {
 	struct zstd_file_reader *packed = NULL;
 
@@ -342,7 +348,8 @@ snapshot_file_read_reply_cache(const char *path, struct reply_cache *reply_cache
 	    reason);
 	if (status != OK)
 		return status;
-	status = read_frames(packed, path, take_reply_cache, reply_cache, reason);
+	status = read_frames(packed, path, take_reply_cache, reply_cache,
+	    reason);
 	zstd_file_close(packed);
 	return status;
 }
@@ -369,12 +376,12 @@ snapshot_file_resume(struct snapshot_file **out, const char *path,
 	struct zstd_file_writer *writer = NULL;
 	struct zstd_file_reader *reader = NULL;
 
-	if (zstd_file_resume(&writer, &file_ops_system, path, LABEL_LEN, reason) !=
-	    OK)
+	if (zstd_file_resume(&writer, &file_ops_system, path, LABEL_LEN,
+		reason) != OK)
 		return snapshot_file_create(out, path, reason);
 	struct snapshot_file *file = file_make(path, writer, NULL);
-	enum status status = zstd_file_open_unfinished(&reader, &file_ops_system,
-	    path, LABEL_LEN, reason);
+	enum status status = zstd_file_open_unfinished(&reader,
+	    &file_ops_system, path, LABEL_LEN, reason);
 	if (status == OK) {
 		status = read_frames(reader, path, take_read, file, reason);
 		zstd_file_close(reader);

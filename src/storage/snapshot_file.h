@@ -1,6 +1,6 @@
 /*
- * A snapshot in a file: the frames of cluster/wire/snapshot_stream.h, compressed
- * (storage/journal/zstd_file.h). One format serves two purposes:
+ * A snapshot in a file: the frames of cluster/wire/snapshot_stream.h,
+ * compressed (storage/journal/zstd_file.h). One format serves two purposes:
  *
  *	<state>/snapshot          with the journal after it, rebuilds the store
  *	<state>/snapshot.fetched  from a peer; the next start adopts it
@@ -32,10 +32,10 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "cluster/stream.h"
-#include "dns/name.h"
 #include "cluster/wire/frame.h"
 #include "cluster/wire/pull.h"
 #include "cluster/wire/snapshot_stream.h"
+#include "dns/name.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -73,7 +73,8 @@ MUST_CHECK enum status snapshot_file_resume(struct snapshot_file **out,
     const char *path, struct reason *reason);
 
 /* Make the request for what is missing. */
-void snapshot_file_remaining(const struct snapshot_file *file, struct pull *out);
+void snapshot_file_remaining(const struct snapshot_file *file,
+    struct pull *out);
 
 /* Add the next frame. A snapshot_put_fn whose arg is the struct snapshot_file.
  * @return OK; as snapshot_stream_feed; ERR_IO, ERR_FULL with reason. */

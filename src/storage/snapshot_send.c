@@ -5,13 +5,13 @@
 #include "storage/snapshot_send.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/xalloc.h"
 #include "cluster/wire/pull.h"
 #include "cluster/wire/snapshot_stream.h"
 #include "model/node.h"
 #include "storage/reply_cache.h"
 #include "storage/snapshot_file.h"
-#include "base/sys/clock.h"
 
 #include <stdlib.h>
 
@@ -26,7 +26,7 @@ struct snapshot_sender {
 	snapshot_put_fn *put;
 	void *arg;
 	struct reason *reason;
-	uint8_t *space;            /* of a frame: PEER_BODY_MAX bytes */
+	uint8_t *space;           /* of a frame: PEER_BODY_MAX bytes */
 	size_t len;               /* bytes of names or events in it */
 	struct owner last;        /* the last name in it */
 	struct store_position at; /* that these names show */
@@ -65,8 +65,8 @@ put_names(struct snapshot_sender *sender, const struct owner *last)
 	size_t len = (size_t)(names - body) + sender->len;
 
 	sender->len = 0;
-	return sender->put(sender->arg, PEER_NODES,
-	    (struct blob){ body, len }, sender->reason);
+	return sender->put(sender->arg, PEER_NODES, (struct blob){ body, len },
+	    sender->reason);
 }
 
 /* The names that follow show another slot. */
@@ -164,7 +164,8 @@ on_part(void *arg, const struct history_entry *entry)
 	struct writer w = writer_make(sender->space + sender->len,
 	    PEER_BODY_MAX - sender->len);
 	const struct blob encoded = history_entry_encode(&events->arena, entry);
-	if (SNAPSHOT_EVENT_HEAD_LEN + encoded.len > PEER_BODY_MAX - sender->len) {
+	if (SNAPSHOT_EVENT_HEAD_LEN + encoded.len >
+	    PEER_BODY_MAX - sender->len) {
 		reason_set(sender->reason,
 		    "slot %llu has more events than fit into a message",
 		    (unsigned long long)entry->slot);
@@ -229,8 +230,8 @@ put_changesets(struct snapshot_sender *sender)
 		struct blob value;
 		status = read_changeset(sender, slot, &arena, &value);
 		if (status == OK)
-			status = sender->put(sender->arg, PEER_CHANGESET,
-			    value, sender->reason);
+			status = sender->put(sender->arg, PEER_CHANGESET, value,
+			    sender->reason);
 		arena_reset(&arena);
 	}
 	arena_fini(&arena);
@@ -244,7 +245,8 @@ put_changesets(struct snapshot_sender *sender)
 static enum status
 put_reply_cache(struct snapshot_sender *sender)
 {
-	const size_t max = FRAME_LEN / SNAPSHOT_CACHED_REPLY_LEN * SNAPSHOT_CACHED_REPLY_LEN;
+	const size_t max = FRAME_LEN / SNAPSHOT_CACHED_REPLY_LEN *
+	    SNAPSHOT_CACHED_REPLY_LEN;
 	const struct snapshot_source *source = sender->source;
 	enum status status = OK;
 	struct arena arena;

@@ -1,8 +1,9 @@
 /*
- * Reads a snapshot out of the store, in the form of cluster/wire/snapshot_stream.h, for another
- * registrar or for a file. First come the names, range by range, then the
- * events, then the changesets of the slots that were applied meanwhile. So the
- * cluster goes on, and memory is bounded. Any thread may call it.
+ * Reads a snapshot out of the store, in the form of
+ * cluster/wire/snapshot_stream.h, for another registrar or for a file. First
+ * come the names, range by range, then the events, then the changesets of the
+ * slots that were applied meanwhile. So the cluster goes on, and memory is
+ * bounded. Any thread may call it.
  */
 #ifndef STORAGE_SNAPSHOT_SEND_H
 #define STORAGE_SNAPSHOT_SEND_H
@@ -12,8 +13,8 @@
 #include "base/status.h"
 #include "cluster/wire/frame.h"
 #include "cluster/wire/pull.h"
-#include "storage/store/store.h"
 #include "nameserver/xfr/xfr.h"
+#include "storage/store/store.h"
 
 #include <stdint.h>
 
@@ -23,8 +24,8 @@ typedef enum status snapshot_reply_cache_fn(void *arg, unsigned *at,
 
 struct snapshot_source {
 	struct store *store;
-	const struct xfr_source *history; /* changesets of applied slots */
-	snapshot_reply_cache_fn *reply_cache;   /* NULL: the copy needs none */
+	const struct xfr_source *history;     /* changesets of applied slots */
+	snapshot_reply_cache_fn *reply_cache; /* NULL: the copy needs none */
 	void *arg;
 	uint64_t slot;      /* the copy shows this slot or a later one */
 	uint64_t n_nodes;   /* about how many names there are, for progress */

@@ -4,11 +4,11 @@
  */
 #include "storage/state_dir.h"
 
+#include "base/sys/file.h"
 #include "crypto/crypto.h"
 #include "crypto/renewal.h"
 #include "crypto/seal.h"
 #include "crypto/tls.h"
-#include "base/sys/file.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -471,7 +471,8 @@ hash_own_key(struct hash *out, const struct state_dir *dir,
 
 	memcpy(text, prefix, PEER_CLUSTER_LEN);
 	enum status status = file_load(state_dir_file(path, dir, "tls.pem"),
-	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN, &len, reason);
+	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN, &len,
+	    reason);
 	if (status == OK)
 		hash_ops_sodium.blake2b(out, text, PEER_CLUSTER_LEN + len);
 	sec_wipe(text, sizeof text);

@@ -11,15 +11,15 @@
 #include "storage/zone_cache.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "model/changeset.h"
-#include "model/scope.h"
-#include "crypto/crypto.h"
-#include "crypto/seal.h"
-#include "storage/replica.h"
-#include "storage/state_dir.h"
 #include "base/sys/file.h"
 #include "base/sys/log.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/seal.h"
+#include "model/changeset.h"
+#include "model/scope.h"
+#include "storage/replica.h"
+#include "storage/state_dir.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -42,7 +42,8 @@ enum {
 	SLOT_AT = CHAIN_AT + HASH_LEN,
 	CODE_AT = HEAD_LEN - HASH_LEN,
 	PIECE_LEN = 1 << 20, /* written or read at once */
-	REPLAY_FRACTION = 4, /* a start replays up to 1/4 of the image's length */
+	REPLAY_FRACTION =
+	    4, /* a start replays up to 1/4 of the image's length */
 };
 
 static const uint8_t MAGIC[MAGIC_LEN] = "e164img\2";
@@ -517,15 +518,17 @@ on_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
 
 	(void)slot; /* the hashes fix the order */
 	arena_reset(&replay->arena);
-	enum status status = changeset_decode(&replay->arena, &header, &transactions,
-	    &n_transactions, value);
+	enum status status = changeset_decode(&replay->arena, &header,
+	    &transactions, &n_transactions, value);
 	if (status != OK)
 		return status;
 	if (memcmp(&header.previous, &replay->hash, sizeof hash) != 0)
 		return ERR_DIVERGED;
 	for (size_t i = 0; i < n_transactions; i++)
-		for (size_t k = 0; k < transactions[i].n_changes && status == OK; k++)
-			status = replay_change(replay, &transactions[i].changes[k]);
+		for (size_t k = 0;
+		     k < transactions[i].n_changes && status == OK; k++)
+			status = replay_change(replay,
+			    &transactions[i].changes[k]);
 	replay->hash = hash;
 	replay->len += value.len;
 	return status;

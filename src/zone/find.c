@@ -11,9 +11,9 @@
 #include "dns/tn.h"
 #include "zone/decimal.h"
 #include "zone/inheritance.h"
-#include "zone/trie.h"
 #include "zone/place.h"
 #include "zone/region_layout.h"
+#include "zone/trie.h"
 
 #include <string.h>
 
@@ -99,7 +99,8 @@ find_wildcard(struct finder *f, unsigned deepest)
 	const struct leaf *exact = NULL;
 	uint32_t trie = decimal_get(f->node, GROUP_TRIES, key);
 	bool is_empty = trie_encloser(f->base, trie,
-			    (struct blob){ ASTERISK, sizeof ASTERISK }, &exact) != 0;
+			    (struct blob){ ASTERISK, sizeof ASTERISK },
+			    &exact) != 0;
 	set(f, is_empty ? MATCH_EMPTY : MATCH_NONE, 0, labels);
 }
 
@@ -200,7 +201,7 @@ find_other(struct finder *f, unsigned depth)
 			    * WILDCARDS */
 	if (known == rest.len) {
 		uint32_t data = exact != NULL ? exact->data :
-		    is_asterisk(rest)             ? asterisk :
+		    is_asterisk(rest)         ? asterisk :
 						0;
 		set(f, data != 0 ? MATCH_EXACT : MATCH_EMPTY, data,
 		    f->qname->n_labels);

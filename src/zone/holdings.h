@@ -13,8 +13,8 @@
 #ifndef ZONE_HOLDINGS_H
 #define ZONE_HOLDINGS_H
 
-#include "zone/region.h"
 #include "model/scope.h"
+#include "zone/region.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -33,7 +33,7 @@ struct holding {
 	char ocn[OCN_LEN];
 	uint64_t bytes;
 	uint64_t private_bytes; /* of records that are in the store alone */
-	uint64_t n_aging;     /* names that the carrier held last */
+	uint64_t n_aging;       /* names that the carrier held last */
 };
 
 struct holdings {

@@ -123,7 +123,7 @@ void image_release(struct image *image, uint64_t oldest_slot_in_use);
 struct image_usage {
 	size_t used;      /* bytes in use, without free blocks */
 	size_t reserved;  /* bytes ever touched */
-	size_t max;      /* bytes of the region */
+	size_t max;       /* bytes of the region */
 	uint64_t numbers; /* names that are numbers */
 	uint64_t names;   /* names at which records were written */
 	uint64_t records; /* written ones, not inherited or derived ones */

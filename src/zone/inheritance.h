@@ -38,9 +38,9 @@
 #define ZONE_INHERITANCE_H
 
 #include "base/check.h"
+#include "model/attribute.h"
 #include "zone/image.h"
 #include "zone/template.h"
-#include "model/attribute.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -115,13 +115,15 @@ static inline void
 inheritance_alone(struct inheritance around, struct image_node *node,
     struct image_data data)
 {
-	(void)inheritance_show(inheritance_add(inheritance_none(around), node, data),
+	(void)inheritance_show(inheritance_add(inheritance_none(around), node,
+				   data),
 	    node, false);
 }
 
 /*
  * Let node show what is served at a prefix that exists.
- * @param around of the prefix: the result of inheritance_asterisk for its parent.
+ * @param around of the prefix: the result of inheritance_asterisk for its
+ * parent.
  * @param n its digits.
  * @return false: it has no records.
  */
@@ -131,7 +133,7 @@ inheritance_number(struct inheritance around, struct image_node *node,
 {
 	if (written->number.template != NULL)
 		return inheritance_show(inheritance_add(around, node,
-					 written->number),
+					    written->number),
 		    node, false);
 	if (n < written->digits.min)
 		around = inheritance_none(around);
@@ -143,7 +145,8 @@ static inline struct inheritance
 inheritance_behind(struct inheritance around, struct image_node *node,
     const struct written *written, unsigned n)
 {
-	struct inheritance number = inheritance_add(around, node, written->number);
+	struct inheritance number = inheritance_add(around, node,
+	    written->number);
 
 	if (around.is_cut ||
 	    (written->number.template->flags & TEMPLATE_HAS_CUT) != 0) {
@@ -165,8 +168,8 @@ inheritance_behind(struct inheritance around, struct image_node *node,
 /*
  * Let node show what is served at '*' below a prefix that exists; it is empty
  * if nothing is.
- * @param around, n as for inheritance_number. `written` needs its digits only if
- * it has a number.
+ * @param around, n as for inheritance_number. `written` needs its digits only
+ * if it has a number.
  * @return the inheritance of the longer prefixes.
  */
 static inline struct inheritance
@@ -181,7 +184,8 @@ inheritance_asterisk(struct inheritance around, struct image_node *node,
 		(void)inheritance_show(around, node, true);
 		return around;
 	}
-	struct inheritance block = inheritance_add(around, node, written->block);
+	struct inheritance block = inheritance_add(around, node,
+	    written->block);
 	(void)inheritance_show(block, node, false);
 	/* '*' below the apex is no block, and a copy of a DNAME would hide the
 	 * numbers below it */

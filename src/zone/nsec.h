@@ -5,8 +5,8 @@
 #ifndef ZONE_NSEC_H
 #define ZONE_NSEC_H
 
-#include "zone/rrsig.h"
 #include "model/rrset.h"
+#include "zone/rrsig.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -8,9 +8,9 @@
 
 #include "base/check.h"
 #include "zone/decimal.h"
-#include "zone/trie.h"
 #include "zone/place.h"
 #include "zone/region_layout.h"
+#include "zone/trie.h"
 
 /* The candidate's nodes from the root to a name. */
 struct path {

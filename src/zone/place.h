@@ -17,9 +17,9 @@
 
 #include "base/bytes.h"
 #include "dns/tn.h"
+#include "model/attribute.h"
 #include "zone/decimal.h"
 #include "zone/region_layout.h"
-#include "model/attribute.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -15,9 +15,9 @@
 
 #include "base/arena.h"
 #include "zone/holdings.h"
-#include "zone/template.h"
 #include "zone/image.h"
 #include "zone/region.h"
+#include "zone/template.h"
 
 #include <stdint.h>
 

@@ -4,9 +4,9 @@
  * is the overlay, and the version wherever the overlay has nothing.
  *
  * The comparison descends both states at once, each with its inheritance
- * (inheritance.h). It enters a prefix only if the overlay has something there, or
- * if the two heritages differ. It compares a prefix and its '*' on the way back
- * up, because only then is it known whether anything was below them.
+ * (inheritance.h). It enters a prefix only if the overlay has something there,
+ * or if the two heritages differ. It compares a prefix and its '*' on the way
+ * back up, because only then is it known whether anything was below them.
  */
 #include "zone/rewind.h"
 
@@ -26,7 +26,13 @@ enum { STEPS_MAX = 4096 }; /* between two pauses; a name takes about four */
 enum side { BEFORE, AFTER, SIDES };
 
 /* What is compared next at a prefix. */
-enum stage { STAGE_TRIE, STAGE_DIGITS, STAGE_ASTERISK, STAGE_NUMBER, STAGE_DONE };
+enum stage {
+	STAGE_TRIE,
+	STAGE_DIGITS,
+	STAGE_ASTERISK,
+	STAGE_NUMBER,
+	STAGE_DONE
+};
 
 /* A prefix in one of the two states. */
 struct prefix {
@@ -370,7 +376,8 @@ step(struct rewind *rewind, struct blob *rest)
 		return false;
 	case STAGE_ASTERISK:
 	case STAGE_NUMBER:
-		*rest = blob_of_text(level->stage == STAGE_ASTERISK ? "\1*" : "");
+		*rest = blob_of_text(level->stage == STAGE_ASTERISK ? "\1*" :
+								      "");
 		show_prefix(rewind, level, rest->len > 0);
 		level->stage++;
 		return true;

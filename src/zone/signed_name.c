@@ -5,9 +5,9 @@
 #include "base/compiler.h"
 #include "base/list_sort.h"
 #include "dns/rdata.h"
+#include "model/rrset.h"
 #include "zone/nsec.h"
 #include "zone/rrsig.h"
-#include "model/rrset.h"
 
 #include <stddef.h>
 

@@ -1,7 +1,6 @@
 /* The signer of signer.h. */
 #include "zone/signer.h"
 
-
 #include <string.h>
 
 /* The cache of signer.h. No access needs an order: the check tells

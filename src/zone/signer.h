@@ -7,8 +7,8 @@
 
 #include "base/counter.h"
 #include "base/hash.h"
-#include "zone/rrsig.h"
 #include "model/signing.h"
+#include "zone/rrsig.h"
 
 #include <stdatomic.h>
 #include <stdbool.h>

@@ -6,8 +6,8 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "model/inherit.h"
 #include "model/attribute.h"
+#include "model/inherit.h"
 #include "model/rrset.h"
 #include "model/scope.h"
 
@@ -206,7 +206,7 @@ attribute_len(struct blob rdata)
 	if (rdata.len < 3 || rdata.data[0] != rdata.len - 1)
 		return 0;
 	size_t space = rdata.len - 1 < ATTRIBUTE_MAX + 1 ? rdata.len - 1 :
-							  ATTRIBUTE_MAX + 1;
+							   ATTRIBUTE_MAX + 1;
 	const uint8_t *name = rdata.data + 1;
 	const uint8_t *equals = memchr(name, '=', space);
 	if (equals == NULL || is_shared(name, (size_t)(equals - name)))

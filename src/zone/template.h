@@ -1,7 +1,8 @@
 /*
  * Templates: what the records of many names have in common. Numbers of one
  * carrier differ only in the number itself and in a few values. The rest is
- * kept once (template.h), and each name has a reference to it and its own values.
+ * kept once (template.h), and each name has a reference to it and its own
+ * values.
  *
  *	template                         data of a name
  *	0  4  0: this is a template      0  4  reference to its template

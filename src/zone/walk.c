@@ -93,9 +93,11 @@ open_level(struct image_walk *walk, struct walk_level *level)
 	    NULL :
 	    trie_next(version_base(walk->version), level->trie, level->after);
 	/* a walk may begin at a prefix that does not exist */
-	if (walk->names == WALK_SERVED && level->asterisk.first < level->asterisk.end)
-		level->has_asterisk = level->has_asterisk || level->digits != 0 ||
-		    level->trie != 0 || level->written.number.template != NULL;
+	if (walk->names == WALK_SERVED &&
+	    level->asterisk.first < level->asterisk.end)
+		level->has_asterisk = level->has_asterisk ||
+		    level->digits != 0 || level->trie != 0 ||
+		    level->written.number.template != NULL;
 	if (level->after.len > 0) {
 		level->digits &= ~0u << first_digit_behind(level->after);
 		if (owner_compare(ASTERISK, level->after) <= 0)

@@ -6,8 +6,8 @@
 #ifndef ZONE_WALK_H
 #define ZONE_WALK_H
 
-#include "zone/inheritance.h"
 #include "zone/image.h"
+#include "zone/inheritance.h"
 
 enum walk_names {
 	WALK_STORED, /* names at which records were written */

@@ -89,15 +89,17 @@ load_block(struct image *image, struct store *store, const struct stock *stock,
 			continue;
 		port.kind = EVENT_PORTED;
 		memcpy(port.from, event.to, OCN_TEXT);
-		transactions[n_transactions] = (struct transaction){ .events = events_encode(&arena,
-						    &port, 1) };
+		transactions[n_transactions] = (struct transaction){
+			.events = events_encode(&arena, &port, 1)
+		};
 		n_transactions++;
 	}
 	load_name(image, numbers_owner(tn_prefix(event.number, 8), true),
 	    event.to, 0);
-	transactions[0] = (struct transaction){ .events = events_encode(&arena, events, n) };
-	store_submit(store, &(struct store_position){ .slot = slot }, transactions,
-	    n_transactions);
+	transactions[0] = (struct transaction){ .events = events_encode(&arena,
+						    events, n) };
+	store_submit(store, &(struct store_position){ .slot = slot },
+	    transactions, n_transactions);
 	arena_reset(&arena);
 }
 
@@ -177,7 +179,8 @@ add_up(void *arg, const struct utilization_row *row)
 {
 	uint64_t *sums = arg;
 
-	for (size_t i = 0; row->kind == UTILIZATION_CARRIER && i < STAT_COUNT; i++)
+	for (size_t i = 0; row->kind == UTILIZATION_CARRIER && i < STAT_COUNT;
+	     i++)
 		sums[i] += row->stats[i];
 	return OK;
 }
@@ -198,7 +201,8 @@ report(const struct image_version *version)
 	const struct utilization_query order = { .after_slot = 0 };
 	const double start_ms = cpu_ms();
 
-	ensure(utilization_report(&service, version, &order, &sink, &reason) == OK);
+	ensure(utilization_report(&service, version, &order, &sink, &reason) ==
+	    OK);
 	printf("report: %.0f ms for %llu numbers, %llu ports (goal: 2000 ms)\n",
 	    cpu_ms() - start_ms, (unsigned long long)sums[STAT_IN_USE],
 	    (unsigned long long)sums[STAT_PORTED_IN]);

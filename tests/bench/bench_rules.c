@@ -79,8 +79,8 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 		arena_init(&arena);
 		scene->fake.n_gets = 0;
 		uint64_t start = now_ns();
-		if (rules_validate(&arena, &env, &scene->request, &scene->out) !=
-			OK ||
+		if (rules_validate(&arena, &env, &scene->request,
+			&scene->out) != OK ||
 		    scene->out.rcode != 0)
 			never(scene->out.reason.text);
 		spent += now_ns() - start;

@@ -112,7 +112,8 @@ import(struct store *store, uint64_t n, uint64_t per_slot)
 			changes[k].owner = make_owner(&arena, i);
 			changes[k].added = make_rrsets(&arena, i);
 		}
-		struct transaction transaction = { .changes = changes, .n_changes = k };
+		struct transaction transaction = { .changes = changes,
+			.n_changes = k };
 		at.slot++;
 		at.time_ms++;
 		at.serial++;

@@ -1,8 +1,8 @@
 /*
  * Faults: every system call and allocation of a registrar's engine and of
  * Berkeley DB fails once, in each story of a registrar's life. Errors for lack
- * of space or of file descriptors also last. Then the power fails, or not. After
- * a start without faults, everything that was acknowledged is there, and
+ * of space or of file descriptors also last. Then the power fails, or not.
+ * After a start without faults, everything that was acknowledged is there, and
  * nothing that nobody asked for (J4). A process that cannot go on says why and
  * ends.
  *
@@ -39,7 +39,8 @@ enum {
 	/* One fault in so many is tried; a prime, so that no row of a table is
 	 * always left out. */
 	QUOTA = 5,
-	MISSED_FRACTION = 10, /* of the faults, one may not happen: threads race */
+	MISSED_FRACTION =
+	    10, /* of the faults, one may not happen: threads race */
 	TRIED_MAX = 16 * 1024,  /* sites of allocations */
 	FAULTS_MAX = 16 * 1024, /* of a story */
 	JOBS_MAX = 64,

@@ -1,7 +1,7 @@
 /*
  * Requests that a member of the cluster forwards, in its own words: it may name
- * any sender and any rights. They are refused with a reason, or judged. What the
- * judge decides fits the state, and a changeset can carry it.
+ * any sender and any rights. They are refused with a reason, or judged. What
+ * the judge decides fits the state, and a changeset can carry it.
  */
 #include "fuzz/fuzz.h"
 
@@ -30,8 +30,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		(void)scene_send(scene); /* checks the part, and applies it */
 		FUZZ_CHECK(changeset_encode(&scene->fake.arena, &value, &header,
 			       &scene->out.transaction, 1) == OK);
-		FUZZ_CHECK(changeset_decode(&scene->fake.arena, &read, &transactions,
-			       &n, value) == OK &&
+		FUZZ_CHECK(changeset_decode(&scene->fake.arena, &read,
+			       &transactions, &n, value) == OK &&
 		    n == 1);
 	}
 	scene_destroy(scene);

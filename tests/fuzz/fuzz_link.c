@@ -75,10 +75,9 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct tls_session session = { .data = data + 1,
 		.len = len - 1,
 		.piece = 1u + data[0] * data[0] };
-	struct link link = { .fd = 1 << 20,
-		.tls = &tls,
-		.session = &session,
-		.max = BODY_MAX };
+	struct link link = {
+		.fd = 1 << 20, .tls = &tls, .session = &session, .max = BODY_MAX
+	};
 	enum peer_frame type = PEER_GREETING;
 	struct blob body = { 0 };
 	enum status status = ERR_NOT_FOUND;

@@ -1,9 +1,9 @@
 /*
- * Messages of Paxos as a member of the cluster sends them that lies. Registrar 1
- * runs, 2 answers as it should, and the input is what 3 says. Each message takes
- * MESSAGE_LEN bytes, which choose values near those that matter. Whatever 3 has
- * said, 1 is sound, its promise has not leapt, and once 3 is silent 1 leads and
- * decides a value.
+ * Messages of Paxos as a member of the cluster sends them that lies. Registrar
+ * 1 runs, 2 answers as it should, and the input is what 3 says. Each message
+ * takes MESSAGE_LEN bytes, which choose values near those that matter. Whatever
+ * 3 has said, 1 is sound, its promise has not leapt, and once 3 is silent 1
+ * leads and decides a value.
  */
 #include "fuzz/fuzz.h"
 
@@ -105,7 +105,8 @@ lie(const struct scene *s, const uint8_t *b)
 	const uint8_t *value = &values[b[9] % 4];
 	struct hash hash;
 	struct paxos_message m = {
-		.kind = (enum paxos_message_kind)(b[0] % PAXOS_STEPPED_DOWN + 1),
+		.kind = (enum paxos_message_kind)(b[0] % PAXOS_STEPPED_DOWN +
+		    1),
 		.from = 3,
 		.run = { near(b[1], 3), b[2] % 4 + 1, b[2] > 250, { { 0 } } },
 		.applied_slot = near(b[3], px->state.slot),

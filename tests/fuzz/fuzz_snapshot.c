@@ -117,8 +117,8 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	struct seen seen = { .slot = 0 };
-	const struct snapshot_stream_sink sink = { &seen, on_begin, on_node, on_slot,
-		on_events };
+	const struct snapshot_stream_sink sink = { &seen, on_begin, on_node,
+		on_slot, on_events };
 	struct reader r = reader_make(data, len);
 	struct reason reason = { "" };
 	struct arena kept;
@@ -138,7 +138,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		else
 			FUZZ_CHECK(reason.text[0] != '\0');
 	}
-	FUZZ_CHECK(parser.phase != SNAPSHOT_DONE || parser.at.slot == seen.slot);
+	FUZZ_CHECK(parser.phase != SNAPSHOT_DONE ||
+	    parser.at.slot == seen.slot);
 	arena_fini(&kept);
 	arena_fini(&passed);
 	return 0;

@@ -23,10 +23,11 @@ check_request(struct arena *arena, struct request *request)
 }
 
 static void
-check_reply(const struct message *m, enum error_code error_code, const char *words)
+check_reply(const struct message *m, enum error_code error_code,
+    const char *words)
 {
-	const struct update_answer answer = { error_code_rcode(error_code), error_code,
-		words };
+	const struct update_answer answer = { error_code_rcode(error_code),
+		error_code, words };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message reply;
 

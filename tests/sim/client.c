@@ -8,7 +8,7 @@
 #include "base/check.h"
 
 enum {
-	TIMEOUT_US = 1500 * 1000, /* before a request is repeated */
+	TIMEOUT_US = 1500 * 1000,  /* before a request is repeated */
 	THINKS_US = 500 * 1000,    /* mean pause between two requests */
 	OPERATES_US = 4000 * 1000, /* the same for the operator */
 	ATTEMPTS_MAX = 8,

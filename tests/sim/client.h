@@ -15,7 +15,7 @@ enum {
 };
 
 struct client {
-	struct op *op;  /* under way; NULL: none */
+	struct op *op;     /* under way; NULL: none */
 	unsigned attempts; /* how often it was sent */
 	uint32_t turn; /* rises with each request; older wake-ups are ignored */
 };

@@ -1,7 +1,7 @@
 /*
- * A registrar that lies: one in each run, chosen by the seed. It goes on working
- * as all others do, and says other things besides. They may delay changes, and
- * nothing else: the checker knows no exception for them.
+ * A registrar that lies: one in each run, chosen by the seed. It goes on
+ * working as all others do, and says other things besides. They may delay
+ * changes, and nothing else: the checker knows no exception for them.
  *
  * Three lies are left out, because no majority protocol can withstand them
  * (doc/security.md): a vote that it has not cast or denies, a proposal without

@@ -18,12 +18,12 @@ enum {
 
 enum packet_kind {
 	PACKET_PAXOS,
-	PACKET_REQUEST, /* from a client, or forwarded to the leader */
-	PACKET_RESULT,  /* of a forwarded request */
-	PACKET_ANSWER,  /* to a client */
-	PACKET_FETCH,   /* send me the values from this slot on */
-	PACKET_VALUES,  /* answer to FETCH */
-	PACKET_SNAPSHOT,   /* the same: a whole state */
+	PACKET_REQUEST,  /* from a client, or forwarded to the leader */
+	PACKET_RESULT,   /* of a forwarded request */
+	PACKET_ANSWER,   /* to a client */
+	PACKET_FETCH,    /* send me the values from this slot on */
+	PACKET_VALUES,   /* answer to FETCH */
+	PACKET_SNAPSHOT, /* the same: a whole state */
 };
 
 /* Result of a request. */

@@ -1,6 +1,7 @@
 /*
  * Operations that clients request: on a few numbers, on two blocks around most
- * of them, on the signing clock of DNSSEC, and on the membership. Each is one request, as a handler makes it.
+ * of them, on the signing clock of DNSSEC, and on the membership. Each is one
+ * request, as a handler makes it.
  *
  *	block 0 has the numbers 0 to 3, block 1 the numbers 4 to 7; 8 and 9 are
  *	in no block; number 10 is for the test of a healed quorum

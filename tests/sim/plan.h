@@ -29,7 +29,8 @@ struct plan {
 	unsigned often;    /* half of the faults are of this kind; FAULT_KINDS:
 	                    * no preference */
 	uint8_t left_out[FAULTS_MAX / 8]; /* faults left out, by number */
-	bool is_journal_real;  /* src/storage/journal on files, not records in memory */
+	bool
+	    is_journal_real; /* src/storage/journal on files, not records in memory */
 	const char *directory; /* for these files, empty */
 	uint64_t traced_from;  /* event; UINT64_MAX: not traced */
 };

@@ -264,8 +264,10 @@ fetch(struct world *world, struct site *site, const struct paxos_output *output)
 static void
 send_snapshot(struct world *world, struct site *site, uint32_t to)
 {
-	struct saved_zone *snapshot = arena_alloc(&world->arena, sizeof *snapshot);
-	struct packet *answer = packet_new(world, PACKET_SNAPSHOT, site->id, to);
+	struct saved_zone *snapshot = arena_alloc(&world->arena,
+	    sizeof *snapshot);
+	struct packet *answer = packet_new(world, PACKET_SNAPSHOT, site->id,
+	    to);
 
 	*snapshot = (struct saved_zone){ .at = site->zone.at,
 		.names = arena_copy(&world->arena, site->zone.fake.names,
@@ -399,8 +401,8 @@ is_refused(struct world *world, struct site *site, const struct hash *hash)
 	    !digest_equal(&value->header.before, &site->zone.at.digest))
 		return false;
 	arena_reset(&world->scratch);
-	const char *fault = verify_transactions(&world->scratch, &env, value->transactions,
-	    value->n_transactions);
+	const char *fault = verify_transactions(&world->scratch, &env,
+	    value->transactions, value->n_transactions);
 	if (fault == NULL)
 		return false;
 	if (!value->lacks_events)

@@ -39,7 +39,7 @@ struct asked {
 	struct op *op;
 	struct verdict verdict;
 	uint32_t handler; /* registrar that took the request from the client */
-	uint64_t tag;  /* of the handler */
+	uint64_t tag;     /* of the handler */
 };
 
 /* A client's request that was forwarded to the leader. */
@@ -79,7 +79,8 @@ struct site {
 	/* requests */
 	struct asked asked[SITE_ASKED_MAX];
 	unsigned n_asked;
-	struct asked proposed[VALUE_TRANSACTIONS_MAX]; /* requests of `proposal` */
+	struct asked
+	    proposed[VALUE_TRANSACTIONS_MAX]; /* requests of `proposal` */
 	unsigned n_proposed;
 	const struct value *proposal;
 	struct waiting waiting[CLIENTS_MAX]; /* by client */

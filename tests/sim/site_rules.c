@@ -147,11 +147,12 @@ struct reply_cache {
 };
 
 static bool
-find_cached_reply(void *arg, const struct cached_reply *wanted, struct cached_reply *out,
-    uint64_t *slot)
+find_cached_reply(void *arg, const struct cached_reply *wanted,
+    struct cached_reply *out, uint64_t *slot)
 {
 	const struct reply_cache *reply_cache = arg;
-	const struct op *op = reply_cache->world->ops[op_of_cached_reply(wanted)];
+	const struct op *op = reply_cache->world
+				  ->ops[op_of_cached_reply(wanted)];
 
 	if (op->cached_reply_slot == 0 ||
 	    op->cached_reply_slot > reply_cache->site->zone.at.slot ||
@@ -215,7 +216,8 @@ put_aside(struct world *world, struct site *site, const struct asked *asked,
 void
 site_decided(struct world *world, struct site *site, const struct value *value)
 {
-	struct result result = { .validated = VALIDATED, .slot = value->header.slot };
+	struct result result = { .validated = VALIDATED,
+		.slot = value->header.slot };
 	unsigned n = site->n_proposed;
 
 	site->n_proposed = 0;
@@ -281,7 +283,8 @@ validate(struct world *world, struct site *site, struct batch *batch,
 					      .verifier;
 	const struct request request = op_request(asked->op, &asked->verdict,
 	    &space);
-	require(rules_validate(&world->scratch, &env, &request, &outcome) == OK);
+	require(rules_validate(&world->scratch, &env, &request, &outcome) ==
+	    OK);
 	if (outcome.validated == VALIDATED)
 		take_part(batch, site, &outcome, asked);
 	else
@@ -297,7 +300,8 @@ hide_events(const struct site *site, struct batch *batch)
 		return false;
 	for (size_t i = batch->n; i > 0; i--) {
 		struct transaction *transaction = &batch->transactions[i - 1];
-		if (transaction->cached_reply.rcode == 0 && transaction->events.len > 0) {
+		if (transaction->cached_reply.rcode == 0 &&
+		    transaction->events.len > 0) {
 			transaction->events.len = 0;
 			return true;
 		}
@@ -319,8 +323,8 @@ propose(struct world *world, struct site *site, struct batch *batch,
 	const bool lacks_events = hide_events(site, batch);
 	struct blob bytes;
 
-	require(changeset_encode(&world->scratch, &bytes, &header, batch->transactions,
-		    batch->n) == OK);
+	require(changeset_encode(&world->scratch, &bytes, &header,
+		    batch->transactions, batch->n) == OK);
 	struct value *value = value_keep(&world->values, bytes, batch->ops);
 	value->lacks_events = lacks_events;
 	site->proposal = value;
@@ -333,7 +337,8 @@ propose(struct world *world, struct site *site, struct batch *batch,
 }
 
 bool
-site_validate(struct world *world, struct site *site, struct paxos_event *submit)
+site_validate(struct world *world, struct site *site,
+    struct paxos_event *submit)
 {
 	uint64_t clock_ms = paxos_clock_ms(&site->px, site_mono_ms(world, site),
 	    site_wall_ms(world, site));

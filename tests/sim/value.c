@@ -70,8 +70,9 @@ value_keep(struct values *values, struct blob bytes, const unsigned *ops)
 	value->bytes = (struct blob){
 		arena_copy(values->arena, bytes.data, bytes.len), bytes.len
 	};
-	require(changeset_decode(values->arena, &value->header, &value->transactions,
-		    &value->n_transactions, value->bytes) == OK);
+	require(changeset_decode(values->arena, &value->header,
+		    &value->transactions, &value->n_transactions,
+		    value->bytes) == OK);
 	require(value->n_transactions <= VALUE_TRANSACTIONS_MAX);
 	memcpy(value->ops, ops, value->n_transactions * sizeof *ops);
 	struct value **head = &values->buckets[bucket(&hash)];

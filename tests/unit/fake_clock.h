@@ -1,7 +1,7 @@
 /*
- * The clocks of a test about time, in place of base/sys/clock.c: they stand still
- * until the test moves them, however slow the machine is. For one file of a
- * program; any thread may read them.
+ * The clocks of a test about time, in place of base/sys/clock.c: they stand
+ * still until the test moves them, however slow the machine is. For one file of
+ * a program; any thread may read them.
  */
 #ifndef UNIT_FAKE_CLOCK_H
 #define UNIT_FAKE_CLOCK_H

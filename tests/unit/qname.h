@@ -1,6 +1,6 @@
 /*
- * A name ready for look-up, made of its owner step by step. nameserver/qname.c does
- * it in one pass over a message, and is held against this.
+ * A name ready for look-up, made of its owner step by step. nameserver/qname.c
+ * does it in one pass over a message, and is held against this.
  */
 #ifndef UNIT_QNAME_H
 #define UNIT_QNAME_H

@@ -5,9 +5,9 @@
  */
 #include "api/web/http1.h"
 
+#include "api/web/http_exchange.h"
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "api/web/http_exchange.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -66,7 +66,8 @@ static void
 send_head(struct http1 *http1)
 {
 	const struct http_exchange *exchange = &http1->exchange;
-	struct evbuffer *output = bufferevent_get_output(http1->http_client->end);
+	struct evbuffer *output = bufferevent_get_output(http1->http_client
+							     ->end);
 	bool has_body = exchange->status != 304;
 
 	http1->is_head_sent = true;
@@ -101,7 +102,8 @@ static void
 send_body(struct http1 *http1)
 {
 	struct http_exchange *exchange = &http1->exchange;
-	struct evbuffer *output = bufferevent_get_output(http1->http_client->end);
+	struct evbuffer *output = bufferevent_get_output(http1->http_client
+							     ->end);
 	size_t len = evbuffer_get_length(exchange->out);
 
 	if (exchange->request.method == REQUEST_HEAD) {
@@ -199,7 +201,8 @@ read_head(struct http1 *http1, struct evbuffer *input)
 	evbuffer_drain(input, used);
 	begin(http1, &request);
 	if (http1->state == BODY && request.wants_continue && http1->left > 0)
-		evbuffer_add_printf(bufferevent_get_output(http1->http_client->end),
+		evbuffer_add_printf(bufferevent_get_output(http1->http_client
+							       ->end),
 		    "HTTP/1.1 100 Continue\r\n\r\n");
 	return true;
 }

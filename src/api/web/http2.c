@@ -5,9 +5,9 @@
  */
 #include "api/web/http2.h"
 
+#include "api/web/http_exchange.h"
 #include "base/check.h"
 #include "base/xalloc.h"
-#include "api/web/http_exchange.h"
 
 #include <nghttp2/nghttp2.h>
 
@@ -184,8 +184,8 @@ on_begin(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
 	stream->exchange.on_answer = on_answer;
 	stream->exchange.arg = stream;
 	exchange_init(&stream->exchange);
-	event_assign(&stream->stall, http2->http_client->web->base, -1, 0, on_stall,
-	    stream);
+	event_assign(&stream->stall, http2->http_client->web->base, -1, 0,
+	    on_stall, stream);
 	LIST_INSERT_HEAD(&http2->streams, stream, entry);
 	return nghttp2_session_set_stream_user_data(session, stream->id,
 	    stream);

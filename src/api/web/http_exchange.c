@@ -5,11 +5,11 @@
  */
 #include "api/web/http_exchange.h"
 
+#include "api/metrics.h"
+#include "api/web/site.h"
 #include "base/check.h"
 #include "dns/message.h"
-#include "api/metrics.h"
 #include "net/proxy.h"
-#include "api/web/site.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -3,10 +3,10 @@
  */
 #include "api/web/http_server.h"
 
-#include "base/check.h"
-#include "base/xalloc.h"
 #include "api/web/http1.h"
 #include "api/web/http2.h"
+#include "base/check.h"
+#include "base/xalloc.h"
 
 #include <event2/buffer.h>
 #include <event2/bufferevent_ssl.h>
@@ -163,7 +163,8 @@ on_event(struct bufferevent *end, short what, void *arg)
 
 	if ((what & BEV_EVENT_CONNECTED) != 0) {
 		begin(http_client);
-	} else if ((what & BEV_EVENT_EOF) != 0 && !http_client_is_idle(http_client)) {
+	} else if ((what & BEV_EVENT_EOF) != 0 &&
+	    !http_client_is_idle(http_client)) {
 		/* It may still read its answer. */
 		http_client->has_ended = true;
 		bufferevent_enable(end, EV_WRITE);
@@ -220,7 +221,8 @@ make_space(struct web *web, const struct net_address *address)
 		http_client = TAILQ_NEXT(http_client, entry);
 	if (http_client == NULL) {
 		http_client = find_greedy(web);
-		if (http_client == NULL || is_same_host(&http_client->address, address))
+		if (http_client == NULL ||
+		    is_same_host(&http_client->address, address))
 			return false;
 	}
 	close_http_client(http_client);
@@ -261,7 +263,8 @@ http_server_take(void *arg, int fd, const struct net_address *address)
 	web->n_clients++;
 	event_assign(&http_client->deadline, web->base, -1, 0, on_deadline,
 	    http_client);
-	bufferevent_setcb(http_client->end, on_read, on_written, on_event, http_client);
+	bufferevent_setcb(http_client->end, on_read, on_written, on_event,
+	    http_client);
 	bufferevent_setwatermark(http_client->end, EV_READ, 0, INPUT_MAX);
 	bufferevent_setwatermark(http_client->end, EV_WRITE, REFILL_AT, 0);
 	http_client_set_deadline(http_client, WEB_REQUEST_S);

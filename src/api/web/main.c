@@ -4,15 +4,15 @@
  * so that readers of HTTP never share a process with the cluster's secrets.
  */
 #include "base/check.h"
-#include "net/sockets.h"
-#include "net/listener.h"
-#include "crypto/crypto.h"
-#include "crypto/tls.h"
-#include "base/sys/file.h"
-#include "base/sys/log.h"
 #include "api/web/certificate.h"
 #include "api/web/http_server.h"
 #include "api/web/site.h"
+#include "base/sys/file.h"
+#include "base/sys/log.h"
+#include "crypto/crypto.h"
+#include "crypto/tls.h"
+#include "net/listener.h"
+#include "net/sockets.h"
 
 #include <getopt.h>
 #include <signal.h>
@@ -216,7 +216,8 @@ on_renewal(int fd, short what, void *arg)
 	enum status status = certificate_load(&program->certificate,
 	    &program->web.tls, &reason);
 	if (status == OK)
-		log_reason(LOG_CERTIFICATE_RELOADED, program->certificate.chain);
+		log_reason(LOG_CERTIFICATE_RELOADED,
+		    program->certificate.chain);
 	bool is_bad = status != OK && status != ERR_NOT_FOUND;
 	if (is_bad && !program->is_renewal_bad)
 		log_reason(LOG_CERTIFICATE_REJECTED, reason.text);

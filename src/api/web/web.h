@@ -4,9 +4,9 @@
 #ifndef API_WEB_WEB_H
 #define API_WEB_WEB_H
 
+#include "api/web/upstream.h"
 #include "net/net.h"
 #include "net/network.h"
-#include "api/web/upstream.h"
 
 #include <event2/event.h>
 #include <sys/queue.h>
@@ -57,7 +57,8 @@ struct web {
 	const char *directory;  /* of the console's files; NULL: built in */
 	const char *tiles;      /* address of map tiles; NULL: none */
 	struct ssl_ctx_st *tls; /* for new connections; NULL: clear HTTP */
-	TAILQ_HEAD(http_client_list, http_client) clients; /* longest idle one first */
+	TAILQ_HEAD(http_client_list, http_client)
+	clients; /* longest idle one first */
 	unsigned n_clients;
 	struct web_host hosts[WEB_HOSTS];
 	uint64_t seed;     /* of their hash */

@@ -11,7 +11,8 @@
 void
 fd_exhaustion_failed(struct fd_exhaustion *exhaustion, int error)
 {
-	const struct log_field fields[] = { log_text("listener", exhaustion->listener),
+	const struct log_field fields[] = { log_text("listener",
+						exhaustion->listener),
 		log_text("reason", strerror(error)) };
 
 	if (fd_exhaustion_count(exhaustion, clock_mono_ms()))
@@ -23,7 +24,8 @@ fd_exhaustion_passed(struct fd_exhaustion *exhaustion)
 {
 	if (exhaustion->n == 0) /* the usual case: save the look at the clock */
 		return;
-	const struct log_field fields[] = { log_text("listener", exhaustion->listener),
+	const struct log_field fields[] = { log_text("listener",
+						exhaustion->listener),
 		log_number("count",
 		    fd_exhaustion_end(exhaustion, clock_mono_ms())) };
 	if (exhaustion->n == 0)

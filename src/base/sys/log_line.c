@@ -12,7 +12,8 @@
 
 enum {
 	VALUE_MAX = 1000, /* bytes of one value as written */
-	END_SPACE = 16, /* bytes kept for closing quotes, a brace, the newline */
+	END_SPACE =
+	    16, /* bytes kept for closing quotes, a brace, the newline */
 };
 
 static const char *const format_names[] = { "auto", "text", "keyvalue",

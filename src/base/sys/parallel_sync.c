@@ -4,8 +4,8 @@
  */
 #include "base/sys/parallel_sync.h"
 
-#include "base/xalloc.h"
 #include "base/sys/work_queue.h"
+#include "base/xalloc.h"
 
 #include <errno.h>
 #include <stdlib.h>

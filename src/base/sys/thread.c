@@ -4,8 +4,8 @@
  */
 #include "base/sys/thread.h"
 
-#include "base/xalloc.h"
 #include "base/sys/clock.h"
+#include "base/xalloc.h"
 
 #include <sched.h>
 #include <stdint.h>
@@ -79,7 +79,8 @@ realtime_start(struct realtime *realtime, unsigned n_threads, unsigned n_cores)
 bool
 realtime_decide(struct realtime *realtime, uint64_t now_ms, uint64_t cpu_ms)
 {
-	const uint64_t all_ms = realtime->n_sharing * (cpu_ms - realtime->cpu_ms);
+	const uint64_t all_ms = realtime->n_sharing *
+	    (cpu_ms - realtime->cpu_ms);
 
 	if (3 * all_ms > 2 * (now_ms - realtime->look_ms))
 		realtime->pause_end_ms = now_ms +

@@ -36,10 +36,10 @@ enum {
 void priority_lower(void);
 
 /*
- * An realtime thread interrupts all ordinary ones at once (SCHED_FIFO, sched(7)).
- * In a flood of work it would starve them. So it is ordinary while it takes
- * more than two thirds of its share of a processor. The thread owns this
- * struct.
+ * An realtime thread interrupts all ordinary ones at once (SCHED_FIFO,
+ * sched(7)). In a flood of work it would starve them. So it is ordinary while
+ * it takes more than two thirds of its share of a processor. The thread owns
+ * this struct.
  */
 struct realtime {
 	bool is_allowed;
@@ -63,7 +63,8 @@ void realtime_update(struct realtime *realtime);
 
 /* The rule of realtime_update: note a look at both clocks.
  * @return whether the thread may be realtime until the next look. */
-bool realtime_decide(struct realtime *realtime, uint64_t now_ms, uint64_t cpu_ms);
+bool realtime_decide(struct realtime *realtime, uint64_t now_ms,
+    uint64_t cpu_ms);
 
 /*
  * A descriptor with which one thread wakes another that waits in poll or in an

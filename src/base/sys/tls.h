@@ -1,7 +1,7 @@
 /*
  * TLS over a connected socket, as a struct of functions: folders that use it do
- * not depend on OpenSSL (crypto/tls.h fills the struct), and tests can replace it.
- * Registrars know each other by the hashes of their keys; who signed a
+ * not depend on OpenSSL (crypto/tls.h fills the struct), and tests can replace
+ * it. Registrars know each other by the hashes of their keys; who signed a
  * certificate does not matter. A session belongs to one thread at a time.
  */
 #ifndef BASE_SYS_TLS_H

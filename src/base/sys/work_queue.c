@@ -6,9 +6,9 @@
 #include "base/sys/work_queue.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
-#include "base/sys/thread.h"
 #include "base/sys/span.h"
+#include "base/sys/thread.h"
+#include "base/xalloc.h"
 
 #include <stdlib.h>
 #include <unistd.h>

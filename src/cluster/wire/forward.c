@@ -87,7 +87,8 @@ read_outcome(struct reader *r, struct outcome *out)
 		return ERR_MALFORMED;
 	out->validated = (enum validated)validated;
 	out->is_dry = is_dry == 1;
-	out->error_code = (enum error_code)error_code; /* error_code_row checks the range */
+	out->error_code = (enum error_code)
+	    error_code; /* error_code_row checks the range */
 	reason_read(r, &out->reason);
 	warnings_read(r, out->warnings, n_kept);
 	return reader_done(r) ? OK : ERR_MALFORMED;

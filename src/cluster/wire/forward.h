@@ -26,8 +26,8 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "rules/rules.h"
 #include "model/request.h"
+#include "rules/rules.h"
 
 #include <stddef.h>
 #include <stdint.h>

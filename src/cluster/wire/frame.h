@@ -8,7 +8,8 @@
  *	6  2  0
  *
  * The head never changes, so that registrars of any two versions can read each
- * other's greeting. The version of the protocol is there (cluster/wire/greeting.h).
+ * other's greeting. The version of the protocol is there
+ * (cluster/wire/greeting.h).
  */
 #ifndef CLUSTER_WIRE_FRAME_H
 #define CLUSTER_WIRE_FRAME_H
@@ -22,7 +23,7 @@ enum {
 	PEER_HEAD = 8,                   /* bytes */
 	PEER_BODY_MAX = 5 * 1024 * 1024, /* bytes; fits the longest changeset */
 	PEER_FIRST_MAX = 4096, /* bytes of a body from an unknown sender */
-	PEER_CLUSTER_LEN = 16,   /* bytes of a cluster id */
+	PEER_CLUSTER_LEN = 16, /* bytes of a cluster id */
 };
 
 enum peer_frame {
@@ -35,18 +36,19 @@ enum peer_frame {
 	PEER_RESULT = 18,  /* of a forwarded request */
 	PEER_DISK = 19,    /* 8 bytes: free space (replica/voter_disks.h) */
 	/* calls: the first frame of a stream */
-	PEER_PULL = 32,     /* fetch changesets or a whole state: cluster/wire/pull.h */
+	PEER_PULL =
+	    32, /* fetch changesets or a whole state: cluster/wire/pull.h */
 	PEER_JOIN = 33,     /* join with an invitation: cluster/wire/join.h */
 	PEER_TRANSFER = 34, /* of the leadership: 4 bytes, the successor's id */
 	/* answers to a call */
-	PEER_CHANGESET = 48, /* as in the journal */
-	PEER_STATE = 49,     /* head of a whole state */
-	PEER_NODES = 50,     /* names of a whole state */
-	PEER_WELCOME = 51,   /* to a registrar that has joined */
-	PEER_END = 52,       /* end of the answer, or an error */
-	PEER_REPLY_CACHE = 53,  /* results of recent signed requests */
-	PEER_EVENTS = 54,    /* of a whole state */
-	PEER_FILE = 55,      /* only in a backup: storage/snapshot_file.h */
+	PEER_CHANGESET = 48,   /* as in the journal */
+	PEER_STATE = 49,       /* head of a whole state */
+	PEER_NODES = 50,       /* names of a whole state */
+	PEER_WELCOME = 51,     /* to a registrar that has joined */
+	PEER_END = 52,         /* end of the answer, or an error */
+	PEER_REPLY_CACHE = 53, /* results of recent signed requests */
+	PEER_EVENTS = 54,      /* of a whole state */
+	PEER_FILE = 55,        /* only in a backup: storage/snapshot_file.h */
 };
 
 struct peer_head {

@@ -3,7 +3,6 @@
  */
 #include "cluster/wire/greeting.h"
 
-
 /*
  * The version of this program.
  */

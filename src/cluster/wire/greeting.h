@@ -23,7 +23,8 @@
 #include <stdint.h>
 
 /*
- * The program that a registrar runs, as its greeting tells (cluster/wire/greeting.h).
+ * The program that a registrar runs, as its greeting tells
+ * (cluster/wire/greeting.h).
  */
 
 enum { SOFTWARE_VERSION_MAX = 31 }; /* bytes */
@@ -66,7 +67,7 @@ enum peer_purpose {
 };
 
 enum peer_refusal {
-	REFUSED_CLUSTER = 1,   /* we belong to another cluster */
+	REFUSED_CLUSTER = 1, /* we belong to another cluster */
 	REFUSED_KEY = 2,     /* id and key do not belong to a member */
 	REFUSED_VERSION = 3, /* we speak another PEER_VERSION */
 	REFUSED_NOW = 4,     /* too many connections or errors; try later */

@@ -3,8 +3,8 @@
  */
 #include "cluster/wire/join.h"
 
-#include "cluster/wire/greeting.h"
 #include "base/check.h"
+#include "cluster/wire/greeting.h"
 
 #include <stdbool.h>
 #include <string.h>

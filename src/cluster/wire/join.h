@@ -23,8 +23,8 @@
  *	WELCOME    0 64  version 0 of the cluster's secrets (crypto/seal.h)
  *	          64  8  slot in which the new registrar joined
  *
- * The answer to JOIN is WELCOME, or END (cluster/wire/pull.h) with a reason. After
- * WELCOME the new registrar may send PULL over the same stream.
+ * The answer to JOIN is WELCOME, or END (cluster/wire/pull.h) with a reason.
+ * After WELCOME the new registrar may send PULL over the same stream.
  */
 #ifndef CLUSTER_WIRE_JOIN_H
 #define CLUSTER_WIRE_JOIN_H
@@ -33,8 +33,8 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "dns/name.h"
 #include "cluster/wire/frame.h"
+#include "dns/name.h"
 #include "model/registrar.h"
 
 #include <stddef.h>

@@ -33,8 +33,8 @@
  *	           9     reason (rules/rules.h)
  *
  * The answer to PULL_SINCE_SLOT and PULL_BACKWARDS is CHANGESET ... END, and
- * that to PULL_STATE is in cluster/wire/snapshot_stream.h. END has the status NOT_FOUND if the
- * sender does not keep changesets that old.
+ * that to PULL_STATE is in cluster/wire/snapshot_stream.h. END has the status
+ * NOT_FOUND if the sender does not keep changesets that old.
  */
 #ifndef CLUSTER_WIRE_PULL_H
 #define CLUSTER_WIRE_PULL_H

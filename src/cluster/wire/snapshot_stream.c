@@ -9,8 +9,9 @@
 #include <string.h>
 
 void
-snapshot_stream_init(struct snapshot_stream *parser, const struct hash_ops *hash,
-    const struct snapshot_stream_sink *sink, struct arena *kept, struct arena *passed)
+snapshot_stream_init(struct snapshot_stream *parser,
+    const struct hash_ops *hash, const struct snapshot_stream_sink *sink,
+    struct arena *kept, struct arena *passed)
 {
 	*parser = (struct snapshot_stream){
 		.hash = hash, .sink = sink, .kept = kept, .passed = passed
@@ -33,8 +34,8 @@ snapshot_head_write(uint8_t *end, uint64_t slot, const struct owner *last)
 }
 
 void
-snapshot_cached_reply_write(struct writer *w, const struct cached_reply *cached_reply,
-    uint64_t slot)
+snapshot_cached_reply_write(struct writer *w,
+    const struct cached_reply *cached_reply, uint64_t slot)
 {
 	write_u64(w, cached_reply->time_signed_s);
 	write_u64(w, slot);
@@ -45,7 +46,8 @@ snapshot_cached_reply_write(struct writer *w, const struct cached_reply *cached_
 }
 
 bool
-snapshot_cached_reply_read(struct reader *r, struct cached_reply *out, uint64_t *slot)
+snapshot_cached_reply_read(struct reader *r, struct cached_reply *out,
+    uint64_t *slot)
 {
 	struct cached_reply cached_reply = { .time_signed_s = read_u64(r) };
 
@@ -80,7 +82,8 @@ refuse(struct reason *reason, enum status status, const char *why)
 /* --- names */
 
 static enum status
-take_first(struct snapshot_stream *parser, struct blob body, struct reason *reason)
+take_first(struct snapshot_stream *parser, struct blob body,
+    struct reason *reason)
 {
 	const struct snapshot_stream_sink *sink = parser->sink;
 
@@ -94,7 +97,7 @@ static struct snapshot_range *
 newest_range(const struct snapshot_stream *parser)
 {
 	return parser->n_ranges == 0 ? NULL :
-				      &parser->ranges[parser->n_ranges - 1];
+				       &parser->ranges[parser->n_ranges - 1];
 }
 
 static void
@@ -108,7 +111,7 @@ add_range(struct snapshot_stream *parser, const struct snapshot_range *range)
 	}
 	if (parser->n_ranges == parser->cap_ranges) {
 		size_t cap = parser->cap_ranges == 0 ? 16 :
-						      2 * parser->cap_ranges;
+						       2 * parser->cap_ranges;
 		struct snapshot_range *more = arena_alloc(parser->kept,
 		    cap * sizeof *more);
 		if (parser->n_ranges > 0)
@@ -144,8 +147,8 @@ read_range(struct reader *r, struct snapshot_range *out, bool *is_end)
  * @param before the last name of the frame before. @param last of the range, or
  * NULL. */
 static enum status
-take_names(struct snapshot_stream *parser, struct reader *r, struct owner *before,
-    const struct owner *last, struct reason *reason)
+take_names(struct snapshot_stream *parser, struct reader *r,
+    struct owner *before, const struct owner *last, struct reason *reason)
 {
 	const struct snapshot_stream_sink *sink = parser->sink;
 	struct blob owner;
@@ -175,7 +178,8 @@ take_names(struct snapshot_stream *parser, struct reader *r, struct owner *befor
 }
 
 static enum status
-take_nodes(struct snapshot_stream *parser, struct blob body, struct reason *reason)
+take_nodes(struct snapshot_stream *parser, struct blob body,
+    struct reason *reason)
 {
 	struct reader r = reader_make(body.data, body.len);
 	const struct snapshot_range *newest = newest_range(parser);
@@ -207,11 +211,13 @@ take_nodes(struct snapshot_stream *parser, struct blob body, struct reason *reas
 /* --- events */
 
 static enum status
-take_events(struct snapshot_stream *parser, struct blob body, struct reason *reason)
+take_events(struct snapshot_stream *parser, struct blob body,
+    struct reason *reason)
 {
 	const struct snapshot_stream_sink *sink = parser->sink;
 	struct reader r = reader_make(body.data, body.len);
-	unsigned next_at = CHANGESET_TRANSACTIONS_MAX; /* a frame begins a new slot */
+	unsigned next_at =
+	    CHANGESET_TRANSACTIONS_MAX; /* a frame begins a new slot */
 	enum status status = OK;
 
 	while (status == OK && reader_left(&r) > 0) {
@@ -259,7 +265,8 @@ slot_of_name(const struct snapshot_stream *parser, struct blob owner)
 
 /* The changes of a part that the names, as they were sent, do not have yet. */
 static struct transaction
-missing_changes(struct snapshot_stream *parser, const struct transaction *transaction, uint64_t slot)
+missing_changes(struct snapshot_stream *parser,
+    const struct transaction *transaction, uint64_t slot)
 {
 	struct transaction out = *transaction;
 	struct name_change *missing = arena_alloc(parser->passed,
@@ -278,35 +285,38 @@ missing_changes(struct snapshot_stream *parser, const struct transaction *transa
 }
 
 static enum status
-take_changeset(struct snapshot_stream *parser, struct blob value, struct reason *reason)
+take_changeset(struct snapshot_stream *parser, struct blob value,
+    struct reason *reason)
 {
 	const struct snapshot_stream_sink *sink = parser->sink;
 	struct changeset_header header;
 	const struct transaction *transactions;
 	size_t n_transactions = 0;
 
-	enum status status = changeset_decode(parser->passed, &header, &transactions,
-	    &n_transactions, value);
+	enum status status = changeset_decode(parser->passed, &header,
+	    &transactions, &n_transactions, value);
 	if (status != OK)
 		return refuse(reason, status, "a changeset is damaged");
 	if (header.slot != parser->at.slot + 1 ||
-	    memcmp(&header.previous, &parser->at.hash, sizeof header.previous) !=
-		0)
+	    memcmp(&header.previous, &parser->at.hash,
+		sizeof header.previous) != 0)
 		return refuse(reason, ERR_MALFORMED,
 		    "a changeset does not follow the one before");
 	struct transaction *missing = arena_alloc(parser->passed,
 	    n_transactions * sizeof *missing);
 	for (size_t i = 0; i < n_transactions; i++)
-		missing[i] = missing_changes(parser, &transactions[i], header.slot);
+		missing[i] = missing_changes(parser, &transactions[i],
+		    header.slot);
 	parser->hash->blake2b(&parser->at.hash, value.data, value.len);
 	parser->at.slot = parser->events_slot = header.slot;
-	const struct snapshot_slot slot = { parser->at.hash, parser->digest, missing,
-		n_transactions };
+	const struct snapshot_slot slot = { parser->at.hash, parser->digest,
+		missing, n_transactions };
 	return sink == NULL ? OK : sink->slot(sink->arg, &header, &slot);
 }
 
 static enum status
-take_last(struct snapshot_stream *parser, struct blob body, struct reason *reason)
+take_last(struct snapshot_stream *parser, struct blob body,
+    struct reason *reason)
 {
 	const struct hash digest = digest_hash(&parser->digest);
 	struct pull_state last;
@@ -325,8 +335,8 @@ take_last(struct snapshot_stream *parser, struct blob body, struct reason *reaso
 }
 
 enum status
-snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type, struct blob body,
-    struct reason *reason)
+snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type,
+    struct blob body, struct reason *reason)
 {
 	arena_reset(parser->passed);
 	if (parser->phase == SNAPSHOT_HEAD && type == PEER_STATE)
@@ -338,7 +348,8 @@ snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type, struc
 	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_EVENTS)
 		return take_events(parser, body, reason);
 	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_REPLY_CACHE) {
-		parser->n_cached_replies += body.len / SNAPSHOT_CACHED_REPLY_LEN;
+		parser->n_cached_replies += body.len /
+		    SNAPSHOT_CACHED_REPLY_LEN;
 		return body.len % SNAPSHOT_CACHED_REPLY_LEN == 0 ?
 		    OK :
 		    refuse(reason, ERR_MALFORMED, "a receipt is incomplete");
@@ -349,7 +360,8 @@ snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type, struc
 }
 
 void
-snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull *out)
+snapshot_stream_remaining(const struct snapshot_stream *parser,
+    struct pull *out)
 {
 	const struct snapshot_range *newest = newest_range(parser);
 
@@ -357,8 +369,9 @@ snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull *out
 	if (parser->phase == SNAPSHOT_HEAD)
 		return;
 	out->value = parser->at.slot;
-	out->last_slot = parser->last_slot > parser->at.slot ? parser->last_slot :
-							     parser->at.slot;
+	out->last_slot = parser->last_slot > parser->at.slot ?
+	    parser->last_slot :
+	    parser->at.slot;
 	if (parser->phase != SNAPSHOT_NODES) {
 		out->names = PULL_ALL_NAMES;
 		out->events_slot = parser->events_slot;

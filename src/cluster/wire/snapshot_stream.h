@@ -25,9 +25,9 @@
 #include "base/arena.h"
 #include "base/hash.h"
 #include "base/reason.h"
-#include "dns/name.h"
 #include "cluster/wire/frame.h"
 #include "cluster/wire/pull.h"
+#include "dns/name.h"
 #include "model/changeset.h"
 #include "model/history_entry.h"
 
@@ -93,19 +93,21 @@ struct snapshot_stream {
  * @param sink NULL: only verify. @param kept, passed two empty arenas of the
  * caller, which must live as long as *whole.
  */
-void snapshot_stream_init(struct snapshot_stream *parser, const struct hash_ops *hash,
-    const struct snapshot_stream_sink *sink, struct arena *kept, struct arena *passed);
+void snapshot_stream_init(struct snapshot_stream *parser,
+    const struct hash_ops *hash, const struct snapshot_stream_sink *sink,
+    struct arena *kept, struct arena *passed);
 
 /*
  * Take the next frame, until whole->phase is SNAPSHOT_DONE.
  * @return OK; ERR_MALFORMED or ERR_NEWER; ERR_DIVERGED if the complete state
  * has the wrong digest; all with reason; and errors of the sink.
  */
-MUST_CHECK enum status snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type,
-    struct blob body, struct reason *reason);
+MUST_CHECK enum status snapshot_stream_feed(struct snapshot_stream *parser,
+    enum peer_frame type, struct blob body, struct reason *reason);
 
 /* Make the request for the frames that are missing. Receipts are sent again. */
-void snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull *out);
+void snapshot_stream_remaining(const struct snapshot_stream *parser,
+    struct pull *out);
 
 /* --- RECEIPTS: any number of rows
  *
@@ -117,11 +119,12 @@ void snapshot_stream_remaining(const struct snapshot_stream *parser, struct pull
 enum { SNAPSHOT_CACHED_REPLY_LEN = 32, SNAPSHOT_CACHED_REPLY_ID = 12 };
 
 /* Append a row. */
-void snapshot_cached_reply_write(struct writer *w, const struct cached_reply *cached_reply,
-    uint64_t slot);
+void snapshot_cached_reply_write(struct writer *w,
+    const struct cached_reply *cached_reply, uint64_t slot);
 
 /* Read the next row. @return false at the end. */
-bool snapshot_cached_reply_read(struct reader *r, struct cached_reply *out, uint64_t *slot);
+bool snapshot_cached_reply_read(struct reader *r, struct cached_reply *out,
+    uint64_t *slot);
 
 /* --- EVENTS */
 
@@ -140,7 +143,8 @@ enum {
 
 /*
  * Write the head of a NODES frame in front of its names.
- * @param end where the names begin, with space for SNAPSHOT_HEAD_MAX bytes before.
+ * @param end where the names begin, with space for SNAPSHOT_HEAD_MAX bytes
+ * before.
  * @param last name of the range; NULL: the frame has all names that are left.
  * @return where the head begins.
  */

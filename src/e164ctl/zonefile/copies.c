@@ -12,8 +12,8 @@
 
 #include "base/quick_hash.h"
 #include "dns/rdata.h"
-#include "model/inherit.h"
 #include "model/attribute.h"
+#include "model/inherit.h"
 #include "model/scope.h"
 
 enum { TOPIC_SHIFT = 48, KIND_SHIFT = 40 };

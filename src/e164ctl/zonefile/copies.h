@@ -3,15 +3,16 @@
  * server. Nothing marks them there. Imported as records of their own, they
  * would stay behind when their block changes.
  *
- * A record counts as a copy if the rules of zone/inheritance.h make it again from
- * the rest of the file. The file's records may come in any order. In doubt a
- * record is no copy, so the imported zone serves what the file has. Any thread.
+ * A record counts as a copy if the rules of zone/inheritance.h make it again
+ * from the rest of the file. The file's records may come in any order. In doubt
+ * a record is no copy, so the imported zone serves what the file has. Any
+ * thread.
  */
 #ifndef E164CTL_ZONEFILE_COPIES_H
 #define E164CTL_ZONEFILE_COPIES_H
 
-#include "model/request.h"
 #include "e164ctl/zonefile/file_names.h"
+#include "model/request.h"
 
 #include <stdbool.h>
 

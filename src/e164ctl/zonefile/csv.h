@@ -18,10 +18,10 @@
 #define E164CTL_ZONEFILE_CSV_H
 
 #include "base/arena.h"
-#include "model/rrset.h"
 #include "e164ctl/zonefile/row.h"
 #include "e164ctl/zonefile/source.h"
 #include "e164ctl/zonefile/table.h"
+#include "model/rrset.h"
 
 #include <stdbool.h>
 #include <stdio.h>

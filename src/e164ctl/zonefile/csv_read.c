@@ -5,9 +5,9 @@
 
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "model/attribute.h"
 #include "e164ctl/zonefile/sip.h"
 #include "e164ctl/zonefile/subject.h"
+#include "model/attribute.h"
 
 #include <string.h>
 

@@ -8,9 +8,9 @@
 #include "base/xalloc.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "rules/holder.h"
-#include "model/scope.h"
 #include "e164ctl/zonefile/subject.h"
+#include "model/scope.h"
+#include "rules/holder.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,10 +4,10 @@
 #include "e164ctl/zonefile/import_file.h"
 
 #include "base/xalloc.h"
-#include "model/ttl.h"
 #include "e164ctl/zonefile/csv.h"
 #include "e164ctl/zonefile/psv.h"
 #include "e164ctl/zonefile/zone_read.h"
+#include "model/ttl.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /*
  * Blocks as `prefix|carrier name`, one a line, as contrib/real-blocks prints
- * them. Each carrier gets an OCN (e164ctl/zonefile/carriers.h), and a carrier record
- * where it first appears.
+ * them. Each carrier gets an OCN (e164ctl/zonefile/carriers.h), and a carrier
+ * record where it first appears.
  */
 #ifndef E164CTL_ZONEFILE_PSV_H
 #define E164CTL_ZONEFILE_PSV_H

@@ -5,8 +5,8 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "model/signing.h"
 #include "e164ctl/zonefile/rdata_text.h"
+#include "model/signing.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -9,9 +9,9 @@
 #define NAMESERVER_XFR_AXFR_H
 
 #include "base/arena.h"
-#include "zone/walk.h"
 #include "model/scope.h"
 #include "nameserver/xfr/pack.h"
+#include "zone/walk.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -7,10 +7,10 @@
 #include "base/check.h"
 #include "base/compiler.h"
 #include "base/xalloc.h"
-#include "zone/chain.h"
-#include "zone/walk.h"
 #include "model/attribute.h"
 #include "model/changeset.h"
+#include "zone/chain.h"
+#include "zone/walk.h"
 
 #include <stdlib.h>
 
@@ -44,18 +44,21 @@ revert_slot(struct diff *diff, struct arena *scratch)
 	struct blob value;
 
 	arena_reset(scratch);
-	enum status status = source->changeset(source->arg, diff->slot,
-	    scratch, &value);
+	enum status status = source->changeset(source->arg, diff->slot, scratch,
+	    &value);
 	if (status != OK)
 		return status;
-	if (changeset_decode(scratch, &header, &transactions, &n_transactions, value) != OK ||
+	if (changeset_decode(scratch, &header, &transactions, &n_transactions,
+		value) != OK ||
 	    header.slot != diff->slot)
 		return ERR_CORRUPT;
 	diff->slot--;
 	diff->read_len += value.len;
 	while (n_transactions > 0 && status == OK) {
-		const struct transaction *transaction = &transactions[--n_transactions];
-		for (size_t i = 0; i < transaction->n_changes && status == OK; i++)
+		const struct transaction
+		    *transaction = &transactions[--n_transactions];
+		for (size_t i = 0; i < transaction->n_changes && status == OK;
+		     i++)
 			status = take_back(diff, &transaction->changes[i]);
 	}
 	return status;
@@ -67,12 +70,10 @@ revert_slots(struct diff *diff, struct arena *scratch)
 {
 	const size_t pause_len = diff->read_len + DIFF_STEP_BYTES;
 
-	for (unsigned n = 0; diff->slot > diff->range.from_slot;
-	     n++) {
+	for (unsigned n = 0; diff->slot > diff->range.from_slot; n++) {
 		if (diff->read_len > DIFF_READ_MAX)
 			return ERR_TOO_LONG;
-		if (n == DIFF_STEP_SLOTS ||
-		    diff->read_len >= pause_len)
+		if (n == DIFF_STEP_SLOTS || diff->read_len >= pause_len)
 			return ERR_BUSY;
 		enum status status = revert_slot(diff, scratch);
 		if (status != OK)
@@ -105,8 +106,7 @@ static void
 add_name(struct diff *diff, struct blob owner, struct blob before,
     struct blob after)
 {
-	struct diff_name *name = arena_alloc(&diff->arena,
-	    sizeof *name);
+	struct diff_name *name = arena_alloc(&diff->arena, sizeof *name);
 
 	*name = (struct diff_name){ .apex = diff->range.apex,
 		.owner = arena_copy_blob(&diff->arena, owner),
@@ -125,8 +125,7 @@ add_name(struct diff *diff, struct blob owner, struct blob before,
 /* Copy records for the result. Runs of names have the same ones.
  * @param last in, out: those that were kept last on the same side. */
 static struct blob
-keep_records(struct diff *diff, struct blob records,
-    struct blob *last)
+keep_records(struct diff *diff, struct blob records, struct blob *last)
 {
 	if (records.len == 0)
 		return (struct blob){ .data = NULL };
@@ -137,8 +136,7 @@ keep_records(struct diff *diff, struct blob records,
 
 /* List a name with the records that the version serves. */
 static void
-add_unchanged(struct diff *diff, struct blob owner,
-    struct arena *scratch)
+add_unchanged(struct diff *diff, struct blob owner, struct arena *scratch)
 {
 	struct node node;
 
@@ -150,8 +148,8 @@ add_unchanged(struct diff *diff, struct blob owner,
 
 /* List the names whose NSEC record a changed name affects. */
 static void
-add_neighbors(struct diff *diff, struct blob owner,
-    struct blob before, struct blob after, struct arena *scratch)
+add_neighbors(struct diff *diff, struct blob owner, struct blob before,
+    struct blob after, struct arena *scratch)
 {
 	const struct image_version *version = diff->range.version;
 	struct image_walk walk UNINITIALIZED;
@@ -164,8 +162,7 @@ add_neighbors(struct diff *diff, struct blob owner,
 		while (diff->arena.total <= DIFF_ZONE_MAX &&
 		    image_walk_next(&walk)) {
 			arena_reset(scratch);
-			add_unchanged(diff, owner_blob(&walk.owner),
-			    scratch);
+			add_unchanged(diff, owner_blob(&walk.owner), scratch);
 		}
 	}
 	if ((before.len > 0) == (after.len > 0) || owner.len == 0 ||
@@ -177,8 +174,8 @@ add_neighbors(struct diff *diff, struct blob owner,
 
 /* The records that the zone or the carrier's list has of a name. */
 static struct blob
-listed(const struct diff *diff, struct blob owner,
-    const struct node *node, struct arena *scratch)
+listed(const struct diff *diff, struct blob owner, const struct node *node,
+    struct arena *scratch)
 {
 	const struct selection *selection = &diff->range.selection;
 	struct blob ocn;
@@ -243,8 +240,8 @@ list_names(struct diff *diff, struct arena *scratch)
 
 	while (diff->arena.total <= DIFF_ZONE_MAX) {
 		arena_reset(scratch);
-		enum rewind_result result = rewind_next(diff->rewind,
-		    scratch, &name);
+		enum rewind_result result = rewind_next(diff->rewind, scratch,
+		    &name);
 		if (result != REWIND_FOUND)
 			return result == REWIND_END ? OK : ERR_BUSY;
 		add_changed(diff, &name, scratch);
@@ -322,15 +319,13 @@ diff_create(const struct diff_range *range)
 	arena_init(&scratch);
 	/* the SOA's RRSIG covers the serial, which no change has */
 	if (diff->is_signed)
-		add_unchanged(diff, (struct blob){ .data = NULL },
-		    &scratch);
+		add_unchanged(diff, (struct blob){ .data = NULL }, &scratch);
 	arena_fini(&scratch);
 	return diff;
 }
 
 static bool
-can_share(const struct diff *diff,
-    const struct diff_range *range)
+can_share(const struct diff *diff, const struct diff_range *range)
 {
 	return !is_list(range) && !is_list(&diff->range) &&
 	    diff->range.from_slot == range->from_slot &&
@@ -341,8 +336,7 @@ can_share(const struct diff *diff,
 }
 
 struct diff *
-diff_acquire(struct diffs *all,
-    const struct diff_range *range)
+diff_acquire(struct diffs *all, const struct diff_range *range)
 {
 	struct diff *diff = all->first;
 
@@ -375,8 +369,7 @@ diff_release(struct diffs *all, struct diff *diff)
 {
 	if (diff == NULL || --diff->n_users > 0)
 		return;
-	const bool is_kept = diff->status == OK &&
-	    !is_list(&diff->range) &&
+	const bool is_kept = diff->status == OK && !is_list(&diff->range) &&
 	    diff->arena.total <= DIFF_KEPT_MAX;
 	/* it goes, or takes the place of the one that was kept */
 	for (struct diff **link = &all->first; *link != NULL;

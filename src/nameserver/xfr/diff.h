@@ -17,9 +17,9 @@
 #include "base/arena.h"
 #include "base/bytes.h"
 #include "base/list_sort.h"
-#include "zone/walk.h"
-#include "zone/rewind.h"
 #include "model/signing.h"
+#include "zone/rewind.h"
+#include "zone/walk.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -109,8 +109,7 @@ struct diffs {
 
 /* Get a difference that others use or have left, or begin a new one. Never
  * NULL. Give it to diff_release. */
-struct diff *diff_acquire(struct diffs *all,
-    const struct diff_range *range);
+struct diff *diff_acquire(struct diffs *all, const struct diff_range *range);
 
 /* Stop using a difference. NULL is allowed. */
 void diff_release(struct diffs *all, struct diff *diff);
@@ -123,7 +122,6 @@ void diffs_fini(struct diffs *all);
  * @return OK: the result is there; ERR_BUSY: call this again; others: send the
  * whole zone or list.
  */
-MUST_CHECK enum status diff_step(struct diffs *all,
-    struct diff *diff);
+MUST_CHECK enum status diff_step(struct diffs *all, struct diff *diff);
 
 #endif

@@ -59,8 +59,8 @@ struct feed {
 	uint64_t slot; /* the last one whose events were read */
 	unsigned n_in_slot;
 	unsigned n_entries; /* read in this step */
-	size_t len;       /* bytes of the records that were read */
-	bool is_read;     /* all events were */
+	size_t len;         /* bytes of the records that were read */
+	bool is_read;       /* all events were */
 	struct feed_record *first;
 	struct feed_record **end;
 };

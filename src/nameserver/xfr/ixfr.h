@@ -26,8 +26,8 @@ enum changes_stage {
 
 /* The caller sets the first four members, and the others to zero. */
 struct changes {
-	const struct diff *diff; /* complete */
-	const struct zone_soa *soa;          /* of to_serial */
+	const struct diff *diff;    /* complete */
+	const struct zone_soa *soa; /* of to_serial */
 	uint32_t from_serial;
 	uint32_t to_serial;
 	enum changes_stage stage;

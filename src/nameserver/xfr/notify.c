@@ -5,8 +5,8 @@
 
 #include "dns/message.h"
 #include "dns/rdata.h"
-#include "zone/image.h"
 #include "model/rrset.h"
+#include "zone/image.h"
 
 #include <string.h>
 

@@ -8,8 +8,8 @@
  * 	    the next     01 '4' C0 (offsets[2])
  *
  * Pointers reach 16 KiB, so new names are written only up to there; the last
- * one may use the space up to 64 KiB. Beyond that every name would be written in
- * full. One thread at a time.
+ * one may use the space up to 64 KiB. Beyond that every name would be written
+ * in full. One thread at a time.
  */
 #ifndef NAMESERVER_XFR_PACK_H
 #define NAMESERVER_XFR_PACK_H

@@ -2,9 +2,9 @@
 #include "nameserver/xfr/signed.h"
 
 #include "base/check.h"
-#include "zone/nsec.h"
-#include "zone/chain.h"
 #include "model/rollover_schedule.h"
+#include "zone/chain.h"
+#include "zone/nsec.h"
 
 /* Finds the earlier zone cuts and next names among the listed names. */
 
@@ -71,8 +71,7 @@ find_next(const struct earlier *earlier, size_t i, bool is_cut,
 	struct blob last_new = owner;
 
 	while (listed == NULL && ++i < earlier->diff->n_sorted) {
-		const struct diff_name *name = earlier->diff
-							 ->sorted[i];
+		const struct diff_name *name = earlier->diff->sorted[i];
 		if (name->before.len > 0 &&
 		    !(is_cut && owner_is_at_or_below(name->owner, owner)))
 			listed = name;
@@ -154,8 +153,7 @@ signed_fini(struct signed_xfr *xfr)
 }
 
 bool
-signed_since(struct signed_xfr *xfr, const struct diff *diff,
-    uint32_t serial)
+signed_since(struct signed_xfr *xfr, const struct diff *diff, uint32_t serial)
 {
 	const struct signing *old = &diff->signing;
 	const struct signing *new = &xfr->zone.signing;

@@ -14,13 +14,13 @@
 #ifndef NAMESERVER_XFR_SIGNED_H
 #define NAMESERVER_XFR_SIGNED_H
 
-#include "zone/signed_name.h"
-#include "zone/signer.h"
-#include "zone/image.h"
-#include "zone/walk.h"
 #include "nameserver/xfr/diff.h"
 #include "nameserver/xfr/pack.h"
 #include "nameserver/xfr/xfr.h"
+#include "zone/image.h"
+#include "zone/signed_name.h"
+#include "zone/signer.h"
+#include "zone/walk.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -37,7 +37,7 @@
 struct earlier {
 	const struct image_version *version;
 	const struct diff *diff; /* complete; NULL: an AXFR */
-	struct signed_zone zone;             /* at the earlier serial */
+	struct signed_zone zone; /* at the earlier serial */
 };
 
 /* Whether a name is listed. */

@@ -8,8 +8,8 @@
 #include "dns/message.h"
 #include "model/rrset.h"
 #include "model/soa.h"
-#include "nameserver/xfr/ixfr.h"
 #include "nameserver/xfr/axfr.h"
+#include "nameserver/xfr/ixfr.h"
 #include "nameserver/xfr/signed.h"
 
 #include <string.h>
@@ -33,7 +33,7 @@ struct xfr {
 	struct full full;
 	struct diffs *diffs;
 	struct diff *diff; /* of an IXFR; else NULL */
-	bool is_comparing;             /* it is not complete yet */
+	bool is_comparing; /* it is not complete yet */
 	struct changes changes;
 	struct feed feed;
 	struct signed_xfr *signed_xfr; /* sends instead of full and changes */

@@ -18,11 +18,11 @@
 #include "base/status.h"
 #include "dns/message.h"
 #include "dns/tsig.h"
-#include "zone/signer.h"
-#include "zone/image.h"
 #include "model/scope.h"
 #include "nameserver/xfr/diff.h"
 #include "nameserver/xfr/feed.h"
+#include "zone/image.h"
+#include "zone/signer.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -42,8 +42,7 @@ struct xfr_config {
 	const struct signing *signing; /* of the version; NULL: not signed */
 	struct signer *signer;
 	const struct xfr_source *source;
-	struct diffs
-	    *diffs; /* shared by the transfers of a thread */
+	struct diffs *diffs; /* shared by the transfers of a thread */
 	const struct tsig_env *env;
 	struct tsig_state tsig; /* of the query; its key must live as long as
 				 * the transfer */

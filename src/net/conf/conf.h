@@ -6,9 +6,9 @@
 #define NET_CONF_CONF_H
 
 #include "base/status.h"
+#include "base/sys/log.h"
 #include "net/net.h"
 #include "net/network.h"
-#include "base/sys/log.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -47,7 +47,7 @@ struct conf {
 	enum log_format log_format;
 	enum log_level log_level;
 	unsigned threads;       /* query threads */
-	bool is_realtime;         /* they may have real-time priority */
+	bool is_realtime;       /* they may have real-time priority */
 	uint64_t cache_bytes;   /* of Berkeley DB */
 	uint64_t image_bytes;   /* largest size of the image */
 	uint64_t journal_bytes; /* of changes that are not compressed */

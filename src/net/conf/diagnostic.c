@@ -79,7 +79,8 @@ print_source(const struct faults *faults, struct place place)
 }
 
 void
-diagnostic_print(struct faults *faults, struct place place, const char *format, ...)
+diagnostic_print(struct faults *faults, struct place place, const char *format,
+    ...)
 {
 	char text[REASON_CAP];
 	struct reason clean;

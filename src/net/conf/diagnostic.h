@@ -28,8 +28,8 @@ struct place {
 
 /* Print an error, with a format as for printf. Control characters become '?'.
  * */
-void diagnostic_print(struct faults *faults, struct place place, const char *format,
-    ...) __attribute__((format(printf, 3, 4)));
+void diagnostic_print(struct faults *faults, struct place place,
+    const char *format, ...) __attribute__((format(printf, 3, 4)));
 
 /* After the last error, print how many were left out, if any. */
 void diagnostic_summary(const struct faults *faults);

@@ -30,7 +30,7 @@ struct loader {
 	struct conf conf;
 	struct faults faults;
 	yaml_document_t document;
-	size_t seen[SEEN_MAX];       /* line of each option; 0: none yet */
+	size_t seen[SEEN_MAX];         /* line of each option; 0: none yet */
 	size_t seen_cluster[SEEN_MAX]; /* the same for clusters, by the index of
 	                              * their first option */
 };
@@ -79,7 +79,8 @@ report_form(struct loader *loader, const char *path, const char *expected,
 	} else if (value->type == YAML_SEQUENCE_NODE) {
 		found = "a list";
 	}
-	diagnostic_print(&loader->faults, place_of(is_empty(value) ? key : value),
+	diagnostic_print(&loader->faults,
+	    place_of(is_empty(value) ? key : value),
 	    "'%s': expected %s, found %s%.60s%s", path, expected, quote, found,
 	    quote);
 }
@@ -106,8 +107,8 @@ set_value(struct loader *loader, const struct option *option,
 	else if (strlen(text_of(value)) != value->data.scalar.length)
 		diagnostic_print(&loader->faults, place_of(value),
 		    "'%s': a NUL character is not allowed", option->path);
-	else if (value_set(&loader->conf, option, text_of(value),
-		     &reason) != OK)
+	else if (value_set(&loader->conf, option, text_of(value), &reason) !=
+	    OK)
 		diagnostic_print(&loader->faults, place_of(value), "%s",
 		    reason.text);
 }
@@ -136,7 +137,8 @@ load_option(struct loader *loader, const struct option *option,
 /*
  * Find the option or cluster that a key names.
  * @param cluster path of the cluster in which the key is.
- * @param path out: OPTION_PATH_MAX bytes. @param option out: NULL for a cluster.
+ * @param path out: OPTION_PATH_MAX bytes. @param option out: NULL for a
+ * cluster.
  * @return false after an error, which is reported.
  */
 static bool
@@ -440,8 +442,7 @@ is_text(enum option_kind kind)
 }
 
 static bool
-is_same(const struct conf *a, const struct conf *b,
-    const struct option *option)
+is_same(const struct conf *a, const struct conf *b, const struct option *option)
 {
 	const char *field_a = (const char *)a + option->offset;
 	const char *field_b = (const char *)b + option->offset;
@@ -462,8 +463,7 @@ is_same(const struct conf *a, const struct conf *b,
 }
 
 static void
-copy(struct conf *now, const struct conf *loaded,
-    const struct option *option)
+copy(struct conf *now, const struct conf *loaded, const struct option *option)
 {
 	char *to = (char *)now + option->offset;
 	const char *from = (const char *)loaded + option->offset;

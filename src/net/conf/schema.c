@@ -13,8 +13,8 @@
 
 const struct option option_table[] = {
 #define OPTION(path, kind, field, companion, fallback, min, max, when, help)   \
-	{ path, KIND_##kind, offsetof(struct conf, field),                 \
-		offsetof(struct conf, companion), fallback, min, max,      \
+	{ path, KIND_##kind, offsetof(struct conf, field),                     \
+		offsetof(struct conf, companion), fallback, min, max,          \
 		AT_##when, help },
 #include "net/conf/conf.def"
 #undef OPTION

@@ -66,8 +66,8 @@ const struct option *option_find(const char *path);
  * cluster of all options. */
 bool option_is_cluster(const char *path);
 
-/* Get the index of the first option of a cluster; option_table_len if there is no
- * such cluster. */
+/* Get the index of the first option of a cluster; option_table_len if there is
+ * no such cluster. */
 size_t option_cluster_first(const char *path);
 
 /*

@@ -195,8 +195,8 @@ add_source(struct conf *out, const struct option *option, const char *text,
 
 /* Parse "address@port" or "address@port KEYNAME", and append it. */
 static enum status
-add_secondary(struct conf *out, const struct option *option,
-    const char *text, struct reason *reason)
+add_secondary(struct conf *out, const struct option *option, const char *text,
+    struct reason *reason)
 {
 	char address[128];
 	struct dname key;

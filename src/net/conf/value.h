@@ -7,8 +7,8 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "net/conf/schema.h"
 #include "net/conf/conf.h"
+#include "net/conf/schema.h"
 
 /*
  * Set an option, or add an item to it if it is a list.
@@ -16,8 +16,8 @@
  * @param text the value as written in the file.
  * @return OK; ERR_BAD_VALUE with reason ("expected ..., found ...").
  */
-MUST_CHECK enum status value_set(struct conf *out,
-    const struct option *option, const char *text, struct reason *reason);
+MUST_CHECK enum status value_set(struct conf *out, const struct option *option,
+    const char *text, struct reason *reason);
 
 /* Set all options to their defaults. Required ones become empty. */
 void value_set_defaults(struct conf *out);

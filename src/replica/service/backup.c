@@ -1,10 +1,10 @@
 /* Sends the frames of a backup in their order. Any thread may call it. */
 #include "replica/service/service.h"
 
-#include "base/xalloc.h"
-#include "model/backup_key.h"
-#include "crypto/crypto.h"
 #include "base/sys/file.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "model/backup_key.h"
 
 #include <stdio.h>
 #include <stdlib.h>

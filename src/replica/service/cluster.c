@@ -5,6 +5,7 @@
  */
 #include "replica/service/cluster.h"
 
+#include "base/sys/clock.h"
 #include "base/xalloc.h"
 #include "cluster/wire/forward.h"
 #include "cluster/wire/paxos_body.h"
@@ -12,7 +13,6 @@
 #include "crypto/tls.h"
 #include "replica/service/cluster_internal.h"
 #include "storage/members.h"
-#include "base/sys/clock.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,8 +24,8 @@ enum {
 };
 
 struct peer_message *
-peer_message_create(struct cluster *cluster, uint32_t from, enum peer_frame type,
-    struct blob body)
+peer_message_create(struct cluster *cluster, uint32_t from,
+    enum peer_frame type, struct blob body)
 {
 	struct peer_message *message = xmalloc(sizeof *message + body.len);
 
@@ -67,8 +67,8 @@ on_forwarded_decided(struct submission *submission)
 	forward_result_write(&w, result);
 	/* if the result is lost, the peer forwards the request again, and its
 	 * receipt gives the same result */
-	(void)!peers_send(forwarded->cluster->peers, forwarded->from, PEER_RESULT,
-	    (struct blob){ body, writer_len(&w) }, PEER_ONCE);
+	(void)!peers_send(forwarded->cluster->peers, forwarded->from,
+	    PEER_RESULT, (struct blob){ body, writer_len(&w) }, PEER_ONCE);
 	arena_fini(&submission->arena);
 	free(forwarded);
 }
@@ -257,7 +257,8 @@ is_removed(void *arg, uint32_t registrar)
 	struct cluster *cluster = arg;
 
 	pthread_mutex_lock(&cluster->mutex);
-	bool is_gone = registrar != 0 && registrar <= cluster->members.last_id &&
+	bool is_gone = registrar != 0 &&
+	    registrar <= cluster->members.last_id &&
 	    registrar_by_id(&cluster->members, registrar) == NULL;
 	pthread_mutex_unlock(&cluster->mutex);
 	return is_gone;
@@ -375,7 +376,8 @@ follow(struct cluster *cluster)
 }
 
 void
-cluster_set_members(struct cluster *cluster, const struct registrar_table *members)
+cluster_set_members(struct cluster *cluster,
+    const struct registrar_table *members)
 {
 	if (cluster == NULL)
 		return;
@@ -474,7 +476,8 @@ destroy(struct cluster *cluster)
 }
 
 enum status
-cluster_open(struct cluster **out, struct service *service, struct reason *reason)
+cluster_open(struct cluster **out, struct service *service,
+    struct reason *reason)
 {
 	*out = NULL;
 	if (!service->conf->has_peer &&
@@ -487,8 +490,7 @@ cluster_open(struct cluster **out, struct service *service, struct reason *reaso
 	}
 	if (!service->conf->has_peer)
 		return OK;
-	if (!registrar_address_is_specified(
-		conf_advertised(service->conf))) {
+	if (!registrar_address_is_specified(conf_advertised(service->conf))) {
 		reason_set(reason,
 		    "other registrars cannot reach this one at 0.0.0.0 or ::; "
 		    "set listen.peer to another address, or set advertise");
@@ -527,21 +529,24 @@ enum status
 cluster_locate(struct cluster *cluster, uint32_t registrar,
     const struct net_address *address)
 {
-	return cluster == NULL ? ERR_NOT_FOUND :
-			       peers_locate(cluster->peers, registrar, address);
+	return cluster == NULL ?
+	    ERR_NOT_FOUND :
+	    peers_locate(cluster->peers, registrar, address);
 }
 
 bool
-cluster_address(struct cluster *cluster, uint32_t registrar, struct net_address *out)
+cluster_address(struct cluster *cluster, uint32_t registrar,
+    struct net_address *out)
 {
-	return cluster != NULL && peers_address_source(cluster->peers, registrar, out);
+	return cluster != NULL &&
+	    peers_address_source(cluster->peers, registrar, out);
 }
 
 struct software
 cluster_software(struct cluster *cluster, uint32_t registrar)
 {
 	return cluster == NULL ? (struct software){ .version = "" } :
-			       peers_software(cluster->peers, registrar);
+				 peers_software(cluster->peers, registrar);
 }
 
 enum status
@@ -577,5 +582,5 @@ struct peers_counters
 cluster_counters(const struct cluster *cluster)
 {
 	return cluster == NULL ? (struct peers_counters){ 0 } :
-			       peers_counters(cluster->peers);
+				 peers_counters(cluster->peers);
 }

@@ -14,10 +14,10 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "cluster/peers.h"
+#include "nameserver/xfr/xfr.h"
+#include "net/conf/conf.h"
 #include "replica/engine.h"
 #include "replica/service/engine_thread.h"
-#include "net/conf/conf.h"
-#include "nameserver/xfr/xfr.h"
 
 struct cluster;
 struct service;
@@ -31,8 +31,8 @@ struct service;
  * @return OK; ERR_BAD_VALUE if the setting is missing or unusable; as tls_open
  * and peers_open. With reason.
  */
-MUST_CHECK enum status cluster_open(struct cluster **out, struct service *service,
-    struct reason *reason);
+MUST_CHECK enum status cluster_open(struct cluster **out,
+    struct service *service, struct reason *reason);
 
 /* From now on, fetch in the background whatever slots of the retention period
  * are missing before the journal's first one. NULL is allowed. */
@@ -48,8 +48,8 @@ void cluster_close(struct cluster *cluster);
 
 /*
  * Called by the engine, on the engine thread; struct engine_config describes
- * them. If cluster is NULL, cluster_forward returns ERR_NOT_FOUND and the others do
- * nothing.
+ * them. If cluster is NULL, cluster_forward returns ERR_NOT_FOUND and the
+ * others do nothing.
  */
 void cluster_send(struct cluster *cluster, uint32_t to,
     const struct paxos_message *message);
@@ -62,8 +62,8 @@ void cluster_set_members(struct cluster *cluster,
 
 /* As peers_locate, peers_address_source and peers_software. Any thread may call
  * them. If cluster is NULL, no registrar is known. */
-MUST_CHECK enum status cluster_locate(struct cluster *cluster, uint32_t registrar,
-    const struct net_address *address);
+MUST_CHECK enum status cluster_locate(struct cluster *cluster,
+    uint32_t registrar, const struct net_address *address);
 bool cluster_address(struct cluster *cluster, uint32_t registrar,
     struct net_address *out);
 struct software cluster_software(struct cluster *cluster, uint32_t registrar);
@@ -72,11 +72,11 @@ struct software cluster_software(struct cluster *cluster, uint32_t registrar);
  * Cut a registrar off: close its connections and make no new ones, until this
  * is undone or it leaves the cluster. Any thread except the peers' thread may
  * call it.
- * @return OK; ERR_NOT_FOUND: it is not known; as fence_list_save, with reason: it
- * is cut off until the next start only.
+ * @return OK; ERR_NOT_FOUND: it is not known; as fence_list_save, with reason:
+ * it is cut off until the next start only.
  */
-MUST_CHECK enum status cluster_fence(struct cluster *cluster, uint32_t registrar,
-    bool is_cut, struct reason *reason);
+MUST_CHECK enum status cluster_fence(struct cluster *cluster,
+    uint32_t registrar, bool is_cut, struct reason *reason);
 
 /*
  * Make another voter the leader, and wait some seconds for that. Any thread

@@ -9,11 +9,11 @@
  */
 #include "replica/service/cluster_internal.h"
 
-#include "replica/backfill.h"
-#include "cluster/wire/pull.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "base/sys/span.h"
+#include "cluster/wire/pull.h"
+#include "replica/backfill.h"
 
 #include <stdio.h>
 
@@ -82,7 +82,8 @@ cluster_is_backfilling(struct cluster *cluster)
 
 /* Note how a fetch has ended. */
 static void
-end_fetch(struct cluster *cluster, enum status status, const struct reason *reason)
+end_fetch(struct cluster *cluster, enum status status,
+    const struct reason *reason)
 {
 	struct backfill_state *state = &cluster->backfill;
 	const bool is_lacking = status == ERR_NOT_FOUND ||
@@ -220,7 +221,9 @@ run_job(void *arg)
 	struct backfill_state *state = &cluster->backfill;
 	const uint64_t retention_ms = cluster->service->conf->retention_ms;
 	const uint64_t wall_ms = clock_wall_ms();
-	const uint64_t expired_ms = wall_ms > retention_ms ? wall_ms - retention_ms : 0;
+	const uint64_t expired_ms = wall_ms > retention_ms ?
+	    wall_ms - retention_ms :
+	    0;
 	struct engine_status now;
 	unsigned peer;
 

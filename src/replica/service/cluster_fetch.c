@@ -6,13 +6,13 @@
  */
 #include "replica/service/cluster_internal.h"
 
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
 #include "base/xalloc.h"
 #include "cluster/wire/pull.h"
 #include "model/changeset.h"
 #include "storage/snapshot_file.h"
 #include "storage/state_dir.h"
-#include "base/sys/clock.h"
-#include "base/sys/log.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -176,7 +176,8 @@ must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
 	/* If several changesets in a row do not follow from our state, our last
 	 * slot is wrong: it came from a peer with damaged memory. */
 	bool is_wrong = is_connected && cluster->n_diverged >= DIVERGED_MAX;
-	bool must_fetch = fetch->may_fetch_state && !cluster->is_fetching_state &&
+	bool must_fetch = fetch->may_fetch_state &&
+	    !cluster->is_fetching_state &&
 	    (is_wrong ||
 		(end == ERR_NOT_FOUND && cluster->n_too_late >= TOO_LATE_MAX));
 	if (is_wrong)
@@ -279,8 +280,8 @@ receive_probe(void *arg, enum status status, struct stream *stream,
 }
 
 bool
-cluster_probe(struct cluster *cluster, unsigned member, uint64_t first, uint64_t last,
-    _Atomic int *result)
+cluster_probe(struct cluster *cluster, unsigned member, uint64_t first,
+    uint64_t last, _Atomic int *result)
 {
 	const struct pull pull = { .kind = PULL_BACKWARDS, .value = last };
 	uint8_t body[PULL_MAX];

@@ -5,13 +5,13 @@
 #ifndef REPLICA_SERVICE_CLUSTER_INTERNAL_H
 #define REPLICA_SERVICE_CLUSTER_INTERNAL_H
 
+#include "base/sys/work_queue.h"
 #include "cluster/peers.h"
 #include "replica/backfill.h"
-#include "replica/service/engine_thread.h"
 #include "replica/service/cluster.h"
+#include "replica/service/engine_thread.h"
 #include "replica/service/service.h"
 #include "storage/fence_list.h"
-#include "base/sys/work_queue.h"
 
 #include <pthread.h>
 #include <semaphore.h>
@@ -101,8 +101,8 @@ MUST_CHECK enum status cluster_serve_pull(struct cluster *cluster,
  * for the refusal (cluster_join.c).
  * @return OK if the registrar was admitted; else close the stream.
  */
-MUST_CHECK enum status cluster_admit(struct cluster *cluster, struct stream *stream,
-    const struct peer_call *call);
+MUST_CHECK enum status cluster_admit(struct cluster *cluster,
+    struct stream *stream, const struct peer_call *call);
 
 /* Answer a request to transfer the leadership (cluster_transfer.c).
  * @return as stream_send. */
@@ -115,7 +115,7 @@ void cluster_wait(sem_t *is_done);
 
 /* Send the last frame of an answer. @param reason text, "" if status is OK.
  * @return as stream_send. */
-MUST_CHECK enum status cluster_send_end(struct stream *stream, enum status status,
-    uint64_t chosen_slot, const char *reason);
+MUST_CHECK enum status cluster_send_end(struct stream *stream,
+    enum status status, uint64_t chosen_slot, const char *reason);
 
 #endif

@@ -6,9 +6,9 @@
 #include "replica/service/cluster_internal.h"
 
 #include "cluster/wire/join.h"
-#include "model/registrar.h"
 #include "crypto/crypto.h"
 #include "crypto/renewal.h"
+#include "model/registrar.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -58,7 +58,8 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 
 	if (was->state != REGISTRAR_JOINING && was->state != REGISTRAR_SYNCING)
 		return "it has joined already, and was running; if its state "
-		       "is lost, remove it from the cluster and invite it again";
+		       "is lost, remove it from the cluster and invite it "
+		       "again";
 	if (was->state != now->state)
 		return was->state == REGISTRAR_SYNCING ?
 		    "it began to join as a learner: use --learner again" :
@@ -212,10 +213,11 @@ admit(struct cluster *cluster, const struct join *join,
 
 /* Send version 0 of the cluster's secrets. */
 static enum status
-send_welcome(const struct cluster *cluster, struct stream *stream, uint64_t slot)
+send_welcome(const struct cluster *cluster, struct stream *stream,
+    uint64_t slot)
 {
 	const struct cluster_secrets *secrets = engine_secrets(cluster->service
-								 ->engine);
+								   ->engine);
 	struct welcome welcome = { .slot = slot };
 	uint8_t body[WELCOME_LEN];
 	struct writer w = writer_make(body, sizeof body);

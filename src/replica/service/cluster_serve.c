@@ -6,8 +6,8 @@
 #include "replica/service/cluster_internal.h"
 
 #include "base/check.h"
-#include "storage/journal/journal.h"
 #include "cluster/wire/pull.h"
+#include "storage/journal/journal.h"
 #include "storage/snapshot_send.h"
 
 /*
@@ -24,8 +24,8 @@ cluster_wait(sem_t *is_done)
 }
 
 enum status
-cluster_send_end(struct stream *stream, enum status status, uint64_t chosen_slot,
-    const char *reason)
+cluster_send_end(struct stream *stream, enum status status,
+    uint64_t chosen_slot, const char *reason)
 {
 	struct pull_end end = { .status = status, .chosen_slot = chosen_slot };
 	uint8_t body[PULL_END_MAX];

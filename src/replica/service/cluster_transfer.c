@@ -9,10 +9,10 @@
  */
 #include "replica/service/cluster_internal.h"
 
-#include "base/xalloc.h"
-#include "cluster/wire/pull.h"
 #include "base/sys/clock.h"
 #include "base/sys/span.h"
+#include "base/xalloc.h"
+#include "cluster/wire/pull.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -41,7 +41,8 @@ resign(struct engine_task *task, struct engine *engine)
 	struct resignation *resignation = (struct resignation *)task;
 
 	if (engine != NULL)
-		(void)engine_transfer_leadership(engine, resignation->successor);
+		(void)engine_transfer_leadership(engine,
+		    resignation->successor);
 	free(resignation);
 }
 

@@ -3,12 +3,12 @@
  */
 #include "replica/service/engine_thread.h"
 
-#include "base/xalloc.h"
-#include "replica/service/systemd.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "base/sys/span.h"
 #include "base/sys/thread.h"
+#include "base/xalloc.h"
+#include "replica/service/systemd.h"
 
 #include <pthread.h>
 #include <stdio.h>
@@ -37,9 +37,9 @@ struct engine_thread {
 	bool is_ended;        /* accepts no more tasks */
 	bool is_running;
 	bool has_watchdog;
-	uint64_t watchdog_ms;        /* when to feed it next; monotonic */
-	struct engine_status status; /* copy under the mutex */
-	struct engine_cluster cluster;   /* copy under the mutex */
+	uint64_t watchdog_ms;          /* when to feed it next; monotonic */
+	struct engine_status status;   /* copy under the mutex */
+	struct engine_cluster cluster; /* copy under the mutex */
 };
 
 /* Work that has arrived since the last turn. */
@@ -192,7 +192,8 @@ load_reply_cache(struct engine_thread *thread)
 	unsigned n_attempts = 0;
 	enum status status;
 
-	while ((status = engine_load_reply_cache(thread->engine, &reason)) != OK) {
+	while ((status = engine_load_reply_cache(thread->engine, &reason)) !=
+	    OK) {
 		if (status == ERR_CORRUPT)
 			kill(getpid(), SIGUSR1); /* as service_restart */
 		if (n_attempts++ % LOG_TICKS == 0)

@@ -5,15 +5,15 @@
  */
 #include "replica/service/notifier.h"
 
-#include "base/xalloc.h"
-#include "dns/message.h"
-#include "crypto/crypto.h"
-#include "replica/service/secondary_check.h"
-#include "storage/members.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "base/sys/thread.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "dns/message.h"
 #include "nameserver/xfr/notify.h"
+#include "replica/service/secondary_check.h"
+#include "storage/members.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -99,8 +99,7 @@ configure(struct notifier *notifier, const struct conf *conf)
 	struct sources *sources = &notifier->configured_sources;
 	sources->is_notify_from = has_sources;
 	sources->n = has_sources ? conf->n_notify_from : conf->n_dns;
-	memcpy(sources->list,
-	    has_sources ? conf->notify_from : conf->dns,
+	memcpy(sources->list, has_sources ? conf->notify_from : conf->dns,
 	    sources->n * sizeof sources->list[0]);
 	notifier->wants_name_servers = conf->is_notifying_ns;
 	notifier->is_changed = true;

@@ -11,9 +11,9 @@
 
 #include "base/status.h"
 #include "dns/tsig.h"
+#include "net/conf/conf.h"
 #include "replica/report.h"
 #include "replica/service/publish.h"
-#include "net/conf/conf.h"
 
 #include <stdint.h>
 
@@ -40,8 +40,7 @@ MUST_CHECK enum status notifier_start(struct notifier **out,
 
 /* Copy the list of secondaries from the settings. The server must be listening,
  * because secondaries react at once. Any thread may call it. */
-void notifier_configure(struct notifier *notifier,
-    const struct conf *conf);
+void notifier_configure(struct notifier *notifier, const struct conf *conf);
 
 /* Forget the secondaries, before the server stops listening. NULL is
  * allowed. */
@@ -51,8 +50,8 @@ void notifier_mute(struct notifier *notifier);
  * allowed. */
 void notifier_on_publish(struct notifier *notifier, uint32_t serial);
 
-/* Report the secondaries and their serials (replica/service/secondary_check.h). Any
- * thread may call it. NULL is allowed. @return how many. */
+/* Report the secondaries and their serials (replica/service/secondary_check.h).
+ * Any thread may call it. NULL is allowed. @return how many. */
 size_t notifier_report(struct notifier *notifier,
     struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
 

@@ -144,7 +144,8 @@ publish_acquire_shared(struct publish *publish)
 }
 
 void
-publish_release_shared(struct publish *publish, const struct image_version *version)
+publish_release_shared(struct publish *publish,
+    const struct image_version *version)
 {
 	pthread_mutex_lock(&publish->mutex);
 	struct pin *pin = find_pin(publish, version);

@@ -19,8 +19,8 @@
 #ifndef REPLICA_SERVICE_PUBLISH_H
 #define REPLICA_SERVICE_PUBLISH_H
 
-#include "zone/image.h"
 #include "model/key.h"
+#include "zone/image.h"
 
 #include <stdint.h>
 
@@ -47,9 +47,9 @@ void publish_mode(struct publish *publish, enum publish_mode mode);
  * calls this. */
 uint64_t publish_oldest(struct publish *publish);
 
-/* Get the published version and keep it until publish_release_shared. NULL: none is
- * published, or too many are pinned. Any thread may call it, registered or
- * not. */
+/* Get the published version and keep it until publish_release_shared. NULL:
+ * none is published, or too many are pinned. Any thread may call it, registered
+ * or not. */
 const struct image_version *publish_acquire_shared(struct publish *publish);
 void publish_release_shared(struct publish *publish,
     const struct image_version *version);

@@ -4,11 +4,11 @@
  */
 #include "replica/service/reload.h"
 
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
 #include "base/xalloc.h"
 #include "crypto/tls.h"
 #include "replica/service/systemd.h"
-#include "base/sys/clock.h"
-#include "base/sys/log.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -125,12 +125,11 @@ load_chain(struct tls_chain **out, const struct tls *tls,
 	return ERR_MALFORMED;
 }
 
-/* Apply addresses, limits and the certificate, which can fail. @param next space
- * for the new settings. */
+/* Apply addresses, limits and the certificate, which can fail. @param next
+ * space for the new settings. */
 static enum status
-try_conf(struct reload *reload, struct conf *next,
-    const struct conf *loaded, struct conf_changes *taken,
-    struct conf_changes *waiting, FILE *out)
+try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
+    struct conf_changes *taken, struct conf_changes *waiting, FILE *out)
 {
 	struct reason reason = { "" };
 	struct tls_chain *chain = NULL;
@@ -171,16 +170,15 @@ reload_into(struct reload *reload, FILE *out, char **text)
 		if (fflush(out) == 0)
 			log_errors(*text);
 	} else {
-		status = try_conf(reload, &loaded[1], loaded, &taken,
-		    &waiting, out);
+		status = try_conf(reload, &loaded[1], loaded, &taken, &waiting,
+		    out);
 	}
 	if (status == OK) {
 		conf_apply(reload->conf, loaded, &taken, &waiting);
 		if (tls_expiry_s(reload->tls) != expiry_s)
 			taken.paths[taken.n++] = "the certificate";
 		report_changes(out, &taken, &waiting);
-		log_choose(reload->conf->log_format,
-		    reload->conf->log_level);
+		log_choose(reload->conf->log_format, reload->conf->log_level);
 		reload->on_change(reload->arg, reload->conf);
 	}
 	free(loaded);

@@ -6,15 +6,15 @@
 #define REPLICA_SERVICE_RELOAD_H
 
 #include "base/status.h"
-#include "net/net.h"
 #include "net/conf/conf.h"
+#include "net/net.h"
 
 #include <pthread.h>
 
 struct reload {
 	pthread_mutex_t mutex;
-	struct conf *conf; /* in force */
-	const char *config;        /* path of the file */
+	struct conf *conf;  /* in force */
+	const char *config; /* path of the file */
 	struct net *net;
 	const struct tls *tls; /* not open without listen.tls */
 	/* Called when settings have changed. */

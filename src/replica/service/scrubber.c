@@ -5,13 +5,13 @@
  */
 #include "replica/service/scrubber.h"
 
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
 #include "base/xalloc.h"
 #include "replica/service/service.h"
 #include "storage/snapshot_file.h"
 #include "storage/state_dir.h"
 #include "storage/zone_cache.h"
-#include "base/sys/clock.h"
-#include "base/sys/log.h"
 
 #include <inttypes.h>
 #include <pthread.h>
@@ -21,7 +21,7 @@
 enum {
 	FIRST_MS = 60 * 1000, /* after the start */
 	INTERVAL_MS = 24 * 3600 * 1000,
-	RETRY_MS = 3600 * 1000,  /* if damage remains */
+	RETRY_MS = 3600 * 1000, /* if damage remains */
 	TIMEOUT_MS = 30 * 1000, /* with a step that waits for the engine */
 	WAIT_MS = 200,
 	IDLE_MS = 1000,
@@ -41,9 +41,9 @@ enum phase {
 /* One scrub. */
 struct pass {
 	enum phase phase;
-	uint64_t phase_ms;    /* when it began; monotonic */
+	uint64_t phase_ms;        /* when it began; monotonic */
 	struct reason corruption; /* the first that was found; "": none */
-	uint32_t segment;     /* the last one read; then the newest damaged one,
+	uint32_t segment; /* the last one read; then the newest damaged one,
 	                       * 0: none */
 	/* the last one that needs the damaged segment or chunk; 0: none */
 	uint64_t last_slot;
@@ -96,7 +96,8 @@ publish_result(struct scrubber *scrubber, enum scrub_result result,
 	scrubber->report.result = result;
 	scrubber->report.n_repairs += result == SCRUB_REPAIRED;
 	scrubber->is_reported = false;
-	reason_set(&scrubber->report.text, "%.200s; %.280s", corruption, advice);
+	reason_set(&scrubber->report.text, "%.200s; %.280s", corruption,
+	    advice);
 	pthread_mutex_unlock(&scrubber->mutex);
 }
 
@@ -305,8 +306,8 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 	pass->is_snapshot_corrupt = status != OK && status != ERR_NOT_FOUND;
 	if (pass->is_snapshot_corrupt)
 		note_corruption(scrubber, &reason);
-	status = store_verify(engine_store(engine), trim->should_stop, trim->arg,
-	    &reason);
+	status = store_verify(engine_store(engine), trim->should_stop,
+	    trim->arg, &reason);
 	if (status == OK)
 		return enter(pass, PHASE_SNAPSHOT);
 	if (status != ERR_CORRUPT && status != ERR_NOT_FOUND)
@@ -345,8 +346,8 @@ write_snapshot(struct scrubber *scrubber, struct trim *trim)
 		    pass->last_slot))
 		return wait_for_engine(scrubber, trim, pass->segment);
 	if ((pass->is_snapshot_corrupt || pass->segment > scrubber->bypassed) &&
-	    trim_write_snapshot(trim, cluster_read_reply_cache, service, &reason) !=
-		OK)
+	    trim_write_snapshot(trim, cluster_read_reply_cache, service,
+		&reason) != OK)
 		return give_up(scrubber, &reason);
 	if (pass->segment != 0)
 		scrubber->bypassed = pass->segment;
@@ -389,8 +390,8 @@ ask_peers(struct scrubber *scrubber, struct trim *trim)
 	    first_retained(trim, span.first_slot, pass->last_slot) - 1);
 	if (scrubber->offered == OK || first > pass->last_slot)
 		return enter(pass, PHASE_DISCARD);
-	if (cluster_probe(service->cluster, pass->n_asked++, first, pass->last_slot,
-		&scrubber->offered))
+	if (cluster_probe(service->cluster, pass->n_asked++, first,
+		pass->last_slot, &scrubber->offered))
 		return WAIT_MS;
 	if (!journal_blocks_are_intact(journal))
 		return finish(scrubber, SCRUB_AT_RISK,

@@ -5,9 +5,9 @@
 #include "replica/service/service.h"
 
 #include "base/check.h"
+#include "crypto/tls.h"
 #include "model/account.h"
 #include "model/scope.h"
-#include "crypto/tls.h"
 
 #include <signal.h>
 #include <unistd.h>
@@ -23,7 +23,8 @@ service_get(struct service *service, struct blob owner, struct arena *arena,
 			out->rrsets = account_hide(out->rrsets);
 		return status;
 	}
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version
+	    *version = publish_acquire_shared(service->publish);
 	if (version == NULL)
 		return ERR_BUSY;
 	image_get_served(version, owner, arena, out);
@@ -54,7 +55,8 @@ service_walk(struct service *service, struct blob top,
 {
 	struct store *store = engine_store(service->engine);
 	/* wait until the store has what the published version shows */
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version
+	    *version = publish_acquire_shared(service->publish);
 
 	if (version == NULL)
 		return ERR_BUSY;
@@ -98,16 +100,16 @@ service_changeset(struct service *service, uint64_t slot, struct arena *arena,
 }
 
 enum status
-service_events_after(struct service *service, uint64_t slot, history_visit_fn *take,
-    void *take_arg)
+service_events_after(struct service *service, uint64_t slot,
+    history_visit_fn *take, void *take_arg)
 {
 	return store_events_after(engine_store(service->engine), slot, take,
 	    take_arg);
 }
 
 enum status
-service_history_of_number(struct service *service, struct tn number, bool is_block,
-    const char *ocn, history_visit_fn *take, void *take_arg)
+service_history_of_number(struct service *service, struct tn number,
+    bool is_block, const char *ocn, history_visit_fn *take, void *take_arg)
 {
 	return store_events_of_number(engine_store(service->engine), number,
 	    is_block, ocn, take, take_arg);
@@ -260,7 +262,7 @@ service_counters(struct service *service,
 #undef NET_COUNTER
 #define UPDATE_COUNTER(name, text)                                             \
 	add_counter(out, &n, "update_" #name, 0);                              \
-	for (unsigned t = 0; t < service->conf->threads; t++)              \
+	for (unsigned t = 0; t < service->conf->threads; t++)                  \
 		out[n - 1]                                                     \
 		    .value += counter_read(&service->threads[t].update.name);
 #include "replica/service/update.def"
@@ -313,7 +315,8 @@ service_dnssec(struct service *service, struct engine_dnssec *out)
 	count_signatures(out, &service->xfr_signer);
 	for (unsigned t = 0; t < service->conf->threads; t++)
 		count_signatures(out, service->threads[t].signer);
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version
+	    *version = publish_acquire_shared(service->publish);
 	if (version == NULL)
 		return;
 	const struct signing *signing = engine_signing(service->engine,

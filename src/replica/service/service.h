@@ -1,30 +1,32 @@
 /*
- * The running registrar as the handlers see it (control socket, UPDATE, transfers,
- * whois). e164d/server.c starts its parts, and they outlive the handlers.
+ * The running registrar as the handlers see it (control socket, UPDATE,
+ * transfers, whois). e164d/server.c starts its parts, and they outlive the
+ * handlers.
  *
  * A handler calls a part directly where one call does the job, for example
- * engine_thread_submit(service->writer, ...) or publish_acquire_shared(service->publish).
- * The functions here combine several parts. Any thread may call them.
+ * engine_thread_submit(service->writer, ...) or
+ * publish_acquire_shared(service->publish). The functions here combine several
+ * parts. Any thread may call them.
  */
 #ifndef REPLICA_SERVICE_SERVICE_H
 #define REPLICA_SERVICE_SERVICE_H
 
 #include "base/counter.h"
-#include "replica/engine.h"
+#include "crypto/sign.h"
 #include "nameserver/history.h"
 #include "nameserver/query_counters.h"
-#include "crypto/sign.h"
+#include "nameserver/xfr/feed.h"
+#include "replica/engine.h"
 #include "replica/service/changeset_cache.h"
-#include "replica/service/engine_thread.h"
 #include "replica/service/cluster.h"
+#include "replica/service/engine_thread.h"
 #include "replica/service/notifier.h"
 #include "replica/service/publish.h"
 #include "replica/service/reload.h"
 #include "replica/service/scrubber.h"
 #include "storage/backup_file.h"
-#include "storage/snapshot_send.h"
 #include "storage/key_use.h"
-#include "nameserver/xfr/feed.h"
+#include "storage/snapshot_send.h"
 
 struct update_counters {
 #define UPDATE_COUNTER(name, text) struct counter name;
@@ -111,7 +113,8 @@ enum status service_history_of_number(struct service *service, struct tn number,
 /* Get the last slot whose events can be read: the last one applied. */
 uint64_t service_history_last(struct service *service);
 
-/* Make the sources of events for nameserver/history.h and nameserver/xfr/feed.h. */
+/* Make the sources of events for nameserver/history.h and
+ * nameserver/xfr/feed.h. */
 struct history_source service_history(struct service *service);
 struct feed_source service_feed(struct service *service);
 
@@ -128,7 +131,8 @@ size_t service_counters(struct service *service,
     struct engine_counter out[ENGINE_COUNTERS_MAX]);
 
 /* Get the measurements for metrics. @param out zeroed by the caller. */
-void service_measurements(struct service *service, struct engine_measurements *out);
+void service_measurements(struct service *service,
+    struct engine_measurements *out);
 
 /* Get the figures of DNSSEC. */
 void service_dnssec(struct service *service, struct engine_dnssec *out);

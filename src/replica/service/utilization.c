@@ -13,8 +13,8 @@
 #include "base/check.h"
 #include "base/xalloc.h"
 #include "dns/rdata.h"
-#include "rules/holder.h"
 #include "model/aging.h"
+#include "rules/holder.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -36,12 +36,12 @@ struct range {
 	bool is_aging;
 	char holder[OCN_TEXT];
 	/* while the walk is inside it: */
-	size_t at;           /* its place among the shown rows */
-	unsigned longest;    /* digits of the longest number so far */
-	struct tn last;      /* the last number that took space */
-	bool is_extension;   /* it begins with a number, which took its space */
-	uint64_t taken;      /* space of numbers and blocks in it */
-	uint64_t in_blocks;  /* space without records in blocks with a holder */
+	size_t at;          /* its place among the shown rows */
+	unsigned longest;   /* digits of the longest number so far */
+	struct tn last;     /* the last number that took space */
+	bool is_extension;  /* it begins with a number, which took its space */
+	uint64_t taken;     /* space of numbers and blocks in it */
+	uint64_t in_blocks; /* space without records in blocks with a holder */
 	uint64_t aging_space; /* the same in blocks that rest */
 };
 
@@ -58,10 +58,11 @@ struct utilization {
 	struct range *top;
 	struct utilization_row *rows; /* of shown ranges, in dialling order */
 	size_t n_rows;
-	uint32_t lengths;            /* bit n: a row has a prefix of n digits */
-	struct utilization_row **carriers; /* OCNS of them, by OCN; most are NULL */
-	struct utilization_row nobody;     /* takes the counts without a carrier */
-	unsigned n_parts;            /* whose events were read */
+	uint32_t lengths; /* bit n: a row has a prefix of n digits */
+	struct utilization_row *
+	    *carriers;                 /* OCNS of them, by OCN; most are NULL */
+	struct utilization_row nobody; /* takes the counts without a carrier */
+	unsigned n_parts;              /* whose events were read */
 };
 
 /* Make space for one more in an array of n items. */
@@ -114,7 +115,8 @@ records_of(struct utilization *utilization, struct owner owner)
 	struct node node;
 
 	arena_reset(&utilization->scratch);
-	image_get(utilization->version, owner_blob(&owner), &utilization->scratch, &node);
+	image_get(utilization->version, owner_blob(&owner),
+	    &utilization->scratch, &node);
 	return node.rrsets;
 }
 
@@ -131,7 +133,8 @@ compare_ranges(const void *left, const void *right)
 }
 
 static struct range *
-add_pool(struct utilization *utilization, enum utilization_kind kind, struct tn prefix)
+add_pool(struct utilization *utilization, enum utilization_kind kind,
+    struct tn prefix)
 {
 	utilization->pools = grow(utilization->pools, utilization->n_pools,
 	    sizeof *utilization->pools);
@@ -152,7 +155,8 @@ find_pools(struct utilization *utilization)
 		const struct name_class class = name_classify(owner_blob(&at));
 		if (class.kind != NAME_POOL)
 			continue;
-		struct range *pool = add_pool(utilization, UTILIZATION_POOL, class.tn);
+		struct range *pool = add_pool(utilization, UTILIZATION_POOL,
+		    class.tn);
 		const struct blob records = records_of(utilization, at);
 		struct digits_range digits;
 		struct blob value;
@@ -167,8 +171,8 @@ find_pools(struct utilization *utilization)
 	if (tn_count(prefix) > 0)
 		(void)add_pool(utilization, UTILIZATION_RANGE, prefix);
 	if (utilization->n_pools > 0)
-		qsort(utilization->pools, utilization->n_pools, sizeof *utilization->pools,
-		    compare_ranges);
+		qsort(utilization->pools, utilization->n_pools,
+		    sizeof *utilization->pools, compare_ranges);
 }
 
 static bool
@@ -199,14 +203,16 @@ enter_range(struct utilization *utilization, const struct range *new)
 		    (range->is_open || range->has_block);
 	if (!range->is_shown)
 		return;
-	utilization->rows = grow(utilization->rows, utilization->n_rows, sizeof *utilization->rows);
+	utilization->rows = grow(utilization->rows, utilization->n_rows,
+	    sizeof *utilization->rows);
 	range->at = utilization->n_rows++;
 	utilization->lengths |= 1u << tn_count(range->row.prefix);
 }
 
 /* Make the row of a range. @param blank its space that nothing in it takes. */
 static void
-fill_row(struct utilization *utilization, const struct range *range, uint64_t blank)
+fill_row(struct utilization *utilization, const struct range *range,
+    uint64_t blank)
 {
 	const unsigned digits = range->digits != 0 ? range->digits :
 						     range->longest;
@@ -269,11 +275,14 @@ leave_range(struct utilization *utilization)
 static void
 go_to(struct utilization *utilization, struct tn tn)
 {
-	for (; utilization->next_pool < utilization->n_pools; utilization->next_pool++) {
-		const struct range *pool = &utilization->pools[utilization->next_pool];
+	for (; utilization->next_pool < utilization->n_pools;
+	     utilization->next_pool++) {
+		const struct range *pool = &utilization
+						->pools[utilization->next_pool];
 		if (tn_count(tn) > 0 && tn_compare(pool->row.prefix, tn) > 0)
 			break;
-		while (!tn_is_prefix(utilization->top->row.prefix, pool->row.prefix))
+		while (!tn_is_prefix(utilization->top->row.prefix,
+		    pool->row.prefix))
 			leave_range(utilization);
 		enter_range(utilization, pool);
 	}
@@ -287,9 +296,12 @@ go_to(struct utilization *utilization, struct tn tn)
 static void
 count_block(struct utilization *utilization, struct tn tn)
 {
-	const struct blob records = records_of(utilization, numbers_owner(tn, true));
-	struct range block = { .row = { .kind = UTILIZATION_BLOCK, .prefix = tn },
-		.is_shown = tn_is_prefix(utilization->order->selection.prefix, tn),
+	const struct blob records = records_of(utilization,
+	    numbers_owner(tn, true));
+	struct range block = { .row = { .kind = UTILIZATION_BLOCK,
+				   .prefix = tn },
+		.is_shown = tn_is_prefix(utilization->order->selection.prefix,
+		    tn),
 		.has_block = true };
 	struct blob value;
 
@@ -318,7 +330,8 @@ count_number(struct utilization *utilization, const struct image_number *number)
 			range->longest = tn_count(number->tn);
 	}
 	if (number->holder == NULL &&
-	    attribute_in(records_of(utilization, numbers_owner(number->tn, false)),
+	    attribute_in(records_of(utilization,
+			     numbers_owner(number->tn, false)),
 		ATTRIBUTE_AGING_UNTIL, &date)) {
 		range->row.stats[STAT_AGING]++;
 		return;
@@ -337,7 +350,8 @@ count_number(struct utilization *utilization, const struct image_number *number)
 static enum status
 count_image(struct utilization *utilization)
 {
-	const struct selection all = { "", utilization->order->selection.prefix };
+	const struct selection all = { "",
+		utilization->order->selection.prefix };
 	struct image_number number;
 	struct numbers_walk walk;
 	enum numbers_result result;
@@ -409,8 +423,8 @@ count_port(struct utilization *utilization, const struct history_event *port)
 		if ((utilization->lengths >> n & 1) == 0)
 			continue;
 		const struct tn prefix = tn_prefix(port->number, n);
-		for (size_t i = first_row(utilization, prefix); i < utilization->n_rows;
-		     i++) {
+		for (size_t i = first_row(utilization, prefix);
+		     i < utilization->n_rows; i++) {
 			struct utilization_row *row = &utilization->rows[i];
 			const bool counts_all = row->kind != UTILIZATION_BLOCK;
 			if (tn_compare(row->prefix, prefix) != 0)
@@ -456,7 +470,8 @@ put_row(const struct utilization *utilization, struct utilization_row *row)
 	if (holder[0] != '\0' && strcmp(holder, row->ocn) != 0)
 		return OK;
 	if (row->kind == UTILIZATION_CARRIER)
-		stats[STAT_SIZE] = stats[STAT_AVAILABLE] == UTILIZATION_UNKNOWN ?
+		stats[STAT_SIZE] = stats[STAT_AVAILABLE] ==
+			UTILIZATION_UNKNOWN ?
 		    UTILIZATION_UNKNOWN :
 		    stats[STAT_IN_USE] + stats[STAT_AGING] +
 			stats[STAT_AVAILABLE];
@@ -480,8 +495,8 @@ utilization_report(struct service *service, const struct image_version *version,
 	(void)carrier_stats(&utilization, order->selection.holder);
 	enum status status = count_image(&utilization);
 	if (status == OK && !order->is_for_pools)
-		status = service_walk(service, aging_top, count_aging, &utilization,
-		    reason);
+		status = service_walk(service, aging_top, count_aging,
+		    &utilization, reason);
 	if (status == OK && !order->is_for_pools)
 		status = service_events_after(service, order->after_slot,
 		    count_ports, &utilization);

@@ -13,8 +13,8 @@
 #ifndef REPLICA_SERVICE_UTILIZATION_H
 #define REPLICA_SERVICE_UTILIZATION_H
 
-#include "zone/walk.h"
 #include "replica/service/service.h"
+#include "zone/walk.h"
 
 enum utilization_kind {
 	UTILIZATION_POOL,

@@ -1,8 +1,8 @@
 /* Chooses the next slot, and moves a store there. Offline, one thread. */
 #include "replica/setup/advance.h"
 
-#include "model/soa.h"
 #include "base/sys/clock.h"
+#include "model/soa.h"
 
 enum {
 	AGE_MAX = 1 << 29,  /* slots that the age of a state may add */

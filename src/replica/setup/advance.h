@@ -37,8 +37,8 @@ uint32_t advance_distance(const struct store_position *at,
  * Advance a store that nobody else writes to. Its state becomes the file
  * snapshot.fetched, so the next engine begins a new journal after it. The hash
  * stays: the next changeset names the last old one as its predecessor, and
- * journal_reset keeps the retained changes and an accepted value. A crash leaves
- * the old slot or the new one.
+ * journal_reset keeps the retained changes and an accepted value. A crash
+ * leaves the old slot or the new one.
  * @param source only store, receipts and arg are set.
  * @param distance out: by which the caller has to raise the serial.
  * @return OK: durable; as snapshot_save.

@@ -5,16 +5,16 @@
 #include "replica/setup/init.h"
 
 #include "base/check.h"
-#include "storage/journal/journal.h"
-#include "model/bootstrap.h"
-#include "crypto/envelope.h"
+#include "base/sys/clock.h"
 #include "crypto/crypto.h"
+#include "crypto/envelope.h"
 #include "crypto/key_file.h"
 #include "crypto/renewal.h"
 #include "crypto/tls.h"
+#include "model/bootstrap.h"
 #include "replica/setup/offline.h"
+#include "storage/journal/journal.h"
 #include "storage/members.h"
-#include "base/sys/clock.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -227,8 +227,8 @@ init_cluster(const struct conf *conf, const struct init_options *options,
 	arena_init(&submission.arena);
 	status = make_files(&dir, &authority, conf->segment_bytes, reason);
 	if (status == OK)
-		status = build_request(&submission, conf, options,
-		    &authority, reason);
+		status = build_request(&submission, conf, options, &authority,
+		    reason);
 	if (status == OK)
 		status = decide_first_slot(conf, &dir, &submission, reason);
 	if (status == OK)

@@ -3,24 +3,24 @@
  * secrets; the whole state; and an engine that makes store and image from it,
  * as after every fetch of a whole state.
  *
- * An invitation is good for one key. So from the moment at which the cluster may
- * know our key, everything is kept until the join has finished: whoever
+ * An invitation is good for one key. So from the moment at which the cluster
+ * may know our key, everything is kept until the join has finished: whoever
  * presents the invitation with the same key again gets the same answer.
  * Offline, one thread.
  */
 #include "replica/setup/join.h"
 
 #include "base/check.h"
+#include "base/sys/span.h"
 #include "cluster/stream.h"
-#include "net/sockets.h"
 #include "cluster/wire/pull.h"
 #include "crypto/crypto.h"
 #include "crypto/renewal.h"
 #include "crypto/tls.h"
+#include "net/sockets.h"
 #include "replica/setup/offline.h"
-#include "storage/snapshot_file.h"
 #include "storage/members.h"
-#include "base/sys/span.h"
+#include "storage/snapshot_file.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -55,8 +55,8 @@ tell(const struct joining *joining, const char *what)
 }
 
 static enum status
-check_conf(const struct conf *conf,
-    const struct invitation *invitation, struct reason *reason)
+check_conf(const struct conf *conf, const struct invitation *invitation,
+    struct reason *reason)
 {
 	if (strcasecmp(conf->registrar, invitation->name) != 0) {
 		reason_set(reason,
@@ -94,8 +94,8 @@ open_directory(struct joining *joining, struct reason *reason)
 	    &identity, kept_files, reason);
 	joining->is_known = status == OK;
 	if (status == ERR_NOT_FOUND)
-		return state_dir_create(&joining->dir, conf->state,
-		    &identity, reason);
+		return state_dir_create(&joining->dir, conf->state, &identity,
+		    reason);
 	if (status != OK)
 		return status;
 	/* An engine may have taken over the fetched state already. */
@@ -139,14 +139,11 @@ try_addresses(const struct conf *conf, struct reason *reason)
 	enum status status = try_listen(NET_TCP, &conf->peer, 1, reason);
 
 	if (status == OK)
-		status = try_listen(NET_UDP, conf->dns, conf->n_dns,
-		    reason);
+		status = try_listen(NET_UDP, conf->dns, conf->n_dns, reason);
 	if (status == OK)
-		status = try_listen(NET_TCP, conf->dns, conf->n_dns,
-		    reason);
+		status = try_listen(NET_TCP, conf->dns, conf->n_dns, reason);
 	if (status == OK)
-		status = try_listen(NET_TCP, conf->tls, conf->n_tls,
-		    reason);
+		status = try_listen(NET_TCP, conf->tls, conf->n_tls, reason);
 	return status;
 }
 
@@ -161,8 +158,7 @@ make_directory(struct joining *joining, struct reason *reason)
 	state_dir_file(path, &joining->dir, "tls.pem");
 	status = try_addresses(joining->conf, reason);
 	if (status == OK)
-		status = tls_file_make(path, joining->conf->registrar,
-		    reason);
+		status = tls_file_make(path, joining->conf->registrar, reason);
 	if (status == OK)
 		status = tls_open(&joining->tls, path, TLS_FOR_PEERS, reason);
 	if (status != OK)
@@ -206,7 +202,7 @@ fill_record(struct registrar_record *out, const struct joining *joining,
 		return status;
 	*out = (struct registrar_record){
 		.state = options->is_learner ? REGISTRAR_SYNCING :
-					      REGISTRAR_JOINING,
+					       REGISTRAR_JOINING,
 		.id = options->invitation.id,
 		.key = tls_own_key(&joining->tls),
 		.server_name = options->server_name,
@@ -410,8 +406,7 @@ join_cluster(const struct conf *conf, const struct join_options *options,
 {
 	struct joining joining = { .conf = conf, .options = options };
 
-	enum status status = check_conf(conf, &options->invitation,
-	    reason);
+	enum status status = check_conf(conf, &options->invitation, reason);
 	if (status == OK)
 		status = make_directory(&joining, reason);
 	if (status != OK)

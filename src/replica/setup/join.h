@@ -19,7 +19,7 @@ struct join_options {
 	struct invitation invitation;
 	struct dname server_name;  /* in the zone's NS records; len 0: none */
 	struct net_address server; /* its address; the port does not matter */
-	bool is_learner;            /* it follows and serves, but never votes */
+	bool is_learner;           /* it follows and serves, but never votes */
 	/* So many of about `of` names have come; also called at the beginning.
 	 * May be NULL. */
 	void (*progress)(void *arg, uint64_t n, uint64_t of);

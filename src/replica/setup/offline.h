@@ -5,8 +5,8 @@
 #ifndef REPLICA_SETUP_OFFLINE_H
 #define REPLICA_SETUP_OFFLINE_H
 
-#include "replica/engine.h"
 #include "net/conf/conf.h"
+#include "replica/engine.h"
 
 /*
  * Make the engine's configuration. If the state is damaged, the process ends

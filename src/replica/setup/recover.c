@@ -9,12 +9,12 @@
  */
 #include "replica/setup/recover.h"
 
-#include "dns/rdata.h"
-#include "storage/journal/journal.h"
-#include "model/soa.h"
-#include "model/registrar.h"
 #include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "model/registrar.h"
+#include "model/soa.h"
 #include "replica/setup/offline.h"
+#include "storage/journal/journal.h"
 #include "storage/repair.h"
 
 #include <stdio.h>
@@ -137,7 +137,8 @@ leave_cluster(const struct engine_config *config, struct state_dir *dir,
 	struct engine *engine = NULL;
 
 	enum status status = offline_open(&engine, config, dir, reason);
-	const bool is_renewed = status != OK && config->corruption->needs_peer &&
+	const bool is_renewed = status != OK &&
+	    config->corruption->needs_peer &&
 	    repair_from_store(dir, config->segment_len, config->fatal,
 		reason) == OK;
 	if (is_renewed)
@@ -256,8 +257,8 @@ recover_alone(const struct conf *conf, const struct dname *zone,
 	uint32_t distance = 0;
 
 	*out = (struct recovery){ 0 };
-	enum status status = state_dir_open(&dir, conf->state,
-	    conf->registrar, reason);
+	enum status status = state_dir_open(&dir, conf->state, conf->registrar,
+	    reason);
 	if (status != OK)
 		return status;
 	if (!dname_equal(zone, &dir.identity.zone)) {

@@ -1,7 +1,7 @@
 /*
  * The last resort when a majority of a cluster is lost for good: one registrar
- * goes on alone, as a new cluster with the state that it has. `e164ctl recover`.
- * Offline, one thread.
+ * goes on alone, as a new cluster with the state that it has. `e164ctl
+ * recover`. Offline, one thread.
  */
 #ifndef REPLICA_SETUP_RECOVER_H
 #define REPLICA_SETUP_RECOVER_H
@@ -22,12 +22,13 @@ struct recovery {
 };
 
 /*
- * Make the registrar of settings->state the only member of a new cluster. What it
- * had not received from the others is lost. If this ends halfway, run it again.
+ * Make the registrar of settings->state the only member of a new cluster. What
+ * it had not received from the others is lost. If this ends halfway, run it
+ * again.
  * @param zone that the operator has named; it has to be the registrar's.
  * @return OK: durable; ERR_REFUSED: another zone, or the registrar was removed
- * from the cluster; ERR_LOCKED: it is running; as state_dir_open and engine_open;
- * with reason.
+ * from the cluster; ERR_LOCKED: it is running; as state_dir_open and
+ * engine_open; with reason.
  */
 MUST_CHECK enum status recover_alone(const struct conf *conf,
     const struct dname *zone, const struct known_serials *known,

@@ -141,7 +141,8 @@ go_on_alone(struct restoring *restoring, struct restore_result *out)
 	if (engine_members(engine)->n > 1 &&
 	    !restoring->options->are_others_lost) {
 		reason_set(reason,
-		    "the backup is of a cluster of %u registrars. If one of the "
+		    "the backup is of a cluster of %u registrars. If one of "
+		    "the "
 		    "others has its state, join it instead: two registries "
 		    "would give out the same numbers. If all are lost, add "
 		    "--as-only-member",
@@ -158,9 +159,8 @@ go_on_alone(struct restoring *restoring, struct restore_result *out)
 }
 
 enum status
-restore_alone(const struct conf *conf,
-    const struct restore_options *options, struct restore_result *out,
-    struct reason *reason)
+restore_alone(const struct conf *conf, const struct restore_options *options,
+    struct restore_result *out, struct reason *reason)
 {
 	struct restoring restoring = {
 		.conf = conf, .options = options, .reason = reason

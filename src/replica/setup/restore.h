@@ -7,8 +7,8 @@
 #define REPLICA_SETUP_RESTORE_H
 
 #include "base/reason.h"
-#include "model/rrset.h"
 #include "crypto/envelope.h"
+#include "model/rrset.h"
 #include "replica/setup/advance.h"
 
 struct restore_result {

@@ -1,8 +1,9 @@
 /*
  * Chunks: slots from before the oldest segment, fetched from other registrars
- * (replica/backfill.h) or kept when the slot number advanced (replica/setup/advance.h).
- * Each is a compressed file in journal/chunks/, named after its last slot. It
- * may end with slots that were skipped, which have no value.
+ * (replica/backfill.h) or kept when the slot number advanced
+ * (replica/setup/advance.h). Each is a compressed file in journal/chunks/,
+ * named after its last slot. It may end with slots that were skipped, which
+ * have no value.
  *
  *	label     0  8  first slot
  *	          8  8  last slot that has a value
@@ -313,13 +314,14 @@ journal_discard_chunks(struct journal *journal, uint64_t slot,
 /* --- reading */
 
 static enum status
-read_value(struct zstd_file_reader *file, struct arena *arena, struct blob *value,
-    struct reason *reason)
+read_value(struct zstd_file_reader *file, struct arena *arena,
+    struct blob *value, struct reason *reason)
 {
 	uint8_t head[LENGTH_LEN];
 	size_t got = 0;
 
-	enum status status = zstd_file_read(file, head, sizeof head, &got, reason);
+	enum status status = zstd_file_read(file, head, sizeof head, &got,
+	    reason);
 	if (status != OK)
 		return status;
 	struct reader r = reader_make(head, got);

@@ -4,10 +4,10 @@
 #ifndef STORAGE_JOURNAL_INTERNAL_H
 #define STORAGE_JOURNAL_INTERNAL_H
 
-#include "storage/journal/journal.h"
-#include "storage/journal/layout.h"
 #include "base/sys/parallel_sync.h"
 #include "base/sys/work_queue.h"
+#include "storage/journal/journal.h"
+#include "storage/journal/layout.h"
 
 #include <pthread.h>
 #include <stdbool.h>
@@ -36,16 +36,18 @@ struct segment {
 	uint64_t applied_slot; /* when this segment began */
 	/* The values of all later slots are in this segment or behind it. */
 	uint64_t after_slot;
-	struct hash checksum; /* of its block */
-	struct hash previous; /* checksum of the block before */
-	bool is_beginning;    /* the journal begins here; ignore older ones */
-	uint64_t zstd_file_len;  /* bytes in the archive; 0: not archived */
+	struct hash checksum;   /* of its block */
+	struct hash previous;   /* checksum of the block before */
+	bool is_beginning;      /* the journal begins here; ignore older ones */
+	uint64_t zstd_file_len; /* bytes in the archive; 0: not archived */
 };
 
 enum segment_place { SEGMENT_LIVE, SEGMENT_ARCHIVED };
 
-/* The segment that a block begins. @param zstd_file_len as in struct segment. */
-struct segment segment_of_block(const struct block *block, uint64_t zstd_file_len);
+/* The segment that a block begins. @param zstd_file_len as in struct
+ * segment. */
+struct segment segment_of_block(const struct block *block,
+    uint64_t zstd_file_len);
 
 /*
  * Read and check the block of a segment.
@@ -248,7 +250,7 @@ struct scan {
 	int fd;           /* -1: none */
 	uint64_t offset;  /* of the next record */
 	uint64_t last_at; /* of the last one; 0: none in this segment */
-	uint8_t *space;    /* a window of the file */
+	uint8_t *space;   /* a window of the file */
 	size_t space_cap;
 	uint64_t space_at; /* offset of the window */
 	size_t space_len;
@@ -353,7 +355,7 @@ struct journal {
 	int mark_fd;
 	struct segment current;
 	uint64_t offset; /* of the next record */
-	uint8_t *space;   /* for one block and one record */
+	uint8_t *space;  /* for one block and one record */
 	size_t space_cap;
 	uint8_t *mark_space; /* MARK_HALF bytes */
 	struct parallel_sync *parallel_sync;

@@ -21,8 +21,8 @@
 #include "base/hash.h"
 #include "base/reason.h"
 #include "base/status.h"
-#include "paxos/paxos.h"
 #include "base/sys/file.h"
+#include "paxos/paxos.h"
 
 #include <stdint.h>
 
@@ -77,9 +77,9 @@ MUST_CHECK enum status journal_reach(const struct journal_config *config,
  * all older records. Does nothing if the journal has the slot already. Call it
  * before journal_open. Invariant: J7.
  * @param hash of the slot's value. If it is that of the journal's last slot,
- * the numbers in between were skipped (replica/setup/advance.h). The old slots then
- * stay readable, and an accepted value stays accepted, with its slot and serial
- * raised by the number of skipped slots.
+ * the numbers in between were skipped (replica/setup/advance.h). The old slots
+ * then stay readable, and an accepted value stays accepted, with its slot and
+ * serial raised by the number of skipped slots.
  * @return as journal_open.
  */
 MUST_CHECK enum status journal_reset(const struct journal_config *config,

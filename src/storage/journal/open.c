@@ -1,7 +1,7 @@
 /*
- * Opens a journal: reads and checks it (recovery.c), replays slots, and only then
- * changes anything. A journal that contradicts itself is refused, with segment
- * and offset; its registrar must not vote.
+ * Opens a journal: reads and checks it (recovery.c), replays slots, and only
+ * then changes anything. A journal that contradicts itself is refused, with
+ * segment and offset; its registrar must not vote.
  *
  *	1-4 read and check (recovery.c)
  *	5 put back the last record, if the segment lacks it and the mark has it

@@ -1,9 +1,9 @@
 /*
- * Keeps the old slots when the slot number advances (replica/setup/advance.h). Segments
- * cannot hold a gap, so their slots are copied into chunks before the journal
- * begins anew. Until then an opening deletes these chunks, so a crash needs no
- * repair. A value that is accepted but not decided moves behind the gap. Runs
- * before the engine starts.
+ * Keeps the old slots when the slot number advances (replica/setup/advance.h).
+ * Segments cannot hold a gap, so their slots are copied into chunks before the
+ * journal begins anew. Until then an opening deletes these chunks, so a crash
+ * needs no repair. A value that is accepted but not decided moves behind the
+ * gap. Runs before the engine starts.
  */
 #include "storage/journal/internal.h"
 
@@ -95,13 +95,14 @@ renumber(struct journal *journal, uint64_t slot, struct arena *arena,
 	    &state->accepted_hash, arena, &out->value, &out->hash, reason);
 	if (status != OK)
 		return status;
-	status = changeset_decode(arena, &header, &transactions, &n_transactions, out->value);
+	status = changeset_decode(arena, &header, &transactions,
+	    &n_transactions, out->value);
 	if (status == OK) {
 		header.slot = out->slot;
 		header.serial = serial_next(header.serial +
 		    (uint32_t)(slot - state->applied_slot) - 1);
-		status = changeset_encode(arena, &out->value, &header, transactions,
-		    n_transactions);
+		status = changeset_encode(arena, &out->value, &header,
+		    transactions, n_transactions);
 	}
 	if (status == OK)
 		journal->config.hash->blake2b(&out->hash, out->value.data,

@@ -220,8 +220,8 @@ make_skip(uint8_t out[SKIP_LEN], size_t label_len)
 }
 
 enum status
-zstd_file_finish(struct zstd_file_writer *file, const void *label, uint64_t *len,
-    struct reason *reason)
+zstd_file_finish(struct zstd_file_writer *file, const void *label,
+    uint64_t *len, struct reason *reason)
 {
 	const struct file_ops *files = file->files;
 	uint8_t skip[SKIP_LEN];
@@ -309,8 +309,9 @@ zstd_file_open(struct zstd_file_reader **out, const struct file_ops *files,
 }
 
 enum status
-zstd_file_open_unfinished(struct zstd_file_reader **out, const struct file_ops *files,
-    const char *path, size_t label_len, struct reason *reason)
+zstd_file_open_unfinished(struct zstd_file_reader **out,
+    const struct file_ops *files, const char *path, size_t label_len,
+    struct reason *reason)
 {
 	char temporary[JOURNAL_PATH_CAP + 4];
 
@@ -335,8 +336,8 @@ read_piece(struct zstd_file_reader *file, struct reason *reason)
 }
 
 enum status
-zstd_file_read(struct zstd_file_reader *file, void *data, size_t len, size_t *got,
-    struct reason *reason)
+zstd_file_read(struct zstd_file_reader *file, void *data, size_t len,
+    size_t *got, struct reason *reason)
 {
 	ZSTD_outBuffer out = { data, len, 0 };
 	enum status status = OK;

@@ -48,7 +48,8 @@ MUST_CHECK enum status zstd_file_finish(struct zstd_file_writer *file,
 /* Remove an unfinished file, and free `file`. */
 void zstd_file_discard(struct zstd_file_writer *file);
 
-/* Set a mark: zstd_file_resume can go on behind it. @return as zstd_file_write. */
+/* Set a mark: zstd_file_resume can go on behind it. @return as
+ * zstd_file_write. */
 MUST_CHECK enum status zstd_file_mark(struct zstd_file_writer *file,
     struct reason *reason);
 

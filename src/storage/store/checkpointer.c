@@ -1,6 +1,6 @@
 /*
- * The checkpointer: a periodic job that writes changed pages a few at a time, and
- * makes checkpoints, so that recovery takes little time and the log stays
+ * The checkpointer: a periodic job that writes changed pages a few at a time,
+ * and makes checkpoints, so that recovery takes little time and the log stays
  * short.
  */
 #include "storage/store/internal.h"
@@ -23,7 +23,9 @@ run_round(void *arg)
 	if (store->has_failed)
 		return;
 	int error = env->memp_trickle(env, TRICKLE_PERCENT, &n_written);
-	checkpointer->n_quiet = slot == checkpointer->slot ? checkpointer->n_quiet + 1 : 0;
+	checkpointer->n_quiet = slot == checkpointer->slot ?
+	    checkpointer->n_quiet + 1 :
+	    0;
 	checkpointer->slot = slot;
 	/* When nothing has changed for some rounds, a checkpoint disturbs
 	 * nobody, and the next start has nothing to recover. 0, 0: if anything
@@ -34,7 +36,8 @@ run_round(void *arg)
 		    is_now ? 0 : CHECKPOINT_MIN, 0);
 	if (error != 0)
 		env_fail(store, error, "make a checkpoint");
-	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);
+	work_queue_schedule(checkpointer->queue, &checkpointer->job,
+	    CHECKPOINTER_MS);
 }
 
 void
@@ -43,6 +46,8 @@ checkpointer_start(struct store *store)
 	struct checkpointer *checkpointer = &store->checkpointer;
 
 	checkpointer->queue = work_queue_create("checkpoint", WORK_BACKGROUND);
-	checkpointer->job = (struct work_item){ .run = run_round, .arg = store };
-	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);
+	checkpointer->job = (struct work_item){ .run = run_round,
+		.arg = store };
+	work_queue_schedule(checkpointer->queue, &checkpointer->job,
+	    CHECKPOINTER_MS);
 }

@@ -379,7 +379,8 @@ running_is_marked(const struct store *store)
 	path_of(path, store, running_name);
 	return stat(path, &info) == 0 &&
 	    file_load(path, text, sizeof text - 1, &len, &unused) == OK &&
-	    describe_running(wanted, store, &info.st_mtim) && strcmp(text, wanted) == 0;
+	    describe_running(wanted, store, &info.st_mtim) &&
+	    strcmp(text, wanted) == 0;
 }
 
 /* Set the time of the file. Under lock. @return false: that failed. */

@@ -129,8 +129,8 @@ clear_log(struct store *store)
 }
 
 enum status
-store_erase_remains(struct store *store, bool (*should_stop)(void *arg), void *arg,
-    struct reason *reason)
+store_erase_remains(struct store *store, bool (*should_stop)(void *arg),
+    void *arg, struct reason *reason)
 {
 	/* A new page of an index has what its buffer had before. */
 	DB *const all[] = { store->records, store->meta, store->times,

@@ -41,10 +41,12 @@ read_waiting(struct history_row *row, struct arena *arena,
 			high = middle;
 	}
 	for (size_t len = 0;
-	     low < end && row->n < HISTORY_ROW_ENTRIES && len < STORE_PAGE; low++) {
+	     low < end && row->n < HISTORY_ROW_ENTRIES && len < STORE_PAGE;
+	     low++) {
 		const struct history_encoded *one = &batch->events[low];
 		struct history_entry *entry = &row->entries[row->n++];
-		if (!history_entry_decode(entry, arena_copy_blob(arena, one->bytes)))
+		if (!history_entry_decode(entry,
+			arena_copy_blob(arena, one->bytes)))
 			return DB_VERIFY_BAD;
 		entry->slot = one->slot;
 		entry->at = one->at;
@@ -137,7 +139,8 @@ enum status
 store_events_of_number(struct store *store, struct tn number, bool is_block,
     const char *ocn, history_visit_fn *take, void *arg)
 {
-	struct history_search search = history_search_begin(number, is_block, ocn);
+	struct history_search search = history_search_begin(number, is_block,
+	    ocn);
 	struct reason unused;
 	size_t n;
 
@@ -203,8 +206,9 @@ batch_add_events(struct batch *batch, const struct history_entry *entry)
 		    batch->cap_events * sizeof *batch->events);
 	}
 	const struct blob bytes = history_entry_encode(&batch->arena, entry);
-	batch->events[batch->n_events++] = (struct history_encoded){ entry->slot,
-		entry->at, bytes };
+	batch->events[batch->n_events++] = (struct history_encoded){
+		entry->slot, entry->at, bytes
+	};
 	batch->len += bytes.len + EVENT_EXTRA;
 	history_index_note(&batch->index, entry);
 }
@@ -240,8 +244,8 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 			len += batch->events[i + n++].bytes.len;
 		space_wait(store);
 		pthread_rwlock_wrlock(&store->pages);
-		error = history_rows_append(store->events, txn, batch->events + i,
-		    n);
+		error = history_rows_append(store->events, txn,
+		    batch->events + i, n);
 		pthread_rwlock_unlock(&store->pages);
 		i += n;
 	}

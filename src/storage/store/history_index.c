@@ -1,8 +1,8 @@
 /* The runs that history_index.h draws. */
 #include "storage/store/history_index.h"
 
-#include "base/xalloc.h"
 #include "base/bytes.h"
+#include "base/xalloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -83,20 +83,24 @@ make_key(uint8_t space[KEY_LEN], uint32_t run, struct history_index_entry item)
 /* --- writing */
 
 void
-history_index_note(struct history_index *index, const struct history_entry *entry)
+history_index_note(struct history_index *index,
+    const struct history_entry *entry)
 {
 	struct event_reader events;
 	struct history_event event;
 
 	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
-		struct history_index_entries *list = event.is_block ? &index->blocks :
-							     &index->numbers;
+		struct history_index_entries *list = event.is_block ?
+		    &index->blocks :
+		    &index->numbers;
 		const uint32_t from = carrier_of(event.from);
-		struct history_index_entry item = { .number = number_of(event.number),
+		struct history_index_entry item = {
+			.number = number_of(event.number),
 			.carrier = carrier_of(event.to),
 			.mark = entry->slot * MARKS +
-			    history_event_weight(event.kind) };
+			    history_event_weight(event.kind)
+		};
 		if (tn_count(event.number) == 0)
 			continue;
 		/* the authority also reads events that concern no carrier */
@@ -110,7 +114,8 @@ history_index_note(struct history_index *index, const struct history_entry *entr
 }
 
 static void
-append_all(struct history_index_entries *list, const struct history_index_entries *more)
+append_all(struct history_index_entries *list,
+    const struct history_index_entries *more)
 {
 	for (size_t i = 0; i < more->n; i++)
 		append(list, more->at[i]);
@@ -125,8 +130,8 @@ history_index_add(struct history_index *index, const struct history_index *more)
 
 /* Readers search the list meanwhile, so sort a copy. */
 static int
-write_run(const struct history_index_entries *waiting, uint32_t run, DB *db, DB_TXN *txn,
-    pthread_rwlock_t *lock)
+write_run(const struct history_index_entries *waiting, uint32_t run, DB *db,
+    DB_TXN *txn, pthread_rwlock_t *lock)
 {
 	struct history_index_entries list = { .n = 0 };
 	uint8_t space[KEY_LEN];
@@ -179,7 +184,9 @@ history_index_clear(struct history_index *index)
 {
 	free(index->numbers.at);
 	free(index->blocks.at);
-	index->numbers = index->blocks = (struct history_index_entries){ .n = 0 };
+	index->numbers = index->blocks = (struct history_index_entries){
+		.n = 0
+	};
 }
 
 /* --- reading */
@@ -200,7 +207,7 @@ history_index_check(const struct history_index *index, DB *db)
 	if (error == DB_NOTFOUND)
 		return index->last_slot == 0 ? 0 : DB_VERIFY_BAD;
 	return error == 0 && get_u32(space) != index->n_runs ? DB_VERIFY_BAD :
-							      error;
+							       error;
 }
 
 /* Add an entry if it has the wanted number and carrier; carrier 0: any. */
@@ -281,13 +288,13 @@ struct history_search
 history_search_begin(struct tn number, bool is_block, const char *ocn)
 {
 	return (struct history_search){ .wanted = { .number = number_of(number),
-					 .carrier = carrier_of(ocn) },
+					    .carrier = carrier_of(ocn) },
 		.is_block = is_block };
 }
 
 int
-history_search_runs(struct history_search *search, const struct history_index *index,
-    DB *db)
+history_search_runs(struct history_search *search,
+    const struct history_index *index, DB *db)
 {
 	const uint32_t last_run = search->is_block ? 0 : index->n_runs;
 	DBC *cursor = NULL;
@@ -303,10 +310,12 @@ history_search_runs(struct history_search *search, const struct history_index *i
 }
 
 void
-history_search_waiting(struct history_search *search, const struct history_index *index)
+history_search_waiting(struct history_search *search,
+    const struct history_index *index)
 {
-	const struct history_index_entries *waiting = search->is_block ? &index->blocks :
-								&index->numbers;
+	const struct history_index_entries *waiting = search->is_block ?
+	    &index->blocks :
+	    &index->numbers;
 
 	for (size_t i = 0; i < waiting->n; i++) {
 		if (waiting->at[i].number == search->wanted.number)
@@ -339,7 +348,8 @@ compare_ranges(const void *left, const void *right)
 void
 history_scan_begin(struct history_scan *scan, const struct history_query *query)
 {
-	struct history_range *ranges = xcalloc(query->n_numbers * TN_DIGITS_MAX +
+	struct history_range *ranges = xcalloc(query->n_numbers *
+		    TN_DIGITS_MAX +
 		1,
 	    sizeof *ranges);
 	size_t n = 0;
@@ -409,7 +419,8 @@ scan_entry(struct history_scan *scan, struct history_index_entry item)
 }
 
 void
-history_scan_waiting(struct history_scan *scan, const struct history_index *index)
+history_scan_waiting(struct history_scan *scan,
+    const struct history_index *index)
 {
 	const struct history_index_entries *lists[] = { &index->numbers,
 		&index->blocks };
@@ -476,7 +487,8 @@ history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
 }
 
 bool
-history_scan_report(struct history_scan *scan, const struct history_query *query)
+history_scan_report(struct history_scan *scan,
+    const struct history_query *query)
 {
 	struct history_index_entries *found = &scan->found;
 

@@ -55,10 +55,12 @@ struct history_index {
 int history_index_check(const struct history_index *index, DB *db);
 
 /* Note the events of a entry in memory. */
-void history_index_note(struct history_index *index, const struct history_entry *entry);
+void history_index_note(struct history_index *index,
+    const struct history_entry *entry);
 
 /* Append the waiting entries of another index. */
-void history_index_add(struct history_index *index, const struct history_index *more);
+void history_index_add(struct history_index *index,
+    const struct history_index *more);
 
 /*
  * Move the waiting entries into the database. Only the thread that adds entries
@@ -86,8 +88,8 @@ struct history_search history_search_begin(struct tn number, bool is_block,
 
 /* Search the runs of an index, or its waiting entries. An entry may be found
  * twice. */
-int history_search_runs(struct history_search *search, const struct history_index *index,
-    DB *db);
+int history_search_runs(struct history_search *search,
+    const struct history_index *index, DB *db);
 void history_search_waiting(struct history_search *search,
     const struct history_index *index);
 
@@ -98,8 +100,8 @@ void history_search_waiting(struct history_search *search,
  */
 uint64_t *history_search_end(struct history_search *search, size_t *n);
 
-/* A search for a history_query. It reads one run at a time, the newest first, so
- * its cost depends on the age of what it looks for. */
+/* A search for a history_query. It reads one run at a time, the newest first,
+ * so its cost depends on the age of what it looks for. */
 struct history_scan {
 	struct history_range {
 		uint64_t low;
@@ -115,17 +117,20 @@ struct history_scan {
 };
 
 /* Begin a scan; free its memory. */
-void history_scan_begin(struct history_scan *scan, const struct history_query *query);
+void history_scan_begin(struct history_scan *scan,
+    const struct history_query *query);
 void history_scan_end(struct history_scan *scan);
 
 /* Search the waiting entries of an index. */
-void history_scan_waiting(struct history_scan *scan, const struct history_index *index);
+void history_scan_waiting(struct history_scan *scan,
+    const struct history_index *index);
 
 /* Search a run. It stops early if n_rows exceeds rows_max. */
 int history_scan_run(struct history_scan *scan, DB *db, uint32_t run);
 
 /* Give the query the slots found that are later than `unknown`.
  * @return false: it wants no more. */
-bool history_scan_report(struct history_scan *scan, const struct history_query *query);
+bool history_scan_report(struct history_scan *scan,
+    const struct history_query *query);
 
 #endif

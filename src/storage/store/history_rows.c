@@ -46,8 +46,7 @@ is_before(const struct item *item, uint64_t slot, uint16_t at)
 static struct item
 last_of(const struct row *row)
 {
-	return row->n > 0 ? row->items[row->n - 1] :
-			    (struct item){ .slot = 0 };
+	return row->n > 0 ? row->items[row->n - 1] : (struct item){ .slot = 0 };
 }
 
 /* --- reading */
@@ -66,9 +65,8 @@ unpack_entry(struct row *row, struct arena *arena, struct reader *r)
 	if (r->bad || row->n == HISTORY_ROW_ENTRIES || back > row->n ||
 	    n_own > reader_left(r))
 		return false;
-	const struct blob *like = back > 0 ?
-	    &row->items[row->n - back].bytes :
-	    NULL;
+	const struct blob *like = back > 0 ? &row->items[row->n - back].bytes :
+					     NULL;
 	if (n_shared > (like != NULL ? like->len - TIME_LEN : 0))
 		return false;
 	item.bytes.len = TIME_LEN + n_shared + n_own;
@@ -153,8 +151,8 @@ seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
 }
 
 int
-history_rows_read(struct history_row *out, struct arena *arena, DB *db, uint64_t slot,
-    uint16_t at)
+history_rows_read(struct history_row *out, struct arena *arena, DB *db,
+    uint64_t slot, uint16_t at)
 {
 	struct row row;
 	DBC *cursor;
@@ -234,7 +232,8 @@ pack_entry(struct row *row, const struct item *item)
 	write_varint(&w, n_shared);
 	write_varint(&w, n_own);
 	write_bytes(&w, item->bytes.data + TIME_LEN + n_shared, n_own);
-	if (w.bad || row->n == HISTORY_ROW_ENTRIES || item->bytes.len > PART_LEN)
+	if (w.bad || row->n == HISTORY_ROW_ENTRIES ||
+	    item->bytes.len > PART_LEN)
 		return false;
 	row->len += writer_len(&w);
 	row->items[row->n++] = *item;

@@ -9,8 +9,9 @@
  *	   which earlier part it begins like, counted backwards; 0: none
  *	   how many bytes they share, how many follow, and these
  *
- * The bytes are those of model/history_entry.h behind the time. A long part has a
- * row of its own: the layout 0, then the part as model/history_entry.h encodes it.
+ * The bytes are those of model/history_entry.h behind the time. A long part has
+ * a row of its own: the layout 0, then the part as model/history_entry.h
+ * encodes it.
  *
  * Functions return errors of Berkeley DB. The caller does the locking.
  */
@@ -39,8 +40,8 @@ struct history_encoded {
 };
 
 /* Append entries, in ascending order. */
-int history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries,
-    size_t n);
+int history_rows_append(DB *db, DB_TXN *txn,
+    const struct history_encoded *entries, size_t n);
 
 /* Find the slot of the last part. @param slot out; 0: there is none. */
 int history_rows_last(DB *db, uint64_t *slot);

@@ -15,10 +15,10 @@
 #ifndef STORAGE_STORE_INTERNAL_H
 #define STORAGE_STORE_INTERNAL_H
 
+#include "base/sys/work_queue.h"
 #include "storage/store/history_index.h"
 #include "storage/store/history_rows.h"
 #include "storage/store/store.h"
-#include "base/sys/work_queue.h"
 
 #include <db.h>
 #include <pthread.h>
@@ -42,8 +42,8 @@ enum {
 	CHECKPOINT_KB = 64 * 1024,        /* of log between two checkpoints */
 	CHECKPOINT_MIN = 1,               /* minutes, if anything was written */
 	TRICKLE_PERCENT = 20,             /* of the cache to keep clean */
-	CHECKPOINTER_MS = 500,                  /* between two rounds of the checkpointer */
-	PUTS_AT_ONCE = 32,                /* names written while readers wait */
+	CHECKPOINTER_MS = 500, /* between two rounds of the checkpointer */
+	PUTS_AT_ONCE = 32,     /* names written while readers wait */
 	COPY_MS = 200,   /* pause for copies between two batches, at most */
 	GAPS_MAX = 8,    /* see node_read.c */
 	ERROR_CAP = 256, /* bytes with NUL */
@@ -91,8 +91,8 @@ struct batch {
 	size_t n_events;
 	size_t cap_events;
 	struct history_index index; /* waiting entries of these events */
-	size_t len;              /* bytes of the changes */
-	size_t n_dense;          /* changes of dense parts (write_batch.c) */
+	size_t len;                 /* bytes of the changes */
+	size_t n_dense;             /* changes of dense parts (write_batch.c) */
 	struct store_position position; /* after its last slot */
 };
 
@@ -121,14 +121,14 @@ struct store {
 	char directory[STORE_PATH_CAP];
 	int lock_fd;
 	DB_ENV *env;
-	DB *records;             /* owner -> RRsets */
-	DB *meta;                /* "position" -> struct store_position */
-	DB *times;               /* time, slot -> nothing */
-	DB *serials;             /* serial -> slot */
-	DB *events;              /* events.c */
-	DB *runs;                /* of the index of events */
+	DB *records;                /* owner -> RRsets */
+	DB *meta;                   /* "position" -> struct store_position */
+	DB *times;                  /* time, slot -> nothing */
+	DB *serials;                /* serial -> slot */
+	DB *events;                 /* events.c */
+	DB *runs;                   /* of the index of events */
 	struct history_index index; /* under `pages` */
-	uint64_t sum;            /* of all nodes; opening, then the writer's */
+	uint64_t sum;      /* of all nodes; opening, then the writer's */
 	struct load *load; /* of a running store_load, or NULL; under `pages` */
 	bool is_whole;     /* as store_is_complete returns */
 	bool is_open;      /* errors are fatal from here on */
@@ -138,7 +138,7 @@ struct store {
 	pthread_cond_t changed; /* submitted, applied or stopping */
 	struct batch *filling;
 	struct batch *writing; /* NULL: none */
-	struct batch *idle; /* empty; NULL while `writing` is not */
+	struct batch *idle;    /* empty; NULL while `writing` is not */
 	bool is_stopping;
 	struct store_position submitted;
 	struct store_position applied;
@@ -256,7 +256,8 @@ void batch_clear(struct batch *batch);
 
 /* Add the changes of a part. @param part copied; what the changes of a cluster
  * share, only once. @param seed for the hashes of names. */
-void batch_add(struct batch *batch, const struct transaction *transaction, uint64_t seed);
+void batch_add(struct batch *batch, const struct transaction *transaction,
+    uint64_t seed);
 
 /* Whether it should be written now because of its size. Under lock. */
 bool batch_is_large(const struct store *store, const struct batch *batch);
@@ -339,8 +340,9 @@ int space_init(void);
  * lets them wait, a lack of space is an error. */
 void space_let_wait(bool may_wait);
 
-/* Wait until the disk has space for a few names. The writer calls this before it
- * locks `pages`: if it waited for space under the lock, readers would wait, too.
+/* Wait until the disk has space for a few names. The writer calls this before
+ * it locks `pages`: if it waited for space under the lock, readers would wait,
+ * too.
  */
 void space_wait(const struct store *store);
 

@@ -13,8 +13,8 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "model/lrn.h"
 #include "model/attribute.h"
+#include "model/lrn.h"
 
 enum {
 	FORM_PLAIN = 0,

@@ -1,8 +1,8 @@
 /*
  * Lets writes of Berkeley DB wait while the disk is full. After a failed write
  * it cannot go on, and the process would have to end. Waiting harms nobody:
- * queries are answered from memory, and without space no changes are decided. So
- * a write that finds no space, or no file descriptor, is repeated until it
+ * queries are answered from memory, and without space no changes are decided.
+ * So a write that finds no space, or no file descriptor, is repeated until it
  * succeeds.
  */
 #include "storage/store/internal.h"

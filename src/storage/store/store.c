@@ -4,8 +4,8 @@
 #include "storage/store/internal.h"
 
 #include "base/check.h"
-#include "base/xalloc.h"
 #include "base/sys/span.h"
+#include "base/xalloc.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -68,8 +68,8 @@ join(pthread_t thread)
 	return true;
 }
 
-/* End the writer, when everything is written, and the checkpointer. @return false:
- * there is no space on the disk for that. */
+/* End the writer, when everything is written, and the checkpointer. @return
+ * false: there is no space on the disk for that. */
 static bool
 stop_threads(struct store *store)
 {

@@ -182,7 +182,8 @@ MUST_CHECK enum status store_copy(struct store *store,
 struct store_fill *store_fill_begin(struct store *store);
 void store_fill(struct store_fill *fill, struct blob owner,
     const struct node *node);
-void store_fill_events(struct store_fill *fill, const struct history_entry *entry);
+void store_fill_events(struct store_fill *fill,
+    const struct history_entry *entry);
 void store_fill_end(struct store_fill *fill,
     const struct store_position *position);
 void store_fill_finish(struct store *store);
@@ -208,8 +209,8 @@ bool store_is_complete(const struct store *store);
  * Read the files of the databases, and check the checksum of every page.
  * Changes go on meanwhile. Any thread.
  * @param should_stop may be NULL.
- * @return OK; ERR_CLOSED: should_stop returned true; ERR_CORRUPT, ERR_NOT_FOUND,
- * ERR_BUSY, ERR_IO with reason.
+ * @return OK; ERR_CLOSED: should_stop returned true; ERR_CORRUPT,
+ * ERR_NOT_FOUND, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status store_verify(const struct store *store,
     bool (*should_stop)(void *arg), void *arg, struct reason *reason);

@@ -68,8 +68,8 @@ verify_page(int fd, const char *path, uint64_t at, size_t len,
 }
 
 enum status
-store_verify(const struct store *store, bool (*should_stop)(void *arg), void *arg,
-    struct reason *reason)
+store_verify(const struct store *store, bool (*should_stop)(void *arg),
+    void *arg, struct reason *reason)
 {
 	static const char *const names[] = { "records.db", "meta.db", "time.db",
 		"serial.db", "events.db", "index.db" };

@@ -10,8 +10,8 @@
  */
 #include "storage/store/internal.h"
 
-#include "base/xalloc.h"
 #include "base/quick_hash.h"
+#include "base/xalloc.h"
 #include "model/scope.h"
 
 #include <stdlib.h>
@@ -200,14 +200,16 @@ is_dense(const struct transaction *transaction)
 		struct blob hundred = transaction->changes[i - 1].owner;
 		for (int up = 0; up < 2 && hundred.len > 0; up++)
 			hundred = owner_parent(hundred);
-		n_neighbours += owner_is_at_or_below(transaction->changes[i].owner,
+		n_neighbours += owner_is_at_or_below(transaction->changes[i]
+							 .owner,
 		    hundred);
 	}
 	return n_neighbours > transaction->n_changes / 2;
 }
 
 void
-batch_add(struct batch *batch, const struct transaction *transaction, uint64_t seed)
+batch_add(struct batch *batch, const struct transaction *transaction,
+    uint64_t seed)
 {
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		struct name_change copy = transaction->changes[i];

@@ -8,9 +8,9 @@
 #include "storage/store/internal.h"
 
 #include "base/check.h"
-#include "model/scope.h"
-#include "base/sys/thread.h"
 #include "base/sys/span.h"
+#include "base/sys/thread.h"
+#include "model/scope.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -30,7 +30,8 @@ set_up(void **state)
 		struct registrar *row = &f.cluster.members.rows[i];
 		snprintf(row->name, sizeof row->name, "r%u", i + 1);
 		row->record.state = REGISTRAR_VOTER;
-		f.cluster.peers[i].is_near = f.cluster.peers[i].is_current = true;
+		f.cluster.peers[i].is_near = f.cluster.peers[i]
+						 .is_current = true;
 		if (i > 0)
 			f.software[i] = (struct software){
 				.version = PACKAGE_VERSION
@@ -191,7 +192,8 @@ health_evaluate__slot_ahead__critical(void **state)
 	assert_only(HEALTH_CHECK_clock, HEALTH_CRITICAL, "301 s ahead");
 }
 
-/* Rule: a jump is critical although the time in use agrees with the cluster's. */
+/* Rule: a jump is critical although the time in use agrees with the
+ * cluster's. */
 static void
 health_evaluate__clock_jumped__critical(void **state)
 {
@@ -297,7 +299,8 @@ main(void)
 		TEST(health_evaluate__no_leader__critical_after_an_election),
 		TEST(health_evaluate__cannot_write__critical),
 		TEST(health_evaluate__large_disk__warns_late),
-		TEST(health_evaluate__signing_clock_stands__warns_then_critical),
+		TEST(
+		    health_evaluate__signing_clock_stands__warns_then_critical),
 		TEST(health_evaluate__slot_ahead__critical),
 		TEST(health_evaluate__clock_jumped__critical),
 		TEST(health_evaluate__other_registrars__named),

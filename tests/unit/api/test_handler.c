@@ -55,8 +55,7 @@ setup(void **state)
 	service->writer = engine_thread_create(service->engine);
 	service->publish = publish_create();
 	arena_init(&scene->arena);
-	snprintf(conf.control, sizeof conf.control, "%s/made/c.sock",
-	    dir.path);
+	snprintf(conf.control, sizeof conf.control, "%s/made/c.sock", dir.path);
 	held_init(&scene->held);
 	if (control_start(&scene->handler, &conf, &scene->service, &reason) !=
 	    OK)
@@ -94,8 +93,8 @@ come_in(struct scene *scene)
 {
 	struct client *client = NULL;
 
-	assert_int_equal(client_connect(&client,
-			     scene->service.conf->control, &reason),
+	assert_int_equal(client_connect(&client, scene->service.conf->control,
+			     &reason),
 	    OK);
 	control_accept(scene->handler);
 	return client;
@@ -690,7 +689,8 @@ control_stop__requests_on_their_way__waits(void **state)
 
 	send_change(scene, client, 5);
 	held_wait(&scene->held, 1);
-	assert_int_equal(pthread_create(&thread, NULL, stop_handler, scene->handler),
+	assert_int_equal(pthread_create(&thread, NULL, stop_handler,
+			     scene->handler),
 	    0);
 	scene->handler = NULL;
 	held_return(&scene->held, 0, OK, 0);
@@ -735,14 +735,16 @@ control_start__what_is_there__stale_or_foreign(void **state)
 	assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof address),
 	    0);
 	close(fd);
-	assert_int_equal(control_start(&handler, &other, &scene->service, &reason),
+	assert_int_equal(control_start(&handler, &other, &scene->service,
+			     &reason),
 	    OK);
 	control_stop(handler);
 
 	FILE *file = fopen(other.control, "w");
 	assert_non_null(file);
 	fclose(file);
-	assert_int_equal(control_start(&handler, &other, &scene->service, &reason),
+	assert_int_equal(control_start(&handler, &other, &scene->service,
+			     &reason),
 	    ERR_EXISTS);
 	assert_non_null(strstr(reason.text, "is not a socket"));
 	assert_int_equal(access(other.control, F_OK), 0);

@@ -73,7 +73,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(metrics_format__histogram__cumulative),
-		cmocka_unit_test(metrics_answer_read__largest_cluster__same_text),
+		cmocka_unit_test(
+		    metrics_answer_read__largest_cluster__same_text),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

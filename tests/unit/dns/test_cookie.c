@@ -148,8 +148,8 @@ answer_of_cluster(uint8_t cluster, struct blob option, uint64_t now_s)
 	return out;
 }
 
-/* Rule: a cookie stays valid when the keys change at midnight, in its own cluster
- * only. No key comes again. */
+/* Rule: a cookie stays valid when the keys change at midnight, in its own
+ * cluster only. No key comes again. */
 static void
 cookie_keys_make__midnight__cookies_stay_valid(void **state)
 {
@@ -163,9 +163,11 @@ cookie_keys_make__midnight__cookies_stay_valid(void **state)
 		const struct cookie made = answer_of_cluster(1,
 		    blob_of_text("a client"), made_s);
 		const struct blob option = { made.bytes, COOKIE_LEN };
-		assert_int_equal(answer_of_cluster(1, option, made_s - 300).kind,
+		assert_int_equal(answer_of_cluster(1, option, made_s - 300)
+				     .kind,
 		    COOKIE_VALID);
-		assert_int_equal(answer_of_cluster(1, option, made_s + 3600).kind,
+		assert_int_equal(answer_of_cluster(1, option, made_s + 3600)
+				     .kind,
 		    COOKIE_VALID);
 		assert_int_equal(answer_of_cluster(2, option, made_s).kind,
 		    COOKIE_INVALID);

@@ -1,6 +1,6 @@
 /*
- * Ids of events (base/sys/log.def) and causes (model/error_code.def), which `e164ctl
- * explain` and the manual list together.
+ * Ids of events (base/sys/log.def) and causes (model/error_code.def), which
+ * `e164ctl explain` and the manual list together.
  */
 #include "unit/unit.h"
 
@@ -18,7 +18,7 @@ static const struct row rows[] = {
 	{ id, text, meaning, action },
 #include "base/sys/log.def"
 #undef EVENT
-#define ERROR_CODE(code, id, rcode, text, meaning, action)                          \
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                     \
 	{ id, text, meaning, action },
 #include "model/error_code.def"
 #undef ERROR_CODE

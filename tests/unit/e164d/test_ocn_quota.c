@@ -48,8 +48,8 @@ ocn_quotas__many_ocns_flood__others_taken(void **state)
 	ocn_quotas_destroy(quotas);
 }
 
-/* Rule: long messages count by their bytes, and space that was given back can be
- * taken again. */
+/* Rule: long messages count by their bytes, and space that was given back can
+ * be taken again. */
 static void
 ocn_quotas__long_messages__limited_by_bytes(void **state)
 {

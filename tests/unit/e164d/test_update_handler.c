@@ -112,8 +112,8 @@ answer(void *arg, const struct net_origin *origin, const uint8_t *in,
     size_t in_len, uint8_t *out, size_t cap)
 {
 	(void)arg;
-	return update_handler_accept(handler, keyring, origin, in, in_len, out, cap,
-	    &(struct tsig_state){ .key = NULL });
+	return update_handler_accept(handler, keyring, origin, in, in_len, out,
+	    cap, &(struct tsig_state){ .key = NULL });
 }
 
 static void

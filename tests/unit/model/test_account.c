@@ -21,7 +21,8 @@ account__found_and_hidden(void **state)
 {
 	static const struct record zip = RECORD(TYPE_TXT, "\11zip=07605");
 	static const struct record ocn = RECORD(TYPE_TXT, "\10ocn=5678");
-	static const struct record account = RECORD(TYPE_ACCOUNT_RECORD, "1510");
+	static const struct record account = RECORD(TYPE_ACCOUNT_RECORD,
+	    "1510");
 	const struct record all[] = { zip, ocn, account };
 	struct blob rrsets;
 	struct blob without;

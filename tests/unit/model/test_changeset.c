@@ -80,12 +80,13 @@ tear_down(void **state)
 }
 
 static struct blob
-encode(void **state, const struct transaction *transactions, size_t n_transactions)
+encode(void **state, const struct transaction *transactions,
+    size_t n_transactions)
 {
 	struct blob out = { 0 };
 
-	assert_int_equal(changeset_encode(*state, &out, &sample_header, transactions,
-			     n_transactions),
+	assert_int_equal(changeset_encode(*state, &out, &sample_header,
+			     transactions, n_transactions),
 	    OK);
 	return out;
 }
@@ -97,7 +98,8 @@ decode(void **state, struct blob data)
 	const struct transaction *transactions = NULL;
 	size_t n_transactions = 0;
 
-	return changeset_decode(*state, &header, &transactions, &n_transactions, data);
+	return changeset_decode(*state, &header, &transactions, &n_transactions,
+	    data);
 }
 
 static void
@@ -109,7 +111,8 @@ assert_blob(struct blob got, struct blob expected)
 }
 
 static void
-assert_same_transaction(const struct transaction *got, const struct transaction *expected)
+assert_same_transaction(const struct transaction *got,
+    const struct transaction *expected)
 {
 	assert_int_equal(got->channel, expected->channel);
 	assert_int_equal(got->actor.role, expected->actor.role);
@@ -120,12 +123,13 @@ assert_same_transaction(const struct transaction *got, const struct transaction 
 	assert_int_equal(got->actor.key_version, expected->actor.key_version);
 	assert_string_equal(got->actor.registrar, expected->actor.registrar);
 	assert_int_equal(got->actor.uid, expected->actor.uid);
-	assert_memory_equal(got->cached_reply.id.bytes, expected->cached_reply.id.bytes,
-	    HASH_LEN);
+	assert_memory_equal(got->cached_reply.id.bytes,
+	    expected->cached_reply.id.bytes, HASH_LEN);
 	assert_int_equal(got->cached_reply.time_signed_s,
 	    expected->cached_reply.time_signed_s);
 	assert_int_equal(got->cached_reply.rcode, expected->cached_reply.rcode);
-	assert_int_equal(got->cached_reply.error_code, expected->cached_reply.error_code);
+	assert_int_equal(got->cached_reply.error_code,
+	    expected->cached_reply.error_code);
 	assert_int_equal(got->n_changes, expected->n_changes);
 	for (size_t i = 0; i < got->n_changes; i++) {
 		const struct name_change *a = &got->changes[i];
@@ -145,8 +149,8 @@ changeset_decode__encoded__same_fields(void **state)
 	const struct transaction *transactions = NULL;
 	size_t n_transactions = 0;
 
-	assert_int_equal(changeset_decode(*state, &header, &transactions, &n_transactions,
-			     data),
+	assert_int_equal(changeset_decode(*state, &header, &transactions,
+			     &n_transactions, data),
 	    OK);
 	assert_int_equal(header.slot, sample_header.slot);
 	assert_int_equal(header.time_ms, sample_header.time_ms);
@@ -263,8 +267,8 @@ changeset_encode__events__as_drawn(void **state)
 
 	assert_int_equal(data.data[1], 5); /* version */
 	assert_int_equal(data.len, PART_AT + transaction_len(&transaction));
-	assert_int_equal(changeset_decode(*state, &header, &transactions, &n_transactions,
-			     data),
+	assert_int_equal(changeset_decode(*state, &header, &transactions,
+			     &n_transactions, data),
 	    OK);
 	assert_same_transaction(&transactions[0], &transaction);
 	assert_blob(transactions[0].events, transaction.events);
@@ -293,11 +297,14 @@ transaction_len__any_part__exact(void **state)
 	struct blob both = encode(state, sample_transactions, 2);
 	struct transaction transaction = sample_transactions[0];
 
-	assert_int_equal(one.len, PART_AT + transaction_len(&sample_transactions[0]));
-	assert_int_equal(both.len, one.len + transaction_len(&sample_transactions[1]));
+	assert_int_equal(one.len,
+	    PART_AT + transaction_len(&sample_transactions[0]));
+	assert_int_equal(both.len,
+	    one.len + transaction_len(&sample_transactions[1]));
 	transaction.n_changes--;
 	assert_int_equal(transaction_len(&sample_transactions[0]),
-	    transaction_len(&transaction) + name_change_len(&sample_changes[3]));
+	    transaction_len(&transaction) +
+		name_change_len(&sample_changes[3]));
 }
 
 /* Rule: no truncation and no byte behind is accepted. */
@@ -335,11 +342,12 @@ flip_bits(void **state, const struct transaction *sample, size_t n)
 		struct blob again = { 0 };
 		size_t n_transactions = 0;
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
-		if (changeset_decode(*state, &header, &transactions, &n_transactions,
-			flipped) == OK) {
+		if (changeset_decode(*state, &header, &transactions,
+			&n_transactions, flipped) == OK) {
 			accepted++;
 			assert_int_equal(changeset_encode(*state, &again,
-					     &header, transactions, n_transactions),
+					     &header, transactions,
+					     n_transactions),
 			    OK);
 			assert_blob(again, flipped);
 		}
@@ -404,13 +412,14 @@ changeset_decode__bad_values__malformed(void **state)
 	};
 	static const struct patch patches[] = {
 		PATCH(TRANSACTION_CHANNEL_AT, "\4"), /* no such handler */
-		PATCH(ACTOR, "\5"),        /* no such role */
-		PATCH(ACTOR, "\1"),        /* an OCN, but no carrier */
-		PATCH(ACTOR + 2, "a"),     /* lower case */
+		PATCH(ACTOR, "\5"),                  /* no such role */
+		PATCH(ACTOR, "\1"),    /* an OCN, but no carrier */
+		PATCH(ACTOR + 2, "a"), /* lower case */
 		PATCH(ACTOR + 5, "\0"),
-		PATCH(ACTOR + 7, "\4"),                 /* no name */
-		PATCH(ACTOR + 7, "\2ab\0"),             /* ends early */
-		PATCH(CACHED_REPLY + HASH_LEN + 8, "\20\0"), /* RCODE of 13 bits */
+		PATCH(ACTOR + 7, "\4"),     /* no name */
+		PATCH(ACTOR + 7, "\2ab\0"), /* ends early */
+		PATCH(CACHED_REPLY + HASH_LEN + 8,
+		    "\20\0"), /* RCODE of 13 bits */
 		PATCH(COUNT, "\0\0\0\1"),
 		PATCH(COUNT, "\0\0\0\3"),
 		PATCH(COUNT, "\377\377\377\377"),
@@ -504,8 +513,8 @@ changeset_encode__limits__too_long_above(void **state)
 
 	for (size_t i = 0; i <= CHANGESET_TRANSACTIONS_MAX; i++)
 		transactions[i] = sample_transactions[1];
-	assert_int_equal(changeset_encode(arena, &out, &sample_header, transactions,
-			     CHANGESET_TRANSACTIONS_MAX + 1),
+	assert_int_equal(changeset_encode(arena, &out, &sample_header,
+			     transactions, CHANGESET_TRANSACTIONS_MAX + 1),
 	    ERR_TOO_LONG);
 	assert_int_equal(out.len, 77);
 	out = encode(state, transactions, CHANGESET_TRANSACTIONS_MAX);
@@ -513,7 +522,8 @@ changeset_encode__limits__too_long_above(void **state)
 	assert_int_equal(decode(state, with_one_more_transaction(state, out)),
 	    ERR_MALFORMED);
 	out = encode(state, transactions, CHANGESET_TRANSACTIONS_MAX - 1);
-	assert_int_equal(decode(state, with_one_more_transaction(state, out)), OK);
+	assert_int_equal(decode(state, with_one_more_transaction(state, out)),
+	    OK);
 }
 
 /* Rule: exactly CHANGESET_MAX bytes fit. */

@@ -86,7 +86,8 @@ digest_change__other_order__same(void **state)
 	    change_of(zero, &b));
 }
 
-/* M6: the digest of a node is the sum of its changes. What it inherits does not count. */
+/* M6: the digest of a node is the sum of its changes. What it inherits does not
+ * count. */
 static void
 digest_node__same_records__as_the_changes(void **state)
 {

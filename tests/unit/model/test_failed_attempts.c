@@ -49,7 +49,8 @@ attempts_until_ms__more_and_more__doubles(void **state)
 	struct attempts_record attempts = { .ocn = "1510", .last_ms = 1000 };
 
 	(void)state;
-	for (attempts.wrong = 0; attempts.wrong <= ATTEMPTS_ALLOWANCE; attempts.wrong++)
+	for (attempts.wrong = 0; attempts.wrong <= ATTEMPTS_ALLOWANCE;
+	     attempts.wrong++)
 		assert_true(attempts_until_ms(&attempts) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
 		attempts.wrong = (uint32_t)(ATTEMPTS_ALLOWANCE + 1 + i);
@@ -57,7 +58,8 @@ attempts_until_ms__more_and_more__doubles(void **state)
 		    1000 + minutes[i] * 60000);
 	}
 	attempts.wrong = UINT32_MAX;
-	assert_true(attempts_until_ms(&attempts) == 1000 + UINT64_C(1440) * 60000);
+	assert_true(attempts_until_ms(&attempts) ==
+	    1000 + UINT64_C(1440) * 60000);
 }
 
 /* As many wrong PINs a day as an honest carrier has are free: 100.
@@ -86,7 +88,8 @@ static void
 guesses_refund__wrong_pin_of_today__one_back(void **state)
 {
 	struct guesses_record guesses = { .day = 2, .wrong = 9 };
-	struct attempts_record attempts = { .wrong = 3, .last_ms = 2 * DAY_MS - 1 };
+	struct attempts_record attempts = { .wrong = 3,
+		.last_ms = 2 * DAY_MS - 1 };
 
 	(void)state;
 	assert_false(guesses_refund(&guesses, &attempts));

@@ -1,5 +1,6 @@
 /*
- * registry/rollover schedule: no resolver ever holds a chain of trust that is broken.
+ * registry/rollover schedule: no resolver ever holds a chain of trust that is
+ * broken.
  */
 #include "unit/unit.h"
 
@@ -9,8 +10,8 @@
 enum {
 	START = 3000000, /* ticks */
 	TICKS = 30000,   /* of a history: 7 months */
-	/* Independent of the rollover schedule: how old what a resolver holds may
-	 * be. */
+	/* Independent of the rollover schedule: how old what a resolver holds
+	 * may be. */
 	ZONE_AGE = 8 * 144,
 	DS_AGE = 2 * 144,
 };

@@ -109,7 +109,8 @@ update_read__zone_not_ours__notauth(void **state)
 		begin("e164.example.", TYPE_SOA, classes[i]);
 		assert_refused(ERROR_CODE_NOT_OUR_ZONE);
 	}
-	assert_int_equal(error_code_rcode(ERROR_CODE_NOT_OUR_ZONE), RCODE_NOTAUTH);
+	assert_int_equal(error_code_rcode(ERROR_CODE_NOT_OUR_ZONE),
+	    RCODE_NOTAUTH);
 }
 
 /* The zone and the whois zone are accepted, in any case; also without
@@ -145,7 +146,8 @@ update_read__name_outside__notzone(void **state)
 		    CLASS_ANY, 0, NULL, 0);
 		assert_refused(ERROR_CODE_OUTSIDE_ZONE);
 	}
-	assert_int_equal(error_code_rcode(ERROR_CODE_OUTSIDE_ZONE), RCODE_NOTZONE);
+	assert_int_equal(error_code_rcode(ERROR_CODE_OUTSIDE_ZONE),
+	    RCODE_NOTZONE);
 }
 
 /* Zone Z takes the names below w too; owners are in lower case. */
@@ -364,8 +366,8 @@ static void
 update_reply__small_client__words_cut(void **state)
 {
 	char words[600];
-	const struct update_answer answer = { RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED,
-		words };
+	const struct update_answer answer = { RCODE_SERVFAIL,
+		ERROR_CODE_NOT_DECIDED, words };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
 

@@ -112,8 +112,8 @@ update_extract_pins__prerequisite__becomes_verdict(void **state)
 	/* without a key it is too short: strangers could guess it */
 	struct request of_subscriber = { .prereqs = rrs, .n_prereqs = 1 };
 	struct update_pins *short_ones = NULL;
-	assert_int_equal(update_extract_pins(&arena, &of_subscriber, &short_ones,
-			     &refusal),
+	assert_int_equal(update_extract_pins(&arena, &of_subscriber,
+			     &short_ones, &refusal),
 	    OK);
 	assert_int_equal(short_ones->pins[0].pin.len, 0);
 	assert_int_equal(pins->pins[1].pin.len, 0);
@@ -196,7 +196,8 @@ update_extract_pins__port_code__with_its_ocn(void **state)
 	}
 	assert_string_equal(pins->pins[0].class.ocn, "5678");
 	assert_string_equal(pins->pins[1].class.ocn, "9ABC");
-	assert_int_equal(update_extract_pins(&arena, &both, &pins, &refusal), OK);
+	assert_int_equal(update_extract_pins(&arena, &both, &pins, &refusal),
+	    OK);
 	assert_true(pins->is_private);
 	request.changes = rrs; /* without an OCN */
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),

@@ -21,18 +21,21 @@
 static struct temp_dir dir;
 static struct tls tls; /* of both ends */
 
-bool __real_unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
-    enum unauth_class class_, uint64_t now_ms);
-bool __wrap_unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
-    enum unauth_class class_, uint64_t now_ms);
+bool __real_unauth_table_may_handshake(struct unauth_table *unauth_table,
+    const struct unauth_conn *unauth, enum unauth_class class_,
+    uint64_t now_ms);
+bool __wrap_unauth_table_may_handshake(struct unauth_table *unauth_table,
+    const struct unauth_conn *unauth, enum unauth_class class_,
+    uint64_t now_ms);
 
 /* For the limit on handshakes, time stands still. */
 bool
-__wrap_unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
-    enum unauth_class class_, uint64_t now_ms)
+__wrap_unauth_table_may_handshake(struct unauth_table *unauth_table,
+    const struct unauth_conn *unauth, enum unauth_class class_, uint64_t now_ms)
 {
 	(void)now_ms;
-	return __real_unauth_table_may_handshake(unauth_table, unauth, class_, 0);
+	return __real_unauth_table_may_handshake(unauth_table, unauth, class_,
+	    0);
 }
 
 static void *

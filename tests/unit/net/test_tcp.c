@@ -447,8 +447,8 @@ conn_turn__peer_gone__closes(void **state)
 	hang_up(&peer);
 }
 
-/* Rule: the connection that has been idle longest makes space for a new one, but
- * not one that is at work or has only just connected. */
+/* Rule: the connection that has been idle longest makes space for a new one,
+ * but not one that is at work or has only just connected. */
 static void
 tcp_longest_idle__idle_for_long__that_one(void **state)
 {

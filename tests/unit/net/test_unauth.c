@@ -22,10 +22,12 @@ unauth_table_replaced__places_left__none(void **state)
 	(void)state;
 	unauth_table_init(&unauth_table);
 	for (unsigned i = 0; i < UNAUTH_MAX; i++) {
-		assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SILENT));
+		assert_null(unauth_table_replaced(&unauth_table,
+		    UNAUTH_SILENT));
 		enter(&one[i], 1, UNAUTH_SILENT);
 	}
-	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SILENT), &one[0]);
+	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SILENT),
+	    &one[0]);
 	/* silent ones take no place from those that speak */
 	assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING));
 	unauth_table_leave(&unauth_table, &one[7]);
@@ -43,7 +45,8 @@ unauth_table_replaced__one_network_has_most__its_oldest(void **state)
 	enter(&one[1], 2, UNAUTH_SPEAKING);
 	for (unsigned i = 2; i < UNAUTH_MAX; i++)
 		enter(&one[i], 3, UNAUTH_SPEAKING);
-	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING), &one[2]);
+	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING),
+	    &one[2]);
 }
 
 /* Rule: a stranger gains nothing by using another /64 of its /48 each time. */
@@ -58,7 +61,8 @@ unauth_table_replaced__many_networks_of_one_site__its_oldest(void **state)
 		enter(&one[i], 3, UNAUTH_SPEAKING);
 		one[i].key.bytes[6] = (uint8_t)i;
 	}
-	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING), &one[2]);
+	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING),
+	    &one[2]);
 }
 
 /* Try n handshakes from one /48, each from another /56. @return how many may
@@ -71,7 +75,8 @@ handshake(uint8_t site, enum unauth_class class_, uint64_t now_ms, unsigned n)
 
 	for (unsigned i = 0; i < n; i++) {
 		unauth.key.bytes[6] = (uint8_t)i;
-		n_begun += unauth_table_may_handshake(&unauth_table, &unauth, class_, now_ms);
+		n_begun += unauth_table_may_handshake(&unauth_table, &unauth,
+		    class_, now_ms);
 	}
 	return n_begun;
 }
@@ -83,9 +88,12 @@ unauth_table_may_handshake__one_network_floods__others_served(void **state)
 {
 	(void)state;
 	unauth_table_init(&unauth_table);
-	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 5000, 9999), UNAUTH_SHAKES);
-	assert_int_equal(handshake(2, UNAUTH_SPEAKING, 5999, 99), UNAUTH_SITE_SHAKES);
-	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 6000, 9999), UNAUTH_SHAKES);
+	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 5000, 9999),
+	    UNAUTH_SHAKES);
+	assert_int_equal(handshake(2, UNAUTH_SPEAKING, 5999, 99),
+	    UNAUTH_SITE_SHAKES);
+	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 6000, 9999),
+	    UNAUTH_SHAKES);
 }
 
 /* Rule: all strangers together are limited, and take nothing from expected

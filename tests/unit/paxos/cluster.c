@@ -263,7 +263,8 @@ take(struct cluster *cluster, struct registrar *r, struct paxos_event event)
 		take(cluster, r, persisted);
 	}
 	if (out.n_chosen > 0)
-		apply(cluster, r, out.chosen[0].slot, &out.chosen[0].hash, text);
+		apply(cluster, r, out.chosen[0].slot, &out.chosen[0].hash,
+		    text);
 	if (out.is_again)
 		take(cluster, r, event);
 }

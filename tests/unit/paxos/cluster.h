@@ -1,8 +1,8 @@
 /*
  * A cluster in one process: registrars 1, 2, 3, ... Messages take 1 ms, writes
- * are durable at once, and the test moves the clock. The cluster records a story,
- * with a line for each write, message and applied slot. HELLO, HEARTBEAT and
- * their answers are left out.
+ * are durable at once, and the test moves the clock. The cluster records a
+ * story, with a line for each write, message and applied slot. HELLO, HEARTBEAT
+ * and their answers are left out.
  *
  * A value is a text. "+4" makes registrar 4 a voter and "-4" removes it; other
  * texts have no effect.
@@ -55,12 +55,12 @@ struct letter {
 
 struct cluster {
 	struct registrar registrars[CLUSTER_MAX + 1]; /* by id: not [0] */
-	struct paxos_membership first;              /* before slot 1 */
+	struct paxos_membership first;                /* before slot 1 */
 	struct letter letters[CLUSTER_LETTERS];
 	unsigned n_letters;
 	bool is_cut[CLUSTER_MAX + 1][CLUSTER_MAX + 1]; /* from, to */
 	uint64_t now_ms;
-	uint32_t entropy[CLUSTER_MAX + 1];  /* what each draws, always */
+	uint32_t entropy[CLUSTER_MAX + 1]; /* what each draws, always */
 	struct page chosen[CLUSTER_SLOTS]; /* by anybody, ever */
 	char story[CLUSTER_STORY_CAP];
 	size_t len;
@@ -89,10 +89,12 @@ void cluster_run(struct cluster *cluster, uint64_t ms);
 void cluster_run_until_ready(struct cluster *cluster, uint32_t registrar);
 
 /* Give the registrar a value for the next slot. */
-void cluster_submit(struct cluster *cluster, uint32_t registrar, const char *text);
+void cluster_submit(struct cluster *cluster, uint32_t registrar,
+    const char *text);
 
 /* The registrar resigns. @param successor 0: any. */
-void cluster_yield(struct cluster *cluster, uint32_t registrar, uint32_t successor);
+void cluster_yield(struct cluster *cluster, uint32_t registrar,
+    uint32_t successor);
 
 /* Tell from here on. */
 void cluster_forget(struct cluster *cluster);

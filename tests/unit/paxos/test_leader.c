@@ -620,8 +620,8 @@ paxos_step__clock_off__does_not_lead(void **state)
 	}
 }
 
-/* Rule: the leader uses the cluster's time, whatever its own clock says: receipts
- * and PINs depend on it. */
+/* Rule: the leader uses the cluster's time, whatever its own clock says:
+ * receipts and PINs depend on it. */
 static void
 paxos_clock_ms__own_clock_jumps__the_others_count(void **state)
 {

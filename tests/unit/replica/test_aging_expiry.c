@@ -1,6 +1,6 @@
 /*
- * engine/aging_expiry: the leader frees every number whose day has come, also if
- * the judge refuses to free one of them.
+ * engine/aging_expiry: the leader frees every number whose day has come, also
+ * if the judge refuses to free one of them.
  */
 #include "unit/unit.h"
 
@@ -74,7 +74,8 @@ change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 	};
 	struct store_position at = store_position(leader->replica.store);
 	struct name_change changes[RESTS] = { 0 };
-	const struct transaction transaction = { .changes = changes, .n_changes = n };
+	const struct transaction transaction = { .changes = changes,
+		.n_changes = n };
 	struct blob rrsets;
 
 	assert_int_equal(rrsets_build(&leader->arena, &rrsets, &record, 1), OK);

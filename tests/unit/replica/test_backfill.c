@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 enum {
-	LAST = 30,    /* the journal begins after it */
+	LAST = 30,         /* the journal begins after it */
 	RETENTION_MS = 36, /* slot n has time n, so a chunk has 10 slots */
 };
 

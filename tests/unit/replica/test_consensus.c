@@ -121,8 +121,8 @@ prepare(uint64_t round)
 		.ballot = { round, 1 } };
 }
 
-/* P8, E13: a promise that the full disk did not take is not sent; it is when the
- * disk has space. Until then the registrar is silent. */
+/* P8, E13: a promise that the full disk did not take is not sent; it is when
+ * the disk has space. Until then the registrar is silent. */
 static void
 consensus_receive__disk_full__promise_waits_for_space(void **state)
 {

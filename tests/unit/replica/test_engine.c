@@ -947,7 +947,8 @@ engine_run__bulk_waits_for_store__only_control_socket_pauses(void **state)
 	struct engine *engine = open_engine();
 	make_add(&import, "12025550123", "ocn=1510");
 	make_add(&update, "12025550124", "ocn=1510");
-	update.request.channel = CHANNEL_UPDATE; /* it has no key, and is refused */
+	update.request
+	    .channel = CHANNEL_UPDATE; /* it has no key, and is refused */
 	engine_submit(engine, &import);
 	engine_submit(engine, &update);
 	is_bulk_waiting = true;
@@ -1053,7 +1054,8 @@ make_poison(struct arena *arena, const struct engine_status *now,
 	struct blob value;
 
 	assert_int_equal(rrsets_build(arena, &change.removed, &record, 1), OK);
-	assert_int_equal(changeset_encode(arena, &value, &header, &transaction, 1),
+	assert_int_equal(changeset_encode(arena, &value, &header, &transaction,
+			     1),
 	    OK);
 	return value;
 }

@@ -48,8 +48,7 @@ expect(const struct fair_share *fair_share, uint64_t now_ms, const char *order)
 	assert_null(fair_share_take(fair_share, &queue, &aside, now_ms));
 	assert_int_equal(queue.n, 0);
 	while (*++order != '\0')
-		assert_ptr_equal(queue_pop(&aside),
-		    &submissions[*order - '0']);
+		assert_ptr_equal(queue_pop(&aside), &submissions[*order - '0']);
 	assert_int_equal(aside.n, 0);
 }
 

@@ -32,7 +32,7 @@ struct member {
 	uint32_t asked; /* the last registrar that was asked for changesets */
 	unsigned n_asked;
 	enum engine_membership_state membership_state; /* last reported */
-	bool is_slow;                  /* time passes whenever it says busy */
+	bool is_slow; /* time passes whenever it says busy */
 };
 
 static struct member r1;
@@ -464,7 +464,8 @@ accept_clock(uint64_t off_ms)
 	clock_guard_accept(&r1.engine->clock_guard);
 	engine_tick(r1.engine);
 	if (engine_lacks_reply_cache(r1.engine))
-		assert_int_equal(engine_load_reply_cache(r1.engine, &reason), OK);
+		assert_int_equal(engine_load_reply_cache(r1.engine, &reason),
+		    OK);
 	engine_run(r1.engine);
 	store_wait(engine_store(r1.engine), status_of(r1.engine).slot_applied);
 }
@@ -477,13 +478,14 @@ trim_is_expired__time_went_back__own_time(void **state)
 	const uint64_t retention_ms = 3600 * 1000;
 	const struct xfr_source history = { .arg = r1.engine,
 		.changeset = read_slot };
-	const struct trim trim = {
-		.engine = r1.engine, .history = &history, .retention_ms = retention_ms
-	};
+	const struct trim trim = { .engine = r1.engine,
+		.history = &history,
+		.retention_ms = retention_ms };
 
 	(void)state;
 	accept_clock(0 - 10 * retention_ms);
-	assert_true(status_of(r1.engine).time_ms < fake_clock_ms - retention_ms);
+	assert_true(status_of(r1.engine).time_ms <
+	    fake_clock_ms - retention_ms);
 	accept_clock(0 - 8 * retention_ms);
 	const bool does_future_expire = trim_is_expired(&trim, 1);
 	accept_clock(0);
@@ -709,8 +711,8 @@ word_of_r2(enum paxos_message_kind kind)
 
 /* Make a value for r2's next slot, from r2's state. */
 static struct blob
-value_with(struct arena *arena, struct transaction transaction, uint64_t time_ms,
-    const char *proposer)
+value_with(struct arena *arena, struct transaction transaction,
+    uint64_t time_ms, const char *proposer)
 {
 	const struct engine_status now = status_of(r2.engine);
 	struct changeset_header header = { .slot = now.slot_applied + 1,
@@ -725,7 +727,8 @@ value_with(struct arena *arena, struct transaction transaction, uint64_t time_ms
 		.registrar = "r1" };
 	const struct blob last = slots[now.slot_applied];
 	hash_ops_sodium.blake2b(&header.previous, last.data, last.len);
-	assert_int_equal(changeset_encode(arena, &value, &header, &transaction, 1),
+	assert_int_equal(changeset_encode(arena, &value, &header, &transaction,
+			     1),
 	    OK);
 	return value;
 }
@@ -735,7 +738,8 @@ value_of(struct arena *arena, const struct name_change *change,
     uint64_t time_ms)
 {
 	return value_with(arena,
-	    (struct transaction){ .changes = change, .n_changes = change != NULL },
+	    (struct transaction){
+		.changes = change, .n_changes = change != NULL },
 	    time_ms, "r1");
 }
 
@@ -814,7 +818,8 @@ meet_three(void)
 }
 
 /* E12: a value that does not fit the state that it names was made by a
- * registrar with damaged memory. Once chosen, it would end the whole cluster. */
+ * registrar with damaged memory. Once chosen, it would end the whole
+ * cluster. */
 static void
 engine_on_message__value_not_applicable__differs(void **state)
 {
@@ -857,7 +862,7 @@ silent_part(struct arena *arena)
 		    19 } };
 
 	return (struct transaction){ .changes = arena_copy(arena, &change,
-				  sizeof change),
+					 sizeof change),
 		.n_changes = 1 };
 }
 
@@ -904,7 +909,8 @@ engine_on_message__value_behind_a_confirmation__checked(void **state)
 	m.slot = ++header.slot;
 	m.run = (struct paxos_run){ .incarnation = 100, .nonce = 1 };
 	const struct transaction transaction = silent_part(&arena);
-	assert_int_equal(changeset_encode(&arena, &m.value, &header, &transaction, 1),
+	assert_int_equal(changeset_encode(&arena, &m.value, &header,
+			     &transaction, 1),
 	    OK);
 	hash_ops_sodium.blake2b(&m.hash, m.value.data, m.value.len);
 	r2.n_mail = 0;
@@ -1515,8 +1521,8 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 	forget(asked);
 }
 
-/* Rule: a change of the cluster can be renumbered, although its record names the
- * old slot. */
+/* Rule: a change of the cluster can be renumbered, although its record names
+ * the old slot. */
 static void
 recover_alone__invitation_accepted__decided(void **state)
 {

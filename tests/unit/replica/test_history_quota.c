@@ -15,7 +15,8 @@ charge(struct history_quota *quota, unsigned ocn, size_t len)
 	struct transaction transaction = { .actor = { .role = ROLE_CARRIER },
 		.events = { .len = len } };
 
-	snprintf(transaction.actor.ocn, sizeof transaction.actor.ocn, "%04u", ocn % 10000);
+	snprintf(transaction.actor.ocn, sizeof transaction.actor.ocn, "%04u",
+	    ocn % 10000);
 	history_quota_charge(quota, &transaction, 0);
 }
 
@@ -29,7 +30,8 @@ history_quota_usage__time_passes__less(void **state)
 	charge(&quota, 1510, LARGE);
 	uint64_t bytes = history_quota_usage(&quota, "1510", 0).history_bytes;
 	assert_true(bytes >= LARGE);
-	assert_int_equal(history_quota_usage(&quota, "5678", 0).history_bytes, 0);
+	assert_int_equal(history_quota_usage(&quota, "5678", 0).history_bytes,
+	    0);
 	assert_in_range(history_quota_usage(&quota, "1510", 24 * HOUR_MS)
 			    .history_bytes,
 	    bytes / 3, bytes / 2);

@@ -49,7 +49,8 @@ queue_push_all__two__older_in_front(void **state)
 	assert_tags(&newer, "1235");
 }
 
-/* Rule: a request can be taken out anywhere, and the others keep their order. */
+/* Rule: a request can be taken out anywhere, and the others keep their
+ * order. */
 static void
 queue_remove_tag__each_place__rest_in_order(void **state)
 {

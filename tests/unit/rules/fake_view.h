@@ -26,10 +26,10 @@ struct fake_view {
 	size_t cap;
 	/* the public names once more, from the first fake_view_served on */
 	struct image *image;
-	size_t n_gets;    /* calls so far */
-	size_t n_walked;  /* names that next_below and walk_private gave */
-	size_t n_asterisks;   /* names that end in *, about */
-	enum status fail; /* what get answers, if not OK */
+	size_t n_gets;      /* calls so far */
+	size_t n_walked;    /* names that next_below and walk_private gave */
+	size_t n_asterisks; /* names that end in *, about */
+	enum status fail;   /* what get answers, if not OK */
 };
 
 /* Empty, serial 1. */
@@ -53,6 +53,7 @@ void fake_view_put(struct fake_view *fake, struct blob owner,
     const struct node *node);
 
 /* Apply a part; a part that does not fit the state fails the test. */
-void fake_view_apply(struct fake_view *fake, const struct transaction *transaction);
+void fake_view_apply(struct fake_view *fake,
+    const struct transaction *transaction);
 
 #endif

@@ -484,8 +484,8 @@ find_slots(void *arg, const struct history_query *query)
 		struct changeset_header header;
 		const struct transaction *transactions;
 		size_t n_transactions;
-		if ((changeset_decode(&scene->arena, &header, &transactions, &n_transactions,
-			 scene->slots[slot - 1]) != OK ||
+		if ((changeset_decode(&scene->arena, &header, &transactions,
+			 &n_transactions, scene->slots[slot - 1]) != OK ||
 			has_event_for(transactions[0].events, query)) &&
 		    !query->take(query->arg, slot))
 			break;
@@ -502,8 +502,9 @@ retain_history(struct scene *scene)
 	scene->slots = realloc(scene->slots,
 	    (scene->n_slots + 1) * sizeof *scene->slots);
 	require(scene->slots != NULL);
-	require(changeset_encode(&scene->history, &scene->slots[scene->n_slots++],
-		    &header, &scene->out.transaction, 1) == OK);
+	require(changeset_encode(&scene->history,
+		    &scene->slots[scene->n_slots++], &header,
+		    &scene->out.transaction, 1) == OK);
 }
 
 /* The authority may do what it likes in these tests, but for those about
@@ -550,13 +551,15 @@ scene_send(struct scene *scene)
 	require(rules_validate(&scene->arena, &env, &scene->request,
 		    &scene->out) == OK);
 	require(scene->out.transaction.cached_reply.rcode == scene->out.rcode);
-	require((scene->out.rcode == 0) == (scene->out.error_code == ERROR_CODE_NONE));
-	require(scene->out.rcode == 0 || scene->out.transaction.n_changes == 0 ||
+	require((scene->out.rcode == 0) ==
+	    (scene->out.error_code == ERROR_CODE_NONE));
+	require(scene->out.rcode == 0 ||
+	    scene->out.transaction.n_changes == 0 ||
 	    scene->request.n_verdicts > 0);
 	/* the other registrars accept whatever the judge makes */
 	const char *fault = verify_transactions(&scene->arena,
-	    &(struct verify_env){ .view = &scene->fake.view }, &scene->out.transaction,
-	    1);
+	    &(struct verify_env){ .view = &scene->fake.view },
+	    &scene->out.transaction, 1);
 	require(fault == NULL);
 	retain_history(scene);
 	fake_view_apply(&scene->fake, &scene->out.transaction);
@@ -575,8 +578,8 @@ scene_expect(struct scene *scene, int rcode, enum error_code error_code)
 
 	if (got != rcode || scene->out.error_code != error_code)
 		fail_msg("rcode %d cause %s (%s), not %d %s", got,
-		    error_code_id(scene->out.error_code), scene->out.reason.text, rcode,
-		    error_code_id(error_code));
+		    error_code_id(scene->out.error_code),
+		    scene->out.reason.text, rcode, error_code_id(error_code));
 }
 
 void

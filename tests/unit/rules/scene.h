@@ -41,9 +41,9 @@ struct scene {
 	struct request_rr changes[SCENE_LINES_MAX];
 	struct pin_verdict verdicts[REQUEST_VERDICTS_MAX];
 	struct outcome out;
-	bool is_modest;     /* the authority does not insist by itself */
-	struct arena history;  /* of the changesets */
-	struct blob *slots; /* [n]: the value of slot n + 1 */
+	bool is_modest;       /* the authority does not insist by itself */
+	struct arena history; /* of the changesets */
+	struct blob *slots;   /* [n]: the value of slot n + 1 */
 	size_t n_slots;
 	size_t n_slots_read; /* by undos */
 };
@@ -87,7 +87,8 @@ bool scene_has_key(struct scene *scene, const char *name, const char *ocn,
 bool scene_has_pin(struct scene *scene, const char *number);
 
 /* Wrong PINs counted for a number and an OCN. */
-unsigned scene_attempts(struct scene *scene, const char *number, const char *ocn);
+unsigned scene_attempts(struct scene *scene, const char *number,
+    const char *ocn);
 
 /* Give all memory back. */
 void scene_destroy(struct scene *scene);

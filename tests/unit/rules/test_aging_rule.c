@@ -282,7 +282,8 @@ end__on_the_day__all_goes(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	assert_false(is_kept(scene, "3.2.1"));
-	end_aging(scene, "3.2.1", "aging-until=" UNTIL); /* again: nothing to do */
+	end_aging(scene, "3.2.1",
+	    "aging-until=" UNTIL); /* again: nothing to do */
 	assert_int_equal(scene->out.rcode, NOERROR);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
@@ -474,7 +475,8 @@ static void
 aging__imported_without_a_day__refused(void **state)
 {
 	static const char *const texts[] = { "aging-until=tomorrow",
-		"aging-until=", "aging-until=2027-02-30", "aging-until=2027-2-3" };
+		"aging-until=", "aging-until=2027-02-30",
+		"aging-until=2027-2-3" };
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
@@ -545,8 +547,8 @@ release__with_deletes__rests(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 }
 
-/* Such a record can be older than the rule. It stops no leader, and the authority
- * gets rid of it. */
+/* Such a record can be older than the rule. It stops no leader, and the
+ * authority gets rid of it. */
 static void
 aging__stored_without_a_day__can_be_deleted(void **state)
 {

@@ -229,7 +229,8 @@ available_numbers_find__pool_says_16_digits__ignored(void **state)
 
 /* An empty pool is like its neighbours, but not like another country. */
 static void
-available_numbers_find__digits_not_given_and_pool_empty__as_near_it(void **state)
+available_numbers_find__digits_not_given_and_pool_empty__as_near_it(void *
+	*state)
 {
 	struct scene *scene = *state;
 
@@ -338,8 +339,8 @@ available_numbers_find__many_pools__cut_and_said(void **state)
 		put(scene, name, "pool=open");
 		if (i + 2 <= AVAILABLE_POOLS_MAX)
 			continue;
-		assert_int_equal(available_numbers_find(&found, &scene->arena, &work,
-				     &scene->fake.view, &order, &reason),
+		assert_int_equal(available_numbers_find(&found, &scene->arena,
+				     &work, &scene->fake.view, &order, &reason),
 		    OK);
 		assert_int_equal(found.n, AVAILABLE_POOLS_MAX);
 		assert_true(found.is_cut == (i == AVAILABLE_POOLS_MAX));

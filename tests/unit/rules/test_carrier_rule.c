@@ -73,7 +73,8 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 		{ "*.7.1", "ocn=1510", ERROR_CODE_LENGTH },
 		{ "*.2.7.1", "ocn=1510", ERROR_CODE_NONE },
 		{ "5.2.7.1", "cnam=A", ERROR_CODE_NONE },
-		{ "1.1.5.2.7.1", "cnam=A", ERROR_CODE_LENGTH }, /* in its block */
+		{ "1.1.5.2.7.1", "cnam=A",
+		    ERROR_CODE_LENGTH }, /* in its block */
 		{ "1.1.5.2.7.1.w", "zip=1", ERROR_CODE_LENGTH },
 		{ "*.1.5.2.7.1", "ocn=1510", ERROR_CODE_LENGTH },
 		/* inside this pool another one says something else */
@@ -104,7 +105,8 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 	scene_as(scene, "1510");
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		scene_add_txt(scene, rows[i].name, rows[i].text);
-		scene_expect(scene, rows[i].error_code == ERROR_CODE_NONE ? 0 : REFUSED,
+		scene_expect(scene,
+		    rows[i].error_code == ERROR_CODE_NONE ? 0 : REFUSED,
 		    rows[i].error_code);
 	}
 	scene_set_pin(scene, "1.1.5.2.7.1", 3);

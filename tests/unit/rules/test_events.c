@@ -17,7 +17,8 @@ events(struct scene *scene)
 {
 	static const struct history_reader authority = { .is_authority = true };
 	static char text[4096];
-	struct history_entry entry = { .slot = 1, .events = scene->out.transaction.events };
+	struct history_entry entry = { .slot = 1,
+		.events = scene->out.transaction.events };
 	struct event_reader reader;
 	struct history_event event;
 
@@ -236,7 +237,8 @@ verify__events_differ__fault(void **state)
 	const struct tn tn = tn_at(scene, "1.5.2.1");
 	const struct history_event ported = { EVENT_PORTED, tn, false, "1510",
 		"5678", blob_of_text("pin") };
-	const struct history_event wrong = { EVENT_PIN_WRONG, tn, .to = "1510" };
+	const struct history_event wrong = { EVENT_PIN_WRONG, tn,
+		.to = "1510" };
 	const struct {
 		struct history_event events[2];
 		size_t n;
@@ -257,8 +259,8 @@ verify__events_differ__fault(void **state)
 	};
 
 	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
-		const struct transaction transaction = part_adding(scene, "1.5.2.1",
-		    "ocn=5678", table[i].events, table[i].n);
+		const struct transaction transaction = part_adding(scene,
+		    "1.5.2.1", "ocn=5678", table[i].events, table[i].n);
 		assert_int_equal(verify(scene, &transaction, 1) == NULL,
 		    table[i].is_good);
 	}
@@ -304,13 +306,13 @@ plant(struct scene *scene, const char *name, const char *a, const char *b)
 static void
 verify__odd_record_without_event__fault(void **state)
 {
-	static const char *const texts[] = { "ocn=5678", "aging-until=2030-01-01",
-		"no attribute", "a b=c" };
+	static const char *const texts[] = { "ocn=5678",
+		"aging-until=2030-01-01", "no attribute", "a b=c" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		const struct transaction transaction = part_adding(scene, "3.2.1", texts[i],
-		    NULL, 0);
+		const struct transaction transaction = part_adding(scene,
+		    "3.2.1", texts[i], NULL, 0);
 		assert_non_null(verify(scene, &transaction, 1));
 	}
 }
@@ -320,10 +322,11 @@ static void
 verify__lock_in_capitals__locked(void **state)
 {
 	struct scene *scene = *state;
-	const struct history_event locked = { EVENT_LOCKED, tn_at(scene, "3.2.1"),
-		.to = "1510", .detail = blob_of_text("all") };
-	const struct transaction transaction = part_adding(scene, "3.2.1", "LOCK=all",
-	    &locked, 1);
+	const struct history_event locked = { EVENT_LOCKED,
+		tn_at(scene, "3.2.1"), .to = "1510",
+		.detail = blob_of_text("all") };
+	const struct transaction transaction = part_adding(scene, "3.2.1",
+	    "LOCK=all", &locked, 1);
 
 	assert_null(verify(scene, &transaction, 1));
 }
@@ -333,13 +336,13 @@ static void
 verify__forged_rest__still_ported(void **state)
 {
 	struct scene *scene = *state;
-	const struct history_event ported = { EVENT_PORTED, tn_at(scene, "8.2.1"),
-		.from = "5678", .to = "1510" };
+	const struct history_event ported = { EVENT_PORTED,
+		tn_at(scene, "8.2.1"), .from = "5678", .to = "1510" };
 
 	plant(scene, "8.2.1", "ocn=5678", "aging-until=2030-01-01");
 	plant(scene, "128.2030-01-01._aging._registry", "ocn=1510", NULL);
-	const struct transaction transaction = part_adding(scene, "8.2.1", "ocn=1510",
-	    &ported, 1);
+	const struct transaction transaction = part_adding(scene, "8.2.1",
+	    "ocn=1510", &ported, 1);
 	assert_null(verify(scene, &transaction, 1));
 }
 

@@ -615,7 +615,8 @@ carrier_key__made_by_the_authority__outlives_its_key(void **state)
 static struct bootstrap_server
 server(const char *text, const char *address, uint8_t len)
 {
-	struct bootstrap_server out = { .name = name(text), .address.len = len };
+	struct bootstrap_server out = { .name = name(text),
+		.address.len = len };
 
 	memcpy(out.address.bytes, address, len);
 	return out;
@@ -693,26 +694,30 @@ bootstrap_request__bad_options__bad_value(void **state)
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		one.name = name(names[i]);
 		reason.text[0] = '\0';
-		if (bootstrap_request(&scene->arena, &out, &bootstrap, &reason) !=
-		    ERR_BAD_VALUE)
+		if (bootstrap_request(&scene->arena, &out, &bootstrap,
+			&reason) != ERR_BAD_VALUE)
 			fail_msg("taken: %s", names[i]);
 		assert_string_not_equal(reason.text, "");
 	}
 	one = server("ns1.e164.example.", "abcd", 4);
 	one.address.len = 5;
-	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL),
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap,
+			     NULL),
 	    ERR_BAD_VALUE);
 	one.address.len = 4;
 	bootstrap.serial = 0;
-	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL),
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap,
+			     NULL),
 	    ERR_BAD_VALUE);
 	bootstrap.serial = 1;
 	bootstrap.n_servers = 0;
-	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL),
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap,
+			     NULL),
 	    ERR_BAD_VALUE);
 	bootstrap.n_servers = 1;
 	bootstrap.registrar = "";
-	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL),
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap,
+			     NULL),
 	    ERR_BAD_VALUE);
 }
 

@@ -41,8 +41,8 @@ lock_port__without_pin__refused(void **state)
 	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
 }
 
-/* A thief who knows the PIN gets nothing. A code of the holder ports it, and the
- * lock stays. */
+/* A thief who knows the PIN gets nothing. A code of the holder ports it, and
+ * the lock stays. */
 static void
 lock_port__port__by_code_only(void **state)
 {

@@ -53,8 +53,8 @@ attribute__added__replaces_its_old_value(void **state)
 	assert_int_equal(scene_count(scene, "host", TYPE_TXT), 2);
 }
 
-/* The name of an attribute may be written in capitals, but is kept in lower case:
- * readers look for it there. */
+/* The name of an attribute may be written in capitals, but is kept in lower
+ * case: readers look for it there. */
 static void
 attribute__in_capitals__kept_in_lower_case(void **state)
 {

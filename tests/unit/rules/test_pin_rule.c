@@ -422,7 +422,8 @@ verdict__not_checked__waits_or_again(void **state)
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), ATTEMPTS_ALLOWANCE + 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"),
+	    ATTEMPTS_ALLOWANCE + 1);
 }
 
 /* A verdict for a verifier that is no more is void, and nothing counts. */

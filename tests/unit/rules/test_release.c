@@ -441,8 +441,8 @@ release__inside_block__falls_back(void **state)
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=1510"));
 }
 
-/* Releasing a block keeps numbers ported out of it. A number with a PIN or whois
- * data that only the block gives a holder has to be released first. */
+/* Releasing a block keeps numbers ported out of it. A number with a PIN or
+ * whois data that only the block gives a holder has to be released first. */
 static void
 release__block__ported_numbers_stay(void **state)
 {

@@ -239,7 +239,8 @@ prescan__types_not_taken__refused_with_reason(void **state)
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		scene_add(scene, "host", types[i], scene_name(scene, "x"));
 		assert_int_equal(scene_send(scene), REFUSED);
-		assert_int_equal(scene->out.error_code, ERROR_CODE_TYPE_NOT_ALLOWED);
+		assert_int_equal(scene->out.error_code,
+		    ERROR_CODE_TYPE_NOT_ALLOWED);
 		assert_string_not_equal(scene->out.reason.text, "");
 	}
 }
@@ -276,7 +277,8 @@ prescan__reserved_names__refused(void **state)
 		scene_add_txt(scene, names[i], "x-a=b");
 		if (scene_send(scene) != REFUSED)
 			fail_msg("taken: %s", names[i]);
-		assert_int_equal(scene->out.error_code, ERROR_CODE_RESERVED_NAME);
+		assert_int_equal(scene->out.error_code,
+		    ERROR_CODE_RESERVED_NAME);
 	}
 	scene->request.channel = CHANNEL_CONTROL;
 	scene_add_txt(scene, "x._registry", "x-a=b");
@@ -688,15 +690,16 @@ rules_validate__time_signed__within_fudge(void **state)
 }
 
 static bool
-find_refused(void *arg, const struct cached_reply *wanted, struct cached_reply *out,
-    uint64_t *slot)
+find_refused(void *arg, const struct cached_reply *wanted,
+    struct cached_reply *out, uint64_t *slot)
 {
 	(void)arg;
 	if (wanted->id.bytes[0] != 42)
 		return false;
 	*out = *wanted;
-	out->error_code = (uint16_t)(wanted->id.bytes[1] == 0 ? ERROR_CODE_NONE :
-							   ERROR_CODE_LIMIT);
+	out->error_code = (uint16_t)(wanted->id.bytes[1] == 0 ?
+		ERROR_CODE_NONE :
+		ERROR_CODE_LIMIT);
 	out->rcode = error_code_rcode((enum error_code)out->error_code);
 	*slot = 77;
 	return true;
@@ -829,7 +832,8 @@ main(void)
 		TEST(rules_validate__time_signed__within_fudge),
 		TEST(rules_validate__repeat__first_result),
 		TEST(rules_validate__bulk__all_or_nothing),
-		TEST(rules_validate__refused_after_many_warnings__names_its_number),
+		TEST(
+		    rules_validate__refused_after_many_warnings__names_its_number),
 		cmocka_unit_test(serial__arithmetic__rfc1982),
 	};
 #undef TEST

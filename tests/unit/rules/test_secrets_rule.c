@@ -10,12 +10,14 @@
 #include "unit/rules/scene.h"
 
 static void
-send_changes(struct scene *scene, const struct request *made, enum error_code error_code)
+send_changes(struct scene *scene, const struct request *made,
+    enum error_code error_code)
 {
 	for (size_t i = 0; i < made->n_changes; i++)
 		scene->changes[scene->request.n_changes++] = made->changes[i];
 	scene->request.channel = CHANNEL_CONTROL;
-	scene_expect(scene, error_code == ERROR_CODE_NONE ? NOERROR : REFUSED, error_code);
+	scene_expect(scene, error_code == ERROR_CODE_NONE ? NOERROR : REFUSED,
+	    error_code);
 }
 
 static void

@@ -50,7 +50,8 @@ find(struct scene *scene, const char *number)
 
 	write_set_init(&write_set, &scene->arena, &scene->fake.view, 1);
 	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
-	assert_int_equal(write_set_get(&name, &write_set, scene_owner(scene, number)),
+	assert_int_equal(write_set_get(&name, &write_set,
+			     scene_owner(scene, number)),
 	    OK);
 	assert_int_equal(vacancy_find(&vacancy, &write_set, name), OK);
 	return vacancy;
@@ -126,7 +127,8 @@ vacancy_find__kinds_of_names__only_plain_numbers(void **state)
 	assert_false(find(scene, "host").is_vacant);
 }
 
-/* Rule: a write set that caches pools gives each number its own pool's digits. */
+/* Rule: a write set that caches pools gives each number its own pool's
+ * digits. */
 static void
 vacancy_find__one_write_set__each_pool_counts(void **state)
 {

@@ -176,7 +176,8 @@ reply_cache__20000_a_second__memory_bounded(void **state)
 		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {
 			struct cached_reply cached_reply = make(i++, NOW_S + s);
-			reply_cache_add(&reply_cache, &cached_reply, &carrier, s);
+			reply_cache_add(&reply_cache, &cached_reply, &carrier,
+			    s);
 		}
 	}
 	/* 361 seconds of them */
@@ -207,9 +208,11 @@ reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 	for (uint64_t s = 0; s < SECONDS; s++) {
 		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {
-			struct cached_reply cached_reply = make(i++, NOW_S + s + 300);
+			struct cached_reply cached_reply = make(i++,
+			    NOW_S + s + 300);
 			if (reply_cache_has_space(&reply_cache, &one))
-				reply_cache_add(&reply_cache, &cached_reply, &one, s);
+				reply_cache_add(&reply_cache, &cached_reply,
+				    &one, s);
 		}
 		assert_true(reply_cache_has_space(&reply_cache, &two));
 		assert_true(reply_cache_has_space(&reply_cache, &authority));
@@ -224,9 +227,11 @@ reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 	struct cached_reply last = make(i++, NOW_S + SECONDS);
 	reply_cache_add(&reply_cache, &last, &one, 1);
 	reply_cache_remove(&reply_cache, &last);
-	reply_cache_advance(&reply_cache, (NOW_S + SECONDS + 10) * UINT64_C(1000));
+	reply_cache_advance(&reply_cache,
+	    (NOW_S + SECONDS + 10) * UINT64_C(1000));
 	assert_true(reply_cache_has_space(&reply_cache, &one));
-	reply_cache_advance(&reply_cache, (NOW_S + 2 * SECONDS) * UINT64_C(1000));
+	reply_cache_advance(&reply_cache,
+	    (NOW_S + 2 * SECONDS) * UINT64_C(1000));
 	assert_int_equal(reply_cache.n, 0);
 	for (uint32_t k = 0; k < 1 << 16; k++)
 		assert_int_equal(reply_cache.n_ocn[k], 0);

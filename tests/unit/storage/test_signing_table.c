@@ -16,7 +16,8 @@ follow(uint64_t slot, uint32_t clock)
 {
 	const struct dname root = { .len = 1 };
 	const struct name_change change = { .owner = signing_owner };
-	const struct transaction transaction = { .changes = &change, .n_changes = 1 };
+	const struct transaction transaction = { .changes = &change,
+		.n_changes = 1 };
 	struct signing signing = { .n_keys = 1, .clock = clock };
 	struct overlay overlay = { 0 };
 	struct node node = { 0 };

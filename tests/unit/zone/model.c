@@ -87,7 +87,8 @@ holder_behind(const struct model *m, struct blob prefix, bool with_block)
 	     prefix = owner_parent(prefix), with_block = true) {
 		const struct digits_range digits = digits_at(m, prefix);
 		if ((with_block &&
-			says_holder(written(m, asterisk_of(m, prefix)), &holder)) ||
+			says_holder(written(m, asterisk_of(m, prefix)),
+			    &holder)) ||
 		    (digits.max != 0 && prefix.len / 2 >= digits.min &&
 			says_holder(written(m, prefix), &holder)))
 			break;

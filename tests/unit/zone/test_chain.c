@@ -105,7 +105,8 @@ check_name(const struct image_version *version, const struct name *name,
 static void
 load(struct image *image, struct arena *arena, const struct name *name)
 {
-	/* A block with NS passes nothing on: test_derived.c has derived names. */
+	/* A block with NS passes nothing on: test_derived.c has derived
+	 * names. */
 	const bool has_ns = name->is_cut ||
 	    !chain_may_hide(owner_blob(&name->owner));
 	const struct record record = { has_ns ? TYPE_NS : TYPE_TXT, 60,

@@ -160,8 +160,8 @@ image_find__rfc4592_in_numbers__same(void **state)
 	stop(&f);
 }
 
-/* RFC 4592 3.3.1: an existing name blocks the wildcard beside it, at every depth
- * within a node. Derived names keep a block whole all the same. */
+/* RFC 4592 3.3.1: an existing name blocks the wildcard beside it, at every
+ * depth within a node. Derived names keep a block whole all the same. */
 static void
 image_find__block_beside_names__stays_whole(void **state)
 {

@@ -517,7 +517,8 @@ image_apply__region_full__as_before(void **state)
 	assert_true(round > 3);
 	struct image *none = NULL;
 	uint64_t small[8];
-	assert_int_equal(image_create(&none, small, sizeof small), ERR_NO_SPACE);
+	assert_int_equal(image_create(&none, small, sizeof small),
+	    ERR_NO_SPACE);
 	stop(&f);
 }
 

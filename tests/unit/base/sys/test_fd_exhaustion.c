@@ -21,7 +21,8 @@ fd_exhaustion__many_failures__two_lines(void **state)
 	assert_true(fd_exhaustion_count(&exhaustion, 10001));
 }
 
-/* Rule: a client that gets the place of one that left does not end a shortage. */
+/* Rule: a client that gets the place of one that left does not end a
+ * shortage. */
 static void
 fd_exhaustion__successes_between_failures__goes_on(void **state)
 {

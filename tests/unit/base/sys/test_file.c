@@ -285,8 +285,8 @@ file_sync_directory__missing__io(void **state)
 	assert_non_null(strstr(reason.text, "/nonexistent/x"));
 }
 
-/* Rule: closed standard descriptors are taken by /dev/null, so that no file gets
- * their numbers. */
+/* Rule: closed standard descriptors are taken by /dev/null, so that no file
+ * gets their numbers. */
 static void
 file_open_standard__closed__dev_null(void **state)
 {
@@ -308,8 +308,8 @@ file_open_standard__closed__dev_null(void **state)
 	assert_int_equal(WEXITSTATUS(exit_code), 42);
 }
 
-/* Rule: a file that other users can write to is refused; one that does not exist
- * is not. */
+/* Rule: a file that other users can write to is refused; one that does not
+ * exist is not. */
 static void
 file_check_owner__others_may_write__refused(void **state)
 {

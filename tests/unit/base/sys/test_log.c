@@ -181,8 +181,8 @@ log_line_write__many_fields__within_the_cap(void **state)
 	}
 }
 
-/* Rule: after so many lines in a span the rest is counted, and the count is known
- * when the span ends. */
+/* Rule: after so many lines in a span the rest is counted, and the count is
+ * known when the span ends. */
 static void
 log_limit__many__burst_then_counted(void **state)
 {

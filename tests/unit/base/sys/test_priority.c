@@ -22,7 +22,8 @@ realtime_decide__flood__ordinary_until_calm(void **state)
 		    cpu_ms += 67));
 	assert_false(realtime_decide(&realtime, now_ms + REALTIME_PAUSE_MS - 1,
 	    cpu_ms));
-	assert_true(realtime_decide(&realtime, now_ms + REALTIME_PAUSE_MS, cpu_ms));
+	assert_true(realtime_decide(&realtime, now_ms + REALTIME_PAUSE_MS,
+	    cpu_ms));
 }
 
 /* Rule: threads that share a processor leave a third of it free together. */
@@ -34,8 +35,10 @@ realtime_decide__many_on_one_core__each_has_a_quota(void **state)
 	(void)state;
 	assert_true(realtime_decide(&realtime, 100, 4));
 	assert_false(realtime_decide(&realtime, 200, 4 + 5));
-	assert_false(realtime_decide(&realtime, 199 + 16 * REALTIME_PAUSE_MS, 9));
-	assert_true(realtime_decide(&realtime, 200 + 16 * REALTIME_PAUSE_MS, 9));
+	assert_false(realtime_decide(&realtime, 199 + 16 * REALTIME_PAUSE_MS,
+	    9));
+	assert_true(realtime_decide(&realtime, 200 + 16 * REALTIME_PAUSE_MS,
+	    9));
 }
 
 int

@@ -128,7 +128,8 @@ add_slot(struct fixture *f, uint64_t slot, const unsigned names[2],
 			.added = after == NULL ? (struct blob){ 0 } :
 						 records(f, after),
 		};
-	assert_int_equal(changeset_encode(&f->arena, &value, &header, &transaction, 1),
+	assert_int_equal(changeset_encode(&f->arena, &value, &header,
+			     &transaction, 1),
 	    OK);
 	hash_ops_sodium.blake2b(&f->hashes[slot], value.data, value.len);
 	add(f, PEER_CHANGESET, value);
@@ -221,7 +222,8 @@ take_all(struct fixture *f, const struct snapshot_stream_sink *sink)
 	enum status status = OK;
 
 	arena_reset(&f->kept);
-	snapshot_stream_init(&f->parser, &hash_ops_sodium, sink, &f->kept, &f->passed);
+	snapshot_stream_init(&f->parser, &hash_ops_sodium, sink, &f->kept,
+	    &f->passed);
 	for (size_t i = 0; i < f->n && status == OK; i++)
 		status = snapshot_stream_feed(&f->parser, f->frames[i].type,
 		    f->frames[i].body, &f->reason);
@@ -233,7 +235,8 @@ static void
 snapshot_stream_feed__ranges_of_three_slots__last_one(void **state)
 {
 	struct fixture *f = *state;
-	const struct snapshot_stream_sink sink = { f, on_begin, on_node, on_slot, NULL };
+	const struct snapshot_stream_sink sink = { f, on_begin, on_node,
+		on_slot, NULL };
 
 	assert_int_equal(take_all(f, &sink), OK);
 	assert_int_equal(f->parser.phase, SNAPSHOT_DONE);
@@ -412,24 +415,26 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__ranges_of_three_slots__last_one, set_up,
-		    tear_down),
+		    snapshot_stream_feed__ranges_of_three_slots__last_one,
+		    set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__frame_missing_or_moved__refused, set_up,
-		    tear_down),
+		    snapshot_stream_feed__frame_missing_or_moved__refused,
+		    set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__each_bit_of_names_flipped__refused, set_up,
-		    tear_down),
+		    snapshot_stream_feed__each_bit_of_names_flipped__refused,
+		    set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__other_digest__diverged, set_up, tear_down),
+		    snapshot_stream_feed__other_digest__diverged, set_up,
+		    tear_down),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_stream_feed__events_out_of_order__refused, set_up,
 		    tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_remaining__after_each_frame__what_is_missing, set_up,
-		    tear_down),
+		    snapshot_stream_remaining__after_each_frame__what_is_missing,
+		    set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__went_on_later__last_slot, set_up, tear_down),
+		    snapshot_stream_feed__went_on_later__last_slot, set_up,
+		    tear_down),
 	};
 
 	return cmocka_run_group_tests_name("peer/whole", tests, NULL, NULL);

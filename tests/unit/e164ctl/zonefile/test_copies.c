@@ -196,10 +196,12 @@ draw(struct file *file, struct random *random, const char *prefix)
 	const bool is_longest = strlen(prefix) == 4;
 	char name[16];
 
-	for (unsigned asterisk = 0; asterisk < (is_longest ? 1 : 2); asterisk++) {
+	for (unsigned asterisk = 0; asterisk < (is_longest ? 1 : 2);
+	     asterisk++) {
 		if (random_below(random, 3) > 0)
 			continue;
-		snprintf(name, sizeof name, "%s%s", prefix, asterisk ? "*" : "");
+		snprintf(name, sizeof name, "%s%s", prefix,
+		    asterisk ? "*" : "");
 		file->rrs[file->n++] = record(name, 300,
 		    holders[random_below(random, 6)]);
 		for (unsigned n = random_below(random, 4); n > 0; n--)

@@ -385,8 +385,8 @@ csv_read_header__sep_line__passed_over(void **state)
 		    "3: 2.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
-/* A value that a spreadsheet would calculate is exported with a ' before it, and
- * comes back as it was. */
+/* A value that a spreadsheet would calculate is exported with a ' before it,
+ * and comes back as it was. */
 static void
 csv_write_node__formula__made_text(void **state)
 {

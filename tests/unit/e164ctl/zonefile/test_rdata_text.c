@@ -128,7 +128,8 @@ rdata_format__all_bytes__read_back(void **state)
 	assert_reads_back(TYPE_TXT, (struct blob){ wire, RDATA_MAX });
 }
 
-/* Bad text is refused with a reason, also where ldns would make another record of it. */
+/* Bad text is refused with a reason, also where ldns would make another record
+ * of it. */
 static void
 rdata_parse__bad_text__malformed(void **state)
 {

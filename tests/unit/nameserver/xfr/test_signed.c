@@ -130,10 +130,12 @@ give_order(enum signing_verb verb, uint32_t n_ticks)
 	rrsets_diff(&world.arena, before, after, &change->removed,
 	    &change->added);
 	world_begin(&world);
-	world.transactions[world.n_transactions++] = (struct transaction){ .channel = CHANNEL_CONTROL,
+	world.transactions[world.n_transactions++] = (struct transaction){
+		.channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
 		.changes = change,
-		.n_changes = 1 };
+		.n_changes = 1
+	};
 	world.is_public = true;
 	world_end(&world);
 }

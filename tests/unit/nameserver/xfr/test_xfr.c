@@ -453,8 +453,7 @@ ixfr__large_block_changes__sliced_and_shared(void **state)
 		assert_true(n_pauses == 0 && longest_step == 0);
 		secondary_assert_equal(&secondary, &other);
 		check_content();
-		assert_null(world.diffs.first
-				->next); /* only one is kept */
+		assert_null(world.diffs.first->next); /* only one is kept */
 	}
 	secondary_fini(&other);
 }

@@ -93,8 +93,8 @@ world_end_at(struct world *world, uint32_t serial)
 
 	assert_true(world->slot < WORLD_SLOTS);
 	assert_int_equal(changeset_encode(&world->arena,
-			     &world->values[world->slot], &header, world->transactions,
-			     world->n_transactions),
+			     &world->values[world->slot], &header,
+			     world->transactions, world->n_transactions),
 	    OK);
 	world->serial = serial;
 	world->serials[world->slot] = serial;

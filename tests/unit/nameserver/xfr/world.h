@@ -1,6 +1,6 @@
 /*
- * A small registrar for the tests of src/nameserver/xfr: an image and the changesets that
- * made each of its versions.
+ * A small registrar for the tests of src/nameserver/xfr: an image and the
+ * changesets that made each of its versions.
  */
 #ifndef UNIT_NAMESERVER_XFR_WORLD_H
 #define UNIT_NAMESERVER_XFR_WORLD_H

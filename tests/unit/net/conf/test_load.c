@@ -360,8 +360,7 @@ main(void)
 		cmocka_unit_test(conf_load__bad_files__exact_words),
 		cmocka_unit_test(conf_load__control_characters__malformed),
 		cmocka_unit_test(conf_load__long_socket_path__refused),
-		cmocka_unit_test(
-		    conf_load__huge_and_full_of_faults__bounded),
+		cmocka_unit_test(conf_load__huge_and_full_of_faults__bounded),
 		cmocka_unit_test(conf_load__no_file__not_found),
 	};
 

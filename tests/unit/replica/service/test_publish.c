@@ -1,6 +1,6 @@
 /*
- * service/publish: a version is kept as long as a reader or a pin may use it, and
- * freed afterwards. Runs under ThreadSanitizer, too.
+ * service/publish: a version is kept as long as a reader or a pin may use it,
+ * and freed afterwards. Runs under ThreadSanitizer, too.
  */
 #include "unit/unit.h"
 

@@ -335,9 +335,11 @@ journal_reset__behind__begins_there(void **state)
 	const struct ballot promised = f->journal->state.promised;
 	fixture_close(f);
 	(void)slot_value(slot, &hash);
-	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason), OK);
+	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason),
+	    OK);
 	/* the second time does nothing */
-	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason), OK);
+	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason),
+	    OK);
 	assert_int_equal(fixture_open(f, slot), OK);
 	assert_int_equal(f->durable.applied_slot, slot);
 	assert_memory_equal(&f->durable.applied_hash, &hash, sizeof hash);
@@ -417,10 +419,11 @@ zstd_file_read__any_length__as_written(void **state)
 		uint64_t written;
 		size_t got = 0;
 		size_t piece = len < 7 ? 1 : len / 7;
-		assert_int_equal(zstd_file_create(&out, f->config.files, path, 3,
-				     &f->reason),
+		assert_int_equal(zstd_file_create(&out, f->config.files, path,
+				     3, &f->reason),
 		    OK);
-		assert_int_equal(zstd_file_write(out, data, len, &f->reason), OK);
+		assert_int_equal(zstd_file_write(out, data, len, &f->reason),
+		    OK);
 		assert_int_equal(zstd_file_finish(out, "abc", &written,
 				     &f->reason),
 		    OK);
@@ -429,8 +432,8 @@ zstd_file_read__any_length__as_written(void **state)
 		    OK);
 		for (size_t at = 0; at <= len; at += piece) {
 			size_t want = len - at < piece ? len - at : piece;
-			assert_int_equal(zstd_file_read(in, back + at, piece, &got,
-					     &f->reason),
+			assert_int_equal(zstd_file_read(in, back + at, piece,
+					     &got, &f->reason),
 			    OK);
 			assert_int_equal(got, want);
 		}

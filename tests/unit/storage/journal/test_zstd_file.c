@@ -56,8 +56,8 @@ write_pieces(off_t ends[PIECES])
 {
 	struct zstd_file_writer *file = NULL;
 
-	assert_int_equal(zstd_file_create(&file, &file_ops_system, path, LABEL_LEN,
-			     &reason),
+	assert_int_equal(zstd_file_create(&file, &file_ops_system, path,
+			     LABEL_LEN, &reason),
 	    OK);
 	for (int i = 0; i < PIECES; i++) {
 		assert_int_equal(zstd_file_write(file, data + i * PIECE_LEN,
@@ -77,11 +77,11 @@ go_on(struct zstd_file_writer **file)
 	uint8_t got[sizeof data + 1];
 	size_t len = 0;
 
-	if (zstd_file_resume(file, &file_ops_system, path, LABEL_LEN, &reason) ==
-	    ERR_NOT_FOUND)
+	if (zstd_file_resume(file, &file_ops_system, path, LABEL_LEN,
+		&reason) == ERR_NOT_FOUND)
 		return 0;
-	assert_int_equal(zstd_file_open_unfinished(&reader, &file_ops_system, path,
-			     LABEL_LEN, &reason),
+	assert_int_equal(zstd_file_open_unfinished(&reader, &file_ops_system,
+			     path, LABEL_LEN, &reason),
 	    OK);
 	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
 	    OK);
@@ -104,12 +104,14 @@ finish(struct zstd_file_writer *file, int n)
 	assert_int_equal(zstd_file_write(file, data + n * PIECE_LEN,
 			     (size_t)(PIECES - n) * PIECE_LEN, &reason),
 	    OK);
-	assert_int_equal(zstd_file_finish(file, "label", &written, &reason), OK);
-	assert_int_equal(zstd_file_label(&file_ops_system, path, label, LABEL_LEN,
-			     &reason),
+	assert_int_equal(zstd_file_finish(file, "label", &written, &reason),
+	    OK);
+	assert_int_equal(zstd_file_label(&file_ops_system, path, label,
+			     LABEL_LEN, &reason),
 	    OK);
 	assert_memory_equal(label, "label", LABEL_LEN);
-	assert_int_equal(zstd_file_open(&reader, &file_ops_system, path, &reason),
+	assert_int_equal(zstd_file_open(&reader, &file_ops_system, path,
+			     &reason),
 	    OK);
 	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
 	    OK);

@@ -69,9 +69,10 @@ submit(struct fixture *f, uint64_t slot, const struct blob *events, size_t n)
 	if (store_last_slot(f->store) < at.slot)
 		store_submit(f->store, &at, NULL, 0);
 	for (size_t i = 0; i < n; i++)
-		transactions[i] = (struct transaction){ .actor = { .role = ROLE_CARRIER,
-					      .ocn = "1510" },
-			.events = events[i] };
+		transactions[i] = (struct transaction){
+			.actor = { .role = ROLE_CARRIER, .ocn = "1510" },
+			.events = events[i]
+		};
 	at.slot = slot;
 	store_submit(f->store, &at, transactions, n);
 }
@@ -395,7 +396,8 @@ find_slots__runs_and_waiting__newest_first(void **state)
 	snprintf(expected, sizeof expected, "%d %d %d %d %d ", at[2] + 2,
 	    at[2] + 1, at[2], at[1] + 2, at[1] + 1);
 	assert_string_equal(slots_of(f, "7712", query), expected);
-	query = (struct history_query){ .rows_max = 4, .after = (uint64_t)at[2] };
+	query = (struct history_query){ .rows_max = 4,
+		.after = (uint64_t)at[2] };
 	snprintf(expected, sizeof expected, "%d ", at[2] + 1);
 	assert_string_equal(slots_of(f, "771", query), expected);
 	query.after = 0;
@@ -512,7 +514,8 @@ open__events_behind_position__store_emptied(void **state)
 	const struct history_entry entry = nth_part(&f->arena, 3);
 
 	store_fill_events(fill, &entry);
-	store_fill_end(fill, &(struct store_position){ .slot = entry.slot - 1 });
+	store_fill_end(fill,
+	    &(struct store_position){ .slot = entry.slot - 1 });
 	store_fill_finish(f->store);
 	store_close(f->store);
 	open_store(f);
@@ -520,8 +523,8 @@ open__events_behind_position__store_emptied(void **state)
 	assert_string_equal(after(f, 0), "");
 }
 
-/* Rule: each entry that a snapshot may have can be read again. Its time must not
- * be taken for the layout of a row. */
+/* Rule: each entry that a snapshot may have can be read again. Its time must
+ * not be taken for the layout of a row. */
 static void
 fill__long_part_of_any_time__read_again(void **state)
 {

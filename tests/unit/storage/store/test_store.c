@@ -667,7 +667,8 @@ writer_write__some_names__wait_no_more(void **state)
 	for (unsigned i = 0; i < MANY; i++) {
 		const struct name_change change = { .owner = name(f, NULL, i),
 			.added = txt(f, i, 20) };
-		const struct transaction transaction = { .changes = &change, .n_changes = 1 };
+		const struct transaction transaction = { .changes = &change,
+			.n_changes = 1 };
 		batch_add(batch, &transaction, 0);
 	}
 	assert_true(batch->len > MANY);
