@@ -17,6 +17,9 @@ AC_SYS_LARGEFILE
 # --- switches
 AC_ARG_ENABLE([developer],
   [AS_HELP_STRING([--enable-developer], [warnings are errors])])
+AC_ARG_ENABLE([debug],
+  [AS_HELP_STRING([--enable-debug],
+    [check the invariants of data structures (implied by ASan)])])
 AC_ARG_ENABLE([asan],
   [AS_HELP_STRING([--enable-asan], [AddressSanitizer])])
 AC_ARG_ENABLE([ubsan],
@@ -31,6 +34,8 @@ AC_ARG_ENABLE([fuzz],
 # --- the language: C17, or C11 where that is missing
 E164D_C_STANDARD
 AS_IF([test "x$enable_fuzz" = xyes], [enable_asan=yes enable_ubsan=yes])
+AS_IF([test "x$enable_debug" = xyes || test "x$enable_asan" = xyes],
+  [AC_DEFINE([ENABLE_DEBUG], [1], [debug_check() runs its argument.])])
 
 # --- warnings and hardening: those the compiler knows
 E164D_CFLAGS([-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion dnl

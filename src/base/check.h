@@ -23,4 +23,15 @@ _Noreturn void check_fail(const char *kind, const char *what, const char *file,
 /* A place that is never reached. */
 #define never(what) check_fail("never", what, __FILE__, __LINE__)
 
+/*
+ * Call a function that asserts the invariants of a structure. It runs only in
+ * builds with --enable-debug or --enable-asan, so it may be slow. It must have
+ * no side effects.
+ */
+#ifdef ENABLE_DEBUG
+#define debug_check(call) (call)
+#else
+#define debug_check(call) (0 ? (call) : (void)0)
+#endif
+
 #endif
