@@ -33,7 +33,7 @@ class Options:
     builddir = None
     is_long = False
     is_quick = False
-    defaults = {}  # settings that a registrar gets unless its test sets them
+    defaults = {}  # options that a registrar gets unless its test sets them
     top = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 
 
@@ -263,14 +263,15 @@ def fingerprint(directory):
 
 
 def with_defaults(conf):
-    """The text of settings, followed by the defaults that it does not set."""
+    """The configuration text, followed by the defaults that it does not
+    set."""
     return conf + "".join(
         f"{name}: {value}\n" for name, value in Options.defaults.items()
         if not re.search(f"^{name}:", conf, re.MULTILINE))
 
 
 class Registrar:
-    """One e164d with its own directory, settings and ports."""
+    """One e164d with its own directory, configuration and ports."""
 
     def __init__(self, zone=ZONE, extra="", directory=None, name="r1"):
         self.zone = zone

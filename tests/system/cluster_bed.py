@@ -2,7 +2,7 @@
 
 import bed
 
-NO_BACKFILL = "archive: 0\n"  # settings: it keeps no changes from before it came
+NO_BACKFILL = "archive: 0\n"  # it keeps no changes from before it joined
 
 
 def registrar(name, conf=""):
@@ -38,7 +38,7 @@ class Cluster:
         return [one for one in self.members if one.is_alive()]
 
     def leader(self):
-        """Who leads, as all alive agree; waits for it."""
+        """Who is the leader, as all alive agree; waits for it."""
         def agreed():
             names = {one.status()["leader"] for one in self.alive()}
             return names.pop() if len(names) == 1 else ""

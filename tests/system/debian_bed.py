@@ -61,7 +61,8 @@ class Chroot(Shell):
 
 class Apart(Shell):
     """The programs of this machine, with a network, a /run and a control group
-    of their own. So systemd-nspawn and podman change none of its settings."""
+    of their own. So systemd-nspawn and podman change none of its
+    configuration."""
 
     def __init__(self, test):
         trees = bed.run(["findmnt", "-nt", "cgroup2", "-o", "TARGET"],
@@ -153,7 +154,7 @@ class Podman(Apart):
         self.environment = {
             **ENVIRONMENT, "CONTAINERS_CONF": f"{home}/containers.conf",
             "CONTAINERS_STORAGE_CONF": f"{home}/storage.conf"}
-        # It also writes below /var/lib and /dev/shm, whatever the settings say.
+        # It also writes below /var/lib and /dev/shm, whatever the configuration says.
         self.sh("mount -t tmpfs tmpfs /dev/shm; "
                 "for one in cni containers; do mkdir -p /var/lib/$one; "
                 "mount -t tmpfs tmpfs /var/lib/$one; done")

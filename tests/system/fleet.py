@@ -78,7 +78,7 @@ def content(address, key):
 
 
 def every(config, line, ports):
-    """The settings with such a line for each registrar."""
+    """The configuration with such a line for each registrar."""
     if config.count(line) != 1:
         raise bed.Failure(f"not there once: {line!r}")
     return config.replace(line, "".join(
@@ -86,7 +86,7 @@ def every(config, line, ports):
 
 
 def primaries(name, config, ports):
-    """The settings of a secondary with registrars at all these ports."""
+    """The configuration of a secondary with registrars at all these ports."""
     if name == "nsd":
         return every(config, f"  request-xfr: 127.0.0.1@{PORT} secondary\n",
                      ports)

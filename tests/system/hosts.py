@@ -1,6 +1,6 @@
 """Registrars on hosts of their own. Each has a network namespace on one bridge,
-so that any of them can be cut off from any other, both ways or one way; a disk
-that can fill; and a reader of its log that can stop."""
+so that any of them can be partitioned from any other, both ways or one way; a
+disk that can fill; and a reader of its log that can stop."""
 
 import os
 import select
@@ -14,7 +14,7 @@ import netns
 
 NET = "10.99.0"
 CLIENTS = f"{NET}.254"  # where the tests are
-STRANGER = f"{NET}.253"  # an address of their host for other clients
+OTHER_CLIENTS = f"{NET}.253"  # an address of their host for other clients
 DNS_PORT = 5300
 PEER_PORT = 7300
 
@@ -132,7 +132,7 @@ class Network:
         self.alone = netns.Alone()
         ip("link", "add", "br0", "type", "bridge")
         ip("link", "set", "br0", "up")
-        for address in (CLIENTS, STRANGER):
+        for address in (CLIENTS, OTHER_CLIENTS):
             ip("address", "add", f"{address}/24", "dev", "br0")
         self.conf = conf
         self.members = []
@@ -166,7 +166,7 @@ class Network:
             one.deaf_to([])
 
     def leader(self):
-        """Who leads, as most of those that are up say; waits for it."""
+        """Who is the leader, as most of those that are up say; waits for it."""
         def agreed():
             names = [one.status()["leader"] for one in self.members
                      if one.is_alive()]

@@ -309,7 +309,7 @@ def check_events(values):
                 if rrtype == TXT and data[1:].startswith(front)}
 
     for part in (one for slot in sorted(values) for one in parts(slot, values[slot])):
-        ended = set()  # rests: nobody holds what loses its PIN with them
+        ended = set()  # aging periods: nobody holds what loses its PIN with them
         for change in part.changes:
             registry.change(change)
             if texts(change.removed, b"aging-until="):

@@ -2,18 +2,18 @@
 test_model.py checks that a registrar does the same.
 
 A name is a number ("12015550101") or a block ("1201556*"). `Registry.update`
-judges a message; `Registry.answer` is what a query gets. Secrets are in the
-clear here. The model does not count wrong PINs, and its rests never end.
+validates a message; `Registry.answer` is what a query gets. Secrets are in the
+clear here. The model does not count wrong PINs, and aging never ends.
 """
 
 import datetime
 
-AUTHORITY, USER = "authority", "subscriber"  # every other actor is an OCN
+AUTHORITY, SUBSCRIBER = "authority", "subscriber"  # every other actor is an OCN
 CALLS = {"sip", "pstn", "voice", "h323", "iax"}
 ROUTING = {"NAPTR", "CERT", "URI"}
 ATTRIBUTES = {"cnam", "otc", "lrn", "route", "lock", "location"}
 LRN_NAPTR = r'100 100 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+%s!" .'
-TTL_MAX, MARK_TTL, DIGITS_MAX, BLOCK_DEFAULT, REST_DEFAULT = 900, 300, 15, 7, 45
+TTL_MAX, MARK_TTL, DIGITS_MAX, BLOCK_DEFAULT, AGING_DEFAULT = 900, 300, 15, 7, 45
 
 
 class Refused(Exception):
@@ -81,11 +81,11 @@ def with_record(records, ttl, rrtype, text):
 
 
 class Registry:
-    STATE = "records", "rests", "pins", "codes", "whois", "pools", "ocns"
+    STATE = "records", "aging", "pins", "codes", "whois", "pools", "ocns"
 
     def __init__(self, today):
         self.records = {}  # name -> what was written there, and its ocn=
-        self.rests = {}    # name -> the day on which its rest is over
+        self.aging = {}    # name -> the day on which its aging period ends
         self.pins = {}     # number -> PIN
         self.codes = {}    # name -> (OCN, port code, whether made with the PIN)
         self.whois = {}    # name -> {attribute: text}
@@ -121,7 +121,8 @@ class Registry:
             len(name) < self.said(name, "digits")[1]
 
     def around(self, name):
-        """The innermost block or whole number that gives a name its holder, or rests."""
+        """The innermost block or whole number that gives a name its holder, or
+        is aging."""
         return next((top for top in self.outwards(name)
                      if (is_block(top) or self.is_whole(top)) and self.own_ocn(top)), None)
 
@@ -130,8 +131,8 @@ class Registry:
         for top in self.outwards(name):
             if is_block(top) or self.is_whole(top):
                 return top if self.has_inside(top) else None
-            rests = (top if self.own_ocn(top) else self.around(top)) in self.rests
-            if self.said(top, "digits") is None and not rests and not (
+            aging = (top if self.own_ocn(top) else self.around(top)) in self.aging
+            if self.said(top, "digits") is None and not aging and not (
                     self.holder(top) and self.holder(top) == self.holder(self.source(top))):
                 return None
         return None
@@ -141,8 +142,8 @@ class Registry:
 
     def holder(self, name):
         """Its own ocn=, else the holder of what it is in. Nobody holds a name
-        that rests."""
-        if name is None or name in self.rests:
+        that is aging."""
+        if name is None or name in self.aging:
             return None
         return self.own_ocn(name) or self.holder(self.around(name))
 
@@ -180,8 +181,8 @@ class Registry:
 
     def answer(self, name):
         """The records that a query gets: own ones, and inherited ones."""
-        if name in self.rests:
-            return {"TXT": (MARK_TTL, frozenset({f"aging-until={self.rests[name]}"}))}
+        if name in self.aging:
+            return {"TXT": (MARK_TTL, frozenset({f"aging-until={self.aging[name]}"}))}
         own = self.own(name)
         top = self.source(name)
         if top is None or own and self.holder(name) != self.holder(top):
@@ -216,7 +217,7 @@ class Registry:
 
     # --- messages
     def update(self, actor, prereqs, changes, slot):
-        """Judge a message: RCODE and reason. All of it is done, or nothing.
+        """Validate a message: RCODE and reason. All of it is done, or nothing.
 
         A prerequisite has the arguments of `check`. A change is a word, such
         as "add", with the arguments of its method, `do_add`."""
@@ -224,7 +225,7 @@ class Registry:
         self.slot = slot
         self.ported = set()
         try:
-            self.shown, self.known, self.insists, self.force = set(), set(), False, False
+            self.shown, self.known, self.has_force, self.force = set(), set(), False, False
             for prereq in prereqs:
                 self.check(actor, *prereq)
             # whose it is comes first, in whatever order a client writes
@@ -236,7 +237,7 @@ class Registry:
                     self.follow_lrn(change[1])
                     self.check_twins(change[1], before["records"].get(change[1], {}), change[0] == "undo")
             self.void_codes(before, changes)
-            for name in self.records.keys() - before["records"].keys() - self.rests.keys():
+            for name in self.records.keys() - before["records"].keys() - self.aging.keys():
                 self.check_extensions(actor, name, before["records"])
             if ("dryrun", "") in prereqs:
                 refuse("only tried", "NOERROR")
@@ -264,7 +265,7 @@ class Registry:
             if code is not before["codes"].get(name):
                 if code[2] and is_locked:
                     refuse("locked: its carrier gives out codes")
-            elif name in before["rests"] and name not in self.rests or code[2] and (
+            elif name in before["aging"] and name not in self.aging or code[2] and (
                     is_locked or any(one[:2] == ("pin", name) for one in changes)):
                 del self.codes[name]
 
@@ -272,7 +273,7 @@ class Registry:
         """All that undo compares and brings back."""
         state = state or vars(self)
         return tuple(state[part].get(name) for part in
-                     ("records", "rests", "pins", "whois"))
+                     ("records", "aging", "pins", "whois"))
 
     def check(self, actor, kind, name, *what):
         """One prerequisite."""
@@ -284,9 +285,9 @@ class Registry:
         elif kind == "dryrun":
             pass
         elif kind == "force":
-            self.insists, self.force = True, actor == AUTHORITY
+            self.has_force, self.force = True, actor == AUTHORITY
         elif kind in ("nxdomain", "yxdomain"):  # is something written there?
-            is_there = name in self.records and name not in self.rests
+            is_there = name in self.records and name not in self.aging
             if is_there != (kind == "yxdomain"):
                 refuse("", "YXDOMAIN" if is_there else "NXDOMAIN")
         elif kind == "has":                     # the others see what callers see
@@ -301,13 +302,14 @@ class Registry:
         return ocn is not None and actor in (ocn, self.ocns.get(ocn))
 
     def permit(self, actor, name, text=""):
-        """To change a name: its holder, the authority; little by the user with the PIN."""
+        """To change a name: its holder, the authority; little by the subscriber
+        with the PIN."""
         if actor == AUTHORITY:
             return
         # a number that comes back into a frozen block may bring its route
         if self.is_frozen(name) and name not in self.ported:
             refuse("the authority has frozen it")
-        if actor == USER and ("pin", name) in self.shown and text[:8] in (
+        if actor == SUBSCRIBER and ("pin", name) in self.shown and text[:8] in (
                 "lock=por", "contact="):
             return
         if not self.acts_for(actor, self.holder(name)):
@@ -328,27 +330,27 @@ class Registry:
         for top in self.outwards(name):
             if not is_block(top) and self.said(top, "digits") is None and \
                     self.own_ocn(top) and not self.acts_for(
-                        self.holder(name) if actor == USER else actor, self.holder(top)):
+                        self.holder(name) if actor == SUBSCRIBER else actor, self.holder(top)):
                 refuse(f"{top} is not yours")
 
     def check_extensions(self, actor, name, before):
-        """A new number turns no existing name into its extension, unless
-        their holder insists. One with a PIN or code is not new."""
+        """A new number turns no existing name into its extension, unless their
+        holder uses force. One with a PIN or code is not new."""
         if actor != AUTHORITY and not is_block(name) and self.own_ocn(name) and \
                 self.has_inside(name) and any(is_behind(one, name) for one in before) and \
-                not self.insists and all(shown != name for _, shown in self.shown):
+                not self.has_force and all(shown != name for _, shown in self.shown):
             refuse(f"{name} would get extensions")
 
     def check_twins(self, name, before, is_undo):
         """Callers' programs need all NAPTR in one order. An own one hides the
-        call route of the block only if the client insists."""
+        call route of the block only if the client uses force."""
         own = self.own(name)
         texts = own.get("NAPTR", (0, ()))[1]
         places = {place(text) for text in texts}
         if len(places) < len(texts):
             refuse(f"{name}: two NAPTR of the same order and preference")
         top = self.around(name)
-        if top is None or self.holder(name) != self.holder(top) or self.insists or is_undo or \
+        if top is None or self.holder(name) != self.holder(top) or self.has_force or is_undo or \
                 texts == before.get("NAPTR", (0, ()))[1] and not value(before, "route") or \
                 value(own, "route") or \
                 any(subject("NAPTR", text) == "calls" for text in texts):
@@ -382,9 +384,9 @@ class Registry:
             refuse("no such attribute or value there")
         self.permit(actor, name, text)
         if text == "lock=port" and actor != AUTHORITY and ("pin", name) not in self.shown:
-            refuse("its user locks it: show the PIN")  # a carrier must not keep its customers by it
-        if name in self.rests:
-            refuse("it rests")
+            refuse("its subscriber locks it: show the PIN")  # a carrier must not keep its customers by it
+        if name in self.aging:
+            refuse("it is aging")
         self.check_place(name)
         self.check_above(actor, name)
         records = with_record(self.records.get(name, {}), ttl, rrtype, text)
@@ -400,8 +402,8 @@ class Registry:
         """Own records go, and the block's are back. Never ocn=; a lock only by
         its own text."""
         self.permit(actor, name)
-        if name in self.rests:
-            refuse("it rests")
+        if name in self.aging:
+            refuse("it is aging")
         self.records[name] = without(
             self.records.get(name, {}), lambda kind, other:
             rrtype in (None, kind) and text in (None, other) and other[:4] != "ocn=" and
@@ -413,16 +415,16 @@ class Registry:
         """ocn=: allocation, port, or nothing new."""
         old = self.holder(name)
         secrets = {kind for kind, shown in self.shown if shown == name}
-        if name in self.rests and (secrets or self.force):
+        if name in self.aging and (secrets or self.force):
             old = value(self.records[name], "ocn")
-        elif name in self.rests or not old and self.around(name) in self.rests and not self.force:
-            refuse("it rests")
+        elif name in self.aging or not old and self.around(name) in self.aging and not self.force:
+            refuse("it is aging")
         if actor == AUTHORITY:
             if new not in (old, *self.ocns) and not self.force:
                 refuse("no such OCN")
             if old not in (None, new) and not self.force and \
                     (name, "ocn=" + old) not in self.known:
-                refuse(f"{old} holds it: say so with _has, or insist")
+                refuse(f"{old} holds it: say so with _has, or use _force")
         elif not self.acts_for(actor, new):
             refuse("another's OCN")
         elif old is None:
@@ -438,7 +440,7 @@ class Registry:
         self.check_place(name)
         self.check_above(actor, name)
         is_port = secrets or not self.acts_for(actor, old)
-        self.rests.pop(name, None)
+        self.aging.pop(name, None)
         if old not in (None, new):
             self.move(name, old, new, is_port)
             if is_port:
@@ -469,7 +471,7 @@ class Registry:
                 refuse(f"{other} is not yours")
 
     def check_port(self, name, secrets):
-        live = {name, *self.inside(name)} - {*self.rests}
+        live = {name, *self.inside(name)} - {*self.aging}
         if not secrets:
             refuse(f"{self.holder(name)} holds it")
         if any(self.is_frozen(one) for one in {name, *live}):
@@ -501,12 +503,12 @@ class Registry:
                 self.records[name] = records
 
     def release(self, actor, name):
-        """The user has gone, or the block is given back."""
+        """The subscriber has gone, or the block is given back."""
         self.permit(actor, name)
         self.check_place(name)
         holder = self.holder(name)
         if holder is None:  # the authority removes its own records so
-            if {name, self.around(name)} & {*self.rests} or \
+            if {name, self.around(name)} & {*self.aging} or \
                     name not in self.records and not self.force:
                 refuse("nobody holds it")
             for other in self.behind(name):
@@ -515,11 +517,11 @@ class Registry:
             return self.forget(name)
         if is_block(name) and self.is_inside_own(name):
             return self.forget(name)  # the larger block answers there again
-        if is_block(name) and "NAPTR" in self.answer(name) and not self.insists:
-            refuse("it routes calls: insist")
+        if is_block(name) and "NAPTR" in self.answer(name) and not self.has_force:
+            refuse("it routes calls: use _force")
         self.check_unused(name)
         days = self.said(name, "aging")
-        days = REST_DEFAULT if days is None else days
+        days = AGING_DEFAULT if days is None else days
         if days == 0:
             self.forget(name)
         else:
@@ -527,11 +529,11 @@ class Registry:
             records = self.records.get(name, {})
             self.records[name] = records if value(records, "ocn") else with_record(
                 records, MARK_TTL, "TXT", "ocn=" + holder)
-            self.rests[name] = self.today + datetime.timedelta(days)
+            self.aging[name] = self.today + datetime.timedelta(days)
 
     def check_unused(self, top):
         """No other name gets records or its holder from this one."""
-        for name in self.inside(top) - {*self.rests}:
+        for name in self.inside(top) - {*self.aging}:
             if is_behind(self.around(name) or top, top):
                 continue
             if self.answer(name) != self.own(name) if self.own_ocn(name) else \
@@ -544,30 +546,31 @@ class Registry:
 
     def restore(self, actor, name):
         """As it was: records, PIN and whois data never went."""
-        if name not in self.rests:
-            refuse("it does not rest")
+        if name not in self.aging:
+            refuse("it is not aging")
         if actor != AUTHORITY and not self.acts_for(
                 actor, value(self.records[name], "ocn")):
             refuse("another had it")
-        del self.rests[name]
+        del self.aging[name]
         self.permit(actor, name)
 
     def do_pin(self, actor, name, pin):
         self.do_secret(actor, name, self.pins, pin)
 
     def do_code(self, actor, name, code):
-        if code and actor == USER and "lock=port" in \
+        if code and actor == SUBSCRIBER and "lock=port" in \
                 self.records.get(name, {}).get("TXT", (0, ()))[1]:
             refuse("locked: its carrier gives out codes")
-        self.do_secret(actor, name, self.codes, code and (*code.split(":"), actor == USER))
+        self.do_secret(actor, name, self.codes, code and (*code.split(":"), actor == SUBSCRIBER))
 
     def do_secret(self, actor, name, secrets, secret):
-        """By the holder, or the user who knows the PIN; also while it rests."""
+        """By the holder, or the subscriber who knows the PIN; also while it is
+        aging."""
         holder = self.last_holder(name)
-        if holder is None and secret or actor == USER and ("pin", name) not in self.shown or \
-                actor not in (USER, AUTHORITY) and not self.acts_for(actor, holder):
+        if holder is None and secret or actor == SUBSCRIBER and ("pin", name) not in self.shown or \
+                actor not in (SUBSCRIBER, AUTHORITY) and not self.acts_for(actor, holder):
             refuse("for its holder, or with the PIN")
-        if name not in self.rests:
+        if name not in self.aging:
             self.permit(AUTHORITY if actor == AUTHORITY else holder, name)
         secrets.pop(name, None)
         if secret:
@@ -622,9 +625,9 @@ class Registry:
         if self.last_holder(name):
             if not self.acts_for(actor, self.last_holder(name)):
                 refuse("another holds it now")
-            if name not in self.rests:
+            if name not in self.aging:
                 self.permit(actor, name)
-        elif not old_records or self.around(name) in self.rests:
+        elif not old_records or self.around(name) in self.aging:
             refuse("nobody holds it now")
         else:
             self.check_overlap(actor, name)
@@ -632,7 +635,7 @@ class Registry:
     def revert(self, name, state):
         if self.pins.get(name) != state[2]:
             self.codes.pop(name, None)
-        for part, old in zip((self.records, self.rests, self.pins, self.whois), state):
+        for part, old in zip((self.records, self.aging, self.pins, self.whois), state):
             part.pop(name, None)
             if old is not None:
                 part[name] = old

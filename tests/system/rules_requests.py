@@ -1,9 +1,10 @@
-"""Random requests of three carriers, a user and the authority, in the form of
-rules_model.py. They are about a hundred names behind one prefix, so they meet."""
+"""Random requests of three carriers, a subscriber and the authority, in the
+form of rules_model.py. They are about a hundred names behind one prefix, so
+they meet."""
 
 import collections
 
-from rules_model import AUTHORITY, USER, is_block, value
+from rules_model import AUTHORITY, SUBSCRIBER, is_block, value
 
 OCNS = ["1510", "5678", "9ABC"]
 CODES = ["0123456789abcdef", "fedcba9876543210"]
@@ -146,7 +147,7 @@ class Requests:
             ("add", name, 300, "TXT", "status=released")]
 
     def restore(self, name):
-        name = self.chance.choice([name, *self.model.rests])
+        name = self.chance.choice([name, *self.model.aging])
         return self.actor(name), [], [("add", name, 300, "TXT", "status=reinstated")]
 
     def whois(self, name):
@@ -156,7 +157,7 @@ class Requests:
     def undo(self, name):
         slot = self.chance.choice(list(self.model.log)[-5:])
         actor, changed = self.model.log[slot]
-        actor = self.mostly(actor != USER and actor, [AUTHORITY] * 6 + OCNS)
+        actor = self.mostly(actor != SUBSCRIBER and actor, [AUTHORITY] * 6 + OCNS)
         return actor, self.maybe(0.4, FORCE), [
             ("undo", self.chance.choice(sorted(changed) * 4 + [name]), slot)]
 
@@ -188,11 +189,11 @@ class Requests:
         if not self.model.pins:
             return None
         name, right = pick(list(self.model.pins.items()))
-        actor = pick(OCNS + [USER] * 3)
-        if actor != USER:
+        actor = pick(OCNS + [SUBSCRIBER] * 3)
+        if actor != SUBSCRIBER:
             return actor, [("pin", name, right)], self.mostly(
                 self.take(name, actor), [[self.add(name, "lock=port")]])
-        return USER, [("pin", name, right)], [pick([
+        return SUBSCRIBER, [("pin", name, right)], [pick([
             self.add(name, "lock=port"), self.add(name, "cnam=EVE"),
             ("delete", name, "TXT", "lock=port"), self.new_pin(name),
             ("code", name, f"{pick(OCNS)}:{CODES[0]}"), ("code", name, None),
@@ -227,8 +228,8 @@ class Thief:
         code = "5678:" + CODES[0]
         # None of these moves the number yet.
         self.preparations = [
-            lambda: (USER, shown, [("code", self.number, code)]),
-            lambda: (USER, shown, [("whois", self.number, "contact=eve@example.org")]),
+            lambda: (SUBSCRIBER, shown, [("code", self.number, code)]),
+            lambda: (SUBSCRIBER, shown, [("whois", self.number, "contact=eve@example.org")]),
             lambda: (DESK, [], [self.add(self.number, "cnam=EVE")]),
             lambda: (DESK, [], [("code", self.number, code)]),
             lambda: (DESK, chance.choice([[], [FORCE]]), [
@@ -262,10 +263,10 @@ class Thief:
         """The subscriber or its carrier sets a new PIN, and one of them locks
         the number with it."""
         pin = f"own-pin-{self.chance.randrange(10 ** 9):09d}"
-        actor = self.chance.choice([USER, "1510"])
-        shown = [("pin", self.number, self.pin)] if actor == USER else []
+        actor = self.chance.choice([SUBSCRIBER, "1510"])
+        shown = [("pin", self.number, self.pin)] if actor == SUBSCRIBER else []
         yield actor, shown, [("pin", self.number, pin)]
-        yield self.chance.choice([USER, "1510"]), [("pin", self.number, pin)], [
+        yield self.chance.choice([SUBSCRIBER, "1510"]), [("pin", self.number, pin)], [
             self.add(self.number, "lock=port")]
 
     def ports(self):

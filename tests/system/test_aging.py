@@ -1,5 +1,5 @@
-"""Released numbers rest, and are free on their day; what a user does without a
-key."""
+"""Released numbers age, and become available on their day; what a subscriber
+does without a key."""
 
 import time
 import unittest
@@ -16,14 +16,14 @@ def name(digits):
 
 
 @bed.slow
-class Rest(unittest.TestCase):
+class Aging(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.registrar = bed.Registrar()
         cls.registrar.init("--ns", "ns1=127.0.0.1")
         cls.registrar.start().hurry_hasher()
         cls.registrar.ctl("pool", "open", "1201", "--digits", "11")
-        cls.files = {"user": ""}
+        cls.files = {"subscriber": ""}
         for ocn in ("1510", "5678"):
             cls.files[ocn] = f"{cls.registrar.directory}/{ocn}.key"
             with open(cls.files[ocn], "w") as out:
@@ -45,8 +45,8 @@ class Rest(unittest.TestCase):
         return {line.strip('"') for line in done.stdout.splitlines()}
 
     def test_freed_on_the_day(self):
-        """The leader frees what has rested long enough, also what was over
-        long ago, and nothing else."""
+        """The leader makes available what has aged long enough, also what was
+        over long ago, and nothing else."""
         old, new = "12015550301", "12015550302"
         self.registrar.ctl("import", "-", "--format", "zone", input="".join(
             f'{name(digits)} 300 TXT "aging-until={day}"\n' for digits, day in
@@ -70,8 +70,8 @@ class Rest(unittest.TestCase):
         self.assertEqual(self.texts(new), {"aging-until=2999-12-31"})
 
     def test_whois_data_are_the_last_holders(self):
-        """Nobody else reads them while the number rests, not even the holder of
-        the block that the number is in."""
+        """Nobody else reads them while the number is aging, not even the holder
+        of the block that the number is in."""
         number, block = "12015560042", "*." + name("1201556")
         whois = name(number).replace(f"{bed.ZONE}.", f"w.{bed.ZONE}.")
         self.assertEqual(self.update(
@@ -91,7 +91,7 @@ class Rest(unittest.TestCase):
                             whois, "TXT"])
             self.assertEqual("assignee=Jo" in done.stdout, readable, ocn)
 
-    def test_user_without_a_key(self):
+    def test_subscriber_without_a_key(self):
         """Locks the number with its PIN, which a thief then cannot use."""
         number = name("12015550310")
         shown = f'prereq yxrrset _pin.{number} TXT "{PIN}"'
@@ -99,24 +99,24 @@ class Rest(unittest.TestCase):
         self.assertEqual(self.update(
             "1510", f'update add {number} 300 TXT "ocn=1510"',
             f'update add _pin.{number} 0 TXT "{PIN}"'), "NOERROR")
-        self.assertEqual(self.update("user", lock), "REFUSED")
+        self.assertEqual(self.update("subscriber", lock), "REFUSED")
         self.assertEqual(self.update(
-            "user", shown.replace(PIN, "1234567890a"), lock), "NXRRSET")
-        self.assertEqual(self.update("user", shown, lock), "NOERROR")
+            "subscriber", shown.replace(PIN, "1234567890a"), lock), "NXRRSET")
+        self.assertEqual(self.update("subscriber", shown, lock), "NOERROR")
         port = f'update add {number} 300 TXT "ocn=5678"'
         self.assertEqual(self.update("5678", shown, port), "REFUSED")
         self.assertEqual(self.update(
-            "user", shown, f'update add _pin.{number} 0 TXT "new-{PIN}"'),
+            "subscriber", shown, f'update add _pin.{number} 0 TXT "new-{PIN}"'),
             "NOERROR")
-        self.assertEqual(self.update("user", shown, lock), "NXRRSET")
+        self.assertEqual(self.update("subscriber", shown, lock), "NXRRSET")
 
-    def test_user_tests_whois_data(self):
+    def test_subscriber_tests_whois_data(self):
         """Only holders do. The registrar refuses, and goes on."""
         number = name("12015550311")
         whois = number.replace(f"{bed.ZONE}.", f"w.{bed.ZONE}.")
         for shown in (), (f'prereq yxrrset _pin.{number} TXT "0000000000"',):
             self.assertEqual(self.update(
-                "user", *shown, f"prereq nxdomain {whois}"), "REFUSED")
+                "subscriber", *shown, f"prereq nxdomain {whois}"), "REFUSED")
         self.assertEqual(self.update(
             "1510", f'update add {number} 300 TXT "ocn=1510"'), "NOERROR")
 

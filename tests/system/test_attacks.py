@@ -58,8 +58,9 @@ class Attack(unittest.TestCase):
 
     @contextlib.contextmanager
     def elected(self):
-        """The liar leads; yields a promise. The sound ones are cut off from
-        each other meanwhile, or they might elect one of themselves first."""
+        """The liar is the leader; yields a promise. The honest ones are
+        partitioned from each other meanwhile, or they might elect one of
+        themselves first."""
         first, second = self.sound
         bed.until("the same slot", lambda: first.status()["slot_applied"] ==
                   second.status()["slot_applied"])
@@ -174,7 +175,7 @@ class Attack(unittest.TestCase):
 
     def test_rounds_step_by_step(self):
         """It raises the rounds of one registrar in many steps, while the other
-        is away. Once it is cut off, the two work together again."""
+        is down. Once it is fenced, the two work together again."""
         first, second = self.sound
         second.stop()
         bed.until("no leader", lambda: not first.status()["leader"])
@@ -193,7 +194,7 @@ class Attack(unittest.TestCase):
         self.change(60)
 
     def test_take_my_state(self):
-        """As leader it claims slots that only its whole state could bring."""
+        """As leader it claims slots that only its snapshot could bring."""
         source = peer_bed.Forgetful(self.cluster.members[2])
         self.addCleanup(source.close)
 
@@ -208,7 +209,7 @@ class Attack(unittest.TestCase):
         end = time.time() + 10
         while len(source.asked) < 8 and time.time() < end:
             time.sleep(0.1)
-        self.assertNotIn(peer_bed.WHOLE_STATE, source.asked)
+        self.assertNotIn(peer_bed.SNAPSHOT, source.asked)
         for one in self.sound:
             one.ctl("fence", "r3")
         self.change()
@@ -286,7 +287,7 @@ class Attack(unittest.TestCase):
         self.restart()
         self.change()
 
-    def test_value_of_the_past(self):
+    def test_backdated_value(self):
         """With it, all changes would seem old enough to be deleted. The
         liar also claims that its clock shows that time."""
         past_ms = int(time.time() * 1000) - TEN_YEARS_MS

@@ -46,7 +46,7 @@ class Free(unittest.TestCase):
                          ["+12015920000", "+12015920002", "+12015920003"])
         self.assertEqual(len(self.available(POOL).stdout.split()), 10)
 
-    def test_inside_a_block_nothing_is_free(self):
+    def test_inside_a_block_nothing_is_available(self):
         found = self.available(POOL, "--count", 150).stdout.split()
         self.assertIn("+12015920099", found)
         self.assertNotIn("+12015920100", found)
@@ -139,7 +139,8 @@ class Free(unittest.TestCase):
                       self.available(POOL, "--digits", 5, expect=1).stderr)
 
     def test_what_is_printed_can_be_allocated(self):
-        """By a carrier, with stock nsupdate; and then it is free no more."""
+        """By a carrier, with stock nsupdate; and then it is no longer
+        available."""
         key = os.path.join(self.registrar.directory, "carrier.key")
         with open(key, "w") as out:
             out.write(self.ctl("key", "add", "carrier", "--role", "carrier",

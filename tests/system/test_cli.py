@@ -142,7 +142,7 @@ class Verbs(unittest.TestCase):
 
     def test_explain(self):
         """Every id in a message can be asked for: offline, in any case, also
-        where no settings are; a wrong one has its neighbours named."""
+        where no configuration is; a wrong one has its neighbours named."""
         explain = [bed.program("e164ctl"), "explain"]
         path = write(self.directory, "cname.zone", "$TTL 300\n"
                      "web CNAME ns1\nweb A 192.0.2.1\n")
@@ -407,7 +407,8 @@ class Verbs(unittest.TestCase):
             self.assertIn(f"e164ctl --config FILE key {verb}", done.stdout)
 
     def test_explain_needs_no_conf(self):
-        """Its usage does not ask for a settings file that it does not read."""
+        """Its usage does not ask for a configuration file that it does not
+        read."""
         done = bed.run([bed.program("e164ctl"), "explain", "--help"])
         self.assertIn("usage: e164ctl explain [ID]", done.stdout)
 

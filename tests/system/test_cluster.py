@@ -99,7 +99,7 @@ class Together(Case):
         self.assertEqual(leader.status()["numbers"],
                          other.status()["numbers"])
 
-    def test_changes_of_the_past(self):
+    def test_history(self):
         """Who changed what, the same from each, without secrets."""
         first, other, _ = self.cluster.members
         before = first.status()["slot_applied"]
@@ -259,7 +259,7 @@ class Failures(Case):
         self.check_all(numbers[-50:])
 
     def test_1_leader_stopped(self):
-        """Another one leads before it ends: nobody waits for a window."""
+        """Another one is elected before it ends: nobody waits for a window."""
         leader = self.cluster.leader()
         leader.stop()
         last_words = leader.log_text().rpartition("event=stopping")[2]
@@ -424,7 +424,8 @@ class Failures(Case):
 
 
     def test_7_majority_lost(self):
-        """One goes on alone with what it has; the others are strangers."""
+        """One goes on alone with what it has; the others are no longer
+        members."""
         numbers = [next(self.fresh) for _ in range(5)]
         for number in numbers:
             self.assertEqual(self.allocate(self.cluster.members[0], number),
@@ -490,11 +491,11 @@ class Clock(unittest.TestCase):
 
 
 class Newcomer(unittest.TestCase):
-    """One that has fetched the whole state is as good as any."""
+    """One that has fetched a snapshot is as good as any."""
 
     def test_repeat_before_it_came(self):
-        """R7, also when it leads a moment later: it knows what was answered
-        before it joined."""
+        """R7, also when it becomes the leader a moment later: it knows what was
+        answered before it joined."""
         cluster = cluster_bed.Cluster(1)
         first = cluster.members[0]
         key = ub.authority(first)
@@ -512,7 +513,7 @@ class Newcomer(unittest.TestCase):
         new.ctl("remove", first.name)
         cluster.members.remove(first)
         self.assertIs(cluster.leader(), new)
-        # the same bytes: judged again they would be refused, YXDOMAIN
+        # the same bytes: validated again they would be refused, YXDOMAIN
         self.assertEqual(answer(new), "NOERROR")
         first.stop()
         cluster.stop()
@@ -520,7 +521,7 @@ class Newcomer(unittest.TestCase):
 
 class Conf(unittest.TestCase):
     def test_check_names_who_differs(self):
-        """With another retention period, undo depends on who leads."""
+        """With another retention period, undo depends on who is the leader."""
         cluster = cluster_bed.Cluster(1)
         self.addCleanup(cluster.stop)
         cluster.add("r2", "--learner", conf="archive: 5G\n")
@@ -530,7 +531,7 @@ class Conf(unittest.TestCase):
 
 
 class Latecomer(unittest.TestCase):
-    """One that was cut off for weeks comes back."""
+    """One that was partitioned for weeks comes back."""
 
     @bed.slow
     def test_nobody_keeps_what_it_lacks(self):

@@ -1,5 +1,6 @@
-"""The web console in a real browser, against a group of three: as a stranger,
-a user, a carrier and the authority, and while things go wrong."""
+"""The web console in a real browser, against a cluster of three: as an
+unauthenticated client, a subscriber, a carrier and the authority, and while
+things go wrong."""
 
 import json
 import pathlib
@@ -19,7 +20,7 @@ class Screens(ConsoleTest):
 
     # --- without a key
 
-    def test_stranger_looks_numbers_up(self):
+    def test_anonymous_client_looks_numbers_up(self):
         self.add(name_of("12015550199"), "status=released", by="1510")
         page = self.visit()
         self.screen("home", "Who serves this number?")
@@ -38,7 +39,7 @@ class Screens(ConsoleTest):
             page.press("Find")
             self.screen(f"home-{name}", *words)
 
-    def test_user_with_a_pin(self):
+    def test_subscriber_with_a_pin(self):
         self.set_pin("12015550110", "1510")
         page = self.visit("my-number")
         self.screen("my-number", "It is not the PIN of your SIM card")
@@ -455,7 +456,7 @@ class Screens(ConsoleTest):
     # --- rules of the page
 
     def test_holders_follow_from_events(self):
-        """A number leaves its block, rests, and falls back; the block moves"""
+        """A number leaves its block, ages, and falls back; the block moves"""
         events = [dict(zip(("time", "event", "number", "to", "aging"), row))
                   for row in (
                       ("2020-01-01T08", "allocated", "12*", "A"),
@@ -504,7 +505,7 @@ class Screens(ConsoleTest):
                 [at_block, at_number])
 
     def test_same_change_twice_in_a_second(self):
-        """A, B, A: the third must not get the receipt of the first"""
+        """A, B, A: the third must not get the cached reply of the first"""
         page = self.sign_in("1510")
         page.run("Date.now = (now => () => now)(Date.now())")
         for name in "ABA":

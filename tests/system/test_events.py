@@ -20,7 +20,7 @@ from test_subscriber import name
 NOTIFY = os.path.join(bed.Options.top, "contrib/notify/e164-notify")
 
 
-class Events(test_subscriber.Users):
+class Events(test_subscriber.Subscribers):
     def setUp(self):
         self.dir = pathlib.Path(bed.scratch())
 
@@ -111,7 +111,7 @@ class Notices(Events):
     EVENT = {"time": "T", "event": "pin-set", "by": "subscriber",
              "number": "12015920017", "contact": "+12015550199, +8821234567"}
 
-    def test_user_hears_of_thief(self):
+    def test_subscriber_hears_of_thief(self):
         """A thief changes the contact first. The old one hears of that and of
         all before, however late the follower is. Carriers get no contact."""
         self.change(None, ("1510._ocn", "name=First"),
@@ -224,7 +224,7 @@ class Pools(Events):
 class History(Events):
     def test_holder_at_a_time(self):
         """A block's holder has a number until it is ported, and not while it
-        rests."""
+        ages."""
         def step(*line):
             time.sleep(1)  # events have whole seconds
             self.change(None, line)
@@ -256,8 +256,8 @@ class History(Events):
         at("2020-03-03", expect=1)
 
     def test_events_lead_to_the_present_holder(self):
-        """Also after a restore, and for a block whose name had the same
-        records before, as a copy of the block around it."""
+        """Also after a restore, and for a block whose name had the same records
+        before, as a copy of the block around it."""
         def holder(number, expect=0):
             return self.registrar.ctl("show", number, "--at", "2099-01-01",
                                       expect=expect).stdout

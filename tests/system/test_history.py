@@ -1,6 +1,6 @@
-"""Running registrars that keep as little of the past as the
-settings allow: what leaves the journal is in the archive, and when it has left
-that as well, those who need it get the whole state instead."""
+"""Running registrars that keep as little history as the configuration allows:
+what leaves the journal is in the archive, and when it has left that as well,
+those who need it get a snapshot instead."""
 
 import json
 import os
@@ -132,7 +132,7 @@ class Past(unittest.TestCase):
         """Whether a change is taken just now."""
         return self.first.ctl("pool", "open", "1", expect=None).returncode == 0
 
-    def test_3_cut_off_comes_back(self):
+    def test_3_partitioned_comes_back(self):
         """Nobody has the changes that it lacks: it gets the state."""
         self.cluster.heal()
         bed.until("the whole state",

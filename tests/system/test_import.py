@@ -1,5 +1,5 @@
-"""An import that was cut off goes on where it was, without believing anything
-but the registry itself."""
+"""An import that was interrupted goes on where it was, without believing
+anything but the registry itself."""
 
 import os
 import re
@@ -16,7 +16,7 @@ import numbers_bed as numbers
 import wire
 
 ROWS = 30000
-BUNDLE = 1000  # rows of one request at most
+BATCH = 1000  # rows of one request at most
 
 
 def reverse(number):
@@ -161,7 +161,7 @@ class Resume(unittest.TestCase):
         path = self.write(lines, "csv")
         rows, there = rows_there(self.registrar.ctl("import", path))
         self.assertEqual(rows, ROWS)
-        self.assertGreaterEqual(there, ROWS - 12 * BUNDLE)
+        self.assertGreaterEqual(there, ROWS - 12 * BATCH)
         self.assertLess(there, ROWS)
         for i in changed:
             number = lines[i].split(",")[0]
@@ -171,7 +171,7 @@ class Resume(unittest.TestCase):
                          (ROWS, ROWS))
 
     @bed.slow
-    def test_what_others_took_away_comes_back(self):
+    def test_what_others_removed_comes_back(self):
         """The registry is asked, not a record of what was done once."""
         self.registrar.ctl("pool", "open", "1201", "--aging", "0")
         lines = FORMS["csv"]()
@@ -185,7 +185,7 @@ class Resume(unittest.TestCase):
                       self.registrar.ctl("show", gone).stdout)
         rows, there = rows_there(self.registrar.ctl("import", path))
         self.assertLess(there, rows)
-        self.assertGreaterEqual(there, ROWS - 8 * BUNDLE)
+        self.assertGreaterEqual(there, ROWS - 8 * BATCH)
         self.assertIn("CALLER 20000", self.registrar.ctl("show", gone).stdout)
 
     @bed.slow
@@ -212,7 +212,7 @@ class Resume(unittest.TestCase):
                              "file.csv: the file is in UTF-16; save it as")
 
     def test_a_number_of_another_holder(self):
-        """An old file does not undo a port, unless somebody insists."""
+        """An old file does not undo a port, unless somebody uses force."""
         old = self.write(["number,ocn\n", "12015550101,1510\n",
                           "12015550102,1510\n"], "csv", "old")
         self.registrar.ctl("import", old)
@@ -383,7 +383,7 @@ class Resume(unittest.TestCase):
         """Numbers ported out of a block, whose NAPTR comes before the ocn=:
         alone it would be the block's, and go with the port."""
         lines = ["$TTL 300\n", f'*.{reverse("1202")} TXT "ocn=1510"\n']
-        for i in range(BUNDLE):
+        for i in range(BATCH):
             name = reverse(f"1202{i:07d}")
             lines.append(f'{name} NAPTR 100 10 "u" "E2U+sip" '
                          f'"!^.*$!sip:{i}@sip.example!" .\n')
@@ -392,12 +392,12 @@ class Resume(unittest.TestCase):
         self.assertIn(" 2 warnings", done.stderr)  # the OCNs were not known
         path = os.path.join(self.registrar.directory, "after.zone")
         with open(self.registrar.export("zone", path)) as after:
-            self.assertEqual(after.read().count("E2U+sip"), BUNDLE)
+            self.assertEqual(after.read().count("E2U+sip"), BATCH)
 
     def test_a_name_is_there_whole_or_not_at_all(self):
         """A refused or faulty record leaves the others of its name out, those
-        of other names not; a long name is not cut at a bundle's end."""
-        head = ["$TTL 300\n"] + [f'n{i} TXT "x"\n' for i in range(BUNDLE - 150)]
+        of other names not; a long name is not cut at a batch's end."""
+        head = ["$TTL 300\n"] + [f'n{i} TXT "x"\n' for i in range(BATCH - 150)]
         host = [f"long A 192.0.2.{i}\n" for i in range(100)] + \
                [f"long AAAA 2001:db8::{i:x}\n" for i in range(100)]
         path = self.write(head + host + [
@@ -431,7 +431,7 @@ class AllOrNothing(unittest.TestCase):
 
     HEADER = "number,ocn,lrn,from,zip,naptr_sip\n"
     PORTS = [f"1201555{i:04d},5678,12012000000,1510,,\n"
-             for i in range(2 * BUNDLE + 500)]
+             for i in range(2 * BATCH + 500)]
 
     setUp = Resume.setUp
     tearDown = Resume.tearDown

@@ -36,7 +36,7 @@ class Case(unittest.TestCase):
         cls.first = cls.cluster.members[0]
         fill(cls.first, NUMBERS)
         cls.names = iter(f"r{i}" for i in range(2, 99))
-        # what a whole state needs on the wire
+        # what a snapshot needs on the wire
         line = relay.Relay(cls.first.peer_port)
         new, invitation = cls.invite(line)
         new.ctl("join", "--learner", "--invitation", invitation)
@@ -154,7 +154,7 @@ class Addresses(Case):
 class Used(Case):
     """doc/operations.md "Add a registrar"."""
 
-    def cut_off(self, *more):
+    def interrupted(self, *more):
         """Somebody whose join is killed when it was let in."""
         line = relay.Relay(self.first.peer_port, most=self.whole // 2,
                            cuts=False)
@@ -168,7 +168,7 @@ class Used(Case):
         return new, words
 
     def test_good_for_the_first_only(self):
-        new, words = self.cut_off("--learner")
+        new, words = self.interrupted("--learner")
         thief = cluster_bed.registrar(new.name)
         done = thief.ctl(*words, expect=1)
         self.assertIn("used already", done.stderr)
@@ -183,15 +183,15 @@ class Used(Case):
 
     def test_as_it_was(self):
         """It is in the cluster as it came first."""
-        new, words = self.cut_off("--learner")
+        new, words = self.interrupted("--learner")
         done = new.ctl(*words[:-1], expect=1)
         self.assertIn("--learner", done.stderr)
         new.ctl(*words)
         self.check_good(new)
 
-    def test_inviter_away(self):
+    def test_inviter_down(self):
         """The command says that it may be run again, and it may."""
-        new, words = self.cut_off("--learner")
+        new, words = self.interrupted("--learner")
         self.first.stop()
         done = new.ctl(*words, expect=None)
         self.assertNotEqual(done.returncode, 0)
@@ -201,7 +201,7 @@ class Used(Case):
         self.check_good(new)
 
     def test_removed_meanwhile(self):
-        new, words = self.cut_off("--learner")
+        new, words = self.interrupted("--learner")
         self.first.ctl("remove", new.name)
         done = new.ctl(*words, expect=1)
         self.assertIn("invite", done.stderr)
@@ -316,10 +316,10 @@ class Pulls(unittest.TestCase):
         """From whom has got as far, and keeps what changed since."""
         last = self.first.status()["slot_applied"]
         self.assertEqual(self.pull(
-            self.first, peer_bed.WHOLE_STATE, last + 1, last + 1,
+            self.first, peer_bed.SNAPSHOT, last + 1, last + 1,
             names=b"\xff" + bytes(8)), ([], self.BUSY))
         self.assertEqual(self.pull(
-            self.late, peer_bed.WHOLE_STATE, 1, 1, names=b"\xff" + bytes(8)),
+            self.late, peer_bed.SNAPSHOT, 1, 1, names=b"\xff" + bytes(8)),
             ([], self.NOT_FOUND))
 
 
@@ -328,8 +328,8 @@ class Late(Case):
 
     @bed.slow
     def test_goes_on_with_what_it_has(self):
-        """It has a part of the whole state of one that runs no more, and gets
-        the rest of another one."""
+        """It has a part of a snapshot of one that runs no more, and gets the
+        rest of another one."""
         late, other = (self.cluster.add(next(self.names), "--learner",
                                       conf=cluster_bed.NO_BACKFILL)
                        for _ in range(2))

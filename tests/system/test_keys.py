@@ -496,8 +496,8 @@ class Signed(unittest.TestCase):
         self.assertIn("unchanged", done.stdout)
 
     def test_release_says_what_holds_it_then(self):
-        """A number of a block is the block's again, at once or after a rest;
-        a block takes with it what lives by it, if its holder insists."""
+        """A number of a block is the block's again, at once or after aging; a
+        block takes with it what lives by it, if its holder uses force."""
         mine, block, number = "sha512.Acme", "12015922*", "12015922801"
         self.remote(mine, "allocate", block, "naptr_sip=sip:a@example.net")
         self.remote(mine, "set", number, "cnam=OWN")

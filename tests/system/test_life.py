@@ -1,6 +1,6 @@
 """The end, a reload, and what a process is while it lives: no query that has
-arrived is lost, settings are taken as a whole or not at all, logs can be read
-by people and by programs."""
+arrived is lost, configuration is applied as a whole or not at all, logs can be
+read by people and by programs."""
 
 import fcntl
 import json
@@ -459,7 +459,7 @@ class Log(unittest.TestCase):
             self.assertRegex(line, r"^<[3467]>level=\w+ event=")
         self.assertTrue(any("event=ready" in line for line in lines))
 
-    def test_strangers_do_not_fill_the_disk(self):
+    def test_anonymous_clients_do_not_fill_the_disk(self):
         """A line that anybody can provoke is written ten times, then
         counted."""
         registrar = pair(self, "tcp: {clients-per-address: 1}\n")

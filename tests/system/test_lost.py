@@ -90,7 +90,7 @@ class Cloned(unittest.TestCase):
 @bed.slow
 class WrongHistory(unittest.TestCase):
     """A registrar has applied a slot that the others know otherwise. What they
-    decide next does not follow from that, so it fetches the whole state."""
+    decide next does not follow from that, so it fetches a snapshot."""
 
     def test_heals(self):
         cluster = cluster_bed.Cluster(3)

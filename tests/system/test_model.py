@@ -25,7 +25,7 @@ import rules_model
 import rules_requests
 import update_bed
 import wire
-from rules_model import AUTHORITY, USER
+from rules_model import AUTHORITY, SUBSCRIBER
 
 STORY_LENGTH = 250
 TYPES = "TXT", "NAPTR", "URI", "LOC"
@@ -80,7 +80,7 @@ class Agreement(unittest.TestCase):
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
         self.registrar.hurry_hasher()
-        self.keys = {AUTHORITY: update_bed.authority(self.registrar), USER: None}
+        self.keys = {AUTHORITY: update_bed.authority(self.registrar), SUBSCRIBER: None}
         for ocn in rules_requests.OCNS:
             self.keys[ocn] = update_bed.Key(self.registrar.ctl(
                 "key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn",

@@ -246,7 +246,7 @@ class Pins(unittest.TestCase):
             made = update_bed.message(taker)
             made.present(f"_pin.{name}", "TXT", pin)
             return made
-        for sender, make in (("carrier", as_carrier), ("user", lambda pin:
+        for sender, make in (("carrier", as_carrier), ("subscriber", lambda pin:
                              test_subscriber.update(number, pin))):
             rcodes = [update_bed.send(registrar.address, make(pin), "tcp").rcode
                       for pin in [right] + [f"wrong-pin-{n}" for n in range(9)]]
@@ -344,8 +344,8 @@ class Outages(unittest.TestCase):
         turns(cluster.members[0])
 
     def test_queries_get_no_answer(self):
-        """The settings name an address at which the registrar does not listen:
-        first it is closed, then silent."""
+        """The configuration names an address at which the registrar does not
+        listen: first it is closed, then silent."""
         registrar = lone()
         self.addCleanup(registrar.stop)
         config = pathlib.Path(registrar.config)
@@ -504,7 +504,7 @@ class Rights(unittest.TestCase):
             self.assertIn("try sudo", self.as_reader(*words, expect=1).stderr)
 
     @as_root
-    def test_stranger(self):
+    def test_anonymous_client(self):
         self.assertIn("only the members of its cluster",
                       self.as_reader("check", expect=3, group=NOBODY).stdout)
 

@@ -1,10 +1,10 @@
-"""A cluster of real registrars while everything goes wrong: killed, stopped, cut
-off, with clocks that jump, disks that fail, fill or flip bits, links that drop
-large packets, strangers who hold connections and logs that nobody reads.
-Clients claim, release and move the same few numbers and blocks through all of
-them meanwhile; afterwards their answers must be those of one registry
-(journals.py), the states equal, and a stock secondary has followed all the
-time."""
+"""A cluster of real registrars while everything goes wrong: killed, stopped,
+cut off, with clocks that jump, disks that fail, fill or flip bits, links that
+drop large packets, unauthenticated clients that hold connections and logs that
+nobody reads. Clients claim, release and move the same few numbers and blocks
+through all of them meanwhile; afterwards their answers must be those of one
+registry (journals.py), the states equal, and a stock secondary has followed all
+the time."""
 
 import collections
 import concurrent.futures
@@ -311,7 +311,7 @@ class Nemesis(unittest.TestCase):
         one.launch()
 
     @contextlib.contextmanager
-    def cut_off(self, one):
+    def partitioned(self, one):
         self.cluster.split([one])
         yield
         self.cluster.heal()
@@ -337,20 +337,20 @@ class Nemesis(unittest.TestCase):
 
     @contextlib.contextmanager
     def crowded(self, one):
-        """More connections than it takes, from a stranger, idle ones and half
-        messages."""
-        unauth_table = []
+        """More connections than it takes, from an unauthenticated client, idle
+        ones and half messages."""
+        clients = []
         for i in range(1100):
-            unauth_table.append(socket.socket())
-            unauth_table[-1].setblocking(False)
-            unauth_table[-1].bind((hosts.STRANGER, 0))
-            unauth_table[-1].connect_ex(one.address)
+            clients.append(socket.socket())
+            clients[-1].setblocking(False)
+            clients[-1].bind((hosts.OTHER_CLIENTS, 0))
+            clients[-1].connect_ex(one.address)
             if i % 2 == 0:
                 with contextlib.suppress(OSError):  # not connected yet
-                    unauth_table[-1].send(b"\0\x40half a message")
+                    clients[-1].send(b"\0\x40half a message")
         yield
-        for unauth in unauth_table:
-            unauth.close()
+        for client in clients:
+            client.close()
 
     @contextlib.contextmanager
     def unread_log(self, one):
@@ -361,7 +361,7 @@ class Nemesis(unittest.TestCase):
         fcntl.fcntl(one.unread, fcntl.F_SETPIPE_SZ, 65536)
         one.log_reader.send_signal(signal.SIGCONT)
 
-    def hurt(self, one, kinds=(killed, cut_off, asleep, slow_disk, full_disk,
+    def hurt(self, one, kinds=(killed, partitioned, asleep, slow_disk, full_disk,
                                crowded, unread_log)):
         """For up to two seconds."""
         with self.random.choice(kinds)(self, one):
@@ -379,8 +379,8 @@ class Nemesis(unittest.TestCase):
         self.trouble(lambda: self.hurt_some(2))
 
     def test_every_query_is_answered(self):
-        """Disks that fill, strangers who hold connections and logs that nobody
-        reads keep no registrar from answering."""
+        """Disks that fill, unauthenticated clients that hold connections and
+        logs that nobody reads keep no registrar from answering."""
         callers = [Caller(one.address) for one in self.cluster.members]
         for caller in callers:
             caller.start()
@@ -410,7 +410,7 @@ class Nemesis(unittest.TestCase):
 
     def test_stopped(self):
         """SIGSTOP shorter and longer than the leader's window: who wakes up
-        still thinks it leads."""
+        still thinks it is the leader."""
         def what():
             asleep = self.random.choice((self.some(), [self.leader()]))
             for one in asleep:
@@ -543,7 +543,7 @@ class Seven(Nemesis):
 @bed.slow
 class Changing(Nemesis):
     """Registrars join and leave, leaders and half-joined ones among them, while
-    others are killed, stopped and cut off."""
+    others are killed, stopped and partitioned."""
 
     size = 3
     seconds = 12
@@ -693,7 +693,7 @@ class Accidents(Nemesis):
             self.reported(self.others(one), "registrars")
 
     def partition(self, one):
-        with self.cut_off(one):
+        with self.partitioned(one):
             self.reported([one], "majority")
             self.reported(self.others(one), "registrars")
 
@@ -828,8 +828,8 @@ class Small(unittest.TestCase):
 
 @bed.slow
 class Written(Small):
-    """The judge of the journals is judged, too: on those of real registrars,
-    changed afterwards."""
+    """The checker of the journals is itself checked: on those of real
+    registrars, changed afterwards."""
 
     def setUp(self):
         super().setUp()

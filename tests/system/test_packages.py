@@ -268,7 +268,7 @@ class CleanRoot(unittest.TestCase):
         self.soon("e164ctl check")
 
     def upgrade(self):
-        """What runs is restarted, and keeps its settings."""
+        """What runs is restarted, and keeps its configuration."""
         units = ("e164d", "e164-web", "e164-notify")
         before = [self.unit(one, "MainPID")[0] for one in units]
         self.install(2)

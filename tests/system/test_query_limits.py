@@ -35,7 +35,7 @@ def query(name=NS1, rrtype="A", rrclass="IN", key=None, **more):
     return made
 
 
-class Clients(test_subscriber.Users):
+class Clients(test_subscriber.Subscribers):
     """Clients with any address of 127/8, over each transport."""
 
     @classmethod
@@ -79,10 +79,10 @@ class Closed(Clients):
         self.assertEqual(outcome(self.over("udp", query(), "127.0.10.1")),
                          ANSWERED)
 
-    def test_what_strangers_get(self):
+    def test_what_anonymous_clients_get(self):
         """The zone's SOA, and nothing about numbers, pools or carriers."""
         self.configure("allow-query: [127.0.9.1]")
-        for *question, stranger in (
+        for *question, anonymous in (
                 (bed.ZONE, "SOA", ANSWERED),
                 ("whoami.e164d", "TXT", "CH", ANSWERED),
                 (bed.ZONE, "NS", PROHIBITED), (NS1, "SOA", PROHIBITED),
@@ -91,7 +91,7 @@ class Closed(Clients):
             self.assertEqual(
                 [outcome(self.over("tcp", query(*question), source))
                  for source in ("127.0.9.1", "127.0.9.2")],
-                [ANSWERED, stranger], question)
+                [ANSWERED, anonymous], question)
 
     def test_no_way_around(self):
         """Neither a PIN nor an invalid key opens the public records."""

@@ -1,4 +1,4 @@
-"""The data of former users leave every file."""
+"""The data of former subscribers leave every file."""
 
 import os
 import pathlib
@@ -67,7 +67,7 @@ class Keep(unittest.TestCase):
         bed.until(f"slot {slot} expires", has_expired, 2 * bed.PATIENCE)
 
     @bed.slow
-    def test_former_users_leave_every_file(self):
+    def test_former_subscribers_leave_every_file(self):
         self.clock = hosts.Clock()
         one = cluster_bed.registrar("r1")
         one.init("--ns", "ns1=127.0.0.1")
@@ -126,11 +126,11 @@ class Keep(unittest.TestCase):
         one.stop()
 
     @unittest.skipUnless(bed.Options.is_long, "only with --long")
-    def test_cluster_with_a_registrar_that_was_away(self):
-        """It fetches the whole state, and keeps nothing old either."""
+    def test_cluster_with_a_registrar_that_was_down(self):
+        """It fetches a snapshot, and keeps nothing old either."""
         self.clock = hosts.Clock()
         cluster = cluster_bed.Cluster()
-        one, two, away = cluster.members
+        one, two, down = cluster.members
         self.assign(one, range(100), "FORMERLY")
         cluster.settle()
         cluster.stop()
@@ -141,18 +141,18 @@ class Keep(unittest.TestCase):
         two.ctl("clock", "accept")
         for member in (one, two):
             self.wait_for_expiry(member, slot)
-        self.start(away, wait=False)
-        away.ctl("wait", "--slot", slot)
-        self.assign(away, [1], "NEWCOMER")
+        self.start(down, wait=False)
+        down.ctl("wait", "--slot", slot)
+        self.assign(down, [1], "NEWCOMER")
         cluster.settle()
         self.assertEqual([member.status()["problem"]
                           for member in cluster.members], [""] * 3)
-        self.assertEqual(away.status()["head"], one.status()["head"])
+        self.assertEqual(down.status()["head"], one.status()["head"])
         for member in cluster.members:
             member.kill()
             self.assertEqual(files_with(member.state, "FORMERLY"), set())
         for member in cluster.members:
-            self.start(member, wait=member is away)
-        self.assign(away, [2], "NEWCOMER")
+            self.start(member, wait=member is down)
+        self.assign(down, [2], "NEWCOMER")
         cluster.settle()
         cluster.stop()

@@ -1,5 +1,5 @@
 """The registry's rules (doc/update.md) as carriers meet them with stock
-clients: each row of the table, PINs, receipts, races."""
+clients: each row of the table, PINs, the reply cache, races."""
 
 import collections
 import concurrent.futures

@@ -208,7 +208,7 @@ class Alone(unittest.TestCase):
             [bed.program("e164ctl"), "--config", one.config, "recover",
              "--as-only-member"], input=bed.ZONE + "\n",
             env={**os.environ, "LD_PRELOAD": bed.FAKETIME, "FAKETIME": later}
-        ).stderr for later in ("+15m", "+30m"))  # the receipts have expired
+        ).stderr for later in ("+15m", "+30m"))  # the cached replies have expired
         self.assertRegex(first, r"up to slot \d are no longer")
         self.assertNotIn("warning", second)
 

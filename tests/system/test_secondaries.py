@@ -1,5 +1,5 @@
 """Stock secondaries: NSD, Knot, BIND and PowerDNS follow a registrar, all at
-once, by the settings of contrib/secondaries as they stand."""
+once, by the configuration of contrib/secondaries, unchanged."""
 
 import os
 import random

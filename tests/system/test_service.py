@@ -1,5 +1,5 @@
-"""The systemd unit and what it needs of e164d: word to the service manager,
-settings that are good, and no system call that the unit forbids."""
+"""The systemd unit and what it needs of e164d: word to the service manager, a
+valid configuration, and no system call that the unit forbids."""
 
 import os
 import re
@@ -160,7 +160,7 @@ class Unit(unittest.TestCase):
             return re.findall(rf"(?m)^{key}=(.*)$", text.read())
 
     def test_commands(self):
-        """It checks the settings, then starts; both from sbindir."""
+        """It checks the configuration, then starts; both from sbindir."""
         (start,), (check,) = self.lines("ExecStart"), self.lines(
             "ExecStartPre")
         self.assertEqual(check, start + " --check")

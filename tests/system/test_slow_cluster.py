@@ -1,5 +1,6 @@
-"""Clusters on slow lines and with slow disks. The same one leads all the time; on
-a busy machine, which can keep it silent for longer, in one of some tries."""
+"""Clusters on slow lines and with slow disks. The same one is the leader all
+the time; on a busy machine, which can keep it silent for longer, in one of some
+tries."""
 
 import os
 import unittest
@@ -23,7 +24,7 @@ class SlowLines(unittest.TestCase):
             one.run("tc", *"qdisc add dev eth0 root tbf rate 8mbit burst 32kbit"
                     " latency 400ms".split())
 
-        def leads_on(prefix):
+        def keeps_leader(prefix):
             leader = cluster.leader()
             path = f"{leader.directory}/numbers.csv"
             with open(path, "w") as out:
@@ -33,7 +34,7 @@ class SlowLines(unittest.TestCase):
                     for i in range(30000)))
             leader.ctl("import", path)
             return cluster.leader() is leader
-        self.assertTrue(any(leads_on(1303 + i) for i in range(ATTEMPTS)))
+        self.assertTrue(any(keeps_leader(1303 + i) for i in range(ATTEMPTS)))
         cluster.settle()
 
 
@@ -58,7 +59,7 @@ class SlowDisks(unittest.TestCase):
         for one in cluster.members:
             self.slow_down(one)
 
-        def leads_on(name):
+        def keeps_leader(name):
             leader = cluster.leader()
             invitation = first.ctl("invite", name).stdout.strip()
             new = cluster_bed.registrar(name)
@@ -71,4 +72,4 @@ class SlowDisks(unittest.TestCase):
             new.kill()
             self.assertIn("event=disk-slow", leader.log_text())
             return cluster.leader() is leader
-        self.assertTrue(any(leads_on(f"r{4 + i}") for i in range(ATTEMPTS)))
+        self.assertTrue(any(keeps_leader(f"r{4 + i}") for i in range(ATTEMPTS)))

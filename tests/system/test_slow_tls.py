@@ -1,5 +1,5 @@
-"""Handshakes that never end: a client that sends a byte now and then is cut off
-at each port that speaks TLS, and keeps nobody out meanwhile."""
+"""Handshakes that never end: a client that sends a byte now and then is
+disconnected at each port that speaks TLS, and keeps nobody out meanwhile."""
 
 import socket
 import time

@@ -1,5 +1,5 @@
-"""The user of a number reads and changes it with the PIN and no key. Guessing
-stops only the guesser, and nobody learns what is another's."""
+"""The subscriber of a number reads and changes it with the PIN and no key.
+Guessing stops only the guesser, and nobody learns what is another's."""
 
 import itertools
 import json
@@ -66,7 +66,7 @@ class Subscribers(test_rules.Carriers):
 
     def ctl(self, ocn, *words, expect=0, **kwargs):
         """Its output. On a busy machine it may need more attempts, and one of
-        them may have set the user's new PIN."""
+        them may have set the subscriber's new PIN."""
         for _ in range(20):
             done = self.attempt(ocn, *words, **kwargs)
             if done.returncode != UNKNOWN:
@@ -107,8 +107,8 @@ class Subscribers(test_rules.Carriers):
 class Pin(Subscribers):
     @bed.slow
     def test_life_of_a_number(self):
-        """The user reads, changes and moves it. The next user sees nothing of
-        the one before."""
+        """The subscriber reads, changes and moves it. The next subscriber sees
+        nothing of the one before."""
         def events(pin):
             return [(event["event"], event["by"]) for event in
                     json.loads(self.my(number, pin, "--json"))["events"]]
@@ -161,8 +161,8 @@ class Pin(Subscribers):
         self.assertIn("part of the number", self.ask(made).reason)
 
     def test_number_in_a_block(self):
-        """The block's whois data are not the user's. The first public record
-        of the number does not cut its history."""
+        """The block's whois data are not the subscriber's. The first public
+        record of the number does not cut its history."""
         number = "12015928001"
         self.ctl("1510", "allocate", "12015928*", "assignee=Corp")
         pin = self.ctl("1510", "set", number, "--new-pin")
@@ -195,8 +195,8 @@ class Pin(Subscribers):
         self.assertEqual(reports(), 1)
 
     def test_refused_unseen(self):
-        """Without TLS, or with a line that is not for users, a PIN is neither
-        checked nor counted."""
+        """Without TLS, or with a line that is not for subscribers, a PIN is
+        neither checked nor counted."""
         number, pin = self.allocate()
         client = self.client()
         short = update(number, pin)
@@ -234,7 +234,8 @@ class Pin(Subscribers):
 
 
 class Others(Subscribers):
-    """A carrier or stranger gets the same bytes, whatever others have."""
+    """A carrier or unauthenticated client gets the same bytes, whatever others
+    have."""
 
     def look(self, number, rrtype="TXT"):
         """All that 5678 learns of a number, without the number itself."""
@@ -247,7 +248,7 @@ class Others(Subscribers):
         return seen
 
     @bed.slow
-    def test_stranger(self):
+    def test_anonymous_client(self):
         """A wrong PIN, the PIN of another number, no PIN set, no number: one
         answer. Each takes a turn, so none is quicker (tests/bench/run-events
         has the times)."""

@@ -58,7 +58,7 @@ class Tables(unittest.TestCase):
                          ["name=admin.1510"])
         self.assertEqual(len(self.table("keys", "authority")), 4)
 
-    def test_values_and_rests_are_their_holders(self):
+    def test_values_and_aging_numbers_are_their_holders(self):
         name, values = "1.0.0.0.2.9.5.1.0.2.1", "12015920001.values"
         self.add("1510", (name, "ocn=1510"), (f"{name}.w", "assignee=Jo"))
         self.add("1510", (f"{name}.w", "assignee=Al"))

@@ -36,8 +36,8 @@ class Base(unittest.TestCase):
         cls.registrar.stop()
 
     def serves(self):
-        """A stranger is answered over UDP and TCP, sooner than after the 5 s
-        that end a client which holds up others."""
+        """An unauthenticated client is answered over UDP and TCP, sooner than
+        after the 5 s that end a client which holds up others."""
         began = time.monotonic()
         answer = wire.ask_udp(self.address, wire.query(NAME, "NAPTR"))
         self.assertIsNotNone(answer)
@@ -96,7 +96,8 @@ class TcpClients(Base):
                 client.close()
 
     def test_more_connections_than_allowed(self):
-        """Past the limit strangers still get in; memory stays bounded."""
+        """Past the limit unauthenticated clients still get in; memory stays
+        bounded."""
         clients = []
         try:
             for _ in range(1300):
@@ -351,15 +352,15 @@ class Known(unittest.TestCase):
             client.send(made.to_wire())
             client.recv()
         for _ in range(3):
-            strangers = []
+            anonymous_clients = []
             for i in range(200):
-                strangers.append(wire.Tcp(registrar.address,
+                anonymous_clients.append(wire.Tcp(registrar.address,
                                           source=f"127.1.{i}.1"))
-                strangers[-1].sock.send(b"\0\x40half")
+                anonymous_clients[-1].sock.send(b"\0\x40half")
             with wire.Tcp(registrar.address, source="127.0.0.9") as client:
                 client.send(wire.query(bed.ZONE, "SOA"))
                 answer = client.recv()
-            for stranger in strangers:
-                stranger.sock.close()
+            for anonymous in anonymous_clients:
+                anonymous.sock.close()
             self.assertIsNotNone(answer)
         registrar.stop()

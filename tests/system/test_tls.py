@@ -72,7 +72,8 @@ class Tls(unittest.TestCase):
         self.registrar.stop()
 
     def test_costly_key_exchange(self):
-        """A stranger cannot choose a slow cluster for the handshake."""
+        """An unauthenticated client cannot choose a slow group for the
+        handshake."""
         def shake(curve):
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             context.check_hostname = False

@@ -168,7 +168,7 @@ class Transfers(unittest.TestCase):
     @bed.slow
     def test_stalled_secondaries(self):
         """50 that ask and take nothing: queries and another secondary do not
-        notice, and they are cut off."""
+        notice, and they are disconnected."""
         self.fill(20000)
         data = query(self.key, AXFR)
         stalled = [wire.Tcp(self.address, rcvbuf=4096) for _ in range(50)]
@@ -203,7 +203,7 @@ class Transfers(unittest.TestCase):
 
     @bed.slow
     def test_many_quick_ones_are_no_crowd(self):
-        """Who pauses is not cut off because hundreds ask whether there is
+        """Who pauses is not disconnected because hundreds ask whether there is
         anything new: they need no place."""
         self.registrar.write_config("tcp:\n  write: 60s\n")
         self.registrar.ctl("reload")
@@ -362,7 +362,8 @@ class Notify(unittest.TestCase):
         self.assertLess(count, 10)
 
     def test_signed_after_reload(self):
-        """A secondary with a key gets signed messages; settings read anew."""
+        """A secondary with a key gets signed messages; configuration is
+        reloaded."""
         message, sender, _ = self.hear()
         self.answer(message, sender)
         key = update_bed.Key(self.registrar.ctl(
@@ -480,8 +481,8 @@ class Alone(unittest.TestCase):
     """A registrar that has heard nothing of its cluster for too long."""
 
     def test_secondaries_are_not_forgotten(self):
-        """Settings that are read while it serves nothing count as soon as it
-        serves again."""
+        """A configuration that is read while it serves nothing counts as soon as
+        it serves again."""
         cluster = cluster_bed.Cluster(2)
         self.addCleanup(cluster.stop)
         here, other = cluster.members

@@ -131,7 +131,7 @@ class Prerequisites(Case):
                     ("present", self.missing), expect="YXDOMAIN")
 
     def test_prerequisites_alone(self):
-        """No update section: judged, nothing changes."""
+        """No update section: validated, nothing changes."""
         before = self.serial()
         self.change(("present", self.there))
         self.change(("absent", self.there), expect="YXDOMAIN")
@@ -469,7 +469,7 @@ class Refusals(Case):
         self.assertEqual(ub.Answer(ub.exchange(
             registrar.address, trailing)).rcode, "FORMERR")
 
-    def test_errors_are_never_signed_for_strangers(self):
+    def test_errors_are_never_signed_for_unknown_keys(self):
         """CVE-2017-3142, 3143; RFC 8945 5.3.2"""
         good = ub.message(key)
         good.add("never", 60, "TXT", "x")
@@ -734,7 +734,7 @@ class Limits(Case):
         answer = ub.send_bytes(registrar.address, bytes(data))
         self.assertEqual(answer.rcode, "REFUSED")
 
-    def test_strangers_take_no_place(self):
+    def test_anonymous_clients_use_no_slot(self):
         """CVE-2022-3094: unsigned messages wait for nobody"""
         message = ub.message().to_wire()
         with wire.Tcp(registrar.address, 20) as connection:
@@ -925,14 +925,14 @@ class Reasons(Case):
         def data(zone=bed.ZONE):
             return struct.pack("!6H", 77, 0x2800, 1, 0, 0, 1) + \
                 wire.name_wire(zone) + struct.pack("!HH", 6, 1) + wire.EDNS
-        stranger = ub.Key('key "nobody" { algorithm hmac-sha256; '
+        anonymous = ub.Key('key "nobody" { algorithm hmac-sha256; '
                           'secret "c2VjcmV0IG9mIG5vYm9keQ=="; };')
         liar = ub.Key('key "authority" { algorithm hmac-sha256; '
                       'secret "c2VjcmV0IG9mIG5vYm9keQ=="; };')
         long_lived = ub.sign(data(), key).replace(
             struct.pack("!HHI", 250, 255, 0), struct.pack("!HHI", 250, 255, 1))
         for message, rcode, ede, words in (
-                (ub.sign(data(), stranger), 9, 18, "BADKEY"),
+                (ub.sign(data(), anonymous), 9, 18, "BADKEY"),
                 (ub.sign(data(), liar), 9, 18, "BADSIG"),
                 (ub.sign(data(), key, 1), 9, 18, "signed"),
                 (ub.sign(data("other.example"), key), 9, 20, "no zone"),

@@ -293,7 +293,7 @@ class Contract(unittest.TestCase):
             self.assertEqual(bed.run([*curl, "-H", "x: " + "x" * 9000]).stdout,
                              "431")
 
-    def test_registrar_away(self):
+    def test_registrar_down(self):
         gone = bed.Registrar()
         web = Web(gone)
         self.addCleanup(bed.stop, web.child)
@@ -460,7 +460,8 @@ class Limits(Played):
         self.assertEqual(web.ask("/")[0], 200)
 
     def test_costly_key_exchange(self):
-        """A stranger cannot choose a slow cluster for the handshake"""
+        """An unauthenticated client cannot choose a slow group for the
+        handshake"""
         files = certificate()
         web = self.start("--certificate", files[0], "--private-key", files[1])
 

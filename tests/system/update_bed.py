@@ -48,8 +48,8 @@ def authority(registrar):
 
 
 def message(key=None, zone=None, edns=True):
-    """An empty UPDATE. The authority insists, as most tests are not about its
-    rules; in a zone that is named it does not."""
+    """An empty UPDATE. The authority uses force, as most tests are not about
+    its rules; in a zone that is named it does not."""
     made = dns.update.UpdateMessage(zone or bed.ZONE)
     if key is not None and zone is None and \
             str(key.name).rstrip(".") == "authority":
