@@ -89,7 +89,7 @@ enum status
 tool_connect(const struct tool *tool, struct client **out,
     struct reason *reason)
 {
-	const char *person = getenv("SUDO_SUBSCRIBER");
+	const char *person = getenv("SUDO_USER");
 
 	if (tool_only_reads(tool)) {
 		enum status status = client_connect(out, tool->conf->status,

@@ -465,7 +465,7 @@ class Rights(unittest.TestCase):
                            "12015550123,1510,sip:a@example.com,Secret Name\n")
         cls.csv.chmod(0o644)
         cls.registrar.ctl("import", cls.csv,
-                          env={**os.environ, "SUDO_SUBSCRIBER": "alice"})
+                          env={**os.environ, "SUDO_USER": "alice"})
 
     def as_reader(self, *words, expect=0, group=None):
         group = os.stat(self.path).st_gid if group is None else group
@@ -535,9 +535,9 @@ class Rights(unittest.TestCase):
         """`changes` names who has run sudo, for requests and for calls."""
         uid = os.getuid()
         self.registrar.ctl("key", "add", "x", "--role", "transfer",
-                           env={**os.environ, "SUDO_SUBSCRIBER": "b ob" + "x" * 99})
+                           env={**os.environ, "SUDO_USER": "b ob" + "x" * 99})
         self.registrar.ctl("pool", "open", "1401",
-                           env={**os.environ, "SUDO_SUBSCRIBER": ""})
+                           env={**os.environ, "SUDO_USER": ""})
         by = [json.loads(line)["by"] for line in self.registrar.ctl(
             "changes", "--since", 0, "--json").stdout.splitlines()]
         self.assertEqual(by[-3:], [f"alice (uid {uid}) at r1",
