@@ -23,7 +23,7 @@ local kinds = { "HELLO", "REMEMBER", "PREVOTE", "GRANTED", "PREPARE", "PROMISE",
 local purposes = { "messages", "a call" }
 local refusals = { "another cluster", "unknown key", "another version",
 	"not now", "removed" }
-local pulls = { "since slot", "backwards", "whole state" }
+local pulls = { "since slot", "backwards", "snapshot" }
 
 local HEAD = 8
 

@@ -1,4 +1,4 @@
-# Settings of e164d and e164ctl. e164d.conf(5) describes all of them. To check:
+# Configuration of e164d and e164ctl; see e164d.conf(5). To check it:
 #   e164d --config e164d.yaml --check
 registrar: r1
 state: /var/lib/e164d
@@ -18,9 +18,9 @@ listen:
 #   format: auto      # text on a terminal, else keyvalue; or json
 #   level: info       # error, warning, info, debug
 # threads: 2          # query threads; default: one for each core
-# realtime: yes         # queries interrupt all other work: doc/scaling.md
+# realtime: yes       # queries interrupt all other work: doc/scaling.md
 # cache: 48M          # of the database
-# retention: 90d           # old changes, and with them the data of former users
+# retention: 90d      # of old changes, which hold former subscribers' data
 # ballast: 64M        # disk space reserved for recovery
 # low-disk: 64M       # with less free space, changes are refused
 # tcp:

@@ -1,4 +1,4 @@
-# Alerts for e164d. The registrar judges most things itself, so that these
+# Alerts for e164d. The registrar checks most things itself, so that these
 # alerts and 'e164ctl check' agree; e164ctl(8) lists the checks. The other
 # alerts need a history. To test: promtool test rules alerts-test.yml
 groups:
@@ -80,7 +80,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "At this rate changes stop on {{ $labels.instance }} within a day"
-          description: Make space on the disk of its state.
+          description: Free up space on the disk of its state.
       - alert: E164dRateLimited
         expr: sum without (action) (rate(e164d_rate_limited_total[5m])) > 1
         for: 10m

@@ -1,4 +1,4 @@
-<!-- Settings of mod_enum in FreeSWITCH. Install this file as
+<!-- Configuration of mod_enum in FreeSWITCH. Install this file as
      autoload_configs/enum.conf.xml, and load the module. -->
 <configuration name="enum.conf" description="ENUM">
   <settings>
