@@ -11,12 +11,12 @@ noinst_PROGRAMS += doc/gen/gen
 doc_gen_gen_SOURCES = \
 	doc/gen/commands.c \
 	doc/gen/completion.c \
+	doc/gen/conf.c \
 	doc/gen/explained.c \
 	doc/gen/gen.h \
 	doc/gen/main.c \
 	doc/gen/mdoc.c \
-	doc/gen/number_events.c \
-	doc/gen/settings.c
+	doc/gen/number_events.c
 doc_gen_gen_CPPFLAGS = $(AM_CPPFLAGS) -iquote $(srcdir)
 doc_gen_gen_LDADD = src/libconf.a src/libbase.a
 GENERATE = doc/gen/gen$(EXEEXT)

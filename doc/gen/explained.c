@@ -1,5 +1,5 @@
 /*
- * Events (base/sys/log.def) and causes (model/error_code.def) as mdoc.
+ * Events (base/sys/log.def) and error codes (model/error_code.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 

@@ -1,7 +1,7 @@
 /*
  * Makes parts of the manual pages and of shell completion from the tables of
- * settings, commands, counters, events and causes. It runs during the build: a
- * line "@name@" of a template is replaced by the part with that name.
+ * settings, commands, counters, events and error codes. It runs during the
+ * build: a line "@name@" of a template is replaced by the part with that name.
  */
 #ifndef GEN_GEN_H
 #define GEN_GEN_H

@@ -22,7 +22,7 @@ static const struct {
 	{ "@metrics@\n", print_metrics },
 	{ "@events@\n", print_events },
 	{ "@number-events@\n", print_number_events },
-	{ "@causes@\n", print_error_codes },
+	{ "@error-codes@\n", print_error_codes },
 	{ "@bash@\n", print_bash },
 	{ "@zsh-verbs@\n", print_zsh_verbs },
 	{ "@zsh-cases@\n", print_zsh_cases },

@@ -1,5 +1,5 @@
 /*
- * Settings (net/conf/conf.def) as mdoc.
+ * The configuration (net/conf/conf.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 
