@@ -13,7 +13,7 @@ local types = {
 	[16] = "PAXOS", [17] = "REQUEST", [18] = "RESULT", [19] = "DISK",
 	[32] = "PULL", [33] = "JOIN",
 	[48] = "CHANGESET", [49] = "STATE", [50] = "NODES", [51] = "WELCOME",
-	[53] = "RECEIPTS",
+	[53] = "REPLY_CACHE",
 	[54] = "EVENTS",
 	[52] = "END",
 }
