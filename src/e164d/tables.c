@@ -312,7 +312,7 @@ on_utilization(void *arg, const struct utilization_row *row)
 	put_count(table, "used=",
 	    stats[STAT_IN_USE] +
 		(in_blocks == UTILIZATION_UNKNOWN ? 0 : in_blocks));
-	put_count(table, "aging-until=", stats[STAT_AGING]);
+	put_count(table, "aging=", stats[STAT_AGING]);
 	if (in_blocks == UTILIZATION_UNKNOWN)
 		return OK;
 	put_count(table, "size=", stats[STAT_SIZE]);
