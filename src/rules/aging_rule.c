@@ -1,5 +1,7 @@
-/* The moves between a name and the private name of its rest. The engine thread
- * calls this. */
+/*
+ * Starts and cancels aging by moving records between a public name and its
+ * private aging name. The engine thread calls this.
+ */
 #include "rules/aging_rule.h"
 
 #include "base/check.h"
@@ -26,8 +28,7 @@ aging_records(struct write_set_name **out, struct validation *validation,
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
-/* Add an attribute. There is space: the name had none, or records that a client
- * could add to. */
+/* Add an attribute, with the TTL of the name's other TXT records. */
 static enum status
 put_attribute(struct validation *validation, struct write_set_name *name,
     enum attribute_id id, struct blob value)
@@ -55,7 +56,7 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 	struct write_set_name *kept;
 	struct blob value;
 
-	/* only a registrar that lies writes aging-until= beside a holder */
+	/* only a dishonest registrar writes aging-until= beside a holder */
 	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value))
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_AGING, name->owner,
@@ -73,7 +74,7 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 	name->is_written = true;
 	if (ocn.len > 0 && !attribute_now(kept, ATTRIBUTE_OCN, &value))
 		status = put_attribute(validation, kept, ATTRIBUTE_OCN, ocn);
-	else if (kept->sets == NULL) /* the leader has to find it */
+	else if (kept->sets == NULL) /* the leader must be able to find it */
 		status = put_attribute(validation, kept, ATTRIBUTE_AGING_UNTIL,
 		    date);
 	return status != OK ?
@@ -81,7 +82,7 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 	    put_attribute(validation, name, ATTRIBUTE_AGING_UNTIL, date);
 }
 
-/* Let rules see the records as older than this request. */
+/* Make the rules treat the records as predating this request. */
 static void
 mark_old(struct write_set_name *name)
 {
@@ -89,7 +90,7 @@ mark_old(struct write_set_name *name)
 
 	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
 	     set = next) {
-		next = set->next; /* set goes with its last record */
+		next = set->next; /* unlinking its last record drops set */
 		for (struct write_set_record **at = &set->records;
 		     *at != NULL;) {
 			(*at)->is_added = false;
@@ -151,7 +152,7 @@ aging_drop(struct validation *validation, struct write_set_name *name)
 		return OK;
 	write_set_clear(&validation->write_set, name);
 	if (date.len != DATE_LEN)
-		return OK; /* nothing was kept */
+		return OK; /* no records were saved */
 	enum status status = aging_records(&kept, validation, name, date);
 	if (status == OK)
 		write_set_clear(&validation->write_set, kept);
@@ -185,7 +186,7 @@ aging_permit(struct validation *validation, struct write_set_name *name,
 {
 	struct holder holder;
 
-	/* only ocn= gives a name in a aging block a holder */
+	/* only ocn= gives a holder to a name in an aging block */
 	if (!is_ocn && !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &holder.ocn))
 		return OK;
 	enum status status = holder_find(&holder, &validation->write_set, name,

@@ -1,4 +1,7 @@
-/* The rules of attempts_rule.h. The engine thread calls this. */
+/*
+ * Counts failed PIN and port code attempts in private records, and enforces the
+ * backoff. The engine thread calls this.
+ */
 #include "rules/attempts_rule.h"
 
 #include "base/check.h"
@@ -8,7 +11,7 @@
 
 #include <string.h>
 
-/* --- reading and writing the counts */
+/* --- reading and writing the counters */
 
 /* The records of a name as the write set has them now. */
 static enum status
@@ -24,7 +27,7 @@ records_now(struct blob *out, struct validation *validation,
 	return status;
 }
 
-/* The name that has the OCN's counts at all numbers. */
+/* The name that holds the OCN's counter across all numbers. */
 static enum status
 guesses_name(struct write_set_name **out, struct validation *validation)
 {
@@ -34,7 +37,7 @@ guesses_name(struct write_set_name **out, struct validation *validation)
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
-/* The OCN's limit of wrong PINs a day. */
+/* The OCN's daily allowance of failed attempts. */
 static unsigned
 limit_of(struct validation *validation)
 {
@@ -77,8 +80,8 @@ oldest_attempts(struct write_set_rrset *set)
 	return oldest;
 }
 
-/* Replace the OCN's count at a number, and drop those that are too old to
- * matter. A count of 0 is removed. */
+/* Replace the OCN's counter at a number, and drop expired counters. A counter
+ * of 0 is removed. */
 static enum status
 put_attempts(struct validation *validation, struct write_set_name *name,
     const struct attempts_record *record)
@@ -118,7 +121,7 @@ put_guesses(struct validation *validation, struct write_set_name *name,
 	return put(validation, name, TYPE_GUESSES_RECORD, rdata, sizeof rdata);
 }
 
-/* Keep the counts at a name even if the request is refused. */
+/* Commit the counters at a name even if the request is refused. */
 static enum status
 keep(struct validation *validation, struct write_set_name *name)
 {
@@ -137,7 +140,7 @@ keep(struct validation *validation, struct write_set_name *name)
 	return write_set_encode(&(*at)->node, &validation->write_set, name);
 }
 
-/* --- pauses */
+/* --- backoff */
 
 enum status
 attempts_rule_refuse(struct validation *validation,
@@ -153,7 +156,8 @@ seconds_until(const struct validation *validation, uint64_t until_ms)
 	return (until_ms - validation->env->now_ms + 999) / 1000;
 }
 
-/* Refuse if the OCN has to wait after wrong PINs at many numbers. */
+/* Refuse if the OCN is in backoff for its failed attempts across all
+ * numbers. */
 static enum status
 wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
 {
@@ -192,7 +196,7 @@ attempts_rule_wait(struct validation *validation,
 	    validation->env->now_ms);
 	uint64_t until_ms = attempts_until_ms(&record);
 	bool must_wait = validation->env->now_ms < until_ms;
-	/* The answer must not tell whether there is a code: a pause would. */
+	/* Reporting the backoff would reveal that a port code exists. */
 	if (verdict->finding == PIN_IS_CODE)
 		return must_wait ? attempts_rule_refuse(validation, verdict) :
 				   OK;
@@ -246,7 +250,7 @@ attempts_rule_right(struct validation *validation,
 	return put_attempts(validation, attempts, &none);
 }
 
-/* Add a wrong PIN to those of the OCN at all numbers. */
+/* Count a failed attempt against the OCN's allowance across all numbers. */
 static enum status
 count_guess(struct validation *validation)
 {
@@ -307,7 +311,7 @@ attempts_rule_outside(struct validation *validation,
 	enum status status = records_now(&records, validation, attempts);
 	if (status != OK)
 		return status;
-	/* no OCN has small letters */
+	/* OCNs have no lowercase letters */
 	attempts_find(&record, records, "anon", now_ms);
 	if (record.wrong > 0 && now_ms < record.last_ms + ATTEMPTS_REPORT_MS)
 		return attempts_rule_refuse(validation, verdict);

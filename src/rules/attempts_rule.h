@@ -1,15 +1,16 @@
 /*
- * Wrong PINs and port codes: they are counted, and after too many the OCN has
- * to wait (model/failed_attempts.h). Its own wrong ones count, never those of
- * others: otherwise one carrier could keep all others from porting a number.
+ * Failed attempts with PINs and port codes are counted, and too many put the
+ * OCN into backoff (model/failed_attempts.h). Only an OCN's own attempts count
+ * against it; otherwise one carrier could block all others from porting a
+ * number.
  *
- * A wrong PIN counts twice: at its number, and for the OCN at all numbers, so
- * that nobody can try a popular PIN everywhere. Wrong port codes count at their
- * number only, as nobody guesses a random code. So a carrier that has to wait
- * with PINs can still port with codes.
+ * A wrong PIN counts twice: at its number, and for the OCN across all numbers,
+ * so that nobody can try a weak PIN everywhere. A wrong port code counts only
+ * at its number, because a random code cannot be guessed. A carrier in PIN
+ * backoff can therefore still port with codes.
  *
- * The counts are kept even if the request is refused: otherwise guessing would
- * be free. The engine thread calls this.
+ * The counters are committed even if the request is refused; otherwise guessing
+ * would cost nothing. The engine thread calls this.
  */
 #ifndef RULES_ATTEMPTS_RULE_H
 #define RULES_ATTEMPTS_RULE_H
@@ -17,38 +18,43 @@
 #include "rules/validation.h"
 
 /*
- * Refuse a PIN or port code, right or wrong, if the OCN has to wait.
- * @param tries the name that has the counts of the number, or its port code.
+ * Refuse a PIN or port code, correct or not, if the OCN is in backoff.
+ * @param attempts the name with the counters of the number or of its port code.
  * @return see validation.h.
  */
 MUST_CHECK enum status attempts_rule_wait(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts);
 
-/* The PIN or port code is right: forget the OCN's wrong ones at this number.
+/* The PIN or port code is correct: reset the OCN's counter at this number.
  * @return see validation.h. */
 MUST_CHECK enum status attempts_rule_right(struct validation *validation,
     struct write_set_name *attempts);
 
-/* It is wrong: count that.
+/* Count a failed attempt.
  * @return ERR_REFUSED; see validation.h. */
 MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts);
 
-/* Clients without a key gave wrong PINs, one for each verdict of the request.
- * The holder hears of it once an hour. Nobody has to wait here: the channels
- * count for each client (channels/subscriber_queue.h).
- * @return ERR_REFUSED; see validation.h. */
+/*
+ * Record the failed attempts of unauthenticated clients, one for each verdict
+ * of the request. The holder is notified at most once an hour. There is no
+ * backoff here, because the handlers count per client (subscriber_queue.h).
+ * @return ERR_REFUSED; see validation.h.
+ */
 MUST_CHECK enum status attempts_rule_outside(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts);
 
-/* The OCN ports a number with its PIN: see guesses_refund. A right PIN alone is
- * not enough: if its request were refused, the count at the number would stay,
- * and could be refunded again. @return see validation.h. */
+/*
+ * Refund failed attempts when the OCN ports a number with its PIN
+ * (guesses_refund). A correct PIN alone is not enough: if the request were
+ * refused, the counter at the number would remain and could be refunded again.
+ * @return see validation.h.
+ */
 MUST_CHECK enum status attempts_rule_port(struct validation *validation,
     struct blob number);
 
-/* Whether the OCN had to wait already before this request, for the PIN of this
- * number. @return see validation.h. */
+/* Whether the OCN was already in backoff for this number's PIN before the
+ * request. @return see validation.h. */
 MUST_CHECK enum status attempts_rule_had_to_wait(bool *out,
     struct validation *validation, struct blob number);
 

@@ -1,4 +1,7 @@
-/* The rules of authority_rule.h. The engine thread calls this. */
+/*
+ * Catches mistakes in the authority's assignments: an unknown OCN, an unnamed
+ * previous holder, a wrong number length. The engine thread calls this.
+ */
 #include "rules/authority_rule.h"
 
 #include "base/check.h"
@@ -6,7 +9,7 @@
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
 
-/* Check that the carrier that gets the name is known. */
+/* Check that the new holder is a known carrier. */
 static enum status
 check_carrier(struct validation *validation, const struct write_set_name *name,
     struct blob ocn)
@@ -84,8 +87,7 @@ authority_check(struct validation *validation)
 	if (validation->request->actor.role != ROLE_AUTHORITY ||
 	    validation_forces(validation))
 		return OK;
-	/* Names that are touched during the loop are put in front of the list,
-	 * so it does not come to them. */
+	/* Names loaded during the loop are prepended, so it skips them. */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!name->is_named || !write_set_has_explicit(name))

@@ -1,14 +1,14 @@
 /*
- * The authority's changes are checked like everyone's: a mistyped OCN, or a
- * number taken from the wrong carrier, misroutes calls whoever made the
- * mistake. With the prerequisite _force it insists, and gets warnings instead.
+ * The authority's changes are validated like everyone else's: a mistyped OCN,
+ * or a port from the wrong carrier, misroutes calls no matter who made the
+ * mistake. The prerequisite _force turns these refusals into warnings.
  *
- * Beside the rules for values and lengths, these hold for it alone, as it
- * may give numbers to anybody:
+ * Besides the rules for values and lengths, two apply to the authority alone,
+ * because it may assign numbers to anybody:
  *
- *	a number or block that somebody holds   name the holder, by the
- *	goes to another carrier                 prerequisite _has or _force
- *	the new holder, or a successor          has a record at <ocn>._ocn
+ * - To port a number or block, it must name the current holder in the
+ *   prerequisite _has or _force.
+ * - A new holder or successor must have a record at <ocn>._ocn.
  *
  * The engine thread calls this.
  */

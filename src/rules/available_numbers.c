@@ -1,17 +1,16 @@
 /*
- * Finds numbers that can be allocated, in three steps:
+ * Finds available numbers, in three steps:
  *
- * 1. pools_of finds the open pools at the prefix.
- * 2. For each pool, digits= or its neighbours show how many digits numbers have
- *    there, if the caller does not say it.
- * 3. search_below walks the names below the pool and collects what is between
- *    them.
+ *   1. pools_of finds the open pools at the prefix.
+ *   2. Unless the caller gives the number length, digits= or the neighboring
+ *      numbers determine it for each pool.
+ *   3. search_below walks the names below the pool and collects the gaps.
  *
- * In step 3 a number of d digits is an integer below 10^d, its value. Each name
- * takes some values: a number one, a block with a holder all that begin with
- * its prefix. The walk is in dialling order, with '*' before the digits. So the
- * taken values ascend, and those between them are free. Any thread may call
- * this.
+ * Step 3 treats a number of d digits as an integer below 10^d, its value. Each
+ * name occupies a range of values: one for a number, and the whole prefix for a
+ * block with a holder. The walk is in dialing order, with '*' before the
+ * digits, so the occupied ranges ascend and the gaps between them are
+ * available. Any thread may call this.
  */
 #include "rules/available_numbers.h"
 
@@ -29,12 +28,12 @@ struct search {
 	struct arena *work;
 	struct available_numbers *out;
 	size_t count;           /* numbers wanted */
-	unsigned digits;        /* of the numbers in the present pool */
+	unsigned digits;        /* of the numbers in the current pool */
 	unsigned prefix_digits; /* that all of them have in common */
-	uint64_t next;          /* the lowest value that may be free */
+	uint64_t next;          /* the lowest value that may be available */
 };
 
-/* The values that a name takes. */
+/* The range of values that a name occupies. */
 struct taken {
 	uint64_t low;
 	uint64_t high;
@@ -91,7 +90,7 @@ find_up_to(struct search *search, uint64_t value)
 		    search->digits);
 }
 
-/* --- names that take numbers */
+/* --- names that occupy numbers */
 
 /* Read a name. The result is valid until the next call. */
 static enum status
@@ -102,8 +101,8 @@ look_at(struct node *out, struct search *search, struct blob owner)
 	return search->view->get(search->view->arg, owner, search->work, out);
 }
 
-/* Whether all numbers below a number or block are taken: it has a holder, or
- * the number is delegated. */
+/* Whether all numbers below a number or block are unavailable, because it has a
+ * holder or is delegated. */
 static enum status
 is_closed_at(bool *out, struct search *search, struct blob owner)
 {
@@ -134,8 +133,8 @@ is_open_pool(bool *out, struct search *search, struct blob owner)
 }
 
 /*
- * Find out which values an explicit name takes. A number that is longer than
- * search->digits takes the value of its first digits.
+ * Find the values that an explicit name occupies. A number longer than
+ * search->digits occupies the value of its leading digits.
  * @param out false: none.
  */
 static enum status
@@ -198,7 +197,7 @@ is_closed_above(bool *out, struct search *search, struct tn prefix)
 	return status;
 }
 
-/* Find the free numbers below a prefix until there are enough. */
+/* Collect available numbers below a prefix until there are enough. */
 static enum status
 search_below(struct search *search, struct tn prefix)
 {
@@ -262,8 +261,8 @@ usual_digits(const struct view *view, struct tn prefix)
 	return found;
 }
 
-/* The number of leading digits that are enough to tell the country. Country
- * codes have one to three digits; 1 and 7 are the only ones with one. */
+/* The number of leading digits that suffice to identify the country. Country
+ * codes have one to three digits; only 1 and 7 have a single digit. */
 static unsigned
 country_digits(struct tn prefix)
 {
@@ -272,7 +271,7 @@ country_digits(struct tn prefix)
 	return first == 1 || first == 7 ? 1 : 3;
 }
 
-/* Find the digits= that counts for a pool; out->most 0: there is none. */
+/* Find the digits= that applies to a pool; out->max is 0 if there is none. */
 static enum status
 said_digits(struct digits_range *out, struct search *search, struct tn pool)
 {
@@ -401,7 +400,7 @@ check_query(const struct available_numbers_query *query, struct reason *reason)
 	return OK;
 }
 
-/* Say why nothing was found. */
+/* Explain why nothing was found. */
 static enum status
 explain_none(struct search *search, const struct available_numbers_query *query,
     size_t n_pools, size_t n_unknown, struct reason *reason)

@@ -1,6 +1,7 @@
 /*
- * The rules of carrier_rule.h. A refusal may say who holds a number, because
- * that is public. The engine thread calls this.
+ * Decides whether a carrier may allocate, edit or port the names that its
+ * request changes. A refusal may name the holder of a number, because holders
+ * are public. The engine thread calls this.
  */
 #include "rules/carrier_rule.h"
 
@@ -70,7 +71,7 @@ carrier_may_test(struct validation *validation, size_t at)
 	return refuse_foreign(validation, at, owner, &holder);
 }
 
-/* A carrier writes at another's block only with its port code. */
+/* A carrier needs the port code to write at another carrier's block. */
 static enum status
 permit_block(struct validation *validation, size_t at)
 {
@@ -86,7 +87,7 @@ permit_block(struct validation *validation, size_t at)
 	return refuse_foreign(validation, at, owner, &holder);
 }
 
-/* Check by its kind alone whether carriers write at a name. */
+/* Check whether carriers may write at this kind of name. */
 static enum status
 permit_name(struct validation *validation, size_t at)
 {
@@ -146,7 +147,8 @@ carrier_permit(struct validation *validation)
 	return OK;
 }
 
-/* @param ocn holder of `other`; empty if the authority keeps records there. */
+/* @param ocn holder of `other`; empty if the records there are the
+ * authority's. */
 static enum status
 refuse_overlap(struct validation *validation, const struct write_set_name *name,
     struct blob other, struct blob ocn)
@@ -160,9 +162,12 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 	    (const char *)ocn.data, validation_name(validation, other));
 }
 
-/* Refuse if the name begins with a number of another carrier than `own`, or
- * with one that rests. Blocks above need no check, because the name has its
- * holder from them. So did numbers, if a pool says how long they are. */
+/*
+ * Refuse if a prefix of the name is a number that is aging or held by a carrier
+ * other than `own`. Enclosing blocks need no check, because the name inherits
+ * its holder from them. The same goes for enclosing numbers if a pool defines
+ * their length.
+ */
 static enum status
 check_above(struct validation *validation, struct write_set_name *name,
     struct blob own)
@@ -218,8 +223,8 @@ peek_below(struct write_set_name *out, struct validation *validation,
 	return status;
 }
 
-/* A number without ocn= below `top`: it is the authority's unless a smaller
- * block gives it a holder, which is checked for itself. */
+/* Check a number without ocn= below `top`. It belongs to the authority unless
+ * it inherits a holder from a smaller block, which is checked separately. */
 static enum status
 check_unheld(struct validation *validation, struct write_set_name *top,
     struct blob owner)
@@ -236,7 +241,7 @@ check_unheld(struct validation *validation, struct write_set_name *top,
 	    (struct blob){ .data = NULL });
 }
 
-/* A aging name below `top` blocks all carriers except its last holder. */
+/* An aging name below `top` blocks all carriers except its last holder. */
 static enum status
 check_aging_below(struct validation *validation, struct write_set_name *top,
     struct blob owner)
@@ -337,8 +342,8 @@ check_own(struct validation *validation, struct write_set_name *name)
 
 	if (!write_set_has_explicit(name))
 		return OK; /* the request has released it */
-	/* Others may hold longer or shorter numbers inside the block. A rest
-	 * takes a place, too, and can be restored. */
+	/* Other carriers may hold longer or shorter numbers inside the block.
+	 * Aging numbers count too, because they can be reinstated. */
 	if (name->before.rrsets.len == 0)
 		status = check_above(validation, name,
 		    validation_ocn(validation));
@@ -351,8 +356,8 @@ check_own(struct validation *validation, struct write_set_name *name)
 	return refuse_foreign(validation, name->change, name->owner, &holder);
 }
 
-/* A successor renames whole blocks. One name in a block would lose the block's
- * route with its old OCN. */
+/* A successor must rename whole blocks. A single name inside a block would lose
+ * the block's route along with its old OCN. */
 static enum status
 check_renamed(struct validation *validation, struct write_set_name *name,
     struct blob old)
@@ -384,7 +389,7 @@ check_port(struct validation *validation, struct write_set_name *name,
 		    NOW);
 	if (status != OK)
 		return status;
-	/* the port of the block around it is checked for itself */
+	/* the port of the enclosing block is checked separately */
 	bool goes_along = name->aged.len == 0 && holder_same(&before, loser) &&
 	    !holder_same(&now, loser) &&
 	    validation_acts_for(validation, now.ocn);
@@ -432,8 +437,8 @@ check_held(struct validation *validation, struct write_set_name *name)
 	return status == OK ? check_own(validation, name) : status;
 }
 
-/* Check whois data. Only the holder writes them, and a carrier that gives a
- * number up leaves none behind. */
+/* Only the holder writes whois data, and a carrier that releases a number may
+ * leave none behind. */
 static enum status
 check_whois(struct validation *validation, struct write_set_name *name)
 {
@@ -449,7 +454,8 @@ check_whois(struct validation *validation, struct write_set_name *name)
 		    pool_rule_length(validation, name->change, subject) :
 		    OK;
 	if (!write_set_has_explicit(name)) {
-		/* a carrier that releases a number may delete them, too */
+		/* a carrier that releases a number may also delete its whois
+		 * data */
 		status = holder_find_at(&holder, &validation->write_set,
 		    subject, BEFORE);
 		if (status != OK || validation_acts_for(validation, holder.ocn))
@@ -458,10 +464,12 @@ check_whois(struct validation *validation, struct write_set_name *name)
 	return refuse_foreign(validation, name->change, name->owner, &holder);
 }
 
-/* A port of a number takes its extensions along, so a new number must not be in
- * front of existing ones. Their holder may insist, with a key that could give
- * them away in any case. A number in a block that has a PIN or code is not new,
- * although it may have no records yet. */
+/*
+ * Porting a number also ports its extensions, so a new number must not be a
+ * prefix of existing ones. Their holder may force this with a key that could
+ * give them away anyway. A number in a block that has a PIN or port code is not
+ * new, even if it has no records yet.
+ */
 static enum status
 check_extensions(struct validation *validation, struct write_set_name *name)
 {
@@ -493,8 +501,7 @@ check_extensions(struct validation *validation, struct write_set_name *name)
 	return status;
 }
 
-/* M9: whatever the rules above let pass, the name is now the carrier's own or
- * nobody's. */
+/* M9: after the checks above, the name is held by this carrier or by nobody. */
 static void
 ensure_own(struct validation *validation, const struct write_set_name *name)
 {
@@ -504,8 +511,9 @@ ensure_own(struct validation *validation, const struct write_set_name *name)
 	    validation_acts_for(validation, ocn));
 }
 
-/* Check a number that a user locks. carrier_permit has decided about the user;
- * a number that had no records of its own gets those of its block's holder. */
+/* Check a number that a subscriber locks. carrier_permit has authorized the
+ * subscriber. A number without records of its own gets the ocn= of its
+ * block. */
 static enum status
 check_locked(struct validation *validation, struct write_set_name *name)
 {
@@ -547,8 +555,8 @@ carrier_check(struct validation *validation)
 {
 	if (validation_overrules(validation))
 		return OK;
-	/* Names that are touched during the loop are put in front of the list,
-	 * so it does not come to them. They are not named by a change. */
+	/* Names loaded during the loop are prepended, so it skips them. No
+	 * change targets them. */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		enum status status = name->is_named ?

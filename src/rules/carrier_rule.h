@@ -1,22 +1,21 @@
 /*
- * Rules for changes by carriers. The authority is bound by none of them. A
- * number or block is judged by what the request as a whole makes of it:
+ * Rules for changes by carriers; the authority is exempt. A number or block is
+ * validated by the net effect of the whole request:
  *
  *	holder before   ocn= after   allowed if
- *	this carrier    its own      always. A name that was not there before
- *	                             must not begin with another's number
- *	this carrier    none         the name was released, and nothing is left
+ *	this carrier    its own      always, but a new name must not begin
+ *	                             with another carrier's number
+ *	this carrier    none         the name was released and is empty
  *	nobody          its own      allocation: the number is in an open pool,
- *	                             nothing is there, and nothing of others
- *	                             overlaps it
- *	another         its own      port: its PIN or port code was shown, or
- *	                             that of the block around it
+ *	                             is empty, and overlaps nothing of others
+ *	another         its own      port: the request presents its PIN or port
+ *	                             code, or that of the enclosing block
  *
- * A successor counts as the carrier that it follows, too. holder.h says who
- * holds a name. Another carrier's number above the name, and its number or
- * block below the name, overlap it. So does a number below it at which the
- * authority keeps records. What the authority says at a block without ocn=
- * (location=) keeps nobody away.
+ * A successor also counts as its predecessor. holder.h defines who holds a
+ * name. A name overlaps another carrier's number above it, another carrier's
+ * number or block below it, and any number below it with records of the
+ * authority. The authority's records at a block without ocn=, such as
+ * location=, exclude nobody.
  *
  * doc/update.md explains the rules to carriers. The engine thread calls this.
  */
@@ -36,9 +35,9 @@ MUST_CHECK enum status carrier_may_test(struct validation *validation,
     size_t at);
 
 /*
- * Before the changes are applied, check each name by itself: carriers write at
- * such names, and a block is not another's. Work below a block is done only
- * after this.
+ * Before the changes are applied, check each name on its own: carriers may
+ * write at that kind of name, and a block does not belong to another carrier.
+ * No work is done below a block until this check has passed.
  * @return see validation.h; OK for the authority.
  */
 MUST_CHECK enum status carrier_permit(struct validation *validation);
@@ -51,8 +50,8 @@ MUST_CHECK enum status carrier_permit(struct validation *validation);
 MUST_CHECK enum status carrier_check(struct validation *validation);
 
 /*
- * Refuse if others hold something above or below a number or block that nobody
- * holds. @return see validation.h.
+ * Refuse if others hold anything above or below an unallocated number or block.
+ * @return see validation.h.
  */
 MUST_CHECK enum status carrier_check_overlap(struct validation *validation,
     struct write_set_name *name);

@@ -17,7 +17,7 @@
 #include "rules/release.h"
 #include "rules/undo.h"
 
-/* RFC 2181 10.1: only signatures may stand beside a CNAME, and no update can
+/* RFC 2181 10.1: only signatures may coexist with a CNAME, and no update can
  * add those. */
 static bool
 has_other_than_cname(struct validation *validation, struct write_set_name *name)
@@ -63,8 +63,8 @@ put(struct validation *validation, struct write_set_name *name, size_t at,
 
 /*
  * RFC 2136 3.4.2.2: an SOA replaces the one at the apex if its serial is newer.
- * Anywhere else there is none to replace, and it is ignored. Only the request
- * that makes the zone adds the first one.
+ * Elsewhere there is none to replace, so it is ignored. Only the bootstrap
+ * request adds the first SOA.
  */
 static enum status
 add_soa(struct validation *validation, struct write_set_name *name, size_t at)
@@ -171,9 +171,9 @@ add_text(struct validation *validation, struct write_set_name *name, size_t at)
 }
 
 /*
- * RFC 2136 3.4.2.2: a CNAME is not added beside other records, nor they beside
- * it, and the client is not told. The control socket promises that what it
- * accepts is there, so it refuses.
+ * RFC 2136 3.4.2.2: an addition that would put a CNAME beside other records is
+ * silently ignored. The control socket promises that whatever it accepts is
+ * stored, so there it is refused.
  */
 static enum status
 add_beside_cname(struct validation *validation, struct write_set_name *name,
@@ -215,8 +215,9 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
 }
 
 /*
- * Whether the record survives all deletes: the ocn= of a number or block, and
- * the quota=, lock= and successor= that the authority gave a carrier.
+ * Whether the record is protected from all deletes: the ocn= of a number or
+ * block, and the quota=, guesses=, lock= and successor= that the authority set
+ * for a carrier.
  */
 static bool
 is_kept(const struct validation *validation, struct write_set_name *name,
@@ -374,14 +375,14 @@ is_about_holder(bool *out, struct validation *validation, size_t at)
 		return OK;
 	enum status status = write_set_get(&name, &validation->write_set,
 	    rr->owner);
-	/* a CNAME may have to go first */
+	/* a CNAME may have to be deleted first */
 	*out = status == OK && is_number_or_block(name) &&
 	    !write_set_has_type(name, TYPE_CNAME);
 	return status;
 }
 
-/* R2, RFC 2136 3.4.2.3 and 3.4.2.4: no update takes the SOA or the last NS
- * from the apex. */
+/* R2, RFC 2136 3.4.2.3 and 3.4.2.4: no update removes the SOA or the last NS of
+ * the apex. */
 static void
 ensure_apex(const struct write_set *write_set)
 {

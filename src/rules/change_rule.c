@@ -1,4 +1,7 @@
-/* The rules of change_rule.h. The engine thread calls this. */
+/*
+ * Checks the type and content of each record that is added at a registry name.
+ * The engine thread calls this.
+ */
 #include "rules/change_rule.h"
 
 #include "base/check.h"
@@ -9,7 +12,7 @@
 
 enum { TYPES_IN_ROW = 6 };
 
-/* Types that are kept at each kind of name; 0 ends a row. */
+/* The types allowed at each kind of name; 0 ends a row. */
 static const uint16_t types_at[][TYPES_IN_ROW] = {
 	[NAME_NUMBER] = { TYPE_NAPTR, TYPE_TXT, TYPE_CERT, TYPE_URI, TYPE_LOC },
 	[NAME_BLOCK] = { TYPE_NAPTR, TYPE_TXT, TYPE_CERT, TYPE_URI, TYPE_LOC },
@@ -76,8 +79,8 @@ change_rule_type(struct validation *validation, struct write_set_name *name,
 
 	if (!attribute_is_kept_at(kind))
 		return OK;
-	/* RFC 4592 4.2 leaves open what a wildcard NS means, and its derived
-	 * copies would delegate numbers inside the block. */
+	/* RFC 4592 4.2 leaves a wildcard NS undefined, and the records derived
+	 * from it would delegate numbers inside the block. */
 	if (rr->type == TYPE_NS && kind == NAME_BLOCK)
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,

@@ -1,7 +1,7 @@
 /*
- * Rules for one record that is added at a name of the registry: which types are
- * kept there, what attributes mean, and what a NAPTR may say. A carrier that
- * breaks one is refused, the authority is warned. The engine thread calls this.
+ * Rules for a single record that is added at a registry name: the allowed
+ * types, valid attributes and valid NAPTR records. A violation refuses the
+ * request unless the authority forces it. The engine thread calls this.
  */
 #ifndef RULES_CHANGE_RULE_H
 #define RULES_CHANGE_RULE_H
@@ -9,8 +9,8 @@
 #include "rules/validation.h"
 
 /*
- * Check the record's type for this kind of name, and a NAPTR for itself
- * (model/naptr.h).
+ * Check that the record's type is allowed at this kind of name, and that a
+ * NAPTR is valid on its own (model/naptr.h).
  * @param at index of the change.
  * @return see validation.h.
  */

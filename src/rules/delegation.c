@@ -1,4 +1,7 @@
-/* The rule of delegation.h. The engine thread calls this. */
+/*
+ * Keeps held numbers out from under delegations, and all names out from under
+ * DNAME records. The engine thread calls this.
+ */
 #include "rules/delegation.h"
 
 #include "base/check.h"
@@ -89,7 +92,7 @@ refuse_delegated(struct validation *validation,
 	    "is delegated to another registry");
 }
 
-/* Refuse a new holder, or a new rest, below a delegation. */
+/* Refuse a new holder, or a new aging name, below a delegation. */
 static enum status
 check_above(struct validation *validation, struct write_set_name *name)
 {
@@ -111,7 +114,7 @@ check_name(struct validation *validation, struct write_set_name *name)
 
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 		return OK;
-	/* only the authority changes a delegation, also inside a carrier's
+	/* only the authority changes a delegation, even inside a carrier's
 	 * block */
 	if (had_cut(name) && !validation_overrules(validation))
 		return refuse_delegated(validation, name);
@@ -136,7 +139,7 @@ delegation_check(struct validation *validation)
 	return OK;
 }
 
-/* The rules of delegation.h. The engine thread calls this. */
+/* --- DNAME */
 
 static enum status
 refuse(struct validation *validation, const struct write_set_name *name,
@@ -211,7 +214,7 @@ check_dname_above(struct validation *validation,
 	struct tn digits = { 0 };
 	size_t digits_len = e164_name_read(&digits, name->owner.data,
 	    name->owner.len);
-	/* one look answers for all numbers; most requests end here */
+	/* one look-up covers all numeric prefixes; most requests end here */
 	bool is_cut = view->is_delegated(view->arg, digits);
 
 	for (struct blob owner = owner_parent(name->owner);

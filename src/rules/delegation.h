@@ -1,9 +1,9 @@
 /*
- * Numbers below a prefix that is delegated to another registry (NS at P), or
- * redirected to another prefix (DNAME at P), are not ours: DNS does not find
- * them here (RFC 1034 4.3.2, RFC 6672 3.2). So nothing can be held at or below
- * such a prefix, and a prefix cannot be delegated while something below it is
- * held. This binds the authority, too. The engine thread calls this.
+ * Rules for prefixes that are delegated to another registry (NS) or redirected
+ * to another prefix (DNAME). DNS does not find the numbers below them here (RFC
+ * 1034 4.3.2, RFC 6672 3.2). So nothing can be held at or below such a prefix,
+ * and a prefix cannot be delegated while something below it is held. This also
+ * binds the authority. The engine thread calls this.
  */
 #ifndef RULES_DELEGATION_H
 #define RULES_DELEGATION_H

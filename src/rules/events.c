@@ -64,9 +64,9 @@ add(struct deriving *deriving, enum event_kind kind,
 	return &happened->event;
 }
 
-/* --- which attributes and types have changed */
+/* --- changed attributes and types */
 
-/* A list of words with commas between them. */
+/* A comma-separated list of words. */
 struct words {
 	char *text; /* DETAIL_CAP bytes */
 	size_t len;
@@ -99,7 +99,7 @@ has_word(struct blob rest, struct blob word)
 	return false;
 }
 
-/* Whether the text can stand in a comma-separated list. */
+/* Whether the text can be an item of a comma-separated list. */
 static bool
 is_word(struct blob text)
 {
@@ -111,7 +111,7 @@ is_word(struct blob text)
 	return text.len > 0;
 }
 
-/* Add a word unless it is there, or would be one too many. */
+/* Add a word unless it is a duplicate or does not fit. */
 static void
 add_word(struct words *words, struct blob word)
 {
@@ -124,7 +124,7 @@ add_word(struct words *words, struct blob word)
 	words->len += word.len;
 }
 
-/* Whether another event than `changed` reports this attribute. */
+/* Whether an event other than `changed` reports this attribute. */
 static bool
 has_event_of_its_own(enum attribute_id id)
 {
@@ -189,7 +189,7 @@ has_rdata(struct blob rdatas, struct blob wanted)
 	return false;
 }
 
-/* Note the locks that one node has and the other lacks. */
+/* Add events for the locks that one node has and the other lacks. */
 static void
 add_locks(struct deriving *deriving, struct write_set_name *name,
     struct blob ocn, enum event_kind kind, const struct node *one,
@@ -208,8 +208,8 @@ add_locks(struct deriving *deriving, struct write_set_name *name,
 }
 
 /*
- * The holder is the same as before: tell it what has changed.
- * @param must_tell add an event even if no attribute or type can be named. No
+ * Report the changes of a name whose holder stays the same.
+ * @param must_report add an event even if no attribute or type can be named. No
  * change may escape the history, and an undo finds changes by their events.
  */
 static void
@@ -248,9 +248,11 @@ can_be_held(const struct name_class *class)
 	return class->kind == NAME_NUMBER || class->kind == NAME_BLOCK;
 }
 
-/* Find the records that a name kept for its rest before the transaction.
- * @param out not changed if it did not rest. A name with an ocn= does not, even
- * if a lying leader has put aging-until= beside it. */
+/*
+ * Find the saved records of a name that was aging before the transaction.
+ * @param out unchanged if it was not aging. A name with an ocn= is not, even if
+ * a dishonest leader has put aging-until= beside it.
+ */
 static enum status
 find_rested(struct blob *out, struct write_set *write_set,
     const struct write_set_name *name)
@@ -272,9 +274,11 @@ find_rested(struct blob *out, struct write_set *write_set,
 	return status;
 }
 
-/* Whether a name whose holder is the same counts as allocated: it comes back
- * from its rest, or gets an ocn= of its own and so may stay if its block
- * changes hands. */
+/*
+ * Whether a name counts as allocated although its holder is the same: it is
+ * reinstated, or it gets an explicit ocn= and so may stay behind when its block
+ * is ported.
+ */
 static bool
 is_taken(const struct write_set_name *name)
 {
@@ -305,7 +309,7 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 		if (!is_taken(name))
 			return OK;
 	} else if (before.ocn.len > 0 || !now.is_own) {
-		/* a number whose rest ends is released to its block, too */
+		/* the end of aging is a release too, to the enclosing block */
 		kind = is_given_up || before.ocn.len == 0 || now.ocn.len == 0 ?
 		    EVENT_RELEASED :
 		    EVENT_PORTED;
@@ -324,10 +328,10 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 }
 
 /*
- * Find who is told of the private records of a number or block: its holder, or
- * the last one while it rests.
- * @param is_steady out: there is one, and it is the same as before. Otherwise
- * the event about the holder explains why records are gone.
+ * Find the recipient of events about the private records of a number or block:
+ * its holder, or the last holder while it ages.
+ * @param is_steady out: there is a recipient, and it is the same as before.
+ * Otherwise the event about the holder explains why records are gone.
  */
 static enum status
 find_told(struct blob *ocn, bool *is_steady, struct write_set *write_set,
@@ -365,8 +369,11 @@ derive_whois(struct deriving *deriving, struct write_set_name *name)
 	return status;
 }
 
-/* The records that a rest keeps have changed, and the rest goes on. They say
- * who may restore the number, so tell the carrier that could until now. */
+/*
+ * The saved records of a name have changed while it continues to age. They
+ * determine who may reinstate the number, so notify the carrier that could
+ * until now.
+ */
 static enum status
 derive_rested(struct deriving *deriving, const struct write_set_name *kept,
     struct blob number)
@@ -459,9 +466,9 @@ derive_low_pool(struct deriving *deriving, const struct write_set_name *name)
 		    ->detail = n_free;
 }
 
-/* --- all of them */
+/* --- the whole transaction */
 
-/* Events of a number stand together, in the order of event.def. */
+/* Sort by number, then in the order of event.def. */
 static int
 compare(const void *a, const void *b)
 {
@@ -504,9 +511,11 @@ merge(struct arena *arena, struct history_event *into,
 	into->detail = words_blob(&words);
 }
 
-/* Whether an allocation, port or release makes `changed` needless. A number in
- * a block may have had a user before, who must hear of another contact, and
- * of a PIN that is gone. */
+/*
+ * Whether an allocation, port or release makes `changed` redundant. A number in
+ * a block may already have had a subscriber, who must be notified of a new
+ * contact or a removed PIN.
+ */
 static bool
 says_enough(const struct history_event *first,
     const struct history_event *changed)
@@ -518,7 +527,7 @@ says_enough(const struct history_event *first,
 }
 
 /* Append an event to the sorted array, or merge it into the last one.
- * @return how many there are. */
+ * @return the new length. */
 static size_t
 append(struct arena *arena, struct history_event *events, size_t n,
     const struct history_event *event)
@@ -552,7 +561,7 @@ sort_events(struct arena *arena, struct happened *happened)
 	return list;
 }
 
-/* Tell holder_find of a new pool or block, and of a rest that is lifted. */
+/* Make new pools, new blocks and reinstated names visible to holder_find. */
 static enum status
 prepare(struct write_set *write_set, struct write_set_name *name)
 {
@@ -565,7 +574,7 @@ prepare(struct write_set *write_set, struct write_set_name *name)
 		write_set->has_new_wildcard = true;
 	if (!can_be_held(class) || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
 		return OK;
-	/* a name that comes back from its rest comes from its last holder */
+	/* an aging name that gets an ocn= comes from its last holder */
 	return find_rested(&name->aged, write_set, name);
 }
 
@@ -665,7 +674,8 @@ events_collect(struct validation *validation)
 
 	for (struct write_set_name *name = write_set->names; name != NULL;
 	     name = name->next) {
-		/* leave only the records, as other registrars have them */
+		/* keep only the encoded records, as the other registrars see
+		 * them */
 		name->is_decoded = false;
 		name->aged.len = 0;
 		if (!blob_equal(name->before.rrsets, name->now.rrsets))
@@ -696,7 +706,7 @@ events_permit(struct validation *validation)
 		const struct history_event *event = &events->all[i];
 		if (first == NULL || !is_same_name(first, event))
 			first = event;
-		/* it takes back the first edit of a number in its block */
+		/* this undoes the first edit of a number in its block */
 		if (event->kind == EVENT_RELEASED && is_undo &&
 		    strcmp(event->from, event->to) == 0)
 			continue;

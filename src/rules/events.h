@@ -1,13 +1,13 @@
 /*
- * The events of a transaction (model/event.h): what it has done to numbers,
+ * Derives the events of a transaction (model/event.h): what it did to numbers,
  * blocks and keys. They follow from the records before and after it, so the
  * leader and every other registrar derive the same ones (verify.h). The leader
- * adds what no record shows: wrong PINs, and the proof of a port. The engine
+ * adds what no record shows: wrong PINs and the proof of a port. The engine
  * thread calls this.
  *
- * A transaction has at most one event of a kind for a number. A number that was
- * allocated, ported or released has no event about the records that changed on
- * the way, except for its locks if the holder stays the same.
+ * A transaction has at most one event of each kind for a number. A number that
+ * was allocated, ported or released has no event for the records that changed
+ * along with it, except for its locks if the holder stays the same.
  */
 #ifndef RULES_EVENTS_H
 #define RULES_EVENTS_H
@@ -15,10 +15,10 @@
 #include "rules/validation.h"
 
 /*
- * Derive the events of a transaction. The result depends on nothing but the
- * view and the records `before` and `now`. Any records are valid input.
- * @param out in the write set's arena, sorted by number. A port has no proof.
- * @param write set after lengths_begin; none of its names is decoded.
+ * Derive the events of a transaction. The result depends only on the view and
+ * the records `before` and `now`. Any records are valid input.
+ * @param out in the write set's arena, sorted by number. Ports have no proof.
+ * @param write_set after lengths_begin; none of its names is decoded.
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
  */
@@ -27,9 +27,10 @@ MUST_CHECK enum status events_derive(struct history_events *out,
     size_t n_changed);
 
 /*
- * Tell the holder of wrong PINs. This event stays although the request is
- * refused.
- * @param number its owner name. @param tries wrong ones in a row.
+ * Notify the holder of wrong PINs. The event is committed although the request
+ * is refused.
+ * @param number its owner name.
+ * @param attempts consecutive failed attempts.
  * @return see validation.h.
  */
 MUST_CHECK enum status events_wrong_pin(struct validation *validation,
@@ -48,7 +49,7 @@ MUST_CHECK enum status events_collect(struct validation *validation);
  */
 MUST_CHECK enum status events_permit(struct validation *validation);
 
-/* The events as the part of the changeset has them; len 0: none.
+/* Encode the events for the transaction; len 0: none.
  * @param is_done false: the request is refused, and only wrong PINs count. */
 struct blob events_of(struct validation *validation, bool is_done);
 

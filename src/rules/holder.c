@@ -1,4 +1,7 @@
-/* Look-up of attributes and holders. The engine thread calls this. */
+/*
+ * Looks up attributes and holders in the write set, and walks the private names
+ * inside a block. The engine thread calls this.
+ */
 #include "rules/holder.h"
 
 #include "base/check.h"
@@ -53,8 +56,8 @@ holder_is_said_now(const struct write_set_name *name)
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value);
 }
 
-/* Whether the name itself says who holds it: a carrier, or nobody, because it
- * rests. */
+/* Whether the name has an explicit holder: a carrier, or nobody because it is
+ * aging. */
 static bool
 says_holder(struct holder *out, const struct write_set_name *name,
     enum moment moment)
@@ -70,7 +73,7 @@ says_holder(struct holder *out, const struct write_set_name *name,
 	return out->ages;
 }
 
-/* Ask the number or the block with these digits who holds it. */
+/* Read the explicit holder of the number or block with these digits. */
 static enum status
 ask_prefix(struct holder *out, struct write_set *write_set, struct blob digits,
     bool is_block, enum moment moment)
@@ -173,10 +176,7 @@ ocn_owner(struct blob ocn)
 	return owner;
 }
 
-/*
- * Names in the store repeat the digits of the numbers below tops of their own:
- * w, and _pin._registry. The engine thread calls this.
- */
+/* --- private names inside a block */
 
 static const struct blob pin_top = { (const uint8_t *)"\11_registry\4_pin",
 	15 };

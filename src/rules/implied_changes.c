@@ -1,4 +1,8 @@
-/* The rules of implied_changes.h. The engine thread calls this. */
+/*
+ * Adds the records that a request implies, and checks that a name's new NAPTR
+ * records neither conflict nor hide an inherited call route. The engine thread
+ * calls this.
+ */
 #include "rules/implied_changes.h"
 
 #include "base/check.h"
@@ -8,10 +12,7 @@
 #include "model/naptr.h"
 #include "rules/holder.h"
 
-/*
- * Compares the new NAPTR records of a name with the call routes of the block or
- * number around it. The engine thread calls this.
- */
+/* --- inherited call routes */
 
 /* The NAPTR records of a name; none if it has no such RRset. */
 static struct blob
@@ -23,7 +24,7 @@ naptrs_in(struct blob rrsets)
 	return rrset.rdatas;
 }
 
-/* Whether a name says itself where its calls go. */
+/* Whether a name has an explicit call route. */
 static bool
 has_own_route(struct blob rrsets)
 {
@@ -59,8 +60,8 @@ hides_route(struct blob own, struct blob around, uint32_t *rank)
 	return false;
 }
 
-/* Find the name that a number or block inherits from: the one that gives it its
- * holder, or a smaller block that names no holder. */
+/* Find the name that a number or block inherits from: the one that determines
+ * its holder, or a smaller block without a holder. */
 static enum status
 find_source(struct write_set_name **out, struct write_set *write_set,
     struct write_set_name *name, const struct holder *around)
@@ -132,7 +133,7 @@ route_rule_check(struct validation *validation)
 {
 	enum status status = OK;
 
-	/* names that the loop touches are put in front of the list */
+	/* names loaded during the loop are prepended, so it skips them */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (!name->is_written)
@@ -148,7 +149,7 @@ route_rule_check(struct validation *validation)
 	return status;
 }
 
-/* Add a record that the registry makes. */
+/* Add a record that the registry generates. */
 static enum status
 put(struct validation *validation, struct write_set_name *name, uint16_t type,
     uint32_t ttl, const uint8_t *rdata, size_t len)
@@ -188,7 +189,7 @@ has_record(const struct write_set_rrset *set, struct blob rdata)
 	return record != NULL;
 }
 
-/* Let the NAPTR record of lrn= follow it. */
+/* Keep the NAPTR record derived from lrn= in sync with it. */
 static enum status
 follow_lrn(struct validation *validation, struct write_set_name *name)
 {
@@ -232,9 +233,9 @@ added_set(const struct write_set_name *name)
 }
 
 /*
- * Give a number that gets records inside a block the block's holder, and a
- * smaller block that a carrier makes. The authority's data about a part of a
- * block (location=) make no holder.
+ * Copy the block's ocn= to a number inside it that gets records, or to a
+ * smaller block that a carrier creates. The authority's data at a smaller block
+ * (location=) imply no holder.
  */
 static enum status
 follow_block(struct validation *validation, struct write_set_name *name)
@@ -263,7 +264,7 @@ follow_block(struct validation *validation, struct write_set_name *name)
 	    attribute_write(rdata, ATTRIBUTE_OCN, ocn));
 }
 
-/* If a NAPTR record was added, check that all of them fit together. */
+/* If a NAPTR record was added, check that the RRset is consistent. */
 static enum status
 check_naptr_set(struct validation *validation, struct write_set_name *name)
 {
@@ -293,8 +294,8 @@ check_naptr_set(struct validation *validation, struct write_set_name *name)
 enum status
 implied_changes_apply(struct validation *validation)
 {
-	/* Names that are touched during the loop are put in front of the list,
-	 * so it does not come to them. Nothing is written there. */
+	/* Names loaded during the loop are prepended, so it skips them. None of
+	 * them is written. */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!name->is_written || name->is_reverted)

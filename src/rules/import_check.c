@@ -1,7 +1,10 @@
 /*
- * RFC 2136 3.4.2.2: adding a record that exists changes nothing. A record
- * counts as present only if it is equal byte for byte and has the same TTL:
- * anything else the judge would change. Any thread may call this.
+ * Two fast paths for imports: requests whose records are already present, and
+ * new numbers that the rules are certain to accept. Any thread may call this.
+ *
+ * Adding an existing record changes nothing (RFC 2136 3.4.2.2). A record counts
+ * as present only if its data are byte-identical and its TTL is the same;
+ * otherwise the rules would change it.
  */
 #include "rules/import_check.h"
 
@@ -10,15 +13,15 @@
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
 
-/* A name of the request and the records that were written there. */
+/* A name of the request and its stored records. */
 struct already_present_name {
 	struct blob owner;
 	struct blob own; /* explicit ones */
-	bool is_good;    /* it has explicit records, and nothing follows from
-		       * adding more */
+	/* it has explicit records, and adding more implies no change */
+	bool is_good;
 };
 
-/* Whether the judge might give the name the ocn= of its block
+/* Whether the rules might give the name the ocn= of its block
  * (implied_changes.h). */
 static bool
 may_get_holder(const struct already_present_name *name)
@@ -76,7 +79,7 @@ request_is_already_present(bool *out, struct arena *arena,
 
 	*out = false;
 	for (size_t i = 0; i < request->n_prereqs; i++) {
-		/* _force changes nothing where nothing is to be done */
+		/* _force has no effect if nothing changes */
 		if (name_classify(request->prereqs[i].owner).kind != NAME_FORCE)
 			return OK;
 	}
@@ -95,7 +98,7 @@ request_is_already_present(bool *out, struct arena *arena,
 	return OK;
 }
 
-/* Each test names the rule whose refusal it excludes. */
+/* --- vacant numbers: each test names the rule that would refuse */
 
 enum status
 vacancy_find(struct vacancy *out, struct write_set *write_set,

@@ -1,7 +1,7 @@
 /*
- * A quick look at whether a request only adds records that are there already.
- * An import that is repeated then needs no slot. "Yes" is certain; "no" means
- * that the judge has to decide. Any thread may call it.
+ * Fast paths that let an import avoid full validation. Both are conservative:
+ * "yes" is certain, and "no" means that the rules have to decide. Any thread
+ * may call them.
  */
 #ifndef RULES_IMPORT_CHECK_H
 #define RULES_IMPORT_CHECK_H
@@ -14,12 +14,13 @@
 #include <stdbool.h>
 
 /*
- * Look for the records of a request.
- * @param arena is reset on the way.
+ * Check whether a request only adds records that are already present. A
+ * repeated import then needs no slot.
+ * @param arena scratch; it is reset.
  * @param request well formed.
- * @param out false also for requests that only the judge can decide: those with
+ * @param out also false for requests that need full validation: those with
  * prerequisites, deletes, an SOA or private names, and those at a number that
- * would get the holder of its block.
+ * would get the ocn= of its block.
  * @return OK; ERR_IO, ERR_CORRUPT or ERR_BUSY if the view failed.
  */
 MUST_CHECK enum status request_is_already_present(bool *out,
@@ -31,28 +32,28 @@ MUST_CHECK enum status request_is_already_present(bool *out,
  * authority. It lets an import skip the dry run for most rows of a port list.
  *
  * The rules accept a request of the authority about one number if
- * - the number is vacant (vacancy_find), and has no whois data,
+ * - the number is vacant (vacancy_find) and has no whois data,
  * - each change is a plain attribute (vacancy_accepts), one of them ocn=,
  * - that carrier exists, and
- * - the number has no holder, has that holder, or is taken from its holder by
- *   the prerequisite _force.N.
+ * - the number has no holder, already has that holder, or is ported from its
+ *   holder by the prerequisite _force.N.
  *
- * Locks and quotas do not bind the authority. A rule that can refuse such a
- * request must be added here; test_vacancy compares both. Any thread may call
- * these functions, each with a write set of its own.
+ * Locks and quotas do not bind the authority. Any new rule that can refuse such
+ * a request must be added here; test_vacancy compares the two. Each thread
+ * needs its own write set.
  */
 
 struct vacancy {
 	/* The name is a number without records. It is neither delegated nor in
 	 * an aging block, and its pool allows its length and no extensions. */
 	bool is_vacant;
-	/* Of a number or block, also by a block around it; empty: nobody. */
+	/* Of a number or block, possibly inherited; empty: nobody. */
 	struct blob holder;
 };
 
 /*
  * Find out whether a name is vacant, and who holds it.
- * @param write set without changes; lengths_begin was called for it.
+ * @param write_set unmodified, after lengths_begin.
  * @param name any public name.
  * @return OK; the error of the view.
  */

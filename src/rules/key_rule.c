@@ -1,4 +1,7 @@
-/* The rules of key_rule.h. The engine thread calls this. */
+/*
+ * Authenticates the key of a request against the state, and adds, limits,
+ * rotates and revokes keys. The engine thread calls this.
+ */
 #include "rules/key_rule.h"
 
 #include "base/check.h"
@@ -17,7 +20,7 @@ key_rule_actor(struct validation *validation)
 	struct key_record key;
 
 	if (actor->key.len == 0) {
-		/* users have none: see check_role */
+		/* subscribers have no key: see check_role */
 		if (request->channel != CHANNEL_UPDATE ||
 		    actor->role == ROLE_NONE)
 			return OK;
@@ -116,8 +119,8 @@ name_text(struct validation *validation, struct blob owner)
 	return text;
 }
 
-/* Find out whether a key was made by `ancestor`, directly or through other
- * keys. No chain is longer than the OCN's list of names. */
+/* Find out whether a key was created by `ancestor`, directly or indirectly. No
+ * chain is longer than the OCN's list of key names. */
 static enum status
 descends(bool *out, struct validation *validation,
     const struct write_set_name *name, const struct write_set_name *ancestor)
@@ -149,8 +152,8 @@ carrier_key(const struct validation *validation)
 	    NULL;
 }
 
-/* List the name of a key that is made by UPDATE. As names
- * stay for ever, an OCN may only have so many. */
+/* Add a key that an UPDATE creates to the OCN's list. Key names are never
+ * deleted, so their number is limited. */
 static enum status
 list_name(struct validation *validation, size_t at, const char *ocn,
     struct blob key)
@@ -175,8 +178,9 @@ list_name(struct validation *validation, size_t at, const char *ocn,
 }
 
 /*
- * Whether the key's name ends in the OCN: its first label below _key. No
- * carrier takes a name that the authority or another carrier will want.
+ * Whether the key's name ends in the OCN, that is, the OCN is its first label
+ * below _key. This keeps a carrier from claiming a name that the authority or
+ * another carrier will want.
  */
 static bool
 ends_in_ocn(struct blob owner, const char *ocn)
@@ -187,7 +191,7 @@ ends_in_ocn(struct blob owner, const char *ocn)
 	    dns_equal(label + 1, ocn, OCN_LEN);
 }
 
-/* Revoke a key of the OCN. @param key its present record. */
+/* Revoke a key of the OCN. @param key its current record. */
 static enum status
 change_delete(struct validation *validation, size_t at,
     struct write_set_name *name, struct key_record *key)
@@ -229,9 +233,11 @@ permit_rotation(struct validation *validation, size_t at,
 	    name_text(validation, name->owner));
 }
 
-/* Put a key in force. If it was in force before the request, this is a
- * rotation, which keeps its creator and its limits. A new key inherits the
- * limits of its creator. */
+/*
+ * Activate a key. If it was active before the request, this is a rotation,
+ * which preserves its creator and limits. A new key inherits the limits of its
+ * creator.
+ */
 static enum status
 change_add(struct validation *validation, size_t at,
     struct write_set_name *name, uint32_t version, const char *ocn)
@@ -265,7 +271,7 @@ change_add(struct validation *validation, size_t at,
 	return status != OK ? status : put(validation, name, at, &key);
 }
 
-/* Limit a key that this request has added. @param key its present record. */
+/* Limit a key that this request has added. @param key its current record. */
 static enum status
 change_limit(struct validation *validation, size_t at,
     struct write_set_name *name, struct key_record *key)
@@ -319,8 +325,8 @@ key_rule_change(struct validation *validation, size_t at)
 		    validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 			"may= and until= follow the key's new secret in the "
 			"same message");
-	/* a name stays with its first OCN: another's key must not come back as
-	 * ours */
+	/* a name stays with its first OCN: another carrier's key must not come
+	 * back as ours */
 	if (is_in_force || (is_there && !is_its) || old.version == UINT32_MAX)
 		return validation_refuse(validation, at, ERROR_CODE_KEY_EXISTS,
 		    "there is a key of that name, or was one of another");
@@ -333,7 +339,7 @@ key_rule_change(struct validation *validation, size_t at)
 	return change_add(validation, at, name, old.version + 1, class.ocn);
 }
 
-/* Add a key to the answer's list. The events name those that do not fit. */
+/* Add a key to the list in the reply. The events name those that do not fit. */
 static void
 report_revoked(struct validation *validation, struct blob owner)
 {
@@ -355,7 +361,7 @@ report_revoked(struct validation *validation, struct blob owner)
 
 /*
  * Compare a key with its creator as the request leaves them, and revoke it if
- * the creator is revoked. @param n_revoked counts that.
+ * the creator is revoked. @param n_revoked incremented in that case.
  */
 static enum status
 follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
@@ -401,8 +407,11 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
 	return revoke_key(validation, name, at, &key);
 }
 
-/* Let all keys of an OCN follow their creators. Every key that has a creator is
- * in the OCN's list. Each pass reaches at least one more generation. */
+/*
+ * Apply follow_creator to all keys of an OCN until nothing changes. Every key
+ * that has a creator is in the OCN's list. Each pass reaches at least one more
+ * generation.
+ */
 static enum status
 follow_creators(struct validation *validation, size_t at, const char *ocn)
 {
@@ -438,7 +447,7 @@ key_rule_cascade(struct validation *validation)
 	enum status status = OK;
 	struct key_record key;
 
-	/* names that the loop touches are put in front of the list */
+	/* names loaded during the loop are prepended, so it skips them */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (name->is_written &&
@@ -451,7 +460,7 @@ key_rule_cascade(struct validation *validation)
 	return status;
 }
 
-/* Whether the record takes a step that key_rule.h allows. */
+/* Whether the record makes a transition that key_rule.h allows. */
 static bool
 is_step(const struct write_set_name *name, const struct key_record *now)
 {

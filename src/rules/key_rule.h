@@ -1,23 +1,22 @@
 /*
- * Rules about keys. A key's record is private and stands at <key
- * name>._key._registry (model/key.h). Administrators of an OCN reach theirs
- * at <key>._key.<ocn>._ocn, a name that exists only in an UPDATE.
+ * Rules for TSIG keys. A key's record is private and is stored at <key
+ * name>._key._registry (model/key.h). An OCN's administrators address their
+ * keys as <key>._key.<ocn>._ocn, a name that exists only in an UPDATE.
  *
- * A record lives as long as the zone, and its version only goes up:
+ * A record lives as long as the zone, and its version only increases:
  *
- *	in force -> revoked              same version
- *	revoked  -> in force             version + 1
- *	in force -> in force             version + 1: another secret, but the
- *	                                 same role and OCN
+ *	active  -> revoked   same version
+ *	revoked -> active    version + 1
+ *	active  -> active    version + 1: a new secret, same role and OCN
  *
- * So a revoked key never comes back, and of two requests that change a key at
- * the same time one wins.
+ * So a revoked secret never comes back, and only one of two concurrent changes
+ * to a key succeeds.
  *
- * A key that a carrier's key made records that key as its creator. It has no
+ * A key created by a carrier's key records that key as its creator. It has no
  * more rights and no later expiry than its creator, is revoked with it, and
- * cannot revoke or rotate its ancestors. A key in force therefore always has a
- * creator in force, so the creator's name identifies it even though names are
- * reused. Keys that the authority makes have no creator. The engine thread
+ * cannot revoke or rotate its ancestors. An active key therefore always has an
+ * active creator, so the creator's name identifies it even though names are
+ * reused. Keys created by the authority have no creator. The engine thread
  * calls this.
  */
 #ifndef RULES_KEY_RULE_H
@@ -26,8 +25,8 @@
 #include "rules/validation.h"
 
 /*
- * Check that the client's key is in force, with the version, role and OCN that
- * the channel saw. An UPDATE must have a key.
+ * Check that the client's key is active, with the version, role and OCN that
+ * the handler saw. An UPDATE must have a key.
  * @return see validation.h.
  */
 MUST_CHECK enum status key_rule_actor(struct validation *validation);
@@ -51,7 +50,7 @@ MUST_CHECK enum status key_rule_change(struct validation *validation,
 MUST_CHECK enum status key_rule_cascade(struct validation *validation);
 
 /*
- * Check the steps of all key records that the request changes.
+ * Check the transitions of all key records that the request changes.
  * @return see validation.h.
  */
 MUST_CHECK enum status key_rule_records(struct validation *validation);

@@ -1,4 +1,7 @@
-/* The rules of lock_rule.h. The engine thread calls this. */
+/*
+ * Enforces lock=port and lock=all: who may set them, and what they block. The
+ * engine thread calls this.
+ */
 #include "rules/lock_rule.h"
 
 #include "base/check.h"
@@ -43,7 +46,8 @@ has_lock(struct blob rrsets, const char *wanted)
 	return false;
 }
 
-/* The records of a name before the request, or those of its rest. */
+/* The records of a name before the request; if it was aging, its saved
+ * records. */
 static struct blob
 records_of(const struct write_set_name *name)
 {
@@ -103,8 +107,8 @@ lock_rule_actor(struct validation *validation)
 	    "the authority has frozen this carrier");
 }
 
-/* Whether the authority has frozen a number or block: itself, its holder, or
- * one around it that has the same holder. */
+/* Whether the authority has frozen a number or block: directly, through its
+ * holder, or through an enclosing name with the same holder. */
 static enum status
 is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
 {
@@ -122,8 +126,8 @@ is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
 		return status;
 	uint32_t blocks = write_set_wildcards(write_set, name);
 	status = lengths_of_numbers(&numbers, write_set, name->class.tn);
-	/* From the inside outwards: the number with n digits is at place 2n,
-	 * and the block behind it at 2n + 1. */
+	/* From the inside out: the number with n digits is at position 2n, and
+	 * the block below it at 2n + 1. */
 	for (size_t at = digits.len; at >= 2 && status == OK && !*out; at--) {
 		bool is_block = at % 2 == 1;
 		struct write_set_name *around;
@@ -231,8 +235,8 @@ lock_rule_port(struct validation *validation,
 		    "the authority has frozen it");
 	if (!lock_rule_is_port_locked(name))
 		return OK;
-	/* The subscriber cannot cancel the code of a block or number around it,
-	 * so only the number's own code counts. */
+	/* The subscriber cannot cancel the code of an enclosing block or
+	 * number, so only the number's own code counts. */
 	pin_owner(&owner, name->owner);
 	const struct write_set_name
 	    *pin = write_set_peek(&validation->write_set, owner_blob(&owner));

@@ -1,18 +1,19 @@
 /*
- * Locks of numbers and blocks, as TXT records.
+ * Locks on numbers and blocks, stored as TXT records.
  *
- * lock=port: only the holder's port code for this number ports it; the PIN and
- * the code of a block around it do not. Setting it needs the PIN, from the user
- * or from the holder on the user's behalf. The holder removes it.
+ * lock=port: the number can be ported only with a port code that the holder
+ * issued for it, not with its PIN or the code of an enclosing block. Setting
+ * the lock requires the PIN, from the subscriber or from the holder on the
+ * subscriber's behalf. The holder removes it.
  *
- * lock=all: nobody but the authority changes anything. Only the authority sets
- * and removes it. At <ocn>._ocn it freezes all that the carrier holds, and the
- * carrier's keys change nothing.
+ * lock=all: only the authority can change anything, and only the authority sets
+ * and removes the lock. At <ocn>._ocn it freezes everything that the carrier
+ * holds, and makes the carrier's keys read-only.
  *
- * A carrier cannot lock a number by itself: it could keep a customer from
- * leaving. lock=port is for numbers only. lock=all at a block counts for all
- * that its holder has inside. Only a delete of its exact text removes a lock. A
- * port does not.
+ * A carrier cannot lock a number on its own, or it could keep a subscriber from
+ * leaving. lock=port applies to numbers only. lock=all at a block covers
+ * everything that its holder has inside. Only a delete of its exact text
+ * removes a lock; a port does not.
  *
  * The engine thread calls this.
  */
@@ -42,7 +43,7 @@ bool lock_rule_is_lock(uint16_t type, struct blob rdata);
  */
 MUST_CHECK enum status lock_rule_check(struct validation *validation);
 
-/* Whether a number had lock=port before the request, and does not rest. */
+/* Whether a number had lock=port before the request and was not aging. */
 bool lock_rule_is_port_locked(const struct write_set_name *number);
 
 /* Whether a number has a lock now that it did not have before the request. */
@@ -54,9 +55,9 @@ MUST_CHECK enum status lock_rule_frozen(struct validation *validation,
     size_t at, struct blob owner);
 
 /*
- * Check that no lock stops a carrier's port.
- * @param ported the number or block whose PIN or port code was shown.
- * @param name the same, or one that goes along with it.
+ * Check that no lock prevents a carrier's port.
+ * @param ported the number or block whose PIN or port code was presented.
+ * @param name the same, or a name inside it that is ported with it.
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_port(struct validation *validation,

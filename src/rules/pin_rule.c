@@ -1,4 +1,7 @@
-/* The rules of pin_rule.h. The engine thread calls this. */
+/*
+ * Evaluates the PINs and port codes that a request presents, and sets and voids
+ * them. The engine thread calls this.
+ */
 #include "rules/pin_rule.h"
 
 #include "base/check.h"
@@ -27,9 +30,11 @@ private_name(struct write_set_name **out, struct validation *validation,
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
-/* Check that the verdict is about the number's present PIN. The channel leaves
- * a PIN unchecked while the OCN has to wait; that is good if it still has
- * to. */
+/*
+ * Check that the verdict refers to the number's current PIN. The handler skips
+ * the check while the OCN is in backoff; such a verdict is valid only if the
+ * backoff still applies.
+ */
 static enum status
 check_stale(struct validation *validation, const struct pin_verdict *verdict)
 {
@@ -62,8 +67,8 @@ struct pin_test {
 };
 
 /*
- * A wrong code costs the client no hash to find out. It is counted beside the
- * code, and only while that is good: otherwise anybody could leave a counter at
+ * A wrong code costs the client no hashing. It is counted beside the code, and
+ * only while the code is valid; otherwise anybody could leave a counter at
  * every number.
  */
 static enum status
@@ -127,15 +132,14 @@ check_verdict(struct validation *validation, const struct pin_verdict *verdict)
 	    attempts_rule_wrong(validation, verdict, test.attempts);
 }
 
-/* Wrong PINs behind the first one are counted, too, but the client gets the
- * reason of the first. */
+/* All wrong PINs are counted, but the client gets the error of the first. */
 enum status
 pin_rule_verdicts(struct validation *validation)
 {
 	const struct request *request = validation->request;
 	enum status first = OK;
 
-	/* check before anything is counted, as the request comes again */
+	/* check before anything is counted, because the request is retried */
 	for (size_t i = 0; i < request->n_verdicts; i++) {
 		enum status status = check_stale(validation,
 		    &request->verdicts[i]);
@@ -161,7 +165,7 @@ pin_rule_verdicts(struct validation *validation)
 	return first;
 }
 
-/* A port code is good for as many seconds as its TTL says. */
+/* A port code is valid for the duration of its TTL. */
 static struct blob
 code_begin(struct validation *validation, const struct request_rr *rr)
 {
@@ -169,7 +173,7 @@ code_begin(struct validation *validation, const struct request_rr *rr)
 	struct code_record code;
 
 	enum status status = code_decode(&code, rr->rdata);
-	/* prescan_check has seen both */
+	/* prescan_check has verified both */
 	ensure(status == OK && rr->ttl > 0 && rr->ttl <= CODE_TTL_MAX);
 	code.until_ms = validation->env->now_ms + (uint64_t)rr->ttl * 1000;
 	code.is_from_pin = subscriber_rule_is_subscriber(validation);
@@ -186,8 +190,8 @@ remove_code(struct write_set *write_set, struct write_set_name *pin)
 	write_set_remove_type(write_set, pin, TYPE_ACCOUNT_RECORD);
 }
 
-/* Void a port code that is older than this request.
- * @param is_any false: only if it was made with the PIN. */
+/* Void a port code that predates this request.
+ * @param is_any false: only if it was created with the PIN. */
 static enum status
 void_code(struct validation *validation, struct blob number, bool is_any)
 {
@@ -292,7 +296,7 @@ check_change(struct validation *validation, const struct pin_change *change)
 	status = void_code(validation, change->number, false);
 	if (status != OK || !is_set)
 		return status;
-	/* the counters are about the old PIN */
+	/* the counters refer to the old PIN */
 	status = private_name(&attempts, validation, change->number,
 	    attempts_owner);
 	if (status == OK)

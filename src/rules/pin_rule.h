@@ -1,23 +1,23 @@
 /*
- * PINs and port codes of numbers (model/pin.h).
+ * Rules for PINs and port codes (model/pin.h).
  *
- * Only the holder of a number sets them. They end when the number is released
- * or gets another holder. A carrier that shows the PIN or code of another's
- * number may port it. A block can have a port code, but no PIN.
+ * Only the holder of a number sets them. They become void when the number is
+ * released or ported. A carrier that presents the PIN or code of another
+ * carrier's number may port it. A block can have a port code, but no PIN.
  *
- * A port code that the subscriber made with the PIN ends when the PIN is
- * replaced or removed, or the number is locked. Any code ends when the number
- * is reinstated.
+ * A port code that the subscriber created with the PIN becomes void when the
+ * PIN is replaced or removed, or the number is locked. Any code becomes void
+ * when the number is reinstated.
  *
- * The channel checks a PIN against its verifier, because that takes long, and
- * sends a verdict. The verdict names the verifier that was checked; if the PIN
- * has changed since, the channel must check again. A port code needs no such
- * work: the verdict has its hash, and the judge compares.
+ * Checking a PIN against its verifier is slow, so the handler does it and sends
+ * a verdict. The verdict identifies the verifier; if the PIN has changed since,
+ * the handler must check again. A port code needs no such work: the verdict
+ * carries its hash, and the rules compare it.
  *
- * Wrong PINs are counted at numbers that somebody holds: otherwise anybody
- * could leave counts at every possible number. Wrong codes are counted beside
- * the code, as long as it is good. Both counts end with a new PIN or another
- * holder. After too many the OCN has to wait (rules/attempts_rule.h).
+ * Wrong PINs are counted only at held numbers; otherwise anybody could leave
+ * counters at every possible number. Wrong codes are counted beside the code
+ * while it is valid. A new PIN or a new holder resets both counters. Too many
+ * failed attempts put the OCN into backoff (attempts_rule.h).
  *
  * The engine thread calls this.
  */
@@ -27,7 +27,7 @@
 #include "rules/validation.h"
 
 /*
- * Take the verdicts of the request one after another, and count the wrong ones.
+ * Evaluate the verdicts of the request in order, and count the failed attempts.
  * @return see validation.h. If a PIN has changed since it was checked, the
  * outcome is VALIDATED_STALE, and nothing is counted.
  */
@@ -41,23 +41,24 @@ MUST_CHECK enum status pin_rule_change(struct validation *validation,
     size_t at);
 
 /*
- * After all changes: check that the holder has set the PINs and codes. A new
- * PIN ends the counters of wrong ones. Void the codes that the changes end.
+ * After all changes, check that only the holder has set PINs and codes. Reset
+ * the failed attempts at a new PIN, and void the codes that the changes
+ * invalidate.
  * @return see validation.h.
  */
 MUST_CHECK enum status pin_rule_check(struct validation *validation);
 
 /*
- * A number gets another holder with an ocn= of its own: pin_rule_void, and
- * attempts_rule_port if its PIN was shown.
+ * Handle a number whose explicit ocn= changes: pin_rule_void, and
+ * attempts_rule_port if its PIN was presented.
  * @return see validation.h.
  */
 MUST_CHECK enum status pin_rule_port(struct validation *validation,
     struct blob number);
 
 /*
- * Void the PIN, the port code and the counters of a number that gets another
- * holder. What this request sets stays.
+ * Void the PIN, the port code and the counters of a number that changes holder.
+ * Those that this request sets remain.
  * @return see validation.h.
  */
 MUST_CHECK enum status pin_rule_void(struct validation *validation,

@@ -1,5 +1,6 @@
 /*
- * The rules of pool_rule.h. The engine thread calls this.
+ * Finds the pools that enclose a number or block, and enforces their
+ * attributes. The engine thread calls this.
  */
 #include "rules/pool_rule.h"
 
@@ -7,11 +8,13 @@
 #include "model/scope.h"
 #include "rules/holder.h"
 
-/* Finds the pool that says how long the numbers at a prefix are. */
+/* --- number lengths */
 
-/* Find the lengths that the prefixes of pools have: bit n stands for n digits.
- * The view sorts shorter labels first. So one look-up finds the first pool of n
- * digits or more, and the other pools of that length are skipped. */
+/*
+ * Find the prefix lengths of all pools: bit n stands for n digits. The view
+ * sorts shorter labels first, so one look-up finds the first pool of n or more
+ * digits and skips the other pools of that length.
+ */
 static uint32_t
 prefixes_in(const struct view *view)
 {
@@ -121,12 +124,12 @@ lengths_of_numbers(uint32_t *out, struct write_set *write_set, struct tn tn)
 
 struct pool {
 	bool is_open;
-	struct digits_range block; /* least: digits of a block's prefix */
+	struct digits_range block; /* min: digits of a block's prefix */
 	unsigned aging_days;
 };
 
 /* Find digits= of the innermost pool that has it, as the request leaves the
- * pools. @param out most 0: there is none. */
+ * pools. @param out max is 0 if there is none. */
 static enum status
 find_digits(struct digits_range *out, struct validation *validation,
     struct tn tn)
@@ -147,7 +150,7 @@ find_digits(struct digits_range *out, struct validation *validation,
 	return OK;
 }
 
-/* Collect what else the pools around a number or block say. */
+/* Collect the other attributes of the pools that enclose a number or block. */
 static enum status
 pool_find(struct pool *out, struct validation *validation, struct tn tn)
 {

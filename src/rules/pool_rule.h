@@ -1,15 +1,16 @@
 /*
- * Pools: which numbers and blocks carriers may take. The authority says it at
- * <prefix>._pool, for all that begins with the prefix:
+ * A pool defines which numbers and blocks carriers may allocate. The authority
+ * writes it at <prefix>._pool, and it covers everything that begins with the
+ * prefix:
  *
  *	pool=open        carriers may allocate numbers
  *	digits=10-13     numbers have 10 to 13 digits; digits=11 is 11-11
  *	block=7          the prefix of a carrier's block has 7 digits or more
- *	aging=45          a released number rests for so many days (rules/aging_rule.h)
+ *	aging=45         the aging period, in days (aging_rule.h)
  *
- * For each attribute, the longest prefix that has it decides. So one block, or
- * one number that is too short, cannot take a whole pool. The engine thread
- * calls this.
+ * For each attribute, the longest prefix that has it wins. The length limits
+ * keep one block, or one short number, from occupying a whole pool. The engine
+ * thread calls this.
  */
 #ifndef RULES_POOL_RULE_H
 #define RULES_POOL_RULE_H
@@ -24,16 +25,16 @@
 #include <stdint.h>
 
 /*
- * How many digits the numbers at a place have, as the innermost pool around it
- * says (pool_rule.h). It decides whether a number has extensions.
+ * The lengths_ functions find the number length at a prefix, as defined by the
+ * innermost pool. It determines whether a number has extensions.
  *
- * The search tries only prefix lengths that some pool has, so it is cheap
- * enough to run for every number. It sees the request's own changes of pools
- * only after write_set_encode_all. The engine thread calls this.
+ * They probe only prefix lengths that some pool has, so they are cheap enough
+ * to run for every number. They see the request's own changes to pools only
+ * after write_set_encode_all.
  */
 
-/* Set draft->pool_lengths, for the pools that exist and those that the request
- * names. Call it before the other functions. */
+/* Set write_set->pool_lengths from the existing pools and those that the
+ * request names. Call it before the other functions. */
 void lengths_begin(struct write_set *write_set, const struct request *request);
 
 /*
@@ -46,8 +47,8 @@ MUST_CHECK enum status lengths_pool(struct write_set_name **out,
     struct write_set *write_set, struct tn prefix);
 
 /*
- * Find the digits of numbers that begin with a prefix.
- * @param out .most is 0 if no pool says it.
+ * Find the length of the numbers that begin with a prefix.
+ * @param out max is 0 if no pool defines it.
  * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
  */
 MUST_CHECK enum status lengths_find(struct digits_range *out,
@@ -66,7 +67,7 @@ enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */
 
 /*
  * Check that a carrier may allocate a name that nobody held: it is in an open
- * pool, and takes no more numbers than the pool allows.
+ * pool, and covers no more numbers than the pool allows.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return see validation.h.
  */
@@ -74,10 +75,11 @@ MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
     struct write_set_name *name);
 
 /*
- * Check that a number or block may get records, whois data, a PIN or a code: it
- * has as many digits as numbers there have. One with records stays as it is.
+ * Check that a number or block has a valid length for its pool before it gets
+ * records, whois data, a PIN or a code. Names that already have records are
+ * exempt.
  * @param at index of the change.
- * @return see validation.h; OK if the authority insists.
+ * @return see validation.h; OK if the authority forces the request.
  */
 MUST_CHECK enum status pool_rule_length(struct validation *validation,
     size_t at, struct blob owner);
@@ -88,8 +90,8 @@ MUST_CHECK enum status pool_rule_length(struct validation *validation,
 MUST_CHECK enum status pool_rule_has_inside(bool *out,
     struct validation *validation, struct write_set_name *name);
 
-/* Find out for how many days a number or block rests when it is released; 0: it
- * is free at once. @return see validation.h. */
+/* Find the aging period of a number or block, in days; 0: it is available as
+ * soon as it is released. @return see validation.h. */
 MUST_CHECK enum status pool_rule_aging(unsigned *days,
     struct validation *validation, struct tn tn);
 

@@ -1,4 +1,8 @@
-/* The rules of port.h. The engine thread calls this. */
+/*
+ * Applies the side effects of a port: removes the old holder's routes and
+ * secrets, and ports the names inside a block or number along with it. The
+ * engine thread calls this.
+ */
 #include "rules/port.h"
 
 #include "base/check.h"
@@ -11,14 +15,14 @@
 #include "rules/quota_rule.h"
 #include "rules/release.h"
 
-/* A name that goes along with the number or block around it. */
+/* A name that is ported with the enclosing number or block. */
 struct passenger {
 	struct passenger *next;
 	struct write_set_name *name;
 	struct write_set_name *records; /* see hand_over */
 };
 
-/* One number or block that gets another holder. */
+/* One number or block that changes holder. */
 struct port {
 	struct validation *validation;
 	struct write_set_name *top;
@@ -51,7 +55,7 @@ drop_routing(struct validation *validation, struct write_set_name *name)
 	write_set_decode(&validation->write_set, name);
 	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
 	     set = next) {
-		next = set->next; /* set goes with its last record */
+		next = set->next; /* unlinking its last record drops set */
 		for (struct write_set_record **at = &set->records;
 		     *at != NULL;) {
 			if (!(*at)->is_added &&
@@ -79,8 +83,9 @@ ocn_record(struct validation *validation, struct write_set_name *name)
 }
 
 /*
- * Take from a name what belongs to its old holder.
- * @param records the name itself; if it rests, the name that has its records.
+ * Remove what belongs to the old holder from a name.
+ * @param records the name itself; if it is aging, the name with its saved
+ * records.
  */
 static enum status
 hand_over(const struct port *port, struct write_set_name *name,
@@ -107,7 +112,7 @@ hand_over(const struct port *port, struct write_set_name *name,
 
 /* --- the names inside */
 
-/* Check that a carrier may take a name along. */
+/* Check that no lock prevents the port of an inner name. */
 static enum status
 check_locks(const struct port *port, const struct write_set_name *name)
 {
@@ -120,8 +125,8 @@ check_locks(const struct port *port, const struct write_set_name *name)
 }
 
 /*
- * Take a name along if the old holder has it, or had it last.
- * @param stays out: it does not go along, nor does what is inside it.
+ * Port an inner name too if the old holder holds it, or was its last holder.
+ * @param stays out: neither the name nor anything inside it is ported.
  */
 static enum status
 take_along(bool *stays, struct port *port, struct write_set_name *name)
@@ -208,7 +213,7 @@ take_inside(struct port *port)
 		if (has_inside)
 			owner_pass(&at, write_set_digits(name).len);
 	}
-	/* This reads the store, so it comes after all that may refuse. */
+	/* This reads the store, so do it after all checks that may refuse. */
 	for (const struct passenger *one = port->passengers;
 	     one != NULL && status == OK; one = one->next)
 		status = hand_over(port, one->name, one->records);
@@ -236,7 +241,7 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 		.from = before.ocn,
 		.is_renaming = validation_acts_for(validation, before.ocn) &&
 		    validation_verdict(validation, name->owner) == NULL };
-	if (!now.is_own) /* it was released, or the block around it is ported */
+	if (!now.is_own) /* released, or the enclosing block is ported */
 		return port.is_renaming && write_set_has_explicit(name) ?
 		    OK :
 		    pin_rule_void(validation, name->owner);
@@ -257,8 +262,8 @@ port_apply(struct validation *validation)
 {
 	enum status status = OK;
 
-	/* Names that are touched during the loop are put in front of the list,
-	 * so it does not come to them. They are not named by a change. */
+	/* Names loaded during the loop are prepended, so it skips them. No
+	 * change targets them. */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (!name->is_named || !name->is_written ||

@@ -107,7 +107,7 @@ check_presence(struct validation *validation, size_t at)
 		status = records_at(validation, rr->owner, &records);
 		is_there = rrset_find(records, rr->type, &rrset);
 	} else if (owner_scope(rr->owner) != SCOPE_PSEUDO) {
-		/* A aging name counts as empty (rules/aging_rule.h). */
+		/* An aging name counts as empty (aging_rule.h). */
 		status = write_set_get(&name, &validation->write_set,
 		    rr->owner);
 		is_there = status == OK && name->before.rrsets.len > 0 &&
@@ -127,8 +127,8 @@ check_presence(struct validation *validation, size_t at)
 		     ERROR_CODE_PREREQ_RRSET_EXISTS);
 }
 
-/* The client knows who holds a number or block (rules/authority_rule.h), as it
- * has shown with the prerequisite `_has`. */
+/* Note that the client has named the holder of a number or block in the
+ * prerequisite `_has` (authority_rule.h). */
 static enum status
 note_holder(struct validation *validation, const struct request_rr *rr)
 {
@@ -167,11 +167,11 @@ check_has(struct validation *validation, size_t at)
 }
 
 /*
- * `_force.N TXT "ocn=1510"`: the authority takes N from 1510, if that holds it
- * when the request is judged; TXT "1": from anybody. An import needs it:
- * whether a block around N is there by then depends on how the file was
- * divided. The prerequisite itself never fails; authority_check refuses to take
- * N from others.
+ * `_force.N TXT "ocn=1510"` lets the authority port N from 1510, if 1510 holds
+ * it at validation time; TXT "1" allows any holder. An import needs this,
+ * because whether a block encloses N by then depends on how the file was split.
+ * The prerequisite itself never fails; authority_check refuses to port N from
+ * other holders.
  */
 static enum status
 check_allocation(struct validation *validation, size_t at, bool is_yes)
@@ -198,8 +198,8 @@ check_allocation(struct validation *validation, size_t at, bool is_yes)
 	return status;
 }
 
-/* The set for a prerequisite's name and type, made for the first of them. NULL
- * if no such RRset exists. */
+/* Get the set for a prerequisite's name and type, creating it on first use.
+ * NULL if no such RRset exists. */
 static enum status
 set_begin(struct prereq_set **out, struct validation *validation,
     struct write_set_name *name, size_t at)
@@ -252,7 +252,7 @@ check_pseudo(struct validation *validation, size_t at)
 	return OK;
 }
 
-/* RFC 2136 3.2.3: an RRset must exist with exactly these values. This takes one
+/* RFC 2136 3.2.3: an RRset must exist with exactly the given values. Match one
  * of them. */
 static enum status
 check_value(struct validation *validation, size_t at)
@@ -275,7 +275,7 @@ check_value(struct validation *validation, size_t at)
 		soa_serial(rr->rdata) != validation->env->view->serial))
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
 	struct blob rest = set->rrset.rdatas;
-	struct blob wanted = rr->rdata; /* as the state has it */
+	struct blob wanted = rr->rdata; /* in its stored form */
 	if (rr->type == TYPE_SOA)
 		wanted = soa_without_serial(validation->arena, wanted);
 	else if (rr->type == TYPE_TXT &&

@@ -1,10 +1,12 @@
 /*
- * The prerequisite section (RFC 2136 3.2). It sees explicit records only, not
- * those that the registry derives to keep a block whole. Two additions exist
- * only as prerequisites:
+ * The prerequisite section (RFC 2136 3.2). At a number or block it sees the
+ * records that a query would return. These pseudo-names exist only as
+ * prerequisites:
  *
  *	_has.N TXT "attribute=value"   N has this string, among others
- *	_dryrun.Z TXT "1"              judge the request, but change nothing
+ *	_dryrun.Z TXT "1"              validate the request, but change nothing
+ *	_force.Z TXT "1"               force the request (authority_rule.h)
+ *	_force.N TXT "ocn=1510"        the authority may port N from 1510
  *
  * The engine thread calls this.
  */
@@ -14,8 +16,8 @@
 #include "rules/validation.h"
 
 /*
- * Check that the client may test the names at all. The data play no part, so
- * that the answer tells nothing about them (RFC 3007 3).
+ * Check that the client may test the names at all. The check ignores the data,
+ * so the reply reveals nothing about them (RFC 3007 3).
  * @return see validation.h.
  */
 MUST_CHECK enum status prereq_permit(struct validation *validation);

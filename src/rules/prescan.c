@@ -70,7 +70,7 @@ deletes_all(const struct request_rr *rr)
 	    (rr->type == TYPE_TXT || rr->type == TYPE_ANY);
 }
 
-/* A PIN arrives as the verifier that the channel made of it. */
+/* A PIN arrives as the verifier that the handler derived from it. */
 static enum status
 check_pin(struct validation *validation, size_t at)
 {
@@ -86,7 +86,7 @@ check_pin(struct validation *validation, size_t at)
 	    rr->owner, "one TXT string is added, or all are deleted");
 }
 
-/* A port code arrives as a hash; its TTL says for how long it is good. */
+/* A port code arrives as a hash; its TTL is its lifetime. */
 static enum status
 check_code(struct validation *validation, size_t at)
 {
@@ -121,7 +121,7 @@ check_undo(struct validation *validation, size_t at)
 	    "an undo has a message of its own, and adds TXT \"SLOT\"");
 }
 
-/* A key arrives with its secret sealed by the channel. */
+/* A key arrives with its secret sealed by the handler. */
 static enum status
 check_key(struct validation *validation, size_t at)
 {

@@ -1,4 +1,7 @@
-/* The rules of quota_rule.h. The engine thread calls this. */
+/*
+ * Charges whois data to their holder's account, and enforces the per-name size
+ * limits and the carriers' quotas. The engine thread calls this.
+ */
 #include "rules/quota_rule.h"
 
 #include "base/check.h"
@@ -8,7 +11,7 @@
 
 #include <string.h>
 
-/* --- whois data and who pays for them */
+/* --- accounts of whois data */
 
 /* The number or block that a name below w describes. */
 static struct blob
@@ -18,8 +21,8 @@ whois_subject(struct blob owner)
 		owner.len - whois_top.len };
 }
 
-/* Let the holder pay for whois data. If none are left, or nobody holds the
- * number, nobody pays. */
+/* Charge whois data to the holder's account. There is no account if the data
+ * are gone or nobody holds the number. */
 static enum status
 set_account(struct validation *validation, struct write_set_name *whois)
 {
@@ -105,9 +108,9 @@ data_len_before(const struct write_set_name *name)
 	return len;
 }
 
-/* --- the carrier's share */
+/* --- the carrier's quota */
 
-/* The share that the authority gave the carrier, in percent; 0: none. */
+/* The quota that the authority set for the carrier, in percent; 0: none. */
 static enum status
 find_quota(unsigned *percent, struct validation *validation, const char *ocn)
 {
@@ -130,9 +133,9 @@ struct growth {
 	size_t at; /* a change that adds something */
 };
 
-/* Refuse if the carrier takes more than its share of memory or disk.
- * @param most what it may take if the authority has said nothing.
- * @param whole what `quota=` is a part of. */
+/* Refuse if the carrier exceeds its memory or disk quota.
+ * @param max the default quota.
+ * @param whole what `quota=` is a percentage of. */
 static enum status
 check_quota(struct validation *validation, const char *ocn,
     const struct growth *growth, const char *what, uint64_t taken, uint64_t max,
@@ -140,7 +143,7 @@ check_quota(struct validation *validation, const char *ocn,
 {
 	unsigned percent;
 
-	/* a carrier that takes so little is within any share */
+	/* such low usage is within any quota */
 	if (taken <= max && taken <= whole / 100)
 		return OK;
 	enum status status = find_quota(&percent, validation, ocn);
@@ -157,7 +160,7 @@ check_quota(struct validation *validation, const char *ocn,
 	    ocn, (unsigned long long)(taken >> 20), what);
 }
 
-/* Refuse if the carrier's changes have caused too much history lately. */
+/* Refuse if the carrier's recent changes exceed its history quota. */
 static enum status
 check_history(struct validation *validation, const char *ocn, size_t at,
     const struct carrier_usage *use)
@@ -215,8 +218,8 @@ check_growth(struct validation *validation, const char *ocn,
 
 /* --- all names of the request */
 
-/* The records of a name that begins to rest are kept, so the carrier has
- * neither more nor less. */
+/* A name that starts aging keeps its records, so the carrier's usage does not
+ * change. */
 static bool
 is_released(const struct write_set_name *name)
 {
@@ -226,8 +229,8 @@ is_released(const struct write_set_name *name)
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
 }
 
-/* Port codes count for the carrier that gives them. They are short and serve
- * others, so they are refused as late as replaced records are. */
+/* Port codes are charged to the carrier that issues them. They are small and
+ * benefit others, so they get the same leeway as replaced records. */
 static bool
 gives_code(const struct validation *validation)
 {
@@ -246,8 +249,7 @@ quota_rule_apply(struct validation *validation)
 	struct growth public = { .bytes = 0 };
 	struct growth private = { .is_added = gives_code(validation) };
 
-	/* Names that are touched during the loop are put in front of the list,
-	 * so it does not come to them. */
+	/* Names loaded during the loop are prepended, so it skips them. */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!name->is_written ||
@@ -282,7 +284,7 @@ quota_rule_apply(struct validation *validation)
 	    validation->request->actor.ocn, &public, &private);
 	if (status != OK || validation->predecessor == NULL)
 		return status;
-	/* the records count for the OCN that they name */
+	/* the records are charged to the OCN that they name */
 	return check_growth(validation, validation->predecessor, &public,
 	    &private);
 }

@@ -1,4 +1,7 @@
-/* The rules of registrar_rule.h. The engine thread calls this. */
+/*
+ * Checks a membership change against the state machine and the cluster's
+ * limits. The engine thread calls this.
+ */
 #include "rules/registrar_rule.h"
 
 #include "base/check.h"
@@ -61,8 +64,8 @@ refuse(struct validation *validation, const struct write_set_name *name,
 	    ERROR_CODE_MEMBERSHIP, "%s", why);
 }
 
-/* Whether another registrar has used the same invitation: a newcomer keeps the
- * key with which it was let in. */
+/* Whether another registrar has used the same invitation. A joining registrar
+ * keeps the key that it was admitted with. */
 static bool
 is_other_newcomer(const struct registrar_record *old,
     const struct registrar_record *now)
@@ -74,7 +77,7 @@ is_other_newcomer(const struct registrar_record *old,
 	    memcmp(&old->key, &now->key, sizeof old->key) != 0;
 }
 
-/* Reason why the cluster does not allow the step, or NULL. */
+/* Why the cluster does not allow the transition, or NULL. */
 static const char *
 step_error(const struct registrar_table *table,
     const struct registrar_record *old, const struct registrar_record *now)
@@ -96,7 +99,7 @@ step_error(const struct registrar_table *table,
 		return "the cluster has as many registrars as it can have";
 	if (was_voter && !is_voter && voters == 1)
 		return "the last voter cannot go";
-	/* or it would fetch the whole state, and then wait for ever */
+	/* or it would fetch a snapshot and then wait forever */
 	if (old->state == REGISTRAR_INVITED &&
 	    now->state == REGISTRAR_JOINING &&
 	    voters + registrar_count(table, REGISTRAR_JOINING) >=
@@ -108,7 +111,7 @@ step_error(const struct registrar_table *table,
 	return NULL;
 }
 
-/* Check a step of a cluster that exists already. */
+/* Check a transition in an existing cluster. */
 static enum status
 check_step(struct validation *validation, const struct write_set_name *name,
     const struct registrar_record *now)

@@ -1,14 +1,14 @@
 /*
- * Rules about registrars. A registrar's record stands at
- * <name>._registrar._registry (model/registrar.h) and takes one step in a
+ * Rules for membership changes. A registrar's record is stored at
+ * <name>._registrar._registry (model/registrar.h) and makes one transition per
  * request:
  *
  *	none, removed -> invited -> joining -> voter  -> removed
  *	                        '-> syncing -> learner --'
  *
- * An invited, joining or syncing registrar may be removed, too. One request
- * changes one registrar, so the voters of two successive slots differ by one at
- * most. The engine thread calls this.
+ * An invited, joining or syncing registrar may also be removed. A request
+ * changes only one registrar, so the voters of two successive slots differ by
+ * at most one. The engine thread calls this.
  */
 #ifndef RULES_REGISTRAR_RULE_H
 #define RULES_REGISTRAR_RULE_H

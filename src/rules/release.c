@@ -24,9 +24,9 @@ refuse_for(struct validation *validation, size_t at, struct blob number,
 }
 
 /*
- * Find out whether a name with records needs the block or number around it: it
- * inherits something, or gets its holder there.
- * @param is_apart out: names inside this one need nothing further out.
+ * Find out whether a name with records depends on the enclosing block or
+ * number, by inheriting records or its holder from it.
+ * @param is_apart out: the names inside this one depend on nothing further out.
  */
 static enum status
 look_inside(bool *needs, bool *is_apart, struct validation *validation,
@@ -51,7 +51,7 @@ look_inside(bool *needs, bool *is_apart, struct validation *validation,
 	return pool_rule_has_inside(is_apart, validation, name);
 }
 
-/* Refuse if a name with records needs the block or number. */
+/* Refuse if a name with records depends on the block or number. */
 static enum status
 check_records(struct validation *validation, struct write_set_name *top,
     const struct holder *holder)
@@ -271,7 +271,7 @@ release(struct validation *validation, struct write_set_name *name,
 		status = is_part(&is_smaller, validation, name, holder);
 	if (status != OK)
 		return status;
-	if (is_smaller) { /* the larger block answers there again */
+	if (is_smaller) { /* the larger block covers it again */
 		clear(validation, name);
 		return clear_private(validation, name->owner);
 	}
@@ -306,8 +306,8 @@ release_apply(struct validation *validation, struct write_set_name *name)
 	bool is_its = validation_overrules(validation) ||
 	    validation_acts_for(validation, before.ocn);
 	if (!is_its) {
-		/* Take nothing away below a name that the carrier did not hold.
-		 * carrier_check decides about the name itself. */
+		/* Delete nothing below a name that the carrier did not hold.
+		 * carrier_check validates the name itself. */
 		clear(validation, name);
 		return clear_private(validation, name->owner);
 	}
@@ -348,7 +348,7 @@ release_import_aging(struct validation *validation, struct write_set_name *name,
 	struct blob nobody = { .data = NULL };
 	struct blob until;
 
-	if (!date_is_valid(date)) /* the rest would have no end */
+	if (!date_is_valid(date)) /* the aging would never end */
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_INVALID_VALUE, name->owner,
 		    "aging-until= has the day on which the rest is over, such "

@@ -1,6 +1,6 @@
 /*
- * The steps of the judge in their order (rules.h), and the part of the
- * changeset that comes of them. The engine thread calls this.
+ * Runs the validation steps in the order given in rules.h and builds the
+ * request's transaction from the write set. The engine thread calls this.
  */
 #include "rules/rules.h"
 
@@ -31,7 +31,7 @@
 
 /* --- steps */
 
-/* A byte-identical copy of a request gets the result of the first one. */
+/* A byte-identical retransmission gets the reply of the original request. */
 static enum status
 check_cached_reply(struct validation *validation)
 {
@@ -47,14 +47,14 @@ check_cached_reply(struct validation *validation)
 		return OK;
 	out->validated = VALIDATED_REPEAT;
 	if (cached_reply.rcode == 0)
-		return ERR_REFUSED; /* the first copy was done: end here */
+		return ERR_REFUSED; /* the original succeeded: stop here */
 	return validation_refuse(validation, 0,
 	    (enum error_code)cached_reply.error_code, "%s",
 	    error_code_text((enum error_code)cached_reply.error_code));
 }
 
-/* RFC 8945 5.2.3: the time signed must be within the fudge of our time. The
- * slot's time counts, so that every registrar would decide the same. */
+/* RFC 8945 5.2.3: the time signed must be within the fudge of our time. We use
+ * the slot's time, so that every registrar would decide the same. */
 static enum status
 check_time(struct validation *validation)
 {
@@ -108,8 +108,8 @@ check_role(struct validation *validation)
 _Static_assert(CHANGESET_HEADER_MAX + 2 * NODE_LEN_MAX < CHANGESET_MAX,
     "all records of a name can be replaced at once");
 
-/* Refuse an RRset that grows beyond what a message holds: nobody could ask for
- * it, and BIND as a secondary would stop. */
+/* Refuse an RRset that outgrows a message: no client could query it, and a BIND
+ * secondary would stop. */
 static enum status
 check_rrsets(struct validation *validation, const struct write_set_name *name)
 {
@@ -128,9 +128,11 @@ check_rrsets(struct validation *validation, const struct write_set_name *name)
 	return OK;
 }
 
-/* Encode the names of the write set, and sort them: no later step changes a
- * name, and events and changes are in owner order. A name above NODE_LEN_MAX
- * could not be deleted in one slot, nor copied to a registrar that joins. */
+/*
+ * Encode the names of the write set and sort them, because events and changes
+ * are in owner order. No later step changes a name. A name larger than
+ * NODE_LEN_MAX could neither be deleted in one slot nor sent in a snapshot.
+ */
 static enum status
 encode_names(struct validation *validation)
 {
@@ -147,7 +149,7 @@ encode_names(struct validation *validation)
 			    ERROR_CODE_LIMIT, name->owner,
 			    "%zu bytes of records, more than %d",
 			    name->now.rrsets.len, NODE_LEN_MAX);
-		/* no message carries a private name, such as that of a rest */
+		/* private names never appear in a DNS message */
 		if (name->is_written &&
 		    owner_scope(name->owner) != SCOPE_PRIVATE &&
 		    (status = check_rrsets(validation, name)) != OK)
@@ -156,7 +158,7 @@ encode_names(struct validation *validation)
 	return OK;
 }
 
-/* --- the part of the changeset */
+/* --- the transaction */
 
 static bool
 is_changed(const struct write_set_name *name)
@@ -164,7 +166,7 @@ is_changed(const struct write_set_name *name)
 	return !blob_equal(name->before.rrsets, name->now.rrsets);
 }
 
-/* The other registrars would not accept such a change. */
+/* Refuse what the other registrars' semantic check would reject. */
 static enum status
 check_semantics(struct validation *validation)
 {
@@ -200,7 +202,7 @@ change_of(struct validation *validation, const struct write_set_name *name)
 	return change;
 }
 
-/* Put the names that differ into the part. */
+/* Build the transaction from the names that have changed. */
 static enum status
 transaction_fill(struct validation *validation)
 {
@@ -238,8 +240,8 @@ transaction_fill(struct validation *validation)
 	    len, n, CHANGESET_MAX);
 }
 
-/* Leave nothing of a refused request but its wrong PINs: their counters, and
- * the events about them. */
+/* Reduce a refused request's transaction to its failed attempts: the counters
+ * and their events. */
 static void
 transaction_reduce(struct validation *validation)
 {
@@ -380,14 +382,14 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	return status;
 }
 
-/* The format of rules.h. Any thread may call this. */
+/* --- wire format of reasons and warnings */
 
 void
 reason_write(struct writer *w, const struct reason *reason)
 {
 	size_t len = strlen(reason->text);
 
-	require(len < REASON_CAP); /* the reader has no more space */
+	require(len < REASON_CAP); /* the reader's buffer size */
 	write_u16(w, (uint16_t)len);
 	write_bytes(w, reason->text, len);
 }

@@ -1,4 +1,7 @@
-/* The rules of secrets_rule.h. The engine thread calls this. */
+/*
+ * Refuses requests that were built from stale membership or stale cluster
+ * secrets. The engine thread calls this.
+ */
 #include "rules/secrets_rule.h"
 
 #include "model/key.h"
@@ -22,9 +25,8 @@ check_renewal(struct validation *validation, const struct write_set_name *name)
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
-/* Look at the record in the view: secrets_owner must not join a sorted write
- * set.
- */
+/* Read the secrets from the view: secrets_owner must not be added to a write
+ * set that is already sorted. */
 static enum status
 check_sealed(struct validation *validation, const struct write_set_name *name,
     struct blob sealed)
@@ -38,7 +40,7 @@ check_sealed(struct validation *validation, const struct write_set_name *name,
 	if (status != OK)
 		return status;
 	if (!secrets_read(&secrets, node.rrsets))
-		return ERR_CORRUPT; /* model/semantic_check.h lets none in */
+		return ERR_CORRUPT; /* the semantic check rules this out */
 	if (secrets.version == 0 ||
 	    secrets.version == secrets_version_of(sealed))
 		return OK;

@@ -1,8 +1,8 @@
 /*
- * Rules about renewed secrets (model/secrets.h). The registrar that makes a
- * request may lag. So a renewal must be for the present members, and a key must
- * be sealed with the newest secrets: a thief may have the older ones. The
- * engine thread calls this.
+ * Rules for renewing the cluster secrets (model/secrets.h). The registrar that
+ * builds a request may lag. So a renewal must be for the current members, and a
+ * key must be sealed with the newest secrets, since the older ones may be
+ * compromised. The engine thread calls this.
  */
 #ifndef RULES_SECRETS_RULE_H
 #define RULES_SECRETS_RULE_H

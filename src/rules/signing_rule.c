@@ -1,4 +1,7 @@
-/* The rules of signing_rule.h. The engine thread calls this. */
+/*
+ * Executes DNSSEC signing orders, publishes the resulting keys at the apex, and
+ * checks DS records. The engine thread calls this.
+ */
 #include "rules/signing_rule.h"
 
 #include "base/check.h"
@@ -122,7 +125,7 @@ publish_keys(struct validation *validation, const struct signing *signing)
 	    put(validation, apex, TYPE_CDNSKEY, no_key, sizeof no_key);
 }
 
-/* Carry out the request's order, and put the new state in its place. */
+/* Execute the request's order, and replace it with the new signing state. */
 static enum status
 obey(struct validation *validation, struct write_set_name *name,
     struct signing *signing)
@@ -185,7 +188,7 @@ signing_rule_apply(struct validation *validation)
 	if (status != OK)
 		return status;
 	if (!signing_read(&signing, name->before.rrsets))
-		return ERR_CORRUPT; /* model/semantic_check.h lets none in */
+		return ERR_CORRUPT; /* the semantic check rules this out */
 	if (name->is_named)
 		status = obey(validation, name, &signing);
 	else if (signing.n_keys == 0)

@@ -1,8 +1,8 @@
 /*
- * The rules of DNSSEC. Only an order changes the keys and the signing clock
- * (model/signing.h), and DNSKEY, CDS and CDNSKEY at the apex follow from
- * these: a request that deletes them leaves them as they are. A DS record
- * stands only at a delegation (RFC 4035 2.4). The engine thread calls this.
+ * Rules for DNSSEC. Only a signing order changes the keys and the signing clock
+ * (model/signing.h). DNSKEY, CDS and CDNSKEY at the apex are derived from
+ * these, so deleting them has no effect. A DS record is allowed only at a
+ * delegation (RFC 4035 2.4). The engine thread calls this.
  */
 #ifndef RULES_SIGNING_RULE_H
 #define RULES_SIGNING_RULE_H

@@ -1,4 +1,7 @@
-/* The rules of subscriber_rule.h. The engine thread calls this. */
+/*
+ * Limits a request that is authenticated only by a PIN to the few changes that
+ * a subscriber may make. The engine thread calls this.
+ */
 #include "rules/subscriber_rule.h"
 
 #include "dns/rdata.h"
@@ -13,7 +16,7 @@ subscriber_rule_is_subscriber(const struct validation *validation)
 	    request->channel == CHANNEL_UPDATE && request->n_verdicts > 0;
 }
 
-/* Whether the change is about this attribute. A user may also delete it. */
+/* Whether the change adds or deletes a value of this attribute. */
 static bool
 is_attribute(const struct request_rr *rr, enum attribute_id id)
 {

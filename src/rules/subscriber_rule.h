@@ -1,9 +1,8 @@
 /*
- * The user of a number needs no key. With the number's PIN, over TLS or
- * loopback, the user sets a new PIN, locks the number against ports, adds a
- * contact to its whois data, gets a port code, and cancels any code. Only PINs
- * of PIN_SUBSCRIBER_MIN characters or more count, because everybody can try
- * them.
+ * A subscriber needs no key. With the number's PIN, over TLS or loopback, the
+ * subscriber can set a new PIN, lock the number against ports, add a contact to
+ * its whois data, get a port code, and cancel any code. Only PINs of at least
+ * PIN_SUBSCRIBER_MIN characters are accepted, because anybody can try them.
  *
  * The actor of such a request has ROLE_NONE. The engine thread calls this.
  */
@@ -17,16 +16,16 @@
 	"code, "                                                               \
 	"lock=port, and contact= below w"
 
-/* Whether a user may make this change. Any thread may call it.
- * @param number out: the number whose PIN the user has to show. */
+/* Whether a subscriber may make this change. Any thread may call it.
+ * @param number out: the number whose PIN is required. */
 bool subscriber_rule_allows(const struct request_rr *rr, struct blob *number);
 
-/* Whether a user asks, and has shown a PIN. */
+/* Whether the request comes from a subscriber who has presented a PIN. */
 bool subscriber_rule_is_subscriber(const struct validation *validation);
 
 /*
- * Check that a user may make each change: it is one of those above, at a number
- * whose PIN was shown.
+ * Check that the subscriber may make each change: it is one of those above, at
+ * a number whose PIN was presented.
  * @return see validation.h.
  */
 MUST_CHECK enum status subscriber_rule_permit(struct validation *validation);

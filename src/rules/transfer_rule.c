@@ -1,6 +1,6 @@
 /*
- * The rules of transfer_rule.h, a function for each group of types. Rules are
- * those of the strictest secondary, mostly BIND 9.18.
+ * Checks record data as the strictest secondary would, mostly BIND 9.18. There
+ * is one function for each family of types.
  */
 #include "rules/transfer_rule.h"
 
@@ -80,7 +80,7 @@ loc_error(struct blob rdata)
 
 /* --- NAPTR */
 
-/* Take the front of rest up to the next delimiter that is not escaped, and the
+/* Split off the text before the next unescaped delimiter, and skip the
  * delimiter. @return false: there is none. */
 static bool
 take_part(struct blob *out, struct blob *rest, uint8_t delimiter)
@@ -181,7 +181,7 @@ enum svc_key {
 	SVC_KNOWN,
 };
 
-/* Take the next parameter. @return false: there are no more. */
+/* Read the next parameter. @return false: there are no more. */
 static bool
 take_param(struct reader *r, uint16_t *key, struct blob *value)
 {

@@ -1,9 +1,9 @@
 /*
- * Records that stock secondaries refuse. NSD, Knot, BIND and PowerDNS drop a
- * whole transfer because of one such record, and get no change any more until
- * it is deleted. So nobody may add one, not even the authority.
- * tests/system/test_odd_records.py offers the records of its table to all four.
- * Any thread may call this.
+ * Refuses records that common secondaries reject. One such record makes NSD,
+ * Knot, BIND or PowerDNS drop a whole zone transfer and receive no changes
+ * until it is deleted. So nobody may add one, not even the authority.
+ * tests/system/test_odd_records.py tests a table of such records against all
+ * four. Any thread may call this.
  */
 #ifndef RULES_TRANSFER_RULE_H
 #define RULES_TRANSFER_RULE_H

@@ -1,6 +1,7 @@
 /*
- * Goes back through the changesets, from the present state to the slot that is
- * undone. The engine thread calls this.
+ * Reconstructs the earlier records of a number or block by reverting
+ * changesets, from the current state back to the slot being undone. The engine
+ * thread calls this.
  */
 #include "rules/undo.h"
 
@@ -24,11 +25,11 @@
 
 enum {
 	LABEL_ONE = 2,     /* bytes of a digit or an asterisk in an owner */
-	NAMES_A_WORK = 32, /* searched in a slot, for one of WORK_MAX */
+	NAMES_A_WORK = 32, /* names scanned in a slot per unit of work */
 };
 
-/* A name that is undone. A number is undone together with its whois data, its
- * PIN and its rest, or not at all. */
+/* A name that is undone. A number is undone together with its whois data, PIN
+ * and aging name, or not at all. */
 struct undone {
 	struct undone *next;
 	struct write_set_name *name;
@@ -40,7 +41,7 @@ struct undone {
 	bool is_changed;                       /* in the slot */
 	bool is_changed_since;
 	bool is_changed_twice; /* by several requests of the slot */
-	struct blob proof; /* if that part has ported it (model/event.def) */
+	struct blob proof; /* if that transaction ported it (model/event.def) */
 	enum { STAYS, REVERTED, RELEASED } fate;
 };
 
@@ -54,10 +55,10 @@ undo_is_wanted(const struct request *request)
 /* --- what belongs to a number or block */
 
 /*
- * The number or block that a name is about: the name itself or one below it,
- * its whois data, its PIN, its rest.
+ * The subject of a name: the number or block that it belongs to, whether it is
+ * that name itself, a name below it, or its whois, PIN or aging name.
  * @param space the result may point into it.
- * @return empty: it is about none.
+ * @return empty if there is none.
  */
 static struct blob
 undo_subject(struct owner *space, struct blob owner)
@@ -86,7 +87,7 @@ undo_subject(struct owner *space, struct blob owner)
 	return subject;
 }
 
-/* Whether a subject is this number or block, or behind it. */
+/* Whether a subject is this number or block, or inside it. */
 static bool
 is_behind(struct blob subject, struct blob top)
 {
@@ -99,11 +100,13 @@ is_behind(struct blob subject, struct blob top)
 	    owner_is_at_or_below(subject, digits);
 }
 
-/* --- reading the past */
+/* --- reading the history */
 
-/* The request names no change that the client may undo. A carrier always gets
- * the same words, or it could find out when another's PIN or whois data have
- * changed. */
+/*
+ * The request names no change that the client may undo. A carrier always gets
+ * the same message, or it could learn when another carrier's PIN or whois data
+ * changed.
+ */
 static enum status
 refuse_unknown(struct undo *undo)
 {
@@ -114,8 +117,8 @@ refuse_unknown(struct undo *undo)
 		"authority can undo what others did");
 }
 
-/* The records that an undo compares and brings back: no port code,
- * no count of wrong ones. */
+/* The records that an undo compares and brings back: all except port codes and
+ * failed-attempt counters. */
 static struct blob
 own_records(struct blob owner, struct blob records)
 {
@@ -134,7 +137,7 @@ _Static_assert(TYPE_CODE_RECORD > TYPE_PIN_RECORD &&
 	(int)TYPE_ATTEMPTS_RECORD > (int)TYPE_PIN_RECORD,
     "codes and counts stand behind the PIN");
 
-/* Whether a change may be about such records. `revert` knows it exactly. */
+/* Whether a change may affect such records. `revert` decides exactly. */
 static bool
 is_explicit(const struct name_change *change)
 {
@@ -188,7 +191,7 @@ find_last(struct undo *undo, struct blob top)
 	/* the authority also writes names below a number, without events */
 	if (validation_overrules(undo->validation))
 		undo->is_indexed = false;
-	/* the time of the search would tell how long ago the change is */
+	/* the search time would reveal the age of the change */
 	enum status status = holder_find_at(&holder,
 	    &undo->validation->write_set, top, BEFORE);
 	if (status != OK)
@@ -200,7 +203,7 @@ find_last(struct undo *undo, struct blob top)
 	return status == OK && !walk.is_found ? refuse_unknown(undo) : status;
 }
 
-/* --- what is asked for */
+/* --- parsing the request */
 
 /* Read "4711", "last" or "4711 a.key.". */
 static enum status
@@ -235,7 +238,7 @@ read_text(struct undo *undo, const struct request_rr *rr)
 	return OK;
 }
 
-/* Whether the client may undo this part: it made the part, or is the
+/* Whether the client may undo this transaction: it is the author or the
  * authority. */
 static bool
 may_undo(const struct undo *undo, const struct transaction *transaction)
@@ -273,8 +276,8 @@ take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	return validation_charge(validation, at, 1);
 }
 
-/* Whether to take back what this part has changed. A part that the client may
- * not undo counts as none, or the answer would tell that there is one. */
+/* Whether the undo targets this transaction. One that the client may not undo
+ * is ignored, or the reply would reveal that it exists. */
 static bool
 is_meant(const struct undo *undo, const struct transaction *transaction)
 {
@@ -286,7 +289,8 @@ is_meant(const struct undo *undo, const struct transaction *transaction)
 		    transaction->actor.role == ROLE_AUTHORITY));
 }
 
-/* Take the names that belong to a number or block; for a whole slot, to any. */
+/* Add the subjects changed at or inside `top`; for a whole slot, all of
+ * them. */
 static enum status
 take_names(struct undo *undo, struct blob top, size_t at)
 {
@@ -333,8 +337,8 @@ find_subject(const struct undo *undo, struct blob subject)
 	return name == NULL ? NULL : name->undone;
 }
 
-/* Take one change back, if its name belongs to a subject that is undone.
- * @return also ERR_DIVERGED: it does not lead to the records reached. */
+/* Revert one change, if its name belongs to a subject that is undone.
+ * @return also ERR_DIVERGED: it does not lead to the records reached so far. */
 static enum status
 revert(struct undo *undo, const struct transaction *transaction,
     const struct name_change *change, bool is_since)
@@ -373,7 +377,7 @@ revert(struct undo *undo, const struct transaction *transaction,
 	return OK;
 }
 
-/* Take back what a slot has changed at the names. */
+/* Revert a slot's changes to the names. */
 static enum status
 revert_slot(struct undo *undo, const struct transaction *transactions,
     size_t n_transactions, bool is_since)
@@ -412,7 +416,7 @@ note_proofs(struct undo *undo, const struct transaction *transaction)
 	}
 }
 
-/* Whether the records at the point reached differ from the present ones. */
+/* Whether the records at the point reached differ from the current ones. */
 static bool
 differs(const struct undone *undone)
 {
@@ -451,7 +455,7 @@ go_back(struct undo *undo)
 		status = undo_walk_back(&walk, numbers, i);
 	if (status != OK)
 		return status;
-	/* a later change that was taken back does not count */
+	/* a later change that was reverted does not count */
 	for (struct undone *one = undo->names; one != NULL; one = one->next) {
 		one->is_replaced = differs(one);
 		one->subject->is_changed_since |= one->is_replaced;
@@ -462,8 +466,11 @@ go_back(struct undo *undo)
 	    false);
 }
 
-/* If the slots that the index names do not fit together, a change between them
- * has no event, such as the end of an aging period: read all slots then. */
+/*
+ * If the slots found in the index are inconsistent, some change between them
+ * has no event, such as the end of an aging period. Read all slots in that
+ * case.
+ */
 static enum status
 find_earlier_records(struct undo *undo)
 {
@@ -564,8 +571,11 @@ decide(struct undo *undo, struct undone *subject)
 
 /* --- the changes */
 
-/* Whether the request that is undone has shown the PIN: a thief may know it. A
- * user always shows it. Requests from before there were events do not tell. */
+/*
+ * Whether the request being undone presented the PIN, which a thief may
+ * therefore know. A subscriber always presents it. A transaction without events
+ * does not record this, so assume that it did.
+ */
 static bool
 is_pin_known(const struct undone *subject)
 {
@@ -608,7 +618,7 @@ write_name(struct undo *undo, struct undone *undone)
 }
 
 /* If a number or block goes back to another holder, void the PINs and port
- * codes that the present one has set there. */
+ * codes that the current holder has set there. */
 static enum status
 void_secrets(struct undo *undo, struct undone *subject)
 {
@@ -638,8 +648,8 @@ void_secrets(struct undo *undo, struct undone *subject)
 	return status;
 }
 
-/* Release a name whose allocation is undone. It does not rest if the authority
- * insists. */
+/* Release a name whose allocation is undone. It does not age if the authority
+ * forces the undo. */
 static enum status
 release(struct undo *undo, struct undone *subject)
 {
@@ -686,7 +696,7 @@ undo_apply(struct validation *validation)
 		.bytes_left = validation_overrules(validation) ?
 		    UNDO_BYTES_MAX :
 		    UNDO_CARRIER_BYTES_MAX,
-		/* a forced undo must take back changes without events, too */
+		/* a forced undo must also revert changes without events */
 		.is_indexed = !validation_overrules(validation) ||
 		    !validation_forces(validation),
 		.is_whole_slot = tn_count(name_classify(first->owner).tn) ==

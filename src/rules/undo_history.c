@@ -3,7 +3,7 @@
 #include "rules/undo_history.h"
 
 enum {
-	/* A slot and a name take as long as so many bytes, however short. */
+	/* The minimum cost of a slot and of a name, in bytes. */
 	SLOT_BYTES = 1024,
 	NAME_BYTES = 64,
 	ROW_BYTES = 2048, /* the same for a row of the index */
@@ -49,7 +49,7 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	if (status == ERR_BUSY || status == ERR_FULL)
 		return undo_refuse(undo,
 		    "the journal cannot be read now: try again later");
-	/* The state is sound all the same, so the leader goes on. */
+	/* The state is still intact, so the leader continues. */
 	if (status != OK ||
 	    changeset_decode(arena, &header, transactions, n_transactions,
 		value) != OK)

@@ -1,5 +1,6 @@
 /*
- * How an undo (undo.h) reads earlier slots. The engine thread calls this.
+ * The state of an undo (undo.h), and its access to earlier slots. The engine
+ * thread calls this.
  */
 #ifndef RULES_UNDO_HISTORY_H
 #define RULES_UNDO_HISTORY_H
@@ -25,7 +26,7 @@ struct undo_walk {
 	struct undo *undo;
 	enum status (*visit)(struct undo_walk *walk,
 	    const struct transaction *transactions, size_t n_transactions);
-	struct blob top; /* whose last change is looked for; or empty */
+	struct blob top; /* whose last change is sought; or empty */
 	bool is_found;   /* ends the walk */
 	struct arena arena;
 	enum status status;
@@ -34,7 +35,8 @@ struct undo_walk {
 /* Refuse the undo of undo->slot. @return ERR_REFUSED. */
 MUST_CHECK enum status undo_refuse(struct undo *undo, const char *text);
 
-/* Read a changeset. @param arena holds the parts. @return see validation.h. */
+/* Read a changeset. @param arena holds the transactions. @return see
+ * validation.h. */
 MUST_CHECK enum status undo_read_slot(struct undo *undo, uint64_t slot,
     struct arena *arena, const struct transaction **transactions,
     size_t *n_transactions);

@@ -1,6 +1,6 @@
 /*
- * Refusals, warnings and the bound on work while one request is judged. The
- * engine thread calls this.
+ * Refusals, warnings and the work budget of one validation. The engine thread
+ * calls this.
  */
 #include "rules/validation.h"
 
@@ -60,8 +60,8 @@ validation_refuse_name(struct validation *validation, size_t at,
 	return status;
 }
 
-/* An import of a million lines may have as many warnings: all are counted, and
- * only those that are kept cost text. */
+/* An import of a million lines may have as many warnings. Count them all, but
+ * format only the first few. */
 __attribute__((format(printf, 4, 0))) static void
 warn(struct validation *validation, size_t at, struct blob name,
     const char *format, va_list args)
@@ -165,7 +165,8 @@ validation_verdict(const struct validation *validation, struct blob number)
 	return NULL;
 }
 
-/* Whether a verdict about the number is about a port code, or about a PIN. */
+/* Whether the request has a verdict on the number's port code, or on its
+ * PIN. */
 static bool
 has_verdict(const struct validation *validation, struct blob number,
     bool is_code)

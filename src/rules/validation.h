@@ -1,12 +1,10 @@
 /*
- * One request while it is judged: what the files of the judge share. It holds
- * the request, the write set of the state after it (write_set.h), and the
- * outcome, into which refusals and warnings go. Only files of the judge include
- * this header.
+ * The context that all rules share while one request is validated: the request,
+ * its write set (write_set.h), and the outcome, which collects the refusal and
+ * the warnings. This header is private to src/rules.
  *
- * The functions of the judge return OK, ERR_REFUSED (validation_refuse has
- * filled the outcome), or the error with which the view failed. The engine
- * thread calls them.
+ * Every rule returns OK, ERR_REFUSED (validation_refuse has filled in the
+ * outcome), or the error of the view. The engine thread calls the rules.
  */
 #ifndef RULES_VALIDATION_H
 #define RULES_VALIDATION_H
@@ -18,14 +16,14 @@
 #include "rules/write_set.h"
 
 /*
- * Work that one request may cause at names that it does not name itself, so
- * that no request keeps the others waiting. The unit is one name looked up in
- * the image.
+ * The work budget of one request, for names that it affects only indirectly. It
+ * keeps one request from stalling the others. The unit is one look-up in the
+ * image.
  */
 enum {
 	WORK_MAX = 1 << 18,
 	WORK_PRIVATE_NAME = 8,  /* whois data and PINs come from the store */
-	WORK_PATTERN_STEPS = 8, /* steps of a regular expression for 1 */
+	WORK_PATTERN_STEPS = 8, /* regular expression steps per unit */
 };
 
 /* A change at _pin.N or _code.N. */
@@ -37,12 +35,12 @@ struct pin_change {
 	size_t at;     /* index of the change */
 };
 
-/* Counters of wrong PINs at one name. They are kept even if the request is
- * refused: otherwise guessing would be free. */
+/* The failed-attempt counters at one name. They are committed even if the
+ * request is refused; otherwise guessing would cost nothing. */
 struct kept_attempts {
 	struct kept_attempts *next;
 	struct write_set_name *attempts;
-	struct node node; /* the records that stand there from now on */
+	struct node node; /* the name's new records */
 };
 
 struct validation {
@@ -52,22 +50,22 @@ struct validation {
 	struct outcome *out;
 	struct write_set write_set;
 	uint32_t serial; /* the zone's, or the one that an SOA change set */
-	bool forces;     /* it has the prerequisite _force */
-	const struct write_set_name *key; /* that signed it; NULL: none */
-	enum key_may may;                 /* of the key that signed it */
+	bool forces;     /* the request has the prerequisite _force */
+	const struct write_set_name *key; /* the signing key, or NULL */
+	enum key_may may;                 /* rights of that key */
 	const char
 	    *predecessor; /* another OCN that the key acted for, or NULL */
 	struct pin_change *pins;
-	struct history_events events; /* from events_collect on */
-	struct happened *wrong_pins;  /* their events; events.c keeps them */
+	struct history_events events; /* set by events_collect */
+	struct happened *wrong_pins;  /* their events, owned by events.c */
 	struct kept_attempts *kept_attempts; /* in owner order */
 	size_t work;                         /* done so far, at most WORK_MAX */
 };
 
 /*
  * Refuse the request.
- * @param at index of the prerequisite or change that is to blame.
- * @param format, ... the reason for the client's operator.
+ * @param at index of the offending prerequisite or change.
+ * @param format, ... the error text for the client.
  * @return ERR_REFUSED.
  */
 MUST_CHECK enum status validation_refuse(struct validation *validation,
@@ -80,9 +78,9 @@ MUST_CHECK enum status validation_refuse_name(struct validation *validation,
     ...) __attribute__((format(printf, 5, 6)));
 
 /*
- * Report that a rule of the registry, not of DNS, is broken. This refuses the
- * request; if the authority insists, it only warns.
- * @return OK if the request goes on; ERR_REFUSED.
+ * Report a violation of registry policy, as opposed to a DNS rule. This refuses
+ * the request, but only warns if the authority forces it.
+ * @return OK if validation continues; ERR_REFUSED.
  */
 MUST_CHECK enum status validation_object(struct validation *validation,
     size_t at, enum error_code error_code, struct blob name, const char *format,
@@ -93,16 +91,16 @@ void validation_warn(struct validation *validation, size_t at, struct blob name,
     const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 /*
- * Count work, in units of WORK_MAX, before it is done. Every walk over names
- * below a changed one calls this for each name that it comes to.
+ * Charge work to the request's budget before doing it. Every walk below a
+ * changed name calls this for each name that it visits.
  * @param at index of the change that causes the work.
  * @return OK; ERR_REFUSED above WORK_MAX.
  */
 MUST_CHECK enum status validation_charge(struct validation *validation,
     size_t at, size_t work);
 
-/* Whether the authority or the registry itself asks: only the rules of DNS bind
- * them, not those of the registry. */
+/* Whether the actor is the authority or the registry itself. They are exempt
+ * from the rules for carriers. */
 static inline bool
 validation_overrules(const struct validation *validation)
 {
@@ -111,8 +109,8 @@ validation_overrules(const struct validation *validation)
 	return role == ROLE_AUTHORITY || role == ROLE_REGISTRAR;
 }
 
-/* Whether the authority insists, so that rules of the registry only warn. A
- * carrier's _force is only a confirmation and lifts no rule. */
+/* Whether the authority forces the request, which turns policy violations into
+ * warnings. A carrier's _force is only a confirmation and lifts no rule. */
 static inline bool
 validation_forces(const struct validation *validation)
 {
@@ -122,8 +120,8 @@ validation_forces(const struct validation *validation)
 	    (role == ROLE_AUTHORITY && validation->forces);
 }
 
-/* The OCN for which the carrier's key acts. A client without such a key has
- * none, and so holds nothing. */
+/* The OCN of the carrier's key. It is empty for any other client, which
+ * therefore holds nothing. */
 static inline struct blob
 validation_ocn(const struct validation *validation)
 {
@@ -132,11 +130,11 @@ validation_ocn(const struct validation *validation)
 	return blob_of_text(actor->role == ROLE_CARRIER ? actor->ocn : "");
 }
 
-/* Whether the carrier's key acts for an OCN: its own, or one that has it as
- * successor=. The successor of a successor does not. */
+/* Whether the carrier's key acts for an OCN: its own, or one that names it in
+ * successor=. Succession is not transitive. */
 bool validation_acts_for(struct validation *validation, struct blob ocn);
 
-/* Whether the request may name what lies below _registry. */
+/* Whether the request may access names below _registry. */
 static inline bool
 validation_is_inside(const struct validation *validation)
 {
@@ -147,7 +145,7 @@ validation_is_inside(const struct validation *validation)
 }
 
 /*
- * The verdict about the right PIN or port code that the request showed for a
+ * The verdict on the correct PIN or port code that the request presented for a
  * number, or NULL. Call it after pin_rule_verdicts.
  * @param number its owner name.
  */
@@ -155,14 +153,14 @@ const struct pin_verdict *validation_verdict(const struct validation
 						 *validation,
     struct blob number);
 
-/* Whether it showed the right PIN, or a port code. */
+/* Whether the request presented the correct PIN, or port code. */
 bool validation_has_pin(const struct validation *validation,
     struct blob number);
 bool validation_has_code(const struct validation *validation,
     struct blob number);
 
-/* A name as text for a reason: numbers and blocks as people write them, such as
- * +12015550123 or +1201555*. It lives in the arena. */
+/* Format a name for an error text, in the arena. Numbers and blocks appear as
+ * people write them: +12015550123, +1201555*. */
 const char *validation_name(struct validation *validation, struct blob owner);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Applies the parts of a changeset to one write set, and compares their events
- * with those that events_derive finds. The engine thread calls this.
+ * Applies the transactions of a changeset to one write set, and compares their
+ * events with those that events_derive finds. The engine thread calls this.
  */
 #include "rules/verify.h"
 
@@ -45,7 +45,7 @@ are_same_events(struct blob ours, struct blob theirs)
 	return !next_derived(&b, &y);
 }
 
-/* Apply a part to the write set, and check it.
+/* Apply a transaction to the write set, and check it.
  * @param registrars NULL, or a table that gets the changed registrars. */
 static const char *
 verify_transaction(struct write_set *write_set,

@@ -1,8 +1,8 @@
 /*
- * What a registrar checks before it accepts or learns the changeset of another
- * one. It cannot repeat the leader's decisions, because signatures and PINs are
- * not in a changeset. But it can make sure that the changes apply, and that the
- * events tell all of them. The engine thread calls this.
+ * The checks that a registrar makes before it accepts or learns another
+ * registrar's changeset. It cannot repeat the leader's validation, because a
+ * changeset has no signatures or PINs. But it can verify that the changes apply
+ * and that the events report all of them. The engine thread calls this.
  */
 #ifndef RULES_VERIFY_H
 #define RULES_VERIFY_H
@@ -21,8 +21,9 @@ struct verify_env {
 };
 
 /*
- * Check decoded parts, each against the state that those before it leave.
- * @return NULL if they are good; otherwise what is wrong with them.
+ * Check decoded transactions, each against the state that its predecessors
+ * leave.
+ * @return NULL if they are valid; otherwise what is wrong with them.
  */
 const char *verify_transactions(struct arena *arena,
     const struct verify_env *env, const struct transaction *transactions,

@@ -1,7 +1,6 @@
 /*
- * A hash table of the names that one request touches, and lists of their
- * records. It refuses only more types or records than a name may have. The
- * engine thread calls this.
+ * The write set (write_set.h): a chained hash table of the names that one
+ * request touches, each with linked lists of its RRsets and records.
  */
 #include "rules/write_set.h"
 
@@ -50,8 +49,8 @@ find(const struct write_set *write_set, struct blob owner, uint64_t hash)
 	return NULL;
 }
 
-/* Make four times as many buckets when half of them may be taken. A look-up
- * that fails costs a cache miss for each name in its bucket. */
+/* Quadruple the table at a load factor of one half. An unsuccessful look-up
+ * costs a cache miss for each name in its bucket. */
 static void
 grow(struct write_set *write_set)
 {
@@ -89,7 +88,7 @@ write_set_get(struct write_set_name **out, struct write_set *write_set,
 		*out = name;
 		return OK;
 	}
-	/* M5: what exists only inside an UPDATE never becomes a record */
+	/* M5: a pseudo-name exists only in an UPDATE and is never stored */
 	require(owner_scope(owner) != SCOPE_PSEUDO);
 	grow(write_set);
 	name = arena_alloc(write_set->arena, sizeof *name);
@@ -263,7 +262,8 @@ set_count(const struct write_set_name *name)
 	return n;
 }
 
-/* Check a name after each change of its records. */
+/* Check invariants 3 and 4 for one name. It is cheap enough to run after each
+ * change of its records. */
 static void
 check_name(const struct write_set_name *name)
 {

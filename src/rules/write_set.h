@@ -1,15 +1,15 @@
 /*
- * The state as one request would leave it. The write set holds every name that
- * the request touches, loaded once from the view, with its explicit records in
- * lists that can be changed. It knows no rules. All of it lies in one arena,
- * and the engine thread alone uses it.
+ * The write set is the state as one request would leave it. It holds every name
+ * that the request touches, loaded once from the view, with its explicit
+ * records in mutable lists. It enforces no rules. It lives in one arena and
+ * belongs to one thread.
  *
- *	write set -> buckets[hash] -> name -> name        found by owner
- *	         names: every name touched, in any order
- *	name  -> before: records in the view
- *	         sets:   TXT -> record -> record      after write_set_decode
- *	                 NAPTR -> record
- *	         now:    records encoded again        after write_set_encode_all
+ *	write set -> buckets[hash] -> name -> name   look-up by owner
+ *	             names: all of them, in any order
+ *	name      -> before: records in the view
+ *	             sets:   TXT -> record -> record  after write_set_decode
+ *	                     NAPTR -> record
+ *	             now:    sets, encoded            after write_set_encode_all
  */
 #ifndef RULES_WRITE_SET_H
 #define RULES_WRITE_SET_H
@@ -48,34 +48,36 @@ struct write_set_name {
 	struct write_set_name *next;  /* next of all names */
 	struct blob owner;
 	uint64_t hash;
-	struct node before;           /* what the view has there */
-	struct node now;              /* the same until write_set_encode_all */
+	struct node before;           /* the records in the view */
+	/* equals before until write_set_encode_all */
+	struct node now;
 	struct write_set_rrset *sets; /* explicit records, if is_decoded */
 	struct name_class class;      /* valid if is_classified */
-	struct blob aged;             /* records whose rest the request has
-				     * lifted (rules/aging_rule.h) */
-	struct prereq_set *prereqs; /* RRsets that prerequisites named; prereq.c
-				     * uses it */
-	struct undone *undone;      /* undo.c uses it */
-	/* the block or number whose port took this name along, or NULL */
+	/* records that the request has reinstated (aging_rule.h) */
+	struct blob aged;
+	/* RRsets named by prerequisites; owned by prereq.c */
+	struct prereq_set *prereqs;
+	struct undone *undone;      /* owned by undo.c */
+	/* the enclosing block or number that this name is ported with, or
+	 * NULL */
 	const struct write_set_name *ported_with;
 	size_t change;      /* index of the last change that touched it */
 	uint32_t wildcards; /* of the view, if has_wildcards */
 	bool has_wildcards;
 	bool is_decoded;
 	bool is_written;      /* sets may differ from before */
-	bool is_named;        /* a change of the request is at this name */
+	bool is_named;        /* a change of the request targets this name */
 	bool is_reverted;     /* by an undo */
 	bool is_holder_known; /* a prerequisite names its holder */
 	bool is_classified;
 };
 
-/* A pool that was used last; pool_rule.c keeps it. */
+/* Cache of the most recently used pool; owned by pool_rule.c. */
 struct write_set_pool {
 	struct write_set_name *name; /* NULL: none */
 	struct tn prefix;
 	struct blob rrsets;         /* that `digits` was read from */
-	struct digits_range digits; /* most 0: it has no digits= */
+	struct digits_range digits; /* max 0: it has no digits= */
 };
 
 struct write_set {
@@ -88,14 +90,13 @@ struct write_set {
 	uint32_t pool_lengths; /* bit n: a pool may have a prefix of n digits */
 	struct write_set_pool
 	    pools[TN_DIGITS_MAX + 1]; /* by digits of the prefix */
-	bool has_new_wildcard; /* a name '*' got records that the view does not
-			    * have */
+	/* a '*' name that is empty in the view got records */
+	bool has_new_wildcard;
 };
 
 /*
  * Start an empty write set.
- * @param expected about how many names will be touched; a wrong guess costs
- * time only.
+ * @param expected an estimate of the number of names; it affects only speed.
  */
 void write_set_init(struct write_set *write_set, struct arena *arena,
     const struct view *view, size_t expected);
@@ -108,29 +109,28 @@ void write_set_init(struct write_set *write_set, struct arena *arena,
 MUST_CHECK enum status write_set_get(struct write_set_name **out,
     struct write_set *write_set, struct blob owner);
 
-/* As write_set_get, for a name that is only read, and seldom exists.
- * @param out NULL: it has no records and was not touched. */
+/* Like write_set_get, for a name that is only read and rarely exists.
+ * @param out NULL: it has no records and is not in the write set. */
 MUST_CHECK enum status write_set_lookup(struct write_set_name **out,
     struct write_set *write_set, struct blob owner);
 
-/* The name if it was touched before, else NULL. */
+/* The name if it is already in the write set, else NULL. */
 struct write_set_name *write_set_peek(const struct write_set *write_set,
     struct blob owner);
 
 /*
- * Find the blocks that may be above a number or block. Most prefixes have
- * none, and the caller saves the look-ups.
+ * Find the blocks that may enclose a number or block. Most prefixes have no
+ * block, so this saves the caller look-ups.
  * @return bit n is set if '*' below the first n digits of the name may have
  * records, before the request or now.
  */
 uint32_t write_set_wildcards(const struct write_set *write_set,
     struct write_set_name *name);
 
-/* The kind of the name, worked out at the first call. */
+/* Classify the name. The result is cached. */
 const struct name_class *write_set_class(struct write_set_name *name);
 
-/* Fill name->sets from the records before the request. Does nothing the second
- * time. */
+/* Fill name->sets from the records before the request. Idempotent. */
 void write_set_decode(struct write_set *write_set, struct write_set_name *name);
 
 /* The RRset of a type as it is now, or NULL. Decodes the name. */
@@ -147,8 +147,8 @@ bool write_set_has_type(const struct write_set_name *name, uint16_t type);
  * Add a record. It replaces an equal one (RFC 2136 1.1.1), and its TTL becomes
  * that of the whole RRset (RFC 2181 5.2).
  * @param record its rdata is not copied.
- * @return OK; ERR_FULL, with nothing changed, if the name has as many types or
- * records as it may have.
+ * @return OK; ERR_FULL, with nothing changed, if the name is at its limit of
+ * types or records.
  */
 MUST_CHECK enum status write_set_put(struct write_set *write_set,
     struct write_set_name *name, const struct record *record);
@@ -172,8 +172,8 @@ void write_set_remove_type(struct write_set *write_set,
 void write_set_clear(struct write_set *write_set, struct write_set_name *name);
 
 /*
- * Encode the records of one name as they are now. The name does not change.
- * @return OK; ERR_FULL if they are too many.
+ * Encode the current records of a name without modifying it.
+ * @return OK; ERR_FULL if there are too many.
  */
 MUST_CHECK enum status write_set_encode(struct node *out,
     struct write_set *write_set, const struct write_set_name *name);
