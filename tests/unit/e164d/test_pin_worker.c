@@ -162,8 +162,8 @@ pin_worker_submit__no_pin_at_all__as_a_wrong_one(void **state)
 	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(story->verdict.finding, PIN_IS_WRONG);
-	/* the verifier, the count at the number, and that of the OCN */
-	assert_int_equal(n_looks, 3);
+	/* the verifier, the counts at the number and the OCN, and its limit */
+	assert_int_equal(n_looks, 4);
 }
 
 /* Rule: if checking a PIN took so long that the client has got SERVFAIL, the

@@ -598,6 +598,7 @@ keys__own_ocn__added_and_revoked(void **state)
 	scene_done(scene);
 	assert_true(scene_has_key(scene, "second.1510", "1510", 3));
 	/* its own key, by which it acts */
+	scene_force(scene);
 	scene_delete_name(scene, "admin.1510._key.1510._ocn");
 	scene_done(scene);
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
