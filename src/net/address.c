@@ -1,6 +1,7 @@
 /*
- * Addresses as settings and logs write them: "127.0.0.1@5300", "::1@5300".
- * Numbers only; names are not looked up. Any thread may call these functions.
+ * Parses and formats socket addresses as the configuration and the log write
+ * them: "127.0.0.1@5300", "::1@5300". Numeric only; names are not resolved. Any
+ * thread may call these functions.
  */
 #include "net/net.h"
 

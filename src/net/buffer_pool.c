@@ -1,6 +1,6 @@
 /*
- * The buffer pool: four sizes, a free list for each, one limit for all. Each
- * query thread has a pool of its own, so there are no locks.
+ * The buffer pool has four size classes with a free list each, and one memory
+ * limit. Each query thread has its own pool, so there are no locks.
  */
 #include "net/buffer_pool.h"
 

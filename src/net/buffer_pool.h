@@ -1,7 +1,7 @@
 /*
- * Buffers for what a TCP connection must keep between two turns: the beginning
- * of a message, and answers that the client has not read yet. Each query thread
- * has one pool, with a limit on all its memory, in use or free.
+ * Buffers for data that a TCP connection holds between turns: a partial
+ * message, and answers that the client has not read yet. Each query thread has
+ * one pool, whose memory limit covers both used and free buffers.
  */
 #ifndef NET_BUFFER_POOL_H
 #define NET_BUFFER_POOL_H
@@ -24,7 +24,7 @@ struct buffer {
 };
 
 struct pool {
-	size_t max;  /* bytes that all buffers together may have */
+	size_t max;  /* limit on all buffers, in bytes */
 	size_t used; /* bytes allocated, in use or free */
 	size_t busy; /* bytes in use */
 	struct buffer *free[POOL_CLASSES];
@@ -37,9 +37,10 @@ void pool_init(struct pool *pool, size_t max);
 void pool_fini(struct pool *pool);
 
 /*
- * Take an empty buffer with space for at least `need` bytes.
+ * Get an empty buffer with space for at least `need` bytes.
  * @param need at most POOL_BUFFER_MAX.
- * @return to be given to pool_put; NULL: the limit is reached, or no memory.
+ * @return release it with pool_put; NULL: the limit is reached, or out of
+ * memory.
  */
 struct buffer *pool_take(struct pool *pool, size_t need);
 

@@ -1,6 +1,6 @@
 /*
- * The table of clients: a hash table with open addressing and linear probing,
- * at most half full (Knuth, The Art of Computer Programming 3, 6.4).
+ * Counts connections per client in a hash table with open addressing and linear
+ * probing, at most half full (Knuth, The Art of Computer Programming 3, 6.4).
  */
 #include "net/clients.h"
 
@@ -21,9 +21,9 @@ enum {
 	KNOWN_MAX = 1024, /* clients that are remembered */
 };
 
-/* Providers give a customer a /64, a /56 or a /48 (RFC 6177). So a larger
- * network may have more connections than one /64, but not as many as all of its
- * own. */
+/* Providers assign a customer a /64, a /56 or a /48 (RFC 6177). So a larger
+ * network gets a higher limit than one /64, but less than the sum of its
+ * /64s. */
 static const struct {
 	unsigned len; /* bytes of the network */
 	unsigned factor;
@@ -146,7 +146,7 @@ clients_limit(struct clients *clients, unsigned max, unsigned per_address)
 {
 	require(max >= 1);
 	pthread_mutex_lock(&clients->lock);
-	/* connections that are open stay, even if they are above `max` */
+	/* existing connections stay open, even above `max` */
 	size_t n_slots = table_size(max > clients->open ? max : clients->open);
 	struct slot *old = clients->slots;
 	size_t n_old = clients->mask + 1;
@@ -178,7 +178,7 @@ larger_key(const struct client_key *key, unsigned level)
 	return network;
 }
 
-/* An IPv4 address is counted alone. */
+/* An IPv4 address is counted only by itself. */
 static unsigned
 n_levels(const struct client_key *key)
 {
@@ -278,7 +278,7 @@ clients_enter(struct clients *clients, const struct client_key *key)
 	return status;
 }
 
-/* Free slot i: move entries back that a search would no longer find behind it
+/* Free slot i, moving back the entries that the gap would make unreachable
  * (Knuth's algorithm R). */
 static void
 free_slot(struct clients *clients, size_t i)

@@ -1,9 +1,10 @@
 /*
- * How many TCP connections are open, in all and from each client address, and
- * the limits on both. Some places are kept for known clients: secondaries, and
- * those that have signed a message correctly. All query threads share one
- * table. Its lock is taken when a connection opens or closes, and for signed
- * messages, never for other queries. Any thread may call these functions.
+ * Counts open TCP connections, in total and per client address, and enforces
+ * limits on both. Some connection slots are reserved for known clients:
+ * secondaries, and clients that have sent a validly signed message. All query
+ * threads share one table. It is locked when a connection opens or closes and
+ * for signed messages, never for other queries. Any thread may call these
+ * functions.
  */
 #ifndef NET_CLIENTS_H
 #define NET_CLIENTS_H
@@ -15,7 +16,8 @@
 #include <sys/socket.h>
 
 enum {
-	CLIENTS_KEPT_PART = 16,              /* places for known clients */
+	/* 1/16 is reserved for known clients */
+	CLIENTS_KEPT_PART = 16,
 	CLIENTS_KNOWN_MS = 24 * 3600 * 1000, /* after the last signature */
 };
 
@@ -28,10 +30,10 @@ struct client_key {
 };
 
 /*
- * Make a table.
- * @param max connections in all, at least 1.
+ * Create a table.
+ * @param max total connections, at least 1.
  * @param per_address connections of one client; 0: no limit.
- * @return to be given to clients_destroy; NULL: no memory.
+ * @return free it with clients_destroy; NULL: out of memory.
  */
 struct clients *clients_create(unsigned max, unsigned per_address);
 void clients_destroy(struct clients *clients);
@@ -46,15 +48,15 @@ MUST_CHECK enum status clients_limit(struct clients *clients, unsigned max,
 /* The key of a client's address. */
 struct client_key client_key_of(const struct sockaddr_storage *address);
 
-/* A number, never 0, that stands for the first bytes of a client's address.
- * @param ipv4_len 1 to 4. @param ipv6_len 5 to 7. */
+/* Encode the first bytes of a client's address as a nonzero number.
+ * @param ipv4_len 1 to 4.
+ * @param ipv6_len 5 to 7. */
 uint64_t client_key_prefix(const struct client_key *key, unsigned ipv4_len,
     unsigned ipv6_len);
 
 /*
- * Remember a client as known. The memory is bounded, so another one may be
- * forgotten.
- * @param until_ms monotonic; UINT64_MAX: for ever.
+ * Mark a client as known. The table is bounded, so this may evict another.
+ * @param until_ms monotonic; UINT64_MAX: permanently.
  */
 void clients_remember(struct clients *clients, const struct client_key *key,
     uint64_t until_ms);
@@ -64,9 +66,9 @@ bool clients_is_known(struct clients *clients, const struct client_key *key);
 
 /*
  * Count a new connection.
- * @return OK; ERR_FULL: the limit on all connections is reached, or the client
- * is unknown and only reserved places are free; ERR_REFUSED: this client has as
- * many as it may have.
+ * @return OK; ERR_FULL: the total limit is reached, or the client is unknown
+ * and only reserved slots are free; ERR_REFUSED: this client has reached its
+ * limit.
  */
 MUST_CHECK enum status clients_enter(struct clients *clients,
     const struct client_key *key);

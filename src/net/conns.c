@@ -1,7 +1,7 @@
 /*
- * The TCP connections of a query thread in its libevent loop: tcp.c does one
- * turn of a connection and says what it waits for next; this file waits for
- * that, lets new connections in, and closes those that are over a time limit.
+ * Drives a query thread's TCP connections from its libevent loop. tcp.c runs
+ * one turn of a connection and returns what to wait for next. This file waits
+ * for that, admits new connections, and closes those that have timed out.
  */
 #include "net/thread_state.h"
 
@@ -15,11 +15,11 @@
 #include <unistd.h>
 
 enum {
-	/* Time limits are checked every quarter of the shortest one, within: */
+	/* Timeouts are checked every quarter of the shortest one, within: */
 	CHECK_MIN_MS = 5,
 	CHECK_MAX_MS = 500,
-	/* When the thread stops, a connection that was idle for so long is
-	 * closed at once: its client does not expect anything. */
+	/* At shutdown, a connection that has been idle this long is closed
+	 * immediately: its client expects nothing. */
 	QUIET_MS = 1000,
 };
 
@@ -84,10 +84,10 @@ conns_turn(struct thread *thread, struct conn *conn)
 	}
 	if (thread->is_stopping && want == WANT_CLOSE &&
 	    !conn->is_half_closed && shutdown(conn->fd, SHUT_WR) == 0) {
-		/* The kernel has all answers. If we closed while the client
-		 * still sends, the kernel would discard them (RFC 1122
-		 * 4.2.2.13). So end only our side, and read until the client
-		 * ends its own. */
+		/* The kernel has all answers. If we closed while the client is
+		 * still sending, the kernel would discard them (RFC 1122
+		 * 4.2.2.13). So half-close, and read until the client closes
+		 * too. */
 		conn->is_half_closed = true;
 		thread->n_half_closed++;
 		thread->half_closed_ms = thread->now_ms;
@@ -159,7 +159,7 @@ conns_close_all(struct thread *thread)
 	}
 }
 
-/* --- time limits */
+/* --- timeouts */
 
 static void
 schedule_limits(struct thread *thread)
@@ -201,9 +201,11 @@ conns_on_limits(int fd, short what, void *arg)
 
 /* --- new connections */
 
-/* Count a new connection. If there is no place left, close one that is idle,
- * one of a client that has many, or one with an unfinished message.
- * @return as clients_enter. */
+/*
+ * Count a new connection. If no slot is free, evict an idle connection, one of
+ * a client that has many, or one with an unfinished message.
+ * @return as clients_enter.
+ */
 static enum status
 make_slot(struct thread *thread, const struct client_key *key)
 {

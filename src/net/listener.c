@@ -1,5 +1,6 @@
 /*
- * Accepting TCP connections in a libevent loop.
+ * Accepts TCP connections in a libevent loop, in bounded bursts so that other
+ * events are not starved.
  */
 #include "net/listener.h"
 
@@ -9,8 +10,8 @@
 
 enum {
 	ACCEPT_MAX = 16, /* connections, then other events get their turn */
-	LAST_MAX = 1024, /* connections at the end: the kernel's backlog */
-	PAUSE_MS = 100,  /* until the next attempt without descriptors */
+	LAST_MAX = 1024, /* accepted when closing: the kernel's backlog */
+	PAUSE_MS = 100,  /* retry delay when out of descriptors */
 };
 
 /* @return false: no connection waits, or there is no descriptor for it. */

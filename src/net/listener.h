@@ -25,7 +25,7 @@ struct listener {
 
 /*
  * Bind and listen.
- * @param listener the caller has set take, arg and shortage.listener.
+ * @param listener the caller has set on_accept, arg and exhaustion.listener.
  * @param address port 0 chooses a free port, which is written back.
  * @return OK; ERR_EXISTS (address in use), ERR_REFUSED (not allowed), ERR_IO,
  * with reason.
@@ -34,8 +34,11 @@ MUST_CHECK enum status listener_open(struct listener *listener,
     struct event_base *base, struct net_address *address,
     struct reason *reason);
 
-/* Accept connections at a socket that listens already. The caller has set take,
- * arg and shortage.listener. @param fd closed by listener_close. */
+/*
+ * Accept connections on a socket that is already listening. The caller has set
+ * on_accept, arg and exhaustion.listener.
+ * @param fd closed by listener_close.
+ */
 void listener_start(struct listener *listener, struct event_base *base, int fd);
 
 /* Accept the connections that the kernel already holds, then close. */

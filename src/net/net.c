@@ -1,7 +1,7 @@
 /*
- * The query threads as a whole: start, change, stop. Sockets are opened before
- * threads use them, so a start or a change either succeeds for every address or
- * leaves everything as it was. All functions are called by one thread, except
+ * Starts, reconfigures and stops the query threads. Sockets are opened before
+ * the threads use them, so a start or a change either succeeds for every
+ * address or changes nothing. One thread calls all functions except
  * net_counters.
  */
 #include "net/net.h"
@@ -139,7 +139,7 @@ out:
 
 /* --- TLS and proxies */
 
-/* Share the relay's connections out among the query threads. */
+/* Distribute a relay's connections among the query threads, round-robin. */
 static void
 give_connection(void *arg, int fd, const struct net_client *client)
 {
@@ -360,10 +360,10 @@ net_change(struct net *net, const struct net_address *addresses,
 	return status;
 }
 
-/* --- end */
+/* --- shutdown */
 
-/* Tell all threads to stop, then wait for them: each may wait for clients, and
- * this way they wait at the same time. */
+/* Signal all threads before joining any, so that they wait for their clients in
+ * parallel. */
 static void
 stop_threads(struct net *net)
 {

@@ -1,9 +1,9 @@
 /*
  * DNS over UDP, TCP and TLS: sockets, threads and limits (RFC 7766, RFC 7858).
- * Each query thread has one socket for each address (SO_REUSEPORT) and a
- * libevent loop. This folder moves messages; of DNS it knows only the two bytes
- * of length before a message over TCP (RFC 1035 4.2.2). What a message means is
- * up to the functions of struct net_service.
+ * Each query thread has one socket per address (SO_REUSEPORT) and a libevent
+ * loop. This folder only transports messages: all it knows of DNS is the
+ * two-byte length prefix over TCP (RFC 1035 4.2.2). The callbacks of struct
+ * net_service interpret the messages.
  */
 #ifndef NET_NET_H
 #define NET_NET_H
@@ -55,9 +55,9 @@ struct net_client {
 struct net_origin;
 
 /*
- * A deferred answer: remembers where it must go while another thread works on
- * it. net_defer makes a ticket on a query thread; net_post brings it back to
- * that thread from any other; net_release frees it.
+ * A ticket is the handle of a deferred answer: it records the destination while
+ * another thread does the work. net_defer creates a ticket on a query thread,
+ * net_post returns it to that thread from any other, and net_release frees it.
  */
 struct net_ticket;
 
@@ -76,18 +76,17 @@ struct net_service {
 	 * must not hold a version of the image. */
 	void (*sleep)(void *thread_arg);
 	void (*wake)(void *thread_arg);
-	/* The messages that answer() gets next, so that they can be looked up
-	 * together. Inside a batch. May be NULL. */
+	/* Announces the messages that answer() gets next, so that their data
+	 * can be prefetched. Inside a batch. May be NULL. */
 	void (*expect)(void *thread_arg, const struct blob *messages, size_t n);
 	/* Answer one message. @param cap NET_TCP_MAX over TCP, NET_UDP_SPACE
 	 * over UDP; the callee decides how much of that it may send.
 	 * @return bytes of the answer; 0: none, or none yet. */
 	size_t (*answer)(void *thread_arg, const struct net_origin *origin,
 	    const uint8_t *in, size_t in_len, uint8_t *out, size_t cap);
-	/* Called after each message, inside a batch.
-	 * @return true: the batch has taken long enough, and other clients come
-	 * first. Over UDP the rest of the batch is still answered. May be
-	 * NULL. */
+	/* Called after each message, inside a batch. May be NULL.
+	 * @return true: the batch has run long enough and must yield to other
+	 * clients. Over UDP the remainder of the batch is still answered. */
 	bool (*is_turn_over)(void *thread_arg);
 	/* net_post has brought a ticket back. @param arg as given to net_defer.
 	 * Inside a batch. NULL: the service defers no answers. */
@@ -103,8 +102,8 @@ enum net_transport net_origin_transport(const struct net_origin *origin);
 /* Whether the message came over TLS, to us or to a proxy. */
 bool net_origin_is_tls(const struct net_origin *origin);
 
-/* Whether nobody else can have read the message: it came over TLS, or between
- * two loopback addresses and not through a proxy. Costs a system call. */
+/* Whether the transport is confidential: TLS, or between two loopback addresses
+ * without a proxy. Costs a system call. */
 bool net_origin_is_private(const struct net_origin *origin);
 
 /* Whether a proxy on this machine has sent the message for itself. */
@@ -114,11 +113,11 @@ bool net_origin_is_proxy(const struct net_origin *origin);
  * @return its 4 or 16 bytes; 0: the client is gone. */
 size_t net_origin_host(const struct net_origin *origin, uint8_t out[16]);
 
-/* The client as limits count it (net/clients.h). */
+/* The key under which connection limits count the client (net/clients.h). */
 struct client_key net_origin_client(const struct net_origin *origin);
 
-/* The client has proved by a signature who it is: keep TCP places for its
- * address (net/clients.h). Only inside answer(). */
+/* Mark the client as authenticated by a signature, so that its address may use
+ * the reserved TCP slots (net/clients.h). Only inside answer(). */
 void net_origin_trust(const struct net_origin *origin);
 
 /* The client's address for a log line. @return out; "unknown" if the client is
@@ -129,25 +128,24 @@ char *net_origin_format(char *out, size_t cap, const struct net_origin *origin);
  * Defer the answer. Only inside answer(), which then returns 0. Later messages
  * of the same connection may be answered earlier (RFC 7766 6.2.1.1).
  * @param arg passed to resume().
- * @return to be given to net_release; NULL: too many answers are deferred, so
+ * @return free it with net_release; NULL: too many answers are deferred, so
  * answer SERVFAIL.
  */
 struct net_ticket *net_defer(const struct net_origin *origin, void *arg);
 
 /*
- * Defer the answer and borrow the connection, to send an answer of any length
- * from another thread. Only inside answer(), which then returns 0, and over
- * TCP. resume() is called when all earlier messages have been answered and the
- * answers are sent; from then until net_release the query thread does not touch
- * the socket. Then the connection goes on, or is closed if the borrower has
- * shut it down.
+ * Defer the answer and detach the connection, so that another thread can send
+ * an answer of any length. Only over TCP and inside answer(), which then
+ * returns 0. resume() is called once all earlier answers are sent; from then
+ * until net_release the query thread does not touch the socket. The connection
+ * then continues, or is closed if the other thread has shut it down.
  * @return as net_defer.
  */
 struct net_ticket *net_detach(const struct net_origin *origin, void *arg);
 
 /*
- * The socket of a borrowed connection, to be called in resume(). If the query
- * thread must end the connection, it shuts the socket down.
+ * Get the socket of a detached connection, in resume(). If the query thread
+ * must end the connection, it shuts the socket down.
  * @return a non-blocking descriptor that the caller closes; -1: the client is
  * gone.
  */
@@ -179,8 +177,8 @@ void net_release(struct net_ticket *ticket);
 MUST_CHECK enum status net_address_parse(struct net_address *out,
     const char *text, struct reason *reason);
 
-/* Read an address without a port. @return false, with out unchanged: the text
- * is none. */
+/* Parse an address without a port. @return false, with out unchanged:
+ * invalid. */
 bool net_address_parse_host(struct net_address *out, const char *text,
     size_t len);
 
@@ -243,7 +241,7 @@ MUST_CHECK enum status net_start_tls(struct net *net,
 /*
  * Serve DNS over TCP to a proxy, which names its client at the start of each
  * connection (net/proxy.h). At most once, after net_start.
- * @param address a loopback address: the proxy is believed.
+ * @param address a loopback address, because the proxy is trusted.
  * @return as net_start.
  */
 MUST_CHECK enum status net_start_proxy(struct net *net,
@@ -255,18 +253,18 @@ struct net_address net_bound_tls(const struct net *net, size_t i);
 /* The address i of net_start, with the port that is bound. */
 struct net_address net_bound(const struct net *net, size_t i);
 
-/* Keep TCP places for clients with these addresses, such as secondaries. */
+/* Let these addresses, such as secondaries, use the reserved TCP slots. */
 void net_trust(struct net *net, const struct net_address *addresses, size_t n);
 
 /*
  * Change addresses and limits without losing a query. New sockets are bound
- * before old ones are closed, sockets of addresses that stay are not touched,
- * datagrams that have arrived at closed ones are answered, and TCP connections
- * stay open. If it fails, everything is as before. A new address may overlap an
- * old one: 0.0.0.0@53 can replace 127.0.0.1@53.
- * @param reason may be set with OK, too: this machine lacks a new address
- * yet, or some threads had no memory for their sockets and the others serve the
- * new addresses alone. Otherwise "".
+ * before old ones are closed, and the sockets of unchanged addresses are not
+ * touched. Datagrams already queued on a closed socket are answered, and TCP
+ * connections stay open. A failure changes nothing. A new address may overlap
+ * an old one: 0.0.0.0@53 can replace 127.0.0.1@53.
+ * @param reason may also be set with OK: this machine does not have a new
+ * address yet, or some threads had no memory for their sockets, so that only
+ * the others serve the new addresses. Otherwise "".
  * @return as net_start.
  */
 MUST_CHECK enum status net_change(struct net *net,

@@ -1,5 +1,6 @@
 /*
- * Reads and compares networks. See network.h.
+ * Parses CIDR prefixes and matches addresses against them, for access control
+ * and rate limits.
  */
 #include "net/network.h"
 

@@ -1,5 +1,6 @@
 /*
- * Networks of IP addresses, as in 192.0.2.0/24. Any thread.
+ * IP networks in CIDR notation, such as 192.0.2.0/24, and access control lists
+ * of them. Any thread.
  */
 #ifndef NET_NETWORK_H
 #define NET_NETWORK_H
@@ -11,7 +12,7 @@ enum { NETWORK_ACL_MAX = 1024 };
 struct network {
 	uint8_t bytes[16]; /* of one of its addresses */
 	uint8_t len;       /* 4 or 16 */
-	uint8_t bits;      /* that all its addresses have in common */
+	uint8_t bits;      /* prefix length */
 };
 
 /* An access control list. All zeroes: there is none. */
@@ -24,8 +25,8 @@ struct network_acl {
 /* The network of the first bits of an address. */
 struct network network_of(const struct net_address *address, unsigned bits);
 
-/* Read "192.0.2.0/24", "2001:db8::/32" or one address.
- * @return false: the text is none of these. */
+/* Parse "192.0.2.0/24", "2001:db8::/32" or a single address.
+ * @return false: invalid. */
 bool network_parse(struct network *out, const char *text);
 
 /* Whether an address is in the network. @param host its 4 or 16 bytes. */
@@ -34,8 +35,8 @@ bool network_has(const struct network *network, struct blob host);
 /* Whether an address is in one of the list's networks. */
 bool network_acl_has(const struct network_acl *acl, struct blob host);
 
-/* Hash the part of an address that stands for one host: all of IPv4, the /56
- * of IPv6. */
+/* Hash the bits of an address that identify one host: all of an IPv4 address,
+ * the /56 of an IPv6 address. */
 uint64_t network_host_hash(const struct net_address *address, uint64_t seed);
 
 #endif

@@ -1,4 +1,6 @@
-/* Reads and writes the header that proxy.h draws. */
+/*
+ * Encodes and decodes the PROXY protocol v2 header; proxy.h shows its layout.
+ */
 #include "net/proxy.h"
 
 #include <netinet/in.h>

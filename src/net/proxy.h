@@ -23,10 +23,10 @@ enum {
 };
 
 /*
- * Tell how long a header is.
- * @param start the bytes that have arrived; if they are fewer than
- * PROXY_HEAD_LEN, that is the result.
- * @return bytes, at most PROXY_LEN_MAX; 0: this is no header, or too long.
+ * Get the length of a header.
+ * @param start the bytes received so far. With fewer than PROXY_HEAD_LEN, the
+ * result is PROXY_HEAD_LEN.
+ * @return bytes, at most PROXY_LEN_MAX; 0: not a header, or too long.
  */
 size_t proxy_header_len(struct blob start);
 

@@ -1,15 +1,15 @@
 /*
- * DNS over TLS (RFC 7858). A thread of its own decrypts, and passes the
- * messages to a query thread through a pair of sockets. To the query thread
- * this is a TCP connection like any other.
+ * DNS over TLS (RFC 7858). A dedicated thread terminates TLS and passes the
+ * plaintext to a query thread through a socket pair, which that thread treats
+ * like any TCP connection.
  *
  *	client == TLS == relay -- socket pair -- query thread
  *
- * So handshakes do not slow down the queries of others, and the limits of TCP,
- * deferred answers, transfers and the orderly end work for TLS, too.
+ * So handshakes do not delay other queries, and the TCP limits, deferred
+ * answers, transfers and graceful shutdown all work for TLS too.
  *
  * A relay without TLS serves a proxy. It reads the header that names the client
- * (net/proxy.h), and gives the socket itself to a query thread.
+ * (net/proxy.h), and hands the socket itself to a query thread.
  */
 #ifndef NET_RELAY_H
 #define NET_RELAY_H
@@ -23,7 +23,7 @@ struct relay_config {
 	const struct net_address *addresses; /* where to listen */
 	size_t n;
 	const struct tls *tls;   /* outlives the relay; NULL: for a proxy */
-	struct clients *clients; /* knows some of them */
+	struct clients *clients; /* identifies known clients */
 	/* Gives a connection to a query thread. @param fd the callee closes
 	 * it. */
 	void (*give)(void *arg, int fd, const struct net_client *client);

@@ -1,5 +1,6 @@
 /*
- * Opening, probing and accepting: the system calls of listening sockets.
+ * Opens, probes and accepts on listening sockets, and sizes the client limit to
+ * fit RLIMIT_NOFILE.
  */
 #include "net/sockets.h"
 
@@ -112,7 +113,7 @@ open_socket(int *out, enum net_transport transport, struct net_address *address,
 		close(fd);
 		return fail(address, transport, error, reason);
 	}
-	/* These options only make it faster: a kernel may refuse them. */
+	/* These options only affect performance, so failures are ignored. */
 	if (transport == NET_TCP) {
 		(void)set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
 		(void)set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT,
@@ -219,13 +220,13 @@ sockets_is_wildcard(const struct net_address *address)
 	return in4.sin_addr.s_addr == htonl(INADDR_ANY);
 }
 
-/*
- * How many TCP clients the limit of open files allows.
- */
+/* --- the limit on open files */
 
-/* Not for TCP clients: up to 800 descriptors of guests (net/unauth.h, for TLS
- * and for registrars), connections to registrars, listening sockets, the store,
- * the journal, control clients, the log. */
+/*
+ * Descriptors reserved for other uses: up to 800 unauthenticated connections
+ * (net/unauth.h, for TLS and for peers), connections to registrars, listening
+ * sockets, the store, the journal, control clients and the log.
+ */
 enum { RESERVED = 1024 };
 
 unsigned

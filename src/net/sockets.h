@@ -67,8 +67,10 @@ void sockets_warn(const struct net_address *address);
 bool sockets_is_wildcard(const struct net_address *address);
 
 /*
- * File descriptors. A process that has none left cannot open the files of its
- * state, so TCP clients may only use what the rest of the server does not need.
+ * --- file descriptors
+ *
+ * A process without free descriptors cannot open its state files, so TCP
+ * clients get only those that the server does not need otherwise.
  */
 
 /*

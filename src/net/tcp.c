@@ -1,8 +1,8 @@
 /*
- * One turn of a TCP connection. A turn works in two buffers that all
- * connections of the thread share. Only what is left over at its end (the
- * beginning of a message, answers that the client has not read) moves to
- * buffers of the pool. So an idle connection costs no more than its struct.
+ * Reads, answers and writes on TCP connections, one bounded turn at a time. A
+ * turn works in two buffers that all of the thread's connections share. Only
+ * leftovers (a partial message, unsent answers) move to pool buffers, so an
+ * idle connection costs no more than its struct.
  */
 #include "net/tcp.h"
 
@@ -20,9 +20,9 @@
 
 enum {
 	IN_CAP = TCP_PREFIX + NET_TCP_MAX,
-	/* A beginning of at most this many bytes is copied back to the shared
-	 * buffer, where more can be read at once; a longer one grows in its
-	 * own. */
+	/* A partial message up to this size is copied back to the shared
+	 * buffer, where more can be read at once. A longer one grows in its own
+	 * buffer. */
 	COPY_MAX = 2 * 1024,
 	/* With more bytes of answers, the largest one might not fit. */
 	OUT_FULL = TCP_OUT_CAP - IN_CAP,
@@ -192,8 +192,8 @@ flush_waiting(struct conn *conn, uint64_t now_ms)
 		conn->out_since_ms = now_ms;
 		conn_list_move(conn, LIST_WRITING, now_ms);
 	} else if (io == IO_AGAIN && sent > 0) {
-		/* Progress alone is not enough: a client that reads a byte now
-		 * and then would hold the buffers for ever. */
+		/* Progress alone is not enough: a client that reads a byte at a
+		 * time could hold the buffers forever. */
 		uint64_t limit_ms = (uint64_t)tcp->limits.tcp_write_ms *
 		    TCP_DRAIN_FACTOR;
 		if (now_ms - conn->out_since_ms >= limit_ms) {
@@ -261,7 +261,7 @@ receive(struct conn *conn, uint8_t *to, size_t space, size_t *len)
 	return errno == EAGAIN ? IO_AGAIN : IO_FAILED;
 }
 
-/* Read more bytes behind those that were kept from the last turn. */
+/* Read more bytes after those left over from the last turn. */
 static enum io
 read_input(struct conn *conn, struct input *input)
 {
@@ -288,7 +288,7 @@ read_input(struct conn *conn, struct input *input)
 	return io;
 }
 
-/* Keep the bytes of messages that were not answered for the next turn. */
+/* Save the unanswered bytes for the next turn. */
 static enum io
 keep_rest(struct conn *conn, const struct input *input)
 {
@@ -319,7 +319,7 @@ keep_rest(struct conn *conn, const struct input *input)
 	return IO_OK;
 }
 
-/* Answer the messages that are whole, into the shared buffer.
+/* Answer the complete messages into the shared buffer.
  * @return bytes of answers. */
 static size_t
 answer_messages(struct conn *conn, struct input *input)
@@ -388,7 +388,7 @@ settle(struct conn *conn, bool has_progress, uint64_t now_ms)
 	enum conn_list list = conn->in != NULL ? LIST_MESSAGE :
 	    is_deferred                        ? LIST_DEFERRED :
 						 LIST_IDLE;
-	/* a time limit goes on running, unless a message was answered */
+	/* only an answered message restarts the timeout */
 	if (has_progress || conn->list != list)
 		conn_list_move(conn, list, now_ms);
 	return WANT_READ;
@@ -451,20 +451,21 @@ conn_stop(struct conn *conn)
 }
 
 /*
- * The lists of connections, and which of them must be closed: one that is over
- * a time limit, or one that makes space for a new client. Each list is in the
- * order of its times, so it is enough to look at the first entries.
+ * --- timeouts and eviction
+ *
+ * Each list is ordered by time, so only its first entries need checking.
  */
 
 enum {
-	/* A connection makes space when it has used so much of its time limit:
-	 * a hundredth while idle, a tenth with an unfinished message. */
+	/* A connection can be evicted after this fraction of its timeout: 1/100
+	 * while idle, 1/10 with an unfinished message. */
 	IDLE_PART = 100,
 	UNFINISHED_PART = 10,
-	CROWD_LOOK = 32,   /* connections of a list that are looked at */
-	KNOWN_LOOK = 1024, /* of known clients that are passed over */
-	PRESSURE_PART = 8, /* an eighth of their time is left to connections
-	                    * that hold buffers, while memory is scarce */
+	CROWD_LOOK = 32,   /* connections examined per list */
+	KNOWN_LOOK = 1024, /* known clients skipped at most */
+	/* under memory pressure, connections that hold buffers get 1/8 of their
+	 * timeout */
+	PRESSURE_PART = 8,
 };
 
 void
@@ -535,7 +536,7 @@ tcp_expired(struct tcp *tcp, uint64_t now_ms)
 	return NULL;
 }
 
-/* The oldest connection of a list that may be closed for a new client. */
+/* The oldest connection of a list that may be evicted for a new client. */
 static struct conn *
 oldest(const struct tcp *tcp, enum conn_list list, bool is_known)
 {

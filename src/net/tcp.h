@@ -1,21 +1,21 @@
 /*
- * DNS over TCP: the connections of one query thread, with their framing (two
- * bytes of length, then the message: RFC 1035 4.2.2) and their limits (RFC 7766
- * 6.2.3). Uses sockets, but no event loop and no clock: the caller passes the
+ * DNS over TCP: the connections of one query thread, with their framing (a
+ * two-byte length prefix, RFC 1035 4.2.2) and their limits (RFC 7766 6.2.3).
+ * This code uses sockets, but no event loop or clock: the caller passes the
  * time, and waits for what conn_turn asks for.
  *
  * A connection is always in exactly one list, oldest first:
  *
  *	IDLE      no message has begun              ends after tcp_idle_ms
- *	MESSAGE   a message has begun, but is not   ends after tcp_message_ms
- *	          whole                             from its first byte; more
- *	                                            bytes do not prolong that
+ *	MESSAGE   a message is incomplete           ends tcp_message_ms after
+ *	                                            its first byte; more bytes
+ *	                                            do not extend that
  *	WRITING   the client does not read its      ends after tcp_write_ms
  *	          answers; nothing is read from it  without progress
- *	DEFERRED  deferred answers are missing      no limit: the service
- *	          (net_defer), or the connection    answers in bounded time, and
- *	          is lent (net_detach)                a borrower has own limits
- *	READY     whole messages are left over      no limit: it is our turn
+ *	DEFERRED  deferred answers are pending      no limit: the service
+ *	          (net_defer), or the connection    answers in bounded time or
+ *	          is detached (net_detach)          has its own timeouts
+ *	READY     complete messages are left over   no limit: it is our turn
  *	          from the last turn
  */
 #ifndef NET_TCP_H
@@ -34,10 +34,11 @@ enum {
 	                           * message has begun */
 	TCP_TURN_MESSAGES = 256,  /* messages answered in one turn */
 	TCP_OUT_CAP = 128 * 1024, /* bytes of answers made in one turn */
-	TCP_DRAIN_FACTOR = 8,     /* all answers must be read within so many
-	                           * times tcp_write_ms */
-	TCP_CROWD_FACTOR = 2,     /* a client that has more than so many times
-	                           * the connections of a new one makes space */
+	/* all answers must be read within this many times tcp_write_ms */
+	TCP_DRAIN_FACTOR = 8,
+	/* a client with over this many times the connections of a new one is
+	 * evicted */
+	TCP_CROWD_FACTOR = 2,
 	TCP_POOL_MAX = 64 * 1024 * 1024, /* bytes of buffers for all */
 };
 
@@ -85,7 +86,7 @@ struct conn {
 	/* Written by ticket.c: */
 	unsigned n_tickets;
 	struct net_ticket *tickets;  /* deferred answers */
-	struct net_ticket *detached; /* the ticket that borrows us, or NULL */
+	struct net_ticket *detached; /* the ticket that detached us, or NULL */
 	bool is_due;                 /* is in the list of tickets_due */
 	struct conn *next_due;
 };
@@ -148,9 +149,9 @@ bool conn_client(const struct conn *conn, struct sockaddr_storage *out);
 void tcp_close(struct conn *conn);
 
 /*
- * Give a connection a turn: send what waits, read once, answer the messages
- * that are whole, send the answers. Bounded by TCP_READ_MAX, TCP_TURN_MESSAGES,
- * TCP_OUT_CAP and the service's is_turn_over.
+ * Give a connection a turn: flush pending output, read once, answer the
+ * complete messages, and send the answers. Bounded by TCP_READ_MAX,
+ * TCP_TURN_MESSAGES, TCP_OUT_CAP and the service's is_turn_over.
  */
 MUST_CHECK enum conn_want conn_turn(struct conn *conn, uint64_t now_ms);
 
@@ -168,39 +169,39 @@ void conn_append(struct conn *conn, const uint8_t *out, size_t len);
 void conn_stop(struct conn *conn);
 
 /*
- * Find a connection that is over a time limit, for the caller to close. Counts
- * it as timed out. @return NULL: none.
+ * Find a connection that has timed out, and count it. The caller closes it.
+ * @return NULL: none.
  */
 struct conn *tcp_expired(struct tcp *tcp, uint64_t now_ms);
 
 /*
- * Find the connection that has been idle longest, and for at least a hundredth
- * of the idle limit. The caller may close it to make space.
- * @param is_known the new client is known; a stranger does not replace a known
- * client. @return NULL: none.
+ * Find the connection that has been idle longest, and for at least 1/100 of the
+ * idle timeout. The caller may evict it.
+ * @param is_known whether the new client is known. An unknown client never
+ * evicts a known one.
+ * @return NULL: none.
  */
 struct conn *tcp_longest_idle(struct tcp *tcp, bool is_known, uint64_t now_ms);
 
 /*
  * Find the connection whose message has been unfinished longest, and for at
- * least a tenth of its time limit. Otherwise as tcp_longest_idle.
+ * least 1/10 of its timeout. Otherwise as tcp_longest_idle.
  */
 struct conn *tcp_longest_unfinished(struct tcp *tcp, bool is_known,
     uint64_t now_ms);
 
 /*
- * Find a connection of a client that has more than TCP_CROWD_FACTOR times as
- * many as a new client would have. The caller may close it to make space,
- * whatever it is doing. Only the oldest connections of each list are looked at.
- * @param newcomer the new client, not yet counted. @return NULL: none.
+ * Find a connection whose client has more than TCP_CROWD_FACTOR times as many
+ * as the new client would have. The caller may evict it in any state. Only the
+ * oldest connections of each list are examined.
+ * @param newcomer the new client, not yet counted.
+ * @return NULL: none.
  */
 struct conn *tcp_crowding(struct tcp *tcp, const struct client_key *newcomer);
 
-/*
- * The lists of connections, oldest first (net/tcp.h).
- */
+/* --- the lists of connections */
 
-/* Take a connection out of its list. */
+/* Remove a connection from its list. */
 void conn_list_remove(struct conn *conn);
 
 /* Append a connection that is in no list. */

@@ -1,5 +1,6 @@
 /*
- * One query thread: its sockets, its connections, its event loop.
+ * A query thread, with its own sockets, connections and event loop. net.c
+ * creates, reconfigures and stops these.
  */
 #ifndef NET_THREAD_H
 #define NET_THREAD_H

@@ -1,9 +1,8 @@
 /*
- * The insides of a query thread, shared by the files that make it up. Calls go
+ * The internal state of a query thread, shared by its source files. Calls go
  * downwards only:
  *
- *	thread.c   the loop, orders from other threads, deferred answers
- *	thread.c    listening sockets
+ *	thread.c   the loop, listening sockets, commands, deferred answers
  *	conns.c    TCP connections in the loop
  *	tcp.c, udp.c, ticket.c
  */
@@ -123,8 +122,8 @@ void ports_fini(struct thread *thread);
 /* --- conns.c */
 
 /*
- * Take a new connection, unless a limit forbids it.
- * @param fd closed with the connection, or at once.
+ * Admit a new connection, unless a limit forbids it.
+ * @param fd closed with the connection, or immediately.
  * @param relayed as for tcp_open.
  */
 void conns_admit(struct thread *thread, int fd,
@@ -142,7 +141,7 @@ void conns_turn_last(struct thread *thread);
 /* Close all connections, whatever they are doing. */
 void conns_close_all(struct thread *thread);
 
-/* Close the connections that are over a time limit. Called by libevent. */
+/* Close the connections that have timed out. Called by libevent. */
 void conns_on_limits(int fd, short what, void *arg);
 
 #endif

@@ -26,7 +26,7 @@ struct net_ticket {
 	struct net_ticket *next_queued;
 	enum net_transport transport;
 	bool is_answered;
-	bool is_detached; /* the borrower was told */
+	bool is_detached; /* it was posted for resume() */
 	/* TCP: the connection, or NULL if it is closed, and its other
 	 * tickets */
 	struct conn *conn;
@@ -69,7 +69,7 @@ net_post(struct net_ticket *ticket)
 	ticket->next_queued = NULL;
 	*tickets->last = ticket;
 	tickets->last = &ticket->next_queued;
-	/* under the mutex, as the thread cannot end before */
+	/* under the mutex, so that the thread cannot exit first */
 	if (was_empty)
 		wakeup_signal(tickets->wakeup);
 	pthread_mutex_unlock(&tickets->mutex);

@@ -57,11 +57,11 @@ struct net_ticket *ticket_next(const struct net_ticket *ticket);
 /* The argument that net_defer was given. */
 void *ticket_arg(const struct net_ticket *ticket);
 
-/* A connection is about to be closed: forget where its deferred answers should
- * go. If it is lent, the borrower's descriptor is shut down, too. */
+/* Unlink the tickets of a connection that is about to be closed. If it is
+ * detached, the other thread's descriptor is shut down too. */
 void tickets_forget(struct tickets *tickets, struct conn *conn);
 
-/* All earlier answers of a borrowed connection are sent: tell the borrower, by
+/* All earlier answers of a detached connection are sent: hand it over through
  * resume(). Later calls do nothing. */
 void ticket_detach(struct net_ticket *ticket);
 

@@ -32,7 +32,7 @@ struct udp;
 struct udp_counters {
 	struct counter received;
 	struct counter sent;
-	struct counter dropped; /* answers that the kernel did not take */
+	struct counter dropped; /* answers that could not be sent */
 };
 
 /*
@@ -57,8 +57,7 @@ bool udp_turn(struct udp *udp, void *thread_arg, int fd);
 void udp_target_set(struct udp_target *target, int fd,
     const struct msghdr *header);
 
-/* The address of ours at which a message arrived, if the socket is bound to
- * all.
+/* Get the local address at which a message arrived on a wildcard socket.
  * @return false: the header does not contain it. */
 bool udp_arrived_at(struct sockaddr_storage *out, const struct msghdr *header);
 

@@ -1,5 +1,6 @@
 /*
- * Places for connections that have not identified themselves yet.
+ * Bounds unauthenticated connections and their TLS handshake rate, fairly among
+ * source networks.
  */
 #include "net/unauth.h"
 
@@ -27,7 +28,7 @@ client_of(const struct unauth_conn *unauth)
 	return bucket_of(&unauth->key, sizeof unauth->key);
 }
 
-/* A stranger may have all addresses of an IPv4 /24 or an IPv6 /48. */
+/* An attacker may control a whole IPv4 /24 or IPv6 /48. */
 static unsigned
 site_of(const struct unauth_conn *unauth)
 {
@@ -54,7 +55,7 @@ unauth_table_replaced(const struct unauth_table *unauth_table,
 		of_client[client_of(unauth)]++;
 	}
 	TAILQ_FOREACH(unauth, list, entry) {
-		/* first the site with most, then its client with most */
+		/* pick the largest site, then its largest client */
 		unsigned n = of_site[site_of(unauth)];
 		n = n * UNAUTH_MAX + of_client[client_of(unauth)];
 		if (n > max) {

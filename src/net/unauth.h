@@ -1,11 +1,10 @@
 /*
- * Accepted connections that have not identified themselves yet, and those that
- * the server has finished with. Each class has
- * UNAUTH_MAX places. When they are taken, a new guest replaces another one: the
- * oldest of the network that has most places. So strangers cannot keep others
- * out, and cost a bounded amount of memory. Their TLS handshakes are limited
- * too, because a ClientHello is free to repeat and costly to answer. Belongs to
- * one event loop.
+ * Bounds the accepted connections that are not yet authenticated, and those
+ * that are being closed. Each class has UNAUTH_MAX slots. When they are full, a
+ * new connection evicts the oldest one of the network that holds the most. So
+ * unauthenticated clients cannot lock others out, and use a bounded amount of
+ * memory. Their TLS handshakes are rate-limited too, because a ClientHello is
+ * cheap to repeat and costly to answer. A table belongs to one event loop.
  */
 #ifndef NET_UNAUTH_H
 #define NET_UNAUTH_H
@@ -16,11 +15,11 @@
 
 enum {
 	UNAUTH_MAX = 100,      /* of a class; net/sockets.c counts them */
-	UNAUTH_BUCKETS = 1024, /* networks that share one count together */
+	UNAUTH_BUCKETS = 1024, /* networks that collide count together */
 	UNAUTH_SHAKES =
-	    100, /* handshakes a second; see unauth_table_may_handshake */
+	    100, /* per second; see unauth_table_may_handshake */
 	UNAUTH_SITE_SHAKES = 5,     /* the same */
-	UNAUTH_EXPECTED_FACTOR = 5, /* expected guests get so many times both */
+	UNAUTH_EXPECTED_FACTOR = 5, /* multiplies both, for UNAUTH_EXPECTED */
 };
 
 enum unauth_class {
@@ -28,14 +27,14 @@ enum unauth_class {
 	UNAUTH_SPEAKING, /* has sent something */
 	UNAUTH_EXPECTED, /* the same, from the address of a registrar, or from
 	                 * that of a known client (net/clients.h) */
-	UNAUTH_LEAVING, /* is to read the last answers, or why it was refused */
+	UNAUTH_LEAVING, /* still reading the last answers, or a refusal */
 	UNAUTH_CLASSES
 };
 
-/* Guests of one class, oldest first. */
+/* The connections of one class, oldest first. */
 TAILQ_HEAD(unauth_list, unauth_conn);
 
-/* A member of the owner's struct for a connection. */
+/* Embedded in the owner's connection struct. */
 struct unauth_conn {
 	TAILQ_ENTRY(unauth_conn) entry;
 	enum unauth_class class_;
@@ -53,29 +52,29 @@ struct unauth_shakes {
 struct unauth_table {
 	struct unauth_list list[UNAUTH_CLASSES]; /* oldest first */
 	unsigned n[UNAUTH_CLASSES];
-	struct unauth_shakes shakes[2]; /* of strangers, of expected guests */
+	struct unauth_shakes shakes[2]; /* unknown, expected */
 };
 
-/* Begin without guests. */
+/* Initialize an empty table. */
 void unauth_table_init(struct unauth_table *unauth_table);
 
-/* The guest that the caller must close before it adds one. @return NULL:
- * none. */
+/* The connection that the caller must close before adding one.
+ * @return NULL: none. */
 struct unauth_conn *unauth_table_replaced(const struct unauth_table
 					      *unauth_table,
     enum unauth_class class_);
 
-/* Add a guest, whose key and owner are set. */
+/* Add a connection whose key and owner are set. */
 void unauth_table_enter(struct unauth_table *unauth_table,
     struct unauth_conn *unauth, enum unauth_class class_);
 
 /*
- * Count the TLS handshake of a guest, before any work is spent on it. The first
- * UNAUTH_SHAKES of a second go to whoever asks. As many again are reserved for
- * networks (/24 or /48) that have had fewer than UNAUTH_SITE_SHAKES, so a flood
- * from a few networks keeps no other out. Expected guests are counted
- * separately, so no flood of strangers keeps them out.
- * @param class_ the one that the guest is about to enter.
+ * Count a TLS handshake before any work is spent on it. The first
+ * UNAUTH_HANDSHAKES of each second go to anyone. As many again are reserved for
+ * networks (/24 or /48) that have had fewer than UNAUTH_SITE_HANDSHAKES, so a
+ * flood from a few networks locks out no others. Expected clients are counted
+ * separately, so no flood of unknown clients affects them.
+ * @param class_ the class that the connection is about to enter.
  * @param now_ms monotonic.
  * @return false: close the connection.
  */
@@ -83,7 +82,7 @@ bool unauth_table_may_handshake(struct unauth_table *unauth_table,
     const struct unauth_conn *unauth, enum unauth_class class_,
     uint64_t now_ms);
 
-/* Remove a guest that has identified itself, or is closed. */
+/* Remove a connection that has authenticated or closed. */
 void unauth_table_leave(struct unauth_table *unauth_table,
     struct unauth_conn *unauth);
 

@@ -1,4 +1,7 @@
-/* Finds rests that are over, and makes the requests. The engine thread. */
+/*
+ * Finds expired aging periods and builds the requests that end them. The engine
+ * thread.
+ */
 #include "replica/aging_expiry.h"
 
 #include "base/check.h"
@@ -13,12 +16,13 @@
 #include <string.h>
 
 enum {
-	ENDED_MAX = 500,        /* rests in one request */
-	PAUSE_MS = 10 * 1000,   /* between two looks, if there are no more */
-	RETRY_MS = 3600 * 1000, /* until refused ones are tried again */
+	ENDED_MAX = 500,        /* aging periods per request */
+	PAUSE_MS = 10 * 1000,   /* scan interval when idle */
+	RETRY_MS = 3600 * 1000, /* until refused ones are retried */
 };
 
-/* The judge has refused a request: find the rest to blame, or pass over it. */
+/* The rules refused a request: bisect to find the offending entry, then skip
+ * it. */
 static void
 on_refused(struct aging_expiry *ending, size_t n_aging, uint64_t now_ms)
 {
@@ -47,7 +51,7 @@ on_done(struct submission *submission)
 	submission_destroy(submission);
 }
 
-/* Names of rests that are over. */
+/* The expired aging periods found by one scan. */
 struct found {
 	struct aging_expiry *ending;
 	struct arena *arena;
@@ -57,7 +61,7 @@ struct found {
 	char today[DATE_TEXT];
 };
 
-/* Delete the mark of one rest; ERR_CLOSED ends the walk. */
+/* Add a change that ends one aging period. ERR_CLOSED ends the walk. */
 static enum status
 note_aging(void *arg, struct blob owner, const struct node *node)
 {

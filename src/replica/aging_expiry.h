@@ -1,12 +1,12 @@
 /*
- * The leader ends rests whose day has come (model/aging.h), by requests that
- * are judged and decided like all others. The names of rests sort by their day,
- * so it reads only those that are over, and one more. A new leader, or one that
- * was away for months, finds the same names.
+ * The leader ends expired aging periods (model/aging.h) with requests that are
+ * validated and decided like any other. The aging index is sorted by date, so a
+ * scan reads only the expired entries and one more. A new leader needs no state
+ * to continue, even after months of downtime.
  *
- * If the judge refuses a request, the next one has half as many rests, until
- * the one to blame is alone. The leader passes over it, so that it holds up no
- * others, and tries it again every hour. The engine thread.
+ * If the rules refuse a request, the next one is half as large, until the
+ * offending entry is isolated. The leader skips that entry so that it blocks no
+ * others, and retries it every hour. The engine thread.
  */
 #ifndef REPLICA_AGING_EXPIRY_H
 #define REPLICA_AGING_EXPIRY_H
@@ -19,20 +19,20 @@
 #include <stdint.h>
 
 struct aging_expiry {
-	uint64_t next_ms;  /* look again then; monotonic */
-	unsigned n_max;    /* rests in the next request; 0: the most */
-	bool is_under_way; /* a request of ours waits */
-	/* Names of rests: the first one in the request, and the last one that
-	 * was refused; the next request begins behind it. */
+	uint64_t next_ms;  /* next scan; monotonic */
+	unsigned n_max;    /* size of the next request; 0: the maximum */
+	bool is_under_way; /* our request is pending */
+	/* Index names: the first in the pending request, and the last that was
+	 * refused. The next request starts after the refused one. */
 	struct owner first;
 	struct owner refused; /* len 0: begin with the oldest */
-	uint64_t retry_ms;    /* forget `refused` then; monotonic */
+	uint64_t retry_ms;    /* when to clear `refused`; monotonic */
 };
 
 /*
- * The next request to submit. Call it about once a second while this registrar
- * leads.
- * @param out NULL: nothing is to be done now.
+ * Build the next request to submit. Call this about once a second on the
+ * leader.
+ * @param out NULL: nothing is due.
  * @return OK; as store_walk: the store cannot be read.
  */
 MUST_CHECK enum status aging_expiry_next(struct aging_expiry *ending,

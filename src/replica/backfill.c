@@ -23,7 +23,7 @@ save(struct backfill *backfill, struct reason *reason)
 		backfill->is_at_limit = true;
 		return OK;
 	}
-	/* New changes come first: leave them as much as the old ones take. */
+	/* New changes have priority: leave as much free as the old ones use. */
 	if (backfill->space_bytes < len + backfill->len) {
 		reason_set(reason, "the disk has too little free space");
 		return ERR_FULL;

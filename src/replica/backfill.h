@@ -1,15 +1,16 @@
 /*
- * Backfill: extends the journal backwards with changesets from another
+ * Backfill extends the journal backwards with changesets from another
  * registrar, so that undo and `changes` reach equally far on all of them. A
- * journal lacks old slots after a join, after a snapshot was fetched, and after
- * damaged files were dropped.
+ * journal lacks old slots after a join, a snapshot fetch, or the removal of
+ * corrupt files.
  *
- * The changesets arrive newest first. Each names the hash of the one before it,
- * so every one is verified against what this registrar has already. They are
- * saved in chunks, and an interrupted backfill continues at the last saved one.
+ * Changesets arrive newest first. Each contains the hash of its predecessor, so
+ * it is verified against data that this registrar already has. They are saved
+ * in chunks, and an interrupted backfill resumes after the last saved chunk.
  *
- * It stops at the limits that replica/trim.h enforces: the retention period and
- * the size of the archive. Runs on one thread, beside the engine thread.
+ * Backfill stops at the limits that replica/trim.h enforces: the retention
+ * period and the archive size. It runs on one thread, alongside the engine
+ * thread.
  */
 #ifndef REPLICA_BACKFILL_H
 #define REPLICA_BACKFILL_H
@@ -29,12 +30,12 @@ struct backfill {
 	/* Set by the caller, who zeroes the rest: */
 	struct journal *journal;
 	uint64_t space_bytes;   /* free on the disk */
-	uint64_t archive_bytes; /* the archive's bound */
+	uint64_t archive_bytes; /* archive size limit */
 	uint64_t retention_ms;  /* the retention period */
 	uint64_t expired_ms;    /* changes before this time have expired */
-	uint64_t slot;          /* the next one that is wanted */
+	uint64_t slot;          /* the next slot to fetch */
 	struct hash hash;       /* of its changeset */
-	bool is_at_limit;       /* out: the journal may keep no more */
+	bool is_at_limit;       /* out: a limit was reached */
 	/* The chunk that is being collected: */
 	struct arena arena;
 	struct blob *values;

@@ -1,6 +1,6 @@
 /*
- * Judges requests one after another. Each is judged against the state that the
- * requests before it leave. The engine thread.
+ * Validates requests in order and collects them into a batch. Each request sees
+ * the state left by the requests before it. The engine thread.
  */
 #include "replica/batch.h"
 
@@ -18,8 +18,8 @@
 #include <string.h>
 
 enum {
-	READS = 256, /* of names by the judge, then a heartbeat: some ms */
-	SLOW_MS = 2, /* of judging, for a batch of requests that yield */
+	READS = 256, /* name lookups between heartbeats: a few ms */
+	SLOW_MS = 2, /* validation time for a batch of yielding requests */
 	BYTES_A_MS = 64 * 1024, /* of changes that a registrar applies and
 				 * writes in a millisecond */
 };
@@ -37,10 +37,10 @@ batch_fini(struct batch *batch)
 	free(batch->transactions);
 }
 
-/* --- what the judge sees of the state */
+/* --- the view of the state that the rules read */
 
-/* Other registrars elect a new leader if this one is silent for
- * PAXOS_WINDOW_MS, and a single request may take longer. */
+/* Send a heartbeat if one is due. Followers elect a new leader after
+ * PAXOS_WINDOW_MS of silence, and a single request can run longer than that. */
 static void
 stay_alive(struct batch *batch)
 {
@@ -128,8 +128,7 @@ history_find_slots(void *arg, const struct history_query *query)
 	return store_find_slots(batch->replica->store, query);
 }
 
-/* Find the memory and disk space that a carrier's records take, and what is
- * free. */
+/* Report a carrier's memory and disk usage, and the free space. */
 static void
 find_use(void *arg, const char *ocn, struct carrier_usage *out)
 {
@@ -162,7 +161,7 @@ find_use(void *arg, const char *ocn, struct carrier_usage *out)
 	out->disk_of = row != NULL ? row->name : NULL;
 }
 
-/* Tell the authority which OCN gives many wrong PINs. */
+/* Log an OCN that submits many wrong PINs, to alert the authority. */
 static void
 report_guesses(const struct submission *submission)
 {
@@ -235,7 +234,7 @@ batch_drop(struct batch *batch)
 	replica_abort(batch->replica);
 }
 
-/* Answer a request that was judged to need no slot. */
+/* Answer a request that needs no slot of its own. */
 static void
 answer_without_slot(struct batch *batch, struct submission *submission)
 {
@@ -249,11 +248,11 @@ answer_without_slot(struct batch *batch, struct submission *submission)
 		submission_answer(submission, OK, applied);
 	else if (outcome->slot <= applied)
 		submission_answer(submission, OK, outcome->slot);
-	else /* a repeat of a request in this batch: both wait for the slot */
+	else /* a retry of a request in this batch: both wait for the slot */
 		queue_append(&batch->submissions, submission);
 }
 
-/* Whether a majority of those who would vote after this part answers. */
+/* Whether a quorum of the voters after this transaction is reachable. */
 static bool
 may_change_cluster(const struct batch *batch,
     const struct transaction *transaction)
@@ -276,7 +275,7 @@ may_change_cluster(const struct batch *batch,
 	return batch->votes_alone || is_same || paxos_may_change(px, &next);
 }
 
-/* The zone's serial rises once a slot, or to what an SOA record asks for (RFC
+/* The serial is incremented once per slot, unless an SOA record sets it (RFC
  * 2136 3.6). */
 static uint32_t
 serial_with(const struct batch *batch, const struct outcome *outcome)
@@ -288,8 +287,8 @@ serial_with(const struct batch *batch, const struct outcome *outcome)
 	return batch->replica->next.serial;
 }
 
-/* Whether the batch has space for a part. A change of the cluster needs a slot
- * of its own. */
+/* Whether the batch has space for a transaction. A membership change needs a
+ * slot of its own. */
 static bool
 has_space(const struct batch *batch, const struct transaction *transaction)
 {
@@ -300,7 +299,7 @@ has_space(const struct batch *batch, const struct transaction *transaction)
 		!transaction_changes_below(transaction, registrar_top()));
 }
 
-/* Add a judged request to the batch. @return as add_request. */
+/* Add a validated request to the batch. @return as add_request. */
 static enum status
 add_part(struct batch *batch, struct submission *submission)
 {
@@ -340,9 +339,11 @@ add_part(struct batch *batch, struct submission *submission)
 	return OK;
 }
 
-/* Charge the carrier for the time since begun_ms, and for the bytes that all
- * registrars must now apply and write. A part costs a millisecond whenever it
- * takes the batch over a multiple of BYTES_A_MS. */
+/*
+ * Charge the carrier for the time since begun_ms, and for the bytes that every
+ * registrar must now apply and write. A transaction costs a millisecond each
+ * time the batch size crosses a multiple of BYTES_A_MS.
+ */
 static void
 charge(struct batch *batch, const struct submission *submission,
     uint64_t begun_ms)
@@ -356,9 +357,9 @@ charge(struct batch *batch, const struct submission *submission,
 }
 
 /*
- * Judge a request, and add it to the batch or answer it.
- * @return OK; ERR_NO_SPACE: not added, this batch has to be decided first; as
- * replica_change: the state is damaged.
+ * Validate a request, and add it to the batch or answer it.
+ * @return OK; ERR_NO_SPACE: not added, this batch must be decided first; as
+ * replica_change: the state is corrupt.
  */
 static enum status
 add_request(struct batch *batch, struct submission *submission)
@@ -395,7 +396,7 @@ add_request(struct batch *batch, struct submission *submission)
 	enum status status = validate(batch, submission);
 	if (status != OK)
 		return status;
-	/* it is judged again for the next batch, and charged then */
+	/* it is revalidated for the next batch, and charged then */
 	if (submission->outcome.validated == VALIDATED &&
 	    !has_space(batch, &submission->outcome.transaction))
 		return ERR_NO_SPACE;
@@ -408,9 +409,8 @@ add_request(struct batch *batch, struct submission *submission)
 	status = add_part(batch, submission);
 	if (status != ERR_FULL)
 		return status;
-	/* The image is full, and a half-made change cannot be taken out of
-	 * the candidate. Drop the candidate, and refuse all requests of the
-	 * batch. */
+	/* The image is full, and a partial change cannot be rolled back. Drop
+	 * the candidate and refuse the whole batch. */
 	replica_explain_full(replica, &reason);
 	batch_drop(batch);
 	queue_append(&batch->submissions, submission);
@@ -438,11 +438,11 @@ is_full(const struct batch *batch)
 }
 
 /*
- * The next request to judge; NULL: none. Requests that have to let others go
- * first get batches of their own, so that the others need not wait for them;
- * each of these batches is sent off after SLOW_MS.
- * @param aside requests that let others go first. @param begun_ms when this
- * batch was begun.
+ * Pick the next request to validate; NULL: none. Requests that must yield get
+ * batches of their own, so that they delay no others. Such a batch is closed
+ * after SLOW_MS.
+ * @param aside the requests that yield.
+ * @param begun_ms when this batch was started.
  */
 static struct submission *
 next_waiting(struct batch *batch, struct queue *waiting, struct queue *aside,

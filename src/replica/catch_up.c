@@ -1,6 +1,6 @@
 /*
- * Fetches of missing slots: pauses between them, and whom to ask. The engine
- * thread.
+ * Schedules fetches of missing slots, with backoff, and tracks replication lag.
+ * The engine thread.
  */
 #include "replica/catch_up.h"
 
@@ -10,10 +10,10 @@
 #include <string.h>
 
 enum {
-	PAUSE_MS = 50,   /* between two fetches; doubled after each vain one, */
-	DOUBLED_MAX = 4, /* at most so many times */
-	/* Without a new slot for so long, ask another registrar as well;
-	 * doubled for each fetch under way. */
+	PAUSE_MS = 50,   /* between fetches; doubled after an empty one, */
+	DOUBLED_MAX = 4, /* at most this many times */
+	/* After this long without a new slot, ask a second registrar. Doubled
+	 * for each fetch in progress. */
 	SILENCE_MS = 500,
 	FETCHES_MAX = 3, /* at the same time */
 };
@@ -52,8 +52,8 @@ catch_up_begin(struct catch_up *catch_up, const struct consensus *consensus,
 	catch_up->fetched_slot = applied_slot;
 	catch_up->since_ms = clock_mono_ms();
 	catch_up->n_fetches++;
-	/* Ask first the registrar that reported the slot. If that brought
-	 * nothing, ask all connected ones in turn: most have the slot, too. */
+	/* First ask the registrar that reported the slot. If that fetch is
+	 * empty, try the connected peers in turn: most have the slot too. */
 	if (catch_up->n_empty_fetches == 0 || consensus->n_connected == 0)
 		return consensus->newest_at;
 	return consensus
@@ -103,12 +103,10 @@ catch_up_doubts(const struct catch_up *catch_up,
 	return n_without > now->n_voters / 2;
 }
 
-/*
- * A bounded history of slots and times. Old marks are thinned out, so an age
- * of seconds is exact, and one of days is right to within a fifth.
- */
+/* --- replication lag */
 
-/* Remove the mark whose neighbors are closest together for their age. */
+/* Remove the sample whose neighbors are closest together relative to their age.
+ * This keeps an age of seconds exact, and one of days within 20%. */
 static void
 thin_out(struct lag *lag, uint64_t now_ms)
 {

@@ -1,10 +1,10 @@
 /*
- * Decides when to fetch slots that other registrars have applied and this one
- * has not, and from whom. The caller does the fetching. If a registrar is
- * silent or has nothing to give, another one is asked.
+ * Decides when, and from whom, to fetch slots that other registrars have
+ * applied and this one has not. The caller does the fetching. If a peer is
+ * silent or has nothing to send, another is asked.
  *
- * It also keeps how many slots each voter has shown in these fetches, because
- * the word of one registrar must neither move this one's time nor replace its
+ * It also records the last slot that each voter has reported in these fetches,
+ * because one registrar's claim must neither move our time nor replace our
  * state. The engine thread.
  */
 #ifndef REPLICA_CATCH_UP_H
@@ -15,8 +15,8 @@
 #include <stdint.h>
 
 struct catch_up {
-	unsigned n_fetches;       /* under way */
-	unsigned n_empty_fetches; /* fetches in a row that brought no slot */
+	unsigned n_fetches;       /* in progress */
+	unsigned n_empty_fetches; /* consecutive fetches without a slot */
 	uint64_t fetched_slot;    /* applied when the last fetch began */
 	uint64_t since_ms;        /* a fetch last began or ended; monotonic */
 	struct {
@@ -42,18 +42,18 @@ uint32_t catch_up_begin(struct catch_up *catch_up,
 /* A fetch has ended. */
 void catch_up_end(struct catch_up *catch_up);
 
-/* A registrar has sent this slot, or has named it as its last one. */
+/* Record that a registrar has sent this slot, or reported it as its last. */
 void catch_up_note(struct catch_up *catch_up, const struct consensus *consensus,
     uint32_t registrar, uint64_t slot);
 
-/* Vain fetches until a voter without a connection is away: ten seconds. */
+/* Empty fetches until a disconnected voter counts as down: ten seconds. */
 enum { CATCH_UP_RETRIES = 16 };
 
-enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_PRESENT /* not away */ };
+enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_PRESENT /* not down */ };
 
 /*
- * Whether a slot that we lack may be invented: we and the voters that have not
- * shown it are a quorum.
+ * Whether a slot that we lack may be forged: we and the voters that have not
+ * reported it form a quorum.
  * @param voters which of the others count.
  */
 bool catch_up_doubts(const struct catch_up *catch_up,
@@ -61,18 +61,18 @@ bool catch_up_doubts(const struct catch_up *catch_up,
     enum catch_up_voters voters);
 
 /*
- * Turns the lag of a registrar from slots into time: it remembers when this
- * registrar first knew of each slot. One missing slot can hold a port, so a
+ * Converts replication lag from slots to time, by recording when this registrar
+ * first learned of each slot. A single missing slot can hold a port, so a slot
  * count says nothing about how stale the answers are.
  *
- * Times come from the monotonic clock, not from the slots, so a wrong wall
- * clock neither raises an alarm nor hides one. An age is a lower bound: it is
- * never more than the time since the start of the process. The engine thread.
+ * Times come from the monotonic clock, so a wrong wall clock neither raises an
+ * alarm nor hides one. An age is a lower bound: it never exceeds the uptime of
+ * the process. The engine thread.
  */
 
 enum { LAG_MARKS_MAX = 128 };
 
-/* All zero at first. */
+/* Initialize to zero. */
 struct lag {
 	struct lag_mark {
 		uint64_t slot;  /* the slots up to this one were known ... */

@@ -1,5 +1,6 @@
 /*
- * Decides when the process follows the system clock. Any thread.
+ * Detects jumps of the system clock and decides when to follow them. Any
+ * thread.
  */
 #include "replica/clock_guard.h"
 
@@ -28,7 +29,7 @@ clock_guard_fini(struct clock_guard *guard)
 	pthread_mutex_destroy(&guard->mutex);
 }
 
-/* Use the time of the system clock. Under the mutex. */
+/* Adopt the system clock's time. The caller holds the mutex. */
 static void
 follow(struct clock_guard *guard, int64_t offset_ms)
 {
@@ -41,7 +42,7 @@ follow(struct clock_guard *guard, int64_t offset_ms)
 	guard->n_agreements = 0;
 }
 
-/* Whether a jump shows that the time in use was wrong. Under the mutex. */
+/* Whether a jump corrects a wrong time. The caller holds the mutex. */
 static bool
 is_correction(const struct clock_guard *guard, int64_t jump_ms,
     uint64_t slot_ms)

@@ -1,6 +1,7 @@
 /*
  * The loop around paxos_step. Safety depends on its order: a message that
- * speaks of a write leaves only after the write is durable. The engine thread.
+ * depends on a write is sent only after the write is durable. The engine
+ * thread.
  */
 #include "replica/consensus.h"
 
@@ -14,7 +15,7 @@
 
 enum {
 	RETRY_MS = 1000, /* after a write that found no space */
-	/* how long a refused pre-vote shows that others hear a leader */
+	/* how long a refused pre-vote implies that others have a leader */
 	REFUSED_MS = 2 * PAXOS_WINDOW_MS,
 };
 
@@ -48,7 +49,7 @@ send_messages(const struct consensus *consensus, enum send_when when)
 	}
 }
 
-/* Take over what a step says, and send what need not wait for its writes. */
+/* Record the output of a step, and send the messages that need no write. */
 static enum status
 begin_output(struct consensus *consensus, struct reason *reason)
 {
@@ -68,8 +69,9 @@ begin_output(struct consensus *consensus, struct reason *reason)
 	return OK;
 }
 
-/* Make the writes of a step durable, then send the messages that speak of them.
- * @return false: they cannot be written now, or never. */
+/* Make the writes of a step durable, then send the messages that depend on
+ * them.
+ * @return false: the write failed, temporarily or permanently. */
 static bool
 write_output(struct consensus *consensus)
 {
@@ -97,8 +99,8 @@ is_waiting(const struct consensus *consensus)
 	    consensus->write_status == ERR_BUSY;
 }
 
-/* Keep the output until it can be written. Its values are in the space of px,
- * except for one that was learnt: that belongs to the caller. */
+/* Hold the output until it can be written. Its values live in px's buffers,
+ * except for a learnt value, which belongs to the caller and must be copied. */
 static void
 hold_output(struct consensus *consensus, const struct paxos_event *event)
 {
@@ -132,10 +134,12 @@ end_event(struct consensus *consensus)
 	consensus->held = NULL;
 }
 
-/* Feed `next` to Paxos, then the events that follow from it: PERSISTED after a
+/*
+ * Feed `next` to Paxos, then the events that follow from it: PERSISTED after a
  * write, and the first event again if Paxos asks for it. Stop when a slot is
- * chosen, or nothing can be written.
- * @param next NULL: go on with an output that was held. */
+ * chosen or a write fails.
+ * @param next NULL: resume a held output.
+ */
 static enum status
 feed(struct consensus *consensus, const struct paxos_event *next,
     const struct paxos_chosen **chosen, struct reason *reason)
@@ -211,8 +215,8 @@ consensus_unheard_leader(const struct consensus *consensus)
 		return px->now_ms < consensus->refused_ms + REFUSED_MS ?
 		    leader :
 		    0;
-	/* A learner holds no pre-vote. But if the leader were down, a quorum
-	 * of the others would have elected one that it can hear. */
+	/* A learner holds no pre-vote. But if the leader were down, a quorum of
+	 * the others would have elected a reachable one. */
 	return n_others > now->n_voters / 2 ? leader : 0;
 }
 
@@ -227,7 +231,7 @@ consensus_last_slot(const struct consensus *consensus)
 	return consensus->newest_slot > slot ? consensus->newest_slot : slot;
 }
 
-/* Note what an event tells about the leader. Only monitoring uses it. */
+/* Record what an event reveals about the leader, for monitoring only. */
 static void
 note_leader(struct consensus *consensus, const struct paxos_event *event)
 {
@@ -323,7 +327,7 @@ consensus_note_clock(struct consensus *consensus,
 	consensus->has_leader_clock = true;
 }
 
-/* Whether another registrar leads, and we have heard its clock. */
+/* Whether another registrar is the leader and has sent us its clock. */
 static bool
 follows_leader_clock(const struct consensus *consensus)
 {

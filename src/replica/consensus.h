@@ -1,8 +1,8 @@
 /*
- * Runs Paxos: feeds paxos_step with events, and carries out what it orders
- * (paxos/paxos.h lists the duties): writes become durable in the journal, then
- * the messages that speak of them leave. A chosen value is returned, not
- * applied; the caller applies it and goes on:
+ * Drives Paxos: feeds events to paxos_step and carries out its output
+ * (paxos/paxos.h lists the duties). Writes are made durable in the journal
+ * before the messages that depend on them are sent. A chosen value is returned
+ * to the caller, who applies it and continues:
  *
  *	status = consensus_receive(c, &event, &chosen, reason);
  *	while (status == OK && chosen != NULL) {
@@ -11,7 +11,7 @@
  *		    reason);
  *	}
  *
- * A value is opaque bytes here. The engine thread.
+ * Values are opaque bytes here. The engine thread.
  */
 #ifndef REPLICA_CONSENSUS_H
 #define REPLICA_CONSENSUS_H
@@ -41,10 +41,10 @@ struct consensus {
 	/* The leader's wall clock minus our monotonic clock, so that a jump of
 	 * our wall clock does not move it. */
 	uint64_t leader_clock_ms;
-	bool has_leader_clock; /* a heartbeat has come */
-	/* The slot under way, as the leader last said; 0: none. */
+	bool has_leader_clock; /* a heartbeat has arrived */
+	/* The slot in flight, as last reported by the leader; 0: none. */
 	uint64_t proposed_slot;
-	/* When a voter last refused our pre-vote, because it hears a leader;
+	/* When a voter last refused our pre-vote because it has a leader;
 	 * monotonic. */
 	uint64_t refused_ms;
 	uint32_t connected[PAXOS_PEERS_MAX];
@@ -57,34 +57,34 @@ struct consensus {
 	bool is_again;  /* px wants the event a second time */
 	/* writing: */
 	bool is_paused; /* the disk is nearly full; the caller sets this */
-	/* ERR_FULL, ERR_BUSY: `output` waits to be written. Others: writing has
-	 * ended until the next start, because a sync has failed (ERR_IO), or by
-	 * consensus_stop. */
+	/* ERR_FULL, ERR_BUSY: `output` is waiting to be written. Other errors
+	 * last until a restart: a sync has failed (ERR_IO), or consensus_stop
+	 * was called. */
 	enum status write_status;
 	struct reason write_reason;
 	uint8_t *held; /* a value in that output; owned */
-	/* Why this registrar never votes any more, and only follows the
-	 * cluster; empty: it votes. The caller sets this when px has found
-	 * it. */
+	/* Why this registrar has permanently stopped voting and only follows
+	 * the cluster; empty: it votes. The caller sets this when px reports
+	 * lost state. */
 	struct reason lost;
-	struct histogram write_us; /* of the journal; any thread may read it */
+	struct histogram write_us; /* journal latency; any thread may read it */
 };
 
-/* An event of the present time. */
+/* Make an event stamped with the current time. */
 struct paxos_event consensus_event(enum paxos_event_kind kind);
 
 /*
- * Whether this registrar can write to its disk. While it cannot, it stops like
- * a process that is suspended, which Paxos tolerates at any time: events are
- * lost, so it promises, accepts and learns nothing, and answers no message.
+ * Whether this registrar can write to its disk. While it cannot, it behaves
+ * like a suspended process, which Paxos always tolerates: events are dropped,
+ * so it promises, accepts, learns and answers nothing.
  */
 bool consensus_can_write(const struct consensus *consensus);
 
-/* The leader as far as is known; 0: none, also while nothing can be written. */
+/* The known leader; 0: none, or this registrar cannot write. */
 uint32_t consensus_leader(const struct consensus *consensus);
 
-/* The leader that other voters follow, although this registrar does not hear
- * it; 0: there is no sign of one. */
+/* The leader that other voters follow but this registrar cannot reach; 0: there
+ * is no sign of one. */
 uint32_t consensus_unheard_leader(const struct consensus *consensus);
 
 /* The last slot that is known to be chosen or proposed. */
@@ -102,39 +102,40 @@ MUST_CHECK enum status consensus_receive(struct consensus *consensus,
     struct reason *reason);
 
 /*
- * The chosen slot is applied: go on with the event.
- * @param state after the slot. @param membership that the slot has made; NULL:
- * it is the same. @return as consensus_receive.
+ * The chosen slot has been applied: continue with the event.
+ * @param state after the slot.
+ * @param membership after the slot; NULL: unchanged.
+ * @return as consensus_receive.
  */
 MUST_CHECK enum status consensus_applied(struct consensus *consensus,
     const struct paxos_state *state, const struct paxos_membership *membership,
     const struct paxos_chosen **chosen, struct reason *reason);
 
-/* Call this instead at deadline_ms while consensus_can_write is false: it tries
- * to write what waits. @return as consensus_receive. */
+/* Retry the pending write. While consensus_can_write is false, call this at
+ * deadline_ms in place of consensus_receive.
+ * @return as consensus_receive. */
 MUST_CHECK enum status consensus_retry(struct consensus *consensus,
     const struct paxos_chosen **chosen, struct reason *reason);
 
-/* Write nothing any more until the next start. */
+/* Stop writing until the next restart. */
 void consensus_stop(struct consensus *consensus, enum status status,
     const struct reason *why);
 
-/* Send the leader's heartbeat if it is due. Call this during work that takes
- * longer than some milliseconds. */
+/* Send the leader's heartbeat if it is due. Call this during work that lasts
+ * more than a few milliseconds. */
 void consensus_send_heartbeat(struct consensus *consensus);
 
-/* Keep the sender's clock, if a message is the leader's heartbeat.
+/* Record the sender's clock if the message is the leader's heartbeat.
  * @param event a PAXOS_RECEIVE that Paxos has processed. */
 void consensus_note_clock(struct consensus *consensus,
     const struct paxos_event *event);
 
-/* The cluster's time in ms since 1970, by which slots are dated. The leader
- * hears all clocks and takes their median. A follower takes the leader's
- * clock. */
+/* The cluster time, which dates slots, in ms since 1970. The leader uses the
+ * median of all clocks; a follower uses the leader's. */
 uint64_t consensus_clock_ms(const struct consensus *consensus);
 
 /* Whether our system clock agrees with the time that the other registrars use.
- * They do not use a clock that has jumped, so if all jump, none agrees. */
+ * They ignore a clock that has jumped, so if all clocks jump, none agrees. */
 bool consensus_others_agree(const struct consensus *consensus);
 
 /* A connection to a registrar was made, or has ended. */
@@ -143,7 +144,7 @@ void consensus_disconnect(struct consensus *consensus, uint32_t registrar);
 bool consensus_is_connected(const struct consensus *consensus,
     uint32_t registrar);
 
-/* Whether all connected registrars have said that they applied the slot. */
+/* Whether all connected registrars have reported applying the slot. */
 bool consensus_is_applied_by_all(const struct consensus *consensus,
     uint64_t slot);
 

@@ -1,18 +1,17 @@
 /*
- * The way of a change. The functions of the first part stand in the order in
- * which a request passes through them, from the handler to the answer:
+ * The write path. The first section follows a request from the handler to the
+ * reply:
  *
- *	engine_submit   the request waits
- *	engine_run      if another registrar leads, it is forwarded there
- *	decide_batch    the leader judges what waits: the batch
+ *	engine_submit   the request is queued
+ *	engine_run      a follower forwards it to the leader
+ *	decide_batch    the leader validates the queued requests as a batch
  *	propose_batch   the batch becomes the value of the next slot
- *	engine_step     Paxos makes it durable at a quorum: it is chosen
+ *	engine_step     Paxos makes it durable on a quorum: it is chosen
  *	apply           it changes the state, and the requests are answered
  *	engine_publish  readers and secondaries see it
  *
- * Values of another leader come by engine_on_message, and slots that this
- * registrar has missed by engine_on_changeset. Both go on in engine_step. The
- * engine thread.
+ * Another leader's values arrive through engine_on_message, and missed slots
+ * through engine_on_changeset. Both continue in engine_step. The engine thread.
  */
 #include "replica/internal.h"
 
@@ -27,9 +26,9 @@
 #include <string.h>
 
 enum {
-	STORE_RETRY_MS = 5, /* to look again whether the store has caught up */
-	TURN_MS = 5,        /* of judging, then the thread takes new input */
-	SAVE_TICKS = 10,    /* between two savings of the peers' promises */
+	STORE_RETRY_MS = 5, /* poll interval while the store is behind */
+	TURN_MS = 5,        /* of validation before reading new input */
+	SAVE_TICKS = 10,    /* between saves of the peers' promises */
 };
 
 static void check_disk(struct engine *engine);
@@ -45,9 +44,11 @@ static void refuse_waiting(struct engine *engine);
 static void fetch_missing(struct engine *engine);
 static void expire_requests(struct engine *engine);
 
-/* The state cannot be read or changed. If the disk has failed, take no more
- * changes, and go on serving the zone from memory. Otherwise the state is
- * damaged: end the process, because the next start repairs it. */
+/*
+ * Handle a failure to read or change the state. If the disk has failed, refuse
+ * further changes and serve the zone from memory. Otherwise the state is
+ * corrupt: exit, so that the next start repairs it.
+ */
 static void
 fail(struct engine *engine, const char *what, enum status status)
 {
@@ -61,7 +62,7 @@ fail(struct engine *engine, const char *what, enum status status)
 	consensus_stop(&engine->consensus, ERR_IO, &reason);
 }
 
-/* Do engine_step, for a caller that cannot handle its failure. */
+/* Call engine_step, for callers that cannot handle its failure. */
 static void
 step(struct engine *engine, const struct paxos_event *event)
 {
@@ -72,7 +73,8 @@ step(struct engine *engine, const struct paxos_event *event)
 		fail(engine, reason.text, status);
 }
 
-/* Advance the zone cache by its rule (storage/zone_cache.h). */
+/* Continue writing the zone cache, or start if it is due
+ * (storage/zone_cache.h). */
 static void
 keep_cache(struct engine *engine)
 {
@@ -84,7 +86,7 @@ keep_cache(struct engine *engine)
 		zone_cache_begin(&engine->zone_cache);
 }
 
-/* --- a change, from the request to the answer */
+/* --- the write path, from request to reply */
 
 void
 engine_submit(struct engine *engine, struct submission *submission)
@@ -106,14 +108,14 @@ engine_run(struct engine *engine)
 	}
 	uint64_t end_ms = clock_mono_ms() + TURN_MS;
 	bool is_over = false;
-	/* at least one batch, even if the process was not running until now */
+	/* at least one batch, even if the process was suspended meanwhile */
 	while (!is_over && can_decide(engine)) {
 		decide_batch(engine);
 		is_over = clock_mono_ms() >= end_ms;
 	}
 	engine->retry_ms = UINT64_MAX;
-	/* Ask the store first. Only this thread can put it behind, but its
-	 * writer may catch up between two questions. */
+	/* Check the store first. Only this thread can make it fall behind, but
+	 * its writer may catch up between two checks. */
 	if (engine->requests.waiting.first != NULL &&
 	    (store_is_behind(store) || store_has_bulk_waiting(store)))
 		engine->retry_ms = clock_mono_ms() + STORE_RETRY_MS;
@@ -140,8 +142,8 @@ ready_ms(const struct engine *engine)
 		store_has_bulk_waiting(engine->replica.store));
 }
 
-/* Requests wait while the store has too much to write. If the engine itself
- * waited for the store, the others would elect a new leader. */
+/* Requests wait while the store has a write backlog. If the engine itself
+ * blocked on the store, the others would elect a new leader. */
 static bool
 can_decide(const struct engine *engine)
 {
@@ -154,7 +156,7 @@ can_decide(const struct engine *engine)
 	    ready_ms(engine) <= clock_mono_ms();
 }
 
-/* Judge what waits, and propose it. */
+/* Validate the waiting requests and propose them. */
 static void
 decide_batch(struct engine *engine)
 {
@@ -190,17 +192,18 @@ propose_batch(struct engine *engine)
 	event.hash = batch->hash;
 	event.time_ms = engine->replica.next.time_ms;
 	status = engine_step(engine, &event, &reason);
-	/* Paxos has not taken it: no quorum answers, or our clock has
-	 * jumped. */
+	/* Paxos refused it: there is no quorum, or our clock has jumped. */
 	if (status == ERR_NOT_LEADER)
 		batch_return(batch, &engine->requests.waiting);
 	else if (status != OK)
 		fail(engine, reason.text, status);
 }
 
-/* A registrar remembers a promise of ours that our disk does not have, or has
- * heard of another process with our identity. One witness is enough: we may
- * have made the promise to this registrar only. */
+/*
+ * Record that our durable state is lost: a peer remembers a promise that our
+ * disk lacks, or has seen another process with our identity. One witness is
+ * enough, because we may have made the promise to that peer only.
+ */
 static void
 mark_lost(struct engine *engine, const struct paxos_event *event)
 {
@@ -233,7 +236,7 @@ engine_step(struct engine *engine, const struct paxos_event *event,
 	while (status == OK && chosen != NULL) {
 		status = apply(engine, chosen, reason);
 		if (status == ERR_IO || status == ERR_CORRUPT)
-			return status; /* the next start remakes the store */
+			return status; /* the next start rebuilds the store */
 		if (status != OK) {
 			/* Serve the state before this slot. */
 			consensus_stop(&engine->consensus, status, reason);
@@ -260,8 +263,8 @@ engine_step(struct engine *engine, const struct paxos_event *event,
 	return status;
 }
 
-/* Apply a chosen value. If it is the batch, answer its requests; if it is
- * another one, the requests of the batch are judged again. */
+/* Apply a chosen value. If it is our batch, answer its requests; otherwise
+ * requeue them for revalidation. */
 static enum status
 apply(struct engine *engine, const struct paxos_chosen *chosen,
     struct reason *reason)
@@ -313,10 +316,10 @@ engine_publish(struct engine *engine, struct blob value)
 		    replica->keys.keyring);
 }
 
-/* --- a change, when another registrar leads */
+/* --- the write path on a follower */
 
-/* The leader may be broken, or may lie: if it decides nothing, have another one
- * elected. */
+/* Trigger an election if the leader decides nothing: it may be broken or
+ * malicious. */
 static void
 check_leader(struct engine *engine)
 {
@@ -337,8 +340,9 @@ forward_waiting(struct engine *engine)
 	struct requests *requests = &engine->requests;
 	uint32_t leader = consensus_leader(&engine->consensus);
 
-	/* While this registrar cannot write, it does not know who leads. The
-	 * leader may still decide what was forwarded: wait for its result. */
+	/* A registrar that cannot write does not know the leader. The leader
+	 * may still decide the forwarded requests, so wait for their
+	 * results. */
 	if (leader != requests->leader &&
 	    consensus_can_write(&engine->consensus))
 		requests_on_leader(requests, leader);
@@ -394,10 +398,10 @@ engine_cancel(struct engine *engine)
 	requests_give_up(&requests->replicating);
 }
 
-/* --- a change, when this registrar cannot write */
+/* --- when this registrar cannot write */
 
-/* Pause Paxos while the disk is nearly full: this registrar promises, accepts
- * and learns nothing then, but serves what it has. */
+/* Pause Paxos while the disk is nearly full. This registrar then promises,
+ * accepts and learns nothing, but still answers queries. */
 static void
 check_disk(struct engine *engine)
 {
@@ -495,8 +499,8 @@ engine_on_message(struct engine *engine, const struct paxos_message *message)
 	struct paxos_message m = *message;
 	struct reason reason = { "" };
 
-	/* Paxos would ignore it. To check its values we might have to wait for
-	 * the store, which waits for space on the disk. */
+	/* Paxos would ignore the message, and checking its values could block
+	 * on the store, which is waiting for disk space. */
 	if (!consensus_can_write(&engine->consensus))
 		return OK;
 	enum status status = proposal_check(&engine->replica,
@@ -585,15 +589,15 @@ engine_on_changeset(struct engine *engine, uint32_t from, struct blob value)
 	if (status != OK || header.slot <= at->slot)
 		return status;
 	catch_up_note(&engine->catch_up, &engine->consensus, from, header.slot);
-	/* Check all of it: once it is durable it cannot be refused any more. */
+	/* Check the whole value now: once durable, it cannot be refused. */
 	status = proposal_check_value(&engine->replica, from, header.slot,
 	    value, &header);
 	if (status != OK && status != ERR_DIVERGED)
 		return status;
 	if (header.slot != at->slot + 1)
 		return ERR_STALE;
-	/* The memory of the sender is damaged, or an earlier sender's was, and
-	 * our last slot is wrong. The caller asks others. */
+	/* Either the sender's memory is corrupt, or an earlier sender's was and
+	 * our last slot is wrong. The caller asks other peers. */
 	if (status == ERR_DIVERGED ||
 	    memcmp(&header.previous, &at->hash, sizeof at->hash) != 0 ||
 	    !digest_equal(&header.before, &at->digest))
@@ -622,7 +626,7 @@ engine_on_fetch_end(struct engine *engine, uint32_t from, uint64_t last_slot)
 	catch_up_end(&engine->catch_up);
 }
 
-/* --- this registrar in its cluster */
+/* --- membership and leadership */
 
 static void
 save_membership_state(struct engine *engine)
@@ -681,7 +685,7 @@ engine_set_address(struct engine *engine,
 	engine->reconfigure.key = *key;
 }
 
-/* --- time */
+/* --- timers */
 
 static uint64_t
 earlier(uint64_t a_ms, uint64_t b_ms)
@@ -702,8 +706,8 @@ engine_deadline(const struct engine *engine)
 	at_ms = earlier(at_ms, fetch_due_ms(engine));
 	if (consensus_can_write(&engine->consensus))
 		at_ms = earlier(at_ms, requests_stuck_ms(requests));
-	/* Requests still wait although another registrar leads: forwarding
-	 * failed, and is tried again. */
+	/* Requests that still wait on a follower could not be forwarded:
+	 * retry. */
 	if (requests->waiting.first != NULL && requests->leader != 0 &&
 	    requests->leader != engine->dir.identity.id)
 		at_ms = earlier(at_ms, requests->forward_ms);
@@ -735,7 +739,7 @@ engine_tick(struct engine *engine)
 	check_disk(engine);
 	if (config->send_disk != NULL)
 		config->send_disk(config->arg, engine->batch.disk_free);
-	/* the ballast must not take the space that changes need */
+	/* the ballast must not use space that changes need */
 	if (consensus_can_write(&engine->consensus) &&
 	    monitor_has_space(&engine->monitor, config->ballast_bytes))
 		state_dir_make_ballast(&engine->dir, config->ballast_bytes);

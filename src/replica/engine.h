@@ -1,12 +1,12 @@
 /*
  * The engine is the only writer of a registrar's state. It owns the state
- * directory, the journal, the store and the image. It judges requests, lets
+ * directory, the journal, the store and the image. It validates requests, has
  * Paxos decide them in slots, and applies and publishes each slot.
  *
  * It has no thread of its own: the server's engine thread drives it, or
- * `e164ctl init`. All functions are called from that one thread, except where a
- * comment says otherwise. doc/architecture.md, "A change", follows a request
- * through it.
+ * `e164ctl init`. Call all functions from that one thread, unless a comment
+ * says otherwise. doc/architecture.md, "A change", follows a request through
+ * the engine.
  */
 #ifndef REPLICA_ENGINE_H
 #define REPLICA_ENGINE_H
@@ -30,12 +30,12 @@
 
 enum {
 	ENGINE_BATCH_MAX = 512, /* requests in one slot */
-	/* A batch is decided once its parts have so many bytes, ... */
+	/* A batch is closed when its transactions reach this size, ... */
 	ENGINE_BATCH_BYTES = 1024 * 1024,
-	/* ... or so much outcome.work: a tenth of a second. The others elect a
-	 * new leader if this one is silent for PAXOS_WINDOW_MS. */
+	/* ... or this much outcome.work, about 100 ms. The others elect a new
+	 * leader after PAXOS_WINDOW_MS of silence. */
 	ENGINE_BATCH_WORK = 1 << 15,
-	/* How long a request waits without a leader, and with one. */
+	/* Request timeouts, without a leader and with one. */
 	ENGINE_LEADERLESS_MS = 1500,
 	ENGINE_LED_MS = 15000,
 };
@@ -44,14 +44,14 @@ struct engine;
 
 /* Whether this registrar's zone may be served. */
 enum engine_membership_state {
-	ENGINE_CURRENT, /* yes: it is a member, and was up to date lately */
-	ENGINE_EXPIRED, /* no: not up to date for the SOA's EXPIRE */
+	ENGINE_CURRENT, /* yes: a member that was recently up to date */
+	ENGINE_EXPIRED, /* no: stale for longer than the SOA's EXPIRE */
 	ENGINE_REMOVED, /* no: it was removed from its cluster */
 };
 
 struct engine_config {
 	const char *state;       /* directory */
-	const char *registrar;   /* name in the settings */
+	const char *registrar;   /* name in the configuration */
 	uint64_t cache_bytes;    /* of Berkeley DB; 0: its default */
 	uint64_t image_bytes;    /* address space for the image */
 	uint64_t ballast_bytes;  /* 0: no ballast */
@@ -66,7 +66,7 @@ struct engine_config {
 	struct corruption
 	    *corruption; /* out: what engine_open has found; may be NULL */
 
-	/* Show readers a new version and the keys that go with it. */
+	/* Publish a new version and its keys to readers. */
 	void (*publish)(void *arg, const struct image_version *version,
 	    const struct keyring *keyring);
 	/* A slot was applied; called just before `publish`. The value lives
@@ -85,8 +85,9 @@ struct engine_config {
 	void (*send)(void *arg, uint32_t to,
 	    const struct paxos_message *message);
 	/* Forward a request to the leader, whose answer goes to
-	 * engine_on_result. @return OK; otherwise it was not sent: the engine
-	 * tries again soon. */
+	 * engine_on_result.
+	 * @return OK; otherwise it was not sent, and the engine retries
+	 * soon. */
 	enum status (*forward)(void *arg, uint32_t to, uint64_t tag,
 	    const struct request *request);
 	/* Tell the other registrars how many bytes this one may still write;
@@ -98,18 +99,18 @@ struct engine_config {
 	/* The registrars of the cluster, after each change and about once a
 	 * second. May be NULL. */
 	void (*on_cluster)(void *arg, const struct registrar_table *members);
-	/* The standing has changed; engine_open may call it. May be NULL. */
+	/* The membership state has changed. engine_open may call this. May be
+	 * NULL. */
 	void (*on_membership_state)(void *arg,
 	    enum engine_membership_state membership_state);
-	/* The state is damaged, and the process has to end: must not return. */
+	/* The state is corrupt and the process must exit. Must not return. */
 	void (*fatal)(void *arg, const char *why);
-	/* Called now and then during long work: the thread is alive. May be
+	/* Called periodically during long work, for the watchdog. May be
 	 * NULL. */
 	void (*busy)(void *arg);
-	/* Reports the step under way while the engine opens, for a log line.
-	 * May be NULL. */
+	/* Reports the current step of engine_open, for the log. May be NULL. */
 	void (*progress)(void *arg, const char *what);
-	void *arg; /* of all of these */
+	void *arg; /* passed to every callback */
 };
 
 /*
@@ -131,15 +132,16 @@ MUST_CHECK enum status engine_open_dir(struct engine **out,
     const struct engine_config *config, struct state_dir *dir,
     struct reason *reason);
 
-/* Write everything to disk and close. No request may wait for an answer. */
+/* Flush everything to disk and close. No request may be pending. */
 void engine_close(struct engine *engine);
 
 /*
- * Read the receipts of the last minutes from the journal. Call it once, before
+ * Load the reply cache for the last minutes from the journal. Call this before
  * the first signed request; queries can be answered meanwhile.
  * @return OK; ERR_CORRUPT: restart, which repairs the journal from a peer;
- * ERR_BUSY, ERR_FULL, ERR_IO: no file can be opened now, the disk is full or
- * fails, or damaged receipts have to expire: call it again later. With reason.
+ * ERR_BUSY, ERR_FULL, ERR_IO: retry later, because no file can be opened now,
+ * the disk is full or failing, or corrupt entries must expire first. With
+ * reason.
  */
 MUST_CHECK enum status engine_load_reply_cache(struct engine *engine,
     struct reason *reason);
@@ -147,7 +149,7 @@ MUST_CHECK enum status engine_load_reply_cache(struct engine *engine,
 /* Whether engine_load_reply_cache has succeeded. Any thread. */
 bool engine_is_started(const struct engine *engine);
 
-/* Whether the time has gone back, so that engine_load_reply_cache must be
+/* Whether the time has moved back, so that engine_load_reply_cache must be
  * called again. */
 bool engine_lacks_reply_cache(const struct engine *engine);
 
@@ -155,10 +157,10 @@ bool engine_lacks_reply_cache(const struct engine *engine);
 struct clock_guard *engine_clock_guard(struct engine *engine);
 
 /*
- * Read and check the whole store, unless the start has done so. Changes go on
- * meanwhile. A damaged store ends the process through config.fatal, and the
- * next start makes it again. Any thread may call it, once.
- * @param should_stop asked again and again whether to give up.
+ * Read and check the whole store, unless that was done at startup. Changes
+ * continue meanwhile. A corrupt store ends the process through config.fatal,
+ * and the next start rebuilds it. Any thread may call this, once.
+ * @param should_stop polled for cancellation.
  */
 void engine_check_store(struct engine *engine, bool (*should_stop)(void *arg),
     void *arg);
@@ -170,19 +172,19 @@ void engine_check_store(struct engine *engine, bool (*should_stop)(void *arg),
 void engine_submit(struct engine *engine, struct submission *submission);
 
 /*
- * Do what can be done now: judge waiting requests, propose them, answer what is
- * decided. Call it after each input, and at engine_deadline. It returns after
- * some milliseconds even if more requests wait: submit what has come meanwhile,
- * because fair_share may let it go first. If the state is damaged, the process
- * ends through config.fatal.
+ * Do all work that is ready: validate waiting requests, propose them, and
+ * answer the decided ones. Call this after each input and at engine_deadline.
+ * It returns after a few milliseconds even if more requests wait; submit new
+ * arrivals then, because fair_share may give them priority. If the state is
+ * corrupt, the process exits through config.fatal.
  */
 void engine_run(struct engine *engine);
 
 /* When to call engine_run next, if there is no input before; monotonic. */
 uint64_t engine_deadline(const struct engine *engine);
 
-/* Look after disk, memory and cluster. Call it about once a second, and
- * engine_run after it. */
+/* Run the periodic checks of disk, memory and cluster. Call this about once a
+ * second, followed by engine_run. */
 void engine_tick(struct engine *engine);
 
 /* The number of requests that wait here or at the leader. */
@@ -191,8 +193,8 @@ unsigned engine_waiting(const struct engine *engine);
 /* Whether no request waits for an answer. */
 bool engine_is_idle(const struct engine *engine);
 
-/* Answer all requests that wait: their results are not known. For a caller that
- * closes the engine and does not want to wait for a failed journal. */
+/* Answer all pending requests with an unknown result. For a caller that is
+ * closing the engine and cannot wait for a failed journal. */
 void engine_cancel(struct engine *engine);
 
 /* --- other registrars; call engine_run after each of these */
@@ -201,13 +203,12 @@ void engine_cancel(struct engine *engine);
 void engine_on_connect(struct engine *engine, uint32_t registrar);
 void engine_on_disconnect(struct engine *engine, uint32_t registrar);
 
-/* A message has come. It is ignored while this registrar cannot write.
- * @return OK; ERR_BAD_VALUE: no correct registrar sends this: close the
- * connection. */
+/* Handle a Paxos message. It is ignored while this registrar cannot write.
+ * @return OK; ERR_BAD_VALUE: protocol violation, close the connection. */
 MUST_CHECK enum status engine_on_message(struct engine *engine,
     const struct paxos_message *message);
 
-/* Part of a long message has come, and the rest is on its way. */
+/* A long message has started to arrive. */
 void engine_on_partial_message(struct engine *engine, uint32_t registrar);
 
 /* Another registrar has reported how many bytes it may still write. */
@@ -219,64 +220,72 @@ void engine_on_result(struct engine *engine, uint64_t tag,
     const struct submission *result);
 
 /*
- * A changeset has come that config.fetch asked for. One that is applied already
- * is ignored, and so are all while this registrar cannot write.
- * @return OK; ERR_MALFORMED; ERR_STALE: it is not the one after the applied
- * slot, or it is dated ahead and too few voters have shown it yet;
- * ERR_DIVERGED: it does not follow from this registrar's state: ask
- * others, and if they send the same, fetch the whole state.
+ * Handle a changeset that config.fetch asked for. It is ignored if it is
+ * already applied, or while this registrar cannot write.
+ * @return OK; ERR_MALFORMED; ERR_STALE: it is not for the next slot, or it is
+ * dated in the future and too few voters have reported it; ERR_DIVERGED: it
+ * does not follow from our state: ask other peers, and fetch a snapshot if they
+ * send the same.
  */
 MUST_CHECK enum status engine_on_changeset(struct engine *engine, uint32_t from,
     struct blob value);
 
-/* A fetch has ended that config.fetch began.
- * @param last_slot that the registrar says it has; 0: it has not answered. */
+/* A fetch started by config.fetch has ended.
+ * @param last_slot as reported by that registrar; 0: it did not answer. */
 void engine_on_fetch_end(struct engine *engine, uint32_t from,
     uint64_t last_slot);
 
-/* Whether this registrar may replace its state by that of another one. It may
- * not while it is in a quorum of connected voters that have shown no more. */
+/*
+ * Whether this registrar may replace its state with a peer's snapshot. It may
+ * not while it forms a quorum with connected voters that have reported no newer
+ * slot.
+ */
 bool engine_may_fetch_state(const struct engine *engine);
 
 /* Registrar `by` says that this one was removed from the cluster. The engine
  * believes a majority of the other voters; see membership_state_on_removed. */
 void engine_on_removed(struct engine *engine, uint32_t by);
 
-/* Let another registrar lead. @param successor its id; 0: any.
- * @return false: this one does not lead, or is alone. Otherwise call engine_run
- * until engine_is_led. */
+/*
+ * Transfer the leadership.
+ * @param successor the new leader's id; 0: any.
+ * @return false: this registrar is not the leader, or is alone. Otherwise call
+ * engine_run until engine_has_leader.
+ */
 bool engine_transfer_leadership(struct engine *engine, uint32_t successor);
 
 /* Whether a leader is known. */
 bool engine_is_led(const struct engine *engine);
 
-/* Whether this registrar was removed from its cluster, which is for good. */
+/* Whether this registrar was removed from its cluster. Removal is permanent. */
 bool engine_is_removed(const struct engine *engine);
 
-/* Whether the engine can still write to its journal.
- * @return OK; an error, with reason: the journal failed, and the engine takes
- * no changes. After a failed sync that is so until the next start. */
+/*
+ * Whether the engine can still write to its journal.
+ * @return OK; an error, with reason: the journal failed, and the engine refuses
+ * changes. After a failed sync this lasts until a restart.
+ */
 MUST_CHECK enum status engine_write_status(const struct engine *engine,
     struct reason *reason);
 
-/* Tell the engine this registrar's address and key. If its record in the state
- * has others, engine_tick has the record changed. */
+/* Set this registrar's address and key. If its record differs, engine_tick
+ * submits an update. */
 void engine_set_address(struct engine *engine,
     const struct registrar_address *address, const struct hash *key);
 
-/* --- what others may see */
+/* --- status and accessors */
 
-/* Where the state is, and how the cluster is. */
+/* Report the status of this registrar and its cluster. */
 void engine_status(const struct engine *engine, struct engine_status *out);
 
-/* Add what the engine measures. Any thread may call it. */
+/* Add the engine's measurements to `out`. Any thread may call it. */
 void engine_measurements(const struct engine *engine,
     struct engine_measurements *out);
 
-/* Update a picture of the cluster. @param out zeroed before the first call. */
+/* Refresh a view of the cluster. @param out zeroed before the first call. */
 void engine_cluster(const struct engine *engine, struct engine_cluster *out);
 
-/* Copy receipts for a registrar that fetches the whole state: see
+/* Export the reply cache for a registrar that fetches a snapshot; see
  * reply_cache_write. */
 void engine_reply_cache(const struct engine *engine, unsigned *at,
     struct arena *arena, struct blob *out);
@@ -286,7 +295,7 @@ void engine_reply_cache(const struct engine *engine, unsigned *at,
 const struct signing *engine_signing(const struct engine *engine,
     const struct image_version *version);
 
-/* Parts of the engine; they live as long as it does. */
+/* The engine's components, valid until it is closed. */
 const struct registrar_table *engine_members(const struct engine *engine);
 const struct image_version *engine_version(const struct engine *engine);
 const struct keyring *engine_keyring(const struct engine *engine);

@@ -1,5 +1,6 @@
 /*
- * The debts of the carriers that need the most time. The engine thread.
+ * Accounts for the leader's time that the busiest carriers use. The engine
+ * thread.
  */
 #include "replica/fair_share.h"
 
@@ -32,8 +33,8 @@ fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
 	size_t at = 0;
 
 	note_sender(fair_share, actor, now_ms);
-	/* Most requests take microseconds, and one in a hundred sees the clock
-	 * move. */
+	/* Most requests last microseconds; about one in a hundred sees the
+	 * clock tick. */
 	if (spent_ms == 0 || actor->role != ROLE_CARRIER)
 		return;
 	for (size_t i = 0; i < FAIR_SHARE_CARRIERS_MAX; i++) {
@@ -48,7 +49,7 @@ fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
 			at = i;
 	}
 	memcpy(fair_share->carriers[at].ocn, actor->ocn, sizeof actor->ocn);
-	/* the debt before this request counts: one slow request is no abuse */
+	/* use the debt before this request: one slow request is not abuse */
 	bool must_pause = paid_ms > now_ms + FAIR_SHARE_FREE_MS &&
 	    spent_ms >= FAIR_SHARE_SLOW_MS &&
 	    now_ms < fair_share->others_until_ms + spent_ms;

@@ -1,23 +1,22 @@
 /*
- * Shares the leader's time among carriers. Judging one change may take a
- * quarter of a second if it touches a large block, and thousands of such
- * requests may wait. A carrier that has used more than its share lets the
- * requests of others go first.
+ * Divides the leader's time fairly among carriers. Validating one change to a
+ * large block can last 250 ms, and thousands of such requests may be queued. A
+ * carrier that has exceeded its share yields to the requests of others.
  *
- * Each millisecond spent on a carrier's requests adds FAIR_SHARE_PART to its
- * debt, in milliseconds, and debt is paid off by the clock. So a carrier gets
- * about a quarter of the time while others wait, and all of it otherwise.
+ * The accounting is a leaky bucket. Each millisecond spent on a carrier's
+ * requests adds FAIR_SHARE_PART ms to its debt, which drains in real time. So a
+ * carrier gets about a quarter of the time while others wait, and all of it
+ * otherwise.
  *
- * Yielding is not enough if single requests are slow: each request of the
- * others would arrive while one of them runs. So a carrier that is over its
- * budget is paused after a slow request, long enough to keep it to its share.
- * This happens only while others send requests, too. Its requests wait in their
- * order, and the handlers turn more away once its part of the queue is full
- * (e164d/ocn_quota.h).
+ * Yielding is not enough if single requests are slow, because every other
+ * request would arrive while one of them runs. So a carrier that is over budget
+ * is paused after a slow request, long enough to hold it to its share. This
+ * happens only while others are active. Its requests stay in order, and the
+ * handlers refuse more once its queue quota is full (e164d/ocn_quota.h).
  *
- * Time is elapsed time, because others also wait while a request reads the
- * disk. On a loaded machine that may delay an honest carrier, so a pause is
- * shorter than a handler waits for an answer. The engine thread.
+ * Elapsed time counts, not CPU time, because others also wait while a request
+ * reads the disk. On a loaded machine that may delay an honest carrier, so a
+ * pause is shorter than a handler's timeout. The engine thread.
  */
 #ifndef REPLICA_FAIR_SHARE_H
 #define REPLICA_FAIR_SHARE_H
@@ -29,13 +28,13 @@
 #include <stdint.h>
 
 enum {
-	FAIR_SHARE_PART = 4,          /* one carrier's part of the time: 1/4 */
-	FAIR_SHARE_FREE_MS = 1000,    /* debt with which it need not wait */
-	FAIR_SHARE_DEBT_MS = 10000,   /* debt does not grow beyond */
+	FAIR_SHARE_PART = 4,          /* one carrier's share of the time: 1/4 */
+	FAIR_SHARE_FREE_MS = 1000,    /* debt allowed without yielding */
+	FAIR_SHARE_DEBT_MS = 10000,   /* maximum debt */
 	FAIR_SHARE_SLOW_MS = 25,      /* a request that others notice */
 	FAIR_SHARE_PAUSE_MS = 750,    /* at most: half of UPDATE_HELD_MS */
 	FAIR_SHARE_OTHERS_MS = 2000,  /* another client counts as active */
-	FAIR_SHARE_CARRIERS_MAX = 16, /* the one with least debt is forgotten */
+	FAIR_SHARE_CARRIERS_MAX = 16, /* the lowest debt is evicted */
 };
 
 struct fair_share {
@@ -50,7 +49,7 @@ struct fair_share {
 	uint64_t others_until_ms; /* the same for the sender before it */
 };
 
-/* A request of this actor took spent_ms. @param now_ms after that. */
+/* Charge an actor for a request that ran for spent_ms and ended at now_ms. */
 void fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
     uint64_t spent_ms, uint64_t now_ms);
 
@@ -59,14 +58,14 @@ void fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
 uint64_t fair_share_resume_ms(const struct fair_share *fair_share,
     const struct actor *actor);
 
-/* Whether a request has to let others go first. */
+/* Whether a request must yield to others. */
 bool fair_share_yields(const struct fair_share *fair_share,
     const struct submission *submission, uint64_t now_ms);
 
 /*
- * Take out the first request that does not have to let others go first.
- * @param aside gets the requests in front of it, so that the next call does not
- * look at them again: there may be thousands.
+ * Dequeue the first request that need not yield.
+ * @param aside receives the requests ahead of it, so that the next call does
+ * not rescan them: there may be thousands.
  * @return NULL: there is none, and all requests are in `aside`.
  */
 struct submission *fair_share_take(const struct fair_share *fair_share,

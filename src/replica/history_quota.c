@@ -1,4 +1,4 @@
-/* The counts of history_quota.h. The engine thread. */
+/* Decaying per-carrier counters of the bytes written. The engine thread. */
 #include "replica/history_quota.h"
 
 #include <string.h>
@@ -6,8 +6,8 @@
 enum {
 	HOUR_MS = 3600 * 1000,
 	DAY_HOURS = 24,
-	TRANSACTION_BYTES = 64, /* time, sender and place of a part */
-	COPIES = 2, /* an event is kept in its part, and in an index */
+	TRANSACTION_BYTES = 64, /* its time, sender and position */
+	COPIES = 2, /* an event is stored in its entry and in an index */
 };
 
 static void
@@ -22,7 +22,8 @@ age(struct history_quota *quota, uint64_t now_ms)
 	}
 }
 
-/* The place of a carrier; if it has none, the place with the least bytes. */
+/* The index of a carrier's entry; if it has none, that of the smallest
+ * entry. */
 static size_t
 place_of(const struct history_quota *quota, const char *ocn)
 {

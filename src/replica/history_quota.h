@@ -1,11 +1,11 @@
 /*
- * Counts how much history each carrier has caused lately. Events are kept for
- * ever (storage/store/store.h), so a program that changes the same few numbers
- * again and again would fill the disks of all registrars. rules/quota_rule.h
- * sets the limit.
+ * Counts how much history each carrier has generated recently. Events are never
+ * deleted (storage/store/store.h), so a program that keeps changing the same
+ * few numbers would fill the disks of all registrars. rules/quota_rule.h sets
+ * the limit.
  *
- * Each count loses a 24th every hour, so it stands for about one day. The
- * counts are the leader's own: a new leader begins at 0. The engine thread.
+ * Each counter decays by 1/24 per hour, so it covers about one day. The
+ * counters are not replicated: a new leader starts at 0. The engine thread.
  */
 #ifndef REPLICA_HISTORY_QUOTA_H
 #define REPLICA_HISTORY_QUOTA_H
@@ -14,9 +14,9 @@
 
 #include <stdint.h>
 
-enum { HISTORY_QUOTA_CARRIERS_MAX = 32 }; /* the one with least is forgotten */
+enum { HISTORY_QUOTA_CARRIERS_MAX = 32 }; /* the smallest is evicted */
 
-/* What the changes of a carrier have taken in about a day. */
+/* What a carrier's changes have used in about a day. */
 struct daily_usage {
 	uint64_t history_bytes; /* of disk, for their events */
 	uint64_t written_bytes; /* of changesets */
@@ -28,10 +28,10 @@ struct history_quota {
 		char ocn[OCN_TEXT];
 		struct daily_usage use;
 	} carriers[HISTORY_QUOTA_CARRIERS_MAX];
-	uint64_t hour; /* of the monotonic clock, as of which they count */
+	uint64_t hour; /* of the last decay; monotonic */
 };
 
-/* Count a part, if a carrier made it. @param now_ms monotonic. */
+/* Count a transaction, if a carrier made it. @param now_ms monotonic. */
 void history_quota_charge(struct history_quota *quota,
     const struct transaction *transaction, uint64_t now_ms);
 

@@ -1,16 +1,16 @@
 /*
- * The parts of the engine. Only engine.c, maintenance.c, open.c, report.c and
- * trim.c see all of them. Each part gets what it needs, and calls none of
- * these.
+ * The engine's components. Only engine.c, maintenance.c, open.c, report.c and
+ * trim.c see all of them. Each component is passed what it needs and never
+ * calls back into these files.
  *
- *	engine.c     takes requests, messages and time, and moves the work from
- *	  |          one part to the next
- *	  |-- requests   requests that wait  -> the leader, or the batch
- *	  |-- batch      judges them         -> a value for the next slot
+ *	engine.c     receives requests, messages and ticks, and moves the work
+ *	  |          from one component to the next
+ *	  |-- requests   queues requests     -> the leader, or the batch
+ *	  |-- batch      validates them      -> a value for the next slot
  *	  |-- consensus  decides             -> a chosen value
  *	  |-- replica    applies it          -> a version for readers
- *	  `-- catch_up, standing, reconfigure, aging_expiry, monitor, zone_cache
- *	                                                       once a second
+ *	  `-- catch_up, membership_state, reconfigure, aging_expiry, monitor,
+ *	      zone_cache                                       once a second
  *
  * The engine thread.
  */
@@ -33,8 +33,8 @@
 
 /* Whether the store's files can be trusted. */
 enum store_trust {
-	STORE_CHECKED,  /* all of it was read in this run, and is sound */
-	STORE_COMPLETE, /* the last process left it whole: check it in time */
+	STORE_CHECKED,  /* fully read by this process, and valid */
+	STORE_COMPLETE, /* left consistent: check it in the background */
 	STORE_UNKNOWN,  /* check it before the first change */
 };
 
@@ -55,15 +55,15 @@ struct engine {
 	struct zone_cache zone_cache;
 	struct rebuild rebuild;
 	struct paxos_message *received; /* while Paxos processes it */
-	struct corruption corruption;   /* unless config.damage is given */
-	_Atomic bool is_started;        /* the receipts are loaded */
+	struct corruption corruption;   /* unless config.corruption is set */
+	_Atomic bool is_started;        /* the reply cache is loaded */
 	_Atomic enum store_trust store_trust;
 	bool is_open;        /* engine_open has succeeded */
 	uint64_t started_ms; /* wall clock */
-	uint64_t retry_ms;   /* judge what still waits; monotonic */
+	uint64_t retry_ms;   /* when to retry waiting requests; monotonic */
 
 	uint64_t ticked_slot;  /* applied at the last tick; 0: none yet */
-	uint64_t trimmed_slot; /* applied when memory was last given back */
+	uint64_t trimmed_slot; /* applied at the last memory_trim */
 	unsigned n_ticks;
 
 	/* shared with the trim thread, and served at each tick: */
@@ -77,8 +77,8 @@ struct engine {
 MUST_CHECK enum status engine_step(struct engine *engine,
     const struct paxos_event *event, struct reason *reason);
 
-/* Before a change: check the store if that is still to be done, and free
- * versions that nobody reads. */
+/* Prepare for a change: check the store if it is still unchecked, and free the
+ * versions that have no readers. */
 void engine_prepare(struct engine *engine);
 
 /* Show the slot that was just applied to readers and secondaries.

@@ -1,6 +1,5 @@
 /*
- * Asks each part that has periodic work for its next request. The engine
- * thread.
+ * Collects the leader's periodic requests. The engine thread.
  */
 #include "replica/maintenance.h"
 
@@ -18,7 +17,7 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	if (!leads || !paxos_is_settled(&engine->consensus.px))
 		return OK;
 	const uint64_t now_ms = batch_time_ms(&engine->batch);
-	/* Any slot takes the time back, even that of an empty request. */
+	/* Any slot moves the time back, even one with an empty request. */
 	if (now_ms < replica->at.time_ms)
 		queue_append(out, submission_create_own(self->registrar));
 	struct submission *own = signing_clock_next(&engine->signing_clock,

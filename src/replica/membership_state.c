@@ -1,6 +1,6 @@
 /*
- * Removal from the cluster, and expiry of the zone (RFC 1035 3.3.13). The
- * engine thread.
+ * Detects removal from the cluster and expiry of the zone (RFC 1035 3.3.13).
+ * The engine thread.
  */
 #include "replica/membership_state.h"
 
@@ -90,8 +90,8 @@ membership_state_on_removed(struct membership_state *membership_state,
 	return membership_state->memory.is_removed;
 }
 
-/* How long the zone may be served without news of a quorum: EXPIRE of its SOA
- * record. */
+/* How long the zone may be served without contact with a quorum: the SOA's
+ * EXPIRE. */
 static uint64_t
 expire_ms(const struct replica *replica)
 {
@@ -109,8 +109,8 @@ expire_ms(const struct replica *replica)
 	return ms < EXPIRE_MAX_MS ? ms : EXPIRE_MAX_MS;
 }
 
-/* Whether this registrar has all slots that the leader has. Under load one is
- * always on its way, so those of the last update are enough. */
+/* Whether this registrar has all of the leader's slots. Under load one is
+ * always in flight, so the slots known at the last update are enough. */
 static bool
 has_caught_up(struct membership_state *membership_state,
     const struct consensus *consensus, uint64_t applied_slot)
@@ -132,8 +132,8 @@ find_membership_state(struct membership_state *membership_state,
 	uint64_t now_ms = clock_wall_ms();
 	uint64_t wall_ms = now_ms - clock_mono_ms();
 
-	/* If the wall clock was set, the time of the last quorum moves
-	 * along. */
+	/* If the wall clock was set, shift the time of the last quorum with
+	 * it. */
 	if (memory->quorum_ms != 0)
 		memory->quorum_ms += wall_ms - membership_state->wall_ms;
 	membership_state->wall_ms = wall_ms;

@@ -1,8 +1,8 @@
 /*
- * Whether this registrar still belongs to its cluster, and whether its zone is
- * recent enough to be served. A registrar that was removed while it was down
- * cannot learn this from the log, as nobody sends it slots any more: other
- * registrars tell it. The engine thread.
+ * Tracks whether this registrar still belongs to its cluster, and whether its
+ * zone is fresh enough to be served. A registrar that was removed while it was
+ * down receives no more slots, so it must learn of the removal from its peers.
+ * The engine thread.
  */
 #ifndef REPLICA_MEMBERSHIP_STATE_H
 #define REPLICA_MEMBERSHIP_STATE_H
@@ -34,7 +34,8 @@ void membership_state_save(struct membership_state *membership_state,
     const struct consensus *consensus, const struct registrar_table *members,
     const struct state_dir *dir);
 
-/* Whether this registrar was removed. This is for good: no id is used twice. */
+/* Whether this registrar was removed. This is permanent: ids are never
+ * reused. */
 bool membership_state_is_removed(const struct membership_state
 				     *membership_state,
     const struct registrar_table *members, uint32_t registrar);
@@ -49,10 +50,10 @@ bool membership_state_on_removed(struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar, uint32_t by);
 
 /*
- * Work out the present standing, and report a change to
- * config->on_membership_state. The zone expires if this registrar has not had
- * all of a leader's slots for the SOA's EXPIRE; to hear a leader is not enough.
- * Call this before the first query, and then about once a second.
+ * Recompute the state, and report a change to config->on_membership_state. The
+ * zone expires if this registrar has not caught up with a leader within the
+ * SOA's EXPIRE; heartbeats are not enough. Call this before the first query,
+ * and then about once a second.
  */
 void membership_state_update(struct membership_state *membership_state,
     const struct replica *replica, const struct consensus *consensus,

@@ -1,5 +1,6 @@
 /*
- * The conditions and their log lines. The engine thread.
+ * Checks disk, memory, clocks and leadership, and logs each problem when it
+ * starts. The engine thread.
  */
 #include "replica/monitor.h"
 
@@ -11,11 +12,11 @@
 #include <stdlib.h>
 
 enum {
-	SPARE_PART = 8,   /* of what is needed: see monitor_is_low */
+	SPARE_PART = 8,   /* hysteresis: see monitor_is_low */
 	STORE_WRITES = 2, /* the store writes each byte twice: log and pages */
 	IMAGE_SPARE_PART = 10, /* of the image should be free */
-	LEADERLESS_CHECKS = 5, /* an election takes less */
-	AGAIN_MS = 60000, /* between two lines while nothing can be written */
+	LEADERLESS_CHECKS = 5, /* longer than an election */
+	AGAIN_MS = 60000, /* log interval while writes fail */
 };
 
 /* --- space */
@@ -29,9 +30,9 @@ monitor_is_low(bool was_low, uint64_t free_bytes, uint64_t needed_bytes)
 }
 
 /*
- * So much must be free, because it is accepted already, or will be: the next
- * segment of the journal, the changes that wait for the store, and the pages in
- * Berkeley DB's cache that have no place in a file yet.
+ * The disk space reserved for work that is already committed to: the next
+ * journal segment, the changes queued for the store, and the pages in Berkeley
+ * DB's cache that have no file space yet.
  */
 static uint64_t
 needed_bytes(const struct monitor *monitor)
@@ -92,7 +93,7 @@ monitor_check_disk(struct monitor *monitor)
 	return !monitor->is_disk_low;
 }
 
-/* --- conditions that begin and end */
+/* --- edge detection */
 
 /* Store a condition. @return whether it has just begun. */
 static bool

@@ -1,7 +1,7 @@
 /*
- * Logs what an operator should know before it does harm: a disk or an image
- * that fills up, a slow disk, clocks that disagree, a cluster without a leader.
- * One line each time that such a condition begins. The engine thread.
+ * Warns the operator of problems before they do harm: a disk or image that is
+ * filling up, a slow disk, clock skew, a cluster without a leader. Each
+ * condition is logged once, when it starts. The engine thread.
  */
 #ifndef REPLICA_MONITOR_H
 #define REPLICA_MONITOR_H
@@ -23,10 +23,10 @@ struct monitor {
 	uint64_t low_disk_bytes;         /* as in engine_config */
 	uint64_t cache_bytes;            /* as in engine_config */
 	bool is_disk_low;
-	uint64_t logged_ms; /* that nothing can be written; monotonic */
+	uint64_t logged_ms; /* last log of a write failure; monotonic */
 	bool is_image_low;
-	struct image_carrier largest; /* takes most, at the last check */
-	bool is_largest_full;         /* it has used up its share */
+	struct image_carrier largest; /* as of the last check */
+	bool is_largest_full;         /* it has used up its quota */
 	bool is_ahead;                /* the last slot is dated in the future */
 	bool is_skewed;               /* our clock differs from the cluster's */
 	bool is_slow;                 /* the disk */
@@ -41,10 +41,10 @@ struct monitor {
 };
 
 /*
- * Whether there is too little space. Once this is so, an eighth more than
- * needed has to be free before it ends: what is being written moves the free
- * space up and down, and would log a line each second.
- * @param was_low the last result.
+ * Whether free space is low, with hysteresis: the condition ends only when an
+ * eighth more than needed is free. Ongoing writes make the free space
+ * fluctuate, which would otherwise log a line every second.
+ * @param was_low the previous result.
  */
 bool monitor_is_low(bool was_low, uint64_t free_bytes, uint64_t needed_bytes);
 
@@ -52,17 +52,17 @@ bool monitor_is_low(bool was_low, uint64_t free_bytes, uint64_t needed_bytes);
  * @param is_member of a cluster, so that there should be a leader. */
 void monitor_check(struct monitor *monitor, bool is_member);
 
-/* Check the disk's space. @return whether changes may be taken. */
+/* Check the disk space. @return whether changes may be accepted. */
 bool monitor_check_disk(struct monitor *monitor);
 
 /* How many bytes may still be written before changes stop. Any thread may call
  * it. */
 uint64_t monitor_space(const struct monitor *monitor);
 
-/* Whether the disk has space for so many bytes more. Any thread may call it. */
+/* Whether the disk has space for `more` bytes. Any thread may call it. */
 bool monitor_has_space(const struct monitor *monitor, uint64_t more);
 
-/* Log who leads if it is another registrar than before. */
+/* Log the leader if it has changed. */
 void monitor_on_leader(struct monitor *monitor, uint32_t leader);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Opens an engine, in this order: directory, secrets, store, image, journal,
- * consensus; and closes it. State that does not fit together is refused, never
+ * Opens and closes an engine. The order of opening is: directory, secrets,
+ * store, image, journal, consensus. Inconsistent state is refused, never
  * repaired. One thread.
  */
 #include "replica/internal.h"
@@ -21,7 +21,7 @@ tell(const struct engine *engine, const char *what)
 	engine->config.progress(engine->config.arg, what);
 }
 
-/* Take the image from its file, or make it from the store. */
+/* Load the image from the zone cache, or build it from the store. */
 static enum status
 load_image(struct engine *engine, struct reason *reason)
 {
@@ -42,7 +42,7 @@ load_image(struct engine *engine, struct reason *reason)
 	return replica_load_image(replica, reason);
 }
 
-/* The journal has a slot that the store lacks. */
+/* Apply a slot that the journal has and the store lacks. */
 static enum status
 on_replay(void *arg, uint64_t slot, struct hash hash, struct blob value)
 {
@@ -77,8 +77,8 @@ open_journal(struct engine *engine, struct paxos_durable *durable,
 	/* Journal and mark agree, or rebuild_store would have failed. */
 	engine->rebuild.corruption->is_rolled_back = status == ERR_STATE_LOST;
 	(void)rebuild_note(&engine->rebuild, status);
-	/* Without consensus the registrar serves the state before the slot that
-	 * cannot be applied, and takes no changes. */
+	/* If a slot cannot be applied, the registrar runs without consensus: it
+	 * serves the state before that slot and refuses changes. */
 	if (status != OK || engine->consensus.write_status != OK)
 		return status;
 	if (durable->accepted.is_set) {
@@ -136,8 +136,8 @@ start_consensus(struct engine *engine, const struct paxos_durable *durable,
 	return engine_step(engine, &event, reason);
 }
 
-/* The start has freed the ballast, and the disk is still too full for changes.
- * Take a part back, because the next start needs space, too. */
+/* Startup has freed the ballast, and the disk is still too full for changes.
+ * Recreate some of it, because the next start also needs space. */
 static void
 keep_some_ballast(const struct engine *engine)
 {
@@ -192,7 +192,7 @@ ignore_busy(void *arg)
 	(void)arg;
 }
 
-/* Give each part what it works with. */
+/* Wire the components together. */
 static void
 connect_parts(struct engine *engine)
 {
@@ -345,7 +345,7 @@ engine_close(struct engine *engine)
 	sec_free(engine);
 }
 
-/* --- after the start, while queries are answered already */
+/* --- after startup, while queries are already answered */
 
 static enum status
 on_journal_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
@@ -369,7 +369,8 @@ on_journal_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
 	return status;
 }
 
-/* A fetched snapshot has the receipts from before the journal's first slot. */
+/* A fetched snapshot holds the cached replies from before the journal's first
+ * slot. */
 static enum status
 load_fetched_reply_cache(struct engine *engine, struct reason *reason)
 {
@@ -379,7 +380,7 @@ load_fetched_reply_cache(struct engine *engine, struct reason *reason)
 
 	state_dir_file(path, &engine->dir, "snapshot");
 	enum status status = snapshot_file_read_header(&label, path, reason);
-	/* trim.c replaces a snapshot whose label is damaged */
+	/* trim.c replaces a snapshot whose header is corrupt */
 	if (status == ERR_NOT_FOUND || status == ERR_CORRUPT)
 		return OK;
 	if (status != OK || label.n_cached_replies == 0 ||
@@ -394,8 +395,8 @@ load_fetched_reply_cache(struct engine *engine, struct reason *reason)
 	    status;
 }
 
-/* Find the first slot whose receipts are still kept. A store that was made from
- * a snapshot knows no times before the snapshot, so ask the journal then. */
+/* Find the first slot whose replies are still cached. A store built from a
+ * snapshot has no times for earlier slots, so fall back to the journal. */
 static uint64_t
 first_cached_reply_slot(struct engine *engine, uint64_t now_ms)
 {
@@ -441,8 +442,8 @@ engine_load_reply_cache(struct engine *engine, struct reason *reason)
 		status = journal_walk(engine->consensus.journal,
 		    first_cached_reply_slot(engine, now_ms), at->slot,
 		    on_journal_slot, engine, &why);
-	/* As in load_fetched_reply_cache. After a failure of the store no
-	 * request is judged any more. */
+	/* As in load_fetched_reply_cache. After a store failure no more
+	 * requests are validated, so the cache is not needed. */
 	engine->is_started = status == OK ||
 	    (status == ERR_CORRUPT &&
 		!reply_cache_is_kept(at->time_ms, clock_wall_ms())) ||

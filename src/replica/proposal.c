@@ -2,11 +2,10 @@
  * Checks proposed values, and the proposer that each one names. The engine
  * thread.
  *
- * A leader names itself in a fresh value. But a new leader must propose a value
- * of its predecessor again byte for byte (P4), and a voter that has not seen
- * that value cannot tell it from a fresh one with a false name. So a voter
- * refuses a name that it knows to be false, and logs one that it has to take on
- * trust.
+ * A leader names itself in a fresh value. But a new leader must re-propose its
+ * predecessor's value byte for byte (P4), and a voter that has not seen that
+ * value cannot distinguish it from a fresh one with a false name. So a voter
+ * refuses a name that it knows to be false, and logs one that it cannot verify.
  */
 #include "replica/proposal.h"
 
@@ -44,7 +43,7 @@ proposal_check_value(struct replica *replica, uint32_t from, uint64_t slot,
 	return status;
 }
 
-/* Whether the proposer in an ACCEPT for our next slot can be true. */
+/* Whether the proposer named in an ACCEPT for our next slot is plausible. */
 static bool
 is_credible(const struct replica *replica, const struct paxos *px,
     const struct paxos_message *m, struct blob proposer)
@@ -103,8 +102,8 @@ proposal_check(struct replica *replica, const struct paxos *px,
 		return check_accept(replica, px, m);
 	if (!m->accepted.is_set)
 		return OK;
-	/* A PROMISE. Its value may be chosen, so a registrar that cannot
-	 * propose it again must not lead: ignore the promise. */
+	/* A PROMISE. Its value may have been chosen, so a registrar that cannot
+	 * re-propose it must not become the leader: ignore the promise. */
 	enum status status = proposal_check_value(replica, m->from,
 	    m->accepted.slot, m->accepted.value, &header);
 	m->accepted.digest = digest_hash(&header.before);

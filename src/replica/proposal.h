@@ -1,6 +1,6 @@
 /*
- * Checks of the values that other registrars send. To Paxos a value is only
- * bytes, so they are made before Paxos gets it. The engine thread.
+ * Checks the values that other registrars send before Paxos sees them, because
+ * Paxos treats a value as opaque bytes. The engine thread.
  */
 #ifndef REPLICA_PROPOSAL_H
 #define REPLICA_PROPOSAL_H
@@ -8,7 +8,7 @@
 #include "paxos/paxos.h"
 #include "storage/replica.h"
 
-/* Do replica_check_value, and log what it finds. @param from the sender. */
+/* Call replica_check_value and log any error. @param from the sender. */
 MUST_CHECK enum status proposal_check_value(struct replica *replica,
     uint32_t from, uint64_t slot, struct blob value,
     struct changeset_header *out);

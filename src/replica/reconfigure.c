@@ -1,5 +1,5 @@
 /*
- * Finds registrar records that should change, and makes the requests. The
+ * Finds registrar records that need an update, and builds the requests. The
  * engine thread.
  */
 #include "replica/reconfigure.h"
@@ -64,7 +64,7 @@ make_request(struct submission **out, const struct replica *replica,
 	return OK;
 }
 
-/* Whether our record has another address or key than we have. */
+/* Whether our record has an outdated address or key. */
 static bool
 is_record_wrong(const struct reconfigure *reconfigure,
     const struct registrar *own)

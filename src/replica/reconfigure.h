@@ -1,8 +1,8 @@
 /*
- * Requests that a registrar makes by itself, one at a time. The leader puts new
- * registrars in force when they have caught up, and each registrar corrects its
- * own record when its address or key has changed. These requests are judged and
- * decided like all others. The engine thread.
+ * Automatic membership changes, made one at a time. The leader promotes new
+ * registrars once they have caught up, and each registrar updates its own
+ * record when its address or key changes. These requests are validated and
+ * decided like any other. The engine thread.
  */
 #ifndef REPLICA_RECONFIGURE_H
 #define REPLICA_RECONFIGURE_H
@@ -19,7 +19,7 @@ struct submission;
 struct reconfigure {
 	struct registrar_address address; /* of our peer port; len 0: none */
 	struct hash key;                  /* of our certificate */
-	bool is_under_way;                /* a request of ours waits */
+	bool is_under_way;                /* our request is pending */
 };
 
 /*

@@ -1,6 +1,6 @@
 /*
- * Reports the engine's state for `status` and `peers`, and gives access to some
- * of its parts. The engine thread.
+ * Reports the engine's state for `status` and `peers`, and provides accessors
+ * for its components. The engine thread.
  */
 #include "replica/internal.h"
 
@@ -40,7 +40,7 @@ role_text(const struct registrar *own)
 	return "removed";
 }
 
-/* Why this registrar does not vote, or takes no changes. */
+/* Why this registrar does not vote, or refuses changes. */
 static void
 describe_problem(const struct engine *engine, char out[REASON_CAP])
 {
@@ -83,7 +83,7 @@ engine_status(const struct engine *engine, struct engine_status *out)
 			registrar_by_id(members, self->id)),
 		.voters = px->membership.n_voters,
 		.quorum = px->membership.n_voters / 2 + 1,
-		/* a leader that hears no quorum steps down */
+		/* a leader that loses its quorum steps down */
 		.has_quorum = engine_is_led(engine),
 		.is_met = px->may_vote,
 		.is_settled = paxos_is_settled(px),

@@ -30,54 +30,55 @@ struct engine_status {
 	 * applied. */
 	uint64_t lag_ms;
 	uint64_t slot_stored; /* in Berkeley DB */
-	uint64_t slot_first;  /* the oldest whose changeset is kept */
+	uint64_t slot_first;  /* the oldest retained changeset */
 	bool is_backfilling;  /* older ones are still to be fetched */
 	uint64_t time_ms;     /* of the last applied slot */
 	const char *role;     /* "voter", "learner", "joining", "syncing",
 	                       * "removed" */
 	char leader[REGISTRAR_NAME_MAX + 1]; /* "": none is known */
-	/* leads the others, but is not heard here; "": none */
+	/* the others' leader, unreachable from here; "": none */
 	char unheard_leader[REGISTRAR_NAME_MAX + 1];
 	unsigned voters;
 	unsigned quorum;
-	bool has_quorum; /* so many voters answer, this one included */
+	bool has_quorum; /* a quorum answers, this registrar included */
 	bool is_met;     /* a quorum has confirmed what this one promised */
-	bool is_settled; /* a quorum has applied the cluster's last change */
+	bool is_settled; /* a quorum has applied the last membership change */
 	uint64_t round;  /* of the promised ballot */
-	/* why this registrar does not vote, or takes no changes; "": it does */
+	/* why this registrar does not vote or refuses changes; "": no
+	 * problem */
 	char problem[REASON_CAP];
 	bool is_paused;   /* because the disk is nearly full */
 	struct hash hash; /* of the changeset of slot_applied */
 	struct digest digest;
 	struct image_usage usage;
 	uint64_t aging;               /* released numbers and blocks */
-	struct image_carrier largest; /* takes most; ocn "": nobody */
+	struct image_carrier largest; /* by usage; ocn "": none */
 	uint64_t started_ms;          /* wall clock */
 	char tls_pin[TLS_PIN_TEXT];   /* for clients of listen.tls; "": none */
 	bool is_expired;   /* stale for the SOA's EXPIRE: answers SERVFAIL */
 	bool is_disk_full; /* is_paused, or a write has found no space */
-	bool can_write;    /* otherwise it does not know who leads */
+	bool can_write;    /* otherwise it does not know the leader */
 	unsigned leaderless_s;
-	uint64_t elected_ms; /* if this one leads: since when; monotonic */
-	uint64_t n_leaders;  /* that it has seen since its start */
+	uint64_t elected_ms; /* when this one became leader; monotonic */
+	uint64_t n_leaders;  /* leaders seen since startup */
 	int64_t jump_ms;     /* of the system clock; 0: none */
 	int64_t skew_ms;     /* the cluster's clock minus ours; 0: not known */
-	uint64_t ahead_ms;   /* the last slot is dated so far in the future */
+	uint64_t ahead_ms;   /* how far in the future the last slot is */
 	uint64_t n_timeouts; /* of requests that were forwarded to the leader */
 	uint64_t timeout_ms; /* the last of these; monotonic; 0: none */
 	uint64_t reply_cache;
 	uint64_t reply_cache_max;
-	uint64_t copied_ms; /* when the engine thread said this; monotonic */
+	uint64_t copied_ms; /* when this was sampled; monotonic */
 };
 
-/* The results of checks of PINs. */
+/* Results of PIN checks. */
 struct pin_counts {
 	uint64_t right;
 	uint64_t wrong;
-	uint64_t paused; /* not checked, because of earlier wrong ones */
+	uint64_t paused; /* not checked: in backoff */
 };
 
-/* Measurements, for metrics. The histograms begin with the process. */
+/* Measurements for metrics, cumulative since the process started. */
 struct engine_measurements {
 	struct histogram answer_us; /* a sample of the queries */
 	struct histogram batch_sizes;
@@ -90,16 +91,16 @@ struct engine_measurements {
 	uint64_t archive_bytes;
 };
 
-/* How far a registrar has got. */
+/* A registrar's replication progress. */
 struct engine_peer {
-	uint64_t applied_slot; /* as it last said */
+	uint64_t applied_slot; /* as last reported */
 	uint64_t lag;          /* chosen slots that it has not applied */
 	uint64_t lag_ms;       /* age of the oldest of these */
 	bool is_leader;
 	bool is_near;       /* connected, or this registrar itself */
 	bool is_current;    /* applied_slot is recent: the leader hears from all
 	                  * registrars, the others only from the leader */
-	uint64_t silent_ms; /* since its last answer; 0 unless we lead */
+	uint64_t silent_ms; /* since its last answer; 0 on a follower */
 };
 
 struct engine_cluster {
@@ -114,9 +115,9 @@ struct engine_secondary {
 	char address[64];  /* address@port */
 	const char *state; /* see secondary_state_name */
 	uint32_t serial;   /* that it has, unless the state is unknown */
-	/* monotonic; 0: it is not so */
-	uint64_t lacks_ms; /* since when it has lacked one serial */
-	uint64_t asked_ms; /* since when it has not told its serial */
+	/* monotonic; 0: does not apply */
+	uint64_t lacks_ms; /* since when it has been behind */
+	uint64_t asked_ms; /* since when it has not reported its serial */
 };
 
 enum { ENGINE_COUNTERS_MAX = 96 }; /* of service_counters */
@@ -127,8 +128,8 @@ struct engine_counter {
 	uint64_t value;
 };
 
-/* The figures of DNSSEC. Times are seconds since 1970, and 0 if the zone is not
- * signed. Counts are since the start of the process. */
+/* DNSSEC statistics. Times are seconds since 1970, or 0 if the zone is
+ * unsigned. Counts are since the start of the process. */
 struct engine_dnssec {
 	struct signing signing; /* no keys: the zone is not signed */
 	bool lacks_key;         /* a private key cannot be opened */

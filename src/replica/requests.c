@@ -1,5 +1,6 @@
 /*
- * The queues of requests, and their time limits. The engine thread.
+ * Queues pending requests, forwards them to the leader, and times them out. The
+ * engine thread.
  */
 #include "replica/requests.h"
 
@@ -9,7 +10,7 @@
 #include "replica/engine.h"
 #include "replica/submission.h"
 
-enum { RETRY_MS = 20 }; /* after a registrar said that it does not lead */
+enum { RETRY_MS = 20 }; /* after ERR_NOT_LEADER or a failed send */
 
 unsigned
 requests_count(const struct requests *requests)
@@ -53,9 +54,9 @@ requests_forward(struct requests *requests, uint64_t cluster_ms,
 		return;
 	while ((submission = queue_pop(&requests->waiting)) != NULL) {
 		struct request *request = &submission->request;
-		/* Requests of the control socket are unsigned, and would
-		 * leave no receipt. Date them, so that a second copy is
-		 * recognised. */
+		/* Control socket requests are unsigned and would not enter the
+		 * reply cache. Timestamp them, so that a retry is
+		 * recognized. */
 		if (request->time_signed_s == 0) {
 			request->time_signed_s = cluster_ms / 1000;
 			request->fudge_s = FUDGE_MAX_S;
@@ -182,18 +183,18 @@ requests_ready_ms(const struct requests *requests,
 	return ready_ms;
 }
 
-/* --- time limits */
+/* --- timeouts */
 
-/* When the time of a queue's first request is over. */
+/* When the first request of a queue times out. */
 static uint64_t
 queue_due_ms(const struct requests *requests, const struct queue *queue,
     bool is_led)
 {
 	if (queue->first == NULL)
 		return UINT64_MAX;
-	/* An applied slot shows that the cluster works, and extends the time.
-	 * Not for a forwarded request: it may be lost on its way to the
-	 * leader. */
+	/* An applied slot shows progress and restarts the timeout. This
+	 * excludes forwarded requests, which may have been lost on the way to
+	 * the leader. */
 	uint64_t since_ms = queue->first->since_ms;
 	if (queue != &requests->forwarded && since_ms < requests->progress_ms)
 		since_ms = requests->progress_ms;

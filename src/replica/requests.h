@@ -1,15 +1,14 @@
 /*
- * Requests that wait for an answer, in four queues by what they wait for:
+ * Pending requests, in four queues according to what they wait for:
  *
  *	waiting ----> (batch) --------------> replicating -> answered
  *	   |  ^                                               ^
  *	   v  | another leader                                |
  *	forwarded -- the leader's result --> decided ---------'
  *
- * A registrar that does not lead forwards each request to the leader, once, and
- * again to the next leader. It answers when it has applied the deciding slot
- * itself. A request that reaches two leaders is decided once: the first leaves
- * a receipt. The engine thread.
+ * A follower forwards each request once to each successive leader, and answers
+ * when it has applied the deciding slot itself. The reply cache ensures that a
+ * request that reaches two leaders is decided only once. The engine thread.
  */
 #ifndef REPLICA_REQUESTS_H
 #define REPLICA_REQUESTS_H
@@ -28,7 +27,7 @@ typedef enum status requests_forward_fn(void *arg, uint32_t to, uint64_t tag,
     const struct request *request);
 
 struct requests {
-	struct queue waiting;   /* to be judged here, or forwarded */
+	struct queue waiting;   /* to be validated or forwarded */
 	struct queue forwarded; /* for the leader's result */
 	struct queue decided;   /* by the leader: for their slot, here */
 	struct queue
@@ -48,28 +47,28 @@ struct requests {
 unsigned requests_count(const struct requests *requests);
 
 /*
- * Take out the waiting requests that pause while bulk changes wait for the
- * store. Imports come through the control socket. All its requests pause, so
- * they keep their order. Other clients go on: they give up sooner than a slow
- * disk writes a batch.
- * @param paused gets them; the caller puts them back.
+ * Dequeue the requests that must pause while the store has a backlog of bulk
+ * changes. Imports use the control socket, and all its requests pause so that
+ * they stay in order. Other clients continue, because they would time out
+ * before a slow disk has written a batch.
+ * @param paused receives them; the caller puts them back.
  */
 void requests_pause(struct requests *requests, struct queue *paused);
 
 /*
- * When the first of the waiting requests may be judged; monotonic. UINT64_MAX:
- * none waits, or all wait for the store.
- * @param is_bulk_waiting leave out those that requests_pause takes.
+ * When the first waiting request may be validated; monotonic. UINT64_MAX: none
+ * is waiting, or all wait for the store.
+ * @param is_bulk_waiting ignore those that requests_pause would remove.
  */
 uint64_t requests_ready_ms(const struct requests *requests,
     const struct fair_share *fair_share, bool is_bulk_waiting);
 
-/* Another registrar leads, or the connection to the leader broke: forward all
- * requests again. */
+/* The leader has changed, or the connection to it broke: forward all requests
+ * again. */
 void requests_on_leader(struct requests *requests, uint32_t leader);
 
-/* Refuse requests that other registrars have forwarded here: this one does not
- * lead. They ask the next leader. */
+/* Refuse the requests that peers have forwarded here, because this registrar is
+ * not the leader. The peers retry with the next leader. */
 void requests_refuse_forwarded(struct requests *requests);
 
 /* Forward all waiting requests to the leader. @param cluster_ms the cluster's
@@ -86,35 +85,34 @@ void requests_on_result(struct requests *requests, uint64_t tag,
 void requests_on_applied(struct requests *requests, uint64_t applied_slot);
 
 /*
- * Answer a request that was decided here. The answer to a change of a TSIG key
- * waits until all connected registrars have applied it, but at most
- * PAXOS_WINDOW_MS: then a new key works everywhere, and a revoked one nowhere.
+ * Answer a request that was decided here. The reply to a TSIG key change is
+ * delayed until all connected registrars have applied it, for at most
+ * PAXOS_WINDOW_MS, so that a new key then works everywhere and a revoked one
+ * nowhere.
  */
 void requests_answer(struct requests *requests, struct submission *submission,
     uint64_t slot, const struct consensus *consensus);
 
-/* Answer the changes of keys that have waited long enough. */
+/* Answer the key changes that are replicated or have waited long enough. */
 void requests_answer_replicated(struct requests *requests,
     const struct consensus *consensus);
 
-/* Answer the requests whose time is over: the result is not known.
- * @param is_led a leader is known, so the cluster is only slow. */
+/* Answer the requests that have timed out, with an unknown result.
+ * @param has_leader a leader is known, so the cluster is only slow. */
 void requests_expire(struct requests *requests, bool is_led);
 
-/* The monotonic time at which requests count as stuck: one has then waited for
- * PAXOS_IDLE_MS in which the leader decided nothing. UINT64_MAX: no request
- * waits for another registrar. */
+/* When requests count as stuck: one has waited PAXOS_IDLE_MS without the leader
+ * deciding anything. Monotonic; UINT64_MAX: no request is forwarded. */
 uint64_t requests_stuck_ms(const struct requests *requests);
 
-/* Whether the time of a queue's first request is over. */
+/* Whether the first request of a queue has timed out. */
 bool requests_are_late(const struct requests *requests,
     const struct queue *queue, bool is_led);
 
-/* Answer all requests of a queue: the result is not known. */
+/* Answer all requests of a queue with an unknown result. */
 void requests_give_up(struct queue *queue);
 
-/* When the time of the next request is over, those in `batched` included;
- * monotonic. */
+/* When the next request times out, including those in `batched`; monotonic. */
 uint64_t requests_due_ms(const struct requests *requests,
     const struct queue *batched, bool is_led);
 

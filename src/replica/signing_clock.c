@@ -1,7 +1,7 @@
 /*
- * Asks for ticks. After an outage the clock catches up in steps, so that the
- * secondaries of a large zone get the new signatures bit by bit. The engine
- * thread calls this.
+ * Builds the requests that advance the signing clock. After an outage the clock
+ * catches up in steps, so that the secondaries of a large zone receive the new
+ * signatures gradually. The engine thread.
  */
 #include "replica/signing_clock.h"
 
@@ -11,9 +11,9 @@
 #include "replica/submission.h"
 
 enum {
-	STEP_NAMES = 10000, /* that a step signs anew; at least one bucket */
+	STEP_NAMES = 10000, /* re-signed per step; at least one bucket */
 	STEP_MS = 10 * 1000,
-	STALLED_MS = 3600 * 1000, /* between two lines of the log */
+	STALLED_MS = 3600 * 1000, /* log interval while stalled */
 };
 
 static void

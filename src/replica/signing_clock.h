@@ -1,6 +1,6 @@
 /*
- * The leader moves the signing clock of DNSSEC (model/rollover_schedule.h). The
- * engine thread calls this.
+ * The leader advances the DNSSEC signing clock (model/rollover_schedule.h). The
+ * engine thread.
  */
 #ifndef REPLICA_SIGNING_CLOCK_H
 #define REPLICA_SIGNING_CLOCK_H
@@ -12,14 +12,14 @@
 #include <stdint.h>
 
 struct signing_clock {
-	uint64_t next_ms; /* look again then; monotonic */
-	uint64_t log_ms;  /* log again then that it is stalled; monotonic */
-	bool is_behind;   /* the last request did not reach the time */
+	uint64_t next_ms; /* next check; monotonic */
+	uint64_t log_ms;  /* next log of a stall; monotonic */
+	bool is_behind;   /* the last step did not catch up */
 };
 
 /*
- * The next request to submit, or NULL. Call it about once a second while this
- * registrar leads.
+ * Build the next request to submit, or NULL. Call this about once a second on
+ * the leader.
  * @param now_ms the time of the next slot.
  */
 struct submission *signing_clock_next(struct signing_clock *clock,

@@ -1,4 +1,4 @@
-/* The memory of a registrar's own submissions. */
+/* Allocates, queues and answers submissions. */
 #include "replica/submission.h"
 
 #include "base/check.h"
@@ -40,9 +40,7 @@ submission_destroy(struct submission *submission)
 	free(submission);
 }
 
-/*
- * A list with two ends, and the answers to what is in it. The engine thread.
- */
+/* --- queues; the engine thread only */
 
 void
 queue_append(struct queue *queue, struct submission *submission)

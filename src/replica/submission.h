@@ -1,6 +1,7 @@
 /*
- * A request together with its result and the way back to its sender. Any thread
- * may call these functions.
+ * A submission is a request together with its result and a completion callback.
+ * Any thread may create and destroy one; the queues belong to the engine
+ * thread.
  */
 #ifndef REPLICA_SUBMISSION_H
 #define REPLICA_SUBMISSION_H
@@ -21,14 +22,14 @@ struct submission {
 	struct arena arena; /* the handler's: holds the request and its blobs */
 	struct request request;
 	/*
-	 * out: OK: judged, and its slot is chosen and applied. Not decided, or
-	 * not known: ERR_NO_QUORUM; ERR_BUSY: too many requests wait; ERR_FULL:
-	 * the disk is full, try later; ERR_NO_SPACE: the image is full;
-	 * ERR_CLOSED: the registrar stops, or was removed. ERR_STALE: the PIN
-	 * was changed while it was checked, check it again.
+	 * out: OK: validated, and its slot is chosen and applied. Undecided or
+	 * unknown: ERR_NO_QUORUM; ERR_BUSY: too many requests are waiting;
+	 * ERR_FULL: the disk is full, retry later; ERR_NO_SPACE: the image is
+	 * full; ERR_CLOSED: the registrar is stopping or was removed;
+	 * ERR_STALE: the PIN changed during its check, check it again.
 	 */
 	enum status status;
-	struct outcome outcome; /* out, if OK; outcome.part is not kept */
+	struct outcome outcome; /* out, if OK; without its transaction */
 	uint64_t slot;          /* out, if OK: the slot that decided it */
 	size_t n_changed;       /* out, if OK: names whose records changed */
 	/* Called once, on the engine's thread or from within submit. It may
@@ -47,40 +48,37 @@ struct submission {
  * itself. Its `done` is submission_destroy. @return never NULL. */
 struct submission *submission_create(void);
 
-/* The same, with the registrar of this name as the sender. */
+/* The same, with the named registrar as the sender. */
 struct submission *submission_create_own(const char *registrar);
 
 /* Free a submission and its arena. */
 void submission_destroy(struct submission *submission);
 
-/*
- * A list of submissions in the order in which they came. They are linked by
- * their own `next`, so each is in one queue at a time. Only the engine thread
- * calls this.
- */
+/* --- queues */
 
 struct submission;
 
-/* Zeroed, it is empty. */
+/* A FIFO of submissions, linked through their `next` fields, so each is in one
+ * queue at a time. All zero is empty. */
 struct queue {
 	struct submission *first;
 	struct submission *last;
 	unsigned n;
 };
 
-/* Put one at the end. */
+/* Add a submission at the tail. */
 void queue_append(struct queue *queue, struct submission *submission);
 
-/* Put one back at the beginning. */
+/* Put a submission back at the head. */
 void queue_push(struct queue *queue, struct submission *submission);
 
-/* Take out the first. @return NULL if the queue is empty. */
+/* Remove the head. @return NULL if the queue is empty. */
 struct submission *queue_pop(struct queue *queue);
 
-/* Take out the one with this tag. @return NULL if there is none. */
+/* Remove the submission with this tag. @return NULL if there is none. */
 struct submission *queue_remove_tag(struct queue *queue, uint64_t tag);
 
-/* Put all of `from` at the beginning, in their order; empties `from`. */
+/* Move all of `from` to the head, preserving its order. */
 void queue_push_all(struct queue *queue, struct queue *from);
 
 /*

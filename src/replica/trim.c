@@ -1,8 +1,9 @@
 /*
- * In this order: keep the journal's directory small, make a snapshot now and
- * then, keep the archive small, let old changes expire. A snapshot costs as
- * much as the state is large, so it is made only when many times its size was
- * written to the journal since the last one, or when changes expire.
+ * Bounds the disk usage of the journal. In order of priority: archive old
+ * segments, write a snapshot when one is due, shrink the archive, and expire
+ * old changes. The cost of a snapshot is proportional to the state, so one is
+ * written only after the journal has grown by many times its size, or when
+ * changes expire.
  */
 #include "replica/trim.h"
 
@@ -19,12 +20,12 @@
 enum {
 	/* bytes of journal for each byte of the last snapshot */
 	ZONE_CACHE_AFTER = 16,
-	ZONE_CACHE_AFTER_FULL = 4, /* when the archive is above its bound */
+	ZONE_CACHE_AFTER_FULL = 4, /* when the archive is over its limit */
 	ABANDONED_S = 3600,        /* since a fetch last wrote to its file */
 	SET_ASIDE_MS = 7 * 86400 * 1000, /* see remove_set_aside */
 };
 
-/* Read the label and the size of the snapshot. */
+/* Read the header and the size of the snapshot. */
 static enum status
 find_copy(struct trim *trim, struct reason *reason)
 {
@@ -38,7 +39,7 @@ find_copy(struct trim *trim, struct reason *reason)
 		    reason);
 		if (status == OK)
 			trim->copy_len = (uint64_t)info.st_size;
-		else if (status == ERR_CORRUPT) /* then make another one */
+		else if (status == ERR_CORRUPT) /* a new one will be written */
 			label = (struct snapshot_label){ .made_s = 0 };
 		else
 			return status;
@@ -100,19 +101,20 @@ limit_size(struct trim *trim, struct reason *reason)
 	if (status != ERR_NOT_FOUND)
 		return status;
 	journal_span(journal, trim->copied_slot, &span);
-	/* Only a fetched snapshot has the receipts from before its slot. */
+	/* Only a fetched snapshot has the cached replies from before its
+	 * slot. */
 	if (is_zone_cache_due(trim, &span) &&
 	    (trim->reply_cache_ms > at.time_ms ||
 		!reply_cache_is_kept(trim->reply_cache_ms, at.time_ms)))
 		return trim_write_snapshot(trim, NULL, NULL, reason);
-	/* The next start reads receipts from the journal. */
+	/* The next start loads the reply cache from the journal. */
 	uint64_t needed = reply_cache_first_slot(store, at.time_ms);
 	return journal_forget(journal,
 	    needed <= trim->copied_slot ? needed - 1 : trim->copied_slot,
 	    trim->archive_bytes, reason);
 }
 
-/* --- changes expire */
+/* --- retention */
 
 static bool
 read_header(const struct trim *trim, uint64_t slot,
@@ -148,13 +150,12 @@ is_older(const struct trim *trim, uint64_t slot, uint64_t age_ms)
 	    (!store_slot_at(store, limit_ms, &first_young) ||
 		slot >= first_young))
 		return false;
-	/* When the time goes back, the index dates later slots anew, and the
-	 * clock may have been wrong then. So the slot's own time decides,
-	 * unless it is in the future. */
+	/* After the time moves back, the index redates later slots, possibly
+	 * with a wrong clock. So use the slot's own time, unless it is in the
+	 * future. */
 	if (read_header(trim, slot, &header) && header.time_ms <= now_ms)
 		return header.time_ms < limit_ms;
-	/* A store that was made from a snapshot knows no times before the
-	 * snapshot. */
+	/* A store built from a snapshot has no times for earlier slots. */
 	return is_all_old ||
 	    (store_slot_at(store, 0, &first_known) &&
 		first_known < first_young);
@@ -173,7 +174,7 @@ trim_remove_image(struct trim *trim)
 	trim->engine->is_image_expired = true;
 }
 
-/* Remove all that was deleted so far from all files but the journal. */
+/* Purge deleted data from every file except the journal. */
 static enum status
 purge(struct trim *trim, struct reason *reason)
 {
@@ -208,9 +209,11 @@ trim_end_segment(struct trim *trim, uint32_t segment, struct reason *reason)
 	return ERR_NOT_FOUND;
 }
 
-/* Take one step towards removing the oldest segment, which has expired. It goes
- * last, so that a new process sees by it what is left to do.
- * @return as trim_step. */
+/*
+ * Do one step towards removing the oldest segment, which has expired. The
+ * segment is deleted last, so that after a restart it shows that work remains.
+ * @return as trim_step.
+ */
 static enum status
 remove_expired(struct trim *trim, const struct journal_span *span,
     struct reason *reason)
@@ -228,17 +231,19 @@ remove_expired(struct trim *trim, const struct journal_span *span,
 	    reason);
 	if (status != ERR_NOT_FOUND)
 		return status;
-	/* The newest segments stay live, and the newest archived one stays. If
-	 * nothing is written, empty segments have to take these places. */
+	/* The newest segments stay live, and the newest archived one is never
+	 * removed. In an idle cluster, empty segments must replace them. */
 	if (span->is_short)
 		return trim_end_segment(trim, span->segment, reason);
 	return journal_archive(journal,
 	    store_position(engine->replica.store).slot, 0, reason);
 }
 
-/* Remove a damaged journal that a repair has set aside, once it adds no change
- * that has to be retained. If no peer had these changes, it stays long enough
- * for the operator to copy it. */
+/*
+ * Remove a corrupt journal that a repair has set aside, once it holds no change
+ * that must be retained. If no peer had those changes, it stays long enough for
+ * the operator to copy it.
+ */
 static void
 remove_set_aside(const struct trim *trim, const struct journal_span *span)
 {
@@ -279,8 +284,8 @@ trim_step(struct trim *trim, struct reason *reason)
 	return status;
 }
 
-/* One clock that is ahead, ours or the leader's, must not delete the past
- * early. So the earlier one counts, and nothing ages without a leader. */
+/* One fast clock, ours or the leader's, must not expire changes early. So use
+ * the earlier of the two, and stop the clock while there is no leader. */
 static void
 note_clock(struct engine *engine)
 {

@@ -1,15 +1,13 @@
 /*
- * Keeps the past within bounds. Old segments of the journal go into the
- * archive; the oldest segments of the archive are removed once a snapshot
- * holds their effect. So the store can always be made again, and
- * the results of signed requests are kept long enough. Runs on a worker, beside
- * the engine thread.
+ * Log compaction and retention. Old journal segments move to the archive, and
+ * the oldest archived segments are removed once a snapshot covers them. So the
+ * store can always be rebuilt, and the reply cache reloaded. Runs on a worker,
+ * alongside the engine thread.
  *
- * Changes also expire, because they hold personal data of former users. A
- * segment ends when its first slot is a quarter of `retention` old. It is
- * removed when its last slot is `retention` old. Before that, what its slots
- * have deleted is purged from the other files: the snapshot, the store and the
- * image.
+ * Changes also expire, because they hold personal data of former subscribers. A
+ * segment is closed when its first slot is a quarter of `retention` old, and
+ * removed when its last slot is `retention` old. Before that, the data that its
+ * slots deleted is purged from the snapshot, the store and the zone cache.
  */
 #ifndef REPLICA_TRIM_H
 #define REPLICA_TRIM_H
@@ -28,17 +26,17 @@ struct trim {
 	struct engine *engine;
 	const struct xfr_source *history; /* changesets of applied slots */
 	uint64_t journal_bytes; /* of segments that are not archived */
-	uint64_t archive_bytes; /* the archive's bound */
+	uint64_t archive_bytes; /* archive size limit */
 	uint64_t retention_ms;  /* age at which changes expire; 0: never */
-	bool (*should_stop)(void *arg); /* asked during long steps */
+	bool (*should_stop)(void *arg); /* polled during long steps */
 	void *arg;
-	/* about the present snapshot: */
+	/* the current snapshot: */
 	bool is_known;
 	uint64_t copied_slot;    /* 0: there is none */
 	uint64_t copy_len;       /* bytes on the disk */
-	uint64_t reply_cache_ms; /* of its slot; 0: it has no receipts */
+	uint64_t reply_cache_ms; /* of its slot; 0: no cached replies */
 	/* what this process has done: */
-	uint64_t purged_slot; /* only the journal has data deleted up to here */
+	uint64_t purged_slot; /* data deleted up to here is purged */
 	bool is_waiting;      /* for the engine's next tick: call again soon */
 };
 
@@ -53,7 +51,8 @@ MUST_CHECK enum status trim_step(struct trim *trim, struct reason *reason);
 
 /* The next four run on the same thread as trim_step. */
 
-/* Write a new snapshot. @param receipts, arg as in struct snapshot_source.
+/* Write a new snapshot.
+ * @param reply_cache, arg as in struct snapshot_source.
  * @return as snapshot_save. */
 MUST_CHECK enum status trim_write_snapshot(struct trim *trim,
     snapshot_reply_cache_fn *reply_cache, void *arg, struct reason *reason);
@@ -70,14 +69,14 @@ void trim_remove_image(struct trim *trim);
 bool trim_is_expired(const struct trim *trim, uint64_t slot);
 
 /*
- * Do what trim_step has asked the engine thread for. That thread calls this.
- * @return true: the file of the image was removed. Free the old versions before
- * the next file is written.
+ * Carry out the requests of trim_step. The engine thread calls this.
+ * @return true: the zone cache was removed. Free the old versions before the
+ * next one is written.
  */
 bool trim_on_tick(struct engine *engine);
 
-/* After a burst of changes, give back memory that the C library keeps. The
- * engine thread calls this at each tick. */
+/* After a burst of changes, return unused heap memory to the kernel. The engine
+ * thread calls this at each tick. */
 void trim_when_quiet(struct engine *engine);
 
 #endif

@@ -1,5 +1,7 @@
-/* Keeps the last report of each voter. After a change of membership a report
- * may be in the wrong place, and is ignored until the next one replaces it. */
+/*
+ * Stores each voter's latest report. After a membership change a report may be
+ * at the wrong index, and is ignored until the next one replaces it.
+ */
 #include "replica/voter_disks.h"
 
 #include <stddef.h>

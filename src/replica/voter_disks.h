@@ -1,14 +1,16 @@
 /*
- * The free disk space of the other voters. Every registrar stores every change,
- * so quotas (rules/quota_rule.h) must fit the smallest disk. Each registrar
- * reports its space to all others once a second, so a new leader knows it.
+ * Tracks the free disk space of the other voters. Every registrar stores every
+ * change, so quotas (rules/quota_rule.h) must fit the smallest disk. Each
+ * registrar broadcasts its free space once a second, so a new leader already
+ * knows it.
  *
- * A report cannot be verified, and one voter must not be able to stop the
- * cluster. So reports bind only a carrier that has written more than
- * VOTER_DISKS_GRACE bytes in about a day: a liar can delay bulk loads until it
- * is fenced, but not everyday changes. A report of 0 is ignored: that voter has
- * stopped writing already, and the others must go on without it. The report of
- * a voter that is down counts long enough for a restart. The engine thread.
+ * Reports cannot be verified, and one voter must not be able to stop the
+ * cluster. So they restrict only a carrier that has written more than
+ * VOTER_DISKS_GRACE bytes in about a day: a lying voter can delay bulk loads
+ * until it is fenced, but not everyday changes. A report of 0 is ignored,
+ * because that voter has already stopped writing and the others must continue
+ * without it. A report stays valid long enough to cover a restart. The engine
+ * thread.
  */
 #ifndef REPLICA_VOTER_DISKS_H
 #define REPLICA_VOTER_DISKS_H

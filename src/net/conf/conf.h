@@ -1,6 +1,7 @@
 /*
- * Settings of e164d and e164ctl. They come from one YAML file. conf.def
- * lists all options; the parser, the checks and the manual are made from it.
+ * The configuration of e164d and e164ctl, read from one YAML file. conf.def
+ * lists all options; the parser, the checks and the manual are generated from
+ * it.
  */
 #ifndef NET_CONF_CONF_H
 #define NET_CONF_CONF_H
@@ -40,7 +41,7 @@ struct conf {
 	struct net_address secondaries[CONF_ADDRESSES_MAX];
 	char secondary_keys[CONF_ADDRESSES_MAX][256]; /* "": sign nothing */
 	size_t n_secondaries;
-	/* NOTIFY leaves from one of these; the ports have no meaning */
+	/* source addresses for NOTIFY; the ports are ignored */
 	struct net_address notify_from[CONF_ADDRESSES_MAX];
 	size_t n_notify_from;
 	bool is_notifying_ns; /* notify the name servers of the zone, too */
@@ -96,18 +97,18 @@ struct conf_changes {
 };
 
 /*
- * Copy the settings that can change while the registrar runs. The others are
- * not written to, so other threads may read them meanwhile.
- * @param now the settings in force.
- * @param loaded the new ones.
+ * Copy the settings that can change without a restart. The others are not
+ * written, so other threads may read them meanwhile.
+ * @param now the active configuration.
+ * @param loaded the new one.
  * @param applied out: options that have changed.
  * @param waiting out: options that differ, but need a restart.
  */
 void conf_apply(struct conf *now, const struct conf *loaded,
     struct conf_changes *applied, struct conf_changes *waiting);
 
-/* The settings that must be equal on all registrars, or a client's result would
- * depend on which one leads or answers. */
+/* The settings that must be equal on all registrars. Otherwise a client's
+ * result would depend on which one answers or is the leader. */
 #define CONF_SHARED "keep, pool-low and tsig.sha1"
 
 /* A hash of their values, never 0. Any thread may call it. */

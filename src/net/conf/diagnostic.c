@@ -1,5 +1,6 @@
 /*
- * Prints errors with the line of the file in which they are.
+ * Formats configuration errors in the style of a compiler, with the offending
+ * line and a caret.
  */
 #include "net/conf/diagnostic.h"
 
@@ -35,7 +36,7 @@ source_line(const struct faults *faults, size_t line, size_t *len)
 	return start;
 }
 
-/* Tell whether a byte continues a character of UTF-8. */
+/* Whether a byte is a UTF-8 continuation byte. */
 static bool
 is_continuation(char c)
 {

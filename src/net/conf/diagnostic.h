@@ -1,6 +1,6 @@
 /*
  * Prints errors in a text file: file, line and column, then the line with a
- * caret under the place. After FAULTS_MAX errors it only counts them.
+ * caret under the error. After DIAGNOSTICS_MAX errors it only counts them.
  */
 #ifndef NET_CONF_DIAGNOSTIC_H
 #define NET_CONF_DIAGNOSTIC_H
@@ -18,16 +18,15 @@ struct faults {
 	unsigned n; /* found so far */
 };
 
-/* Place of an error. Lines and columns begin with 1. Columns and width are in
- * characters; line 0 means the whole file. */
+/* The location of an error. Lines and columns start at 1, and line 0 means the
+ * whole file. Columns and width are in characters. */
 struct place {
 	size_t line;
 	size_t column;
 	size_t width; /* to underline */
 };
 
-/* Print an error, with a format as for printf. Control characters become '?'.
- * */
+/* Print an error with a printf format. Control characters become '?'. */
 void diagnostic_print(struct faults *faults, struct place place,
     const char *format, ...) __attribute__((format(printf, 3, 4)));
 

@@ -1,10 +1,10 @@
 /*
- * Loads the settings file. libyaml makes a tree of keys and values with their
- * places; conf.def tells what they mean. All errors are found at once,
- * unless the syntax of YAML is wrong.
+ * Loads the configuration file, and applies a reloaded one. libyaml builds a
+ * tree of keys and values with their locations; conf.def defines what they
+ * mean. All errors are reported in one pass, unless the YAML syntax is wrong.
  *
- * Parts of YAML that a settings file does not need are refused: tags, several
- * documents, tabs for indentation, encodings other than UTF-8, large files.
+ * Unneeded YAML features are refused: tags, multiple documents, tabs for
+ * indentation, encodings other than UTF-8, and large files.
  */
 #include "net/conf/conf.h"
 
@@ -22,7 +22,7 @@
 #include <yaml.h>
 
 enum {
-	FILE_MAX = 256 * 1024, /* bytes of a settings file */
+	FILE_MAX = 256 * 1024, /* maximum file size */
 	SEEN_MAX = 64,         /* at least as many as options */
 };
 
@@ -31,11 +31,11 @@ struct loader {
 	struct faults faults;
 	yaml_document_t document;
 	size_t seen[SEEN_MAX];         /* line of each option; 0: none yet */
-	size_t seen_cluster[SEEN_MAX]; /* the same for clusters, by the index of
-	                              * their first option */
+	/* the same for sections, indexed by their first option */
+	size_t seen_cluster[SEEN_MAX];
 };
 
-/* The place of a text. For a cluster or list, where it begins. */
+/* The location of a scalar, or the start of a section or list. */
 static struct place
 place_of(const yaml_node_t *node)
 {
@@ -135,10 +135,10 @@ load_option(struct loader *loader, const struct option *option,
 }
 
 /*
- * Find the option or cluster that a key names.
- * @param cluster path of the cluster in which the key is.
- * @param path out: OPTION_PATH_MAX bytes. @param option out: NULL for a
- * cluster.
+ * Find the option or section that a key names.
+ * @param section path of the enclosing section.
+ * @param path out: OPTION_PATH_MAX bytes.
+ * @param option out: NULL for a section.
  * @return false after an error, which is reported.
  */
 static bool
@@ -178,7 +178,7 @@ find_key(struct loader *loader, const char *cluster, const yaml_node_t *key,
 	return true;
 }
 
-/* Read a cluster of options. @param cluster its path; "" for the whole file. */
+/* Read a section. @param section its path; "" for the whole file. */
 static void
 load_cluster(struct loader *loader, const char *cluster, const yaml_node_t *map)
 {
@@ -295,8 +295,9 @@ load_text(struct loader *loader)
 	yaml_parser_delete(&parser);
 }
 
-/* Refuse characters that libyaml would accept, or reject with a text that does
- * not help. @return false if there is one. */
+/* Refuse characters that libyaml would accept, or reject with an unhelpful
+ * message.
+ * @return false if there is one. */
 static bool
 check_characters(struct loader *loader)
 {
@@ -398,10 +399,7 @@ conf_load(struct conf *out, const char *path, FILE *errors)
 	return status;
 }
 
-/*
- * Compares new settings with those in force, and copies those that can change
- * while the registrar runs.
- */
+/* --- reloading */
 
 _Static_assert(sizeof((struct conf *)0)->version_bind ==
 	sizeof((struct conf *)0)->id_server,
@@ -410,7 +408,7 @@ _Static_assert(sizeof((struct conf *)0)->state ==
 	sizeof((struct conf *)0)->control,
     "paths have one size");
 
-/* Tell whether two lists have the same items in the same order. */
+/* Whether two lists have the same items in the same order. */
 static bool
 is_same_list(const struct conf *a, const struct conf *b,
     const struct option *option)

@@ -1,5 +1,6 @@
 /*
- * The table of options, and the search in it.
+ * Expands conf.def into the option table, and looks up options and suggestions
+ * in it.
  */
 #include "net/conf/schema.h"
 
@@ -125,7 +126,7 @@ copy_piece(char *out, const char *text, size_t len)
 	out[len] = '\0';
 }
 
-/* Find an option or cluster of this name in another cluster. */
+/* Find an option or section with this name in another section. */
 static bool
 suggest_elsewhere(char *out, const char *name)
 {

@@ -53,7 +53,7 @@ extern const size_t option_table_len;
 /* Describe a kind for people, such as "a size such as 48M or 2G". */
 const char *option_expected(enum option_kind kind);
 
-/* Tell whether values of this kind are lists. */
+/* Whether values of this kind are lists. */
 bool option_is_list(enum option_kind kind);
 
 /* Size of the field of a kind, bytes; 0: it is a list of addresses. */
@@ -62,18 +62,19 @@ size_t option_size(enum option_kind kind);
 /* Find an option. NULL: there is none with this path. */
 const struct option *option_find(const char *path);
 
-/* Tell whether a path names a cluster of options, such as "listen". "" is the
- * cluster of all options. */
+/* Whether a path names a section, such as "listen". "" is the section of all
+ * options. */
 bool option_is_cluster(const char *path);
 
-/* Get the index of the first option of a cluster; option_table_len if there is
- * no such cluster. */
+/* Get the index of the first option of a section; option_table_len if there is
+ * no such section. */
 size_t option_cluster_first(const char *path);
 
 /*
- * Suggest what an unknown path was meant to be: an option of this name in
- * another cluster, else a similar name in the same cluster.
- * @param out OPTION_PATH_MAX bytes; gets a name in the same cluster, or a path.
+ * Suggest a correction for an unknown path: an option with this name in another
+ * section, or else a similar name in the same section.
+ * @param out OPTION_PATH_MAX bytes; receives a name in the same section, or a
+ * path.
  * @return false if there is no suggestion.
  */
 bool option_suggest(char *out, const char *path);

@@ -1,6 +1,6 @@
 /*
- * Parses values of settings. The types that YAML itself gives to values (no,
- * 0x10, 1_000) are not used: every value arrives as text.
+ * Parses option values. YAML's own typing (no, 0x10, 1_000) is not used: every
+ * value arrives as text.
  */
 #include "net/conf/value.h"
 

@@ -1,4 +1,7 @@
-/* Sends the frames of a backup in their order. Any thread may call it. */
+/*
+ * Streams an encrypted backup: the small files of the state directory, then a
+ * snapshot. Any thread.
+ */
 #include "replica/service/service.h"
 
 #include "base/sys/file.h"

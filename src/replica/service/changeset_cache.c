@@ -1,5 +1,6 @@
 /*
- * A ring buffer of changesets, oldest first.
+ * A ring buffer of the newest changesets, and the transfer source that reads
+ * from it before it falls back to the disk.
  */
 #include "replica/service/changeset_cache.h"
 
@@ -116,9 +117,7 @@ changeset_cache_slot_of(struct changeset_cache *cache, uint32_t serial,
 	return is_here;
 }
 
-/*
- * Looks for past changesets and serials, first in memory, then on disk.
- */
+/* --- the source for transfers */
 
 enum { PAUSE_MS = 50 };
 

@@ -1,8 +1,8 @@
 /*
- * The changesets of the newest slots, in memory. Secondaries ask for these most
+ * Caches the changesets of the newest slots. Secondaries request these most
  * often, and the newest one cannot be read from the journal until the journal
- * has noted that its slot is chosen. The cache also knows which slot made a
- * serial before the store does. Any thread may use it.
+ * has recorded that its slot is chosen. The cache also maps a serial to its
+ * slot before the store can. Any thread may use it.
  */
 #ifndef REPLICA_SERVICE_CHANGESET_CACHE_H
 #define REPLICA_SERVICE_CHANGESET_CACHE_H
@@ -42,9 +42,9 @@ bool changeset_cache_slot_of(struct changeset_cache *cache, uint32_t serial,
     uint64_t *slot);
 
 /*
- * Past changesets, as transfers read them: from the cache, else from the
- * journal. The slot of a serial comes from the cache, else from the index of
- * the store. Any thread may use the source.
+ * Changesets for zone transfers: from the cache, or else the journal. The slot
+ * of a serial comes from the cache, or else the store's index. Any thread may
+ * use the source.
  */
 
 struct engine;

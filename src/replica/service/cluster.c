@@ -1,7 +1,7 @@
 /*
- * Passes messages between the engine and the peers. Messages that wait for the
- * engine thread are bounded: above WAITING_MAX a new one is dropped, as if it
- * had been lost on the network.
+ * Passes messages between the engine and the peers. The queue for the engine
+ * thread is bounded: above WAITING_MAX a new message is dropped, as if the
+ * network had lost it.
  */
 #include "replica/service/cluster.h"
 
@@ -65,8 +65,8 @@ on_forwarded_decided(struct submission *submission)
 		.outcome = submission->outcome,
 	};
 	forward_result_write(&w, result);
-	/* if the result is lost, the peer forwards the request again, and its
-	 * receipt gives the same result */
+	/* If the result is lost, the peer forwards the request again and gets
+	 * the same result from the reply cache. */
 	(void)!peers_send(forwarded->cluster->peers, forwarded->from,
 	    PEER_RESULT, (struct blob){ body, writer_len(&w) }, PEER_ONCE);
 	arena_fini(&submission->arena);
@@ -91,7 +91,7 @@ on_forwarded_request(const struct peer_message *message, struct engine *engine)
 	};
 	enum status status = forward_read(arena, &forwarded->tag,
 	    &submission->request, body, &reason);
-	/* only `e164ctl init` makes the request that begins a cluster */
+	/* only `e164ctl init` may bootstrap a cluster */
 	if (status == OK && submission->request.channel == CHANNEL_BOOTSTRAP)
 		status = ERR_REFUSED;
 	if (status != OK) {
@@ -151,8 +151,11 @@ on_disk(const struct peer_message *message, struct engine *engine)
 	return OK;
 }
 
-/* Process a message on the engine thread. A peer that sends nonsense is cut
- * off. @param engine NULL: the thread has ended, so only free the message. */
+/*
+ * Process a message on the engine thread. A peer that violates the protocol is
+ * disconnected.
+ * @param engine NULL: the thread has ended, so only free the message.
+ */
 static void
 on_message(struct engine_task *task, struct engine *engine)
 {
@@ -176,7 +179,7 @@ on_message(struct engine_task *task, struct engine *engine)
 	free(message);
 }
 
-/* --- what the peers call, on their thread */
+/* --- callbacks of the peers, on their thread */
 
 static void
 on_receive(void *arg, uint32_t from, enum peer_frame type, struct blob body)
@@ -249,8 +252,8 @@ on_removed(void *arg, uint32_t by)
 	post_event(arg, by, engine_on_removed);
 }
 
-/* Tell whether a registrar was removed from the cluster. Ids are never used
- * again, so one that was given out and is not in the table was removed. */
+/* Whether a registrar was removed from the cluster. Ids are never reused, so an
+ * assigned id that is not in the table was removed. */
 static bool
 is_removed(void *arg, uint32_t registrar)
 {
@@ -264,7 +267,7 @@ is_removed(void *arg, uint32_t registrar)
 	return is_gone;
 }
 
-/* --- what the engine calls, on the engine thread */
+/* --- callbacks of the engine, on the engine thread */
 
 void
 cluster_send(struct cluster *cluster, uint32_t to,
@@ -279,7 +282,7 @@ cluster_send(struct cluster *cluster, uint32_t to,
 	uint8_t *body = xmalloc(len);
 	struct writer w = writer_make(body, len);
 	consensus_write(&w, message);
-	/* Paxos repeats a lost message if it still matters */
+	/* Paxos retransmits a lost message if it still matters */
 	(void)!peers_send(cluster->peers, to, PEER_PAXOS,
 	    (struct blob){ body, writer_len(&w) },
 	    is_steady ? PEER_STEADY : PEER_ONCE);
@@ -319,8 +322,8 @@ cluster_forward(struct cluster *cluster, uint32_t to, uint64_t tag,
 	return status;
 }
 
-/* Note which registrars are not in the new table any more, and forget those
- * that were removed REMOVED_MS ago. */
+/* Record the registrars that have left the table, and drop those that left more
+ * than REMOVED_MS ago. */
 static void
 note_removed(struct cluster *cluster, const struct registrar_table *members)
 {
@@ -341,8 +344,8 @@ note_removed(struct cluster *cluster, const struct registrar_table *members)
 	cluster->n_removed = n;
 }
 
-/* Fill in the entry of a registrar that can be connected. @return 1, or 0 if it
- * has no address yet or is cut off. */
+/* Fill in the entry of a registrar to connect to.
+ * @return 1, or 0 if it has no address yet or is fenced. */
 static size_t
 add_entry(const struct cluster *cluster, struct peer_entry *entry,
     const struct registrar *row)
@@ -358,7 +361,7 @@ add_entry(const struct cluster *cluster, struct peer_entry *entry,
 	return 1;
 }
 
-/* Have the peers connect to the members that are not cut off. The caller holds
+/* Have the peers connect to all members that are not fenced. The caller holds
  * the mutex. */
 static void
 follow(struct cluster *cluster)
@@ -393,9 +396,11 @@ cluster_set_members(struct cluster *cluster,
 
 /* --- start and stop */
 
-/* Serve a stream that another registrar has opened: it fetches changesets or
- * the whole state, joins the cluster, or asks for another leader. Runs on the
- * thread of the stream. */
+/*
+ * Serve a stream that another registrar has opened to fetch changesets or a
+ * snapshot, to join the cluster, or to request a leadership transfer. Runs on
+ * the stream's thread.
+ */
 static void
 serve(void *arg, struct stream *stream, const struct peer_call *call)
 {
@@ -408,7 +413,7 @@ serve(void *arg, struct stream *stream, const struct peer_call *call)
 		status = cluster_serve_transfer(cluster, stream, request);
 	if (type == PEER_JOIN) {
 		status = cluster_admit(cluster, stream, call);
-		/* an admitted registrar goes on by fetching the state */
+		/* an admitted registrar fetches a snapshot next */
 		if (status == OK)
 			status = stream_receive(stream, &type, &request);
 	}
@@ -441,7 +446,7 @@ open_peers(struct cluster *cluster, struct reason *reason)
 	char path[CONF_PATH_MAX + 16];
 
 	snprintf(path, sizeof path, "%s/tls.pem", conf->state);
-	/* No other registrar knows the key of one that is alone. */
+	/* A sole member may create its key: no peer depends on it. */
 	enum status status = engine_members(cluster->service->engine)->n == 1 ?
 	    tls_file_make(path, conf->registrar, reason) :
 	    OK;

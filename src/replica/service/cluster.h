@@ -23,19 +23,18 @@ struct cluster;
 struct service;
 
 /*
- * Listen for other registrars at the setting listen.peer. Call it before
+ * Listen for other registrars on listen.peer. Call this before
  * engine_thread_start.
  * @param service must outlive the cluster.
- * @param out NULL if there is no such setting, which is enough for a cluster of
- * one.
+ * @param out NULL if listen.peer is not set, which a single registrar allows.
  * @return OK; ERR_BAD_VALUE if the setting is missing or unusable; as tls_open
  * and peers_open. With reason.
  */
 MUST_CHECK enum status cluster_open(struct cluster **out,
     struct service *service, struct reason *reason);
 
-/* From now on, fetch in the background whatever slots of the retention period
- * are missing before the journal's first one. NULL is allowed. */
+/* Start fetching, in the background, the slots of the retention period that
+ * precede the journal's first slot. NULL is allowed. */
 void cluster_start_backfill(struct cluster *cluster);
 
 /* Whether such slots are missing, and a peer may still send them. Any thread
@@ -69,27 +68,28 @@ bool cluster_address(struct cluster *cluster, uint32_t registrar,
 struct software cluster_software(struct cluster *cluster, uint32_t registrar);
 
 /*
- * Cut a registrar off: close its connections and make no new ones, until this
- * is undone or it leaves the cluster. Any thread except the peers' thread may
- * call it.
- * @return OK; ERR_NOT_FOUND: it is not known; as fence_list_save, with reason:
- * it is cut off until the next start only.
+ * Fence or unfence a registrar. Fencing closes its connections and prevents new
+ * ones, until it is undone or the registrar leaves the cluster. Any thread
+ * except the peers' thread may call it.
+ * @return OK; ERR_NOT_FOUND: unknown registrar; as fence_list_save, with
+ * reason: the change lasts only until a restart.
  */
 MUST_CHECK enum status cluster_fence(struct cluster *cluster,
     uint32_t registrar, bool is_cut, struct reason *reason);
 
 /*
- * Make another voter the leader, and wait some seconds for that. Any thread
- * that may wait can call it.
- * @param wanted its id; 0: the leader chooses. @param leader out: who leads.
- * @return OK: the successor has confirmed that it leads; with reason:
- * ERR_REFUSED: it cannot lead now; ERR_NO_QUORUM; ERR_TIMED_OUT.
+ * Transfer the leadership to another voter. Blocks for several seconds; any
+ * thread that may block can call it.
+ * @param wanted its id; 0: the leader chooses.
+ * @param leader out: the leader's name.
+ * @return OK: the successor has confirmed that it is the leader; with reason:
+ * ERR_REFUSED: it is not eligible now; ERR_NO_QUORUM; ERR_TIMED_OUT.
  */
 MUST_CHECK enum status cluster_transfer(struct service *service,
     const struct registrar_table *members, uint32_t wanted,
     char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason);
 
-/* Is this registrar cut off? Any thread may call it. NULL is allowed. */
+/* Whether a registrar is fenced. Any thread may call it. NULL is allowed. */
 bool cluster_is_fenced(struct cluster *cluster, uint32_t registrar);
 
 /* Get the counters of the connections. Any thread may call it. NULL is
@@ -97,11 +97,11 @@ bool cluster_is_fenced(struct cluster *cluster, uint32_t registrar);
 struct peers_counters cluster_counters(const struct cluster *cluster);
 
 /*
- * Find out in the background whether a member can supply slots `first` to
- * `last`. It has to send them all, because its copy may be damaged. Any thread.
- * @param member its place in the table of registrars.
- * @param result gets ERR_BUSY, and then OK or ERR_NOT_FOUND. It must outlive
- * the cluster.
+ * Check in the background whether a member can supply slots `first` to `last`.
+ * It must send them all, because its copy may be corrupt. Any thread.
+ * @param member its index in the table of registrars.
+ * @param result is set to ERR_BUSY, and later to OK or ERR_NOT_FOUND. It must
+ * outlive the cluster.
  * @return false: there is no such member.
  */
 bool cluster_probe(struct cluster *cluster, unsigned member, uint64_t first,

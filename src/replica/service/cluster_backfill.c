@@ -1,11 +1,11 @@
 /*
  * Decides when to backfill the journal (replica/backfill.h), and from whom. A
- * periodic job compares the journal with what the peers have answered, so
- * whoever drops old slots need not tell it. It asks the connected peers in
- * turn, one at a time, and none twice for a slot that it lacks.
+ * periodic job compares the journal with the peers' answers, so code that drops
+ * old slots need not notify it. The job asks the connected peers one at a time,
+ * and never asks a peer again for a slot that it lacks.
  *
- * The thread of the stream receives the changesets. It inherits the low
- * priority of the job, and never waits for the engine thread.
+ * The stream's thread receives the changesets. It inherits the job's low
+ * priority and never waits for the engine thread.
  */
 #include "replica/service/cluster_internal.h"
 
@@ -21,9 +21,9 @@ enum {
 	IDLE_MS = 2000,  /* between two runs of the job */
 	BUSY_MS = 200,   /* the same, while slots are missing */
 	RETRY_MS = 500,  /* after a failure; doubled each time, */
-	DOUBLED_MAX = 7, /* at most so many times */
+	DOUBLED_MAX = 7, /* at most this many times */
 	LAG_MAX = 100,   /* slots; above this, catching up comes first */
-	/* A pause after so many bytes leaves the link to consensus. */
+	/* Pause after this many bytes, to leave bandwidth for consensus. */
 	BURST_LEN = 256 * 1024,
 	PAUSE_MS = 10,
 };
@@ -80,7 +80,7 @@ cluster_is_backfilling(struct cluster *cluster)
 	return is_missing;
 }
 
-/* Note how a fetch has ended. */
+/* Record the result of a fetch. */
 static void
 end_fetch(struct cluster *cluster, enum status status,
     const struct reason *reason)
@@ -97,7 +97,7 @@ end_fetch(struct cluster *cluster, enum status status,
 		log_text("reason",
 		    reason->text[0] != '\0' ? reason->text :
 					      status_text(status)) };
-	/* one failure is usual: a peer restarts, or this registrar stops */
+	/* One failure is normal: a peer restarts, or this registrar stops. */
 	if (has_failed && (state->n_failures > 0 || is_lacking))
 		log_event(LOG_BACKFILL_FAILED, LOG_FIELDS(fields));
 	else if (!has_failed && span.first_slot <= state->wanted_slot)

@@ -1,8 +1,9 @@
 /*
- * Fetches the whole state from another registrar. This is needed after a long
- * absence, when no registrar keeps the missing changesets any more. The state
- * is written to a file beside the one in use, and the server starts again with
- * it. Runs on the stream's thread.
+ * Catches up from other registrars. Missed slots are normally fetched as
+ * changesets. After a long absence no peer retains them, so a snapshot is
+ * fetched into a separate file, and the server restarts with it. This file also
+ * probes whether a peer can supply a range of slots. Most of it runs on the
+ * stream's thread.
  */
 #include "replica/service/cluster_internal.h"
 
@@ -17,7 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { PROGRESS_MS = 10000 }; /* between two lines in the log */
+enum { PROGRESS_MS = 10000 }; /* between progress lines in the log */
 
 struct state_fetch {
 	struct stream *stream;
@@ -89,16 +90,17 @@ cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream)
 }
 
 /*
- * Fetches the changesets that this registrar has missed. The engine thread
- * starts a fetch from one peer. The thread of the stream receives the
- * changesets, and waits when too many are queued for the engine thread. If
- * several peers in a row do not keep them any more, it fetches the whole state.
+ * --- changesets
+ *
+ * The engine thread starts a fetch from one peer. The stream's thread receives
+ * the changesets, and blocks while too many are queued for the engine thread.
+ * If several peers in a row no longer retain them, it fetches a snapshot.
  */
 
 enum {
-	FETCHED_MAX = 16 * 1024 * 1024, /* bytes that wait for the writer */
-	TOO_LATE_MAX = 3, /* peers without the changesets, before the state is
-	                   * fetched */
+	FETCHED_MAX = 16 * 1024 * 1024, /* bytes queued for the engine */
+	/* peers without the changesets, before a snapshot is fetched */
+	TOO_LATE_MAX = 3,
 	DIVERGED_MAX = 3, /* changesets that do not follow from our state */
 };
 
@@ -106,7 +108,7 @@ struct changes_fetch {
 	struct engine_task end; /* first member */
 	struct cluster *cluster;
 	uint32_t from;
-	uint64_t last_slot; /* as the peer names it; 0: it has not */
+	uint64_t last_slot; /* as reported by the peer; 0: unknown */
 	bool may_fetch_state;
 };
 
@@ -154,9 +156,9 @@ queue_changeset(struct cluster *cluster, uint32_t from, struct blob value)
 }
 
 /*
- * Note how a fetch ended, and decide whether the whole state is to be fetched.
- * @param is_connected whether the stream to the peer can still be used.
- * @param has_received whether it brought changesets.
+ * Record how a fetch ended, and decide whether to fetch a snapshot.
+ * @param is_connected whether the stream to the peer is still usable.
+ * @param has_received whether it delivered changesets.
  * @param end the status that the peer reported.
  */
 static bool
@@ -170,11 +172,11 @@ must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
 		cluster->n_too_late = 0;
 	else if (end == ERR_NOT_FOUND)
 		cluster->n_too_late++;
-	/* changesets arrive again: a half-fetched state is of no use */
+	/* changesets are arriving again, so a partial snapshot is useless */
 	if (has_received && !cluster->is_fetching_state)
 		snapshot_fetch_forget(cluster->service->conf->state);
 	/* If several changesets in a row do not follow from our state, our last
-	 * slot is wrong: it came from a peer with damaged memory. */
+	 * slot is wrong: it came from a peer with corrupt memory. */
 	bool is_wrong = is_connected && cluster->n_diverged >= DIVERGED_MAX;
 	bool must_fetch = fetch->may_fetch_state &&
 	    !cluster->is_fetching_state &&

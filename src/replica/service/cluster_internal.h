@@ -22,7 +22,8 @@ enum { REMOVED_MAX = 20 };
 _Static_assert((int)REGISTRARS_MAX + REMOVED_MAX <= (int)PEERS_MAX + 1,
     "the peers have space for all registrars");
 
-/* A removed registrar that stays connected until it has been told. */
+/* A removed registrar, which stays connected so that it learns of its
+ * removal. */
 struct removed_peer {
 	struct registrar registrar;
 	uint64_t until_ms; /* monotonic */
@@ -32,7 +33,7 @@ struct removed_peer {
 struct backfill_state {
 	struct work_queue *queue;
 	struct work_item job;
-	uint64_t due_ms;     /* monotonic; UINT64_MAX: a fetch is under way */
+	uint64_t due_ms;     /* monotonic; UINT64_MAX: a fetch is running */
 	uint64_t limit_slot; /* it has expired, or the archive is full */
 	struct {
 		uint32_t registrar;
@@ -52,17 +53,18 @@ struct cluster {
 	struct service *service;
 	struct tls tls;
 	struct peers *peers;
-	pthread_mutex_t cutting; /* held while a registrar is cut off */
+	pthread_mutex_t cutting; /* serializes cluster_fence */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
-	pthread_cond_t drained;         /* fetched_bytes has become less */
+	pthread_cond_t drained;         /* fetched_bytes has decreased */
 	size_t message_bytes;           /* that wait for the engine thread */
 	size_t fetched_bytes;           /* of changesets that wait for it */
 	struct registrar_table members; /* only the engine thread changes it */
 	struct removed_peer removed[REMOVED_MAX];
 	unsigned n_removed;
-	unsigned n_too_late; /* registrars in a row that do not keep the
-	                      * changesets that are missing here */
+	/* consecutive peers that no longer retain the changesets that we
+	 * need */
+	unsigned n_too_late;
 	unsigned n_diverged; /* changesets in a row that do not follow from our
 	                      * state */
 	bool is_fetching_state;
@@ -85,14 +87,13 @@ struct peer_message *peer_message_create(struct cluster *cluster, uint32_t from,
     enum peer_frame type, struct blob body);
 
 /*
- * Fetch the whole state over an open stream into the state directory, then have
- * the server start again with it (cluster_fetch.c). Runs on the stream's
- * thread.
+ * Fetch a snapshot over an open stream into the state directory, then restart
+ * the server with it (cluster_fetch.c). Runs on the stream's thread.
  */
 void cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream);
 
-/* Send what a peer asks for: the whole state, or changesets.
- * @return an error if the stream cannot go on. */
+/* Send a peer the snapshot or the changesets that it requests.
+ * @return an error if the stream cannot continue. */
 MUST_CHECK enum status cluster_serve_pull(struct cluster *cluster,
     struct stream *stream, struct blob request);
 
@@ -109,7 +110,7 @@ MUST_CHECK enum status cluster_admit(struct cluster *cluster,
 MUST_CHECK enum status cluster_serve_transfer(struct cluster *cluster,
     struct stream *stream, struct blob request);
 
-/* Wait until another thread has posted a semaphore, and destroy that
+/* Wait until another thread posts a semaphore, then destroy it
  * (cluster_serve.c). */
 void cluster_wait(sem_t *is_done);
 

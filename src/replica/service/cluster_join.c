@@ -1,7 +1,7 @@
 /*
- * Admits a new registrar that shows an invitation. An invitation is good for
- * the first key that uses it. A registrar with that key may try again until it
- * has the whole state. Runs on the thread of the stream.
+ * Admits a new registrar that presents an invitation. An invitation is bound to
+ * the first key that uses it, and a registrar with that key may retry until it
+ * has received the snapshot. Runs on the stream's thread.
  */
 #include "replica/service/cluster_internal.h"
 
@@ -15,7 +15,7 @@
 
 /* --- checks */
 
-/* Present state of the cluster, and of the name that the newcomer has. */
+/* The current membership, and the records of the joining registrar. */
 struct present_state {
 	struct registrar_table table;
 	const struct registrar *row; /* in table; NULL: no such name */
@@ -38,8 +38,8 @@ read_state(struct service *service, struct present_state *now, const char *name,
 	return service_get(service, owner_blob(&owner), arena, &now->node);
 }
 
-/* Tell whether the registrar was admitted before, and tries again because the
- * answer or the rest of the stream was lost. Its record has its key since. */
+/* Whether the registrar was already admitted, and is retrying because the
+ * answer or the snapshot was lost. Its record then holds its key. */
 static bool
 was_admitted(const struct registrar *row, const struct join *join)
 {
@@ -70,8 +70,8 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 	return NULL;
 }
 
-/* Reason to refuse a registrar, or NULL. @param row has its name; may be NULL.
- * */
+/* Reason to refuse a registrar, or NULL.
+ * @param row the member with its name; may be NULL. */
 static const char *
 join_error(const struct registrar *row, const struct join *join,
     const struct peer_call *call)
@@ -244,8 +244,8 @@ cluster_admit(struct cluster *cluster, struct stream *stream,
 	if (status != OK)
 		return status;
 	status = admit(cluster, &join, call, &slot, &reason);
-	/* An earlier try of the same registrar may have been decided while this
-	 * one was checked: then it succeeds now. */
+	/* An earlier attempt by the same registrar may have been decided in the
+	 * meantime, in which case a retry succeeds. */
 	if (status == ERR_REFUSED)
 		status = admit(cluster, &join, call, &slot, &reason);
 	if (status == OK)

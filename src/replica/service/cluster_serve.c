@@ -1,7 +1,7 @@
 /*
- * Sends changesets or the whole state to another registrar. Runs on the thread
- * of the stream, which reads the journal and the store while the engine thread
- * goes on.
+ * Sends changesets or a snapshot to another registrar. Runs on the stream's
+ * thread, which reads the journal and the store concurrently with the engine
+ * thread.
  */
 #include "replica/service/cluster_internal.h"
 
@@ -10,10 +10,7 @@
 #include "storage/journal/journal.h"
 #include "storage/snapshot_send.h"
 
-/*
- * Helpers for answering another registrar's stream: wait for the engine thread,
- * and send the last frame. Runs on the thread of the stream.
- */
+/* --- helpers for all streams */
 
 void
 cluster_wait(sem_t *is_done)
@@ -62,7 +59,7 @@ send_changesets(struct service *service, struct stream *stream, uint64_t slot,
 	return status;
 }
 
-/* --- a whole state */
+/* --- snapshots */
 
 static enum status
 put_frame(void *arg, enum peer_frame type, struct blob body,
@@ -72,8 +69,7 @@ put_frame(void *arg, enum peer_frame type, struct blob body,
 	return stream_send(arg, type, body);
 }
 
-/* Receipts are in the memory of the engine thread, so that thread copies them.
- */
+/* The reply cache belongs to the engine thread, so that thread copies it. */
 struct reply_cache_task {
 	struct engine_task task; /* first member */
 	unsigned *at;

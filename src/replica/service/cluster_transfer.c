@@ -1,11 +1,11 @@
 /*
- * Leadership transfer. The leader resigns and names its successor, which then
- * stands first in an ordinary election (paxos/election.c). So a transfer can
- * fail, but it cannot affect safety.
+ * Leadership transfer. The leader steps down and names its successor, which
+ * becomes the first candidate in an ordinary election (paxos/election.c). So a
+ * transfer can fail, but it cannot affect safety.
  *
- * The registrar that has the command asks whoever leads, again and again, until
- * the successor itself answers that it leads. Runs on the thread of the control
- * client, and at a remote leader on that of the stream.
+ * The registrar that received the command polls the current leader until the
+ * successor confirms that it is the leader. Runs on the control client's
+ * thread, and on the stream's thread at a remote leader.
  */
 #include "replica/service/cluster_internal.h"
 
@@ -20,10 +20,10 @@
 #include <string.h>
 
 enum {
-	/* The minimum tenure of a leader. By then it has heard all voters, and
-	 * a registrar that keeps asking cannot stop the cluster. */
+	/* The minimum tenure of a leader. By then it has heard from all voters,
+	 * and repeated transfer requests cannot stall the cluster. */
 	TENURE_MS = 2000,
-	BEHIND_MS = 1000, /* a voter with this lag cannot take over */
+	BEHIND_MS = 1000, /* a voter with this lag is not eligible */
 	TRANSFER_MS = 10000,
 	STEP_MS = 100, /* between two attempts */
 };
@@ -46,7 +46,7 @@ resign(struct engine_task *task, struct engine *engine)
 	free(resignation);
 }
 
-/* Whether member i can take over. @param reason out: why not. */
+/* Whether member i is eligible as the successor. @param reason out: why not. */
 static bool
 can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 {
@@ -70,8 +70,9 @@ can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 	return false;
 }
 
-/* Choose the voter with the most slots. @param wanted 0: any but the leader.
- * @return its id; 0 with reason: none can take over. */
+/* Choose the most up-to-date voter.
+ * @param wanted 0: any but the leader.
+ * @return its id; 0 with reason: none is eligible. */
 static uint32_t
 choose_successor(const struct engine_cluster *view, uint32_t wanted,
     struct reason *reason)
@@ -97,8 +98,9 @@ choose_successor(const struct engine_cluster *view, uint32_t wanted,
 	return best;
 }
 
-/* Resign in favor of a registrar. @return OK: that is this one, and it leads;
- * ERR_BUSY: ask again; ERR_REFUSED with reason. */
+/* Step down in favor of a registrar.
+ * @return OK: we are that registrar, and the leader; ERR_BUSY: ask again;
+ * ERR_REFUSED with reason. */
 static enum status
 hand_over(struct service *service, uint32_t wanted, struct reason *reason)
 {
@@ -138,7 +140,7 @@ cluster_serve_transfer(struct cluster *cluster, struct stream *stream,
 	    status == ERR_REFUSED ? reason.text : "");
 }
 
-/* --- at the registrar that has the command */
+/* --- at the registrar that received the command */
 
 struct question {
 	sem_t is_done;
@@ -160,7 +162,7 @@ receive_answer(void *arg, enum status status, struct stream *stream,
 	sem_post(&question->is_done);
 }
 
-/* Have the leader do hand_over. @return as that. */
+/* Run hand_over on the leader. @return as hand_over. */
 static enum status
 ask_leader(struct service *service, uint32_t leader, uint32_t wanted,
     struct reason *reason)

@@ -1,5 +1,6 @@
 /*
- * The engine thread and its queues.
+ * The engine thread's main loop: it drains the queues that other threads fill,
+ * runs the engine, and publishes its status.
  */
 #include "replica/service/engine_thread.h"
 
@@ -19,7 +20,7 @@
 enum {
 	TICK_MS = 1000,      /* between two calls of engine_tick */
 	LOG_TICKS = 60,      /* between two lines while the start is delayed */
-	HAND_OVER_MS = 2000, /* for another registrar to lead */
+	HAND_OVER_MS = 2000, /* timeout of the transfer at shutdown */
 };
 
 struct engine_thread {
@@ -49,8 +50,8 @@ struct intake {
 	bool is_stopping;
 };
 
-/* Empty the queues. Waits until there is something, or until the deadline.
- * @param may_stop engine_thread_stop ends the waiting, too. */
+/* Wait for work or for the deadline, then drain the queues.
+ * @param may_stop engine_thread_stop also ends the wait. */
 static struct intake
 wait_for_work(struct engine_thread *thread, uint64_t until_ms, bool may_stop)
 {
@@ -124,8 +125,8 @@ next_turn_ms(const struct engine_thread *thread, uint64_t next_tick_ms)
 	return next_tick_ms < until_ms ? next_tick_ms : until_ms;
 }
 
-/* Let another registrar lead before this one stops. Otherwise the cluster could
- * make no changes until an election timeout. */
+/* Transfer the leadership before stopping. Otherwise the cluster could make no
+ * changes until the election timeout. */
 static void
 hand_over(struct engine_thread *thread)
 {
@@ -151,9 +152,9 @@ engine_thread_feed_watchdog(struct engine_thread *thread)
 	thread->watchdog_ms = now_ms + TICK_MS / 2;
 }
 
-/* Refuse the waiting requests, then pause. Without the receipts a repeated
- * request might be applied twice.
- * @return false: the thread is to stop. */
+/* Refuse the waiting requests, then sleep. Without the reply cache a retried
+ * request could be applied twice.
+ * @return false: the thread must stop. */
 static bool
 refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 {
@@ -184,7 +185,8 @@ refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 	return !is_stopping;
 }
 
-/* @return false: the thread is to stop. */
+/* Retry until the reply cache is loaded. @return false: the thread must
+ * stop. */
 static bool
 load_reply_cache(struct engine_thread *thread)
 {

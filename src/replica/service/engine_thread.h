@@ -1,7 +1,7 @@
 /*
- * The engine thread, the only one that calls the engine. It takes submissions
+ * The engine thread is the only caller of the engine. It accepts submissions
  * from any thread. Those that arrive while a batch is being decided form the
- * next batch; a single request does not wait for others.
+ * next batch (group commit); a single request does not wait for others.
  */
 #ifndef REPLICA_SERVICE_ENGINE_THREAD_H
 #define REPLICA_SERVICE_ENGINE_THREAD_H
@@ -40,8 +40,8 @@ void engine_thread_post(struct engine_thread *thread, struct engine_task *task);
 void engine_thread_submit(struct engine_thread *thread,
     struct submission *submission);
 
-/* Tell the watchdog of systemd that the thread is alive, unless that was done
- * recently. Call it during long work, on the engine thread. */
+/* Feed the systemd watchdog, unless that was done recently. Call this on the
+ * engine thread during long work. */
 void engine_thread_feed_watchdog(struct engine_thread *thread);
 
 /* Update what engine_thread_status and engine_thread_cluster return. Call it on
@@ -56,9 +56,11 @@ void engine_thread_status(struct engine_thread *thread,
 void engine_thread_cluster(struct engine_thread *thread,
     struct engine_cluster *out);
 
-/* Decide what is queued, let another registrar lead, and stop the thread if it
- * was started. After that the caller may use the engine. Other threads may
- * still submit and post. */
+/*
+ * Decide the queued requests, transfer the leadership, and stop the thread if
+ * it was started. The caller may then use the engine. Other threads may still
+ * submit and post.
+ */
 void engine_thread_stop(struct engine_thread *thread);
 
 /* Free it. Call engine_thread_stop first. No thread may submit or post any

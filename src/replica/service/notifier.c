@@ -1,7 +1,7 @@
 /*
- * Sends NOTIFY to a list of secondaries, and asks them for their SOA to see
- * whether they keep up. Each has its own time for the next message. There is
- * one socket for IPv4 and one for IPv6.
+ * Sends NOTIFY to the secondaries, and polls their SOA to see whether they are
+ * up to date. Each secondary has its own timer. There is one socket for IPv4
+ * and one for IPv6.
  */
 #include "replica/service/notifier.h"
 
@@ -26,7 +26,7 @@
 
 enum {
 	SOCKETS = 2,      /* IPv4, IPv6 */
-	ANSWERS_MAX = 64, /* read from a socket before anything else is done */
+	ANSWERS_MAX = 64, /* read from a socket in one go */
 	DNS_PORT = 53,
 };
 
@@ -50,7 +50,7 @@ struct secondaries {
 	size_t n;
 };
 
-/* Addresses of this machine from which messages may leave. */
+/* Candidate source addresses for our messages. */
 struct sources {
 	struct net_address list[CONF_ADDRESSES_MAX];
 	size_t n;
@@ -67,7 +67,7 @@ struct notifier {
 	struct publish_reader *reader;
 	struct secondaries secondaries;
 	struct sources sources;
-	uint32_t published_serial; /* as of the last look */
+	uint32_t published_serial; /* as last seen */
 	bool includes_name_servers;
 	pthread_mutex_t mutex;
 	/* under the mutex: */
@@ -115,8 +115,8 @@ secondary_find(struct secondaries *in, const struct net_address *address)
 	return NULL;
 }
 
-/* Add a secondary to the list `next`, unless it is there. What is known about
- * it is moved over from the list `before`. */
+/* Add a secondary to `next` unless it is already there, carrying over its state
+ * from `before`. */
 static void
 secondary_add(struct secondaries *next, struct secondaries *before,
     const struct net_address *address, const char *key)
@@ -141,8 +141,8 @@ release_signer(struct notifier *notifier, struct secondary *secondary)
 	secondary->signer.mac = NULL;
 }
 
-/* Make the list again: first the configured secondaries, then the name servers
- * of the zone. */
+/* Rebuild the list: the configured secondaries, then the zone's name
+ * servers. */
 static void
 update_list(struct notifier *notifier, const struct secondaries *configured,
     const struct image_version *version)
@@ -224,11 +224,11 @@ sources_include(const struct sources *sources,
 }
 
 /*
- * Choose the address from which a message to a secondary leaves. RFC 1996 3.10
- * lets a secondary ignore a NOTIFY that is not from a primary that it knows. Of
- * several addresses in listen.dns it most likely knows the one that the kernel
- * would choose, as that is in its network. The order of notify-from is the
- * operator's choice. A loopback address reaches only this machine.
+ * Choose the source address for a message to a secondary. RFC 1996 3.10 lets a
+ * secondary ignore a NOTIFY that is not from a known primary. Among the
+ * listen.dns addresses it most likely knows the one that the kernel would
+ * choose, because that is on its network. The order of notify-from is the
+ * operator's preference. A loopback address reaches only this machine.
  * @return false: let the kernel choose.
  */
 static bool
@@ -262,7 +262,7 @@ choose_source(const struct sources *sources, const struct net_address *to,
 	return is_found;
 }
 
-/* Send a message. One that cannot be sent now is repeated like a lost one. */
+/* Send a message. A failed send is treated as a loss, and retransmitted. */
 static void
 send_message(const struct notifier *notifier, const struct net_address *address,
     uint8_t *bytes, size_t len)
@@ -320,8 +320,8 @@ log_secondary(enum log_id id, const struct secondary *secondary,
 	log_event(id, LOG_FIELDS(fields));
 }
 
-/* Sign a message if the secondary has a key. @return false if that key is not
- * in force. */
+/* Sign a message if the secondary has a key.
+ * @return false if that key is not active. */
 static bool
 sign(struct notifier *notifier, struct secondary *secondary, uint8_t *bytes,
     size_t *len)
@@ -493,8 +493,7 @@ read_answers(struct notifier *notifier, int fd)
 		struct net_address from = { .len = sizeof from.storage };
 		ssize_t n = recvfrom(fd, bytes, sizeof bytes, MSG_DONTWAIT,
 		    (struct sockaddr *)&from.storage, &from.len);
-		/* an error may be the ICMP answer to an earlier message: go on
-		 * */
+		/* an error may be the ICMP reply to an earlier message */
 		if (n >= 0)
 			on_answer(notifier, &from, bytes, (size_t)n);
 	}
@@ -522,9 +521,11 @@ wait_for_answers(struct notifier *notifier, int timeout_ms)
 	}
 }
 
-/* Copy what other threads have set, and give them the report. @param is_changed
- * set to true if the settings have changed. @return false if the thread is to
- * stop. */
+/*
+ * Copy the configuration from the shared fields, and update the report.
+ * @param is_changed set to true if the configuration has changed.
+ * @return false if the thread must stop.
+ */
 static bool
 read_conf(struct notifier *notifier, struct secondaries *configured,
     bool *is_changed)

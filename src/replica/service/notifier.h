@@ -1,10 +1,9 @@
 /*
- * Sends NOTIFY (RFC 1996) to secondaries as soon as the zone has changed: to
- * those in the settings and, if the settings say so, to the name servers of the
- * zone. A secondary gets the next message when it has answered the last one, so
- * several changes may share a message. The message is repeated with back-off
- * until the secondary has answered it and has caught up. The notifier has a
- * thread of its own.
+ * Sends NOTIFY (RFC 1996) as soon as the zone changes, to the configured
+ * secondaries and optionally to the zone's name servers. A secondary gets the
+ * next message only after answering the previous one, so one message may cover
+ * several changes. It is retransmitted with backoff until the secondary has
+ * answered and caught up. The notifier has its own thread.
  */
 #ifndef REPLICA_SERVICE_NOTIFIER_H
 #define REPLICA_SERVICE_NOTIFIER_H
@@ -19,7 +18,7 @@
 
 enum {
 	NOTIFIER_GAP_MS = 10,    /* between an answer and the next message */
-	NOTIFIER_RETRY_MS = 500, /* before the first repetition; doubles */
+	NOTIFIER_RETRY_MS = 500, /* until the first retry; doubles */
 	NOTIFIER_RETRY_MAX_MS = 60 * 1000,
 	NOTIFIER_SILENT =
 	    5, /* unanswered messages before a warning is logged */
@@ -38,12 +37,13 @@ MUST_CHECK enum status notifier_start(struct notifier **out,
     const struct dname *apex, const struct tsig_env *tsig,
     struct publish *publish);
 
-/* Copy the list of secondaries from the settings. The server must be listening,
- * because secondaries react at once. Any thread may call it. */
+/*
+ * Copy the list of secondaries from the configuration. The server must already
+ * be listening, because secondaries react immediately. Any thread may call it.
+ */
 void notifier_configure(struct notifier *notifier, const struct conf *conf);
 
-/* Forget the secondaries, before the server stops listening. NULL is
- * allowed. */
+/* Stop notifying, before the server stops listening. NULL is allowed. */
 void notifier_mute(struct notifier *notifier);
 
 /* A version with this serial was published. Any thread may call it. NULL is

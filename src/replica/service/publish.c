@@ -20,7 +20,7 @@
 #include <stdlib.h>
 
 enum {
-	PINS_MAX = 320,  /* versions pinned at the same time */
+	PINS_MAX = 320,  /* versions held at the same time */
 	CACHE_LINE = 64, /* bytes */
 };
 
@@ -41,8 +41,9 @@ struct publish {
 	/* stored before current, so never older than it */
 	_Atomic(const struct keyring *) keyring;
 	atomic_bool is_shut;
-	pthread_mutex_t mutex; /* for pins and registration, and so that a
-				* version is not replaced while it is pinned */
+	/* guards holds and registration; no version is replaced while being
+	 * acquired */
+	pthread_mutex_t mutex;
 	struct pin pins[PINS_MAX];
 	struct publish_reader readers[PUBLISH_READERS_MAX];
 };
@@ -111,7 +112,7 @@ publish_oldest(struct publish *publish)
 	return oldest;
 }
 
-/* Find the pin of a version, else a free one, else NULL. */
+/* Find the hold on a version, else a free entry, else NULL. */
 static struct pin *
 find_pin(struct publish *publish, const struct image_version *version)
 {

@@ -1,20 +1,20 @@
 /*
- * Publishes versions of the image, and the keys in force with them, to the
- * threads that answer queries. These read without a lock. The engine thread
- * learns which versions may still be in use, and frees the older ones.
+ * Publishes versions of the image, with their active keys, to the query
+ * threads, which read them without locking. The engine thread learns which
+ * versions may still be in use, and frees the older ones.
  *
- * This is quiescent-state based reclamation (QSBR): each reader announces,
- * between two batches of queries, the slot of the newest version that it has
+ * This is quiescent-state based reclamation (QSBR): between two batches of
+ * queries, each reader announces the slot of the newest version that it has
  * seen.
  *
  *	engine thread   publish_set: current = version of slot s
  *	reader          between two batches: seen = slot of current
  *	                asleep: seen = infinite
- *	engine thread   publish_oldest = lowest slot that is seen or pinned
+ *	engine thread   publish_oldest = lowest slot that is seen or held
  *
  * A reader never uses a version below its seen slot. A thread that needs a
- * version for longer than a batch pins it. C11 atomics are used instead of
- * liburcu so that ThreadSanitizer can follow them.
+ * version for longer than a batch holds it with publish_acquire_shared. We use
+ * C11 atomics instead of liburcu so that ThreadSanitizer can follow them.
  */
 #ifndef REPLICA_SERVICE_PUBLISH_H
 #define REPLICA_SERVICE_PUBLISH_H
@@ -29,17 +29,19 @@ struct publish;
 /* Start without a version. Never NULL. */
 struct publish *publish_create(void);
 
-/* No reader may be registered and no version pinned. */
+/* No reader may be registered and no version held. */
 void publish_destroy(struct publish *publish);
 
-/* Publish a version and the keys in force with it. The keyring that was
- * published before may still be in use while publish_oldest is below the slot
- * of version. Only the engine thread calls this. */
+/*
+ * Publish a version and its active keys. The previous keyring may still be in
+ * use while publish_oldest is below the version's slot. Only the engine thread
+ * calls this.
+ */
 void publish_set(struct publish *publish, const struct image_version *version,
     const struct keyring *keyring);
 
 /* While the mode is PUBLISH_SHUT, readers get no version, so queries are
- * answered with SERVFAIL. Pins are not affected. */
+ * answered with SERVFAIL. publish_acquire_shared is not affected. */
 enum publish_mode { PUBLISH_OPEN, PUBLISH_SHUT };
 void publish_mode(struct publish *publish, enum publish_mode mode);
 
@@ -47,9 +49,9 @@ void publish_mode(struct publish *publish, enum publish_mode mode);
  * calls this. */
 uint64_t publish_oldest(struct publish *publish);
 
-/* Get the published version and keep it until publish_release_shared. NULL:
- * none is published, or too many are pinned. Any thread may call it, registered
- * or not. */
+/* Hold the published version until publish_release_shared. NULL: none is
+ * published, or too many are held. Any thread may call it, registered or
+ * not. */
 const struct image_version *publish_acquire_shared(struct publish *publish);
 void publish_release_shared(struct publish *publish,
     const struct image_version *version);
@@ -73,8 +75,8 @@ void publish_wake(struct publish_reader *reader);
 const struct image_version *publish_acquire(struct publish_reader *reader);
 void publish_release(struct publish_reader *reader);
 
-/* Get the keys in force with the acquired version or a newer one. NULL: none
- * are published. Valid from publish_acquire to publish_release. */
+/* Get the active keys of the acquired version or a newer one. NULL: none are
+ * published. Valid from publish_acquire to publish_release. */
 const struct keyring *publish_keyring(struct publish_reader *reader);
 
 #endif

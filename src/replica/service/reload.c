@@ -1,6 +1,6 @@
 /*
- * Tries new settings on a copy first. The settings in force change last, when
- * nothing can fail any more. All functions run under the mutex.
+ * Applies a new configuration to a copy first. The active configuration changes
+ * last, when nothing can fail. All functions run under the mutex.
  */
 #include "replica/service/reload.h"
 
@@ -33,7 +33,7 @@ reload_fini(struct reload *reload)
 	pthread_mutex_destroy(&reload->mutex);
 }
 
-/* Write the names of settings with commas, or "nothing". */
+/* Format the changed settings as a comma-separated list, or "nothing". */
 static const char *
 list_format(char out[LIST_CAP], const struct conf_changes *changes)
 {
@@ -91,8 +91,8 @@ log_errors(const char *text)
 	}
 }
 
-/* Refuse another name for the registrar: its state directory belongs to the old
- * name, so the next start would fail. */
+/* Refuse to rename the registrar: its state directory belongs to the old name,
+ * so the next start would fail. */
 static enum status
 check_name(const struct conf *now, const struct conf *loaded,
     struct reason *reason)
@@ -107,8 +107,11 @@ check_name(const struct conf *now, const struct conf *loaded,
 	return ERR_FOREIGN;
 }
 
-/* Load the certificate again: a renewal keeps its path. An expired one must not
- * replace another, but the one in use does not block a reload. */
+/*
+ * Always reload the certificate, because a renewal does not change its path. An
+ * expired certificate must not replace another, but the one already in use does
+ * not block a reload.
+ */
 static enum status
 load_chain(struct tls_chain **out, const struct tls *tls,
     const struct conf *next, struct reason *reason)
@@ -125,8 +128,8 @@ load_chain(struct tls_chain **out, const struct tls *tls,
 	return ERR_MALFORMED;
 }
 
-/* Apply addresses, limits and the certificate, which can fail. @param next
- * space for the new settings. */
+/* Apply the parts that can fail: addresses, limits and the certificate.
+ * @param next scratch space for the new configuration. */
 static enum status
 try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
     struct conf_changes *taken, struct conf_changes *waiting, FILE *out)
@@ -155,7 +158,8 @@ try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
 	return status;
 }
 
-/* @param out gets the lines for people. @param text what out has so far. */
+/* @param out receives the report for the operator.
+ * @param text the buffer behind `out`. */
 static enum status
 reload_into(struct reload *reload, FILE *out, char **text)
 {

@@ -1,6 +1,6 @@
 /*
- * Reads the settings file again while the registrar serves. Either everything
- * in it is valid and possible, or nothing changes.
+ * Reloads the configuration file of a running registrar. A reload is atomic: if
+ * anything is invalid or cannot be applied, nothing changes.
  */
 #ifndef REPLICA_SERVICE_RELOAD_H
 #define REPLICA_SERVICE_RELOAD_H
@@ -13,11 +13,11 @@
 
 struct reload {
 	pthread_mutex_t mutex;
-	struct conf *conf;  /* in force */
+	struct conf *conf;  /* the active one */
 	const char *config; /* path of the file */
 	struct net *net;
 	const struct tls *tls; /* not open without listen.tls */
-	/* Called when settings have changed. */
+	/* Called after a successful reload. */
 	void (*on_change)(void *arg, const struct conf *conf);
 	void *arg;
 };
@@ -27,10 +27,10 @@ void reload_init(struct reload *reload, const struct reload *how);
 void reload_fini(struct reload *reload);
 
 /*
- * Read and check the file, and apply the settings that can change without a
- * restart. Logs the result. Any thread may call it; calls wait for each other.
- * @param text out: the result as lines for people, to be given to free; NULL if
- * there is no memory.
+ * Read and check the file, apply the settings that need no restart, and log the
+ * result. Any thread may call it; calls are serialized.
+ * @param text out: a report for the operator, which the caller frees; NULL if
+ * out of memory.
  * @return OK; after any other status nothing has changed: ERR_NOT_FOUND,
  * ERR_MALFORMED, ERR_IO (the file, or the certificate), ERR_EXISTS, ERR_REFUSED
  * (an address), ERR_FOREIGN (another registrar's name), ERR_FULL (no memory).

@@ -1,7 +1,7 @@
 /*
- * A scrub is a sequence of short steps, so that trimming goes on between them.
- * It reads everything before it repairs anything, because each repair relies on
- * other files.
+ * Runs a scrub as a state machine of short steps, so that trimming continues
+ * between them. It reads everything before it repairs anything, because each
+ * repair relies on other files.
  */
 #include "replica/service/scrubber.h"
 
@@ -21,8 +21,8 @@
 enum {
 	FIRST_MS = 60 * 1000, /* after the start */
 	INTERVAL_MS = 24 * 3600 * 1000,
-	RETRY_MS = 3600 * 1000, /* if damage remains */
-	TIMEOUT_MS = 30 * 1000, /* with a step that waits for the engine */
+	RETRY_MS = 3600 * 1000, /* if corruption remains */
+	TIMEOUT_MS = 30 * 1000, /* of a step that waits for the engine */
 	WAIT_MS = 200,
 	IDLE_MS = 1000,
 };
@@ -43,9 +43,9 @@ struct pass {
 	enum phase phase;
 	uint64_t phase_ms;        /* when it began; monotonic */
 	struct reason corruption; /* the first that was found; "": none */
-	uint32_t segment; /* the last one read; then the newest damaged one,
-	                       * 0: none */
-	/* the last one that needs the damaged segment or chunk; 0: none */
+	/* the last one read; then the newest corrupt one, 0: none */
+	uint32_t segment;
+	/* the last one that needs the corrupt segment or chunk; 0: none */
 	uint64_t last_slot;
 	uint64_t chunk_slot; /* the newest one of the chunks still to read */
 	bool is_snapshot_corrupt;
@@ -57,7 +57,7 @@ struct scrubber {
 	/* the trim job's: */
 	struct pass pass;
 	uint64_t due_ms;     /* monotonic */
-	uint32_t bypassed;   /* no start needs this damaged segment; 0: none */
+	uint32_t bypassed;   /* corrupt segment that no start needs; 0: none */
 	_Atomic int offered; /* result of cluster_probe */
 	/* under the mutex: */
 	pthread_mutex_t mutex;
@@ -134,7 +134,7 @@ enter(struct pass *pass, enum phase phase)
 	return 0;
 }
 
-/* End the scrub. @param advice NULL: no damage remains. */
+/* End the scrub. @param advice NULL: no corruption remains. */
 static unsigned
 finish(struct scrubber *scrubber, enum scrub_result result, const char *advice)
 {
@@ -194,7 +194,7 @@ begin_if_due(struct scrubber *scrubber)
 {
 	struct engine *engine = scrubber->service->engine;
 
-	/* A snapshot with receipts needs the engine thread. */
+	/* A snapshot with the reply cache needs the engine thread. */
 	if (!engine_is_started(engine))
 		return WAIT_MS;
 	pthread_mutex_lock(&scrubber->mutex);
@@ -331,7 +331,7 @@ wait_for_engine(struct scrubber *scrubber, struct trim *trim,
 	return WAIT_MS;
 }
 
-/* Write a snapshot that includes the slots of the damaged segment. */
+/* Write a snapshot that covers the slots of the corrupt segment. */
 static unsigned
 write_snapshot(struct scrubber *scrubber, struct trim *trim)
 {
@@ -373,7 +373,7 @@ first_retained(const struct trim *trim, uint64_t first, uint64_t last)
 	return first;
 }
 
-/* Discard nothing that no peer can give back. */
+/* Discard corrupt slots only if a peer can supply them again. */
 static unsigned
 ask_peers(struct scrubber *scrubber, struct trim *trim)
 {

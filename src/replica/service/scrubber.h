@@ -1,20 +1,20 @@
 /*
- * Reads the store, the journal, the snapshot and the zone cache soon after a
- * start and then daily, and repairs what is damaged:
+ * Verifies the store, the journal, the snapshot and the zone cache soon after
+ * startup and then daily, and repairs any corruption:
  *
- *	store       the server restarts, and the start rebuilds it
- *	snapshot    is written again from the store
+ *	store       the server restarts and rebuilds it
+ *	snapshot    is rewritten from the store
  *	zone cache  is removed
- *	journal     a new segment and a new snapshot make the damaged segment
+ *	journal     a new segment and a new snapshot make the corrupt segment
  *	            unnecessary for a start. Once a peer has shown that it has
  *	            the slots, that segment and the older ones are discarded,
  *	            and their slots are fetched again (replica/backfill.h).
  *	chunk       is discarded and fetched again on the same condition
  *	keys        and the identity cannot be repaired, only reported
  *
- * None of this costs the vote: promises and accepted values are in memory, and
- * every new segment begins with them. The steps run in the trim job, because
- * they change the same files.
+ * The registrar remains a voter throughout: promises and accepted values are in
+ * memory, and every new segment begins with them. The steps run in the trim
+ * job, because they change the same files.
  */
 #ifndef REPLICA_SERVICE_SCRUBBER_H
 #define REPLICA_SERVICE_SCRUBBER_H
@@ -39,10 +39,10 @@ enum scrub_result {
 
 struct scrub_report {
 	enum scrub_result result;
-	struct reason text; /* the damage and what to do; "" if SCRUB_CLEAN */
+	struct reason text; /* problem and advice; "" if SCRUB_CLEAN */
 	bool is_running;    /* or requested */
 	uint64_t ended_ms;  /* the last scrub; monotonic; 0: none yet */
-	uint64_t n_repairs; /* since the start, including that of the start */
+	uint64_t n_repairs; /* since startup, including startup repairs */
 };
 
 /* Create a scrubber. @param service must outlive it. @return never NULL. */
@@ -51,7 +51,7 @@ struct scrubber *scrubber_create(struct service *service);
 /* Free it, after cluster_close. NULL is allowed. */
 void scrubber_destroy(struct scrubber *scrubber);
 
-/* Report damage that the start has repaired. */
+/* Report corruption that was repaired at startup. */
 void scrubber_note_repair(struct scrubber *scrubber, const char *corruption);
 
 /*

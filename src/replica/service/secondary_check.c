@@ -1,5 +1,6 @@
 /*
- * Compares the serials of a secondary with ours.
+ * Classifies a secondary by comparing its serial with ours, and encodes the SOA
+ * query that asks for it.
  */
 #include "replica/service/secondary_check.h"
 
@@ -49,7 +50,7 @@ secondary_check_update(struct secondary_check *check, uint32_t there,
 		check->since_ms = 0;
 	} else if (check->since_ms == 0 ||
 	    !serial_newer(check->awaited, there)) {
-		/* it follows: await the serial that is newest now */
+		/* it is progressing: wait for the current serial */
 		check->state = SECONDARY_CURRENT;
 		check->awaited = here;
 		check->since_ms = now_ms;
@@ -79,7 +80,7 @@ secondary_check_remind(struct secondary_check *check, uint64_t now_ms)
 						   check->asked_ms;
 	uint64_t last_ms = check->reminded_ms > since_ms ? check->reminded_ms :
 							   since_ms;
-	/* Waiting as long again as before doubles the interval. */
+	/* Waiting for the time already elapsed doubles the interval. */
 	uint64_t pause_ms = last_ms - since_ms;
 
 	if (pause_ms < SECONDARY_REMIND_MS)

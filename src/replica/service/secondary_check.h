@@ -1,6 +1,6 @@
 /*
- * Finds out whether a secondary keeps up: the notifier asks it for its SOA now
- * and then, and compares the serial with ours. Pure functions.
+ * Determines whether a secondary is up to date: the notifier polls its SOA and
+ * compares the serial with ours. Pure functions.
  */
 #ifndef REPLICA_SERVICE_SECONDARY_CHECK_H
 #define REPLICA_SERVICE_SECONDARY_CHECK_H
@@ -14,23 +14,23 @@
 
 enum {
 	SOA_QUERY_MAX = 12 + DNAME_MAX + 4, /* bytes */
-	/* A secondary is behind if it lacks a serial that is so old. */
+	/* A secondary is behind if it lacks a serial of this age. */
 	SECONDARY_BEHIND_MS = 60 * 1000,
-	/* It is ahead if it has a newer serial for so long. For a moment it may
-	 * have one that it got from another registrar of the cluster. */
+	/* It is ahead if it has a newer serial for this long. It may briefly
+	 * have one from another registrar of the cluster. */
 	SECONDARY_NEWER_MS = 5 * 1000,
-	/* Shortest and longest interval between two reminders. */
+	/* Minimum and maximum interval between repeated NOTIFYs. */
 	SECONDARY_REMIND_MS = 1000,
 	SECONDARY_REMIND_MAX_MS = 60 * 1000,
 };
 
 enum secondary_state {
-	SECONDARY_UNKNOWN, /* it has not told its serial yet */
+	SECONDARY_UNKNOWN, /* it has not reported its serial yet */
 	SECONDARY_CURRENT,
 	SECONDARY_BEHIND,
 	SECONDARY_SILENT, /* it gives no serial for SECONDARY_BEHIND_MS */
-	/* It has a newer serial than ours, so it takes no changes from us
-	 * (RFC 1982, RFC 1995 2). */
+	/* Its serial is newer than ours, so it accepts no changes from us (RFC
+	 * 1982, RFC 1995 2). */
 	SECONDARY_NEWER,
 };
 
@@ -48,10 +48,11 @@ struct secondary_check {
 const char *secondary_state_name(enum secondary_state state);
 
 /*
- * Take in the serial of a secondary.
- * @param there the serial of the secondary. @param here ours.
+ * Record the serial of a secondary.
+ * @param there its serial.
+ * @param here ours.
  * @param now_ms monotonic, above 0.
- * @return true if the state is another one now.
+ * @return true if the state has changed.
  */
 bool secondary_check_update(struct secondary_check *check, uint32_t there,
     uint32_t here, uint64_t now_ms);

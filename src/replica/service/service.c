@@ -1,6 +1,7 @@
 /*
- * Reads the state of the running registrar, wherever it is kept: in the image,
- * the store or the journal. Any thread may call these functions.
+ * Reads the state of the running registrar from the image, the store or the
+ * journal, and aggregates the statistics of all threads. Any thread may call
+ * these functions.
  */
 #include "replica/service/service.h"
 
@@ -157,8 +158,8 @@ service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot)
 	    first_known < *slot) {
 		return true;
 	}
-	/* A store that was made from a snapshot knows no times before the
-	 * snapshot, so search the journal. */
+	/* A store built from a snapshot has no times for earlier slots, so
+	 * search the journal. */
 	uint64_t low = now.slot_first > 1 ? now.slot_first - 1 : 1;
 	while (low < *slot) {
 		const uint64_t middle = low + (*slot - low) / 2;
@@ -170,7 +171,7 @@ service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot)
 	return true;
 }
 
-/* --- sources for the pure folders, which may not read a disk themselves */
+/* --- callbacks for the pure folders, which do no I/O themselves */
 
 static enum status
 source_of_number(void *arg, struct tn number, bool is_block, const char *ocn,
@@ -229,10 +230,7 @@ service_restart(void)
 	kill(getpid(), SIGUSR1);
 }
 
-/*
- * Adds up the counters and measurements of all threads. Any thread may call
- * these functions.
- */
+/* --- statistics */
 
 static void
 add_counter(struct engine_counter out[ENGINE_COUNTERS_MAX], size_t *n,

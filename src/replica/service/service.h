@@ -1,12 +1,12 @@
 /*
- * The running registrar as the handlers see it (control socket, UPDATE,
- * transfers, whois). e164d/server.c starts its parts, and they outlive the
+ * The running registrar as seen by the handlers (control socket, UPDATE,
+ * transfers, whois). e164d/server.c starts its components, which outlive the
  * handlers.
  *
- * A handler calls a part directly where one call does the job, for example
- * engine_thread_submit(service->writer, ...) or
+ * A handler calls a component directly where one call does the job, for example
+ * engine_thread_submit(service->engine_thread, ...) or
  * publish_acquire_shared(service->publish). The functions here combine several
- * parts. Any thread may call them.
+ * components. Any thread may call them.
  */
 #ifndef REPLICA_SERVICE_SERVICE_H
 #define REPLICA_SERVICE_SERVICE_H
@@ -75,7 +75,7 @@ struct service {
 	struct signer xfr_signer;
 
 	/* counted by the handlers: */
-	struct thread_stats *threads; /* settings->threads entries */
+	struct thread_stats *threads; /* conf->threads entries */
 	struct xfr_counters xfr;
 	struct pin_counters carrier_pins;
 	struct pin_counters subscriber_pins;
@@ -96,7 +96,7 @@ enum status service_walk(struct service *service, struct blob top,
     void *each_arg, struct reason *reason);
 
 /* Read the changeset of an applied slot.
- * @return OK; ERR_NOT_FOUND (not kept any more), ERR_IO, ERR_CORRUPT. */
+ * @return OK; ERR_NOT_FOUND (no longer retained), ERR_IO, ERR_CORRUPT. */
 enum status service_changeset(struct service *service, uint64_t slot,
     struct arena *arena, struct blob *value);
 
@@ -134,13 +134,13 @@ size_t service_counters(struct service *service,
 void service_measurements(struct service *service,
     struct engine_measurements *out);
 
-/* Get the figures of DNSSEC. */
+/* Get the DNSSEC statistics. */
 void service_dnssec(struct service *service, struct engine_dnssec *out);
 
 /* Ask the server to stop, as SIGTERM does. */
 void service_stop(void);
 
-/* Ask the server to start again, to adopt a fetched state or for a repair. */
+/* Ask the server to restart, to adopt a fetched snapshot or for a repair. */
 void service_restart(void);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The protocol of sd_notify(3), without libsystemd.
+ * Implements the sd_notify(3) protocol without libsystemd.
  */
 #include "replica/service/systemd.h"
 

@@ -1,7 +1,7 @@
 /*
- * Tells systemd the state of the service (sd_notify), through the datagram
- * socket that NOTIFY_SOCKET names. Does nothing if there is none. Any thread
- * may call the functions.
+ * Reports the service's state to systemd (sd_notify) through the datagram
+ * socket named by NOTIFY_SOCKET, if there is one. Any thread may call the
+ * functions.
  */
 #ifndef REPLICA_SERVICE_SYSTEMD_H
 #define REPLICA_SERVICE_SYSTEMD_H
@@ -12,11 +12,11 @@
  * has time-outs of its own. */
 void systemd_tell(const char *lines);
 
-/* Tell whether systemd expects "WATCHDOG=1" from this process (WATCHDOG_USEC,
+/* Whether systemd expects "WATCHDOG=1" from this process (WATCHDOG_USEC,
  * WATCHDOG_PID). */
 bool systemd_has_watchdog(void);
 
-/* Say WATCHDOG=1. Does not wait for a manager that has stopped reading. */
+/* Send WATCHDOG=1. Never blocks, even if the manager has stopped reading. */
 void systemd_feed_watchdog(void);
 
 #endif

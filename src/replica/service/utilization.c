@@ -1,12 +1,13 @@
 /*
- * One walk over the image counts all numbers. Pools and blocks are ranges that
- * lie inside each other, so those around the current number are a stack. A
- * number counts in the innermost one, and a range adds its counts to the one
- * around it when the walk leaves it. The store then tells who held the aging
- * numbers, and the events tell the ports.
+ * Computes the utilization report in one walk over the image. Pools and blocks
+ * are nested ranges, so those that enclose the current number form a stack. A
+ * number counts in the innermost range, and a range adds its counts to its
+ * parent when the walk leaves it. The store then supplies the last holders of
+ * aging numbers, and the events supply the ports.
  *
- * Numbers differ in length, and a short one takes the place of many long ones.
- * So "space" is measured in numbers of 15 digits, and converted at the end.
+ * Numbers differ in length, and a short one occupies the space of many long
+ * ones. So "space" is measured in numbers of 15 digits, and converted at the
+ * end.
  */
 #include "replica/service/utilization.h"
 
@@ -31,18 +32,18 @@ struct range {
 	unsigned digits; /* of the longest numbers that its pool allows, or 0 */
 	bool is_open;    /* it is an open pool, or lies in one */
 	bool is_shown;
-	/* about the innermost block that it is, or lies in: */
+	/* the innermost block that it is, or lies in: */
 	bool has_block;
 	bool is_aging;
 	char holder[OCN_TEXT];
 	/* while the walk is inside it: */
-	size_t at;          /* its place among the shown rows */
+	size_t at;          /* its index among the shown rows */
 	unsigned longest;   /* digits of the longest number so far */
-	struct tn last;     /* the last number that took space */
-	bool is_extension;  /* it begins with a number, which took its space */
+	struct tn last;     /* the last number that occupied space */
+	bool is_extension;  /* it extends a number that has its space */
 	uint64_t taken;     /* space of numbers and blocks in it */
 	uint64_t in_blocks; /* space without records in blocks with a holder */
-	uint64_t aging_space; /* the same in blocks that rest */
+	uint64_t aging_space; /* the same in aging blocks */
 };
 
 struct utilization {
@@ -61,11 +62,11 @@ struct utilization {
 	uint32_t lengths; /* bit n: a row has a prefix of n digits */
 	struct utilization_row *
 	    *carriers;                 /* OCNS of them, by OCN; most are NULL */
-	struct utilization_row nobody; /* takes the counts without a carrier */
+	struct utilization_row nobody; /* counts that have no carrier */
 	unsigned n_parts;              /* whose events were read */
 };
 
-/* Make space for one more in an array of n items. */
+/* Make space for one more item in an array of n items. */
 static void *
 grow(void *items, size_t n, size_t item_len)
 {
@@ -74,7 +75,7 @@ grow(void *items, size_t n, size_t item_len)
 	return items;
 }
 
-/* The space of a number or prefix of so many digits. */
+/* The space of a number or prefix with this many digits. */
 static uint64_t
 space_of(unsigned digits)
 {
@@ -85,7 +86,7 @@ space_of(unsigned digits)
 	return space;
 }
 
-/* The figures of a carrier. @param ocn OCN_LEN characters, or "". */
+/* The statistics of a carrier. @param ocn OCN_LEN characters, or "". */
 static uint64_t *
 carrier_stats(struct utilization *utilization, const char *ocn)
 {
@@ -209,7 +210,7 @@ enter_range(struct utilization *utilization, const struct range *new)
 	utilization->lengths |= 1u << tn_count(range->row.prefix);
 }
 
-/* Make the row of a range. @param blank its space that nothing in it takes. */
+/* Make the row of a range. @param blank its unoccupied space. */
 static void
 fill_row(struct utilization *utilization, const struct range *range,
     uint64_t blank)
@@ -270,8 +271,9 @@ leave_range(struct utilization *utilization)
 		around->in_blocks += blank;
 }
 
-/* Go on to a number: enter the pools up to it, and leave all ranges that it is
- * not in. @param tn empty: go to the end. */
+/* Advance to a number: enter the pools up to it, and leave all ranges that do
+ * not contain it.
+ * @param tn empty: advance to the end. */
 static void
 go_to(struct utilization *utilization, struct tn tn)
 {
@@ -292,7 +294,7 @@ go_to(struct utilization *utilization, struct tn tn)
 
 /* --- the image */
 
-/* Enter the block at a prefix, if one is there that has a holder or rests. */
+/* Enter the block at a prefix, if there is one that is held or aging. */
 static void
 count_block(struct utilization *utilization, struct tn tn)
 {
@@ -374,7 +376,7 @@ count_image(struct utilization *utilization)
 	return OK;
 }
 
-/* --- rests and ports */
+/* --- aging numbers and ports */
 
 /* The first row whose prefix is not before tn. */
 static size_t
@@ -393,7 +395,7 @@ first_row(const struct utilization *utilization, struct tn tn)
 	return low;
 }
 
-/* Count a aging number for its last holder. */
+/* Count an aging number for its last holder. */
 static enum status
 count_aging(void *arg, struct blob owner, const struct node *node)
 {

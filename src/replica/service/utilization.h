@@ -1,14 +1,14 @@
 /*
- * Counts how pools, blocks and carriers use their numbers, for `e164ctl report`
- * (doc/operations.md explains the figures). Control clients and the tables of
- * the handlers call this, on their own threads.
+ * Reports the utilization of pools, blocks and carriers, for `e164ctl report`
+ * (doc/operations.md explains the statistics). The control socket and the
+ * handlers' tables call this on their own threads.
  *
  * A row in a DATA frame:
  *
  *	0   1  enum utilization_kind
  *	1   8  prefix (dns/tn.h); 0 for a carrier
  *	9   4  OCN; zeros: none
- *	13  8  for each figure of utilization.def
+ *	13  8  for each statistic of utilization.def
  */
 #ifndef REPLICA_SERVICE_UTILIZATION_H
 #define REPLICA_SERVICE_UTILIZATION_H
@@ -33,8 +33,8 @@ enum utilization_stat {
 
 enum { UTILIZATION_ROW_LEN = 1 + 8 + OCN_LEN + 8 * STAT_COUNT }; /* bytes */
 
-/* The value of a figure that cannot be computed, because the length of the
- * numbers is not known. */
+/* The value of a statistic that cannot be computed, because the length of the
+ * numbers is unknown. */
 #define UTILIZATION_UNKNOWN UINT64_MAX
 
 struct utilization_row {
@@ -46,22 +46,22 @@ struct utilization_row {
 
 struct utilization_query {
 	struct selection selection;
-	bool is_for_pools; /* only the size and free numbers of pools matter */
+	bool is_for_pools; /* only the pools' size and availability matter */
 	uint64_t after_slot; /* count only ports after this slot ... */
 	uint64_t since_ms;   /* ... and from this time on */
 };
 
 struct utilization_sink {
 	void *arg;
-	/* Take a row. Anything but OK ends the report with that status. */
+	/* Receives a row. Anything but OK ends the report with that status. */
 	enum status (*put)(void *arg, const struct utilization_row *row);
-	bool (*is_over)(void *arg); /* whether to give up */
+	bool (*is_over)(void *arg); /* polled for cancellation */
 };
 
 /*
- * Give the rows of a report to a sink: pools and blocks in dialling order, then
- * carriers. 
- * @return OK; ERR_CLOSED: the sink gave up; ERR_IO, ERR_CORRUPT: the store
+ * Send the rows of a report to a sink: pools and blocks in dialling order, then
+ * carriers.
+ * @return OK; ERR_CLOSED: the sink cancelled; ERR_IO, ERR_CORRUPT: the store
  * cannot be read.
  */
 MUST_CHECK enum status utilization_report(struct service *service,
@@ -71,7 +71,7 @@ MUST_CHECK enum status utilization_report(struct service *service,
 /* Encode a row. */
 void utilization_row_write(struct writer *w, const struct utilization_row *row);
 
-/* Decode the next row. @return false: the bytes are no row. */
+/* Decode the next row. @return false: it is malformed. */
 bool utilization_row_read(struct reader *r, struct utilization_row *out);
 
 #endif

@@ -1,4 +1,7 @@
-/* Chooses the next slot, and moves a store there. Offline, one thread. */
+/*
+ * Picks the first slot of a recovered cluster and advances the store to it.
+ * Offline, one thread.
+ */
 #include "replica/setup/advance.h"
 
 #include "base/sys/clock.h"
@@ -52,8 +55,9 @@ advance_store(struct snapshot_source source, const struct state_dir *dir,
 	source.renumbered = &at;
 	status = snapshot_save(&source,
 	    state_dir_file(path, dir, "snapshot.fetched"), NULL, NULL, reason);
-	/* Only now: a store that is ahead of its journal is refused. Without
-	 * this step the next start would rebuild it from the snapshot. */
+	/* This must come last, because a store that is ahead of its journal is
+	 * refused. Without it the next start would rebuild the store from the
+	 * snapshot. */
 	if (status == OK)
 		store_submit(source.store, &at, NULL, 0);
 	return status;

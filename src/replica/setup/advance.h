@@ -1,18 +1,19 @@
 /*
- * Advances the slot number of a state that goes on without its cluster, after
- * `recover` or a restore. Clients may have seen later slots and serials: from
- * the lost cluster, or from an earlier recovery that was given up. None of them
- * may get a second meaning.
+ * Advances the slot number of a state that continues without its cluster, after
+ * `recover` or a restore (compare etcd's --bump-revision). Clients may have
+ * seen later slots and serials, from the lost cluster or from an abandoned
+ * recovery. None of those may be reused.
  *
  * The distance is at least ADVANCE_MIN. It grows with the age of the state, and
  * with the lead of any serial that the caller knows. It is then rounded up
  * until the low 28 bits of the new slot equal those of the wall clock, counted
- * in ADVANCE_TICK_MS. So two recoveries that know nothing of each other begin
- * 100 slots apart for each second between them, whichever states they start
- * from. A wrong clock only picks another of 2^28 starting points.
+ * in ADVANCE_TICK_MS. So two independent recoveries start 100 slots apart for
+ * each second between them, whatever their initial states. A wrong clock merely
+ * picks another of 2^28 starting points.
  *
- * The distance stays below 2^31: the serial rises by as much (RFC 1982), and
- * followers of events send only 32 bits of a slot. Offline, one thread.
+ * The distance stays below 2^31, because the serial increases by the same
+ * amount (RFC 1982) and event feed clients send only 32 bits of a slot.
+ * Offline, one thread.
  */
 #ifndef REPLICA_SETUP_ADVANCE_H
 #define REPLICA_SETUP_ADVANCE_H
@@ -34,13 +35,13 @@ uint32_t advance_distance(const struct store_position *at,
     const struct known_serials *known, uint64_t now_ms);
 
 /*
- * Advance a store that nobody else writes to. Its state becomes the file
- * snapshot.fetched, so the next engine begins a new journal after it. The hash
- * stays: the next changeset names the last old one as its predecessor, and
- * journal_reset keeps the retained changes and an accepted value. A crash
- * leaves the old slot or the new one.
- * @param source only store, receipts and arg are set.
- * @param distance out: by which the caller has to raise the serial.
+ * Advance a store that has no other writer. Its state is saved as
+ * snapshot.fetched, so the next engine starts a new journal after it. The hash
+ * is unchanged: the next changeset names the last old one as its predecessor,
+ * and journal_reset preserves the retained changes and an accepted value. A
+ * crash leaves either the old slot or the new one.
+ * @param source only store, reply_cache and arg are set.
+ * @param distance out: how far the caller must increase the serial.
  * @return OK: durable; as snapshot_save.
  */
 MUST_CHECK enum status advance_store(struct snapshot_source source,

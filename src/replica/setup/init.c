@@ -1,6 +1,6 @@
 /*
- * Makes the directory, secrets, keys and an empty journal, then lets an engine
- * decide slot 1. After a failure everything is removed. Offline, one thread.
+ * Creates the directory, secrets, keys and an empty journal, then has an engine
+ * decide slot 1. A failure removes everything. Offline, one thread.
  */
 #include "replica/setup/init.h"
 
@@ -33,7 +33,8 @@ set_address(struct bootstrap_server *out, const struct net_address *address)
 	return status;
 }
 
-/* Take the name servers from the options, or ns1 at our own address. */
+/* Use the name servers from the options, or default to ns1 at our own
+ * address. */
 static enum status
 set_servers(struct bootstrap_server *servers, size_t *n,
     const struct conf *conf, const struct init_options *options,

@@ -1,12 +1,11 @@
 /*
- * The steps of a join: directory and TLS key; the invitation for the cluster's
- * secrets; the whole state; and an engine that makes store and image from it,
- * as after every fetch of a whole state.
+ * A join has four steps: create the directory and TLS key, exchange the
+ * invitation for the cluster's secrets, fetch a snapshot, and let an engine
+ * build the store and image from it.
  *
- * An invitation is good for one key. So from the moment at which the cluster
- * may know our key, everything is kept until the join has finished: whoever
- * presents the invitation with the same key again gets the same answer.
- * Offline, one thread.
+ * An invitation is valid for one key. So once the cluster may know our key, all
+ * files are preserved until the join has finished: presenting the invitation
+ * again with the same key gets the same answer. Offline, one thread.
  */
 #include "replica/setup/join.h"
 
@@ -27,7 +26,7 @@
 #include <unistd.h>
 
 enum {
-	ATTEMPTS = 10, /* at the whole state, in a row, that bring nothing */
+	ATTEMPTS = 10, /* consecutive snapshot fetches without progress */
 	RETRY_S = 1,   /* between two of them */
 };
 
@@ -98,7 +97,7 @@ open_directory(struct joining *joining, struct reason *reason)
 		    reason);
 	if (status != OK)
 		return status;
-	/* An engine may have taken over the fetched state already. */
+	/* An engine may already have adopted the fetched snapshot. */
 	state_dir_file(fetched, &joining->dir, "snapshot.fetched");
 	state_dir_file(adopted, &joining->dir, "snapshot");
 	if (access(fetched, F_OK) != 0)
@@ -106,7 +105,7 @@ open_directory(struct joining *joining, struct reason *reason)
 	return OK;
 }
 
-/* Remove the directory, or keep it for the same command once more. */
+/* Remove the directory, unless a rerun of the command will need it. */
 static void
 leave_directory(struct joining *joining)
 {
@@ -116,8 +115,8 @@ leave_directory(struct joining *joining)
 		state_dir_discard(&joining->dir);
 }
 
-/* Check that e164d can listen at these addresses. Ignore what this user may not
- * do: e164d may be allowed to use ports below 1024. */
+/* Check that e164d can listen on these addresses. Ignore permission errors:
+ * unlike this user, e164d may be allowed to bind ports below 1024. */
 static enum status
 try_listen(enum net_transport transport, const struct net_address *addresses,
     size_t n, struct reason *reason)
@@ -269,10 +268,10 @@ present_invitation(struct joining *joining, struct reason *reason)
 	return status;
 }
 
-/* --- the whole state */
+/* --- the snapshot */
 
-/* Ask for the whole state. Use the connection of the invitation, or a new one,
- * as a member, if that broke. */
+/* Request the snapshot on the invitation's connection. If that has broken,
+ * reconnect as a member. */
 static enum status
 ask_for_state(void *arg, struct blob request, struct stream **out,
     struct reason *reason)
@@ -354,7 +353,8 @@ make_files(const struct joining *joining, struct reason *reason)
 	return status == OK ? journal_create(&journal, reason) : status;
 }
 
-/* Let an engine make store and image, so that the first start is quick. */
+/* Have an engine build the store and image, so that the first start is
+ * quick. */
 static enum status
 make_state(struct joining *joining, struct reason *reason)
 {
@@ -390,7 +390,7 @@ join_in_directory(struct joining *joining, struct reason *reason)
 		status = fetch_state(joining, reason);
 	if (status != OK)
 		return status;
-	stream_close(joining->stream); /* make space for others that join */
+	stream_close(joining->stream); /* unblock other joins */
 	joining->stream = NULL;
 	tell(joining,
 	    "the whole state has come; making store and image from it");

@@ -1,5 +1,5 @@
 /*
- * An engine without a server around it. One thread.
+ * Runs an engine synchronously, without a server around it. One thread.
  */
 #include "replica/setup/offline.h"
 

@@ -9,9 +9,9 @@
 #include "replica/engine.h"
 
 /*
- * Make the engine's configuration. If the state is damaged, the process ends
- * with a reason on stderr.
- * @param settings has to live as long as the result, which points into it.
+ * Make the engine's configuration. If the state is corrupt, the process exits
+ * with a message on stderr.
+ * @param conf must outlive the result, which points into it.
  */
 struct engine_config offline_config(const struct conf *conf);
 

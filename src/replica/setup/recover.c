@@ -1,11 +1,11 @@
 /*
- * First the cluster gets another id, so that its old members do not connect any
- * more. Then the slot advances, and the serial with it. The value that was
- * accepted last may have been acknowledged, or the lost registrars may have
- * chosen another one for its slot: it is decided in the first new slot. Last,
+ * Recovery first gives the cluster a new id, so that its old members can no
+ * longer connect. Then it advances the slot and the serial. The last accepted
+ * value may have been acknowledged, or the lost registrars may have chosen
+ * another value for its slot, so it is decided in the first new slot. Finally
  * the old members are removed, each in a slot that this registrar decides
- * alone. Until then an interrupted recovery leaves a registrar without a
- * quorum. Offline, one thread.
+ * alone. An interruption before that leaves a registrar without a quorum.
+ * Offline, one thread.
  */
 #include "replica/setup/recover.h"
 
@@ -27,7 +27,7 @@ decide(struct engine *engine, struct submission *submission,
 {
 	struct request *request = &submission->request;
 
-	/* The judge allows a new cluster more than others. */
+	/* The rules allow more on the bootstrap channel. */
 	request->channel = CHANNEL_BOOTSTRAP;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
 	snprintf(request->actor.registrar, sizeof request->actor.registrar,
@@ -125,9 +125,9 @@ first_retained(struct engine *engine)
 }
 
 /*
- * Give the cluster another id before anything is decided alone: then the old
- * cluster never connects to a registrar that has done so, even if this ends
- * halfway.
+ * Give the cluster a new id before deciding anything alone. The old cluster
+ * then never connects to a registrar that has diverged, even if recovery is
+ * interrupted.
  */
 static enum status
 leave_cluster(const struct engine_config *config, struct state_dir *dir,
@@ -163,7 +163,8 @@ read_reply_cache(void *arg, unsigned *at, struct arena *arena, struct blob *out)
 	return OK;
 }
 
-/* Advance. Receipts stay, so no signed request can be replayed.
+/* Advance the slot. The reply cache is preserved, so no signed request can be
+ * replayed.
  * @param old out: the position before. */
 static enum status
 advance(const struct engine_config *config, const struct state_dir *dir,
@@ -216,7 +217,7 @@ recover_stay_alone(struct engine *engine, uint32_t distance,
 	return status;
 }
 
-/* Only now the engine votes alone, so it decides the renumbered value while it
+/* Reopen the engine as the only voter. It decides the renumbered value while it
  * opens. */
 static enum status
 go_on_alone(struct engine_config config, const struct state_dir *dir,

@@ -1,7 +1,7 @@
 /*
- * The last resort when a majority of a cluster is lost for good: one registrar
- * goes on alone, as a new cluster with the state that it has. `e164ctl
- * recover`. Offline, one thread.
+ * The last resort when a majority is permanently lost: `e164ctl recover`. One
+ * registrar continues with its own state as a new single-member cluster
+ * (compare etcd's --force-new-cluster). Offline, one thread.
  */
 #ifndef REPLICA_SETUP_RECOVER_H
 #define REPLICA_SETUP_RECOVER_H
@@ -16,17 +16,16 @@
 struct recovery {
 	unsigned n_removed;  /* other registrars of the old cluster */
 	uint64_t first_slot; /* the oldest whose changes are retained */
-	/* Damage has cost the changes up to this slot; 0: none. It is also set
-	 * if a later step fails. */
+	/* The changes up to this slot were lost to corruption; 0: none. Set
+	 * even if a later step fails. */
 	uint64_t dropped_slot;
 };
 
 /*
- * Make the registrar of settings->state the only member of a new cluster. What
- * it had not received from the others is lost. If this ends halfway, run it
- * again.
- * @param zone that the operator has named; it has to be the registrar's.
- * @return OK: durable; ERR_REFUSED: another zone, or the registrar was removed
+ * Make the registrar of conf->state the only member of a new cluster. Changes
+ * that it had not received are lost. If this is interrupted, run it again.
+ * @param zone as named by the operator; it must match the registrar's.
+ * @return OK: durable; ERR_REFUSED: wrong zone, or the registrar was removed
  * from the cluster; ERR_LOCKED: it is running; as state_dir_open and
  * engine_open; with reason.
  */

@@ -1,7 +1,7 @@
 /*
- * The steps of a restore into an empty directory: the small files; the store,
- * which then advances (advance.h); an engine that adopts it and removes the
- * other registrars. Offline, one thread.
+ * Restores a backup into an empty directory: writes the small files, fills the
+ * store and advances it (advance.h), then has an engine remove the other
+ * registrars. Offline, one thread.
  */
 #include "replica/setup/restore.h"
 

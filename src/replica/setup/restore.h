@@ -1,7 +1,7 @@
 /*
- * Makes a state directory from a backup, when all registrars are lost. The
- * registrar is then the only member of a new cluster, as after recover.h.
- * Offline, one thread.
+ * Creates a state directory from a backup, when all registrars are lost. The
+ * registrar becomes the only member of a new cluster, as in recover.h. Offline,
+ * one thread.
  */
 #ifndef REPLICA_SETUP_RESTORE_H
 #define REPLICA_SETUP_RESTORE_H
@@ -19,23 +19,24 @@ struct restore_result {
 struct restore_options {
 	const char *path;               /* of the backup */
 	const struct envelope_key *key; /* that opens it */
-	bool are_others_lost; /* the operator says so of the other registrars */
+	bool are_others_lost; /* as confirmed by the operator */
 	struct known_serials known;
-	/* Gets each name of the backup's state. */
+	/* Called for each name in the backup. */
 	void (*each)(void *arg, struct blob owner, const struct node *node);
-	/* Called before the last step, which lets e164d start. So a state that
-	 * can start has all that this function does, even after a crash. */
+	/* Called before the final step, which allows e164d to start. So even
+	 * after a crash, a state that can start reflects everything this
+	 * callback did. */
 	void (*made)(void *arg, const struct restore_result *result);
 	void *arg; /* of both */
 };
 
 /*
- * Make the state directory settings->state. If the process ends meanwhile, it
- * is unfinished: e164d refuses it, and the next call begins again.
- * @return OK: all is durable, and e164d can be started. Otherwise no state is
- * left: ERR_FOREIGN: another registrar has made the backup, or it needs another
- * key; ERR_REFUSED: the backup names other registrars, which may be alive; as
- * state_dir_create, backup_file_read and engine_open; with reason.
+ * Create the state directory conf->state. If this is interrupted, the directory
+ * stays unfinished: e164d refuses it, and the next call starts over.
+ * @return OK: everything is durable, and e164d can be started. Otherwise no
+ * state is left: ERR_FOREIGN: the backup is another registrar's, or needs
+ * another key; ERR_REFUSED: the backup names other registrars, which may be
+ * alive; as state_dir_create, backup_file_read and engine_open; with reason.
  */
 MUST_CHECK enum status restore_alone(const struct conf *conf,
     const struct restore_options *options, struct restore_result *out,
