@@ -45,7 +45,7 @@ fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
 static char *
 path_of(char out[STATE_FILE_MAX], const char *state)
 {
-	snprintf(out, STATE_FILE_MAX, "%s/cut", state);
+	snprintf(out, STATE_FILE_MAX, "%s/fenced", state);
 	return out;
 }
 

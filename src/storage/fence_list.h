@@ -1,6 +1,6 @@
 /*
  * The registrars that the operator has cut off from this one: `e164ctl fence`.
- * The file <state>/cut has a line with the id of each. Ids are never used
+ * The file <state>/fenced has a line with the id of each. Ids are never used
  * again, so a line means nothing after its registrar was removed from the
  * cluster. Any thread.
  */
