@@ -60,7 +60,7 @@ call_scrub(struct session *session, const struct json_message *message)
 	message_set_flag(out, "running", report.is_running);
 	message_set_flag(out, "done",
 	    !report.is_running && report.ended_ms != 0);
-	message_set_flag(out, "damaged", report.result > SCRUB_REPAIRED);
+	message_set_flag(out, "corrupt", report.result > SCRUB_REPAIRED);
 	message_set_text(out, "text", report.text.text);
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);

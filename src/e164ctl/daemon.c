@@ -255,7 +255,7 @@ run_scrub(const struct tool *tool)
 		span_sleep(WAIT_STEP_MS);
 	}
 	const char *text = message_text(reply, "text");
-	const bool is_corrupt = message_flag(reply, "damaged");
+	const bool is_corrupt = message_flag(reply, "corrupt");
 	puts(text != NULL && text[0] != '\0' ? text : "no damage found");
 	message_destroy(reply);
 	return is_corrupt ? EXIT_REFUSED : EXIT_DONE;

@@ -87,7 +87,7 @@ MUST_CHECK enum status journal_reset(const struct journal_config *config,
 
 /*
  * Replace a damaged journal by one that begins after a slot whose state was
- * fetched from a peer. The old segments stay in journal/damaged/, in place of
+ * fetched from a peer. The old segments stay in journal/corrupt/, in place of
  * earlier ones. Call it before journal_open. Invariant: J8.
  * @param hash of the slot's value.
  * @param may_vote false if it is durable that this registrar never votes again.

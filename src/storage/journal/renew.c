@@ -33,7 +33,7 @@ struct renewal {
 static char *
 corrupt_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
 {
-	snprintf(out, JOURNAL_PATH_CAP, "%s/journal/damaged",
+	snprintf(out, JOURNAL_PATH_CAP, "%s/journal/corrupt",
 	    config->directory);
 	return out;
 }
@@ -63,7 +63,7 @@ journal_remove_corrupt(struct journal *journal, uint64_t before_ms)
 		remove_corrupt(&journal->config);
 }
 
-/* Link the files of a directory into journal/damaged/. The next opening removes
+/* Link the files of a directory into journal/corrupt/. The next opening removes
  * their old names. */
 static void
 set_aside(const struct journal_config *config, const char *name)

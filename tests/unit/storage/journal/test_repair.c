@@ -156,7 +156,7 @@ journal_renew__records_damaged__promise_and_vote_kept(void **state)
 	    0);
 	assert_memory_equal(&f->durable.accepted.hash, &had.accepted_hash,
 	    HASH_LEN);
-	fixture_path(path, f, "journal/damaged/00000001.seg");
+	fixture_path(path, f, "journal/corrupt/00000001.seg");
 	journal_remove_corrupt(f->journal, 1);
 	assert_int_equal(access(path, F_OK), 0);
 	journal_remove_corrupt(f->journal, UINT64_MAX);
