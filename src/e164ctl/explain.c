@@ -101,7 +101,7 @@ print_all(void)
 						   "reasons for a refusal");
 		printf("  ");
 		terminal_put(&terminal, STYLE_TITLE, topics[i].id);
-		printf("%*s %-8s %s\n", (int)(18 - strlen(topics[i].id)), "",
+		printf("%*s %-8s %s\n", (int)(21 - strlen(topics[i].id)), "",
 		    topic_class(&topics[i]), topics[i].text);
 	}
 }
