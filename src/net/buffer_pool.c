@@ -56,7 +56,7 @@ create(struct pool *pool, uint32_t class_)
 }
 
 struct buffer *
-pool_take(struct pool *pool, size_t need)
+pool_get(struct pool *pool, size_t need)
 {
 	uint32_t class_ = 0;
 

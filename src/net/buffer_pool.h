@@ -42,7 +42,7 @@ void pool_fini(struct pool *pool);
  * @return release it with pool_put; NULL: the limit is reached, or out of
  * memory.
  */
-struct buffer *pool_take(struct pool *pool, size_t need);
+struct buffer *pool_get(struct pool *pool, size_t need);
 
 /* Put a buffer back. NULL is allowed. */
 void pool_put(struct pool *pool, struct buffer *buffer);

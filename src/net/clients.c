@@ -258,13 +258,13 @@ clients_enter(struct clients *clients, const struct client_key *key)
 	enum status status = OK;
 
 	pthread_mutex_lock(&clients->lock);
-	unsigned kept = is_known(clients, key) ?
+	unsigned reserved = is_known(clients, key) ?
 	    0 :
-	    clients->max / CLIENTS_KEPT_PART;
+	    clients->max / CLIENTS_RESERVED_DIVISOR;
 	if (clients->per_address > 0 &&
 	    held(clients, key) >= clients->per_address) {
 		status = ERR_REFUSED;
-	} else if (clients->open >= clients->max - kept) {
+	} else if (clients->open >= clients->max - reserved) {
 		status = ERR_FULL;
 	} else {
 		count(clients, key);

@@ -17,7 +17,7 @@
 
 enum {
 	/* 1/16 is reserved for known clients */
-	CLIENTS_KEPT_PART = 16,
+	CLIENTS_RESERVED_DIVISOR = 16,
 	CLIENTS_KNOWN_MS = 24 * 3600 * 1000, /* after the last signature */
 };
 

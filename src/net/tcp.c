@@ -210,7 +210,7 @@ flush_waiting(struct conn *conn, uint64_t now_ms)
 static struct buffer *
 add_buffer(struct conn *conn, size_t len)
 {
-	struct buffer *buffer = pool_take(&conn->tcp->pool, len);
+	struct buffer *buffer = pool_get(&conn->tcp->pool, len);
 
 	if (buffer == NULL)
 		return NULL;
@@ -266,21 +266,21 @@ static enum io
 read_input(struct conn *conn, struct input *input)
 {
 	struct tcp *tcp = conn->tcp;
-	struct buffer *kept = conn->in;
+	struct buffer *saved = conn->in;
 	size_t cap = TCP_READ_MAX;
 	size_t got = 0;
 
 	*input = (struct input){ .data = tcp->in };
-	if (kept != NULL) {
-		input->len = kept->end;
-		if (kept->end <= COPY_MAX) {
-			memcpy(tcp->in, kept->data, kept->end);
+	if (saved != NULL) {
+		input->len = saved->end;
+		if (saved->end <= COPY_MAX) {
+			memcpy(tcp->in, saved->data, saved->end);
 		} else {
-			input->data = kept->data;
-			cap = kept->cap;
+			input->data = saved->data;
+			cap = saved->cap;
 		}
 	}
-	if (conn->is_ended || has_whole_message(kept))
+	if (conn->is_ended || has_whole_message(saved))
 		return IO_OK;
 	enum io io = receive(conn, input->data + input->len, cap - input->len,
 	    &got);
@@ -290,30 +290,30 @@ read_input(struct conn *conn, struct input *input)
 
 /* Save the unanswered bytes for the next turn. */
 static enum io
-keep_rest(struct conn *conn, const struct input *input)
+save_leftover(struct conn *conn, const struct input *input)
 {
 	struct tcp *tcp = conn->tcp;
 	const uint8_t *rest = input->data + input->used;
 	size_t len = input->len - input->used;
-	struct buffer *kept = conn->in;
+	struct buffer *saved = conn->in;
 
 	if (len == 0) {
-		pool_put(&tcp->pool, kept);
+		pool_put(&tcp->pool, saved);
 		conn->in = NULL;
 		return IO_OK;
 	}
 	/* space for the whole message, or at least for one more byte */
 	size_t need = frame_len(rest, len);
 	need = need > len ? need : len + 1;
-	if (kept == NULL || kept->cap < need) {
-		struct buffer *larger = pool_take(&tcp->pool, need);
+	if (saved == NULL || saved->cap < need) {
+		struct buffer *larger = pool_get(&tcp->pool, need);
 		if (larger == NULL)
 			return IO_FAILED;
 		memcpy(larger->data, rest, len);
-		pool_put(&tcp->pool, kept);
+		pool_put(&tcp->pool, saved);
 		conn->in = larger;
 	} else {
-		memmove(kept->data, rest, len);
+		memmove(saved->data, rest, len);
 	}
 	conn->in->end = (uint32_t)len;
 	return IO_OK;
@@ -412,7 +412,7 @@ conn_turn(struct conn *conn, uint64_t now_ms)
 	if (io == IO_ENDED)
 		conn->is_ended = true;
 	size_t len = answer_messages(conn, &input);
-	if (keep_rest(conn, &input) != IO_OK)
+	if (save_leftover(conn, &input) != IO_OK)
 		return WANT_CLOSE;
 	if (len > 0) {
 		io = send_answers(conn, len, now_ms);
@@ -459,13 +459,13 @@ conn_stop(struct conn *conn)
 enum {
 	/* A connection can be evicted after this fraction of its timeout: 1/100
 	 * while idle, 1/10 with an unfinished message. */
-	IDLE_PART = 100,
-	UNFINISHED_PART = 10,
-	CROWD_LOOK = 32,   /* connections examined per list */
-	KNOWN_LOOK = 1024, /* known clients skipped at most */
+	IDLE_DIVISOR = 100,
+	UNFINISHED_DIVISOR = 10,
+	CROWD_SCAN_MAX = 32,   /* connections examined per list */
+	KNOWN_SCAN_MAX = 1024, /* known clients skipped at most */
 	/* under memory pressure, connections that hold buffers get 1/8 of their
 	 * timeout */
-	PRESSURE_PART = 8,
+	PRESSURE_DIVISOR = 8,
 };
 
 void
@@ -518,12 +518,13 @@ is_older(const struct conn *conn, uint64_t now_ms, uint32_t limit_ms)
 struct conn *
 tcp_expired(struct tcp *tcp, uint64_t now_ms)
 {
-	uint32_t part = tcp->pool.busy > tcp->pool.max / 4 * 3 ? PRESSURE_PART :
-								 1;
+	uint32_t divisor = tcp->pool.busy > tcp->pool.max / 4 * 3 ?
+	    PRESSURE_DIVISOR :
+	    1;
 	const uint32_t limits_ms[] = {
 		[LIST_IDLE] = tcp->limits.tcp_idle_ms,
-		[LIST_MESSAGE] = tcp->limits.tcp_message_ms / part,
-		[LIST_WRITING] = tcp->limits.tcp_write_ms / part,
+		[LIST_MESSAGE] = tcp->limits.tcp_message_ms / divisor,
+		[LIST_WRITING] = tcp->limits.tcp_write_ms / divisor,
 	};
 
 	for (size_t i = 0; i < sizeof limits_ms / sizeof limits_ms[0]; i++) {
@@ -543,7 +544,7 @@ oldest(const struct tcp *tcp, enum conn_list list, bool is_known)
 	struct conn *conn = tcp->lists[list].first;
 
 	for (unsigned n = 0; conn != NULL && conn->is_known && !is_known; n++)
-		conn = n < KNOWN_LOOK ? conn->next : NULL;
+		conn = n < KNOWN_SCAN_MAX ? conn->next : NULL;
 	return conn;
 }
 
@@ -552,7 +553,7 @@ tcp_longest_idle(struct tcp *tcp, bool is_known, uint64_t now_ms)
 {
 	struct conn *conn = oldest(tcp, LIST_IDLE, is_known);
 
-	return is_older(conn, now_ms, tcp->limits.tcp_idle_ms / IDLE_PART) ?
+	return is_older(conn, now_ms, tcp->limits.tcp_idle_ms / IDLE_DIVISOR) ?
 	    conn :
 	    NULL;
 }
@@ -563,7 +564,7 @@ tcp_longest_unfinished(struct tcp *tcp, bool is_known, uint64_t now_ms)
 	struct conn *conn = oldest(tcp, LIST_MESSAGE, is_known);
 
 	return is_older(conn, now_ms,
-		   tcp->limits.tcp_message_ms / UNFINISHED_PART) ?
+		   tcp->limits.tcp_message_ms / UNFINISHED_DIVISOR) ?
 	    conn :
 	    NULL;
 }
@@ -583,7 +584,7 @@ tcp_crowding(struct tcp *tcp, const struct client_key *newcomer)
 		return NULL; /* no client has that many */
 	for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
 		struct conn *conn = tcp->lists[order[i]].first;
-		for (unsigned n = 0; conn != NULL && n < CROWD_LOOK; n++) {
+		for (unsigned n = 0; conn != NULL && n < CROWD_SCAN_MAX; n++) {
 			if (clients_held(tcp->clients, &conn->key) > limit)
 				return conn;
 			conn = conn->next;

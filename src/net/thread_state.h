@@ -73,7 +73,7 @@ struct thread {
 	bool is_started;
 	/* Signal it under the mutex: the thread cannot end meanwhile. */
 	int wakeup;
-	struct event order_event;
+	struct event command_event;
 	/* Under the mutex: what other threads ask for. */
 	pthread_mutex_t mutex;
 	pthread_cond_t is_done;
@@ -114,7 +114,7 @@ void ports_close(struct thread *thread, const struct net_address *address);
 void ports_turn(struct thread *thread, bool is_busy);
 
 /* Free closed ports when no deferred answer needs their sockets any more. */
-void ports_tidy(struct thread *thread);
+void ports_reap(struct thread *thread);
 
 /* Free all ports. The thread does not run. */
 void ports_fini(struct thread *thread);

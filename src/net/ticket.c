@@ -76,7 +76,7 @@ net_post(struct net_ticket *ticket)
 }
 
 struct net_ticket *
-tickets_take(struct tickets *tickets)
+tickets_drain(struct tickets *tickets)
 {
 	wakeup_clear(tickets->wakeup);
 	pthread_mutex_lock(&tickets->mutex);

@@ -49,9 +49,9 @@ MUST_CHECK enum status tickets_init(struct tickets *tickets, struct udp *udp);
 void tickets_fini(struct tickets *tickets);
 
 /* Empty the queue. @return its tickets, oldest first; NULL: none. */
-struct net_ticket *tickets_take(struct tickets *tickets);
+struct net_ticket *tickets_drain(struct tickets *tickets);
 
-/* The next ticket of those that tickets_take has returned. */
+/* The next ticket of those that tickets_drain has returned. */
 struct net_ticket *ticket_next(const struct net_ticket *ticket);
 
 /* The argument that net_defer was given. */

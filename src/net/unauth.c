@@ -82,15 +82,17 @@ unauth_table_may_handshake(struct unauth_table *unauth_table,
 {
 	const bool is_expected = class_ == UNAUTH_EXPECTED;
 	const unsigned factor = is_expected ? UNAUTH_EXPECTED_FACTOR : 1;
-	struct unauth_shakes *shakes = &unauth_table->shakes[is_expected];
-	uint16_t *of_site = &shakes->of_site[site_of(unauth)];
+	struct unauth_handshakes *handshakes = &unauth_table
+						    ->handshakes[is_expected];
+	uint16_t *of_site = &handshakes->of_site[site_of(unauth)];
 
-	if (shakes->second != now_ms / 1000)
-		*shakes = (struct unauth_shakes){ .second = now_ms / 1000 };
-	const bool is_modest = *of_site < factor * UNAUTH_SITE_SHAKES;
-	if (shakes->n >= factor * UNAUTH_SHAKES * (is_modest ? 2 : 1))
+	if (handshakes->second != now_ms / 1000)
+		*handshakes = (struct unauth_handshakes){ .second = now_ms /
+			    1000 };
+	const bool is_modest = *of_site < factor * UNAUTH_SITE_HANDSHAKES;
+	if (handshakes->n >= factor * UNAUTH_SHAKES * (is_modest ? 2 : 1))
 		return false;
-	shakes->n++;
+	handshakes->n++;
 	(*of_site)++;
 	return true;
 }

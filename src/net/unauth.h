@@ -16,9 +16,8 @@
 enum {
 	UNAUTH_MAX = 100,      /* of a class; net/sockets.c counts them */
 	UNAUTH_BUCKETS = 1024, /* networks that collide count together */
-	UNAUTH_SHAKES =
-	    100, /* per second; see unauth_table_may_handshake */
-	UNAUTH_SITE_SHAKES = 5,     /* the same */
+	UNAUTH_SHAKES = 100,   /* per second; see unauth_table_may_handshake */
+	UNAUTH_SITE_HANDSHAKES = 5, /* the same */
 	UNAUTH_EXPECTED_FACTOR = 5, /* multiplies both, for UNAUTH_EXPECTED */
 };
 
@@ -27,7 +26,7 @@ enum unauth_class {
 	UNAUTH_SPEAKING, /* has sent something */
 	UNAUTH_EXPECTED, /* the same, from the address of a registrar, or from
 	                 * that of a known client (net/clients.h) */
-	UNAUTH_LEAVING, /* still reading the last answers, or a refusal */
+	UNAUTH_LEAVING,  /* still reading the last answers, or a refusal */
 	UNAUTH_CLASSES
 };
 
@@ -43,7 +42,7 @@ struct unauth_conn {
 };
 
 /* The handshakes that a class has begun in one second. */
-struct unauth_shakes {
+struct unauth_handshakes {
 	uint64_t second;
 	unsigned n;
 	uint16_t of_site[UNAUTH_BUCKETS];
@@ -52,7 +51,7 @@ struct unauth_shakes {
 struct unauth_table {
 	struct unauth_list list[UNAUTH_CLASSES]; /* oldest first */
 	unsigned n[UNAUTH_CLASSES];
-	struct unauth_shakes shakes[2]; /* unknown, expected */
+	struct unauth_handshakes handshakes[2]; /* unknown, expected */
 };
 
 /* Initialize an empty table. */

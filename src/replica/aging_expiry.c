@@ -24,36 +24,36 @@ enum {
 /* The rules refused a request: bisect to find the offending entry, then skip
  * it. */
 static void
-on_refused(struct aging_expiry *ending, size_t n_aging, uint64_t now_ms)
+on_refused(struct aging_expiry *expiry, size_t n_aging, uint64_t now_ms)
 {
 	if (n_aging > 1) {
-		ending->n_max = (unsigned)(n_aging / 2);
+		expiry->n_max = (unsigned)(n_aging / 2);
 		return;
 	}
-	if (ending->refused.len == 0)
-		ending->retry_ms = now_ms + RETRY_MS;
-	ending->refused = ending->first;
+	if (expiry->refused.len == 0)
+		expiry->retry_ms = now_ms + RETRY_MS;
+	expiry->refused = expiry->first;
 }
 
 static void
 on_done(struct submission *submission)
 {
-	struct aging_expiry *ending = submission->arg;
+	struct aging_expiry *expiry = submission->arg;
 	uint64_t now_ms = clock_mono_ms();
 
-	ending->is_under_way = false;
+	expiry->is_pending = false;
 	if (submission->status != OK)
-		ending->next_ms = now_ms + PAUSE_MS;
+		expiry->next_ms = now_ms + PAUSE_MS;
 	else if (submission->outcome.rcode != 0)
-		on_refused(ending, submission->request.n_changes, now_ms);
-	else if (ending->n_max < ENDED_MAX)
-		ending->n_max *= 2;
+		on_refused(expiry, submission->request.n_changes, now_ms);
+	else if (expiry->n_max < ENDED_MAX)
+		expiry->n_max *= 2;
 	submission_destroy(submission);
 }
 
 /* The expired aging periods found by one scan. */
 struct found {
-	struct aging_expiry *ending;
+	struct aging_expiry *expiry;
 	struct arena *arena;
 	struct request_rr *changes;
 	unsigned n;
@@ -72,13 +72,13 @@ note_aging(void *arg, struct blob owner, const struct node *node)
 
 	(void)node;
 	if (!aging_read(&subject, &date, owner) ||
-	    blob_compare(owner, owner_blob(&found->ending->refused)) <= 0)
+	    blob_compare(owner, owner_blob(&found->expiry->refused)) <= 0)
 		return OK;
 	if (found->n == found->n_max ||
 	    memcmp(date.data, found->today, DATE_LEN) > 0)
 		return ERR_CLOSED;
 	if (found->n == 0)
-		owner_set(&found->ending->first, owner);
+		owner_set(&found->expiry->first, owner);
 	size_t len = attribute_write(rdata, ATTRIBUTE_AGING_UNTIL, date);
 	found->changes[found->n++] = (struct request_rr){
 		.owner = { arena_copy(found->arena, subject.bytes, subject.len),
@@ -91,23 +91,23 @@ note_aging(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-aging_expiry_next(struct aging_expiry *ending, const struct replica *replica,
+aging_expiry_next(struct aging_expiry *expiry, const struct replica *replica,
     const struct identity *self, struct submission **out)
 {
 	struct reason reason = { "" };
 
 	*out = NULL;
-	if (ending->is_under_way || clock_mono_ms() < ending->next_ms)
+	if (expiry->is_pending || clock_mono_ms() < expiry->next_ms)
 		return OK;
-	if (clock_mono_ms() >= ending->retry_ms)
-		ending->refused.len = 0;
-	if (ending->n_max == 0 || ending->n_max > ENDED_MAX)
-		ending->n_max = ENDED_MAX;
+	if (clock_mono_ms() >= expiry->retry_ms)
+		expiry->refused.len = 0;
+	if (expiry->n_max == 0 || expiry->n_max > ENDED_MAX)
+		expiry->n_max = ENDED_MAX;
 	struct submission *submission = submission_create_own(self->registrar);
 	struct request *request = &submission->request;
-	struct found found = { .ending = ending,
+	struct found found = { .expiry = expiry,
 		.arena = &submission->arena,
-		.n_max = ending->n_max };
+		.n_max = expiry->n_max };
 	found.changes = arena_alloc(found.arena,
 	    found.n_max * sizeof *found.changes);
 	date_format(found.today, clock_wall_ms());
@@ -116,7 +116,7 @@ aging_expiry_next(struct aging_expiry *ending, const struct replica *replica,
 	if (status == ERR_CLOSED)
 		status = OK;
 	if (found.n < found.n_max)
-		ending->next_ms = clock_mono_ms() + PAUSE_MS;
+		expiry->next_ms = clock_mono_ms() + PAUSE_MS;
 	if (status != OK || found.n == 0) {
 		submission_destroy(submission);
 		return status;
@@ -124,8 +124,8 @@ aging_expiry_next(struct aging_expiry *ending, const struct replica *replica,
 	request->changes = found.changes;
 	request->n_changes = found.n;
 	submission->done = on_done;
-	submission->arg = ending;
-	ending->is_under_way = true;
+	submission->arg = expiry;
+	expiry->is_pending = true;
 	*out = submission;
 	return OK;
 }

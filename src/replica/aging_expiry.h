@@ -19,9 +19,9 @@
 #include <stdint.h>
 
 struct aging_expiry {
-	uint64_t next_ms;  /* next scan; monotonic */
-	unsigned n_max;    /* size of the next request; 0: the maximum */
-	bool is_under_way; /* our request is pending */
+	uint64_t next_ms; /* next scan; monotonic */
+	unsigned n_max;   /* size of the next request; 0: the maximum */
+	bool is_pending;  /* our request is pending */
 	/* Index names: the first in the pending request, and the last that was
 	 * refused. The next request starts after the refused one. */
 	struct owner first;
@@ -35,7 +35,7 @@ struct aging_expiry {
  * @param out NULL: nothing is due.
  * @return OK; as store_walk: the store cannot be read.
  */
-MUST_CHECK enum status aging_expiry_next(struct aging_expiry *ending,
+MUST_CHECK enum status aging_expiry_next(struct aging_expiry *expiry,
     const struct replica *replica, const struct identity *self,
     struct submission **out);
 

@@ -130,7 +130,7 @@ history_find_slots(void *arg, const struct history_query *query)
 
 /* Report a carrier's memory and disk usage, and the free space. */
 static void
-find_use(void *arg, const char *ocn, struct carrier_usage *out)
+find_usage(void *arg, const char *ocn, struct carrier_usage *out)
 {
 	struct batch *batch = arg;
 	const struct image *image = batch->replica->image;
@@ -195,7 +195,7 @@ validate(struct batch *batch, struct submission *submission)
 		.now_ms = replica->next.time_ms,
 		.slot = replica->at.slot + 1,
 		.reply_cache = { &replica->reply_cache, reply_cache_find },
-		.quotas = { batch, find_use },
+		.quotas = { batch, find_usage },
 		.history = { batch, history_changeset, changeset_before,
 		    history_find_slots },
 		.registrars = &replica->members,
@@ -301,7 +301,7 @@ has_space(const struct batch *batch, const struct transaction *transaction)
 
 /* Add a validated request to the batch. @return as add_request. */
 static enum status
-add_part(struct batch *batch, struct submission *submission)
+add_transaction(struct batch *batch, struct submission *submission)
 {
 	const struct outcome *outcome = &submission->outcome;
 	struct replica *replica = batch->replica;
@@ -406,7 +406,7 @@ add_request(struct batch *batch, struct submission *submission)
 		answer_without_slot(batch, submission);
 		return OK;
 	}
-	status = add_part(batch, submission);
+	status = add_transaction(batch, submission);
 	if (status != ERR_FULL)
 		return status;
 	/* The image is full, and a partial change cannot be rolled back. Drop
@@ -450,7 +450,7 @@ next_waiting(struct batch *batch, struct queue *waiting, struct queue *aside,
 {
 	const struct submission *first = batch->submissions.first;
 	uint64_t now_ms = clock_mono_ms();
-	struct submission *submission = fair_share_take(&batch->fair_share,
+	struct submission *submission = fair_share_pop(&batch->fair_share,
 	    waiting, aside, now_ms);
 
 	if (submission != NULL ||

@@ -77,13 +77,13 @@ catch_up_note(struct catch_up *catch_up, const struct consensus *consensus,
 	for (unsigned i = 0; i < now->n_voters; i++) {
 		if (now->voters[i] != registrar)
 			continue;
-		catch_up->shown[i].registrar = registrar;
-		catch_up->shown[i].slot = slot;
+		catch_up->reported[i].registrar = registrar;
+		catch_up->reported[i].slot = slot;
 	}
 }
 
 bool
-catch_up_doubts(const struct catch_up *catch_up,
+catch_up_is_unconfirmed(const struct catch_up *catch_up,
     const struct consensus *consensus, uint64_t slot,
     enum catch_up_voters voters)
 {
@@ -92,8 +92,8 @@ catch_up_doubts(const struct catch_up *catch_up,
 
 	for (unsigned i = 0; i < now->n_voters; i++) {
 		uint32_t voter = now->voters[i];
-		if (catch_up->shown[i].registrar == voter &&
-		    catch_up->shown[i].slot >= slot)
+		if (catch_up->reported[i].registrar == voter &&
+		    catch_up->reported[i].slot >= slot)
 			continue;
 		n_without += voters == CATCH_UP_ALL ||
 		    catch_up->n_empty_fetches < CATCH_UP_RETRIES ||
@@ -110,21 +110,21 @@ catch_up_doubts(const struct catch_up *catch_up,
 static void
 thin_out(struct lag *lag, uint64_t now_ms)
 {
-	struct lag_mark *marks = lag->marks;
+	struct lag_sample *samples = lag->samples;
 	unsigned best = 1;
 	uint64_t best_ratio = 0;
 
 	for (unsigned i = 1; i + 1 < lag->n; i++) {
-		uint64_t ratio = (now_ms - marks[i + 1].at_ms) /
-		    (marks[i + 1].at_ms - marks[i - 1].at_ms + 1);
+		uint64_t ratio = (now_ms - samples[i + 1].at_ms) /
+		    (samples[i + 1].at_ms - samples[i - 1].at_ms + 1);
 		if (ratio > best_ratio) {
 			best = i;
 			best_ratio = ratio;
 		}
 	}
 	lag->n--;
-	memmove(&marks[best], &marks[best + 1],
-	    (lag->n - best) * sizeof *marks);
+	memmove(&samples[best], &samples[best + 1],
+	    (lag->n - best) * sizeof *samples);
 }
 
 void
@@ -132,11 +132,11 @@ lag_note(struct lag *lag, uint64_t slot, uint64_t now_ms)
 {
 	uint64_t at_ms = now_ms;
 
-	while (lag->n > 0 && lag->marks[lag->n - 1].slot >= slot)
-		at_ms = lag->marks[--lag->n].at_ms;
-	if (lag->n == LAG_MARKS_MAX)
+	while (lag->n > 0 && lag->samples[lag->n - 1].slot >= slot)
+		at_ms = lag->samples[--lag->n].at_ms;
+	if (lag->n == LAG_SAMPLES_MAX)
 		thin_out(lag, now_ms);
-	lag->marks[lag->n++] = (struct lag_mark){ slot, at_ms };
+	lag->samples[lag->n++] = (struct lag_sample){ slot, at_ms };
 }
 
 uint64_t
@@ -145,7 +145,7 @@ lag_age_ms(const struct lag *lag, uint64_t applied_slot, uint64_t now_ms)
 	uint64_t at_ms = now_ms;
 
 	for (unsigned i = lag->n;
-	     i > 0 && lag->marks[i - 1].slot > applied_slot; i--)
-		at_ms = lag->marks[i - 1].at_ms;
+	     i > 0 && lag->samples[i - 1].slot > applied_slot; i--)
+		at_ms = lag->samples[i - 1].at_ms;
 	return now_ms - at_ms;
 }

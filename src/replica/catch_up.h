@@ -22,7 +22,7 @@ struct catch_up {
 	struct {
 		uint32_t registrar;
 		uint64_t slot;
-	} shown[PAXOS_VOTERS_MAX]; /* in the order of the voters */
+	} reported[PAXOS_VOTERS_MAX]; /* in the order of the voters */
 };
 
 /*
@@ -49,14 +49,14 @@ void catch_up_note(struct catch_up *catch_up, const struct consensus *consensus,
 /* Empty fetches until a disconnected voter counts as down: ten seconds. */
 enum { CATCH_UP_RETRIES = 16 };
 
-enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_PRESENT /* not down */ };
+enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_NOT_DOWN /* not down */ };
 
 /*
  * Whether a slot that we lack may be forged: we and the voters that have not
  * reported it form a quorum.
  * @param voters which of the others count.
  */
-bool catch_up_doubts(const struct catch_up *catch_up,
+bool catch_up_is_unconfirmed(const struct catch_up *catch_up,
     const struct consensus *consensus, uint64_t slot,
     enum catch_up_voters voters);
 
@@ -70,14 +70,14 @@ bool catch_up_doubts(const struct catch_up *catch_up,
  * the process. The engine thread.
  */
 
-enum { LAG_MARKS_MAX = 128 };
+enum { LAG_SAMPLES_MAX = 128 };
 
 /* Initialize to zero. */
 struct lag {
-	struct lag_mark {
+	struct lag_sample {
 		uint64_t slot;  /* the slots up to this one were known ... */
 		uint64_t at_ms; /* ... at this time */
-	} marks[LAG_MARKS_MAX]; /* both fields ascend */
+	} samples[LAG_SAMPLES_MAX]; /* both fields ascend */
 	unsigned n;
 };
 

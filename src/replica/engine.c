@@ -76,7 +76,7 @@ step(struct engine *engine, const struct paxos_event *event)
 /* Continue writing the zone cache, or start if it is due
  * (storage/zone_cache.h). */
 static void
-keep_cache(struct engine *engine)
+update_zone_cache(struct engine *engine)
 {
 	zone_cache_step(&engine->zone_cache);
 	if (zone_cache_is_due(&engine->zone_cache) &&
@@ -131,7 +131,7 @@ engine_run(struct engine *engine)
 	fetch_missing(engine);
 	requests_answer_replicated(&engine->requests, &engine->consensus);
 	expire_requests(engine);
-	keep_cache(engine);
+	update_zone_cache(engine);
 }
 
 static uint64_t
@@ -293,7 +293,7 @@ apply(struct engine *engine, const struct paxos_chosen *chosen,
 	}
 	requests_on_applied(requests, replica->at.slot);
 	/* A busy leader has an open candidate at all other times. */
-	keep_cache(engine);
+	update_zone_cache(engine);
 	return OK;
 }
 
@@ -372,11 +372,11 @@ static void
 expire_requests(struct engine *engine)
 {
 	struct queue *batched = &engine->batch.submissions;
-	bool is_led = engine_is_led(engine);
+	bool has_leader = engine_has_leader(engine);
 
-	requests_expire(&engine->requests, is_led);
+	requests_expire(&engine->requests, has_leader);
 	if (!engine->batch.is_submitted ||
-	    !requests_are_late(&engine->requests, batched, is_led))
+	    !requests_are_expired(&engine->requests, batched, has_leader))
 		return;
 	/* Its value may still be chosen. Then it is applied like the value of
 	 * another leader. */
@@ -451,7 +451,7 @@ refuse_waiting(struct engine *engine)
 /* --- before a change */
 
 static bool
-tell_busy(void *arg)
+report_busy(void *arg)
 {
 	const struct engine *engine = arg;
 
@@ -468,7 +468,7 @@ engine_prepare(struct engine *engine)
 	if (engine->store_trust == STORE_UNKNOWN) {
 		engine->store_trust = STORE_CHECKED;
 		config->progress(config->arg, "checking the store");
-		if (replica_check_store(&engine->replica, tell_busy, engine,
+		if (replica_check_store(&engine->replica, report_busy, engine,
 			&reason) != OK &&
 		    !store_has_failed(engine->replica.store, &reason))
 			config->fatal(config->arg, reason.text);
@@ -606,8 +606,8 @@ engine_on_changeset(struct engine *engine, uint32_t from, struct blob value)
 	 * registrar. */
 	if (paxos_time_is_wrong(&engine->consensus.px, event.now_ms,
 		event.wall_ms, header.time_ms) &&
-	    catch_up_doubts(&engine->catch_up, &engine->consensus, header.slot,
-		CATCH_UP_ALL))
+	    catch_up_is_unconfirmed(&engine->catch_up, &engine->consensus,
+		header.slot, CATCH_UP_ALL))
 		return ERR_STALE;
 	event.slot = header.slot;
 	event.value = value;
@@ -659,7 +659,7 @@ engine_write_status(const struct engine *engine, struct reason *reason)
 }
 
 bool
-engine_is_led(const struct engine *engine)
+engine_has_leader(const struct engine *engine)
 {
 	return consensus_leader(&engine->consensus) != 0;
 }
@@ -674,7 +674,7 @@ engine_transfer_leadership(struct engine *engine, uint32_t successor)
 		return false;
 	event.successor = successor;
 	step(engine, &event);
-	return !engine_is_led(engine);
+	return !engine_has_leader(engine);
 }
 
 void
@@ -702,7 +702,7 @@ engine_deadline(const struct engine *engine)
 
 	at_ms = earlier(at_ms,
 	    requests_due_ms(requests, &engine->batch.submissions,
-		engine_is_led(engine)));
+		engine_has_leader(engine)));
 	at_ms = earlier(at_ms, fetch_due_ms(engine));
 	if (consensus_can_write(&engine->consensus))
 		at_ms = earlier(at_ms, requests_stuck_ms(requests));
@@ -762,7 +762,7 @@ engine_tick(struct engine *engine)
 	if (own != NULL)
 		engine_submit(engine, own);
 	if ((status = maintenance_find_due(engine, &maintenance)) != OK)
-		fail(engine, "the rests cannot be read", status);
+		fail(engine, "the aging index cannot be read", status);
 	while ((own = queue_pop(&maintenance)) != NULL)
 		engine_submit(engine, own);
 	if (trim_on_tick(engine) && !replica->next.is_open)

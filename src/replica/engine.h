@@ -37,7 +37,7 @@ enum {
 	ENGINE_BATCH_WORK = 1 << 15,
 	/* Request timeouts, without a leader and with one. */
 	ENGINE_LEADERLESS_MS = 1500,
-	ENGINE_LED_MS = 15000,
+	ENGINE_TIMEOUT_MS = 15000,
 };
 
 struct engine;
@@ -240,7 +240,7 @@ void engine_on_fetch_end(struct engine *engine, uint32_t from,
  * not while it forms a quorum with connected voters that have reported no newer
  * slot.
  */
-bool engine_may_fetch_state(const struct engine *engine);
+bool engine_may_fetch_snapshot(const struct engine *engine);
 
 /* Registrar `by` says that this one was removed from the cluster. The engine
  * believes a majority of the other voters; see membership_state_on_removed. */
@@ -255,7 +255,7 @@ void engine_on_removed(struct engine *engine, uint32_t by);
 bool engine_transfer_leadership(struct engine *engine, uint32_t successor);
 
 /* Whether a leader is known. */
-bool engine_is_led(const struct engine *engine);
+bool engine_has_leader(const struct engine *engine);
 
 /* Whether this registrar was removed from its cluster. Removal is permanent. */
 bool engine_is_removed(const struct engine *engine);

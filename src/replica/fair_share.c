@@ -50,14 +50,14 @@ fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
 	}
 	memcpy(fair_share->carriers[at].ocn, actor->ocn, sizeof actor->ocn);
 	/* use the debt before this request: one slow request is not abuse */
-	bool must_pause = paid_ms > now_ms + FAIR_SHARE_FREE_MS &&
+	bool must_pause = paid_ms > now_ms + FAIR_SHARE_BURST_MS &&
 	    spent_ms >= FAIR_SHARE_SLOW_MS &&
 	    now_ms < fair_share->others_until_ms + spent_ms;
-	paid_ms += spent_ms * FAIR_SHARE_PART;
+	paid_ms += spent_ms * FAIR_SHARE_DIVISOR;
 	if (paid_ms > now_ms + FAIR_SHARE_DEBT_MS)
 		paid_ms = now_ms + FAIR_SHARE_DEBT_MS;
 	fair_share->carriers[at].paid_ms = paid_ms;
-	uint64_t pause_ms = spent_ms * (FAIR_SHARE_PART - 1);
+	uint64_t pause_ms = spent_ms * (FAIR_SHARE_DIVISOR - 1);
 	if (pause_ms > FAIR_SHARE_PAUSE_MS)
 		pause_ms = FAIR_SHARE_PAUSE_MS;
 	fair_share->carriers[at].resume_ms = must_pause ? now_ms + pause_ms : 0;
@@ -83,7 +83,7 @@ fair_share_yields(const struct fair_share *fair_share,
 
 	for (size_t i = 0; i < FAIR_SHARE_CARRIERS_MAX; i++) {
 		if (fair_share->carriers[i].paid_ms >
-			now_ms + FAIR_SHARE_FREE_MS &&
+			now_ms + FAIR_SHARE_BURST_MS &&
 		    strcmp(fair_share->carriers[i].ocn, actor->ocn) == 0)
 			return true;
 	}
@@ -91,7 +91,7 @@ fair_share_yields(const struct fair_share *fair_share,
 }
 
 struct submission *
-fair_share_take(const struct fair_share *fair_share, struct queue *queue,
+fair_share_pop(const struct fair_share *fair_share, struct queue *queue,
     struct queue *aside, uint64_t now_ms)
 {
 	struct submission *submission;

@@ -4,9 +4,9 @@
  * carrier that has exceeded its share yields to the requests of others.
  *
  * The accounting is a leaky bucket. Each millisecond spent on a carrier's
- * requests adds FAIR_SHARE_PART ms to its debt, which drains in real time. So a
- * carrier gets about a quarter of the time while others wait, and all of it
- * otherwise.
+ * requests adds FAIR_SHARE_DIVISOR ms to its debt, which drains in real time.
+ * So a carrier gets about a quarter of the time while others wait, and all of
+ * it otherwise.
  *
  * Yielding is not enough if single requests are slow, because every other
  * request would arrive while one of them runs. So a carrier that is over budget
@@ -28,8 +28,8 @@
 #include <stdint.h>
 
 enum {
-	FAIR_SHARE_PART = 4,          /* one carrier's share of the time: 1/4 */
-	FAIR_SHARE_FREE_MS = 1000,    /* debt allowed without yielding */
+	FAIR_SHARE_DIVISOR = 4,       /* one carrier's share of the time: 1/4 */
+	FAIR_SHARE_BURST_MS = 1000,   /* debt allowed without yielding */
 	FAIR_SHARE_DEBT_MS = 10000,   /* maximum debt */
 	FAIR_SHARE_SLOW_MS = 25,      /* a request that others notice */
 	FAIR_SHARE_PAUSE_MS = 750,    /* at most: half of UPDATE_HELD_MS */
@@ -68,7 +68,7 @@ bool fair_share_yields(const struct fair_share *fair_share,
  * not rescan them: there may be thousands.
  * @return NULL: there is none, and all requests are in `aside`.
  */
-struct submission *fair_share_take(const struct fair_share *fair_share,
+struct submission *fair_share_pop(const struct fair_share *fair_share,
     struct queue *queue, struct queue *aside, uint64_t now_ms);
 
 #endif

@@ -15,9 +15,11 @@ age(struct history_quota *quota, uint64_t now_ms)
 {
 	for (; quota->hour < now_ms / HOUR_MS; quota->hour++) {
 		for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
-			struct daily_usage *use = &quota->carriers[i].use;
-			use->history_bytes -= use->history_bytes / DAY_HOURS;
-			use->written_bytes -= use->written_bytes / DAY_HOURS;
+			struct daily_usage *usage = &quota->carriers[i].usage;
+			usage->history_bytes -= usage->history_bytes /
+			    DAY_HOURS;
+			usage->written_bytes -= usage->written_bytes /
+			    DAY_HOURS;
 		}
 	}
 }
@@ -25,15 +27,15 @@ age(struct history_quota *quota, uint64_t now_ms)
 /* The index of a carrier's entry; if it has none, that of the smallest
  * entry. */
 static size_t
-place_of(const struct history_quota *quota, const char *ocn)
+index_of(const struct history_quota *quota, const char *ocn)
 {
 	size_t min = 0;
 
 	for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
 		if (memcmp(quota->carriers[i].ocn, ocn, OCN_LEN) == 0)
 			return i;
-		if (quota->carriers[i].use.written_bytes <
-		    quota->carriers[min].use.written_bytes)
+		if (quota->carriers[i].usage.written_bytes <
+		    quota->carriers[min].usage.written_bytes)
 			min = i;
 	}
 	return min;
@@ -48,13 +50,13 @@ history_quota_charge(struct history_quota *quota,
 	if (transaction->actor.role != ROLE_CARRIER ||
 	    transaction->events.len == 0)
 		return;
-	struct daily_usage use = history_quota_usage(quota, ocn, now_ms);
-	size_t at = place_of(quota, ocn);
-	use.history_bytes += TRANSACTION_BYTES +
+	struct daily_usage usage = history_quota_usage(quota, ocn, now_ms);
+	size_t at = index_of(quota, ocn);
+	usage.history_bytes += TRANSACTION_BYTES +
 	    COPIES * transaction->events.len;
-	use.written_bytes += transaction_len(transaction);
+	usage.written_bytes += transaction_len(transaction);
 	memcpy(quota->carriers[at].ocn, ocn, OCN_LEN);
-	quota->carriers[at].use = use;
+	quota->carriers[at].usage = usage;
 }
 
 struct daily_usage
@@ -62,8 +64,8 @@ history_quota_usage(struct history_quota *quota, const char *ocn,
     uint64_t now_ms)
 {
 	age(quota, now_ms);
-	size_t at = place_of(quota, ocn);
+	size_t at = index_of(quota, ocn);
 	return memcmp(quota->carriers[at].ocn, ocn, OCN_LEN) == 0 ?
-	    quota->carriers[at].use :
+	    quota->carriers[at].usage :
 	    (struct daily_usage){ 0 };
 }

@@ -26,7 +26,7 @@ struct daily_usage {
 struct history_quota {
 	struct {
 		char ocn[OCN_TEXT];
-		struct daily_usage use;
+		struct daily_usage usage;
 	} carriers[HISTORY_QUOTA_CARRIERS_MAX];
 	uint64_t hour; /* of the last decay; monotonic */
 };

@@ -67,9 +67,9 @@ struct engine {
 	unsigned n_ticks;
 
 	/* shared with the trim thread, and served at each tick: */
-	_Atomic uint64_t clock_ms;       /* since 1970; 0: nothing expires */
-	_Atomic uint32_t segment_to_end; /* of the journal; 0: none */
-	_Atomic bool is_image_expired;   /* remove its file */
+	_Atomic uint64_t clock_ms;          /* since 1970; 0: nothing expires */
+	_Atomic uint32_t segment_to_end;    /* of the journal; 0: none */
+	_Atomic bool is_zone_cache_expired; /* remove its file */
 };
 
 /* Feed an event to Paxos, and apply what it chooses.

@@ -11,10 +11,10 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	const struct identity *self = &engine->dir.identity;
 	const struct replica *replica = &engine->replica;
 	const struct clock_state *clock = &engine->monitor.clock;
-	const bool leads = consensus_leader(&engine->consensus) == self->id;
+	const bool is_leader = consensus_leader(&engine->consensus) == self->id;
 
-	engine->batch.may_rewind = leads && clock->is_confirmed;
-	if (!leads || !paxos_is_settled(&engine->consensus.px))
+	engine->batch.may_rewind = is_leader && clock->is_confirmed;
+	if (!is_leader || !paxos_is_settled(&engine->consensus.px))
 		return OK;
 	const uint64_t now_ms = batch_time_ms(&engine->batch);
 	/* Any slot moves the time back, even one with an empty request. */

@@ -115,11 +115,12 @@ static bool
 has_caught_up(struct membership_state *membership_state,
     const struct consensus *consensus, uint64_t applied_slot)
 {
-	bool is_led = consensus_leader(consensus) != 0;
+	bool has_leader = consensus_leader(consensus) != 0;
 	uint64_t earlier = membership_state->missing_slot;
 
-	membership_state->missing_slot = is_led ? consensus->newest_slot : 0;
-	return (is_led && consensus->newest_slot <= applied_slot) ||
+	membership_state->missing_slot = has_leader ? consensus->newest_slot :
+						      0;
+	return (has_leader && consensus->newest_slot <= applied_slot) ||
 	    (earlier != 0 && earlier <= applied_slot);
 }
 

@@ -12,11 +12,11 @@
 #include <stdlib.h>
 
 enum {
-	SPARE_PART = 8,   /* hysteresis: see monitor_is_low */
+	HYSTERESIS_DIVISOR = 8, /* hysteresis: see monitor_is_low */
 	STORE_WRITES = 2, /* the store writes each byte twice: log and pages */
-	IMAGE_SPARE_PART = 10, /* of the image should be free */
-	LEADERLESS_CHECKS = 5, /* longer than an election */
-	AGAIN_MS = 60000, /* log interval while writes fail */
+	IMAGE_SPARE_DIVISOR = 10, /* of the image should be free */
+	LEADERLESS_CHECKS = 5,    /* longer than an election */
+	AGAIN_MS = 60000,         /* log interval while writes fail */
 };
 
 /* --- space */
@@ -24,7 +24,7 @@ enum {
 bool
 monitor_is_low(bool was_low, uint64_t free_bytes, uint64_t needed_bytes)
 {
-	uint64_t spare = was_low ? needed_bytes / SPARE_PART : 0;
+	uint64_t spare = was_low ? needed_bytes / HYSTERESIS_DIVISOR : 0;
 
 	return free_bytes < needed_bytes || free_bytes - needed_bytes < spare;
 }
@@ -195,7 +195,7 @@ monitor_check(struct monitor *monitor, bool is_member)
 	}
 	if (begins(&monitor->is_image_low,
 		monitor_is_low(monitor->is_image_low, usage.max - usage.used,
-		    usage.max / IMAGE_SPARE_PART))) {
+		    usage.max / IMAGE_SPARE_DIVISOR))) {
 		const struct log_field fields[] = {
 			log_number("used", usage.used >> 20),
 			log_number("most", usage.max >> 20),

@@ -16,7 +16,7 @@
 #include <string.h>
 
 static void
-tell(const struct engine *engine, const char *what)
+report_progress(const struct engine *engine, const char *what)
 {
 	engine->config.progress(engine->config.arg, what);
 }
@@ -38,7 +38,7 @@ load_image(struct engine *engine, struct reason *reason)
 		    STORE_UNKNOWN;
 		return OK;
 	}
-	tell(engine, "making the image from the store");
+	report_progress(engine, "making the image from the store");
 	return replica_load_image(replica, reason);
 }
 
@@ -55,7 +55,7 @@ on_replay(void *arg, uint64_t slot, struct hash hash, struct blob value)
 	enum status status = replica_apply(&engine->replica, slot, &hash, value,
 	    &reason);
 	if (status == ERR_IO || status == ERR_CORRUPT)
-		tell(engine, reason.text);
+		report_progress(engine, reason.text);
 	else if (status != OK)
 		consensus_stop(&engine->consensus, status, &reason);
 	else
@@ -71,7 +71,7 @@ open_journal(struct engine *engine, struct paxos_durable *durable,
 	const struct store_position *at = &engine->replica.at;
 	struct changeset_header header;
 
-	tell(engine, "reading the journal");
+	report_progress(engine, "reading the journal");
 	enum status status = journal_open(&engine->consensus.journal, &config,
 	    arena, at->slot, on_replay, engine, durable, reason);
 	/* Journal and mark agree, or rebuild_store would have failed. */
@@ -139,7 +139,7 @@ start_consensus(struct engine *engine, const struct paxos_durable *durable,
 /* Startup has freed the ballast, and the disk is still too full for changes.
  * Recreate some of it, because the next start also needs space. */
 static void
-keep_some_ballast(const struct engine *engine)
+recreate_some_ballast(const struct engine *engine)
 {
 	uint64_t len = engine->config.ballast_bytes / 2;
 
@@ -175,7 +175,7 @@ open_all(struct engine *engine, struct arena *arena, struct reason *reason)
 		state_dir_make_ballast(&engine->dir,
 		    engine->config.ballast_bytes);
 	else if (status == OK && monitor_space(&engine->monitor) == 0)
-		keep_some_ballast(engine);
+		recreate_some_ballast(engine);
 	return status;
 }
 
@@ -194,7 +194,7 @@ ignore_busy(void *arg)
 
 /* Wire the components together. */
 static void
-connect_parts(struct engine *engine)
+connect_components(struct engine *engine)
 {
 	struct engine_config *config = &engine->config;
 	struct consensus *consensus = &engine->consensus;
@@ -264,7 +264,7 @@ engine_open_dir(struct engine **out, const struct engine_config *config,
 	engine->dir = *dir;
 	dir->lock_fd = -1;
 	engine->started_ms = clock_wall_ms();
-	connect_parts(engine);
+	connect_components(engine);
 	arena_init(&arena);
 	enum status status = open_all(engine, &arena, reason);
 	arena_fini(&arena);
@@ -301,8 +301,7 @@ engine_open(struct engine **out, const struct engine_config *config,
 		reason_set(reason,
 		    "this registrar was removed from its cluster; to bring it "
 		    "back, invite it again, and join with an empty directory "
-		    "in "
-		    "place of %s",
+		    "in place of %s",
 		    config->state);
 		status = ERR_REFUSED;
 	}
@@ -450,7 +449,7 @@ engine_load_reply_cache(struct engine *engine, struct reason *reason)
 	    store_has_failed(replica->store, &why);
 	if (engine->is_started)
 		return OK;
-	reason_set(reason, "the receipts of signed requests cannot be read: %s",
+	reason_set(reason, "the reply cache cannot be read: %s",
 	    why.text[0] != '\0' ? why.text : status_text(status));
 	if (status == ERR_BUSY || status == ERR_FULL || status == ERR_IO)
 		return status;

@@ -33,19 +33,19 @@ enum status
 proposal_check_value(struct replica *replica, uint32_t from, uint64_t slot,
     struct blob value, struct changeset_header *out)
 {
-	const char *fault;
+	const char *error;
 
 	enum status status = replica_check_value(replica, slot, value, out,
-	    &fault);
-	if (fault != NULL)
+	    &error);
+	if (error != NULL)
 		log_value(LOG_VALUE_REFUSED, replica, from,
-		    log_text("reason", fault));
+		    log_text("reason", error));
 	return status;
 }
 
 /* Whether the proposer named in an ACCEPT for our next slot is plausible. */
 static bool
-is_credible(const struct replica *replica, const struct paxos *px,
+is_plausible(const struct replica *replica, const struct paxos *px,
     const struct paxos_message *m, struct blob proposer)
 {
 	const bool has_accepted = px->accepted.is_set &&
@@ -87,7 +87,7 @@ check_accept(struct replica *replica, const struct paxos *px,
 	if (status == ERR_DIVERGED ||
 	    (m->slot == replica->at.slot + 1 &&
 		digest_equal(&header.before, &replica->at.digest) &&
-		!is_credible(replica, px, m, header.proposer)))
+		!is_plausible(replica, px, m, header.proposer)))
 		m->digest.bytes[0] ^= 1;
 	return OK;
 }

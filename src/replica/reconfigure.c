@@ -19,7 +19,7 @@ on_done(struct submission *submission)
 {
 	struct reconfigure *reconfigure = submission->arg;
 
-	reconfigure->is_under_way = false;
+	reconfigure->is_pending = false;
 	arena_fini(&submission->arena);
 	free(submission);
 }
@@ -104,7 +104,7 @@ reconfigure_next(struct reconfigure *reconfigure, const struct replica *replica,
 	struct registrar_record now;
 
 	*out = NULL;
-	if (reconfigure->is_under_way)
+	if (reconfigure->is_pending)
 		return OK;
 	if (is_record_wrong(reconfigure, row)) {
 		now = row->record;
@@ -126,6 +126,6 @@ reconfigure_next(struct reconfigure *reconfigure, const struct replica *replica,
 		return status;
 	(*out)->done = on_done;
 	(*out)->arg = reconfigure;
-	reconfigure->is_under_way = true;
+	reconfigure->is_pending = true;
 	return OK;
 }

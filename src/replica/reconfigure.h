@@ -19,7 +19,7 @@ struct submission;
 struct reconfigure {
 	struct registrar_address address; /* of our peer port; len 0: none */
 	struct hash key;                  /* of our certificate */
-	bool is_under_way;                /* our request is pending */
+	bool is_pending;                  /* our request is pending */
 };
 
 /*

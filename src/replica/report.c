@@ -84,7 +84,7 @@ engine_status(const struct engine *engine, struct engine_status *out)
 		.voters = px->membership.n_voters,
 		.quorum = px->membership.n_voters / 2 + 1,
 		/* a leader that loses its quorum steps down */
-		.has_quorum = engine_is_led(engine),
+		.has_quorum = engine_has_leader(engine),
 		.is_met = px->may_vote,
 		.is_settled = paxos_is_settled(px),
 		.is_paused = engine->consensus.is_paused,
@@ -237,10 +237,10 @@ engine_wrapping_key(const struct engine *engine)
 }
 
 bool
-engine_may_fetch_state(const struct engine *engine)
+engine_may_fetch_snapshot(const struct engine *engine)
 {
-	return !catch_up_doubts(&engine->catch_up, &engine->consensus,
-	    engine->replica.at.slot + 1, CATCH_UP_PRESENT);
+	return !catch_up_is_unconfirmed(&engine->catch_up, &engine->consensus,
+	    engine->replica.at.slot + 1, CATCH_UP_NOT_DOWN);
 }
 
 bool

@@ -188,7 +188,7 @@ requests_ready_ms(const struct requests *requests,
 /* When the first request of a queue times out. */
 static uint64_t
 queue_due_ms(const struct requests *requests, const struct queue *queue,
-    bool is_led)
+    bool has_leader)
 {
 	if (queue->first == NULL)
 		return UINT64_MAX;
@@ -198,7 +198,8 @@ queue_due_ms(const struct requests *requests, const struct queue *queue,
 	uint64_t since_ms = queue->first->since_ms;
 	if (queue != &requests->forwarded && since_ms < requests->progress_ms)
 		since_ms = requests->progress_ms;
-	return since_ms + (is_led ? ENGINE_LED_MS : ENGINE_LEADERLESS_MS);
+	return since_ms +
+	    (has_leader ? ENGINE_TIMEOUT_MS : ENGINE_LEADERLESS_MS);
 }
 
 uint64_t
@@ -217,10 +218,10 @@ requests_stuck_ms(const struct requests *requests)
 }
 
 bool
-requests_are_late(const struct requests *requests, const struct queue *queue,
-    bool is_led)
+requests_are_expired(const struct requests *requests, const struct queue *queue,
+    bool has_leader)
 {
-	return clock_mono_ms() >= queue_due_ms(requests, queue, is_led);
+	return clock_mono_ms() >= queue_due_ms(requests, queue, has_leader);
 }
 
 void
@@ -232,14 +233,14 @@ requests_give_up(struct queue *queue)
 }
 
 void
-requests_expire(struct requests *requests, bool is_led)
+requests_expire(struct requests *requests, bool has_leader)
 {
 	struct queue *queues[] = { &requests->waiting, &requests->forwarded,
 		&requests->decided };
 	struct queue late = { .first = NULL };
 
 	for (unsigned i = 0; i < sizeof queues / sizeof queues[0]; i++) {
-		while (requests_are_late(requests, queues[i], is_led))
+		while (requests_are_expired(requests, queues[i], has_leader))
 			queue_append(&late, queue_pop(queues[i]));
 	}
 	for (const struct submission *one = late.first; one != NULL;
@@ -254,14 +255,14 @@ requests_expire(struct requests *requests, bool is_led)
 
 uint64_t
 requests_due_ms(const struct requests *requests, const struct queue *batched,
-    bool is_led)
+    bool has_leader)
 {
 	const struct queue *queues[] = { &requests->waiting,
 		&requests->forwarded, &requests->decided, batched };
 	uint64_t due_ms = replicating_due_ms(requests);
 
 	for (unsigned i = 0; i < sizeof queues / sizeof queues[0]; i++) {
-		uint64_t end_ms = queue_due_ms(requests, queues[i], is_led);
+		uint64_t end_ms = queue_due_ms(requests, queues[i], has_leader);
 		due_ms = end_ms < due_ms ? end_ms : due_ms;
 	}
 	return due_ms;

@@ -99,21 +99,21 @@ void requests_answer_replicated(struct requests *requests,
 
 /* Answer the requests that have timed out, with an unknown result.
  * @param has_leader a leader is known, so the cluster is only slow. */
-void requests_expire(struct requests *requests, bool is_led);
+void requests_expire(struct requests *requests, bool has_leader);
 
 /* When requests count as stuck: one has waited PAXOS_IDLE_MS without the leader
  * deciding anything. Monotonic; UINT64_MAX: no request is forwarded. */
 uint64_t requests_stuck_ms(const struct requests *requests);
 
 /* Whether the first request of a queue has timed out. */
-bool requests_are_late(const struct requests *requests,
-    const struct queue *queue, bool is_led);
+bool requests_are_expired(const struct requests *requests,
+    const struct queue *queue, bool has_leader);
 
 /* Answer all requests of a queue with an unknown result. */
 void requests_give_up(struct queue *queue);
 
 /* When the next request times out, including those in `batched`; monotonic. */
 uint64_t requests_due_ms(const struct requests *requests,
-    const struct queue *batched, bool is_led);
+    const struct queue *batched, bool has_leader);
 
 #endif

@@ -19,15 +19,15 @@
 
 enum {
 	/* bytes of journal for each byte of the last snapshot */
-	ZONE_CACHE_AFTER = 16,
-	ZONE_CACHE_AFTER_FULL = 4, /* when the archive is over its limit */
-	ABANDONED_S = 3600,        /* since a fetch last wrote to its file */
+	SNAPSHOT_AFTER = 16,
+	SNAPSHOT_AFTER_FULL = 4, /* when the archive is over its limit */
+	ABANDONED_S = 3600,      /* since a fetch last wrote to its file */
 	SET_ASIDE_MS = 7 * 86400 * 1000, /* see remove_set_aside */
 };
 
 /* Read the header and the size of the snapshot. */
 static enum status
-find_copy(struct trim *trim, struct reason *reason)
+find_snapshot(struct trim *trim, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 	struct snapshot_label label = { .made_s = 0 };
@@ -38,13 +38,13 @@ find_copy(struct trim *trim, struct reason *reason)
 		enum status status = snapshot_file_read_header(&label, path,
 		    reason);
 		if (status == OK)
-			trim->copy_len = (uint64_t)info.st_size;
+			trim->snapshot_len = (uint64_t)info.st_size;
 		else if (status == ERR_CORRUPT) /* a new one will be written */
 			label = (struct snapshot_label){ .made_s = 0 };
 		else
 			return status;
 	}
-	trim->copied_slot = label.at.slot;
+	trim->snapshot_slot = label.at.slot;
 	trim->reply_cache_ms = label.n_cached_replies > 0 ? label.at.time_ms :
 							    0;
 	trim->is_known = true;
@@ -65,7 +65,7 @@ trim_write_snapshot(struct trim *trim, snapshot_reply_cache_fn *reply_cache,
 	};
 	char path[STATE_FILE_MAX];
 
-	if (!monitor_has_space(&engine->monitor, 2 * trim->copy_len)) {
+	if (!monitor_has_space(&engine->monitor, 2 * trim->snapshot_len)) {
 		reason_set(reason, "there is no space for a snapshot");
 		return ERR_FULL;
 	}
@@ -76,13 +76,13 @@ trim_write_snapshot(struct trim *trim, snapshot_reply_cache_fn *reply_cache,
 }
 
 static bool
-is_zone_cache_due(const struct trim *trim, const struct journal_span *span)
+is_snapshot_due(const struct trim *trim, const struct journal_span *span)
 {
 	if (span->archived_len > trim->archive_bytes)
 		return span->uncopied_len >
-		    ZONE_CACHE_AFTER_FULL * trim->copy_len;
+		    SNAPSHOT_AFTER_FULL * trim->snapshot_len;
 	return span->uncopied_len >
-	    trim->journal_bytes + ZONE_CACHE_AFTER * trim->copy_len;
+	    trim->journal_bytes + SNAPSHOT_AFTER * trim->snapshot_len;
 }
 
 /* @return as trim_step. */
@@ -94,23 +94,23 @@ limit_size(struct trim *trim, struct reason *reason)
 	const struct store_position at = store_position(store);
 	struct journal_span span;
 
-	enum status status = trim->is_known ? OK : find_copy(trim, reason);
+	enum status status = trim->is_known ? OK : find_snapshot(trim, reason);
 	if (status != OK)
 		return status;
 	status = journal_archive(journal, at.slot, trim->journal_bytes, reason);
 	if (status != ERR_NOT_FOUND)
 		return status;
-	journal_span(journal, trim->copied_slot, &span);
+	journal_span(journal, trim->snapshot_slot, &span);
 	/* Only a fetched snapshot has the cached replies from before its
 	 * slot. */
-	if (is_zone_cache_due(trim, &span) &&
+	if (is_snapshot_due(trim, &span) &&
 	    (trim->reply_cache_ms > at.time_ms ||
 		!reply_cache_is_kept(trim->reply_cache_ms, at.time_ms)))
 		return trim_write_snapshot(trim, NULL, NULL, reason);
 	/* The next start loads the reply cache from the journal. */
 	uint64_t needed = reply_cache_first_slot(store, at.time_ms);
 	return journal_forget(journal,
-	    needed <= trim->copied_slot ? needed - 1 : trim->copied_slot,
+	    needed <= trim->snapshot_slot ? needed - 1 : trim->snapshot_slot,
 	    trim->archive_bytes, reason);
 }
 
@@ -169,9 +169,9 @@ trim_is_expired(const struct trim *trim, uint64_t slot)
 }
 
 void
-trim_remove_image(struct trim *trim)
+trim_remove_zone_cache(struct trim *trim)
 {
-	trim->engine->is_image_expired = true;
+	trim->engine->is_zone_cache_expired = true;
 }
 
 /* Purge deleted data from every file except the journal. */
@@ -192,7 +192,7 @@ purge(struct trim *trim, struct reason *reason)
 	state_dir_file(path, &engine->dir, "snapshot.fetched.new");
 	if (stat(path, &info) == 0 && info.st_mtime + ABANDONED_S < time(NULL))
 		(void)unlink(path);
-	engine->is_image_expired = true;
+	engine->is_zone_cache_expired = true;
 	trim->purged_slot = slot;
 	return OK;
 }
@@ -222,9 +222,9 @@ remove_expired(struct trim *trim, const struct journal_span *span,
 	struct journal *journal = engine->consensus.journal;
 
 	if (trim->purged_slot < span->oldest_end ||
-	    trim->copied_slot < span->oldest_end)
+	    trim->snapshot_slot < span->oldest_end)
 		return purge(trim, reason);
-	trim->is_waiting = engine->is_image_expired;
+	trim->is_waiting = engine->is_zone_cache_expired;
 	if (trim->is_waiting)
 		return ERR_NOT_FOUND;
 	enum status status = journal_forget(journal, span->oldest_end, 0,
@@ -265,7 +265,8 @@ limit_age(struct trim *trim, struct reason *reason)
 {
 	struct journal_span span;
 
-	journal_span(trim->engine->consensus.journal, trim->copied_slot, &span);
+	journal_span(trim->engine->consensus.journal, trim->snapshot_slot,
+	    &span);
 	remove_set_aside(trim, &span);
 	if (is_older(trim, span.oldest_end, trim->retention_ms))
 		return remove_expired(trim, &span, reason);
@@ -316,10 +317,10 @@ trim_on_tick(struct engine *engine)
 	if (journal_end_segment(consensus->journal, engine->segment_to_end,
 		&reason) == ERR_IO)
 		consensus_stop(consensus, ERR_IO, &reason);
-	if (!engine->is_image_expired)
+	if (!engine->is_zone_cache_expired)
 		return false;
 	zone_cache_remove(&engine->zone_cache);
-	engine->is_image_expired = false;
+	engine->is_zone_cache_expired = false;
 	return true;
 }
 

@@ -32,8 +32,8 @@ struct trim {
 	void *arg;
 	/* the current snapshot: */
 	bool is_known;
-	uint64_t copied_slot;    /* 0: there is none */
-	uint64_t copy_len;       /* bytes on the disk */
+	uint64_t snapshot_slot;  /* 0: there is none */
+	uint64_t snapshot_len;   /* bytes on the disk */
 	uint64_t reply_cache_ms; /* of its slot; 0: no cached replies */
 	/* what this process has done: */
 	uint64_t purged_slot; /* data deleted up to here is purged */
@@ -63,7 +63,7 @@ MUST_CHECK enum status trim_end_segment(struct trim *trim, uint32_t segment,
     struct reason *reason);
 
 /* Ask the engine to remove the zone cache at its next tick. */
-void trim_remove_image(struct trim *trim);
+void trim_remove_zone_cache(struct trim *trim);
 
 /* Whether a slot is known to be older than the retention period. */
 bool trim_is_expired(const struct trim *trim, uint64_t slot);

@@ -109,7 +109,7 @@ void conf_apply(struct conf *now, const struct conf *loaded,
 
 /* The settings that must be equal on all registrars. Otherwise a client's
  * result would depend on which one answers or is the leader. */
-#define CONF_SHARED "keep, pool-low and tsig.sha1"
+#define CONF_SHARED "retention, pool-low and tsig.sha1"
 
 /* A hash of their values, never 0. Any thread may call it. */
 uint32_t conf_fingerprint(const struct conf *conf);

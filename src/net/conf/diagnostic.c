@@ -18,10 +18,10 @@ enum {
 
 /* Find a line of the file. @param len out: without the end of line. */
 static const char *
-source_line(const struct faults *faults, size_t line, size_t *len)
+source_line(const struct diagnostics *diagnostics, size_t line, size_t *len)
 {
-	const char *start = faults->text;
-	const char *end = faults->text + faults->len;
+	const char *start = diagnostics->text;
+	const char *end = diagnostics->text + diagnostics->len;
 
 	for (size_t i = 1; i < line && start < end; i++) {
 		const char *next = memchr(start, '\n', (size_t)(end - start));
@@ -44,70 +44,71 @@ is_continuation(char c)
 }
 
 static void
-print_source(const struct faults *faults, struct place place)
+print_source(const struct diagnostics *diagnostics, struct location location)
 {
 	size_t len = 0;
-	const char *line = source_line(faults, place.line, &len);
+	const char *line = source_line(diagnostics, location.line, &len);
 	size_t shown = len < SHOWN_MAX ? len : SHOWN_MAX;
 
 	while (shown > 0 && shown < len && is_continuation(line[shown]))
 		shown--;
 	if (shown == 0)
 		return;
-	fprintf(faults->out, "%5zu | ", place.line);
+	fprintf(diagnostics->out, "%5zu | ", location.line);
 	for (size_t i = 0; i < shown;) {
 		size_t step = line[i] == '\t' ?
 		    1 :
 		    utf8_printable_length((const uint8_t *)line + i, shown - i);
 		if (step == 0)
-			fputc('?', faults->out);
+			fputc('?', diagnostics->out);
 		else
-			fwrite(line + i, 1, step, faults->out);
+			fwrite(line + i, 1, step, diagnostics->out);
 		i += step > 0 ? step : 1;
 	}
-	fputs("\n      | ", faults->out);
+	fputs("\n      | ", diagnostics->out);
 	size_t at = 1;
-	for (size_t i = 0; i < shown && at < place.column; i++) {
+	for (size_t i = 0; i < shown && at < location.column; i++) {
 		if (is_continuation(line[i]))
 			continue;
-		fputc(line[i] == '\t' ? '\t' : ' ', faults->out);
+		fputc(line[i] == '\t' ? '\t' : ' ', diagnostics->out);
 		at++;
 	}
-	size_t width = place.width > CARETS_MAX ? CARETS_MAX : place.width;
+	size_t width = location.width > CARETS_MAX ? CARETS_MAX :
+						     location.width;
 	for (size_t i = 0; i < (width > 0 ? width : 1); i++)
-		fputc('^', faults->out);
-	fputc('\n', faults->out);
+		fputc('^', diagnostics->out);
+	fputc('\n', diagnostics->out);
 }
 
 void
-diagnostic_print(struct faults *faults, struct place place, const char *format,
-    ...)
+diagnostic_print(struct diagnostics *diagnostics, struct location location,
+    const char *format, ...)
 {
 	char text[REASON_CAP];
 	struct reason clean;
 	va_list args;
 
-	faults->n++;
-	if (faults->n > FAULTS_MAX)
+	diagnostics->n++;
+	if (diagnostics->n > DIAGNOSTICS_MAX)
 		return;
 	va_start(args, format);
 	vsnprintf(text, sizeof text, format, args);
 	va_end(args);
 	reason_set(&clean, "%s", text);
-	if (place.line == 0) {
-		fprintf(faults->out, "%s: error: %s\n", faults->path,
+	if (location.line == 0) {
+		fprintf(diagnostics->out, "%s: error: %s\n", diagnostics->path,
 		    clean.text);
 		return;
 	}
-	fprintf(faults->out, "%s:%zu:%zu: error: %s\n", faults->path,
-	    place.line, place.column, clean.text);
-	print_source(faults, place);
+	fprintf(diagnostics->out, "%s:%zu:%zu: error: %s\n", diagnostics->path,
+	    location.line, location.column, clean.text);
+	print_source(diagnostics, location);
 }
 
 void
-diagnostic_summary(const struct faults *faults)
+diagnostic_summary(const struct diagnostics *diagnostics)
 {
-	if (faults->n > FAULTS_MAX)
-		fprintf(faults->out, "%s: %u more errors\n", faults->path,
-		    faults->n - FAULTS_MAX);
+	if (diagnostics->n > DIAGNOSTICS_MAX)
+		fprintf(diagnostics->out, "%s: %u more errors\n",
+		    diagnostics->path, diagnostics->n - DIAGNOSTICS_MAX);
 }

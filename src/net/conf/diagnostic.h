@@ -8,9 +8,9 @@
 #include <stddef.h>
 #include <stdio.h>
 
-enum { FAULTS_MAX = 50 };
+enum { DIAGNOSTICS_MAX = 50 };
 
-struct faults {
+struct diagnostics {
 	const char *path; /* name of the file */
 	const char *text; /* content of the file */
 	size_t len;       /* bytes of text */
@@ -20,17 +20,17 @@ struct faults {
 
 /* The location of an error. Lines and columns start at 1, and line 0 means the
  * whole file. Columns and width are in characters. */
-struct place {
+struct location {
 	size_t line;
 	size_t column;
 	size_t width; /* to underline */
 };
 
 /* Print an error with a printf format. Control characters become '?'. */
-void diagnostic_print(struct faults *faults, struct place place,
+void diagnostic_print(struct diagnostics *diagnostics, struct location location,
     const char *format, ...) __attribute__((format(printf, 3, 4)));
 
 /* After the last error, print how many were left out, if any. */
-void diagnostic_summary(const struct faults *faults);
+void diagnostic_summary(const struct diagnostics *diagnostics);
 
 #endif

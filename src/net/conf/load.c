@@ -28,23 +28,23 @@ enum {
 
 struct loader {
 	struct conf conf;
-	struct faults faults;
+	struct diagnostics diagnostics;
 	yaml_document_t document;
-	size_t seen[SEEN_MAX];         /* line of each option; 0: none yet */
+	size_t seen[SEEN_MAX]; /* line of each option; 0: none yet */
 	/* the same for sections, indexed by their first option */
-	size_t seen_cluster[SEEN_MAX];
+	size_t seen_section[SEEN_MAX];
 };
 
 /* The location of a scalar, or the start of a section or list. */
-static struct place
-place_of(const yaml_node_t *node)
+static struct location
+location_of(const yaml_node_t *node)
 {
 	const yaml_mark_t *start = &node->start_mark;
 	const yaml_mark_t *end = &node->end_mark;
 	bool is_text = node->type == YAML_SCALAR_NODE &&
 	    end->line == start->line && end->column > start->column;
 
-	return (struct place){
+	return (struct location){
 		.line = start->line + 1,
 		.column = start->column + 1,
 		.width = is_text ? end->column - start->column : 1,
@@ -69,7 +69,7 @@ report_form(struct loader *loader, const char *path, const char *expected,
     const yaml_node_t *key, const yaml_node_t *value)
 {
 	const char *quote = "";
-	const char *found = "a cluster of options";
+	const char *found = "a section of options";
 
 	if (is_empty(value)) {
 		found = "nothing";
@@ -79,8 +79,8 @@ report_form(struct loader *loader, const char *path, const char *expected,
 	} else if (value->type == YAML_SEQUENCE_NODE) {
 		found = "a list";
 	}
-	diagnostic_print(&loader->faults,
-	    place_of(is_empty(value) ? key : value),
+	diagnostic_print(&loader->diagnostics,
+	    location_of(is_empty(value) ? key : value),
 	    "'%s': expected %s, found %s%.60s%s", path, expected, quote, found,
 	    quote);
 }
@@ -102,14 +102,14 @@ set_value(struct loader *loader, const struct option *option,
 			option_expected(option->kind),
 		    key, value);
 	else if (strncmp(tag, standard_tag, strlen(standard_tag)) != 0)
-		diagnostic_print(&loader->faults, place_of(value),
+		diagnostic_print(&loader->diagnostics, location_of(value),
 		    "tags ('%.60s') are not supported", tag);
 	else if (strlen(text_of(value)) != value->data.scalar.length)
-		diagnostic_print(&loader->faults, place_of(value),
+		diagnostic_print(&loader->diagnostics, location_of(value),
 		    "'%s': a NUL character is not allowed", option->path);
 	else if (value_set(&loader->conf, option, text_of(value), &reason) !=
 	    OK)
-		diagnostic_print(&loader->faults, place_of(value), "%s",
+		diagnostic_print(&loader->diagnostics, location_of(value), "%s",
 		    reason.text);
 }
 
@@ -142,25 +142,25 @@ load_option(struct loader *loader, const struct option *option,
  * @return false after an error, which is reported.
  */
 static bool
-find_key(struct loader *loader, const char *cluster, const yaml_node_t *key,
+find_key(struct loader *loader, const char *section, const yaml_node_t *key,
     char *path, const struct option **option)
 {
-	const struct place place = place_of(key);
+	const struct location location = location_of(key);
 	char near[OPTION_PATH_MAX];
 
 	if (key->type != YAML_SCALAR_NODE) {
-		diagnostic_print(&loader->faults, place,
+		diagnostic_print(&loader->diagnostics, location,
 		    "expected the name of an option");
 		return false;
 	}
-	int len = snprintf(path, OPTION_PATH_MAX, "%s%s%s", cluster,
-	    cluster[0] != '\0' ? "." : "", text_of(key));
+	int len = snprintf(path, OPTION_PATH_MAX, "%s%s%s", section,
+	    section[0] != '\0' ? "." : "", text_of(key));
 	bool is_name = len < OPTION_PATH_MAX &&
 	    strchr(text_of(key), '.') == NULL;
 	*option = is_name ? option_find(path) : NULL;
-	if (*option == NULL && !(is_name && option_is_cluster(path))) {
+	if (*option == NULL && !(is_name && option_is_section(path))) {
 		bool is_near = is_name && option_suggest(near, path);
-		diagnostic_print(&loader->faults, place,
+		diagnostic_print(&loader->diagnostics, location,
 		    "unknown option '%.60s'%s%s%s", text_of(key),
 		    is_near ? "; did you mean '" : "", is_near ? near : "",
 		    is_near ? "'?" : "");
@@ -168,19 +168,19 @@ find_key(struct loader *loader, const char *cluster, const yaml_node_t *key,
 	}
 	size_t *seen = *option != NULL ?
 	    &loader->seen[*option - option_table] :
-	    &loader->seen_cluster[option_cluster_first(path)];
+	    &loader->seen_section[option_section_first(path)];
 	if (*seen != 0) {
-		diagnostic_print(&loader->faults, place,
+		diagnostic_print(&loader->diagnostics, location,
 		    "'%s' appears twice, first in line %zu", path, *seen);
 		return false;
 	}
-	*seen = place.line;
+	*seen = location.line;
 	return true;
 }
 
 /* Read a section. @param section its path; "" for the whole file. */
 static void
-load_cluster(struct loader *loader, const char *cluster, const yaml_node_t *map)
+load_section(struct loader *loader, const char *section, const yaml_node_t *map)
 {
 	yaml_document_t *document = &loader->document;
 
@@ -192,14 +192,14 @@ load_cluster(struct loader *loader, const char *cluster, const yaml_node_t *map)
 		    pair->value);
 		char path[OPTION_PATH_MAX];
 		const struct option *option;
-		if (!find_key(loader, cluster, key, path, &option))
+		if (!find_key(loader, section, key, path, &option))
 			continue;
 		if (option != NULL)
 			load_option(loader, option, key, value);
 		else if (value->type == YAML_MAPPING_NODE)
-			load_cluster(loader, path, value);
+			load_section(loader, path, value);
 		else if (!is_empty(value))
-			report_form(loader, path, "a cluster of options", key,
+			report_form(loader, path, "a section of options", key,
 			    value);
 	}
 }
@@ -207,19 +207,19 @@ load_cluster(struct loader *loader, const char *cluster, const yaml_node_t *map)
 static void
 check_required(struct loader *loader)
 {
-	const struct place whole = { 0 };
+	const struct location whole = { 0 };
 
 	for (size_t i = 0; i < option_table_len; i++) {
 		if (option_table[i].fallback == NULL && loader->seen[i] == 0)
-			diagnostic_print(&loader->faults, whole,
+			diagnostic_print(&loader->diagnostics, whole,
 			    "'%s' is missing: %s", option_table[i].path,
 			    option_table[i].help);
 	}
 	size_t dns = (size_t)(option_find("listen.dns") - option_table);
 	if (loader->seen[dns] != 0 && loader->conf.n_dns == 0 &&
-	    loader->faults.n == 0)
-		diagnostic_print(&loader->faults,
-		    (struct place){ loader->seen[dns], 1, 1 },
+	    loader->diagnostics.n == 0)
+		diagnostic_print(&loader->diagnostics,
+		    (struct location){ loader->seen[dns], 1, 1 },
 		    "'listen.dns': expected at least one address");
 }
 
@@ -227,22 +227,23 @@ check_required(struct loader *loader)
 static void
 report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 {
-	struct place place = {
+	struct location location = {
 		.line = parser->problem_mark.line + 1,
 		.column = parser->problem_mark.column + 1,
 		.width = 1,
 	};
 
 	if (parser->error == YAML_READER_ERROR)
-		place = (struct place){ 0 };
+		location = (struct location){ 0 };
 	/* Explain the usual cause, an IPv6 address as in [127.0.0.1@53,
 	 * ::1@53]. The mark counts characters, which are nearly always bytes
 	 * here. */
 	size_t at = parser->problem_mark.index;
 	bool is_colon = parser->error == YAML_PARSER_ERROR &&
-	    at + 1 < loader->faults.len && loader->faults.text[at] == ':' &&
-	    (unsigned char)loader->faults.text[at + 1] > ' ';
-	diagnostic_print(&loader->faults, place, "%s%s%s%s",
+	    at + 1 < loader->diagnostics.len &&
+	    loader->diagnostics.text[at] == ':' &&
+	    (unsigned char)loader->diagnostics.text[at + 1] > ' ';
+	diagnostic_print(&loader->diagnostics, location, "%s%s%s%s",
 	    parser->context != NULL ? parser->context : "",
 	    parser->context != NULL ? ": " : "",
 	    parser->problem != NULL ? parser->problem : "cannot be read",
@@ -256,9 +257,9 @@ load_root(struct loader *loader)
 	const yaml_node_t *root = yaml_document_get_root_node(document);
 
 	if (root != NULL && root->type == YAML_MAPPING_NODE)
-		load_cluster(loader, "", root);
+		load_section(loader, "", root);
 	else if (root != NULL && !is_empty(root))
-		diagnostic_print(&loader->faults, place_of(root),
+		diagnostic_print(&loader->diagnostics, location_of(root),
 		    "expected options such as 'registrar: r1'");
 	check_required(loader);
 }
@@ -270,13 +271,14 @@ load_text(struct loader *loader)
 	yaml_parser_t parser;
 
 	if (yaml_parser_initialize(&parser) == 0) {
-		diagnostic_print(&loader->faults, (struct place){ 0 },
+		diagnostic_print(&loader->diagnostics, (struct location){ 0 },
 		    "not enough memory");
 		return;
 	}
 	yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
 	yaml_parser_set_input_string(&parser,
-	    (const unsigned char *)loader->faults.text, loader->faults.len);
+	    (const unsigned char *)loader->diagnostics.text,
+	    loader->diagnostics.len);
 	bool is_good = yaml_parser_load(&parser, document) != 0;
 	if (is_good) {
 		load_root(loader);
@@ -288,7 +290,8 @@ load_text(struct loader *loader)
 	} else {
 		const yaml_node_t *more = yaml_document_get_root_node(document);
 		if (more != NULL)
-			diagnostic_print(&loader->faults, place_of(more),
+			diagnostic_print(&loader->diagnostics,
+			    location_of(more),
 			    "a second document is not allowed");
 		yaml_document_delete(document);
 	}
@@ -301,9 +304,10 @@ load_text(struct loader *loader)
 static bool
 check_characters(struct loader *loader)
 {
-	const unsigned char *text = (const unsigned char *)loader->faults.text;
-	size_t len = loader->faults.len;
-	struct place place = { .line = 1, .column = 1, .width = 1 };
+	const unsigned char *text = (const unsigned char *)
+					loader->diagnostics.text;
+	size_t len = loader->diagnostics.len;
+	struct location location = { .line = 1, .column = 1, .width = 1 };
 	bool is_indent = true;
 
 	for (size_t i = 0; i < len;) {
@@ -311,7 +315,7 @@ check_characters(struct loader *loader)
 		bool is_control = text[i] < 0x20 && text[i] != '\n' &&
 		    text[i] != '\r' && text[i] != '\t';
 		if (step == 0 || is_control || text[i] == 0x7f) {
-			diagnostic_print(&loader->faults, place,
+			diagnostic_print(&loader->diagnostics, location,
 			    step == 0 ?
 				"byte 0x%02x is not UTF-8" :
 				"control character 0x%02x is not allowed",
@@ -319,13 +323,13 @@ check_characters(struct loader *loader)
 			return false;
 		}
 		if (text[i] == '\t' && is_indent) {
-			diagnostic_print(&loader->faults, place,
+			diagnostic_print(&loader->diagnostics, location,
 			    "a tab is used for indentation: use spaces");
 			return false;
 		}
 		is_indent = text[i] == '\n' || (is_indent && text[i] == ' ');
-		place.column = text[i] == '\n' ? 1 : place.column + 1;
-		place.line += text[i] == '\n';
+		location.column = text[i] == '\n' ? 1 : location.column + 1;
+		location.line += text[i] == '\n';
 		i += step;
 	}
 	return true;
@@ -382,15 +386,15 @@ conf_load(struct conf *out, const char *path, FILE *errors)
 		return status;
 	struct loader *loader = xcalloc(1, sizeof *loader);
 	ensure(option_table_len <= SEEN_MAX);
-	loader->faults = (struct faults){ .path = path,
+	loader->diagnostics = (struct diagnostics){ .path = path,
 		.text = text + bom,
 		.len = len - bom,
 		.out = errors };
 	value_set_defaults(&loader->conf);
 	if (check_characters(loader))
 		load_text(loader);
-	diagnostic_summary(&loader->faults);
-	if (loader->faults.n > 0)
+	diagnostic_summary(&loader->diagnostics);
+	if (loader->diagnostics.n > 0)
 		status = ERR_MALFORMED;
 	else
 		*out = loader->conf;

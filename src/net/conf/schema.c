@@ -99,7 +99,7 @@ option_find(const char *path)
 }
 
 size_t
-option_cluster_first(const char *path)
+option_section_first(const char *path)
 {
 	size_t len = strlen(path);
 	size_t i = 0;
@@ -112,9 +112,9 @@ option_cluster_first(const char *path)
 }
 
 bool
-option_is_cluster(const char *path)
+option_is_section(const char *path)
 {
-	return option_cluster_first(path) < option_table_len;
+	return option_section_first(path) < option_table_len;
 }
 
 static void
@@ -138,7 +138,7 @@ suggest_elsewhere(char *out, const char *name)
 			return true;
 		}
 	}
-	if (option_find(name) == NULL && !option_is_cluster(name))
+	if (option_find(name) == NULL && !option_is_section(name))
 		return false;
 	copy_piece(out, name, strlen(name));
 	return true;
@@ -148,8 +148,8 @@ bool
 option_suggest(char *out, const char *path)
 {
 	const char *dot = strrchr(path, '.');
-	size_t cluster_len = dot == NULL ? 0 : (size_t)(dot + 1 - path);
-	const char *name = path + cluster_len;
+	size_t section_len = dot == NULL ? 0 : (size_t)(dot + 1 - path);
+	const char *name = path + section_len;
 	size_t name_len = strlen(name);
 	unsigned best = 1 + (unsigned)name_len / 3;
 	bool found = false;
@@ -157,8 +157,8 @@ option_suggest(char *out, const char *path)
 	if (name_len == 0)
 		return false;
 	for (size_t i = 0; i < option_table_len; i++) {
-		const char *sibling = option_table[i].path + cluster_len;
-		if (strncmp(option_table[i].path, path, cluster_len) != 0)
+		const char *sibling = option_table[i].path + section_len;
+		if (strncmp(option_table[i].path, path, section_len) != 0)
 			continue;
 		size_t len = strcspn(sibling, ".");
 		unsigned far = spelling_distance(name, name_len, sibling, len);

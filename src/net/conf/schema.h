@@ -64,11 +64,11 @@ const struct option *option_find(const char *path);
 
 /* Whether a path names a section, such as "listen". "" is the section of all
  * options. */
-bool option_is_cluster(const char *path);
+bool option_is_section(const char *path);
 
 /* Get the index of the first option of a section; option_table_len if there is
  * no such section. */
-size_t option_cluster_first(const char *path);
+size_t option_section_first(const char *path);
 
 /*
  * Suggest a correction for an unknown path: an option with this name in another

@@ -241,7 +241,7 @@ on_down(void *arg, uint32_t registrar)
 }
 
 static void
-on_part(void *arg, uint32_t registrar)
+on_partial(void *arg, uint32_t registrar)
 {
 	post_event(arg, registrar, engine_on_partial_message);
 }
@@ -364,7 +364,7 @@ add_entry(const struct cluster *cluster, struct peer_entry *entry,
 /* Have the peers connect to all members that are not fenced. The caller holds
  * the mutex. */
 static void
-follow(struct cluster *cluster)
+update_peers(struct cluster *cluster)
 {
 	struct peer_entry entries[REGISTRARS_MAX + REMOVED_MAX];
 	const struct registrar_table *members = &cluster->members;
@@ -389,7 +389,7 @@ cluster_set_members(struct cluster *cluster,
 	    cluster->members.n != members->n || cluster->n_removed != 0) {
 		note_removed(cluster, members);
 		cluster->members = *members;
-		follow(cluster);
+		update_peers(cluster);
 	}
 	pthread_mutex_unlock(&cluster->mutex);
 }
@@ -435,7 +435,7 @@ open_peers(struct cluster *cluster, struct reason *reason)
 		.receive = on_receive,
 		.up = on_up,
 		.down = on_down,
-		.part = on_part,
+		.part = on_partial,
 		.serve = serve,
 		.is_removed = is_removed,
 		.removed = on_removed,
@@ -475,7 +475,7 @@ static void
 destroy(struct cluster *cluster)
 {
 	pthread_cond_destroy(&cluster->drained);
-	pthread_mutex_destroy(&cluster->cutting);
+	pthread_mutex_destroy(&cluster->fence_mutex);
 	pthread_mutex_destroy(&cluster->mutex);
 	free(cluster);
 }
@@ -504,7 +504,7 @@ cluster_open(struct cluster **out, struct service *service,
 	struct cluster *cluster = xcalloc(1, sizeof *cluster);
 	cluster->service = service;
 	pthread_mutex_init(&cluster->mutex, NULL);
-	pthread_mutex_init(&cluster->cutting, NULL);
+	pthread_mutex_init(&cluster->fence_mutex, NULL);
 	pthread_cond_init(&cluster->drained, NULL);
 	enum status status = fence_list_load(&cluster->fence,
 	    service->conf->state, reason);
@@ -555,20 +555,21 @@ cluster_software(struct cluster *cluster, uint32_t registrar)
 }
 
 enum status
-cluster_fence(struct cluster *cluster, uint32_t registrar, bool is_cut,
+cluster_fence(struct cluster *cluster, uint32_t registrar, bool is_fenced,
     struct reason *reason)
 {
 	if (cluster == NULL)
 		return ERR_NOT_FOUND;
-	pthread_mutex_lock(&cluster->cutting);
+	pthread_mutex_lock(&cluster->fence_mutex);
 	pthread_mutex_lock(&cluster->mutex);
-	fence_list_set(&cluster->fence, registrar, is_cut, &cluster->members);
+	fence_list_set(&cluster->fence, registrar, is_fenced,
+	    &cluster->members);
 	const struct fence_list list = cluster->fence;
-	follow(cluster);
+	update_peers(cluster);
 	pthread_mutex_unlock(&cluster->mutex);
 	enum status status = fence_list_save(&list,
 	    cluster->service->conf->state, reason);
-	pthread_mutex_unlock(&cluster->cutting);
+	pthread_mutex_unlock(&cluster->fence_mutex);
 	return status;
 }
 
@@ -578,9 +579,9 @@ cluster_is_fenced(struct cluster *cluster, uint32_t registrar)
 	if (cluster == NULL)
 		return false;
 	pthread_mutex_lock(&cluster->mutex);
-	bool is_cut = fence_list_has(&cluster->fence, registrar);
+	bool is_fenced = fence_list_has(&cluster->fence, registrar);
 	pthread_mutex_unlock(&cluster->mutex);
-	return is_cut;
+	return is_fenced;
 }
 
 struct peers_counters

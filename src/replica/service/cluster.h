@@ -75,7 +75,7 @@ struct software cluster_software(struct cluster *cluster, uint32_t registrar);
  * reason: the change lasts only until a restart.
  */
 MUST_CHECK enum status cluster_fence(struct cluster *cluster,
-    uint32_t registrar, bool is_cut, struct reason *reason);
+    uint32_t registrar, bool is_fenced, struct reason *reason);
 
 /*
  * Transfer the leadership to another voter. Blocks for several seconds; any

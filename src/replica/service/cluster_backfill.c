@@ -234,7 +234,8 @@ run_job(void *arg)
 		state->limit_slot = 0;
 	const uint64_t slot = find_missing(cluster, &peer);
 	const bool is_due = peer < REGISTRARS_MAX &&
-	    clock_mono_ms() >= state->due_ms && !cluster->is_fetching_state &&
+	    clock_mono_ms() >= state->due_ms &&
+	    !cluster->is_fetching_snapshot &&
 	    now.slot_chosen <= now.slot_applied + LAG_MAX;
 	if (is_due) {
 		const struct registrar *row = &cluster->members.rows[peer];

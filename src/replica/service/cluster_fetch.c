@@ -20,7 +20,7 @@
 
 enum { PROGRESS_MS = 10000 }; /* between progress lines in the log */
 
-struct state_fetch {
+struct fetch_progress {
 	struct stream *stream;
 	uint64_t next_ms; /* of the next log line; monotonic */
 };
@@ -29,7 +29,7 @@ static enum status
 send_request(void *arg, struct blob request, struct stream **out,
     struct reason *reason)
 {
-	const struct state_fetch *fetch = arg;
+	const struct fetch_progress *fetch = arg;
 
 	*out = fetch->stream;
 	enum status status = stream_send(fetch->stream, PEER_PULL, request);
@@ -41,7 +41,7 @@ send_request(void *arg, struct blob request, struct stream **out,
 static void
 on_progress(void *arg, uint64_t n, uint64_t of)
 {
-	struct state_fetch *fetch = arg;
+	struct fetch_progress *fetch = arg;
 	uint64_t now_ms = clock_mono_ms();
 
 	if (now_ms < fetch->next_ms)
@@ -69,7 +69,7 @@ void
 cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream)
 {
 	const char *state = cluster->service->conf->state;
-	struct state_fetch own = { .stream = stream };
+	struct fetch_progress own = { .stream = stream };
 	struct snapshot_fetch fetch = { .state = state,
 		.ask = send_request,
 		.progress = on_progress,
@@ -85,7 +85,7 @@ cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream)
 	log_reason(LOG_SNAPSHOT_FAILED,
 	    reason.text[0] != '\0' ? reason.text : status_text(status));
 	pthread_mutex_lock(&cluster->mutex);
-	cluster->is_fetching_state = false;
+	cluster->is_fetching_snapshot = false;
 	pthread_mutex_unlock(&cluster->mutex);
 }
 
@@ -100,7 +100,7 @@ cluster_fetch_snapshot(struct cluster *cluster, struct stream *stream)
 enum {
 	FETCHED_MAX = 16 * 1024 * 1024, /* bytes queued for the engine */
 	/* peers without the changesets, before a snapshot is fetched */
-	TOO_LATE_MAX = 3,
+	NOT_RETAINED_MAX = 3,
 	DIVERGED_MAX = 3, /* changesets that do not follow from our state */
 };
 
@@ -109,7 +109,7 @@ struct changes_fetch {
 	struct cluster *cluster;
 	uint32_t from;
 	uint64_t last_slot; /* as reported by the peer; 0: unknown */
-	bool may_fetch_state;
+	bool may_fetch_snapshot;
 };
 
 /* Give a changeset to the engine, on the engine thread. */
@@ -162,29 +162,31 @@ queue_changeset(struct cluster *cluster, uint32_t from, struct blob value)
  * @param end the status that the peer reported.
  */
 static bool
-must_fetch_state(const struct changes_fetch *fetch, bool is_connected,
+must_fetch_snapshot(const struct changes_fetch *fetch, bool is_connected,
     bool has_received, enum status end)
 {
 	struct cluster *cluster = fetch->cluster;
 
 	pthread_mutex_lock(&cluster->mutex);
 	if (has_received)
-		cluster->n_too_late = 0;
+		cluster->n_not_retained = 0;
 	else if (end == ERR_NOT_FOUND)
-		cluster->n_too_late++;
+		cluster->n_not_retained++;
 	/* changesets are arriving again, so a partial snapshot is useless */
-	if (has_received && !cluster->is_fetching_state)
+	if (has_received && !cluster->is_fetching_snapshot)
 		snapshot_fetch_forget(cluster->service->conf->state);
 	/* If several changesets in a row do not follow from our state, our last
 	 * slot is wrong: it came from a peer with corrupt memory. */
 	bool is_wrong = is_connected && cluster->n_diverged >= DIVERGED_MAX;
-	bool must_fetch = fetch->may_fetch_state &&
-	    !cluster->is_fetching_state &&
+	bool must_fetch = fetch->may_fetch_snapshot &&
+	    !cluster->is_fetching_snapshot &&
 	    (is_wrong ||
-		(end == ERR_NOT_FOUND && cluster->n_too_late >= TOO_LATE_MAX));
+		(end == ERR_NOT_FOUND &&
+		    cluster->n_not_retained >= NOT_RETAINED_MAX));
 	if (is_wrong)
 		cluster->n_diverged = 0;
-	cluster->is_fetching_state = cluster->is_fetching_state || must_fetch;
+	cluster->is_fetching_snapshot = cluster->is_fetching_snapshot ||
+	    must_fetch;
 	pthread_mutex_unlock(&cluster->mutex);
 	return must_fetch;
 }
@@ -222,7 +224,7 @@ receive_changesets(void *arg, enum status status, struct stream *stream,
 	}
 	if (status == OK && type == PEER_END)
 		status = pull_end_read(&last, body);
-	if (must_fetch_state(fetch, status == OK, has_received, last.status))
+	if (must_fetch_snapshot(fetch, status == OK, has_received, last.status))
 		cluster_fetch_snapshot(cluster, stream);
 	fetch->last_slot = last.chosen_slot;
 	engine_thread_post(cluster->service->writer, &fetch->end);
@@ -243,8 +245,8 @@ cluster_fetch(struct cluster *cluster, uint32_t from, uint64_t after_slot)
 	*fetch = (struct changes_fetch){ .end = { .run = on_fetch_end },
 		.cluster = cluster,
 		.from = from,
-		.may_fetch_state = engine_may_fetch_state(cluster->service
-							      ->engine) };
+		.may_fetch_snapshot = engine_may_fetch_snapshot(cluster->service
+								    ->engine) };
 	if (peers_call(cluster->peers, from, PEER_PULL,
 		(struct blob){ body, writer_len(&w) }, receive_changesets,
 		fetch) != OK)

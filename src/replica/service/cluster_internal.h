@@ -53,7 +53,7 @@ struct cluster {
 	struct service *service;
 	struct tls tls;
 	struct peers *peers;
-	pthread_mutex_t cutting; /* serializes cluster_fence */
+	pthread_mutex_t fence_mutex; /* serializes cluster_fence */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
 	pthread_cond_t drained;         /* fetched_bytes has decreased */
@@ -64,10 +64,10 @@ struct cluster {
 	unsigned n_removed;
 	/* consecutive peers that no longer retain the changesets that we
 	 * need */
-	unsigned n_too_late;
+	unsigned n_not_retained;
 	unsigned n_diverged; /* changesets in a row that do not follow from our
 	                      * state */
-	bool is_fetching_state;
+	bool is_fetching_snapshot;
 	struct fence_list fence;
 	struct backfill_state backfill;
 };

@@ -107,7 +107,7 @@ cluster_read_reply_cache(void *arg, unsigned *at, struct arena *arena,
 }
 
 static enum status
-send_state(struct cluster *cluster, struct stream *stream,
+send_snapshot(struct cluster *cluster, struct stream *stream,
     const struct pull *wanted, const struct engine_status *now)
 {
 	const struct snapshot_source source = {
@@ -138,7 +138,7 @@ cluster_serve_pull(struct cluster *cluster, struct stream *stream,
 		return status;
 	engine_thread_status(cluster->service->writer, &now);
 	if (pull.kind == PULL_STATE)
-		return send_state(cluster, stream, &pull, &now);
+		return send_snapshot(cluster, stream, &pull, &now);
 
 	uint64_t last = now.slot_applied;
 	if (pull.last_slot != 0 && pull.last_slot < last)
@@ -154,5 +154,5 @@ cluster_serve_pull(struct cluster *cluster, struct stream *stream,
 			pull.value + 1),
 		    1, true);
 	return cluster_send_end(stream, status, now.slot_applied,
-	    status == ERR_NOT_FOUND ? "it keeps no older changes" : "");
+	    status == ERR_NOT_FOUND ? "it retains no older changes" : "");
 }

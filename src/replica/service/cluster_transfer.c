@@ -30,20 +30,20 @@ enum {
 
 /* --- at the leader */
 
-struct resignation {
+struct step_down_task {
 	struct engine_task task; /* first member */
 	uint32_t successor;
 };
 
 static void
-resign(struct engine_task *task, struct engine *engine)
+step_down(struct engine_task *task, struct engine *engine)
 {
-	struct resignation *resignation = (struct resignation *)task;
+	struct step_down_task *step_down_task = (struct step_down_task *)task;
 
 	if (engine != NULL)
 		(void)engine_transfer_leadership(engine,
-		    resignation->successor);
-	free(resignation);
+		    step_down_task->successor);
+	free(step_down_task);
 }
 
 /* Whether member i is eligible as the successor. @param reason out: why not. */
@@ -119,8 +119,8 @@ hand_over(struct service *service, uint32_t wanted, struct reason *reason)
 	free(view);
 	if (successor == 0)
 		return ERR_REFUSED;
-	struct resignation *task = xmalloc(sizeof *task);
-	*task = (struct resignation){ { .run = resign }, successor };
+	struct step_down_task *task = xmalloc(sizeof *task);
+	*task = (struct step_down_task){ { .run = step_down }, successor };
 	engine_thread_post(service->writer, &task->task);
 	return ERR_BUSY;
 }
@@ -214,8 +214,8 @@ cluster_transfer(struct service *service, const struct registrar_table *members,
 		return ERR_NO_QUORUM;
 	}
 	reason_set(reason,
-	    "the transfer has failed, and %s leads: run 'e164ctl check' there "
-	    "and on the successor",
+	    "the transfer has failed, and %s is the leader: run 'e164ctl "
+	    "check' there and on the successor",
 	    now.leader);
 	return ERR_TIMED_OUT;
 }

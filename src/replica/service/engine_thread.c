@@ -102,7 +102,7 @@ run_tasks(struct engine_task *task, struct engine *engine)
 }
 
 static void
-take_turn(struct engine_thread *thread, const struct intake *intake)
+run_once(struct engine_thread *thread, const struct intake *intake)
 {
 	struct submission *submission = intake->submissions;
 
@@ -134,10 +134,10 @@ hand_over(struct engine_thread *thread)
 
 	if (!engine_transfer_leadership(thread->engine, 0))
 		return;
-	while (!engine_is_led(thread->engine) && clock_mono_ms() < end_ms) {
+	while (!engine_has_leader(thread->engine) && clock_mono_ms() < end_ms) {
 		const struct intake intake = wait_for_work(thread,
 		    next_turn_ms(thread, end_ms), false);
-		take_turn(thread, &intake);
+		run_once(thread, &intake);
 	}
 }
 
@@ -225,7 +225,7 @@ engine_thread_main(void *arg)
 			engine_thread_feed_watchdog(thread);
 			next_tick_ms = now_ms + TICK_MS;
 		}
-		take_turn(thread, &intake);
+		run_once(thread, &intake);
 		if (engine_lacks_reply_cache(thread->engine) &&
 		    !load_reply_cache(thread))
 			break;
@@ -264,15 +264,15 @@ engine_thread_post(struct engine_thread *thread, struct engine_task *task)
 {
 	task->next = NULL;
 	pthread_mutex_lock(&thread->mutex);
-	bool is_taken = !thread->is_ended;
-	if (is_taken) {
+	bool is_queued = !thread->is_ended;
+	if (is_queued) {
 		*thread->last_task = task;
 		thread->last_task = &task->next;
 	}
 	pthread_mutex_unlock(&thread->mutex);
 	/* signal after unlocking, or the thread would wake only to wait for the
 	 * mutex */
-	if (is_taken)
+	if (is_queued)
 		pthread_cond_signal(&thread->wake);
 	else
 		task->run(task, NULL);

@@ -377,7 +377,7 @@ notify(struct notifier *notifier, struct secondary *secondary,
 	if (!sign(notifier, secondary, bytes, &len)) {
 		if (secondary->n_unanswered == 1)
 			log_secondary(LOG_NOTIFY_UNANSWERED, secondary,
-			    "its key is not in force");
+			    "its key is not active");
 		return;
 	}
 	send_message(notifier, &secondary->address, bytes, len);

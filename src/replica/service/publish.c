@@ -20,15 +20,15 @@
 #include <stdlib.h>
 
 enum {
-	PINS_MAX = 320,  /* versions held at the same time */
+	HOLDS_MAX = 320, /* versions held at the same time */
 	CACHE_LINE = 64, /* bytes */
 };
 
 static const uint64_t ASLEEP = UINT64_MAX;
 
-struct pin {
+struct hold {
 	const struct image_version *version; /* NULL: free */
-	unsigned users;
+	unsigned refs;
 };
 
 struct publish_reader {
@@ -44,7 +44,7 @@ struct publish {
 	/* guards holds and registration; no version is replaced while being
 	 * acquired */
 	pthread_mutex_t mutex;
-	struct pin pins[PINS_MAX];
+	struct hold holds[HOLDS_MAX];
 	struct publish_reader readers[PUBLISH_READERS_MAX];
 };
 
@@ -59,8 +59,8 @@ publish_create(void)
 	atomic_init(&publish->keyring, NULL);
 	atomic_init(&publish->is_shut, false);
 	pthread_mutex_init(&publish->mutex, NULL);
-	for (size_t i = 0; i < PINS_MAX; i++)
-		publish->pins[i] = (struct pin){ NULL, 0 };
+	for (size_t i = 0; i < HOLDS_MAX; i++)
+		publish->holds[i] = (struct hold){ NULL, 0 };
 	for (size_t i = 0; i < PUBLISH_READERS_MAX; i++) {
 		atomic_init(&publish->readers[i].seen, ASLEEP);
 		publish->readers[i].publish = NULL;
@@ -103,8 +103,8 @@ publish_oldest(struct publish *publish)
 			oldest = seen;
 	}
 	pthread_mutex_lock(&publish->mutex);
-	for (size_t i = 0; i < PINS_MAX; i++) {
-		const struct image_version *version = publish->pins[i].version;
+	for (size_t i = 0; i < HOLDS_MAX; i++) {
+		const struct image_version *version = publish->holds[i].version;
 		if (version != NULL && image_slot(version) < oldest)
 			oldest = image_slot(version);
 	}
@@ -113,19 +113,19 @@ publish_oldest(struct publish *publish)
 }
 
 /* Find the hold on a version, else a free entry, else NULL. */
-static struct pin *
-find_pin(struct publish *publish, const struct image_version *version)
+static struct hold *
+find_hold(struct publish *publish, const struct image_version *version)
 {
-	struct pin *free_pin = NULL;
+	struct hold *free_hold = NULL;
 
-	for (size_t i = 0; i < PINS_MAX; i++) {
-		struct pin *pin = &publish->pins[i];
-		if (pin->version == version)
-			return pin;
-		if (pin->version == NULL)
-			free_pin = pin;
+	for (size_t i = 0; i < HOLDS_MAX; i++) {
+		struct hold *hold = &publish->holds[i];
+		if (hold->version == version)
+			return hold;
+		if (hold->version == NULL)
+			free_hold = hold;
 	}
-	return free_pin;
+	return free_hold;
 }
 
 const struct image_version *
@@ -133,15 +133,15 @@ publish_acquire_shared(struct publish *publish)
 {
 	pthread_mutex_lock(&publish->mutex);
 	const struct image_version *version = atomic_load(&publish->current);
-	struct pin *pin = NULL;
+	struct hold *hold = NULL;
 	if (version != NULL)
-		pin = find_pin(publish, version);
-	if (pin != NULL) {
-		pin->version = version;
-		pin->users++;
+		hold = find_hold(publish, version);
+	if (hold != NULL) {
+		hold->version = version;
+		hold->refs++;
 	}
 	pthread_mutex_unlock(&publish->mutex);
-	return pin != NULL ? version : NULL;
+	return hold != NULL ? version : NULL;
 }
 
 void
@@ -149,10 +149,10 @@ publish_release_shared(struct publish *publish,
     const struct image_version *version)
 {
 	pthread_mutex_lock(&publish->mutex);
-	struct pin *pin = find_pin(publish, version);
-	ensure(pin != NULL && pin->version == version);
-	if (--pin->users == 0)
-		pin->version = NULL;
+	struct hold *hold = find_hold(publish, version);
+	ensure(hold != NULL && hold->version == version);
+	if (--hold->refs == 0)
+		hold->version = NULL;
 	pthread_mutex_unlock(&publish->mutex);
 }
 

@@ -51,12 +51,12 @@ list_format(char out[LIST_CAP], const struct conf_changes *changes)
 }
 
 static void
-report_changes(FILE *out, const struct conf_changes *taken,
+report_changes(FILE *out, const struct conf_changes *applied,
     const struct conf_changes *waiting)
 {
 	char list[LIST_CAP];
 	const struct log_field done[] = { log_text("changes",
-	    list_format(list, taken)) };
+	    list_format(list, applied)) };
 
 	log_event(LOG_RELOADED, LOG_FIELDS(done));
 	fprintf(out, "%s changed\n", list);
@@ -101,8 +101,7 @@ check_name(const struct conf *now, const struct conf *loaded,
 	    strcmp(now->state, loaded->state) != 0)
 		return OK;
 	reason_set(reason,
-	    "%s is the state of registrar '%s', the settings "
-	    "say '%s'",
+	    "%s is the state of registrar '%s', the configuration says '%s'",
 	    now->state, now->registrar, loaded->registrar);
 	return ERR_FOREIGN;
 }
@@ -132,13 +131,13 @@ load_chain(struct tls_chain **out, const struct tls *tls,
  * @param next scratch space for the new configuration. */
 static enum status
 try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
-    struct conf_changes *taken, struct conf_changes *waiting, FILE *out)
+    struct conf_changes *applied, struct conf_changes *waiting, FILE *out)
 {
 	struct reason reason = { "" };
 	struct tls_chain *chain = NULL;
 
 	*next = *reload->conf;
-	conf_apply(next, loaded, taken, waiting);
+	conf_apply(next, loaded, applied, waiting);
 	enum status status = check_name(reload->conf, loaded, &reason);
 	if (status == OK && reload->tls->context != NULL)
 		status = load_chain(&chain, reload->tls, next, &reason);
@@ -163,7 +162,7 @@ try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
 static enum status
 reload_into(struct reload *reload, FILE *out, char **text)
 {
-	struct conf_changes taken;
+	struct conf_changes applied;
 	struct conf_changes waiting;
 	struct conf *loaded = xcalloc(2, sizeof *loaded);
 	const uint64_t expiry_s = tls_expiry_s(reload->tls);
@@ -174,14 +173,14 @@ reload_into(struct reload *reload, FILE *out, char **text)
 		if (fflush(out) == 0)
 			log_errors(*text);
 	} else {
-		status = try_conf(reload, &loaded[1], loaded, &taken, &waiting,
-		    out);
+		status = try_conf(reload, &loaded[1], loaded, &applied,
+		    &waiting, out);
 	}
 	if (status == OK) {
-		conf_apply(reload->conf, loaded, &taken, &waiting);
+		conf_apply(reload->conf, loaded, &applied, &waiting);
 		if (tls_expiry_s(reload->tls) != expiry_s)
-			taken.paths[taken.n++] = "the certificate";
-		report_changes(out, &taken, &waiting);
+			applied.paths[applied.n++] = "the certificate";
+		report_changes(out, &applied, &waiting);
 		log_choose(reload->conf->log_format, reload->conf->log_level);
 		reload->on_change(reload->arg, reload->conf);
 	}
@@ -200,7 +199,7 @@ reload_run(struct reload *reload, char **text)
 	pthread_mutex_lock(&reload->mutex);
 	snprintf(line, sizeof line,
 	    "RELOADING=1\nMONOTONIC_USEC=%" PRIu64
-	    "\nSTATUS=reading the settings",
+	    "\nSTATUS=reloading the configuration",
 	    clock_mono_ms() * 1000);
 	systemd_tell(line);
 	FILE *out = open_memstream(text, &len);

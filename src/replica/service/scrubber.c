@@ -265,7 +265,7 @@ replace_store(struct scrubber *scrubber)
 							      ->engine))) &&
 	    (now.voters < 2 || !now.has_quorum))
 		return finish(scrubber, SCRUB_AT_RISK,
-		    "the store is damaged, too, and no peer can repair it: do "
+		    "the store is corrupt, too, and no peer can repair it: do "
 		    "not stop e164d; run 'e164ctl export' and 'e164ctl backup' "
 		    "now, then see 'e164ctl explain corruption-found'");
 	store_reject(engine_store(scrubber->service->engine));
@@ -295,9 +295,9 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 	}
 	snprintf(path, sizeof path, "%s/image", state);
 	if (zone_cache_is_corrupt(path, engine_secrets(engine)->seal_key)) {
-		reason_set(&reason, "%.300s is damaged", path);
+		reason_set(&reason, "%.300s is corrupt", path);
 		note_corruption(scrubber, &reason);
-		trim_remove_image(trim);
+		trim_remove_zone_cache(trim);
 	}
 	snprintf(path, sizeof path, "%s/snapshot", state);
 	status = snapshot_file_read(path, &sink, &reason);

@@ -102,18 +102,18 @@ service_changeset(struct service *service, uint64_t slot, struct arena *arena,
 
 enum status
 service_events_after(struct service *service, uint64_t slot,
-    history_visit_fn *take, void *take_arg)
+    history_visit_fn *visit, void *visit_arg)
 {
-	return store_events_after(engine_store(service->engine), slot, take,
-	    take_arg);
+	return store_events_after(engine_store(service->engine), slot, visit,
+	    visit_arg);
 }
 
 enum status
 service_history_of_number(struct service *service, struct tn number,
-    bool is_block, const char *ocn, history_visit_fn *take, void *take_arg)
+    bool is_block, const char *ocn, history_visit_fn *visit, void *visit_arg)
 {
 	return store_events_of_number(engine_store(service->engine), number,
-	    is_block, ocn, take, take_arg);
+	    is_block, ocn, visit, visit_arg);
 }
 
 uint64_t
@@ -175,10 +175,10 @@ service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot)
 
 static enum status
 source_of_number(void *arg, struct tn number, bool is_block, const char *ocn,
-    history_visit_fn *take, void *take_arg)
+    history_visit_fn *visit, void *visit_arg)
 {
-	return service_history_of_number(arg, number, is_block, ocn, take,
-	    take_arg);
+	return service_history_of_number(arg, number, is_block, ocn, visit,
+	    visit_arg);
 }
 
 static uint64_t
@@ -194,9 +194,9 @@ source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 }
 
 static enum status
-source_after(void *arg, uint64_t slot, history_visit_fn *take, void *take_arg)
+source_after(void *arg, uint64_t slot, history_visit_fn *visit, void *visit_arg)
 {
-	return service_events_after(arg, slot, take, take_arg);
+	return service_events_after(arg, slot, visit, visit_arg);
 }
 
 struct history_source

@@ -106,9 +106,9 @@ bool service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot);
 
 /* Read events, as store_events_after and store_events_of_number do. */
 enum status service_events_after(struct service *service, uint64_t slot,
-    history_visit_fn *take, void *take_arg);
+    history_visit_fn *visit, void *visit_arg);
 enum status service_history_of_number(struct service *service, struct tn number,
-    bool is_block, const char *ocn, history_visit_fn *take, void *take_arg);
+    bool is_block, const char *ocn, history_visit_fn *visit, void *visit_arg);
 
 /* Get the last slot whose events can be read: the last one applied. */
 uint64_t service_history_last(struct service *service);

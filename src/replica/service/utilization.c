@@ -41,14 +41,14 @@ struct range {
 	unsigned longest;   /* digits of the longest number so far */
 	struct tn last;     /* the last number that occupied space */
 	bool is_extension;  /* it extends a number that has its space */
-	uint64_t taken;     /* space of numbers and blocks in it */
+	uint64_t occupied;  /* space of numbers and blocks in it */
 	uint64_t in_blocks; /* space without records in blocks with a holder */
 	uint64_t aging_space; /* the same in aging blocks */
 };
 
 struct utilization {
 	const struct image_version *version;
-	const struct utilization_query *order;
+	const struct utilization_query *query;
 	const struct utilization_sink *sink;
 	struct arena arena;   /* for carriers */
 	struct arena scratch; /* for the records of one name */
@@ -63,7 +63,7 @@ struct utilization {
 	struct utilization_row *
 	    *carriers;                 /* OCNS of them, by OCN; most are NULL */
 	struct utilization_row nobody; /* counts that have no carrier */
-	unsigned n_parts;              /* whose events were read */
+	unsigned n_entries;            /* whose events were read */
 };
 
 /* Make space for one more item in an array of n items. */
@@ -148,7 +148,7 @@ add_pool(struct utilization *utilization, enum utilization_kind kind,
 static void
 find_pools(struct utilization *utilization)
 {
-	const struct tn prefix = utilization->order->selection.prefix;
+	const struct tn prefix = utilization->query->selection.prefix;
 	struct owner at = { .len = 0 };
 
 	while (image_next_below(utilization->version, pool_top, owner_blob(&at),
@@ -185,22 +185,22 @@ extends_last(const struct range *range, struct tn tn)
 static void
 enter_range(struct utilization *utilization, const struct range *new)
 {
-	const struct range *around = utilization->top;
+	const struct range *parent = utilization->top;
 	struct range *range = ++utilization->top;
 
 	ensure(range < utilization->stack + DEPTH_MAX);
 	*range = *new;
-	range->is_extension = extends_last(around, range->row.prefix);
-	range->is_open |= around->is_open;
+	range->is_extension = extends_last(parent, range->row.prefix);
+	range->is_open |= parent->is_open;
 	if (range->digits == 0)
-		range->digits = around->digits;
+		range->digits = parent->digits;
 	if (!range->has_block) {
-		range->has_block = around->has_block;
-		range->is_aging = around->is_aging;
-		memcpy(range->holder, around->holder, OCN_TEXT);
+		range->has_block = parent->has_block;
+		range->is_aging = parent->is_aging;
+		memcpy(range->holder, parent->holder, OCN_TEXT);
 	}
 	if (range->row.kind == UTILIZATION_RANGE)
-		range->is_shown = !around->is_shown &&
+		range->is_shown = !parent->is_shown &&
 		    (range->is_open || range->has_block);
 	if (!range->is_shown)
 		return;
@@ -247,28 +247,28 @@ static void
 leave_range(struct utilization *utilization)
 {
 	const struct range *range = utilization->top--;
-	struct range *around = utilization->top;
+	struct range *parent = utilization->top;
 	const uint64_t blank = space_of(tn_count(range->row.prefix)) -
-	    range->taken;
+	    range->occupied;
 
 	if (range->is_shown)
 		fill_row(utilization, range, blank);
 	for (size_t i = 0; i < STAT_COUNT; i++)
-		around->row.stats[i] += range->row.stats[i];
+		parent->row.stats[i] += range->row.stats[i];
 	if (range->is_extension)
 		return;
-	if (around->longest < range->longest)
-		around->longest = range->longest;
-	around->taken += range->taken;
-	around->in_blocks += range->in_blocks;
-	around->aging_space += range->aging_space;
+	if (parent->longest < range->longest)
+		parent->longest = range->longest;
+	parent->occupied += range->occupied;
+	parent->in_blocks += range->in_blocks;
+	parent->aging_space += range->aging_space;
 	if (range->row.kind != UTILIZATION_BLOCK)
 		return;
-	around->taken += blank;
+	parent->occupied += blank;
 	if (range->is_aging)
-		around->aging_space += blank;
+		parent->aging_space += blank;
 	else
-		around->in_blocks += blank;
+		parent->in_blocks += blank;
 }
 
 /* Advance to a number: enter the pools up to it, and leave all ranges that do
@@ -302,7 +302,7 @@ count_block(struct utilization *utilization, struct tn tn)
 	    numbers_owner(tn, true));
 	struct range block = { .row = { .kind = UTILIZATION_BLOCK,
 				   .prefix = tn },
-		.is_shown = tn_is_prefix(utilization->order->selection.prefix,
+		.is_shown = tn_is_prefix(utilization->query->selection.prefix,
 		    tn),
 		.has_block = true };
 	struct blob value;
@@ -327,7 +327,7 @@ count_number(struct utilization *utilization, const struct image_number *number)
 	struct range *range = utilization->top;
 	if (!extends_last(range, number->tn)) {
 		range->last = number->tn;
-		range->taken += space_of(tn_count(number->tn));
+		range->occupied += space_of(tn_count(number->tn));
 		if (range->longest < tn_count(number->tn))
 			range->longest = tn_count(number->tn);
 	}
@@ -353,13 +353,13 @@ static enum status
 count_image(struct utilization *utilization)
 {
 	const struct selection all = { "",
-		utilization->order->selection.prefix };
+		utilization->query->selection.prefix };
 	struct image_number number;
 	struct numbers_walk walk;
 	enum numbers_result result;
 
 	find_pools(utilization);
-	if (utilization->order->is_for_pools && utilization->n_pools == 0)
+	if (utilization->query->is_for_pools && utilization->n_pools == 0)
 		return OK;
 	for (unsigned n = 1; n < tn_count(all.prefix); n++)
 		count_block(utilization, tn_prefix(all.prefix, n));
@@ -410,7 +410,7 @@ count_aging(void *arg, struct blob owner, const struct node *node)
 		return OK;
 	const struct name_class class = name_classify(owner_blob(&subject));
 	if (class.kind == NAME_NUMBER &&
-	    tn_is_prefix(utilization->order->selection.prefix, class.tn))
+	    tn_is_prefix(utilization->query->selection.prefix, class.tn))
 		carrier_stats(utilization,
 		    (const char *)ocn.data)[STAT_AGING]++;
 	return OK;
@@ -443,21 +443,21 @@ static bool
 count_ports(void *arg, const struct history_entry *entry)
 {
 	struct utilization *utilization = arg;
-	const struct utilization_query *order = utilization->order;
+	const struct utilization_query *query = utilization->query;
 	struct event_reader events;
 	struct history_event event;
 
 	if (entry->slot > image_slot(utilization->version))
 		return false;
 	events_begin(&events, entry->events);
-	while (entry->time_ms >= order->since_ms &&
+	while (entry->time_ms >= query->since_ms &&
 	    events_next(&events, &event)) {
 		if (event.kind != EVENT_PORTED)
 			events_skip_alike(&events);
-		else if (tn_is_prefix(order->selection.prefix, event.number))
+		else if (tn_is_prefix(query->selection.prefix, event.number))
 			count_port(utilization, &event);
 	}
-	return ++utilization->n_parts % NUMBERS_STEP != 0 ||
+	return ++utilization->n_entries % NUMBERS_STEP != 0 ||
 	    !utilization->sink->is_over(utilization->sink->arg);
 }
 
@@ -466,7 +466,7 @@ count_ports(void *arg, const struct history_entry *entry)
 static enum status
 put_row(const struct utilization *utilization, struct utilization_row *row)
 {
-	const char *holder = utilization->order->selection.holder;
+	const char *holder = utilization->query->selection.holder;
 	uint64_t *stats = row->stats;
 
 	if (holder[0] != '\0' && strcmp(holder, row->ocn) != 0)
@@ -482,11 +482,11 @@ put_row(const struct utilization *utilization, struct utilization_row *row)
 
 enum status
 utilization_report(struct service *service, const struct image_version *version,
-    const struct utilization_query *order, const struct utilization_sink *sink,
+    const struct utilization_query *query, const struct utilization_sink *sink,
     struct reason *reason)
 {
 	struct utilization utilization = { .version = version,
-		.order = order,
+		.query = query,
 		.sink = sink,
 		.carriers = xcalloc(OCNS, sizeof(struct utilization_row *)) };
 
@@ -494,19 +494,19 @@ utilization_report(struct service *service, const struct image_version *version,
 	arena_init(&utilization.arena);
 	arena_init(&utilization.scratch);
 	/* a carrier that was asked for gets a row even without numbers */
-	(void)carrier_stats(&utilization, order->selection.holder);
+	(void)carrier_stats(&utilization, query->selection.holder);
 	enum status status = count_image(&utilization);
-	if (status == OK && !order->is_for_pools)
+	if (status == OK && !query->is_for_pools)
 		status = service_walk(service, aging_top, count_aging,
 		    &utilization, reason);
-	if (status == OK && !order->is_for_pools)
-		status = service_events_after(service, order->after_slot,
+	if (status == OK && !query->is_for_pools)
+		status = service_events_after(service, query->after_slot,
 		    count_ports, &utilization);
 	if (status == OK && sink->is_over(sink->arg))
 		status = ERR_CLOSED;
 	for (size_t i = 0; i < utilization.n_rows && status == OK; i++)
 		status = put_row(&utilization, &utilization.rows[i]);
-	for (size_t i = 0; i < OCNS && !order->is_for_pools && status == OK;
+	for (size_t i = 0; i < OCNS && !query->is_for_pools && status == OK;
 	     i++) {
 		if (utilization.carriers[i] != NULL)
 			status = put_row(&utilization, utilization.carriers[i]);

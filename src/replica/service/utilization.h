@@ -18,7 +18,7 @@
 
 enum utilization_kind {
 	UTILIZATION_POOL,
-	UTILIZATION_RANGE, /* the prefix that was asked for, inside a pool or block */
+	UTILIZATION_RANGE, /* the requested prefix, inside a pool or block */
 	UTILIZATION_BLOCK,
 	UTILIZATION_CARRIER,
 	UTILIZATION_KINDS
@@ -46,7 +46,7 @@ struct utilization_row {
 
 struct utilization_query {
 	struct selection selection;
-	bool is_for_pools; /* only the pools' size and availability matter */
+	bool is_for_pools;   /* only the pools' size and availability matter */
 	uint64_t after_slot; /* count only ports after this slot ... */
 	uint64_t since_ms;   /* ... and from this time on */
 };
@@ -65,7 +65,7 @@ struct utilization_sink {
  * cannot be read.
  */
 MUST_CHECK enum status utilization_report(struct service *service,
-    const struct image_version *version, const struct utilization_query *order,
+    const struct image_version *version, const struct utilization_query *query,
     const struct utilization_sink *sink, struct reason *reason);
 
 /* Encode a row. */

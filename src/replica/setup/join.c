@@ -59,8 +59,8 @@ check_conf(const struct conf *conf, const struct invitation *invitation,
 {
 	if (strcasecmp(conf->registrar, invitation->name) != 0) {
 		reason_set(reason,
-		    "the invitation is for registrar '%s', the settings say "
-		    "'%s'",
+		    "the invitation is for registrar '%s', the configuration "
+		    "says '%s'",
 		    invitation->name, conf->registrar);
 		return ERR_BAD_VALUE;
 	}
@@ -68,7 +68,7 @@ check_conf(const struct conf *conf, const struct invitation *invitation,
 	if (own != NULL && registrar_address_is_specified(own))
 		return OK;
 	reason_set(reason,
-	    "the settings do not say where other registrars reach this one: "
+	    "the configuration has no address that peers can reach: "
 	    "set listen.peer to such an address, or set advertise");
 	return ERR_BAD_VALUE;
 }
@@ -233,7 +233,7 @@ receive_welcome(struct joining *joining, struct reason *reason)
 
 /* Whether a failure means that the cluster has not stored our key. */
 static bool
-is_turned_away(enum status status)
+is_rejected(enum status status)
 {
 	return status == ERR_REFUSED || status == ERR_NOT_RUNNING ||
 	    status == ERR_FOREIGN || status == ERR_NEWER || status == ERR_BUSY;
@@ -264,7 +264,7 @@ present_invitation(struct joining *joining, struct reason *reason)
 	}
 	if (status == OK)
 		status = receive_welcome(joining, reason);
-	joining->is_known = joining->is_known || !is_turned_away(status);
+	joining->is_known = joining->is_known || !is_rejected(status);
 	return status;
 }
 
@@ -273,7 +273,7 @@ present_invitation(struct joining *joining, struct reason *reason)
 /* Request the snapshot on the invitation's connection. If that has broken,
  * reconnect as a member. */
 static enum status
-ask_for_state(void *arg, struct blob request, struct stream **out,
+request_snapshot(void *arg, struct blob request, struct stream **out,
     struct reason *reason)
 {
 	struct joining *joining = arg;
@@ -307,10 +307,10 @@ may_retry(enum status status)
 }
 
 static enum status
-fetch_state(struct joining *joining, struct reason *reason)
+fetch_snapshot(struct joining *joining, struct reason *reason)
 {
 	struct snapshot_fetch fetch = { .state = joining->dir.path,
-		.ask = ask_for_state,
+		.ask = request_snapshot,
 		.progress = on_progress,
 		.arg = joining };
 	char line[REASON_CAP + 64];
@@ -387,13 +387,13 @@ join_in_directory(struct joining *joining, struct reason *reason)
 		return status;
 	state_dir_file(path, &joining->dir, "snapshot.fetched");
 	if (access(path, F_OK) != 0)
-		status = fetch_state(joining, reason);
+		status = fetch_snapshot(joining, reason);
 	if (status != OK)
 		return status;
 	stream_close(joining->stream); /* unblock other joins */
 	joining->stream = NULL;
 	tell(joining,
-	    "the whole state has come; making store and image from it");
+	    "snapshot received; building the store and image from it");
 	status = make_files(joining, reason);
 	if (status == OK)
 		status = make_state(joining, reason);

@@ -33,11 +33,11 @@ enum status
 offline_open(struct engine **out, const struct engine_config *config,
     const struct state_dir *dir, struct reason *reason)
 {
-	struct state_dir taken = *dir;
+	struct state_dir own = *dir;
 
 	/* The engine closes this descriptor; the caller keeps the lock. */
-	taken.lock_fd = dup(dir->lock_fd);
-	return engine_open_dir(out, config, &taken, reason);
+	own.lock_fd = dup(dir->lock_fd);
+	return engine_open_dir(out, config, &own, reason);
 }
 
 static void

@@ -220,7 +220,7 @@ recover_stay_alone(struct engine *engine, uint32_t distance,
 /* Reopen the engine as the only voter. It decides the renumbered value while it
  * opens. */
 static enum status
-go_on_alone(struct engine_config config, const struct state_dir *dir,
+continue_alone(struct engine_config config, const struct state_dir *dir,
     const struct engine_status *old, uint32_t distance,
     struct recovery *recovery, struct reason *reason)
 {
@@ -273,7 +273,8 @@ recover_alone(const struct conf *conf, const struct dname *zone,
 	if (status == OK)
 		status = advance(&config, &dir, known, &old, &distance, reason);
 	if (status == OK)
-		status = go_on_alone(config, &dir, &old, distance, out, reason);
+		status = continue_alone(config, &dir, &old, distance, out,
+		    reason);
 	state_dir_close(&dir);
 	return status;
 }

@@ -43,8 +43,8 @@ make_directory(struct restoring *restoring, struct blob content)
 		return status;
 	if (strcmp(identity.registrar, conf->registrar) != 0) {
 		reason_set(reason,
-		    "registrar '%s' has made the backup, and the settings say "
-		    "'%s': use the first name in the settings",
+		    "registrar '%s' has made the backup, and the configuration "
+		    "says '%s': use the first name in the configuration",
 		    identity.registrar, conf->registrar);
 		return ERR_FOREIGN;
 	}
@@ -125,7 +125,7 @@ write_state(struct restoring *restoring)
 /* --- the new cluster */
 
 static enum status
-go_on_alone(struct restoring *restoring, struct restore_result *out)
+continue_alone(struct restoring *restoring, struct restore_result *out)
 {
 	struct engine_config config = offline_config(restoring->conf);
 	struct reason *reason = restoring->reason;
@@ -142,8 +142,7 @@ go_on_alone(struct restoring *restoring, struct restore_result *out)
 	    !restoring->options->are_others_lost) {
 		reason_set(reason,
 		    "the backup is of a cluster of %u registrars. If one of "
-		    "the "
-		    "others has its state, join it instead: two registries "
+		    "the others has its state, join it instead: two registries "
 		    "would give out the same numbers. If all are lost, add "
 		    "--as-only-member",
 		    engine_members(engine)->n);
@@ -177,7 +176,7 @@ restore_alone(const struct conf *conf, const struct restore_options *options,
 	if (status == OK)
 		status = write_state(&restoring);
 	if (status == OK)
-		status = go_on_alone(&restoring, out);
+		status = continue_alone(&restoring, out);
 	if (status == OK) {
 		options->made(options->arg, out);
 		status = state_dir_finish(&restoring.dir, reason);

@@ -46,21 +46,21 @@ clients_enter__per_address__refused_for_that_one(void **state)
 	clients_destroy(clients);
 }
 
-/* Rule: strangers cannot take the places that are kept for known clients. */
+/* Rule: unknown clients cannot use the slots reserved for known clients. */
 static void
-clients_enter__places_for_known__strangers_full(void **state)
+clients_enter__slots_for_known__unknown_refused(void **state)
 {
-	enum { MAX = 2 * CLIENTS_KEPT_PART };
+	enum { MAX = 2 * CLIENTS_RESERVED_DIVISOR };
 	struct clients *clients = clients_create(MAX, 0);
-	struct client_key stranger = key_of("192.0.2.1");
+	struct client_key unknown = key_of("192.0.2.1");
 	struct client_key signer = key_of("192.0.2.2");
 	struct client_key secondary = key_of("2001:db8::1");
 
 	(void)state;
 	assert_non_null(clients);
 	for (unsigned i = 0; i < MAX - 2; i++)
-		assert_int_equal(clients_enter(clients, &stranger), OK);
-	assert_int_equal(clients_enter(clients, &stranger), ERR_FULL);
+		assert_int_equal(clients_enter(clients, &unknown), OK);
+	assert_int_equal(clients_enter(clients, &unknown), ERR_FULL);
 	assert_int_equal(clients_enter(clients, &signer), ERR_FULL);
 	clients_remember(clients, &signer, clock_mono_ms() + CLIENTS_KNOWN_MS);
 	clients_remember(clients, &secondary, UINT64_MAX);
@@ -160,9 +160,9 @@ clients_leave__any_order__counts_right(void **state)
 			open--;
 			continue;
 		}
-		enum status expected = n[i] == 3          ? ERR_REFUSED :
-		    open == 128 - 128 / CLIENTS_KEPT_PART ? ERR_FULL :
-							    OK;
+		enum status expected = n[i] == 3                 ? ERR_REFUSED :
+		    open == 128 - 128 / CLIENTS_RESERVED_DIVISOR ? ERR_FULL :
+								   OK;
 		assert_int_equal(clients_enter(clients, &keys[i]), expected);
 		n[i] += expected == OK;
 		open += expected == OK;
@@ -173,27 +173,27 @@ clients_leave__any_order__counts_right(void **state)
 
 /* Rule: the pool never has more memory than it may, and reuses what it has. */
 static void
-pool_take__limit__null_until_put_back(void **state)
+pool_get__limit__null_until_put_back(void **state)
 {
 	struct pool pool;
 
 	(void)state;
 	pool_init(&pool, 300 * 1024);
-	struct buffer *a = pool_take(&pool, POOL_BUFFER_MAX);
-	struct buffer *b = pool_take(&pool, POOL_BUFFER_MAX - 1);
+	struct buffer *a = pool_get(&pool, POOL_BUFFER_MAX);
+	struct buffer *b = pool_get(&pool, POOL_BUFFER_MAX - 1);
 	assert_non_null(a);
 	assert_non_null(b);
 	assert_true(b->cap >= POOL_BUFFER_MAX - 1);
-	assert_null(pool_take(&pool, POOL_BUFFER_MAX));
-	struct buffer *small = pool_take(&pool, 1);
+	assert_null(pool_get(&pool, POOL_BUFFER_MAX));
+	struct buffer *small = pool_get(&pool, 1);
 	assert_non_null(small);
 	assert_true(pool.used <= pool.max);
 	pool_put(&pool, a);
-	a = pool_take(&pool, POOL_BUFFER_MAX);
+	a = pool_get(&pool, POOL_BUFFER_MAX);
 	assert_non_null(a);
 	pool_put(&pool, a);
 	/* what lies unused makes space for other sizes */
-	a = pool_take(&pool, 60 * 1024);
+	a = pool_get(&pool, 60 * 1024);
 	assert_non_null(a);
 	assert_int_equal(pool.busy, a->cap + b->cap + small->cap);
 	pool_put(&pool, a);
@@ -211,13 +211,13 @@ main(void)
 		cmocka_unit_test(
 		    clients_enter__per_address__refused_for_that_one),
 		cmocka_unit_test(
-		    clients_enter__places_for_known__strangers_full),
+		    clients_enter__slots_for_known__unknown_refused),
 		cmocka_unit_test(clients_enter__all__full),
 		cmocka_unit_test(client_key_of__addresses__networks),
 		cmocka_unit_test(clients_leave__any_order__counts_right),
 		cmocka_unit_test(
 		    clients_enter__many_networks_of_a_customer__refused),
-		cmocka_unit_test(pool_take__limit__null_until_put_back),
+		cmocka_unit_test(pool_get__limit__null_until_put_back),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,5 @@
 /*
- * net/descriptors: TCP clients leave the rest of the server enough files.
+ * net/sockets: TCP clients leave enough descriptors for everything else.
  */
 #include "unit/unit.h"
 

@@ -20,7 +20,7 @@ static struct net_ticket *other; /* a deferred answer */
 static int peer;
 static struct conn *conn;
 
-/* 'B' borrows the connection; 'D' defers the answer; others are sent back. */
+/* 'B' detaches the connection; 'D' defers the answer; others are echoed. */
 static size_t
 answer(void *arg, const struct net_origin *origin, const uint8_t *in,
     size_t len, uint8_t *out, size_t cap)
@@ -131,8 +131,8 @@ expect_nothing(void)
 	assert_int_equal(errno, EAGAIN);
 }
 
-/* Rule: a connection is lent when all earlier messages are answered; later ones
- * wait until it is given back. */
+/* Rule: a connection is detached when all earlier messages are answered; later
+ * ones wait until it is released. */
 static void
 net_detach__others_on_the_way__after_them(void **state)
 {
@@ -144,18 +144,18 @@ net_detach__others_on_the_way__after_them(void **state)
 	    12);
 	assert_int_equal(turn(1), WANT_REPLY);
 	expect("\0\1x", 3);
-	assert_null(tickets_take(&tickets)); /* D has no answer yet */
+	assert_null(tickets_drain(&tickets)); /* D has no answer yet */
 	net_reply(other, (const uint8_t *)"d", 1);
 	net_release(other);
 	assert_ptr_equal(tickets_due(&tickets), conn);
 	assert_int_equal(turn(2), WANT_DETACH);
 	expect("\0\1d", 3);
-	assert_ptr_equal(tickets_take(&tickets), detached);
+	assert_ptr_equal(tickets_drain(&tickets), detached);
 
 	int fd = net_detached_socket(detached);
 	assert_true(fd >= 0);
 	assert_int_equal(turn(3), WANT_DETACH);
-	assert_null(tickets_take(&tickets)); /* the borrower is told once */
+	assert_null(tickets_drain(&tickets)); /* the ticket is posted once */
 	assert_int_equal(write(fd, "\0\1z", 3), 3);
 	expect("\0\1z", 3);
 	close(fd);
@@ -165,7 +165,7 @@ net_detach__others_on_the_way__after_them(void **state)
 	expect("\0\1y", 3);
 }
 
-/* Rule: no time limit of ours ends a lent connection. */
+/* Rule: none of our timeouts ends a detached connection. */
 static void
 net_detach__long__not_expired(void **state)
 {
@@ -174,20 +174,20 @@ net_detach__long__not_expired(void **state)
 	assert_int_equal(turn(1), WANT_DETACH);
 	assert_null(tcp_expired(&tcp, 1000000));
 	expect_nothing();
-	assert_ptr_equal(tickets_take(&tickets), detached);
+	assert_ptr_equal(tickets_drain(&tickets), detached);
 	net_release(detached);
 	(void)tickets_due(&tickets);
 }
 
-/* Rule: when we close a lent connection, the borrower's own descriptor is shut
- * down. */
+/* Rule: closing a detached connection shuts down the other thread's
+ * descriptor. */
 static void
-tcp_close__lent__socket_shut_down(void **state)
+tcp_close__detached__socket_shut_down(void **state)
 {
 	(void)state;
 	say("\0\1B", 3);
 	assert_int_equal(turn(1), WANT_DETACH);
-	assert_ptr_equal(tickets_take(&tickets), detached);
+	assert_ptr_equal(tickets_drain(&tickets), detached);
 	int fd = net_detached_socket(detached);
 	close_conn();
 	assert_int_equal(send(fd, "x", 1, MSG_NOSIGNAL), -1);
@@ -196,8 +196,8 @@ tcp_close__lent__socket_shut_down(void **state)
 	net_release(detached);
 }
 
-/* Rule: if the connection closes before it is lent, the borrower is told all
- * the same, once. */
+/* Rule: if the connection closes before it is detached, the ticket is still
+ * posted, once. */
 static void
 tcp_close__before_the_detached__borrower_told(void **state)
 {
@@ -207,13 +207,13 @@ tcp_close__before_the_detached__borrower_told(void **state)
 	    6);
 	assert_int_equal(turn(1), WANT_REPLY);
 	close_conn();
-	assert_ptr_equal(tickets_take(&tickets), detached);
+	assert_ptr_equal(tickets_drain(&tickets), detached);
 	assert_int_equal(net_detached_socket(detached), -1);
 	net_release(detached);
 	net_release(other);
 }
 
-/* Rule: a connection that the borrower has shut down is closed. */
+/* Rule: a detached connection that was shut down is closed. */
 static void
 net_release__socket_shut_down__closed(void **state)
 {
@@ -222,7 +222,7 @@ net_release__socket_shut_down__closed(void **state)
 	    "\0\1x",
 	    6);
 	assert_int_equal(turn(1), WANT_DETACH);
-	assert_ptr_equal(tickets_take(&tickets), detached);
+	assert_ptr_equal(tickets_drain(&tickets), detached);
 	int fd = net_detached_socket(detached);
 	shutdown(fd, SHUT_RDWR);
 	close(fd);
@@ -270,7 +270,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(net_detach__others_on_the_way__after_them),
 		CASE(net_detach__long__not_expired),
-		CASE(tcp_close__lent__socket_shut_down),
+		CASE(tcp_close__detached__socket_shut_down),
 		CASE(tcp_close__before_the_detached__borrower_told),
 		CASE(net_release__socket_shut_down__closed),
 		CASE(net_reply__many_long_answers__all_arrive),

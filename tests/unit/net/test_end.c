@@ -1,9 +1,8 @@
 /*
- * net: what has arrived is answered, also when the server ends or listens
- * elsewhere from now on. The service answers a message with itself; 'w' makes
- * its thread wait until the test lets it go, so that what is sent meanwhile is
- * in the sockets for certain; 'B' borrows its connection. Real sockets on
- * loopback, no clock.
+ * net: messages that have arrived are answered, even when the server stops or
+ * changes its addresses. The service echoes each message. 'w' blocks its thread
+ * until the test releases it, so that later messages are certainly queued in
+ * the sockets; 'B' detaches its connection. Real sockets on loopback, no clock.
  */
 #include "unit/unit.h"
 
@@ -25,9 +24,9 @@
 
 enum { CLIENTS = 40, QUERIES = 20 };
 
-static sem_t waits; /* a thread is in 'w' */
-static sem_t goes;  /* it may go on */
-static sem_t lent;  /* a connection is */
+static sem_t waits;       /* a thread is in 'w' */
+static sem_t goes;        /* it may go on */
+static sem_t is_detached; /* a connection is */
 static struct net_ticket *detached;
 
 static void *
@@ -62,7 +61,7 @@ answer(void *arg, const struct net_origin *origin, const uint8_t *in,
 	return len;
 }
 
-/* First when it is lent, then when it is given back. */
+/* Called when the connection is detached, and again when it is returned. */
 static void
 resume(void *arg, struct net_ticket *ticket, void *ticket_arg)
 {
@@ -72,7 +71,7 @@ resume(void *arg, struct net_ticket *ticket, void *ticket_arg)
 		net_release(ticket);
 	else
 		detached = ticket;
-	sem_post(&lent);
+	sem_post(&is_detached);
 }
 
 static const struct net_service service = { .thread_start = service_start,
@@ -404,7 +403,7 @@ clients_limit__smaller_and_larger__counted_on(void **state)
 	assert_int_equal(clients_limit(clients, 2, 1), OK);
 	assert_int_equal(clients_enter(clients, &keys[5]), ERR_FULL);
 	assert_int_equal(clients_enter(clients, &keys[1]), ERR_REFUSED);
-	/* 200, and places for known clients */
+	/* 200, and the slots for known clients */
 	assert_int_equal(clients_limit(clients, 213, 0), OK);
 	for (int i = 4; i < 200; i++)
 		assert_int_equal(clients_enter(clients, &keys[i]), OK);
@@ -452,9 +451,9 @@ net_change__all_addresses_and_back__answered(void **state)
 	net_stop(net);
 }
 
-/* Rule: a transfer that goes on keeps no address taken. */
+/* Rule: a running transfer does not keep its address bound. */
 static void
-net_change__back_while_one_is_lent__answered(void **state)
+net_change__back_while_one_is_detached__answered(void **state)
 {
 	struct net_address old = free_address("127.0.0.1");
 	struct net_address new = free_address("127.0.0.1");
@@ -464,13 +463,13 @@ net_change__back_while_one_is_lent__answered(void **state)
 	(void)state;
 	int borrower = dial(&old, SOCK_STREAM);
 	assert_int_equal(send(borrower, "\0\1B", 3, 0), 3);
-	sem_wait(&lent);
+	sem_wait(&is_detached);
 	assert_int_equal(net_change(net, &new, 1, &defaults, &reason), OK);
 	ask(&new);
 	assert_int_equal(net_change(net, &old, 1, &defaults, &reason), OK);
 	ask(&old);
 	net_post(detached);
-	sem_wait(&lent);
+	sem_wait(&is_detached);
 	close(borrower);
 	net_stop(net);
 }
@@ -536,7 +535,8 @@ main(void)
 		cmocka_unit_test(net_change__all_addresses_and_back__answered),
 		cmocka_unit_test(
 		    net_change__thread_without_memory__changed_and_said),
-		cmocka_unit_test(net_change__back_while_one_is_lent__answered),
+		cmocka_unit_test(
+		    net_change__back_while_one_is_detached__answered),
 		cmocka_unit_test(clients_limit__smaller_and_larger__counted_on),
 		cmocka_unit_test(thread_destroy__never_started__client_dropped),
 	};

@@ -764,9 +764,9 @@ net_stop__tickets_on_their_way__answered_first(void **state)
 	close(tcp);
 }
 
-/* A datagram as long as one can be is taken in whole. */
+/* A datagram of the maximum size is received whole. */
 static void
-net_udp__largest_datagram__taken_whole(void **state)
+net_udp__largest_datagram__received_whole(void **state)
 {
 	enum { LEN = 65507 };
 	const struct net_limits limits = { 0 };
@@ -809,7 +809,7 @@ main(void)
 		LATER(net_reply__half_closed__answered_then_closed),
 		LATER(net_release__without_answer__connection_goes_on),
 		LATER(net_stop__tickets_on_their_way__answered_first),
-		LATER(net_udp__largest_datagram__taken_whole),
+		LATER(net_udp__largest_datagram__received_whole),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

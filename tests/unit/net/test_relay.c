@@ -220,16 +220,16 @@ net_stop__tls_client__answered(void **state)
 static void
 net_start_tls__silent_clients__harmless(void **state)
 {
-	enum { STRANGERS = 300 };
+	enum { SILENT_CLIENTS = 300 };
 	struct net *net = start(&defaults);
 	struct net_address address = net_bound_tls(net, 0);
-	int fds[STRANGERS];
+	int fds[SILENT_CLIENTS];
 	struct link links[2];
 	char got[8];
 
 	(void)state;
 	raw_peer_begin(&links[0], &tls, &address);
-	for (int i = 0; i < STRANGERS; i++)
+	for (int i = 0; i < SILENT_CLIENTS; i++)
 		assert_int_equal(link_dial(&fds[i], &address), OK);
 	dial(&links[1], net); /* after all of them */
 	assert_true(raw_peer_handshake(&links[0]));
@@ -238,14 +238,15 @@ net_start_tls__silent_clients__harmless(void **state)
 		assert_true(raw_peer_read(&links[i], got, 7));
 		link_close(&links[i]);
 	}
-	for (int i = 0; i < STRANGERS; i++)
+	for (int i = 0; i < SILENT_CLIENTS; i++)
 		close(fds[i]);
 	net_stop(net);
 }
 
-/* Rule: a stranger's handshakes are limited; a known client's go on. */
+/* Rule: an unknown client's handshakes are limited; a known client's
+ * continue. */
 static void
-net_start_tls__many_handshakes__only_strangers_refused(void **state)
+net_start_tls__many_handshakes__only_unknown_refused(void **state)
 {
 	struct net *net = start(&defaults);
 	const struct net_address address = net_bound_tls(net, 0);
@@ -313,7 +314,7 @@ net_start_tls__many_refused__few_descriptors(void **state)
 	SLOW_TEST();
 	assert_non_null(links);
 	const struct net_address own = net_bound_tls(net, 0);
-	net_trust(net, &own, 1); /* a stranger gets fewer handshakes */
+	net_trust(net, &own, 1); /* unknown clients get fewer handshakes */
 	for (int i = 0; i < N; i++)
 		dial(&links[i], net);
 	assert_in_range(open_files(), before + N,
@@ -333,7 +334,7 @@ main(void)
 		cmocka_unit_test(net_start_tls__half_closed__answered),
 		cmocka_unit_test(net_start_tls__idle__ended),
 		cmocka_unit_test(
-		    net_start_tls__many_handshakes__only_strangers_refused),
+		    net_start_tls__many_handshakes__only_unknown_refused),
 		cmocka_unit_test(net_stop__tls_client__answered),
 		cmocka_unit_test(net_start_tls__silent_clients__harmless),
 		cmocka_unit_test(net_start_tls__many_refused__few_descriptors),

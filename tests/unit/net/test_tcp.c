@@ -465,9 +465,10 @@ tcp_longest_idle__idle_for_long__that_one(void **state)
 	hang_up(&a);
 }
 
-/* Rule: a stranger does not replace a known client; another known one does. */
+/* Rule: an unknown client does not evict a known one; another known one
+ * does. */
 static void
-tcp_longest_idle__known_client__not_for_strangers(void **state)
+tcp_longest_idle__known_client__not_for_unknown(void **state)
 {
 	struct peer a = connect_at(0);
 	struct peer b = connect_at(0);
@@ -590,7 +591,7 @@ main(void)
 		CASE(conn_turn__half_closed_slow__all_output_first),
 		CASE(conn_turn__peer_gone__closes),
 		CASE(tcp_longest_idle__idle_for_long__that_one),
-		CASE(tcp_longest_idle__known_client__not_for_strangers),
+		CASE(tcp_longest_idle__known_client__not_for_unknown),
 		CASE(tcp_crowding__one_has_many__its_oldest),
 		CASE(tcp_longest_unfinished__half_messages__oldest),
 		CASE(tcp_expired__pool_nearly_full__shorter_limits),

@@ -1,5 +1,5 @@
 /*
- * net/guests: places for connections that have not identified themselves.
+ * net/unauth: slots for unauthenticated connections.
  */
 #include "unit/unit.h"
 
@@ -15,9 +15,9 @@ enter(struct unauth_conn *unauth, uint8_t network, enum unauth_class class_)
 	unauth_table_enter(&unauth_table, unauth, class_);
 }
 
-/* Rule: no guest is replaced while there are free places. */
+/* Rule: no connection is evicted while there are free slots. */
 static void
-unauth_table_replaced__places_left__none(void **state)
+unauth_table_replaced__slots_left__none(void **state)
 {
 	(void)state;
 	unauth_table_init(&unauth_table);
@@ -28,14 +28,14 @@ unauth_table_replaced__places_left__none(void **state)
 	}
 	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SILENT),
 	    &one[0]);
-	/* silent ones take no place from those that speak */
+	/* silent connections use no slots of those that have sent data */
 	assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING));
 	unauth_table_leave(&unauth_table, &one[7]);
 	assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SILENT));
 }
 
-/* Rule: the network with most places gives one up, its oldest, also when
- * another network has an older one. */
+/* Rule: the network with the most slots loses its oldest, even if another
+ * network has an older one. */
 static void
 unauth_table_replaced__one_network_has_most__its_oldest(void **state)
 {
@@ -49,7 +49,7 @@ unauth_table_replaced__one_network_has_most__its_oldest(void **state)
 	    &one[2]);
 }
 
-/* Rule: a stranger gains nothing by using another /64 of its /48 each time. */
+/* Rule: an attacker gains nothing by using another /64 of its /48 each time. */
 static void
 unauth_table_replaced__many_networks_of_one_site__its_oldest(void **state)
 {
@@ -91,13 +91,13 @@ unauth_table_may_handshake__one_network_floods__others_served(void **state)
 	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 5000, 9999),
 	    UNAUTH_SHAKES);
 	assert_int_equal(handshake(2, UNAUTH_SPEAKING, 5999, 99),
-	    UNAUTH_SITE_SHAKES);
+	    UNAUTH_SITE_HANDSHAKES);
 	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 6000, 9999),
 	    UNAUTH_SHAKES);
 }
 
-/* Rule: all strangers together are limited, and take nothing from expected
- * guests, who have a limit of their own. */
+/* Rule: unknown clients share one limit, and expected clients have their
+ * own. */
 static void
 unauth_table_may_handshake__many_networks_flood__expected_served(void **state)
 {
@@ -116,7 +116,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(unauth_table_replaced__places_left__none),
+		cmocka_unit_test(unauth_table_replaced__slots_left__none),
 		cmocka_unit_test(
 		    unauth_table_may_handshake__one_network_floods__others_served),
 		cmocka_unit_test(

@@ -109,7 +109,7 @@ home_add_long(struct engine *engine, const char *name, size_t n)
 		.n_changes = n,
 	};
 	engine_submit(engine, &submission);
-	/* a disk that was slow costs the lead for a moment */
+	/* after a slow write the leader steps down briefly */
 	while (submission.arg == NULL)
 		engine_run(engine);
 	assert_int_equal(submission.outcome.rcode, 0);

@@ -1,6 +1,6 @@
 /*
- * engine/aging_expiry: the leader frees every number whose day has come, also
- * if the judge refuses to free one of them.
+ * replica/aging_expiry: the leader ends every expired aging period, even if the
+ * rules refuse to end one of them.
  */
 #include "unit/unit.h"
 
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { RESTS = 40 };
+enum { N_AGING = 40 };
 
 static void
 on_fatal(void *arg, const char *why)
@@ -29,14 +29,14 @@ on_remove(void *arg, const char *why, struct reason *reason)
 	return ERR_CORRUPT;
 }
 
-/* A leader with rests that were over long ago, from +10 to +49. */
+/* A leader with long expired aging periods, from +10 to +49. */
 struct leader {
 	struct temp_dir dir;
 	char path[2 * TEMP_PATH_MAX];
 	struct arena arena;
 	struct replica replica; /* only its store */
 	struct aging_expiry ending;
-	bool is_over[RESTS];
+	bool is_over[N_AGING];
 	unsigned n_requests;
 };
 
@@ -63,7 +63,7 @@ open_store(struct leader *leader)
 		fail_msg("%s", reason.text);
 }
 
-/* Add or remove the names of some rests, and have that written. */
+/* Add or remove some entries of the aging index, and wait for the write. */
 static void
 change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 {
@@ -73,7 +73,7 @@ change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 		.type = 16, .ttl = 300, .rdata = { rdata, sizeof rdata }
 	};
 	struct store_position at = store_position(leader->replica.store);
-	struct name_change changes[RESTS] = { 0 };
+	struct name_change changes[N_AGING] = { 0 };
 	const struct transaction transaction = { .changes = changes,
 		.n_changes = n };
 	struct blob rrsets;
@@ -98,16 +98,16 @@ static int
 setup(void **state)
 {
 	struct leader *leader = calloc(1, sizeof *leader);
-	unsigned all[RESTS];
+	unsigned all[N_AGING];
 
 	assert_non_null(leader);
 	temp_dir_make(&leader->dir);
 	(void)temp_dir_file(leader->path, &leader->dir, "store");
 	arena_init(&leader->arena);
 	open_store(leader);
-	for (unsigned i = 0; i < RESTS; i++)
+	for (unsigned i = 0; i < N_AGING; i++)
 		all[i] = i;
-	change(leader, all, RESTS, true);
+	change(leader, all, N_AGING, true);
 	*state = leader;
 	return 0;
 }
@@ -124,16 +124,16 @@ teardown(void **state)
 	return 0;
 }
 
-/* Judge requests until there are no more: one that names a rest of `refused`
- * is refused. */
+/* Answer requests until there are no more, refusing any that names a number in
+ * `refused`. */
 static void
-run(struct leader *leader, const bool refused[RESTS])
+run(struct leader *leader, const bool refused[N_AGING])
 {
 	static const struct identity self = { .registrar = "r1" };
 	struct submission *next;
 
 	for (leader->n_requests = 0;; leader->n_requests++) {
-		unsigned which[RESTS];
+		unsigned which[N_AGING];
 		bool is_refused = false;
 		assert_int_equal(aging_expiry_next(&leader->ending,
 				     &leader->replica, &self, &next),
@@ -142,7 +142,7 @@ run(struct leader *leader, const bool refused[RESTS])
 		if (next == NULL)
 			return;
 		unsigned n = (unsigned)next->request.n_changes;
-		assert_in_range(n, 1, RESTS);
+		assert_in_range(n, 1, N_AGING);
 		for (unsigned i = 0; i < n; i++) {
 			const uint8_t *owner = next->request.changes[i]
 						   .owner.data;
@@ -163,12 +163,12 @@ run(struct leader *leader, const bool refused[RESTS])
 static void
 refused__some__all_others_end(void **state)
 {
-	static const bool none[RESTS];
+	static const bool none[N_AGING];
 	struct leader *leader = *state;
-	bool refused[RESTS] = { [0] = true, [1] = true, [17] = true };
+	bool refused[N_AGING] = { [0] = true, [1] = true, [17] = true };
 
 	run(leader, refused);
-	for (unsigned i = 0; i < RESTS; i++)
+	for (unsigned i = 0; i < N_AGING; i++)
 		assert_int_equal(leader->is_over[i], !refused[i]);
 	assert_in_range(leader->n_requests, 1, 30);
 	/* they wait for an hour, and then end like others */
@@ -176,7 +176,7 @@ refused__some__all_others_end(void **state)
 	assert_int_equal(leader->n_requests, 0);
 	leader->ending.retry_ms = 0;
 	run(leader, none);
-	for (unsigned i = 0; i < RESTS; i++)
+	for (unsigned i = 0; i < N_AGING; i++)
 		assert_true(leader->is_over[i]);
 }
 

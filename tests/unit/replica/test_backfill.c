@@ -1,6 +1,6 @@
 /*
- * engine/backfill, journal/chunk: a journal grows backwards by verified
- * changesets, within the limits of retention, and survives crashes and damage.
+ * replica/backfill, journal/chunk: a journal grows backwards by verified
+ * changesets, within the retention limits, and survives crashes and corruption.
  */
 #include "unit/storage/journal/fixture.h"
 
@@ -179,10 +179,10 @@ journal_forget__chunks__oldest_go_for_good(void **state)
 	expect_from(f, 21);
 }
 
-/* Rule: a damaged chunk is never served. It may be the only copy, so it stays
+/* Rule: a corrupt chunk is never served. It may be the only copy, so it stays
  * with the older ones until it is discarded. */
 static void
-journal_read__damaged_chunk__nothing_deleted(void **state)
+journal_read__corrupt_chunk__nothing_deleted(void **state)
 {
 	struct fixture *f = *state;
 	struct blob value;
@@ -369,7 +369,7 @@ journal_reset__accepted_value__renumbered(void **state)
 	assert_true(header.slot > SKIP_TO);
 }
 
-/* Rule: the hash chain leads across skipped slots. */
+/* Rule: the hash chain continues across skipped slots. */
 static void
 backfill_add__earlier_slot__rest_was_skipped(void **state)
 {
@@ -396,7 +396,7 @@ main(void)
 		TEST(backfill_add__forged_or_misplaced__refused),
 		TEST(backfill_add__limits__stops),
 		TEST(journal_forget__chunks__oldest_go_for_good),
-		TEST(journal_read__damaged_chunk__nothing_deleted),
+		TEST(journal_read__corrupt_chunk__nothing_deleted),
 		TEST(journal_reset__chunks__deleted),
 		TEST(backfill_add__dead_at_each_call__continues),
 		TEST(journal_reset__same_hash__old_slots_stay),
@@ -407,6 +407,6 @@ main(void)
 		TEST(backfill_add__earlier_slot__rest_was_skipped),
 	};
 
-	return cmocka_run_group_tests_name("engine/backfill", tests, NULL,
+	return cmocka_run_group_tests_name("replica/backfill", tests, NULL,
 	    NULL);
 }

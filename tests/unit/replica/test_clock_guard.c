@@ -1,5 +1,5 @@
 /*
- * engine/clock_guard: which steps of the system clock are followed, and when
+ * replica/clock_guard: which steps of the system clock are followed, and when
  * data may expire.
  */
 #include "unit/unit.h"

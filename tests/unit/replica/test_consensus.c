@@ -47,7 +47,7 @@ on_send(void *arg, uint32_t to, const struct paxos_message *message)
 
 /* Process an event, or retry. @return the chosen slot's value; NULL: none. */
 static const struct paxos_chosen *
-take(struct consensus *consensus, const struct paxos_event *event)
+feed(struct consensus *consensus, const struct paxos_event *event)
 {
 	const struct paxos_chosen *chosen = NULL;
 	struct reason reason = { "" };
@@ -70,7 +70,7 @@ receive(struct consensus *consensus, struct paxos_message message)
 	message.run.incarnation = 1;
 	message.wall_ms = event.wall_ms;
 	event.message = &message;
-	assert_null(take(consensus, &event));
+	assert_null(feed(consensus, &event));
 }
 
 /* Start registrar 3 in the cluster of these voters and this learner. */
@@ -100,7 +100,7 @@ start(struct consensus *consensus, struct fixture *f,
 	*consensus = (struct consensus){ .journal = f->journal,
 		.send = on_send };
 	event.start = &with;
-	assert_null(take(consensus, &event));
+	assert_null(feed(consensus, &event));
 }
 
 /* Start it as a voter beside registrar 1, which remembers nothing of it. */
@@ -135,10 +135,10 @@ consensus_receive__disk_full__promise_waits_for_space(void **state)
 	assert_false(consensus_can_write(&consensus));
 	assert_int_equal(consensus_leader(&consensus), 0);
 	receive(&consensus, prepare(6));
-	assert_null(take(&consensus, NULL));
+	assert_null(feed(&consensus, NULL));
 	assert_int_equal(answer, 0);
 	is_full = false;
-	assert_null(take(&consensus, NULL));
+	assert_null(feed(&consensus, NULL));
 	assert_int_equal(answer, PAXOS_PROMISE);
 	assert_int_equal(consensus.px.promised.round, 5);
 	receive(&consensus, prepare(6));
@@ -166,10 +166,10 @@ consensus_receive__disk_full__fetched_value_kept(void **state)
 	event.slot = 1;
 	event.value = (struct blob){ value, wanted.len };
 	is_full = true;
-	assert_null(take(&consensus, &event));
+	assert_null(feed(&consensus, &event));
 	memset(value, 0, sizeof value);
 	is_full = false;
-	const struct paxos_chosen *chosen = take(&consensus, NULL);
+	const struct paxos_chosen *chosen = feed(&consensus, NULL);
 	assert_non_null(chosen);
 	assert_memory_equal(chosen->value.data, wanted.data, wanted.len);
 	const struct paxos_state now = { .slot = 1, .hash = event.hash };
@@ -193,7 +193,7 @@ consensus_receive__sync_failed__silent_for_good(void **state)
 	is_sync_bad = false;
 	assert_int_equal(consensus.write_status, ERR_IO);
 	assert_int_equal(consensus.deadline_ms, UINT64_MAX);
-	assert_null(take(&consensus, NULL));
+	assert_null(feed(&consensus, NULL));
 	receive(&consensus, prepare(6));
 	assert_int_equal(answer, 0);
 }

@@ -78,7 +78,7 @@ on_progress(void *arg, const char *what)
 /* How often the engine said that it is busy. */
 static unsigned n_busy;
 
-/* A batch that is to seem full after the next request has been judged. */
+/* A batch that will appear full after the next request is validated. */
 static struct batch *crowded;
 
 static void
@@ -291,8 +291,8 @@ make_bulk(struct submission *submission, unsigned n, const char *text)
 	submission->request.n_changes = n;
 }
 
-/* Rule: requests that need much work are spread over several slots, even if
- * their parts are short. Otherwise the leader would be silent for too long. */
+/* Rule: expensive requests are spread over several slots, even if their
+ * transactions are short. Otherwise the leader would be silent for too long. */
 static void
 engine_run__much_work__several_slots(void **state)
 {
@@ -555,10 +555,10 @@ engine_run__first_change__store_known_or_read(void **state)
 	engine_close(engine);
 }
 
-/* E5: an image file that is changed, cut or longer is ignored; the start only
- * takes longer. */
+/* E5: a zone cache that is modified, truncated or extended is ignored; the
+ * start is only slower. */
 static void
-engine_open__image_file_changed__made_of_the_store(void **state)
+engine_open__zone_cache_changed__made_of_the_store(void **state)
 {
 	enum { CAP = 1 << 20 };
 	uint8_t *data = malloc(CAP);
@@ -661,9 +661,9 @@ engine_open__killed_after_changes__image_from_file_and_journal(void **state)
 	engine_close(engine);
 }
 
-/* E5: an older image file is ignored if the journal does not continue it. */
+/* E5: an older zone cache is ignored if the journal does not continue it. */
 static void
-engine_open__image_file_of_another_history__made_of_the_store(void **state)
+engine_open__zone_cache_of_another_history__made_of_the_store(void **state)
 {
 	char command[4 * TEMP_PATH_MAX];
 	char path[2 * TEMP_PATH_MAX];
@@ -809,7 +809,7 @@ engine_open__killed_in_bulk_changes__image_from_file_and_journal(void **state)
 /* E5: a file waits until the store has its slot. If it is in place although the
  * store lacks that slot, as after a power cut, it is ignored. */
 static void
-engine_open__image_file_ahead_of_the_store__made_of_the_store(void **state)
+engine_open__zone_cache_ahead_of_the_store__made_of_the_store(void **state)
 {
 	char from[2 * TEMP_PATH_MAX];
 	char path[2 * TEMP_PATH_MAX];
@@ -835,7 +835,7 @@ engine_tick__image_expired__waiting_file_removed(void **state)
 	struct engine *engine = open_engine();
 	write_ahead(engine);
 	const bool was_there = has_file("r1/image.new");
-	engine->is_image_expired = true;
+	engine->is_zone_cache_expired = true;
 	engine_tick(engine);
 	wait_for_store(engine);
 	engine_run(engine);
@@ -935,8 +935,8 @@ engine_run__store_catches_up_meanwhile__request_not_forgotten(void **state)
 	engine_close(engine);
 }
 
-/* Rule: while bulk changes wait for the store, the control socket pauses. An
- * UPDATE that came later is judged. */
+/* Rule: while bulk changes wait for the store, the control socket pauses. A
+ * later UPDATE is still validated. */
 static void
 engine_run__bulk_waits_for_store__only_control_socket_pauses(void **state)
 {
@@ -1235,7 +1235,7 @@ engine_load_reply_cache__from_snapshot__earlier_slots_too(void **state)
 	engine_close(engine);
 }
 
-/* Rule: repeats in one batch leave one part, and are answered with it. */
+/* Rule: retries in one batch produce one transaction, and get its answer. */
 static void
 engine_submit__repeat_in_the_batch__waits(void **state)
 {
@@ -1405,11 +1405,11 @@ charge_of(struct engine *engine, struct submission *submission)
 		engine_run(engine);
 	assert_string_equal(submission->outcome.reason.text, "");
 	arena_fini(&submission->arena);
-	return quota->carriers[0].use.history_bytes;
+	return quota->carriers[0].usage.history_bytes;
 }
 
-/* Rule: a carrier pays once for a request that is judged twice, because it did
- * not fit the batch or because its batch was given up. */
+/* Rule: a carrier is charged once for a request that is validated twice,
+ * because it did not fit the batch or because its batch was dropped. */
 static void
 batch_fill__validated_twice__charged_once(void **state)
 {
@@ -1439,7 +1439,7 @@ batch_fill__validated_twice__charged_once(void **state)
 	assert_int_equal(engine->batch.n, 1);
 	batch_return(&engine->batch, &waiting);
 	assert_in_range(engine->batch.history_quota.carriers[0]
-			    .use.history_bytes,
+			    .usage.history_bytes,
 	    1, once);
 	arena_fini(&submission.arena);
 	engine_close(engine);
@@ -1453,7 +1453,7 @@ engine_run__carrier_paused__its_requests_wait(void **state)
 {
 	static const char *const digits[] = { "12345", "12345", "12346" };
 	struct engine *engine = open_engine();
-	struct fair_share *quota = &engine->batch.fair_share;
+	struct fair_share *fair_share = &engine->batch.fair_share;
 	const uint64_t end_ms = clock_mono_ms() + 3600 * 1000;
 	const uint64_t now_s = clock_wall_ms() / 1000;
 	struct submission all[3]; /* a request, its repeat, and another */
@@ -1473,9 +1473,9 @@ engine_run__carrier_paused__its_requests_wait(void **state)
 	}
 	(void)charge_of(engine, &all[0]);
 
-	memcpy(quota->carriers[0].ocn, "1510", OCN_TEXT);
-	quota->carriers[0].paid_ms = end_ms;
-	quota->carriers[0].resume_ms = end_ms;
+	memcpy(fair_share->carriers[0].ocn, "1510", OCN_TEXT);
+	fair_share->carriers[0].paid_ms = end_ms;
+	fair_share->carriers[0].resume_ms = end_ms;
 	engine_submit(engine, &all[1]);
 	engine_submit(engine, &all[2]);
 	add_number(engine, "12347", "ocn=5678");
@@ -1489,7 +1489,7 @@ engine_run__carrier_paused__its_requests_wait(void **state)
 	engine_run(engine);
 	assert_true(engine->retry_ms > 0 && engine->retry_ms <= end_ms);
 
-	quota->carriers[0].resume_ms = clock_mono_ms();
+	fair_share->carriers[0].resume_ms = clock_mono_ms();
 	while (!engine_is_idle(engine))
 		engine_run(engine);
 	for (size_t i = 1; i < 3; i++) {
@@ -1518,15 +1518,15 @@ main(void)
 		CASE(engine_run__after_a_full_batch__goes_on),
 		CASE(engine_open__closed_before__image_from_its_file),
 		CASE(engine_run__first_change__store_known_or_read),
-		CASE(engine_open__image_file_changed__made_of_the_store),
+		CASE(engine_open__zone_cache_changed__made_of_the_store),
 		CASE(
 		    engine_open__killed_after_changes__image_from_file_and_journal),
 		CASE(
-		    engine_open__image_file_of_another_history__made_of_the_store),
+		    engine_open__zone_cache_of_another_history__made_of_the_store),
 		CASE(
 		    engine_open__killed_in_bulk_changes__image_from_file_and_journal),
 		CASE(
-		    engine_open__image_file_ahead_of_the_store__made_of_the_store),
+		    engine_open__zone_cache_ahead_of_the_store__made_of_the_store),
 		CASE(engine_tick__image_expired__waiting_file_removed),
 		CASE(engine_run__many_changes__cache_replaced_after_the_store),
 		CASE(engine_run__cache_writer_fails__old_cache_stays),

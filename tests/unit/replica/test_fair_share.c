@@ -1,5 +1,5 @@
 /*
- * engine/fair_share: a carrier that has used more than its share waits for
+ * replica/fair_share: a carrier that has used more than its share waits for
  * others.
  */
 #include "unit/unit.h"
@@ -28,7 +28,8 @@ fill(struct queue *queue)
 	}
 }
 
-/* @param order the requests that are taken, '|', those that are set aside. */
+/* @param order the requests that are dequeued, '|', those that are set
+ * aside. */
 static void
 expect(const struct fair_share *fair_share, uint64_t now_ms, const char *order)
 {
@@ -39,13 +40,13 @@ expect(const struct fair_share *fair_share, uint64_t now_ms, const char *order)
 	fill(&queue);
 	for (; *order != '|'; order++) {
 		const unsigned at = (unsigned)(*order - '0');
-		assert_ptr_equal(fair_share_take(fair_share, &queue, &aside,
+		assert_ptr_equal(fair_share_pop(fair_share, &queue, &aside,
 				     now_ms),
 		    &submissions[at]);
 		/* none is looked at twice */
 		assert_int_equal(aside.n, at - n++);
 	}
-	assert_null(fair_share_take(fair_share, &queue, &aside, now_ms));
+	assert_null(fair_share_pop(fair_share, &queue, &aside, now_ms));
 	assert_int_equal(queue.n, 0);
 	while (*++order != '\0')
 		assert_ptr_equal(queue_pop(&aside), &submissions[*order - '0']);
@@ -55,11 +56,11 @@ expect(const struct fair_share *fair_share, uint64_t now_ms, const char *order)
 /* Rule: requests keep their order, but those of a carrier with much debt
  * come last until the debt is paid. */
 static void
-fair_share_take__much_time__others_first(void **state)
+fair_share_pop__much_time__others_first(void **state)
 {
 	enum {
-		FREE_MS = FAIR_SHARE_FREE_MS / FAIR_SHARE_PART
-	}; /* of judging */
+		FREE_MS = FAIR_SHARE_BURST_MS / FAIR_SHARE_DIVISOR
+	}; /* of validation */
 	struct fair_share fair_share = { .carriers = { { .paid_ms = 0 } } };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
 	const struct actor two = { .role = ROLE_CARRIER, .ocn = "1510" };
@@ -74,14 +75,14 @@ fair_share_take__much_time__others_first(void **state)
 	expect(&fair_share, 1000, "012345|");
 	fair_share_charge(&fair_share, &one, 1, 1000);
 	expect(&fair_share, 1000, "245|013");
-	expect(&fair_share, 1000 + FAIR_SHARE_PART, "012345|");
+	expect(&fair_share, 1000 + FAIR_SHARE_DIVISOR, "012345|");
 	fair_share_charge(&fair_share, &two, 100000, 2000);
 	expect(&fair_share, 2000, "0135|24");
 	fair_share_charge(&fair_share, &one, 100000, 3000);
 	expect(&fair_share, 3000, "5|01234");
-	expect(&fair_share, 2000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_FREE_MS,
+	expect(&fair_share, 2000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_BURST_MS,
 	    "245|013");
-	expect(&fair_share, 3000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_FREE_MS,
+	expect(&fair_share, 3000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_BURST_MS,
 	    "012345|");
 }
 
@@ -121,12 +122,12 @@ fair_share_charge__slow_requests__only_beside_others(void **state)
 	struct fair_share fair_share = { .carriers = { { .paid_ms = 0 } } };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
 	const struct actor two = { .role = ROLE_CARRIER, .ocn = "1510" };
-	const struct actor chore = { .role = ROLE_REGISTRAR };
+	const struct actor maintenance = { .role = ROLE_REGISTRAR };
 	uint64_t now_ms = 0;
 
 	(void)state;
 	while (now_ms < 60000) {
-		fair_share_charge(&fair_share, &chore, 0, now_ms);
+		fair_share_charge(&fair_share, &maintenance, 0, now_ms);
 		fair_share_charge(&fair_share, &one, 100, now_ms += 100);
 		assert_false(is_paused(&fair_share, &one, now_ms));
 	}
@@ -152,7 +153,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(fair_share_take__much_time__others_first),
+		cmocka_unit_test(fair_share_pop__much_time__others_first),
 		cmocka_unit_test(fair_share_charge__many__least_forgotten),
 		cmocka_unit_test(
 		    fair_share_charge__slow_requests__only_beside_others),

@@ -1,5 +1,5 @@
 /*
- * engine: a registrar that does not lead. r1 leads alone; r2 joins, follows and
+ * engine: a follower. r1 starts as the sole leader; r2 joins, follows and
  * forwards. The test carries their messages, so it can stop at any moment.
  */
 #include "unit/insist.h"
@@ -58,7 +58,7 @@ on_forward(void *arg, uint32_t to, uint64_t tag, const struct request *request)
 
 	assert_int_equal(to, 1);
 	assert_int_not_equal(request->time_signed_s,
-	    0); /* signed, so that it leaves a receipt */
+	    0); /* signed, so that its reply is cached */
 	node->tag = tag;
 	node->n_forwarded++;
 	return OK;
@@ -362,7 +362,7 @@ engine_on_result__slot_not_here_yet__answered_when_it_is(void **state)
 	forget(asked);
 }
 
-/* E7: a request is forwarded again if the other registrar does not lead, or
+/* E7: a request is forwarded again if the other registrar is not the leader, or
  * the connection breaks. */
 static void
 engine_on_result__not_leader__asked_again(void **state)
@@ -392,10 +392,10 @@ engine_on_result__not_leader__asked_again(void **state)
 	forget(asked);
 }
 
-/* E7: a late result for a request from before a restart is not taken for the
+/* E7: a late result for a request from before a restart is not mistaken for the
  * result of another request. */
 static void
-engine_on_result__asked_before_the_restart__not_taken(void **state)
+engine_on_result__asked_before_the_restart__ignored(void **state)
 {
 	struct engine_config config = config_of(&r2, "r2");
 
@@ -403,7 +403,7 @@ engine_on_result__asked_before_the_restart__not_taken(void **state)
 	join();
 	struct submission *before = submit(r2.engine, add_number());
 	const uint64_t tag = r2.tag;
-	before->since_ms -= ENGINE_LED_MS;
+	before->since_ms -= ENGINE_TIMEOUT_MS;
 	engine_run(r2.engine);
 	engine_close(r2.engine);
 	r2.engine = NULL;
@@ -444,7 +444,7 @@ engine_run__own_clock_off__dated_by_the_leaders(void **state)
 	struct submission *asked = submit(r2.engine, add_number());
 	assert_int_equal(r2.n_forwarded, 1);
 	uint64_t signed_s = asked->request.time_signed_s;
-	asked->since_ms -= ENGINE_LED_MS;
+	asked->since_ms -= ENGINE_TIMEOUT_MS;
 	engine_run(r2.engine);
 	forget(asked);
 	assert_int_equal(signed_s, word->wall_ms / 1000);
@@ -510,7 +510,7 @@ engine_tick__own_clock_jumps__cluster_time_stays(void **state)
 	const bool is_slot_blamed = r2.engine->monitor.is_ahead;
 	struct submission *asked = submit(r2.engine, add_number());
 	const uint64_t signed_s = asked->request.time_signed_s;
-	asked->since_ms -= ENGINE_LED_MS;
+	asked->since_ms -= ENGINE_TIMEOUT_MS;
 	engine_run(r2.engine);
 	forget(asked);
 	const uint64_t jumped_ms = r2.engine->clock_ms;
@@ -522,7 +522,7 @@ engine_tick__own_clock_jumps__cluster_time_stays(void **state)
 	engine_tick(r2.engine);
 	fake_wall_off_ms = 0;
 
-	assert_false(engine_is_led(r2.engine));
+	assert_false(engine_has_leader(r2.engine));
 	assert_int_equal(behind.skew_ms, hour_ms);
 	assert_int_equal(behind.ahead_ms, 0);
 	assert_false(is_slot_blamed);
@@ -546,10 +546,10 @@ engine_run__turn_over_at_once__one_batch_decided(void **state)
 	forget(asked);
 }
 
-/* Rule: the leader sends heartbeats while it judges a long request, or the
+/* Rule: the leader sends heartbeats while it validates a long request, or the
  * others would elect a new leader. */
 static void
-engine_run__judges_for_long__heard_meanwhile(void **state)
+engine_run__long_validation__heard_meanwhile(void **state)
 {
 	enum { N = 2048 };
 	static struct request_rr rrs[N];
@@ -592,7 +592,7 @@ engine_status__others_have_not_answered__not_met(void **state)
 	assert_true(status_of(r2.engine).is_met);
 }
 
-/* Rule: a damaged changeset, or one for another slot, changes nothing. */
+/* Rule: a corrupt changeset, or one for another slot, changes nothing. */
 static void
 engine_on_changeset__not_the_next__refused(void **state)
 {
@@ -623,7 +623,7 @@ static struct blob make_value(struct arena *arena,
 static struct blob *removed(struct name_change *change);
 
 /* Rule: a changeset that does not follow from this registrar's state is
- * refused, and the process goes on: the memory of its sender may be damaged. */
+ * refused, and the process continues: its sender's memory may be corrupt. */
 static void
 engine_on_changeset__of_another_state__refused(void **state)
 {
@@ -818,7 +818,7 @@ meet_three(void)
 }
 
 /* E12: a value that does not fit the state that it names was made by a
- * registrar with damaged memory. Once chosen, it would end the whole
+ * registrar with corrupt memory. Once chosen, it would stop the whole
  * cluster. */
 static void
 engine_on_message__value_not_applicable__differs(void **state)
@@ -852,9 +852,9 @@ accept_of(struct blob value)
 		.slot = status_of(r2.engine).slot_applied + 1 };
 }
 
-/* Make a part that gives +12 to a carrier, and has no event. */
+/* Make a transaction that gives +12 to a carrier, and has no event. */
 static struct transaction
-silent_part(struct arena *arena)
+silent_transaction(struct arena *arena)
 {
 	const struct name_change change = { .owner = blob_of_text("\0011\0012"),
 		.added = {
@@ -877,7 +877,7 @@ engine_on_message__events_omitted__not_accepted(void **state)
 	(void)state;
 	meet_three();
 	arena_init(&arena);
-	struct transaction transaction = silent_part(&arena);
+	struct transaction transaction = silent_transaction(&arena);
 	struct blob value = value_with(&arena, transaction, 0, "r3");
 	assert_int_equal(answer_to(accept_of(value)), PAXOS_DIFFERS);
 	assert_int_equal(engine_on_changeset(r2.engine, 3, value),
@@ -908,7 +908,7 @@ engine_on_message__value_behind_a_confirmation__checked(void **state)
 	m.applied_hash = header.previous;
 	m.slot = ++header.slot;
 	m.run = (struct paxos_run){ .incarnation = 100, .nonce = 1 };
-	const struct transaction transaction = silent_part(&arena);
+	const struct transaction transaction = silent_transaction(&arena);
 	assert_int_equal(changeset_encode(&arena, &m.value, &header,
 			     &transaction, 1),
 	    OK);
@@ -968,10 +968,10 @@ engine_on_message__promise_of_such_a_value__not_counted(void **state)
 		.ballot = { 1, 4 },
 		.value = make_value(&arena, removed) };
 	(void)answer_to(m);
-	assert_false(engine_is_led(r2.engine));
+	assert_false(engine_has_leader(r2.engine));
 	m.accepted.value = make_value(&arena, added);
 	(void)answer_to(m);
-	assert_true(engine_is_led(r2.engine));
+	assert_true(engine_has_leader(r2.engine));
 	arena_fini(&arena);
 }
 
@@ -1043,7 +1043,7 @@ engine_run__forwarded_and_lost__given_up(void **state)
 	catch_up();
 	engine_run(r2.engine);
 	assert_null(lost->arg);
-	lost->since_ms -= ENGINE_LED_MS;
+	lost->since_ms -= ENGINE_TIMEOUT_MS;
 	engine_run(r2.engine);
 	assert_ptr_equal(lost->arg, lost);
 	assert_int_equal(lost->status, ERR_NO_QUORUM);
@@ -1164,7 +1164,7 @@ engine_run__forwarded_and_disk_low__result_awaited(void **state)
 	assert_null(lost->arg);
 	engine_on_result(r2.engine, r2.tag - 1, &no);
 	assert_int_equal(asked->status, ERR_REFUSED);
-	lost->since_ms -= ENGINE_LED_MS;
+	lost->since_ms -= ENGINE_TIMEOUT_MS;
 	engine_run(r2.engine);
 	assert_int_equal(lost->status, ERR_NO_QUORUM);
 	forget(asked);
@@ -1211,7 +1211,7 @@ engine_tick__no_others_and_disk_low__never_expires(void **state)
 		clock_pass(week_ms + 1);
 		engine_run(r1.engine);
 		engine_tick(r1.engine);
-		assert_false(engine_is_led(r1.engine));
+		assert_false(engine_has_leader(r1.engine));
 		assert_int_equal(r1.membership_state, ENGINE_CURRENT);
 	}
 }
@@ -1287,7 +1287,7 @@ engine_tick__alone_and_clock_jumps__serves_a_week(void **state)
 	engine_tick(r2.engine);
 	clock_pass(2 * PAXOS_WINDOW_MS);
 	engine_run(r2.engine);
-	assert_false(engine_is_led(r2.engine));
+	assert_false(engine_has_leader(r2.engine));
 	fake_wall_off_ms = 365 * day_ms;
 	engine_tick(r2.engine);
 	assert_int_equal(r2.membership_state, ENGINE_CURRENT);
@@ -1332,7 +1332,7 @@ engine_tick__expired_and_behind__serves_when_caught_up(void **state)
 		assert_int_equal(r2.membership_state, ENGINE_EXPIRED);
 		hear_leader();
 		engine_tick(r2.engine);
-		assert_true(engine_is_led(r2.engine));
+		assert_true(engine_has_leader(r2.engine));
 		assert_int_equal(r2.membership_state, ENGINE_EXPIRED);
 	}
 	catch_up();
@@ -1434,15 +1434,14 @@ engine_run__key_added__answered_when_the_others_have_it(void **state)
 	forget(key);
 }
 
-/* E10: a registrar that is away, or does not answer, delays the change of a
- * key for a moment only. */
+/* E10: a registrar that is down or silent delays a key change only briefly. */
 static void
 engine_run__key_added_and_other_silent__answered_in_time(void **state)
 {
 	(void)state;
 	join();
-	struct submission *away = add_key("k1.");
-	assert_ptr_equal(away->arg, away);
+	struct submission *down = add_key("k1.");
+	assert_ptr_equal(down->arg, down);
 	engine_on_connect(r1.engine, 2);
 	struct submission *silent = add_key("k2.");
 	clock_pass(PAXOS_WINDOW_MS - 1);
@@ -1453,7 +1452,7 @@ engine_run__key_added_and_other_silent__answered_in_time(void **state)
 	engine_run(r1.engine);
 	assert_ptr_equal(silent->arg, silent);
 	assert_int_equal(silent->status, OK);
-	forget(away);
+	forget(down);
 	forget(silent);
 }
 
@@ -1491,7 +1490,7 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 	struct submission *asked = submit(r1.engine, add_number());
 	assert_int_equal(r1.n_mail, 1);
 	assert_int_equal(r1.mail[0].kind, PAXOS_ACCEPT);
-	clock_pass(ENGINE_LED_MS);
+	clock_pass(ENGINE_TIMEOUT_MS);
 	engine_run(r1.engine);
 	assert_int_equal(asked->status, ERR_NO_QUORUM);
 	engine_close(r1.engine);
@@ -1545,7 +1544,7 @@ recover_alone__invitation_accepted__decided(void **state)
 	arena_init(&arena);
 	assert_int_equal(registrar_request(&arena, &request, &how), OK);
 	struct submission *asked = submit(r1.engine, request);
-	clock_pass(ENGINE_LED_MS);
+	clock_pass(ENGINE_TIMEOUT_MS);
 	engine_run(r1.engine);
 	assert_int_equal(asked->status, ERR_NO_QUORUM);
 	engine_close(r1.engine);
@@ -1626,7 +1625,7 @@ accepts_key(uint32_t version, bool has_alias)
 /* E12: a value may fit the state, and still leave one with which no registrar
  * can go on, or start again. */
 static void
-engine_on_message__value_leaves_unsound_state__not_accepted(void **state)
+engine_on_message__value_leaves_invalid_state__not_accepted(void **state)
 {
 	const struct blob none = { .data = NULL };
 
@@ -1661,10 +1660,10 @@ engine_on_changeset__dated_ahead__needs_more_voters(void **state)
 	assert_int_equal(status_of(r2.engine).slot_applied, at + 1);
 }
 
-/* Rule: a registrar keeps its state while a quorum that it reaches has no newer
- * one. Voters that are away do not keep it from catching up. */
+/* Rule: a registrar keeps its state while a reachable quorum has no newer one.
+ * Voters that are down do not prevent it from catching up. */
 static void
-engine_may_fetch_state__one_voter_claims_slots__no(void **state)
+engine_may_fetch_snapshot__one_voter_claims_slots__no(void **state)
 {
 	(void)state;
 	meet_three();
@@ -1673,14 +1672,14 @@ engine_may_fetch_state__one_voter_claims_slots__no(void **state)
 	engine_on_connect(r2.engine, 4);
 	r2.engine->catch_up.n_fetches = 2;
 	engine_on_fetch_end(r2.engine, 3, 1000);
-	assert_false(engine_may_fetch_state(r2.engine));
+	assert_false(engine_may_fetch_snapshot(r2.engine));
 	engine_on_disconnect(r2.engine, 4);
-	assert_false(engine_may_fetch_state(r2.engine));
+	assert_false(engine_may_fetch_snapshot(r2.engine));
 	r2.engine->catch_up.n_empty_fetches = CATCH_UP_RETRIES;
-	assert_true(engine_may_fetch_state(r2.engine));
+	assert_true(engine_may_fetch_snapshot(r2.engine));
 	engine_on_connect(r2.engine, 4);
 	engine_on_fetch_end(r2.engine, 4, 1000);
-	assert_true(engine_may_fetch_state(r2.engine));
+	assert_true(engine_may_fetch_snapshot(r2.engine));
 }
 
 /* P11: a witness needs a proof even if it has never sent us one. */
@@ -1704,12 +1703,12 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(engine_on_result__slot_not_here_yet__answered_when_it_is),
 		CASE(engine_on_result__not_leader__asked_again),
-		CASE(engine_on_result__asked_before_the_restart__not_taken),
+		CASE(engine_on_result__asked_before_the_restart__ignored),
 		CASE(engine_run__own_clock_off__dated_by_the_leaders),
 		CASE(trim_is_expired__time_went_back__own_time),
 		CASE(engine_tick__own_clock_jumps__cluster_time_stays),
 		CASE(engine_run__turn_over_at_once__one_batch_decided),
-		CASE(engine_run__judges_for_long__heard_meanwhile),
+		CASE(engine_run__long_validation__heard_meanwhile),
 		CASE(engine_status__others_have_not_answered__not_met),
 		CASE(engine_on_changeset__not_the_next__refused),
 		CASE(engine_on_changeset__of_another_state__refused),
@@ -1740,9 +1739,9 @@ main(void)
 		CASE(recover_alone__ended_before_new_cluster__nothing_decided),
 		CASE(recover_alone__invitation_accepted__decided),
 		CASE(
-		    engine_on_message__value_leaves_unsound_state__not_accepted),
+		    engine_on_message__value_leaves_invalid_state__not_accepted),
 		CASE(engine_on_changeset__dated_ahead__needs_more_voters),
-		CASE(engine_may_fetch_state__one_voter_claims_slots__no),
+		CASE(engine_may_fetch_snapshot__one_voter_claims_slots__no),
 		CASE(engine_on_message__witness_poses_as_old_version__ignored),
 	};
 #undef CASE

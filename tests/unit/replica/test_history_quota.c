@@ -1,5 +1,5 @@
 /*
- * engine/history_quota: how much history each carrier has caused lately.
+ * replica/history_quota: how much history each carrier has caused lately.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * engine/lag: the age of the oldest slot that is not applied.
+ * replica/catch_up: the age of the oldest slot that is not applied.
  */
 #include "unit/unit.h"
 

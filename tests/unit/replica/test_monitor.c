@@ -16,8 +16,8 @@ monitor_is_low__too_little__low_until_an_eighth_more(void **state)
 	assert_false(monitor_is_low(true, 900, 800));
 }
 
-/* Rule: while no changes are taken, less is needed. That alone does not end
- * low, or it would begin and end all the time. */
+/* Rule: while changes are refused, less space is needed. That alone does not
+ * end the low condition, or it would flap. */
 static void
 monitor_is_low__around_the_mark__one_change(void **state)
 {

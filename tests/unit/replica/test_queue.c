@@ -49,12 +49,11 @@ queue_push_all__two__older_in_front(void **state)
 	assert_tags(&newer, "1235");
 }
 
-/* Rule: a request can be taken out anywhere, and the others keep their
- * order. */
+/* Rule: a request can be removed anywhere, and the others stay in order. */
 static void
-queue_remove_tag__each_place__rest_in_order(void **state)
+queue_remove_tag__each_position__others_in_order(void **state)
 {
-	static const char *const rests[] = { "234", "134", "124", "123" };
+	static const char *const remaining[] = { "234", "134", "124", "123" };
 
 	(void)state;
 	for (unsigned i = 0; i < 4; i++) {
@@ -64,19 +63,19 @@ queue_remove_tag__each_place__rest_in_order(void **state)
 		assert_int_equal(queue.n, 3);
 		queue_append(&queue, &all[4]);
 		char rest[8];
-		snprintf(rest, sizeof rest, "%s5", rests[i]);
+		snprintf(rest, sizeof rest, "%s5", remaining[i]);
 		assert_tags(&queue, rest);
 	}
 }
 
 static void
-queue_push__taken__first_again(void **state)
+queue_push__popped__first_again(void **state)
 {
 	struct queue queue = filled(0, 1);
 
 	(void)state;
-	struct submission *taken = queue_pop(&queue);
-	queue_push(&queue, taken);
+	struct submission *popped = queue_pop(&queue);
+	queue_push(&queue, popped);
 	queue_append(&queue, &all[1]);
 	all[1].tag = 2;
 	assert_tags(&queue, "12");
@@ -87,8 +86,9 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(queue_push_all__two__older_in_front),
-		cmocka_unit_test(queue_remove_tag__each_place__rest_in_order),
-		cmocka_unit_test(queue_push__taken__first_again),
+		cmocka_unit_test(
+		    queue_remove_tag__each_position__others_in_order),
+		cmocka_unit_test(queue_push__popped__first_again),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,6 @@
 /*
- * engine/trim, state/rebuild: old slots leave the journal's directory, and the
- * store can still be made again.
+ * replica/trim, storage/rebuild: old slots leave the journal's directory, and
+ * the store can still be rebuilt.
  */
 #include "unit/replica/home.h"
 
@@ -97,8 +97,8 @@ break_store(void)
 	close(fd);
 }
 
-/* Rule: trimmed slots are in the archive, and a copy replaces them in time.
- * A store that breaks then is made again with the same digest. */
+/* Rule: trimmed slots are in the archive, and a snapshot eventually replaces
+ * them. A store that breaks then is rebuilt with the same digest. */
 static void
 trim_step__long_journal__store_made_again(void **state)
 {
@@ -137,7 +137,7 @@ trim_step__long_journal__store_made_again(void **state)
 		/* the second time from the archive alone */
 		(void)unlink(state_file(path, "snapshot"));
 	}
-	/* nor does a damaged snapshot stand in the way of a missing store */
+	/* nor does a corrupt snapshot stand in the way of a missing store */
 	fclose(fopen(state_file(path, "snapshot"), "w"));
 	char moved[STATE_FILE_MAX];
 	assert_int_equal(rename(state_file(path, "store"),
@@ -157,5 +157,5 @@ main(void)
 		    trim_step__long_journal__store_made_again, setup, teardown),
 	};
 
-	return cmocka_run_group_tests_name("engine/trim", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("replica/trim", tests, NULL, NULL);
 }

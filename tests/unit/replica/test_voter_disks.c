@@ -1,5 +1,5 @@
 /*
- * engine/voter_disks: which reports of free disk space count.
+ * replica/voter_disks: which reports of free disk space count.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * Loading of settings files, and the errors for invalid ones.
+ * Loading configuration files, and the errors for invalid ones.
  */
 #include "unit/unit.h"
 
@@ -109,7 +109,7 @@ static const struct {
 	const char *text;
 	const char *said;
 } bad_files[] = {
-	/* all errors of a file at once, each with place, line and caret */
+	/* all errors of a file at once, each with location, line and caret */
 	{ "registrar: r 1\nstat: /s\nlistn:\n  dns: [127.0.0.1@53]\n"
 	  "listen:\n  dns: [127.0.0.1@53]\n",
 	    "f:1:12: error: 'registrar': expected a name of letters, digits, "
@@ -160,12 +160,12 @@ static const struct {
 	    "    5 | threads: [1]\n"
 	    "      |          ^\n" },
 	{ HEAD "threads: {a: 1}\n",
-	    "f:5:10: error: 'threads': expected a number, found a cluster of "
+	    "f:5:10: error: 'threads': expected a number, found a section of "
 	    "options\n"
 	    "    5 | threads: {a: 1}\n"
 	    "      |          ^\n" },
 	{ HEAD "tcp: 5\n",
-	    "f:5:6: error: 'tcp': expected a cluster of options, found '5'\n"
+	    "f:5:6: error: 'tcp': expected a section of options, found '5'\n"
 	    "    5 | tcp: 5\n"
 	    "      |      ^\n" },
 	{ HEAD "secondaries: 127.0.0.1@5401\n",
@@ -221,7 +221,7 @@ static const struct {
 	    "f:3:1: error: 'listen.dns': expected at least one address\n"
 	    "    3 | listen: {dns: []}\n"
 	    "      | ^\n" },
-	/* parts of YAML that are refused */
+	/* YAML features that are refused */
 	{ HEAD "image: !x 1G\n",
 	    "f:5:8: error: tags ('!x') are not supported\n"
 	    "    5 | image: !x 1G\n"
@@ -266,7 +266,7 @@ static const struct {
 	    "      |                        ^^^^^^^^\n" },
 };
 
-/* Rule: all errors of a file are reported, with their place and what to do. */
+/* Rule: all errors of a file are reported, with their location and a remedy. */
 static void
 conf_load__bad_files__exact_words(void **state)
 {

@@ -24,14 +24,14 @@ option_table__all_rows__have_help_and_own_path(void **state)
 
 /* Rule: the first letters of a cluster are not a cluster. */
 static void
-option_is_cluster__names__whole_ones_only(void **state)
+option_is_section__names__whole_ones_only(void **state)
 {
 	(void)state;
-	assert_true(option_is_cluster("listen"));
-	assert_true(option_is_cluster(""));
-	assert_false(option_is_cluster("list"));
-	assert_false(option_is_cluster("listen.dns"));
-	assert_int_equal(option_cluster_first("nothing"), option_table_len);
+	assert_true(option_is_section("listen"));
+	assert_true(option_is_section(""));
+	assert_false(option_is_section("list"));
+	assert_false(option_is_section("listen.dns"));
+	assert_int_equal(option_section_first("nothing"), option_table_len);
 }
 
 static void
@@ -124,15 +124,15 @@ conf_apply__some_differ__by_the_table(void **state)
 {
 	static struct conf now;
 	static struct conf loaded;
-	struct conf_changes taken;
+	struct conf_changes applied;
 	struct conf_changes waiting;
 	struct reason reason;
 
 	(void)state;
 	value_set_defaults(&now);
 	value_set_defaults(&loaded);
-	conf_apply(&now, &loaded, &taken, &waiting);
-	assert_int_equal(taken.n + waiting.n, 0);
+	conf_apply(&now, &loaded, &applied, &waiting);
+	assert_int_equal(applied.n + waiting.n, 0);
 	for (size_t i = 0; i < option_table_len; i++) {
 		static const char *const values[] = { "yes", "other", "/other",
 			"127.0.0.1@4242", "17", "777M", "8M", "2s", "json",
@@ -144,16 +144,16 @@ conf_apply__some_differ__by_the_table(void **state)
 			is_set = value_set(&loaded, option, values[v],
 				     &reason) == OK;
 		assert_true(is_set);
-		conf_apply(&now, &loaded, &taken, &waiting);
+		conf_apply(&now, &loaded, &applied, &waiting);
 		size_t n_before = waiting.n;
 		if (option->when == AT_RELOAD) {
-			assert_int_equal(taken.n, 1);
-			assert_string_equal(taken.paths[0], option->path);
-			conf_apply(&now, &loaded, &taken, &waiting);
-			assert_int_equal(taken.n, 0);
+			assert_int_equal(applied.n, 1);
+			assert_string_equal(applied.paths[0], option->path);
+			conf_apply(&now, &loaded, &applied, &waiting);
+			assert_int_equal(applied.n, 0);
 			assert_int_equal(waiting.n, n_before);
 		} else {
-			assert_int_equal(taken.n, 0);
+			assert_int_equal(applied.n, 0);
 			assert_string_equal(waiting.paths[waiting.n - 1],
 			    option->path);
 		}
@@ -168,7 +168,7 @@ conf_apply__secondaries__keys_count(void **state)
 {
 	static struct conf now;
 	static struct conf loaded;
-	struct conf_changes taken;
+	struct conf_changes applied;
 	struct conf_changes waiting;
 	const struct option *option = option_find("secondaries");
 	struct reason reason;
@@ -179,8 +179,8 @@ conf_apply__secondaries__keys_count(void **state)
 	assert_int_equal(value_set(&now, option, "::1@53 a.key", &reason), OK);
 	assert_int_equal(value_set(&loaded, option, "::1@53 b.key", &reason),
 	    OK);
-	conf_apply(&now, &loaded, &taken, &waiting);
-	assert_int_equal(taken.n, 1);
+	conf_apply(&now, &loaded, &applied, &waiting);
+	assert_int_equal(applied.n, 1);
 	assert_string_equal(now.secondary_keys[0], "b.key");
 }
 
@@ -190,7 +190,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 		    option_table__all_rows__have_help_and_own_path),
-		cmocka_unit_test(option_is_cluster__names__whole_ones_only),
+		cmocka_unit_test(option_is_section__names__whole_ones_only),
 		cmocka_unit_test(option_suggest__misspelt__nearest),
 		cmocka_unit_test(
 		    value_set_defaults__nothing_given__as_in_the_table),

@@ -1,6 +1,6 @@
 /*
- * service/publish: a version is kept as long as a reader or a pin may use it,
- * and freed afterwards. Runs under ThreadSanitizer, too.
+ * service/publish: a version lives as long as a reader or a hold may use it,
+ * and is freed afterwards. Also runs under ThreadSanitizer.
  */
 #include "unit/unit.h"
 
@@ -148,7 +148,7 @@ publish_acquire__writer_beside__whole_versions(void **state)
 		pthread_join(threads[i], NULL);
 }
 
-/* Rule: a pinned version reads the same until it is unpinned. */
+/* Rule: an acquired version reads the same until it is released. */
 static void
 publish_acquire_shared__many_later_versions__unchanged(void **state)
 {
@@ -156,15 +156,15 @@ publish_acquire_shared__many_later_versions__unchanged(void **state)
 
 	put_round(f, 1);
 	put_round(f, 2);
-	const struct image_version *pinned = publish_acquire_shared(f->publish);
-	assert_ptr_equal(publish_acquire_shared(f->publish), pinned);
+	const struct image_version *held = publish_acquire_shared(f->publish);
+	assert_ptr_equal(publish_acquire_shared(f->publish), held);
 	for (uint32_t round = 3; round < ROUNDS; round++)
 		put_round(f, round);
 	assert_true(publish_oldest(f->publish) <= 2);
-	assert_int_equal(read_round(pinned), 2);
-	publish_release_shared(f->publish, pinned);
+	assert_int_equal(read_round(held), 2);
+	publish_release_shared(f->publish, held);
 	assert_true(publish_oldest(f->publish) <= 2);
-	publish_release_shared(f->publish, pinned);
+	publish_release_shared(f->publish, held);
 	assert_int_equal(publish_oldest(f->publish), ROUNDS - 1);
 }
 
@@ -192,7 +192,7 @@ publish_oldest__reader_awake_and_asleep__held_and_not(void **state)
 	publish_unregister(reader);
 }
 
-/* Rule: before the first version is published, nothing can be pinned. */
+/* Rule: before the first version is published, nothing can be acquired. */
 static void
 publish_acquire_shared__nothing_published__null(void **state)
 {
